@@ -18,7 +18,7 @@ export async function loadConfigOrExample(file = packagePath('muster.yaml')): Pr
 /** The bundles, built if anything changed, and the committed state machines. */
 export async function loadArtifacts(config: Config, transport: SdkTransport = 'wire'): Promise<Artifacts> {
   const bundleTexts = await loadBundles(transport);
-  const code =
+  const bundleArtifacts =
     transport === 'direct'
       ? { bundles: bundleTexts, constants: { MUSTER_CONFIG: JSON.stringify(config) } }
       : {
@@ -31,7 +31,7 @@ export async function loadArtifacts(config: Config, transport: SdkTransport = 'w
       async (name) => [name, await readFile(packagePath(`statemachines/${name}.asl.json`), 'utf8')] as const,
     ),
   );
-  return { ...code, machines: Object.fromEntries(machines) };
+  return { ...bundleArtifacts, machines: Object.fromEntries(machines) };
 }
 
 /** A configuration, and the bundles that carry it. */

@@ -3,7 +3,7 @@ import { isAccessDenied, toCallFailure } from '../lambdas/base/errors.ts';
 import { UsageError } from './usage.ts';
 
 /** A command must not hang; a throttled call is tried three times. */
-const TIMEOUT_MS = 10_000;
+const REQUEST_TIMEOUT_MS = 10_000;
 const MAX_ATTEMPTS = 3;
 
 /** Returns the settings of every SDK client of the command line. Credentials and endpoint come from the SDK's own chain. */
@@ -11,7 +11,7 @@ export function createCliClientConfig(region: string) {
   return {
     region,
     maxAttempts: MAX_ATTEMPTS,
-    requestHandler: { connectionTimeout: 3_000, requestTimeout: TIMEOUT_MS, throwOnRequestTimeout: true },
+    requestHandler: { connectionTimeout: 3_000, requestTimeout: REQUEST_TIMEOUT_MS, throwOnRequestTimeout: true },
     customUserAgent: [['muster', 'cli']] as [string, string][],
   };
 }

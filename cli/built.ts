@@ -1,5 +1,5 @@
 import { readFile } from 'node:fs/promises';
-import { BUNDLES } from '../core/operations/functions.ts';
+import { LAMBDA_BUNDLES } from '../core/operations/functions.ts';
 import { packagePath } from '../infra/package-path.ts';
 
 /** Defined in a package alone (scripts/build-cli.ts): it has all that is built, and nothing to build with. */
@@ -27,7 +27,7 @@ export function loadBundles(transport: SdkTransport): Promise<Readonly<Record<st
   const texts =
     bundleCache.get(transport) ??
     ensureBuilt(transport).then(() =>
-      readTextFiles(transport === 'direct' ? 'dist/direct' : 'dist/lambdas', BUNDLES, '.cjs'),
+      readTextFiles(transport === 'direct' ? 'dist/direct' : 'dist/lambdas', LAMBDA_BUNDLES, '.cjs'),
     );
   bundleCache.set(transport, texts);
   return texts;

@@ -67,7 +67,7 @@ function extractConstraints(service: Service, model: Model): Structures {
       ...(shape.enum === undefined ? {} : { enum: name in schemas ? name : shape.enum }),
       ...(shape.min === undefined || shape.enum !== undefined ? {} : { min: shape.min }),
       ...(shape.max === undefined || shape.enum !== undefined ? {} : { max: shape.max }),
-      ...(shape.pattern === undefined || !isUsablePattern(shape.pattern) ? {} : { pattern: shape.pattern }),
+      ...(shape.pattern === undefined || !isParsableAndFastPattern(shape.pattern) ? {} : { pattern: shape.pattern }),
       ...(shape.type === 'integer' || shape.type === 'long' ? { whole: shape.type === 'long' ? 64 : 32 } : {}),
       ...(itemRule === undefined ? {} : { item: itemRule }),
       ...(keyRule === undefined ? {} : { key: keyRule }),
@@ -99,7 +99,7 @@ function extractConstraints(service: Service, model: Model): Structures {
 }
 
 /** The patterns are Java's. Those that JavaScript cannot read are left out, and those that a short text keeps busy. */
-function isUsablePattern(pattern: string): boolean {
+function isParsableAndFastPattern(pattern: string): boolean {
   try {
     const anchoredPattern = new RegExp(`^(?:${pattern})$`, 'u');
     const startUsage = process.cpuUsage();

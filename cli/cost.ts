@@ -4,9 +4,9 @@ import {
   COST_FIGURES,
   type CostFigureName,
   type CostFigures,
-  findFigureProblems,
+  findCostFigureProblems,
 } from '../core/base/config/figures.ts';
-import { computeCostPerHour, computeOutageCost, computeStandbyCase } from '../core/features/cost/cost.ts';
+import { computeCostPerHour, computeOutageCost, computeStandbyBusinessCase } from '../core/features/cost/cost.ts';
 import { remoteCommand } from './remote.ts';
 import { UsageError, withUsageErrors } from './usage.ts';
 
@@ -52,13 +52,13 @@ export function costCommand(args: readonly string[]): Promise<number> {
         return typeof input === 'string' ? [[name, parseFigure(name, input)]] : [];
       }),
     );
-    const [firstProblem] = findFigureProblems(figures);
+    const [firstProblem] = findCostFigureProblems(figures);
     if (firstProblem !== undefined)
       throw new UsageError(`--${toOptionName(firstProblem.name)} ${firstProblem.problem}`);
-    const isJson = values['json'] === true;
+    const isJsonOutput = values['json'] === true;
     console.log(
-      isJson
-        ? JSON.stringify({ ...computeOutageCost(figures), ...computeStandbyCase(figures) })
+      isJsonOutput
+        ? JSON.stringify({ ...computeOutageCost(figures), ...computeStandbyBusinessCase(figures) })
         : formatCalculation(figures),
     );
     return 0;
@@ -86,7 +86,7 @@ const formatMoney = (value: number): string => value.toLocaleString('en-US', { m
 function formatCalculation(figures: CostFigures): string {
   const cost = computeOutageCost(figures);
   const costPerHour = computeCostPerHour(figures);
-  const businessCase = computeStandbyCase(figures);
+  const businessCase = computeStandbyBusinessCase(figures);
   const parts: readonly (readonly [string, number])[] = [
     ['revenue lost while nothing was served', cost.direct],
     ['revenue lost until all was as before', cost.recovery],
@@ -105,7 +105,7 @@ function formatCalculation(figures: CostFigures): string {
 
 function formatStandbyCase(
   figures: CostFigures,
-  businessCase: NonNullable<ReturnType<typeof computeStandbyCase>>,
+  businessCase: NonNullable<ReturnType<typeof computeStandbyBusinessCase>>,
 ): readonly string[] {
   const { avoidedOutages, avoidedCost, extraInfrastructure, net, recommendation } = businessCase;
   const verdict = recommendation === 'invest' ? 'A standby region pays off' : 'A standby region does not pay off';

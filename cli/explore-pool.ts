@@ -35,7 +35,7 @@ const CHILD_ENV_VARIABLE = 'MUSTER_EXPLORER_CHILD';
 /** Plays in another process, which runs the same command and so reads the same configuration. */
 export function forkPlayer(): RunPlayer {
   let child: ChildProcess | undefined;
-  const start = (): ChildProcess =>
+  const forkChild = (): ChildProcess =>
     fork(process.argv[1] ?? '', process.argv.slice(2), {
       execArgv: [...process.execArgv, ...V8_FLAGS],
       env: { ...process.env, [CHILD_ENV_VARIABLE]: '1' },
@@ -43,7 +43,7 @@ export function forkPlayer(): RunPlayer {
   return {
     play: (run) =>
       new Promise((resolve) => {
-        const player = child ?? start();
+        const player = child ?? forkChild();
         child = player;
         const onExit = (status: number | null, signal: string | null): void => {
           child = undefined;

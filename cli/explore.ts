@@ -74,7 +74,7 @@ export const exploreCommand = (args: readonly string[]): Promise<number> =>
     const { values } = parseArgs({ args: [...args], options: OPTIONS });
     const target = await loadTarget(values.config, values.app);
     if (isForkedPlayer()) return playRunsForParent(target).then(() => 0);
-    if (values.tell !== undefined) return playAndPrintRun(target, await readRun(target, values.tell));
+    if (values.tell !== undefined) return playAndPrintRun(target, await resolveRunArgument(target, values.tell));
     const runCount = parseCount(
       values.runs === undefined ? '--explore' : '--runs',
       values.runs ?? values.explore ?? '1',
@@ -84,7 +84,7 @@ export const exploreCommand = (args: readonly string[]): Promise<number> =>
     const runs =
       values.shrink === undefined
         ? drawRunsWithFeatures(target, `${seed}`, runCount, values.with ?? [])
-        : [await readRun(target, values.shrink)];
+        : [await resolveRunArgument(target, values.shrink)];
     const jobCount = Math.min(runs.length, parseCount('--jobs', values.jobs ?? String(availableParallelism())));
     // Once, before several processes would build them at the same time.
     await loadBundles('direct');
@@ -143,7 +143,7 @@ async function loadTarget(file: string | undefined, app: string | undefined): Pr
   return { config, application: chooseApplication(config, app), isOwn: isTeamConfig };
 }
 
-async function readRun(target: Target, input: string): Promise<Run> {
+async function resolveRunArgument(target: Target, input: string): Promise<Run> {
   if (/^\d+(-\d+)?$/.test(input)) return drawRun(target, input);
   const text = input.trimStart().startsWith('{') ? input : await readText(input);
   let value: unknown;

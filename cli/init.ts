@@ -1,16 +1,16 @@
 import { createInterface, type Interface } from 'node:readline/promises';
 import { parseArgs } from 'node:util';
 import * as v from 'valibot';
-import { Deployment } from '../core/base/config/deployment.ts';
+import { DeploymentSchema } from '../core/base/config/deployment.ts';
 import { ConfigSchema } from '../core/base/config/schema.ts';
 import { writeCdkFileIfMissing } from './cdk-file.ts';
 import { type DiscoveryResult, formatDiscoverySummary, listStateFiles, runDiscovery } from './discover/discover.ts';
 import { claimUniqueName, toConfigKey } from './discover/names.ts';
-import { writeDraftFile } from './discover/schema-link.ts';
+import { writeDraftConfigFile } from './discover/schema-link.ts';
 import type { ApproverAnswer, InitAnswers } from './discover/write.ts';
 import { findIdentityProblem } from './discover/write-for-init.ts';
 import { exists, requireWritableOutput } from './files.ts';
-import { formatPersonPlaceholder, isPlaceholder, SLACK_ID_PLACEHOLDERS } from './placeholders.ts';
+import { formatPersonPlaceholder, isPlaceholderSlackId, SLACK_ID_PLACEHOLDERS } from './placeholders.ts';
 import { CANCELLED_EXIT_STATUS, isYes, PromptCancelled, promptUntilValid, readLine } from './questions.ts';
 import { createSlackCallerFromEnv, isSlackId, parsePastedId, resolveSlackId } from './slack-ids.ts';
 import { type RegionPair, requireKnownRegion, requireRegionPair, UsageError, withUsageErrors } from './usage.ts';
@@ -95,10 +95,10 @@ async function promptAndWrite(args: readonly string[], terminal: Interface | und
   const { pair, answers } = await promptForAnswers(values, terminal);
   // While it is open Ctrl-C is a key like others, and would not end the reading.
   terminal?.close();
-  const scope = { pair, files: values.tfstate, offline: values.offline === true };
+  const scope = { pair, stateFiles: values.tfstate, offline: values.offline === true };
   const result: DiscoveryResult | number = await runDiscovery(scope, answers);
   if (typeof result === 'number') return result;
-  await writeDraftFile(outFile, result.text, canOverwrite);
+  await writeDraftConfigFile(outFile, result.text, canOverwrite);
   console.log(formatDiscoverySummary(result, outFile, 'setup'));
   const cdkFileNote = await writeCdkFileIfMissing(outFile);
   if (cdkFileNote !== undefined) console.log(cdkFileNote);
@@ -126,7 +126,7 @@ async function promptForAnswers(
 ): Promise<{ pair: RegionPair; answers: InitAnswers }> {
   const prompt = createFlagOrPrompt(terminal);
   const allowsAnyRegion = values['any-region'];
-  const email = values.email && createValidator('--email', Deployment.entries.alarmEmail.wrapped)(values.email);
+  const email = values.email && createValidator('--email', DeploymentSchema.entries.alarmEmail.wrapped)(values.email);
   const home = await prompt('--home', values.home, 'Home region (serves in normal times)', (text) =>
     requireKnownRegion('home', text, allowsAnyRegion),
   );
@@ -150,7 +150,7 @@ async function promptForAnswers(
       return createValidator('--team', team_id)(parsePastedId('team', text) ?? (text || SLACK_ID_PLACEHOLDERS.team));
     },
   );
-  const hasWorkspaceId = !isPlaceholder(slackTeamId);
+  const hasWorkspaceId = !isPlaceholderSlackId(slackTeamId);
   const channelId = await prompt(
     '--channel',
     getPresetAnswer(values.channel ?? pastedChannelId, hasWorkspaceId),
@@ -180,8 +180,9 @@ async function promptForAnswers(
 
 /** Returns the key of the approver whom the text names, or '' for an empty text. */
 function requireApproverKey(text: string, people: readonly ApproverAnswer[]): string {
-  const byName = people.filter(({ name }) => name.toLowerCase() === text.toLowerCase());
-  const [firstMatch, secondMatch] = byName.length > 0 ? byName : people.filter(({ id }) => id === text.toLowerCase());
+  const nameMatches = people.filter(({ name }) => name.toLowerCase() === text.toLowerCase());
+  const [firstMatch, secondMatch] =
+    nameMatches.length > 0 ? nameMatches : people.filter(({ id }) => id === text.toLowerCase());
   if (text === '' || (firstMatch !== undefined && secondMatch === undefined)) return firstMatch?.id ?? '';
   throw new UsageError(
     `--me '${text}' does not name one approver: write one of ${people.map(({ id }) => id).join(', ')}`,
@@ -193,7 +194,7 @@ function listRemainingSetupNotes(
   { callerArn }: DiscoveryResult,
 ): readonly string[] {
   const hasPlaceholder = [slackTeamId, slackAppId, slackChannelId, ...people.flatMap(({ slack }) => slack)].some(
-    (id = '') => isPlaceholder(id),
+    (id = '') => isPlaceholderSlackId(id),
   );
   const identityProblem = init?.callerPersonId ? findIdentityProblem(callerArn) : undefined;
   return [
@@ -238,12 +239,12 @@ const MIN_APPROVERS = 2;
 
 async function promptForApprovers(
   flagValues: readonly string[] | undefined,
-  team: string,
+  slackTeamId: string,
   terminal: Interface | undefined,
 ): Promise<ApproverAnswer[]> {
   const claimedKeys = new Set<string>();
   const people: ApproverAnswer[] = [];
-  for (const text of flagValues ?? []) people.push(await resolveApprover(text, team, claimedKeys));
+  for (const text of flagValues ?? []) people.push(await resolveApprover(text, slackTeamId, claimedKeys));
   if (flagValues === undefined && terminal !== undefined) {
     const prompt = createFlagOrPrompt(terminal);
     for (let isDone = false; !isDone; ) {
@@ -251,31 +252,31 @@ async function promptForApprovers(
       const example = `the name in Slack, such as Ana Souza${stopHint}`;
       await prompt('--approver', undefined, `Approver ${people.length + 1} (${example})`, async (text) => {
         isDone = text === '' && people.length >= MIN_APPROVERS;
-        if (!isDone) people.push(await resolveApprover(text, team, claimedKeys));
+        if (!isDone) people.push(await resolveApprover(text, slackTeamId, claimedKeys));
         return text;
       });
     }
   }
   if (people.length < MIN_APPROVERS)
     throw new UsageError(`--approver is needed ${MIN_APPROVERS} times: two people must approve a promote`);
-  const accounts = people.flatMap((person) => person.slack);
-  const duplicateAccount = accounts.find((account, index) => accounts.indexOf(account) !== index);
-  if (duplicateAccount !== undefined)
-    throw new UsageError(`--approver: the account ${duplicateAccount} is named twice; it belongs to one person`);
+  const slackUserIds = people.flatMap((person) => person.slack);
+  const duplicateUserId = slackUserIds.find((account, index) => slackUserIds.indexOf(account) !== index);
+  if (duplicateUserId !== undefined)
+    throw new UsageError(`--approver: the account ${duplicateUserId} is named twice; it belongs to one person`);
   return people;
 }
 
 /** `Ana Souza:U024BE7LH,U0ANA2`. A name alone is looked up in Slack, or gets a placeholder without a token. */
-async function resolveApprover(text: string, team: string, claimedKeys: Set<string>): Promise<ApproverAnswer> {
+async function resolveApprover(text: string, slackTeamId: string, claimedKeys: Set<string>): Promise<ApproverAnswer> {
   const colonIndex = text.indexOf(':');
   const name = (colonIndex < 0 ? text : text.slice(0, colonIndex)).trim();
   const formatHint = "write a name, ':' and Slack user ids, such as 'Ana Souza:U024BE7LH'";
   const needsPlaceholder =
     colonIndex < 0 && name !== '' && createSlackCallerFromEnv() === undefined && !isSlackId('person', name);
   const slackIds = needsPlaceholder ? [formatPersonPlaceholder(claimedKeys.size + 1)] : [];
-  for (const account of needsPlaceholder ? [] : text.slice(colonIndex + 1).split(',')) {
+  for (const slackUser of needsPlaceholder ? [] : text.slice(colonIndex + 1).split(',')) {
     slackIds.push(
-      await resolveSlackId('person', account.trim(), team).catch((error: unknown) => {
+      await resolveSlackId('person', slackUser.trim(), slackTeamId).catch((error: unknown) => {
         if (!(error instanceof UsageError)) throw error;
         throw new UsageError(`--approver '${text}': ${formatHint} (${error.message})`);
       }),

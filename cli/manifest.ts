@@ -1,7 +1,7 @@
 import { parseArgs } from 'node:util';
 import { stringify } from 'yaml';
 import { CONFIG_TOO_LARGE_PROBLEM, decodeConfigFile } from '../core/base/config/decode.ts';
-import { normalizeInput } from '../core/base/config/normalize.ts';
+import { normalizeConfigInput } from '../core/base/config/normalize.ts';
 import { formatConfigProblem } from '../core/base/config/problem.ts';
 import { ConfigSchema } from '../core/base/config/schema.ts';
 import { getValueAt } from '../core/base/config/values-at.ts';
@@ -91,21 +91,23 @@ export function buildManifest({ url, command, name }: ManifestOptions): object {
  * Returns `slack.command` of muster.yaml, or undefined if the file is missing or does not set it. Reads nothing else,
  * because the app's ids are missing there until the app is created from this manifest.
  */
-async function readConfiguredCommand(configPath: string | undefined): Promise<string | undefined> {
+async function readConfiguredSlashCommand(configPath: string | undefined): Promise<string | undefined> {
   const file = configPath ?? 'muster.yaml';
   if (configPath === undefined && !(await exists(file))) return undefined;
   const bytes = readFileWithinLimit(file, FILE_LIMITS.config_bytes);
-  const text =
+  const decodeResult =
     bytes === undefined ? { ok: false as const, failure: CONFIG_TOO_LARGE_PROBLEM } : decodeConfigFile(bytes);
-  const yaml = text.ok ? readYaml(text.value) : { ok: false as const, failure: [text.failure] };
-  if (!yaml.ok) {
-    const [problem] = yaml.failure.map((configProblem) => formatConfigProblem(configProblem, file));
+  const yamlResult = decodeResult.ok
+    ? readYaml(decodeResult.value)
+    : { ok: false as const, failure: [decodeResult.failure] };
+  if (!yamlResult.ok) {
+    const [problem] = yamlResult.failure.map((configProblem) => formatConfigProblem(configProblem, file));
     throw new UsageError(
       problem ?? `${file} cannot be read`,
       `Correct ${file}, or name the slash command with --command.`,
     );
   }
-  const command = getValueAt(normalizeInput(ConfigSchema, yaml.value.value).value, ['slack', 'command']);
+  const command = getValueAt(normalizeConfigInput(ConfigSchema, yamlResult.value.value).value, ['slack', 'command']);
   return command === undefined || command === null ? undefined : String(command);
 }
 
@@ -149,7 +151,7 @@ export function manifestCommand(args: readonly string[]): Promise<number> {
     }
     if (values.url === undefined)
       throw new UsageError('--url is missing: the function URL that the deployment printed');
-    const command = values.command ?? (await readConfiguredCommand(values.config)) ?? DEFAULT_SLASH_COMMAND;
+    const command = values.command ?? (await readConfiguredSlashCommand(values.config)) ?? DEFAULT_SLASH_COMMAND;
     const manifest = buildManifest({ url: values.url, command, name: values.name ?? 'Muster' });
     process.stdout.write(values.json === true ? `${JSON.stringify(manifest, undefined, 2)}\n` : stringify(manifest));
     return 0;

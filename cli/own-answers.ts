@@ -14,7 +14,7 @@ export function withOwnStepAnswers(
   const atOwnPause = PAUSE_CHOICES.find((choice) => choice === decide);
   if (decide !== undefined && atOwnPause === undefined)
     throw new UsageError(`--decide is '${decide}': write one of ${PAUSE_CHOICES.join(', ')}`);
-  const answersByPoint = answer.map((input) => {
+  const answerEntries = answer.map((input) => {
     const [, name, answersText = ''] = /^(\w+)=(.+)$/.exec(input) ?? [];
     const point = OWN_STEP_POINTS.find((ownPoint) => ownPoint === name);
     if (point === undefined)
@@ -28,6 +28,6 @@ export function withOwnStepAnswers(
       throw new UsageError(`--answer ${point} has '${invalidAnswer}': write ${validAnswers.join(', ')}`);
     return [point, answersText.split(',')];
   });
-  const ownAnswers = { ...scenario.changes?.ownAnswers, ...Object.fromEntries(answersByPoint) };
+  const ownAnswers = { ...scenario.changes?.ownAnswers, ...Object.fromEntries(answerEntries) };
   return { ...scenario, changes: { ...scenario.changes, ownAnswers }, ...(atOwnPause && { atOwnPause }) };
 }

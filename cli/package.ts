@@ -1,7 +1,7 @@
 import { relative } from 'node:path';
 import { parseArgs } from 'node:util';
 import { packagePath } from '../infra/package-path.ts';
-import { listForeignPaths, writePackage } from '../infra/terraform/package.ts';
+import { listNonPackagePathsToReplace, writeDeploymentPackage } from '../infra/terraform/package.ts';
 import { ensureBuilt } from './built.ts';
 import { readConfig } from './config-file.ts';
 import { UsageError, withUsageErrors } from './usage.ts';
@@ -33,17 +33,17 @@ export function packageCommand(args: readonly string[]): Promise<number> {
       return 0;
     }
     const config = await readConfig(values.config);
-    const pathsOfNoPackage = listForeignPaths(values.out);
-    if (pathsOfNoPackage.length > 0) {
+    const nonPackagePaths = listNonPackagePathsToReplace(values.out);
+    if (nonPackagePaths.length > 0) {
       throw new UsageError(
-        `it would replace ${pathsOfNoPackage.join(', ')}, and that folder holds no earlier package`,
+        `it would replace ${nonPackagePaths.join(', ')}, and that folder holds no earlier package`,
         'Nothing was changed. Name a new or empty folder with --out.',
       );
     }
     await ensureBuilt('wire');
     const overriddenOperationId = values['deploy-during-operation'];
-    const context = overriddenOperationId === undefined ? {} : { deployDuringOperation: overriddenOperationId };
-    const stacks = writePackage(config, values.out, context);
+    const cdkContext = overriddenOperationId === undefined ? {} : { deployDuringOperation: overriddenOperationId };
+    const stacks = writeDeploymentPackage(config, values.out, cdkContext);
     for (const { name, region, account, template } of stacks) {
       console.log(`${name} in ${region}${account === null ? '' : ` of ${account}`}: ${values.out}/${template}`);
     }

@@ -6,22 +6,22 @@ export const SLACK_ID_PLACEHOLDERS = { team: 'T0PLACEHOLDER', app: 'A0PLACEHOLDE
 /** An account belongs to one person, so each person has a placeholder of their own. */
 export const formatPersonPlaceholder = (ordinal: number): string => `U0PLACEHOLDER${ordinal}`;
 
-export const isPlaceholder = (id: string): boolean => id.includes('PLACEHOLDER');
+export const isPlaceholderSlackId = (id: string): boolean => id.includes('PLACEHOLDER');
 
 /** An id in muster.yaml, with the path of its key. */
 export interface ConfiguredSlackId {
-  readonly path: readonly (string | number)[];
+  readonly keyPath: readonly (string | number)[];
   readonly id: string;
 }
 
-export function findPlaceholders({ slack, people }: Config): readonly ConfiguredSlackId[] {
+export function findPlaceholderSlackIds({ slack, people }: Config): readonly ConfiguredSlackId[] {
   return [
-    ...Object.entries(slack).map(([key, id = '']) => ({ path: ['slack', key], id })),
+    ...Object.entries(slack).map(([key, id = '']) => ({ keyPath: ['slack', key], id })),
     ...Object.entries(people).flatMap(([key, person]) =>
-      person.slack.map((id, index) => ({ path: ['people', key, 'slack', index], id })),
+      person.slack.map((id, index) => ({ keyPath: ['people', key, 'slack', index], id })),
     ),
-  ].filter(({ id }) => isPlaceholder(id));
+  ].filter(({ id }) => isPlaceholderSlackId(id));
 }
 
 /** Returns a key as messages name it: `people.ana.slack`. */
-export const formatSlackIdKey = ({ path }: ConfiguredSlackId): string => path.slice(0, 3).join('.');
+export const formatSlackIdKey = ({ keyPath }: ConfiguredSlackId): string => keyPath.slice(0, 3).join('.');

@@ -77,15 +77,15 @@ function parseCount(name: string, input: string, max: number): number {
   throw new UsageError(`--${name} takes a whole number from 1 to ${max}, not '${input}'`);
 }
 
-function summarizeDetections(loss: string, detections: readonly Detection[]): DetectionTimes {
+function summarizeDetections(lossName: string, detections: readonly Detection[]): DetectionTimes {
   const detectionTimes_s = detections
-    .filter((detection) => detection.loss === loss)
+    .filter((detection) => detection.loss === lossName)
     .map(({ told_s }) => told_s ?? Number.POSITIVE_INFINITY);
   const sortedTimes_s = detectionTimes_s.toSorted((a, b) => a - b);
   const finiteOrNull = (value_s: number | undefined): number | null =>
     Number.isFinite(value_s) ? (value_s ?? null) : null;
   return {
-    loss,
+    loss: lossName,
     p50_s: finiteOrNull(sortedTimes_s[Math.floor((sortedTimes_s.length - 1) / 2)]),
     worst_s: finiteOrNull(sortedTimes_s.at(-1)),
   };
@@ -94,7 +94,7 @@ function summarizeDetections(loss: string, detections: readonly Detection[]): De
 function formatDetectionReport({ application, losses, detections, quiet }: DetectionReport): string {
   const formatSeconds = (value_s: number | null): string =>
     (value_s === null ? 'not told' : `${value_s} s`).padStart(9);
-  const lines = losses.map(({ loss, p50_s, worst_s }) => {
+  const lossLines = losses.map(({ loss, p50_s, worst_s }) => {
     const { says = '' } = LOSSES.find(({ name }) => name === loss) ?? {};
     return `  ${loss.padEnd(18)} ${formatSeconds(p50_s)} ${formatSeconds(worst_s)}   ${says}`;
   });
@@ -105,7 +105,7 @@ function formatDetectionReport({ application, losses, detections, quiet }: Detec
     `SIMULATED: from a loss in ${application}'s home to the message in the channel, ${detections.length / losses.length} seeds each`,
     '',
     `  ${'loss'.padEnd(18)} ${'half by'.padStart(9)} ${'all by'.padStart(9)}`,
-    ...lines,
+    ...lossLines,
     '',
     `${quiet.falseAlarms.length} false alarms in ${formatCount(quiet.days, 'day')} with ${quiet.blips} blips`,
     ...falseAlarmLines,

@@ -93,8 +93,8 @@ export async function rehearseCommand(args: readonly string[]): Promise<number> 
       return 0;
     }
     const json = values.json === true;
-    const wantsPace = args.length === 0 || values.pace === true;
-    const isPaced = !json && values['no-pace'] !== true && process.stdout.isTTY === true && wantsPace;
+    const wantsLiveView = args.length === 0 || values.pace === true;
+    const isPaced = !json && values['no-pace'] !== true && process.stdout.isTTY === true && wantsLiveView;
     const transport = values.wire === true ? 'wire' : 'direct';
     const selectedScenarios = isAll
       ? listScenarioPerApplication(config, positionals, values.scenario)
@@ -194,8 +194,12 @@ const isRehearsableKind = (kind: string): kind is keyof typeof SCENARIOS_BY_KIND
  * Returns the scenarios that can be played: all of them with the example, and those for any application with another
  * file.
  */
-function listScenarios(config: Config, [kind, extra]: readonly string[], app: string | undefined): readonly Scenario[] {
-  if (extra !== undefined) throw new UsageError(`unexpected argument '${extra}'`);
+function listScenarios(
+  config: Config,
+  [kind, extraArg]: readonly string[],
+  app: string | undefined,
+): readonly Scenario[] {
+  if (extraArg !== undefined) throw new UsageError(`unexpected argument '${extraArg}'`);
   if (kind !== undefined && !isRehearsableKind(kind)) {
     throw new UsageError(`'${kind}' cannot be rehearsed, only ${Object.keys(SCENARIOS_BY_KIND).join(', ')}`);
   }

@@ -162,9 +162,9 @@ export async function connectToMuster({
 }: ConnectOptions): Promise<MusterConnection> {
   const givenUrl =
     url === undefined ? undefined : requireWebUrl('--url', url, 'https://abc.lambda-url.us-west-2.on.aws/');
-  const region = regionFlag ?? parseUrlRegion(url) ?? (await readConfiguredRegion(config));
+  const region = regionFlag ?? parseUrlRegion(url) ?? (await readStandbyRegion(config));
   const lambda = new LambdaClient(createCliClientConfig(region));
-  let skew_ms = 0;
+  let clockSkew_ms = 0;
   return {
     url: givenUrl ?? new URL(await readFunctionUrl(lambda, region, functionName(prefix, 'api'))),
     region,
@@ -179,7 +179,7 @@ export async function connectToMuster({
         );
       }
     },
-    now_ms: () => Date.now() + skew_ms,
+    now_ms: () => Date.now() + clockSkew_ms,
     sleep: (delay_ms) => new Promise((resolve) => setTimeout(resolve, delay_ms)),
     newId: () => randomUUID(),
     send: async ({ url: target, ...request }) => {
@@ -187,7 +187,7 @@ export async function connectToMuster({
       // Signatures follow the server's clock, as those of the AWS SDKs do. A fast sandbox is far ahead of this machine.
       const serverAhead_ms = Date.parse(answer.headers.get('date') ?? '') - Date.now();
       if (!Number.isNaN(serverAhead_ms))
-        skew_ms = Math.abs(serverAhead_ms) < TOLERATED_CLOCK_SKEW_MS ? 0 : serverAhead_ms;
+        clockSkew_ms = Math.abs(serverAhead_ms) < TOLERATED_CLOCK_SKEW_MS ? 0 : serverAhead_ms;
       return { status: answer.status, text: await answer.text() };
     },
   };
@@ -198,7 +198,7 @@ const parseUrlRegion = (url: string | undefined): string | undefined =>
   /\.lambda-url\.([a-z0-9-]+)\.on\.aws/.exec(url ?? '')?.[1];
 
 /** Muster runs in the standby region, which all applications share (core/config/rules.ts). */
-async function readConfiguredRegion(file = 'muster.yaml'): Promise<string> {
+async function readStandbyRegion(file = 'muster.yaml'): Promise<string> {
   if (!(await exists(file)))
     throw new UsageError(`there is no ${file} here: say where Muster runs, such as --region us-west-2`);
   const [app] = Object.values((await readConfig(file)).applications);
@@ -211,7 +211,7 @@ async function readFunctionUrl(lambda: LambdaClient, region: string, name: strin
     const { FunctionUrl = '' } = await lambda.send(new GetFunctionUrlConfigCommand({ FunctionName: name }));
     return FunctionUrl;
   } catch (error) {
-    const why = `the URL of ${name} in ${region} was not found (${describeAwsError(error).text})`;
-    throw new RemoteCommandError(`${why}: sign in to Muster's account, or name it with --url`, 'refused', error);
+    const problem = `the URL of ${name} in ${region} was not found (${describeAwsError(error).text})`;
+    throw new RemoteCommandError(`${problem}: sign in to Muster's account, or name it with --url`, 'refused', error);
   }
 }

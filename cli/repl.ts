@@ -26,22 +26,23 @@ interface Button {
 export async function runRepl(world: World): Promise<void> {
   const terminal = openTerminal('sandbox');
   const slackIdsByPerson = new Map(Object.entries(world.config.people).map(([id, { slack }]) => [id, slack[0] ?? '']));
-  let [[name, account] = ['', '']] = slackIdsByPerson;
+  let [[personId, slackUserId] = ['', '']] = slackIdsByPerson;
   const printedTextsByTs = new Map<string, string>();
   let buttons: readonly Button[] = [];
   console.log(withSlashCommand(HELP, world.config.slack.command));
   for (;;) {
-    const person = world.person(account);
+    const person = world.person(slackUserId);
     buttons = printNewMessages(person, printedTextsByTs, buttons);
-    const line = (await terminal.prompt(`\n${name}> `))?.trim();
+    const line = (await terminal.prompt(`\n${personId}> `))?.trim();
     if (line === undefined || line === 'quit') return terminal.close();
-    const [word = '', ...inputArgs] = line.split(' ');
-    const otherAccount = slackIdsByPerson.get(inputArgs[0] ?? '');
+    const [commandWord = '', ...inputArgs] = line.split(' ');
+    const requestedSlackUserId = slackIdsByPerson.get(inputArgs[0] ?? '');
     try {
-      if (word === 'as' && otherAccount !== undefined) [name, account] = [inputArgs[0] ?? '', otherAccount];
-      else if (word === 'as') console.log(`There are ${[...slackIdsByPerson.keys()].join(', ')}.`);
-      else if (word === 'lose') world.lose(inputArgs[0] ?? '');
-      else if (word === 'wake') world.wake(inputArgs[0] ?? '');
+      if (commandWord === 'as' && requestedSlackUserId !== undefined)
+        [personId, slackUserId] = [inputArgs[0] ?? '', requestedSlackUserId];
+      else if (commandWord === 'as') console.log(`There are ${[...slackIdsByPerson.keys()].join(', ')}.`);
+      else if (commandWord === 'lose') world.lose(inputArgs[0] ?? '');
+      else if (commandWord === 'wake') world.wake(inputArgs[0] ?? '');
       else if (line !== '')
         await runInput(person, line, buttons, terminal, (message) => !printedTextsByTs.has(message.ts));
     } catch (error) {

@@ -43,8 +43,8 @@ export function formatRehearsalReport(result: RehearsalResult, people: Config['p
     'Measured',
     ...(result.measured === null ? [] : [`  Muster     ${result.measured.says}`]),
     ...(result.kind === 'promote' ? formatPromoteFigures(result) : []),
-    ...(result.data ?? []).map(formatStore),
-    ...formatHomeFigures(result),
+    ...(result.data ?? []).map(formatStoreLossLine),
+    ...formatFailbackFigures(result),
     ...(result.isolation
       ? [`  isolation  ${result.isolation.result}; users failed for ${formatDuration(result.isolation.failed_s)}`]
       : []),
@@ -91,11 +91,11 @@ const formatPromoteFigures = (result: RehearsalResult): readonly string[] => [
 ];
 
 /** A store: what Muster reports, and what it lacks in truth. */
-const formatStore = (store: NonNullable<RehearsalResult['data']>[number]): string =>
+const formatStoreLossLine = (store: NonNullable<RehearsalResult['data']>[number]): string =>
   `  ${formatStoreName(store)}: Muster says ${formatStoreLoss(store)} (${store.how}); missing in truth: ${formatCount(store.missing, 'write')}${formatIfMeasured(' of ', store.trueLoss_s)}`;
 
 /** The lines of a failback: the downtime for users, the duration, and the location of every row. */
-function formatHomeFigures({ home, kind }: RehearsalResult): readonly string[] {
+function formatFailbackFigures({ home, kind }: RehearsalResult): readonly string[] {
   if (home === undefined) return [];
   const { rows } = home;
   return [
@@ -141,12 +141,12 @@ const formatIfMeasured = (prefix: string, value_s: number | null): string =>
 const replaceMentions = (text: string, people: Config['people']): string =>
   text.replace(
     /<(?:@|!subteam\^)(\w+)>/g,
-    (_, account: string) => `@${Object.values(people).find(({ slack }) => slack.includes(account))?.name ?? account}`,
+    (_, slackId: string) => `@${Object.values(people).find(({ slack }) => slack.includes(slackId))?.name ?? slackId}`,
   );
 
 /** `+06:41` from zero, `+2:06:41` after two hours. */
-export function formatElapsedClock(at_s: number): string {
-  const rounded_s = Math.max(0, Math.round(at_s));
+export function formatElapsedClock(elapsed_s: number): string {
+  const rounded_s = Math.max(0, Math.round(elapsed_s));
   const padTwoDigits = (n: number): string => String(n).padStart(2, '0');
   const minutes = Math.floor(rounded_s / 60);
   const hours = minutes < 60 ? '' : `${Math.floor(minutes / 60)}:`;

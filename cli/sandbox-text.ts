@@ -6,18 +6,18 @@ export function formatSandboxHelp(world: World, ports: PortNumbers, speed: numbe
   const { config, slack } = world;
   const [firstAppName = ''] = Object.keys(config.applications);
   const app = config.applications[firstAppName];
-  const localUrl = (port: number): string => `http://127.0.0.1:${port}`;
-  const controlUrl = localUrl(ports.control);
+  const toLocalUrl = (port: number): string => `http://127.0.0.1:${port}`;
+  const controlUrl = toLocalUrl(ports.control);
   return [
     `The sandbox is open on 127.0.0.1; its clock runs ${speed === 1 ? 'in real time' : `at ${speed} times real time`}. Ctrl-C ends it.`,
     '',
     'AWS',
-    `  export AWS_ENDPOINT_URL=${localUrl(ports.aws)} AWS_ACCESS_KEY_ID=you AWS_SECRET_ACCESS_KEY=any`,
+    `  export AWS_ENDPOINT_URL=${toLocalUrl(ports.aws)} AWS_ACCESS_KEY_ID=you AWS_SECRET_ACCESS_KEY=any`,
     `  aws rds describe-global-clusters --region ${app?.standby ?? ''} --endpoint-url $AWS_ENDPOINT_URL`,
     '',
     'Slack',
-    `  Web API (slackApiUrl)   ${localUrl(ports.slack)}/api/      token ${slack.workspace.spec.botToken}`,
-    `  the app's request URL   ${localUrl(ports.requestUrl)}/          signing secret ${slack.workspace.spec.signingSecret}`,
+    `  Web API (slackApiUrl)   ${toLocalUrl(ports.slack)}/api/      token ${slack.workspace.spec.botToken}`,
+    `  the app's request URL   ${toLocalUrl(ports.requestUrl)}/          signing secret ${slack.workspace.spec.signingSecret}`,
     '',
     'DNS',
     `  dig @127.0.0.1 -p ${ports.dns} ${app?.traffic.record ?? ''}          what the resolver 1.1.1.1 answers`,
@@ -25,8 +25,8 @@ export function formatSandboxHelp(world: World, ports: PortNumbers, speed: numbe
     '',
     'Applications',
     ...Object.entries(ports.applications).flatMap(([name, { home, standby }]) => [
-      `  curl ${localUrl(home)}/healthz                   ${name} in ${config.applications[name]?.home}`,
-      `  curl -X POST ${localUrl(standby)}/muster/check-write    ${name} in ${config.applications[name]?.standby}`,
+      `  curl ${toLocalUrl(home)}/healthz                   ${name} in ${config.applications[name]?.home}`,
+      `  curl -X POST ${toLocalUrl(standby)}/muster/check-write    ${name} in ${config.applications[name]?.standby}`,
     ]),
     '',
     `By hand (curl ${controlUrl}/ lists all)`,

@@ -46,7 +46,7 @@ export const runSandbox = (args: readonly string[]): Promise<number> =>
       return 0;
     }
     const { world, open } = await openSandbox(options).catch(exitIfPortTaken);
-    const stopSignal = waitForSignal();
+    const stopSignal = waitForStopSignal();
     process.on('uncaughtException', reportDefect);
     const { speed, json, isInteractive } = options;
     console.log(
@@ -83,7 +83,7 @@ function reportDefect(error: Error): void {
 }
 
 /** The first signal ends the sandbox in order; a second one, if that should hang, at once. */
-function waitForSignal(): Promise<void> {
+function waitForStopSignal(): Promise<void> {
   return new Promise((resolve) => {
     for (const signal of ['SIGINT', 'SIGTERM'] as const) process.once(signal, () => resolve());
   });

@@ -1,14 +1,14 @@
 import { readAllPages } from './discover/reader.ts';
 import { createSlackCaller, type SlackCall, SlackUnavailableError } from './doctor/slack-api.ts';
-import { isPlaceholder } from './placeholders.ts';
+import { isPlaceholderSlackId } from './placeholders.ts';
 import { UsageError } from './usage.ts';
 
 /** First letters of Slack's ids: docs.slack.dev, "Identifiers". */
-const ID_PREFIXES = { team: 'T', app: 'A', channel: 'CG', person: 'UW' } as const;
-type SlackIdKind = keyof typeof ID_PREFIXES;
+const ID_FIRST_LETTERS = { team: 'T', app: 'A', channel: 'CG', person: 'UW' } as const;
+type SlackIdKind = keyof typeof ID_FIRST_LETTERS;
 
 export const isSlackId = (kind: SlackIdKind, text: string): boolean =>
-  new RegExp(`^[${ID_PREFIXES[kind]}](?=.*\\d)[A-Z0-9]{2,}$`).test(text);
+  new RegExp(`^[${ID_FIRST_LETTERS[kind]}](?=.*\\d)[A-Z0-9]{2,}$`).test(text);
 
 /**
  * Returns the id in a pasted link or mention, or undefined if the text is neither. Examples:
@@ -30,7 +30,7 @@ export function createSlackCallerFromEnv(): SlackCall | undefined {
 export async function resolveSlackId(
   kind: 'channel' | 'person',
   text: string,
-  team: string,
+  teamId: string,
   call: SlackCall | undefined = createSlackCallerFromEnv(),
 ): Promise<string> {
   const id = parsePastedId(kind, text) ?? text;
@@ -42,7 +42,10 @@ export async function resolveSlackId(
       `'${text}' is no id: paste ${linkDescription}. Names are looked up with SLACK_BOT_TOKEN set, or later by muster setup`,
     );
   }
-  const matches = findSlackEntries(await (kind === 'channel' ? listChannels : listWorkspaceMembers)(call, team), text);
+  const matches = findSlackEntries(
+    await (kind === 'channel' ? listSlackChannels : listWorkspaceMembers)(call, teamId),
+    text,
+  );
   const [entry, ...others] = matches;
   if (entry !== undefined && others.length === 0) return entry.id;
   if (entry === undefined) throw new UsageError(`Slack shows Muster's token no ${kind} '${text}'`);
@@ -77,18 +80,18 @@ export function findSlackEntries(list: readonly SlackDirectoryEntry[], text: str
     : list.filter(({ names }) => names.map(normalizeName).includes(name));
 }
 
-export async function listChannels(call: SlackCall, team: string): Promise<readonly SlackDirectoryEntry[]> {
+export async function listSlackChannels(call: SlackCall, teamId: string): Promise<readonly SlackDirectoryEntry[]> {
   const types = 'public_channel,private_channel';
   const channels = await listAll(call, 'conversations.list', 'channels', {
     types,
     exclude_archived: 'true',
-    ...toTeamArgument(team),
+    ...toTeamArgument(teamId),
   });
   return channels.map((data) => ({ id: String(data['id']), label: `#${data['name']}`, names: [data['name']], data }));
 }
 
-export async function listWorkspaceMembers(call: SlackCall, team: string): Promise<readonly SlackDirectoryEntry[]> {
-  const members = await listAll(call, 'users.list', 'members', toTeamArgument(team));
+export async function listWorkspaceMembers(call: SlackCall, teamId: string): Promise<readonly SlackDirectoryEntry[]> {
+  const members = await listAll(call, 'users.list', 'members', toTeamArgument(teamId));
   return members
     .filter((data) => data['deleted'] !== true && data['is_bot'] !== true)
     .map((data) => {
@@ -103,8 +106,8 @@ export async function listWorkspaceMembers(call: SlackCall, team: string): Promi
 }
 
 /** The token of an app that is installed in a whole organisation lists nothing without a workspace. */
-const toTeamArgument = (team: string): Readonly<Record<string, string>> =>
-  isPlaceholder(team) ? {} : { team_id: team };
+const toTeamArgument = (teamId: string): Readonly<Record<string, string>> =>
+  isPlaceholderSlackId(teamId) ? {} : { team_id: teamId };
 
 function listAll(call: SlackCall, method: string, itemsKey: string, args: Readonly<Record<string, string>>) {
   return readAllPages<SlackObject>(async (cursor) => {

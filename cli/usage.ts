@@ -22,18 +22,18 @@ export async function withUsageErrors(command: string, usage: string, run: () =>
   try {
     return await run();
   } catch (error) {
-    const why = describeUserError(error);
-    if (why === undefined) throw error;
-    return printUsageError(command, usage, why, error instanceof UsageError ? error.todo : undefined);
+    const problemText = describeUserError(error);
+    if (problemText === undefined) throw error;
+    return printUsageError(command, usage, problemText, error instanceof UsageError ? error.todo : undefined);
   }
 }
 
 /** Prints what is wrong and what to do, one line each, so that a typing error needs no manual. Returns the exit status. */
-function printUsageError(command: string, usage: string, why: string, todo: string | undefined): number {
-  const [, flag] = /^Unknown option '(--[^']+)'/.exec(why) ?? [];
+function printUsageError(command: string, usage: string, problemText: string, todo: string | undefined): number {
+  const [, flag] = /^Unknown option '(--[^']+)'/.exec(problemText) ?? [];
   const suggestion = flag && findNearestWord(flag, [...new Set(usage.match(/--[a-z][a-z-]*/g))]);
   // Node adds how to write an argument that begins with '-', which no command takes.
-  const shortReason = why.replace(/(Unknown option '[^']+')\. To specify .*/s, '$1');
+  const shortReason = problemText.replace(/(Unknown option '[^']+')\. To specify .*/s, '$1');
   console.error(`muster ${command}: ${shortReason}${suggestion ? `; did you mean '${suggestion}'?` : ''}`);
   console.error(todo ?? `'npx muster ${command} --help' shows its options.`);
   return 2;

@@ -82,9 +82,9 @@ async function postSigned(connection: MusterConnection, form: string): ReturnTyp
   try {
     return await connection.send({ method: 'POST', url, headers, body });
   } catch (error) {
-    const why = error instanceof Error ? error.message : String(error);
+    const errorMessage = error instanceof Error ? error.message : String(error);
     throw new RemoteCommandError(
-      `Muster in ${region} did not answer (${why}): check your network`,
+      `Muster in ${region} did not answer (${errorMessage}): check your network`,
       'unanswered',
       error,
     );
@@ -111,8 +111,11 @@ function parseResponse(status: number, text: string): CliResponse {
     throw new RemoteCommandError(toTerminalText(formatRefusal(body.refusal), false), 'refused');
   const reason = body.error ?? body.Message ?? body.message ?? `status ${status}`;
   if (status === 403) throw createForbiddenError(reason);
-  const kind = status === 400 ? 'refused' : 'unanswered';
-  throw new RemoteCommandError(`Muster failed (${reason}): look at \`npx muster status\` before you try again`, kind);
+  const failureKind = status === 400 ? 'refused' : 'unanswered';
+  throw new RemoteCommandError(
+    `Muster failed (${reason}): look at \`npx muster status\` before you try again`,
+    failureKind,
+  );
 }
 
 function createForbiddenError(reason: string): RemoteCommandError {

@@ -1,4 +1,4 @@
-import type { WatchData } from '../core/features/watch/watch.ts';
+import type { WatchCommandData } from '../core/features/watch/watch.ts';
 import { encodeCommandForm } from '../lambdas/slack/slack-forms.ts';
 import { type MusterConnection, RemoteCommandError, sendForm } from './connection.ts';
 import { toTerminalText } from './markup.ts';
@@ -8,7 +8,7 @@ const POLL_INTERVAL_MS = 2_000;
 /** A person may need this long to bring back a lost network or to renew an expired session. */
 const RECONNECT_TIMEOUT_MS = 30 * 60_000;
 
-export const isWatchData = (data: object | undefined): data is WatchData => data !== undefined && 'upTo' in data;
+export const isWatchData = (data: object | undefined): data is WatchCommandData => data !== undefined && 'upTo' in data;
 
 /**
  * Prints the events of an operation until it has ended. After a lost connection it resumes where it was, because each
@@ -18,7 +18,7 @@ export async function followOperation(
   connection: MusterConnection,
   terminal: Terminal,
   { json, watch }: RemoteCommandOptions,
-  initialProgress: WatchData,
+  initialProgress: WatchCommandData,
 ): Promise<number> {
   let progress = initialProgress;
   let lastSummary = '';
@@ -42,7 +42,7 @@ async function pollWithRetry(
   connection: MusterConnection,
   terminal: Terminal,
   commandText: string,
-): Promise<WatchData> {
+): Promise<WatchCommandData> {
   const deadline_ms = connection.now_ms() + RECONNECT_TIMEOUT_MS;
   for (let attempt = 1; ; attempt += 1) {
     try {

@@ -61,11 +61,11 @@ async function promptForInput(
   if (element.type === 'datepicker') return (await prompter.prompt(`${question} (such as 2026-11-20): `))?.trim();
   if (element.type === 'plain_text_input') return (await prompter.prompt(`${question}: `))?.trim();
   const { options, initial_option: initialOption } = element;
-  const lines = options.map(
+  const optionLines = options.map(
     ({ text, description }, index) =>
       `  ${index + 1}  ${text.text}${description === undefined ? '' : `: ${description.text}`}`,
   );
-  prompter.show([question, ...lines].join('\n'));
+  prompter.show([question, ...optionLines].join('\n'));
   const defaultNumber = options.findIndex(({ value }) => value === initialOption?.value) + 1;
   for (;;) {
     const input = await prompter.prompt(`Number [${defaultNumber}]: `);

@@ -76,10 +76,10 @@ async function submitModalAndFollow(
     const { answer } = response;
     if (answer === null) {
       const { operation = '' } = JSON.parse(metadata) as { readonly operation?: string };
-      const says = toTerminalText(response.said.join('\n'), false);
+      const responseText = toTerminalText(response.said.join('\n'), false);
       // While it watches, each line of JSON is a change of the operation.
-      if (options.json && options.watch) terminal.show(says);
-      else printResponse(terminal, { ...response, data: response.data ?? { operation, says } }, options);
+      if (options.json && options.watch) terminal.show(responseText);
+      else printResponse(terminal, { ...response, data: response.data ?? { operation, says: responseText } }, options);
       return options.watch
         ? await runRemoteCommand(connection, terminal, { ...options, text: `watch ${operation}` })
         : 0;

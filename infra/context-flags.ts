@@ -1,6 +1,6 @@
 import type { Stage } from 'aws-cdk-lib';
 import * as v from 'valibot';
-import { Deployment } from '../core/base/config/deployment.ts';
+import { DeploymentSchema } from '../core/base/config/deployment.ts';
 import type { Config } from '../core/base/config/schema.ts';
 import { InvalidConfigError } from './config-file.ts';
 
@@ -8,7 +8,7 @@ type DeploymentConfig = Config['deployment'];
 
 /** The flags `-c NAME=VALUE` of the first release, each with the key of `deployment` that came after it. */
 const DEPLOYMENT_CONTEXT_FLAGS = {
-  email: { key: 'alarmEmail', accepted: Deployment.entries.alarmEmail },
+  email: { key: 'alarmEmail', accepted: DeploymentSchema.entries.alarmEmail },
   // Any text that leads people to it, as it always was.
   runbook: { key: 'runbookUrl', accepted: v.string() },
   warm: {
@@ -27,10 +27,10 @@ export function getContextFlag(app: Stage, name: string): string | undefined {
 }
 
 /**
- * `deployment` of muster.yaml, with what the flags say instead. Each flag is reported on the standard error. Throws InvalidConfigError if
+ * `deploymentConfig` of muster.yaml, with what the flags say instead. Each flag is reported on the standard error. Throws InvalidConfigError if
  * a flag has a value that its key cannot have.
  */
-export function applyContextFlags(app: Stage, deployment: DeploymentConfig): DeploymentConfig {
+export function applyContextFlags(app: Stage, deploymentConfig: DeploymentConfig): DeploymentConfig {
   const overrides = Object.entries(DEPLOYMENT_CONTEXT_FLAGS).flatMap(([name, { key, accepted }]) => {
     const input = getContextFlag(app, name);
     if (input === undefined) return [];
@@ -41,5 +41,5 @@ export function applyContextFlags(app: Stage, deployment: DeploymentConfig): Dep
     );
     return [[key, parsed.output] as const];
   });
-  return { ...deployment, ...Object.fromEntries(overrides) };
+  return { ...deploymentConfig, ...Object.fromEntries(overrides) };
 }

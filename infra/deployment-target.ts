@@ -11,7 +11,7 @@ export interface DeploymentTarget {
   readonly prefix: string;
   /** The standby region of every application. */
   readonly region: string;
-  readonly config: Config;
+  readonly scopedConfig: Config;
   /** With the applications of every account: what the functions carry. */
   readonly allAccountsConfig: Config;
 }
@@ -19,17 +19,17 @@ export interface DeploymentTarget {
 /** The templates fit any partition and account: CloudFormation fills both in. */
 export const { PARTITION, ACCOUNT_ID } = Aws;
 
-export function createDeploymentTarget(config: Config, prefix: string): DeploymentTarget {
-  const region = Object.values(config.applications)[0]?.standby;
+export function createDeploymentTarget(scopedConfig: Config, prefix: string): DeploymentTarget {
+  const region = Object.values(scopedConfig.applications)[0]?.standby;
   if (region === undefined)
     throw new Error('muster.yaml describes no application: there is no standby region to deploy to');
-  return { prefix, region, config, allAccountsConfig: config };
+  return { prefix, region, scopedConfig, allAccountsConfig: scopedConfig };
 }
 
 /** The same deployment with the applications of one account only; `undefined`: of Muster's own. */
 export const scopeToAccount = (deployment: DeploymentTarget, account: string | undefined): DeploymentTarget => ({
   ...deployment,
-  config: filterConfigByAccount(deployment.config, account),
+  scopedConfig: filterConfigByAccount(deployment.scopedConfig, account),
 });
 
 export const functionName = (deployment: DeploymentTarget, name: string): string =>
@@ -68,4 +68,4 @@ export const getAuroraEventsTopicName = (deployment: DeploymentTarget): string =
 
 /** Every home region, each once, sorted. */
 export const listHomeRegions = (deployment: DeploymentTarget): readonly string[] =>
-  [...new Set(Object.values(deployment.config.applications).map((app) => app.home))].sort();
+  [...new Set(Object.values(deployment.scopedConfig.applications).map((app) => app.home))].sort();

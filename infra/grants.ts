@@ -4,18 +4,18 @@ import { STREAM_KINDS, type StreamKind } from '../core/base/streams.ts';
 import { hasArmedApplication } from '../core/engine/armed.ts';
 import { isStepId, type StepId } from '../core/engine/steps.ts';
 import { needsLease } from '../core/operations/concurrency.ts';
-import { AWAIT_CHECK_FUNCTION, type FunctionSpec, MAIN_FUNCTIONS } from '../core/operations/functions.ts';
+import { AWAIT_HEALTH_CHECK_FUNCTION, type FunctionSpec, MAIN_FUNCTIONS } from '../core/operations/functions.ts';
 import { isMoveShownOnlyByRouting } from '../core/plan/promoted.ts';
 import { type DeploymentTarget, functionRoleName, PARTITION, scopeToAccount } from './deployment-target.ts';
 import {
   allowComputeChecks,
   allowReadCapacity,
-  allowReadSchedules,
+  allowReadScheduledScaling,
   allowRestoreCapacity,
   allowSetCapacity,
   allowSuspendScaling,
 } from './grants/compute-kinds.ts';
-import { allowDatabases, allowReadDatabase, allowReadReplicationLag } from './grants/database-kinds.ts';
+import { allowDatabaseAccess, allowReadDatabase, allowReadReplicationLag } from './grants/database-kinds.ts';
 import { type Grant, grantIfAnyResource } from './grants/grant.ts';
 import { allowIsolationCheck } from './grants/isolation.ts';
 import {
@@ -31,17 +31,17 @@ import {
   allowReadTableStream,
   allowRelayAuroraEvents,
   allowSendTaskSuccess,
-  allowSendToDroppedQueue,
+  allowSendToDeadLetterQueue,
   allowStartExecutions,
   allowVerifyVotes,
   allowWriteArchive,
   allowWriteLogs,
   type MusterResourceArns,
 } from './grants/muster.ts';
-import { allowFindOwnFunctions, allowUndoOwnCapacity } from './grants/own-steps.ts';
+import { allowCheckOwnStepFunctions, allowUndoOwnCapacityStep } from './grants/own-steps.ts';
 import {
   createStepAppGrantBuilder,
-  getStepMusterGrants,
+  getStepMusterResourceGrants,
   listStepExtraStreams,
   needsVoteVerification,
 } from './grants/permissions.ts';
@@ -58,36 +58,35 @@ import {
   allowRemoveTestRecords,
   allowSwitchListeners,
 } from './grants/traffic.ts';
-import { allowTraffic } from './grants/traffic-kinds.ts';
+import { allowTrafficAccess } from './grants/traffic-kinds.ts';
 import { allowEnableWorkerRules, allowStopWorkers } from './grants/workers.ts';
 
 /**
  * The rights of each function. Only this table grants rights. Synth refuses a function of core/operations/functions.ts
  * without a line here. test/infra/privilege.slow.test.ts checks that each right is needed.
  */
-type GrantBuilder = (deployment: DeploymentTarget, ownArns: MusterResourceArns) => readonly Grant[];
+type GrantBuilder = (deployment: DeploymentTarget, musterArns: MusterResourceArns) => readonly Grant[];
 
 type ApplicationGrantBuilder = (deployment: DeploymentTarget) => readonly Grant[];
 /** The rights to check an application from outside, in both regions. */
 const allowObserveApplications: ApplicationGrantBuilder = (deployment) => [
   ...allowReadCapacity(deployment, SIDES),
-  ...allowReadSchedules(deployment, SIDES),
+  ...allowReadScheduledScaling(deployment, SIDES),
   ...allowReadRecords(deployment),
   ...allowReadListeners(deployment),
-  ...allowTraffic(['readPin', 'readStatus'])(deployment),
-  ...allowTraffic(['readSwitch'], isMoveShownOnlyByRouting)(deployment),
+  ...allowTrafficAccess(['readPin', 'readStatus'])(deployment),
+  ...allowTrafficAccess(['readSwitch'], isMoveShownOnlyByRouting)(deployment),
   ...allowReadDatabase(deployment, SIDES),
   ...allowReadTables(deployment, SIDES),
   ...allowReadBucketReplication(deployment, SIDES),
-  ...allowDatabases('list')(deployment),
+  ...allowDatabaseAccess('list')(deployment),
 ];
 
 /** An operation is computed from these. */
 const OPERATION_STREAMS: readonly StreamKind[] = ['op', 'vote', 'abort'];
 
-/** The facts behind the vote `armed`. */
-const listArmedStreams = ({ config }: DeploymentTarget): readonly StreamKind[] =>
-  hasArmedApplication(config) ? ['lock', 'ready', 'placement'] : [];
+const listStreamsForArmedVote = ({ scopedConfig }: DeploymentTarget): readonly StreamKind[] =>
+  hasArmedApplication(scopedConfig) ? ['lock', 'ready', 'placement'] : [];
 
 /**
  * Every step reads its operation, appends to it, and takes its place before or after an abort; the rest are the rights
@@ -95,10 +94,10 @@ const listArmedStreams = ({ config }: DeploymentTarget): readonly StreamKind[] =
  */
 const createStepGrantBuilder = (id: StepId): GrantBuilder => {
   const readableStreams = [...OPERATION_STREAMS, ...listStepExtraStreams(id)];
-  return (deployment, ownArns) => [
-    ...allowLedger(deployment, ownArns, readableStreams, ['op', 'abort']),
-    ...(needsVoteVerification(id) ? allowVerifyVotes(ownArns) : []),
-    ...getStepMusterGrants(id, deployment, ownArns),
+  return (deployment, musterArns) => [
+    ...allowLedger(deployment, musterArns, readableStreams, ['op', 'abort']),
+    ...(needsVoteVerification(id) ? allowVerifyVotes(musterArns) : []),
+    ...getStepMusterResourceGrants(id, deployment, musterArns),
   ];
 };
 
@@ -106,33 +105,33 @@ const createStepGrantBuilder = (id: StepId): GrantBuilder => {
 const allowRollback: ApplicationGrantBuilder = (deployment) => [
   ...allowStopWorkers(deployment, SIDES),
   ...allowEnableWorkerRules(deployment),
-  ...allowTraffic(['routeHome'])(deployment),
+  ...allowTrafficAccess(['routeHome'])(deployment),
 ];
 
 const APPLICATION_GRANTS: Readonly<Record<string, ApplicationGrantBuilder>> = {
   command: allowObserveApplications,
   watch: (deployment) => [
     ...allowReadNonDatabasePlacement(deployment),
-    ...allowDatabases('list', 'readInstances')(deployment),
+    ...allowDatabaseAccess('list', 'readInstances')(deployment),
     ...allowReadReplicationLag(deployment),
     ...allowReadTables(deployment, ['standby']),
     ...allowReadBucketReplication(deployment, ['standby']),
   ],
   readiness: (deployment) => [
     ...allowReadinessChecks(deployment),
-    ...allowDatabases('check')(deployment),
-    ...allowFindOwnFunctions(deployment),
+    ...allowDatabaseAccess('check')(deployment),
+    ...allowCheckOwnStepFunctions(deployment),
     ...allowIsolationCheck(deployment),
-    ...allowDatabases('checkInstance')(deployment),
-    ...allowTraffic(['check'])(deployment),
+    ...allowDatabaseAccess('checkInstance')(deployment),
+    ...allowTrafficAccess(['check'])(deployment),
     ...allowComputeChecks(deployment, SIDES),
     ...allowReadStoreLags(deployment),
   ],
   reconciler: (deployment) => [
     ...allowReadPlacement(deployment),
     ...allowReadCapacity(deployment, SIDES),
-    ...allowDatabases('rescue')(deployment, ['home']),
-    ...allowDatabases('addInstance', 'deleteInstance')(deployment),
+    ...allowDatabaseAccess('rescue')(deployment, ['home']),
+    ...allowDatabaseAccess('addInstance', 'deleteInstance')(deployment),
     ...allowSetCapacity(deployment, SIDES),
     ...allowSuspendScaling(deployment, SIDES),
     ...allowReadBlockRules(deployment, ['home']),
@@ -140,8 +139,8 @@ const APPLICATION_GRANTS: Readonly<Record<string, ApplicationGrantBuilder>> = {
     ...allowDeleteBlockRules(deployment, ['home']),
     ...allowSwitchListeners(deployment),
     ...allowRollback(deployment),
-    ...allowUndoOwnCapacity(deployment),
-    ...allowTraffic(['readPin', 'pin'])(deployment),
+    ...allowUndoOwnCapacityStep(deployment),
+    ...allowTrafficAccess(['readPin', 'pin'])(deployment),
     ...allowRemoveTestRecords(deployment),
   ],
   released: (deployment) => [
@@ -156,9 +155,9 @@ const APPLICATION_GRANTS: Readonly<Record<string, ApplicationGrantBuilder>> = {
 
 const FUNCTION_GRANTS: Readonly<Record<string, GrantBuilder>> = {
   // Open to the internet: it may hand a request over and read what proves that Slack sent it. Nothing else.
-  slack: (deployment, ownArns) => [
+  slack: (deployment, musterArns) => [
     ...allowInvoke(deployment, 'command', 'approve'),
-    ...allowReadSecrets(ownArns, 'signing', 'botToken', 'selfTest'),
+    ...allowReadSecrets(musterArns, 'signing', 'botToken', 'selfTest'),
   ],
   // Every principal with the right to call its URL reaches this function. It may only hand a request over.
   api: (deployment) => allowInvoke(deployment, 'command', 'approve'),
@@ -167,12 +166,12 @@ const FUNCTION_GRANTS: Readonly<Record<string, GrantBuilder>> = {
     ...allowInvoke(deployment, 'watch'),
     { sid: 'Secrets', actions: ['secretsmanager:GetSecretValue'], resources: [webhookSecretArn] },
   ],
-  command: (deployment, ownArns) => [
-    ...allowReadSecrets(ownArns, 'signing', 'botToken', 'selfTest'),
+  command: (deployment, musterArns) => [
+    ...allowReadSecrets(musterArns, 'signing', 'botToken', 'selfTest'),
     ...allowInvoke(deployment, 'approve'),
     ...allowLedger(
       deployment,
-      ownArns,
+      musterArns,
       ['app', 'drill', 'lock', 'ready', 'watch', 'placement', ...OPERATION_STREAMS, 'view'],
       ['app', 'drill', 'lock', 'op'],
     ),
@@ -180,68 +179,73 @@ const FUNCTION_GRANTS: Readonly<Record<string, GrantBuilder>> = {
     ...allowDescribeExecutions(deployment),
   ],
   // The only one that may write votes; beside them it may append an abort, before or after the point of no return.
-  approve: (deployment, ownArns) => [
-    ...allowReadSecrets(ownArns, 'signing', 'botToken', 'selfTest'),
+  approve: (deployment, musterArns) => [
+    ...allowReadSecrets(musterArns, 'signing', 'botToken', 'selfTest'),
     // The lock tells which operation `/dr abort <application>` means.
     ...allowLedger(
       deployment,
-      ownArns,
-      ['app', ...listArmedStreams(deployment), ...OPERATION_STREAMS],
+      musterArns,
+      ['app', ...listStreamsForArmedVote(deployment), ...OPERATION_STREAMS],
       ['vote', 'abort'],
     ),
     ...allowSendTaskSuccess(),
   ],
   // It posts to Slack, and cannot pose as Slack: it may not read what proves that a request is Slack's.
-  notify: (deployment, ownArns) => [
-    ...allowReadSecrets(ownArns, 'botToken'),
+  notify: (deployment, musterArns) => [
+    ...allowReadSecrets(musterArns, 'botToken'),
     // A report compares with earlier runs, and has the findings; what a drill showed by itself is written down with it.
-    ...allowLedger(deployment, ownArns, ['app', 'drill', ...OPERATION_STREAMS, 'view'], ['view', 'drill']),
-    ...(hasArmedApplication(deployment.config) ? allowPagePeople(deployment) : []),
-    ...allowReadTableStream(ownArns),
+    ...allowLedger(deployment, musterArns, ['app', 'drill', ...OPERATION_STREAMS, 'view'], ['view', 'drill']),
+    ...(hasArmedApplication(deployment.scopedConfig) ? allowPagePeople(deployment) : []),
+    ...allowReadTableStream(musterArns),
   ],
-  reminders: (deployment, ownArns) => [
-    ...allowReadSecrets(ownArns, 'botToken'),
-    ...allowLedger(deployment, ownArns, ['app', 'drill', 'lock', ...OPERATION_STREAMS], ['drill']),
+  reminders: (deployment, musterArns) => [
+    ...allowReadSecrets(musterArns, 'botToken'),
+    ...allowLedger(deployment, musterArns, ['app', 'drill', 'lock', ...OPERATION_STREAMS], ['drill']),
   ],
-  crashed: (deployment, ownArns) => allowLedger(deployment, ownArns, OPERATION_STREAMS, ['op']),
-  undelivered: (_, ownArns) => allowReadSecrets(ownArns, 'signing', 'botToken'),
+  crashed: (deployment, musterArns) => allowLedger(deployment, musterArns, OPERATION_STREAMS, ['op']),
+  undelivered: (_, musterArns) => allowReadSecrets(musterArns, 'signing', 'botToken'),
   // It plays a person at the front door, and may read in the ledger what becomes of the request.
-  'self-test': (deployment, ownArns) => [
-    ...allowReadSecrets(ownArns, 'selfTest'),
-    ...allowLedger(deployment, ownArns, OPERATION_STREAMS, []),
+  'self-test': (deployment, musterArns) => [
+    ...allowReadSecrets(musterArns, 'selfTest'),
+    ...allowLedger(deployment, musterArns, OPERATION_STREAMS, []),
   ],
   // The reconciler works without a request: on dead executions, an unfenced home, and pre-warmed capacity.
-  reconciler: (deployment, ownArns) => [
-    ...allowLedger(deployment, ownArns, ['app', 'placement', 'shape', ...OPERATION_STREAMS, 'view'], ['op', 'shape']),
+  reconciler: (deployment, musterArns) => [
+    ...allowLedger(
+      deployment,
+      musterArns,
+      ['app', 'placement', 'shape', ...OPERATION_STREAMS, 'view'],
+      ['op', 'shape'],
+    ),
     ...allowStartExecutions(deployment),
     ...allowDescribeExecutions(deployment),
     ...allowInvoke(deployment, 'notify', 'readiness'),
   ],
   // The watch checks applications from outside, records news and notifies people. It cannot vote. It may ask
   // `command` for a promote only if an application is armed.
-  watch: (deployment, ownArns) => [
-    ...allowReadSecrets(ownArns, 'botToken'),
-    ...allowLedger(deployment, ownArns, ['app', 'watch', 'placement', ...OPERATION_STREAMS], ['watch', 'placement']),
+  watch: (deployment, musterArns) => [
+    ...allowReadSecrets(musterArns, 'botToken'),
+    ...allowLedger(deployment, musterArns, ['app', 'watch', 'placement', ...OPERATION_STREAMS], ['watch', 'placement']),
     ...allowInvokeIfArmed(deployment, 'command'),
     ...allowPagePeople(deployment),
   ],
   // Readiness checks everything that an application needs, records the result, and notifies people of changes.
-  readiness: (deployment, ownArns) => [
-    ...allowReadSecrets(ownArns, 'botToken'),
-    ...allowLedger(deployment, ownArns, ['app', 'ready', ...OPERATION_STREAMS], ['ready']),
+  readiness: (deployment, musterArns) => [
+    ...allowReadSecrets(musterArns, 'botToken'),
+    ...allowLedger(deployment, musterArns, ['app', 'ready', ...OPERATION_STREAMS], ['ready']),
     ...allowListExecutions(deployment),
   ],
-  released: (deployment, ownArns) => allowLedger(deployment, ownArns, ['app', ...OPERATION_STREAMS], ['op']),
+  released: (deployment, musterArns) => allowLedger(deployment, musterArns, ['app', ...OPERATION_STREAMS], ['op']),
   // It compares the ends of all streams with what it kept of them.
-  archive: (deployment, ownArns) => [
-    ...allowLedger(deployment, ownArns, STREAM_KINDS, [], { canReadByKey: false }),
-    ...allowReadTableStream(ownArns),
-    ...allowWriteArchive(ownArns),
+  archive: (deployment, musterArns) => [
+    ...allowLedger(deployment, musterArns, STREAM_KINDS, [], { canReadByKey: false }),
+    ...allowReadTableStream(musterArns),
+    ...allowWriteArchive(musterArns),
     ...allowExportRunbooks(deployment),
   ],
   // It sees what runs, and writes into its thread that it was overridden.
-  'deploy-guard': (deployment, ownArns) => [
-    ...allowLedger(deployment, ownArns, ['app', ...OPERATION_STREAMS], ['op']),
+  'deploy-guard': (deployment, musterArns) => [
+    ...allowLedger(deployment, musterArns, ['app', ...OPERATION_STREAMS], ['op']),
     ...allowListExecutions(deployment),
   ],
   relay: allowRelayAuroraEvents,
@@ -257,12 +261,12 @@ export const TABLE_STREAM_READERS = ['notify', 'archive'] as const;
 function allowFailureDestination(
   spec: FunctionSpec,
   deployment: DeploymentTarget,
-  ownArns: MusterResourceArns,
+  musterArns: MusterResourceArns,
 ): readonly Grant[] {
   if (spec.onFailure !== undefined)
     return [{ ...requireSingleGrant(allowInvoke(deployment, spec.onFailure)), sid: 'GivenUp' }];
   return isAsynchronous(spec) || TABLE_STREAM_READERS.some((name) => name === spec.name)
-    ? allowSendToDroppedQueue(ownArns)
+    ? allowSendToDeadLetterQueue(musterArns)
     : [];
 }
 
@@ -282,25 +286,25 @@ export const isAsynchronous = (spec: FunctionSpec): boolean =>
 export function getFunctionGrants(
   spec: FunctionSpec,
   deployment: DeploymentTarget,
-  ownArns: MusterResourceArns,
+  musterArns: MusterResourceArns,
 ): readonly Grant[] {
   const { name } = spec;
-  const step = parseStepFunctionName(name);
-  const buildGrants = step !== undefined ? createStepGrantBuilder(step) : FUNCTION_GRANTS[name];
+  const stepId = parseStepIdFromFunctionName(name);
+  const buildGrants = stepId !== undefined ? createStepGrantBuilder(stepId) : FUNCTION_GRANTS[name];
   if (buildGrants === undefined) throw new Error(`infra/grants.ts says nothing of the function ${name}`);
   return [
     ...allowWriteLogs(deployment, name),
-    ...buildGrants(deployment, ownArns),
+    ...buildGrants(deployment, musterArns),
     ...getApplicationGrants(name, scopeToAccount(deployment, undefined)),
-    ...allowAssumeRoles(name, deployment),
-    ...allowFailureDestination(spec, deployment, ownArns),
-    ...(needsLease(spec, deployment.config) ? allowLease(deployment, name) : []),
+    ...allowAssumeCrossAccountRoles(name, deployment),
+    ...allowFailureDestination(spec, deployment, musterArns),
+    ...(needsLease(spec, deployment.scopedConfig) ? allowLease(deployment, name) : []),
   ];
 }
 
 function getApplicationGrants(name: string, deployment: DeploymentTarget): readonly Grant[] {
-  const step = parseStepFunctionName(name);
-  const buildGrants = step !== undefined ? createStepAppGrantBuilder(step) : APPLICATION_GRANTS[name];
+  const stepId = parseStepIdFromFunctionName(name);
+  const buildGrants = stepId !== undefined ? createStepAppGrantBuilder(stepId) : APPLICATION_GRANTS[name];
   return buildGrants?.(deployment) ?? [];
 }
 
@@ -312,8 +316,8 @@ export const getCrossAccountGrants = (name: string, deployment: DeploymentTarget
   getApplicationGrants(name, scopeToAccount(deployment, account));
 
 /** Only where there is such a role (stacks/access-stack.ts). */
-function allowAssumeRoles(name: string, deployment: DeploymentTarget): readonly Grant[] {
-  const accounts = listOtherAccounts(deployment.config).filter(
+function allowAssumeCrossAccountRoles(name: string, deployment: DeploymentTarget): readonly Grant[] {
+  const accounts = listOtherAccounts(deployment.scopedConfig).filter(
     ({ id }) => getCrossAccountGrants(name, deployment, id).length > 0,
   );
   return grantIfAnyResource({
@@ -329,15 +333,18 @@ function requireSingleGrant(grants: readonly Grant[]): Grant {
   return grant;
 }
 
-function parseStepFunctionName(name: string): StepId | undefined {
+function parseStepIdFromFunctionName(name: string): StepId | undefined {
   const id = /^step-(.+)$/.exec(name)?.[1];
   return id !== undefined && isStepId(id) ? id : undefined;
 }
 
 /** A state machine calls the functions that its definition names, and writes its log. */
-export function getMachineGrants(deployment: DeploymentTarget, functions: readonly string[]): readonly Grant[] {
+export function getMachineGrants(
+  deployment: DeploymentTarget,
+  invokedFunctionNames: readonly string[],
+): readonly Grant[] {
   return [
-    ...allowInvoke(deployment, ...functions),
+    ...allowInvoke(deployment, ...invokedFunctionNames),
     {
       sid: 'Logs',
       actions: [
@@ -370,6 +377,6 @@ export function getFlagEndpointGrants(
 }
 
 export const getAwaitCheckGrants = (deployment: DeploymentTarget): readonly Grant[] => [
-  ...allowWriteLogs(deployment, AWAIT_CHECK_FUNCTION.name),
+  ...allowWriteLogs(deployment, AWAIT_HEALTH_CHECK_FUNCTION.name),
   ...allowAwaitHealthChecks(),
 ];

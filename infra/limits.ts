@@ -42,13 +42,13 @@ export function requireWithinTemplateLimits(stacks: readonly SynthesizedStack[])
 
 /** Returns why CloudFormation or IAM would refuse a stack, or undefined if the stack is within the limits. */
 export function findTemplateLimitProblem(stackName: string, template: string): string | undefined {
-  const why = findExceededLimit(
+  const exceededLimit = findExceededLimit(
     (JSON.parse(template) as { Resources: Resources }).Resources,
     Buffer.byteLength(template),
   );
-  return why === undefined
+  return exceededLimit === undefined
     ? undefined
-    : `the stack ${stackName} ${why}: describe fewer applications in this muster.yaml, and deploy another Muster for the others from another account`;
+    : `the stack ${stackName} ${exceededLimit}: describe fewer applications in this muster.yaml, and deploy another Muster for the others from another account`;
 }
 
 function findExceededLimit(resources: Resources, template_bytes: number): string | undefined {
@@ -56,10 +56,10 @@ function findExceededLimit(resources: Resources, template_bytes: number): string
   if (ids.length > MAX_RESOURCES) return `has ${ids.length} resources, and CloudFormation takes ${MAX_RESOURCES}`;
   if (template_bytes > MAX_TEMPLATE_BYTES)
     return `is ${template_bytes} bytes long, and CloudFormation takes ${MAX_TEMPLATE_BYTES}`;
-  const overfullRoleId = ids.find((id) => countManagedPolicies(resources, id) > MAX_MANAGED_POLICIES);
-  return overfullRoleId === undefined
+  const roleIdOverPolicyLimit = ids.find((id) => countManagedPolicies(resources, id) > MAX_MANAGED_POLICIES);
+  return roleIdOverPolicyLimit === undefined
     ? undefined
-    : `gives the role ${overfullRoleId} ${countManagedPolicies(resources, overfullRoleId)} managed policies, and IAM takes ${MAX_MANAGED_POLICIES}`;
+    : `gives the role ${roleIdOverPolicyLimit} ${countManagedPolicies(resources, roleIdOverPolicyLimit)} managed policies, and IAM takes ${MAX_MANAGED_POLICIES}`;
 }
 
 /**

@@ -2,7 +2,7 @@ import { App, type AppProps, type Environment, type Stack, type Stage, Tags } fr
 import { getAccessStackName, listOtherAccounts } from '../core/base/access.ts';
 import type { Config } from '../core/base/config/schema.ts';
 import { DEFAULT_PREFIX } from '../core/base/names.ts';
-import { listStopApplications } from '../core/traffic/stop/rules.ts';
+import { listStopStrategyApplications } from '../core/traffic/stop/rules.ts';
 import { applyContextFlags, getContextFlag } from './context-flags.ts';
 import { createDeploymentTarget, type DeploymentTarget, listHomeRegions, scopeToAccount } from './deployment-target.ts';
 import { AccessStack } from './stacks/access-stack.ts';
@@ -67,7 +67,7 @@ export function addMusterStacks(app: Stage, config: Config): MusterStacks {
     id: string,
     target: { readonly deployment: DeploymentTarget; readonly env: Environment },
   ): StopStack | undefined =>
-    listStopApplications(target.deployment.config).length === 0
+    listStopStrategyApplications(target.deployment.scopedConfig).length === 0
       ? undefined
       : new StopStack(app, id, {
           stackName: `${deployment.prefix}-stop`,

@@ -2,7 +2,7 @@ import { mkdir, readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { build, type BuildOptions as EsbuildOptions, type Metafile, type Plugin } from 'esbuild';
 import type { Config } from '../core/base/config/schema.ts';
-import { BUNDLES } from '../core/operations/functions.ts';
+import { LAMBDA_BUNDLES } from '../core/operations/functions.ts';
 import { embedConfigInBundle } from '../infra/bundles.ts';
 import { directAws } from '../simulator/lambda/direct/plugin.ts';
 import { absentModules } from './absent-modules.ts';
@@ -55,7 +55,7 @@ export const buildDirect = (): Promise<readonly Bundle[]> =>
  * build serves every muster.yaml. What has not changed since the last build is left as it is.
  */
 export function buildLambdas({ outdir, only, plugins = [] }: BuildOptions): Promise<readonly Bundle[]> {
-  const names = only ?? BUNDLES;
+  const names = only ?? LAMBDA_BUNDLES;
   const rules = [...RULES, ...plugins.map(({ file }) => file)];
   return unlessUnchanged(join(outdir, '.build.json'), [names, rules], async () => {
     await mkdir(outdir, { recursive: true });

@@ -1,4 +1,4 @@
-import { CONFIG_SECTIONS } from '../core/base/config/descriptions.ts';
+import { CONFIG_DESCRIPTIONS } from '../core/base/config/descriptions.ts';
 
 /** The members of a JSON Schema that this script reads. */
 export interface Node {
@@ -41,7 +41,7 @@ const pathOf = (section: string, key: string): string => (section === '' ? key :
 
 /** Each key with its text. */
 const TEXTS: ReadonlyMap<string, string> = new Map(
-  Object.entries(CONFIG_SECTIONS).flatMap(([section, { keys, containerKeys }]) =>
+  Object.entries(CONFIG_DESCRIPTIONS).flatMap(([section, { keys, containerKeys }]) =>
     Object.entries({ ...containerKeys, ...keys }).flatMap(([key, says]) =>
       unfolded(key).map((one) => [pathOf(section, one), says] as const),
     ),
@@ -50,7 +50,7 @@ const TEXTS: ReadonlyMap<string, string> = new Map(
 
 /** A section of entries (`services[]`, `people.<name>`) also explains the key that holds them. */
 const sectionAt = (path: string): string | undefined =>
-  [path, `${path}[]`, `${path}.<name>`].flatMap((one) => CONFIG_SECTIONS[one]?.description ?? [])[0];
+  [path, `${path}[]`, `${path}.<name>`].flatMap((one) => CONFIG_DESCRIPTIONS[one]?.description ?? [])[0];
 
 /** Returns the schema with a description for each key. Throws if a key has no text, or a text no key. */
 export function described<Schema extends Node>(schema: Schema): Schema {
@@ -138,7 +138,7 @@ const KEYS = '\n## Keys\n';
 /** Returns the page with the keys of today behind the part that people write. */
 export function configurationPage(page: string, schema: Node): string {
   const places = placesOf(schema);
-  const sections = Object.entries(CONFIG_SECTIONS).map(([section, { description, keys }]) => {
+  const sections = Object.entries(CONFIG_DESCRIPTIONS).map(([section, { description, keys }]) => {
     const rows = Object.entries(keys).map(([key, text]) => {
       const [one = key] = unfolded(key);
       return `| \`${key}\` | ${defaultOf(pathOf(section, one), places)} | ${linked(text)} |`;

@@ -19,7 +19,7 @@ const OWN: MusterResourceArns = {
   dataKeyArn: '<key: data>',
   streamArn: '<the table’s stream>',
   archiveArn: '<archive bucket>',
-  droppedQueueArn: '<dropped queue>',
+  deadLetterQueueArn: '<dropped queue>',
 };
 
 /** CloudFormation's own placeholders, readable. */

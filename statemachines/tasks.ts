@@ -26,12 +26,12 @@ const LAMBDA_SERVICE_ERRORS = [
   'Lambda.Unknown',
 ];
 
-const createTransientRetrier = (attempts: number) => ({
+const createTransientRetrier = (maxRetries: number) => ({
   ErrorEquals: LAMBDA_SERVICE_ERRORS,
   IntervalSeconds: 1,
   BackoffRate: 2,
   MaxDelaySeconds: 10,
-  MaxAttempts: attempts,
+  MaxAttempts: maxRetries,
 });
 
 /**

@@ -75,9 +75,9 @@ async function requireHealthyHomeChecks(
   pairSets: readonly RecordSet[],
 ): Promise<readonly string[]> {
   const exemptCheckIds = [traffic.healthCheckId, ...pairSets.map(({ HealthCheckId }) => HealthCheckId)];
-  const currentCheckIds = oldSets.filter((set) => isHomeSet(set, traffic)).map(({ HealthCheckId }) => HealthCheckId);
+  const oldHomeSetCheckIds = oldSets.filter((set) => isHomeSet(set, traffic)).map(({ HealthCheckId }) => HealthCheckId);
   const unreadCheckIds: string[] = [];
-  for (const id of new Set([traffic.homeCheckId, ...currentCheckIds])) {
+  for (const id of new Set([traffic.homeCheckId, ...oldHomeSetCheckIds])) {
     if (id !== undefined && !exemptCheckIds.includes(id) && !(await requireHealthyIfReadable(dependencies, id)))
       unreadCheckIds.push(id);
   }
@@ -136,8 +136,8 @@ const formatChanges = (changes: readonly RecordChange[]): string =>
   changes
     .map(({ Action, ResourceRecordSet }) => {
       const set = summarizeRecordSet(ResourceRecordSet);
-      const check = set.healthCheckId === undefined ? '' : `, health check ${set.healthCheckId}`;
-      return `  ${Action} ${set.name} ${formatRecordSet(set)}${check}`;
+      const healthCheckSuffix = set.healthCheckId === undefined ? '' : `, health check ${set.healthCheckId}`;
+      return `  ${Action} ${set.name} ${formatRecordSet(set)}${healthCheckSuffix}`;
     })
     .join('\n');
 

@@ -1,11 +1,11 @@
 import { paginateListHealthChecks, type Route53Client } from '@aws-sdk/client-route-53';
 import type { Terminal } from '../../client/terminal.ts';
-import { isEndpointPassing, isMostlyNotFound } from '../../core/aws/checkers.ts';
+import { is404ForMostCheckers, isEndpointPassing } from '../../core/aws/checkers.ts';
 import type { StopTraffic } from '../../core/traffic/stop/pair.ts';
 import {
+  HEALTH_CHECK_SETTLE_TIMEOUT_MINUTES,
   readCheckerReports,
   readHealthCheck,
-  SETTLE_TIMEOUT_MINUTES,
   type Timer,
   waitForSettledHealthCheck,
 } from '../../lambdas/aws/health-check.ts';
@@ -29,7 +29,7 @@ const findHealthCheck = ({ route53 }: AdoptDependencies, id: string) =>
     throw error;
   });
 
-const PROMOTED_HINT = 'The pair would send all users to the standby. After a promote, run `/dr failback` first';
+const FAILBACK_FIRST_HINT = 'The pair would send all users to the standby. After a promote, run `/dr failback` first';
 
 /** Returns once the flag's check is healthy, and throws AdoptionError if it will not be. `shouldAwaitStableStatus` waits for its first data. */
 export async function requireHealthyFlagCheck(
@@ -47,7 +47,7 @@ export async function requireHealthyFlagCheck(
   if (config.Inverted !== true) {
     throw new AdoptionError(`the health check ${id} is not inverted. Correct traffic.healthCheckId, or the check`);
   }
-  if (config.Disabled === true) throw new AdoptionError(`the health check ${id} is pinned. ${PROMOTED_HINT}`);
+  if (config.Disabled === true) throw new AdoptionError(`the health check ${id} is pinned. ${FAILBACK_FIRST_HINT}`);
   if (shouldAwaitStableStatus)
     terminal.show(`Waiting until the health check ${id} is healthy. This takes a minute or more.`);
   const reports = await (shouldAwaitStableStatus
@@ -55,13 +55,13 @@ export async function requireHealthyFlagCheck(
     : readCheckerReports(route53, id));
   if (reports === undefined || reports.length === 0) {
     throw new AdoptionError(
-      `the checkers of ${id} gave no steady result within ${SETTLE_TIMEOUT_MINUTES} minutes. Read their reports in the Route 53 console`,
+      `the checkers of ${id} gave no steady result within ${HEALTH_CHECK_SETTLE_TIMEOUT_MINUTES} minutes. Read their reports in the Route 53 console`,
     );
   }
   if (isEndpointPassing(reports))
-    throw new AdoptionError(`the flag s3://${flag.bucket}/${flag.key} exists. ${PROMOTED_HINT}`);
-  if (!isMostlyNotFound(reports)) {
-    const status = reports.find((report) => !isMostlyNotFound([report]))?.status;
+    throw new AdoptionError(`the flag s3://${flag.bucket}/${flag.key} exists. ${FAILBACK_FIRST_HINT}`);
+  if (!is404ForMostCheckers(reports)) {
+    const status = reports.find((report) => !is404ForMostCheckers([report]))?.status;
     throw new AdoptionError(
       `the flag's endpoint does not answer 404, so a promote could not move users ("${status}"). Repair the endpoint`,
     );

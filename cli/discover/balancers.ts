@@ -54,27 +54,27 @@ export function findSoleFrontBalancer(balancers: readonly LoadBalancer[]): LoadB
 /** The same load balancer in the other region: what runs behind it has its counterpart there, or else its name is alike. */
 export function findCounterpartBalancer(
   balancer: LoadBalancer,
-  sourceRegion: RegionInventory,
-  otherRegion: RegionInventory,
+  sourceInventory: RegionInventory,
+  otherInventory: RegionInventory,
 ): SearchResult<LoadBalancer> {
-  const regions = [sourceRegion.region, otherRegion.region];
-  const groupArns = listTargetGroupArnsBehind(balancer.arn, sourceRegion);
+  const regions = [sourceInventory.region, otherInventory.region];
+  const groupArns = listTargetGroupArnsBehind(balancer.arn, sourceInventory);
   const counterparts = [
-    ...findServicesBehind(sourceRegion.services.items, groupArns).map((service) =>
-      findCounterpart(service, otherRegion.services.items, getQualifiedServiceName, regions),
+    ...findServicesBehind(sourceInventory.services.items, groupArns).map((service) =>
+      findCounterpart(service, otherInventory.services.items, getQualifiedServiceName, regions),
     ),
-    ...findScalingGroupsBehind(sourceRegion.scalingGroups.items, groupArns).map((group) =>
-      findCounterpart(group, otherRegion.scalingGroups.items, getName, regions),
+    ...findScalingGroupsBehind(sourceInventory.scalingGroups.items, groupArns).map((group) =>
+      findCounterpart(group, otherInventory.scalingGroups.items, getName, regions),
     ),
   ];
   const counterpartBalancer = findSoleFrontBalancer(
     findBalancersForGroups(
       counterparts.flatMap((each) => each?.targetGroupArns ?? []),
-      otherRegion,
+      otherInventory,
     ),
   );
   if (counterpartBalancer !== undefined) return toKnownResult(counterpartBalancer);
-  return searchCounterpart(balancer, sourceRegion.loadBalancers.items, otherRegion.loadBalancers, {
+  return searchCounterpart(balancer, sourceInventory.loadBalancers.items, otherInventory.loadBalancers, {
     getName,
     formatCandidate: (balancer) => balancer.host,
     regions,

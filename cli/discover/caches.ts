@@ -15,7 +15,7 @@ interface DatastoreMember {
 }
 
 /** Returns the Global Datastores of an account that have a member in both regions. */
-export function readCaches(pair: RegionPair, reader: AccountReader): Promise<Listing<CacheConfig>> {
+export function readGlobalDatastores(pair: RegionPair, reader: AccountReader): Promise<Listing<CacheConfig>> {
   const elasticache = new ElastiCacheClient(createCliClientConfig(pair.standby));
   return reader.list(pair.standby, 'elasticache:DescribeGlobalReplicationGroups', async () => {
     const datastores = await readAllPages(async (marker) => {

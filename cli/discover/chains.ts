@@ -38,12 +38,12 @@ export function listNamesLeadingTo(inventory: Inventory, host: string): readonly
   return [...names].slice(1);
 }
 
-export const getGatewayRegion = (host: string): string | undefined =>
+export const parseApiGatewayRegion = (host: string): string | undefined =>
   /\.execute-api\.([a-z0-9-]+)\.amazonaws\.com/.exec(host)?.[1];
 
 /** Returns the side of a load balancer or an API. If it was not read, its name tells the region. */
 function findSide(inventory: Inventory, host: string): Side | undefined {
-  const region = parseLoadBalancerRegion(host) ?? getGatewayRegion(host);
+  const region = parseLoadBalancerRegion(host) ?? parseApiGatewayRegion(host);
   return SIDES.find(
     (side) => inventory[side].region === region || findBalancersByHost(inventory[side], host).length > 0,
   );
@@ -94,11 +94,13 @@ export const listRegionalNames = memoize((inventory: Inventory): ReadonlySet<str
   const twoRegionEdgeOrigins = (inventory.edges ?? [])
     .filter((edge) => new Set(edge.origins.flatMap((host) => sideOf(host) ?? [])).size > 1)
     .flatMap((edge) => edge.origins);
-  const routedTargets = records.filter((record) => record.setIdentifier !== undefined).map((record) => record.target);
+  const routingPolicyTargets = records
+    .filter((record) => record.setIdentifier !== undefined)
+    .map((record) => record.target);
   const isSingleRegionName = (name: string): boolean =>
     findAnsweringRecordSets(inventory, name).length > 0 && sideOf(name) !== undefined;
   const regionalNames = new Set([
-    ...[...routedTargets, ...twoRegionEdgeOrigins].filter(isSingleRegionName),
+    ...[...routingPolicyTargets, ...twoRegionEdgeOrigins].filter(isSingleRegionName),
     ...names.filter(isNamedAfterRegion),
   ]);
   for (const name of regionalNames)

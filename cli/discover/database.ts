@@ -1,7 +1,7 @@
 import { REPLICA_ENGINES } from '../../core/data/rds-replica/instance.ts';
 import type { DatabaseCluster, GlobalCluster, Inventory, RegionInventory } from './inventory.ts';
 import { createLookup, indexBy, memoize } from './lookup.ts';
-import { listPrefixes, listWordRuns, toNameStem } from './names.ts';
+import { listWordPrefixes, listWordRuns, toNameStem } from './names.ts';
 import {
   type Listing,
   partialListing,
@@ -42,12 +42,20 @@ export function findDatabase(
   }
   const { home, standby } = inventory;
   // Instances outside a cluster, such as read replicas, are listed in `unmoved`.
-  const listings = [listGlobalClusters(inventory), home.clusters, standby.clusters, home.unmoved, standby.unmoved];
+  const listings = [
+    listGlobalClusters(inventory),
+    home.databaseClusters,
+    standby.databaseClusters,
+    home.unmoved,
+    standby.unmoved,
+  ];
   const isComplete = listings.every((listing) => listing.isComplete);
-  return toSearchResult<DatabaseDraft>(undefined, { isComplete }, listUsableNames(inventory));
+  return toSearchResult<DatabaseDraft>(undefined, { isComplete }, listUsableDatabaseNames(inventory));
 }
 
-const listUsableNames = memoize((inventory: Inventory) => listUsableDatabases(inventory).map(formatDatabaseName));
+const listUsableDatabaseNames = memoize((inventory: Inventory) =>
+  listUsableDatabases(inventory).map(formatDatabaseName),
+);
 
 export const REPLICA_LABEL = ' (rds-replica)';
 export const formatDatabaseName = ({ globalCluster, isReplica }: DatabaseDraft): string =>
@@ -56,8 +64,8 @@ export const formatDatabaseName = ({ globalCluster, isReplica }: DatabaseDraft):
 const findClustersById = createLookup<DatabaseCluster>((cluster) => cluster.id);
 const findClustersByGlobalId = createLookup<DatabaseCluster>((cluster) => cluster.globalCluster ?? []);
 const findGlobalClustersById = createLookup<GlobalCluster>((cluster) => cluster.id);
-const findCluster = (id: SearchResult<string>, { clusters }: RegionInventory): DatabaseCluster | undefined =>
-  id.kind === 'known' ? findClustersById(clusters.items, id.value)[0] : undefined;
+const findCluster = (id: SearchResult<string>, { databaseClusters }: RegionInventory): DatabaseCluster | undefined =>
+  id.kind === 'known' ? findClustersById(databaseClusters.items, id.value)[0] : undefined;
 
 export const listUsableDatabases = memoize((inventory: Inventory): readonly DatabaseDraft[] => [
   ...listUsableGlobalClusters(inventory),
@@ -66,15 +74,20 @@ export const listUsableDatabases = memoize((inventory: Inventory): readonly Data
 
 /** The standby's read replicas of an instance at home that is no replica itself. A source in another region is an ARN. */
 function listReplicaPairs({ home, standby }: Inventory): readonly DatabaseDraft[] {
-  return standby.unmoved.items.flatMap(({ name, source = '', engine = '' }) => {
-    const sourceId = getArnResourceId(source);
+  return standby.unmoved.items.flatMap(({ name, replicationSource = '', engine = '' }) => {
+    const sourceId = getArnResourceId(replicationSource);
     const homeInstance = home.unmoved.items.find(
       (item) => item.kind === 'aws_db_instance' && item.name.toLowerCase() === sourceId,
     );
     const isSupported = [engine, homeInstance?.engine].every(
       (engineName) => !engineName || REPLICA_ENGINES.includes(engineName),
     );
-    if (getArnRegion(source) !== home.region || !source.includes(':db:') || homeInstance?.source || !isSupported)
+    if (
+      getArnRegion(replicationSource) !== home.region ||
+      !replicationSource.includes(':db:') ||
+      homeInstance?.replicationSource ||
+      !isSupported
+    )
       return [];
     return [
       {
@@ -103,7 +116,7 @@ const indexUsableDatabases = memoize((inventory: Inventory) => {
     toNameStem(globalCluster, [inventory.home.region, inventory.standby.region]);
   return {
     byStem: indexBy(listUsableDatabases(inventory), stemOf),
-    byBeginning: indexBy(listUsableDatabases(inventory), (draft) => listPrefixes(stemOf(draft))),
+    byBeginning: indexBy(listUsableDatabases(inventory), (draft) => listWordPrefixes(stemOf(draft))),
     byRun: indexBy(listUsableDatabases(inventory), (draft) => listWordRuns(stemOf(draft))),
   };
 });
@@ -111,13 +124,13 @@ const indexUsableDatabases = memoize((inventory: Inventory) => {
 /** Those whose names are, begin with, or have in them an application's words. Its own name comes first among the words. */
 export function findDatabasesNamedAfter(nameStems: readonly string[], inventory: Inventory): readonly DatabaseDraft[] {
   const { byStem, byBeginning: byPrefix, byRun: byWordRun } = indexUsableDatabases(inventory);
-  const [name = ''] = nameStems;
+  const [applicationName = ''] = nameStems;
   const nameMatches = byStem(nameStems);
   if (nameMatches.length > 0) return nameMatches;
   const prefixMatches = byPrefix(nameStems);
-  const substringMatches = byWordRun(toNameStem(name, []));
-  return prefixMatches.length === 0 || (prefixMatches.length > 1 && substringMatches.length === 1)
-    ? substringMatches
+  const wordRunMatches = byWordRun(toNameStem(applicationName, []));
+  return prefixMatches.length === 0 || (prefixMatches.length > 1 && wordRunMatches.length === 1)
+    ? wordRunMatches
     : prefixMatches;
 }
 
@@ -126,7 +139,7 @@ export function findDatabasesNamedAfter(nameStems: readonly string[], inventory:
  * all there is: after a first apply the global cluster lists no member, and it may be in another state file, or in none.
  */
 const listGlobalClusters = memoize(({ globalClusters, home, standby }: Inventory): Listing<GlobalCluster> => {
-  const clusters = [...home.clusters.items, ...standby.clusters.items];
+  const clusters = [...home.databaseClusters.items, ...standby.databaseClusters.items];
   const listedIds = new Set(globalClusters.items.map((item) => item.id));
   const unlistedGlobalClusters = [
     ...new Map(clusters.map((cluster) => [cluster.globalCluster, cluster])).values(),
@@ -135,11 +148,14 @@ const listGlobalClusters = memoize(({ globalClusters, home, standby }: Inventory
       ? []
       : [{ id, engine, version, memberArns: partialListing([]), writerArn: undefined }],
   );
-  const items = [...globalClusters.items, ...unlistedGlobalClusters].map((global) => {
-    const memberArns = findClustersByGlobalId(clusters, global.id).map((cluster) => cluster.arn);
+  const items = [...globalClusters.items, ...unlistedGlobalClusters].map((globalCluster) => {
+    const memberArns = findClustersByGlobalId(clusters, globalCluster.id).map((cluster) => cluster.arn);
     return {
-      ...global,
-      memberArns: { ...global.memberArns, items: [...new Set([...global.memberArns.items, ...memberArns])] },
+      ...globalCluster,
+      memberArns: {
+        ...globalCluster.memberArns,
+        items: [...new Set([...globalCluster.memberArns.items, ...memberArns])],
+      },
     };
   });
   return { items, isComplete: globalClusters.isComplete && unlistedGlobalClusters.length === 0 };
@@ -153,18 +169,18 @@ function findMemberId(
   regionInventory: RegionInventory,
   inventory: Inventory,
 ): SearchResult<string> {
-  const member = cluster.memberArns.items.find((arn) => getArnRegion(arn) === regionInventory.region);
-  if (member !== undefined) return toKnownResult(getArnResourceId(member));
+  const memberArn = cluster.memberArns.items.find((arn) => getArnRegion(arn) === regionInventory.region);
+  if (memberArn !== undefined) return toKnownResult(getArnResourceId(memberArn));
   if (cluster.memberArns.isComplete) return { kind: 'absent' };
-  return toNotSeenResult(listUnattachedClusters(inventory, regionInventory));
+  return toNotSeenResult(listNonGlobalClusterIds(inventory, regionInventory));
 }
 
-const listUnattachedClusters = memoize(
-  (inventory: Inventory, { clusters }: RegionInventory): readonly string[] => {
+const listNonGlobalClusterIds = memoize(
+  (inventory: Inventory, { databaseClusters }: RegionInventory): readonly string[] => {
     const memberIds = new Set(
       listGlobalClusters(inventory).items.flatMap((item) => item.memberArns.items.map(getArnResourceId)),
     );
-    return clusters.items.map((item) => item.id).filter((id) => !memberIds.has(id));
+    return databaseClusters.items.map((item) => item.id).filter((id) => !memberIds.has(id));
   },
   (regionInventory) => regionInventory,
 );
@@ -193,7 +209,7 @@ export function listDatabaseNotes(
 function listHeadlessNotes(database: DatabaseDraft, { home, standby }: Inventory): readonly string[] {
   const cluster = findCluster(database.standby, standby);
   const areInstancesKnown =
-    standby.clusters.isComplete || (findCluster(database.home, home)?.instances ?? []).length > 0;
+    standby.databaseClusters.isComplete || (findCluster(database.home, home)?.instances ?? []).length > 0;
   if (cluster?.instances?.length !== 0 || !areInstancesKnown) return [];
   return [
     `the standby's cluster ${cluster.id} has no instance, so a promote is refused: add one in ${standby.region}, or set database.addInstance`,

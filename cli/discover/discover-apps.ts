@@ -1,12 +1,12 @@
-import { isWildcard } from '../../core/aws/alias.ts';
+import { isWildcardName } from '../../core/aws/alias.ts';
 import { groupBy } from '../../core/base/group-by.ts';
 import { findBalancersByHost, listTargetGroupArnsBehind } from './balancers.ts';
 import {
   findRecordSetsByExactName,
-  getGatewayRegion,
   listNamesLeadingTo,
   listPublicRecords,
   listRegionalNames,
+  parseApiGatewayRegion,
 } from './chains.ts';
 import type { DiscoveredApp } from './discovered-app.ts';
 import { listCloudFrontSiteNames } from './edges.ts';
@@ -41,15 +41,15 @@ export function discoverApps(inventory: Inventory): readonly DiscoveredApp[] {
         ({ record }) =>
           `${record} leads to ${inventory.standby.region} only: it counts as that region's own name, and is not moved`,
       );
-    if (getGatewayRegion(host) === undefined) {
+    if (parseApiGatewayRegion(host) === undefined) {
       const balancerArn = findBalancersByHost(inventory.home, host)[0]?.arn;
       return splitByApplication(names, balancerArn, inventory).map((group) =>
         createAppFromNames(group, balancerArn, notes, inventory),
       );
     }
-    const arns = findGateway(inventory.home, host)?.loadBalancerArns ?? [];
-    const targetGroupArns = arns.flatMap((arn) => listTargetGroupArnsBehind(arn, inventory.home));
-    return [createAppFromNames({ names, targetGroupArns }, arns[0], notes, inventory)];
+    const gatewayBalancerArns = findGateway(inventory.home, host)?.loadBalancerArns ?? [];
+    const targetGroupArns = gatewayBalancerArns.flatMap((arn) => listTargetGroupArnsBehind(arn, inventory.home));
+    return [createAppFromNames({ names, targetGroupArns }, gatewayBalancerArns[0], notes, inventory)];
   });
   const apps = attachGatewayWorkloads(
     [...appsWithRecord, ...listGatewayAppsWithoutRecord(inventory, new Set(namesByHomeHost.keys()))],
@@ -60,7 +60,7 @@ export function discoverApps(inventory: Inventory): readonly DiscoveredApp[] {
 
 const findZones = createLookup<Zone>((zone) => zone.id);
 const compareShortFirstWildcardLast = (a: string, b: string): number =>
-  Number(isWildcard(a)) - Number(isWildcard(b)) || a.length - b.length;
+  Number(isWildcardName(a)) - Number(isWildcardName(b)) || a.length - b.length;
 
 /** The shortest name of an application is its record. */
 function createAppFromNames(
@@ -84,30 +84,30 @@ function createAppFromNames(
   const dependentNames = listNamesLeadingTo(inventory, record).filter(
     (name) => !listRegionalNames(inventory).has(name),
   );
-  const [userFacingName = record] = dependentNames
-    .filter((name) => !name.endsWith(`.${record}`) && !isWildcard(name))
+  const [shortestDependentName = record] = dependentNames
+    .filter((name) => !name.endsWith(`.${record}`) && !isWildcardName(name))
     .toSorted(compareShortFirstWildcardLast);
-  const host =
-    dependentNames.length > 0 && (userFacingName.length <= record.length || dependentNames.length === 1)
-      ? userFacingName
+  const userFacingHost =
+    dependentNames.length > 0 && (shortestDependentName.length <= record.length || dependentNames.length === 1)
+      ? shortestDependentName
       : record;
-  const [site = host] = [mainName, ...movedNames]
+  const [siteHost = userFacingHost] = [mainName, ...movedNames]
     .flatMap((name) => listCloudFrontSiteNames(inventory, name.record))
     .toSorted(compareShortFirstWildcardLast);
   const zoneName = findZones(inventory.zones.items, mainName.zoneId)[0]?.name;
-  const title = (site === `www.${zoneName}` ? site.slice(4) : site).replace(/^\*\./, '');
+  const titleHost = (siteHost === `www.${zoneName}` ? siteHost.slice(4) : siteHost).replace(/^\*\./, '');
   return {
-    title: title.split('.')[0] ?? title,
+    title: titleHost.split('.')[0] ?? titleHost,
     loadBalancerArn: balancerArn,
     targetGroupArns,
-    clusters: [],
+    ecsClusterNames: [],
     servingSide: mainName.servingSide,
     traffic: {
       record: toKnownResult(record),
       isRecordFromCertificate: false,
-      names: movedNames.map((name) => name.record),
+      additionalNames: movedNames.map((name) => name.record),
       dependentNames,
-      healthHost: isWildcard(record) ? findHostUnderWildcard(record, inventory) : host,
+      healthHost: isWildcardName(record) ? findHostUnderWildcard(record, inventory) : userFacingHost,
       zoneId:
         sameNameInOtherZones.length === 0
           ? toKnownResult(mainName.zoneId)
@@ -142,7 +142,7 @@ function listGatewayAppsWithoutRecord(
   hostsWithRecord: ReadonlySet<string>,
 ): readonly DiscoveredApp[] {
   const { home, standby, zones } = inventory;
-  return home.gateways.items.flatMap(({ domain, host, zoneId, loadBalancerArns }): DiscoveredApp[] => {
+  return home.gatewayDomains.items.flatMap(({ domain, host, zoneId, loadBalancerArns }): DiscoveredApp[] => {
     const standbyGateway = findCounterpartGateway(host, home, standby);
     if (
       hostsWithRecord.has(host) ||
@@ -156,13 +156,13 @@ function listGatewayAppsWithoutRecord(
         title: domain.replace(/^\*\./, '').split('.')[0] ?? domain,
         loadBalancerArn: loadBalancerArns[0],
         targetGroupArns: loadBalancerArns.flatMap((arn) => listTargetGroupArnsBehind(arn, home)),
-        clusters: [],
+        ecsClusterNames: [],
         servingSide: undefined,
         traffic: {
           record: toKnownResult(domain),
           isRecordFromCertificate: false,
-          names: [],
-          healthHost: isWildcard(domain) ? findHostUnderWildcard(domain, inventory) : domain,
+          additionalNames: [],
+          healthHost: isWildcardName(domain) ? findHostUnderWildcard(domain, inventory) : domain,
           zoneId:
             matchingZones.length === 1 && matchingZones[0]
               ? toKnownResult(matchingZones[0].id)

@@ -6,7 +6,7 @@ import { draftApplications } from './draft.ts';
 import { createEmptyInventory, mergeInventories } from './inventory.ts';
 import { readAccount } from './read-account.ts';
 import { AccountReader } from './reader.ts';
-import { writeDraftFile } from './schema-link.ts';
+import { writeDraftConfigFile } from './schema-link.ts';
 import { readTerraform } from './terraform.ts';
 import { type InitAnswers, NO_ANSWERS, type RenderedConfig, renderConfig } from './write.ts';
 
@@ -50,11 +50,11 @@ async function discover(args: readonly string[]): Promise<number> {
   const outPath = values.out ?? 'muster.yaml';
   // Checked before minutes of reading, not after.
   if (outPath !== '-') await requireWritableOutput('--out', outPath, values.force === true);
-  const scope = { pair, files: listStateFiles(values.tfstate, positionals), offline: values.offline === true };
+  const scope = { pair, stateFiles: listStateFiles(values.tfstate, positionals), offline: values.offline === true };
   const result = await runDiscovery(scope, NO_ANSWERS);
   if (typeof result === 'number') return result;
   if (outPath === '-') process.stdout.write(result.text);
-  else await writeDraftFile(outPath, result.text, values.force === true);
+  else await writeDraftConfigFile(outPath, result.text, values.force === true);
   console.error(formatDiscoverySummary(result, outPath));
   return result.problems.length === 0 && result.failedReadCount === 0 ? 0 : 1;
 }
@@ -71,8 +71,7 @@ export function listStateFiles(
 
 export interface DiscoveryScope {
   readonly pair: RegionPair;
-  /** Terraform state files. */
-  readonly files: readonly string[];
+  readonly stateFiles: readonly string[];
   readonly offline: boolean;
 }
 
@@ -84,9 +83,9 @@ export interface DiscoveryResult extends RenderedConfig {
 
 /** Reads everything there is and writes the file's text, or tells why not and gives the exit status. */
 export async function runDiscovery(scope: DiscoveryScope, answers: InitAnswers): Promise<DiscoveryResult | number> {
-  const { pair, files, offline } = scope;
-  if (offline && files.length === 0) throw new UsageError('--offline needs at least one --tfstate');
-  const stateInventory = files.length === 0 ? undefined : await readTerraform(files, pair);
+  const { pair, stateFiles, offline } = scope;
+  if (offline && stateFiles.length === 0) throw new UsageError('--offline needs at least one --tfstate');
+  const stateInventory = stateFiles.length === 0 ? undefined : await readTerraform(stateFiles, pair);
   const identity = offline ? undefined : await identifyCaller(pair);
   if (typeof identity === 'number') return identity;
   const reader = new AccountReader();
@@ -100,8 +99,8 @@ export async function runDiscovery(scope: DiscoveryScope, answers: InitAnswers):
     account: accountInventory.account,
     callerArn,
     inventory,
-    failedReads: listDistinctFailures(reader),
-    files,
+    failedReads: listDistinctFailedReads(reader),
+    stateFiles,
   });
   return { ...rendered, failedReadCount: reader.failedReads.length, callerArn };
 }
@@ -121,7 +120,7 @@ async function identifyCaller({ home, standby }: RegionPair): Promise<AwsIdentit
 }
 
 /** One line an action and region, however many clusters it was asked about. */
-function listDistinctFailures({ failedReads }: AccountReader): AccountReader['failedReads'] {
+function listDistinctFailedReads({ failedReads }: AccountReader): AccountReader['failedReads'] {
   return [...new Map(failedReads.map((read) => [`${read.action} ${read.region}`, read])).values()];
 }
 

@@ -11,7 +11,7 @@ export interface TrafficDraft {
   /** No record was seen: its name is on the load balancer's certificate. */
   readonly isRecordFromCertificate: boolean;
   /** Further names that move with it. */
-  readonly names: readonly string[];
+  readonly additionalNames: readonly string[];
   /** Names that lead to the record, and so need no move. */
   readonly dependentNames?: readonly string[];
   /** The host of the health address, if it is not the record. */
@@ -39,14 +39,14 @@ export interface DiscoveredApp {
   /** Home's target groups that its names lead to. */
   readonly targetGroupArns: readonly string[];
   /** ECS clusters known to be the application's without looking at its load balancer. */
-  readonly clusters: readonly string[];
+  readonly ecsClusterNames: readonly string[];
   /** The region that its record points to now. */
   readonly servingSide: 'home' | 'standby' | undefined;
   readonly notes: readonly string[];
 }
 
 const toDnsTarget = ({ host, zoneId }: LoadBalancer): DnsTarget => ({ target: host, zoneId });
-export const toTargetResult = (result: SearchResult<LoadBalancer>): SearchResult<DnsTarget> =>
+export const toDnsTargetResult = (result: SearchResult<LoadBalancer>): SearchResult<DnsTarget> =>
   result.kind === 'known' ? toKnownResult(toDnsTarget(result.value)) : result;
 
 const findByTitle = createLookup<DiscoveredApp>((app) => toNameStem(app.title, []));

@@ -8,7 +8,7 @@ import { discoverApps } from './discover-apps.ts';
 import { type DiscoveredApp, findAppsNamedIn, type TrafficDraft } from './discovered-app.ts';
 import type { Inventory } from './inventory.ts';
 import { indexBy } from './lookup.ts';
-import { claimUniqueName, listPrefixes, toConfigKey, toNameStem } from './names.ts';
+import { claimUniqueName, listWordPrefixes, toConfigKey, toNameStem } from './names.ts';
 import { type Listing, type SearchResult, toSearchResult } from './search-result.ts';
 import { claimServices, draftServices, type ServiceDraft } from './services.ts';
 import { classifyWorkers, formatWorker, type WorkerPair } from './workers.ts';
@@ -57,7 +57,9 @@ export function draftApplications(inventory: Inventory): readonly ApplicationDra
     regions,
     storesByApp: groupBy(inventory.stores.items, (each) => findOwner(getStoreName(each))),
     cachesByApp: groupBy(inventory.caches.items, (each) => findOwner(each.globalDatastore)),
-    findWorkers: indexBy(classifyWorkers(inventory).pairs, ({ home }) => listPrefixes(toNameStem(home.name, regions))),
+    findWorkers: indexBy(classifyWorkers(inventory).pairs, ({ home }) =>
+      listWordPrefixes(toNameStem(home.name, regions)),
+    ),
     takenApplicationNames: new Set(),
     claimedResources: new Set(),
     apps,
@@ -82,8 +84,8 @@ function draftApplication(
   const database = findDatabase(inventory, { nameStems, isOnlyApplication: context.isOnlyApplication });
   const { targetGroups } = inventory.home;
   const targetGroupArns = services.items.flatMap((service) => service.at.home.targetGroupArns);
-  const [publicGroupArn = []] = sortTargetGroupsPublicFirst(targetGroupArns, inventory.home, app.targetGroupArns);
-  const healthPath = findTargetGroupsByArn(targetGroups.items, publicGroupArn)[0]?.healthPath;
+  const [frontTargetGroupArn = []] = sortTargetGroupsPublicFirst(targetGroupArns, inventory.home, app.targetGroupArns);
+  const healthPath = findTargetGroupsByArn(targetGroups.items, frontTargetGroupArn)[0]?.healthPath;
   return {
     name,
     database,

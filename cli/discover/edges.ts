@@ -47,11 +47,11 @@ export function listEdgeNotes(inventory: Inventory, movedNames: ReadonlySet<stri
         : `${formatNameList(names)} ${names.length === 1 ? 'leads' : 'lead'} to ${service} (${edge.host})`;
     if (edge.kind === 'accelerator')
       return `${subject}, which Muster does not support: it fails over by itself and ignores a traffic dial of 0, so Muster cannot hold users back. As traffic.record, a promote would replace the accelerator's alias by a load balancer. Lead the name to the load balancers first (docs/configuration.md#what-is-not-supported)`;
-    return `${subject}${formatOrigins(edge, (host) => movedNames.has(findAnsweringRecordSets(inventory, host)[0]?.name ?? host))}`;
+    return `${subject}${formatOriginAdvice(edge, (host) => movedNames.has(findAnsweringRecordSets(inventory, host)[0]?.name ?? host))}`;
   });
 }
 
-function formatOrigins({ origins, hasOriginGroup }: EdgeService, isMoved: (host: string) => boolean): string {
+function formatOriginAdvice({ origins, hasOriginGroup }: EdgeService, isMoved: (host: string) => boolean): string {
   const todo =
     'give the application one origin whose name is a Route 53 record, such as origin.example.com, and write that name in traffic.record';
   if (origins.length === 0)

@@ -6,15 +6,15 @@ import { type SearchResult, toKnownResult, toNotSeenResult } from './search-resu
 const findByHost = createLookup<ApiGatewayDomain>((gateway) => gateway.host);
 const findByDomain = createLookup<ApiGatewayDomain>((gateway) => gateway.domain);
 
-export const findGateway = ({ gateways }: RegionInventory, host: string): ApiGatewayDomain | undefined =>
-  findByHost(gateways.items, host)[0];
+export const findGateway = ({ gatewayDomains }: RegionInventory, host: string): ApiGatewayDomain | undefined =>
+  findByHost(gatewayDomains.items, host)[0];
 
 /** Returns the same custom domain in the other region. API Gateway answers only for names that it has there. */
 export function findCounterpartGateway(
   host: string,
-  sourceRegion: RegionInventory,
-  otherRegion: RegionInventory,
+  sourceInventory: RegionInventory,
+  otherInventory: RegionInventory,
 ): SearchResult<DnsTarget> {
-  const [other] = findByDomain(otherRegion.gateways.items, findGateway(sourceRegion, host)?.domain ?? []);
+  const [other] = findByDomain(otherInventory.gatewayDomains.items, findGateway(sourceInventory, host)?.domain ?? []);
   return other === undefined ? toNotSeenResult() : toKnownResult({ target: other.host, zoneId: other.zoneId });
 }

@@ -31,7 +31,7 @@ export interface Inventory {
 
 export interface RegionInventory {
   readonly region: string;
-  readonly clusters: Listing<DatabaseCluster>;
+  readonly databaseClusters: Listing<DatabaseCluster>;
   readonly services: Listing<EcsService>;
   readonly scalingTargets: Listing<ScalingTarget>;
   readonly scheduledActions: Listing<ScheduledScaling>;
@@ -40,12 +40,10 @@ export interface RegionInventory {
   readonly loadBalancers: Listing<LoadBalancer>;
   readonly schedules: Listing<Schedule>;
   readonly triggers: Listing<Trigger>;
-  readonly gateways: Listing<ApiGatewayDomain>;
+  readonly gatewayDomains: Listing<ApiGatewayDomain>;
   readonly unmoved: Listing<UnmovedResource>;
-  /** Names. */
-  readonly tables: Listing<string>;
-  /** Names. */
-  readonly secrets: Listing<string>;
+  readonly tableNames: Listing<string>;
+  readonly secretNames: Listing<string>;
 }
 
 export interface GlobalCluster {
@@ -160,7 +158,7 @@ export interface UnmovedResource {
   readonly kind: UnmovedKind;
   readonly name: string;
   /** Of a DB instance: the instance that it follows, and its engine. Empty if it has none, or the source does not say. */
-  readonly source?: string;
+  readonly replicationSource?: string;
   readonly engine?: string;
 }
 export interface Zone {
@@ -182,7 +180,7 @@ export interface AliasOrCname {
   /** Missing for an alias, which has its target's. */
   readonly ttl_s?: number | undefined;
   /** An AAAA alias of the same name stands beside it. */
-  readonly ipv6: boolean;
+  readonly hasIpv6Alias: boolean;
   /** Its SetIdentifier, if it is one of several sets among which Route 53 chooses. */
   readonly setIdentifier: string | undefined;
   readonly failover: string | undefined;
@@ -196,7 +194,7 @@ export interface HealthCheck {
   readonly host: string | undefined;
   readonly path: string | undefined;
   readonly interval_s: number;
-  readonly threshold: number;
+  readonly failureThreshold: number;
   readonly inverted: boolean;
   readonly routingControlArn?: string | undefined;
   /** It is healthy while at least `healthThreshold` of these other checks are. */
@@ -217,7 +215,7 @@ export interface Bucket {
 export function createEmptyRegion(region: string): RegionInventory {
   return {
     region,
-    clusters: partialListing([]),
+    databaseClusters: partialListing([]),
     services: partialListing([]),
     scalingTargets: partialListing([]),
     scheduledActions: partialListing([]),
@@ -226,10 +224,10 @@ export function createEmptyRegion(region: string): RegionInventory {
     loadBalancers: partialListing([]),
     schedules: partialListing([]),
     triggers: partialListing([]),
-    gateways: partialListing([]),
+    gatewayDomains: partialListing([]),
     unmoved: partialListing([]),
-    tables: partialListing([]),
-    secrets: partialListing([]),
+    tableNames: partialListing([]),
+    secretNames: partialListing([]),
   };
 }
 
@@ -255,31 +253,33 @@ export { normalizeHostName } from '../../core/aws/alias.ts';
 export const normalizeRdsId = (text: string | undefined): string => (text ?? '').toLowerCase();
 
 /** Merges both inventories. The account has priority, and Terraform adds only resources that could not be read. */
-export function mergeInventories(account: Inventory, terraform: Inventory): Inventory {
+export function mergeInventories(accountInventory: Inventory, stateInventory: Inventory): Inventory {
   const isStateOfOtherAccount =
-    account.account !== undefined && terraform.account !== undefined && account.account !== terraform.account;
+    accountInventory.account !== undefined &&
+    stateInventory.account !== undefined &&
+    accountInventory.account !== stateInventory.account;
   const merge: MergeListings = (first, second, key) =>
     mergeListings(isStateOfOtherAccount ? partialListing(first.items) : first, second, key);
-  const foreignAccountNote = `the Terraform state is of account ${terraform.account}, the credentials are of ${account.account}: this file runs Muster in ${account.account}. To run it in ${terraform.account}, sign in there and write the file again`;
+  const foreignAccountNote = `the Terraform state is of account ${stateInventory.account}, the credentials are of ${accountInventory.account}: this file runs Muster in ${accountInventory.account}. To run it in ${stateInventory.account}, sign in there and write the file again`;
   return {
-    account: account.account ?? terraform.account,
-    home: mergeRegions(account.home, terraform.home, merge),
-    standby: mergeRegions(account.standby, terraform.standby, merge),
-    globalClusters: merge(account.globalClusters, terraform.globalClusters, (cluster) => cluster.id),
-    zones: merge(account.zones, terraform.zones, (zone) => zone.id),
+    account: accountInventory.account ?? stateInventory.account,
+    home: mergeRegions(accountInventory.home, stateInventory.home, merge),
+    standby: mergeRegions(accountInventory.standby, stateInventory.standby, merge),
+    globalClusters: merge(accountInventory.globalClusters, stateInventory.globalClusters, (cluster) => cluster.id),
+    zones: merge(accountInventory.zones, stateInventory.zones, (zone) => zone.id),
     records: merge(
-      account.records,
-      terraform.records,
+      accountInventory.records,
+      stateInventory.records,
       (record) => `${record.zoneId} ${record.name} ${record.setIdentifier ?? ''}`,
     ),
-    healthChecks: merge(account.healthChecks, terraform.healthChecks, (check) => check.id),
-    controlClusters: merge(account.controlClusters, terraform.controlClusters, (cluster) => cluster.arn),
-    buckets: merge(account.buckets, terraform.buckets, (bucket) => bucket.name),
-    stores: merge(account.stores, terraform.stores, (each) => `${each.kind} ${getStoreName(each)}`),
-    caches: merge(account.caches, terraform.caches, (each) => each.globalDatastore),
-    edges: terraform.edges ?? [],
-    unmoved: terraform.unmoved ?? [],
-    notes: [...account.notes, ...terraform.notes, ...(isStateOfOtherAccount ? [foreignAccountNote] : [])],
+    healthChecks: merge(accountInventory.healthChecks, stateInventory.healthChecks, (check) => check.id),
+    controlClusters: merge(accountInventory.controlClusters, stateInventory.controlClusters, (cluster) => cluster.arn),
+    buckets: merge(accountInventory.buckets, stateInventory.buckets, (bucket) => bucket.name),
+    stores: merge(accountInventory.stores, stateInventory.stores, (each) => `${each.kind} ${getStoreName(each)}`),
+    caches: merge(accountInventory.caches, stateInventory.caches, (each) => each.globalDatastore),
+    edges: stateInventory.edges ?? [],
+    unmoved: stateInventory.unmoved ?? [],
+    notes: [...accountInventory.notes, ...stateInventory.notes, ...(isStateOfOtherAccount ? [foreignAccountNote] : [])],
   };
 }
 
@@ -287,7 +287,7 @@ function mergeRegions(account: RegionInventory, terraform: RegionInventory, merg
   const identity = (name: string): string => name;
   return {
     region: account.region,
-    clusters: merge(account.clusters, terraform.clusters, (cluster) => cluster.id),
+    databaseClusters: merge(account.databaseClusters, terraform.databaseClusters, (cluster) => cluster.id),
     services: merge(account.services, terraform.services, (service) => `${service.cluster}/${service.name}`),
     scalingTargets: merge(
       account.scalingTargets,
@@ -306,14 +306,14 @@ function mergeRegions(account: RegionInventory, terraform: RegionInventory, merg
     triggers: merge(account.triggers, terraform.triggers, (trigger) =>
       'uuid' in trigger ? trigger.uuid : `${trigger.bus}/${trigger.name}`,
     ),
-    gateways: merge(account.gateways, terraform.gateways, (gateway) => gateway.host),
+    gatewayDomains: merge(account.gatewayDomains, terraform.gatewayDomains, (gateway) => gateway.host),
     unmoved: {
       ...merge(account.unmoved, terraform.unmoved, (each) => `${each.kind} ${each.name}`),
       // The account lists only database instances here, so a queue that only the state has is no gap in that list.
       isComplete: account.unmoved.isComplete,
     },
-    tables: merge(account.tables, terraform.tables, identity),
-    secrets: merge(account.secrets, terraform.secrets, identity),
+    tableNames: merge(account.tableNames, terraform.tableNames, identity),
+    secretNames: merge(account.secretNames, terraform.secretNames, identity),
   };
 }
 

@@ -56,7 +56,7 @@ export async function withListenerHostsAndPorts(
     for (const { ListenerArn, Port: port = 0 } of await readListeners(arn, inventory.region, reader))
       rules.push(...(await readRules(ListenerArn ?? '', inventory.region, reader)).map((rule) => ({ ...rule, port })));
   if (rules.length === 0) return inventory;
-  const findRules = indexBy(rules, listForwardedGroups);
+  const findRules = indexBy(rules, listForwardedGroupArns);
   const items = inventory.targetGroups.items.map((item) => ({
     ...item,
     hosts: findRules(item.arn).flatMap(listRuleHosts),
@@ -76,7 +76,7 @@ async function readRules(ListenerArn: string, region: string, reader: AccountRea
   return items;
 }
 
-const listForwardedGroups = ({ Actions = [] }: Rule): readonly string[] =>
+const listForwardedGroupArns = ({ Actions = [] }: Rule): readonly string[] =>
   Actions.flatMap((action) => [action, ...(action.ForwardConfig?.TargetGroups ?? [])]).flatMap(
     (each) => each.TargetGroupArn ?? [],
   );

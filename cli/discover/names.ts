@@ -17,7 +17,7 @@ const SIDE_WORDS = [
 ];
 
 /** `us-west-2` -> `us-west-2`, `uswest2`, `usw2`, `us-west`, `west-2`, `west`. `ap-southeast-2` is both `apse2` and `aps2`. */
-function listRegionForms(region: string): readonly string[] {
+function listRegionSpellings(region: string): readonly string[] {
   const [area = '', direction = '', digit = ''] = region.split('-');
   const directionInitials = direction.replace(/north|south|east|west|central/g, (word) => word.charAt(0));
   return [
@@ -42,20 +42,22 @@ export function toNameStem(name: string, regions: readonly string[]): string {
 }
 
 const listLocationWords = memoize(
-  (sides: readonly string[], regions: readonly string[]) =>
-    [...regions.flatMap(listRegionForms), ...sides].sort((a, b) => b.length - a.length).map((word) => `-${word}-`),
+  (sideWords: readonly string[], regions: readonly string[]) =>
+    [...regions.flatMap(listRegionSpellings), ...sideWords]
+      .sort((a, b) => b.length - a.length)
+      .map((word) => `-${word}-`),
   (regions) => regions.join(),
 );
 
 /** `a-b-c` -> `a`, `a-b`, `a-b-c` */
-export const listPrefixes = (name: string): readonly string[] =>
+export const listWordPrefixes = (name: string): readonly string[] =>
   name.split('-').map((_, index, words) => words.slice(0, index + 1).join('-'));
 
 /** Returns every run of words that a name holds: `a-b` -> `a`, `a-b`, `b`. */
 export const listWordRuns = (name: string): readonly string[] =>
   toNameStem(name, [])
     .split('-')
-    .flatMap((_, index, words) => listPrefixes(words.slice(index).join('-')))
+    .flatMap((_, index, words) => listWordPrefixes(words.slice(index).join('-')))
     .filter((run) => run !== '');
 
 /** Its counterpart in the other region: the same name, else the only one with the same stem. */
@@ -100,20 +102,20 @@ export function searchCounterpart<T>(
   otherRegionItems: Listing<T>,
   { getName, formatCandidate = getName, regions }: NamingOptions<T>,
 ): SearchResult<T> {
-  const find = (each: T): T | undefined => findCounterpart(each, otherRegionItems.items, getName, regions);
+  const findCounterpartOf = (each: T): T | undefined => findCounterpart(each, otherRegionItems.items, getName, regions);
   const itemsByCounterpart = groupByCounterpart(
     sameRegionItems,
     otherRegionItems.items,
-    find as (each: unknown) => unknown,
+    findCounterpartOf as (each: unknown) => unknown,
   );
-  const counterpart = find(item);
-  const isContested =
+  const counterpart = findCounterpartOf(item);
+  const isCounterpartAmbiguous =
     counterpart !== undefined &&
     getName(counterpart) !== getName(item) &&
     (itemsByCounterpart.get(counterpart)?.length ?? 0) > 1;
-  if (counterpart !== undefined && !isContested) return toSearchResult(counterpart, otherRegionItems);
+  if (counterpart !== undefined && !isCounterpartAmbiguous) return toSearchResult(counterpart, otherRegionItems);
   const candidates = otherRegionItems.items.filter(
-    (item) => !itemsByCounterpart.has(item) || (isContested && item === counterpart),
+    (item) => !itemsByCounterpart.has(item) || (isCounterpartAmbiguous && item === counterpart),
   );
   const lastSegmentStem = (each: T): string => toNameStem(getName(each).split('/').at(-1) ?? '', regions);
   // Among hundreds, ranking takes longer than it helps.

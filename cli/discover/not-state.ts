@@ -11,7 +11,7 @@ export class InvalidStateFileError extends UsageError {
 }
 
 /** Returns the kind of a file that is not text, or undefined if it may be text. */
-export function diagnoseBinary(bytes: Buffer): readonly [what: string, todo: string] | undefined {
+export function diagnoseBinaryStateFile(bytes: Buffer): readonly [what: string, todo: string] | undefined {
   if (bytes.subarray(0, 2).toString('latin1') === 'PK') {
     // A saved plan is a ZIP archive with an entry of this name.
     return bytes.includes('tfplan')
@@ -23,7 +23,7 @@ export function diagnoseBinary(bytes: Buffer): readonly [what: string, todo: str
 }
 
 /** Returns what JSON is that is not state of version 4. */
-export function diagnoseJson(json: unknown): readonly [what: string, todo: string] {
+export function diagnoseNonStateJson(json: unknown): readonly [what: string, todo: string] {
   const fields = (typeof json === 'object' && json !== null ? json : {}) as Readonly<Record<string, unknown>>;
   const { version, backend } = fields;
   if ('encrypted_data' in fields) {
@@ -51,7 +51,7 @@ export function diagnoseJson(json: unknown): readonly [what: string, todo: strin
 }
 
 /** Returns what text is that is not JSON. `error` is never shown whole: it quotes the text, and state holds secrets. */
-export function diagnoseText(text: string, error: unknown): readonly [what: string, todo: string] {
+export function diagnoseNonJsonText(text: string, error: unknown): readonly [what: string, todo: string] {
   if (text.trim() === '') {
     const todo =
       "'terraform state pull' prints nothing if the workspace has no state: 'terraform workspace list' shows the others.";

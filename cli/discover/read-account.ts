@@ -12,7 +12,7 @@ import { ListBucketsCommand, S3Client } from '@aws-sdk/client-s3';
 import { getRoutingPolicy } from '../../core/aws/record-sets.ts';
 import { createCliClientConfig } from '../aws-account.ts';
 import type { RegionPair } from '../usage.ts';
-import { readCaches } from './caches.ts';
+import { readGlobalDatastores } from './caches.ts';
 import { withCertificates } from './certificates.ts';
 import {
   type AliasOrCname,
@@ -50,8 +50,8 @@ export async function readAccount(
     ),
     reader.list('global', 'route53:ListHostedZones', () => readHostedZones(route53)),
     reader.list('global', 'route53:ListHealthChecks', () => readHealthChecks(route53)),
-    reader.list('global', 's3:ListAllMyBuckets', () => listBuckets(new S3Client(createCliClientConfig(standby)))),
-    readCaches({ home, standby }, reader),
+    reader.list('global', 's3:ListAllMyBuckets', () => readBuckets(new S3Client(createCliClientConfig(standby)))),
+    readGlobalDatastores({ home, standby }, reader),
   ]);
   const [homeWithRoles, standbyWithRoles] = await withPairedScheduleRoles(homeInventory, standbyInventory, reader);
   const stores = await readStores({ home: homeInventory, standby: standbyInventory, buckets }, reader);
@@ -61,13 +61,13 @@ export async function readAccount(
   // One zone after the other: Route 53 takes five requests a second from an account (Developer Guide, "Quotas").
   for (const zone of zones.items.filter((item) => !item.isPrivate)) {
     const recordSets = await reader.list('global', 'route53:ListResourceRecordSets', () =>
-      listRecordSets(route53, zone),
+      readRecordSets(route53, zone),
     );
     records.push(...toAliasesAndCnames(recordSets.items, zone));
-    const names = recordSets.items
+    const testRecordNames = recordSets.items
       .map(({ Name = '' }) => normalizeHostName(Name))
       .filter((name) => name.startsWith(TEST_RECORD_PREFIX));
-    if (recordSets.isComplete) testNamesByZoneId.set(zone.id, { testRecordNames: names });
+    if (recordSets.isComplete) testNamesByZoneId.set(zone.id, { testRecordNames });
     areRecordsComplete &&= recordSets.isComplete;
   }
   return {
@@ -94,10 +94,10 @@ async function readGlobalClusters(rds: RDSClient, regions: readonly string[]): P
     return { items: page.GlobalClusters, next: page.Marker };
   });
   const isInRegionPair = (arn: string | undefined): boolean => regions.includes(arn?.split(':')[3] ?? '');
-  const relevantClusters = globalClusters.filter(({ GlobalClusterMembers = [] }) =>
+  const clustersInRegionPair = globalClusters.filter(({ GlobalClusterMembers = [] }) =>
     GlobalClusterMembers.some(({ DBClusterArn }) => isInRegionPair(DBClusterArn)),
   );
-  return relevantClusters.map((cluster) => ({
+  return clustersInRegionPair.map((cluster) => ({
     id: normalizeRdsId(cluster.GlobalClusterIdentifier),
     engine: cluster.Engine ?? '',
     version: cluster.EngineVersion ?? '',
@@ -118,16 +118,16 @@ async function readHostedZones(route53: Route53Client): Promise<readonly Zone[]>
   }));
 }
 
-async function listRecordSets(route53: Route53Client, zone: Zone): Promise<readonly ResourceRecordSet[]> {
+async function readRecordSets(route53: Route53Client, zone: Zone): Promise<readonly ResourceRecordSet[]> {
   const recordSets: ResourceRecordSet[] = [];
-  let start: Partial<ListResourceRecordSetsCommandInput> | undefined = {};
-  while (start !== undefined) {
+  let pageStart: Partial<ListResourceRecordSetsCommandInput> | undefined = {};
+  while (pageStart !== undefined) {
     const page: ListResourceRecordSetsCommandOutput = await route53.send(
-      new ListResourceRecordSetsCommand({ HostedZoneId: zone.id, ...start }),
+      new ListResourceRecordSetsCommand({ HostedZoneId: zone.id, ...pageStart }),
     );
     recordSets.push(...(page.ResourceRecordSets ?? []));
     const { NextRecordName, NextRecordType, NextRecordIdentifier } = page;
-    start =
+    pageStart =
       page.IsTruncated !== true || NextRecordName === undefined
         ? undefined
         : {
@@ -149,7 +149,7 @@ function toAliasesAndCnames(recordSets: readonly ResourceRecordSet[], zone: Zone
       target: normalizeHostName(set.AliasTarget?.DNSName ?? set.ResourceRecords?.[0]?.Value ?? ''),
       targetZoneId: set.AliasTarget?.HostedZoneId ?? '',
       ttl_s: set.TTL,
-      ipv6: namesWithIpv6.has(set.Name),
+      hasIpv6Alias: namesWithIpv6.has(set.Name),
       setIdentifier: set.SetIdentifier,
       failover: set.Failover,
       routing: getRoutingPolicy(set),
@@ -168,7 +168,7 @@ async function readHealthChecks(route53: Route53Client): Promise<readonly Health
     host: config?.FullyQualifiedDomainName,
     path: config?.ResourcePath,
     interval_s: config?.RequestInterval ?? 30,
-    threshold: config?.FailureThreshold ?? 3,
+    failureThreshold: config?.FailureThreshold ?? 3,
     inverted: config?.Inverted ?? false,
     routingControlArn: config?.RoutingControlArn,
     calculated:
@@ -178,7 +178,7 @@ async function readHealthChecks(route53: Route53Client): Promise<readonly Health
   }));
 }
 
-async function listBuckets(s3: S3Client): Promise<readonly Bucket[]> {
+async function readBuckets(s3: S3Client): Promise<readonly Bucket[]> {
   const buckets = await readAllPages(async (marker) => {
     // With a parameter the answer says each bucket's region too (API reference, ListBuckets).
     const page = await s3.send(

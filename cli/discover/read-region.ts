@@ -41,7 +41,7 @@ import {
 } from './inventory.ts';
 import { readTriggers } from './read-triggers.ts';
 import { type AccountReader, readAllPages, withMarker } from './reader.ts';
-import { listSchedules } from './schedules.ts';
+import { readSchedules } from './schedules.ts';
 import { type Listing, partialListing } from './search-result.ts';
 
 /** Everything regional, each list for itself. */
@@ -49,10 +49,10 @@ export async function readRegion(region: string, reader: AccountReader): Promise
   const clientConfig = createCliClientConfig(region);
   const read = <T>(action: string, list: () => Promise<readonly T[]>): Promise<Listing<T>> =>
     reader.list(region, action, list);
-  const schedules = read('scheduler:ListSchedules', () => listSchedules(new SchedulerClient(clientConfig)));
+  const schedules = read('scheduler:ListSchedules', () => readSchedules(new SchedulerClient(clientConfig)));
   const triggers = readTriggers(region, reader);
   const standaloneInstances = read('rds:DescribeDBInstances', () =>
-    listStandaloneDbInstances(new RDSClient(clientConfig)),
+    readStandaloneDbInstances(new RDSClient(clientConfig)),
   );
   const scheduledScaling = readScheduledScaling(region, reader);
   const [clusters, services, scalingTargets, scalingGroups, targetGroups, loadBalancers, tables, secrets] =
@@ -64,24 +64,24 @@ export async function readRegion(region: string, reader: AccountReader): Promise
       ),
       read('autoscaling:DescribeAutoScalingGroups', () => readScalingGroups(new AutoScalingClient(clientConfig))),
       read('elasticloadbalancing:DescribeTargetGroups', () =>
-        listTargetGroups(new ElasticLoadBalancingV2Client(clientConfig)),
+        readTargetGroups(new ElasticLoadBalancingV2Client(clientConfig)),
       ),
       read('elasticloadbalancing:DescribeLoadBalancers', () =>
-        listLoadBalancers(new ElasticLoadBalancingV2Client(clientConfig)),
+        readLoadBalancers(new ElasticLoadBalancingV2Client(clientConfig)),
       ),
       read('dynamodb:ListTables', () => readTableNames(new DynamoDBClient(clientConfig))),
       read('secretsmanager:ListSecrets', () => readSecretNames(new SecretsManagerClient(clientConfig))),
     ]);
   const listings = {
     region,
-    clusters,
+    databaseClusters: clusters,
     services,
     scalingTargets,
     scalingGroups,
     targetGroups,
     loadBalancers,
-    tables,
-    secrets,
+    tableNames: tables,
+    secretNames: secrets,
   };
   return {
     ...listings,
@@ -89,12 +89,12 @@ export async function readRegion(region: string, reader: AccountReader): Promise
     schedules: await schedules,
     triggers: await triggers,
     unmoved: await standaloneInstances,
-    gateways: partialListing([]),
+    gatewayDomains: partialListing([]),
   };
 }
 
 /** Returns the database instances that are in no cluster, such as read replicas. */
-async function listStandaloneDbInstances(rds: RDSClient): Promise<readonly UnmovedResource[]> {
+async function readStandaloneDbInstances(rds: RDSClient): Promise<readonly UnmovedResource[]> {
   const instances = await readAllPages(async (marker) => {
     const page = await rds.send(new DescribeDBInstancesCommand(withMarker('Marker', marker)));
     return { items: page.DBInstances, next: page.Marker };
@@ -104,7 +104,7 @@ async function listStandaloneDbInstances(rds: RDSClient): Promise<readonly Unmov
     .map((each) => ({
       kind: 'aws_db_instance',
       name: each.DBInstanceIdentifier ?? '',
-      source: each.ReadReplicaSourceDBInstanceIdentifier ?? '',
+      replicationSource: each.ReadReplicaSourceDBInstanceIdentifier ?? '',
       engine: each.Engine ?? '',
     }));
 }
@@ -145,9 +145,11 @@ async function readEcsServices(ecs: ECSClient, region: string, reader: AccountRe
     );
     isComplete &&= arns.isComplete;
     for (let start = 0; start < arns.items.length; start += MAX_SERVICES_PER_CALL) {
-      const services = arns.items.slice(start, start + MAX_SERVICES_PER_CALL);
+      const serviceArnBatch = arns.items.slice(start, start + MAX_SERVICES_PER_CALL);
       const describedServices = await reader.list(region, 'ecs:DescribeServices', async () => {
-        const { services: list = [] } = await ecs.send(new DescribeServicesCommand({ cluster, services }));
+        const { services: list = [] } = await ecs.send(
+          new DescribeServicesCommand({ cluster, services: serviceArnBatch }),
+        );
         return list.filter((service) => service.status === 'ACTIVE');
       });
       isComplete &&= describedServices.isComplete;
@@ -169,8 +171,8 @@ function getBalancerAttachment(service: Service) {
   const targetGroupArns = listServiceTargetGroups(service);
   const hasAlternateGroup =
     service.loadBalancers?.some((balancer) => balancer.advancedConfiguration?.alternateTargetGroupArn) === true;
-  const isByCodeDeploy = service.deploymentController?.type === 'CODE_DEPLOY';
-  return { targetGroupArns, isSwapped: hasAlternateGroup || (isByCodeDeploy && targetGroupArns.length > 0) };
+  const usesCodeDeploy = service.deploymentController?.type === 'CODE_DEPLOY';
+  return { targetGroupArns, isSwapped: hasAlternateGroup || (usesCodeDeploy && targetGroupArns.length > 0) };
 }
 
 /** `arn:aws:ecs:...:cluster/shop` -> `shop`. */
@@ -187,7 +189,7 @@ async function readScalingTargets(scaling: ApplicationAutoScalingClient): Promis
     .filter((target) => target.ScalableDimension === 'ecs:service:DesiredCount')
     .map((target) => {
       const [, cluster = '', service = ''] = (target.ResourceId ?? '').split('/');
-      const suspended = Object.entries(target.SuspendedState ?? {}).flatMap(([processName, isSuspended]) =>
+      const suspendedProcesses = Object.entries(target.SuspendedState ?? {}).flatMap(([processName, isSuspended]) =>
         isSuspended ? [processName] : [],
       );
       return {
@@ -195,7 +197,7 @@ async function readScalingTargets(scaling: ApplicationAutoScalingClient): Promis
         service,
         min: target.MinCapacity ?? 0,
         max: target.MaxCapacity ?? 0,
-        suspendedProcesses: suspended,
+        suspendedProcesses,
       };
     });
 }
@@ -247,7 +249,7 @@ async function readScalingGroups(autoScaling: AutoScalingClient): Promise<readon
   }));
 }
 
-async function listTargetGroups(elb: ElasticLoadBalancingV2Client): Promise<readonly TargetGroup[]> {
+async function readTargetGroups(elb: ElasticLoadBalancingV2Client): Promise<readonly TargetGroup[]> {
   const targetGroups = await readAllPages(async (marker) => {
     const page = await elb.send(new DescribeTargetGroupsCommand(withMarker('Marker', marker)));
     return { items: page.TargetGroups, next: page.NextMarker };
@@ -260,7 +262,7 @@ async function listTargetGroups(elb: ElasticLoadBalancingV2Client): Promise<read
   }));
 }
 
-async function listLoadBalancers(elb: ElasticLoadBalancingV2Client): Promise<readonly LoadBalancer[]> {
+async function readLoadBalancers(elb: ElasticLoadBalancingV2Client): Promise<readonly LoadBalancer[]> {
   const balancers = await readAllPages(async (marker) => {
     const page = await elb.send(new DescribeLoadBalancersCommand(withMarker('Marker', marker)));
     return { items: page.LoadBalancers, next: page.NextMarker };

@@ -17,8 +17,8 @@ export async function readStores(
   reader: AccountReader,
 ): Promise<Listing<StoreConfig>> {
   const dynamodb = new DynamoDBClient(createCliClientConfig(home.region));
-  const tablesInBothRegions = home.tables.items.filter((name) => standby.tables.items.includes(name));
-  const tables = await flatMapInBatches(tablesInBothRegions, async (name) => {
+  const tablesInBothRegions = home.tableNames.items.filter((name) => standby.tableNames.items.includes(name));
+  const globalTables = await flatMapInBatches(tablesInBothRegions, async (name) => {
     const { items } = await reader.list(home.region, 'dynamodb:DescribeTable', async () => {
       const { Table } = await dynamodb.send(new DescribeTableCommand({ TableName: name }));
       return (Table?.Replicas ?? []).flatMap((replica) => replica.RegionName ?? []);
@@ -33,13 +33,13 @@ export async function readStores(
     );
     return destinations.items.map((to) => ({ from, sourceRegion, to }));
   });
-  const pairs = pairBuckets(replications, (bucket) => regionByBucket.get(bucket), {
+  const bucketPairs = pairBuckets(replications, (bucket) => regionByBucket.get(bucket), {
     home: home.region,
     standby: standby.region,
   });
   return {
-    items: [...tables, ...pairs],
-    isComplete: home.tables.isComplete && standby.tables.isComplete && buckets.isComplete,
+    items: [...globalTables, ...bucketPairs],
+    isComplete: home.tableNames.isComplete && standby.tableNames.isComplete && buckets.isComplete,
   };
 }
 

@@ -1,21 +1,21 @@
-import { isTargetAtHome } from '../../core/aws/record-sets.ts';
-import { findRouting } from '../../core/aws/routing.ts';
-import { type ByKind, dispatchByKind } from '../../core/base/by-kind.ts';
+import { isTargetInSourceRegion } from '../../core/aws/record-sets.ts';
+import { inferRoutingSetting } from '../../core/aws/routing.ts';
+import { dispatchByKind, type HandlersByKind } from '../../core/base/by-kind.ts';
 import type { Side } from '../../core/base/side.ts';
 import { findBalancersByHost, findCounterpartBalancer, suggestAllBalancers } from './balancers.ts';
 import {
   findChainEndDecidedBySet,
   findRecordSetsByExactName,
   findSingleRegionChainEnd,
-  getGatewayRegion,
   listNamesLeadingTo,
   listRegionalNames,
+  parseApiGatewayRegion,
 } from './chains.ts';
-import { type DnsTarget, type TrafficDraft, toTargetResult } from './discovered-app.ts';
+import { type DnsTarget, type TrafficDraft, toDnsTargetResult } from './discovered-app.ts';
 import { findCounterpartGateway, findGateway } from './gateways.ts';
 import type { AliasOrCname, Inventory } from './inventory.ts';
 import { type SearchResult, toKnownResult } from './search-result.ts';
-import { detectStrategy, findUnreadHealthCheckId, type StrategyDraft } from './strategy.ts';
+import { detectTrafficStrategy, findUnreadHealthCheckId, type StrategyDraft } from './strategy.ts';
 
 /** A name whose record sets decide between the regions. It leads to home, or did so before the application was moved. */
 export interface RoutedName extends Pick<TrafficDraft, 'standby' | 'ipv6' | 'ttl_s' | 'strategyDraft' | 'routing'> {
@@ -31,13 +31,13 @@ export interface RoutedName extends Pick<TrafficDraft, 'standby' | 'ipv6' | 'ttl
   readonly notes: readonly string[];
 }
 
-const STRATEGY_DETAILS: ByKind<
+const STRATEGY_DETAILS: HandlersByKind<
   StrategyDraft,
   'strategy',
   { key: string; notes: readonly string[] },
   [AliasOrCname, Inventory]
 > = {
-  record: (_, set, inventory) => ({ key: 'record', notes: listSetNotes(set, inventory) }),
+  record: (_, set, inventory) => ({ key: 'record', notes: listRecordStrategyNotes(set, inventory) }),
   stop: ({ check }) => ({ key: `stop ${check.id}`, notes: [] }),
   arc: ({ controls }) => ({ key: `arc ${JSON.stringify(controls)}`, notes: [] }),
 };
@@ -45,12 +45,12 @@ const STRATEGY_DETAILS: ByKind<
 /** `records` are the sets of one name in one zone. */
 export function findRoutedName(records: readonly AliasOrCname[], inventory: Inventory): RoutedName | undefined {
   const rank = ({ failover, weight = 0 }: AliasOrCname): number => (failover === 'SECONDARY' ? -1 : weight);
-  const listSets = (side: Side): readonly AliasOrCname[] =>
+  const listSetsLeadingTo = (side: Side): readonly AliasOrCname[] =>
     records
       .filter((record) => findChainEndDecidedBySet(inventory, record)?.side === side)
       .toSorted((a, b) => rank(b) - rank(a));
-  const [homeSet, ...otherHomeSets] = listSets('home');
-  const [standbySet] = listSets('standby');
+  const [homeSet, ...otherHomeSets] = listSetsLeadingTo('home');
+  const [standbySet] = listSetsLeadingTo('standby');
   const mainSet = homeSet ?? standbySet;
   if (mainSet === undefined || listRegionalNames(inventory).has(mainSet.name)) return undefined;
   const home =
@@ -62,18 +62,18 @@ export function findRoutedName(records: readonly AliasOrCname[], inventory: Inve
   const strategyDraft =
     homeSet === undefined
       ? ({ strategy: 'record' } as const)
-      : detectStrategy(homeSet, standbySet, inventory.healthChecks);
+      : detectTrafficStrategy(homeSet, standbySet, inventory.healthChecks);
   const { key, notes } = dispatchByKind(STRATEGY_DETAILS, 'strategy', strategyDraft, mainSet, inventory);
   const isServedByStandby =
     homeSet === undefined || (standbySet !== undefined && rank(homeSet) <= 0 && rank(standbySet) > rank(homeSet));
-  const routing = findRouting(
+  const routing = inferRoutingSetting(
     records.map((record) => ({
       routing: record.routing,
       isCname: record.ttl_s !== undefined,
       isApplicationSet: findChainEndDecidedBySet(inventory, record) !== undefined,
     })),
   );
-  const ignoredSets = otherHomeSets.filter(({ target }) => !isTargetAtHome(target, { home: home.value }));
+  const unmovedHomeSets = otherHomeSets.filter(({ target }) => !isTargetInSourceRegion(target, { home: home.value }));
   return {
     record: mainSet.name,
     zoneId: mainSet.zoneId,
@@ -83,7 +83,7 @@ export function findRoutedName(records: readonly AliasOrCname[], inventory: Inve
       standbySet === undefined
         ? findCounterpartTarget(mainSet, 'standby', inventory)
         : toKnownResult(getTarget(standbySet, inventory)),
-    ipv6: mainSet.ipv6,
+    ipv6: mainSet.hasIpv6Alias,
     ttl_s: mainSet.ttl_s,
     strategyDraft,
     strategyKey: key,
@@ -100,7 +100,7 @@ export function findRoutedName(records: readonly AliasOrCname[], inventory: Inve
             `traffic.routing has no value for the ${mainSet.routing} sets of ${mainSet.name}: a rehearsal simulates a simple record`,
           ]
         : []),
-      ...ignoredSets.map(
+      ...unmovedHomeSets.map(
         ({ name, target }) =>
           `${name} also leads to ${inventory.home.region} through ${target}: a promote leaves that set as it is, so remove it or give it no users`,
       ),
@@ -108,8 +108,7 @@ export function findRoutedName(records: readonly AliasOrCname[], inventory: Inve
   };
 }
 
-/** What the strategy `record` means for one of several record sets. */
-function listSetNotes(mainSet: AliasOrCname, { healthChecks, home }: Inventory): readonly string[] {
+function listRecordStrategyNotes(mainSet: AliasOrCname, { healthChecks, home }: Inventory): readonly string[] {
   const unreadCheckId = findUnreadHealthCheckId(mainSet, healthChecks);
   if (unreadCheckId !== undefined) {
     return [
@@ -136,16 +135,20 @@ function getTarget({ target, targetZoneId, zoneId }: AliasOrCname, inventory: In
 }
 
 /** Returns the counterpart of a set's target. That of a region's own name is the other region's, if it has one. */
-function findCounterpartTarget(set: AliasOrCname, side: Side, inventory: Inventory): SearchResult<DnsTarget> {
-  const [sourceRegion, otherRegion] =
-    side === 'home' ? [inventory.standby, inventory.home] : [inventory.home, inventory.standby];
+function findCounterpartTarget(
+  set: AliasOrCname,
+  counterpartSide: Side,
+  inventory: Inventory,
+): SearchResult<DnsTarget> {
+  const [sourceInventory, otherInventory] =
+    counterpartSide === 'home' ? [inventory.standby, inventory.home] : [inventory.home, inventory.standby];
   const host = findSingleRegionChainEnd(inventory, set.target)?.host ?? set.target;
-  if (getGatewayRegion(host) !== undefined) return findCounterpartGateway(host, sourceRegion, otherRegion);
-  const [balancer] = findBalancersByHost(sourceRegion, host);
-  const counterpart = toTargetResult(
+  if (parseApiGatewayRegion(host) !== undefined) return findCounterpartGateway(host, sourceInventory, otherInventory);
+  const [balancer] = findBalancersByHost(sourceInventory, host);
+  const counterpart = toDnsTargetResult(
     balancer === undefined
-      ? suggestAllBalancers(otherRegion)
-      : findCounterpartBalancer(balancer, sourceRegion, otherRegion),
+      ? suggestAllBalancers(otherInventory)
+      : findCounterpartBalancer(balancer, sourceInventory, otherInventory),
   );
   if (counterpart.kind !== 'known' || host === set.target) return counterpart;
   // An alias can lead only to a record of its own zone and type.

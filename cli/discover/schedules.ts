@@ -6,7 +6,7 @@ import { findCounterpart } from './names.ts';
 import { type AccountReader, readAllPages, withMarker } from './reader.ts';
 
 /** All schedules of a region, of every group. Their roles are not in the list: `withPairedScheduleRoles` reads those that matter. */
-export async function listSchedules(scheduler: SchedulerClient): Promise<readonly Schedule[]> {
+export async function readSchedules(scheduler: SchedulerClient): Promise<readonly Schedule[]> {
   const summaries = await readAllPages(async (marker) => {
     const page = await scheduler.send(new ListSchedulesCommand(withMarker('NextToken', marker)));
     return { items: page.Schedules, next: page.NextToken };

@@ -64,35 +64,38 @@ export function draftServices(
     if (counterpart.kind === 'absent') notes.push(`${resourceName} is in home only: it is not moved`);
     return counterpart.kind !== 'absent';
   };
-  const { standby: target } = app.traffic;
-  const host = target.kind === 'known' ? findSingleRegionChainEnd(inventory, target.value.target)?.host : undefined;
-  const standbyTargetGroupArns = findBalancersByHost(standby, host ?? '').flatMap(({ arn }) =>
+  const { standby: standbyDnsTarget } = app.traffic;
+  const standbyHost =
+    standbyDnsTarget.kind === 'known'
+      ? findSingleRegionChainEnd(inventory, standbyDnsTarget.value.target)?.host
+      : undefined;
+  const standbyTargetGroupArns = findBalancersByHost(standby, standbyHost ?? '').flatMap(({ arn }) =>
     listTargetGroupArnsBehind(arn, standby),
   );
-  const toSides = <T extends EcsService | ScalingGroup>(
+  const toHomeAndCounterpart = <T extends EcsService | ScalingGroup>(
     resource: T,
     counterpart: SearchResult<T>,
   ): HomeAndCounterpart<T> => ({
-    home: putPublicFirst(resource, home, app.targetGroupArns),
+    home: withPublicTargetGroupFirst(resource, home, app.targetGroupArns),
     standby:
       counterpart.kind === 'known'
-        ? toKnownResult(putPublicFirst(counterpart.value, standby, standbyTargetGroupArns))
+        ? toKnownResult(withPublicTargetGroupFirst(counterpart.value, standby, standbyTargetGroupArns))
         : counterpart,
   });
   const services = ownServices.flatMap((service): ServiceDraft[] => {
     if (service.isDaemon) return [];
     const counterpart = searchCounterpart(service, listScalableServices(home).items, listScalableServices(standby), {
-      getName: nameOf,
+      getName: qualifiedNameOf,
       regions,
     });
-    if (!keepOrNoteHomeOnly(nameOf(service), counterpart)) return [];
-    notes.push(...listScalingNotes(nameOf(service), home));
-    if (counterpart.kind === 'known') notes.push(...listScalingNotes(nameOf(counterpart.value), standby));
+    if (!keepOrNoteHomeOnly(qualifiedNameOf(service), counterpart)) return [];
+    notes.push(...listEcsScalingNotes(qualifiedNameOf(service), home));
+    if (counterpart.kind === 'known') notes.push(...listEcsScalingNotes(qualifiedNameOf(counterpart.value), standby));
     return [
       {
         kind: 'ecs',
         name: claimUniqueName(toConfigKey(service.name), takenServiceNames),
-        at: toSides(service, counterpart),
+        at: toHomeAndCounterpart(service, counterpart),
         ...draftCapacities(app, service, counterpart, (ecsService) =>
           findEcsCapacity(ecsService, ecsService === service ? home : standby),
         ),
@@ -108,7 +111,7 @@ export function draftServices(
       {
         kind: 'ec2',
         name: claimUniqueName(toConfigKey(toNameStem(group.name, regions) || group.name), takenServiceNames),
-        at: toSides(group, counterpart),
+        at: toHomeAndCounterpart(group, counterpart),
         ...draftCapacities(app, group, counterpart, (scalingGroup) => toKnownResult(pickCapacity(scalingGroup))),
       },
     ];
@@ -129,7 +132,7 @@ const listScalableServices = memoize(
 );
 
 /** Of blue and green, the one that serves stays first. */
-const putPublicFirst = <T extends EcsService | ScalingGroup>(
+const withPublicTargetGroupFirst = <T extends EcsService | ScalingGroup>(
   resource: T,
   regionInventory: RegionInventory,
   preferredArns: readonly string[],
@@ -148,33 +151,39 @@ const findServicesByClusterKey = createLookup<EcsService>((service) => toConfigK
 const findServicesWithoutBalancer = createLookup<EcsService>((service) =>
   service.targetGroupArns.length === 0 ? service.cluster : [],
 );
-const nameOf = getQualifiedServiceName;
+const qualifiedNameOf = getQualifiedServiceName;
 const pickCapacity = ({ min, desired, max }: Capacity): Capacity => ({ min, desired, max });
 
 const formatDaemonNote = (service: EcsService): string =>
-  `${nameOf(service)} is a DAEMON service: ECS runs one task on every instance, so it cannot be scaled`;
+  `${qualifiedNameOf(service)} is a DAEMON service: ECS runs one task on every instance, so it cannot be scaled`;
 
 /** Bounds that are not those of every hour, or that do not act. */
-function listScalingNotes(
+function listEcsScalingNotes(
   serviceName: string,
   { region, scalingTargets, scheduledActions }: RegionInventory,
 ): readonly string[] {
   const [target] = findScalingTargets(scalingTargets.items, serviceName);
   return [
-    ...listSuspendedNotes(serviceName, region, target?.suspendedProcesses ?? []),
-    ...listScheduledNotes(serviceName, region, scheduledActions),
+    ...listSuspendedScalingNotes(serviceName, region, target?.suspendedProcesses ?? []),
+    ...listScheduledScalingNotes(serviceName, region, scheduledActions),
   ];
 }
 const listScalingGroupNotes = (
   { name, suspendedProcesses }: ScalingGroup,
   { region, scheduledActions }: RegionInventory,
 ): readonly string[] => [
-  ...listSuspendedNotes(name, region, suspendedProcesses),
-  ...listScheduledNotes(name, region, scheduledActions),
+  ...listSuspendedScalingNotes(name, region, suspendedProcesses),
+  ...listScheduledScalingNotes(name, region, scheduledActions),
 ];
-const listSuspendedNotes = (resourceName: string, region: string, suspended: readonly string[]): readonly string[] =>
-  suspended.length === 0 ? [] : [`scaling of ${resourceName} in ${region} is suspended now (${suspended.join(', ')})`];
-function listScheduledNotes(
+const listSuspendedScalingNotes = (
+  resourceName: string,
+  region: string,
+  suspendedProcesses: readonly string[],
+): readonly string[] =>
+  suspendedProcesses.length === 0
+    ? []
+    : [`scaling of ${resourceName} in ${region} is suspended now (${suspendedProcesses.join(', ')})`];
+function listScheduledScalingNotes(
   resourceName: string,
   region: string,
   scheduledScaling: RegionInventory['scheduledActions'],
@@ -205,7 +214,7 @@ function draftCapacities<T extends { readonly desired: number }>(
 /** Without a scaling target the bounds are the desired count; whether there is none only a whole list tells. */
 function findEcsCapacity(service: EcsService, { scalingTargets }: RegionInventory): SearchResult<Capacity> {
   const { desired } = service;
-  const [target] = findScalingTargets(scalingTargets.items, nameOf(service));
+  const [target] = findScalingTargets(scalingTargets.items, qualifiedNameOf(service));
   const fixedCapacity = { min: desired, desired, max: desired, isFixed: true };
   // A count that was set by hand may lie outside the bounds.
   const autoScaledCapacity = target && {
@@ -230,28 +239,34 @@ export function claimServices(
   { claimedResources, apps }: { readonly claimedResources: Set<string>; readonly apps: readonly DiscoveredApp[] },
 ): readonly EcsService[] {
   const homeServices = home.services.items;
-  const balancedServices = findServicesBehind(homeServices, app.targetGroupArns);
-  const knownClusters = [...app.clusters, ...balancedServices.map((service) => service.cluster)];
+  const servicesBehindBalancer = findServicesBehind(homeServices, app.targetGroupArns);
+  const knownClusters = [...app.ecsClusterNames, ...servicesBehindBalancer.map((service) => service.cluster)];
   const clusters =
     knownClusters.length > 0
       ? knownClusters
       : findServicesByClusterKey(homeServices, toConfigKey(app.title)).map((service) => service.cluster);
   // Services behind other target groups are another application's, unless the whole cluster is this one's.
-  const clusterServices = findServicesByCluster(homeServices, app.targetGroupArns.length > 0 ? app.clusters : clusters);
+  const clusterServices = findServicesByCluster(
+    homeServices,
+    app.targetGroupArns.length > 0 ? app.ecsClusterNames : clusters,
+  );
   // A worker in a cluster that applications share is its application's by name.
   const belongsToOtherApplication = (service: EcsService): boolean => {
-    const namedApps = service.targetGroupArns.length === 0 ? findAppsNamedIn(apps, service.name) : [];
-    return !namedApps.includes(app) && namedApps.some((other) => isRunningInCluster(service.cluster, other, home));
+    const appsNamedInService = service.targetGroupArns.length === 0 ? findAppsNamedIn(apps, service.name) : [];
+    return (
+      !appsNamedInService.includes(app) &&
+      appsNamedInService.some((other) => isRunningInCluster(service.cluster, other, home))
+    );
   };
-  const ownServices = new Set([
+  const candidateServices = new Set([
     ...clusterServices,
-    ...balancedServices,
+    ...servicesBehindBalancer,
     ...findServicesWithoutBalancer(homeServices, clusters),
   ]);
-  const servicesToClaim = [...ownServices].filter(
-    (service) => !claimedResources.has(nameOf(service)) && !belongsToOtherApplication(service),
+  const servicesToClaim = [...candidateServices].filter(
+    (service) => !claimedResources.has(qualifiedNameOf(service)) && !belongsToOtherApplication(service),
   );
-  for (const service of servicesToClaim) claimedResources.add(nameOf(service));
+  for (const service of servicesToClaim) claimedResources.add(qualifiedNameOf(service));
   return servicesToClaim.toSorted((a, b) => b.targetGroupArns.length - a.targetGroupArns.length);
 }
 

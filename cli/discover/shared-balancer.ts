@@ -23,12 +23,16 @@ export function splitByApplication<T extends { readonly record: string }>(
   const targetGroups = findTargetGroupsByArn(inventory.home.targetGroups.items, groupArns);
   const parts = names.reduce<readonly DnsNameGroup<T>[]>((groupsSoFar, name) => {
     const part = { names: [name], targetGroupArns: listTargetGroupsForHost(name.record, targetGroups) };
-    const overlapping = groupsSoFar.filter((group) => hasOverlap(group.targetGroupArns, part.targetGroupArns));
-    return [...groupsSoFar.filter((group) => !overlapping.includes(group)), mergeGroups([...overlapping, part])];
+    const overlappingGroups = groupsSoFar.filter((group) => hasOverlap(group.targetGroupArns, part.targetGroupArns));
+    return [
+      ...groupsSoFar.filter((group) => !overlappingGroups.includes(group)),
+      mergeGroups([...overlappingGroups, part]),
+    ];
   }, []);
   // Those with a database come first, so that the others can join them.
   const partsDatabaseFirst = parts.toSorted(
-    (group, other) => Number(hasNamedDatabase(other, inventory)) - Number(hasNamedDatabase(group, inventory)),
+    (group, other) =>
+      Number(hasDatabaseNamedAfterHosts(other, inventory)) - Number(hasDatabaseNamedAfterHosts(group, inventory)),
   );
   const separateGroups: DnsNameGroup<T>[] = [];
   for (const part of partsDatabaseFirst) {
@@ -49,8 +53,8 @@ function listTargetGroupsForHost(host: string, targetGroups: readonly TargetGrou
 
 /** "* matches 0 or more characters, ? matches exactly 1", in any case (Application Load Balancers, "Host conditions"). */
 function matchesHost(pattern: string, host: string): boolean {
-  const text = pattern.replaceAll(/[.+^${}()|[\]\\]/g, String.raw`\$&`);
-  return new RegExp(`^${text.replaceAll('*', '.*').replaceAll('?', '.')}$`, 'i').test(host);
+  const escapedPattern = pattern.replaceAll(/[.+^${}()|[\]\\]/g, String.raw`\$&`);
+  return new RegExp(`^${escapedPattern.replaceAll('*', '.*').replaceAll('?', '.')}$`, 'i').test(host);
 }
 
 function areSeparateApplications<T extends { readonly record: string }>(
@@ -58,17 +62,17 @@ function areSeparateApplications<T extends { readonly record: string }>(
   other: DnsNameGroup<T>,
   inventory: Inventory,
 ): boolean {
-  const [database, otherDatabase] = [group, other].map((group) => findNamedDatabase(group, inventory));
+  const [database, otherDatabase] = [group, other].map((group) => findDatabaseNamedAfterHosts(group, inventory));
   if (database !== undefined && otherDatabase !== undefined) return database !== otherDatabase;
   const [clusters = [], otherClusters = []] = [group, other].map((group) => listEcsClusters(group, inventory));
   return clusters.length > 0 && otherClusters.length > 0 && !hasOverlap(clusters, otherClusters);
 }
 
-const hasNamedDatabase = (part: DnsNameGroup<{ readonly record: string }>, inventory: Inventory): boolean =>
-  findNamedDatabase(part, inventory) !== undefined;
+const hasDatabaseNamedAfterHosts = (part: DnsNameGroup<{ readonly record: string }>, inventory: Inventory): boolean =>
+  findDatabaseNamedAfterHosts(part, inventory) !== undefined;
 
 /** Returns the only global cluster that has the name of these host names. */
-const findNamedDatabase = memoize(
+const findDatabaseNamedAfterHosts = memoize(
   ({ names }: DnsNameGroup<{ readonly record: string }>, inventory: Inventory): string | undefined => {
     const globalClusters = names.flatMap(({ record }) =>
       findDatabasesNamedAfter([toConfigKey(record.split('.')[0] ?? record)], inventory).map(

@@ -3,7 +3,12 @@ import { detectEncoding } from '../../core/base/config/decode.ts';
 import { FILE_LIMITS, formatTooLarge, isJsonTooDeep, TOO_DEEP_TEXT } from '../../core/base/file-limits.ts';
 import { readFileWithinLimit } from '../../infra/read-limited.ts';
 import { asString, getResourceArn, type TerraformAttributes } from './attributes.ts';
-import { diagnoseBinary, diagnoseJson, diagnoseText, InvalidStateFileError } from './not-state.ts';
+import {
+  diagnoseBinaryStateFile,
+  diagnoseNonJsonText,
+  diagnoseNonStateJson,
+  InvalidStateFileError,
+} from './not-state.ts';
 import { convertTerraformShowOutput } from './terraform-show.ts';
 
 /**
@@ -49,7 +54,7 @@ export async function readTerraformStateFile(file: string): Promise<TerraformSta
   const regionByProvider = mapProviderRegions(resources);
   const notes: string[] = [];
   const terraformResources = resources.flatMap(({ mode, type, name, provider, instances }): TerraformResource[] => {
-    if (mode !== 'managed' && !DATA_SOURCE_TYPES.has(type)) return [];
+    if (mode !== 'managed' && !ACCEPTED_DATA_SOURCE_TYPES.has(type)) return [];
     return instances.flatMap(({ attributes, deposed, status }): TerraformResource[] => {
       const address = `${type}.${name} in ${file}`;
       if (deposed !== undefined) {
@@ -81,7 +86,7 @@ const GLOBAL_TYPE_PATTERN =
   /^aws_(route53_|(rds|docdb|neptune)_global_cluster$|s3control_multi_region_|cloudfront_|globalaccelerator_)/;
 
 /** Data sources with the attributes of the resource. A resource that one state looks up belongs to another state. */
-const DATA_SOURCE_TYPES = new Set([
+const ACCEPTED_DATA_SOURCE_TYPES = new Set([
   ...['aws_route53_zone', 'aws_acm_certificate', 'aws_lb', 'aws_lb_target_group', 'aws_lb_listener'],
   ...['aws_alb', 'aws_alb_target_group', 'aws_alb_listener'],
 ]);
@@ -157,12 +162,12 @@ function readBytes(file: string): Buffer {
 }
 
 function parseState(bytes: Buffer, file: string): v.InferOutput<typeof TerraformState> {
-  const binaryDiagnosis = diagnoseBinary(bytes);
+  const binaryDiagnosis = diagnoseBinaryStateFile(bytes);
   if (binaryDiagnosis !== undefined) throw new InvalidStateFileError(file, ...binaryDiagnosis);
   // Names in AWS are ASCII: in any other encoding only descriptions are misread, which Muster does not use.
   const json = parseJson(new TextDecoder(detectEncoding(bytes)).decode(bytes), file);
   const result = v.safeParse(TerraformState, convertTerraformShowOutput(json));
-  if (!result.success) throw new InvalidStateFileError(file, ...diagnoseJson(json));
+  if (!result.success) throw new InvalidStateFileError(file, ...diagnoseNonStateJson(json));
   return result.output;
 }
 
@@ -171,6 +176,6 @@ function parseJson(text: string, file: string): unknown {
   try {
     return JSON.parse(text);
   } catch (error) {
-    throw new InvalidStateFileError(file, ...diagnoseText(text, error));
+    throw new InvalidStateFileError(file, ...diagnoseNonJsonText(text, error));
   }
 }

@@ -20,30 +20,29 @@ export type StrategyDraft =
       readonly controls: { readonly home: SearchResult<string>; readonly standby: SearchResult<string> };
     };
 
-/** `primary` leads to home, and `secondary` to the standby. */
-export function detectStrategy(
-  primary: AliasOrCname,
-  secondary: AliasOrCname | undefined,
+export function detectTrafficStrategy(
+  homeSet: AliasOrCname,
+  standbySet: AliasOrCname | undefined,
   checks: Listing<HealthCheck>,
 ): StrategyDraft {
-  const homeControl = findRoutingControl(primary, checks);
+  const homeControl = findRoutingControl(homeSet, checks);
   if (homeControl !== undefined) {
-    const standbyControl = secondary && findRoutingControl(secondary, checks);
+    const standbyControl = standbySet && findRoutingControl(standbySet, checks);
     return {
       strategy: 'arc',
       controls: { home: toKnownResult(homeControl), standby: findStandbyControl(standbyControl, homeControl, checks) },
     };
   }
-  const isFailoverPair = primary.failover === 'PRIMARY' && secondary?.failover === 'SECONDARY';
-  const decidingChecks = listDecidingChecks(primary, checks);
-  const [check, ...others] = decidingChecks.checks.filter(isFlagCheck);
-  if (!isFailoverPair || check === undefined || others.length > 0) return { strategy: 'record' };
-  const teamCheckIds = decidingChecks.ids.filter((id) => id !== check.id);
+  const isFailoverPair = homeSet.failover === 'PRIMARY' && standbySet?.failover === 'SECONDARY';
+  const decidingChecks = listDecidingChecks(homeSet, checks);
+  const [flagCheck, ...others] = decidingChecks.checks.filter(isFlagCheck);
+  if (!isFailoverPair || flagCheck === undefined || others.length > 0) return { strategy: 'record' };
+  const teamCheckIds = decidingChecks.ids.filter((id) => id !== flagCheck.id);
   const [homeCheckId] = teamCheckIds;
-  if (homeCheckId === undefined) return { strategy: 'stop', check };
+  if (homeCheckId === undefined) return { strategy: 'stop', check: flagCheck };
   return {
     strategy: 'stop',
-    check,
+    check: flagCheck,
     homeCheck: teamCheckIds.length === 1 ? toKnownResult(homeCheckId) : toNotSeenResult(teamCheckIds),
   };
 }

@@ -1,4 +1,5 @@
 import {
+  type AttributesByResourceType,
   asBlocks,
   asNumber,
   asString,
@@ -6,13 +7,12 @@ import {
   distinctNonEmpty,
   getBalancerArn,
   getResourceArn,
-  type ResourcesByType,
   type TerraformAttributes,
 } from './attributes.ts';
 import { type LoadBalancer, normalizeHostName, type TargetGroup } from './inventory.ts';
 import { indexBy } from './lookup.ts';
 
-const listForwardedGroups = (actions: unknown): readonly string[] =>
+const listForwardedGroupArns = (actions: unknown): readonly string[] =>
   asBlocks(actions).flatMap((action) => [
     asString(action['target_group_arn']),
     ...asBlocks(action['forward']).flatMap((each) =>
@@ -24,10 +24,10 @@ const listForwardedGroups = (actions: unknown): readonly string[] =>
  * Terraform creates a target group before its listener, so after a first apply only listeners and rules name its load
  * balancers. A Network Load Balancer that forwards to one of them counts too.
  */
-export function listTerraformTargetGroups(byType: ResourcesByType): readonly TargetGroup[] {
-  const findListeners = indexBy(byType('aws_lb_listener'), (each) => listForwardedGroups(each['default_action']));
+export function listTerraformTargetGroups(byType: AttributesByResourceType): readonly TargetGroup[] {
+  const findListeners = indexBy(byType('aws_lb_listener'), (each) => listForwardedGroupArns(each['default_action']));
   const findListenersByArn = indexBy(byType('aws_lb_listener'), getResourceArn);
-  const findRules = indexBy(byType('aws_lb_listener_rule'), (each) => listForwardedGroups(each['action']));
+  const findRules = indexBy(byType('aws_lb_listener_rule'), (each) => listForwardedGroupArns(each['action']));
   const findAttachments = indexBy(byType('aws_lb_target_group_attachment'), (each) => asString(each['target_id']));
   const listBalancerArns = (arns: readonly string[]): readonly string[] =>
     findListeners(arns).map((each) => asString(each['load_balancer_arn']));
@@ -40,22 +40,22 @@ export function listTerraformTargetGroups(byType: ResourcesByType): readonly Tar
       ...listBalancerArns([arn]),
       ...ruleListenerArns.map(getBalancerArn),
     ]);
-    const outerBalancerArns = listBalancerArns(
+    const upstreamBalancerArns = listBalancerArns(
       findAttachments(directBalancerArns).map((each) => asString(each['target_group_arn'])),
     );
     return {
       arn,
       name: asString(attributes['name']),
       healthPath: asString(asBlocks(attributes['health_check'])[0]?.['path']) || undefined,
-      loadBalancerArns: distinctNonEmpty([...directBalancerArns, ...outerBalancerArns]),
-      hosts: listHosts(rules),
+      loadBalancerArns: distinctNonEmpty([...directBalancerArns, ...upstreamBalancerArns]),
+      hosts: listRuleHosts(rules),
       ports: [...findListeners(arn), ...findListenersByArn(ruleListenerArns)].map((each) => asNumber(each['port'])),
     };
   });
 }
 
 /** Host names in the conditions of listener rules. Version 2 of the provider had `field` and `values`. */
-function listHosts(rules: readonly TerraformAttributes[]): readonly string[] {
+function listRuleHosts(rules: readonly TerraformAttributes[]): readonly string[] {
   const conditions = rules.flatMap((rule) => asBlocks(rule['condition']));
   return distinctNonEmpty([
     ...conditions
@@ -69,7 +69,7 @@ function listHosts(rules: readonly TerraformAttributes[]): readonly string[] {
 
 /** Each with the names on the certificates of its listeners, and the zone with the records that prove them. */
 export function listTerraformLoadBalancers(
-  byType: ResourcesByType,
+  byType: AttributesByResourceType,
   records: readonly TerraformAttributes[],
 ): readonly LoadBalancer[] {
   const findListeners = indexBy(byType('aws_lb_listener'), (each) => asString(each['load_balancer_arn']));

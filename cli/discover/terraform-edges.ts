@@ -1,17 +1,17 @@
 import {
+  type AttributesByResourceType,
   asBlocks,
   asString,
   asStrings,
   distinctNonEmpty,
   getBalancerArn,
   getResourceArn,
-  type ResourcesByType,
   type TerraformAttributes,
 } from './attributes.ts';
 import { type ApiGatewayDomain, type EdgeService, normalizeHostName } from './inventory.ts';
 import { indexBy } from './lookup.ts';
 
-export const listTerraformEdges = (byType: ResourcesByType): readonly EdgeService[] => [
+export const listTerraformEdges = (byType: AttributesByResourceType): readonly EdgeService[] => [
   ...byType('aws_cloudfront_distribution').map((attributes) => ({
     kind: 'cloudfront' as const,
     host: normalizeHostName(asString(attributes['domain_name'])),
@@ -39,24 +39,25 @@ export const listTerraformEdges = (byType: ResourcesByType): readonly EdgeServic
  */
 export function listTerraformGateways(
   region: string,
-  regionalByType: ResourcesByType,
-  allByType: ResourcesByType,
+  regionalByType: AttributesByResourceType,
+  allByType: AttributesByResourceType,
 ): readonly ApiGatewayDomain[] {
-  const index = (types: readonly string[], keyOf: (attributes: TerraformAttributes) => string) =>
+  const indexResources = (types: readonly string[], keyOf: (attributes: TerraformAttributes) => string) =>
     indexBy(types.flatMap(allByType), keyOf);
-  const findMappings = index(['aws_api_gateway_base_path_mapping', 'aws_apigatewayv2_api_mapping'], (attributes) =>
-    normalizeHostName(asString(attributes['domain_name'])),
+  const findMappings = indexResources(
+    ['aws_api_gateway_base_path_mapping', 'aws_apigatewayv2_api_mapping'],
+    (attributes) => normalizeHostName(asString(attributes['domain_name'])),
   );
-  const findIntegrations = index(
+  const findIntegrations = indexResources(
     ['aws_api_gateway_integration', 'aws_apigatewayv2_integration'],
     (attributes) => asString(attributes['rest_api_id']) || asString(attributes['api_id']),
   );
-  const findLinks = index(['aws_api_gateway_vpc_link'], (attributes) => asString(attributes['id']));
-  const findBalancers = index(['aws_lb'], (attributes) => normalizeHostName(asString(attributes['dns_name'])));
+  const findVpcLinks = indexResources(['aws_api_gateway_vpc_link'], (attributes) => asString(attributes['id']));
+  const findBalancers = indexResources(['aws_lb'], (attributes) => normalizeHostName(asString(attributes['dns_name'])));
   const listBalancerArns = (attributes: TerraformAttributes): readonly string[] => {
     const uri = asString(attributes['uri']) || asString(attributes['integration_uri']);
     return [
-      ...findLinks(asString(attributes['connection_id'])).flatMap((link) => asStrings(link['target_arns'])),
+      ...findVpcLinks(asString(attributes['connection_id'])).flatMap((link) => asStrings(link['target_arns'])),
       ...findBalancers(normalizeHostName(/^https?:\/\/([^:/]+)/.exec(uri)?.[1] ?? '')).map(getResourceArn),
       uri.includes(':listener/') ? getBalancerArn(uri) : asString(attributes['integration_target']),
     ];

@@ -1,6 +1,7 @@
 import { groupBy } from '../../core/base/group-by.ts';
 import { parseRoleName } from '../../lambdas/aws/workers.ts';
 import {
+  type AttributesByResourceType,
   asBlocks,
   asNumber,
   asString,
@@ -8,7 +9,6 @@ import {
   distinctNonEmpty,
   getResourceArn,
   lastArnSegment,
-  type ResourcesByType,
   type TerraformAttributes,
 } from './attributes.ts';
 import {
@@ -26,7 +26,7 @@ import { listTerraformGateways } from './terraform-edges.ts';
 import { isUnmovedKind, UNMOVED_TYPES } from './unmoved-types.ts';
 import { getEventSourceName, getFunctionName } from './workers.ts';
 
-export function toRegionInventory(region: string, resources: readonly TerraformResource[]): RegionInventory {
+export function toTerraformRegionInventory(region: string, resources: readonly TerraformResource[]): RegionInventory {
   const regionResources = resources.filter((resource) => resource.region === region);
   const [byType, allByType] = [indexResourcesByType(regionResources), indexResourcesByType(resources)];
   const findInstances = indexBy(byType('aws_rds_cluster_instance'), (each) =>
@@ -43,14 +43,16 @@ export function toRegionInventory(region: string, resources: readonly TerraformR
   );
   const findForwards = indexBy(listForwards(byType), (groups) => groups.map((group) => asString(group['arn'])));
   /** Names of those here, and of those elsewhere that have a replica here. */
-  const listNamesInRegion = (type: string, key: string): readonly string[] =>
+  const listNamesInRegion = (type: string, replicaRegionKey: string): readonly string[] =>
     distinctNonEmpty(
       resources
         .filter((resource) => resource.type === type)
         .filter(
           (resource) =>
             resource.region === region ||
-            asBlocks(resource.attributes['replica']).some((attributes) => asString(attributes[key]) === region),
+            asBlocks(resource.attributes['replica']).some(
+              (attributes) => asString(attributes[replicaRegionKey]) === region,
+            ),
         )
         .map((resource) => asString(resource.attributes['name'])),
     );
@@ -58,7 +60,7 @@ export function toRegionInventory(region: string, resources: readonly TerraformR
     partialListing(byType(type).map(read));
   return {
     region,
-    clusters: listOfType('aws_rds_cluster', (attributes) => ({
+    databaseClusters: listOfType('aws_rds_cluster', (attributes) => ({
       id: normalizeRdsId(asString(attributes['cluster_identifier'])),
       arn: getResourceArn(attributes),
       engine: asString(attributes['engine']),
@@ -89,7 +91,7 @@ export function toRegionInventory(region: string, resources: readonly TerraformR
     ),
     targetGroups: partialListing(listTerraformTargetGroups(byType)),
     loadBalancers: partialListing(listTerraformLoadBalancers(byType, allByType('aws_route53_record'))),
-    gateways: partialListing(listTerraformGateways(region, byType, allByType)),
+    gatewayDomains: partialListing(listTerraformGateways(region, byType, allByType)),
     triggers: partialListing(listTriggers(byType)),
     unmoved: partialListing(listUnmovedTerraformResources(regionResources)),
     schedules: listOfType('aws_scheduler_schedule', (attributes) => ({
@@ -98,15 +100,15 @@ export function toRegionInventory(region: string, resources: readonly TerraformR
       enabled: asString(attributes['state']) !== 'DISABLED',
       roleName: parseRoleName(asString(asBlocks(attributes['target'])[0]?.['role_arn'])),
     })),
-    tables: partialListing(listNamesInRegion('aws_dynamodb_table', 'region_name')),
-    secrets: partialListing(listNamesInRegion('aws_secretsmanager_secret', 'region')),
+    tableNames: partialListing(listNamesInRegion('aws_dynamodb_table', 'region_name')),
+    secretNames: partialListing(listNamesInRegion('aws_secretsmanager_secret', 'region')),
   };
 }
 
 /** The target groups of one forward action, with their weights. */
-type Forward = readonly TerraformAttributes[];
+type WeightedTargetGroups = readonly TerraformAttributes[];
 
-const listForwards = (byType: ResourcesByType): readonly Forward[] =>
+const listForwards = (byType: AttributesByResourceType): readonly WeightedTargetGroups[] =>
   [...byType('aws_lb_listener'), ...byType('aws_lb_listener_rule')]
     .flatMap((each) => [...asBlocks(each['default_action']), ...asBlocks(each['action'])])
     .flatMap((each) => asBlocks(each['forward']))
@@ -133,7 +135,7 @@ function toScalingTargets(attributes: TerraformAttributes): RegionInventory['sca
 /** A deployment swaps blue and green behind Terraform's back: the listener's weights tell which one serves. */
 function findServiceTargetGroups(
   attributes: TerraformAttributes,
-  findForwards: (arns: string | readonly string[]) => readonly Forward[],
+  findForwards: (arns: string | readonly string[]) => readonly WeightedTargetGroups[],
 ): Pick<EcsService, 'targetGroupArns' | 'isSwapped'> {
   const balancers = asBlocks(attributes['load_balancer']);
   const alternateGroupArns = balancers
@@ -170,7 +172,7 @@ function toScalingGroup(
   const attachedGroupArns = attachments.map(
     (attachment) => asString(attachment['lb_target_group_arn']) || asString(attachment['alb_target_group_arn']),
   );
-  const sources = asBlocks(attributes['traffic_source']).map((each) => asString(each['identifier']));
+  const trafficSourceArns = asBlocks(attributes['traffic_source']).map((each) => asString(each['identifier']));
   return {
     name,
     min: asNumber(attributes['min_size']),
@@ -179,13 +181,13 @@ function toScalingGroup(
     targetGroupArns: distinctNonEmpty([
       ...asStrings(attributes['target_group_arns']),
       ...attachedGroupArns,
-      ...sources,
+      ...trafficSourceArns,
     ]).filter((arn) => arn.includes(':targetgroup/')),
     suspendedProcesses: asStrings(attributes['suspended_processes']),
   };
 }
 
-function listTriggers(byType: ResourcesByType): readonly Trigger[] {
+function listTriggers(byType: AttributesByResourceType): readonly Trigger[] {
   return [
     ...byType('aws_cloudwatch_event_rule').map((attributes) => ({
       kind: 'eventbridge-rule' as const,
@@ -213,11 +215,11 @@ export const listUnmovedTerraformResources = (resources: readonly TerraformResou
           {
             kind: type,
             name:
-              asString(attributes[UNMOVED_TYPES[type].nameKey]) ||
+              asString(attributes[UNMOVED_TYPES[type].nameAttribute]) ||
               asString(attributes['id']) ||
               getResourceArn(attributes),
             ...(type === 'aws_db_instance' && {
-              source: asString(attributes['replicate_source_db']),
+              replicationSource: asString(attributes['replicate_source_db']),
               engine: asString(attributes['engine']),
             }),
           },
@@ -225,7 +227,7 @@ export const listUnmovedTerraformResources = (resources: readonly TerraformResou
       : [],
   );
 
-export function indexResourcesByType(resources: readonly TerraformResource[]): ResourcesByType {
+export function indexResourcesByType(resources: readonly TerraformResource[]): AttributesByResourceType {
   const byType = groupBy(resources, (resource) => resource.type);
   const attributesByType = new Map([...byType].map(([type, each]) => [type, each.map(({ attributes }) => attributes)]));
   return (type) => attributesByType.get(type) ?? [];

@@ -16,13 +16,13 @@ export const listTerraformStores = (
 /** A table of the same name in each region is no global table: only a replica makes it one. */
 function listGlobalTables(resources: readonly TerraformResource[], { home, standby }: RegionPair): readonly string[] {
   const copies = resources.flatMap(({ type, attributes, region = '' }) => {
-    const replicas = asBlocks(attributes['replica']).map((each) => asString(each['region_name']));
-    if (type === 'aws_dynamodb_table' && replicas.length > 0)
-      return [{ name: asString(attributes['name']), regions: [region, ...replicas] }];
-    if (type === 'aws_dynamodb_global_table') return [{ name: asString(attributes['name']), regions: replicas }];
-    const source = asString(attributes['global_table_arn']);
+    const replicaRegions = asBlocks(attributes['replica']).map((each) => asString(each['region_name']));
+    if (type === 'aws_dynamodb_table' && replicaRegions.length > 0)
+      return [{ name: asString(attributes['name']), regions: [region, ...replicaRegions] }];
+    if (type === 'aws_dynamodb_global_table') return [{ name: asString(attributes['name']), regions: replicaRegions }];
+    const globalTableArn = asString(attributes['global_table_arn']);
     if (type !== 'aws_dynamodb_table_replica') return [];
-    return [{ name: lastArnSegment(source), regions: [source.split(':')[3] ?? '', region] }];
+    return [{ name: lastArnSegment(globalTableArn), regions: [globalTableArn.split(':')[3] ?? '', region] }];
   });
   const findCopies = indexBy(copies, (each) => each.name);
   const regionsOf = (name: string) => findCopies(name).flatMap((each) => each.regions);

@@ -1,13 +1,13 @@
 import { getControlPanelArn } from '../../core/traffic/arc/safety-rules.ts';
 import { type RegionPair, UsageError } from '../usage.ts';
 import {
+  type AttributesByResourceType,
   asBlocks,
   asNumber,
   asString,
   asStrings,
   distinctNonEmpty,
   getResourceArn,
-  type ResourcesByType,
   type TerraformAttributes,
 } from './attributes.ts';
 import { listTerraformCaches } from './caches.ts';
@@ -15,7 +15,7 @@ import { type ControlCluster, type Inventory, normalizeHostName, normalizeRdsId 
 import { partialListing } from './search-result.ts';
 import { readTerraformStateFile, type TerraformResource, type TerraformState } from './state-file.ts';
 import { listTerraformEdges } from './terraform-edges.ts';
-import { indexResourcesByType, listUnmovedTerraformResources, toRegionInventory } from './terraform-region.ts';
+import { indexResourcesByType, listUnmovedTerraformResources, toTerraformRegionInventory } from './terraform-region.ts';
 import { listTerraformStores } from './terraform-stores.ts';
 
 /**
@@ -41,8 +41,8 @@ export async function readTerraform(files: readonly string[], { home, standby }:
   ];
   return {
     account: accounts.length === 1 ? accounts[0] : undefined,
-    home: toRegionInventory(home, resources),
-    standby: toRegionInventory(standby, resources),
+    home: toTerraformRegionInventory(home, resources),
+    standby: toTerraformRegionInventory(standby, resources),
     globalClusters: partialListing(byType('aws_rds_global_cluster').map(toGlobalCluster)),
     zones: partialListing(zones),
     records: partialListing(toAliasesAndCnames(byType('aws_route53_record'), zones)),
@@ -52,7 +52,7 @@ export async function readTerraform(files: readonly string[], { home, standby }:
         host: asString(attributes['fqdn']) || undefined,
         path: asString(attributes['resource_path']) || undefined,
         interval_s: asNumber(attributes['request_interval']) || 30,
-        threshold: asNumber(attributes['failure_threshold']) || 3,
+        failureThreshold: asNumber(attributes['failure_threshold']) || 3,
         inverted: attributes['invert_healthcheck'] === true,
         routingControlArn: asString(attributes['routing_control_arn']) || undefined,
         calculated:
@@ -77,8 +77,8 @@ export async function readTerraform(files: readonly string[], { home, standby }:
     unmoved: listUnmovedTerraformResources(resources.filter((resource) => resource.region === undefined)),
     notes: [
       ...states.flatMap((state) => state.notes),
-      ...listAccountNotes(accounts),
-      ...listRegionNotes([home, standby], resources),
+      ...listSeveralAccountsNotes(accounts),
+      ...listRegionMismatchNotes([home, standby], resources),
     ],
   };
 }
@@ -107,7 +107,7 @@ function distinctResources(all: readonly TerraformResource[]): readonly Terrafor
   return [...byId.values()];
 }
 
-const listAccountNotes = (accounts: readonly string[]): readonly string[] =>
+const listSeveralAccountsNotes = (accounts: readonly string[]): readonly string[] =>
   accounts.length < 2
     ? []
     : [
@@ -115,7 +115,7 @@ const listAccountNotes = (accounts: readonly string[]): readonly string[] =>
       ];
 
 /** Returns a note if the state has resources in other regions only. The wrong regions look like an empty account. */
-function listRegionNotes(pair: readonly string[], resources: readonly TerraformResource[]): readonly string[] {
+function listRegionMismatchNotes(pair: readonly string[], resources: readonly TerraformResource[]): readonly string[] {
   const regions = new Set(resources.flatMap((resource) => resource.region ?? []));
   if (resources.length === 0) return ['the Terraform state holds no resource that Muster knows'];
   if (regions.size === 0 || pair.some((region) => regions.has(region))) return [];
@@ -140,7 +140,7 @@ function toGlobalCluster(attributes: TerraformAttributes): Inventory['globalClus
 }
 
 /** Routing controls and control panels name their cluster, and only the cluster has the endpoints. */
-function listControlClusters(byType: ResourcesByType): readonly ControlCluster[] {
+function listControlClusters(byType: AttributesByResourceType): readonly ControlCluster[] {
   const panelsAndControls = [
     ...byType('aws_route53recoverycontrolconfig_control_panel'),
     ...byType('aws_route53recoverycontrolconfig_routing_control'),
@@ -173,9 +173,10 @@ function toAliasesAndCnames(
   const zoneNames = new Map(zones.map(({ id, name }) => [id, name]));
   const nameOf = (attributes: TerraformAttributes): string => {
     const declaredName = normalizeHostName(asString(attributes['fqdn']) || asString(attributes['name']));
-    const zone = zoneNames.get(asString(attributes['zone_id']));
-    if (zone === undefined || declaredName === zone || declaredName.endsWith(`.${zone}`)) return declaredName;
-    return declaredName === '' ? zone : `${declaredName}.${zone}`;
+    const zoneName = zoneNames.get(asString(attributes['zone_id']));
+    if (zoneName === undefined || declaredName === zoneName || declaredName.endsWith(`.${zoneName}`))
+      return declaredName;
+    return declaredName === '' ? zoneName : `${declaredName}.${zoneName}`;
   };
   const keyOf = (attributes: TerraformAttributes): string => `${asString(attributes['zone_id'])} ${nameOf(attributes)}`;
   const keysWithIpv6 = new Set(records.filter((attributes) => asString(attributes['type']) === 'AAAA').map(keyOf));
@@ -192,7 +193,7 @@ function toAliasesAndCnames(
         target: normalizeHostName(cnameTarget ?? asString(alias?.['name'])),
         targetZoneId: asString(alias?.['zone_id']),
         ttl_s: cnameTarget === undefined ? undefined : asNumber(attributes['ttl']),
-        ipv6: keysWithIpv6.has(keyOf(attributes)),
+        hasIpv6Alias: keysWithIpv6.has(keyOf(attributes)),
         setIdentifier: asString(attributes['set_identifier']) || undefined,
         failover: failoverPolicy === undefined ? undefined : asString(failoverPolicy['type']),
         routing: Object.entries(ROUTING_POLICIES).find(([key]) => asBlocks(attributes[key]).length > 0)?.[1],

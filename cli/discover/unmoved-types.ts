@@ -1,8 +1,7 @@
 /** A type of resource that holds data or receives users, and that Muster does not move. */
 export interface UnmovedType {
   readonly label: string;
-  /** The attribute with its name in Terraform state. */
-  readonly nameKey: string;
+  readonly nameAttribute: string;
   readonly why: string;
   /** An application with one must not be told that it has no database. */
   readonly isDatabase?: true;
@@ -14,13 +13,13 @@ const STRANDED_MESSAGES_REASON = 'messages that wait in a lost region stay there
 const NOT_SCALED_REASON = 'Muster neither starts it in the standby nor stops it in home';
 const REGIONAL_ADDRESS_REASON = 'users who call its own address stay in its region';
 
-const defineDatabaseType = (label: string, nameKey: string, why = MANUAL_FAILOVER_REASON): UnmovedType => ({
+const defineDatabaseType = (label: string, nameAttribute: string, why = MANUAL_FAILOVER_REASON): UnmovedType => ({
   label,
-  nameKey,
+  nameAttribute,
   why,
   isDatabase: true,
 });
-const defineType = (label: string, nameKey: string, why: string): UnmovedType => ({ label, nameKey, why });
+const defineType = (label: string, nameAttribute: string, why: string): UnmovedType => ({ label, nameAttribute, why });
 
 /** By Terraform's name of the type. */
 export const UNMOVED_TYPES = {

@@ -12,22 +12,22 @@ const getClusterKind = (engine: string): UnmovedKind =>
 /** Returns what Muster cannot move in both regions, each once, with its region in its name. */
 const listUnmovedResources = memoize((inventory: Inventory): readonly UnmovedResource[] => {
   const usableDatabases = listUsableDatabases(inventory);
-  const listIn = (side: 'home' | 'standby'): readonly UnmovedResource[] => {
-    const { region, clusters, unmoved }: RegionInventory = inventory[side];
-    const members = new Set(
+  const listUnmovedIn = (side: 'home' | 'standby'): readonly UnmovedResource[] => {
+    const { region, databaseClusters, unmoved }: RegionInventory = inventory[side];
+    const movableDatabaseIds = new Set(
       usableDatabases.map((draft) => draft[side]).flatMap((id) => (id.kind === 'known' ? [id.value] : [])),
     );
     const cacheIds = new Set(inventory.caches.items.map((item) => item[side]));
     return [
-      ...clusters.items
-        .filter(({ id }) => !members.has(id))
+      ...databaseClusters.items
+        .filter(({ id }) => !movableDatabaseIds.has(id))
         .map(({ id, engine }) => ({ kind: getClusterKind(engine), name: id })),
       ...unmoved.items
         .filter(({ kind, name }) => kind !== 'aws_elasticache_replication_group' || !cacheIds.has(name))
-        .filter(({ kind, name }) => kind !== 'aws_db_instance' || !members.has(name.toLowerCase())),
+        .filter(({ kind, name }) => kind !== 'aws_db_instance' || !movableDatabaseIds.has(name.toLowerCase())),
     ].map(({ kind, name }) => ({ kind, name: `${name} in ${region}` }));
   };
-  const resources = [...listIn('home'), ...listIn('standby'), ...(inventory.unmoved ?? [])];
+  const resources = [...listUnmovedIn('home'), ...listUnmovedIn('standby'), ...(inventory.unmoved ?? [])];
   return [...new Map(resources.map((each) => [`${each.kind} ${each.name}`, each])).values()];
 });
 

@@ -7,8 +7,8 @@ import {
   listTargetGroupArnsBehind,
   suggestAllBalancers,
 } from './balancers.ts';
-import { findRecordSetsByExactName, findSingleRegionChainEnd, getGatewayRegion } from './chains.ts';
-import { type DiscoveredApp, type TrafficDraft, toTargetResult } from './discovered-app.ts';
+import { findRecordSetsByExactName, findSingleRegionChainEnd, parseApiGatewayRegion } from './chains.ts';
+import { type DiscoveredApp, type TrafficDraft, toDnsTargetResult } from './discovered-app.ts';
 import { listEdgeNames } from './edges.ts';
 import type { Inventory, LoadBalancer, Zone } from './inventory.ts';
 import { indexBy, memoize } from './lookup.ts';
@@ -19,7 +19,7 @@ import { findServicesByCluster } from './services.ts';
 /** Services that run together in home: an ECS cluster, or the Auto Scaling groups behind a load balancer. */
 interface Workload {
   readonly title: string;
-  readonly clusters: readonly string[];
+  readonly ecsClusterNames: readonly string[];
   readonly balancers: readonly LoadBalancer[];
 }
 
@@ -43,7 +43,7 @@ export function findAppsWithoutRecord(
   }
   if (apps.length > 0) return withUniqueRecordNames(apps, []);
   const title = inventory.globalClusters.items[0]?.id ?? 'app';
-  return [createAppFromWorkload({ title, clusters: [], balancers: [] }, inventory)];
+  return [createAppFromWorkload({ title, ecsClusterNames: [], balancers: [] }, inventory)];
 }
 
 /**
@@ -54,24 +54,25 @@ export function attachGatewayWorkloads(apps: readonly DiscoveredApp[], inventory
   const isUnattachedGateway = ({ traffic: { home }, loadBalancerArn }: DiscoveredApp): boolean =>
     loadBalancerArn === undefined &&
     home.kind === 'known' &&
-    getGatewayRegion(findSingleRegionChainEnd(inventory, home.value.target)?.host ?? '') !== undefined;
+    parseApiGatewayRegion(findSingleRegionChainEnd(inventory, home.value.target)?.host ?? '') !== undefined;
   const claimedBalancers = new Set(apps.map((app) => app.loadBalancerArn));
   const internalWorkloads = listWorkloads(inventory).filter(
     ({ balancers }) =>
       balancers.length > 0 && balancers.every((balancer) => balancer.isInternal && !claimedBalancers.has(balancer.arn)),
   );
   const findByTitle = indexBy(internalWorkloads, (workload) => workload.title);
-  const isOnlyGateway = apps.filter(isUnattachedGateway).length === 1;
+  const isOnlyUnattachedGateway = apps.filter(isUnattachedGateway).length === 1;
   return apps.map((app) => {
     const { record } = app.traffic;
     if (!isUnattachedGateway(app) || record.kind !== 'known') return app;
-    const namedWorkloads = findByTitle(listWordRuns(record.value));
-    const [workload, ...others] = namedWorkloads.length === 0 && isOnlyGateway ? internalWorkloads : namedWorkloads;
+    const workloadsNamedInRecord = findByTitle(listWordRuns(record.value));
+    const [workload, ...others] =
+      workloadsNamedInRecord.length === 0 && isOnlyUnattachedGateway ? internalWorkloads : workloadsNamedInRecord;
     if (workload === undefined || others.length > 0) return app;
     return {
       ...app,
-      title: isOnlyGateway ? workload.title : app.title,
-      clusters: workload.clusters,
+      title: isOnlyUnattachedGateway ? workload.title : app.title,
+      ecsClusterNames: workload.ecsClusterNames,
       loadBalancerArn: workload.balancers[0]?.arn,
       targetGroupArns: workload.balancers.flatMap(({ arn }) => listTargetGroupArnsBehind(arn, inventory.home)),
       notes: [
@@ -90,7 +91,7 @@ const listWorkloads = memoize(({ home, standby }: Inventory): readonly Workload[
       clusterServices.flatMap((service) => service.targetGroupArns),
       home,
     );
-    return { title: titleOf(cluster), clusters: [cluster], balancers };
+    return { title: titleOf(cluster), ecsClusterNames: [cluster], balancers };
   });
   const claimedBalancers = new Set(ecsWorkloads.flatMap((cluster) => cluster.balancers));
   const ec2WorkloadsByBalancer = new Map<string, Workload>();
@@ -103,33 +104,34 @@ const listWorkloads = memoize(({ home, standby }: Inventory): readonly Workload[
       ec2WorkloadsByBalancer.has(first.arn)
     )
       continue;
-    ec2WorkloadsByBalancer.set(first.arn, { title: titleOf(group.name), clusters: [], balancers });
+    ec2WorkloadsByBalancer.set(first.arn, { title: titleOf(group.name), ecsClusterNames: [], balancers });
   }
   return [...ecsWorkloads, ...ec2WorkloadsByBalancer.values()];
 });
 
-function createAppFromWorkload({ title, clusters, balancers }: Workload, inventory: Inventory): DiscoveredApp {
+function createAppFromWorkload({ title, ecsClusterNames, balancers }: Workload, inventory: Inventory): DiscoveredApp {
   const { home, standby } = inventory;
   const balancer = findSoleFrontBalancer(balancers);
   const targetGroupArns = balancer === undefined ? [] : listTargetGroupArnsBehind(balancer.arn, home);
   const hosts = findTargetGroupsByArn(home.targetGroups.items, targetGroupArns).flatMap((group) => group.hosts ?? []);
   const certificateName = findNameOnCertificate(balancer, hosts);
   // Its record leads elsewhere, or is a region's own: a move must not replace it.
-  const isTaken = (host: string): boolean =>
+  const isHostNameInUse = (host: string): boolean =>
     findRecordSetsByExactName(inventory, host).length > 0 || listEdgeNames(inventory).has(host);
-  const name = certificateName.kind === 'known' && isTaken(certificateName.value) ? toNotSeenResult() : certificateName;
+  const recordName =
+    certificateName.kind === 'known' && isHostNameInUse(certificateName.value) ? toNotSeenResult() : certificateName;
   return {
-    title: name.kind === 'known' ? (name.value.split('.')[0] ?? title) : title,
-    clusters,
+    title: recordName.kind === 'known' ? (recordName.value.split('.')[0] ?? title) : title,
+    ecsClusterNames,
     loadBalancerArn: balancer?.arn,
     targetGroupArns,
     traffic: {
-      record: name,
-      isRecordFromCertificate: name.kind === 'known',
-      names: [],
+      record: recordName,
+      isRecordFromCertificate: recordName.kind === 'known',
+      additionalNames: [],
       zoneId: findHostedZone(balancer, inventory.zones),
-      home: toTargetResult(balancer === undefined ? suggestAllBalancers(home) : toKnownResult(balancer)),
-      standby: toTargetResult(
+      home: toDnsTargetResult(balancer === undefined ? suggestAllBalancers(home) : toKnownResult(balancer)),
+      standby: toDnsTargetResult(
         balancer === undefined ? suggestAllBalancers(standby) : findCounterpartBalancer(balancer, home, standby),
       ),
       ipv6: false,
@@ -179,8 +181,8 @@ function withUniqueRecordNames(
   apps: readonly DiscoveredApp[],
   otherApps: readonly DiscoveredApp[],
 ): readonly DiscoveredApp[] {
-  const namesOf = ({ record, names }: TrafficDraft): readonly string[] =>
-    record.kind === 'known' ? [record.value, ...names] : names;
+  const namesOf = ({ record, additionalNames }: TrafficDraft): readonly string[] =>
+    record.kind === 'known' ? [record.value, ...additionalNames] : additionalNames;
   const usesByName = groupBy(
     [...apps, ...otherApps].flatMap((app) => namesOf(app.traffic)),
     (name) => name,

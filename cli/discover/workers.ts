@@ -49,20 +49,20 @@ export const classifyWorkers = memoize(({ home, standby }: Inventory) => {
 /** Returns notes on what is on in home and is no application's worker. */
 export function listWorkerNotes(inventory: Inventory, assignedWorkers: ReadonlySet<Worker>): readonly string[] {
   const { pairs, inBoth: enabledInBothRegions, homeOnly } = classifyWorkers(inventory);
-  const format = (workers: readonly Worker[], why: string): readonly string[] =>
+  const listNoteIfAny = (workers: readonly Worker[], why: string): readonly string[] =>
     workers.length === 0
       ? []
       : [`${formatNameList(workers.map((worker) => `${worker.kind} ${formatWorker(worker)}`))}: ${why}`];
   return [
-    ...format(
+    ...listNoteIfAny(
       pairs.map((pair) => pair.home).filter((worker) => !assignedWorkers.has(worker)),
       'on in home and off in the standby, but named after no application. CHECK: add each to the workers of its own',
     ),
-    ...format(
+    ...listNoteIfAny(
       enabledInBothRegions,
       'on in both regions, so not switched. CHECK: what must run once, turn off in the standby and add to workers',
     ),
-    ...format(
+    ...listNoteIfAny(
       homeOnly,
       `not seen in ${inventory.standby.region}, so nothing takes over. CHECK: create it there, turned off, and add it to workers`,
     ),

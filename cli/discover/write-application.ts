@@ -8,13 +8,13 @@ import {
   collapseWhitespace,
   formatCandidates,
   renderFillIn,
-  renderKey,
   renderSearchResult,
+  renderValueOrFillIn,
   toYamlScalar,
 } from './yaml.ts';
 
 /** Returns the lines for an application whose load balancers are in another account than Muster's. */
-export function renderAccount({ services }: ApplicationDraft, musterAccount: string | undefined): string[] {
+export function renderApplicationAccount({ services }: ApplicationDraft, musterAccount: string | undefined): string[] {
   const [arn = ''] = services.items.flatMap((item) => item.at.home.targetGroupArns);
   const account = arn.split(':')[4];
   if (!account || musterAccount === undefined || account === musterAccount) return [];
@@ -50,8 +50,8 @@ function renderService(service: ServiceDraft, pair: RegionPair): string[] {
     const { targetGroupArns } = location;
     const targetGroupText =
       targetGroupArns[0] === undefined ? '' : `, targetGroupArn: ${toYamlScalar(targetGroupArns[0])}`;
-    const isSwapped = 'isSwapped' in location && location.isSwapped;
-    const groupNote = isSwapped
+    const isBlueGreen = 'isSwapped' in location && location.isSwapped;
+    const groupNote = isBlueGreen
       ? ' # blue/green: this one served when it was read'
       : targetGroupArns.length > 1
         ? ` # and ${targetGroupArns.length - 1} more target groups, not watched`
@@ -92,9 +92,10 @@ function renderCapacities({ active, idle, runsIn }: ServiceDraft, pair: RegionPa
 /** A service whose scaling target discover did not see may have none. Then the desired count is the candidate. */
 function renderCapacity(key: string, capacity: SearchResult<Capacity>, sourceNote: string): string {
   const [fixedCandidate] = capacity.kind === 'not seen' ? capacity.candidates : [];
-  const why = fixedCandidate === undefined ? '' : `: its scaling target was not seen; ${fixedCandidate} if it has none`;
+  const scalingTargetHint =
+    fixedCandidate === undefined ? '' : `: its scaling target was not seen; ${fixedCandidate} if it has none`;
   if (capacity.kind !== 'known')
-    return renderFillIn(key, `{ min: ..., desired: ..., max: ... }, ${sourceNote}${why}`, 8);
+    return renderFillIn(key, `{ min: ..., desired: ..., max: ... }, ${sourceNote}${scalingTargetHint}`, 8);
   const { min, desired, max, isFixed } = capacity.value;
   const checkNote = isFixed === true ? '; CHECK: there is no scaling target' : '';
   return `        ${key}: { min: ${min}, desired: ${desired}, max: ${max} } # ${sourceNote}${checkNote}`;
@@ -113,7 +114,12 @@ export function renderWorker({ name, ...location }: WorkerDraft, index: number):
       `        ${side}:`,
       `          name: ${toYamlScalar(worker.name)}`,
       `          group: ${toYamlScalar(worker.group)}`,
-      renderKey('roleName', worker.roleName, "the name of the schedule's role, as after 'role/' in its ARN", 10),
+      renderValueOrFillIn(
+        'roleName',
+        worker.roleName,
+        "the name of the schedule's role, as after 'role/' in its ARN",
+        10,
+      ),
     ];
   };
   return [
@@ -174,17 +180,17 @@ export function renderDatabase(
       indent: 6,
       formatValue: toYamlScalar,
     });
-  const names = { home: home.kind === 'known' ? home.value : '' };
-  const unpermittedInstances = listUnpermittedInstances(names, databaseSearch.value.instances ?? []);
+  const databaseIds = { home: home.kind === 'known' ? home.value : '' };
+  const instancesNotNamedAfterCluster = listUnpermittedInstances(databaseIds, databaseSearch.value.instances ?? []);
   return renderDatabaseBlock(
     [
       ...(isReplica ? [] : [`      globalCluster: ${toYamlScalar(globalCluster)}`]),
       renderMember('home', home),
       renderMember('standby', standby),
-      ...(unpermittedInstances.length === 0
+      ...(instancesNotNamedAfterCluster.length === 0
         ? []
         : [
-            `      ${formatHomeInstancesSetting(names, unpermittedInstances)} # home's instances that are not called after it`,
+            `      ${formatHomeInstancesSetting(databaseIds, instancesNotNamedAfterCluster)} # home's instances that are not called after it`,
           ]),
     ],
     lossHint,

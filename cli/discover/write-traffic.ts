@@ -1,6 +1,6 @@
 import { hasSharedAddresses } from '../../core/aws/alias.ts';
 import { parseFlagPath } from '../../core/aws/flag-path.ts';
-import { type ByKind, dispatchByKind } from '../../core/base/by-kind.ts';
+import { dispatchByKind, type HandlersByKind } from '../../core/base/by-kind.ts';
 import type { RegionPair } from '../usage.ts';
 import { listRegionalNames } from './chains.ts';
 import type { TrafficDraft } from './discovered-app.ts';
@@ -21,8 +21,8 @@ const listZoneIds = memoize(({ zones }: Inventory) => new Set(zones.items.map((i
 export function renderTraffic(traffic: TrafficDraft, pair: RegionPair, inventory: Inventory): string[] {
   const { dependentNames = [], strategyDraft } = traffic;
   const strategyLines = dispatchByKind(STRATEGY_LINE_RENDERERS, 'strategy', strategyDraft, traffic, pair, inventory);
-  const isGateway = traffic.home.kind === 'known' && hasSharedAddresses(traffic.home.value.target);
-  const targetDescription = isGateway
+  const isHomeApiGateway = traffic.home.kind === 'known' && hasSharedAddresses(traffic.home.value.target);
+  const targetDescription = isHomeApiGateway
     ? "the custom domain's execute-api name and its hosted zone id"
     : "the load balancer's DNS name and its canonical hosted zone id";
   const wasZoneRead = traffic.zoneId.kind === 'known' && listZoneIds(inventory).has(traffic.zoneId.value);
@@ -42,9 +42,9 @@ export function renderTraffic(traffic: TrafficDraft, pair: RegionPair, inventory
       indent: 6,
       formatValue: (name) => `${toYamlScalar(name)}${traffic.isRecordFromCertificate ? ` ${certificateHint}` : ''}`,
     }),
-    ...(traffic.names.length === 0
+    ...(traffic.additionalNames.length === 0
       ? []
-      : [`      names: [${traffic.names.map(toYamlScalar).join(', ')}] # they move with it`]),
+      : [`      names: [${traffic.additionalNames.map(toYamlScalar).join(', ')}] # they move with it`]),
     ...(dependentNames.length === 0
       ? []
       : [`      # These lead to it, and so follow it: ${collapseWhitespace(formatNameList(dependentNames))}`]),
@@ -71,32 +71,39 @@ type StrategyLines = Readonly<Record<'first' | 'afterNames' | 'last', readonly s
 const ROUTE_53_AT_HOME_NOTE =
   "      # NOTE: Route 53's record changes are served from us-east-1: with home there, `stop` is what survives it.";
 
-const STRATEGY_LINE_RENDERERS: ByKind<StrategyDraft, 'strategy', StrategyLines, [TrafficDraft, RegionPair, Inventory]> =
-  {
-    record: (_, { routing = 'simple' }, pair) => ({
-      first: [
-        ...(pair.home === 'us-east-1' ? [ROUTE_53_AT_HOME_NOTE] : []),
-        '      strategy: record # `stop` needs no control plane during a promote: docs/configuration.md',
-      ],
-      afterNames:
-        routing === 'simple'
-          ? []
-          : [`      routing: ${routing} # the shape of your record sets, which \`muster rehearse --config\` simulates`],
-      last: [],
-    }),
-    stop: (strategyDraft, _traffic, _pair, inventory) => ({
-      first: ['      strategy: stop # the failover pair and the inverted health check are there'],
-      afterNames: [],
-      last: renderFlag(strategyDraft, inventory),
-    }),
-    arc: (strategyDraft, _traffic, _pair, inventory) => ({
-      first: ['      strategy: arc # a routing control decides about the record set of home'],
-      afterNames: [],
-      last: renderControls(strategyDraft, inventory),
-    }),
-  };
+const STRATEGY_LINE_RENDERERS: HandlersByKind<
+  StrategyDraft,
+  'strategy',
+  StrategyLines,
+  [TrafficDraft, RegionPair, Inventory]
+> = {
+  record: (_, { routing = 'simple' }, pair) => ({
+    first: [
+      ...(pair.home === 'us-east-1' ? [ROUTE_53_AT_HOME_NOTE] : []),
+      '      strategy: record # `stop` needs no control plane during a promote: docs/configuration.md',
+    ],
+    afterNames:
+      routing === 'simple'
+        ? []
+        : [`      routing: ${routing} # the shape of your record sets, which \`muster rehearse --config\` simulates`],
+    last: [],
+  }),
+  stop: (strategyDraft, _traffic, _pair, inventory) => ({
+    first: ['      strategy: stop # the failover pair and the inverted health check are there'],
+    afterNames: [],
+    last: renderFlag(strategyDraft, inventory),
+  }),
+  arc: (strategyDraft, _traffic, _pair, inventory) => ({
+    first: ['      strategy: arc # a routing control decides about the record set of home'],
+    afterNames: [],
+    last: renderRoutingControls(strategyDraft, inventory),
+  }),
+};
 
-function renderControls({ controls }: Extract<StrategyDraft, { strategy: 'arc' }>, inventory: Inventory): string[] {
+function renderRoutingControls(
+  { controls }: Extract<StrategyDraft, { strategy: 'arc' }>,
+  inventory: Inventory,
+): string[] {
   const renderControl = (side: 'home' | 'standby'): string =>
     renderSearchResult(side, controls[side], {
       label: `the ARN of the routing control that lets users into ${inventory[side].region}; its record set follows none`,
@@ -156,6 +163,6 @@ function renderFlag(
     check.interval_s === 10 || check.interval_s === 30
       ? `      interval_s: ${check.interval_s}`
       : renderFillIn('interval_s', `10 or 30; the health check has ${check.interval_s}`, 6),
-    `      threshold: ${check.threshold}`,
+    `      threshold: ${check.failureThreshold}`,
   ];
 }

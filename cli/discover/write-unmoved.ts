@@ -15,8 +15,8 @@ export function listUnmovedAndUnclaimedNotes(
   drafts: readonly ApplicationDraft[],
   inventory: Inventory,
 ): readonly string[] {
-  const movedNames = drafts.flatMap(({ traffic: { record, names, dependentNames = [] } }) =>
-    record.kind === 'known' ? [record.value, ...names, ...dependentNames] : [],
+  const movedNames = drafts.flatMap(({ traffic: { record, additionalNames, dependentNames = [] } }) =>
+    record.kind === 'known' ? [record.value, ...additionalNames, ...dependentNames] : [],
   );
   const targets = new Set(
     drafts
@@ -62,7 +62,7 @@ function listUnclaimedResourceNames(
     ],
     [
       'domains of API Gateway',
-      home.gateways.items.filter((item) => !claimedHosts.has(item.host)).map((item) => item.domain),
+      home.gatewayDomains.items.filter((item) => !claimedHosts.has(item.host)).map((item) => item.domain),
     ],
     [
       'Auto Scaling groups',
@@ -72,7 +72,7 @@ function listUnclaimedResourceNames(
 }
 
 /** Returns notes on further resources. `muster.yaml` has no key for them, but a standby without them may not work. */
-export function renderFooter(drafts: readonly ApplicationDraft[], inventory: Inventory): string[] {
+export function renderUnclaimedFooter(drafts: readonly ApplicationDraft[], inventory: Inventory): string[] {
   const { home, standby, buckets } = inventory;
   const replicatedNames = new Set(inventory.stores.items.map(getStoreName));
   const isReplicated = (name: string): boolean => replicatedNames.has(name);
@@ -82,7 +82,11 @@ export function renderFooter(drafts: readonly ApplicationDraft[], inventory: Inv
   const unclaimedCacheNames = inventory.caches.items
     .filter((item) => !claimedCaches.has(item))
     .map((item) => item.globalDatastore);
-  const renderMissing = (label: string, names: readonly string[], standbyListing: Listing<string>): string[] => {
+  const renderMissingInStandby = (
+    label: string,
+    names: readonly string[],
+    standbyListing: Listing<string>,
+  ): string[] => {
     const standbyNames = new Set(standbyListing.items);
     const namesMissingInStandby = names.filter((name) => !standbyNames.has(name));
     const locationText = standbyListing.isComplete
@@ -92,11 +96,11 @@ export function renderFooter(drafts: readonly ApplicationDraft[], inventory: Inv
       ? []
       : [`#   ${label} ${locationText}: ${formatNameList(namesMissingInStandby)}`];
   };
-  const homeBuckets = buckets.items
+  const unreplicatedHomeBuckets = buckets.items
     .filter((item) => item.region === home.region && !isReplicated(item.name))
     .map((item) => item.name);
-  const standbyTableNames = new Set(standby.tables.items);
-  const unreplicatedTables = home.tables.items.filter((name) => standbyTableNames.has(name) && !isReplicated(name));
+  const standbyTableNames = new Set(standby.tableNames.items);
+  const unreplicatedTables = home.tableNames.items.filter((name) => standbyTableNames.has(name) && !isReplicated(name));
   const unclaimedServices = drafts[0]?.unclaimedServices ?? [];
   const unclaimedDatabaseNames = listUnclaimedDatabases(drafts, inventory);
   const lines = [
@@ -109,7 +113,7 @@ export function renderFooter(drafts: readonly ApplicationDraft[], inventory: Inv
     ...listUnclaimedResourceNames(drafts, inventory).flatMap(([label, names]) =>
       names.length === 0 ? [] : [`#   ${label} that are in no application above: ${formatNameList(names)}`],
     ),
-    ...renderMissing('secrets', home.secrets.items, standby.secrets),
+    ...renderMissingInStandby('secrets', home.secretNames.items, standby.secretNames),
     ...(unclaimedStoreNames.length === 0
       ? []
       : [
@@ -118,17 +122,19 @@ export function renderFooter(drafts: readonly ApplicationDraft[], inventory: Inv
     ...(unclaimedCacheNames.length === 0
       ? []
       : [`#   ElastiCache Global Datastores that are in no application above: ${formatNameList(unclaimedCacheNames)}`]),
-    ...renderMissing(
+    ...renderMissingInStandby(
       'DynamoDB tables',
-      home.tables.items.filter((name) => !isReplicated(name)),
-      standby.tables,
+      home.tableNames.items.filter((name) => !isReplicated(name)),
+      standby.tableNames,
     ),
     ...(unreplicatedTables.length === 0
       ? []
       : [
           `#   DynamoDB tables that have the same name in both regions, and no replica: ${formatNameList(unreplicatedTables)}`,
         ]),
-    ...(homeBuckets.length === 0 ? [] : [`#   buckets in ${home.region}: ${formatNameList(homeBuckets)}`]),
+    ...(unreplicatedHomeBuckets.length === 0
+      ? []
+      : [`#   buckets in ${home.region}: ${formatNameList(unreplicatedHomeBuckets)}`]),
   ];
   return lines.length === 0
     ? []

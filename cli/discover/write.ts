@@ -1,4 +1,4 @@
-import { hasSharedAddresses, isWildcard } from '../../core/aws/alias.ts';
+import { hasSharedAddresses, isWildcardName } from '../../core/aws/alias.ts';
 import type { ConfigProblem } from '../../core/base/config/problem.ts';
 import { REGIONS } from '../../core/base/config/regions.ts';
 import { parseConfig } from '../../core/config/parse.ts';
@@ -8,7 +8,7 @@ import type { Inventory } from './inventory.ts';
 import type { FailedRead } from './reader.ts';
 import { formatUnmovedDatabases } from './unmoved.ts';
 import {
-  renderAccount,
+  renderApplicationAccount,
   renderCaches,
   renderDatabase,
   renderDataStores,
@@ -17,8 +17,8 @@ import {
 } from './write-application.ts';
 import { findIdentityProblem, renderDrill, renderPaging } from './write-for-init.ts';
 import { renderTraffic } from './write-traffic.ts';
-import { listUnmovedAndUnclaimedNotes, renderFooter } from './write-unmoved.ts';
-import { collapseWhitespace, renderFillIn, renderKey, toYamlScalar } from './yaml.ts';
+import { listUnmovedAndUnclaimedNotes, renderUnclaimedFooter } from './write-unmoved.ts';
+import { collapseWhitespace, renderFillIn, renderValueOrFillIn, toYamlScalar } from './yaml.ts';
 
 /** The answers that no AWS account can give. An undefined one is left to fill in. */
 export interface InitAnswers {
@@ -59,8 +59,7 @@ export interface DiscoverySources {
   readonly account: string | undefined;
   /** The ARN with which it was read. */
   readonly callerArn?: string | undefined;
-  /** Terraform state files. */
-  readonly files: readonly string[];
+  readonly stateFiles: readonly string[];
 }
 
 /** A commented `muster.yaml`. What is missing is decided by the same parser that the build uses, and listed at the top. */
@@ -89,7 +88,7 @@ export function renderConfig(
     '',
     ...body,
     '',
-    ...renderFooter(drafts, sources.inventory),
+    ...renderUnclaimedFooter(drafts, sources.inventory),
     '',
   ].join('\n');
   const noteCount = text.match(/^ *# NOTE: /gm)?.length ?? 0;
@@ -97,10 +96,10 @@ export function renderConfig(
 }
 
 function renderHeader(
-  { account, inventory, failedReads, files, pair }: DiscoverySources,
+  { account, inventory, failedReads, stateFiles, pair }: DiscoverySources,
   problems: readonly ConfigProblem[],
 ): string[] {
-  const sourcesText = [...(account === undefined ? [] : [`account ${account}`]), ...files].join(', ');
+  const sourcesText = [...(account === undefined ? [] : [`account ${account}`]), ...stateFiles].join(', ');
   return [
     '# yaml-language-server: $schema=./muster.schema.json',
     `# Written by \`muster discover\` from ${sourcesText}: ${pair.home} is home, ${pair.standby} is the standby.`,
@@ -151,14 +150,19 @@ function renderTopLevel(
           '',
         ]),
     'slack:',
-    renderKey(
+    renderValueOrFillIn(
       'team_id',
       slackTeamId,
       "the workspace's id, such as T024BE7LD (Slack in a browser: app.slack.com/client/T...)",
       2,
     ),
-    renderKey('app_id', slackAppId, "the app's id, such as A024BE7LF (api.slack.com/apps, Basic Information)", 2),
-    renderKey(
+    renderValueOrFillIn(
+      'app_id',
+      slackAppId,
+      "the app's id, such as A024BE7LF (api.slack.com/apps, Basic Information)",
+      2,
+    ),
+    renderValueOrFillIn(
       'channel',
       slackChannelId,
       "the channel's id, such as C024BE7LR (the channel's details, at the bottom)",
@@ -191,7 +195,7 @@ function renderApplication(draft: ApplicationDraft, { pair, inventory }: Discove
     `  ${draft.name}:`,
     `    home: ${pair.home}`,
     `    standby: ${pair.standby}`,
-    ...renderAccount(draft, inventory.account),
+    ...renderApplicationAccount(draft, inventory.account),
     ...renderDatabase(draft, pair, formatUnmovedDatabases(inventory)),
     ...renderDataStores(draft),
     ...renderServices(draft, pair),
@@ -212,10 +216,10 @@ function renderVerify(draft: ApplicationDraft): string[] {
   const healthUrl = findHealthUrl(draft);
   const { record } = traffic;
   const wildcardHint =
-    record.kind === 'known' && isWildcard(record.value)
+    record.kind === 'known' && isWildcardName(record.value)
       ? 'any host that the wildcard covers and the application serves; '
       : '';
-  const isGateway = traffic.home.kind === 'known' && hasSharedAddresses(traffic.home.value.target);
+  const isHomeApiGateway = traffic.home.kind === 'known' && hasSharedAddresses(traffic.home.value.target);
   const path = healthPath.kind === 'known' ? healthPath.value : '/';
   return [
     '    verify:',
@@ -227,7 +231,7 @@ function renderVerify(draft: ApplicationDraft): string[] {
         )
       : `      healthUrl: ${toYamlScalar(healthUrl)} # CHECK: ${wildcardHint}${healthPath.kind !== 'known' ? 'no health check path was seen' : "the target group's health check path"}`,
     '      # writeUrl: https://... # a POST that writes harmlessly; without it RTO is "not measured"',
-    ...(isGateway
+    ...(isHomeApiGateway
       ? ["      # regionHeader: x-region # API Gateway's addresses do not tell the region: let the application name it"]
       : []),
     '      resolvers: [1.1.1.1, 8.8.8.8]',

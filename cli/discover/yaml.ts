@@ -14,7 +14,7 @@ export const collapseWhitespace = (text: string): string => text.replaceAll(/\s+
 
 export const renderFillIn = (key: string, hint: string, indent: number): string =>
   `${' '.repeat(indent)}${key}: # FILL IN: ${collapseWhitespace(hint)}`;
-export const renderKey = (key: string, text: string | undefined, hint: string, indent: number): string =>
+export const renderValueOrFillIn = (key: string, text: string | undefined, hint: string, indent: number): string =>
   text === undefined ? renderFillIn(key, hint, indent) : `${' '.repeat(indent)}${key}: ${toYamlScalar(text)}`;
 
 /** Returns the line of a key whose value discover searched for. It writes only a `known` one as a value. */

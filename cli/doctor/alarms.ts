@@ -41,17 +41,27 @@ function startAlarmChecks(
     region: standby,
     action: 'cloudwatch:DescribeAlarms',
     read: async () => {
-      const missing = await listMissingAlarms(standby, names);
+      const missingInStandby = await listMissingAlarms(standby, names);
       // Only to say more: home may be lost.
       const missingInBothRegions =
-        missing.length === 0 ? [] : await listMissingAlarms(home, missing).catch(() => missing);
-      return { missing, atHome: missing.filter((name) => !missingInBothRegions.includes(name)) };
+        missingInStandby.length === 0
+          ? []
+          : await listMissingAlarms(home, missingInStandby).catch(() => missingInStandby);
+      return {
+        missing: missingInStandby,
+        atHome: missingInStandby.filter((name) => !missingInBothRegions.includes(name)),
+      };
     },
-    evaluate: ({ missing, atHome }) => {
-      if (missing.length === 0) return [ok(area, `all alarms of ${configKey} are in ${standby}: ${names.join(', ')}`)];
+    evaluate: ({ missing: missingInStandby, atHome }) => {
+      if (missingInStandby.length === 0)
+        return [ok(area, `all alarms of ${configKey} are in ${standby}: ${names.join(', ')}`)];
       const homeHint = atHome.length === 0 ? '' : `; ${home} has ${atHome.join(', ')}`;
       return [
-        warn(area, { what: `${standby} has no alarm ${missing.join(', ')} (${configKey})${homeHint}`, means, todo }),
+        warn(area, {
+          what: `${standby} has no alarm ${missingInStandby.join(', ')} (${configKey})${homeHint}`,
+          means,
+          todo,
+        }),
       ];
     },
     whenAbsent: { means, todo },

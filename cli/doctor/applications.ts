@@ -29,7 +29,7 @@ export async function checkApplications(
       ...(appAccount === callerAccount
         ? [
             ...(await runReadinessChecks(area, { ...baseContext, name, app })),
-            ...(await checkApplication(area, app, getOtherTargetGroupOwners(config, name))),
+            ...(await runDoctorOnlyChecks(area, app, getOtherTargetGroupOwners(config, name))),
           ]
         : [
             (isBeforeDeploy ? skipped : unknown)(
@@ -66,11 +66,11 @@ function describeOtherAccount(
   };
 }
 
-function checkApplication(
+function runDoctorOnlyChecks(
   area: string,
   app: ApplicationConfig,
-  otherGroupOwners: TargetGroupOwners,
+  otherTargetGroupOwners: TargetGroupOwners,
 ): Promise<readonly DoctorFinding[]> {
-  const checks = [startWorkerChecks, startListenerChecks, startFenceChecks, startVerificationAlarmChecks];
-  return collectFindings(checks.flatMap((startChecks) => startChecks(area, app, otherGroupOwners)));
+  const checkStarters = [startWorkerChecks, startListenerChecks, startFenceChecks, startVerificationAlarmChecks];
+  return collectFindings(checkStarters.flatMap((startChecks) => startChecks(area, app, otherTargetGroupOwners)));
 }

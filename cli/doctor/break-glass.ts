@@ -24,7 +24,7 @@ export async function checkBreakGlass(
   );
   const findings = [
     ...(await checkIdentity(config, region)),
-    await checkMusterAnswers(region, connect),
+    await checkMusterResponds(region, connect),
     ...checkSignInRegions(profiles, process.env, homeRegions),
     ...(await checkSessionRoles(config, region)),
   ];
@@ -61,7 +61,7 @@ async function checkIdentity(config: Config, region: string): Promise<readonly D
 }
 
 /** Asks what only reads: the whole way, with the function behind the URL. */
-async function checkMusterAnswers(region: string, connect: () => Promise<MusterConnection>): Promise<DoctorFinding> {
+async function checkMusterResponds(region: string, connect: () => Promise<MusterConnection>): Promise<DoctorFinding> {
   try {
     const connection = await connect();
     await sendForm(connection, encodeCommandForm({ text: 'may-deploy', triggerId: connection.newId() }));

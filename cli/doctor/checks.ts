@@ -44,14 +44,17 @@ export async function runReadinessChecks(
   const findings = results.flatMap(({ check, outcomes }) =>
     outcomes.flatMap((outcome) => toFinding(area, check, outcome)),
   );
-  const countedFindings = findings.filter(({ status }) => status !== 'skipped');
-  const findingsSkippedLast = [...countedFindings, ...findings.filter((finding) => !countedFindings.includes(finding))];
-  const failingCheckIds = results
+  const unskippedFindings = findings.filter(({ status }) => status !== 'skipped');
+  const findingsSkippedLast = [
+    ...unskippedFindings,
+    ...findings.filter((finding) => !unskippedFindings.includes(finding)),
+  ];
+  const notPassedCheckIds = results
     .filter(({ outcomes }) => outcomes.some(({ verdict }) => verdict !== 'pass'))
     .map(({ check }) => check.id);
   const passedCheckIds = new Set(
     results.flatMap(({ check: { id }, outcomes }) =>
-      id === null || outcomes.length === 0 || failingCheckIds.includes(id) ? [] : id,
+      id === null || outcomes.length === 0 || notPassedCheckIds.includes(id) ? [] : id,
     ),
   );
   return [

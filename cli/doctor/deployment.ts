@@ -76,9 +76,9 @@ export function evaluateFunctions(
   region: string,
   deployedFunctions: readonly FunctionConfiguration[],
 ): readonly DoctorFinding[] {
-  const names = new Set(deployedFunctions.map((configuration) => configuration.FunctionName));
+  const deployedNames = new Set(deployedFunctions.map((configuration) => configuration.FunctionName));
   const expectedNames = MAIN_FUNCTIONS.map((spec) => getDeployedNames(prefix).function(spec.name));
-  const missingNames = expectedNames.filter((name) => !names.has(name));
+  const missingNames = expectedNames.filter((name) => !deployedNames.has(name));
   if (missingNames.length === expectedNames.length)
     return [
       bad(AREA, { what: `Muster is not deployed in ${region}`, means: 'nothing answers Slack', todo: DEPLOY_COMMAND }),

@@ -16,7 +16,7 @@ import { type DeploymentTarget, isPossiblyDeployed } from './deployment-target.t
 import { bad, type DoctorFinding, ok, skipped, unknown, warn } from './finding.ts';
 import { createDoctorReport, type DoctorReport, formatDoctorReport } from './report.ts';
 import { checkSecrets } from './secret.ts';
-import { checkPlaceholders, checkSlack } from './slack.ts';
+import { checkSlack, checkSlackIdPlaceholders } from './slack.ts';
 import { createSlackCaller } from './slack-api.ts';
 
 const USAGE = `usage: muster doctor [--break-glass | --before-deploy] [--config FILE] [--prefix PREFIX] [--json]
@@ -60,11 +60,11 @@ export function doctorCommand(args: readonly string[]): Promise<number> {
       return printReport(await runBreakGlassChecks(config, prefix), config);
     }
     const configResult = checkConfigAndPrintWarnings(file);
-    const status = printReport(
+    const exitCode = printReport(
       await runDoctor(configResult, file, prefix, values['before-deploy']),
       configResult.ok ? configResult.value.config : undefined,
     );
-    return configResult.ok ? status : 2;
+    return configResult.ok ? exitCode : 2;
   });
 }
 
@@ -75,14 +75,14 @@ async function runBreakGlassChecks(config: Config, prefix: string): Promise<Doct
 
 /** Everything, in the order in which a set-up goes. */
 export async function runDoctor(
-  result: ConfigResult,
+  configResult: ConfigResult,
   file: string,
   prefix: string,
   isBeforeDeploy = false,
 ): Promise<DoctorReport> {
-  if (!result.ok) {
+  if (!configResult.ok) {
     const means = 'Muster is neither built nor deployed with it';
-    const findings = result.failure.map((problem) =>
+    const findings = configResult.failure.map((problem) =>
       bad('configuration', {
         what: formatConfigProblem(problem, file),
         means,
@@ -91,44 +91,44 @@ export async function runDoctor(
     );
     return createDoctorReport(findings, '');
   }
-  const { config } = result.value;
+  const { config } = configResult.value;
   const deployment = toDeploymentTarget(config, prefix);
   const { account, findings } = await checkCredentials(deployment.region);
   const initialFindings = [
     ok('configuration', `${file}: ${Object.keys(config.applications).join(', ')}`),
     ...checkSingleApprover(config),
-    ...checkAloneAfterTimeout(config),
+    ...checkPromoteAloneSetting(config),
     ...checkCommandLineQuorum(config),
     ...findings,
   ];
   // They come last, because the deployment and the secrets are the earlier steps.
-  const placeholderFindings = checkPlaceholders(config);
+  const placeholderFindings = checkSlackIdPlaceholders(config);
   if (account === undefined || findings.some((finding) => finding.status === 'bad'))
     return createDoctorReport([...initialFindings, ...placeholderFindings], '');
   const findingsSoFar = [...initialFindings, ...(await checkApplications(config, account, isBeforeDeploy))];
   if (isBeforeDeploy) {
     const placeholderWarnings = placeholderFindings.map((placeholder) => ({ ...placeholder, status: 'warn' as const }));
     return createDoctorReport(
-      [...findingsSoFar, ...placeholderWarnings, DEPLOYMENT_SKIPPED],
+      [...findingsSoFar, ...placeholderWarnings, DEPLOYMENT_SKIPPED_FINDING],
       'deploy, then run npx muster doctor',
     );
   }
-  const allFindings = [
+  const findingsBeforePlaceholders = [
     ...findingsSoFar,
     ...(isMusterAccount(config, account)
-      ? await checkMusterAccount(config, account, deployment)
+      ? await checkDeploymentAndSlack(config, account, deployment)
       : [createOtherAccountFinding(config, account)]),
   ];
   return createDoctorReport(
     [
-      ...allFindings,
-      ...placeholderFindings.filter(({ what }) => !allFindings.some((finding) => finding.what === what)),
+      ...findingsBeforePlaceholders,
+      ...placeholderFindings.filter(({ what }) => !findingsBeforePlaceholders.some((finding) => finding.what === what)),
     ],
     'type /dr status in Slack, then rehearse a promote with your team: npx muster rehearse. If another app answers, give Muster its own command: set slack.command in muster.yaml, deploy, and paste the new manifest (npx muster manifest) into the Slack app',
   );
 }
 
-const DEPLOYMENT_SKIPPED = skipped('deployment', {
+const DEPLOYMENT_SKIPPED_FINDING = skipped('deployment', {
   what: 'skipped: the deployment, its secrets and Slack (--before-deploy)',
   means: 'what runs now may differ from muster.yaml',
   todo: 'run npx muster doctor after the deployment',
@@ -149,7 +149,7 @@ export const checkSingleApprover = (config: Config): readonly DoctorFinding[] =>
   });
 
 /** One person may go on without the others. */
-const checkAloneAfterTimeout = ({ approvals: { promote } }: Config): readonly DoctorFinding[] =>
+const checkPromoteAloneSetting = ({ approvals: { promote } }: Config): readonly DoctorFinding[] =>
   promote.alone_after_minutes === undefined
     ? []
     : [
@@ -163,19 +163,19 @@ const checkAloneAfterTimeout = ({ approvals: { promote } }: Config): readonly Do
 /** Too few approvers are known by their AWS identity to approve a promote on the command line. */
 export function checkCommandLineQuorum({ people, approvals }: Config): readonly DoctorFinding[] {
   const approvers = Object.values(people).filter(({ approver }) => approver);
-  const approversWithAws = approvers.filter(({ aws = [] }) => aws.length > 0);
+  const approversWithAwsIdentity = approvers.filter(({ aws = [] }) => aws.length > 0);
   const quorum = approvals.promote.people;
-  if (approversWithAws.length >= quorum) return [];
+  if (approversWithAwsIdentity.length >= quorum) return [];
   return [
     warn('configuration', {
-      what: `${approversWithAws.length} of ${approvers.length} approvers can approve without Slack, and a promote needs ${quorum}`,
+      what: `${approversWithAwsIdentity.length} of ${approvers.length} approvers can approve without Slack, and a promote needs ${quorum}`,
       means: 'while Slack is down, no application can be moved with Muster',
       todo: 'add `aws` to each approver in muster.yaml, with the Arn that `aws sts get-caller-identity` prints for that person, and deploy',
     }),
   ];
 }
 
-async function checkMusterAccount(
+async function checkDeploymentAndSlack(
   config: Config,
   account: string,
   deployment: DeploymentTarget,
@@ -246,10 +246,10 @@ function checkClock({ clockSkew_ms }: AwsIdentity): DoctorFinding {
 }
 
 async function checkSecretsAndSlack(config: Config, deployment: DeploymentTarget): Promise<readonly DoctorFinding[]> {
-  const { findings, token, isTokenDenied } = await checkSecrets(deployment, await findSlackRequestUrl(deployment));
+  const { findings, token, isTokenReadDenied } = await checkSecrets(deployment, await findSlackRequestUrl(deployment));
   if (token !== undefined) return [...findings, ...(await checkSlack(config, createSlackCaller(token)))];
   const means = 'token, scopes, channel and people could not be checked';
-  if (isTokenDenied) {
+  if (isTokenReadDenied) {
     const todo = 'nothing: the hourly readiness run checks the token and the channel';
     return [...findings, skipped('Slack', { what: 'skipped: Slack is asked with the bot token', means, todo })];
   }

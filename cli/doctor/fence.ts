@@ -13,7 +13,7 @@ import { bad, type DoctorFinding, ok, type PendingChecks, runAwsCheck, warn } fr
 export function startFenceChecks(
   area: string,
   app: ApplicationConfig,
-  otherGroupOwners: TargetGroupOwners,
+  otherTargetGroupOwners: TargetGroupOwners,
 ): PendingChecks {
   const { fence, home } = app;
   const elb = new ElasticLoadBalancingV2Client(createCliClientConfig(home));
@@ -24,7 +24,7 @@ export function startFenceChecks(
       region: home,
       action: 'elasticloadbalancing:DescribeRules',
       read: () => elb.send(new DescribeRulesCommand({ ListenerArn: arn })),
-      evaluate: ({ Rules = [] }) => [evaluateFenceRules(area, arn, Rules, app, otherGroupOwners)],
+      evaluate: ({ Rules = [] }) => [evaluateFenceRules(area, arn, Rules, app, otherTargetGroupOwners)],
       whenAbsent: {
         means: 'users of home cannot be turned away: the fence waits for its tasks to drain (300 s by default)',
         todo: 'fix fence.listeners in muster.yaml',
@@ -39,9 +39,9 @@ export function evaluateFenceRules(
   listenerArn: string,
   rules: readonly Rule[],
   app: ApplicationConfig,
-  otherGroupOwners?: TargetGroupOwners,
+  otherTargetGroupOwners?: TargetGroupOwners,
 ): DoctorFinding {
-  const { missingRules, blocker } = planBlockRulesFromConfig(listenerArn, rules, app, app.home, otherGroupOwners);
+  const { missingRules, blocker } = planBlockRulesFromConfig(listenerArn, rules, app, app.home, otherTargetGroupOwners);
   if (blocker !== undefined) {
     return bad(area, {
       what: `home's users cannot be turned away: ${blocker}`,

@@ -1,7 +1,7 @@
 import { DescribeContinuousBackupsCommand, DescribeTableCommand, DynamoDBClient } from '@aws-sdk/client-dynamodb';
 import { DescribeKeyCommand, KMSClient } from '@aws-sdk/client-kms';
 import { LambdaClient, ListEventSourceMappingsCommand } from '@aws-sdk/client-lambda';
-import { isKeyUsable } from '../../core/aws/key-state.ts';
+import { isKmsKeyUsable } from '../../core/aws/key-state.ts';
 import { isTableServing } from '../../core/data/dynamodb-table/table.ts';
 import { createCliClientConfig } from '../aws-account.ts';
 import { DEPLOY_COMMAND, type DeploymentTarget, getDeployedNames, NOT_DEPLOYED_ADVICE } from './deployment-target.ts';
@@ -94,7 +94,7 @@ function checkMacKey({ prefix, region }: DeploymentTarget): Promise<readonly Doc
     action: 'kms:DescribeKey',
     read: () => kms.send(new DescribeKeyCommand({ KeyId: macKey })),
     evaluate: ({ KeyMetadata: description }) => {
-      const isUsable = isKeyUsable(description?.KeyState) && description?.KeyUsage === 'GENERATE_VERIFY_MAC';
+      const isUsable = isKmsKeyUsable(description?.KeyState) && description?.KeyUsage === 'GENERATE_VERIFY_MAC';
       if (isUsable) return [ok(AREA, `the ledger's key ${macKey} is enabled`)];
       const problem: DoctorProblem = {
         what: `the key ${macKey} is ${description?.KeyState}, for ${description?.KeyUsage}`,

@@ -4,13 +4,13 @@ import type { Config } from '../../core/base/config/schema.ts';
 import { OPERATION_KINDS } from '../../core/base/kinds.ts';
 import {
   ALL_FUNCTIONS,
-  AWAIT_CHECK_FUNCTION,
+  AWAIT_HEALTH_CHECK_FUNCTION,
   FLAG_ENDPOINT_FUNCTION,
   type FunctionSpec,
   MAIN_FUNCTIONS,
   WEBHOOK_FUNCTION,
 } from '../../core/operations/functions.ts';
-import { listStopApplications } from '../../core/traffic/stop/rules.ts';
+import { listStopStrategyApplications } from '../../core/traffic/stop/rules.ts';
 import { createCliClientConfig } from '../aws-account.ts';
 import {
   type DeploymentTarget,
@@ -33,7 +33,7 @@ export const checkAccountLimits = (
   config: Config,
   { prefix, region }: DeploymentTarget,
 ): Promise<readonly DoctorFinding[]> => {
-  const flagEndpoints = listStopApplications(config)
+  const flagEndpoints = listStopStrategyApplications(config)
     .filter(([name]) => config.applications[name]?.account === undefined)
     .map(([name]) => ({ ...FLAG_ENDPOINT_FUNCTION, name: `${FLAG_ENDPOINT_FUNCTION.name}-${name}` }));
   const missingFunctions = listDeployedFunctions(region, prefix).then((deployedFunctions) => {
@@ -41,7 +41,7 @@ export const checkAccountLimits = (
     const configuredFunctions = [
       ...MAIN_FUNCTIONS,
       ...flagEndpoints,
-      ...(flagEndpoints.length === 0 ? [] : [AWAIT_CHECK_FUNCTION]),
+      ...(flagEndpoints.length === 0 ? [] : [AWAIT_HEALTH_CHECK_FUNCTION]),
       ...(config.deployment.webhooks ? [WEBHOOK_FUNCTION] : []),
     ];
     return configuredFunctions.filter(({ name }) => !deployedNames.has(getDeployedNames(prefix).function(name)));
@@ -70,7 +70,8 @@ function checkConcurrency(
       more: await missingFunctions,
     }),
     evaluate: ({ limits, more: newFunctions }) => {
-      const { ConcurrentExecutions: limit = 0, UnreservedConcurrentExecutions: unreserved = 0 } = limits ?? {};
+      const { ConcurrentExecutions: limit = 0, UnreservedConcurrentExecutions: unreservedConcurrency = 0 } =
+        limits ?? {};
       const newReservedConcurrency = newFunctions.reduce(
         (sum, { reservedConcurrency = 0 }) => sum + reservedConcurrency,
         0,
@@ -78,7 +79,8 @@ function checkConcurrency(
       // Provisioned concurrency counts like reserved concurrency, unless its function has some.
       const warmConcurrency = deployment.warmReceiver && newFunctions.some(({ name }) => name === 'slack') ? 1 : 0;
       const requiredConcurrency = deployment.reserveConcurrency ? newReservedConcurrency : warmConcurrency;
-      const shortfall = requiredConcurrency === 0 ? 0 : requiredConcurrency + MIN_UNRESERVED_CONCURRENCY - unreserved;
+      const shortfall =
+        requiredConcurrency === 0 ? 0 : requiredConcurrency + MIN_UNRESERVED_CONCURRENCY - unreservedConcurrency;
       const limitText = `Lambda in ${region} may run ${limit} functions at once`;
       const quotaCommand = `aws service-quotas request-service-quota-increase --region ${region} --service-code lambda --quota-code L-B99A9384 --desired-value ${Math.max(1_000, limit + shortfall)}`;
       if (shortfall > 0) {
@@ -88,7 +90,7 @@ function checkConcurrency(
         ];
         return [
           bad(AREA, {
-            what: `${limitText}; ${unreserved} are not reserved, and Muster reserves ${requiredConcurrency} of those`,
+            what: `${limitText}; ${unreservedConcurrency} are not reserved, and Muster reserves ${requiredConcurrency} of those`,
             means: `the deployment fails: AWS keeps ${MIN_UNRESERVED_CONCURRENCY} for functions that reserve none`,
             todo: `set ${settingsToTurnOff.join(' and ')} in muster.yaml until AWS has raised the limit: ${quotaCommand}`,
           }),
@@ -101,7 +103,7 @@ function checkConcurrency(
           what: `${limitText}, and Muster reserves none of them`,
           means: 'in an outage, other functions can crowd out Muster, and Slack’s clicks are lost',
           todo:
-            unreserved >= TOTAL_RESERVED_CONCURRENCY + MIN_UNRESERVED_CONCURRENCY
+            unreservedConcurrency >= TOTAL_RESERVED_CONCURRENCY + MIN_UNRESERVED_CONCURRENCY
               ? enableHint
               : `raise the limit, then ${enableHint}: ${quotaCommand}`,
         }),

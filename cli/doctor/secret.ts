@@ -10,8 +10,7 @@ export interface SecretsResult {
   readonly findings: readonly DoctorFinding[];
   /** The bot token, for calls to Slack, or undefined if there is none yet. Doctor never prints it. */
   readonly token: string | undefined;
-  /** These credentials may not read the bot token. */
-  readonly isTokenDenied: boolean;
+  readonly isTokenReadDenied: boolean;
 }
 
 /** The secrets that a person enters after the first deployment. */
@@ -29,8 +28,8 @@ export async function checkSecrets(
       : `make the app from what this prints: npx muster manifest --url ${receiverUrl} ; then `;
   const results = await Promise.all(SLACK_SECRETS.map((secret) => checkSecret(deployment, secret, createAppHint)));
   const [, botTokenResult] = results;
-  const isTokenDenied = botTokenResult?.findings.some(({ status }) => status === 'skipped') === true;
-  return { findings: results.flatMap(({ findings }) => findings), token: botTokenResult?.word, isTokenDenied };
+  const isTokenReadDenied = botTokenResult?.findings.some(({ status }) => status === 'skipped') === true;
+  return { findings: results.flatMap(({ findings }) => findings), token: botTokenResult?.word, isTokenReadDenied };
 }
 
 export const readSecret = ({ prefix, region }: DeploymentTarget, secret: SlackSecret) =>
@@ -52,7 +51,7 @@ async function checkSecret(deployment: DeploymentTarget, secret: SlackSecret, cr
     action: 'secretsmanager:GetSecretValue',
     read: () => readSecret(deployment, secret),
     evaluate: ({ SecretString = '' }) => {
-      const setupCommand = `npx muster setup${isGeneratedPlaceholder(SecretString.trim()) ? '' : ' --secrets'}`;
+      const setupCommand = `npx muster setup${isPlaceholderSecret(SecretString.trim()) ? '' : ' --secrets'}`;
       const problem = findSecretProblem(
         secret,
         SecretString,
@@ -62,30 +61,30 @@ async function checkSecret(deployment: DeploymentTarget, secret: SlackSecret, cr
       validSecret = SecretString.trim();
       return [ok(AREA, `the secret ${id} holds ${SECRET_LABELS[secret]}`)];
     },
-    whenAbsent: { means: CONSEQUENCES[secret], todo: 'npx cdk deploy Muster, which makes it' },
-    whenDenied: { means: `it is not known whether it holds ${SECRET_LABELS[secret]}`, todo: DENIED_HINT },
+    whenAbsent: { means: WRONG_SECRET_CONSEQUENCES[secret], todo: 'npx cdk deploy Muster, which makes it' },
+    whenDenied: { means: `it is not known whether it holds ${SECRET_LABELS[secret]}`, todo: READ_DENIED_HINT },
   });
   return { findings, word: validSecret };
 }
 
 /** The signing secret can forge any approval, and the bot token speaks as Muster. */
-const DENIED_HINT =
+const READ_DENIED_HINT =
   'nothing: a read-only role or a pipeline must not read it. The person who stores it runs npx muster doctor';
 
 export const SECRET_LABELS = { signing: 'a signing secret', botToken: 'a bot token' } as const;
 const PASTE_HINTS = { signing: 'its 32 characters', botToken: 'it, xoxb-...' } as const;
-const CONSEQUENCES = {
+const WRONG_SECRET_CONSEQUENCES = {
   signing: 'every request of Slack is refused',
   botToken: 'Muster cannot post to Slack; with a user token (xoxp-) it would post as that person',
 } as const;
 /** A signing secret has 32 characters; the deployment's made-up one has 40 (infra/stacks/muster-stack.ts). */
 const SECRET_PATTERNS = { signing: /^[0-9a-z]{32}$/, botToken: /^xoxb-.{8,}$/ } as const;
-export const isGeneratedPlaceholder = (value: string): boolean => /^[0-9A-Za-z]{40}$/.test(value);
+export const isPlaceholderSecret = (value: string): boolean => /^[0-9A-Za-z]{40}$/.test(value);
 
 export function findSecretProblem(secret: SlackSecret, text: string, todo: string): DoctorProblem | undefined {
   const value = text.trim();
-  const consequence = CONSEQUENCES[secret];
-  if (isGeneratedPlaceholder(value)) return { what: 'is still the placeholder', means: consequence, todo };
+  const consequence = WRONG_SECRET_CONSEQUENCES[secret];
+  if (isPlaceholderSecret(value)) return { what: 'is still the placeholder', means: consequence, todo };
   if (!isBareSecret(value)) return { what: 'is not one bare word (no JSON, no quotes)', means: consequence, todo };
   return SECRET_PATTERNS[secret].test(value)
     ? undefined

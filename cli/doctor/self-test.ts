@@ -29,9 +29,16 @@ const formatRunHint = ({ prefix, region }: DeploymentTarget): string =>
   `run one, and look again in a minute: aws lambda invoke --region ${region} --function-name ${prefix}-${SELF_TEST} --invocation-type Event /dev/null`;
 
 /** Newest first. */
-export async function loadRecentSelfTests(region: string, table: string): Promise<readonly Operation[]> {
-  const secrets = { signing: '', botToken: '', selfTest: '' };
-  const ledger = createLedger({ prefix: '', region, table, macKeyId: '', secrets, stateMachineArnPrefix: '' });
+export async function loadRecentSelfTests(region: string, ledgerTableName: string): Promise<readonly Operation[]> {
+  const secretIds = { signing: '', botToken: '', selfTest: '' };
+  const ledger = createLedger({
+    prefix: '',
+    region,
+    ledgerTableName,
+    macKeyId: '',
+    secretIds,
+    stateMachineArnPrefix: '',
+  });
   const newestRecords = await ledger.readNewest(ledger.app(SELF_TEST), MAX_RECENT_SELF_TESTS);
   const ids = newestRecords.flatMap(({ event }) => (event.type === 'operation-started' ? [event.data.operation] : []));
   const tests = await Promise.all(ids.toReversed().map((id) => loadOperation(ledger, id)));
@@ -41,16 +48,16 @@ export async function loadRecentSelfTests(region: string, table: string): Promis
 /** `recentSelfTests`: newest first. Pure. */
 export function evaluateSelfTests(recentSelfTests: readonly Operation[], now_ms: number, todo: string): DoctorFinding {
   const consequence = 'it is not known whether Muster works';
-  const lastEnd = recentSelfTests.find((operation) => operation.ended !== undefined)?.ended;
-  if (lastEnd === undefined)
+  const lastTestResult = recentSelfTests.find((operation) => operation.ended !== undefined)?.ended;
+  if (lastTestResult === undefined)
     return warn(AREA, { what: 'no self-test has run to its end yet', means: consequence, todo });
-  if (lastEnd.outcome !== 'succeeded') {
-    const what = `the self-test of ${lastEnd.at.slice(0, 16)} UTC failed: ${lastEnd.why}`;
+  if (lastTestResult.outcome !== 'succeeded') {
+    const what = `the self-test of ${lastTestResult.at.slice(0, 16)} UTC failed: ${lastTestResult.why}`;
     return bad(AREA, { what, means: 'Muster may not work', todo: `fix that, then ${todo}` });
   }
-  const age_h = (now_ms - Date.parse(lastEnd.at)) / 3_600_000;
+  const age_h = (now_ms - Date.parse(lastTestResult.at)) / 3_600_000;
   if (age_h > SELF_TEST_OVERDUE_HOURS) {
     return bad(AREA, { what: `no self-test has passed for ${Math.round(age_h)} hours`, means: consequence, todo });
   }
-  return ok(AREA, `the self-test of ${lastEnd.at.slice(0, 16)} UTC passed`);
+  return ok(AREA, `the self-test of ${lastTestResult.at.slice(0, 16)} UTC passed`);
 }

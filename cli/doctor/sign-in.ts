@@ -57,8 +57,9 @@ function checkProfile(
           ...checkProfile(profiles, sourceProfile, environment, homeRegions, [...visitedProfiles, profileName]),
         ];
   }
-  const session = profile['sso_session'];
-  const ssoRegion = session === undefined ? profile['sso_region'] : profiles[`sso-session.${session}`]?.['sso_region'];
+  const ssoSessionName = profile['sso_session'];
+  const ssoRegion =
+    ssoSessionName === undefined ? profile['sso_region'] : profiles[`sso-session.${ssoSessionName}`]?.['sso_region'];
   if (ssoRegion !== undefined) {
     return [
       evaluateRegionDependency(
@@ -113,8 +114,9 @@ export function enforcesSessionName(trustPolicy: string): boolean {
     .filter((statement) => statement.Effect !== 'Deny' && allowsNamingSession(statement));
   return namingStatements.every(({ Condition = {} }) =>
     Object.entries(Condition).some(([operator, keys]) => {
-      const [, names] = Object.entries(keys).find(([key]) => key.toLowerCase() === 'sts:rolesessionname') ?? [];
-      const values = [names ?? []].flat();
+      const [, allowedSessionNames] =
+        Object.entries(keys).find(([key]) => key.toLowerCase() === 'sts:rolesessionname') ?? [];
+      const values = [allowedSessionNames ?? []].flat();
       return (
         /^String(Equals|Like)$/.test(operator) &&
         values.length > 0 &&

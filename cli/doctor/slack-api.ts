@@ -6,7 +6,7 @@ import { requireWebUrl } from '../usage.ts';
 const SLACK_API_BASE_URL = 'https://slack.com/api/';
 const TIMEOUT_MS = 10_000;
 /** The lists of a large workspace take more calls than Slack allows in a minute. */
-const LIST_ATTEMPTS = 4;
+const MAX_LIST_ATTEMPTS = 4;
 
 export interface SlackApiResponse {
   readonly ok: boolean;
@@ -39,7 +39,7 @@ export function createSlackCaller(
         signal: AbortSignal.timeout(TIMEOUT_MS),
       });
       const text = await response.text();
-      if (response.status === 429 && 'limit' in args && attempt < LIST_ATTEMPTS) {
+      if (response.status === 429 && 'limit' in args && attempt < MAX_LIST_ATTEMPTS) {
         await sleep(Math.min(Number(response.headers.get('retry-after')) || 1, 60) * 1000);
         return call(method, args, attempt + 1);
       }

@@ -1,8 +1,8 @@
 import type { Config } from '../../core/base/config/schema.ts';
-import { findIneligibility, getOrganisationId, parseSlackAccount } from '../../core/base/slack-account.ts';
+import { findWhySlackUserIneligible, getOrganisationId, parseSlackAccount } from '../../core/base/slack-account.ts';
 import { findChannelRefusal } from '../../core/slack/channel-state.ts';
 import { SLACK_BOT_SCOPES } from '../manifest.ts';
-import { findPlaceholders, formatSlackIdKey, isPlaceholder } from '../placeholders.ts';
+import { findPlaceholderSlackIds, formatSlackIdKey, isPlaceholderSlackId } from '../placeholders.ts';
 import { bad, type DoctorFinding, type DoctorProblem, ok, unknown, warn } from './finding.ts';
 import { checkOnCall } from './on-call.ts';
 import { type SlackApiResponse, type SlackCall, SlackUnavailableError } from './slack-api.ts';
@@ -37,15 +37,15 @@ async function runSlackChecks(config: Config, call: SlackCall): Promise<readonly
     ];
   }
   const teamId = String(authTest.body['team_id']);
-  const { app, error } = await findAppId(call, authTest);
-  const resolvedConfig = isPlaceholder(config.slack.team_id)
+  const { appId: tokenAppId, error } = await findAppId(call, authTest);
+  const resolvedConfig = isPlaceholderSlackId(config.slack.team_id)
     ? { ...config, slack: { ...config.slack, team_id: teamId } }
     : config;
   return [
     checkTeam(resolvedConfig, authTest),
     checkScopes(authTest),
-    ...(isPlaceholder(config.slack.app_id) ? [] : [checkAppId(config, app, error)]),
-    ...checkPlaceholders(config, { 'slack.team_id': teamId, 'slack.app_id': app }),
+    ...(isPlaceholderSlackId(config.slack.app_id) ? [] : [checkAppId(config, tokenAppId, error)]),
+    ...checkSlackIdPlaceholders(config, { 'slack.team_id': teamId, 'slack.app_id': tokenAppId }),
     ...(await checkChannels(config, call)),
     ...(await checkApproverAccounts(resolvedConfig, call, getOrganisationId(authTest.body))),
     ...(await checkApproverGroup(resolvedConfig, call)),
@@ -54,11 +54,11 @@ async function runSlackChecks(config: Config, call: SlackCall): Promise<readonly
 }
 
 /** Names each placeholder. `slackIdsByKey` has what Slack has said about some of their keys. */
-export const checkPlaceholders = (
+export const checkSlackIdPlaceholders = (
   config: Config,
   slackIdsByKey: Readonly<Record<string, string | undefined>> = {},
 ): readonly DoctorFinding[] =>
-  findPlaceholders(config)
+  findPlaceholderSlackIds(config)
     .map(formatSlackIdKey)
     .map((key) =>
       bad(AREA, {
@@ -95,10 +95,10 @@ function checkScopes(authTest: SlackApiResponse): DoctorFinding {
 export async function findAppId(
   call: SlackCall,
   authTest: SlackApiResponse,
-): Promise<{ app: string | undefined; error: string }> {
+): Promise<{ appId: string | undefined; error: string }> {
   const { bot_id = '', team_id = getOrganisationId(authTest.body) } = authTest.body;
   const { body, error } = await call('bots.info', { bot: String(bot_id), team_id: String(team_id) });
-  return { app: (body['bot'] as { app_id?: string } | undefined)?.app_id, error };
+  return { appId: (body['bot'] as { app_id?: string } | undefined)?.app_id, error };
 }
 
 function checkAppId({ slack }: Config, tokenAppId: string | undefined, error: string): DoctorFinding {
@@ -127,7 +127,7 @@ export async function checkChannels({ slack }: Config, call: SlackCall): Promise
 }
 
 const INVITE_COMMAND = '/invite @Muster';
-export const needsInvitation = ({ todo = '' }: DoctorFinding): boolean => todo.includes(INVITE_COMMAND);
+export const needsChannelInvitation = ({ todo = '' }: DoctorFinding): boolean => todo.includes(INVITE_COMMAND);
 
 async function checkChannel(
   call: SlackCall,
@@ -135,7 +135,7 @@ async function checkChannel(
   id: string,
   consequence: string,
 ): Promise<readonly DoctorFinding[]> {
-  if (isPlaceholder(id)) return [];
+  if (isPlaceholderSlackId(id)) return [];
   const answer = await call('conversations.info', { channel: id });
   if (!answer.ok) {
     const todo = `invite Muster to the channel if it is private (${INVITE_COMMAND}), or fix slack.${key} in muster.yaml`;
@@ -171,7 +171,7 @@ async function checkApproverAccounts(
   const findings: DoctorFinding[] = [];
   const approvers = Object.entries(config.people).filter(([, person]) => person.approver);
   for (const [id, person] of approvers) {
-    for (const account of person.slack.filter((each) => !isPlaceholder(each))) {
+    for (const account of person.slack.filter((each) => !isPlaceholderSlackId(each))) {
       const problem = findAccountProblem(config, account, await call('users.info', { user: account }), organisationId);
       if (problem !== undefined)
         findings.push(
@@ -183,7 +183,7 @@ async function checkApproverAccounts(
         );
     }
   }
-  const hasPlaceholder = approvers.some(([, person]) => person.slack.some(isPlaceholder));
+  const hasPlaceholder = approvers.some(([, person]) => person.slack.some(isPlaceholderSlackId));
   return findings.length > 0 || hasPlaceholder
     ? findings
     : [ok(AREA, `all accounts of the ${approvers.length} approvers can vote`)];
@@ -222,7 +222,7 @@ function findAccountProblem(
     answer.body['user'] as Readonly<Record<string, unknown>>,
     organisationId,
   );
-  const ineligibility = findIneligibility(account, config.slack.team_id);
+  const ineligibility = findWhySlackUserIneligible(account, config.slack.team_id);
   if (ineligibility !== undefined) return { what: `is ${ineligibility}`, means: consequence };
   return account.user === accountId ? undefined : { what: `is now ${account.user} in Slack`, means: consequence };
 }

@@ -43,14 +43,20 @@ export function driftCommand(args: readonly string[]): Promise<number> {
     if (extraArgs.length > 0) throw new UsageError(`one folder at a time, and not '${extraArgs.join(' ')}' too`);
     const configFile = values.config ?? 'muster.yaml';
     const variables = await listExpectedVariables(await readConfig(configFile), configFile, values.app, values.active);
-    const { patch, unexpected, missing } = findCodeDrift(await readCodeFiles(folder), variables);
-    if (missing.length > 0) {
-      throw new UsageError(`no file in ${folder} gives a value to ${missing.join(', ')}: is it the right folder?`);
+    const {
+      patch,
+      unexpected: unexpectedValues,
+      missing: missingVariables,
+    } = findCodeDrift(await readCodeFiles(folder), variables);
+    if (missingVariables.length > 0) {
+      throw new UsageError(
+        `no file in ${folder} gives a value to ${missingVariables.join(', ')}: is it the right folder?`,
+      );
     }
     process.stdout.write(patch);
-    for (const difference of unexpected)
+    for (const difference of unexpectedValues)
       console.error(`muster drift: ${difference}. It is no region's value, so it is left to you`);
-    return patch === '' && unexpected.length === 0 ? 0 : 1;
+    return patch === '' && unexpectedValues.length === 0 ? 0 : 1;
   });
 }
 
@@ -101,12 +107,13 @@ async function findActiveRegion(
       `${name} is never active in ${requestedRegion}: write --active ${app.home} or --active ${app.standby}`,
     );
   }
-  const refuse = (why: string): UsageError =>
+  const createUnknownRegionError = (why: string): UsageError =>
     new UsageError(`it is unknown where ${name} is active (${why}): name the region with --active REGION`);
-  if (isRoutedByLocation(app.traffic)) throw refuse('its records answer by location, so DNS may differ elsewhere');
+  if (isRoutedByLocation(app.traffic))
+    throw createUnknownRegionError('its records answer by location, so DNS may differ elsewhere');
   const traffic = await observeTraffic(app);
   const answer = traffic.known ? traffic.value.answer : undefined;
   if (answer === 'home' || answer === 'standby') return app[answer];
   const why = traffic.known ? `DNS leads to ${answer === 'mixed' ? 'both regions' : 'neither region'}` : traffic.why;
-  throw refuse(why);
+  throw createUnknownRegionError(why);
 }

@@ -1,8 +1,7 @@
 /** A word, a number, a string with its quotation marks, a heredoc, a line break, or one other character. */
 export interface HclToken {
   readonly text: string;
-  /** Its offset in the file. */
-  readonly from: number;
+  readonly offset: number;
 }
 
 const COMMENT_PATTERN = /^(?:#|\/\/|\/\*)/;
@@ -14,15 +13,15 @@ export function tokenizeHcl(text: string): readonly HclToken[] {
   for (let match = pattern.exec(text); match !== null; match = pattern.exec(text)) {
     if (match[0] === '"') pattern.lastIndex = findStringEnd(text, match.index);
     if (!COMMENT_PATTERN.test(match[0]))
-      tokens.push({ text: text.slice(match.index, pattern.lastIndex), from: match.index });
+      tokens.push({ text: text.slice(match.index, pattern.lastIndex), offset: match.index });
   }
   return tokens;
 }
 
-/** Returns the offset behind the string that opens at `from`. Its templates may hold further strings. */
-function findStringEnd(text: string, from: number): number {
+/** Returns the offset behind the string that opens at `startOffset`. Its templates may hold further strings. */
+function findStringEnd(text: string, startOffset: number): number {
   const pattern = /\\.|\$\$\{|%%\{|[$%]?\{|["}\n]/g;
-  pattern.lastIndex = from + 1;
+  pattern.lastIndex = startOffset + 1;
   let templateDepth = 0;
   for (let match = pattern.exec(text); match !== null; match = pattern.exec(text)) {
     const [mark] = match;

@@ -36,14 +36,14 @@ export function findCodeDrift(files: readonly CodeFile[], variables: readonly Co
   const patches = effectiveFiles.map(({ file, kind, assignments }) => {
     let { text } = file;
     // From the end, so that offsets stay true.
-    for (const assignment of assignments.toSorted((a, b) => b.from - a.from)) {
+    for (const assignment of assignments.toSorted((a, b) => b.startOffset - a.startOffset)) {
       const variable = variables.find(({ name }) => name === assignment.name);
       if (variable === undefined || assignment.value === variable.newValue) continue;
       if (assignment.value === variable.oldValue)
         text =
-          text.slice(0, assignment.from) +
+          text.slice(0, assignment.startOffset) +
           toCodeLiteral(variable.newValue, assignment, kind) +
-          text.slice(assignment.to);
+          text.slice(assignment.endOffset);
       else
         unexpectedValueTexts.push(
           `${file.path}: ${assignment.name} is ${assignment.value}, and must be ${variable.newValue}`,

@@ -8,18 +8,18 @@ export interface Assignment {
   readonly value: string;
   readonly isQuoted: boolean;
   /** Offsets in the text, quotation marks included. */
-  readonly from: number;
-  readonly to: number;
+  readonly startOffset: number;
+  readonly endOffset: number;
 }
 
 /** `tfvars`: top-level attributes. `tf`: defaults of variable blocks. `json`: tfvars as JSON. `cdk`: the context in cdk.json. */
 export type CodeFileKind = 'tfvars' | 'tf' | 'json' | 'cdk';
 
-export function getCodeFileKind(file: string): CodeFileKind | undefined {
-  if (file === 'cdk.json') return 'cdk';
-  if (file.endsWith('.tfvars.json')) return 'json';
-  if (file.endsWith('.tfvars')) return 'tfvars';
-  return file.endsWith('.tf') ? 'tf' : undefined;
+export function getCodeFileKind(fileName: string): CodeFileKind | undefined {
+  if (fileName === 'cdk.json') return 'cdk';
+  if (fileName.endsWith('.tfvars.json')) return 'json';
+  if (fileName.endsWith('.tfvars')) return 'tfvars';
+  return fileName.endsWith('.tf') ? 'tf' : undefined;
 }
 
 /** Returns the values of these names. It leaves out expressions, because only Terraform or CDK can evaluate them. */
@@ -36,14 +36,14 @@ export function findAssignments(text: string, kind: CodeFileKind, names: readonl
 }
 
 /** JSON is YAML, and its parser knows where each value stands. */
-function findInJson(text: string, names: readonly string[], path: readonly string[]): readonly Assignment[] {
+function findInJson(text: string, names: readonly string[], keyPath: readonly string[]): readonly Assignment[] {
   const document = parseDocument(text);
   if (document.errors.length > 0) return [];
   return names.flatMap((name): Assignment[] => {
-    const node = document.getIn([...path, name], true);
+    const node = document.getIn([...keyPath, name], true);
     if (!isScalar(node) || node.range == null) return [];
-    const [from, to] = node.range;
-    return [{ name, value: String(node.value), isQuoted: typeof node.value === 'string', from, to }];
+    const [startOffset, endOffset] = node.range;
+    return [{ name, value: String(node.value), isQuoted: typeof node.value === 'string', startOffset, endOffset }];
   });
 }
 
@@ -56,7 +56,7 @@ function findInHcl(text: string, names: readonly string[], kind: 'tf' | 'tfvars'
   const assignments: Assignment[] = [];
   let depth = 0;
   let enclosingVariable: string | undefined;
-  for (const [index, { text: token, from }] of tokens.entries()) {
+  for (const [index, { text: token, offset }] of tokens.entries()) {
     if (depth === 0) enclosingVariable = getText(index - 2) === 'variable' ? unquote(getText(index - 1)) : undefined;
     if (['{', '[', '('].includes(token)) depth += 1;
     if (['}', ']', ')'].includes(token)) depth -= 1;
@@ -70,7 +70,13 @@ function findInHcl(text: string, names: readonly string[], kind: 'tf' | 'tfvars'
           : undefined
         : findDefaultedVariable(enclosingVariable, attribute, depth);
     if (name !== undefined && names.includes(name))
-      assignments.push({ name, value: unquote(token), isQuoted: token.startsWith('"'), from, to: from + token.length });
+      assignments.push({
+        name,
+        value: unquote(token),
+        isQuoted: token.startsWith('"'),
+        startOffset: offset,
+        endOffset: offset + token.length,
+      });
   }
   return assignments;
 }

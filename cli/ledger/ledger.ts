@@ -45,7 +45,7 @@ export function ledgerCommand(args: readonly string[]): Promise<number> {
     const [command, operation, ...extraArgs] = positionals;
     const readLocation = async (): Promise<LedgerLocation> => ({
       prefix: values.prefix ?? DEFAULT_PREFIX,
-      region: await readConfiguredRegion(values.config ?? 'muster.yaml'),
+      region: await readStandbyRegion(values.config ?? 'muster.yaml'),
     });
     if (command === 'export') {
       if (operation !== undefined) throw new UsageError(`it exports all operations, and not '${operation}' alone`);
@@ -62,7 +62,7 @@ export function ledgerCommand(args: readonly string[]): Promise<number> {
 type LedgerLocation = Pick<DeploymentTarget, 'prefix' | 'region'>;
 
 /** Muster runs in the standby region, which all applications share (core/config/rules.ts). */
-async function readConfiguredRegion(file: string): Promise<string> {
+async function readStandbyRegion(file: string): Promise<string> {
   const [app] = Object.values((await readConfig(file)).applications);
   if (app === undefined) throw new UsageError(`${file} has no application, so it does not say where Muster runs`);
   return app.standby;

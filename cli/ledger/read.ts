@@ -15,7 +15,7 @@ export interface LedgerReader {
   /** All items since then (UTC, ISO 8601), a page at a time, those of one stream together and in order. */
   readItemsSince(at: string): AsyncIterable<readonly LedgerItem[]>;
   /** Asks KMS. Throws when it does not say. */
-  isGenuine(record: LedgerRecord): Promise<boolean>;
+  hasValidMac(record: LedgerRecord): Promise<boolean>;
   /** Its connections would stay open for seconds after the last answer. */
   close(): void;
 }
@@ -60,7 +60,7 @@ export function createLedgerReader({ prefix, region }: Pick<DeploymentTarget, 'p
         cursor = page.LastEvaluatedKey;
       } while (cursor !== undefined);
     },
-    isGenuine: (record) => verifyMac(kms, macKey, record),
+    hasValidMac: (record) => verifyMac(kms, macKey, record),
     close: () => {
       dynamodb.destroy();
       kms.destroy();

@@ -52,14 +52,14 @@ export async function verifyAllStreams(reader: LedgerReader, region: string): Pr
   for (const { name, stream } of regionStreams)
     if (stream !== undefined && !isOperationStream(stream.kind))
       nonOperationAudits.push(await auditStream(reader, name));
-  const startedIds = nonOperationAudits.flatMap(({ streams }) =>
+  const startedOperationIds = nonOperationAudits.flatMap(({ streams }) =>
     streams.flatMap(({ records }) => records.flatMap(listStartedOperationIds)),
   );
   const operationIdsWithStream = regionStreams.flatMap(({ stream }) =>
     stream !== undefined && isOperationStream(stream.kind) ? [stream.name] : [],
   );
   const operationAudits: AuditResult[] = [];
-  for (const id of new Set([...startedIds, ...operationIdsWithStream]))
+  for (const id of new Set([...startedOperationIds, ...operationIdsWithStream]))
     operationAudits.push(await auditOperation(reader, region, id));
   const unknownStreamFaults = unrecognizedStreams.map(({ name }) => `${name}: no stream of Muster's is called that`);
   const audits = [...nonOperationAudits, ...operationAudits, { streams: [], faults: unknownStreamFaults }];
@@ -105,7 +105,7 @@ async function auditOperation(reader: LedgerReader, region: string, id: string):
 async function verifyMacs(
   reader: LedgerReader,
   audits: readonly AuditResult[],
-  foreignStreamCount: number,
+  otherRegionStreamCount: number,
 ): Promise<VerificationResult> {
   const streams = audits.flatMap((result) => result.streams);
   const faults = audits.flatMap((result) => result.faults);
@@ -114,9 +114,9 @@ async function verifyMacs(
   try {
     for (let offset = 0; offset < records.length; offset += PARALLEL_MAC_CHECKS) {
       const batch = records.slice(offset, offset + PARALLEL_MAC_CHECKS);
-      const answers = await Promise.all(batch.map((record) => reader.isGenuine(record)));
+      const macResults = await Promise.all(batch.map((record) => reader.hasValidMac(record)));
       for (const [index, { event }] of batch.entries()) {
-        if (answers[index] !== true)
+        if (macResults[index] !== true)
           signatureFaults.push(`${event.stream}: event ${event.seq} was not signed with Muster's key`);
       }
     }
@@ -124,9 +124,14 @@ async function verifyMacs(
     return {
       streams,
       faults: [...faults, ...signatureFaults],
-      foreignStreamCount,
+      foreignStreamCount: otherRegionStreamCount,
       unverifiedReason: describeAwsError(error).text,
     };
   }
-  return { streams, faults: [...faults, ...signatureFaults], foreignStreamCount, unverifiedReason: undefined };
+  return {
+    streams,
+    faults: [...faults, ...signatureFaults],
+    foreignStreamCount: otherRegionStreamCount,
+    unverifiedReason: undefined,
+  };
 }

@@ -7,10 +7,10 @@ import { isYes } from '../questions.ts';
 import { RUN_AGAIN_HINT, requirePrompt, type SetupContext, SetupError } from './context.ts';
 import { SECRET_ENV_VARIABLES } from './secrets.ts';
 
-/** Shows the commands, asks, and runs them. `why` is the reason for the deployment. Throws SetupError. */
+/** Shows the commands, asks, and runs them. `deploymentReason` is the reason for the deployment. Throws SetupError. */
 export async function confirmAndDeploy(
   context: SetupContext,
-  why: string,
+  deploymentReason: string,
   { isFirstDeployment }: { isFirstDeployment: boolean },
 ): Promise<void> {
   const { configFile, account, target, flags } = context;
@@ -21,7 +21,7 @@ export async function confirmAndDeploy(
     ['deploy', 'Muster', ...appArgs, ...(flags.yes === true ? ['--require-approval', 'never'] : [])],
   ];
   const folderText = cwd === process.cwd() ? '' : `, from ${cwd}`;
-  console.log(`\n${why}. To deploy it in account ${account}, region ${target.region}${folderText}:`);
+  console.log(`\n${deploymentReason}. To deploy it in account ${account}, region ${target.region}${folderText}:`);
   for (const args of commands) console.log(`  npx cdk ${args.map(quoteIfNeeded).join(' ')}`);
   if (isFirstDeployment && context.config.deployment.protected)
     console.log(

@@ -4,7 +4,7 @@ import { detectEncoding } from '../../core/base/config/decode.ts';
 import { getValueAt, isMapping } from '../../core/base/config/values-at.ts';
 import { findEntryAt } from '../../core/base/config/yaml-file.ts';
 import { parseConfig } from '../../core/config/parse.ts';
-import { type ConfiguredSlackId, formatSlackIdKey, isPlaceholder } from '../placeholders.ts';
+import { type ConfiguredSlackId, formatSlackIdKey, isPlaceholderSlackId } from '../placeholders.ts';
 import { RUN_AGAIN_HINT, SetupError } from './context.ts';
 
 const PROTECTED_KEY_PATH = ['deployment', 'protected'];
@@ -17,14 +17,14 @@ export function fillInIdsAndProtect(bytes: Uint8Array, ids: readonly ConfiguredS
   const encoding = detectEncoding(bytes);
   const [, byteOrderMark = '', originalText = ''] =
     /^(\ufeff?)(.*)$/s.exec(new TextDecoder(encoding, { ignoreBOM: true }).decode(bytes)) ?? [];
-  const text = byteOrderMark + enableProtection(ids.reduce(replaceId, originalText));
+  const text = byteOrderMark + enableProtection(ids.reduce(replacePlaceholderId, originalText));
   const editedBytes = Buffer.from(text, encoding === 'utf-8' ? 'utf8' : 'utf16le');
   if (encoding === 'utf-16be') editedBytes.swap16();
   const [oldResult, newResult] = [parseConfig(bytes), parseConfig(editedBytes)];
   if (oldResult.ok && newResult.ok) {
-    for (const { path, id } of [...ids, { path: PROTECTED_KEY_PATH, id: true }]) {
-      const parent = getValueAt(oldResult.value.config, path.slice(0, -1));
-      if (isMapping(parent) || Array.isArray(parent)) Object.assign(parent, { [String(path.at(-1))]: id });
+    for (const { keyPath, id } of [...ids, { keyPath: PROTECTED_KEY_PATH, id: true }]) {
+      const parent = getValueAt(oldResult.value.config, keyPath.slice(0, -1));
+      if (isMapping(parent) || Array.isArray(parent)) Object.assign(parent, { [String(keyPath.at(-1))]: id });
     }
     if (isDeepStrictEqual(oldResult.value.config, newResult.value.config)) return editedBytes;
   }
@@ -45,11 +45,11 @@ const parseYamlDocument = (text: string) => parseDocument(text.replace(/\r(?!\n)
 const splice = (text: string, from: number, to: number, replacement: string): string =>
   text.slice(0, from) + replacement + text.slice(to);
 
-function replaceId(text: string, { path, id }: ConfiguredSlackId): string {
+function replacePlaceholderId(text: string, { keyPath, id }: ConfiguredSlackId): string {
   const document = parseYamlDocument(text);
-  const entry = findEntryAt(document, path)?.value;
+  const entry = findEntryAt(document, keyPath)?.value;
   const node = isAlias(entry) ? entry.resolve(document) : entry;
-  if (!isScalar(node) || !node.range || !isPlaceholder(String(node.value))) return text;
+  if (!isScalar(node) || !node.range || !isPlaceholderSlackId(String(node.value))) return text;
   const [from, to] = node.range;
   return splice(text, from, to, text.slice(from, to).replace(String(node.value), id));
 }
@@ -61,15 +61,16 @@ function enableProtection(text: string): string {
   if (isNode(protectedNode) && protectedNode.range)
     return splice(text, protectedNode.range[0], protectedNode.range[1], 'true');
   const deployment = findEntryAt(document, ['deployment'])?.value;
-  const map = deployment ?? document.contents;
-  if (!isMap(map) || !map.range) return text;
+  const parentMap = deployment ?? document.contents;
+  if (!isMap(parentMap) || !parentMap.range) return text;
   // A file that is JSON stays JSON.
   const formatYamlKey = (name: string): string => (/^\s*\{\s*"/.test(text) ? `"${name}"` : name);
   const entryText = deployment
     ? `${formatYamlKey('protected')}: true`
     : `${formatYamlKey('deployment')}: { ${formatYamlKey('protected')}: true }`;
-  const firstKey = map.items[0]?.key;
-  if (!isNode(firstKey) || !firstKey.range) return splice(text, map.range[0] + 1, map.range[0] + 1, entryText);
+  const firstKey = parentMap.items[0]?.key;
+  if (!isNode(firstKey) || !firstKey.range)
+    return splice(text, parentMap.range[0] + 1, parentMap.range[0] + 1, entryText);
   const [firstKeyOffset] = firstKey.range;
   const [lineEnd = '\n'] = /\r\n?|\n/.exec(text) ?? [];
   const indent = /[^\r\n]*$/.exec(text.slice(Math.max(0, firstKeyOffset - 200), firstKeyOffset))?.[0] ?? '';
@@ -77,6 +78,6 @@ function enableProtection(text: string): string {
     text,
     firstKeyOffset,
     firstKeyOffset,
-    `${entryText}${map.flow ? ',' : ''}${indent.trim() === '' ? lineEnd + indent : ' '}`,
+    `${entryText}${parentMap.flow ? ',' : ''}${indent.trim() === '' ? lineEnd + indent : ' '}`,
   );
 }

@@ -1,7 +1,12 @@
-import { findIneligibility, parseSlackAccount } from '../../core/base/slack-account.ts';
-import { type ConfiguredSlackId, findPlaceholders, formatSlackIdKey, isPlaceholder } from '../placeholders.ts';
+import { findWhySlackUserIneligible, parseSlackAccount } from '../../core/base/slack-account.ts';
+import {
+  type ConfiguredSlackId,
+  findPlaceholderSlackIds,
+  formatSlackIdKey,
+  isPlaceholderSlackId,
+} from '../placeholders.ts';
 import { isYes, promptUntilValid } from '../questions.ts';
-import { findSlackEntries, listChannels, listWorkspaceMembers, type SlackDirectoryEntry } from '../slack-ids.ts';
+import { findSlackEntries, listSlackChannels, listWorkspaceMembers, type SlackDirectoryEntry } from '../slack-ids.ts';
 import { UsageError } from '../usage.ts';
 import { requirePrompt, type SetupContext } from './context.ts';
 import type { SlackApp } from './secrets.ts';
@@ -12,39 +17,40 @@ export async function resolvePlaceholderIds(
   slack: SlackApp,
 ): Promise<readonly ConfiguredSlackId[]> {
   const { config, configFile, flags } = context;
-  if (flags.channel !== undefined && !isPlaceholder(config.slack.channel))
+  if (flags.channel !== undefined && !isPlaceholderSlackId(config.slack.channel))
     console.log(
       `--channel is not used: ${configFile} names the channel ${config.slack.channel}, and only you change that.`,
     );
-  const team = slack.teamId ?? config.slack.team_id;
+  const teamId = slack.teamId ?? config.slack.team_id;
   const resolvedIds: ConfiguredSlackId[] = [];
   let eligibleMembers: readonly SlackDirectoryEntry[] | undefined;
-  for (const placeholder of findPlaceholders(config)) {
-    const { path } = placeholder;
+  for (const placeholder of findPlaceholderSlackIds(config)) {
+    const { keyPath } = placeholder;
     const key = formatSlackIdKey(placeholder);
-    const person = path[0] === 'people' ? config.people[String(path[1])] : undefined;
+    const person = keyPath[0] === 'people' ? config.people[String(keyPath[1])] : undefined;
     if (person !== undefined) {
-      eligibleMembers ??= (await listWorkspaceMembers(slack.call, team)).filter(
-        ({ id, data }) => findIneligibility(parseSlackAccount(id, data, slack.organisationId), team) === undefined,
+      eligibleMembers ??= (await listWorkspaceMembers(slack.call, teamId)).filter(
+        ({ id, data }) =>
+          findWhySlackUserIneligible(parseSlackAccount(id, data, slack.organisationId), teamId) === undefined,
       );
       const takenIds = [
         ...person.slack,
         ...resolvedIds.filter((configId) => formatSlackIdKey(configId) === key).map(({ id }) => id),
       ];
       const candidates = eligibleMembers.filter(({ id }) => !takenIds.includes(id) || id === placeholder.id);
-      resolvedIds.push({ path, id: await resolvePersonId(context, person.name, key, candidates) });
-    } else if (key === 'slack.team_id' && slack.teamId !== undefined) resolvedIds.push({ path, id: slack.teamId });
-    else if (key === 'slack.app_id') resolvedIds.push({ path, id: slack.appId });
-    else if (key === 'slack.channel') resolvedIds.push({ path, id: await resolveChannelId(context, slack, team) });
+      resolvedIds.push({ keyPath, id: await resolvePersonId(context, person.name, key, candidates) });
+    } else if (key === 'slack.team_id' && slack.teamId !== undefined) resolvedIds.push({ keyPath, id: slack.teamId });
+    else if (key === 'slack.app_id') resolvedIds.push({ keyPath, id: slack.appId });
+    else if (key === 'slack.channel') resolvedIds.push({ keyPath, id: await resolveChannelId(context, slack, teamId) });
     else throw new UsageError(`${key} is a placeholder that setup cannot look up: write the id into ${configFile}`);
   }
   return resolvedIds;
 }
 
-async function resolveChannelId(context: SetupContext, { call }: SlackApp, team: string): Promise<string> {
+async function resolveChannelId(context: SetupContext, { call }: SlackApp, teamId: string): Promise<string> {
   const matchAndConfirm = async (text: string): Promise<string> => {
     // It may have been created, or Muster invited, since the last answer.
-    const channels = await listChannels(call, team);
+    const channels = await listSlackChannels(call, teamId);
     const matches = findSlackEntries(channels, text);
     const fix = 'check the name. A private channel is found only after the invitation: type /invite @Muster in it';
     if (matches.length === 0) throw new UsageError(`Slack shows Muster no channel '${text}': ${fix}`);
@@ -58,12 +64,12 @@ async function resolveChannelId(context: SetupContext, { call }: SlackApp, team:
 async function resolvePersonId(
   context: SetupContext,
   name: string,
-  key: string,
+  configKey: string,
   members: readonly SlackDirectoryEntry[],
 ) {
   const { prompt, flags, configFile } = context;
   const shouldPrompt = prompt !== undefined && flags.yes !== true;
-  const fix = shouldPrompt ? 'name the right account' : `write the right id as ${key} into ${configFile}`;
+  const fix = shouldPrompt ? 'name the right account' : `write the right id as ${configKey} into ${configFile}`;
   const matchAndConfirm = (text: string): Promise<string> => {
     const matches = findSlackEntries(members, text);
     const notFoundText = `no full member of the workspace is called '${text}' (guests and deactivated accounts cannot approve)`;

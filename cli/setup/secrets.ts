@@ -6,7 +6,7 @@ import { createCliClientConfig } from '../aws-account.ts';
 import { findSlackRequestUrl } from '../doctor/deployment.ts';
 import {
   findSecretProblem,
-  isGeneratedPlaceholder,
+  isPlaceholderSecret,
   readSecret,
   SECRET_LABELS,
   SLACK_SECRETS,
@@ -15,13 +15,13 @@ import {
 import { findAppId } from '../doctor/slack.ts';
 import { createSlackCaller, type SlackCall } from '../doctor/slack-api.ts';
 import { buildManifest, SLACK_BOT_SCOPES } from '../manifest.ts';
-import { isPlaceholder } from '../placeholders.ts';
+import { isPlaceholderSlackId } from '../placeholders.ts';
 import { promptUntilValid } from '../questions.ts';
 import { UsageError } from '../usage.ts';
 import { RUN_AGAIN_HINT, requirePrompt, type SetupContext, SetupError } from './context.ts';
 
 export const SECRET_ENV_VARIABLES = { signing: 'SLACK_SIGNING_SECRET', botToken: 'SLACK_BOT_TOKEN' } as const;
-const SECRET_LOCATIONS = {
+const WHERE_TO_FIND_SECRET = {
   signing: 'the Signing Secret under "Basic Information"',
   botToken: 'the Bot User OAuth Token (xoxb-...) under "OAuth & Permissions"',
 } as const;
@@ -40,12 +40,12 @@ export async function ensureSlackSecrets(context: SetupContext): Promise<SlackAp
   const { target, flags } = context;
   const readStoredSecret = async (secret: SlackSecret) => (await readSecret(target, secret)).SecretString?.trim() ?? '';
   const storedValues = { signing: await readStoredSecret('signing'), botToken: await readStoredSecret('botToken') };
-  if (Object.values(storedValues).some(isGeneratedPlaceholder)) await printAppLink(context);
+  if (Object.values(storedValues).some(isPlaceholderSecret)) await printCreateAppLink(context);
   const newValues = { ...storedValues };
   for (const secret of SLACK_SECRETS) {
     const envValue = process.env[SECRET_ENV_VARIABLES[secret]]?.trim() || undefined;
     const name = secretName(target.prefix, secret);
-    if (flags.secrets === true || isGeneratedPlaceholder(storedValues[secret]))
+    if (flags.secrets === true || isPlaceholderSecret(storedValues[secret]))
       newValues[secret] = await obtainSecret(context, secret, envValue);
     else if (findSecretProblem(secret, storedValues[secret], '') !== undefined)
       throw new SetupError(
@@ -56,29 +56,29 @@ export async function ensureSlackSecrets(context: SetupContext): Promise<SlackAp
   }
   const slack = await verifyToken(context, newValues.botToken);
   const changedSecrets = SLACK_SECRETS.filter((secret) => newValues[secret] !== storedValues[secret]);
-  const manager = new SecretsManagerClient(createCliClientConfig(target.region));
+  const secretsManager = new SecretsManagerClient(createCliClientConfig(target.region));
   for (const secret of changedSecrets) {
     const SecretId = secretName(target.prefix, secret);
-    await manager.send(new PutSecretValueCommand({ SecretId, SecretString: newValues[secret] }));
+    await secretsManager.send(new PutSecretValueCommand({ SecretId, SecretString: newValues[secret] }));
     console.log(`Stored ${SecretId}.`);
   }
   if (changedSecrets.length > 0) console.log('Running functions keep an old secret for up to 5 minutes.');
   return slack;
 }
 
-async function printAppLink({ config, target }: SetupContext): Promise<void> {
+async function printCreateAppLink({ config, target }: SetupContext): Promise<void> {
   const url = await findSlackRequestUrl(target);
   if (url === undefined) throw new SetupError("Slack's request URL cannot be read: npx muster doctor says why");
   const manifest = buildManifest({ url, command: config.slack.command ?? DEFAULT_SLASH_COMMAND, name: 'Muster' });
   console.log('\nOpen this link, create the Slack app, and press "Install to Workspace":\n');
   console.log(`https://api.slack.com/apps?new_app=1&manifest_json=${encodeURIComponent(JSON.stringify(manifest))}\n`);
-  console.log(`Then copy ${SECRET_LOCATIONS.signing}, and ${SECRET_LOCATIONS.botToken}.`);
+  console.log(`Then copy ${WHERE_TO_FIND_SECRET.signing}, and ${WHERE_TO_FIND_SECRET.botToken}.`);
 }
 
 async function obtainSecret(context: SetupContext, secret: SlackSecret, envValue: string | undefined): Promise<string> {
   if (envValue !== undefined) return requireSecretFormat(secret, envValue, SECRET_ENV_VARIABLES[secret]);
-  const prompt = requirePrompt(context, `set ${SECRET_ENV_VARIABLES[secret]} to ${SECRET_LOCATIONS[secret]}`);
-  const promptForSecret = () => prompt(`Paste ${SECRET_LOCATIONS[secret]}. It is not shown: `, { isHidden: true });
+  const prompt = requirePrompt(context, `set ${SECRET_ENV_VARIABLES[secret]} to ${WHERE_TO_FIND_SECRET[secret]}`);
+  const promptForSecret = () => prompt(`Paste ${WHERE_TO_FIND_SECRET[secret]}. It is not shown: `, { isHidden: true });
   return promptUntilValid(promptForSecret, (text) => requireSecretFormat(secret, text, 'this'));
 }
 
@@ -89,18 +89,18 @@ function requireSecretFormat(secret: SlackSecret, text: string, source: string):
   const fallbackLabel = /^(xoxe\.)?xoxp-/.test(text)
     ? 'a user token, which acts as that person'
     : `not ${SECRET_LABELS[secret]}`;
-  const label =
+  const whatWasGiven =
     matchingSecret === undefined
       ? fallbackLabel
       : `${SECRET_LABELS[matchingSecret]}, so the two secrets may be swapped`;
-  throw new UsageError(`${source} is ${label}: give ${SECRET_LOCATIONS[secret]}`);
+  throw new UsageError(`${source} is ${whatWasGiven}: give ${WHERE_TO_FIND_SECRET[secret]}`);
 }
 
 /** Throws SetupError unless Slack accepts the token, for the workspace and the app that the file names. */
 async function verifyToken({ config, configFile }: SetupContext, token: string): Promise<SlackApp> {
   const call = createSlackCaller(token);
   const authTest = await call('auth.test');
-  const replaceHint = `give ${SECRET_LOCATIONS.botToken} to npx muster setup --secrets`;
+  const replaceHint = `give ${WHERE_TO_FIND_SECRET.botToken} to npx muster setup --secrets`;
   if (!authTest.ok) throw new SetupError(`Slack refuses the bot token (${authTest.error}): ${replaceHint}`);
   const missingScopesText = SLACK_BOT_SCOPES.filter((scope) => !authTest.scopes.includes(scope)).join(', ');
   if (missingScopesText !== '')
@@ -108,17 +108,17 @@ async function verifyToken({ config, configFile }: SetupContext, token: string):
       `the app lacks the scopes ${missingScopesText}: add them under "OAuth & Permissions", reinstall it, ${RUN_AGAIN_HINT}`,
     );
   const teamId = authTest.body['is_enterprise_install'] === true ? undefined : String(authTest.body['team_id']);
-  const { app, error } = await findAppId(call, authTest);
-  if (app === undefined) throw new SetupError(`Slack does not name the token's app (${error}): ${replaceHint}`);
+  const { appId, error } = await findAppId(call, authTest);
+  if (appId === undefined) throw new SetupError(`Slack does not name the token's app (${error}): ${replaceHint}`);
   for (const [key, noun, id] of [
     ['team_id', 'workspace', teamId],
-    ['app_id', 'app', app],
+    ['app_id', 'app', appId],
   ] as const) {
     const configuredId = config.slack[key];
-    if (id !== undefined && !isPlaceholder(configuredId) && configuredId !== id)
+    if (id !== undefined && !isPlaceholderSlackId(configuredId) && configuredId !== id)
       throw new SetupError(
         `the bot token is of the ${noun} ${id}, and ${configFile} names ${configuredId}: correct slack.${key}, or give the right token to npx muster setup --secrets`,
       );
   }
-  return { call, teamId, appId: app, organisationId: getOrganisationId(authTest.body) };
+  return { call, teamId, appId, organisationId: getOrganisationId(authTest.body) };
 }

@@ -4,7 +4,7 @@ import { createCliClientConfig } from '../aws-account.ts';
 import { getDeployedNames, listDeployedFunctions } from '../doctor/deployment-target.ts';
 import { readSecret, SLACK_SECRETS } from '../doctor/secret.ts';
 import { evaluateSelfTests, loadRecentSelfTests } from '../doctor/self-test.ts';
-import { checkChannels, needsInvitation } from '../doctor/slack.ts';
+import { checkChannels, needsChannelInvitation } from '../doctor/slack.ts';
 import type { SlackCall } from '../doctor/slack-api.ts';
 import { RUN_AGAIN_HINT, type SetupContext, SetupError } from './context.ts';
 
@@ -14,16 +14,16 @@ const INVITATION_TIMEOUT_MINUTES = 10;
 const START_TIMEOUT_MINUTES = 3;
 const RESULT_TIMEOUT_MINUTES = 15;
 
-export async function waitForInvitation({ config, timer }: SetupContext, call: SlackCall): Promise<void> {
+export async function waitForChannelInvitation({ config, timer }: SetupContext, call: SlackCall): Promise<void> {
   const deadline_ms = timer.now_ms() + INVITATION_TIMEOUT_MINUTES * 60_000;
-  for (let lastPrinted: string | undefined; ; await timer.sleep(POLL_INTERVAL_MS)) {
+  for (let lastPrintedText: string | undefined; ; await timer.sleep(POLL_INTERVAL_MS)) {
     const failingFinding = (await checkChannels(config, call)).find(({ status }) => status !== 'ok');
     if (failingFinding === undefined) return;
     const text = `${failingFinding.what}: ${failingFinding.todo}`;
-    if (!needsInvitation(failingFinding) || timer.now_ms() >= deadline_ms)
+    if (!needsChannelInvitation(failingFinding) || timer.now_ms() >= deadline_ms)
       throw new SetupError(`${text}, ${RUN_AGAIN_HINT}`);
-    if (text !== lastPrinted) console.log(`\nWaiting up to ${INVITATION_TIMEOUT_MINUTES} minutes, because ${text}`);
-    lastPrinted = text;
+    if (text !== lastPrintedText) console.log(`\nWaiting up to ${INVITATION_TIMEOUT_MINUTES} minutes, because ${text}`);
+    lastPrintedText = text;
   }
 }
 
@@ -34,21 +34,23 @@ export async function ensureSelfTestPassed(context: SetupContext): Promise<void>
   const FunctionName = getDeployedNames(prefix).function(SELF_TEST);
   const logsHint = `read aws logs tail --region ${region} /aws/lambda/${FunctionName}`;
   const waitForNewestTestToEnd = async (isAwaitedTest: (id: string | undefined) => boolean) => {
-    for (const began_ms = timer.now_ms(); ; await timer.sleep(POLL_INTERVAL_MS)) {
+    for (const waitStartedAt_ms = timer.now_ms(); ; await timer.sleep(POLL_INTERVAL_MS)) {
       const [lastTest] = await loadRecentSelfTests(region, getDeployedNames(prefix).table);
       if (isAwaitedTest(lastTest?.id) && (lastTest === undefined || lastTest.ended !== undefined)) return lastTest;
-      const [verb, minutes] = isAwaitedTest(lastTest?.id)
+      const [verb, timeoutMinutes] = isAwaitedTest(lastTest?.id)
         ? ['end', RESULT_TIMEOUT_MINUTES]
         : ['begin', START_TIMEOUT_MINUTES];
-      if (timer.now_ms() - began_ms > minutes * 60_000)
-        throw new SetupError(`the self-test did not ${verb} within ${minutes} minutes: ${logsHint}, ${RUN_AGAIN_HINT}`);
+      if (timer.now_ms() - waitStartedAt_ms > timeoutMinutes * 60_000)
+        throw new SetupError(
+          `the self-test did not ${verb} within ${timeoutMinutes} minutes: ${logsHint}, ${RUN_AGAIN_HINT}`,
+        );
     }
   };
   // A self-test that is under way refuses a second one.
   console.log('\nWaiting for the self-test.');
   const previousTest = await waitForNewestTestToEnd(() => true);
   const hasRunSinceLastChange =
-    previousTest?.ended !== undefined && Date.parse(previousTest.ended.at) > (await readLastChange_ms(context));
+    previousTest?.ended !== undefined && Date.parse(previousTest.ended.at) > (await readLastChangedAt_ms(context));
   if (hasRunSinceLastChange && evaluateSelfTests([previousTest], timer.now_ms(), '').status === 'ok') return;
   await new LambdaClient(createCliClientConfig(region)).send(
     new InvokeCommand({ FunctionName, InvocationType: 'Event' }),
@@ -59,7 +61,7 @@ export async function ensureSelfTestPassed(context: SetupContext): Promise<void>
   throw new SetupError(`the self-test failed (${testEnd?.why}): ${fix}, ${RUN_AGAIN_HINT}`);
 }
 
-async function readLastChange_ms({ target }: SetupContext): Promise<number> {
+async function readLastChangedAt_ms({ target }: SetupContext): Promise<number> {
   const functions = await listDeployedFunctions(target.region, target.prefix);
   const secrets = await Promise.all(SLACK_SECRETS.map((secret) => readSecret(target, secret)));
   return Math.max(

@@ -21,7 +21,7 @@ import { confirmAndDeploy } from './deploy.ts';
 import { fillInIdsAndProtect } from './edit-config.ts';
 import { resolvePlaceholderIds } from './ids.ts';
 import { ensureSlackSecrets, type SlackApp } from './secrets.ts';
-import { ensureSelfTestPassed, waitForInvitation } from './self-test.ts';
+import { ensureSelfTestPassed, waitForChannelInvitation } from './self-test.ts';
 
 const USAGE = `usage: muster setup [--config FILE] [--channel NAME] [--secrets] [--no-deploy] [--yes]
 
@@ -64,7 +64,7 @@ export function setupCommand(
       await runStages({ ...deps, configFile: flags.config, config, target, account, flags });
       return 0;
     } catch (error) {
-      const sentence = formatFailure(error);
+      const sentence = formatFixableFailure(error);
       if (sentence === undefined) throw error;
       console.error(`muster setup: ${sentence}`);
       return error instanceof PromptCancelled
@@ -98,7 +98,7 @@ async function runStages(initialContext: SetupContext): Promise<void> {
     if (remainingDifference !== undefined)
       throw new SetupError(`cdk has run, and still ${remainingDifference}: check that cdk.json deploys ${configFile}`);
   }
-  await waitForInvitation(context, slack.call);
+  await waitForChannelInvitation(context, slack.call);
   await ensureSelfTestPassed(context);
   const report = await runDoctor(checkConfigFile(configFile), configFile, target.prefix);
   const closingText = `${formatDoctorReport(report)}
@@ -135,7 +135,7 @@ async function findDeploymentDifference({
 }
 
 /** Returns the sentence for a failure that people can fix, or undefined for any other error. */
-function formatFailure(error: unknown): string | undefined {
+function formatFixableFailure(error: unknown): string | undefined {
   if (error instanceof SetupError) return error.message;
   if (error instanceof PromptCancelled) return 'you left. Run npx muster setup again: it continues here';
   if (error instanceof NoCredentials) return `${error.message}: ${error.todo}`;

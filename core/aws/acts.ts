@@ -1,5 +1,5 @@
 import type { Resource } from '../base/resources.ts';
-import { isSameIgnoringSays } from '../base/same.ts';
+import { isSameIgnoringWording } from '../base/same.ts';
 import type { Capacity } from './capacity.ts';
 
 /** The calls that move a writer. */
@@ -103,4 +103,4 @@ export interface DnsNameAndTypes {
 
 /** Equal kinds and parameters. */
 export const isSameAct = (left: Act | undefined, right: Act | undefined): boolean =>
-  left !== undefined && isSameIgnoringSays(left, right);
+  left !== undefined && isSameIgnoringWording(left, right);

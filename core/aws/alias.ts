@@ -1,5 +1,5 @@
 import type { ApplicationConfig, TrafficConfig } from '../base/config/schema.ts';
-import { coversHost, isWildcard, normalizeHostName } from '../base/host-names.ts';
+import { coversHost, isWildcardName, normalizeHostName } from '../base/host-names.ts';
 
 export type AddressType = 'A' | 'AAAA';
 
@@ -13,7 +13,7 @@ export const listRecordNames = ({ record, names }: Pick<TrafficConfig, 'record' 
   ...names,
 ];
 
-export { coversHost, isWildcard, normalizeHostName };
+export { coversHost, isWildcardName, normalizeHostName };
 
 /** Returns a name as Route 53 lists it and as IAM's conditions compare it: the `*` of a wildcard is `\052`. */
 export const escapeRecordName = (name: string): string => name.toLowerCase().replace(/^\*/, '\\052');
@@ -22,7 +22,7 @@ type TrafficAndVerify = Pick<ApplicationConfig, 'traffic' | 'verify'>;
 
 /** Returns the host to resolve for a name. For a wildcard it is that of the health address, or else a made-up one. */
 export function getHostToResolve({ traffic, verify }: TrafficAndVerify, name: string = traffic.record): string {
-  if (!isWildcard(name)) return name;
+  if (!isWildcardName(name)) return name;
   const { hostname } = new URL(verify.healthUrl);
   return coversHost(name, hostname) ? hostname : `muster-check${name.slice(1)}`;
 }
@@ -30,7 +30,7 @@ export function getHostToResolve({ traffic, verify }: TrafficAndVerify, name: st
 /** Returns the health address under one of the names. A CDN answers by the name in the request. */
 export function getHealthUrl({ traffic, verify }: TrafficAndVerify, name: string): string {
   const url = new URL(verify.healthUrl);
-  if (name !== traffic.record && !isWildcard(name)) url.hostname = name;
+  if (name !== traffic.record && !isWildcardName(name)) url.hostname = name;
   return url.href;
 }
 

@@ -6,15 +6,15 @@ type InstanceNaming = Pick<Extract<DatabaseConfig, { kind: 'aurora-global' }>, '
  * Returns the names of home's instances that Muster's roles may delete and create. `*` stands for any ending. The
  * console and most infrastructure code name instances after their cluster. muster.yaml has the others.
  */
-export const listPermittedInstances = ({ home, homeInstances = [] }: InstanceNaming): readonly string[] =>
+export const listPermittedInstancePatterns = ({ home, homeInstances = [] }: InstanceNaming): readonly string[] =>
   // RDS stores identifiers in lower case.
   [`${home}-*`, ...homeInstances].map((name) => name.toLowerCase());
 
 export const listUnpermittedInstances = (database: InstanceNaming, instances: readonly string[]): readonly string[] => {
-  const permittedPatterns = listPermittedInstances(database);
-  const matchesPattern = (id: string, name: string): boolean =>
-    name.endsWith('*') ? id.startsWith(name.slice(0, -1)) : id === name;
-  return instances.filter((id) => !permittedPatterns.some((name) => matchesPattern(id.toLowerCase(), name)));
+  const permittedPatterns = listPermittedInstancePatterns(database);
+  const matchesPattern = (id: string, pattern: string): boolean =>
+    pattern.endsWith('*') ? id.startsWith(pattern.slice(0, -1)) : id === pattern;
+  return instances.filter((id) => !permittedPatterns.some((pattern) => matchesPattern(id.toLowerCase(), pattern)));
 };
 
 /** Replicas that Aurora's own scaling adds and removes (Aurora User Guide, "Amazon Aurora Auto Scaling with Aurora Replicas"). */
@@ -24,8 +24,8 @@ export const isAutoscaledReplica = (instance: string): boolean => instance.start
 /** Returns the line of muster.yaml that brings these instances into reach. */
 export const formatHomeInstancesSetting = (
   { homeInstances = [] }: InstanceNaming,
-  unpermitted: readonly string[],
+  unpermittedInstances: readonly string[],
 ): string => {
-  const addedPatterns = unpermitted.map((id) => (isAutoscaledReplica(id) ? `${AUTOSCALED_PREFIX}*` : id));
+  const addedPatterns = unpermittedInstances.map((id) => (isAutoscaledReplica(id) ? `${AUTOSCALED_PREFIX}*` : id));
   return `homeInstances: [${[...new Set([...homeInstances, ...addedPatterns])].map((name) => `'${name}'`).join(', ')}]`;
 };

@@ -10,14 +10,14 @@ export interface ServerlessLimits {
  * not serverless.
  */
 export function findServerlessProblem(
-  standby: ServerlessLimits,
-  home: ServerlessLimits,
+  standbyLimits: ServerlessLimits,
+  homeLimits: ServerlessLimits,
   homeSizeText?: string,
 ): string | undefined {
-  const { MinCapacity: min = 0, MaxCapacity: max = 0 } = standby;
+  const { MinCapacity: min = 0, MaxCapacity: max = 0 } = standbyLimits;
   const rangeText = `is serverless with ${min} to ${max} ACU`;
-  if (home.MaxCapacity !== undefined && max < home.MaxCapacity)
-    return `${rangeText}, and home's has ${homeSizeText ?? `${home.MinCapacity ?? 0} to ${home.MaxCapacity}`}`;
+  if (homeLimits.MaxCapacity !== undefined && max < homeLimits.MaxCapacity)
+    return `${rangeText}, and home's has ${homeSizeText ?? `${homeLimits.MinCapacity ?? 0} to ${homeLimits.MaxCapacity}`}`;
   // A primary cluster never pauses, a secondary one does (Aurora User Guide, "Scaling to Zero ACUs").
   return min === 0 ? `${rangeText}: it pauses while it stands by, and takes about 15 s to resume` : undefined;
 }
@@ -26,7 +26,7 @@ export function findServerlessProblem(
 const MAX_ACU = 256;
 
 /** The command that gives the standby at least home's range, with a minimum that keeps it awake. */
-export function formatServerlessCommand(
+export function formatRaiseAcuRangeCommand(
   { region, cluster }: { readonly region: string; readonly cluster: string },
   ranges: readonly (ServerlessLimits | undefined)[],
 ): string {

@@ -4,7 +4,7 @@ import type { Result } from '../base/result.ts';
 export interface ListenerBlockState {
   readonly arn: string;
   /** Muster's rule answers every request with 503 before any other rule applies. */
-  readonly isClosed: boolean;
+  readonly isBlocking: boolean;
   /** Why Muster cannot create that rule, with what to fix. Undefined if it can. */
   readonly blocker: string | undefined;
 }
@@ -43,42 +43,42 @@ const MAX_PRIORITY = 50_000;
 /**
  * Returns the rules that turn away the users of one application, and no others. A listener without other
  * applications gets one rule for all paths. Otherwise each rule that sends users to the application gets one with the
- * same conditions right before it. So no request for a neighbour matches it. `neighbours` are the owners of the other
+ * same conditions right before it. So no request for a neighbour matches it. `neighbourByTargetGroup` are the owners of the other
  * target groups, as far as muster.yaml names them. Pure.
  */
 export function planBlockRules(
-  listener: string,
+  listenerArn: string,
   rules: readonly ListenerRule[],
   ownTargetGroups: readonly string[],
-  neighbours: TargetGroupOwners = new Map(),
+  neighbourByTargetGroup: TargetGroupOwners = new Map(),
 ): BlockRulePlan {
   const forwardingRules = rules.filter(({ targetGroups }) => targetGroups.length > 0);
   const allGroups = new Set(forwardingRules.flatMap(({ targetGroups }) => targetGroups));
-  const sharedGroup = ownTargetGroups.find((group) => allGroups.has(group) && neighbours.has(group));
+  const sharedGroup = ownTargetGroups.find((group) => allGroups.has(group) && neighbourByTargetGroup.has(group));
   if (sharedGroup !== undefined) {
-    const why = `target group ${sharedGroup} of listener ${listener} also serves ${neighbours.get(sharedGroup)}`;
+    const why = `target group ${sharedGroup} of listener ${listenerArn} also serves ${neighbourByTargetGroup.get(sharedGroup)}`;
     return toPlanWithBlocker(`${why}: give each application its own`);
   }
   const otherGroups = [...allGroups].filter((group) => !ownTargetGroups.includes(group));
   const hasSingleGroup = ownTargetGroups.length === 0 && allGroups.size === 1;
-  if (otherGroups.length === 0 || hasSingleGroup) return planCatchAllRule(listener, rules);
+  if (otherGroups.length === 0 || hasSingleGroup) return planCatchAllRule(listenerArn, rules);
   const ownRules = forwardingRules.filter(({ targetGroups }) =>
     targetGroups.some((group) => ownTargetGroups.includes(group)),
   );
   if (ownRules.length === 0) {
-    const why = `listener ${listener} leads to ${formatOwners(otherGroups, neighbours)}, and none of its target groups is this one's`;
+    const why = `listener ${listenerArn} leads to ${formatTargetGroupOwners(otherGroups, neighbourByTargetGroup)}, and none of its target groups is this one's`;
     return toPlanWithBlocker(`${why}: name them in services[].home.targetGroupArn`);
   }
   const mixedRule = ownRules.find(({ targetGroups }) => targetGroups.some((group) => !ownTargetGroups.includes(group)));
   if (mixedRule !== undefined) {
-    const ownersText = formatOwners(mixedRule.targetGroups, neighbours);
+    const ownersText = formatTargetGroupOwners(mixedRule.targetGroups, neighbourByTargetGroup);
     return toPlanWithBlocker(
-      `rule ${mixedRule.priority ?? 'default'} of listener ${listener} leads to ${ownersText} too: split it`,
+      `rule ${mixedRule.priority ?? 'default'} of listener ${listenerArn} leads to ${ownersText} too: split it`,
     );
   }
   const missingRules: BlockRule[] = [];
   for (const rule of ownRules) {
-    const plannedRule = planRuleBefore(listener, rule, {
+    const plannedRule = planRuleBefore(listenerArn, rule, {
       rules,
       ownTargetGroups,
       reservedPriorities: missingRules.map(({ priority }) => priority),
@@ -89,18 +89,20 @@ export function planBlockRules(
   return { missingRules, blocker: undefined };
 }
 
-const formatOwners = (groups: readonly string[], neighbours: TargetGroupOwners): string =>
-  [...new Set(groups.flatMap((group) => neighbours.get(group) ?? []))].join(', ') || 'other applications';
+const formatTargetGroupOwners = (groups: readonly string[], neighbourByTargetGroup: TargetGroupOwners): string =>
+  [...new Set(groups.flatMap((group) => neighbourByTargetGroup.get(group) ?? []))].join(', ') || 'other applications';
 
 const toPlanWithBlocker = (why: string): BlockRulePlan => ({ missingRules: [], blocker: why });
 
-function planCatchAllRule(listener: string, rules: readonly ListenerRule[]): BlockRulePlan {
+function planCatchAllRule(listenerArn: string, rules: readonly ListenerRule[]): BlockRulePlan {
   const priorityOneRule = rules.find(({ priority }) => priority === 1);
   if (priorityOneRule === undefined)
     return { missingRules: [{ priority: 1, conditions: MATCH_ALL_CONDITIONS }], blocker: undefined };
   return priorityOneRule.isMusterBlockRule
     ? { missingRules: [], blocker: undefined }
-    : toPlanWithBlocker(`priority 1 of listener ${listener} is taken by another rule: give that rule a higher number`);
+    : toPlanWithBlocker(
+        `priority 1 of listener ${listenerArn} is taken by another rule: give that rule a higher number`,
+      );
 }
 
 interface ListenerContext {
@@ -115,7 +117,7 @@ interface ListenerContext {
  * undefined if the rule exists. Fails if there is no free place.
  */
 function planRuleBefore(
-  listener: string,
+  listenerArn: string,
   rule: ListenerRule,
   { rules, ownTargetGroups, reservedPriorities }: ListenerContext,
 ): Result<BlockRule | undefined, string> {
@@ -142,6 +144,6 @@ function planRuleBefore(
   for (let priority = maxPriority; priority >= minPriority; priority -= 1) {
     if (!usedPriorities.has(priority)) return { ok: true, value: { priority, conditions } };
   }
-  const failure = `listener ${listener} has no free priority before its rule ${rule.priority ?? 'for all other requests'}: leave a gap there`;
+  const failure = `listener ${listenerArn} has no free priority before its rule ${rule.priority ?? 'for all other requests'}: leave a gap there`;
   return { ok: false, failure };
 }

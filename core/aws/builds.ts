@@ -26,20 +26,20 @@ export interface BuildObserved {
  * The variables that say for which operation a build works. Muster finds the build by them, so a function that died
  * after a start does not start a second one. Buildspecs may use them.
  */
-export const OPERATION_VARIABLE = 'MUSTER_OPERATION';
-export const PURPOSE_VARIABLE = 'MUSTER_PURPOSE';
+export const BUILD_OPERATION_VARIABLE = 'MUSTER_OPERATION';
+export const BUILD_PURPOSE_VARIABLE = 'MUSTER_PURPOSE';
 
 /**
  * Reads the exit status from CodeBuild's text about a phase: "Error while executing command: ... Reason: exit status
  * 2".
  */
-export function parseExitStatus(failure: string | undefined): number | undefined {
+export function parseBuildExitStatus(failure: string | undefined): number | undefined {
   const digits = /exit status (\d+)/.exec(failure ?? '')?.[1];
   return digits === undefined ? undefined : Number(digits);
 }
 
 /** The result of a build that plans infrastructure code. `summary` contains the changes, or why there is no plan. */
-export interface PlanBuildResult {
+export interface CodePlanBuildResult {
   readonly verdict: 'running' | 'no-changes' | 'changes' | 'failed';
   readonly summary: string;
 }
@@ -56,7 +56,10 @@ const SHOWN_LOG_LINES = 5;
  * -detailed-exitcode` (2) and `cdk diff --fail` (1) do. A build that passes with changes in its log is set up wrongly,
  * and Muster reports it.
  */
-export function evaluatePlanBuild(build: BuildObserved, log: Observed<readonly string[]> | undefined): PlanBuildResult {
+export function evaluateCodePlanBuild(
+  build: BuildObserved,
+  log: Observed<readonly string[]> | undefined,
+): CodePlanBuildResult {
   if (!build.isComplete) return { verdict: 'running', summary: build.phase };
   const lines = (log?.known === true ? log.value : []).filter(
     (line) => line.trim() !== '' && !CODEBUILD_LINE_PATTERN.test(line),
@@ -65,18 +68,18 @@ export function evaluatePlanBuild(build: BuildObserved, log: Observed<readonly s
     .slice(-SHOWN_LOG_LINES)
     .map((line) => line.trim())
     .join(' | ');
-  const tail = lastLines === '' ? '' : `: ${lastLines}`;
+  const logTailText = lastLines === '' ? '' : `: ${lastLines}`;
   const hasChanges = lines.some((line) => PLAN_HAS_CHANGES_PATTERN.test(line));
   if (build.status === 'SUCCEEDED') {
     if (!hasChanges) return { verdict: 'no-changes', summary: 'no changes' };
     return {
       verdict: 'changes',
-      summary: `its build passes although there are changes (-detailed-exitcode is missing)${tail}`,
+      summary: `its build passes although there are changes (-detailed-exitcode is missing)${logTailText}`,
     };
   }
-  if (hasChanges || build.exitStatus === 2) return { verdict: 'changes', summary: `there are changes${tail}` };
+  if (hasChanges || build.exitStatus === 2) return { verdict: 'changes', summary: `there are changes${logTailText}` };
   return {
     verdict: 'failed',
-    summary: `its build is ${build.status} (${build.failure ?? 'CodeBuild says no more'})${tail}`,
+    summary: `its build is ${build.status} (${build.failure ?? 'CodeBuild says no more'})${logTailText}`,
   };
 }

@@ -82,7 +82,7 @@ export function planServiceStop(observed: ServiceObserved, scalingToSuspend: rea
 }
 
 /** Returns how many of `desired` must work before users are let in. At least one, and the rest starts meanwhile. */
-export const getMinimumHealthy = (desired: number, percent: number): number => Math.ceil((desired * percent) / 100);
+export const getMinHealthyCount = (desired: number, percent: number): number => Math.ceil((desired * percent) / 100);
 
 /** Returns whether enough of a service runs, and is healthy behind its load balancer if it has one. */
 export function isServiceUp(observed: ServiceObserved, wantedCount: number): boolean {

@@ -17,7 +17,7 @@ export const isEndpointPassing = (reports: readonly CheckerReport[]): boolean =>
   getShare(reports, ({ status }) => status.startsWith('Success')) > CHECKER_QUORUM_SHARE;
 
 /** Returns whether most checkers get a 404. Any other failure means that the flag's endpoint does not work. */
-export const isMostlyNotFound = (reports: readonly CheckerReport[]): boolean =>
+export const is404ForMostCheckers = (reports: readonly CheckerReport[]): boolean =>
   getShare(reports, ({ status }) => /\b404\b/.test(status)) > 0.5;
 
 /** Since when the same checkers have had the same result. */
@@ -28,7 +28,7 @@ export interface CheckerStreak {
 }
 
 /** Returns the streak after these reports, or undefined if there are too few. A new checker or result starts it again. */
-export function extendStreak(
+export function updateCheckerStreak(
   streak: CheckerStreak | undefined,
   reports: readonly CheckerReport[],
 ): CheckerStreak | undefined {

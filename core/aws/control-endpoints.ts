@@ -18,7 +18,7 @@ export interface ArcEndpointProblem {
 }
 
 /** What to do about an endpoint that does not answer. */
-export const COMPARE_ENDPOINTS_FIX =
+export const COMPARE_ARC_ENDPOINTS_FIX =
   'compare traffic.endpoints in muster.yaml with: aws route53-recovery-control-config list-clusters --region us-west-2';
 
 /** Returns whether no endpoint answered at all. `responsesPerControl` has the answers of each control, in the order of the endpoints. */
@@ -26,7 +26,7 @@ export const isArcClusterUnreachable = (responsesPerControl: readonly (readonly 
   responsesPerControl.flat().every((response) => !response.ok && !response.failure.isRefusal);
 
 /** Returns the endpoints that a promote cannot use. A refusal counts only if another endpoint knows the control. Pure. */
-export function listEndpointProblems(
+export function listArcEndpointProblems(
   endpoints: readonly string[],
   responsesPerControl: readonly (readonly RoutingControlResponse[])[],
 ): readonly ArcEndpointProblem[] {
@@ -42,5 +42,5 @@ export function listEndpointProblems(
 }
 
 /** Returns the best answer of any endpoint about a control, because a promote needs only one. */
-export const pickBestResponse = (answers: readonly RoutingControlResponse[]): RoutingControlResponse | undefined =>
+export const pickBestArcResponse = (answers: readonly RoutingControlResponse[]): RoutingControlResponse | undefined =>
   answers.find(({ ok }) => ok) ?? answers.find((response) => !response.ok && response.failure.isRefusal) ?? answers[0];

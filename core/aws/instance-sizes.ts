@@ -33,8 +33,8 @@ export function findMemory_GiB(size: InstanceSize): number | undefined {
 /** Returns undefined if the memory of either is unknown, unless they are the same. */
 export function hasLessMemory(size: InstanceSize, other: InstanceSize): boolean | undefined {
   if (size.class === other.class && size.maxAcu === other.maxAcu) return false;
-  const [memory, otherMemory] = [findMemory_GiB(size), findMemory_GiB(other)];
-  return memory === undefined || otherMemory === undefined ? undefined : memory < otherMemory;
+  const [memory_GiB, otherMemory_GiB] = [findMemory_GiB(size), findMemory_GiB(other)];
+  return memory_GiB === undefined || otherMemory_GiB === undefined ? undefined : memory_GiB < otherMemory_GiB;
 }
 
 /** One whose memory is unknown may be the largest, so it is returned first. */

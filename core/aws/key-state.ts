@@ -2,4 +2,4 @@
  * Returns whether a KMS key encrypts and signs. A multi-Region key does so while it is `Updating` (KMS Developer Guide,
  * "Key states of AWS KMS keys").
  */
-export const isKeyUsable = (state: string | undefined): boolean => state === 'Enabled' || state === 'Updating';
+export const isKmsKeyUsable = (state: string | undefined): boolean => state === 'Enabled' || state === 'Updating';

@@ -1,15 +1,15 @@
 import type { TrafficConfig } from '../base/config/schema.ts';
-import { isSameIgnoringSays } from '../base/same.ts';
+import { isSameIgnoringWording } from '../base/same.ts';
 import { type AddressType, getAliasTargetName, listAddressTypes, listRecordNames, normalizeHostName } from './alias.ts';
 import {
   formatRecordSet,
-  isTargetAtHome,
+  isTargetInSourceRegion,
   type RecordSet,
   shouldMoveRecordSet,
   summarizeRecordSet,
 } from './record-sets.ts';
 
-type Target = TrafficConfig['home'];
+type RecordTarget = TrafficConfig['home'];
 type TrafficNames = Pick<TrafficConfig, 'record' | 'names' | 'home' | 'standby' | 'ipv6' | 'ttl_s'>;
 
 /** What Muster wrote over a record set. `before` is left out if there was none. */
@@ -44,12 +44,12 @@ const withoutHealthCheck = ({ HealthCheckId: _id, ...set }: RecordSet): RecordSe
 function isMovedWithOldHealthCheck(set: RecordSet, setsOfName: readonly RecordSet[], traffic: TrafficNames): boolean {
   const isPreferred = set.Failover === 'PRIMARY' || (set.Weight ?? 0) > 0;
   if (!isPreferred || set.HealthCheckId === undefined || !leadsToDestination(set, traffic)) return false;
-  const others = setsOfName.filter((other) => other !== set && other.Type === set.Type);
+  const siblingSets = setsOfName.filter((other) => other !== set && other.Type === set.Type);
   const isFallback = (other: RecordSet): boolean =>
     (other.Weight ?? 0) === 0 &&
     !leadsToDestination(other, traffic) &&
-    !isTargetAtHome(summarizeRecordSet(other).target, traffic);
-  return others.length > 0 && others.every(isFallback);
+    !isTargetInSourceRegion(summarizeRecordSet(other).target, traffic);
+  return siblingSets.length > 0 && siblingSets.every(isFallback);
 }
 
 const filterByName = (name: string, sets: readonly RecordSet[]): readonly RecordSet[] =>
@@ -68,7 +68,7 @@ function planMissingAddressSets(
 }
 
 /** Returns the set as it leads to `to`. The load balancer's own health then moves no user. */
-export function withRecordTarget(set: RecordSet, to: Target, { ttl_s }: Pick<TrafficConfig, 'ttl_s'>): RecordSet {
+export function withRecordTarget(set: RecordSet, to: RecordTarget, { ttl_s }: Pick<TrafficConfig, 'ttl_s'>): RecordSet {
   const { AliasTarget: _alias, ResourceRecords: _records, TTL, ...preservedFields } = set;
   if (set.Type === 'CNAME') return { ...preservedFields, TTL: TTL ?? ttl_s, ResourceRecords: [{ Value: to.target }] };
   const DNSName = getAliasTargetName(to.target, set.Type as AddressType);
@@ -78,7 +78,7 @@ export function withRecordTarget(set: RecordSet, to: Target, { ttl_s }: Pick<Tra
 /** Returns the move as if its old set had led to today's home, if it led to `oldHomeTarget`. The rest of the set stays. */
 export function rebaseMoveOnCurrentHome(
   move: RecordSetChange,
-  oldHomeTarget: Target,
+  oldHomeTarget: RecordTarget,
   traffic: TrafficNames,
 ): RecordSetChange {
   const { before } = move;
@@ -127,12 +127,12 @@ const NO_MOVES: RecordRestorePlan = { moves: [] };
 
 /** Returns the old set. If there was none, or a person had moved it already, it is pointed home. */
 function getSetToRestore({ before, after }: RecordSetChange, traffic: TrafficNames): RecordSet {
-  const wasRoutedHome = before !== undefined && !isTargetAtHome(summarizeRecordSet(before).target, traffic);
+  const wasRoutedHome = before !== undefined && !isTargetInSourceRegion(summarizeRecordSet(before).target, traffic);
   return wasRoutedHome ? before : withRecordTarget(before ?? after, traffic.standby, traffic);
 }
 
 /** A set that was moved with weight 0 keeps the weight that people have given it since, so that users can come home. */
-function withRaisedWeight(move: RecordSetChange, currentSet: RecordSet | undefined): RecordSetChange {
+function withCurrentWeightIfZero(move: RecordSetChange, currentSet: RecordSet | undefined): RecordSetChange {
   const { before, after } = move;
   const Weight = currentSet?.Weight;
   return before?.Weight === 0 && Weight !== undefined
@@ -152,11 +152,13 @@ export function findZeroWeightFault(
   const restoredSets = sets.map((set) => moves.find(({ after }) => getSetKey(after) === getSetKey(set))?.after ?? set);
   const faults = restoredSets.flatMap((homeSet) => {
     if (homeSet.Weight !== 0 || !leadsToDestination(homeSet, traffic)) return [];
-    const usedSets = filterByName(homeSet.Name ?? '', restoredSets).filter(
+    const positiveWeightSets = filterByName(homeSet.Name ?? '', restoredSets).filter(
       ({ Type, Weight = 0 }) => Type === homeSet.Type && Weight > 0,
     );
-    const standbySet = usedSets.find((set) => isTargetAtHome(summarizeRecordSet(set).target, traffic));
-    if (standbySet === undefined || usedSets.some((set) => leadsToDestination(set, traffic))) return [];
+    const standbySet = positiveWeightSets.find((set) =>
+      isTargetInSourceRegion(summarizeRecordSet(set).target, traffic),
+    );
+    if (standbySet === undefined || positiveWeightSets.some((set) => leadsToDestination(set, traffic))) return [];
     const { name, type, setIdentifier } = summarizeRecordSet(homeSet);
     const advice = sets.includes(homeSet)
       ? 'It leads home already, so raise its weight only when the writer is at home'
@@ -173,7 +175,7 @@ function planRestoreFromLedger(
 ): readonly RecordRestorePlan[] {
   return recordedMoves.map((recordedMove) => {
     const currentSet = setsOfName.find((set) => getSetKey(set) === getSetKey(recordedMove.after));
-    const move = withRaisedWeight(recordedMove, currentSet);
+    const move = withCurrentWeightIfZero(recordedMove, currentSet);
     const { after } = move;
     const setToRestore = getSetToRestore(move, traffic);
     // `force-home.sh` has no ledger. It points a set home, and cannot give it its health check back.
@@ -238,7 +240,7 @@ function planRestoreWithoutLedger(
 const withSingleName = (record: string, traffic: TrafficNames): TrafficNames => ({ ...traffic, record, names: [] });
 
 const leadsToDestination = (set: RecordSet, traffic: TrafficNames): boolean =>
-  isTargetAtHome(summarizeRecordSet(set).target, { home: traffic.standby });
+  isTargetInSourceRegion(summarizeRecordSet(set).target, { home: traffic.standby });
 
 /** Both versions, by what differs: `weight 100, now weight 42`. */
 function formatManualChange(after: RecordSet, currentSet: RecordSet | undefined): string {
@@ -272,7 +274,7 @@ const getSetKey = ({ Name = '', Type, SetIdentifier }: RecordSet): string =>
 
 /** Returns whether both are the same set in Route 53, which answers names in lower case and with a dot. */
 export const isSameRecordSet = (set: RecordSet, other: RecordSet): boolean =>
-  isSameIgnoringSays(normalizeSet(set), normalizeSet(other));
+  isSameIgnoringWording(normalizeSet(set), normalizeSet(other));
 
 function normalizeSet({ Name = '', AliasTarget, ResourceRecords, ...rest }: RecordSet): object {
   const alias = AliasTarget && {
@@ -286,13 +288,13 @@ function normalizeSet({ Name = '', AliasTarget, ResourceRecords, ...rest }: Reco
 
 /**
  * Returns the newest of what operations wrote over each record set. Muster moves only sets that lead home, so the newest
- * has what was there before users left. `newestFirst` has the changes of each operation, oldest first. Pure.
+ * has what was there before users left. `movesPerOperationNewestFirst` has the changes of each operation, oldest first. Pure.
  */
 export function listNewestRecordMoves(
-  newestFirst: readonly (readonly RecordSetChange[])[],
+  movesPerOperationNewestFirst: readonly (readonly RecordSetChange[])[],
 ): readonly RecordSetChange[] {
   const newestBySetKey = new Map<string, RecordSetChange>();
-  for (const moves of newestFirst) {
+  for (const moves of movesPerOperationNewestFirst) {
     for (const move of moves.toReversed()) {
       const key = getSetKey(move.after);
       if (!newestBySetKey.has(key)) newestBySetKey.set(key, move);
@@ -302,7 +304,7 @@ export function listNewestRecordMoves(
 }
 
 /** Returns the old targets by name and type, for people. */
-export const getPreviousTargets = (moves: readonly RecordSetChange[]): Readonly<Record<string, string>> =>
+export const getPreviousRecordTargets = (moves: readonly RecordSetChange[]): Readonly<Record<string, string>> =>
   Object.fromEntries(
     moves.flatMap(({ before }) => {
       if (before === undefined) return [];

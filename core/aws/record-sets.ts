@@ -100,14 +100,16 @@ export const filterRecordSetsByName = (name: string, sets: readonly RecordSetSum
  */
 export function shouldMoveRecordSet({ target, routing }: RecordSetSummary, traffic: TrafficNames): boolean {
   if (listRecordNames(traffic).some((name) => normalizeHostName(name) === target)) return false;
-  return routing === undefined ? target !== normalizeHostName(traffic.standby.target) : isTargetAtHome(target, traffic);
+  return routing === undefined
+    ? target !== normalizeHostName(traffic.standby.target)
+    : isTargetInSourceRegion(target, traffic);
 }
 
 /**
  * Returns whether a target is in the region that users leave: the load balancer of muster.yaml, or another one beside
  * it, such as that of a blue/green deployment.
  */
-export function isTargetAtHome(target: string, { home }: Pick<TrafficConfig, 'home'>): boolean {
+export function isTargetInSourceRegion(target: string, { home }: Pick<TrafficConfig, 'home'>): boolean {
   const region = parseLoadBalancerRegion(normalizeHostName(home.target));
   return (
     target === normalizeHostName(home.target) || (region !== undefined && parseLoadBalancerRegion(target) === region)

@@ -54,8 +54,8 @@ export const copiesDeletions = ({ Filter, DeleteMarkerReplication }: Replication
  * Returns the same rules in the new format, because S3 refuses a configuration that has both formats. Each rule keeps
  * its meaning. Prefixes of the old format never overlap, so any order of priorities is right.
  */
-export function toFilterFormat(rules: readonly ReplicationRule[]): readonly ReplicationRule[] {
-  let highestPriority = getHighestPriority(rules);
+export function toFilterFormatRules(rules: readonly ReplicationRule[]): readonly ReplicationRule[] {
+  let highestPriority = getHighestRulePriority(rules);
   return rules.map((rule) => {
     if (rule.Filter !== undefined) return rule;
     const { Prefix = '', ...rest } = rule;
@@ -70,5 +70,5 @@ export function toFilterFormat(rules: readonly ReplicationRule[]): readonly Repl
 }
 
 /** 0 if no rule has one. */
-export const getHighestPriority = (rules: readonly ReplicationRule[]): number =>
+export const getHighestRulePriority = (rules: readonly ReplicationRule[]): number =>
   Math.max(0, ...rules.map(({ Priority = 0 }) => Priority));

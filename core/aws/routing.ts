@@ -10,7 +10,7 @@ export interface RoutedSet {
 }
 
 /** Returns the value of `traffic.routing` for these sets, or undefined if it has none for their policy. Pure. */
-export function findRouting(sets: readonly RoutedSet[]): Routing | undefined {
+export function inferRoutingSetting(sets: readonly RoutedSet[]): Routing | undefined {
   const [first] = sets;
   if (first?.routing === undefined) return first?.isCname === true ? 'cname' : 'simple';
   const hasSeveralApplicationSets = sets.filter(({ isApplicationSet }) => isApplicationSet).length > 1;

@@ -13,9 +13,10 @@ export function findConflictingSchedules(
   schedules: readonly ScheduledActionObserved[],
 ): readonly ConflictingSchedule[] {
   return schedules.flatMap(({ service, name, when, min, max }) => {
-    const planned = plan.capacity.find((capacity) => capacity.service === service);
-    if (planned === undefined) return [];
-    const isBelowPlannedCapacity = (max ?? planned.desired) < planned.desired || (min ?? planned.min) < planned.min;
+    const plannedCapacity = plan.capacity.find((capacity) => capacity.service === service);
+    if (plannedCapacity === undefined) return [];
+    const isBelowPlannedCapacity =
+      (max ?? plannedCapacity.desired) < plannedCapacity.desired || (min ?? plannedCapacity.min) < plannedCapacity.min;
     const boundsText = [min === undefined ? [] : [`min ${min}`], max === undefined ? [] : [`max ${max}`]]
       .flat()
       .join(', ');

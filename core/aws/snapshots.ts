@@ -37,18 +37,18 @@ const HASH_LENGTH = 12;
 const truncateForHash = (name: string): string => name.slice(0, MAX_NAME_LENGTH - HASH_LENGTH - 1);
 
 /** Returns the name, or its start and a hash of the whole if it is too long for RDS. */
-export const fitSnapshotName = (name: string, digest: Digest): string =>
+export const shortenSnapshotName = (name: string, digest: Digest): string =>
   name.length <= MAX_NAME_LENGTH
     ? name
     : `${truncateForHash(name).replace(/-+$/, '')}-${digest(name).slice(0, HASH_LENGTH)}`;
 
-/** Returns the pattern that matches `fitSnapshotName` of every name with this beginning, for a grant. */
+/** Returns the pattern that matches `shortenSnapshotName` of every name with this beginning, for a grant. */
 export const getSnapshotNamePattern = (prefix: string): string => `${truncateForHash(prefix)}*`;
 
 /** Returns a new name for each try, because a failed snapshot keeps its name until people delete it. */
-export const getStaleSnapshotName = (cluster: string, operation: string, retries: number, digest: Digest): string =>
-  fitSnapshotName(
-    `${STALE_SNAPSHOT_PREFIX}${cluster.toLowerCase()}-${operation}${retries === 0 ? '' : `-${retries + 1}`}`,
+export const getStaleSnapshotName = (cluster: string, operation: string, retryCount: number, digest: Digest): string =>
+  shortenSnapshotName(
+    `${STALE_SNAPSHOT_PREFIX}${cluster.toLowerCase()}-${operation}${retryCount === 0 ? '' : `-${retryCount + 1}`}`,
     digest,
   );
 
@@ -56,7 +56,7 @@ export const getStaleSnapshotName = (cluster: string, operation: string, retries
  * Returns why this snapshot does not keep the data of a stale cluster. Undefined if it does, once it is available.
  * Pure.
  */
-export function findSnapshotProblem(
+export function findStaleSnapshotProblem(
   snapshot: SnapshotObserved,
   cluster: { readonly id: string; readonly encrypted: boolean },
   operation: { readonly id: string; readonly request: { readonly draftedAt: string } },
@@ -75,7 +75,7 @@ export function findSnapshotProblem(
 
 /** Returns the name for the copy of a rescue snapshot. It is always the same, so a repeated copy has no effect. */
 export const getRescueCopyName = (rescueSnapshotId: string, digest: Digest): string =>
-  fitSnapshotName(rescueSnapshotId.replace(RESCUE_SNAPSHOT_PREFIX, RESCUE_COPY_PREFIX), digest);
+  shortenSnapshotName(rescueSnapshotId.replace(RESCUE_SNAPSHOT_PREFIX, RESCUE_COPY_PREFIX), digest);
 
 /**
  * Returns the newest rescue snapshot of a cluster, and its copy if there is one. Those from before `since` belong to an
@@ -90,11 +90,12 @@ export function findRescueSnapshots(
   const findNewest = (list: readonly SnapshotObserved[]) =>
     list.toSorted((a, b) => ((a.at ?? '') < (b.at ?? '') ? 1 : -1))[0];
   // A copy has the time at which it was made, so it may look newer than its failover.
-  const earlierIds = snapshots
+  const earlierFailoverSnapshotIds = snapshots
     .filter(({ at }) => at !== undefined && since !== undefined && at < since)
     .flatMap(({ id }) => [id, getRescueCopyName(id, digest)]);
   const clusterSnapshots = snapshots.filter(
-    (snapshot) => snapshot.cluster.toLowerCase() === cluster.toLowerCase() && !earlierIds.includes(snapshot.id),
+    (snapshot) =>
+      snapshot.cluster.toLowerCase() === cluster.toLowerCase() && !earlierFailoverSnapshotIds.includes(snapshot.id),
   );
   const rescue = findNewest(clusterSnapshots.filter(({ id }) => id.startsWith(RESCUE_SNAPSHOT_PREFIX)));
   // The rescue snapshot may have expired since, so its copy counts.
@@ -113,7 +114,7 @@ export type RescueSnapshotState =
   /** A permanent copy was started or exists. Its status says which. */
   | { readonly state: 'copied'; readonly id: string; readonly status: string };
 
-export function getRescueState(
+export function getRescueSnapshotState(
   cluster: string,
   snapshots: readonly SnapshotObserved[],
   digest: Digest,

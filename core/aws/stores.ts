@@ -12,7 +12,7 @@ export interface MetricPoint {
 export interface TableDescription {
   readonly status: string;
   /** A write is confirmed only when another region has it (MultiRegionConsistency is STRONG). */
-  readonly isStrong: boolean;
+  readonly isStronglyConsistent: boolean;
   readonly replicas: readonly { readonly region: string; readonly status: string }[];
 }
 
@@ -36,17 +36,15 @@ export interface BucketReplicationPair {
 /** The metrics of one replication rule, newest first. */
 export interface ReplicationRuleMetrics {
   /** Seconds that the destination is behind. */
-  readonly latency: readonly MetricPoint[];
-  /** Objects that are not copied yet. */
-  readonly pending: readonly MetricPoint[];
+  readonly latency_s: readonly MetricPoint[];
+  readonly pendingObjects: readonly MetricPoint[];
 }
 
 /** Copies that failed. S3 does not try them again. */
 export interface FailedCopies {
   /** Since the newest job that copied them again. */
   readonly count: number;
-  /** There is such a job. */
-  readonly hasJob: boolean;
+  readonly hasRecopyJob: boolean;
 }
 
 /** What only the source's region can tell of a bucket. */
@@ -71,7 +69,7 @@ export interface CopyJob {
   readonly id: string;
   /** As S3 has it: `Active`, `Complete`, `Failed`. Any text is possible. */
   readonly status: string;
-  readonly created_ms: number;
+  readonly createdAt_ms: number;
   /** Objects that it has tried to copy, and those of them that it could not copy. */
   readonly attemptedCount: number;
   readonly failedCount: number;

@@ -1,26 +1,28 @@
 /** The parts of DescribeServices' answer that name an ECS service's target groups. */
 export interface EcsLoadBalancing {
-  readonly loadBalancers?: readonly Balancer[] | undefined;
+  readonly loadBalancers?: readonly EcsLoadBalancer[] | undefined;
   /** CodeDeploy's task sets. The primary one has the present target group, and the service has its original one. */
   readonly taskSets?: readonly TaskSet[] | undefined;
 }
-interface Balancer {
+interface EcsLoadBalancer {
   readonly targetGroupArn?: string | undefined;
   /** Set for ECS's own blue/green deployments. */
   readonly advancedConfiguration?: { readonly alternateTargetGroupArn?: string | undefined } | undefined;
 }
 interface TaskSet {
   readonly status?: string | undefined;
-  readonly loadBalancers?: readonly Balancer[] | undefined;
+  readonly loadBalancers?: readonly EcsLoadBalancer[] | undefined;
 }
 
-const listBalancerGroups = ({ targetGroupArn, advancedConfiguration }: Balancer): readonly string[] =>
+const listBalancerGroups = ({ targetGroupArn, advancedConfiguration }: EcsLoadBalancer): readonly string[] =>
   [targetGroupArn, advancedConfiguration?.alternateTargetGroupArn].filter((arn) => arn !== undefined);
 
 /** Returns every target group in which a service may have tasks. CodeDeploy's present one comes first. */
 export function listServiceTargetGroups({ loadBalancers = [], taskSets = [] }: EcsLoadBalancing): readonly string[] {
-  const primaryFirst = taskSets.toSorted((a, b) => Number(b.status === 'PRIMARY') - Number(a.status === 'PRIMARY'));
-  const taskSetBalancers = primaryFirst.flatMap((taskSet) => taskSet.loadBalancers ?? []);
+  const taskSetsPrimaryFirst = taskSets.toSorted(
+    (a, b) => Number(b.status === 'PRIMARY') - Number(a.status === 'PRIMARY'),
+  );
+  const taskSetBalancers = taskSetsPrimaryFirst.flatMap((taskSet) => taskSet.loadBalancers ?? []);
   return [...new Set([...taskSetBalancers, ...loadBalancers].flatMap(listBalancerGroups))];
 }
 

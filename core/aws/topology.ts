@@ -68,7 +68,7 @@ export interface ClusterObserved {
 
 export interface DatabaseObserved {
   readonly globalCluster: string;
-  /** RDS's status of the global cluster, which may be any text. `NO_GLOBAL_CLUSTER` if there is none. */
+  /** RDS's status of the global cluster, which may be any text. `NO_GLOBAL_CLUSTER_STATUS` if there is none. */
   readonly status: string;
   /** Undefined if RDS shows no move of the writer. */
   readonly failover?: FailoverObserved | undefined;

@@ -2,18 +2,18 @@
  * A table with one row for each kind of `Config`, which `Key` names. A row gets the configuration of its own kind, and
  * the further arguments. A kind without a row does not compile.
  */
-export type ByKind<Config, Key extends keyof Config, Row, Rest extends readonly unknown[] = []> = {
+export type HandlersByKind<Config, Key extends keyof Config, Row, Rest extends readonly unknown[] = []> = {
   readonly [Kind in Config[Key] & string]: (config: Extract<Config, Record<Key, Kind>>, ...rest: Rest) => Row;
 };
 
 /** Returns what the row of the configuration's kind makes of it. */
 export function dispatchByKind<Config, Key extends keyof Config, Row, Rest extends readonly unknown[]>(
-  table: ByKind<Config, Key, Row, Rest>,
+  table: HandlersByKind<Config, Key, Row, Rest>,
   key: Key,
   config: Config,
   ...rest: Rest
 ): Row {
   // The compiler does not see that a row and a configuration with the same key belong together.
-  const row = table[config[key] as Config[Key] & string] as (config: Config, ...rest: Rest) => Row;
-  return row(config, ...rest);
+  const kindHandler = table[config[key] as Config[Key] & string] as (config: Config, ...rest: Rest) => Row;
+  return kindHandler(config, ...rest);
 }

@@ -50,7 +50,7 @@ const createCheck = (
  * Returns the checks in words, with faults first: `1 FAILED: replication lag of shop-usw2 (12 s). 1 passed: cluster
  * shop-usw2 (available)`. With `brief`, passed checks are only counted.
  */
-export function formatChecks(checks: readonly StepCheck[], style?: 'brief'): string {
+export function formatStepChecks(checks: readonly StepCheck[], style?: 'brief'): string {
   const formatGroup = (label: string, result: StepCheckResult): readonly string[] => {
     const matchingChecks = checks.filter((entry) => entry.result === result);
     if (matchingChecks.length === 0) return [];

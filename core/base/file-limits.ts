@@ -24,10 +24,10 @@ const [QUOTE, BACKSLASH, OPEN_LIST, OPEN_MAP, CLOSE_LIST, CLOSE_MAP] = [0x22, 0x
 export function isJsonTooDeep(text: string): boolean {
   let depth = 0;
   let isInString = false;
-  for (let at = 0; at < text.length; at += 1) {
-    const code = text.charCodeAt(at);
+  for (let index = 0; index < text.length; index += 1) {
+    const code = text.charCodeAt(index);
     if (code === QUOTE) isInString = !isInString;
-    else if (isInString) at += code === BACKSLASH ? 1 : 0;
+    else if (isInString) index += code === BACKSLASH ? 1 : 0;
     else if (code === CLOSE_LIST || code === CLOSE_MAP) depth -= 1;
     else if (code === OPEN_LIST || code === OPEN_MAP) {
       depth += 1;

@@ -6,11 +6,11 @@ export const normalizeHostName = (name: string): string =>
     .replace(/^dualstack\./, '')
     .replace(/^\\052/, '*');
 
-export const isWildcard = (name: string): boolean => name.startsWith('*.');
+export const isWildcardName = (name: string): boolean => name.startsWith('*.');
 
 /** Returns whether a record of this name can answer for the host. */
 export const coversHost = (name: string, host: string): boolean =>
-  isWildcard(name)
+  isWildcardName(name)
     ? normalizeHostName(host).endsWith(normalizeHostName(name).slice(1))
     : normalizeHostName(name) === normalizeHostName(host);
 

@@ -8,7 +8,7 @@ export type OperationKind = (typeof OPERATION_KINDS)[number];
 /** The rules of an operation's kind. Other code reads them and compares no kinds. The flow is in core/operations. */
 export interface KindTraits {
   /** The sides of its plan. The permissions of its steps depend on them. */
-  readonly moves: { readonly from: Side; readonly to: Side };
+  readonly sides: { readonly from: Side; readonly to: Side };
   /** What becomes of its changes. One that always rolls them back yields its lock to every other kind. */
   readonly changes: 'kept' | 'rolled-back' | 'none';
   /** It may take the lock from a paused operation of this kind that cannot be aborted any more. */
@@ -53,7 +53,7 @@ const DEFAULT_TRAITS = {
 export const KIND_TRAITS: Readonly<Record<OperationKind, KindTraits>> = {
   promote: {
     ...DEFAULT_TRAITS,
-    moves: { from: 'home', to: 'standby' },
+    sides: { from: 'home', to: 'standby' },
     takesLockFrom: 'failback',
     mayApproveAlone: true,
     fence: 'best-effort',
@@ -63,7 +63,7 @@ export const KIND_TRAITS: Readonly<Record<OperationKind, KindTraits>> = {
   },
   failback: {
     ...DEFAULT_TRAITS,
-    moves: { from: 'standby', to: 'home' },
+    sides: { from: 'standby', to: 'home' },
     takesLockFrom: 'promote',
     needsSecondApproval: true,
     mayDeleteStaleDatabase: true,
@@ -75,7 +75,7 @@ export const KIND_TRAITS: Readonly<Record<OperationKind, KindTraits>> = {
   },
   'self-test': {
     ...DEFAULT_TRAITS,
-    moves: { from: 'home', to: 'standby' },
+    sides: { from: 'home', to: 'standby' },
     changes: 'none',
     isInternal: true,
     title: 'self-test',
@@ -83,7 +83,7 @@ export const KIND_TRAITS: Readonly<Record<OperationKind, KindTraits>> = {
   },
   unfence: {
     ...DEFAULT_TRAITS,
-    moves: { from: 'home', to: 'home' },
+    sides: { from: 'home', to: 'home' },
     fence: 'ended',
     title: 'REAL end of the fence',
     dialogTitle: 'End the fence',
@@ -92,7 +92,7 @@ export const KIND_TRAITS: Readonly<Record<OperationKind, KindTraits>> = {
   // The rehearsal. It works in the region that would take over.
   drill: {
     ...DEFAULT_TRAITS,
-    moves: { from: 'standby', to: 'standby' },
+    sides: { from: 'standby', to: 'standby' },
     changes: 'rolled-back',
     needsApproval: false,
     hasVerdict: true,

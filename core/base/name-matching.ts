@@ -3,7 +3,7 @@
  * and add spaces. People add quotation marks and a full stop. Names contain only lower-case letters, digits and '-', so
  * different names stay different.
  */
-export const normalizeName = (input: string): string =>
+export const normalizeTypedName = (input: string): string =>
   input
     .normalize('NFKC')
     // Invisible characters: soft hyphens, zero-width characters and spaces.
@@ -14,12 +14,12 @@ export const normalizeName = (input: string): string =>
     .toLowerCase();
 
 /** Returns the one of `names` that the caller meant, or undefined if there is none. */
-export const matchName = (input: string, names: readonly string[]): string | undefined =>
-  names.find((name) => name === input) ?? names.find((name) => name === normalizeName(input));
+export const matchTypedName = (input: string, names: readonly string[]): string | undefined =>
+  names.find((name) => name === input) ?? names.find((name) => name === normalizeTypedName(input));
 
 /** Returns where the typed text differs from the wanted name, in words, or '' if it does not. */
-export function describeMismatch(input: string, expectedName: string): string {
-  const inputLetters = [...normalizeName(input)];
+export function describeNameMismatch(input: string, expectedName: string): string {
+  const inputLetters = [...normalizeTypedName(input)];
   const expectedLetters = [...expectedName];
   const mismatchIndex = expectedLetters.findIndex((letter, index) => letter !== inputLetters[index]);
   if (mismatchIndex === -1) {

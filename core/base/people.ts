@@ -1,7 +1,7 @@
 import type { Config } from './config/schema.ts';
 import { type Refusal, refuse } from './refusals.ts';
 import { err, ok, type Result } from './result.ts';
-import { findIneligibility, OTHER_WORKSPACE, type SlackAccount } from './slack-account.ts';
+import { findWhySlackUserIneligible, OTHER_WORKSPACE_REASON, type SlackAccount } from './slack-account.ts';
 
 /** A person as the configuration knows them. */
 export interface Identity {
@@ -25,25 +25,27 @@ export function findIdentity(config: Config, account: string): Identity | undefi
  * Returns the accounts of all people for the receiver, which handles no others. A function's environment has 4 KB
  * (Lambda quotas). A longer list is left out, and then only the functions behind the receiver refuse.
  */
-export function joinSlackAccounts(config: Config): string {
-  const accounts = listIdentities(config)
+export function joinSlackUserIdsForReceiver(config: Config): string {
+  const slackUserIds = listIdentities(config)
     .flatMap((person) => person.slack)
     .join(' ');
-  return accounts.length <= 2_500 ? accounts : '';
+  return slackUserIds.length <= 2_500 ? slackUserIds : '';
 }
 
 /** Who may use a command: everyone who reaches Muster, the people in muster.yaml, or the approvers among them. */
-export type Role = 'anyone' | 'listed' | 'approver';
+export type RequiredRole = 'anyone' | 'listed' | 'approver';
 
 /** The person, if they have the role, or why they may not. */
 export function checkRole(
   config: Config,
-  role: Exclude<Role, 'anyone'>,
+  role: Exclude<RequiredRole, 'anyone'>,
   person: Identity | undefined,
 ): Result<Identity, Refusal> {
-  const approvers = formatApproverNames(config);
-  if (person === undefined) return err(refuse('not-listed', { approvers }));
-  return role === 'listed' || person.approver ? ok(person) : err(refuse('not-an-approver', { approvers }));
+  const approverNames = formatApproverNames(config);
+  if (person === undefined) return err(refuse('not-listed', { approvers: approverNames }));
+  return role === 'listed' || person.approver
+    ? ok(person)
+    : err(refuse('not-an-approver', { approvers: approverNames }));
 }
 
 export const formatApproverNames = (config: Config): string =>
@@ -54,9 +56,9 @@ export const formatApproverNames = (config: Config): string =>
 
 /** Returns why this account may do nothing at all, or undefined if it may. Fails closed. */
 export function checkSlackAccount(config: Config, account: SlackAccount): Refusal | undefined {
-  const why = findIneligibility(account, config.slack.team_id);
+  const why = findWhySlackUserIneligible(account, config.slack.team_id);
   if (why === undefined) return undefined;
-  return why === OTHER_WORKSPACE
+  return why === OTHER_WORKSPACE_REASON
     ? refuse('wrong-team')
     : refuse('guest-or-bot', { why, approvers: formatApproverNames(config) });
 }

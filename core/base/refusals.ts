@@ -309,8 +309,8 @@ export interface Refusal {
 }
 
 export function refuse(code: RefusalCode, values: Readonly<Record<string, string>> = {}): Refusal {
-  const fillTemplate = (pattern: string): string =>
-    formatTimestamps(pattern.replace(/\{(\w+)\}/g, (_, key: string) => values[key] ?? ''));
+  const fillTemplate = (template: string): string =>
+    formatTimestamps(template.replace(/\{(\w+)\}/g, (_, key: string) => values[key] ?? ''));
   const [sentence, next] = REFUSALS[code];
   return { code, sentence: fillTemplate(sentence), next: fillTemplate(next) };
 }

@@ -2,11 +2,11 @@
  * Returns whether two events, or parts of them, say the same. Fields called `says` contain words for people. They are
  * shown, and no decision compares them.
  */
-export function isSameIgnoringSays(left: unknown, right: unknown): boolean {
+export function isSameIgnoringWording(left: unknown, right: unknown): boolean {
   if (!isObject(left) || !isObject(right)) return left === right;
   const keys = new Set([...Object.keys(left), ...Object.keys(right)]);
   keys.delete('says');
-  return [...keys].every((key) => isSameIgnoringSays(left[key], right[key]));
+  return [...keys].every((key) => isSameIgnoringWording(left[key], right[key]));
 }
 
 const isObject = (value: unknown): value is Readonly<Record<string, unknown>> =>

@@ -18,7 +18,7 @@ export const simplifyAccessDenied = (text: string): string =>
 const ERROR_CODE_PATTERN = /\b[A-Z]\w*(?:Exception|Fault|Error|Denied|Failure)\b/;
 
 /** At most `limit` UTF-16 units of a text that others wrote. Of what AWS said the cause is kept, which stands at the end. */
-export function shorten(text: string, limit: number, truncate = truncateAtWord): string {
+export function shortenKeepingCause(text: string, limit: number, truncate = truncateAtWord): string {
   if (text.length <= limit) return text;
   const simplified = replaceArnsWithNames(simplifyAccessDenied(text));
   if (simplified.length <= limit || !ERROR_CODE_PATTERN.test(text)) return truncate(simplified, limit);
@@ -29,10 +29,10 @@ export function shorten(text: string, limit: number, truncate = truncateAtWord):
 
 /** Returns the same, but ends with a whole clause if nothing that AWS said is lost by it. */
 export function shortenToClause(text: string, limit: number): string {
-  if (text.length <= limit || ERROR_CODE_PATTERN.test(text)) return shorten(text, limit);
+  if (text.length <= limit || ERROR_CODE_PATTERN.test(text)) return shortenKeepingCause(text, limit);
   const semicolonIndex = text.lastIndexOf('; ', limit);
   const clauseEndIndex = semicolonIndex >= MIN_CLAUSE_LENGTH ? semicolonIndex : text.indexOf(': ');
-  if (clauseEndIndex < MIN_CLAUSE_LENGTH || clauseEndIndex > limit) return shorten(text, limit);
+  if (clauseEndIndex < MIN_CLAUSE_LENGTH || clauseEndIndex > limit) return shortenKeepingCause(text, limit);
   // Not within brackets.
   return text.slice(0, clauseEndIndex).replace(/ \([^()]*$/, '');
 }

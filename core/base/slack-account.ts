@@ -14,34 +14,35 @@ type JsonObject = Readonly<Record<string, unknown>>;
 
 /**
  * Reads the answer of users.info (https://docs.slack.dev/reference/objects/user-object). `requestedId` is the id in the
- * request. `organisation` is that of the app's own workspace, if it has one. Slack leaves out fields that are false.
+ * request. `appOrganisationId` is that of the app's own workspace, if it has one. Slack leaves out fields that are false.
  */
-export function parseSlackAccount(requestedId: string, user: JsonObject, organisation?: string): SlackAccount {
+export function parseSlackAccount(requestedId: string, user: JsonObject, appOrganisationId?: string): SlackAccount {
   const id = asString(user['id']);
   const enterpriseUser = asObject(user['enterprise_user']);
   // When a workspace joins an organisation, its people get new ids. Slack answers a request for an old id with the new
   // one.
   const isRequestedUser = id === requestedId || (id !== '' && id === enterpriseUser['id']);
   const isStranger = user['is_stranger'] === true || !isRequestedUser;
-  const ownTeam = asString(user['team_id']) || asString(asObject(user['profile'])['team']);
+  const userTeamId = asString(user['team_id']) || asString(asObject(user['profile'])['team']);
   return {
     user: id,
-    teams: isStranger ? [] : [ownTeam, ...asStrings(enterpriseUser['teams']), ...asStrings(user['teams'])],
-    isInSameOrganisation: !isStranger && organisation !== undefined && getOrganisationId(user) === organisation,
+    teams: isStranger ? [] : [userTeamId, ...asStrings(enterpriseUser['teams']), ...asStrings(user['teams'])],
+    isInSameOrganisation:
+      !isStranger && appOrganisationId !== undefined && getOrganisationId(user) === appOrganisationId,
     deleted: user['deleted'] === true,
     bot: user['is_bot'] === true || user['is_workflow_bot'] === true || id === 'USLACKBOT',
     guest: user['is_restricted'] === true || user['is_ultra_restricted'] === true,
   };
 }
 
-export const OTHER_WORKSPACE = 'of another workspace';
+export const OTHER_WORKSPACE_REASON = 'of another workspace';
 
 /** Returns why an account may do nothing in the workspace `team`, in words that follow "is". Undefined if it may. */
-export function findIneligibility(
+export function findWhySlackUserIneligible(
   { teams, isInSameOrganisation, deleted, bot, guest }: SlackAccount,
   team: string,
 ): string | undefined {
-  if (isInSameOrganisation !== true && !teams.includes(team)) return OTHER_WORKSPACE;
+  if (isInSameOrganisation !== true && !teams.includes(team)) return OTHER_WORKSPACE_REASON;
   return deleted ? 'deactivated' : bot ? 'a bot' : guest ? 'a guest' : undefined;
 }
 

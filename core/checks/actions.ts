@@ -2,7 +2,7 @@
  * The calls that readiness may make in every deployment, as IAM names them. All of them only read. lambdas/checks/reads.ts
  * makes them, and infra/grants/readiness.ts allows them.
  */
-export const READ_ACTIONS = [
+export const READINESS_READ_ACTIONS = [
   'acm:DescribeCertificate',
   'application-autoscaling:DescribeScalableTargets',
   'application-autoscaling:DescribeScheduledActions',
@@ -62,7 +62,7 @@ type AddedInstanceAction = 'rds:DescribeDBParameterGroups' | 'rds:DescribeOrdera
 type DoctorAction = 'rds:DescribeGlobalClusters' | 's3:GetBucketVersioning' | 's3:ListBucket';
 
 export type ReadAction =
-  | (typeof READ_ACTIONS | typeof EC2_READ_ACTIONS)[number]
+  | (typeof READINESS_READ_ACTIONS | typeof EC2_READ_ACTIONS)[number]
   | OptionalAction
   | AddedInstanceAction
   | DoctorAction;

@@ -6,14 +6,14 @@ const TargetGroupSchema = v.object({ LoadBalancerArns: v.optional(v.array(v.stri
 
 const formatTargetGroup = (arn: string): string => `target group ${arn.split('/')[1] ?? arn}`;
 
-async function readLoadBalancerArns(read: ReadAws, region: string, group: string): Promise<readonly string[]> {
+async function readLoadBalancerArns(read: ReadAws, region: string, targetGroupArn: string): Promise<readonly string[]> {
   const { LoadBalancerArns } = await read({
     action: 'elasticloadbalancing:DescribeTargetGroups',
     region,
-    input: { TargetGroupArns: [group] },
+    input: { TargetGroupArns: [targetGroupArn] },
     answer: firstItemSchema('TargetGroups', TargetGroupSchema),
     missing: {
-      what: `there is no ${formatTargetGroup(group)} in ${region}`,
+      what: `there is no ${formatTargetGroup(targetGroupArn)} in ${region}`,
       fix: 'fix its targetGroupArn in muster.yaml',
     },
   });
@@ -21,21 +21,26 @@ async function readLoadBalancerArns(read: ReadAws, region: string, group: string
 }
 
 /** ELB checks no target of a group behind no load balancer ("Health checks for your target groups", Target.NotInUse). */
-export async function checkHasLoadBalancer(read: ReadAws, region: string, group: string): Promise<CheckOutcome> {
-  const label = `${formatTargetGroup(group)} in ${region}`;
-  if ((await readLoadBalancerArns(read, region, group)).length > 0) return pass(`${label} is behind a load balancer`);
+export async function checkHasLoadBalancer(
+  read: ReadAws,
+  region: string,
+  targetGroupArn: string,
+): Promise<CheckOutcome> {
+  const label = `${formatTargetGroup(targetGroupArn)} in ${region}`;
+  if ((await readLoadBalancerArns(read, region, targetGroupArn)).length > 0)
+    return pass(`${label} is behind a load balancer`);
   const fix = 'give it a listener rule, or name another in muster.yaml: ELB checks none of its targets';
-  return fail(`unused ${group}`, `${label} is behind no load balancer`, fix);
+  return fail(`unused ${targetGroupArn}`, `${label} is behind no load balancer`, fix);
 }
 
 /** Returns the listeners of all load balancers in front of a target group, or undefined if it is behind none. */
 export async function readTargetGroupListeners<T>(
   read: ReadAws,
   region: string,
-  group: string,
+  targetGroupArn: string,
   listenerSchema: v.GenericSchema<unknown, T>,
 ): Promise<readonly T[] | undefined> {
-  const LoadBalancerArns = await readLoadBalancerArns(read, region, group);
+  const LoadBalancerArns = await readLoadBalancerArns(read, region, targetGroupArn);
   if (LoadBalancerArns.length === 0) return undefined;
   const listeners = await Promise.all(
     LoadBalancerArns.map((LoadBalancerArn) =>

@@ -107,11 +107,14 @@ export async function checkVcpuQuota(
   vcpuNeeds: readonly { readonly desired: number; readonly max: number }[],
 ): Promise<readonly CheckOutcome[]> {
   const sum = (key: 'desired' | 'max'): number => vcpuNeeds.reduce((total, entry) => total + entry[key], 0);
-  const [desired, max, region] = [sum('desired'), sum('max'), app.standby];
-  if (max === 0) return [];
+  const [desiredVcpus, maxVcpus, region] = [sum('desired'), sum('max'), app.standby];
+  if (maxVcpus === 0) return [];
   const limit = await readQuota(read, region, { title, ...input });
-  const fix = `aws service-quotas request-service-quota-increase --region ${region} --service-code ${input.ServiceCode} --quota-code ${input.QuotaCode} --desired-value ${Math.ceil(max)}`;
+  const fix = `aws service-quotas request-service-quota-increase --region ${region} --service-code ${input.ServiceCode} --quota-code ${input.QuotaCode} --desired-value ${Math.ceil(maxVcpus)}`;
   const what = `${title} in ${region} may run ${limit} vCPUs, and what leaves ${app.home} needs`;
-  if (desired > limit) return [fail(`desired ${limit} ${desired}${findingIdSuffix}`, `${what} ${desired}`, fix)];
-  return [max > limit ? warn(`max ${limit} ${max}${findingIdSuffix}`, `${what} up to ${max}`, fix) : PASS];
+  if (desiredVcpus > limit)
+    return [fail(`desired ${limit} ${desiredVcpus}${findingIdSuffix}`, `${what} ${desiredVcpus}`, fix)];
+  return [
+    maxVcpus > limit ? warn(`max ${limit} ${maxVcpus}${findingIdSuffix}`, `${what} up to ${maxVcpus}`, fix) : PASS,
+  ];
 }

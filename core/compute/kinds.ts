@@ -1,9 +1,12 @@
-import { type ByKind, dispatchByKind } from '../base/by-kind.ts';
+import { dispatchByKind, type HandlersByKind } from '../base/by-kind.ts';
 import type { ServiceConfig } from '../base/config/schema.ts';
 import { createEc2Rules } from './ec2/rules.ts';
 import { createEcsRules } from './ecs/rules.ts';
 import type { ComputeRules } from './rules.ts';
 
-export const COMPUTE_RULES: ByKind<ServiceConfig, 'kind', ComputeRules> = { ecs: createEcsRules, ec2: createEc2Rules };
+export const COMPUTE_RULES: HandlersByKind<ServiceConfig, 'kind', ComputeRules> = {
+  ecs: createEcsRules,
+  ec2: createEc2Rules,
+};
 
 export const getComputeRules = (service: ServiceConfig): ComputeRules => dispatchByKind(COMPUTE_RULES, 'kind', service);

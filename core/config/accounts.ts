@@ -5,7 +5,7 @@ import { getTrafficRules } from '../traffic/kinds.ts';
 /** Applications in other accounts: what no single key shows. */
 export function checkAccounts(config: Config): KeyProblem[] {
   const entries = Object.entries(config.applications);
-  const firstByAccount = new Map<string, { readonly name: string; readonly externalId: string }>();
+  const firstAppByAccount = new Map<string, { readonly name: string; readonly externalId: string }>();
   const problems: KeyProblem[] = [];
   if (config.account === undefined && entries.some(([, app]) => app.account !== undefined)) {
     const fix =
@@ -26,12 +26,12 @@ export function checkAccounts(config: Config): KeyProblem[] {
       const fix = "leave 'account' out: the application lives in Muster's own account";
       problems.push({ path: [...appPath, 'account', 'id'], value: account.id, fix });
     }
-    const firstInAccount = firstByAccount.get(account.id);
-    if (firstInAccount !== undefined && firstInAccount.externalId !== account.externalId) {
-      const fix = `make it the same as applications.${firstInAccount.name}.account.externalId: both are reached through the same roles`;
+    const firstAppInAccount = firstAppByAccount.get(account.id);
+    if (firstAppInAccount !== undefined && firstAppInAccount.externalId !== account.externalId) {
+      const fix = `make it the same as applications.${firstAppInAccount.name}.account.externalId: both are reached through the same roles`;
       problems.push({ path: [...appPath, 'account', 'externalId'], value: account.externalId, fix });
     }
-    if (firstInAccount === undefined) firstByAccount.set(account.id, { name, externalId: account.externalId });
+    if (firstAppInAccount === undefined) firstAppByAccount.set(account.id, { name, externalId: account.externalId });
   }
   return [...problems, ...checkCrossAccountSharing(entries)];
 }

@@ -3,7 +3,7 @@ import { getTrafficRules } from '../traffic/kinds.ts';
 import { findGroupWithEarlierWave } from './groups.ts';
 
 /** An armed application needs the watch, Route 53 as a second witness, and a way to wake people. */
-export const checkArmed = (config: Config): KeyProblem[] =>
+export const checkArmedPrerequisites = (config: Config): KeyProblem[] =>
   Object.entries(config.applications).flatMap(([name, { armed, traffic, watch }]) => {
     if (armed === undefined) return [];
     const group = findGroupWithEarlierWave(config, name);

@@ -14,7 +14,7 @@ export function findGroupName(config: Config, nameOrId = ''): string | undefined
 }
 
 /** Returns all applications of a group. The id of its request gives each the id of its operation. */
-export function listGroupEntries(config: Config, nameOrId: string) {
+export function listGroupMembers(config: Config, nameOrId: string) {
   const [, name = nameOrId, suffix = ''] = GROUP_REQUEST_ID_PATTERN.exec(nameOrId) ?? [];
   return (findWaves(config, name) ?? []).flatMap((wave, index) =>
     wave.map((application) => ({ application, wave: index + 1, operation: `promote-${application}${suffix}` })),

@@ -1,6 +1,6 @@
 import * as v from 'valibot';
 import { decodeConfigFile } from '../base/config/decode.ts';
-import { normalizeInput } from '../base/config/normalize.ts';
+import { normalizeConfigInput } from '../base/config/normalize.ts';
 import type { ConfigProblem } from '../base/config/problem.ts';
 import { type Config, ConfigSchema, type KeyProblem } from '../base/config/schema.ts';
 import type { KeyPath } from '../base/config/values-at.ts';
@@ -29,7 +29,7 @@ export function parseConfig(file: string | Uint8Array): ConfigResult {
   const yamlResult = readYaml(decodeResult.value);
   if (!yamlResult.ok) return toFailure(yamlResult.failure);
   const yaml = yamlResult.value;
-  const normalized = normalizeInput(ConfigSchema, yaml.value);
+  const normalized = normalizeConfigInput(ConfigSchema, yaml.value);
   const toProblem = ({ path, value, fix }: KeyProblem): ConfigProblem =>
     locateProblem(yaml, normalized.toOriginalPath(path), value, fix);
   const parsed = v.safeParse(ConfigSchema, normalized.value);

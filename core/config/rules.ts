@@ -2,7 +2,7 @@ import { checkCostFigures } from '../base/config/cost.ts';
 import { checkDataStores } from '../base/config/data-rules.ts';
 import { findRegionPairProblem, findStandbyRegionProblem, parseLoadBalancerRegion } from '../base/config/regions.ts';
 import type { ApplicationConfig, Config, KeyProblem } from '../base/config/schema.ts';
-import { coversHost, hasRegionCode, isWildcard, normalizeHostName } from '../base/host-names.ts';
+import { coversHost, hasRegionCode, isWildcardName, normalizeHostName } from '../base/host-names.ts';
 import { SELF_TEST } from '../base/kinds.ts';
 import { findUnprovenSessionRole, listPersonAccounts } from '../base/people.ts';
 import { SIDES } from '../base/side.ts';
@@ -10,7 +10,7 @@ import { formatCount } from '../base/units.ts';
 import { getDatabaseRules } from '../data/kinds.ts';
 import { getTrafficRules } from '../traffic/kinds.ts';
 import { checkAccounts } from './accounts.ts';
-import { checkArmed } from './armed.ts';
+import { checkArmedPrerequisites } from './armed.ts';
 import { checkGroups } from './groups.ts';
 import { checkIsolation } from './isolation.ts';
 import { checkResourceOverlaps } from './overlaps.ts';
@@ -20,8 +20,8 @@ export function findConfigContradictions(config: Config): readonly KeyProblem[] 
   return [
     ...checkQuorums(config),
     ...checkSoloApproval(config),
-    ...checkArmed(config),
-    ...checkPeople(config),
+    ...checkArmedPrerequisites(config),
+    ...checkPersonAccounts(config),
     ...checkPagingTopic(config),
     ...checkDrillSchedule(config),
     ...checkAcrossApplications(config),
@@ -38,7 +38,7 @@ export function findConfigContradictions(config: Config): readonly KeyProblem[] 
         ...checkWorkerNames(app),
         ...checkListenerRegion(app),
         ...checkFenceListeners(app),
-        ...checkRehearsal(app),
+        ...checkDrillSettings(app),
         ...checkIsolation(app),
         ...checkOwnSteps(app.steps),
         ...checkCostFigures(app.cost),
@@ -96,7 +96,7 @@ function checkReservedNames(config: Config): KeyProblem[] {
 }
 
 /** Each account belongs to one person. Otherwise one click could be two votes. */
-function checkPeople(config: Config): KeyProblem[] {
+function checkPersonAccounts(config: Config): KeyProblem[] {
   const owners = new Map<string, string>();
   const contradictions: KeyProblem[] = [];
   for (const [id, person] of Object.entries(config.people)) {
@@ -206,7 +206,7 @@ function checkSidesDiffer(app: ApplicationConfig): KeyProblem[] {
     });
   }
   contradictions.push(
-    ...getTrafficRules(traffic).contradictions.map((contradiction) => ({
+    ...getTrafficRules(traffic).configProblems.map((contradiction) => ({
       ...contradiction,
       path: ['traffic', ...contradiction.path],
     })),
@@ -269,7 +269,7 @@ const checkFenceListeners = (app: ApplicationConfig): KeyProblem[] =>
   );
 
 /** Rejects duplicate smoke tests, a bucket that is its own copy, and a test record outside the users' zone. */
-function checkRehearsal({ drill, traffic }: ApplicationConfig): KeyProblem[] {
+function checkDrillSettings({ drill, traffic }: ApplicationConfig): KeyProblem[] {
   if (drill === undefined) return [];
   const smokeTestProblems = drill.smokeTests.flatMap((_, index) =>
     checkUniqueName(drill.smokeTests, index, ['drill', 'smokeTests', index], 'smoke tests'),
@@ -331,7 +331,7 @@ function checkHostNames({ traffic, standby, verify }: ApplicationConfig): KeyPro
     const fix = `name only what users resolve: this is the own name of ${regionText}, and a move would lead it to the other region`;
     return regionText === undefined ? [] : [{ path, value: name, fix }];
   });
-  if (!isWildcard(traffic.record) || coversHost(traffic.record, new URL(verify.healthUrl).hostname))
+  if (!isWildcardName(traffic.record) || coversHost(traffic.record, new URL(verify.healthUrl).hostname))
     return regionalNameProblems;
   const fix = `write an address whose host ${traffic.record} covers: Muster verifies the wildcard through it`;
   return [...regionalNameProblems, { path: ['verify', 'healthUrl'], value: verify.healthUrl, fix }];

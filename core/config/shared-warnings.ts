@@ -29,10 +29,14 @@ export function findSharingWarnings(config: Config): readonly KeyProblem[] {
   ];
 }
 
-function warnOfSharedResource({ kind, name, usedBy: [first, ...rest] }: SharedResource): KeyProblem[] {
+function warnOfSharedResource({ kind, name, usedBy: [firstUsage, ...otherUsages] }: SharedResource): KeyProblem[] {
   const risk = SHARING_RISKS[kind];
   if (risk === undefined) return [];
-  return rest.map(({ path }) => ({ path, value: name, fix: `${first?.path.join('.')} names it too. ${risk}` }));
+  return otherUsages.map(({ path }) => ({
+    path,
+    value: name,
+    fix: `${firstUsage?.path.join('.')} names it too. ${risk}`,
+  }));
 }
 
 /** Behind a shared load balancer the fence turns away one application's users, whom it knows by the target groups. */

@@ -34,10 +34,10 @@ export function findSharedResources({ applications }: Config): readonly SharedRe
   for (const [application, app] of Object.entries(applications)) {
     for (const reference of listReferences(app)) {
       const id = [app.account?.id, reference.kind, reference.region, reference.name].join(' ');
-      const shared = resourcesById.get(id) ?? { ...reference, usedBy: [] };
-      const isApplicationListed = shared.usedBy.some((usage) => usage.application === application);
+      const resource = resourcesById.get(id) ?? { ...reference, usedBy: [] };
+      const isApplicationListed = resource.usedBy.some((usage) => usage.application === application);
       const usage = { application, path: ['applications', application, ...reference.path] };
-      resourcesById.set(id, isApplicationListed ? shared : { ...shared, usedBy: [...shared.usedBy, usage] });
+      resourcesById.set(id, isApplicationListed ? resource : { ...resource, usedBy: [...resource.usedBy, usage] });
     }
   }
   return [...resourcesById.values()].filter(({ usedBy }) => usedBy.length > 1);
@@ -104,13 +104,13 @@ function listDataReferences(app: ApplicationConfig): ResourceReference[] {
       ? [{ kind: 'table', name: store.name, path: ['data', index, 'name'] }]
       : SIDES.map((side) => ({ kind: 'bucket', name: store[side], path: ['data', index, side] })),
   );
-  const tables = (drill?.tables ?? []).map(
+  const drillTables = (drill?.tables ?? []).map(
     (name, index): ResourceReference => ({ kind: 'table', name, path: ['drill', 'tables', index] }),
   );
-  const buckets = (drill?.buckets ?? []).flatMap((pair, index) =>
+  const drillBuckets = (drill?.buckets ?? []).flatMap((pair, index) =>
     SIDES.map(
       (side): ResourceReference => ({ kind: 'bucket', name: pair[side], path: ['drill', 'buckets', index, side] }),
     ),
   );
-  return [...databaseParts, ...globalDatastores, ...dataStores, ...tables, ...buckets];
+  return [...databaseParts, ...globalDatastores, ...dataStores, ...drillTables, ...drillBuckets];
 }

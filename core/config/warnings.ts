@@ -26,7 +26,7 @@ function warnOfDeletionQuorum({ people, approvals, applications }: Config): KeyP
 
 /** Muster never makes a move by itself that leaves the old writer running. */
 function warnOfIneffectiveArming(app: ApplicationConfig): KeyProblem[] {
-  if (app.armed === undefined || getDatabaseRules(app).plannedFence !== 'everything') return [];
+  if (app.armed === undefined || getDatabaseRules(app).plannedFenceScope !== 'everything') return [];
   const fix = "it has no effect: AWS leaves home's database writable, so every promote waits for people. Remove it";
   return [{ path: ['armed'], value: app.armed, fix }];
 }

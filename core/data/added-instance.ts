@@ -16,7 +16,7 @@ export interface PlannedInstance extends AddedInstance {
 }
 
 /** A guess: AWS documents no duration. */
-export const CREATE_INSTANCE_S = [240, 600] as const;
+export const INSTANCE_CREATION_RANGE_S = [240, 600] as const;
 
 /** An instance that does not serve after this long needs people. */
 export const INSTANCE_OVERDUE_S = 15 * 60;

@@ -93,4 +93,4 @@ export interface DatabaseFallback extends Pick<DatabasePlan, 'method' | 'fallbac
   formatQuestion(cause: string, askAgainAfter_minutes: number): string;
 }
 
-export const ONLY_WORKERS_NOTE = 'only workers: a switchover fences the old writer by itself';
+export const FENCE_ONLY_WORKERS_NOTE = 'only workers: a switchover fences the old writer by itself';

@@ -36,19 +36,19 @@ export interface DatabaseRules {
   /** Tasks write to the writer wherever it is, and not to their own region's part. */
   readonly hasGlobalEndpoint: boolean;
   /** What must stop in the old region before a planned move. */
-  readonly plannedFence: 'workers' | 'everything';
+  readonly plannedFenceScope: 'workers' | 'everything';
   readonly stuckAfter_s: number;
   /** Who creates home's part again. Null if a failback never deletes it. */
   readonly recreate: Extract<DatabaseConfig, { recreate: unknown }>['recreate'] | null;
   /** How long AWS may take to create home's part. */
-  readonly creationLimit_s: number;
+  readonly homeCreationTimeout_s: number;
   /** When home follows well enough for a failback. Null if nothing is copied. */
   readonly sync: SyncRules | null;
   planPromote(facts: Planning.PromoteFacts, choice: Planning.MethodChoice): Result<Planning.DatabaseDecision, Refusal>;
   /** Returns the lag that bounds the loss if home has been silent for so long. */
   findLagBeforeSilence(observed: DatabaseObserved, homeSilentFor_s: number): Observed<LagPoint>;
   /** Returns the loss that people accept, or null if it cannot be measured. */
-  getAcceptedLoss_s(decision: Planning.DatabaseDecision, expected_s: Observed<number>): number | null;
+  getAcceptedLoss_s(decision: Planning.DatabaseDecision, expectedLoss_s: Observed<number>): number | null;
   /** Returns why tasks in the standby may write to the old writer, or null if they cannot. */
   findCrossRegionWriteRisk(observed: Observed<DatabaseObserved> | undefined): string | null;
   /** Returns a refusal if AWS contradicts the names in muster.yaml. */
@@ -82,7 +82,7 @@ export interface MoveRules {
   /** The move in a sentence: `switchover`, `promotion`. */
   readonly noun: string;
   /** How long Muster repeats a call that AWS refuses because of a state. Then it asks people. */
-  readonly retryRefusal_s: number;
+  readonly refusalRetryWindow_s: number;
   /** The call that moves the writer. Null if the plan needs none. */
   readonly call: {
     readonly action: string;
@@ -91,7 +91,7 @@ export interface MoveRules {
     readonly resource: Resource;
   } | null;
   /** The shortest and the longest usual duration. */
-  readonly duration_s: readonly [number, number];
+  readonly durationRange_s: readonly [number, number];
   /** No write of the database is lost. */
   readonly isLossless: boolean;
   /** Why a planned move loses nothing. Null if only the stores can tell. */
@@ -103,7 +103,7 @@ export interface MoveRules {
   /** A writer of its own has another address than the application uses. */
   readonly changesEndpoint: boolean;
   /** After a failover, AWS tries to keep the old writer's last writes in a snapshot. */
-  readonly mayRescueWrites: boolean;
+  readonly maySnapshotLostWrites: boolean;
   /** What people run afterwards to have a standby again. */
   readonly standbyCommands: readonly string[];
   /** What people are asked about if the call is stuck or refused. Null if nothing is left. */
@@ -122,7 +122,7 @@ export interface MoveRules {
   /** Returns all that AWS said, in one line. */
   formatState(observed: DatabaseObserved): string;
   /** Returns how to restore a snapshot of the old database beside the live one. */
-  formatRestore(snapshot: string, region: string, engine: string): string;
+  formatRestoreCommand(snapshot: string, region: string, engine: string): string;
 }
 
 /** With `isLasting`, waiting does not help, and people are asked about the fallback. */

@@ -13,7 +13,7 @@ import { formatCount, formatDuration } from '../base/units.ts';
  */
 
 /** Used as the status if RDS says that there is no such global cluster. */
-export const NO_GLOBAL_CLUSTER = 'not there';
+export const NO_GLOBAL_CLUSTER_STATUS = 'not there';
 
 /** Returns whether a cluster with this status certainly cannot become the writer. */
 export const isUnpromotable = (status: string): boolean => /^(deleting|stopped|inaccessible-.+)$/.test(status);
@@ -50,7 +50,7 @@ export function getWriterMovement(database: DatabaseObserved): WriterMovement {
 }
 
 /** Returns whether there is no sign of any move. Only then did AWS give up a move that it had accepted. */
-export const isDatabaseIdle = ({ status, failover }: Pick<DatabaseObserved, 'status' | 'failover'>): boolean =>
+export const isAvailableWithoutMove = ({ status, failover }: Pick<DatabaseObserved, 'status' | 'failover'>): boolean =>
   status === 'available' && failover === undefined;
 
 /** A move counts as gone only after two checks so many seconds apart, because one alone may show an old state. */
@@ -98,23 +98,23 @@ export function getWriterKind(
   return isStandalone(database) ? 'standalone' : undefined;
 }
 
-/** Returns whether the cluster in `to` is no member and was not seen. It may then be a writer of its own. */
-export const mayBeStandalone = ({ members, standbyCluster }: DatabaseObserved, to: string): boolean =>
-  !standbyCluster.known && !members.some(({ region }) => region === to);
+/** Returns whether the cluster in `targetRegion` is no member and was not seen. It may then be a writer of its own. */
+export const mayBeStandalone = ({ members, standbyCluster }: DatabaseObserved, targetRegion: string): boolean =>
+  !standbyCluster.known && !members.some(({ region }) => region === targetRegion);
 
 /** Returns the region that takes writes according to AWS, or null if AWS's answers do not tell. */
-export function findWriterRegion(database: DatabaseObserved, to: string): string | null {
-  if (mayBeStandalone(database, to)) return null;
-  return isStandalone(database) ? to : (findWriter(database)?.region ?? null);
+export function findWriterRegion(database: DatabaseObserved, targetRegion: string): string | null {
+  if (mayBeStandalone(database, targetRegion)) return null;
+  return isStandalone(database) ? targetRegion : (findWriter(database)?.region ?? null);
 }
 
 /** `2 instances`, or what those are at that are not simply available. */
 export function formatInstances(instances: readonly InstanceObserved[]): string {
   const countText = formatCount(instances.length, 'instance');
-  const unavailable = instances.filter(({ status }) => status !== 'available');
-  return unavailable.length === 0
+  const unavailableInstances = instances.filter(({ status }) => status !== 'available');
+  return unavailableInstances.length === 0
     ? countText
-    : `${countText} (${unavailable.map(({ id, status }) => `${id} ${status}`).join(', ')})`;
+    : `${countText} (${unavailableInstances.map(({ id, status }) => `${id} ${status}`).join(', ')})`;
 }
 
 export const formatLag = (lag: DatabaseObserved['lag']): string =>

@@ -7,10 +7,10 @@ import * as table from './dynamodb-table/table.ts';
 import * as bucket from './s3-bucket/bucket.ts';
 import {
   type CopyFault,
-  findKnownFaults,
-  type KnownFaults,
+  findStoreCopyFaults,
   type ReplicationDirection,
   type ReplicationVerdict,
+  type StoreCopyFaults,
   type StoreLoss,
   type StoreMove,
   unboundedLoss,
@@ -41,12 +41,12 @@ export const estimateStoreLosses = (
   stores: readonly StoreConfig[],
   observations: readonly Observed<StoreObserved>[] | undefined,
   move: StoreMove,
-  earlierFaults?: readonly KnownFaults[],
+  earlierFaults?: readonly StoreCopyFaults[],
 ): readonly StoreLoss[] =>
   stores.map((store, index): StoreLoss => {
     const observed = observations?.[index];
     const storeKey = { kind: store.kind, name: getStoreName(store) };
-    const faults = findKnownFaults(earlierFaults, storeKey);
+    const faults = findStoreCopyFaults(earlierFaults, storeKey);
     if (observed?.known === true) return { ...storeKey, ...estimateStoreLoss(observed.value, move, faults) };
     return {
       ...storeKey,

@@ -1,4 +1,4 @@
-import { type ByKind, dispatchByKind } from '../base/by-kind.ts';
+import { dispatchByKind, type HandlersByKind } from '../base/by-kind.ts';
 import type { ApplicationConfig, DatabaseConfig } from '../base/config/schema.ts';
 import { createAuroraMoveRules } from './aurora-global/moves.ts';
 import { createAuroraRules } from './aurora-global/rules.ts';
@@ -13,7 +13,7 @@ import { createReplicaRunbook } from './rds-replica/runbook.ts';
 
 type App = Pick<ApplicationConfig, 'database'> & AppRegions;
 
-const DATABASE_RULES: ByKind<DatabaseConfig, 'kind', DatabaseRules, [AppRegions]> = {
+const DATABASE_RULES: HandlersByKind<DatabaseConfig, 'kind', DatabaseRules, [AppRegions]> = {
   'aurora-global': createAuroraRules,
   'rds-replica': createReplicaRules,
   none: () => NO_DATABASE_RULES,
@@ -26,7 +26,7 @@ const MOVE_RULES: Readonly<Record<DatabaseConfig['kind'], (plan: DatabasePlan) =
 };
 
 /** A table of its own, so that no function's bundle contains the scripts. */
-const RUNBOOKS: ByKind<DatabaseConfig, 'kind', DatabaseRunbook, [AppRegions]> = {
+const RUNBOOKS: HandlersByKind<DatabaseConfig, 'kind', DatabaseRunbook, [AppRegions]> = {
   'aurora-global': createAuroraRunbook,
   'rds-replica': createReplicaRunbook,
   none: createNoDatabaseRunbook,

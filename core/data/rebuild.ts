@@ -9,7 +9,7 @@ export interface Rebuild {
   /** The old cluster at home that is deleted first. Null if there is none. */
   readonly stale: StaleCluster | null;
   /** Set only in a plan by which people approve the deletion itself, in a round of its own. */
-  readonly deletion?: Deletion;
+  readonly deletion?: DatabaseDeletion;
 }
 
 interface StaleCluster {
@@ -18,7 +18,7 @@ interface StaleCluster {
   readonly id: string;
 }
 
-export interface Deletion {
+export interface DatabaseDeletion {
   /** The snapshot that keeps what only this cluster has. */
   readonly snapshot: string;
   /** Disconnects the remaining clients. Left out if there were none for a while. */
@@ -35,11 +35,11 @@ interface PlanWithRebuild {
 
 export const getRebuild = ({ database }: PlanWithRebuild): Rebuild | undefined => database.rebuild;
 
-export const getDeletion = (plan: PlanWithRebuild): Deletion | undefined => getRebuild(plan)?.deletion;
+export const getDatabaseDeletion = (plan: PlanWithRebuild): DatabaseDeletion | undefined => getRebuild(plan)?.deletion;
 
 /** Returns the name of the database whose deletion this plan approves, or undefined if it approves none. */
 export const findDatabaseToDelete = (plan: PlanWithRebuild): string | undefined =>
-  getDeletion(plan) && parseClusterName(plan.database.targetArn ?? '');
+  getDatabaseDeletion(plan) && parseClusterName(plan.database.targetArn ?? '');
 
 /** `arn:aws:rds:us-east-1:111122223333:cluster:shop-use1` -> `shop-use1`. */
 export const parseClusterName = (arn: string): string => arn.split(':')[6] ?? '';

@@ -42,10 +42,10 @@ export interface CopyFault {
 }
 
 /** What was known of a store earlier. A lost region can no longer tell it. */
-export type KnownFaults = Pick<StoreLoss, 'kind' | 'name' | 'faults'>;
+export type StoreCopyFaults = Pick<StoreLoss, 'kind' | 'name' | 'faults'>;
 
-export const findKnownFaults = (
-  knownFaults: readonly KnownFaults[] | undefined,
+export const findStoreCopyFaults = (
+  knownFaults: readonly StoreCopyFaults[] | undefined,
   { kind, name }: Pick<StoreLoss, 'kind' | 'name'>,
 ): readonly CopyFault[] => knownFaults?.find((entry) => entry.kind === kind && entry.name === name)?.faults ?? [];
 

@@ -6,10 +6,10 @@ import type { StoreLoss } from './store.ts';
 
 export const NO_STORE_REASON = 'muster.yaml names no data store';
 
-type HasStores = Pick<ApplicationConfig, 'data' | 'drill'>;
+type AppWithStores = Pick<ApplicationConfig, 'data' | 'drill'>;
 
 /** Returns the stores beside the database, or undefined if muster.yaml does not say whether there are any. */
-export function findDeclaredStores({ data, drill }: HasStores): readonly StoreConfig[] | undefined {
+export function findDeclaredStores({ data, drill }: AppWithStores): readonly StoreConfig[] | undefined {
   const drillStores: readonly StoreConfig[] = [
     ...(drill?.tables ?? []).map((name) => ({ kind: 'dynamodb-table', name }) as const),
     ...(drill?.buckets ?? []).map((pair) => ({ kind: 's3-bucket', ...pair }) as const),
@@ -19,10 +19,10 @@ export function findDeclaredStores({ data, drill }: HasStores): readonly StoreCo
   return allStores.filter((store, index) => allStores.findIndex((other) => isSameStore(store, other)) === index);
 }
 
-export const listStores = (app: HasStores): readonly StoreConfig[] => findDeclaredStores(app) ?? [];
+export const listStores = (app: AppWithStores): readonly StoreConfig[] => findDeclaredStores(app) ?? [];
 
 export const listStoresOfKind = <Kind extends StoreConfig['kind']>(
-  app: HasStores,
+  app: AppWithStores,
   kind: Kind,
 ): readonly Extract<StoreConfig, { kind: Kind }>[] =>
   listStores(app).filter((store): store is Extract<StoreConfig, { kind: Kind }> => store.kind === kind);
@@ -36,16 +36,16 @@ const isSameStore = (a: StoreConfig, b: StoreConfig): boolean =>
 
 /**
  * Returns the largest measured loss of the database and the stores. It is 0 only if nothing of any of them is lost.
- * `database` is undefined if there is none, and `stores` if muster.yaml names none.
+ * `databaseLoss_s` is undefined if there is none, and `storeLosses` if muster.yaml names none.
  */
 export function getLargestLoss_s(
-  database: Observed<number> | undefined,
-  stores: readonly StoreLoss[] | undefined,
+  databaseLoss_s: Observed<number> | undefined,
+  storeLosses: readonly StoreLoss[] | undefined,
 ): Observed<number> {
-  if (database?.known === false) return database;
-  if (database === undefined && stores === undefined) return unknown(NO_STORE_REASON);
-  const max_s = Math.max(database?.value ?? 0, ...(stores ?? []).map(({ rpo_s }) => rpo_s ?? 0));
-  const unmeasuredStore = stores?.find(({ loss }) => loss === 'not-measured');
+  if (databaseLoss_s?.known === false) return databaseLoss_s;
+  if (databaseLoss_s === undefined && storeLosses === undefined) return unknown(NO_STORE_REASON);
+  const max_s = Math.max(databaseLoss_s?.value ?? 0, ...(storeLosses ?? []).map(({ rpo_s }) => rpo_s ?? 0));
+  const unmeasuredStore = storeLosses?.find(({ loss }) => loss === 'not-measured');
   return max_s === 0 && unmeasuredStore !== undefined
     ? unknown(`${unmeasuredStore.name}: ${unmeasuredStore.how}`)
     : known(max_s);

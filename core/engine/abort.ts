@@ -9,7 +9,7 @@ export interface NoReturn {
 }
 
 /** An abort that came in time. */
-export interface Abort {
+export interface AcceptedAbort {
   readonly identity: string;
   readonly slackUser: string;
   readonly reason: string | undefined;
@@ -27,16 +27,17 @@ export interface AbortState {
   readonly openNoReturns: readonly NoReturn[];
   /** The operation is about to end, or has ended, so an abort comes too late. */
   readonly isOperationEnding: boolean;
-  readonly abort: Abort | undefined;
+  readonly abort: AcceptedAbort | undefined;
 }
 
 /** Returns how many places a call has taken since it was last withdrawn. More than one means several tries. */
 export function countNoReturnEntries(events: readonly LedgerEvent[], act: Act): number {
-  const lastWithdrawal = events.findLastIndex(
+  const lastWithdrawalIndex = events.findLastIndex(
     ({ type, data }) => type === 'no-return-withdrawn' && isSameAct(data.act, act),
   );
-  return events.slice(lastWithdrawal + 1).filter(({ type, data }) => type === 'no-return' && isSameAct(data.act, act))
-    .length;
+  return events
+    .slice(lastWithdrawalIndex + 1)
+    .filter(({ type, data }) => type === 'no-return' && isSameAct(data.act, act)).length;
 }
 
 /**
@@ -47,7 +48,7 @@ export function countNoReturnEntries(events: readonly LedgerEvent[], act: Act): 
 export function foldAbort(events: readonly LedgerEvent[]): AbortState {
   let openNoReturns: readonly NoReturn[] = [];
   let isOperationEnding = false;
-  let abort: Abort | undefined;
+  let abort: AcceptedAbort | undefined;
   for (const event of events) {
     switch (event.type) {
       case 'no-return': {

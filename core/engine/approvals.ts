@@ -1,5 +1,5 @@
 import type { ApprovalConfig, Config } from '../base/config/schema.ts';
-import { describeMismatch, normalizeName } from '../base/name-matching.ts';
+import { describeNameMismatch, normalizeTypedName } from '../base/name-matching.ts';
 import {
   checkRole,
   findIdentity,
@@ -11,7 +11,7 @@ import {
 } from '../base/people.ts';
 import { type Refusal, refuse } from '../base/refusals.ts';
 import { err, ok, type Result } from '../base/result.ts';
-import { getDeletion } from '../data/rebuild.ts';
+import { getDatabaseDeletion } from '../data/rebuild.ts';
 import type { TypedConfirmation } from '../plan/approval.ts';
 import { getRepeatCommandParts } from '../plan/live-drill.ts';
 import { isSafeUnfence } from '../plan/two-writers.ts';
@@ -40,8 +40,8 @@ export function getApprovalRule(
   const roundPlan = round?.plan ?? plan;
   const { rule } = terms;
   // No deletion is approved by an easier rule than two people who did not ask for it.
-  const { deletion = { ...rule, people: Math.max(rule.people, 2), requesterCounts: false } } = terms;
-  if (getDeletion(roundPlan) !== undefined) return deletion;
+  const { deletion: deletionRule = { ...rule, people: Math.max(rule.people, 2), requesterCounts: false } } = terms;
+  if (getDatabaseDeletion(roundPlan) !== undefined) return deletionRule;
   return isSafeUnfence(roundPlan) ? { ...rule, people: 1, requesterCounts: true } : rule;
 }
 
@@ -70,7 +70,7 @@ export const formatSingleApproverWarning = (rule: ApprovalConfig): string | unde
  * drafted have such a vote. Today's list can take away an undecided vote, and never adds one. So a deploy cannot
  * complete an approval, undo a decided one, or stop an operation past the point of no return. Pure.
  */
-function canVoteAdvance(
+function isEligibleVoter(
   config: Config,
   { request: { terms }, noReturn }: Pick<Operation, 'request' | 'noReturn'>,
   { identity, slackUser }: { readonly identity: string; readonly slackUser: string },
@@ -91,7 +91,7 @@ export const listEligibleApprovers = (
 ): readonly Identity[] =>
   listIdentities(config).filter((person) =>
     listPersonAccounts(person).some((slackUser) =>
-      canVoteAdvance(config, operation, { identity: person.id, slackUser }),
+      isEligibleVoter(config, operation, { identity: person.id, slackUser }),
     ),
   );
 
@@ -100,7 +100,7 @@ export const listEligibleApprovers = (
  * starts early.
  */
 export const isRequesterEligible = (config: Config, operation: Operation): boolean =>
-  operation.request.notCounted === undefined && canVoteAdvance(config, operation, getRequester(operation));
+  operation.request.notCounted === undefined && isEligibleVoter(config, operation, getRequester(operation));
 
 const getRequester = ({ request: { requester, requesterSlack } }: Operation) => ({
   identity: requester,
@@ -122,7 +122,7 @@ export function evaluateQuorum(ballot: Ballot, round: ApprovalRound, now: string
   const { config, rule, operation } = ballot;
   const isRoundApproved = round.decision?.outcome === 'approved';
   const isEligible = (voter: { readonly identity: string; readonly slackUser: string }): boolean =>
-    canVoteAdvance(config, operation, voter, isRoundApproved);
+    isEligibleVoter(config, operation, voter, isRoundApproved);
   if (operation.abort !== undefined) {
     return { state: 'aborted', by: [operation.abort.identity], reason: operation.abort.reason ?? '' };
   }
@@ -189,20 +189,20 @@ export function evaluateVote(ballot: Ballot, request: VoteRequest, now: string):
   const { config, operation } = ballot;
   const identity = findIdentity(config, request.slackUser);
   const rejectVote = (refusal: Refusal): VoteEvaluation => ({ accepted: false, identity, refusal });
-  const person = isStopChoice(request.choice)
+  const eligibilityResult = isStopChoice(request.choice)
     ? // The requester may always withdraw the request.
       checkRole(config, identity?.id === operation.request.requester ? 'listed' : 'approver', identity)
     : requireEligibleApprover(config, operation, identity, request.slackUser);
-  if (!person.ok) return rejectVote(person.failure);
+  if (!eligibilityResult.ok) return rejectVote(eligibilityResult.failure);
   const endedRefusal = checkNotEnded(operation);
   if (endedRefusal !== undefined) return rejectVote(endedRefusal);
   const refusal =
     request.choice === 'abort'
       ? checkAbort(operation)
       : request.choice === 'retry' || request.choice === 'skip'
-        ? checkPauseDecision(ballot, person.value, request)
-        : checkRoundVote(ballot, person.value, request, now);
-  return refusal === undefined ? { accepted: true, identity: person.value } : rejectVote(refusal);
+        ? checkPauseDecision(ballot, eligibilityResult.value, request)
+        : checkRoundVote(ballot, eligibilityResult.value, request, now);
+  return refusal === undefined ? { accepted: true, identity: eligibilityResult.value } : rejectVote(refusal);
 }
 
 function requireEligibleApprover(
@@ -212,7 +212,7 @@ function requireEligibleApprover(
   slackUser: string,
 ): Result<Identity, Refusal> {
   if (identity === undefined) return checkRole(config, 'approver', identity);
-  if (canVoteAdvance(config, operation, { identity: identity.id, slackUser })) return ok(identity);
+  if (isEligibleVoter(config, operation, { identity: identity.id, slackUser })) return ok(identity);
   const approvers = formatPeopleNames(listEligibleApprovers(config, operation));
   return err(refuse(identity.approver ? 'approver-since' : 'not-an-approver', { approvers }));
 }
@@ -245,7 +245,7 @@ export function findPauseDecision(config: Config, operation: Operation, { step, 
     .find((vote) => {
       const { choice, at, pausedAt = at } = vote;
       const isForThisPause = vote.step === step && at >= pause.at && pausedAt >= pause.at;
-      return isForThisPause && (choice === 'retry' || choice === 'skip') && canVoteAdvance(config, operation, vote);
+      return isForThisPause && (choice === 'retry' || choice === 'skip') && isEligibleVoter(config, operation, vote);
     });
 }
 
@@ -254,27 +254,27 @@ function checkPauseDecision(
   person: Identity,
   request: VoteRequest,
 ): Refusal | undefined {
-  const step = request.step === undefined ? undefined : operation.steps.get(request.step);
-  if (step?.status !== 'paused') return refuse('nothing-to-decide', { application: operation.application });
-  const { noSkipReason: why, skipNeedsSecondPerson } = getStepRules(step.step);
-  if (request.choice === 'skip' && why !== undefined && step.pause?.canSkip !== true)
-    return refuse('skip-not-allowed', { step: getStepTitle(step.step, operation), why });
+  const stepState = request.step === undefined ? undefined : operation.steps.get(request.step);
+  if (stepState?.status !== 'paused') return refuse('nothing-to-decide', { application: operation.application });
+  const { noSkipReason: why, skipNeedsSecondPerson } = getStepRules(stepState.step);
+  if (request.choice === 'skip' && why !== undefined && stepState.pause?.canSkip !== true)
+    return refuse('skip-not-allowed', { step: getStepTitle(stepState.step, operation), why });
   // An approver who decided the promote alone may also retry alone, because Retry calls what they approved.
   const wasApprovedAlone = findSoloVote(findApprovedRound(operation)) !== undefined;
   const needsSecondPerson = request.choice === 'retry' ? !wasApprovedAlone : skipNeedsSecondPerson;
   if (needsSecondPerson && rule.people >= 2 && person.id === operation.request.requester) {
     return refuse('requester-not-alone', {
-      choice: request.choice === 'retry' ? getRetryLabel(step) : 'Skip',
+      choice: request.choice === 'retry' ? getRetryLabel(stepState) : 'Skip',
       others: formatPeopleNames(
         listEligibleApprovers(config, operation).filter((identity) => identity.id !== person.id),
       ),
     });
   }
   // Like an approval, a decision counts only from Muster's own question about this very pause.
-  if (step.pause === undefined || request.nonce !== step.pause.nonce)
-    return refuse('decision-outdated', { step: getStepTitle(step.step, operation) });
+  if (stepState.pause === undefined || request.nonce !== stepState.pause.nonce)
+    return refuse('decision-outdated', { step: getStepTitle(stepState.step, operation) });
   // The step may need a minute to notice a decision. A second one would have no effect.
-  const firstDecision = findPauseDecision(config, operation, step);
+  const firstDecision = findPauseDecision(config, operation, stepState);
   if (firstDecision === undefined) return undefined;
   const decision = firstDecision.choice === 'skip' ? 'skipped' : 'retried';
   return refuse('already-decided', {
@@ -366,8 +366,13 @@ export const formatRemainingApprovers = (ballot: Ballot, round: ApprovalRound): 
  * Returns a refusal if the typed name is not that of the target to move to or to delete. Typing it prevents a mix-up.
  * Capitals and dashes of a phone's keyboard are accepted.
  */
-export function checkConfirmation(input: string, { label, name }: TypedConfirmation): Refusal | undefined {
-  if (normalizeName(input) === name) return undefined;
+export function checkTypedConfirmation(input: string, { label, expectedText }: TypedConfirmation): Refusal | undefined {
+  if (normalizeTypedName(input) === expectedText) return undefined;
   const word = input.trim().slice(0, 60).replaceAll('`', "'");
-  return refuse('typed-mismatch', { word, what: label, name, difference: describeMismatch(input, name) });
+  return refuse('typed-mismatch', {
+    word,
+    what: label,
+    name: expectedText,
+    difference: describeNameMismatch(input, expectedText),
+  });
 }

@@ -25,7 +25,7 @@ export function canRunUnattended(plan: Plan): boolean {
 const ANNOUNCEMENT_MARGIN_S = 4;
 
 /** Returns when the veto window of a round ends, or undefined if it has none. Only Muster's first question has one. */
-export function getVetoEnd({ request }: Pick<Operation, 'request'>, round: ApprovalRound): string | undefined {
+export function getVetoWindowEnd({ request }: Pick<Operation, 'request'>, round: ApprovalRound): string | undefined {
   const armed = request.terms.app?.armed;
   if (armed === undefined || !isArmedRequest({ request }) || round.round !== 1) return undefined;
   const [plannedAnnouncementAt, { announcedAt = '' }] = [addSeconds(round.askedAt, ANNOUNCEMENT_MARGIN_S), round];
@@ -34,7 +34,7 @@ export function getVetoEnd({ request }: Pick<Operation, 'request'>, round: Appro
 
 /** Returns the vote `armed` if it approves the round: after an announcement, and after the whole veto window. */
 export function findArmedVote(operation: Pick<Operation, 'request'>, round: ApprovalRound): Vote | undefined {
-  const endsAt = getVetoEnd(operation, round);
+  const endsAt = getVetoWindowEnd(operation, round);
   if (endsAt === undefined || round.announcedAt === undefined || !canRunUnattended(round.plan)) return undefined;
   return round.votes.find(
     ({ choice, identity, at }) => choice === 'armed' && identity === MUSTER_IDENTITY && at >= endsAt,
@@ -62,11 +62,11 @@ export interface VetoPoll {
 }
 
 /** Returns the veto window while Muster still means to move by itself. */
-export function findVetoWindow(operation: Operation): VetoWindow | undefined {
+export function findOpenVetoWindow(operation: Operation): VetoWindow | undefined {
   const round = operation.rounds.at(-1);
   if (round === undefined || (round.decision ?? round.hold ?? operation.abort ?? operation.ended)) return undefined;
-  const endsAt = getVetoEnd(operation, round);
+  const endsAt = getVetoWindowEnd(operation, round);
   return endsAt === undefined ? undefined : { round, endsAt };
 }
 
-export const formatArmedHold = (says: string): string => `Muster does not move it by itself: ${says}`;
+export const formatArmedHold = (reason: string): string => `Muster does not move it by itself: ${reason}`;

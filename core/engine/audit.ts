@@ -68,17 +68,18 @@ export interface OperationRecords {
  * refers to it.
  */
 export function auditCrossReferences(
-  operation: string,
-  names: StreamNames,
+  operationId: string,
+  streamNames: StreamNames,
   streams: OperationRecords,
 ): readonly string[] {
   const { op, vote, view } = streams;
-  const formatMissing = ({ from, description }: MissingRecord): string => `${names[from](operation)}: ${description}`;
+  const formatMissing = ({ from, description }: MissingRecord): string =>
+    `${streamNames[from](operationId)}: ${description}`;
   if (op.length === 0) {
     return [
       formatMissing({
         from: 'op',
-        description: `nothing is left of the operation ${operation}, which other streams speak of`,
+        description: `nothing is left of the operation ${operationId}, which other streams speak of`,
       }),
     ];
   }

@@ -20,10 +20,10 @@ interface DraftState {
 export function readDraft(events: readonly LedgerEvent[]): DraftState | undefined {
   const draftEvent = events.find((event) => event.type === 'operation-drafted');
   const rechecks = events.filter((event) => event.type === 'draft-seen-again');
-  const [first, ...others] = (rechecks.at(-1) ?? draftEvent)?.data.choices ?? [];
-  if (draftEvent === undefined || first === undefined) return undefined;
+  const [proposal, ...otherChoices] = (rechecks.at(-1) ?? draftEvent)?.data.choices ?? [];
+  if (draftEvent === undefined || proposal === undefined) return undefined;
   const revision = rechecks.filter(({ data }) => data.isNews).length;
-  return { choices: [first, ...others], revision, terms: draftEvent.data.terms };
+  return { choices: [proposal, ...otherChoices], revision, terms: draftEvent.data.terms };
 }
 
 /** Returns whether a proposal waits for another check. One time-out makes no verdict, and one check no forced move. */

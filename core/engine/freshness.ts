@@ -6,7 +6,11 @@ import { findApprovedRound, type Operation } from './operation.ts';
  * Returns the reason why an approval is too old for an irreversible call, or undefined if it is still valid. People
  * approved a certain state, and home may have recovered since. Pure.
  */
-export function findApprovalStaleness(operation: Operation, valid_minutes: number, now_ms: number): string | undefined {
+export function findStaleApprovalReason(
+  operation: Operation,
+  valid_minutes: number,
+  now_ms: number,
+): string | undefined {
   if (findApprovedRound(operation) === undefined) return undefined;
   // The wait for an instance gives a lost home minutes to take writes again, which the approved loss does not cover.
   const { facts, home, plan } = operation;

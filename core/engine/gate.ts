@@ -61,8 +61,8 @@ function evaluatePausedGate(config: Config, operation: Operation, state: StepSta
   if (pause === undefined) return { do: 'run' };
   const vote = findPauseDecision(config, operation, state);
   if (vote !== undefined) return { do: 'resume', choice: vote.choice === 'skip' ? 'skip' : 'retry', vote };
-  const until = getPauseDeadline(operation, state);
-  return until !== undefined && now > until ? { do: 'give-up' } : { do: 'wait' };
+  const pauseDeadline = getPauseDeadline(operation, state);
+  return pauseDeadline !== undefined && now > pauseDeadline ? { do: 'give-up' } : { do: 'wait' };
 }
 
 /**

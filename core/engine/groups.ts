@@ -3,7 +3,7 @@ import type { ApprovalRound } from './folds/rounds.ts';
 import { getCurrentRound, type Operation } from './operation.ts';
 
 /** Returns the applications that must serve users before this operation moves its own. */
-export function listAwaitedApplications({ id, request: { group } }: Operation): readonly string[] {
+export function listEarlierWaveApplications({ id, request: { group } }: Operation): readonly string[] {
   const { members = [], leftOut = [] } = group ?? {};
   const ownWave = members.find(({ operation }) => operation === id)?.wave ?? 1;
   return [...members, ...leftOut.filter(({ isAwaited }) => isAwaited)]
@@ -12,7 +12,7 @@ export function listAwaitedApplications({ id, request: { group } }: Operation): 
 }
 
 export const isAwaitingWave = (operation: Operation): boolean =>
-  operation.request.isWaveReleased !== true && listAwaitedApplications(operation).length > 0;
+  operation.request.isWaveReleased !== true && listEarlierWaveApplications(operation).length > 0;
 
 export const isPausedForWave = (operation: Operation): boolean =>
   isAwaitingWave(operation) && operation.steps.get('preflight')?.pause?.isOfWave === true;
@@ -35,7 +35,7 @@ export function isGroupRound(operation: Operation, round: ApprovalRound | undefi
 }
 
 /** Returns whether the operation needs the group's approval. An expired round counts, because it is asked again. */
-export function isAskingWithGroup(operation: Operation): boolean {
+export function needsGroupApproval(operation: Operation): boolean {
   const round = getCurrentRound(operation);
   const isUndecidedOrExpired = (round?.decision?.outcome ?? 'expired') === 'expired';
   return (

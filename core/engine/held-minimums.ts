@@ -18,13 +18,14 @@ const listChanges = (operations: readonly Operation[]) =>
   );
 
 /** Returns whether a minimum that followed the load would show as a change in the infrastructure code's plan. */
-const wouldDriftFromCode = (holder: Operation): boolean =>
-  (getApprovedApp(holder)?.infrastructureCode?.plans.length ?? 0) > 0 && (holder.facts.load?.grown.length ?? 0) > 0;
+const wouldDriftFromCode = (intentHolder: Operation): boolean =>
+  (getApprovedApp(intentHolder)?.infrastructureCode?.plans.length ?? 0) > 0 &&
+  (intentHolder.facts.load?.grown.length ?? 0) > 0;
 
 /** Returns the minimums to give back now. An expired request may have raised them, before the one that moved. Pure. */
 export function listMinimumsToRelease(
   intentHolder: Operation,
-  newestFirst: readonly Operation[],
+  operationsNewestFirst: readonly Operation[],
   now_ms: number,
   /** That step asks before its start is recorded. */
   hasCodePlanStarted = intentHolder.steps.has('restore-infrastructure-code'),
@@ -35,21 +36,21 @@ export function listMinimumsToRelease(
     hasCodePlanStarted && wouldDriftFromCode(intentHolder) ? 0 : HOLD_MIN_CAPACITY_MINUTES * 60_000;
   if (!isAdjustmentDue(Date.parse(heldSince) + holdDuration_ms, undefined, now_ms)) return [];
   const { region, services } = getIntent(intentHolder).capacity;
-  const olderOperations = newestFirst.slice(newestFirst.indexOf(intentHolder) + 1);
+  const olderOperations = operationsNewestFirst.slice(operationsNewestFirst.indexOf(intentHolder) + 1);
   const previousHolder = findIntentHolder(olderOperations);
   // Their pre-warm was still there, and the load may have given them another count.
   const expiredRequests = olderOperations
     .slice(0, previousHolder && olderOperations.indexOf(previousHolder))
     .filter(({ ended, undone }) => ended?.outcome === 'expired' && undone === undefined);
   return services.flatMap(({ service, min: plannedMin, desired }) => {
-    const listRaises = (operations: readonly Operation[]) =>
+    const listMinimumChanges = (operations: readonly Operation[]) =>
       listChanges(operations)
         .filter((change) => change.region === region && change.resource.name === service)
         .map((change) => ({ from: getPreviousCapacity(change).min ?? 0, to: (change.after as Capacity).min ?? 0 }))
         .filter(({ from, to }) => from !== to);
-    const leftoverRaises = listRaises(expiredRequests);
+    const leftoverRaises = listMinimumChanges(expiredRequests);
     const heldMin = Math.max(desired, ...leftoverRaises.map(({ to }) => to));
-    const minBeforeRaise = listRaises(newestFirst).find(({ to }) => to === heldMin)?.from ?? heldMin;
+    const minBeforeRaise = listMinimumChanges(operationsNewestFirst).find(({ to }) => to === heldMin)?.from ?? heldMin;
     const originalMin = leftoverRaises.reduce((min, { from, to }) => (to === min ? from : min), minBeforeRaise);
     const configuredMin = getApprovedApp(intentHolder)?.services.find(({ name }) => name === service)?.active.min;
     // A higher minimum that people had set stays.

@@ -39,12 +39,12 @@ const isIntentCommitted = (operation: Operation): boolean =>
  * Returns the operation whose intent is in force, or undefined if the application was never moved. A newer request
  * changes nothing about that until it is committed itself. Pure.
  */
-export const findIntentHolder = (newestFirst: readonly Operation[]): Operation | undefined =>
-  newestFirst.find(isIntentCommitted);
+export const findIntentHolder = (operationsNewestFirst: readonly Operation[]): Operation | undefined =>
+  operationsNewestFirst.find(isIntentCommitted);
 
 /** Returns where the intent in force has the users, or undefined if the application was never moved. Pure. */
-export function findIntendedRegion(newestFirst: readonly Operation[]): string | undefined {
-  const intentHolder = findIntentHolder(newestFirst);
+export function findIntendedRegion(operationsNewestFirst: readonly Operation[]): string | undefined {
+  const intentHolder = findIntentHolder(operationsNewestFirst);
   return intentHolder && getIntent(intentHolder).users;
 }
 
@@ -54,7 +54,7 @@ export const isMoveUnderWay = (operation: Operation): boolean =>
   isMove(operation.plan) &&
   (operation.steps.get('preflight')?.status === 'done' || operation.steps.has('fence')) &&
   operation.steps.get('verify')?.status !== 'done' &&
-  !isHomeNeeded(operation);
+  !isHomeNeededToServe(operation);
 
 /**
  * Returns whether an operation has ended and decided where the application runs. Older operations no longer matter
@@ -68,8 +68,8 @@ export const hasDecidedPlacement = (operation: Operation): boolean =>
  * (declined, expired, aborted, failed) decide nothing. Neither does one that found the writer moved and was never
  * approved. Returns undefined while an operation is under way.
  */
-export function findDecidingOperation(newestFirst: readonly Operation[]): Operation | undefined {
-  for (const operation of newestFirst) {
+export function findDecidingOperation(operationsNewestFirst: readonly Operation[]): Operation | undefined {
+  for (const operation of operationsNewestFirst) {
     if (operation.ended === undefined) return undefined;
     if (hasDecidedPlacement(operation)) return operation;
   }
@@ -88,17 +88,19 @@ export function isFencing(operation: Operation): boolean {
 }
 
 /**
- * Returns the operation whose fence stands now, or undefined if there is none. `newestFirst` are the operations of one
+ * Returns the operation whose fence stands now, or undefined if there is none. `operationsNewestFirst` are the operations of one
  * application. Pure.
  */
-export function findFenceHolder(newestFirst: readonly Operation[]): Operation | undefined {
-  const [newest] = newestFirst;
-  for (const operation of newestFirst) {
+export function findFenceHolder(operationsNewestFirst: readonly Operation[]): Operation | undefined {
+  const [newestOperation] = operationsNewestFirst;
+  for (const operation of operationsNewestFirst) {
     if (isFencing(operation)) {
       // A move back into that region decides what runs there, as soon as it starts its tasks. Until then, which may be
       // hours of copying, the region stays fenced.
       const isMovingBack =
-        newest?.ended === undefined && newest?.plan.to === operation.plan.from && newest.steps.has('scale-out');
+        newestOperation?.ended === undefined &&
+        newestOperation?.plan.to === operation.plan.from &&
+        newestOperation.steps.has('scale-out');
       return isMovingBack ? undefined : operation;
     }
     // Home has served again since then, which ended the fences of older operations.
@@ -111,7 +113,7 @@ export function findFenceHolder(newestFirst: readonly Operation[]): Operation | 
  * Returns whether home is the only region that can serve while people decide how to go on. No call stands that moves
  * the writer or the users. Pure.
  */
-export function isHomeNeeded(operation: Operation): boolean {
+export function isHomeNeededToServe(operation: Operation): boolean {
   const { abort, database, ended, noReturn, plan, steps } = operation;
   if (!plan.forced || ended !== undefined || abort !== undefined || noReturn !== undefined) return false;
   const { decidingStep } = getMoveRules(plan);
@@ -129,7 +131,7 @@ const OLD_WRITER_MAX_AGE_S = 30 * 60;
  * an interruption, or long after the writer has moved, people may have brought it back. Pure.
  */
 export function isReplacingOldWriter(operation: Operation, now: string): boolean {
-  if (operation.ended !== undefined || isHomeNeeded(operation)) return false;
+  if (operation.ended !== undefined || isHomeNeededToServe(operation)) return false;
   const sinceMove_s = secondsSince(operation.steps.get('promote-database')?.endedAt, Date.parse(now));
   return sinceMove_s < OLD_WRITER_MAX_AGE_S && findUnsettledInterruption(operation, now) === undefined;
 }

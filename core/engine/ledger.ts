@@ -386,7 +386,7 @@ export type NewEvent = {
 
 export function createNextEvent(
   stream: Stream,
-  last: LedgerRecord | undefined,
+  lastRecord: LedgerRecord | undefined,
   event: NewEvent,
   id: string,
   at: string,
@@ -394,11 +394,11 @@ export function createNextEvent(
   return {
     v: EVENT_VERSION,
     stream,
-    seq: (last?.event.seq ?? 0) + 1,
+    seq: (lastRecord?.event.seq ?? 0) + 1,
     id,
     at,
     ...event,
-    prev: last?.mac ?? '',
+    prev: lastRecord?.mac ?? '',
   } as LedgerEvent;
 }
 

@@ -1,7 +1,7 @@
 import type { WriterMovement } from '../data/database-state.ts';
 import type { Plan, PlanFacts } from '../plan/plan.ts';
 import type { UsersObserved } from '../plan/users.ts';
-import { type Abort, foldAbort, type NoReturn } from './abort.ts';
+import { type AcceptedAbort, foldAbort, type NoReturn } from './abort.ts';
 import { EMPTY_HOME_HISTORY, foldHome, type HomeHistory, refenceAfterNoReturn } from './folds/home.ts';
 import { foldActivity, type OperationActivity, resumeInterruptedSteps } from './folds/interruption.ts';
 import { foldLostRegion, type LostRegion } from './folds/lost-region.ts';
@@ -40,7 +40,7 @@ export interface Operation extends CurrentPlan {
   /** The entries in the stream `abort#`. While there are any, Muster accepts no abort. */
   readonly openNoReturns: readonly NoReturn[];
   /** An abort that came before the point of no return. */
-  readonly abort: Abort | undefined;
+  readonly abort: AcceptedAbort | undefined;
   readonly home: HomeHistory;
   /** The reconciler's observations of the users, oldest first (users.ts). */
   readonly users: readonly UsersObserved[];
@@ -81,14 +81,14 @@ export function foldOperation(
   votes: readonly LedgerEvent[],
   aborts: readonly LedgerEvent[],
 ): Operation | undefined {
-  const [first] = events;
+  const [firstEvent] = events;
   const request = readDraftedRequest(events);
-  if (first?.type !== 'operation-drafted' || request === undefined) return undefined;
+  if (firstEvent?.type !== 'operation-drafted' || request === undefined) return undefined;
   const { plan, planHash, facts } = request.choices[0];
   const { openNoReturns, abort } = foldAbort(aborts);
   const state: FoldState = {
     id,
-    application: first.data.application,
+    application: firstEvent.data.application,
     request,
     plan,
     planHash,

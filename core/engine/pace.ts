@@ -18,14 +18,14 @@ const MAX_POLL_INTERVAL_S = 40;
 /**
  * Returns the least seconds between two checks of a step. `callsPerPoll` is the most calls that one check makes to one API.
  */
-export const minPollInterval_s = (inFlight: number, callsPerPoll = 1): number =>
+export const getMinPollInterval_s = (inFlight: number, callsPerPoll = 1): number =>
   Math.min(MAX_POLL_INTERVAL_S, Math.max(1, (inFlight * callsPerPoll) / MAX_CALLS_PER_S));
 
 /**
  * Returns the seconds until a throttled check is repeated. They double each time in a row, up to 20 s. The SDK's own
  * retries have already waited before. Where users wait for the step (`areUsersWaiting`), at most 5 s. `jitter`, from 0 to 1, spreads operations that were throttled in the same second.
  */
-export const throttleBackoff_s = (consecutiveThrottles: number, jitter: number, areUsersWaiting = false): number =>
+export const getThrottleBackoff_s = (consecutiveThrottles: number, jitter: number, areUsersWaiting = false): number =>
   Math.min(areUsersWaiting ? 5 : 20, 1.25 * 2 ** consecutiveThrottles) * (0.5 + jitter / 2);
 
 /**
@@ -33,14 +33,14 @@ export const throttleBackoff_s = (consecutiveThrottles: number, jitter: number, 
  * news within 3 s. Past the point of no return, no abort is accepted, and a step waits for AWS and not for people.
  * Before a change, it always reads the ledger.
  */
-export const ledgerCacheTtl_s = ({ openNoReturns }: { readonly openNoReturns: readonly unknown[] }): number =>
+export const getLedgerCacheTtl_s = ({ openNoReturns }: { readonly openNoReturns: readonly unknown[] }): number =>
   openNoReturns.length === 0 ? 2 : 5;
 
 /**
  * Returns how often, in seconds, a waiting step records what it sees. This shows people that it works, and redraws the
  * message. It is rarer in a wait of hours, and when many operations share Slack's and the ledger's rates.
  */
-export const progressInterval_s = (inFlight: number, waited_s: number): number =>
+export const getProgressInterval_s = (inFlight: number, waited_s: number): number =>
   Math.max(30, 5 * inFlight, waited_s / 60);
 
 export const roundUpToPowerOfTwo = (inFlight: number): number => 2 ** Math.ceil(Math.log2(Math.max(1, inFlight)));

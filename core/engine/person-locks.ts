@@ -1,4 +1,4 @@
-import { matchName } from '../base/name-matching.ts';
+import { matchTypedName } from '../base/name-matching.ts';
 import { MAX_REASON_LENGTH } from '../base/reason-length.ts';
 import { truncateText } from '../base/shorten.ts';
 import type { LedgerEvent, PersonLock } from './ledger.ts';
@@ -36,7 +36,7 @@ export function findLockToRemove(
   const owner =
     ownerName === ''
       ? caller
-      : matchName(
+      : matchTypedName(
           ownerName.replace(/^@/, ''),
           locks.map(({ by }) => by),
         );

@@ -20,7 +20,7 @@ export interface RecordedPlacement {
 
 declare module './ledger.ts' {
   interface EventData {
-    /** placement#: written by the watch (`isWorthRecording`). */
+    /** placement#: written by the watch (`shouldRecordPlacement`). */
     'placement-observed': RecordedPlacement;
   }
 }
@@ -30,7 +30,7 @@ const HEARTBEAT_MS = 900_000;
 /** The watch runs every minute, and one run may be late or missing. */
 const MAX_WATCH_GAP_MS = 150_000;
 
-export const listPlacements = (events: readonly LedgerEvent[]): readonly RecordedPlacement[] =>
+export const listRecordedPlacements = (events: readonly LedgerEvent[]): readonly RecordedPlacement[] =>
   events.flatMap((event) => (event.type === 'placement-observed' ? [event.data] : []));
 
 /** During an outage every observation is recorded, because a bound of the loss relies on an unbroken row of them. */
@@ -70,22 +70,22 @@ export function createNextPlacementRecord(
 
 /** A resolver that never led to a healthy region says nothing by leading elsewhere now. */
 export const listRegionsRoutedWhileUp = (
-  last: RecordedPlacement | undefined,
+  lastRecord: RecordedPlacement | undefined,
   { dns, regions }: Placement,
 ): readonly string[] =>
   Object.entries(regions).flatMap(([region, { frontDoor }]) => {
     if (dns.known && dns.value.includes(region)) return [region];
     const isHealthyButUnrouted = dns.known && frontDoor.known && frontDoor.value.result === 'ok';
-    return !isHealthyButUnrouted && last?.routedWhileUp?.includes(region) === true ? [region] : [];
+    return !isHealthyButUnrouted && lastRecord?.routedWhileUp?.includes(region) === true ? [region] : [];
   });
 
-export function isWorthRecording(last: RecordedPlacement | undefined, placement: Placement): boolean {
-  if (last === undefined) return true;
-  const elapsed_ms = Date.parse(placement.at) - Date.parse(last.placement.at);
+export function shouldRecordPlacement(lastRecord: RecordedPlacement | undefined, placement: Placement): boolean {
+  if (lastRecord === undefined) return true;
+  const elapsed_ms = Date.parse(placement.at) - Date.parse(lastRecord.placement.at);
   return (
     elapsed_ms > 0 &&
-    (elapsed_ms >= getRecordingInterval_ms(last) ||
-      fingerprintPlacement(last.placement) !== fingerprintPlacement(placement))
+    (elapsed_ms >= getRecordingInterval_ms(lastRecord) ||
+      fingerprintPlacement(lastRecord.placement) !== fingerprintPlacement(placement))
   );
 }
 

@@ -25,7 +25,7 @@ export interface Outage {
 }
 
 /** The writes that a forced failover left behind in `region`. `snapshot` is the copy that stays, or null while there is none. */
-export interface Rescue {
+export interface RescueSnapshot {
   readonly operation: string;
   readonly region: string;
   readonly snapshot: string | null;
@@ -57,7 +57,7 @@ export interface Report {
   /** After a failback: what was kept and lost since the application left home, and what may be deleted when. */
   readonly failback?: readonly string[];
   /** After a failback: the rescue snapshot of the promote before it, which people still have to look at. */
-  readonly rescue?: Rescue;
+  readonly rescue?: RescueSnapshot;
   /** After a failback: it is the second half of a live drill that has not passed. */
   readonly followsStoppedIsolation?: true;
   readonly fence: string;

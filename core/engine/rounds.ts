@@ -1,4 +1,4 @@
-import { getDeletion } from '../data/rebuild.ts';
+import { getDatabaseDeletion } from '../data/rebuild.ts';
 import { getCurrentRound, type Operation } from './operation.ts';
 
 /** People are asked about one operation at most so often, beside the renewals. */
@@ -16,7 +16,9 @@ export function getDeclineEffect(operation: Operation): 'ends' | 'pauses' | 'wai
   const round = getCurrentRound(operation);
   // People approve a deletion before it starts, and may be asked again in its middle.
   const isDeleting =
-    round !== undefined && getDeletion(round.plan) !== undefined && getDeletion(operation.plan) !== undefined;
+    round !== undefined &&
+    getDatabaseDeletion(round.plan) !== undefined &&
+    getDatabaseDeletion(operation.plan) !== undefined;
   if (operation.steps.get('preflight')?.status !== 'done' && !isDeleting) return 'ends';
   return round?.isRenewal === true ? 'pauses' : 'waits';
 }

@@ -19,8 +19,8 @@ export const SELF_TEST_TIMEOUT_S = 6 * 60;
  * Returns the rules of an operation. Those of the self-test contain no application and no person. So every step finds
  * nothing to change, and only the self-test's user can approve.
  */
-export function getOperationConfig(config: Config, operation: string): Config {
-  if (parseOperationKind(operation) !== SELF_TEST) return config;
+export function getOperationConfig(config: Config, operationId: string): Config {
+  if (parseOperationKind(operationId) !== SELF_TEST) return config;
   const { selfTestChannel = config.slack.channel, ...slack } = config.slack;
   return {
     version: config.version,

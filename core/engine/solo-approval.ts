@@ -1,6 +1,6 @@
 import type { ApprovalConfig } from '../base/config/schema.ts';
 import { KIND_TRAITS } from '../base/kinds.ts';
-import { getTypedConfirmation, type TypedConfirmation, targetRegionConfirmation } from '../plan/approval.ts';
+import { buildTargetRegionConfirmation, getTypedConfirmation, type TypedConfirmation } from '../plan/approval.ts';
 import { getRunModeRules } from '../plan/live-drill.ts';
 import { addSeconds } from '../plan/loss.ts';
 import type { Plan } from '../plan/plan.ts';
@@ -49,7 +49,7 @@ export function haveAllPagesFailed(operations: readonly Pick<Operation, 'rounds'
  * person checks the plan.
  */
 export const getRequiredConfirmation = (choice: string, plan: Plan): TypedConfirmation | undefined =>
-  getTypedConfirmation(plan) ?? (choice === 'approve-alone' ? targetRegionConfirmation(plan) : undefined);
+  getTypedConfirmation(plan) ?? (choice === 'approve-alone' ? buildTargetRegionConfirmation(plan) : undefined);
 
 /** Returns the vote by which one person decided a round alone, or undefined if there is none. */
 export function findSoloVote(round: ApprovalRound | undefined): Vote | undefined {

@@ -4,9 +4,9 @@ import { type StoredEvent, upgradeFromVersion2 } from './version-2.ts';
 
 /** The event of a stored text, in the form of today's version. Throws where the text is no JSON. */
 export function parseStoredEvent(body: string): LedgerEvent {
-  const stored = JSON.parse(body) as StoredEvent;
+  const storedEvent = JSON.parse(body) as StoredEvent;
   // Version 4 only adds events and optional fields to version 3.
-  return stored.v < 3 ? upgradeFromVersion2(stored) : (stored as unknown as LedgerEvent);
+  return storedEvent.v < 3 ? upgradeFromVersion2(storedEvent) : (storedEvent as unknown as LedgerEvent);
 }
 
 export interface ChainFault {
@@ -30,8 +30,8 @@ export function findChainFault(records: readonly LedgerRecord[]): ChainFault | u
 }
 
 export function describeChainFault(records: readonly LedgerRecord[]): string | undefined {
-  const found = findChainFault(records);
-  return found && `${found.stream}: event ${found.seq} ${CHAIN_FAULT_TEXTS[found.fault]}`;
+  const chainFault = findChainFault(records);
+  return chainFault && `${chainFault.stream}: event ${chainFault.seq} ${CHAIN_FAULT_TEXTS[chainFault.fault]}`;
 }
 
 const CHAIN_FAULT_TEXTS = {

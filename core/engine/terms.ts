@@ -3,7 +3,7 @@ import type { ApplicationConfig, ApprovalConfig, Config } from '../base/config/s
 import type { OperationKind } from '../base/kinds.ts';
 import { KIND_TRAITS } from '../base/kinds.ts';
 import { getDatabaseRules } from '../data/kinds.ts';
-import { listNeighbours, type Neighbour } from '../plan/neighbours.ts';
+import { listResourceNeighbours, type ResourceNeighbour } from '../plan/neighbours.ts';
 
 /**
  * The part of the configuration that an operation was drafted with, and that people approve with the plan: where its
@@ -19,7 +19,7 @@ export interface Terms {
   /** With their accounts. An account that an approver gets later does not count here. */
   readonly approvers: readonly Approver[];
   /** Other applications that use the same resources. Left out if there are none. */
-  readonly neighbours?: readonly Neighbour[];
+  readonly neighbours?: readonly ResourceNeighbour[];
 }
 
 interface Approver {
@@ -46,7 +46,7 @@ export function createTerms(config: Config, kind: OperationKind, application: st
   const approvers = Object.entries(config.people).flatMap(([id, { approver, slack, aws }]) =>
     approver ? [{ id, slack, ...(aws === undefined ? {} : { aws }) }] : [],
   );
-  const neighbours = listNeighbours(config, application);
+  const neighbours = listResourceNeighbours(config, application);
   const canDelete =
     KIND_TRAITS[kind].mayDeleteStaleDatabase && app !== undefined && getDatabaseRules(app).recreate !== null;
   return {

@@ -59,10 +59,13 @@ export function planRollback(operation: Operation, app: ApplicationConfig): read
 /**
  * Returns what to restore at home once its fence is lifted: every change since home was last in its normal state. An
  * operation that adopts a begun move finds home stopped already, so the oldest change has the original state.
- * `newestFirst` begins with the operation whose fence was lifted. Pure.
+ * `operationsNewestFirst` begins with the operation whose fence was lifted. Pure.
  */
-export function planHomeRestore(newestFirst: readonly Operation[], app: ApplicationConfig): readonly DesiredSetting[] {
-  const [liftedOperation, ...olderOperations] = newestFirst;
+export function planHomeRestore(
+  operationsNewestFirst: readonly Operation[],
+  app: ApplicationConfig,
+): readonly DesiredSetting[] {
+  const [liftedOperation, ...olderOperations] = operationsNewestFirst;
   if (liftedOperation === undefined) return [];
   const lastNormalIndex = olderOperations.findIndex(isHomeBackToNormal);
   const operationsSinceNormal = [
@@ -100,21 +103,23 @@ function toOriginalSettings(
   app: ApplicationConfig,
   { plan }: Operation,
 ): readonly DesiredSetting[] {
-  const byResource = new Map<string, RestoreTarget>();
+  const targetsByResource = new Map<string, RestoreTarget>();
   for (const { step, change } of changes.toSorted(compareByTime)) {
     if (change === undefined) continue;
     const key = getResourceKey(change);
-    const earlierTarget = byResource.get(key);
+    const earlierTarget = targetsByResource.get(key);
     const restoreTarget =
       step === 'early-traffic'
         ? toTrafficTarget(change)
         : (findRestoreTarget(change, app) ?? findListenerPageTarget(change));
     if (earlierTarget !== undefined)
-      byResource.set(key, { ...earlierTarget, change: fillMissingValues(earlierTarget.change, change) });
-    else if (restoreTarget !== undefined) byResource.set(key, restoreTarget);
+      targetsByResource.set(key, { ...earlierTarget, change: fillMissingValues(earlierTarget.change, change) });
+    else if (restoreTarget !== undefined) targetsByResource.set(key, restoreTarget);
   }
   // The last change is restored first: users move home, then the standby stops, then home starts.
-  return [...byResource.values()].toReversed().map((target) => ({ ...target, role: getSettingRole(target, plan.to) }));
+  return [...targetsByResource.values()]
+    .toReversed()
+    .map((target) => ({ ...target, role: getSettingRole(target, plan.to) }));
 }
 
 function getSettingRole(target: RestoreTarget, to: string): DesiredSetting['role'] {
@@ -131,10 +136,10 @@ const toTrafficTarget = (change: Change): RestoreTarget => ({ kind: 'traffic', s
 /**
  * If the oldest change lacks a value because scaling did not answer, the first later change that has it fills the gap.
  */
-export function fillMissingValues(oldest: Change, { before }: Change): Change {
-  if (!isObject(oldest.before) || !isObject(before)) return oldest;
-  const definedEntries = Object.entries(oldest.before).filter(([, value]) => value !== undefined);
-  return { ...oldest, before: { ...before, ...Object.fromEntries(definedEntries) } };
+export function fillMissingValues(oldestChange: Change, { before }: Change): Change {
+  if (!isObject(oldestChange.before) || !isObject(before)) return oldestChange;
+  const definedEntries = Object.entries(oldestChange.before).filter(([, value]) => value !== undefined);
+  return { ...oldestChange, before: { ...before, ...Object.fromEntries(definedEntries) } };
 }
 
 const isObject = (value: unknown): value is object => typeof value === 'object' && value !== null;

@@ -1,6 +1,6 @@
 import { compareByTime } from '../base/order.ts';
 import { needsWritesStopped } from '../data/kinds.ts';
-import { isServedByWorkers } from '../plan/capacity-calls.ts';
+import { isServedOnlyByWorkers } from '../plan/capacity-calls.ts';
 import type { UsersObserved } from '../plan/users.ts';
 import type { Operation } from './operation.ts';
 import { getApprovedApp } from './terms.ts';
@@ -19,7 +19,7 @@ export function listUserImpactTimes(operation: Operation): readonly string[] {
   const { steps, plan } = operation;
   const app = getApprovedApp(operation);
   // A fence stops the workers of a planned move, too: users notice if only workers serve them.
-  const stopsUsers = plan.forced || needsWritesStopped(plan) || (app !== undefined && isServedByWorkers(app));
+  const stopsUsers = plan.forced || needsWritesStopped(plan) || (app !== undefined && isServedOnlyByWorkers(app));
   const callTimes = (['early-traffic', 'promote-database', 'stop-writes', 'switch-traffic'] as const).map(
     (step) => steps.get(step)?.acts.find(({ act }) => act.kind !== 'create-instance')?.at,
   );

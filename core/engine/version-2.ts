@@ -11,9 +11,9 @@ export interface StoredEvent {
   readonly v: number;
   readonly type: string;
   readonly prev: string;
-  readonly data: Data;
+  readonly data: UntypedFields;
 }
-type Data = Readonly<Record<string, unknown>>;
+type UntypedFields = Readonly<Record<string, unknown>>;
 
 /**
  * Events of version 2 and before tell in English what was done. Returns what today's version would have written, so that an
@@ -21,10 +21,10 @@ type Data = Readonly<Record<string, unknown>>;
  */
 export function upgradeFromVersion2(event: StoredEvent): LedgerEvent {
   const data = { ...MISSING_FIELD_DEFAULTS[event.type]?.(event), ...event.data };
-  return { ...event, data: { ...data, ...UPGRADES[event.type]?.(data) } } as unknown as LedgerEvent;
+  return { ...event, data: { ...data, ...UPGRADE_BY_EVENT_TYPE[event.type]?.(data) } } as unknown as LedgerEvent;
 }
 
-const MISSING_FIELD_DEFAULTS: Readonly<Record<string, (event: StoredEvent) => Data>> = {
+const MISSING_FIELD_DEFAULTS: Readonly<Record<string, (event: StoredEvent) => UntypedFields>> = {
   'operation-drafted': () => ({ terms: { rule: FALLBACK_APPROVAL_RULE, approvers: [] }, tool: 'unknown' }),
   'approval-asked': ({ prev }) => ({ nonce: prev }),
   'step-paused': ({ prev }) => ({ nonce: prev }),
@@ -39,7 +39,7 @@ const FALLBACK_APPROVAL_RULE = {
 } satisfies ApprovalConfig;
 
 /** The types of events that differ now. All others are unchanged. */
-const UPGRADES: Readonly<Record<string, (data: Data) => Data>> = {
+const UPGRADE_BY_EVENT_TYPE: Readonly<Record<string, (data: UntypedFields) => UntypedFields>> = {
   'step-acting': upgradeActEvent,
   'step-accepted': upgradeActEvent,
   'step-refused': upgradeActEvent,
@@ -54,21 +54,25 @@ const UPGRADES: Readonly<Record<string, (data: Data) => Data>> = {
   'operation-undone': upgradeAdjustments,
   'home-restored': upgradeAdjustments,
   'side-scaled-in': upgradeAdjustments,
-  'step-done': ({ data }) => (data === undefined ? {} : { data: upgradeStepData(data as Data) }),
-  'readiness-changed': ({ state }) => ({ state: upgradeReadiness(state as Data) }),
-  'operation-ended': ({ report }) => (report === undefined ? {} : { report: upgradeReport(report as Data) }),
+  'step-done': ({ data }) => (data === undefined ? {} : { data: upgradeStepData(data as UntypedFields) }),
+  'readiness-changed': ({ state }) => ({ state: upgradeReadiness(state as UntypedFields) }),
+  'operation-ended': ({ report }) => (report === undefined ? {} : { report: upgradeReport(report as UntypedFields) }),
 };
 
-function upgradeActEvent({ action, change }: Data): Data {
+function upgradeActEvent({ action, change }: UntypedFields): UntypedFields {
   const act = parseAct(String(action));
-  return { action: undefined, act, ...(change === undefined ? {} : { change: upgradeChange(change as Data) }) };
+  return {
+    action: undefined,
+    act,
+    ...(change === undefined ? {} : { change: upgradeChange(change as UntypedFields) }),
+  };
 }
 
 /** The first sentence that fits gives the kind, and its named groups the parameters. */
 function matchSentence<Kind extends string>(
   patterns: Readonly<Record<Kind, RegExp>>,
   sentenceText: string,
-): (Data & { readonly kind: Kind }) | undefined {
+): (UntypedFields & { readonly kind: Kind }) | undefined {
   for (const [kind, pattern] of Object.entries(patterns) as [Kind, RegExp][]) {
     const match = pattern.exec(sentenceText);
     if (match !== null) return { kind, ...match.groups };
@@ -123,7 +127,7 @@ const ACT_PATTERNS = {
 function parseAct(sentenceText: string): Act {
   const match = matchSentence(ACT_PATTERNS, sentenceText);
   if (match === undefined) return { kind: 'unknown', words: sentenceText };
-  const { service, worker, capacity, names, attempt, says, ...rest } = match as Data;
+  const { service, worker, capacity, names, attempt, says, ...rest } = match as UntypedFields;
   return {
     ...rest,
     ...(service === undefined ? {} : { service: match.kind === 'set-capacity' ? parseResource(service) : service }),
@@ -136,7 +140,7 @@ function parseAct(sentenceText: string): Act {
 }
 
 /** `min 4, desired 6, max 24, scaling suspended` */
-function parseCapacity(sentenceText: string): Data {
+function parseCapacity(sentenceText: string): UntypedFields {
   const readNumber = (name: string): number | undefined => {
     const digits = new RegExp(`${name} (\\d+)`).exec(sentenceText)?.[1];
     return digits === undefined ? undefined : Number(digits);
@@ -194,7 +198,7 @@ const NOTE_PATTERNS = {
 function parseNote(sentenceText: string): Note {
   const match = matchSentence(NOTE_PATTERNS, sentenceText);
   if (match === undefined) return { kind: 'unknown', words: sentenceText };
-  const { minutes, ...rest } = match as Data;
+  const { minutes, ...rest } = match as UntypedFields;
   return {
     ...rest,
     ...(minutes === undefined ? {} : { minutes: Number(minutes) }),
@@ -224,7 +228,7 @@ function parseResource(sentenceText: unknown): Resource {
   return { kind: kind as ResourceKind, name: name.join('') };
 }
 
-const upgradeChange = ({ resource, before, after, ...rest }: Data): Data => ({
+const upgradeChange = ({ resource, before, after, ...rest }: UntypedFields): UntypedFields => ({
   ...rest,
   resource: parseResource(resource),
   before: upgradeValue(before),
@@ -239,7 +243,7 @@ const RENAMED_VALUES: Readonly<Record<string, string>> = {
 const upgradeValue = (value: unknown): unknown =>
   typeof value === 'string' ? (RENAMED_VALUES[value] ?? value) : value;
 
-function upgradeAdjustments({ done, left }: Data): Data {
+function upgradeAdjustments({ done, left }: UntypedFields): UntypedFields {
   return {
     done: (done as readonly string[]).map(parseAdjustment),
     left: (left as readonly string[]).map(parseFailedAdjustment),
@@ -270,10 +274,13 @@ function parseFailedAdjustment(sentenceText: string): FailedAdjustment {
 }
 
 /** `checks` are a drill's checks with their results, or how often the application was checked from outside. */
-function upgradeStepData({ checks, ...data }: Data): Data {
+function upgradeStepData({ checks, ...data }: UntypedFields): UntypedFields {
   if (checks === undefined) return data;
   if (!Array.isArray(checks)) return { starting: [], unseen: [], silent: [], ...data, checks };
-  const upgradeCheck = (entry: Data): Data => ({ ...entry, result: String(entry['result']).replace(' ', '-') });
+  const upgradeCheck = (entry: UntypedFields): UntypedFields => ({
+    ...entry,
+    result: String(entry['result']).replace(' ', '-'),
+  });
   return { ...data, checks: checks.map(upgradeCheck) };
 }
 
@@ -281,10 +288,10 @@ function upgradeStepData({ checks, ...data }: Data): Data {
  * Old findings were identified by their sentences. So people are told of them once more, and are not told that they are
  * resolved.
  */
-function upgradeReadiness({ findings, ...state }: Data): Data {
+function upgradeReadiness({ findings, ...state }: UntypedFields): UntypedFields {
   return {
     ...state,
-    findings: (findings as readonly Data[]).map((entry) => ({ ...entry, id: entry['what'] })),
+    findings: (findings as readonly UntypedFields[]).map((entry) => ({ ...entry, id: entry['what'] })),
     told: [],
   };
 }
@@ -297,12 +304,12 @@ const isToDo = (note: string): boolean =>
   matchSentence(NOTE_PATTERNS, note) === undefined && !/^\S+ may wake up with its tasks /.test(note);
 
 /** Without `outage`, the recovery time was counted from the plan on, so it does not measure the outage for users. */
-const upgradeReport = ({ drift, outage, ...report }: Data): Data => ({
+const upgradeReport = ({ drift, outage, ...report }: UntypedFields): UntypedFields => ({
   ...report,
   toDo: ((report['notes'] ?? []) as readonly string[]).filter(isToDo),
   ...(outage === undefined ? { outage: null, rto_s: null } : { outage }),
   ...(String(report['rpoHow']).startsWith('not bounded') ? { isUnbounded: true } : {}),
-  drift: (drift as readonly Data[]).map(({ resource, now, ...row }) => {
+  drift: (drift as readonly UntypedFields[]).map(({ resource, now, ...row }) => {
     const [, resourceText = '', region = ''] = /^(.*) \((\S+)\)$/.exec(String(resource)) ?? [];
     return { ...row, resource: parseResource(resourceText), region, now: String(now ?? 'not seen').replace(' ', '-') };
   }),

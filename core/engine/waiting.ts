@@ -57,14 +57,14 @@ export function getPausedPollInterval_s(paused_s: number): number {
 }
 
 /** The least time from the beginning of one call of a step to the next, in seconds. */
-export const minInvocationInterval_s = ({ age_s, retries }: AgeAndRetries): number =>
+export const getMinInvocationInterval_s = ({ age_s, retries }: AgeAndRetries): number =>
   Math.max(pickByAge(age_s, [1, 60, 300, 600, 900]), retries <= 5 ? 1 : retries <= 20 ? 20 : 60);
 
 /**
  * Returns the seconds until Muster calls a step again whose function failed more often than Step Functions retries it.
  * Such a call costs more than twice as much of the history.
  */
-export const crashBackoff_s = ({ age_s }: AgeAndRetries): number => pickByAge(age_s, [60, 240, 600, 1_200, 1_800]);
+export const getCrashBackoff_s = ({ age_s }: AgeAndRetries): number => pickByAge(age_s, [60, 240, 600, 1_200, 1_800]);
 
 /**
  * Returns a wait in seconds if several steps are open. They share the execution's history, so with more than two, each
@@ -111,4 +111,4 @@ export function getLastDecisionTime(operation: Operation, state: StepState | und
 }
 
 /** A call without an answer may have had its effect. RDS shows that effect within this many seconds. */
-export const EFFECT_VISIBLE_S = 30;
+export const CALL_EFFECT_VISIBLE_WITHIN_S = 30;

@@ -9,7 +9,11 @@ export const needsLease = (spec: FunctionSpec, { deployment }: Pick<Config, 'dep
   !deployment.reserveConcurrency && spec.reservedConcurrency === 1;
 
 /** Returns the function as `deployment.reserveConcurrency` has it deployed. */
-export function applyConcurrency(spec: FunctionSpec, config: Pick<Config, 'deployment'>, prefix: string): FunctionSpec {
+export function applyConcurrencySetting(
+  spec: FunctionSpec,
+  config: Pick<Config, 'deployment'>,
+  prefix: string,
+): FunctionSpec {
   if (config.deployment.reserveConcurrency) return spec;
   const { reservedConcurrency: _reserved, ...unreservedSpec } = spec;
   if (!needsLease(spec, config)) return unreservedSpec;

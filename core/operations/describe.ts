@@ -35,8 +35,12 @@ export function describeSteps(
     const step = withOwnStepTitle(definition, plan, app);
     const description = step.describe(plan, app);
     const obstacles = description.applies ? facts.map((planFacts) => step.findObstacle?.(plan, app, planFacts)) : [];
-    const [why] = obstacles;
-    return { step, description: why === undefined || obstacles.includes(undefined) ? description : notApplicable(why) };
+    const [firstObstacle] = obstacles;
+    return {
+      step,
+      description:
+        firstObstacle === undefined || obstacles.includes(undefined) ? description : notApplicable(firstObstacle),
+    };
   });
 }
 

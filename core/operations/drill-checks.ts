@@ -1,4 +1,4 @@
-import { formatChecks, type StepCheck } from '../base/check-results.ts';
+import { formatStepChecks, type StepCheck } from '../base/check-results.ts';
 import { KIND_TRAITS } from '../base/kinds.ts';
 import type { StepState } from '../engine/folds/steps.ts';
 import { formatAct } from '../engine/format/acts.ts';
@@ -45,7 +45,7 @@ export function getDrillOutcome(operation: Operation): {
   const verdict = evaluateDrill(checks);
   return {
     outcome: verdict === 'passed' ? 'succeeded' : 'failed',
-    why: `The rehearsal ${VERDICT_TEXTS[verdict]}. ${formatChecks(checks, 'brief')}`,
+    why: `The rehearsal ${VERDICT_TEXTS[verdict]}. ${formatStepChecks(checks, 'brief')}`,
   };
 }
 

@@ -13,7 +13,7 @@ import { parallel, step } from './flow.ts';
  * The rehearsal. It checks whether the standby could take over now, while users stay where they are. A live drill is a
  * promote or a failback, and not of this kind.
  */
-export const drill = defineOperation({
+export const drillOperation = defineOperation({
   kind: 'drill',
   comment: 'Looks whether the standby could take over, and moves nothing. Compiled from core/operations/drill.ts.',
   // Longer than the limits of its steps, plus a clean-up that is retried.

@@ -24,7 +24,7 @@ import { defineOperation } from './definition.ts';
 import { approval, parallel, step } from './flow.ts';
 
 /** Moves an application back to its home region. Its second half is a planned promote with the sides exchanged. */
-export const failback = defineOperation({
+export const failbackOperation = defineOperation({
   kind: 'failback',
   comment: 'Moves an application back to its home region. Compiled from core/operations/failback.ts.',
   // A day until home is in step, one for its database to be kept, deleted and made again, one of people who sleep or decide.

@@ -29,7 +29,7 @@ export function approval<Request extends string, Read extends string>(
 }
 
 /** Best effort: whatever comes of it, the flow goes on. */
-export function warm<Id extends string>(...steps: readonly StepDefinition<Id>[]): FlowNode<Id> {
+export function warmUpLambdas<Id extends string>(...steps: readonly StepDefinition<Id>[]): FlowNode<Id> {
   return { kind: 'warm', steps };
 }
 

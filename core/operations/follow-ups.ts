@@ -3,7 +3,7 @@ import { getMoveRules } from '../data/kinds.ts';
 import { findFenceHolder, findIntentHolder } from '../engine/intent.ts';
 import type { LedgerEvent } from '../engine/ledger.ts';
 import type { Operation } from '../engine/operation.ts';
-import type { Rescue } from '../engine/report.ts';
+import type { RescueSnapshot } from '../engine/report.ts';
 import { lacksConfirmedFence } from '../steps/fence/verdict.ts';
 import { hasNoStandby } from '../steps/report/failback-summary.ts';
 import { findRescueSnapshot } from '../steps/report/rescue.ts';
@@ -15,12 +15,12 @@ const FOLLOW_UP_KINDS = ['fence', 'code', 'snapshot', 'pin', 'standby'] as const
 
 /** `operation` is the move that left it, and `region` the one that this move left. */
 export type FollowUp =
-  | (Pick<Rescue, 'operation' | 'region'> & {
+  | (Pick<RescueSnapshot, 'operation' | 'region'> & {
       readonly kind: Exclude<(typeof FOLLOW_UP_KINDS)[number], 'snapshot'>;
       /** What people run to end it. Left out if a command of Muster does. */
       readonly commands?: readonly string[];
     })
-  | (Rescue & { readonly kind: 'snapshot' });
+  | (RescueSnapshot & { readonly kind: 'snapshot' });
 
 declare module '../engine/ledger.ts' {
   interface EventData {
@@ -39,7 +39,7 @@ export function listFollowUps(
 ): readonly FollowUp[] {
   const endedOperations = newestFirst.filter((operation) => operation.ended !== undefined);
   const [intentHolder, fenceHolder] = [findIntentHolder(endedOperations), findFenceHolder(newestFirst)];
-  const entryIfOpen = (
+  const listFollowUpIfOpen = (
     kind: Exclude<FollowUp['kind'], 'snapshot'>,
     operation: Operation | undefined,
     isOpen: (operation: Operation) => boolean,
@@ -49,15 +49,15 @@ export function listFollowUps(
       : [];
   const standbyCommands = intentHolder === undefined ? [] : getMoveRules(intentHolder.plan).standbyCommands;
   const followUps: readonly FollowUp[] = [
-    ...entryIfOpen('fence', fenceHolder, lacksConfirmedFence),
-    ...entryIfOpen('code', intentHolder, isInfrastructureCodeOutdated),
+    ...listFollowUpIfOpen('fence', fenceHolder, lacksConfirmedFence),
+    ...listFollowUpIfOpen('code', intentHolder, isInfrastructureCodeOutdated),
     ...listSnapshotFollowUps(endedOperations),
-    ...entryIfOpen(
+    ...listFollowUpIfOpen(
       'pin',
       intentHolder,
       (operation) => getTrafficMove(operation.plan)?.needsPin === true && lacksConfirmedPin(operation),
     ),
-    ...entryIfOpen('standby', intentHolder, hasNoStandby).map((entry) => ({
+    ...listFollowUpIfOpen('standby', intentHolder, hasNoStandby).map((entry) => ({
       ...entry,
       ...(standbyCommands.length > 0 && { commands: standbyCommands }),
     })),
@@ -70,17 +70,18 @@ export function listFollowUps(
 
 /** The code describes the application at home. A failback checks that it does so again, unless people skip that. */
 const isInfrastructureCodeOutdated = ({ home, plan, steps }: Operation): boolean =>
-  KIND_TRAITS[plan.kind].moves.to === 'standby'
+  KIND_TRAITS[plan.kind].sides.to === 'standby'
     ? home.fenceLifted?.restores !== true
     : ['skipped', 'unconfirmed'].includes(steps.get('restore-infrastructure-code')?.outcome ?? '');
 
 /** A failback's report carries the entry of the promote before it, which may be many operations ago by then. */
 function listSnapshotFollowUps(newestFirst: readonly Operation[]): readonly FollowUp[] {
-  const carriedRescues = newestFirst.flatMap(({ ended }) => ended?.report?.rescue ?? []);
-  const recentRescues = newestFirst.flatMap(
+  const snapshotsInReports = newestFirst.flatMap(({ ended }) => ended?.report?.rescue ?? []);
+  const recentSnapshots = newestFirst.flatMap(
     (entry) =>
-      findRescueSnapshot(entry, carriedRescues.find(({ operation }) => operation === entry.id)?.snapshot ?? null) ?? [],
+      findRescueSnapshot(entry, snapshotsInReports.find(({ operation }) => operation === entry.id)?.snapshot ?? null) ??
+      [],
   );
-  const olderRescues = carriedRescues.filter(({ operation }) => newestFirst.every(({ id }) => id !== operation));
-  return [...recentRescues, ...olderRescues].map((rescue) => ({ kind: 'snapshot', ...rescue }));
+  const olderSnapshots = snapshotsInReports.filter(({ operation }) => newestFirst.every(({ id }) => id !== operation));
+  return [...recentSnapshots, ...olderSnapshots].map((rescue) => ({ kind: 'snapshot', ...rescue }));
 }

@@ -221,7 +221,7 @@ export const FLAG_ENDPOINT_FUNCTION: FunctionSpec = {
 };
 
 /** CloudFormation calls it before the stack Stop writes records. It waits until their health check has data. */
-export const AWAIT_CHECK_FUNCTION: FunctionSpec = {
+export const AWAIT_HEALTH_CHECK_FUNCTION: FunctionSpec = {
   name: 'await-check',
   bundle: 'await-check',
   timeout_s: 900,
@@ -248,9 +248,9 @@ export const WEBHOOK_FUNCTION: FunctionSpec = {
 export const ALL_FUNCTIONS: readonly FunctionSpec[] = [
   ...MAIN_FUNCTIONS,
   FLAG_ENDPOINT_FUNCTION,
-  AWAIT_CHECK_FUNCTION,
+  AWAIT_HEALTH_CHECK_FUNCTION,
   WEBHOOK_FUNCTION,
 ];
 
 /** Every bundle, each once: several functions may run the same. */
-export const BUNDLES: readonly string[] = [...new Set(ALL_FUNCTIONS.map((spec) => spec.bundle))];
+export const LAMBDA_BUNDLES: readonly string[] = [...new Set(ALL_FUNCTIONS.map((spec) => spec.bundle))];

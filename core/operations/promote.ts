@@ -18,7 +18,7 @@ import { switchTraffic } from '../steps/switch-traffic/definition.ts';
 import { switchWorkers } from '../steps/switch-workers/definition.ts';
 import { verify } from '../steps/verify/definition.ts';
 import { defineOperation } from './definition.ts';
-import { approval, parallel, step, warm } from './flow.ts';
+import { approval, parallel, step, warmUpLambdas } from './flow.ts';
 
 /** Users wait for each cold start of these. */
 const STEPS_AFTER_WRITER_MOVE = [
@@ -32,7 +32,7 @@ const STEPS_AFTER_WRITER_MOVE = [
 ];
 
 /** Moves an application from its home region to its standby region. */
-export const promote = defineOperation({
+export const promoteOperation = defineOperation({
   kind: 'promote',
   comment: 'Moves an application out of its home region. Compiled from core/operations/promote.ts.',
   timeout_s: 24 * 60 * 60,
@@ -43,7 +43,7 @@ export const promote = defineOperation({
       [step(prewarm)],
       [approval(requestApproval, readApproval)],
       [
-        warm(
+        warmUpLambdas(
           readApproval,
           preflight,
           fence,

@@ -2,19 +2,19 @@ import { OPERATION_KINDS, type OperationKind } from '../base/kinds.ts';
 import type { StepDefinition } from '../engine/step-definition.ts';
 import type { StepId } from '../engine/steps.ts';
 import type { OperationDefinition } from './definition.ts';
-import { drill } from './drill.ts';
-import { failback } from './failback.ts';
+import { drillOperation } from './drill.ts';
+import { failbackOperation } from './failback.ts';
 import { flattenSteps } from './flow.ts';
-import { promote } from './promote.ts';
-import { selfTest } from './self-test.ts';
-import { unfence } from './unfence.ts';
+import { promoteOperation } from './promote.ts';
+import { selfTestOperation } from './self-test.ts';
+import { unfenceOperation } from './unfence.ts';
 
 export const OPERATION_DEFINITIONS = {
-  promote,
-  failback,
-  'self-test': selfTest,
-  unfence,
-  drill,
+  promote: promoteOperation,
+  failback: failbackOperation,
+  'self-test': selfTestOperation,
+  unfence: unfenceOperation,
+  drill: drillOperation,
 } as const satisfies Record<OperationKind, OperationDefinition>;
 
 /** Returns the steps of a kind in the order of its flow. The one that ends it early comes last. */

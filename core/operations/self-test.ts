@@ -10,7 +10,7 @@ import { approval, step } from './flow.ts';
  * The daily self-test. It has the steps that all operations share, and none that changes anything. Its rules are in
  * core/features/self-test/self-test.ts.
  */
-export const selfTest = defineOperation({
+export const selfTestOperation = defineOperation({
   kind: SELF_TEST,
   comment: 'Takes the way of an operation every day and changes nothing. Compiled from core/operations/self-test.ts.',
   // Longer than the time limits of its parts (core/features/self-test/self-test.ts). After that, its lock is released.

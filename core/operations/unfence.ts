@@ -10,7 +10,7 @@ import { approval, step } from './flow.ts';
  * Ends the fence that an earlier operation left, because people want to use home again. Its rules are in
  * core/plan/unfence.ts.
  */
-export const unfence = defineOperation({
+export const unfenceOperation = defineOperation({
   kind: 'unfence',
   comment: 'Ends the fence of a home region. Compiled from core/operations/unfence.ts.',
   timeout_s: 24 * 60 * 60,

@@ -2,8 +2,8 @@ import { type DatabaseObserved, findWriter } from '../aws/topology.ts';
 import { unknown } from '../base/observed.ts';
 import type { DatabasePlan } from '../data/database-plan.ts';
 import { findMember, getWriterKind, getWriterMovement } from '../data/database-state.ts';
-import { findDatabaseToDelete, getDeletion } from '../data/rebuild.ts';
-import { currentLossBound_s, type HomeResponse } from './loss.ts';
+import { findDatabaseToDelete, getDatabaseDeletion } from '../data/rebuild.ts';
+import { computeCurrentLossBound_s, type HomeResponse } from './loss.ts';
 import type { Plan, PlanFacts } from './plan.ts';
 import type { Topology } from './topology.ts';
 import { findUnfenceInvalidation, risksTwoWriters } from './two-writers.ts';
@@ -12,7 +12,7 @@ import { findUnfenceInvalidation, risksTwoWriters } from './two-writers.ts';
  * Returns whether the plan gives up data that the standby does not have yet. Then the requester and the approvers type
  * the region.
  */
-export const losesData = ({ database, forced }: Plan): boolean =>
+export const canLoseData = ({ database, forced }: Plan): boolean =>
   forced && (database.method === 'failover' || database.method === 'detach');
 
 export const CONFIRMATION_FIELDS = ['region', 'cluster'] as const;
@@ -24,31 +24,31 @@ export interface TypedConfirmation {
   readonly field: ConfirmationField;
   /** With its article, as in "Type ... exactly". */
   readonly label: string;
-  readonly name: string;
+  readonly expectedText: string;
 }
 
-export const targetRegionConfirmation = ({ to }: Pick<Plan, 'to'>): TypedConfirmation => ({
+export const buildTargetRegionConfirmation = ({ to }: Pick<Plan, 'to'>): TypedConfirmation => ({
   field: 'region',
   label: 'the target region',
-  name: to,
+  expectedText: to,
 });
 
 /** Returns what the approvers of a plan type. Undefined if the plan gives up nothing and risks nothing. */
 export function getTypedConfirmation(plan: Plan): TypedConfirmation | undefined {
-  const name = findDatabaseToDelete(plan);
-  if (name !== undefined)
+  const databaseToDelete = findDatabaseToDelete(plan);
+  if (databaseToDelete !== undefined)
     return {
       field: 'cluster',
       label: `the name of the ${plan.database.targetArn?.includes(':db:') ? 'instance' : 'cluster'} that is deleted`,
-      name,
+      expectedText: databaseToDelete,
     };
-  return losesData(plan) || plan.losing !== undefined || risksTwoWriters(plan)
-    ? targetRegionConfirmation(plan)
+  return canLoseData(plan) || plan.losing !== undefined || risksTwoWriters(plan)
+    ? buildTargetRegionConfirmation(plan)
     : undefined;
 }
 
 /** Returns whether approvers have to give a reason. They have to if the plan disconnects clients. */
-export const needsApproverReason = (plan: Plan): boolean => getDeletion(plan)?.despiteClients === true;
+export const needsApproverReason = (plan: Plan): boolean => getDatabaseDeletion(plan)?.despiteClients === true;
 
 /**
  * Returns why the approval no longer holds, or undefined if it does. It is void only if the writer or the target has
@@ -66,7 +66,7 @@ export function findApprovalInvalidation(
   if ((method !== 'failover' && method !== 'detach') || plan.maxLoss_s === null) return undefined;
   // A home that writes makes the loss grow whether or not the database can be seen.
   const lag = database?.known === true ? database.value.lag : unknown('the database was not seen');
-  const lossBound_s = currentLossBound_s(facts, { at, lag, home });
+  const lossBound_s = computeCurrentLossBound_s(facts, { at, lag, home });
   return lossBound_s.known && lossBound_s.value > plan.maxLoss_s
     ? `up to ${Math.ceil(lossBound_s.value)} s of writes may be lost now, more than the ${plan.maxLoss_s} s that was approved`
     : undefined;

@@ -11,7 +11,7 @@ export const isWorkerService = (service: ServiceConfig): boolean => 'worker' in 
 /**
  * Returns whether all services behind home's load balancer are workers. Then home serves users only after the fence.
  */
-export function isServedByWorkers({ services }: Pick<ApplicationConfig, 'services'>): boolean {
+export function isServedOnlyByWorkers({ services }: Pick<ApplicationConfig, 'services'>): boolean {
   const loadBalanced = services.filter(({ home }) => home.targetGroupArn !== undefined);
   return loadBalanced.length > 0 && loadBalanced.every(isWorkerService);
 }
@@ -24,12 +24,17 @@ export function isServedByWorkers({ services }: Pick<ApplicationConfig, 'service
  */
 export function findServiceStartStep(
   service: ServiceConfig,
-  { kind, without = [], oneRegion, database }: Pick<Plan, 'kind' | 'without' | 'oneRegion' | 'database'>,
+  {
+    kind,
+    without: excludedServices = [],
+    oneRegion: oneRegionTables,
+    database,
+  }: Pick<Plan, 'kind' | 'without' | 'oneRegion' | 'database'>,
 ): 'scale-out' | 'switch-workers' | undefined {
-  if (without.includes(service.name)) return undefined;
+  if (excludedServices.includes(service.name)) return undefined;
   // Such a database's fence waits for the scale-out.
   const fenceWaitsForScaleOut = getMoveRules({ database }).findCallObstacle !== null;
-  const waitsForFence = KIND_TRAITS[kind].fence === 'awaited' || oneRegion !== undefined || fenceWaitsForScaleOut;
+  const waitsForFence = KIND_TRAITS[kind].fence === 'awaited' || oneRegionTables !== undefined || fenceWaitsForScaleOut;
   return isWorkerService(service) && waitsForFence ? 'switch-workers' : 'scale-out';
 }
 
@@ -42,7 +47,7 @@ export const listServicesToFence = (
   app: ApplicationConfig,
 ): ApplicationConfig['services'] =>
   app.services.filter(
-    (service) => plan.forced || getDatabaseRules(app).plannedFence === 'everything' || isWorkerService(service),
+    (service) => plan.forced || getDatabaseRules(app).plannedFenceScope === 'everything' || isWorkerService(service),
   );
 
 /** Returns each call once. A plan's hash covers the order, which is that of the kinds and not that of muster.yaml. */

@@ -26,7 +26,7 @@ export function orientAppForMove(
     workers: app.workers.map(swapSides),
     ...(app.caches === undefined ? {} : { caches: app.caches.map(swapSides) }),
     database: getDatabaseRules(app).reversedConfig,
-    traffic: getTrafficRules(app.traffic).reverse(),
+    traffic: getTrafficRules(app.traffic).reverseSides(),
     // Alarms are the standby's.
     verify: { ...app.verify, alarms: [] },
   };

@@ -19,9 +19,9 @@ export function planDrill(
   /** The hash that it carries (core/engine/terms.ts). */
   termsHash?: string,
 ): PlanResult {
-  const why = findStandbyActivity(standby, topology);
-  if (why !== undefined) {
-    return err(refuse('no-standby-to-rehearse', { application: name, region: standby, why }));
+  const standbyActivity = findStandbyActivity(standby, topology);
+  if (standbyActivity !== undefined) {
+    return err(refuse('no-standby-to-rehearse', { application: name, region: standby, why: standbyActivity }));
   }
   const plan: Plan = {
     version: 1,

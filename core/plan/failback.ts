@@ -10,7 +10,7 @@ import { getTrafficRules } from '../traffic/kinds.ts';
 import { estimateDowntime } from './downtime.ts';
 import { toHomeFacts } from './home.ts';
 import { getPlannedCapacity, listLoadNotices, type PlannedLoad, planLoad, toLoadFacts } from './load.ts';
-import { getLag } from './loss.ts';
+import { getReplicationLag } from './loss.ts';
 import { listWriteStopNotices, planOneRegionTables } from './one-region.ts';
 import type { Plan, PlanFacts, PlanResult } from './plan.ts';
 import { toPlacement } from './to-placement.ts';
@@ -28,7 +28,7 @@ export function planFailback(
   /** The hash that it carries (core/engine/terms.ts). */
   termsHash?: string,
 ): PlanResult {
-  const refusal = checkFailbackObservation(name, app, topology);
+  const refusal = findFailbackRefusal(name, app, topology);
   if (refusal !== undefined) return err(refusal);
   const databaseDecision = getDatabaseRules(app).planFailback({ ...topology, application: name });
   if (!databaseDecision.ok) return databaseDecision;
@@ -56,7 +56,7 @@ export function planFailback(
 }
 
 /** Returns a refusal if home does not answer, or differs from muster.yaml. */
-function checkFailbackObservation(name: string, app: ApplicationConfig, topology: Topology): Refusal | undefined {
+function findFailbackRefusal(name: string, app: ApplicationConfig, topology: Topology): Refusal | undefined {
   const refuseUnreachable = (why: string): Refusal =>
     refuse('home-unreachable', { application: name, region: app.home, why });
   if (topology.accessError !== undefined) return refuseUnreachable(topology.accessError);
@@ -116,12 +116,16 @@ function buildFailbackFacts(
     home: toHomeFacts(topology.home),
     users: summarizeUsers(toPlacement(topology, app)),
     why: databaseDecision.why,
-    lag: getLag(topology.homeDatabase),
+    lag: getReplicationLag(topology.homeDatabase),
     expectedLoss_s: databaseDecision.loss_s ?? getLargestLoss_s(undefined, storeLosses),
     ...(storeLosses === undefined ? {} : { data: storeLosses }),
     ...toLoadFacts(load),
     writesAcross: null,
-    ...estimateDowntime(app, plan, (databaseDecision.isWriterHome ? NO_MOVE_RULES : getMoveRules(plan)).duration_s),
+    ...estimateDowntime(
+      app,
+      plan,
+      (databaseDecision.isWriterHome ? NO_MOVE_RULES : getMoveRules(plan)).durationRange_s,
+    ),
     notices: [
       ...databaseDecision.notices,
       ...warnings,

@@ -6,28 +6,35 @@ const isObject = (value: unknown): value is Readonly<Record<string, unknown>> =>
   typeof value === 'object' && value !== null;
 
 /** An unknown value, or a service of which an API left a part untold. */
-const isGap = (value: unknown): boolean =>
+const isUnknownOrPartial = (value: unknown): boolean =>
   isObject(value) && (value['known'] === false || value['unreadParts'] !== undefined);
 
-const hasGap = (value: unknown): boolean => isGap(value) || (isObject(value) && Object.values(value).some(hasGap));
+const containsUnknownValue = (value: unknown): boolean =>
+  isUnknownOrPartial(value) || (isObject(value) && Object.values(value).some(containsUnknownValue));
 
 /** Returns whether the request under the users' name got no answer. */
 export const areUsersUnanswered = ({ fronts }: Pick<Topology, 'fronts'>): boolean =>
   fronts?.users.known === true && fronts.users.value.result === 'silent';
 
 /** Returns whether any fact of an observation is unknown. It searches all fields, so a new fact needs no line here. */
-export const hasUnknownFacts = (topology: Topology): boolean => hasGap(topology) || areUsersUnanswered(topology);
+export const hasUnknownFacts = (topology: Topology): boolean =>
+  containsUnknownValue(topology) || areUsersUnanswered(topology);
 
 /** Returns `first`, with each unknown fact taken from `later`. Known facts stay, because the bound on the loss relies on them. */
 export function fillUnknownFacts(first: Topology, later: Topology): Topology {
   const { home: _, ...facts } = first;
   const database = rebaseLagAge(later.database, later.at, first.at);
   const homeDatabase = rebaseLagAge(later.homeDatabase, later.at, first.at);
-  const filled = fillGaps(facts, { ...later, database, homeDatabase }) as typeof facts;
+  const filledFacts = fillUnknownValues(facts, { ...later, database, homeDatabase }) as typeof facts;
   // These carry their own time, so the newer ones are the better ones.
-  if (later.fronts === undefined) return { ...filled, home: first.home };
+  if (later.fronts === undefined) return { ...filledFacts, home: first.home };
   // Who answers users follows from where DNS leads at that time.
-  return { ...filled, home: first.home, fronts: later.fronts, ...(later.traffic.known && { traffic: later.traffic }) };
+  return {
+    ...filledFacts,
+    home: first.home,
+    fronts: later.fronts,
+    ...(later.traffic.known && { traffic: later.traffic }),
+  };
 }
 
 /** Returns `later`, with the lag of `first` if it has none. Copied data stays copied, so an older lag is still a bound. */
@@ -38,11 +45,11 @@ export function withEarlierLag(first: Topology, later: Topology): Topology {
   return lag.known ? { ...later, database: known({ ...later.database.value, lag }) } : later;
 }
 
-function fillGaps(first: unknown, later: unknown): unknown {
-  if (!isObject(first) || !isObject(later) || !hasGap(first)) return first;
-  if (isGap(first)) return isGap(later) ? first : later;
-  if (Array.isArray(first)) return first.map((child, index) => fillGaps(child, later[index]));
-  return Object.fromEntries(Object.entries(first).map(([key, child]) => [key, fillGaps(child, later[key])]));
+function fillUnknownValues(first: unknown, later: unknown): unknown {
+  if (!isObject(first) || !isObject(later) || !containsUnknownValue(first)) return first;
+  if (isUnknownOrPartial(first)) return isUnknownOrPartial(later) ? first : later;
+  if (Array.isArray(first)) return first.map((child, index) => fillUnknownValues(child, later[index]));
+  return Object.fromEntries(Object.entries(first).map(([key, child]) => [key, fillUnknownValues(child, later[key])]));
 }
 
 /**

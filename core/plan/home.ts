@@ -13,8 +13,8 @@ export const HOME_PARTS = ['frontDoor', 'database', 'controlPlane', 'capacity'] 
 /** The application as users reach it, its database, the APIs of AWS that manage both, and what of it runs. */
 export type HomePart = (typeof HOME_PARTS)[number];
 /** `unknown` means that Muster could not tell. That is no failure. */
-export type PartVerdict = HomeVerdict | 'unknown';
-export type HomeParts = Readonly<Record<HomePart, PartVerdict>>;
+export type HomePartVerdict = HomeVerdict | 'unknown';
+export type HomePartVerdicts = Readonly<Record<HomePart, HomePartVerdict>>;
 
 /** One probe of home, made from the standby region. */
 export interface Probe {
@@ -39,7 +39,7 @@ export interface HomeSample {
 /** The verdict on home from its checks. There is always at least one. */
 export interface HomeObservation {
   readonly verdict: HomeVerdict;
-  readonly parts: HomeParts;
+  readonly parts: HomePartVerdicts;
   /** In their order; the newest last. */
   readonly samples: readonly HomeSample[];
   /** The probes of the newest check. */
@@ -61,23 +61,23 @@ const isHealthyProbe = ({ result }: Probe): boolean => result === 'ok' || result
  * it is healthy. Anything between is impaired, and a person decides. The running capacity counts only in its own part.
  */
 export function evaluateHomeProbes(probes: readonly Probe[]): HomeVerdict {
-  const relevant = probes.filter(({ part, result }) => part !== 'capacity' && result !== 'untold');
-  if (relevant.every(({ result }) => result === 'silent')) return 'lost';
-  const conclusive = relevant.filter(({ result }) => result !== 'fenced');
-  return conclusive.length > 0 && conclusive.every(isHealthyProbe) ? 'healthy' : 'impaired';
+  const relevantProbes = probes.filter(({ part, result }) => part !== 'capacity' && result !== 'untold');
+  if (relevantProbes.every(({ result }) => result === 'silent')) return 'lost';
+  const conclusiveProbes = relevantProbes.filter(({ result }) => result !== 'fenced');
+  return conclusiveProbes.length > 0 && conclusiveProbes.every(isHealthyProbe) ? 'healthy' : 'impaired';
 }
 
-export function evaluateHomePart(part: HomePart, probes: readonly Probe[]): PartVerdict {
-  const conclusive = probes.filter(
+export function evaluateHomePart(part: HomePart, probes: readonly Probe[]): HomePartVerdict {
+  const conclusiveProbes = probes.filter(
     (probe) => probe.part === part && probe.result !== 'fenced' && probe.result !== 'untold',
   );
-  if (conclusive.length === 0) return 'unknown';
-  if (conclusive.every(isHealthyProbe)) return 'healthy';
-  if (conclusive.some(isHealthyProbe)) return 'impaired';
+  if (conclusiveProbes.length === 0) return 'unknown';
+  if (conclusiveProbes.every(isHealthyProbe)) return 'healthy';
+  if (conclusiveProbes.some(isHealthyProbe)) return 'impaired';
   // An API that answers 503 to every call is as useless as a silent one. Users who get 503 do reach something.
   const isDown = ({ result }: Probe): boolean =>
     result === 'silent' || result === 'stopped' || (part === 'controlPlane' && result === 'failing');
-  return conclusive.every(isDown) ? 'lost' : 'impaired';
+  return conclusiveProbes.every(isDown) ? 'lost' : 'impaired';
 }
 
 /** Judges home by its last two checks. Only what both say counts, because one failure of 3 s is not a lost region. */
@@ -85,7 +85,7 @@ export function evaluateHomeSamples(samples: readonly HomeSample[]): HomeObserva
   const [newest, previous] = samples.toReversed();
   if (newest === undefined) throw new Error('home was not looked at');
   const recentSamples = previous === undefined ? [newest] : [previous, newest];
-  const evaluatePart = (part: HomePart): PartVerdict => {
+  const evaluatePart = (part: HomePart): HomePartVerdict => {
     const verdicts = recentSamples
       .map(({ probes }) => evaluateHomePart(part, probes))
       .filter((value) => value !== 'unknown');
@@ -110,8 +110,7 @@ function findConsensus<Verdict extends string>(verdicts: readonly Verdict[]): Ve
   return verdicts.every((value) => value === first) ? first : 'impaired';
 }
 
-/** Returns whether the last two checks agree on every part. */
-export function doSamplesAgree({ samples }: HomeObservation): boolean {
+export function doLastTwoSamplesAgree({ samples }: HomeObservation): boolean {
   const [newest, previous] = samples.toReversed();
   if (newest === undefined || previous === undefined) return false;
   return (
@@ -123,16 +122,16 @@ export function doSamplesAgree({ samples }: HomeObservation): boolean {
 /** Returns whether the verdict rests on a single check that timed out, and another check is still to come. */
 export const isHomeVerdictUnconfirmed = (home: HomeObservation): boolean =>
   home.samples.length < MAX_HOME_SAMPLES &&
-  !doSamplesAgree(home) &&
+  !doLastTwoSamplesAgree(home) &&
   home.samples.filter(({ probes }) => probes.some(({ result }) => result === 'silent')).length === 1;
 
 /** What people read in place of an unconfirmed verdict. */
 export const formatNoAnswerYet = (subject: string): string => `${subject}: no answer yet, checking again`;
 
 /** One part of home, as people read it. */
-export interface PartObservation {
+export interface HomePartObservation {
   readonly part: HomePart;
-  readonly verdict: PartVerdict;
+  readonly verdict: HomePartVerdict;
   /** What was seen, in words: `HTTP 503`, `RDS in us-east-1: silent (...)`. */
   readonly says: string;
   /** Muster or a person turns users away there on purpose. Left out if not. */
@@ -143,7 +142,7 @@ export interface PartObservation {
 
 /** The state of home behind a plan. It is shown beside the plan and never hashed. */
 export interface HomeFacts {
-  readonly parts: readonly PartObservation[];
+  readonly parts: readonly HomePartObservation[];
   /** The times of the checks, first to last. UTC, ISO 8601. */
   readonly lookedAt: readonly string[];
   /** One time-out is no verdict yet. Left out otherwise. */
@@ -179,7 +178,7 @@ const PART_NAMES = {
   capacity: 'home’s capacity',
 } as const satisfies Record<HomePart, string>;
 
-function toPartObservation(part: HomePart, { parts, samples }: HomeObservation): PartObservation {
+function toPartObservation(part: HomePart, { parts, samples }: HomeObservation): HomePartObservation {
   const verdict = parts[part];
   const isUnhealthySample = ({ probes }: HomeSample): boolean =>
     !['healthy', 'unknown'].includes(evaluateHomePart(part, probes));

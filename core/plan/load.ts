@@ -39,18 +39,20 @@ interface SourceRegion {
 }
 
 /** Returns how far a service has grown, by its samples and by the count that runs now. Pure. */
-export function findGrowth(
+export function findServiceGrowth(
   service: ServiceConfig,
-  { counts = [], share }: Partial<ServiceLoad> = {},
+  { counts: sampledCounts = [], share: growthShareInQuota }: Partial<ServiceLoad> = {},
   liveService?: Pick<ServiceObserved, 'region' | 'desired'>,
 ): ServiceGrowth | undefined {
   const { desired, max } = service.active;
-  const sampledPeak = Math.max(desired, ...counts);
+  const sampledPeak = Math.max(desired, ...sampledCounts);
   const peak = Math.max(sampledPeak, liveService?.desired ?? 0);
   if (peak === desired) return undefined;
   // The share is of the sampled growth. What grew since then has no room in a quota that is full.
   const maxAllowedCount =
-    share === undefined ? max : desired + Math.floor((Math.min(sampledPeak, max) - desired) * share + 1e-9);
+    growthShareInQuota === undefined
+      ? max
+      : desired + Math.floor((Math.min(sampledPeak, max) - desired) * growthShareInQuota + 1e-9);
   const count = Math.min(peak, maxAllowedCount);
   return {
     service: service.name,
@@ -71,22 +73,25 @@ export function planLoad(
 ): PlannedLoad {
   if (!app.followLoad || app.services.length === 0) return NO_GROWTH;
   const sampledLoads = samples?.known === true ? samples.value : [];
-  const grown = app.services.flatMap((service, index) => {
+  const grownServices = app.services.flatMap((service, index) => {
     const observed = services[index];
     // A daemon takes no count.
     const liveService = observed?.known === true && observed.value.isDaemon !== true ? observed.value : undefined;
     const { counts = [], share } = sampledLoads.find((load) => load.service === service.name) ?? {};
     // The share is of the standby's quota, and says nothing of home's.
     const load = share === undefined || region !== app.home ? { counts } : { counts, share };
-    return findGrowth(service, load, liveService && { region, desired: liveService.desired }) ?? [];
+    return findServiceGrowth(service, load, liveService && { region, desired: liveService.desired }) ?? [];
   });
-  if (samples === undefined || sampledLoads.length > 0) return { grown };
-  return { grown, lacks: samples.known ? 'no-sample' : 'ledger-silent' };
+  if (samples === undefined || sampledLoads.length > 0) return { grown: grownServices };
+  return { grown: grownServices, lacks: samples.known ? 'no-sample' : 'ledger-silent' };
 }
 
 /** The minimum follows a count that has grown. Otherwise a scaling policy would remove the tasks before users come. */
-export function getPlannedCapacity({ name, active }: ServiceConfig, { grown }: PlannedLoad): CapacityConfig {
-  const count = grown.find(({ service }) => service === name)?.count ?? 0;
+export function getPlannedCapacity(
+  { name, active }: ServiceConfig,
+  { grown: grownServices }: PlannedLoad,
+): CapacityConfig {
+  const count = grownServices.find(({ service }) => service === name)?.count ?? 0;
   return count > active.desired ? { min: count, desired: count, max: active.max } : active;
 }
 
@@ -97,7 +102,7 @@ export const toLoadFacts = (load: PlannedLoad): { readonly load?: PlannedLoad } 
 const CAP_LABELS = { 'active.max': 'active.max', quota: 'the Fargate quota' } as const;
 
 /** `web: 20 tasks, the peak of 24 hours (muster.yaml: 6)` */
-export function formatGrowth({ service, unit, configured, peak, region, count, cap }: ServiceGrowth): string {
+export function formatServiceGrowth({ service, unit, configured, peak, region, count, cap }: ServiceGrowth): string {
   const source = region === undefined ? 'the peak of 24 hours' : `the count in ${region}`;
   const why = cap === undefined ? source : `capped by ${CAP_LABELS[cap]}; ${source} is ${peak}`;
   return `${service}: ${formatCount(count, unit)}, ${why} (muster.yaml: ${configured})`;
@@ -112,27 +117,30 @@ const MISSING_SAMPLE_TEXTS = {
 const MAX_LISTED_SERVICES = 5;
 
 /** Returns what people read of the counts. Each cap is one warning, however many services it holds down. */
-export function listLoadNotices({ grown, lacks }: PlannedLoad): Record<'warnings' | 'notices', readonly string[]> {
+export function listLoadNotices({
+  grown: grownServices,
+  lacks: whyNoSamples,
+}: PlannedLoad): Record<'warnings' | 'notices', readonly string[]> {
   const warnings = (['active.max', 'quota'] as const).flatMap((cap) => {
-    const [first, ...others] = grown.filter((growth) => growth.cap === cap);
+    const [first, ...others] = grownServices.filter((growth) => growth.cap === cap);
     if (first === undefined) return [];
     const { service, count, peak, unit } = first;
     const overflowNote = others.length === 0 ? '' : `, and ${formatCount(others.length, 'more service')}`;
     return [`Capped by ${CAP_LABELS[cap]}: ${service} gets ${count} of ${formatCount(peak, unit)}${overflowNote}.`];
   });
-  const unlistedCount = grown.length - MAX_LISTED_SERVICES;
+  const unlistedCount = grownServices.length - MAX_LISTED_SERVICES;
   const notices = [
-    ...grown.slice(0, MAX_LISTED_SERVICES).map((growth) => `${formatGrowth(growth)}.`),
+    ...grownServices.slice(0, MAX_LISTED_SERVICES).map((growth) => `${formatServiceGrowth(growth)}.`),
     ...(unlistedCount > 0
       ? [`${formatCount(unlistedCount, 'more service')} grew too. The report lists all counts.`]
       : []),
-    ...(lacks === undefined ? [] : [MISSING_SAMPLE_TEXTS[lacks]]),
+    ...(whyNoSamples === undefined ? [] : [MISSING_SAMPLE_TEXTS[whyNoSamples]]),
   ];
   return { warnings, notices };
 }
 
 /** Returns the count that users wait for. In a forced move they are not served, so they do not wait for the growth. */
-export function getAwaitedTaskCount(
+export function getTaskCountToWaitFor(
   { name, active }: ServiceConfig,
   { plan, facts }: { readonly plan: { readonly forced: boolean }; readonly facts: { readonly load?: PlannedLoad } },
 ): number {

@@ -34,7 +34,7 @@ export const MAX_METRIC_AGE_S = 180;
 export const APPROVAL_ALLOWANCE_S = 300;
 
 /** Returns the replication lag, or why it is unknown. `database` is undefined if there is none. */
-export const getLag = (database: Observed<DatabaseObserved> | undefined): Observed<LagPoint> =>
+export const getReplicationLag = (database: Observed<DatabaseObserved> | undefined): Observed<LagPoint> =>
   database === undefined ? unknown('there is no database') : database.known ? database.value.lag : database;
 
 /** `2026-11-20T23:14:00.000Z`, so many seconds later. */
@@ -48,14 +48,15 @@ export function getReplicatedUntil(lag: Observed<LagPoint>, readAt: string): Obs
 }
 
 /** Returns whether home wrote after that instant although it was silent. The standby has received such a write. */
-export function hasWriteAfter(instant: string, lag: Observed<LagPoint>, readAt: string): boolean {
+export function hasReplicatedWriteAfter(instant: string, lag: Observed<LagPoint>, readAt: string): boolean {
   // A replica's 0 may only mean that nothing arrives. Any other value dates a real commit.
   if (!lag.known || lag.value.newest_ms === 0) return false;
   const { age_s, lag_ms, newest_ms = lag_ms } = lag.value;
   return addSeconds(readAt, -(age_s + newest_ms / 1000)) > instant;
 }
 
-const mayLagOutliveSource = (lag: Observed<LagPoint>): boolean => lag.known && lag.value.newest_ms !== undefined;
+const mayMetricOutliveSourceDatabase = (lag: Observed<LagPoint>): boolean =>
+  lag.known && lag.value.newest_ms !== undefined;
 
 /** Returns until when the standby has everything by a later check than the plan's, or else by the plan's own. */
 export function getLatestReplicatedUntil(
@@ -64,7 +65,7 @@ export function getLatestReplicatedUntil(
   at: string,
 ): Observed<string> {
   const replicatedUntilAtPlan = getReplicatedUntil(planObservation.lag, planObservation.observedAt);
-  return planObservation.verdict === 'lost' && mayLagOutliveSource(lag)
+  return planObservation.verdict === 'lost' && mayMetricOutliveSourceDatabase(lag)
     ? replicatedUntilAtPlan
     : pickLatestReplicatedUntil(replicatedUntilAtPlan, getReplicatedUntil(lag, at));
 }
@@ -80,13 +81,13 @@ export function pickLatestReplicatedUntil(
   }, first);
 }
 
-export const lossBound_s = (replicatedUntil: Observed<string>, wroteUntil: string): Observed<number> =>
+export const computeLossBound_s = (replicatedUntil: Observed<string>, wroteUntil: string): Observed<number> =>
   replicatedUntil.known
     ? known(Math.max(0, (Date.parse(wroteUntil) - Date.parse(replicatedUntil.value)) / 1000))
     : replicatedUntil;
 
 /** Returns the latest time at which home can write, as a plan made at `at` must assume. */
-function estimateLastWrite(verdict: HomeVerdict, lag: Observed<LagPoint>, at: string): string {
+function estimateLastWriteAt(verdict: HomeVerdict, lag: Observed<LagPoint>, at: string): string {
   if (verdict === 'lost') return addSeconds(at, PROBE_TIMEOUT_S);
   const isLagFresh = lag.known && lag.value.age_s <= MAX_METRIC_AGE_S;
   return addSeconds(at, isLagFresh ? METRIC_PERIOD_S : APPROVAL_ALLOWANCE_S);
@@ -98,7 +99,8 @@ export const estimateForcedLoss_s = (
   lag: Observed<LagPoint>,
   at: string,
   lostSince?: string,
-): Observed<number> => lossBound_s(getReplicatedUntil(lag, at), estimateLastWrite(verdict, lag, lostSince ?? at));
+): Observed<number> =>
+  computeLossBound_s(getReplicatedUntil(lag, at), estimateLastWriteAt(verdict, lag, lostSince ?? at));
 
 /** The check that a plan is based on. */
 export interface PlanObservation {
@@ -128,19 +130,19 @@ export function findHomeSilentSince(
   preflight: PreflightObservation,
 ): string | undefined {
   if (planObservation.verdict !== 'lost' || preflight.home !== 'silent') return undefined;
-  const checkEnds = [planObservation.lostSince ?? planObservation.observedAt, planObservation.observedAt].map((at) =>
-    addSeconds(at, PROBE_TIMEOUT_S),
+  const checkEndTimes = [planObservation.lostSince ?? planObservation.observedAt, planObservation.observedAt].map(
+    (at) => addSeconds(at, PROBE_TIMEOUT_S),
   );
-  return checkEnds.find((end) => !hasWriteAfter(end, preflight.lag, preflight.at));
+  return checkEndTimes.find((end) => !hasReplicatedWriteAfter(end, preflight.lag, preflight.at));
 }
 
 /** Returns what may be lost if the move is called now. The standby keeps what it had at the first check. */
-export function currentLossBound_s(
+export function computeCurrentLossBound_s(
   planObservation: PlanObservation,
   preflight: PreflightObservation,
 ): Observed<number> {
   const replicatedUntil = getLatestReplicatedUntil(planObservation, preflight.lag, preflight.at);
-  return lossBound_s(replicatedUntil, findHomeSilentSince(planObservation, preflight) ?? preflight.at);
+  return computeLossBound_s(replicatedUntil, findHomeSilentSince(planObservation, preflight) ?? preflight.at);
 }
 
 /** What is known at the end of a forced move. */
@@ -183,7 +185,7 @@ export function computeReportedLoss(move: ForcedMoveFacts): ReportedLoss {
       how: `not bounded: ${writesAcross}, so the standby may have written to ${from}’s old writer`,
     };
   }
-  const bound = lossBound_s(copiedUntil, wroteUntil);
+  const bound = computeLossBound_s(copiedUntil, wroteUntil);
   const stopEvidence =
     move.silentSince === undefined
       ? `nothing of it was seen to run in ${from} from ${formatClockTime(wroteUntil)} on`

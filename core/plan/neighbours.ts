@@ -3,7 +3,7 @@ import type { Config } from '../base/config/schema.ts';
 import { findSharedResources, type SharedResourceKind } from '../config/shared.ts';
 
 /** Another application that uses a part of AWS that this one uses. */
-export interface Neighbour {
+export interface ResourceNeighbour {
   readonly application: string;
   readonly kind: SharedResourceKind;
   /** The name of the part in `muster.yaml`. */
@@ -12,7 +12,7 @@ export interface Neighbour {
   readonly region?: string;
 }
 
-export const listNeighbours = (config: Config, application: string): readonly Neighbour[] =>
+export const listResourceNeighbours = (config: Config, application: string): readonly ResourceNeighbour[] =>
   findSharedResources(config).flatMap(({ kind, name, region, usedBy }) =>
     usedBy.some((user) => user.application === application)
       ? usedBy.flatMap((user) =>

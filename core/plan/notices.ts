@@ -16,7 +16,7 @@ interface NoticeInput {
 }
 
 /**
- * Returns the notices that change the decision. `databaseNotices` are the findings of the database's planner, and `writesAcross`
+ * Returns the notices that change the decision. `databaseNotices` are the findings of the database's planner, and `whyCrossRegionWrites`
  * is PlanFacts.writesAcross.
  */
 export const listPlanWarnings = (
@@ -24,14 +24,14 @@ export const listPlanWarnings = (
   topology: Topology,
   plan: NoticeInput,
   databaseNotices: readonly string[],
-  writesAcross: string | null,
+  whyCrossRegionWrites: string | null,
 ): readonly string[] => [
   ...listUnobservedServices(app, topology).map((service) => formatUnobservedService(service, app)),
   ...databaseNotices,
   ...listScalingNotices(plan, topology),
   ...(plan.forced ? listDaemonNotices(topology.homeServices) : []),
   ...getTrafficRules(app.traffic).listNotices(plan.from, plan.to, topology).warnings,
-  ...listUnboundedLossNotices(plan, topology, writesAcross),
+  ...listUnboundedLossNotices(plan, topology, whyCrossRegionWrites),
 ];
 
 /** Returns the notices that every plan of its kind has. */
@@ -41,12 +41,12 @@ export const listStandardNotices = ({ forced, from }: NoticeInput): readonly str
 function listUnboundedLossNotices(
   { forced, database, from }: NoticeInput,
   { home }: Topology,
-  writesAcross: string | null,
+  whyCrossRegionWrites: string | null,
 ): string[] {
   const mayLoseData = forced && (database.method === 'failover' || database.method === 'detach');
-  if (!mayLoseData || writesAcross === null || home.verdict === 'lost') return [];
+  if (!mayLoseData || whyCrossRegionWrites === null || home.verdict === 'lost') return [];
   return [
-    `Writes to the old database in ${from} during the move would be lost too. The application may make some (${writesAcross}).`,
+    `Writes to the old database in ${from} during the move would be lost too. The application may make some (${whyCrossRegionWrites}).`,
   ];
 }
 

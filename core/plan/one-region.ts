@@ -2,7 +2,7 @@ import type { ApplicationConfig } from '../base/config/schema.ts';
 import { listOneRegionTables } from '../data/stores.ts';
 
 /** Tables that only one region may write to at a time, in the plan of a planned move. Left out if there are none. */
-interface OneRegionPlan {
+interface OneRegionTablesPlan {
   readonly oneRegion?: readonly string[];
 }
 
@@ -10,9 +10,9 @@ interface OneRegionPlan {
  * Returns the part of a planned move's plan that names its tables with one writing region. It has none if muster.yaml
  * names nothing that Muster could stop.
  */
-export function planOneRegionTables(app: ApplicationConfig): OneRegionPlan {
-  const oneRegion = listOneRegionTables(app);
-  return oneRegion.length === 0 || !hasServicesOrWorkers(app) ? {} : { oneRegion };
+export function planOneRegionTables(app: ApplicationConfig): OneRegionTablesPlan {
+  const oneRegionTables = listOneRegionTables(app);
+  return oneRegionTables.length === 0 || !hasServicesOrWorkers(app) ? {} : { oneRegion: oneRegionTables };
 }
 
 export const hasServicesOrWorkers = ({ services, workers }: Pick<ApplicationConfig, 'services' | 'workers'>): boolean =>

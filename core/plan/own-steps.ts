@@ -15,7 +15,7 @@ export function findOwnStep(
 
 /** Returns the regions in which a step runs: those that take over in its operations. */
 export const listOwnStepRegions = ({ on }: OwnStepConfig, app: ApplicationConfig): readonly string[] => [
-  ...new Set(on.map((kind) => app[KIND_TRAITS[kind].moves.to])),
+  ...new Set(on.map((kind) => app[KIND_TRAITS[kind].sides.to])),
 ];
 
 /** Returns the event that the team's function gets. Teams rely on it: a changed meaning needs a new version. */

@@ -64,9 +64,9 @@ export interface Placement {
 
 /** Throws for a region that is not the application's. */
 export function getRegionPlacement({ regions }: Placement, region: string): RegionPlacement {
-  const found = regions[region];
-  if (found === undefined) throw new Error(`the application has nothing in ${region}`);
-  return found;
+  const regionPlacement = regions[region];
+  if (regionPlacement === undefined) throw new Error(`the application has nothing in ${region}`);
+  return regionPlacement;
 }
 
 const listApiObservations = ({ cluster, services, workers }: RegionPlacement): readonly Observed<unknown>[] => [
@@ -101,15 +101,15 @@ export function isRegionLost(placement: Placement, region: string): boolean {
 
 /** Returns whether the application itself answers a request that reaches the region. */
 function isServing(placement: Placement, region: string): Observed<boolean> {
-  const { frontDoor, showsPage } = getRegionPlacement(placement, region);
-  const { dns, users } = placement;
-  if (showsPage?.known === true && showsPage.value) return known(false);
+  const { frontDoor, showsPage: isListenerDiverted } = getRegionPlacement(placement, region);
+  const { dns, users: publicHealth } = placement;
+  if (isListenerDiverted?.known === true && isListenerDiverted.value) return known(false);
   // One of the two ways is enough. A CDN may serve users although Muster cannot reach the load balancer.
   const isOnlyTarget = dns.known && dns.value.length === 1 && dns.value[0] === region;
-  const answers = [frontDoor, ...(isOnlyTarget ? [users] : [])];
+  const answers = [frontDoor, ...(isOnlyTarget ? [publicHealth] : [])];
   if (answers.some((observed) => observed.known && observed.value.result === 'ok')) {
     // A page may answer 200 too.
-    return showsPage === undefined || showsPage.known ? known(true) : showsPage;
+    return isListenerDiverted === undefined || isListenerDiverted.known ? known(true) : isListenerDiverted;
   }
   if (answers.some((observed) => observed.known) || isRegionLost(placement, region)) return known(false);
   return unknown(frontDoor.known ? frontDoor.value.detail : frontDoor.why);
@@ -201,32 +201,33 @@ function canCurrentUsersWriteIn(placement: Placement, region: string): Observed<
 
 /** Returns whether users can write, wherever DNS leads them. */
 export function getUserAccess(placement: Placement): Observed<UserAccess> {
-  const { dns, users } = placement;
+  const { dns, users: publicHealth } = placement;
   if (!dns.known) return unknown(dns.why);
-  const verdicts = listUserRegions(placement).map((region) => ({
+  const writeAccessByRegion = listUserRegions(placement).map((region) => ({
     region,
     can: canCurrentUsersWriteIn(placement, region),
   }));
-  const regions = verdicts.flatMap(({ region, can }) => (can.known && can.value ? [region] : []));
-  const unknownAccess = verdicts.map(({ can }) => can).find((can) => !can.known);
+  const writableRegions = writeAccessByRegion.flatMap(({ region, can }) => (can.known && can.value ? [region] : []));
+  const unknownAccess = writeAccessByRegion.map(({ can }) => can).find((can) => !can.known);
   if (dns.value.length > 0) {
     if (unknownAccess?.known === false) return unknown(unknownAccess.why);
     return known({
-      canWrite: regions.length === 0 ? 'none' : regions.length < verdicts.length ? 'some' : 'all',
-      regions,
+      canWrite:
+        writableRegions.length === 0 ? 'none' : writableRegions.length < writeAccessByRegion.length ? 'some' : 'all',
+      regions: writableRegions,
     });
   }
-  if (!users.known) return unknown(users.why);
-  if (users.value.result !== 'ok') return known({ canWrite: 'none', regions: [] });
+  if (!publicHealth.known) return unknown(publicHealth.why);
+  if (publicHealth.value.result !== 'ok') return known({ canWrite: 'none', regions: [] });
   // Something answers users. A region that serves may be its origin, unless its own answer is of another kind.
   const servingRegions = Object.keys(placement.regions).filter((region) => {
-    const serves = isServing(placement, region);
-    return serves.known && serves.value;
+    const isRegionServing = isServing(placement, region);
+    return isRegionServing.known && isRegionServing.value;
   });
-  const possibleOrigins = regions.filter((region) => {
+  const possibleOrigins = writableRegions.filter((region) => {
     const { frontDoor } = getRegionPlacement(placement, region);
-    const signature = frontDoor.known ? frontDoor.value.signature : undefined;
-    return signature === undefined || signature === users.value.signature;
+    const headerFingerprint = frontDoor.known ? frontDoor.value.signature : undefined;
+    return headerFingerprint === undefined || headerFingerprint === publicHealth.value.signature;
   });
   if (possibleOrigins.length > 0)
     return known({ canWrite: 'all', regions: possibleOrigins.length === 1 ? possibleOrigins : [] });

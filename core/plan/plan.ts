@@ -13,15 +13,15 @@ import { estimateStoreLosses } from '../data/evaluate.ts';
 import { getDatabaseRules, getMoveRules, needsWritesStopped } from '../data/kinds.ts';
 import type { StoreLoss } from '../data/store.ts';
 import { findDeclaredStores, getLargestLoss_s } from '../data/stores.ts';
-import { getTrafficRules, needsApiIn } from '../traffic/kinds.ts';
+import { getTrafficRules, needsTrafficApiIn } from '../traffic/kinds.ts';
 import type { TrafficPlan } from '../traffic/rules.ts';
 import { estimateDowntime } from './downtime.ts';
 import { type HomeFacts, type HomeVerdict, toHomeFacts } from './home.ts';
 import { getPlannedCapacity, listLoadNotices, type PlannedLoad, planLoad, toLoadFacts } from './load.ts';
-import { estimateForcedLoss_s, getLag, hasWriteAfter } from './loss.ts';
+import { estimateForcedLoss_s, getReplicationLag, hasReplicatedWriteAfter } from './loss.ts';
 import { listPlanWarnings, listStandardNotices } from './notices.ts';
 import { listWriteStopNotices, planOneRegionTables } from './one-region.ts';
-import { areUsersInStandby, isPromoted } from './promoted.ts';
+import { areUsersInStandby, isPromoteComplete } from './promoted.ts';
 import { findReasonToStay, proposeMethodForTopology } from './proposal.ts';
 import { toPlacement } from './to-placement.ts';
 import type { Topology } from './topology.ts';
@@ -112,7 +112,7 @@ export type PlanResult = Result<PlanWithFacts, Refusal>;
 /** Returns whether the plan moves an application. The self-test and an unfence do not decide where it runs. */
 export const isMove = ({ from, to }: Pick<Plan, 'from' | 'to'>): boolean => from !== to;
 
-export const leavesHome = (plan: Plan): boolean => isMove(plan) && KIND_TRAITS[plan.kind].moves.from === 'home';
+export const leavesHome = (plan: Plan): boolean => isMove(plan) && KIND_TRAITS[plan.kind].sides.from === 'home';
 
 export const hashPlan = (plan: Plan, digest: Digest): string => digest(toCanonicalJson(plan));
 
@@ -209,7 +209,7 @@ export function planPromote(
       ...toLoadFacts(load),
       ...(homeInstance === undefined ? {} : { homeInstance }),
       writesAcross: crossRegionWriteReason,
-      ...estimateDowntime(app, plan, getMoveRules(plan).duration_s),
+      ...estimateDowntime(app, plan, getMoveRules(plan).durationRange_s),
       ...(trafficNotices.isDowntimeOpen ? { isDowntimeOpen: true } : {}),
       notices: [...warnings, ...trafficNotices.notices, ...loadNotices.notices, ...listStandardNotices(plan)],
       warnings,
@@ -231,11 +231,11 @@ function findPromoteRefusal(
     const account = app.account?.id ?? '';
     return refuse('account-closed', { account, why: topology.accessError, stack: getAccessStackName(account) });
   }
-  const why = topology.recordSets?.known
-    ? getTrafficRules(app.traffic).findFault(topology.recordSets.value)
+  const recordFault = topology.recordSets?.known
+    ? getTrafficRules(app.traffic).findMoveBlocker(topology.recordSets.value)
     : undefined;
-  if (why !== undefined) return refuse('record-not-movable', { why });
-  if (!topology.isBegun && isPromoted(app, topology))
+  if (recordFault !== undefined) return refuse('record-not-movable', { why: recordFault });
+  if (!topology.isBegun && isPromoteComplete(app, topology))
     return refuse('already-promoted', { application, region: app.standby });
   return missingServices.length > 0 && missingServices.length === app.services.length
     ? refuse('nothing-to-run', { services: missingServices.join(', '), region: app.standby })
@@ -253,7 +253,7 @@ function estimateLoss_s(
 }
 
 function getLagBeforeSilence(app: ApplicationConfig, { at, database, home, since }: Topology): Observed<LagPoint> {
-  if (database?.known !== true || home.verdict !== 'lost') return getLag(database);
+  if (database?.known !== true || home.verdict !== 'lost') return getReplicationLag(database);
   const silentFor_s = (Date.parse(at) - Date.parse(since?.homeLost ?? at)) / 1000;
   return getDatabaseRules(app).findLagBeforeSilence(database.value, silentFor_s);
 }
@@ -261,7 +261,7 @@ function getLagBeforeSilence(app: ApplicationConfig, { at, database, home, since
 /** Returns since when the watch has found home silent, unless home answers now or the standby has a later write of it. */
 function findLostSince({ at, home, since }: Topology, lag: Observed<LagPoint>): string | undefined {
   const lostAt = since?.homeLost;
-  return home.verdict === 'lost' && lostAt !== undefined && lostAt < at && !hasWriteAfter(lostAt, lag, at)
+  return home.verdict === 'lost' && lostAt !== undefined && lostAt < at && !hasReplicatedWriteAfter(lostAt, lag, at)
     ? lostAt
     : undefined;
 }
@@ -284,4 +284,4 @@ export function formatSourceDependencies(plan: Plan): string | undefined {
 }
 
 /** Returns whether the left region has Route 53's API, which moves these users. The plan's notices say what that means. */
-export const isRoute53InSourceRegion = ({ traffic, from }: Plan): boolean => needsApiIn(from, traffic);
+export const isRoute53InSourceRegion = ({ traffic, from }: Plan): boolean => needsTrafficApiIn(from, traffic);

@@ -1,11 +1,10 @@
-import { isLocationRouting, isRoutedByLocation, isTargetAtHome } from '../aws/record-sets.ts';
+import { isLocationRouting, isRoutedByLocation, isTargetInSourceRegion } from '../aws/record-sets.ts';
 import type { ApplicationConfig } from '../base/config/schema.ts';
 import { getWriterKind } from '../data/database-state.ts';
 import { getTrafficRules } from '../traffic/kinds.ts';
 import type { Topology } from './topology.ts';
 
-/** Returns whether a promote has nothing left to do. */
-export function isPromoted(app: ApplicationConfig, topology: Topology): boolean {
+export function isPromoteComplete(app: ApplicationConfig, topology: Topology): boolean {
   const hasCapacity = app.services.every((service, index) => {
     const observed = topology.standbyServices[index];
     return observed?.known === true && observed.value.running >= service.active.desired;
@@ -24,7 +23,9 @@ export function areUsersInStandby(
 ): boolean {
   if (!traffic.known || traffic.value.answer !== 'standby') return false;
   const mayOthersReachHome = recordSets?.known
-    ? recordSets.value.some(({ routing, target }) => isLocationRouting(routing) && isTargetAtHome(target, app.traffic))
+    ? recordSets.value.some(
+        ({ routing, target }) => isLocationRouting(routing) && isTargetInSourceRegion(target, app.traffic),
+      )
     : isRoutedByLocation(app.traffic);
   return !mayOthersReachHome || isBegun === true || intendedRegion === app.standby;
 }
@@ -36,11 +37,11 @@ export function areUsersInStandby(
  */
 function mayUsersReturnHome(app: ApplicationConfig, { database, flag, home, lastMove, recordSets }: Topology): boolean {
   const { standby, traffic } = app;
-  const { canFailOverWithoutMuster, routesHome } = getTrafficRules(traffic);
+  const { canFailOverWithoutMuster, isRoutedHome } = getTrafficRules(traffic);
   if (database !== undefined || !canFailOverWithoutMuster) return false;
   const isLastMoveToStandby = lastMove?.to === standby;
-  if (routesHome !== null && recordSets?.known === true) {
-    return routesHome(recordSets.value) && !(isLastMoveToStandby && lastMove.hasRecordsLeft);
+  if (isRoutedHome !== null && recordSets?.known === true) {
+    return isRoutedHome(recordSets.value) && !(isLastMoveToStandby && lastMove.hasRecordsLeft);
   }
   const isHeldInStandby = flag?.known === true ? flag.value : isLastMoveToStandby;
   return !isHeldInStandby && home.verdict !== 'healthy';

@@ -14,4 +14,4 @@ export function formatRepeatCommand(plan: Pick<Plan, 'kind' | 'application' | 'd
 
 /** Returns the command that moves an application to the region that this plan leaves. */
 export const formatReverseCommand = ({ kind, application }: Pick<Plan, 'kind' | 'application'>): string =>
-  formatRequestCommand(KIND_TRAITS[kind].moves.to === 'home' ? 'promote' : 'failback', application);
+  formatRequestCommand(KIND_TRAITS[kind].sides.to === 'home' ? 'promote' : 'failback', application);

@@ -21,9 +21,9 @@ type Service = ApplicationConfig['services'][number];
 
 /** A rehearsal plans no capacity, so it uses what a promote would want. */
 function withPlannedCapacity(service: Service, { capacity }: Plan): Service {
-  const planned = capacity.find((entry) => entry.service === service.name);
-  if (planned === undefined) return service;
-  const { service: _, ...active } = planned;
+  const plannedCapacity = capacity.find((entry) => entry.service === service.name);
+  if (plannedCapacity === undefined) return service;
+  const { service: _, ...active } = plannedCapacity;
   return { ...service, active };
 }
 

@@ -4,7 +4,7 @@ import { known, type Observed, unknown } from '../base/observed.ts';
 import {
   findWriterRegion,
   getWriterMovement,
-  isDatabaseIdle,
+  isAvailableWithoutMove,
   isStandalone,
   isUnpromotable,
 } from '../data/database-state.ts';
@@ -20,8 +20,8 @@ import {
 } from './placement.ts';
 import type { Topology } from './topology.ts';
 
-export const mapKnownValue = <T, U>(field: TimedObservation<T>, map: (value: T) => U): TimedObservation<U> =>
-  field.known ? { ...field, value: map(field.value) } : field;
+export const mapKnownValue = <T, U>(observation: TimedObservation<T>, map: (value: T) => U): TimedObservation<U> =>
+  observation.known ? { ...observation, value: map(observation.value) } : observation;
 
 /** Returns where users are sent, and what they get there. One request, `publicHealth`, does not speak for resolvers that differ. */
 export function toRouting(
@@ -57,18 +57,21 @@ export function toWriterPlacement(
 ): WriterPlacement {
   const { home, standby } = app;
   const { failover, members, standbyCluster, status } = observed;
-  const region = getWriterMovement(observed) === 'settled' ? findWriterRegion(observed, standby) : null;
+  const writerRegion = getWriterMovement(observed) === 'settled' ? findWriterRegion(observed, standby) : null;
   const hasBothMembers = [home, standby].every((entry) => members.some((member) => member.region === entry));
   const hasWriteForwarding =
     isForwarding ?? (standbyCluster.known && standbyCluster.value.writeForwarding === 'enabled');
   const hasGlobalEndpoint = getDatabaseRules(app).hasGlobalEndpoint;
-  const switchoverFrom = region === null && status === 'switching-over' ? findWriter(observed)?.region : undefined;
-  const detachFrom = region === null && isDatabaseIdle(observed) ? findWriter(observed)?.region : undefined;
-  const otherWriter = members.find((member) => member.isWriter && member.region !== region)?.region;
+  const switchoverFrom =
+    writerRegion === null && status === 'switching-over' ? findWriter(observed)?.region : undefined;
+  const detachFrom =
+    writerRegion === null && isAvailableWithoutMove(observed) ? findWriter(observed)?.region : undefined;
+  const otherWriterRegion = members.find((member) => member.isWriter && member.region !== writerRegion)?.region;
   // RDS does not name the former source of a promoted replica, which stays writable too.
-  const secondWriterRegion = region === null ? undefined : (otherWriter ?? (isStandalone(observed) ? home : undefined));
+  const secondWriterRegion =
+    writerRegion === null ? undefined : (otherWriterRegion ?? (isStandalone(observed) ? home : undefined));
   return {
-    region,
+    region: writerRegion,
     takesRemoteWrites: hasBothMembers && (hasGlobalEndpoint || hasWriteForwarding),
     ...(secondWriterRegion && { oldRegion: secondWriterRegion }),
     ...(switchoverFrom && { switchover: { from: switchoverFrom, isPending: failover?.status === 'pending' } }),

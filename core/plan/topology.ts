@@ -4,7 +4,7 @@ import type { RecordSetSummary } from '../aws/record-sets.ts';
 import type { StoreObserved } from '../aws/stores.ts';
 import type { DatabaseObserved, ScheduledActionObserved, ServiceObserved, TrafficObserved } from '../aws/topology.ts';
 import type { Observed } from '../base/observed.ts';
-import type { KnownFaults } from '../data/store.ts';
+import type { StoreCopyFaults } from '../data/store.ts';
 import type { HomeObservation } from './home.ts';
 import type { PlannedLoad } from './load.ts';
 import type { Placement, RegionPlacement } from './placement.ts';
@@ -29,7 +29,7 @@ export interface Topology {
   /** Whether the standby follows in each store (core/data/stores.ts), in their order. Absent if Muster did not read it. */
   readonly stores?: readonly Observed<StoreObserved>[];
   /** What was known of these stores earlier, from the ledger. Absent if Muster did not read it. */
-  readonly knownFaults?: readonly KnownFaults[] | undefined;
+  readonly knownFaults?: readonly StoreCopyFaults[] | undefined;
   /** Whether home follows in each store, seen from a failback. */
   readonly homeStores?: readonly Observed<StoreObserved>[];
   readonly standbyServices: readonly Observed<ServiceObserved>[];

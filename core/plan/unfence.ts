@@ -11,40 +11,40 @@ import { findTwoWriterRisk } from './two-writers.ts';
  * is the only writer. It is null, and not measurable, if two regions may write. Pure.
  */
 export function planUnfence(
-  name: string,
+  application: string,
   { home }: ApplicationConfig,
   topology: Topology,
   /** The hash that it carries (core/engine/terms.ts). */
   termsHash?: string,
 ): PlanResult {
-  const risk = findTwoWriterRisk(home, topology.database);
+  const twoWriterRisk = findTwoWriterRisk(home, topology.database);
   const plan: Plan = {
     version: 1,
     kind: 'unfence',
-    application: name,
+    application,
     from: home,
     to: home,
     database: { method: 'none' },
     forced: false,
     capacity: [],
     traffic: { strategy: 'none', record: '', target: '' },
-    maxLoss_s: risk === undefined ? 0 : null,
+    maxLoss_s: twoWriterRisk === undefined ? 0 : null,
     ...(termsHash === undefined ? {} : { terms: termsHash }),
   };
-  return ok({ plan, facts: buildUnfenceFacts(home, topology, risk) });
+  return ok({ plan, facts: buildUnfenceFacts(home, topology, twoWriterRisk) });
 }
 
-function buildUnfenceFacts(home: string, topology: Topology, risk: string | undefined): PlanFacts {
+function buildUnfenceFacts(home: string, topology: Topology, twoWriterRisk: string | undefined): PlanFacts {
   return {
     observedAt: topology.at,
     verdict: topology.home.verdict,
     home: toHomeFacts(topology.home),
     why:
-      risk === undefined
+      twoWriterRisk === undefined
         ? `No other region than ${home} can write: one approver is enough.`
-        : `TWO REGIONS MAY WRITE: ${risk}. Writes in ${home} are lost when it follows the writer again.`,
+        : `TWO REGIONS MAY WRITE: ${twoWriterRisk}. Writes in ${home} are lost when it follows the writer again.`,
     lag: unknown('nothing is moved'),
-    expectedLoss_s: risk === undefined ? known(0) : unknown(risk),
+    expectedLoss_s: twoWriterRisk === undefined ? known(0) : unknown(twoWriterRisk),
     writesAcross: null,
     expectedDowntime_s: [0, 0],
     notices: [

@@ -68,9 +68,9 @@ export const toFrontDoorProbe = (what: string, answer: Placement['users']): Prob
     : { result: 'untold', detail: answer.why }),
 });
 
-function toApiProbe(what: string, field: TimedObservation<unknown>): Probe {
-  if (field.known) return { part: 'controlPlane', what, result: 'ok', detail: 'answers' };
-  if (lacksCredentials(field)) return { part: 'controlPlane', what, result: 'untold', detail: field.why };
-  const result = field.code === 'silent' || field.code === 'throttled' ? field.code : 'failing';
-  return { part: 'controlPlane', what, result, detail: field.why };
+function toApiProbe(what: string, observation: TimedObservation<unknown>): Probe {
+  if (observation.known) return { part: 'controlPlane', what, result: 'ok', detail: 'answers' };
+  if (lacksCredentials(observation)) return { part: 'controlPlane', what, result: 'untold', detail: observation.why };
+  const result = observation.code === 'silent' || observation.code === 'throttled' ? observation.code : 'failing';
+  return { part: 'controlPlane', what, result, detail: observation.why };
 }

@@ -9,11 +9,11 @@ import { isWorkerService } from '../plan/capacity-calls.ts';
 import { getRegionPlacement, listUserRegions, type Placement } from '../plan/placement.ts';
 import { formatRequestCommand } from '../plan/requests.ts';
 import {
+  EXTERNAL_MOVE_GRACE_S,
   findExternalMove,
   type GuardFacts,
   getWriterRegion,
   isRefusedByGuard,
-  PARTIAL_MOVE_GRACE_S,
 } from '../steps/guard.ts';
 import { findInterruption } from '../steps/interruption.ts';
 import { hasRecordSetsLeadingHome } from '../steps/switch-traffic/moved.ts';
@@ -41,11 +41,11 @@ const countWorkers = ({ services, workers }: Workers): number => services.length
 /** Returns the workers that run in both regions and where to stop them, or undefined if there is nothing to stop. Pure. */
 function findDuplicateWorkers(facts: GuardFacts): (Workers & { readonly region: string }) | undefined {
   const { app, placement } = facts;
-  const inBothRegions = listActiveWorkers(placement, app.home, listActiveWorkers(placement, app.standby, app));
+  const workersInBothRegions = listActiveWorkers(placement, app.home, listActiveWorkers(placement, app.standby, app));
   const workersRegion = chooseWorkersRegion(facts);
-  if (countWorkers(inBothRegions) === 0 || (workersRegion !== app.home && workersRegion !== app.standby))
+  if (countWorkers(workersInBothRegions) === 0 || (workersRegion !== app.home && workersRegion !== app.standby))
     return undefined;
-  return { ...inBothRegions, region: workersRegion === app.home ? app.standby : app.home };
+  return { ...workersInBothRegions, region: workersRegion === app.home ? app.standby : app.home };
 }
 
 /**
@@ -73,13 +73,15 @@ const isExternalMoveComplete = (facts: GuardFacts): boolean =>
 /** Returns whether a move outside Muster is half done, and the watch has not seen it so for long. Pure. */
 export function mayExternalMoveContinue(
   facts: GuardFacts,
-  recorded: RecordedPlacement | undefined,
+  recordedPlacement: RecordedPlacement | undefined,
   now_ms: number,
 ): boolean {
-  if (recorded === undefined || findExternalMove(facts) === undefined || isExternalMoveComplete(facts)) return false;
+  if (recordedPlacement === undefined || findExternalMove(facts) === undefined || isExternalMoveComplete(facts))
+    return false;
   return (
-    now_ms - Date.parse(recorded.outage?.since ?? recorded.placement.at) < PARTIAL_MOVE_GRACE_S * 1000 ||
-    findExternalMove({ ...facts, placement: recorded.placement }) === undefined
+    now_ms - Date.parse(recordedPlacement.outage?.since ?? recordedPlacement.placement.at) <
+      EXTERNAL_MOVE_GRACE_S * 1000 ||
+    findExternalMove({ ...facts, placement: recordedPlacement.placement }) === undefined
   );
 }
 
@@ -107,15 +109,15 @@ function chooseWorkersRegion({
   return isRoutingUnsettled ? intentHolder && getIntent(intentHolder).workers : usersRegion;
 }
 
-const formatMoveCommand = (region: string, name: string, { home }: ApplicationConfig): string =>
-  formatRequestCommand(region === home ? 'failback' : 'promote', name);
+const formatMoveCommand = (region: string, application: string, { home }: ApplicationConfig): string =>
+  formatRequestCommand(region === home ? 'failback' : 'promote', application);
 
 /**
  * Returns the message about a move outside Muster, or undefined if there is none. Its command makes users follow the
  * writer. `stoppedWorkers` are the workers that Muster has just stopped. Pure.
  */
 export function describeExternalMove(
-  name: string,
+  application: string,
   facts: GuardFacts,
   stoppedWorkers?: Workers,
 ): BlockedIntent | undefined {
@@ -124,23 +126,25 @@ export function describeExternalMove(
   const writerRegion = getWriterRegion(placement);
   if (intentHolder === undefined || move === undefined || writerRegion === null) return undefined;
   const subject = isExternalMoveComplete(facts)
-    ? `${name} was`
+    ? `${application} was`
     : move.movedParts[0] === 'writer'
-      ? `The writer of ${name} was`
-      : `Users of ${name} were`;
-  const { workers: region } = getIntent(intentHolder);
-  const activeWorkers = listActiveWorkers(placement, region, app);
+      ? `The writer of ${application} was`
+      : `Users of ${application} were`;
+  const { workers: intendedWorkersRegion } = getIntent(intentHolder);
+  const activeWorkers = listActiveWorkers(placement, intendedWorkersRegion, app);
   const workersStateText =
     countWorkers(activeWorkers) <= (stoppedWorkers === undefined ? 0 : countWorkers(stoppedWorkers))
       ? 'are stopped'
       : 'still run';
   const wereWorkersStopped = intentHolder.home.fenceActs.some(
-    ({ change, runsTwice }) => runsTwice && change.region === region,
+    ({ change, runsTwice }) => runsTwice && change.region === intendedWorkersRegion,
   );
   const hasWorkers = wereWorkersStopped || countWorkers(activeWorkers) > 0;
   const workersSentence =
-    hasWorkers && (writerRegion ?? move.to) === move.to ? ` Its workers in ${region} ${workersStateText}.` : '';
-  const command = formatMoveCommand(writerRegion ?? move.to, name, app);
+    hasWorkers && (writerRegion ?? move.to) === move.to
+      ? ` Its workers in ${intendedWorkersRegion} ${workersStateText}.`
+      : '';
+  const command = formatMoveCommand(writerRegion ?? move.to, application, app);
   return { cause: 'moved', command, says: `${subject} moved to ${move.to} outside Muster.${workersSentence}` };
 }
 
@@ -163,17 +167,17 @@ export function describeGuardRefusal(
   if (refusedAdjustment === undefined || home.intentBlocked !== undefined || !('says' in refusedAdjustment.why))
     return undefined;
   const { region, why } = refusedAdjustment;
-  const names = refusedAdjustments
+  const resourceNames = refusedAdjustments
     .flatMap((adjustment) => (adjustment.region === region ? [formatResource(adjustment.resource)] : []))
     .join(', ');
   // The move has a message of its own.
   if (why.code === 'moved') return undefined;
   const isRegionInUse = why.code === 'users-there' || why.code === 'writer-there';
-  const to = isRegionInUse ? chooseDestination(region, facts) : undefined;
+  const destination = isRegionInUse ? chooseDestination(region, facts) : undefined;
   return {
     cause: 'refused',
-    command: to === undefined ? `/dr status ${application}` : formatMoveCommand(to, application, app),
-    says: `Muster does not roll back ${application} in ${region} (${names}), because ${why.says}.`,
+    command: destination === undefined ? `/dr status ${application}` : formatMoveCommand(destination, application, app),
+    says: `Muster does not roll back ${application} in ${region} (${resourceNames}), because ${why.says}.`,
   };
 }
 

@@ -1,6 +1,6 @@
 import type { ApplicationConfig } from '../base/config/schema.ts';
 import { KIND_TRAITS } from '../base/kinds.ts';
-import { findIntentHolder, isHomeNeeded, isSuccessfulMove, mayHaveMovedApplication } from '../engine/intent.ts';
+import { findIntentHolder, isHomeNeededToServe, isSuccessfulMove, mayHaveMovedApplication } from '../engine/intent.ts';
 import type { Operation } from '../engine/operation.ts';
 import { getStepData } from '../engine/step-result.ts';
 import { getApprovedAppOr } from '../engine/terms.ts';
@@ -22,12 +22,12 @@ export function findDueRollback(
     if (isSuccessfulMove(operation) || mayHaveMovedApplication(operation)) return undefined;
     const { ended, plan, undone } = operation;
     const approvedApp = getApprovedAppOr(app, operation);
-    const settings = planRollback(operation, approvedApp);
-    if (ended === undefined || settings.length === 0 || undone?.left.length === 0) continue;
+    const rollbackSettings = planRollback(operation, approvedApp);
+    if (ended === undefined || rollbackSettings.length === 0 || undone?.left.length === 0) continue;
     // Another duty cleans up rehearsals. The older state has to wait for that.
     if (KIND_TRAITS[plan.kind].changes === 'rolled-back') return undefined;
     const keepsPrewarm =
-      ended.outcome === 'expired' && undone === undefined && settings.every(({ side }) => side === 'standby');
+      ended.outcome === 'expired' && undone === undefined && rollbackSettings.every(({ side }) => side === 'standby');
     const dueAt_ms = Date.parse(ended.at) + (keepsPrewarm ? approvedApp.prewarmKept_minutes * 60_000 : 0);
     if (now_ms < dueAt_ms) return undefined;
     if (isAdjustmentDue(dueAt_ms, undone, now_ms)) return operation;
@@ -37,13 +37,15 @@ export function findDueRollback(
 
 /** Returns the operation whose fence was lifted, while home is not yet what it was. Pure. */
 export function findDueHomeRestore(newestFirst: readonly Operation[], now_ms: number): Operation | undefined {
-  const holder = findIntentHolder(newestFirst);
+  const intentHolder = findIntentHolder(newestFirst);
   // A newer move decides what runs at home.
-  const operation = newestFirst.find((candidate) => candidate.home.fenceLifted !== undefined || candidate === holder);
+  const operation = newestFirst.find(
+    (candidate) => candidate.home.fenceLifted !== undefined || candidate === intentHolder,
+  );
   const fenceLift = operation?.home.fenceLifted;
   if (operation === undefined || fenceLift?.restores !== true) return undefined;
   // People have said meanwhile how it goes on.
-  if (operation.ended === undefined && !isHomeNeeded(operation)) return undefined;
+  if (operation.ended === undefined && !isHomeNeededToServe(operation)) return undefined;
   return isAdjustmentDue(Date.parse(fenceLift.at), operation.home.restored, now_ms) ? operation : undefined;
 }
 
@@ -66,10 +68,10 @@ export function findDueScaleIn(
 }
 
 /** Returns whether a move went on without one of its workers, and no one has seen it start since. Pure. */
-export function hasUnstartedWorkers(holder: Operation, now_ms: number): boolean {
-  const { ended, home, notes, steps } = holder;
+export function hasUnstartedWorkers(intentHolder: Operation, now_ms: number): boolean {
+  const { ended, home, notes, steps } = intentHolder;
   if (ended === undefined || steps.get('switch-workers')?.outcome !== 'unconfirmed') return false;
-  if (getStepData(holder, switchWorkers)?.idle.length === 0 || home.fenceLifted?.restores === true) return false;
+  if (getStepData(intentHolder, switchWorkers)?.idle.length === 0 || home.fenceLifted?.restores === true) return false;
   return (
     !notes.some(({ note }) => note.kind === 'workers-started') &&
     isAdjustmentDue(Date.parse(ended.at), undefined, now_ms)

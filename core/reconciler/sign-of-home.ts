@@ -8,7 +8,7 @@ import { getWriterRegion } from '../steps/guard.ts';
  * the placement does not tell. A home that was never left looks like one that people have restored. Both count, because a
  * question costs little while home can serve. `isWriterDisputed`: each region names itself as the writer. Pure.
  */
-export function findSignOfReturnHome(
+export function findSignOfAppAtHome(
   operation: Operation,
   placement: Placement,
   isWriterDisputed: boolean,

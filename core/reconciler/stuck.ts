@@ -8,9 +8,9 @@ const DECISION_TIMEOUT_MINUTES = 10;
 /** Muster pages people itself about these questions (lambdas/engine/page.ts). */
 export const STEPS_THAT_PAGE = ['step:request-approval', 'step:read-approval', 'step:preflight'];
 /** The state machine asks for an approval within seconds. */
-const UNASKED_TIMEOUT_MINUTES = 5;
+const APPROVAL_ASK_TIMEOUT_MINUTES = 5;
 /** No one can answer a question that Slack does not show. */
-const UNPOSTED_TIMEOUT_MINUTES = 1;
+const SLACK_POST_TIMEOUT_MINUTES = 1;
 
 /**
  * Returns why a running operation needs attention, or undefined if it does not. Slack shows nothing that has happened
@@ -20,21 +20,21 @@ export function findStuckReason(operation: Operation, now_ms: number, unpostedSi
   if (operation.ended !== undefined || operation.request.requestedAt === undefined) return undefined;
   const minutesSince = (at: string): number => (now_ms - Date.parse(at)) / 60_000;
   const round = getCurrentRound(operation);
-  if (round === undefined && minutesSince(operation.request.requestedAt) > UNASKED_TIMEOUT_MINUTES) {
+  if (round === undefined && minutesSince(operation.request.requestedAt) > APPROVAL_ASK_TIMEOUT_MINUTES) {
     return 'no one was asked for an approval';
   }
   const decisionTimeout_minutes = getApprovalRule(operation).page_minutes[0] ?? DECISION_TIMEOUT_MINUTES;
-  const isOverdue = (at: string): boolean =>
+  const isDecisionOverdue = (at: string): boolean =>
     minutesSince(at) > decisionTimeout_minutes ||
-    (Date.parse(at) >= unpostedSince_ms && minutesSince(at) > UNPOSTED_TIMEOUT_MINUTES);
+    (Date.parse(at) >= unpostedSince_ms && minutesSince(at) > SLACK_POST_TIMEOUT_MINUTES);
   const isRoundOpen = round !== undefined && round.decision === undefined;
-  if (isRoundOpen && !STEPS_THAT_PAGE.includes(round.askedBy) && isOverdue(round.askedAt)) {
+  if (isRoundOpen && !STEPS_THAT_PAGE.includes(round.askedBy) && isDecisionOverdue(round.askedAt)) {
     return 'people were asked again, and have not decided';
   }
   // Nothing goes on until people have answered.
   const isAwaitingApproval = isRoundOpen && getDeclineEffect(operation) === 'ends';
   for (const { step, status, startedAt, resumedAt = startedAt, pause } of operation.steps.values()) {
-    if (status === 'paused' && pause !== undefined && isOverdue(pause.at)) {
+    if (status === 'paused' && pause !== undefined && isDecisionOverdue(pause.at)) {
       return `${step} is paused, and no one has decided`;
     }
     const { overdueAfter_minutes } = getStepDefinition(step);

@@ -4,7 +4,7 @@ import type { ApplicationConfig, ServiceConfig } from '../base/config/schema.ts'
 import type { Observed } from '../base/observed.ts';
 import { compareByTime } from '../base/order.ts';
 import { isSameResource } from '../base/resources.ts';
-import { isSameIgnoringSays } from '../base/same.ts';
+import { isSameIgnoringWording } from '../base/same.ts';
 import { getSide } from '../base/side.ts';
 import { getMoveRules } from '../data/kinds.ts';
 import { findIntentHolder } from '../engine/intent.ts';
@@ -44,17 +44,18 @@ export function findBake(newestFirst: readonly Operation[], app: ApplicationConf
 export function planIdleCapacity(
   operation: Operation,
   app: ApplicationConfig,
-  observed: readonly Observed<ServiceObserved>[],
+  observedServices: readonly Observed<ServiceObserved>[],
 ): readonly DesiredSetting[] {
   return app.services.flatMap((service, index): DesiredSetting[] => {
-    const entry = observed[index];
-    const nextCapacity = entry?.known
-      ? (getRestartCapacity(operation, service, entry.value) ?? planCapacityReduction(entry.value, service.idle))
+    const observedService = observedServices[index];
+    const nextCapacity = observedService?.known
+      ? (getRestartCapacity(operation, service, observedService.value) ??
+        planCapacityReduction(observedService.value, service.idle))
       : undefined;
-    if (!entry?.known || nextCapacity === undefined) return [];
+    if (!observedService?.known || nextCapacity === undefined) return [];
     const region = operation.plan.from;
     const resource = { kind: service.kind, name: service.name };
-    const change = { resource, region, before: nextCapacity, after: toCapacity(entry.value) };
+    const change = { resource, region, before: nextCapacity, after: toCapacity(observedService.value) };
     return [{ kind: 'service', role: 'idle', side: getSide(app, region), service, change }];
   });
 }
@@ -82,5 +83,5 @@ function getRestartCapacity(
     max: max === undefined ? undefined : idle.max,
     ...(observed.suspended === undefined ? {} : { suspended }),
   };
-  return isSameIgnoringSays(nextCapacity, toCapacity(observed)) ? undefined : nextCapacity;
+  return isSameIgnoringWording(nextCapacity, toCapacity(observed)) ? undefined : nextCapacity;
 }

@@ -1,5 +1,5 @@
 /** Flags of https://docs.slack.dev/reference/objects/conversation-object, and the error that a message then gets. */
-const BLOCKING_FLAGS = [
+const POST_BLOCKING_FLAGS = [
   { flag: 'is_archived', code: 'is_archived', state: 'is archived' },
   { flag: 'is_frozen', code: 'is_inactive', state: 'is frozen' },
   { flag: 'is_read_only', code: 'restricted_action_read_only_channel', state: 'is read-only' },
@@ -11,4 +11,4 @@ const BLOCKING_FLAGS = [
 export const findChannelRefusal = (
   channel: Readonly<Record<string, unknown>>,
 ): { readonly code: string; readonly state: string } | undefined =>
-  BLOCKING_FLAGS.find(({ flag }) => channel[flag] === true);
+  POST_BLOCKING_FLAGS.find(({ flag }) => channel[flag] === true);

@@ -1,5 +1,5 @@
 import { parseOperationKind } from '../base/kinds.ts';
-import { matchName, normalizeName } from '../base/name-matching.ts';
+import { matchTypedName, normalizeTypedName } from '../base/name-matching.ts';
 import { findNearestWord } from '../base/nearest.ts';
 import { type Refusal, refuse } from '../base/refusals.ts';
 import type { Result } from '../base/result.ts';
@@ -20,15 +20,17 @@ const reject = (failure: Refusal) => ({ ok: false, failure }) as const;
 
 export const parseHelpTopic: ArgumentParser<{ readonly topic: string | undefined }> = ({
   command,
-  words: [topic, extra],
+  words: [topic, extraWord],
 }) =>
-  extra === undefined ? accept({ topic: topic && normalizeName(topic) }) : reject(refuseExtraArgument(command, extra));
+  extraWord === undefined
+    ? accept({ topic: topic && normalizeTypedName(topic) })
+    : reject(refuseExtraArgument(command, extraWord));
 
 export const parseOptionalApplication: ArgumentParser<{ readonly application: string | undefined }> = (input) => {
-  const [application, extra] = input.words;
-  if (extra !== undefined) return reject(refuseExtraArgument(input.command, extra));
+  const [application, extraWord] = input.words;
+  if (extraWord !== undefined) return reject(refuseExtraArgument(input.command, extraWord));
   if (application === undefined) return accept({ application });
-  const matchedApplication = matchName(application, input.applications);
+  const matchedApplication = matchTypedName(application, input.applications);
   return matchedApplication === undefined
     ? reject(refuseUnknownApplication(application, input.applications))
     : accept({ application: matchedApplication });
@@ -39,9 +41,9 @@ export const parseOneApplication: ArgumentParser<{ readonly application: string 
   const result = parseOptionalApplication(input);
   if (!result.ok) return result;
   const { command, applications } = input;
-  const [soleApplication = '', ...others] = applications;
+  const [soleApplication = '', ...otherApplications] = applications;
   if (result.value.application !== undefined) return accept({ application: result.value.application });
-  return others.length === 0
+  return otherApplications.length === 0
     ? accept({ application: soleApplication })
     : reject(refuse('application-missing', { command, known: applications.join(', ') }));
 };
@@ -56,13 +58,13 @@ export const parseApplicationOrPage: ArgumentParser<{
   readonly details?: true;
 }> = (input) => {
   const { applications, words } = input;
-  const [first = '', ...extraWords] = words;
-  const page = normalizeName(first);
+  const [firstWord = '', ...extraWords] = words;
+  const page = normalizeTypedName(firstWord);
   if (/^\d{1,4}$/.test(page) && extraWords.length === 0) return accept({ application: undefined, page: Number(page) });
-  const pagedApplication = /^\d{1,4}$/.test(extraWords.join(' ')) ? matchName(first, applications) : undefined;
+  const pagedApplication = /^\d{1,4}$/.test(extraWords.join(' ')) ? matchTypedName(firstWord, applications) : undefined;
   if (pagedApplication !== undefined) return accept({ application: pagedApplication, page: Number(extraWords[0]) });
   const wantsDetails =
-    normalizeName(words.at(-1) ?? '') === 'details' && matchName('details', applications) === undefined;
+    normalizeTypedName(words.at(-1) ?? '') === 'details' && matchTypedName('details', applications) === undefined;
   const result = parseOptionalApplication(wantsDetails ? { ...input, words: words.slice(0, -1) } : input);
   return result.ok && wantsDetails ? accept({ ...result.value, details: true }) : result;
 };
@@ -73,12 +75,12 @@ export const parseApplicationAndPage: ArgumentParser<{
   readonly page: number;
 }> = (input) => {
   const { applications, command, words } = input;
-  const lastWord = normalizeName(words.at(-1) ?? '');
+  const lastWord = normalizeTypedName(words.at(-1) ?? '');
   const isPage = /^[1-9]\d{0,5}$/.test(lastWord);
   const result = parseOptionalApplication({ ...input, words: isPage ? words.slice(0, -1) : words });
   if (!result.ok) return result;
-  const [soleApplication, ...others] = applications;
-  const application = result.value.application ?? (others.length === 0 ? soleApplication : undefined);
+  const [soleApplication, ...otherApplications] = applications;
+  const application = result.value.application ?? (otherApplications.length === 0 ? soleApplication : undefined);
   if (application !== undefined) return accept({ application, page: isPage ? Number(lastWord) : 1 });
   return isPage
     ? reject(refuse('application-missing', { command, known: applications.join(', ') }))
@@ -90,18 +92,18 @@ export const parseApplicationAndReason: ArgumentParser<{ readonly application: s
   input,
 ) => {
   const { command, words, applications } = input;
-  const [first, ...rest] = words;
+  const [firstWord, ...rest] = words;
   const soleApplication = applications.length === 1 ? applications[0] : undefined;
-  if (first === undefined) {
+  if (firstWord === undefined) {
     return soleApplication === undefined
       ? reject(refuse('application-missing', { command, known: applications.join(', ') }))
       : accept({ application: soleApplication, reason: '' });
   }
-  const matchedApplication = matchName(first, applications);
+  const matchedApplication = matchTypedName(firstWord, applications);
   if (matchedApplication !== undefined) return accept({ application: matchedApplication, reason: rest.join(' ') });
-  return soleApplication !== undefined && rest.length > 0 && findNearestWord(first, [soleApplication]) === undefined
+  return soleApplication !== undefined && rest.length > 0 && findNearestWord(firstWord, [soleApplication]) === undefined
     ? accept({ application: soleApplication, reason: words.join(' ') })
-    : reject(refuseUnknownApplication(first, applications));
+    : reject(refuseUnknownApplication(firstWord, applications));
 };
 
 /** The default is a rehearsal, because people run it every week and it moves no users. */
@@ -113,20 +115,20 @@ export const parseDrillArguments: ArgumentParser<{
   readonly drill: (typeof DRILL_MODES)[number];
   readonly reason: string;
 }> = (input) => {
-  const [first = '', ...others] = input.words;
+  const [firstWord = '', ...otherWords] = input.words;
   const impliedWords = input.applications.length === 1 ? input.applications : [];
   const isFirstWordDrillMode =
-    matchDrillMode(first) !== undefined ||
-    (others.length === 0 && findNearestWord(normalizeName(first), DRILL_MODES) !== undefined);
-  const omitsApplication = matchName(first, input.applications) === undefined && isFirstWordDrillMode;
+    matchDrillMode(firstWord) !== undefined ||
+    (otherWords.length === 0 && findNearestWord(normalizeTypedName(firstWord), DRILL_MODES) !== undefined);
+  const omitsApplication = matchTypedName(firstWord, input.applications) === undefined && isFirstWordDrillMode;
   const parsed = parseApplicationAndReason(
-    omitsApplication ? { ...input, words: [...impliedWords, first, ...others] } : input,
+    omitsApplication ? { ...input, words: [...impliedWords, firstWord, ...otherWords] } : input,
   );
   if (!parsed.ok) return parsed;
   const { application, reason } = parsed.value;
   const [word = '', ...rest] = reason.split(' ');
   const drillMode = matchDrillMode(word);
-  const suggestion = drillMode === undefined ? findNearestWord(normalizeName(word), DRILL_MODES) : undefined;
+  const suggestion = drillMode === undefined ? findNearestWord(normalizeTypedName(word), DRILL_MODES) : undefined;
   if (suggestion !== undefined)
     return reject(
       refuse('drill-unclear', {
@@ -144,7 +146,7 @@ export const parseDrillArguments: ArgumentParser<{
 };
 
 export const matchDrillMode = (word: string): (typeof DRILL_MODES)[number] | undefined =>
-  DRILL_MODES.find((mode) => mode === normalizeName(word));
+  DRILL_MODES.find((mode) => mode === normalizeTypedName(word));
 
 /**
  * `personName` is a person's name as the caller typed it, or '' if there is none. With one application, every word belongs
@@ -154,22 +156,26 @@ export const parseApplicationAndPerson: ArgumentParser<{
   readonly application: string;
   readonly personName: string;
 }> = (input) => {
-  const [first = '', ...rest] = input.words;
-  const [soleApplication, ...others] = input.applications;
-  if (soleApplication !== undefined && others.length === 0 && matchName(first, [soleApplication]) === undefined)
+  const [firstWord = '', ...rest] = input.words;
+  const [soleApplication, ...otherApplications] = input.applications;
+  if (
+    soleApplication !== undefined &&
+    otherApplications.length === 0 &&
+    matchTypedName(firstWord, [soleApplication]) === undefined
+  )
     return accept({ application: soleApplication, personName: input.words.join(' ') });
   const result = parseApplicationAndReason(input);
   return result.ok ? accept({ application: result.value.application, personName: rest.join(' ') }) : result;
 };
 
-export const parseApplicationAndEntry: ArgumentParser<{ readonly application: string; readonly entry: string }> = (
+export const parseApplicationAndFollowUp: ArgumentParser<{ readonly application: string; readonly entry: string }> = (
   input,
 ) => {
   const result = parseApplicationAndPerson(input);
   return result.ok ? accept({ application: result.value.application, entry: result.value.personName }) : result;
 };
 
-export interface RunningTarget {
+export interface OperationAndReason {
   /** By its id. */
   readonly operation?: string;
   /** By the application that it holds. If both are left out, it is the one that runs. */
@@ -181,33 +187,36 @@ export interface RunningTarget {
  * Reads what to stop, and why. The caller need not copy an id, nor name the only application. With one application,
  * every other word belongs to the reason.
  */
-export const parseRunningTarget: ArgumentParser<RunningTarget> = (input) => {
+export const parseOperationAndReason: ArgumentParser<OperationAndReason> = (input) => {
   const { applications, words } = input;
-  const [first = '', ...rest] = words;
+  const [firstWord = '', ...rest] = words;
   const reason = rest.join(' ');
-  const namedApplication = matchName(first, applications);
+  const namedApplication = matchTypedName(firstWord, applications);
   if (namedApplication !== undefined) return accept({ running: namedApplication, reason });
-  const operation = normalizeName(first);
+  const operation = normalizeTypedName(firstWord);
   if (canBeOperationId(operation) && parseOperationKind(operation) !== undefined) return accept({ operation, reason });
-  const [soleApplication, ...others] = applications;
-  if (soleApplication !== undefined && others.length === 0)
+  const [soleApplication, ...otherApplications] = applications;
+  if (soleApplication !== undefined && otherApplications.length === 0)
     return accept({ running: soleApplication, reason: words.join(' ') });
-  return first === '' ? accept({ reason }) : reject(refuseUnknownApplication(first, applications));
+  return firstWord === '' ? accept({ reason }) : reject(refuseUnknownApplication(firstWord, applications));
 };
 
 /** An operation by its id, or the newest one of an application. With one application, the caller need not name it. */
 export const parseOperationSelector: ArgumentParser<OperationSelector> = (input) => {
   const { applications, command, words } = input;
-  const [first, extra] = words;
-  if (extra !== undefined) return reject(refuseExtraArgument(command, extra));
-  const operation = normalizeName(first ?? '');
+  const [firstWord, extraWord] = words;
+  if (extraWord !== undefined) return reject(refuseExtraArgument(command, extraWord));
+  const operation = normalizeTypedName(firstWord ?? '');
   if (canBeOperationId(operation) && parseOperationKind(operation) !== undefined) return accept({ operation });
-  const [soleApplication, ...others] = applications;
-  const newestOf = first === undefined && others.length === 0 ? soleApplication : matchName(first ?? '', applications);
+  const [soleApplication, ...otherApplications] = applications;
+  const newestOf =
+    firstWord === undefined && otherApplications.length === 0
+      ? soleApplication
+      : matchTypedName(firstWord ?? '', applications);
   if (newestOf !== undefined) return accept({ newestOf });
-  return first === undefined
+  return firstWord === undefined
     ? reject(refuse('application-missing', { command, known: applications.join(', ') }))
-    : reject(refuseUnknownApplication(first, applications));
+    : reject(refuseUnknownApplication(firstWord, applications));
 };
 
 interface OperationSelector {

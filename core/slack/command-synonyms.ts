@@ -1,4 +1,4 @@
-import { normalizeName } from '../base/name-matching.ts';
+import { normalizeTypedName } from '../base/name-matching.ts';
 import { findNearestWord } from '../base/nearest.ts';
 
 /** What other tools call a command, without spaces and hyphens. Muster names the command, and never runs it. */
@@ -18,19 +18,20 @@ const COMMAND_SYNONYMS: Readonly<Record<string, readonly string[]>> = {
   unfreeze: ['unlock'],
 };
 
-const normalizeSpelling = (text: string): string => normalizeName(text).replaceAll('-', '');
+const normalizeSpelling = (text: string): string => normalizeTypedName(text).replaceAll('-', '');
 
 /** Returns the commands that a typed name may mean, and the one or two words that make the name. */
 export function suggestCommands(
   commands: readonly string[],
-  [name = '', next]: readonly string[],
+  [name = '', nextWord]: readonly string[],
 ): { readonly typed: string; readonly suggestions: readonly string[] } {
   const commandsBySpelling = new Map<string, readonly string[]>([
     ...commands.map((command) => [normalizeSpelling(command), [command]] as const),
     ...Object.entries(COMMAND_SYNONYMS),
   ]);
-  const twoWordMatch = next === undefined ? undefined : commandsBySpelling.get(normalizeSpelling(`${name}${next}`));
-  if (twoWordMatch !== undefined) return { typed: `${name} ${next}`, suggestions: twoWordMatch };
+  const twoWordMatch =
+    nextWord === undefined ? undefined : commandsBySpelling.get(normalizeSpelling(`${name}${nextWord}`));
+  if (twoWordMatch !== undefined) return { typed: `${name} ${nextWord}`, suggestions: twoWordMatch };
   return {
     typed: name,
     suggestions:

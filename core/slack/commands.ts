@@ -1,6 +1,6 @@
 import type { OperationKind } from '../base/kinds.ts';
-import { matchName, normalizeName } from '../base/name-matching.ts';
-import type { Role } from '../base/people.ts';
+import { matchTypedName, normalizeTypedName } from '../base/name-matching.ts';
+import type { RequiredRole } from '../base/people.ts';
 import { checkReasonLength } from '../base/reason-length.ts';
 import { type Refusal, refuse } from '../base/refusals.ts';
 import type { Result } from '../base/result.ts';
@@ -9,7 +9,7 @@ import {
   type ArgumentParser,
   type CommandInput,
   matchDrillMode,
-  parseApplicationAndEntry,
+  parseApplicationAndFollowUp,
   parseApplicationAndPage,
   parseApplicationAndPerson,
   parseApplicationAndReason,
@@ -17,15 +17,15 @@ import {
   parseDrillArguments,
   parseHelpTopic,
   parseOneApplication,
+  parseOperationAndReason,
   parseOperationSelector,
   parseOptionalApplication,
-  parseRunningTarget,
   parseWatchArguments,
   sanitizeWord,
 } from './command-arguments.ts';
 import { suggestCommands } from './command-synonyms.ts';
 import { needsConfirmationModal } from './inbound.ts';
-import { checkNoDryRun, checkReason, isHelpRequest, isHelpWord } from './stray-arguments.ts';
+import { checkNoDryRun, checkReasonIsNotArgument, isHelpRequest, isHelpWord } from './stray-arguments.ts';
 
 const HELP_SECTION_TITLES = { outage: 'In an outage', quiet: 'On a quiet day' } as const;
 
@@ -38,7 +38,7 @@ export interface CommandSpec<Name extends string = string, Args extends object =
   readonly usage: string;
   /** The command's effect, for the help. Without a capital and a full stop. */
   readonly description: string;
-  readonly role: Role;
+  readonly role: RequiredRole;
   /**
    * The help explains this command in a sentence, because people need it most in an outage or on a quiet day. It only
    * names the others.
@@ -125,7 +125,7 @@ export const COMMANDS = [
     description: 'approves the open request; shows the decision first',
     role: 'approver',
     vote: 'approve',
-    parse: parseRunningTarget,
+    parse: parseOperationAndReason,
   }),
   defineCommand({
     name: 'approve-alone',
@@ -134,7 +134,7 @@ export const COMMANDS = [
       'approves a promote alone, if muster.yaml allows it and no one else has answered for long enough; pages all approvers',
     role: 'approver',
     vote: 'approve-alone',
-    parse: parseRunningTarget,
+    parse: parseOperationAndReason,
   }),
   defineCommand({
     name: 'decline',
@@ -142,7 +142,7 @@ export const COMMANDS = [
     description: 'declines the open request',
     role: 'approver',
     vote: 'decline',
-    parse: parseRunningTarget,
+    parse: parseOperationAndReason,
   }),
   defineCommand({
     name: 'retry',
@@ -150,7 +150,7 @@ export const COMMANDS = [
     description: 'tries a paused step again; shows the reason for the pause first',
     role: 'approver',
     vote: 'retry',
-    parse: parseRunningTarget,
+    parse: parseOperationAndReason,
   }),
   defineCommand({
     name: 'skip',
@@ -158,7 +158,7 @@ export const COMMANDS = [
     description: 'continues without a paused step; shows the reason for the pause first',
     role: 'approver',
     vote: 'skip',
-    parse: parseRunningTarget,
+    parse: parseOperationAndReason,
   }),
   defineCommand({
     name: 'watch',
@@ -176,7 +176,7 @@ export const COMMANDS = [
     menu: { when: 'outage', description: 'Stop a move before the point of no return.' },
     role: 'approver',
     vote: 'abort',
-    parse: parseRunningTarget,
+    parse: parseOperationAndReason,
   }),
   defineCommand({
     name: 'unfence',
@@ -242,7 +242,7 @@ export const COMMANDS = [
     description: 'takes an entry off the list of what is left to do after a move; `/dr status` names the entries',
     role: 'approver',
     changesState: true,
-    parse: parseApplicationAndEntry,
+    parse: parseApplicationAndFollowUp,
   }),
   defineCommand({
     name: 'may-deploy',
@@ -271,17 +271,17 @@ export type CommandParseResult = Result<{ readonly command: Command; readonly sp
 const splitWords = (input: string): readonly string[] => input.trim().split(/\s+/).filter(Boolean);
 
 export const findCommand = (name: string): CommandDefinition | undefined =>
-  COMMANDS.find((command) => command.name === normalizeName(name));
+  COMMANDS.find((command) => command.name === normalizeTypedName(name));
 
 export const findCommandByModal = (name: string): CommandDefinition | undefined =>
   COMMANDS.find((command) => command.dialog === name);
 
 /** Returns the kind of operation if the text after `/dr` asks for its plan and has no word that could be a name. */
 export function findKindIfApplicationOmitted(input: string): OperationKind | undefined {
-  const [name = '', first] = splitWords(input);
+  const [name = '', firstArgument] = splitWords(input);
   const spec: CommandSpec | undefined = findCommand(name);
   const omitsApplication =
-    first === undefined || (spec?.parse === parseDrillArguments && matchDrillMode(first) !== undefined);
+    firstArgument === undefined || (spec?.parse === parseDrillArguments && matchDrillMode(firstArgument) !== undefined);
   return omitsApplication ? spec?.dialog : undefined;
 }
 
@@ -299,22 +299,23 @@ export function parseCommand(text: string, applications: readonly string[], grou
   const [name = 'help', ...words] = splitWords(text);
   const spec = findCommand(isHelpWord(name) ? 'help' : name);
   if (spec === undefined) return { ok: false, failure: refuseUnknownCommand(name, words) };
-  const group = matchName(words[0] ?? '', Object.keys(groups));
+  const group = matchTypedName(words[0] ?? '', Object.keys(groups));
   const takesGroup = spec.takesGroup === true || spec.vote !== undefined;
   // With one application, its name may be left out.
   const acceptsGroupNames = group !== undefined || (takesGroup && applications.length > 1);
-  const names = acceptsGroupNames ? [...applications, ...Object.keys(groups)] : applications;
-  if (spec.role !== 'anyone' && isHelpRequest(words, names)) return parseCommand(`help ${spec.name}`, []);
+  const applicationAndGroupNames = acceptsGroupNames ? [...applications, ...Object.keys(groups)] : applications;
+  if (spec.role !== 'anyone' && isHelpRequest(words, applicationAndGroupNames))
+    return parseCommand(`help ${spec.name}`, []);
   if (group !== undefined && !takesGroup && spec.role !== 'anyone')
     return { ok: false, failure: refuse('group-not-taken', { command: spec.name, group }) };
   // `approve alone` is a command in two words, not an approval with a remark.
-  const [freeWord = ''] = words.filter((word) => matchName(word, names) === undefined);
-  if (COMMANDS.some((command) => command.name === `${spec.name}-${normalizeName(freeWord)}`))
+  const [freeWord = ''] = words.filter((word) => matchTypedName(word, applicationAndGroupNames) === undefined);
+  if (COMMANDS.some((command) => command.name === `${spec.name}-${normalizeTypedName(freeWord)}`))
     return { ok: false, failure: refuseUnknownCommand(name, [freeWord]) };
   const input = { command: spec.name, words, applications };
-  const dryRunRefusal = checkNoDryRun({ ...input, applications: names });
+  const dryRunRefusal = checkNoDryRun({ ...input, applications: applicationAndGroupNames });
   if (dryRunRefusal !== undefined) return { ok: false, failure: dryRunRefusal };
-  const parsedArguments = spec.read(words, names);
+  const parsedArguments = spec.read(words, applicationAndGroupNames);
   if (!parsedArguments.ok) return parsedArguments;
   const refusal = checkFreeText(input, spec, parsedArguments.value);
   return refusal === undefined
@@ -326,7 +327,7 @@ function checkFreeText(input: CommandInput, spec: CommandSpec, command: Command)
   if (!('reason' in command)) return undefined;
   const { reason: text } = command;
   const subject = 'application' in command ? command.application : (command.operation ?? command.running);
-  return checkReasonLength(text) ?? checkReason(input, { text, subject, actsAtOnce: !hasModal(spec) });
+  return checkReasonLength(text) ?? checkReasonIsNotArgument(input, { text, subject, actsAtOnce: !hasModal(spec) });
 }
 
 const COMMAND_NAMES = COMMANDS.map(({ name }) => name);

@@ -9,12 +9,12 @@ export type SelfTestRequest =
 
 /** `commandText` are the words after the command. `callbackId` is a dialog, with the content of its ids. */
 export function parseSelfTestRequest(
-  user: string,
+  slackUserId: string,
   request:
     | { readonly commandText: string; readonly triggerId: string }
     | { readonly callbackId: string; readonly choice: string; readonly operation: string },
 ): SelfTestRequest | undefined {
-  if (user !== SELF_TEST_USER) return undefined;
+  if (slackUserId !== SELF_TEST_USER) return undefined;
   if ('commandText' in request)
     return request.commandText === SELF_TEST ? { kind: 'start', triggerId: request.triggerId } : undefined;
   const { callbackId, choice, operation } = request;

@@ -16,17 +16,17 @@ type JsonObject = Readonly<Record<string, unknown>>;
  * differs only for people of Slack Connect, who may do nothing here. From a dialog, `team` can be the sender's too, and
  * the view names the workspace that has the app (bolt-js issue 1614).
  */
-export function parseOrigin(data: JsonObject): RequestOrigin {
+export function parseRequestOrigin(data: JsonObject): RequestOrigin {
   const userTeam = asString(asObject(data['user'])['team_id']);
   const team = asString(data['team_id']) || asString(asObject(data['team'])['id']);
   const installedTeam = asString(asObject(data['view'])['app_installed_team_id']);
   const organisation = asString(data['enterprise_id']) || asString(asObject(data['enterprise'])['id']);
   const isInOrganisation = organisation !== '';
-  const isInstalledForAll = data['is_enterprise_install'] === true || data['is_enterprise_install'] === 'true';
+  const isEnterpriseInstall = data['is_enterprise_install'] === true || data['is_enterprise_install'] === 'true';
   return {
     appId: asString(data['api_app_id']),
     team: isInOrganisation ? installedTeam || team : userTeam || team,
-    isOrganisationWide: isInOrganisation && (isInstalledForAll || team === ''),
+    isOrganisationWide: isInOrganisation && (isEnterpriseInstall || team === ''),
   };
 }
 

@@ -1,5 +1,5 @@
 import { parseOperationKind } from '../base/kinds.ts';
-import { matchName, normalizeName } from '../base/name-matching.ts';
+import { matchTypedName, normalizeTypedName } from '../base/name-matching.ts';
 import { findNearestWord } from '../base/nearest.ts';
 import { type Refusal, refuse } from '../base/refusals.ts';
 import { type CommandInput, DRILL_MODES, sanitizeWord } from './command-arguments.ts';
@@ -9,31 +9,31 @@ const FLAG_PATTERN = /^["'`“‘]?[\p{Pd}\u2212]{1,2}[A-Za-z]/u;
 const isFlag = (word: string): boolean => FLAG_PATTERN.test(word);
 
 export const isHelpWord = (word: string): boolean =>
-  /^[?？]+$/.test(word) || normalizeName(word) === 'help' || (isFlag(word) && normalizeName(word) === 'h');
+  /^[?？]+$/.test(word) || normalizeTypedName(word) === 'help' || (isFlag(word) && normalizeTypedName(word) === 'h');
 
 /**
  * Returns whether the words after a command ask for its help. `--help` does so anywhere. The others must stand alone
  * beside what the command is about, because a reason may contain them, and an application may have that name.
  */
 export function isHelpRequest(words: readonly string[], applications: readonly string[]): boolean {
-  if (words.some((word) => isFlag(word) && normalizeName(word) === 'help')) return true;
+  if (words.some((word) => isFlag(word) && normalizeTypedName(word) === 'help')) return true;
   const isSubject = (word: string): boolean =>
-    matchName(word, applications) !== undefined ||
-    parseOperationKind(normalizeName(word)) !== undefined ||
-    DRILL_MODES.some((drill) => drill === normalizeName(word));
+    matchTypedName(word, applications) !== undefined ||
+    parseOperationKind(normalizeTypedName(word)) !== undefined ||
+    DRILL_MODES.some((drill) => drill === normalizeTypedName(word));
   const nonSubjectWords = words.filter((word) => !isSubject(word));
   return nonSubjectWords.length > 0 && nonSubjectWords.every(isHelpWord);
 }
 
 /** Refuses `--dry-run` wherever it stands: the person expects that nothing happens. */
 export function checkNoDryRun({ command, words, applications }: CommandInput): Refusal | undefined {
-  const nonApplicationWords = words.filter((word) => matchName(word, applications) === undefined);
+  const nonApplicationWords = words.filter((word) => matchTypedName(word, applications) === undefined);
   const word = nonApplicationWords.find(
     (candidate) =>
-      /^dry-?run\b/.test(normalizeName(candidate)) && (isFlag(candidate) || nonApplicationWords.length === 1),
+      /^dry-?run\b/.test(normalizeTypedName(candidate)) && (isFlag(candidate) || nonApplicationWords.length === 1),
   );
   if (word === undefined) return undefined;
-  const [namedApplication] = words.flatMap((candidate) => matchName(candidate, applications) ?? []);
+  const [namedApplication] = words.flatMap((candidate) => matchTypedName(candidate, applications) ?? []);
   const application = namedApplication ?? (applications.length === 1 ? applications[0] : undefined) ?? '<application>';
   return refuse('no-dry-run', { command, word: sanitizeWord(word), application });
 }
@@ -48,23 +48,26 @@ export interface FreeText {
 }
 
 /** Returns a refusal if a reason is more likely an option or an application, or undefined if it is a reason. */
-export function checkReason(input: CommandInput, { text, subject, actsAtOnce }: FreeText): Refusal | undefined {
+export function checkReasonIsNotArgument(
+  input: CommandInput,
+  { text, subject, actsAtOnce }: FreeText,
+): Refusal | undefined {
   const { command, applications } = input;
   // `lock shop and blog`
   const words = text.replace(/^(and|[&+,]) /i, '').split(' ');
-  const [first = ''] = words;
+  const [firstWord = ''] = words;
   const refusalValues = {
     command,
     typed: subject === undefined ? command : `${command} ${subject}`,
-    word: sanitizeWord(first),
+    word: sanitizeWord(firstWord),
   };
-  if (isFlag(first)) return refuse('reason-is-flag', refusalValues);
+  if (isFlag(firstWord)) return refuse('reason-is-flag', refusalValues);
   const otherApplications = applications.filter((name) => name !== subject && !isOperationOf(subject ?? '', name));
-  const otherApplication = matchName(first, otherApplications);
+  const otherApplication = matchTypedName(firstWord, otherApplications);
   if (otherApplication !== undefined)
     return refuse('reason-is-application', { ...refusalValues, other: otherApplication });
   if (!actsAtOnce || words.length > 1) return undefined;
-  const word = normalizeName(first);
+  const word = normalizeTypedName(firstWord);
   // Also `shop-prod`, and an operation's id whose kind is mistyped.
   const suggestion =
     findNearestWord(word, applications) ?? applications.find((name) => `-${word}-`.includes(`-${name}-`));

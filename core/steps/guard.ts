@@ -65,9 +65,9 @@ export function checkGuardedChange(change: GuardedChange, facts: GuardFacts): Gu
   if (kind === 'stop-worker') return undefined;
   if (kind === 'fence') return checkFence(change.holder, region, facts);
   // Where people have taken the application, Muster may still give back what it took away.
-  const move = findExternalMove(facts);
-  if (move !== undefined && (kind === 'lower-capacity' || region !== move.to)) {
-    return refuse('moved', `the application was moved to ${move.to} outside Muster`);
+  const externalMove = findExternalMove(facts);
+  if (externalMove !== undefined && (kind === 'lower-capacity' || region !== externalMove.to)) {
+    return refuse('moved', `the application was moved to ${externalMove.to} outside Muster`);
   }
   switch (kind) {
     case 'keep-capacity':
@@ -136,15 +136,17 @@ function checkStoppedInOtherRegion(
   const observed = getRegionPlacement(placement, otherRegion)[target][name];
   if (observed?.known === true) {
     const { value } = observed;
-    const isOff = 'isEnabled' in value ? !value.isEnabled : value.desired === 0 && value.running === 0;
-    return isOff ? undefined : refuse('runs-elsewhere', `it still runs in ${otherRegion}`);
+    const isWorkerOff = 'isEnabled' in value ? !value.isEnabled : value.desired === 0 && value.running === 0;
+    return isWorkerOff ? undefined : refuse('runs-elsewhere', `it still runs in ${otherRegion}`);
   }
   // The reconciler stops the worker there as soon as that region answers.
-  const isFenced =
+  const isOtherRegionFencedAndLost =
     intentHolder !== undefined &&
     getIntent(intentHolder).fenced.region === otherRegion &&
     isRegionLost(placement, otherRegion);
-  return isFenced ? undefined : refuse('unobserved', `Muster cannot see whether it runs in ${otherRegion}`);
+  return isOtherRegionFencedAndLost
+    ? undefined
+    : refuse('unobserved', `Muster cannot see whether it runs in ${otherRegion}`);
 }
 
 /**
@@ -164,7 +166,7 @@ function checkFence(holder: Operation, region: string, facts: GuardFacts): Guard
   if (holder.ended === undefined && !hasStaleDatabase && findInterruption(holder, at) !== undefined)
     return refuse('unobserved', `Muster stood still, and people may have brought the application to ${region}`);
   if (writer === undefined) return checkFenceWithoutDatabase(holder, region, facts);
-  if (!writer.known && mayHaveBeenForcedBack(holder, region, facts.placement)) return WRITER_UNKNOWN_REFUSAL;
+  if (!writer.known && mayWriterHaveBeenForcedBack(holder, region, facts.placement)) return WRITER_UNKNOWN_REFUSAL;
   // A stale writer that wakes up takes writes that are lost. So a silent API does not hold up the fence of a finished move.
   return writer.known || isReplacingOldWriter(holder, at) || hasReachedGoal(holder, 'promote-database')
     ? undefined
@@ -172,14 +174,14 @@ function checkFence(holder: Operation, region: string, facts: GuardFacts): Guard
 }
 
 /** The standby's database and application may fail while Muster runs. Users who are back then may have the writer with them. */
-function mayHaveBeenForcedBack(holder: Operation, region: string, placement: Placement): boolean {
+function mayWriterHaveBeenForcedBack(holder: Operation, region: string, placement: Placement): boolean {
   const { frontDoor } = getRegionPlacement(placement, holder.plan.to);
   const areUsersBack = hasReachedGoal(holder, 'switch-traffic') && listUserRegions(placement).join() === region;
   return areUsersBack && frontDoor.known && frontDoor.value.result !== 'ok';
 }
 
 /** People move the writer or start the capacity first, and users follow some minutes later. */
-export const PARTIAL_MOVE_GRACE_S = 6 * 60;
+export const EXTERNAL_MOVE_GRACE_S = 6 * 60;
 
 /** Without a writer, only the users show that people have moved the application. */
 function checkFenceWithoutDatabase(
@@ -192,10 +194,10 @@ function checkFenceWithoutDatabase(
   const latestVerdict = getLatestFenceVerdict(holder);
   if (refusal !== undefined || latestVerdict?.isFromReconciler !== true) return refusal;
   // The reconciler records this refusal as its verdict, which starts the time.
-  const isInPartialMoveGrace =
+  const isInExternalMoveGrace =
     latestVerdict.atWork?.includes('moved') === true &&
-    secondsSince(latestVerdict.at, Date.parse(placement.at)) < PARTIAL_MOVE_GRACE_S;
-  return isFenceConfirmed(latestVerdict.fence) || isInPartialMoveGrace
+    secondsSince(latestVerdict.at, Date.parse(placement.at)) < EXTERNAL_MOVE_GRACE_S;
+  return isFenceConfirmed(latestVerdict.fence) || isInExternalMoveGrace
     ? refuse('moved', `${region} was started again outside Muster, and users may be on their way`)
     : undefined;
 }

@@ -1,5 +1,5 @@
 import { getMoveRules } from '../data/kinds.ts';
-import { findUnsettledInterruption, type Interruption, isInterruptible } from '../engine/folds/interruption.ts';
+import { findUnsettledInterruption, type Interruption, needsInterruptionCheck } from '../engine/folds/interruption.ts';
 import type { Operation } from '../engine/operation.ts';
 import { isAdjustmentDue } from '../engine/work-due.ts';
 import { hasRecordSetsLeadingHome } from './switch-traffic/moved.ts';
@@ -10,7 +10,7 @@ import { hasRecordSetsLeadingHome } from './switch-traffic/moved.ts';
  * people. Pure.
  */
 export const wouldUndoMissedMoveHome = (operation: Operation, now: string): boolean =>
-  isInterruptible(operation) &&
+  needsInterruptionCheck(operation) &&
   (operation.ended === undefined ||
     (getMoveRules(operation.plan).decidingStep === 'switch-traffic' &&
       hasRecordSetsLeadingHome(operation) &&

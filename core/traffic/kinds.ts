@@ -1,5 +1,5 @@
 import { listRecordNames } from '../aws/alias.ts';
-import { type ByKind, dispatchByKind } from '../base/by-kind.ts';
+import { dispatchByKind, type HandlersByKind } from '../base/by-kind.ts';
 import type { ApplicationConfig, TrafficConfig } from '../base/config/schema.ts';
 import type { Side } from '../base/side.ts';
 import { ARC_STRATEGY } from './arc/rules.ts';
@@ -7,9 +7,9 @@ import { createArcRunbook } from './arc/runbook.ts';
 import { RECORD_STRATEGY } from './record/rules.ts';
 import { createRecordRunbook } from './record/runbook.ts';
 import type {
-  PlannedMove,
   TrafficKind,
   TrafficMove,
+  TrafficMoveInput,
   TrafficOf,
   TrafficPlan,
   TrafficRules,
@@ -25,7 +25,7 @@ const TRAFFIC_KINDS: { readonly [Strategy in TrafficConfig['strategy']]: Traffic
 };
 
 /** A table of its own, so that only the bundles that export runbooks carry the scripts. */
-const RUNBOOKS: ByKind<TrafficConfig, 'strategy', TrafficRunbook, [app: ApplicationConfig, to: Side]> = {
+const RUNBOOKS: HandlersByKind<TrafficConfig, 'strategy', TrafficRunbook, [app: ApplicationConfig, to: Side]> = {
   stop: createStopRunbook,
   record: createRecordRunbook,
   arc: createArcRunbook,
@@ -38,14 +38,14 @@ const findKind = ({ strategy }: Pick<TrafficPlan, 'strategy'>): TrafficKind<neve
   strategy === 'none' ? undefined : TRAFFIC_KINDS[strategy];
 
 export const getTrafficRules = (traffic: TrafficConfig): TrafficRules =>
-  (TRAFFIC_KINDS[traffic.strategy] as TrafficKind<TrafficConfig>).bind(traffic);
+  (TRAFFIC_KINDS[traffic.strategy] as TrafficKind<TrafficConfig>).createRules(traffic);
 
 /** Returns how a plan moves users, or undefined if it moves none. */
-export function getTrafficMove(plan: PlannedMove): TrafficMove | undefined {
+export function getTrafficMove(plan: TrafficMoveInput): TrafficMove | undefined {
   const { record, names = [] } = plan.traffic;
   return findKind(plan.traffic)?.describeMove(plan, listRecordNames({ record, names: [...names] }).join(', '));
 }
 
 /** Returns whether users can leave this region only through an API that is in it. */
-export const needsApiIn = (region: string, traffic: Pick<TrafficPlan, 'strategy'>): boolean =>
+export const needsTrafficApiIn = (region: string, traffic: Pick<TrafficPlan, 'strategy'>): boolean =>
   findKind(traffic)?.apiRegion === region;

@@ -55,8 +55,8 @@ const checkSecondaryRecords = (sets: readonly RecordSetSummary[]): readonly Chec
     );
 
 async function checkProbedHost({ app, read }: CheckContext, id: string): Promise<readonly CheckOutcome[]> {
-  const Host = v.object({ FullyQualifiedDomainName: v.optional(v.string(), '') });
-  const { FullyQualifiedDomainName: host } = await readHealthCheck(read, id, Host);
+  const ProbedHostSchema = v.object({ FullyQualifiedDomainName: v.optional(v.string(), '') });
+  const { FullyQualifiedDomainName: host } = await readHealthCheck(read, id, ProbedHostSchema);
   if (!listRecordNames(app.traffic).some((name) => normalizeHostName(name) === normalizeHostName(host))) return [];
   const what = `the health check ${id} asks ${host}, the name that it decides about: users would change region every 1 to 3 minutes`;
   return [warn(`asks-own-name ${id}`, what, `let it ask ${app.traffic.home.target}`)];

@@ -21,7 +21,7 @@ export const RECORD_SETS_CHECK = {
 
 interface StrategyHooks {
   /** Gets the sets of one name and type. */
-  readonly listFaults?: (sets: readonly RecordSetSummary[]) => readonly RecordSetProblem[];
+  readonly listSetProblems?: (sets: readonly RecordSetSummary[]) => readonly RecordSetProblem[];
   /** What makes the sets that the strategy needs. */
   readonly fix?: string;
   /** Runs only if the sets have no fault. */
@@ -33,7 +33,7 @@ export async function checkRecordSets(context: CheckContext, hooks: StrategyHook
   const rules = getTrafficRules(traffic);
   const sets = await readTrafficRecords(context.read, context.app);
   const listCommand = `aws route53 list-resource-record-sets --hosted-zone-id ${traffic.hostedZoneId} --start-record-name ${traffic.record} --max-items 10`;
-  const blocker = rules.findFault(sets);
+  const blocker = rules.findMoveBlocker(sets);
   const problems = listRecordNames(traffic).flatMap((name) =>
     listNameProblems(name, filterRecordSetsByName(name, sets), traffic, hooks),
   );
@@ -67,7 +67,7 @@ function listNameProblems(
   name: string,
   sets: readonly RecordSetSummary[],
   traffic: TrafficConfig,
-  { listFaults }: StrategyHooks,
+  { listSetProblems }: StrategyHooks,
 ): readonly string[] {
   // No other type can stand beside a CNAME.
   const isCname = sets.some(({ type }) => type === 'CNAME');
@@ -75,7 +75,7 @@ function listNameProblems(
     const setsOfType = sets.filter((set) => set.type === type);
     if (setsOfType.length === 0 && !listAddressTypes(traffic).includes(type)) return [];
     if (setsOfType.length === 0 && !isCname) return [`${name} has no ${type} record in ${traffic.hostedZoneId}`];
-    const problems = (listFaults?.(setsOfType) ?? []).map(({ description }) => description);
+    const problems = (listSetProblems?.(setsOfType) ?? []).map(({ description }) => description);
     return problems.length === 0 ? [] : [`${name} (${type}): ${problems.join('; ')}`];
   });
 }

@@ -17,7 +17,7 @@ export interface TrafficPlan {
   readonly flag?: 'lifted';
 }
 
-export interface PlannedMove {
+export interface TrafficMoveInput {
   readonly from: string;
   readonly to: string;
   readonly traffic: TrafficPlan;
@@ -63,7 +63,7 @@ export interface TrafficRules {
   /** What belongs to one account beside the hosted zone. Applications of that account may share it. */
   readonly accountResources: readonly TrafficConfigEntry[];
   /** Their paths begin below `traffic`. */
-  readonly contradictions: readonly KeyProblem[];
+  readonly configProblems: readonly KeyProblem[];
   /** Seconds from the change until Route 53 answers with the other region. The TTL comes on top. */
   readonly propagation_s: number;
   /** Route 53 may move users by itself, and back when home answers again. */
@@ -73,11 +73,10 @@ export interface TrafficRules {
   /** What the plan of a failback stores and says beyond that of any strategy. */
   readonly failback: { readonly fields: Pick<TrafficPlan, 'flag'>; readonly notices: readonly string[] };
   /** Returns whether the switch still leads home. Null if the record sets do not show that. */
-  readonly routesHome: ((sets: readonly RecordSetSummary[]) => boolean) | null;
-  /** Returns the configuration with its sides exchanged. */
-  reverse(): TrafficConfig;
+  readonly isRoutedHome: ((sets: readonly RecordSetSummary[]) => boolean) | null;
+  reverseSides(): TrafficConfig;
   /** Returns why users of these record sets would not follow a move, or undefined if they would. */
-  findFault(sets: readonly RecordSetSummary[]): string | undefined;
+  findMoveBlocker(sets: readonly RecordSetSummary[]): string | undefined;
   /** Returns the sets that lead to no load balancer of muster.yaml, although they are no fault. */
   listForeignSets(sets: readonly RecordSetSummary[]): readonly RecordSetSummary[];
   /** Returns what the plan of a promote tells approvers. */
@@ -105,6 +104,6 @@ export interface TrafficKind<Config> {
   /** The one region whose API can move users away. Null if they can leave any lost region. */
   readonly apiRegion: string | null;
   /** `namesText` are the names that move, in words. */
-  describeMove(plan: PlannedMove, namesText: string): TrafficMove;
-  bind(traffic: Config): TrafficRules;
+  describeMove(plan: TrafficMoveInput, namesText: string): TrafficMove;
+  createRules(traffic: Config): TrafficRules;
 }

@@ -42,20 +42,20 @@ export class Alarms extends Construct {
   readonly alarms: Alarm[] = [];
   readonly #deployment: DeploymentTarget;
   readonly #topic: ITopic;
-  readonly #runbook: string;
+  readonly #runbookUrl: string;
 
   constructor(scope: Construct, id: string, options: { deployment: DeploymentTarget; topic: ITopic; runbook: string }) {
     super(scope, id);
     this.#deployment = options.deployment;
     this.#topic = options.topic;
-    this.#runbook = options.runbook;
+    this.#runbookUrl = options.runbook;
   }
 
   add(spec: AlarmSpec): void {
     const name = [this.#deployment.prefix, spec.kind, ...(spec.subject === undefined ? [] : [spec.subject])].join('-');
     const alarm = new Alarm(this, name, {
       alarmName: name,
-      alarmDescription: `${spec.description} ${this.#runbook}#${toHeadingAnchor(ALARM_DOC_HEADINGS[spec.kind])}`,
+      alarmDescription: `${spec.description} ${this.#runbookUrl}#${toHeadingAnchor(ALARM_DOC_HEADINGS[spec.kind])}`,
       metric: spec.metric,
       threshold: spec.threshold,
       evaluationPeriods: spec.evaluationPeriods ?? 1,
@@ -63,7 +63,7 @@ export class Alarms extends Construct {
       treatMissingData:
         spec.isMissingDataBreaching === true ? TreatMissingData.BREACHING : TreatMissingData.NOT_BREACHING,
     });
-    for (const topic of [this.#topic, ...(spec.shouldPage === true ? this.#pager(name) : [])]) {
+    for (const topic of [this.#topic, ...(spec.shouldPage === true ? this.#importPagingTopics(name) : [])]) {
       alarm.addAlarmAction(new SnsAction(topic));
       alarm.addOkAction(new SnsAction(topic));
     }
@@ -74,18 +74,18 @@ export class Alarms extends Construct {
    * Returns the team's own topic, if it is not Muster's, which every alarm notifies. An alarm can notify only topics of
    * its region.
    */
-  #pager(name: string): readonly ITopic[] {
-    const { config, region } = this.#deployment;
-    const arn = config.paging?.topicArn ?? '';
+  #importPagingTopics(name: string): readonly ITopic[] {
+    const { scopedConfig, region } = this.#deployment;
+    const arn = scopedConfig.paging?.topicArn ?? '';
     const [, , , topicRegion, account, topic] = arn.split(':');
     // The template fits any account, so Muster's topic is known by its name unless muster.yaml names the account.
-    const isOwnTopic = topic === topicName(this.#deployment) && account === (config.account ?? account);
-    return topicRegion !== region || isOwnTopic ? [] : [Topic.fromTopicArn(this, `${name}-pager`, arn)];
+    const isMusterTopic = topic === topicName(this.#deployment) && account === (scopedConfig.account ?? account);
+    return topicRegion !== region || isMusterTopic ? [] : [Topic.fromTopicArn(this, `${name}-pager`, arn)];
   }
 }
 
 /** https://docs.aws.amazon.com/lambda/latest/dg/monitoring-metrics-types.html */
-export function lambdaMetric(deployment: DeploymentTarget, name: string, metricName: string): Metric {
+export function createLambdaMetric(deployment: DeploymentTarget, name: string, metricName: string): Metric {
   return new Metric({
     namespace: 'AWS/Lambda',
     metricName,

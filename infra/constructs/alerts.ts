@@ -10,17 +10,17 @@ import type { DeploymentTarget } from '../deployment-target.ts';
 import type { MusterResourceArns } from '../grants/muster.ts';
 import { getFunctionGrants } from '../grants.ts';
 import { acknowledgeNag } from './acknowledge.ts';
-import { type Alarms, lambdaMetric } from './alarms.ts';
+import { type Alarms, createLambdaMetric } from './alarms.ts';
 import { MusterFunction } from './muster-function.ts';
 import { addPublicUrl } from './receiver-url.ts';
 
 /** The alarms that `muster.yaml` names call the watch when they ring; without any there is no rule. */
 export function addWatchedAlarmsRule(
   scope: Construct,
-  { config }: DeploymentTarget,
+  { scopedConfig }: DeploymentTarget,
   watchFunction: LambdaFunction,
 ): void {
-  const alarmNames = listWatchedAlarms(config);
+  const alarmNames = listWatchedAlarms(scopedConfig);
   if (alarmNames.length === 0) return;
   const rule = new CfnRule(scope, 'AlarmsRule', {
     description: 'An alarm of an application rings: people are told, and offered a promote',
@@ -41,13 +41,13 @@ export function addWatchedAlarmsRule(
 
 interface WebhookProps {
   readonly deployment: DeploymentTarget;
-  readonly ownArns: MusterResourceArns;
+  readonly musterArns: MusterResourceArns;
   readonly environment: Readonly<Record<string, string>>;
   readonly alarms: Alarms;
 }
 
 /** Creates the webhook for incident tools: a function, its public URL, and the secrets that the tools sign with. */
-export function addWebhook(scope: Construct, { deployment, ownArns, environment, alarms }: WebhookProps): void {
+export function addWebhook(scope: Construct, { deployment, musterArns, environment, alarms }: WebhookProps): void {
   const secretName = webhookSecretName(deployment.prefix);
   const secret = new CfnSecret(scope, 'SecretWebhooks', {
     name: secretName,
@@ -58,14 +58,14 @@ export function addWebhook(scope: Construct, { deployment, ownArns, environment,
   const { lambda } = new MusterFunction(scope, 'Webhook', {
     deployment,
     spec: WEBHOOK_FUNCTION,
-    grants: getFunctionGrants(WEBHOOK_FUNCTION, deployment, { ...ownArns, webhookSecretArn: secret.ref }),
+    grants: getFunctionGrants(WEBHOOK_FUNCTION, deployment, { ...musterArns, webhookSecretArn: secret.ref }),
     environment,
   });
   alarms.add({
     kind: 'errors',
     subject: WEBHOOK_FUNCTION.name,
     description: `${WEBHOOK_FUNCTION.name} failed.`,
-    metric: lambdaMetric(deployment, WEBHOOK_FUNCTION.name, 'Errors'),
+    metric: createLambdaMetric(deployment, WEBHOOK_FUNCTION.name, 'Errors'),
     threshold: 1,
   });
   new CfnOutput(scope, 'WebhookUrl', {

@@ -11,8 +11,8 @@ import { createManagedPolicy } from './policy.ts';
  * The URL has no resource policy. Only principals of this account can call it, and only if their own policies allow it
  * (Lambda developer guide, "Control access to Lambda function URLs").
  */
-export function addCommandLineUrl(scope: Construct, deployment: DeploymentTarget, api: LambdaFunction): void {
-  const url = new CfnUrl(scope, 'ApiUrl', { targetFunctionArn: api.functionArn, authType: 'AWS_IAM' });
+export function addCommandLineUrl(scope: Construct, deployment: DeploymentTarget, apiFunction: LambdaFunction): void {
+  const url = new CfnUrl(scope, 'ApiUrl', { targetFunctionArn: apiFunction.functionArn, authType: 'AWS_IAM' });
   new CfnOutput(scope, 'CommandLineUrl', {
     value: url.attrFunctionUrl,
     description: 'npx muster status and the like find it by themselves',

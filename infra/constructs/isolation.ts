@@ -8,8 +8,8 @@ import { createRole } from './policy.ts';
 
 /** Adds an FIS template for each application with `drill.isolate`, and one role for all. Returns their ids by application. */
 export function addExperimentTemplates(stack: Construct, deployment: DeploymentTarget): readonly [string, string][] {
-  const { config, prefix, region } = deployment;
-  const appsToIsolate = Object.entries(config.applications).flatMap(([name, { drill, home, verify }]) =>
+  const { scopedConfig, prefix, region } = deployment;
+  const appsToIsolate = Object.entries(scopedConfig.applications).flatMap(([name, { drill, home, verify }]) =>
     drill?.isolate === undefined ? [] : [{ name, home, alarms: unique(verify.alarms), ...drill.isolate }],
   );
   if (appsToIsolate.length === 0) return [];

@@ -9,7 +9,7 @@ import { ACCOUNT_ID, type DeploymentTarget, PARTITION, tableArn, tableName } fro
 import { acknowledgeNag } from './acknowledge.ts';
 
 /** Kept when the stack is deleted; removed when its creation fails, so that the next attempt finds the name free. */
-const RETAIN = RemovalPolicy.RETAIN_ON_UPDATE_OR_DELETE;
+const RETAIN_UNLESS_CREATE_FAILS = RemovalPolicy.RETAIN_ON_UPDATE_OR_DELETE;
 /** Longer than a year, so that a yearly audit finds every operation. */
 const ARCHIVE_RETENTION_DAYS = 400;
 
@@ -29,7 +29,7 @@ export class LedgerStore extends Construct {
       description: `Encrypts the ledger of ${deployment.prefix}`,
       alias: `${deployment.prefix}-ledger-data`,
       enableKeyRotation: true,
-      removalPolicy: RETAIN,
+      removalPolicy: RETAIN_UNLESS_CREATE_FAILS,
     });
     // HMAC keys are not rotated: every event ever written must still verify.
     this.macKey = new Key(this, 'MacKey', {
@@ -39,7 +39,7 @@ export class LedgerStore extends Construct {
       keyUsage: KeyUsage.GENERATE_VERIFY_MAC,
       // A key of one region can never become one of several (KMS developer guide, "Multi-Region keys"): decided now.
       multiRegion: true,
-      removalPolicy: RETAIN,
+      removalPolicy: RETAIN_UNLESS_CREATE_FAILS,
     });
     this.table = new Table(this, 'Table', {
       tableName: tableName(deployment),
@@ -51,8 +51,8 @@ export class LedgerStore extends Construct {
       stream: StreamViewType.NEW_AND_OLD_IMAGES,
       pointInTimeRecoverySpecification: { pointInTimeRecoveryEnabled: true, recoveryPeriodInDays: 35 },
       // From the start it would block the roll-back of a first deployment that failed.
-      deletionProtection: deployment.config.deployment.protected,
-      removalPolicy: RETAIN,
+      deletionProtection: deployment.scopedConfig.deployment.protected,
+      removalPolicy: RETAIN_UNLESS_CREATE_FAILS,
       resourcePolicy: createAppendOnlyPolicy(deployment),
     });
     this.archive = new Bucket(this, 'Archive', {
@@ -63,7 +63,7 @@ export class LedgerStore extends Construct {
       encryption: BucketEncryption.S3_MANAGED,
       blockPublicAccess: BlockPublicAccess.BLOCK_ALL,
       enforceSSL: true,
-      removalPolicy: RETAIN,
+      removalPolicy: RETAIN_UNLESS_CREATE_FAILS,
       lifecycleRules: [{ noncurrentVersionExpiration: Duration.days(ARCHIVE_RETENTION_DAYS + 1) }],
     });
     acknowledgeNag(

@@ -10,7 +10,7 @@ import {
 } from 'aws-cdk-lib/aws-lambda';
 import { LogGroup, RetentionDays } from 'aws-cdk-lib/aws-logs';
 import { Construct } from 'constructs';
-import { applyConcurrency } from '../../core/operations/concurrency.ts';
+import { applyConcurrencySetting } from '../../core/operations/concurrency.ts';
 import type { FunctionSpec } from '../../core/operations/functions.ts';
 import { type DeploymentTarget, functionName, logGroupName } from '../deployment-target.ts';
 import type { Grant } from '../grants/grant.ts';
@@ -25,7 +25,7 @@ export interface MusterFunctionProps {
   readonly roleName?: string;
   readonly environment: Readonly<Record<string, string>>;
   /** The destination of asynchronous events that Lambda gave up on. Missing if the function gets none. */
-  readonly failureDestination?: string;
+  readonly failureDestinationArn?: string;
   /** Called so often that Lambda's own lines about each call would cost more than the calls. */
   readonly hasQuietLogs?: boolean;
 }
@@ -39,7 +39,7 @@ export class MusterFunction extends Construct {
   constructor(scope: Construct, id: string, props: MusterFunctionProps) {
     super(scope, id);
     const { deployment } = props;
-    const spec = applyConcurrency(props.spec, deployment.config, deployment.prefix);
+    const spec = applyConcurrencySetting(props.spec, deployment.scopedConfig, deployment.prefix);
     const logGroup = new LogGroup(this, 'Logs', {
       logGroupName: logGroupName(deployment, spec.name),
       // Long enough for the review after an incident; the ledger and its archive keep what matters for longer.
@@ -61,14 +61,14 @@ export class MusterFunction extends Construct {
       environment: { ...props.environment, ...spec.environment },
       ...(spec.reservedConcurrency === undefined ? {} : { reservedConcurrentExecutions: spec.reservedConcurrency }),
     });
-    if (props.failureDestination === undefined) return;
+    if (props.failureDestinationArn === undefined) return;
     // Without it Lambda tries twice more, for up to six hours (Lambda developer guide, "Asynchronous invocation").
     this.asyncInvokeConfig = new CfnEventInvokeConfig(this, 'Events', {
       functionName: this.lambda.functionName,
       qualifier: '$LATEST',
       maximumRetryAttempts: spec.retries,
       maximumEventAgeInSeconds: spec.maximumAge_s,
-      destinationConfig: { onFailure: { destination: props.failureDestination } },
+      destinationConfig: { onFailure: { destination: props.failureDestinationArn } },
     });
   }
 }

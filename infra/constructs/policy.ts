@@ -32,7 +32,7 @@ export function createRole(
     return JSON.stringify({ ...grant, wildcardReason: undefined, effect: 'Allow', resources }).length;
   };
   const sizedGrants = mergeGrants(grants).flatMap((grant) => splitGrant(grant, measureGrant));
-  const [inlineGrants = [], ...grantsPerManagedPolicy] = packPolicies(sizedGrants, measureGrant);
+  const [inlineGrants = [], ...grantsPerManagedPolicy] = packGrantsIntoPolicies(sizedGrants, measureGrant);
   const role = new Role(scope, id, {
     assumedBy,
     ...(roleName === undefined ? {} : { roleName }),
@@ -70,7 +70,10 @@ function splitGrant(grant: Grant, measureGrant: (grant: Grant) => number): reado
 }
 
 /** In order: first what fits inline, then policy by policy. */
-function packPolicies(grants: readonly Grant[], measureGrant: (grant: Grant) => number): readonly (readonly Grant[])[] {
+function packGrantsIntoPolicies(
+  grants: readonly Grant[],
+  measureGrant: (grant: Grant) => number,
+): readonly (readonly Grant[])[] {
   const policies: Grant[][] = [[]];
   let remainingLength = MAX_INLINE_POLICY_LENGTH;
   for (const grant of grants) {

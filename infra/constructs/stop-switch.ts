@@ -5,7 +5,7 @@ import { BlockPublicAccess, Bucket, BucketEncryption, type IBucket } from 'aws-c
 import { Construct } from 'constructs';
 import { formatFlagPath } from '../../core/aws/flag-path.ts';
 import type { RecordSet } from '../../core/aws/record-sets.ts';
-import { AWAIT_CHECK_FUNCTION, FLAG_ENDPOINT_FUNCTION } from '../../core/operations/functions.ts';
+import { AWAIT_HEALTH_CHECK_FUNCTION, FLAG_ENDPOINT_FUNCTION } from '../../core/operations/functions.ts';
 import { buildFailoverPairSets, type StopTraffic } from '../../core/traffic/stop/pair.ts';
 import type { DeploymentTarget } from '../deployment-target.ts';
 import { getFlagEndpointGrants } from '../grants.ts';
@@ -15,17 +15,17 @@ import { addPublicUrl } from './receiver-url.ts';
 
 interface StopSwitchProps {
   readonly deployment: DeploymentTarget;
-  readonly name: string;
+  readonly application: string;
   readonly traffic: StopTraffic;
-  readonly bucket: IBucket;
+  readonly flagBucket: IBucket;
   /** The function that waits until a health check has data. */
   readonly awaitCheckFunction: IFunction;
 }
 
 /** The flags of every application; versioned, so that it stays known who set and who removed one. */
-export function createFlagBucket(scope: Construct, id: string, name: string): Bucket {
+export function createFlagBucket(scope: Construct, id: string, bucketName: string): Bucket {
   const bucket = new Bucket(scope, id, {
-    bucketName: name,
+    bucketName,
     versioned: true,
     encryption: BucketEncryption.S3_MANAGED,
     blockPublicAccess: BlockPublicAccess.BLOCK_ALL,
@@ -49,12 +49,12 @@ export function createFlagBucket(scope: Construct, id: string, name: string): Bu
  */
 export class StopSwitch extends Construct {
   readonly healthCheckId: string;
-  readonly functionName: string;
+  readonly flagEndpointName: string;
 
   constructor(scope: Construct, id: string, props: StopSwitchProps) {
     super(scope, id);
-    const { deployment, name, traffic } = props;
-    const spec = { ...FLAG_ENDPOINT_FUNCTION, name: `${FLAG_ENDPOINT_FUNCTION.name}-${name}` };
+    const { deployment, application, traffic } = props;
+    const spec = { ...FLAG_ENDPOINT_FUNCTION, name: `${FLAG_ENDPOINT_FUNCTION.name}-${application}` };
     const { lambda } = new MusterFunction(this, 'Endpoint', {
       deployment,
       spec,
@@ -62,8 +62,8 @@ export class StopSwitch extends Construct {
       hasQuietLogs: true,
       environment: { FLAG_BUCKET: traffic.flag.bucket, FLAG_KEY: traffic.flag.key },
     });
-    lambda.node.addDependency(props.bucket);
-    this.functionName = spec.name;
+    lambda.node.addDependency(props.flagBucket);
+    this.flagEndpointName = spec.name;
     // https://<id>.lambda-url.<region>.on.aws/
     const host = Fn.select(2, Fn.split('/', addPublicUrl(this, 'Flag', lambda)));
     const flagCheck = new CfnHealthCheck(this, 'Check', {
@@ -78,7 +78,7 @@ export class StopSwitch extends Construct {
         inverted: true,
         enableSni: true,
       },
-      healthCheckTags: [{ key: 'Name', value: `${deployment.prefix} ${name}: unhealthy while the flag exists` }],
+      healthCheckTags: [{ key: 'Name', value: `${deployment.prefix} ${application}: unhealthy while the flag exists` }],
     });
     this.healthCheckId = flagCheck.attrHealthCheckId;
     // A new inverted check is unhealthy until it has data. A change of its interval also makes a new one.
@@ -86,7 +86,7 @@ export class StopSwitch extends Construct {
       type: 'Custom::MusterAwaitCheck',
       properties: {
         ServiceToken: props.awaitCheckFunction.functionArn,
-        ServiceTimeout: String(AWAIT_CHECK_FUNCTION.timeout_s),
+        ServiceTimeout: String(AWAIT_HEALTH_CHECK_FUNCTION.timeout_s),
         HealthCheckId: flagCheck.attrHealthCheckId,
       },
     });
@@ -100,7 +100,9 @@ export class StopSwitch extends Construct {
               // Both: home is healthy, and the flag is absent.
               healthThreshold: 2,
             },
-            healthCheckTags: [{ key: 'Name', value: `${deployment.prefix} ${name}: home is healthy and to be served` }],
+            healthCheckTags: [
+              { key: 'Name', value: `${deployment.prefix} ${application}: home is healthy and to be served` },
+            ],
           });
     if (primaryCheck !== flagCheck) primaryCheck.addResourceDependency(awaitDataResource);
     // Records outlive the stack, or were never in it. Without its pinned check, PRIMARY would send users home.

@@ -29,8 +29,8 @@ export class AlarmTopic extends Construct {
   }
 }
 
-export const listAuroraClustersIn = ({ config }: DeploymentTarget, region: string): readonly string[] =>
-  Object.values(config.applications)
+export const listAuroraClustersIn = ({ scopedConfig }: DeploymentTarget, region: string): readonly string[] =>
+  Object.values(scopedConfig.applications)
     .flatMap((app) => getDatabaseRules(app).parts)
     .flatMap((part) => (part.kind === 'database cluster' && part.region === region ? [part.name] : []));
 

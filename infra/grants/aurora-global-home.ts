@@ -1,4 +1,4 @@
-import { listPermittedInstances } from '../../core/aws/aurora-instances.ts';
+import { listPermittedInstancePatterns } from '../../core/aws/aurora-instances.ts';
 import { getSnapshotNamePattern, STALE_SNAPSHOT_PREFIX } from '../../core/aws/snapshots.ts';
 import type { AuroraApp, AuroraConfig } from '../../core/data/aurora-global/config.ts';
 import { arn } from '../deployment-target.ts';
@@ -13,7 +13,7 @@ import { type Grant, grantIfAnyResource, unique } from './grant.ts';
  */
 type Apps = readonly AuroraApp[];
 
-const homeArns = (
+const listHomeRegionArns = (
   apps: Apps,
   listResources: (database: AuroraConfig) => readonly string[],
   service = 'rds',
@@ -23,24 +23,28 @@ const homeArns = (
 const homeClusterArns = (apps: Apps) => unique(clusterArns(apps, ['home']));
 const uniqueGlobalClusterArns = (apps: Apps) => unique(globalClusterArns(apps));
 const snapshotArns = (apps: Apps) =>
-  homeArns(apps, ({ home }) => [`cluster-snapshot:${getSnapshotNamePattern(`${STALE_SNAPSHOT_PREFIX}${home}-`)}`]);
-const subnetAndParameterGroupArns = (apps: Apps) => homeArns(apps, () => ['subgrp:*', 'cluster-pg:*', 'pg:*']);
+  listHomeRegionArns(apps, ({ home }) => [
+    `cluster-snapshot:${getSnapshotNamePattern(`${STALE_SNAPSHOT_PREFIX}${home}-`)}`,
+  ]);
+const subnetAndParameterGroupArns = (apps: Apps) =>
+  listHomeRegionArns(apps, () => ['subgrp:*', 'cluster-pg:*', 'pg:*']);
 /** IAM is asked about the engine's default group, although the call names none (Service Authorization Reference). */
-const optionGroupArns = (apps: Apps) => homeArns(apps, () => ['og:default*']);
+const optionGroupArns = (apps: Apps) => listHomeRegionArns(apps, () => ['og:default*']);
 const instanceArns = (apps: Apps) =>
-  homeArns(apps, (database) => listPermittedInstances(database).map((name) => `db:${name}`));
-const keyArns = (apps: Apps) => homeArns(apps, () => ['key/*'], 'kms');
+  listHomeRegionArns(apps, (database) => listPermittedInstancePatterns(database).map((name) => `db:${name}`));
+const keyArns = (apps: Apps) => listHomeRegionArns(apps, () => ['key/*'], 'kms');
 
-const GROUPS_REASON = 'muster.yaml does not name the database’s subnet and parameter groups';
-const SNAPSHOTS_REASON = 'the names of Muster’s snapshots end in the operation';
-const INSTANCES_REASON = 'instances have names of their own, which begin with the cluster’s or are in muster.yaml';
+const GROUPS_WILDCARD_REASON = 'muster.yaml does not name the database’s subnet and parameter groups';
+const SNAPSHOTS_WILDCARD_REASON = 'the names of Muster’s snapshots end in the operation';
+const INSTANCES_WILDCARD_REASON =
+  'instances have names of their own, which begin with the cluster’s or are in muster.yaml';
 
 const allowCheckBeforeDeletion = (apps: Apps): readonly Grant[] => [
   ...grantIfAnyResource({
     sid: 'SeeOwnSnapshots',
     actions: ['rds:DescribeDBClusterSnapshots'],
     resources: snapshotArns(apps),
-    wildcardReason: SNAPSHOTS_REASON,
+    wildcardReason: SNAPSHOTS_WILDCARD_REASON,
   }),
   ...grantIfAnyResource({
     sid: 'SeeKeys',
@@ -63,28 +67,28 @@ const allowReadRegionCapabilities = (apps: Apps): readonly Grant[] => [
     sid: 'SeeDatabaseGroups',
     actions: ['rds:DescribeDBSubnetGroups', 'rds:DescribeDBClusterParameterGroups', 'rds:DescribeDBParameterGroups'],
     resources: subnetAndParameterGroupArns(apps),
-    wildcardReason: GROUPS_REASON,
+    wildcardReason: GROUPS_WILDCARD_REASON,
   }),
 ];
 
-export const allowSnapshotHome = (apps: Apps): readonly Grant[] => [
+export const allowSnapshotHomeCluster = (apps: Apps): readonly Grant[] => [
   ...allowCheckBeforeDeletion(apps),
   ...grantIfAnyResource({
     sid: 'TakeSnapshots',
     actions: ['rds:CreateDBClusterSnapshot'],
     resources: [...homeClusterArns(apps), ...snapshotArns(apps)],
-    wildcardReason: SNAPSHOTS_REASON,
+    wildcardReason: SNAPSHOTS_WILDCARD_REASON,
   }),
   ...grantIfAnyResource({
     sid: 'TagSnapshots',
     actions: ['rds:AddTagsToResource'],
     resources: snapshotArns(apps),
-    wildcardReason: SNAPSHOTS_REASON,
+    wildcardReason: SNAPSHOTS_WILDCARD_REASON,
   }),
 ];
 
 /** The only rights to delete a database that Muster grants. */
-export const allowDeleteHome = (apps: Apps): readonly Grant[] => [
+export const allowDeleteHomeCluster = (apps: Apps): readonly Grant[] => [
   ...grantIfAnyResource({
     sid: 'LeaveGlobal',
     actions: ['rds:RemoveFromGlobalCluster'],
@@ -99,7 +103,7 @@ export const allowDeleteHome = (apps: Apps): readonly Grant[] => [
     sid: 'DeleteInstances',
     actions: ['rds:DeleteDBInstance'],
     resources: instanceArns(apps),
-    wildcardReason: INSTANCES_REASON,
+    wildcardReason: INSTANCES_WILDCARD_REASON,
   }),
   ...grantIfAnyResource({
     sid: 'DeleteGlobal',
@@ -108,7 +112,7 @@ export const allowDeleteHome = (apps: Apps): readonly Grant[] => [
   }),
 ];
 
-export const allowRecreateHome = (apps: Apps): readonly Grant[] => {
+export const allowRecreateHomeCluster = (apps: Apps): readonly Grant[] => {
   const standbyClusterArns = unique(clusterArns(apps, ['standby']));
   const buildProjects = apps.flatMap(({ database: { recreate } }) =>
     typeof recreate === 'object' ? [recreate.terraform] : [],
@@ -130,13 +134,13 @@ export const allowRecreateHome = (apps: Apps): readonly Grant[] => {
         ...subnetAndParameterGroupArns(apps),
         ...optionGroupArns(apps),
       ],
-      wildcardReason: `${GROUPS_REASON}; ${INSTANCES_REASON}`,
+      wildcardReason: `${GROUPS_WILDCARD_REASON}; ${INSTANCES_WILDCARD_REASON}`,
     }),
     ...grantIfAnyResource({
       sid: 'TagHome',
       actions: ['rds:AddTagsToResource'],
       resources: [...homeClusterArns(apps), ...instanceArns(apps)],
-      wildcardReason: INSTANCES_REASON,
+      wildcardReason: INSTANCES_WILDCARD_REASON,
     }),
     ...allowUseDatabaseKmsKeys(apps, ['home']),
   ];

@@ -17,11 +17,11 @@ const listAddedInstanceArns = (apps: Apps, ...types: readonly ('db' | 'cluster' 
   );
 
 /** IAM may be asked about these, although the call names none (Service Authorization Reference). */
-const IMPLIED_GROUPS = ['subgrp:*', 'pg:default*', 'og:default*'];
+const IMPLIED_DB_GROUP_PATTERNS = ['subgrp:*', 'pg:default*', 'og:default*'];
 
 const listAppsAddingInstance = (apps: Apps): Apps => apps.filter(({ database }) => database.addInstance !== undefined);
 
-export const allowReadInstanceCluster = (apps: Apps): readonly Grant[] =>
+export const allowReadAddedInstanceCluster = (apps: Apps): readonly Grant[] =>
   allowReadClusters(listAppsAddingInstance(apps), ['standby']);
 
 export const allowCreateInstance = (apps: Apps): readonly Grant[] => [
@@ -32,7 +32,7 @@ export const allowCreateInstance = (apps: Apps): readonly Grant[] => [
       ...listAddedInstanceArns(apps, 'db', 'cluster', 'pg'),
       ...unique(
         listAppsAddingInstance(apps).flatMap(({ standby }) =>
-          IMPLIED_GROUPS.map((group) => arn('rds', standby, group)),
+          IMPLIED_DB_GROUP_PATTERNS.map((group) => arn('rds', standby, group)),
         ),
       ),
     ],

@@ -25,5 +25,5 @@ export function allowRunBuilds(projects: readonly CodeBuildProject[]): readonly 
   ];
 }
 
-export const allowRunCodePlans = (deployment: DeploymentTarget): readonly Grant[] =>
+export const allowRunInfrastructurePlans = (deployment: DeploymentTarget): readonly Grant[] =>
   allowRunBuilds(listApplications(deployment).flatMap((app) => app.infrastructureCode?.plans ?? []));

@@ -2,7 +2,7 @@ import type { Side } from '../../core/base/side.ts';
 import { listStoresOfKind } from '../../core/data/stores.ts';
 import { type DeploymentTarget, globalArn } from '../deployment-target.ts';
 import { type Grant, grantIfAnyResource, grantOnAllResources, listApplications } from './grant.ts';
-import { allowTraffic } from './traffic-kinds.ts';
+import { allowTrafficAccess } from './traffic-kinds.ts';
 
 /** What `preflight` reads to learn whether a later step would keep users waiting (lambdas/steps/blockers.ts). */
 export const allowReadStepBlockers = (deployment: DeploymentTarget, sides: readonly Side[]): readonly Grant[] => [
@@ -12,7 +12,7 @@ export const allowReadStepBlockers = (deployment: DeploymentTarget, sides: reado
     resources: listApplications(deployment).length > 0 ? [globalArn('route53', 'healthcheck/*')] : [],
     wildcardReason: 'muster.yaml does not name the health checks of record sets',
   }),
-  ...allowTraffic(['checkAhead'])(deployment),
+  ...allowTrafficAccess(['checkAhead'])(deployment),
   ...grantOnAllResources(
     'SeeDrains',
     ['elasticloadbalancing:DescribeTargetGroupAttributes'],

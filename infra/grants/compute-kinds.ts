@@ -30,9 +30,9 @@ export const allowReadComputeCounts = allowForAllKinds('readCounts');
 /** For the region that an operation leaves. Muster does not ask that region's load balancers. */
 export const allowReadCountsAndBounds = allowForAllKinds('readCounts', 'readBounds');
 export const allowReadCapacity = withTargetHealth(allowReadCountsAndBounds);
-export const allowReadTargets = withTargetHealth(allowForAllKinds('readTargetGroups'));
+export const allowReadTargetHealth = withTargetHealth(allowForAllKinds('readTargetGroups'));
 export const allowReadScalingActivities = allowForAllKinds('readActivities');
-export const allowReadSchedules = allowForAllKinds('readSchedules');
+export const allowReadScheduledScaling = allowForAllKinds('readSchedules');
 export const allowSetCapacity = allowForAllKinds('set');
 /** Sets capacity back without reading it first. */
 export const allowRestoreCapacity = allowForAllKinds('set', 'setWithoutRead');

@@ -23,7 +23,7 @@ export interface ComputeGrants {
 }
 
 /** Grants an action that has no resource type, if `listServices` finds a service. */
-export const allowOnAllResources =
+export const allowOnAllResourcesIfServices =
   (
     sid: string,
     action: string,

@@ -22,7 +22,7 @@ type DatabaseAccess =
   | 'delete'
   | 'recreate';
 /** Only a kind with the key `addInstance` has these. */
-type InstanceAccess = 'readInstanceCluster' | 'addInstance' | 'deleteInstance' | 'checkInstance';
+type AddedInstanceAccess = 'readInstanceCluster' | 'addInstance' | 'deleteInstance' | 'checkInstance';
 /** It gets the applications of its kind, at least one. */
 type DatabaseGrantBuilder<Database> = (
   apps: readonly (ApplicationConfig & { readonly database: Database })[],
@@ -30,7 +30,7 @@ type DatabaseGrantBuilder<Database> = (
 ) => readonly Grant[];
 type GrantsByAccess<Database> = Readonly<
   Record<DatabaseAccess, DatabaseGrantBuilder<Database>> &
-    Partial<Record<InstanceAccess, DatabaseGrantBuilder<Database>>>
+    Partial<Record<AddedInstanceAccess, DatabaseGrantBuilder<Database>>>
 >;
 
 const GRANTS_BY_DATABASE_KIND: {
@@ -44,10 +44,10 @@ const GRANTS_BY_DATABASE_KIND: {
     check: () => [],
     move: aurora.allowMoveWriter,
     rescue: aurora.allowCopyRescueSnapshots,
-    snapshot: auroraHome.allowSnapshotHome,
-    delete: auroraHome.allowDeleteHome,
-    recreate: auroraHome.allowRecreateHome,
-    readInstanceCluster: auroraInstance.allowReadInstanceCluster,
+    snapshot: auroraHome.allowSnapshotHomeCluster,
+    delete: auroraHome.allowDeleteHomeCluster,
+    recreate: auroraHome.allowRecreateHomeCluster,
+    readInstanceCluster: auroraInstance.allowReadAddedInstanceCluster,
     addInstance: auroraInstance.allowCreateInstance,
     deleteInstance: auroraInstance.allowDeleteAddedInstance,
     checkInstance: auroraInstance.allowCheckInstanceSettings,
@@ -60,16 +60,16 @@ const GRANTS_BY_DATABASE_KIND: {
     check: () => allowReadMetrics(true),
     move: replica.allowPromoteReplica,
     rescue: () => [],
-    snapshot: replica.allowSnapshotHome,
-    delete: replica.allowDeleteHome,
-    recreate: replica.allowRecreateHome,
+    snapshot: replica.allowSnapshotHomeInstance,
+    delete: replica.allowDeleteHomeInstance,
+    recreate: replica.allowRecreateHomeInstance,
   },
   none: null,
 };
 
 /** Returns the statements that every kind in muster.yaml needs for these accesses. */
-export const allowDatabases =
-  (...accesses: readonly (DatabaseAccess | InstanceAccess)[]) =>
+export const allowDatabaseAccess =
+  (...accesses: readonly (DatabaseAccess | AddedInstanceAccess)[]) =>
   (deployment: DeploymentTarget, sides: readonly Side[] = SIDES): readonly Grant[] =>
     Object.entries(GRANTS_BY_DATABASE_KIND).flatMap(([kind, grantsByAccess]) => {
       const apps = listApplications(deployment).filter(({ database }) => database.kind === kind);
@@ -80,7 +80,7 @@ export const allowDatabases =
     });
 
 export const allowReadDatabase = (deployment: DeploymentTarget, sides: readonly Side[]): readonly Grant[] => [
-  ...allowDatabases('readMembers', 'readParts')(deployment, sides),
+  ...allowDatabaseAccess('readMembers', 'readParts')(deployment, sides),
   ...allowReadReplicationLag(deployment),
 ];
 

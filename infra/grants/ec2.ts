@@ -2,7 +2,7 @@ import type { Side } from '../../core/base/side.ts';
 import { EC2_READ_ACTIONS } from '../../core/checks/actions.ts';
 import { listServicesOfKind } from '../../core/compute/rules.ts';
 import { arn, type DeploymentTarget } from '../deployment-target.ts';
-import { allowOnAllResources, type ComputeGrants } from './compute.ts';
+import { allowOnAllResourcesIfServices, type ComputeGrants } from './compute.ts';
 import { collectFromSides, grantIfAnyResource } from './grant.ts';
 
 const listAutoScalingGroupArns = (deployment: DeploymentTarget, sides: readonly Side[]): readonly string[] =>
@@ -23,14 +23,18 @@ const allowOnScalingGroups =
 
 export const EC2_GRANTS: ComputeGrants = {
   readTargetGroups: null,
-  readCounts: allowOnAllResources('SeeGroups', 'autoscaling:DescribeAutoScalingGroups', listAutoScalingGroupArns),
+  readCounts: allowOnAllResourcesIfServices(
+    'SeeGroups',
+    'autoscaling:DescribeAutoScalingGroups',
+    listAutoScalingGroupArns,
+  ),
   readBounds: null,
-  readActivities: allowOnAllResources(
+  readActivities: allowOnAllResourcesIfServices(
     'SeeGroupActivities',
     'autoscaling:DescribeScalingActivities',
     listAutoScalingGroupArns,
   ),
-  readSchedules: allowOnAllResources(
+  readSchedules: allowOnAllResourcesIfServices(
     'SeeGroupSchedules',
     'autoscaling:DescribeScheduledActions',
     listAutoScalingGroupArns,

@@ -2,14 +2,14 @@ import type { ApplicationConfig } from '../../core/base/config/schema.ts';
 import type { Side } from '../../core/base/side.ts';
 import { listServicesOfKind, type ServiceOfKind } from '../../core/compute/rules.ts';
 import { arn, type DeploymentTarget } from '../deployment-target.ts';
-import { allowOnAllResources, type ComputeGrantBuilder, type ComputeGrants } from './compute.ts';
+import { allowOnAllResourcesIfServices, type ComputeGrantBuilder, type ComputeGrants } from './compute.ts';
 import { listDependentActions } from './dependent.ts';
 import { collectFromSides, type Grant, grantIfAnyResource, grantOnAllResources } from './grant.ts';
 
 const listServiceArns = (deployment: DeploymentTarget, sides: readonly Side[]): readonly string[] =>
   collectFromSides(deployment, sides, (app, side) =>
-    listServicesOfKind(app, 'ecs').map((entry) =>
-      arn('ecs', app[side], `service/${entry[side].cluster}/${entry[side].service}`),
+    listServicesOfKind(app, 'ecs').map((ecsService) =>
+      arn('ecs', app[side], `service/${ecsService[side].cluster}/${ecsService[side].service}`),
     ),
   );
 
@@ -23,13 +23,17 @@ const allowDescribeServices: ComputeGrantBuilder = (deployment, sides) =>
 export const ECS_GRANTS: ComputeGrants = {
   readTargetGroups: allowDescribeServices,
   readCounts: allowDescribeServices,
-  readBounds: allowOnAllResources('SeeScaling', 'application-autoscaling:DescribeScalableTargets', listServiceArns),
-  readActivities: allowOnAllResources(
+  readBounds: allowOnAllResourcesIfServices(
+    'SeeScaling',
+    'application-autoscaling:DescribeScalableTargets',
+    listServiceArns,
+  ),
+  readActivities: allowOnAllResourcesIfServices(
     'SeeActivities',
     'application-autoscaling:DescribeScalingActivities',
     listServiceArns,
   ),
-  readSchedules: allowOnAllResources(
+  readSchedules: allowOnAllResourcesIfServices(
     'SeeSchedules',
     'application-autoscaling:DescribeScheduledActions',
     listServiceArns,
@@ -61,7 +65,7 @@ export const ECS_GRANTS: ComputeGrants = {
     grantIfAnyResource({
       sid: 'SetScalingNeeds',
       actions: listDependentActions('application-autoscaling:RegisterScalableTarget').filter(
-        (entry) => entry !== 'ecs:UpdateService',
+        (action) => action !== 'ecs:UpdateService',
       ),
       resources: listServiceArns(deployment, sides),
     }),
@@ -76,7 +80,7 @@ function allowRestart(deployment: DeploymentTarget, sides: readonly Side[]): rea
     toArn: (app: ApplicationConfig, service: ServiceOfKind<'ecs'>, side: Side) => string,
   ): readonly string[] =>
     collectFromSides(deployment, sides, (app, side) =>
-      app.restartTasks ? listServicesOfKind(app, 'ecs').map((entry) => toArn(app, entry, side)) : [],
+      app.restartTasks ? listServicesOfKind(app, 'ecs').map((ecsService) => toArn(app, ecsService, side)) : [],
     );
   const serviceArns = collectArns((app, ecsService, side) =>
     arn('ecs', app[side], `service/${ecsService[side].cluster}/${ecsService[side].service}`),

@@ -27,7 +27,7 @@ export const hasWildcardResource = (grant: Grant): boolean =>
 export const grantIfAnyResource = (grant: Grant): readonly Grant[] => (grant.resources.length === 0 ? [] : [grant]);
 
 export const listApplications = (deployment: DeploymentTarget): readonly ApplicationConfig[] =>
-  Object.values(deployment.config.applications);
+  Object.values(deployment.scopedConfig.applications);
 export const unique = (list: readonly string[]): readonly string[] => [...new Set(list)];
 /** Returns what `find` finds on these sides of all applications, each once. */
 export const collectFromSides = (

@@ -1,4 +1,4 @@
-import { ROUTES_QUOTA } from '../../core/features/readiness/checks/isolation.ts';
+import { ROUTES_PER_TABLE_QUOTA } from '../../core/features/readiness/checks/isolation.ts';
 import { arn, type DeploymentTarget } from '../deployment-target.ts';
 import { type Grant, listApplications, unique } from './grant.ts';
 import type { MusterResourceArns } from './muster.ts';
@@ -8,15 +8,15 @@ const listIsolatedSubnets = (deployment: DeploymentTarget): readonly string[] =>
   unique(listApplications(deployment).flatMap(({ drill }) => drill?.isolate?.subnets ?? []));
 
 /** The step `isolate` may run the stack's experiments. No function may create or change a template. */
-export function allowRunExperiments(deployment: DeploymentTarget, ownArns: MusterResourceArns): readonly Grant[] {
-  if (ownArns.experimentTemplateArns === undefined) return [];
+export function allowRunExperiments(deployment: DeploymentTarget, musterArns: MusterResourceArns): readonly Grant[] {
+  if (musterArns.experimentTemplateArns === undefined) return [];
   const experimentsArn = arn('fis', deployment.region, 'experiment/*');
   const wildcardReason = 'FIS names an experiment when it starts';
   return [
     {
       sid: 'StartExperiments',
       actions: ['fis:StartExperiment'],
-      resources: [...ownArns.experimentTemplateArns, experimentsArn],
+      resources: [...musterArns.experimentTemplateArns, experimentsArn],
       wildcardReason,
     },
     {
@@ -37,7 +37,7 @@ export function allowRunExperiments(deployment: DeploymentTarget, ownArns: Muste
 
 export function allowIsolationCheck(deployment: DeploymentTarget): readonly Grant[] {
   if (listIsolatedSubnets(deployment).length === 0) return [];
-  const quota = arn('servicequotas', deployment.region, `vpc/${ROUTES_QUOTA.QuotaCode}`);
+  const quotaArn = arn('servicequotas', deployment.region, `vpc/${ROUTES_PER_TABLE_QUOTA.QuotaCode}`);
   return [
     {
       sid: 'SeeRouteTables',
@@ -45,7 +45,7 @@ export function allowIsolationCheck(deployment: DeploymentTarget): readonly Gran
       resources: ['*'],
       wildcardReason: 'it takes no resource',
     },
-    { sid: 'SeeRoutesQuota', actions: ['servicequotas:GetServiceQuota'], resources: [quota] },
+    { sid: 'SeeRoutesQuota', actions: ['servicequotas:GetServiceQuota'], resources: [quotaArn] },
   ];
 }
 
@@ -62,7 +62,9 @@ export function getExperimentGrants(deployment: DeploymentTarget): readonly Gran
   ): Grant => ({
     sid,
     actions: actions.split(' ').map((action) => `ec2:${action}`),
-    resources: resourcePatterns.split(' ').map((type) => (type === '*' ? type : arn('ec2', deployment.region, type))),
+    resources: resourcePatterns
+      .split(' ')
+      .map((pattern) => (pattern === '*' ? pattern : arn('ec2', deployment.region, pattern))),
     ...(StringEquals && { conditions: { StringEquals } }),
     ...(resourcePatterns.includes('*') && { wildcardReason: 'FIS finds or creates these when the experiment starts' }),
   });

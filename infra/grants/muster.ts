@@ -26,7 +26,7 @@ export interface MusterResourceArns {
   readonly dataKeyArn: string;
   readonly streamArn: string;
   readonly archiveArn: string;
-  readonly droppedQueueArn: string;
+  readonly deadLetterQueueArn: string;
   /** Missing without a webhook. */
   readonly webhookSecretArn?: string;
   /** Missing without `drill.isolate`. */
@@ -55,20 +55,20 @@ const KMS_WRITE_ACTIONS = ['kms:Encrypt', 'kms:GenerateDataKey', 'kms:ReEncryptF
  */
 export function allowLedger(
   deployment: DeploymentTarget,
-  ownArns: MusterResourceArns,
+  musterArns: MusterResourceArns,
   readableStreams: readonly StreamKind[],
   appendableStreams: readonly StreamKind[],
   /** With `canReadByKey` the function may read the later events of a stream by their keys. */
   { canReadByKey = true }: { readonly canReadByKey?: boolean } = {},
 ): readonly Grant[] {
-  const table = [tableArn(deployment)];
+  const tableResources = [tableArn(deployment)];
   const viaService = { 'kms:ViaService': `dynamodb.${deployment.region}.amazonaws.com` };
-  const dataKeyScope = { resources: [ownArns.dataKeyArn], conditions: { StringEquals: viaService } };
+  const dataKeyScope = { resources: [musterArns.dataKeyArn], conditions: { StringEquals: viaService } };
   return [
     {
       sid: 'LedgerRead',
       actions: [...(canReadByKey ? ['dynamodb:BatchGetItem'] : []), 'dynamodb:Query'],
-      resources: table,
+      resources: tableResources,
       conditions: partitionConditions(deployment, readableStreams),
     },
     {
@@ -82,13 +82,13 @@ export function allowLedger(
           {
             sid: 'LedgerAppend',
             actions: ['dynamodb:PutItem'],
-            resources: table,
+            resources: tableResources,
             conditions: partitionConditions(deployment, appendableStreams),
           },
           {
             sid: 'LedgerSign',
             actions: ['kms:GenerateMac'],
-            resources: [ownArns.macKeyArn],
+            resources: [musterArns.macKeyArn],
             conditions: { StringEquals: { 'kms:MacAlgorithm': 'HMAC_SHA_256' } },
           },
         ]),
@@ -109,20 +109,23 @@ export const allowLease = ({ prefix, region }: DeploymentTarget, name: string): 
 ];
 
 /** Before a call that nothing brings back: were the votes signed with the ledger's key? */
-export const allowVerifyVotes = (ownArns: MusterResourceArns): readonly Grant[] => [
+export const allowVerifyVotes = (musterArns: MusterResourceArns): readonly Grant[] => [
   {
     sid: 'LedgerVerify',
     actions: ['kms:VerifyMac'],
-    resources: [ownArns.macKeyArn],
+    resources: [musterArns.macKeyArn],
     conditions: { StringEquals: { 'kms:MacAlgorithm': 'HMAC_SHA_256' } },
   },
 ];
 
-export const allowReadSecrets = (ownArns: MusterResourceArns, ...secrets: readonly SecretKind[]): readonly Grant[] => [
+export const allowReadSecrets = (
+  musterArns: MusterResourceArns,
+  ...secrets: readonly SecretKind[]
+): readonly Grant[] => [
   {
     sid: 'Secrets',
     actions: ['secretsmanager:GetSecretValue'],
-    resources: secrets.map((secret) => ownArns.secretArns[secret]),
+    resources: secrets.map((secret) => musterArns.secretArns[secret]),
   },
 ];
 
@@ -132,7 +135,7 @@ export const allowInvoke = (deployment: DeploymentTarget, ...names: readonly str
 
 /** The call carries only a name. The function that gets it reads every fact from the ledger. */
 export const allowInvokeIfArmed = (deployment: DeploymentTarget, name: string): readonly Grant[] =>
-  hasArmedApplication(deployment.config) ? allowInvoke(deployment, name) : [];
+  hasArmedApplication(deployment.scopedConfig) ? allowInvoke(deployment, name) : [];
 
 const machineArns = (deployment: DeploymentTarget): readonly string[] =>
   OPERATION_KINDS.map((kind) => machineArn(deployment, kind));
@@ -173,19 +176,23 @@ export const allowSendTaskSuccess = (): readonly Grant[] => [
 
 /** The topic that `muster.yaml` pages people through. */
 export const allowPagePeople = (deployment: DeploymentTarget): readonly Grant[] => {
-  const topic = deployment.config.paging?.topicArn;
-  return grantIfAnyResource({ sid: 'Page', actions: ['sns:Publish'], resources: topic === undefined ? [] : [topic] });
+  const pagingTopicArn = deployment.scopedConfig.paging?.topicArn;
+  return grantIfAnyResource({
+    sid: 'Page',
+    actions: ['sns:Publish'],
+    resources: pagingTopicArn === undefined ? [] : [pagingTopicArn],
+  });
 };
 
 /** A stream mapping reads on the function's behalf (Lambda developer guide, "Using Lambda with DynamoDB"). */
-export const allowReadTableStream = (ownArns: MusterResourceArns): readonly Grant[] => [
+export const allowReadTableStream = (musterArns: MusterResourceArns): readonly Grant[] => [
   {
     sid: 'Stream',
     actions: ['dynamodb:DescribeStream', 'dynamodb:GetRecords', 'dynamodb:GetShardIterator'],
-    resources: [ownArns.streamArn],
+    resources: [musterArns.streamArn],
   },
   // No condition here: which service's name the stream's own reads carry is not documented.
-  { sid: 'StreamKey', actions: ['kms:Decrypt'], resources: [ownArns.dataKeyArn] },
+  { sid: 'StreamKey', actions: ['kms:Decrypt'], resources: [musterArns.dataKeyArn] },
   {
     sid: 'Streams',
     actions: ['dynamodb:ListStreams'],
@@ -195,17 +202,17 @@ export const allowReadTableStream = (ownArns: MusterResourceArns): readonly Gran
 ];
 
 /** Events that Lambda gave up on are kept by Lambda with the function's role. */
-export const allowSendToDroppedQueue = (ownArns: MusterResourceArns): readonly Grant[] => [
-  { sid: 'Dropped', actions: ['sqs:SendMessage'], resources: [ownArns.droppedQueueArn] },
+export const allowSendToDeadLetterQueue = (musterArns: MusterResourceArns): readonly Grant[] => [
+  { sid: 'Dropped', actions: ['sqs:SendMessage'], resources: [musterArns.deadLetterQueueArn] },
 ];
 
 /** It may not read what it wrote: names and ETags say enough. */
-export const allowWriteArchive = (ownArns: MusterResourceArns): readonly Grant[] => [
-  { sid: 'ArchiveNames', actions: ['s3:ListBucket'], resources: [ownArns.archiveArn] },
+export const allowWriteArchive = (musterArns: MusterResourceArns): readonly Grant[] => [
+  { sid: 'ArchiveNames', actions: ['s3:ListBucket'], resources: [musterArns.archiveArn] },
   {
     sid: 'Archive',
     actions: ['s3:PutObject'],
-    resources: [`${ownArns.archiveArn}/*`],
+    resources: [`${musterArns.archiveArn}/*`],
     wildcardReason: 'one object an event of the ledger',
   },
 ];

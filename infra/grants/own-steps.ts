@@ -5,13 +5,13 @@ import { arn, type DeploymentTarget } from '../deployment-target.ts';
 import { type Grant, grantIfAnyResource, listApplications, unique } from './grant.ts';
 
 /** Returns the team's function at a point, in each region in which it runs. */
-function listOwnFunctionArns(app: ApplicationConfig, point: OwnStepPoint): readonly string[] {
+function listOwnStepFunctionArns(app: ApplicationConfig, point: OwnStepPoint): readonly string[] {
   const step = app.steps?.[point];
   if (step?.function === undefined) return [];
   return listOwnStepRegions(step, app).map((region) => arn('lambda', region, `function:${step.function}`));
 }
 
-const allowInvokeOwnFunctions = (
+const allowInvokeOwnStepFunctions = (
   sid: string,
   apps: readonly ApplicationConfig[],
   point: OwnStepPoint,
@@ -19,16 +19,16 @@ const allowInvokeOwnFunctions = (
   grantIfAnyResource({
     sid,
     actions: ['lambda:InvokeFunction'],
-    resources: unique(apps.flatMap((app) => listOwnFunctionArns(app, point))),
+    resources: unique(apps.flatMap((app) => listOwnStepFunctionArns(app, point))),
   });
 
-export const allowFindOwnFunctions = (deployment: DeploymentTarget): readonly Grant[] =>
+export const allowCheckOwnStepFunctions = (deployment: DeploymentTarget): readonly Grant[] =>
   grantIfAnyResource({
     sid: 'FindOwnFunctions',
     actions: ['lambda:GetFunctionConcurrency'],
     resources: unique(
       listApplications(deployment).flatMap((app) =>
-        OWN_STEP_POINTS.flatMap((point) => listOwnFunctionArns(app, point)),
+        OWN_STEP_POINTS.flatMap((point) => listOwnStepFunctionArns(app, point)),
       ),
     ),
   });
@@ -37,10 +37,10 @@ export const allowFindOwnFunctions = (deployment: DeploymentTarget): readonly Gr
 export const allowRunOwnStep =
   (point: OwnStepPoint) =>
   (deployment: DeploymentTarget): readonly Grant[] =>
-    allowInvokeOwnFunctions('RunOwnStep', listApplications(deployment), point);
+    allowInvokeOwnStepFunctions('RunOwnStep', listApplications(deployment), point);
 
-export const allowUndoOwnCapacity = (deployment: DeploymentTarget): readonly Grant[] =>
-  allowInvokeOwnFunctions(
+export const allowUndoOwnCapacityStep = (deployment: DeploymentTarget): readonly Grant[] =>
+  allowInvokeOwnStepFunctions(
     'UndoOwnCapacity',
     listApplications(deployment).filter(({ steps }) => steps?.capacity?.undo),
     'capacity',

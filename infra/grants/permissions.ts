@@ -5,24 +5,24 @@ import type { Permission } from '../../core/engine/step-definition.ts';
 import type { StepId } from '../../core/engine/steps.ts';
 import { getStepDefinition, listSteps } from '../../core/operations/registry.ts';
 import type { DeploymentTarget } from '../deployment-target.ts';
-import { allowRunCodePlans } from './builds.ts';
+import { allowRunInfrastructurePlans } from './builds.ts';
 import { allowReadStepBlockers } from './check-ahead.ts';
 import {
   allowReadCapacity,
   allowReadCountsAndBounds,
   allowReadScalingActivities,
-  allowReadSchedules,
+  allowReadScheduledScaling,
   allowReplaceTasks,
   allowRestoreCapacity,
   allowSetCapacity,
   allowSuspendScaling,
 } from './compute-kinds.ts';
-import { allowDatabases, allowReadDatabase, allowReadReplicationLag } from './database-kinds.ts';
+import { allowDatabaseAccess, allowReadDatabase, allowReadReplicationLag } from './database-kinds.ts';
 import { allowRunSmokeTests } from './drill.ts';
 import type { Grant } from './grant.ts';
 import { allowRunExperiments } from './isolation.ts';
 import { allowInvokeIfArmed, allowPagePeople, allowSendTaskSuccess, type MusterResourceArns } from './muster.ts';
-import { allowRunOwnStep, allowUndoOwnCapacity } from './own-steps.ts';
+import { allowRunOwnStep, allowUndoOwnCapacityStep } from './own-steps.ts';
 import { allowReadPlacement } from './placement.ts';
 import {
   allowPromoteCaches,
@@ -42,7 +42,7 @@ import {
   allowRemoveTestRecords,
   allowSwitchListeners,
 } from './traffic.ts';
-import { allowTraffic } from './traffic-kinds.ts';
+import { allowTrafficAccess } from './traffic-kinds.ts';
 import {
   allowEnableWorkerRules,
   allowFenceToStopWorkers,
@@ -92,34 +92,34 @@ const GRANTS_BY_PERMISSION: Readonly<
   'set-block': allowCreateBlockRules,
   'lift-block': allowDeleteBlockRules,
   'read-scaling': allowReadScalingActivities,
-  'read-schedules': allowReadSchedules,
+  'read-schedules': allowReadScheduledScaling,
   'read-workers': allowReadWorkers,
   'read-listener': allowReadListeners,
-  'read-switch': allowTraffic(['readSwitch']),
-  'read-pin': allowTraffic(['readPin']),
+  'read-switch': allowTrafficAccess(['readSwitch']),
+  'read-pin': allowTrafficAccess(['readPin']),
   'read-records': allowReadRecords,
   'read-ahead': allowReadStepBlockers,
   'read-database': allowReadDatabase,
-  'read-clusters': allowDatabases('readParts'),
-  'read-global-cluster': allowDatabases('readMembers'),
+  'read-clusters': allowDatabaseAccess('readParts'),
+  'read-global-cluster': allowDatabaseAccess('readMembers'),
   'read-lag': allowReadReplicationLag,
   'read-store-lag': allowReadStoreLags,
-  'move-database': allowDatabases('move'),
-  'read-instance-cluster': allowDatabases('readInstanceCluster'),
-  'add-instance': allowDatabases('addInstance'),
+  'move-database': allowDatabaseAccess('move'),
+  'read-instance-cluster': allowDatabaseAccess('readInstanceCluster'),
+  'add-instance': allowDatabaseAccess('addInstance'),
   'stop-workers': allowStopWorkers,
   'stop-writers': allowFenceToStopWorkers,
   'start-workers': allowStartWorkers,
-  'keep-snapshots': allowDatabases('rescue'),
-  'snapshot-home': allowDatabases('snapshot'),
-  'delete-home': allowDatabases('delete'),
-  'recreate-home': allowDatabases('recreate'),
+  'keep-snapshots': allowDatabaseAccess('rescue'),
+  'snapshot-home': allowDatabaseAccess('snapshot'),
+  'delete-home': allowDatabaseAccess('delete'),
+  'recreate-home': allowDatabaseAccess('recreate'),
   'replace-tasks': allowReplaceTasks,
   'promote-caches': allowPromoteCaches,
   'switch-listener': allowSwitchListeners,
-  'route-away': allowTraffic(['routeAway']),
-  'route-home': allowTraffic(['routeHome']),
-  'switch-traffic': allowTraffic(['routeAway', 'routeHome', 'readPin', 'pin']),
+  'route-away': allowTrafficAccess(['routeAway']),
+  'route-home': allowTrafficAccess(['routeHome']),
+  'switch-traffic': allowTrafficAccess(['routeAway', 'routeHome', 'readPin', 'pin']),
   'restore-workers': allowEnableWorkerRules,
   'read-alarms': allowReadAlarms,
   'make-test-record': allowCreateTestRecords,
@@ -128,17 +128,17 @@ const GRANTS_BY_PERMISSION: Readonly<
   'run-own-capacity': allowRunOwnStep('capacity'),
   'run-own-ready': allowRunOwnStep('ready'),
   'run-own-served': allowRunOwnStep('served'),
-  'undo-own-capacity': allowUndoOwnCapacity,
+  'undo-own-capacity': allowUndoOwnCapacityStep,
   'read-tables': allowReadTables,
   'read-replication': allowReadBucketReplication,
   'read-bucket-keys': allowReadBucketEncryption,
-  'plan-infrastructure-code': allowRunCodePlans,
+  'plan-infrastructure-code': allowRunInfrastructurePlans,
 };
 
 /** Returns the sides of the plans that a step may work for: those of every operation that contains it. */
 function listStepSides(id: StepId, side: 'from' | 'to'): readonly Side[] {
   const kinds = OPERATION_KINDS.filter((kind) => listSteps(kind).some((step) => step.id === id));
-  return [...new Set(kinds.map((kind): Side => KIND_TRAITS[kind].moves[side]))];
+  return [...new Set(kinds.map((kind): Side => KIND_TRAITS[kind].sides[side]))];
 }
 
 /** The rights of a step to the applications, each with the sides that it names. */
@@ -161,14 +161,14 @@ export function createStepAppGrantBuilder(id: StepId): (deployment: DeploymentTa
     );
 }
 
-export const getStepMusterGrants = (
+export const getStepMusterResourceGrants = (
   id: StepId,
   deployment: DeploymentTarget,
-  ownArns: MusterResourceArns,
+  musterArns: MusterResourceArns,
 ): readonly Grant[] =>
   getStepDefinition(id).permissions.flatMap((permission) =>
     permission in MUSTER_RESOURCE_GRANTS
-      ? MUSTER_RESOURCE_GRANTS[permission as keyof typeof MUSTER_RESOURCE_GRANTS](deployment, ownArns)
+      ? MUSTER_RESOURCE_GRANTS[permission as keyof typeof MUSTER_RESOURCE_GRANTS](deployment, musterArns)
       : [],
   );
 

@@ -1,7 +1,7 @@
 import { SIDES } from '../../core/base/side.ts';
 import type { DeploymentTarget } from '../deployment-target.ts';
 import { allowReadComputeCounts } from './compute-kinds.ts';
-import { allowDatabases } from './database-kinds.ts';
+import { allowDatabaseAccess } from './database-kinds.ts';
 import type { Grant } from './grant.ts';
 import { allowReadListeners } from './traffic.ts';
 import { allowReadWorkers } from './workers.ts';
@@ -16,5 +16,5 @@ export const allowReadNonDatabasePlacement = (deployment: DeploymentTarget): rea
 /** What `observePlacement` reads of one application. */
 export const allowReadPlacement = (deployment: DeploymentTarget): readonly Grant[] => [
   ...allowReadNonDatabasePlacement(deployment),
-  ...allowDatabases('readParts', 'readMembers')(deployment),
+  ...allowDatabaseAccess('readParts', 'readMembers')(deployment),
 ];

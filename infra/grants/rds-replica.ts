@@ -11,15 +11,15 @@ type Apps = readonly ReplicaApp[];
 
 const instanceArns = (apps: Apps, sides: readonly Side[]): readonly string[] =>
   unique(apps.flatMap((app) => sides.map((side) => arn('rds', app[side], `db:${app.database[side].toLowerCase()}`))));
-const homeArns = (apps: Apps, resources: readonly string[], service = 'rds'): readonly string[] =>
+const listHomeRegionArns = (apps: Apps, resources: readonly string[], service = 'rds'): readonly string[] =>
   unique(apps.flatMap(({ home }) => resources.map((resource) => arn(service, home, resource))));
 const snapshotArns = (apps: Apps): readonly string[] =>
   apps.map(({ home, database }) =>
     arn('rds', home, `snapshot:${getSnapshotNamePattern(`${STALE_SNAPSHOT_PREFIX}${database.home.toLowerCase()}-`)}`),
   );
 
-const GROUPS_REASON = 'muster.yaml does not name the database’s subnet, parameter and option groups';
-const SNAPSHOTS_REASON = 'the names of Muster’s snapshots end in the operation';
+const GROUPS_WILDCARD_REASON = 'muster.yaml does not name the database’s subnet, parameter and option groups';
+const SNAPSHOTS_WILDCARD_REASON = 'the names of Muster’s snapshots end in the operation';
 
 /** An instance names its source and its replicas, so one call tells all. */
 export const allowReadInstances = (apps: Apps): readonly Grant[] => [
@@ -42,12 +42,12 @@ const allowCheckBeforeDeletion = (apps: Apps): readonly Grant[] => [
     sid: 'SeeInstanceSnapshots',
     actions: ['rds:DescribeDBSnapshots'],
     resources: snapshotArns(apps),
-    wildcardReason: SNAPSHOTS_REASON,
+    wildcardReason: SNAPSHOTS_WILDCARD_REASON,
   },
   {
     sid: 'SeeKeys',
     actions: ['kms:DescribeKey'],
-    resources: homeArns(apps, ['key/*'], 'kms'),
+    resources: listHomeRegionArns(apps, ['key/*'], 'kms'),
     wildcardReason: 'muster.yaml does not name the database’s key, and its state is all that can be seen',
   },
   {
@@ -59,29 +59,29 @@ const allowCheckBeforeDeletion = (apps: Apps): readonly Grant[] => [
   {
     sid: 'SeeInstanceGroups',
     actions: ['rds:DescribeDBSubnetGroups', 'rds:DescribeDBParameterGroups'],
-    resources: homeArns(apps, ['subgrp:*', 'pg:*']),
-    wildcardReason: GROUPS_REASON,
+    resources: listHomeRegionArns(apps, ['subgrp:*', 'pg:*']),
+    wildcardReason: GROUPS_WILDCARD_REASON,
   },
 ];
 
-export const allowSnapshotHome = (apps: Apps): readonly Grant[] => [
+export const allowSnapshotHomeInstance = (apps: Apps): readonly Grant[] => [
   ...allowCheckBeforeDeletion(apps),
   {
     sid: 'TakeInstanceSnapshots',
     actions: ['rds:CreateDBSnapshot'],
     resources: [...instanceArns(apps, ['home']), ...snapshotArns(apps)],
-    wildcardReason: SNAPSHOTS_REASON,
+    wildcardReason: SNAPSHOTS_WILDCARD_REASON,
   },
   {
     sid: 'TagInstanceSnapshots',
     actions: ['rds:AddTagsToResource'],
     resources: snapshotArns(apps),
-    wildcardReason: SNAPSHOTS_REASON,
+    wildcardReason: SNAPSHOTS_WILDCARD_REASON,
   },
 ];
 
 /** No role may delete the standby's instance. */
-export const allowDeleteHome = (apps: Apps): readonly Grant[] => [
+export const allowDeleteHomeInstance = (apps: Apps): readonly Grant[] => [
   {
     sid: 'DeleteHomeInstance',
     actions: ['rds:ModifyDBInstance', 'rds:DeleteDBInstance'],
@@ -90,15 +90,15 @@ export const allowDeleteHome = (apps: Apps): readonly Grant[] => [
 ];
 
 /** IAM is asked about the source and the replica (RDS User Guide, "Creating a read replica in a different AWS Region"). */
-export const allowRecreateHome = (apps: Apps): readonly Grant[] => [
+export const allowRecreateHomeInstance = (apps: Apps): readonly Grant[] => [
   ...allowRunBuilds(
     apps.flatMap(({ database: { recreate } }) => (typeof recreate === 'object' ? [recreate.terraform] : [])),
   ),
   {
     sid: 'CreateReplica',
     actions: ['rds:CreateDBInstanceReadReplica'],
-    resources: [...instanceArns(apps, SIDES), ...homeArns(apps, ['subgrp:*', 'pg:*', 'og:*'])],
-    wildcardReason: GROUPS_REASON,
+    resources: [...instanceArns(apps, SIDES), ...listHomeRegionArns(apps, ['subgrp:*', 'pg:*', 'og:*'])],
+    wildcardReason: GROUPS_WILDCARD_REASON,
   },
   { sid: 'TagReplica', actions: ['rds:AddTagsToResource'], resources: instanceArns(apps, ['home']) },
   // Aurora's statement may name other regions in its condition, and IAM takes a Sid once.

@@ -1,13 +1,13 @@
-import { READ_ACTIONS, type ReadAction } from '../../core/checks/actions.ts';
+import { READINESS_READ_ACTIONS, type ReadAction } from '../../core/checks/actions.ts';
 import { arn, type DeploymentTarget, globalArn, listHomeRegions } from '../deployment-target.ts';
 import { type Grant, listApplications } from './grant.ts';
 
 /** The only action for resources that muster.yaml names (`check` in arc.ts). */
 const ROUTING_CONTROL_ACTION = 'route53-recovery-cluster:GetRoutingControlState';
-type DiscoveryAction = Exclude<(typeof READ_ACTIONS)[number], typeof ROUTING_CONTROL_ACTION>;
+type WildcardReadAction = Exclude<(typeof READINESS_READ_ACTIONS)[number], typeof ROUTING_CONTROL_ACTION>;
 
 /** The resource of each action in the Service Authorization Reference, or undefined if the action has none. */
-const ARN_BUILDER_BY_ACTION: Readonly<Record<DiscoveryAction, ((region: string) => string) | undefined>> = {
+const ARN_BUILDER_BY_ACTION: Readonly<Record<WildcardReadAction, ((region: string) => string) | undefined>> = {
   'acm:DescribeCertificate': (region) => arn('acm', region, 'certificate/*'),
   'application-autoscaling:DescribeScalableTargets': undefined,
   'application-autoscaling:DescribeScheduledActions': undefined,
@@ -59,7 +59,7 @@ export function allowReadinessChecks(deployment: DeploymentTarget): readonly Gra
   if (listApplications(deployment).length === 0) return [];
   const regions = [deployment.region, ...listHomeRegions(deployment)];
   const actionsByResources = new Map<string, ReadAction[]>();
-  for (const action of READ_ACTIONS) {
+  for (const action of READINESS_READ_ACTIONS) {
     if (action === ROUTING_CONTROL_ACTION) continue;
     const toArn = ARN_BUILDER_BY_ACTION[action];
     const resources = toArn === undefined ? ['*'] : [...new Set(regions.map(toArn))];

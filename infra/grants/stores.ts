@@ -22,22 +22,25 @@ export const allowReadTables = (deployment: DeploymentTarget, sides: readonly Si
   });
 
 /** The buckets that are copied are on the other side. */
-const sourceBucketArns = (deployment: DeploymentTarget, sides: readonly Side[]): readonly string[] =>
-  collectFromSides(deployment, sides, (app, side) =>
+const sourceBucketArns = (deployment: DeploymentTarget, replicaSides: readonly Side[]): readonly string[] =>
+  collectFromSides(deployment, replicaSides, (app, side) =>
     listStoresOfKind(app, 's3-bucket').map((bucket) => globalArn('s3', bucket[side === 'home' ? 'standby' : 'home'])),
   );
 
 /** The replication rules and the encryption of the buckets, and the jobs that copy what the rules did not. */
-export const allowReadBucketReplication = (deployment: DeploymentTarget, sides: readonly Side[]): readonly Grant[] => [
+export const allowReadBucketReplication = (
+  deployment: DeploymentTarget,
+  replicaSides: readonly Side[],
+): readonly Grant[] => [
   ...grantIfAnyResource({
     sid: 'SeeReplication',
     actions: ['s3:GetReplicationConfiguration', 's3:GetEncryptionConfiguration'],
-    resources: sourceBucketArns(deployment, sides),
+    resources: sourceBucketArns(deployment, replicaSides),
   }),
   ...grantOnAllResources(
     'SeeCopyJobs',
     ['s3:ListJobs'],
-    sourceBucketArns(deployment, sides).length > 0,
+    sourceBucketArns(deployment, replicaSides).length > 0,
     'ListJobs has no resource-level permission',
   ),
 ];

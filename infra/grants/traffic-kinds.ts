@@ -15,7 +15,7 @@ const TRAFFIC_GRANTS: { readonly [Strategy in TrafficConfig['strategy']]: Traffi
 };
 
 /** Returns the statements of every strategy for these accesses, on the applications that `shouldIncludeApp`. */
-export const allowTraffic =
+export const allowTrafficAccess =
   (accesses: readonly (keyof TrafficGrants<never>)[], shouldIncludeApp = (_: ApplicationConfig): boolean => true) =>
   (deployment: DeploymentTarget): readonly Grant[] => {
     const configs = listApplications(deployment).flatMap((app) => (shouldIncludeApp(app) ? [app.traffic] : []));

@@ -1,7 +1,7 @@
 import type { ApplicationConfig } from '../../core/base/config/schema.ts';
 import { SIDES, type Side } from '../../core/base/side.ts';
 import { arn, type DeploymentTarget, globalArn } from '../deployment-target.ts';
-import { allowReadTargets } from './compute-kinds.ts';
+import { allowReadTargetHealth } from './compute-kinds.ts';
 import {
   collectFromSides,
   type Grant,
@@ -37,7 +37,9 @@ export const allowReadAlarms = (deployment: DeploymentTarget): readonly Grant[] 
   grantIfAnyResource({
     sid: 'SeeAlarms',
     actions: ['cloudwatch:DescribeAlarms'],
-    resources: Object.values(deployment.config.applications).some((app) => app.verify.alarms.length > 0) ? ['*'] : [],
+    resources: Object.values(deployment.scopedConfig.applications).some((app) => app.verify.alarms.length > 0)
+      ? ['*']
+      : [],
     conditions: { StringEquals: { 'aws:RequestedRegion': deployment.region } },
     wildcardReason:
       'Composite alarms are told only to who may ask about all; it reads the state of alarms and nothing else.',
@@ -81,7 +83,9 @@ export const allowRemoveTestRecords = createTestRecordGrantBuilder('RemoveTestRe
 /** Default actions of the configured listeners. */
 export const allowSwitchListeners = (deployment: DeploymentTarget): readonly Grant[] => [
   ...allowReadListeners(deployment),
-  ...allowReadTargets({ ...deployment, config: keepListenerServices(deployment.config) }, ['standby']),
+  ...allowReadTargetHealth({ ...deployment, scopedConfig: keepOnlyServicesBehindListener(deployment.scopedConfig) }, [
+    'standby',
+  ]),
   ...grantIfAnyResource({
     sid: 'SetListeners',
     actions: ['elasticloadbalancing:ModifyListener'],
@@ -99,7 +103,9 @@ export const allowSwitchListeners = (deployment: DeploymentTarget): readonly Gra
 ];
 
 /** Blue/green deployments move the tasks: which target group has them is asked when the listener is switched. */
-const keepListenerServices = (config: DeploymentTarget['config']): DeploymentTarget['config'] => ({
+const keepOnlyServicesBehindListener = (
+  config: DeploymentTarget['scopedConfig'],
+): DeploymentTarget['scopedConfig'] => ({
   ...config,
   applications: Object.fromEntries(
     Object.entries(config.applications).flatMap(([name, app]) => {

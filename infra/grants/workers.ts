@@ -79,15 +79,18 @@ function mapApplications(
   deployment: DeploymentTarget,
   select: (app: ApplicationConfig) => ApplicationConfig | undefined,
 ): DeploymentTarget {
-  const selectedEntries = Object.entries(deployment.config.applications).flatMap(([name, app]) => {
+  const selectedEntries = Object.entries(deployment.scopedConfig.applications).flatMap(([name, app]) => {
     const selectedApp = select(app);
     return selectedApp === undefined ? [] : [[name, selectedApp] as const];
   });
-  return { ...deployment, config: { ...deployment.config, applications: Object.fromEntries(selectedEntries) } };
+  return {
+    ...deployment,
+    scopedConfig: { ...deployment.scopedConfig, applications: Object.fromEntries(selectedEntries) },
+  };
 }
 
 const keepIfFenceStopsEverything = (app: ApplicationConfig) =>
-  getDatabaseRules(app).plannedFence === 'everything' ? app : undefined;
+  getDatabaseRules(app).plannedFenceScope === 'everything' ? app : undefined;
 
 /** The fence stops crons and consumers itself only where the database does not stop its old writer. */
 export const allowFenceToStopWorkers = (deployment: DeploymentTarget, sides: readonly Side[]): readonly Grant[] =>
@@ -98,19 +101,19 @@ export const allowFenceToStopWorkers = (deployment: DeploymentTarget, sides: rea
  * promote's `scale-out` starts them, with rights of its own.
  */
 export function allowStartWorkers(deployment: DeploymentTarget, sides: readonly Side[]): readonly Grant[] {
-  const workerServicesScope = mapApplications(deployment, (app) => ({
+  const withWorkerServicesOnly = mapApplications(deployment, (app) => ({
     ...app,
     services: app.services.filter(isWorkerService),
   }));
-  const standbyWorkersScope = mapApplications(workerServicesScope, (app) =>
+  const withWorkersStartedAfterFence = mapApplications(withWorkerServicesOnly, (app) =>
     listOneRegionTables(app).length > 0 ? app : keepIfFenceStopsEverything(app),
   );
   return [
     ...allowSwitchWorkers(deployment, sides, 'On'),
-    ...allowReadCapacity(workerServicesScope, ['home']),
-    ...allowSetCapacity(workerServicesScope, ['home']),
-    ...allowReadCapacity(standbyWorkersScope, ['standby']),
-    ...allowSetCapacity(standbyWorkersScope, ['standby']),
+    ...allowReadCapacity(withWorkerServicesOnly, ['home']),
+    ...allowSetCapacity(withWorkerServicesOnly, ['home']),
+    ...allowReadCapacity(withWorkersStartedAfterFence, ['standby']),
+    ...allowSetCapacity(withWorkersStartedAfterFence, ['standby']),
   ];
 }
 

@@ -22,7 +22,7 @@ export class AccessStack extends MusterBaseStack {
   constructor(scope: Construct, id: string, props: AccessStackProps) {
     super(scope, id, props);
     const { deployment, account } = props;
-    const musterAccountId = deployment.config.account;
+    const musterAccountId = deployment.scopedConfig.account;
     if (musterAccountId === undefined) throw new Error("muster.yaml does not say which account is Muster's own");
     for (const { name } of MAIN_FUNCTIONS) {
       const grants = getCrossAccountGrants(name, deployment, account.id);

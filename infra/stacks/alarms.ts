@@ -3,7 +3,7 @@ import { ComparisonOperator, Metric } from 'aws-cdk-lib/aws-cloudwatch';
 import type { Queue } from 'aws-cdk-lib/aws-sqs';
 import { SELF_TEST_OVERDUE_HOURS } from '../../core/features/self-test/self-test.ts';
 import { MAIN_FUNCTIONS } from '../../core/operations/functions.ts';
-import { type Alarms, lambdaMetric } from '../constructs/alarms.ts';
+import { type Alarms, createLambdaMetric } from '../constructs/alarms.ts';
 import type { DeploymentTarget } from '../deployment-target.ts';
 import { TABLE_STREAM_READERS } from '../grants.ts';
 
@@ -21,7 +21,7 @@ export function addOperationalAlarms(alarms: Alarms, { deployment, deadLetterQue
       kind: 'errors',
       subject: name,
       description: `${name} failed.`,
-      metric: lambdaMetric(deployment, name, 'Errors'),
+      metric: createLambdaMetric(deployment, name, 'Errors'),
       threshold: 1,
     });
   }
@@ -29,14 +29,14 @@ export function addOperationalAlarms(alarms: Alarms, { deployment, deadLetterQue
     THROTTLE_ALARM_FUNCTIONS.includes(spec.name),
   )) {
     const why =
-      reservedConcurrency === undefined || !deployment.config.deployment.reserveConcurrency
+      reservedConcurrency === undefined || !deployment.scopedConfig.deployment.reserveConcurrency
         ? "the account's concurrency is used up"
         : `more than the ${reservedConcurrency} requests that it may answer at once, as in a flood`;
     alarms.add({
       kind: 'throttles',
       subject: name,
       description: `${name} was throttled: ${why}.`,
-      metric: lambdaMetric(deployment, name, 'Throttles'),
+      metric: createLambdaMetric(deployment, name, 'Throttles'),
       threshold: 1,
     });
   }
@@ -54,33 +54,33 @@ export function addOperationalAlarms(alarms: Alarms, { deployment, deadLetterQue
       kind: 'stream-age',
       subject: name,
       description: `${name} is more than five minutes behind the ledger.`,
-      metric: lambdaMetric(deployment, name, 'IteratorAge'),
+      metric: createLambdaMetric(deployment, name, 'IteratorAge'),
       threshold: MAX_ITERATOR_AGE_MS,
     });
   }
   alarms.add({
     kind: 'tampered',
     description: 'An event of the ledger was changed, removed or cut off. Muster itself never does that.',
-    metric: musterMetric(deployment, 'LedgerChanged', Duration.minutes(1)),
+    metric: createMusterMetric(deployment, 'LedgerChanged', Duration.minutes(1)),
     threshold: 1,
   });
   alarms.add({
     kind: 'machine',
     description: 'An execution of a state machine failed, timed out or was aborted outside Muster.',
-    metric: musterMetric(deployment, 'ExecutionDied', Duration.minutes(5)),
+    metric: createMusterMetric(deployment, 'ExecutionDied', Duration.minutes(5)),
     threshold: 1,
   });
   alarms.add({
     kind: 'stuck',
     description: 'An operation is stuck: it waits for a decision, or a step takes far too long.',
-    metric: musterMetric(deployment, 'OperationStuck', Duration.minutes(5)),
+    metric: createMusterMetric(deployment, 'OperationStuck', Duration.minutes(5)),
     threshold: 1,
     shouldPage: true,
   });
   alarms.add({
     kind: 'self-test',
     description: `No self-test has passed for ${SELF_TEST_OVERDUE_HOURS} hours: Muster may be dead.`,
-    metric: musterMetric(deployment, 'SelfTestPassed', Duration.hours(1)),
+    metric: createMusterMetric(deployment, 'SelfTestPassed', Duration.hours(1)),
     threshold: 1,
     evaluationPeriods: SELF_TEST_OVERDUE_HOURS,
     comparison: ComparisonOperator.LESS_THAN_THRESHOLD,
@@ -89,7 +89,7 @@ export function addOperationalAlarms(alarms: Alarms, { deployment, deadLetterQue
   alarms.add({
     kind: 'reconciler',
     description: `The reconciler has not run for ${RECONCILER_SILENCE_MINUTES} minutes.`,
-    metric: lambdaMetric(deployment, 'reconciler', 'Invocations'),
+    metric: createLambdaMetric(deployment, 'reconciler', 'Invocations'),
     threshold: 1,
     evaluationPeriods: RECONCILER_SILENCE_MINUTES / 5,
     comparison: ComparisonOperator.LESS_THAN_THRESHOLD,
@@ -103,7 +103,7 @@ interface OperationalAlarmProps {
 }
 
 /** Returns a metric that the functions write to their logs (lambdas/base/metric.ts). */
-export const musterMetric = (deployment: DeploymentTarget, metricName: string, period: Duration): Metric =>
+export const createMusterMetric = (deployment: DeploymentTarget, metricName: string, period: Duration): Metric =>
   new Metric({
     namespace: 'Muster',
     metricName,

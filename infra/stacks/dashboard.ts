@@ -11,11 +11,11 @@ import {
 } from 'aws-cdk-lib/aws-cloudwatch';
 import type { Queue } from 'aws-cdk-lib/aws-sqs';
 import type { Construct } from 'constructs';
-import { lambdaMetric } from '../constructs/alarms.ts';
+import { createLambdaMetric } from '../constructs/alarms.ts';
 import type { MusterStateMachine } from '../constructs/machine.ts';
 import type { DeploymentTarget } from '../deployment-target.ts';
 import { TABLE_STREAM_READERS } from '../grants.ts';
-import { musterMetric } from './alarms.ts';
+import { createMusterMetric } from './alarms.ts';
 
 interface DashboardProps {
   readonly deployment: DeploymentTarget;
@@ -31,7 +31,7 @@ export function addDashboard(
   { deployment, alarms, machines, deadLetterQueue, runbookUrl }: DashboardProps,
 ): void {
   const { prefix, region } = deployment;
-  const executionMetrics = (metricName: string): IMetric[] =>
+  const createExecutionMetrics = (metricName: string): IMetric[] =>
     machines.map(
       ({ kind, machine }) =>
         new Metric({
@@ -54,29 +54,31 @@ export function addDashboard(
       title: 'Last day',
       width: 12,
       metrics: [
-        musterMetric(deployment, 'SelfTestPassed', day).with({ label: 'self-tests passed' }),
-        musterMetric(deployment, 'OperationStuck', day).with({
+        createMusterMetric(deployment, 'SelfTestPassed', day).with({ label: 'self-tests passed' }),
+        createMusterMetric(deployment, 'OperationStuck', day).with({
           label: 'minutes in which people were waited for too long',
         }),
-        musterMetric(deployment, 'ExecutionDied', day).with({ label: 'executions that died' }),
+        createMusterMetric(deployment, 'ExecutionDied', day).with({ label: 'executions that died' }),
         deadLetterQueue
           .metricApproximateNumberOfMessagesVisible({ statistic: 'Maximum', period: day })
           .with({ label: 'dropped events' }),
       ],
     }),
-    new GraphWidget({ title: 'Operations started', width: 12, left: executionMetrics('ExecutionsStarted') }),
+    new GraphWidget({ title: 'Operations started', width: 12, left: createExecutionMetrics('ExecutionsStarted') }),
   );
   dashboard.addWidgets(
     new GraphWidget({
       title: 'How far Slack and the archive are behind the ledger, ms',
       width: 12,
-      left: TABLE_STREAM_READERS.map((name) => lambdaMetric(deployment, name, 'IteratorAge').with({ label: name })),
+      left: TABLE_STREAM_READERS.map((name) =>
+        createLambdaMetric(deployment, name, 'IteratorAge').with({ label: name }),
+      ),
     }),
     new GraphWidget({
       title: 'How long people wait for an answer, ms',
       width: 12,
       left: ['slack', 'command', 'approve'].map((name) =>
-        lambdaMetric(deployment, name, 'Duration').with({ label: name }),
+        createLambdaMetric(deployment, name, 'Duration').with({ label: name }),
       ),
     }),
   );

@@ -12,7 +12,7 @@ import { isOptInRegion } from '../../core/base/config/regions.ts';
 import { computeConfigStamp } from '../../core/base/config/stamp.ts';
 import { OPERATION_KINDS, type OperationKind, SELF_TEST } from '../../core/base/kinds.ts';
 import { leaseTableName } from '../../core/base/names.ts';
-import { joinSlackAccounts } from '../../core/base/people.ts';
+import { joinSlackUserIdsForReceiver } from '../../core/base/people.ts';
 import { type SecretKind, secretName } from '../../core/base/secrets.ts';
 import { needsLease } from '../../core/operations/concurrency.ts';
 import { type FunctionSpec, MAIN_FUNCTIONS } from '../../core/operations/functions.ts';
@@ -70,35 +70,37 @@ export class MusterStack extends MusterBaseStack {
     const musterAccountDeployment = scopeToAccount(deployment, undefined);
     const ledgerStore = new LedgerStore(this, 'Ledger', deployment);
     new RunbookBucket(this, deployment, deployment.region);
-    const leaseTable = deployment.config.deployment.reserveConcurrency ? undefined : addLeaseTable(this, deployment);
+    const leaseTable = deployment.scopedConfig.deployment.reserveConcurrency
+      ? undefined
+      : addLeaseTable(this, deployment);
     const secretArns = createSecrets(this, deployment);
-    const droppedQueue = createDeadLetterQueue(this, deployment);
+    const deadLetterQueue = createDeadLetterQueue(this, deployment);
     const machines = OPERATION_KINDS.map(
       (kind) => new MusterStateMachine(this, MACHINE_CONSTRUCT_IDS[kind], deployment, kind),
     );
     const streamArn = ledgerStore.table.tableStreamArn;
     if (streamArn === undefined) throw new Error('the ledger’s table has no stream');
-    const experimentTemplates = addExperimentTemplates(this, deployment);
-    const experimentTemplateArns = experimentTemplates.map(([, id]) =>
+    const templateIdsByApplication = addExperimentTemplates(this, deployment);
+    const experimentTemplateArns = templateIdsByApplication.map(([, id]) =>
       arn('fis', deployment.region, `experiment-template/${id}`),
     );
-    const ownArns: MusterResourceArns = {
+    const musterArns: MusterResourceArns = {
       secretArns,
       macKeyArn: ledgerStore.macKey.keyArn,
       dataKeyArn: ledgerStore.dataKey.keyArn,
       streamArn,
       archiveArn: ledgerStore.archive.bucketArn,
-      droppedQueueArn: droppedQueue.queueArn,
-      ...(experimentTemplates.length > 0 && { experimentTemplateArns }),
+      deadLetterQueueArn: deadLetterQueue.queueArn,
+      ...(templateIdsByApplication.length > 0 && { experimentTemplateArns }),
     };
     const { topic } = new AlarmTopic(this, 'Pages', topicName(deployment));
     const environment = getCommonVariables(deployment, ledgerStore);
-    const extraVariables: Readonly<Record<string, Readonly<Record<string, string>>>> = {
-      'deploy-guard': { MUSTER_CONFIGURATION: computeConfigStamp(deployment.config) },
+    const variablesByFunction: Readonly<Record<string, Readonly<Record<string, string>>>> = {
+      'deploy-guard': { MUSTER_CONFIGURATION: computeConfigStamp(deployment.scopedConfig) },
       archive: { MUSTER_ARCHIVE_BUCKET: ledgerStore.archive.bucketName, MUSTER_ACCOUNT: ACCOUNT_ID },
-      slack: { MUSTER_SLACK_LISTED: joinSlackAccounts(deployment.config) },
+      slack: { MUSTER_SLACK_LISTED: joinSlackUserIdsForReceiver(deployment.scopedConfig) },
       relay: { MUSTER_PAGES_TOPIC_ARN: topic.topicArn },
-      'step-isolate': { MUSTER_EXPERIMENT_TEMPLATES: this.toJsonString(Object.fromEntries(experimentTemplates)) },
+      'step-isolate': { MUSTER_EXPERIMENT_TEMPLATES: this.toJsonString(Object.fromEntries(templateIdsByApplication)) },
     };
     const functions = new Map<string, LambdaFunction>();
     const getFunction = (name: string): LambdaFunction => {
@@ -106,31 +108,33 @@ export class MusterStack extends MusterBaseStack {
       if (lambdaFunction === undefined) throw new Error(`core/operations/functions.ts has no function ${name}`);
       return lambdaFunction;
     };
-    const failureTargets: [CfnEventInvokeConfig, string][] = [];
+    const onFailureDependencies: [CfnEventInvokeConfig, string][] = [];
     for (const spec of MAIN_FUNCTIONS) {
-      const functionVariables = extraVariables[spec.name] ?? {};
+      const functionVariables = variablesByFunction[spec.name] ?? {};
       const { lambda, asyncInvokeConfig } = new MusterFunction(this, toPascalCase(spec.name), {
         deployment,
         spec,
-        grants: getFunctionGrants(spec, deployment, ownArns),
+        grants: getFunctionGrants(spec, deployment, musterArns),
         roleName: functionRoleName(deployment, spec.name),
         environment: { ...environment, ...functionVariables },
-        ...(isAsynchronous(spec) ? { failureDestination: getFailureDestination(deployment, spec, droppedQueue) } : {}),
+        ...(isAsynchronous(spec)
+          ? { failureDestinationArn: getFailureDestinationArn(deployment, spec, deadLetterQueue) }
+          : {}),
       });
       functions.set(spec.name, lambda);
-      if (leaseTable !== undefined && needsLease(spec, deployment.config)) lambda.node.addDependency(leaseTable);
+      if (leaseTable !== undefined && needsLease(spec, deployment.scopedConfig)) lambda.node.addDependency(leaseTable);
       if (asyncInvokeConfig !== undefined && spec.onFailure !== undefined)
-        failureTargets.push([asyncInvokeConfig, spec.onFailure]);
+        onFailureDependencies.push([asyncInvokeConfig, spec.onFailure]);
       if (spec.schedule !== undefined) addSchedule(this, deployment, spec, lambda, spec.schedule);
-      if (spec.onExecutionStatuses !== undefined) addExecutionRule(this, spec, lambda, machines);
+      if (spec.onExecutionStatuses !== undefined) addExecutionStatusRule(this, spec, lambda, machines);
     }
     // Lambda refuses a destination that does not exist, and a name makes no order.
-    for (const [invokeConfig, name] of failureTargets) invokeConfig.node.addDependency(getFunction(name));
+    for (const [invokeConfig, name] of onFailureDependencies) invokeConfig.node.addDependency(getFunction(name));
     for (const name of TABLE_STREAM_READERS) {
       addStreamMapping(this, `${toPascalCase(name)}Stream`, {
         lambda: getFunction(name),
         streamArn,
-        failureDestination: droppedQueue.queueArn,
+        failureDestination: deadLetterQueue.queueArn,
       });
     }
     addRelayPermissions(this, musterAccountDeployment, getFunction('relay'));
@@ -138,11 +142,11 @@ export class MusterStack extends MusterBaseStack {
     subscribeToAuroraEvents(this, musterAccountDeployment, deployment.region, topic);
     const { runbookUrl } = props;
     const alarms = new Alarms(this, 'Alarms', { deployment, topic, runbook: runbookUrl });
-    addOperationalAlarms(alarms, { deployment, deadLetterQueue: droppedQueue });
+    addOperationalAlarms(alarms, { deployment, deadLetterQueue });
     addWatchedAlarmsRule(this, deployment, getFunction('watch'));
-    if (deployment.config.deployment.webhooks) addWebhook(this, { deployment, ownArns, environment, alarms });
-    if (deployment.config.deployment.dashboard)
-      addDashboard(this, { deployment, alarms: alarms.alarms, machines, deadLetterQueue: droppedQueue, runbookUrl });
+    if (deployment.scopedConfig.deployment.webhooks) addWebhook(this, { deployment, musterArns, environment, alarms });
+    if (deployment.scopedConfig.deployment.dashboard)
+      addDashboard(this, { deployment, alarms: alarms.alarms, machines, deadLetterQueue, runbookUrl });
     const receiverUrl = addSlackReceiverUrl(this, getFunction('slack'), props.isReceiverWarm);
     getFunction(SELF_TEST).addEnvironment('MUSTER_RECEIVER_URL', receiverUrl);
     const addOutput = (id: string, value: string, description: string) =>
@@ -166,14 +170,14 @@ export class MusterStack extends MusterBaseStack {
 }
 
 function createDeadLetterQueue(scope: Construct, { prefix }: DeploymentTarget): Queue {
-  const droppedQueue = new Queue(scope, 'Dropped', {
+  const deadLetterQueue = new Queue(scope, 'Dropped', {
     queueName: `${prefix}-dropped`,
     retentionPeriod: Duration.days(14),
     encryption: QueueEncryption.SQS_MANAGED,
     enforceSSL: true,
   });
-  acknowledgeNag(droppedQueue, 'AwsSolutions-SQS3', 'It is where dropped events end: itself a dead-letter queue.');
-  return droppedQueue;
+  acknowledgeNag(deadLetterQueue, 'AwsSolutions-SQS3', 'It is where dropped events end: itself a dead-letter queue.');
+  return deadLetterQueue;
 }
 
 /** The variables that every function has: the same as in the sandbox's deployment. A test compares the two. */
@@ -184,8 +188,8 @@ const getCommonVariables = (deployment: DeploymentTarget, { macKey }: LedgerStor
   MUSTER_SIGNING_SECRET_ID: secretName(deployment.prefix, 'signing'),
   MUSTER_BOT_TOKEN_ID: secretName(deployment.prefix, 'botToken'),
   MUSTER_SELF_TEST_KEY_ID: secretName(deployment.prefix, 'selfTest'),
-  MUSTER_SLACK_APP_ID: deployment.config.slack.app_id,
-  MUSTER_SLACK_TEAM_ID: deployment.config.slack.team_id,
+  MUSTER_SLACK_APP_ID: deployment.scopedConfig.slack.app_id,
+  MUSTER_SLACK_TEAM_ID: deployment.scopedConfig.slack.team_id,
   MUSTER_MACHINES: machineArnPrefix(deployment),
 });
 
@@ -205,19 +209,19 @@ const MACHINE_CONSTRUCT_IDS: Readonly<Record<OperationKind, string>> = {
  * they are random, so that nothing is accepted; the self-test's key stays random, and no person ever needs it.
  */
 function createSecrets(scope: Construct, deployment: DeploymentTarget): Readonly<Record<SecretKind, string>> {
-  const createSecret = (secret: SecretKind, description: string, noRotationReason: string): string => {
-    const resource = new CfnSecret(scope, `Secret${secret}`, {
-      name: secretName(deployment.prefix, secret),
+  const createSecret = (secretKind: SecretKind, description: string, noRotationReason: string): string => {
+    const resource = new CfnSecret(scope, `Secret${secretKind}`, {
+      name: secretName(deployment.prefix, secretKind),
       description,
       generateSecretString: { passwordLength: 40, excludePunctuation: true },
     });
     acknowledgeNag(resource, 'AwsSolutions-SMG4', noRotationReason);
     return resource.ref;
   };
-  const slackReason = 'Slack has no API that rotates it without people.';
+  const slackNoRotationReason = 'Slack has no API that rotates it without people.';
   return {
-    signing: createSecret('signing', 'The signing secret of the Slack app: 32 characters', slackReason),
-    botToken: createSecret('botToken', 'The bot token of the Slack app: xoxb-...', slackReason),
+    signing: createSecret('signing', 'The signing secret of the Slack app: 32 characters', slackNoRotationReason),
+    botToken: createSecret('botToken', 'The bot token of the Slack app: xoxb-...', slackNoRotationReason),
     selfTest: createSecret(
       'selfTest',
       'Signs the daily self-test',
@@ -227,8 +231,8 @@ function createSecrets(scope: Construct, deployment: DeploymentTarget): Readonly
 }
 
 /** A function that informs people, or the queue that an alarm watches. */
-const getFailureDestination = (deployment: DeploymentTarget, spec: FunctionSpec, droppedQueue: Queue): string =>
-  spec.onFailure === undefined ? droppedQueue.queueArn : functionArn(deployment, spec.onFailure);
+const getFailureDestinationArn = (deployment: DeploymentTarget, spec: FunctionSpec, deadLetterQueue: Queue): string =>
+  spec.onFailure === undefined ? deadLetterQueue.queueArn : functionArn(deployment, spec.onFailure);
 
 /** EventBridge Scheduler: a minute that is missed is not made up for. */
 function addSchedule(
@@ -258,7 +262,7 @@ function addSchedule(
 }
 
 /** Status-change events are best effort; the reconciler does the same a little later. */
-function addExecutionRule(
+function addExecutionStatusRule(
   scope: Construct,
   spec: FunctionSpec,
   target: LambdaFunction,

@@ -3,9 +3,9 @@ import { MathExpression, type Metric } from 'aws-cdk-lib/aws-cloudwatch';
 import type { IBucket } from 'aws-cdk-lib/aws-s3';
 import { Topic } from 'aws-cdk-lib/aws-sns';
 import type { Construct } from 'constructs';
-import { AWAIT_CHECK_FUNCTION } from '../../core/operations/functions.ts';
-import { listStopApplications } from '../../core/traffic/stop/rules.ts';
-import { Alarms, lambdaMetric } from '../constructs/alarms.ts';
+import { AWAIT_HEALTH_CHECK_FUNCTION } from '../../core/operations/functions.ts';
+import { listStopStrategyApplications } from '../../core/traffic/stop/rules.ts';
+import { Alarms, createLambdaMetric } from '../constructs/alarms.ts';
 import { MusterFunction } from '../constructs/muster-function.ts';
 import { createFlagBucket, StopSwitch } from '../constructs/stop-switch.ts';
 import { AlarmTopic } from '../constructs/topic.ts';
@@ -33,38 +33,38 @@ export class StopStack extends MusterBaseStack {
       ? new AlarmTopic(this, 'Pages', topicName(deployment)).topic
       : Topic.fromTopicArn(this, 'Pages', topicArn(deployment));
     const alarms = new Alarms(this, 'Alarms', { deployment, topic, runbook: props.runbookUrl });
-    const applications = listStopApplications(deployment.config);
+    const applications = listStopStrategyApplications(deployment.scopedConfig);
     const bucketNames = [...new Set(applications.map(([, traffic]) => traffic.flag.bucket))];
     const buckets = new Map(
       bucketNames.map((bucket, index) => [bucket, createFlagBucket(this, `Flags${index}`, bucket)]),
     );
     const { lambda: awaitCheckFunction } = new MusterFunction(this, 'AwaitCheck', {
       deployment,
-      spec: AWAIT_CHECK_FUNCTION,
+      spec: AWAIT_HEALTH_CHECK_FUNCTION,
       grants: getAwaitCheckGrants(deployment),
       environment: {},
     });
-    for (const [name, traffic] of applications) {
+    for (const [application, traffic] of applications) {
       const bucket = buckets.get(traffic.flag.bucket);
-      if (bucket === undefined) throw new Error(`the flag bucket of ${name} is not in the stack`);
-      const stopSwitch = new StopSwitch(this, `Stop-${name}`, {
+      if (bucket === undefined) throw new Error(`the flag bucket of ${application} is not in the stack`);
+      const stopSwitch = new StopSwitch(this, `Stop-${application}`, {
         deployment,
-        name,
+        application,
         traffic,
-        bucket: bucket as IBucket,
+        flagBucket: bucket as IBucket,
         awaitCheckFunction,
       });
       alarms.add({
         kind: 'flag',
-        subject: name,
-        description: `The endpoint that the health check of ${name} asks fails, is throttled, or is not asked.`,
-        metric: createEndpointErrorMetric(deployment, stopSwitch.functionName),
+        subject: application,
+        description: `The endpoint that the health check of ${application} asks fails, is throttled, or is not asked.`,
+        metric: createEndpointErrorMetric(deployment, stopSwitch.flagEndpointName),
         threshold: 1,
         isMissingDataBreaching: true,
       });
-      new CfnOutput(this, `HealthCheckOf${name}`, {
+      new CfnOutput(this, `HealthCheckOf${application}`, {
         value: stopSwitch.healthCheckId,
-        description: `applications.${name}.traffic.healthCheckId of muster.yaml`,
+        description: `applications.${application}.traffic.healthCheckId of muster.yaml`,
       });
     }
   }
@@ -78,8 +78,8 @@ export class StopStack extends MusterBaseStack {
  * endpoint (Lambda developer guide, "Monitoring Lambda function URLs"; a throttled request reaches no function, and is
  * a 429).
  */
-function createEndpointErrorMetric(deployment: DeploymentTarget, name: string): MathExpression {
-  const metric = (metricName: string): Metric => lambdaMetric(deployment, name, metricName);
+function createEndpointErrorMetric(deployment: DeploymentTarget, flagEndpointName: string): MathExpression {
+  const metric = (metricName: string): Metric => createLambdaMetric(deployment, flagEndpointName, metricName);
   return new MathExpression({
     expression: 'IF(asked > 0, FILL(failed, 0) + FILL(throttled, 0), 1)',
     usingMetrics: { asked: metric('UrlRequestCount'), failed: metric('Url5xxCount'), throttled: metric('Throttles') },

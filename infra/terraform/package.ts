@@ -29,8 +29,8 @@ export interface PackagedStack {
   readonly bucketParameters: readonly string[];
 }
 
-/** Returns the paths that `writePackage` would replace, unless they belong to an earlier package. */
-export function listForeignPaths(packageFolder: string): readonly string[] {
+/** Returns the paths that `writeDeploymentPackage` would replace, unless they belong to an earlier package. */
+export function listNonPackagePathsToReplace(packageFolder: string): readonly string[] {
   const moduleFile = join(packageFolder, 'main.tf');
   if (existsSync(moduleFile) && readFileSync(moduleFile, 'utf8').includes(PACKAGE_MARK)) return [];
   return [...REPLACED_FOLDERS, 'main.tf', 'stacks.json']
@@ -39,7 +39,7 @@ export function listForeignPaths(packageFolder: string): readonly string[] {
 }
 
 /** A deployment as files that need neither Muster nor CDK. Throws TemplateLimitError where CloudFormation would refuse it. */
-export function writePackage(
+export function writeDeploymentPackage(
   config: Config,
   packageFolder: string,
   context: Readonly<Record<string, string>> = {},
@@ -92,14 +92,14 @@ function writeStack(
   packageFolder: string,
 ): PackagedStack {
   const template = readFileSync(assembly.getStackArtifact(stack.artifactId).templateFullPath, 'utf8');
-  const file = `templates/${stack.artifactId}.json`;
-  writeFileSync(join(packageFolder, file), template);
+  const templatePath = `templates/${stack.artifactId}.json`;
+  writeFileSync(join(packageFolder, templatePath), template);
   const otherAccountOrFalse = config.account !== stack.account && /^\d{12}$/.test(stack.account) && stack.account;
   return {
     name: stack.stackName,
     region: stack.region,
     account: otherAccountOrFalse === false ? null : otherAccountOrFalse,
-    template: file,
+    template: templatePath,
     code: hasCode ? writeCode(assembly, stack, template, packageFolder) : [],
     bucketParameters: hasCode ? [BUCKET_PARAMETER] : [],
   };
@@ -116,13 +116,13 @@ function writeCode(assembly: CloudAssembly, stack: Stack, template: string, pack
   return Object.values(manifest?.contents.files ?? {}).flatMap(({ source, destinations }) => {
     const key = Object.values(destinations)[0]?.objectKey ?? '';
     if (source.path === undefined || !template.includes(key)) return [];
-    const name = `code/${key}`;
-    const path = join(assembly.directory, source.path);
+    const packagedPath = `code/${key}`;
+    const assetPath = join(assembly.directory, source.path);
     const isFunction = source.packaging === 'zip';
     writeFileSync(
-      join(packageFolder, name),
-      isFunction ? createZip('index.cjs', readFileSync(join(path, 'index.cjs'))) : readFileSync(path),
+      join(packageFolder, packagedPath),
+      isFunction ? createZip('index.cjs', readFileSync(join(assetPath, 'index.cjs'))) : readFileSync(assetPath),
     );
-    return [name];
+    return [packagedPath];
   });
 }

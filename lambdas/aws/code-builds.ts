@@ -6,7 +6,12 @@ import {
   ListBuildsForProjectCommand,
   StartBuildCommand,
 } from '@aws-sdk/client-codebuild';
-import { type BuildObserved, OPERATION_VARIABLE, PURPOSE_VARIABLE, parseExitStatus } from '../../core/aws/builds.ts';
+import {
+  BUILD_OPERATION_VARIABLE,
+  BUILD_PURPOSE_VARIABLE,
+  type BuildObserved,
+  parseBuildExitStatus,
+} from '../../core/aws/builds.ts';
 import { known, type Observed, unknown } from '../../core/base/observed.ts';
 import { type ClientOptions, cachePerRegion, createClientConfig } from '../base/clients.ts';
 import { toObserved, tryCall } from '../base/errors.ts';
@@ -50,7 +55,8 @@ export function createBuildClient(region: string, clientOptions: ClientOptions):
     return builds
       .filter(
         (build) =>
-          findVariable(build, OPERATION_VARIABLE) === operation && findVariable(build, PURPOSE_VARIABLE) === purpose,
+          findBuildVariable(build, BUILD_OPERATION_VARIABLE) === operation &&
+          findBuildVariable(build, BUILD_PURPOSE_VARIABLE) === purpose,
       )
       .map(toBuildObservation)
       .toSorted((a, b) => ((a.startedAt ?? '') < (b.startedAt ?? '') ? 1 : -1));
@@ -61,7 +67,7 @@ export function createBuildClient(region: string, clientOptions: ClientOptions):
       return toObserved(result);
     },
     start: async ({ project, operation, purpose }, attemptNumber, variables = {}) => {
-      const allVariables = { ...variables, [OPERATION_VARIABLE]: operation, [PURPOSE_VARIABLE]: purpose };
+      const allVariables = { ...variables, [BUILD_OPERATION_VARIABLE]: operation, [BUILD_PURPOSE_VARIABLE]: purpose };
       await codeBuild.send(
         new StartBuildCommand({
           projectName: project,
@@ -90,7 +96,7 @@ export function createBuildClient(region: string, clientOptions: ClientOptions):
   };
 }
 
-const findVariable = ({ environment }: Build, name: string): string | undefined =>
+const findBuildVariable = ({ environment }: Build, name: string): string | undefined =>
   environment?.environmentVariables?.find((variable) => variable.name === name)?.value;
 
 function toBuildObservation(build: Build): BuildObserved {
@@ -106,7 +112,7 @@ function toBuildObservation(build: Build): BuildObserved {
     isComplete: build.buildComplete === true,
     phase: build.currentPhase ?? 'unknown',
     failure,
-    exitStatus: parseExitStatus(failure),
+    exitStatus: parseBuildExitStatus(failure),
     log: group === undefined || stream === undefined ? undefined : { group, stream },
   };
 }

@@ -22,7 +22,7 @@ export const MAX_METRICS_PER_CALL = 250;
 /**
  * Returns for each metric the maximum of the newest minute in the last 30, or undefined if there is no data point.
  */
-export async function readNewestPoints(
+export async function readNewestMetricPoints(
   cloudWatch: CloudWatchClient,
   selectors: readonly MetricSelector[],
   now_ms: number,

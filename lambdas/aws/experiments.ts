@@ -6,8 +6,8 @@ const FIS_RETRY: RetryPolicy = { timeout_ms: 5_000, attempts: 1, bestEffort: fal
 const getClient = cachePerRegion((region, policy: RetryPolicy) => new FisClient(createClientConfig(region, policy)));
 
 /** Returns the experiment's id. The same token gives the same experiment (FIS API reference, StartExperiment). */
-export async function startExperiment(region: string, template: string, clientToken: string): Promise<string> {
-  const command = new StartExperimentCommand({ experimentTemplateId: template, clientToken });
+export async function startExperiment(region: string, templateId: string, clientToken: string): Promise<string> {
+  const command = new StartExperimentCommand({ experimentTemplateId: templateId, clientToken });
   const { experiment } = await getClient(region, FIS_RETRY).send(command);
   if (experiment?.id === undefined) throw new Error('FIS named no experiment');
   return experiment.id;

@@ -1,20 +1,20 @@
 import { InvokeCommand, LambdaClient } from '@aws-sdk/client-lambda';
-import { shorten } from '../../core/base/shorten.ts';
+import { shortenKeepingCause } from '../../core/base/shorten.ts';
 import { createClientConfig, type RetryPolicy, STANDARD_RETRY } from '../base/clients.ts';
 import type { Environment } from '../base/environment.ts';
 
 /** Calls another function of Muster. `Event` means asynchronously, and has no answer. */
-export async function invokeFunction<Answer>(
+export async function invokeMusterFunction<Answer>(
   environment: Environment,
   name: string,
   payload: object,
-  type: 'Event' | 'RequestResponse',
+  invocationType: 'Event' | 'RequestResponse',
   retryPolicy: RetryPolicy,
 ): Promise<Answer> {
   const answer = await new LambdaClient(createClientConfig(environment.region, retryPolicy)).send(
     new InvokeCommand({
       FunctionName: `${environment.prefix}-${name}`,
-      InvocationType: type,
+      InvocationType: invocationType,
       Payload: Buffer.from(JSON.stringify(payload)),
     }),
   );
@@ -30,7 +30,7 @@ function parseFunctionError(payload: string): string {
     readonly errorType?: string;
     readonly errorMessage?: string;
   };
-  return shorten([errorType, errorMessage].filter(Boolean).join(': '), 300);
+  return shortenKeepingCause([errorType, errorMessage].filter(Boolean).join(': '), 300);
 }
 
 /** Asks `notify` to draw an operation again, asynchronously. `notify` is the only writer of root messages. */

@@ -4,7 +4,12 @@ import {
   type HealthCheckConfig,
   type Route53Client,
 } from '@aws-sdk/client-route-53';
-import { type CheckerReport, type CheckerStreak, extendStreak, isStreakSettled } from '../../core/aws/checkers.ts';
+import {
+  type CheckerReport,
+  type CheckerStreak,
+  isStreakSettled,
+  updateCheckerStreak,
+} from '../../core/aws/checkers.ts';
 import { createNotFoundError, toCallFailure } from '../base/errors.ts';
 
 export type Route53Api = Pick<Route53Client, 'send'>;
@@ -30,7 +35,7 @@ export async function readCheckerReports(
 
 const POLL_INTERVAL_MS = 5_000;
 /** The slowest check settles in 5 minutes: 10 results, 30 s apart. */
-export const SETTLE_TIMEOUT_MINUTES = 12;
+export const HEALTH_CHECK_SETTLE_TIMEOUT_MINUTES = 12;
 
 export interface Timer {
   now_ms(): number;
@@ -47,12 +52,12 @@ export async function waitForSettledHealthCheck(
   { RequestInterval = 30, FailureThreshold = 3 }: HealthCheckConfig,
   timer: Timer,
 ): Promise<readonly CheckerReport[] | undefined> {
-  const until_ms = timer.now_ms() + SETTLE_TIMEOUT_MINUTES * 60_000;
+  const deadline_ms = timer.now_ms() + HEALTH_CHECK_SETTLE_TIMEOUT_MINUTES * 60_000;
   let streak: CheckerStreak | undefined;
-  while (timer.now_ms() < until_ms) {
+  while (timer.now_ms() < deadline_ms) {
     try {
       const reports = await readCheckerReports(route53, id);
-      streak = extendStreak(streak, reports);
+      streak = updateCheckerStreak(streak, reports);
       if (streak !== undefined && isStreakSettled(streak, reports, RequestInterval * FailureThreshold * 1000))
         return reports;
     } catch (error) {

@@ -6,7 +6,7 @@ const getKmsClient = cachePerRegion(
 );
 
 /** Returns `KeyState` as KMS gives it, such as `Enabled`. */
-export async function readKeyState(region: string, clientOptions: ClientOptions, KeyId: string): Promise<string> {
+export async function readKmsKeyState(region: string, clientOptions: ClientOptions, KeyId: string): Promise<string> {
   const { KeyMetadata } = await getKmsClient(region, clientOptions).send(new DescribeKeyCommand({ KeyId }));
   return KeyMetadata?.KeyState ?? 'unknown';
 }

@@ -9,7 +9,7 @@ import { type ClientOptions, createClientConfig } from '../base/clients.ts';
 /** The default action of a listener. */
 export interface ListenerObserved {
   /** The target in words: `forward to arn:...`, `fixed-response 503`. */
-  readonly leads: string;
+  readonly destinationText: string;
   /** The target group that gets all requests. Undefined if there is no single one. */
   readonly targetGroupArn: string | undefined;
   /** Every target group that gets requests. Left out if there is none. */
@@ -21,7 +21,7 @@ export interface ListenerObserved {
 export interface ListenerClient {
   observe(arn: string): Promise<ListenerObserved>;
   /** Forwards everything to one target group. Twice is as once. */
-  forward(arn: string, targetGroupArn: string, idleGroupArns?: readonly string[]): Promise<void>;
+  forward(arn: string, targetGroupArn: string, zeroWeightGroupArns?: readonly string[]): Promise<void>;
   /** Writes an action that `observe` returned again. */
   restore(arn: string, action: Action): Promise<void>;
 }
@@ -43,8 +43,8 @@ export function createListenerClient(region: string, clientOptions: ClientOption
       const DefaultActions = replaceLastAction(await readDefaultActions(arn), action);
       await elb.send(new ModifyListenerCommand({ ListenerArn: arn, DefaultActions }));
     },
-    forward: async (arn, targetGroupArn, idleGroupArns) => {
-      const DefaultActions = withForwardAction(await readDefaultActions(arn), targetGroupArn, idleGroupArns);
+    forward: async (arn, targetGroupArn, zeroWeightGroupArns) => {
+      const DefaultActions = withForwardAction(await readDefaultActions(arn), targetGroupArn, zeroWeightGroupArns);
       await elb.send(new ModifyListenerCommand({ ListenerArn: arn, DefaultActions }));
     },
   };
@@ -61,15 +61,15 @@ export function toListenerObservation(defaultActions: readonly Action[]): Listen
       return toForwardObservation(lastAction);
     case 'fixed-response':
       return {
-        leads: `fixed-response ${lastAction.FixedResponseConfig?.StatusCode ?? ''}`.trim(),
+        destinationText: `fixed-response ${lastAction.FixedResponseConfig?.StatusCode ?? ''}`.trim(),
         targetGroupArn: undefined,
       };
     case 'redirect': {
       const { Host, Path } = lastAction.RedirectConfig ?? {};
-      return { leads: `redirect to ${Host ?? ''}${Path ?? ''}`, targetGroupArn: undefined };
+      return { destinationText: `redirect to ${Host ?? ''}${Path ?? ''}`, targetGroupArn: undefined };
     }
     default:
-      return { leads: lastAction?.Type ?? 'nothing', targetGroupArn: undefined };
+      return { destinationText: lastAction?.Type ?? 'nothing', targetGroupArn: undefined };
   }
 }
 
@@ -78,7 +78,8 @@ function toForwardObservation(action: Action): ListenerObserved {
   const groupsWithTraffic = groups.filter((group) => (group.Weight ?? 1) > 0);
   const groupsText = groups.map((group) => `${group.TargetGroupArn ?? '?'} (weight ${group.Weight ?? 1})`).join(', ');
   return {
-    leads: groups.length === 1 ? `forward to ${groups[0]?.TargetGroupArn ?? '?'}` : `forward to ${groupsText}`,
+    destinationText:
+      groups.length === 1 ? `forward to ${groups[0]?.TargetGroupArn ?? '?'}` : `forward to ${groupsText}`,
     targetGroupArn: groupsWithTraffic.length === 1 ? groupsWithTraffic[0]?.TargetGroupArn : undefined,
     targetGroups: groupsWithTraffic.flatMap((group) => group.TargetGroupArn ?? []),
   };
@@ -87,15 +88,15 @@ function toForwardObservation(action: Action): ListenerObserved {
 /**
  * Replaces the last action, which alone says where users go. The earlier ones (`authenticate-*`, `jwt-validation`)
  * decide who gets in, and stay (ELB, "Listener rules for your Application Load Balancer"). AWS never returns the OIDC
- * secret, so the call keeps it. `idleGroupArns` get the weight 0, because ECS's next blue/green deployment needs them
+ * secret, so the call keeps it. `zeroWeightGroupArns` get the weight 0, because ECS's next blue/green deployment needs them
  * there.
  */
 export function withForwardAction(
   defaultActions: readonly Action[],
   targetGroupArn: string,
-  idleGroupArns: readonly string[] = [],
+  zeroWeightGroupArns: readonly string[] = [],
 ): Action[] {
-  return replaceLastAction(defaultActions, createForwardAction(targetGroupArn, idleGroupArns));
+  return replaceLastAction(defaultActions, createForwardAction(targetGroupArn, zeroWeightGroupArns));
 }
 
 function replaceLastAction(defaultActions: readonly Action[], lastAction: Action): Action[] {
@@ -111,11 +112,11 @@ function replaceLastAction(defaultActions: readonly Action[], lastAction: Action
   );
 }
 
-function createForwardAction(targetGroupArn: string, idleGroupArns: readonly string[]): Action {
-  if (idleGroupArns.length === 0) return { Type: 'forward', TargetGroupArn: targetGroupArn };
+function createForwardAction(targetGroupArn: string, zeroWeightGroupArns: readonly string[]): Action {
+  if (zeroWeightGroupArns.length === 0) return { Type: 'forward', TargetGroupArn: targetGroupArn };
   const TargetGroups = [
     { TargetGroupArn: targetGroupArn, Weight: 100 },
-    ...idleGroupArns.map((TargetGroupArn) => ({ TargetGroupArn, Weight: 0 })),
+    ...zeroWeightGroupArns.map((TargetGroupArn) => ({ TargetGroupArn, Weight: 0 })),
   ];
   return { Type: 'forward', ForwardConfig: { TargetGroups } };
 }

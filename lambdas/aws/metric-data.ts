@@ -32,8 +32,8 @@ export async function readMetricData(
     if (Messages.some(({ Code }) => Code === 'MaxMetricsExceeded')) throw createIncompleteError('MaxMetricsExceeded');
     results = appendPage(results, MetricDataResults);
     if (NextToken === undefined) {
-      const unfinished = results.find(({ StatusCode = 'Complete' }) => StatusCode !== 'Complete');
-      if (unfinished !== undefined) throw createIncompleteError(unfinished.StatusCode);
+      const incompleteResult = results.find(({ StatusCode = 'Complete' }) => StatusCode !== 'Complete');
+      if (incompleteResult !== undefined) throw createIncompleteError(incompleteResult.StatusCode);
       return results;
     }
     nextPageInput = { NextToken };

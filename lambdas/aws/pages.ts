@@ -3,7 +3,7 @@ import { createClientConfig, type RetryPolicy, STANDARD_RETRY } from '../base/cl
 
 export interface PagerMessage {
   /** Pages with the same name are one incident. The page with `isResolved` ends it. */
-  readonly name: string;
+  readonly incidentName: string;
   readonly subject: string;
   readonly text: string;
   readonly isResolved?: true;
@@ -30,8 +30,8 @@ export async function publishPagerMessage(
   const [, , , region = '', account = ''] = topicArn.split(':');
   const state = page.isResolved === true ? 'OK' : 'ALARM';
   const subject = [...`${state}: ${page.subject}`.replace(/\p{C}/gu, ' ')].slice(0, MAX_SUBJECT_LENGTH).join('');
-  const alarm = JSON.stringify({
-    AlarmName: page.name,
+  const alarmJson = JSON.stringify({
+    AlarmName: page.incidentName,
     AlarmDescription: page.subject,
     AWSAccountId: account,
     NewStateValue: state,
@@ -40,7 +40,7 @@ export async function publishPagerMessage(
     Region: region,
     OldStateValue: page.isResolved === true ? 'ALARM' : 'OK',
   });
-  const message = { default: page.text, http: alarm, https: alarm, sms: truncateForSms(subject) };
+  const message = { default: page.text, http: alarmJson, https: alarmJson, sms: truncateForSms(subject) };
   await new SNSClient(createClientConfig(region, retryPolicy)).send(
     new PublishCommand({
       TopicArn: topicArn,

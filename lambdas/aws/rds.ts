@@ -7,7 +7,7 @@ export const getRdsClient = cachePerRegion(
 );
 
 /** Returns undefined if RDS refuses the call because there is no such resource. Any other failure is thrown. */
-export const ignoreNotFound = <T>(resourceType: string, call: Promise<T>): Promise<T | undefined> =>
+export const ignoreRdsNotFound = <T>(resourceType: string, call: Promise<T>): Promise<T | undefined> =>
   call.catch((error: unknown) => {
     const failure = toCallFailure(error);
     if (failure.kind === 'refused' && failure.code.startsWith(`${resourceType}NotFound`)) return undefined;

@@ -45,15 +45,15 @@ export async function readRecordSets(
 }
 
 /** Also those that are not on all name servers yet (Route 53 API reference, ListResourceRecordSets). */
-export const listRecordSetsByName = (client: Route53Client, zone: string, name: string): Promise<RecordSet[]> =>
-  readAllRecordSets(zone, name, (request) =>
+export const listRecordSetsByName = (client: Route53Client, hostedZoneId: string, name: string): Promise<RecordSet[]> =>
+  readAllRecordSets(hostedZoneId, name, (request) =>
     client.send(new ListResourceRecordSetsCommand(request as ListResourceRecordSetsRequest)),
   );
 
 /** Writes the sets in one batch, which Route 53 applies whole or not at all. Returns the change's id. */
 export async function writeRecordSets(
   app: ApplicationConfig,
-  moves: readonly RecordSetChange[],
+  changes: readonly RecordSetChange[],
   retryPolicy: RetryPolicy = STANDARD_RETRY,
 ): Promise<string> {
   const answer = await createAppRoute53Client(app, retryPolicy).send(
@@ -61,7 +61,7 @@ export async function writeRecordSets(
       HostedZoneId: app.traffic.hostedZoneId,
       ChangeBatch: {
         Comment: 'muster switch-traffic',
-        Changes: moves.map(({ after }) => ({ Action: 'UPSERT', ResourceRecordSet: after as ResourceRecordSet })),
+        Changes: changes.map(({ after }) => ({ Action: 'UPSERT', ResourceRecordSet: after as ResourceRecordSet })),
       },
     }),
   );

@@ -17,7 +17,7 @@ export interface SeriesSelector {
 }
 
 /** The series of one metric, and in each its data points, newest first. */
-export type Series = readonly (readonly MetricPoint[])[];
+export type MetricSeriesList = readonly (readonly MetricPoint[])[];
 
 const DEFAULT_WINDOW_MS = 30 * 60_000;
 
@@ -25,11 +25,11 @@ const DEFAULT_WINDOW_MS = 30 * 60_000;
  * Returns the series of each metric within its window. A series without a data point is left out. Metrics with the same
  * window are one call.
  */
-export async function readSeries(
+export async function readMetricSeries(
   cloudWatch: CloudWatchClient,
   selectors: readonly SeriesSelector[],
   now_ms: number,
-): Promise<readonly Series[]> {
+): Promise<readonly MetricSeriesList[]> {
   const windowStarts_ms = [...new Set(selectors.map((selector) => selector.since_ms ?? now_ms - DEFAULT_WINDOW_MS))];
   const answers = await Promise.all(
     windowStarts_ms.map((start_ms) =>
@@ -60,12 +60,12 @@ export async function readSeries(
 }
 
 /** Reads the metrics of several subjects together, and returns their series subject by subject. */
-export async function readSeriesGroups(
+export async function readMetricSeriesGroups(
   cloudWatch: CloudWatchClient,
   selectorGroups: readonly (readonly SeriesSelector[])[],
   now_ms: number,
-): Promise<readonly (readonly Series[])[]> {
-  const allSeries = await readSeries(cloudWatch, selectorGroups.flat(), now_ms);
+): Promise<readonly (readonly MetricSeriesList[])[]> {
+  const allSeries = await readMetricSeries(cloudWatch, selectorGroups.flat(), now_ms);
   let groupEndIndex = 0;
   return selectorGroups.map(({ length }) => {
     groupEndIndex += length;
@@ -96,7 +96,7 @@ function buildQuery(
   }
   // CloudWatch user guide, "CloudWatch search expression syntax".
   const schema = [namespace, ...dimensionEntries.map(([key]) => key), ...otherDimensions].join(',');
-  const terms = dimensionEntries.map(([key, value]) => `${key}="${value}"`).join(' ');
-  const Expression = `SEARCH('{${schema}} MetricName="${name}" ${terms}', '${statistic}', ${Period})`;
+  const searchTerms = dimensionEntries.map(([key, value]) => `${key}="${value}"`).join(' ');
+  const Expression = `SEARCH('{${schema}} MetricName="${name}" ${searchTerms}', '${statistic}', ${Period})`;
   return { Id, Expression } satisfies MetricDataQuery;
 }

@@ -13,7 +13,7 @@ interface Target {
 
 /** The targets that are registered in a target group, without those that are leaving it. */
 export interface TargetsObserved {
-  readonly group: string;
+  readonly groupArn: string;
   readonly registered: readonly Target[];
   readonly healthy: readonly Target[];
 }
@@ -25,12 +25,12 @@ const getElbClient = cachePerRegion(
 export const observeTargets = (
   region: string,
   clientOptions: ClientOptions,
-  groups: readonly string[],
+  groupArns: readonly string[],
 ): Promise<readonly TargetsObserved[]> =>
   Promise.all(
-    groups.map(async (group) => {
+    groupArns.map(async (groupArn) => {
       const answer = await getElbClient(region, clientOptions).send(
-        new DescribeTargetHealthCommand({ TargetGroupArn: group }),
+        new DescribeTargetHealthCommand({ TargetGroupArn: groupArn }),
       );
       const targets = (answer.TargetHealthDescriptions ?? []).map(({ Target, TargetHealth }, index) => ({
         id: Target?.Id ?? `${index}`,
@@ -38,7 +38,7 @@ export const observeTargets = (
         state: TargetHealth?.State,
       }));
       return {
-        group,
+        groupArn,
         registered: targets.filter(({ state }) => state !== 'draining'),
         healthy: targets.filter(({ state }) => state === 'healthy'),
       };
@@ -49,10 +49,10 @@ export const observeTargets = (
 export async function readDeregistrationDelay_s(
   region: string,
   clientOptions: ClientOptions,
-  group: string,
+  groupArn: string,
 ): Promise<number> {
   const { Attributes = [] } = await getElbClient(region, clientOptions).send(
-    new DescribeTargetGroupAttributesCommand({ TargetGroupArn: group }),
+    new DescribeTargetGroupAttributesCommand({ TargetGroupArn: groupArn }),
   );
   return Number(Attributes.find(({ Key }) => Key === 'deregistration_delay.timeout_seconds')?.Value ?? 0);
 }
@@ -70,4 +70,4 @@ export const findFullestTargetGroup = ([first, ...others]: readonly TargetsObser
   others.reduce(
     (best, candidate) => (candidate.registered.length > (best?.registered.length ?? 0) ? candidate : best),
     first,
-  )?.group;
+  )?.groupArn;

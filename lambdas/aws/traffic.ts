@@ -12,17 +12,17 @@ type TrafficSide = TrafficObserved['answer'];
 /** Returns where the application's names lead now, according to every configured resolver that answers. */
 export async function observeTraffic(app: ApplicationConfig): Promise<Observed<TrafficObserved>> {
   const { verify } = app;
-  const perResolver = await Promise.all(verify.resolvers.map((resolver) => observeResolver(resolver, app)));
-  const answers = perResolver.filter((answer) => answer !== undefined);
+  const viewsPerResolver = await Promise.all(verify.resolvers.map((resolver) => observeResolver(resolver, app)));
+  const answers = viewsPerResolver.filter((answer) => answer !== undefined);
   if (answers.length === 0) return unknown(`none of the resolvers ${verify.resolvers.join(', ')} answered`);
-  const merged = mergeViews(answers);
-  const distinctSides = new Set(merged.sides);
+  const mergedView = mergeViews(answers);
+  const distinctSides = new Set(mergedView.sides);
   const [soleSide] = distinctSides;
-  const hasSilentResolver = answers.length < perResolver.length;
+  const hasSilentResolver = answers.length < viewsPerResolver.length;
   const isIncomplete = hasSilentResolver && isRoutedByLocation(app.traffic);
   return known({
     answer: distinctSides.size === 1 && soleSide !== undefined ? soleSide : 'mixed',
-    addresses: [...new Set(merged.addresses)].sort(),
+    addresses: [...new Set(mergedView.addresses)].sort(),
     ...(distinctSides.size > 1 && distinctSides.has('neither') && { isPartlyElsewhere: true }),
     ...(isIncomplete && { isIncomplete }),
     ...(hasSilentResolver && { hasSilentResolver }),
@@ -43,8 +43,8 @@ const mergeViews = (views: readonly ResolverView[]): ResolverView => ({
 /** Returns one resolver's answer for all names. If one name leads elsewhere, the users are not all on one side. */
 async function observeResolver(resolver: string, app: ApplicationConfig): Promise<ResolverView | undefined> {
   const views = await Promise.all(listRecordNames(app.traffic).map((name) => observeName(resolver, app, name)));
-  const answered = views.filter((view) => view !== undefined);
-  return answered.length < views.length ? undefined : mergeViews(answered);
+  const answeredViews = views.filter((view) => view !== undefined);
+  return answeredViews.length < views.length ? undefined : mergeViews(answeredViews);
 }
 
 async function observeName(resolver: string, app: ApplicationConfig, name: string): Promise<ResolverView | undefined> {
@@ -53,7 +53,7 @@ async function observeName(resolver: string, app: ApplicationConfig, name: strin
     resolveAddresses(resolver, host, RESOLVE_TIMEOUT_MS, type).catch(() => undefined);
   const viewsPerAddressType = await Promise.all(
     listAddressTypes(traffic).map(async (type) => {
-      const [addresses, home = [], standby = []] = await Promise.all([
+      const [addresses, homeAddresses = [], standbyAddresses = []] = await Promise.all([
         tryResolve(getHostToResolve(app, name), type),
         tryResolve(traffic.home.target, type),
         tryResolve(traffic.standby.target, type),
@@ -61,13 +61,16 @@ async function observeName(resolver: string, app: ApplicationConfig, name: strin
       if (addresses === undefined) return undefined;
       // A Lambda function outside a VPC has no access to IPv6. So IPv6 addresses are matched only by overlap.
       const reportedSide = type === 'A' ? await probeServingSide(app, name, addresses) : undefined;
-      return { sides: [reportedSide ?? classifyAddresses(addresses, { home, standby })], addresses };
+      return {
+        sides: [reportedSide ?? classifyAddresses(addresses, { home: homeAddresses, standby: standbyAddresses })],
+        addresses,
+      };
     }),
   );
-  const answered = viewsPerAddressType.filter((view) => view !== undefined);
-  if (answered.length < viewsPerAddressType.length) return undefined;
-  const nonEmpty = answered.filter((view) => view.addresses.length > 0);
-  return nonEmpty.length === 0 ? { sides: ['neither'], addresses: [] } : mergeViews(nonEmpty);
+  const answeredViews = viewsPerAddressType.filter((view) => view !== undefined);
+  if (answeredViews.length < viewsPerAddressType.length) return undefined;
+  const viewsWithAddresses = answeredViews.filter((view) => view.addresses.length > 0);
+  return viewsWithAddresses.length === 0 ? { sides: ['neither'], addresses: [] } : mergeViews(viewsWithAddresses);
 }
 
 /**

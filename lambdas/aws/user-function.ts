@@ -11,11 +11,11 @@ export async function invokeTeamFunction(
   name: string,
   event: object,
 ): Promise<{ readonly body: string; readonly took_ms: number; readonly error: string | undefined }> {
-  const began_ms = Date.now();
+  const startedAt_ms = Date.now();
   const answer = await new LambdaClient(createClientConfig(region, clientOptions)).send(
     new InvokeCommand({ FunctionName: name, Payload: Buffer.from(JSON.stringify(event)) }),
   );
   const body = Buffer.from(answer.Payload ?? []).toString('utf8');
   const error = answer.FunctionError === undefined ? undefined : body.slice(0, 200);
-  return { body, took_ms: Date.now() - began_ms, error };
+  return { body, took_ms: Date.now() - startedAt_ms, error };
 }

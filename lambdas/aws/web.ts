@@ -100,7 +100,7 @@ export function sendHttpsRequest(
   timeout_ms: number,
 ): Promise<ProbeResponse> {
   const target = new URL(url);
-  const began_ms = Date.now();
+  const startedAt_ms = Date.now();
   return new Promise((resolve, reject) => {
     const outgoing = https.request(
       {
@@ -122,7 +122,7 @@ export function sendHttpsRequest(
           const at_ms = Date.now();
           const at = new Date(at_ms).toISOString();
           const status = incoming.statusCode ?? 0;
-          resolve({ status, body, headers: normalizeHeaders(incoming.headers), at, took_ms: at_ms - began_ms });
+          resolve({ status, body, headers: normalizeHeaders(incoming.headers), at, took_ms: at_ms - startedAt_ms });
         });
         incoming.on('error', reject);
       },

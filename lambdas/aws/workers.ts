@@ -28,14 +28,14 @@ export interface WorkerObserved {
 export interface WorkerClient {
   observe(worker: WorkerConfig): Promise<WorkerObserved>;
   /** Twice is as once. `now_ms`: Unix milliseconds. */
-  setEnabled(worker: WorkerConfig, enabled: boolean, now_ms: number): Promise<void>;
+  setEnabled(worker: WorkerConfig, shouldEnable: boolean, now_ms: number): Promise<void>;
 }
 
 export function createWorkerClient(region: string, side: Side, clientOptions: ClientOptions): WorkerClient {
-  const settings = createClientConfig(region, clientOptions);
-  const eventBridge = new EventBridgeClient(settings);
-  const scheduler = new SchedulerClient(settings);
-  const lambda = new LambdaClient(settings);
+  const clientConfig = createClientConfig(region, clientOptions);
+  const eventBridge = new EventBridgeClient(clientConfig);
+  const scheduler = new SchedulerClient(clientConfig);
+  const lambda = new LambdaClient(clientConfig);
 
   const fetchSchedule = async (ref: ScheduleRef): Promise<FetchedSchedule> => {
     const definition = await scheduler.send(new GetScheduleCommand({ Name: ref.name, GroupName: ref.group }));
@@ -59,11 +59,11 @@ export function createWorkerClient(region: string, side: Side, clientOptions: Cl
           );
       }
     },
-    setEnabled: async (worker, enabled, now_ms) => {
+    setEnabled: async (worker, shouldEnable, now_ms) => {
       switch (worker.kind) {
         case 'eventbridge-rule': {
           const ref = { Name: worker[side].name, EventBusName: worker[side].bus };
-          await (enabled
+          await (shouldEnable
             ? eventBridge.send(new EnableRuleCommand(ref))
             : eventBridge.send(new DisableRuleCommand(ref)));
           return;
@@ -71,11 +71,11 @@ export function createWorkerClient(region: string, side: Side, clientOptions: Cl
         case 'schedule': {
           const { schedule: currentSchedule, blocker } = await fetchSchedule(worker[side]);
           if (blocker !== undefined) throw new Error(blocker);
-          await scheduler.send(new UpdateScheduleCommand(toUpdateScheduleInput(currentSchedule, enabled, now_ms)));
+          await scheduler.send(new UpdateScheduleCommand(toUpdateScheduleInput(currentSchedule, shouldEnable, now_ms)));
           return;
         }
         case 'event-source-mapping':
-          await lambda.send(new UpdateEventSourceMappingCommand({ UUID: worker[side].uuid, Enabled: enabled }));
+          await lambda.send(new UpdateEventSourceMappingCommand({ UUID: worker[side].uuid, Enabled: shouldEnable }));
           return;
       }
     },
@@ -132,7 +132,7 @@ export function toWorkerObservation(reportedState: string | undefined): WorkerOb
  */
 export function toUpdateScheduleInput(
   definition: GetScheduleOutput,
-  enabled: boolean,
+  shouldEnable: boolean,
   now_ms: number,
 ): UpdateScheduleInput {
   const { Name, ScheduleExpression, Target, FlexibleTimeWindow } = definition;
@@ -159,6 +159,6 @@ export function toUpdateScheduleInput(
     Target,
     FlexibleTimeWindow,
     ...(StartDate !== undefined && StartDate.getTime() > now_ms ? { StartDate } : {}),
-    State: enabled ? 'ENABLED' : 'DISABLED',
+    State: shouldEnable ? 'ENABLED' : 'DISABLED',
   };
 }

@@ -27,7 +27,7 @@ const NO_ACCESS_ERROR_NAME = 'NoAccess';
  * minutes before. STS grants an hour, and no more if the caller already has a role (STS API reference, AssumeRole: role
  * chaining).
  */
-const RENEW_BEFORE_MS = 6 * 60_000;
+const RENEW_BEFORE_EXPIRY_MS = 6 * 60_000;
 /** A call that is signed now must still be valid when it arrives. */
 const EXPIRY_MARGIN_MS = 30_000;
 /** After a failure STS is not asked again for this long, while the old credentials still work. */
@@ -48,35 +48,35 @@ type StsClientConfig = NonNullable<Parameters<typeof fromTemporaryCredentials>[0
 /**
  * Returns credentials of this function's role in an application's account. All clients share them. Only one request
  * runs at a time, at the standby's STS, whose credentials are valid in every region (IAM user guide, "Manage AWS STS in
- * an AWS Region"). A caller waits at most `wait_ms` for it, and not at all while the old credentials are valid.
+ * an AWS Region"). A caller waits at most `timeout_ms` for it, and not at all while the old credentials are valid.
  */
 export async function getOrRenewCredentials(
   account: AccountConfig,
   caller: CallingFunction,
-  settings: StsClientConfig,
-  wait_ms: number,
+  stsClientConfig: StsClientConfig,
+  timeout_ms: number,
 ): Promise<Credentials> {
   const renew = (): Promise<Credentials> =>
-    refreshCredentials(entry, () => assumeAccountRole(account, caller, settings));
+    refreshCredentials(entry, () => assumeAccountRole(account, caller, stsClientConfig));
   const entry = getOrCreateCacheEntry(account.id);
   const now_ms = Date.now();
   const { credentials } = entry;
   const remaining_ms = (credentials?.expiration?.getTime() ?? 0) - now_ms;
   if (credentials === undefined || remaining_ms < EXPIRY_MARGIN_MS)
-    return withCredentialTimeout(wait_ms, renew(), account);
+    return withCredentialTimeout(timeout_ms, renew(), account);
   // The old credentials are still valid, so the calls continue and a failed renewal is ignored.
-  if (remaining_ms < RENEW_BEFORE_MS && now_ms >= entry.renewNotBefore_ms) renew().catch(() => undefined);
+  if (remaining_ms < RENEW_BEFORE_EXPIRY_MS && now_ms >= entry.renewNotBefore_ms) renew().catch(() => undefined);
   return credentials;
 }
 
-function getOrCreateCacheEntry(id: string): CredentialCacheEntry {
-  const entry = credentialCache.get(id) ?? {
+function getOrCreateCacheEntry(accountId: string): CredentialCacheEntry {
+  const entry = credentialCache.get(accountId) ?? {
     credentials: undefined,
     pendingRequest: undefined,
     renewNotBefore_ms: 0,
     refusalReason: undefined,
   };
-  credentialCache.set(id, entry);
+  credentialCache.set(accountId, entry);
   return entry;
 }
 
@@ -105,14 +105,14 @@ function refreshCredentials(entry: CredentialCacheEntry, assumeRole: () => Promi
 async function assumeAccountRole(
   account: AccountConfig,
   { functionName, region, partition }: CallingFunction,
-  settings: StsClientConfig,
+  stsClientConfig: StsClientConfig,
 ): Promise<Credentials> {
   const arn = formatRoleArn(partition, account.id, getFunctionRoleName(functionName, region));
   try {
     return await fromTemporaryCredentials({
       params: { RoleArn: arn, RoleSessionName: functionName, ExternalId: account.externalId },
       // Without a region it would be us-east-1's.
-      clientConfig: { ...settings, region },
+      clientConfig: { ...stsClientConfig, region },
     })();
   } catch (error) {
     const { name = '', $metadata } = error as { name?: string; $metadata?: object };
@@ -127,18 +127,18 @@ async function assumeAccountRole(
  * Returns why STS refused this function, if its last answer was a refusal. Undefined if it gave credentials, or did not
  * answer.
  */
-export const findAccessRefusal = (account: AccountConfig | undefined): string | undefined =>
+export const findAssumeRoleRefusal = (account: AccountConfig | undefined): string | undefined =>
   account === undefined ? undefined : credentialCache.get(account.id)?.refusalReason;
 
 /**
- * Returns the result of `promise`, or fails after `wait_ms`. A best-effort call waits no longer for its credentials
+ * Returns the result of `promise`, or fails after `timeout_ms`. A best-effort call waits no longer for its credentials
  * than for its answer.
  */
-async function withCredentialTimeout<T>(wait_ms: number, promise: Promise<T>, account: AccountConfig): Promise<T> {
+async function withCredentialTimeout<T>(timeout_ms: number, promise: Promise<T>, account: AccountConfig): Promise<T> {
   let cancel = (): void => undefined;
   const timeout = new Promise<never>((_, reject) => {
-    const error = createTimeoutError(`no credentials for account ${account.id} in ${wait_ms / 1000} s`);
-    cancel = startWaitBudget(wait_ms).onExpiry(() => reject(error));
+    const error = createTimeoutError(`no credentials for account ${account.id} in ${timeout_ms / 1000} s`);
+    cancel = startWaitBudget(timeout_ms).onExpiry(() => reject(error));
   });
   try {
     return await Promise.race([promise, timeout]);

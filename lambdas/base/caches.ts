@@ -10,7 +10,7 @@ export interface CacheObserved {
   /** `available`, `modifying`, `primary-only` and what ElastiCache may say besides. */
   readonly status: string;
   /** The region whose cache takes writes. Undefined if AWS shows none. */
-  readonly primary: string | undefined;
+  readonly primaryRegion: string | undefined;
 }
 
 export interface GlobalDatastoreClient {
@@ -30,7 +30,7 @@ export function createGlobalDatastoreClient(region: string, clientOptions: Clien
       if (datastore?.Status === undefined)
         throw new Error(`ElastiCache in ${region} answered without ${globalDatastore}`);
       const primary = datastore.Members?.find(({ Role }) => Role?.toUpperCase() === 'PRIMARY');
-      return { status: datastore.Status, primary: primary?.ReplicationGroupRegion };
+      return { status: datastore.Status, primaryRegion: primary?.ReplicationGroupRegion };
     },
     promote: async ({ globalDatastore, standby }) => {
       await elasticache.send(

@@ -32,16 +32,16 @@ function getAccountCredentials(
   account: AccountConfig,
   { bestEffort: isBestEffort, timeout_ms }: RetryPolicy,
 ): Promise<Credentials> {
-  const caller = getOwnIdentity();
-  const wait_ms = isBestEffort ? timeout_ms : STS_RETRY.timeout_ms * STS_RETRY.attempts + 3_000;
-  return getOrRenewCredentials(account, caller, createClientConfig(caller.region, STS_RETRY), wait_ms);
+  const caller = getCallingFunction();
+  const credentialsTimeout_ms = isBestEffort ? timeout_ms : STS_RETRY.timeout_ms * STS_RETRY.attempts + 3_000;
+  return getOrRenewCredentials(account, caller, createClientConfig(caller.region, STS_RETRY), credentialsTimeout_ms);
 }
 
 /**
  * Returns who this function is. It is the same for all calls of a function, so no call has to name it: a call that forgot
  * would fail only for an application in another account.
  */
-function getOwnIdentity(): CallingFunction {
+function getCallingFunction(): CallingFunction {
   const { region, stateMachineArnPrefix } = readEnvironment();
   const [, partition = 'aws'] = stateMachineArnPrefix.split(':');
   return { functionName: process.env['AWS_LAMBDA_FUNCTION_NAME'] ?? '', region, partition };

@@ -1,6 +1,6 @@
 import { ConfiguredRetryStrategy } from '@smithy/core/retry';
 import type { RetryErrorInfo, StandardRetryToken } from '@smithy/types';
-import { getAgents } from './connections.ts';
+import { createAgentsWithTimeout } from './connections.ts';
 
 export interface RetryPolicy {
   /** The limit of one attempt, including the connection. The function's own CPU time does not count. */
@@ -112,7 +112,7 @@ export function createClientConfig(region: string, policy: RetryPolicy | ClientO
     ...(account === undefined ? {} : { credentials: account.credentials }),
     retryStrategy: new UnbudgetedRetryStrategy(policy),
     requestHandler: {
-      ...getAgents(policy.timeout_ms),
+      ...createAgentsWithTimeout(policy.timeout_ms),
       ...(policy.timeout_ms > CONNECT_TIMEOUT_MS ? { connectionTimeout: CONNECT_TIMEOUT_MS } : {}),
     },
     customUserAgent: [['muster', userAgentTag], ...(policy.bestEffort ? [['muster-best-effort', 'yes']] : [])] as [

@@ -32,7 +32,7 @@ interface AgentInternals {
  * Returns the agents for requests that wait at most `limit_ms` for the start of their answer. The SDK's `requestTimeout`
  * would also count the time in which the function prepares its other requests.
  */
-export const getAgents = (limit_ms: number): typeof agents => ({
+export const createAgentsWithTimeout = (limit_ms: number): typeof agents => ({
   httpAgent: withResponseTimeout(agents.httpAgent, limit_ms),
   httpsAgent: withResponseTimeout(agents.httpsAgent, limit_ms),
 });

@@ -5,7 +5,7 @@ import { startStopwatch } from './stopwatch.ts';
 /** A time limit that counts only the time in which the function waits (stopwatch.ts). */
 export interface WaitBudget {
   readonly limit_ms: number;
-  left_ms(): number;
+  remaining_ms(): number;
   /** Calls `expire` when no time is left. Returns the function that cancels. */
   onExpiry(expire: () => void): () => void;
 }
@@ -29,7 +29,7 @@ export function startWaitBudget(limit_ms: number): WaitBudget {
     scheduleExpiry();
     return () => clearTimeout(timer);
   };
-  return { limit_ms, left_ms: remaining_ms, onExpiry };
+  return { limit_ms, remaining_ms, onExpiry };
 }
 
 /** Returns the result of `promise`, or `fallback` if the deadline passes first. It continues in the background. */

@@ -4,12 +4,11 @@ export interface Environment {
   readonly prefix: string;
   /** The standby region, where Muster runs. */
   readonly region: string;
-  /** The ledger's table. */
-  readonly table: string;
+  readonly ledgerTableName: string;
   /** The KMS key (HMAC_256) that signs the ledger's chain. */
   readonly macKeyId: string;
   /** Secrets, each of them one bare word, and each with readers of its own (infra/grants.ts). */
-  readonly secrets: {
+  readonly secretIds: {
     /** Proves that a request is Slack's. */
     readonly signing: string;
     readonly botToken: string;
@@ -24,21 +23,21 @@ export interface Environment {
 
 export function readEnvironment(): Environment {
   return {
-    prefix: requireVariable('MUSTER_PREFIX'),
-    region: requireVariable('AWS_REGION'),
-    table: requireVariable('MUSTER_TABLE'),
-    macKeyId: requireVariable('MUSTER_MAC_KEY_ID'),
-    secrets: {
-      signing: requireVariable('MUSTER_SIGNING_SECRET_ID'),
-      botToken: requireVariable('MUSTER_BOT_TOKEN_ID'),
-      selfTest: requireVariable('MUSTER_SELF_TEST_KEY_ID'),
+    prefix: requireEnvVariable('MUSTER_PREFIX'),
+    region: requireEnvVariable('AWS_REGION'),
+    ledgerTableName: requireEnvVariable('MUSTER_TABLE'),
+    macKeyId: requireEnvVariable('MUSTER_MAC_KEY_ID'),
+    secretIds: {
+      signing: requireEnvVariable('MUSTER_SIGNING_SECRET_ID'),
+      botToken: requireEnvVariable('MUSTER_BOT_TOKEN_ID'),
+      selfTest: requireEnvVariable('MUSTER_SELF_TEST_KEY_ID'),
     },
-    stateMachineArnPrefix: requireVariable('MUSTER_MACHINES'),
+    stateMachineArnPrefix: requireEnvVariable('MUSTER_MACHINES'),
     experimentTemplates: JSON.parse(process.env['MUSTER_EXPERIMENT_TEMPLATES'] ?? '{}') as Record<string, string>,
   };
 }
 
-export function requireVariable(name: string): string {
+export function requireEnvVariable(name: string): string {
   const value = process.env[name];
   if (value === undefined || value === '') {
     throw new Error(`environment variable ${name} is not set: deploy Muster again, its stack sets it`);

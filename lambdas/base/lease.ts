@@ -27,11 +27,15 @@ export function withLease<Event>(
   run: (event: Event) => Promise<void>,
   { whenBusy, clearCaches }: { readonly whenBusy: 'skip' | 'fail'; readonly clearCaches?: () => void },
 ): (event?: Event, context?: Invocation) => Promise<void> {
-  let lastOwnHolder: string | undefined;
+  let lastHolderIdUsedHere: string | undefined;
   return async (event, context) => {
-    const { MUSTER_LEASE_TABLE: table, MUSTER_LEASE_WAIT_S: wait_s = '0', AWS_REGION: region = '' } = process.env;
-    if (table === undefined || context === undefined) return run(event as Event);
-    const lease = createLease(getDynamoClient(region, STANDARD_RETRY), table, context.functionName);
+    const {
+      MUSTER_LEASE_TABLE: leaseTableName,
+      MUSTER_LEASE_WAIT_S: wait_s = '0',
+      AWS_REGION: region = '',
+    } = process.env;
+    if (leaseTableName === undefined || context === undefined) return run(event as Event);
+    const lease = createLease(getDynamoClient(region, STANDARD_RETRY), leaseTableName, context.functionName);
     const leaseEnd_ms = Date.now() + context.getRemainingTimeInMillis() + CLOCK_MARGIN_MS;
     const giveUpAt_ms = Date.now() + Number(wait_s) * 1000;
     let acquisition = await lease.holdUntil(leaseEnd_ms);
@@ -44,8 +48,8 @@ export function withLease<Event>(
       await new Promise((resolve) => setTimeout(resolve, POLL_INTERVAL_MS));
       acquisition = await lease.holdUntil(leaseEnd_ms);
     }
-    if (acquisition.previousHolder !== lastOwnHolder) clearCaches?.();
-    lastOwnHolder = lease.holder;
+    if (acquisition.previousHolder !== lastHolderIdUsedHere) clearCaches?.();
+    lastHolderIdUsedHere = lease.holder;
     try {
       await run(event as Event);
     } finally {
@@ -55,7 +59,7 @@ export function withLease<Event>(
   };
 }
 
-function createLease(dynamo: DynamoDBClient, TableName: string, name: string) {
+function createLease(dynamo: DynamoDBClient, TableName: string, functionName: string) {
   const holder = { S: randomUUID() };
   return {
     holder: holder.S,
@@ -63,7 +67,7 @@ function createLease(dynamo: DynamoDBClient, TableName: string, name: string) {
     holdUntil: async (until_ms: number): Promise<{ readonly previousHolder: string | undefined } | undefined> => {
       const command = new PutItemCommand({
         TableName,
-        Item: { name: { S: name }, holder, until_ms: { N: String(Math.ceil(until_ms)) } },
+        Item: { name: { S: functionName }, holder, until_ms: { N: String(Math.ceil(until_ms)) } },
         ReturnValues: 'ALL_OLD',
         ConditionExpression: 'attribute_not_exists(holder) OR holder = :holder OR until_ms < :now',
         ExpressionAttributeValues: { ':holder': holder, ':now': { N: String(Date.now()) } },

@@ -8,21 +8,21 @@ import { logError } from './log.ts';
 const CACHE_TTL_MS = 5 * 60_000;
 const cache = new Map<string, { readonly value: string; readonly until_ms: number }>();
 
-export const readSigningSecret = ({ region, secrets }: Environment): Promise<string> =>
-  readBareSecret(region, secrets.signing);
-export const readBotToken = ({ region, secrets }: Environment): Promise<string> =>
-  readBareSecret(region, secrets.botToken);
-export const readSelfTestKey = ({ region, secrets }: Environment): Promise<string> =>
-  readBareSecret(region, secrets.selfTest);
+export const readSigningSecret = ({ region, secretIds }: Environment): Promise<string> =>
+  readCachedSecret(region, secretIds.signing);
+export const readBotToken = ({ region, secretIds }: Environment): Promise<string> =>
+  readCachedSecret(region, secretIds.botToken);
+export const readSelfTestKey = ({ region, secretIds }: Environment): Promise<string> =>
+  readCachedSecret(region, secretIds.selfTest);
 
 /** Every tool that calls the webhook has a secret of its own. */
 export async function readWebhookKeys({ region, prefix }: Environment): Promise<readonly string[]> {
   const areBareSecrets = (text: string): boolean => text.split(/\s+/).every(isBareSecret);
-  return (await readBareSecret(region, webhookSecretName(prefix), areBareSecrets)).split(/\s+/);
+  return (await readCachedSecret(region, webhookSecretName(prefix), areBareSecrets)).split(/\s+/);
 }
 
 /** Returns the secret. If Secrets Manager fails, it returns the last value, so that a short failure refuses no vote. */
-async function readBareSecret(region: string, id: string, isValid = isBareSecret): Promise<string> {
+async function readCachedSecret(region: string, id: string, isValid = isBareSecret): Promise<string> {
   const now_ms = Date.now();
   const cached = cache.get(id);
   if (cached !== undefined && now_ms < cached.until_ms) return cached.value;

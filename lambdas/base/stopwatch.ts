@@ -17,14 +17,14 @@ const MAX_CLOCK_DRIFT_MS = 50;
 const readEventLoopUsage = () => performance.eventLoopUtilization?.() ?? { active: 0, idle: 0 };
 
 export function startStopwatch(): Stopwatch {
-  const began_ms = Date.now();
+  const startedAt_ms = Date.now();
   const startUsage = readEventLoopUsage();
   const cpu_ms = (): number => {
     const usage = readEventLoopUsage();
     const [active_ms, idle_ms] = [usage.active - startUsage.active, usage.idle - startUsage.idle];
-    return Date.now() - began_ms > active_ms + idle_ms + MAX_CLOCK_DRIFT_MS
+    return Date.now() - startedAt_ms > active_ms + idle_ms + MAX_CLOCK_DRIFT_MS
       ? 0
       : Math.min(MAX_CPU_MS, Math.round(active_ms));
   };
-  return { cpu_ms, waited_ms: () => Math.max(0, Date.now() - began_ms - cpu_ms()) };
+  return { cpu_ms, waited_ms: () => Math.max(0, Date.now() - startedAt_ms - cpu_ms()) };
 }

@@ -26,14 +26,14 @@ export interface CachedReader {
 
 /** Shared by everything that is asked in the same account, so that its rates are kept. */
 export class RateLimiter {
-  readonly #next_ms = new Map<string, number>();
+  readonly #nextCallAt_ms = new Map<string, number>();
 
   /** Waits for its turn at a service of a region. */
   async acquire(service: string, region: string): Promise<void> {
     const key = `${service} ${region}`;
     const now_ms = Date.now();
-    const at_ms = Math.max(now_ms, this.#next_ms.get(key) ?? 0);
-    this.#next_ms.set(key, at_ms + 1_000 / (CALLS_PER_S[service] ?? DEFAULT_CALLS_PER_S));
+    const at_ms = Math.max(now_ms, this.#nextCallAt_ms.get(key) ?? 0);
+    this.#nextCallAt_ms.set(key, at_ms + 1_000 / (CALLS_PER_S[service] ?? DEFAULT_CALLS_PER_S));
     if (at_ms > now_ms) await new Promise((resolve) => setTimeout(resolve, at_ms - now_ms));
   }
 }
@@ -62,7 +62,7 @@ export function createCachedReader({
   suggestRetry,
 }: ReaderOptions): CachedReader {
   const cache = new Map<string, Promise<unknown>>();
-  const failuresByService = new Map<string, number>();
+  const consecutiveFailuresByService = new Map<string, number>();
   let callCount = 0;
 
   const call = async (request: ReadRequest<unknown>): Promise<unknown> => {
@@ -71,17 +71,17 @@ export function createCachedReader({
     const key = `${service} ${endpoint ?? region}`;
     await rateLimiter?.acquire(service, region);
     if (Date.now() > deadline_ms) throw createOutOfTimeError();
-    if ((failuresByService.get(key) ?? 0) >= MAX_CONSECUTIVE_FAILURES)
-      throw createSilentError(service, region, suggestRetry(region));
+    if ((consecutiveFailuresByService.get(key) ?? 0) >= MAX_CONSECUTIVE_FAILURES)
+      throw createNoAnswerError(service, region, suggestRetry(region));
     callCount += 1;
     try {
       const answer = await send(request);
-      failuresByService.delete(key);
+      consecutiveFailuresByService.delete(key);
       return answer;
     } catch (error) {
       const failure = toCallFailure(error);
-      if (failure.kind === 'refused') failuresByService.delete(key);
-      else failuresByService.set(key, (failuresByService.get(key) ?? 0) + 1);
+      if (failure.kind === 'refused') consecutiveFailuresByService.delete(key);
+      else consecutiveFailuresByService.set(key, (consecutiveFailuresByService.get(key) ?? 0) + 1);
       throw toReadError(error, failure, {
         action,
         region,
@@ -94,9 +94,9 @@ export function createCachedReader({
   const read = async <T>(request: ReadRequest<T>): Promise<T> => {
     const { action, region, endpoint, input, answer, missing } = request;
     const key = JSON.stringify([action, endpoint ?? region, input]);
-    const pending = cache.get(key) ?? call(request);
-    cache.set(key, pending);
-    const response = await pending.catch((error: ReadError) => {
+    const pendingResponse = cache.get(key) ?? call(request);
+    cache.set(key, pendingResponse);
+    const response = await pendingResponse.catch((error: ReadError) => {
       throw error.why === 'absent' && missing !== undefined
         ? new ReadError('absent', error.id, missing.what, missing.fix)
         : error;
@@ -142,7 +142,7 @@ function toReadError(error: unknown, failure: AwsCallFailure, { action, region, 
       'correct its name in muster.yaml, or create it',
     );
   }
-  if (failure.kind !== 'refused') return createSilentError(service, region, fix);
+  if (failure.kind !== 'refused') return createNoAnswerError(service, region, fix);
   return new ReadError(
     'silent',
     `${errorId} ${failure.code}`,
@@ -152,7 +152,7 @@ function toReadError(error: unknown, failure: AwsCallFailure, { action, region, 
 }
 
 /** One sentence for all that a service leaves unanswered, so that it is one finding. */
-const createSilentError = (service: string, region: string, fix: string): ReadError =>
+const createNoAnswerError = (service: string, region: string, fix: string): ReadError =>
   new ReadError('silent', `${service}@${region}`, `${service} in ${region} does not answer`, fix);
 
 const createOutOfTimeError = (): ReadError =>

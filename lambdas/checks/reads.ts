@@ -164,12 +164,12 @@ export function createSdkReader(getClientConfig: (region: string) => SdkClientCo
     const { client: Client, command: Command } = SDK_CALLS[action];
     const key = `${action.split(':')[0]} ${endpoint ?? region}`;
     // SQS's client would prefer the host of a queue's URL to AWS_ENDPOINT_URL.
-    const settings = {
+    const clientConfig = {
       ...getClientConfig(region),
       useQueueUrlAsEndpoint: false,
       ...(endpoint === undefined ? {} : { endpoint }),
     };
-    const client = clients.get(key) ?? (new Client(settings as never) as Client);
+    const client = clients.get(key) ?? (new Client(clientConfig as never) as Client);
     clients.set(key, client);
     return client.send(new Command(input as never));
   };

@@ -22,12 +22,12 @@ import { getComputeClient } from './kinds.ts';
 
 /** The rules that turn an application's users away from a region that is left. */
 export interface BlockRuleClient {
-  observe(listener: string): Promise<ListenerBlockState>;
+  observe(listenerArn: string): Promise<ListenerBlockState>;
   /** From now on every user of the application gets a 503. */
-  close(listener: string): Promise<void>;
-  hasBlockRule(listener: string): Promise<boolean>;
+  createBlockRules(listenerArn: string): Promise<void>;
+  hasBlockRule(listenerArn: string): Promise<boolean>;
   /** Deletes Muster's rules, if there are any. A repeated call has no effect. */
-  open(listener: string): Promise<void>;
+  deleteBlockRules(listenerArn: string): Promise<void>;
 }
 
 /**
@@ -48,22 +48,22 @@ export function createBlockRuleClient(
 ): BlockRuleClient {
   const elb = new ElasticLoadBalancingV2Client(createClientConfig(region, clientOptions));
   const applicationHost = getHostToResolve(app);
-  const listRules = async (listener: string): Promise<readonly Rule[]> => {
+  const listRules = async (listenerArn: string): Promise<readonly Rule[]> => {
     const rules: Rule[] = [];
     let Marker: string | undefined;
     do {
       const page = await elb.send(
-        new DescribeRulesCommand({ ListenerArn: listener, ...(Marker === undefined ? {} : { Marker }) }),
+        new DescribeRulesCommand({ ListenerArn: listenerArn, ...(Marker === undefined ? {} : { Marker }) }),
       );
       rules.push(...(page.Rules ?? []));
       Marker = page.NextMarker;
     } while (Marker !== undefined && Marker !== '');
     return rules;
   };
-  const listMusterRules = async (listener: string): Promise<readonly Rule[]> =>
-    (await listRules(listener)).filter((rule) => isMusterBlockRule(rule, applicationHost));
-  const planRules = async (listener: string): Promise<BlockRulePlan> => {
-    const rules = (await listRules(listener)).map((rule) => toListenerRule(rule, applicationHost));
+  const listMusterRules = async (listenerArn: string): Promise<readonly Rule[]> =>
+    (await listRules(listenerArn)).filter((rule) => isMusterBlockRule(rule, applicationHost));
+  const planRules = async (listenerArn: string): Promise<BlockRulePlan> => {
+    const rules = (await listRules(listenerArn)).map((rule) => toListenerRule(rule, applicationHost));
     const configuredGroups = listConfiguredGroups(app, region);
     const areAllGroupsConfigured = rules.every(({ targetGroups }) =>
       targetGroups.every((group) => configuredGroups.includes(group)),
@@ -72,15 +72,15 @@ export function createBlockRuleClient(
     const ownTargetGroups = areAllGroupsConfigured
       ? configuredGroups
       : [...configuredGroups, ...(await listDeployedGroups(app, region, clientOptions))];
-    return planBlockRules(listener, rules, ownTargetGroups, otherAppsTargetGroups);
+    return planBlockRules(listenerArn, rules, ownTargetGroups, otherAppsTargetGroups);
   };
   return {
     observe: async (arn) => {
       const { missingRules, blocker } = await planRules(arn);
-      return { arn, isClosed: missingRules.length === 0 && blocker === undefined, blocker };
+      return { arn, isBlocking: missingRules.length === 0 && blocker === undefined, blocker };
     },
-    close: async (listener) => {
-      for (const { priority, conditions } of (await planRules(listener)).missingRules) {
+    createBlockRules: async (listenerArn) => {
+      for (const { priority, conditions } of (await planRules(listenerArn)).missingRules) {
         const fixedResponse = {
           StatusCode: '503',
           ContentType: 'text/plain',
@@ -88,7 +88,7 @@ export function createBlockRuleClient(
         };
         await elb.send(
           new CreateRuleCommand({
-            ListenerArn: listener,
+            ListenerArn: listenerArn,
             Priority: priority,
             Conditions: [...conditions],
             Actions: [{ Type: 'fixed-response', FixedResponseConfig: fixedResponse }],
@@ -96,9 +96,9 @@ export function createBlockRuleClient(
         );
       }
     },
-    hasBlockRule: async (listener) => (await listMusterRules(listener)).length > 0,
-    open: async (listener) => {
-      for (const rule of await listMusterRules(listener))
+    hasBlockRule: async (listenerArn) => (await listMusterRules(listenerArn)).length > 0,
+    deleteBlockRules: async (listenerArn) => {
+      for (const rule of await listMusterRules(listenerArn))
         await elb.send(new DeleteRuleCommand({ RuleArn: rule.RuleArn }));
     },
   };
@@ -106,14 +106,14 @@ export function createBlockRuleClient(
 
 /** Uses the target groups that muster.yaml names for the application. Pure. */
 export const planBlockRulesFromConfig = (
-  listener: string,
+  listenerArn: string,
   rules: readonly Rule[],
   app: ApplicationConfig,
   region: string,
   otherAppsTargetGroups?: TargetGroupOwners,
 ): BlockRulePlan =>
   planBlockRules(
-    listener,
+    listenerArn,
     rules.map((rule) => toListenerRule(rule, getHostToResolve(app))),
     listConfiguredGroups(app, region),
     otherAppsTargetGroups,

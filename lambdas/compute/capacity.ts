@@ -1,7 +1,7 @@
 import type { Capacity } from '../../core/aws/capacity.ts';
 import type { ScheduledActionObserved, ServiceObserved } from '../../core/aws/topology.ts';
 import type { ServiceConfig } from '../../core/base/config/schema.ts';
-import { shorten } from '../../core/base/shorten.ts';
+import { shortenKeepingCause } from '../../core/base/shorten.ts';
 import type { Side } from '../../core/base/side.ts';
 import type { ClientOptions } from '../base/clients.ts';
 import { getComputeClient } from './kinds.ts';
@@ -44,14 +44,14 @@ export function createCapacityClient(region: string, side: Side, clientOptions: 
     listSchedules: (service) => clientFor(service).listSchedules(),
     findLastScalingCause: async (service, since_ms) => {
       const activities = await clientFor(service).listActivities(MAX_ACTIVITIES);
-      const recent = activities.filter((activity) => (activity.StartTime?.getTime() ?? 0) >= since_ms);
+      const activitiesSince = activities.filter((activity) => (activity.StartTime?.getTime() ?? 0) >= since_ms);
       // Both services return the newest first. An activity that only carried out another's bounds explains less.
       const causingActivity =
-        recent.find((activity) => /scheduled action|alarm|policy|user request/i.test(activity.Cause ?? '')) ??
-        recent[0];
+        activitiesSince.find((activity) => /scheduled action|alarm|policy|user request/i.test(activity.Cause ?? '')) ??
+        activitiesSince[0];
       return causingActivity === undefined
         ? undefined
-        : shorten(`${causingActivity.Cause ?? causingActivity.Description ?? ''}`, 200);
+        : shortenKeepingCause(`${causingActivity.Cause ?? causingActivity.Description ?? ''}`, 200);
     },
   };
 }

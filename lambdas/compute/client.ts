@@ -61,7 +61,7 @@ interface ScalingActivity {
 export type ObservationScope = 'all' | 'count' | 'left';
 
 /** Answers of other services about an ECS service or a group. Only where everything is needed does a missing one throw. */
-export function createPartReader(scope: ObservationScope) {
+export function createServicePartReader(scope: ObservationScope) {
   const failuresByPart: { bounds?: string; health?: string } = {};
   return {
     told: async <T>(part: keyof typeof failuresByPart, answer: Promise<T>): Promise<T | undefined> => {
@@ -81,9 +81,9 @@ export const observeServiceTargets = (
   region: string,
   clientOptions: ClientOptions,
   scope: ObservationScope,
-  arns: readonly string[],
+  targetGroupArns: readonly string[],
 ): ReturnType<typeof observeTargets> =>
-  observeTargets(region, scope === 'count' ? withShortTimeout(clientOptions) : clientOptions, arns);
+  observeTargets(region, scope === 'count' ? withShortTimeout(clientOptions) : clientOptions, targetGroupArns);
 
 /** Whether a capacity was set but for the bounds of its scaling: tasks start and stop without them. */
 export const hasOnlyBoundsFailed = (error: unknown): boolean =>

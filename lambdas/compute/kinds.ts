@@ -1,4 +1,4 @@
-import { type ByKind, dispatchByKind } from '../../core/base/by-kind.ts';
+import { dispatchByKind, type HandlersByKind } from '../../core/base/by-kind.ts';
 import type { ServiceConfig } from '../../core/base/config/schema.ts';
 import type { Side } from '../../core/base/side.ts';
 import type { ClientOptions } from '../base/clients.ts';
@@ -9,13 +9,13 @@ import { createEcsTaskClient } from './ecs/tasks.ts';
 
 type ClientArguments = [region: string, side: Side, reach: ClientOptions];
 
-const COMPUTE_CLIENTS: ByKind<ServiceConfig, 'kind', ComputeClient, ClientArguments> = {
+const COMPUTE_CLIENTS: HandlersByKind<ServiceConfig, 'kind', ComputeClient, ClientArguments> = {
   ecs: createEcsClient,
   ec2: createEc2Client,
 };
 
 /** Apart from the clients above, so that only the steps' bundle has these calls. Null if the rules list no restart. */
-const TASK_CLIENTS: ByKind<ServiceConfig, 'kind', TaskClient | null, ClientArguments> = {
+const TASK_CLIENTS: HandlersByKind<ServiceConfig, 'kind', TaskClient | null, ClientArguments> = {
   ecs: createEcsTaskClient,
   ec2: () => null,
 };

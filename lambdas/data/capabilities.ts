@@ -13,7 +13,7 @@ import {
   type RegionCapabilities,
 } from '../../core/data/region-capabilities.ts';
 import type { DatabaseShape } from '../../core/data/shape.ts';
-import { readKeyState } from '../aws/key-state.ts';
+import { readKmsKeyState } from '../aws/key-state.ts';
 import { getRdsClient } from '../aws/rds.ts';
 import type { ClientOptions } from '../base/clients.ts';
 import { isNotFoundError } from '../base/errors.ts';
@@ -23,18 +23,18 @@ export async function readRegionCapabilities(
   region: string,
   clientOptions: ClientOptions,
   shape: DatabaseShape,
-  version: string,
+  engineVersion: string,
 ): Promise<RegionCapabilities> {
   const rds = getRdsClient(region, clientOptions);
   const Engine = String(shape.cluster['Engine']);
-  const key = shape.cluster['KmsKeyId'];
+  const kmsKeyId = shape.cluster['KmsKeyId'];
   const [versions, classes, groups, keyState] = await Promise.all([
-    rds.send(new DescribeDBEngineVersionsCommand({ Engine, EngineVersion: version })),
+    rds.send(new DescribeDBEngineVersionsCommand({ Engine, EngineVersion: engineVersion })),
     Promise.all(
-      listInstanceClasses(shape).map((instanceClass) => listIfOrderable(rds, Engine, version, instanceClass)),
+      listInstanceClasses(shape).map((instanceClass) => listIfOrderable(rds, Engine, engineVersion, instanceClass)),
     ),
     Promise.all(listRequiredGroups(shape).map((group) => emptyIfNotFound(describeGroup(rds, group)))),
-    typeof key === 'string' ? readKeyState(region, clientOptions, key) : undefined,
+    typeof kmsKeyId === 'string' ? readKmsKeyState(region, clientOptions, kmsKeyId) : undefined,
   ]);
   return {
     parameterGroupFamily: versions.DBEngineVersions?.[0]?.DBParameterGroupFamily,

@@ -15,7 +15,7 @@ import type { AddedInstance } from '../../core/data/added-instance.ts';
 import type { DatabasePlan } from '../../core/data/database-plan.ts';
 import type { DatabasePart } from '../../core/data/database-rules.ts';
 import type { ConnectionSamples, DatabaseShape } from '../../core/data/shape.ts';
-import type { Series, SeriesSelector } from '../aws/series.ts';
+import type { MetricSeriesList, SeriesSelector } from '../aws/series.ts';
 import type { ClientOptions } from '../base/clients.ts';
 
 /** Answers of earlier calls, which may stand in for one that RDS is too busy to give. */
@@ -69,11 +69,11 @@ export interface DatabaseClient {
   /** Reads a change's present value in the form in which it was recorded. Undefined if it is not the database's. */
   readBack(change: Change, clientOptions: ClientOptions): Promise<unknown> | undefined;
   /** For the watch: whether the standby has stopped following, and its metrics, which are read with the stores'. */
-  findDisconnection(clientOptions: ClientOptions): Promise<ReplicationFinding | undefined>;
+  findReplicationFault(clientOptions: ClientOptions): Promise<ReplicationFinding | undefined>;
   readonly lagMetrics: readonly {
     readonly series: readonly SeriesSelector[];
     evaluate(
-      metricSeries: readonly Series[],
+      metricSeries: readonly MetricSeriesList[],
       clientOptions: ClientOptions,
     ): ReplicationFinding | undefined | Promise<ReplicationFinding | undefined>;
   }[];
@@ -98,7 +98,7 @@ export interface ClusterDetails {
   readonly memberOf: string | undefined;
   /** Its read replicas beside the standby. */
   readonly otherReplicas?: readonly string[] | undefined;
-  readonly isProtected: boolean;
+  readonly hasDeletionProtection: boolean;
   readonly encrypted: boolean;
   readonly instances: readonly InstanceObserved[];
   readonly shape: DatabaseShape;
@@ -110,7 +110,7 @@ export interface RebuildCall {
   apply(): Promise<unknown>;
 }
 
-export type RebuildProgress =
+export type RebuildDecision =
   | { readonly do: 'change'; readonly changes: readonly { readonly act: Act; readonly action: RebuildCall }[] }
   | { readonly do: 'wait'; readonly why: string; readonly every_s?: number }
   | { readonly do: 'pause'; readonly why: string };
@@ -123,7 +123,7 @@ export type ActiveDatabase = DatabaseObserved & { readonly writer: ClusterObserv
  * calls only. A `plan` method calls nothing, and returns undefined when nothing is left to do.
  */
 export interface RebuildClient {
-  readonly name: string;
+  readonly homeDatabaseName: string;
   /** Returns undefined if there is none. */
   observeHome(): Promise<ClusterDetails | undefined>;
   observeWriter(): Promise<ClusterObserved>;
@@ -143,18 +143,18 @@ export interface RebuildClient {
     deployedConfig: DatabaseConfig | undefined,
   ): Promise<string | undefined>;
   /** Returns the next calls that delete it, in AWS's order. */
-  listDeletions(home: ClusterDetails): readonly RebuildCall[];
+  listNextDeletionCalls(home: ClusterDetails): readonly RebuildCall[];
   /** Removes what is left after the deletion. */
-  planCleanUp(active: ActiveDatabase): RebuildProgress | undefined;
+  planCleanUp(activeDatabase: ActiveDatabase): RebuildDecision | undefined;
   /** Lets the writer have a follower. */
-  planReplicationSource(active: ActiveDatabase): RebuildProgress | undefined;
+  planReplicationSource(activeDatabase: ActiveDatabase): RebuildDecision | undefined;
   /** Creates the follower. Without a `shape`, it only waits for one that exists. */
-  planFollower(
-    active: ActiveDatabase,
+  planFollowerCreation(
+    activeDatabase: ActiveDatabase,
     home: ClusterDetails | undefined,
     shape: DatabaseShape | undefined,
     application: string,
-  ): RebuildProgress | undefined;
+  ): RebuildDecision | undefined;
   /** AWS's own snapshots of an old writer. Null if it takes none. */
   readonly getRescueClient: ((side: Side) => RescueSnapshotClient) | null;
 }

@@ -1,4 +1,4 @@
-import { type ByKind, dispatchByKind } from '../../core/base/by-kind.ts';
+import { dispatchByKind, type HandlersByKind } from '../../core/base/by-kind.ts';
 import type { ApplicationConfig, DatabaseConfig } from '../../core/base/config/schema.ts';
 import type { AppRegions } from '../../core/data/database-rules.ts';
 import type { ClientOptions } from '../base/clients.ts';
@@ -10,25 +10,34 @@ import { NO_DATABASE_CLIENT } from './none/client.ts';
 import { createReplicaClient } from './rds-replica/client.ts';
 import { createReplicaRebuildClient } from './rds-replica/rebuild.ts';
 
-const DATABASE_CLIENTS: ByKind<DatabaseConfig, 'kind', DatabaseClient, [AppRegions, DatabaseBatches | undefined]> = {
+const DATABASE_CLIENTS: HandlersByKind<
+  DatabaseConfig,
+  'kind',
+  DatabaseClient,
+  [AppRegions, DatabaseBatches | undefined]
+> = {
   'aurora-global': createAuroraClient,
   'rds-replica': createReplicaClient,
   none: () => NO_DATABASE_CLIENT,
 };
 
 /** A table of its own, so that a bundle that only observes has no code that deletes. */
-const REBUILD_CLIENTS: ByKind<DatabaseConfig, 'kind', RebuildClient | null, [AppRegions, ClientOptions]> = {
+const REBUILD_CLIENTS: HandlersByKind<DatabaseConfig, 'kind', RebuildClient | null, [AppRegions, ClientOptions]> = {
   'aurora-global': createAuroraRebuildClient,
   'rds-replica': createReplicaRebuildClient,
   none: () => null,
 };
 
-const ADDED_INSTANCE_CLIENTS: ByKind<DatabaseConfig, 'kind', AddedInstanceClient | null, [AppRegions, ClientOptions]> =
-  {
-    'aurora-global': createAddedInstanceClient,
-    'rds-replica': () => null,
-    none: () => null,
-  };
+const ADDED_INSTANCE_CLIENTS: HandlersByKind<
+  DatabaseConfig,
+  'kind',
+  AddedInstanceClient | null,
+  [AppRegions, ClientOptions]
+> = {
+  'aurora-global': createAddedInstanceClient,
+  'rds-replica': () => null,
+  none: () => null,
+};
 
 export const getDatabaseClient = (app: ApplicationConfig, batches?: DatabaseBatches): DatabaseClient =>
   dispatchByKind(DATABASE_CLIENTS, 'kind', app.database, app, batches);

@@ -1,6 +1,6 @@
 import type { DBSnapshot } from '@aws-sdk/client-rds';
 import { OPERATION_TAG, type SnapshotObserved } from '../../core/aws/snapshots.ts';
-import { readKeyState } from '../aws/key-state.ts';
+import { readKmsKeyState } from '../aws/key-state.ts';
 import type { ClientOptions } from '../base/clients.ts';
 
 /** A cluster's snapshot has the same members as an instance's, five of them under other names. */
@@ -23,5 +23,5 @@ export const readSnapshotKeyState = async (
   snapshot: SnapshotObserved | undefined,
 ): Promise<string | undefined> =>
   snapshot?.encrypted === true && snapshot.key !== undefined
-    ? readKeyState(region, clientOptions, snapshot.key)
+    ? readKmsKeyState(region, clientOptions, snapshot.key)
     : undefined;

@@ -4,7 +4,7 @@ import type { ApplicationConfig } from '../../core/base/config/schema.ts';
 import { known, type Observed, unknown } from '../../core/base/observed.ts';
 import type { ReplicationDirection } from '../../core/data/store.ts';
 import { getMetricsClient } from '../aws/metric-data.ts';
-import { readSeriesGroups, type SeriesSelector } from '../aws/series.ts';
+import { readMetricSeriesGroups, type SeriesSelector } from '../aws/series.ts';
 import { getClientOptions } from '../base/client-options.ts';
 import { bestEffortRetry, type RetryPolicy } from '../base/clients.ts';
 import { startWaitBudget, withWaitBudget } from '../base/deadline.ts';
@@ -45,21 +45,21 @@ export async function observeStores(
   const { from } = direction;
   const startMetricsRead = (side: 'from' | 'to', getSelectors: (store: StoreConfig) => readonly SeriesSelector[]) => {
     const pendingSeries = tryCall(
-      readSeriesGroups(getMetricsClient(direction[side], clientOptions[side]), stores.map(getSelectors), now_ms),
+      readMetricSeriesGroups(getMetricsClient(direction[side], clientOptions[side]), stores.map(getSelectors), now_ms),
     );
     return (index: number) =>
       pendingSeries.then((result) => (result.ok ? known(result.value[index] ?? []) : toObserved<never>(result)));
   };
   const createFailureSelector = (bucket: BucketConfig): SeriesSelector =>
     createFailedCopiesSelector(getReplicationPair(bucket, app, from), now_ms, failedCopiesSince_ms);
-  const getTableMetrics = startMetricsRead('from', (candidate) =>
-    candidate.kind === 'dynamodb-table' ? listTableSeriesSelectors(candidate.name, direction) : [],
+  const getTableMetrics = startMetricsRead('from', (store) =>
+    store.kind === 'dynamodb-table' ? listTableSeriesSelectors(store.name, direction) : [],
   );
-  const getFailedCopyMetrics = startMetricsRead('from', (candidate) =>
-    candidate.kind === 's3-bucket' ? [createFailureSelector(candidate)] : [],
+  const getFailedCopyMetrics = startMetricsRead('from', (store) =>
+    store.kind === 's3-bucket' ? [createFailureSelector(store)] : [],
   );
-  const getDestinationMetrics = startMetricsRead('to', (candidate) =>
-    candidate.kind === 's3-bucket' ? listBucketSeriesSelectors(getReplicationPair(candidate, app, from)) : [],
+  const getDestinationMetrics = startMetricsRead('to', (store) =>
+    store.kind === 's3-bucket' ? listBucketSeriesSelectors(getReplicationPair(store, app, from)) : [],
   );
   const observeBucket = async (store: BucketConfig, index: number): Promise<StoreObserved> => {
     const pair = getReplicationPair(store, app, from);

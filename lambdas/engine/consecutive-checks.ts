@@ -7,12 +7,12 @@ import type { StepContext } from './runner/step.ts';
 const MAX_INLINE_STREAK_S = 45;
 
 /** From the first check of `verify.inARow` to the last, in seconds. */
-export const getStreakDuration_s = ({ verify }: Pick<ApplicationConfig, 'verify'>): number =>
+export const getCheckStreakDuration_s = ({ verify }: Pick<ApplicationConfig, 'verify'>): number =>
   (verify.inARow - 1) * verify.every_s;
 
 /** Each call makes one check then, and the ledger has since when all of them passed. */
-export const needsSeveralInvocations = (app: Pick<ApplicationConfig, 'verify'>): boolean =>
-  getStreakDuration_s(app) > MAX_INLINE_STREAK_S;
+export const isStreakSpreadOverInvocations = (app: Pick<ApplicationConfig, 'verify'>): boolean =>
+  getCheckStreakDuration_s(app) > MAX_INLINE_STREAK_S;
 
 type Context = Pick<StepContext, 'app' | 'operation' | 'now_ms' | 'state'>;
 
@@ -33,7 +33,7 @@ export function countConsecutivePasses(context: Context): number {
 /** Returns a note only for a change: since when checks pass, or that one failed. */
 export function listStreakEvents(problem: string | undefined, context: Context): readonly NewEvent[] {
   const wasPassing = findPassingSince_ms(context) !== undefined;
-  if (!needsSeveralInvocations(context.app) || wasPassing === (problem === undefined)) return [];
+  if (!isStreakSpreadOverInvocations(context.app) || wasPassing === (problem === undefined)) return [];
   const note =
     problem === undefined
       ? ({ kind: 'checks-pass', since: new Date(context.now_ms).toISOString() } as const)

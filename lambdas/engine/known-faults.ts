@@ -1,5 +1,5 @@
 import type { ApplicationConfig } from '../../core/base/config/schema.ts';
-import type { KnownFaults } from '../../core/data/store.ts';
+import type { StoreCopyFaults } from '../../core/data/store.ts';
 import { listStoresOfKind } from '../../core/data/stores.ts';
 import { getCopyFaultsStreamName } from '../../core/engine/known-faults.ts';
 import type { Ledger } from './ledger.ts';
@@ -9,7 +9,7 @@ export async function readBucketCopyFaults(
   ledger: Pick<Ledger, 'readNewest' | 'watch'>,
   application: string,
   app: ApplicationConfig,
-): Promise<readonly KnownFaults[]> {
+): Promise<readonly StoreCopyFaults[]> {
   if (!app.watch || listStoresOfKind(app, 's3-bucket').length === 0) return [];
   const [lastRecord] = await ledger.readNewest(ledger.watch(getCopyFaultsStreamName(application)), 1);
   return lastRecord?.event.type === 'copy-faults-observed' ? lastRecord.event.data.stores : [];

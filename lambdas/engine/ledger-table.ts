@@ -33,14 +33,17 @@ export interface LedgerTable {
    * Returns undefined if the record was written. Otherwise returns the item that another writer put there, as far as
    * DynamoDB shows it.
    */
-  put(record: LedgerRecord): Promise<TableItem | undefined>;
+  putOrGetConflict(record: LedgerRecord): Promise<TableItem | undefined>;
 }
 
 const getDynamoClient = cachePerRegion(
   (region, retryPolicy) => new DynamoDBClient(createClientConfig(region, retryPolicy)),
 );
 
-export function createLedgerTable({ region, table: TableName }: Pick<Environment, 'region' | 'table'>): LedgerTable {
+export function createLedgerTable({
+  region,
+  ledgerTableName: TableName,
+}: Pick<Environment, 'region' | 'ledgerTableName'>): LedgerTable {
   const dynamo = getDynamoClient(region, STANDARD_RETRY);
   const streamQuery = { TableName, ConsistentRead: true, ExpressionAttributeNames: { '#stream': 'stream' } };
   const positionQuery = { ...streamQuery, ExpressionAttributeNames: { '#stream': 'stream', '#seq': 'seq' } };
@@ -83,7 +86,7 @@ export function createLedgerTable({ region, table: TableName }: Pick<Environment
       const unprocessedStreams = (UnprocessedKeys?.[TableName]?.Keys ?? []).map((key) => key['stream']?.S ?? '');
       return { items: Responses?.[TableName] ?? [], unreadStreams: new Set(unprocessedStreams) };
     },
-    put: async ({ event, body, mac }) => {
+    putOrGetConflict: async ({ event, body, mac }) => {
       try {
         await dynamo.send(
           new PutItemCommand({

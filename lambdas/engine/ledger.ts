@@ -98,10 +98,10 @@ export function createLedger(environment: Environment, cache: StreamCache = new 
         const event = createNextEvent(stream, records.at(-1), newEvent, randomUUID(), new Date().toISOString());
         const body = serializeEvent(event);
         const mac = await signEventBody(kms, environment.macKeyId, body);
-        const appended = { event, body, mac };
-        const winningItem = await table.put(appended);
+        const newRecord = { event, body, mac };
+        const winningItem = await table.putOrGetConflict(newRecord);
         if (winningItem === undefined) {
-          return { records: cacheRecords([...records, appended]), appended };
+          return { records: cacheRecords([...records, newRecord]), appended: newRecord };
         }
         // After its first lost race, a writer goes on from the record that won. After more, it reads to the end of the
         // stream, which is faster than meeting each winner.
@@ -136,9 +136,9 @@ export async function loadOperations(
   ledger: Ledger,
   ids: readonly string[],
 ): Promise<readonly (Operation | undefined)[]> {
-  return (await tryLoadOperations(ledger, ids)).map((loaded) => {
-    if (loaded instanceof Error) throw loaded;
-    return loaded;
+  return (await tryLoadOperations(ledger, ids)).map((operationOrError) => {
+    if (operationOrError instanceof Error) throw operationOrError;
+    return operationOrError;
   });
 }
 
@@ -150,23 +150,23 @@ export async function tryLoadOperations(
   const streams = ids.flatMap((id) => [ledger.op(id), ledger.vote(id), ledger.abort(id)]);
   const recordsByStream = await ledger.readAll(streams, 'newer-too');
   return ids.map((id, index) => {
-    const [events = [], votes = [], aborts = []] = recordsByStream.slice(3 * index, 3 * index + 3).map(toEvents);
-    return foldOperationIfSupported(id, events, votes, aborts);
+    const [events = [], votes = [], abortEvents = []] = recordsByStream.slice(3 * index, 3 * index + 3).map(toEvents);
+    return foldOperationIfSupported(id, events, votes, abortEvents);
   });
 }
 
 /** Returns an operation with the events that its report and its thread tell of, or undefined for an unknown id. */
 export async function loadOperationWithHistory(ledger: Ledger, id: string) {
-  const [operationRecords = [], votes, aborts] = await ledger.readAll([
+  const [operationRecords = [], voteRecords, abortRecords] = await ledger.readAll([
     ledger.op(id),
     ledger.vote(id),
     ledger.abort(id),
   ]);
   const history = {
     events: toEvents(operationRecords),
-    votes: toEvents(votes),
+    votes: toEvents(voteRecords),
     head: operationRecords.at(-1)?.mac ?? '',
   };
-  const operation = foldOperation(id, history.events, history.votes, toEvents(aborts));
+  const operation = foldOperation(id, history.events, history.votes, toEvents(abortRecords));
   return operation && { operation, history };
 }

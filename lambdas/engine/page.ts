@@ -2,9 +2,9 @@ import type { ApprovalConfig, Config } from '../../core/base/config/schema.ts';
 import { KIND_TRAITS } from '../../core/base/kinds.ts';
 import { withSlashCommand } from '../../core/base/slash-command.ts';
 import { getApprovalRule } from '../../core/engine/approvals.ts';
-import { findVetoWindow, formatArmedHold, getVetoEnd, isApprovedByMuster } from '../../core/engine/armed.ts';
+import { findOpenVetoWindow, formatArmedHold, getVetoWindowEnd, isApprovedByMuster } from '../../core/engine/armed.ts';
 import type { ApprovalRound, Vote } from '../../core/engine/folds/rounds.ts';
-import { isAskingWithGroup, isGroupRound } from '../../core/engine/groups.ts';
+import { isGroupRound, needsGroupApproval } from '../../core/engine/groups.ts';
 import type { EventData } from '../../core/engine/ledger.ts';
 import { getCurrentRound, type Operation } from '../../core/engine/operation.ts';
 import { findSoloVote, haveAllPagesFailed, listUnansweredRounds } from '../../core/engine/solo-approval.ts';
@@ -22,9 +22,9 @@ interface Page {
 
 /** What a pager shows. The function's entry point passes it in, because it is made like the messages in Slack. */
 interface PageFormatter {
-  formatDue(operation: Operation, config: Config, now: string, why: string, members?: readonly Operation[]): Page;
+  formatDuePage(operation: Operation, config: Config, now: string, why: string, members?: readonly Operation[]): Page;
   formatSoloApproval(operation: Operation, config: Config, vote: Vote): Page;
-  formatResolved(operation: Operation, config: Config): Page;
+  formatResolvedPage(operation: Operation, config: Config): Page;
 }
 export type PagingDependencies = StepDependencies & { readonly pageFormatter: PageFormatter };
 
@@ -45,15 +45,16 @@ const PAGE_RETRY_INTERVAL_MS = 60_000;
  */
 export function findDuePage(
   operation: Operation,
-  rule: ApprovalConfig,
+  approvalRule: ApprovalConfig,
   now_ms: number,
   postingProblem?: string,
 ): DuePage | undefined {
   const round = getCurrentRound(operation);
   if (round === undefined || round.decision !== undefined || operation.ended !== undefined) return undefined;
   const isUrgent = postingProblem !== undefined || shouldPageAtOnce(operation, round);
-  const armedPages = planArmedPages(operation, round, rule);
-  const stageMinutes = armedPages?.minutes ?? (isUrgent ? [0, ...rule.page_minutes] : rule.page_minutes);
+  const armedPages = planArmedPages(operation, round, approvalRule);
+  const stageMinutes =
+    armedPages?.minutes ?? (isUrgent ? [0, ...approvalRule.page_minutes] : approvalRule.page_minutes);
   const elapsed_minutes = (now_ms - Date.parse(round.askedAt)) / 60_000;
   const stage = stageMinutes.filter((after_minutes) => elapsed_minutes >= after_minutes).length;
   const isRetryDue =
@@ -71,12 +72,14 @@ export function findDuePage(
 }
 
 /** Muster pages for its own request at once. If it then holds, it pages again, and the usual stages begin. */
-function planArmedPages(operation: Operation, round: ApprovalRound, rule: ApprovalConfig) {
-  const vetoEndsAt = getVetoEnd(operation, round);
+function planArmedPages(operation: Operation, round: ApprovalRound, approvalRule: ApprovalConfig) {
+  const vetoEndsAt = getVetoWindowEnd(operation, round);
   if (vetoEndsAt === undefined) return undefined;
   const { hold, askedAt } = round;
   const windowEnd_minutes = (Date.parse(hold?.at ?? vetoEndsAt) - Date.parse(askedAt)) / 60_000;
-  const laterStageMinutes = [...(hold ? [0] : []), ...rule.page_minutes].map((minutes) => windowEnd_minutes + minutes);
+  const laterStageMinutes = [...(hold ? [0] : []), ...approvalRule.page_minutes].map(
+    (minutes) => windowEnd_minutes + minutes,
+  );
   return {
     minutes: [0, ...laterStageMinutes],
     why: hold ? formatArmedHold(hold.says) : 'Muster has requested the promote by itself',
@@ -119,7 +122,12 @@ async function findPostingProblem(
 }
 
 /** Returns false if the ledger already has this stage. A retry is always recorded. */
-async function recordPage({ ledger }: StepDependencies, id: string, page: DuePage, isRetry: boolean): Promise<boolean> {
+async function tryRecordPage(
+  { ledger }: StepDependencies,
+  id: string,
+  page: DuePage,
+  isRetry: boolean,
+): Promise<boolean> {
   const { appended } = await ledger.append(ledger.op(id), (records) =>
     !isRetry &&
     records.some(
@@ -149,17 +157,17 @@ export async function pageIfDue(operation: Operation, deps: PagingDependencies):
   if (duePage === undefined) return;
   // The first member that waits for the answer pages for its whole group.
   const members = await loadMembersIfGroupRound(operation, deps);
-  if (members !== undefined && members.find(isAskingWithGroup)?.id !== operation.id) return;
+  if (members !== undefined && members.find(needsGroupApproval)?.id !== operation.id) return;
   const { pageFailedAt, pagedStage = 0 } = getCurrentRound(operation) ?? {};
   const isAfterFailure = pageFailedAt !== undefined || haveAllPagesFailed(members ?? [operation]);
   const isRetry = duePage.stage <= pagedStage;
-  if (!isAfterFailure && !(await recordPage(deps, operation.id, duePage, isRetry))) return;
+  if (!isAfterFailure && !(await tryRecordPage(deps, operation.id, duePage, isRetry))) return;
   const now = new Date(deps.now_ms()).toISOString();
-  const { subject, text } = deps.pageFormatter.formatDue(operation, deps.config, now, duePage.why, members);
+  const { subject, text } = deps.pageFormatter.formatDuePage(operation, deps.config, now, duePage.why, members);
   try {
     await publishPagerMessage(
       topicArn,
-      withSlashCommand({ name: operation.id, subject, text }, deps.config.slack.command),
+      withSlashCommand({ incidentName: operation.id, subject, text }, deps.config.slack.command),
     );
   } catch (error) {
     // The approval continues without the page. Slack still has the request, and the thread says that the page failed.
@@ -176,8 +184,8 @@ export async function pageIfDue(operation: Operation, deps: PagingDependencies):
     }));
     return;
   }
-  if (isAfterFailure) await recordPage(deps, operation.id, duePage, isRetry);
-  if (findVetoWindow(operation) !== undefined)
+  if (isAfterFailure) await tryRecordPage(deps, operation.id, duePage, isRetry);
+  if (findOpenVetoWindow(operation) !== undefined)
     await recordArmedAnnouncement(deps, operation.id, { via: 'page', at: new Date(deps.now_ms()).toISOString() });
 }
 
@@ -190,7 +198,7 @@ async function loadMembersIfGroupRound(operation: Operation, { ledger }: StepDep
 const SINGLE_QUICK_TRY: RetryPolicy = { timeout_ms: 2_000, attempts: 1, bestEffort: false };
 
 /** Returns whether people were paged for the last decision, or for the unanswered requests before it. Pure. */
-export const wasPaged = ({ rounds }: Pick<Operation, 'rounds'>): boolean =>
+export const wereApproversPaged = ({ rounds }: Pick<Operation, 'rounds'>): boolean =>
   listUnansweredRounds(rounds, rounds.at(-1)).some(({ pagedStage }) => pagedStage > 0);
 
 /** Opens a separate incident when one person has decided alone. Only people can close it. */
@@ -206,7 +214,7 @@ export async function pageSoloApproval(operation: Operation, deps: PagingDepende
     await publishPagerMessage(
       topicArn,
       withSlashCommand(
-        { name: `${operation.id}-alone`, ...pageFormatter.formatSoloApproval(operation, config, vote) },
+        { incidentName: `${operation.id}-alone`, ...pageFormatter.formatSoloApproval(operation, config, vote) },
         config.slack.command,
       ),
       SINGLE_QUICK_TRY,
@@ -220,15 +228,18 @@ export async function pageSoloApproval(operation: Operation, deps: PagingDepende
 }
 
 /** Closes the incident that a page opened, once no approval is open. If Muster moves by itself, people close it. */
-export async function resolvePage(operation: Operation, { config, pageFormatter }: PagingDependencies): Promise<void> {
+export async function resolvePagerIncident(
+  operation: Operation,
+  { config, pageFormatter }: PagingDependencies,
+): Promise<void> {
   const topicArn = config.paging?.topicArn;
   const isUnattended = isApprovedByMuster(operation) && operation.rounds.length === 1;
-  if (topicArn === undefined || !wasPaged(operation) || isUnattended) return;
+  if (topicArn === undefined || !wereApproversPaged(operation) || isUnattended) return;
   try {
     await publishPagerMessage(
       topicArn,
       withSlashCommand(
-        { name: operation.id, ...pageFormatter.formatResolved(operation, config), isResolved: true },
+        { incidentName: operation.id, ...pageFormatter.formatResolvedPage(operation, config), isResolved: true },
         config.slack.command,
       ),
       SINGLE_QUICK_TRY,

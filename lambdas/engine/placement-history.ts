@@ -3,10 +3,10 @@ import { toEvents } from '../../core/engine/ledger.ts';
 import {
   createNextPlacementRecord,
   isPlacementCurrent,
-  isWorthRecording,
-  listPlacements,
+  listRecordedPlacements,
   listRegionsRoutedWhileUp,
   type RecordedPlacement,
+  shouldRecordPlacement,
 } from '../../core/engine/placement-history.ts';
 import type { Placement } from '../../core/plan/placement.ts';
 import type { Topology } from '../../core/plan/topology.ts';
@@ -19,7 +19,7 @@ export const readPlacements = async (
   application: string,
   count: number,
 ): Promise<readonly RecordedPlacement[]> =>
-  listPlacements(toEvents(await ledger.readNewest(ledger.placement(application), count)));
+  listRecordedPlacements(toEvents(await ledger.readNewest(ledger.placement(application), count)));
 
 /** Returns where the watch last observed the application, with one read. Undefined if the watch does not run. */
 export async function readCurrentPlacement(
@@ -66,13 +66,13 @@ export async function recordPlacement(
   await ledger.append(
     ledger.placement(application),
     (records) => {
-      const previous = listPlacements(toEvents(records)).at(-1);
+      const previous = listRecordedPlacements(toEvents(records)).at(-1);
       recordedPlacement = createNextPlacementRecord(previous, placement, lastObservedAt.get(application));
       if (isArmed)
         recordedPlacement = { ...recordedPlacement, routedWhileUp: listRegionsRoutedWhileUp(previous, placement) };
       const isArmedAndRegionLost =
         isArmed && Object.keys(recordedPlacement.lostSince).length > 0 && placement.at > (previous?.placement.at ?? '');
-      return isArmedAndRegionLost || isWorthRecording(previous, placement)
+      return isArmedAndRegionLost || shouldRecordPlacement(previous, placement)
         ? { type: 'placement-observed', by: 'muster', data: recordedPlacement }
         : undefined;
     },

@@ -21,8 +21,8 @@ export const toReadinessSnapshots = (records: readonly LedgerRecord[]): readonly
     event.type === 'readiness-changed' ? [{ at: event.at, state: event.data.state }] : [],
   );
 
-export const getLatestReadiness = (states: readonly ReadinessSnapshot[]): Readiness =>
-  states.at(-1)?.state ?? EMPTY_READINESS;
+export const getLatestReadiness = (snapshots: readonly ReadinessSnapshot[]): Readiness =>
+  snapshots.at(-1)?.state ?? EMPTY_READINESS;
 
 /** Returns when the last check of all applications ended, UTC, ISO 8601. Undefined if there was none. */
 export async function readLastReadinessRunTime(ledger: Ledger): Promise<string | undefined> {

@@ -13,7 +13,7 @@ export interface ReconcilerDependencies extends Dependencies {
 
 export interface MinutelyRunDependencies extends ReconcilerDependencies {
   /** Number of operations in flight, for all applications. */
-  readonly inFlight: number;
+  readonly inFlightCount: number;
 }
 
 /** The newest operations under one lock, and since when the newest holds it. */
@@ -47,11 +47,11 @@ interface LockEntry {
 async function readLockEntries(
   ledger: Ledger,
   application: string,
-  max: number,
+  maxCount: number,
   beforeSeq?: number,
 ): Promise<LockEntry[]> {
   // The lock's stream holds nothing else, so the newest of it are the newest operations.
-  const entries = (await ledger.readNewest(ledger.app(application), max, beforeSeq)).flatMap(({ event }) =>
+  const entries = (await ledger.readNewest(ledger.app(application), maxCount, beforeSeq)).flatMap(({ event }) =>
     event.type === 'operation-started' ? [{ id: event.data.operation, at: event.at, seq: event.seq }] : [],
   );
   return entries.toReversed();
@@ -59,23 +59,23 @@ async function readLockEntries(
 
 /** Newest first. An operation that cannot be read does not matter if a newer one decided where the application runs. */
 async function loadStartedOperations(ledger: Ledger, lockEntries: readonly LockEntry[]): Promise<readonly Operation[]> {
-  const loaded: Operation[] = [];
+  const operations: Operation[] = [];
   const ids = lockEntries.map(({ id }) => id);
   for (const operation of await tryLoadOperations(ledger, ids)) {
     if (operation instanceof Error) {
-      if (!loaded.some(hasDecidedPlacement)) throw operation;
-    } else if (operation !== undefined) loaded.push(operation);
+      if (!operations.some(hasDecidedPlacement)) throw operation;
+    } else if (operation !== undefined) operations.push(operation);
   }
-  return loaded;
+  return operations;
 }
 
 /** The newest operations that ever held the lock of an application (or the self-test's), newest first. */
 export async function loadRecentOperations(
   ledger: Ledger,
   application: string,
-  max = RECENT_OPERATION_COUNT,
+  maxCount = RECENT_OPERATION_COUNT,
 ): Promise<RecentOperations> {
-  const lockEntries = await readLockEntries(ledger, application, max);
+  const lockEntries = await readLockEntries(ledger, application, maxCount);
   return { recent: await loadStartedOperations(ledger, lockEntries), lockedAt: lockEntries[0]?.at };
 }
 

@@ -28,15 +28,15 @@ export interface StreamReader {
 
 export function createStreamReader(table: LedgerTable, cache: StreamCache): StreamReader {
   const remember = (stream: Stream, records: Records): Records => {
-    const cached = cache.get(stream);
-    if (cached !== undefined && cached.length >= records.length) return cached;
+    const cachedRecords = cache.get(stream);
+    if (cachedRecords !== undefined && cachedRecords.length >= records.length) return cachedRecords;
     cache.set(stream, records);
     return records;
   };
 
   const read = async (stream: Stream): Promise<Records> => {
-    const cached = cache.get(stream) ?? [];
-    return remember(stream, [...cached, ...(await table.readFrom({ stream, seq: nextSeq(cached) }))]);
+    const cachedRecords = cache.get(stream) ?? [];
+    return remember(stream, [...cachedRecords, ...(await table.readFrom({ stream, seq: nextSeq(cachedRecords) }))]);
   };
 
   /** Returns the known streams with their new records. Leaves out a stream if DynamoDB did not return all of it. */
@@ -57,9 +57,9 @@ export function createStreamReader(table: LedgerTable, cache: StreamCache): Stre
       for (const item of streamItems.toSorted((a, b) => Number(a['seq']?.N) - Number(b['seq']?.N))) {
         if (Number(item['seq']?.N) === nextSeq(records)) records.push(parseLedgerRecord(stream, item));
       }
-      const longest = remember(stream, records);
+      const longestRecords = remember(stream, records);
       if (records.length < knownRecords.length + READ_AHEAD_RECORDS && !unreadStreams.has(stream))
-        completeStreams.set(stream, longest);
+        completeStreams.set(stream, longestRecords);
     }
     return completeStreams;
   };

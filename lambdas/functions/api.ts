@@ -34,8 +34,8 @@ export async function handler(event: UrlEvent): Promise<UrlResponse> {
   if (findIdentity(config, principal) === undefined) {
     return jsonResponse(403, { refusal: refuseUnknownPrincipal(config, principal) });
   }
-  const signed = parseSignedRequest(event);
-  const route = signed === undefined ? undefined : routeRequest(signed);
+  const signedRequest = parseSignedRequest(event);
+  const route = signedRequest === undefined ? undefined : routeRequest(signedRequest);
   if (route === undefined) {
     return jsonResponse(400, {
       error: 'Muster cannot read this request: use the command line of the version that is deployed',

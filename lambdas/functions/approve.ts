@@ -48,9 +48,9 @@ export async function handler(inbound: InboundRequest | VetoPoll): Promise<Submi
     await settleVetoWindow({ config, environment, ledger: createLedger(environment) }, inbound);
     return null;
   }
-  const verified = await verifyRequest(config, environment, inbound.signed, Date.now());
-  const response = await dispatch(verified, inbound);
-  return withSlashCommand(verified.context.terminal?.getResponse(response) ?? response, config.slack.command);
+  const verifiedRequest = await verifyRequest(config, environment, inbound.signed, Date.now());
+  const response = await dispatch(verifiedRequest, inbound);
+  return withSlashCommand(verifiedRequest.context.terminal?.getResponse(response) ?? response, config.slack.command);
 }
 
 async function dispatch(
@@ -135,7 +135,7 @@ async function castVote(
   const { operation: operationId } = incomingVote;
   if (isPersonVotingOnSelfTest(operationId, selfTest))
     return refuse('unknown-operation', { word: operationId.slice(0, 60) });
-  return recordVote(context, incomingVote, selfTest === undefined ? verifyAccount : verifyAnyApproverLookup);
+  return recordVote(context, incomingVote, selfTest === undefined ? verifyAccount : verifySlackLookupWorks);
 }
 
 /** People cannot vote on a self-test, so Muster tells them that it does not exist. */
@@ -146,7 +146,7 @@ const verifyAccount: VerifyVoter = async (context, { slackUser }) =>
   (await checkAccountWithSlack(context, slackUser)) ?? checkApproverGroup(context, slackUser);
 
 /** Slack does not know the self-test's user. So Muster looks up an approver instead, which also tests lookups. */
-const verifyAnyApproverLookup: VerifyVoter = async (context) => {
+const verifySlackLookupWorks: VerifyVoter = async (context) => {
   const approver = Object.values(context.config.people).find((person) => person.approver);
   const account = await context.slack.usersInfo(approver?.slack[0] ?? '');
   return account.ok ? undefined : refuseFailedLookup(account.failure);

@@ -4,12 +4,12 @@ import type { DynamoDBRecord, DynamoDBStreamEvent } from 'aws-lambda';
 import { parseStream } from '../../core/base/streams.ts';
 import { createClientConfig, STANDARD_RETRY, setUserAgentTag } from '../base/clients.ts';
 import { config } from '../base/config.ts';
-import { readEnvironment, requireVariable } from '../base/environment.ts';
+import { readEnvironment, requireEnvVariable } from '../base/environment.ts';
 import { emitMetric } from '../base/metric.ts';
 import { createLedger } from '../engine/ledger.ts';
 import { exportRunbooks } from '../features/archive/runbooks.ts';
 import {
-  archiveFolder,
+  getArchiveFolder,
   listAllTruncations,
   listOperationTruncations,
   padSequence,
@@ -28,9 +28,9 @@ export async function handler(event: ArchiveEvent): Promise<void> {
   const env = readEnvironment();
   const { region } = env;
   const s3 = new S3Client(createClientConfig(region, STANDARD_RETRY));
-  const deps = { s3, bucket: requireVariable('MUSTER_ARCHIVE_BUCKET'), ledger: createLedger(env) };
+  const deps = { s3, bucket: requireEnvVariable('MUSTER_ARCHIVE_BUCKET'), ledger: createLedger(env) };
   if (event.Records === undefined) {
-    await exportRunbooks(config, { region, account: requireVariable('MUSTER_ACCOUNT'), prefix: env.prefix });
+    await exportRunbooks(config, { region, account: requireEnvVariable('MUSTER_ACCOUNT'), prefix: env.prefix });
     return reportTampering(await listAllTruncations(deps, region));
   }
   const tamperedRecords = event.Records.filter((record) => record.eventName !== 'INSERT');
@@ -74,7 +74,7 @@ export function toArchiveObject(record: DynamoDBRecord): { readonly key: string;
   const changeType = (record.eventName ?? 'unknown').toLowerCase();
   const idSuffix = changeType === 'insert' ? '' : `-${record.eventID ?? ''}`;
   return {
-    key: `${archiveFolder(stream)}${seq}-${changeType}${idSuffix}.json`,
+    key: `${getArchiveFolder(stream)}${seq}-${changeType}${idSuffix}.json`,
     body: JSON.stringify({ event: changeType, new: NewImage ?? null, old: OldImage ?? null }),
   };
 }
@@ -108,7 +108,7 @@ async function archiveRecord({ s3, bucket }: Archive, record: DynamoDBRecord): P
   return `INSERT at a place that was taken: ${key}`;
 }
 
-function reportTampering(locations: readonly string[]): void {
-  if (locations.length > 0)
-    emitMetric(requireVariable('MUSTER_PREFIX'), 'LedgerChanged', locations.length, { where: locations });
+function reportTampering(findings: readonly string[]): void {
+  if (findings.length > 0)
+    emitMetric(requireEnvVariable('MUSTER_PREFIX'), 'LedgerChanged', findings.length, { where: findings });
 }

@@ -2,7 +2,11 @@ import { Route53Client } from '@aws-sdk/client-route-53';
 import type { CloudFormationCustomResourceEvent } from 'aws-lambda';
 import { ROUTE_53_REGION } from '../../core/aws/record-sets.ts';
 import { respondToCloudFormation } from '../aws/custom-resource.ts';
-import { readHealthCheck, SETTLE_TIMEOUT_MINUTES, waitForSettledHealthCheck } from '../aws/health-check.ts';
+import {
+  HEALTH_CHECK_SETTLE_TIMEOUT_MINUTES,
+  readHealthCheck,
+  waitForSettledHealthCheck,
+} from '../aws/health-check.ts';
 import { createClientConfig, STANDARD_RETRY, setUserAgentTag } from '../base/clients.ts';
 import { tryCall } from '../base/errors.ts';
 
@@ -13,17 +17,21 @@ import { tryCall } from '../base/errors.ts';
 export async function handler(event: CloudFormationCustomResourceEvent): Promise<void> {
   setUserAgentTag('await-check');
   const { RequestType, RequestId, StackId, LogicalResourceId, ResourceProperties } = event;
-  const id = String(ResourceProperties['HealthCheckId']);
-  const result = await tryCall(RequestType === 'Delete' ? Promise.resolve(true) : waitForHealthCheckData(id));
+  const healthCheckId = String(ResourceProperties['HealthCheckId']);
+  const result = await tryCall(
+    RequestType === 'Delete' ? Promise.resolve(true) : waitForHealthCheckData(healthCheckId),
+  );
   const isReady = result.ok && result.value;
-  const why = result.ok
-    ? `Route 53's checkers gave no steady result within ${SETTLE_TIMEOUT_MINUTES} minutes`
+  const notReadyReason = result.ok
+    ? `Route 53's checkers gave no steady result within ${HEALTH_CHECK_SETTLE_TIMEOUT_MINUTES} minutes`
     : result.failure.text.slice(0, 500);
   await respondToCloudFormation(event.ResponseURL, {
     Status: isReady ? 'SUCCESS' : 'FAILED',
     ...(isReady
       ? {}
-      : { Reason: `The health check ${id} is not ready, so no record uses it yet: ${why}. Deploy again.` }),
+      : {
+          Reason: `The health check ${healthCheckId} is not ready, so no record uses it yet: ${notReadyReason}. Deploy again.`,
+        }),
     PhysicalResourceId: 'PhysicalResourceId' in event ? event.PhysicalResourceId : LogicalResourceId,
     RequestId,
     StackId,

@@ -27,7 +27,7 @@ import { readEnvironment } from '../base/environment.ts';
 import { createLedger, loadOperation } from '../engine/ledger.ts';
 import { requestArmedPromote } from '../features/armed/request.ts';
 import { vetoIfArmed } from '../features/armed/veto.ts';
-import { awaitPickedCommand, showApplicationPicker } from '../features/picker/picker.ts';
+import { awaitPickedCommand, tryShowApplicationPicker } from '../features/picker/picker.ts';
 import { startSelfTest } from '../features/self-test/start.ts';
 import type { CommandRequest } from '../slack/commands/handler.ts';
 import { toFieldError } from '../slack/commands/modals.ts';
@@ -53,9 +53,9 @@ export async function handler(
   if ('armed' in inbound)
     return requestArmedPromote({ config, environment, ledger: createLedger(environment) }, inbound.armed);
   const now_ms = Date.now();
-  const verified = await verifyRequest(config, environment, inbound.signed, now_ms);
-  const answer = await dispatch(verified, inbound, now_ms);
-  return withSlashCommand(verified.context.terminal?.getResponse(answer) ?? answer, config.slack.command);
+  const verifiedRequest = await verifyRequest(config, environment, inbound.signed, now_ms);
+  const answer = await dispatch(verifiedRequest, inbound, now_ms);
+  return withSlashCommand(verifiedRequest.context.terminal?.getResponse(answer) ?? answer, config.slack.command);
 }
 
 async function dispatch(
@@ -99,7 +99,9 @@ async function handleCommand(context: RequestContext, payload: CommandPayload, i
   const request: CommandRequest = { payload, inbound, viewId: getViewId(inbound), person: undefined };
   const parsed = parseCommand(payload.text, Object.keys(context.config.applications), context.config.groups);
   if (!parsed.ok)
-    return (await showApplicationPicker(context, request)) ? undefined : showRefusal(context, request, parsed.failure);
+    return (await tryShowApplicationPicker(context, request))
+      ? undefined
+      : showRefusal(context, request, parsed.failure);
   const person = await authorizeCommand(context, parsed.value.spec, payload.user);
   if (!person.ok) return showRefusal(context, request, person.failure);
   await runCommandHandler(context, parsed.value.command, { ...request, person: person.value });
@@ -142,7 +144,7 @@ const getViewId = (inbound: InboundRequest): string | undefined =>
   inbound.kind === 'submission' ? undefined : inbound.viewId;
 
 /** A live drill's second half is the same command once more. */
-const formatReturnCommand = ({ plan }: Operation): string =>
+const formatMoveBackCommand = ({ plan }: Operation): string =>
   getRunMode(plan) === 'live drill' ? formatRepeatCommand(plan) : formatReverseCommand(plan);
 
 type CommandOrigin = Omit<CommandPayload, 'kind' | 'command' | 'text' | 'responseUrl'> & {
@@ -168,8 +170,13 @@ async function handleMoveBack(
   operationId: string,
   inbound: InboundRequest,
 ): Promise<void> {
-  const loaded = await loadOperation(context.ledger, operationId);
-  await runAsCommand(context, payload, loaded === undefined ? '/dr help' : formatReturnCommand(loaded), inbound);
+  const operation = await loadOperation(context.ledger, operationId);
+  await runAsCommand(
+    context,
+    payload,
+    operation === undefined ? '/dr help' : formatMoveBackCommand(operation),
+    inbound,
+  );
 }
 
 /** An old message may still show the button of an operation that is over. */

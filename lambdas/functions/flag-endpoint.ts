@@ -1,6 +1,6 @@
 import { HeadObjectCommand, S3Client } from '@aws-sdk/client-s3';
 import { parseFlagPath } from '../../core/aws/flag-path.ts';
-import { getAgents } from '../base/connections.ts';
+import { createAgentsWithTimeout } from '../base/connections.ts';
 import { logError } from '../base/log.ts';
 
 /** The answer to Route 53's health checkers, which judge only by the status. */
@@ -14,11 +14,11 @@ interface FlagResponse {
  * Shorter than the 4 s for a connection and the 2 s for an answer that Route 53 allows (Route 53, "How health checks
  * work").
  */
-const TIMEOUT_MS = 1_200;
+const S3_CALL_BUDGET_MS = 1_200;
 
 const s3 = new S3Client({
   maxAttempts: 2,
-  requestHandler: getAgents(TIMEOUT_MS / 2),
+  requestHandler: createAgentsWithTimeout(S3_CALL_BUDGET_MS / 2),
 });
 
 interface FlagRequest {

@@ -27,7 +27,7 @@ const MAX_CACHED_STREAMS = 1_000;
  * comes from the ledger. If Slack refuses one operation, the others are still drawn. Then the function throws, and the
  * mapping sends the batch again.
  */
-async function run(event: DynamoDBStreamEvent | RedrawRequest): Promise<void> {
+async function publishUpdates(event: DynamoDBStreamEvent | RedrawRequest): Promise<void> {
   setUserAgentTag('notify');
   const env = readEnvironment();
   const updates = listOperationUpdates(event, env.region);
@@ -48,11 +48,12 @@ async function run(event: DynamoDBStreamEvent | RedrawRequest): Promise<void> {
   // The page does not wait for Slack.
   const pendingPage = pageIfUnattended(
     deps,
-    updates.flatMap(({ id, isOfFindings }) => (isOfFindings ? [] : [id])),
+    updates.flatMap(({ id, haveOnlyFindingsChanged }) => (haveOnlyFindingsChanged ? [] : [id])),
   );
   const failures: unknown[] = [];
   for (const update of updates) {
-    const published = update.isOfFindings === true ? redrawFindings(deps, update.id) : publishOperation(deps, update);
+    const published =
+      update.haveOnlyFindingsChanged === true ? redrawFindings(deps, update.id) : publishOperation(deps, update);
     await published.catch((error: unknown) => failures.push(error));
   }
   for (const group of deps.groupsToRedraw.values()) {
@@ -69,4 +70,4 @@ async function run(event: DynamoDBStreamEvent | RedrawRequest): Promise<void> {
   if (failures.length > 0) throw new AggregateError(failures, failures.map(String).join('; '));
 }
 
-export const handler = withLease(run, { whenBusy: 'fail', clearCaches: () => publishedCache.clear() });
+export const handler = withLease(publishUpdates, { whenBusy: 'fail', clearCaches: () => publishedCache.clear() });

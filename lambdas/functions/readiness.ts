@@ -5,15 +5,15 @@ import { readEnvironment } from '../base/environment.ts';
 import { withLease } from '../base/lease.ts';
 import { createLedger } from '../engine/ledger.ts';
 import type { StreamCache } from '../engine/stream-cache.ts';
-import { checkFleet } from '../features/readiness/check-fleet.ts';
+import { checkFleetReadiness } from '../features/readiness/check-fleet.ts';
 
 /** Runs every hour. Does nothing while an operation runs, because the operation needs the account's API rates. */
-async function run(): Promise<void> {
+async function checkFleetUnlessBusy(): Promise<void> {
   setUserAgentTag('readiness');
   const env = readEnvironment();
   if ((await listRunningOperations(env)).length > 0) return;
   const streamCache: StreamCache = new Map();
-  await checkFleet({ config, environment: env, ledger: createLedger(env, streamCache) }, streamCache);
+  await checkFleetReadiness({ config, environment: env, ledger: createLedger(env, streamCache) }, streamCache);
 }
 
-export const handler = withLease(run, { whenBusy: 'skip' });
+export const handler = withLease(checkFleetUnlessBusy, { whenBusy: 'skip' });

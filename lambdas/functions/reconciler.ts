@@ -20,11 +20,11 @@ import { enforceFence } from '../reconciler/keep-fence.ts';
 import { reconcileIntent } from '../reconciler/keep-intent.ts';
 import { preserveRescueSnapshot } from '../reconciler/keep-rescue.ts';
 import { reconcileLock } from '../reconciler/locks.ts';
-import { retryRecordMove } from '../reconciler/move-records-later.ts';
+import { retryRecordSetMove } from '../reconciler/move-records-later.ts';
 import { retryPin } from '../reconciler/pin-later.ts';
 import { releaseHeldMinimums, retryScalingBounds } from '../reconciler/raise-bounds.ts';
 import { recheckReadiness } from '../reconciler/recheck-readiness.ts';
-import { recordDatabaseShape } from '../reconciler/record-shape.ts';
+import { recordDatabaseSetup } from '../reconciler/record-shape.ts';
 import { recordPlacementChanges } from '../reconciler/record-users.ts';
 import { redrawStaleMessages } from '../reconciler/redraw.ts';
 import { retryWorkerStart } from '../reconciler/start-workers-later.ts';
@@ -40,7 +40,7 @@ const DUTIES: readonly Duty[] = [
   enforceFence,
   restoreHome,
   retryPin,
-  retryRecordMove,
+  retryRecordSetMove,
   retryScalingBounds,
   releaseHeldMinimums,
   retryWorkerStart,
@@ -49,7 +49,7 @@ const DUTIES: readonly Duty[] = [
   cleanUpDrills,
   endBake,
   preserveRescueSnapshot,
-  recordDatabaseShape,
+  recordDatabaseSetup,
   recheckReadiness,
   redrawStaleMessages,
   emitStuckOperationMetric,
@@ -61,12 +61,12 @@ const streamCache: StreamCache = new Map();
 const MAX_CACHED_STREAMS = 1_000;
 
 /** Runs every minute and finishes or repairs incomplete work. If one duty fails, the others still run. */
-async function run(): Promise<void> {
+async function reconcileAll(): Promise<void> {
   setUserAgentTag('reconciler');
   const env = readEnvironment();
   if (streamCache.size > MAX_CACHED_STREAMS) streamCache.clear();
   const baseDeps = { config, environment: env, ledger: createLedger(env, streamCache), now_ms: Date.now() };
-  const histories = await Promise.allSettled(
+  const historyResults = await Promise.allSettled(
     Object.entries(config.applications).map(
       async ([name, app]): Promise<ApplicationHistory> => ({
         name,
@@ -75,11 +75,11 @@ async function run(): Promise<void> {
       }),
     ),
   );
-  const inFlightCount = histories.filter(
+  const inFlightCount = historyResults.filter(
     (history) => history.status === 'fulfilled' && isInFlight(history.value.recent[0]),
   ).length;
-  const deps: MinutelyRunDependencies = { ...baseDeps, inFlight: inFlightCount };
-  const dutyRuns = histories.map((history) =>
+  const deps: MinutelyRunDependencies = { ...baseDeps, inFlightCount };
+  const dutyRuns = historyResults.map((history) =>
     history.status === 'rejected' ? Promise.reject(history.reason) : runDuties(history.value, deps),
   );
   // The self-test needs only one duty: its lock must not outlive its execution.
@@ -102,4 +102,4 @@ async function runDuties(
   return [...results, ...(await Promise.allSettled([reconcileIntent(history, deps, guard)]))];
 }
 
-export const handler = withLease(run, { whenBusy: 'skip' });
+export const handler = withLease(reconcileAll, { whenBusy: 'skip' });

@@ -11,6 +11,10 @@ export async function handler(event: SNSEvent): Promise<void> {
     const [, , , region = 'elsewhere'] = Sns.TopicArn.split(':');
     const subject = `Aurora in ${region}: ${Sns.Subject ?? 'an event'}`;
     // Each event is an incident of its own, because Aurora does not report the end of one.
-    await publishPagerMessage(topicArn, { name: `aurora-${region}-${Sns.MessageId}`, subject, text: Sns.Message });
+    await publishPagerMessage(topicArn, {
+      incidentName: `aurora-${region}-${Sns.MessageId}`,
+      subject,
+      text: Sns.Message,
+    });
   }
 }

@@ -25,15 +25,15 @@ export async function handler(
 ): Promise<void> {
   setUserAgentTag('released');
   const env = readEnvironment();
-  const { stateMachineArn, name, status, error, cause } = event.detail;
-  const isMusterExecution = stateMachineArn === `${env.stateMachineArnPrefix}-${parseOperationKind(name)}`;
+  const { stateMachineArn, name: operationId, status, error, cause } = event.detail;
+  const isMusterExecution = stateMachineArn === `${env.stateMachineArnPrefix}-${parseOperationKind(operationId)}`;
   if (!isMusterExecution || !['FAILED', 'TIMED_OUT', 'ABORTED'].includes(status)) return;
   const deps = { config, environment: env, ledger: createLedger(env), now_ms: Date.now() };
-  setLogContext(name);
-  const operation = await loadOperation(deps.ledger, name);
+  setLogContext(operationId);
+  const operation = await loadOperation(deps.ledger, operationId);
   if (operation === undefined) return;
   const why = [error, cause].filter((word) => word !== null && word !== '').join(': ');
-  await endOperationAsFailed(deps, name, formatDeadExecution(operation, status, why));
+  await endOperationAsFailed(deps, operationId, formatDeadExecution(operation, status, why));
   const app = config.applications[operation.application];
   if (app === undefined) return;
   const history = {

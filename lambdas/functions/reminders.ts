@@ -6,7 +6,7 @@ import { config } from '../base/config.ts';
 import { readEnvironment } from '../base/environment.ts';
 import { readBotToken } from '../base/secrets.ts';
 import { createLedger } from '../engine/ledger.ts';
-import { assignToPresentPeople } from '../features/reminders/people.ts';
+import { assignRemindersToActivePeople } from '../features/reminders/people.ts';
 import { loadRehearsalHistory, type RehearsalHistory } from '../features/reminders/rehearsal-history.ts';
 import { type ReminderDependencies, reserveReminder, sendReminders } from '../features/reminders/send.ts';
 import { createSlack } from '../slack/slack.ts';
@@ -23,7 +23,7 @@ export async function handler(): Promise<void> {
   const env = readEnvironment();
   const ledger = createLedger(env);
   const names = Object.keys(config.applications);
-  const { done: rehearsalHistories, failures } = await settleAll(
+  const { values: rehearsalHistories, failures } = await settleAll(
     names.map((name) => loadRehearsalHistory({ config, ledger }, name, today)),
   );
   const dueReminders = rehearsalHistories.flatMap((history) => findDueReminder(config, history, today) ?? []);
@@ -31,19 +31,19 @@ export async function handler(): Promise<void> {
     const slack = createSlack(await readBotToken(env), config.slack.command, { retries: 0 });
     const deps: ReminderDependencies = { config, ledger, slack, today };
     const now = new Date(now_ms).toISOString();
-    const assignments = await assignToPresentPeople(
+    const assignments = await assignRemindersToActivePeople(
       deps,
       takeMostUrgentReminders(dueReminders, MAX_REMINDERS_PER_MESSAGE),
       rehearsalHistories,
       now,
     );
     const reservationResults = await settleAll(
-      assignments.flatMap((entry) => {
-        const history = rehearsalHistories.find(({ application }) => application === entry.application);
-        return history === undefined ? [] : [reserveReminder(deps, history, toReminderContent(entry, history))];
+      assignments.flatMap((assignment) => {
+        const history = rehearsalHistories.find(({ application }) => application === assignment.application);
+        return history === undefined ? [] : [reserveReminder(deps, history, toReminderContent(assignment, history))];
       }),
     );
-    const reservedReminders = reservationResults.done.filter((reminder) => reminder !== undefined);
+    const reservedReminders = reservationResults.values.filter((reminder) => reminder !== undefined);
     const sendResults = await settleAll(
       reservedReminders.length === 0
         ? []
@@ -55,19 +55,19 @@ export async function handler(): Promise<void> {
 }
 
 const toReminderContent = (
-  entry: Omit<ReminderContent, 'lastPassedDrill' | 'lastRecoveryText' | 'openFindingCount'>,
+  assignment: Omit<ReminderContent, 'lastPassedDrill' | 'lastRecoveryText' | 'openFindingCount'>,
   rehearsalHistory: RehearsalHistory,
 ): ReminderContent => {
   const { lastPassedDrill, lastRecoveryText, openFindingCount } = rehearsalHistory;
-  return { ...entry, lastPassedDrill, lastRecoveryText, openFindingCount };
+  return { ...assignment, lastPassedDrill, lastRecoveryText, openFindingCount };
 };
 
 async function settleAll<T>(
   promises: readonly Promise<T>[],
-): Promise<{ readonly done: readonly T[]; readonly failures: unknown[] }> {
+): Promise<{ readonly values: readonly T[]; readonly failures: unknown[] }> {
   const results = await Promise.allSettled(promises);
   return {
-    done: results.flatMap((result) => (result.status === 'fulfilled' ? [result.value] : [])),
+    values: results.flatMap((result) => (result.status === 'fulfilled' ? [result.value] : [])),
     failures: results.flatMap((result) => (result.status === 'rejected' ? [result.reason as unknown] : [])),
   };
 }

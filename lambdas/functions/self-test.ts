@@ -3,7 +3,7 @@ import { SELF_TEST } from '../../core/base/kinds.ts';
 import { getCurrentRound, type Operation } from '../../core/engine/operation.ts';
 import { setUserAgentTag } from '../base/clients.ts';
 import { config } from '../base/config.ts';
-import { readEnvironment, requireVariable } from '../base/environment.ts';
+import { readEnvironment, requireEnvVariable } from '../base/environment.ts';
 import { emitMetric } from '../base/metric.ts';
 import { readSelfTestKey } from '../base/secrets.ts';
 import { createLedger, type Ledger, loadOperation } from '../engine/ledger.ts';
@@ -30,22 +30,29 @@ const RESEND_INTERVAL_MS = 20_000;
 export async function handler(): Promise<void> {
   setUserAgentTag(SELF_TEST);
   const env = readEnvironment();
-  const began_ms = Date.now();
-  const at_s = Math.floor(began_ms / 1000);
+  const startedAt_ms = Date.now();
+  const requestedAt_s = Math.floor(startedAt_ms / 1000);
   const triggerId = randomUUID();
-  const operationId = createOperationId(SELF_TEST, at_s, triggerId);
+  const operationId = createOperationId(SELF_TEST, requestedAt_s, triggerId);
   let failureReason: string | undefined;
   try {
     const receiver = {
-      url: requireVariable('MUSTER_RECEIVER_URL'),
+      url: requireEnvVariable('MUSTER_RECEIVER_URL'),
       signingKey: await readSelfTestKey(env),
       slack: config.slack,
     };
-    failureReason = await runSelfTest({ receiver, ledger: createLedger(env), began_ms, at_s, triggerId, operationId });
+    failureReason = await runSelfTest({
+      receiver,
+      ledger: createLedger(env),
+      startedAt_ms,
+      requestedAt_s,
+      triggerId,
+      operationId,
+    });
   } catch (error) {
     failureReason = String(error);
   }
-  const took_s = (Date.now() - began_ms) / 1000;
+  const took_s = (Date.now() - startedAt_ms) / 1000;
   emitMetric(env.prefix, 'SelfTestPassed', failureReason === undefined ? 1 : 0, {
     operation: operationId,
     took_s,
@@ -56,8 +63,8 @@ export async function handler(): Promise<void> {
 interface SelfTestRun {
   readonly receiver: ReceiverEndpoint;
   readonly ledger: Ledger;
-  readonly began_ms: number;
-  readonly at_s: number;
+  readonly startedAt_ms: number;
+  readonly requestedAt_s: number;
   readonly triggerId: string;
   readonly operationId: string;
 }
@@ -72,14 +79,14 @@ async function runSelfTest(test: SelfTestRun): Promise<string | undefined> {
     const operation = await loadOperation(test.ledger, test.operationId);
     if (operation?.ended !== undefined)
       return operation.ended.outcome === 'succeeded' ? undefined : operation.ended.why;
-    const elapsed_ms = Date.now() - test.began_ms;
+    const elapsed_ms = Date.now() - test.startedAt_ms;
     if (operation === undefined && elapsed_ms > REQUEST_ARRIVAL_TIMEOUT_MS) {
       return `the request never reached the ledger: ${lastRefusal ?? 'the receiver took it, and command did nothing'}`;
     }
     if (elapsed_ms > SELF_TEST_TIMEOUT_MS) return `it did not end within ${SELF_TEST_TIMEOUT_MS / 60_000} minutes`;
     if (operation === undefined && isSendDue('request')) {
       lastSentAt_ms.request = Date.now();
-      lastRefusal = await sendSelfTestCommand(test.receiver, test.at_s, test.triggerId);
+      lastRefusal = await sendSelfTestCommand(test.receiver, test.requestedAt_s, test.triggerId);
     }
     if (operation !== undefined && isAwaitingFirstVote(operation) && isSendDue('vote')) {
       lastSentAt_ms.vote = Date.now();

@@ -12,7 +12,7 @@ import { logInfo, setLogContext } from '../base/log.ts';
 import { createLedger } from '../engine/ledger.ts';
 import type { PagingDependencies } from '../engine/page.ts';
 import type { PollDependencies } from '../engine/runner/dependencies.ts';
-import { DONE } from '../engine/runner/entries.ts';
+import { DONE_RESULT } from '../engine/runner/entries.ts';
 import { pollStep } from '../engine/runner/poll.ts';
 import type { Step } from '../engine/runner/step.ts';
 import { awaitSync } from '../steps/await-sync/step.ts';
@@ -109,7 +109,7 @@ export async function handler(input: StepInput): Promise<StepResult> {
   const deployedStepId = process.env['MUSTER_STEP'];
   if (input.step !== deployedStepId)
     throw new Error(`this function is the step ${deployedStepId}; it was asked for ${input.step}`);
-  if (input.warm === true) return DONE;
+  if (input.warm === true) return DONE_RESULT;
   setUserAgentTag(input.step);
   setLogContext(input.operation);
   const env = readEnvironment();

@@ -8,7 +8,7 @@ import { config } from '../base/config.ts';
 import { readEnvironment } from '../base/environment.ts';
 import { logInfo } from '../base/log.ts';
 import { readBotToken, readSigningSecret } from '../base/secrets.ts';
-import { createSlack, isSignatureValid } from '../slack/slack.ts';
+import { createSlack, isSlackSignatureValid } from '../slack/slack.ts';
 import { parsePayload, type SlackPayload } from '../slack/slack-payloads.ts';
 
 /** https://docs.aws.amazon.com/lambda/latest/dg/invocation-async-retain-records.html */
@@ -20,7 +20,7 @@ interface FailureRecord {
 }
 
 /** An older request is a replay. Muster refused it as one, so no command was lost. */
-const MAX_AGE_S = 10 * 60;
+const MAX_REQUEST_AGE_S = 10 * 60;
 
 /**
  * Reports a request in the channel that Lambda could not deliver to `command` or `approve`. Otherwise the requester
@@ -30,19 +30,19 @@ export async function handler(record: FailureRecord): Promise<void> {
   setUserAgentTag('undelivered');
   const inbound = record.requestPayload;
   const env = readEnvironment();
-  const undelivered = parseUndelivered(record, await readSigningSecret(env));
-  if (undelivered === undefined) {
+  const undeliveredRequest = parseUndelivered(record, await readSigningSecret(env));
+  if (undeliveredRequest === undefined) {
     logInfo('not reported: it is not a recent request of our Slack app');
     return;
   }
   const slack = createSlack(await readBotToken(env), config.slack.command);
   if (inbound.kind !== 'submission' && inbound.viewId !== undefined) {
-    const why = undelivered.hasRun ? 'Muster failed while it worked on it' : 'it waited too long';
+    const why = undeliveredRequest.wasHandlerStarted ? 'Muster failed while it worked on it' : 'it waited too long';
     const view = renderRefusalModal(refuse('not-delivered', { why }));
     // The dialog may be closed by now, so the message in the channel is the one that counts.
     await slack.viewsUpdate(inbound.viewId, view);
   }
-  const postResult = await slack.postMessage(config.slack.channel, renderUndeliveredMessage(undelivered));
+  const postResult = await slack.postMessage(config.slack.channel, renderUndeliveredMessage(undeliveredRequest));
   if (!postResult.ok) throw new Error(`Slack did not take the message: ${JSON.stringify(postResult.failure)}`);
 }
 
@@ -54,8 +54,8 @@ function parseUndelivered(record: FailureRecord, signingSecret: string): Undeliv
   const { signed } = record.requestPayload;
   const sentAt_s = Number(signed.timestamp);
   // Verified at the time of sending, because a wait in a queue makes a signature old, but not wrong.
-  if (!isSignatureValid(signed, signingSecret, sentAt_s)) return undefined;
-  if (Date.parse(record.timestamp) / 1000 - sentAt_s > MAX_AGE_S) return undefined;
+  if (!isSlackSignatureValid(signed, signingSecret, sentAt_s)) return undefined;
+  if (Date.parse(record.timestamp) / 1000 - sentAt_s > MAX_REQUEST_AGE_S) return undefined;
   const payload = parsePayload(signed.body);
   if (payload === undefined || !matchesConfiguredApp(payload, config.slack)) return undefined;
   return {
@@ -63,7 +63,7 @@ function parseUndelivered(record: FailureRecord, signingSecret: string): Undeliv
     description: describeRequest(payload),
     at: new Date(sentAt_s * 1000).toISOString(),
     operation: payload.kind === 'command' ? undefined : payload.ids?.operation,
-    hasRun: record.requestContext.approximateInvokeCount > 0,
+    wasHandlerStarted: record.requestContext.approximateInvokeCount > 0,
     error: record.responsePayload?.errorMessage ?? '',
   };
 }

@@ -8,11 +8,11 @@ import { type GetHeader, hasValidSignature, WEBHOOK_SENDERS } from '../features/
 import { type FunctionUrlEvent, type FunctionUrlResponse, getHeader, textResponse } from '../slack/receiver/verify.ts';
 
 const MAX_BODY_BYTES = 256 * 1024;
-const MAX_AGE_MS = 300_000;
+const MAX_REQUEST_AGE_MS = 300_000;
 const MAX_CLOCK_SKEW_MS = 60_000;
 /** The watch hears of one application so often at most, from each of the two functions that run at once. */
 const MIN_ALERT_INTERVAL_MS = 60_000;
-const lastAlertTimes = new Map<string, number>();
+const lastAlertAtByApp_ms = new Map<string, number>();
 
 /**
  * The public URL where incident tools report that an application fails. Its path names the application. A signed, new
@@ -21,8 +21,8 @@ const lastAlertTimes = new Map<string, number>();
 export async function handler(event: FunctionUrlEvent & { readonly rawPath?: string }): Promise<FunctionUrlResponse> {
   setUserAgentTag('webhook');
   if (event.requestContext?.http?.method !== 'POST') return textResponse(405, 'Only POST.', { allow: 'POST' });
-  const header: GetHeader = (name) => getHeader(event, name);
-  const sender = WEBHOOK_SENDERS.find((webhookSender) => header(webhookSender.signatureHeader) !== '');
+  const getRequestHeader: GetHeader = (name) => getHeader(event, name);
+  const sender = WEBHOOK_SENDERS.find((webhookSender) => getRequestHeader(webhookSender.signatureHeader) !== '');
   if (sender === undefined)
     return textResponse(
       401,
@@ -31,18 +31,18 @@ export async function handler(event: FunctionUrlEvent & { readonly rawPath?: str
   const body = Buffer.from(event.body ?? '', event.isBase64Encoded === true ? 'base64' : 'utf8');
   if (body.length > MAX_BODY_BYTES) return textResponse(413, 'The request is too large.');
   const env = readEnvironment();
-  if (!hasValidSignature(sender, header, body, await readWebhookKeys(env)))
+  if (!hasValidSignature(sender, getRequestHeader, body, await readWebhookKeys(env)))
     return textResponse(401, 'The signature does not match.');
 
   let incident: ReturnType<typeof sender.parse>;
   try {
-    incident = sender.parse(JSON.parse(body.toString('utf8')), header);
+    incident = sender.parse(JSON.parse(body.toString('utf8')), getRequestHeader);
   } catch {
     return textResponse(400, `This is not what ${sender.displayName} sends.`);
   }
   const { sentAt_ms, summary } = incident;
   const now_ms = Date.now();
-  if (!(now_ms - sentAt_ms <= MAX_AGE_MS && sentAt_ms - now_ms <= MAX_CLOCK_SKEW_MS)) {
+  if (!(now_ms - sentAt_ms <= MAX_REQUEST_AGE_MS && sentAt_ms - now_ms <= MAX_CLOCK_SKEW_MS)) {
     return textResponse(400, 'Its time is more than five minutes from now, so Muster ignores it.');
   }
   if (summary === undefined) return textResponse(200, 'Ignored: this is no new incident.');
@@ -51,7 +51,7 @@ export async function handler(event: FunctionUrlEvent & { readonly rawPath?: str
     const paths = Object.keys(config.applications).map((name) => `/${name}`);
     return textResponse(404, `The URL names no application of muster.yaml: end it with ${paths.join(' or ')}.`);
   }
-  if (now_ms - (lastAlertTimes.get(application) ?? 0) < MIN_ALERT_INTERVAL_MS)
+  if (now_ms - (lastAlertAtByApp_ms.get(application) ?? 0) < MIN_ALERT_INTERVAL_MS)
     return textResponse(200, `The watch looks at ${application} already.`);
   const alert: Alert = {
     application,
@@ -60,6 +60,6 @@ export async function handler(event: FunctionUrlEvent & { readonly rawPath?: str
     sentAt: new Date(sentAt_ms).toISOString(),
   };
   await invokeAsync(env, 'watch', alert);
-  lastAlertTimes.set(application, now_ms);
+  lastAlertAtByApp_ms.set(application, now_ms);
   return textResponse(202, `The watch looks at ${application}, and tells people if they do not know yet.`);
 }

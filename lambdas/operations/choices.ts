@@ -28,16 +28,18 @@ export function planChoices(
     const planResult = getPlanner(kind).plan(application, app, topology, choice, hashTerms(terms, digest));
     return toPlanChoice(choice, isLiveDrill ? asLiveDrill(planResult) : planResult);
   };
-  const proposed = planWithMethod('proposed');
-  if (!proposed.ok) return proposed;
-  const { method } = proposed.value.plan.database;
-  if (getMoveRules(proposed.value.plan).call === null) return ok([proposed.value]);
+  const proposal = planWithMethod('proposed');
+  if (!proposal.ok) return proposal;
+  const { method } = proposal.value.plan.database;
+  if (getMoveRules(proposal.value.plan).call === null) return ok([proposal.value]);
   const alternatives = getPlanner(kind)
     .methods.filter((choice) => choice !== method)
     .map(planWithMethod);
   return ok([
-    proposed.value,
-    ...alternatives.flatMap((other) => (!other.ok || other.value.plan.database.method === method ? [] : [other.value])),
+    proposal.value,
+    ...alternatives.flatMap((alternative) =>
+      !alternative.ok || alternative.value.plan.database.method === method ? [] : [alternative.value],
+    ),
   ]);
 }
 

@@ -20,7 +20,7 @@ import { resampleHome } from '../plan/observe.ts';
 import { getPlanner } from '../plan/planners.ts';
 import { type PlanChoices, planChoices } from './choices.ts';
 import { readPlanningHistory } from './history.ts';
-import { ensureHolderExecution, findLockHolder, refuseAlreadyRunning, shouldYieldLock } from './operation-lock.ts';
+import { ensureLockHolderExecution, findLockHolder, refuseAlreadyRunning, shouldYieldLock } from './operation-lock.ts';
 
 export interface PlanInput {
   /** The id of the new operation (`createOperationId`). */
@@ -70,10 +70,10 @@ async function planDraft(
 ): Promise<Result<RecheckableDraft, Refusal>> {
   const { id, kind, application, isLiveDrill } = input;
   // Runs in parallel with the observation of both regions, which takes longer, so the dialog waits no longer.
-  const pendingReadiness = KIND_TRAITS[kind].moves.to === 'standby' ? readReadiness(deps, application) : undefined;
+  const pendingReadiness = KIND_TRAITS[kind].sides.to === 'standby' ? readReadiness(deps, application) : undefined;
   const lockHolder = await findLockHolder(deps, application);
   if (lockHolder !== undefined && !shouldYieldLock(lockHolder, kind)) {
-    await Promise.all([ensureHolderExecution(deps, lockHolder), pendingReadiness]);
+    await Promise.all([ensureLockHolderExecution(deps, lockHolder), pendingReadiness]);
     return err(refuseAlreadyRunning(deps, lockHolder));
   }
   const { observe } = getPlanner(kind);
@@ -90,22 +90,22 @@ async function planDraft(
     );
   const firstChoices = planFrom(topology);
   // One time-out is no reason to refuse a failback.
-  const shouldResample =
+  const shouldResampleHome =
     !firstChoices.ok && firstChoices.failure.code === 'home-unreachable' && topology.accessError === undefined;
-  if (shouldResample)
+  if (shouldResampleHome)
     for await (const resampledTopology of resampleHome(application, app, topology, observe))
       topology = resampledTopology;
-  const choices = shouldResample ? planFrom(topology) : firstChoices;
+  const choices = shouldResampleHome ? planFrom(topology) : firstChoices;
   if (!choices.ok) return choices;
   const recheck: RecheckableDraft['recheck'] = async (onChange) => {
     let [lastValidChoice] = choices.value;
     let newestChoices: Result<PlanChoices, Refusal> = choices;
     for await (const observedTopology of resampleHome(application, app, topology, observe)) {
       newestChoices = planFrom({ ...observedTopology, draftLoad: choices.value[0].facts.load ?? NO_GROWTH });
-      const result = await recordRecheck(deps, id, newestChoices);
-      if (result === 'over') return undefined;
+      const recheckOutcome = await recordRecheck(deps, id, newestChoices);
+      if (recheckOutcome === 'over') return undefined;
       if (newestChoices.ok) [lastValidChoice] = newestChoices.value;
-      if (result === 'news') await onChange();
+      if (recheckOutcome === 'news') await onChange();
     }
     return !newestChoices.ok && isAwaitingRecheck(lastValidChoice) ? newestChoices.failure : undefined;
   };

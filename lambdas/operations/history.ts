@@ -48,7 +48,7 @@ async function readPriorMoveFacts(
   app: ApplicationConfig,
   kind: OperationKind,
 ): Promise<Pick<Topology, 'lastMove' | 'intendedRegion' | 'flag' | 'isEndpointVerified'>> {
-  if (app.database.kind !== 'none' && KIND_TRAITS[kind].moves.to !== 'home') {
+  if (app.database.kind !== 'none' && KIND_TRAITS[kind].sides.to !== 'home') {
     if (!getTrafficRules(app.traffic).canRouteByLocation) return {};
     // An unreadable ledger entry must not prevent a promote.
     const operations = await tryCall(loadOperationsBackTo(ledger, application));

@@ -35,7 +35,7 @@ export function shouldYieldLock({ noReturn, plan, steps }: Operation, newKind: O
 }
 
 /** Ends the operation for its steps. A rehearsal's clean-up follows (lambdas/steps/close/step.ts). */
-async function endHolder(deps: Dependencies, holder: Operation, newOperationId: string, by: string): Promise<void> {
+async function endLockHolder(deps: Dependencies, holder: Operation, newOperationId: string, by: string): Promise<void> {
   const data =
     KIND_TRAITS[holder.plan.kind].changes === 'rolled-back'
       ? ({
@@ -53,7 +53,7 @@ async function endHolder(deps: Dependencies, holder: Operation, newOperationId: 
 }
 
 /** Takes the lock for `operationId`, or returns the operation that holds it. A repeated call has the same result. */
-export async function acquireLock(
+export async function acquireOperationLock(
   deps: Dependencies,
   application: string,
   operationId: string,
@@ -73,7 +73,7 @@ export async function acquireLock(
         }
         // This comes before the lock. A crash in between ends an operation for nothing, but two never run
         // at once.
-        await endHolder(deps, lastOperation, operationId, by);
+        await endLockHolder(deps, lastOperation, operationId, by);
       }
     }
     return { type: 'operation-started', by, data: { operation: operationId, by } };
@@ -82,7 +82,7 @@ export async function acquireLock(
 }
 
 /** Starts the execution of a lock that has none, after a crash between the two. It gets the same name. */
-export async function ensureHolderExecution(deps: Dependencies, holder: Operation): Promise<void> {
+export async function ensureLockHolderExecution(deps: Dependencies, holder: Operation): Promise<void> {
   if (holder.request.requestedAt !== undefined) await startExecution(deps.environment, holder.id);
 }
 

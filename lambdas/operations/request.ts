@@ -3,19 +3,19 @@ import { KIND_TRAITS } from '../../core/base/kinds.ts';
 import { formatNamesById } from '../../core/base/people.ts';
 import { type Refusal, refuse } from '../../core/base/refusals.ts';
 import { err, ok, type Result } from '../../core/base/result.ts';
-import { checkConfirmation } from '../../core/engine/approvals.ts';
+import { checkTypedConfirmation } from '../../core/engine/approvals.ts';
 import { isAwaitingRecheck, readDraft, STAY_CHOICE } from '../../core/engine/drafts.ts';
 import type { GroupRequest } from '../../core/engine/group-request.ts';
 import { type EventData, type PersonLock, toEvents } from '../../core/engine/ledger.ts';
 import type { Operation } from '../../core/engine/operation.ts';
 import { getOperationConfig } from '../../core/engine/self-test.ts';
 import { createTerms, isSameTerms } from '../../core/engine/terms.ts';
-import { losesData, targetRegionConfirmation } from '../../core/plan/approval.ts';
+import { buildTargetRegionConfirmation, canLoseData } from '../../core/plan/approval.ts';
 import { MAX_HOME_SAMPLES } from '../../core/plan/home.ts';
 import { getRepeatCommandParts } from '../../core/plan/live-drill.ts';
 import { startExecution } from '../aws/executions.ts';
 import type { Dependencies } from '../engine/dependencies.ts';
-import { acquireLock, refuseAlreadyRunning } from './operation-lock.ts';
+import { acquireOperationLock, refuseAlreadyRunning } from './operation-lock.ts';
 import { type LockOverrideInput, loadActiveLocks, passPersonLocks } from './person-locks.ts';
 
 /** A plan older than this no longer shows the present state. */
@@ -93,7 +93,7 @@ export async function requestOperation(
       : await passPersonLocks(ledger, operation, by, input.override);
   if (lockPass?.kind === 'unread') return lockPass;
   if (lockPass?.kind === 'no-reason') return reject(refuse('reason-missing'), 'override');
-  const holder = await acquireLock(deps, application, id, by);
+  const holder = await acquireOperationLock(deps, application, id, by);
   if (holder !== undefined) return { ...reject(refuseAlreadyRunning(deps, holder)), holder: holder.id };
   const data = {
     ...checkedInput.value,
@@ -165,19 +165,20 @@ function checkInput(
 ): Result<EventData['operation-requested'], RefusedRequest> {
   const { plan, facts, request } = operation;
   const regionRefusal = KIND_TRAITS[plan.kind].needsApproval
-    ? checkConfirmation(input.region, targetRegionConfirmation(plan))
+    ? checkTypedConfirmation(input.region, buildTargetRegionConfirmation(plan))
     : undefined;
   if (regionRefusal !== undefined) return err(reject(regionRefusal, 'region'));
   const reason = input.reason.trim();
   if (reason === '') return err(reject(refuse('reason-missing'), 'reason'));
   const choiceId = input.choice || (facts.stay === undefined ? 'proposed' : STAY_CHOICE);
   if (choiceId === STAY_CHOICE) return err(reject(refuse('stays'), 'choice'));
-  const chosen = request.choices.find(({ choice }) => choice === choiceId);
-  if (chosen === undefined) return err(rejectStaleDraft(operation, 'it offers another method now'));
+  const chosenOption = request.choices.find(({ choice }) => choice === choiceId);
+  if (chosenOption === undefined) return err(rejectStaleDraft(operation, 'it offers another method now'));
   // A method that gives up data needs a second check of home, which runs while the requester reads. So a fast requester
   // has to submit again. If that check never comes because its function died, the request passes later.
   const isSecondSamplePending =
-    (chosen.facts.home?.lookedAt.length ?? MAX_HOME_SAMPLES) <= 1 && draftAge_s <= SECOND_SAMPLE_WITHIN_S;
-  const needsSecondSample = isSecondSamplePending && request.requestedAt === undefined && losesData(chosen.plan);
-  return needsSecondSample ? err(reject(refuse('seen-once'))) : ok({ reason, choice: chosen.choice });
+    (chosenOption.facts.home?.lookedAt.length ?? MAX_HOME_SAMPLES) <= 1 && draftAge_s <= SECOND_SAMPLE_WITHIN_S;
+  const needsSecondSample =
+    isSecondSamplePending && request.requestedAt === undefined && canLoseData(chosenOption.plan);
+  return needsSecondSample ? err(reject(refuse('seen-once'))) : ok({ reason, choice: chosenOption.choice });
 }

@@ -29,12 +29,12 @@ export function createFleetClients(): ObservationClients {
     cache.set(key, value);
     return value;
   };
-  const batchKey = (region: string, { account, timeout_ms }: ClientOptions): string =>
+  const toBatchKey = (region: string, { account, timeout_ms }: ClientOptions): string =>
     `${region} ${account?.id ?? 'own'} ${timeout_ms}`;
   return {
     database: (app) => getDatabaseClient(app, databaseBatches),
     capacity: (region, side, clientOptions) => {
-      const batches = getOrCreate(computeBatches, batchKey(region, clientOptions), (): ComputeBatches => new Map());
+      const batches = getOrCreate(computeBatches, toBatchKey(region, clientOptions), (): ComputeBatches => new Map());
       const observe = (service: ServiceConfig) =>
         getComputeClient(service, region, side, clientOptions).observeInBatch(batches);
       return { listSchedules: () => Promise.resolve([]), observe, observeCount: observe };

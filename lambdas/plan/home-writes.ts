@@ -1,5 +1,5 @@
 import type { ApplicationConfig } from '../../core/base/config/schema.ts';
-import { hasWriteAfter } from '../../core/plan/loss.ts';
+import { hasReplicatedWriteAfter } from '../../core/plan/loss.ts';
 import { getClientOptions } from '../base/client-options.ts';
 import { STANDARD_RETRY } from '../base/clients.ts';
 import { tryCall } from '../base/errors.ts';
@@ -15,5 +15,5 @@ export async function hasHomeWrittenSince(
   now_ms: number,
 ): Promise<boolean> {
   const lag = await tryCall(getDatabaseClient(app).observeLag(getClientOptions(app, STANDARD_RETRY), now_ms));
-  return lag.ok && hasWriteAfter(silentSince, lag.value, new Date(now_ms).toISOString());
+  return lag.ok && hasReplicatedWriteAfter(silentSince, lag.value, new Date(now_ms).toISOString());
 }

@@ -17,7 +17,7 @@ export interface ObservationLimits {
    * Which applications' records to read. Applications with the strategy `stop` depend on them too, and a plan must
    * include all their users.
    */
-  readonly records: 'every' | 'moved' | 'none';
+  readonly dnsRecordScope: 'every' | 'moved' | 'none';
   /** If left out, each question is a call of its own. */
   readonly clients?: ObservationClients;
 }
@@ -30,7 +30,7 @@ export const PLAN_LIMITS: ObservationLimits = {
   // Without the writer there is no plan. Up to `all_ms`, another try costs people less than another command.
   standby: { ...STANDARD_RETRY, throttledAttempts: 24 },
   all_ms: 15_000,
-  records: 'every',
+  dnsRecordScope: 'every',
 };
 /**
  * For checks that people wait for. A lost home gets no more time here. Before Muster gives up any data, it checks home
@@ -44,12 +44,12 @@ export const STATUS_LIMITS: ObservationLimits = {
   home_ms: 1_200,
   standby: { timeout_ms: 1_700, attempts: 2, bestEffort: false },
   all_ms: 1_900,
-  records: 'moved',
+  dnsRecordScope: 'moved',
 };
 
 /** For a line about each of many applications. Route 53 accepts 10 calls a second from an account. */
 export const createFleetLimits = (): ObservationLimits => ({
   ...STATUS_LIMITS,
-  records: 'none',
+  dnsRecordScope: 'none',
   clients: createFleetClients(),
 });

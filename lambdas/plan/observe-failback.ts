@@ -23,11 +23,11 @@ export async function observeFailback(
     standby: bestEffortRetry(home_ms),
   });
   const now_ms = Date.now();
-  const deadline = startWaitBudget(all_ms);
+  const waitBudget = startWaitBudget(all_ms);
   const homeRetry = bestEffortRetry(home_ms);
-  const [topology, failbackDatabase, homeStores] = await Promise.all([
+  const [topology, homeDatabase, homeStores] = await Promise.all([
     observeTopology(name, app, limits),
-    withWaitBudget(deadline, pendingHomeDatabase, timeoutFallback),
+    withWaitBudget(waitBudget, pendingHomeDatabase, timeoutFallback),
     observeStores(listStores(app), app, { from: app.standby, to: app.home }, now_ms, {
       sourceTimeout_ms: home_ms,
       targetRetry: homeRetry,
@@ -36,7 +36,7 @@ export async function observeFailback(
   ]);
   return {
     ...topology,
-    ...(failbackDatabase === undefined ? {} : { homeDatabase: failbackDatabase }),
+    ...(homeDatabase === undefined ? {} : { homeDatabase }),
     homeStores,
   };
 }

@@ -18,15 +18,15 @@ export async function observeFrontDoors(
   timeout_ms: number,
 ): Promise<NonNullable<Topology['fronts']>> {
   const at = new Date().toISOString();
-  const [usersAnswer, frontDoor, showsPageResult] = await Promise.all([
+  const [publicNameAnswer, standbyAnswer, showsPageResult] = await Promise.all([
     probeHealth(app, undefined, timeout_ms),
     probeHealth(app, 'standby', timeout_ms),
     app.listener && tryCall(isShowingStaticPage(app, app.listener, getClientOptions(app, bestEffortRetry(timeout_ms)))),
   ]);
   return {
-    users: { ...usersAnswer, at },
+    users: { ...publicNameAnswer, at },
     standby: {
-      frontDoor: { ...frontDoor, at },
+      frontDoor: { ...standbyAnswer, at },
       ...(showsPageResult && { showsPage: { ...toObserved(showsPageResult), at } }),
     },
   };
@@ -50,20 +50,24 @@ export async function probeHealth(
   timeout_ms: number,
 ): Promise<Observed<HealthAnswer>> {
   const { healthUrl, resolvers, regionHeader } = app.verify;
-  const name = side === undefined ? new URL(healthUrl).hostname : app.traffic[side].target;
-  const address = await tryCall(resolveFirstAddress(resolvers, name, timeout_ms));
+  const hostname = side === undefined ? new URL(healthUrl).hostname : app.traffic[side].target;
+  const address = await tryCall(resolveFirstAddress(resolvers, hostname, timeout_ms));
   if (!address.ok) return unknown(`none of the resolvers ${resolvers.join(', ')} answered`);
   if (address.value === undefined) return known({ result: 'failing', detail: 'the name does not resolve' });
   const answer = await tryCall(sendHttpsRequest('GET', healthUrl, address.value, timeout_ms));
   if (!answer.ok) return known({ result: 'silent', detail: answer.failure.text.replace(/ from \S+ within .*/, '') });
   const { status, body, headers } = answer.value;
-  const origin = findSideByHeader(answer.value, app);
+  const answeringSide = findSideByHeader(answer.value, app);
   // A CDN sends the request to the origin that it has chosen, and answers 502 or 504 itself if that one is silent.
-  const isEdgeError = regionHeader !== undefined && origin === undefined && (status === 502 || status === 504);
-  if (side !== undefined && (isEdgeError || (origin ?? side) !== side)) {
+  const isEdgeError = regionHeader !== undefined && answeringSide === undefined && (status === 502 || status === 504);
+  if (side !== undefined && (isEdgeError || (answeringSide ?? side) !== side)) {
     return unknown(`what stands in front of ${app[side]} answered in its place`);
   }
   if (body.includes(FENCE_MARKER)) return known({ result: 'fenced', detail: 'the fence of an earlier move' });
-  const signature = `${headers['content-type'] ?? ''} ${headers['server'] ?? ''}`.trim().slice(0, 100);
-  return known({ result: status >= 200 && status < 400 ? 'ok' : 'failing', detail: `HTTP ${status}`, signature });
+  const headerFingerprint = `${headers['content-type'] ?? ''} ${headers['server'] ?? ''}`.trim().slice(0, 100);
+  return known({
+    result: status >= 200 && status < 400 ? 'ok' : 'failing',
+    detail: `HTTP ${status}`,
+    signature: headerFingerprint,
+  });
 }

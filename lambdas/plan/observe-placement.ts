@@ -2,7 +2,7 @@ import type { ClusterObserved } from '../../core/aws/topology.ts';
 import type { ApplicationConfig } from '../../core/base/config/schema.ts';
 import { NO_CREDENTIALS_CODE, unknown } from '../../core/base/observed.ts';
 import { SIDES, type Side } from '../../core/base/side.ts';
-import { isUnpromotable, NO_GLOBAL_CLUSTER } from '../../core/data/database-state.ts';
+import { isUnpromotable, NO_GLOBAL_CLUSTER_STATUS } from '../../core/data/database-state.ts';
 import { getDatabaseRules } from '../../core/data/kinds.ts';
 import type { Placement, RegionPlacement, TimedObservation, WriterPlacement } from '../../core/plan/placement.ts';
 import { mapKnownValue, toRouting, toWriterPlacement } from '../../core/plan/to-placement.ts';
@@ -44,15 +44,15 @@ export async function observePlacement(
       at,
     };
   };
-  const observer = { app, clients, read };
-  const clusters = SIDES.map((side) => observeCluster(observer, side));
+  const reader = { app, clients, read };
+  const pendingClusters = SIDES.map((side) => observeCluster(reader, side));
   const [writer, traffic, frontDoorProbes, homeLoadBalancer, home, standby] = await Promise.all([
-    observeWriter(observer, clusters),
+    observeWriter(reader, pendingClusters),
     observeTraffic(app),
     observeFrontDoors(app, CALL_TIMEOUT_MS),
     probeHealth(app, 'home', CALL_TIMEOUT_MS),
-    observeRegionResources(observer, 'home', clusters[0]),
-    observeRegionResources(observer, 'standby', clusters[1]),
+    observeRegionResources(reader, 'home', pendingClusters[0]),
+    observeRegionResources(reader, 'standby', pendingClusters[1]),
   ]);
   return {
     at,
@@ -77,12 +77,12 @@ function observeCluster({ app, clients, read }: PlacementReader, side: Side): Pe
 /** Asks only the standby. A home that wakes up after a forced move names itself for a while. */
 async function observeWriter(
   { app, clients, read }: PlacementReader,
-  clusters: readonly PendingClusterRead[],
+  pendingClusters: readonly PendingClusterRead[],
 ): Promise<TimedObservation<WriterPlacement> | undefined> {
   const { standby } = app;
   const [globalCluster, homeCluster, standbyCluster] = await Promise.all([
     read(() => clients.database(app).observeMembers(standby, getClientOptions(app, bestEffortRetry(CALL_TIMEOUT_MS)))),
-    ...clusters,
+    ...pendingClusters,
   ]);
   if (standbyCluster === undefined) return undefined;
   if (!globalCluster.known) return globalCluster;
@@ -92,7 +92,7 @@ async function observeWriter(
   const secondaryCluster = standbyMember?.isWriter === true ? homeCluster : standbyCluster;
   const observation = {
     globalCluster: getDatabaseRules(app).name,
-    ...(globalCluster.value ?? { status: NO_GLOBAL_CLUSTER, members: [] }),
+    ...(globalCluster.value ?? { status: NO_GLOBAL_CLUSTER_STATUS, members: [] }),
     standbyCluster,
     homeVersion: unknown('not asked'),
     lag: unknown('not asked'),

@@ -5,14 +5,14 @@ import { listStores } from '../../core/data/stores.ts';
 import { fillUnknownFacts, hasUnknownFacts, rebaseLagAge, withEarlierLag } from '../../core/plan/fill-unknown.ts';
 import {
   describeHomePartChange,
-  doSamplesAgree,
+  doLastTwoSamplesAgree,
   evaluateHomeSamples,
   HOME_SAMPLE_INTERVAL_S,
   type HomeObservation,
   MAX_HOME_SAMPLES,
   type Probe,
 } from '../../core/plan/home.ts';
-import { getLag } from '../../core/plan/loss.ts';
+import { getReplicationLag } from '../../core/plan/loss.ts';
 import type { PlanFacts } from '../../core/plan/plan.ts';
 import type { Topology } from '../../core/plan/topology.ts';
 import { getTrafficRules } from '../../core/traffic/kinds.ts';
@@ -29,7 +29,7 @@ import { type ObservationLimits, PLAN_LIMITS, RECHECK_LIMITS, UNBATCHED_CLIENTS 
 import { observeFrontDoors } from './observe-fronts.ts';
 import {
   markIdleHomeFenced,
-  probeHomeDoorAndDatabase,
+  probeHomeAppAndDatabase,
   type ServiceReadResult,
   toServiceProbes,
   toServiceReadResult,
@@ -57,7 +57,7 @@ export async function sampleHome(
     getClientOptions(app, bestEffortRetry(limits.home_ms)),
   );
   const [probes, services] = await Promise.all([
-    probeHomeDoorAndDatabase(app, limits),
+    probeHomeAppAndDatabase(app, limits),
     Promise.all(app.services.map(async (service) => toServiceReadResult(await tryCall(homeClient.observe(service))))),
   ]);
   return evaluateHomeSamples([
@@ -78,7 +78,7 @@ export async function* resampleHome(
   limits: ObservationLimits = RECHECK_LIMITS,
 ): AsyncGenerator<Topology> {
   let mergedTopology = topology;
-  while (mergedTopology.home.samples.length < MAX_HOME_SAMPLES && !doSamplesAgree(mergedTopology.home)) {
+  while (mergedTopology.home.samples.length < MAX_HOME_SAMPLES && !doLastTwoSamplesAgree(mergedTopology.home)) {
     await new Promise((resolve) => setTimeout(resolve, HOME_SAMPLE_INTERVAL_S * 1000));
     if (mergedTopology.home.samples.length > 1) {
       // From the third check on, home differs from the first one, so everything else is observed again too.
@@ -124,7 +124,7 @@ export async function observeForNewRound(
     home.verdict === previousFacts.verdict && describeHomePartChange(previousFacts.home, home) === undefined;
   if (accessError !== undefined) return topology;
   if (isHomeUnchanged) {
-    const isLagUnanswered = topology.database?.known === true && isUnanswered(getLag(topology.database));
+    const isLagUnanswered = topology.database?.known === true && isUnanswered(getReplicationLag(topology.database));
     return isLagUnanswered ? fillUnknownFacts(topology, await observeAll(name, app, RECHECK_LIMITS)) : topology;
   }
   for await (const laterTopology of resampleHome(name, app, topology, observeAll)) topology = laterTopology;
@@ -137,13 +137,13 @@ export async function observeTopology(
   app: ApplicationConfig,
   limits: ObservationLimits = PLAN_LIMITS,
 ): Promise<Topology> {
-  const deadline = startWaitBudget(limits.all_ms);
+  const waitBudget = startWaitBudget(limits.all_ms);
   const timeoutText = formatNoAnswer(limits.all_ms);
-  const beforeDeadline = <T>(promise: Promise<T>, fallback: T): Promise<T> =>
-    withWaitBudget(deadline, promise, fallback);
+  const withinWaitBudget = <T>(promise: Promise<T>, fallback: T): Promise<T> =>
+    withWaitBudget(waitBudget, promise, fallback);
   // Gets the credentials before home's time limit starts, because late credentials must not look like a silent home.
   const assumeResult = needsAwsAccess(app)
-    ? await beforeDeadline(tryCall(preloadAccountCredentials(app)), {
+    ? await withinWaitBudget(tryCall(preloadAccountCredentials(app)), {
         ok: false,
         failure: { kind: 'silent', text: timeoutText },
       })
@@ -151,7 +151,7 @@ export async function observeTopology(
   const now_ms = Date.now();
   const stopwatch = startStopwatch();
   const observeRouting = (): Promise<Topology['traffic']> =>
-    beforeDeadline(observeTraffic(app), unknown(`the resolvers gave ${timeoutText}`));
+    withinWaitBudget(observeTraffic(app), unknown(`the resolvers gave ${timeoutText}`));
   if (assumeResult?.ok === false)
     return { ...createNoAccessTopology(name, app, assumeResult.failure.text, now_ms), traffic: await observeRouting() };
   const { capacity } = limits.clients ?? UNBATCHED_CLIENTS;
@@ -161,28 +161,29 @@ export async function observeTopology(
   const observeServicesWith = (observe: CapacityClient['observe']): Promise<readonly ServiceReadResult[]> =>
     Promise.all(
       app.services.map(async (service) =>
-        toServiceReadResult(await beforeDeadline(tryCall(observe(service)), timeoutResult)),
+        toServiceReadResult(await withinWaitBudget(tryCall(observe(service)), timeoutResult)),
       ),
     );
-  const [probes, database, stores, standbyServices, homeServices, routing, fronts, schedules, recordSets] =
+  const [probes, database, stores, standbyServices, homeServices, routing, frontDoors, schedules, recordSets] =
     await Promise.all([
-      probeHomeDoorAndDatabase(app, limits),
-      beforeDeadline(observeAppDatabase(app, now_ms, limits), unknown(`RDS in ${app.standby} gave ${timeoutText}`)),
+      probeHomeAppAndDatabase(app, limits),
+      withinWaitBudget(observeAppDatabase(app, now_ms, limits), unknown(`RDS in ${app.standby} gave ${timeoutText}`)),
       observeStores(listStores(app), app, { from: app.home, to: app.standby }, now_ms, {
         sourceTimeout_ms: limits.home_ms,
         targetRetry: limits.standby,
-        deadline_ms: now_ms + deadline.left_ms(),
+        deadline_ms: now_ms + waitBudget.remaining_ms(),
       }),
       observeServicesWith(standbyClient.observeCount),
       observeServicesWith(homeClient.observe),
       observeRouting(),
-      beforeDeadline(observeFrontDoors(app, limits.home_ms), undefined),
-      beforeDeadline(
+      withinWaitBudget(observeFrontDoors(app, limits.home_ms), undefined),
+      withinWaitBudget(
         tryCall(Promise.all(app.services.map((service) => standbyClient.listSchedules(service)))),
         timeoutResult,
       ),
-      limits.records === 'every' || (limits.records === 'moved' && getTrafficRules(app.traffic).routesHome !== null)
-        ? beforeDeadline(tryCall(observeRecordSets(app, bestEffortRetry(limits.home_ms))), timeoutResult)
+      limits.dnsRecordScope === 'every' ||
+      (limits.dnsRecordScope === 'moved' && getTrafficRules(app.traffic).isRoutedHome !== null)
+        ? withinWaitBudget(tryCall(observeRecordSets(app, bestEffortRetry(limits.home_ms))), timeoutResult)
         : undefined,
     ]);
   const homeProbes = [...markIdleHomeFenced(probes, homeServices, routing), ...toServiceProbes(app, homeServices)];
@@ -197,7 +198,7 @@ export async function observeTopology(
     standbyServices: standbyServices.map(withoutFailure),
     homeServices: homeServices.map(withoutFailure),
     traffic: routing,
-    ...(fronts && { fronts }),
+    ...(frontDoors && { fronts: frontDoors }),
     standbySchedules: schedules.ok ? known(schedules.value.flat()) : unknown(schedules.failure.text),
     ...(recordSets === undefined ? {} : { recordSets: toObserved(recordSets) }),
   };
@@ -210,17 +211,17 @@ const needsAwsAccess = (app: ApplicationConfig): boolean =>
 function createNoAccessTopology(
   name: string,
   app: ApplicationConfig,
-  why: string,
+  accessError: string,
   now_ms: number,
 ): Omit<Topology, 'traffic'> {
-  const services = app.services.map(() => unknown(why));
+  const services = app.services.map(() => unknown(accessError));
   const at = new Date(now_ms).toISOString();
   return {
     application: name,
     at,
-    accessError: why,
-    home: evaluateHomeSamples([{ at, probes: createNoAccessProbes(app, why) }]),
-    database: app.database.kind === 'none' ? undefined : unknown(why),
+    accessError,
+    home: evaluateHomeSamples([{ at, probes: createNoAccessProbes(app, accessError) }]),
+    database: app.database.kind === 'none' ? undefined : unknown(accessError),
     standbyServices: services,
     homeServices: services,
   };

@@ -1,4 +1,4 @@
-import { getMinimumHealthy } from '../../core/aws/capacity.ts';
+import { getMinHealthyCount } from '../../core/aws/capacity.ts';
 import type { ServiceObserved } from '../../core/aws/topology.ts';
 import type { ApplicationConfig } from '../../core/base/config/schema.ts';
 import { known, type Observed, unknown } from '../../core/base/observed.ts';
@@ -71,7 +71,7 @@ export function toServiceProbes(app: ApplicationConfig, services: readonly Servi
 
 function toCapacityProbe(app: ApplicationConfig, { name, running, desired, healthy }: ServiceObserved): Probe {
   const upCount = healthy ?? running;
-  const hasEnoughCapacity = upCount >= getMinimumHealthy(desired, app.enough_percent);
+  const hasEnoughCapacity = upCount >= getMinHealthyCount(desired, app.enough_percent);
   return {
     part: 'capacity',
     what: `service ${name}`,
@@ -81,7 +81,7 @@ function toCapacityProbe(app: ApplicationConfig, { name, running, desired, healt
 }
 
 /** Home's database control plane and the application itself, behind home's own load balancer. */
-export async function probeHomeDoorAndDatabase(app: ApplicationConfig, limits: ObservationLimits): Promise<Probe[]> {
+export async function probeHomeAppAndDatabase(app: ApplicationConfig, limits: ObservationLimits): Promise<Probe[]> {
   const parts = getDatabaseRules(app).parts.filter(({ side }) => side === 'home');
   const probes = await Promise.all([
     probeHomeFrontDoor(app, limits.home_ms),
@@ -97,18 +97,18 @@ const MAX_ATTEMPTS = 3;
  * database decides whether to give up data.
  */
 async function retryServerErrors<T>(
-  within_ms: number,
+  timeout_ms: number,
   call: () => Promise<Result<T, AwsCallFailure>>,
 ): Promise<Result<T, AwsCallFailure>> {
-  const deadline = startWaitBudget(within_ms);
+  const waitBudget = startWaitBudget(timeout_ms);
   let lastResult: Result<T, AwsCallFailure> = {
     ok: false,
-    failure: { kind: 'silent', text: formatNoAnswer(within_ms) },
+    failure: { kind: 'silent', text: formatNoAnswer(timeout_ms) },
   };
   for (let attemptNumber = 1; attemptNumber <= MAX_ATTEMPTS; attemptNumber += 1) {
     // A failure with an answer says more than a later try without one.
-    lastResult = await withWaitBudget(deadline, call(), lastResult);
-    if (lastResult.ok || lastResult.failure.kind !== 'failing' || deadline.left_ms() === 0) break;
+    lastResult = await withWaitBudget(waitBudget, call(), lastResult);
+    if (lastResult.ok || lastResult.failure.kind !== 'failing' || waitBudget.remaining_ms() === 0) break;
   }
   return lastResult;
 }
@@ -120,37 +120,40 @@ async function probeDatabase(app: ApplicationConfig, part: DatabasePart, limits:
   const result = await retryServerErrors(home_ms, () =>
     tryCall(clients.database(app).observePart(part, clientOptions)),
   );
-  const api = { part: 'controlPlane', what: `RDS in ${app.home}` } as const;
-  const databaseProbe = { part: 'database', what: `database ${part.name}` } as const;
+  const apiProbeSubject = { part: 'controlPlane', what: `RDS in ${app.home}` } as const;
+  const databaseProbeSubject = { part: 'database', what: `database ${part.name}` } as const;
   if (result.ok) {
     const { status } = result.value;
     return [
-      { ...api, result: 'ok', detail: 'answers' },
+      { ...apiProbeSubject, result: 'ok', detail: 'answers' },
       // Many statuses can serve. Only a status that certainly cannot counts against home.
-      { ...databaseProbe, result: isUnpromotable(status) ? 'stopped' : 'ok', detail: status },
+      { ...databaseProbeSubject, result: isUnpromotable(status) ? 'stopped' : 'ok', detail: status },
     ];
   }
   const { kind, text } = result.failure;
-  const apiProbe: Probe = { ...api, result: kind, detail: text };
+  const apiProbe: Probe = { ...apiProbeSubject, result: kind, detail: text };
   // If RDS throttles, it still accepts calls, such as a switchover.
   return kind === 'throttled'
-    ? [apiProbe, { ...databaseProbe, result: 'throttled', detail: 'RDS was too busy to say' }]
-    : [apiProbe, { ...databaseProbe, result: 'untold', detail: 'only RDS there knows its status, and did not say' }];
+    ? [apiProbe, { ...databaseProbeSubject, result: 'throttled', detail: 'RDS was too busy to say' }]
+    : [
+        apiProbe,
+        { ...databaseProbeSubject, result: 'untold', detail: 'only RDS there knows its status, and did not say' },
+      ];
 }
 
-export async function probeHomeFrontDoor(app: ApplicationConfig, home_ms: number): Promise<Probe> {
+export async function probeHomeFrontDoor(app: ApplicationConfig, timeout_ms: number): Promise<Probe> {
   const part = 'frontDoor';
   const what = `application at ${app.traffic.home.target}`;
   const stopwatch = startStopwatch();
   try {
-    const address = await resolveFirstAddress(app.verify.resolvers, app.traffic.home.target, home_ms);
+    const address = await resolveFirstAddress(app.verify.resolvers, app.traffic.home.target, timeout_ms);
     if (address === undefined) return { part, what, result: 'silent', detail: 'its name does not resolve' };
     // One deadline for both questions.
     const answer = await sendHttpsRequest(
       'GET',
       app.verify.healthUrl,
       address,
-      Math.max(100, home_ms - stopwatch.waited_ms()),
+      Math.max(100, timeout_ms - stopwatch.waited_ms()),
     );
     if (answer.body.includes(FENCE_MARKER))
       return { part, what, result: 'fenced', detail: 'the fence of an earlier move' };

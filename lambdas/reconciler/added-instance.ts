@@ -25,7 +25,8 @@ import { recordNoteOnce } from './rollback-log.ts';
 
 const NAME_TAKEN_CAUSE = { code: 'DBInstanceAlreadyExists', says: 'an instance of another cluster has this name' };
 
-const getClient = (app: ApplicationConfig) => getAddedInstanceClient(app, getClientOptions(app, STANDARD_RETRY));
+const getInstanceClient = (app: ApplicationConfig) =>
+  getAddedInstanceClient(app, getClientOptions(app, STANDARD_RETRY));
 
 /** Gives a small standby its larger instance once users are served. People make it the writer, which interrupts writes. */
 export async function addInstanceAfterMove(
@@ -44,33 +45,34 @@ export async function addInstanceAfterMove(
     !isAdjustmentDue(Date.parse(verifiedAt), undefined, now_ms)
   )
     return;
-  const client = getClient(getApprovedAppOr(history.app, operation));
+  const client = getInstanceClient(getApprovedAppOr(history.app, operation));
   const clusterResult = client && (await tryCall(client.observeCluster()));
   if (client === null || clusterResult?.ok !== true) return;
   const { id } = plannedInstance;
   const region = operation.plan.to;
-  const record = (note: Note): Promise<void> => recordNoteOnce(ledger, operation.id, 'promote-database', note);
+  const recordNote = (note: Note): Promise<void> => recordNoteOnce(ledger, operation.id, 'promote-database', note);
   const observedInstance = findInstance(clusterResult.value, id);
   if (observedInstance !== undefined && isInstanceServing(observedInstance)) {
     const commands = observedInstance.isWriter === true ? [] : [formatClusterFailoverCommand(region, plannedInstance)];
-    return record({ kind: 'instance-ready', instance: id, commands });
+    return recordNote({ kind: 'instance-ready', instance: id, commands });
   }
   if (observedInstance !== undefined) {
     // It failed, or people delete it. Muster does not create it again.
     const isInstanceLost = !isInstanceStarting(observedInstance.status) && hasNote('instance-requested');
     return isInstanceLost
-      ? record({ kind: 'instance-lost', instance: id, status: observedInstance.status })
+      ? recordNote({ kind: 'instance-lost', instance: id, status: observedInstance.status })
       : undefined;
   }
   if ((await guard.check({ kind: 'keep-capacity', region })) !== undefined) return;
-  await record({ kind: 'instance-requested', instance: id, class: plannedInstance.class });
-  const result = await tryCall(client.create(plannedInstance, clusterResult.value, operation.id));
-  if (result.ok && result.value) return;
-  const isPermanentRefusal = !result.ok && result.failure.kind === 'refused' && !isRetryableRefusal(result.failure);
-  const isOverdue = secondsSince(verifiedAt, now_ms) >= INSTANCE_OVERDUE_S;
-  const cause = result.ok ? NAME_TAKEN_CAUSE : toFailureCause(result.failure);
-  if (isPermanentRefusal || (isOverdue && !hasNote('instance-refused')))
-    await record({ kind: 'instance-refused', instance: id, ...cause });
+  await recordNote({ kind: 'instance-requested', instance: id, class: plannedInstance.class });
+  const createResult = await tryCall(client.create(plannedInstance, clusterResult.value, operation.id));
+  if (createResult.ok && createResult.value) return;
+  const isPermanentRefusal =
+    !createResult.ok && createResult.failure.kind === 'refused' && !isRetryableRefusal(createResult.failure);
+  const isInstanceOverdue = secondsSince(verifiedAt, now_ms) >= INSTANCE_OVERDUE_S;
+  const cause = createResult.ok ? NAME_TAKEN_CAUSE : toFailureCause(createResult.failure);
+  if (isPermanentRefusal || (isInstanceOverdue && !hasNote('instance-refused')))
+    await recordNote({ kind: 'instance-refused', instance: id, ...cause });
 }
 
 /** Deletes the instance of a request that moved nothing. It holds no data. Returns why it is still there, if it is. */
@@ -78,7 +80,7 @@ export async function deleteAddedInstance(
   app: ApplicationConfig,
   id: string,
 ): Promise<FailedAdjustment['why'] | undefined> {
-  const client = getClient(app);
+  const client = getInstanceClient(app);
   const observedInstance = client === null ? undefined : findInstance(await client.observeCluster(), id);
   if (observedInstance === undefined || observedInstance.status === 'deleting') return undefined;
   if (observedInstance.createdBy === undefined) return { code: 'failing', says: 'Muster did not create it' };

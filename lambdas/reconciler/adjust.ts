@@ -37,10 +37,10 @@ export async function rollBackEndedOperation(
   const operation = findDueRollback(history.recent, history.app, deps.now_ms);
   if (operation === undefined) return;
   const app = getApprovedAppOr(history.app, operation);
-  const { undone } = operation;
-  const settings = listPendingSettings(planRollback(operation, app), undone);
+  const { undone: recordedRollback } = operation;
+  const settings = listPendingSettings(planRollback(operation, app), recordedRollback);
   const adjustments = await applySettings(settings, app, guard, deps.now_ms, deleteInstance);
-  const data = mergeProgress(undone, adjustments);
+  const data = mergeProgress(recordedRollback, adjustments);
   if (data !== undefined) await recordRollback(deps.ledger, operation.id, data);
 }
 
@@ -68,9 +68,9 @@ export async function restoreHomeAfter(
     entry.request.draftedAt < operation.request.draftedAt && isHomeBackToNormal(entry);
   const { recent } = await loadOperationsBackTo(ledger, history.name, isEarlierWithHomeNormal);
   const operationAndEarlier = recent.slice(recent.findIndex(({ id }) => id === operation.id));
-  const { restored } = operation.home;
+  const { restored: recordedRestore } = operation.home;
   const { done, left } = await applySettings(
-    listPendingSettings(planHomeRestore(operationAndEarlier, app), restored),
+    listPendingSettings(planHomeRestore(operationAndEarlier, app), recordedRestore),
     app,
     guard,
     deps.now_ms,
@@ -79,8 +79,8 @@ export async function restoreHomeAfter(
   const adjustments = { done, left: left.filter(({ why }) => why.code !== 'runs-elsewhere') };
   // If people have pressed Retry meanwhile, the step waits for this record before it fences home again.
   const data =
-    mergeProgress(restored, adjustments) ??
-    (restored === undefined && operation.ended === undefined ? adjustments : undefined);
+    mergeProgress(recordedRestore, adjustments) ??
+    (recordedRestore === undefined && operation.ended === undefined ? adjustments : undefined);
   if (data !== undefined) await ledger.append(ledger.op(operation.id), () => ({ type: 'home-restored', by, data }));
 }
 
@@ -90,25 +90,25 @@ export async function endBake(history: ApplicationHistory, deps: ReconcilerDepen
   const operation = findDueScaleIn(recent, app, deps.now_ms);
   if (operation === undefined) return;
   const { ledger } = deps;
-  const { scaledIn } = operation.home;
+  const { scaledIn: recordedScaleIn } = operation.home;
   const region = operation.plan.from;
   const client = createCapacityClient(
     region,
     getSide(app, region),
     getClientOptions(app, bestEffortRetry(CALL_TIMEOUT_MS)),
   );
-  const results = await Promise.all(app.services.map((service) => tryCall(client.observe(service))));
+  const serviceResults = await Promise.all(app.services.map((service) => tryCall(client.observe(service))));
   const staticPageSettings = region === app.standby ? await listStaticPageSettings(history, deps, guard) : [];
   const settings = listPendingSettings(
-    [...staticPageSettings, ...planIdleCapacity(operation, app, results.map(toObserved))],
-    scaledIn,
+    [...staticPageSettings, ...planIdleCapacity(operation, app, serviceResults.map(toObserved))],
+    recordedScaleIn,
   );
   const { done, left } = await applySettings(settings, app, guard, deps.now_ms);
   const observationFailures = app.services.flatMap(({ kind, name }, index): FailedAdjustment[] => {
-    const result = results[index];
+    const result = serviceResults[index];
     return result?.ok === false ? [{ resource: { kind, name }, region, why: toFailureCause(result.failure) }] : [];
   });
-  const data = mergeProgress(scaledIn, { done, left: [...left, ...observationFailures] });
+  const data = mergeProgress(recordedScaleIn, { done, left: [...left, ...observationFailures] });
   if (data === undefined) return;
   await ledger.append(ledger.op(operation.id), () => ({ type: 'side-scaled-in', by, data: { region, ...data } }));
 }
@@ -135,16 +135,20 @@ async function listStaticPageSettings(
 /** What was set once is not set again, because people may have changed it since. */
 const listPendingSettings = (
   settings: readonly DesiredSetting[],
-  recorded: Adjustments | undefined,
+  recordedAdjustments: Adjustments | undefined,
 ): readonly DesiredSetting[] =>
   settings.filter(
-    ({ change }) => recorded?.done.some((adjustment) => getResourceKey(adjustment) === getResourceKey(change)) !== true,
+    ({ change }) =>
+      recordedAdjustments?.done.some((adjustment) => getResourceKey(adjustment) === getResourceKey(change)) !== true,
   );
 
 /** A refusal of the guard stands while Muster cannot observe the resource. */
-function preserveGuardRefusal(newFailure: FailedAdjustment, recorded: Adjustments | undefined): FailedAdjustment {
+function preserveGuardRefusal(
+  newFailure: FailedAdjustment,
+  recordedAdjustments: Adjustments | undefined,
+): FailedAdjustment {
   const isUnobserved = newFailure.value === undefined || newFailure.why.code === 'unobserved';
-  const earlierRefusal = recorded?.left.find(
+  const earlierRefusal = recordedAdjustments?.left.find(
     (entry) => getResourceKey(entry) === getResourceKey(newFailure) && isRefusedByGuard(entry),
   );
   return isUnobserved && earlierRefusal !== undefined ? earlierRefusal : newFailure;
@@ -152,14 +156,16 @@ function preserveGuardRefusal(newFailure: FailedAdjustment, recorded: Adjustment
 
 /** Returns all that is done and left, or undefined if that is no news. To wait for a newer operation is none. */
 function mergeProgress(
-  recorded: Adjustments | undefined,
+  recordedAdjustments: Adjustments | undefined,
   { done, left: newFailures }: Adjustments,
 ): Adjustments | undefined {
-  const left = newFailures.map((entry) => preserveGuardRefusal(entry, recorded));
-  const isWaitingForNewerOperation = left.some(({ why }) => why.code === 'in-use');
+  const failures = newFailures.map((entry) => preserveGuardRefusal(entry, recordedAdjustments));
+  const isWaitingForNewerOperation = failures.some(({ why }) => why.code === 'in-use');
   const areFailuresUnchanged =
-    recorded?.left.length === left.length &&
-    left.every((entry) => recorded.left.some((old) => areFailuresRecorded([old], [entry])));
+    recordedAdjustments?.left.length === failures.length &&
+    failures.every((entry) =>
+      recordedAdjustments.left.some((recordedFailure) => areFailuresRecorded([recordedFailure], [entry])),
+    );
   if (done.length === 0 && (isWaitingForNewerOperation || areFailuresUnchanged)) return undefined;
-  return { done: [...(recorded?.done ?? []), ...done], left };
+  return { done: [...(recordedAdjustments?.done ?? []), ...done], left: failures };
 }

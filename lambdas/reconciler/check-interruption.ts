@@ -4,7 +4,7 @@ import type { NewEvent } from '../../core/engine/ledger.ts';
 import type { Operation } from '../../core/engine/operation.ts';
 import { secondsSince } from '../../core/engine/waiting.ts';
 import type { Placement } from '../../core/plan/placement.ts';
-import { findSignOfReturnHome } from '../../core/reconciler/sign-of-home.ts';
+import { findSignOfAppAtHome } from '../../core/reconciler/sign-of-home.ts';
 import { findInterruption, wouldUndoMissedMoveHome } from '../../core/steps/interruption.ts';
 import type { ApplicationHistory, ReconcilerDependencies } from '../engine/recent-operations.ts';
 import type { Guard } from '../steps/guard.ts';
@@ -41,9 +41,9 @@ async function observeAfterInterruption(
   guard: Guard,
 ): Promise<NewEvent | undefined> {
   const findSign = async (placement: Placement) =>
-    findSignOfReturnHome(operation, placement, await doBothRegionsClaimWriter(app, placement));
+    findSignOfAppAtHome(operation, placement, await doBothRegionsClaimWriter(app, placement));
   const firstPlacement = await guard.observe();
-  const sign = await findSign(firstPlacement);
-  if (sign === undefined || sign !== (await findSign(await guard.observeAgain()))) return undefined;
-  return { type: 'interruption-checked', by, data: { observedAt: firstPlacement.at, sign } };
+  const returnHomeSign = await findSign(firstPlacement);
+  if (returnHomeSign === undefined || returnHomeSign !== (await findSign(await guard.observeAgain()))) return undefined;
+  return { type: 'interruption-checked', by, data: { observedAt: firstPlacement.at, sign: returnHomeSign } };
 }

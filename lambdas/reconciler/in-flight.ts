@@ -3,8 +3,8 @@ import { findInFlightCountToRecord } from '../../core/engine/pace.ts';
 import type { MinutelyRunDependencies, RecentOperations } from '../engine/recent-operations.ts';
 
 /** Returns whether an operation is requested and still runs. Then it calls AWS about what it waits for. Pure. */
-export const isInFlight = (newest: Operation | undefined): newest is Operation =>
-  newest?.request.requestedAt !== undefined && newest.ended === undefined;
+export const isInFlight = (operation: Operation | undefined): operation is Operation =>
+  operation?.request.requestedAt !== undefined && operation.ended === undefined;
 
 /**
  * Operations share the API rates of one account. So the reconciler tells each how many there are, whenever that number
@@ -12,13 +12,13 @@ export const isInFlight = (newest: Operation | undefined): newest is Operation =
  */
 export async function recordInFlightCount(
   { recent }: RecentOperations,
-  { ledger, inFlight }: MinutelyRunDependencies,
+  { ledger, inFlightCount }: MinutelyRunDependencies,
 ): Promise<void> {
-  const [newest] = recent;
-  if (!isInFlight(newest)) return;
-  const count = findInFlightCountToRecord(newest.inFlight, inFlight);
+  const [newestOperation] = recent;
+  if (!isInFlight(newestOperation)) return;
+  const count = findInFlightCountToRecord(newestOperation.inFlight, inFlightCount);
   if (count === undefined) return;
-  await ledger.append(ledger.op(newest.id), (records) =>
+  await ledger.append(ledger.op(newestOperation.id), (records) =>
     records.some((record) => record.event.type === 'operation-ended')
       ? undefined
       : { type: 'operations-counted', by: 'muster:reconciler', data: { inFlight: count } },

@@ -1,6 +1,6 @@
 import { isSameAct } from '../../core/aws/acts.ts';
 import type { ApplicationConfig } from '../../core/base/config/schema.ts';
-import { isSameIgnoringSays } from '../../core/base/same.ts';
+import { isSameIgnoringWording } from '../../core/base/same.ts';
 import {
   ALL_FENCE_PARTS,
   decideFence,
@@ -10,7 +10,7 @@ import {
 } from '../../core/engine/fence/decide.ts';
 import { createFenceLiftByTraffic, type FenceLift, findFenceLiftByWriter } from '../../core/engine/fence/lift.ts';
 import type { FenceState } from '../../core/engine/fence/observation.ts';
-import { findFenceHolder, isFenceLifted, isHomeNeeded, isReplacingOldWriter } from '../../core/engine/intent.ts';
+import { findFenceHolder, isFenceLifted, isHomeNeededToServe, isReplacingOldWriter } from '../../core/engine/intent.ts';
 import { toEvents } from '../../core/engine/ledger.ts';
 import { foldOperation, type Operation } from '../../core/engine/operation.ts';
 import { getApprovedAppOr } from '../../core/engine/terms.ts';
@@ -47,9 +47,12 @@ export async function enforceFence(
   guard: Guard,
 ): Promise<void> {
   const fenceHolder = findFenceHolder(history.recent);
-  const [newest] = history.recent;
-  const doesNewestNeedHome = newest !== undefined && newest.home.fenceLifted === undefined && isHomeNeeded(newest);
-  const operation = doesNewestNeedHome ? newest : fenceHolder;
+  const [newestOperation] = history.recent;
+  const doesNewestNeedHome =
+    newestOperation !== undefined &&
+    newestOperation.home.fenceLifted === undefined &&
+    isHomeNeededToServe(newestOperation);
+  const operation = doesNewestNeedHome ? newestOperation : fenceHolder;
   if (operation === undefined) return;
   // After the operation has ended, today's muster.yaml describes what runs at home.
   const app = operation.ended === undefined ? getApprovedAppOr(history.app, operation) : history.app;
@@ -118,7 +121,8 @@ async function recordLiftAndRestore(
     // Votes and aborts are in streams of their own. A step does not act on a decision before it is in this stream.
     const events = toEvents(records);
     const current = foldOperation(operation.id, events, [], []);
-    const isHomeNoLongerNeeded = operation.ended === undefined && (current === undefined || !isHomeNeeded(current));
+    const isHomeNoLongerNeeded =
+      operation.ended === undefined && (current === undefined || !isHomeNeededToServe(current));
     return isHomeNoLongerNeeded || isFenceLifted(events, operation)
       ? undefined
       : { type: 'fence-lifted', by: 'muster:reconciler', data: { cause, why, restores } };
@@ -151,8 +155,8 @@ export async function applyFenceChanges(
     await ledger.append(ledger.op(operation.id), () => ({ type: 'fence-acting', by: 'muster:reconciler', data }));
   }
   // A request may have taken the lock while that was written.
-  const lateRefusal = await checkGuard();
-  if (lateRefusal !== undefined) return lateRefusal;
+  const refusalAfterRecording = await checkGuard();
+  if (refusalAfterRecording !== undefined) return refusalAfterRecording;
   await Promise.all(
     changes.map(({ action }) => tryCall(applyFenceAction(action, scope, config, HOME_TIMEOUT_MS, now_ms))),
   );
@@ -174,11 +178,13 @@ async function recordFenceState(
 }
 
 function isFenceStateRecorded(
-  previous: FenceVerdict | undefined,
+  recordedVerdict: FenceVerdict | undefined,
   fence: FenceState,
-  atWork: readonly string[],
+  stillRunning: readonly string[],
 ): boolean {
   // The reported loss relies on this verdict, so a result of a step does not count as a check by the reconciler.
-  if (previous?.fence !== fence || !previous.isFromReconciler) return false;
-  return fence === 'fenced' || fence === 'unreachable' || isSameIgnoringSays(previous.atWork ?? [], atWork);
+  if (recordedVerdict?.fence !== fence || !recordedVerdict.isFromReconciler) return false;
+  return (
+    fence === 'fenced' || fence === 'unreachable' || isSameIgnoringWording(recordedVerdict.atWork ?? [], stillRunning)
+  );
 }

@@ -46,13 +46,13 @@ export async function reconcileIntent(
   const lastPlacement = await (guard.peekPlacement() ??
     readCurrentPlacement(ledger, name).then((candidate) => candidate?.placement));
   if (lastPlacement === undefined) return;
-  const record = async ({ id }: Operation, event: NewEvent | undefined): Promise<void> => {
+  const recordEvent = async ({ id }: Operation, event: NewEvent | undefined): Promise<void> => {
     if (event !== undefined) await ledger.append(ledger.op(id), () => event);
   };
   const toGuardFacts = (placement: Placement): GuardFacts => ({ app, placement, intentHolder, otherRunningOperation });
   if (
     findWorkersToStop(toGuardFacts(lastPlacement)) !== undefined ||
-    findEventToRecord(name, toGuardFacts(lastPlacement)) !== undefined
+    findIntentEventToRecord(name, toGuardFacts(lastPlacement)) !== undefined
   ) {
     const facts = toGuardFacts(await guard.observeAgain());
     if (await isWriterDisputedWithUsersHome(app, facts.placement)) return;
@@ -61,7 +61,7 @@ export async function reconcileIntent(
       stopOutcome !== 'stopping' &&
       !mayExternalMoveContinue(facts, await readCurrentPlacement(ledger, name), deps.now_ms)
     )
-      await record(operationToNotify, findEventToRecord(name, facts, stopOutcome));
+      await recordEvent(operationToNotify, findIntentEventToRecord(name, facts, stopOutcome));
   }
   // Only a duty that has just tried again knows that the guard still refuses.
   const describeRefusal = (candidate: Operation) =>
@@ -71,11 +71,15 @@ export async function reconcileIntent(
   const reloadedOperation = blockedOperation && (await loadOperation(ledger, blockedOperation.id));
   const data = reloadedOperation && describeRefusal(reloadedOperation);
   if (reloadedOperation !== undefined && data !== undefined)
-    await record(reloadedOperation, { type: 'intent-blocked', by, data });
+    await recordEvent(reloadedOperation, { type: 'intent-blocked', by, data });
 }
 
 /** People who have asked for an operation read in its plan where the application is. */
-function findEventToRecord(name: string, facts: GuardFacts, stoppedWorkers?: WorkersToStop): NewEvent | undefined {
+function findIntentEventToRecord(
+  name: string,
+  facts: GuardFacts,
+  stoppedWorkers?: WorkersToStop,
+): NewEvent | undefined {
   const { intentHolder, placement, otherRunningOperation } = facts;
   if (intentHolder === undefined || otherRunningOperation !== undefined) return undefined;
   const { intentBlocked } = intentHolder.home;
@@ -116,7 +120,9 @@ async function stopMisplacedWorkers(
   const stillRunningWorkers = findWorkersToStop({ ...facts, placement: await guard.observe() });
   if (stillRunningWorkers === undefined) return workersToStop;
   // Lambda needs some seconds to disable a mapping.
-  const isFirstTry = changes.some(({ act }) => !operation.home.fenceActs.some((done) => isSameAct(done.act, act)));
+  const isFirstTry = changes.some(
+    ({ act }) => !operation.home.fenceActs.some((fenceAct) => isSameAct(fenceAct.act, act)),
+  );
   return isFirstTry && stillRunningWorkers.workers.some(({ kind }) => kind === 'event-source-mapping')
     ? 'stopping'
     : undefined;

@@ -1,11 +1,11 @@
-import { getRescueCopyName, getRescueState, type RescueSnapshotState } from '../../core/aws/snapshots.ts';
+import { getRescueCopyName, getRescueSnapshotState, type RescueSnapshotState } from '../../core/aws/snapshots.ts';
 import { formatCount } from '../../core/base/units.ts';
 import type { EventData } from '../../core/engine/ledger.ts';
 import type { Operation } from '../../core/engine/operation.ts';
 import { getStepData } from '../../core/engine/step-result.ts';
 import { promoteDatabase } from '../../core/steps/promote-database/definition.ts';
 import { isForcedMove } from '../../core/steps/promote-database/forced.ts';
-import { findLastWriterTime } from '../../core/steps/rescue-snapshot/last-writer.ts';
+import { findLastTimeKnownAsWriter } from '../../core/steps/rescue-snapshot/last-writer.ts';
 import { getClientOptions } from '../base/client-options.ts';
 import { bestEffortRetry } from '../base/clients.ts';
 import { digest } from '../base/digest.ts';
@@ -46,8 +46,8 @@ export async function preserveRescueSnapshot(
       await recordRescue(deps, operation.id, { state: 'deleted', snapshot, says });
     return;
   }
-  const since = findLastWriterTime(recent.slice(recent.indexOf(operation)), from);
-  const rescue = getRescueState(cluster, listResult.value, digest, since);
+  const lastWriterAt = findLastTimeKnownAsWriter(recent.slice(recent.indexOf(operation)), from);
+  const rescue = getRescueSnapshotState(cluster, listResult.value, digest, lastWriterAt);
   // The next check shows the result. Muster starts the copy again until it exists.
   const copyResult =
     rescue.state === 'to-copy'
@@ -117,8 +117,9 @@ function toRescueEvent(
     }
     case 'unfinished':
     case 'none': {
-      const since_ms = getHomeReachableSince_ms(operation);
-      if (since_ms === undefined || now_ms - since_ms < within_days * 24 * 3_600_000) return undefined;
+      const homeReachableSince_ms = getHomeReachableSince_ms(operation);
+      if (homeReachableSince_ms === undefined || now_ms - homeReachableSince_ms < within_days * 24 * 3_600_000)
+        return undefined;
       const outcomeText =
         rescue.state === 'none' ? 'has taken no snapshot' : `left the snapshot ${rescue.id} ${rescue.status}`;
       const says = `Aurora ${outcomeText} of ${cluster} in ${formatCount(within_days, 'day')}, and Muster no longer looks for one`;

@@ -1,5 +1,5 @@
 import { assertNever } from '../../core/base/refusals.ts';
-import { shorten } from '../../core/base/shorten.ts';
+import { shortenKeepingCause } from '../../core/base/shorten.ts';
 import { formatNoReturn } from '../../core/engine/format/acts.ts';
 import type { NewEvent } from '../../core/engine/ledger.ts';
 import type { Operation } from '../../core/engine/operation.ts';
@@ -12,7 +12,7 @@ import type { RecentOperations, ReconcilerDependencies } from '../engine/recent-
  * The lock, the request and the execution follow within milliseconds. After this time, the function that should have
  * started them has died.
  */
-const STARTER_DEAD_AFTER_S = 120;
+const EXECUTION_START_GRACE_S = 120;
 /** An operation must not start long after its request. */
 const MAX_REVIVE_AGE_S = 15 * 60;
 
@@ -29,27 +29,28 @@ const NO_ACTION: LockDecision = { do: 'nothing' };
  * delivery"), so every minute the lock is compared with the execution behind it.
  */
 export async function reconcileLock(history: RecentOperations, deps: ReconcilerDependencies): Promise<void> {
-  const [holder] = history.recent;
-  if (holder === undefined || holder.ended !== undefined) return;
-  const age_s =
-    (deps.now_ms - Date.parse(holder.request.requestedAt ?? history.lockedAt ?? holder.request.draftedAt)) / 1000;
-  if (age_s <= STARTER_DEAD_AFTER_S) return;
+  const [lockHolder] = history.recent;
+  if (lockHolder === undefined || lockHolder.ended !== undefined) return;
+  const requestAge_s =
+    (deps.now_ms - Date.parse(lockHolder.request.requestedAt ?? history.lockedAt ?? lockHolder.request.draftedAt)) /
+    1000;
+  if (requestAge_s <= EXECUTION_START_GRACE_S) return;
   const execution =
-    holder.request.requestedAt === undefined ? undefined : await describeExecution(deps.environment, holder.id);
-  const decision = decideLockAction(holder, execution, age_s);
+    lockHolder.request.requestedAt === undefined ? undefined : await describeExecution(deps.environment, lockHolder.id);
+  const decision = decideLockAction(lockHolder, execution, requestAge_s);
   switch (decision.do) {
     case 'nothing':
       return;
     case 'revive':
-      await startExecution(deps.environment, holder.id);
-      await recordEvent(deps, holder, {
+      await startExecution(deps.environment, lockHolder.id);
+      await recordEvent(deps, lockHolder, {
         type: 'operation-revived',
         by: 'muster:reconciler',
         data: { why: 'no execution was behind it' },
       });
       return;
     case 'end':
-      await endOperationAsFailed(deps, holder.id, decision.why);
+      await endOperationAsFailed(deps, lockHolder.id, decision.why);
       return;
     default:
       assertNever(decision);
@@ -58,12 +59,12 @@ export async function reconcileLock(history: RecentOperations, deps: ReconcilerD
 
 /** Pure. `execution` is undefined if the operation was never requested, because then Muster looks for no execution. */
 export function decideLockAction(
-  holder: Operation,
+  lockHolder: Operation,
   execution: ExecutionObservation | undefined,
-  age_s: number,
+  requestAge_s: number,
 ): LockDecision {
-  if (holder.ended !== undefined || age_s <= STARTER_DEAD_AFTER_S) return NO_ACTION;
-  if (holder.request.requestedAt === undefined) {
+  if (lockHolder.ended !== undefined || requestAge_s <= EXECUTION_START_GRACE_S) return NO_ACTION;
+  if (lockHolder.request.requestedAt === undefined) {
     return { do: 'end', why: 'it was never requested: the command died before it could start anything' };
   }
   switch (execution?.status) {
@@ -71,17 +72,17 @@ export function decideLockAction(
     case 'RUNNING':
       return NO_ACTION;
     case 'MISSING':
-      return age_s <= MAX_REVIVE_AGE_S
+      return requestAge_s <= MAX_REVIVE_AGE_S
         ? { do: 'revive' }
         : { do: 'end', why: 'it never ran, and is too old to begin now' };
     default:
-      return { do: 'end', why: formatDeadExecution(holder, execution?.status ?? 'unknown', execution?.cause) };
+      return { do: 'end', why: formatDeadExecution(lockHolder, execution?.status ?? 'unknown', execution?.cause) };
   }
 }
 
 /** Returns what a dead execution means for people, with the next command. */
 export function formatDeadExecution(operation: Operation, status: string, cause: string | undefined): string {
-  const endText = `Muster stopped half way: the execution in AWS ended as ${status}${cause === undefined || cause === '' ? '' : ` (${shorten(cause, 200)})`}`;
+  const endText = `Muster stopped half way: the execution in AWS ended as ${status}${cause === undefined || cause === '' ? '' : ` (${shortenKeepingCause(cause, 200)})`}`;
   const consequence =
     operation.noReturn === undefined
       ? 'Muster restores the capacity that it changed'

@@ -12,7 +12,7 @@ import { recordNoteOnce } from './rollback-log.ts';
  * the users, and would lead them home again as soon as home recovers. So the reconciler tries every minute, until it has
  * seen that no record set leads home.
  */
-export async function retryRecordMove(
+export async function retryRecordSetMove(
   history: ApplicationHistory,
   deps: ReconcilerDependencies,
   guard: Guard,
@@ -26,9 +26,9 @@ export async function retryRecordMove(
   const [nextChange] = pendingChanges;
   if (nextChange === undefined) return recordNoteOnce(ledger, operation.id, 'switch-traffic', RECORDS_MOVED_NOTE);
   const { act, change } = nextChange;
-  const isAllowed = async (): Promise<boolean> =>
+  const canRouteUsers = async (): Promise<boolean> =>
     (await guard.check({ kind: 'route-users', region: getIntent(operation).users })) === undefined;
-  if (!(await isAllowed())) return;
+  if (!(await canRouteUsers())) return;
   // The old sets are recorded before the change. A second try of the same change needs no second entry.
   if (!operation.home.fenceActs.some((entry) => isSameAct(entry.act, act))) {
     await ledger.append(ledger.op(operation.id), () => ({
@@ -37,5 +37,5 @@ export async function retryRecordMove(
       data: { act, change },
     }));
   }
-  if (await isAllowed()) await tryCall(nextChange.apply());
+  if (await canRouteUsers()) await tryCall(nextChange.apply());
 }

@@ -3,7 +3,7 @@ import { listUserRegions } from '../../core/plan/placement.ts';
 import {
   HEALTH_CHECK_PINNED_NOTE,
   lacksConfirmedPin,
-  wereUsersRoutedAway,
+  wasTrafficSwitched,
 } from '../../core/steps/switch-traffic/moved.ts';
 import { tryCall } from '../base/errors.ts';
 import type { ApplicationHistory, ReconcilerDependencies } from '../engine/recent-operations.ts';
@@ -22,7 +22,7 @@ export async function retryPin(history: ApplicationHistory, deps: ReconcilerDepe
   if (operation === undefined || pin === null || !lacksConfirmedPin(operation)) return;
   const region = getIntent(operation).users;
   // The step did not see users arrive. In that case the pin itself would move them.
-  if (!wereUsersRoutedAway(operation) && listUserRegions(await guard.observe()).join() !== region) return;
+  if (!wasTrafficSwitched(operation) && listUserRegions(await guard.observe()).join() !== region) return;
   const isSetResult = await tryCall(pin.isSet());
   if (!isSetResult.ok) return;
   if (!isSetResult.value) {

@@ -1,5 +1,5 @@
 import { planCapacityRaise } from '../../core/aws/capacity.ts';
-import { isSameIgnoringSays } from '../../core/base/same.ts';
+import { isSameIgnoringWording } from '../../core/base/same.ts';
 import { getSide } from '../../core/base/side.ts';
 import { getComputeRules } from '../../core/compute/kinds.ts';
 import { type HeldMinimum, listMinimumsToRelease } from '../../core/engine/held-minimums.ts';
@@ -46,19 +46,19 @@ export async function retryScalingBounds(
   const observations = await Promise.all(
     services.map(async (service) => ({ service, seen: await tryCall(client.observe(service)) })),
   );
-  const raises = observations.flatMap(({ service, seen }) => {
+  const capacityRaises = observations.flatMap(({ service, seen }) => {
     // Not the plan's minimum: the time to give that back may be over.
     const { min } = (approvedApp.services.find(({ name }) => name === service.name) ?? service).active;
     // The count as well: the old bounds may have held it down.
     const capacity = seen.ok ? planCapacityRaise(seen.value, { ...service.active, min }) : undefined;
     return capacity === undefined ? [] : [{ service, capacity }];
   });
-  if (raises.length === 0) {
+  if (capacityRaises.length === 0) {
     if (observations.every(({ seen }) => seen.ok))
       await recordNoteOnce(deps.ledger, operation.id, 'scale-out', BOUNDS_SET_NOTE);
     return;
   }
-  for (const { service, capacity } of raises) {
+  for (const { service, capacity } of capacityRaises) {
     const change = isWorkerService(service)
       ? ({ kind: 'start-worker', target: 'services', name: service.name } as const)
       : ({ kind: 'keep-capacity' } as const);
@@ -104,6 +104,6 @@ export async function releaseHeldMinimums(
 }
 
 function lacksScalingBounds(operation: Operation): boolean {
-  const { bounds } = getStepData(operation, verify) ?? getStepData(operation, scaleOut) ?? { bounds: [] };
-  return bounds.length > 0 && !operation.notes.some(({ note }) => isSameIgnoringSays(note, BOUNDS_SET_NOTE));
+  const { bounds: unsetBounds } = getStepData(operation, verify) ?? getStepData(operation, scaleOut) ?? { bounds: [] };
+  return unsetBounds.length > 0 && !operation.notes.some(({ note }) => isSameIgnoringWording(note, BOUNDS_SET_NOTE));
 }

@@ -13,7 +13,7 @@ const HOME_TIMEOUT_MS = 3_000;
  * Records how home's database is set up while it exists. A failback that finds no database recreates it from this
  * record. Best effort: if home does not answer, the reconciler tries again an hour later.
  */
-export async function recordDatabaseShape(
+export async function recordDatabaseSetup(
   { name, app, recent }: ApplicationHistory,
   { ledger, now_ms }: ReconcilerDependencies,
 ): Promise<void> {

@@ -53,27 +53,27 @@ export function listPlacementEvents(
   placement: Placement,
 ): readonly NewEvent[] {
   const by = 'muster:reconciler';
-  const users = summarizeUsers(placement);
+  const usersSummary = summarizeUsers(placement);
   const areUsersUnchanged =
-    toCanonicalJson({ ...getCurrentUsersObserved(operation), at: '' }) === toCanonicalJson({ ...users, at: '' });
+    toCanonicalJson({ ...getCurrentUsersObserved(operation), at: '' }) === toCanonicalJson({ ...usersSummary, at: '' });
   const probes = listRegionProbes(placement, app, app.home).filter(({ result }) => result !== 'untold');
   const lastVerdict = getLastHomeVerdict(operation);
   // A load balancer alone proves neither loss nor health. Its answer only ends a silence.
-  const isFullyObserved = wereApisAsked(placement, app.home);
-  const hasAnswered = probes.some(({ result }) => result !== 'silent');
-  const partialVerdict = hasAnswered && lastVerdict === 'lost' ? 'impaired' : lastVerdict;
-  const observedVerdict = isFullyObserved ? evaluateHomeProbes(probes) : partialVerdict;
+  const isHomeFullyObserved = wereApisAsked(placement, app.home);
+  const hasHomeAnswered = probes.some(({ result }) => result !== 'silent');
+  const partialVerdict = hasHomeAnswered && lastVerdict === 'lost' ? 'impaired' : lastVerdict;
+  const observedVerdict = isHomeFullyObserved ? evaluateHomeProbes(probes) : partialVerdict;
   const verdict = operation.plan.forced && probes.length > 0 ? observedVerdict : lastVerdict;
   const summary = probes.map(({ what, result, detail }) => `${what}: ${result} (${detail})`).join('; ');
   const homeLoss = { region: app.home, isLost: isRegionLost(placement, app.home) };
   const isRegionLossUpToDate =
     operation.plan.forced ||
-    !(isFullyObserved || hasAnswered) ||
+    !(isHomeFullyObserved || hasHomeAnswered) ||
     homeLoss.isLost === (operation.lostRegion !== undefined);
   return [
     ...(isRegionLossUpToDate ? [] : [{ type: 'region-observed', by, data: homeLoss } as const]),
     ...(verdict === lastVerdict ? [] : [{ type: 'home-observed', by, data: { verdict, says: summary } } as const]),
-    ...(areUsersUnchanged ? [] : [{ type: 'users-observed', by, data: users } as const]),
+    ...(areUsersUnchanged ? [] : [{ type: 'users-observed', by, data: usersSummary } as const]),
   ];
 }
 

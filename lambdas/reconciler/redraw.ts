@@ -76,6 +76,6 @@ export function isMessageStale(
     ...votes.filter((record) => record.event.seq > voteSeq),
   ];
   const oldestUnpostedAt_ms = Math.min(...unpostedRecords.map((record) => Date.parse(record.event.at)));
-  const age_ms = now_ms - oldestUnpostedAt_ms;
-  return age_ms > STALE_AFTER_MS && age_ms < MAX_REDRAW_AGE_MS;
+  const oldestUnpostedAge_ms = now_ms - oldestUnpostedAt_ms;
+  return oldestUnpostedAge_ms > STALE_AFTER_MS && oldestUnpostedAge_ms < MAX_REDRAW_AGE_MS;
 }

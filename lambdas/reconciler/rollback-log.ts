@@ -1,5 +1,5 @@
 import type { FailedAdjustment } from '../../core/aws/changes.ts';
-import { isSameIgnoringSays } from '../../core/base/same.ts';
+import { isSameIgnoringWording } from '../../core/base/same.ts';
 import type { EventData } from '../../core/engine/ledger.ts';
 import type { Note } from '../../core/engine/notes.ts';
 import type { StepId } from '../../core/engine/steps.ts';
@@ -10,9 +10,11 @@ import type { Ledger } from '../engine/ledger.ts';
  * details such as a timeout's length change each time.
  */
 export const areFailuresRecorded = (
-  recorded: readonly FailedAdjustment[] | undefined,
+  recordedFailures: readonly FailedAdjustment[] | undefined,
   failures: readonly FailedAdjustment[],
-): boolean => recorded !== undefined && isSameIgnoringSays(recorded.map(toFailureKey), failures.map(toFailureKey));
+): boolean =>
+  recordedFailures !== undefined &&
+  isSameIgnoringWording(recordedFailures.map(toFailureKey), failures.map(toFailureKey));
 
 const toFailureKey = ({ resource, region, why }: FailedAdjustment): unknown => ({ resource, region, why });
 
@@ -32,7 +34,7 @@ export async function recordRollback(ledger: Ledger, id: string, data: EventData
 /** Records a remark on a step's late work, unless the ledger has it already. */
 export async function recordNoteOnce(ledger: Ledger, id: string, step: StepId, note: Note): Promise<void> {
   await ledger.append(ledger.op(id), (records) =>
-    records.some(({ event }) => event.type === 'step-noted' && isSameIgnoringSays(event.data.note, note))
+    records.some(({ event }) => event.type === 'step-noted' && isSameIgnoringWording(event.data.note, note))
       ? undefined
       : { type: 'step-noted', by: 'muster:reconciler', data: { step, note } },
   );

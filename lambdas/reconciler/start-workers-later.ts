@@ -37,30 +37,34 @@ export async function retryWorkerStart(
     getSide(app, region),
     getClientOptions(app, bestEffortRetry(CALL_TIMEOUT_MS)),
   ] as const;
-  const pending = listPendingWorkers(operation, app);
-  const unstartedWorkers = pending.workers.filter(({ name }) => {
+  const pendingWorkers = listPendingWorkers(operation, app);
+  const unstartedWorkers = pendingWorkers.workers.filter(({ name }) => {
     const observation = regionPlacement.workers[name];
     return observation?.known !== true || !observation.value.isEnabled;
   });
-  const unstartedServices = pending.services.filter(({ name }) => {
+  const unstartedServices = pendingWorkers.services.filter(({ name }) => {
     const observation = regionPlacement.services[name];
     return observation?.known !== true || observation.value.desired === 0;
   });
   if (unstartedWorkers.length + unstartedServices.length === 0) {
     return recordNoteOnce(deps.ledger, operation.id, 'switch-workers', { kind: 'workers-started' });
   }
-  const workers = pending.workers.filter((worker) => !unstartedWorkers.includes(worker)).map(({ name }) => name);
-  const services = pending.services.filter((service) => !unstartedServices.includes(service)).map(({ name }) => name);
-  if (workers.length + services.length > 0)
+  const startedWorkerNames = pendingWorkers.workers
+    .filter((worker) => !unstartedWorkers.includes(worker))
+    .map(({ name }) => name);
+  const startedServiceNames = pendingWorkers.services
+    .filter((service) => !unstartedServices.includes(service))
+    .map(({ name }) => name);
+  if (startedWorkerNames.length + startedServiceNames.length > 0)
     await recordNoteOnce(deps.ledger, operation.id, 'switch-workers', {
       kind: 'some-workers-started',
-      workers,
-      services,
+      workers: startedWorkerNames,
+      services: startedServiceNames,
     });
-  const canStart = async (section: 'services' | 'workers', name: string): Promise<boolean> =>
+  const canStartWorker = async (section: 'services' | 'workers', name: string): Promise<boolean> =>
     (await guard.check({ kind: 'start-worker', region, target: section, name })) === undefined;
   for (const worker of unstartedWorkers) {
-    if (await canStart('workers', worker.name))
+    if (await canStartWorker('workers', worker.name))
       await tryCall(createWorkerClient(...clientArguments).setEnabled(worker, true, deps.now_ms));
   }
   for (const service of unstartedServices) {
@@ -73,7 +77,7 @@ export async function retryWorkerStart(
       desired: Math.min(service.active.max, Math.max(service.active.desired, intendedCount)),
     };
     const capacity = observation.ok ? planCapacityRaise(observation.value, targetCapacity) : undefined;
-    if (capacity !== undefined && (await canStart('services', service.name)))
+    if (capacity !== undefined && (await canStartWorker('services', service.name)))
       await tryCall(createCapacityClient(...clientArguments).set(service, capacity));
   }
 }
@@ -83,13 +87,16 @@ function listPendingWorkers(
   operation: Operation,
   app: ApplicationConfig,
 ): Pick<ApplicationConfig, 'services' | 'workers'> {
-  const idleNames = getStepData(operation, switchWorkers)?.idle.map(({ worker }) => worker);
+  const unstartedWorkerNames = getStepData(operation, switchWorkers)?.idle.map(({ worker }) => worker);
   const wasSeenStarted = (section: 'services' | 'workers', name: string): boolean =>
     operation.notes.some(({ note }) => note.kind === 'some-workers-started' && note[section].includes(name));
   return {
-    workers: app.workers.filter(({ name }) => (idleNames?.includes(name) ?? true) && !wasSeenStarted('workers', name)),
+    workers: app.workers.filter(
+      ({ name }) => (unstartedWorkerNames?.includes(name) ?? true) && !wasSeenStarted('workers', name),
+    ),
     services: app.services.filter(
-      (service) => idleNames === undefined && isWorkerService(service) && !wasSeenStarted('services', service.name),
+      (service) =>
+        unstartedWorkerNames === undefined && isWorkerService(service) && !wasSeenStarted('services', service.name),
     ),
   };
 }

@@ -7,20 +7,21 @@ export async function emitStuckOperationMetric(
   { recent }: RecentOperations,
   deps: ReconcilerDependencies,
 ): Promise<void> {
-  const [newest] = recent;
+  const [newestOperation] = recent;
   // The ledger is read again only if it matters what Slack shows.
-  if (newest === undefined || findStuckReason(newest, deps.now_ms, 0) === undefined) return;
+  if (newestOperation === undefined || findStuckReason(newestOperation, deps.now_ms, 0) === undefined) return;
   const why =
-    findStuckReason(newest, deps.now_ms) ??
-    findStuckReason(newest, deps.now_ms, await findOldestUnposted_ms(newest.id, deps));
-  if (why !== undefined) emitMetric(deps.environment.prefix, 'OperationStuck', 1, { operation: newest.id, why });
+    findStuckReason(newestOperation, deps.now_ms) ??
+    findStuckReason(newestOperation, deps.now_ms, await readOldestUnpostedAt_ms(newestOperation.id, deps));
+  if (why !== undefined)
+    emitMetric(deps.environment.prefix, 'OperationStuck', 1, { operation: newestOperation.id, why });
 }
 
 /** Returns the time of the oldest event that Slack does not show, or undefined if it shows all. */
-async function findOldestUnposted_ms(id: string, { ledger }: ReconcilerDependencies): Promise<number | undefined> {
+async function readOldestUnpostedAt_ms(id: string, { ledger }: ReconcilerDependencies): Promise<number | undefined> {
   const [operationRecords = [], viewStreamRecords = []] = await ledger.readAll([ledger.op(id), ledger.view(id)]);
   const cursor = viewStreamRecords.findLast(({ event }) => event.type === 'thread-told')?.event;
   const opSeq = cursor?.type === 'thread-told' ? cursor.data.opSeq : 0;
-  const oldest = operationRecords.find(({ event }) => event.seq > opSeq);
-  return oldest && Date.parse(oldest.event.at);
+  const oldestUnpostedRecord = operationRecords.find(({ event }) => event.seq > opSeq);
+  return oldestUnpostedRecord && Date.parse(oldestUnpostedRecord.event.at);
 }

@@ -23,13 +23,14 @@ interface Credentials {
   readonly sessionToken?: string;
 }
 
-const stsHost = (region: string): string => `sts.${region}.amazonaws.com`;
+const getStsHost = (region: string): string => `sts.${region}.amazonaws.com`;
 
 /** Returns a time in SigV4's format: `20261120T030000Z`. */
-const formatAmzDate = (at_s: number): string => new Date(at_s * 1000).toISOString().replace(/[-:]|\.\d+/g, '');
+const formatAmzDate = (signedAt_s: number): string =>
+  new Date(signedAt_s * 1000).toISOString().replace(/[-:]|\.\d+/g, '');
 
 const createHeaders = (region: string, body: string): Record<string, string> => ({
-  host: stsHost(region),
+  host: getStsHost(region),
   'content-type': 'application/x-www-form-urlencoded; charset=utf-8',
   [REQUEST_HASH_HEADER]: createHash('sha256').update(body).digest('hex'),
 });
@@ -39,18 +40,24 @@ export async function signAsCaller(
   body: string,
   region: string,
   credentials: Credentials,
-  at_s: number,
+  signedAt_s: number,
 ): Promise<SignedRequest> {
   const signer = new SignatureV4({ service: 'sts', region, credentials, sha256: Sha256, applyChecksum: false });
-  const call = { method: 'POST', protocol: 'https:', hostname: stsHost(region), path: '/', body: GET_CALLER_IDENTITY };
+  const call = {
+    method: 'POST',
+    protocol: 'https:',
+    hostname: getStsHost(region),
+    path: '/',
+    body: GET_CALLER_IDENTITY,
+  };
   const { headers } = await signer.sign(
     { ...call, headers: createHeaders(region, body) },
-    { signingDate: new Date(at_s * 1000) },
+    { signingDate: new Date(signedAt_s * 1000) },
   );
   const { sessionToken } = credentials;
   return {
     body,
-    timestamp: String(at_s),
+    timestamp: String(signedAt_s),
     signature: headers['authorization'] ?? '',
     ...(sessionToken === undefined ? {} : { sessionToken }),
   };
@@ -85,7 +92,7 @@ async function callSts(region: string, headers: Record<string, string>): Promise
   const timer = setTimeout(() => controller.abort(), STS_TIMEOUT_MS);
   try {
     const { signal } = controller;
-    const answer = await fetchAndClose(`https://${stsHost(region)}/`, {
+    const answer = await fetchAndClose(`https://${getStsHost(region)}/`, {
       method: 'POST',
       headers,
       body: GET_CALLER_IDENTITY,

@@ -49,6 +49,7 @@ export function findChannelProblem(failure: SlackFailure): string | undefined {
  */
 export async function requireChannelAccess(slack: Pick<Slack, 'channelInfo'>, channel: string): Promise<void> {
   const result = await slack.channelInfo(channel);
-  const why = result.ok ? undefined : findChannelProblem(result.failure);
-  if (why !== undefined) throw new Error(`Muster cannot write in its Slack channel ${channel}; ${why}`);
+  const channelProblem = result.ok ? undefined : findChannelProblem(result.failure);
+  if (channelProblem !== undefined)
+    throw new Error(`Muster cannot write in its Slack channel ${channel}; ${channelProblem}`);
 }

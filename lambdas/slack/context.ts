@@ -1,5 +1,11 @@
 import type { Config } from '../../core/base/config/schema.ts';
-import { checkRole, checkSlackAccount, findIdentity, type Identity, type Role } from '../../core/base/people.ts';
+import {
+  checkRole,
+  checkSlackAccount,
+  findIdentity,
+  type Identity,
+  type RequiredRole,
+} from '../../core/base/people.ts';
 import { type Refusal, refuse } from '../../core/base/refusals.ts';
 import { err, type Result } from '../../core/base/result.ts';
 import type { SignedRequest } from '../../core/slack/inbound.ts';
@@ -11,7 +17,7 @@ import { readBotToken, readSelfTestKey, readSigningSecret } from '../base/secret
 import type { Dependencies } from '../engine/dependencies.ts';
 import { createLedger } from '../engine/ledger.ts';
 import { isSignedByAws, verifyCaller } from './caller.ts';
-import { createSlack, isSignatureValid, type Responder, type SlackFailure } from './slack.ts';
+import { createSlack, isSlackSignatureValid, type Responder, type SlackFailure } from './slack.ts';
 import { parsePayload, type SlackPayload } from './slack-payloads.ts';
 import { CliResponder } from './terminal.ts';
 
@@ -43,12 +49,12 @@ export async function verifyRequest(
   if (isSignedByAws(signedRequest)) return verifyCliRequest(config, environment, signedRequest, now_s);
   // Without the token, Muster cannot ask Slack about people, so approvals are refused. A stop needs no such check, and
   // still counts.
-  const [signingSecret, token] = await Promise.all([
+  const [signingSecret, botToken] = await Promise.all([
     readSigningSecret(environment),
     readBotToken(environment).catch(handleMissingToken),
   ]);
-  const isFromSlack = isSignatureValid(signedRequest, signingSecret, now_s);
-  if (!isFromSlack && !isSignatureValid(signedRequest, await readSelfTestKey(environment), now_s)) {
+  const isFromSlack = isSlackSignatureValid(signedRequest, signingSecret, now_s);
+  if (!isFromSlack && !isSlackSignatureValid(signedRequest, await readSelfTestKey(environment), now_s)) {
     throw new Error('the signature is not Slack’s, or too old: nothing was done');
   }
   const payload = parsePayload(signedRequest.body);
@@ -58,7 +64,7 @@ export async function verifyRequest(
   const selfTest = isFromSlack ? undefined : toSelfTestRequest(payload);
   if (!isFromSlack && selfTest === undefined)
     throw new Error('signed by the self-test, and no self-test: nothing was done');
-  const slack = createSlack(token, config.slack.command);
+  const slack = createSlack(botToken, config.slack.command);
   return { context: { config, environment, ledger: createLedger(environment), slack }, payload, selfTest };
 }
 
@@ -69,13 +75,17 @@ async function verifyCliRequest(
   signedRequest: SignedRequest,
   now_s: number,
 ): Promise<VerifiedRequest> {
-  const [principal, token] = await Promise.all([
+  const [principal, botToken] = await Promise.all([
     verifyCaller(signedRequest, environment.region, now_s),
     readBotToken(environment).catch(handleMissingToken),
   ]);
   const payload = parsePayload(signedRequest.body);
   if (payload === undefined) throw new Error('a request of a form that Muster does not know: nothing was done');
-  const terminal = new CliResponder(createSlack(token, config.slack.command), config, findIdentity(config, principal));
+  const terminal = new CliResponder(
+    createSlack(botToken, config.slack.command),
+    config,
+    findIdentity(config, principal),
+  );
   const { app_id: appId, team_id: team } = config.slack;
   const sender = { user: principal, appId, team, isOrganisationWide: false };
   return {
@@ -112,7 +122,7 @@ function toSelfTestRequest(payload: SlackPayload): SelfTestRequest | undefined {
 export async function identifyPerson(
   context: RequestContext,
   user: string,
-  role: Exclude<Role, 'anyone'>,
+  role: Exclude<RequiredRole, 'anyone'>,
 ): Promise<Result<Identity, Refusal>> {
   const { config } = context;
   // Check the list first, so that unlisted people cost no lookup at Slack.
@@ -151,9 +161,10 @@ export const refuseFailedLookup = (failure: SlackFailure): Refusal =>
 export async function checkApproverGroup(context: RequestContext, user: string): Promise<Refusal | undefined> {
   const group = context.config.slack.approverGroup;
   if (group === undefined) return undefined;
-  const cached = groupMembersCache.get(group);
+  const cachedMembers = groupMembersCache.get(group);
   // Only membership is cached, so that a new member need not wait.
-  if (cached !== undefined && cached.until_ms > Date.now() && cached.users.includes(user)) return undefined;
+  if (cachedMembers !== undefined && cachedMembers.until_ms > Date.now() && cachedMembers.users.includes(user))
+    return undefined;
   const result = await context.slack.usergroupMembers(group, context.config.slack.team_id);
   if (!result.ok) return refuse('person-unverified', { why: formatGroupFailure(group, result.failure) });
   groupMembersCache.set(group, { users: result.value, until_ms: Date.now() + CACHE_TTL_MS });

@@ -1,5 +1,5 @@
 import type { CliResponse, InboundRequest, SubmissionResponse } from '../../core/slack/inbound.ts';
-import { invokeFunction } from '../aws/functions.ts';
+import { invokeMusterFunction } from '../aws/functions.ts';
 import type { RetryPolicy } from '../base/clients.ts';
 import type { Environment } from '../base/environment.ts';
 
@@ -14,11 +14,11 @@ export const invokeApprove = (
   inbound: InboundRequest,
   invocationType: 'Event' | 'RequestResponse',
 ): Promise<SubmissionResponse> =>
-  invokeFunction<SubmissionResponse>(environment, 'approve', inbound, invocationType, MODAL_RETRY);
+  invokeMusterFunction<SubmissionResponse>(environment, 'approve', inbound, invocationType, MODAL_RETRY);
 
 /** Passes on a request from the command line, and waits for everything that it shows. */
 export const invokeForCli = (
   environment: Environment,
   name: 'command' | 'approve',
   inbound: InboundRequest,
-): Promise<CliResponse> => invokeFunction<CliResponse>(environment, name, inbound, 'RequestResponse', CLI_RETRY);
+): Promise<CliResponse> => invokeMusterFunction<CliResponse>(environment, name, inbound, 'RequestResponse', CLI_RETRY);

@@ -1,7 +1,7 @@
 import { isStepId, type StepId } from '../../core/engine/steps.ts';
 import { canBeOperationId } from '../../core/slack/command-arguments.ts';
 import { PICKER_MODAL, type ReminderIds } from '../../core/slack/inbound.ts';
-import { parseOrigin, type RequestOrigin } from '../../core/slack/slack-origin.ts';
+import { parseRequestOrigin, type RequestOrigin } from '../../core/slack/slack-origin.ts';
 
 /**
  * The trusted part of Slack's payloads: ids and typed words. Muster renders everything else (the message's text,
@@ -46,7 +46,7 @@ export interface SubmissionPayload extends Sender {
   readonly ids: PayloadIds | undefined;
   readonly reminder: ReminderIds | undefined;
   /** In the picker: the command that lacked an application. */
-  readonly typed?: string;
+  readonly originalCommand?: string;
   /** Block id -> what was typed or chosen; an empty input is ''. */
   readonly values: Readonly<Record<string, string>>;
 }
@@ -84,16 +84,16 @@ export function parsePayload(body: string): SlackPayload | undefined {
 }
 
 function parseCommandPayload(form: URLSearchParams): CommandPayload {
-  const field = (name: string): string => form.get(name) ?? '';
+  const getField = (name: string): string => form.get(name) ?? '';
   return {
     kind: 'command',
-    user: field('user_id'),
-    ...parseOrigin(Object.fromEntries(form)),
-    command: field('command'),
-    text: unescapeCommandText(field('text')),
-    channel: field('channel_id'),
-    triggerId: field('trigger_id'),
-    responseUrl: field('response_url'),
+    user: getField('user_id'),
+    ...parseRequestOrigin(Object.fromEntries(form)),
+    command: getField('command'),
+    text: unescapeCommandText(getField('text')),
+    channel: getField('channel_id'),
+    triggerId: getField('trigger_id'),
+    responseUrl: getField('response_url'),
   };
 }
 
@@ -135,7 +135,7 @@ function parseSubmissionPayload(data: JsonObject): SubmissionPayload | undefined
     ids: parsePayloadIds(asString(view['private_metadata'])),
     reminder: parseReminderIds(asString(view['private_metadata'])),
     ...(view['callback_id'] === PICKER_MODAL && {
-      typed: asString(parseJsonObject(asString(view['private_metadata']))?.['typed']),
+      originalCommand: asString(parseJsonObject(asString(view['private_metadata']))?.['typed']),
     }),
     values: Object.fromEntries(Object.entries(state).map(([block, actions]) => [block, getInputValue(actions)])),
   };
@@ -151,7 +151,7 @@ function getInputValue(actions: unknown): string {
 
 const parseSender = (data: JsonObject): Sender => ({
   user: asString(asObject(data['user'])?.['id']),
-  ...parseOrigin(data),
+  ...parseRequestOrigin(data),
 });
 
 const VOTE_KINDS = ['approve', 'approve-alone', 'decline', 'abort', 'retry', 'skip'] as const;

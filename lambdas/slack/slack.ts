@@ -69,12 +69,12 @@ export type Responder = Pick<
 const TIMEOUT_MS = 4_000;
 
 /**
- * `command` is the slash command in the client's texts. The library's own defaults (ten retries in half an hour, no
+ * `slashCommand` is the slash command in the client's texts. The library's own defaults (ten retries in half an hour, no
  * time limit, sleeping on 429) would outlive a Lambda function.
  */
 export function createSlack(
   token: string,
-  command: string | undefined,
+  slashCommand: string | undefined,
   { retries = 1 }: { readonly retries?: 0 | 1 } = {},
 ): Slack {
   const client = new WebClient(token, {
@@ -85,7 +85,7 @@ export function createSlack(
     logLevel: LogLevel.ERROR,
   });
   const call = (method: string, body: Readonly<Record<string, unknown>>): Promise<SlackResult<JsonObject>> =>
-    toSlackResult(client.apiCall(method, withSlashCommand({ ...body }, command)));
+    toSlackResult(client.apiCall(method, withSlashCommand({ ...body }, slashCommand)));
   return {
     postMessage: async (channel, message, { thread, isBroadcast = false, dedupeKey } = {}) => {
       const body = {
@@ -98,8 +98,8 @@ export function createSlack(
       };
       const client_msg_id = dedupeKey === undefined ? randomUUID() : createStableUuid(`${channel}/${dedupeKey}`);
       const firstResult = await call('chat.postMessage', { ...body, client_msg_id });
-      const posted = isDuplicateOfDeletedMessage(firstResult) ? await call('chat.postMessage', body) : firstResult;
-      return mapResult(posted, (data) => ({
+      const postResult = isDuplicateOfDeletedMessage(firstResult) ? await call('chat.postMessage', body) : firstResult;
+      return mapResult(postResult, (data) => ({
         channel: asString(data['channel']) || channel,
         ts: asString(data['ts']),
       }));
@@ -147,8 +147,8 @@ export function createSlack(
       mapResult(await call('usergroups.users.list', { usergroup, team_id }), (data) =>
         Array.isArray(data['users']) ? data['users'].filter((id) => typeof id === 'string') : [],
       ),
-    attach: (threadRoot, files) => uploadFiles(call, threadRoot, withSlashCommand(files, command)),
-    respond: (responseUrl, text) => respond(responseUrl, withSlashCommand(text, command)),
+    attach: (threadRoot, files) => uploadFiles(call, threadRoot, withSlashCommand(files, slashCommand)),
+    respond: (responseUrl, text) => respond(responseUrl, withSlashCommand(text, slashCommand)),
   };
 }
 
@@ -177,16 +177,16 @@ async function uploadFiles(
   threadRoot: MessageRef,
   files: readonly TextFile[],
 ): Promise<SlackResult<null>> {
-  const uploaded: { readonly id: string; readonly title: string }[] = [];
+  const uploadedFiles: { readonly id: string; readonly title: string }[] = [];
   for (const { name, title, text } of files) {
     const bytes = new TextEncoder().encode(text);
     const uploadTarget = await call('files.getUploadURLExternal', { filename: name, length: bytes.length });
     if (!uploadTarget.ok) return uploadTarget;
-    const sent = await uploadContent(asString(uploadTarget.value['upload_url']), bytes);
-    if (!sent.ok) return sent;
-    uploaded.push({ id: asString(uploadTarget.value['file_id']), title });
+    const uploadResult = await uploadContent(asString(uploadTarget.value['upload_url']), bytes);
+    if (!uploadResult.ok) return uploadResult;
+    uploadedFiles.push({ id: asString(uploadTarget.value['file_id']), title });
   }
-  const completion = { files: uploaded, channel_id: threadRoot.channel, thread_ts: threadRoot.ts };
+  const completion = { files: uploadedFiles, channel_id: threadRoot.channel, thread_ts: threadRoot.ts };
   return discardValue(await call('files.completeUploadExternal', completion));
 }
 
@@ -311,7 +311,7 @@ async function fetchWithTimeout(url: string, init: RequestInit): Promise<Buffere
   }
 }
 
-const MAX_AGE_S = 5 * 60;
+const MAX_SIGNATURE_AGE_S = 5 * 60;
 const MAX_CLOCK_SKEW_S = 60;
 
 /**
@@ -320,11 +320,11 @@ const MAX_CLOCK_SKEW_S = 60;
  * The receiver has verified it already. The next function verifies it again, so that a principal that may invoke it
  * cannot pose as Slack.
  */
-export function isSignatureValid(signed: SignedRequest, signingSecret: string, now_s: number): boolean {
+export function isSlackSignatureValid(signed: SignedRequest, signingSecret: string, now_s: number): boolean {
   // Anyone can make an HMAC with an empty key.
   if (signingSecret === '' || !/^\d{1,12}$/.test(signed.timestamp)) return false;
   const age_s = now_s - Number(signed.timestamp);
-  if (!(age_s <= MAX_AGE_S && age_s >= -MAX_CLOCK_SKEW_S)) return false;
+  if (!(age_s <= MAX_SIGNATURE_AGE_S && age_s >= -MAX_CLOCK_SKEW_S)) return false;
   const hmac = createHmac('sha256', signingSecret).update(`v0:${signed.timestamp}:${signed.body}`, 'utf8');
   const expected = Buffer.from(`v0=${hmac.digest('hex')}`);
   const actual = Buffer.from(signed.signature);

@@ -86,10 +86,10 @@ export class CliResponder implements Responder {
   }
 }
 
-const TIMEOUT_RESULT: { readonly ok: false; readonly failure: SlackFailure } = {
+const SLACK_TIMEOUT_RESULT: { readonly ok: false; readonly failure: SlackFailure } = {
   ok: false,
   failure: { kind: 'slack-down', why: `no answer within ${formatMilliseconds(SLACK_TIMEOUT_MS)}` },
 };
 
 const withSlackTimeout = <T>(slackCall: Promise<SlackResult<T>>): Promise<SlackResult<T>> =>
-  withWaitBudget(startWaitBudget(SLACK_TIMEOUT_MS), slackCall, TIMEOUT_RESULT);
+  withWaitBudget(startWaitBudget(SLACK_TIMEOUT_MS), slackCall, SLACK_TIMEOUT_RESULT);

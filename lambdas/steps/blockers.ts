@@ -1,4 +1,4 @@
-import { isTargetAtHome, type RecordSet, summarizeRecordSet } from '../../core/aws/record-sets.ts';
+import { isTargetInSourceRegion, type RecordSet, summarizeRecordSet } from '../../core/aws/record-sets.ts';
 import { getMoveRules, needsWritesStopped } from '../../core/data/kinds.ts';
 import { isMove } from '../../core/plan/plan.ts';
 import { getTrafficMove } from '../../core/traffic/kinds.ts';
@@ -75,17 +75,20 @@ async function findDatabaseCopyBlocker({
 }
 
 /** Route 53 refuses to write a set whose health check is gone, and does not define where an existing one leads users. */
-async function findMissingHealthCheck({ app }: StepContext, sets: readonly RecordSet[]): Promise<string | undefined> {
-  for (const id of listHealthCheckIds(sets.map(summarizeRecordSet))) {
-    const check = await tryCall(readHealthCheck(createRoute53Client(app, CALL_TIMEOUT_MS), id));
-    if (!check.ok && check.failure.kind === 'refused' && check.failure.code === 'NoSuchHealthCheck')
+async function findMissingHealthCheck(
+  { app }: StepContext,
+  recordSets: readonly RecordSet[],
+): Promise<string | undefined> {
+  for (const id of listHealthCheckIds(recordSets.map(summarizeRecordSet))) {
+    const healthCheck = await tryCall(readHealthCheck(createRoute53Client(app, CALL_TIMEOUT_MS), id));
+    if (!healthCheck.ok && healthCheck.failure.kind === 'refused' && healthCheck.failure.code === 'NoSuchHealthCheck')
       return `Users could not follow the move. The health check ${id} does not exist. Correct its record set in Route 53`;
   }
   return undefined;
 }
 
 /** Waits a while for a blocker that may pass, and then asks people. */
-export const decideBlocked = (
+export const decideOnMoveBlocker = (
   { why, isTransient }: MoveBlocker,
   elapsed_s: number,
   options: PauseOptions = {},
@@ -97,17 +100,17 @@ async function findRecordSetBlocker(context: StepContext): Promise<MoveBlocker |
   const { from, oneRegion } = operation.plan;
   // A health check defeats `writes: one-region`. A closed listener keeps its users out until that is safe.
   const mustKeepUsersOut = oneRegion !== undefined && app.listener === undefined;
-  const sets = await tryCall(readRecordSets(app, getRoute53Retry(from)));
-  if (!sets.ok) {
-    const needsApi = getTrafficMove(operation.plan)?.calls.some((call) => call.startsWith('route53:'));
-    const why = `Users could not follow the move: the Route 53 API does not answer. ${sets.failure.text}`;
-    if (needsApi) return { why, isTransient: true };
+  const recordSets = await tryCall(readRecordSets(app, getRoute53Retry(from)));
+  if (!recordSets.ok) {
+    const needsRoute53Api = getTrafficMove(operation.plan)?.calls.some((call) => call.startsWith('route53:'));
+    const why = `Users could not follow the move: the Route 53 API does not answer. ${recordSets.failure.text}`;
+    if (needsRoute53Api) return { why, isTransient: true };
     if (!mustKeepUsersOut || !isInPreflight(context)) return undefined;
     const risk = `Both regions may write to ${oneRegion.join(', ')} if a health check moves users early`;
     return { why: `${risk}. The Route 53 API would tell, and does not answer`, isTransient: true };
   }
   const { fault, candidateSets, failsOverEarly } = await getTrafficClient(app).preview(
-    sets.value,
+    recordSets.value,
     getUserMove(context),
   );
   if (fault !== undefined) return { why: `Users could not follow the move. ${fault}. Correct that in Route 53` };
@@ -119,7 +122,7 @@ async function findRecordSetBlocker(context: StepContext): Promise<MoveBlocker |
   }
   const targets = candidateSets.map((set) => summarizeRecordSet(set).target);
   for (const target of new Set(
-    targets.filter((candidate) => isTargetAtHome(candidate, { home: app.traffic.standby })),
+    targets.filter((candidate) => isTargetInSourceRegion(candidate, { home: app.traffic.standby })),
   )) {
     const address = await tryCall(resolveFirstAddress(app.verify.resolvers, target, CALL_TIMEOUT_MS));
     if (address.ok && address.value === undefined) {

@@ -27,22 +27,22 @@ export interface CapacityGap {
 }
 
 /**
- * Returns what a service needs to have at least `required`. The reconciler sets missing bounds later
+ * Returns what a service needs to have at least `requiredCapacity`. The reconciler sets missing bounds later
  * (lambdas/reconciler/raise-bounds.ts).
  */
 export function findCapacityGap(
   service: ServiceConfig,
   observation: ServiceObserved,
-  required: CapacityConfig,
-  state: StepState | undefined,
+  requiredCapacity: CapacityConfig,
+  stepState: StepState | undefined,
   scaleInCause?: string,
 ): CapacityGap {
-  const raisedCapacity = planCapacityRaise(observation, withMinimumAtDesired(required));
+  const raisedCapacity = planCapacityRaise(observation, withMinimumAtDesired(requiredCapacity));
   const boundsProblem = observation.unreadParts?.bounds;
   if (raisedCapacity === undefined)
     return boundsProblem === undefined ? {} : { boundsProblem: `${service.name} (${boundsProblem})` };
   const change = createCapacityChange(service, observation, raisedCapacity, scaleInCause);
-  if (state?.acts.some(({ act }) => isSameAct(act, change.act)) !== true) return { change };
+  if (stepState?.acts.some(({ act }) => isSameAct(act, change.act)) !== true) return { change };
   const areBoundsPending =
     raisedCapacity.min !== observation.min ||
     raisedCapacity.max !== observation.max ||

@@ -1,7 +1,7 @@
 import type { StoreObserved } from '../../core/aws/stores.ts';
 import {
   failedCheck,
-  formatChecks,
+  formatStepChecks,
   passedCheck,
   type StepCheck,
   type StepCheckData,
@@ -21,7 +21,7 @@ import type { Step } from '../engine/runner/step.ts';
 
 /** The region that users are in may not answer. */
 const HOME_TIMEOUT_MS = 3_000;
-const TIMEOUT_MS = 30_000;
+const OBSERVE_TIMEOUT_MS = 30_000;
 
 type StoreObservations = readonly Observed<StoreObserved>[];
 
@@ -41,13 +41,13 @@ export function createStoreCheckStep<Id extends 'check-tables' | 'check-buckets'
       observeStores(listStoresOfKind(app, kind), app, { from: app.home, to: app.standby }, now_ms, {
         sourceTimeout_ms: HOME_TIMEOUT_MS,
         targetRetry: STANDARD_RETRY,
-        deadline_ms: now_ms + TIMEOUT_MS,
+        deadline_ms: now_ms + OBSERVE_TIMEOUT_MS,
       }),
     decide: (observation, { app }) => {
       const checks = listStoresOfKind(app, kind).map((store, index) =>
         checkStore(store, observation[index], { from: app.home, to: app.standby }),
       );
-      return { do: 'done', outcome: 'done', detail: formatChecks(checks), data: { checks } };
+      return { do: 'done', outcome: 'done', detail: formatStepChecks(checks), data: { checks } };
     },
     perform: async () => undefined,
   };

@@ -56,14 +56,16 @@ export async function observeGoal(context: StepContext): Promise<GoalObservation
   ];
   const [capacity, results] = await Promise.all([
     observeStartedServices(context),
-    Promise.all(checks.map(async ([subject, check]) => ({ what: subject, result: await tryCall(check) }))),
+    Promise.all(checks.map(async ([subject, check]) => ({ subject, result: await tryCall(check) }))),
   ]);
   return {
     ...(database === undefined ? {} : { database: await database }),
     capacity,
     scaleInCauses: await findScaleInCauses(context, capacity),
     regressions: results.flatMap(({ result }) => (result.ok && result.value !== undefined ? [result.value] : [])),
-    unobservedNotes: results.flatMap(({ what, result }) => (result.ok ? [] : [`${what} (${result.failure.text})`])),
+    unobservedNotes: results.flatMap(({ subject, result }) =>
+      result.ok ? [] : [`${subject} (${result.failure.text})`],
+    ),
   };
 }
 
@@ -86,7 +88,7 @@ async function findScaleInCauses(
 ): Promise<Readonly<Record<string, string>>> {
   const { app, operation } = context;
   const client = createCapacityClient(operation.plan.to, 'standby', getClientOptions(app, STANDARD_RETRY));
-  const since_ms = Date.parse(operation.steps.get('scale-out')?.startedAt ?? operation.request.draftedAt);
+  const scaleOutStart_ms = Date.parse(operation.steps.get('scale-out')?.startedAt ?? operation.request.draftedAt);
   const results = await Promise.all(
     app.services.map(async (service, index) => {
       const serviceObservation = capacity[index];
@@ -95,7 +97,7 @@ async function findScaleInCauses(
         planCapacityRaise(serviceObservation.value, withMinimumAtDesired(service.active)) === undefined
       )
         return [];
-      const lastActivity = await tryCall(client.findLastScalingCause(service, since_ms));
+      const lastActivity = await tryCall(client.findLastScalingCause(service, scaleOutStart_ms));
       return lastActivity.ok && lastActivity.value !== undefined ? [[service.name, lastActivity.value] as const] : [];
     }),
   );
@@ -116,11 +118,11 @@ async function checkListener({ app, operation }: StepContext): GoalCheck {
   const { arn } = app.listener;
   const { to } = operation.plan;
   const clientOptions = getClientOptions(app, STANDARD_RETRY);
-  const [{ leads, targetGroupArn }, group] = await Promise.all([
+  const [{ destinationText, targetGroupArn }, activeTargetGroup] = await Promise.all([
     createListenerClient(to, clientOptions).observe(arn),
     observeActiveTargetGroup(app, app.listener, to, clientOptions),
   ]);
-  return targetGroupArn === group.arn ? undefined : `listener ${arn} leads to ${leads} again`;
+  return targetGroupArn === activeTargetGroup.arn ? undefined : `listener ${arn} leads to ${destinationText} again`;
 }
 
 /** Checks the workers that the step has seen working. */
@@ -143,10 +145,10 @@ function startWorkerChecks({ app, operation }: StepContext): readonly (readonly 
 
 /** A pin keeps users where they are without their switch. */
 function startTrafficSwitchChecks(context: StepContext): readonly (readonly [string, GoalCheck])[] {
-  const { reversal } = getTrafficClient(context.app);
-  const data = getStepData(context.operation, switchTraffic);
-  if (reversal === null || data === undefined || data.pinned) return [];
-  return [[reversal.subject, reversal.find(getUserMove(context))]];
+  const { reversalDetector } = getTrafficClient(context.app);
+  const switchTrafficData = getStepData(context.operation, switchTraffic);
+  if (reversalDetector === null || switchTrafficData === undefined || switchTrafficData.pinned) return [];
+  return [[reversalDetector.subject, reversalDetector.find(getUserMove(context))]];
 }
 
 /**

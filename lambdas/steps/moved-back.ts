@@ -10,9 +10,12 @@ import { secondsSince } from './promote-database/stuck.ts';
 const WRITER_BACK_CERTAIN_AFTER_S = 30;
 
 type Context = Pick<StepContext, 'operation' | 'now_ms'>;
-type Goal = Pick<GoalObservation, 'database'>;
+type GoalDatabaseObservation = Pick<GoalObservation, 'database'>;
 
-function isWriterBack({ database }: Goal, { operation: { plan } }: Pick<Context, 'operation'>): boolean {
+function isWriterObservedInOldRegion(
+  { database }: GoalDatabaseObservation,
+  { operation: { plan } }: Pick<Context, 'operation'>,
+): boolean {
   return database?.known === true && findWriterRegion(database.value, plan.to) === plan.from;
 }
 
@@ -20,10 +23,10 @@ function isWriterBack({ database }: Goal, { operation: { plan } }: Pick<Context,
  * Returns the event that tells where the writer is now, if a person or another tool moved it since. Headlines, the report and aborts
  * go by it.
  */
-export function listWriterMovedEvents(goal: Goal, context: Context): readonly NewEvent[] {
+export function listWriterMovedEvents(observation: GoalDatabaseObservation, context: Context): readonly NewEvent[] {
   const wasWriterRecordedBack = context.operation.database?.writer === context.operation.plan.from;
-  return wasWriterRecordedBack || isWriterBack(goal, context)
-    ? listDatabaseEvents(goal.database, context, 'verify')
+  return wasWriterRecordedBack || isWriterObservedInOldRegion(observation, context)
+    ? listDatabaseEvents(observation.database, context, 'verify')
     : [];
 }
 
@@ -32,14 +35,14 @@ export function listWriterMovedEvents(goal: Goal, context: Context): readonly Ne
  * without an approval. An abort is possible from then on.
  */
 export function decideIfWriterMovedBack(
-  goal: Goal,
+  observation: GoalDatabaseObservation,
   context: Context,
 ): Extract<Decision<never>, { do: 'pause' }> | undefined {
   const { openNoReturns, database, plan } = context.operation;
   if (
-    !isWriterBack(goal, context) ||
-    goal.database?.known !== true ||
-    getWriterMovement(goal.database.value) !== 'settled'
+    !isWriterObservedInOldRegion(observation, context) ||
+    observation.database?.known !== true ||
+    getWriterMovement(observation.database.value) !== 'settled'
   )
     return;
   if (database?.writer !== plan.from || secondsSince(database.at, context) < WRITER_BACK_CERTAIN_AFTER_S)

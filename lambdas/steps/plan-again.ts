@@ -17,15 +17,15 @@ import { getPlanner } from '../plan/planners.ts';
 export function planAgain(
   operation: Pick<Operation, 'application' | 'request' | 'plan' | 'planHash' | 'facts' | 'home'>,
   app: ApplicationConfig,
-  observed: Topology,
+  observedTopology: Topology,
 ): PlanResult {
   const { facts, home } = operation;
   // The reconciler has observed home every minute since the last plan.
   const isHomeStillLost = facts.verdict === 'lost' && (home.answeredAt ?? '') < facts.observedAt;
-  const since = { outage: facts.outageSince, homeLost: facts.lostSince ?? facts.observedAt };
+  const outageStarts = { outage: facts.outageSince, homeLost: facts.lostSince ?? facts.observedAt };
   const topology = {
-    ...observed,
-    ...(isHomeStillLost ? { since } : {}),
+    ...observedTopology,
+    ...(isHomeStillLost ? { since: outageStarts } : {}),
     knownFaults: facts.data,
     homeInstance: facts.homeInstance,
     draftLoad: facts.load ?? NO_GROWTH,
@@ -56,7 +56,7 @@ export function planRepeatedRound(
   topology: Topology,
 ): { readonly plan: Plan; readonly planHash: string; readonly facts: PlanFacts; readonly observationText: string } {
   const unchangedPlanFields = { plan: round.plan, planHash: round.planHash, facts: round.facts };
-  const changeText = describeChangeSince(round, app, topology);
+  const changeText = describeChangeSinceRound(round, app, topology);
   const { verdict } = topology.home;
   if (changeText === undefined)
     return { ...unchangedPlanFields, observationText: `observed again: home is ${verdict}, and the plan still holds` };
@@ -76,7 +76,7 @@ export function planRepeatedRound(
   };
 }
 
-function describeChangeSince(
+function describeChangeSinceRound(
   { plan, facts }: ApprovalRound,
   app: ApplicationConfig,
   topology: Topology,

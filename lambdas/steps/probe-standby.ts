@@ -1,7 +1,7 @@
 import type { ApplicationConfig } from '../../core/base/config/schema.ts';
 import { known, type Observed, unknown } from '../../core/base/observed.ts';
 import { getStepData } from '../../core/engine/step-result.ts';
-import { isStandbyEmpty, listEmptyBalancedServices } from '../../core/steps/scale-test/definition.ts';
+import { isStandbyEmpty, listBalancedServicesIdleAtZero } from '../../core/steps/scale-test/definition.ts';
 import { testRecord } from '../../core/steps/test-record/definition.ts';
 import { type ProbeResponse, resolveFirstAddress, sendHttpsRequest } from '../aws/web.ts';
 import { tryCall } from '../base/errors.ts';
@@ -20,7 +20,7 @@ export async function resolveStandbyAddress({
   const { drill, traffic, verify } = app;
   if (isStandbyEmpty(app) && drill?.scaleOut_percent === undefined) {
     return unknown(
-      `${listEmptyBalancedServices(app).join(', ')} has no task while ${app.standby} stands by: write drill.scaleOut_percent of the application into muster.yaml, and a share is started for the checks`,
+      `${listBalancedServicesIdleAtZero(app).join(', ')} has no task while ${app.standby} stands by: write drill.scaleOut_percent of the application into muster.yaml, and a share is started for the checks`,
     );
   }
   const hasTestRecord = getStepData(operation, testRecord)?.checks.some(({ result }) => result === 'pass') === true;

@@ -38,15 +38,15 @@ export async function applySettings(
   now_ms: number,
   deleteInstance: DeleteInstance = async () => INSTANCE_DELETION_DEFERRED,
 ): Promise<Adjustments> {
-  const done: Adjustment[] = [];
+  const appliedAdjustments: Adjustment[] = [];
   const failedAdjustments: FailedAdjustment[] = [];
   for (const setting of settings) {
     const { resource, region, before } = setting.change;
-    const why = await applyGuardedSetting(setting, app, guard, now_ms, deleteInstance);
-    if (why === undefined) done.push({ resource, region, value: before });
-    else failedAdjustments.push({ resource, region, value: before, why });
+    const failureCause = await applyGuardedSetting(setting, app, guard, now_ms, deleteInstance);
+    if (failureCause === undefined) appliedAdjustments.push({ resource, region, value: before });
+    else failedAdjustments.push({ resource, region, value: before, why: failureCause });
   }
-  return { done, left: failedAdjustments };
+  return { done: appliedAdjustments, left: failedAdjustments };
 }
 
 async function applyGuardedSetting(
@@ -132,7 +132,7 @@ async function restoreSetting(
     case 'service':
       return createCapacityClient(app[side], side, clientOptions).set(setting.service, getPreviousCapacity(change));
     case 'users':
-      return createBlockRuleClient(app[side], clientOptions, app).open(setting.listener);
+      return createBlockRuleClient(app[side], clientOptions, app).deleteBlockRules(setting.listener);
     case 'worker':
       return createWorkerClient(app[side], side, clientOptions).setEnabled(
         setting.worker,

@@ -1,5 +1,5 @@
 import type { Operation } from '../../core/engine/operation.ts';
-import { listOperationsSinceMove } from '../../core/steps/report/failback-summary.ts';
+import { listOperationsSinceMoveAway } from '../../core/steps/report/failback-summary.ts';
 import type { Ledger } from '../engine/ledger.ts';
 import { loadOperationsBackTo } from '../engine/recent-operations.ts';
 
@@ -8,7 +8,7 @@ export async function loadOperationsSinceMove(ledger: Ledger, operation: Operati
   const { recent } = await loadOperationsBackTo(
     ledger,
     operation.application,
-    (candidate) => listOperationsSinceMove([operation, candidate], operation).length > 0,
+    (candidate) => listOperationsSinceMoveAway([operation, candidate], operation).length > 0,
   );
-  return listOperationsSinceMove(recent, operation);
+  return listOperationsSinceMoveAway(recent, operation);
 }

@@ -5,7 +5,7 @@ import { known, unknown } from '../../core/base/observed.ts';
 import type { DatabaseShape } from '../../core/data/shape.ts';
 import type { Operation } from '../../core/engine/operation.ts';
 import { getStepData } from '../../core/engine/step-result.ts';
-import { getKeptSnapshot } from '../../core/steps/delete-stale/kept-snapshot.ts';
+import { getLatestVerifiedSnapshot } from '../../core/steps/delete-stale/kept-snapshot.ts';
 import { promoteDatabase } from '../../core/steps/promote-database/definition.ts';
 import type { StaleSnapshotData } from '../../core/steps/snapshot-stale/definition.ts';
 import { getClientOptions } from '../base/client-options.ts';
@@ -35,9 +35,9 @@ export function toActiveDatabase(observation: Observed<DatabaseObserved>): Obser
 }
 
 /** The roles are those of the last deployment, and so are the names that they reach. */
-export const findRebuildBlocker = (context: StepContext, home: ClusterDetails, engineVersion: string) =>
+export const findRebuildBlocker = (context: StepContext, homeCluster: ClusterDetails, engineVersion: string) =>
   requireRebuildClient(context).findRebuildObstacle(
-    home,
+    homeCluster,
     engineVersion,
     context.config.applications[context.operation.application]?.database,
   );
@@ -53,27 +53,29 @@ export async function loadStaleHomeHistory(
   ledger: Ledger,
   { id, application }: StepContext['operation'],
 ): Promise<StaleHomeHistory> {
-  const isOldestNeeded = (operation: Operation): boolean =>
-    operation.id !== id && (hasMovedWriterAway(operation) || hasWriterAtHome(operation));
-  const { recent } = await loadOperationsBackTo(ledger, application, isOldestNeeded);
-  const oldest = recent.find(isOldestNeeded);
+  const isOtherWriterMove = (operation: Operation): boolean =>
+    operation.id !== id && (hasMovedWriterAway(operation) || hasMovedWriterHome(operation));
+  const { recent } = await loadOperationsBackTo(ledger, application, isOtherWriterMove);
+  const lastWriterMove = recent.find(isOtherWriterMove);
   const keptSnapshot = recent
-    .slice(0, oldest && recent.indexOf(oldest))
+    .slice(0, lastWriterMove && recent.indexOf(lastWriterMove))
     .filter((operation) => operation.id !== id)
-    .flatMap((operation) => getKeptSnapshot(operation) ?? [])
+    .flatMap((operation) => getLatestVerifiedSnapshot(operation) ?? [])
     .find(({ snapshot }) => snapshot !== null);
-  const moveAway =
-    oldest !== undefined && hasMovedWriterAway(oldest) ? getStepData(oldest, promoteDatabase) : undefined;
-  return { copiedUntil: moveAway?.copiedUntil ?? null, keptSnapshot };
+  const moveAwayData =
+    lastWriterMove !== undefined && hasMovedWriterAway(lastWriterMove)
+      ? getStepData(lastWriterMove, promoteDatabase)
+      : undefined;
+  return { copiedUntil: moveAwayData?.copiedUntil ?? null, keptSnapshot };
 }
 
 /** A promote that was declined, or that found the writer moved, knows nothing of what was copied. */
 const hasMovedWriterAway = (operation: Operation): boolean =>
-  KIND_TRAITS[operation.plan.kind].moves.to === 'standby' && getStepData(operation, promoteDatabase)?.by != null;
+  KIND_TRAITS[operation.plan.kind].sides.to === 'standby' && getStepData(operation, promoteDatabase)?.by != null;
 
 /** Older operations are about an earlier stay in the standby. */
-const hasWriterAtHome = (operation: Operation): boolean =>
-  KIND_TRAITS[operation.plan.kind].moves.to === 'home' && getStepData(operation, promoteDatabase) !== undefined;
+const hasMovedWriterHome = (operation: Operation): boolean =>
+  KIND_TRAITS[operation.plan.kind].sides.to === 'home' && getStepData(operation, promoteDatabase) !== undefined;
 
 /** Returns the shape that the reconciler recorded while the cluster existed, or undefined if it recorded none. */
 export async function readRecordedShape({ ledger, operation }: StepContext): Promise<DatabaseShape | undefined> {

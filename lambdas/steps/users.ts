@@ -10,7 +10,7 @@ import { probeHomeFrontDoor } from '../plan/probes.ts';
 
 type Context = Pick<StepContext, 'app' | 'operation'>;
 
-const TIMEOUT_MS = 2_000;
+const PROBE_TIMEOUT_MS = 2_000;
 
 /**
  * Returns where users are led, as `observeTraffic` does. The addresses of API Gateway belong to many APIs and change, so
@@ -29,7 +29,7 @@ export const needsResponseToLocateUsers = ({ app, operation }: Context): boolean
   operation.plan.forced && app.verify.regionHeader === undefined && hasSharedAddresses(app.traffic.standby.target);
 
 export const isHomeSilent = async (app: ApplicationConfig): Promise<boolean> =>
-  (await probeHomeFrontDoor(app, TIMEOUT_MS)).result === 'silent';
+  (await probeHomeFrontDoor(app, PROBE_TIMEOUT_MS)).result === 'silent';
 
 /** Asks for the health page under each name, at the address that each resolver gives. One resolver must answer. */
 async function areUsersServed(app: ApplicationConfig): Promise<boolean> {
@@ -37,11 +37,11 @@ async function areUsersServed(app: ApplicationConfig): Promise<boolean> {
   const servedResults = await Promise.all(
     verify.resolvers.flatMap((resolver) =>
       listRecordNames(traffic).map(async (name) => {
-        const dnsResult = await tryCall(resolveAddresses(resolver, getHostToResolve(app, name), TIMEOUT_MS));
+        const dnsResult = await tryCall(resolveAddresses(resolver, getHostToResolve(app, name), PROBE_TIMEOUT_MS));
         if (!dnsResult.ok) return undefined;
         const [address] = dnsResult.value;
         if (address === undefined) return false;
-        const answer = await tryCall(sendHttpsRequest('GET', getHealthUrl(app, name), address, TIMEOUT_MS));
+        const answer = await tryCall(sendHttpsRequest('GET', getHealthUrl(app, name), address, PROBE_TIMEOUT_MS));
         return answer.ok && answer.value.status >= 200 && answer.value.status < 300;
       }),
     ),

@@ -10,9 +10,9 @@ export interface UserMove {
   readonly operationId: string;
   /** The application with the sides of muster.yaml. */
   readonly configuredApp: ApplicationConfig;
-  readonly isWayHome: boolean;
+  readonly isReturningHome: boolean;
   /** Returns what Muster wrote over record sets since the application was last at home. */
-  readEarlierMoves(): Promise<readonly RecordSetChange[]>;
+  readEarlierRecordChanges(): Promise<readonly RecordSetChange[]>;
 }
 
 /** What `switch-traffic` has done so far. A strategy uses it to spare calls while users travel. */
@@ -21,11 +21,11 @@ export interface SwitchProgress {
   readonly wasSetAtLastPoll: boolean;
   readonly wereUsersRoutedEarly: boolean;
   /** Seconds since Route 53 accepted a change. Undefined if it has accepted none. */
-  readonly acceptedAgo_s: number | undefined;
+  readonly recordChangeAcceptedAgo_s: number | undefined;
   /** Returns the seconds since the step last changed something that had this value, or undefined if it has not. */
-  changedAgo_s(previousValue: string): number | undefined;
+  secondsSinceChangeFrom(previousValue: string): number | undefined;
   haveUsersArrived(): Promise<boolean>;
-  recordChangeAccepted(changeId: string): Promise<void>;
+  recordRoute53Acceptance(changeId: string): Promise<void>;
 }
 
 export interface SwitchChange extends PendingChange {
@@ -53,12 +53,12 @@ export interface SwitchState {
 }
 
 export const SETTLED_SWITCH_STATE: SwitchState = { isSet: true, changes: [], detailSuffix: '' };
-export const pendingSwitchState = (change: SwitchChange): SwitchState => ({
+export const createPendingSwitchState = (change: SwitchChange): SwitchState => ({
   isSet: false,
   changes: [change],
   detailSuffix: '',
 });
-export const blockedSwitchState = (fault: string): SwitchState => ({
+export const createBlockedSwitchState = (fault: string): SwitchState => ({
   isSet: false,
   changes: [],
   detailSuffix: '',
@@ -90,9 +90,9 @@ export interface TrafficClient {
   routeHome(earlyChange: Change): Promise<void>;
   preview(sets: readonly RecordSet[], move: UserMove): Promise<SwitchPreview>;
   /** Reads a change's resource in the form in which it was written. Undefined if the strategy cannot. */
-  readBack(change: Change, limit_ms: number): Promise<unknown> | undefined;
+  readBack(change: Change, timeout_ms: number): Promise<unknown> | undefined;
   /** Returns how the switch was set back after the move, if it was. Null if only resolvers show that. */
-  readonly reversal: { readonly subject: string; find(move: UserMove): Promise<string | undefined> } | null;
+  readonly reversalDetector: { readonly subject: string; find(move: UserMove): Promise<string | undefined> } | null;
   /** Holds users in the standby even if the switch is lost. Null if the switch needs none. */
   readonly pin: { isSet(): Promise<boolean>; set(): Promise<void> } | null;
   /** Returns what a move had to leave while an API was silent, or undefined if it cannot tell. Null if it leaves nothing. */
@@ -105,7 +105,7 @@ export interface TrafficReader {
   readonly areUsersHeldInStandby: (() => Promise<boolean>) | null;
   /** Muster's own health check. Null if the strategy has none. */
   readonly healthCheck: {
-    readMode(limit_ms: number): Promise<'watching' | 'pinned' | 'held-home'>;
-    countCheckers(limit_ms: number): Promise<{ readonly seesFlag: number; readonly checkers: number }>;
+    readMode(timeout_ms: number): Promise<'watching' | 'pinned' | 'held-home'>;
+    countCheckers(timeout_ms: number): Promise<{ readonly seesFlag: number; readonly checkers: number }>;
   } | null;
 }

@@ -1,4 +1,4 @@
-import { type ByKind, dispatchByKind } from '../../core/base/by-kind.ts';
+import { dispatchByKind, type HandlersByKind } from '../../core/base/by-kind.ts';
 import type { ApplicationConfig, TrafficConfig } from '../../core/base/config/schema.ts';
 import { createArcCheck } from './arc/check-ahead.ts';
 import { createArcClient } from './arc/client.ts';
@@ -7,7 +7,7 @@ import { createRecordClient } from './record/client.ts';
 import { createStopCheck } from './stop/check-ahead.ts';
 import { createStopClient, createStopReader } from './stop/client.ts';
 
-type ByStrategy<Row> = ByKind<TrafficConfig, 'strategy', Row, [app: ApplicationConfig]>;
+type ByStrategy<Row> = HandlersByKind<TrafficConfig, 'strategy', Row, [app: ApplicationConfig]>;
 
 const CLIENTS: ByStrategy<TrafficClient> = { stop: createStopClient, record: createRecordClient, arc: createArcClient };
 

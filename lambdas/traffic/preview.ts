@@ -1,5 +1,5 @@
 import {
-  isTargetAtHome,
+  isTargetInSourceRegion,
   type RecordSet,
   type RecordSetSummary,
   summarizeRecordSet,
@@ -16,11 +16,11 @@ export function previewWithUnchangedSets(
   failsWithRegion = ({ evaluatesHealth }: RecordSetSummary): boolean => evaluatesHealth === true,
 ): SwitchPreview {
   const summaries = sets.map(summarizeRecordSet);
-  const leadsToStandby = summaries.some(({ target }) => isTargetAtHome(target, { home: traffic.standby }));
+  const leadsToStandby = summaries.some(({ target }) => isTargetInSourceRegion(target, { home: traffic.standby }));
   return {
-    fault: getTrafficRules(configuredApp.traffic).findFault(summaries),
+    fault: getTrafficRules(configuredApp.traffic).findMoveBlocker(summaries),
     candidateSets: sets,
     failsOverEarly:
-      leadsToStandby && summaries.some((set) => isTargetAtHome(set.target, traffic) && failsWithRegion(set)),
+      leadsToStandby && summaries.some((set) => isTargetInSourceRegion(set.target, traffic) && failsWithRegion(set)),
   };
 }

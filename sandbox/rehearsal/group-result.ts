@@ -1,4 +1,4 @@
-import { listGroupEntries } from '../../core/config/groups.ts';
+import { listGroupMembers } from '../../core/config/groups.ts';
 import type { OperationOutcome } from '../../core/engine/ledger.ts';
 import type { Operation } from '../../core/engine/operation.ts';
 import type { World } from '../world/world.ts';
@@ -33,7 +33,7 @@ export function measureGroup(world: World, name: string, zero_ms: number, comman
     .operationIds()
     .flatMap((id) => world.operation(id) ?? [])
     .filter(({ plan, request }) => plan.kind === 'promote' && request.requestedAt !== undefined);
-  const applications = listGroupEntries(world.config, name).map(({ application, wave }) => {
+  const applications = listGroupMembers(world.config, name).map(({ application, wave }) => {
     const operation = operations.findLast((candidate) => candidate.application === application);
     const running = world.applications.find((candidate) => candidate.name === application);
     const [movedAt] = [...(operation?.steps.values() ?? [])]

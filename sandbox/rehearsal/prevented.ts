@@ -4,7 +4,7 @@ import type { Operation } from '../../core/engine/operation.ts';
 import type { StepId } from '../../core/engine/steps.ts';
 import { type DrillCheck, listDrillChecks } from '../../core/operations/drill-checks.ts';
 import { isWorkerService } from '../../core/plan/capacity-calls.ts';
-import { listEmptyBalancedServices } from '../../core/steps/scale-test/definition.ts';
+import { listBalancedServicesIdleAtZero } from '../../core/steps/scale-test/definition.ts';
 import type { RunningApplication } from '../world/applications.ts';
 import type { World } from '../world/world.ts';
 import { membersOf } from './scenarios/own-people.ts';
@@ -180,12 +180,12 @@ const OF_APPLICATION: readonly Cause[] = [
       : { key: `drill.smokeTests.${index}.within_ms`, says: 'the answer took longer. Write 5000, the default.' };
   },
   ({ app, checks }) =>
-    listEmptyBalancedServices(app).length > 0 &&
+    listBalancedServicesIdleAtZero(app).length > 0 &&
     app.drill?.scaleOut_percent === undefined &&
     checks.some(({ step, result }) => step === 'health-checks' && result !== 'pass')
       ? {
           key: 'drill.scaleOut_percent',
-          says: `add a share of the active capacity: no task of ${listEmptyBalancedServices(app).join(', ')} runs in the standby, so a rehearsal gets no answer.`,
+          says: `add a share of the active capacity: no task of ${listBalancedServicesIdleAtZero(app).join(', ')} runs in the standby, so a rehearsal gets no answer.`,
         }
       : undefined,
   ({ app, checks }) =>

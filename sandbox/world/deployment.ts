@@ -3,10 +3,10 @@ import { computeConfigStamp } from '../../core/base/config/stamp.ts';
 import { OPERATION_KINDS, SELF_TEST } from '../../core/base/kinds.ts';
 import * as names from '../../core/base/names.ts';
 import { DEFAULT_PREFIX } from '../../core/base/names.ts';
-import { joinSlackAccounts } from '../../core/base/people.ts';
+import { joinSlackUserIdsForReceiver } from '../../core/base/people.ts';
 import { type SecretKind, secretName, webhookSecretName } from '../../core/base/secrets.ts';
 import { listWatchedAlarms } from '../../core/features/watch/alerts.ts';
-import { applyConcurrency } from '../../core/operations/concurrency.ts';
+import { applyConcurrencySetting } from '../../core/operations/concurrency.ts';
 import { type FunctionSpec, MAIN_FUNCTIONS, WEBHOOK_FUNCTION } from '../../core/operations/functions.ts';
 import type { Call } from '../../simulator/aws/service.ts';
 import type { TableHandle } from '../../simulator/aws/services/dynamodb.ts';
@@ -124,7 +124,7 @@ export function deployMuster(
   const special: Readonly<Record<string, (config: Config) => Record<string, string>>> = {
     'deploy-guard': (of) => ({ MUSTER_CONFIGURATION: computeConfigStamp(of) }),
     archive: () => ({ MUSTER_ARCHIVE_BUCKET: ARCHIVE, MUSTER_ACCOUNT: accountId }),
-    slack: (of) => ({ MUSTER_SLACK_LISTED: joinSlackAccounts(of) }),
+    slack: (of) => ({ MUSTER_SLACK_LISTED: joinSlackUserIdsForReceiver(of) }),
     relay: () => ({
       MUSTER_PAGES_TOPIC_ARN: `arn:aws:sns:${region}:${accountId}:${names.pagingTopicName(DEFAULT_PREFIX)}`,
     }),
@@ -132,7 +132,7 @@ export function deployMuster(
     [SELF_TEST]: () => ({ MUSTER_RECEIVER_URL: urlOf('slack') }),
   };
   const defineFunction = (row: FunctionSpec, of: Config, { bundles, constants = {} }: Artifacts): void => {
-    const spec = applyConcurrency(row, of, DEFAULT_PREFIX);
+    const spec = applyConcurrencySetting(row, of, DEFAULT_PREFIX);
     const source = bundles[spec.bundle];
     if (source === undefined) throw new Error(`the bundle ${spec.bundle} is not built: run npm run build`);
     lambda.define(region, {

@@ -6,7 +6,7 @@ import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { type BundleReport, bundleReport } from '../../bench/bundles.ts';
 import { bundlesText, WORTH_A_LOOK_BYTES } from '../../bench/bundles-text.ts';
 import { loadConfigOrExample } from '../../cli/artifacts.ts';
-import { ALL_FUNCTIONS, BUNDLES, MAIN_FUNCTIONS } from '../../core/operations/functions.ts';
+import { ALL_FUNCTIONS, LAMBDA_BUNDLES, MAIN_FUNCTIONS } from '../../core/operations/functions.ts';
 import { packagePath } from '../../infra/package-path.ts';
 import { type Bundle, buildConfigured } from '../../scripts/build.ts';
 
@@ -25,7 +25,7 @@ afterAll(() => rm(folder, { recursive: true }));
 const { bundle: STEP } = MAIN_FUNCTIONS.find(({ name }) => name.startsWith('step-')) ?? { bundle: '' };
 
 test('every deployed bundle has one row, and every function is in one', () => {
-  expect(report.rows.map(({ bundle }) => bundle).toSorted()).toEqual(BUNDLES.toSorted());
+  expect(report.rows.map(({ bundle }) => bundle).toSorted()).toEqual(LAMBDA_BUNDLES.toSorted());
   const names = ALL_FUNCTIONS.map(({ name }) => name);
   expect(report.rows.flatMap(({ functions }) => functions).toSorted()).toEqual(names.toSorted());
 });

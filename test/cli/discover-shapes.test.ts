@@ -199,7 +199,7 @@ describe('what does not move', () => {
     const types = Object.entries(UNMOVED_TYPES);
     const { notes } = await draft(
       ...APP,
-      ...types.map(([type, { nameKey }]): Part => [type, { region: STANDBY, [nameKey]: `my-${type}` }]),
+      ...types.map(([type, { nameAttribute }]): Part => [type, { region: STANDBY, [nameAttribute]: `my-${type}` }]),
     );
     for (const [type, { label }] of types) expect(notes).toContain(`does not move the ${label} my-${type}`);
   });

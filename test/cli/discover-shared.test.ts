@@ -120,7 +120,7 @@ const told = (drafts: readonly ApplicationDraft[]) =>
     name,
     database: database.kind === 'known' ? database.value.globalCluster : database.kind,
     services: services.items.map((one) => one.name),
-    names: traffic.names,
+    additionalNames: traffic.additionalNames,
   }));
 
 const app = (name: string, cluster: string, hasDatabase: boolean): App => ({ name, cluster, hasDatabase });
@@ -128,8 +128,8 @@ const app = (name: string, cluster: string, hasDatabase: boolean): App => ({ nam
 test('two applications behind one load balancer get each their own services and database', async () => {
   const drafts = await drafted([app('orders', 'acme', true), app('billing', 'acme', true)]);
   expect(told(drafts)).toEqual([
-    { name: 'orders', database: 'acme-orders', services: ['orders', 'orders-mails'], names: [] },
-    { name: 'billing', database: 'acme-billing', services: ['billing', 'billing-mails'], names: [] },
+    { name: 'orders', database: 'acme-orders', services: ['orders', 'orders-mails'], additionalNames: [] },
+    { name: 'billing', database: 'acme-billing', services: ['billing', 'billing-mails'], additionalNames: [] },
   ]);
 });
 
@@ -143,7 +143,9 @@ test('applications without databases are told apart by their ECS clusters', asyn
 
 test('names of one application stay together: one database, one ECS cluster', async () => {
   const drafts = await drafted([app('api', 'shop', false), app('shop', 'shop', true)]);
-  expect(told(drafts)).toMatchObject([{ database: 'acme-shop', names: [expect.stringMatching(/\.acme\.example$/)] }]);
+  expect(told(drafts)).toMatchObject([
+    { database: 'acme-shop', additionalNames: [expect.stringMatching(/\.acme\.example$/)] },
+  ]);
   expect(drafts[0]?.services.items).toHaveLength(4);
 });
 
@@ -154,7 +156,7 @@ test('of two target groups that CodeDeploy swaps, the one with the weight is wri
 
 test('without the listener rules they are one application, and the database that is left over is named', async () => {
   const found = await read([app('orders', 'acme', true), app('billing', 'acme', true)], { hasRules: false });
-  const sources = { pair: REGIONS, inventory: found, failedReads: [], account: undefined, files: [] };
+  const sources = { pair: REGIONS, inventory: found, failedReads: [], account: undefined, stateFiles: [] };
   const { text } = renderConfig(draftApplications(found), NO_ANSWERS, sources);
   expect(text).toContain('names: [billing.acme.example]');
   expect(text).toContain('#   Aurora global clusters that are in no application above: acme-billing');

@@ -70,7 +70,7 @@ function inventory(apps: readonly string[], more: Partial<Inventory> = {}): Inve
     name: `${app}.example.com`,
     target: `${app}.us-east-1.elb.amazonaws.com`,
     targetZoneId: 'Z1',
-    ipv6: false,
+    hasIpv6Alias: false,
     setIdentifier: undefined,
     failover: undefined,
     healthCheckId: undefined,
@@ -117,7 +117,7 @@ test('two applications get each their own services and database', () => {
 describe('several names', () => {
   const [record] = inventory(['shop']).records.items;
   if (record === undefined) throw new Error('shop has a record');
-  const check = { id: 'hc', host: 'flag', path: '/f', interval_s: 10, threshold: 3, inverted: true };
+  const check = { id: 'hc', host: 'flag', path: '/f', interval_s: 10, failureThreshold: 3, inverted: true };
   const pair = [
     { ...record, setIdentifier: 'home', failover: 'PRIMARY', healthCheckId: 'hc' },
     { ...record, setIdentifier: 'standby', failover: 'SECONDARY', target: 'shop.us-west-2.elb.amazonaws.com' },
@@ -127,7 +127,10 @@ describe('several names', () => {
 
   test('that lead to one load balancer are one application, the shortest first', () => {
     const draft = draftOf([{ ...record, name: 'www.shop.example.com' }, record]);
-    expect(draft.traffic).toMatchObject({ record: { value: 'shop.example.com' }, names: ['www.shop.example.com'] });
+    expect(draft.traffic).toMatchObject({
+      record: { value: 'shop.example.com' },
+      additionalNames: ['www.shop.example.com'],
+    });
     expect(draft.services.items).toHaveLength(1);
   });
 
@@ -161,7 +164,7 @@ describe('several names', () => {
       healthCheckId: each.healthCheckId && 'hc2',
     }));
     const draft = draftOf([...www, ...pair], { healthChecks: completeListing([check, { ...check, id: 'hc2' }]) });
-    expect(draft.traffic).toMatchObject({ record: { value: 'shop.example.com' }, names: [] });
+    expect(draft.traffic).toMatchObject({ record: { value: 'shop.example.com' }, additionalNames: [] });
     expect(draft.notes.join()).toMatch(/www\.shop\.example\.com leads to the same load balancer.*not moved/);
   });
 
@@ -251,9 +254,9 @@ describe('the database', () => {
     only(draftApplications(inventory(['shop'], { globalClusters, ...more }))).database;
 
   test.each([
-    ['home', 'clusters'],
+    ['home', 'databaseClusters'],
     ['home', 'unmoved'],
-    ['standby', 'clusters'],
+    ['standby', 'databaseClusters'],
     ['standby', 'unmoved'],
   ] as const)('is not called absent if the list %s.%s could not be read', (side, list) => {
     const unread = { ...inventory(['shop'])[side], [list]: partialListing([]) };
@@ -285,8 +288,8 @@ describe('the database', () => {
   });
 
   test('whose members were not seen has their clusters as candidates', () => {
-    const clusters = partialListing([member('orders')]);
-    const home = region('us-east-1', ['shop'], { clusters });
+    const databaseClusters = partialListing([member('orders')]);
+    const home = region('us-east-1', ['shop'], { databaseClusters });
     const empty = { ...global('shop'), memberArns: partialListing([]), writerArn: undefined };
     expect(databaseOf(partialListing([empty]), { home })).toMatchObject({
       value: {
@@ -298,10 +301,12 @@ describe('the database', () => {
   });
 
   test('whose instances at home have names of their own gets them written down', () => {
-    const clusters = completeListing([{ ...member('shop-a'), instances: ['shop-a-1', 'shopstack-writer1a2b'] }]);
+    const databaseClusters = completeListing([
+      { ...member('shop-a'), instances: ['shop-a-1', 'shopstack-writer1a2b'] },
+    ]);
     const found = inventory(['shop'], {
       globalClusters: completeListing([global('shop')]),
-      home: region('us-east-1', ['shop'], { clusters }),
+      home: region('us-east-1', ['shop'], { databaseClusters }),
     });
     const lines = renderDatabase(only(draftApplications(found)), { home: 'us-east-1', standby: 'us-west-2' });
     expect(lines.join('\n')).toMatch(/^ {6}homeInstances: \['shopstack-writer1a2b'\] #/m);
@@ -309,7 +314,7 @@ describe('the database', () => {
 
   test('whose writer is elsewhere, or whose versions differ, is noted', () => {
     const turned = { ...global('shop'), writerArn: cluster('us-west-2', 'shop-b') };
-    const versions = (id: string, version: string) => ({ clusters: completeListing([member(id, version)]) });
+    const versions = (id: string, version: string) => ({ databaseClusters: completeListing([member(id, version)]) });
     const found = inventory(['shop'], {
       globalClusters: completeListing([turned]),
       home: region('us-east-1', ['shop'], versions('shop-a', '8.0.1')),
@@ -359,7 +364,7 @@ describe('a list that is not whole never makes anything absent', () => {
         : { ...full, [where]: { ...full[where as 'home' | 'standby'], [key]: partialListing([]) } };
     const drafts = draftApplications(without);
     const pair = { home: 'us-east-1', standby: 'us-west-2' };
-    const sources = { pair, inventory: without, failedReads: [], files: [] };
+    const sources = { pair, inventory: without, failedReads: [], stateFiles: [] };
     const { text } = renderConfig(drafts, NO_ANSWERS, { ...sources, account: full.account });
     expect(JSON.stringify(drafts)).not.toContain('"absent"');
     expect(text).not.toMatch(
@@ -372,7 +377,7 @@ test('a region that this version does not know is admitted by the file that name
   const written = (standby: string) => {
     const pair = { home: 'us-east-1', standby };
     const found = inventory([]);
-    return renderConfig([], NO_ANSWERS, { pair, inventory: found, failedReads: [], files: [], account: undefined })
+    return renderConfig([], NO_ANSWERS, { pair, inventory: found, failedReads: [], stateFiles: [], account: undefined })
       .text;
   };
   expect(written('eu-north-7')).toMatch(/^newRegions: \[eu-north-7\]/m);

@@ -18,5 +18,7 @@ test.each<[what: string, kind: 'tf' | 'tfvars', text: string, literals: readonly
   ['a heredoc', 'tfvars', 'y = <<-END\r\nx = "old"\r\n/* {\r\n  END\r\nx = "a"\r\n', ['"a"']],
   ['the sign of a heredoc in a comment', 'tfvars', '# y = <<END\nx = "a"\n', ['"a"']],
 ])('reads HCL with %s', (_, kind, text, literals) => {
-  expect(findAssignments(text, kind, ['x']).map(({ from, to }) => text.slice(from, to))).toEqual(literals);
+  expect(
+    findAssignments(text, kind, ['x']).map(({ startOffset, endOffset }) => text.slice(startOffset, endOffset)),
+  ).toEqual(literals);
 });

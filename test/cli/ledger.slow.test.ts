@@ -21,7 +21,13 @@ beforeAll(async () => {
   await writeFile(join(cli.folder, 'muster.yaml'), cli.yaml);
   const secrets = { signing: '', botToken: '', selfTest: '' };
   const table = 'muster-ledger';
-  const environment = { prefix: 'muster', region: REGION, table, macKeyId: 'alias/muster-ledger', secrets };
+  const environment = {
+    prefix: 'muster',
+    region: REGION,
+    ledgerTableName: table,
+    macKeyId: 'alias/muster-ledger',
+    secretIds: secrets,
+  };
   ledger = createLedger({ ...environment, stateMachineArnPrefix: '' });
 }, 60_000);
 afterAll(async () => {

@@ -4,20 +4,20 @@ import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { type ControlCluster, createEmptyInventory, type HealthCheck } from '../../cli/discover/inventory.ts';
 import { completeListing, partialListing, toKnownResult } from '../../cli/discover/search-result.ts';
-import { detectStrategy, type StrategyDraft } from '../../cli/discover/strategy.ts';
+import { detectTrafficStrategy, type StrategyDraft } from '../../cli/discover/strategy.ts';
 import { readTerraform } from '../../cli/discover/terraform.ts';
 import { renderTraffic } from '../../cli/discover/write-traffic.ts';
 
 const PAIR = { home: 'us-east-1', standby: 'us-west-2' };
-const RECORD = { zoneId: 'Z0', name: 'shop.example.com', target: 'shop', targetZoneId: 'Z1', ipv6: false };
+const RECORD = { zoneId: 'Z0', name: 'shop.example.com', target: 'shop', targetZoneId: 'Z1', hasIpv6Alias: false };
 const check = (id: string, change: Partial<HealthCheck> = {}): HealthCheck => ({
-  ...{ id, host: 'shop', path: '/f', interval_s: 10, threshold: 3, inverted: false },
+  ...{ id, host: 'shop', path: '/f', interval_s: 10, failureThreshold: 3, inverted: false },
   ...change,
 });
 
 /** The mover of a failover pair that follows these checks. */
 const pairWith = (checks: readonly HealthCheck[], primary: string, secondary?: string): StrategyDraft =>
-  detectStrategy(
+  detectTrafficStrategy(
     { ...RECORD, setIdentifier: 'home', failover: 'PRIMARY', healthCheckId: primary },
     { ...RECORD, setIdentifier: 'standby', failover: 'SECONDARY', healthCheckId: secondary },
     completeListing(checks),
@@ -48,7 +48,7 @@ const linesOf = (mover: StrategyDraft, controlClusters: readonly ControlCluster[
   const traffic = {
     record: toKnownResult('shop.example.com'),
     isRecordFromCertificate: false,
-    names: [],
+    additionalNames: [],
     zoneId: toKnownResult('Z0'),
     strategyDraft: mover,
   };

@@ -35,7 +35,7 @@ test.each([
 
 test("a plan refuses the regions' own names, and not names of which a person has moved one", () => {
   const findFault = (other: string) =>
-    getTrafficRules(getApp(`record: app-primary.desk.example\n      names: [${other}]`).traffic).findFault(
+    getTrafficRules(getApp(`record: app-primary.desk.example\n      names: [${other}]`).traffic).findMoveBlocker(
       [set('app-primary.desk.example', HOME), set(other, STANDBY)].map(summarizeRecordSet),
     );
   expect(findFault('app-dr.desk.example')).toContain("a region's own name never moves");

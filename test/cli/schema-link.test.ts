@@ -3,11 +3,11 @@ import { mkdtemp, readFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { dirname, join, resolve } from 'node:path';
 import { expect, test } from 'vitest';
-import { writeDraftFile } from '../../cli/discover/schema-link.ts';
+import { writeDraftConfigFile } from '../../cli/discover/schema-link.ts';
 
 test('a written muster.yaml names a schema that is there, wherever the file lies', async () => {
   const file = join(await mkdtemp(join(tmpdir(), 'muster-')), 'muster.yaml');
-  await writeDraftFile(file, '# yaml-language-server: $schema=./muster.schema.json\n', false);
+  await writeDraftConfigFile(file, '# yaml-language-server: $schema=./muster.schema.json\n', false);
   const [, link = ''] = /\$schema=(\S+)/.exec(await readFile(file, 'utf8')) ?? [];
   expect(existsSync(resolve(dirname(file), link))).toBe(true);
 });

@@ -11,9 +11,9 @@ const open = done
   .replace('C0INCIDENT', 'C0PLACEHOLDER')
   .replace('[U0BO]', '[U0PLACEHOLDER1]');
 const IDS = [
-  { path: ['slack', 'team_id'], id: 'T0MUSTER1' },
-  { path: ['slack', 'channel'], id: 'C0INCIDENT' },
-  { path: ['people', 'bo', 'slack', 0], id: 'U0BO' },
+  { keyPath: ['slack', 'team_id'], id: 'T0MUSTER1' },
+  { keyPath: ['slack', 'channel'], id: 'C0INCIDENT' },
+  { keyPath: ['people', 'bo', 'slack', 0], id: 'U0BO' },
 ];
 const edit = (file: string | Buffer, ids = IDS) => Buffer.from(fillInIdsAndProtect(Buffer.from(file), ids));
 
@@ -45,7 +45,7 @@ describe('the ids and the protection change no other byte', () => {
 
   test('of a channel that is also the alias of another key', () => {
     const shared = (text: string) => text.replace(/channel: (\w+)/, 'channel: &ours $1\n  selfTestChannel: *ours');
-    const ids = [...IDS, { path: ['slack', 'selfTestChannel'], id: 'C0INCIDENT' }];
+    const ids = [...IDS, { keyPath: ['slack', 'selfTestChannel'], id: 'C0INCIDENT' }];
     expect(edit(shared(open), ids).toString()).toBe(shared(done));
   });
 });
@@ -77,7 +77,7 @@ describe('a missing key is added in the style of the file', () => {
 });
 
 test.each([
-  ['one account for two people', open, [{ path: ['people', 'bo', 'slack', 0], id: 'U0ANA' }], /people\.bo\.slack/],
+  ['one account for two people', open, [{ keyPath: ['people', 'bo', 'slack', 0], id: 'U0ANA' }], /people\.bo\.slack/],
   [
     'a flag that another key shares',
     open.replace('protected: false', 'protected: &no false\n  webhooks: *no'),

@@ -112,10 +112,10 @@ test('secrets and tables with a replica in the standby are in both regions', asy
     ],
   });
   expect(found.home).toMatchObject({
-    secrets: { items: ['till/database', 'till/mail'] },
-    tables: { items: ['carts'] },
+    secretNames: { items: ['till/database', 'till/mail'] },
+    tableNames: { items: ['carts'] },
   });
-  expect(found.standby).toMatchObject({ secrets: { items: ['till/database'] }, tables: { items: ['carts'] } });
+  expect(found.standby).toMatchObject({ secretNames: { items: ['till/database'] }, tableNames: { items: ['carts'] } });
 });
 
 test('state of other regions, and empty state, get a note', async () => {
@@ -138,6 +138,6 @@ test('PowerShell saves state in UTF-16 or with a byte order mark, and it is read
     'Windows-1252': Buffer.from(text.replace('hunter2', 'h\u00fcnter2'), 'latin1'),
   };
   const wanted = await read(STATE);
-  expect(wanted.home.tables.items).toEqual(['bills']);
+  expect(wanted.home.tableNames.items).toEqual(['bills']);
   for (const [form, bytes] of Object.entries(forms)) expect(await read(bytes), form).toEqual(wanted);
 });

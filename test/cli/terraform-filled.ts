@@ -62,14 +62,14 @@ export const applicationsOf = (estate: Estate) =>
 export async function discovered(estate: Estate): Promise<string> {
   const folder = await mkdtemp(join(tmpdir(), 'muster-estate-'));
   try {
-    const files = await Promise.all(
+    const stateFiles = await Promise.all(
       statesOf(estate).map(async ({ name, text }) => {
         const file = join(folder, name);
         await writeFile(file, text);
         return file;
       }),
     );
-    const survey = await runDiscovery({ pair: estate, files, offline: true }, NO_ANSWERS);
+    const survey = await runDiscovery({ pair: estate, stateFiles, offline: true }, NO_ANSWERS);
     if (typeof survey === 'number') throw new Error(`it ended with status ${survey}`);
     return survey.text;
   } finally {

@@ -111,7 +111,10 @@ const ANSWERS = {
 
 /** Returns what `muster discover --offline` makes of a file, or of standard input. */
 export async function draftFile(file: string) {
-  const survey = await runDiscovery({ pair: { home: HOME, standby: STANDBY }, files: [file], offline: true }, ANSWERS);
+  const survey = await runDiscovery(
+    { pair: { home: HOME, standby: STANDBY }, stateFiles: [file], offline: true },
+    ANSWERS,
+  );
   if (typeof survey === 'number') throw new Error(`it ended with status ${survey}`);
   const apps = Object.values<Record<string, Record<string, unknown>>>(parse(survey.text).applications);
   const notes = survey.text.match(/# NOTE: .*/g)?.join('\n') ?? '';

@@ -38,7 +38,7 @@ test('a whole application is known from its state file, paired although each reg
     inventory,
     account: undefined,
     failedReads: [],
-    files: ['a.tfstate'],
+    stateFiles: ['a.tfstate'],
   });
   expect(written.problems).toEqual([]);
   const result = parseConfig(written.text);
@@ -89,7 +89,7 @@ test('an AAAA alias beside the A record is written down as IPv6', async () => {
   });
   const ipv6Of = async (resources: readonly object[]): Promise<unknown> => {
     const found = await read({ ...STATE, resources });
-    const about = { pair: PAIR, account: undefined, inventory: found, failedReads: [], files: ['a.tfstate'] };
+    const about = { pair: PAIR, account: undefined, inventory: found, failedReads: [], stateFiles: ['a.tfstate'] };
     const result = parseConfig(renderConfig(draftApplications(found), ANSWERS, about).text);
     return result.ok && result.value.config.applications['till']?.traffic.ipv6;
   };
@@ -133,7 +133,7 @@ describe('state as it is after a first apply, or in another shape', () => {
     );
   const writtenOf = async (resources: readonly object[]) => {
     const found = await read({ ...STATE, resources });
-    const about = { pair: PAIR, account: undefined, inventory: found, failedReads: [], files: ['a.tfstate'] };
+    const about = { pair: PAIR, account: undefined, inventory: found, failedReads: [], stateFiles: ['a.tfstate'] };
     return renderConfig(draftApplications(found), ANSWERS, about);
   };
   const appOf = async (resources: readonly object[]) => {
@@ -368,7 +368,7 @@ describe('state as it is after a first apply, or in another shape', () => {
     const both = mergeInventories(account, { ...state, globalClusters: partialListing([]) });
     expect(both).toMatchObject({ account: '444455556666', globalClusters: { isComplete: false } });
     expect(both.notes.join()).toContain('the Terraform state is of account 111122223333');
-    const about = { pair: PAIR, account: both.account, inventory: both, failedReads: [], files: ['a.tfstate'] };
+    const about = { pair: PAIR, account: both.account, inventory: both, failedReads: [], stateFiles: ['a.tfstate'] };
     const { text, problems } = renderConfig(draftApplications(both), ANSWERS, about);
     expect(text).toMatch(/^ {4}account: # .*444455556666\n {6}id: "111122223333"$/m);
     expect(problems.map(({ key }) => key)).toContain('applications.till.account.externalId');

@@ -8,7 +8,7 @@ import { promisify } from 'node:util';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { loadConfigOrExample } from '../../cli/artifacts.ts';
 import type { Config } from '../../core/base/config/schema.ts';
-import { BUNDLES } from '../../core/operations/functions.ts';
+import { LAMBDA_BUNDLES } from '../../core/operations/functions.ts';
 import { embedConfigInBundle } from '../../infra/bundles.ts';
 import { type Bundle, buildConfigured, buildLambdas } from '../../scripts/build.ts';
 import { ROOT } from './sources.ts';
@@ -32,7 +32,7 @@ const receiver = (): Bundle => {
 };
 
 test('there is one bundle for each that core/operations/functions.ts names', async () => {
-  expect(bundles.map((each) => each.bundle)).toEqual(BUNDLES);
+  expect(bundles.map((each) => each.bundle)).toEqual(LAMBDA_BUNDLES);
   for (const { file, bytes } of bundles) expect((await stat(file)).size).toBe(bytes);
 });
 
@@ -153,5 +153,5 @@ test('a bundle gets its configuration where it is deployed, and only if it uses 
 });
 
 test('every bundle that core/operations/functions.ts names has its source', () => {
-  for (const name of BUNDLES) expect(existsSync(join(ROOT, `lambdas/functions/${name}.ts`)), name).toBe(true);
+  for (const name of LAMBDA_BUNDLES) expect(existsSync(join(ROOT, `lambdas/functions/${name}.ts`)), name).toBe(true);
 });

@@ -17,7 +17,7 @@ import { foldOperation, type Operation } from '../../core/engine/operation.ts';
 import type { Report } from '../../core/engine/report.ts';
 import type { StepId } from '../../core/engine/steps.ts';
 import { createTerms } from '../../core/engine/terms.ts';
-import { evaluateHomeSamples, type HomeParts, type Probe } from '../../core/plan/home.ts';
+import { evaluateHomeSamples, type HomePartVerdicts, type Probe } from '../../core/plan/home.ts';
 import { hashPlan, planPromote } from '../../core/plan/plan.ts';
 import type { Topology } from '../../core/plan/topology.ts';
 
@@ -81,7 +81,7 @@ const DRAWN_AT = '2026-11-20T23:14:00.000Z';
 
 export interface Scene {
   readonly probes?: readonly Probe[];
-  readonly parts?: Partial<HomeParts>;
+  readonly parts?: Partial<HomePartVerdicts>;
   readonly verdict?: Topology['home']['verdict'];
   readonly lag?: { readonly lag_ms: number; readonly age_s: number } | string;
   readonly writer?: 'home' | 'standby';

@@ -7,8 +7,16 @@ import { loadArtifacts, loadConfigOrExample } from '../../cli/artifacts.ts';
 import { packageCommand } from '../../cli/package.ts';
 import type { Config } from '../../core/base/config/schema.ts';
 import { OPERATION_KINDS } from '../../core/base/kinds.ts';
-import { AWAIT_CHECK_FUNCTION, FLAG_ENDPOINT_FUNCTION, MAIN_FUNCTIONS } from '../../core/operations/functions.ts';
-import { listForeignPaths, type PackagedStack, writePackage } from '../../infra/terraform/package.ts';
+import {
+  AWAIT_HEALTH_CHECK_FUNCTION,
+  FLAG_ENDPOINT_FUNCTION,
+  MAIN_FUNCTIONS,
+} from '../../core/operations/functions.ts';
+import {
+  listNonPackagePathsToReplace,
+  type PackagedStack,
+  writeDeploymentPackage,
+} from '../../infra/terraform/package.ts';
 import { ROOT } from '../contract/sources.ts';
 import { unzip } from './unzip.ts';
 
@@ -23,10 +31,10 @@ beforeAll(async () => {
   const built = (await loadArtifacts(config)).bundles;
   bundles = [
     ...new Set(
-      [...MAIN_FUNCTIONS, FLAG_ENDPOINT_FUNCTION, AWAIT_CHECK_FUNCTION].map(({ bundle }) => built[bundle] ?? ''),
+      [...MAIN_FUNCTIONS, FLAG_ENDPOINT_FUNCTION, AWAIT_HEALTH_CHECK_FUNCTION].map(({ bundle }) => built[bundle] ?? ''),
     ),
   ];
-  writePackage(config, out);
+  writeDeploymentPackage(config, out);
   stacks = JSON.parse(readFileSync(join(out, 'stacks.json'), 'utf8')).stacks;
 });
 afterAll(() => rmSync(folder, { recursive: true }));
@@ -52,7 +60,7 @@ describe('the folder of a package', () => {
   test('may be new, hold an earlier package, or hold other files', () => {
     const own = mkdtempSync(join(folder, 'own-'));
     writeFileSync(join(own, 'muster.yaml'), 'ours');
-    expect([join(own, 'new'), out, own].flatMap(listForeignPaths)).toEqual([]);
+    expect([join(own, 'new'), out, own].flatMap(listNonPackagePathsToReplace)).toEqual([]);
   });
 });
 

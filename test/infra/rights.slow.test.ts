@@ -162,7 +162,7 @@ describe('rights', () => {
     const [spec] = MAIN_FUNCTIONS;
     if (spec === undefined) throw new Error('there are no functions');
     const secretArns = { signing: '', botToken: '', selfTest: '' };
-    const own = { secretArns, macKeyArn: '', dataKeyArn: '', streamArn: '', archiveArn: '', droppedQueueArn: '' };
+    const own = { secretArns, macKeyArn: '', dataKeyArn: '', streamArn: '', archiveArn: '', deadLetterQueueArn: '' };
     const stranger = { ...spec, name: 'stranger' };
     expect(() => getFunctionGrants(stranger, createDeploymentTarget(config, 'muster'), own)).toThrow(
       'says nothing of the function stranger',

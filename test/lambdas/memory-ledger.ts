@@ -18,9 +18,9 @@ const macOf = (body: string, key = KEY): string => createHmac('sha256', key).upd
 export const ENVIRONMENT: Environment = {
   prefix: 'muster',
   region: 'us-west-2',
-  table: 'muster-ledger',
+  ledgerTableName: 'muster-ledger',
   macKeyId: 'alias/muster-ledger',
-  secrets: { signing: '', botToken: '', selfTest: '' },
+  secretIds: { signing: '', botToken: '', selfTest: '' },
   stateMachineArnPrefix: '',
 };
 

@@ -3,7 +3,7 @@ import { EventEmitter } from 'node:events';
 import https from 'node:https';
 import { Readable } from 'node:stream';
 import { vi } from 'vitest';
-import { createHandler } from '../../lambdas/slack/receiver/handler.ts';
+import { createReceiverHandler } from '../../lambdas/slack/receiver/handler.ts';
 import type { FunctionUrlEvent } from '../../lambdas/slack/receiver/verify.ts';
 
 /** The receiver with everything around it played: time, Secrets Manager, Lambda and Slack's Web API. */
@@ -49,7 +49,7 @@ export class SlackWorld {
     MUSTER_SLACK_APP_ID: APP,
     MUSTER_SLACK_TEAM_ID: TEAM,
   };
-  readonly handler = createHandler({ variables: this.variables, now_ms: () => this.now_ms });
+  readonly handler = createReceiverHandler({ variables: this.variables, now_ms: () => this.now_ms });
 
   /** Answers HTTPS until the test's mocks are restored. */
   connect(): void {

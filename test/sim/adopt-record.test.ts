@@ -3,7 +3,7 @@ import { describe, expect, test } from 'vitest';
 import { adoptRecord } from '../../cli/adopt-record/adopt.ts';
 import { loadArtifacts } from '../../cli/artifacts.ts';
 import { withRecordTarget } from '../../core/aws/record-moves.ts';
-import { AWAIT_CHECK_FUNCTION } from '../../core/operations/functions.ts';
+import { AWAIT_HEALTH_CHECK_FUNCTION } from '../../core/operations/functions.ts';
 import { buildFailoverPairSets, diffRecordSets } from '../../core/traffic/stop/pair.ts';
 import { outage } from '../../sandbox/application/user.ts';
 import { ACCOUNT } from '../../sandbox/world/world.ts';
@@ -189,9 +189,9 @@ test.each<[string, (at: Before) => Promise<unknown>, string]>([
 
 describe('the stack Stop', () => {
   async function askAwaitCheck({ world, config, play }: Before, RequestType: string, HealthCheckId: string) {
-    const source = (await loadArtifacts(config, 'direct')).bundles[AWAIT_CHECK_FUNCTION.bundle] ?? '';
+    const source = (await loadArtifacts(config, 'direct')).bundles[AWAIT_HEALTH_CHECK_FUNCTION.bundle] ?? '';
     const { constants = {} } = await loadArtifacts(config, 'direct');
-    world.lambda.define(REGION, { ...AWAIT_CHECK_FUNCTION, source, constants, handler: 'index.handler' });
+    world.lambda.define(REGION, { ...AWAIT_HEALTH_CHECK_FUNCTION, source, constants, handler: 'index.handler' });
     const answers: unknown[] = [];
     world.updates.respond = ({ body }) => {
       answers.push(JSON.parse(new TextDecoder().decode(body)));
@@ -199,7 +199,10 @@ describe('the stack Stop', () => {
     };
     const event = { RequestType, ResponseURL: `https://${world.updates.host}/1`, LogicalResourceId: 'CheckHasData' };
     await play(() =>
-      world.lambda.invoke(REGION, AWAIT_CHECK_FUNCTION.name, { ...event, ResourceProperties: { HealthCheckId } }),
+      world.lambda.invoke(REGION, AWAIT_HEALTH_CHECK_FUNCTION.name, {
+        ...event,
+        ResourceProperties: { HealthCheckId },
+      }),
     );
     return answers;
   }

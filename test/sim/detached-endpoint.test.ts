@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { toEvents } from '../../core/engine/ledger.ts';
-import { listPlacements } from '../../core/engine/placement-history.ts';
+import { listRecordedPlacements } from '../../core/engine/placement-history.ts';
 import { summarizeUsers } from '../../core/plan/users.ts';
 import { promoteByTwo, STANDBY, watchFor } from '../../sandbox/rehearsal/actions.ts';
 import type { Scenario } from '../../sandbox/rehearsal/scenario.ts';
@@ -20,7 +20,7 @@ test('after a detach, the watch records that users write only once `verify` has 
   };
   const { world } = await playScenario({ ...detach, isWatched: true, people }, '1');
   const verifiedAt = lastOf(world, 'promote')?.steps.get('verify')?.endedAt ?? '';
-  const observed = listPlacements(toEvents(world.ledger().get(world.streams.placement('shop')) ?? []))
+  const observed = listRecordedPlacements(toEvents(world.ledger().get(world.streams.placement('shop')) ?? []))
     .map(({ placement }) => summarizeUsers(placement))
     .filter(({ routedTo, writer }) => writer === STANDBY && routedTo.join() === STANDBY);
   expect(observed.findLast(({ at }) => at < verifiedAt)?.canWrite).toBe('unknown');

@@ -3,7 +3,7 @@ import type { RecordSetChange } from '../../core/aws/record-moves.ts';
 import { orientAppForMove } from '../../core/plan/direction.ts';
 import { getTrafficMove, getTrafficRules } from '../../core/traffic/kinds.ts';
 import { createDeploymentTarget } from '../../infra/deployment-target.ts';
-import { allowTraffic } from '../../infra/grants/traffic-kinds.ts';
+import { allowTrafficAccess } from '../../infra/grants/traffic-kinds.ts';
 import { readRecordSets } from '../../lambdas/aws/records.ts';
 import { toCallFailure } from '../../lambdas/base/errors.ts';
 import type { SwitchState, UserMove } from '../../lambdas/traffic/client.ts';
@@ -43,11 +43,11 @@ async function setUp(variant: ShopVariant) {
         .invoke(region, service, name, input, { name: 'test', region: app.standby })
         .catch((error: AwsError) => no(error.code));
   const calls = fakeAws(Object.fromEntries(Object.entries(CALLS).map(([name, [service]]) => [name, send(service)])));
-  const getMove = (isWayHome: boolean, earlier: readonly RecordSetChange[] = []): UserMove => ({
+  const getMove = (isReturningHome: boolean, earlier: readonly RecordSetChange[] = []): UserMove => ({
     operationId: 'promote-shop-1',
     configuredApp: app,
-    isWayHome,
-    readEarlierMoves: async () => earlier,
+    isReturningHome,
+    readEarlierRecordChanges: async () => earlier,
   });
   const away = getTrafficClient(app);
   const back = getTrafficClient(orientAppForMove(app, { from: app.standby }));
@@ -59,8 +59,8 @@ async function setUp(variant: ShopVariant) {
   async function apply({ changes }: SwitchState): Promise<void> {
     for (const one of changes) await play(one.apply());
   }
-  const listGranted = (...accesses: Parameters<typeof allowTraffic>[0]): string[] =>
-    allowTraffic(
+  const listGranted = (...accesses: Parameters<typeof allowTrafficAccess>[0]): string[] =>
+    allowTrafficAccess(
       accesses,
       (one) => one.traffic.record === app.traffic.record,
     )(createDeploymentTarget(config, 'muster')).flatMap(({ actions }) => actions);
@@ -131,6 +131,6 @@ describe.each(TRAFFIC_VARIANTS)('the strategy %s', (_, variant) => {
     for (const { change } of [...early.changes, ...early.changes]) await play(away.routeHome(change));
     expect(listGranted('routeHome')).toEqual(expect.arrayContaining(listActions(calls)));
     expect([await locateUsers(), await readSets()]).toEqual(before);
-    expect(getTrafficRules(getTrafficRules(app.traffic).reverse()).reverse()).toEqual(app.traffic);
+    expect(getTrafficRules(getTrafficRules(app.traffic).reverseSides()).reverseSides()).toEqual(app.traffic);
   });
 });

@@ -2,12 +2,12 @@ import * as v from 'valibot';
 import { integerSchema } from './values.ts';
 
 /** Lets Muster promote without waiting for people, unless one of them declines in time (core/features/armed/). */
-export const Armed = v.strictObject({
+export const ArmedSchema = v.strictObject({
   veto_s: v.optional(integerSchema(30, 900), 60),
   maxLoss_s: v.optional(integerSchema(1, 3_600), 300),
 });
 
-export const ARMED_SECTION = {
+export const ARMED_DESCRIPTIONS = {
   description:
     'Muster promotes by itself if home is lost and no approver declines (docs/operate.md#armed-applications). Turn it on only after a live drill. It needs `paging`, and `traffic.homeCheckId` or the strategy `record`.',
   keys: {

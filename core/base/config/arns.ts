@@ -1,4 +1,10 @@
-import { type Arn, type AwsNameKind, isStandbyOnly, normalizeAwsName, parseArnOfKind } from './aws-names.ts';
+import {
+  type AwsNameKind,
+  isStandbyOnlyNameKind,
+  normalizeAwsName,
+  type ParsedArn,
+  parseArnOfKind,
+} from './aws-names.ts';
 import { isRegion } from './regions.ts';
 import { getValueAt, isMapping, type KeyPath, type Mapping } from './values-at.ts';
 
@@ -8,39 +14,45 @@ export interface ResolvedAwsName {
   readonly fix: string | undefined;
 }
 
-/** Returns the name for a key, even if people pasted the ARN. `root` is everything that they typed. */
-export function resolveAwsName(kind: AwsNameKind, input: string, path: KeyPath, root: Mapping): ResolvedAwsName {
+/** Returns the name for a key, even if people pasted the ARN. `rawConfig` is everything that they typed. */
+export function resolveAwsName(kind: AwsNameKind, input: string, path: KeyPath, rawConfig: Mapping): ResolvedAwsName {
   const arn = parseArnOfKind(kind, input);
   const value = normalizeAwsName(kind, arn?.name ?? input);
   // The principals of people may come from any account.
   if (arn === undefined || path[0] !== 'applications') return { value, fix: undefined };
-  const parent = getMappingAt(root, path.slice(0, -1));
-  const app = getMappingAt(root, path.slice(0, 2));
+  const parent = getMappingAt(rawConfig, path.slice(0, -1));
+  const app = getMappingAt(rawConfig, path.slice(0, 2));
   const regions = listAllowedRegions(kind, path.slice(2), parent, app).filter((region) =>
-    isRegion(region, root['newRegions']),
+    isRegion(region, rawConfig['newRegions']),
   );
-  const fix = findLocationMismatch(arn, regions, getConfiguredAccount(app, root)) ?? findParentMismatch(arn, parent);
+  const fix =
+    findLocationMismatch(arn, regions, getConfiguredAccount(app, rawConfig)) ?? findParentMismatch(arn, parent);
   return { value, fix };
 }
 
-function getMappingAt(root: Mapping, path: KeyPath): Mapping {
-  const found = getValueAt(root, path);
+function getMappingAt(rawConfig: Mapping, path: KeyPath): Mapping {
+  const found = getValueAt(rawConfig, path);
   return isMapping(found) ? found : {};
 }
 
-function listAllowedRegions(kind: AwsNameKind, path: KeyPath, parent: Mapping, app: Mapping): readonly unknown[] {
-  const side = path.find((key) => key === 'home' || key === 'standby');
+function listAllowedRegions(
+  kind: AwsNameKind,
+  pathInApplication: KeyPath,
+  parent: Mapping,
+  app: Mapping,
+): readonly unknown[] {
+  const side = pathInApplication.find((key) => key === 'home' || key === 'standby');
   if (side !== undefined) return [app[String(side)]];
   if (parent['region'] !== undefined) return [parent['region']];
-  return isStandbyOnly(kind) ? [app['standby']] : [app['home'], app['standby']];
+  return isStandbyOnlyNameKind(kind) ? [app['standby']] : [app['home'], app['standby']];
 }
 
-function getConfiguredAccount({ account }: Mapping, root: Mapping): unknown {
-  return isMapping(account) ? account['id'] : root['account'];
+function getConfiguredAccount({ account }: Mapping, rawConfig: Mapping): unknown {
+  return isMapping(account) ? account['id'] : rawConfig['account'];
 }
 
 function findLocationMismatch(
-  { region, account }: Arn,
+  { region, account }: ParsedArn,
   regions: readonly unknown[],
   configuredAccount: unknown,
 ): string | undefined {
@@ -52,7 +64,7 @@ function findLocationMismatch(
 }
 
 /** The ARN of an ECS service also names its cluster, and that of a rule its event bus. */
-function findParentMismatch({ parent: arnParent }: Arn, parent: Mapping): string | undefined {
+function findParentMismatch({ parent: arnParent }: ParsedArn, parent: Mapping): string | undefined {
   if (arnParent === undefined) return undefined;
   const configuredParent = String(parent[arnParent.key] ?? 'default');
   if (configuredParent === arnParent.name || configuredParent.endsWith(`/${arnParent.name}`)) return undefined;

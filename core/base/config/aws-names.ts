@@ -157,12 +157,12 @@ export function normalizeAwsName(kind: AwsNameKind, name: string): string {
   return isLowerCase === true ? unprefixed.toLowerCase() : unprefixed;
 }
 
-export function isStandbyOnly(kind: AwsNameKind): boolean {
+export function isStandbyOnlyNameKind(kind: AwsNameKind): boolean {
   const rule: NamingRule = NAMING_RULES[kind];
   return rule.isStandbyOnly === true;
 }
 
-export interface Arn {
+export interface ParsedArn {
   readonly region: string;
   readonly account: string;
   readonly name: string;
@@ -171,7 +171,7 @@ export interface Arn {
 }
 
 /** Returns the parts of an ARN of this kind, or undefined if it belongs to something else. */
-export function parseArnOfKind(kind: AwsNameKind, input: string): Arn | undefined {
+export function parseArnOfKind(kind: AwsNameKind, input: string): ParsedArn | undefined {
   const naming: NamingRule = NAMING_RULES[kind];
   const match = new RegExp(`^${buildArnPattern(naming, (partPattern) => `(${partPattern})`)}$`).exec(input);
   if (match === null) return undefined;

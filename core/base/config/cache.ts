@@ -2,10 +2,10 @@ import * as v from 'valibot';
 import { awsNameSchema } from './aws-names.ts';
 
 /** An ElastiCache Global Datastore. The cache in one region takes writes, and the other copies them. */
-export const Cache = v.strictObject({
+export const CacheSchema = v.strictObject({
   /** With the prefix that ElastiCache adds to the name, such as `ldgnf-`. */
   globalDatastore: awsNameSchema('globalDatastore'),
   home: awsNameSchema('replicationGroup'),
   standby: awsNameSchema('replicationGroup'),
 });
-export type CacheConfig = v.InferOutput<typeof Cache>;
+export type CacheConfig = v.InferOutput<typeof CacheSchema>;

@@ -1,11 +1,11 @@
 import * as v from 'valibot';
-import { COST_FIGURES, type CostFigureName, findFigureProblems } from './figures.ts';
+import { COST_FIGURES, type CostFigureName, findCostFigureProblems } from './figures.ts';
 
 const figureSchema = (name: CostFigureName) =>
   v.optional(v.number(`write a number (${COST_FIGURES[name].description})`));
 
 /** The figures for the cost of an outage and of the standby. figures.ts checks them. */
-export const Cost = v.strictObject({
+export const CostSchema = v.strictObject({
   annualRevenue: figureSchema('annualRevenue'),
   incidentHours: figureSchema('incidentHours'),
   recoveryHours: figureSchema('recoveryHours'),
@@ -22,10 +22,10 @@ export const Cost = v.strictObject({
   avoided: figureSchema('avoided'),
 } satisfies Record<CostFigureName, unknown>);
 
-export const checkCostFigures = (cost: v.InferOutput<typeof Cost> | undefined) =>
+export const checkCostFigures = (cost: v.InferOutput<typeof CostSchema> | undefined) =>
   cost === undefined
     ? []
-    : findFigureProblems(cost).map(({ name, problem }) => ({
+    : findCostFigureProblems(cost).map(({ name, problem }) => ({
         path: ['cost', name],
         value: cost[name],
         fix: `it ${problem}`,

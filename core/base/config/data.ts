@@ -1,7 +1,7 @@
 import * as v from 'valibot';
 import { awsNameSchema } from './aws-names.ts';
 
-const Prefix = v.pipe(
+const KeyPrefixSchema = v.pipe(
   v.string("write the beginning of the keys as text, such as 'orders/'"),
   v.minLength(1, 'leave it out if the whole bucket matters'),
   v.maxLength(1024, 'a key has at most 1,024 characters'),
@@ -9,7 +9,7 @@ const Prefix = v.pipe(
 );
 
 /** A store of data beside the database, which AWS replicates by itself. */
-const Store = v.variant(
+const StoreSchema = v.variant(
   'kind',
   [
     v.strictObject({
@@ -23,13 +23,13 @@ const Store = v.variant(
       home: awsNameSchema('bucket'),
       standby: awsNameSchema('bucket'),
       /** Only the objects whose keys begin with it matter. Left out: all. */
-      prefix: v.optional(Prefix),
+      prefix: v.optional(KeyPrefixSchema),
     }),
   ],
   "write 'dynamodb-table' or 's3-bucket'",
 );
 
 /** An empty list means that the application stores nothing outside its database. */
-export const DataStores = v.pipe(v.array(Store), v.maxLength(50, 'name at most 50 stores'));
+export const DataStoresSchema = v.pipe(v.array(StoreSchema), v.maxLength(50, 'name at most 50 stores'));
 
-export type StoreConfig = v.InferOutput<typeof Store>;
+export type StoreConfig = v.InferOutput<typeof StoreSchema>;

@@ -6,7 +6,7 @@ import { integerSchema, patternSchema, Region } from './values.ts';
  * Who recreates home's database if it is stale or gone: Muster, from its recorded setup, a CodeBuild project that
  * applies the infrastructure code, or people, whom Muster asks. Muster always checks that it exists.
  */
-const Recreate = v.optional(
+const RecreateSchema = v.optional(
   v.union(
     [
       v.picklist(['api', 'by-hand']),
@@ -22,7 +22,7 @@ const Recreate = v.optional(
   'api',
 );
 
-export const Database = v.variant(
+export const DatabaseSchema = v.variant(
   'kind',
   [
     v.strictObject({
@@ -66,7 +66,7 @@ export const Database = v.variant(
       /** In a failback, home follows when its replication lag has stayed below this for that long. */
       syncedBelow_ms: v.optional(integerSchema(1, 600_000), 1_000),
       syncedFor_minutes: v.optional(integerSchema(1, 120), 5),
-      recreate: Recreate,
+      recreate: RecreateSchema,
       /**
        * After a forced failover, Aurora tries to save the old writer's unreplicated writes in a snapshot, once its
        * region is back. The snapshot may never come. Muster stops searching so long after home answers again.
@@ -81,7 +81,7 @@ export const Database = v.variant(
       /** A promotion includes a reboot, and AWS names no upper limit for it. */
       stuckAfter_minutes: v.optional(integerSchema(2, 120), 10),
       syncedFor_minutes: v.optional(integerSchema(1, 120), 5),
-      recreate: Recreate,
+      recreate: RecreateSchema,
     }),
     v.strictObject({ kind: v.literal('none') }),
   ],

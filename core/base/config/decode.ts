@@ -10,25 +10,26 @@ export const CONFIG_TOO_LARGE_PROBLEM: ConfigProblem = {
 };
 
 /** The text of a file that editors, Windows and PowerShell save in different encodings. Line ends become `\n`. */
-export function decodeConfigFile(file: string | Uint8Array): Result<string, ConfigProblem> {
-  if (file.length > FILE_LIMITS.config_bytes) return { ok: false, failure: CONFIG_TOO_LARGE_PROBLEM };
-  if (typeof file === 'string') return toReadableText(file, 'type it again: it was lost when the file was saved');
-  const encoding = detectEncoding(file);
+export function decodeConfigFile(content: string | Uint8Array): Result<string, ConfigProblem> {
+  if (content.length > FILE_LIMITS.config_bytes) return { ok: false, failure: CONFIG_TOO_LARGE_PROBLEM };
+  if (typeof content === 'string')
+    return normalizeAndCheckText(content, 'type it again: it was lost when the file was saved');
+  const encoding = detectEncoding(content);
   try {
-    const text = new TextDecoder(encoding, { fatal: true }).decode(file);
-    return toReadableText(text, 'type it again: it was lost when the file was saved');
+    const text = new TextDecoder(encoding, { fatal: true }).decode(content);
+    return normalizeAndCheckText(text, 'type it again: it was lost when the file was saved');
   } catch {
-    return toReadableText(new TextDecoder(encoding).decode(file), 'save the file as UTF-8');
+    return normalizeAndCheckText(new TextDecoder(encoding).decode(content), 'save the file as UTF-8');
   }
 }
 
 /** `fix`: what to do about a character that cannot be read. */
-function toReadableText(text: string, fix: string): Result<string, ConfigProblem> {
+function normalizeAndCheckText(text: string, fix: string): Result<string, ConfigProblem> {
   const normalized = text.replace(/^\ufeff/, '').replace(/\r\n?/g, '\n');
-  const badIndex = normalized.search(/[\ufffd\0]/);
-  if (badIndex < 0) return { ok: true, value: normalized };
-  const linesBefore = normalized.slice(0, badIndex).split('\n');
-  const excerpt = `${linesBefore.at(-1)}${normalized.slice(badIndex).split('\n')[0]}`
+  const unreadableCharIndex = normalized.search(/[\ufffd\0]/);
+  if (unreadableCharIndex < 0) return { ok: true, value: normalized };
+  const linesBefore = normalized.slice(0, unreadableCharIndex).split('\n');
+  const excerpt = `${linesBefore.at(-1)}${normalized.slice(unreadableCharIndex).split('\n')[0]}`
     .replaceAll('\0', '\ufffd')
     .trim()
     .slice(0, 60);

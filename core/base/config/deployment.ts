@@ -15,7 +15,7 @@ const TagValue = v.pipe(
 );
 
 /** How Muster itself is deployed. This does not affect operations. */
-export const Deployment = v.strictObject({
+export const DeploymentSchema = v.strictObject({
   /**
    * Protects stack and ledger from deletion by mistake. Set it after the first successful deployment. A stack that is
    * protected from the start can be neither rolled back nor removed if its first deployment fails.

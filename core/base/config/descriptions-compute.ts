@@ -1,7 +1,7 @@
 export const PER_REGION_LABEL = 'in each region';
 
 /** The sections of descriptions.ts about what runs in a region. */
-export const COMPUTE_SECTIONS = {
+export const COMPUTE_DESCRIPTIONS = {
   'applications.<name>.services[]': {
     description: 'What serves users, on ECS or EC2 Auto Scaling. At most 50.',
     keys: {

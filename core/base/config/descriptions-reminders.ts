@@ -1,5 +1,5 @@
 /** The section of descriptions.ts about reminders to rehearse. */
-export const REMINDERS_SECTION = {
+export const REMINDER_DESCRIPTIONS = {
   description: 'When Muster reminds people to rehearse: before the day, on it, and weekly afterwards.',
   keys: {
     every_days: 'Days from a rehearsal that passed to the next one. At most 1000. 0: no reminders.',

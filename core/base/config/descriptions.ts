@@ -1,10 +1,10 @@
-import { ARMED_SECTION } from './armed.ts';
-import { COMPUTE_SECTIONS, PER_REGION_LABEL } from './descriptions-compute.ts';
-import { REMINDERS_SECTION } from './descriptions-reminders.ts';
+import { ARMED_DESCRIPTIONS } from './armed.ts';
+import { COMPUTE_DESCRIPTIONS, PER_REGION_LABEL } from './descriptions-compute.ts';
+import { REMINDER_DESCRIPTIONS } from './descriptions-reminders.ts';
 import { COST_FIGURES } from './figures.ts';
 
 /** A mapping of `muster.yaml`. `{home,standby}` in a key stands for both. */
-interface Section {
+interface SectionDescriptions {
   readonly description: string;
   readonly keys: Readonly<Record<string, string>>;
   /** Keys that only contain others. Editors show their texts, and the page leaves them out. */
@@ -28,7 +28,7 @@ const APPROVAL_KEY_DESCRIPTIONS = {
  * The descriptions of each key of `muster.yaml` in editors and in docs/configuration.md. `npm run schema` copies them
  * into muster.schema.json. A path in docs/ becomes a link on the page.
  */
-export const CONFIG_SECTIONS: Readonly<Record<string, Section>> = {
+export const CONFIG_DESCRIPTIONS: Readonly<Record<string, SectionDescriptions>> = {
   '': {
     description: 'The configuration of Muster.',
     keys: {
@@ -121,7 +121,7 @@ export const CONFIG_SECTIONS: Readonly<Record<string, Section>> = {
         'As for a promote. If you write `approvals.delete`, write `false` here: a deletion is never urgent.',
     },
   },
-  drills: REMINDERS_SECTION,
+  drills: REMINDER_DESCRIPTIONS,
   'applications.<name>': {
     description:
       'An application that Muster moves. All applications share one standby region, because Muster runs there.',
@@ -202,7 +202,7 @@ export const CONFIG_SECTIONS: Readonly<Record<string, Section>> = {
         'Only the objects whose keys begin with this text matter, such as `orders/`. Muster then asks no replication rule to copy the others, and its statements of loss leave them out. Left out: the whole bucket.',
     },
   },
-  'applications.<name>.armed': ARMED_SECTION,
+  'applications.<name>.armed': ARMED_DESCRIPTIONS,
   'applications.<name>.targets': {
     description:
       'What a recovery may take and lose. Reports compare the measured values with them. They decide nothing.',
@@ -211,7 +211,7 @@ export const CONFIG_SECTIONS: Readonly<Record<string, Section>> = {
       rpo_s: 'The recovery point objective (RPO): seconds of writes that may be lost.',
     },
   },
-  ...COMPUTE_SECTIONS,
+  ...COMPUTE_DESCRIPTIONS,
   'applications.<name>.listener': {
     description: 'A listener in the standby that shows something else until a promote, such as a maintenance page.',
     keys: {

@@ -2,7 +2,7 @@ import * as v from 'valibot';
 import { awsNameSchema } from './aws-names.ts';
 import { Hostname, HttpsUrl, integerSchema, patternSchema, ShortName, textSchema } from './values.ts';
 
-const SmokeTest = v.variant(
+const SmokeTestSchema = v.variant(
   'kind',
   [
     v.strictObject({
@@ -28,7 +28,7 @@ const SmokeTest = v.variant(
   "write 'http' or 'lambda'",
 );
 
-const Isolate = v.strictObject({
+const IsolateSchema = v.strictObject({
   subnets: v.pipe(
     v.array(patternSchema(/^subnet-[0-9a-f]{8,17}$/, "a subnet's id, such as 'subnet-0a1b2c3d'")),
     v.minLength(1, 'name at least one subnet of the tasks in the standby region'),
@@ -39,7 +39,7 @@ const Isolate = v.strictObject({
 });
 
 /** What a rehearsal checks in addition to the database (core/operations/drill.ts). */
-export const Drill = v.strictObject({
+export const DrillSchema = v.strictObject({
   /** A name in the application's hosted zone that only Muster uses. It points to the standby while a rehearsal runs. */
   record: v.optional(Hostname),
   /**
@@ -47,7 +47,7 @@ export const Drill = v.strictObject({
    * listener with a maintenance page needs a rule that sends this name to the application.
    */
   host: v.optional(Hostname),
-  smokeTests: v.optional(v.pipe(v.array(SmokeTest), v.maxLength(20, 'name at most 20 smoke tests')), []),
+  smokeTests: v.optional(v.pipe(v.array(SmokeTestSchema), v.maxLength(20, 'name at most 20 smoke tests')), []),
   /** DynamoDB global tables, by name. */
   tables: v.optional(v.pipe(v.array(awsNameSchema('table')), v.maxLength(50, 'name at most 50 tables')), []),
   /** Buckets that S3 replicates from home to the standby. */
@@ -64,8 +64,8 @@ export const Drill = v.strictObject({
    */
   scaleOut_percent: v.optional(integerSchema(1, 100)),
   /** Only for a live drill (core/steps/isolate/). */
-  isolate: v.optional(Isolate),
+  isolate: v.optional(IsolateSchema),
 });
 
-export type DrillConfig = v.InferOutput<typeof Drill>;
+export type DrillConfig = v.InferOutput<typeof DrillSchema>;
 export type SmokeTestConfig = DrillConfig['smokeTests'][number];

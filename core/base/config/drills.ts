@@ -3,12 +3,12 @@ import { isTimeZone } from '../calendar.ts';
 import { integerSchema, patternSchema, ShortName, textSchema } from './values.ts';
 
 /** 0 turns the reminders off. */
-export const DrillIntervalDays = integerSchema(0, 1_000);
+export const DrillIntervalDaysSchema = integerSchema(0, 1_000);
 
 const TimeOfDay = patternSchema(/^([01]\d|2[0-3]):[0-5]\d$/, "a time of day in quotation marks, such as '09:00'");
 
-export const DrillReminders = v.strictObject({
-  every_days: v.optional(DrillIntervalDays, 90),
+export const DrillRemindersSchema = v.strictObject({
+  every_days: v.optional(DrillIntervalDaysSchema, 90),
   /** Lead times of reminders. People are also reminded on the day itself, and weekly after it. */
   remind_days: v.optional(v.pipe(v.array(integerSchema(1, 365)), v.maxLength(5, 'name at most 5 lead times')), [14, 3]),
   /** People take turns in the order of this list. Left out, it is the approvers. */

@@ -1,4 +1,4 @@
-import { isRequired, type Schema, type SchemaEntries } from './schema-parts.ts';
+import { type InspectableSchema, isRequiredSchema, type SchemaEntries } from './schema-parts.ts';
 
 const ELB_ARN_PREFIX = 'arn:aws:elasticloadbalancing';
 const ROUTING_CONTROL_ARN_PREFIX =
@@ -69,15 +69,15 @@ const EXAMPLES: Readonly<Record<string, string>> = {
  * Returns an example of a key's value, as YAML on one line. `path` has the keys that the schema names, without the names
  * of people and applications, and without places in lists.
  */
-export function formatExample(schema: Schema, path: readonly string[]): string | undefined {
+export function formatConfigExample(schema: InspectableSchema, path: readonly string[]): string | undefined {
   const { entries, item, options, literal } = schema;
   if (literal !== undefined) return String(literal);
-  if (schema.type === 'variant' && options?.[0] !== undefined) return formatExample(options[0], path);
-  if (item?.type === 'variant') return `[${formatExample(item, path)}]`;
+  if (schema.type === 'variant' && options?.[0] !== undefined) return formatConfigExample(options[0], path);
+  if (item?.type === 'variant') return `[${formatConfigExample(item, path)}]`;
   if (entries === undefined) return EXAMPLES[path.slice(-2).join('.')] ?? EXAMPLES[path.at(-1) ?? ''];
-  const required = Object.entries(entries).filter(([, entry]) => isRequired(entry));
-  if (required.length === 0) return formatFirstDefault(entries);
-  return `{ ${required.map(([key, entry]) => `${key}: ${formatExample(entry, [...path, key]) ?? '...'}`).join(', ')} }`;
+  const requiredEntries = Object.entries(entries).filter(([, entry]) => isRequiredSchema(entry));
+  if (requiredEntries.length === 0) return formatFirstDefault(entries);
+  return `{ ${requiredEntries.map(([key, entry]) => `${key}: ${formatConfigExample(entry, [...path, key]) ?? '...'}`).join(', ')} }`;
 }
 
 function formatFirstDefault(entries: SchemaEntries): string | undefined {

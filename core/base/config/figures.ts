@@ -53,7 +53,7 @@ export interface FigureProblem {
 /**
  * Returns the figures that are missing, negative or absurd, each with what to write. Empty if the figures are usable.
  */
-export function findFigureProblems(figures: CostFigures): readonly FigureProblem[] {
+export function findCostFigureProblems(figures: CostFigures): readonly FigureProblem[] {
   const rangeProblems = COST_FIGURE_NAMES.flatMap((name): FigureProblem[] => {
     const value = figures[name];
     const { description, max } = COST_FIGURES[name];

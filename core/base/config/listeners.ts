@@ -7,7 +7,7 @@ import { booleanSchema, patternSchema, TargetGroupArnSchema } from './values.ts'
  * check the targets of a group that no rule uses (Elastic Load Balancing, "Health checks for your target groups",
  * `Target.NotInUse`).
  */
-export const StandbyListener = v.strictObject({
+export const StandbyListenerSchema = v.strictObject({
   arn: patternSchema(/^arn:aws[\w-]*:elasticloadbalancing:[a-z0-9-]+:\d{12}:listener\//, "a listener's ARN"),
   activeTargetGroupArn: TargetGroupArnSchema,
   /**
@@ -23,7 +23,7 @@ const ALB_LISTENER_ARN = /^arn:aws[\w-]*:elasticloadbalancing:[a-z0-9-]+:\d{12}:
  * Listeners of the application in the home region. In a forced move, each gets a rule of priority 1 that answers 503,
  * which is removed when home serves again. A default action is not enough, because every other rule applies before it.
  */
-export const FenceAtHome = v.strictObject({
+export const FenceAtHomeSchema = v.strictObject({
   listeners: v.pipe(
     v.array(patternSchema(ALB_LISTENER_ARN, "an Application Load Balancer listener's ARN")),
     v.minLength(1, 'name at least one listener'),

@@ -1,15 +1,15 @@
 import { findNearestWord } from '../nearest.ts';
 import { resolveAwsName } from './arns.ts';
 import type { AwsNameKind } from './aws-names.ts';
-import { formatExample } from './examples.ts';
+import { formatConfigExample } from './examples.ts';
 import { suggestRegionFix } from './regions.ts';
 import type { KeyProblem } from './schema.ts';
-import { isRequired, type Schema, type SchemaEntries } from './schema-parts.ts';
+import { type InspectableSchema, isRequiredSchema, type SchemaEntries } from './schema-parts.ts';
 import { isMapping, type KeyPath, type Mapping } from './values-at.ts';
 import { IN_TYPOGRAPHIC_QUOTES } from './wrong-value.ts';
 import { RETYPE_SPACES_FIX, UNICODE_SPACE } from './yaml-errors.ts';
 
-export interface NormalizedInput {
+export interface NormalizedConfigInput {
   /** The value that the schema expects, if the typed one has a single meaning. */
   readonly value: unknown;
   readonly problems: readonly KeyProblem[];
@@ -25,14 +25,19 @@ const RESERVED_NAMES = ['__proto__', 'constructor', 'prototype'];
  * Corrects what people type differently from the schema: ARNs in place of names, and regions and keys with a typing
  * error.
  */
-export function normalizeInput(schema: object, raw: unknown): NormalizedInput {
+export function normalizeConfigInput(schema: object, raw: unknown): NormalizedConfigInput {
   const root = isMapping(raw) ? raw : {};
   const problems: KeyProblem[] = [];
   const warnings: KeyProblem[] = [];
   const misspeltKeys = new Map<string, string>();
 
   /** `schemaPath` is the part of `path` that the schema names. */
-  const normalizeValue = (at: Schema, value: unknown, path: KeyPath, schemaPath: readonly string[]): unknown => {
+  const normalizeValue = (
+    at: InspectableSchema,
+    value: unknown,
+    path: KeyPath,
+    schemaPath: readonly string[],
+  ): unknown => {
     if (at.wrapped?.type === 'strict_object' && value === false)
       problems.push({ path, value, fix: 'remove this key: it takes a mapping of keys, and may be left out' });
     if (at.wrapped !== undefined) return normalizeValue(at.wrapped, value, path, schemaPath);
@@ -59,11 +64,13 @@ export function normalizeInput(schema: object, raw: unknown): NormalizedInput {
           });
         return mapValues(value, (child, key) => normalizeValue(valueSchema, child, [...path, key], schemaPath));
       }
-      const corrected = correctKeys(at, value, path);
-      const entries = findMatchingVariant(at, corrected)?.entries ?? {};
+      const correctedMapping = correctKeys(at, value, path);
+      const entries = findMatchingVariant(at, correctedMapping)?.entries ?? {};
       for (const [key, entry] of Object.entries(entries)) {
         const example =
-          isRequired(entry) && !Object.hasOwn(corrected, key) && formatExample(entry, [...schemaPath, key]);
+          isRequiredSchema(entry) &&
+          !Object.hasOwn(correctedMapping, key) &&
+          formatConfigExample(entry, [...schemaPath, key]);
         if (example)
           problems.push({
             path: [...path, key],
@@ -71,27 +78,27 @@ export function normalizeInput(schema: object, raw: unknown): NormalizedInput {
             fix: `add this key, such as \`${key}: ${example}\``,
           });
       }
-      return mapValues(corrected, (child, key) =>
+      return mapValues(correctedMapping, (child, key) =>
         entries[key] === undefined ? child : normalizeValue(entries[key], child, [...path, key], [...schemaPath, key]),
       );
     }
-    const example = at.type === 'strict_object' && formatExample(at, schemaPath);
+    const example = at.type === 'strict_object' && formatConfigExample(at, schemaPath);
     if (example) problems.push({ path, value, fix: `write a mapping of keys, such as \`${example}\`` });
     if (typeof value !== 'string') return value;
     if (IN_TYPOGRAPHIC_QUOTES.test(value))
       warnings.push({ path, value, fix: "the quotation marks are part of it: type straight ones (')" });
     const kind = getNameKind(at);
     if (kind === undefined) return value;
-    const resolved =
+    const resolvedName =
       kind === 'region'
         ? { value, fix: suggestRegionFix(value.trim(), root['newRegions']) }
         : resolveAwsName(kind, value.trim(), path, root);
-    if (resolved.fix !== undefined) problems.push({ path, value, fix: resolved.fix });
-    return resolved.value;
+    if (resolvedName.fix !== undefined) problems.push({ path, value, fix: resolvedName.fix });
+    return resolvedName.value;
   };
 
   /** With every misspelt key as it should be, and without those that Muster does not know. */
-  const correctKeys = (at: Schema, value: Mapping, path: KeyPath): Mapping => {
+  const correctKeys = (at: InspectableSchema, value: Mapping, path: KeyPath): Mapping => {
     const variant = findMatchingVariant(at, value);
     // `kind: ECS`: which keys belong there is not known.
     if (variant === undefined && typeof at.key === 'string' && Object.hasOwn(value, at.key)) return value;
@@ -111,7 +118,7 @@ export function normalizeInput(schema: object, raw: unknown): NormalizedInput {
     );
   };
 
-  const value = normalizeValue(schema as Schema, raw, [], []);
+  const value = normalizeValue(schema as InspectableSchema, raw, [], []);
   const toOriginalPath = (path: KeyPath): KeyPath =>
     path.map((key, at) => misspeltKeys.get(toPathKey(path.slice(0, at + 1))) ?? key);
   return { value, problems, warnings, toOriginalPath };
@@ -121,7 +128,7 @@ const toPathKey = (path: KeyPath): string => JSON.stringify(path);
 const mapValues = (mapping: Mapping, change: (value: unknown, key: string) => unknown): Mapping =>
   Object.fromEntries(Object.entries(mapping).map(([key, value]) => [key, change(value, key)]));
 
-function getNameKind({ pipe = [] }: Schema): AwsNameKind | 'region' | undefined {
+function getNameKind({ pipe = [] }: InspectableSchema): AwsNameKind | 'region' | undefined {
   const metadata = pipe.find((action) => 'metadata' in action) as
     | { metadata: { kind?: AwsNameKind | 'region' } }
     | undefined;
@@ -129,7 +136,7 @@ function getNameKind({ pipe = [] }: Schema): AwsNameKind | 'region' | undefined 
 }
 
 /** Returns the form that a mapping has, if the schema allows several. Undefined if its values match none. */
-function findMatchingVariant(schema: Schema, value: Mapping): Schema | undefined {
+function findMatchingVariant(schema: InspectableSchema, value: Mapping): InspectableSchema | undefined {
   const { type, wrapped, key, options = [] } = schema;
   if (wrapped !== undefined) return findMatchingVariant(wrapped, value);
   if (type === 'strict_object') return schema;
@@ -138,7 +145,7 @@ function findMatchingVariant(schema: Schema, value: Mapping): Schema | undefined
   );
 }
 
-const getAllEntries = ({ wrapped, entries, options = [] }: Schema): SchemaEntries =>
+const getAllEntries = ({ wrapped, entries, options = [] }: InspectableSchema): SchemaEntries =>
   wrapped === undefined
     ? (entries ?? Object.assign({}, ...options.map((option) => option.entries)))
     : getAllEntries(wrapped);
@@ -154,7 +161,7 @@ function findNearestKey(input: string, missingKeys: readonly string[]): string |
   );
 }
 
-function explainUnknownKey(key: string, value: unknown, entries: SchemaEntries, nodeSchema: Schema): string {
+function explainUnknownKey(key: string, value: unknown, entries: SchemaEntries, nodeSchema: InspectableSchema): string {
   if (UNICODE_SPACE.test(key)) return RETYPE_SPACES_FIX;
   if (/^\d+$/.test(key) && value === null) return 'write numbers without commas: 12000000, and 0.25 with a point';
   const { key: kindKey, options = [] } = nodeSchema.wrapped ?? nodeSchema;

@@ -6,7 +6,7 @@ import { booleanSchema, integerSchema, textSchema } from './values.ts';
 export const OWN_STEP_POINTS = ['capacity', 'ready', 'served'] as const;
 export type OwnStepPoint = (typeof OWN_STEP_POINTS)[number];
 
-const MOVES = ['promote', 'failback'] as const;
+const MOVE_KINDS = ['promote', 'failback'] as const;
 
 /** With these limits a decision still fits on a phone. */
 const singleLineSchema = (description: string, maxLength: number) =>
@@ -22,10 +22,10 @@ const OwnStep = v.strictObject({
   ask: v.optional(singleLineSchema('the question', 200)),
   on: v.optional(
     v.pipe(
-      v.array(v.picklist(MOVES, "write 'promote' or 'failback'"), 'write a list, such as [promote]'),
+      v.array(v.picklist(MOVE_KINDS, "write 'promote' or 'failback'"), 'write a list, such as [promote]'),
       v.minLength(1, "name 'promote', 'failback' or both"),
     ),
-    [...MOVES],
+    [...MOVE_KINDS],
   ),
   within_minutes: v.optional(integerSchema(1, 60), 10),
   undo: v.optional(booleanSchema),

@@ -31,7 +31,7 @@ export function suggestRegionFix(name: string, newRegions: unknown): string | un
   return `there is no such region: did you mean '${suggestion}'?${newRegionHint}`;
 }
 
-export const getRegionFamily = (region: string): string =>
+export const getRegionPartition = (region: string): string =>
   /^(us-gov|cn|eusc|[a-z]{2}-iso[a-z]?)-/.exec(region)?.[1] ?? 'aws';
 
 /**
@@ -44,7 +44,7 @@ const REGIONS_WITHOUT_FUNCTION_URLS = [
 ];
 
 const hasFunctionUrls = (region: string): boolean =>
-  !REGIONS_WITHOUT_FUNCTION_URLS.includes(region) && !['us-gov', 'cn'].includes(getRegionFamily(region));
+  !REGIONS_WITHOUT_FUNCTION_URLS.includes(region) && !['us-gov', 'cn'].includes(getRegionPartition(region));
 
 /** Returns why Muster cannot run in a standby region, or undefined. */
 export const findStandbyRegionProblem = (region: string): string | undefined =>
@@ -61,11 +61,11 @@ const DEFAULT_ENABLED_REGIONS = [
 
 /** Returns whether SNS delivers from this region to others under a name of its own. */
 export const isOptInRegion = (region: string): boolean =>
-  getRegionFamily(region) === 'aws' && !DEFAULT_ENABLED_REGIONS.includes(region);
+  getRegionPartition(region) === 'aws' && !DEFAULT_ENABLED_REGIONS.includes(region);
 
 /** Regions of different partitions share no account, no database and no DNS zone (AWS user guide, "Partitions"). */
 export const findRegionPairProblem = (home: string, standby: string): string | undefined =>
-  getRegionFamily(home) === getRegionFamily(standby) ? undefined : 'these two are in different partitions of AWS';
+  getRegionPartition(home) === getRegionPartition(standby) ? undefined : 'these two are in different partitions of AWS';
 
 /** AWS writes a load balancer's region before `elb` or after it, as its kind has it. */
 export const parseLoadBalancerRegion = (host: string): string | undefined =>

@@ -1,16 +1,16 @@
 import * as v from 'valibot';
 import type { OperationKind } from '../kinds.ts';
 import { READINESS_CHECK_IDS } from '../readiness-ids.ts';
-import { Armed } from './armed.ts';
+import { ArmedSchema } from './armed.ts';
 import { awsNameSchema } from './aws-names.ts';
-import { Cache } from './cache.ts';
-import { Cost } from './cost.ts';
-import { DataStores } from './data.ts';
-import { Database } from './database.ts';
-import { Deployment } from './deployment.ts';
-import { Drill } from './drill.ts';
-import { DrillIntervalDays, DrillReminders } from './drills.ts';
-import { FenceAtHome, StandbyListener } from './listeners.ts';
+import { CacheSchema } from './cache.ts';
+import { CostSchema } from './cost.ts';
+import { DataStoresSchema } from './data.ts';
+import { DatabaseSchema } from './database.ts';
+import { DeploymentSchema } from './deployment.ts';
+import { DrillSchema } from './drill.ts';
+import { DrillIntervalDaysSchema, DrillRemindersSchema } from './drills.ts';
+import { FenceAtHomeSchema, StandbyListenerSchema } from './listeners.ts';
 import { OwnSteps } from './own-steps.ts';
 import { REGION_PATTERN } from './regions.ts';
 import { Service } from './services.ts';
@@ -99,13 +99,13 @@ const ApplicationSchema = v.strictObject({
    * `Access-<id>` creates there.
    */
   account: v.optional(v.strictObject({ id: AccountId, externalId: ExternalId })),
-  database: Database,
-  data: v.optional(DataStores),
+  database: DatabaseSchema,
+  data: v.optional(DataStoresSchema),
   services: v.pipe(v.array(Service), v.maxLength(50, 'name at most 50 services')),
   workers: v.optional(v.pipe(v.array(Worker), v.maxLength(50, 'name at most 50 workers')), []),
-  caches: v.optional(v.pipe(v.array(Cache), v.maxLength(20, 'name at most 20 caches'))),
-  listener: v.optional(StandbyListener),
-  fence: v.optional(FenceAtHome),
+  caches: v.optional(v.pipe(v.array(CacheSchema), v.maxLength(20, 'name at most 20 caches'))),
+  listener: v.optional(StandbyListenerSchema),
+  fence: v.optional(FenceAtHomeSchema),
   traffic: Traffic,
   steps: v.optional(OwnSteps),
   infrastructureCode: v.optional(InfrastructureCode),
@@ -115,9 +115,9 @@ const ApplicationSchema = v.strictObject({
    * these.
    */
   targets: v.optional(v.strictObject({ rto_minutes: integerSchema(1, 1_440), rpo_s: integerSchema(0, 86_400) })),
-  drill: v.optional(Drill),
+  drill: v.optional(DrillSchema),
   /** For `/dr cost`. */
-  cost: v.optional(Cost),
+  cost: v.optional(CostSchema),
   readiness: v.optional(Readiness),
   /** Users are let in when this share of each service's active capacity is healthy. The rest starts meanwhile. */
   enough_percent: v.optional(integerSchema(1, 100), 80),
@@ -125,7 +125,7 @@ const ApplicationSchema = v.strictObject({
   followLoad: v.optional(booleanSchema, true),
   /** Checks every minute whether users are served, and tells people if they are not (docs/configuration.md). */
   watch: v.optional(booleanSchema, true),
-  armed: v.optional(Armed),
+  armed: v.optional(ArmedSchema),
   /** CloudWatch alarms in the standby region that tell people, and offer them a promote, as the watch does. */
   alarms: v.optional(v.pipe(v.array(awsNameSchema('alarm')), v.maxLength(20, 'name at most 20 alarms')), []),
   /** Brings the standby's services to their active capacity while people are asked. */
@@ -144,7 +144,7 @@ const ApplicationSchema = v.strictObject({
    */
   restartTasks: v.optional(booleanSchema, false),
   /** Days between rehearsals of this application, if they differ from `drills.every_days`. */
-  rehearseEvery_days: v.optional(DrillIntervalDays),
+  rehearseEvery_days: v.optional(DrillIntervalDaysSchema),
 });
 
 const Person = v.strictObject({
@@ -212,7 +212,7 @@ const BreakGlass = v.strictObject({
  */
 export const ConfigSchema = v.strictObject({
   version: v.literal(1, 'write 1'),
-  deployment: v.optional(Deployment, {}),
+  deployment: v.optional(DeploymentSchema, {}),
   /** Regions that AWS has opened since this version of Muster. core/base/config/regions.ts has the others. */
   newRegions: v.optional(v.array(patternSchema(REGION_PATTERN, "an AWS region, such as 'us-west-2'"))),
   /** Muster's own account. Required if an application lives in another one. */
@@ -252,7 +252,7 @@ export const ConfigSchema = v.strictObject({
     {},
   ),
   /** When Muster reminds people to rehearse. */
-  drills: v.optional(DrillReminders, {}),
+  drills: v.optional(DrillRemindersSchema, {}),
   applications: v.record(ShortName, ApplicationSchema),
   /** Applications that move by one decision, in waves. */
   groups: v.optional(v.record(ShortName, Waves)),

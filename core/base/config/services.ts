@@ -17,7 +17,7 @@ const AutoScalingGroupTarget = v.strictObject({
   targetGroupArn: v.optional(TargetGroupArnSchema),
 });
 
-const capacities = {
+const capacityEntries = {
   /** The capacity of the region that serves users. */
   active: Capacity,
   /** The capacity of the region that stands by. */
@@ -31,7 +31,7 @@ export const Service = v.variant(
       name: ShortName,
       home: EcsTarget,
       standby: EcsTarget,
-      ...capacities,
+      ...capacityEntries,
       /**
        * The service works by itself and must run in one region only. It is never pre-warmed, and home's is stopped
        * first.
@@ -43,7 +43,7 @@ export const Service = v.variant(
       name: ShortName,
       home: AutoScalingGroupTarget,
       standby: AutoScalingGroupTarget,
-      ...capacities,
+      ...capacityEntries,
     }),
   ],
   "write 'ecs' or 'ec2'",

@@ -26,7 +26,7 @@ export const ROUTINGS = [
 ] as const;
 export type Routing = (typeof ROUTINGS)[number];
 
-const trafficBase = {
+const sharedTrafficEntries = {
   /** The name that users resolve. */
   record: RecordName,
   /** Further names, such as `www`, in the same hosted zone. Muster moves all of them together. */
@@ -60,7 +60,7 @@ export const Traffic = v.variant(
   [
     v.strictObject({
       strategy: v.literal('stop'),
-      ...trafficBase,
+      ...sharedTrafficEntries,
       flag: v.strictObject({ bucket: awsNameSchema('bucket'), key: textSchema("the flag object's key") }),
       healthCheckId: awsNameSchema('healthCheck'),
       /** The team's own check of home. If it fails, Route 53 moves users without a promote. */
@@ -72,13 +72,13 @@ export const Traffic = v.variant(
     }),
     v.strictObject({
       strategy: v.literal('record'),
-      ...trafficBase,
+      ...sharedTrafficEntries,
       /** The shape of the team's record sets, for simulations. A real move reads them from Route 53. */
       routing: v.optional(v.picklist(ROUTINGS, `write one of ${ROUTINGS.join(', ')}`)),
     }),
     v.strictObject({
       strategy: v.literal('arc'),
-      ...trafficBase,
+      ...sharedTrafficEntries,
       /** The routing control that lets users into each region. */
       controls: v.strictObject(perSide(RoutingControlArn)),
       endpoints: v.pipe(

@@ -6,7 +6,7 @@ export function suggestValueFix(issue: BaseIssue<unknown>): string {
   if (type === 'strict_object' || type === 'record') return 'write a mapping of keys';
   if (type === 'array' && !message.startsWith('write '))
     return isStringOrNumber(input) ? `write a list: [${input}]` : 'write a list';
-  const hint = suggestNotation(type, input);
+  const hint = suggestNotationFix(type, input);
   return hint === undefined || message.includes(hint) ? message : `${message}, ${hint}`;
 }
 
@@ -16,7 +16,7 @@ const TYPOGRAPHIC_QUOTES = /[\u2018-\u201f\u00ab\u00bb]/;
 export const IN_TYPOGRAPHIC_QUOTES = new RegExp(`^${TYPOGRAPHIC_QUOTES.source}.*${TYPOGRAPHIC_QUOTES.source}$`);
 
 /** The value that people meant, written in another form. */
-function suggestNotation(type: string, input: unknown): string | undefined {
+function suggestNotationFix(type: string, input: unknown): string | undefined {
   if (Array.isArray(input)) return input.length === 1 && isStringOrNumber(input[0]) ? 'without brackets' : undefined;
   if (type === 'string')
     return isStringOrNumber(input) || typeof input === 'boolean' ? 'in quotation marks' : undefined;

@@ -17,7 +17,7 @@ import type { Result } from '../result.ts';
 import type { ConfigProblem } from './problem.ts';
 import { isMapping, type KeyPath } from './values-at.ts';
 import { explainYamlError } from './yaml-errors.ts';
-import { findExceededLimit, isNestedTooDeep, TOO_DEEP_FIX } from './yaml-limits.ts';
+import { findExceededYamlLimit, isNestedTooDeep, TOO_DEEP_FIX } from './yaml-limits.ts';
 
 /** The values of a YAML file, and where each was written. */
 export interface YamlFile {
@@ -37,7 +37,7 @@ const MAX_ALIASES = 10_000;
 
 /** Reads YAML 1.2 with the merge keys (`<<`) of 1.1. */
 export function readYaml(text: string): Result<YamlFile, readonly ConfigProblem[]> {
-  const exceededLimit = findExceededLimit(text);
+  const exceededLimit = findExceededYamlLimit(text);
   if (exceededLimit !== undefined) return toFailure(exceededLimit.line, exceededLimit.fix);
   const lineCounter = new LineCounter();
   const document = parseDocument(text, { lineCounter, uniqueKeys: false, merge: true });
@@ -142,11 +142,11 @@ function listDuplicateKeyProblems(
   return node.items.flatMap((pair) => {
     const { key, value } = pair;
     const keyPath = [...path, getKeyName(key)];
-    const [first] = indexByKey(node).get(getKeyName(key)) ?? [];
+    const [firstPairWithKey] = indexByKey(node).get(getKeyName(key)) ?? [];
     const nestedProblems = listDuplicateKeyProblems(value, findNodeLine, keyPath);
     // `{ revenue: 12,000,000 }` has two keys `000` without a value. Another check refuses them as keys.
-    if (first === pair || getKeyName(key) === MERGE_KEY || value === null) return nestedProblems;
-    const lines = [first?.key, key].map(findNodeLine).join(' and ');
+    if (firstPairWithKey === pair || getKeyName(key) === MERGE_KEY || value === null) return nestedProblems;
+    const lines = [firstPairWithKey?.key, key].map(findNodeLine).join(' and ');
     return [
       ...nestedProblems,
       createFileProblem(findNodeLine(key), `${keyPath.join('.')} is there twice, in lines ${lines}: remove one`),

@@ -14,7 +14,7 @@ const VALUE_TOKENS = new Set([
 ]);
 
 /** Returns the limit that the text exceeds, before a document is built: that is recursive, and takes 1 KB for a value. */
-export function findExceededLimit(
+export function findExceededYamlLimit(
   text: string,
 ): { readonly line: number | undefined; readonly fix: string } | undefined {
   const parser = new Parser();

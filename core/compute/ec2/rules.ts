@@ -10,14 +10,14 @@ export const createEc2Rules = (service: ServiceOfKind<'ec2'>): ComputeRules => (
   scalingPartsToSuspend: INSTANCE_STARTING_PROCESSES,
   hasSeparateBoundsApi: false,
   listScaleCommands: (side, region, { min, desired, max }) => {
-    const group = `--region ${region} --auto-scaling-group-name ${shellQuote(service[side].group)}`;
-    const update = `aws autoscaling update-auto-scaling-group ${group} --min-size ${min} --max-size ${max} --desired-capacity ${desired}`;
+    const groupOptions = `--region ${region} --auto-scaling-group-name ${shellQuote(service[side].group)}`;
+    const updateCommand = `aws autoscaling update-auto-scaling-group ${groupOptions} --min-size ${min} --max-size ${max} --desired-capacity ${desired}`;
     return desired === 0
       ? [
-          `aws autoscaling suspend-processes ${group} --scaling-processes ${INSTANCE_STARTING_PROCESSES.join(' ')}`,
-          update,
+          `aws autoscaling suspend-processes ${groupOptions} --scaling-processes ${INSTANCE_STARTING_PROCESSES.join(' ')}`,
+          updateCommand,
         ]
-      : [update, `aws autoscaling resume-processes ${group}`];
+      : [updateCommand, `aws autoscaling resume-processes ${groupOptions}`];
   },
   listRestartCommands: () => [],
   getScriptValues: (side) => ({ SERVICE: service[side].group }),

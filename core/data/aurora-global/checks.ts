@@ -5,9 +5,9 @@ import { formatCount } from '../../base/units.ts';
 import { checkEach, fail, pass, type ReadinessCheck, warn } from '../../checks/check.ts';
 import { firstItemSchema } from '../../checks/response-schemas.ts';
 import { readAuroraCluster } from './checks/clusters.ts';
-import { engineVersions } from './checks/engine-versions.ts';
-import { instanceClass } from './checks/instance-class.ts';
-import { kmsKeys } from './checks/kms-keys.ts';
+import { engineVersionsCheck } from './checks/engine-versions.ts';
+import { instanceClassCheck } from './checks/instance-class.ts';
+import { kmsKeysCheck } from './checks/kms-keys.ts';
 
 const Member = v.object({ DBClusterArn: v.string(), IsWriter: v.optional(v.boolean()) });
 const GlobalCluster = v.object({
@@ -79,17 +79,17 @@ const homeInstanceNamesCheck: ReadinessCheck = {
     const { database } = app;
     if (database.kind !== 'aurora-global') return [];
     const instances = (await readAuroraCluster(read, app, 'home'))?.DBClusterMembers ?? [];
-    const unpermitted = listUnpermittedInstances(
+    const unpermittedInstanceIds = listUnpermittedInstances(
       database,
       instances.map((instance) => instance.DBInstanceIdentifier),
     );
-    if (unpermitted.length === 0) return [];
-    const what = `instances of ${database.home} have names that do not begin with ${database.home}-: ${unpermitted.join(', ')}`;
+    if (unpermittedInstanceIds.length === 0) return [];
+    const what = `instances of ${database.home} have names that do not begin with ${database.home}-: ${unpermittedInstanceIds.join(', ')}`;
     return [
       warn(
         'out-of-reach',
         what,
-        `write "${formatHomeInstancesSetting(database, unpermitted)}" under database in muster.yaml, and deploy Muster`,
+        `write "${formatHomeInstancesSetting(database, unpermittedInstanceIds)}" under database in muster.yaml, and deploy Muster`,
       ),
     ];
   },
@@ -99,7 +99,7 @@ export const AURORA_CHECKS: readonly ReadinessCheck[] = [
   globalClusterCheck,
   clustersCheck,
   homeInstanceNamesCheck,
-  engineVersions,
-  kmsKeys,
-  instanceClass,
+  engineVersionsCheck,
+  kmsKeysCheck,
+  instanceClassCheck,
 ];

@@ -6,14 +6,14 @@ import { isStandalone } from '../database-state.ts';
 import { type Rebuild, toClusterArn } from '../rebuild.ts';
 import type { AuroraApp } from './config.ts';
 import { evaluateHomeDatabase, type HomeDatabaseState } from './home-state.ts';
-import { checkMoveTarget } from './plan.ts';
+import { checkNoMoveElsewhere } from './plan.ts';
 
 export function planAuroraFailback(app: AuroraApp, facts: FailbackFacts): Result<FailbackDecision, Refusal> {
   const homeState = evaluateHomeDatabase(app, facts);
-  const plan = planFromState(app, facts, homeState);
-  if (!plan.ok) return plan;
+  const planResult = planFromState(app, facts, homeState);
+  if (!planResult.ok) return planResult;
   return ok({
-    plan: plan.value,
+    plan: planResult.value,
     why: REASON_BY_STATE[homeState.state as keyof typeof REASON_BY_STATE],
     notices: STATES_WITH_NOTICE.has(homeState.state) ? [`${homeState.why}.`] : [],
     warnings: [
@@ -37,27 +37,27 @@ function planFromState(
   facts: FailbackFacts,
   homeState: HomeDatabaseState,
 ): Result<DatabasePlan, Refusal> {
-  const { application: name } = facts;
+  const { application: applicationName } = facts;
   const region = app.home;
   switch (homeState.state) {
     case 'unreachable':
-      return err(refuse('home-unreachable', { application: name, region, why: homeState.why }));
+      return err(refuse('home-unreachable', { application: applicationName, region, why: homeState.why }));
     case 'two-writers':
-      return err(refuse('two-writers', { application: name, region, why: homeState.why }));
+      return err(refuse('two-writers', { application: applicationName, region, why: homeState.why }));
     case 'stale':
       return planRebuild(app, facts, { stale: { arn: homeState.home.arn, id: homeState.home.id ?? '' } });
     case 'gone':
     case 'unfinished':
       return planRebuild(app, facts, { stale: null });
     case 'elsewhere':
-      return err(refuse('writer-elsewhere', { application: name, why: homeState.why }));
+      return err(refuse('writer-elsewhere', { application: applicationName, why: homeState.why }));
     case 'rejoined':
     case 'resynchronising':
     case 'home-writes': {
       const observed = facts.database?.known === true ? facts.database.value : undefined;
       if (observed === undefined)
         return err(refuse('database-unobservable', { region: app.standby, why: 'it was not seen' }));
-      const targetRefusal = checkMoveTarget(name, observed, homeState.home.arn);
+      const targetRefusal = checkNoMoveElsewhere(applicationName, observed, homeState.home.arn);
       if (targetRefusal !== undefined) return err(targetRefusal);
       const isWriterHome = homeState.state === 'home-writes';
       return ok({
@@ -82,8 +82,8 @@ function planRebuild(
   facts: FailbackFacts,
   rebuild: Rebuild,
 ): Result<DatabasePlan, Refusal> {
-  const observed = facts.database?.known === true ? facts.database.value.standbyCluster : undefined;
-  const activeCluster = observed ?? unknown('it was not seen');
+  const observedCluster = facts.database?.known === true ? facts.database.value.standbyCluster : undefined;
+  const activeCluster = observedCluster ?? unknown('it was not seen');
   if (!activeCluster.known) return err(refuse('database-unobservable', { region: standby, why: activeCluster.why }));
   const writerArn = activeCluster.value.arn;
   return ok({

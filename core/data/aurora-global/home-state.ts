@@ -29,67 +29,82 @@ export function evaluateHomeDatabase(app: AuroraApp, facts: FailbackFacts): Home
   if (homeDatabase?.known !== true) {
     return { state: 'unreachable', why: homeDatabase?.why ?? `RDS in ${app.home} was not asked` };
   }
-  const cluster = homeDatabase.value.standbyCluster;
-  if (!cluster.known && !isNotFound(cluster)) return { state: 'unreachable', why: cluster.why };
-  const home = cluster.known ? cluster.value : undefined;
+  const observedHomeCluster = homeDatabase.value.standbyCluster;
+  if (!observedHomeCluster.known && !isNotFound(observedHomeCluster))
+    return { state: 'unreachable', why: observedHomeCluster.why };
+  const homeCluster = observedHomeCluster.known ? observedHomeCluster.value : undefined;
   const goneState: HomeDatabaseState = { state: 'gone', why: `RDS in ${app.home} has no cluster ${database.home}` };
   if (activeDatabase === undefined) {
     return { state: 'unreachable', why: `the database cannot be seen from ${app.standby}` };
   }
   // The old global cluster names home as its writer then, and that is not the one that counts.
-  if (isStandalone(activeDatabase)) return home === undefined ? goneState : evaluateDetachedHome(app, facts, home);
+  if (isStandalone(activeDatabase))
+    return homeCluster === undefined ? goneState : evaluateDetachedHome(app, facts, homeCluster);
   // Both regions' control planes must say so, because one alone may show an old state.
   if (
-    home !== undefined &&
-    getWriterKind(homeDatabase.value, home.arn) !== undefined &&
+    homeCluster !== undefined &&
+    getWriterKind(homeDatabase.value, homeCluster.arn) !== undefined &&
     findWriter(activeDatabase)?.region === app.home
   ) {
-    return { state: 'home-writes', home, why: `the writer is ${home.arn}` };
+    return { state: 'home-writes', home: homeCluster, why: `the writer is ${homeCluster.arn}` };
   }
-  const standby = activeDatabase.standbyCluster.known ? activeDatabase.standbyCluster.value : undefined;
-  if (standby === undefined || getWriterKind(activeDatabase, standby.arn) === undefined) {
+  const standbyCluster = activeDatabase.standbyCluster.known ? activeDatabase.standbyCluster.value : undefined;
+  if (standbyCluster === undefined || getWriterKind(activeDatabase, standbyCluster.arn) === undefined) {
     const writer = findWriter(activeDatabase)?.clusterArn ?? 'no cluster that AWS names';
     return { state: 'elsewhere', why: `the writer is ${writer}, not ${database.standby} in ${app.standby}` };
   }
-  if (home === undefined) return goneState;
-  const member = findMember(activeDatabase, home.arn);
-  if (member === undefined) return evaluateDetachedHome(app, facts, home);
-  if (isHeadless(home)) {
+  if (homeCluster === undefined) return goneState;
+  const member = findMember(activeDatabase, homeCluster.arn);
+  if (member === undefined) return evaluateDetachedHome(app, facts, homeCluster);
+  if (isHeadless(homeCluster)) {
     return {
       state: 'unfinished',
-      home,
-      why: `${home.arn} is a member of ${activeDatabase.globalCluster} without an instance`,
+      home: homeCluster,
+      why: `${homeCluster.arn} is a member of ${activeDatabase.globalCluster} without an instance`,
     };
   }
-  return evaluateReplication(home, member.synchronization, homeDatabase.value);
+  return evaluateReplication(homeCluster, member.synchronization, homeDatabase.value);
 }
 
 /** Judges a home cluster that does not follow the active writer. The data of the two has diverged. */
-function evaluateDetachedHome(app: AuroraApp, facts: FailbackFacts, home: ClusterObserved): HomeDatabaseState {
-  const homeRole = home.memberOf === undefined ? 'a cluster of its own' : 'the writer of the old global cluster';
-  const staleReason = `${home.arn} is ${homeRole}, and does not follow the active writer in ${app.standby}`;
+function evaluateDetachedHome(app: AuroraApp, facts: FailbackFacts, homeCluster: ClusterObserved): HomeDatabaseState {
+  const homeRole = homeCluster.memberOf === undefined ? 'a cluster of its own' : 'the writer of the old global cluster';
+  const staleReason = `${homeCluster.arn} is ${homeRole}, and does not follow the active writer in ${app.standby}`;
   const writeRisk = describeHomeWriteRisk(facts);
-  if (writeRisk === undefined) return { state: 'stale', home, why: staleReason };
+  if (writeRisk === undefined) return { state: 'stale', home: homeCluster, why: staleReason };
   return { state: 'two-writers', why: `${staleReason}; ${writeRisk}, so that both may be taking writes` };
 }
 
 function evaluateReplication(
-  home: ClusterObserved,
+  homeCluster: ClusterObserved,
   synchronization: string | undefined,
   observedFromHome: DatabaseObserved,
 ): HomeDatabaseState {
   const { lag } = observedFromHome;
-  if (synchronization === 'connected' && lag.known && lag.value.age_s <= MAX_LAG_AGE_S && home.status === 'available') {
-    return { state: 'rejoined', home, why: `${home.arn} follows, ${formatMilliseconds(lag.value.lag_ms)} behind` };
+  if (
+    synchronization === 'connected' &&
+    lag.known &&
+    lag.value.age_s <= MAX_LAG_AGE_S &&
+    homeCluster.status === 'available'
+  ) {
+    return {
+      state: 'rejoined',
+      home: homeCluster,
+      why: `${homeCluster.arn} follows, ${formatMilliseconds(lag.value.lag_ms)} behind`,
+    };
   }
   const details = [
     synchronization ?? 'Aurora names no synchronization status',
-    ...(home.status === 'available' ? [] : [`the cluster is ${home.status}`]),
+    ...(homeCluster.status === 'available' ? [] : [`the cluster is ${homeCluster.status}`]),
     lag.known
       ? `lag ${formatMilliseconds(lag.value.lag_ms)}, ${formatDuration(Math.round(lag.value.age_s))} old`
       : `replication lag: ${lag.why}`,
   ];
-  return { state: 'resynchronising', home, why: `${home.arn} is not in step yet: ${details.join('; ')}` };
+  return {
+    state: 'resynchronising',
+    home: homeCluster,
+    why: `${homeCluster.arn} is not in step yet: ${details.join('; ')}`,
+  };
 }
 
 /** CloudWatch has the lag once a minute, with a delay. An older data point means that no data is copied. */

@@ -10,9 +10,9 @@ import type { ClusterObserved } from '../../aws/topology.ts';
 import type { KeyProblem } from '../../base/config/schema.ts';
 import {
   type AddedInstance,
-  CREATE_INSTANCE_S,
   findInstance,
   formatCreateInstanceCommand,
+  INSTANCE_CREATION_RANGE_S,
   type PlannedInstance,
 } from '../added-instance.ts';
 import { isInstanceServing } from '../database-state.ts';
@@ -41,12 +41,12 @@ export function formatFirstInstanceCommand(
   region: string,
   cluster: string,
   engine: string | undefined,
-  home: InstanceSize = FALLBACK_INSTANCE_SIZE,
+  homeSize: InstanceSize = FALLBACK_INSTANCE_SIZE,
 ): string {
   const instance = {
     id: `${cluster.slice(0, MAX_ID_LENGTH - 2)}-1`,
     cluster,
-    class: chooseProvisionedClass(FALLBACK_INSTANCE_SIZE, home),
+    class: chooseProvisionedClass(FALLBACK_INSTANCE_SIZE, homeSize),
   };
   return formatCreateInstanceCommand(region, instance, engine);
 }
@@ -75,8 +75,8 @@ export function planAddedInstance(
   if (teamInstances.length === 0 && !hasWriterMoved) {
     const existingInstance = findInstance(target, addedInstance.id);
     const isPresent = existingInstance !== undefined && isInstanceServing(existingInstance);
-    const minutes = CREATE_INSTANCE_S.map((seconds) => seconds / 60).join(' to ');
-    const notice = `The standby first needs a database instance, which adds ${minutes} minutes. That is a guess. Muster creates ${addedInstance.id} (${addedInstance.class}).`;
+    const minutesRangeText = INSTANCE_CREATION_RANGE_S.map((seconds) => seconds / 60).join(' to ');
+    const notice = `The standby first needs a database instance, which adds ${minutesRangeText} minutes. That is a guess. Muster creates ${addedInstance.id} (${addedInstance.class}).`;
     return {
       plan: { addInstance: { ...addedInstance, when: 'before-move', ...(isPresent && { isPresent }) } },
       notices: [...(isPresent ? [] : [notice]), ...listUndersizeNotices(addedSize, homeSize)],
@@ -95,9 +95,12 @@ export function planAddedInstance(
 }
 
 /** The first sentence stands above the buttons, without its brackets. */
-const listUndersizeNotices = (standby: InstanceSize | undefined, home: InstanceSize | undefined): readonly string[] =>
-  standby !== undefined && home !== undefined && hasLessMemory(standby, home) === true
+const listUndersizeNotices = (
+  standbySize: InstanceSize | undefined,
+  homeSize: InstanceSize | undefined,
+): readonly string[] =>
+  standbySize !== undefined && homeSize !== undefined && hasLessMemory(standbySize, homeSize) === true
     ? [
-        `The standby’s database has ${formatInstanceSize(standby)} of memory, and home’s has ${formatInstanceSize(home)}. It may answer late.`,
+        `The standby’s database has ${formatInstanceSize(standbySize)} of memory, and home’s has ${formatInstanceSize(homeSize)}. It may answer late.`,
       ]
     : [];

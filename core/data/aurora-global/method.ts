@@ -7,8 +7,8 @@ import { compareEngineVersions } from './versions.ts';
 
 export interface MethodInput {
   readonly application: string;
-  readonly home: string;
-  readonly verdict: PromoteFacts['home']['verdict'];
+  readonly homeRegion: string;
+  readonly homeVerdict: PromoteFacts['home']['verdict'];
   readonly proposal: Proposal;
   readonly observed: DatabaseObserved;
   readonly target: ClusterObserved;
@@ -36,10 +36,10 @@ export function chooseAuroraMethod(
       notices: [],
     });
   }
-  const chosen = choice === 'proposed' ? chooseProposedMethod(input) : chooseRequestedMethod(input, choice);
-  if (!chosen.ok || chosen.value.method === 'detach' || !mismatch.isGuessed) return chosen;
-  const notice = `AWS may refuse the ${chosen.value.method}. The engine versions seem to differ (${mismatch.description}).`;
-  return ok({ ...chosen.value, notices: [...chosen.value.notices, notice] });
+  const methodResult = choice === 'proposed' ? chooseProposedMethod(input) : chooseRequestedMethod(input, choice);
+  if (!methodResult.ok || methodResult.value.method === 'detach' || !mismatch.isGuessed) return methodResult;
+  const notice = `AWS may refuse the ${methodResult.value.method}. The engine versions seem to differ (${mismatch.description}).`;
+  return ok({ ...methodResult.value, notices: [...methodResult.value.notices, notice] });
 }
 
 interface VersionMismatch {
@@ -64,11 +64,11 @@ function assessVersionMismatch({ observed, target }: MethodInput): VersionMismat
 
 /** AWS refuses both a switchover and a failover. If home's database works, people have to patch it before a move. */
 function chooseForVersionMismatch(
-  { application, verdict, proposal }: MethodInput,
+  { application, homeVerdict, proposal }: MethodInput,
   choice: 'proposed' | ChosenMethod['method'],
   versions: string,
 ): Result<ChosenMethod, Refusal> {
-  const isForced = choice === 'proposed' ? proposal === 'failover' : verdict !== 'healthy';
+  const isForced = choice === 'proposed' ? proposal === 'failover' : homeVerdict !== 'healthy';
   if (!isForced) return err(refuse('patch-first', { versions, application }));
   if (choice === 'switchover' || choice === 'failover') {
     return err(refuse('method-not-possible', { method: choice, why: `the engine versions differ (${versions})` }));
@@ -81,13 +81,13 @@ function chooseForVersionMismatch(
 }
 
 function chooseProposedMethod(input: MethodInput): Result<ChosenMethod, Refusal> {
-  const { verdict, proposal, observed, home } = input;
+  const { homeVerdict, proposal, observed, homeRegion } = input;
   const writer = findWriter(observed);
-  if (writer !== undefined && writer.region !== home) {
-    const why = `The writer is in ${writer.region}, not in home: home is ${verdict}, which says nothing of it. A switchover is called in ${writer.region}, and the database loses nothing.`;
+  if (writer !== undefined && writer.region !== homeRegion) {
+    const why = `The writer is in ${writer.region}, not in home: home is ${homeVerdict}, which says nothing of it. A switchover is called in ${writer.region}, and the database loses nothing.`;
     return chooseSwitchover(input, why);
   }
-  if (verdict === 'healthy') {
+  if (homeVerdict === 'healthy') {
     return chooseSwitchover(input, 'Home is healthy, so the database moves by switchover and loses nothing.');
   }
   if (proposal === 'switchover') {
@@ -97,7 +97,7 @@ function chooseProposedMethod(input: MethodInput): Result<ChosenMethod, Refusal>
       ? chooseSwitchover(input, 'Home is not well, but its database answers: it moves by switchover and loses nothing.')
       : ok(chooseFailover(`Home is not well, and a switchover is not possible: ${switchoverBlocker}.`));
   }
-  if (verdict === 'lost') return ok(chooseFailover('Home does not answer, so the standby is promoted by force.'));
+  if (homeVerdict === 'lost') return ok(chooseFailover('Home does not answer, so the standby is promoted by force.'));
   return ok(
     chooseFailover(
       proposal === 'stay'
@@ -114,11 +114,11 @@ const chooseFailover = (why: string): ChosenMethod => ({
 });
 
 function chooseRequestedMethod(input: MethodInput, choice: ChosenMethod['method']): Result<ChosenMethod, Refusal> {
-  const { verdict, observed, home } = input;
-  const why = `A person chose ${choice}; home is ${verdict}.`;
+  const { homeVerdict, observed, homeRegion } = input;
+  const why = `A person chose ${choice}; home is ${homeVerdict}.`;
   if (choice !== 'switchover') return ok({ method: choice, why, notices: [] });
   // Only the primary's region can take the call. If that is not home, home's silence does not matter.
-  if (verdict === 'lost' && findWriter(observed)?.region === home) {
+  if (homeVerdict === 'lost' && findWriter(observed)?.region === homeRegion) {
     return err(
       refuse('method-not-possible', {
         method: choice,

@@ -1,13 +1,18 @@
 import { type DatabaseObserved, findWriter } from '../../aws/topology.ts';
 import { formatCount } from '../../base/units.ts';
-import { CREATE_INSTANCE_S } from '../added-instance.ts';
+import { INSTANCE_CREATION_RANGE_S } from '../added-instance.ts';
 import type { DatabaseFallback, DatabasePlan } from '../database-plan.ts';
-import { ONLY_WORKERS_NOTE } from '../database-plan.ts';
+import { FENCE_ONLY_WORKERS_NOTE } from '../database-plan.ts';
 import type { MoveRules } from '../database-rules.ts';
 import { formatInstances, getWriterMovement, isStandalone } from '../database-state.ts';
 
 /** AWS documents "within a few minutes" for a failover, and about one for a switchover. */
-const DURATIONS_S = { switchover: [60, 180], failover: [120, 600], detach: [60, 300], adopt: [0, 300] } as const;
+const DURATION_RANGE_BY_METHOD_S = {
+  switchover: [60, 180],
+  failover: [120, 600],
+  detach: [60, 300],
+  adopt: [0, 300],
+} as const;
 
 export const FALLBACK_BY_METHOD = { switchover: 'failover', failover: 'detach', detach: null } as const;
 
@@ -20,15 +25,15 @@ export const createAuroraMoveRules = (plan: DatabasePlan): MoveRules => ({
   service: 'Aurora',
   title: null,
   noun: plan.method,
-  retryRefusal_s: 180,
+  refusalRetryWindow_s: 180,
   call: describeCall(plan),
-  duration_s: estimateDuration_s(plan),
+  durationRange_s: estimateDurationRange_s(plan),
   isLossless: plan.method === 'switchover',
   losslessReason: 'a switchover waits',
   decidingStep: 'promote-database',
   oldDatabaseAfterMove: plan.method === 'detach' ? 'stale' : 'follows',
   changesEndpoint: true,
-  mayRescueWrites: true,
+  maySnapshotLostWrites: true,
   standbyCommands: [],
   fallback: plan.fallback && describeFallback(plan.fallback, `The ${plan.method} did not come to its end`),
   // A switchover itself waits until everything is copied.
@@ -36,17 +41,19 @@ export const createAuroraMoveRules = (plan: DatabasePlan): MoveRules => ({
   describeFence: (from) => ({
     until: `${from} follows the new writer`,
     whyOpen: 'a switchover fences the old writer by itself',
-    planned: ONLY_WORKERS_NOTE,
+    planned: FENCE_ONLY_WORKERS_NOTE,
   }),
-  formatState,
-  formatRestore: (snapshot, region, engine) =>
+  formatState: formatGlobalClusterState,
+  formatRestoreCommand: (snapshot, region, engine) =>
     `aws rds restore-db-cluster-from-snapshot --region ${region} --snapshot-identifier ${snapshot} --engine ${engine} --db-cluster-identifier NEW_NAME, then create an instance in it`,
 });
 
-function estimateDuration_s({ method, addInstance }: DatabasePlan): readonly [number, number] {
-  const [low_s, high_s] = DURATIONS_S[method];
+function estimateDurationRange_s({ method, addInstance }: DatabasePlan): readonly [number, number] {
+  const [low_s, high_s] = DURATION_RANGE_BY_METHOD_S[method];
   const needsNewInstance = addInstance?.when === 'before-move' && addInstance.isPresent !== true;
-  return needsNewInstance ? [low_s + CREATE_INSTANCE_S[0], high_s + CREATE_INSTANCE_S[1]] : [low_s, high_s];
+  return needsNewInstance
+    ? [low_s + INSTANCE_CREATION_RANGE_S[0], high_s + INSTANCE_CREATION_RANGE_S[1]]
+    : [low_s, high_s];
 }
 
 function describeCall({ method, fallback, globalCluster, targetArn: target }: DatabasePlan): MoveRules['call'] {
@@ -73,7 +80,7 @@ const describeFallback = (method: 'failover' | 'detach', stuckReason: string): D
       : `${cause}; the declared fallback is a failover, which may lose data`,
 });
 
-function formatState(observed: DatabaseObserved): string {
+function formatGlobalClusterState(observed: DatabaseObserved): string {
   const { standbyCluster: cluster, failover } = observed;
   const phase = failover === undefined || failover.status === observed.status ? '' : ` (${failover.status})`;
   const region = findWriter(observed)?.region;

@@ -11,7 +11,7 @@ import {
   isHeadless,
   isStandalone,
   isUnpromotable,
-  NO_GLOBAL_CLUSTER,
+  NO_GLOBAL_CLUSTER_STATUS,
 } from '../database-state.ts';
 import { parseClusterName } from '../rebuild.ts';
 import { checkClusterNames } from './cluster-names.ts';
@@ -32,22 +32,22 @@ interface PlanningContext {
 
 export function planAuroraPromote(
   app: AuroraApp,
-  topology: PromoteFacts,
+  facts: PromoteFacts,
   choice: MethodChoice,
 ): Result<DatabaseDecision, Refusal> {
   const refuseUnobservable = (why: string): Refusal => refuse('database-unobservable', { region: app.standby, why });
-  if (topology.database?.known !== true) return err(refuseUnobservable(topology.database?.why ?? 'it was not seen'));
-  const observed = topology.database.value;
+  if (facts.database?.known !== true) return err(refuseUnobservable(facts.database?.why ?? 'it was not seen'));
+  const observed = facts.database.value;
   if (!observed.standbyCluster.known) {
     return err(
-      checkClusterNames(topology.application, app, ['standby'], observed) ??
+      checkClusterNames(facts.application, app, ['standby'], observed) ??
         refuseUnobservable(observed.standbyCluster.why),
     );
   }
   const target = observed.standbyCluster.value;
   const writerArn = findWriter(observed)?.clusterArn ?? null;
   const basePlan = { globalCluster: observed.globalCluster, targetArn: target.arn, writerArn };
-  const context: PlanningContext = { app, database: app.database, topology, observed, target, basePlan };
+  const context: PlanningContext = { app, database: app.database, topology: facts, observed, target, basePlan };
   const decisionResult = planAdoption(context) ?? planWriterMove(context, choice);
   if (!decisionResult.ok) return decisionResult;
   const decision = decisionResult.value;
@@ -55,7 +55,7 @@ export function planAuroraPromote(
   const { plan, notices } = planAddedInstance(
     app.database,
     target,
-    topology.homeInstance,
+    facts.homeInstance,
     decision.plan.method === 'adopt',
   );
   return ok({ ...decision, plan: { ...decision.plan, ...plan }, notices: [...decision.notices, ...notices] });
@@ -68,8 +68,8 @@ export function planAuroraPromote(
 function planAdoption(context: PlanningContext): Result<DatabaseDecision, Refusal> | undefined {
   const { app, observed, target, basePlan } = context;
   const { standby } = app;
-  const adopt = (
-    forced: boolean,
+  const buildAdoptDecision = (
+    isForced: boolean,
     why: string,
     unknownLossReason: string,
     notices: readonly string[] = [],
@@ -77,19 +77,19 @@ function planAdoption(context: PlanningContext): Result<DatabaseDecision, Refusa
     plan: { ...basePlan, method: 'adopt', fallback: null, callRegion: standby },
     why,
     // An unhealthy home is fenced, whatever moved the writer.
-    forced: forced || context.topology.home.verdict !== 'healthy',
+    forced: isForced || context.topology.home.verdict !== 'healthy',
     loss: { unknown: unknownLossReason },
     notices: [...notices, ...listDatabaseNotices(context)],
   });
   const alreadyMovedReason = 'the database was moved before this operation';
   const { application, home, isBegun } = context.topology;
-  const targetRefusal = checkMoveTarget(application, observed, target.arn);
+  const targetRefusal = checkNoMoveElsewhere(application, observed, target.arn);
   switch (getWriterKind(observed, target.arn)) {
     case 'global-writer':
       // Users of a lost home cannot wait for a move that may never end.
       if (targetRefusal !== undefined && home.verdict !== 'lost') return err(targetRefusal);
       return ok(
-        adopt(
+        buildAdoptDecision(
           mayHaveMovedByForce(context),
           `The database’s writer is already in ${standby}: only what remains is done.`,
           alreadyMovedReason,
@@ -99,7 +99,7 @@ function planAdoption(context: PlanningContext): Result<DatabaseDecision, Refusa
       // Without an instance it is no writer, and the standby's tasks would go on writing to home's.
       const refusal = checkDetachedStandby(context) ?? checkHasInstance(context);
       if (refusal !== undefined) return err(refusal);
-      const decision = adopt(
+      const decision = buildAdoptDecision(
         true,
         `The standby cluster was detached and is a writer of its own in ${standby}: only what remains is done.`,
         'the standby was detached before this operation: what home wrote since is not in it',
@@ -118,14 +118,14 @@ function planAdoption(context: PlanningContext): Result<DatabaseDecision, Refusa
   }
   if (getWriterMovement(observed) !== 'moving') return undefined;
   const { failover } = observed;
-  const forced = failover?.dataLossAllowed ?? observed.status !== 'switching-over';
+  const isForced = failover?.dataLossAllowed ?? observed.status !== 'switching-over';
   // A switchover from or to a lost home cannot end, so a failover replaces it.
   const isTowardHome = failover?.toArn !== undefined && parseClusterName(failover.toArn) === context.database.home;
-  if (!forced && home.verdict === 'lost' && (isBegun || isTowardHome)) return undefined;
+  if (!isForced && home.verdict === 'lost' && (isBegun || isTowardHome)) return undefined;
   if (targetRefusal !== undefined) return err(targetRefusal);
   return ok(
-    adopt(
-      forced,
+    buildAdoptDecision(
+      isForced,
       `The writer is already being moved (${failover?.status ?? observed.status}): Muster waits for it and does what remains.`,
       alreadyMovedReason,
     ),
@@ -133,7 +133,7 @@ function planAdoption(context: PlanningContext): Result<DatabaseDecision, Refusa
 }
 
 /** Returns a refusal if the writer is on its way to a cluster that is not this plan's target. */
-export function checkMoveTarget(
+export function checkNoMoveElsewhere(
   application: string,
   observed: DatabaseObserved,
   targetArn: string,
@@ -187,7 +187,7 @@ const refuseNonMember = ({ app, database, observed }: PlanningContext, why: stri
     cluster: database.standby,
     region: app.standby,
     global:
-      observed.status === NO_GLOBAL_CLUSTER
+      observed.status === NO_GLOBAL_CLUSTER_STATUS
         ? `${database.globalCluster} (there is none by that name)`
         : database.globalCluster,
     why,
@@ -227,9 +227,12 @@ function planWriterMove(context: PlanningContext, choice: MethodChoice): Result<
   const { app, observed, target, basePlan } = context;
   const { application, home, proposal } = context.topology;
   const { verdict } = home;
-  const chosen = chooseAuroraMethod({ application, home: app.home, verdict, proposal, observed, target }, choice);
-  if (!chosen.ok) return chosen;
-  const { method, why } = chosen.value;
+  const methodResult = chooseAuroraMethod(
+    { application, homeRegion: app.home, homeVerdict: verdict, proposal, observed, target },
+    choice,
+  );
+  if (!methodResult.ok) return methodResult;
+  const { method, why } = methodResult.value;
   const writer = findWriter(observed);
   const isResyncing = findMember(observed, target.arn)?.synchronization === 'pending-resync';
   return ok({
@@ -244,7 +247,7 @@ function planWriterMove(context: PlanningContext, choice: MethodChoice): Result<
     forced: method !== 'switchover',
     loss: method === 'switchover' ? 'none' : isResyncing ? { unknown: RESYNCING_REASON } : 'lag',
     notices: [
-      ...chosen.value.notices,
+      ...methodResult.value.notices,
       ...listDatabaseNotices(context),
       ...(method === 'detach' ? [ENDPOINT_CHANGE_NOTICE] : []),
     ],

@@ -25,18 +25,18 @@ export function createAuroraRules(database: AuroraConfig, { home, standby }: App
     ],
     reversedConfig: swapSides(database),
     hasGlobalEndpoint,
-    plannedFence: 'workers',
+    plannedFenceScope: 'workers',
     stuckAfter_s: database.stuckAfter_minutes * 60,
     recreate: database.recreate,
     // The step after it waits until the volume is copied.
-    creationLimit_s: 2 * 3600,
+    homeCreationTimeout_s: 2 * 3600,
     sync: createSyncRules(database, standby),
     planPromote: (facts, choice) => planAuroraPromote(app, facts, choice),
     // Aurora's metric ends with its source.
     findLagBeforeSilence: ({ lag }) => lag,
-    getAcceptedLoss_s: ({ plan }, expected_s) => {
+    getAcceptedLoss_s: ({ plan }, expectedLoss_s) => {
       if (plan.method === 'switchover') return 0;
-      return expected_s.known ? Math.max(database.maxLoss_s, Math.ceil(expected_s.value)) : null;
+      return expectedLoss_s.known ? Math.max(database.maxLoss_s, Math.ceil(expectedLoss_s.value)) : null;
     },
     findCrossRegionWriteRisk: (observed) => findCrossRegionWriteRisk(database, observed),
     findNameMismatch: (application, observed) => checkClusterNames(application, app, SIDES, observed),
@@ -98,7 +98,7 @@ const createSyncRules = (
   },
 });
 
-const createWork = (note: string, ...calls: readonly string[]): TaskWork => ({ calls, note });
+const createTaskWork = (note: string, ...calls: readonly string[]): TaskWork => ({ calls, note });
 
 function describeTasks({
   recreate,
@@ -114,26 +114,26 @@ function describeTasks({
     'rds:DeleteGlobalCluster',
   ];
   return {
-    check: createWork('the state of the standby’s cluster, and its lag'),
-    rescue: createWork(
+    check: createTaskWork('the state of the standby’s cluster, and its lag'),
+    rescue: createTaskWork(
       "Aurora's snapshot of the old writer, if there is one; it would expire with the cluster's retention",
       'rds:CopyDBClusterSnapshot',
     ),
-    sync: createWork(`connected, and ${syncConditionText}`),
+    sync: createTaskWork(`connected, and ${syncConditionText}`),
     keep: 'home’s database is there',
-    snapshot: createWork('a manual one, which stays until people delete it', 'rds:CreateDBClusterSnapshot'),
-    'clean-up': createWork('the old global cluster, where it is empty', 'rds:DeleteGlobalCluster'),
-    delete: createWork('for good; people are asked about it once more, when the snapshot is there', ...deleteCalls),
+    snapshot: createTaskWork('a manual one, which stays until people delete it', 'rds:CreateDBClusterSnapshot'),
+    'clean-up': createTaskWork('the old global cluster, where it is empty', 'rds:DeleteGlobalCluster'),
+    delete: createTaskWork('for good; people are asked about it once more, when the snapshot is there', ...deleteCalls),
     create:
       typeof recreate === 'object'
-        ? createWork(
+        ? createTaskWork(
             `${recreate.terraform.project} applies the infrastructure code`,
             createGlobalCall,
             'codebuild:StartBuild',
           )
         : recreate === 'by-hand'
-          ? createWork('asks people to make home’s cluster', createGlobalCall)
-          : createWork(
+          ? createTaskWork('asks people to make home’s cluster', createGlobalCall)
+          : createTaskWork(
               'under the same names, as it was set up before',
               createGlobalCall,
               'rds:CreateDBCluster',

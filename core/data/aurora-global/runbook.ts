@@ -37,12 +37,12 @@ export const createAuroraRunbook = (database: AuroraConfig, app: AppRegions): Da
   listCommands: (isForced) => {
     const globalArgument = `--global-cluster-identifier ${shellQuote(database.globalCluster)}`;
     const describeCommand = `aws rds describe-global-clusters --region ${app.standby} ${globalArgument} --query 'GlobalClusters[0].[Status,FailoverState,GlobalClusterMembers[].[DBClusterArn,IsWriter]]'`;
-    const call = isForced
+    const moveCommand = isForced
       ? `aws rds failover-global-cluster --region ${app.standby} --allow-data-loss`
       : `aws rds switchover-global-cluster --region ${app.home}`;
-    const target = `--target-db-cluster-identifier ${formatArnQuery(app.standby, database.standby)}`;
+    const targetArgument = `--target-db-cluster-identifier ${formatArnQuery(app.standby, database.standby)}`;
     return {
-      lines: [describeCommand, `${call} ${globalArgument} ${target}`, describeCommand],
+      lines: [describeCommand, `${moveCommand} ${globalArgument} ${targetArgument}`, describeCommand],
       expectedResult: `after a few minutes \`IsWriter\` is true for the cluster in ${app.standby}. Call it once; then only look.`,
       troubleshooting: `after ${database.stuckAfter_minutes} minutes, or where AWS refuses it: \`bash promote-dr.sh ${isForced ? 'detach' : 'failover'}\`.`,
     };

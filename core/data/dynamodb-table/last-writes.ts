@@ -7,7 +7,7 @@ import { evaluateTableReplication, MAX_TABLE_LAG_MS } from './table.ts';
 /** Older latencies say nothing about the writes that are on their way now. */
 const MAX_LATENCY_AGE_S = 600;
 /** AWS's factor for a region that is well. */
-const SAFETY_FACTOR = 10;
+const DRAIN_SAFETY_FACTOR = 10;
 /** DynamoDB normally copies a write within a second. */
 const TYPICAL_LATENCY_MS = 1_000;
 
@@ -16,7 +16,7 @@ function getMaxLatency_ms(table: Observed<StoreObserved>): number {
   if (!table.known || table.value.kind !== 'dynamodb-table') return MAX_TABLE_LAG_MS;
   const { description, metrics } = table.value;
   // Each write is in both regions before it is confirmed.
-  if (description.known && description.value.isStrong) return 0;
+  if (description.known && description.value.isStronglyConsistent) return 0;
   if (!metrics.known) return MAX_TABLE_LAG_MS;
   const recentLatencies = metrics.value.latency.filter(({ age_s }) => age_s <= MAX_LATENCY_AGE_S);
   return Math.max(TYPICAL_LATENCY_MS, ...recentLatencies.map(({ value }) => value));
@@ -24,7 +24,7 @@ function getMaxLatency_ms(table: Observed<StoreObserved>): number {
 
 /** Returns the seconds after which the last writes to a table have reached the other region. */
 export const getReplicationDrainTime_s = (table: Observed<StoreObserved>): number =>
-  (SAFETY_FACTOR * getMaxLatency_ms(table)) / 1000;
+  (DRAIN_SAFETY_FACTOR * getMaxLatency_ms(table)) / 1000;
 
 /**
  * Returns why the region must not stop yet, or undefined if it may. The writes of a table that is behind would need so
@@ -34,6 +34,8 @@ export function findTableStopBlocker(table: StoreObserved, direction: Replicatio
   if (table.kind !== 'dynamodb-table') return undefined;
   const { follows, says } = evaluateTableReplication(table, direction);
   if (follows !== 'yes') return `${table.name}: ${says}`;
-  const max_ms = getMaxLatency_ms({ known: true, value: table });
-  return max_ms < MAX_TABLE_LAG_MS ? undefined : `${table.name} was up to ${formatMilliseconds(max_ms)} behind lately`;
+  const maxLatency_ms = getMaxLatency_ms({ known: true, value: table });
+  return maxLatency_ms < MAX_TABLE_LAG_MS
+    ? undefined
+    : `${table.name} was up to ${formatMilliseconds(maxLatency_ms)} behind lately`;
 }

@@ -62,24 +62,27 @@ export function evaluateTableReplication(table: TableObserved, direction: Replic
   if (sourceReplica !== undefined && !isTableServing(sourceReplica.status)) {
     return { follows: 'no', says: `the replica in ${from} is ${sourceReplica.status}`, fix };
   }
-  if (table.description.known && table.description.value.isStrong) {
+  if (table.description.known && table.description.value.isStronglyConsistent) {
     return { follows: 'yes', says: 'it is strongly consistent: each write is in several regions' };
   }
   const { metrics } = table;
   if (!metrics.known)
     return { follows: 'unknown', says: `CloudWatch in ${from} gave no latency (${metrics.why})`, fix };
-  const [newest] = metrics.value.latency;
+  const [newestLatency] = metrics.value.latency;
   const lastWrite = metrics.value.writes.find(({ value }) => value > 0);
-  if (lastWrite === undefined && newest === undefined) {
+  if (lastWrite === undefined && newestLatency === undefined) {
     return { follows: 'yes', says: `nothing was written in ${from} in the last 30 minutes` };
   }
-  if (newest === undefined || (lastWrite !== undefined && newest.age_s > lastWrite.age_s + METRIC_DELAY_S)) {
+  if (
+    newestLatency === undefined ||
+    (lastWrite !== undefined && newestLatency.age_s > lastWrite.age_s + METRIC_DELAY_S)
+  ) {
     return { follows: 'no', says: `${from} writes, and DynamoDB measures no replication to ${to}`, fix };
   }
-  const says = `${formatMilliseconds(newest.value)} behind, measured ${formatDuration(Math.round(newest.age_s))} before`;
-  return newest.value < MAX_TABLE_LAG_MS
+  const says = `${formatMilliseconds(newestLatency.value)} behind, measured ${formatDuration(Math.round(newestLatency.age_s))} before`;
+  return newestLatency.value < MAX_TABLE_LAG_MS
     ? { follows: 'yes', says }
-    : { follows: 'no', says, fix, behind_s: newest.value / 1000 + newest.age_s };
+    : { follows: 'no', says, fix, behind_s: newestLatency.value / 1000 + newestLatency.age_s };
 }
 
 /** Returns what a move loses. Without the region that wrote, only strong consistency proves anything. */
@@ -88,7 +91,7 @@ export function estimateTableLoss(table: TableObserved, move: StoreMove): Loss {
   const problem = findReplicaProblem(table, move);
   if (problem !== undefined) return unmeasuredLoss(problem.says);
   // DynamoDB Developer Guide, "Multi-Region strong consistency (MRSC)": the recovery point objective is zero.
-  return table.description.known && table.description.value.isStrong
+  return table.description.known && table.description.value.isStronglyConsistent
     ? noLoss('it is strongly consistent: its recovery point is zero')
     : unmeasuredLoss(`DynamoDB publishes the lag in ${move.from} only`);
 }

@@ -1,5 +1,5 @@
 import { ok } from '../../base/result.ts';
-import { ONLY_WORKERS_NOTE } from '../database-plan.ts';
+import { FENCE_ONLY_WORKERS_NOTE } from '../database-plan.ts';
 import type { DatabaseRules, MoveRules } from '../database-rules.ts';
 
 /** Why the steps of a database do nothing. */
@@ -15,15 +15,16 @@ export const NO_DATABASE_RULES: DatabaseRules = {
   contradictions: [],
   reversedConfig: { kind: 'none' },
   hasGlobalEndpoint: false,
-  plannedFence: 'workers',
+  plannedFenceScope: 'workers',
   stuckAfter_s: 600,
   recreate: null,
-  creationLimit_s: 0,
+  homeCreationTimeout_s: 0,
   sync: null,
   planPromote: ({ home }) => ok({ ...EMPTY_DECISION, forced: home.verdict !== 'healthy', loss: 'no-database' }),
   // Muster does not ask again about the loss of a store.
   findLagBeforeSilence: ({ lag }) => lag,
-  getAcceptedLoss_s: ({ forced }, expected_s) => (!forced || (expected_s.known && expected_s.value === 0) ? 0 : null),
+  getAcceptedLoss_s: ({ forced }, expectedLoss_s) =>
+    !forced || (expectedLoss_s.known && expectedLoss_s.value === 0) ? 0 : null,
   findCrossRegionWriteRisk: () => null,
   findNameMismatch: () => undefined,
   planFailback: () => ok({ ...EMPTY_DECISION, warnings: [], isWriterHome: true, loss_s: undefined }),
@@ -37,23 +38,23 @@ export const NO_MOVE_RULES: MoveRules = {
   service: 'AWS',
   title: null,
   noun: 'move',
-  retryRefusal_s: 0,
+  refusalRetryWindow_s: 0,
   call: null,
-  duration_s: [0, 60],
+  durationRange_s: [0, 60],
   isLossless: true,
   losslessReason: null,
   decidingStep: 'switch-traffic',
   oldDatabaseAfterMove: 'unchanged',
   changesEndpoint: false,
-  mayRescueWrites: false,
+  maySnapshotLostWrites: false,
   standbyCommands: [],
   fallback: null,
   findCallObstacle: null,
   describeFence: (from) => ({
     until: 'users have moved back',
     whyOpen: `users are served in ${from} until they move`,
-    planned: ONLY_WORKERS_NOTE,
+    planned: FENCE_ONLY_WORKERS_NOTE,
   }),
   formatState: () => NO_DATABASE_REASON,
-  formatRestore: () => NO_DATABASE_REASON,
+  formatRestoreCommand: () => NO_DATABASE_REASON,
 };

@@ -6,7 +6,13 @@ import type { Side } from '../../base/side.ts';
 import { type CheckContext, fail, ignoreAbsent, pass, type ReadinessCheck, warn } from '../../checks/check.ts';
 import { firstItemSchema } from '../../checks/response-schemas.ts';
 import { type ReplicaApp, reverseReplicaApp } from './config.ts';
-import { findReplicaFault, findSourceArn, findSuccessorArn, formatUntagCommand, isStillFollowing } from './instance.ts';
+import {
+  findReplicationSourceArn,
+  findSuccessorArn,
+  findUnsupportedReplicaSetup,
+  formatRemoveSuccessorTagCommand,
+  isStillFollowing,
+} from './instance.ts';
 import { findReplicationProblem } from './lag.ts';
 
 const readInstance = ({ read }: CheckContext, app: ReplicaApp, side: Side) =>
@@ -51,7 +57,7 @@ const checkSuccessorTag = (app: ReplicaApp, writer: RdsInstance | undefined, rep
         warn(
           'tagged-as-stale',
           `${app.database.standby} is the writer, but an unfinished move has tagged it as stale. If ${app.database.home} stops being its replica, Muster believes the tag`,
-          formatUntagCommand(writer),
+          formatRemoveSuccessorTagCommand(writer),
         ),
       ]
     : [];
@@ -64,29 +70,35 @@ const readReplicaCheck: ReadinessCheck = {
     const { database } = context.app;
     if (database.kind !== 'rds-replica') return [];
     const app = { ...context.app, database };
-    const [standby, home] = await Promise.all([
+    const [standbyInstance, homeInstance] = await Promise.all([
       readInstance(context, app, 'standby'),
       context.isIntendedInStandby
         ? ignoreAbsent(readInstance(context, app, 'home'))
         : readInstance(context, app, 'home'),
     ]);
-    const fault = findReplicaFault(app, standby, home);
+    const fault = findUnsupportedReplicaSetup(app, standbyInstance, homeInstance);
     if (fault !== undefined) return [fail('unsupported', fault.why, fault.next)];
     const tagWarnings = [
-      ...checkSuccessorTag(app, standby, home),
-      ...checkSuccessorTag(reverseReplicaApp(app), home, standby),
+      ...checkSuccessorTag(app, standbyInstance, homeInstance),
+      ...checkSuccessorTag(reverseReplicaApp(app), homeInstance, standbyInstance),
     ];
     // While the standby serves, its instance is the writer on purpose.
-    if (context.isIntendedInStandby && findSourceArn(standby) === undefined)
+    if (context.isIntendedInStandby && findReplicationSourceArn(standbyInstance) === undefined)
       return [pass(`${database.standby} is the writer`), ...tagWarnings];
-    const problem = findReplicationProblem(standby, await readLags(context, app, 'standby'), database.maxLoss_s);
+    const problem = findReplicationProblem(
+      standbyInstance,
+      await readLags(context, app, 'standby'),
+      database.maxLoss_s,
+    );
     const instanceArguments = `--region ${app.standby} --db-instance-identifier ${database.standby}`;
     const fix = `see why with aws rds describe-db-instances ${instanceArguments}. To replace it: docs/operate.md, section "A stale standby"`;
-    const [homeClass = '', standbyClass = ''] = [home?.DBInstanceClass, standby.DBInstanceClass];
+    const [homeClass = '', standbyClass = ''] = [homeInstance?.DBInstanceClass, standbyInstance.DBInstanceClass];
     const resizeCommand = `aws rds modify-db-instance ${instanceArguments} --db-instance-class ${homeClass}`;
     return [
       problem === undefined
-        ? pass(`${database.standby} follows ${database.home}: ${standby.Engine} ${standby.EngineVersion}`)
+        ? pass(
+            `${database.standby} follows ${database.home}: ${standbyInstance.Engine} ${standbyInstance.EngineVersion}`,
+          )
         : fail(problem.cause, `${database.standby} does not follow ${database.home}: ${problem.cause}`, fix),
       ...(hasLessMemory({ class: standbyClass }, { class: homeClass }) !== true
         ? []

@@ -6,48 +6,48 @@ import { err, ok, type Result } from '../../base/result.ts';
 import type { DatabasePlan, FailbackDecision, FailbackFacts } from '../database-plan.ts';
 import { describeHomeWriteRisk, isFailedStatus, type Rebuild } from '../rebuild.ts';
 import { type ReplicaApp, toInstanceArn } from './config.ts';
-import { findSourceArn } from './instance.ts';
+import { findReplicationSourceArn } from './instance.ts';
 import { listReplaceStandbyCommands } from './moves.ts';
 
-const THEN_PROMOTE = 'waits until it follows, asks once more, stops the tasks, and promotes it.';
+const FINAL_STEPS_TEXT = 'waits until it follows, asks once more, stops the tasks, and promotes it.';
 
 export function planReplicaFailback(app: ReplicaApp, facts: FailbackFacts): Result<FailbackDecision, Refusal> {
   const { application, database: observed, homeDatabase } = facts;
   const { database, home: region } = app;
-  const active = observed?.known === true ? observed.value : undefined;
-  if (active?.replica === undefined)
+  const activeDatabase = observed?.known === true ? observed.value : undefined;
+  if (activeDatabase?.replica === undefined)
     return err(refuse('database-unobservable', { region: app.standby, why: 'it was not seen' }));
   if (homeDatabase?.known !== true)
     return err(refuse('home-unreachable', { application, region, why: homeDatabase?.why ?? 'RDS was not asked' }));
-  const { instance: standby } = active.replica;
-  const home = homeDatabase.value.replica?.instance;
-  const writerArn = standby.DBInstanceArn ?? '';
+  const { instance: standbyInstance } = activeDatabase.replica;
+  const homeInstance = homeDatabase.value.replica?.instance;
+  const writerArn = standbyInstance.DBInstanceArn ?? '';
   const targetArn = toInstanceArn(writerArn, region, database.home);
-  const homeSourceArn = home && findSourceArn(home);
-  const isWriterHome = findWriter(active)?.clusterArn === targetArn;
+  const homeSourceArn = homeInstance && findReplicationSourceArn(homeInstance);
+  const isWriterHome = findWriter(activeDatabase)?.clusterArn === targetArn;
   if (
     isWriterHome
-      ? home === undefined || homeSourceArn !== undefined
+      ? homeInstance === undefined || homeSourceArn !== undefined
       : homeSourceArn !== undefined && homeSourceArn !== writerArn
   ) {
     const why = `${database.home} ${homeSourceArn === undefined ? 'should be the writer, and is gone' : `follows ${homeSourceArn}`}`;
     return err(refuse('writer-elsewhere', { application, why }));
   }
   const homeWriteRisk = describeHomeWriteRisk(facts);
-  if (!isWriterHome && home !== undefined && homeSourceArn === undefined && homeWriteRisk !== undefined) {
+  if (!isWriterHome && homeInstance !== undefined && homeSourceArn === undefined && homeWriteRisk !== undefined) {
     const why = `${database.home} does not follow ${database.standby}; ${homeWriteRisk}, so that both may be taking writes`;
     return err(refuse('two-writers', { application, region, why }));
   }
-  const rebuild = isWriterHome ? undefined : decideRebuild(home);
+  const rebuild = isWriterHome ? undefined : decideRebuild(homeInstance);
   const plan: DatabasePlan = {
     kind: database.kind,
     method: isWriterHome ? 'adopt' : 'switchover',
     fallback: null,
-    globalCluster: active.globalCluster,
+    globalCluster: activeDatabase.globalCluster,
     targetArn,
     writerArn: isWriterHome ? targetArn : writerArn,
     callRegion: region,
-    standbyCommands: listReplaceStandbyCommands(standby, targetArn),
+    standbyCommands: listReplaceStandbyCommands(standbyInstance, targetArn),
     ...(rebuild && { rebuild }),
   };
   const warnings = [
@@ -65,17 +65,17 @@ export function planReplicaFailback(app: ReplicaApp, facts: FailbackFacts): Resu
 }
 
 /** Returns undefined if home has a replica that works. */
-function decideRebuild(home: RdsInstance | undefined): Rebuild | undefined {
-  const status = home?.DBInstanceStatus ?? '';
-  if (home === undefined) return { stale: null };
-  if (findSourceArn(home) === undefined)
-    return { stale: { arn: home.DBInstanceArn ?? '', id: home.DbiResourceId ?? '' } };
+function decideRebuild(homeInstance: RdsInstance | undefined): Rebuild | undefined {
+  const status = homeInstance?.DBInstanceStatus ?? '';
+  if (homeInstance === undefined) return { stale: null };
+  if (findReplicationSourceArn(homeInstance) === undefined)
+    return { stale: { arn: homeInstance.DBInstanceArn ?? '', id: homeInstance.DbiResourceId ?? '' } };
   return status === 'creating' || status === 'deleting' || isFailedStatus(status) ? { stale: null } : undefined;
 }
 
 function explainFailback(rebuild: Rebuild | undefined): string {
-  if (rebuild === undefined) return `Home has a replica of the writer: Muster ${THEN_PROMOTE}`;
+  if (rebuild === undefined) return `Home has a replica of the writer: Muster ${FINAL_STEPS_TEXT}`;
   const staleDatabaseClause =
     rebuild.stale === null ? '' : 'keeps home’s stale database in a snapshot, asks before it deletes it, ';
-  return `The copy can take hours. Muster ${staleDatabaseClause}creates a replica at home, ${THEN_PROMOTE}`;
+  return `The copy can take hours. Muster ${staleDatabaseClause}creates a replica at home, ${FINAL_STEPS_TEXT}`;
 }

@@ -12,7 +12,7 @@ export const REPLICA_ENGINES = ['postgres', 'mysql', 'mariadb'];
 export const SUCCESSOR_TAG = 'muster:succeeded-by';
 
 /** Returns the ARN of the instance that this one follows. RDS names a source in its own region without an ARN. */
-export function findSourceArn(instance: RdsInstance): string | undefined {
+export function findReplicationSourceArn(instance: RdsInstance): string | undefined {
   const { DBInstanceArn: arn = '', ReadReplicaSourceDBInstanceIdentifier: source } = instance;
   if (!source) return undefined;
   return source.startsWith('arn:') ? source : toInstanceArn(arn, arn.split(':')[3] ?? '', source);
@@ -39,18 +39,20 @@ const toMember = (clusterArn: string, isWriter: boolean, synchronization?: strin
 /** Returns the database as the instance on `app`'s standby side describes it. A promoted one has no members. */
 export function toMembership(app: ReplicaApp, instance: RdsInstance): GlobalClusterMembership {
   const { DBInstanceArn: arn = '', DBInstanceStatus: status = 'unknown' } = instance;
-  const source = findSourceArn(instance);
+  const source = findReplicationSourceArn(instance);
   if (source !== undefined) return { status, members: [toMember(source, true), toFollowerMember(instance)] };
-  const follower = instance.ReadReplicaDBInstanceIdentifiers?.find((other) => isInstanceArnOfSide(app, 'home', other));
-  if (follower !== undefined) return { status, members: [toMember(arn, true), toMember(follower, false)] };
-  const successor = findSuccessorArn(app, instance);
-  return { status, members: successor === undefined ? [] : [toMember(successor, true)] };
+  const followerArn = instance.ReadReplicaDBInstanceIdentifiers?.find((other) =>
+    isInstanceArnOfSide(app, 'home', other),
+  );
+  if (followerArn !== undefined) return { status, members: [toMember(arn, true), toMember(followerArn, false)] };
+  const successorArn = findSuccessorArn(app, instance);
+  return { status, members: successorArn === undefined ? [] : [toMember(successorArn, true)] };
 }
 
 export const findSuccessorArn = (app: ReplicaApp, { TagList = [] }: RdsInstance): string | undefined =>
   TagList.find(({ Key, Value = '' }) => Key === SUCCESSOR_TAG && isInstanceArnOfSide(app, 'home', Value))?.Value;
 
-export const formatUntagCommand = ({ DBInstanceArn: arn = '' }: RdsInstance): string =>
+export const formatRemoveSuccessorTagCommand = ({ DBInstanceArn: arn = '' }: RdsInstance): string =>
   `aws rds remove-tags-from-resource --region ${arn.split(':')[3]} --resource-name ${arn} --tag-keys ${SUCCESSOR_TAG}`;
 
 /** RDS has no status of its own for a promotion. */
@@ -58,7 +60,7 @@ export const PROMOTION_STATUSES = ['modifying', 'rebooting'];
 
 /** Returns whether an instance is a replica that works, and shows no sign of a promotion. */
 export const isStillFollowing = (instance: RdsInstance): boolean =>
-  findSourceArn(instance) !== undefined &&
+  findReplicationSourceArn(instance) !== undefined &&
   getReplicationStatus(instance) === 'replicating' &&
   !PROMOTION_STATUSES.includes(instance.DBInstanceStatus ?? '');
 
@@ -72,22 +74,22 @@ export function toClusterObserved(app: ReplicaApp, instance: RdsInstance): Clust
     engineVersion: instance.EngineVersion ?? 'unknown',
     endpoint: instance.Endpoint?.Address ?? '',
     instances: [{ id: parseClusterName(arn), status }],
-    source: findSourceArn(instance),
+    source: findReplicationSourceArn(instance),
     memberOf: findSuccessorArn(app, instance),
   };
 }
 
-export interface ReplicaFault {
+export interface UnsupportedReplicaSetup {
   readonly why: string;
   readonly next: string;
 }
 
 /** Returns why Muster cannot move these instances, or undefined. `home` is undefined if its region did not answer. */
-export function findReplicaFault(
+export function findUnsupportedReplicaSetup(
   app: ReplicaApp,
   standby: RdsInstance,
   home: RdsInstance | undefined,
-): ReplicaFault | undefined {
+): UnsupportedReplicaSetup | undefined {
   const { database } = app;
   const { Engine: engine = 'unknown' } = standby;
   const cluster = standby.DBClusterIdentifier || standby.ReadReplicaSourceDBClusterIdentifier;
@@ -102,13 +104,13 @@ export function findReplicaFault(
     const why = `${database.standby} belongs to the Multi-AZ DB cluster ${cluster}, and Muster cannot create one again`;
     return { why, next: 'Use a Multi-AZ DB instance, or move the database in a step of your own.' };
   }
-  const source = findSourceArn(standby);
+  const source = findReplicationSourceArn(standby);
   if (source === undefined) return undefined;
   const next = `Correct database in muster.yaml, or create a read replica of the writer in ${app.standby}.`;
   if (!isInstanceArnOfSide(app, 'home', source)) {
     return { why: `${database.standby} is not a replica of ${database.home} in ${app.home}, but of ${source}`, next };
   }
-  const sourceOfHome = home && findSourceArn(home);
+  const sourceOfHome = home && findReplicationSourceArn(home);
   return sourceOfHome === undefined
     ? undefined
     : { why: `${database.standby} is a replica of a replica: ${database.home} follows ${sourceOfHome}`, next };

@@ -4,7 +4,7 @@ import type { LagPoint } from '../../aws/topology.ts';
 import { known, type Observed, unknown } from '../../base/observed.ts';
 import { formatDuration } from '../../base/units.ts';
 import { hasCaughtUpLately } from '../recent-lag.ts';
-import { findSourceArn, getReplicationStatus } from './instance.ts';
+import { findReplicationSourceArn, getReplicationStatus } from './instance.ts';
 
 const LAG_WINDOW_S = 30 * 60;
 /** CloudWatch shows a data point a minute or two late, and may miss some. */
@@ -52,7 +52,7 @@ export function findReplicationProblem(
   const [newest, previousPoint] = points;
   const replicationStatus = getReplicationStatus(instance);
   const toProblem = (cause: string, says = cause) => ({ cause, says });
-  if (findSourceArn(instance) === undefined) return toProblem('it is no read replica');
+  if (findReplicationSourceArn(instance) === undefined) return toProblem('it is no read replica');
   if (instance.DBInstanceStatus === 'creating') return toProblem('RDS is still creating it');
   if (replicationStatus !== 'replicating') return toProblem(`RDS reports its replication as "${replicationStatus}"`);
   if (newest === undefined || newest.age_s > MAX_METRIC_AGE_S) return toProblem('ReplicaLag has no recent data point');

@@ -3,7 +3,7 @@ import type { DatabaseObserved } from '../../aws/topology.ts';
 import type { DatabaseFallback, DatabasePlan } from '../database-plan.ts';
 import type { CallObstacle, MoveRules } from '../database-rules.ts';
 import { parseClusterName } from '../rebuild.ts';
-import { findSourceArn, getReplicationStatus, SUCCESSOR_TAG } from './instance.ts';
+import { findReplicationSourceArn, getReplicationStatus, SUCCESSOR_TAG } from './instance.ts';
 
 /**
  * AWS needs "several minutes or longer" (RDS User Guide, "Promoting a read replica"). A planned move first waits until
@@ -12,7 +12,7 @@ import { findSourceArn, getReplicationStatus, SUCCESSOR_TAG } from './instance.t
 const DURATIONS_S = { switchover: [240, 1_080], failover: [120, 600], detach: [120, 600], adopt: [0, 600] } as const;
 const TITLES = { switchover: 'Promote the replica (planned)', detach: 'Promote the replica by force' } as const;
 
-export const formatStaleNotice = (region: string): string =>
+export const formatHomeStaysWritableNotice = (region: string): string =>
   `Home stays writable: AWS does not fence the database in ${region}. It cannot follow again, so the failback copies the whole database, which can take hours.`;
 
 export const createReplicaMoveRules = (plan: DatabasePlan): MoveRules => ({
@@ -21,14 +21,14 @@ export const createReplicaMoveRules = (plan: DatabasePlan): MoveRules => ({
   noun: 'promotion',
   call: describeCall(plan),
   // A backup, during which AWS refuses the call, takes minutes.
-  retryRefusal_s: 600,
-  duration_s: DURATIONS_S[plan.method],
+  refusalRetryWindow_s: 600,
+  durationRange_s: DURATIONS_S[plan.method],
   isLossless: plan.method === 'switchover',
   losslessReason: 'Muster stops the tasks and waits',
   decidingStep: 'promote-database',
   oldDatabaseAfterMove: 'stale',
   changesEndpoint: false,
-  mayRescueWrites: false,
+  maySnapshotLostWrites: false,
   standbyCommands: plan.standbyCommands ?? [],
   fallback: plan.fallback && describeFallback(plan),
   findCallObstacle: (observed, fencedAt) =>
@@ -43,8 +43,8 @@ export const createReplicaMoveRules = (plan: DatabasePlan): MoveRules => ({
     whyOpen: 'muster.yaml names no service that Muster could stop',
     planned: `stops all tasks and workers in ${from}: users cannot write from here on`,
   }),
-  formatState,
-  formatRestore: (snapshot, region) =>
+  formatState: formatReplicaState,
+  formatRestoreCommand: (snapshot, region) =>
     `aws rds restore-db-instance-from-db-snapshot --region ${region} --db-snapshot-identifier ${snapshot} --db-instance-identifier NEW_NAME`,
 });
 
@@ -62,7 +62,7 @@ const describeFallback = ({ writerArn }: DatabasePlan): DatabaseFallback => ({
   method: 'detach',
   fallback: null,
   why: 'Muster cannot confirm that the replica has every write, so it is promoted by force.',
-  warnings: [formatStaleNotice(writerArn?.split(':')[3] ?? 'home')],
+  warnings: [formatHomeStaysWritableNotice(writerArn?.split(':')[3] ?? 'home')],
   formatQuestion: (cause) => `${cause}. The move is not planned any more: a promotion by force may lose data`,
 });
 
@@ -83,9 +83,9 @@ function findPromotionObstacle(
     : { why: 'CloudWatch does not show yet that the replica has the last writes', isLasting: false };
 }
 
-function formatState({ replica, status }: DatabaseObserved): string {
+function formatReplicaState({ replica, status }: DatabaseObserved): string {
   if (replica === undefined) return 'the instance does not exist';
-  const source = findSourceArn(replica.instance);
+  const source = findReplicationSourceArn(replica.instance);
   const role =
     source === undefined
       ? 'no replica any more'

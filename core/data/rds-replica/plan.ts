@@ -6,14 +6,14 @@ import type { DatabaseDecision, DatabasePlan, MethodChoice, PromoteFacts } from 
 import { getWriterKind, isUnpromotable } from '../database-state.ts';
 import { type ReplicaApp, toInstanceArn } from './config.ts';
 import {
-  findReplicaFault,
-  findSourceArn,
+  findReplicationSourceArn,
   findSuccessorArn,
-  formatUntagCommand,
+  findUnsupportedReplicaSetup,
+  formatRemoveSuccessorTagCommand,
   getReplicationStatus,
 } from './instance.ts';
 import { findReplicationProblem } from './lag.ts';
-import { formatStaleNotice, listReplaceStandbyCommands } from './moves.ts';
+import { formatHomeStaysWritableNotice, listReplaceStandbyCommands } from './moves.ts';
 
 const STALE_STANDBY_DOC = 'docs/operate.md, section "A stale standby"';
 
@@ -25,7 +25,7 @@ export function checkReplicaInstances(app: ReplicaApp, { replica }: DatabaseObse
           why: `RDS in ${app.standby} has no DB instance ${app.database.standby}`,
           next: `Correct database.standby in muster.yaml, or create the replica: ${STALE_STANDBY_DOC}. A Multi-AZ DB cluster is not supported.`,
         }
-      : findReplicaFault(app, replica.instance, replica.homeInstance);
+      : findUnsupportedReplicaSetup(app, replica.instance, replica.homeInstance);
   return fault && refuse('database-not-ready', { ...fault });
 }
 
@@ -43,11 +43,11 @@ export function planReplicaPromote(
   if (refusal !== undefined || replica === undefined) return err(refusal ?? refuseUnobservable('it was not seen'));
   const targetArn = replica.instance.DBInstanceArn ?? '';
   const base = { kind: database.kind, globalCluster: observed.globalCluster, targetArn, callRegion: app.standby };
-  if (findSourceArn(replica.instance) === undefined) {
+  if (findReplicationSourceArn(replica.instance) === undefined) {
     const plan: DatabasePlan = { ...base, method: 'adopt', fallback: null, writerArn: targetArn };
     return getWriterKind(observed, targetArn) !== undefined && hasNewestData(facts, observed, replica)
       ? ok(toAdoptDecision(app, plan))
-      : err(refuseStale(app, facts, replica));
+      : err(refuseStaleStandby(app, facts, replica));
   }
   if (isUnpromotable(status) || status === 'creating') {
     const next = `Wait until it is available (/dr status ${facts.application} shows it), or see ${STALE_STANDBY_DOC}.`;
@@ -68,7 +68,7 @@ export function planReplicaPromote(
     notices: [
       isPlanned
         ? `The way home copies the whole database, which can take hours. Until then there is no standby: ${database.home} cannot follow again.`
-        : formatStaleNotice(home),
+        : formatHomeStaysWritableNotice(home),
       ...(replicationStatus === 'replicating' ? [] : [`RDS reports the replication as "${replicationStatus}".`]),
       ...(status === 'available' ? [] : [`AWS refuses the promotion while the replica is ${status}. Muster retries.`]),
     ],
@@ -118,17 +118,21 @@ const toAdoptDecision = ({ database, home }: ReplicaApp, plan: DatabasePlan): Da
   why: `${database.standby} is promoted already: only what remains is done.`,
   forced: true,
   loss: { unknown: 'the replica was promoted before this operation: what home wrote since is not in it' },
-  notices: [formatStaleNotice(home)],
+  notices: [formatHomeStaysWritableNotice(home)],
 });
 
-function refuseStale(app: ReplicaApp, { application, traffic }: PromoteFacts, { instance }: ReplicaObserved): Refusal {
+function refuseStaleStandby(
+  app: ReplicaApp,
+  { application, traffic }: PromoteFacts,
+  { instance }: ReplicaObserved,
+): Refusal {
   const { database, home } = app;
   const isTaggedAsStale = findSuccessorArn(app, instance) !== undefined;
   // Never advise deleting a database that users may write to.
   if (isTaggedAsStale && traffic.known && traffic.value.answer === 'standby') {
     return refuse('database-not-ready', {
       why: `users are sent to ${app.standby}, but a failback has tagged ${database.standby} as stale`,
-      next: `Delete nothing. If ${database.home} was promoted, type \`/dr failback ${application}\`. If it was not, remove the tag: \`${formatUntagCommand(instance)}\`.`,
+      next: `Delete nothing. If ${database.home} was promoted, type \`/dr failback ${application}\`. If it was not, remove the tag: \`${formatRemoveSuccessorTagCommand(instance)}\`.`,
     });
   }
   const commands = listReplaceStandbyCommands(

@@ -6,7 +6,7 @@ import type { AppRegions, DatabaseRules, DatabaseTask, SyncRules, TaskWork } fro
 import { formatLag, isUnpromotable } from '../database-state.ts';
 import type { ReplicaApp, ReplicaConfig } from './config.ts';
 import { planReplicaFailback } from './failback.ts';
-import { findReplicaFault, findSourceArn } from './instance.ts';
+import { findReplicationSourceArn, findUnsupportedReplicaSetup } from './instance.ts';
 import { findReplicationProblem, toLossBoundingLag } from './lag.ts';
 import { checkReplicaInstances, planReplicaPromote } from './plan.ts';
 
@@ -19,11 +19,11 @@ export function createReplicaRules(database: ReplicaConfig, { home, standby }: A
     contradictions: [],
     reversedConfig: swapSides(database),
     hasGlobalEndpoint: false,
-    plannedFence: 'everything',
+    plannedFenceScope: 'everything',
     stuckAfter_s: database.stuckAfter_minutes * 60,
     recreate: database.recreate,
     // RDS copies all data before it calls a new replica available.
-    creationLimit_s: 12 * 3600,
+    homeCreationTimeout_s: 12 * 3600,
     sync: createSyncRules(database),
     planPromote: (facts, choice) => planReplicaPromote(app, facts, choice),
     findLagBeforeSilence: ({ lag, replica }, homeSilentFor_s) =>
@@ -49,7 +49,9 @@ const createSyncRules = ({ syncedFor_minutes }: ReplicaConfig): SyncRules => ({
   minInSync_minutes: syncedFor_minutes,
   lagGoalText: 'replicating',
   findSyncBlocker: ({ replica }, targetArn) =>
-    replica && findSourceArn(replica.instance) !== undefined ? undefined : `${targetArn} is no read replica any more`,
+    replica && findReplicationSourceArn(replica.instance) !== undefined
+      ? undefined
+      : `${targetArn} is no read replica any more`,
   findOutOfSyncReason: ({ replica, lag }) => {
     if (!lag.known || replica === undefined)
       return `its replication lag is not known${lag.known ? '' : ` (${lag.why})`}`;
@@ -60,7 +62,7 @@ const createSyncRules = ({ syncedFor_minutes }: ReplicaConfig): SyncRules => ({
 function checkStandby(app: ReplicaApp, { lag, replica, status }: DatabaseObserved): readonly StepCheck[] {
   const { standby, maxLoss_s } = app.database;
   const [instanceCheckName, replicationCheckName] = [`instance ${standby}`, `replication of ${standby}`];
-  const fault = replica && findReplicaFault(app, replica.instance, undefined);
+  const fault = replica && findUnsupportedReplicaSetup(app, replica.instance, undefined);
   if (replica === undefined || fault !== undefined)
     return [failedCheck(instanceCheckName, fault?.why ?? 'it does not exist')];
   const problem = findReplicationProblem(replica.instance, replica.lagPoints, maxLoss_s);

@@ -17,11 +17,11 @@ export function createReplicaRunbook(database: ReplicaConfig, { home, standby }:
         SUCCESSOR_TAG,
       }),
     ],
-    promoteBash: [renderReadBash(), renderPromoteBash()],
-    failbackBash: renderRefusal(
+    promoteBash: [renderReadInstanceBash(), renderPromoteBash()],
+    failbackBash: renderRefusingScript(
       `The way home of a read replica needs people: runbook.md, section '${WAY_HOME_TITLE}'.`,
     ),
-    forceHomeBash: renderRefusal(
+    forceHomeBash: renderRefusingScript(
       'DELETE NOTHING: the database in $TO may be the only copy that is left. If it is a read replica, promote it (aws rds promote-read-replica). If it is stale, wait for $FROM, or accept the loss of all writes since you left $TO. Then start capacity and move users by hand: runbook.md.',
     ),
     extraMethods: [['detach', 'the same as failover, and goes on if the replica is promoted already']],
@@ -46,8 +46,8 @@ export function createReplicaRunbook(database: ReplicaConfig, { home, standby }:
 }
 
 /** A script that stops before any change. */
-const renderRefusal = (text: string): readonly string[] => [
-  renderReadBash(),
+const renderRefusingScript = (text: string): readonly string[] => [
+  renderReadInstanceBash(),
   `prepare_move() { die "${text}"; }\nstart_database_move() { prepare_move; }\nawait_database_move() { prepare_move; }`,
 ];
 
@@ -97,7 +97,7 @@ function formatWayHome(application: string, app: ReplicaApp): readonly string[] 
   ];
 }
 
-const renderReadBash = (): string => bash`
+const renderReadInstanceBash = (): string => bash`
 # ---- The database ----
 # The instance that takes over: TO_STATUS, SOURCE (None: it is no replica), ENGINE, RETENTION, SUCCESSOR (None: not known as stale),
 # REPLICATION.

@@ -13,7 +13,13 @@ import {
   unboundedLoss,
   unmeasuredLoss,
 } from '../store.ts';
-import { FIX_BY_COPY_FAULT, formatObjectCount, lacksObjects, listCopyFaults, listDecidingRules } from './coverage.ts';
+import {
+  causesMissingObjects,
+  FIX_BY_COPY_FAULT,
+  formatObjectCount,
+  listCopyFaults,
+  listDecidingRules,
+} from './coverage.ts';
 
 /** S3 copies 99.99 % of new objects within 15 minutes where that is agreed (S3 User Guide, "Replication Time Control"). */
 const MAX_BUCKET_LAG_S = 15 * 60;
@@ -50,7 +56,7 @@ export function evaluateBucketReplication(
   direction: ReplicationDirection,
   mustBeComplete = false,
 ): ReplicationVerdict {
-  const faults = listCopyFaults(bucket).filter(lacksObjects);
+  const faults = listCopyFaults(bucket).filter(causesMissingObjects);
   const [firstFault] = faults;
   if (firstFault !== undefined)
     return { follows: 'no', says: formatCopyFaults(faults), fix: FIX_BY_COPY_FAULT[firstFault.kind] };
@@ -70,38 +76,38 @@ export function evaluateBucketReplication(
 
 function evaluatePendingObjects(
   { destination }: BucketObserved,
-  rules: readonly ReplicationRuleMetrics[],
+  ruleMetrics: readonly ReplicationRuleMetrics[],
 ): ReplicationVerdict {
-  const newestPoints = rules.map(({ pending }) => pending.slice(0, 2));
+  const newestPoints = ruleMetrics.map(({ pendingObjects }) => pendingObjects.slice(0, 2));
   if (
     newestPoints.some((points) => points.length < 2) ||
     newestPoints.flat().every(({ age_s }) => age_s > MAX_METRIC_AGE_S)
   ) {
     return { follows: 'unknown', says: 'S3 has not published two recent data points yet', fix: 'wait some minutes' };
   }
-  const pendingObjects = Math.max(...newestPoints.flat().map(({ value }) => value));
-  return pendingObjects === 0
+  const pendingObjectCount = Math.max(...newestPoints.flat().map(({ value }) => value));
+  return pendingObjectCount === 0
     ? { follows: 'yes', says: `no object waits for its copy in ${destination}` }
     : {
         follows: 'no',
-        says: `${formatObjectCount(pendingObjects)} not copied to ${destination} yet`,
+        says: `${formatObjectCount(pendingObjectCount)} not copied to ${destination} yet`,
         fix: 'wait until S3 has copied them',
       };
 }
 
 export function evaluateBucketLag(
   { source, destination }: BucketReplicationPair,
-  rules: readonly ReplicationRuleMetrics[],
+  ruleMetrics: readonly ReplicationRuleMetrics[],
 ): ReplicationVerdict {
   const fix = `look for failed copies: aws s3api head-object --bucket ${source} --key KEY --query ReplicationStatus`;
-  const newestPoints = rules.flatMap(({ latency }) => latency[0] ?? []);
-  const worst = newestPoints.toSorted((a, b) => b.value - a.value)[0];
-  if (worst === undefined)
+  const newestPoints = ruleMetrics.flatMap(({ latency_s }) => latency_s[0] ?? []);
+  const largestLagPoint = newestPoints.toSorted((a, b) => b.value - a.value)[0];
+  if (largestLagPoint === undefined)
     return { follows: 'unknown', says: `S3 published no lag of ${destination} in 30 minutes`, fix };
-  const says = `${formatDuration(Math.round(worst.value))} behind, measured ${formatDuration(Math.round(worst.age_s))} before`;
-  return worst.value <= MAX_BUCKET_LAG_S
+  const says = `${formatDuration(Math.round(largestLagPoint.value))} behind, measured ${formatDuration(Math.round(largestLagPoint.age_s))} before`;
+  return largestLagPoint.value <= MAX_BUCKET_LAG_S
     ? { follows: 'yes', says }
-    : { follows: 'no', says, fix, behind_s: worst.value + worst.age_s };
+    : { follows: 'no', says, fix, behind_s: largestLagPoint.value + largestLagPoint.age_s };
 }
 
 /** Returns what a move loses. `earlierFaults` is what was known of the bucket before. */
@@ -111,7 +117,7 @@ export function estimateBucketLoss(
   earlierFaults: readonly CopyFault[] = [],
 ): Loss {
   const faults = listCopyFaults(bucket, earlierFaults);
-  if (faults.some(lacksObjects)) return unboundedLoss(faults);
+  if (faults.some(causesMissingObjects)) return unboundedLoss(faults);
   const objectLoss = move.isForced
     ? estimateForcedLoss(bucket, move)
     : toPlannedMoveLoss(evaluateBucketReplication(bucket, move));
@@ -128,14 +134,14 @@ export function estimateBucketLoss(
 function estimateForcedLoss(bucket: BucketObserved, move: StoreMove): Loss {
   const { metrics } = bucket;
   if (!metrics.known) return unmeasuredLoss(metrics.why);
-  const bounds_s = metrics.value.flatMap(({ latency }) =>
-    latency.length === 0
+  const bounds_s = metrics.value.flatMap(({ latency_s }) =>
+    latency_s.length === 0
       ? []
-      : [Math.min(...latency.map(({ age_s }) => age_s)) + Math.max(...latency.map(({ value }) => value))],
+      : [Math.min(...latency_s.map(({ age_s }) => age_s)) + Math.max(...latency_s.map(({ value }) => value))],
   );
   if (bounds_s.length === 0 || hasUnmeasuredRule(bucket))
     return unmeasuredLoss(`${NO_METRICS_REASON}. To turn them on, ${formatMetricsFix(bucket, move)}`);
-  if (move.mayBeLongLost && metrics.value.every(({ latency }) => latency.every(({ value }) => value === 0)))
+  if (move.mayBeLongLost && metrics.value.every(({ latency_s }) => latency_s.every(({ value }) => value === 0)))
     return unmeasuredLoss(`S3 shows no lag for 30 minutes, but ${move.from} may have been lost for longer`);
   const unreadNote = bucket.failedCopies.known ? '' : `; only ${move.from} knows whether copies failed lately`;
   return boundedLoss(

@@ -1,18 +1,22 @@
-import { getHighestPriority, toFilterFormat } from '../../aws/replication-rules.ts';
+import { getHighestRulePriority, toFilterFormatRules } from '../../aws/replication-rules.ts';
 import type { SourceBucketObserved } from '../../aws/stores.ts';
 
 /** One argument of a shell. A prefix may contain a quote. */
 const quoteJson = (value: unknown): string => `'${JSON.stringify(value).replaceAll("'", '\\u0027')}'`;
 
 /** Returns the command that copies new objects of a bucket: a rule beside the existing ones, which overrules them. */
-export function formatReplicationRuleCommand(bucket: SourceBucketObserved, region: string, replicaKey: string): string {
+export function formatReplicationRuleCommand(
+  bucket: SourceBucketObserved,
+  region: string,
+  replicaKmsKeyId: string,
+): string {
   const { source, destination, prefix = '', role: Role = 'REPLICATION_ROLE_ARN' } = bucket;
   // Each rule has an ID and a priority of its own, or S3 refuses all of them. A rule that was switched off is replaced.
   const allRules = bucket.rules.known ? bucket.rules.value : [];
-  const otherRules = toFilterFormat(
+  const otherRules = toFilterFormatRules(
     allRules.filter(({ ID, Status }) => ID !== `to-${destination}` || Status === 'Enabled'),
   );
-  const Priority = getHighestPriority(otherRules) + 1;
+  const Priority = getHighestRulePriority(otherRules) + 1;
   const rule = {
     ID: otherRules.some(({ ID }) => ID === `to-${destination}`) ? `to-${destination}-${Priority}` : `to-${destination}`,
     Priority,
@@ -22,7 +26,7 @@ export function formatReplicationRuleCommand(bucket: SourceBucketObserved, regio
     SourceSelectionCriteria: { SseKmsEncryptedObjects: { Status: 'Enabled' } },
     Destination: {
       Bucket: `arn:aws:s3:::${destination}`,
-      EncryptionConfiguration: { ReplicaKmsKeyID: replicaKey },
+      EncryptionConfiguration: { ReplicaKmsKeyID: replicaKmsKeyId },
       Metrics: { Status: 'Enabled' },
     },
   };
@@ -38,17 +42,20 @@ interface BatchJobOptions {
   /** The operation that waits for it, or `muster`. */
   readonly owner: string;
   /** Older objects are left out. UTC, ISO 8601. */
-  readonly since?: string | undefined;
+  readonly createdAfter?: string | undefined;
 }
 
 /**
  * Returns the command that copies the objects that no rule has copied (S3 User Guide, "Replicating existing objects
  * with Batch Replication"). It leaves out those that are copies themselves.
  */
-export function formatBatchJobCommand(source: string, { region, account, owner, since }: BatchJobOptions): string {
+export function formatBatchJobCommand(
+  source: string,
+  { region, account, owner, createdAfter }: BatchJobOptions,
+): string {
   const Filter = {
     EligibleForReplication: true,
-    ...(since === undefined ? {} : { CreatedAfter: since }),
+    ...(createdAfter === undefined ? {} : { CreatedAfter: createdAfter }),
     ObjectReplicationStatuses: ['NONE', 'FAILED'],
   };
   const SourceBucket = `arn:aws:s3:::${source}`;

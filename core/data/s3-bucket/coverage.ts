@@ -77,7 +77,7 @@ const formatSelection = (rule: ReplicationRule): string =>
     .join(' ');
 
 /** Returns whether objects are missing or unreadable. Many teams keep deleted objects on purpose. */
-export const lacksObjects = ({ kind }: CopyFault): boolean => kind !== 'deletions';
+export const causesMissingObjects = ({ kind }: CopyFault): boolean => kind !== 'deletions';
 
 const BATCH_JOB_HINT = 'A batch job must then copy the older objects';
 
@@ -109,7 +109,7 @@ export function listCopyFaults(
       { kind: 'failed', says: `S3 could not copy ${formatObjectCount(failedCopies.value.count)} to ${destination}` },
       ...gaps,
     ];
-  return failedCopies.known && failedCopies.value.hasJob
+  return failedCopies.known && failedCopies.value.hasRecopyJob
     ? gaps
     : [...earlierFaults.filter(({ kind }) => kind === 'failed'), ...gaps];
 }

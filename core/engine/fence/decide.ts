@@ -67,23 +67,23 @@ export function decideFence(observation: FenceObservation, scope: FenceScope): F
     changes,
     fence,
     detail: formatFenceDetail(fence, observation, scope),
-    atWork: listStillRunning(observation),
+    atWork: listUnstoppedResources(observation),
   };
 }
 
-const listStillRunning = ({ services, workers, listeners }: FenceObservation): readonly string[] => [
+const listUnstoppedResources = ({ services, workers, listeners }: FenceObservation): readonly string[] => [
   ...services.flatMap((result) =>
     result.ok && result.value.running > 0 ? [`${result.value.name}:${result.value.running}`] : [],
   ),
   ...workers.flatMap(({ worker, result }) => (result.ok && result.value.state === 'disabled' ? [] : [worker.name])),
   ...listeners.flatMap((result) =>
-    result.ok && result.value.isClosed ? [] : [result.ok ? result.value.arn : result.failure.kind],
+    result.ok && result.value.isBlocking ? [] : [result.ok ? result.value.arn : result.failure.kind],
   ),
 ];
 
 function planListenerChanges({ listeners }: FenceObservation, region: string): readonly FenceChange[] {
   return listeners.flatMap((result): FenceChange[] => {
-    if (!result.ok || result.value.isClosed || result.value.blocker !== undefined) return [];
+    if (!result.ok || result.value.isBlocking || result.value.blocker !== undefined) return [];
     const { arn } = result.value;
     return [
       {
@@ -169,7 +169,7 @@ export function evaluateServicesFence(services: FenceObservation['services']): E
 }
 
 const areListenersClosed = ({ listeners }: FenceObservation): boolean =>
-  listeners.length > 0 && listeners.every((result) => result.ok && result.value.isClosed);
+  listeners.length > 0 && listeners.every((result) => result.ok && result.value.isBlocking);
 
 /**
  * Returns whether only tasks for users are still draining. After it was stopped, a task behind the load balancer stays
@@ -219,7 +219,7 @@ function formatListenerDetail({ listeners }: FenceObservation): string {
   if (listeners.length === 0) return '';
   const openReasons = listeners.flatMap((result) => {
     if (!result.ok) return [result.failure.text];
-    return result.value.isClosed ? [] : [result.value.blocker ?? 'the rule is not there yet'];
+    return result.value.isBlocking ? [] : [result.value.blocker ?? 'the rule is not there yet'];
   });
   return openReasons.length === 0
     ? '; users get a 503 there (confirmed)'

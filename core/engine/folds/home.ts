@@ -2,7 +2,7 @@ import type { HomeVerdict } from '../../plan/home.ts';
 import { isFenceConfirmed } from '../fence/observation.ts';
 import type { EventData, LedgerEvent } from '../ledger.ts';
 
-type Timestamped<T extends keyof EventData> = EventData[T] & { readonly at: string };
+type TimestampedEventData<T extends keyof EventData> = EventData[T] & { readonly at: string };
 
 /** `fenced`: users are turned away there, or nothing runs. `open`: it may serve again. The others are what answers. */
 interface HomeState {
@@ -13,13 +13,13 @@ interface HomeState {
 /** What the reconciler saw and did at home, during the operation and after its end. */
 export interface HomeHistory {
   /** The last verdict on the fence. */
-  readonly fence: Timestamped<'fence-observed'> | undefined;
+  readonly fence: TimestampedEventData<'fence-observed'> | undefined;
   /** The reconciler's changes. */
-  readonly fenceActs: readonly Timestamped<'fence-acting'>[];
+  readonly fenceActs: readonly TimestampedEventData<'fence-acting'>[];
   /** Undefined while the fence stands. */
-  readonly fenceLifted: (Timestamped<'fence-lifted'> & { readonly by: string }) | undefined;
+  readonly fenceLifted: (TimestampedEventData<'fence-lifted'> & { readonly by: string }) | undefined;
   /** The last verdict on home during this operation. Undefined if it is still the plan's. */
-  readonly lastObservation: Timestamped<'home-observed'> | undefined;
+  readonly lastObservation: TimestampedEventData<'home-observed'> | undefined;
   /** Home as it was seen since the plan, oldest first. */
   readonly states: readonly HomeState[];
   /** When the reconciler last saw home answer. Undefined if it never did. */
@@ -27,16 +27,16 @@ export interface HomeHistory {
   /** When home was last allowed to work again. Earlier observations of home prove nothing any more. */
   readonly openedAt: string | undefined;
   /** Undefined if nothing at home was restored yet. */
-  readonly restored: Timestamped<'home-restored'> | undefined;
+  readonly restored: TimestampedEventData<'home-restored'> | undefined;
   /** What people were told to do. Undefined if nothing blocks the intent. */
-  readonly intentBlocked: Timestamped<'intent-blocked'> | undefined;
+  readonly intentBlocked: TimestampedEventData<'intent-blocked'> | undefined;
   /** The old side after the bake of a planned move. Undefined while it keeps its capacity. */
-  readonly scaledIn: Timestamped<'side-scaled-in'> | undefined;
+  readonly scaledIn: TimestampedEventData<'side-scaled-in'> | undefined;
   /**
    * The last state of Aurora's snapshot with the old writer's unreplicated writes. Undefined while the reconciler
    * searches, or if it need not.
    */
-  readonly rescue: Timestamped<'rescue-observed'> | undefined;
+  readonly rescue: TimestampedEventData<'rescue-observed'> | undefined;
 }
 
 export const EMPTY_HOME_HISTORY: HomeHistory = {

@@ -29,7 +29,7 @@ export interface OperationActivity {
   readonly settledAt?: string | undefined;
 }
 
-interface State {
+interface ActivityFoldState {
   readonly activity?: OperationActivity;
   readonly inFlight: number;
   readonly plan: Plan;
@@ -40,18 +40,19 @@ interface State {
 const RECONCILER_GRACE_S = 130;
 
 /** Returns after how long a silence the reconciler writes. Each event redraws a message, and all share Slack's rate. */
-export const getHeartbeatInterval_s = ({ inFlight }: Pick<State, 'inFlight'>): number => Math.max(45, 5 * inFlight);
+export const getHeartbeatInterval_s = ({ inFlight }: Pick<ActivityFoldState, 'inFlight'>): number =>
+  Math.max(45, 5 * inFlight);
 
 const getSecondsBetween = (from: string, to: string): number => (Date.parse(to) - Date.parse(from)) / 1000;
 
 /** A failback has the same goal as people who force an application home. Before its end, `preflight` observes everything. */
-export const isInterruptible = ({ plan, steps }: Pick<State, 'plan' | 'steps'>): boolean =>
+export const needsInterruptionCheck = ({ plan, steps }: Pick<ActivityFoldState, 'plan' | 'steps'>): boolean =>
   plan.kind === 'promote' && steps.get('preflight')?.status === 'done';
 
 /** Returns the gap in the stream that is not settled, or undefined if there is none. Pure. */
-export function findUnsettledInterruption(state: State, now: string): Interruption | undefined {
+export function findUnsettledInterruption(state: ActivityFoldState, now: string): Interruption | undefined {
   const { activity } = state;
-  if (activity === undefined || !isInterruptible(state)) return undefined;
+  if (activity === undefined || !needsInterruptionCheck(state)) return undefined;
   const length_s = getSecondsBetween(activity.lastEventAt, now);
   return (
     activity.interruption ?? (length_s > getHeartbeatInterval_s(state) + RECONCILER_GRACE_S ? { length_s } : undefined)
@@ -59,7 +60,7 @@ export function findUnsettledInterruption(state: State, now: string): Interrupti
 }
 
 /** `state` is the operation before the event. Once the application may be home, only Retry on that pause settles it. */
-export function foldActivity(event: LedgerEvent, state: State): OperationActivity {
+export function foldActivity(event: LedgerEvent, state: ActivityFoldState): OperationActivity {
   const { at } = event;
   const unsettledInterruption = findUnsettledInterruption(state, at);
   const updatedActivity = { ...state.activity, lastEventAt: at };

@@ -33,14 +33,14 @@ export interface OperationRequest {
 
 /** Reads the draft from an operation's own stream. Undefined if there is none. */
 export function readDraftedRequest(events: readonly LedgerEvent[]) {
-  const [first] = events;
+  const [firstEvent] = events;
   const draft = readDraft(events);
-  if (first?.type !== 'operation-drafted' || draft === undefined) return undefined;
-  const { tool, readiness, requester, requesterSlack, channel } = first.data;
+  if (firstEvent?.type !== 'operation-drafted' || draft === undefined) return undefined;
+  const { tool, readiness, requester, requesterSlack, channel } = firstEvent.data;
   return {
     ...draft,
     ...{ tool, readiness, requester, requesterSlack, channel },
-    draftedAt: first.at,
+    draftedAt: firstEvent.at,
     requestedAt: undefined,
     reason: '',
     notCounted: undefined,

@@ -1,5 +1,5 @@
 import type * as Slack from '@slack/types';
-import { shorten, truncateText } from '../../base/shorten.ts';
+import { shortenKeepingCause, truncateText } from '../../base/shorten.ts';
 import { formatTimestamps } from '../../base/timestamps.ts';
 
 /**
@@ -63,17 +63,19 @@ export function truncateMrkdwn(input: string, limit: number): string {
   const text = input.replace(/(?<=[^.])\.\.(?=\s|$)/g, '.');
   if (text.length <= limit) return text;
   const head = text.slice(0, limit - 3);
-  const openTokenAt = Math.max(
+  const openTokenIndex = Math.max(
     head.lastIndexOf('<') > head.lastIndexOf('>') ? head.lastIndexOf('<') : -1,
-    findDanglingEntity(head),
+    findDanglingEntityIndex(head),
   );
-  const truncated = openTokenAt >= 0 ? head.slice(0, openTokenAt) : head;
+  const truncated = openTokenIndex >= 0 ? head.slice(0, openTokenIndex) : head;
   return `${/[\uD800-\uDBFF]$/.test(truncated) ? truncated.slice(0, -1) : truncated}...`;
 }
 
-function findDanglingEntity(text: string): number {
-  const at = text.lastIndexOf('&');
-  return at >= 0 && at > text.length - 6 && !text.slice(at).includes(';') ? at : -1;
+function findDanglingEntityIndex(text: string): number {
+  const ampersandIndex = text.lastIndexOf('&');
+  return ampersandIndex >= 0 && ampersandIndex > text.length - 6 && !text.slice(ampersandIndex).includes(';')
+    ? ampersandIndex
+    : -1;
 }
 
 /**
@@ -148,11 +150,13 @@ export const unescapeMrkdwn = (text: string): string =>
  * cut. For code that people copy, use `escapeEntities`.
  */
 export const quoteText = (text: string, limit = 300): string =>
-  escapeMarkup(formatTimestamps(escapeEntities(shorten(text.replace(/\s+/g, ' ').trim(), limit))));
+  escapeMarkup(formatTimestamps(escapeEntities(shortenKeepingCause(text.replace(/\s+/g, ' ').trim(), limit))));
 
 /** Returns the same for a text that reports contain. It may end within a word, because stored reports keep their hash. */
 export const quoteForReport = (text: string): string =>
-  escapeMarkup(formatTimestamps(escapeEntities(shorten(text.replace(/\s+/g, ' ').trim(), 300, truncateText))));
+  escapeMarkup(
+    formatTimestamps(escapeEntities(shortenKeepingCause(text.replace(/\s+/g, ' ').trim(), 300, truncateText))),
+  );
 
 export const plainText = (text: string, limit: number): PlainText => ({
   type: 'plain_text',
@@ -178,9 +182,9 @@ export function packSections(heading: string, lines: readonly string[], maxSecti
   );
   const shownTexts = texts.slice(0, maxSections);
   const omittedLineCount = texts.slice(maxSections).reduce((sum, text) => sum + text.split('\n').length, 0);
-  const last = shownTexts.at(-1);
-  if (omittedLineCount > 0 && last !== undefined)
-    shownTexts[shownTexts.length - 1] = `${last}\n... and ${omittedLineCount} more`;
+  const lastText = shownTexts.at(-1);
+  if (omittedLineCount > 0 && lastText !== undefined)
+    shownTexts[shownTexts.length - 1] = `${lastText}\n... and ${omittedLineCount} more`;
   return shownTexts.map(section);
 }
 
@@ -189,18 +193,18 @@ export function packLines(lines: readonly string[], limit: number): string[] {
   const texts: string[] = [];
   for (const line of lines) {
     const fittedLine = truncateMrkdwn(line, limit);
-    const last = texts.at(-1);
-    if (last !== undefined && last.length + 1 + fittedLine.length <= limit)
-      texts[texts.length - 1] = `${last}\n${fittedLine}`;
+    const lastText = texts.at(-1);
+    if (lastText !== undefined && lastText.length + 1 + fittedLine.length <= limit)
+      texts[texts.length - 1] = `${lastText}\n${fittedLine}`;
     else texts.push(fittedLine);
   }
   return texts;
 }
 
 /** `a, b, c and 4 more`. */
-export function formatList(items: readonly string[], max: number): string {
-  if (items.length <= max) return items.join(', ');
-  return `${items.slice(0, max).join(', ')} and ${items.length - max} more`;
+export function formatList(items: readonly string[], maxItems: number): string {
+  if (items.length <= maxItems) return items.join(', ');
+  return `${items.slice(0, maxItems).join(', ')} and ${items.length - maxItems} more`;
 }
 
 /**

@@ -3,7 +3,7 @@ import { getMoveRules } from '../../data/kinds.ts';
 import { getLargestLoss_s, NO_STORE_REASON } from '../../data/stores.ts';
 import type { Plan, PlanFacts } from '../../plan/plan.ts';
 import { quoteForReport } from './block-kit.ts';
-import { formatLateDelivery, formatStoreLosses } from './stores.ts';
+import { formatLateDeliveryNotice, formatStoreLosses } from './stores.ts';
 import { formatDuration, formatSlackDateTime } from './text.ts';
 
 /**
@@ -14,7 +14,7 @@ import { formatDuration, formatSlackDateTime } from './text.ts';
 export function formatLoss(plan: Plan, facts: PlanFacts, plannedAt: string, isRounded = false): string {
   const storesText = formatStoreLosses(facts.data, true);
   const lateDeliveryNote =
-    plan.forced && storesText !== '' ? `. ${formatLateDelivery(plan.from, facts.data)}`.replace(/\.$/, '') : '';
+    plan.forced && storesText !== '' ? `. ${formatLateDeliveryNotice(plan.from, facts.data)}`.replace(/\.$/, '') : '';
   if (plan.database.method !== 'none') {
     const databaseText = formatDatabaseLoss(plan, facts, plannedAt, isRounded);
     return storesText === '' ? databaseText : `${databaseText}. Beside the database: ${storesText}${lateDeliveryNote}`;
@@ -44,14 +44,14 @@ export function formatLossShort(
 ): string {
   const { method } = plan.database;
   const unmeasuredCount = data.filter(({ loss }) => loss === 'not-measured').length;
-  const maxLoss = getLargestLoss_s(method === 'switchover' ? known(0) : loss, data);
+  const maxLoss_s = getLargestLoss_s(method === 'switchover' ? known(0) : loss, data);
   if (method === 'adopt') return 'data loss unknown: the database was moved before';
-  if (!maxLoss.known)
+  if (!maxLoss_s.known)
     return method === 'none' || method === 'switchover'
       ? 'data loss not measured'
       : 'data loss UNKNOWN: not measurable';
-  if (maxLoss.value === 0) return 'no data lost';
+  if (maxLoss_s.value === 0) return 'no data lost';
   const unmeasuredNote =
     unmeasuredCount === 0 ? '' : `, ${unmeasuredCount} store${unmeasuredCount === 1 ? '' : 's'} not measured`;
-  return `at most ${formatDuration(Math.ceil(maxLoss.value))} of writes lost${unmeasuredNote}`;
+  return `at most ${formatDuration(Math.ceil(maxLoss_s.value))} of writes lost${unmeasuredNote}`;
 }

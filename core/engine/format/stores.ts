@@ -42,7 +42,7 @@ export const hasCopyFaults = (stores: readonly StoreLoss[] = []): boolean =>
   stores.some(({ faults }) => faults !== undefined);
 
 /** Why writes that are missing after a move are not gone. */
-export const formatLateDelivery = (region: string, stores: readonly StoreLoss[] = []): string =>
+export const formatLateDeliveryNotice = (region: string, stores: readonly StoreLoss[] = []): string =>
   hasCopyFaults(stores)
     ? `AWS keeps these writes in ${region}. When it recovers, it delivers only those that were on their way: failed copies, and what no rule copies, stay there.`
     : `AWS keeps these writes in ${region} and delivers them when it recovers. A newer write in the new region wins.`;

@@ -13,8 +13,8 @@ import { quoteText } from './block-kit.ts';
 export { formatDuration };
 
 /** `2 to 10 min`, `30 s to 2 min`. */
-export function formatDurationRange([low, high]: readonly [number, number]): string {
-  const [lowText, highText] = [formatDuration(low), formatDuration(high)];
+export function formatDurationRange([low_s, high_s]: readonly [number, number]): string {
+  const [lowText, highText] = [formatDuration(low_s), formatDuration(high_s)];
   const unit = highText.split(' ').at(-1) ?? '';
   const hasSameUnit = /^\d+ \S+$/.test(lowText) && /^\d+ \S+$/.test(highText) && lowText.endsWith(` ${unit}`);
   return `${hasSameUnit ? lowText.split(' ')[0] : lowText} to ${highText}`;
@@ -65,7 +65,7 @@ export function getStepTitle(step: StepId, operation?: OperationWithPlan): strin
 export const quoteStepTitle = (step: StepId, operation: OperationWithPlan): string =>
   quoteText(getStepTitle(step, operation));
 
-export const getHomeRegion = (plan: Plan): string => plan[KIND_TRAITS[plan.kind].moves.from === 'home' ? 'from' : 'to'];
+export const getHomeRegion = (plan: Plan): string => plan[KIND_TRAITS[plan.kind].sides.from === 'home' ? 'from' : 'to'];
 
 export const getOperationKindTitle = (plan: Plan): string => {
   const { title, liveDrillTitle } = KIND_TRAITS[plan.kind];
@@ -98,7 +98,7 @@ export const formatMethodClause = (plan: Plan, prefix: string, suffix = ''): str
   plan.database.method === 'none' ? '' : `${prefix}${formatMethodTitle(plan)}${suffix}`;
 
 /** `3 to 12 minutes`, or `at least 3 minutes`: an estimate needs no seconds. */
-export function formatDowntime({
+export function formatExpectedDowntime({
   expectedDowntime_s: [low_s, high_s],
   isDowntimeOpen,
 }: Pick<PlanFacts, 'expectedDowntime_s' | 'isDowntimeOpen'>): string {
@@ -119,8 +119,8 @@ export function quoteFirstSentence(text: string, limit: number): string {
     simplifyAccessDenied(text).replace(bracketsPattern, '').replace(bracketsPattern, ''),
   );
   // The code of an error is not part of the sentence.
-  const [first = ''] = /^(?:\w+: )?.{12,}?(?=[.;:](\s|$))/.exec(simplified) ?? [simplified];
-  return quoteText(first.replace(/[.;:]$/, ''), limit);
+  const [firstSentence = ''] = /^(?:\w+: )?.{12,}?(?=[.;:](\s|$))/.exec(simplified) ?? [simplified];
+  return quoteText(firstSentence.replace(/[.;:]$/, ''), limit);
 }
 
 /** Returns the words with a full stop, unless they were cut and end with dots. */
@@ -128,8 +128,8 @@ export const withFullStop = (content: string): string => (content.endsWith('.') 
 
 /** Returns the whole sentences that fit, without the last full stop. A longer first sentence is shortened. */
 export function shortenToSentences(text: string, limit: number): string {
-  const [first = '', ...rest] = text.split(/(?<=\.) (?=[A-Z])/);
-  let fittedText = first;
+  const [firstSentence = '', ...rest] = text.split(/(?<=\.) (?=[A-Z])/);
+  let fittedText = firstSentence;
   for (const sentence of rest) {
     if (fittedText.length + 1 + sentence.length > limit) break;
     fittedText = `${fittedText} ${sentence}`;

@@ -55,8 +55,8 @@ export interface ArmedFacts {
 }
 
 /** Decides whether Muster moves an application without people. A fact that is unknown means `hold`. Pure. */
-export const decideArmedPromote = (facts: ArmedFacts, planned: Pick<Operation, 'plan' | 'facts'>): ArmedDecision =>
-  findHoldBeforePlan(facts) ?? findPlanHold(facts.app, planned) ?? { does: 'move' };
+export const decideArmedPromote = (facts: ArmedFacts, plannedMove: Pick<Operation, 'plan' | 'facts'>): ArmedDecision =>
+  findHoldBeforePlan(facts) ?? findPlanHold(facts.app, plannedMove) ?? { does: 'move' };
 
 export const findHoldBeforePlan = (facts: ArmedFacts): ArmedHold | undefined =>
   findHomeNotLostHold(facts) ?? findLedgerHold(facts);
@@ -71,17 +71,17 @@ const isRegionProvenSilent = (placement: Placement, region: string): boolean =>
 /** Returns why the two witnesses, the watch and Route 53's checkers, do not both say that home is lost. */
 export function findHomeNotLostHold(facts: Pick<ArmedFacts, 'app' | 'now' | 'placements'>): ArmedHold | undefined {
   const { home, standby } = facts.app;
-  const checks = facts.placements.slice(-MAX_WATCH_SAMPLES);
-  const [first, newest] = [checks[0], checks.at(-1)];
-  const isHomeSilentThroughout = checks.every(({ placement }, index) => {
-    const gap_s = getElapsed_s(placement.at, checks[index + 1]?.placement.at ?? facts.now);
+  const recentPlacements = facts.placements.slice(-MAX_WATCH_SAMPLES);
+  const [oldest, newest] = [recentPlacements[0], recentPlacements.at(-1)];
+  const isHomeSilentThroughout = recentPlacements.every(({ placement }, index) => {
+    const gap_s = getElapsed_s(placement.at, recentPlacements[index + 1]?.placement.at ?? facts.now);
     return isRegionProvenSilent(placement, home) && gap_s <= MAX_CHECK_GAP_S;
   });
-  const span_s = first && newest ? getElapsed_s(first.placement.at, newest.placement.at) : 0;
+  const span_s = oldest && newest ? getElapsed_s(oldest.placement.at, newest.placement.at) : 0;
   if (
     !newest ||
     !isHomeSilentThroughout ||
-    checks.length < MAX_WATCH_SAMPLES ||
+    recentPlacements.length < MAX_WATCH_SAMPLES ||
     span_s < (MAX_WATCH_SAMPLES - 2) * WATCH_SAMPLE_INTERVAL_S
   )
     return createArmedHold('home-answers', `${home} was not silent in all of the last ${MAX_WATCH_SAMPLES} checks`);

@@ -4,7 +4,7 @@ import { formatDuration, formatSlackDateTime, getElapsed_s } from '../../engine/
 import {
   computeCostPerHour,
   computeOutageCost,
-  computeStandbyCase,
+  computeStandbyBusinessCase,
   type OutageCost,
   type StandbyBusinessCase,
 } from './cost.ts';
@@ -40,7 +40,7 @@ export function computeApplicationCost(
 ): ApplicationCost {
   if (figures === undefined) return { application, outage: null, perHour: null, now: null, standby: null };
   const perHour = computeCostPerHour(figures) ?? 0;
-  const sortedMoves_s = moves_s.toSorted((a, b) => a - b);
+  const sortedDurations_s = moves_s.toSorted((a, b) => a - b);
   const costAfter = (hours: number): number => Math.round(perHour * hours * 100) / 100;
   return {
     application,
@@ -52,9 +52,9 @@ export function computeApplicationCost(
         : {
             since,
             soFar: costAfter(getElapsed_s(since, now) / 3600),
-            move_s: sortedMoves_s[Math.floor((sortedMoves_s.length - 1) / 2)] ?? null,
+            move_s: sortedDurations_s[Math.floor((sortedDurations_s.length - 1) / 2)] ?? null,
           },
-    standby: computeStandbyCase(figures) ?? null,
+    standby: computeStandbyBusinessCase(figures) ?? null,
   };
 }
 
@@ -64,21 +64,21 @@ export const formatCostReport = (costs: readonly ApplicationCost[], now: string)
 const formatMoney = (value: number): string => value.toLocaleString('en-US', { maximumFractionDigits: 0 });
 
 function formatApplicationCost(
-  { application, outage, perHour, now: ongoing, standby }: ApplicationCost,
+  { application, outage, perHour, now: ongoingOutage, standby }: ApplicationCost,
   now: string,
 ): string {
   if (outage === null || perHour === null)
     return `*${application}:* what an outage costs is not known. Write \`cost\` into its part of muster.yaml, or reckon with \`npx muster cost --help\`.`;
-  if (ongoing !== null) {
-    const lostSoFar = `*${application}: about ${formatMoney(ongoing.soFar)} lost so far*, in ${formatDuration(getElapsed_s(ongoing.since, now))} since ${formatSlackDateTime(ongoing.since)}; ${formatMoney(perHour)} with each further hour.`;
-    return `${lostSoFar} ${formatAdvice(ongoing.move_s, perHour)}`;
+  if (ongoingOutage !== null) {
+    const lostSoFarText = `*${application}: about ${formatMoney(ongoingOutage.soFar)} lost so far*, in ${formatDuration(getElapsed_s(ongoingOutage.since, now))} since ${formatSlackDateTime(ongoingOutage.since)}; ${formatMoney(perHour)} with each further hour.`;
+    return `${lostSoFarText} ${formatPromoteOrWaitAdvice(ongoingOutage.move_s, perHour)}`;
   }
   const summary = `*${application}:* Muster knows of no outage. One costs about ${formatMoney(outage.total)}, ${formatMoney(perHour)} an hour.`;
   return standby === null ? summary : `${summary} ${formatStandbyCase(standby)}`;
 }
 
 /** Waiting wins only where home is back sooner than a move takes. */
-function formatAdvice(move_s: number | null, perHour: number): string {
+function formatPromoteOrWaitAdvice(move_s: number | null, perHour: number): string {
   if (move_s === null)
     return 'Promote now unless home is back before a move is over; how long one takes was never measured here.';
   const moveCostText = formatMoney((perHour * move_s) / 3600);

@@ -26,7 +26,7 @@ const HOURS_PER_YEAR = 8_760;
 const round = (value: number, digits = 2): number => Number(value.toFixed(digits));
 
 /** `figures` without problems. */
-function computeExactCost(figures: CostFigures): OutageCost {
+function computeUnroundedCost(figures: CostFigures): OutageCost {
   const getFigure = (name: CostFigureName): number => figures[name] ?? 0;
   const revenuePerHour = getFigure('annualRevenue') / HOURS_PER_YEAR;
   const direct = revenuePerHour * getFigure('incidentHours');
@@ -37,7 +37,7 @@ function computeExactCost(figures: CostFigures): OutageCost {
 }
 
 export function computeOutageCost(figures: CostFigures): OutageCost {
-  const { direct, recovery, support, churn, total } = computeExactCost(figures);
+  const { direct, recovery, support, churn, total } = computeUnroundedCost(figures);
   return {
     direct: round(direct),
     recovery: round(recovery),
@@ -52,15 +52,15 @@ export function computeOutageCost(figures: CostFigures): OutageCost {
  */
 export function computeCostPerHour(figures: CostFigures): number | undefined {
   const hours = figures.incidentHours ?? 0;
-  return hours > 0 ? round(computeExactCost(figures).total / hours) : undefined;
+  return hours > 0 ? round(computeUnroundedCost(figures).total / hours) : undefined;
 }
 
 /** Returns undefined if none of its figures was given. `figures` must have no problems. */
-export function computeStandbyCase(figures: CostFigures): StandbyBusinessCase | undefined {
+export function computeStandbyBusinessCase(figures: CostFigures): StandbyBusinessCase | undefined {
   if (figures.years === undefined) return undefined;
   const getFigure = (name: CostFigureName): number => figures[name] ?? 0;
   const avoidedOutages = getFigure('outagesPerYear') * getFigure('years') * getFigure('avoided');
-  const avoidedCost = avoidedOutages * computeExactCost(figures).total;
+  const avoidedCost = avoidedOutages * computeUnroundedCost(figures).total;
   const extraInfrastructure =
     (getFigure('multiRegionMonthly') - getFigure('singleRegionMonthly')) * 12 * getFigure('years');
   const net = round(avoidedCost - extraInfrastructure);

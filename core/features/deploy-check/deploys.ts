@@ -14,19 +14,19 @@ export type DeployDecision =
  * configuration. A person who must deploy names each running operation. This does not include operations that have
  * started since. Pure.
  */
-export function decideDeploy(runningOperations: readonly Operation[], override: string): DeployDecision {
-  const overriddenIds = override.split(',').map((word) => word.trim());
-  const notOverridden = runningOperations.filter(({ id }) => !overriddenIds.includes(id));
-  return notOverridden.length === 0
+export function decideDeploy(runningOperations: readonly Operation[], overriddenIdsText: string): DeployDecision {
+  const overriddenIds = overriddenIdsText.split(',').map((word) => word.trim());
+  const blockingOperations = runningOperations.filter(({ id }) => !overriddenIds.includes(id));
+  return blockingOperations.length === 0
     ? { isAllowed: true, overridden: runningOperations }
     : { isAllowed: false, why: formatDeployBlocked(runningOperations) };
 }
 
 function formatDeployBlocked(runningOperations: readonly Operation[]): string {
-  const [first] = runningOperations;
+  const [firstOperation] = runningOperations;
   const runningText = runningOperations.map(formatRunningOperation).join('; ');
   const ids = runningOperations.map(({ id }) => id).join(',');
-  return `Nothing was deployed: ${runningText}. A deployment would change functions and rights under it. Wait until it has ended (/dr status ${first?.application}), then deploy again. In an emergency: cdk deploy -c deployDuringOperation=${ids}`;
+  return `Nothing was deployed: ${runningText}. A deployment would change functions and rights under it. Wait until it has ended (/dr status ${firstOperation?.application}), then deploy again. In an emergency: cdk deploy -c deployDuringOperation=${ids}`;
 }
 
 /** Returns an operation in words: since when it runs, and whether it can still be stopped. */

@@ -20,14 +20,14 @@ export interface DeployBlocker {
 
 export function listDeployBlockers(
   { application, newestOperation, fenceHolder, locks }: DeployState,
-  getName: (id: string) => string,
+  getPersonName: (id: string) => string,
 ): readonly DeployBlocker[] {
-  const isRunning =
+  const isChangingOperationRunning =
     newestOperation !== undefined &&
     newestOperation.ended === undefined &&
     APPLICATION_CHANGING_KINDS.includes(newestOperation.plan.kind);
   return [
-    ...(isRunning
+    ...(isChangingOperationRunning
       ? [{ because: 'operation', why: `${formatRunningOperation(newestOperation)}: wait until it has ended` } as const]
       : []),
     // A deploy starts tasks, and that is what the fence keeps from happening.
@@ -43,7 +43,7 @@ export function listDeployBlockers(
       ({ by, at, reason }) =>
         ({
           because: 'lock',
-          why: `${getName(by)} locked it at ${at.slice(0, 16).replace('T', ' ')} UTC (${reason}): wait for /dr unlock ${application}`,
+          why: `${getPersonName(by)} locked it at ${at.slice(0, 16).replace('T', ' ')} UTC (${reason}): wait for /dr unlock ${application}`,
         }) as const,
     ),
   ].map((blocker) => ({ application, ...blocker }));

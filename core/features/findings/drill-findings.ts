@@ -18,8 +18,8 @@ export function deriveDrillFindings(
   if (operation.ended === undefined || mode === 'real') return [];
   const descriptions =
     mode === 'rehearsal'
-      ? listFailedChecks(operation)
-      : [...listMissedTargets(operation, app), ...listSkippedOrFailedSteps(operation)];
+      ? describeFailedChecks(operation)
+      : [...describeMissedTargets(operation, app), ...describeSkippedOrFailedSteps(operation)];
   return descriptions.map((what, index) => ({
     finding: `${operation.id}-${index + 1}`,
     operation: operation.id,
@@ -27,15 +27,15 @@ export function deriveDrillFindings(
   }));
 }
 
-const listFailedChecks = (operation: Operation): readonly string[] =>
+const describeFailedChecks = (operation: Operation): readonly string[] =>
   listDrillChecks(operation).flatMap(({ result, name, says }) => (result === 'fail' ? [`${name}: ${says}`] : []));
 
-const listMissedTargets = (operation: Operation, app: ApplicationConfig | undefined): readonly string[] =>
+const describeMissedTargets = (operation: Operation, app: ApplicationConfig | undefined): readonly string[] =>
   evaluateCriteria(operation, app).flatMap(({ verdict, name, measured, target }) =>
     verdict === 'missed' ? [`${name} missed: ${measured}, wanted ${target}`] : [],
   );
 
-const listSkippedOrFailedSteps = (operation: Operation): readonly string[] =>
+const describeSkippedOrFailedSteps = (operation: Operation): readonly string[] =>
   [...operation.steps.values()].flatMap(({ step, outcome, detail }) =>
     outcome === 'skipped' || outcome === 'failed' ? [`${getStepTitle(step, operation)}: ${outcome} (${detail})`] : [],
   );

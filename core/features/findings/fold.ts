@@ -43,8 +43,8 @@ export const filterOpenFindings = (findings: readonly Finding[]): readonly Findi
 /** Returns where Slack shows the findings of an operation, with their buttons. Undefined if it does not yet. */
 export function findFindingsMessage(
   events: readonly LedgerEvent[],
-  operation: string,
+  operationId: string,
 ): EventData['findings-drawn'] | undefined {
   const messages = events.flatMap(({ type, data }) => (type === 'findings-drawn' ? [data] : []));
-  return messages.findLast((message) => message.operation === operation);
+  return messages.findLast((message) => message.operation === operationId);
 }

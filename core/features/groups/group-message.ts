@@ -22,7 +22,7 @@ import {
   findGroupOutcome,
   formatMemberStateLines,
   hasMemberMoved,
-  listAskingMembers,
+  listMembersAwaitingApproval,
   listMembersPausedForWave,
 } from './state.ts';
 
@@ -44,63 +44,66 @@ interface GroupStatus {
 
 export function getGroupStatus(view: GroupView): GroupStatus {
   const { group, members, config, now } = view;
-  const listPeople = (operations: readonly Operation[]): readonly Identity[] => {
+  const listPeopleToNotifyFor = (operations: readonly Operation[]): readonly Identity[] => {
     const peopleToNotify = operations.flatMap((member) =>
       listPeopleToNotify(member, config, getPhase(member, config, now)),
     );
     return listIdentities(config).filter(({ id }) => peopleToNotify.some((person) => person.id === id));
   };
-  const askingMembers = listAskingMembers(members, config, now);
+  const askingMembers = listMembersAwaitingApproval(members, config, now);
   const roundKeys = askingMembers.map(({ id, rounds }) => `${id}/${rounds.length}`);
   if (askingMembers.length > 0)
     return {
-      ...describeApproval(view, askingMembers),
-      peopleToNotify: listPeople(askingMembers),
+      ...describeApprovalRequest(view, askingMembers),
+      peopleToNotify: listPeopleToNotifyFor(askingMembers),
       notificationKeys: roundKeys,
     };
-  const heldMembers = listMembersPausedForWave(members, config);
-  const pause = heldMembers[0]?.steps.get('preflight')?.pause;
+  const membersPausedForWave = listMembersPausedForWave(members, config);
+  const pause = membersPausedForWave[0]?.steps.get('preflight')?.pause;
   if (pause !== undefined) {
     const lines = [
-      `${formatCount(heldMembers.length, 'application waits', 'applications wait')} since ${formatSlackTime(pause.at)}. ${kit.quoteText(pause.why)}.`,
+      `${formatCount(membersPausedForWave.length, 'application waits', 'applications wait')} since ${formatSlackTime(pause.at)}. ${kit.quoteText(pause.why)}.`,
       '• *Retry* waits longer. They also move by themselves once it serves.',
       '• *Skip* moves them now, without it.',
     ];
     const buttons = [['retry', 'Retry ...'] as const, ['skip', 'Skip ...'] as const];
-    const pauseKeys = heldMembers.map(({ id, steps }) => `${id}/${steps.get('preflight')?.pause?.at}`);
+    const pauseKeys = membersPausedForWave.map(({ id, steps }) => `${id}/${steps.get('preflight')?.pause?.at}`);
     return {
       headline: 'DECISION NEEDED',
       lines,
       buttons,
-      peopleToNotify: listPeople(heldMembers),
+      peopleToNotify: listPeopleToNotifyFor(membersPausedForWave),
       notificationKeys: pauseKeys,
     };
   }
-  const leftOut = group.leftOut.map(({ application }) => application);
+  const leftOutApplications = group.leftOut.map(({ application }) => application);
   const lines = [
     ...new Set(members.flatMap((member) => formatSoloOrArmedWarning(member, config))),
     ...formatMemberStateLines(members, config, now),
-    ...(leftOut.length === 0 ? [] : [`• *Left out: ${leftOut.length}* (${kit.formatList(leftOut, 3)})`]),
+    ...(leftOutApplications.length === 0
+      ? []
+      : [`• *Left out: ${leftOutApplications.length}* (${kit.formatList(leftOutApplications, 3)})`]),
   ];
   const outcome = findGroupOutcome(members);
   if (outcome === undefined)
     return { headline: 'IN PROGRESS', lines, buttons: [], peopleToNotify: [], notificationKeys: [] };
   const movedCount = members.filter(hasMemberMoved).length;
-  const total = members.length + leftOut.length;
+  const applicationCount = members.length + leftOutApplications.length;
   const allMovedHeadline = outcome === 'succeeded' ? 'DONE' : 'MOVED WITH FAILURES';
-  const headline = movedCount === total ? allMovedHeadline : movedCount === 0 ? outcome.toUpperCase() : 'PARTLY MOVED';
-  const firstLine = `${movedCount} of ${formatCount(total, 'application')} moved to ${members[0]?.plan.to}.`;
+  const headline =
+    movedCount === applicationCount ? allMovedHeadline : movedCount === 0 ? outcome.toUpperCase() : 'PARTLY MOVED';
+  const firstLine = `${movedCount} of ${formatCount(applicationCount, 'application')} moved to ${members[0]?.plan.to}.`;
   const lastLine = 'The thread has the loss of each, and what is left to do.';
   return {
     headline,
     lines: [firstLine, ...lines, lastLine],
     buttons: [],
-    peopleToNotify: listPeople(members),
+    peopleToNotify: listPeopleToNotifyFor(members),
     notificationKeys: ['end'],
   };
 }
 
-function describeApproval({ group, members, config, now }: GroupView, askingMembers: readonly Operation[]) {
+function describeApprovalRequest({ group, members, config, now }: GroupView, askingMembers: readonly Operation[]) {
   const openApprovals = askingMembers.flatMap((member) => findOpenApproval(getPhase(member, config, now)) ?? []);
   const missingApprovalCount = Math.max(...openApprovals.map((phase) => phase.missing));
   const deadlineText = formatSlackTime(openApprovals.map(({ round }) => round.deadline).toSorted()[0] ?? now);
@@ -146,8 +149,8 @@ function formatVoters({ members, config }: GroupView): string {
 /** Returns the one message of a group, from the request to the end of its last operation. */
 export function renderGroupMessage(view: GroupView, status = getGroupStatus(view)): kit.Message {
   const { group, members, config } = view;
-  const isAsking = status.buttons.some(([action]) => action === 'approve');
-  const mentions = `${isAsking ? formatOnCallMention(config) : ''}${formatMentionPrefix(status.peopleToNotify, 8)}`;
+  const isAwaitingApproval = status.buttons.some(([action]) => action === 'approve');
+  const mentions = `${isAwaitingApproval ? formatOnCallMention(config) : ''}${formatMentionPrefix(status.peopleToNotify, 8)}`;
   const title = `${status.headline} · REAL promote of the group ${group.name}`;
   const canAbort = members.some((member) => member.request.group && !(member.ended ?? member.noReturn ?? member.abort));
   const buttons = [...status.buttons, ...(canAbort ? [['modal:abort', 'Abort ...'] as const] : [])].map(
@@ -168,7 +171,9 @@ export function renderGroupMessage(view: GroupView, status = getGroupStatus(view
       kit.header(title),
       kit.section(body),
       ...kit.actions(buttons),
-      kit.context(`Requested by ${requester}. ${isAsking ? '' : formatVoters(view)}The thread lists all applications.`),
+      kit.context(
+        `Requested by ${requester}. ${isAwaitingApproval ? '' : formatVoters(view)}The thread lists all applications.`,
+      ),
     ],
   };
 }

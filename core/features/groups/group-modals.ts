@@ -5,7 +5,7 @@ import type { GroupRequest } from '../../engine/group-request.ts';
 import type { PersonLock } from '../../engine/ledger.ts';
 import type { Operation } from '../../engine/operation.ts';
 import { getRequiredConfirmation } from '../../engine/solo-approval.ts';
-import { targetRegionConfirmation } from '../../plan/approval.ts';
+import { buildTargetRegionConfirmation } from '../../plan/approval.ts';
 import { type ChoiceNeedingConfirmation, CONFIRM_MODAL, isStepChoice, REASON_MODAL } from '../../slack/inbound.ts';
 import { APPROVE_ALONE_WARNING, formatQuorumNote } from '../../slack/messages/confirm.ts';
 import { isSingleApproverRule } from '../../slack/messages/decision.ts';
@@ -32,16 +32,18 @@ export interface GroupDraft {
   readonly fingerprint: string;
 }
 
-const formatQuestion = (name: string): string => `*Move the group ${name}? This is a REAL promote.*`;
+const formatQuestion = (groupName: string): string => `*Move the group ${groupName}? This is a REAL promote.*`;
 
 /** Returns the dialog's fields while Muster plans. Slack keeps what is typed into them. */
-export function renderGroupCheckingModal(id: string, name: string, to: string, reason: string): ModalView {
+export function renderGroupCheckingModal(groupId: string, groupName: string, to: string, reason: string): ModalView {
   const blocks = [
-    section(`${formatQuestion(name)} Nothing has started.\n⏳ Muster checks each application. Press Ask after that.`),
-    confirmationInput(targetRegionConfirmation({ to })),
+    section(
+      `${formatQuestion(groupName)} Nothing has started.\n⏳ Muster checks each application. Press Ask after that.`,
+    ),
+    confirmationInput(buildTargetRegionConfirmation({ to })),
     reasonInput(reason),
   ];
-  return modalView(GROUP_MODAL, { operation: id, isChecking: true }, 'Promote', blocks, 'Ask');
+  return modalView(GROUP_MODAL, { operation: groupId, isChecking: true }, 'Promote', blocks, 'Ask');
 }
 
 export function renderGroupModal(draft: GroupDraft, config: Config, reason: string): ModalView {
@@ -58,7 +60,7 @@ export function renderGroupModal(draft: GroupDraft, config: Config, reason: stri
   ];
   const blocks = [
     section(summaryLines.join('\n')),
-    ...members.slice(0, 1).map(({ plan }) => confirmationInput(targetRegionConfirmation(plan))),
+    ...members.slice(0, 1).map(({ plan }) => confirmationInput(buildTargetRegionConfirmation(plan))),
     reasonInput(reason),
     ...(lockLines.length === 0 ? [] : [...packSections('', lockLines, MAX_SECTIONS), overrideInput]),
     ...packSections('', formatMemberLines(group, plans), MAX_SECTIONS),
@@ -76,12 +78,12 @@ export function renderGroupConfirmation(
   { hash, ...proof }: { readonly hash: string; readonly nonce: string; readonly rounds: readonly number[] },
 ): ModalView {
   const privateMetadata = { operation: group.id, kind: choice, ...proof };
-  const [first] = members;
+  const [firstMember] = members;
   if (isStepChoice(choice)) {
     const countText = formatCount(members.length, 'application');
     const [title, question] =
       choice === 'skip' ? ['Skip', `Move ${countText} now, out of order?`] : ['Retry', `Let ${countText} wait longer?`];
-    const why = quoteText(first?.steps.get('preflight')?.pause?.why ?? '');
+    const why = quoteText(firstMember?.steps.get('preflight')?.pause?.why ?? '');
     const blocks = [
       section(`*${question}* This is the REAL promote of the group ${group.name}.\n${why}.`),
       ...(choice === 'skip' ? [reasonInput()] : []),
@@ -91,9 +93,10 @@ export function renderGroupConfirmation(
   }
   const plans = members.map((member) => toMemberPlan(member, config));
   const isSoloApproval = choice === 'approve-alone';
-  const note = isSoloApproval || first === undefined ? APPROVE_ALONE_WARNING : formatQuorumNote(first, config, now);
+  const note =
+    isSoloApproval || firstMember === undefined ? APPROVE_ALONE_WARNING : formatQuorumNote(firstMember, config, now);
   const confirmations = plans.flatMap(({ plan }) => getRequiredConfirmation(choice, plan) ?? []);
-  const requestText = `${formatPersonName(config, first?.request.requester ?? '')}: ${quoteText(first?.request.reason ?? '', 200)}`;
+  const requestText = `${formatPersonName(config, firstMember?.request.requester ?? '')}: ${quoteText(firstMember?.request.reason ?? '', 200)}`;
   const blocks = [
     section([formatQuestion(group.name), note, ...formatGroupSummary(group, plans)].join('\n')),
     ...confirmations.slice(0, 1).map(confirmationInput),
@@ -107,11 +110,11 @@ export function renderGroupConfirmation(
   return modalView(CONFIRM_MODAL, privateMetadata, title, blocks, title);
 }
 
-export function renderGroupStopModal(kind: ReasonModalKind, id: string, name: string): ModalView {
+export function renderGroupStopModal(kind: ReasonModalKind, groupId: string, groupName: string): ModalView {
   const [title, effect] =
     kind === 'abort'
       ? ['Abort', 'ends each operation that is before its point of no return. The others go on']
       : ['Decline', 'answers for each application that waits for this approval. The others go on'];
-  const blocks = [section(`*${title} of the group ${name}* ${effect}.`), reasonInput()];
-  return modalView(REASON_MODAL, { operation: id, kind }, title, blocks, title);
+  const blocks = [section(`*${title} of the group ${groupName}* ${effect}.`), reasonInput()];
+  return modalView(REASON_MODAL, { operation: groupId, kind }, title, blocks, title);
 }

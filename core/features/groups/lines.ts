@@ -6,7 +6,7 @@ import { getLargestLoss_s } from '../../data/stores.ts';
 import { isAwaitingRecheck } from '../../engine/drafts.ts';
 import { quoteText } from '../../engine/format/block-kit.ts';
 import { formatLossShort } from '../../engine/format/loss.ts';
-import { formatDowntime } from '../../engine/format/text.ts';
+import { formatExpectedDowntime } from '../../engine/format/text.ts';
 import type { GroupRequest } from '../../engine/group-request.ts';
 import type { PlanChoice } from '../../engine/ledger.ts';
 import type { Operation } from '../../engine/operation.ts';
@@ -39,8 +39,8 @@ export function findLeftOutReason({ plan, facts }: Pick<PlanChoice, 'plan' | 'fa
 /** An unknown loss of a database is the worst. Where nothing is measured, that ranks just above no loss. */
 function rankLoss({ plan, facts }: MemberPlan): number {
   const { isLossless, losslessReason } = getMoveRules(plan);
-  const loss = getLargestLoss_s(isLossless ? known(0) : facts.expectedLoss_s, facts.data);
-  if (loss.known) return losslessReason === null && facts.data === undefined ? 0.5 : loss.value;
+  const largestLoss_s = getLargestLoss_s(isLossless ? known(0) : facts.expectedLoss_s, facts.data);
+  if (largestLoss_s.known) return losslessReason === null && facts.data === undefined ? 0.5 : largestLoss_s.value;
   return isLossless ? 0.5 : Number.MAX_VALUE;
 }
 
@@ -81,7 +81,7 @@ export function formatMemberLines({ members, leftOut }: GroupRequest, plans: rea
     const wave = members.find(({ application }) => application === plan.application)?.wave;
     const method = plan.database.method === 'none' ? 'no database' : plan.database.method;
     const moveText = `${lastWave > 1 ? `wave ${wave}, ` : ''}from ${plan.from}, ${method}`;
-    const lossAndDowntime = `${formatLossShort(plan, facts)}; downtime ${formatDowntime(facts)}${wave === 1 ? '' : ' once its wave begins'}`;
+    const lossAndDowntime = `${formatLossShort(plan, facts)}; downtime ${formatExpectedDowntime(facts)}${wave === 1 ? '' : ' once its wave begins'}`;
     return [`• *${plan.application}* (${moveText}): ${lossAndDowntime}.`, ...warnings].join(' ');
   });
   const leftOutLines = leftOut.map(({ application, wave, why, isAwaited }) => {

@@ -8,16 +8,16 @@ import { formatGroupText } from './group-message.ts';
 /** Commands take a group's name and id where they take an application's and an operation's. So its pages read the same. */
 function withGroupIdAndName(operation: Operation): Operation {
   const { group } = operation.request;
-  const isOfGroup = group !== undefined && isGroupRound(operation, getCurrentRound(operation));
-  return isOfGroup ? { ...operation, id: group.id, application: group.name } : operation;
+  const isGroupQuestion = group !== undefined && isGroupRound(operation, getCurrentRound(operation));
+  return isGroupQuestion ? { ...operation, id: group.id, application: group.name } : operation;
 }
 
 /** The pages of an operation, which speak of its group if the question is the group's. */
 export const GROUP_PAGE_FORMATTERS = {
   ...PAGE_FORMATTERS,
-  formatDue: (operation: Operation, config: Config, now: string, why: string, members?: readonly Operation[]) => {
+  formatDuePage: (operation: Operation, config: Config, now: string, why: string, members?: readonly Operation[]) => {
     const { group } = operation.request;
-    if (group === undefined || members === undefined) return PAGE_FORMATTERS.formatDue(operation, config, now, why);
+    if (group === undefined || members === undefined) return PAGE_FORMATTERS.formatDuePage(operation, config, now, why);
     return formatApprovalPage(
       withGroupIdAndName(operation),
       config,
@@ -27,6 +27,6 @@ export const GROUP_PAGE_FORMATTERS = {
   },
   formatSoloApproval: (operation: Operation, config: Config, vote: Vote) =>
     PAGE_FORMATTERS.formatSoloApproval(withGroupIdAndName(operation), config, vote),
-  formatResolved: (operation: Operation, config: Config) =>
-    PAGE_FORMATTERS.formatResolved(withGroupIdAndName(operation), config),
+  formatResolvedPage: (operation: Operation, config: Config) =>
+    PAGE_FORMATTERS.formatResolvedPage(withGroupIdAndName(operation), config),
 };

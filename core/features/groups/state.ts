@@ -10,7 +10,11 @@ import { isWriterBackInOldRegion } from '../../engine/writer-back.ts';
 import { findOpenApproval, getPhase } from '../../slack/messages/state.ts';
 
 /** Returns the members that people are asked to approve now. */
-export const listAskingMembers = (members: readonly Operation[], config: Config, now: string): readonly Operation[] =>
+export const listMembersAwaitingApproval = (
+  members: readonly Operation[],
+  config: Config,
+  now: string,
+): readonly Operation[] =>
   members.filter(
     (member) =>
       isGroupRound(member, getCurrentRound(member)) && findOpenApproval(getPhase(member, config, now)) !== undefined,
@@ -41,7 +45,7 @@ export function hasMemberMoved(member: Operation): boolean {
   return hasWriterMoved && hasReachedGoal(member, 'switch-traffic') && member.abort === undefined;
 }
 
-function describeState(member: Operation, config: Config, now: string): string {
+function describeMemberState(member: Operation, config: Config, now: string): string {
   if (member.request.requestedAt === undefined) return 'Not started';
   const phase = getPhase(member, config, now);
   if (phase.phase === 'ended' && phase.ended.outcome !== 'succeeded') return phase.ended.outcome.toUpperCase();
@@ -55,7 +59,7 @@ function describeState(member: Operation, config: Config, now: string): string {
 
 /** Returns a line for each state, with its count and its first applications. */
 export const formatMemberStateLines = (members: readonly Operation[], config: Config, now: string): readonly string[] =>
-  [...groupBy(members, (member) => describeState(member, config, now))].map(([state, membersInState]) => {
+  [...groupBy(members, (member) => describeMemberState(member, config, now))].map(([state, membersInState]) => {
     const names = membersInState.map(({ application }) => application);
     return `• *${state}: ${membersInState.length}* (${formatList(names, 3)})`;
   });

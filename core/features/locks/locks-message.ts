@@ -72,7 +72,7 @@ const formatRemainingLocks = (config: Config, application: string, remainingLock
     : `*${application} is still locked:*\n${formatLockLines(config, remainingLocks).join('\n')}`;
 
 /** Returns why no lock was removed, if only other people have locked the application. */
-export function toOthersLocksDetails(
+export function toNoLockRefusalDetails(
   config: Config,
   application: string,
   locks: readonly PersonLock[],

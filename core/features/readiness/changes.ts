@@ -17,8 +17,9 @@ const STABLE_AFTER_H = 6;
 const MIN_UNKNOWN_AGE_MS = 30 * 60_000;
 
 /** Returns whether a finding flaps, so that people would be told of it again and again. */
-export const isFindingFlapping = (key: string, states: readonly ReadinessSnapshot[], now: string): boolean =>
-  countFlips(key, states, now, HOURS_PER_DAY) > MAX_FLIPS_PER_DAY && countFlips(key, states, now, STABLE_AFTER_H) > 0;
+export const isFindingFlapping = (findingKey: string, snapshots: readonly ReadinessSnapshot[], now: string): boolean =>
+  countFlips(findingKey, snapshots, now, HOURS_PER_DAY) > MAX_FLIPS_PER_DAY &&
+  countFlips(findingKey, snapshots, now, STABLE_AFTER_H) > 0;
 
 /**
  * Returns what to tell people of `state`. It contains only changes since the last message. Flapping findings are muted
@@ -46,11 +47,11 @@ export function findReadinessChanges(
   };
 }
 
-function countFlips(key: string, states: readonly ReadinessSnapshot[], now: string, hours: number): number {
+function countFlips(findingKey: string, snapshots: readonly ReadinessSnapshot[], now: string, hours: number): number {
   let count = 0;
   let wasPresent: boolean | undefined;
-  for (const { at, state } of states) {
-    const isPresent = state.findings.some((finding) => getFindingKey(finding) === key);
+  for (const { at, state } of snapshots) {
+    const isPresent = state.findings.some((finding) => getFindingKey(finding) === findingKey);
     const isRecent = Date.parse(now) - Date.parse(at) < hours * 3600_000;
     if (wasPresent !== undefined && isPresent !== wasPresent && isRecent) count += 1;
     wasPresent = isPresent;
@@ -62,6 +63,6 @@ export const hasReadinessChanges = ({ added, resolved }: ReadinessChanges): bool
   added.length + resolved.length > 0;
 
 export function markChangesNotified(state: Readiness, { added, resolved }: ReadinessChanges): Readiness {
-  const remaining = state.told.filter((finding) => !resolved.includes(finding));
-  return { ...state, told: [...remaining, ...added.map(({ verdict, id, what }) => ({ verdict, id, what }))] };
+  const unresolvedFindings = state.told.filter((finding) => !resolved.includes(finding));
+  return { ...state, told: [...unresolvedFindings, ...added.map(({ verdict, id, what }) => ({ verdict, id, what }))] };
 }

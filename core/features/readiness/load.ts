@@ -4,7 +4,7 @@ import { type ReadAws, type ReadinessCheck, warn } from '../../checks/check.ts';
 import { type LoadReader, QUOTAS_CHECK, SCALING_CHECK } from '../../compute/checks.ts';
 import { EC2_LOAD_READER } from '../../compute/ec2/checks.ts';
 import { ECS_LOAD_READER } from '../../compute/ecs/checks/quotas.ts';
-import { findGrowth, formatGrowth, type ServiceGrowth } from '../../plan/load.ts';
+import { findServiceGrowth, formatServiceGrowth, type ServiceGrowth } from '../../plan/load.ts';
 
 const LOAD_READERS: Readonly<Record<ServiceConfig['kind'], LoadReader>> = {
   ecs: ECS_LOAD_READER,
@@ -12,16 +12,16 @@ const LOAD_READERS: Readonly<Record<ServiceConfig['kind'], LoadReader>> = {
 };
 const MAX_SAMPLES = 24;
 
-type GetReader = (app: ApplicationConfig) => Promise<ReadAws>;
+type GetAwsReader = (app: ApplicationConfig) => Promise<ReadAws>;
 
 /** Returns the samples after this run, with the share of their growth that fits the standby's quota. Never rejects. */
 export async function sampleFleetLoad(
   fleet: Config['applications'],
   previousLoads: readonly ApplicationLoad[],
-  getReader: GetReader,
+  getReader: GetAwsReader,
   now: string,
 ): Promise<readonly ApplicationLoad[]> {
-  const sampled = await Promise.all(
+  const loadsPerApplication = await Promise.all(
     Object.entries(fleet).map(async ([application, app]): Promise<readonly ApplicationLoad[]> => {
       if (!app.followLoad || app.services.length === 0) return [];
       const previousLoad = previousLoads.find((load) => load.application === application);
@@ -43,7 +43,7 @@ export async function sampleFleetLoad(
       return [{ application, at: now, services }];
     }),
   );
-  const loads = sampled.flat();
+  const loads = loadsPerApplication.flat();
   return Promise.all(loads.map((load) => addQuotaShares(load, fleet, loads, getReader)));
 }
 
@@ -59,12 +59,12 @@ async function addQuotaShares(
   load: ApplicationLoad,
   fleet: Config['applications'],
   loads: readonly ApplicationLoad[],
-  getReader: GetReader,
+  getReader: GetAwsReader,
 ): Promise<ApplicationLoad> {
   const app = fleet[load.application];
   if (app === undefined) return load;
   const getWantedCount = (name: string, service: ServiceConfig): number =>
-    findGrowth(service, { counts: findServiceLoad(loads, name, service.name)?.counts ?? [] })?.count ??
+    findServiceGrowth(service, { counts: findServiceLoad(loads, name, service.name)?.counts ?? [] })?.count ??
     service.active.desired;
   const context = { app, fleet, read: await getReader(app) };
   const services = load.services.map(async ({ share: previousShare = 1, ...rest }): Promise<ServiceLoad> => {
@@ -83,9 +83,9 @@ const createGrowthCapCheck =
   (cap: ServiceGrowth['cap'], formatFix: (app: ApplicationConfig, service: string) => string): ReadinessCheck['run'] =>
   async ({ name, app, load = [] }) =>
     app.services.flatMap((service) => {
-      const growth = findGrowth(service, findServiceLoad(load, name, service.name));
+      const growth = findServiceGrowth(service, findServiceLoad(load, name, service.name));
       if (growth === undefined || growth.cap !== cap) return [];
-      const what = `a promote starts less than has run. ${formatGrowth(growth)}`;
+      const what = `a promote starts less than has run. ${formatServiceGrowth(growth)}`;
       return [warn(`capped ${service.name} ${cap}`, what, formatFix(app, service.name))];
     });
 

@@ -69,12 +69,12 @@ export function formatReadinessVerdict(state: Readiness): string {
 }
 
 function formatDetailedLines({ name, app, state, history }: ApplicationReadiness, now: string): readonly string[] {
-  const excludedChecks = (app.readiness?.leaveOut ?? []).map(({ check, why }) => `${check} (${escapeInline(why)})`);
+  const excludedCheckTexts = (app.readiness?.leaveOut ?? []).map(({ check, why }) => `${check} (${escapeInline(why)})`);
   return [
     `*${name}: ${formatReadinessVerdict(state)}*`,
     ...state.findings.map((finding) => formatFinding(finding, history, now)),
     ...(state.passed.length === 0 ? [] : [`:white_check_mark: ${formatPlural(state.passed.length, 'check')} passed.`]),
-    ...(excludedChecks.length === 0 ? [] : [`• *Left out in muster.yaml:* ${excludedChecks.join(', ')}.`]),
+    ...(excludedCheckTexts.length === 0 ? [] : [`• *Left out in muster.yaml:* ${excludedCheckTexts.join(', ')}.`]),
     ...formatTrend(history, now),
   ];
 }
@@ -96,9 +96,9 @@ const formatFix = (fix: string): string =>
   /^(aws|npx) /.test(fix) ? `Fix: \`${escapeInline(fix)}\`` : `Fix: ${quoteText(fix, 600)}`;
 
 /** With many applications, only the failures are shown, and where to read the rest. */
-const MAX_SHORT_FINDINGS = 3;
+const MAX_FAILURES_IN_SUMMARY = 3;
 function formatShortLines({ name, state }: ApplicationReadiness): readonly string[] {
-  const shownFailures = state.findings.filter(({ verdict }) => verdict === 'fail').slice(0, MAX_SHORT_FINDINGS);
+  const shownFailures = state.findings.filter(({ verdict }) => verdict === 'fail').slice(0, MAX_FAILURES_IN_SUMMARY);
   return [
     `*${name}: ${formatReadinessVerdict(state)}*${state.findings.length === 0 ? '' : `  \`/dr readiness ${name}\``}`,
     ...shownFailures.map(({ what, fix }) => `${VERDICT_EMOJI.fail} ${quoteText(what, 300)}. ${formatFix(fix)}`),
@@ -109,14 +109,14 @@ const TREND_DAYS = [7, 30] as const;
 
 /** Returns how many findings there were some days ago. */
 function formatTrend(history: readonly ReadinessSnapshot[], now: string): readonly string[] {
-  const pastCounts = TREND_DAYS.flatMap((days) => {
+  const pastCountTexts = TREND_DAYS.flatMap((days) => {
     const pastSnapshot = history.findLast(({ at }) => getElapsed_s(at, now) >= days * 86_400);
     return pastSnapshot === undefined ? [] : [`${pastSnapshot.state.findings.length} ${formatCount(days, 'day')} ago`];
   });
-  const [last] = history.slice(-1);
-  return last === undefined || pastCounts.length === 0
+  const [latestSnapshot] = history.slice(-1);
+  return latestSnapshot === undefined || pastCountTexts.length === 0
     ? []
-    : [`• *Trend:* ${last.state.findings.length} findings now, ${pastCounts.join(', ')}.`];
+    : [`• *Trend:* ${latestSnapshot.state.findings.length} findings now, ${pastCountTexts.join(', ')}.`];
 }
 
 function formatLastChecked(checkedAt: string | undefined, now: string): string {

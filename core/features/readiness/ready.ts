@@ -49,7 +49,7 @@ export function applyCheckResults(
       findingsByKey.set(key, { ...problem, checks: checks.includes(id) ? checks : [...checks, id], since });
     }
   }
-  const carriedOver = previousState.findings.filter(
+  const carriedOverFindings = previousState.findings.filter(
     (finding) =>
       finding.verdict !== 'unknown' &&
       !findingsByKey.has(getFindingKey(finding)) &&
@@ -57,7 +57,7 @@ export function applyCheckResults(
   );
   const findings = [
     ...findingsByKey.values(),
-    ...carriedOver.map((finding) => ({ seen: previousRunAt, ...finding })),
+    ...carriedOverFindings.map((finding) => ({ seen: previousRunAt, ...finding })),
   ].toSorted(compareWorstFirst);
   return { passed, findings, told: previousState.told };
 }
@@ -66,9 +66,10 @@ export function applyCheckResults(
  * Returns whether there is no change to record. Texts and the list of checks may change with Muster itself, so they do
  * not count.
  */
-export const isSameReadiness = (a: Readiness, b: Readiness): boolean => fingerprint(a) === fingerprint(b);
+export const isSameReadiness = (a: Readiness, b: Readiness): boolean =>
+  getReadinessFingerprint(a) === getReadinessFingerprint(b);
 
-const fingerprint = ({ passed, findings, told }: Readiness): string =>
+const getReadinessFingerprint = ({ passed, findings, told }: Readiness): string =>
   JSON.stringify([
     passed,
     findings.map((finding) => [getFindingKey(finding), finding.seen === undefined]),

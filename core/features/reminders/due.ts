@@ -5,11 +5,11 @@ import type { Postponement, ReminderState } from './fold.ts';
 /** A matter that people are reminded of: on these days, in order, and then weekly until it is settled. */
 export interface ReminderTopic {
   readonly id: string;
-  readonly days: readonly [Day, ...Day[]];
+  readonly reminderDays: readonly [Day, ...Day[]];
 }
 
 export interface NextRehearsal extends ReminderTopic {
-  readonly after: string | null;
+  readonly lastPassedDrillId: string | null;
   readonly due: Day;
 }
 
@@ -26,7 +26,7 @@ export interface PassedDrill {
 
 const WEEK_DAYS = 7;
 /** The first rehearsal is due so long after the first reminder of it, where no lead time is longer. */
-const FIRST_REHEARSAL_DAYS = 14;
+const FIRST_REHEARSAL_LEAD_DAYS = 14;
 
 const getRehearsalTopicId = (lastPassedDrillId: string | null): string => `rehearsal:${lastPassedDrillId ?? 'first'}`;
 
@@ -42,18 +42,18 @@ export function getNextRehearsal(
 ): NextRehearsal {
   const lastPassedDrillId = lastPassedDrill?.id ?? null;
   const id = getRehearsalTopicId(lastPassedDrillId);
-  const firstReminderDay = reminders.sent.find(({ about }) => about.includes(id))?.on ?? today;
+  const firstReminderDay = reminders.sent.find(({ topicIds }) => topicIds.includes(id))?.on ?? today;
   const due =
     lastPassedDrill === undefined
-      ? addDays(firstReminderDay, Math.max(FIRST_REHEARSAL_DAYS, ...remind_days))
+      ? addDays(firstReminderDay, Math.max(FIRST_REHEARSAL_LEAD_DAYS, ...remind_days))
       : addDays(lastPassedDrill.on, every_days);
   const advanceReminderDates = remind_days
     .map((days) => addDays(due, -days))
     .filter((day) => day > (lastPassedDrill?.on ?? ''))
     .sort();
-  const [earliest = due, ...later] =
+  const [earliestDay = due, ...laterDays] =
     lastPassedDrill === undefined ? [firstReminderDay, ...advanceReminderDates] : advanceReminderDates;
-  return { id, after: lastPassedDrillId, due, days: [earliest, ...later, due] };
+  return { id, lastPassedDrillId, due, reminderDays: [earliestDay, ...laterDays, due] };
 }
 
 /**
@@ -61,24 +61,26 @@ export function getNextRehearsal(
  * checked. So several days without a check bring one reminder, and not one each.
  */
 export function getNextReminderDay(topic: ReminderTopic, { sent, postponement }: ReminderState): Day {
-  const lastSent = sent.findLast(({ about }) => about.includes(topic.id));
+  const lastSent = sent.findLast(({ topicIds }) => topicIds.includes(topic.id));
   if (
     postponement !== undefined &&
     postponement.seq > (lastSent?.seq ?? 0) &&
     isTopicPostponedBy(postponement, topic)
   ) {
-    return lastSent === undefined && postponement.remindOn < topic.days[0] ? topic.days[0] : postponement.remindOn;
+    return lastSent === undefined && postponement.remindOn < topic.reminderDays[0]
+      ? topic.reminderDays[0]
+      : postponement.remindOn;
   }
-  if (lastSent === undefined) return topic.days[0];
+  if (lastSent === undefined) return topic.reminderDays[0];
   // Do not remind on the same day again, because people may have the message. Do not wait a week either, because they
   // may not have it.
   if (lastSent.isDeliveryUnknown) return addDays(lastSent.on, 1);
-  return topic.days.find((day) => day > lastSent.on) ?? addDays(lastSent.on, WEEK_DAYS);
+  return topic.reminderDays.find((day) => day > lastSent.on) ?? addDays(lastSent.on, WEEK_DAYS);
 }
 
 /** A snooze applies to all reminders of an application. A date applies only to the rehearsal that it was set for. */
 const isTopicPostponedBy = (postponement: Postponement, topic: ReminderTopic): boolean =>
-  postponement.kind === 'snoozed' || topic.id === getRehearsalTopicId(postponement.after);
+  postponement.kind === 'snoozed' || topic.id === getRehearsalTopicId(postponement.lastPassedDrillId);
 
 export const filterDueTopics = <M extends ReminderTopic>(
   topics: readonly M[],
@@ -87,12 +89,14 @@ export const filterDueTopics = <M extends ReminderTopic>(
 ): readonly M[] => topics.filter((topic) => getNextReminderDay(topic, reminders) <= today);
 
 /** The date that was set for this rehearsal, if it still holds. */
-export const findPlannedDate = (
-  { after }: Pick<NextRehearsal, 'after'>,
+export const findScheduledRehearsal = (
+  { lastPassedDrillId }: Pick<NextRehearsal, 'lastPassedDrillId'>,
   { postponement }: ReminderState,
   today: Day,
 ): Postponement | undefined =>
-  postponement?.kind === 'planned' && postponement.after === after && postponement.remindOn >= today
+  postponement?.kind === 'planned' &&
+  postponement.lastPassedDrillId === lastPassedDrillId &&
+  postponement.remindOn >= today
     ? postponement
     : undefined;
 

@@ -6,7 +6,7 @@ interface SentReminder {
   readonly id: string;
   readonly seq: number;
   readonly on: Day;
-  readonly about: readonly string[];
+  readonly topicIds: readonly string[];
   /** Muster does not know whether Slack took the message, because no answer came or the function died. */
   readonly isDeliveryUnknown: boolean;
   /** The place of the message. Undefined while that is in doubt. */
@@ -16,7 +16,7 @@ interface SentReminder {
 /** When people want the next reminder. The newest wish counts. */
 export interface Postponement {
   readonly kind: 'snoozed' | 'planned';
-  readonly after: string | null;
+  readonly lastPassedDrillId: string | null;
   readonly seq: number;
   readonly remindOn: Day;
   readonly by: string;
@@ -25,12 +25,12 @@ export interface Postponement {
 
 /** The person whose turn it is or was, and after which rehearsal. */
 export interface RotaTurn {
-  readonly after: string | null;
+  readonly lastPassedDrillId: string | null;
   readonly person: string | null;
   /** UTC, ISO 8601: since when. */
   readonly since: string;
   /** The people who passed the turn on in this round. */
-  readonly passedBy: readonly string[];
+  readonly passedOnBy: readonly string[];
 }
 
 export interface ReminderState {
@@ -49,10 +49,16 @@ export function foldReminders(events: readonly LedgerEvent[]): ReminderState {
   for (const { type, data, id, seq, at, by } of events) {
     switch (type) {
       case 'reminder-begun': {
-        sent.set(id, { id, seq, on: data.on, about: data.about, isDeliveryUnknown: true, message: undefined });
+        sent.set(id, { id, seq, on: data.on, topicIds: data.about, isDeliveryUnknown: true, message: undefined });
         const turn = turns.get(data.after);
         if (turn?.person !== data.person) {
-          turns.set(data.after, { passedBy: [], ...turn, after: data.after, person: data.person, since: at });
+          turns.set(data.after, {
+            passedOnBy: [],
+            ...turn,
+            lastPassedDrillId: data.after,
+            person: data.person,
+            since: at,
+          });
         }
         break;
       }
@@ -67,15 +73,22 @@ export function foldReminders(events: readonly LedgerEvent[]): ReminderState {
         sent.delete(data.reminder);
         break;
       case 'reminder-snoozed':
-        postponement = { kind: 'snoozed', after: data.after, seq, remindOn: data.until, by, reason: data.reason };
+        postponement = {
+          kind: 'snoozed',
+          lastPassedDrillId: data.after,
+          seq,
+          remindOn: data.until,
+          by,
+          reason: data.reason,
+        };
         break;
       case 'rehearsal-planned':
-        postponement = { kind: 'planned', after: data.after, seq, remindOn: data.on, by, reason: '' };
+        postponement = { kind: 'planned', lastPassedDrillId: data.after, seq, remindOn: data.on, by, reason: '' };
         break;
       case 'turn-passed': {
         const { after, from, to } = data;
-        const passedBy = [...(turns.get(after)?.passedBy ?? []), ...(from === null ? [] : [from])];
-        turns.set(after, { after, person: to, since: at, passedBy });
+        const passedOnBy = [...(turns.get(after)?.passedOnBy ?? []), ...(from === null ? [] : [from])];
+        turns.set(after, { lastPassedDrillId: after, person: to, since: at, passedOnBy });
         break;
       }
     }

@@ -16,7 +16,7 @@ import { formatLock } from '../../slack/messages/locks.ts';
 import { wasIsolationStopped } from '../../steps/isolate/result.ts';
 import { hasNoStandby } from '../../steps/report/failback-summary.ts';
 import { type Finding, filterOpenFindings, findFindingsMessage, foldFindings } from '../findings/fold.ts';
-import { toPastRun } from '../report/criteria.ts';
+import { toPastRunMetrics } from '../report/criteria.ts';
 import type { PassedDrill } from './due.ts';
 import { formatMention } from './reminder-message.ts';
 import type { OpenIssue } from './round.ts';
@@ -55,7 +55,7 @@ export function formatLastRecovery(
   today: Day,
 ): string | undefined {
   const [run] = recentOperations
-    .map((operation) => toPastRun(operation, app))
+    .map((operation) => toPastRunMetrics(operation, app))
     .filter((pastRun) => pastRun?.recovery_s != null);
   if (run?.recovery_s == null) return undefined;
   return `The last recovery took ${formatDuration(run.recovery_s)}, on ${formatDay(toLocalDay(run.at, timeZone), today)}.`;
@@ -74,13 +74,13 @@ export function findLastMoveIssue(
 ): OpenIssue | undefined {
   const lastMove = findDecidingOperation(recentOperations);
   if (lastMove?.ended === undefined) return undefined;
-  const startDay = toLocalDay(lastMove.ended.at, timeZone);
+  const moveEndDay = toLocalDay(lastMove.ended.at, timeZone);
   if (lastMove.plan.to !== standby) {
     const { standbyCommands } = getMoveRules(lastMove.plan);
     if (standbyCommands.length === 0 || !hasNoStandby(lastMove)) return undefined;
     return {
       id: `standby:${lastMove.id}`,
-      days: [addDays(startDay, 1)],
+      reminderDays: [addDays(moveEndDay, 1)],
       text: formatStaleStandby(standby, standbyCommands),
     };
   }
@@ -88,12 +88,12 @@ export function findLastMoveIssue(
   const { fenceLifted } = lastMove.home;
   if (fenceLifted?.restores === true && fenceLifted.cause !== 'said-so') return undefined;
   const noStandbyNote = hasNoStandby(lastMove) ? ', without a standby' : '';
-  const text = `It runs in ${standby} since ${formatDay(startDay, today)}${noStandbyNote}. When ${home} is healthy, run \`${formatRequestCommand('failback', application)}\`.`;
-  return { id: `away:${lastMove.id}`, days: [addDays(startDay, 1)], text };
+  const text = `It runs in ${standby} since ${formatDay(moveEndDay, today)}${noStandbyNote}. When ${home} is healthy, run \`${formatRequestCommand('failback', application)}\`.`;
+  return { id: `away:${lastMove.id}`, reminderDays: [addDays(moveEndDay, 1)], text };
 }
 
 /** Muster reminds people of a finding without an owner after so many days. */
-const UNOWNED_REMINDER_DAYS = 3;
+const UNOWNED_FINDING_GRACE_DAYS = 3;
 
 /**
  * Returns reminders of findings whose promised day has come, and of findings without an owner. Each one links to its
@@ -105,7 +105,7 @@ export function listFindingIssues(config: Config, events: readonly LedgerEvent[]
     const { id, what, due, owner, operation } = finding;
     if (due === null || owner === null) return [];
     const text = `${formatMention(config, owner)}, a finding is due ${formatDay(due, today)}: ${quoteText(what, 300)} (${formatThreadLink(events, operation)})`;
-    return [{ id: `finding:${id}`, days: [due], text }];
+    return [{ id: `finding:${id}`, reminderDays: [due], text }];
   });
   const unownedByOperation = groupBy(
     openFindings.filter(({ due }) => due === null),
@@ -114,13 +114,13 @@ export function listFindingIssues(config: Config, events: readonly LedgerEvent[]
   return [
     ...dueIssues,
     ...[...unownedByOperation].flatMap(([operation, findings]) =>
-      listUnownedIssues(config, events, operation, findings),
+      listUnownedFindingIssues(config, events, operation, findings),
     ),
   ];
 }
 
 /** One line for each operation, however many findings it has. */
-function listUnownedIssues(
+function listUnownedFindingIssues(
   { drills }: Config,
   events: readonly LedgerEvent[],
   operation: string,
@@ -129,8 +129,8 @@ function listUnownedIssues(
   if (first === undefined) return [];
   const subjectText = otherFindings.length === 0 ? 'A finding has' : `${otherFindings.length + 1} findings have`;
   const text = `${subjectText} no owner yet, such as: ${quoteText(first.what, 200)} (${formatThreadLink(events, operation)})`;
-  const days = [addDays(toLocalDay(first.openedAt, drills.timeZone), UNOWNED_REMINDER_DAYS)] as const;
-  return [{ id: `findings:${operation}`, days, text }];
+  const reminderDays = [addDays(toLocalDay(first.openedAt, drills.timeZone), UNOWNED_FINDING_GRACE_DAYS)] as const;
+  return [{ id: `findings:${operation}`, reminderDays, text }];
 }
 
 function formatThreadLink(events: readonly LedgerEvent[], operation: string): string {
@@ -150,5 +150,9 @@ export const listLockIssues = (
     const startDay = toLocalDay(lock.at, timeZone);
     const [firstDay, ...laterDays] = LOCK_REMINDER_DAYS.map((days) => addDays(startDay, days));
     const text = `${formatLock(config, lock)}. Deployments wait. To unlock it: \`/dr unlock ${application}\`.`;
-    return { id: `lock:${lock.seq}`, days: [firstDay ?? startDay, ...laterDays], text: `:lock: Locked by ${text}` };
+    return {
+      id: `lock:${lock.seq}`,
+      reminderDays: [firstDay ?? startDay, ...laterDays],
+      text: `:lock: Locked by ${text}`,
+    };
   });

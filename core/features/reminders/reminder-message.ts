@@ -14,7 +14,7 @@ import {
   truncateMrkdwn,
 } from '../../engine/format/block-kit.ts';
 import type { ReminderIds } from '../../slack/inbound.ts';
-import { findPlannedDate, formatDueIn, type PassedDrill } from './due.ts';
+import { findScheduledRehearsal, formatDueIn, type PassedDrill } from './due.ts';
 import type { PassedOverPerson } from './events.ts';
 import type { ReminderAction } from './ids.ts';
 import type { AssignedReminder } from './round.ts';
@@ -77,17 +77,17 @@ function formatHeadline(
   { application, rehearsal, isRehearsalDue, reminders, person }: ReminderContent,
   today: Day,
 ): string {
-  const plannedDate = findPlannedDate(rehearsal, reminders, today);
+  const scheduledRehearsal = findScheduledRehearsal(rehearsal, reminders, today);
   const dueText = `${formatDay(rehearsal.due, today)}, ${formatDueIn(rehearsal.due, today)}`;
   const subject = !isRehearsalDue
     ? `*${application}* needs attention.`
-    : plannedDate?.remindOn === today
+    : scheduledRehearsal?.remindOn === today
       ? `*${application}*: the rehearsal is planned for today.`
       : `*${application}*: a rehearsal is due ${dueText}.`;
-  return `${subject} ${person === null ? NO_ONE_LEFT : `${formatMention(config, person)}, it is your turn.`}`;
+  return `${subject} ${person === null ? EMPTY_ROTA_TEXT : `${formatMention(config, person)}, it is your turn.`}`;
 }
 
-const NO_ONE_LEFT = 'No one in the rota can take it. Correct drills.rota in muster.yaml.';
+const EMPTY_ROTA_TEXT = 'No one in the rota can take it. Correct drills.rota in muster.yaml.';
 
 function formatLastRehearsal(
   { lastPassedDrill, lastRecoveryText, openFindingCount }: ReminderContent,
@@ -113,8 +113,8 @@ export function formatMention({ people }: Config, person: string): string {
 }
 
 function renderButtons({ application, rehearsal, isRehearsalDue }: ReminderContent): readonly Button[] {
-  const ids: ReminderIds = { reminder: application, after: rehearsal.after };
-  const button = (action: ReminderAction, label: string, style?: 'primary'): Button => ({
+  const ids: ReminderIds = { reminder: application, after: rehearsal.lastPassedDrillId };
+  const renderButton = (action: ReminderAction, label: string, style?: 'primary'): Button => ({
     type: 'button',
     action_id: `modal:reminder-${action}`,
     text: plainText(label, 75),
@@ -122,8 +122,10 @@ function renderButtons({ application, rehearsal, isRehearsalDue }: ReminderConte
     ...(style === undefined ? {} : { style }),
   });
   return [
-    ...(isRehearsalDue ? [button('start', 'Start rehearsal', 'primary'), button('schedule', 'Schedule')] : []),
-    button('snooze', 'Snooze'),
-    button('pass', 'Pass to next'),
+    ...(isRehearsalDue
+      ? [renderButton('start', 'Start rehearsal', 'primary'), renderButton('schedule', 'Schedule')]
+      : []),
+    renderButton('snooze', 'Snooze'),
+    renderButton('pass', 'Pass to next'),
   ];
 }

@@ -82,7 +82,7 @@ export function renderSnoozeModal(config: Config, state: ReminderModalState): Mo
   );
 }
 
-export function renderPassModal(
+export function renderPassTurnModal(
   config: Config,
   state: ReminderModalState & { readonly nextPerson: string },
 ): ModalView {

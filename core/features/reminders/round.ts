@@ -12,7 +12,7 @@ import {
 } from './due.ts';
 import type { PassedOverPerson } from './events.ts';
 import type { ReminderState } from './fold.ts';
-import { findTurn, listTurns, resolveTurn, type TurnWithStatus } from './turns.ts';
+import { findCurrentTurn, listTurns, resolveTurn, type TurnWithStatus } from './turns.ts';
 
 /**
  * Another matter of an application that people are reminded of: a lock, a finding, or a home that is not in use again.
@@ -68,7 +68,7 @@ export function findDueReminder(config: Config, state: ApplicationReminders, tod
     : undefined;
 }
 
-export const listTopicIds = ({ rehearsal, isRehearsalDue, openIssues }: DueReminder): readonly string[] => [
+export const listDueTopicIds = ({ rehearsal, isRehearsalDue, openIssues }: DueReminder): readonly string[] => [
   ...(isRehearsalDue ? [rehearsal.id] : []),
   ...openIssues.map(({ id }) => id),
 ];
@@ -89,10 +89,11 @@ export function assignReminders(
     listTurns(reminders, lastPassedDrill?.id ?? null),
   );
   return entries.map((entry) => {
-    const { after } = entry.rehearsal;
-    const currentTurn = findTurn(entry.reminders, after);
+    const { lastPassedDrillId } = entry.rehearsal;
+    const currentTurn = findCurrentTurn(entry.reminders, lastPassedDrillId);
     const { person, passedOver } = resolveTurn(rota, peopleWhoLeftSlack, currentTurn, turns);
-    if (person !== currentTurn?.person) turns.push({ after, person, since: now, passedBy: [], isOpen: true });
+    if (person !== currentTurn?.person)
+      turns.push({ lastPassedDrillId, person, since: now, passedOnBy: [], isOpen: true });
     return { ...entry, person, passedOver };
   });
 }

@@ -7,15 +7,15 @@ export interface TurnWithStatus extends RotaTurn {
   readonly isOpen: boolean;
 }
 
-export const findTurn = ({ turns }: ReminderState, lastPassedDrillId: string | null): RotaTurn | undefined =>
-  turns.findLast((turn) => turn.after === lastPassedDrillId);
+export const findCurrentTurn = ({ turns }: ReminderState, lastPassedDrillId: string | null): RotaTurn | undefined =>
+  turns.findLast((turn) => turn.lastPassedDrillId === lastPassedDrillId);
 
 /**
  * Returns the turns of an application that count for the choice of the next person. `lastPassedDrillId` is the last rehearsal that
  * passed.
  */
 export const listTurns = ({ turns }: ReminderState, lastPassedDrillId: string | null): readonly TurnWithStatus[] =>
-  turns.map((turn) => ({ ...turn, isOpen: turn.after === lastPassedDrillId }));
+  turns.map((turn) => ({ ...turn, isOpen: turn.lastPassedDrillId === lastPassedDrillId }));
 
 /**
  * Returns the person whose turn is next: first by fewest open turns, then by longest wait, then by the order of the
@@ -49,7 +49,7 @@ export function pickSuccessor(
 ): string | undefined {
   const currentHolders = turn?.person == null ? [] : [turn.person];
   return (
-    pickNextPerson(rota, turns, [...currentHolders, ...(turn?.passedBy ?? [])]) ??
+    pickNextPerson(rota, turns, [...currentHolders, ...(turn?.passedOnBy ?? [])]) ??
     pickNextPerson(rota, turns, currentHolders)
   );
 }
@@ -70,7 +70,7 @@ export function resolveTurn(
     if (rota.includes(holder) && !deactivatedPeople.has(holder)) return { person: holder, passedOver };
     passedOver.push({ person: holder, why: rota.includes(holder) ? 'left Slack' : 'left the rota' });
   }
-  const excluded = [...passedOver.map(({ person }) => person), ...(turn?.passedBy ?? [])];
+  const excluded = [...passedOver.map(({ person }) => person), ...(turn?.passedOnBy ?? [])];
   for (;;) {
     const person = pickNextPerson(rota, turns, excluded) ?? pickNextPerson(rota, turns, [...deactivatedPeople]);
     if (person === undefined) return { person: null, passedOver };

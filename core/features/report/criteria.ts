@@ -10,7 +10,7 @@ import { findIsolationResult } from '../../steps/isolate/result.ts';
 import { stripMrkdwn } from './plain.ts';
 
 /** A target, the measured value, and how it was measured. */
-export interface Criterion {
+export interface ReportCriterion {
   readonly name: string;
   /** Null if none is configured. */
   readonly target: string | null;
@@ -21,7 +21,7 @@ export interface Criterion {
 }
 
 /** The cost of an earlier operation of the application. Null if it was not measured. */
-export interface PastRun {
+export interface PastRunMetrics {
   readonly id: string;
   readonly at: string;
   readonly nature: RunMode;
@@ -34,13 +34,13 @@ export interface PastRun {
 
 const getRecoveryTargets = (
   app: ApplicationConfig | undefined,
-): Pick<PastRun, 'recoveryTarget_s' | 'lossTarget_s'> => ({
+): Pick<PastRunMetrics, 'recoveryTarget_s' | 'lossTarget_s'> => ({
   recoveryTarget_s: app?.targets === undefined ? null : app.targets.rto_minutes * 60,
   lossTarget_s: app?.targets?.rpo_s ?? null,
 });
 
 /** Only what was moved, and verified, measured anything. */
-export function toPastRun(operation: Operation, app: ApplicationConfig | undefined): PastRun | undefined {
+export function toPastRunMetrics(operation: Operation, app: ApplicationConfig | undefined): PastRunMetrics | undefined {
   const { ended, plan, id } = operation;
   const { draftedAt } = operation.request;
   if (ended?.report === undefined || !isMove(plan)) return undefined;
@@ -50,11 +50,11 @@ export function toPastRun(operation: Operation, app: ApplicationConfig | undefin
 
 const NOT_MEASURED = { measured: null, verdict: 'not measured' } as const;
 
-export function evaluateCriteria(operation: Operation, app: ApplicationConfig | undefined): readonly Criterion[] {
+export function evaluateCriteria(operation: Operation, app: ApplicationConfig | undefined): readonly ReportCriterion[] {
   const { ended, plan, steps } = operation;
   const { recoveryTarget_s, lossTarget_s } = getRecoveryTargets(app);
   const verifyStep = steps.get('verify');
-  const verifyCriterion: Criterion = {
+  const verifyCriterion: ReportCriterion = {
     name: 'Served and verified from outside',
     target: 'yes',
     how: verifyStep?.detail ?? '',
@@ -73,7 +73,7 @@ export function evaluateCriteria(operation: Operation, app: ApplicationConfig | 
   ];
 }
 
-function listIsolationCriteria(operation: Operation): readonly Criterion[] {
+function listIsolationCriteria(operation: Operation): readonly ReportCriterion[] {
   const { result, detail: how = '' } = findIsolationResult(operation) ?? {};
   const [passed, stopped] = [
     { measured: 'yes', verdict: 'met' },
@@ -84,7 +84,7 @@ function listIsolationCriteria(operation: Operation): readonly Criterion[] {
 }
 
 /** A store that was not measured may have lost more than the target allows. */
-function evaluateLossCriterion(target_s: number | null, report: Report | undefined): Criterion {
+function evaluateLossCriterion(target_s: number | null, report: Report | undefined): ReportCriterion {
   const criterion = compareWithTarget('Data loss (RPO)', target_s, report?.rpo_s, report?.rpoHow ?? '');
   const storesText = stripMrkdwn(formatStoreLosses(report?.data, true));
   const hasUnmeasuredStore = report?.data?.some(({ loss }) => loss === 'not-measured') === true;
@@ -100,7 +100,7 @@ function compareWithTarget(
   target_s: number | null,
   measured_s: number | null | undefined,
   howMeasured: string,
-): Criterion {
+): ReportCriterion {
   const target = target_s === null ? null : `at most ${formatDuration(target_s)}`;
   if (measured_s == null) return { name, target, how: howMeasured, ...NOT_MEASURED };
   const verdict = target_s === null ? 'no target' : measured_s <= target_s ? 'met' : 'missed';

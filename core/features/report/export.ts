@@ -3,7 +3,7 @@ import type { LedgerRecord } from '../../engine/ledger.ts';
 
 /** Secrets that could answer for people: the token of a waiting state machine, and the nonce of a confirmation. */
 const REDACTED_KEYS = ['token', 'nonce'];
-const REDACTED = '[redacted]';
+const REDACTION_PLACEHOLDER = '[redacted]';
 
 /**
  * Returns an event as one line of JSON for another program, with the MAC that Muster signed it with. A text with
@@ -11,7 +11,7 @@ const REDACTED = '[redacted]';
  */
 export const toLedgerExportLine = ({ body, mac }: LedgerRecord): string =>
   JSON.stringify({ ...(JSON.parse(body) as object), mac }, (key, value: unknown) =>
-    REDACTED_KEYS.includes(key) && typeof value === 'string' ? REDACTED : value,
+    REDACTED_KEYS.includes(key) && typeof value === 'string' ? REDACTION_PLACEHOLDER : value,
   );
 
 const ISO_INSTANT_PATTERN = /^(\d{4}-\d\d-\d\d)T([01]\d|2[0-3]):[0-5]\d(:[0-5]\d(\.\d{1,3})?)?(Z|[+-]\d\d:\d\d)$/;

@@ -13,9 +13,9 @@ const MAX_TICKS = 6;
  * phone. The text also says what each colour means.
  */
 export function renderGantt(timeline: readonly TimelineSpan[]): Markup {
-  const times = timeline.flatMap(({ at, until }) => [Date.parse(at), Date.parse(until ?? at)]);
-  const from_ms = Math.min(...times);
-  const span_ms = Math.max(1_000, Math.max(...times) - from_ms);
+  const times_ms = timeline.flatMap(({ at, until }) => [Date.parse(at), Date.parse(until ?? at)]);
+  const from_ms = Math.min(...times_ms);
+  const span_ms = Math.max(1_000, Math.max(...times_ms) - from_ms);
   const toPercent = (at: string | number): number =>
     Math.round((((typeof at === 'string' ? Date.parse(at) : at) - from_ms) / span_ms) * 9_980) / 100;
   const height = AXIS_HEIGHT + timeline.length * ROW_HEIGHT;

@@ -20,7 +20,7 @@ export function formatHistory(history: HistoryData): string {
     ...(application === null ? [] : formatTrend(operations)),
   ];
   // The way on is never what is cut off.
-  const footer = formatNextCommands(history);
+  const footer = formatFollowUpHints(history);
   return `${truncateMrkdwn(lines.join('\n'), SLACK_LIMITS.text - footer.length - 1)}\n${footer}`;
 }
 
@@ -38,7 +38,7 @@ const formatPageNumber = ({ application, page, pages, total, operations, unreada
   return pages > 1 ? ` (page ${page} of ${pages})` : '';
 };
 
-function formatNextCommands({ application, page, pages, operations: [first] }: HistoryData): string {
+function formatFollowUpHints({ application, page, pages, operations: [first] }: HistoryData): string {
   const reportHint = first === undefined ? '' : `\`/dr report ${first.id}\` shows all about one. `;
   if (application === null) return `${reportHint}\`/dr history <application>\` goes further back.`;
   return page < pages ? `${reportHint}\`/dr history ${application} ${page + 1}\` shows older ones.` : reportHint.trim();
@@ -46,8 +46,8 @@ function formatNextCommands({ application, page, pages, operations: [first] }: H
 
 function formatOperation(operation: PastOperation, showsApplication: boolean): string {
   const { id, application, title, requestedAt, requester, reason, refused } = operation;
-  const requestedBy = `asked by ${quoteText(requester, 80)}${reason === '' ? '' : ` (${quoteText(reason, 60)})`}`;
-  const parts = [formatOutcome(operation), requestedBy, ...formatApproval(operation), ...formatMeasurements(operation)];
+  const requestText = `asked by ${quoteText(requester, 80)}${reason === '' ? '' : ` (${quoteText(reason, 60)})`}`;
+  const parts = [formatOutcome(operation), requestText, ...formatApproval(operation), ...formatMeasurements(operation)];
   const refusedVoteNotes = refused.length === 0 ? [] : [`${formatCount(refused.length, 'vote')} refused`];
   return `• ${formatSlackDateTime(requestedAt)} *${title}${showsApplication ? ` of ${application}` : ''}* ${[...parts, ...refusedVoteNotes].join('; ')}. \`${id}\``;
 }
@@ -71,6 +71,8 @@ const formatMeasurements = ({ says }: PastOperation): readonly string[] =>
 function formatTrend(newestFirst: readonly PastOperation[]): readonly string[] {
   const runs = newestFirst.toReversed().filter(({ recovery_s, says }) => recovery_s !== null && says !== undefined);
   if (runs.length < 2) return [];
-  const points = runs.map(({ says, requestedAt }) => `${says?.downtime} (${formatUtc(requestedAt).slice(0, 10)})`);
-  return [`*Downtime, run by run:* ${points.join(' → ')}`];
+  const downtimeTexts = runs.map(
+    ({ says, requestedAt }) => `${says?.downtime} (${formatUtc(requestedAt).slice(0, 10)})`,
+  );
+  return [`*Downtime, run by run:* ${downtimeTexts.join(' → ')}`];
 }

@@ -7,8 +7,8 @@ import { findApprovedRound, type Operation } from '../../engine/operation.ts';
 import { getApprovedApp } from '../../engine/terms.ts';
 import { getRunMode, type RunMode } from '../../plan/live-drill.ts';
 import { formatMeasuredDowntime, formatMeasuredLoss } from '../../slack/messages/measured.ts';
-import { toPastRun } from './criteria.ts';
-import { listVotes, type VoteCast } from './people.ts';
+import { toPastRunMetrics } from './criteria.ts';
+import { listReportedVotes, type ReportedVote } from './people.ts';
 import { stripMrkdwn } from './plain.ts';
 
 /**
@@ -38,7 +38,7 @@ export interface PastOperation {
   /** The same as the operation's message says it, such as `at most 2 min 53 s`. Left out if nothing was moved. */
   readonly says?: { readonly downtime: string; readonly loss: string };
   /** Votes that did not count. */
-  readonly refused: readonly VoteCast[];
+  readonly refused: readonly ReportedVote[];
 }
 
 /** The answer of `npx muster history --json`. */
@@ -62,7 +62,7 @@ export const HISTORY_PAGE_SIZE = 10;
 export function toPastOperation(operation: Operation, votes: readonly LedgerEvent[], config: Config): PastOperation {
   const { id, application, plan, rounds, ended } = operation;
   const { requester, reason, draftedAt, requestedAt = draftedAt } = operation.request;
-  const run = toPastRun(operation, getApprovedApp(operation));
+  const metrics = toPastRunMetrics(operation, getApprovedApp(operation));
   const firstApproval = rounds.find(({ decision }) => decision?.outcome === 'approved')?.decision;
   return {
     id,
@@ -80,9 +80,9 @@ export function toPastOperation(operation: Operation, votes: readonly LedgerEven
     outcome: ended?.outcome ?? null,
     why: ended?.why ?? null,
     took_s: ended === undefined ? null : getElapsed_s(requestedAt, ended.at),
-    recovery_s: run?.recovery_s ?? null,
-    loss_s: run?.loss_s ?? null,
-    ...(run === undefined
+    recovery_s: metrics?.recovery_s ?? null,
+    loss_s: metrics?.loss_s ?? null,
+    ...(metrics === undefined
       ? {}
       : {
           says: {
@@ -90,6 +90,6 @@ export function toPastOperation(operation: Operation, votes: readonly LedgerEven
             loss: stripMrkdwn(formatMeasuredLoss(operation)),
           },
         }),
-    refused: listVotes(votes, config).filter(({ refusal }) => refusal !== null),
+    refused: listReportedVotes(votes, config).filter(({ refusal }) => refusal !== null),
   };
 }

@@ -5,7 +5,7 @@ export interface Markup {
 
 type TemplateValue = string | number | Markup | readonly Markup[];
 
-const ENTITIES: Readonly<Record<string, string>> = {
+const HTML_ENTITIES: Readonly<Record<string, string>> = {
   '&': '&amp;',
   '<': '&lt;',
   '>': '&gt;',
@@ -15,7 +15,7 @@ const ENTITIES: Readonly<Record<string, string>> = {
 
 const toEscapedHtml = (value: TemplateValue): string => {
   if (typeof value === 'string')
-    return value.replace(/[^\P{Cc}\n\t]/gu, ' ').replace(/[&<>"']/g, (character) => ENTITIES[character] ?? '');
+    return value.replace(/[^\P{Cc}\n\t]/gu, ' ').replace(/[&<>"']/g, (character) => HTML_ENTITIES[character] ?? '');
   if (typeof value === 'number') return String(value);
   return 'markup' in value ? value.markup : value.map(({ markup }) => markup).join('');
 };

@@ -14,7 +14,7 @@ export interface RoundDecision {
 }
 
 /** Every vote, the refused ones too. */
-export interface VoteCast {
+export interface ReportedVote {
   readonly at: string;
   readonly who: string;
   readonly choice: string;
@@ -42,7 +42,7 @@ export const listRoundDecisions = ({ rounds }: Operation, config: Config): reado
 const formatVoter = (identity: string | null, slackUser: string, config: Config): string =>
   identity === null ? `Slack account ${slackUser}` : formatNamesById(config, [identity]);
 
-export const listVotes = (votes: readonly LedgerEvent[], config: Config): readonly VoteCast[] =>
+export const listReportedVotes = (votes: readonly LedgerEvent[], config: Config): readonly ReportedVote[] =>
   votes.flatMap((event) => {
     if (event.type !== 'vote') return [];
     const { identity, slackUser, choice, step = null, accepted, refusal = 'refused', reason } = event.data;

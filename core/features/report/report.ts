@@ -19,22 +19,22 @@ import type { OperationHistory } from '../../engine/stored.ts';
 import { getApprovedApp } from '../../engine/terms.ts';
 import { listDrillChecks, listDrillLeftovers } from '../../operations/drill-checks.ts';
 import { getRunMode, hasDrillBecomeReal, type RunMode } from '../../plan/live-drill.ts';
-import { formatGrowth } from '../../plan/load.ts';
+import { formatServiceGrowth } from '../../plan/load.ts';
 import { formatTrafficNames, leavesHome } from '../../plan/plan.ts';
 import { formatFenceVerdict, formatStandbyState } from '../../slack/messages/root-ended.ts';
 import { formatLocations, getPlannedAt } from '../../slack/messages/state.ts';
-import { getAwaySince } from '../../steps/report/failback-summary.ts';
+import { getAwayFromHomeSince } from '../../steps/report/failback-summary.ts';
 import { getTrafficMove } from '../../traffic/kinds.ts';
 import type { Finding } from '../findings/fold.ts';
 import { formatLockOverrideLines } from '../locks/locks-message.ts';
-import { type Criterion, evaluateCriteria, type PastRun } from './criteria.ts';
+import { evaluateCriteria, type PastRunMetrics, type ReportCriterion } from './criteria.ts';
 import {
   listParticipants,
+  listReportedVotes,
   listRoundDecisions,
-  listVotes,
   type Participant,
+  type ReportedVote,
   type RoundDecision,
-  type VoteCast,
 } from './people.ts';
 import { stripMrkdwn } from './plain.ts';
 import { buildTimeline, type TimelineSpan } from './timeline.ts';
@@ -43,7 +43,7 @@ import { buildTimeline, type TimelineSpan } from './timeline.ts';
 export interface ReportContext {
   readonly findings: readonly Finding[];
   /** Earlier runs of the application, oldest first. */
-  readonly pastRuns: readonly PastRun[];
+  readonly pastRuns: readonly PastRunMetrics[];
 }
 
 /**
@@ -59,7 +59,7 @@ export interface OperationReport {
   readonly title: string;
   readonly application: string;
   readonly scenario: { readonly reason: string; readonly home: string };
-  readonly criteria: readonly Criterion[];
+  readonly criteria: readonly ReportCriterion[];
   readonly scope: {
     readonly from: string;
     readonly to: string;
@@ -72,7 +72,7 @@ export interface OperationReport {
   readonly plan: { readonly hash: string; readonly toolVersion: string; readonly expectedLoss: string };
   readonly participants: readonly Participant[];
   readonly decisions: readonly RoundDecision[];
-  readonly votes: readonly VoteCast[];
+  readonly votes: readonly ReportedVote[];
   readonly timeline: readonly TimelineSpan[];
   /** Null if it has not ended. */
   readonly result: {
@@ -101,7 +101,7 @@ export interface OperationReport {
   readonly deviations: readonly string[];
   readonly failback: readonly string[];
   readonly findings: readonly Finding[];
-  readonly past: readonly PastRun[];
+  readonly past: readonly PastRunMetrics[];
   readonly ledger: { readonly events: number; readonly votes: number; readonly head: string };
   /** The hash of the canonical text of everything above. */
   readonly contentHash: string;
@@ -133,7 +133,7 @@ export function buildReport(
     },
     participants: listParticipants(operation, history.votes, config),
     decisions: listRoundDecisions(operation, config),
-    votes: listVotes(history.votes, config),
+    votes: listReportedVotes(history.votes, config),
     timeline: buildTimeline(operation),
     result: ended === undefined ? null : buildResult(operation, ended),
     ...(ended?.report?.data === undefined ? {} : { data: ended.report.data }),
@@ -160,7 +160,7 @@ function buildScope({ plan, facts }: Operation): OperationReport['scope'] {
   if (KIND_TRAITS[plan.kind].hasVerdict)
     return { from, to, database: NOT_MOVED, services: [NOT_MOVED], traffic: NOT_MOVED };
   const { strategy } = plan.traffic;
-  const growthNotes = (facts.load?.grown ?? []).map(formatGrowth);
+  const growthNotes = (facts.load?.grown ?? []).map(formatServiceGrowth);
   return {
     from: plan.from,
     to: plan.to,
@@ -223,13 +223,13 @@ const DRIFT_LABELS = {
 
 export function listDeviations(operation: Operation): readonly string[] {
   const { steps, rounds, plan } = operation;
-  const states = [...steps.values()];
-  const abnormalEndNotes = states.flatMap(({ step, outcome, detail }) =>
+  const stepStates = [...steps.values()];
+  const abnormalEndNotes = stepStates.flatMap(({ step, outcome, detail }) =>
     outcome === 'skipped' || outcome === 'unconfirmed' || outcome === 'failed'
       ? [`${getStepTitle(step, operation)}: ${outcome}${detail === '' ? '' : ` (${detail})`}`]
       : [],
   );
-  const retryNotes = states.flatMap(({ step, retries }) =>
+  const retryNotes = stepStates.flatMap(({ step, retries }) =>
     retries === 0
       ? []
       : [`${getStepTitle(step, operation)}: people said Retry ${retries === 1 ? 'once' : `${retries} times`}`],
@@ -253,7 +253,7 @@ function listFailbackNotes(operation: Operation): readonly string[] {
   if (ended?.report?.failback !== undefined) return ended.report.failback;
   return ended?.outcome === 'succeeded' && leavesHome(plan)
     ? [
-        `${application} is not home since ${formatUtc(getAwaySince(operation))}: its way back is an operation of its own`,
+        `${application} is not home since ${formatUtc(getAwayFromHomeSince(operation))}: its way back is an operation of its own`,
       ]
     : [];
 }

@@ -1,7 +1,7 @@
 import { formatCount } from '../../base/units.ts';
 import { formatStoreLoss, formatStoreName } from '../../engine/format/stores.ts';
 import { formatDuration, formatUtc, getElapsed_s } from '../../engine/format/text.ts';
-import type { PastRun } from './criteria.ts';
+import type { PastRunMetrics } from './criteria.ts';
 import type { OperationReport } from './report.ts';
 import { formatSpanOutcome, type TimelineSpan } from './timeline.ts';
 
@@ -17,14 +17,14 @@ export interface ReportSection {
 
 const NOT_MEASURED = 'not measured';
 
-const factsSection = (id: string, title: string, rows: readonly (readonly [string, string])[]): ReportSection => ({
+const buildFactsSection = (id: string, title: string, rows: readonly (readonly [string, string])[]): ReportSection => ({
   id,
   title,
   content: { kind: 'facts', rows },
 });
 
 /** An empty table says why it is empty. */
-const tableSection = (
+const buildTableSection = (
   id: string,
   title: string,
   columns: readonly string[],
@@ -36,7 +36,7 @@ const tableSection = (
   content: rows.length === 0 ? { kind: 'list', items: [emptyText] } : { kind: 'table', columns, rows },
 });
 
-const listSection = (id: string, title: string, items: readonly string[], emptyText: string): ReportSection => ({
+const buildListSection = (id: string, title: string, items: readonly string[], emptyText: string): ReportSection => ({
   id,
   title,
   content: { kind: 'list', items: items.length === 0 ? [emptyText] : items },
@@ -48,7 +48,7 @@ export function buildReportSections(report: OperationReport): readonly ReportSec
     ...buildApprovalSections(report),
     ...buildOutcomeSections(report),
     ...buildFollowUpSections(report),
-    factsSection('record', 'Record', [
+    buildFactsSection('record', 'Record', [
       ['Ledger', `${formatCount(report.ledger.events, 'event')} and ${formatCount(report.ledger.votes, 'vote')}`],
       ['MAC of its newest event', report.ledger.head || 'not known'],
       ['Content hash (SHA-256)', report.contentHash],
@@ -65,13 +65,13 @@ const MODE_DESCRIPTIONS = {
 function buildOverviewSections(report: OperationReport): readonly ReportSection[] {
   const { scope, plan, scenario, result } = report;
   return [
-    factsSection('summary', 'Summary', [
+    buildFactsSection('summary', 'Summary', [
       ['Operation', report.id],
       ['Type', MODE_DESCRIPTIONS[report.nature]],
       ['Scenario', `${scenario.reason || 'no reason given'} (home was ${scenario.home} when it was planned)`],
       ['Outcome', result === null ? 'it has not ended' : `${result.outcome}: ${result.why}`],
     ]),
-    tableSection(
+    buildTableSection(
       'criteria',
       'Objectives and pass criteria',
       ['Objective', 'Target', 'Measured', 'Verdict', 'How it was measured'],
@@ -84,16 +84,16 @@ function buildOverviewSections(report: OperationReport): readonly ReportSection[
       ]),
       'Every data check below passes.',
     ),
-    ...(report.hint === undefined ? [] : [listSection('faster', 'How to recover faster', [report.hint], '')]),
+    ...(report.hint === undefined ? [] : [buildListSection('faster', 'How to recover faster', [report.hint], '')]),
     ...(report.past.length === 0 ? [] : [buildPastRunsSection(report.past)]),
-    factsSection('scope', 'Scope', [
+    buildFactsSection('scope', 'Scope', [
       ['Application', report.application],
       ['Regions', scope.from === scope.to ? scope.to : `${scope.from} to ${scope.to}`],
       ['Database', scope.database],
       ['Services', [scope.services.join(', ') || 'none', ...(scope.counts ?? [])].join('. ')],
       ['Traffic', scope.traffic],
     ]),
-    factsSection('plan', 'Plan', [
+    buildFactsSection('plan', 'Plan', [
       ['Hash', plan.hash],
       ['Version of Muster', plan.toolVersion],
       ['Expected data loss when approved', plan.expectedLoss],
@@ -102,14 +102,14 @@ function buildOverviewSections(report: OperationReport): readonly ReportSection[
 }
 
 const buildApprovalSections = ({ participants, decisions, votes }: OperationReport): readonly ReportSection[] => [
-  tableSection(
+  buildTableSection(
     'participants',
     'Participants',
     ['Who', 'Role'],
     participants.map(({ name, roles }) => [name, roles.join(', ')]),
     'no one',
   ),
-  tableSection(
+  buildTableSection(
     'approvals',
     'Approvals',
     ['Round', 'Asked', 'Decision', 'By', 'At', 'Plan'],
@@ -123,7 +123,7 @@ const buildApprovalSections = ({ participants, decisions, votes }: OperationRepo
     ]),
     'No approval was asked for.',
   ),
-  tableSection(
+  buildTableSection(
     'votes',
     'Votes',
     ['At', 'Who', 'Vote', 'Counted', 'Why'],
@@ -144,7 +144,7 @@ export const formatSpanDuration = ({ at, until }: Pick<TimelineSpan, 'at' | 'unt
 
 function buildOutcomeSections({ timeline, result, checks, data }: OperationReport): readonly ReportSection[] {
   return [
-    tableSection(
+    buildTableSection(
       'timeline',
       'Timeline (UTC)',
       ['Began', 'What', 'Took', 'Outcome', 'Detail'],
@@ -160,7 +160,7 @@ function buildOutcomeSections({ timeline, result, checks, data }: OperationRepor
     ...(result === null
       ? []
       : [
-          factsSection('result', 'Where things were at the end', [
+          buildFactsSection('result', 'Where things were at the end', [
             ['Writer', result.writer],
             ['Traffic', result.traffic],
             ['Old region fenced', result.fence],
@@ -170,7 +170,7 @@ function buildOutcomeSections({ timeline, result, checks, data }: OperationRepor
     ...(data === undefined || data.length === 0
       ? []
       : [
-          tableSection(
+          buildTableSection(
             'stores',
             'Data beside the database',
             ['Store', 'Writes lost', 'How it was measured'],
@@ -178,7 +178,7 @@ function buildOutcomeSections({ timeline, result, checks, data }: OperationRepor
             'none',
           ),
         ]),
-    tableSection(
+    buildTableSection(
       'checks',
       'Data checks',
       ['Check', 'Outcome', 'Seen'],
@@ -190,16 +190,16 @@ function buildOutcomeSections({ timeline, result, checks, data }: OperationRepor
 
 function buildFollowUpSections({ drift, deviations, failback, findings }: OperationReport): readonly ReportSection[] {
   return [
-    tableSection(
+    buildTableSection(
       'drift',
       'Changed, against the infrastructure code',
       ['Resource', 'Before', 'After', 'Now'],
       (drift ?? []).map(({ resource, before, after, now }) => [resource, before, after, now]),
       drift === null ? NOT_MEASURED : 'Nothing was changed.',
     ),
-    listSection('deviations', 'Deviations from the plan', deviations, 'none recorded'),
-    listSection('failback', 'Failback', failback, 'not part of this operation'),
-    tableSection(
+    buildListSection('deviations', 'Deviations from the plan', deviations, 'none recorded'),
+    buildListSection('failback', 'Failback', failback, 'not part of this operation'),
+    buildTableSection(
       'findings',
       'Findings',
       ['Finding', 'Owner', 'Due', 'State'],
@@ -211,12 +211,12 @@ function buildFollowUpSections({ drift, deviations, failback, findings }: Operat
       ]),
       'none recorded',
     ),
-    factsSection('sign-off', 'Sign-off', [['Signed by, on', 'not signed: for people to add']]),
+    buildFactsSection('sign-off', 'Sign-off', [['Signed by, on', 'not signed: for people to add']]),
   ];
 }
 
-const buildPastRunsSection = (pastRuns: readonly PastRun[]): ReportSection =>
-  tableSection(
+const buildPastRunsSection = (pastRuns: readonly PastRunMetrics[]): ReportSection =>
+  buildTableSection(
     'past',
     'Recovery time and data loss, run by run',
     ['Run', 'Type', 'Recovery time', 'Target', 'Data loss', 'Target'],

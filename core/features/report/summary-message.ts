@@ -24,7 +24,7 @@ export function formatReportSummary(
   const { id, title, result, deviations, findings, contentHash } = report;
   const outcomeText = result === null ? 'it has not ended' : `${result.outcome}, ${formatSlackDateTime(result.at)}`;
   const openFindingCount = findings.filter(({ closed }) => closed === null).length;
-  const [deviation, ...otherDeviations] = deviations;
+  const [firstDeviation, ...otherDeviations] = deviations;
   const overflowNote = otherDeviations.length === 0 ? '' : `, and ${otherDeviations.length} more`;
   const command = `\`npx muster report ${id} --html FILE\``;
   return [
@@ -32,7 +32,7 @@ export function formatReportSummary(
     ...(result === null || result.outcome === 'succeeded' ? [] : [`*Why:* ${quoteShortened(result.why)}.`]),
     formatRequestAndApprovers(report),
     ...(report.nature === 'rehearsal' ? formatChecks(report) : formatDowntimeAndLoss(report, operation)),
-    ...(deviation === undefined ? [] : [`*Not as planned:* ${quoteShortened(deviation)}${overflowNote}.`]),
+    ...(firstDeviation === undefined ? [] : [`*Not as planned:* ${quoteShortened(firstDeviation)}${overflowNote}.`]),
     ...(findings.length === 0 ? [] : [`*Findings:* ${openFindingCount} of ${findings.length} open.`]),
     `*Full report:* ${threadUrl === undefined ? command : `<${threadUrl}|the files in the thread>, or ${command}`}`,
     `Hash \`${contentHash.slice(0, 12)}\``,
@@ -68,7 +68,9 @@ function formatChecks({ checks }: OperationReport): readonly string[] {
 function formatDowntimeAndLoss({ criteria }: OperationReport, operation: Operation): readonly string[] {
   const endReport = operation.ended?.report;
   if (endReport === undefined || criteria.length === 0) return [];
-  const verdicts = criteria.flatMap(({ name, target, verdict }) => (target === null ? [] : [`${name}: ${verdict}`]));
+  const verdictTexts = criteria.flatMap(({ name, target, verdict }) =>
+    target === null ? [] : [`${name}: ${verdict}`],
+  );
   const { outage } = endReport;
   const lines = [`*Downtime:* ${formatMeasuredDowntime(operation)}.`];
   if (outage != null) {
@@ -79,5 +81,5 @@ function formatDowntimeAndLoss({ criteria }: OperationReport, operation: Operati
       `*Of that:* People ${formatDuration(people_s)}, AWS ${formatDuration(aws_s)}, Muster ${formatDuration(muster_s - aws_s)}.`,
     );
   }
-  return [...lines, `*Writes lost:* ${formatMeasuredLoss(operation)}.`, `*Targets:* ${verdicts.join('. ')}.`];
+  return [...lines, `*Writes lost:* ${formatMeasuredLoss(operation)}.`, `*Targets:* ${verdictTexts.join('. ')}.`];
 }

@@ -1,21 +1,21 @@
 import { formatDuration, formatUtc } from '../../engine/format/text.ts';
-import type { PastRun } from './criteria.ts';
+import type { PastRunMetrics } from './criteria.ts';
 import { EMPTY_MARKUP, html, type Markup } from './markup.ts';
 
 /** One run, with its measured value and its target. Null if it was not measured, or had no target. */
 interface TrendPoint {
-  readonly run: PastRun;
+  readonly run: PastRunMetrics;
   readonly value_s: number | null;
   readonly target_s: number | null;
 }
 
-const MAX_RUNS = 10;
+const MAX_CHARTED_RUNS = 10;
 const PLOT_TOP = 22;
 const PLOT_HEIGHT = 120;
 
 /** Recovery time and data loss of the newest runs, each bar against the target that held then. */
-export function renderTrendCharts(pastRuns: readonly PastRun[]): Markup {
-  const runs = pastRuns.slice(-MAX_RUNS);
+export function renderTrendCharts(pastRuns: readonly PastRunMetrics[]): Markup {
+  const runs = pastRuns.slice(-MAX_CHARTED_RUNS);
   if (runs.length === 0) return EMPTY_MARKUP;
   return html`<div class="trends">
 ${renderTrend(

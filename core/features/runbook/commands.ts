@@ -1,5 +1,5 @@
 import { getHostToResolve } from '../../aws/alias.ts';
-import { getMinimumHealthy } from '../../aws/capacity.ts';
+import { getMinHealthyCount } from '../../aws/capacity.ts';
 import type { ApplicationConfig, ServiceConfig, WorkerConfig } from '../../base/config/schema.ts';
 import { shellQuote } from '../../base/shell.ts';
 import { getComputeRules } from '../../compute/kinds.ts';
@@ -34,7 +34,7 @@ const MANUAL_STEPS: Partial<Record<StepId, BuildManualStep>> = {
         `aws elbv2 create-rule --region ${app.home} --listener-arn ${shellQuote(arn)} --priority 1 --conditions 'Field=path-pattern,Values=*' --actions 'Type=fixed-response,FixedResponseConfig={StatusCode=503,ContentType=text/plain,MessageBody=muster-fence}'`,
       ]),
       ...listServicesToFence({ forced: mode === 'forced' }, app).flatMap((service) => listStopCommands(service, app)),
-      ...(mode === 'planned' && getDatabaseRules(app).plannedFence === 'everything'
+      ...(mode === 'planned' && getDatabaseRules(app).plannedFenceScope === 'everything'
         ? app.workers.map((worker) => formatWorkerCommand(worker, 'home', app.home, false))
         : []),
       ...(mode === 'planned' ? ['# Go on only when no task of these runs any more.'] : []),
@@ -50,7 +50,7 @@ const MANUAL_STEPS: Partial<Record<StepId, BuildManualStep>> = {
     plannedOrder: 1,
     lines: listStartCommands('scale-out', app, mode),
     expectedResult: `running: ${listServicesStartedByStep('scale-out', app, mode)
-      .map((service) => `${service.name} ${getMinimumHealthy(service.active.desired, app.enough_percent)} or more`)
+      .map((service) => `${service.name} ${getMinHealthyCount(service.active.desired, app.enough_percent)} or more`)
       .join(', ')}.`,
     troubleshooting:
       'the events of the service in the console say why its tasks do not start. A service without scaling needs no `register-scalable-target`.',

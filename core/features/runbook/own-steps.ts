@@ -14,16 +14,18 @@ export function buildManualOwnStep(point: OwnStepPoint, app: ApplicationConfig, 
   const step = findOwnStep(point, app, move);
   if (step === undefined) return undefined;
   if (step.function === undefined) return { title: step.title, line: `# ${step.ask}`, expect: 'yes.' };
-  const event = JSON.stringify(buildOwnStepEvent(`${move.kind}-${move.application}-by-hand-%s`, point, move));
-  const payload = `fileb://<(printf ${shellQuote(event)} "$(date -u +%Y%m%d-%H)")`;
+  const eventJsonTemplate = JSON.stringify(
+    buildOwnStepEvent(`${move.kind}-${move.application}-by-hand-%s`, point, move),
+  );
+  const payload = `fileb://<(printf ${shellQuote(eventJsonTemplate)} "$(date -u +%Y%m%d-%H)")`;
   const line = `aws lambda invoke --region ${move.to} --function-name ${step.function} --payload ${payload} /dev/stdout`;
   return { title: step.title, line, expect: EXPECTED_INVOKE_RESULT };
 }
 
 /** Returns the functions `run_own_capacity`, `run_own_ready` and `run_own_served` of a script. They print, and people act. */
-export function renderOwnStepsBash(application: string, app: ApplicationConfig, to: Side): string {
+export function renderOwnStepsBash(application: string, app: ApplicationConfig, targetSide: Side): string {
   const move =
-    to === 'standby'
+    targetSide === 'standby'
       ? ({ application, kind: 'promote', from: app.home, to: app.standby } as const)
       : ({ application, kind: 'failback', from: app.standby, to: app.home } as const);
   return OWN_STEP_POINTS.flatMap((point) => {

@@ -6,7 +6,7 @@ import { listSteps } from '../../operations/registry.ts';
 import type { Plan } from '../../plan/plan.ts';
 import { getManualStep, listServicesStartedByStep, type ManualStep, type MoveMode } from './commands.ts';
 import { buildManualOwnStep } from './own-steps.ts';
-import { FAILBACK_SCRIPT, FORCE_HOME_SCRIPT, PROMOTE_SCRIPT } from './scripts.ts';
+import { FAILBACK_SCRIPT_NAME, FORCE_HOME_SCRIPT_NAME, PROMOTE_SCRIPT_NAME } from './scripts.ts';
 
 /**
  * Returns the page for moving an application when neither Slack nor Muster answers. It contains the real names, so
@@ -17,7 +17,7 @@ export function renderRunbookPage(name: string, app: ApplicationConfig): string 
   const { manualFailbackSection } = getDatabaseRunbook(app);
   const [plannedMoveText, failbackText] =
     manualFailbackSection === null
-      ? [`\`bash ${PROMOTE_SCRIPT} switchover\``, `\`bash ${FAILBACK_SCRIPT}\``]
+      ? [`\`bash ${PROMOTE_SCRIPT_NAME} switchover\``, `\`bash ${FAILBACK_SCRIPT_NAME}\``]
       : ['no script: "By hand, planned" below', `no script: "${manualFailbackSection}" below`];
   return `${[
     `# ${name}: moving it without Muster`,
@@ -26,24 +26,24 @@ Does Muster answer? Then use it: \`/dr promote ${name}\`, or \`npx muster promot
     '## Act',
     `1. **Two people.** One reads aloud, one types. Say in the call that you work by hand.
 2. **Whose credentials are these?** ${app.account === undefined ? 'You need those of the account that the application lives in.' : `You need those of the account ${app.account.id}.`}`,
-    codeBlock([`aws sts get-caller-identity --region ${standby}`]),
+    formatShellBlock([`aws sts get-caller-identity --region ${standby}`]),
     `3. **Run the script.** It looks at both regions, proposes what loses least, and asks before what cannot be undone.`,
     `| what you see | run |
 |---|---|
-| ${home} is gone, or its database is | \`bash ${PROMOTE_SCRIPT}\` |
+| ${home} is gone, or its database is | \`bash ${PROMOTE_SCRIPT_NAME}\` |
 | ${home} works, and you want to leave it | ${plannedMoveText} |
 | users are served, and only AWS's consoles and APIs fail | nothing: a move would cut users off |
 | ${home} is back, and ${name} runs in ${standby} | ${failbackText} |
-| ${name} runs in ${standby}, and ${standby} is gone | \`bash ${FORCE_HOME_SCRIPT}\` |`,
+| ${name} runs in ${standby}, and ${standby} is gone | \`bash ${FORCE_HOME_SCRIPT_NAME}\` |`,
     `It stopped? Its last lines say why and what to do. Run it again at any time: it does only what remains. When ${home} wakes up
-after a forced move it must stay quiet: \`bash ${PROMOTE_SCRIPT} fence\`.`,
+after a forced move it must stay quiet: \`bash ${PROMOTE_SCRIPT_NAME} fence\`.`,
     ...renderManualSteps(name, app, 'forced'),
     ...renderManualSteps(name, app, 'planned'),
     ...getDatabaseRunbook(app).formatRebuildSection(name),
   ].join('\n\n')}\n`;
 }
 
-const codeBlock = (lines: readonly string[]): string => ['```sh', ...lines, '```'].join('\n');
+const formatShellBlock = (lines: readonly string[]): string => ['```sh', ...lines, '```'].join('\n');
 
 const MODE_TEXTS = {
   forced: { title: 'forced', says: 'What was not copied is lost. Do not wait for home.' },
@@ -96,7 +96,7 @@ function renderManualSteps(name: string, app: ApplicationConfig, mode: MoveMode)
 }
 
 const formatStep = (title: string, { lines, expectedResult, troubleshooting }: ManualStep): string =>
-  `**${title}**\n${codeBlock(lines)}\nExpect: ${expectedResult} Otherwise: ${troubleshooting}`;
+  `**${title}**\n${formatShellBlock(lines)}\nExpect: ${expectedResult} Otherwise: ${troubleshooting}`;
 
 /** Returns a plan like that of core/plan/plan.ts. The commands themselves look up which clusters exist. */
 function buildRunbookPlan(name: string, app: ApplicationConfig, mode: MoveMode): Plan {

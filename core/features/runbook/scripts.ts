@@ -17,9 +17,9 @@ import { CACHES_BASH, SWITCH_LISTENER_BASH, VERIFY_TRAFFIC_BASH, WORKERS_BASH } 
 import { renderOwnStepsBash } from './own-steps.ts';
 import { renderScriptSettings } from './settings.ts';
 
-export const PROMOTE_SCRIPT = 'promote-dr.sh';
-export const FAILBACK_SCRIPT = 'failback.sh';
-export const FORCE_HOME_SCRIPT = 'force-home.sh';
+export const PROMOTE_SCRIPT_NAME = 'promote-dr.sh';
+export const FAILBACK_SCRIPT_NAME = 'failback.sh';
+export const FORCE_HOME_SCRIPT_NAME = 'force-home.sh';
 
 type Usage = readonly (readonly [argument: string, help: string])[];
 
@@ -54,14 +54,14 @@ export function renderRunbookScripts(config: Config, name: string, app: Applicat
   });
   return [
     renderScript(
-      PROMOTE_SCRIPT,
+      PROMOTE_SCRIPT_NAME,
       'standby',
       `Moves ${name} from ${home} to ${standby}`,
       [...promoteArguments, ...databaseRunbook.extraMethods, FENCE_ARGUMENT, IDLE_ARGUMENT],
       [...databaseRunbook.promoteBash, PROMOTE_MAIN_BASH],
     ),
     renderScript(
-      FAILBACK_SCRIPT,
+      FAILBACK_SCRIPT_NAME,
       'home',
       `Brings ${name} from ${standby} home to ${home}`,
       [
@@ -71,7 +71,7 @@ export function renderRunbookScripts(config: Config, name: string, app: Applicat
       [...databaseRunbook.failbackBash, FAILBACK_MAIN_BASH],
     ),
     renderScript(
-      FORCE_HOME_SCRIPT,
+      FORCE_HOME_SCRIPT_NAME,
       'home',
       `Brings ${name} home to ${home} by force when ${standby} is lost`,
       [

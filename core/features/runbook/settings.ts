@@ -1,5 +1,5 @@
 import { getHostToResolve } from '../../aws/alias.ts';
-import { getMinimumHealthy } from '../../aws/capacity.ts';
+import { getMinHealthyCount } from '../../aws/capacity.ts';
 import type { ApplicationConfig, Config, ServiceConfig, WorkerConfig } from '../../base/config/schema.ts';
 import { DEFAULT_PREFIX } from '../../base/names.ts';
 import { formatShellAssignments, shellQuote } from '../../base/shell.ts';
@@ -12,7 +12,7 @@ import { getTrafficRunbook } from '../../traffic/kinds.ts';
 type Side = 'home' | 'standby';
 
 /** One direction of one application. */
-export interface ScriptContext {
+export interface RunbookScriptContext {
   readonly config: Config;
   readonly name: string;
   readonly app: ApplicationConfig;
@@ -21,7 +21,7 @@ export interface ScriptContext {
 }
 
 /** Returns everything that a script knows of an application. Values of muster.yaml appear in a script only here. */
-export function renderScriptSettings({ config, name, app, from, to }: ScriptContext): string {
+export function renderScriptSettings({ config, name, app, from, to }: RunbookScriptContext): string {
   const { traffic, verify } = app;
   const lines = [
     formatShellAssignments({ APP: name, FROM: app[from], TO: app[to], HOME_REGION: app.home, STANDBY: app.standby }),
@@ -61,33 +61,33 @@ export function renderScriptSettings({ config, name, app, from, to }: ScriptCont
           }),
         ]),
   ];
-  return [...lines, '', ...renderIterators({ config, name, app, from, to })].join('\n');
+  return [...lines, '', ...renderForEachFunctions({ config, name, app, from, to })].join('\n');
 }
 
-function renderIterators({ app, from, to }: ScriptContext): readonly string[] {
+function renderForEachFunctions({ app, from, to }: RunbookScriptContext): readonly string[] {
   const sides = [
     ['from', 'FROM', from],
     ['to', 'TO', to],
   ] as const;
   return [
     ...sides.flatMap(([prefix, regionVariable, side]) => [
-      renderIterator(
+      renderForEachFunction(
         `each_${prefix}_service`,
         app.services.map((service) => toServiceItem(service, side, app.enough_percent)),
         regionVariable,
       ),
-      renderIterator(
+      renderForEachFunction(
         `each_${prefix}_worker`,
         app.workers.map((worker) => toWorkerItem(worker, side)),
         regionVariable,
       ),
     ]),
-    renderIterator(
+    renderForEachFunction(
       'each_home_listener',
       (app.fence?.listeners ?? []).map((arn) => ({ extraArguments: shellQuote(arn) })),
     ),
     ...Object.entries(getTrafficRunbook(app, to).lists).map(([list, items]) =>
-      renderIterator(
+      renderForEachFunction(
         list,
         items.map((variables) => ({ variables })),
       ),
@@ -95,13 +95,13 @@ function renderIterators({ app, from, to }: ScriptContext): readonly string[] {
   ];
 }
 
-interface IteratorItem {
+interface ForEachItem {
   readonly variables?: Readonly<Record<string, string | number>>;
   readonly extraArguments?: string;
 }
 
 /** A function that calls what it is given for each of a list, and fails when one of them does. */
-function renderIterator(name: string, items: readonly IteratorItem[], regionVariable?: string): string {
+function renderForEachFunction(name: string, items: readonly ForEachItem[], regionVariable?: string): string {
   if (items.length === 0) return `${name}() { :; }`;
   const calls = items.flatMap(({ variables, extraArguments }) => [
     ...(variables === undefined ? [] : [`  ${formatShellAssignments(variables)}`]),
@@ -111,7 +111,7 @@ function renderIterator(name: string, items: readonly IteratorItem[], regionVari
   return [`${name}() {`, localsLine, ...calls, '  return "$failed"', '}'].join('\n');
 }
 
-function toServiceItem(service: ServiceConfig, side: Side, enough_percent: number): IteratorItem {
+function toServiceItem(service: ServiceConfig, side: Side, enough_percent: number): ForEachItem {
   const { active, idle } = service;
   return {
     variables: {
@@ -123,7 +123,7 @@ function toServiceItem(service: ServiceConfig, side: Side, enough_percent: numbe
       MIN: active.min,
       DESIRED: active.desired,
       MAX: active.max,
-      MIN_HEALTHY: getMinimumHealthy(active.desired, enough_percent),
+      MIN_HEALTHY: getMinHealthyCount(active.desired, enough_percent),
       IDLE_MIN: idle.min,
       IDLE_DESIRED: idle.desired,
       IDLE_MAX: idle.max,
@@ -131,7 +131,7 @@ function toServiceItem(service: ServiceConfig, side: Side, enough_percent: numbe
   };
 }
 
-function toWorkerItem(worker: WorkerConfig, side: Side): IteratorItem {
+function toWorkerItem(worker: WorkerConfig, side: Side): ForEachItem {
   const values = { NAME: worker.name, KIND: worker.kind };
   switch (worker.kind) {
     case 'eventbridge-rule':

@@ -16,7 +16,7 @@ import { isOutage, summarizeUsers } from '../../plan/users.ts';
 import { getMoveDuration_s } from '../../slack/messages/measured.ts';
 import { getPhase } from '../../slack/messages/state.ts';
 import { getLatestFenceVerdict, lacksConfirmedFence } from '../../steps/fence/verdict.ts';
-import { getAwaySince } from '../../steps/report/failback-summary.ts';
+import { getAwayFromHomeSince } from '../../steps/report/failback-summary.ts';
 import { findLastMove } from '../../steps/switch-traffic/moved.ts';
 import { isDatabaseEndpointVerified } from '../../steps/verify/endpoint.ts';
 import type {
@@ -35,11 +35,11 @@ import type {
 import { buildDatabaseStatus, isReplicating } from './database.ts';
 import { toMoveEstimate, toRefusalData } from './move.ts';
 import { formatPhase, isAwaitingDecision } from './operation.ts';
-import { type ApplicationRecords, buildDrillsStatus, buildReadinessStatus, buildWatchStatus } from './recorded.ts';
+import { buildDrillsStatus, buildReadinessStatus, buildWatchStatus, type StatusLedgerRecords } from './recorded.ts';
 import { formatStatusSentence } from './sentence.ts';
 
 /** The observation of one application, and its records in the ledger. */
-export interface StatusInput {
+export interface ApplicationStatusInput {
   readonly topology: Topology;
   /** Newest first. */
   readonly recentOperations: readonly Operation[];
@@ -49,7 +49,7 @@ export interface StatusInput {
   /** Link to the message of the newest operation. Undefined if there is none, or if Muster did not look for it. */
   readonly messageUrl?: string | undefined;
   readonly details?: DetailedObservation | undefined;
-  readonly records?: ApplicationRecords | undefined;
+  readonly records?: StatusLedgerRecords | undefined;
   /** Why the ledger could not be read. Then `recentOperations` and `locks` are empty. */
   readonly ledgerError?: string | undefined;
   readonly now: string;
@@ -63,7 +63,11 @@ export interface DetailedObservation {
   readonly homeSchedules: Observed<readonly ScheduledActionObserved[]>;
 }
 
-export function buildApplicationStatus(app: ApplicationConfig, config: Config, input: StatusInput): ApplicationStatus {
+export function buildApplicationStatus(
+  app: ApplicationConfig,
+  config: Config,
+  input: ApplicationStatusInput,
+): ApplicationStatus {
   const { recentOperations, details, records } = input;
   const topology: Topology = {
     ...input.topology,
@@ -115,7 +119,7 @@ export function buildApplicationStatus(app: ApplicationConfig, config: Config, i
       records === undefined ? null : buildReadinessStatus(records, recentOperations.find(findApprovedRound)?.ended?.at),
     watch: records === undefined ? null : buildWatchStatus(records),
     ...(app.armed && { armed: app.armed }),
-    measured: measureMoveDurations(recentOperations, app.standby),
+    measured: summarizeMoveDurations(recentOperations, app.standby),
   };
   const state = getState(statusWithoutState);
   return { ...statusWithoutState, state, says: formatStatusSentence({ ...statusWithoutState, state }) };
@@ -131,7 +135,7 @@ function getState({
   home,
   promote,
   standby,
-  unread,
+  unread: ledgerError,
   users,
 }: Omit<ApplicationStatus, 'says' | 'state'>): ApplicationState {
   if (fence !== null && !fence.isConfirmed) return 'unfenced';
@@ -141,7 +145,7 @@ function getState({
   if (isAway) return standby.follows === false ? 'no-standby' : 'away';
   if (home.verdict === 'lost') return 'home-lost';
   if (home.verdict === 'impaired') return 'home-impaired';
-  return promote.ready && unread === null ? 'ready' : 'not-ready';
+  return promote.ready && ledgerError === null ? 'ready' : 'not-ready';
 }
 
 /** Without access to the account nothing is known of home. */
@@ -171,7 +175,9 @@ function findAwaySince(
   // People have undone that move by hand.
   if (flag?.known === true && !flag.value) return null;
   const isRoutedToStandby = traffic.known && traffic.value.answer === 'standby';
-  return isRoutedToStandby && decidingOperation?.plan.to === app.standby ? getAwaySince(decidingOperation) : null;
+  return isRoutedToStandby && decidingOperation?.plan.to === app.standby
+    ? getAwayFromHomeSince(decidingOperation)
+    : null;
 }
 
 function buildTrafficStatus(
@@ -183,11 +189,15 @@ function buildTrafficStatus(
   const answers = details?.dnsAnswers ?? [];
   if (!traffic.known) return { names, led: { to: null, why: traffic.why }, addresses: [], answers };
   const { answer, addresses } = traffic.value;
-  const to = { home: app.home, standby: app.standby, mixed: 'both', neither: 'neither' }[answer];
-  return { names, led: { to, why: null }, addresses, answers };
+  const routedTo = { home: app.home, standby: app.standby, mixed: 'both', neither: 'neither' }[answer];
+  return { names, led: { to: routedTo, why: null }, addresses, answers };
 }
 
-function buildOperationStatus(operation: Operation, config: Config, { now, messageUrl }: StatusInput): OperationStatus {
+function buildOperationStatus(
+  operation: Operation,
+  config: Config,
+  { now, messageUrl }: ApplicationStatusInput,
+): OperationStatus {
   const phase = getPhase(operation, config, now);
   return {
     id: operation.id,
@@ -253,14 +263,16 @@ function buildFenceStatus(fenceHolder: Operation | undefined): FenceStatus | nul
 }
 
 /** Returns how long moves into a region took, from the last approval until they were verified. Pure. */
-function measureMoveDurations(operations: readonly Operation[], to: string): ApplicationStatus['measured'] {
+function summarizeMoveDurations(operations: readonly Operation[], targetRegion: string): ApplicationStatus['measured'] {
   const durations_s = operations
-    .filter(({ plan, ended }) => plan.to === to && plan.from !== to && ended?.outcome === 'succeeded')
+    .filter(
+      ({ plan, ended }) => plan.to === targetRegion && plan.from !== targetRegion && ended?.outcome === 'succeeded',
+    )
     .flatMap((operation) => getMoveDuration_s(operation) ?? [])
     .toSorted((a, b) => a - b);
-  return { runs: durations_s.length, p50_s: percentile(durations_s, 50), p95_s: percentile(durations_s, 95) };
+  return { runs: durations_s.length, p50_s: getPercentile(durations_s, 50), p95_s: getPercentile(durations_s, 95) };
 }
 
 /** Returns a percentile by the nearest rank, which is always a measured value. Null if there is none. */
-const percentile = (ascending: readonly number[], percent: number): number | null =>
+const getPercentile = (ascending: readonly number[], percent: number): number | null =>
   ascending[Math.ceil((percent / 100) * ascending.length) - 1] ?? null;

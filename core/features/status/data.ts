@@ -5,7 +5,7 @@ import type { StoreLoss } from '../../data/store.ts';
 import type { PersonLock } from '../../engine/ledger.ts';
 import type { ReadinessFinding } from '../../engine/readiness.ts';
 import type { FollowUp } from '../../operations/follow-ups.ts';
-import type { HomeVerdict, PartObservation } from '../../plan/home.ts';
+import type { HomePartObservation, HomeVerdict } from '../../plan/home.ts';
 import type { UsersObserved } from '../../plan/users.ts';
 import type { Availability } from '../watch/availability.ts';
 
@@ -113,7 +113,7 @@ export interface HomeStatus {
   readonly verdict: HomeVerdict | null;
   readonly why: string | null;
   /** Its front door, database, control plane and capacity, as seen from the standby. */
-  readonly parts: readonly PartObservation[];
+  readonly parts: readonly HomePartObservation[];
   readonly lookedAt: readonly string[];
   /** The verdict rests on one time-out, and a second answer follows. Left out otherwise. */
   readonly isUnconfirmed?: true;

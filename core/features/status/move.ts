@@ -5,13 +5,13 @@ import type { Plan, PlanFacts } from '../../plan/plan.ts';
 import type { MoveEstimate, RefusalData } from './data.ts';
 
 export const toMoveEstimate = (plan: Plan, facts: PlanFacts): MoveEstimate => {
-  const { data, expectedDowntime_s, isDowntimeOpen, notices, stay = null, why } = facts;
+  const { data, expectedDowntime_s, isDowntimeOpen, notices, stay: whyNotToMove = null, why } = facts;
   const loss = getLargestLoss_s(facts.expectedLoss_s, data);
   return {
     method: plan.database.method,
     methodTitle: formatMethodTitle(plan),
     methodWhy: why,
-    stay,
+    stay: whyNotToMove,
     loss_s: loss.known ? loss.value : null,
     lossWhy: loss.known ? null : loss.why,
     data: data ?? null,

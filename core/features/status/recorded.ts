@@ -4,7 +4,7 @@ import type { LedgerEvent } from '../../engine/ledger.ts';
 import type { Operation } from '../../engine/operation.ts';
 import type { Readiness } from '../../engine/readiness.ts';
 import { filterOpenFindings, foldFindings } from '../findings/fold.ts';
-import { findPlannedDate, getNextRehearsal } from '../reminders/due.ts';
+import { findScheduledRehearsal, getNextRehearsal } from '../reminders/due.ts';
 import { foldReminders } from '../reminders/fold.ts';
 import { findLastPassedDrill } from '../reminders/open-issues.ts';
 import { getRehearsalInterval } from '../reminders/round.ts';
@@ -12,7 +12,7 @@ import type { WatchEvents } from '../watch/availability.ts';
 import type { DrillsStatus, ReadinessStatus, WatchStatus } from './data.ts';
 
 /** The ledger's other records of an application. They are read only if the caller asked about one application. */
-export interface ApplicationRecords {
+export interface StatusLedgerRecords {
   /** The events of the stream drill#. */
   readonly drillEvents: readonly LedgerEvent[];
   /** The operations that may contain the last drill that passed, newest first. */
@@ -30,7 +30,7 @@ export interface ApplicationRecords {
 export function buildDrillsStatus(
   application: string,
   config: Config,
-  records: ApplicationRecords,
+  records: StatusLedgerRecords,
   now: string,
 ): DrillsStatus {
   const { timeZone } = config.drills;
@@ -44,20 +44,22 @@ export function buildDrillsStatus(
     today,
     passed: lastPassedDrill === undefined ? null : { operation: lastPassedDrill.id, on: lastPassedDrill.on },
     due: interval.every_days === 0 ? null : nextRehearsal.due,
-    planned: findPlannedDate(nextRehearsal, reminders, today)?.remindOn ?? null,
+    planned: findScheduledRehearsal(nextRehearsal, reminders, today)?.remindOn ?? null,
     findings: openFindings.length,
     overdue: openFindings.filter(({ due }) => due !== null && due < today).length,
   };
 }
 
 export function buildReadinessStatus(
-  { readiness, readinessCheckedAt }: ApplicationRecords,
-  lastApprovedEndedAt?: string,
+  { readiness, readinessCheckedAt }: StatusLedgerRecords,
+  lastOperationEndedAt?: string,
 ): ReadinessStatus {
   const [worstFinding] = readiness.findings;
   return {
     isOutdated:
-      readinessCheckedAt !== undefined && lastApprovedEndedAt !== undefined && readinessCheckedAt < lastApprovedEndedAt,
+      readinessCheckedAt !== undefined &&
+      lastOperationEndedAt !== undefined &&
+      readinessCheckedAt < lastOperationEndedAt,
     lookedAt: readinessCheckedAt ?? null,
     passed: readiness.passed.length,
     findings: readiness.findings.length,
@@ -68,7 +70,7 @@ export function buildReadinessStatus(
   };
 }
 
-export const buildWatchStatus = ({ lastAvailabilityChange }: ApplicationRecords): WatchStatus | null =>
+export const buildWatchStatus = ({ lastAvailabilityChange }: StatusLedgerRecords): WatchStatus | null =>
   lastAvailabilityChange === undefined
     ? null
     : {

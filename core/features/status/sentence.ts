@@ -40,7 +40,7 @@ export function formatStatusSentence(status: StatusFacts, formatters: TextFormat
       : `MUSTER’S LEDGER COULD NOT BE READ (${formatters.escapeText(status.unread)}), so an operation may be under way`;
   return [
     unfencedWarning,
-    formatOutage(status, formatters),
+    formatOutageClause(status, formatters),
     homeWarning,
     ledgerWarning,
     stayAdvice,
@@ -52,7 +52,7 @@ export function formatStatusSentence(status: StatusFacts, formatters: TextFormat
 }
 
 /** Returns undefined unless users were observed to be unable to write. */
-export function formatOutage(
+export function formatOutageClause(
   status: StatusFacts,
   { formatTime }: Pick<TextFormatters, 'formatTime'>,
 ): string | undefined {
@@ -61,8 +61,8 @@ export function formatOutage(
   // At home, its own verdict says that already.
   if (users.isUnconfirmed)
     return home.isUnconfirmed && !isAwayFromHome(status) ? undefined : formatNoAnswerYet('the users’ address');
-  const since = users.outageSince === null ? '' : ` since ${formatTime(users.outageSince)}`;
-  return `${users.canWrite === 'some' ? 'some ' : ''}users are not served${since}`;
+  const sinceText = users.outageSince === null ? '' : ` since ${formatTime(users.outageSince)}`;
+  return `${users.canWrite === 'some' ? 'some ' : ''}users are not served${sinceText}`;
 }
 
 /** The application runs in the standby, and no operation moves it. */
@@ -71,9 +71,10 @@ export const isAwayFromHome = ({ operation, promote }: StatusFacts): boolean =>
 
 const formatOperation = (
   { at }: StatusFacts,
-  { kind, requester, requestedAt, now }: NonNullable<StatusFacts['operation']>,
+  { kind, requester, requestedAt, now: phaseText }: NonNullable<StatusFacts['operation']>,
   { escapeText }: TextFormatters,
-): string => `${kind} asked by ${escapeText(requester)} ${formatDuration(getElapsed_s(requestedAt, at))} ago, ${now}`;
+): string =>
+  `${kind} asked by ${escapeText(requester)} ${formatDuration(getElapsed_s(requestedAt, at))} ago, ${phaseText}`;
 
 function formatReadyOrAway(
   { awaySince, home, promote, standby, application }: StatusFacts,
@@ -109,14 +110,14 @@ function formatMethodAndLoss({
 /** Returns where the users are, or undefined if the sentence already says it. */
 function formatRouting(status: StatusFacts): string | undefined {
   const { home, standby, traffic } = status;
-  const { to } = traffic.led;
-  if (to === null) return 'where users are sent is not known';
-  if (to === 'both') return 'users are sent to BOTH regions';
-  if (to === 'neither') return 'users are sent to NEITHER region';
-  if (to === standby.region && isAwayFromHome(status)) return undefined;
-  return to === home.region && home.verdict === 'healthy' && status.users.canWrite === 'all'
-    ? `${to} serves users and is healthy`
-    : `users are sent to ${to}`;
+  const { to: routedTo } = traffic.led;
+  if (routedTo === null) return 'where users are sent is not known';
+  if (routedTo === 'both') return 'users are sent to BOTH regions';
+  if (routedTo === 'neither') return 'users are sent to NEITHER region';
+  if (routedTo === standby.region && isAwayFromHome(status)) return undefined;
+  return routedTo === home.region && home.verdict === 'healthy' && status.users.canWrite === 'all'
+    ? `${routedTo} serves users and is healthy`
+    : `users are sent to ${routedTo}`;
 }
 
 /** Returns what an armed application lets Muster do now. */

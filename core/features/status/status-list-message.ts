@@ -16,13 +16,13 @@ export function formatStatusList(worstFirst: readonly ApplicationStatus[], reque
   const pages = paginate(worstFirst.map(formatLine));
   const page = Math.min(Math.max(1, requestedPage), pages.length);
   const lines = pages[page - 1] ?? [];
-  const [first] = worstFirst;
+  const [worstStatus] = worstFirst;
   const nextPageHint =
     page < pages.length ? ` \`/dr status ${group === undefined ? '' : `${group} `}${page + 1}\` shows the next.` : '';
   return [
     `*${formatSummary(worstFirst)}*`,
     ...lines,
-    `${pages.length > 1 ? `Page ${page} of ${pages.length}, worst first.${nextPageHint} ` : ''}\`/dr status ${first?.application ?? '<application>'}\` shows one of them.${first === undefined ? '' : ` Checked ${formatSlackDateTime(first.at)}.`}`,
+    `${pages.length > 1 ? `Page ${page} of ${pages.length}, worst first.${nextPageHint} ` : ''}\`/dr status ${worstStatus?.application ?? '<application>'}\` shows one of them.${worstStatus === undefined ? '' : ` Checked ${formatSlackDateTime(worstStatus.at)}.`}`,
   ].join('\n');
 }
 
@@ -41,11 +41,11 @@ function formatSummary(statuses: readonly ApplicationStatus[]): string {
   return `${formatCount(statuses.length, 'application')}: ${[attentionText, ...noActionParts].join(', ')}`;
 }
 
-function formatLine({ application, armed, operation, says, state, users }: ApplicationStatus): string {
+function formatLine({ application, armed, operation, says: statusSentence, state, users }: ApplicationStatus): string {
   const link = operation?.url == null ? '' : ` <${operation.url}|message>`;
   if (state === 'ready')
     return `• ${application}: ready${armed ? ', armed' : ''}${users.regions.length === 0 ? '' : `; ${users.regions.join(' and ')} serves users`}`;
-  return `• *${application}*: ${NO_ACTION_STATES.includes(state) ? '' : ':warning: '}${quoteText(says, MAX_LINE_LENGTH)}${link}`;
+  return `• *${application}*: ${NO_ACTION_STATES.includes(state) ? '' : ':warning: '}${quoteText(statusSentence, MAX_LINE_LENGTH)}${link}`;
 }
 
 function paginate(lines: readonly string[]): readonly (readonly string[])[] {

@@ -63,11 +63,11 @@ function formatSummaryLines(status: ApplicationStatus): readonly string[] {
 
 /** A region that may start again and work beside the active one; a quiet one is said too. */
 function formatFence(fence: FenceStatus, { application, home }: ApplicationStatus): string {
-  const { region, seen, seenAt, canEnd, detail, isConfirmed } = fence;
-  const checkedLabel = isConfirmed ? 'checked' : `${seen}, checked`;
-  const lastCheck =
-    seen === null || seenAt === null ? 'not checked yet' : `${checkedLabel} ${formatSlackDateTime(seenAt)}`;
-  const checkText = `${lastCheck}${detail === '' ? '' : `: ${quoteText(detail)}`}`;
+  const { region, seen: fenceState, seenAt, canEnd, detail, isConfirmed } = fence;
+  const checkedLabel = isConfirmed ? 'checked' : `${fenceState}, checked`;
+  const lastCheckText =
+    fenceState === null || seenAt === null ? 'not checked yet' : `${checkedLabel} ${formatSlackDateTime(seenAt)}`;
+  const checkText = `${lastCheckText}${detail === '' ? '' : `: ${quoteText(detail)}`}`;
   const homeHint = canEnd ? ` Is home yours again? \`/dr unfence ${application} <reason>\`` : '';
   const [side, fenceEndHint] =
     region === home.region ? ['Home', homeHint] : ['Standby', ' The fence ends when its database follows again.'];
@@ -76,13 +76,13 @@ function formatFence(fence: FenceStatus, { application, home }: ApplicationStatu
     : `• *${side} ${region} is not fenced:* ${checkText}. Its tasks, crons and consumers may start again when the region comes back. Muster tries every minute to stop them.${fenceEndHint}`;
 }
 
-function formatPromote({ home, measured, operation, promote }: ApplicationStatus): readonly string[] {
+function formatPromote({ home, measured: measuredMoves, operation, promote }: ApplicationStatus): readonly string[] {
   if (operation !== null || !promote.ready || home.isUnconfirmed) return [];
-  const { stay, methodWhy, downtime_s, notices } = promote;
-  const [low, high] = downtime_s;
+  const { stay: whyNotToMove, methodWhy, downtime_s, notices } = promote;
+  const [minDowntime_s, maxDowntime_s] = downtime_s;
   return [
-    ...formatStayAdvice(stay),
-    `• *If you promote now:* ${quoteText(methodWhy)} Users cannot write for ${formatDuration(low)} to ${formatDuration(high)} (estimated); ${formatMeasuredMoves(measured)}.`,
+    ...formatStayAdvice(whyNotToMove),
+    `• *If you promote now:* ${quoteText(methodWhy)} Users cannot write for ${formatDuration(minDowntime_s)} to ${formatDuration(maxDowntime_s)} (estimated); ${formatMeasuredMoves(measuredMoves)}.`,
     ...notices.slice(0, 6).map((notice) => `• ${quoteText(notice)}`),
   ];
 }
@@ -97,18 +97,19 @@ function formatHome({ database, home, standby, traffic }: ApplicationStatus): re
 
 function formatDatabase({ database, standby }: ApplicationStatus): readonly string[] {
   if (database === null) return ['• *Database:* none.'];
-  const { globalCluster, lag_ms, lagAge_s, lagWhy, resynchronising, status, why, writer } = database;
-  const since = standby.missingSince === null ? '' : ` since ${formatSlackDateTime(standby.missingSince)}`;
-  const resyncNote = resynchronising.length === 0 ? '' : `: ${formatList(resynchronising, 3)} resynchronises`;
-  const cluster = database.standby === null ? `unknown (${quoteText(why ?? '')})` : quoteText(database.standby, 260);
+  const { globalCluster, lag_ms, lagAge_s, lagWhy, resynchronising: resyncingRegions, status, why, writer } = database;
+  const sinceText = standby.missingSince === null ? '' : ` since ${formatSlackDateTime(standby.missingSince)}`;
+  const resyncNote = resyncingRegions.length === 0 ? '' : `: ${formatList(resyncingRegions, 3)} resynchronises`;
+  const standbyClusterText =
+    database.standby === null ? `unknown (${quoteText(why ?? '')})` : quoteText(database.standby, 260);
   return [
     status === null
       ? `• *Database:* unknown: ${quoteText(why ?? '')}.`
-      : `• *Database:* writer in ${writer ?? 'an unknown region (RDS names none)'}; ${quoteText(globalCluster, 80)} is ${quoteText(status, 120)}; the standby’s: ${cluster}.`,
+      : `• *Database:* writer in ${writer ?? 'an unknown region (RDS names none)'}; ${quoteText(globalCluster, 80)} is ${quoteText(status, 120)}; the standby’s: ${standbyClusterText}.`,
     lag_ms === null || lagAge_s === null
       ? `• *Replication:* lag unknown: ${quoteText(lagWhy ?? '')}.`
       : `• *Replication:* ${formatDuration(lag_ms / 1000)} behind, in a data point that was ${formatDuration(lagAge_s)} old.`,
-    ...(standby.follows === false ? [`• *NO STANDBY${since}*${resyncNote}.`] : []),
+    ...(standby.follows === false ? [`• *NO STANDBY${sinceText}*${resyncNote}.`] : []),
   ];
 }
 
@@ -156,19 +157,19 @@ function formatService({ name, running, desired, healthy, why }: ServiceStatus):
 }
 
 function formatTraffic({ home, standby, traffic }: ApplicationStatus): readonly string[] {
-  const { led, names, addresses, answers } = traffic;
-  const sides: Readonly<Record<string, string>> = {
+  const { led: routing, names, addresses, answers } = traffic;
+  const labelByDestination: Readonly<Record<string, string>> = {
     [home.region]: 'home',
     [standby.region]: 'standby',
     both: 'resolvers do not agree',
   };
-  const side = led.to === null ? undefined : sides[led.to];
-  const destination =
-    led.to === null
-      ? `unknown: ${quoteText(led.why ?? '')}`
-      : `${led.to === 'both' || led.to === 'neither' ? `${led.to.toUpperCase()} region${led.to === 'both' ? 's' : ''}` : led.to}${side === undefined ? '' : ` (${side})`}: ${formatList(addresses, 6) || 'no addresses'}`;
+  const destinationLabel = routing.to === null ? undefined : labelByDestination[routing.to];
+  const destinationText =
+    routing.to === null
+      ? `unknown: ${quoteText(routing.why ?? '')}`
+      : `${routing.to === 'both' || routing.to === 'neither' ? `${routing.to.toUpperCase()} region${routing.to === 'both' ? 's' : ''}` : routing.to}${destinationLabel === undefined ? '' : ` (${destinationLabel})`}: ${formatList(addresses, 6) || 'no addresses'}`;
   return [
-    `• *Traffic:* ${formatList(names, 4)} leads to ${destination}.`,
+    `• *Traffic:* ${formatList(names, 4)} leads to ${destinationText}.`,
     ...(answers.length === 0 ? [] : [`• *DNS:* ${formatDnsAnswers(answers).slice(0, 8).join('; ')}.`]),
   ];
 }
@@ -193,13 +194,13 @@ function formatDnsAnswer({ addresses, ttl_s, why }: DnsAnswer): string {
 /** Pinned, the health check keeps users in the standby whatever becomes of the flag. */
 function formatHealthCheck({ healthCheck }: ApplicationStatus): readonly string[] {
   if (healthCheck === null) return [];
-  const { isPinned, seesFlag, checkers, why } = healthCheck;
+  const { isPinned, seesFlag: checkersSeeingFlag, checkers: checkerCount, why } = healthCheck;
   if (isPinned === null) return [`• *Health check:* unknown: ${quoteText(why ?? '')}.`];
   if (why !== null) return [`• *Health check:* does not follow the flag: ${quoteText(why)}.`];
   const checkersText =
-    seesFlag === null || checkers === null
+    checkersSeeingFlag === null || checkerCount === null
       ? 'what its checkers see is unknown'
-      : `${seesFlag} of ${checkers} checkers see the flag that leads users to the standby`;
+      : `${checkersSeeingFlag} of ${checkerCount} checkers see the flag that leads users to the standby`;
   return [
     `• *Health check:* ${isPinned ? 'PINNED: users stay in the standby' : 'not pinned: it follows the flag'}; ${checkersText}.`,
   ];

@@ -23,37 +23,55 @@ const AVAILABILITY_TEXTS = {
   served: 'users are served',
 } as const satisfies Record<WatchStatus['service'], string>;
 
-function formatWatch({ service, since, fails }: WatchStatus): string {
-  const [first] = fails;
-  const reasonText = service === 'served' || first === undefined ? '' : `: ${quoteText(first, 160)}`;
-  return `• *The watch last told:* ${AVAILABILITY_TEXTS[service]} since ${formatSlackDateTime(since)}${reasonText}.`;
+function formatWatch({ service: availability, since, fails: failureTexts }: WatchStatus): string {
+  const [firstFailure] = failureTexts;
+  const reasonText = availability === 'served' || firstFailure === undefined ? '' : `: ${quoteText(firstFailure, 160)}`;
+  return `• *The watch last told:* ${AVAILABILITY_TEXTS[availability]} since ${formatSlackDateTime(since)}${reasonText}.`;
 }
 
 const VERDICT_PREFIXES = { fail: ':x: NOT READY:', unknown: 'unknown:', warn: 'ready, with a warning:' } as const;
 
 function formatReadinessLine(
   application: string,
-  { findings, isOutdated, lookedAt, passed, worst }: ReadinessStatus,
+  { findings: findingCount, isOutdated, lookedAt, passed: passedCheckCount, worst: worstFinding }: ReadinessStatus,
   hasFollower: boolean | null,
 ): string {
-  if (lookedAt === null || findings + passed === 0) return '• *Standby:* not checked yet.';
+  if (lookedAt === null || findingCount + passedCheckCount === 0) return '• *Standby:* not checked yet.';
   if (isOutdated) return '• *Standby:* not checked since the last move. The next check begins within the hour.';
-  if (hasFollower === false && worst?.verdict !== 'fail')
+  if (hasFollower === false && worstFinding?.verdict !== 'fail')
     return '• *Standby:* there is none, because no database follows the writer.';
-  const overflowNote = findings < 2 ? '' : `, and ${findings - 1} more`;
+  const overflowNote = findingCount < 2 ? '' : `, and ${findingCount - 1} more`;
   const verdictText =
-    worst === null ? 'ready' : `${VERDICT_PREFIXES[worst.verdict]} ${quoteText(worst.what, 200)}${overflowNote}`;
-  return `• *Standby:* ${verdictText} (checked ${formatSlackDateTime(lookedAt)}).${worst === null ? '' : ` \`/dr readiness ${application}\` says what fixes it.`}`;
+    worstFinding === null
+      ? 'ready'
+      : `${VERDICT_PREFIXES[worstFinding.verdict]} ${quoteText(worstFinding.what, 200)}${overflowNote}`;
+  return `• *Standby:* ${verdictText} (checked ${formatSlackDateTime(lookedAt)}).${worstFinding === null ? '' : ` \`/dr readiness ${application}\` says what fixes it.`}`;
 }
 
-function formatDrills(application: string, { due, findings, overdue, passed, planned, today }: DrillsStatus): string {
+function formatDrills(
+  application: string,
+  {
+    due: dueDay,
+    findings: openFindingCount,
+    overdue: overdueFindingCount,
+    passed: lastPassedDrill,
+    planned: plannedDay,
+    today,
+  }: DrillsStatus,
+): string {
   const lastText =
-    passed === null ? 'none is known to have passed' : `the last passed on ${formatDay(passed.on, today)}`;
+    lastPassedDrill === null
+      ? 'none is known to have passed'
+      : `the last passed on ${formatDay(lastPassedDrill.on, today)}`;
   const nextText =
-    due === null ? 'none is wanted' : `the next is due ${formatDay(due, today)} (${formatDueIn(due, today)})`;
-  const plannedText = planned === null ? '' : `, planned for ${formatDay(planned, today)}`;
-  const overdueText = overdue === 0 ? '' : `, ${overdue} overdue`;
-  const findingsText = findings === 0 ? '' : `; ${findings} finding${findings === 1 ? '' : 's'} open${overdueText}`;
-  const nextCommand = passed === null ? `/dr drill ${application} rehearsal` : `/dr report ${passed.operation}`;
+    dueDay === null ? 'none is wanted' : `the next is due ${formatDay(dueDay, today)} (${formatDueIn(dueDay, today)})`;
+  const plannedText = plannedDay === null ? '' : `, planned for ${formatDay(plannedDay, today)}`;
+  const overdueText = overdueFindingCount === 0 ? '' : `, ${overdueFindingCount} overdue`;
+  const findingsText =
+    openFindingCount === 0
+      ? ''
+      : `; ${openFindingCount} finding${openFindingCount === 1 ? '' : 's'} open${overdueText}`;
+  const nextCommand =
+    lastPassedDrill === null ? `/dr drill ${application} rehearsal` : `/dr report ${lastPassedDrill.operation}`;
   return `• *Drills:* ${lastText}; ${nextText}${plannedText}${findingsText}. \`${nextCommand}\``;
 }

@@ -4,8 +4,8 @@ import { escapeEntities, formatList, quoteText, SLACK_LIMITS, truncateMrkdwn } f
 import { formatStoreName } from '../../engine/format/stores.ts';
 import {
   capitalize,
-  formatDowntime,
   formatDuration,
+  formatExpectedDowntime,
   formatSlackTime,
   getElapsed_s,
   quoteFirstSentence,
@@ -15,7 +15,7 @@ import { formatFollowUp } from '../../slack/messages/follow-ups.ts';
 import { formatPersonName } from '../../slack/messages/state.ts';
 import { SELF_TEST_DOCS_SECTION } from '../self-test/self-test-message.ts';
 import type { ApplicationStatus, OperationStatus, SelfTestStatus } from './data.ts';
-import { formatArmedStatus, formatOutage, formatStatusSentence, isAwayFromHome } from './sentence.ts';
+import { formatArmedStatus, formatOutageClause, formatStatusSentence, isAwayFromHome } from './sentence.ts';
 
 /**
  * Returns `/dr status` of one application in at most five lines: the answer, the cost of a move, both regions, and what
@@ -49,11 +49,11 @@ function formatLocks(config: Config, locks: ApplicationStatus['locks']): string 
 }
 
 function formatHeadline(status: ApplicationStatus): string {
-  const { application, fence, home, operation, promote, standby, traffic, unread } = status;
-  const outage = formatOutage(status, { formatTime: formatSlackTime });
-  const outageNote = outage === undefined ? '' : ` *${capitalize(outage)}.*`;
+  const { application, fence, home, operation, promote, standby, traffic, unread: ledgerError } = status;
+  const outageText = formatOutageClause(status, { formatTime: formatSlackTime });
+  const outageNote = outageText === undefined ? '' : ` *${capitalize(outageText)}.*`;
   const isSimplyReady =
-    promote.ready && promote.stay === null && operation === null && fence === null && unread === null;
+    promote.ready && promote.stay === null && operation === null && fence === null && ledgerError === null;
   if (isSimplyReady && traffic.led.to === home.region) {
     if (home.verdict === 'healthy' && status.users.canWrite === 'all')
       return `*${application} is ready to promote.* ${home.region} serves users and is healthy.`;
@@ -61,10 +61,10 @@ function formatHeadline(status: ApplicationStatus): string {
     if (home.isUnconfirmed) return `*${formatNoAnswerYet(home.region)}.*${readyText}`;
     if (home.verdict === 'lost') return `*${home.region} does not answer.*${readyText}`;
   }
-  if (unread === null && operation !== null) return formatOperationHeadline(status, operation, outageNote);
-  if (unread === null && isAwayFromHome(status) && traffic.led.to === standby.region) {
-    const since = status.awaySince === null ? '' : ` since ${formatSlackTime(status.awaySince)}`;
-    return `*${application} runs in ${standby.region}*${since}, away from its home ${home.region}.${outageNote}`;
+  if (ledgerError === null && operation !== null) return formatOperationHeadline(status, operation, outageNote);
+  if (ledgerError === null && isAwayFromHome(status) && traffic.led.to === standby.region) {
+    const sinceText = status.awaySince === null ? '' : ` since ${formatSlackTime(status.awaySince)}`;
+    return `*${application} runs in ${standby.region}*${sinceText}, away from its home ${home.region}.${outageNote}`;
   }
   const link = operation?.url == null ? '' : ` <${operation.url}|Open its message>`;
   return `*${application}: ${formatStatusSentence(status, { formatTime: formatSlackTime, escapeText: escapeEntities })}*${link}`;
@@ -73,29 +73,29 @@ function formatHeadline(status: ApplicationStatus): string {
 /** Returns what people do now, and what it means for users. */
 function formatOperationHeadline(
   { application, at, home, standby, traffic }: ApplicationStatus,
-  { kind, now, requestedAt, requester, url }: OperationStatus,
+  { kind, now: phaseText, requestedAt, requester, url }: OperationStatus,
   outageNote: string,
 ): string {
   const requestedText = `${escapeEntities(requester)} requested it ${formatDuration(getElapsed_s(requestedAt, at))} ago.`;
-  const { to } = traffic.led;
+  const { to: routedTo } = traffic.led;
   const routingSentence =
-    to === null
+    routedTo === null
       ? 'Muster does not know where users are sent.'
-      : to === 'both' || to === 'neither'
-        ? `Users are sent to ${to} region${to === 'both' ? 's' : ''}.`
-        : to === home.region && home.verdict === 'lost' && !home.isUnconfirmed
-          ? `Users are still sent to ${to}, which does not answer.`
-          : `Users are sent to ${to}${to === standby.region ? ' now' : ''}.`;
+      : routedTo === 'both' || routedTo === 'neither'
+        ? `Users are sent to ${routedTo} region${routedTo === 'both' ? 's' : ''}.`
+        : routedTo === home.region && home.verdict === 'lost' && !home.isUnconfirmed
+          ? `Users are still sent to ${routedTo}, which does not answer.`
+          : `Users are sent to ${routedTo}${routedTo === standby.region ? ' now' : ''}.`;
   const link = url === null ? '' : ` <${url}|Open its message>`;
-  return `*${application}: ${kind} under way,* ${escapeEntities(now)}. ${requestedText} ${routingSentence}${outageNote}${link}`;
+  return `*${application}: ${kind} under way,* ${escapeEntities(phaseText)}. ${requestedText} ${routingSentence}${outageNote}${link}`;
 }
 
 function formatPromoteEstimate({ home, operation, promote }: ApplicationStatus): readonly string[] {
   // The method, and with it the cost, follows from the verdict.
   if (operation !== null || (promote.ready && home.isUnconfirmed)) return [];
   if (!promote.ready) return promote.code === 'already-promoted' ? [] : [`*Next:* ${escapeEntities(promote.next)}`];
-  const { data, loss_s, lossWhy, downtime_s, stay } = promote;
-  const unmeasuredStores = (data ?? []).filter(({ loss }) => loss === 'not-measured').map(formatStoreName);
+  const { data: storeLosses, loss_s, lossWhy, downtime_s, stay: whyNotToMove } = promote;
+  const unmeasuredStores = (storeLosses ?? []).filter(({ loss }) => loss === 'not-measured').map(formatStoreName);
   const unmeasuredNote = unmeasuredStores.length === 0 ? '' : ` (not measured: ${formatList(unmeasuredStores, 3)})`;
   const loss =
     loss_s === 0
@@ -103,9 +103,9 @@ function formatPromoteEstimate({ home, operation, promote }: ApplicationStatus):
       : loss_s === null
         ? `data loss *unknown* (${quoteText(lossWhy ?? '', 120)})`
         : `at most ${formatDuration(Math.ceil(loss_s))} of writes lost${unmeasuredNote}`;
-  const advice = stay === null ? '' : ' *Muster proposes not to move.*';
+  const advice = whyNotToMove === null ? '' : ' *Muster proposes not to move.*';
   return [
-    `*If you promote now:* ${loss}, ${formatDowntime({ ...promote, expectedDowntime_s: downtime_s })} of downtime.${advice}`,
+    `*If you promote now:* ${loss}, ${formatExpectedDowntime({ ...promote, expectedDowntime_s: downtime_s })} of downtime.${advice}`,
   ];
 }
 
@@ -114,8 +114,8 @@ function formatRegion(status: ApplicationStatus, region: string): string {
   const serviceTexts = services
     .filter((service) => service.region === region)
     .map(({ name, running, desired, suspended }) => {
-      const count = running === null ? 'unknown' : `${running} of ${desired} tasks`;
-      return `${name} ${count}${suspended.length === 0 ? '' : ' (scaling SUSPENDED)'}`;
+      const taskCountText = running === null ? 'unknown' : `${running} of ${desired} tasks`;
+      return `${name} ${taskCountText}${suspended.length === 0 ? '' : ' (scaling SUSPENDED)'}`;
     });
   const side = region === home.region ? 'home' : 'standby';
   const parts = [...formatDatabaseRole(status, region), ...serviceTexts.slice(0, 6)];

@@ -21,40 +21,46 @@ const MIN_AGREEING_SAMPLES = 4;
 export const WATCH_SAMPLE_INTERVAL_S = 10.5;
 
 /**
- * Returns what a placement says of the service, or undefined if it does not tell. `region` is where the application
+ * Returns what a placement says of the service, or undefined if it does not tell. `intendedRegion` is where the application
  * should run. An API that was throttled is no risk.
  */
 export function evaluateAvailability(
   placement: Placement,
   app: ApplicationConfig,
-  region: string,
+  intendedRegion: string,
 ): Availability | undefined {
   const access = getUserAccess(placement);
   if (!access.known) return undefined;
   if (access.value.canWrite !== 'all') return 'not-served';
-  const probes = listAvailabilityProbes(placement, app, region);
+  const probes = listAvailabilityProbes(placement, app, intendedRegion);
   const partVerdicts = (['frontDoor', 'database', 'controlPlane'] as const).map((part) =>
     evaluateHomePart(part, probes),
   );
   return partVerdicts.some((verdict) => verdict === 'lost' || verdict === 'impaired') ? 'at-risk' : 'served';
 }
 
-/** Returns the probes of the users' own path, of `region`, and of every other region that users are routed to. */
-function listAvailabilityProbes(placement: Placement, app: ApplicationConfig, region: string): readonly Probe[] {
-  const { routedTo, writer } = summarizeUsers(placement);
-  const regionsUnableToWrite = routedTo.filter((entry) => {
-    const reachesWriter = canReachWriter(placement, entry);
-    return reachesWriter.known && !reachesWriter.value && entry !== writer;
+/** Returns the probes of the users' own path, of `intendedRegion`, and of every other region that users are routed to. */
+function listAvailabilityProbes(
+  placement: Placement,
+  app: ApplicationConfig,
+  intendedRegion: string,
+): readonly Probe[] {
+  const { routedTo, writer: writerRegion } = summarizeUsers(placement);
+  const regionsUnableToWrite = routedTo.filter((probedRegion) => {
+    const reachesWriter = canReachWriter(placement, probedRegion);
+    return reachesWriter.known && !reachesWriter.value && probedRegion !== writerRegion;
   });
-  const detail = writer === null ? 'the database has no writer' : `the database’s writer is in ${writer}`;
-  const regions = [...new Set([region, ...routedTo])];
+  const detail = writerRegion === null ? 'the database has no writer' : `the database’s writer is in ${writerRegion}`;
+  const regions = [...new Set([intendedRegion, ...routedTo])];
   return [
     ...regionsUnableToWrite.map(
-      (entry): Probe => ({ part: 'database', what: `writes in ${entry}`, result: 'failing', detail }),
+      (probedRegion): Probe => ({ part: 'database', what: `writes in ${probedRegion}`, result: 'failing', detail }),
     ),
     toFrontDoorProbe(`users at ${new URL(app.verify.healthUrl).hostname}`, placement.users),
-    ...regions.flatMap((entry) =>
-      listRegionProbes(placement, app, entry).map((probe) => (regions.length > 1 ? withRegion(probe, entry) : probe)),
+    ...regions.flatMap((probedRegion) =>
+      listRegionProbes(placement, app, probedRegion).map((probe) =>
+        regions.length > 1 ? withRegion(probe, probedRegion) : probe,
+      ),
     ),
   ].filter(({ result }) => result !== 'untold');
 }
@@ -68,52 +74,70 @@ const withRegion = (probe: Probe, region: string): Probe =>
  * better needs all 5. People are told the mildest state on which enough checks agree, and never a worse one than the
  * last check found. Pure.
  */
-export function debounceAvailability(reported: Availability, samples: readonly Availability[]): Availability | 'again' {
+export function debounceAvailability(
+  lastReportedAvailability: Availability,
+  samples: readonly Availability[],
+): Availability | 'again' {
   const [first] = samples;
   if (first === undefined) return 'again';
-  const isWorse = getSeverity(first) > getSeverity(reported);
-  const maxDissenting = isWorse ? MAX_WATCH_SAMPLES - MIN_AGREEING_SAMPLES : 0;
+  const isWorse = getSeverity(first) > getSeverity(lastReportedAvailability);
+  const maxDissentingSamples = isWorse ? MAX_WATCH_SAMPLES - MIN_AGREEING_SAMPLES : 0;
   const agreeingSamples = samples.filter((sample) =>
-    isWorse ? getSeverity(sample) > getSeverity(reported) : getSeverity(sample) < getSeverity(reported),
+    isWorse
+      ? getSeverity(sample) > getSeverity(lastReportedAvailability)
+      : getSeverity(sample) < getSeverity(lastReportedAvailability),
   );
-  if (samples.length - agreeingSamples.length > maxDissenting) return reported;
+  if (samples.length - agreeingSamples.length > maxDissentingSamples) return lastReportedAvailability;
   if (samples.length < MAX_WATCH_SAMPLES) return 'again';
-  const lastSeverity = getSeverity(samples.at(-1) ?? reported);
+  const lastSeverity = getSeverity(samples.at(-1) ?? lastReportedAvailability);
   const severities = agreeingSamples.map(getSeverity).sort((a, b) => a - b);
   const agreedSeverity = isWorse
     ? Math.min(severities.at(-MIN_AGREEING_SAMPLES) ?? 0, lastSeverity)
     : (severities.at(-1) ?? 0);
-  return (isWorse ? agreedSeverity > getSeverity(reported) : agreedSeverity < getSeverity(reported))
-    ? (AVAILABILITIES[agreedSeverity] ?? reported)
-    : reported;
+  return (
+    isWorse
+      ? agreedSeverity > getSeverity(lastReportedAvailability)
+      : agreedSeverity < getSeverity(lastReportedAvailability)
+  )
+    ? (AVAILABILITIES[agreedSeverity] ?? lastReportedAvailability)
+    : lastReportedAvailability;
 }
 
 /** Returns a change as people are told of it. The evidence comes from the newest sample with the reported state. */
 export function buildAvailabilityChange(
   app: ApplicationConfig,
-  region: string,
-  { was, service }: { readonly was: Availability; readonly service: Availability },
+  intendedRegion: string,
+  { was: previousAvailability, service: availability }: { readonly was: Availability; readonly service: Availability },
   samples: readonly RecordedPlacement[],
 ): WatchEvents['service-changed'] {
   const getAvailability = ({ placement }: RecordedPlacement): Availability =>
-    evaluateAvailability(placement, app, region) ?? was;
-  const changedSamples = samples.filter((sample) => getAvailability(sample) !== was);
-  const newest = changedSamples.findLast((entry) => getAvailability(entry) === service) ?? changedSamples.at(-1);
-  const [first] = changedSamples;
-  if (first === undefined || newest === undefined) throw new Error('no sample says that anything changed');
-  const users = summarizeUsers(newest.placement);
+    evaluateAvailability(placement, app, intendedRegion) ?? previousAvailability;
+  const changedSamples = samples.filter((sample) => getAvailability(sample) !== previousAvailability);
+  const evidenceSample =
+    changedSamples.findLast((entry) => getAvailability(entry) === availability) ?? changedSamples.at(-1);
+  const [firstChangedSample] = changedSamples;
+  if (firstChangedSample === undefined || evidenceSample === undefined)
+    throw new Error('no sample says that anything changed');
+  const users = summarizeUsers(evidenceSample.placement);
   // A single failure does not count, because a resolver or the network from here may have caused it.
-  const failedCount = samples.filter(({ placement: { users } }) => users.known && users.value.result !== 'ok').length;
+  const failedProbeCount = samples.filter(
+    ({ placement: { users } }) => users.known && users.value.result !== 'ok',
+  ).length;
   const isPartial =
-    users.canWrite === 'some' || (service === 'at-risk' && failedCount > 1 && failedCount < samples.length);
-  const span_s = getElapsed_s(first.placement.at, samples.at(-1)?.placement.at ?? first.placement.at);
+    users.canWrite === 'some' ||
+    (availability === 'at-risk' && failedProbeCount > 1 && failedProbeCount < samples.length);
+  const span_s = getElapsed_s(
+    firstChangedSample.placement.at,
+    samples.at(-1)?.placement.at ?? firstChangedSample.placement.at,
+  );
   return {
-    service,
-    was,
-    since: (service === 'not-served' ? first.outage?.since : undefined) ?? first.placement.at,
+    service: availability,
+    was: previousAvailability,
+    since:
+      (availability === 'not-served' ? firstChangedSample.outage?.since : undefined) ?? firstChangedSample.placement.at,
     ...(isPartial && { isPartial }),
     users,
-    ...collectWatchEvidence(newest.placement, app, region),
+    ...collectWatchEvidence(evidenceSample.placement, app, intendedRegion),
     looked: `${changedSamples.length} of ${samples.length} checks in ${formatDuration(span_s)}`,
   };
 }
@@ -122,15 +146,15 @@ export function buildAvailabilityChange(
 export function collectWatchEvidence(
   placement: Placement,
   app: ApplicationConfig,
-  region: string,
+  intendedRegion: string,
 ): Omit<WatchEvidence, 'looked'> {
-  const probes = listAvailabilityProbes(placement, app, region);
+  const probes = listAvailabilityProbes(placement, app, intendedRegion);
   const format = ({ what, detail }: Probe): string => `${what}: ${detail}`;
   const isOk = ({ result }: Probe): boolean => result === 'ok';
   return {
     fails: probes.filter((probe) => !isOk(probe)).map(format),
     works: probes.filter(isOk).map(format),
-    ...(region === app.standby && { isAway: true }),
+    ...(intendedRegion === app.standby && { isAway: true }),
   };
 }
 

@@ -11,7 +11,7 @@ const SAME_OUTAGE_WINDOW_MS = 900_000;
 /** The applications of a lost region fail within two runs of the watch. A later outage may be another one. */
 export const GROUP_PAGE_WINDOW_MS = 300_000;
 /** If Slack was down, the next runs retry the message for so long. That of an outage, as long as it lasts. */
-const RETRY_WINDOW_MS = 600_000;
+const POST_RETRY_WINDOW_MS = 600_000;
 /** An alarm that comes and goes, or a tool that repeats itself, is a message an hour at most. */
 const ALERT_COOLDOWN_MS = 3_600_000;
 
@@ -25,14 +25,14 @@ export function getReportedAvailability(history: readonly LedgerEvent[]): Availa
 }
 
 /** Returns the event that Slack has not taken yet. Undefined if people know everything, or if it is too old. */
-export function findUnpostedEvent(
+export function findUnpostedWatchEvent(
   history: readonly LedgerEvent[],
   now_ms: number,
 ): AvailabilityChange | ReceivedAlert | undefined {
-  const last = history.at(-1);
-  if (last?.type !== 'service-changed' && last?.type !== 'alert-heard') return undefined;
-  const isOngoingOutage = last.type === 'service-changed' && areUsersAffected(last.data);
-  return isOngoingOutage || now_ms - Date.parse(last.at) < RETRY_WINDOW_MS ? last.data : undefined;
+  const lastEvent = history.at(-1);
+  if (lastEvent?.type !== 'service-changed' && lastEvent?.type !== 'alert-heard') return undefined;
+  const isOngoingOutage = lastEvent.type === 'service-changed' && areUsersAffected(lastEvent.data);
+  return isOngoingOutage || now_ms - Date.parse(lastEvent.at) < POST_RETRY_WINDOW_MS ? lastEvent.data : undefined;
 }
 
 /**
@@ -41,20 +41,20 @@ export function findUnpostedEvent(
  */
 export function getBelievedAvailability(
   history: readonly LedgerEvent[],
-  move: { readonly isDown: boolean } | undefined,
+  recentMove: { readonly isDown: boolean } | undefined,
   observedAvailability: Availability | undefined,
 ): Availability {
   if (
-    move === undefined ||
+    recentMove === undefined ||
     observedAvailability === undefined ||
-    move.isDown === (observedAvailability === 'not-served')
+    recentMove.isDown === (observedAvailability === 'not-served')
   )
     return getReportedAvailability(history);
-  return move.isDown ? 'not-served' : 'served';
+  return recentMove.isDown ? 'not-served' : 'served';
 }
 
 /** Returns the worst change since the service last worked, the first one of equals. Pure. */
-export function findWorstChange(history: readonly LedgerEvent[]): AvailabilityChange | undefined {
+export function findWorstAvailabilityChange(history: readonly LedgerEvent[]): AvailabilityChange | undefined {
   const changes = listAvailabilityChanges(history).map(({ data }) => data);
   const outageChanges = changes.slice(changes.findLastIndex(({ service }) => service === 'served') + 1);
   return outageChanges.find(({ service }) => service === 'not-served') ?? outageChanges[0];
@@ -64,7 +64,7 @@ export function findWorstChange(history: readonly LedgerEvent[]): AvailabilityCh
  * Returns whether an alert is news to people. They must know of no outage, and must have heard of none shortly before
  * it was sent. The time of sending counts, so a repeated or copied alert is never news. Pure.
  */
-export function isNewAlert(sentAt: string, history: readonly LedgerEvent[]): boolean {
+export function shouldAnnounceAlert(sentAt: string, history: readonly LedgerEvent[]): boolean {
   const isPastCooldown = ({ type, at }: LedgerEvent): boolean =>
     Date.parse(sentAt) - Date.parse(at) >= (type === 'alert-heard' ? ALERT_COOLDOWN_MS : SAME_OUTAGE_WINDOW_MS);
   return getReportedAvailability(history) === 'served' && history.every(isPastCooldown);
@@ -75,7 +75,7 @@ export function isNewAlert(sentAt: string, history: readonly LedgerEvent[]): boo
  * and a page if users are not served. Every other change redraws that message and adds a line to its thread. So a home
  * that flaps causes two messages at most, however long it does. Pure.
  */
-export function chooseAlertDestination(
+export function chooseWatchMessageDestination(
   update: AvailabilityChange | ReceivedAlert,
   earlierEvents: readonly LedgerEvent[],
   now_ms: number,

@@ -43,7 +43,7 @@ export interface ReplicationUpdate {
 }
 
 /** Returns what people were told is behind. It stays so until a read shows otherwise. */
-export function listReportedReplicas(history: readonly LedgerEvent[]): readonly LaggingReplica[] {
+export function listReportedLaggingReplicas(history: readonly LedgerEvent[]): readonly LaggingReplica[] {
   const lastRead = history.findLast((event) => event.type === 'copies-read');
   const lastMessage = history.findLast((event) => event.type === 'copies-told');
   return lastMessage?.type === 'copies-told' && !lastMessage.data.isOver && lastRead?.type === 'copies-read'
@@ -52,7 +52,7 @@ export function listReportedReplicas(history: readonly LedgerEvent[]): readonly 
 }
 
 /** An older read says nothing of this fault. The watch may not have run in between. */
-const CONSECUTIVE_WINDOW_MS = 2.5 * REPLICATION_CHECK_INTERVAL_MINUTES * 60_000;
+const MAX_GAP_BETWEEN_READS_MS = 2.5 * REPLICATION_CHECK_INTERVAL_MINUTES * 60_000;
 
 const joinNames = (list: readonly LaggingReplica[]): string => list.map(({ what }) => what).join('\n');
 
@@ -75,8 +75,9 @@ export function findReplicationUpdate(
   const lastRead = history.findLast((event) => event.type === 'copies-read');
   const lastMessage = history.findLast((event) => event.type === 'copies-told');
   const openMessage = lastMessage?.type === 'copies-told' && !lastMessage.data.isOver ? lastMessage.data : undefined;
-  const isConsecutive = openMessage !== undefined || now_ms - Date.parse(lastRead?.at ?? '') < CONSECUTIVE_WINDOW_MS;
-  const lastLagging = lastRead?.type === 'copies-read' && isConsecutive ? lastRead.data.behind : [];
+  const isLastReadRelevant =
+    openMessage !== undefined || now_ms - Date.parse(lastRead?.at ?? '') < MAX_GAP_BETWEEN_READS_MS;
+  const lastLagging = lastRead?.type === 'copies-read' && isLastReadRelevant ? lastRead.data.behind : [];
   const previouslyLagging = lastLagging.filter(
     ({ what }) =>
       openMessage !== undefined || !laggingReplicas.some((replica) => replica.what === what && replica.isNew),

@@ -3,14 +3,14 @@ import { findIntentHolder, getIntent } from '../../engine/intent.ts';
 import type { Operation } from '../../engine/operation.ts';
 import { isMove } from '../../plan/plan.ts';
 import { describeUsers } from '../../slack/messages/users.ts';
-import { getAwaySince } from '../../steps/report/failback-summary.ts';
+import { getAwayFromHomeSince } from '../../steps/report/failback-summary.ts';
 
 /** What operations add to an observation: where the application should be, and what their messages have told people. */
 export interface WatchContext {
   /** Where the application should run. A fault elsewhere is no risk to its users. */
   readonly intendedRegion: string;
   /** People have declared home lost, or have approved an interruption. That operation's message tells about the users. */
-  readonly isMoving: boolean;
+  readonly isMoveAffectingUsers: boolean;
   /** The newest move, if it has ended. `isDown` is what its message says, and `movedAt` is set if it succeeded. */
   readonly lastMove?: { readonly endedAt: string; readonly isDown: boolean; readonly movedAt?: string };
 }
@@ -19,11 +19,11 @@ export function getWatchContext(newestFirst: readonly Operation[], app: Applicat
   const intentHolder = findIntentHolder(newestFirst.filter(({ ended }) => ended !== undefined));
   const intendedRegion = intentHolder === undefined ? app.home : getIntent(intentHolder).users;
   const move = newestFirst.find(({ plan }) => isMove(plan));
-  if (move === undefined) return { intendedRegion, isMoving: false };
+  if (move === undefined) return { intendedRegion, isMoveAffectingUsers: false };
   const { ended, plan, steps } = move;
   if (ended === undefined)
-    return { intendedRegion, isMoving: plan.forced || steps.get('preflight')?.status === 'done' };
+    return { intendedRegion, isMoveAffectingUsers: plan.forced || steps.get('preflight')?.status === 'done' };
   const isDown = (describeUsers(move)?.claims.users?.canWrite ?? 'all') !== 'all';
-  const movedField = ended.outcome === 'succeeded' ? { movedAt: getAwaySince(move) } : {};
-  return { intendedRegion, isMoving: false, lastMove: { endedAt: ended.at, isDown, ...movedField } };
+  const movedField = ended.outcome === 'succeeded' ? { movedAt: getAwayFromHomeSince(move) } : {};
+  return { intendedRegion, isMoveAffectingUsers: false, lastMove: { endedAt: ended.at, isDown, ...movedField } };
 }

@@ -77,7 +77,9 @@ export function renderWatchMessage(
       section(truncateMrkdwn(lines.join('\n'), SLACK_LIMITS.section)),
       isAvailabilityChange && event.users && !event.isPartial ? toUserClaims(event.users) : {},
     ),
-    ...(isRecovered || event.isAway ? [] : actions([promoteButton(name), ...(group ? [groupButton(group)] : [])])),
+    ...(isRecovered || event.isAway
+      ? []
+      : actions([renderPromoteButton(name), ...(group ? [renderGroupPromoteButton(group)] : [])])),
     ...(event.looked === '' ? [] : [context(`${event.looked}, from ${app.standby}`)]),
   ];
   const text = `${mentions}${headline} ${quoteText(event.fails[0] ?? '')}`.replaceAll('*', '').trimEnd();
@@ -122,8 +124,8 @@ const formatProbeName = (description: string): string =>
  * Returns failed checks, with a shared result only once: `users at shop.example.com, RDS in us-east-1 (no answer in 3
  * s)`.
  */
-function formatFailuresByReason(fails: readonly string[]): string {
-  const failuresByReason = groupBy(fails, (failure) => /: (.*)$/s.exec(failure)?.[1] ?? '');
+function formatFailuresByReason(failureTexts: readonly string[]): string {
+  const failuresByReason = groupBy(failureTexts, (failure) => /: (.*)$/s.exec(failure)?.[1] ?? '');
   const reasonTexts = [...failuresByReason].map(([reason, failures]) => {
     const names = formatList(failures.map(formatProbeName), 6);
     return reason === '' ? names : `${names} (${quoteText(reason, 160)})`;
@@ -138,29 +140,29 @@ function formatEarlierOutage(name: string, change: AvailabilityChange, showsRegi
 }
 
 function formatHeadline(name: string, app: ApplicationConfig, change: AvailabilityChange): string {
-  const { service, was, since, isPartial, movedTo, users, isAway } = change;
+  const { service: availability, was: previousAvailability, since, isPartial, movedTo, users, isAway } = change;
   const sinceText = formatSlackTime(since);
   if (movedTo !== undefined) return `*${name} runs in ${movedTo} now.* It was moved there at ${sinceText}.`;
-  const region = isAway ? app.standby : app.home;
-  const routedRegions = users?.routedTo.join(' and ') || region;
+  const intendedRegion = isAway ? app.standby : app.home;
+  const routedRegions = users?.routedTo.join(' and ') || intendedRegion;
   if (isPartial === true) return `*${name} fails for some users* in ${routedRegions} since ${sinceText}.`;
-  const routingNote = routedRegions === region ? '' : ` Users are sent to ${routedRegions}.`;
-  switch (service) {
+  const routingNote = routedRegions === intendedRegion ? '' : ` Users are sent to ${routedRegions}.`;
+  switch (availability) {
     case 'not-served':
-      return routedRegions === region
-        ? `*${name} is down.* ${region} has not served users since ${sinceText}.`
+      return routedRegions === intendedRegion
+        ? `*${name} is down.* ${intendedRegion} has not served users since ${sinceText}.`
         : `*${name} is down* since ${sinceText}. Users are sent to ${routedRegions}, and cannot write there.`;
     case 'at-risk':
-      return was === 'served'
-        ? `*${name} serves users, but part of ${region} fails* since ${sinceText}.${routingNote}`
-        : `*${name} serves users again* since ${sinceText}. Part of ${region} still fails.${routingNote}`;
+      return previousAvailability === 'served'
+        ? `*${name} serves users, but part of ${intendedRegion} fails* since ${sinceText}.${routingNote}`
+        : `*${name} serves users again* since ${sinceText}. Part of ${intendedRegion} still fails.${routingNote}`;
     case 'served':
       return `*${name} is healthy again* in ${routedRegions} since ${sinceText}.`;
   }
 }
 
 /** Returns the text of a page, for people who do not look at Slack. */
-export const formatOutagePage = (
+export const formatOutagePagerText = (
   name: string,
   { since, fails, works, isPartial, isAway }: AvailabilityChange,
   app: Pick<ApplicationConfig, 'armed'> = {},
@@ -173,13 +175,13 @@ export const formatOutagePage = (
   ].join('\n');
 
 /** Returns what the one page for a group adds to that of its first application. */
-export const formatGroupPageLine = (group: string, { isAway }: AvailabilityChange): string =>
+export const formatGroupPagerLine = (group: string, { isAway }: AvailabilityChange): string =>
   `Others of the group ${group} may be down too, and get no page of their own for ${GROUP_PAGE_WINDOW_MS / 60_000} minutes. To see all: /dr status ${group}.${isAway ? '' : ` To move all: /dr promote ${group} in Slack, or npx muster promote ${group} in a terminal.`}`;
 
 /** Slack refuses two buttons with the same action in one block. */
 export const OPEN_GROUP_ACTION = 'modal:open-group';
 
-const groupButton = ({ name, size }: { readonly name: string; readonly size: number }): Button => ({
+const renderGroupPromoteButton = ({ name, size }: { readonly name: string; readonly size: number }): Button => ({
   type: 'button',
   action_id: OPEN_GROUP_ACTION,
   text: plainText(`Open promote of the group ${name} (${size}) ...`, 75),
@@ -187,7 +189,7 @@ const groupButton = ({ name, size }: { readonly name: string; readonly size: num
 });
 
 /** The button opens the same dialog as `/dr promote`. */
-const promoteButton = (application: string): Button => ({
+const renderPromoteButton = (application: string): Button => ({
   type: 'button',
   action_id: 'modal:open-promote',
   style: 'primary',

@@ -3,7 +3,7 @@ import type { OperationOutcome } from '../../engine/ledger.ts';
 import type { Phase } from '../../slack/messages/state.ts';
 
 /** The lines of `npx muster watch --json`, one each time there is news. */
-export interface WatchData {
+export interface WatchCommandData {
   readonly operation: {
     readonly id: string;
     readonly application: string;

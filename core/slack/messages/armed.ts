@@ -1,10 +1,10 @@
-import { findVetoWindow } from '../../engine/armed.ts';
+import { findOpenVetoWindow } from '../../engine/armed.ts';
 import { formatSlackTimeWithSeconds } from '../../engine/format/text.ts';
 import type { Operation } from '../../engine/operation.ts';
 
 /** Returns when Muster moves by itself, or undefined outside a veto window. */
 export function formatArmedMoveAnnouncement(operation: Operation): string | undefined {
-  const { endsAt } = findVetoWindow(operation) ?? {};
+  const { endsAt } = findOpenVetoWindow(operation) ?? {};
   return (
     endsAt && `Muster moves ${operation.application} to ${operation.plan.to} at ${formatSlackTimeWithSeconds(endsAt)}`
   );

@@ -33,18 +33,18 @@ export function renderApprovalModal(
   now: string,
   isApprovingAlone = false,
 ): ModalView {
-  const pendingOperation = withPendingPlan(operation);
-  const { plan } = pendingOperation;
+  const operationWithPendingPlan = withPendingPlan(operation);
+  const { plan } = operationWithPendingPlan;
   const choice = isApprovingAlone ? 'approve-alone' : 'approve';
   const confirmation = getRequiredConfirmation(choice, plan);
   const round = getCurrentRound(operation);
   const ids = { operation: operation.id, kind: choice, round: round?.round ?? 0, nonce: round?.nonce ?? '' };
-  const decisionLines = [...formatDecisionLines(pendingOperation, config), formatNoAbortNotice(plan)].filter(
+  const decisionLines = [...formatDecisionLines(operationWithPendingPlan, config), formatNoAbortNotice(plan)].filter(
     (line) => line !== undefined,
   );
   const topLines = [
     `*${formatPlanQuestion(plan)}*`,
-    isApprovingAlone ? APPROVE_ALONE_WARNING : formatQuorumNote(pendingOperation, config, now),
+    isApprovingAlone ? APPROVE_ALONE_WARNING : formatQuorumNote(operationWithPendingPlan, config, now),
   ];
   const blocks: readonly Block[] = [
     section(topLines.join('\n')),
@@ -55,9 +55,11 @@ export function renderApprovalModal(
     context(
       [
         `Requested by ${formatPersonName(config, operation.request.requester)}: ${quoteText(operation.request.reason, 200) || 'no reason given'}.`,
-        ...(formatHomeOutage(pendingOperation) === undefined ? [] : [formatHomeOutage(pendingOperation)]),
+        ...(formatHomeOutage(operationWithPendingPlan) === undefined
+          ? []
+          : [formatHomeOutage(operationWithPendingPlan)]),
         'The checks, the steps and their AWS calls are in the thread.',
-        `Your approval counts for this plan only: \`${pendingOperation.planHash.slice(0, 12)}\`, round ${ids.round}${formatMethodClause(plan, ', ')}.`,
+        `Your approval counts for this plan only: \`${operationWithPendingPlan.planHash.slice(0, 12)}\`, round ${ids.round}${formatMethodClause(plan, ', ')}.`,
       ].join(' '),
     ),
   ];

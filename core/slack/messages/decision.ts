@@ -1,15 +1,15 @@
 import type { Config } from '../../base/config/schema.ts';
 import { KIND_TRAITS } from '../../base/kinds.ts';
 import { needsWritesStopped } from '../../data/kinds.ts';
-import { findDatabaseToDelete, getDeletion } from '../../data/rebuild.ts';
+import { findDatabaseToDelete, getDatabaseDeletion } from '../../data/rebuild.ts';
 import { NO_STORE_REASON } from '../../data/stores.ts';
 import { formatSingleApproverWarning, getApprovalRule } from '../../engine/approvals.ts';
 import { quoteText } from '../../engine/format/block-kit.ts';
 import { formatStoreLosses, formatStoreLossesShort, hasCopyFaults } from '../../engine/format/stores.ts';
 import {
   capitalize,
-  formatDowntime,
   formatDuration,
+  formatExpectedDowntime,
   formatSlackTime,
   getHomeRegion,
   quoteFirstSentence,
@@ -23,7 +23,7 @@ import { formatSourceDependencies, isMove, type Plan, type PlanFacts } from '../
 import { isSafeUnfence } from '../../plan/two-writers.ts';
 import { formatIsolationPlan } from '../../steps/isolate/definition.ts';
 import { getHomeVerdictSincePlan } from './progress.ts';
-import { countRows } from './rows.ts';
+import { countScreenRows } from './rows.ts';
 import { getApprovalStage } from './stage.ts';
 import { formatPersonName } from './state.ts';
 
@@ -34,7 +34,7 @@ import { formatPersonName } from './state.ts';
  */
 export function formatDecisionLines(operation: Operation, config: Config, shortenLevel = 0): readonly string[] {
   const warnings = formatDecisionWarnings(operation, config, shortenLevel);
-  const isolation = formatIsolationPlan(operation.plan, getApprovedApp(operation));
+  const isolationText = formatIsolationPlan(operation.plan, getApprovedApp(operation));
   return [
     ...warnings,
     ...formatLossAndDowntimeLines(
@@ -42,18 +42,18 @@ export function formatDecisionLines(operation: Operation, config: Config, shorte
       warnings.length > 0 || isSingleApproverRule(operation),
       shortenLevel === 0,
     ),
-    ...(isolation === undefined ? [] : [`Then ${isolation}.`]),
+    ...(isolationText === undefined ? [] : [`Then ${isolationText}.`]),
   ];
 }
 
 /** Returns the fullest lines that fit into so many rows of a phone. No one approves without the dialog, which has all. */
-export function fitDecisionLines(operation: Operation, config: Config, rows: number): readonly string[] {
+export function fitDecisionLines(operation: Operation, config: Config, availableRows: number): readonly string[] {
   const { warnings = operation.facts.notices } = operation.facts;
   const variants = Array.from({ length: warnings.length + 4 }, (_, shortenLevel) =>
     formatDecisionLines(operation, config, shortenLevel),
   );
-  const maxRows = Math.max(rows, Math.min(...variants.map((lines) => countRows(lines, 'phone'))));
-  return variants.find((lines) => countRows(lines, 'phone') <= maxRows) ?? [];
+  const maxRows = Math.max(availableRows, Math.min(...variants.map((lines) => countScreenRows(lines, 'phone'))));
+  return variants.find((lines) => countScreenRows(lines, 'phone') <= maxRows) ?? [];
 }
 
 /** Each request begins with this warning, in its own words. If home is the only writer, the rule asks for one person only. */
@@ -71,7 +71,7 @@ export function formatDecisionWarnings(operation: Operation, config: Config, sho
   const hiddenPlanWarningCount = Math.min(warnings.length, Math.max(0, shortenLevel - 1));
   const hidesDependencies = sourceDependencies !== undefined && shortenLevel > warnings.length + 1;
   const hidesReadiness = readinessFailures.length > 0 && shortenLevel > warnings.length + 2;
-  const hiddenCount = hiddenPlanWarningCount + (hidesDependencies ? 1 : 0) + (hidesReadiness ? 1 : 0);
+  const hiddenWarningCount = hiddenPlanWarningCount + (hidesDependencies ? 1 : 0) + (hidesReadiness ? 1 : 0);
   const notReadyDetail =
     shortenLevel > 0
       ? ''
@@ -84,7 +84,9 @@ export function formatDecisionWarnings(operation: Operation, config: Config, sho
       ? []
       : [`The move needs ${plan.from}: ${quoteFirstSentence(sourceDependencies, 60)}.`]),
     ...(readinessFailures.length === 0 || hidesReadiness ? [] : [`The standby is NOT ready${notReadyDetail}.`]),
-    ...(hiddenCount === 0 ? [] : [`Approve shows ${hiddenCount} more warning${hiddenCount === 1 ? '' : 's'}.`]),
+    ...(hiddenWarningCount === 0
+      ? []
+      : [`Approve shows ${hiddenWarningCount} more warning${hiddenWarningCount === 1 ? '' : 's'}.`]),
   ];
   return [
     ...(hasDrillBecomeReal(operation) ? [':rotating_light: *This is REAL now.* It began as a drill.'] : []),
@@ -117,13 +119,13 @@ function formatLockWarning(
 }
 
 function formatDeletionWarning(plan: Plan): readonly string[] {
-  const name = findDatabaseToDelete(plan);
-  if (name === undefined) return [];
+  const databaseToDelete = findDatabaseToDelete(plan);
+  if (databaseToDelete === undefined) return [];
   const snapshotText =
-    getDeletion(plan)?.despiteClients === true
+    getDatabaseDeletion(plan)?.despiteClients === true
       ? '*Clients still use it.* What they wrote after its snapshot is lost.'
       : 'A snapshot keeps its data.';
-  return [`:warning: *This DELETES the database ${name} in ${plan.to}.* ${snapshotText}`];
+  return [`:warning: *This DELETES the database ${databaseToDelete} in ${plan.to}.* ${snapshotText}`];
 }
 
 /**
@@ -133,11 +135,11 @@ function formatDeletionWarning(plan: Plan): readonly string[] {
 function formatLossAndDowntimeLines(operation: Operation, isShort: boolean, showsReason: boolean): readonly string[] {
   const { plan, facts } = operation;
   if (!isMove(plan)) return [quoteText(facts.why, 240)];
-  const downtime = formatDowntime(facts).replace(/(?=minute)/, facts.users?.canWrite === 'none' ? 'more ' : '');
+  const downtime = formatExpectedDowntime(facts).replace(/(?=minute)/, facts.users?.canWrite === 'none' ? 'more ' : '');
   // A deletion is a separate question, and the warning has already asked it.
   const stage = getApprovalStage(operation);
   const planChange =
-    getDeletion(plan) === undefined && stage?.isLast !== true ? describePlanChange(operation) : undefined;
+    getDatabaseDeletion(plan) === undefined && stage?.isLast !== true ? describePlanChange(operation) : undefined;
   const lossAndDowntimeLines = [
     ...(planChange?.isLoss === true
       ? []
@@ -147,11 +149,15 @@ function formatLossAndDowntimeLines(operation: Operation, isShort: boolean, show
     `*Downtime${stage?.isLast === false ? ' later' : ''}:* ${downtime}.`,
   ];
   // Beside warnings every line counts. An approval that moves no users costs nothing yet, and the last one has the figures.
-  const laterLossLines = isShort ? [] : [lossAndDowntimeLines.join(' ')];
+  const firstApprovalLossLines = isShort ? [] : [lossAndDowntimeLines.join(' ')];
   return [
     ...(stage === undefined ? [] : [isShort ? stage.shortLine : stage.line]),
     ...(planChange === undefined ? [] : [`*What changed:* ${planChange.says}.`]),
-    ...(stage?.isLast === false ? laterLossLines : isShort ? [lossAndDowntimeLines.join(' ')] : lossAndDowntimeLines),
+    ...(stage?.isLast === false
+      ? firstApprovalLossLines
+      : isShort
+        ? [lossAndDowntimeLines.join(' ')]
+        : lossAndDowntimeLines),
   ];
 }
 

@@ -2,7 +2,7 @@ import { KIND_TRAITS } from '../../base/kinds.ts';
 import { isAwaitingRecheck } from '../../engine/drafts.ts';
 import { context, section } from '../../engine/format/block-kit.ts';
 import { getHomeRegion, prefixIfDrill } from '../../engine/format/text.ts';
-import { targetRegionConfirmation } from '../../plan/approval.ts';
+import { buildTargetRegionConfirmation } from '../../plan/approval.ts';
 import { formatNoAnswerYet } from '../../plan/home.ts';
 import { confirmationInput, reasonInput } from './inputs.ts';
 import { renderLockOverride } from './locks.ts';
@@ -25,7 +25,7 @@ export const renderDraftModal: typeof renderPlanModal = (operation, config, now,
     section(`*${formatPlanQuestion(plan)}* Nothing has started.`),
     ...renderLockOverride(config, locks),
     section(`⏳ *${homeStateText}.* The plan appears here in a few seconds.`),
-    ...(needsApproval ? [confirmationInput(targetRegionConfirmation(plan))] : []),
+    ...(needsApproval ? [confirmationInput(buildTargetRegionConfirmation(plan))] : []),
     reasonInput(reason),
     context('You can fill in the fields now. Press Ask after you have read the plan.'),
   ];

@@ -1,6 +1,6 @@
 import { quoteText } from '../../engine/format/block-kit.ts';
 import { formatDuration, formatSlackDateTime, getElapsed_s } from '../../engine/format/text.ts';
-import type { HomePart, PartObservation } from '../../plan/home.ts';
+import type { HomePart, HomePartObservation } from '../../plan/home.ts';
 import type { PlanFacts } from '../../plan/plan.ts';
 
 const PART_LABELS = {
@@ -33,10 +33,10 @@ export function formatHomeLines(
   isAwaitingRecheck = false,
 ): readonly string[] {
   if (home === undefined) return [];
-  const listPartsWith = (verdict: PartObservation['verdict']): readonly PartObservation[] =>
+  const listPartsWithVerdict = (verdict: HomePartObservation['verdict']): readonly HomePartObservation[] =>
     home.parts.filter((part) => part.verdict === verdict);
   const failureLines = (['lost', 'impaired'] as const).flatMap((verdict) =>
-    listPartsWith(verdict).map(({ part, says, since }) => {
+    listPartsWithVerdict(verdict).map(({ part, says, since }) => {
       if (isAwaitingRecheck) return `• *Not confirmed in ${region}:* ${quoteText(says, 300)}.`;
       const sinceText = since === null ? '' : `, since ${formatSlackDateTime(since)} at the latest`;
       const failureText = (
@@ -45,13 +45,13 @@ export function formatHomeLines(
       return `• *Failed in ${region}:* ${failureText}${sinceText}. ${quoteText(says, 300)}.`;
     }),
   );
-  const workingPartTexts = listPartsWith('healthy').map(
+  const workingPartTexts = listPartsWithVerdict('healthy').map(
     ({ part, says }) =>
       `${areUsersElsewhere && part === 'frontDoor' ? 'application' : PART_LABELS[part]} (${quoteText(says, 120)})`,
   );
   const fencedPartTexts = home.parts.filter(({ isFenced }) => isFenced).map(({ says }) => quoteText(says, 200));
   // Leave out a part that the application does not have. Show a part that Muster could not check.
-  const unknownPartTexts = listPartsWith('unknown').flatMap(({ part, says, isFenced }) => {
+  const unknownPartTexts = listPartsWithVerdict('unknown').flatMap(({ part, says, isFenced }) => {
     if (says === '' || isFenced) return [];
     const lagNote =
       part === 'database' && lag.known ? `; newest replication data point: ${formatDuration(lag.value.age_s)} old` : '';

@@ -11,8 +11,12 @@ const inputBlock = (block_id: string, label: string, element: TextInput): Block 
   element,
 });
 
-export const confirmationInput = ({ field, name }: TypedConfirmation): Block =>
-  inputBlock(field, `To confirm, type ${name}`, { type: 'plain_text_input', action_id: 'value', max_length: 80 });
+export const confirmationInput = ({ field, expectedText }: TypedConfirmation): Block =>
+  inputBlock(field, `To confirm, type ${expectedText}`, {
+    type: 'plain_text_input',
+    action_id: 'value',
+    max_length: 80,
+  });
 
 /** An input for words that are recorded. `initialValue` is what the person has already typed elsewhere. */
 export const multilineInput = (block_id: string, label: string, initialValue = ''): Block =>

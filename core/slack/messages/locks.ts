@@ -25,7 +25,7 @@ export function renderLockOverride(config: Config, locks: readonly PersonLock[])
 }
 
 /** Returns the reason for passing the locks, with its input. Undefined if the dialog showed no locks. */
-export function readLockOverride(values: Readonly<Record<string, string>>) {
+export function parseLockOverride(values: Readonly<Record<string, string>>) {
   const [block, input = ''] = Object.entries(values).find(([id]) => OVERRIDE_BLOCK_PATTERN.test(id)) ?? [];
   return block === undefined
     ? undefined

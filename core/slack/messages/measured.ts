@@ -119,7 +119,7 @@ const formatMinutesSeconds = (span_s: number): string =>
 /** Hours of copying and of waiting for people before it are no part of the move. */
 export function getMoveDuration_s({ rounds, steps }: Pick<Operation, 'rounds' | 'steps'>): number | null {
   const approvedAt = rounds.findLast(({ decision }) => decision?.outcome === 'approved')?.decision?.at;
-  const verify = steps.get('verify');
-  if (approvedAt === undefined || verify?.outcome !== 'done' || verify.endedAt === undefined) return null;
-  return getElapsed_s(approvedAt, verify.endedAt);
+  const verifyStep = steps.get('verify');
+  if (approvedAt === undefined || verifyStep?.outcome !== 'done' || verifyStep.endedAt === undefined) return null;
+  return getElapsed_s(approvedAt, verifyStep.endedAt);
 }

@@ -16,7 +16,7 @@ import {
 } from '../../engine/format/block-kit.ts';
 import { formatLossShort } from '../../engine/format/loss.ts';
 import {
-  formatDowntime,
+  formatExpectedDowntime,
   formatMethodTitle,
   formatSlackDateTime,
   getOperationKindTitle,
@@ -27,7 +27,7 @@ import type { Operation } from '../../engine/operation.ts';
 import { getDeclineEffect, withPendingPlan } from '../../engine/rounds.ts';
 import { getStepRules } from '../../engine/steps.ts';
 import { getApprovedApp } from '../../engine/terms.ts';
-import { targetRegionConfirmation } from '../../plan/approval.ts';
+import { buildTargetRegionConfirmation } from '../../plan/approval.ts';
 import { formatSourceDependencies, isMove, isRoute53InSourceRegion, type Plan } from '../../plan/plan.ts';
 import { formatRepeatCommand } from '../../plan/requests.ts';
 import { REASON_MODAL } from '../inbound.ts';
@@ -35,7 +35,7 @@ import { formatDecisionLines, isSingleApproverRule } from './decision.ts';
 import { confirmationInput, reasonInput } from './inputs.ts';
 import { renderLockOverride } from './locks.ts';
 import { renderPlanSections } from './plan-lines.ts';
-import { countRows } from './rows.ts';
+import { countScreenRows } from './rows.ts';
 import { modalView } from './view.ts';
 
 /**
@@ -62,7 +62,7 @@ export function renderPlanModal(
     ...renderLockOverride(config, locks),
     ...renderFactsAndFields(topLines, formatDecisionLines(operation, config), [
       ...renderMethodInput(operation),
-      ...(needsApproval ? [confirmationInput(targetRegionConfirmation(plan))] : []),
+      ...(needsApproval ? [confirmationInput(buildTargetRegionConfirmation(plan))] : []),
       reasonInput(reason),
     ]),
     context(needsApproval ? formatApprovalNote(operation, config) : NO_APPROVAL_NOTE),
@@ -88,14 +88,15 @@ export function renderFactsAndFields(
   fields: readonly Block[],
 ): readonly Block[] {
   const bullets = facts.map((fact) => `• ${fact}`);
-  const isAbove = (index: number): boolean =>
-    fields.length === 0 || countRows([...topLines, ...bullets.slice(0, index + 1)], 'desktop') <= MAX_ROWS_ABOVE_FIELD;
+  const fitsAboveFields = (index: number): boolean =>
+    fields.length === 0 ||
+    countScreenRows([...topLines, ...bullets.slice(0, index + 1)], 'desktop') <= MAX_ROWS_ABOVE_FIELD;
   const render = (lines: readonly string[]): readonly Block[] =>
     lines.length === 0 ? [] : [section(lines.join('\n'))];
   return [
-    ...render(bullets.filter((_, index) => isAbove(index))),
+    ...render(bullets.filter((_, index) => fitsAboveFields(index))),
     ...fields,
-    ...render(bullets.filter((_, index) => !isAbove(index))),
+    ...render(bullets.filter((_, index) => !fitsAboveFields(index))),
   ];
 }
 
@@ -124,8 +125,8 @@ function formatMeanwhileNote(operation: Operation, config: Config): string {
   if (!isMove(plan)) return '';
   if (KIND_TRAITS[plan.kind].needsSecondApproval)
     return `Muster asks again when ${plan.to} is ready, before users notice anything. `;
-  const isPrewarmed = getApprovedApp(operation)?.prewarm === true && isRequesterEligible(config, operation);
-  return isPrewarmed
+  const willPrewarm = getApprovedApp(operation)?.prewarm === true && isRequesterEligible(config, operation);
+  return willPrewarm
     ? `Muster starts tasks in ${plan.to} meanwhile, and stops them if the request is not approved. `
     : '';
 }
@@ -134,9 +135,9 @@ const formatPlanChangedWarning = ({ request: { revision } }: Operation): readonl
   revision === 0 ? [] : [':warning: *The plan has changed since you opened this dialog.* Please read it again.'];
 
 export function renderAlternatives({ request: { choices }, facts }: Operation, title: string): readonly Block[] {
-  const [proposed, ...rest] = choices;
+  const [proposedChoice, ...rest] = choices;
   const alternatives = facts.stay === undefined ? rest : choices;
-  if (proposed === undefined || alternatives.length === 0) return [];
+  if (proposedChoice === undefined || alternatives.length === 0) return [];
   const lines = alternatives
     .slice(0, 4)
     .map((choice) => `• *${formatMethodTitle(choice.plan)}:* ${formatChoiceImpact(choice)}.`);
@@ -151,7 +152,7 @@ function formatChoiceImpact({ plan, facts }: PlanChoice): string {
       : isRoute53InSourceRegion(plan)
         ? ''
         : `; does not need ${plan.from}`;
-  return `${formatLossShort(plan, facts)}; downtime ${formatDowntime(facts)}${dependencyNote}`;
+  return `${formatLossShort(plan, facts)}; downtime ${formatExpectedDowntime(facts)}${dependencyNote}`;
 }
 
 /**

@@ -44,21 +44,21 @@ export function findHomeBackEvent({ ended, plan }: Operation, events: readonly L
   const rejoinedEvent = events.find((event) => event.type === 'fence-lifted' && event.data.cause === 'rejoined');
   if (getMoveRules(plan).oldDatabaseAfterMove === 'follows') return rejoinedEvent;
   const fenceEvents = events.flatMap((event) => (event.type === 'fence-observed' ? [event] : []));
-  const silentAt = fenceEvents.find(({ data }) => data.fence === 'unreachable')?.at;
+  const homeUnreachableAt = fenceEvents.find(({ data }) => data.fence === 'unreachable')?.at;
   const showsHomeIsBack = ({ at, data }: (typeof fenceEvents)[number]): boolean =>
     at > ended.at && isFenceConfirmed(data.fence);
-  return silentAt === undefined
+  return homeUnreachableAt === undefined
     ? undefined
-    : fenceEvents.find((fence) => fence.at > silentAt && showsHomeIsBack(fence));
+    : fenceEvents.find((fence) => fence.at > homeUnreachableAt && showsHomeIsBack(fence));
 }
 
 function renderHomeBack({ application, plan }: Operation, { type }: LedgerEvent, mentions: string): Message {
-  const state = type === 'fence-lifted' ? 'is back and in sync' : 'answers again';
+  const homeStateText = type === 'fence-lifted' ? 'is back and in sync' : 'answers again';
   const rebuildNote =
     getMoveRules(plan).oldDatabaseAfterMove === 'stale'
       ? ' Its database is stale, so the failback creates it again.'
       : '';
-  const text = `${mentions}*${plan.from} ${state}.* ${application} stays in ${plan.to} until you move it home: \`/dr failback ${application}\`.${rebuildNote}`;
+  const text = `${mentions}*${plan.from} ${homeStateText}.* ${application} stays in ${plan.to} until you move it home: \`/dr failback ${application}\`.${rebuildNote}`;
   const button = {
     type: 'button',
     action_id: 'modal:open-failback',

@@ -1,18 +1,20 @@
 import { isGroupRound } from '../../engine/groups.ts';
 import { getCurrentRound, type Operation } from '../../engine/operation.ts';
 import { listPausedSteps } from './state.ts';
-import { MANUAL_RESCUE_STATES } from './thread.ts';
+import { SNAPSHOT_STATES_NEEDING_PEOPLE } from './thread.ts';
 
 /** Returns whether people must decide or do something about this one application of a group. */
 export function needsOwnMessage(operation: Operation): boolean {
   const { ended, home, notes, steps } = operation;
   const round = getCurrentRound(operation);
-  const isAsking = round !== undefined && round.decision === undefined && !isGroupRound(operation, round);
-  const isPaused = listPausedSteps(operation).some(({ pause }) => pause?.isOfWave !== true);
+  const hasOwnOpenRound = round !== undefined && round.decision === undefined && !isGroupRound(operation, round);
+  const hasOwnPause = listPausedSteps(operation).some(({ pause }) => pause?.isOfWave !== true);
   return (
-    (ended === undefined ? isAsking || isPaused : ended.outcome === 'failed' && steps.has('promote-database')) ||
+    (ended === undefined
+      ? hasOwnOpenRound || hasOwnPause
+      : ended.outcome === 'failed' && steps.has('promote-database')) ||
     home.intentBlocked !== undefined ||
-    MANUAL_RESCUE_STATES.includes(home.rescue?.state ?? '') ||
+    SNAPSHOT_STATES_NEEDING_PEOPLE.includes(home.rescue?.state ?? '') ||
     notes.some(({ note }) => note.kind === 'scaling-bounds-refused')
   );
 }

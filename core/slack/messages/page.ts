@@ -6,7 +6,7 @@ import { getCurrentRound, type Operation } from '../../engine/operation.ts';
 import { withPendingPlan } from '../../engine/rounds.ts';
 import { formatArmedMoveAnnouncement } from './armed.ts';
 import { formatPlainSummary } from './root.ts';
-import { formatSoloOption, listPendingApprovers } from './state.ts';
+import { formatApproveAloneHint, listPendingApprovers } from './state.ts';
 
 export const formatChannelUrl = ({ slack }: Config): string =>
   `https://slack.com/app_redirect?team=${slack.team_id}&channel=${slack.channel}`;
@@ -19,7 +19,7 @@ export function formatApprovalPage(
   operation: Operation,
   config: Config,
   summary: string,
-  why: string,
+  whyPaged: string,
 ): { readonly subject: string; readonly text: string } {
   const round = getCurrentRound(operation);
   const pendingApproverNames =
@@ -39,8 +39,8 @@ export function formatApprovalPage(
       summary,
       `To answer in Slack: ${channelUrl}`,
       `Without Slack, in a terminal: npx muster approve ${operation.id} (docs/operate.md, section "Slack is down")`,
-      `You are paged because ${why}. Can approve: ${pendingApproverNames.join(', ') || 'no one else is configured'}.`,
-      ...(round === undefined ? [] : formatSoloOption(operation, round).map((line) => line.replaceAll('`', ''))),
+      `You are paged because ${whyPaged}. Can approve: ${pendingApproverNames.join(', ') || 'no one else is configured'}.`,
+      ...(round === undefined ? [] : formatApproveAloneHint(operation, round).map((line) => line.replaceAll('`', ''))),
       'Without an answer, nothing moves.',
     ].join('\n'),
   };
@@ -84,8 +84,8 @@ function formatResolvedPage(operation: Operation, config: Config): { readonly su
 
 /** The pages of a request for approval. */
 export const PAGE_FORMATTERS = {
-  formatDue: (operation: Operation, config: Config, now: string, why: string) =>
-    formatApprovalPage(operation, config, formatPlainSummary(operation, config, now), why),
+  formatDuePage: (operation: Operation, config: Config, now: string, whyPaged: string) =>
+    formatApprovalPage(operation, config, formatPlainSummary(operation, config, now), whyPaged),
   formatSoloApproval: formatSoloApprovalPage,
-  formatResolved: formatResolvedPage,
+  formatResolvedPage,
 };

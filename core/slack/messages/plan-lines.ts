@@ -1,11 +1,11 @@
 import { KIND_TRAITS } from '../../base/kinds.ts';
-import { shorten } from '../../base/shorten.ts';
+import { shortenKeepingCause } from '../../base/shorten.ts';
 import { type Block, escapeProse, packSections, quoteText } from '../../engine/format/block-kit.ts';
 import { formatLoss } from '../../engine/format/loss.ts';
 import { formatStoreLosses } from '../../engine/format/stores.ts';
 import {
-  formatDowntime,
   formatDuration,
+  formatExpectedDowntime,
   formatMethodClause,
   formatPointOfNoReturn,
   formatSlackDateTime,
@@ -35,7 +35,7 @@ export const formatPlanLines = (operation: Operation): readonly string[] => [
 
 /** Returns what a plan does that moves nothing, and what it risks. */
 const formatNonMoveLines = ({ why, notices }: PlanFacts): readonly string[] =>
-  [`*${quoteText(why, 600)}*`, ...notices.map((notice) => escapeProse(shorten(notice, 400)))].map(
+  [`*${quoteText(why, 600)}*`, ...notices.map((notice) => escapeProse(shortenKeepingCause(notice, 400)))].map(
     (line) => `• ${line}`,
   );
 
@@ -55,7 +55,7 @@ function formatFactLines(operation: Operation): readonly string[] {
       ? `• *Data loss:* none. Muster waits until ${plan.to} has all data. Behind now: ${formatStoreLosses(facts.data, true)}.`
       : `• *Data loss:* ${formatLoss(plan, facts, getPlannedAt(operation), true)}.${lossLimitNote}`,
     ...formatTableLags(operation),
-    `• *Downtime:* ${formatDowntime(facts)}, from the approval to the first served write.`,
+    `• *Downtime:* ${formatExpectedDowntime(facts)}, from the approval to the first served write.`,
     `• *Point of no return:* ${formatPointOfNoReturn(plan)}.`,
     ...(sourceDependencies !== undefined
       ? [`• *NEEDS ${plan.from}, the region being left:* ${sourceDependencies}.`]
@@ -113,7 +113,7 @@ function formatStepLines(operation: Operation): readonly string[] {
       const calls = does.calls.map((call) => `\`${call}\``).join(', ') || 'no change in AWS';
       const noReturnNote = does.irreversible ? ' *Point of no return.*' : '';
       const note = does.note === '' ? '' : ` (${step.point === undefined ? does.note : quoteText(does.note, 500)})`;
-      const sharedWithNote = does.calls.length === 0 ? '' : formatNeighbours(step, does.region, operation);
+      const sharedWithNote = does.calls.length === 0 ? '' : formatSharedWithNote(step, does.region, operation);
       return `${index + 1}. *${quoteText(step.title)}*, ${does.region}: ${calls}${note}${noReturnNote}${sharedWithNote}`;
     });
   const inapplicableStepTexts = steps.flatMap(({ step, description }) =>
@@ -127,7 +127,7 @@ function formatStepLines(operation: Operation): readonly string[] {
 }
 
 /** The applications that use what a step changes too, and what it means for them. */
-function formatNeighbours(
+function formatSharedWithNote(
   { sharedResources }: StepDefinition,
   region: string,
   { request: { terms } }: Operation,

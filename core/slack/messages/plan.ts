@@ -10,7 +10,7 @@ import { renderAlternatives } from './modals.ts';
 import { renderPlanSections } from './plan-lines.ts';
 
 /** Returns the text of `/dr plan`: what the dialog of the move would show. It asks for no approval. Pure. */
-export function formatPlan(choices: readonly [PlanChoice, ...PlanChoice[]], at: string, terms: Terms): string {
+export function formatPlanPreview(choices: readonly [PlanChoice, ...PlanChoice[]], at: string, terms: Terms): string {
   const draft = createPreviewDraft(choices, at, terms);
   const { application, plan, planHash } = draft;
   return [

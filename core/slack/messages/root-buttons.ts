@@ -1,4 +1,4 @@
-import { findVetoWindow } from '../../engine/armed.ts';
+import { findOpenVetoWindow } from '../../engine/armed.ts';
 import { countExtensions, EXTENSION_MINUTES, MAX_EXTENSIONS } from '../../engine/extension.ts';
 import { getRetryLabel, type StepState } from '../../engine/folds/steps.ts';
 import { actions, type Block, type Button, plainText } from '../../engine/format/block-kit.ts';
@@ -35,7 +35,9 @@ export function renderDecisionButtons(operation: Operation, phase: Phase): reado
   if (phase.phase === 'decided' && phase.outcome !== 'approved') return [];
   return actions([
     ...(openApproval !== undefined ? [approveButton(operation), declineButton(operation)] : []),
-    ...(openApproval !== undefined && countExtensions(openApproval.round) < MAX_EXTENSIONS && !findVetoWindow(operation)
+    ...(openApproval !== undefined &&
+    countExtensions(openApproval.round) < MAX_EXTENSIONS &&
+    !findOpenVetoWindow(operation)
       ? [button(operation, 'extend', `Extend ${EXTENSION_MINUTES} minutes`)]
       : []),
     ...(operation.noReturn === undefined ? [abortButton(operation)] : []),

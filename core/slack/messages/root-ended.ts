@@ -72,8 +72,10 @@ function formatIsolationLines(operation: Operation): readonly string[] {
 }
 
 function formatUsersServedSuffix(operation: Operation): string {
-  const users = describeUsers(operation);
-  return users?.claims.users?.canWrite === 'all' ? ' and serves users.' : `. ${users?.sentence ?? ''}`.trimEnd();
+  const usersStatement = describeUsers(operation);
+  return usersStatement?.claims.users?.canWrite === 'all'
+    ? ' and serves users.'
+    : `. ${usersStatement?.sentence ?? ''}`.trimEnd();
 }
 
 /** Returns where writer and users are. If Muster moved neither, whether users are served matters more. */
@@ -86,8 +88,8 @@ function formatOutageAndLocations(operation: Operation): string {
     method !== 'adopt' &&
     (database === undefined || database.writer === plan.from);
   const restartNote = formatRestartNote(operation);
-  const outage = describeRemainingOutage(operation)?.sentence;
-  const outageNote = outage === undefined ? '' : `*${outage}* `;
+  const outageSentence = describeRemainingOutage(operation)?.sentence;
+  const outageNote = outageSentence === undefined ? '' : `*${outageSentence}* `;
   const movesWriter = getMoveRules(plan).decidingStep === 'promote-database';
   if (isNothingMoved)
     return `${outageNote}Muster moved ${movesWriter ? 'neither the database nor users' : 'no users'}.${restartNote}`;
@@ -161,24 +163,24 @@ function listToDos(operation: Operation, { at, report }: OperationEnd, { deploym
   if (noStandbyText !== undefined)
     return [
       ...toDos,
-      needsNoNextCommand(operation) ? noStandbyText : `${noStandbyText} ${formatNextCommand(operation)}`,
+      needsNoNextCommand(operation) ? noStandbyText : `${noStandbyText} ${formatNextActionAdvice(operation)}`,
     ];
-  return toDos.length > 0 && needsNoNextCommand(operation) ? toDos : [...toDos, formatNextCommand(operation)];
+  return toDos.length > 0 && needsNoNextCommand(operation) ? toDos : [...toDos, formatNextActionAdvice(operation)];
 }
 
 /** Returns whether no command has to follow the operation: it moved nothing, or the application is home. */
 const needsNoNextCommand = ({ ended, plan }: Operation): boolean =>
-  ended?.outcome === 'succeeded' && (!isMove(plan) || KIND_TRAITS[plan.kind].moves.to === 'home');
+  ended?.outcome === 'succeeded' && (!isMove(plan) || KIND_TRAITS[plan.kind].sides.to === 'home');
 
 /** A failed check comes first, with a cross. */
 function formatDrillLines(operation: Operation): readonly string[] {
   const checks = listDrillChecks(operation);
-  const listChecksWith = (result: StepCheckResult) => checks.filter((check) => check.result === result);
+  const listChecksWithResult = (result: StepCheckResult) => checks.filter((check) => check.result === result);
   const [failedChecks, unmeasuredChecks, warnedChecks, passedChecks] = [
-    listChecksWith('fail'),
-    listChecksWith('not-measured'),
-    listChecksWith('warn'),
-    listChecksWith('pass'),
+    listChecksWithResult('fail'),
+    listChecksWithResult('not-measured'),
+    listChecksWithResult('warn'),
+    listChecksWithResult('pass'),
   ];
   const createLineFormatter = (sign: string) => (entry: { readonly name: string; readonly says: string }) =>
     `${sign} *${quoteText(entry.name)}:* ${quoteText(shortenToSentences(entry.says, 400), 400)}`;
@@ -191,7 +193,7 @@ function formatDrillLines(operation: Operation): readonly string[] {
     ...listDrillLeftovers(operation).map(
       (entry) => `:warning: *LEFT BEHIND:* ${quoteText(entry)}. Muster tries again every minute.`,
     ),
-    `*${formatDrillResult(failedChecks.length, unmeasuredChecks.length, checks.length)}* ${formatDrillMeaning(operation, failedChecks.length, unmeasuredChecks.length)}`,
+    `*${formatDrillResult(failedChecks.length, unmeasuredChecks.length, checks.length)}* ${formatDrillConclusion(operation, failedChecks.length, unmeasuredChecks.length)}`,
     ...problemLines.slice(0, 4),
     ...(problemLines.length > 4 ? [`... and ${problemLines.length - 4} more in the thread`] : []),
     // That all passed is said above.
@@ -203,7 +205,7 @@ function formatDrillLines(operation: Operation): readonly string[] {
             5,
           )}`,
         ]),
-    ...(operation.ended?.outcome === 'succeeded' ? [] : [`*Next:* ${formatNextCommand(operation)}`]),
+    ...(operation.ended?.outcome === 'succeeded' ? [] : [`*Next:* ${formatNextActionAdvice(operation)}`]),
   ];
 }
 
@@ -216,7 +218,11 @@ const formatDrillResult = (failedCount: number, unmeasuredCount: number, total: 
         ? 'The check passed.'
         : `All ${total} checks passed.`;
 
-const formatDrillMeaning = ({ application, plan }: Operation, failedCount: number, unmeasuredCount: number): string =>
+const formatDrillConclusion = (
+  { application, plan }: Operation,
+  failedCount: number,
+  unmeasuredCount: number,
+): string =>
   failedCount > 0
     ? `Users would meet this if ${application} moved to ${plan.to} now.`
     : unmeasuredCount > 0
@@ -240,15 +246,15 @@ export function formatFenceVerdict(operation: Operation, ended: OperationEnd): s
 
 export function formatStandbyState(ended: OperationEnd): string {
   if (ended.report === undefined) return 'not measured';
-  const since = ended.report.noStandbySince;
+  const noStandbySince = ended.report.noStandbySince;
   const { standby } = ended.report;
-  return since === null
+  return noStandbySince === null
     ? `there is one${standby === undefined ? '' : `: ${quoteForReport(standby)}`}`
-    : `*NO STANDBY since ${formatSlackDateTime(since)}*: if this region fails too, there is nothing to move to`;
+    : `*NO STANDBY since ${formatSlackDateTime(noStandbySince)}*: if this region fails too, there is nothing to move to`;
 }
 
 /** Returns the next command to type. It names only commands that exist. */
-function formatNextCommand(operation: Operation): string {
+function formatNextActionAdvice(operation: Operation): string {
   const { application, ended, noReturn, plan } = operation;
   const repeatCommand = `\`${formatRepeatCommand(plan)}\``;
   const statusCommand = `\`/dr status ${application}\``;
@@ -260,7 +266,7 @@ function formatNextCommand(operation: Operation): string {
   switch (ended.outcome) {
     case 'succeeded':
       if (!isMove(plan)) return `nothing. ${statusCommand} shows what runs in ${plan.to}.`;
-      if (KIND_TRAITS[plan.kind].moves.to === 'home') return `nothing. ${application} is home.`;
+      if (KIND_TRAITS[plan.kind].sides.to === 'home') return `nothing. ${application} is home.`;
       return getRunMode(plan) === 'live drill'
         ? `Run ${repeatCommand} to move ${application} home, as the second half of the drill.`
         : `When ${plan.from} is healthy, run \`/dr failback ${application}\`.`;

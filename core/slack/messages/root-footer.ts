@@ -3,7 +3,7 @@ import { context, type Message, quoteText, SLACK_LIMITS } from '../../engine/for
 import { formatMethodClause, formatSlackTime } from '../../engine/format/text.ts';
 import type { Operation } from '../../engine/operation.ts';
 import { formatHomeOutage } from './decision.ts';
-import { findOpenApproval, formatPersonName, formatPersonNames, formatSoloOption, type Phase } from './state.ts';
+import { findOpenApproval, formatApproveAloneHint, formatPersonName, formatPersonNames, type Phase } from './state.ts';
 
 const DETAILS_HINT = 'Details are in the thread.';
 
@@ -23,7 +23,7 @@ export function formatFooter(
   const participantSentences =
     openApproval === undefined || isShort
       ? []
-      : [...formatParticipants(operation, config, phase), ...formatSoloOption(operation, openApproval.round)];
+      : [...formatParticipants(operation, config, phase), ...formatApproveAloneHint(operation, openApproval.round)];
   const timeText = ended === undefined ? `updated ${formatSlackTime(now)}` : `ended ${formatSlackTime(ended.at)}`;
   const identifiers = `${formatPlanIds(operation)} · ${timeText}`;
   if (participantSentences.length === 0) return `${identifiers} · details in the thread`;
@@ -49,13 +49,13 @@ export function withFootnote({ text, blocks }: Message, note: string): Message {
     (block) => block.type === 'actions' && block.elements.some(({ style }) => style === 'primary'),
   );
   const lastBlock = blocks.at(-1);
-  const footer =
+  const footerStart =
     asksForDecision && lastBlock?.type === 'context'
       ? lastBlock.elements[0]?.text.match(FOOTER_START_PATTERN)?.[0]
       : undefined;
-  if (footer === undefined)
+  if (footerStart === undefined)
     return { text, blocks: [...blocks.slice(0, SLACK_LIMITS.messageBlocks - 1), context(note)] };
-  const shortFooter = footer.replace(` ${DETAILS_HINT}`, '').replace('\n', ' ');
+  const shortFooter = footerStart.replace(` ${DETAILS_HINT}`, '').replace('\n', ' ');
   return { text, blocks: [...blocks.slice(0, -1), context(`${shortFooter} · ${note}`)] };
 }
 
@@ -77,9 +77,9 @@ function formatParticipants(operation: Operation, config: Config, phase: Phase):
   // Said above the buttons, where nothing else says why.
   const isReasonShownAbove =
     openApproval !== undefined && openApproval.round.why === null && formatHomeOutage(operation) === undefined;
-  const why = isReasonShownAbove ? '' : `: ${quoteText(reason, 120) || 'no reason given'}`;
+  const reasonSuffix = isReasonShownAbove ? '' : `: ${quoteText(reason, 120) || 'no reason given'}`;
   return [
-    `Requested${hasRequesterApproved ? ' and approved' : ''} by ${formatPersonName(config, requester)}${why}.`,
+    `Requested${hasRequesterApproved ? ' and approved' : ''} by ${formatPersonName(config, requester)}${reasonSuffix}.`,
     ...(otherApprovers.length === 0
       ? []
       : [`${hasRequesterApproved ? 'Also approved' : 'Approved'} by ${formatPersonNames(config, otherApprovers)}.`]),

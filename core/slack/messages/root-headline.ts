@@ -1,6 +1,6 @@
 import { KIND_TRAITS } from '../../base/kinds.ts';
 import { assertNever } from '../../base/refusals.ts';
-import { findVetoWindow } from '../../engine/armed.ts';
+import { findOpenVetoWindow } from '../../engine/armed.ts';
 import { getOperationKindTitle } from '../../engine/format/text.ts';
 import type { Operation } from '../../engine/operation.ts';
 import { evaluateDrill, listDrillChecks } from '../../operations/drill-checks.ts';
@@ -21,7 +21,7 @@ export function formatHeadline(operation: Operation, phase: Phase): string {
     case 'starting':
       return 'STARTING';
     case 'asking':
-      if (findVetoWindow(operation) !== undefined) return 'ARMED';
+      if (findOpenVetoWindow(operation) !== undefined) return 'ARMED';
       return phase.round.round > 1 ? 'APPROVAL NEEDED AGAIN' : 'APPROVAL NEEDED';
     case 'decided':
       return phase.outcome.toUpperCase();

@@ -14,7 +14,7 @@ import { CONFIRM_EFFECT_TEXT, formatRetryEffect, formatSkipEffect } from './choi
 import { fitDecisionLines, formatHomeOutage, isSingleApproverRule } from './decision.ts';
 import { formatProgressLines } from './progress.ts';
 import { formatEndedLines } from './root-ended.ts';
-import { countRows } from './rows.ts';
+import { countScreenRows } from './rows.ts';
 import { type findOpenApproval, formatPersonName, formatPersonNames, type Phase } from './state.ts';
 import { describeUsers } from './users.ts';
 
@@ -73,14 +73,14 @@ function formatApprovalLines(
   if (announcement !== undefined) {
     const lines = [
       ...whyLines,
-      ...fitDecisionLines(operation, config, PHONE_DECISION_ROWS - 1 - countRows(whyLines, 'phone')),
+      ...fitDecisionLines(operation, config, PHONE_DECISION_ROWS - 1 - countScreenRows(whyLines, 'phone')),
     ];
     return [`*${announcement}. Press Decline to prevent it.*`, ...lines];
   }
   return [
     `${isSingleApproverRule(operation) ? `:warning: *ONE PERSON DECIDES ALONE* by ${deadlineText}.` : `${missingApprovalsText} needed by ${deadlineText}.`}${forceNote}`,
     ...whyLines,
-    ...fitDecisionLines(operation, config, PHONE_DECISION_ROWS - countRows(whyLines, 'phone')),
+    ...fitDecisionLines(operation, config, PHONE_DECISION_ROWS - countScreenRows(whyLines, 'phone')),
   ];
 }
 

@@ -29,7 +29,7 @@ import { TO_DO_HEADING } from './root-ended.ts';
 import { formatFooter, formatPlanIds, formatRequestSummary } from './root-footer.ts';
 import { formatHeadline, formatShortTitle } from './root-headline.ts';
 import { formatTopLines } from './root-top.ts';
-import { countRows } from './rows.ts';
+import { countScreenRows } from './rows.ts';
 import {
   findOpenApproval,
   formatMentionPrefix,
@@ -46,11 +46,11 @@ import {
 export function renderRootMessage(storedOperation: Operation, config: Config, now: string): Message {
   const operation = withPendingPlan(storedOperation);
   const phase = getPhase(operation, config, now);
-  const mentions = formatMentions(operation, config, phase);
+  const mentions = formatRootMentionPrefix(operation, config, phase);
   const title = `${formatHeadline(operation, phase)} · ${formatShortTitle(operation.plan, phase.phase === 'ended')}`;
   const topLines = prependMentions(mentions, formatTopLines(operation, config, phase));
   const buttons = [...renderPauseButtons(operation, phase), ...renderDecisionButtons(operation, phase)];
-  const spareRows = MAX_ROWS - countRows([title, ...topLines], 'desktop') - buttons.length;
+  const spareRows = MAX_DESKTOP_ROWS - countScreenRows([title, ...topLines], 'desktop') - buttons.length;
   const { nextDecisionLines, footer } = fitBelowButtons(operation, config, phase, now, spareRows);
   const blocks: readonly Block[] = [
     { ...header(title), block_id: encodeMessageState(operation, phase, now) },
@@ -68,13 +68,13 @@ export function renderRootMessage(storedOperation: Operation, config: Config, no
 }
 
 /** Returns the mentions of those who must act. Only a real move away from home is worth waking the on-call for. */
-function formatMentions(operation: Operation, config: Config, phase: Phase): string {
+function formatRootMentionPrefix(operation: Operation, config: Config, phase: Phase): string {
   const { plan } = operation;
   const isUrgent = findOpenApproval(phase) !== undefined && leavesHome(plan) && !getRunModeRules(plan).isPractice;
   return `${isUrgent ? formatOnCallMention(config) : ''}${formatMentionPrefix(listPeopleToNotify(operation, config, phase), 8)}`;
 }
 
-const MAX_ROWS = 12;
+const MAX_DESKTOP_ROWS = 12;
 
 /** Returns the fullest text that a request for a decision has rows for. Other messages have no limit. */
 function fitBelowButtons(
@@ -82,13 +82,13 @@ function fitBelowButtons(
   config: Config,
   phase: Phase,
   now: string,
-  rows: number,
+  spareRows: number,
 ): { readonly nextDecisionLines: readonly string[]; readonly footer: string } {
   const nextDecisionLines = formatNextDecisions(operation, phase);
-  const isDecision = phase.phase === 'asking' || phase.phase === 'paused';
+  const asksForDecision = phase.phase === 'asking' || phase.phase === 'paused';
   const footers = [false, true].map((isShort) => formatFooter(operation, config, phase, now, isShort));
   const footer = [...footers, formatPlanIds(operation)].find(
-    (text) => !isDecision || countRows([...nextDecisionLines, text], 'desktop') <= rows,
+    (text) => !asksForDecision || countScreenRows([...nextDecisionLines, text], 'desktop') <= spareRows,
   );
   return footer === undefined
     ? { nextDecisionLines: [], footer: formatPlanIds(operation) }
@@ -120,7 +120,7 @@ export function renderNotificationReply(
   const operation = withPendingPlan(storedOperation);
   const phase = getPhase(operation, config, now);
   if (phase.phase === 'asking') return renderApprovalReply(storedOperation, config, now);
-  const mentions = formatMentions(operation, config, phase);
+  const mentions = formatRootMentionPrefix(operation, config, phase);
   const text = truncateMrkdwn(
     formatNotificationText(operation, config, phase, mentions, collapseToDoList),
     SLACK_LIMITS.text,
@@ -141,7 +141,7 @@ export function renderNotificationReply(
 export function renderApprovalReply(storedOperation: Operation, config: Config, now: string): Message {
   const operation = withPendingPlan(storedOperation);
   const phase = getPhase(operation, config, now);
-  const mentions = formatMentions(operation, config, phase);
+  const mentions = formatRootMentionPrefix(operation, config, phase);
   const title = `*${formatHeadline(operation, phase)} · ${formatShortTitle(operation.plan)}*`;
   const lines = [title, ...prependMentions(mentions, formatTopLines(operation, config, phase))];
   return {
@@ -167,9 +167,9 @@ function formatNotificationText(
   config: Config,
   phase: Phase,
   mentions = '',
-  transform = (lines: readonly string[]): readonly string[] => lines,
+  transformLines = (lines: readonly string[]): readonly string[] => lines,
 ): string {
-  const lines = prependMentions(mentions, transform(formatTopLines(operation, config, phase))).map((line) =>
+  const lines = prependMentions(mentions, transformLines(formatTopLines(operation, config, phase))).map((line) =>
     /[.:!?]\*?$/.test(line) ? line : `${line}.`,
   );
   const parts = [

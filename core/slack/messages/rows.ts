@@ -1,10 +1,10 @@
 import { replaceSlackDates } from '../../engine/format/text.ts';
 
 /** The characters of a row on a phone, and in Slack's desktop client at its usual width. */
-const ROW_CHARACTERS = { phone: 48, desktop: 80 } as const;
+const CHARACTERS_PER_ROW = { phone: 48, desktop: 80 } as const;
 
 /** Returns how many rows these lines take. Each may hold several. */
-export const countRows = (lines: readonly string[], screen: keyof typeof ROW_CHARACTERS): number =>
+export const countScreenRows = (lines: readonly string[], screen: keyof typeof CHARACTERS_PER_ROW): number =>
   lines
     .flatMap((line) => replaceSlackDates(line).split('\n'))
-    .reduce((sum, line) => sum + Math.ceil(line.length / ROW_CHARACTERS[screen]), 0);
+    .reduce((sum, line) => sum + Math.ceil(line.length / CHARACTERS_PER_ROW[screen]), 0);

@@ -1,5 +1,5 @@
 import { KIND_TRAITS } from '../../base/kinds.ts';
-import { getDeletion, getRebuild } from '../../data/rebuild.ts';
+import { getDatabaseDeletion, getRebuild } from '../../data/rebuild.ts';
 import type { Operation } from '../../engine/operation.ts';
 
 /** Which of a failback's approvals is asked for. */
@@ -20,16 +20,16 @@ export function getApprovalStage({ plan, rounds, steps, request }: Operation): A
   const approvalCount = plans.some((candidate) => getRebuild(candidate)?.stale != null) ? 3 : 2;
   const preflightStartedAt = steps.get('preflight')?.startedAt;
   if (preflightStartedAt === undefined) {
-    const shortLine = `*Approval ${getDeletion(plan) === undefined ? 1 : 2} of ${approvalCount}.* Users notice nothing yet.`;
+    const shortLine = `*Approval ${getDatabaseDeletion(plan) === undefined ? 1 : 2} of ${approvalCount}.* Users notice nothing yet.`;
     const line =
-      getDeletion(plan) === undefined
+      getDatabaseDeletion(plan) === undefined
         ? `*Approval 1 of ${approvalCount}: prepares ${plan.to}.* Users notice nothing.`
         : shortLine;
     return { line, shortLine, isLast: false };
   }
   // A question that is repeated with another plan says what has changed instead.
-  const [first, ...laterRounds] = rounds.filter(({ askedAt }) => askedAt >= preflightStartedAt);
-  if (first === undefined || laterRounds.length > 0) return undefined;
+  const [firstRoundSincePreflight, ...laterRounds] = rounds.filter(({ askedAt }) => askedAt >= preflightStartedAt);
+  if (firstRoundSincePreflight === undefined || laterRounds.length > 0) return undefined;
   const shortLine = `*Approval ${approvalCount} of ${approvalCount}: moves users.*`;
   return { line: `${shortLine} ${plan.to} is ready.`, shortLine, isLast: true };
 }

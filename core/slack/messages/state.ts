@@ -147,7 +147,7 @@ export const formatPersonNames = (config: Config, ids: readonly string[]): strin
     : ids.map((id) => formatPersonName(config, id)).join(' and ');
 
 /** Returns when and how one person may decide alone, if muster.yaml allows it. */
-export function formatSoloOption(operation: Operation, round: ApprovalRound): readonly string[] {
+export function formatApproveAloneHint(operation: Operation, round: ApprovalRound): readonly string[] {
   const soloAllowedAt = getSoloApprovalTime(getApprovalRule(operation), operation, round);
   return soloAllowedAt === undefined || getDeclineEffect(operation) !== 'ends'
     ? []

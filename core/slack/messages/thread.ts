@@ -1,7 +1,7 @@
 import type { Adjustments } from '../../aws/changes.ts';
 import type { Config } from '../../base/config/schema.ts';
 import { KIND_TRAITS } from '../../base/kinds.ts';
-import { isSameIgnoringSays } from '../../base/same.ts';
+import { isSameIgnoringWording } from '../../base/same.ts';
 import { listEligibleApprovers } from '../../engine/approvals.ts';
 import { formatArmedHold } from '../../engine/armed.ts';
 import { EXTENSION_MINUTES } from '../../engine/extension.ts';
@@ -79,7 +79,7 @@ export function buildThreadUpdate(
   const shouldNotify = ({ at }: LedgerEvent): boolean =>
     rootMessageState !== undefined && Date.parse(at) > rootMessageState.posted_ms;
   // A member of a group may get its own message long after its end, which the group's thread has told.
-  const isUntoldEnd = (event: LedgerEvent): boolean =>
+  const isUnannouncedEnd = (event: LedgerEvent): boolean =>
     event.type === 'operation-ended' && (operation.request.group === undefined || event === history.events.at(-1));
   const pauseShownSeq = rootMessageState?.phase.phase === 'paused' ? findPauseShownSeq(history) : undefined;
   const notifyingEvent =
@@ -87,7 +87,7 @@ export function buildThreadUpdate(
     events.findLast(
       (event) =>
         (event.seq === pauseShownSeq || needsAttention(event, rootMessageState.phase)) &&
-        (shouldNotify(event) || isUntoldEnd(event)),
+        (shouldNotify(event) || isUnannouncedEnd(event)),
     );
   return {
     lines,
@@ -180,7 +180,7 @@ function formatEvent(
     case 'step-noted':
       return isRepeatedNote(event, operation)
         ? undefined
-        : `${NOTE_KINDS_NEEDING_ACTION.includes(event.data.note.kind) ? formatEndMentions(operation, config) : ''}${prefixWithStep(event.data.step, quoteText(formatNote(event.data.note), 500), operation)}${'commands' in event.data.note ? formatCodeBlock(event.data.note.commands) : ''}`;
+        : `${NOTE_KINDS_NEEDING_ACTION.includes(event.data.note.kind) ? formatMentionsIfEnded(operation, config) : ''}${prefixWithStep(event.data.step, quoteText(formatNote(event.data.note), 500), operation)}${'commands' in event.data.note ? formatCodeBlock(event.data.note.commands) : ''}`;
     case 'step-done':
       if (event.data.outcome === 'not-needed' && !listApplicableSteps(operation).includes(event.data.step))
         return undefined;
@@ -230,7 +230,7 @@ function formatEvent(
       if (event.data.done.length === 0 && event.data.left.some(({ why }) => why.code === 'moved')) return undefined;
       return `*The bake is over*: ${event.data.region} ${event.data.left.some(isRefusedByGuard) ? 'keeps its capacity' : 'scales in to its idle capacity'}. ${formatAdjustmentResults(event.data)}`;
     case 'rescue-observed':
-      return `${MANUAL_RESCUE_STATES.includes(event.data.state) ? formatEndMentions(operation, config) : ''}*${RESCUE_TEXTS[event.data.state]}*: ${quoteText(event.data.says, 1_000)}`;
+      return `${SNAPSHOT_STATES_NEEDING_PEOPLE.includes(event.data.state) ? formatMentionsIfEnded(operation, config) : ''}*${LOST_WRITES_SNAPSHOT_TEXTS[event.data.state]}*: ${quoteText(event.data.says, 1_000)}`;
     case 'intent-met':
       return `${operation.application} is back in ${operation.plan.to}.`;
     case 'home-restored':
@@ -256,16 +256,15 @@ const NOTE_KINDS_NEEDING_ACTION: readonly string[] = [
   'instance-ready',
 ];
 
-/** States that only a person can end, and not by waiting. */
-export const MANUAL_RESCUE_STATES: readonly string[] = ['refused', 'failed'];
+export const SNAPSHOT_STATES_NEEDING_PEOPLE: readonly string[] = ['refused', 'failed'];
 
 /** Mentions the people of an operation that is over, so that Slack notifies them. */
-const formatEndMentions = (operation: Operation, config: Config): string =>
+const formatMentionsIfEnded = (operation: Operation, config: Config): string =>
   operation.ended === undefined
     ? ''
     : formatMentionPrefix(listPeopleToNotify(operation, config, { phase: 'ended', ended: operation.ended }));
 
-const RESCUE_TEXTS = {
+const LOST_WRITES_SNAPSHOT_TEXTS = {
   copying: 'Muster is copying the snapshot of the writes that were not replicated',
   refused: 'The writes that were not replicated are NOT kept yet',
   kept: 'A snapshot keeps the writes that were not replicated',
@@ -286,7 +285,7 @@ const formatFenceState = (fence: FenceState): string => FENCE_TEXTS[fence];
  * Returns whether the thread already has the note. The ledger has it for each refused call, but people need it once.
  */
 const isRepeatedNote = ({ at, data }: Extract<LedgerEvent, { type: 'step-noted' }>, { notes }: Operation): boolean =>
-  notes.some((note) => note.at < at && note.step === data.step && isSameIgnoringSays(note.note, data.note));
+  notes.some((note) => note.at < at && note.step === data.step && isSameIgnoringWording(note.note, data.note));
 
 /** Converts the ledger's words for people: `not-needed`, `already-decided`. */
 const humanizeCode = (code: string): string => quoteText(code.replaceAll('-', ' '), 200);
@@ -303,21 +302,21 @@ function formatPlanOrDiff(operation: Operation, askedRound: number): readonly st
     operation.rounds.find(({ round }) => round === roundNumber),
   );
   if (round === undefined) return [];
-  const formatRound = ({ plan, facts }: Pick<Operation, 'plan' | 'facts'>): readonly string[] =>
+  const formatRoundPlanLines = ({ plan, facts }: Pick<Operation, 'plan' | 'facts'>): readonly string[] =>
     formatPlanLines({ ...operation, plan, facts });
-  if (previousRound === undefined) return formatRound(round);
-  const previousLines = new Set(formatRound(previousRound));
-  const changedLines = formatRound(round).filter((line) => !previousLines.has(line));
+  if (previousRound === undefined) return formatRoundPlanLines(round);
+  const previousLines = new Set(formatRoundPlanLines(previousRound));
+  const changedLines = formatRoundPlanLines(round).filter((line) => !previousLines.has(line));
   return changedLines.length === 0 ? [] : [`*Changed in the plan since round ${askedRound - 1}:*`, ...changedLines];
 }
 
 function formatAdjustmentResults({ done, left }: Adjustments): string {
   const restoredText = done.map((adjustment) => quoteText(formatAdjustment(adjustment), 300)).join('; ');
-  const formatAdjustments = (adjustments: typeof left): string =>
+  const formatUnappliedAdjustments = (adjustments: typeof left): string =>
     adjustments.map((adjustment) => quoteText(formatFailedAdjustment(adjustment), 300)).join('; ');
   const [failedText, heldBackText] = [
-    formatAdjustments(left.filter((adjustment) => !isRefusedByGuard(adjustment))),
-    formatAdjustments(left.filter(isRefusedByGuard)),
+    formatUnappliedAdjustments(left.filter((adjustment) => !isRefusedByGuard(adjustment))),
+    formatUnappliedAdjustments(left.filter(isRefusedByGuard)),
   ];
   const waitingNote = heldBackText === '' ? '' : ` *Not safe yet*, so Muster waits: ${heldBackText}.`;
   return `${restoredText === '' ? 'Nothing was rolled back' : `Rolled back: ${restoredText}`}.${failedText === '' ? '' : ` *NOT rolled back, check this yourself:* ${failedText}.`}${waitingNote}`;

@@ -18,7 +18,7 @@ export interface UndeliveredRequest {
   readonly at: string;
   readonly operation: string | undefined;
   /** False if no invocation ever began, so that the request certainly had no effect. */
-  readonly hasRun: boolean;
+  readonly wasHandlerStarted: boolean;
   /** The function's error message. Empty if it never ran. */
   readonly error: string;
 }
@@ -28,7 +28,7 @@ export function renderUndeliveredMessage(request: UndeliveredRequest): Message {
   const sender = /^[UW][A-Z0-9]{1,20}$/.test(request.slackUser) ? `<@${request.slackUser}>` : 'a person';
   const text = [
     `*NOT CARRIED OUT:* ${sender} sent ${escapeInline(truncateText(request.description, 200))} at ${formatSlackDateTime(request.at)}${request.operation === undefined ? '' : ` for \`${quoteText(request.operation, 120)}\``}.`,
-    request.hasRun
+    request.wasHandlerStarted
       ? `Muster failed while it handled this (${quoteText(request.error, 300) || 'no reason given'}). It may have had an effect.`
       : 'Muster never started on it. Nothing was changed.',
     '*Next:* check `/dr status`, then send it again. Sent twice, it takes effect once. If that fails, use a terminal (`npx muster status`), or work by hand: docs/operate.md, section "Muster itself is dead".',

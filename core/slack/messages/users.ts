@@ -14,7 +14,7 @@ export interface UsersStatement {
   readonly claims: MessageClaims;
 }
 
-function formatUsers({ canWrite, regions }: Pick<UsersObserved, 'canWrite' | 'regions'>): string {
+function formatUsersServedSentence({ canWrite, regions }: Pick<UsersObserved, 'canWrite' | 'regions'>): string {
   return {
     all: `Users are served${regions.length === 0 ? '' : ` in ${regions.join(' and ')}`}.`,
     some: 'Some users are not served.',
@@ -24,7 +24,7 @@ function formatUsers({ canWrite, regions }: Pick<UsersObserved, 'canWrite' | 're
 }
 
 const toStatement = (users: Pick<UsersObserved, 'at' | 'canWrite' | 'regions'>): UsersStatement => ({
-  sentence: formatUsers(users),
+  sentence: formatUsersServedSentence(users),
   claims: toUserClaims(users),
 });
 
@@ -45,8 +45,8 @@ function isObservationInconclusive(
     return changesEndpoint && isStandbyDetachedBy(operation) && steps.get('verify')?.outcome !== 'done';
   }
   // Tasks that were given their cluster's own address after a detach do not follow the writer home.
-  const wasRebuilt = ['done', 'adopted'].includes(steps.get('recreate-home')?.outcome ?? '');
-  if (wasRebuilt && writer === plan.to && regions.includes(plan.from)) return true;
+  const wasHomeDatabaseRebuilt = ['done', 'adopted'].includes(steps.get('recreate-home')?.outcome ?? '');
+  if (wasHomeDatabaseRebuilt && writer === plan.to && regions.includes(plan.from)) return true;
   // A home whose APIs are silent cannot be fenced, and goes on writing to the database that was left behind.
   const mayWriteToStaleDatabase =
     oldDatabaseAfterMove === 'stale' &&
@@ -85,10 +85,10 @@ export function describeUsers(operation: Operation): UsersStatement | undefined 
   const { ended, plan, steps } = operation;
   if (!isMove(plan)) return undefined;
   const newestObservation = listUsersObserved(operation).at(-1);
-  const [verify, isolate] = [steps.get('verify'), steps.get('isolate')];
+  const [verifyStep, isolateStep] = [steps.get('verify'), steps.get('isolate')];
   // `isolate` records data only after the same checks have passed again.
-  const lastCheck = isolate?.data === undefined ? verify : isolate;
-  const verifiedAt = verify?.outcome === 'done' ? (lastCheck?.endedAt ?? '') : undefined;
+  const lastVerifyingStep = isolateStep?.data === undefined ? verifyStep : isolateStep;
+  const verifiedAt = verifyStep?.outcome === 'done' ? (lastVerifyingStep?.endedAt ?? '') : undefined;
   // A failback goes on after `verify`, and its users may fail or be sent elsewhere meanwhile.
   if (
     verifiedAt !== undefined &&
@@ -100,8 +100,8 @@ export function describeUsers(operation: Operation): UsersStatement | undefined 
   }
   // `switch-traffic` asks the resolvers every few seconds, and `verify` follows at once.
   const trafficStep = steps.get('switch-traffic');
-  const isRouted = (trafficStep?.outcome === 'done' || trafficStep?.outcome === 'adopted') && ended === undefined;
-  if (isRouted && (trafficStep.endedAt ?? '') > (newestObservation?.at ?? '')) {
+  const areUsersRouted = (trafficStep?.outcome === 'done' || trafficStep?.outcome === 'adopted') && ended === undefined;
+  if (areUsersRouted && (trafficStep.endedAt ?? '') > (newestObservation?.at ?? '')) {
     return { sentence: `Users are sent to ${plan.to}. Muster checks whether they are served.`, claims: {} };
   }
   if (newestObservation === undefined) return undefined;

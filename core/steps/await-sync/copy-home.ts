@@ -1,7 +1,7 @@
 import type { BucketObserved, CopyJob } from '../../aws/stores.ts';
 import type { Observed } from '../../base/observed.ts';
 import { formatBatchJobCommand, formatReplicationRuleCommand } from '../../data/s3-bucket/commands.ts';
-import { formatObjectCount, lacksObjects, listCopyFaults } from '../../data/s3-bucket/coverage.ts';
+import { causesMissingObjects, formatObjectCount, listCopyFaults } from '../../data/s3-bucket/coverage.ts';
 import { formatCopyFaults } from '../../data/store.ts';
 
 /** What shows whether the objects that users wrote away from home are copied, beside the metrics of new ones. */
@@ -46,9 +46,11 @@ export function findCopyGap(
     region: from,
     account,
     owner: operation,
-    since: writesSince,
+    createdAfter: writesSince,
   });
-  const missingObjectFaults = listCopyFaults(bucket).filter((fault) => lacksObjects(fault) && fault.kind !== 'failed');
+  const missingObjectFaults = listCopyFaults(bucket).filter(
+    (fault) => causesMissingObjects(fault) && fault.kind !== 'failed',
+  );
   if (missingObjectFaults.length > 0) {
     const restoreHint = missingObjectFaults.some(({ kind }) => kind === 'archive')
       ? ' No job replaces archived copies: restore them.'

@@ -15,9 +15,9 @@ export const checkBuckets: StepDefinition<'check-buckets', StepCheckData> = {
   comment: 'Looks whether each bucket is copied to the standby, and how far the copy is behind.',
   permissions: ['read-replication:to', 'read-store-lag'],
   describe: (plan, app) => {
-    const pairs = listStoresOfKind(app, 's3-bucket').map(({ home, standby }) => `${home} to ${standby}`);
-    return pairs.length === 0
+    const bucketPairTexts = listStoresOfKind(app, 's3-bucket').map(({ home, standby }) => `${home} to ${standby}`);
+    return bucketPairTexts.length === 0
       ? notApplicable('no replicated bucket is named in muster.yaml')
-      : describeReadOnlyStep(plan.to, pairs.join(', '));
+      : describeReadOnlyStep(plan.to, bucketPairTexts.join(', '));
   },
 };

@@ -1,4 +1,4 @@
-import { getDeletion } from '../../data/rebuild.ts';
+import { getDatabaseDeletion } from '../../data/rebuild.ts';
 import type { ConnectionSamples } from '../../data/shape.ts';
 import type { Operation } from '../../engine/operation.ts';
 import { getStepData } from '../../engine/step-result.ts';
@@ -17,17 +17,17 @@ export const listRetakenSnapshots = ({ steps }: Operation): readonly RetakenSnap
   );
 
 /** Returns the newest verified snapshot of home's old database: the one that people were last asked about, or the first. */
-export function getKeptSnapshot(operation: Operation): StaleSnapshotData | undefined {
-  const first = getStepData(operation, snapshotStale);
-  const deletion = operation.rounds.flatMap(({ plan }) => getDeletion(plan) ?? []).at(-1);
-  const retaken = listRetakenSnapshots(operation).findLast(({ snapshot }) => snapshot === deletion?.snapshot);
-  return first && { ...first, ...retaken };
+export function getLatestVerifiedSnapshot(operation: Operation): StaleSnapshotData | undefined {
+  const firstSnapshot = getStepData(operation, snapshotStale);
+  const deletion = operation.rounds.flatMap(({ plan }) => getDatabaseDeletion(plan) ?? []).at(-1);
+  const retakenSnapshot = listRetakenSnapshots(operation).findLast(({ snapshot }) => snapshot === deletion?.snapshot);
+  return firstSnapshot && { ...firstSnapshot, ...retakenSnapshot };
 }
 
 /** Returns whether people approved a deletion with this snapshot although clients may have written after it. */
 export const wasDeletedDespiteClients = ({ rounds }: Operation, snapshot: string): boolean =>
   rounds.some(({ plan, decision }) => {
-    const deletion = getDeletion(plan);
+    const deletion = getDatabaseDeletion(plan);
     return decision?.outcome === 'approved' && deletion?.snapshot === snapshot && deletion.despiteClients === true;
   });
 
@@ -37,8 +37,7 @@ export const wasDeletedDespiteClients = ({ rounds }: Operation, snapshot: string
  */
 export const CLIENT_MAY_STAY_MS = 120_000;
 
-/** Returns whether a data point shows a client that may have been connected after that time. Pure. */
-export const wasUsedSince = (at: string, connectionSamples: ConnectionSamples, now_ms: number): boolean =>
+export const wasClientConnectedSince = (at: string, connectionSamples: ConnectionSamples, now_ms: number): boolean =>
   connectionSamples.some(
     ({ count, age_s }) => count > 0 && now_ms - age_s * 1000 + CLIENT_MAY_STAY_MS > Date.parse(at),
   );

@@ -1,9 +1,9 @@
-import { findSnapshotProblem, type SnapshotObserved } from '../../aws/snapshots.ts';
+import { findStaleSnapshotProblem, type SnapshotObserved } from '../../aws/snapshots.ts';
 import type { DatabaseObserved } from '../../aws/topology.ts';
 import type { Observed } from '../../base/observed.ts';
 import { getWriterKind, isHeadless, isUnpromotable } from '../../data/database-state.ts';
 import { getMoveRules } from '../../data/kinds.ts';
-import { type Deletion, getRebuild, parseClusterName } from '../../data/rebuild.ts';
+import { type DatabaseDeletion, getRebuild, parseClusterName } from '../../data/rebuild.ts';
 import type { ConnectionSamples } from '../../data/shape.ts';
 import { formatDuration } from '../../engine/format/text.ts';
 import type { Operation } from '../../engine/operation.ts';
@@ -20,21 +20,21 @@ const METRIC_DELAY_MINUTES = 2;
  * Returns who may still use the cluster, in words. Undefined if no client has been connected for a while. A missing
  * data point does not count as zero. Pure.
  */
-export function findReasonNotIdle(connectionSamples: ConnectionSamples): string | undefined {
+export function findReasonClusterNotIdle(connectionSamples: ConnectionSamples): string | undefined {
   const recentSamples = connectionSamples.filter(
     ({ age_s }) => age_s <= (IDLE_BEFORE_DELETE_MINUTES + METRIC_DELAY_MINUTES) * 60,
   );
-  const peak = Math.max(0, ...recentSamples.map(({ count }) => count));
-  const lastConnected = recentSamples.find(({ count }) => count > 0);
-  if (lastConnected !== undefined) {
-    return `up to ${peak} client${peak === 1 ? ' was' : 's were'} connected in the last ${IDLE_BEFORE_DELETE_MINUTES} minutes, the last ${formatDuration(Math.max(60, Math.round(lastConnected.age_s / 60) * 60))} ago`;
+  const peakClientCount = Math.max(0, ...recentSamples.map(({ count }) => count));
+  const lastSampleWithClients = recentSamples.find(({ count }) => count > 0);
+  if (lastSampleWithClients !== undefined) {
+    return `up to ${peakClientCount} client${peakClientCount === 1 ? ' was' : 's were'} connected in the last ${IDLE_BEFORE_DELETE_MINUTES} minutes, the last ${formatDuration(Math.max(60, Math.round(lastSampleWithClients.age_s / 60) * 60))} ago`;
   }
   return recentSamples.length >= IDLE_BEFORE_DELETE_MINUTES - METRIC_DELAY_MINUTES
     ? undefined
     : `CloudWatch has ${recentSamples.length} of the last ${IDLE_BEFORE_DELETE_MINUTES} minutes of its connections, and what is missing is not zero`;
 }
 
-export function withDeletion(plan: Plan, deletion: Deletion): Plan {
+export function withDeletion(plan: Plan, deletion: DatabaseDeletion): Plan {
   const { database } = plan;
   if (database.rebuild === undefined) throw new Error('the plan deletes nothing');
   return { ...plan, database: { ...database, rebuild: { ...database.rebuild, deletion } } };
@@ -53,7 +53,7 @@ export function formatSnapshotNotes(
   const since = snapshotData.since === null ? 'since the standby took over' : `from ${snapshotData.since}`;
   const engine = String(snapshotData.shape?.cluster['Engine'] ?? 'ENGINE');
   return [
-    `keep the snapshot ${snapshotData.snapshot} in ${to} while you need the writes that only home's old database had. It took them ${since} until ${snapshotData.at ?? 'its deletion'}. To compare, restore it beside the live one: ${getMoveRules(plan).formatRestore(snapshotData.snapshot, to, engine)}. Delete the snapshot when you no longer need its rows`,
+    `keep the snapshot ${snapshotData.snapshot} in ${to} while you need the writes that only home's old database had. It took them ${since} until ${snapshotData.at ?? 'its deletion'}. To compare, restore it beside the live one: ${getMoveRules(plan).formatRestoreCommand(snapshotData.snapshot, to, engine)}. Delete the snapshot when you no longer need its rows`,
   ];
 }
 
@@ -103,7 +103,7 @@ function findSnapshotBlocker(
   operation: Operation,
 ): string | undefined {
   if (snapshot === undefined) return 'its snapshot is not there';
-  const problem = findSnapshotProblem(snapshot, home, operation);
+  const problem = findStaleSnapshotProblem(snapshot, home, operation);
   if (problem !== undefined) return problem;
   if (snapshot.status !== 'available') return `the snapshot ${snapshot.id} is ${snapshot.status}`;
   return snapshot.encrypted === true && keyState !== 'Enabled'

@@ -32,15 +32,15 @@ export const earlyTraffic: StepDefinition<'early-traffic', EarlyTrafficData> = {
   dataSchema: v.object({ led: v.boolean() }),
   findObstacle: (plan, app, facts) => findEarlyTrafficFactsObstacle(plan, facts, hasMaintenancePage(plan, app)),
   describe: (plan, app) => {
-    const move = getTrafficMove(plan);
-    const why = findConfigObstacle(plan, app);
-    if (move === undefined) return notApplicable('no traffic is moved');
-    if (why !== undefined) return notApplicable(why);
+    const trafficMove = getTrafficMove(plan);
+    const configObstacle = findConfigObstacle(plan, app);
+    if (trafficMove === undefined) return notApplicable('no traffic is moved');
+    if (configObstacle !== undefined) return notApplicable(configObstacle);
     const { service } = getMoveRules(plan);
     const condition = `once ${service} is seen ${plan.forced ? 'failing over and home was silent in two looks' : 'switching over: home takes no writes then'}`;
     return describeReversibleStep(
-      move.region,
-      move.calls,
+      trafficMove.region,
+      trafficMove.calls,
       `${formatTrafficNames(plan.traffic)}, ${hasMaintenancePage(plan, app) ? `at once if home was silent in two looks: ${plan.to} shows a page until the application is ready` : condition}; undone if ${service} gives up`,
     );
   },
@@ -67,11 +67,11 @@ function findConfigObstacle(plan: Plan, app: ApplicationConfig): string | undefi
   const obstacle = getDatabaseRules(app).findEarlyTrafficObstacle(forced);
   if (obstacle !== undefined) return obstacle;
   if (app.listener !== undefined) return 'the standby’s listener shows them another page until it is switched';
-  return findWaitForOwnReadyStep(plan, app);
+  return findOwnReadyStepObstacle(plan, app);
 }
 
 /** Before the team's step `ready`, users may see a page and nothing else. */
-export function findWaitForOwnReadyStep(plan: Plan, app: ApplicationConfig | undefined): string | undefined {
+export function findOwnReadyStepObstacle(plan: Plan, app: ApplicationConfig | undefined): string | undefined {
   const step = findOwnStep('ready', app, plan);
   return step && `users come after "${step.title}"`;
 }
@@ -80,9 +80,11 @@ export function findWaitForOwnReadyStep(plan: Plan, app: ApplicationConfig | und
 export function findEarlyTrafficFactsObstacle(
   plan: Plan,
   { verdict, writesAcross }: PlanFacts,
-  showsPage: boolean,
+  showsMaintenancePage: boolean,
 ): string | undefined {
   if (plan.database.method === 'switchover') return writesAcross === null ? undefined : SERVED_ANYWHERE_REASON;
   if (verdict !== 'lost') return `${plan.from} was not silent in two looks`;
-  return writesAcross === null || showsPage ? undefined : `the standby may write to the old writer (${writesAcross})`;
+  return writesAcross === null || showsMaintenancePage
+    ? undefined
+    : `the standby may write to the old writer (${writesAcross})`;
 }

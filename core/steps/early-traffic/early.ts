@@ -1,27 +1,27 @@
 import type { GlobalClusterMembership } from '../../aws/topology.ts';
 import { isSameResource } from '../../base/resources.ts';
-import { isDatabaseIdle, isMoveAbandoned } from '../../data/database-state.ts';
+import { isAvailableWithoutMove, isMoveAbandoned } from '../../data/database-state.ts';
 import { getMoveRules } from '../../data/kinds.ts';
 import type { Operation } from '../../engine/operation.ts';
 import { getApprovedApp } from '../../engine/terms.ts';
 import { findOwnCapacityBlocker } from '../own/progress.ts';
 import type { PreflightData } from '../preflight/definition.ts';
-import { findEarlyTrafficFactsObstacle, findWaitForOwnReadyStep } from './definition.ts';
+import { findEarlyTrafficFactsObstacle, findOwnReadyStepObstacle } from './definition.ts';
 
 /**
- * Returns why users cannot be moved early in this operation, whatever happens. Undefined if they may. `showsPage` means
+ * Returns why users cannot be moved early in this operation, whatever happens. Undefined if they may. `showsMaintenancePage` means
  * that the standby's load balancer answers them itself, so that nothing they do reaches a database. Pure.
  */
 export function findEarlyRoutingBlocker(
   operation: Operation,
   preflight: PreflightData | undefined,
-  showsPage = false,
+  showsMaintenancePage = false,
 ): string | undefined {
   const { plan, facts } = operation;
   const { answeredAt: homeAnsweredAt } = operation.home;
   const obstacle =
-    findEarlyTrafficFactsObstacle(plan, facts, showsPage) ??
-    (showsPage ? undefined : findWaitForOwnReadyStep(plan, getApprovedApp(operation)));
+    findEarlyTrafficFactsObstacle(plan, facts, showsMaintenancePage) ??
+    (showsMaintenancePage ? undefined : findOwnReadyStepObstacle(plan, getApprovedApp(operation)));
   if (plan.database.method === 'switchover') return obstacle;
   const silentSince = preflight?.silentSince ?? undefined;
   // Two checks are needed: the plan's and the one after the approval. The reconciler also checks every minute.
@@ -34,15 +34,15 @@ export function findEarlyRoutingBlocker(
  * Returns what is missing before users may be moved to the standby ahead of its writer. Undefined if all conditions
  * hold. Pure.
  */
-export function findPendingEarlyCondition(
+export function findUnmetEarlyRoutingCondition(
   operation: Operation,
   preflight: PreflightData | undefined,
   membership: GlobalClusterMembership | undefined,
-  showsPage = false,
+  showsMaintenancePage = false,
 ): string | undefined {
   const { plan, steps } = operation;
-  const blocker = findEarlyRoutingBlocker(operation, preflight, showsPage);
-  if (blocker !== undefined || showsPage) return blocker;
+  const blocker = findEarlyRoutingBlocker(operation, preflight, showsMaintenancePage);
+  if (blocker !== undefined || showsMaintenancePage) return blocker;
   const scaleOut = steps.get('scale-out');
   const isCapacityStepSkipped = [scaleOut, steps.get('own-capacity')].some((step) => step?.outcome === 'skipped');
   if (scaleOut?.status !== 'done' || isCapacityStepSkipped) return 'the standby is still scaling out';
@@ -82,7 +82,7 @@ export function getEarlyRoutingState({
 }
 
 /** Returns whether AWS gave the move up. Then home alone is the writer again, and nothing is under way. */
-export function isMoveCancelled(
+export function hasAwsCancelledMove(
   { plan, database }: Operation,
   membership: GlobalClusterMembership | undefined,
   now_ms: number,
@@ -92,7 +92,7 @@ export function isMoveCancelled(
     database?.writer !== plan.from ||
     !isMoveAbandoned(database, now_ms) ||
     membership === undefined ||
-    !isDatabaseIdle(membership)
+    !isAvailableWithoutMove(membership)
   )
     return false;
   return membership.members.some(({ isWriter, region }) => isWriter && region === plan.from);

@@ -75,10 +75,10 @@ export function findFenceGap({ home: { openedAt: homeOpenedAt }, plan, rounds, s
   const step = steps.get('fence');
   if (!plan.forced || step === undefined) return undefined;
   if (homeOpenedAt !== undefined) return `${plan.from} was set back while people were asked`;
-  const approvedAtStart = rounds.findLast(
+  const roundApprovedBeforeStep = rounds.findLast(
     ({ decision }) => decision?.outcome === 'approved' && decision.at <= step.startedAt,
   );
-  return (approvedAtStart ?? rounds[0])?.plan.forced === false
+  return (roundApprovedBeforeStep ?? rounds[0])?.plan.forced === false
     ? `the move was forced after a planned start: ${plan.from} was not fenced`
     : undefined;
 }

@@ -1,10 +1,10 @@
 import { formatList } from '../../engine/format/block-kit.ts';
-import { hasTargetServedUsers, listAwaitedApplications } from '../../engine/groups.ts';
+import { hasTargetServedUsers, listEarlierWaveApplications } from '../../engine/groups.ts';
 import type { Operation } from '../../engine/operation.ts';
 import { getLastDecisionTime, secondsSince } from '../../engine/waiting.ts';
 
 /** If no earlier application gets to serve for so long, people decide whether the later ones go on waiting. */
-const MAX_WAIT_MINUTES = 10;
+const MAX_WAVE_WAIT_MINUTES = 10;
 
 export type WaveDecision = { readonly do: 'release' } | { readonly do: 'wait' | 'pause'; readonly why: string };
 
@@ -15,25 +15,26 @@ export function decideWave(
   now_ms: number,
 ): WaveDecision {
   const servingOperations = earlierWaveOperations.filter(hasTargetServedUsers);
-  const awaitedApplications = listAwaitedApplications(operation).filter(
+  const awaitedApplications = listEarlierWaveApplications(operation).filter(
     (name) => !servingOperations.some(({ application }) => application === name),
   );
   if (awaitedApplications.length === 0) return { do: 'release' };
-  const state = operation.steps.get('preflight');
+  const preflightState = operation.steps.get('preflight');
   const stoppedApplications = earlierWaveOperations
     .filter((other) => !hasTargetServedUsers(other) && hasEndedOrPaused(other))
     .map(({ application }) => application);
   const progressTimes = [
-    getLastDecisionTime(operation, state),
+    getLastDecisionTime(operation, preflightState),
     ...servingOperations.map(({ steps }) => steps.get('verify')?.endedAt),
   ];
-  const isOverdue = secondsSince(progressTimes.toSorted().findLast(Boolean), now_ms) >= 60 * MAX_WAIT_MINUTES;
+  const isEarlierWaveOverdue =
+    secondsSince(progressTimes.toSorted().findLast(Boolean), now_ms) >= 60 * MAX_WAVE_WAIT_MINUTES;
   // Retry means that people expect it to recover.
-  const shouldPauseForStoppedMove = stoppedApplications.length > 0 && state?.resumedAt === undefined;
+  const shouldPauseForStoppedMove = stoppedApplications.length > 0 && preflightState?.resumedAt === undefined;
   const why = `An earlier wave does not serve users in ${operation.plan.to}`;
   if (shouldPauseForStoppedMove)
     return { do: 'pause', why: `${why}: the move of ${formatList(stoppedApplications, 2)} has stopped` };
-  return { do: isOverdue ? 'pause' : 'wait', why: `${why} yet: ${formatList(awaitedApplications, 2)}` };
+  return { do: isEarlierWaveOverdue ? 'pause' : 'wait', why: `${why} yet: ${formatList(awaitedApplications, 2)}` };
 }
 
 /** A pause of `preflight` for a still earlier wave counts too: nothing goes on there without people. */

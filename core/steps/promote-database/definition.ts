@@ -44,7 +44,7 @@ export const promoteDatabase: StepDefinition<'promote-database', PromoteDatabase
     'verify-votes',
     ...FENCE_PERMISSIONS,
   ],
-  typicalDuration_s: (plan) => getMoveRules(plan).duration_s,
+  typicalDuration_s: (plan) => getMoveRules(plan).durationRange_s,
   dataSchema: v.object({
     by: v.nullable(v.picklist(['switchover', 'failover', 'detach'])),
     copiedUntil: v.nullable(v.string()),

@@ -7,7 +7,7 @@ const MUSTER_WORK_STEPS: readonly StepId[] = ['request-approval', 'read-approval
 
 /** Returns the seconds of `muster_s` in which Muster waited for AWS. */
 export function getAwsWait_s({ request, rounds, steps }: Operation, { since, until, muster_s }: Outage): number {
-  const waits = [
+  const waitIntervals = [
     ...rounds.map(({ askedAt, decision }) => [askedAt, decision?.at] as const),
     ...[...steps.values()].flatMap(({ step, startedAt, endedAt }) =>
       MUSTER_WORK_STEPS.includes(step) ? [] : [[startedAt, endedAt] as const],
@@ -16,7 +16,10 @@ export function getAwsWait_s({ request, rounds, steps }: Operation, { since, unt
   const until_ms = Date.parse(until);
   let cursor_ms = Math.max(Date.parse(since), Date.parse(request.requestedAt ?? since));
   let musterWork_ms = 0;
-  for (const [from, to = until] of [...waits.toSorted(([a], [b]) => a.localeCompare(b)), [until, until] as const]) {
+  for (const [from, to = until] of [
+    ...waitIntervals.toSorted(([a], [b]) => a.localeCompare(b)),
+    [until, until] as const,
+  ]) {
     musterWork_ms += Math.max(0, Math.min(Date.parse(from), until_ms) - cursor_ms);
     cursor_ms = Math.max(cursor_ms, Date.parse(to));
   }

@@ -7,13 +7,13 @@ import type { Report } from '../../engine/report.ts';
 const KINDS_OUTSIDE_IAC: readonly ResourceKind[] = ['tasks', 'snapshot', 'function'];
 
 /** Returns each resource once, from the state before its first change to the state after its last one. Pure. */
-export function mergeChanges(changes: readonly Change[]): readonly Change[] {
-  const byResource = new Map<string, Change>();
+export function mergeChangesByResource(changes: readonly Change[]): readonly Change[] {
+  const changeByResource = new Map<string, Change>();
   for (const change of changes) {
     const key = getResourceKey(change);
-    byResource.set(key, { ...change, before: byResource.get(key)?.before ?? change.before });
+    changeByResource.set(key, { ...change, before: changeByResource.get(key)?.before ?? change.before });
   }
-  return [...byResource.values()].filter(({ resource }) => !KINDS_OUTSIDE_IAC.includes(resource.kind));
+  return [...changeByResource.values()].filter(({ resource }) => !KINDS_OUTSIDE_IAC.includes(resource.kind));
 }
 
 /**
@@ -21,7 +21,7 @@ export function mergeChanges(changes: readonly Change[]): readonly Change[] {
  * the end, by `getResourceKey`. If a value is missing there, the one of the last change is used. Pure.
  */
 export function computeDrift(changes: readonly Change[], currentValues: ReadonlyMap<string, unknown>): Report['drift'] {
-  return mergeChanges(changes).map((change) => {
+  return mergeChangesByResource(changes).map((change) => {
     const resourceKey = getResourceKey(change);
     if (!currentValues.has(resourceKey)) return { ...change, now: 'not-seen' };
     const currentValue = currentValues.get(resourceKey);

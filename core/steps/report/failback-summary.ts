@@ -6,7 +6,7 @@ import { formatDuration, formatUtc, getElapsed_s } from '../../engine/format/tex
 import { mayHaveMovedApplication } from '../../engine/intent.ts';
 import type { Operation } from '../../engine/operation.ts';
 import { getStepData } from '../../engine/step-result.ts';
-import { getKeptSnapshot, wasDeletedDespiteClients } from '../delete-stale/kept-snapshot.ts';
+import { getLatestVerifiedSnapshot, wasDeletedDespiteClients } from '../delete-stale/kept-snapshot.ts';
 import { promoteDatabase } from '../promote-database/definition.ts';
 import { isForcedMove } from '../promote-database/forced.ts';
 import { rescueSnapshot } from '../rescue-snapshot/definition.ts';
@@ -16,7 +16,10 @@ import { findRescueSnapshot } from './rescue.ts';
  * Returns the operations since an application left the region to which `operation` returns it, oldest first. The first
  * one is the move away. Empty if `operation` is not a return. Pure.
  */
-export function listOperationsSinceMove(newestFirst: readonly Operation[], operation: Operation): readonly Operation[] {
+export function listOperationsSinceMoveAway(
+  newestFirst: readonly Operation[],
+  operation: Operation,
+): readonly Operation[] {
   const earlierOperations = newestFirst.slice(newestFirst.findIndex(({ id }) => id === operation.id) + 1);
   const { from, to } = operation.plan;
   const moveAwayIndex = earlierOperations.findIndex(
@@ -30,7 +33,7 @@ export const hasNoStandby = ({ ended, home }: Pick<Operation, 'ended' | 'home'>)
   ended?.report?.noStandbySince != null && home.fenceLifted?.cause !== 'rejoined';
 
 /** Returns since when an application is away from home, by its users or else its writer. */
-export const getAwaySince = ({ steps, ended, request: { draftedAt } }: Operation): string =>
+export const getAwayFromHomeSince = ({ steps, ended, request: { draftedAt } }: Operation): string =>
   steps.get('switch-traffic')?.endedAt ?? steps.get('promote-database')?.endedAt ?? ended?.at ?? draftedAt;
 
 /**
@@ -55,7 +58,7 @@ export function summarizeFailback(
     `Lost on the way home: ${formatFailbackLoss(operation, storeLosses)}. Lost when ${moveAway.plan.from} was left (\`${moveAway.id}\`): ${formatPromoteLoss(moveAway)}`,
     ...(staleSnapshotText === undefined ? [] : [staleSnapshotText]),
     ...(staleSnapshotText === undefined || findRescueSnapshot(moveAway, null)
-      ? [formatRescue(operation, moveAway)]
+      ? [formatKeptSnapshotSentence(operation, moveAway)]
       : []),
   ];
 }
@@ -90,10 +93,10 @@ function formatPromoteLoss(moveAway: Operation): string {
   const { plan, ended } = moveAway;
   const report = ended?.report;
   const storesText = formatStoreLosses(report?.data);
-  const wentAsPlanned = !plan.forced && !mayHaveLostDatabaseWrites(moveAway);
-  if (wentAsPlanned && storesText !== '') return storesText;
+  const wasPlannedAndLossless = !plan.forced && !mayHaveLostDatabaseWrites(moveAway);
+  if (wasPlannedAndLossless && storesText !== '') return storesText;
   const isMeasured = getMoveRules(plan).losslessReason !== null || report?.data !== undefined;
-  if (wentAsPlanned && isMeasured) return 'nothing, it was planned';
+  if (wasPlannedAndLossless && isMeasured) return 'nothing, it was planned';
   if (report === undefined || report.rpo_s === null) return report?.rpoHow ?? 'not measured';
   return `at most the last ${formatDuration(report.rpo_s)} of writes`;
 }
@@ -104,7 +107,7 @@ function formatStaleSnapshot(
   { plan }: Operation,
   operationsSinceMove: readonly Operation[],
 ): string | undefined {
-  const { snapshot, at } = getKeptSnapshot(operation) ?? {};
+  const { snapshot, at } = getLatestVerifiedSnapshot(operation) ?? {};
   if (snapshot == null) return undefined;
   const keptText = `Kept: the snapshot ${snapshot} in ${plan.from}`;
   return [...operationsSinceMove, operation].some((failback) => wasDeletedDespiteClients(failback, snapshot))
@@ -112,7 +115,7 @@ function formatStaleSnapshot(
     : `${keptText}, with all that the old database had`;
 }
 
-function formatRescue(operation: Operation, moveAway: Operation): string {
+function formatKeptSnapshotSentence(operation: Operation, moveAway: Operation): string {
   if (!isForcedMove(moveAway)) return 'No snapshot was kept, and none is needed';
   const keptSnapshot =
     getStepData(operation, rescueSnapshot)?.copy ??

@@ -53,13 +53,13 @@ export function measureOutage(operation: Operation, watchRecords: WatchRecords =
     : { ...observedStart, ...(hasUnobservedRecovery && observedStart.bound === 'seen' && { bound: 'at-least' }) };
   const { since, bound } = outageStart;
   const isUpperBound = bound === 'at-most';
-  const duringOutage = userObservations.filter(({ at }) => at >= since);
-  const end = isUpperBound
+  const observationsInOutage = userObservations.filter(({ at }) => at >= since);
+  const lastDownAt = isUpperBound
     ? verifiedWriteAt
-    : getLastKnownDownTime(operation, duringOutage, outageStart, verifiedWriteAt, isEndObserved);
+    : getLastUnservedAt(operation, observationsInOutage, outageStart, verifiedWriteAt, isEndObserved);
   const servedSpans = isUpperBound
-    ? listCertainlyServedSpans(operation, duringOutage)
-    : listServedSpans(operation, duringOutage, outageStart, end);
+    ? listCertainlyServedSpans(operation, observationsInOutage)
+    : listServedSpans(operation, observationsInOutage, outageStart, lastDownAt);
   const wasNotifiedInOutage =
     bound === 'seen' && watchRecords.notifiedAt !== undefined && watchRecords.notifiedAt >= since;
   const outage = {
@@ -67,7 +67,7 @@ export function measureOutage(operation: Operation, watchRecords: WatchRecords =
     until: verifiedWriteAt,
     ...splitOutage(
       operation,
-      { since, until: end, served: servedSpans },
+      { since, until: lastDownAt, served: servedSpans },
       wasNotifiedInOutage ? watchRecords.notifiedAt : undefined,
     ),
   };
@@ -105,19 +105,19 @@ export function findOutageStart(
 ): OutageStart | undefined {
   const { plan, request } = operation;
   const [firstImpactAt] = listUserImpactTimes(operation);
-  const findNewestIndex = (at: string | undefined): number =>
+  const findLastIndexAtOrBefore = (at: string | undefined): number =>
     userObservations.findLastIndex((observation) => at === undefined || observation.at <= at);
-  const draftIndex = findNewestIndex(request.choices[0]?.facts.observedAt);
+  const draftIndex = findLastIndexAtOrBefore(request.choices[0]?.facts.observedAt);
   // Route 53 may have ended the outage before people asked. Muster's own changes interrupt no one then.
   const wereUsersMovedAlready = plan.forced && userObservations[draftIndex]?.regions.join() === plan.to;
-  const candidates = wereUsersMovedAlready
+  const candidateIndexes = wereUsersMovedAlready
     ? [
         userObservations.findLastIndex(
           (observation, index) => index < draftIndex && observation.regions.join() !== plan.to,
         ),
       ]
-    : [draftIndex, findNewestIndex(firstImpactAt)];
-  const outageIndex = candidates.find(
+    : [draftIndex, findLastIndexAtOrBefore(firstImpactAt)];
+  const outageIndex = candidateIndexes.find(
     (index) => userObservations[index] !== undefined && isOutage(userObservations[index]),
   );
   if (outageIndex === undefined) {
@@ -126,10 +126,10 @@ export function findOutageStart(
     const wasRegionLostMeanwhile = plan.forced && !request.choices.some((choice) => choice.plan.forced);
     if (wasRegionLostMeanwhile) return { since: firstImpactAt, bound: 'seen' };
     // An outage between the plan and the first change counts too, from the observation before it.
-    const earlierOutage = userObservations.find(
+    const earlierOutageObservation = userObservations.find(
       (observation, index) => index > draftIndex && observation.at < firstImpactAt && isOutage(observation),
     );
-    const failedAt = earlierOutage?.at ?? findUnprovokedFailureTime(operation, placements, firstImpactAt);
+    const failedAt = earlierOutageObservation?.at ?? findFailureTimeBeforeStop(operation, placements, firstImpactAt);
     const possibleStarts = [
       failedAt && getEarliestStartSinceServed(failedAt, userObservations),
       operation.steps.get('promote-database')?.cancelled?.firstCalledAt,
@@ -162,22 +162,26 @@ function findUnobservedSince(
 ): string | undefined {
   const servedAt = userObservations.findLast(({ at }) => at <= firstImpactAt)?.at ?? '';
   // The observations have every placement that tells.
-  const next = placements.find(({ placement: { at } }) => at > servedAt && at < firstImpactAt)?.placement;
-  return next && getEarliestStartSinceServed(next.at, userObservations);
+  const nextPlacement = placements.find(({ placement: { at } }) => at > servedAt && at < firstImpactAt)?.placement;
+  return nextPlacement && getEarliestStartSinceServed(nextPlacement.at, userObservations);
 }
 
 /** Returns the earliest start of an outage that was found at this time. It is after users were last seen served. */
 function getEarliestStartSinceServed(foundAt: string, userObservations: readonly UsersObserved[]): string {
-  const earliest = getEarliestStart(foundAt);
-  const lastServed = userObservations.findLast((observation) => observation.at < foundAt && !isOutage(observation));
-  return lastServed === undefined || lastServed.at < earliest ? earliest : addSeconds(lastServed.at, 0.001);
+  const earliestStart = getEarliestOutageStart(foundAt);
+  const lastServedObservation = userObservations.findLast(
+    (observation) => observation.at < foundAt && !isOutage(observation),
+  );
+  return lastServedObservation === undefined || lastServedObservation.at < earliestStart
+    ? earliestStart
+    : addSeconds(lastServedObservation.at, 0.001);
 }
 
 /**
  * Returns when the watch first looked after Muster's first change, if the old region failed then although Muster had not
  * stopped it. That failure may have begun before the change.
  */
-function findUnprovokedFailureTime(
+function findFailureTimeBeforeStop(
   { plan, steps }: Operation,
   placements: readonly RecordedPlacement[],
   firstImpactAt: string,
@@ -217,32 +221,33 @@ function isUnobservedRecovery(
 }
 
 /** The watch's schedule fires at any second of its minute, so the observation before may be two intervals older. */
-const getEarliestStart = (observedAt: string): string =>
+const getEarliestOutageStart = (observedAt: string): string =>
   new Date(Date.parse(observedAt) - 2 * OBSERVATION_INTERVAL_MS).toISOString();
 
 /** An estimate needs both ends. */
 const toUpperBound = (start: OutageStart): OutageStart =>
-  start.bound === 'seen' ? { since: getEarliestStart(start.since), bound: 'at-most' } : start;
+  start.bound === 'seen' ? { since: getEarliestOutageStart(start.since), bound: 'at-most' } : start;
 
 /** Returns the last instant at which users could not write. They write some time before `verify` does. */
-function getLastKnownDownTime(
+function getLastUnservedAt(
   { plan, steps }: Operation,
   userObservations: readonly UsersObserved[],
   { since, bound }: OutageStart,
   until: string,
   isEndObserved: boolean,
 ): string {
-  const newest = userObservations.at(-1);
-  const traffic = steps.get('switch-traffic');
+  const newestObservation = userObservations.at(-1);
+  const trafficStep = steps.get('switch-traffic');
   // Users who were there before the step looked could write as soon as everything else was ready.
-  const isRoutedEarlier = newest?.routedTo.includes(plan.to) === true || traffic?.outcome !== 'done';
-  const routedAt_ms = Date.parse(traffic?.endedAt ?? until) - ROUTING_DETECTION_DELAY_MS;
+  const wereUsersRoutedEarlier =
+    newestObservation?.routedTo.includes(plan.to) === true || trafficStep?.outcome !== 'done';
+  const routedAt_ms = Date.parse(trafficStep?.endedAt ?? until) - ROUTING_DETECTION_DELAY_MS;
   const writableAt_ms = Date.parse(steps.get('promote-database')?.endedAt ?? since) - ROUTING_DETECTION_DELAY_MS;
   const lowerBounds_ms = [
     Date.parse(userObservations.findLast(isOutage)?.at ?? since),
     // An estimate takes the likely end, and a lower bound the earliest.
     ...(isEndObserved
-      ? [isRoutedEarlier && bound === 'at-least' ? routedAt_ms - OBSERVATION_INTERVAL_MS : routedAt_ms]
+      ? [wereUsersRoutedEarlier && bound === 'at-least' ? routedAt_ms - OBSERVATION_INTERVAL_MS : routedAt_ms]
       : []),
     steps.get('promote-database')?.outcome === 'done' ? writableAt_ms : 0,
   ];
@@ -256,8 +261,8 @@ function listCertainlyServedSpans(
 ): readonly TimeSpan[] {
   const [firstImpactAt = ''] = listUserImpactTimes(operation);
   const cancelledAt = operation.steps.get('promote-database')?.cancelled?.at ?? '';
-  const beforeImpact = userObservations.filter(({ at }) => at > cancelledAt && at < firstImpactAt);
-  const recovery = beforeImpact[beforeImpact.findLastIndex(isOutage) + 1];
+  const observationsBeforeImpact = userObservations.filter(({ at }) => at > cancelledAt && at < firstImpactAt);
+  const recovery = observationsBeforeImpact[observationsBeforeImpact.findLastIndex(isOutage) + 1];
   return recovery === undefined ? [] : [{ from_ms: Date.parse(recovery.at), to_ms: Date.parse(firstImpactAt) }];
 }
 
@@ -299,7 +304,7 @@ function splitOutage(
   { since, until, served }: { readonly since: string; readonly until: string; readonly served: readonly TimeSpan[] },
   notifiedAt: string | undefined,
 ): Pick<Outage, 'noticing_s' | 'deciding_s' | 'approval_s' | 'muster_s'> {
-  const toOffset_s = (at: string): number => {
+  const getDowntimeUntil_s = (at: string): number => {
     const at_ms = clampTime_ms(at, since, until);
     const served_ms = served.reduce(
       (sum_ms, span) => sum_ms + Math.max(0, Math.min(at_ms, span.to_ms) - span.from_ms),
@@ -307,20 +312,20 @@ function splitOutage(
     );
     return Math.round((at_ms - Date.parse(since) - served_ms) / 1000);
   };
-  const requestOffset_s = toOffset_s(requestedAt ?? since);
+  const downtimeUntilRequest_s = getDowntimeUntil_s(requestedAt ?? since);
   // A requester who was faster than the watch had noticed the outage already.
-  const noticing_s = notifiedAt === undefined ? 0 : Math.min(toOffset_s(notifiedAt), requestOffset_s);
+  const noticing_s = notifiedAt === undefined ? 0 : Math.min(getDowntimeUntil_s(notifiedAt), downtimeUntilRequest_s);
   const approval_s = rounds.reduce((sum_s, { round, askedAt, decision }) => {
     // If an approval of a fallback was not given, the question cost no time, because AWS went on meanwhile.
     if (round > 1 && decision?.outcome !== 'approved') return sum_s;
     const from = round === 1 ? (requestedAt ?? askedAt) : askedAt;
-    return sum_s + toOffset_s(decision?.at ?? until) - toOffset_s(from);
+    return sum_s + getDowntimeUntil_s(decision?.at ?? until) - getDowntimeUntil_s(from);
   }, 0);
   return {
     ...(notifiedAt === undefined ? {} : { noticing_s }),
-    deciding_s: requestOffset_s - noticing_s,
+    deciding_s: downtimeUntilRequest_s - noticing_s,
     approval_s,
-    muster_s: toOffset_s(until) - requestOffset_s - approval_s,
+    muster_s: getDowntimeUntil_s(until) - downtimeUntilRequest_s - approval_s,
   };
 }
 

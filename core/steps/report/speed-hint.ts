@@ -4,7 +4,7 @@ import { getDatabaseRules } from '../../data/kinds.ts';
 import { formatDuration, getElapsed_s } from '../../engine/format/text.ts';
 import type { Operation } from '../../engine/operation.ts';
 import { getApprovedApp } from '../../engine/terms.ts';
-import { needsApiIn } from '../../traffic/kinds.ts';
+import { needsTrafficApiIn } from '../../traffic/kinds.ts';
 
 /** A shorter wait for DNS is not worth a change of the application. */
 const MIN_SAVING_S = 20;
@@ -13,7 +13,7 @@ const MIN_SAVING_S = 20;
  * Returns how muster.yaml could let users travel while Aurora fails over (core/steps/early-traffic/early.ts), or undefined if
  * that would gain nothing. The end of an operation records it, so that the reports of earlier operations keep their hash.
  */
-export function findSpeedHint(operation: Operation): string | undefined {
+export function findEarlyTrafficHint(operation: Operation): string | undefined {
   const app = getApprovedApp(operation);
   const remedy = app && findEarlyTrafficRemedy(app);
   if (remedy === undefined) return undefined;
@@ -22,9 +22,9 @@ export function findSpeedHint(operation: Operation): string | undefined {
     return `If home is lost, users will wait about a minute for DNS after the writer has moved. To save it, ${remedy}.`;
   const { method } = plan.database;
   if (facts.verdict !== 'lost' || (method !== 'failover' && method !== 'detach')) return undefined;
-  const traffic = steps.get('switch-traffic');
-  const waited_s = traffic?.endedAt === undefined ? 0 : getElapsed_s(traffic.startedAt, traffic.endedAt);
-  return waited_s < MIN_SAVING_S || traffic?.outcome === 'skipped'
+  const trafficStep = steps.get('switch-traffic');
+  const waited_s = trafficStep?.endedAt === undefined ? 0 : getElapsed_s(trafficStep.startedAt, trafficStep.endedAt);
+  return waited_s < MIN_SAVING_S || trafficStep?.outcome === 'skipped'
     ? undefined
     : `Moving users took ${formatDuration(waited_s)} after the writer had moved. To save that time, ${remedy}.`;
 }
@@ -32,7 +32,7 @@ export function findSpeedHint(operation: Operation): string | undefined {
 function findEarlyTrafficRemedy(app: ApplicationConfig): string | undefined {
   const { home, listener, traffic } = app;
   // Users cannot move early while the API that moves them is lost with home.
-  const canMoveEarly = traffic.early && !needsApiIn(home, traffic);
+  const canMoveEarly = traffic.early && !needsTrafficApiIn(home, traffic);
   if (!canMoveEarly || listener?.page === true) return undefined;
   const staticPageAdvice = 'let the standby’s listener show a fixed page (listener.page in muster.yaml)';
   return getDatabaseRules(app).findEarlyTrafficRemedy(staticPageAdvice, listener !== undefined);

@@ -14,9 +14,11 @@ export function listWokenWriterObservations(
   const calledAt = acts.find(({ act }) => act.kind === 'move-writer')?.at;
   if (!plan.forced || calledAt === undefined) return [];
   const callIndex = placements.findLastIndex(({ placement }) => placement.at <= calledAt);
-  const duringMove = placements.filter(({ placement }, index) => index >= callIndex && placement.at < endedAt);
-  if (duringMove[0]?.lostSince[plan.from] === undefined) return [];
-  return duringMove
+  const placementsDuringMove = placements.filter(
+    ({ placement }, index) => index >= callIndex && placement.at < endedAt,
+  );
+  if (placementsDuringMove[0]?.lostSince[plan.from] === undefined) return [];
+  return placementsDuringMove
     .flatMap(({ placement }) => {
       const { writer } = placement;
       if (writer?.known !== true || writer.value.region !== null) return [];

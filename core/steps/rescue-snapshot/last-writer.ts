@@ -5,10 +5,10 @@ import type { Operation } from '../../engine/operation.ts';
  * Returns when the ledger last knew a region as the writer, or undefined if it never did. A rescue snapshot from before
  * that is of an earlier failover. Pure.
  */
-export const findLastWriterTime = (newestFirst: readonly Operation[], region: string): string | undefined =>
-  newestFirst.map((operation) => getWriterTime(operation, region)).find((at) => at !== undefined);
+export const findLastTimeKnownAsWriter = (newestFirst: readonly Operation[], region: string): string | undefined =>
+  newestFirst.map((operation) => findTimeKnownAsWriter(operation, region)).find((at) => at !== undefined);
 
-function getWriterTime(operation: Operation, region: string): string | undefined {
+function findTimeKnownAsWriter(operation: Operation, region: string): string | undefined {
   const { plan, request, steps } = operation;
   const movedAt = steps.get('promote-database')?.endedAt;
   if (movedAt === undefined) return undefined;

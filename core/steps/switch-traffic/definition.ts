@@ -31,11 +31,11 @@ export const switchTraffic: StepDefinition<'switch-traffic', TrafficData> = {
     isShared: v.optional(v.literal(true)),
   }),
   describe: (plan) => {
-    const move = getTrafficMove(plan);
+    const trafficMove = getTrafficMove(plan);
     const description =
-      move === undefined
+      trafficMove === undefined
         ? notApplicable('no traffic is moved')
-        : describeReversibleStep(move.region, move.calls, move.subject);
+        : describeReversibleStep(trafficMove.region, trafficMove.calls, trafficMove.subject);
     // Without a database, this change decides which region serves.
     return description.applies
       ? { ...description, irreversible: getMoveRules(plan).decidingStep === 'switch-traffic' }

@@ -1,4 +1,4 @@
-import { isSameIgnoringSays } from '../../base/same.ts';
+import { isSameIgnoringWording } from '../../base/same.ts';
 import { findDecidingOperation } from '../../engine/intent.ts';
 import type { Note } from '../../engine/notes.ts';
 import type { Operation } from '../../engine/operation.ts';
@@ -16,7 +16,7 @@ export const hasRecordSetsLeadingHome = (operation: Operation): boolean =>
   // Home serves again, and its users stay there.
   operation.home.fenceLifted?.restores !== true &&
   getStepData(operation, switchTraffic)?.recordsLeft === true &&
-  !operation.notes.some(({ note }) => isSameIgnoringSays(note, RECORDS_MOVED_NOTE));
+  !operation.notes.some(({ note }) => isSameIgnoringWording(note, RECORDS_MOVED_NOTE));
 
 /**
  * Returns where the newest finished move holds users, or undefined if none does. A rehearsal that runs meanwhile moves
@@ -44,14 +44,14 @@ export function lacksConfirmedPin(operation: Operation): boolean {
   const step = steps.get('switch-traffic');
   // The fence is lifted and home serves again. A pin would keep users away from it.
   if (ended === undefined || step === undefined || fenceLifted?.restores === true) return false;
-  if (!wereUsersRoutedAway(operation) && step.acts.length === 0) return false;
+  if (!wasTrafficSwitched(operation) && step.acts.length === 0) return false;
   return (
     getStepData(operation, switchTraffic)?.pinned !== true &&
-    !notes.some(({ note }) => isSameIgnoringSays(note, HEALTH_CHECK_PINNED_NOTE))
+    !notes.some(({ note }) => isSameIgnoringWording(note, HEALTH_CHECK_PINNED_NOTE))
   );
 }
 
-export function wereUsersRoutedAway({ steps }: Operation): boolean {
+export function wasTrafficSwitched({ steps }: Operation): boolean {
   const outcome = steps.get('switch-traffic')?.outcome;
   return outcome === 'done' || outcome === 'adopted';
 }

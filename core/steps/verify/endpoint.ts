@@ -12,6 +12,10 @@ export const isStandbyDetachedBy = (operation: Operation): boolean =>
 
 /** Returns whether `verify` has written through the standby since its detach. Only that shows the tasks' endpoint. Pure. */
 export function isDatabaseEndpointVerified(newestFirst: readonly Operation[]): boolean {
-  const holder = findIntentHolder(newestFirst);
-  return holder !== undefined && isStandbyDetachedBy(holder) && getStepData(holder, verify)?.writtenAt != null;
+  const intentHolder = findIntentHolder(newestFirst);
+  return (
+    intentHolder !== undefined &&
+    isStandbyDetachedBy(intentHolder) &&
+    getStepData(intentHolder, verify)?.writtenAt != null
+  );
 }

@@ -1,9 +1,9 @@
 import * as v from 'valibot';
 import {
-  COMPARE_ENDPOINTS_FIX,
+  COMPARE_ARC_ENDPOINTS_FIX,
   isArcClusterUnreachable,
-  listEndpointProblems,
-  pickBestResponse,
+  listArcEndpointProblems,
+  pickBestArcResponse,
   type RoutingControlResponse,
 } from '../../aws/control-endpoints.ts';
 import { parseArcEndpointRegion } from '../../base/config/regions.ts';
@@ -41,20 +41,20 @@ const routingControlsCheck: ReadinessCheck = {
     const { traffic } = app;
     if (traffic.strategy !== 'arc') return [PASS];
     const { controls, endpoints } = traffic;
-    const answers = await Promise.all(
+    const responsesBySide = await Promise.all(
       SIDES.map((side) =>
         Promise.all(endpoints.map((endpoint) => readControlState(read, endpoint, controls[side], side))),
       ),
     );
-    if (isArcClusterUnreachable(answers)) {
-      return [fail('no-endpoint', 'no endpoint of the routing controls answers', COMPARE_ENDPOINTS_FIX)];
+    if (isArcClusterUnreachable(responsesBySide)) {
+      return [fail('no-endpoint', 'no endpoint of the routing controls answers', COMPARE_ARC_ENDPOINTS_FIX)];
     }
-    const problems = listEndpointProblems(endpoints, answers);
+    const problems = listArcEndpointProblems(endpoints, responsesBySide);
     const silentEndpoints = problems.filter(({ isRefusal }) => !isRefusal).map(({ endpoint }) => endpoint);
     const fewEndpointsText = `${silentEndpoints.length} of ${endpoints.length} endpoints of the routing controls do not answer: ${silentEndpoints.join(', ')}`;
     return [
       ...(await checkEach([...SIDES.entries()], async ([index, side]) => {
-        const bestResponse = pickBestResponse(answers[index] ?? []);
+        const bestResponse = pickBestArcResponse(responsesBySide[index] ?? []);
         if (bestResponse?.ok === false) throw bestResponse.failure.error;
         return pass(`the routing control of ${app[side]} is ${bestResponse?.value}`);
       })),
@@ -64,13 +64,13 @@ const routingControlsCheck: ReadinessCheck = {
               warn(
                 `endpoint ${endpoint}`,
                 `${endpoint} does not know the routing controls: ${why}`,
-                COMPARE_ENDPOINTS_FIX,
+                COMPARE_ARC_ENDPOINTS_FIX,
               ),
             ]
           : [],
       ),
       ...(silentEndpoints.length > MAX_ENDPOINTS_IN_MAINTENANCE
-        ? [warn('few-endpoints', fewEndpointsText, COMPARE_ENDPOINTS_FIX)]
+        ? [warn('few-endpoints', fewEndpointsText, COMPARE_ARC_ENDPOINTS_FIX)]
         : []),
     ];
   },
@@ -106,7 +106,7 @@ const recordSetsCheck: ReadinessCheck = {
   run: async (context) => {
     const { traffic } = context.app;
     if (traffic.strategy !== 'arc') return [];
-    return checkRecordSets(context, { listFaults: (sets) => listArcRecordSetProblems(traffic, sets) });
+    return checkRecordSets(context, { listSetProblems: (sets) => listArcRecordSetProblems(traffic, sets) });
   },
 };
 

@@ -17,7 +17,7 @@ export const ARC_STRATEGY: TrafficKind<ArcTraffic> = {
     needsPin: false,
     adviceBeforeRetry: ['Change a safety rule that refuses it first.'],
   }),
-  bind: (traffic) => {
+  createRules: (traffic) => {
     const { controls } = traffic;
     const fix = "name the standby's own routing control: this one is home's";
     return {
@@ -27,15 +27,15 @@ export const ARC_STRATEGY: TrafficKind<ArcTraffic> = {
         value: controls[side],
       })),
       accountResources: [],
-      contradictions:
+      configProblems:
         controls.home === controls.standby ? [{ path: ['controls', 'standby'], value: controls.standby, fix }] : [],
       propagation_s: 60,
       canFailOverWithoutMuster: false,
       canRouteByLocation: true,
       failback: { fields: {}, notices: [] },
-      routesHome: null,
-      reverse: () => reverseArcTraffic(traffic),
-      findFault: (sets) => findRecordSetBlocker(traffic, sets, listArcRecordSetProblems),
+      isRoutedHome: null,
+      reverseSides: () => reverseArcTraffic(traffic),
+      findMoveBlocker: (sets) => findRecordSetBlocker(traffic, sets, listArcRecordSetProblems),
       listForeignSets: () => [],
       listNotices: () => NO_NOTICES,
     };

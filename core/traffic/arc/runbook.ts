@@ -12,10 +12,10 @@ export function createArcRunbook(
   to: Side,
 ): TrafficRunbook {
   const from = getOtherSide(to);
-  const getRank = (endpoint: string): number =>
+  const getEndpointRank = (endpoint: string): number =>
     Number(parseArcEndpointRegion(endpoint) === app[from]) - Number(parseArcEndpointRegion(endpoint) === app[to]);
   // The region that is left may be lost, so its endpoint comes last.
-  const orderedEndpoints = endpoints.toSorted((a, b) => getRank(a) - getRank(b));
+  const orderedEndpoints = endpoints.toSorted((a, b) => getEndpointRank(a) - getEndpointRank(b));
   const [firstEndpointArgs, ...otherEndpointArgs] = orderedEndpoints.map(
     (endpoint) => `--region ${parseArcEndpointRegion(endpoint)} --endpoint-url ${shellQuote(endpoint)}`,
   );

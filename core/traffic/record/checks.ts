@@ -1,6 +1,6 @@
 import * as v from 'valibot';
-import { filterRecordSetsByName, isTargetAtHome, type RecordSetSummary } from '../../aws/record-sets.ts';
-import { findRouting } from '../../aws/routing.ts';
+import { filterRecordSetsByName, isTargetInSourceRegion, type RecordSetSummary } from '../../aws/record-sets.ts';
+import { inferRoutingSetting } from '../../aws/routing.ts';
 import { type CheckOutcome, fail, PASS, pass, type ReadinessCheck, warn } from '../../checks/check.ts';
 import { describeMissingZone, readTrafficRecords } from '../read-records.ts';
 import { checkRecordSets, RECORD_SETS_CHECK } from '../record-sets-check.ts';
@@ -55,21 +55,21 @@ const recordSetsCheck: ReadinessCheck = {
   run: async (context) => {
     const { traffic, armed } = context.app;
     if (traffic.strategy !== 'record') return [];
-    const isArmed = armed !== undefined && context.isIntendedInStandby !== true;
+    const isArmedAndAtHome = armed !== undefined && context.isIntendedInStandby !== true;
     return checkRecordSets(context, {
-      runStrategyChecks: async (sets) => (isArmed ? checkSetsOfArmedApp(traffic, sets) : []),
+      runStrategyChecks: async (sets) => (isArmedAndAtHome ? checkRecordSetsOfArmedApp(traffic, sets) : []),
     });
   },
 };
 
 /** An armed application needs Route 53 to move its users because home is lost, and for no other reason. */
-export function checkSetsOfArmedApp(
+export function checkRecordSetsOfArmedApp(
   traffic: RecordTraffic,
   sets: readonly RecordSetSummary[],
 ): readonly CheckOutcome[] {
   return sets.flatMap(({ name, type, target, routing, healthCheckId }) => {
     const id = `armed ${name} ${type} ${target}`;
-    if (!isTargetAtHome(target, traffic)) {
+    if (!isTargetInSourceRegion(target, traffic)) {
       const what = `${name} (${type}) sends users to ${target} by chance, so an armed Muster learns nothing from the resolvers`;
       return /^weight [1-9]/.test(routing ?? '')
         ? [fail(id, what, "give that set the weight 0, or remove 'armed'")]
@@ -96,7 +96,7 @@ export function checkRoutingPolicy(
   const { record, routing: configuredRouting } = traffic;
   const sets = filterRecordSetsByName(record, allSets).filter(({ type }) => type !== 'AAAA');
   const foreignSets = listForeignSets(traffic, sets);
-  const actualRouting = findRouting(
+  const actualRouting = inferRoutingSetting(
     sets.map((set) => ({
       routing: set.routing,
       isCname: set.type === 'CNAME',

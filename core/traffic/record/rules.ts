@@ -1,4 +1,9 @@
-import { formatRecordTarget, isTargetAtHome, ROUTE_53_REGION, shouldMoveRecordSet } from '../../aws/record-sets.ts';
+import {
+  formatRecordTarget,
+  isTargetInSourceRegion,
+  ROUTE_53_REGION,
+  shouldMoveRecordSet,
+} from '../../aws/record-sets.ts';
 import { swapSides } from '../../base/side.ts';
 import { findMissingRecordProblem } from '../faults.ts';
 import type { TrafficFacts, TrafficKind, TrafficNotices, TrafficOf } from '../rules.ts';
@@ -16,17 +21,17 @@ export const RECORD_STRATEGY: TrafficKind<RecordTraffic> = {
     needsPin: false,
     adviceBeforeRetry: [],
   }),
-  bind: (traffic) => ({
+  createRules: (traffic) => ({
     exclusiveResources: [],
     accountResources: [],
-    contradictions: [],
+    configProblems: [],
     propagation_s: 60,
     canFailOverWithoutMuster: true,
     canRouteByLocation: true,
     failback: { fields: {}, notices: [] },
-    routesHome: (sets) => sets.some(({ target }) => isTargetAtHome(target, traffic)),
-    reverse: () => swapSides(traffic),
-    findFault: (sets) =>
+    isRoutedHome: (sets) => sets.some(({ target }) => isTargetInSourceRegion(target, traffic)),
+    reverseSides: () => swapSides(traffic),
+    findMoveBlocker: (sets) =>
       findMissingRecordProblem(traffic, sets) ??
       findUnwritableSetsProblem(traffic, sets) ??
       findRegionalNameProblem(traffic, sets),

@@ -18,7 +18,7 @@ export function createRecordRunbook(traffic: RecordTraffic, _: ApplicationConfig
   const listCommand = `aws route53 list-resource-record-sets ${zoneArguments} --output json`;
   return {
     commands: [
-      formatShellAssignments({ SETS: buildSelectQuery(traffic, getOtherSide(to)) }),
+      formatShellAssignments({ SETS: buildMovingSetsQuery(traffic, getOtherSide(to)) }),
       formatShellAssignments({ MOVED: buildChangeQuery(traffic, to) }),
       '# Keep records-before.json: the way back needs these record sets, with their health checks.',
       `${listCommand} --query "$SETS" | tee -a records-before.json`,
@@ -62,7 +62,7 @@ const buildRowsQuery = (traffic: RecordTraffic): string =>
   `ResourceRecordSets[?${buildAppSetsFilter(traffic)}].[join(${toJmesPathLiteral(' ')},[Name,Type]),to_string([SetIdentifier]),${TARGET_EXPRESSION},not_null(Failover,Region,Weight),HealthCheckId,AliasTarget.EvaluateTargetHealth,TTL,to_string(merge(${NULLED_MEMBERS_LITERAL},@,${NULLED_MEMBERS_LITERAL}))]`;
 
 /** Returns the expression for the sets that move, by the rule of `shouldMoveRecordSet` (core/aws/record-sets.ts). */
-function buildSelectQuery(traffic: RecordTraffic, from: Side): string {
+function buildMovingSetsQuery(traffic: RecordTraffic, from: Side): string {
   const names = listRecordNames(traffic).map(escapeRecordName);
   const absoluteNames = names.map((name) => `${name}.`);
   const sourceTarget = normalizeHostName(traffic[from].target);

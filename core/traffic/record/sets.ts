@@ -2,17 +2,17 @@ import { listRecordNames, normalizeHostName } from '../../aws/alias.ts';
 import {
   filterRecordSetsByName,
   formatRecordSet,
-  isTargetAtHome,
+  isTargetInSourceRegion,
   type RecordSetSummary,
 } from '../../aws/record-sets.ts';
 import type { TrafficConfig } from '../../base/config/schema.ts';
 import { removeLocationLabels } from '../../base/host-names.ts';
 
-type TrafficNames = Pick<TrafficConfig, 'record' | 'names' | 'home' | 'standby'>;
+type TrafficNamesAndTargets = Pick<TrafficConfig, 'record' | 'names' | 'home' | 'standby'>;
 
 /** Returns why Muster cannot write the record sets of these names, or undefined if it can. */
 export function findUnwritableSetsProblem(
-  traffic: TrafficNames,
+  traffic: TrafficNamesAndTargets,
   sets: readonly RecordSetSummary[],
 ): string | undefined {
   const problems = listRecordNames(traffic).flatMap(
@@ -26,7 +26,11 @@ const UNSUPPORTED_POLICY_REASONS: Readonly<Record<string, string>> = {
   'traffic policy': 'only a new version of that policy changes them',
 };
 
-function findPolicyProblem(name: string, sets: readonly RecordSetSummary[], traffic: TrafficNames): string | undefined {
+function findPolicyProblem(
+  name: string,
+  sets: readonly RecordSetSummary[],
+  traffic: TrafficNamesAndTargets,
+): string | undefined {
   const policySets = sets.filter(({ routing }) => routing !== undefined);
   if (policySets.length === 0) return undefined;
   const setsText = policySets.map(formatRecordSet).join(', ');
@@ -34,7 +38,7 @@ function findPolicyProblem(name: string, sets: readonly RecordSetSummary[], traf
   if (unsupportedPolicy !== undefined)
     return `the record sets of ${name} are of the kind ${unsupportedPolicy}, and ${UNSUPPORTED_POLICY_REASONS[unsupportedPolicy]} (${setsText})`;
   const hasKnownTarget = policySets.some(
-    ({ target }) => target === normalizeHostName(traffic.standby.target) || isTargetAtHome(target, traffic),
+    ({ target }) => target === normalizeHostName(traffic.standby.target) || isTargetInSourceRegion(target, traffic),
   );
   return hasKnownTarget
     ? undefined
@@ -43,13 +47,13 @@ function findPolicyProblem(name: string, sets: readonly RecordSetSummary[], traf
 
 /** Returns a fault if two names differ only in a region or side, and each leads to its own region. */
 export function findRegionalNameProblem(
-  { home, standby }: TrafficNames,
+  { home, standby }: TrafficNamesAndTargets,
   sets: readonly RecordSetSummary[],
 ): string | undefined {
-  const listNames = ({ target }: TrafficNames['home']): readonly string[] =>
+  const listSimpleNamesLeadingTo = ({ target }: TrafficNamesAndTargets['home']): readonly string[] =>
     sets.filter((set) => set.routing === undefined && set.target === normalizeHostName(target)).map(({ name }) => name);
-  for (const name of listNames(standby)) {
-    const homeName = listNames(home).find(
+  for (const name of listSimpleNamesLeadingTo(standby)) {
+    const homeName = listSimpleNamesLeadingTo(home).find(
       (other) => other !== name && removeLocationLabels(other) === removeLocationLabels(name),
     );
     if (homeName !== undefined)
@@ -59,7 +63,10 @@ export function findRegionalNameProblem(
 }
 
 /** Returns the record sets that lead to no load balancer of muster.yaml, and to no other name of the application. */
-export function listForeignSets(traffic: TrafficNames, sets: readonly RecordSetSummary[]): readonly RecordSetSummary[] {
+export function listForeignSets(
+  traffic: TrafficNamesAndTargets,
+  sets: readonly RecordSetSummary[],
+): readonly RecordSetSummary[] {
   const appTargets = [traffic.home.target, traffic.standby.target, ...listRecordNames(traffic)].map(normalizeHostName);
   return sets.filter(({ target }) => !appTargets.includes(target));
 }

@@ -76,7 +76,7 @@ const recordSetsCheck: ReadinessCheck = {
     const { traffic } = context.app;
     if (traffic.strategy !== 'stop') return [];
     return checkRecordSets(context, {
-      listFaults: (sets) => listFailoverPairProblems(traffic, sets),
+      listSetProblems: (sets) => listFailoverPairProblems(traffic, sets),
       fix: `npx muster adopt-record ${context.name}, which makes the failover pair`,
       runStrategyChecks: (sets) => checkCalculatedHealthCheck(context, traffic, sets),
     });

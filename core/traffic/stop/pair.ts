@@ -50,7 +50,7 @@ export const listFailoverPairBlockers = (sets: readonly RecordSet[], traffic: St
       const setsOfType = sets.filter(
         (set) => normalizeHostName(set.Name ?? '') === normalizeHostName(name) && set.Type === type,
       );
-      const blocker = setsOfType.length === 0 ? undefined : findBlocker(setsOfType, traffic);
+      const blocker = setsOfType.length === 0 ? undefined : findPairBlocker(setsOfType, traffic);
       return blocker === undefined ? [] : [`${name}: ${blocker}`];
     }),
   );
@@ -60,7 +60,7 @@ export const isHomeSet = (set: RecordSet, traffic: StopTraffic): boolean =>
   [traffic.home.target, ...listRecordNames(traffic)].map(normalizeHostName).includes(summarizeRecordSet(set).target);
 
 /** `sets` are of one name and type. */
-function findBlocker(sets: readonly RecordSet[], traffic: StopTraffic): string | undefined {
+function findPairBlocker(sets: readonly RecordSet[], traffic: StopTraffic): string | undefined {
   const formatSets = (subset: readonly RecordSet[]): string =>
     subset.map((set) => formatRecordSet(summarizeRecordSet(set))).join(', ');
   if (sets.some(({ TrafficPolicyInstanceId }) => TrafficPolicyInstanceId !== undefined)) {
@@ -77,8 +77,8 @@ function findBlocker(sets: readonly RecordSet[], traffic: StopTraffic): string |
   if (foreignSets.length > 0) {
     return `the pair would replace ${formatSets(foreignSets)}, which is no load balancer of muster.yaml. Correct traffic.home.target, change that set first, or use the strategy record`;
   }
-  const isReserve = ({ Failover, Weight }: RecordSet): boolean => Failover === 'SECONDARY' || Weight === 0;
-  return nonHomeSets.length > 0 && homeSets.every(isReserve)
+  const isFallbackSet = ({ Failover, Weight }: RecordSet): boolean => Failover === 'SECONDARY' || Weight === 0;
+  return nonHomeSets.length > 0 && homeSets.every(isFallbackSet)
     ? `users are in the standby (${formatSets(nonHomeSets)}), and the pair would send them home. Run \`/dr failback\` first`
     : undefined;
 }

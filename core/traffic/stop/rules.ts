@@ -23,7 +23,7 @@ export const STOP_STRATEGY: TrafficKind<StopTraffic> = {
           needsPin: true,
           adviceBeforeRetry: [],
         },
-  bind: (traffic) => {
+  createRules: (traffic) => {
     const { flag, healthCheckId, homeCheckId } = traffic;
     const fix = 'name your own check of home, or leave it out: this one watches the flag';
     return {
@@ -32,14 +32,14 @@ export const STOP_STRATEGY: TrafficKind<StopTraffic> = {
         { label: `check ${healthCheckId}`, path: ['healthCheckId'], value: healthCheckId },
       ],
       accountResources: [{ path: ['flag', 'bucket'], value: flag.bucket }],
-      contradictions: homeCheckId === healthCheckId ? [{ path: ['homeCheckId'], value: homeCheckId, fix }] : [],
+      configProblems: homeCheckId === healthCheckId ? [{ path: ['homeCheckId'], value: homeCheckId, fix }] : [],
       propagation_s: traffic.interval_s * traffic.threshold,
       canFailOverWithoutMuster: homeCheckId !== undefined,
       canRouteByLocation: false,
       failback: { fields: { flag: 'lifted' }, notices: [UNPIN_NOTICE] },
-      routesHome: null,
-      reverse: () => swapSides(traffic),
-      findFault: (sets) => findRecordSetBlocker(traffic, sets, listFailoverPairProblems),
+      isRoutedHome: null,
+      reverseSides: () => swapSides(traffic),
+      findMoveBlocker: (sets) => findRecordSetBlocker(traffic, sets, listFailoverPairProblems),
       listForeignSets: () => [],
       listNotices: () => NO_NOTICES,
     };
@@ -50,7 +50,7 @@ const UNPIN_NOTICE =
   'The health check is unpinned in Route 53 (us-east-1) once the writer is home: that control plane must answer then.';
 
 /** Returns the applications that get their switch from the stack Stop, by name. */
-export const listStopApplications = ({ applications }: Config): readonly (readonly [string, StopTraffic])[] =>
+export const listStopStrategyApplications = ({ applications }: Config): readonly (readonly [string, StopTraffic])[] =>
   Object.entries(applications).flatMap(([name, { traffic }]) =>
     traffic.strategy === 'stop' ? [[name, traffic] as const] : [],
   );

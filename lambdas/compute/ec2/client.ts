@@ -18,7 +18,7 @@ import type { ServiceOfKind } from '../../../core/compute/rules.ts';
 import { listHealthyTargetIds } from '../../aws/targets.ts';
 import { type ClientOptions, cachePerRegion, createClientConfig } from '../../base/clients.ts';
 import { createNotFoundError } from '../../base/errors.ts';
-import { type ComputeClient, createPartReader, observeServiceTargets } from '../client.ts';
+import { type ComputeClient, createServicePartReader, observeServiceTargets } from '../client.ts';
 
 const getAutoScalingClient = cachePerRegion(
   (region, clientOptions: ClientOptions) => new AutoScalingClient(createClientConfig(region, clientOptions)),
@@ -34,7 +34,7 @@ export function createEc2Client(
   const { group: AutoScalingGroupName, targetGroupArn } = service[side];
 
   const observe: ComputeClient['observe'] = async (scope) => {
-    const { told: readPart, unreadParts } = createPartReader(scope);
+    const { told: readPart, unreadParts } = createServicePartReader(scope);
     const [answer, targets] = await Promise.all([
       autoScaling.send(new DescribeAutoScalingGroupsCommand({ AutoScalingGroupNames: [AutoScalingGroupName] })),
       scope === 'left' || targetGroupArn === undefined

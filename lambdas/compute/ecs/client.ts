@@ -8,7 +8,7 @@ import { countHealthyTargets } from '../../aws/targets.ts';
 import { batchCalls } from '../../base/batch-calls.ts';
 import { type ClientOptions, cachePerRegion, createClientConfig } from '../../base/clients.ts';
 import { createNotFoundError } from '../../base/errors.ts';
-import { type ComputeClient, createPartReader, observeServiceTargets } from '../client.ts';
+import { type ComputeClient, createServicePartReader, observeServiceTargets } from '../client.ts';
 import { createEcsScalingClient, type EcsServiceRef } from './scaling.ts';
 
 export const getEcsClient = cachePerRegion(
@@ -32,7 +32,7 @@ export function createEcsClient(
     [];
 
   const observe: ComputeClient['observe'] = async (scope, previous) => {
-    const { told: readPart, unreadParts } = createPartReader(scope);
+    const { told: readPart, unreadParts } = createServicePartReader(scope);
     const [services, scalableTarget] = await Promise.all([
       describeServices([serviceRef.service]),
       previous === undefined || previous.unreadParts?.bounds !== undefined
@@ -84,11 +84,11 @@ export function createEcsClient(
   };
 
   const observeCounts = async (names: readonly string[]): Promise<readonly (ServiceObserved | Error)[]> => {
-    const described = await describeServices(names);
+    const ecsServices = await describeServices(names);
     return names.map((name) => {
-      const ecsService = described.find(({ serviceName }) => serviceName === name);
+      const ecsService = ecsServices.find(({ serviceName }) => serviceName === name);
       if (ecsService?.status !== 'ACTIVE')
-        return createMissingError(ecsService, { ...serviceRef, service: name }, region);
+        return createInactiveServiceError(ecsService, { ...serviceRef, service: name }, region);
       const { desiredCount: desired = 0, runningCount: running = 0 } = ecsService;
       return { name, region, min: undefined, max: undefined, desired, running, healthy: undefined };
     });
@@ -124,10 +124,14 @@ export function createEcsClient(
 /** Throws if the service no longer exists. A service that is being deleted (`DRAINING`) starts no tasks. */
 function requireActiveService(ecsService: Service | undefined, serviceRef: EcsServiceRef, region: string): Service {
   if (ecsService?.status === 'ACTIVE') return ecsService;
-  throw createMissingError(ecsService, serviceRef, region);
+  throw createInactiveServiceError(ecsService, serviceRef, region);
 }
 
-const createMissingError = (ecsService: Service | undefined, serviceRef: EcsServiceRef, region: string): Error =>
+const createInactiveServiceError = (
+  ecsService: Service | undefined,
+  serviceRef: EcsServiceRef,
+  region: string,
+): Error =>
   createNotFoundError(
     `ECS service ${serviceRef.cluster}/${serviceRef.service} in ${region} is ${ecsService?.status ?? 'missing'}`,
   );

@@ -62,7 +62,7 @@ export function createAuroraClient(
             writer: global?.members.find(({ isWriter }) => isWriter)?.clusterArn ?? null,
           }))
         : undefined,
-    findDisconnection: async (clientOptions) => {
+    findReplicationFault: async (clientOptions) => {
       const member = (await observeMembers(standby, clientOptions))?.members.find(({ region }) => region === standby);
       if (member?.synchronization === 'connected' || member?.isWriter === true) return undefined;
       return {

@@ -22,10 +22,15 @@ import type {
 import { known, type Observed, unknown } from '../../../core/base/observed.ts';
 import type { Result } from '../../../core/base/result.ts';
 import type { DatabasePlan } from '../../../core/data/database-plan.ts';
-import { NO_GLOBAL_CLUSTER } from '../../../core/data/database-state.ts';
-import { type DataPoint, MAX_METRICS_PER_CALL, type MetricSelector, readNewestPoints } from '../../aws/data-point.ts';
+import { NO_GLOBAL_CLUSTER_STATUS } from '../../../core/data/database-state.ts';
+import {
+  type DataPoint,
+  MAX_METRICS_PER_CALL,
+  type MetricSelector,
+  readNewestMetricPoints,
+} from '../../aws/data-point.ts';
 import { getMetricsClient } from '../../aws/metric-data.ts';
-import { getRdsClient, ignoreNotFound } from '../../aws/rds.ts';
+import { getRdsClient, ignoreRdsNotFound } from '../../aws/rds.ts';
 import type { ClientOptions } from '../../base/clients.ts';
 import { tryCallWithin } from '../../base/deadline.ts';
 import { type AwsCallFailure, toFailureCause, toObserved, tryCall } from '../../base/errors.ts';
@@ -37,7 +42,7 @@ export interface AuroraRegionClient {
   readGlobalCluster(id: string): Promise<GlobalClusterMembership | undefined>;
   readCluster(id: string): Promise<ClusterObserved>;
   readLag(clusterId: string, now_ms: number): Promise<Observed<LagPoint>>;
-  promote(move: DatabasePlan): Promise<void>;
+  promote(plan: DatabasePlan): Promise<void>;
 }
 
 export type AuroraRegionReader = Omit<AuroraRegionClient, 'promote'>;
@@ -55,7 +60,7 @@ export function createAuroraRegionClient(
     readGlobalCluster: async (id) => {
       const command = new DescribeGlobalClustersCommand({ GlobalClusterIdentifier: id });
       const answer = await responseCache.callOrUseLast(`global cluster ${id}`, () =>
-        ignoreNotFound('GlobalCluster', rds.send(command)),
+        ignoreRdsNotFound('GlobalCluster', rds.send(command)),
       );
       return answer?.GlobalClusters?.map(toGlobalClusterMembership)[0];
     },
@@ -158,12 +163,12 @@ export async function readClusterLags(
     createLagSelector('AuroraGlobalDBReplicationLag', id),
     createLagSelector('AuroraGlobalDBRPOLag', id),
   ]);
-  const points = await readNewestPoints(metrics, selectors, now_ms);
+  const points = await readNewestMetricPoints(metrics, selectors, now_ms);
   return clusterIds.map((_, index) => {
     const [replication, rpo] = [points[2 * index], points[2 * index + 1]];
     if (replication === undefined) return unknown('no data point in the last 30 minutes');
-    const worst = rpo !== undefined && getLossBound_s(rpo) > getLossBound_s(replication) ? rpo : replication;
-    return known({ lag_ms: worst.value, age_s: worst.age_s });
+    const worstPoint = rpo !== undefined && getLossBound_s(rpo) > getLossBound_s(replication) ? rpo : replication;
+    return known({ lag_ms: worstPoint.value, age_s: worstPoint.age_s });
   });
 }
 
@@ -184,12 +189,13 @@ const createLagSelector = (name: string, clusterId: string): MetricSelector => (
 
 /** The call that the plan names. `AllowDataLoss` and `Switchover` never go together (AWS facts). */
 async function promoteCluster(rds: RDSClient, { method, globalCluster, targetArn }: DatabasePlan): Promise<void> {
-  const global = { GlobalClusterIdentifier: globalCluster };
-  const target = { ...global, TargetDbClusterIdentifier: targetArn };
-  if (method === 'switchover') await rds.send(new SwitchoverGlobalClusterCommand(target));
-  else if (method === 'failover') await rds.send(new FailoverGlobalClusterCommand({ ...target, AllowDataLoss: true }));
+  const globalClusterInput = { GlobalClusterIdentifier: globalCluster };
+  const targetInput = { ...globalClusterInput, TargetDbClusterIdentifier: targetArn };
+  if (method === 'switchover') await rds.send(new SwitchoverGlobalClusterCommand(targetInput));
+  else if (method === 'failover')
+    await rds.send(new FailoverGlobalClusterCommand({ ...targetInput, AllowDataLoss: true }));
   else if (method === 'detach')
-    await rds.send(new RemoveFromGlobalClusterCommand({ ...global, DbClusterIdentifier: targetArn }));
+    await rds.send(new RemoveFromGlobalClusterCommand({ ...globalClusterInput, DbClusterIdentifier: targetArn }));
   else throw new Error(`a plan with the method ${method} calls nothing`);
 }
 
@@ -209,35 +215,35 @@ const LAG_TIMEOUT_MS = 1_500;
  * standby that was detached by hand may have outlived it.
  */
 export async function observeAuroraDatabase(
-  standby: AuroraRegionReader,
-  home: Pick<AuroraRegionClient, 'readCluster' | 'readLag'> | undefined,
+  standbyReader: AuroraRegionReader,
+  homeReader: Pick<AuroraRegionClient, 'readCluster' | 'readLag'> | undefined,
   names: { readonly globalCluster: string; readonly home: string; readonly standby: string },
   now_ms: number | undefined,
   lagTimeout_ms = LAG_TIMEOUT_MS,
 ): Promise<Observed<DatabaseObserved>> {
-  const globalResult = tryCall(standby.readGlobalCluster(names.globalCluster));
+  const pendingMembership = tryCall(standbyReader.readGlobalCluster(names.globalCluster));
   const readHomeLag = async (): Promise<Observed<LagPoint> | undefined> => {
-    const result = await globalResult;
+    const result = await pendingMembership;
     const writer = result.ok ? result.value?.members.find(({ isWriter }) => isWriter) : undefined;
-    if (home === undefined || now_ms === undefined || !writer?.clusterArn.endsWith(`:${names.standby}`))
+    if (homeReader === undefined || now_ms === undefined || !writer?.clusterArn.endsWith(`:${names.standby}`))
       return undefined;
-    return toLag(await tryCall(home.readLag(names.home, now_ms)));
+    return toLag(await tryCall(homeReader.readLag(names.home, now_ms)));
   };
-  const [global, cluster, lag, homeCluster, homeLag] = await Promise.all([
-    globalResult,
-    tryCall(standby.readCluster(names.standby)),
+  const [membership, cluster, lag, homeCluster, homeLag] = await Promise.all([
+    pendingMembership,
+    tryCall(standbyReader.readCluster(names.standby)),
     tryCallWithin(
       lagTimeout_ms,
       'CloudWatch',
-      now_ms === undefined ? LAG_NOT_ASKED : standby.readLag(names.standby, now_ms),
+      now_ms === undefined ? LAG_NOT_ASKED : standbyReader.readLag(names.standby, now_ms),
     ),
-    home === undefined ? undefined : tryCall(home.readCluster(names.home)),
+    homeReader === undefined ? undefined : tryCall(homeReader.readCluster(names.home)),
     readHomeLag(),
   ]);
-  if (!global.ok) return unknown(global.failure.text);
+  if (!membership.ok) return unknown(membership.failure.text);
   return known({
     globalCluster: names.globalCluster,
-    ...(global.value ?? { status: NO_GLOBAL_CLUSTER, members: [] }),
+    ...(membership.value ?? { status: NO_GLOBAL_CLUSTER_STATUS, members: [] }),
     standbyCluster: toObserved(cluster),
     homeVersion: homeCluster?.ok
       ? known(homeCluster.value.engineVersion)

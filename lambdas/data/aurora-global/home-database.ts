@@ -1,7 +1,7 @@
 import type { ConnectionSamples } from '../../../core/data/shape.ts';
 import { getMetricsClient } from '../../aws/metric-data.ts';
-import { getRdsClient, ignoreNotFound } from '../../aws/rds.ts';
-import { readSeries } from '../../aws/series.ts';
+import { getRdsClient, ignoreRdsNotFound } from '../../aws/rds.ts';
+import { readMetricSeries } from '../../aws/series.ts';
 import type { ClientOptions } from '../../base/clients.ts';
 import type { ClusterDetails } from '../database-client.ts';
 import { describeClusterAndInstances, toClusterObservation } from './database.ts';
@@ -13,12 +13,24 @@ export async function describeClusterDetails(
   options: ClientOptions,
   name: string,
 ): Promise<ClusterDetails | undefined> {
-  const described = await ignoreNotFound('DBCluster', describeClusterAndInstances(getRdsClient(region, options), name));
+  const described = await ignoreRdsNotFound(
+    'DBCluster',
+    describeClusterAndInstances(getRdsClient(region, options), name),
+  );
   if (described === undefined) return undefined;
   const [cluster = {}, members] = described;
   const { arn, id = '', status, memberOf, instances } = toClusterObservation(region, name, cluster, members);
-  const [isProtected, encrypted] = [cluster.DeletionProtection === true, cluster.StorageEncrypted === true];
-  return { arn, id, status, memberOf, isProtected, encrypted, instances, shape: toDatabaseShape(cluster, members) };
+  const [hasDeletionProtection, encrypted] = [cluster.DeletionProtection === true, cluster.StorageEncrypted === true];
+  return {
+    arn,
+    id,
+    status,
+    memberOf,
+    hasDeletionProtection,
+    encrypted,
+    instances,
+    shape: toDatabaseShape(cluster, members),
+  };
 }
 
 const CONNECTIONS_METRIC = { namespace: 'AWS/RDS', name: 'DatabaseConnections', statistic: 'Maximum' } as const;
@@ -37,6 +49,6 @@ export async function readConnectionCounts(
     since_ms,
     period_s: 60,
   };
-  const series = await readSeries(getMetricsClient(region, options), [selector], now_ms);
+  const series = await readMetricSeries(getMetricsClient(region, options), [selector], now_ms);
   return series.flat(2).map(({ value, age_s }) => ({ count: value, age_s }));
 }

@@ -19,7 +19,7 @@ import {
   findMember,
   formatInstances,
   isInstanceServing,
-  NO_GLOBAL_CLUSTER,
+  NO_GLOBAL_CLUSTER_STATUS,
 } from '../../../core/data/database-state.ts';
 import { isFailedStatus, parseClusterName } from '../../../core/data/rebuild.ts';
 import { findRecreateBlocker } from '../../../core/data/region-capabilities.ts';
@@ -32,7 +32,7 @@ import type {
   ClusterDetails,
   RebuildCall,
   RebuildClient,
-  RebuildProgress,
+  RebuildDecision,
 } from '../database-client.ts';
 import { readSnapshotKeyState } from '../snapshots.ts';
 import { createAuroraRegionClient } from './database.ts';
@@ -44,27 +44,29 @@ export function createAuroraRebuildClient(
   app: AppRegions,
   clientOptions: ClientOptions,
 ): RebuildClient {
-  const { home: name } = database;
-  const [homeRds, snapshots] = [
+  const { home: homeDatabaseName } = database;
+  const [homeRds, snapshotClient] = [
     getRdsClient(app.home, clientOptions),
     createClusterSnapshotClient(app.home, clientOptions),
   ];
   return {
-    name,
-    observeHome: () => describeClusterDetails(app.home, clientOptions, name),
+    homeDatabaseName,
+    observeHome: () => describeClusterDetails(app.home, clientOptions, homeDatabaseName),
     observeWriter: () => createAuroraRegionClient(app.standby, clientOptions).readCluster(database.standby),
-    observeConnections: (since_ms, now_ms) => readConnectionCounts(app.home, clientOptions, name, since_ms, now_ms),
-    observeSnapshot: snapshots.find,
+    observeConnections: (since_ms, now_ms) =>
+      readConnectionCounts(app.home, clientOptions, homeDatabaseName, since_ms, now_ms),
+    observeSnapshot: snapshotClient.find,
     observeKeyState: (snapshot) => readSnapshotKeyState(app.home, clientOptions, snapshot),
-    takeSnapshot: (id, operation) => snapshots.create(name, id, operation),
+    takeSnapshot: (id, operation) => snapshotClient.create(homeDatabaseName, id, operation),
     findRebuildObstacle: async ({ instances, shape }, version, deployedConfig) => {
       if (deployedConfig?.kind === 'aurora-global') {
-        const unpermitted = listUnpermittedInstances(
+        const undeletableInstanceIds = listUnpermittedInstances(
           deployedConfig,
           instances.map(({ id }) => id),
         );
-        const remedy = `Write "${formatHomeInstancesSetting(deployedConfig, unpermitted)}" under database in muster.yaml, and deploy Muster`;
-        if (unpermitted.length > 0) return `Muster's roles may not delete ${unpermitted.join(', ')}. ${remedy}`;
+        const remedy = `Write "${formatHomeInstancesSetting(deployedConfig, undeletableInstanceIds)}" under database in muster.yaml, and deploy Muster`;
+        if (undeletableInstanceIds.length > 0)
+          return `Muster's roles may not delete ${undeletableInstanceIds.join(', ')}. ${remedy}`;
       }
       // If people or their code create the cluster, they check this themselves.
       if (database.recreate === 'by-hand' || typeof database.recreate === 'object') return undefined;
@@ -75,15 +77,16 @@ export function createAuroraRebuildClient(
         await readRegionCapabilities(app.home, clientOptions, shape, version),
       );
     },
-    listDeletions: (home) => listNextDeletionCalls(homeRds, home),
-    planCleanUp: (active) => planGlobalClusterDeletion(homeRds, active),
-    planReplicationSource: (active) => planGlobalClusterCreation(getRdsClient(app.standby, clientOptions), active),
-    planFollower: (active, home, shape, application) => {
-      if (home === undefined) return shape && planClusterCreation(homeRds, name, active, shape);
-      if (home.memberOf === active.globalCluster || findMember(active, home.arn) !== undefined) {
-        return planInstanceCreation(homeRds, name, home, shape);
+    listNextDeletionCalls: (home) => listNextDeletionCalls(homeRds, home),
+    planCleanUp: (activeDatabase) => planGlobalClusterDeletion(homeRds, activeDatabase),
+    planReplicationSource: (activeDatabase) =>
+      planGlobalClusterCreation(getRdsClient(app.standby, clientOptions), activeDatabase),
+    planFollowerCreation: (activeDatabase, home, shape, application) => {
+      if (home === undefined) return shape && planClusterCreation(homeRds, homeDatabaseName, activeDatabase, shape);
+      if (home.memberOf === activeDatabase.globalCluster || findMember(activeDatabase, home.arn) !== undefined) {
+        return planInstanceCreation(homeRds, homeDatabaseName, home, shape);
       }
-      const why = `there is a cluster ${name} that does not follow ${parseClusterName(active.writer.arn)}: it was created meanwhile. Abort, and type /dr failback ${application} for a plan that fits`;
+      const why = `there is a cluster ${homeDatabaseName} that does not follow ${parseClusterName(activeDatabase.writer.arn)}: it was created meanwhile. Abort, and type /dr failback ${application} for a plan that fits`;
       return { do: 'pause', why };
     },
     getRescueClient: (side) => {
@@ -98,7 +101,7 @@ export function createAuroraRebuildClient(
   };
 }
 
-const toChangeProgress = (act: Act, apply: RebuildCall['apply']): RebuildProgress => ({
+const toChangeDecision = (act: Act, apply: RebuildCall['apply']): RebuildDecision => ({
   do: 'change',
   changes: [{ act, action: { act, apply } }],
 });
@@ -114,9 +117,9 @@ function listNextDeletionCalls(client: RDSClient, home: ClusterDetails): readonl
     });
     return [{ act: { kind: 'leave-global-cluster', cluster, globalCluster }, apply: () => client.send(leaveCommand) }];
   }
-  if (home.isProtected) {
-    const unprotect = new ModifyDBClusterCommand({ DBClusterIdentifier: cluster, DeletionProtection: false });
-    return [{ act: { kind: 'unprotect-cluster', cluster }, apply: () => client.send(unprotect) }];
+  if (home.hasDeletionProtection) {
+    const unprotectCommand = new ModifyDBClusterCommand({ DBClusterIdentifier: cluster, DeletionProtection: false });
+    return [{ act: { kind: 'unprotect-cluster', cluster }, apply: () => client.send(unprotectCommand) }];
   }
   const remainingInstances = home.instances.filter(({ status }) => status !== 'deleting');
   if (remainingInstances.length > 0) {
@@ -131,9 +134,9 @@ function listNextDeletionCalls(client: RDSClient, home: ClusterDetails): readonl
 }
 
 /** Deletes the rest of the old global cluster, because the new one needs its name. */
-function planGlobalClusterDeletion(client: RDSClient, active: ActiveDatabase): RebuildProgress | undefined {
-  const { globalCluster, status, members, writer } = active;
-  if (status === NO_GLOBAL_CLUSTER || findMember(active, writer.arn) !== undefined) return undefined;
+function planGlobalClusterDeletion(client: RDSClient, activeDatabase: ActiveDatabase): RebuildDecision | undefined {
+  const { globalCluster, status, members, writer } = activeDatabase;
+  if (status === NO_GLOBAL_CLUSTER_STATUS || findMember(activeDatabase, writer.arn) !== undefined) return undefined;
   if (members.length > 0) {
     const memberArns = members.map(({ clusterArn }) => clusterArn).join(', ');
     const why = `the old global cluster ${globalCluster} still has members (${memberArns}): take them out of it (docs/steps.md, section "delete-stale"). Retry looks again`;
@@ -141,49 +144,50 @@ function planGlobalClusterDeletion(client: RDSClient, active: ActiveDatabase): R
   }
   if (status === 'deleting') return { do: 'wait', why: `the old global cluster ${globalCluster} is being deleted` };
   const deleteCommand = new DeleteGlobalClusterCommand({ GlobalClusterIdentifier: globalCluster });
-  return toChangeProgress({ kind: 'delete-global-cluster', globalCluster }, () => client.send(deleteCommand));
+  return toChangeDecision({ kind: 'delete-global-cluster', globalCluster }, () => client.send(deleteCommand));
 }
 
 /** Creates the global cluster from the writer, in the writer's region. */
-function planGlobalClusterCreation(client: RDSClient, active: ActiveDatabase): RebuildProgress | undefined {
-  const { globalCluster, status, writer } = active;
+function planGlobalClusterCreation(client: RDSClient, activeDatabase: ActiveDatabase): RebuildDecision | undefined {
+  const { globalCluster, status, writer } = activeDatabase;
   const source = parseClusterName(writer.arn);
-  if (status === NO_GLOBAL_CLUSTER) {
+  if (status === NO_GLOBAL_CLUSTER_STATUS) {
     const input = { GlobalClusterIdentifier: globalCluster, SourceDBClusterIdentifier: writer.arn };
     const createCommand = new CreateGlobalClusterCommand(input);
-    return toChangeProgress({ kind: 'create-global-cluster', globalCluster, source }, () => client.send(createCommand));
+    return toChangeDecision({ kind: 'create-global-cluster', globalCluster, source }, () => client.send(createCommand));
   }
-  if (findMember(active, writer.arn)?.isWriter === true) return undefined;
+  if (findMember(activeDatabase, writer.arn)?.isWriter === true) return undefined;
   return { do: 'wait', why: `${source} is not the writer of the global cluster ${globalCluster} yet (${status})` };
 }
 
 function planClusterCreation(
   client: RDSClient,
-  name: string,
-  active: ActiveDatabase,
+  clusterName: string,
+  activeDatabase: ActiveDatabase,
   { cluster }: DatabaseShape,
-): RebuildProgress {
+): RebuildDecision {
   const input = {
     ...omitDefaultGroups(cluster),
     // A secondary needs both, or AWS refuses it (CloudFormation reference, AWS::RDS::DBCluster, `KmsKeyId`).
     ...(cluster['KmsKeyId'] === undefined ? {} : { StorageEncrypted: true }),
-    DBClusterIdentifier: name,
-    GlobalClusterIdentifier: active.globalCluster,
-    EngineVersion: active.writer.engineVersion,
+    DBClusterIdentifier: clusterName,
+    GlobalClusterIdentifier: activeDatabase.globalCluster,
+    EngineVersion: activeDatabase.writer.engineVersion,
   };
   const createCommand = new CreateDBClusterCommand(input as CreateDBClusterMessage);
-  return toChangeProgress({ kind: 'create-cluster', cluster: name, source: parseClusterName(active.writer.arn) }, () =>
-    client.send(createCommand),
+  return toChangeDecision(
+    { kind: 'create-cluster', cluster: clusterName, source: parseClusterName(activeDatabase.writer.arn) },
+    () => client.send(createCommand),
   );
 }
 
 function planInstanceCreation(
   client: RDSClient,
-  name: string,
+  clusterName: string,
   home: ClusterDetails,
   shape: DatabaseShape | undefined,
-): RebuildProgress | undefined {
-  const failedParts = [{ id: name, status: home.status }, ...home.instances].filter(({ status }) =>
+): RebuildDecision | undefined {
+  const failedParts = [{ id: clusterName, status: home.status }, ...home.instances].filter(({ status }) =>
     isFailedStatus(status),
   );
   if (failedParts.length > 0) {
@@ -200,14 +204,14 @@ function planInstanceCreation(
     const changes = missingInstances.map((instanceShape) => {
       const input = {
         ...omitDefaultGroups(instanceShape),
-        DBClusterIdentifier: name,
+        DBClusterIdentifier: clusterName,
         Engine: String(shape?.cluster['Engine']),
       };
       const createCommand = new CreateDBInstanceCommand(input as CreateDBInstanceMessage);
       const act = {
         kind: 'create-instance',
         instance: String(instanceShape['DBInstanceIdentifier']),
-        cluster: name,
+        cluster: clusterName,
       } as const;
       return { act, action: { act, apply: () => client.send(createCommand) } };
     });
@@ -217,5 +221,5 @@ function planInstanceCreation(
     home.status === 'available' && home.instances.length > 0 && home.instances.every(isInstanceServing);
   return isClusterServing
     ? undefined
-    : { do: 'wait', why: `${name} is ${home.status}, with ${formatInstances(home.instances)}` };
+    : { do: 'wait', why: `${clusterName} is ${home.status}, with ${formatInstances(home.instances)}` };
 }

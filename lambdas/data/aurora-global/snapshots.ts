@@ -11,7 +11,7 @@ import {
   type SnapshotObserved,
   STALE_SNAPSHOT_PREFIX,
 } from '../../../core/aws/snapshots.ts';
-import { getRdsClient, ignoreNotFound } from '../../aws/rds.ts';
+import { getRdsClient, ignoreRdsNotFound } from '../../aws/rds.ts';
 import type { ClientOptions } from '../../base/clients.ts';
 import { toSnapshotObservation } from '../snapshots.ts';
 import { readAllPages } from './database.ts';
@@ -23,9 +23,9 @@ export interface ClusterSnapshotClient {
   /** Returns the snapshot with this name, of any cluster. Undefined if there is none. */
   find(id: string): Promise<SnapshotObserved | undefined>;
   /** Starts a manual snapshot, tagged with the operation. */
-  create(cluster: string, targetName: string, operation: string): Promise<void>;
+  create(cluster: string, targetName: string, operationId: string): Promise<void>;
   /** Copies a snapshot to a manual one, which does not expire. The copy is tagged with the operation. */
-  copy(id: string, targetName: string, operation: string): Promise<void>;
+  copy(id: string, targetName: string, operationId: string): Promise<void>;
 }
 
 const SNAPSHOT_PREFIXES = [RESCUE_SNAPSHOT_PREFIX, RESCUE_COPY_PREFIX, STALE_SNAPSHOT_PREFIX];
@@ -44,25 +44,27 @@ export function createClusterSnapshotClient(region: string, clientOptions: Clien
         .filter(({ id }) => SNAPSHOT_PREFIXES.some((prefix) => id.startsWith(prefix)));
     },
     find: async (id) => {
-      const pending = rds.send(new DescribeDBClusterSnapshotsCommand({ DBClusterSnapshotIdentifier: id }));
-      return (await ignoreNotFound('DBClusterSnapshot', pending))?.DBClusterSnapshots?.map(toClusterSnapshot)[0];
+      const pendingAnswer = rds.send(new DescribeDBClusterSnapshotsCommand({ DBClusterSnapshotIdentifier: id }));
+      return (await ignoreRdsNotFound('DBClusterSnapshot', pendingAnswer))?.DBClusterSnapshots?.map(
+        toClusterSnapshot,
+      )[0];
     },
-    create: async (cluster, targetName, operation) => {
+    create: async (cluster, targetName, operationId) => {
       await rds.send(
         new CreateDBClusterSnapshotCommand({
           DBClusterIdentifier: cluster,
           DBClusterSnapshotIdentifier: targetName,
-          Tags: [{ Key: OPERATION_TAG, Value: operation }],
+          Tags: [{ Key: OPERATION_TAG, Value: operationId }],
         }),
       );
     },
-    copy: async (id, targetName, operation) => {
+    copy: async (id, targetName, operationId) => {
       await rds.send(
         new CopyDBClusterSnapshotCommand({
           SourceDBClusterSnapshotIdentifier: id,
           TargetDBClusterSnapshotIdentifier: targetName,
           CopyTags: true,
-          Tags: [{ Key: OPERATION_TAG, Value: operation }],
+          Tags: [{ Key: OPERATION_TAG, Value: operationId }],
         }),
       );
     },

@@ -2,7 +2,7 @@ import { DescribeTableCommand, DynamoDBClient } from '@aws-sdk/client-dynamodb';
 import type { TableDescription, TableObserved } from '../../../core/aws/stores.ts';
 import type { Observed } from '../../../core/base/observed.ts';
 import type { ReplicationDirection } from '../../../core/data/store.ts';
-import type { Series, SeriesSelector } from '../../aws/series.ts';
+import type { MetricSeriesList, SeriesSelector } from '../../aws/series.ts';
 import { type ClientOptions, createClientConfig } from '../../base/clients.ts';
 import { toObserved, tryCall } from '../../base/errors.ts';
 
@@ -16,7 +16,7 @@ export async function describeTable(
   );
   return {
     status: Table?.TableStatus ?? 'unknown',
-    isStrong: Table?.MultiRegionConsistency === 'STRONG',
+    isStronglyConsistent: Table?.MultiRegionConsistency === 'STRONG',
     replicas: (Table?.Replicas ?? []).map(({ RegionName = '', ReplicaStatus = 'unknown' }) => ({
       region: RegionName,
       status: ReplicaStatus,
@@ -43,7 +43,7 @@ export async function observeTable(
   name: string,
   { to }: ReplicationDirection,
   clientOptions: ClientOptions,
-  series: Promise<Observed<readonly Series[]>>,
+  series: Promise<Observed<readonly MetricSeriesList[]>>,
 ): Promise<TableObserved> {
   const [table, metrics] = await Promise.all([tryCall(describeTable(to, clientOptions, name)), series]);
   return {

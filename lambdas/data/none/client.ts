@@ -13,6 +13,6 @@ export const NO_DATABASE_CLIENT: DatabaseClient = {
   observeLag: () => Promise.resolve(unknown(NO_DATABASE_REASON)),
   promote: rejectWithoutDatabase,
   readBack: () => undefined,
-  findDisconnection: observeNothing,
+  findReplicationFault: observeNothing,
   lagMetrics: [],
 };

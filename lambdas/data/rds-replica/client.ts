@@ -2,10 +2,10 @@ import type { MetricPoint } from '../../../core/aws/stores.ts';
 import type { DatabaseObserved } from '../../../core/aws/topology.ts';
 import { known, type Observed, unknown } from '../../../core/base/observed.ts';
 import type { AppRegions } from '../../../core/data/database-rules.ts';
-import { NO_GLOBAL_CLUSTER } from '../../../core/data/database-state.ts';
+import { NO_GLOBAL_CLUSTER_STATUS } from '../../../core/data/database-state.ts';
 import { type ReplicaApp, type ReplicaConfig, reverseReplicaApp } from '../../../core/data/rds-replica/config.ts';
 import {
-  findSourceArn,
+  findReplicationSourceArn,
   findSuccessorArn,
   isStillFollowing,
   PROMOTION_STATUSES,
@@ -19,8 +19,8 @@ import {
   toLossBoundingLag,
 } from '../../../core/data/rds-replica/lag.ts';
 import { getMetricsClient } from '../../aws/metric-data.ts';
-import { ignoreNotFound } from '../../aws/rds.ts';
-import { readSeries } from '../../aws/series.ts';
+import { ignoreRdsNotFound } from '../../aws/rds.ts';
+import { readMetricSeries } from '../../aws/series.ts';
 import type { ClientOptions } from '../../base/clients.ts';
 import { tryCallWithin } from '../../base/deadline.ts';
 import { toFailureCause, toObserved, tryCall } from '../../base/errors.ts';
@@ -32,7 +32,7 @@ import { promoteReplica } from './promote.ts';
 export async function readStandbyMetric(
   { database, standby }: ReplicaApp,
   options: ClientOptions,
-  name: string,
+  metricName: string,
   window_minutes: number,
   now_ms: number,
   period_s?: number,
@@ -40,21 +40,21 @@ export async function readStandbyMetric(
   const dimensions = { DBInstanceIdentifier: database.standby.toLowerCase() };
   const selector = {
     namespace: 'AWS/RDS',
-    name,
+    name: metricName,
     dimensions,
     statistic: 'Maximum',
     since_ms: now_ms - window_minutes * 60_000,
     ...(period_s === undefined ? {} : { period_s }),
   } as const;
-  return (await readSeries(getMetricsClient(standby, options), [selector], now_ms)).flat(2);
+  return (await readMetricSeries(getMetricsClient(standby, options), [selector], now_ms)).flat(2);
 }
 
 /** Home may have been silent for hours. A replication that is broken for longer needs coarser points of two weeks. */
 async function readLags(app: ReplicaApp, options: ClientOptions, now_ms: number): Promise<readonly MetricPoint[]> {
-  const recent = await readStandbyMetric(app, options, 'ReplicaLag', 180, now_ms);
-  if (recent.some(({ value }) => value >= 0)) return recent;
-  const older = await readStandbyMetric(app, options, 'ReplicaLag', 14 * 24 * 60, now_ms);
-  return [...recent, ...older.filter(({ age_s }) => age_s > 180 * 60)];
+  const recentPoints = await readStandbyMetric(app, options, 'ReplicaLag', 180, now_ms);
+  if (recentPoints.some(({ value }) => value >= 0)) return recentPoints;
+  const twoWeekPoints = await readStandbyMetric(app, options, 'ReplicaLag', 14 * 24 * 60, now_ms);
+  return [...recentPoints, ...twoWeekPoints.filter(({ age_s }) => age_s > 180 * 60)];
 }
 
 /** CloudWatch only measures. Users do not wait longer for it. */
@@ -75,7 +75,7 @@ async function observeReplica(
   ]);
   const homeInstance = homeResult?.ok ? homeResult.value : undefined;
   const lagPoints = lags?.ok ? lags.value : [];
-  const common = {
+  const commonFields = {
     globalCluster: app.database.standby,
     homeVersion: homeInstance ? known(homeInstance.EngineVersion ?? 'unknown') : unknown('home did not say'),
     lag:
@@ -89,18 +89,18 @@ async function observeReplica(
     if (!toFailureCause(standbyResult.failure).code.startsWith('DBInstanceNotFound'))
       return toObserved<never>(standbyResult);
     return known({
-      ...common,
-      status: NO_GLOBAL_CLUSTER,
+      ...commonFields,
+      status: NO_GLOBAL_CLUSTER_STATUS,
       members: [],
       standbyCluster: toObserved<never>(standbyResult),
     });
   }
   const instance = standbyResult.value;
   const { status, members } = toMembership(app, instance);
-  const mayBePromoting = findSourceArn(instance) !== undefined && PROMOTION_STATUSES.includes(status);
+  const mayBePromoting = findReplicationSourceArn(instance) !== undefined && PROMOTION_STATUSES.includes(status);
   const completeAt_ms = findReplicatedUntil_ms(instance, lagPoints, slotLags?.ok ? slotLags.value : [], now_ms ?? 0);
   return known({
-    ...common,
+    ...commonFields,
     status,
     members: members.map((member) =>
       !member.isWriter && member.region === app.home && homeInstance ? toFollowerMember(homeInstance) : member,
@@ -116,7 +116,7 @@ export function createReplicaClient(database: ReplicaConfig, { home, standby }: 
   const withStandbyIn = (region: string): ReplicaApp => (region === standby ? app : reverseReplicaApp(app));
   const observeMembers: DatabaseClient['observeMembers'] = async (region, options) => {
     const orientedApp = withStandbyIn(region);
-    const instance = await ignoreNotFound('DBInstance', describeStandbyInstance(orientedApp, options));
+    const instance = await ignoreRdsNotFound('DBInstance', describeStandbyInstance(orientedApp, options));
     const membership = instance && toMembership(orientedApp, instance);
     const [writer, follower] = membership?.members ?? [];
     if (membership === undefined || writer?.region !== region || follower === undefined || !options.bestEffort)
@@ -156,9 +156,9 @@ export function createReplicaClient(database: ReplicaConfig, { home, standby }: 
             writer: toMembership(withStandbyIn(region), instance).members[0]?.clusterArn ?? instance.DBInstanceArn,
           }))
         : undefined,
-    findDisconnection: async (options) => {
+    findReplicationFault: async (options) => {
       const [instance, lags] = await Promise.all([
-        ignoreNotFound('DBInstance', describeStandbyInstance(app, options)),
+        ignoreRdsNotFound('DBInstance', describeStandbyInstance(app, options)),
         readStandbyMetric(app, options, 'ReplicaLag', 10, Date.now()),
       ]);
       const problem = instance && findReplicationProblem(instance, lags, database.maxLoss_s);

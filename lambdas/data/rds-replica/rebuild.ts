@@ -8,10 +8,10 @@ import {
 import { OPERATION_TAG } from '../../../core/aws/snapshots.ts';
 import type { AppRegions } from '../../../core/data/database-rules.ts';
 import { isInstanceArnOfSide, type ReplicaConfig, reverseReplicaApp } from '../../../core/data/rds-replica/config.ts';
-import { findSourceArn, toClusterObserved } from '../../../core/data/rds-replica/instance.ts';
+import { findReplicationSourceArn, toClusterObserved } from '../../../core/data/rds-replica/instance.ts';
 import { isFailedStatus } from '../../../core/data/rebuild.ts';
 import { findRecreateBlocker } from '../../../core/data/region-capabilities.ts';
-import { getRdsClient, ignoreNotFound } from '../../aws/rds.ts';
+import { getRdsClient, ignoreRdsNotFound } from '../../aws/rds.ts';
 import type { ClientOptions } from '../../base/clients.ts';
 import { readRegionCapabilities } from '../capabilities.ts';
 import type { RebuildClient } from '../database-client.ts';
@@ -26,26 +26,29 @@ export function createReplicaRebuildClient(
   options: ClientOptions,
 ): RebuildClient {
   const app = { database, home: regions.home, standby: regions.standby };
-  const [name, reversedApp] = [database.home, reverseReplicaApp(app)];
+  const [homeDatabaseName, reversedApp] = [database.home, reverseReplicaApp(app)];
   const rds = getRdsClient(app.home, options);
-  const DBInstanceIdentifier = name;
+  const DBInstanceIdentifier = homeDatabaseName;
   return {
-    name,
+    homeDatabaseName,
     observeHome: async () => {
-      const instance = await ignoreNotFound('DBInstance', describeStandbyInstance(reversedApp, options));
+      const instance = await ignoreRdsNotFound('DBInstance', describeStandbyInstance(reversedApp, options));
       if (instance === undefined) return undefined;
       const { arn, id = '', status, instances } = toClusterObserved(reversedApp, instance);
-      const [isProtected, encrypted] = [instance.DeletionProtection === true, instance.StorageEncrypted === true];
+      const [hasDeletionProtection, encrypted] = [
+        instance.DeletionProtection === true,
+        instance.StorageEncrypted === true,
+      ];
       const otherReplicas = instance.ReadReplicaDBInstanceIdentifiers?.filter(
         (other) => !isInstanceArnOfSide(app, 'standby', other),
       );
-      const memberOf = findSourceArn(instance);
+      const memberOf = findReplicationSourceArn(instance);
       return {
         arn,
         id,
         status,
         memberOf,
-        isProtected,
+        hasDeletionProtection,
         encrypted,
         instances,
         otherReplicas,
@@ -59,7 +62,7 @@ export function createReplicaRebuildClient(
       return points.map(({ value, age_s }) => ({ count: value, age_s }));
     },
     observeSnapshot: async (id) => {
-      const answer = await ignoreNotFound(
+      const answer = await ignoreRdsNotFound(
         'DBSnapshot',
         rds.send(new DescribeDBSnapshotsCommand({ DBSnapshotIdentifier: id })),
       );
@@ -71,10 +74,10 @@ export function createReplicaRebuildClient(
       await rds.send(new CreateDBSnapshotCommand({ DBInstanceIdentifier, DBSnapshotIdentifier, Tags }));
     },
     findRebuildObstacle: async ({ otherReplicas = [], memberOf, shape }, version) => {
-      if (memberOf !== undefined) return `${name} is a read replica now. Check who created it`;
+      if (memberOf !== undefined) return `${homeDatabaseName} is a read replica now. Check who created it`;
       // RDS would promote each of them to a writer.
       if (otherReplicas.length > 0)
-        return `${name} has the read replicas ${otherReplicas.join(', ')}. Delete or promote them`;
+        return `${homeDatabaseName} has the read replicas ${otherReplicas.join(', ')}. Delete or promote them`;
       if ((await describeStandbyInstance(app, options)).BackupRetentionPeriod === 0) {
         return `${database.standby} has no automated backups, so it can have no replica. Set its backup retention`;
       }
@@ -86,40 +89,44 @@ export function createReplicaRebuildClient(
         await readRegionCapabilities(app.home, options, shape, version),
       );
     },
-    listDeletions: ({ isProtected }) => {
-      const unprotect = new ModifyDBInstanceCommand({ DBInstanceIdentifier, DeletionProtection: false });
+    listNextDeletionCalls: ({ hasDeletionProtection }) => {
+      const unprotectCommand = new ModifyDBInstanceCommand({ DBInstanceIdentifier, DeletionProtection: false });
       // The step has seen a snapshot, so no final one is needed. Automated backups stay until they expire.
-      const remove = new DeleteDBInstanceCommand({
+      const deleteCommand = new DeleteDBInstanceCommand({
         DBInstanceIdentifier,
         SkipFinalSnapshot: true,
         DeleteAutomatedBackups: false,
       });
-      return isProtected
-        ? [{ act: { kind: 'unprotect-cluster', cluster: name }, apply: () => rds.send(unprotect) }]
-        : [{ act: { kind: 'delete-instance', instance: name }, apply: () => rds.send(remove) }];
+      return hasDeletionProtection
+        ? [{ act: { kind: 'unprotect-cluster', cluster: homeDatabaseName }, apply: () => rds.send(unprotectCommand) }]
+        : [{ act: { kind: 'delete-instance', instance: homeDatabaseName }, apply: () => rds.send(deleteCommand) }];
     },
     planCleanUp: () => undefined,
     planReplicationSource: () => undefined,
-    planFollower: ({ writer }, home, shape, application) => {
+    planFollowerCreation: ({ writer }, home, shape, application) => {
       if (home === undefined) {
         if (shape === undefined) return undefined;
-        const create = new CreateDBInstanceReadReplicaCommand(toReplicaInput(name, writer.arn, shape));
-        const act = { kind: 'create-replica', instance: name, source: database.standby } as const;
-        return { do: 'change', changes: [{ act, action: { act, apply: () => rds.send(create) } }] };
+        const createCommand = new CreateDBInstanceReadReplicaCommand(
+          toReplicaInput(homeDatabaseName, writer.arn, shape),
+        );
+        const act = { kind: 'create-replica', instance: homeDatabaseName, source: database.standby } as const;
+        return { do: 'change', changes: [{ act, action: { act, apply: () => rds.send(createCommand) } }] };
       }
       if (isFailedStatus(home.status)) {
-        const command = `aws rds delete-db-instance --region ${app.home} --db-instance-identifier ${name} --skip-final-snapshot`;
+        const command = `aws rds delete-db-instance --region ${app.home} --db-instance-identifier ${homeDatabaseName} --skip-final-snapshot`;
         return {
           do: 'pause',
-          why: `AWS did not bring up ${name}: it is ${home.status}. Remove the cause, ${home.isProtected ? 'lift its deletion protection, ' : ''}and delete it: ${command}. Retry creates it again`,
+          why: `AWS did not bring up ${homeDatabaseName}: it is ${home.status}. Remove the cause, ${home.hasDeletionProtection ? 'lift its deletion protection, ' : ''}and delete it: ${command}. Retry creates it again`,
         };
       }
       if (home.status !== 'deleting' && home.memberOf !== writer.arn) {
-        const why = `there is an instance ${name} that does not follow ${database.standby}. Abort, and type /dr failback ${application} for a plan that fits`;
+        const why = `there is an instance ${homeDatabaseName} that does not follow ${database.standby}. Abort, and type /dr failback ${application} for a plan that fits`;
         return { do: 'pause', why };
       }
       const isCreatingOrDeleting = home.status === 'creating' || home.status === 'deleting';
-      return isCreatingOrDeleting ? { do: 'wait', why: `${name} is ${home.status}`, every_s: 60 } : undefined;
+      return isCreatingOrDeleting
+        ? { do: 'wait', why: `${homeDatabaseName} is ${home.status}`, every_s: 60 }
+        : undefined;
     },
     getRescueClient: null,
   };

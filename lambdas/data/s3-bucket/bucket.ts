@@ -9,16 +9,18 @@ import type {
 import type { StoreConfig } from '../../../core/base/config/data.ts';
 import type { ApplicationConfig } from '../../../core/base/config/schema.ts';
 import { known, type Observed } from '../../../core/base/observed.ts';
-import type { Series, SeriesSelector } from '../../aws/series.ts';
+import type { MetricSeriesList, SeriesSelector } from '../../aws/series.ts';
 import { type ClientOptions, createClientConfig } from '../../base/clients.ts';
 import { toCallFailure, toObserved, tryCall } from '../../base/errors.ts';
 
 export const getReplicationPair = (
   { home, standby, prefix }: Extract<StoreConfig, { kind: 's3-bucket' }>,
   app: Pick<ApplicationConfig, 'home'>,
-  from: string,
+  sourceRegion: string,
 ): BucketReplicationPair =>
-  from === app.home ? { source: home, destination: standby, prefix } : { source: standby, destination: home, prefix };
+  sourceRegion === app.home
+    ? { source: home, destination: standby, prefix }
+    : { source: standby, destination: home, prefix };
 
 /** Returns undefined if S3 answers with the code that means "not configured". */
 async function ignoreNotConfigured<T>(code: string, call: Promise<T>): Promise<T | undefined> {
@@ -60,11 +62,11 @@ export async function readBucketKmsKeyArn(
 /** S3 publishes these only for rules with metrics or Replication Time Control (S3 User Guide, "Using S3 Replication metrics"). */
 export const createRuleSeriesSelector = (
   { source, destination }: BucketReplicationPair,
-  name: string,
+  metricName: string,
   statistic: SeriesSelector['statistic'],
 ): SeriesSelector => ({
   namespace: 'AWS/S3',
-  name,
+  name: metricName,
   dimensions: { SourceBucket: source, DestinationBucket: destination },
   otherDimensions: ['RuleId'],
   statistic,
@@ -80,10 +82,10 @@ export const listBucketSeriesSelectors = (pair: BucketReplicationPair): readonly
 export const groupMetricsByRule = ([
   latency = [],
   pending = [],
-]: readonly Series[]): readonly ReplicationRuleMetrics[] =>
+]: readonly MetricSeriesList[]): readonly ReplicationRuleMetrics[] =>
   Array.from({ length: Math.max(latency.length, pending.length) }, (_, index) => ({
-    latency: latency[index] ?? [],
-    pending: pending[index] ?? [],
+    latency_s: latency[index] ?? [],
+    pendingObjects: pending[index] ?? [],
   }));
 
 /** Observes a bucket in its own region. */
@@ -91,12 +93,12 @@ export async function observeSourceBucket(
   pair: BucketReplicationPair,
   region: string,
   clientOptions: ClientOptions,
-  failures: Promise<Observed<FailedCopies>>,
+  pendingFailedCopies: Promise<Observed<FailedCopies>>,
 ): Promise<SourceBucketObserved> {
   const [replication, encryption, failedCopies] = await Promise.all([
     tryCall(readReplication(pair.source, region, clientOptions)),
     tryCall(readEncryption(pair.source, region, clientOptions)),
-    failures,
+    pendingFailedCopies,
   ]);
   return {
     ...pair,

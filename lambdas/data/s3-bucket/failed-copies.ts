@@ -2,7 +2,7 @@ import type { BucketReplicationPair, FailedCopies } from '../../../core/aws/stor
 import type { ApplicationConfig } from '../../../core/base/config/schema.ts';
 import { known, type Observed } from '../../../core/base/observed.ts';
 import { getMetricsClient } from '../../aws/metric-data.ts';
-import { readSeries, type Series, type SeriesSelector } from '../../aws/series.ts';
+import { type MetricSeriesList, readMetricSeries, type SeriesSelector } from '../../aws/series.ts';
 import type { ClientOptions } from '../../base/clients.ts';
 import { readEnvironment } from '../../base/environment.ts';
 import { toObserved, tryCall } from '../../base/errors.ts';
@@ -36,31 +36,32 @@ interface SourceContext {
   readonly hadFailedCopies?: boolean;
 }
 
-const sum = (series: Series = []): number => series.flat().reduce((total, { value }) => total + value, 0);
+const sumSeries = (series: MetricSeriesList = []): number =>
+  series.flat().reduce((total, { value }) => total + value, 0);
 
 /**
- * Returns the failed copies that no job has copied since. `failures` is the answer to `selector`, a
+ * Returns the failed copies that no job has copied since. `failureSeries` is the answer to `selector`, a
  * `createFailedCopiesSelector`.
  */
 export async function countFailedCopies(
-  source: string,
+  sourceBucket: string,
   selector: SeriesSelector,
-  failures: Observed<readonly Series[]>,
+  failureSeries: Observed<readonly MetricSeriesList[]>,
   { app, region, clientOptions, now_ms, hadFailedCopies = false }: SourceContext,
 ): Promise<Observed<FailedCopies>> {
-  if (!failures.known) return failures;
-  const allFailures = known({ count: sum(failures.value[0]), hasJob: false });
-  if (sum(failures.value[0]) === 0 && !hadFailedCopies) return allFailures;
+  if (!failureSeries.known) return failureSeries;
+  const allFailures = known({ count: sumSeries(failureSeries.value[0]), hasRecopyJob: false });
+  if (sumSeries(failureSeries.value[0]) === 0 && !hadFailedCopies) return allFailures;
   const jobs = await tryCall(listBatchJobs(region, getAccountId(app, readEnvironment()), clientOptions));
-  const job = jobs.ok ? findNewestSuccessfulJob(jobs.value, source) : undefined;
-  if (job === undefined || job.created_ms < (selector.since_ms ?? 0)) return allFailures;
+  const job = jobs.ok ? findNewestSuccessfulJob(jobs.value, sourceBucket) : undefined;
+  if (job === undefined || job.createdAt_ms < (selector.since_ms ?? 0)) return allFailures;
   // The job had no failure, so the cause was gone in its first minute.
-  const since_ms = Math.ceil(job.created_ms / MINUTE_MS) * MINUTE_MS;
-  if (since_ms >= now_ms) return known({ count: 0, hasJob: true });
+  const since_ms = Math.ceil(job.createdAt_ms / MINUTE_MS) * MINUTE_MS;
+  if (since_ms >= now_ms) return known({ count: 0, hasRecopyJob: true });
   const failuresSinceJob = await tryCall(
-    readSeries(getMetricsClient(region, clientOptions), [{ ...selector, since_ms }], now_ms),
+    readMetricSeries(getMetricsClient(region, clientOptions), [{ ...selector, since_ms }], now_ms),
   );
   return failuresSinceJob.ok
-    ? known({ count: sum(failuresSinceJob.value[0]), hasJob: true })
+    ? known({ count: sumSeries(failuresSinceJob.value[0]), hasRecopyJob: true })
     : toObserved(failuresSinceJob);
 }

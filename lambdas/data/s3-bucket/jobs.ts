@@ -41,14 +41,14 @@ export function findNewestCopyJob(
   const { JobId = '', Status = 'New', CreationTime, ProgressSummary } = newest;
   const failedCount = ProgressSummary?.NumberOfTasksFailed ?? 0;
   const attemptedCount = (ProgressSummary?.NumberOfTasksSucceeded ?? 0) + failedCount;
-  return { id: JobId, status: Status, created_ms: CreationTime?.getTime() ?? 0, attemptedCount, failedCount };
+  return { id: JobId, status: Status, createdAt_ms: CreationTime?.getTime() ?? 0, attemptedCount, failedCount };
 }
 
 /** Returns the newest job of a bucket that found objects and copied all of them, of any operation or none. */
-export function findNewestSuccessfulJob(jobs: readonly JobListDescriptor[], source: string): CopyJob | undefined {
+export function findNewestSuccessfulJob(jobs: readonly JobListDescriptor[], sourceBucket: string): CopyJob | undefined {
   const completeJobs = jobs.filter(
     ({ Description = '', Status, ProgressSummary: { NumberOfTasksSucceeded = 0, NumberOfTasksFailed = 0 } = {} }) =>
-      Description.endsWith(formatJobDescription('', source)) &&
+      Description.endsWith(formatJobDescription('', sourceBucket)) &&
       Status === 'Complete' &&
       NumberOfTasksSucceeded > 0 &&
       NumberOfTasksFailed === 0,

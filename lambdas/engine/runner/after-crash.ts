@@ -1,13 +1,13 @@
 import { assertNever } from '../../../core/base/refusals.ts';
-import { shorten } from '../../../core/base/shorten.ts';
+import { shortenKeepingCause } from '../../../core/base/shorten.ts';
 import { evaluateGate } from '../../../core/engine/gate.ts';
 import type { Operation } from '../../../core/engine/operation.ts';
 import type { StepInput, StepResult } from '../../../core/engine/protocol.ts';
 import { getStepRules } from '../../../core/engine/steps.ts';
 import {
-  crashBackoff_s,
   getAgeAndRetries,
-  minInvocationInterval_s,
+  getCrashBackoff_s,
+  getMinInvocationInterval_s,
   scaleWaitByOpenSteps_s,
   secondsSince,
 } from '../../../core/engine/waiting.ts';
@@ -27,11 +27,11 @@ export async function handleCrash(input: StepInput, deps: StepDependencies): Pro
     input,
     deps,
     operation,
-    scaleWaitByOpenSteps_s(crashBackoff_s(ageAndRetries), operation),
+    scaleWaitByOpenSteps_s(getCrashBackoff_s(ageAndRetries), operation),
     now_ms,
   );
   return result.status === 'again'
-    ? repeatIn(Math.max(result.wait_s, scaleWaitByOpenSteps_s(minInvocationInterval_s(ageAndRetries), operation)))
+    ? repeatIn(Math.max(result.wait_s, scaleWaitByOpenSteps_s(getMinInvocationInterval_s(ageAndRetries), operation)))
     : result;
 }
 
@@ -80,9 +80,9 @@ async function continueAfterCrash(
  * Returns, for example, `Sandbox.Timedout: Task timed out after 110.00 seconds`. The cause is JSON if a function died,
  * and a sentence if AWS refused a call.
  */
-export function formatCrash({ Error: name, Cause: cause = '' }: NonNullable<StepInput['error']>): string {
+export function formatCrash({ Error: errorName, Cause: cause = '' }: NonNullable<StepInput['error']>): string {
   const message = parseErrorMessage(cause).replace(/^RequestId: \S+ (Error: )?/, '');
-  return `${name}: ${shorten(message, 300) || 'it gave no reason'}`;
+  return `${errorName}: ${shortenKeepingCause(message, 300) || 'it gave no reason'}`;
 }
 
 function parseErrorMessage(cause: string): string {

@@ -25,10 +25,10 @@ export async function findArmedObjection(
   if (operation.rounds.length > 1) return { why: 'people were asked since Muster’s own approval' };
   if (operation.request.locksSinceRequest.length > 0) return { why: 'a person has locked the application' };
   if (wasHomeJustChecked) return undefined;
-  const [home, traffic] = await Promise.all([sampleHome(app, INTERACTIVE_LIMITS), observeTraffic(app)]);
-  if (home.accessError !== undefined)
-    return { why: `${app.home} cannot be checked (${home.accessError})`, isUnobserved: true };
-  if (home.verdict !== 'lost') return homeBackObjection;
+  const [homeSample, traffic] = await Promise.all([sampleHome(app, INTERACTIVE_LIMITS), observeTraffic(app)]);
+  if (homeSample.accessError !== undefined)
+    return { why: `${app.home} cannot be checked (${homeSample.accessError})`, isUnobserved: true };
+  if (homeSample.verdict !== 'lost') return homeBackObjection;
   const isRoutedToStandby = traffic.known && traffic.value.answer === 'standby' && !traffic.value.hasSilentResolver;
   return isRoutedToStandby ? undefined : { why: `not all resolvers lead to ${app.standby}` };
 }

@@ -3,7 +3,7 @@ import type { Operation } from '../../../core/engine/operation.ts';
 import type { StepInput, StepResult } from '../../../core/engine/protocol.ts';
 import { getStepElapsed_s, secondsSince } from '../../../core/engine/waiting.ts';
 import { applyPlanToApp } from '../../../core/plan/targets.ts';
-import { findAccessRefusal } from '../../base/access.ts';
+import { findAssumeRoleRefusal } from '../../base/access.ts';
 import type { StepDependencies } from './dependencies.ts';
 import { finishStep, pauseStep } from './entries.ts';
 import type { PauseOptions, PreviousObservation, Step, StepContext } from './step.ts';
@@ -54,4 +54,4 @@ export function pauseOrEndUnconfirmed<Observation, Action, Data>(
 export const findAccessBlocker = <Observation, Action, Data>(
   attempt: Attempt<Observation, Action, Data>,
   { account }: StepContext['app'],
-): string | undefined => (isBestEffort(attempt) ? undefined : findAccessRefusal(account));
+): string | undefined => (isBestEffort(attempt) ? undefined : findAssumeRoleRefusal(account));

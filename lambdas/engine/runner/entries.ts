@@ -1,5 +1,5 @@
 import type { Act } from '../../../core/aws/acts.ts';
-import { isSameIgnoringSays } from '../../../core/base/same.ts';
+import { isSameIgnoringWording } from '../../../core/base/same.ts';
 import type { EventType, LedgerRecord, NewEvent, StepOutcome } from '../../../core/engine/ledger.ts';
 import type { Note } from '../../../core/engine/notes.ts';
 import type { Operation } from '../../../core/engine/operation.ts';
@@ -10,10 +10,10 @@ import type { StepDependencies } from './dependencies.ts';
 import type { PauseOptions } from './step.ts';
 
 export const repeatIn = (seconds: number): StepResult => ({ status: 'again', wait_s: seconds });
-export const DONE: StepResult = { status: 'done', wait_s: 1 };
-export const STOP: StepResult = { status: 'stop', wait_s: 1 };
+export const DONE_RESULT: StepResult = { status: 'done', wait_s: 1 };
+export const STOP_RESULT: StepResult = { status: 'stop', wait_s: 1 };
 /** People are asked before it goes on. */
-export const ASK: StepResult = { status: 'ask', wait_s: 1 };
+export const ASK_RESULT: StepResult = { status: 'ask', wait_s: 1 };
 
 /** A paused step waits this many seconds for people. Then the operation ends as failed. */
 const PAUSE_TIMEOUT_S = 4 * 3600;
@@ -64,7 +64,7 @@ export async function finishStep(
           data: { step, outcome, detail, ...(data === undefined ? {} : { data }) },
         },
   );
-  return outcome === 'failed' ? STOP : DONE;
+  return outcome === 'failed' ? STOP_RESULT : DONE_RESULT;
 }
 
 export async function pauseStep(
@@ -99,7 +99,7 @@ export async function recordStepNote(
   note: Note,
   refusedAct?: Act,
 ): Promise<void> {
-  const isRecorded = operation.notes.some((entry) => entry.step === step && isSameIgnoringSays(entry.note, note));
+  const isRecorded = operation.notes.some((entry) => entry.step === step && isSameIgnoringWording(entry.note, note));
   if (isRecorded && refusedAct === undefined) return;
   await appendUnlessEnded(deps, operation, {
     type: 'step-noted',

@@ -3,18 +3,18 @@ import { assertNever } from '../../../core/base/refusals.ts';
 import { formatAct } from '../../../core/engine/format/acts.ts';
 import { formatDuration } from '../../../core/engine/format/text.ts';
 import { isOutageLimitExceeded } from '../../../core/engine/outage-limit.ts';
-import { progressInterval_s } from '../../../core/engine/pace.ts';
+import { getProgressInterval_s } from '../../../core/engine/pace.ts';
 import type { StepResult } from '../../../core/engine/protocol.ts';
 import { getApprovedApp } from '../../../core/engine/terms.ts';
 import { secondsSince } from '../../../core/engine/waiting.ts';
 import { toCallFailure } from '../../base/errors.ts';
 import { type Attempt, createStepContext, findAccessBlocker, pauseOrEndUnconfirmed } from './attempt.ts';
-import { appendUnlessEnded, finishStep, repeatIn, STOP } from './entries.ts';
+import { appendUnlessEnded, finishStep, repeatIn, STOP_RESULT } from './entries.ts';
 import { findStepInterruption, holdInterruptedStep } from './interruption.ts';
 import { reactToLostRegion } from './lost-region.ts';
 import { withdrawIneffectiveCall, withdrawNoReturn } from './no-return.ts';
 import { observeAndDecide, type StepEvaluation } from './observe.ts';
-import { nextPoll_s, performChanges, wasChangeTried } from './perform.ts';
+import { getNextPollDelay_s, performChanges, wasChangeTried } from './perform.ts';
 import { requestNewApproval } from './round.ts';
 import type { Decision, StepContext } from './step.ts';
 
@@ -43,28 +43,28 @@ export async function runAttempt<Observation, Action, Data>(
   const description = step.definition.describe(operation.plan, configuredApp);
   // The start is written in parallel with the first observation. The step does not act on that before the start is in
   // the ledger. Parallel steps append in turn while users wait, so an idle one writes it only to name the old region.
-  const needsStart = !operation.steps.has(id) && (description.applies || step.definition.side === 'from');
-  const startRecorded = needsStart ? recordStepStart(attempt) : undefined;
+  const needsStartEvent = !operation.steps.has(id) && (description.applies || step.definition.side === 'from');
+  const pendingStartRecord = needsStartEvent ? recordStepStart(attempt) : undefined;
   if (!description.applies) {
-    await startRecorded;
+    await pendingStartRecord;
     return finishStep(deps, operation, id, 'not-needed', description.why);
   }
   const context = createStepContext(attempt, configuredApp);
   const interruption = findStepInterruption(attempt);
-  if (interruption !== undefined || operation.lostRegion !== undefined) await startRecorded;
+  if (interruption !== undefined || operation.lostRegion !== undefined) await pendingStartRecord;
   if (interruption !== undefined) return holdInterruptedStep(attempt, interruption);
   const lostRegionResult = await reactToLostRegion(attempt, context);
   if (lostRegionResult !== undefined) return lostRegionResult;
   let evaluation: StepEvaluation<Observation, Action, Data>;
   try {
-    evaluation = await observeAndDecide(attempt, context, startRecorded);
+    evaluation = await observeAndDecide(attempt, context, pendingStartRecord);
   } catch (error) {
-    await startRecorded;
+    await pendingStartRecord;
     // Reading the error also counts that AWS throttled the call.
     const { text } = toCallFailure(error);
     const why = findReasonToGiveUp(attempt, context, () => `still not seen after ${formatElapsed(context)}: ${text}`);
     if (why !== undefined) return pauseOrEndUnconfirmed(attempt, why);
-    return repeatIn(nextPoll_s(context));
+    return repeatIn(getNextPollDelay_s(context));
   }
   return applyDecision(attempt, context, evaluation);
 }
@@ -83,19 +83,19 @@ async function applyDecision<Observation, Action, Data>(
     case 'wait':
       return applyWait(attempt, context, evaluation, decision);
     case 'pause':
-      await recordCancellation(attempt, decision);
+      await recordCallAbandonedByAws(attempt, decision);
       return pauseOrEndUnconfirmed(attempt, decision.why, decision.options);
     case 'cancelled':
-      await recordCancellation(attempt, decision);
+      await recordCallAbandonedByAws(attempt, decision);
       return repeatIn(1);
     case 'ask':
       return requestNewApproval(deps, operation, id, decision);
     case 'stop':
-      return STOP;
+      return STOP_RESULT;
     case 'change': {
       if (deps.changeUntil_ms !== undefined && deps.now_ms() > deps.changeUntil_ms) return repeatIn(1);
-      const isRepeat = decision.changes.every((change) => wasChangeTried(change, context.state));
-      if (isRepeat && isPastStepOrOutageLimit(attempt, context)) {
+      const wereAllChangesTried = decision.changes.every((change) => wasChangeTried(change, context.state));
+      if (wereAllChangesTried && isPastStepOrOutageLimit(attempt, context)) {
         // The last check has just shown that the changes had no effect.
         for (const { act, closesAbort } of decision.changes) {
           if (closesAbort === true) await withdrawIneffectiveCall(deps, operation, id, act, 'it had no effect');
@@ -116,19 +116,25 @@ async function applyWait<Observation, Action, Data>(
   attempt: Attempt<Observation, Action, Data>,
   context: StepContext,
   { wroteEvents, observation }: StepEvaluation<Observation, Action, Data>,
-  { why: waitsFor, every_s, isUnobserved, waitsForStep, isEndless }: Extract<Decision<Action, Data>, { do: 'wait' }>,
+  {
+    why: waitReason,
+    every_s,
+    isUnobserved,
+    waitsForStep,
+    ignoresTimeLimit,
+  }: Extract<Decision<Action, Data>, { do: 'wait' }>,
 ): Promise<AttemptResult<Observation>> {
   const giveUpReason =
-    isEndless === true || (waitsForStep === true && !isPastStepLimit(attempt, context))
+    ignoresTimeLimit === true || (waitsForStep === true && !isPastStepLimit(attempt, context))
       ? findAccessBlocker(attempt, context.app)
-      : findReasonToGiveUp(attempt, context, () => `not finished after ${formatElapsed(context)}: ${waitsFor}`);
+      : findReasonToGiveUp(attempt, context, () => `not finished after ${formatElapsed(context)}: ${waitReason}`);
   if (giveUpReason !== undefined) return pauseOrEndUnconfirmed(attempt, giveUpReason);
-  const wroteProgress = await recordProgress(attempt, context, waitsFor);
-  const repeatResult = repeatIn(every_s ?? (isUnobserved === true ? RETRY_OBSERVATION_S : nextPoll_s(context)));
+  const wroteProgress = await recordProgress(attempt, context, waitReason);
+  const repeatResult = repeatIn(every_s ?? (isUnobserved === true ? RETRY_OBSERVATION_S : getNextPollDelay_s(context)));
   // The first attempt has written the start of the step, too.
   const mustReload = wroteEvents || wroteProgress || context.state === undefined || waitsForStep === true;
-  const withMinimumInterval = every_s === undefined ? repeatResult : { ...repeatResult, minInterval_s: every_s };
-  return mustReload ? withMinimumInterval : { ...withMinimumInterval, reusable: { observation } };
+  const resultWithMinInterval = every_s === undefined ? repeatResult : { ...repeatResult, minInterval_s: every_s };
+  return mustReload ? resultWithMinInterval : { ...resultWithMinInterval, reusable: { observation } };
 }
 
 export const isPastStepLimit = <Observation, Action, Data>(
@@ -175,7 +181,7 @@ const recordStepStart = <Observation, Action, Data>({
 async function recordProgress<Observation, Action, Data>(
   { step, deps, operation }: Attempt<Observation, Action, Data>,
   { state }: StepContext,
-  says: string,
+  waitReason: string,
 ): Promise<boolean> {
   if (state === undefined) return false;
   const { id } = step.definition;
@@ -184,14 +190,18 @@ async function recordProgress<Observation, Action, Data>(
     .flatMap((at) => at ?? [])
     .sort()
     .at(-1);
-  const interval_s = progressInterval_s(operation.inFlight, secondsSince(state.startedAt, now_ms));
+  const interval_s = getProgressInterval_s(operation.inFlight, secondsSince(state.startedAt, now_ms));
   if (secondsSince(lastReportedAt, now_ms) < interval_s) return false;
-  await appendUnlessEnded(deps, operation, { type: 'step-looked', by: `step:${id}`, data: { step: id, says } });
+  await appendUnlessEnded(deps, operation, {
+    type: 'step-looked',
+    by: `step:${id}`,
+    data: { step: id, says: waitReason },
+  });
   return true;
 }
 
 /** Records that AWS accepted an act and gave it up. It then no longer prevents an abort. */
-export async function recordCancellation<Observation, Action, Data>(
+export async function recordCallAbandonedByAws<Observation, Action, Data>(
   { step, deps, operation }: Attempt<Observation, Action, Data>,
   {
     cancelled: act,

@@ -97,9 +97,11 @@ export async function withdrawRefusedCall(
   const { ledger } = deps;
   let isSoleTry = true;
   await ledger.append(ledger.abort(operation.id), async (abortRecords) => {
-    const reloaded = await requireOperation(deps, operation.id);
+    const reloadedOperation = await requireOperation(deps, operation.id);
     const noReturnCount = countNoReturnEntries(toEvents(abortRecords), act);
-    const recordedTryCount = (reloaded.steps.get(step)?.acts ?? []).filter((entry) => isSameAct(entry.act, act)).length;
+    const recordedTryCount = (reloadedOperation.steps.get(step)?.acts ?? []).filter((entry) =>
+      isSameAct(entry.act, act),
+    ).length;
     isSoleTry = recordedTryCount <= 1 && (!isFirstTry || noReturnCount <= 1);
     return isSoleTry && noReturnCount > 0
       ? { type: 'no-return-withdrawn', by: `step:${step}`, data: { step, act, why } }

@@ -14,22 +14,22 @@ export interface StepEvaluation<Observation, Action, Data> {
 
 /**
  * Observes and decides. News is in the ledger before the step acts on it, and has its place before or after an abort.
- * `startRecorded` settles when the start of the step is in the ledger.
+ * `pendingStartRecord` settles when the start of the step is in the ledger.
  */
 export async function observeAndDecide<Observation, Action, Data>(
   { step, deps, operation, previousObservation }: Attempt<Observation, Action, Data>,
   context: StepContext,
-  startRecorded?: Promise<void>,
+  pendingStartRecord?: Promise<void>,
 ): Promise<StepEvaluation<Observation, Action, Data>> {
   const [observation] = await Promise.all([
     awaitWithinObserveLimit(step.observe(context, previousObservation), deps),
-    startRecorded,
+    pendingStartRecord,
   ]);
   const events = step.eventsToRecord?.(observation, context) ?? [];
   for (const event of events) await appendUnlessEnded(deps, operation, event);
   if (events.length > 0) {
-    const reloaded = await requireOperation(deps, operation.id);
-    if (!(await tryRecordObservedWriterMove(deps, reloaded, step.definition.id)))
+    const reloadedOperation = await requireOperation(deps, operation.id);
+    if (!(await tryRecordObservedWriterMove(deps, reloadedOperation, step.definition.id)))
       return { decision: { do: 'stop' }, wroteEvents: true, observation };
   }
   return { decision: step.decide(observation, context), wroteEvents: events.length > 0, observation };

@@ -5,9 +5,9 @@ import type { LedgerRecord, NewEvent } from '../../../core/engine/ledger.ts';
 import type { Operation } from '../../../core/engine/operation.ts';
 import type { StepResult } from '../../../core/engine/protocol.ts';
 import { getStepRules, type StepId } from '../../../core/engine/steps.ts';
-import { getAgeAndRetries, minInvocationInterval_s, secondsSince } from '../../../core/engine/waiting.ts';
+import { getAgeAndRetries, getMinInvocationInterval_s, secondsSince } from '../../../core/engine/waiting.ts';
 import type { StepDependencies } from './dependencies.ts';
-import { DONE, finishStep, pauseStep, repeatIn } from './entries.ts';
+import { DONE_RESULT, finishStep, pauseStep, repeatIn } from './entries.ts';
 
 /** Records people's decision on a paused step, or that the time for a decision is over. */
 export async function applyPauseVerdict(
@@ -41,15 +41,16 @@ export async function applyPauseVerdict(
   const { appended } = await deps.ledger.append(deps.ledger.op(operation.id), (records) =>
     isPauseOpen(records, step, pause) ? decisionEvent : undefined,
   );
-  return appended?.event.type === 'step-done' ? DONE : repeatIn(1);
+  return appended?.event.type === 'step-done' ? DONE_RESULT : repeatIn(1);
 }
 
 /** A paused step is called every minute, and a call may be late. */
-const VOTE_APPLIED_WITHIN_S = 180;
+const MAX_VOTE_APPLY_DELAY_S = 180;
 
 /** Returns whether Muster may have stood still again since the vote, which then says nothing about where the application is. */
 const isVoteStale = (votedAt: string, operation: Operation, now_ms: number): boolean =>
-  secondsSince(votedAt, now_ms) > minInvocationInterval_s(getAgeAndRetries(operation, now_ms)) + VOTE_APPLIED_WITHIN_S;
+  secondsSince(votedAt, now_ms) >
+  getMinInvocationInterval_s(getAgeAndRetries(operation, now_ms)) + MAX_VOTE_APPLY_DELAY_S;
 
 /** Returns whether this pause is still open. If the step runs twice at the same time, one decision ends one pause. */
 function isPauseOpen(records: readonly LedgerRecord[], step: StepId, pause: StepState['pause']): boolean {

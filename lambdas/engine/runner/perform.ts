@@ -10,9 +10,9 @@ import { countAttempts, toCallFailure } from '../../base/errors.ts';
 import { isRetryableRefusal } from '../../base/retryable.ts';
 import { findArmedObjection } from './armed-approval.ts';
 import type { StepDependencies } from './dependencies.ts';
-import { appendUnlessEnded, finishStep, recordStepNote, repeatIn, requireOperation, STOP } from './entries.ts';
+import { appendUnlessEnded, finishStep, recordStepNote, repeatIn, requireOperation, STOP_RESULT } from './entries.ts';
 import { tryPassNoReturn, wasAnyCallAccepted, withdrawRefusedCall } from './no-return.ts';
-import { askAgainIfStale, requestNewApproval } from './round.ts';
+import { askAgainIfApprovalStale, requestNewApproval } from './round.ts';
 import { isOrderedWithAbort, type PauseOptions, type Step, type StepChange, type StepContext } from './step.ts';
 import { verifyApprovals } from './verify-votes.ts';
 
@@ -30,7 +30,7 @@ export async function performChanges<Observation, Action, Data>(
   deps: StepDependencies,
   context: StepContext,
   changes: readonly StepChange<Action>[],
-  giveUp: (why: string, options?: PauseOptions) => Promise<StepResult>,
+  pauseOrEnd: (why: string, options?: PauseOptions) => Promise<StepResult>,
 ): Promise<StepResult> {
   const { operation } = context;
   const { id } = step.definition;
@@ -39,9 +39,9 @@ export async function performChanges<Observation, Action, Data>(
   // withdrawn it.
   if (irreversibleActs.length > 0 && (await wasAnyCallAccepted(deps, operation, id, irreversibleActs)))
     return repeatIn(1);
-  if (irreversibleActs.length > 0 || changes.some(({ destroys }) => destroys === true)) {
+  if (irreversibleActs.length > 0 || changes.some(({ destroysResource }) => destroysResource === true)) {
     const blockingResult =
-      (await askAgainIfStale(step, deps, context, irreversibleActs)) ??
+      (await askAgainIfApprovalStale(step, deps, context, irreversibleActs)) ??
       (await verifyApprovals(deps, operation, id, context.now_ms));
     if (blockingResult !== undefined) return blockingResult;
   }
@@ -51,22 +51,22 @@ export async function performChanges<Observation, Action, Data>(
     if (objection !== undefined) return finishStep(deps, operation, id, 'failed', formatArmedHold(objection.why));
   }
   await recordChanges(id, deps, context, changes);
-  if (!(await claimRightToPerform(id, deps, context, changes))) return STOP;
+  if (!(await claimRightToPerform(id, deps, context, changes))) return STOP_RESULT;
   const results = await Promise.allSettled(changes.map((stepChange) => step.perform(stepChange.action, context)));
   for (const [index, result] of results.entries()) {
     const stepChange = changes[index];
     if (stepChange === undefined) continue;
     if (result.status === 'fulfilled') {
-      if (stepChange.noReturn === true) await recordAccepted(deps, operation, id, stepChange);
+      if (stepChange.noReturn === true) await recordCallAccepted(deps, operation, id, stepChange);
       continue;
     }
-    const failureResult = await handleFailedChange(step, deps, context, stepChange, result.reason, giveUp);
+    const failureResult = await handleFailedChange(step, deps, context, stepChange, result.reason, pauseOrEnd);
     if (failureResult !== undefined) return failureResult;
   }
   if (results.every((result) => result.status === 'fulfilled')) return CHANGES_ACCEPTED;
   // AWS throttled the call, failed or did not answer. The next attempt checks again, and repeats the change if it is
   // still needed.
-  return repeatIn(context.elapsed_s < 2 ? 1 : nextPoll_s(context));
+  return repeatIn(context.elapsed_s < 2 ? 1 : getNextPollDelay_s(context));
 }
 
 /**
@@ -102,21 +102,21 @@ async function handleFailedChange<Observation, Action, Data>(
   deps: StepDependencies,
   context: StepContext,
   stepChange: StepChange<Action>,
-  reason: unknown,
-  giveUp: (why: string, options?: PauseOptions) => Promise<StepResult>,
+  error: unknown,
+  pauseOrEnd: (why: string, options?: PauseOptions) => Promise<StepResult>,
 ): Promise<StepResult | undefined> {
   const { operation } = context;
   const { id } = step.definition;
-  const failure = toCallFailure(reason);
-  if (failure.kind !== 'refused' || countAttempts(reason) > 1) return undefined;
+  const failure = toCallFailure(error);
+  if (failure.kind !== 'refused' || countAttempts(error) > 1) return undefined;
   const handling = step.handleRefusal?.(stepChange.action, failure, context);
   const isFirstTry = !wasChangeTried(stepChange, context.state);
-  const withdraw = (): Promise<boolean> =>
+  const tryWithdrawCall = (): Promise<boolean> =>
     withdrawRefusedCall(deps, operation, id, stepChange.act, failure.text, { isFirstTry });
-  if (handling?.abortable) await withdraw();
+  if (handling?.allowsAbortUntilRetry) await tryWithdrawCall();
   // AWS is busy with something else there. The next round tries again, up to the step's limit.
   if (handling === undefined && isRetryableRefusal(failure)) {
-    if (isOrderedWithAbort(stepChange) && isFirstTry) await withdraw();
+    if (isOrderedWithAbort(stepChange) && isFirstTry) await tryWithdrawCall();
     return undefined;
   }
   // Only a first try is known to have had no effect. An earlier try may have had its effect, and AWS may refuse this one
@@ -126,12 +126,12 @@ async function handleFailedChange<Observation, Action, Data>(
     return undefined;
   }
   const surelyHadNoEffect = isFirstTry || handling?.surelyHadNoEffect === true;
-  if (surelyHadNoEffect && (!isOrderedWithAbort(stepChange) || (await withdraw()))) {
+  if (surelyHadNoEffect && (!isOrderedWithAbort(stepChange) || (await tryWithdrawCall()))) {
     const data = { step: id, act: stepChange.act, error: failure.text };
     await appendUnlessEnded(deps, operation, { type: 'step-refused', by: `step:${id}`, data });
   }
   if (handling?.do === 'ask') return requestNewApproval(deps, operation, id, handling);
-  return giveUp(
+  return pauseOrEnd(
     handling?.why ?? `AWS refused this change (${formatAct(stepChange.act)}): ${failure.text}`,
     handling?.options,
   );
@@ -148,15 +148,15 @@ async function claimRightToPerform<Action>(
   { operation, state }: StepContext,
   changes: readonly StepChange<Action>[],
 ): Promise<boolean> {
-  const reloaded = await requireOperation(deps, operation.id);
-  let isAllowed = reloaded.abort === undefined && reloaded.ended === undefined;
+  const reloadedOperation = await requireOperation(deps, operation.id);
+  let isAllowed = reloadedOperation.abort === undefined && reloadedOperation.ended === undefined;
   for (const stepChange of changes) {
     if (!isAllowed || !isOrderedWithAbort(stepChange)) continue;
     const isFirstTry = !wasChangeTried(stepChange, state);
     isAllowed = await tryPassNoReturn(deps, operation, id, stepChange.act, 'called', { isFirstTry });
   }
   if (isAllowed) return true;
-  const acts = reloaded.steps.get(id)?.acts ?? [];
+  const acts = reloadedOperation.steps.get(id)?.acts ?? [];
   for (const stepChange of changes) {
     // If the step ran twice, the other run's change must still be rolled back.
     const isSoleTry =
@@ -169,7 +169,7 @@ async function claimRightToPerform<Action>(
 }
 
 /** Records once that AWS accepted an irreversible call. If AWS gives the move up later, that is no refusal. */
-const recordAccepted = <Action>(
+const recordCallAccepted = <Action>(
   deps: StepDependencies,
   operation: Operation,
   step: StepId,
@@ -181,4 +181,4 @@ const recordAccepted = <Action>(
     data: { step, act, ...(change === undefined ? {} : { before: change.before }) },
   });
 
-export const nextPoll_s = ({ elapsed_s }: StepContext): number => getPollInterval_s(elapsed_s);
+export const getNextPollDelay_s = ({ elapsed_s }: StepContext): number => getPollInterval_s(elapsed_s);

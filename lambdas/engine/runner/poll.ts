@@ -1,5 +1,5 @@
 import type { Operation } from '../../../core/engine/operation.ts';
-import { ledgerCacheTtl_s, minPollInterval_s, throttleBackoff_s } from '../../../core/engine/pace.ts';
+import { getLedgerCacheTtl_s, getMinPollInterval_s, getThrottleBackoff_s } from '../../../core/engine/pace.ts';
 import type { StepInput, StepResult } from '../../../core/engine/protocol.ts';
 import type { PollDependencies } from './dependencies.ts';
 import { requireOperation } from './entries.ts';
@@ -18,7 +18,7 @@ const OBSERVATION_TTL_MS = 10_000;
 /** The longest pause between two checks, unless the step or the pace says otherwise. */
 const MAX_DEFAULT_INTERVAL_S = 5;
 /** In a pause, the ledger is read at least this often. */
-const LEDGER_POLL_S = 2.5;
+const LEDGER_POLL_INTERVAL_S = 2.5;
 /** For longer waits, which may take hours, the state machine waits instead of the function. */
 const MAX_SLEEP_S = 20;
 
@@ -46,7 +46,7 @@ export async function pollStep<Observation, Action, Data>(
   for (let isFirstPoll = true; ; isFirstPoll = false) {
     const pollStart_ms = deps.now_ms();
     const isCachedOperationFresh =
-      cachedOperation !== undefined && pollStart_ms - ledgerReadAt_ms < 1000 * ledgerCacheTtl_s(cachedOperation);
+      cachedOperation !== undefined && pollStart_ms - ledgerReadAt_ms < 1000 * getLedgerCacheTtl_s(cachedOperation);
     const previousObservation =
       fullObservation !== undefined && pollStart_ms - fullObservation.at_ms < OBSERVATION_TTL_MS
         ? fullObservation
@@ -70,12 +70,12 @@ export async function pollStep<Observation, Action, Data>(
     };
     if (result.isPaused === true || wait_s > MAX_SLEEP_S) return reinvokeIn(wait_s);
     consecutiveThrottles = result.isThrottled === true ? consecutiveThrottles + 1 : 0;
-    const minInterval_s = jitteredMinInterval_s(step, operation, deps);
+    const minInterval_s = getJitteredMinInterval_s(step, operation, deps);
     const defaultInterval_s = step.pollInterval_s ?? Math.min(MAX_DEFAULT_INTERVAL_S, wait_s);
     const throttleDelay_s =
       consecutiveThrottles === 0
         ? 0
-        : throttleBackoff_s(consecutiveThrottles, deps.random(), step.pollInterval_s === 1);
+        : getThrottleBackoff_s(consecutiveThrottles, deps.random(), step.pollInterval_s === 1);
     const sleep_s = Math.max(defaultInterval_s, minInterval_s, throttleDelay_s);
     // A slow check leaves no time for the pause.
     if (isOutOfTime()) return reinvokeIn(Math.ceil(sleep_s));
@@ -88,24 +88,28 @@ export async function pollStep<Observation, Action, Data>(
  * Returns the seconds between two checks. They vary by 10 %, so that operations which share AWS's rate limits do not
  * check at the same moment.
  */
-function jitteredMinInterval_s<Observation, Action, Data>(
+function getJitteredMinInterval_s<Observation, Action, Data>(
   step: Step<Observation, Action, Data>,
   operation: Operation,
   { config, random }: PollDependencies,
 ): number {
   const app = config.applications[operation.application];
-  const minInterval_s = minPollInterval_s(operation.inFlight, app === undefined ? 1 : step.callsPerPoll?.(app));
+  const minInterval_s = getMinPollInterval_s(operation.inFlight, app === undefined ? 1 : step.callsPerPoll?.(app));
   return minInterval_s <= 1 ? minInterval_s : minInterval_s * (0.9 + random() / 5);
 }
 
-/** Sleeps for `pause_s`, or until the ledger has new events. A long pause reads the ledger every `LEDGER_POLL_S` seconds. */
-async function sleepUntilLedgerChanges(pause_s: number, operation: Operation, deps: PollDependencies): Promise<void> {
-  const until_ms = deps.now_ms() + 1000 * pause_s;
+/** Sleeps for `maxSleep_s`, or until the ledger has new events. A long pause reads the ledger every `LEDGER_POLL_INTERVAL_S` seconds. */
+async function sleepUntilLedgerChanges(
+  maxSleep_s: number,
+  operation: Operation,
+  deps: PollDependencies,
+): Promise<void> {
+  const until_ms = deps.now_ms() + 1000 * maxSleep_s;
   for (;;) {
     const remaining_ms = until_ms - deps.now_ms();
     if (remaining_ms <= 0) return;
-    const shouldPollLedger = remaining_ms > 1000 * LEDGER_POLL_S;
-    await deps.sleep(shouldPollLedger ? 1000 * LEDGER_POLL_S : remaining_ms);
+    const shouldPollLedger = remaining_ms > 1000 * LEDGER_POLL_INTERVAL_S;
+    await deps.sleep(shouldPollLedger ? 1000 * LEDGER_POLL_INTERVAL_S : remaining_ms);
     if (shouldPollLedger && (await requireOperation(deps, operation.id)).eventCount > operation.eventCount) return;
   }
 }

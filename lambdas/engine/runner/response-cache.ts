@@ -8,7 +8,7 @@ const MAX_AGE_MS = 60_000;
  * look; together with the looks before it does.
  */
 export class ResponseCache {
-  readonly #last = new Map<string, { readonly value: unknown; readonly at_ms: number }>();
+  readonly #lastResponses = new Map<string, { readonly value: unknown; readonly at_ms: number }>();
   readonly #now_ms: () => number;
 
   constructor(now_ms: () => number) {
@@ -19,13 +19,17 @@ export class ResponseCache {
   async callOrUseLast<T>(key: string, call: () => Promise<T>): Promise<T> {
     try {
       const value = await call();
-      this.#last.set(key, { value, at_ms: this.#now_ms() });
+      this.#lastResponses.set(key, { value, at_ms: this.#now_ms() });
       return value;
     } catch (error) {
-      const last = this.#last.get(key);
-      if (last === undefined || this.#now_ms() - last.at_ms > MAX_AGE_MS || toCallFailure(error).kind === 'refused')
+      const lastResponse = this.#lastResponses.get(key);
+      if (
+        lastResponse === undefined ||
+        this.#now_ms() - lastResponse.at_ms > MAX_AGE_MS ||
+        toCallFailure(error).kind === 'refused'
+      )
         throw error;
-      return last.value as T;
+      return lastResponse.value as T;
     }
   }
 }

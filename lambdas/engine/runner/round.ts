@@ -1,18 +1,18 @@
 import { type Act, isSameAct } from '../../../core/aws/acts.ts';
 import { createBallot, evaluateQuorum, getApprovalRule } from '../../../core/engine/approvals.ts';
-import { findApprovalExpiry, findApprovalStaleness } from '../../../core/engine/freshness.ts';
+import { findApprovalExpiry, findStaleApprovalReason } from '../../../core/engine/freshness.ts';
 import { getStreamHead, type NewEvent } from '../../../core/engine/ledger.ts';
 import { findApprovedRound, getCurrentRound, type Operation } from '../../../core/engine/operation.ts';
 import type { StepResult } from '../../../core/engine/protocol.ts';
 import { countNonRenewalRounds, MAX_ROUNDS } from '../../../core/engine/rounds.ts';
 import type { StepId } from '../../../core/engine/steps.ts';
-import { EFFECT_VISIBLE_S, secondsSince } from '../../../core/engine/waiting.ts';
+import { CALL_EFFECT_VISIBLE_WITHIN_S, secondsSince } from '../../../core/engine/waiting.ts';
 import { deriveIntent } from '../../../core/plan/intent.ts';
 import { hashPlan, isMove } from '../../../core/plan/plan.ts';
 import { digest } from '../../base/digest.ts';
 import { findArmedObjection } from './armed-approval.ts';
 import type { StepDependencies } from './dependencies.ts';
-import { ASK, finishStep, pauseStep, recordStepNote, repeatIn, requireOperation, toIsoTime } from './entries.ts';
+import { ASK_RESULT, finishStep, pauseStep, recordStepNote, repeatIn, requireOperation, toIsoTime } from './entries.ts';
 import { withdrawIneffectiveCall } from './no-return.ts';
 import type { Step, StepContext } from './step.ts';
 
@@ -62,36 +62,37 @@ export async function requestNewApproval(
       ? undefined
       : askedEvent,
   );
-  return id === 'preflight' ? ASK : repeatIn(2);
+  return id === 'preflight' ? ASK_RESULT : repeatIn(2);
 }
 
 /** For so long, what `preflight` saw of home also stands for a call on Muster's own approval. */
-const RECENT_CHECK_S = 10;
+const MAX_PREFLIGHT_AGE_S = 10;
 
 /**
  * Asks for a new approval before an irreversible call if the approval or its facts are too old, or if Muster's own no
  * longer holds. Returns undefined if it is still valid.
  */
-export async function askAgainIfStale<Observation, Action, Data>(
+export async function askAgainIfApprovalStale<Observation, Action, Data>(
   step: Step<Observation, Action, Data>,
   deps: StepDependencies,
   context: StepContext,
-  calls: readonly Act[],
+  irreversibleActs: readonly Act[],
 ): Promise<StepResult | undefined> {
   const { operation, state, now_ms } = context;
   const { id } = step.definition;
   const { outcome, endedAt } = operation.steps.get('preflight') ?? {};
-  const isPreflightRecent = outcome === 'done' && secondsSince(endedAt, deps.now_ms()) <= RECENT_CHECK_S;
+  const isPreflightRecent = outcome === 'done' && secondsSince(endedAt, deps.now_ms()) <= MAX_PREFLIGHT_AGE_S;
   const why =
-    findApprovalStaleness(operation, getApprovalRule(operation).valid_minutes, now_ms) ??
+    findStaleApprovalReason(operation, getApprovalRule(operation).valid_minutes, now_ms) ??
     findRecordedLapse(operation, id)?.why ??
     (await findArmedObjection(context, isPreflightRecent))?.why;
   if (why === undefined) return undefined;
   // People are still deciding another question. Wait for that first.
   if (getCurrentRound(operation)?.decision === undefined) return repeatIn(2);
   // Only a first try is recorded. The last one may have been just before the approval ended, and not show yet.
-  const wasTried = state?.acts.some((entry) => entry.noReturn === true && entry.acceptedAt === undefined) === true;
-  if (wasTried && !hadApprovalEndedBy(operation, id, now_ms - EFFECT_VISIBLE_S * 1000)) {
+  const hasUnacceptedTry =
+    state?.acts.some((entry) => entry.noReturn === true && entry.acceptedAt === undefined) === true;
+  if (hasUnacceptedTry && !hadApprovalEndedBy(operation, id, now_ms - CALL_EFFECT_VISIBLE_WITHIN_S * 1000)) {
     // The ledger tells when an approval expires. Any other end needs a record of its time.
     if (!hadApprovalEndedBy(operation, id, now_ms)) {
       const round = findApprovedRound(operation)?.round ?? 0;
@@ -100,7 +101,7 @@ export async function askAgainIfStale<Observation, Action, Data>(
     return repeatIn(2);
   }
   // The call had no effect in all that time, so it no longer prevents an abort.
-  for (const act of calls) {
+  for (const act of irreversibleActs) {
     const actEntry = state?.acts.find((entry) => isSameAct(entry.act, act));
     if (actEntry === undefined || actEntry.acceptedAt !== undefined) continue;
     await withdrawIneffectiveCall(deps, operation, id, act, 'it had no effect until the approval was too old');
@@ -139,7 +140,7 @@ export async function replanAndAsk<Observation, Action, Data>(
 ): Promise<StepResult | undefined> {
   const { operation, state, now_ms } = context;
   const { id } = step.definition;
-  const cause = lostRegion === undefined ? {} : { lostRegion };
+  const lostRegionField = lostRegion === undefined ? {} : { lostRegion };
   const lastRound = getCurrentRound(operation);
   const { outcome: lastRenewalOutcome, at: decidedAt = '' } =
     (lastRound?.isRenewal === true && lastRound.lostRegion === lostRegion ? lastRound.decision : undefined) ?? {};
@@ -155,15 +156,15 @@ export async function replanAndAsk<Observation, Action, Data>(
       id,
       `${why}; the request ${requestText} was ${outcomeText}. Retry asks again`,
       now_ms,
-      cause,
+      lostRegionField,
     );
   }
   if (step.replan === undefined) throw new Error(`${id} calls what cannot be undone, and cannot renew its approval`);
   const renewal = await step.replan(context);
-  if (!renewal.ok) return pauseStep(deps, operation, id, `${why}. ${renewal.failure}`, now_ms, cause);
+  if (!renewal.ok) return pauseStep(deps, operation, id, `${why}. ${renewal.failure}`, now_ms, lostRegionField);
   const { plan, facts } = renewal.value;
   if (lostRegion !== undefined && !plan.forced) return undefined;
-  return requestNewApproval(deps, operation, id, { why, plan, facts, isRenewal: true, ...cause });
+  return requestNewApproval(deps, operation, id, { why, plan, facts, isRenewal: true, ...lostRegionField });
 }
 
 /** Writes down what the votes say of the round that people are asked in, once. */
@@ -173,7 +174,8 @@ export async function recordRoundDecision(deps: StepDependencies, operation: Ope
   const quorum = evaluateQuorum(createBallot(deps.config, operation), openRound, toIsoTime(deps.now_ms()));
   if (quorum.state === 'pending' || quorum.state === 'aborted') return operation;
   const by = quorum.state === 'expired' ? [] : quorum.by;
-  const intent = quorum.state === 'approved' && isMove(openRound.plan) ? { intent: deriveIntent(openRound.plan) } : {};
+  const intentField =
+    quorum.state === 'approved' && isMove(openRound.plan) ? { intent: deriveIntent(openRound.plan) } : {};
   // Read after the votes were counted, so this position covers them all, and perhaps more.
   const voteStreamHead = getStreamHead(await deps.ledger.readNewest(deps.ledger.vote(operation.id), 1));
   await deps.ledger.append(deps.ledger.op(operation.id), (records) =>
@@ -184,7 +186,7 @@ export async function recordRoundDecision(deps: StepDependencies, operation: Ope
       : {
           type: 'approval-decided',
           by: 'muster',
-          data: { round: openRound.round, decision: quorum.state, by, votes: voteStreamHead, ...intent },
+          data: { round: openRound.round, decision: quorum.state, by, votes: voteStreamHead, ...intentField },
         },
   );
   return requireOperation(deps, operation.id);

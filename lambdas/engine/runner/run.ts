@@ -7,8 +7,8 @@ import type { StepDefinition } from '../../../core/engine/step-definition.ts';
 import { getApprovedApp, hashTerms } from '../../../core/engine/terms.ts';
 import {
   getAgeAndRetries,
+  getMinInvocationInterval_s,
   getPausedPollInterval_s,
-  minInvocationInterval_s,
   scaleWaitByOpenSteps_s,
   secondsSince,
 } from '../../../core/engine/waiting.ts';
@@ -18,17 +18,17 @@ import { getThrottleCount } from '../../base/errors.ts';
 import { type Attempt, createStepContext } from './attempt.ts';
 import type { StepDependencies } from './dependencies.ts';
 import {
-  ASK,
-  DONE,
+  ASK_RESULT,
+  DONE_RESULT,
   finishStep,
   pauseStep,
   recordStepNote,
   repeatIn,
   requireOperation,
-  STOP,
+  STOP_RESULT,
   toIsoTime,
 } from './entries.ts';
-import { type AttemptResult, isPastStepLimit, recordCancellation, runAttempt } from './evaluate.ts';
+import { type AttemptResult, isPastStepLimit, recordCallAbandonedByAws, runAttempt } from './evaluate.ts';
 import { findStepInterruption, holdInterruptedStep, shouldAskAboutInterruption } from './interruption.ts';
 import { reactToLostRegion } from './lost-region.ts';
 import { tryRecordObservedWriterMove } from './no-return.ts';
@@ -76,7 +76,7 @@ export async function runStep<Observation, Action, Data>(
     // A step that waits for hours by its nature says its own pace.
     minInterval_s:
       result.minInterval_s ??
-      scaleWaitByOpenSteps_s(minInvocationInterval_s(getAgeAndRetries(operation, attempt.now_ms)), operation),
+      scaleWaitByOpenSteps_s(getMinInvocationInterval_s(getAgeAndRetries(operation, attempt.now_ms)), operation),
   };
 }
 
@@ -95,12 +95,12 @@ async function runIfAllowed<Observation, Action, Data>(
   if (verificationFailure !== undefined) return verificationFailure;
   switch (verdict.do) {
     case 'done':
-      return DONE;
+      return DONE_RESULT;
     case 'stop':
       if (verdict.isUnproven) await recordStepNote(deps, operation, id, { kind: 'not-approved' });
-      return STOP;
+      return STOP_RESULT;
     case 'ask':
-      return ASK;
+      return ASK_RESULT;
     case 'wait': {
       const pausedFor_s = secondsSince(operation.steps.get(id)?.pause?.at, now_ms);
       return (
@@ -111,8 +111,8 @@ async function runIfAllowed<Observation, Action, Data>(
     case 'resume':
       return applyPauseVerdict(verdict, deps, operation, id);
     case 'run':
-      if (!matchesApprovedPlan(step, operation)) return STOP;
-      if (!runsWithoutApproval && !(await tryRecordObservedWriterMove(deps, operation, id))) return STOP;
+      if (!matchesApprovedPlan(step, operation)) return STOP_RESULT;
+      if (!runsWithoutApproval && !(await tryRecordObservedWriterMove(deps, operation, id))) return STOP_RESULT;
       return attemptAndRecheck(attempt);
     default:
       return assertNever(verdict);
@@ -187,7 +187,7 @@ async function recheckPausedStep<Observation, Action, Data>(
   try {
     const { decision } = await observeAndDecide({ ...attempt, previousObservation: undefined }, context);
     if (decision.do === 'cancelled' || (decision.do === 'pause' && decision.cancelled !== undefined)) {
-      await recordCancellation(attempt, decision);
+      await recordCallAbandonedByAws(attempt, decision);
       // The question is obsolete, so people get a new one with the present state.
       const why =
         decision.do === 'pause' ? decision.why : `${decision.why}. Retry goes on with what was approved since`;

@@ -62,7 +62,7 @@ export interface StepChange<Action> {
    * A resource is gone for good, although the operation may still be aborted. Like a point of no return, this needs a
    * recent and genuine approval.
    */
-  readonly destroys?: true;
+  readonly destroysResource?: true;
   /** The change can be undone, but it may move users. So an abort comes before it, or is not accepted. */
   readonly closesAbort?: boolean;
 }
@@ -92,7 +92,7 @@ export type Decision<Action, Data = unknown> =
       /** Seconds until the next check, if the work normally takes hours. */
       readonly every_s?: number;
       /** Only AWS's recovery ends the wait, and people could do nothing. So the step's time limit does not apply. */
-      readonly isEndless?: true;
+      readonly ignoresTimeLimit?: true;
     }
   | { readonly do: 'done'; readonly outcome: StepOutcome; readonly detail: string; readonly data?: Data }
   /**
@@ -122,10 +122,10 @@ export type Decision<Action, Data = unknown> =
 export type RenewalResult = Result<PlanWithFacts, string>;
 
 /**
- * How a step goes on after a refusal by AWS. `surelyHadNoEffect` means that no try of this act had its effect. `abortable` means
+ * How a step goes on after a refusal by AWS. `surelyHadNoEffect` means that no try of this act had its effect. `allowsAbortUntilRetry` means
  * the same for an act that is tried again. Until then, it does not prevent an abort.
  */
-export type RefusalHandling = { readonly abortable?: true } & (
+export type RefusalHandling = { readonly allowsAbortUntilRetry?: true } & (
   | { readonly do: 'retry'; readonly note: Note }
   | (Extract<Decision<never>, { do: 'pause' | 'ask' }> & { readonly surelyHadNoEffect: boolean })
 );
@@ -172,7 +172,7 @@ export interface Step<Observation, Action, Data = unknown> {
   handleRefusal?(action: Action, failure: AwsCallFailure, context: StepContext): RefusalHandling | undefined;
   /**
    * Observes and plans again when an approval is too old, or the region that is left is lost. Required with
-   * `needsOldRegion`, or if a change has `noReturn` or `destroys`.
+   * `needsOldRegion`, or if a change has `noReturn` or `destroysResource`.
    */
   replan?(context: StepContext): Promise<RenewalResult>;
   /** Returns whether the step of a planned move cannot end while the region that is left is lost. Pure. */

@@ -5,11 +5,11 @@ import type { StepResult } from '../../../core/engine/protocol.ts';
 import type { StepId } from '../../../core/engine/steps.ts';
 import { toCallFailure } from '../../base/errors.ts';
 import type { StepDependencies } from './dependencies.ts';
-import { pauseStep, recordStepNote, repeatIn, STOP } from './entries.ts';
+import { pauseStep, recordStepNote, repeatIn, STOP_RESULT } from './entries.ts';
 
-const NOT_VERIFIED = 'approvals-not-verified';
+const NOT_VERIFIED_NOTE_KIND = 'approvals-not-verified';
 /** Seconds to retry a throttled or silent KMS before people are asked. */
-const KMS_RETRY_S = 60;
+const KMS_RETRY_WINDOW_S = 60;
 
 /**
  * Verifies the approvals before an irreversible call, or a move without one. Each record of the quorum must be signed with
@@ -23,26 +23,26 @@ export async function verifyApprovals(
   now_ms: number,
 ): Promise<StepResult | undefined> {
   // A step that is done cannot pause.
-  const pause = async (why: string): Promise<StepResult> =>
-    operation.steps.get(step)?.status === 'done' ? STOP : pauseStep(deps, operation, step, why, now_ms);
+  const pauseOrStop = async (why: string): Promise<StepResult> =>
+    operation.steps.get(step)?.status === 'done' ? STOP_RESULT : pauseStep(deps, operation, step, why, now_ms);
   try {
     const forgeryProblem = await findForgeryProblem(deps, operation);
-    return forgeryProblem === undefined ? undefined : await pause(formatForgery(operation, forgeryProblem));
+    return forgeryProblem === undefined ? undefined : await pauseOrStop(formatForgery(operation, forgeryProblem));
   } catch (error) {
     const { kind, text } = toCallFailure(error);
     const summary = 'KMS does not verify the approvals';
     if (kind === 'refused') {
-      return pause(
+      return pauseOrStop(
         `${summary}: ${text}. Nothing was called. This function needs kms:VerifyMac on the ledger's key, and the key must be enabled. Retry verifies again`,
       );
     }
     const firstFailedAt = operation.notes.find(
-      ({ note, ...entry }) => entry.step === step && note.kind === NOT_VERIFIED,
+      ({ note, ...entry }) => entry.step === step && note.kind === NOT_VERIFIED_NOTE_KIND,
     )?.at;
-    if (firstFailedAt !== undefined && now_ms - Date.parse(firstFailedAt) >= KMS_RETRY_S * 1000) {
-      return pause(`${summary}: ${text}. Nothing was called. Retry verifies again`);
+    if (firstFailedAt !== undefined && now_ms - Date.parse(firstFailedAt) >= KMS_RETRY_WINDOW_S * 1000) {
+      return pauseOrStop(`${summary}: ${text}. Nothing was called. Retry verifies again`);
     }
-    await recordStepNote(deps, operation, step, { kind: NOT_VERIFIED });
+    await recordStepNote(deps, operation, step, { kind: NOT_VERIFIED_NOTE_KIND });
     return repeatIn(2);
   }
 }

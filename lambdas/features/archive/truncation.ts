@@ -4,7 +4,7 @@ import { containsStreamHead } from '../../../core/engine/ledger.ts';
 import type { Ledger } from '../../engine/ledger.ts';
 
 /** Returns the archive's folder of a stream: `vote#us-west-2#x` -> `vote/us-west-2/x/`. */
-export const archiveFolder = (stream: string): string => `${stream.replaceAll('#', '/')}/`;
+export const getArchiveFolder = (stream: string): string => `${stream.replaceAll('#', '/')}/`;
 export const padSequence = (seq: number | string): string => String(seq).padStart(6, '0');
 
 /** The archive, and the ledger to compare it with. */
@@ -20,24 +20,24 @@ interface ArchiveDependencies {
  */
 export async function listOperationTruncations(
   deps: ArchiveDependencies,
-  operation: string,
+  operationId: string,
 ): Promise<readonly string[]> {
   const { ledger } = deps;
   // Read the events before the votes that they refer to, because streams only grow.
-  const events = await ledger.read(ledger.op(operation));
-  const votes = await ledger.read(ledger.vote(operation));
+  const events = await ledger.read(ledger.op(operationId));
+  const votes = await ledger.read(ledger.vote(operationId));
   const missingVoteProblems = events.flatMap(({ event }) =>
     event.type !== 'approval-decided' || event.data.votes === undefined || containsStreamHead(votes, event.data.votes)
       ? []
       : [
-          `${ledger.vote(operation)}: event ${event.data.votes.seq}, the newest when round ${event.data.round} was decided, is missing`,
+          `${ledger.vote(operationId)}: event ${event.data.votes.seq}, the newest when round ${event.data.round} was decided, is missing`,
         ],
   );
-  const abortRecords = await ledger.readNewest(ledger.abort(operation), 1);
+  const abortRecords = await ledger.readNewest(ledger.abort(operationId), 1);
   const streamEnds = [
-    [ledger.op(operation), events.at(-1)],
-    [ledger.vote(operation), votes.at(-1)],
-    [ledger.abort(operation), abortRecords.at(-1)],
+    [ledger.op(operationId), events.at(-1)],
+    [ledger.vote(operationId), votes.at(-1)],
+    [ledger.abort(operationId), abortRecords.at(-1)],
   ] as const;
   const problems = await Promise.all(
     streamEnds.map(([stream, lastRecord]) => listStreamTruncations(deps, stream, lastRecord?.event.seq ?? 0)),
@@ -50,7 +50,7 @@ async function listStreamTruncations(
   stream: Stream,
   newestTableSeq: number,
 ): Promise<readonly string[]> {
-  const Prefix = archiveFolder(stream);
+  const Prefix = getArchiveFolder(stream);
   // Changes are stored at the same place as their event. `~` sorts after all of them.
   const StartAfter = `${Prefix}${padSequence(newestTableSeq)}~`;
   const { Contents = [] } = await s3.send(new ListObjectsV2Command({ Bucket: bucket, Prefix, StartAfter, MaxKeys: 1 }));
@@ -69,10 +69,13 @@ export async function listAllTruncations(deps: ArchiveDependencies, region: stri
   for (const kind of STREAM_KINDS.filter((streamKind) => streamKind !== 'placement')) {
     for await (const key of listKeys(deps, `${kind}/${region}/`)) {
       const [, stream, seq] = /^(.+)\/(\d+)-/.exec(key) ?? [];
-      const name = stream?.replaceAll('/', '#') ?? '';
+      const streamName = stream?.replaceAll('/', '#') ?? '';
       // Only valid names became folders, and `parseStream` checks that.
-      if (parseStream(name) === undefined) continue;
-      newestArchivedSeqs.set(name as Stream, Math.max(newestArchivedSeqs.get(name as Stream) ?? 0, Number(seq)));
+      if (parseStream(streamName) === undefined) continue;
+      newestArchivedSeqs.set(
+        streamName as Stream,
+        Math.max(newestArchivedSeqs.get(streamName as Stream) ?? 0, Number(seq)),
+      );
     }
   }
   const problems: string[] = [];

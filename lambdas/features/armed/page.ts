@@ -26,8 +26,8 @@ export async function pageIfUnattended(
       const earlierPages = viewStreamRecords.flatMap(({ event }) => (event.type === 'armed-paged' ? [event.data] : []));
       if (earlierPages.some((page) => page.keys.some((key) => waitKeys.includes(key)))) return;
       // The incident of the announcement is still open, and a page with its name might notify no one.
-      const name = `${id}-waits-${earlierPages.length + 1}`;
-      const page = { name, ...formatUnattendedPage(operation, config, new Date().toISOString()) };
+      const incidentName = `${id}-waits-${earlierPages.length + 1}`;
+      const page = { incidentName, ...formatUnattendedPage(operation, config, new Date().toISOString()) };
       await publishPagerMessage(topicArn, withSlashCommand(page, config.slack.command));
       await ledger.append(ledger.view(id), () => ({ type: 'armed-paged', by: 'muster', data: { keys: waitKeys } }));
     }),

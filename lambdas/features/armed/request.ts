@@ -24,21 +24,21 @@ export async function requestArmedPromote(deps: Dependencies, application: strin
   const earlyHold = findHoldBeforePlan(await readArmedFacts(ledger, application, app));
   if (earlyHold !== undefined) return earlyHold;
   const id = createOperationId(`promote-${application}`, Date.now() / 1000, MUSTER_IDENTITY);
-  const planned = await planOperation(deps, {
+  const planResult = await planOperation(deps, {
     id,
     kind: 'promote',
     application,
     requester: MUSTER_IDENTITY,
     isLiveDrill: false,
   });
-  if (!planned.ok) return toHoldFromRefusal(planned.failure);
+  if (!planResult.ok) return toHoldFromRefusal(planResult.failure);
   await recordDraft(deps, id, {
-    ...planned.value.draft,
+    ...planResult.value.draft,
     requester: MUSTER_IDENTITY,
     requesterSlack: MUSTER_IDENTITY,
     viewId: null,
   });
-  const refusal = await planned.value.recheck(() => Promise.resolve());
+  const refusal = await planResult.value.recheck(() => Promise.resolve());
   if (refusal !== undefined) return toHoldFromRefusal(refusal);
   const [operation, facts] = await Promise.all([loadOperation(ledger, id), readArmedFacts(ledger, application, app)]);
   if (operation === undefined) return createArmedHold('needs-people', 'it could make no plan');

@@ -1,13 +1,13 @@
 import { findIdentity } from '../../../core/base/people.ts';
-import { findVetoWindow, type VetoPoll } from '../../../core/engine/armed.ts';
+import { findOpenVetoWindow, type VetoPoll } from '../../../core/engine/armed.ts';
 import type { Operation } from '../../../core/engine/operation.ts';
-import { invokeFunction } from '../../aws/functions.ts';
+import { invokeMusterFunction } from '../../aws/functions.ts';
 import { STANDARD_RETRY } from '../../base/clients.ts';
 import type { Dependencies } from '../../engine/dependencies.ts';
 
 /** The press of Decline or Abort prevents Muster's own move at once. The dialog that follows ends the request. */
 export async function vetoIfArmed(deps: Dependencies, operation: Operation, user: string): Promise<void> {
-  if (findVetoWindow(operation) === undefined || findIdentity(deps.config, user) === undefined) return;
+  if (findOpenVetoWindow(operation) === undefined || findIdentity(deps.config, user) === undefined) return;
   const poll: VetoPoll = { armed: operation.id, isVetoed: true };
-  await invokeFunction(deps.environment, 'approve', poll, 'RequestResponse', STANDARD_RETRY);
+  await invokeMusterFunction(deps.environment, 'approve', poll, 'RequestResponse', STANDARD_RETRY);
 }

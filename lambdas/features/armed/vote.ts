@@ -1,6 +1,6 @@
 import { foldAbort } from '../../../core/engine/abort.ts';
 import { createBallot, evaluateQuorum } from '../../../core/engine/approvals.ts';
-import { findVetoWindow, MUSTER_IDENTITY, type VetoPoll } from '../../../core/engine/armed.ts';
+import { findOpenVetoWindow, MUSTER_IDENTITY, type VetoPoll } from '../../../core/engine/armed.ts';
 import { toEvents } from '../../../core/engine/ledger.ts';
 import { decideVetoWindow } from '../../../core/features/armed/veto-window.ts';
 import { wakeExecution } from '../../aws/executions.ts';
@@ -8,7 +8,7 @@ import type { Dependencies } from '../../engine/dependencies.ts';
 import { loadOperation } from '../../engine/ledger.ts';
 import { readArmedFacts } from './facts.ts';
 
-const VOTER = { identity: MUSTER_IDENTITY, slackUser: MUSTER_IDENTITY, click: 'armed' };
+const MUSTER_VOTER = { identity: MUSTER_IDENTITY, slackUser: MUSTER_IDENTITY, click: 'armed' };
 
 /**
  * Writes the vote `armed` once the veto window is over, or aborts Muster's request if home answers. A hold is a refused
@@ -24,7 +24,13 @@ export async function settleVetoWindow(deps: Dependencies, poll: VetoPoll): Prom
     if (decision.does === 'wait' || decision.does === 'stop') return undefined;
     const verdict =
       decision.does === 'move' ? { accepted: true } : { accepted: false, refusal: decision.why, reason: decision.says };
-    const data = { ...VOTER, round: round.round, planHash: round.planHash, choice: 'armed', ...verdict } as const;
+    const data = {
+      ...MUSTER_VOTER,
+      round: round.round,
+      planHash: round.planHash,
+      choice: 'armed',
+      ...verdict,
+    } as const;
     return { type: 'vote', by: MUSTER_IDENTITY, data };
   });
   if (windowResult === undefined || windowResult.decision.does === 'wait') return;
@@ -32,7 +38,7 @@ export async function settleVetoWindow(deps: Dependencies, poll: VetoPoll): Prom
   if (decision.does === 'stop') {
     await ledger.append(ledger.abort(id), (records) => {
       const { openNoReturns, isOperationEnding, abort } = foldAbort(toEvents(records));
-      const data = { ...VOTER, reason: decision.reason };
+      const data = { ...MUSTER_VOTER, reason: decision.reason };
       return openNoReturns.length > 0 || isOperationEnding || abort
         ? undefined
         : { type: 'abort-accepted', by: MUSTER_IDENTITY, data };
@@ -44,7 +50,7 @@ export async function settleVetoWindow(deps: Dependencies, poll: VetoPoll): Prom
 /** Returns undefined if the operation has no open veto window, or if it is decided. */
 async function decideOpenVetoWindow({ config, ledger }: Dependencies, { armed: id, ...poll }: VetoPoll) {
   const operation = await loadOperation(ledger, id);
-  const window = operation && findVetoWindow(operation);
+  const window = operation && findOpenVetoWindow(operation);
   const app = operation && config.applications[operation.application];
   if (operation === undefined || window === undefined || app === undefined) return undefined;
   const facts = await readArmedFacts(ledger, operation.application, app, id);

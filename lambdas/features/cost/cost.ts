@@ -28,10 +28,10 @@ export const queryCost: Query<'cost'> = async function* ({ config, ledger }, { a
   yield { data: { at: now, applications: costs }, text: formatCostReport(costs, now) };
 };
 
-async function loadCostHistory(ledger: QueryContext['ledger'], name: string, now: string) {
+async function loadCostHistory(ledger: QueryContext['ledger'], application: string, now: string) {
   const [records, { recent }] = await Promise.all([
-    ledger.readNewest(ledger.watch(name), WATCH_HISTORY_LENGTH),
-    loadRecentOperations(ledger, name, MAX_SAMPLED_OPERATIONS),
+    ledger.readNewest(ledger.watch(application), WATCH_HISTORY_LENGTH),
+    loadRecentOperations(ledger, application, MAX_SAMPLED_OPERATIONS),
   ]);
   const detectedOutage = findDetectedOutage(toEvents(records), now);
   return { since: findCurrentOutageStart(recent, detectedOutage?.since), moves_s: recent.flatMap(listMoveDuration_s) };
@@ -42,17 +42,19 @@ async function loadCostHistory(ledger: QueryContext['ledger'], name: string, now
  * served.
  */
 function findCurrentOutageStart(
-  [newest, ...older]: readonly Operation[],
+  [newestOperation, ...olderOperations]: readonly Operation[],
   detectedSince: string | undefined,
 ): string | undefined {
-  if (newest === undefined) return detectedSince;
-  const isServedAgain = newest.ended === undefined && getStepData(newest, verify)?.writtenAt != null;
+  if (newestOperation === undefined) return detectedSince;
+  const isServedAgain = newestOperation.ended === undefined && getStepData(newestOperation, verify)?.writtenAt != null;
   if (isServedAgain) return undefined;
   // An outage that the watch saw before the application was moved ended with the move.
-  const lastMoveAt = [newest, ...older].find(hasDecidedPlacement)?.ended?.at ?? '';
+  const lastMoveAt = [newestOperation, ...olderOperations].find(hasDecidedPlacement)?.ended?.at ?? '';
   const startByWatch = detectedSince !== undefined && detectedSince > lastMoveAt ? detectedSince : undefined;
   const startByOperation =
-    newest.ended === undefined && newest.plan.forced ? findOutageStart(newest)?.since : undefined;
+    newestOperation.ended === undefined && newestOperation.plan.forced
+      ? findOutageStart(newestOperation)?.since
+      : undefined;
   return [startByWatch, startByOperation].filter((at) => at !== undefined).toSorted()[0];
 }
 

@@ -65,9 +65,9 @@ async function loadRunningOperations(
     const newestOperations = await Promise.all(
       Object.keys(config.applications).map(async (name) => (await loadRecentOperations(ledger, name, 1)).recent[0]),
     );
-    const withExecution = await Promise.all(idsWithExecution.map((id) => loadOperation(ledger, id)));
+    const operationsWithExecution = await Promise.all(idsWithExecution.map((id) => loadOperation(ledger, id)));
     const operationsById = new Map(
-      [...newestOperations, ...withExecution].flatMap((operation) =>
+      [...newestOperations, ...operationsWithExecution].flatMap((operation) =>
         operation === undefined ? [] : [[operation.id, operation]],
       ),
     );

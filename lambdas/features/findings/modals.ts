@@ -16,7 +16,7 @@ import type { SubmissionResponse } from '../../../core/slack/inbound.ts';
 import { renderRefusalModal } from '../../../core/slack/messages/view.ts';
 import { loadOperation } from '../../engine/ledger.ts';
 import {
-  checkDay,
+  checkDayInRange,
   type FeatureModalLookup,
   isSubmissionRecorded,
   replaceWithRefusal,
@@ -62,16 +62,16 @@ export async function openFindingModal(
   now_ms: number,
 ): Promise<ModalView> {
   const { ledger, config } = context;
-  const authorized = await authorizeFindingRequest(context, request);
-  if (!authorized.ok) return renderRefusalModal(authorized.failure);
+  const authorization = await authorizeFindingRequest(context, request);
+  if (!authorization.ok) return renderRefusalModal(authorization.failure);
   const finding = requireOpenFinding(
-    await ledger.read(ledger.drill(authorized.value.operation.application)),
+    await ledger.read(ledger.drill(authorization.value.operation.application)),
     action,
     request.ids,
   );
   return !finding.ok
     ? renderRefusalModal(finding.failure)
-    : renderFindingModal(action, authorized.value.operation, finding.value, config, getToday(config, now_ms));
+    : renderFindingModal(action, authorization.value.operation, finding.value, config, getToday(config, now_ms));
 }
 
 /**
@@ -86,9 +86,9 @@ export async function submitFinding(
 ): Promise<SubmissionResponse> {
   const { ledger, config } = context;
   const { ids, values, viewId } = payload;
-  const authorized = await authorizeFindingRequest(context, payload);
-  if (!authorized.ok) return replaceWithRefusal(authorized.failure);
-  const { person, operation } = authorized.value;
+  const authorization = await authorizeFindingRequest(context, payload);
+  if (!authorization.ok) return replaceWithRefusal(authorization.failure);
+  const { person, operation } = authorization.value;
   const findingId = action === 'add' ? `${operation.id}-${viewId.toLowerCase()}` : (ids?.finding ?? '');
   const findingRef = { finding: findingId, operation: operation.id, click: viewId };
   const event = toFindingEvent(action, values, findingRef, person.id, config, getToday(config, now_ms));
@@ -116,7 +116,7 @@ function toFindingEvent(
   if (action === 'assign') {
     const { owner = '', due = '' } = values;
     if (!Object.hasOwn(people, owner)) return err({ block: 'owner', refusal: refuse('owner-missing') });
-    const refusal = checkDay(due, [today, addDays(today, MAX_DUE_DAYS)], today);
+    const refusal = checkDayInRange(due, [today, addDays(today, MAX_DUE_DAYS)], today);
     return refusal === undefined
       ? ok({ type: 'finding-assigned', by, data: { ...findingRef, owner, due } })
       : err({ block: 'due', refusal });

@@ -18,7 +18,7 @@ interface FindingsDependencies {
   readonly config: Config;
 }
 
-type FindingsPosted = EventData['findings-drawn'];
+type PostedFindingsMessage = EventData['findings-drawn'];
 
 /** Records each finding of a drill once, before the report is made. */
 export async function recordDrillFindings({ ledger }: FindingsDependencies, operation: Operation): Promise<void> {
@@ -85,9 +85,9 @@ async function publishFindings(
 async function postOrUpdate(
   { slack }: FindingsDependencies,
   message: Message,
-  postedMessage: FindingsPosted | undefined,
+  postedMessage: PostedFindingsMessage | undefined,
   root: MessageRef | undefined,
-): Promise<Pick<FindingsPosted, 'channel' | 'ts' | 'thread'> | undefined> {
+): Promise<Pick<PostedFindingsMessage, 'channel' | 'ts' | 'thread'> | undefined> {
   const destination = postedMessage ?? (root === undefined ? undefined : { channel: root.channel, thread: root.ts });
   if (destination === undefined) return undefined;
   const { channel, thread } = destination;

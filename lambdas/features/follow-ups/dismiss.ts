@@ -1,4 +1,4 @@
-import { normalizeName } from '../../../core/base/name-matching.ts';
+import { normalizeTypedName } from '../../../core/base/name-matching.ts';
 import { refuse } from '../../../core/base/refusals.ts';
 import { toEvents } from '../../../core/engine/ledger.ts';
 import { type FollowUp, listFollowUps } from '../../../core/operations/follow-ups.ts';
@@ -18,7 +18,7 @@ export const handleDismiss: CommandHandler<'dismiss'> = async (context, { applic
     initialCount: STATUS_OPERATION_COUNT,
   });
   let openFollowUps: readonly FollowUp[] = [];
-  let dismissed: FollowUp | undefined;
+  let dismissedFollowUp: FollowUp | undefined;
   let isDuplicateDelivery = false;
   await ledger.append(ledger.lock(application), (records) => {
     const events = toEvents(records);
@@ -26,29 +26,33 @@ export const handleDismiss: CommandHandler<'dismiss'> = async (context, { applic
       (event) => event.type === 'follow-up-dismissed' && event.data.command === triggerId,
     );
     openFollowUps = listFollowUps(recent, events);
-    dismissed = openFollowUps.findLast(({ kind }) => kind === normalizeName(entry));
-    if (isDuplicateDelivery || dismissed === undefined) return undefined;
+    dismissedFollowUp = openFollowUps.findLast(({ kind }) => kind === normalizeTypedName(entry));
+    if (isDuplicateDelivery || dismissedFollowUp === undefined) return undefined;
     return {
       type: 'follow-up-dismissed',
       by,
-      data: { kind: dismissed.kind, operation: dismissed.operation, command: triggerId },
+      data: { kind: dismissedFollowUp.kind, operation: dismissedFollowUp.operation, command: triggerId },
     };
   });
   // The command was delivered twice, and the first delivery was answered.
   if (isDuplicateDelivery) return;
-  if (dismissed === undefined) {
+  if (dismissedFollowUp === undefined) {
     const [firstFollowUp] = openFollowUps;
-    const kinds = openFollowUps.map(({ kind }) => `\`${kind}\``).join(', ');
+    const kindsText = openFollowUps.map(({ kind }) => `\`${kind}\``).join(', ');
     const refusal =
       firstFollowUp === undefined
         ? refuse('nothing-to-dismiss', { application })
-        : refuse('entry-unknown', { application, kinds, first: firstFollowUp.kind });
+        : refuse('entry-unknown', { application, kinds: kindsText, first: firstFollowUp.kind });
     return showRefusal(context, request, refusal);
   }
-  const text = `${formatPersonName(config, by)} took this off the list of ${application}: ${formatFollowUp(dismissed, config.deployment.runbookUrl)}`;
+  const text = `${formatPersonName(config, by)} took this off the list of ${application}: ${formatFollowUp(dismissedFollowUp, config.deployment.runbookUrl)}`;
   const warning = await postToChannel(context, { text, blocks: [] });
   await respondWithData(context, request, {
-    data: { application, dismissed, followUps: openFollowUps.filter((followUp) => followUp !== dismissed) },
-    text: `${warning}\`${dismissed.kind}\` is off the list of ${application}. Muster changed nothing in AWS.`,
+    data: {
+      application,
+      dismissed: dismissedFollowUp,
+      followUps: openFollowUps.filter((followUp) => followUp !== dismissedFollowUp),
+    },
+    text: `${warning}\`${dismissedFollowUp.kind}\` is off the list of ${application}. Muster changed nothing in AWS.`,
   });
 };

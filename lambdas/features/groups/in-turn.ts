@@ -11,12 +11,14 @@ export function observeStaggered<Entry, T>(
   entries: readonly Entry[],
   observe: (entry: Entry) => Promise<T>,
 ): Promise<readonly (T | undefined)[]> {
-  const deadline = startWaitBudget(TOTAL_TIMEOUT_MS);
+  const waitBudget = startWaitBudget(TOTAL_TIMEOUT_MS);
   return Promise.all(
     entries.map(async (entry, index) => {
       await new Promise((resolve) => setTimeout(resolve, index * START_INTERVAL_MS));
-      const observed = observe(entry).catch((error: unknown) => void logError(`not planned: ${String(error)}`));
-      return withWaitBudget(deadline, observed, undefined);
+      const pendingObservation = observe(entry).catch(
+        (error: unknown) => void logError(`not planned: ${String(error)}`),
+      );
+      return withWaitBudget(waitBudget, pendingObservation, undefined);
     }),
   );
 }

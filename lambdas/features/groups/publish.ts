@@ -31,11 +31,11 @@ export async function publishGroup(deps: PublishDependencies, group: GroupReques
   const { config, ledger, slack } = deps;
   await waitForUpdateSlot(deps, group.id);
   const snapshots = await loadMemberSnapshots(deps, group);
-  const [first] = snapshots;
-  if (first === undefined) return;
+  const [firstSnapshot] = snapshots;
+  if (firstSnapshot === undefined) return;
   const members = snapshots.map(({ operation }) => operation);
   const view = { group, members, config, now: new Date(deps.now()).toISOString() };
-  const previousRoot = findGroupMessage(first.view);
+  const previousRoot = findGroupMessage(firstSnapshot.view);
   const oldestRequestAge_s = Math.max(...members.map(({ request }) => secondsSince(request.requestedAt, deps.now())));
   if (
     !previousRoot &&
@@ -45,8 +45,8 @@ export async function publishGroup(deps: PublishDependencies, group: GroupReques
     return;
   const status = getGroupStatus(view);
   const message = renderGroupMessage(view, status);
-  let root = await drawRoot(deps, group, message, previousRoot);
-  const notifiedEvents = first.view.filter((event) => event.type === 'group-notified');
+  let root = await postOrUpdateRootMessage(deps, group, message, previousRoot);
+  const notifiedEvents = firstSnapshot.view.filter((event) => event.type === 'group-notified');
   /** Sends nothing while people know of one of the keys. A key that comes right after the others is the same news. */
   const notifyOnce = async (keys: readonly string[], send: (dedupeKey: string) => Promise<unknown>): Promise<void> => {
     if (keys.every((key) => notifiedEvents.some(({ data }) => data.keys.includes(key)))) return;
@@ -54,9 +54,13 @@ export async function publishGroup(deps: PublishDependencies, group: GroupReques
     if (earlierNotification === undefined) await send(`${group.id}/${keys[0]}`);
     else if (secondsSince(earlierNotification.at, deps.now()) > ALL_ASKED_WITHIN_S) return;
     const data = { keys };
-    await ledger.append(ledger.view(first.operation.id), () => ({ type: 'group-notified', by: 'muster', data }));
+    await ledger.append(ledger.view(firstSnapshot.operation.id), () => ({
+      type: 'group-notified',
+      by: 'muster',
+      data,
+    }));
   };
-  const reply = async (lines: readonly string[], dedupeKey: string, isBroadcast = false): Promise<void> => {
+  const replyInThread = async (lines: readonly string[], dedupeKey: string, isBroadcast = false): Promise<void> => {
     for (const [index, text] of packLines(lines, SLACK_LIMITS.text).entries()) {
       await deps.sleep(POST_INTERVAL_MS);
       const post = () =>
@@ -67,47 +71,47 @@ export async function publishGroup(deps: PublishDependencies, group: GroupReques
         );
       let result = await post();
       if (!result.ok && root.channel === config.slack.channel && findChannelProblem(result.failure) !== undefined) {
-        root = await postRoot(deps, group, message, root, result);
+        root = await postRootMessage(deps, group, message, root, result);
         result = await post();
       }
       throwIfRetryable(result);
     }
   };
   const plans = members.map((member) => toMemberPlan(member, config));
-  await notifyOnce(['list'], (dedupeKey) => reply(formatMemberLines(group, plans), dedupeKey));
+  await notifyOnce(['list'], (dedupeKey) => replyInThread(formatMemberLines(group, plans), dedupeKey));
   await notifyOnce(status.notificationKeys.includes('end') ? ['ends'] : [], (dedupeKey) =>
-    reply(formatMemberEndLines(members, config, view.now), dedupeKey),
+    replyInThread(formatMemberEndLines(members, config, view.now), dedupeKey),
   );
   // The post of the message has notified people of what it showed. An edit does not.
   const isNewlyPostedInChannel = root.channel === config.slack.channel && root.ts !== previousRoot?.ts;
   const mentions = formatMentionPrefix(status.peopleToNotify, 8);
   await notifyOnce(status.notificationKeys, async (dedupeKey) => {
     const notificationText = `${mentions}*${status.headline}: group ${group.name}.* ${status.lines[0]} <${formatMessageUrl(root)}|Open its message>.`;
-    if (!isNewlyPostedInChannel) await reply([notificationText], dedupeKey, true);
+    if (!isNewlyPostedInChannel) await replyInThread([notificationText], dedupeKey, true);
     if (root.channel === config.slack.channel || status.buttons.length === 0) return;
     const directRecipients = status.peopleToNotify.filter(
-      ({ id, slack: accounts }) => id !== first.operation.request.requester && accounts[0],
+      ({ id, slack: accounts }) => id !== firstSnapshot.operation.request.requester && accounts[0],
     );
     for (const { slack: accounts } of directRecipients)
       throwIfRetryable(await slack.postMessage(accounts[0] ?? '', message, { dedupeKey }));
   });
   const memberWithHomeBack = snapshots.find(
-    ({ operation, op }) => findHomeBackEvent(operation, op) !== undefined,
+    ({ operation, op: operationEvents }) => findHomeBackEvent(operation, operationEvents) !== undefined,
   )?.operation;
   await notifyOnce(memberWithHomeBack && status.notificationKeys.includes('end') ? ['home'] : [], (dedupeKey) => {
     const text = `${mentions}*${memberWithHomeBack?.plan.from} is back.* The applications of ${group.name} stay in ${memberWithHomeBack?.plan.to} until you move each home: \`/dr failback ${memberWithHomeBack?.application}\`.`;
-    return reply([text], dedupeKey, true);
+    return replyInThread([text], dedupeKey, true);
   });
   const notifiedKeys = notifiedEvents.flatMap(({ data }) => data.keys);
   if (formatRefusedVotes(snapshots, notifiedKeys, config).keys.length > 0) {
     await deps.sleep(ALL_VOTES_WITHIN_MS);
     const { lines, keys } = formatRefusedVotes(await loadMemberSnapshots(deps, group), notifiedKeys, config);
-    await notifyOnce(keys, (dedupeKey) => reply(lines, dedupeKey));
+    await notifyOnce(keys, (dedupeKey) => replyInThread(lines, dedupeKey));
   }
-  await runAllToEnd(snapshots, async ({ operation, op, votes, view: memberViewEvents }) => {
+  await runAllToEnd(snapshots, async ({ operation, op: operationEvents, votes, view: memberViewEvents }) => {
     if (findRootMessage(memberViewEvents.map((event) => ({ event }))) !== undefined || needsOwnMessage(operation))
       return;
-    const data = { opSeq: op.length, voteSeq: votes.length, isOfGroup: true } as const;
+    const data = { opSeq: operationEvents.length, voteSeq: votes.length, isOfGroup: true } as const;
     const lastThreadProgress = memberViewEvents.findLast((event) => event.type === 'thread-told')?.data;
     if (lastThreadProgress?.opSeq === data.opSeq && lastThreadProgress.voteSeq === data.voteSeq) return;
     await ledger.append(ledger.view(operation.id), () => ({ type: 'thread-told', by: 'muster', data }));
@@ -139,7 +143,7 @@ function findGroupMessage(viewStreamEvents: readonly LedgerEvent[]): MessageRef 
 }
 
 /** Most events of most members change no count, and then cost no call of Slack. */
-async function drawRoot(
+async function postOrUpdateRootMessage(
   deps: PublishDependencies,
   group: GroupRequest,
   content: Message,
@@ -160,13 +164,15 @@ async function drawRoot(
   if (updateResult?.ok === false && !isMessageUneditable(updateResult.failure))
     throw new SlackRefusal('update the message', updateResult.failure);
   const root =
-    previousRoot !== undefined && updateResult?.ok ? previousRoot : await postRoot(deps, group, content, previousRoot);
+    previousRoot !== undefined && updateResult?.ok
+      ? previousRoot
+      : await postRootMessage(deps, group, content, previousRoot);
   deps.publishedCache.set(group.id, { ...cacheEntry, renderedJson });
   return root;
 }
 
 /** Posts in the channel, or to the requester if that is `refusedPost`. Each member's view records where, the first one last. */
-async function postRoot(
+async function postRootMessage(
   deps: PublishDependencies,
   { id, members }: GroupRequest,
   message: Message,
@@ -180,8 +186,8 @@ async function postRoot(
     (await sendWithSimplerFallback(message, (simplified) =>
       slack.postMessage(config.slack.channel, simplified, { dedupeKey }),
     ));
-  const posted = result.ok ? result : await postToRequester(deps, members[0]?.operation ?? '', message, result);
-  const { channel, ts } = requireSlackOk(posted, 'post the message');
+  const finalResult = result.ok ? result : await postToRequester(deps, members[0]?.operation ?? '', message, result);
+  const { channel, ts } = requireSlackOk(finalResult, 'post the message');
   const data = { channel, ts, isOfGroup: true } as const;
   const recordPosted = ({ operation }: GroupRequest['members'][number]) =>
     ledger.append(ledger.view(operation), () => ({ type: 'message-posted', by: 'muster', data }));

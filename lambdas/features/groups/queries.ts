@@ -1,6 +1,6 @@
 import { formatRefusal, refuse } from '../../../core/base/refusals.ts';
 import { err } from '../../../core/base/result.ts';
-import { findGroupName, listGroupEntries } from '../../../core/config/groups.ts';
+import { findGroupName, listGroupMembers } from '../../../core/config/groups.ts';
 import { escapeEntities } from '../../../core/engine/format/block-kit.ts';
 import type { LeftOutMember } from '../../../core/engine/group-request.ts';
 import { formatGroupText, type GroupView } from '../../../core/features/groups/group-message.ts';
@@ -8,7 +8,7 @@ import * as lines from '../../../core/features/groups/lines.ts';
 import { findGroupOutcome } from '../../../core/features/groups/state.ts';
 import { isAwaitingDecision } from '../../../core/features/status/operation.ts';
 import { buildPlanData } from '../../../core/features/status/plan.ts';
-import type { WatchData } from '../../../core/features/watch/watch.ts';
+import type { WatchCommandData } from '../../../core/features/watch/watch.ts';
 import { getPhase } from '../../../core/slack/messages/state.ts';
 import { loadGroupOperations, loadNewestOperations } from '../../engine/groups.ts';
 import { loadOperations } from '../../engine/ledger.ts';
@@ -22,7 +22,7 @@ export async function loadGroupView(
   nameOrId: string,
 ): Promise<GroupView | undefined> {
   const name = findGroupName(config, nameOrId);
-  const entries = listGroupEntries(config, nameOrId);
+  const entries = listGroupMembers(config, nameOrId);
   const applicationsOrIds = entries.map((entry) => (name === nameOrId ? entry.application : entry.operation));
   const operations = await (name === nameOrId ? loadNewestOperations : loadOperations)(ledger, applicationsOrIds);
   const groupOperations = operations
@@ -34,25 +34,37 @@ export async function loadGroupView(
 
 /** Returns what `/dr promote GROUP` would show now. The data has the whole plan of each application. */
 export const queryGroupPlan: Query<'plan'> = async function* (context, { application: name }) {
-  const entries = listGroupEntries(context.config, name);
+  const entries = listGroupMembers(context.config, name);
   const previews = await observeStaggered(entries, ({ application }) => previewPromote(context, application));
   const results = entries.map((entry, index) => {
     const timeoutDetails = { why: 'it could not be planned in time', application: entry.application };
     const choices = previews[index] ?? err(refuse('not-started', timeoutDetails));
-    const why = choices.ok ? lines.findLeftOutReason(choices.value[0]) : choices.failure.sentence;
-    return { ...entry, choices, why, isAwaited: !choices.ok && choices.failure.code.endsWith('-running') };
+    const leftOutReason = choices.ok ? lines.findLeftOutReason(choices.value[0]) : choices.failure.sentence;
+    return {
+      ...entry,
+      choices,
+      why: leftOutReason,
+      isAwaited: !choices.ok && choices.failure.code.endsWith('-running'),
+    };
   });
-  const leftOut = results.flatMap(({ application, wave, why, isAwaited }): LeftOutMember[] =>
-    why === undefined ? [] : [{ application, wave, why, ...(isAwaited && { isAwaited }) }],
+  const leftOutMembers = results.flatMap(({ application, wave, why: leftOutReason, isAwaited }): LeftOutMember[] =>
+    leftOutReason === undefined ? [] : [{ application, wave, why: leftOutReason, ...(isAwaited && { isAwaited }) }],
   );
-  const group = { id: '', name, members: results.filter(({ why }) => why === undefined), leftOut };
+  const group = {
+    id: '',
+    name,
+    members: results.filter(({ why: leftOutReason }) => leftOutReason === undefined),
+    leftOut: leftOutMembers,
+  };
   const plans = group.members.flatMap(({ choices }) =>
     choices.ok ? [{ ...choices.value[0], warnings: (choices.value[0].facts.warnings ?? []).map(escapeEntities) }] : [],
   );
   const at = new Date().toISOString();
-  const applications = results.flatMap(({ application, wave, choices, why = null }) => {
+  const applications = results.flatMap(({ application, wave, choices, why: leftOutReason = null }) => {
     const app = context.config.applications[application];
-    return app ? [{ ...buildPlanData(application, app, { at, kind: 'promote', choices }), wave, leftOut: why }] : [];
+    return app
+      ? [{ ...buildPlanData(application, app, { at, kind: 'promote', choices }), wave, leftOut: leftOutReason }]
+      : [];
   });
   const text = [
     `*Plan of the group ${name}.* Nothing has started.`,
@@ -75,11 +87,11 @@ export const queryGroupWatch: Query<'watch'> = async function* (context, { opera
   const outcome = findGroupOutcome(members) ?? null;
   const needsPeople = members.some((member) => isAwaitingDecision(getPhase(member, config, now)));
   const phase = outcome !== null ? 'ended' : needsPeople ? 'asking' : 'running';
-  const says = formatGroupText(view);
-  const data: WatchData = {
-    operation: { id: group.id, application: group.name, kind: 'promote', phase, says, needsPeople, outcome },
+  const groupText = formatGroupText(view);
+  const data: WatchCommandData = {
+    operation: { id: group.id, application: group.name, kind: 'promote', phase, says: groupText, needsPeople, outcome },
     lines: outcome === null ? [] : lines.formatMemberEndLines(members, config, now),
     upTo: '0/0',
   };
-  yield { data, text: [escapeEntities(says), ...data.lines].join('\n') };
+  yield { data, text: [escapeEntities(groupText), ...data.lines].join('\n') };
 };

@@ -1,7 +1,7 @@
 import { checkRole, findIdentity } from '../../../core/base/people.ts';
 import { formatRefusal, type Refusal, refuse } from '../../../core/base/refusals.ts';
 import { err, ok, type Result } from '../../../core/base/result.ts';
-import { findGroupName, listGroupEntries } from '../../../core/config/groups.ts';
+import { findGroupName, listGroupMembers } from '../../../core/config/groups.ts';
 import type { GroupRequest, LeftOutMember } from '../../../core/engine/group-request.ts';
 import { toEvents } from '../../../core/engine/ledger.ts';
 import type { Operation } from '../../../core/engine/operation.ts';
@@ -29,31 +29,36 @@ import { observeStaggered, runAllToEnd } from './in-turn.ts';
 /** `/dr promote GROUP`: drafts an ordinary operation for each application, and shows all in one dialog. */
 export const draftAndShowGroupPlan: CommandHandler<'promote'> = async (
   context,
-  { application: name, reason },
+  { application: groupName, reason },
   request,
 ) => {
   const { config, ledger, slack } = context;
   const { payload, viewId } = request;
   const requester = requirePerson(request).id;
-  const id = createOperationId(`promote-${name}`, Number(request.inbound.signed.timestamp), payload.triggerId);
-  const entries = listGroupEntries(config, id);
+  const id = createOperationId(`promote-${groupName}`, Number(request.inbound.signed.timestamp), payload.triggerId);
+  const entries = listGroupMembers(config, id);
   // A second delivery of the command.
   if ((await ledger.read(ledger.op(entries[0]?.operation ?? id))).length > 0) return;
-  const notOpenedRefusal = refuse('dialog-not-opened', { command: 'promote', application: name });
+  const notOpenedRefusal = refuse('dialog-not-opened', { command: 'promote', application: groupName });
   const standby = Object.values(config.applications)[0]?.standby ?? '';
   if (
     viewId === undefined ||
-    !(await slack.viewsUpdate(viewId, renderGroupCheckingModal(id, name, standby, reason))).ok
+    !(await slack.viewsUpdate(viewId, renderGroupCheckingModal(id, groupName, standby, reason))).ok
   )
     return showRefusal(context, request, notOpenedRefusal);
   await observeStaggered(entries, async ({ application, operation }) => {
     const input = { id: operation, kind: 'promote', application, requester, isLiveDrill: false } as const;
-    const planned = await planOperation(context, input);
-    if (!planned.ok) return;
-    await recordDraft(context, operation, { ...planned.value.draft, requester, requesterSlack: payload.user, viewId });
-    await planned.value.recheck(() => Promise.resolve());
+    const planResult = await planOperation(context, input);
+    if (!planResult.ok) return;
+    await recordDraft(context, operation, {
+      ...planResult.value.draft,
+      requester,
+      requesterSlack: payload.user,
+      viewId,
+    });
+    await planResult.value.recheck(() => Promise.resolve());
   });
-  const draft = await loadGroupDraft(context, id, name);
+  const draft = await loadGroupDraft(context, id, groupName);
   if (!draft.ok) return showRefusal(context, request, draft.failure);
   const updateResult = await slack.viewsUpdate(viewId, renderGroupModal(draft.value, config, reason));
   if (!updateResult.ok) await showRefusal(context, request, notOpenedRefusal);
@@ -63,9 +68,9 @@ export const draftAndShowGroupPlan: CommandHandler<'promote'> = async (
 async function loadGroupDraft(
   { config, ledger }: RequestContext,
   id: string,
-  name: string,
+  groupName: string,
 ): Promise<Result<GroupDraft, Refusal>> {
-  const entries = listGroupEntries(config, id);
+  const entries = listGroupMembers(config, id);
   const ids = entries.map(({ operation }) => operation);
   const drafts = await loadOperations(ledger, ids);
   const leftOutByEntry = await Promise.all(
@@ -74,14 +79,16 @@ async function loadGroupDraft(
       const [firstEvent] = draft === undefined ? toEvents(await ledger.read(ledger.op(operation))) : [];
       const refusal = firstEvent?.type === 'operation-refused' ? firstEvent.data : undefined;
       const why = draft ? findLeftOutReason(draft) : (refusal?.why ?? 'Muster could not plan it in time.');
-      const isAwaited = refusal?.code === 'already-running' || refusal?.code === 'drill-running';
-      return why === undefined ? undefined : { application, wave, why, ...(isAwaited && { isAwaited }) };
+      const isOtherOperationRunning = refusal?.code === 'already-running' || refusal?.code === 'drill-running';
+      return why === undefined
+        ? undefined
+        : { application, wave, why, ...(isOtherOperationRunning && { isAwaited: isOtherOperationRunning }) };
     }),
   );
-  const leftOut = leftOutByEntry.filter((reason) => reason !== undefined);
+  const leftOut = leftOutByEntry.filter((leftOutMember) => leftOutMember !== undefined);
   const freshGroup: GroupRequest = {
     id,
-    name,
+    name: groupName,
     members: entries.filter((_, index) => !leftOutByEntry[index]),
     leftOut,
   };
@@ -89,9 +96,9 @@ async function loadGroupDraft(
   const members = group.members.flatMap(({ operation }) => drafts.find((draft) => draft?.id === operation) ?? []);
   if (members.length === 0) {
     const why = leftOut.slice(0, 5).map((entry) => `${entry.application}: ${entry.why}`);
-    return err(refuse('group-cannot-move', { group: name, why: why.join(' ') }));
+    return err(refuse('group-cannot-move', { group: groupName, why: why.join(' ') }));
   }
-  const locks = await Promise.all(members.map(({ application }) => loadActiveLocks(ledger, application)));
+  const locksByMember = await Promise.all(members.map(({ application }) => loadActiveLocks(ledger, application)));
   const shownRevisions = members.map((member) => [
     member.id,
     member.request.revision,
@@ -100,8 +107,8 @@ async function loadGroupDraft(
   return ok({
     group,
     members,
-    locksByMember: locks,
-    fingerprint: digest(JSON.stringify([shownRevisions, locks])).slice(0, 36),
+    locksByMember,
+    fingerprint: digest(JSON.stringify([shownRevisions, locksByMember])).slice(0, 36),
   });
 }
 
@@ -110,13 +117,13 @@ const submitGroup: FeatureModal['submit'] = async (context, { user, ids, values 
   const { config } = context;
   const { region = '', reason = '', [OVERRIDE_FIELD]: overrideReason = '' } = values;
   const reject = (refusal: Refusal, block = 'region') => toFieldError(block, refusal);
-  const name = findGroupName(config, ids?.operation);
+  const groupName = findGroupName(config, ids?.operation);
   const roleCheck = checkRole(config, 'listed', findIdentity(config, user));
   if (!roleCheck.ok) return reject(roleCheck.failure);
-  if (ids === undefined || name === undefined) return reject(refuse('button-unknown'));
+  if (ids === undefined || groupName === undefined) return reject(refuse('button-unknown'));
   if (ids.isChecking) return reject(refuse('seen-once'));
   const [draft, person, notCountedRefusal] = await Promise.all([
-    loadGroupDraft(context, ids.operation, name),
+    loadGroupDraft(context, ids.operation, groupName),
     identifyPerson(context, user, 'listed'),
     checkApproverGroup(context, user),
   ]);
@@ -141,7 +148,7 @@ const submitGroup: FeatureModal['submit'] = async (context, { user, ids, values 
   const draftGoneRefusal = refuse('draft-gone', {
     why: 'its plans are too old, or over',
     command: 'promote',
-    application: name,
+    application: groupName,
   });
   if (requests.length === 0 || requestProblem?.refusal.code === 'draft-gone') return reject(draftGoneRefusal);
   if (requestProblem !== undefined)
@@ -173,5 +180,7 @@ async function recordNotStarted({ ledger }: RequestContext, { id, request }: Ope
 const toGroupPromoteCommand: FeatureModal['open'] = (_, { application }) =>
   Promise.resolve(application === undefined ? '/dr help promote' : `/dr promote ${application}`);
 
-export const findGroupModal: FeatureModalLookup = (name) =>
-  name === GROUP_MODAL || name === OPEN_GROUP_ACTION ? { open: toGroupPromoteCommand, submit: submitGroup } : undefined;
+export const findGroupModal: FeatureModalLookup = (modalOrActionId) =>
+  modalOrActionId === GROUP_MODAL || modalOrActionId === OPEN_GROUP_ACTION
+    ? { open: toGroupPromoteCommand, submit: submitGroup }
+    : undefined;

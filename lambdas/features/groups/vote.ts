@@ -2,10 +2,10 @@ import { toCanonicalJson } from '../../../core/base/canonical.ts';
 import { formatRefusal, type Refusal, refuse } from '../../../core/base/refusals.ts';
 import { err, ok, type Result } from '../../../core/base/result.ts';
 import { formatCount } from '../../../core/base/units.ts';
-import { findGroupName, listGroupEntries } from '../../../core/config/groups.ts';
+import { findGroupName, listGroupMembers } from '../../../core/config/groups.ts';
 import { createBallot, evaluateVote } from '../../../core/engine/approvals.ts';
 import { formatList, type ModalView } from '../../../core/engine/format/block-kit.ts';
-import { isAskingWithGroup, isGroupRound } from '../../../core/engine/groups.ts';
+import { isGroupRound, needsGroupApproval } from '../../../core/engine/groups.ts';
 import { getCurrentRound, type Operation } from '../../../core/engine/operation.ts';
 import { renderGroupConfirmation } from '../../../core/features/groups/group-modals.ts';
 import { listMembersPausedForWave } from '../../../core/features/groups/state.ts';
@@ -33,14 +33,18 @@ interface Question {
  * Returns what binds a vote to the members' rounds: the group's hash over each name and plan hash, and a nonce made of
  * theirs. Rounds never change, so both hold while some members go on. Round 0 is no part of the vote.
  */
-function bindVoteToRounds(members: readonly Operation[], rounds: readonly number[], choice: string) {
-  const shown = members.flatMap((member, index) => {
-    const round = member.rounds.find((candidate) => candidate.round === rounds[index]);
+function bindVoteToRounds(members: readonly Operation[], roundNumbers: readonly number[], choice: string) {
+  const shownQuestions = members.flatMap((member, index) => {
+    const round = member.rounds.find((candidate) => candidate.round === roundNumbers[index]);
     const nonce = isStepChoice(choice) ? member.steps.get('preflight')?.pause?.nonce : round?.nonce;
     return round === undefined ? [] : [{ member, round: round.round, nonce, planHash: round.planHash }];
   });
-  const hash = digest(toCanonicalJson(shown.map(({ member, planHash }) => [member.application, planHash])));
-  return { shown, hash, nonce: digest(toCanonicalJson([hash, shown.map(({ nonce = '' }) => nonce)])).slice(0, 36) };
+  const hash = digest(toCanonicalJson(shownQuestions.map(({ member, planHash }) => [member.application, planHash])));
+  return {
+    shown: shownQuestions,
+    hash,
+    nonce: digest(toCanonicalJson([hash, shownQuestions.map(({ nonce = '' }) => nonce)])).slice(0, 36),
+  };
 }
 
 const getVotedStep = (choice: string) => (isStepChoice(choice) ? ('preflight' as const) : undefined);
@@ -56,11 +60,11 @@ export async function renderGroupVoteModal(context: RequestContext, press: Butto
   const { members, config, now } = view;
   const waitingMembers = isStepChoice(choice)
     ? listMembersPausedForWave(members, config)
-    : members.filter(isAskingWithGroup);
-  const listRounds = (chosen: readonly Operation[]): readonly number[] =>
-    members.map((member) => (chosen.includes(member) ? member.rounds.length : 0));
+    : members.filter(needsGroupApproval);
+  const listRoundNumbers = (includedMembers: readonly Operation[]): readonly number[] =>
+    members.map((member) => (includedMembers.includes(member) ? member.rounds.length : 0));
   const candidates = isStepChoice(choice) ? waitingMembers : members;
-  const verdicts = bindVoteToRounds(members, listRounds(candidates), choice).shown.map((question) => {
+  const verdicts = bindVoteToRounds(members, listRoundNumbers(candidates), choice).shown.map((question) => {
     const vote = { ...question, slackUser: press.user, choice, step: getVotedStep(choice), reason: undefined };
     return { member: question.member, ...evaluateVote(createBallot(config, question.member), vote, now) };
   });
@@ -74,7 +78,7 @@ export async function renderGroupVoteModal(context: RequestContext, press: Butto
   if (voterRefusal !== undefined) return reject(voterRefusal);
   // The vote covers exactly the members that the dialog shows.
   const shownMembers = acceptedVerdicts.map(({ member }) => member);
-  const rounds = listRounds(shownMembers);
+  const rounds = listRoundNumbers(shownMembers);
   const { hash, nonce } = bindVoteToRounds(members, rounds, choice);
   return renderGroupConfirmation({ ...view, members: shownMembers }, choice, { hash, nonce, rounds });
 }
@@ -128,10 +132,10 @@ export async function recordGroupVote(
   verifyVoter: VerifyVoter,
 ): Promise<Result<{ readonly receipt: string; readonly isPartial: boolean }, Refusal>> {
   const { choice, operation: groupNameOrId } = incomingVote;
-  const name = findGroupName(context.config, groupNameOrId) ?? groupNameOrId;
-  const selected = await selectQuestions(context, incomingVote, name);
-  if (!selected.ok) return selected;
-  const { questions, closedQuestions = [], groupHash, members } = selected.value;
+  const groupName = findGroupName(context.config, groupNameOrId) ?? groupNameOrId;
+  const selection = await selectQuestions(context, incomingVote, groupName);
+  if (!selection.ok) return selection;
+  const { questions, closedQuestions = [], groupHash, members } = selection.value;
   let verification: ReturnType<VerifyVoter> | undefined;
   const verifyOnce: VerifyVoter = (...voter) => (verification ??= verifyVoter(...voter));
   const recordedResults = await runAllToEnd(questions, async ({ member, round, nonce }) => {
@@ -151,7 +155,7 @@ export async function recordGroupVote(
   const refusals = results.flatMap(({ refusal }) => (refusal && refusal.code !== 'past-no-return' ? [refusal] : []));
   if (countedNames.length === 0) {
     return err(
-      refusals[0] ?? refuse('group-past-no-return', { group: name, applications: pastNoReturnNames.join(', ') }),
+      refusals[0] ?? refuse('group-past-no-return', { group: groupName, applications: pastNoReturnNames.join(', ') }),
     );
   }
   if (choice === 'decline') {
@@ -159,7 +163,7 @@ export async function recordGroupVote(
       ({ application, request, ended }) => request.requestedAt && !ended && !countedNames.includes(application),
     );
     const names = continuingMembers.map(({ application }) => application);
-    const closingText = ` It does not stop ${formatList(names, 30)}. \`/dr abort ${name}\` stops what is before its point of no return.`;
+    const closingText = ` It does not stop ${formatList(names, 30)}. \`/dr abort ${groupName}\` stops what is before its point of no return.`;
     return ok({
       receipt: `${formatVoteReceipt(incomingVote)}${names.length === 0 ? '' : closingText}`,
       isPartial: names.length > 0,
@@ -172,7 +176,7 @@ export async function recordGroupVote(
     return ok({ receipt: [...refusalLines, closingText].join('\n'), isPartial: true });
   }
   const receipt = [
-    `Muster is aborting ${formatCount(countedNames.length, 'operation')} of the group ${name}: ${formatList(countedNames, 30)}.`,
+    `Muster is aborting ${formatCount(countedNames.length, 'operation')} of the group ${groupName}: ${formatList(countedNames, 30)}.`,
     ...(pastNoReturnNames.length === 0
       ? []
       : [`Past the point of no return, so they go on: ${pastNoReturnNames.join(', ')}.`]),
@@ -192,48 +196,53 @@ interface QuestionSelection {
 async function selectQuestions(
   context: RequestContext,
   incomingVote: IncomingVote,
-  name: string,
+  groupName: string,
 ): Promise<Result<QuestionSelection, Refusal>> {
   const { choice, operation: groupNameOrId, rounds = [] } = incomingVote;
   const toQuestion = (member: Operation): Question => ({ member, round: member.rounds.length, nonce: undefined });
   const members =
-    choice === 'abort' && groupNameOrId === name
-      ? await loadNewestPromotes(context, name)
+    choice === 'abort' && groupNameOrId === groupName
+      ? await loadNewestPromotes(context, groupName)
       : (await loadGroupView(context, groupNameOrId))?.members;
   if (!members?.some(({ request }) => request.requestedAt))
-    return err(refuse('nothing-running', { application: name }));
+    return err(refuse('nothing-running', { application: groupName }));
   if (!needsConfirmationModal(choice)) {
     const runningMembers = members.filter(
       ({ request, ended }) => request.requestedAt !== undefined && ended === undefined,
     );
-    const open = choice === 'abort' ? runningMembers : runningMembers.filter(isAskingWithGroup);
-    if (runningMembers.length === 0) return err(refuse('nothing-running', { application: name }));
-    return open.length === 0 ? err(refuseNoQuestion(name)) : ok({ members, questions: open.map(toQuestion) });
+    const stillAsking = choice === 'abort' ? runningMembers : runningMembers.filter(needsGroupApproval);
+    if (runningMembers.length === 0) return err(refuse('nothing-running', { application: groupName }));
+    return stillAsking.length === 0
+      ? err(refuseNoQuestion(groupName))
+      : ok({ members, questions: stillAsking.map(toQuestion) });
   }
-  const { shown, hash, nonce } = bindVoteToRounds(members, rounds, choice);
-  if (shown.length === 0 || nonce !== incomingVote.nonce) return err(refuse('request-outdated'));
-  if (isStepChoice(choice)) return ok({ members, questions: shown, groupHash: hash });
-  const groupQuestions = shown.filter(({ member, round }) => isGroupRound(member, member.rounds[round - 1]));
-  const open = groupQuestions.filter(
-    ({ member, round }) => getCurrentRound(member)?.round === round && isAskingWithGroup(member),
+  const { shown: shownQuestions, hash, nonce } = bindVoteToRounds(members, rounds, choice);
+  if (shownQuestions.length === 0 || nonce !== incomingVote.nonce) return err(refuse('request-outdated'));
+  if (isStepChoice(choice)) return ok({ members, questions: shownQuestions, groupHash: hash });
+  const groupQuestions = shownQuestions.filter(({ member, round }) => isGroupRound(member, member.rounds[round - 1]));
+  const stillAsking = groupQuestions.filter(
+    ({ member, round }) => getCurrentRound(member)?.round === round && needsGroupApproval(member),
   );
   // A wrong region must not approve the plans that ask for none.
-  const plans = open.flatMap(({ member }) => getCurrentRound(member)?.plan ?? []);
+  const plans = stillAsking.flatMap(({ member }) => getCurrentRound(member)?.plan ?? []);
   const inputRefusal = plans.map((plan) => checkRequiredInputs(plan, incomingVote)).find(Boolean);
   if (inputRefusal !== undefined) return err(inputRefusal);
-  if (groupQuestions.length === 0) return err(refuseNoQuestion(name));
+  if (groupQuestions.length === 0) return err(refuseNoQuestion(groupName));
   // If nothing is open any more, one member says why.
-  const questions = open.length > 0 ? open : groupQuestions.slice(0, 1);
+  const questions = stillAsking.length > 0 ? stillAsking : groupQuestions.slice(0, 1);
   return ok({
     members,
     questions,
-    closedQuestions: shown.filter((question) => !questions.includes(question)),
+    closedQuestions: shownQuestions.filter((question) => !questions.includes(question)),
     groupHash: hash,
   });
 }
 
 /** An abort by the group's name also stops a promote that was requested for one of its applications alone. */
-async function loadNewestPromotes({ config, ledger }: RequestContext, name: string): Promise<readonly Operation[]> {
-  const names = listGroupEntries(config, name).map(({ application }) => application);
+async function loadNewestPromotes(
+  { config, ledger }: RequestContext,
+  groupName: string,
+): Promise<readonly Operation[]> {
+  const names = listGroupMembers(config, groupName).map(({ application }) => application);
   return (await loadNewestOperations(ledger, names)).filter(({ plan }) => leavesHome(plan));
 }

@@ -20,8 +20,8 @@ export const handleLock: CommandHandler<'lock'> = async (context, { application,
   );
   // The command was delivered twice, and the first delivery was answered.
   if (appended === undefined) return;
-  const underWay = await loadOperationsUnderWay(context, records);
-  for (const { id } of underWay) {
+  const operationsUnderWay = await loadOperationsUnderWay(context, records);
+  for (const { id } of operationsUnderWay) {
     await context.ledger.append(context.ledger.op(id), (operationRecords) =>
       operationRecords.some(({ event }) => event.type === 'operation-ended')
         ? undefined
@@ -30,13 +30,16 @@ export const handleLock: CommandHandler<'lock'> = async (context, { application,
   }
   const message = renderLockedMessage(context.config, application, { by, reason });
   await respondWithData(context, request, {
-    data: { ...toLocksData(application, listActiveLocks(toEvents(records))), underWay: underWay.map(({ id }) => id) },
-    text: `${await postToChannel(context, message)}${formatLockedReply(application, underWay)}`,
+    data: {
+      ...toLocksData(application, listActiveLocks(toEvents(records))),
+      underWay: operationsUnderWay.map(({ id }) => id),
+    },
+    text: `${await postToChannel(context, message)}${formatLockedReply(application, operationsUnderWay)}`,
   });
 };
 
 /** The newest requests are enough. Only one operation runs at a time, and the others may have ended without a move. */
-const MAX_RECENT_PASSES = 5;
+const MAX_RECENT_LOCK_CHECKS = 5;
 /** A function needs milliseconds from passing the locks to the request. */
 const REQUEST_GRACE_MS = 60_000;
 
@@ -45,18 +48,18 @@ async function loadOperationsUnderWay(
   { ledger }: RequestContext,
   records: readonly LedgerRecord[],
 ): Promise<readonly Operation[]> {
-  const passes = records.flatMap(({ event }) =>
+  const lockChecks = records.flatMap(({ event }) =>
     event.type === 'lock-passed' ? [{ id: event.data.operation, at_ms: Date.parse(event.at) }] : [],
   );
-  const recentPasses = passes.slice(-MAX_RECENT_PASSES);
-  const loaded = await loadOperations(
+  const recentLockChecks = lockChecks.slice(-MAX_RECENT_LOCK_CHECKS);
+  const operations = await loadOperations(
     ledger,
-    recentPasses.map(({ id }) => id),
+    recentLockChecks.map(({ id }) => id),
   );
   const lockedAt_ms = Date.parse(records.at(-1)?.event.at ?? '');
-  return loaded.filter((operation, index) => {
+  return operations.filter((operation, index) => {
     if (operation === undefined || operation.ended !== undefined) return false;
-    const age_ms = lockedAt_ms - (recentPasses[index]?.at_ms ?? 0);
+    const age_ms = lockedAt_ms - (recentLockChecks[index]?.at_ms ?? 0);
     return operation.request.requestedAt !== undefined || age_ms < REQUEST_GRACE_MS;
   }) as readonly Operation[];
 }

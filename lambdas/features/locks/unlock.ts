@@ -5,7 +5,7 @@ import {
   formatUnlockedReply,
   renderUnlockedMessage,
   toLocksData,
-  toOthersLocksDetails,
+  toNoLockRefusalDetails,
 } from '../../../core/features/locks/locks-message.ts';
 import { type CommandHandler, requirePerson } from '../../slack/commands/handler.ts';
 import { postToChannel, respondWithData, showRefusal } from '../../slack/commands/respond.ts';
@@ -35,7 +35,7 @@ export const handleUnlock: CommandHandler<'unlock'> = async (context, { applicat
     const refusal =
       activeLocks.length === 0
         ? refuse('not-locked', { application })
-        : refuse('lock-of-others', toOthersLocksDetails(context.config, application, activeLocks, personName));
+        : refuse('lock-of-others', toNoLockRefusalDetails(context.config, application, activeLocks, personName));
     return showRefusal(context, request, refusal);
   }
   const remainingLocks = activeLocks.filter((lock) => lock !== removedLock);

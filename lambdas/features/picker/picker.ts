@@ -15,7 +15,7 @@ const READ_LIMIT_MS = 1_500;
 const ACK_DELAY_MS = 500;
 
 /** Asks a listed person in Slack for the application of a command that names none. Returns false if it shows no dialog. */
-export async function showApplicationPicker(
+export async function tryShowApplicationPicker(
   context: RequestContext,
   { payload, viewId }: CommandRequest,
 ): Promise<boolean> {
@@ -44,8 +44,8 @@ export async function showApplicationPicker(
 }
 
 /** Returns the command that a submitted picker stands for, once its dialog can be replaced. */
-export async function awaitPickedCommand({ typed = '', values }: SubmissionPayload): Promise<string> {
+export async function awaitPickedCommand({ originalCommand = '', values }: SubmissionPayload): Promise<string> {
   await new Promise<void>((resolve) => setTimeout(resolve, ACK_DELAY_MS));
-  const [, ...args] = typed.trim().split(/\s+/);
-  return ['/dr', findKindIfApplicationOmitted(typed) ?? 'help', values['application'], ...args].join(' ');
+  const [, ...args] = originalCommand.trim().split(/\s+/);
+  return ['/dr', findKindIfApplicationOmitted(originalCommand) ?? 'help', values['application'], ...args].join(' ');
 }

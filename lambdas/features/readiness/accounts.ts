@@ -12,15 +12,15 @@ export const READINESS_RETRY: RetryPolicy = { timeout_ms: 4_000, attempts: 2, be
 
 /** The clients for each account. All applications in an account share its answers, its pace and its access. */
 export class AccountReaders {
-  readonly #until_ms: number;
+  readonly #deadline_ms: number;
   readonly #readers = new Map<string | undefined, Promise<CachedReader>>();
 
   constructor(deadline_ms: number) {
-    this.#until_ms = deadline_ms;
+    this.#deadline_ms = deadline_ms;
   }
 
   getReader(app: ApplicationConfig): Promise<CachedReader> {
-    const reader = this.#readers.get(app.account?.id) ?? this.#open(app);
+    const reader = this.#readers.get(app.account?.id) ?? this.#createReader(app);
     this.#readers.set(app.account?.id, reader);
     return reader;
   }
@@ -30,13 +30,13 @@ export class AccountReaders {
     return readers.reduce((sum, { countCalls }) => sum + countCalls(), 0);
   }
 
-  async #open(app: ApplicationConfig): Promise<CachedReader> {
-    const assumed = await tryCall(preloadAccountCredentials(app));
-    if (!assumed.ok) return createDeniedReader(app.account?.id ?? '', assumed.failure.text);
+  async #createReader(app: ApplicationConfig): Promise<CachedReader> {
+    const credentialsResult = await tryCall(preloadAccountCredentials(app));
+    if (!credentialsResult.ok) return createDeniedReader(app.account?.id ?? '', credentialsResult.failure.text);
     return createCachedReader({
       send: createSdkReader((region) => createClientConfig(region, getClientOptions(app, READINESS_RETRY))),
       rateLimiter: new RateLimiter(),
-      deadline_ms: this.#until_ms,
+      deadline_ms: this.#deadline_ms,
       suggestPermissionFix: () =>
         'npx cdk deploy Muster, whose roles allow it; else a policy of the organisation denies it',
       suggestRetry: () => 'nothing: it is asked again within the hour',

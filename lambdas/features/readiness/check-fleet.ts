@@ -36,7 +36,7 @@ const TIME_LIMIT_MS = 12 * 60_000;
  * Checks how ready each standby is, records changes, and reports them once. `cache` is what the ledger keeps of its
  * streams. These grow for years, so only their newest events are read.
  */
-export async function checkFleet(deps: Dependencies, cache: StreamCache): Promise<void> {
+export async function checkFleetReadiness(deps: Dependencies, cache: StreamCache): Promise<void> {
   const { config, environment, ledger } = deps;
   const startedAt_ms = Date.now();
   const now = new Date(startedAt_ms).toISOString();
@@ -46,17 +46,17 @@ export async function checkFleet(deps: Dependencies, cache: StreamCache): Promis
     return records;
   };
   const [lastRunRecord] = await readNewestIntoCache(ledger.ready(READINESS_RUNS_KEY), 1);
-  const accounts = new AccountReaders(startedAt_ms + TIME_LIMIT_MS);
+  const accountReaders = new AccountReaders(startedAt_ms + TIME_LIMIT_MS);
   const lastRun = lastRunRecord?.event.type === 'readiness-looked' ? lastRunRecord.event.data : undefined;
-  const getReader = async (app: ApplicationConfig) => (await accounts.getReader(app)).read;
-  const [load, homeInstances] = await Promise.all([
+  const getReader = async (app: ApplicationConfig) => (await accountReaders.getReader(app)).read;
+  const [loadSamples, homeInstances] = await Promise.all([
     sampleFleetLoad(config.applications, lastRun?.load ?? [], getReader, now),
     sampleHomeInstances(config.applications, lastRun?.homeInstances ?? {}, getReader),
   ]);
   const results = await Promise.all(
     Object.entries(config.applications).map(async ([name, app]): Promise<ReadinessUpdate> => {
       const [{ read }, history, { recent }] = await Promise.all([
-        accounts.getReader(app),
+        accountReaders.getReader(app),
         readNewestIntoCache(ledger.ready(name), READINESS_HISTORY_LENGTH).then(toReadinessSnapshots),
         loadOperationsBackTo(ledger, name),
       ]);
@@ -72,7 +72,7 @@ export async function checkFleet(deps: Dependencies, cache: StreamCache): Promis
         fleet,
         deployment,
         isIntendedInStandby,
-        load,
+        load: loadSamples,
         read,
         now,
       });
@@ -81,7 +81,7 @@ export async function checkFleet(deps: Dependencies, cache: StreamCache): Promis
       return { name, previousState, state, changes: findReadinessChanges(state, history, now) };
     }),
   );
-  const isNotified = await notifyChanges(deps, results);
+  const isNotified = await tryNotifyChanges(deps, results);
   for (const { name, previousState, state, changes } of results) {
     const nextState = isNotified ? markChangesNotified(state, changes) : state;
     if (!isSameReadiness(previousState, nextState))
@@ -90,9 +90,9 @@ export async function checkFleet(deps: Dependencies, cache: StreamCache): Promis
   const tableLags = await observeTableLags(config.applications, Date.now(), READINESS_RETRY);
   const data = {
     applications: results.length,
-    calls: await accounts.countCalls(),
+    calls: await accountReaders.countCalls(),
     took_s: Math.round((Date.now() - startedAt_ms) / 1000),
-    ...(load.length === 0 ? {} : { load }),
+    ...(loadSamples.length === 0 ? {} : { load: loadSamples }),
     ...(Object.keys(homeInstances).length === 0 ? {} : { homeInstances }),
     ...(tableLags.length === 0 ? {} : { tables: tableLags }),
   };
@@ -112,7 +112,7 @@ interface ReadinessUpdate {
 const recordEvent = (ledger: Ledger, name: string, event: NewEvent) => ledger.append(ledger.ready(name), () => event);
 
 /** Posts one message for the whole fleet. Returns false if Slack did not take it. The next check then tries again. */
-async function notifyChanges(
+async function tryNotifyChanges(
   { config, environment }: Dependencies,
   results: readonly ReadinessUpdate[],
 ): Promise<boolean> {
@@ -122,7 +122,7 @@ async function notifyChanges(
   if (changes.length === 0) return true;
   const { channel, selfTestChannel = channel } = config.slack;
   const slack = createSlack(await readBotToken(environment), config.slack.command);
-  const posted = await slack.postMessage(selfTestChannel, renderReadinessChanges(new Map(changes)));
-  if (!posted.ok) console.error(`the news of readiness were not posted: ${JSON.stringify(posted.failure)}`);
-  return posted.ok;
+  const postResult = await slack.postMessage(selfTestChannel, renderReadinessChanges(new Map(changes)));
+  if (!postResult.ok) console.error(`the news of readiness were not posted: ${JSON.stringify(postResult.failure)}`);
+  return postResult.ok;
 }

@@ -19,7 +19,7 @@ import type { Query } from '../../slack/commands/query.ts';
 export const queryReadiness: Query<'readiness'> = async function* ({ config, ledger }, { application }) {
   const names = application === undefined ? Object.keys(config.applications) : [application];
   const now = new Date().toISOString();
-  const [checkedAt, ...perApplication] = await Promise.all([
+  const [checkedAt, ...readinessByApplication] = await Promise.all([
     readLastReadinessRunTime(ledger),
     ...names.map(async (name): Promise<readonly ApplicationReadiness[]> => {
       const app = config.applications[name];
@@ -28,7 +28,7 @@ export const queryReadiness: Query<'readiness'> = async function* ({ config, led
       return [{ name, app, state: getLatestReadiness(history), history }];
     }),
   ]);
-  const applications = perApplication.flat();
+  const applications = readinessByApplication.flat();
   yield {
     data: {
       looked_at: checkedAt ?? null,

@@ -2,7 +2,7 @@ import type { Config } from '../../../core/base/config/schema.ts';
 import { listStoresOfKind } from '../../../core/data/stores.ts';
 import type { TableLag } from '../../../core/engine/readiness.ts';
 import { getMetricsClient } from '../../aws/metric-data.ts';
-import { readSeries } from '../../aws/series.ts';
+import { readMetricSeries } from '../../aws/series.ts';
 import { getClientOptions } from '../../base/client-options.ts';
 import type { RetryPolicy } from '../../base/clients.ts';
 import { tryCall } from '../../base/errors.ts';
@@ -23,7 +23,7 @@ export async function observeTableLags(
       if (names.length === 0) return [];
       const selectors = names.flatMap((name) => listTableSeriesSelectors(name, { to: app.standby }).slice(0, 1));
       const answer = await tryCall(
-        readSeries(getMetricsClient(app.home, getClientOptions(app, retryPolicy)), selectors, now_ms),
+        readMetricSeries(getMetricsClient(app.home, getClientOptions(app, retryPolicy)), selectors, now_ms),
       );
       if (!answer.ok) return [];
       return names.flatMap((table, index) => {

@@ -11,17 +11,17 @@ import {
   getPlannableRange,
   isSnoozeOption,
   type ReminderModalState,
-  renderPassModal,
+  renderPassTurnModal,
   renderScheduleModal,
   renderSnoozeModal,
 } from '../../../core/features/reminders/reminder-modals-message.ts';
 import { getRehearsalInterval, getRota } from '../../../core/features/reminders/round.ts';
-import { findTurn, listTurns, pickSuccessor } from '../../../core/features/reminders/turns.ts';
+import { findCurrentTurn, listTurns, pickSuccessor } from '../../../core/features/reminders/turns.ts';
 import { formatRequestCommand } from '../../../core/plan/requests.ts';
 import type { ReminderIds, SubmissionResponse } from '../../../core/slack/inbound.ts';
 import { renderRefusalModal } from '../../../core/slack/messages/view.ts';
 import {
-  checkDay,
+  checkDayInRange,
   type FeatureModalLookup,
   isSubmissionRecorded,
   replaceWithRefusal,
@@ -42,7 +42,7 @@ async function loadCurrentReminder(
   now_ms: number,
 ): Promise<Result<ModalStateWithHistory, Refusal>> {
   const { config } = context;
-  const { reminder: application, after } = ids;
+  const { reminder: application, after: lastPassedDrillId } = ids;
   if (config.applications[application] === undefined) {
     return err(refuse('reminder-unknown', { word: application, known: Object.keys(config.applications).join(', ') }));
   }
@@ -50,10 +50,10 @@ async function loadCurrentReminder(
   const history = await loadRehearsalHistory(context, application, today);
   const { reminders, lastPassedDrill } = history;
   const rehearsal = getNextRehearsal(getRehearsalInterval(config, application), lastPassedDrill, reminders, today);
-  if (rehearsal.after !== after)
+  if (rehearsal.lastPassedDrillId !== lastPassedDrillId)
     return err(refuse('reminder-over', { application, due: formatDay(rehearsal.due, today) }));
-  const turn = findTurn(reminders, after);
-  const nextPerson = pickSuccessor(getRota(config), turn, listTurns(reminders, after));
+  const turn = findCurrentTurn(reminders, lastPassedDrillId);
+  const nextPerson = pickSuccessor(getRota(config), turn, listTurns(reminders, lastPassedDrillId));
   return ok({
     ids,
     rehearsal,
@@ -69,12 +69,12 @@ async function loadCurrentReminder(
 async function openReminderModal(
   context: RequestContext,
   action: ReminderAction,
-  { user, reminder }: { readonly user: string; readonly reminder: ReminderIds },
+  { user, reminder: reminderIds }: { readonly user: string; readonly reminder: ReminderIds },
   now_ms: number,
 ): Promise<ModalView | undefined> {
   const [person, modalState] = await Promise.all([
     identifyPerson(context, user, 'listed'),
-    loadCurrentReminder(context, reminder, now_ms),
+    loadCurrentReminder(context, reminderIds, now_ms),
   ]);
   if (!person.ok) return renderRefusalModal(person.failure);
   if (!modalState.ok) return renderRefusalModal(modalState.failure);
@@ -88,7 +88,7 @@ async function openReminderModal(
     case 'pass':
       return modalState.value.nextPerson === undefined
         ? renderRefusalModal(refuse('nobody-else'))
-        : renderPassModal(context.config, { ...modalState.value, nextPerson: modalState.value.nextPerson });
+        : renderPassTurnModal(context.config, { ...modalState.value, nextPerson: modalState.value.nextPerson });
     default:
       return assertNever(action);
   }
@@ -104,22 +104,22 @@ async function submitReminder(
   payload: SubmissionPayload,
   now_ms: number,
 ): Promise<SubmissionResponse> {
-  const { reminder, user, values, viewId } = payload;
-  if (reminder === undefined) return replaceWithRefusal(refuse('button-unknown'));
+  const { reminder: reminderIds, user, values, viewId } = payload;
+  if (reminderIds === undefined) return replaceWithRefusal(refuse('button-unknown'));
   const [person, modalState] = await Promise.all([
     identifyPerson(context, user, 'listed'),
-    loadCurrentReminder(context, reminder, now_ms),
+    loadCurrentReminder(context, reminderIds, now_ms),
   ]);
   if (!person.ok) return replaceWithRefusal(person.failure);
   if (!modalState.ok) return replaceWithRefusal(modalState.failure);
-  const origin = { after: reminder.after, slackUser: user, click: viewId };
+  const origin = { after: reminderIds.after, slackUser: user, click: viewId };
   const choiceResult = toChoiceEvent(action, modalState.value, values, origin);
   if (!choiceResult.ok) {
     const { block, refusal } = choiceResult.failure;
     return block === undefined ? replaceWithRefusal(refusal) : toFieldError(block, refusal);
   }
   const event = { ...choiceResult.value, by: person.value.id } as NewEvent;
-  const { appended } = await context.ledger.append(context.ledger.drill(reminder.reminder), (records) =>
+  const { appended } = await context.ledger.append(context.ledger.drill(reminderIds.reminder), (records) =>
     isSubmissionRecorded(records, viewId) ? undefined : event,
   );
   if (appended !== undefined)
@@ -136,7 +136,7 @@ function toChoiceEvent(
   switch (action) {
     case 'schedule': {
       const day = values['day'] ?? '';
-      const refusal = checkDay(day, getPlannableRange(rehearsal, today), today);
+      const refusal = checkDayInRange(day, getPlannableRange(rehearsal, today), today);
       return refusal === undefined
         ? ok({ type: 'rehearsal-planned', data: { ...origin, on: day } })
         : err({ refusal, block: 'day' });

@@ -9,7 +9,7 @@ import {
 import type { Slack } from '../../slack/slack.ts';
 
 /** Gives each entry to a person of the rota who still is in Slack. Only those whose turn it would be are looked up. */
-export async function assignToPresentPeople(
+export async function assignRemindersToActivePeople(
   { config, slack }: { readonly config: Config; readonly slack: Slack },
   dueReminders: readonly DueReminder[],
   allApplications: readonly ApplicationReminders[],

@@ -4,7 +4,7 @@ import { toPlainMessage } from '../../../core/engine/format/block-kit.ts';
 import { type NewEvent, toEvents } from '../../../core/engine/ledger.ts';
 import { foldReminders } from '../../../core/features/reminders/fold.ts';
 import { type ReminderContent, renderReminderMessage } from '../../../core/features/reminders/reminder-message.ts';
-import { findDueReminder, listTopicIds } from '../../../core/features/reminders/round.ts';
+import { findDueReminder, listDueTopicIds } from '../../../core/features/reminders/round.ts';
 import type { Ledger } from '../../engine/ledger.ts';
 import { SlackRefusal } from '../../slack/notify/refusal.ts';
 import type { MessageRef, Slack, SlackFailure, SlackResult } from '../../slack/slack.ts';
@@ -32,13 +32,13 @@ export async function reserveReminder(
   history: RehearsalHistory,
   content: ReminderContent,
 ): Promise<ReservedReminder | undefined> {
-  const topicIds = listTopicIds(content);
+  const topicIds = listDueTopicIds(content);
   const { application, person, passedOver, rehearsal } = content;
   const { appended } = await ledger.append(ledger.drill(application), (records): NewEvent | undefined => {
     const reminders = foldReminders(toEvents(records));
-    const dueNow = findDueReminder(config, { ...history, reminders }, today);
-    if (dueNow === undefined || listTopicIds(dueNow).join() !== topicIds.join()) return undefined;
-    const data = { after: rehearsal.after, on: today, about: topicIds, person, passedOver };
+    const dueReminder = findDueReminder(config, { ...history, reminders }, today);
+    if (dueReminder === undefined || listDueTopicIds(dueReminder).join() !== topicIds.join()) return undefined;
+    const data = { after: rehearsal.lastPassedDrillId, on: today, about: topicIds, person, passedOver };
     return { type: 'reminder-begun', by: 'muster', data };
   });
   return appended === undefined ? undefined : { content, id: appended.event.id };
@@ -66,11 +66,11 @@ export async function sendReminders(
     : firstResult;
   if (isContentError(postResult) && reservedReminders.length > 1) {
     const half = Math.ceil(reservedReminders.length / 2);
-    const halves = [
+    const pendingSends = [
       sendReminders(deps, reservedReminders.slice(0, half), 0),
       sendReminders(deps, reservedReminders.slice(half), remainingCount),
     ];
-    const firstRejection = (await Promise.allSettled(halves)).find((result) => result.status === 'rejected');
+    const firstRejection = (await Promise.allSettled(pendingSends)).find((result) => result.status === 'rejected');
     if (firstRejection !== undefined) throw firstRejection.reason;
     return;
   }
@@ -92,11 +92,11 @@ async function recordDelivery(
   reservedReminders: readonly ReservedReminder[],
   postResult: SlackResult<MessageRef>,
 ): Promise<void> {
-  const appends = reservedReminders.map(({ content, id: reminder }) =>
+  const appends = reservedReminders.map(({ content, id: reminderId }) =>
     ledger.append(ledger.drill(content.application), () =>
       postResult.ok
-        ? { type: 'reminder-posted', by: 'muster', data: { reminder, ...postResult.value } }
-        : { type: 'reminder-refused', by: 'muster', data: { reminder, why: postResult.failure.kind } },
+        ? { type: 'reminder-posted', by: 'muster', data: { reminder: reminderId, ...postResult.value } }
+        : { type: 'reminder-refused', by: 'muster', data: { reminder: reminderId, why: postResult.failure.kind } },
     ),
   );
   const firstRejection = (await Promise.allSettled(appends)).find((result) => result.status === 'rejected');

@@ -34,8 +34,8 @@ export async function attachReport(
   if (failure !== undefined && failure.kind !== 'rejected') throw new SlackRefusal('take the report', failure);
   const refusalReason = failure?.why;
   if (refusalReason !== undefined) logError(`the report of ${id} is not in its thread: ${refusalReason}`);
-  await ledger.append(ledger.view(id), (view) =>
-    isReportAttached(view)
+  await ledger.append(ledger.view(id), (viewStreamRecords) =>
+    isReportAttached(viewStreamRecords)
       ? undefined
       : { type: 'report-attached', by: 'muster', data: refusalReason === undefined ? {} : { refused: refusalReason } },
   );

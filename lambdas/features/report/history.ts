@@ -80,15 +80,15 @@ async function loadPastOperations(
     ids.flatMap((id) => [ledger.op(id), ledger.vote(id), ledger.abort(id)]),
     'newer-too',
   );
-  const unreadable: string[] = [];
+  const unreadableIds: string[] = [];
   const operations = ids.flatMap((id, index) => {
     const [events = [], votes = [], aborts = []] = recordsByStream.slice(3 * index, 3 * index + 3).map(toEvents);
     if (findNewerVersionProblem([...events, ...votes, ...aborts]) !== undefined) {
-      unreadable.push(id);
+      unreadableIds.push(id);
       return [];
     }
     const operation = foldOperation(id, events, votes, aborts);
     return operation === undefined ? [] : [toPastOperation(operation, votes, config)];
   });
-  return unreadable.length === 0 ? { operations } : { operations, unreadable };
+  return unreadableIds.length === 0 ? { operations } : { operations, unreadable: unreadableIds };
 }

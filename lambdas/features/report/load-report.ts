@@ -3,7 +3,7 @@ import { toEvents } from '../../../core/engine/ledger.ts';
 import type { Operation } from '../../../core/engine/operation.ts';
 import { getApprovedApp } from '../../../core/engine/terms.ts';
 import { foldFindings } from '../../../core/features/findings/fold.ts';
-import { toPastRun } from '../../../core/features/report/criteria.ts';
+import { toPastRunMetrics } from '../../../core/features/report/criteria.ts';
 import { buildReport, type OperationReport } from '../../../core/features/report/report.ts';
 import { digest } from '../../base/digest.ts';
 import { type Ledger, loadOperationWithHistory, tryLoadOperations } from '../../engine/ledger.ts';
@@ -24,8 +24,8 @@ export async function loadReport(ledger: Ledger, config: Config, id: string): Pr
   ]);
   // Later operations are left out, so that the report is the same at any time.
   const pastRuns = recentOperations
-    .filter((loaded) => loaded.request.draftedAt <= draftedAt)
-    .flatMap((loaded) => toPastRun(loaded, getApprovedApp(loaded)) ?? []);
+    .filter((recentOperation) => recentOperation.request.draftedAt <= draftedAt)
+    .flatMap((recentOperation) => toPastRunMetrics(recentOperation, getApprovedApp(recentOperation)) ?? []);
   const findings = foldFindings(toEvents(drillRecords)).filter((finding) => finding.operation === id);
   return buildReport(operation, history, config, { findings, pastRuns }, digest);
 }
@@ -34,7 +34,7 @@ export async function loadReport(ledger: Ledger, config: Config, id: string): Pr
 async function loadReadableOperations(ledger: Ledger, application: string): Promise<readonly Operation[]> {
   const startEvents = toEvents(await ledger.readNewest(ledger.app(application), MAX_PAST_RUNS, undefined, 'newer-too'));
   const ids = startEvents.flatMap((event) => (event.type === 'operation-started' ? [event.data.operation] : []));
-  return (await tryLoadOperations(ledger, ids)).flatMap((loaded) =>
-    loaded === undefined || loaded instanceof Error ? [] : [loaded],
+  return (await tryLoadOperations(ledger, ids)).flatMap((operationOrError) =>
+    operationOrError === undefined || operationOrError instanceof Error ? [] : [operationOrError],
   );
 }

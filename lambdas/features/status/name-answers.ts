@@ -41,7 +41,7 @@ export async function observeDnsAnswers(
   );
   // Finding the servers, their addresses and their answers takes three queries in a row, which share the time.
   const servers = await findNameServers(name, resolvers, timeout_ms / 3);
-  const remaining_ms = Math.max(100, waitBudget.left_ms());
+  const remaining_ms = Math.max(100, waitBudget.remaining_ms());
   return Promise.all([...resolverAnswers, ...servers.map((server) => queryServer(server, name, remaining_ms))]);
 }
 

@@ -8,7 +8,7 @@ import { createTerms, type Terms } from '../../../core/engine/terms.ts';
 import { buildPlanData, type PlanData } from '../../../core/features/status/plan.ts';
 import { formatNoAnswerYet, isHomeVerdictUnconfirmed } from '../../../core/plan/home.ts';
 import type { Topology } from '../../../core/plan/topology.ts';
-import { formatPlan, formatPlanRefusal } from '../../../core/slack/messages/plan.ts';
+import { formatPlanPreview, formatPlanRefusal } from '../../../core/slack/messages/plan.ts';
 import type { QueryResult } from '../../../core/slack/query-result.ts';
 import { type PlanChoices, planChoices } from '../../operations/choices.ts';
 import { readPlanningHistory } from '../../operations/history.ts';
@@ -29,7 +29,7 @@ export const queryPlan: Query<'plan'> = async function* (context, { application 
   if (app === undefined) throw new Error(`there is no application ${application}`);
   const [lockHolder, observedTopology, history] = await Promise.all([
     findLockHolder(context, application),
-    observeFailback(application, app, { ...STATUS_LIMITS, records: 'every' }),
+    observeFailback(application, app, { ...STATUS_LIMITS, dnsRecordScope: 'every' }),
     readPlanningHistory(context.ledger, application, app, 'failback'),
   ]);
   if (lockHolder !== undefined && !shouldYieldLock(lockHolder, 'promote')) {
@@ -44,29 +44,38 @@ export const queryPlan: Query<'plan'> = async function* (context, { application 
     createPreview(context, application, app, { ...topology, ...history });
   const firstPreview = previewFrom(observedTopology);
   const isAwaitingHomeRecheck =
-    isHomeVerdictUnconfirmed(observedTopology.home) && KIND_TRAITS[firstPreview.kind].moves.from === 'home';
+    isHomeVerdictUnconfirmed(observedTopology.home) && KIND_TRAITS[firstPreview.kind].sides.from === 'home';
   const waitingText = `*${formatNoAnswerYet(app.home)}.* The plan follows in a few seconds.`;
   yield { ...toQueryResult(application, app, firstPreview), ...(isAwaitingHomeRecheck ? { text: waitingText } : {}) };
   if (observedTopology.home.verdict === 'healthy' && firstPreview.choices.ok) return;
-  const secondPreview = previewFrom(await observeAsCommandDoes(application, app, firstPreview));
+  const secondPreview = previewFrom(await observeWithCommandLimits(application, app, firstPreview));
   if (isAwaitingHomeRecheck || fingerprintPreview(secondPreview) !== fingerprintPreview(firstPreview))
     yield toQueryResult(application, app, secondPreview);
 };
 
 /** Returns the plans that `/dr promote` would draft now, and records nothing. */
-export async function previewPromote(context: QueryContext, name: string): Promise<Result<PlanChoices, Refusal>> {
-  const app = context.config.applications[name];
-  if (app === undefined) throw new Error(`there is no application ${name}`);
-  const lockHolder = await findLockHolder(context, name);
+export async function previewPromote(
+  context: QueryContext,
+  application: string,
+): Promise<Result<PlanChoices, Refusal>> {
+  const app = context.config.applications[application];
+  if (app === undefined) throw new Error(`there is no application ${application}`);
+  const lockHolder = await findLockHolder(context, application);
   if (lockHolder !== undefined && !shouldYieldLock(lockHolder, 'promote'))
     return err(refuseAlreadyRunning(context, lockHolder));
   const { observe } = getPlanner('promote');
   let [topology, history] = await Promise.all([
-    observe(name, app),
-    readPlanningHistory(context.ledger, name, app, 'promote'),
+    observe(application, app),
+    readPlanningHistory(context.ledger, application, app, 'promote'),
   ]);
-  for await (const resampledTopology of resampleHome(name, app, topology, observe)) topology = resampledTopology;
-  return planChoices('promote', name, app, { ...topology, ...history }, createTerms(context.config, 'promote', name));
+  for await (const resampledTopology of resampleHome(application, app, topology, observe)) topology = resampledTopology;
+  return planChoices(
+    'promote',
+    application,
+    app,
+    { ...topology, ...history },
+    createTerms(context.config, 'promote', application),
+  );
 }
 
 interface PlanPreview {
@@ -78,29 +87,29 @@ interface PlanPreview {
 
 function createPreview(
   { config }: QueryContext,
-  name: string,
+  application: string,
   app: ApplicationConfig,
   topology: Topology,
 ): PlanPreview {
   const previewFor = (kind: OperationKind): PlanPreview => {
-    const terms = createTerms(config, kind, name);
-    return { topology, kind, terms, choices: planChoices(kind, name, app, topology, terms) };
+    const terms = createTerms(config, kind, application);
+    return { topology, kind, terms, choices: planChoices(kind, application, app, topology, terms) };
   };
   const promotePreview = previewFor('promote');
-  const isAway = !promotePreview.choices.ok && promotePreview.choices.failure.code === 'already-promoted';
-  return isAway ? previewFor('failback') : promotePreview;
+  const isAlreadyPromoted = !promotePreview.choices.ok && promotePreview.choices.failure.code === 'already-promoted';
+  return isAlreadyPromoted ? previewFor('failback') : promotePreview;
 }
 
 /** Observes as the command itself does, with more time. */
-async function observeAsCommandDoes(
-  name: string,
+async function observeWithCommandLimits(
+  application: string,
   app: ApplicationConfig,
   { kind, topology }: PlanPreview,
 ): Promise<Topology> {
   const { observe } = getPlanner(kind);
-  if (topology.home.verdict === 'healthy') return observe(name, app);
+  if (topology.home.verdict === 'healthy') return observe(application, app);
   let observedTopology = topology;
-  for await (const resampledTopology of resampleHome(name, app, topology, observe))
+  for await (const resampledTopology of resampleHome(application, app, topology, observe))
     observedTopology = resampledTopology;
   return observedTopology;
 }
@@ -110,11 +119,11 @@ const fingerprintPreview = ({ choices, kind }: PlanPreview): string =>
   `${kind} ${!choices.ok ? `${choices.failure.code} ${choices.failure.sentence}` : fingerprintChoices(choices.value)}`;
 
 function toQueryResult(
-  name: string,
+  application: string,
   app: ApplicationConfig,
   { choices, kind, terms, topology: { at } }: PlanPreview,
 ): QueryResult<PlanData> {
-  const data = buildPlanData(name, app, { at, kind, choices });
-  if (!choices.ok) return { data, text: formatPlanRefusal(name, choices.failure) };
-  return { data, text: formatPlan(choices.value, at, terms) };
+  const data = buildPlanData(application, app, { at, kind, choices });
+  if (!choices.ok) return { data, text: formatPlanRefusal(application, choices.failure) };
+  return { data, text: formatPlanPreview(choices.value, at, terms) };
 }

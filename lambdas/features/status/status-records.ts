@@ -3,7 +3,7 @@ import { toEvents } from '../../../core/engine/ledger.ts';
 import type { Operation } from '../../../core/engine/operation.ts';
 import { foldReminders } from '../../../core/features/reminders/fold.ts';
 import { isPassedDrill, isPipelineRehearsal } from '../../../core/features/reminders/open-issues.ts';
-import type { ApplicationRecords } from '../../../core/features/status/recorded.ts';
+import type { StatusLedgerRecords } from '../../../core/features/status/recorded.ts';
 import { type Ledger, loadOperation } from '../../engine/ledger.ts';
 import { getLatestReadiness, readLastReadinessRunTime, readReadinessHistory } from '../../engine/readiness-history.ts';
 import { loadOperationsBackTo } from '../../engine/recent-operations.ts';
@@ -13,7 +13,7 @@ export async function loadStatusRecords(
   { config, ledger }: { readonly config: Config; readonly ledger: Ledger },
   application: string,
   recentOperationsPromise: Promise<readonly Operation[]>,
-): Promise<ApplicationRecords> {
+): Promise<StatusLedgerRecords> {
   const [drillRecords, readinessHistory, readinessCheckedAt, watchRecords, recentOperations] = await Promise.all([
     ledger.read(ledger.drill(application)),
     readReadinessHistory(ledger, application, 1),
@@ -23,7 +23,7 @@ export async function loadStatusRecords(
     recentOperationsPromise,
   ]);
   const drillEvents = toEvents(drillRecords);
-  const change = toEvents(watchRecords).findLast((event) => event.type === 'service-changed');
+  const lastServiceChangeEvent = toEvents(watchRecords).findLast((event) => event.type === 'service-changed');
   const isPassed = (operation: Operation): boolean => isPassedDrill(operation, config);
   // A pipeline's rehearsals push people's own out of the newest operations, long before a reminder names it.
   const olderOperations = recentOperations.some((operation) => isPipelineRehearsal(operation, config))
@@ -34,17 +34,18 @@ export async function loadStatusRecords(
     operations: [...recentOperations, ...olderOperations],
     readiness: getLatestReadiness(readinessHistory),
     readinessCheckedAt,
-    lastAvailabilityChange: change?.type === 'service-changed' ? change.data : undefined,
+    lastAvailabilityChange:
+      lastServiceChangeEvent?.type === 'service-changed' ? lastServiceChangeEvent.data : undefined,
   };
 }
 
 /** Reminders name the drill that last passed, however many operations came since. */
 async function loadOlderPassedDrill(
   ledger: Ledger,
-  drillEvents: ApplicationRecords['drillEvents'],
+  drillEvents: StatusLedgerRecords['drillEvents'],
   recentOperations: readonly Operation[],
 ): Promise<readonly Operation[]> {
-  const passedDrillId = foldReminders(drillEvents).turns.at(-1)?.after;
+  const passedDrillId = foldReminders(drillEvents).turns.at(-1)?.lastPassedDrillId;
   if (passedDrillId == null || recentOperations.some(({ id }) => id === passedDrillId)) return [];
   const drillOperation = await loadOperation(ledger, passedDrillId);
   return drillOperation === undefined ? [] : [drillOperation];

@@ -6,7 +6,7 @@ import { toEvents } from '../../../core/engine/ledger.ts';
 import type { Operation } from '../../../core/engine/operation.ts';
 import { listActiveLocks } from '../../../core/engine/person-locks.ts';
 import { formatSelfTestLine } from '../../../core/features/self-test/self-test-message.ts';
-import { buildApplicationStatus, type StatusInput } from '../../../core/features/status/application.ts';
+import { type ApplicationStatusInput, buildApplicationStatus } from '../../../core/features/status/application.ts';
 import { APPLICATION_STATES, type ApplicationStatus, type StatusData } from '../../../core/features/status/data.ts';
 import { buildSelfTestStatus, buildUnknownSelfTestStatus } from '../../../core/features/status/self-test.ts';
 import { isAwayFromHome } from '../../../core/features/status/sentence.ts';
@@ -41,22 +41,26 @@ export const queryStatus: Query<'status'> = async function* (context, { applicat
   const names = groupMembers ?? (application === undefined ? Object.keys(context.config.applications) : [application]);
   const isSingleApplication = names.length === 1;
   const limits = isSingleApplication ? STATUS_LIMITS : createFleetLimits();
-  const [selfTestsResult, commandAtResult, ...statuses] = await Promise.all([
-    tryWithinLimit(limits, loadRecentOperations(context.ledger, SELF_TEST)),
-    tryWithinLimit(limits, readLastCommandTime(context.ledger)),
+  const [selfTestsResult, lastCommandTimeResult, ...statuses] = await Promise.all([
+    tryReadLedgerWithinLimit(limits, loadRecentOperations(context.ledger, SELF_TEST)),
+    tryReadLedgerWithinLimit(limits, readLastCommandTime(context.ledger)),
     ...names.map((name) => observeStatus(context, name, limits)),
   ]);
   const observedStatuses = statuses.filter((status) => status !== undefined).toSorted(compareWorstFirst);
   const now = new Date().toISOString();
   const selfTest = selfTestsResult.ok
-    ? buildSelfTestStatus(selfTestsResult.value.recent, now, commandAtResult.ok ? commandAtResult.value : null)
+    ? buildSelfTestStatus(
+        selfTestsResult.value.recent,
+        now,
+        lastCommandTimeResult.ok ? lastCommandTimeResult.value : null,
+      )
     : buildUnknownSelfTestStatus(selfTestsResult.failure.text);
   const data: StatusData = { at: now, applications: observedStatuses.map((status) => status.status), selfTest };
   const singleStatus = isSingleApplication ? observedStatuses[0] : undefined;
-  const isShort = singleStatus !== undefined && wantsDetails !== true;
+  const isShortFormat = singleStatus !== undefined && wantsDetails !== true;
   yield {
     data,
-    text: isShort
+    text: isShortFormat
       ? formatShortStatus(singleStatus.status, context.config, selfTest)
       : formatFullStatus(context, data, singleStatus, page, group),
   };
@@ -73,13 +77,13 @@ export const queryStatus: Query<'status'> = async function* (context, { applicat
     ...data,
     applications: recheckedStatuses.toSorted(compareWorstFirst).map((status) => status.status),
   };
-  const [first] = recheckedData.applications;
-  const format = isShort ? formatRecheckedStatus : formatRecheckedDetails;
+  const [firstStatus] = recheckedData.applications;
+  const format = isShortFormat ? formatRecheckedStatus : formatRecheckedDetails;
   yield {
     data: recheckedData,
     text:
-      isSingleApplication && first !== undefined
-        ? format(first)
+      isSingleApplication && firstStatus !== undefined
+        ? format(firstStatus)
         : `Checked again. ${formatStatusList(recheckedData.applications, page, group)}`,
   };
 };
@@ -112,7 +116,10 @@ const formatFullStatus = (
  * Limits the time for the ledger, because people do not wait as long as its client. Without it, the rest is still
  * shown.
  */
-const tryWithinLimit = <T>({ all_ms }: ObservationLimits, promise: Promise<T>): ReturnType<typeof tryCall<T>> =>
+const tryReadLedgerWithinLimit = <T>(
+  { all_ms }: ObservationLimits,
+  promise: Promise<T>,
+): ReturnType<typeof tryCall<T>> =>
   withWaitBudget(startWaitBudget(all_ms), tryCall(promise), {
     ok: false,
     failure: { kind: 'silent', text: formatNoAnswer(all_ms) },
@@ -123,9 +130,9 @@ export const STATUS_OPERATION_COUNT = 10;
 
 interface ObservedStatus {
   readonly app: ApplicationConfig;
-  readonly observation: StatusInput;
+  readonly observation: ApplicationStatusInput;
   /** The part of the topology that another check of home does not observe again. */
-  readonly addedFacts: Partial<Topology>;
+  readonly factsKeptOnRecheck: Partial<Topology>;
   readonly status: ApplicationStatus;
 }
 
@@ -146,9 +153,9 @@ async function observeStatus(
     await Promise.all([
       observeTopology(name, app, limits),
       observeFlag(app),
-      tryWithinLimit(limits, Promise.all([pendingOperations, ledger.read(ledger.lock(name)).then(toEvents)])),
+      tryReadLedgerWithinLimit(limits, Promise.all([pendingOperations, ledger.read(ledger.lock(name)).then(toEvents)])),
       isSingleApplication
-        ? tryWithinLimit(
+        ? tryReadLedgerWithinLimit(
             limits,
             loadStatusRecords(
               { config, ledger },
@@ -158,21 +165,21 @@ async function observeStatus(
           )
         : undefined,
       isSingleApplication ? observeStatusDetails(app, limits) : undefined,
-      isSingleApplication ? tryWithinLimit(limits, readOutageStarts(ledger, name, app.home)) : undefined,
-      tryWithinLimit(limits, readBucketCopyFaults(ledger, name, app)),
+      isSingleApplication ? tryReadLedgerWithinLimit(limits, readOutageStarts(ledger, name, app.home)) : undefined,
+      tryReadLedgerWithinLimit(limits, readBucketCopyFaults(ledger, name, app)),
     ]);
-  const [{ recent, url }, lockEvents] = ledgerResult.ok
+  const [{ recent, messageUrl }, lockEvents] = ledgerResult.ok
     ? ledgerResult.value
-    : ([{ recent: [], url: undefined }, []] as const);
-  const addedFacts: Partial<Topology> = {
+    : ([{ recent: [], messageUrl: undefined }, []] as const);
+  const factsKeptOnRecheck: Partial<Topology> = {
     flag,
     since: outageStartResult?.ok === true ? outageStartResult.value : undefined,
     knownFaults: copyFaultsResult.ok ? copyFaultsResult.value : undefined,
   };
-  const observation: StatusInput = {
-    topology: { ...topology, ...addedFacts },
+  const observation: ApplicationStatusInput = {
+    topology: { ...topology, ...factsKeptOnRecheck },
     recentOperations: recent,
-    messageUrl: url,
+    messageUrl,
     locks: listActiveLocks(lockEvents),
     followUps: listFollowUps(recent, lockEvents),
     ledgerError: ledgerResult.ok ? undefined : ledgerResult.failure.text,
@@ -180,7 +187,7 @@ async function observeStatus(
     details: detailedObservation,
     now: new Date().toISOString(),
   };
-  return { app, observation, addedFacts, status: buildApplicationStatus(app, config, observation) };
+  return { app, observation, factsKeptOnRecheck, status: buildApplicationStatus(app, config, observation) };
 }
 
 /** The newest operations, and where the message is of the one that is under way. */
@@ -188,30 +195,30 @@ async function loadStatusOperations(
   ledger: Ledger,
   name: string,
   initialCount: number,
-): Promise<{ readonly recent: readonly Operation[]; readonly url: string | undefined }> {
+): Promise<{ readonly recent: readonly Operation[]; readonly messageUrl: string | undefined }> {
   const { recent } = await loadOperationsBackTo(ledger, name, undefined, { initialCount });
   const [newest] = recent;
-  if (newest === undefined || newest.ended !== undefined) return { recent, url: undefined };
+  if (newest === undefined || newest.ended !== undefined) return { recent, messageUrl: undefined };
   const viewStreamEvents = toEvents(await ledger.read(ledger.view(newest.id)));
   const lastPostEvent = viewStreamEvents.findLast((event) => event.type === 'message-posted');
-  return { recent, url: lastPostEvent === undefined ? undefined : formatMessageUrl(lastPostEvent.data) };
+  return { recent, messageUrl: lastPostEvent === undefined ? undefined : formatMessageUrl(lastPostEvent.data) };
 }
 
 async function recheckStatus(
   { config }: QueryContext,
-  { app, observation, addedFacts }: ObservedStatus,
+  { app, observation, factsKeptOnRecheck }: ObservedStatus,
   limits: ObservationLimits,
 ): Promise<ObservedStatus> {
   const { topology } = observation;
   let recheckedTopology = topology;
   for await (const resampledTopology of resampleHome(topology.application, app, topology, observeTopology, limits))
     recheckedTopology = resampledTopology;
-  recheckedTopology = { ...recheckedTopology, ...addedFacts };
+  recheckedTopology = { ...recheckedTopology, ...factsKeptOnRecheck };
   const updatedObservation = { ...observation, topology: recheckedTopology, now: new Date().toISOString() };
   return {
     app,
     observation: updatedObservation,
-    addedFacts,
+    factsKeptOnRecheck,
     status: buildApplicationStatus(app, config, updatedObservation),
   };
 }

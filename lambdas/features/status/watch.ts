@@ -2,7 +2,7 @@ import type { Config } from '../../../core/base/config/schema.ts';
 import { formatRefusal, refuse } from '../../../core/base/refusals.ts';
 import { escapeEntities } from '../../../core/engine/format/block-kit.ts';
 import { isAwaitingDecision } from '../../../core/features/status/operation.ts';
-import type { WatchData } from '../../../core/features/watch/watch.ts';
+import type { WatchCommandData } from '../../../core/features/watch/watch.ts';
 import { formatPlainSummary } from '../../../core/slack/messages/root.ts';
 import { getPhase } from '../../../core/slack/messages/state.ts';
 import { buildThreadUpdate, packThreadLines, type ThreadCursor } from '../../../core/slack/messages/thread.ts';
@@ -41,10 +41,10 @@ async function loadProgress(
   id: string,
   config: Config,
   cursor: ThreadCursor,
-): Promise<{ readonly data: WatchData; readonly text: string } | undefined> {
-  const loaded = await loadOperationWithHistory(ledger, id);
-  if (loaded?.operation.request.requestedAt === undefined) return undefined;
-  const { operation, history } = loaded;
+): Promise<{ readonly data: WatchCommandData; readonly text: string } | undefined> {
+  const operationWithHistory = await loadOperationWithHistory(ledger, id);
+  if (operationWithHistory?.operation.request.requestedAt === undefined) return undefined;
+  const { operation, history } = operationWithHistory;
   const now = new Date().toISOString();
   const update = buildThreadUpdate(operation, history, cursor, config);
   const phase = getPhase(operation, config, now);

@@ -6,10 +6,10 @@ import { toEvents } from '../../../core/engine/ledger.ts';
 import type { RecordedPlacement } from '../../../core/engine/placement-history.ts';
 import { type ArmedDecision, createArmedHold, findHomeNotLostHold } from '../../../core/features/armed/decide.ts';
 import { MAX_WATCH_SAMPLES } from '../../../core/features/watch/availability.ts';
-import { findWorstChange } from '../../../core/features/watch/notifications.ts';
+import { findWorstAvailabilityChange } from '../../../core/features/watch/notifications.ts';
 import { renderWatchMessage } from '../../../core/features/watch/watch-message.ts';
 import { listAvailabilityChanges, WATCH_HISTORY_LENGTH } from '../../../core/steps/report/detected-outage.ts';
-import { invokeFunction } from '../../aws/functions.ts';
+import { invokeMusterFunction } from '../../aws/functions.ts';
 import { tryCall } from '../../base/errors.ts';
 import { logError } from '../../base/log.ts';
 import { readBotToken } from '../../base/secrets.ts';
@@ -34,7 +34,7 @@ export async function watchArmedHome(
   const { ledger, name, app } = target;
   const deadline_ms = Date.now() + MAX_DECISION_WAIT_MS;
   let pendingDecision: Promise<ArmedDecision | undefined> | undefined;
-  let witnessHold: ArmedDecision | undefined;
+  let homeNotLostHold: ArmedDecision | undefined;
   for (let index = 0; index < MAX_WATCH_SAMPLES; index += 1) {
     const { placement, lostSince } = await getSample(index);
     const silentSince = lostSince[app.home];
@@ -45,12 +45,12 @@ export async function watchArmedHome(
     if (index === 0 && (await loadWatchContext(target)).intendedRegion !== app.home) return undefined;
     if (pendingDecision !== undefined) continue;
     const placements = await readPlacements(ledger, name, MAX_WATCH_SAMPLES);
-    witnessHold = findHomeNotLostHold({ app, placements, now: new Date().toISOString() });
-    if (witnessHold === undefined)
+    homeNotLostHold = findHomeNotLostHold({ app, placements, now: new Date().toISOString() });
+    if (homeNotLostHold === undefined)
       pendingDecision = requestArmedDecision(target, Math.max(1_000, deadline_ms - Date.now()));
     if (getElapsed_s(silentSince, placement.at) > MAX_RESAMPLED_SILENCE_S) break;
   }
-  return pendingDecision ?? witnessHold;
+  return pendingDecision ?? homeNotLostHold;
 }
 
 async function requestArmedDecision(
@@ -59,7 +59,7 @@ async function requestArmedDecision(
 ): Promise<ArmedDecision | undefined> {
   const singleAttempt = { timeout_ms, attempts: 1, bestEffort: false };
   const answer = await tryCall(
-    invokeFunction<ArmedDecision>(environment, 'command', { armed: name }, 'RequestResponse', singleAttempt),
+    invokeMusterFunction<ArmedDecision>(environment, 'command', { armed: name }, 'RequestResponse', singleAttempt),
   );
   if (!answer.ok) logError('command gave no decision about a promote', { application: name, failure: answer.failure });
   return answer.ok ? answer.value : undefined;
@@ -69,8 +69,8 @@ async function requestArmedDecision(
 export async function showArmedDecision(target: WatchTarget, checkedDecision: ArmedDecision): Promise<void> {
   const { config, environment, ledger, name, app } = target;
   const history = toEvents(await ledger.readNewest(ledger.watch(name), WATCH_HISTORY_LENGTH));
-  const change = listAvailabilityChanges(history).at(-1);
-  if (change === undefined || change.data.service === 'served') return;
+  const lastChangeEvent = listAvailabilityChanges(history).at(-1);
+  if (lastChangeEvent === undefined || lastChangeEvent.data.service === 'served') return;
   const stream = ledger.watch(`${name}/armed`);
   const [lockHolder, { intendedRegion }, [lastDecisionRecord]] = await Promise.all([
     findLockHolder(target, name),
@@ -81,20 +81,28 @@ export async function showArmedDecision(target: WatchTarget, checkedDecision: Ar
   const decision: ArmedDecision =
     lockHolder !== undefined && isArmedRequest(lockHolder) ? { does: 'move' } : checkedDecision;
   const lastPostEvent = history.findLast((event) => event.type === 'watch-told');
-  const openAlertPost = lastPostEvent !== undefined && lastPostEvent.at >= change.at ? lastPostEvent : undefined;
-  const isRecorded = (alertSeq: number | null): boolean =>
+  const openAlertPost =
+    lastPostEvent !== undefined && lastPostEvent.at >= lastChangeEvent.at ? lastPostEvent : undefined;
+  const isDecisionRecorded = (alertSeq: number | null): boolean =>
     lastDecisionRecord !== undefined &&
     toCanonicalJson(lastDecisionRecord.event.data) === toCanonicalJson({ decision, alertSeq });
-  if (isRecorded(openAlertPost?.seq ?? null)) return;
+  if (isDecisionRecorded(openAlertPost?.seq ?? null)) return;
   const line =
     decision.does === 'move'
       ? 'Muster has requested the promote. The message of that request says what happens next.'
       : `${formatArmedHold(quoteText(decision.says, 200))}.`;
-  const message = renderWatchMessage(config, name, app, change.data, findWorstChange(history), line);
+  const message = renderWatchMessage(
+    config,
+    name,
+    app,
+    lastChangeEvent.data,
+    findWorstAvailabilityChange(history),
+    line,
+  );
   const slack = createSlack(await readBotToken(environment), config.slack.command, { retries: 0 });
   const alertSeq =
     openAlertPost !== undefined && (await slack.update(openAlertPost.data, message)).ok ? openAlertPost.seq : null;
-  if (isRecorded(alertSeq)) return;
+  if (isDecisionRecorded(alertSeq)) return;
   const event = { type: 'armed-decided', by: 'muster', data: { decision, alertSeq } } as const;
   await ledger.append(stream, () => event, 'newest-only');
 }

@@ -2,13 +2,13 @@ import type { ApplicationConfig } from '../../../core/base/config/schema.ts';
 import { known } from '../../../core/base/observed.ts';
 import { formatBatchJobCommand } from '../../../core/data/s3-bucket/commands.ts';
 import { listCopyFaults } from '../../../core/data/s3-bucket/coverage.ts';
-import { findKnownFaults, type KnownFaults } from '../../../core/data/store.ts';
+import { findStoreCopyFaults, type StoreCopyFaults } from '../../../core/data/store.ts';
 import { listStoresOfKind } from '../../../core/data/stores.ts';
 import { formatStoreName } from '../../../core/engine/format/stores.ts';
 import { getCopyFaultsStreamName } from '../../../core/engine/known-faults.ts';
 import type { LaggingReplica } from '../../../core/features/watch/replication.ts';
 import { getMetricsClient } from '../../aws/metric-data.ts';
-import { readSeriesGroups } from '../../aws/series.ts';
+import { readMetricSeriesGroups } from '../../aws/series.ts';
 import { getClientOptions } from '../../base/client-options.ts';
 import { bestEffortRetry } from '../../base/clients.ts';
 import { toObserved, tryCall } from '../../base/errors.ts';
@@ -34,7 +34,7 @@ export async function recordCopyFaults(
   app: ApplicationConfig,
 ): Promise<readonly LaggingReplica[]> {
   const knownFaults = await readBucketCopyFaults(ledger, application, app);
-  const { stores, isRead: wereMetricsRead } = await observeFaults(app, knownFaults, Date.now());
+  const { stores, wereMetricsRead } = await observeFaults(app, knownFaults, Date.now());
   if (wereMetricsRead) applicationsWithUnreadFaults.delete(application);
   else applicationsWithUnreadFaults.add(application);
   if (fingerprintFaults(stores) !== fingerprintFaults(knownFaults)) {
@@ -55,23 +55,23 @@ export async function recordCopyFaults(
 }
 
 /** The ledger does not keep the order of an object's keys. */
-const fingerprintFaults = (stores: readonly KnownFaults[]): string =>
+const fingerprintFaults = (stores: readonly StoreCopyFaults[]): string =>
   JSON.stringify(stores.map(({ name, faults = [] }) => [name, faults.map(({ says }) => says)]));
 
 async function observeFaults(
   app: ApplicationConfig,
-  knownFaults: readonly KnownFaults[],
+  knownFaults: readonly StoreCopyFaults[],
   now_ms: number,
-): Promise<{ readonly stores: readonly KnownFaults[]; readonly isRead: boolean }> {
+): Promise<{ readonly stores: readonly StoreCopyFaults[]; readonly wereMetricsRead: boolean }> {
   const clientOptions = getClientOptions(app, bestEffortRetry(5_000));
   const copies = listStoresOfKind(app, 's3-bucket').map((store) => getReplicationPair(store, app, app.home));
   const selectors = copies.map((copy) => [createFailedCopiesSelector(copy, now_ms)]);
-  const pendingSeries = tryCall(readSeriesGroups(getMetricsClient(app.home, clientOptions), selectors, now_ms));
+  const pendingSeries = tryCall(readMetricSeriesGroups(getMetricsClient(app.home, clientOptions), selectors, now_ms));
   const stores = await Promise.all(
     copies.map(async (copy, index) => {
       const store = { kind: 's3-bucket', name: copy.source } as const;
-      const earlierFaults = findKnownFaults(knownFaults, store);
-      const source = {
+      const earlierFaults = findStoreCopyFaults(knownFaults, store);
+      const metricsSource = {
         app,
         region: app.home,
         clientOptions,
@@ -80,7 +80,7 @@ async function observeFaults(
       };
       const pendingFailedCount = pendingSeries.then((result) => {
         const observedSeries = result.ok ? known(result.value[index] ?? []) : toObserved<never>(result);
-        return countFailedCopies(copy.source, createFailedCopiesSelector(copy, now_ms), observedSeries, source);
+        return countFailedCopies(copy.source, createFailedCopiesSelector(copy, now_ms), observedSeries, metricsSource);
       });
       return {
         ...store,
@@ -91,5 +91,5 @@ async function observeFaults(
       };
     }),
   );
-  return { stores: stores.filter(({ faults }) => faults.length > 0), isRead: (await pendingSeries).ok };
+  return { stores: stores.filter(({ faults }) => faults.length > 0), wereMetricsRead: (await pendingSeries).ok };
 }

@@ -2,8 +2,8 @@ import type { Message } from '../../../core/engine/format/block-kit.ts';
 import type { LedgerEvent } from '../../../core/engine/ledger.ts';
 import {
   type AvailabilityChange,
-  chooseAlertDestination,
-  findWorstChange,
+  chooseWatchMessageDestination,
+  findWorstAvailabilityChange,
   getReportedAvailability,
   type ReceivedAlert,
 } from '../../../core/features/watch/notifications.ts';
@@ -22,11 +22,13 @@ export async function postWatchMessage(
   history: readonly LedgerEvent[],
 ): Promise<void> {
   const { config, environment, ledger, name, app } = target;
-  const message = renderWatchMessage(config, name, app, changeOrAlert, findWorstChange(history));
+  const message = renderWatchMessage(config, name, app, changeOrAlert, findWorstAvailabilityChange(history));
   const slack = createSlack(await readBotToken(environment), config.slack.command, { retries: 0 });
   const lastAlertMessage = history.findLast((event) => event.type === 'watch-told')?.data;
   const isEndedByMove = 'movedTo' in changeOrAlert;
-  const destination = isEndedByMove ? lastAlertMessage : chooseAlertDestination(changeOrAlert, history, Date.now());
+  const destination = isEndedByMove
+    ? lastAlertMessage
+    : chooseWatchMessageDestination(changeOrAlert, history, Date.now());
   if (destination === undefined) return;
   // The operation's own message has told of the move. People who read the alert later must not promote once more.
   const postResult =

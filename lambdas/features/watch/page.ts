@@ -4,10 +4,10 @@ import type { LedgerEvent } from '../../../core/engine/ledger.ts';
 import {
   type AvailabilityChange,
   areUsersAffected,
-  chooseAlertDestination,
+  chooseWatchMessageDestination,
   GROUP_PAGE_WINDOW_MS,
 } from '../../../core/features/watch/notifications.ts';
-import { formatGroupPageLine, formatOutagePage } from '../../../core/features/watch/watch-message.ts';
+import { formatGroupPagerLine, formatOutagePagerText } from '../../../core/features/watch/watch-message.ts';
 import { listAvailabilityChanges } from '../../../core/steps/report/detected-outage.ts';
 import { publishPagerMessage } from '../../aws/pages.ts';
 import type { WatchTarget } from './watch-target.ts';
@@ -20,20 +20,21 @@ export const shouldPage = (
 ): boolean =>
   config.paging !== undefined &&
   areUsersAffected(change) &&
-  chooseAlertDestination(change, history, Date.now()) === 'channel';
+  chooseWatchMessageDestination(change, history, Date.now()) === 'channel';
 
 /** Pages for the newest change that needs a page, while users are affected and until SNS has accepted one. */
 export async function pageOutage(target: WatchTarget, history: readonly LedgerEvent[]): Promise<void> {
   const { config, ledger, name } = target;
   const changes = listAvailabilityChanges(history);
-  const [newestChange, urgentChange] = [changes.at(-1), changes.findLast(({ data }) => data.needsPage)];
-  if (config.paging === undefined || !newestChange || !urgentChange || !areUsersAffected(newestChange.data)) return;
+  const [newestChange, changeToPageFor] = [changes.at(-1), changes.findLast(({ data }) => data.needsPage)];
+  if (config.paging === undefined || !newestChange || !changeToPageFor || !areUsersAffected(newestChange.data)) return;
   const stream = ledger.watch(`${name}/outage-pages`);
   // A second page is better than none.
   const [lastPageRecord] = await ledger.readNewest(stream, 1).catch(() => []);
-  if (lastPageRecord?.event.type === 'outage-paged' && lastPageRecord.event.data.changeSeq >= urgentChange.seq) return;
-  await sendOutagePage(target, config.paging.topicArn, urgentChange.data);
-  const event = { type: 'outage-paged', by: 'muster', data: { changeSeq: urgentChange.seq } } as const;
+  if (lastPageRecord?.event.type === 'outage-paged' && lastPageRecord.event.data.changeSeq >= changeToPageFor.seq)
+    return;
+  await sendOutagePage(target, config.paging.topicArn, changeToPageFor.data);
+  const event = { type: 'outage-paged', by: 'muster', data: { changeSeq: changeToPageFor.seq } } as const;
   await ledger.append(stream, () => event, 'newest-only');
 }
 
@@ -45,10 +46,10 @@ async function sendOutagePage(
 ): Promise<void> {
   const send = (subject: string, ...extraLines: readonly string[]): Promise<void> => {
     const text = withSlashCommand(
-      [formatOutagePage(name, change, app), ...extraLines].join('\n'),
+      [formatOutagePagerText(name, change, app), ...extraLines].join('\n'),
       config.slack.command,
     );
-    return publishPagerMessage(topicArn, { name: `watch-${name}-${change.since}`, subject, text });
+    return publishPagerMessage(topicArn, { incidentName: `watch-${name}-${change.since}`, subject, text });
   };
   const subject = `Muster: users of ${name} are not served`;
   const group = findLargestGroup(config, name)?.name;
@@ -58,7 +59,7 @@ async function sendOutagePage(
     // A second page is better than none.
     const [lastPageRecord] = await ledger.readNewest(stream, 1).catch(() => []);
     if (lastPageRecord !== undefined && Date.now() - Date.parse(lastPageRecord.event.at) < GROUP_PAGE_WINDOW_MS) return;
-    await send(`${subject} (group ${group})`, formatGroupPageLine(group, change));
+    await send(`${subject} (group ${group})`, formatGroupPagerLine(group, change));
     const event = { type: 'group-paged', by: 'muster', data: { application: name } } as const;
     await ledger.append(stream, () => event, 'newest-only');
   };

@@ -10,7 +10,7 @@ import { listStores } from '../../../core/data/stores.ts';
 import { formatStoreName } from '../../../core/engine/format/stores.ts';
 import type { LaggingReplica } from '../../../core/features/watch/replication.ts';
 import { getMetricsClient } from '../../aws/metric-data.ts';
-import { readSeriesGroups, type Series, type SeriesSelector } from '../../aws/series.ts';
+import { type MetricSeriesList, readMetricSeriesGroups, type SeriesSelector } from '../../aws/series.ts';
 import { getClientOptions } from '../../base/client-options.ts';
 import { bestEffortRetry } from '../../base/clients.ts';
 import { tryCall } from '../../base/errors.ts';
@@ -28,8 +28,8 @@ type LagVerdict = LaggingReplica | 'unread' | undefined;
 interface LagCheck {
   readonly replicaName: string;
   readonly region: string;
-  readonly series: readonly SeriesSelector[];
-  readonly evaluate: (found: readonly Series[]) => LagVerdict | Promise<LagVerdict>;
+  readonly seriesSelectors: readonly SeriesSelector[];
+  readonly evaluate: (observedSeries: readonly MetricSeriesList[]) => LagVerdict | Promise<LagVerdict>;
 }
 
 /**
@@ -56,8 +56,10 @@ export async function findLaggingReplicas(
       ),
     ),
   ]);
-  const lagging = laggingBySource.flat();
-  return lagging.filter(({ what }, index) => lagging.findIndex((replica) => replica.what === what) === index);
+  const laggingReplicas = laggingBySource.flat();
+  return laggingReplicas.filter(
+    ({ what }, index) => laggingReplicas.findIndex((replica) => replica.what === what) === index,
+  );
 }
 
 async function runLagChecks(
@@ -68,8 +70,8 @@ async function runLagChecks(
   reportedReplicas: readonly LaggingReplica[],
 ): Promise<readonly LaggingReplica[]> {
   const metrics = getMetricsClient(region, getClientOptions(app, WATCH_RETRY));
-  const selectors = checks.map((check) => check.series);
-  const seriesResult = await tryCall(readSeriesGroups(metrics, selectors, now_ms));
+  const selectors = checks.map((check) => check.seriesSelectors);
+  const seriesResult = await tryCall(readMetricSeriesGroups(metrics, selectors, now_ms));
   const laggingByCheck = await Promise.all(
     checks.map(async ({ replicaName, evaluate }, checkIndex) => {
       const verdict = seriesResult.ok ? await evaluate(seriesResult.value[checkIndex] ?? []) : 'unread';
@@ -86,7 +88,7 @@ async function findDisconnectedDatabase(
   reportedReplicas: readonly LaggingReplica[],
 ): Promise<readonly LaggingReplica[]> {
   const disconnectionResult = await tryCall(
-    getDatabaseClient(app).findDisconnection(getClientOptions(app, WATCH_RETRY)),
+    getDatabaseClient(app).findReplicationFault(getClientOptions(app, WATCH_RETRY)),
   );
   if (!disconnectionResult.ok) return reportedReplicas.filter(({ what }) => what === 'database');
   return disconnectionResult.value === undefined ? [] : [{ what: 'database', ...disconnectionResult.value }];
@@ -96,7 +98,7 @@ const listDatabaseLagChecks = (app: ApplicationConfig): readonly LagCheck[] =>
   getDatabaseClient(app).lagMetrics.map(({ series, evaluate }) => ({
     replicaName: 'database',
     region: app.standby,
-    series,
+    seriesSelectors: series,
     evaluate: async (observedSeries) => {
       const finding = await evaluate(observedSeries, getClientOptions(app, WATCH_RETRY));
       return finding && { what: 'database', ...finding };
@@ -108,31 +110,31 @@ function createStoreLagCheck(store: StoreConfig, app: ApplicationConfig): LagChe
   const { home, standby } = app;
   const direction = { from: home, to: standby };
   const replicaName = formatStoreName({ kind: store.kind, name: getStoreName(store) });
-  const toVerdict = (found: ReplicationVerdict): LagVerdict =>
+  const toLagVerdict = (found: ReplicationVerdict): LagVerdict =>
     found.follows === 'no' ? { what: replicaName, says: found.says, fix: found.fix } : undefined;
   if (store.kind === 'dynamodb-table') {
     const assumedTableDescription = known({
       status: 'ACTIVE',
-      isStrong: false,
+      isStronglyConsistent: false,
       replicas: [{ region: home, status: 'ACTIVE' }],
     });
     return {
       replicaName,
       region: home,
-      series: listTableSeriesSelectors(store.name, direction),
+      seriesSelectors: listTableSeriesSelectors(store.name, direction),
       evaluate: async ([latency = [], writes = []]) => {
         const metrics = known({ latency: zeroToleratedLags(latency[0] ?? []), writes: writes[0] ?? [] });
-        const lagging = toVerdict(
+        const laggingReplica = toLagVerdict(
           evaluateStoreReplication(
             { kind: 'dynamodb-table', name: store.name, description: assumedTableDescription, metrics },
             direction,
           ),
         );
-        if (lagging === undefined) return undefined;
+        if (laggingReplica === undefined) return undefined;
         // A strongly consistent table publishes no latency, and is never behind.
         const table = await tryCall(describeTable(standby, getClientOptions(app, WATCH_RETRY), store.name));
-        if (table.ok) return table.value.isStrong ? undefined : lagging;
-        return table.failure.kind === 'refused' ? lagging : 'unread';
+        if (table.ok) return table.value.isStronglyConsistent ? undefined : laggingReplica;
+        return table.failure.kind === 'refused' ? laggingReplica : 'unread';
       },
     };
   }
@@ -140,8 +142,8 @@ function createStoreLagCheck(store: StoreConfig, app: ApplicationConfig): LagChe
   return {
     replicaName,
     region: standby,
-    series: listBucketSeriesSelectors(copy).slice(0, 1),
-    evaluate: (found) => toVerdict(evaluateBucketLag(copy, groupMetricsByRule(found))),
+    seriesSelectors: listBucketSeriesSelectors(copy).slice(0, 1),
+    evaluate: (found) => toLagVerdict(evaluateBucketLag(copy, groupMetricsByRule(found))),
   };
 }
 

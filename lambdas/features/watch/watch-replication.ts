@@ -5,7 +5,7 @@ import { toEvents } from '../../../core/engine/ledger.ts';
 import { getReportedAvailability } from '../../../core/features/watch/notifications.ts';
 import {
   findReplicationUpdate,
-  listReportedReplicas,
+  listReportedLaggingReplicas,
   REPLICATION_HISTORY_LENGTH,
 } from '../../../core/features/watch/replication.ts';
 import { renderReplicationMessage } from '../../../core/features/watch/replication-message.ts';
@@ -32,7 +32,7 @@ export async function watchReplication(target: WatchTarget): Promise<void> {
   const history = toEvents(await ledger.readNewest(stream, REPLICATION_HISTORY_LENGTH));
   const laggingBySource = await Promise.all([
     recordCopyFaults(target, name, app),
-    findLaggingReplicas(app, Date.now(), listReportedReplicas(history)),
+    findLaggingReplicas(app, Date.now(), listReportedLaggingReplicas(history)),
   ]);
   const laggingReplicas = laggingBySource.flat();
   const { isLaggingListChanged, notification } = findReplicationUpdate(history, laggingReplicas, Date.now());
@@ -61,6 +61,6 @@ export async function watchReplication(target: WatchTarget): Promise<void> {
 }
 
 async function isHomeAndNotMoving(target: WatchTarget): Promise<boolean> {
-  const { intendedRegion, isMoving } = await loadWatchContext(target);
-  return intendedRegion === target.app.home && !isMoving;
+  const { intendedRegion, isMoveAffectingUsers } = await loadWatchContext(target);
+  return intendedRegion === target.app.home && !isMoveAffectingUsers;
 }

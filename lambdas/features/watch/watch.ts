@@ -11,10 +11,10 @@ import {
 } from '../../../core/features/watch/availability.ts';
 import {
   type AvailabilityChange,
-  findUnpostedEvent,
+  findUnpostedWatchEvent,
   getBelievedAvailability,
   getReportedAvailability,
-  isNewAlert,
+  shouldAnnounceAlert,
 } from '../../../core/features/watch/notifications.ts';
 import { hasUnverifiedEndpoint } from '../../../core/plan/placement.ts';
 import { summarizeUsers } from '../../../core/plan/users.ts';
@@ -88,7 +88,7 @@ async function watchApplication(target: WatchTarget, clients: ObservationClients
 async function reportAvailability(target: WatchTarget, getSample: GetSample): Promise<void> {
   const { app } = target;
   const [history, firstSample] = await Promise.all([readWatchHistory(target), getSample(0)]);
-  const unpostedEvent = findUnpostedEvent(history, Date.now());
+  const unpostedEvent = findUnpostedWatchEvent(history, Date.now());
   // Most runs end here and read nothing else.
   if (
     unpostedEvent === undefined &&
@@ -96,8 +96,8 @@ async function reportAvailability(target: WatchTarget, getSample: GetSample): Pr
     evaluateAvailability(firstSample.placement, app, app.home) === 'served'
   )
     return;
-  const { intendedRegion, isMoving, lastMove } = await loadWatchContext(target);
-  if (isMoving) return;
+  const { intendedRegion, isMoveAffectingUsers, lastMove } = await loadWatchContext(target);
+  if (isMoveAffectingUsers) return;
   const isAfterMove = (lastMove?.endedAt ?? '') > (listAvailabilityChanges(history).at(-1)?.at ?? '');
   const isMoveResultInDoubt =
     hasUnverifiedEndpoint(firstSample.placement) && summarizeUsers(firstSample.placement).canWrite !== 'all';
@@ -114,10 +114,12 @@ async function reportAvailability(target: WatchTarget, getSample: GetSample): Pr
   const believedAvailability = getBelievedAvailability(history, isAfterMove ? lastMove : undefined, availability);
   const change = await confirmChange(target, intendedRegion, believedAvailability, firstSample, getSample);
   if (change !== undefined) return recordAndNotify(target, { ...change, ...(isAfterMove && { isAfterMove }) }, history);
-  const isUnchanged = (availability ?? believedAvailability) === believedAvailability;
+  const isAvailabilityUnchanged = (availability ?? believedAvailability) === believedAvailability;
   await awaitAllNotifications([
     availability === 'served' ? undefined : pageOutage(target, history),
-    unpostedEvent && isUnchanged ? postWatchMessage(target, unpostedEvent, history.slice(0, -1)) : undefined,
+    unpostedEvent && isAvailabilityUnchanged
+      ? postWatchMessage(target, unpostedEvent, history.slice(0, -1))
+      : undefined,
   ]);
 }
 
@@ -176,9 +178,9 @@ async function handleAlert(
 ): Promise<void> {
   const { ledger, name, app } = target;
   const history = await readWatchHistory(target);
-  if (!isNewAlert(sentAt, history)) return;
-  const { intendedRegion, isMoving } = await loadWatchContext(target);
-  if (isMoving) return;
+  if (!shouldAnnounceAlert(sentAt, history)) return;
+  const { intendedRegion, isMoveAffectingUsers } = await loadWatchContext(target);
+  if (isMoveAffectingUsers) return;
   const evidence = collectWatchEvidence(await observeWatchTarget(target, clients), app, intendedRegion);
   const receivedAlert = { by, says: says.slice(0, MAX_ALERT_LENGTH), sentAt, ...evidence, looked: '1 check' };
   await ledger.append(ledger.watch(name), () => ({ type: 'alert-heard', by: 'muster', data: receivedAlert }));

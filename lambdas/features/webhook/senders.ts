@@ -16,11 +16,11 @@ interface WebhookSender {
   /** The header with the signatures. There are several while the secret is being changed. */
   readonly signatureHeader: string;
   readonly signaturePattern: RegExp;
-  readonly encoding: 'hex' | 'base64';
+  readonly signatureEncoding: 'hex' | 'base64';
   /** Returns the text that is signed before the body. */
-  readonly getSignedPrefix?: (header: GetHeader) => string;
+  readonly getSignedPrefix?: (getHeader: GetHeader) => string;
   /** Throws where the body is not what this sender sends. */
-  readonly parse: (body: unknown, header: GetHeader) => IncidentEvent;
+  readonly parse: (body: unknown, getHeader: GetHeader) => IncidentEvent;
 }
 
 const PagerDutyPayload = v.object({
@@ -44,7 +44,7 @@ export const WEBHOOK_SENDERS: readonly WebhookSender[] = [
     displayName: 'PagerDuty',
     signatureHeader: 'x-pagerduty-signature',
     signaturePattern: /v1=([0-9a-f]{64})/g,
-    encoding: 'hex',
+    signatureEncoding: 'hex',
     parse: (body) => {
       const { event } = v.parse(PagerDutyPayload, body);
       const summary = event.event_type === 'incident.triggered' ? (event.data.title ?? 'an incident') : undefined;
@@ -56,7 +56,7 @@ export const WEBHOOK_SENDERS: readonly WebhookSender[] = [
     displayName: 'Jira',
     signatureHeader: 'x-hub-signature',
     signaturePattern: /sha256=([0-9a-f]{64})/g,
-    encoding: 'hex',
+    signatureEncoding: 'hex',
     parse: (body) => {
       const { timestamp, webhookEvent, issue } = v.parse(JiraPayload, body);
       return {
@@ -70,7 +70,7 @@ export const WEBHOOK_SENDERS: readonly WebhookSender[] = [
     displayName: 'An incident tool',
     signatureHeader: 'webhook-signature',
     signaturePattern: /v1,([A-Za-z0-9+/]{43}=)/g,
-    encoding: 'base64',
+    signatureEncoding: 'base64',
     getSignedPrefix: (getHeader) => `${getHeader('webhook-id')}.${getHeader('webhook-timestamp')}.`,
     parse: (body, getHeader) => {
       const event = v.parse(StandardPayload, body);
@@ -93,14 +93,16 @@ export function hasValidSignature(
   keys: readonly string[],
 ): boolean {
   const signatures = [...getHeader(sender.signatureHeader).matchAll(sender.signaturePattern)].map(([, text = '']) =>
-    Buffer.from(text, sender.encoding),
+    Buffer.from(text, sender.signatureEncoding),
   );
   return keys.some((key) => {
-    const expected = createHmac('sha256', decodeKey(key))
+    const expectedSignature = createHmac('sha256', decodeKey(key))
       .update(sender.getSignedPrefix?.(getHeader) ?? '')
       .update(body)
       .digest();
-    return signatures.some((buffer) => buffer.length === expected.length && timingSafeEqual(buffer, expected));
+    return signatures.some(
+      (buffer) => buffer.length === expectedSignature.length && timingSafeEqual(buffer, expectedSignature),
+    );
   });
 }
 

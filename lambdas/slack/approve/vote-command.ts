@@ -93,14 +93,14 @@ async function resolveRunningOperationId(
   namedApplication: string | undefined,
 ): Promise<Result<string, Refusal>> {
   const names = namedApplication === undefined ? Object.keys(context.config.applications) : [namedApplication];
-  const holders = await Promise.all(names.map((name) => findLockHolder(context, name)));
-  const [operation, ...others] = holders.filter((holder) => holder !== undefined);
+  const lockHolders = await Promise.all(names.map((name) => findLockHolder(context, name)));
+  const [operation, ...otherOperations] = lockHolders.filter((holder) => holder !== undefined);
   if (operation === undefined) return err(refuse('nothing-running', { application: names.join(' or ') }));
-  if (others.length === 0) return ok(operation.id);
+  if (otherOperations.length === 0) return ok(operation.id);
   return err(
     refuse('operation-missing', {
       command: choice,
-      running: [operation, ...others].map(({ application }) => application).join(' and '),
+      running: [operation, ...otherOperations].map(({ application }) => application).join(' and '),
     }),
   );
 }

@@ -1,7 +1,7 @@
 import { type Refusal, refuse } from '../../../core/base/refusals.ts';
 import { foldAbort, usesAbortStream } from '../../../core/engine/abort.ts';
 import {
-  checkConfirmation,
+  checkTypedConfirmation,
   createBallot,
   evaluateQuorum,
   evaluateVote,
@@ -35,7 +35,7 @@ export function checkRequiredInputs(
   const requiredConfirmation = getRequiredConfirmation(choice, plan);
   return requiredConfirmation === undefined
     ? undefined
-    : checkConfirmation(typedConfirmation ?? '', requiredConfirmation);
+    : checkTypedConfirmation(typedConfirmation ?? '', requiredConfirmation);
 }
 
 /**
@@ -199,8 +199,8 @@ async function checkGroupPaged({ config, ledger }: RequestContext, operation: Op
   const [{ group }, round] = [operation.request, getCurrentRound(operation)];
   if (group === undefined || round === undefined || !isGroupRound(operation, round)) return undefined;
   if (!haveAllPagesFailed(await loadGroupOperations(ledger, group))) return undefined;
-  const others = formatRemainingApprovers(createBallot(config, operation), round);
-  return refuse('alone-not-paged', { others, application: group.name });
+  const remainingApproverNames = formatRemainingApprovers(createBallot(config, operation), round);
+  return refuse('alone-not-paged', { others: remainingApproverNames, application: group.name });
 }
 
 /** All other choices are about a step or the whole operation. */

@@ -16,7 +16,7 @@ export const handleDrill: CommandHandler<'drill'> = async (context, command, req
   if (command.drill !== 'live') return showPlan(context, command, request);
   const { recent } = await loadOperationsBackTo(context.ledger, application, isSuccessfulMove);
   const lastMove = recent.find(isSuccessfulMove);
-  const isInStandby = lastMove !== undefined && KIND_TRAITS[lastMove.plan.kind].moves.to === 'standby';
+  const isInStandby = lastMove !== undefined && KIND_TRAITS[lastMove.plan.kind].sides.to === 'standby';
   if (!isInStandby) return showPlan(context, command, request, 'promote');
   return getRunModeRules(lastMove.plan).isPractice
     ? showPlan(context, command, request, 'failback')

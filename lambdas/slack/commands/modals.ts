@@ -30,22 +30,26 @@ export const toFieldError = (blockId: string, refusal: Refusal): SubmissionRespo
 });
 
 /** Returns whether the ledger already has this submission. Slack may send it twice, and an attacker may replay it. */
-export const isSubmissionRecorded = (records: readonly LedgerRecord[], click: string): boolean =>
-  records.some(({ event: { data } }) => 'click' in data && data.click === click);
+export const isSubmissionRecorded = (records: readonly LedgerRecord[], clickDedupeKey: string): boolean =>
+  records.some(({ event: { data } }) => 'click' in data && data.click === clickDedupeKey);
 
-export function checkDay(day: string, [first, last]: readonly [Day, Day], today: Day): Refusal | undefined {
+export function checkDayInRange(
+  day: string,
+  [firstDay, lastDay]: readonly [Day, Day],
+  today: Day,
+): Refusal | undefined {
   const why = !isDay(day)
     ? 'there is no such day'
-    : day < first
+    : day < firstDay
       ? 'it is over'
-      : day > last
+      : day > lastDay
         ? 'it is too late'
         : undefined;
   if (why === undefined) return undefined;
   return refuse('day-not-possible', {
     day: isDay(day) ? formatDay(day, today) : quoteText(day, 40),
     why,
-    first: formatDay(first, today),
-    last: formatDay(last, today),
+    first: formatDay(firstDay, today),
+    last: formatDay(lastDay, today),
   });
 }

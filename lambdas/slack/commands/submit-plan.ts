@@ -3,7 +3,7 @@ import { type Refusal, refuse } from '../../../core/base/refusals.ts';
 import type { CommandSpec } from '../../../core/slack/commands.ts';
 import type { SubmissionResponse } from '../../../core/slack/inbound.ts';
 import { renderDraftModal } from '../../../core/slack/messages/draft-modal.ts';
-import { readLockOverride } from '../../../core/slack/messages/locks.ts';
+import { parseLockOverride } from '../../../core/slack/messages/locks.ts';
 import { getMethodBlockId } from '../../../core/slack/messages/modals.ts';
 import { loadOperation } from '../../engine/ledger.ts';
 import { requestOperation } from '../../operations/request.ts';
@@ -34,14 +34,14 @@ export async function submitPlan(
     return reject(refuse('draft-gone', { why, command: spec.name, application: '<application>' }));
   }
   const { region = '', reason = '' } = values;
-  const [methodBlock, override] = [getMethodBlockId(operation.request.revision), readLockOverride(values)];
+  const [methodBlockId, override] = [getMethodBlockId(operation.request.revision), parseLockOverride(values)];
   const shownRevision = ids?.isChecking ? null : (ids?.shown ?? 0);
   const input = {
     requester: personResult.value.id,
     shownRevision,
     region,
     reason,
-    choice: values[methodBlock],
+    choice: values[methodBlockId],
     override,
   };
   // People outside the Slack group may request a move, but others must approve it.
@@ -53,7 +53,7 @@ export async function submitPlan(
   );
   if (result.kind === 'started') return null;
   if (result.kind === 'refused') {
-    const blockIdByField = { region: 'region', reason: 'reason', choice: methodBlock, override: override?.block };
+    const blockIdByField = { region: 'region', reason: 'reason', choice: methodBlockId, override: override?.block };
     return reject(result.refusal, result.field && blockIdByField[result.field]);
   }
   const view = renderDraftModal(operation, context.config, new Date(now_ms).toISOString(), reason, result.locks);

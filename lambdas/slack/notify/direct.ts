@@ -28,15 +28,15 @@ export async function postToRequester(
   failedPost: SlackResult<MessageRef> & { readonly ok: false },
 ): Promise<SlackResult<MessageRef>> {
   const operation = await loadOperation(ledger, id);
-  const account = [
+  const slackUserId = [
     operation?.request.requesterSlack,
     ...(config.people[operation?.request.requester ?? '']?.slack ?? []),
     ...(operation ? listEligibleApprovers(config, operation).flatMap(({ slack }) => slack) : []),
   ].find((candidate) => candidate !== undefined && /^[UW][A-Z0-9]+$/.test(candidate));
   const problemAndFix = findChannelProblem(failedPost.failure);
-  if (account === undefined || problemAndFix === undefined) return failedPost;
+  if (slackUserId === undefined || problemAndFix === undefined) return failedPost;
   logError(`the channel cannot be reached: ${problemAndFix}`, { operation: id });
-  return slack.postMessage(account, withChannelWarning(message, config, problemAndFix));
+  return slack.postMessage(slackUserId, withChannelWarning(message, config, problemAndFix));
 }
 
 const DEFAULT_FIX =
@@ -69,13 +69,13 @@ export async function askApproversByDirectMessage(
     .at(-1);
   const isDecisionOpen =
     round !== undefined && operation.ended === undefined && (!round.decision || pausedAt !== undefined);
-  const isAlreadyRequested = isDecisionOpen && lastRequest?.round === round.round && lastRequest.pausedAt === pausedAt;
-  if (!isAlreadyRequested && lastRequest !== undefined && lastRequest.copies.length > 0) {
+  const wereApproversAsked = isDecisionOpen && lastRequest?.round === round.round && lastRequest.pausedAt === pausedAt;
+  if (!wereApproversAsked && lastRequest !== undefined && lastRequest.copies.length > 0) {
     const pendingUpdates = lastRequest.copies.map((copy) => slack.update(copy, { text: message.text, blocks: [] }));
     throwIfRetryable('take the buttons from the approvers’ messages', await Promise.all(pendingUpdates));
     await ledger.append(stream, () => ({ type: 'asked-directly', by: 'muster', data: { ...lastRequest, copies: [] } }));
   }
-  if (isDecisionOpen && !isAlreadyRequested) {
+  if (isDecisionOpen && !wereApproversAsked) {
     const candidates =
       pausedAt === undefined
         ? listPendingApprovers(operation, config, round)
@@ -83,13 +83,13 @@ export async function askApproversByDirectMessage(
     const approvers = candidates.filter(({ id }) => id !== operation.request.requester);
     const dedupeKey = `${operation.id}/round/${round.round}${pausedAt ?? ''}`;
     const postResults = await Promise.all(
-      approvers.map(({ slack: [account = ''] }) => slack.postMessage(account, message, { dedupeKey })),
+      approvers.map(({ slack: [slackUserId = ''] }) => slack.postMessage(slackUserId, message, { dedupeKey })),
     );
     throwIfRetryable('ask every approver directly', postResults);
-    const copies = postResults.flatMap((result) => (result.ok ? [result.value] : []));
-    if (copies.length < postResults.length)
+    const directMessageRefs = postResults.flatMap((result) => (result.ok ? [result.value] : []));
+    if (directMessageRefs.length < postResults.length)
       logError('not every approver was asked directly', { operation: operation.id });
-    const data = { round: round.round, ...(pausedAt === undefined ? {} : { pausedAt }), copies };
+    const data = { round: round.round, ...(pausedAt === undefined ? {} : { pausedAt }), copies: directMessageRefs };
     await ledger.append(stream, () => ({ type: 'asked-directly', by: 'muster', data }));
   }
 }

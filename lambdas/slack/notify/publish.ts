@@ -84,7 +84,7 @@ export function isUpdatePublished(
 function isSnapshotPublished(deps: PublishDependencies, id: string, snapshot: OperationSnapshot | undefined): boolean {
   if (snapshot === undefined) return true;
   const publishedState = deps.publishedCache.get(id);
-  return publishedState !== undefined && isCoveredBy(snapshot, publishedState);
+  return publishedState !== undefined && isSnapshotCoveredBy(snapshot, publishedState);
 }
 
 /**
@@ -92,8 +92,8 @@ function isSnapshotPublished(deps: PublishDependencies, id: string, snapshot: Op
  * date.
  */
 export async function waitForUpdateSlot(deps: PublishDependencies, id: string): Promise<void> {
-  const previous = deps.publishedCache.get(id);
-  const remaining_ms = previous === undefined ? 0 : previous.at_ms + UPDATE_INTERVAL_MS - deps.now();
+  const publishedState = deps.publishedCache.get(id);
+  const remaining_ms = publishedState === undefined ? 0 : publishedState.at_ms + UPDATE_INTERVAL_MS - deps.now();
   if (remaining_ms > 0) await deps.sleep(remaining_ms);
 }
 
@@ -125,9 +125,9 @@ async function loadSnapshot(
   };
 }
 
-const lastSeq = (records: readonly LedgerRecord[]): number => records.at(-1)?.event.seq ?? 0;
-const isCoveredBy = (snapshot: OperationSnapshot, cursor: ThreadCursor): boolean =>
-  cursor.opSeq >= lastSeq(snapshot.operationRecords) && cursor.voteSeq >= lastSeq(snapshot.votes);
+const getLastSeq = (records: readonly LedgerRecord[]): number => records.at(-1)?.event.seq ?? 0;
+const isSnapshotCoveredBy = (snapshot: OperationSnapshot, cursor: ThreadCursor): boolean =>
+  cursor.opSeq >= getLastSeq(snapshot.operationRecords) && cursor.voteSeq >= getLastSeq(snapshot.votes);
 
 const maxCursor = (cursor: ThreadCursor, other: ThreadCursor = cursor): ThreadCursor => ({
   opSeq: Math.max(cursor.opSeq, other.opSeq),
@@ -150,7 +150,7 @@ async function publishSnapshot(deps: PublishDependencies, snapshot: OperationSna
       : updateRoot(deps, id, message, messageRef);
   };
   const phase = getPhase(snapshot.operation, deps.config, now);
-  const isNewQuestion = findOpenApproval(phase) !== undefined && !isAskedInThread(snapshot);
+  const isNewQuestion = findOpenApproval(phase) !== undefined && !isQuestionInThread(snapshot);
   let root = await postOrUpdateRoot(isNewQuestion ? withoutButtons(rootContent) : rootContent, snapshot.rootMessage);
   const notificationMessage = renderNotificationReply(
     snapshot.operation,
@@ -185,8 +185,8 @@ async function publishSnapshot(deps: PublishDependencies, snapshot: OperationSna
   if (isOutsideChannel(root)) await askApproversByDirectMessage(deps, snapshot.operation, rootContent);
   if (hasReport(snapshot.operation)) await deps.featureHooks.postReport(deps, snapshot, root);
   const publishedState = {
-    opSeq: lastSeq(snapshot.operationRecords),
-    voteSeq: lastSeq(snapshot.votes),
+    opSeq: getLastSeq(snapshot.operationRecords),
+    voteSeq: getLastSeq(snapshot.votes),
     at_ms: deps.now(),
   };
   deps.publishedCache.set(id, { ...deps.publishedCache.get(id), ...publishedState });
@@ -198,7 +198,7 @@ const renderRoot = ({ config, featureHooks }: PublishDependencies, operation: Op
     : renderRootMessage(operation, config, now);
 
 /** Returns whether the thread already has the plan of the open question. It must be there before the buttons. */
-const isAskedInThread = ({ operationRecords, cursor }: OperationSnapshot): boolean =>
+const isQuestionInThread = ({ operationRecords, cursor }: OperationSnapshot): boolean =>
   (operationRecords.findLast(({ event }) => event.type === 'approval-asked')?.event.seq ?? 0) <= cursor.opSeq;
 
 const withoutButtons = ({ text, blocks }: Message): Message => ({
@@ -214,8 +214,8 @@ async function postRoot(
   previousRoot: MessageRef | undefined,
 ): Promise<MessageRef> {
   const { channel } = getOperationConfig(deps.config, id).slack;
-  const postResult = await sendWithSimplerFallback(message, (simplified) =>
-    deps.slack.postMessage(channel, simplified, { dedupeKey: `${id}/${previousRoot?.ts ?? 'first'}` }),
+  const postResult = await sendWithSimplerFallback(message, (messageVersion) =>
+    deps.slack.postMessage(channel, messageVersion, { dedupeKey: `${id}/${previousRoot?.ts ?? 'first'}` }),
   );
   const isChannelUsable = postResult.ok || findChannelProblem(postResult.failure) === undefined;
   const postedMessage = requireSlackOk(
@@ -269,8 +269,8 @@ async function updateRoot(
   message: Message,
   messageRef: MessageRef,
 ): Promise<MessageRef> {
-  const updateResult = await sendWithSimplerFallback(message, (simplified) =>
-    deps.slack.update(messageRef, simplified),
+  const updateResult = await sendWithSimplerFallback(message, (messageVersion) =>
+    deps.slack.update(messageRef, messageVersion),
   );
   if (updateResult.ok) return messageRef;
   if (!isMessageUneditable(updateResult.failure)) throw new SlackRefusal('update the message', updateResult.failure);

@@ -16,7 +16,7 @@ export interface OperationUpdate {
    */
   readonly upTo?: ThreadCursor;
   /** Only the operation's findings changed, and they are in another stream. */
-  readonly isOfFindings?: true;
+  readonly haveOnlyFindingsChanged?: true;
 }
 
 /**
@@ -31,18 +31,18 @@ export function listOperationUpdates(
   const cursorsById = new Map<string, ThreadCursor>();
   const findingOperationIds = new Set<string>();
   for (const { eventName, dynamodb } of event.Records) {
-    const parsed = parseStream(dynamodb?.Keys?.['stream']?.S ?? '');
-    if (eventName !== 'INSERT' || parsed?.region !== region) continue;
-    if (parsed.kind === 'drill')
+    const stream = parseStream(dynamodb?.Keys?.['stream']?.S ?? '');
+    if (eventName !== 'INSERT' || stream?.region !== region) continue;
+    if (stream.kind === 'drill')
       for (const id of parseFindingOperationIds(dynamodb?.NewImage?.['body']?.S)) findingOperationIds.add(id);
     const seq = Number(dynamodb?.Keys?.['seq']?.N ?? 0);
-    const { opSeq, voteSeq } = cursorsById.get(parsed.name) ?? { opSeq: 0, voteSeq: 0 };
-    if (parsed.kind === 'op') cursorsById.set(parsed.name, { opSeq: Math.max(opSeq, seq), voteSeq });
-    if (parsed.kind === 'vote') cursorsById.set(parsed.name, { opSeq, voteSeq: Math.max(voteSeq, seq) });
+    const { opSeq, voteSeq } = cursorsById.get(stream.name) ?? { opSeq: 0, voteSeq: 0 };
+    if (stream.kind === 'op') cursorsById.set(stream.name, { opSeq: Math.max(opSeq, seq), voteSeq });
+    if (stream.kind === 'vote') cursorsById.set(stream.name, { opSeq, voteSeq: Math.max(voteSeq, seq) });
   }
   return [
     ...[...cursorsById].map(([id, upTo]) => ({ id, upTo })),
-    ...[...findingOperationIds].map((id) => ({ id, isOfFindings: true }) as const),
+    ...[...findingOperationIds].map((id) => ({ id, haveOnlyFindingsChanged: true }) as const),
   ];
 }
 

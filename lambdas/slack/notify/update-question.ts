@@ -30,7 +30,9 @@ export async function updateQuestions(
   const { ledger, slack, config } = deps;
   for (const { round, ...messageRef } of openQuestions) {
     const { message, isOpen } = renderRoundReply(operation, round, config, new Date(deps.now()).toISOString());
-    const updateResult = await sendWithSimplerFallback(message, (simplified) => slack.update(messageRef, simplified));
+    const updateResult = await sendWithSimplerFallback(message, (messageVersion) =>
+      slack.update(messageRef, messageVersion),
+    );
     if (!updateResult.ok) {
       if (updateResult.failure.kind !== 'rejected') throw new SlackRefusal('update a question', updateResult.failure);
       // Slack will not accept it later either, and the root message has the same buttons.

@@ -47,8 +47,8 @@ export async function updateThread(
   };
   const getProgress = (): ThreadProgress => deps.publishedCache.get(operation.id)?.thread ?? {};
   const saveProgress = (progress: ThreadProgress): void => {
-    const published = deps.publishedCache.get(operation.id) ?? { opSeq: 0, voteSeq: 0, at_ms: deps.now() };
-    deps.publishedCache.set(operation.id, { ...published, thread: { ...published.thread, ...progress } });
+    const publishedState = deps.publishedCache.get(operation.id) ?? { opSeq: 0, voteSeq: 0, at_ms: deps.now() };
+    deps.publishedCache.set(operation.id, { ...publishedState, thread: { ...publishedState.thread, ...progress } });
   };
   let isFirstReply = true;
   const postReply = async (message: Message, options: PostOptions): Promise<MessageRef | undefined> => {
@@ -94,11 +94,11 @@ export async function updateThread(
   };
 
   // An event may be older than the post and still have come too late for it.
-  const posted_ms =
+  const rootPostedAt_ms =
     snapshot.isThreadUpdatedSincePost && snapshot.rootMessage?.ts === root.ts ? 0 : 1000 * Number(root.ts);
   const { notification, cursor: finalCursor } = buildThreadUpdate(operation, history, snapshot.cursor, deps.config, {
     phase,
-    posted_ms,
+    posted_ms: rootPostedAt_ms,
   });
   // A question cannot wait. The end comes last: below it there is nothing left to read.
   if (notification !== undefined && phase.phase !== 'ended') await postNotification(notification);

@@ -21,8 +21,8 @@ export class CallFailure extends Error {
  * the call had an effect. Errors name only the host, because the path of a response_url is a secret.
  */
 export async function callHttp(request: OutgoingRequest, limit_ms: number): Promise<HttpResponse> {
-  const target = request.url.host;
-  if (limit_ms <= 0) throw new CallFailure('none', `no time was left to call ${target}`);
+  const host = request.url.host;
+  if (limit_ms <= 0) throw new CallFailure('none', `no time was left to call ${host}`);
   const controller = new AbortController();
   const timer = setTimeout(() => controller.abort(), limit_ms);
   try {
@@ -31,7 +31,7 @@ export async function callHttp(request: OutgoingRequest, limit_ms: number): Prom
     const why = controller.signal.aborted
       ? `no answer within ${formatMilliseconds(limit_ms)}`
       : (getErrorCode(cause) ?? String(cause));
-    throw new CallFailure(inferCallEffect(cause), `${target}: ${why}`, { cause });
+    throw new CallFailure(inferCallEffect(cause), `${host}: ${why}`, { cause });
   } finally {
     clearTimeout(timer);
   }

@@ -4,14 +4,14 @@ export interface ReceiverEnvironment {
   /** Functions are named `<prefix>-<name>`. */
   readonly prefix: string;
   /** Names or ARNs of the secrets, each one bare word. */
-  readonly secrets: { readonly signing: string; readonly botToken: string; readonly selfTest: string };
+  readonly secretIds: { readonly signing: string; readonly botToken: string; readonly selfTest: string };
   readonly slackAppId: string;
   readonly slackTeamId: string;
   /**
    * Accounts of the people in muster.yaml. Undefined if they are not known here. Then the functions behind the receiver
    * refuse.
    */
-  readonly listedAccounts: ReadonlySet<string> | undefined;
+  readonly listedSlackUserIds: ReadonlySet<string> | undefined;
   readonly credentials: {
     readonly accessKeyId: string;
     readonly secretAccessKey: string;
@@ -31,14 +31,14 @@ export function readReceiverEnvironment(variables: EnvironmentVariables): Receiv
   return {
     region,
     prefix: requireVariable(variables, 'MUSTER_PREFIX'),
-    secrets: {
+    secretIds: {
       signing: requireVariable(variables, 'MUSTER_SIGNING_SECRET_ID'),
       botToken: requireVariable(variables, 'MUSTER_BOT_TOKEN_ID'),
       selfTest: requireVariable(variables, 'MUSTER_SELF_TEST_KEY_ID'),
     },
     slackAppId: requireVariable(variables, 'MUSTER_SLACK_APP_ID'),
     slackTeamId: requireVariable(variables, 'MUSTER_SLACK_TEAM_ID'),
-    listedAccounts: parseSlackUserIds(variables['MUSTER_SLACK_LISTED']),
+    listedSlackUserIds: parseSlackUserIds(variables['MUSTER_SLACK_LISTED']),
     credentials: {
       accessKeyId: requireVariable(variables, 'AWS_ACCESS_KEY_ID'),
       secretAccessKey: requireVariable(variables, 'AWS_SECRET_ACCESS_KEY'),

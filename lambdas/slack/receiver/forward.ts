@@ -52,10 +52,10 @@ export async function forwardSubmissionAsCommand(
   request: ReceiverRequest,
   viewId: string,
 ): Promise<Result<SubmissionResponse, CallEffect>> {
-  const forwarded = await forwardRequest(env, 'command', 'command', request, viewId);
-  return forwarded.ok
+  const forwardResult = await forwardRequest(env, 'command', 'command', request, viewId);
+  return forwardResult.ok
     ? { ok: true, value: { response_action: 'update', view: renderLoadingView(LOADING_TEXT) } }
-    : forwarded;
+    : forwardResult;
 }
 
 function logFailureAndGetEffect(error: unknown): CallEffect {

@@ -28,7 +28,7 @@ export interface ReceiverDependencies {
 }
 
 /** Verifies, then lets Bolt answer. Keeps nothing between requests but the secret and what is made of it. */
-export function createHandler(deps: ReceiverDependencies): UrlHandler {
+export function createReceiverHandler(deps: ReceiverDependencies): UrlHandler {
   let state: ReceiverState | undefined;
   return async (event) => {
     const budget = startTimeBudget(deps.now_ms, ANSWER_LIMIT_MS);
@@ -40,7 +40,7 @@ export function createHandler(deps: ReceiverDependencies): UrlHandler {
     let signer: Signer;
     try {
       state ??= createReceiverState(deps);
-      signer = await (request.isSelfTest ? state.loadSelfTestSigner(budget) : state.loadSlackSigner(budget));
+      signer = await (request.claimsToBeSelfTest ? state.loadSelfTestSigner(budget) : state.loadSlackSigner(budget));
     } catch (error) {
       logError(`cannot verify requests: ${String(error)}`);
       return rejectUnverifiable(request);
@@ -64,7 +64,7 @@ interface ReceiverState {
 
 function createReceiverState(deps: ReceiverDependencies): ReceiverState {
   const env = readReceiverEnvironment(deps.variables);
-  const { signing, botToken, selfTest } = env.secrets;
+  const { signing, botToken, selfTest } = env.secretIds;
   const createReader = (id: string) => createSecretReader(env, id, deps.now_ms);
   const [readSigningSecret, readToken, readSelfTestKey] = [
     createReader(signing),
@@ -109,14 +109,16 @@ async function verifyAndDispatch(
 ): Promise<FunctionUrlResponse> {
   if (!isSignedWithKey(request, signer.key, now_ms)) return textResponse(401, 'The signature does not match.');
   if (isCertificateCheck(request)) return textResponse(200, '');
-  const signed = toSignedRequest(request);
-  const parsed = readPayload(request, state.env);
-  if (signed === undefined || parsed.kind === 'malformed') return textResponse(400, 'The request cannot be read.');
-  if (parsed.kind === 'foreign') return rejectForeignApp(parsed.payload);
+  const signedRequest = toSignedRequest(request);
+  const payloadResult = readPayload(request, state.env);
+  if (signedRequest === undefined || payloadResult.kind === 'malformed')
+    return textResponse(400, 'The request cannot be read.');
+  if (payloadResult.kind === 'foreign') return rejectForeignApp(payloadResult.payload);
   // `command` and `approve` check in detail. Here it is enough that the self-test's key cannot sign people's requests.
-  if (request.isSelfTest && !parsed.isSelfTest) return textResponse(403, 'The self-test may ask for itself alone.');
+  if (request.claimsToBeSelfTest && !payloadResult.isSelfTest)
+    return textResponse(403, 'The self-test may ask for itself alone.');
   return (await signer.boltHandler(
-    toBoltEvent(request, { signed, timeBudget: budget }),
+    toBoltEvent(request, { signed: signedRequest, timeBudget: budget }),
     undefined,
   )) as FunctionUrlResponse;
 }

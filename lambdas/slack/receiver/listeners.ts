@@ -59,12 +59,12 @@ function listenToCommands(app: App, env: ReceiverEnvironment, botToken: string):
   app.command(/^\//, async ({ ack, command, context }) => {
     const request = getRequest(context);
     const viewId =
-      commandOpensModal(command.text) && mayBeListed(env, command.user_id)
+      commandOpensModal(command.text) && mayUserBeListed(env, command.user_id)
         ? await openLoadingView(botToken, command.trigger_id, request.timeBudget.remaining_ms())
         : undefined;
-    const forwarded = await forwardRequest(env, 'command', 'command', request, viewId);
-    if (forwarded.ok) return await ack();
-    const text = formatForwardFailure(forwarded.failure);
+    const forwardResult = await forwardRequest(env, 'command', 'command', request, viewId);
+    if (forwardResult.ok) return await ack();
+    const text = formatForwardFailure(forwardResult.failure);
     if (viewId !== undefined) await setLoadingViewText(botToken, viewId, text, request.timeBudget.remaining_ms());
     await ack({ response_type: 'ephemeral', text });
   });
@@ -73,43 +73,47 @@ function listenToCommands(app: App, env: ReceiverEnvironment, botToken: string):
 function listenToButtons(app: App, env: ReceiverEnvironment, botToken: string): void {
   app.action<BlockAction>({ type: 'block_actions', action_id: /.*/ }, async ({ ack, action, body, context }) => {
     const request = getRequest(context);
-    const remaining_ms = request.timeBudget.remaining_ms;
+    const getRemaining_ms = request.timeBudget.remaining_ms;
     // If the action is not acknowledged, Slack itself marks the button as failed, which is better than silence.
     const respond = async (text: string): Promise<boolean> =>
-      body.response_url !== undefined && (await respondEphemerally(body.response_url, text, remaining_ms()));
-    if (!mayBeListed(env, body.user.id)) return (await respond(NOT_LISTED_TEXT)) ? await ack() : undefined;
+      body.response_url !== undefined && (await respondEphemerally(body.response_url, text, getRemaining_ms()));
+    if (!mayUserBeListed(env, body.user.id)) return (await respond(NOT_LISTED_TEXT)) ? await ack() : undefined;
     const needsModal = opensInputModal(action.action_id) || needsConfirmationModal(action.action_id);
-    const viewId = needsModal ? await openLoadingView(botToken, body.trigger_id, remaining_ms()) : undefined;
+    const viewId = needsModal ? await openLoadingView(botToken, body.trigger_id, getRemaining_ms()) : undefined;
     if (needsModal && viewId === undefined) {
       return (await respond(formatModalFailure('value' in action ? action.value : ''))) ? await ack() : undefined;
     }
-    const forwarded = await forwardRequest(
+    const forwardResult = await forwardRequest(
       env,
       opensInputModal(action.action_id) ? 'command' : 'approve',
       'action',
       request,
       viewId,
     );
-    if (forwarded.ok) return await ack();
-    const text = formatForwardFailure(forwarded.failure);
-    if (viewId !== undefined) await setLoadingViewText(botToken, viewId, text, remaining_ms());
-    const responded = await respond(text);
-    if (responded || viewId !== undefined) await ack();
+    if (forwardResult.ok) return await ack();
+    const text = formatForwardFailure(forwardResult.failure);
+    if (viewId !== undefined) await setLoadingViewText(botToken, viewId, text, getRemaining_ms());
+    const hasResponded = await respond(text);
+    if (hasResponded || viewId !== undefined) await ack();
   });
 }
 
 function listenToModals(app: App, env: ReceiverEnvironment): void {
   app.view({ type: 'view_submission', callback_id: /.*/ }, async ({ ack, body, context }) => {
     const { callback_id: callbackId, id: viewId } = body.view;
-    const submitted =
+    const submitResult =
       callbackId === PICKER_MODAL
         ? await forwardSubmissionAsCommand(env, getRequest(context), viewId)
         : await forwardSubmission(env, isVoteModal(callbackId) ? 'approve' : 'command', getRequest(context));
-    if (submitted.ok) return submitted.value === null ? await ack() : await ack(toBoltResponse(submitted.value));
+    if (submitResult.ok)
+      return submitResult.value === null ? await ack() : await ack(toBoltResponse(submitResult.value));
     const firstInputBlockId = findFirstInputBlockId(body.view);
     // Without a field to write at, leaving it unacknowledged makes Slack say that it did not work.
     if (firstInputBlockId !== undefined)
-      await ack({ response_action: 'errors', errors: { [firstInputBlockId]: formatSubmitFailure(submitted.failure) } });
+      await ack({
+        response_action: 'errors',
+        errors: { [firstInputBlockId]: formatSubmitFailure(submitResult.failure) },
+      });
   });
   app.view({ type: 'view_closed', callback_id: /.*/ }, async ({ ack }) => await ack());
 }
@@ -119,7 +123,7 @@ const toBoltResponse = (answer: NonNullable<SubmissionResponse>): ViewResponseAc
   answer as unknown as ViewResponseAction;
 
 /** A button or a dialog costs calls of Slack's Web API. Its rate limits belong to the listed people. */
-const mayBeListed = (env: ReceiverEnvironment, user: string): boolean => env.listedAccounts?.has(user) ?? true;
+const mayUserBeListed = (env: ReceiverEnvironment, user: string): boolean => env.listedSlackUserIds?.has(user) ?? true;
 
 function getRequest(context: AllMiddlewareArgs['context']): ReceiverRequest {
   return context['muster'] as ReceiverRequest;

@@ -1,6 +1,6 @@
 import { SELF_TEST_USER } from '../../../core/engine/self-test.ts';
 import { CONFIRM_MODAL } from '../../../core/slack/inbound.ts';
-import { matchesConfiguredApp, parseOrigin } from '../../../core/slack/slack-origin.ts';
+import { matchesConfiguredApp, parseRequestOrigin } from '../../../core/slack/slack-origin.ts';
 import type { ReceiverEnvironment } from './environment.ts';
 import type { ReceivedRequest } from './verify.ts';
 
@@ -25,7 +25,7 @@ export function readPayload(request: ReceivedRequest, env: ReceiverEnvironment):
   const payload = classifyPayload(data);
   // The Events API asks once whether the URL is ours, before there is an app to name.
   if (data['type'] === 'url_verification') return { kind: 'ours', payload, isSelfTest: false };
-  return matchesConfiguredApp(parseOrigin(data), { app_id: env.slackAppId, team_id: env.slackTeamId })
+  return matchesConfiguredApp(parseRequestOrigin(data), { app_id: env.slackAppId, team_id: env.slackTeamId })
     ? { kind: 'ours', payload, isSelfTest: isSelfTest(data) }
     : { kind: 'foreign', payload };
 }

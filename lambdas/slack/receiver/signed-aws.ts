@@ -9,7 +9,7 @@ import type { HttpResponse } from './http.ts';
  */
 const CALL_LIMIT_MS = 1_500;
 /** A read may be repeated, so one slow answer need not use up all of Slack's time. */
-const READ_LIMIT_MS = 900;
+const SECRET_READ_LIMIT_MS = 900;
 /** It is worth waiting for a dialog's errors, within Slack's 3 s. */
 const SUBMISSION_LIMIT_MS = 2_000;
 
@@ -62,7 +62,14 @@ export async function readSecret(env: ReceiverEnvironment, id: string, budget: T
   };
   const body = JSON.stringify({ SecretId: id });
   const read = () =>
-    callAws(env, 'secretsmanager', env.endpoints.secretsManager, headers, body, capTimeout(budget, READ_LIMIT_MS));
+    callAws(
+      env,
+      'secretsmanager',
+      env.endpoints.secretsManager,
+      headers,
+      body,
+      capTimeout(budget, SECRET_READ_LIMIT_MS),
+    );
   const answer = await read().catch(read);
   const value = parseJson(answer.text, 'Secrets Manager');
   if (
@@ -85,7 +92,7 @@ async function callAws(
   limit_ms: number,
 ): Promise<HttpResponse> {
   const signer = new SignatureV4({ service, region: env.region, credentials: env.credentials, sha256: Sha256 });
-  const signed = await signer.sign({
+  const signedRequest = await signer.sign({
     method: 'POST',
     protocol: url.protocol,
     hostname: url.hostname,
@@ -93,7 +100,7 @@ async function callAws(
     headers: { ...headers, host: url.host },
     body,
   });
-  const answer = await callHttp({ method: 'POST', url, headers: signed.headers, body }, limit_ms);
+  const answer = await callHttp({ method: 'POST', url, headers: signedRequest.headers, body }, limit_ms);
   if (answer.status >= 200 && answer.status < 300) return answer;
   // A refused request (throttled, forbidden, not found) had no effect. After a server error the effect is unknown.
   const effect = answer.status < 500 ? 'none' : 'unknown';

@@ -25,7 +25,7 @@ export interface ReceivedRequest {
   readonly timestamp: string;
   readonly signature: string;
   /** The request claims to be the daily self-test. Only its signature proves that. */
-  readonly isSelfTest: boolean;
+  readonly claimsToBeSelfTest: boolean;
 }
 
 /**
@@ -33,7 +33,7 @@ export interface ReceivedRequest {
  * asynchronously.
  */
 const BODY_LIMIT_BYTES = 256 * 1024;
-const MAX_AGE_S = 5 * 60;
+const MAX_SIGNATURE_AGE_S = 5 * 60;
 const MAX_CLOCK_SKEW_S = 60;
 
 /** Checks only the form, before parsing and before reading a secret. */
@@ -48,8 +48,8 @@ export function parseUrlEvent(event: FunctionUrlEvent): Result<ReceivedRequest, 
   if (contentType === undefined) return rejectRequest(415, 'Only forms and JSON.');
   const timestamp = getHeader(event, 'x-slack-request-timestamp');
   const signature = getHeader(event, 'x-slack-signature');
-  const isSelfTest = getHeader(event, 'x-muster-self-test') !== '';
-  return ok({ contentType, body, timestamp, signature, isSelfTest });
+  const claimsToBeSelfTest = getHeader(event, 'x-muster-self-test') !== '';
+  return ok({ contentType, body, timestamp, signature, claimsToBeSelfTest });
 }
 
 /**
@@ -60,7 +60,7 @@ export function parseUrlEvent(event: FunctionUrlEvent): Result<ReceivedRequest, 
 export function isSignedWithKey(request: ReceivedRequest, key: string, now_ms: number): boolean {
   if (!/^\d{1,12}$/.test(request.timestamp)) return false;
   const age_s = now_ms / 1000 - Number(request.timestamp);
-  if (age_s > MAX_AGE_S || age_s < -MAX_CLOCK_SKEW_S) return false;
+  if (age_s > MAX_SIGNATURE_AGE_S || age_s < -MAX_CLOCK_SKEW_S) return false;
   const hmac = createHmac('sha256', key).update(`v0:${request.timestamp}:`).update(request.body);
   const expected = Buffer.from(`v0=${hmac.digest('hex')}`);
   const actual = Buffer.from(request.signature);

@@ -1,8 +1,8 @@
 import type { CopyJob, StoreObserved } from '../../../core/aws/stores.ts';
 import { known, type Observed } from '../../../core/base/observed.ts';
 import { formatJobDescription } from '../../../core/data/s3-bucket/commands.ts';
-import { lacksObjects, listDecidingRules } from '../../../core/data/s3-bucket/coverage.ts';
-import { findKnownFaults } from '../../../core/data/store.ts';
+import { causesMissingObjects, listDecidingRules } from '../../../core/data/s3-bucket/coverage.ts';
+import { findStoreCopyFaults } from '../../../core/data/store.ts';
 import type { Operation } from '../../../core/engine/operation.ts';
 import type { BackfillEvidence } from '../../../core/steps/await-sync/copy-home.ts';
 import { getMetricsClient } from '../../aws/metric-data.ts';
@@ -33,14 +33,14 @@ export async function observeCopyJobs(
   const jobs = toObserved(
     await tryCall(listBatchJobs(operation.plan.from, getAccountId(configuredApp, environment), clientOptions)),
   );
-  const ids = [...earlierOperations, operation].map(({ id }) => id);
+  const operationIds = [...earlierOperations, operation].map(({ id }) => id);
   return (source) =>
     jobs.known
       ? known(
           findNewestCopyJob(
             jobs.value,
             // Earlier versions named the job of an only bucket after the operation alone.
-            ids.flatMap((id) => [formatJobDescription(id, source), ...(bucketCount === 1 ? [id] : [])]),
+            operationIds.flatMap((id) => [formatJobDescription(id, source), ...(bucketCount === 1 ? [id] : [])]),
           ),
         )
       : jobs;
@@ -67,7 +67,7 @@ export function observeBackfillEvidence(
       const job = findJob(bucket.source);
       if (hadRuleGapAtRequest(operation, bucket.destination)) {
         // A rule that was widened keeps its metrics, and an older job went by the narrow one.
-        const isJobOutdated = job.known && (job.value?.created_ms ?? 0) < Date.parse(operation.request.draftedAt);
+        const isJobOutdated = job.known && (job.value?.createdAt_ms ?? 0) < Date.parse(operation.request.draftedAt);
         return { rulesPredateMove: known(false), job: isJobOutdated ? known(undefined) : job, replicaKeyArn };
       }
       if (usersLeftAt_ms === undefined || ruleIds.length === 0)
@@ -83,6 +83,6 @@ export function observeBackfillEvidence(
 
 /** Returns whether the rules left out objects when people asked for the failback. `homeBucket` is home's bucket. */
 const hadRuleGapAtRequest = ({ request }: Operation, homeBucket: string): boolean =>
-  findKnownFaults(request.choices[0]?.facts.data, { kind: 's3-bucket', name: homeBucket }).some(
-    (fault) => lacksObjects(fault) && fault.kind !== 'failed',
+  findStoreCopyFaults(request.choices[0]?.facts.data, { kind: 's3-bucket', name: homeBucket }).some(
+    (fault) => causesMissingObjects(fault) && fault.kind !== 'failed',
   );

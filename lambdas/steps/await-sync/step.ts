@@ -5,13 +5,13 @@ import { formatLag, getWriterKind } from '../../../core/data/database-state.ts';
 import { getDatabaseRules, getMoveRules } from '../../../core/data/kinds.ts';
 import { formatDuration } from '../../../core/engine/format/text.ts';
 import type { Note } from '../../../core/engine/notes.ts';
-import { getLag } from '../../../core/plan/loss.ts';
+import { getReplicationLag } from '../../../core/plan/loss.ts';
 import { awaitSync as definition } from '../../../core/steps/await-sync/definition.ts';
 import { getClientOptions } from '../../base/client-options.ts';
 import { STANDARD_RETRY } from '../../base/clients.ts';
 import { getDatabaseClient } from '../../data/kinds.ts';
 import type { Decision, Step, StepContext } from '../../engine/runner/step.ts';
-import { decideStores, observeStoreSync, type StoresObservation } from './stores.ts';
+import { decideStoreSync, observeStoreSync, type StoreSyncObservation } from './stores.ts';
 
 /**
  * A home that already follows only has to wait for the configured minutes. A volume takes hours to copy, so a check a
@@ -31,7 +31,7 @@ type DatabaseObservation = Observed<DatabaseObserved> | undefined;
 
 interface SyncObservation {
   readonly database: DatabaseObservation;
-  readonly stores: StoresObservation;
+  readonly stores: StoreSyncObservation;
 }
 
 /**
@@ -58,11 +58,11 @@ export const awaitSync: Step<SyncObservation, never> = {
   },
   decide: ({ database, stores }, context) => {
     // A writer that is home already has nothing to wait for.
-    if (getMoveRules(context.operation.plan).call === null) return decideStores(stores, context, context.elapsed_s);
+    if (getMoveRules(context.operation.plan).call === null) return decideStoreSync(stores, context, context.elapsed_s);
     const decision = decideSync(database, context);
     if (decision.do !== 'done' || stores.stores.length === 0) return decision;
-    const since_ms = getInSyncSince_ms(context) ?? context.now_ms;
-    const storesDecision = decideStores(stores, context, (context.now_ms - since_ms) / 1000);
+    const inSyncSince_ms = getInSyncSince_ms(context) ?? context.now_ms;
+    const storesDecision = decideStoreSync(stores, context, (context.now_ms - inSyncSince_ms) / 1000);
     return storesDecision.do === 'done'
       ? { ...decision, detail: `${decision.detail}; ${storesDecision.detail}` }
       : storesDecision;
@@ -82,11 +82,13 @@ function findSyncChangeNote(
 ): Note | undefined {
   if (observation === undefined) return undefined;
   const syncProblem = findSyncProblem(observation, context);
-  const syncStart_ms = getInSyncSince_ms(context);
+  const inSyncSince_ms = getInSyncSince_ms(context);
   if (syncProblem === undefined) {
-    return syncStart_ms === undefined ? { kind: 'in-sync', since: new Date(context.now_ms).toISOString() } : undefined;
+    return inSyncSince_ms === undefined
+      ? { kind: 'in-sync', since: new Date(context.now_ms).toISOString() }
+      : undefined;
   }
-  return syncStart_ms === undefined ? undefined : { kind: 'out-of-sync', says: syncProblem };
+  return inSyncSince_ms === undefined ? undefined : { kind: 'out-of-sync', says: syncProblem };
 }
 
 function getInSyncSince_ms({ operation }: Pick<StepContext, 'operation'>): number | undefined {
@@ -115,9 +117,9 @@ export function decideSync(
   }
   const syncProblem = findSyncProblem(observation, context);
   // The operation does not have this check's own note yet. Without an earlier one, the cluster came into sync just now.
-  const since_ms = syncProblem === undefined ? (getInSyncSince_ms(context) ?? now_ms) : undefined;
-  const inSync_s = since_ms === undefined ? 0 : (now_ms - since_ms) / 1000;
-  const syncText = `${formatLag(getLag(observation))}, ${sync.lagGoalText} for ${formatDuration(inSync_s)}`;
+  const inSyncSince_ms = syncProblem === undefined ? (getInSyncSince_ms(context) ?? now_ms) : undefined;
+  const inSync_s = inSyncSince_ms === undefined ? 0 : (now_ms - inSyncSince_ms) / 1000;
+  const syncText = `${formatLag(getReplicationLag(observation))}, ${sync.lagGoalText} for ${formatDuration(inSync_s)}`;
   if (syncProblem === undefined && inSync_s >= sync.minInSync_minutes * 60) {
     const outcome = context.elapsed_s < sync.minInSync_minutes * 60 + POLL_INTERVAL_S ? 'adopted' : 'done';
     return { do: 'done', outcome, detail: syncText };

@@ -13,7 +13,7 @@ import type { Decision, StepContext } from '../../engine/runner/step.ts';
 import { loadOperationsSinceMove } from '../since-move.ts';
 import { type CopyJobLookup, observeBackfillEvidence, observeCopyJobs } from './older-objects.ts';
 
-export interface StoresObservation {
+export interface StoreSyncObservation {
   readonly stores: readonly Observed<StoreObserved>[];
   /** For each store, what shows that its older objects are copied. Undefined for a table, or if no rule is known. */
   readonly backfillEvidence: readonly (BackfillEvidence | undefined)[];
@@ -22,12 +22,12 @@ export interface StoresObservation {
 }
 
 const SOURCE_TIMEOUT_MS = 3_000;
-const TIMEOUT_MS = 20_000;
+const OBSERVE_TIMEOUT_MS = 20_000;
 /** Records that fail over by themselves may move users before people ask for it. */
 const EARLY_FAILOVER_MARGIN_MS = 86_400_000;
 
 /** Observes whether the region that takes over has everything, in each store of muster.yaml. */
-export async function observeStoreSync(context: StepContext): Promise<StoresObservation> {
+export async function observeStoreSync(context: StepContext): Promise<StoreSyncObservation> {
   const { configuredApp, operation, ledger, now_ms } = context;
   const stores = listStores(configuredApp);
   if (stores.length === 0) return { stores: [], backfillEvidence: [], writesSince: undefined };
@@ -40,7 +40,7 @@ export async function observeStoreSync(context: StepContext): Promise<StoresObse
   const limits = {
     sourceTimeout_ms: SOURCE_TIMEOUT_MS,
     targetRetry: STANDARD_RETRY,
-    deadline_ms: now_ms + TIMEOUT_MS,
+    deadline_ms: now_ms + OBSERVE_TIMEOUT_MS,
     failedCopiesSince_ms: moveAwayDraftedAt_ms,
   };
   const observation = await observeStores(stores, configuredApp, operation.plan, now_ms, limits);
@@ -60,19 +60,19 @@ const MAX_WAIT_S = 3_600;
 const MAX_UNKNOWN_STATE_WAIT_S = 600;
 
 /** Returns what to do about the stores, once the database follows. `waited_s` is the time since then. Pure. */
-export function decideStores(
-  observation: StoresObservation,
+export function decideStoreSync(
+  observation: StoreSyncObservation,
   context: Pick<StepContext, 'configuredApp' | 'operation' | 'environment'>,
   waited_s: number,
 ): Decision<never> {
   const { to } = context.operation.plan;
   const configuredStores = listStores(context.configuredApp);
-  const unsynced = configuredStores.flatMap((store, index) => listIfUnsynced(store, index, observation, context));
-  const [first] = unsynced;
+  const unsyncedStores = configuredStores.flatMap((store, index) => listIfUnsynced(store, index, observation, context));
+  const [first] = unsyncedStores;
   if (first === undefined) {
     return { do: 'done', outcome: 'done', detail: `${to} has all data of ${configuredStores.length} stores` };
   }
-  const storesNeedingCommands = unsynced.filter(({ commands }) => commands !== undefined);
+  const storesNeedingCommands = unsyncedStores.filter(({ commands }) => commands !== undefined);
   if (storesNeedingCommands.length > 0) {
     const commands = storesNeedingCommands.flatMap((store) => store.commands ?? []);
     return {
@@ -81,10 +81,10 @@ export function decideStores(
       options: { canSkip: true, commands },
     };
   }
-  const why = unsynced.map(({ title, says }) => `${title}: ${says}`).join('; ');
+  const why = unsyncedStores.map(({ title, says }) => `${title}: ${says}`).join('; ');
   const isStuck =
     waited_s > MAX_WAIT_S ||
-    (waited_s > MAX_UNKNOWN_STATE_WAIT_S && unsynced.some(({ follows }) => follows === 'unknown'));
+    (waited_s > MAX_UNKNOWN_STATE_WAIT_S && unsyncedStores.some(({ follows }) => follows === 'unknown'));
   return isStuck
     ? {
         do: 'pause',
@@ -107,7 +107,7 @@ interface UnsyncedStore {
 function listIfUnsynced(
   store: StoreConfig,
   index: number,
-  { stores, backfillEvidence, writesSince }: StoresObservation,
+  { stores, backfillEvidence, writesSince }: StoreSyncObservation,
   context: Pick<StepContext, 'configuredApp' | 'operation' | 'environment'>,
 ): readonly UnsyncedStore[] {
   const observation = stores[index];

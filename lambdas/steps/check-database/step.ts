@@ -1,5 +1,5 @@
 import type { DatabaseObserved } from '../../../core/aws/topology.ts';
-import { formatChecks, type StepCheckData } from '../../../core/base/check-results.ts';
+import { formatStepChecks, type StepCheckData } from '../../../core/base/check-results.ts';
 import type { Observed } from '../../../core/base/observed.ts';
 import { getDatabaseRules } from '../../../core/data/kinds.ts';
 import { checkDatabase as definition } from '../../../core/steps/check-database/definition.ts';
@@ -22,7 +22,7 @@ export const checkDatabase: Step<Observed<DatabaseObserved> | undefined, never, 
     if (observation?.known === false)
       return { do: 'wait', why: `the database cannot be seen (${observation.why})`, isUnobserved: true };
     const checks = observation === undefined ? [] : [...getDatabaseRules(app).checkStandby(observation.value)];
-    return { do: 'done', outcome: 'done', detail: formatChecks(checks), data: { checks } };
+    return { do: 'done', outcome: 'done', detail: formatStepChecks(checks), data: { checks } };
   },
   perform: async () => undefined,
 };

@@ -3,10 +3,10 @@ import type { EventData } from '../../../core/engine/ledger.ts';
 import type { Operation } from '../../../core/engine/operation.ts';
 import type { StepInput, StepResult } from '../../../core/engine/protocol.ts';
 import { getApprovedApp } from '../../../core/engine/terms.ts';
-import { findSpeedHint } from '../../../core/steps/report/speed-hint.ts';
+import { findEarlyTrafficHint } from '../../../core/steps/report/speed-hint.ts';
 import { readNewestOperationId } from '../../engine/recent-operations.ts';
 import type { StepDependencies } from '../../engine/runner/dependencies.ts';
-import { DONE, requireOperation } from '../../engine/runner/entries.ts';
+import { DONE_RESULT, requireOperation } from '../../engine/runner/entries.ts';
 import { tryPassNoReturn } from '../../engine/runner/no-return.ts';
 import { rollBackDrill } from '../clean-drill.ts';
 import { createGuard } from '../guard.ts';
@@ -24,7 +24,7 @@ export async function cleanUp(
   const { ledger } = deps;
   const drill = await requireOperation(deps, input.operation);
   // A second call must not undo what people have set since then. The reconciler removes what was left.
-  if (drill.ended !== undefined && drill.undone !== undefined) return DONE;
+  if (drill.ended !== undefined && drill.undone !== undefined) return DONE_RESULT;
   // If an abort was accepted before this, the rehearsal ended by it. From here on, Muster accepts none.
   if (drill.ended === undefined) await tryPassNoReturn(deps, drill, 'clean-up', { kind: 'end-operation' }, 'ended');
   const app = getApprovedApp(drill);
@@ -42,10 +42,10 @@ export async function cleanUp(
   }
   const reloadedDrill = await requireOperation(deps, drill.id);
   const { abort } = reloadedDrill;
-  const hint = findSpeedHint(reloadedDrill);
+  const speedHint = findEarlyTrafficHint(reloadedDrill);
   const endData =
     abort === undefined
-      ? { ...getOutcome(reloadedDrill), ...(hint === undefined ? {} : { hint }) }
+      ? { ...getOutcome(reloadedDrill), ...(speedHint === undefined ? {} : { hint: speedHint }) }
       : {
           outcome: 'aborted' as const,
           why: `aborted by ${formatNamesById(deps.config, [abort.identity])}: ${abort.reason ?? 'no reason given'}`,
@@ -55,5 +55,5 @@ export async function cleanUp(
       ? undefined
       : { type: 'operation-ended', by: 'step:clean-up', data: endData },
   );
-  return DONE;
+  return DONE_RESULT;
 }

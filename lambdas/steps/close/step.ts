@@ -24,8 +24,8 @@ export async function close(input: StepInput, deps: StepDependencies): Promise<S
   const initialOperation = await requireOperation(deps, input.operation);
   if (initialOperation.ended !== undefined) return { status: 'done', wait_s: 1 };
   // If an abort was accepted before this, the operation ended by it. From here on, Muster accepts none.
-  const hasClosedAbort = await tryPassNoReturn(deps, initialOperation, 'close', { kind: 'end-operation' }, 'ended');
-  const operation = hasClosedAbort ? initialOperation : await requireOperation(deps, initialOperation.id);
+  const hasPassedNoReturn = await tryPassNoReturn(deps, initialOperation, 'close', { kind: 'end-operation' }, 'ended');
+  const operation = hasPassedNoReturn ? initialOperation : await requireOperation(deps, initialOperation.id);
   const endData = getCloseOutcome(operation, deps.config);
   const app = getApprovedApp(operation);
   const rollbackEvent = app === undefined ? undefined : await rollBack(operation, app, endData.outcome, deps);
@@ -67,14 +67,14 @@ async function rollBack(
   }
   const name = operation.application;
   const guard = createGuard(deps, { name, app, ...(await loadOperationsBackTo(deps.ledger, name)) }, operation.id);
-  const nonPageSettings = settings.filter(({ kind }) => kind !== 'page');
-  const { done, left } = await applySettings(nonPageSettings, app, guard, deps.now_ms());
-  const pageAdjustments = settings.filter(({ kind }) => kind === 'page').map(leaveToReconciler);
-  return { type: 'operation-undone', by, data: { done, left: [...left, ...pageAdjustments] } };
+  const nonListenerSettings = settings.filter(({ kind }) => kind !== 'page');
+  const { done, left } = await applySettings(nonListenerSettings, app, guard, deps.now_ms());
+  const deferredListenerAdjustments = settings.filter(({ kind }) => kind === 'page').map(toDeferredAdjustment);
+  return { type: 'operation-undone', by, data: { done, left: [...left, ...deferredListenerAdjustments] } };
 }
 
 /** The reconciler closes the standby's listener, as at the end of a bake. So this function needs no right to it. */
-const leaveToReconciler = ({ change: { resource, region, before } }: DesiredSetting): FailedAdjustment => ({
+const toDeferredAdjustment = ({ change: { resource, region, before } }: DesiredSetting): FailedAdjustment => ({
   resource,
   region,
   value: before,
@@ -88,9 +88,9 @@ export function getCloseOutcome(operation: Operation, config: Config): { outcome
       why: `aborted by ${formatNamesById(config, [operation.abort.identity])}: ${operation.abort.reason ?? 'no reason given'}`,
     };
   }
-  const failed = [...operation.steps.values()].find((step) => step.outcome === 'failed');
-  if (failed !== undefined)
-    return { outcome: 'failed', why: `${getStepTitle(failed.step, operation)}: ${failed.detail}` };
+  const failedStep = [...operation.steps.values()].find((step) => step.outcome === 'failed');
+  if (failedStep !== undefined)
+    return { outcome: 'failed', why: `${getStepTitle(failedStep.step, operation)}: ${failedStep.detail}` };
   const round = getCurrentRound(operation);
   switch (round?.decision?.outcome) {
     case 'declined': {

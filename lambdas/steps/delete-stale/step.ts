@@ -1,7 +1,12 @@
 import type { SnapshotObserved } from '../../../core/aws/snapshots.ts';
 import type { DatabaseObserved } from '../../../core/aws/topology.ts';
 import type { Observed } from '../../../core/base/observed.ts';
-import { type Deletion, getDeletion, getRebuild, parseClusterName } from '../../../core/data/rebuild.ts';
+import {
+  type DatabaseDeletion,
+  getDatabaseDeletion,
+  getRebuild,
+  parseClusterName,
+} from '../../../core/data/rebuild.ts';
 import type { ConnectionSamples } from '../../../core/data/shape.ts';
 import { formatUtc } from '../../../core/engine/format/text.ts';
 import { getCurrentRound, type Operation } from '../../../core/engine/operation.ts';
@@ -10,12 +15,12 @@ import { deleteStale as definition } from '../../../core/steps/delete-stale/defi
 import {
   CLIENT_MAY_STAY_MS,
   listRetakenSnapshots,
-  wasUsedSince,
+  wasClientConnectedSince,
 } from '../../../core/steps/delete-stale/kept-snapshot.ts';
 import {
   DISCONNECT_TIMEOUT_MINUTES,
   findDeletionBlocker,
-  findReasonNotIdle,
+  findReasonClusterNotIdle,
   IDLE_BEFORE_DELETE_MINUTES,
   withDeletion,
 } from '../../../core/steps/delete-stale/stale.ts';
@@ -24,7 +29,7 @@ import { type AwsCallFailure, toFailureCause } from '../../base/errors.ts';
 import type { ClusterDetails, RebuildCall } from '../../data/database-client.ts';
 import type { Decision, RefusalHandling, Step, StepContext } from '../../engine/runner/step.ts';
 import { findRebuildBlocker, observeActiveDatabase, requireRebuildClient, toActiveDatabase } from '../stale-home.ts';
-import { decideUnfinishedRetake, retakeSnapshot } from './retake.ts';
+import { decideSnapshotRetake, decideUnfinishedRetake } from './retake.ts';
 
 /** People may take an hour to approve the deletion, and AWS needs some minutes for each part. */
 const TIME_LIMIT_S = 6 * 3600;
@@ -60,9 +65,9 @@ export const deleteStale: Step<DeleteStaleObservation, RebuildCall> = {
   observe: async (context) => {
     const client = requireRebuildClient(context);
     const { operation, now_ms } = context;
-    const first = getStepData(operation, snapshotStale);
-    const { snapshot: snapshotId, at } = listRetakenSnapshots(operation).at(-1) ?? first ?? {};
-    const snapshotAt_ms = Date.parse(at ?? operation.request.draftedAt);
+    const firstSnapshotData = getStepData(operation, snapshotStale);
+    const { snapshot: snapshotId, at: snapshotAt } = listRetakenSnapshots(operation).at(-1) ?? firstSnapshotData ?? {};
+    const snapshotAt_ms = Date.parse(snapshotAt ?? operation.request.draftedAt);
     const since_ms = Math.min(now_ms - MIN_CONNECTIONS_WINDOW_MS, snapshotAt_ms - CLIENT_MAY_STAY_MS);
     const [home, activeDatabase, snapshot, connectionSamples] = await Promise.all([
       client.observeHome(),
@@ -75,7 +80,11 @@ export const deleteStale: Step<DeleteStaleObservation, RebuildCall> = {
       client.observeKeyState(snapshot),
       home === undefined || !writer?.known
         ? undefined
-        : findRebuildBlocker(context, { ...home, shape: first?.shape ?? home.shape }, writer.value.engineVersion),
+        : findRebuildBlocker(
+            context,
+            { ...home, shape: firstSnapshotData?.shape ?? home.shape },
+            writer.value.engineVersion,
+          ),
     ]);
     return { home, activeDatabase, snapshot, keyState, connectionSamples, rebuildBlocker };
   },
@@ -109,42 +118,42 @@ function decideDeletion(observation: DeleteStaleObservation, context: Context): 
   }
   // A cluster without instances has no clients, and CloudWatch has no data points for it.
   const hasLiveInstance = home.instances.some(({ status }) => status !== 'deleting');
-  const notIdleReason = hasLiveInstance ? findReasonNotIdle(observation.connectionSamples) : undefined;
+  const notIdleReason = hasLiveInstance ? findReasonClusterNotIdle(observation.connectionSamples) : undefined;
   const snapshotAt = observation.snapshot?.at ?? operation.request.draftedAt;
-  const isOutdated = wasUsedSince(snapshotAt, observation.connectionSamples, context.now_ms);
-  const approvedDeletion = getDeletion(operation.plan);
+  const isSnapshotOutdated = wasClientConnectedSince(snapshotAt, observation.connectionSamples, context.now_ms);
+  const approvedDeletion = getDatabaseDeletion(operation.plan);
   const isCoveredByApproval =
     approvedDeletion !== undefined &&
-    ((notIdleReason === undefined && !isOutdated) || approvedDeletion.despiteClients === true);
+    ((notIdleReason === undefined && !isSnapshotOutdated) || approvedDeletion.despiteClients === true);
   if (!isCoveredByApproval || approvedDeletion.snapshot !== observation.snapshot?.id)
-    return requestDeletionApproval(
+    return decideUnapprovedDeletion(
       home,
-      { snapshot: observation.snapshot?.id ?? '', snapshotAt, isOutdated },
+      { snapshot: observation.snapshot?.id ?? '', snapshotAt, isSnapshotOutdated },
       notIdleReason,
       context,
     );
-  const calls = requireRebuildClient(context).listDeletions(home);
-  return { do: 'change', changes: calls.map((action) => ({ action, act: action.act, destroys: true })) };
+  const calls = requireRebuildClient(context).listNextDeletionCalls(home);
+  return { do: 'change', changes: calls.map((action) => ({ action, act: action.act, destroysResource: true })) };
 }
 
 /**
  * Asks for approval of the deletion alone. Waits up to `DISCONNECT_TIMEOUT_MINUTES` for clients to disconnect first.
  * If they have, and the snapshot may lack their writes, it takes another before it asks.
  */
-function requestDeletionApproval(
-  home: ClusterDetails,
+function decideUnapprovedDeletion(
+  homeCluster: ClusterDetails,
   {
     snapshot,
     snapshotAt,
-    isOutdated,
-  }: { readonly snapshot: string; readonly snapshotAt: string; readonly isOutdated: boolean },
+    isSnapshotOutdated,
+  }: { readonly snapshot: string; readonly snapshotAt: string; readonly isSnapshotOutdated: boolean },
   notIdleReason: string | undefined,
   context: Context,
 ): Decision<RebuildCall> {
   const { operation, state, elapsed_s, now_ms } = context;
-  const name = parseClusterName(home.arn);
+  const name = parseClusterName(homeCluster.arn);
   const round = getCurrentRound(operation);
-  if (round !== undefined && getDeletion(round.plan) !== undefined) {
+  if (round !== undefined && getDatabaseDeletion(round.plan) !== undefined) {
     const { decision } = round;
     if (decision === undefined) return { do: 'wait', why: `people are asked whether ${name} may be deleted` };
     // If they decline, the operation ends. A new failback continues from the snapshot and the cluster.
@@ -159,8 +168,8 @@ function requestDeletionApproval(
       why: `Muster waits until no client has used ${name} for ${IDLE_BEFORE_DELETE_MINUTES} minutes: ${notIdleReason}`,
     };
   }
-  if (notIdleReason === undefined && isOutdated) return retakeSnapshot(home, context);
-  const deletion: Deletion = { snapshot, ...(notIdleReason === undefined ? {} : { despiteClients: true }) };
+  if (notIdleReason === undefined && isSnapshotOutdated) return decideSnapshotRetake(homeCluster, context);
+  const deletion: DatabaseDeletion = { snapshot, ...(notIdleReason === undefined ? {} : { despiteClients: true }) };
   const snapshotNote =
     notIdleReason === undefined
       ? `What only it has stays in the snapshot ${snapshot}; no client was connected for ${IDLE_BEFORE_DELETE_MINUTES} minutes`
@@ -180,14 +189,14 @@ const withObservedAt = ({ facts }: Operation, now_ms: number): Operation['facts'
 });
 
 function decideCleanUp(observation: DeleteStaleObservation, context: Context): Decision<RebuildCall> {
-  const active = toActiveDatabase(observation.activeDatabase);
-  if (!active.known) return { do: 'wait', why: active.why, isUnobserved: true };
+  const activeDatabase = toActiveDatabase(observation.activeDatabase);
+  if (!activeDatabase.known) return { do: 'wait', why: activeDatabase.why, isUnobserved: true };
   const client = requireRebuildClient(context);
-  const cleanUpDecision = client.planCleanUp(active.value);
+  const cleanUpDecision = client.planCleanUp(activeDatabase.value);
   if (cleanUpDecision !== undefined) return cleanUpDecision;
   return getRebuild(context.operation.plan)?.stale == null
     ? { do: 'done', outcome: 'not-needed', detail: 'there is no old database' }
-    : { do: 'done', outcome: 'done', detail: `${client.name} is deleted` };
+    : { do: 'done', outcome: 'done', detail: `${client.homeDatabaseName} is deleted` };
 }
 
 /** Retries if the part is already gone, or if the part before it is not deleted yet. The next check shows which. */

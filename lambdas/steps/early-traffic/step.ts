@@ -8,8 +8,8 @@ import {
 } from '../../../core/steps/early-traffic/definition.ts';
 import {
   findEarlyRoutingBlocker,
-  findPendingEarlyCondition,
-  isMoveCancelled,
+  findUnmetEarlyRoutingCondition,
+  hasAwsCancelledMove,
 } from '../../../core/steps/early-traffic/early.ts';
 import { preflight } from '../../../core/steps/preflight/definition.ts';
 import { createListenerClient } from '../../aws/listener.ts';
@@ -33,7 +33,7 @@ export interface EarlyTrafficObservation {
   /** Home has written since it fell silent, so its users may be served. */
   readonly isHomeWriting?: boolean;
   /** The standby's load balancer answers users itself. */
-  readonly showsPage?: boolean;
+  readonly showsMaintenancePage?: boolean;
 }
 
 /**
@@ -48,16 +48,16 @@ export const earlyTraffic: Step<EarlyTrafficObservation, SwitchChange, EarlyTraf
   atLimit: 'go-on',
   pollInterval_s: 1,
   observe: async (context) => {
-    const [membership, showsPage] = await Promise.all([
+    const [membership, showsMaintenancePage] = await Promise.all([
       observeMembersOnceMoving(context),
       isShowingMaintenancePage(context),
     ]);
-    if (!shouldObserveTrafficSwitch(membership, showsPage, context)) return { membership, ...NO_CHANGES };
+    if (!shouldObserveTrafficSwitch(membership, showsMaintenancePage, context)) return { membership, ...NO_CHANGES };
     const [switchState, isHomeWriting] = await Promise.all([
       observeTrafficSwitch(context),
       isHomeStillWriting(context),
     ]);
-    return { membership, ...switchState, isHomeWriting, showsPage };
+    return { membership, ...switchState, isHomeWriting, showsMaintenancePage };
   },
   decide: decideEarlyTraffic,
   perform: (change) => change.apply(),
@@ -79,13 +79,16 @@ const CHANGE_VISIBLE_MS = 15_000;
  */
 function shouldObserveTrafficSwitch(
   membership: GlobalClusterMembership | undefined,
-  showsPage: boolean,
+  showsMaintenancePage: boolean,
   context: StepContext,
 ): boolean {
   const { operation, state, now_ms } = context;
   const routedAt = state?.acts.at(-1)?.at;
   if (routedAt === undefined) {
-    return findPendingEarlyCondition(operation, getStepData(operation, preflight), membership, showsPage) === undefined;
+    return (
+      findUnmetEarlyRoutingCondition(operation, getStepData(operation, preflight), membership, showsMaintenancePage) ===
+      undefined
+    );
   }
   return now_ms - Date.parse(routedAt) < CHANGE_VISIBLE_MS;
 }
@@ -98,12 +101,12 @@ export function decideEarlyTraffic(
 ): Decision<SwitchChange, EarlyTrafficData> {
   const { operation, now_ms } = context;
   const { from, to } = operation.plan;
-  const { service } = getMoveRules(operation.plan);
+  const { service: databaseService } = getMoveRules(operation.plan);
   const areUsersRouted = hasRoutedUsers(context);
   const promoteDatabaseState = operation.steps.get('promote-database');
   if (promoteDatabaseState?.status === 'done') {
     const detail = areUsersRouted
-      ? `users moved to ${to} while ${service} moved the writer`
+      ? `users moved to ${to} while ${databaseService} moved the writer`
       : 'the writer was there first';
     return { do: 'done', outcome: areUsersRouted ? 'done' : 'not-needed', detail, data: { led: areUsersRouted } };
   }
@@ -112,10 +115,10 @@ export function decideEarlyTraffic(
   const blocker = areUsersRouted
     ? undefined
     : (stillWritingReason ??
-      findEarlyRoutingBlocker(operation, getStepData(operation, preflight), observation.showsPage));
+      findEarlyRoutingBlocker(operation, getStepData(operation, preflight), observation.showsMaintenancePage));
   if (blocker !== undefined) return { do: 'done', outcome: 'not-needed', detail: blocker, data: { led: false } };
-  if (areUsersRouted && isMoveCancelled(operation, observation.membership, now_ms)) {
-    const detail = `${service} gave the move up: ${from} is the writer, and users are sent to it again`;
+  if (areUsersRouted && hasAwsCancelledMove(operation, observation.membership, now_ms)) {
+    const detail = `${databaseService} gave the move up: ${from} is the writer, and users are sent to it again`;
     return { do: 'done', outcome: 'failed', detail, data: { led: false } };
   }
   // Users are at the standby, or are not to be moved by this step. It stays until Aurora has finished.
@@ -124,31 +127,31 @@ export function decideEarlyTraffic(
     const { failover, members = [] } = observation.membership ?? {};
     const isWriterMoving = failover !== undefined && !members.some(({ isWriter, region }) => isWriter && region === to);
     return {
-      ...waitDecision(`users are sent there, and ${service} still moves the writer`),
+      ...createWaitDecision(`users are sent there, and ${databaseService} still moves the writer`),
       ...(isWriterMoving ? {} : { waitsForStep: true }),
     };
   }
-  if (observation.fault !== undefined) return waitDecision(observation.fault);
-  const pendingCondition = findPendingEarlyCondition(
+  if (observation.fault !== undefined) return createWaitDecision(observation.fault);
+  const pendingCondition = findUnmetEarlyRoutingCondition(
     operation,
     getStepData(operation, preflight),
     observation.membership,
-    observation.showsPage,
+    observation.showsMaintenancePage,
   );
-  if (pendingCondition !== undefined) return { ...waitDecision(pendingCondition), waitsForStep: true };
+  if (pendingCondition !== undefined) return { ...createWaitDecision(pendingCondition), waitsForStep: true };
   return observation.pendingChanges.length > 0
     ? { do: 'change', changes: observation.pendingChanges }
-    : waitDecision('users are sent there already');
+    : createWaitDecision('users are sent there already');
 }
 
-const waitDecision = (why: string) => ({ do: 'wait', why }) as const;
+const createWaitDecision = (why: string) => ({ do: 'wait', why }) as const;
 
 /** Asked until users are led. After that, the listener is switched while they are there. */
 async function isShowingMaintenancePage({ app, operation, state }: StepContext): Promise<boolean> {
   if (app.listener === undefined || !hasMaintenancePage(operation.plan, app) || hasRoutedUsers({ state })) return false;
   const client = createListenerClient(operation.plan.to, getClientOptions(app, STANDARD_RETRY));
   const observation = await tryCall(client.observe(app.listener.arn));
-  return observation.ok && observation.value.leads.startsWith('fixed-response');
+  return observation.ok && observation.value.destinationText.startsWith('fixed-response');
 }
 
 async function observeMembersOnceMoving(context: StepContext): Promise<GlobalClusterMembership | undefined> {

@@ -20,9 +20,9 @@ import { createCapacityClient } from '../../compute/capacity.ts';
 export async function observeFence(
   { plan, app, parts }: FenceScope,
   config: Config,
-  limit_ms: number,
+  callTimeout_ms: number,
 ): Promise<FenceObservation> {
-  const { capacity, rules, workers } = createFenceClients(plan, app, config, limit_ms);
+  const { capacity, rules, workers } = createFenceClients(plan, app, config, callTimeout_ms);
   const includesPart = (part: FenceScope['parts'][number]): boolean => parts.includes(part);
   const [listeners, services, workerObservations] = await Promise.all([
     Promise.all(
@@ -48,13 +48,13 @@ export async function applyFenceAction(
   action: FenceAction,
   { plan, app }: Pick<FenceScope, 'plan' | 'app'>,
   config: Config,
-  limit_ms: number,
+  callTimeout_ms: number,
   now_ms: number,
 ): Promise<void> {
-  const { capacity, rules, workers } = createFenceClients(plan, app, config, limit_ms);
+  const { capacity, rules, workers } = createFenceClients(plan, app, config, callTimeout_ms);
   switch (action.part) {
     case 'users':
-      return rules.close(action.listener);
+      return rules.createBlockRules(action.listener);
     case 'services': {
       const service = app.services.find(({ name }) => name === action.service);
       return service === undefined ? undefined : capacity.set(service, action.capacity);
@@ -66,8 +66,8 @@ export async function applyFenceAction(
   }
 }
 
-function createFenceClients(plan: Plan, app: ApplicationConfig, config: Config, limit_ms: number) {
-  const clientOptions = getClientOptions(app, bestEffortRetry(limit_ms));
+function createFenceClients(plan: Plan, app: ApplicationConfig, config: Config, callTimeout_ms: number) {
+  const clientOptions = getClientOptions(app, bestEffortRetry(callTimeout_ms));
   const side = getSide(app, plan.from);
   return {
     capacity: createCapacityClient(plan.from, side, clientOptions),

@@ -1,6 +1,6 @@
 import {
   failedCheck,
-  formatChecks,
+  formatStepChecks,
   passedCheck,
   type StepCheck,
   type StepCheckData,
@@ -9,14 +9,14 @@ import {
 import type { ApplicationConfig } from '../../../core/base/config/schema.ts';
 import { formatMilliseconds } from '../../../core/base/units.ts';
 import { healthChecks as definition } from '../../../core/steps/health-checks/definition.ts';
-import { listEmptyBalancedServices } from '../../../core/steps/scale-test/definition.ts';
+import { listBalancedServicesIdleAtZero } from '../../../core/steps/scale-test/definition.ts';
 import { sleep } from '../../aws/web.ts';
 import { tryCall } from '../../base/errors.ts';
 import type { Step } from '../../engine/runner/step.ts';
 import { resolveStandbyAddress, sendToStandby } from '../probe-standby.ts';
 
 const REQUEST_COUNT = 10;
-const INTERVAL_MS = 1_000;
+const REQUEST_INTERVAL_MS = 1_000;
 const REQUEST_TIMEOUT_MS = 3_000;
 
 export interface HealthObservation {
@@ -29,14 +29,14 @@ export interface HealthObservation {
 }
 
 /** Longer than the longest scale test. */
-const START_TIMEOUT_S = 13 * 60;
+const STANDBY_START_TIMEOUT_S = 13 * 60;
 const needsScaleTestFirst = (app: ApplicationConfig): boolean =>
-  listEmptyBalancedServices(app).length > 0 && app.drill?.scaleOut_percent !== undefined;
+  listBalancedServicesIdleAtZero(app).length > 0 && app.drill?.scaleOut_percent !== undefined;
 
 /** Requests the application's health URL ten times from the standby, as users would after a move. */
 export const healthChecks: Step<HealthObservation, never, StepCheckData> = {
   definition,
-  limit_s: (app) => (needsScaleTestFirst(app) ? START_TIMEOUT_S : 2 * 60),
+  limit_s: (app) => (needsScaleTestFirst(app) ? STANDBY_START_TIMEOUT_S : 2 * 60),
   atLimit: 'go-on',
   observe: async (context) => {
     const { app, operation } = context;
@@ -47,7 +47,7 @@ export const healthChecks: Step<HealthObservation, never, StepCheckData> = {
     if (!address.known) return { addressProblem: address.why, answers: [] };
     const answers: HealthObservation['answers'][number][] = [];
     for (let index = 0; index < REQUEST_COUNT; index += 1) {
-      if (index > 0) await sleep(INTERVAL_MS);
+      if (index > 0) await sleep(REQUEST_INTERVAL_MS);
       const result = await tryCall(sendToStandby(app, app.verify.healthUrl, address.value, REQUEST_TIMEOUT_MS));
       answers.push(
         result.ok
@@ -64,7 +64,7 @@ export const healthChecks: Step<HealthObservation, never, StepCheckData> = {
     if (observation.isStandbyStarting === true)
       return { do: 'wait', why: 'the standby has no task yet', waitsForStep: true };
     const check = evaluateHealthResponses(observation);
-    return { do: 'done', outcome: 'done', detail: formatChecks([check]), data: { checks: [check] } };
+    return { do: 'done', outcome: 'done', detail: formatStepChecks([check]), data: { checks: [check] } };
   },
   perform: async () => undefined,
 };

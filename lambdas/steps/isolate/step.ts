@@ -15,7 +15,7 @@ import type { Decision, Step, StepContext } from '../../engine/runner/step.ts';
 import { checkHealthOnce, sendTestWrite } from '../verify/step.ts';
 
 /** Alarms about users need some minutes of data after a move. */
-const START_WITHIN_S = 300;
+const EXPERIMENT_START_TIMEOUT_S = 300;
 /** The time for an answer to the start, and for users to recover after the end. */
 const GRACE_S = 120;
 const CHECK_INTERVAL_S = 5;
@@ -28,39 +28,43 @@ export interface IsolationObservation {
   /** After the start. */
   readonly experiment?: Result<Experiment | undefined, AwsCallFailure>;
 }
-type Action = { readonly startTemplate: string } | { readonly stopExperiment: string };
-type IsolationDecision = Decision<Action, IsolateData>;
+type ExperimentAction = { readonly startTemplate: string } | { readonly stopExperiment: string };
+type IsolationDecision = Decision<ExperimentAction, IsolateData>;
 
 /** Runs the application's FIS experiment, and checks the users as `verify` does until FIS reports its end. */
-export const isolate: Step<IsolationObservation, Action, IsolateData> = {
+export const isolate: Step<IsolationObservation, ExperimentAction, IsolateData> = {
   definition,
   // FIS has ten minutes to change the routes and to restore them.
-  limit_s: (app) => START_WITHIN_S + GRACE_S + 60 * (app.drill?.isolate?.for_minutes ?? 0) + 600,
+  limit_s: (app) => EXPERIMENT_START_TIMEOUT_S + GRACE_S + 60 * (app.drill?.isolate?.for_minutes ?? 0) + 600,
   atLimit: 'go-on',
   needsDecisionAtLimit: (operation) => findExperimentId(operation) !== undefined,
   pollInterval_s: CHECK_INTERVAL_S,
   pollsWhilePaused: true,
   observe: async (context) => {
-    const id = findExperimentId(context.operation);
+    const experimentId = findExperimentId(context.operation);
     const usersProblem =
       (await findUsersProblem(context)) && (await sleep(2_000).then(() => findUsersProblem(context)));
-    if (id === undefined) return { usersProblem, alarmsProblem: await findAlarmsProblem(context) };
-    return { usersProblem, experiment: await tryCall(observeExperiment(context.operation.plan.to, id)) };
+    if (experimentId === undefined) return { usersProblem, alarmsProblem: await findAlarmsProblem(context) };
+    return { usersProblem, experiment: await tryCall(observeExperiment(context.operation.plan.to, experimentId)) };
   },
   eventsToRecord: (observation, context) => {
     const note = toNote(observation, context);
-    return note === undefined || hasNote(context, note.kind) ? [] : [toEvent(note)];
+    return note === undefined || hasNote(context, note.kind) ? [] : [toNoteEvent(note)];
   },
   decide: (observation, context) => {
-    const id = findExperimentId(context.operation);
-    return id === undefined ? decideStart(observation, context) : decideExperiment(id, observation, context);
+    const experimentId = findExperimentId(context.operation);
+    return experimentId === undefined
+      ? decideStart(observation, context)
+      : decideExperiment(experimentId, observation, context);
   },
   perform: async (action, { ledger, operation }) => {
     const region = operation.plan.to;
     if ('stopExperiment' in action) return stopExperiment(region, action.stopExperiment);
     const experiment = await startExperiment(region, action.startTemplate, operation.id);
     const commands = [`aws fis stop-experiment --region ${region} --id ${experiment}`];
-    await ledger.append(ledger.op(operation.id), () => toEvent({ kind: 'experiment-started', experiment, commands }));
+    await ledger.append(ledger.op(operation.id), () =>
+      toNoteEvent({ kind: 'experiment-started', experiment, commands }),
+    );
   },
 };
 
@@ -80,7 +84,11 @@ async function findAlarmsProblem({ app, operation }: StepContext): Promise<strin
   return notOkAlarm && `the alarm ${notOkAlarm} is not OK (${getState(notOkAlarm)})`;
 }
 
-const toEvent = (note: Note): NewEvent => ({ type: 'step-noted', by: 'step:isolate', data: { step: 'isolate', note } });
+const toNoteEvent = (note: Note): NewEvent => ({
+  type: 'step-noted',
+  by: 'step:isolate',
+  data: { step: 'isolate', note },
+});
 const hasNote = ({ operation }: StepContext, kind: Note['kind']): boolean =>
   operation.notes.some(({ step, note }) => step === 'isolate' && note.kind === kind);
 
@@ -97,30 +105,41 @@ function decideStart({ usersProblem, alarmsProblem }: IsolationObservation, cont
   const { operation, environment, elapsed_s, state } = context;
   const { application, lostRegion, plan, steps } = operation;
   const wasStartCalled = (state?.acts.length ?? 0) > 0;
-  const effect = wasStartCalled ? 'If FIS started an experiment, it ends by itself' : 'Nothing was cut off';
-  const giveUp = (why: string) => ({ do: 'done', outcome: 'unconfirmed', detail: `${why}. ${effect}` }) as const;
+  const consequenceText = wasStartCalled ? 'If FIS started an experiment, it ends by itself' : 'Nothing was cut off';
+  const giveUp = (why: string) =>
+    ({ do: 'done', outcome: 'unconfirmed', detail: `${why}. ${consequenceText}` }) as const;
   const startTemplate = environment.experimentTemplates?.[application];
   if (startTemplate === undefined) return giveUp(`the stack has no experiment template for ${application}`);
   if (steps.get('verify')?.outcome !== 'done') return giveUp('the move was not verified');
   const outage = usersProblem ?? (lostRegion && `${lostRegion.region} does not answer`);
   const blocker = alarmsProblem ?? (wasStartCalled ? undefined : outage);
-  if (elapsed_s >= START_WITHIN_S + (wasStartCalled ? GRACE_S : 0) && (wasStartCalled || blocker !== undefined))
+  if (
+    elapsed_s >= EXPERIMENT_START_TIMEOUT_S + (wasStartCalled ? GRACE_S : 0) &&
+    (wasStartCalled || blocker !== undefined)
+  )
     return giveUp(blocker ?? 'FIS did not answer the start');
   if (blocker !== undefined) return { do: 'wait', why: `the experiment does not start while ${blocker}` };
   const act = { kind: 'start-experiment', template: startTemplate, region: plan.to, cutFrom: plan.from } as const;
   return { do: 'change', changes: [{ action: { startTemplate }, act }] };
 }
 
-function decideExperiment(id: string, observation: IsolationObservation, context: StepContext): IsolationDecision {
+function decideExperiment(
+  experimentId: string,
+  observation: IsolationObservation,
+  context: StepContext,
+): IsolationDecision {
   const { usersProblem, experiment } = observation;
   const { state, endTime } = (experiment?.ok && experiment.value) || {};
   const { status = 'in an unknown state', reason = experiment?.ok === false ? experiment.failure.text : '' } =
     state ?? {};
-  const summary = `the experiment ${id} is ${status} (FIS: ${reason.replace(/\.$/, '') || 'no reason'})`;
+  const summary = `the experiment ${experimentId} is ${status} (FIS: ${reason.replace(/\.$/, '') || 'no reason'})`;
   const failure = findIsolationFailure(context.operation) ?? usersProblem;
   if (!['completed', 'stopped', 'failed', 'cancelled'].includes(status)) {
     if (failure === undefined || status === 'stopping') return { do: 'wait', why: summary };
-    return { do: 'change', changes: [{ action: { stopExperiment: id }, act: { kind: 'stop-experiment', id } }] };
+    return {
+      do: 'change',
+      changes: [{ action: { stopExperiment: experimentId }, act: { kind: 'stop-experiment', id: experimentId } }],
+    };
   }
   const isWithinGrace = context.now_ms - (endTime?.getTime() ?? 0) < GRACE_S * 1000;
   if (usersProblem !== undefined) {

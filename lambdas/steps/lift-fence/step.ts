@@ -14,20 +14,22 @@ export const liftFence: Step<readonly CallResult<ListenerBlockState>[], string> 
   atLimit: 'pause',
   observe: ({ configuredApp, operation }) => {
     const { to } = operation.plan;
-    const rules = createBlockRuleClient(to, getClientOptions(configuredApp, STANDARD_RETRY), configuredApp);
+    const blockRules = createBlockRuleClient(to, getClientOptions(configuredApp, STANDARD_RETRY), configuredApp);
     const observation = async (arn: string): Promise<ListenerBlockState> => ({
       arn,
-      isClosed: await rules.hasBlockRule(arn),
+      isBlocking: await blockRules.hasBlockRule(arn),
       blocker: undefined,
     });
     return Promise.all(listListenersToOpen(to, configuredApp).map((arn) => tryCall(observation(arn))));
   },
   decide: (observation, { operation, state }) =>
     decideFenceLift(observation, operation.plan.to, (state?.acts.length ?? 0) > 0),
-  perform: (listener, { configuredApp, operation }) =>
-    createBlockRuleClient(operation.plan.to, getClientOptions(configuredApp, STANDARD_RETRY), configuredApp).open(
-      listener,
-    ),
+  perform: (listenerArn, { configuredApp, operation }) =>
+    createBlockRuleClient(
+      operation.plan.to,
+      getClientOptions(configuredApp, STANDARD_RETRY),
+      configuredApp,
+    ).deleteBlockRules(listenerArn),
 };
 
 function decideFenceLift(
@@ -36,7 +38,7 @@ function decideFenceLift(
   hasActed: boolean,
 ): Decision<string> {
   const changes = observation.flatMap((result): StepChange<string>[] => {
-    if (!result.ok || !result.value.isClosed) return [];
+    if (!result.ok || !result.value.isBlocking) return [];
     const { arn } = result.value;
     return [
       {

@@ -38,8 +38,8 @@ export async function callOwnFunction(
   const result = await tryCall(invokeTeamFunction(call.to, options, functionName, call));
   if (result.ok) return parseOwnFunctionAnswer(functionName, result.value);
   const { failure } = result;
-  const isFinal = failure.kind === 'refused' && !isRetryableRefusal(failure);
-  return { status: isFinal ? 'failed' : 'again', description: `${functionName} in ${call.to}: ${failure.text}` };
+  const isFinalRefusal = failure.kind === 'refused' && !isRetryableRefusal(failure);
+  return { status: isFinalRefusal ? 'failed' : 'again', description: `${functionName} in ${call.to}: ${failure.text}` };
 }
 
 export function parseOwnFunctionAnswer(

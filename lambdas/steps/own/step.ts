@@ -19,9 +19,9 @@ export function createOwnStep(definition: OwnStepDefinition): Step<OwnFunctionAn
     atLimit: 'pause',
     pollInterval_s: OWN_CALL_INTERVAL_S,
     observe: async ({ app, operation, state }) => {
-      const name = getOwnStep(point, operation).function;
-      if (name === undefined || !state?.acts.length) return undefined;
-      return callOwnFunction(app, name, buildOwnStepEvent(operation.id, point, operation.plan));
+      const functionName = getOwnStep(point, operation).function;
+      if (functionName === undefined || !state?.acts.length) return undefined;
+      return callOwnFunction(app, functionName, buildOwnStepEvent(operation.id, point, operation.plan));
     },
     decide: (answer, context) => (answer === undefined ? decideStart(point, context) : decideAnswer(answer, context)),
     perform: async () => undefined,

@@ -5,11 +5,11 @@ import { formatRefusal } from '../../../core/base/refusals.ts';
 import { getMoveRules } from '../../../core/data/kinds.ts';
 import { getApprovalRule } from '../../../core/engine/approvals.ts';
 import { formatArmedHold, isApprovedByMuster } from '../../../core/engine/armed.ts';
-import { findApprovalStaleness } from '../../../core/engine/freshness.ts';
+import { findStaleApprovalReason } from '../../../core/engine/freshness.ts';
 import type { Operation } from '../../../core/engine/operation.ts';
 import type { ReadinessNotice } from '../../../core/engine/readiness.ts';
 import { findApprovalInvalidation } from '../../../core/plan/approval.ts';
-import { isServedByWorkers } from '../../../core/plan/capacity-calls.ts';
+import { isServedOnlyByWorkers } from '../../../core/plan/capacity-calls.ts';
 import { findHomeSilentSince, type HomeResponse } from '../../../core/plan/loss.ts';
 import { isMove } from '../../../core/plan/plan.ts';
 import type { Topology } from '../../../core/plan/topology.ts';
@@ -20,7 +20,7 @@ import { INTERACTIVE_LIMITS, PLAN_LIMITS } from '../../plan/limits.ts';
 import { observeAppDatabase, observeForNewRound, sampleHome } from '../../plan/observe.ts';
 import { getPlanner } from '../../plan/planners.ts';
 import { probeHomeFrontDoor } from '../../plan/probes.ts';
-import { decideBlocked, findPlannedMoveBlocker, type MoveBlocker } from '../blockers.ts';
+import { decideOnMoveBlocker, findPlannedMoveBlocker, type MoveBlocker } from '../blockers.ts';
 import { planAgain } from '../plan-again.ts';
 import { observeAndReplan } from '../promote-database/renew.ts';
 import { awaitEarlierWaves } from './waves.ts';
@@ -57,8 +57,10 @@ async function recheckHome(
 /** Muster accepts no more loss by itself than `armed.maxLoss_s`, whatever the plan would let people accept. */
 function getPlanWithArmedLossLimit(operation: Operation): Operation['plan'] {
   const { plan, request } = operation;
-  const limit_s = isApprovedByMuster(operation) ? request.terms.app?.armed?.maxLoss_s : undefined;
-  return limit_s === undefined ? plan : { ...plan, maxLoss_s: Math.min(limit_s, plan.maxLoss_s ?? limit_s) };
+  const armedMaxLoss_s = isApprovedByMuster(operation) ? request.terms.app?.armed?.maxLoss_s : undefined;
+  return armedMaxLoss_s === undefined
+    ? plan
+    : { ...plan, maxLoss_s: Math.min(armedMaxLoss_s, plan.maxLoss_s ?? armedMaxLoss_s) };
 }
 
 /** Home's tasks have just started. Their load balancer may need some checks before it sends users to them. */
@@ -71,7 +73,7 @@ const PROBE_TIMEOUT_MS = 3_000;
  * checks it.
  */
 async function findServingProblem(app: ApplicationConfig): Promise<string | undefined> {
-  if (isServedByWorkers(app)) return undefined;
+  if (isServedOnlyByWorkers(app)) return undefined;
   const { what, result, detail } = await probeHomeFrontDoor(app, PROBE_TIMEOUT_MS);
   return result === 'ok' ? undefined : `the ${what} does not serve in ${app.home}: ${result} (${detail})`;
 }
@@ -84,7 +86,7 @@ function findSecondApprovalReason({ rounds, steps }: Operation, app: Application
   const readyAt = steps.get('lift-fence')?.endedAt ?? steps.get('scale-out')?.endedAt ?? '';
   const isReapproved = rounds.some(({ askedAt, decision }) => askedAt > readyAt && decision?.outcome === 'approved');
   if (isReapproved) return undefined;
-  const homeStateText = isServedByWorkers(app)
+  const homeStateText = isServedOnlyByWorkers(app)
     ? 'home was not checked, because only workers serve users there'
     : 'home is ready';
   return `${homeStateText}: from here on the writer and the users move, and users notice it`;
@@ -128,10 +130,10 @@ export const preflight: Step<PreflightObservation, never, PreflightData> = {
     };
     const { valid_minutes } = getApprovalRule(operation);
     const stalenessReason =
-      operation.request.isWaveReleased && findApprovalStaleness(operationObservedNow, valid_minutes, now_ms);
+      operation.request.isWaveReleased && findStaleApprovalReason(operationObservedNow, valid_minutes, now_ms);
     if (stalenessReason) return { why: stalenessReason, topology: await reobserve(), isRenewal: true };
     // The standby's answer and home's silence are enough to check the approval.
-    const [database, home, objection] = await Promise.all([
+    const [database, homeResponse, objection] = await Promise.all([
       observeAppDatabase(app, now_ms),
       recheckHome(operation, app),
       findArmedObjection(context),
@@ -140,7 +142,11 @@ export const preflight: Step<PreflightObservation, never, PreflightData> = {
     if (objection?.isUnobserved) return { why: undefined, unobservedReason: objection.why };
     if (objection !== undefined) return { why: objection.why, topology: await reobserve() };
     const at = new Date(now_ms).toISOString();
-    const why = findApprovalInvalidation(getPlanWithArmedLossLimit(operation), operation.facts, { database, at, home });
+    const why = findApprovalInvalidation(getPlanWithArmedLossLimit(operation), operation.facts, {
+      database,
+      at,
+      home: homeResponse,
+    });
     if (why !== undefined && database?.known === false) {
       return {
         why: undefined,
@@ -152,10 +158,16 @@ export const preflight: Step<PreflightObservation, never, PreflightData> = {
     const blocker = await findPlannedMoveBlocker(context);
     if (blocker !== undefined) return { why, blocker };
     const lag = database?.known === true ? database.value.lag : unknown('not seen');
-    return { why, data: { home, silentSince: findHomeSilentSince(operation.facts, { at, lag, home }) ?? null } };
+    return {
+      why,
+      data: {
+        home: homeResponse,
+        silentSince: findHomeSilentSince(operation.facts, { at, lag, home: homeResponse }) ?? null,
+      },
+    };
   },
   decide: (observation, { configuredApp, operation, elapsed_s }) => {
-    if ('blocker' in observation) return decideBlocked(observation.blocker, elapsed_s, { canSkip: true });
+    if ('blocker' in observation) return decideOnMoveBlocker(observation.blocker, elapsed_s, { canSkip: true });
     if ('holdReason' in observation)
       return { do: 'done', outcome: 'failed', detail: formatArmedHold(observation.holdReason) };
     if ('unobservedReason' in observation) return { do: 'wait', why: observation.unobservedReason, isUnobserved: true };

@@ -1,4 +1,4 @@
-import { hasTargetServedUsers, listAwaitedApplications } from '../../../core/engine/groups.ts';
+import { hasTargetServedUsers, listEarlierWaveApplications } from '../../../core/engine/groups.ts';
 import type { Operation } from '../../../core/engine/operation.ts';
 import type { StepResult } from '../../../core/engine/protocol.ts';
 import { decideWave } from '../../../core/steps/preflight/waves.ts';
@@ -8,24 +8,24 @@ import type { StepDependencies } from '../../engine/runner/dependencies.ts';
 import { appendUnlessEnded, pauseStep, repeatIn } from '../../engine/runner/entries.ts';
 
 const POLL_INTERVAL_S = 3;
-const STEP = 'preflight';
+const STEP_ID = 'preflight';
 
 /**
  * Holds an operation of a group until the earlier waves serve users. A pause ends by itself when they do.
  */
 export async function awaitEarlierWaves(deps: StepDependencies, operation: Operation): Promise<StepResult | undefined> {
   const decision = decideWave(operation, await loadEarlierWaveOperations(deps, operation), deps.now_ms());
-  const state = operation.steps.get(STEP);
+  const state = operation.steps.get(STEP_ID);
   if (decision.do === 'release') {
-    await appendUnlessEnded(deps, operation, { type: 'wave-released', by: 'muster', data: { step: STEP } });
+    await appendUnlessEnded(deps, operation, { type: 'wave-released', by: 'muster', data: { step: STEP_ID } });
     return repeatIn(1);
   }
   if (state?.status === 'paused') return undefined;
   if (decision.do === 'pause')
-    return pauseStep(deps, operation, STEP, decision.why, deps.now_ms(), { canSkip: true, isOfWave: true });
+    return pauseStep(deps, operation, STEP_ID, decision.why, deps.now_ms(), { canSkip: true, isOfWave: true });
   if (state?.progress?.says !== decision.why) {
-    const data = { step: STEP, says: decision.why } as const;
-    await appendUnlessEnded(deps, operation, { type: 'step-looked', by: `step:${STEP}`, data });
+    const data = { step: STEP_ID, says: decision.why } as const;
+    await appendUnlessEnded(deps, operation, { type: 'step-looked', by: `step:${STEP_ID}`, data });
   }
   return repeatIn(POLL_INTERVAL_S);
 }
@@ -35,16 +35,16 @@ async function loadEarlierWaveOperations(
   { ledger }: StepDependencies,
   operation: Operation,
 ): Promise<readonly Operation[]> {
-  const awaitedApplications = listAwaitedApplications(operation);
+  const awaitedApplications = listEarlierWaveApplications(operation);
   const members =
     operation.request.group?.members.filter(({ application }) => awaitedApplications.includes(application)) ?? [];
   const ids = members.map((member) => member.operation);
-  const loaded = (await loadOperations(ledger, ids)).filter((other) => other !== undefined);
-  const runningOrServed = loaded.filter(
+  const memberOperations = (await loadOperations(ledger, ids)).filter((other) => other !== undefined);
+  const runningOrServingOperations = memberOperations.filter(
     (other) => other.request.requestedAt && (!other.ended || hasTargetServedUsers(other)),
   );
   const remainingApplications = awaitedApplications.filter(
-    (name) => !runningOrServed.some(({ application }) => application === name),
+    (name) => !runningOrServingOperations.some(({ application }) => application === name),
   );
-  return [...runningOrServed, ...(await loadNewestOperations(ledger, remainingApplications))];
+  return [...runningOrServingOperations, ...(await loadNewestOperations(ledger, remainingApplications))];
 }

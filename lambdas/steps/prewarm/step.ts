@@ -29,10 +29,13 @@ export const prewarm: Step<PrewarmObservation, CapacityAction | CreateInstanceAc
   definition,
   limit_s: () => 5,
   atLimit: 'go-on',
-  observe: async (context, previous) => {
+  observe: async (context, previousObservation) => {
     const client = findPlannedInstance(context.operation.plan, 'before-move') && getInstanceClient(context);
     const [services, cluster] = await Promise.all([
-      observeStandbyServices(context, previous && { ...previous, observation: previous.observation.services }),
+      observeStandbyServices(
+        context,
+        previousObservation && { ...previousObservation, observation: previousObservation.observation.services },
+      ),
       client ? tryCall(client.observeCluster()).then(toObserved) : undefined,
     ]);
     return { services, cluster };
@@ -85,7 +88,7 @@ export const prewarm: Step<PrewarmObservation, CapacityAction | CreateInstanceAc
 /** Returns the standby's services in the configured order. A service that cannot be read has the reason instead. */
 export async function observeStandbyServices(
   context: StepContext,
-  previous?: PreviousObservation<readonly Observed<ServiceObserved>[]>,
+  previousObservation?: PreviousObservation<readonly Observed<ServiceObserved>[]>,
 ): Promise<readonly Observed<ServiceObserved>[]> {
   const client = createCapacityClient(
     context.operation.plan.to,
@@ -94,7 +97,7 @@ export async function observeStandbyServices(
   );
   return Promise.all(
     context.app.services.map(async (service, index): Promise<Observed<ServiceObserved>> => {
-      const previousService = previous?.observation[index];
+      const previousService = previousObservation?.observation[index];
       const result = await tryCall(
         client.observeCount(service, previousService?.known === true ? previousService.value : undefined),
       );

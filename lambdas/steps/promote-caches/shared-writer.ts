@@ -2,7 +2,7 @@ import { KIND_TRAITS } from '../../../core/base/kinds.ts';
 import { isAwaitingWave } from '../../../core/engine/groups.ts';
 import { findIntentHolder } from '../../../core/engine/intent.ts';
 import { findApprovedRound, type Operation } from '../../../core/engine/operation.ts';
-import { listNeighbours } from '../../../core/plan/neighbours.ts';
+import { listResourceNeighbours } from '../../../core/plan/neighbours.ts';
 import { isMove } from '../../../core/plan/plan.ts';
 import { loadOperationsBackTo } from '../../engine/recent-operations.ts';
 import type { StepContext } from '../../engine/runner/step.ts';
@@ -16,14 +16,17 @@ export async function findOtherAppWritingToCache(
   { config, ledger, operation }: Pick<StepContext, 'config' | 'ledger' | 'operation'>,
 ): Promise<string | undefined> {
   if (operation.facts.verdict === 'lost') return undefined;
-  const neighbours = listNeighbours(config, operation.application).filter(
+  const neighbours = listResourceNeighbours(config, operation.application).filter(
     ({ kind, name }) => kind === 'Global Datastore' && name === globalDatastore,
   );
   for (const { application } of neighbours) {
     const { recent } = await loadOperationsBackTo(ledger, application);
-    const [newest] = recent;
+    const [newestOperation] = recent;
     // One that is on its way takes the cache along.
-    const decidingOperation = newest !== undefined && isOnItsWay(newest) ? newest : findIntentHolder(recent);
+    const decidingOperation =
+      newestOperation !== undefined && isApprovedMoveRunning(newestOperation)
+        ? newestOperation
+        : findIntentHolder(recent);
     const region = decidingOperation?.plan.to ?? config.applications[application]?.home;
     if (region === operation.plan.from) return application;
   }
@@ -31,7 +34,7 @@ export async function findOtherAppWritingToCache(
 }
 
 /** A move that waits for an approval or for its wave still serves where it is, and may stay there. */
-function isOnItsWay(operation: Operation): boolean {
+function isApprovedMoveRunning(operation: Operation): boolean {
   const { abort, ended, plan, steps } = operation;
   const isApproved = KIND_TRAITS[plan.kind].needsSecondApproval
     ? steps.get('preflight')?.status === 'done'

@@ -37,7 +37,7 @@ export const promoteCaches: Step<readonly CacheObservation[], CacheConfig> = {
       })),
     );
   },
-  decide: decideCaches,
+  decide: decideCachePromotion,
   perform: (cache, { app, operation }) =>
     createGlobalDatastoreClient(operation.plan.to, getClientOptions(app, STANDARD_RETRY)).promote(cache),
   // While it is being changed it takes no other change (API reference, FailoverGlobalReplicationGroup).
@@ -45,14 +45,14 @@ export const promoteCaches: Step<readonly CacheObservation[], CacheConfig> = {
     isRetryableRefusal(failure) ? { do: 'retry', note: { kind: 'cache-busy', globalDatastore } } : undefined,
 };
 
-export function decideCaches(
+export function decideCachePromotion(
   observations: readonly CacheObservation[],
   { operation, state }: Pick<StepContext, 'operation' | 'state'>,
 ): Decision<CacheConfig> {
   const { from, to } = operation.plan;
   const movableCaches = observations.filter(({ otherWritingApp }) => otherWritingApp === undefined);
   const pendingCaches = movableCaches.filter(
-    ({ observed }) => !observed.known || observed.value.primary !== to || observed.value.status === 'modifying',
+    ({ observed }) => !observed.known || observed.value.primaryRegion !== to || observed.value.status === 'modifying',
   );
   const changes = pendingCaches.flatMap(({ cache, observed }) =>
     observed.known && observed.value.status !== 'modifying' ? [createPromotionChange(cache, observed.value, to)] : [],
@@ -84,7 +84,7 @@ export function decideCaches(
 
 const createPromotionChange = (
   cache: CacheConfig,
-  { primary }: CacheObserved,
+  { primaryRegion }: CacheObserved,
   to: string,
 ): StepChange<CacheConfig> => ({
   action: cache,
@@ -92,7 +92,7 @@ const createPromotionChange = (
   change: {
     resource: { kind: 'global-datastore', name: cache.globalDatastore },
     region: to,
-    before: { primary: primary ?? null },
+    before: { primary: primaryRegion ?? null },
     after: { primary: to },
   },
 });

@@ -1,7 +1,7 @@
 import type { DatabasePlan } from '../../../core/data/database-plan.ts';
 import { findOwnCapacityBlocker } from '../../../core/steps/own/progress.ts';
 import type { Decision, StepContext } from '../../engine/runner/step.ts';
-import { decideBlocked, findPlannedMoveBlocker, type MoveBlocker } from '../blockers.ts';
+import { decideOnMoveBlocker, findPlannedMoveBlocker, type MoveBlocker } from '../blockers.ts';
 import { secondsSince } from './stuck.ts';
 
 /**
@@ -11,13 +11,13 @@ import { secondsSince } from './stuck.ts';
  */
 export function findPendingPrerequisite(
   { operation }: Pick<StepContext, 'operation'>,
-  plan: DatabasePlan,
+  databasePlan: DatabasePlan,
 ): string | undefined {
   const { facts, steps } = operation;
   const { answeredAt: homeAnsweredAt } = operation.home;
   const isHomeSilent = facts.verdict === 'lost' && !(homeAnsweredAt !== undefined && homeAnsweredAt > facts.observedAt);
   if (!isHomeSilent && steps.get('fence')?.status !== 'done') return `${operation.plan.from} is being fenced`;
-  if (plan.method !== 'switchover') return undefined;
+  if (databasePlan.method !== 'switchover') return undefined;
   return steps.get('scale-out')?.status === 'done'
     ? findOwnCapacityBlocker(operation)
     : 'the standby is still scaling out';
@@ -27,7 +27,7 @@ export function findPendingPrerequisite(
 const PREFLIGHT_VALID_S = 20;
 
 /** Returns for how long the call has waited for no other step. Only in that time were blockers searched. */
-const getSecondsSinceDue = (context: StepContext): number =>
+const getSecondsSinceCallDue = (context: StepContext): number =>
   Math.min(
     context.elapsed_s,
     ...(['fence', 'scale-out', 'own-capacity'] as const).flatMap((step) => {
@@ -47,4 +47,4 @@ export function findBlockerBeforeCall(context: StepContext): Promise<MoveBlocker
 }
 
 export const decideBlockedBeforeCall = (blocker: MoveBlocker, context: StepContext): Decision<never, never> =>
-  decideBlocked(blocker, getSecondsSinceDue(context));
+  decideOnMoveBlocker(blocker, getSecondsSinceCallDue(context));

@@ -4,7 +4,7 @@ import type { DatabaseMethod, DatabasePlan } from '../../../core/data/database-p
 import { getMoveRules } from '../../../core/data/kinds.ts';
 import type { NewEvent } from '../../../core/engine/ledger.ts';
 import type { RecordedAct } from '../../../core/engine/recorded-acts.ts';
-import { EFFECT_VISIBLE_S } from '../../../core/engine/waiting.ts';
+import { CALL_EFFECT_VISIBLE_WITHIN_S } from '../../../core/engine/waiting.ts';
 import { findFailoverObservedAt } from '../../../core/steps/promote-database/forced.ts';
 import type { StepContext } from '../../engine/runner/step.ts';
 import { secondsSince } from './stuck.ts';
@@ -28,7 +28,7 @@ export const hasCalledSwitchover = (context: StepStateContext): boolean =>
  */
 export function mayCallStillTakeEffect(recordedCall: RecordedAct, context: Pick<StepContext, 'now_ms'>): boolean {
   if (recordedCall.acceptedAt !== undefined) return true;
-  return recordedCall.refusedAt === undefined && secondsSince(recordedCall.at, context) < EFFECT_VISIBLE_S;
+  return recordedCall.refusedAt === undefined && secondsSince(recordedCall.at, context) < CALL_EFFECT_VISIBLE_WITHIN_S;
 }
 
 const showsFailover = ({ failover, status }: DatabaseObserved): boolean =>
@@ -57,7 +57,7 @@ export function listFailoverEvents(observation: DatabaseObserved, context: Conte
  * Returns the call that moved the writer. Calls that AWS accepted come before those without an answer. A switchover
  * means that nothing was lost, so it counts only if no failover can have taken its place.
  */
-export function findMovingCall(
+export function findCallThatMovedWriter(
   writerKind: 'global-writer' | 'standalone',
   plan: DatabasePlan,
   observation: DatabaseObserved,

@@ -1,7 +1,7 @@
 import { isSameAct } from '../../../core/aws/acts.ts';
 import type { DatabaseObserved } from '../../../core/aws/topology.ts';
 import type { DatabasePlan } from '../../../core/data/database-plan.ts';
-import { isDatabaseIdle, isMoveAbandoned } from '../../../core/data/database-state.ts';
+import { isAvailableWithoutMove, isMoveAbandoned } from '../../../core/data/database-state.ts';
 import { getMoveRules } from '../../../core/data/kinds.ts';
 import type { Operation } from '../../../core/engine/operation.ts';
 import type { RecordedAct } from '../../../core/engine/recorded-acts.ts';
@@ -22,7 +22,7 @@ const ASSUME_CANCELLED_AFTER_S = 120;
  * Pauses if AWS accepted the call, but the old writer is the writer again. Either AWS gave up the move (FailoverState
  * `cancelling`), or a person cancelled it. Muster asks people and does not repeat the call by itself.
  */
-export function decideIfCancelled(
+export function decideIfMoveCancelled(
   plan: DatabasePlan,
   observation: DatabaseObserved,
   recordedCall: RecordedAct | undefined,
@@ -73,7 +73,7 @@ function decideIfSwitchoverUnanswered(
 ): CancellationDecision | undefined {
   const recordedCall = findNewestCall(context, 'switchover');
   const round = context.operation.rounds.at(-1);
-  if (recordedCall === undefined || recordedCall.acceptedAt !== undefined || !isDatabaseIdle(observation))
+  if (recordedCall === undefined || recordedCall.acceptedAt !== undefined || !isAvailableWithoutMove(observation))
     return undefined;
   if (round?.lostRegion === undefined || round.decision?.outcome === 'not-needed') return undefined;
   if (mayCallStillTakeEffect({ ...recordedCall, at: round.askedAt }, context)) return undefined;
@@ -94,7 +94,7 @@ function wasCancelledByAws(
   observation: DatabaseObserved,
   context: { readonly operation: Pick<Operation, 'database'>; readonly now_ms: number },
 ): boolean {
-  if (!isDatabaseIdle(observation)) return false;
+  if (!isAvailableWithoutMove(observation)) return false;
   const { database } = context.operation;
   const acceptedAt = recordedCall.acceptedAt ?? recordedCall.at;
   if (database !== undefined && database.at > acceptedAt) return isMoveAbandoned(database, context.now_ms);

@@ -9,13 +9,13 @@ import { getCallMethod } from './calls.ts';
 
 const HOME_TIMEOUT_MS = 3_000;
 /** The reconciler has set home back by then, or has died. */
-const RESTORE_WAIT_S = 60;
+const HOME_RESTORE_WAIT_S = 60;
 
 /**
  * Returns whether home must be fenced before the call. Home still serves if the step `fence` did not stop it for this
  * plan (core/steps/fence/verdict.ts). The call would lose everything that home still writes.
  */
-const mustFenceFirst = ({ operation, state }: Pick<StepContext, 'operation' | 'state'>): boolean =>
+const needsFenceBeforeCall = ({ operation, state }: Pick<StepContext, 'operation' | 'state'>): boolean =>
   findFenceGap(operation) !== undefined &&
   // This applies until AWS accepts the call, because home may have been started again between two tries.
   !(state?.acts ?? []).some(
@@ -23,7 +23,7 @@ const mustFenceFirst = ({ operation, state }: Pick<StepContext, 'operation' | 's
   );
 
 export const observeFallbackFence = async (context: StepContext): Promise<FenceObservation | undefined> =>
-  mustFenceFirst(context) ? observeFence(getFenceScope(context), context.config, HOME_TIMEOUT_MS) : undefined;
+  needsFenceBeforeCall(context) ? observeFence(getFenceScope(context), context.config, HOME_TIMEOUT_MS) : undefined;
 
 export const applyFallbackFence = (action: FenceAction, context: StepContext): Promise<void> =>
   applyFenceAction(action, getFenceScope(context), context.config, HOME_TIMEOUT_MS, context.now_ms);
@@ -32,28 +32,29 @@ export const applyFallbackFence = (action: FenceAction, context: StepContext): P
 export function decideFallbackFence(
   homeObservation: FenceObservation,
   context: Pick<StepContext, 'app' | 'operation' | 'state' | 'now_ms'>,
-): { readonly priorDecision: Decision<FenceAction, never> | undefined; readonly fence: FenceState } {
+): { readonly decisionBeforeCall: Decision<FenceAction, never> | undefined; readonly fence: FenceState } {
   const { operation, state, now_ms } = context;
   const { changes, fence, detail } = decideFence(homeObservation, getFenceScope(context));
   const { plan } = operation;
   const { fenceLifted, restored: homeRestored } = operation.home;
   if (fenceLifted !== undefined && homeRestored === undefined) {
     const why = `${plan.from} is still being set back`;
-    if (secondsSinceOrZero(fenceLifted.at, now_ms) < RESTORE_WAIT_S)
-      return { priorDecision: { do: 'wait', why }, fence };
+    if (secondsSinceOrZero(fenceLifted.at, now_ms) < HOME_RESTORE_WAIT_S)
+      return { decisionBeforeCall: { do: 'wait', why }, fence };
   }
   const decidedAt = getLastDecisionTime(operation, state);
   // Counts from the first part that was stopped here, because the database may have been unavailable for longer than
   // the bound.
-  const stoppedAt = state?.acts.find(
+  const firstStopCallAt = state?.acts.find(
     (call) => call.noReturn !== true && call.act.kind !== 'create-instance' && call.at >= decidedAt,
   )?.at;
-  const waited_s = secondsSinceOrZero(stoppedAt ?? decidedAt, now_ms);
+  const waited_s = secondsSinceOrZero(firstStopCallAt ?? decidedAt, now_ms);
   const isTimedOut =
-    waited_s >= getBestEffortFenceLimit_s(operation) && (stoppedAt !== undefined || changes.length === 0);
-  if (isFenceConfirmed(fence) || isTimedOut) return { priorDecision: undefined, fence };
+    waited_s >= getBestEffortFenceLimit_s(operation) && (firstStopCallAt !== undefined || changes.length === 0);
+  if (isFenceConfirmed(fence) || isTimedOut) return { decisionBeforeCall: undefined, fence };
   return {
-    priorDecision: changes.length > 0 ? { do: 'change', changes } : { do: 'wait', why: detail, isUnobserved: true },
+    decisionBeforeCall:
+      changes.length > 0 ? { do: 'change', changes } : { do: 'wait', why: detail, isUnobserved: true },
     fence,
   };
 }

@@ -40,7 +40,7 @@ export function decideHeadlessInstance(
   const isAnyInstanceCreating = cluster.instances.some((other) => other.status === 'creating');
   const why = `${instance.cluster} needs an instance that serves, and has ${formatInstances(cluster.instances)}`;
   if (status === undefined && !isAnyInstanceCreating) {
-    if (secondsSinceFirstTry(context) < INSTANCE_LISTED_WITHIN_S)
+    if (secondsSinceFirstCreateCall(context) < INSTANCE_LISTED_WITHIN_S)
       return { do: 'change', changes: [createInstanceChange(instance, cluster, to)] };
     return pauseForInstance(`${why}. Another cluster may have the name ${instance.id}`, { instance, cluster }, to);
   }
@@ -68,13 +68,13 @@ export function handleInstanceRefusal(
   failure: AwsCallFailure,
   context: Context,
 ): RefusalHandling | undefined {
-  if (isRetryableRefusal(failure) && secondsSinceFirstTry(context) < REFUSAL_RETRY_WINDOW_S) return undefined;
+  if (isRetryableRefusal(failure) && secondsSinceFirstCreateCall(context) < REFUSAL_RETRY_WINDOW_S) return undefined;
   const why = `AWS refused to create the instance ${action.instance.id}: ${failure.text}`;
   return { ...pauseForInstance(why, action, context.operation.plan.to), surelyHadNoEffect: false };
 }
 
 /** Counts only tries since people last decided something. */
-function secondsSinceFirstTry(context: Context): number {
+function secondsSinceFirstCreateCall(context: Context): number {
   const decidedAt = getLastDecisionTime(context.operation, context.state);
   const firstCreateAct = context.state?.acts.find(({ act, at }) => act.kind === 'create-instance' && at >= decidedAt);
   return firstCreateAct === undefined ? 0 : secondsSince(firstCreateAct.at, context);

@@ -47,7 +47,7 @@ export function listFenceBrokenEvents(
 }
 
 /** Waits or asks people if the kind of database holds up the call. Returns undefined if the call can go out. */
-export function decideIfObstructed(
+export function decideIfCallObstructed(
   observation: DatabaseObserved,
   oldRegionTasks: OldRegionTaskState | undefined,
   recordedCall: RecordedAct | undefined,

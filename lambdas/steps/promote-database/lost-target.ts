@@ -1,6 +1,6 @@
 import type { DatabaseObserved } from '../../../core/aws/topology.ts';
 import { known, type Observed, unknown } from '../../../core/base/observed.ts';
-import { isDatabaseIdle } from '../../../core/data/database-state.ts';
+import { isAvailableWithoutMove } from '../../../core/data/database-state.ts';
 import { needsWritesStopped } from '../../../core/data/kinds.ts';
 import { getClientOptions } from '../../base/client-options.ts';
 import { STANDARD_RETRY } from '../../base/clients.ts';
@@ -20,7 +20,7 @@ export async function observeAbandonedSwitchover({
   if (lostRegion?.region !== to || database.method !== 'switchover' || needsWritesStopped(plan)) return undefined;
   const membership = await getDatabaseClient(app).observeMembers(from, getClientOptions(app, STANDARD_RETRY));
   const isWriterInOldRegion = membership?.members.some((member) => member.region === from && member.isWriter) === true;
-  if (membership === undefined || !isWriterInOldRegion || !isDatabaseIdle(membership)) return undefined;
+  if (membership === undefined || !isWriterInOldRegion || !isAvailableWithoutMove(membership)) return undefined;
   const unobserved = unknown(`${to} does not answer`);
   const { globalCluster } = database;
   return known({ ...membership, globalCluster, standbyCluster: unobserved, homeVersion: unobserved, lag: unobserved });

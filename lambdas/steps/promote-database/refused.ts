@@ -1,4 +1,4 @@
-import { isSameIgnoringSays } from '../../../core/base/same.ts';
+import { isSameIgnoringWording } from '../../../core/base/same.ts';
 import type { DatabasePlan } from '../../../core/data/database-plan.ts';
 import { getMoveRules } from '../../../core/data/kinds.ts';
 import type { NewEvent } from '../../../core/engine/ledger.ts';
@@ -33,12 +33,12 @@ export function handlePromotionRefusal(
     return {
       do: 'retry',
       note: { kind: 'move-refused', method: plan.method, ...toFailureCause(failure) },
-      abortable: true,
+      allowsAbortUntilRetry: true,
     };
   if (!isRetryableRefusal(failure))
     return isInvalidParameterRefusal(failure) ? escalateRefusal(plan, failure, context) : undefined;
   const { operation, state } = context;
-  const { noun, retryRefusal_s } = getMoveRules({ database: plan });
+  const { noun, refusalRetryWindow_s } = getMoveRules({ database: plan });
   if (plan.method === 'failover' && hasCalledSwitchover(context)) {
     return { do: 'retry', note: { kind: 'failover-waits-for-switchover' } };
   }
@@ -47,8 +47,12 @@ export function handlePromotionRefusal(
     .filter((at) => at !== undefined)
     .toSorted()
     .at(-1);
-  if (callAt === undefined || retryingSince === undefined || secondsSince(retryingSince, context) < retryRefusal_s) {
-    const minutes = retryRefusal_s / 60;
+  if (
+    callAt === undefined ||
+    retryingSince === undefined ||
+    secondsSince(retryingSince, context) < refusalRetryWindow_s
+  ) {
+    const minutes = refusalRetryWindow_s / 60;
     return { do: 'retry', note: { kind: 'move-refused', method: noun, minutes, ...toFailureCause(failure) } };
   }
   return escalateRefusal(plan, failure, context, 'may pass');
@@ -65,8 +69,8 @@ function escalateRefusal(
   retryableMark?: 'may pass',
 ): RefusalHandling {
   const { operation } = context;
-  const { noun } = getMoveRules({ database: plan });
-  const why = `AWS refused the ${noun}: ${failure.text}`;
+  const { noun: methodNoun } = getMoveRules({ database: plan });
+  const why = `AWS refused the ${methodNoun}: ${failure.text}`;
   const canDetach = plan.method === 'failover' && operation.facts.verdict !== 'healthy';
   const retryText =
     retryableMark === undefined
@@ -76,7 +80,7 @@ function escalateRefusal(
   if (fallbackProposal?.do === 'ask')
     return retryableMark === undefined
       ? { ...fallbackProposal, surelyHadNoEffect: false }
-      : { ...fallbackProposal, surelyHadNoEffect: false, abortable: true };
+      : { ...fallbackProposal, surelyHadNoEffect: false, allowsAbortUntilRetry: true };
   const versionHint =
     getMoveRules({ database: plan }).oldDatabaseAfterMove === 'stale'
       ? ''
@@ -119,13 +123,13 @@ export function findLateFailoverAcceptedAt({
     : undefined;
 }
 
-const LATE_ACCEPTANCE_NOTE: Note = { kind: 'failover-accepted-late' };
+const LATE_FAILOVER_NOTE: Note = { kind: 'failover-accepted-late' };
 
 /** Tells people once that a question they were asked is obsolete. */
-export function listLateAcceptanceEvents(context: Pick<Context, 'operation' | 'state'>): readonly NewEvent[] {
-  const isRecorded = context.operation.notes.some(({ note }) => isSameIgnoringSays(note, LATE_ACCEPTANCE_NOTE));
+export function listLateFailoverEvents(context: Pick<Context, 'operation' | 'state'>): readonly NewEvent[] {
+  const isRecorded = context.operation.notes.some(({ note }) => isSameIgnoringWording(note, LATE_FAILOVER_NOTE));
   if (isRecorded || findLateFailoverAcceptedAt(context) === undefined) return [];
   return [
-    { type: 'step-noted', by: 'step:promote-database', data: { step: 'promote-database', note: LATE_ACCEPTANCE_NOTE } },
+    { type: 'step-noted', by: 'step:promote-database', data: { step: 'promote-database', note: LATE_FAILOVER_NOTE } },
   ];
 }

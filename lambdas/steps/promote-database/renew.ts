@@ -5,7 +5,12 @@ import type { Operation } from '../../../core/engine/operation.ts';
 import { getStepData } from '../../../core/engine/step-result.ts';
 import { getDatabaseSeenFromTarget } from '../../../core/plan/direction.ts';
 import { toHomeFacts } from '../../../core/plan/home.ts';
-import { APPROVAL_ALLOWANCE_S, addSeconds, getLatestReplicatedUntil, lossBound_s } from '../../../core/plan/loss.ts';
+import {
+  APPROVAL_ALLOWANCE_S,
+  addSeconds,
+  computeLossBound_s,
+  getLatestReplicatedUntil,
+} from '../../../core/plan/loss.ts';
 import type { PlanFacts } from '../../../core/plan/plan.ts';
 import { toPlacement } from '../../../core/plan/to-placement.ts';
 import type { Topology } from '../../../core/plan/topology.ts';
@@ -64,7 +69,7 @@ function refreshFacts({ facts, plan }: Operation, app: ApplicationConfig, topolo
     home: toHomeFacts(home),
     users: summarizeUsers(toPlacement(topology, app)),
     lag,
-    expectedLoss_s: lossBound_s(
+    expectedLoss_s: computeLossBound_s(
       lag.known ? getLatestReplicatedUntil(facts, lag, at) : lag,
       addSeconds(at, APPROVAL_ALLOWANCE_S),
     ),

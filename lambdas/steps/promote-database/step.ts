@@ -33,7 +33,7 @@ import { handleFenceRefusal } from '../fence/step.ts';
 import { readRecordedShape } from '../stale-home.ts';
 import { decideBlockedBeforeCall, findBlockerBeforeCall, findPendingPrerequisite } from './before-call.ts';
 import {
-  findMovingCall,
+  findCallThatMovedWriter,
   findNewestCall,
   getCallMethod,
   hasCalledSwitchover,
@@ -41,11 +41,11 @@ import {
   mayCallStillTakeEffect,
   wasFailoverObserved,
 } from './calls.ts';
-import { decideIfCancelled, decideIfOtherMoveCancelled } from './cancelled.ts';
+import { decideIfMoveCancelled, decideIfOtherMoveCancelled } from './cancelled.ts';
 import { applyFallbackFence, decideFallbackFence, observeFallbackFence } from './fallback-fence.ts';
 import { decideHeadlessInstance, handleInstanceRefusal, listInstanceServesEvents } from './headless.ts';
 import {
-  decideIfObstructed,
+  decideIfCallObstructed,
   isAwaitingLastWrites,
   listFenceBrokenEvents,
   OLD_REGION_TIMEOUT_MS,
@@ -57,7 +57,7 @@ import {
   findLateFailoverAcceptedAt,
   handlePromotionRefusal,
   isFailoverRetryDue,
-  listLateAcceptanceEvents,
+  listLateFailoverEvents,
 } from './refused.ts';
 import { observeAndReplan } from './renew.ts';
 import { escalateIfStuck, escalateIfUnobserved, getStuckAfter_s, isAwaitingApproval, secondsSince } from './stuck.ts';
@@ -72,7 +72,7 @@ interface PromotionObservation {
   readonly homeFence: FenceObservation | undefined;
   /** Searched only right before a switchover's call. */
   readonly blocker?: MoveBlocker | undefined;
-  readonly oldRegion?: OldRegionTaskState | undefined;
+  readonly oldRegionTasks?: OldRegionTaskState | undefined;
 }
 type DatabaseObservation = Observed<DatabaseObserved> | undefined;
 type Context = Pick<StepContext, 'app' | 'operation' | 'state' | 'now_ms'>;
@@ -81,7 +81,7 @@ type PromotionDecision = Decision<PromoteAction | CreateInstanceAction, PromoteD
 /** All other steps wait for this call. So a throttled one gets more tries, within the function's own limit. */
 const PROMOTE_RETRY = { timeout_ms: 8_000, attempts: 6, throttledAttempts: 24, bestEffort: false };
 /** Without people, the runner checks home again between tries (lambdas/engine/runner/armed-approval.ts). */
-const ARMED_RETRY = { ...PROMOTE_RETRY, attempts: 1, throttledAttempts: 4 };
+const ARMED_PROMOTE_RETRY = { ...PROMOTE_RETRY, attempts: 1, throttledAttempts: 4 };
 
 /**
  * Makes the standby cluster the writer, with the plan's method. A switchover loses nothing, and is called in the
@@ -101,28 +101,28 @@ export const promoteDatabase: Step<
   pollsWhilePaused: true,
   pollInterval_s: 1,
   observe: async (context) => {
-    const [database, homeFence, blocker, oldRegion] = await Promise.all([
+    const [database, homeFence, blocker, oldRegionTasks] = await Promise.all([
       observeDatabase(context),
       observeFallbackFence(context),
       findBlockerBeforeCall(context),
       observeOldRegionTasks(context),
     ]);
-    return { database, homeFence, blocker, oldRegion };
+    return { database, homeFence, blocker, oldRegionTasks };
   },
-  eventsToRecord: ({ database, oldRegion }, context) => [
+  eventsToRecord: ({ database, oldRegionTasks }, context) => [
     ...listDatabaseEvents(database, context),
     ...(database?.known === true ? listFailoverEvents(database.value, context) : []),
-    ...listLateAcceptanceEvents(context),
+    ...listLateFailoverEvents(context),
     ...listInstanceServesEvents(database, context),
-    ...listFenceBrokenEvents(oldRegion, context),
+    ...listFenceBrokenEvents(oldRegionTasks, context),
   ],
-  decide: ({ database, homeFence, blocker, oldRegion }, context) => {
-    const { priorDecision, fence } = homeFence === undefined ? {} : decideFallbackFence(homeFence, context);
-    const promotionDecision = decidePromotion(database, context, fence, oldRegion);
+  decide: ({ database, homeFence, blocker, oldRegionTasks }, context) => {
+    const { decisionBeforeCall, fence } = homeFence === undefined ? {} : decideFallbackFence(homeFence, context);
+    const promotionDecision = decidePromotion(database, context, fence, oldRegionTasks);
     // Only the call waits for the fence or a blocker. A move that has finished meanwhile does not.
     if (promotionDecision.do !== 'change' || promotionDecision.changes.every(({ noReturn }) => noReturn !== true))
       return promotionDecision;
-    if (priorDecision !== undefined || blocker === undefined) return priorDecision ?? promotionDecision;
+    if (decisionBeforeCall !== undefined || blocker === undefined) return decisionBeforeCall ?? promotionDecision;
     return decideBlockedBeforeCall(blocker, context);
   },
   replan: observeAndReplan,
@@ -136,7 +136,7 @@ export const promoteDatabase: Step<
     return 'plan' in action
       ? getDatabaseClient(context.app).promote(
           action.plan,
-          getClientOptions(context.app, isApprovedByMuster(context.operation) ? ARMED_RETRY : PROMOTE_RETRY),
+          getClientOptions(context.app, isApprovedByMuster(context.operation) ? ARMED_PROMOTE_RETRY : PROMOTE_RETRY),
           () => readRecordedShape(context),
         )
       : applyFallbackFence(action, context);
@@ -174,9 +174,9 @@ export function listDatabaseEvents(
   const writerRegion = findWriterRegion(observation.value, operation.plan.to);
   const movement = getWriterMovement(observation.value);
   const { from, database } = operation.plan;
-  const previous =
+  const lastRecordedState =
     operation.database ?? (database.method === 'adopt' ? undefined : { writer: from, movement: 'settled' });
-  if (previous?.writer === writerRegion && previous.movement === movement) return [];
+  if (lastRecordedState?.writer === writerRegion && lastRecordedState.movement === movement) return [];
   const data = {
     step,
     writer: writerRegion,
@@ -194,9 +194,10 @@ export function decidePromotion(
   oldRegionTasks?: OldRegionTaskState,
 ): PromotionDecision {
   const { plan } = context.operation;
-  const { database } = plan;
-  if (database.targetArn === undefined || observation === undefined) throw new Error('there is no database to promote');
-  const recordedCall = findNewestCall(context, database.method);
+  const { database: databasePlan } = plan;
+  if (databasePlan.targetArn === undefined || observation === undefined)
+    throw new Error('there is no database to promote');
+  const recordedCall = findNewestCall(context, databasePlan.method);
   if (!observation.known)
     return (
       escalateIfUnobserved(context, recordedCall, observation) ?? {
@@ -205,38 +206,38 @@ export function decidePromotion(
         isUnobserved: true,
       }
     );
-  const completion = decideIfPromoted(observation.value, database, context);
+  const completion = decideIfPromoted(observation.value, databasePlan, context);
   if (completion !== undefined) return completion;
   const rules = getMoveRules(plan);
   const stateText = rules.formatState(observation.value);
   const movement = getWriterMovement(observation.value);
   const waitOrEscalate = (): PromotionDecision =>
     escalateIfStuck(context, recordedCall, stateText) ?? { do: 'wait', why: stateText };
-  if (movement !== 'settled' && !shouldOverrideStuckMove(database, observation.value, recordedCall, context))
+  if (movement !== 'settled' && !shouldOverrideStuckMove(databasePlan, observation.value, recordedCall, context))
     return waitOrEscalate();
   const otherCancellation =
-    movement === 'settled' ? decideIfOtherMoveCancelled(database, observation.value, context) : undefined;
+    movement === 'settled' ? decideIfOtherMoveCancelled(databasePlan, observation.value, context) : undefined;
   if (otherCancellation !== undefined) return otherCancellation;
   if (isAwaitingApproval(context) && !isFailoverRetryDue(context)) return { do: 'wait', why: stateText };
   if (movement === 'settled') {
-    const cancelled = decideIfCancelled(database, observation.value, recordedCall, context);
-    if (cancelled !== undefined) return cancelled;
+    const cancellation = decideIfMoveCancelled(databasePlan, observation.value, recordedCall, context);
+    if (cancellation !== undefined) return cancellation;
   }
   // The call was made, but nothing moves yet. The control plane may lag behind its own answer, and would refuse a
   // second call.
   if (recordedCall !== undefined && mayCallStillTakeEffect(recordedCall, context)) return waitOrEscalate();
-  if (database.method === 'adopt')
+  if (databasePlan.method === 'adopt')
     return {
       do: 'pause',
       why: `the move that was begun before has ended and the writer is not in ${plan.to}: ${stateText}. Abort gives back what was changed; then ${formatRepeatCommand(context.operation.plan)} makes a new plan`,
     };
   const instanceDecision = decideHeadlessInstance(observation.value, context);
   if (instanceDecision !== undefined) return instanceDecision;
-  const prerequisite = findPendingPrerequisite(context, database);
+  const prerequisite = findPendingPrerequisite(context, databasePlan);
   if (prerequisite !== undefined) return { do: 'wait', why: prerequisite, waitsForStep: true };
   return (
-    decideIfObstructed(observation.value, oldRegionTasks, recordedCall, context) ??
-    planPromotionCall(database, observation.value, context, homeFenceState)
+    decideIfCallObstructed(observation.value, oldRegionTasks, recordedCall, context) ??
+    planPromotionCall(databasePlan, observation.value, context, homeFenceState)
   );
 }
 
@@ -290,11 +291,11 @@ function decideIfPromoted(
   const writerKind = getWriterKind(observation, plan.targetArn);
   if (writerKind === undefined) return undefined;
   const { operation, app } = context;
-  const act = getMoveRules(operation.plan).findAdoptionAct?.(observation);
-  if (act !== undefined) return { do: 'change', changes: [{ action: { plan }, act }] };
+  const adoptionAct = getMoveRules(operation.plan).findAdoptionAct?.(observation);
+  if (adoptionAct !== undefined) return { do: 'change', changes: [{ action: { plan }, act: adoptionAct }] };
   const cluster = observation.standbyCluster;
   if (cluster.known && cluster.value.instances.some(isInstanceServing))
-    return completePromotion(writerKind, plan, observation, context);
+    return toCompletionDecision(writerKind, plan, observation, context);
   const writerArrivedAt = operation.database?.writer === operation.plan.to ? operation.database.at : undefined;
   const stateText = getMoveRules(operation.plan).formatState(observation);
   if (writerArrivedAt === undefined || secondsSince(writerArrivedAt, context) < getStuckAfter_s(app)) {
@@ -305,9 +306,9 @@ function decideIfPromoted(
     const why = `The database in ${operation.plan.to} has no instance, so it takes no writes. Create one: Muster continues when it is available.`;
     return { do: 'pause', why };
   }
-  const completed = completePromotion(writerKind, plan, observation, context);
-  if (completed.do !== 'done') return completed;
-  return { ...completed, outcome: 'unconfirmed', detail: `${completed.detail}. RDS still says: ${stateText}` };
+  const completion = toCompletionDecision(writerKind, plan, observation, context);
+  if (completion.do !== 'done') return completion;
+  return { ...completion, outcome: 'unconfirmed', detail: `${completion.detail}. RDS still says: ${stateText}` };
 }
 
 /**
@@ -357,14 +358,14 @@ function getCopiedUntil(
 const explainUnmeasuredLag = ({ operation: { facts } }: Context): string =>
   facts.lag.known ? 'there was no data point of the replication lag' : facts.lag.why;
 
-function completePromotion(
+function toCompletionDecision(
   writerKind: 'global-writer' | 'standalone',
-  database: DatabasePlan,
+  databasePlan: DatabasePlan,
   observation: DatabaseObserved,
   context: Context,
 ): PromotionDecision {
   const { plan } = context.operation;
-  const movingCall = findMovingCall(writerKind, database, observation, context);
+  const movingCall = findCallThatMovedWriter(writerKind, databasePlan, observation, context);
   const wasForcedByHand = hasCalledSwitchover(context) && wasFailoverObserved(observation, context);
   const method = getCallMethod(movingCall) ?? null;
   const { standbyCluster } = observation;
@@ -377,11 +378,11 @@ function completePromotion(
       ? wasForcedByHand
         ? `the writer is in ${plan.to}, by a failover that Muster did not call`
         : `the writer was already in ${plan.to}`
-      : `the writer is in ${plan.to}, by ${getMoveRules({ database: { ...database, method: method ?? database.method } }).noun}`;
+      : `the writer is in ${plan.to}, by ${getMoveRules({ database: { ...databasePlan, method: method ?? databasePlan.method } }).noun}`;
   const adoptionReason = wasForcedByHand
     ? 'a failover by hand took the place of the switchover'
     : 'the database was moved before this operation';
-  const before = movingCall?.change?.before as Partial<CopiedUntil> | undefined;
+  const stateBeforeCall = movingCall?.change?.before as Partial<CopiedUntil> | undefined;
   return {
     do: 'done',
     outcome: movingCall === undefined ? 'adopted' : 'done',
@@ -389,7 +390,7 @@ function completePromotion(
     data: {
       by: method,
       // Copied data stays copied, so the first try's figure holds for every later one.
-      copiedUntil: before?.copiedUntil ?? null,
+      copiedUntil: stateBeforeCall?.copiedUntil ?? null,
       why: movingCall === undefined ? adoptionReason : explainUnmeasuredLag(context),
       ...(endpoint === undefined ? {} : { endpoint }),
       ...(writerKind === 'standalone' ? { standalone: true } : {}),

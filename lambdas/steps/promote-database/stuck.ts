@@ -7,7 +7,7 @@ import type { RecordedAct } from '../../../core/engine/recorded-acts.ts';
 import { countNonRenewalRounds, MAX_ROUNDS } from '../../../core/engine/rounds.ts';
 import { listUsersObserved } from '../../../core/engine/users.ts';
 import { withoutDrill } from '../../../core/plan/live-drill.ts';
-import { APPROVAL_ALLOWANCE_S, addSeconds, getReplicatedUntil, lossBound_s } from '../../../core/plan/loss.ts';
+import { APPROVAL_ALLOWANCE_S, addSeconds, computeLossBound_s, getReplicatedUntil } from '../../../core/plan/loss.ts';
 import { isOutage } from '../../../core/plan/users.ts';
 import type { Decision, StepContext } from '../../engine/runner/step.ts';
 
@@ -68,9 +68,11 @@ export function escalateIfUnobserved(
   { why, code }: { readonly why: string; readonly code?: string | undefined },
 ): Escalation | undefined {
   const { app, operation } = context;
-  const users = listUsersObserved(operation).findLast(({ canWrite }) => canWrite !== 'unknown');
+  const lastUsersObservation = listUsersObserved(operation).findLast(({ canWrite }) => canWrite !== 'unknown');
   const limit_s = getStuckAfter_s(app) + (code === 'silent' ? 0 : UNOBSERVED_GRACE_S);
-  return users !== undefined && isOutage(users) && hasWaitedFor(limit_s, context, recordedCall)
+  return lastUsersObservation !== undefined &&
+    isOutage(lastUsersObservation) &&
+    hasWaitedFor(limit_s, context, recordedCall)
     ? {
         do: 'pause',
         why: `RDS does not answer (${why}). Muster continues when it sees the writer in ${operation.plan.to}`,
@@ -91,11 +93,11 @@ function hasWaitedFor(limit_s: number, context: Context, recordedCall: RecordedA
       state?.startedAt,
       needsWritesStopped(operation.plan) ? operation.steps.get('fence')?.endedAt : undefined,
     );
-  const since = startCandidates
+  const waitingSince = startCandidates
     .filter((at) => at !== undefined)
     .toSorted()
     .at(-1);
-  return since !== undefined && secondsSince(since, context) >= limit_s && !isAwaitingApproval(context);
+  return waitingSince !== undefined && secondsSince(waitingSince, context) >= limit_s && !isAwaitingApproval(context);
 }
 
 /** A call that AWS refused did not start the present move. That move counts from when AWS first showed it. */
@@ -127,7 +129,7 @@ export function proposeFallback({ app, operation, now_ms }: Context, cause: stri
       ...facts,
       why,
       // Home may write until the fallback is called, which includes the time that people need to decide.
-      expectedLoss_s: lossBound_s(
+      expectedLoss_s: computeLossBound_s(
         getReplicatedUntil(facts.lag, facts.observedAt),
         addSeconds(new Date(now_ms).toISOString(), APPROVAL_ALLOWANCE_S),
       ),

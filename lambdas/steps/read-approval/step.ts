@@ -5,7 +5,7 @@ import type { StepInput, StepResult } from '../../../core/engine/protocol.ts';
 import { getApprovedApp } from '../../../core/engine/terms.ts';
 import { toCallFailure } from '../../base/errors.ts';
 import { loadOperation } from '../../engine/ledger.ts';
-import { type PagingDependencies, pageIfDue, pageSoloApproval, resolvePage } from '../../engine/page.ts';
+import { type PagingDependencies, pageIfDue, pageSoloApproval, resolvePagerIncident } from '../../engine/page.ts';
 import type { StepDependencies } from '../../engine/runner/dependencies.ts';
 import { recordRoundDecision } from '../../engine/runner/round.ts';
 import { observeForNewRound } from '../../plan/observe.ts';
@@ -17,13 +17,13 @@ import { planRepeatedRound } from '../plan-again.ts';
  * request expired, Muster asks once more and pages at once.
  */
 export async function readApproval(input: StepInput, deps: PagingDependencies): Promise<StepResult> {
-  const loaded = await loadOperation(deps.ledger, input.operation);
-  if (loaded === undefined) throw new Error(`the ledger knows no operation ${input.operation}`);
-  const operation = await recordRoundDecision(deps, loaded);
+  const loadedOperation = await loadOperation(deps.ledger, input.operation);
+  if (loadedOperation === undefined) throw new Error(`the ledger knows no operation ${input.operation}`);
+  const operation = await recordRoundDecision(deps, loadedOperation);
   const status = await decideOrAskAgain(operation, deps);
   if (status === 'again') await pageIfDue(operation, deps);
   if (status === 'done') await pageSoloApproval(operation, deps);
-  if (status === 'done' || status === 'stop') await resolvePage(operation, deps);
+  if (status === 'done' || status === 'stop') await resolvePagerIncident(operation, deps);
   return { status, wait_s: 1 };
 }
 

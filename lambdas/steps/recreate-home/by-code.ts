@@ -54,9 +54,12 @@ export function decideRecreationByCode(
     return { do: 'wait', why: `${newestBuild.id} is at ${newestBuild.phase}`, every_s: POLL_INTERVAL_S };
   if (newestBuild.status === 'SUCCEEDED' && databaseExists) return undefined;
   const logTail = log?.known === true ? log.value.filter((line) => line.trim() !== '').join(' | ') : '';
-  const why =
+  const buildResultText =
     newestBuild.status === 'SUCCEEDED'
       ? `succeeded, and there is no ${databaseName}`
       : `ended as ${newestBuild.status}`;
-  return { do: 'pause', why: `${newestBuild.id} ${why}: ${newestBuild.failure ?? ''} ${logTail}. Retry applies again` };
+  return {
+    do: 'pause',
+    why: `${newestBuild.id} ${buildResultText}: ${newestBuild.failure ?? ''} ${logTail}. Retry applies again`,
+  };
 }

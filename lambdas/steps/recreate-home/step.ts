@@ -25,7 +25,7 @@ export interface RecreationObservation {
   readonly activeDatabase: Observed<DatabaseObserved>;
   readonly shape: DatabaseShape | undefined;
   /** The builds that recreate the cluster. Undefined unless `recreate` names a Terraform project. */
-  readonly apply: ApplyBuildObservation | undefined;
+  readonly applyBuild: ApplyBuildObservation | undefined;
 }
 
 type Context = Pick<StepContext, 'configuredApp' | 'operation' | 'state'>;
@@ -33,20 +33,20 @@ type Context = Pick<StepContext, 'configuredApp' | 'operation' | 'state'>;
 /** Recreates home's cluster as a secondary of the writer. Adopts every part that already exists. */
 export const recreateHome: Step<RecreationObservation, RebuildCall, RecreateHomeData> = {
   definition,
-  limit_s: (app) => getDatabaseRules(app).creationLimit_s,
+  limit_s: (app) => getDatabaseRules(app).homeCreationTimeout_s,
   atLimit: 'pause',
   // Users are served meanwhile, so slow polling is enough.
   pollInterval_s: 15,
   pollsWhilePaused: true,
   observe: async (context) => {
     const { operation } = context;
-    const [home, activeDatabase, shape, apply] = await Promise.all([
+    const [home, activeDatabase, shape, applyBuild] = await Promise.all([
       requireRebuildClient(context).observeHome(),
       observeActiveDatabase(context),
       getStepData(operation, snapshotStale)?.shape ?? readRecordedShape(context),
       observeApplyBuild(context),
     ]);
-    return { home, activeDatabase, shape, apply };
+    return { home, activeDatabase, shape, applyBuild };
   },
   decide: decideRecreation,
   perform: async ({ apply }) => void (await apply()),
@@ -73,10 +73,10 @@ async function observeApplyBuild(context: StepContext): Promise<ApplyBuildObserv
   if (project === undefined) return undefined;
   const { client, build } = project;
   const builds = await client.list(build);
-  const newest = builds.known ? builds.value[0] : undefined;
+  const newestBuild = builds.known ? builds.value[0] : undefined;
   return {
     builds,
-    log: newest?.isComplete === true ? await client.readLogTail(newest, BUILD_LOG_TAIL_LINES) : undefined,
+    log: newestBuild?.isComplete === true ? await client.readLogTail(newestBuild, BUILD_LOG_TAIL_LINES) : undefined,
   };
 }
 
@@ -84,45 +84,51 @@ function decideRecreation(
   observation: RecreationObservation,
   context: Context,
 ): Decision<RebuildCall, RecreateHomeData> {
-  const active = toActiveDatabase(observation.activeDatabase);
-  if (!active.known) return { do: 'wait', why: active.why, isUnobserved: true };
+  const activeDatabase = toActiveDatabase(observation.activeDatabase);
+  if (!activeDatabase.known) return { do: 'wait', why: activeDatabase.why, isUnobserved: true };
   const { home } = observation;
   const client = requireRebuildClient(context);
-  const { name } = client;
+  const { homeDatabaseName } = client;
   const { recreate } = getDatabaseRules(context.configuredApp);
   const isByCode = recreate === 'by-hand' || typeof recreate === 'object';
   const prerequisiteDecision =
-    client.planReplicationSource(active.value) ?? (isByCode ? decideByCode(observation, name, context) : undefined);
+    client.planReplicationSource(activeDatabase.value) ??
+    (isByCode ? decideByCode(observation, homeDatabaseName, context) : undefined);
   if (prerequisiteDecision !== undefined) return prerequisiteDecision;
   const shape = isByCode ? undefined : observation.shape;
-  if (home === undefined && shape === undefined) return { do: 'pause', why: formatUnknownShape(name) };
-  const followerDecision = client.planFollower(active.value, home, shape, context.operation.application);
+  if (home === undefined && shape === undefined) return { do: 'pause', why: formatUnknownShape(homeDatabaseName) };
+  const followerDecision = client.planFollowerCreation(
+    activeDatabase.value,
+    home,
+    shape,
+    context.operation.application,
+  );
   if (followerDecision !== undefined) return followerDecision;
   const manualSettings = shape?.left ?? [];
   const manualNote = manualSettings.length === 0 ? '' : `. Set up by hand: ${manualSettings.join('; ')}`;
   return {
     do: 'done',
     outcome: 'done',
-    detail: `${name} follows the writer${manualNote}`,
+    detail: `${homeDatabaseName} follows the writer${manualNote}`,
     data: { left: manualSettings },
   };
 }
 
 function decideByCode(
-  { home, apply }: RecreationObservation,
-  name: string,
+  { home, applyBuild }: RecreationObservation,
+  databaseName: string,
   context: Context,
 ): Decision<RebuildCall, never> | undefined {
   const codeDecision = decideRecreationByCode(
-    apply,
+    applyBuild,
     home !== undefined && home.instances.length > 0,
-    name,
+    databaseName,
     context.state,
   );
   if (codeDecision?.do !== 'build') return codeDecision;
   const project = getTerraformProject(context);
   if (project === undefined) throw new Error('muster.yaml names no project that makes home’s database');
-  const act = { kind: 'apply-code', cluster: name, attempt: codeDecision.attempt } as const;
+  const act = { kind: 'apply-code', cluster: databaseName, attempt: codeDecision.attempt } as const;
   return {
     do: 'change',
     changes: [{ act, action: { act, apply: () => project.client.start(project.build, act.attempt) } }],

@@ -4,7 +4,12 @@ import type { ApplicationConfig } from '../../../core/base/config/schema.ts';
 import { known, type Observed, unknown } from '../../../core/base/observed.ts';
 import { estimateStoreLosses } from '../../../core/data/evaluate.ts';
 import { getMoveRules } from '../../../core/data/kinds.ts';
-import { isWithinMetricWindow, type KnownFaults, type StoreLoss, unmeasuredLoss } from '../../../core/data/store.ts';
+import {
+  isWithinMetricWindow,
+  type StoreCopyFaults,
+  type StoreLoss,
+  unmeasuredLoss,
+} from '../../../core/data/store.ts';
 import { findDeclaredStores, getLargestLoss_s } from '../../../core/data/stores.ts';
 import type { Operation } from '../../../core/engine/operation.ts';
 import { getStepData } from '../../../core/engine/step-result.ts';
@@ -26,15 +31,15 @@ type Loss = ReportedLoss & { readonly data?: readonly StoreLoss[] };
 /** Returns the largest measured loss of the database and the stores. Pure. */
 export function computeLargestLoss(
   operation: Operation,
-  database: PromoteDatabaseData | undefined,
-  homeNow: HomeResponse,
+  promotionData: PromoteDatabaseData | undefined,
+  latestHomeResponse: HomeResponse,
   storeLosses: readonly StoreLoss[] | undefined,
 ): Loss {
   const { plan } = operation;
   const databaseLoss =
     getMoveRules(plan).oldDatabaseAfterMove === 'unchanged'
       ? undefined
-      : computeDatabaseLoss(operation, database, homeNow);
+      : computeDatabaseLoss(operation, promotionData, latestHomeResponse);
   if (databaseLoss?.rpo_s === null)
     return { ...databaseLoss, ...(storeLosses === undefined ? {} : { data: storeLosses }) };
   const largestLoss = getLargestLoss_s(databaseLoss === undefined ? undefined : known(databaseLoss.rpo_s), storeLosses);
@@ -59,25 +64,28 @@ export function findConfirmedHomeSilentSince(operation: Operation): string | und
 /** Returns the database's maximum loss. If it relies on home's silence, home must still be silent now. */
 function computeDatabaseLoss(
   operation: Operation,
-  database: PromoteDatabaseData | undefined,
-  homeNow: HomeResponse,
+  promotionData: PromoteDatabaseData | undefined,
+  latestHomeResponse: HomeResponse,
 ): ReportedLoss {
   const { plan, facts } = operation;
-  if (database === undefined) return { rpo_s: null, how: 'not measured' };
-  if (database.by === 'switchover')
+  if (promotionData === undefined) return { rpo_s: null, how: 'not measured' };
+  if (promotionData.by === 'switchover')
     return { rpo_s: 0, how: `${getMoveRules(plan).losslessReason} until everything is copied` };
-  const { copiedUntil } = database;
+  const { copiedUntil } = promotionData;
   const fenceVerdict = getLatestFenceVerdict(operation);
   const silentSince = findConfirmedHomeSilentSince(operation);
   const { answeredAt: homeAnsweredAt } = operation.home;
-  const hasAnsweredSince = silentSince !== undefined && homeAnsweredAt !== undefined && homeAnsweredAt > silentSince;
+  const hasHomeAnsweredSinceSilence =
+    silentSince !== undefined && homeAnsweredAt !== undefined && homeAnsweredAt > silentSince;
   const isHomeStillSilent =
-    homeNow === 'silent' && !hasAnsweredSince && (fenceVerdict === undefined || fenceVerdict.fence === 'unreachable');
+    latestHomeResponse === 'silent' &&
+    !hasHomeAnsweredSinceSilence &&
+    (fenceVerdict === undefined || fenceVerdict.fence === 'unreachable');
   // A data point newer than the silence shows that home was back in between.
   const wasHomeBack = silentSince !== undefined && copiedUntil !== null && copiedUntil > silentSince;
   return computeReportedLoss({
     from: plan.from,
-    copiedUntil: copiedUntil === null ? unknown(database.why) : known(copiedUntil),
+    copiedUntil: copiedUntil === null ? unknown(promotionData.why) : known(copiedUntil),
     silentSince: isHomeStillSilent && !wasHomeBack ? silentSince : undefined,
     fencedAt: fenceVerdict?.fence === 'fenced' ? fenceVerdict.at : undefined,
     writesAcross: facts.writesAcross ?? undefined,
@@ -86,13 +94,13 @@ function computeDatabaseLoss(
 
 /**
  * Returns the loss of each store. If home was lost and stayed silent, it wrote nothing after the first check, and that
- * bound holds. Otherwise Muster reads the stores again. Copies may have failed since the plan: `watchedFaults`.
+ * bound holds. Otherwise Muster reads the stores again. Copies may have failed since the plan: `bucketCopyFaults`.
  */
 export async function observeStoreLoss(
   operation: Operation,
   app: ApplicationConfig,
   now_ms: number,
-  watchedFaults: readonly KnownFaults[] = [],
+  bucketCopyFaults: readonly StoreCopyFaults[] = [],
 ) {
   const stores = findDeclaredStores(app);
   if (stores === undefined) return undefined;
@@ -104,11 +112,11 @@ export async function observeStoreLoss(
   if (plan.forced && wasHomeSilent && storeLossesInPlan !== undefined) return storeLossesInPlan;
   const { home_ms, standby } = INTERACTIVE_LIMITS;
   const limits = { sourceTimeout_ms: home_ms, targetRetry: standby, deadline_ms: now_ms + STORES_TIMEOUT_MS };
-  const [observation, home] = await Promise.all([
+  const [observation, homeSample] = await Promise.all([
     observeStores(stores, app, plan, now_ms, limits),
     plan.forced || plan.from !== app.home || stores.length === 0 ? undefined : sampleHome(app, INTERACTIVE_LIMITS),
   ]);
-  return assessStoreLoss(operation, stores, observation, home?.verdict === 'lost', now_ms, watchedFaults);
+  return assessStoreLoss(operation, stores, observation, homeSample?.verdict === 'lost', now_ms, bucketCopyFaults);
 }
 
 /** A planned move loses nothing only while the region that it left still delivers its copies. Pure. */
@@ -118,12 +126,12 @@ export function assessStoreLoss(
   observation: readonly Observed<StoreObserved>[],
   isSourceLost: boolean,
   now_ms: number,
-  watchedFaults: readonly KnownFaults[] = [],
+  bucketCopyFaults: readonly StoreCopyFaults[] = [],
 ): readonly StoreLoss[] {
   const answeredAt = [home.answeredAt, facts.verdict === 'healthy' ? facts.observedAt : undefined];
   const mayBeLongLost = !answeredAt.some((at) => at !== undefined && isWithinMetricWindow(at, now_ms));
   const move = { from: plan.from, to: plan.to, isForced: plan.forced || isSourceLost, mayBeLongLost };
-  const losses = estimateStoreLosses(stores, observation, move, [...watchedFaults, ...(facts.data ?? [])]);
+  const losses = estimateStoreLosses(stores, observation, move, [...bucketCopyFaults, ...(facts.data ?? [])]);
   if (steps.get('await-sync')?.outcome !== 'skipped') return losses;
   // S3's metrics do not show the objects that no rule has copied.
   const skippedSyncLoss = unmeasuredLoss('people did not wait until its objects were copied');

@@ -9,7 +9,7 @@ import { LISTENER_CLOSED, LISTENER_OPEN } from '../../../core/engine/fence/obser
 import type { Operation } from '../../../core/engine/operation.ts';
 import { findRestoreTarget } from '../../../core/engine/undo.ts';
 import type { Plan } from '../../../core/plan/plan.ts';
-import { mergeChanges } from '../../../core/steps/report/drift.ts';
+import { mergeChangesByResource } from '../../../core/steps/report/drift.ts';
 import { createWorkerClient } from '../../aws/workers.ts';
 import { getClientOptions } from '../../base/client-options.ts';
 import { bestEffortRetry } from '../../base/clients.ts';
@@ -31,7 +31,7 @@ export async function readCurrentValues(
   app: ApplicationConfig,
 ): Promise<ReadonlyMap<string, unknown>> {
   const entries = await Promise.all(
-    mergeChanges(changes).map(async (change) => {
+    mergeChangesByResource(changes).map(async (change) => {
       const pendingValue = readCurrentValue(change, app);
       const result = pendingValue === undefined ? undefined : await tryCall(pendingValue);
       return result?.ok === true ? [[getResourceKey(change), result.value] as const] : [];
@@ -73,19 +73,19 @@ async function observeAddedInstance(app: ApplicationConfig, id: string): Promise
 }
 
 /** After a failback, returns how to delete the instance that the move away added, unless it is seen to be gone. */
-export async function listInstanceToDos(
+export async function observeAddedInstanceToDos(
   operationsSinceMove: readonly Operation[],
   app: ApplicationConfig,
 ): Promise<readonly string[]> {
-  const id = operationsSinceMove
+  const addedInstanceId = operationsSinceMove
     .map(({ plan }) => plan.database.addInstance?.id)
     .find((candidate) => candidate !== undefined);
-  if (id === undefined) return [];
-  const instanceResult = await tryCall(observeAddedInstance(app, id));
+  if (addedInstanceId === undefined) return [];
+  const instanceResult = await tryCall(observeAddedInstance(app, addedInstanceId));
   if (instanceResult.ok && (instanceResult.value === undefined || instanceResult.value.status === 'deleting'))
     return [];
   return [
-    `When home has proved itself, delete the standby’s added instance with ${formatDeleteInstanceCommand(app.standby, id)}`,
+    `When home has proved itself, delete the standby’s added instance with ${formatDeleteInstanceCommand(app.standby, addedInstanceId)}`,
   ];
 }
 

@@ -5,7 +5,7 @@ import { getMoveRules } from '../../../core/data/kinds.ts';
 import type { StoreLoss } from '../../../core/data/store.ts';
 import { formatAct } from '../../../core/engine/format/acts.ts';
 import { formatNote } from '../../../core/engine/format/notes.ts';
-import { formatLateDelivery, formatStoreLosses } from '../../../core/engine/format/stores.ts';
+import { formatLateDeliveryNotice, formatStoreLosses } from '../../../core/engine/format/stores.ts';
 import { isSuccessfulMove } from '../../../core/engine/intent.ts';
 import { type OperationOutcome, toEvents } from '../../../core/engine/ledger.ts';
 import type { Operation } from '../../../core/engine/operation.ts';
@@ -14,7 +14,7 @@ import type { Report } from '../../../core/engine/report.ts';
 import { getStepData } from '../../../core/engine/step-result.ts';
 import { getApprovedApp } from '../../../core/engine/terms.ts';
 import { addSeconds, type HomeResponse } from '../../../core/plan/loss.ts';
-import { getKeptSnapshot } from '../../../core/steps/delete-stale/kept-snapshot.ts';
+import { getLatestVerifiedSnapshot } from '../../../core/steps/delete-stale/kept-snapshot.ts';
 import { formatSnapshotNotes } from '../../../core/steps/delete-stale/stale.ts';
 import { wasIsolationStopped } from '../../../core/steps/isolate/result.ts';
 import { promoteDatabase } from '../../../core/steps/promote-database/definition.ts';
@@ -24,7 +24,7 @@ import { computeDrift } from '../../../core/steps/report/drift.ts';
 import { summarizeFailback } from '../../../core/steps/report/failback-summary.ts';
 import { getTotalOutage_s, measureOutage, type WatchRecords } from '../../../core/steps/report/outage.ts';
 import { findRescueSnapshot } from '../../../core/steps/report/rescue.ts';
-import { findSpeedHint } from '../../../core/steps/report/speed-hint.ts';
+import { findEarlyTrafficHint } from '../../../core/steps/report/speed-hint.ts';
 import { rescueSnapshot } from '../../../core/steps/rescue-snapshot/definition.ts';
 import { switchWorkers } from '../../../core/steps/switch-workers/definition.ts';
 import { verify } from '../../../core/steps/verify/definition.ts';
@@ -32,23 +32,23 @@ import { readBucketCopyFaults } from '../../engine/known-faults.ts';
 import { loadOperation } from '../../engine/ledger.ts';
 import { readPlacements } from '../../engine/placement-history.ts';
 import type { StepDependencies } from '../../engine/runner/dependencies.ts';
-import { STOP } from '../../engine/runner/entries.ts';
+import { STOP_RESULT } from '../../engine/runner/entries.ts';
 import { tryPassNoReturn } from '../../engine/runner/no-return.ts';
 import { hasHomeWrittenSince } from '../../plan/home-writes.ts';
 import { sampleHome } from '../../plan/observe.ts';
 import { loadOperationsSinceMove } from '../since-move.ts';
 import { computeLargestLoss, findConfirmedHomeSilentSince, observeStoreLoss } from './loss.ts';
-import { listInstanceToDos, type OldSideState, observeOldSide, readCurrentValues } from './read-back.ts';
+import { type OldSideState, observeAddedInstanceToDos, observeOldSide, readCurrentValues } from './read-back.ts';
 
 /** Writes the report and ends the operation. Runs only if `verify` is done and there was no abort. */
 export async function report(input: StepInput, deps: StepDependencies): Promise<StepResult> {
   const operation = await loadOperation(deps.ledger, input.operation);
   if (operation === undefined) throw new Error(`the ledger knows no operation ${input.operation}`);
   if (operation.steps.get('verify')?.status !== 'done' || operation.abort !== undefined) {
-    return operation.ended === undefined ? STOP : { status: 'done', wait_s: 1 };
+    return operation.ended === undefined ? STOP_RESULT : { status: 'done', wait_s: 1 };
   }
   const { to: region } = operation.plan;
-  if (!(await tryPassNoReturn(deps, operation, 'report', { kind: 'end-operation' }, 'ended'))) return STOP;
+  if (!(await tryPassNoReturn(deps, operation, 'report', { kind: 'end-operation' }, 'ended'))) return STOP_RESULT;
   await deps.ledger.append(deps.ledger.op(operation.id), (records) =>
     records.some((record) => record.event.type === 'step-started' && record.event.data.step === 'report')
       ? undefined
@@ -59,10 +59,10 @@ export async function report(input: StepInput, deps: StepDependencies): Promise<
       ? undefined
       : { type: 'step-done', by: 'step:report', data: { step: 'report', outcome: 'done', detail: 'written' } },
   );
-  const hint = findSpeedHint(operation);
+  const speedHint = findEarlyTrafficHint(operation);
   const endData = {
     ...getOutcome(operation),
-    ...(hint === undefined ? {} : { hint }),
+    ...(speedHint === undefined ? {} : { hint: speedHint }),
     report: buildReport(operation, await observeFinalState(operation, deps)),
   };
   await deps.ledger.append(deps.ledger.op(operation.id), (records) =>
@@ -105,9 +105,9 @@ interface FinalObservation {
 
 async function observeFinalState(operation: Operation, deps: StepDependencies): Promise<FinalObservation> {
   const app = getApprovedApp(operation);
-  const home = recheckHome(operation, deps);
+  const pendingHomeResponse = recheckHome(operation, deps);
   if (app === undefined)
-    return { home: await home, oldSide: undefined, operationsSinceMove: [], currentValues: new Map() };
+    return { home: await pendingHomeResponse, oldSide: undefined, operationsSinceMove: [], currentValues: new Map() };
   const { plan } = operation;
   const earlierOperations = plan.to === app.home ? await loadOperationsSinceMove(deps.ledger, operation) : [];
   // If the application has come home since Muster's last move away, people made the move that this one reverses.
@@ -119,11 +119,11 @@ async function observeFinalState(operation: Operation, deps: StepDependencies): 
     observeOldSide(plan, app),
     readCurrentValues(listRecordedChanges([...operationsSinceMove, operation]), app),
     readWatchRecords(operation, deps),
-    observeStoreLossWithWatch(operation, app, deps),
-    listInstanceToDos(operationsSinceMove, app),
+    observeStoreLossWithCopyFaults(operation, app, deps),
+    observeAddedInstanceToDos(operationsSinceMove, app),
   ]);
   return {
-    home: await home,
+    home: await pendingHomeResponse,
     oldSide: oldSideState,
     operationsSinceMove,
     currentValues,
@@ -136,10 +136,10 @@ async function observeFinalState(operation: Operation, deps: StepDependencies): 
 /** Up to two hours of an outage. Of a longer one, the oldest of these knows the start. */
 const MAX_PLACEMENTS = 120;
 
-async function observeStoreLossWithWatch(operation: Operation, app: ApplicationConfig, deps: StepDependencies) {
+async function observeStoreLossWithCopyFaults(operation: Operation, app: ApplicationConfig, deps: StepDependencies) {
   const leavesHome = operation.plan.from === app.home;
-  const watchedFaults = leavesHome ? await readBucketCopyFaults(deps.ledger, operation.application, app) : [];
-  return observeStoreLoss(operation, app, deps.now_ms(), watchedFaults);
+  const bucketCopyFaults = leavesHome ? await readBucketCopyFaults(deps.ledger, operation.application, app) : [];
+  return observeStoreLoss(operation, app, deps.now_ms(), bucketCopyFaults);
 }
 
 async function readWatchRecords(
@@ -177,10 +177,10 @@ async function recheckHome(operation: Operation, { now_ms }: StepDependencies): 
 
 /** Returns the operation's figures from its ledger events. A figure that was not measured says so. Pure. */
 function buildReport(operation: Operation, observation: FinalObservation): Report {
-  const database = getStepData(operation, promoteDatabase);
-  const loss = computeLargestLoss(operation, database, observation.home, observation.storeLosses);
+  const promotionData = getStepData(operation, promoteDatabase);
+  const loss = computeLargestLoss(operation, promotionData, observation.home, observation.storeLosses);
   const outage = measureOutage(operation, observation.watchRecords);
-  const fence = operation.steps.get('fence');
+  const fenceStep = operation.steps.get('fence');
   const { forced, from } = operation.plan;
   const { changesEndpoint, oldDatabaseAfterMove, standbyCommands } = getMoveRules(operation.plan);
   const [firstMoveAway] = observation.operationsSinceMove;
@@ -189,16 +189,16 @@ function buildReport(operation: Operation, observation: FinalObservation): Repor
   const promotedAt = operation.steps.get('promote-database')?.endedAt ?? null;
   const { instanceToDos = [] } = observation;
   const toDo = [
-    ...formatSnapshotNotes(getKeptSnapshot(operation), operation.plan),
+    ...formatSnapshotNotes(getLatestVerifiedSnapshot(operation), operation.plan),
     ...(getStepData(operation, recreateHome)?.left ?? []).map((item) => `set up ${item} again by hand`),
     ...listVerifyFollowUps(operation),
-    ...listWorkersToStart(operation),
+    ...listWorkerStartToDos(operation),
     ...instanceToDos,
     // After a forced move, the reconciler disables them as soon as it can.
-    ...(forced ? [] : describeStrandedWorkers(operation).map((item) => `disable ${item}`)),
-    ...(changesEndpoint && (oldDatabaseAfterMove === 'stale' || database?.standalone === true)
+    ...(forced ? [] : describeUnstoppedOldWorkers(operation).map((item) => `disable ${item}`)),
+    ...(changesEndpoint && (oldDatabaseAfterMove === 'stale' || promotionData?.standalone === true)
       ? [
-          `give the application its new database address ${database?.endpoint ?? '(the standby cluster’s own endpoint)'}; the global writer endpoint still leads to ${from}`,
+          `give the application its new database address ${promotionData?.endpoint ?? '(the standby cluster’s own endpoint)'}; the global writer endpoint still leads to ${from}`,
         ]
       : []),
   ];
@@ -220,13 +220,13 @@ function buildReport(operation: Operation, observation: FinalObservation): Repor
       : { failback: [...summarizeFailback(operation, observation.operationsSinceMove, loss.data), ...instanceToDos] }),
     ...(rescue && { rescue }),
     ...(observation.operationsSinceMove.some(wasIsolationStopped) && { followsStoppedIsolation: true }),
-    fence: fence === undefined ? 'not part of this operation' : fence.detail,
+    fence: fenceStep === undefined ? 'not part of this operation' : fenceStep.detail,
     notes: [
       ...operation.notes.map(({ note }) => formatNote(note)),
       ...toDo,
       ...standbyCommands.map((command, index) => `for a standby in ${from}, command ${index + 1}: ${command}`),
-      ...(forced ? describeStrandedWorkers(operation).map((item) => `may still work: ${item}`) : []),
-      ...(forced && formatStoreLosses(loss.data) !== '' ? [formatLateDelivery(from, loss.data)] : []),
+      ...(forced ? describeUnstoppedOldWorkers(operation).map((item) => `may still work: ${item}`) : []),
+      ...(forced && formatStoreLosses(loss.data) !== '' ? [formatLateDeliveryNotice(from, loss.data)] : []),
       ...(forced ? [`${from} may wake up with its tasks and its old writer: check it before anyone uses it`] : []),
     ],
     toDo,
@@ -260,11 +260,11 @@ const MAX_LIKELY_LAG_AGE_S = 420;
 function getLagAtPlanTime({ facts: { lag, lostSince, observedAt } }: Operation): NonNullable<Report['lag']> | null {
   if (!lag.known) return null;
   const { age_s, lag_ms, newest_ms } = lag.value;
-  const at = addSeconds(observedAt, -age_s);
+  const measuredAt = addSeconds(observedAt, -age_s);
   // Such a metric goes on while a replica follows. So its replication ended at that point, and its value says nothing.
   const hadReplicationEnded =
-    newest_ms !== undefined && addSeconds(at, MAX_LIKELY_LAG_AGE_S) < (lostSince ?? observedAt);
-  return hadReplicationEnded ? null : { lag_s: (newest_ms ?? lag_ms) / 1000, at };
+    newest_ms !== undefined && addSeconds(measuredAt, MAX_LIKELY_LAG_AGE_S) < (lostSince ?? observedAt);
+  return hadReplicationEnded ? null : { lag_s: (newest_ms ?? lag_ms) / 1000, at: measuredAt };
 }
 
 /**
@@ -292,15 +292,14 @@ function listVerifyFollowUps(operation: Operation): string[] {
   ];
 }
 
-function listWorkersToStart(operation: Operation): string[] {
+function listWorkerStartToDos(operation: Operation): string[] {
   const step = operation.steps.get('switch-workers');
   if (step?.outcome === 'unconfirmed' && step.data === undefined) return [`workers: ${step.detail}`];
   const { idle: idleWorkers = [] } = getStepData(operation, switchWorkers) ?? {};
   return idleWorkers.map(({ worker, why }) => `start the worker ${worker} in ${operation.plan.to} (${why})`);
 }
 
-/** Lists workers that may still run in the region that was left. */
-const describeStrandedWorkers = (operation: Operation): readonly string[] =>
+const describeUnstoppedOldWorkers = (operation: Operation): readonly string[] =>
   (getStepData(operation, switchWorkers)?.stranded ?? []).map(
     ({ worker, why }) => `the worker ${worker} in ${operation.plan.from} (${why})`,
   );

@@ -23,8 +23,8 @@ export async function requestApproval(input: StepInput, deps: PagingDependencies
     if (wasApprovalAsked || draft === undefined) return undefined;
     const request = records.find((record) => record.event.type === 'operation-requested')?.event;
     const choice = request?.type === 'operation-requested' ? request.data.choice : 'proposed';
-    const chosen = draft.choices.find((candidate) => candidate.choice === choice) ?? draft.choices[0];
-    const rule = getApprovalRule({ plan: chosen.plan, request: draft });
+    const planChoice = draft.choices.find((candidate) => candidate.choice === choice) ?? draft.choices[0];
+    const rule = getApprovalRule({ plan: planChoice.plan, request: draft });
     // If Muster holds after its veto window, people still have their whole time.
     const veto_s = request?.by === MUSTER_IDENTITY ? (draft.terms.app?.armed?.veto_s ?? 0) : 0;
     const deadline = new Date(deps.now_ms() + (veto_s + rule.expires_minutes * 60) * 1000).toISOString();
@@ -33,12 +33,12 @@ export async function requestApproval(input: StepInput, deps: PagingDependencies
       by: 'step:request-approval',
       data: {
         round: 1,
-        planHash: chosen.planHash,
+        planHash: planChoice.planHash,
         deadline,
         why: null,
         nonce: deps.createNonce(),
-        plan: chosen.plan,
-        facts: chosen.facts,
+        plan: planChoice.plan,
+        facts: planChoice.facts,
       },
     };
   });

@@ -1,6 +1,6 @@
-import { findVetoWindow, type VetoPoll } from '../../../core/engine/armed.ts';
+import { findOpenVetoWindow, type VetoPoll } from '../../../core/engine/armed.ts';
 import { getApprovedApp } from '../../../core/engine/terms.ts';
-import { invokeFunction } from '../../aws/functions.ts';
+import { invokeMusterFunction } from '../../aws/functions.ts';
 import { sleep } from '../../aws/web.ts';
 import { toCallFailure } from '../../base/errors.ts';
 import { logError } from '../../base/log.ts';
@@ -20,7 +20,7 @@ export async function pollVetoWindow(deps: StepDependencies, operationId: string
   const { environment, ledger } = deps;
   for (;;) {
     const operation = await requireOperation(deps, operationId);
-    const [window, app] = [findVetoWindow(operation), getApprovedApp(operation)];
+    const [window, app] = [findOpenVetoWindow(operation), getApprovedApp(operation)];
     if (window === undefined || app === undefined) return;
     if (window.round.announcedAt === undefined) {
       const postedRecord = (await ledger.read(ledger.view(operationId))).find(
@@ -30,9 +30,12 @@ export async function pollVetoWindow(deps: StepDependencies, operationId: string
         await recordArmedAnnouncement(deps, operationId, { via: 'slack', at: postedRecord.event.at });
     }
     // The watch's next run may be a minute away.
-    const answer = await probeHealth(app, 'home', INTERACTIVE_LIMITS.home_ms);
-    const poll: VetoPoll = { armed: operationId, hasHomeAnswered: answer.known && answer.value.result !== 'silent' };
-    await invokeFunction(environment, 'approve', poll, 'RequestResponse', APPROVE_RETRY).catch((error: unknown) =>
+    const homeHealth = await probeHealth(app, 'home', INTERACTIVE_LIMITS.home_ms);
+    const poll: VetoPoll = {
+      armed: operationId,
+      hasHomeAnswered: homeHealth.known && homeHealth.value.result !== 'silent',
+    };
+    await invokeMusterFunction(environment, 'approve', poll, 'RequestResponse', APPROVE_RETRY).catch((error: unknown) =>
       logError('approve did not judge the veto window', { failure: toCallFailure(error) }),
     );
     const windowRemaining_ms = Date.parse(window.endsAt) - deps.now_ms();

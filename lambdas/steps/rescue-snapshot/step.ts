@@ -1,7 +1,7 @@
-import { getRescueCopyName, getRescueState, type SnapshotObserved } from '../../../core/aws/snapshots.ts';
+import { getRescueCopyName, getRescueSnapshotState, type SnapshotObserved } from '../../../core/aws/snapshots.ts';
 import { formatCount } from '../../../core/base/units.ts';
 import { rescueSnapshot as definition, type RescueData } from '../../../core/steps/rescue-snapshot/definition.ts';
-import { findLastWriterTime } from '../../../core/steps/rescue-snapshot/last-writer.ts';
+import { findLastTimeKnownAsWriter } from '../../../core/steps/rescue-snapshot/last-writer.ts';
 import { digest } from '../../base/digest.ts';
 import type { RescueSnapshotClient } from '../../data/database-client.ts';
 import { loadOperationsBackTo } from '../../engine/recent-operations.ts';
@@ -9,14 +9,14 @@ import type { Decision, Step, StepContext } from '../../engine/runner/step.ts';
 import { requireRebuildClient } from '../stale-home.ts';
 
 /** This step searches for so long. The reconciler continues for days (lambdas/reconciler/keep-rescue.ts). */
-const SEARCH_FOR_S = 60;
+const SNAPSHOT_SEARCH_S = 60;
 /** Copying a volume takes minutes. No step waits for it, because AWS finishes a started copy by itself. */
 const TIME_LIMIT_S = 10 * 60;
 
 interface RescueObservation {
   readonly snapshots: readonly SnapshotObserved[];
   /** When home was last known as the writer. UTC, ISO 8601. */
-  readonly since: string | undefined;
+  readonly homeLastWriterAt: string | undefined;
 }
 
 /**
@@ -27,8 +27,11 @@ export const rescueSnapshot: Step<RescueObservation, string, RescueData> = {
   limit_s: () => TIME_LIMIT_S,
   atLimit: 'go-on',
   observe: async (context) => {
-    const [snapshots, since] = await Promise.all([requireRescueClient(context).list(), loadLastWriterTime(context)]);
-    return { snapshots, since };
+    const [snapshots, homeLastWriterAt] = await Promise.all([
+      requireRescueClient(context).list(),
+      loadLastWriterTime(context),
+    ]);
+    return { snapshots, homeLastWriterAt };
   },
   decide: decideRescue,
   perform: (snapshotId, context) =>
@@ -42,9 +45,9 @@ async function loadLastWriterTime({
   const { recent } = await loadOperationsBackTo(
     ledger,
     application,
-    (earlier) => findLastWriterTime([earlier], plan.to) !== undefined,
+    (earlier) => findLastTimeKnownAsWriter([earlier], plan.to) !== undefined,
   );
-  return findLastWriterTime(recent, plan.to);
+  return findLastTimeKnownAsWriter(recent, plan.to);
 }
 
 function requireRescueClient(context: Pick<StepContext, 'configuredApp'>): RescueSnapshotClient {
@@ -54,7 +57,7 @@ function requireRescueClient(context: Pick<StepContext, 'configuredApp'>): Rescu
 }
 
 function decideRescue(
-  { snapshots, since }: RescueObservation,
+  { snapshots, homeLastWriterAt }: RescueObservation,
   {
     configuredApp,
     operation,
@@ -64,7 +67,7 @@ function decideRescue(
 ): Decision<string, RescueData> {
   const { cluster, within_days } = requireRescueClient({ configuredApp });
   const { to } = operation.plan;
-  const rescue = getRescueState(cluster, snapshots, digest, since);
+  const rescue = getRescueSnapshotState(cluster, snapshots, digest, homeLastWriterAt);
   switch (rescue.state) {
     case 'copied': {
       const outcome = rescue.status === 'failed' ? 'unconfirmed' : (state?.acts.length ?? 0) > 0 ? 'done' : 'adopted';
@@ -81,7 +84,7 @@ function decideRescue(
     case 'unfinished':
       return { do: 'wait', why: `${rescue.id} is ${rescue.status}` };
     case 'none':
-      if (elapsed_s < SEARCH_FOR_S) return { do: 'wait', why: 'Aurora shows no rescue snapshot so far' };
+      if (elapsed_s < SNAPSHOT_SEARCH_S) return { do: 'wait', why: 'Aurora shows no rescue snapshot so far' };
       return {
         do: 'done',
         outcome: 'not-needed',

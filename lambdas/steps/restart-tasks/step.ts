@@ -4,7 +4,7 @@ import type { Observed } from '../../../core/base/observed.ts';
 import { isSameResource, type Resource } from '../../../core/base/resources.ts';
 import { getComputeRules } from '../../../core/compute/kinds.ts';
 import { findServiceStartStep } from '../../../core/plan/capacity-calls.ts';
-import { getAwaitedTaskCount } from '../../../core/plan/load.ts';
+import { getTaskCountToWaitFor } from '../../../core/plan/load.ts';
 import { restartTasks as definition } from '../../../core/steps/restart-tasks/definition.ts';
 import { getClientOptions } from '../../base/client-options.ts';
 import { STANDARD_RETRY } from '../../base/clients.ts';
@@ -42,9 +42,9 @@ export const restartTasks: Step<readonly Observed<TasksObserved>[], TaskAction> 
   perform: async (action, context) => {
     const service = listRestartableServices(context).find((candidate) => candidate.name === action.service);
     if (service === undefined) throw new Error(`muster.yaml no longer has the ECS service ${action.service}`);
-    const tasks = requireTaskClient(service, context);
-    if (action.kind === 'redeploy') await tasks.redeploy();
-    else await tasks.stop(action.task, `muster ${context.operation.id}: older than the promotion`);
+    const taskClient = requireTaskClient(service, context);
+    if (action.kind === 'redeploy') await taskClient.redeploy();
+    else await taskClient.stop(action.task, `muster ${context.operation.id}: older than the promotion`);
   },
 };
 
@@ -52,9 +52,9 @@ function requireTaskClient(
   service: ServiceConfig,
   { app, operation }: Pick<StepContext, 'app' | 'operation'>,
 ): TaskClient {
-  const tasks = getTaskClient(service, operation.plan.to, 'standby', getClientOptions(app, STANDARD_RETRY));
-  if (tasks === null) throw new Error(`Muster cannot replace the tasks of ${service.name}`);
-  return tasks;
+  const taskClient = getTaskClient(service, operation.plan.to, 'standby', getClientOptions(app, STANDARD_RETRY));
+  if (taskClient === null) throw new Error(`Muster cannot replace the tasks of ${service.name}`);
+  return taskClient;
 }
 
 /** Returns the services with replaceable tasks that the region has. People may have approved a move without the others. */
@@ -106,7 +106,7 @@ function planTaskReplacement(
   promotionEnd_ms: number,
   context: Pick<StepContext, 'operation' | 'state' | 'now_ms'>,
 ): StepChange<TaskAction> | string | undefined {
-  const awaitedCount = getAwaitedTaskCount(service, context.operation);
+  const awaitedCount = getTaskCountToWaitFor(service, context.operation);
   const staleTasks = observation.tasks.filter((task) => isStartedBefore(task, promotionEnd_ms));
   const runningCount = observation.tasks.filter((task) => task.running).length;
   const oldestStaleTask = [...staleTasks].sort((a, b) => (a.startedAt_ms ?? 0) - (b.startedAt_ms ?? 0))[0];
@@ -143,14 +143,14 @@ function createRedeployChange(
   promotionEnd_ms: number,
   { operation }: Pick<StepContext, 'operation'>,
 ): StepChange<TaskAction> {
-  const since = new Date(promotionEnd_ms).toISOString();
+  const promotedAt = new Date(promotionEnd_ms).toISOString();
   return {
     action: { kind: 'redeploy', service: service.name },
-    act: { kind: 'replace-tasks', service: service.name, region: operation.plan.to, startedBefore: since },
+    act: { kind: 'replace-tasks', service: service.name, region: operation.plan.to, startedBefore: promotedAt },
     change: {
       resource: toTasksResource(service),
       region: operation.plan.to,
-      before: { startedBefore: since },
+      before: { startedBefore: promotedAt },
       after: 'redeployed',
     },
   };

@@ -1,4 +1,4 @@
-import { type BuildObserved, evaluatePlanBuild } from '../../../core/aws/builds.ts';
+import { type BuildObserved, evaluateCodePlanBuild } from '../../../core/aws/builds.ts';
 import type { Observed } from '../../../core/base/observed.ts';
 import { listMinimumsToRelease } from '../../../core/engine/held-minimums.ts';
 import type { Operation } from '../../../core/engine/operation.ts';
@@ -49,8 +49,9 @@ export const restoreInfrastructureCode: Step<readonly CodePlanObservation[], Sta
       (configuredApp.infrastructureCode?.plans ?? []).map(async ({ project, region }): Promise<CodePlanObservation> => {
         const client = createBuildClient(region, getClientOptions(configuredApp, STANDARD_RETRY));
         const builds = await client.list(getPlanBuildKey({ project, region }, operation));
-        const newest = builds.known ? builds.value[0] : undefined;
-        const log = newest?.isComplete === true ? await client.readLogTail(newest, BUILD_LOG_TAIL_LINES) : undefined;
+        const newestBuild = builds.known ? builds.value[0] : undefined;
+        const log =
+          newestBuild?.isComplete === true ? await client.readLogTail(newestBuild, BUILD_LOG_TAIL_LINES) : undefined;
         return { project, region, builds, log };
       }),
     ),
@@ -107,11 +108,11 @@ export function decideCodeRestore(
       every_s: POLL_INTERVAL_S,
     };
   }
-  const unpassedPlans = verdicts.filter(({ verdict }) => verdict !== 'no-changes');
-  if (unpassedPlans.length === 0) {
+  const differingOrFailedPlans = verdicts.filter(({ verdict }) => verdict !== 'no-changes');
+  if (differingOrFailedPlans.length === 0) {
     return { do: 'done', outcome: 'done', detail: `no changes: ${verdicts.map(({ place }) => place).join(', ')}` };
   }
-  const differences = unpassedPlans.map(({ place, summary }) => `${place}: ${summary}`).join('; ');
+  const differences = differingOrFailedPlans.map(({ place, summary }) => `${place}: ${summary}`).join('; ');
   return {
     do: 'pause',
     why: `the infrastructure code does not say what is there. ${differences}.${variablesHint} Retry plans again`,
@@ -120,9 +121,9 @@ export function decideCodeRestore(
 
 const formatProject = ({ project, region }: BuildProject): string => `${project} in ${region}`;
 
-function evaluateNewestPlan({ builds, log }: CodePlanObservation): ReturnType<typeof evaluatePlanBuild> {
-  const newest = builds.known ? builds.value[0] : undefined;
-  return newest === undefined ? { verdict: 'running', summary: '' } : evaluatePlanBuild(newest, log);
+function evaluateNewestPlan({ builds, log }: CodePlanObservation): ReturnType<typeof evaluateCodePlanBuild> {
+  const newestBuild = builds.known ? builds.value[0] : undefined;
+  return newestBuild === undefined ? { verdict: 'running', summary: '' } : evaluateCodePlanBuild(newestBuild, log);
 }
 
 /** A stack that has no plan yet, or whose last one did not pass before people said Retry. */
@@ -132,11 +133,12 @@ function planBuildStart(
 ): readonly StepChange<StartBuildAction>[] {
   const { project, region, builds } = stack;
   const existingBuilds = builds.known ? builds.value : [];
-  const [newest] = existingBuilds;
+  const [newestBuild] = existingBuilds;
   const isBuildOlderThanRetry =
-    resumedAt !== undefined && newest?.startedAt !== undefined && newest.startedAt < resumedAt;
+    resumedAt !== undefined && newestBuild?.startedAt !== undefined && newestBuild.startedAt < resumedAt;
   const { verdict } = evaluateNewestPlan(stack);
-  if (newest !== undefined && (!isBuildOlderThanRetry || verdict === 'running' || verdict === 'no-changes')) return [];
+  if (newestBuild !== undefined && (!isBuildOlderThanRetry || verdict === 'running' || verdict === 'no-changes'))
+    return [];
   const attempt = existingBuilds.length + 1;
   return [{ action: { project, region, attempt }, act: { kind: 'plan-code', project, region, attempt } }];
 }

@@ -1,8 +1,8 @@
-import { formatScalingProgress, getMinimumHealthy, isServiceUp } from '../../../core/aws/capacity.ts';
+import { formatScalingProgress, getMinHealthyCount, isServiceUp } from '../../../core/aws/capacity.ts';
 import type { ServiceObserved } from '../../../core/aws/topology.ts';
 import { isNotFound, type Observed } from '../../../core/base/observed.ts';
 import { findServiceStartStep, isWorkerService } from '../../../core/plan/capacity-calls.ts';
-import { getAwaitedTaskCount } from '../../../core/plan/load.ts';
+import { getTaskCountToWaitFor } from '../../../core/plan/load.ts';
 import { scaleOut as definition, type ScaleOutData } from '../../../core/steps/scale-out/definition.ts';
 import type { Step } from '../../engine/runner/step.ts';
 import { type CapacityAction, findCapacityGap, formatUnsetBounds } from '../capacity-change.ts';
@@ -38,7 +38,7 @@ export const scaleOut: Step<readonly Observed<ServiceObserved>[], CapacityAction
     const boundsProblems: string[] = [];
     for (const [index, service] of app.services.entries()) {
       if (findServiceStartStep(service, operation.plan) !== 'scale-out') continue;
-      const required = service.active;
+      const requiredCapacity = service.active;
       // Two regions must not do the same work. So these workers start only after home's had their time to stop.
       if (isWorkerService(service) && operation.steps.get('fence')?.status !== 'done') {
         waitReasons.push(`${service.name}: workers wait until ${operation.plan.from} is fenced`);
@@ -51,20 +51,23 @@ export const scaleOut: Step<readonly Observed<ServiceObserved>[], CapacityAction
         waitReasons.push(`${service.name} cannot be seen (${serviceObservation?.why ?? 'not asked'})`);
         continue;
       }
-      const gap = findCapacityGap(service, serviceObservation.value, required, context.state);
-      const isCappedByBounds = gap.mayBeCappedByBounds === true && context.elapsed_s >= RETRY_CAPPED_COUNT_S;
-      if (gap.change !== undefined && !isCappedByBounds) changes.push(gap.change);
-      if (gap.boundsProblem !== undefined) boundsProblems.push(gap.boundsProblem);
-      const progress = formatScalingProgress(serviceObservation.value, required.desired);
+      const capacityGap = findCapacityGap(service, serviceObservation.value, requiredCapacity, context.state);
+      const isCappedByBounds = capacityGap.mayBeCappedByBounds === true && context.elapsed_s >= RETRY_CAPPED_COUNT_S;
+      if (capacityGap.change !== undefined && !isCappedByBounds) changes.push(capacityGap.change);
+      if (capacityGap.boundsProblem !== undefined) boundsProblems.push(capacityGap.boundsProblem);
+      const progress = formatScalingProgress(serviceObservation.value, requiredCapacity.desired);
       const { health: healthReadProblem } = serviceObservation.value.unreadParts ?? {};
       const awaitedCount =
-        context.elapsed_s < LOAD_BASED_COUNT_WAIT_S ? required.desired : getAwaitedTaskCount(service, operation);
-      if (isCappedByBounds && !isServiceUp(serviceObservation.value, required.desired)) startingNotes.push(progress);
-      else if (!isServiceUp(serviceObservation.value, getMinimumHealthy(awaitedCount, app.enough_percent)))
+        context.elapsed_s < LOAD_BASED_COUNT_WAIT_S
+          ? requiredCapacity.desired
+          : getTaskCountToWaitFor(service, operation);
+      if (isCappedByBounds && !isServiceUp(serviceObservation.value, requiredCapacity.desired))
+        startingNotes.push(progress);
+      else if (!isServiceUp(serviceObservation.value, getMinHealthyCount(awaitedCount, app.enough_percent)))
         waitReasons.push(progress);
       else if (healthReadProblem !== undefined && context.elapsed_s < HEALTH_TIMEOUT_S)
         waitReasons.push(`${progress}, health unknown (${healthReadProblem})`);
-      else if (!isServiceUp(serviceObservation.value, required.desired)) startingNotes.push(progress);
+      else if (!isServiceUp(serviceObservation.value, requiredCapacity.desired)) startingNotes.push(progress);
       runningNotes.push(`${service.name} ${serviceObservation.value.running} running`);
     }
     if (changes.length > 0) return { do: 'change', changes };

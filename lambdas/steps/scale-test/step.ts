@@ -2,7 +2,7 @@ import { formatScalingProgress, isServiceUp, planCapacityRaise } from '../../../
 import type { ServiceObserved } from '../../../core/aws/topology.ts';
 import {
   failedCheck,
-  formatChecks,
+  formatStepChecks,
   passedCheck,
   type StepCheck,
   type StepCheckData,
@@ -65,5 +65,5 @@ export function decideScaleTest(
       isServiceUp(one.value, share.desired) ? passedCheck(name, says, duration) : failedCheck(name, says, duration),
     ];
   });
-  return { do: 'done', outcome: 'done', detail: formatChecks(checks), data: { checks } };
+  return { do: 'done', outcome: 'done', detail: formatStepChecks(checks), data: { checks } };
 }

@@ -1,6 +1,6 @@
 import {
   failedCheck,
-  formatChecks,
+  formatStepChecks,
   passedCheck,
   type StepCheck,
   type StepCheckData,
@@ -43,7 +43,12 @@ export const smokeTests: Step<readonly StepCheck[], never, StepCheckData> = {
     const address = await resolveStandbyAddress(context);
     return Promise.all(tests.map((test) => runSmokeTest(test, address, context)));
   },
-  decide: (checks) => ({ do: 'done', outcome: 'done', detail: formatChecks(checks), data: { checks: [...checks] } }),
+  decide: (checks) => ({
+    do: 'done',
+    outcome: 'done',
+    detail: formatStepChecks(checks),
+    data: { checks: [...checks] },
+  }),
   perform: async () => undefined,
 };
 
@@ -70,7 +75,7 @@ export function evaluateSmokeTest(
   { status, body, took_ms, error }: SmokeTestResponse,
 ): StepCheck {
   const name = `smoke test ${test.name}`;
-  const figure = { value: took_ms, unit: 'ms' } as const;
+  const duration = { value: took_ms, unit: 'ms' } as const;
   const problems = [
     ...(error === undefined ? [] : [`it threw ${error}`]),
     ...(test.kind === 'http' && status !== test.status ? [`HTTP ${status}, not ${test.status}`] : []),
@@ -80,6 +85,6 @@ export function evaluateSmokeTest(
       : [`${formatMilliseconds(took_ms)}, more than ${formatMilliseconds(test.within_ms)}`]),
   ];
   return problems.length === 0
-    ? passedCheck(name, formatMilliseconds(took_ms), figure)
-    : failedCheck(name, problems.join('; '), figure);
+    ? passedCheck(name, formatMilliseconds(took_ms), duration)
+    : failedCheck(name, problems.join('; '), duration);
 }

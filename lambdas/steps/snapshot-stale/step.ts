@@ -1,4 +1,4 @@
-import { findSnapshotProblem, getStaleSnapshotName, type SnapshotObserved } from '../../../core/aws/snapshots.ts';
+import { findStaleSnapshotProblem, getStaleSnapshotName, type SnapshotObserved } from '../../../core/aws/snapshots.ts';
 import { getRebuild } from '../../../core/data/rebuild.ts';
 import { snapshotStale as definition, type StaleSnapshotData } from '../../../core/steps/snapshot-stale/definition.ts';
 import { digest } from '../../base/digest.ts';
@@ -58,7 +58,12 @@ export const snapshotStale: Step<StaleClusterObservation, string, StaleSnapshotD
 };
 
 const getSnapshotName = (context: Pick<StepContext, 'configuredApp' | 'operation' | 'state'>): string =>
-  getStaleSnapshotName(requireRebuildClient(context).name, context.operation.id, context.state?.retries ?? 0, digest);
+  getStaleSnapshotName(
+    requireRebuildClient(context).homeDatabaseName,
+    context.operation.id,
+    context.state?.retries ?? 0,
+    digest,
+  );
 
 function decideSnapshot(
   {
@@ -91,7 +96,7 @@ function decideSnapshot(
     const act = { kind: 'take-snapshot', snapshot: snapshotName, cluster: staleDatabase.arn } as const;
     return { do: 'change', changes: [{ action: snapshotName, act }] };
   }
-  const problem = findSnapshotProblem(snapshot, home, operation);
+  const problem = findStaleSnapshotProblem(snapshot, home, operation);
   if (problem !== undefined)
     return { do: 'pause', why: `${problem}. Nothing was deleted. Retry takes one of another name` };
   if (snapshot.status !== 'available') {

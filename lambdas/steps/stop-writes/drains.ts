@@ -15,11 +15,11 @@ export async function findLongDrainProblem({ app, operation: { plan } }: StepCon
   if (plan.oneRegion === undefined) return undefined;
   const clientOptions = getClientOptions(app, bestEffortRetry(CALL_TIMEOUT_MS));
   const problems = await Promise.all(
-    app.services.map(async ({ name, home: { targetGroupArn: group } }) => {
-      if (group === undefined) return undefined;
-      const delayResult = await tryCall(readDeregistrationDelay_s(plan.from, clientOptions, group));
+    app.services.map(async ({ name, home: { targetGroupArn } }) => {
+      if (targetGroupArn === undefined) return undefined;
+      const delayResult = await tryCall(readDeregistrationDelay_s(plan.from, clientOptions, targetGroupArn));
       return delayResult.ok && delayResult.value > MAX_DRAIN_S
-        ? `Users would wait ${formatDuration(delayResult.value)} while ${name} drains in ${plan.from}. Set the deregistration delay to ${MAX_DRAIN_S} s or less on ${group}`
+        ? `Users would wait ${formatDuration(delayResult.value)} while ${name} drains in ${plan.from}. Set the deregistration delay to ${MAX_DRAIN_S} s or less on ${targetGroupArn}`
         : undefined;
     }),
   );

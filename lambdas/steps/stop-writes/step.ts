@@ -13,7 +13,7 @@ import { observeAndReplan } from '../promote-database/renew.ts';
 import { listTableBlockers, observeOneRegionTables, type TableObservations } from './tables.ts';
 
 interface StopWritesObservation {
-  readonly oldRegion: FenceObservation;
+  readonly oldRegionFence: FenceObservation;
   readonly tables: TableObservations;
 }
 
@@ -36,14 +36,14 @@ export const stopWrites: Step<StopWritesObservation, FenceAction> = {
   // Users are cut off, so it goes on as soon as the last task has ended.
   pollsWhilePaused: true,
   observe: async (context) => {
-    const [oldRegion, tables] = await Promise.all([
+    const [oldRegionFence, tables] = await Promise.all([
       observeFence(getStopScope(context), context.config, CALL_TIMEOUT_MS),
       observeOneRegionTables(context),
     ]);
-    return { oldRegion, tables };
+    return { oldRegionFence, tables };
   },
-  eventsToRecord: ({ oldRegion }, context) => {
-    const isStopped = decideFence(oldRegion, getStopScope(context)).fence === 'fenced';
+  eventsToRecord: ({ oldRegionFence }, context) => {
+    const isStopped = decideFence(oldRegionFence, getStopScope(context)).fence === 'fenced';
     if (isStopped === (getWritesStoppedAt_ms(context) !== undefined)) return [];
     const at = new Date(context.now_ms).toISOString();
     const note = isStopped ? ({ kind: 'writes-stopped', since: at } as const) : ({ kind: 'writes-again' } as const);
@@ -76,7 +76,7 @@ function getWritesStoppedAt_ms({ operation }: Pick<StepContext, 'operation'>): n
 }
 
 export function decideStopWrites(
-  { oldRegion: oldRegionFence, tables }: StopWritesObservation,
+  { oldRegionFence, tables }: StopWritesObservation,
   context: Pick<StepContext, 'app' | 'operation' | 'state' | 'now_ms'>,
 ): Decision<FenceAction> {
   const { operation, state, now_ms } = context;
@@ -115,12 +115,12 @@ function getWaited_s({
   now_ms,
 }: Pick<StepContext, 'operation' | 'state' | 'now_ms'>): number {
   if (state === undefined) return 0;
-  const times = [
+  const waitStartCandidates = [
     steps.get('promote-database')?.endedAt,
     steps.get('own-capacity')?.endedAt,
     state.startedAt,
     state.resumedAt,
     state.acts[0]?.at,
   ];
-  return Math.min(...times.flatMap((at) => (at === undefined ? [] : [(now_ms - Date.parse(at)) / 1000])));
+  return Math.min(...waitStartCandidates.flatMap((at) => (at === undefined ? [] : [(now_ms - Date.parse(at)) / 1000])));
 }

@@ -33,7 +33,7 @@ export const switchListener: Step<ListenerSwitchObservation | undefined, Listene
     ]);
     return { listener, activeGroup };
   },
-  decide: (observation, context) => decideListener(observation, context.app.listener, context),
+  decide: (observation, context) => decideListenerSwitch(observation, context.app.listener, context),
   perform: async ({ arn, group }, { app, operation }) =>
     createListenerClient(operation.plan.to, getClientOptions(app, STANDARD_RETRY)).forward(
       arn,
@@ -42,7 +42,7 @@ export const switchListener: Step<ListenerSwitchObservation | undefined, Listene
     ),
 };
 
-export function decideListener(
+export function decideListenerSwitch(
   observation: ListenerSwitchObservation | undefined,
   listenerConfig: ListenerConfig | undefined,
   context: Pick<StepContext, 'config' | 'operation' | 'state'>,
@@ -73,7 +73,7 @@ export function decideListener(
         change: {
           resource: { kind: 'listener', name: arn },
           region: context.operation.plan.to,
-          before: listener.leads,
+          before: listener.destinationText,
           after: `forward to ${activeGroup.arn}`,
           ...(listener.action && { listenerAction: listener.action }),
         },

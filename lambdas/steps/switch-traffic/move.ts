@@ -19,8 +19,8 @@ import type { SwitchChange, UserMove } from '../../traffic/client.ts';
 export const getUserMove = (context: StepContext): UserMove => ({
   operationId: context.operation.id,
   configuredApp: context.configuredApp,
-  isWayHome: isReturningHome(context),
-  readEarlierMoves: () => loadRecordMovesSinceHome(context),
+  isReturningHome: isReturningHome(context),
+  readEarlierRecordChanges: () => loadRecordMovesSinceHome(context),
 });
 
 export const toStepChange = (change: SwitchChange): StepChange<SwitchChange> => ({
@@ -50,7 +50,7 @@ export const createRoute53WaitDecision = (why: string) =>
     do: 'wait',
     why: `the Route 53 API does not answer (${why}), and no health check has moved users. Muster tries again every minute`,
     every_s: 60,
-    isEndless: true,
+    ignoresTimeLimit: true,
   }) as const;
 
 /** Returns for how long the step had to wait until Route 53 took its change. Users can arrive only after that. */
@@ -86,9 +86,9 @@ async function loadRecordMovesSinceHome({
   operation,
 }: StepContext): Promise<readonly RecordSetChange[]> {
   const { to } = operation.plan;
-  const isReturn = (candidate: Operation): boolean => isSuccessfulMove(candidate) && candidate.plan.to === to;
-  const { recent } = await loadOperationsBackTo(ledger, operation.application, isReturn);
-  const returnIndex = recent.findIndex(isReturn);
+  const isSuccessfulReturn = (candidate: Operation): boolean => isSuccessfulMove(candidate) && candidate.plan.to === to;
+  const { recent } = await loadOperationsBackTo(ledger, operation.application, isSuccessfulReturn);
+  const returnIndex = recent.findIndex(isSuccessfulReturn);
   const movesAway = (returnIndex < 0 ? recent : recent.slice(0, returnIndex)).filter(
     (candidate) => candidate.plan.from === to,
   );

@@ -33,21 +33,21 @@ export const switchTraffic: Step<SwitchObservation, SwitchChange, TrafficData> =
   limit_s: (_, operation) => 15 * 60 + getRoute53Wait_s(operation),
   delaysUsers: () => true,
   atLimit: 'pause',
-  observe: async (context, previous) => {
+  observe: async (context, previousObservation) => {
     const { app, operation, state, now_ms } = context;
     const pendingRouting = observeUserRouting(context);
     const acceptedAt = findRecordChangeAcceptedAt(operation);
     const progress: SwitchProgress = {
       attemptedActs: (state?.acts ?? []).map(({ act }) => act),
-      wasSetAtLastPoll: previous?.observation.isSet === true,
+      wasSetAtLastPoll: previousObservation?.observation.isSet === true,
       wereUsersRoutedEarly: (operation.steps.get('early-traffic')?.acts.length ?? 0) > 0,
-      acceptedAgo_s: acceptedAt === undefined ? undefined : (now_ms - Date.parse(acceptedAt)) / 1000,
-      changedAgo_s: (previousValue) => {
+      recordChangeAcceptedAgo_s: acceptedAt === undefined ? undefined : (now_ms - Date.parse(acceptedAt)) / 1000,
+      secondsSinceChangeFrom: (previousValue) => {
         const at = state?.acts.findLast(({ change }) => change?.before === previousValue)?.at;
         return at === undefined ? undefined : (now_ms - Date.parse(at)) / 1000;
       },
       haveUsersArrived: () => pendingRouting.then((answer) => answer.known && answer.value.answer === 'standby'),
-      recordChangeAccepted: (change) => recordRoute53Acceptance(context, change),
+      recordRoute53Acceptance: (change) => recordRoute53Acceptance(context, change),
     };
     const [routing, switchState] = await Promise.all([
       pendingRouting,
@@ -59,9 +59,9 @@ export const switchTraffic: Step<SwitchObservation, SwitchChange, TrafficData> =
     if (observation.fault !== undefined) return { do: 'pause', why: `${observation.fault}, then choose Retry` };
     if (observation.apiProblem !== undefined && !areUsersFullyRouted(observation))
       return createRoute53WaitDecision(observation.apiProblem);
-    const isDeferred = shouldDeferChanges(observation, context);
+    const areChangesDeferred = shouldDeferChanges(observation, context);
     const pendingChanges = observation.changes.filter((change) => !(change.isBestEffort && wasTried(context, change)));
-    if (pendingChanges.length > 0 && !isDeferred)
+    if (pendingChanges.length > 0 && !areChangesDeferred)
       return { do: 'change', changes: pendingChanges.map((change) => withAbortOrdering(change, context)) };
     if (observation.isSettling) return { do: 'wait', why: 'Route 53 has no new result of the health check yet' };
     if (!observation.routing.known) return { do: 'wait', why: observation.routing.why };
@@ -86,7 +86,7 @@ export const switchTraffic: Step<SwitchObservation, SwitchChange, TrafficData> =
           getTrafficMove(context.operation.plan)?.needsPin === true &&
           observation.isSet &&
           observation.changes.length === 0,
-        ...(observation.apiProblem === undefined && !isDeferred ? {} : { recordsLeft: true }),
+        ...(observation.apiProblem === undefined && !areChangesDeferred ? {} : { recordsLeft: true }),
       },
     };
   },
@@ -118,11 +118,11 @@ function formatCurrentRouting(
 const areUsersFullyRouted = ({ routing }: SwitchObservation): boolean =>
   routing.known && routing.value.answer === 'standby' && !routing.value.isIncomplete;
 
-const DEFER_AFTER_S = 30;
+const DEFER_CHANGES_AFTER_S = 30;
 
 /** A change that Route 53 does not take must not hold up `verify` and later waves, once a health check has moved the users. */
 const shouldDeferChanges = (observation: SwitchObservation, context: StepContext): boolean =>
-  context.elapsed_s >= DEFER_AFTER_S &&
+  context.elapsed_s >= DEFER_CHANGES_AFTER_S &&
   areUsersFullyRouted(observation) &&
   observation.changes.length > 0 &&
   observation.changes.every((change) => change.isDeferrable && wasTried(context, change));

@@ -74,28 +74,32 @@ export const switchWorkers: Step<
       return;
     }
     // Best effort, because home must not delay the standby. The next check shows the result.
-    const home = createWorkerClient(from, 'home', getClientOptions(context.app, bestEffortRetry(HOME_TIMEOUT_MS)));
-    await tryCall(home.setEnabled(worker, action.enabled, context.now_ms));
+    const homeClient = createWorkerClient(
+      from,
+      'home',
+      getClientOptions(context.app, bestEffortRetry(HOME_TIMEOUT_MS)),
+    );
+    await tryCall(homeClient.setEnabled(worker, action.enabled, context.now_ms));
   },
 };
 
 async function observeWorkers(context: StepContext): Promise<readonly WorkerPairObservation[]> {
-  const standby = createWorkerClient(
+  const standbyClient = createWorkerClient(
     context.operation.plan.to,
     'standby',
     getClientOptions(context.app, STANDARD_RETRY),
   );
-  const timeout_ms = homeCallTimeout_ms(context);
-  const home = createWorkerClient(
+  const homeTimeout_ms = getHomeCallTimeout_ms(context);
+  const homeClient = createWorkerClient(
     context.operation.plan.from,
     'home',
-    getClientOptions(context.app, bestEffortRetry(timeout_ms)),
+    getClientOptions(context.app, bestEffortRetry(homeTimeout_ms)),
   );
   return Promise.all(
     context.app.workers.map(async (worker) => {
       const [standbyResult, homeResult] = await Promise.all([
-        tryCall(standby.observe(worker)),
-        timeout_ms === 0 ? undefined : tryCall(home.observe(worker)),
+        tryCall(standbyClient.observe(worker)),
+        homeTimeout_ms === 0 ? undefined : tryCall(homeClient.observe(worker)),
       ]);
       return {
         worker,
@@ -130,7 +134,7 @@ function toHomeWorkerResult(result: Awaited<ReturnType<typeof tryCall<WorkerObse
 }
 
 /** Returns how long one call to home may take. 0 means that home is no longer asked. */
-export function homeCallTimeout_ms(context: Pick<StepContext, 'state' | 'elapsed_s' | 'operation'>): number {
+export function getHomeCallTimeout_ms(context: Pick<StepContext, 'state' | 'elapsed_s' | 'operation'>): number {
   const remaining_s = HOME_BUDGET_S - context.elapsed_s;
   if (remaining_s > 0) return Math.round(Math.max(0.5, remaining_s) * 1000);
   return isHomeWorthCalling(context) ? HOME_TIMEOUT_MS : 0;
@@ -184,29 +188,33 @@ function buildDoneDecision(
   context: Pick<StepContext, 'operation' | 'state'>,
 ): Decision<WorkerAction, WorkersData> {
   const { from, to } = context.operation.plan;
-  const stranded = observation.flatMap(({ worker, home }) => {
-    const why = explainStranded(home, from);
+  const unstoppedHomeWorkers = observation.flatMap(({ worker, home }) => {
+    const why = findReasonWorkerMayRun(home, from);
     return why === undefined ? [] : [{ worker: worker.name, why }];
   });
-  const idle = observation.flatMap(({ worker, standby }) =>
+  const unstartedStandbyWorkers = observation.flatMap(({ worker, standby }) =>
     standby.known && standby.value.state !== 'enabled'
       ? [{ worker: worker.name, why: standby.value.blocker ?? standby.value.awsState }]
       : [],
   );
-  const enabledWorkers = observation.filter(({ worker }) => !idle.some((entry) => entry.worker === worker.name));
+  const enabledWorkers = observation.filter(
+    ({ worker }) => !unstartedStandbyWorkers.some((entry) => entry.worker === worker.name),
+  );
   const enabledText = `${enabledWorkers.map(({ worker }) => worker.name).join(', ') || 'none'} enabled in ${to}`;
-  const formatWorkers = (list: typeof idle): string => list.map(({ worker, why }) => `${worker} (${why})`).join(', ');
-  if (stranded.length > 0 || idle.length > 0) {
-    const idleText = idle.length === 0 ? '' : `; NOT WORKING in ${to}: ${formatWorkers(idle)}`;
-    const strandedText =
-      stranded.length === 0
+  const formatWorkers = (list: typeof unstartedStandbyWorkers): string =>
+    list.map(({ worker, why }) => `${worker} (${why})`).join(', ');
+  if (unstoppedHomeWorkers.length > 0 || unstartedStandbyWorkers.length > 0) {
+    const unstartedText =
+      unstartedStandbyWorkers.length === 0 ? '' : `; NOT WORKING in ${to}: ${formatWorkers(unstartedStandbyWorkers)}`;
+    const unstoppedText =
+      unstoppedHomeWorkers.length === 0
         ? ''
-        : `; not known to be disabled in ${from}: ${formatWorkers(stranded)}. They may work in both regions once it wakes up`;
+        : `; not known to be disabled in ${from}: ${formatWorkers(unstoppedHomeWorkers)}. They may work in both regions once it wakes up`;
     return {
       do: 'done',
       outcome: 'unconfirmed',
-      detail: `${enabledText}${idleText}${strandedText}`,
-      data: { stranded, idle },
+      detail: `${enabledText}${unstartedText}${unstoppedText}`,
+      data: { stranded: unstoppedHomeWorkers, idle: unstartedStandbyWorkers },
     };
   }
   const hasActed = (context.state?.acts.length ?? 0) > 0;
@@ -214,11 +222,11 @@ function buildDoneDecision(
     do: 'done',
     outcome: hasActed ? 'done' : 'adopted',
     detail: `${enabledText}, disabled in ${from}`,
-    data: { stranded, idle },
+    data: { stranded: unstoppedHomeWorkers, idle: unstartedStandbyWorkers },
   };
 }
 
-function explainStranded(home: HomeWorkerResult, region: string): string | undefined {
+function findReasonWorkerMayRun(home: HomeWorkerResult, region: string): string | undefined {
   switch (home.kind) {
     case 'not-asked':
       return `${region} was not reached`;

@@ -1,7 +1,7 @@
 import type { RecordSetSummary } from '../../../core/aws/record-sets.ts';
 import {
   failedCheck,
-  formatChecks,
+  formatStepChecks,
   passedCheck,
   type StepCheckData,
   unmeasuredCheck,
@@ -71,14 +71,14 @@ export function decideTestRecord(
 ): Decision<string, StepCheckData> {
   const name = app.drill?.record;
   if (name === undefined) {
-    return completeWith(
+    return toDoneDecision(
       unmeasuredCheck('test record', 'no name for it: write drill.record of the application into muster.yaml'),
     );
   }
   const checkName = `test record ${name}`;
   const foreignSet = sets.find((set) => !isTestRecord(set, app));
   if (foreignSet !== undefined) {
-    return completeWith(
+    return toDoneDecision(
       failedCheck(
         checkName,
         `the name is in use (${foreignSet.type} to ${foreignSet.target}): nothing was changed; name another`,
@@ -88,7 +88,7 @@ export function decideTestRecord(
   if (sets.length === 0) return { do: 'change', changes: [createRecordChange(name, app, operation.plan.to)] };
   const homeAnswer = answers.find(({ leadsHome }) => leadsHome);
   if (homeAnswer !== undefined) {
-    return completeWith(
+    return toDoneDecision(
       failedCheck(
         checkName,
         `${homeAnswer.resolver} answers with home's addresses (${homeAnswer.addresses?.join(', ')}): check traffic.standby.target, and that traffic.hostedZoneId is the zone that resolvers ask`,
@@ -100,18 +100,21 @@ export function decideTestRecord(
   if (answersWithAddresses.length === 0 || answersWithAddresses.length + silentResolvers.length < answers.length) {
     return { do: 'wait', why: `resolvers do not answer ${name} yet` };
   }
-  const changedAt = state?.acts.at(-1)?.at;
+  const recordCreatedAt = state?.acts.at(-1)?.at;
   const silentNote = silentResolvers.length === 0 ? '' : `; no answer from ${silentResolvers.join(', ')}`;
   const resultText = `${answersWithAddresses.map(({ resolver }) => resolver).join(', ')} lead to ${app.traffic.standby.target}${silentNote}`;
-  return completeWith(
-    passedCheck(checkName, changedAt === undefined ? `${resultText}; an earlier rehearsal had left it` : resultText),
+  return toDoneDecision(
+    passedCheck(
+      checkName,
+      recordCreatedAt === undefined ? `${resultText}; an earlier rehearsal had left it` : resultText,
+    ),
   );
 }
 
-const completeWith = (check: StepCheckData['checks'][number]): Decision<string, StepCheckData> => ({
+const toDoneDecision = (check: StepCheckData['checks'][number]): Decision<string, StepCheckData> => ({
   do: 'done',
   outcome: 'done',
-  detail: formatChecks([check]),
+  detail: formatStepChecks([check]),
   data: { checks: [check] },
 });
 

@@ -5,7 +5,7 @@ import type { StepInput, StepResult } from '../../../core/engine/protocol.ts';
 import { unfence as definition } from '../../../core/steps/unfence/definition.ts';
 import { loadOperationsBackTo } from '../../engine/recent-operations.ts';
 import type { PollDependencies } from '../../engine/runner/dependencies.ts';
-import { requireOperation, STOP } from '../../engine/runner/entries.ts';
+import { requireOperation, STOP_RESULT } from '../../engine/runner/entries.ts';
 import { tryPassNoReturn } from '../../engine/runner/no-return.ts';
 import { pollStep } from '../../engine/runner/poll.ts';
 import type { Step } from '../../engine/runner/step.ts';
@@ -21,20 +21,20 @@ const endFence: Step<Operation | undefined, Operation> = {
   atLimit: 'pause',
   observe: async ({ ledger, operation }) =>
     findFenceHolder((await loadOperationsBackTo(ledger, operation.application)).recent),
-  decide: (holder, { operation, state }) => {
+  decide: (fenceHolder, { operation, state }) => {
     const region = operation.plan.to;
     // People have approved the end of this region's fence, and of no other.
-    if (holder?.plan.from !== region) {
+    if (fenceHolder?.plan.from !== region) {
       const outcome = (state?.acts.length ?? 0) > 0 ? 'done' : 'adopted';
       return { do: 'done', outcome, detail: `Muster no longer fences ${region}` };
     }
-    const act = { kind: 'end-fence', region, operation: holder.id } as const;
-    return { do: 'change', changes: [{ action: holder, act, noReturn: true }] };
+    const act = { kind: 'end-fence', region, operation: fenceHolder.id } as const;
+    return { do: 'change', changes: [{ action: fenceHolder, act, noReturn: true }] };
   },
-  perform: async (holder, { ledger, operation }) => {
+  perform: async (fenceHolder, { ledger, operation }) => {
     const why = `${operation.request.reason} (${operation.id})`;
-    await ledger.append(ledger.op(holder.id), (records) =>
-      isFenceLifted(toEvents(records), holder)
+    await ledger.append(ledger.op(fenceHolder.id), (records) =>
+      isFenceLifted(toEvents(records), fenceHolder)
         ? undefined
         : { type: 'fence-lifted', by: operation.request.requester, data: { cause: 'said-so', why, restores: true } },
     );
@@ -47,7 +47,7 @@ export async function unfence(input: StepInput, deps: PollDependencies): Promise
   const result = await pollStep(endFence, input, deps);
   if (result.status !== 'done') return result;
   const operation = await requireOperation(deps, input.operation);
-  if (!(await tryPassNoReturn(deps, operation, 'unfence', { kind: 'end-operation' }, 'ended'))) return STOP;
+  if (!(await tryPassNoReturn(deps, operation, 'unfence', { kind: 'end-operation' }, 'ended'))) return STOP_RESULT;
   const why = operation.steps.get('unfence')?.detail ?? '';
   await deps.ledger.append(deps.ledger.op(operation.id), (records) =>
     records.some((record) => record.event.type === 'operation-ended')

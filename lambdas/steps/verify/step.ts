@@ -1,9 +1,9 @@
 import { getHostToResolve } from '../../../core/aws/alias.ts';
-import { formatScalingProgress, getMinimumHealthy, isServiceUp } from '../../../core/aws/capacity.ts';
+import { formatScalingProgress, getMinHealthyCount, isServiceUp } from '../../../core/aws/capacity.ts';
 import type { Result } from '../../../core/base/result.ts';
 import { formatCount } from '../../../core/base/units.ts';
 import { getStepData } from '../../../core/engine/step-result.ts';
-import { getAwaitedTaskCount } from '../../../core/plan/load.ts';
+import { getTaskCountToWaitFor } from '../../../core/plan/load.ts';
 import { scaleOut } from '../../../core/steps/scale-out/definition.ts';
 import { switchTraffic } from '../../../core/steps/switch-traffic/definition.ts';
 import { verify as definition, type VerifyData } from '../../../core/steps/verify/definition.ts';
@@ -16,9 +16,9 @@ import { tryCallWithin } from '../../base/deadline.ts';
 import { type AwsCallFailure, tryCall } from '../../base/errors.ts';
 import {
   countConsecutivePasses,
-  getStreakDuration_s,
+  getCheckStreakDuration_s,
+  isStreakSpreadOverInvocations,
   listStreakEvents,
-  needsSeveralInvocations,
 } from '../../engine/consecutive-checks.ts';
 import type { Decision, Step, StepChange, StepContext } from '../../engine/runner/step.ts';
 import { type CapacityAction, findCapacityGap, formatUnsetBounds } from '../capacity-change.ts';
@@ -57,7 +57,8 @@ export interface Verification {
  */
 export const verify: Step<Verification, CapacityAction, VerifyData> = {
   definition,
-  limit_s: (app) => app.verify.within_minutes * 60 + (needsSeveralInvocations(app) ? getStreakDuration_s(app) : 0),
+  limit_s: (app) =>
+    app.verify.within_minutes * 60 + (isStreakSpreadOverInvocations(app) ? getCheckStreakDuration_s(app) : 0),
   delaysUsers: () => true,
   atLimit: 'pause',
   observe: async (context) => {
@@ -65,7 +66,7 @@ export const verify: Step<Verification, CapacityAction, VerifyData> = {
     const { to } = context.operation.plan;
     let passedCheckCount = 0;
     const silentResolvers = new Set<string>();
-    const checksPerInvocation = needsSeveralInvocations(app) ? 1 : app.verify.inARow;
+    const checksPerInvocation = isStreakSpreadOverInvocations(app) ? 1 : app.verify.inARow;
     for (let checkIndex = 0; checkIndex < checksPerInvocation; checkIndex += 1) {
       if (checkIndex > 0) await sleep(app.verify.every_s * 1000);
       const { fault, ...observation } = await checkHealthOnce(context);
@@ -83,7 +84,7 @@ export const verify: Step<Verification, CapacityAction, VerifyData> = {
       }
       passedCheckCount += 1;
     }
-    if (needsSeveralInvocations(app)) passedCheckCount = countConsecutivePasses(context);
+    if (isStreakSpreadOverInvocations(app)) passedCheckCount = countConsecutivePasses(context);
     if (passedCheckCount < app.verify.inARow) {
       return {
         fault: undefined,
@@ -104,7 +105,7 @@ export const verify: Step<Verification, CapacityAction, VerifyData> = {
       ),
       observeGoal(context),
     ]);
-    const problem = write.fault ?? (alarms.ok ? formatRingingAlarms(alarms.value) : undefined);
+    const problem = write.fault ?? (alarms.ok ? formatFiringAlarms(alarms.value) : undefined);
     return {
       fault: problem,
       passedCheckCount,
@@ -127,9 +128,9 @@ export function decideVerification(observation: Verification, context: Context):
   const { app } = context;
   const movedBackDecision = decideIfWriterMovedBack(observation.goal, context);
   if (movedBackDecision !== undefined) return movedBackDecision;
-  const capacity = evaluateCapacity(observation.goal, context);
-  if (capacity.changes.length > 0) return { do: 'change', changes: capacity.changes };
-  const problems = [observation.fault, ...observation.goal.regressions, ...capacity.short].filter(
+  const capacityEvaluation = evaluateCapacity(observation.goal, context);
+  if (capacityEvaluation.changes.length > 0) return { do: 'change', changes: capacityEvaluation.changes };
+  const problems = [observation.fault, ...observation.goal.regressions, ...capacityEvaluation.short].filter(
     (fault) => fault !== undefined,
   );
   if (problems.length > 0) return { do: 'wait', why: problems.join('; ') };
@@ -143,22 +144,23 @@ export function decideVerification(observation: Verification, context: Context):
   const checksText = `${observation.passedCheckCount} health checks in a row through ${resolvers.join(', ')}`;
   const unverifiedParts = [
     ...observation.goal.unobservedNotes,
-    ...capacity.unseen,
+    ...capacityEvaluation.unseen,
     ...listAlarmReadFailures(observation),
   ];
-  const startingText = capacity.starting.length === 0 ? '' : `; still starting: ${capacity.starting.join('; ')}`;
+  const startingText =
+    capacityEvaluation.starting.length === 0 ? '' : `; still starting: ${capacityEvaluation.starting.join('; ')}`;
   const unverifiedText = unverifiedParts.length === 0 ? '' : `; NOT CHECKED again: ${unverifiedParts.join(', ')}`;
   return {
     do: 'done',
     outcome: 'done',
-    detail: `${checksText}; ${writeText}${formatSilentResolvers(observation)}${startingText}${unverifiedText}${formatMissingAlarms(observation)}${formatUnsetBounds(capacity.bounds)}`,
+    detail: `${checksText}; ${writeText}${formatSilentResolvers(observation)}${startingText}${unverifiedText}${formatMissingAlarms(observation)}${formatUnsetBounds(capacityEvaluation.bounds)}`,
     data: {
       writtenAt: observation.writtenAt ?? null,
       checks: observation.passedCheckCount,
-      starting: capacity.starting,
+      starting: capacityEvaluation.starting,
       unseen: unverifiedParts,
       silent: observation.silentResolvers,
-      bounds: capacity.bounds,
+      bounds: capacityEvaluation.bounds,
     },
   };
 }
@@ -170,7 +172,7 @@ interface CapacityEvaluation extends Readonly<Record<'short' | 'starting' | 'bou
 }
 
 /** Users are served, and enough tasks ran when they were let in: an ECS that stays silent longer is reported, not waited for. */
-const MAX_UNOBSERVED_S = 60;
+const MAX_CAPACITY_UNOBSERVED_S = 60;
 
 /**
  * Returns which capacity to set again, which is too small to let users in, and which is enough while the rest starts.
@@ -179,39 +181,39 @@ function evaluateCapacity(
   { capacity, scaleInCauses }: GoalObservation,
   { app, operation, elapsed_s }: Context,
 ): CapacityEvaluation {
-  const results: CapacityEvaluation = { changes: [], short: [], starting: [], bounds: [], unseen: [] };
+  const evaluation: CapacityEvaluation = { changes: [], short: [], starting: [], bounds: [], unseen: [] };
   const wereBoundsUnset = (getStepData(operation, scaleOut)?.bounds ?? []).length > 0;
   for (const [index, service] of app.services.entries()) {
     const serviceObservation = capacity[index];
     if (serviceObservation === undefined) continue;
     if (!serviceObservation.known) {
-      if (elapsed_s < MAX_UNOBSERVED_S)
-        results.short.push(`${service.name} cannot be seen (${serviceObservation.why})`);
-      else results.unseen.push(`the tasks of ${service.name} (${serviceObservation.why})`);
+      if (elapsed_s < MAX_CAPACITY_UNOBSERVED_S)
+        evaluation.short.push(`${service.name} cannot be seen (${serviceObservation.why})`);
+      else evaluation.unseen.push(`the tasks of ${service.name} (${serviceObservation.why})`);
       continue;
     }
     const requiredCapacity = service.active;
-    const revertedBy =
+    const scaleInCause =
       scaleInCauses[service.name] ?? (wereBoundsUnset ? undefined : 'not by its scaling: a person or another tool');
     const { change, boundsProblem, mayBeCappedByBounds } = findCapacityGap(
       service,
       serviceObservation.value,
       requiredCapacity,
       operation.steps.get('verify'),
-      revertedBy,
+      scaleInCause,
     );
-    if (change !== undefined && mayBeCappedByBounds !== true) results.changes.push(change);
-    if (boundsProblem !== undefined) results.bounds.push(boundsProblem);
+    if (change !== undefined && mayBeCappedByBounds !== true) evaluation.changes.push(change);
+    if (boundsProblem !== undefined) evaluation.bounds.push(boundsProblem);
     const progressText = formatScalingProgress(serviceObservation.value, requiredCapacity.desired);
-    const awaitedCount = getAwaitedTaskCount(service, operation);
+    const awaitedCount = getTaskCountToWaitFor(service, operation);
     if (
       mayBeCappedByBounds !== true &&
-      !isServiceUp(serviceObservation.value, getMinimumHealthy(awaitedCount, app.enough_percent))
+      !isServiceUp(serviceObservation.value, getMinHealthyCount(awaitedCount, app.enough_percent))
     )
-      results.short.push(progressText);
-    else if (!isServiceUp(serviceObservation.value, requiredCapacity.desired)) results.starting.push(progressText);
+      evaluation.short.push(progressText);
+    else if (!isServiceUp(serviceObservation.value, requiredCapacity.desired)) evaluation.starting.push(progressText);
   }
-  return results;
+  return evaluation;
 }
 
 const formatSilentResolvers = ({ silentResolvers }: Pick<Verification, 'silentResolvers'>): string =>
@@ -231,7 +233,7 @@ export async function checkHealthOnce(context: StepContext): Promise<HealthCheck
     resolveAddresses(resolver, name, REQUEST_TIMEOUT_MS).catch(() => undefined);
   const faultsByResolver = await Promise.all(
     verifyConfig.resolvers.map(async (resolver) => {
-      const [addresses, home = [], standby = []] = await Promise.all([
+      const [addresses, homeAddresses = [], standbyAddresses = []] = await Promise.all([
         tryResolve(resolver, getHostToResolve(app)),
         // Home's name may be as lost as home is.
         tryResolve(resolver, traffic.home.target),
@@ -245,7 +247,9 @@ export async function checkHealthOnce(context: StepContext): Promise<HealthCheck
       if (address === undefined) return `${resolver} has no answer for ${traffic.record}`;
       const answer = await tryRequestAtAddress('GET', verifyConfig.healthUrl, address);
       if (typeof answer === 'string') return answer;
-      const side = findSideByHeader(answer, app) ?? classifyAddresses(addresses, { home, standby });
+      const side =
+        findSideByHeader(answer, app) ??
+        classifyAddresses(addresses, { home: homeAddresses, standby: standbyAddresses });
       const isSideAccepted = side === 'standby' || (await isAnySideAccepted(context));
       if (!isSideAccepted) return `${resolver} answers ${addresses.join(', ')}: ${side}, not the standby`;
       return findStatusProblem(verifyConfig.healthUrl, answer);
@@ -293,7 +297,7 @@ const formatMissingAlarms = ({ alarms }: Pick<Verification, 'alarms'>): string =
 const listAlarmReadFailures = ({ alarms }: Pick<Verification, 'alarms'>): readonly string[] =>
   alarms.ok ? [] : [`the CloudWatch alarms (${alarms.failure.text})`];
 
-const formatRingingAlarms = ({ firing }: AlarmsObservation): string | undefined =>
+const formatFiringAlarms = ({ firing }: AlarmsObservation): string | undefined =>
   firing.length === 0 ? undefined : `in alarm: ${firing.join(', ')}`;
 
 async function tryRequestAtAddress(

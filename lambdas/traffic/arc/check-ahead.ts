@@ -6,9 +6,9 @@ import {
 import type { ApplicationConfig } from '../../../core/base/config/schema.ts';
 import type { ArcTraffic } from '../../../core/traffic/arc/rules.ts';
 import {
-  findRefusingRule,
+  findRefusingSafetyRule,
   getControlPanelArn,
-  listRulesOfMove,
+  listSafetyRulesOfMove,
   type SafetyRule,
 } from '../../../core/traffic/arc/safety-rules.ts';
 import { getClientOptions } from '../../base/client-options.ts';
@@ -41,15 +41,19 @@ export const createArcCheck =
       if (failure.code === 'ResourceNotFoundException')
         return { why: `A routing control does not exist. Correct traffic.controls in muster.yaml: ${control}` };
     }
-    const rules = listRulesOfMove(rulesResult.ok ? rulesResult.value : [], traffic.controls);
+    const rules = listSafetyRulesOfMove(rulesResult.ok ? rulesResult.value : [], traffic.controls);
     const otherControls = new Set(
-      rules.flatMap(({ controls }) => controls.filter((control) => !appControls.includes(control))),
+      rules.flatMap(({ evaluatedControls }) => evaluatedControls.filter((control) => !appControls.includes(control))),
     );
     const knownStates = [...appControlStates, ...(await readStates([...otherControls]))].flatMap(
       ({ control, state }) => (state.ok ? [[control, state.value === 'On'] as const] : []),
     );
-    const rule = findRefusingRule(rules, traffic.controls, new Map(knownStates));
-    return rule && { why: `The safety rule ${rule.name} would refuse it. Change the rule or its controls in ARC` };
+    const refusingRule = findRefusingSafetyRule(rules, traffic.controls, new Map(knownStates));
+    return (
+      refusingRule && {
+        why: `The safety rule ${refusingRule.name} would refuse it. Change the rule or its controls in ARC`,
+      }
+    );
   };
 
 async function readSafetyRules(app: ApplicationConfig, controls: readonly string[]): Promise<readonly SafetyRule[]> {
@@ -68,7 +72,9 @@ function toSafetyRule({ ASSERTION, GATING }: Rule): readonly SafetyRule[] {
   const { Name: name = '', RuleConfig, Status } = ASSERTION ?? GATING ?? {};
   if (RuleConfig === undefined || Status === 'PENDING_DELETION') return [];
   const { Type = 'ATLEAST', Threshold = 1, Inverted: isInverted = false } = RuleConfig;
-  const controls = ASSERTION?.AssertedControls ?? GATING?.GatingControls ?? [];
-  const minControlsOn = { ATLEAST: Threshold, AND: controls.length, OR: 1 }[Type];
-  return [{ name, controls, minControlsOn, isInverted, ...(GATING && { targets: GATING.TargetControls ?? [] }) }];
+  const evaluatedControls = ASSERTION?.AssertedControls ?? GATING?.GatingControls ?? [];
+  const minControlsOn = { ATLEAST: Threshold, AND: evaluatedControls.length, OR: 1 }[Type];
+  return [
+    { name, evaluatedControls, minControlsOn, isInverted, ...(GATING && { targets: GATING.TargetControls ?? [] }) },
+  ];
 }

@@ -3,45 +3,45 @@ import { type ArcTraffic, reverseArcTraffic } from '../../../core/traffic/arc/ru
 import { tryCall } from '../../base/errors.ts';
 import { isRetryableRefusal } from '../../base/retryable.ts';
 import {
-  blockedSwitchState,
-  pendingSwitchState,
+  createBlockedSwitchState,
+  createPendingSwitchState,
   SETTLED_SWITCH_STATE,
   type SwitchState,
   type TrafficClient,
 } from '../client.ts';
 import { previewWithUnchangedSets } from '../preview.ts';
-import { areControlsSetToStandby, setRoutingControls } from './controls.ts';
+import { areControlsSetToStandby, setControlsToStandby } from './controls.ts';
 
 export const createArcClient = (traffic: ArcTraffic, app: ApplicationConfig): TrafficClient => ({
   observe: () => observeControls(traffic, app),
   observeEarlySwitch: () => observeControls(traffic, app),
-  routeHome: () => setRoutingControls({ ...app, home: app.standby }, reverseArcTraffic(traffic)),
+  routeHome: () => setControlsToStandby({ ...app, home: app.standby }, reverseArcTraffic(traffic)),
   preview: async (sets, move) => previewWithUnchangedSets(sets, traffic, move),
   readBack: () => undefined,
-  reversal: null,
+  reversalDetector: null,
   pin: null,
   observeDeferredChanges: null,
 });
 
 /** A safety rule may answer with the same error as a conflict that passes. Users wait meanwhile, so people are asked soon. */
-const RETRY_CONFLICT_S = 45;
+const CONFLICT_RETRY_WINDOW_S = 45;
 
 async function observeControls(traffic: ArcTraffic, app: ApplicationConfig): Promise<SwitchState> {
   const routedResult = await tryCall(areControlsSetToStandby(app, traffic));
   if (!routedResult.ok) {
     const { text } = routedResult.failure;
-    return blockedSwitchState(
+    return createBlockedSwitchState(
       `no endpoint of the routing control cluster answers well (${text}): check it in the console`,
     );
   }
   if (routedResult.value) return SETTLED_SWITCH_STATE;
   const { home, standby } = traffic.controls;
-  return pendingSwitchState({
+  return createPendingSwitchState({
     act: { kind: 'set-routing-controls', on: standby, off: home },
     change: { resource: { kind: 'routing-control', name: standby }, region: 'global', before: 'Off', after: 'On' },
-    apply: () => setRoutingControls(app, traffic),
+    apply: () => setControlsToStandby(app, traffic),
     explainRefusal: (failure, elapsed_s) =>
-      isRetryableRefusal(failure) && elapsed_s < RETRY_CONFLICT_S
+      isRetryableRefusal(failure) && elapsed_s < CONFLICT_RETRY_WINDOW_S
         ? undefined
         : `AWS did not change the routing controls (${failure.text})`,
   });

@@ -66,7 +66,7 @@ export async function areControlsSetToStandby(app: AppLocation, traffic: ArcTraf
 }
 
 /** Sets both controls in one call, and overrides no safety rule. The states are absolute, so a repeated call has no effect. */
-export async function setRoutingControls(app: AppLocation, traffic: ArcTraffic): Promise<void> {
+export async function setControlsToStandby(app: AppLocation, traffic: ArcTraffic): Promise<void> {
   const UpdateRoutingControlStateEntries = [
     { RoutingControlArn: traffic.controls.standby, RoutingControlState: 'On' as const },
     { RoutingControlArn: traffic.controls.home, RoutingControlState: 'Off' as const },

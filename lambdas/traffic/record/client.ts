@@ -1,7 +1,7 @@
 import { listRecordNames } from '../../../core/aws/alias.ts';
 import {
   findZeroWeightFault,
-  getPreviousTargets,
+  getPreviousRecordTargets,
   planRecordMoves,
   planRecordRestore,
   type RecordRestorePlan,
@@ -22,8 +22,8 @@ import {
 import { bestEffortRetry } from '../../base/clients.ts';
 import { tryCall } from '../../base/errors.ts';
 import {
-  blockedSwitchState,
-  pendingSwitchState,
+  createBlockedSwitchState,
+  createPendingSwitchState,
   SETTLED_SWITCH_STATE,
   type SwitchChange,
   type SwitchProgress,
@@ -37,46 +37,47 @@ type WriteRecordSets = (moves: readonly RecordSetChange[]) => Promise<unknown>;
 
 export function createRecordClient(traffic: RecordTraffic, app: ApplicationConfig): TrafficClient {
   const retry = getRoute53Retry(app.home);
-  const toState = (
+  const toSwitchState = (
     moves: readonly RecordSetChange[],
     write: WriteRecordSets,
     traits: Pick<SwitchChange, 'isDeferrable'> = {},
   ): SwitchState =>
     moves.length === 0
       ? SETTLED_SWITCH_STATE
-      : pendingSwitchState({ ...toSwitchChange(moves, traffic, write), ...traits });
+      : createPendingSwitchState({ ...toSwitchChange(moves, traffic, write), ...traits });
 
   function planMoveAway(sets: readonly RecordSet[], write: WriteRecordSets): SwitchState {
     const fault = findUnwritableSetsProblem(traffic, sets.map(summarizeRecordSet));
     return fault === undefined
-      ? toState(planRecordMoves(sets, traffic), write, { isDeferrable: true })
-      : blockedSwitchState(`${fault}: move it by hand`);
+      ? toSwitchState(planRecordMoves(sets, traffic), write, { isDeferrable: true })
+      : createBlockedSwitchState(`${fault}: move it by hand`);
   }
 
   /** Writes the record sets again that were there before users left. */
   async function planFailbackRestore(sets: readonly RecordSet[], move: UserMove): Promise<RecordRestorePlan> {
-    const plan = planRecordRestore(sets, await move.readEarlierMoves(), traffic);
+    const plan = planRecordRestore(sets, await move.readEarlierRecordChanges(), traffic);
     const fault = plan.fault ?? findZeroWeightFault(sets, plan.moves, traffic);
     return fault === undefined ? plan : { ...plan, fault };
   }
 
   async function observe(move: UserMove, progress: SwitchProgress): Promise<SwitchState> {
-    const { acceptedAgo_s } = progress;
+    const { recordChangeAcceptedAgo_s } = progress;
     // Without an accepted change, a health check may have moved the users. They would return when home recovers.
-    if (acceptedAgo_s !== undefined && (await progress.haveUsersArrived())) return SETTLED_SWITCH_STATE;
+    if (recordChangeAcceptedAgo_s !== undefined && (await progress.haveUsersArrived())) return SETTLED_SWITCH_STATE;
     // Once Route 53 has accepted the change, the resolvers decide. The API may be down afterwards, or have no news.
-    if (acceptedAgo_s !== undefined && acceptedAgo_s <= traffic.ttl_s + DNS_PROPAGATION_S) return SETTLED_SWITCH_STATE;
+    if (recordChangeAcceptedAgo_s !== undefined && recordChangeAcceptedAgo_s <= traffic.ttl_s + DNS_PROPAGATION_S)
+      return SETTLED_SWITCH_STATE;
     const sets = await tryCall(readRecordSets(app, retry));
     if (sets.ok) {
       const write: WriteRecordSets = async (moves) =>
-        progress.recordChangeAccepted(await writeRecordSets(app, moves, retry));
-      if (!move.isWayHome) return planMoveAway(sets.value, write);
+        progress.recordRoute53Acceptance(await writeRecordSets(app, moves, retry));
+      if (!move.isReturningHome) return planMoveAway(sets.value, write);
       const { moves, fault } = await planFailbackRestore(sets.value, move);
-      if (fault === undefined) return toState(moves, write);
-      return blockedSwitchState(`${fault}. Lead it to ${traffic.standby.target} in Route 53`);
+      if (fault === undefined) return toSwitchState(moves, write);
+      return createBlockedSwitchState(`${fault}. Lead it to ${traffic.standby.target} in Route 53`);
     }
     const { kind, text } = sets.failure;
-    if (acceptedAgo_s !== undefined)
+    if (recordChangeAcceptedAgo_s !== undefined)
       return { ...SETTLED_SWITCH_STATE, detailSuffix: `; not looked at in Route 53 (${text})` };
     if (kind === 'refused')
       throw new Error(`Route 53 does not say where ${listRecordNames(traffic).join(', ')} leads: ${text}`);
@@ -91,7 +92,7 @@ export function createRecordClient(traffic: RecordTraffic, app: ApplicationConfi
     observe,
     observeEarlySwitch: async () => {
       const sets = await tryCall(readRecordSets(app, retry));
-      if (!sets.ok) return blockedSwitchState(`Route 53 does not answer (${sets.failure.text})`);
+      if (!sets.ok) return createBlockedSwitchState(`Route 53 does not answer (${sets.failure.text})`);
       return planMoveAway(sets.value, (moves) => writeRecordSets(app, moves, retry));
     },
     routeHome: async ({ sets = [] }) => {
@@ -101,13 +102,13 @@ export function createRecordClient(traffic: RecordTraffic, app: ApplicationConfi
     },
     preview: async (sets, move) => {
       const preview = previewWithUnchangedSets(sets, traffic, move, isHealthChecked);
-      const { moves, fault } = move.isWayHome
+      const { moves, fault } = move.isReturningHome
         ? await planFailbackRestore(sets, move)
         : { moves: planRecordMoves(sets, traffic), fault: preview.fault };
       return { ...preview, fault, candidateSets: moves.map(({ after }) => after) };
     },
     readBack: () => undefined,
-    reversal: null,
+    reversalDetector: null,
     pin: null,
     observeDeferredChanges: async () => {
       const shortRetry = bestEffortRetry(ROUTE_53_TIMEOUT_MS);
@@ -137,7 +138,7 @@ function toSwitchChange(
     change: {
       resource: { kind: 'record', name: names.map(({ name }) => name).join() },
       region: 'global',
-      before: getPreviousTargets(moves),
+      before: getPreviousRecordTargets(moves),
       after: standby.target,
       sets: moves,
     },

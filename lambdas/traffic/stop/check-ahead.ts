@@ -11,8 +11,8 @@ const CALL_TIMEOUT_MS = 3_000;
 /** Finds a flag that could not be written. To read the flag tells nothing: S3 answers 404 with and without its bucket. */
 export const createStopCheck =
   ({ flag: { bucket } }: StopTraffic, app: ApplicationConfig): SwitchCheck =>
-  async ({ configuredApp: { standby }, isWayHome }) => {
-    if (isWayHome) return undefined;
+  async ({ configuredApp: { standby }, isReturningHome }) => {
+    if (isReturningHome) return undefined;
     const s3 = new S3Client(createClientConfig(standby, getClientOptions(app, bestEffortRetry(CALL_TIMEOUT_MS))));
     try {
       await s3.send(new HeadBucketCommand({ Bucket: bucket }));

@@ -4,8 +4,8 @@ import { flagUri, isSameResource } from '../../../core/base/resources.ts';
 import { getHealthCheckSettleTime_s, type StopTraffic } from '../../../core/traffic/stop/pair.ts';
 import { tryCall } from '../../base/errors.ts';
 import {
-  blockedSwitchState,
-  pendingSwitchState,
+  createBlockedSwitchState,
+  createPendingSwitchState,
   SETTLED_SWITCH_STATE,
   type SwitchChange,
   type SwitchProgress,
@@ -33,12 +33,12 @@ export function createStopClient(traffic: StopTraffic, app: ApplicationConfig): 
   const { flag, healthCheckId: healthCheck } = traffic;
   const flagAddress = flagUri(flag);
   const flagResource = { kind: 'flag', name: flagAddress } as const;
-  const checkResource = { kind: 'health-check', name: healthCheck } as const;
+  const healthCheckResource = { kind: 'health-check', name: healthCheck } as const;
   // The flag is in the standby's bucket, for both directions.
   const hasFlag = ({ configuredApp }: UserMove): Promise<boolean> => flagExists(app, configuredApp.standby, flag);
 
   const planPutFlag = ({ configuredApp: { standby: region }, operationId }: UserMove): SwitchState =>
-    pendingSwitchState({
+    createPendingSwitchState({
       act: { kind: 'put-flag', flag: flagAddress },
       change: { resource: flagResource, region, before: 'absent', after: 'present' },
       apply: () => setFlag(app, region, flag, operationId),
@@ -49,7 +49,7 @@ export function createStopClient(traffic: StopTraffic, app: ApplicationConfig): 
     if (!progress.wasSetAtLastPoll && !(await hasFlag(move))) return planPutFlag(move);
     const pinChange: SwitchChange = {
       act: { kind: 'pin-health-check', healthCheck },
-      change: { resource: checkResource, region: 'global', before: 'watching', after: 'pinned' },
+      change: { resource: healthCheckResource, region: 'global', before: 'watching', after: 'pinned' },
       isBestEffort: true,
       // A control plane that does not answer must not delay the step. If users were moved early, no other step waits for
       // it, and the reconciler sets the pin later.
@@ -63,7 +63,7 @@ export function createStopClient(traffic: StopTraffic, app: ApplicationConfig): 
     // Users who are overdue may be held at home by the check itself.
     const wasPinTried = progress.attemptedActs.some((act) => isSameAct(act, pinChange.act));
     const haveUsersArrived = wasPinTried && (await progress.haveUsersArrived());
-    const areUsersOverdue = !haveUsersArrived && (progress.changedAgo_s('watching') ?? 0) > USERS_OVERDUE_S;
+    const areUsersOverdue = !haveUsersArrived && (progress.secondsSinceChangeFrom('watching') ?? 0) > USERS_OVERDUE_S;
     const mode =
       haveUsersArrived || areUsersOverdue
         ? await tryCall(readHealthCheckMode(app, healthCheck, SHORT_PIN_TIMEOUT_MS))
@@ -71,7 +71,7 @@ export function createStopClient(traffic: StopTraffic, app: ApplicationConfig): 
     if (mode?.ok && mode.value === 'pinned')
       return { ...SETTLED_SWITCH_STATE, detailSuffix: '; the health check is pinned' };
     if (areUsersOverdue && mode?.ok && mode.value === 'held-home') {
-      return blockedSwitchState(
+      return createBlockedSwitchState(
         `the health check is disabled and not inverted, as force-home.sh leaves it, so it holds users at home. To let them go, run aws route53 update-health-check --health-check-id ${healthCheck} --disabled --inverted`,
       );
     }
@@ -84,7 +84,7 @@ export function createStopClient(traffic: StopTraffic, app: ApplicationConfig): 
    */
   async function observeMoveHome(move: UserMove, progress: SwitchProgress): Promise<SwitchState> {
     const region = move.configuredApp.standby;
-    const [exists, mode] = await Promise.all([hasFlag(move), readHealthCheckMode(app, healthCheck)]);
+    const [isFlagPresent, mode] = await Promise.all([hasFlag(move), readHealthCheckMode(app, healthCheck)]);
     const removeFlagChange: SwitchChange = {
       act: { kind: 'remove-flag', flag: flagAddress },
       change: { resource: flagResource, region, before: 'present', after: 'absent' },
@@ -92,13 +92,13 @@ export function createStopClient(traffic: StopTraffic, app: ApplicationConfig): 
     };
     const unpinChange: SwitchChange = {
       act: { kind: 'unpin-health-check', healthCheck },
-      change: { resource: checkResource, region: 'global', before: mode, after: 'watching' },
+      change: { resource: healthCheckResource, region: 'global', before: mode, after: 'watching' },
       apply: () => unpinHealthCheck(app, healthCheck),
     };
-    const changes = [...(exists ? [removeFlagChange] : []), ...(mode === 'watching' ? [] : [unpinChange])];
+    const changes = [...(isFlagPresent ? [removeFlagChange] : []), ...(mode === 'watching' ? [] : [unpinChange])];
     // A disabled check may keep its last result, and then leads users to the standby once more.
     const isSettling =
-      (progress.changedAgo_s('held-home') ?? Number.POSITIVE_INFINITY) < getHealthCheckSettleTime_s(traffic);
+      (progress.secondsSinceChangeFrom('held-home') ?? Number.POSITIVE_INFINITY) < getHealthCheckSettleTime_s(traffic);
     return {
       isSet: changes.length === 0,
       changes,
@@ -108,24 +108,25 @@ export function createStopClient(traffic: StopTraffic, app: ApplicationConfig): 
   }
 
   return {
-    observe: (move, progress) => (move.isWayHome ? observeMoveHome(move, progress) : observeMoveAway(move, progress)),
+    observe: (move, progress) =>
+      move.isReturningHome ? observeMoveHome(move, progress) : observeMoveAway(move, progress),
     observeEarlySwitch: async (move) => ((await hasFlag(move)) ? SETTLED_SWITCH_STATE : planPutFlag(move)),
     routeHome: () => deleteFlag(app, app.standby, flag),
     preview: async (sets, move) => {
       const preview = previewWithUnchangedSets(sets, traffic, move);
       const failsOver = preview.failsOverEarly || traffic.homeCheckId !== undefined;
-      return { ...preview, failsOverEarly: failsOver && !move.isWayHome };
+      return { ...preview, failsOverEarly: failsOver && !move.isReturningHome };
     },
-    readBack: ({ resource, region }, limit_ms) => {
-      if (isSameResource(resource, checkResource)) return readHealthCheckMode(app, healthCheck, limit_ms);
+    readBack: ({ resource, region }, timeout_ms) => {
+      if (isSameResource(resource, healthCheckResource)) return readHealthCheckMode(app, healthCheck, timeout_ms);
       if (!isSameResource(resource, flagResource)) return undefined;
-      return flagExists(app, region, flag).then((exists) => (exists ? 'present' : 'absent'));
+      return flagExists(app, region, flag).then((isFlagPresent) => (isFlagPresent ? 'present' : 'absent'));
     },
-    reversal: {
+    reversalDetector: {
       subject: 'the flag',
       find: async (move) => {
-        if ((await hasFlag(move)) !== move.isWayHome) return undefined;
-        return `the flag ${flagAddress} ${move.isWayHome ? 'is there again: users will leave' : 'is gone: users will return'}`;
+        if ((await hasFlag(move)) !== move.isReturningHome) return undefined;
+        return `the flag ${flagAddress} ${move.isReturningHome ? 'is there again: users will leave' : 'is gone: users will return'}`;
       },
     },
     pin: { isSet: () => isHealthCheckPinned(app, healthCheck), set: () => pinHealthCheck(app, healthCheck) },
@@ -136,7 +137,7 @@ export function createStopClient(traffic: StopTraffic, app: ApplicationConfig): 
 export const createStopReader = ({ flag, healthCheckId }: StopTraffic, app: ApplicationConfig): TrafficReader => ({
   areUsersHeldInStandby: () => flagExists(app, app.standby, flag),
   healthCheck: {
-    readMode: (limit_ms) => readHealthCheckMode(app, healthCheckId, limit_ms),
-    countCheckers: (limit_ms) => countCheckersSeeingFlag(app, healthCheckId, limit_ms),
+    readMode: (timeout_ms) => readHealthCheckMode(app, healthCheckId, timeout_ms),
+    countCheckers: (timeout_ms) => countCheckersSeeingFlag(app, healthCheckId, timeout_ms),
   },
 });

@@ -13,8 +13,8 @@ type AppAccount = Pick<ApplicationConfig, 'account'>;
 
 /** Always best effort, because Route 53's control plane is in us-east-1. */
 const ROUTE53_TIMEOUT_MS = 3_000;
-export const createRoute53Client = (app: AppAccount, limit_ms: number): Route53Client =>
-  new Route53Client(createClientConfig('us-east-1', getClientOptions(app, bestEffortRetry(limit_ms))));
+export const createRoute53Client = (app: AppAccount, timeout_ms: number): Route53Client =>
+  new Route53Client(createClientConfig('us-east-1', getClientOptions(app, bestEffortRetry(timeout_ms))));
 
 /**
  * `Disabled` counts as healthy, and `Inverted` turns that into always unhealthy (Route 53 API reference, UpdateHealthCheck).
@@ -23,9 +23,9 @@ export const createRoute53Client = (app: AppAccount, limit_ms: number): Route53C
 export async function readHealthCheckMode(
   app: AppAccount,
   healthCheckId: string,
-  limit_ms = ROUTE53_TIMEOUT_MS,
+  timeout_ms = ROUTE53_TIMEOUT_MS,
 ): Promise<'watching' | 'pinned' | 'held-home'> {
-  const answer = await createRoute53Client(app, limit_ms).send(
+  const answer = await createRoute53Client(app, timeout_ms).send(
     new GetHealthCheckCommand({ HealthCheckId: healthCheckId }),
   );
   const config = answer.HealthCheck?.HealthCheckConfig;
@@ -36,8 +36,8 @@ export async function readHealthCheckMode(
 export const isHealthCheckPinned = async (
   app: AppAccount,
   healthCheckId: string,
-  limit_ms?: number,
-): Promise<boolean> => (await readHealthCheckMode(app, healthCheckId, limit_ms)) === 'pinned';
+  timeout_ms?: number,
+): Promise<boolean> => (await readHealthCheckMode(app, healthCheckId, timeout_ms)) === 'pinned';
 
 /**
  * Returns how many of Route 53's checkers find the flag that moves users to the standby. Each reports the endpoint's
@@ -46,9 +46,9 @@ export const isHealthCheckPinned = async (
 export async function countCheckersSeeingFlag(
   app: AppAccount,
   healthCheckId: string,
-  limit_ms: number,
+  timeout_ms: number,
 ): Promise<{ readonly seesFlag: number; readonly checkers: number }> {
-  const answer = await createRoute53Client(app, limit_ms).send(
+  const answer = await createRoute53Client(app, timeout_ms).send(
     new GetHealthCheckStatusCommand({ HealthCheckId: healthCheckId }),
   );
   const reports = (answer.HealthCheckObservations ?? []).map(({ StatusReport }) => StatusReport?.Status ?? '');
@@ -65,9 +65,9 @@ export async function unpinHealthCheck(app: AppAccount, healthCheckId: string): 
 export async function pinHealthCheck(
   app: AppAccount,
   healthCheckId: string,
-  limit_ms = ROUTE53_TIMEOUT_MS,
+  timeout_ms = ROUTE53_TIMEOUT_MS,
 ): Promise<void> {
-  await createRoute53Client(app, limit_ms).send(
+  await createRoute53Client(app, timeout_ms).send(
     new UpdateHealthCheckCommand({ HealthCheckId: healthCheckId, Disabled: true, Inverted: true }),
   );
 }

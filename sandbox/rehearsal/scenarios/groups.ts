@@ -1,5 +1,5 @@
 import type { ApplicationConfig, Config } from '../../../core/base/config/schema.ts';
-import { listGroupEntries } from '../../../core/config/groups.ts';
+import { listGroupMembers } from '../../../core/config/groups.ts';
 import type { Operation } from '../../../core/engine/operation.ts';
 import type { World } from '../../world/world.ts';
 import { ANA, approve, askForPromote, BO, CHEN, confirmApproval, HOME, STANDBY, watchFor } from '../actions.ts';
@@ -85,7 +85,7 @@ async function moveGroup(world: World, script: Script, group: string): Promise<v
 
 /** Returns the scenario for a group of any `muster.yaml`: the home of its first application is lost. */
 export function createGroupScenario(config: Config, group: string): Scenario {
-  const application = listGroupEntries(config, group)[0]?.application ?? '';
+  const application = listGroupMembers(config, group)[0]?.application ?? '';
   const home = config.applications[application]?.home ?? '';
   return {
     name: 'group',

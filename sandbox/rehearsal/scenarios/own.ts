@@ -1,5 +1,5 @@
 import type { Config } from '../../../core/base/config/schema.ts';
-import { checkArmed } from '../../../core/config/armed.ts';
+import { checkArmedPrerequisites } from '../../../core/config/armed.ts';
 import { listStoresOfKind } from '../../../core/data/stores.ts';
 import type { World } from '../../world/world.ts';
 import { ANA, BO, CHEN, HOME, STANDBY } from '../actions.ts';
@@ -105,4 +105,4 @@ export function ownScenarios(config: Config, application: string): readonly Scen
 
 /** Returns the scenarios that ask what arming the application would do. None if it cannot be armed. */
 export const ownArmedScenarios = (config: Config, application: string): readonly Scenario[] =>
-  checkArmed(armApplication(config, application)).length === 0 ? listArmedScenarios(application) : [];
+  checkArmedPrerequisites(armApplication(config, application)).length === 0 ? listArmedScenarios(application) : [];

@@ -2,7 +2,7 @@ import { describe, expect, test } from 'vitest';
 import {
   formatHomeInstancesSetting,
   isAutoscaledReplica,
-  listPermittedInstances,
+  listPermittedInstancePatterns,
   listUnpermittedInstances,
 } from '../../../core/aws/aurora-instances.ts';
 
@@ -14,7 +14,7 @@ describe('the instances that Muster may delete and make again', () => {
     expect(listUnpermittedInstances(DATABASE, IDS)).toEqual(IDS.slice(1));
     const named = { ...DATABASE, homeInstances: ['ShopStack-DbWriter2462CC03', 'application-autoscaling-*'] };
     expect(listUnpermittedInstances(named, IDS)).toEqual(['shop-use10']);
-    expect(listPermittedInstances(named)).toContain('shopstack-dbwriter2462cc03');
+    expect(listPermittedInstancePatterns(named)).toContain('shopstack-dbwriter2462cc03');
   });
   test('begin with the name, and do not only contain it', () => {
     const foreign = ['old-shop-use1-1', 'shop-use1', 'my-application-autoscaling-1f2e'];

@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import {
-  getMinimumHealthy,
+  getMinHealthyCount,
   isServiceUp,
   planCapacityRaise,
   planCapacityReduction,
@@ -46,7 +46,7 @@ describe('raising', () => {
     [0, 80, 0],
     [10, 100, 10],
   ])('of %i tasks, %i percent are %i', (desired, percent, enough) => {
-    expect(getMinimumHealthy(desired, percent)).toBe(enough);
+    expect(getMinHealthyCount(desired, percent)).toBe(enough);
   });
   test('raising twice equals raising once', () => {
     const once = planCapacityRaise(service(), active);

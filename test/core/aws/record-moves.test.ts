@@ -198,7 +198,12 @@ describe('after people gave home’s set weight 0', () => {
   ];
   const preview = (sets: readonly RecordSet[]) => {
     if (back.strategy !== 'record') throw new Error('blog has another strategy');
-    const move = { operationId: 'op', configuredApp: blog, isWayHome: true, readEarlierMoves: async () => moves };
+    const move = {
+      operationId: 'op',
+      configuredApp: blog,
+      isReturningHome: true,
+      readEarlierRecordChanges: async () => moves,
+    };
     return createRecordClient(back, blog).preview(sets, move);
   };
   test('the preview of a failback has a fault', async () => {

@@ -1,10 +1,10 @@
 import { describe, expect, test } from 'vitest';
 import {
-  fitSnapshotName,
   getRescueCopyName,
   getSnapshotNamePattern,
   getStaleSnapshotName,
   RESCUE_SNAPSHOT_PREFIX,
+  shortenSnapshotName,
 } from '../../../core/aws/snapshots.ts';
 import { digest } from '../../../lambdas/base/digest.ts';
 
@@ -32,7 +32,7 @@ describe('the names of snapshots', () => {
     for (let length = 1; length <= 63; length += 1) {
       const beginning = `muster-stale-${'a-'.repeat(40).slice(0, length).replace(/-$/, 'b')}-`;
       const pattern = getSnapshotNamePattern(beginning);
-      const name = fitSnapshotName(`${beginning}${OPERATION}`, digest);
+      const name = shortenSnapshotName(`${beginning}${OPERATION}`, digest);
       expect(name.startsWith(pattern.slice(0, -1)), `${name} and ${pattern}`).toBe(true);
     }
   });

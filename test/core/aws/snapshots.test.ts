@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import {
   findRescueSnapshots,
   getRescueCopyName,
-  getRescueState,
+  getRescueSnapshotState,
   RESCUE_COPY_PREFIX,
   RESCUE_SNAPSHOT_PREFIX,
   type SnapshotObserved,
@@ -51,7 +51,7 @@ test('another cluster’s rescue snapshot and copy are not this one’s, whateve
     seen(`${RESCUE_COPY_PREFIX}${cluster}-9`, '28', { cluster }),
   ]);
   expect(idsOf(foreign)).toEqual([undefined, undefined]);
-  expect(getRescueState(CLUSTER, foreign, digest, undefined)).toEqual({ state: 'none' });
+  expect(getRescueSnapshotState(CLUSTER, foreign, digest, undefined)).toEqual({ state: 'none' });
   expect(idsOf([...foreign, older])).toEqual([older.id, undefined]);
   // RDS answers names in lower case.
   expect(findRescueSnapshots('Shop-Use1', [older], digest, undefined).rescue).toBe(older);

@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import { shorten } from '../../../core/base/shorten.ts';
+import { shortenKeepingCause } from '../../../core/base/shorten.ts';
 import { quoteFirstSentence, shortenToSentences, withFullStop } from '../../../core/engine/format/text.ts';
 
 const CALLER = 'User: arn:aws:sts::111122223333:assumed-role/muster-step-promote-database/muster-step-promote-database';
@@ -27,7 +27,7 @@ describe('a refusal of AWS that is cut keeps its cause', () => {
   ])('%s', (says, cause) => {
     const text = `${REFUSED} AccessDeniedException: ${says}`;
     for (const limit of [160, 200]) {
-      const short = shorten(text, limit);
+      const short = shortenKeepingCause(text, limit);
       expect(short).toContain(cause);
       expect(short.length).toBeLessThanOrEqual(limit);
       expect(short).toMatch(/^AWS refused to make/);
@@ -46,8 +46,8 @@ test('a first sentence begins behind the code of an error, and names the cause',
 });
 
 test('a text that fits stays as it is, and a longer one is cut at its end', () => {
-  expect(shorten('AccessDenied: no', 20)).toBe('AccessDenied: no');
-  expect(shorten('the provider says that it is back soon', 20)).toBe('the provider says...');
+  expect(shortenKeepingCause('AccessDenied: no', 20)).toBe('AccessDenied: no');
+  expect(shortenKeepingCause('the provider says that it is back soon', 20)).toBe('the provider says...');
 });
 
 test.each([
@@ -76,7 +76,7 @@ test.each([
 test('a text is cut after a whole word, wherever the limit falls', () => {
   const text = 'health checks through the standby’s load balancer failed, twice in a row';
   for (let limit = 10; limit < text.length; limit += 1) {
-    const kept = shorten(text, limit).replace(/\.\.\.$/, '');
+    const kept = shortenKeepingCause(text, limit).replace(/\.\.\.$/, '');
     expect([text.startsWith(kept), kept.length + 3 <= limit, text[kept.length]]).toEqual([
       true,
       true,

@@ -1,6 +1,6 @@
 import { RegionInfo } from 'aws-cdk-lib/region-info';
 import { describe, expect, test } from 'vitest';
-import { getRegionFamily, REGIONS } from '../../../core/base/config/regions.ts';
+import { getRegionPartition, REGIONS } from '../../../core/base/config/regions.ts';
 import { parseConfig } from '../../../core/config/parse.ts';
 import { HOME, STANDBY, YAML } from '../fixture.ts';
 
@@ -16,7 +16,7 @@ test('the regions are those that the CDK knows, but for isolated ones', () => {
   const known = RegionInfo.regions.filter(({ partition = '' }) => !partition.startsWith('aws-iso'));
   expect([...REGIONS].sort()).toEqual(known.map(({ name }) => name).sort());
   const partitions = known.map(({ name, partition = '' }) => [name, partition.replace(/^aws-/, '')]);
-  expect(known.map(({ name }) => [name, getRegionFamily(name)])).toEqual(partitions);
+  expect(known.map(({ name }) => [name, getRegionPartition(name)])).toEqual(partitions);
 });
 
 describe('a region that Muster does not know', () => {

@@ -15,15 +15,25 @@ const Bucket = 'arn:aws:s3:::photos-usw2';
 describe('a bucket', () => {
   test.each<[string, Partial<BucketObserved>, keeps: string, hasAll: string]>([
     ['with nothing on its way', {}, 'yes', 'yes'],
-    ['with an object on its way', { metrics: metrics({ pending: [at(1), at(0)] }) }, 'yes', 'no'],
-    ['with one a minute ago', { metrics: metrics({ pending: [at(0), at(1)] }) }, 'yes', 'no'],
-    ['with one data point', { metrics: metrics({ pending: [at(0)] }) }, 'yes', 'unknown'],
-    ['that is 16 minutes behind', { metrics: metrics({ latency: [at(960)], pending: [at(9), at(9)] }) }, 'no', 'no'],
+    ['with an object on its way', { metrics: metrics({ pendingObjects: [at(1), at(0)] }) }, 'yes', 'no'],
+    ['with one a minute ago', { metrics: metrics({ pendingObjects: [at(0), at(1)] }) }, 'yes', 'no'],
+    ['with one data point', { metrics: metrics({ pendingObjects: [at(0)] }) }, 'yes', 'unknown'],
+    [
+      'that is 16 minutes behind',
+      { metrics: metrics({ latency_s: [at(960)], pendingObjects: [at(9), at(9)] }) },
+      'no',
+      'no',
+    ],
     ['with a failed copy', { failedCopies: failed(1) }, 'no', 'no'],
     ['whose failed copies are not known', { failedCopies: unknown('InternalError') }, 'unknown', 'unknown'],
     ['whose rules are not known', { rules: unknown('AccessDenied') }, 'unknown', 'unknown'],
     ['whose encryption is not known', { usesKms: unknown('AccessDenied') }, 'unknown', 'unknown'],
-    ['whose metrics have stopped', { metrics: metrics({ pending: [at(0, 900), at(0, 960)] }) }, 'yes', 'unknown'],
+    [
+      'whose metrics have stopped',
+      { metrics: metrics({ pendingObjects: [at(0, 900), at(0, 960)] }) },
+      'yes',
+      'unknown',
+    ],
     [
       'with one rule without metrics',
       rules({}, { Priority: 2, Filter: { Prefix: 'a/' }, Destination: { Bucket } }),
@@ -47,7 +57,7 @@ describe('a bucket', () => {
 });
 
 test('a planned move says how far a bucket is behind, as S3 measured it', () => {
-  const behind = bucket({ metrics: metrics({ latency: [at(960, 60)] }) });
+  const behind = bucket({ metrics: metrics({ latency_s: [at(960, 60)] }) });
   expect(estimateBucketLoss(behind, { ...way, isForced: false })).toMatchObject({ loss: 'up-to', rpo_s: 1_020 });
   expect(estimateBucketLoss(bucket({ rules: known([]) }), { ...way, isForced: false })).toMatchObject({
     loss: 'not-measured',
@@ -58,14 +68,14 @@ describe('what a bucket loses with home', () => {
   const lost = (change: Partial<BucketObserved>) => estimateBucketLoss(bucket(change), { ...way, isForced: true });
 
   test('is the age of the newest data point and the largest lag, whatever the newest value shows', () => {
-    expect(lost({ metrics: metrics({ latency: [at(0, 70), at(45, 130)] }) })).toMatchObject({
+    expect(lost({ metrics: metrics({ latency_s: [at(0, 70), at(45, 130)] }) })).toMatchObject({
       loss: 'up-to',
       rpo_s: 115,
     });
   });
   test('is that of its slowest rule', () => {
-    const slow = { latency: [at(200, 100)], pending: [] };
-    const fast = { latency: [at(4, 100)], pending: [] };
+    const slow = { latency_s: [at(200, 100)], pendingObjects: [] };
+    const fast = { latency_s: [at(4, 100)], pendingObjects: [] };
     expect(lost({ metrics: known([fast, slow]) }).rpo_s).toBe(300);
   });
   test('is not measured without metrics, and the setting is named', () => {

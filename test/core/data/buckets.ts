@@ -15,9 +15,10 @@ export const wholeRule = (destination: string, change: Partial<ReplicationRule> 
 });
 
 export const metrics = (change: Partial<ReplicationRuleMetrics> = {}): BucketObserved['metrics'] =>
-  known([{ latency: [at(4), at(30, 600)], pending: [at(0), at(0, 120)], ...change }]);
+  known([{ latency_s: [at(4), at(30, 600)], pendingObjects: [at(0), at(0, 120)], ...change }]);
 
-export const failed = (count: number, hasJob = false): BucketObserved['failedCopies'] => known({ count, hasJob });
+export const failed = (count: number, hasJob = false): BucketObserved['failedCopies'] =>
+  known({ count, hasRecopyJob: hasJob });
 
 /** A bucket that is copied whole and in time. */
 export const wellCopied = (source: string, destination: string): BucketObserved => ({

@@ -6,7 +6,7 @@ import { at, table } from './tables.ts';
 const way = { from: 'us-east-1', to: 'us-west-2' };
 const latency = (...points: Parameters<typeof at>[]) =>
   table({ metrics: known({ latency: points.map((one) => at(...one)), writes: [] }) });
-const STRONG = { status: 'ACTIVE', isStrong: true, replicas: [{ region: 'us-east-1', status: 'ACTIVE' }] };
+const STRONG = { status: 'ACTIVE', isStronglyConsistent: true, replicas: [{ region: 'us-east-1', status: 'ACTIVE' }] };
 
 test.each([
   ['ten times the largest latency of the last minutes', known(latency([800, 60], [2_500, 300], [90_000, 1_200])), 25],

@@ -16,7 +16,7 @@ import {
 import { getReadinessCheck } from '../../../core/features/readiness/checks.ts';
 import { renderRunbookPage } from '../../../core/features/runbook/page.ts';
 import type { HomeVerdict } from '../../../core/plan/home.ts';
-import { hasWriteAfter } from '../../../core/plan/loss.ts';
+import { hasReplicatedWriteAfter } from '../../../core/plan/loss.ts';
 import { planPromote } from '../../../core/plan/plan.ts';
 import type { Topology } from '../../../core/plan/topology.ts';
 import { withReplica } from '../../../sandbox/world/databases.ts';
@@ -74,7 +74,8 @@ describe('the loss', () => {
 });
 
 test('only a lag above 0 proves that a silent home still writes', () => {
-  const provesWrite = (lag_s: number) => hasWriteAfter(later(-300), toLossBoundingLag(points(lag_s, 900)), START);
+  const provesWrite = (lag_s: number) =>
+    hasReplicatedWriteAfter(later(-300), toLossBoundingLag(points(lag_s, 900)), START);
   expect([0, 2, 400].map(provesWrite)).toEqual([false, true, false]);
 });
 

@@ -52,7 +52,7 @@ describe('a table follows', () => {
 });
 
 test('a lost home leaves only a strongly consistent table without a loss', () => {
-  const strong = table({ description: known({ ...ACTIVE, isStrong: true }) });
+  const strong = table({ description: known({ ...ACTIVE, isStronglyConsistent: true }) });
   expect(estimateTableLoss(strong, { ...way, isForced: true })).toMatchObject({ loss: 'none', rpo_s: 0 });
   expect(estimateTableLoss(table(), { ...way, isForced: true })).toMatchObject({ loss: 'not-measured', rpo_s: null });
   expect(estimateTableLoss(table(), { ...way, isForced: false })).toMatchObject({ loss: 'none' });
@@ -64,6 +64,6 @@ test('a planned move of a table that is behind loses up to its latency and the a
 });
 
 test('strong consistency proves nothing of a table that is no replica of home’s', () => {
-  const stranger = table({ description: known({ ...ACTIVE, isStrong: true, replicas: [] }) });
+  const stranger = table({ description: known({ ...ACTIVE, isStronglyConsistent: true, replicas: [] }) });
   expect(estimateTableLoss(stranger, { ...way, isForced: true })).toMatchObject({ loss: 'not-measured', rpo_s: null });
 });

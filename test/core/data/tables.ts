@@ -3,7 +3,7 @@ import { known } from '../../../core/base/observed.ts';
 
 export const ACTIVE: TableDescription = {
   status: 'ACTIVE',
-  isStrong: false,
+  isStronglyConsistent: false,
   replicas: [{ region: 'us-east-1', status: 'ACTIVE' }],
 };
 export const at = (value: number, age_s = 60): MetricPoint => ({ value, age_s });

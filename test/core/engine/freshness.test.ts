@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { isRequestCountedAsVote } from '../../../core/engine/approvals.ts';
-import { findApprovalStaleness } from '../../../core/engine/freshness.ts';
+import { findStaleApprovalReason } from '../../../core/engine/freshness.ts';
 import { ended } from '../../lambdas/steps/fixture.ts';
 import { approvedOperation, config, fold, later, opening, planned, START, timed } from '../fixture.ts';
 
@@ -10,15 +10,15 @@ const from = planned();
 test('an approval is valid for the configured time, counted from the older of approval and facts', () => {
   // The facts are of second 0, the approval of second 60.
   expect(from.facts.observedAt).toBe(START);
-  expect(findApprovalStaleness(approvedOperation(), 30, at(1_799))).toBeUndefined();
-  expect(findApprovalStaleness(approvedOperation(), 30, at(1_800))).toMatch(/30 minutes/);
-  expect(findApprovalStaleness(approvedOperation(), 40, at(1_800))).toBeUndefined();
+  expect(findStaleApprovalReason(approvedOperation(), 30, at(1_799))).toBeUndefined();
+  expect(findStaleApprovalReason(approvedOperation(), 30, at(1_800))).toMatch(/30 minutes/);
+  expect(findStaleApprovalReason(approvedOperation(), 40, at(1_800))).toBeUndefined();
 });
 
 test('the check after the approval renews the facts', () => {
   const checked = approvedOperation([ended('preflight', 100)]);
-  expect(findApprovalStaleness(checked, 30, at(1_859))).toBeUndefined();
-  expect(findApprovalStaleness(checked, 30, at(1_860))).toMatch(/30 minutes/);
+  expect(findStaleApprovalReason(checked, 30, at(1_859))).toBeUndefined();
+  expect(findStaleApprovalReason(checked, 30, at(1_860))).toMatch(/30 minutes/);
 });
 
 test('after an approval, the request no longer counts as the requester’s vote in later rounds', () => {

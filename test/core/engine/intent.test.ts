@@ -10,7 +10,7 @@ import {
   getIntent,
   isFenceLifted,
   isFencing,
-  isHomeNeeded,
+  isHomeNeededToServe,
   isMoveUnderWay,
 } from '../../../core/engine/intent.ts';
 import type { Operation } from '../../../core/engine/operation.ts';
@@ -158,19 +158,21 @@ describe('home serves users while people are asked how to continue', () => {
   const of = (...events: Parameters<typeof operationWith>[0] & object) => operationWith(events, approvals);
 
   test('if the move failed, and only while they are asked', () => {
-    expect(isHomeNeeded(of(...cancelled))).toBe(false);
-    expect(isHomeNeeded(of(...cancelled, paused('promote-database')))).toBe(true);
+    expect(isHomeNeededToServe(of(...cancelled))).toBe(false);
+    expect(isHomeNeededToServe(of(...cancelled, paused('promote-database')))).toBe(true);
     const resumed = timed(
       { type: 'step-resumed', by: 'ana', data: { step: 'promote-database', choice: 'retry', by: 'ana' } },
       300,
     );
-    expect(isHomeNeeded(of(...cancelled, paused('promote-database'), resumed))).toBe(false);
-    expect(isHomeNeeded(of(...cancelled, paused('promote-database'), end('aborted', 300)))).toBe(false);
+    expect(isHomeNeededToServe(of(...cancelled, paused('promote-database'), resumed))).toBe(false);
+    expect(isHomeNeededToServe(of(...cancelled, paused('promote-database'), end('aborted', 300)))).toBe(false);
   });
   test('not while a call may still take effect, nor if the writer is elsewhere', () => {
-    expect(isHomeNeeded(of(...approvedBy(60), noReturn(80), settled(HOME), paused('promote-database')))).toBe(false);
-    expect(isHomeNeeded(of(...approvedBy(60), settled(STANDBY), paused('promote-database')))).toBe(false);
-    expect(isHomeNeeded(of(...approvedBy(60), paused('promote-database')))).toBe(false);
+    expect(isHomeNeededToServe(of(...approvedBy(60), noReturn(80), settled(HOME), paused('promote-database')))).toBe(
+      false,
+    );
+    expect(isHomeNeededToServe(of(...approvedBy(60), settled(STANDBY), paused('promote-database')))).toBe(false);
+    expect(isHomeNeededToServe(of(...approvedBy(60), paused('promote-database')))).toBe(false);
   });
   test('and the steps do not decide meanwhile what runs there', () => {
     const begun = [fenceStep('fenced', 70), ...cancelled];
@@ -225,7 +227,7 @@ describe('an unfence', () => {
     const { plan, facts } = parts(result);
     expect(people(result)).toEqual(rule);
     expect(facts.why).toContain(why);
-    expect(getTypedConfirmation(plan)?.name).toBe(HOME);
+    expect(getTypedConfirmation(plan)?.expectedText).toBe(HOME);
   });
   test('is asked again if home is no longer the only writer', () => {
     const { plan, facts } = parts(planned('home'));

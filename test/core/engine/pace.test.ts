@@ -1,11 +1,11 @@
 import { describe, expect, test } from 'vitest';
 import {
   findInFlightCountToRecord,
-  ledgerCacheTtl_s,
-  minPollInterval_s,
-  progressInterval_s,
+  getLedgerCacheTtl_s,
+  getMinPollInterval_s,
+  getProgressInterval_s,
+  getThrottleBackoff_s,
   roundUpToPowerOfTwo,
-  throttleBackoff_s,
 } from '../../../core/engine/pace.ts';
 
 /** AWS's rates a second, of what looks ask: docs/simulator.md, "Rates". */
@@ -23,33 +23,33 @@ describe('the pace of looks', () => {
     [100, 2, 25],
     [100, 4, 40],
   ])('%i operations, %i calls a look: %f s apart', (inFlight, calls, apart_s) => {
-    expect(minPollInterval_s(inFlight, calls)).toBe(apart_s);
+    expect(getMinPollInterval_s(inFlight, calls)).toBe(apart_s);
   });
 
   test.each([1, 10, 100])('%i at once stay under the rates of one account', (inFlight) => {
     const told = roundUpToPowerOfTwo(inFlight);
     // All of them at the same step: each waits for its database, for its services, or for Route 53.
     for (const services of [1, 2, 3]) {
-      expect((inFlight * services) / minPollInterval_s(told, services)).toBeLessThanOrEqual(ELB_S);
+      expect((inFlight * services) / getMinPollInterval_s(told, services)).toBeLessThanOrEqual(ELB_S);
     }
-    expect(inFlight / minPollInterval_s(told)).toBeLessThanOrEqual(ROUTE_53_S);
+    expect(inFlight / getMinPollInterval_s(told)).toBeLessThanOrEqual(ROUTE_53_S);
   });
 
   test('one alone looks every second, whatever its services', () => {
-    for (const services of [1, 3, 8]) expect(minPollInterval_s(1, services)).toBe(1);
+    for (const services of [1, 3, 8]) expect(getMinPollInterval_s(1, services)).toBe(1);
   });
 });
 
 test('each throttled call waits longer, with random spread, and never more than 20 s', () => {
-  expect([1, 2, 3, 4, 50].map((inARow) => throttleBackoff_s(inARow, 0))).toEqual([1.25, 2.5, 5, 10, 10]);
-  expect([1, 2, 3, 4, 50].map((inARow) => throttleBackoff_s(inARow, 1))).toEqual([2.5, 5, 10, 20, 20]);
+  expect([1, 2, 3, 4, 50].map((inARow) => getThrottleBackoff_s(inARow, 0))).toEqual([1.25, 2.5, 5, 10, 10]);
+  expect([1, 2, 3, 4, 50].map((inARow) => getThrottleBackoff_s(inARow, 1))).toEqual([2.5, 5, 10, 20, 20]);
   // Users wait for the writer.
-  expect([1, 2, 50].map((inARow) => throttleBackoff_s(inARow, 1, true))).toEqual([2.5, 5, 5]);
+  expect([1, 2, 50].map((inARow) => getThrottleBackoff_s(inARow, 1, true))).toEqual([2.5, 5, 5]);
 });
 
 test('the ledger is gone by for 2 s while an abort may come, and for longer behind the point of no return', () => {
-  expect(ledgerCacheTtl_s({ openNoReturns: [] })).toBe(2);
-  expect(ledgerCacheTtl_s({ openNoReturns: [{}] })).toBe(5);
+  expect(getLedgerCacheTtl_s({ openNoReturns: [] })).toBe(2);
+  expect(getLedgerCacheTtl_s({ openNoReturns: [{}] })).toBe(5);
 });
 
 test('a similar number is not reported; a higher one is at once, a lower one if it is less than half', () => {
@@ -64,8 +64,8 @@ test('a similar number is not reported; a higher one is at once, a lower one if 
 });
 
 test('a step that waits tells of itself twice a minute in the first half hour, and never often with many in flight', () => {
-  expect([0, 60, 1_800].map((waited_s) => progressInterval_s(1, waited_s))).toEqual([30, 30, 30]);
-  expect(progressInterval_s(1, 6 * 3600)).toBe(360);
+  expect([0, 60, 1_800].map((waited_s) => getProgressInterval_s(1, waited_s))).toEqual([30, 30, 30]);
+  expect(getProgressInterval_s(1, 6 * 3600)).toBe(360);
   // chat.update: about 50 a minute for all of them.
-  expect((60 / progressInterval_s(64, 0)) * 64).toBeLessThan(50);
+  expect((60 / getProgressInterval_s(64, 0)) * 64).toBeLessThan(50);
 });

@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import type { NewEvent, PersonLock } from '../../../core/engine/ledger.ts';
 import { findLockToRemove } from '../../../core/engine/person-locks.ts';
-import { readLockOverride } from '../../../core/slack/messages/locks.ts';
+import { parseLockOverride } from '../../../core/slack/messages/locks.ts';
 import { locked, set } from '../locks.ts';
 
 const lift = (by: string, of: string): NewEvent => ({ type: 'lock-lifted', by, data: { of, command: `${by}/${of}` } });
@@ -52,5 +52,5 @@ test.each([
   [{ 'override-2': ' home is gone ' }, { block: 'override-2', seq: 2, reason: 'home is gone' }],
   [{ reason: 'gone' }, undefined],
 ])('the dialog %j passes locks with %j', (values, expected) => {
-  expect(readLockOverride(values)).toEqual(expected);
+  expect(parseLockOverride(values)).toEqual(expected);
 });

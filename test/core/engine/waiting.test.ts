@@ -1,12 +1,12 @@
 import { describe, expect, test } from 'vitest';
 import type { NewEvent } from '../../../core/engine/ledger.ts';
 import {
-  crashBackoff_s,
   getAgeAndRetries,
+  getCrashBackoff_s,
+  getMinInvocationInterval_s,
   getPausedPollInterval_s,
   getPollInterval_s,
   getStepElapsed_s,
-  minInvocationInterval_s,
   scaleWaitByOpenSteps_s,
 } from '../../../core/engine/waiting.ts';
 import { approvedOperation, fold, later, opening, planned, timed } from '../fixture.ts';
@@ -47,7 +47,7 @@ describe('the least time between two calls', () => {
     [0, 21, 60],
     [4 * HOUR_S, 1_000, 300],
   ])('%i s after the approval and %i times Retry: %i s', (age_s, retries, least_s) => {
-    expect(minInvocationInterval_s({ age_s, retries })).toBe(least_s);
+    expect(getMinInvocationInterval_s({ age_s, retries })).toBe(least_s);
   });
 
   test.each([
@@ -57,7 +57,7 @@ describe('the least time between two calls', () => {
     [8 * HOUR_S, 1_200],
     [24 * HOUR_S, 1_800],
   ])('%i s after the approval a function that died is called again after %i s', (age_s, wait_s) => {
-    expect(crashBackoff_s({ age_s, retries: 0 })).toBe(wait_s);
+    expect(getCrashBackoff_s({ age_s, retries: 0 })).toBe(wait_s);
   });
 });
 

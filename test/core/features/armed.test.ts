@@ -3,7 +3,7 @@ import type { RecordSetSummary } from '../../../core/aws/record-sets.ts';
 import { known, unknown } from '../../../core/base/observed.ts';
 import { findConfigWarnings } from '../../../core/config/warnings.ts';
 import { createBallot, evaluateQuorum } from '../../../core/engine/approvals.ts';
-import { findVetoWindow, MUSTER_IDENTITY } from '../../../core/engine/armed.ts';
+import { findOpenVetoWindow, MUSTER_IDENTITY } from '../../../core/engine/armed.ts';
 import { hasQuorum } from '../../../core/engine/gate.ts';
 import type { NewEvent } from '../../../core/engine/ledger.ts';
 import type { Operation } from '../../../core/engine/operation.ts';
@@ -15,7 +15,7 @@ import { armedLimitCheck } from '../../../core/features/readiness/checks/armed.t
 import type { Placement } from '../../../core/plan/placement.ts';
 import type { PlanFacts } from '../../../core/plan/plan.ts';
 import { renderRootMessage } from '../../../core/slack/messages/root.ts';
-import { checkSetsOfArmedApp } from '../../../core/traffic/record/checks.ts';
+import { checkRecordSetsOfArmedApp } from '../../../core/traffic/record/checks.ts';
 import { findDuePage } from '../../../lambdas/engine/page.ts';
 import { config, fold, HOME, later, opening, planned, STANDBY, shop, timed, vote } from '../fixture.ts';
 
@@ -161,7 +161,7 @@ describe('the decision', () => {
 
 describe('the veto window, which is announced at 7 s and ends at 70 s', () => {
   const judge = (operation: Operation, facts: ArmedFacts, poll = {}): string => {
-    const window = findVetoWindow(operation);
+    const window = findOpenVetoWindow(operation);
     return window === undefined ? 'closed' : summarize(decideVetoWindow(operation, window, facts, poll));
   };
   const open = fold([...requestBy(MUSTER_IDENTITY), ANNOUNCED]);
@@ -335,7 +335,7 @@ describe('the permission', () => {
       ...{ name: traffic.record, type: 'A', target: traffic[side].target, setIdentifier: side },
       ...{ routing, healthCheckId },
     });
-    const count = (...sets: RecordSetSummary[]): number => checkSetsOfArmedApp(traffic, sets).length;
+    const count = (...sets: RecordSetSummary[]): number => checkRecordSetsOfArmedApp(traffic, sets).length;
     expect(count(set('home', 'failover PRIMARY', 'id'), set('standby', 'failover SECONDARY'))).toBe(0);
     expect(count(set('home', 'weight 100', 'id'), set('standby', 'weight 0'))).toBe(0);
     expect(count(set('home', 'failover PRIMARY'), set('standby', 'failover SECONDARY'))).toBe(1);

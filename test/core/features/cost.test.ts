@@ -4,9 +4,9 @@ import {
   COST_FIGURE_NAMES,
   COST_FIGURES,
   type CostFigures,
-  findFigureProblems,
+  findCostFigureProblems,
 } from '../../../core/base/config/figures.ts';
-import { computeCostPerHour, computeOutageCost, computeStandbyCase } from '../../../core/features/cost/cost.ts';
+import { computeCostPerHour, computeOutageCost, computeStandbyBusinessCase } from '../../../core/features/cost/cost.ts';
 
 const OUTAGE: CostFigures = {
   annualRevenue: 10_000_000,
@@ -37,18 +37,20 @@ test('a known outage costs what a calculator says', () => {
     total: 276_219.18,
   });
   expect(computeCostPerHour(OUTAGE)).toBe(69_054.79);
-  expect(computeStandbyCase(OUTAGE)).toBeUndefined();
+  expect(computeStandbyBusinessCase(OUTAGE)).toBeUndefined();
 });
 
 test('a standby is judged by what it avoids, not by what outages cost anyway', () => {
-  expect(computeStandbyCase(YEARS)).toEqual({
+  expect(computeStandbyBusinessCase(YEARS)).toEqual({
     avoidedOutages: 4.275,
     avoidedCost: 1_180_836.99,
     extraInfrastructure: 280_800,
     net: 900_036.99,
     recommendation: 'invest',
   });
-  expect(computeStandbyCase({ ...YEARS, outagesPerYear: 0.1 })).toMatchObject({ recommendation: 'do not invest' });
+  expect(computeStandbyBusinessCase({ ...YEARS, outagesPerYear: 0.1 })).toMatchObject({
+    recommendation: 'do not invest',
+  });
 });
 
 describe('figures that cannot be reckoned with are named', () => {
@@ -63,7 +65,7 @@ describe('figures that cannot be reckoned with are named', () => {
     ['what is no number', { ...OUTAGE, customers: Number.NaN }, ['customers']],
     ['what is without end', { ...OUTAGE, ticketCost: Number.POSITIVE_INFINITY }, ['ticketCost']],
   ])('%s', (_, figures, names) => {
-    expect(findFigureProblems(figures).map(({ name }) => name)).toEqual(names);
+    expect(findCostFigureProblems(figures).map(({ name }) => name)).toEqual(names);
   });
 });
 
@@ -75,11 +77,11 @@ test('whatever figures pass, the parts sum to the total and every answer is a fi
   );
   fc.assert(
     fc.property(any, (figures: CostFigures) => {
-      expect(findFigureProblems(figures)).toEqual([]);
+      expect(findCostFigureProblems(figures)).toEqual([]);
       const { direct, recovery, support, churn, total } = computeOutageCost(figures);
       const sum = direct + recovery + support + churn;
       expect(Math.abs(total - sum)).toBeLessThanOrEqual(0.03 + total * 1e-9);
-      const worth = computeStandbyCase(figures);
+      const worth = computeStandbyBusinessCase(figures);
       expect(Object.values(worth ?? {}).every((value) => typeof value === 'string' || Number.isFinite(value))).toBe(
         true,
       );

@@ -4,7 +4,7 @@ import { err, ok } from '../../../core/base/result.ts';
 import type { PlanChoice } from '../../../core/engine/ledger.ts';
 import { createTerms } from '../../../core/engine/terms.ts';
 import { buildPlanData } from '../../../core/features/status/plan.ts';
-import { formatPlan, formatPlanRefusal } from '../../../core/slack/messages/plan.ts';
+import { formatPlanPreview, formatPlanRefusal } from '../../../core/slack/messages/plan.ts';
 import { choicesOf, config, type Scene } from '../messages-world.ts';
 
 const AT = '2026-11-20T23:14:00.000Z';
@@ -20,7 +20,7 @@ function choices(scene: Scene): readonly [PlanChoice, ...PlanChoice[]] {
 
 test('a plan shows every call, the other methods, its hash, and how to request it', () => {
   const offered = choices(HEALTHY);
-  const text = formatPlan(offered, AT, createTerms(config, 'promote', 'shop'));
+  const text = formatPlanPreview(offered, AT, createTerms(config, 'promote', 'shop'));
   expect(text).toMatch(
     /^\*REAL promote of shop from us-east-1 to us-west-2, if you requested it now\.\* Nothing has started/,
   );
@@ -37,11 +37,11 @@ test('a step that changes what another application uses names that application',
   const told = (region?: string): string => {
     const neighbour = { application: 'blog', kind: 'Global Datastore' as const, name: 'ldgnf-both' };
     const neighbours = [{ ...neighbour, ...(region === undefined ? {} : { region }) }];
-    return formatPlan(choices(HEALTHY), AT, { ...terms, neighbours });
+    return formatPlanPreview(choices(HEALTHY), AT, { ...terms, neighbours });
   };
   expect(told()).toMatch(/\*Promote the caches\*, us-west-2: .* \*Shared with blog:\* the cache stays where/);
   expect(told('us-east-1')).not.toContain('blog');
-  expect(formatPlan(choices(HEALTHY), AT, terms)).not.toContain('Shared');
+  expect(formatPlanPreview(choices(HEALTHY), AT, terms)).not.toContain('Shared');
 });
 
 test('programs get the plan that is hashed, its steps with their calls, and what it costs', () => {

@@ -1,7 +1,7 @@
 import { createHash } from 'node:crypto';
 import { describe, expect, test } from 'vitest';
 import type { ApplicationConfig } from '../../../core/base/config/schema.ts';
-import type { PastRun } from '../../../core/features/report/criteria.ts';
+import type { PastRunMetrics } from '../../../core/features/report/criteria.ts';
 import { renderReportHtml } from '../../../core/features/report/html.ts';
 import { renderReportMarkdown } from '../../../core/features/report/markdown.ts';
 import { buildReport, type OperationReport } from '../../../core/features/report/report.ts';
@@ -13,7 +13,7 @@ const digest = (text: string): string => createHash('sha256').update(text).diges
 
 function reported(
   streams: Streams,
-  more: { app?: ApplicationConfig; past?: readonly PastRun[]; what?: string } = {},
+  more: { app?: ApplicationConfig; past?: readonly PastRunMetrics[]; what?: string } = {},
 ): OperationReport {
   const { past = [], what } = more;
   const findings =
@@ -39,7 +39,7 @@ const withTargets = (rto_minutes: number, rpo_s: number): ApplicationConfig => {
   return { ...shop, targets: { rto_minutes, rpo_s } };
 };
 
-const run = (day: string, recovery_s: number | null): PastRun => ({
+const run = (day: string, recovery_s: number | null): PastRunMetrics => ({
   id: `promote-shop-${day}`,
   at: `${day}T10:00:00.000Z`,
   nature: 'live drill',

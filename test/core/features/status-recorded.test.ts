@@ -3,13 +3,13 @@ import { known, unknown } from '../../../core/base/observed.ts';
 import type { EventData, EventType, LedgerEvent } from '../../../core/engine/ledger.ts';
 import { EMPTY_READINESS } from '../../../core/engine/readiness.ts';
 import type { DetailedObservation } from '../../../core/features/status/application.ts';
-import type { ApplicationRecords } from '../../../core/features/status/recorded.ts';
+import type { StatusLedgerRecords } from '../../../core/features/status/recorded.ts';
 import { formatStatusDetails } from '../../../core/features/status/status-message.ts';
 import { config } from '../messages-world.ts';
 import { type StatusScene, statusOf } from '../status-world.ts';
 
 const AT = '2026-11-20T23:14:10.000Z';
-const NOTHING: ApplicationRecords = {
+const NOTHING: StatusLedgerRecords = {
   drillEvents: [],
   operations: [],
   readiness: EMPTY_READINESS,

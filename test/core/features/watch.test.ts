@@ -10,8 +10,8 @@ import {
   MAX_WATCH_SAMPLES,
 } from '../../../core/features/watch/availability.ts';
 import {
-  chooseAlertDestination,
-  findUnpostedEvent,
+  chooseWatchMessageDestination,
+  findUnpostedWatchEvent,
   getBelievedAvailability,
 } from '../../../core/features/watch/notifications.ts';
 import { findDetectedOutage } from '../../../core/steps/report/detected-outage.ts';
@@ -127,27 +127,29 @@ describe('where people hear of a change', () => {
   const outage = [changed(0, 'not-served', 'served'), told(0, 'not-served')];
 
   test('the first time in the channel, and again after a quarter of an hour', () => {
-    expect(chooseAlertDestination(change('not-served'), [], now(0))).toBe('channel');
-    expect(chooseAlertDestination(change('not-served'), outage, now(20))).toBe('channel');
+    expect(chooseWatchMessageDestination(change('not-served'), [], now(0))).toBe('channel');
+    expect(chooseWatchMessageDestination(change('not-served'), outage, now(20))).toBe('channel');
   });
   test('in the thread while home comes and goes', () => {
-    expect(chooseAlertDestination(change('served'), outage, now(5))).toMatchObject({ ts: '1.1' });
-    expect(chooseAlertDestination(change('not-served'), outage, now(10))).toMatchObject({ ts: '1.1' });
+    expect(chooseWatchMessageDestination(change('served'), outage, now(5))).toMatchObject({ ts: '1.1' });
+    expect(chooseWatchMessageDestination(change('not-served'), outage, now(10))).toMatchObject({ ts: '1.1' });
   });
   test('in the channel where it is worse than they know', () => {
     const risk = [changed(0, 'at-risk', 'served'), told(0, 'at-risk')];
-    expect(chooseAlertDestination(change('not-served'), risk, now(5))).toBe('channel');
+    expect(chooseWatchMessageDestination(change('not-served'), risk, now(5))).toBe('channel');
   });
   test('later where Slack did not take it, and an outage however late', () => {
-    expect(findUnpostedEvent(outage, now(1))).toBeUndefined();
-    expect(findUnpostedEvent(outage.slice(0, 1), now(1))).toMatchObject({ service: 'not-served' });
-    expect(findUnpostedEvent(outage.slice(0, 1), now(11))).toMatchObject({ service: 'not-served' });
-    expect(findUnpostedEvent([changed(0, 'at-risk', 'served')], now(11))).toBeUndefined();
+    expect(findUnpostedWatchEvent(outage, now(1))).toBeUndefined();
+    expect(findUnpostedWatchEvent(outage.slice(0, 1), now(1))).toMatchObject({ service: 'not-served' });
+    expect(findUnpostedWatchEvent(outage.slice(0, 1), now(11))).toMatchObject({ service: 'not-served' });
+    expect(findUnpostedWatchEvent([changed(0, 'at-risk', 'served')], now(11))).toBeUndefined();
   });
   test('in the channel again if the message of a move has said since that users are served', () => {
     expect(getBelievedAvailability(outage, { isDown: false }, 'not-served')).toBe('served');
     expect(getBelievedAvailability(outage, { isDown: true }, 'not-served')).toBe('not-served');
-    expect(chooseAlertDestination({ ...change('not-served'), isAfterMove: true }, outage, now(5))).toBe('channel');
+    expect(chooseWatchMessageDestination({ ...change('not-served'), isAfterMove: true }, outage, now(5))).toBe(
+      'channel',
+    );
   });
   test('an outage that lasts was noticed at its first look', () => {
     expect(findDetectedOutage(outage, at(5))).toEqual({ since: at(-1), notifiedAt: at(0) });

@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import {
   failedCheck,
-  formatChecks,
+  formatStepChecks,
   passedCheck,
   unmeasuredCheck,
   warningCheck,
@@ -30,7 +30,7 @@ describe('the verdict of a rehearsal', () => {
   });
 
   test('names the worst result first', () => {
-    expect(formatChecks([good, failedCheck('smoke', 'HTTP 500'), unmeasuredCheck('tables', 'no answer')])).toBe(
+    expect(formatStepChecks([good, failedCheck('smoke', 'HTTP 500'), unmeasuredCheck('tables', 'no answer')])).toBe(
       '1 FAILED: smoke (HTTP 500). 1 NOT MEASURED: tables (no answer). 1 passed: lag (20 ms)',
     );
   });

@@ -1,14 +1,14 @@
 import { expect, test } from 'vitest';
 import { known, unknown } from '../../../core/base/observed.ts';
 import { fillUnknownFacts, hasUnknownFacts, rebaseLagAge, withEarlierLag } from '../../../core/plan/fill-unknown.ts';
-import { getLag, getReplicatedUntil } from '../../../core/plan/loss.ts';
+import { getReplicatedUntil, getReplicationLag } from '../../../core/plan/loss.ts';
 import type { Topology } from '../../../core/plan/topology.ts';
 
 const LATE = unknown('no answer in 1.2 s', 'silent');
 const at = (second: number) => `2026-11-20T23:14:${String(second).padStart(2, '0')}.000Z`;
 const lag = (age_s: number) => known({ lag_ms: 2_000, age_s });
 const seen = (second: number, facts: object) => ({ at: at(second), ...facts }) as Topology;
-const copied = (topology: Topology) => getReplicatedUntil(getLag(topology.database), topology.at);
+const copied = (topology: Topology) => getReplicatedUntil(getReplicationLag(topology.database), topology.at);
 
 test('each unknown fact comes from the later check, and each known one stays', () => {
   const facts = (one: unknown, running: number) => ({
@@ -34,7 +34,9 @@ test.each([LATE, known({ lag: LATE })])('a lag that is read later proves no more
 
 test('a later check without a lag keeps the earlier one, which has aged', () => {
   const first = seen(0, { database: known({ lag: lag(90) }) });
-  expect(getLag(withEarlierLag(first, seen(16, { database: known({ lag: LATE }) })).database)).toEqual(lag(106));
+  expect(getReplicationLag(withEarlierLag(first, seen(16, { database: known({ lag: LATE }) })).database)).toEqual(
+    lag(106),
+  );
 });
 
 test('a replica’s lag keeps its newest value when its age is counted anew', () => {

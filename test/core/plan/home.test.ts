@@ -2,14 +2,14 @@ import { describe, expect, test } from 'vitest';
 import { known, unknown } from '../../../core/base/observed.ts';
 import type { Proposal } from '../../../core/data/database-plan.ts';
 import {
-  doSamplesAgree,
+  doLastTwoSamplesAgree,
   evaluateHomeProbes,
   evaluateHomeSamples,
   HOME_PARTS,
   type HomePart,
+  type HomePartVerdict,
   type HomeSample,
   isHomeVerdictUnconfirmed,
-  type PartVerdict,
   type Probe,
   toHomeFacts,
 } from '../../../core/plan/home.ts';
@@ -72,11 +72,11 @@ describe('one check is not enough', () => {
     ['one that answers again', ['lost', 'lost', 'impaired'], 'impaired', false],
   ] as const)('%s', (_, seen, verdict, settled) => {
     const home = evaluateHomeSamples(seen.map((one, nth) => look(one, nth * 8)));
-    expect([home.verdict, doSamplesAgree(home)]).toEqual([verdict, settled]);
+    expect([home.verdict, doLastTwoSamplesAgree(home)]).toEqual([verdict, settled]);
   });
   test('a single check gives a verdict that is not settled', () => {
     const once = evaluateHomeSamples([look('lost', 0)]);
-    expect([once.verdict, doSamplesAgree(once)]).toEqual(['lost', false]);
+    expect([once.verdict, doLastTwoSamplesAgree(once)]).toEqual(['lost', false]);
   });
   test('a part that one check could not see is judged by the other', () => {
     const first = { at: START, probes: probesOf({ ...HOMES.healthy, database: 'unknown' }) };
@@ -119,30 +119,31 @@ describe('each part has a verdict of its own', () => {
 });
 
 /** The table: what home's state asks for. A part that is left out is any. */
-const RULES: readonly (readonly [Partial<Record<HomePart, readonly PartVerdict[]>>, ReplicationState, Proposal])[] = [
-  // The database answers: nothing need be lost, whatever else fails.
-  [{ database: ['healthy', 'impaired'] }, 'copies', 'switchover'],
-  // It says that it does not serve.
-  [{ database: ['lost'] }, 'copies', 'failover'],
-  // The state of the database is unknown. Users are served, and a move would interrupt them.
-  [{ database: ['unknown'], frontDoor: ['healthy'], capacity: ['healthy', 'impaired', 'unknown'] }, 'copies', 'stay'],
-  [{ database: ['unknown'], frontDoor: ['healthy'], capacity: ['lost'] }, 'copies', 'failover'],
-  [{ database: ['unknown'], frontDoor: ['impaired', 'lost', 'unknown'] }, 'copies', 'failover'],
-  // It says that it serves, and nothing is copied any more: a switchover would wait for ever.
+const RULES: readonly (readonly [Partial<Record<HomePart, readonly HomePartVerdict[]>>, ReplicationState, Proposal])[] =
   [
-    {
-      database: ['healthy', 'impaired', 'unknown'],
-      frontDoor: ['healthy'],
-      capacity: ['healthy', 'impaired', 'unknown'],
-    },
-    'stalled',
-    'stay',
-  ],
-  [{ frontDoor: ['impaired', 'lost', 'unknown'] }, 'stalled', 'failover'],
-  [{ database: ['lost'] }, 'stalled', 'failover'],
-];
+    // The database answers: nothing need be lost, whatever else fails.
+    [{ database: ['healthy', 'impaired'] }, 'copies', 'switchover'],
+    // It says that it does not serve.
+    [{ database: ['lost'] }, 'copies', 'failover'],
+    // The state of the database is unknown. Users are served, and a move would interrupt them.
+    [{ database: ['unknown'], frontDoor: ['healthy'], capacity: ['healthy', 'impaired', 'unknown'] }, 'copies', 'stay'],
+    [{ database: ['unknown'], frontDoor: ['healthy'], capacity: ['lost'] }, 'copies', 'failover'],
+    [{ database: ['unknown'], frontDoor: ['impaired', 'lost', 'unknown'] }, 'copies', 'failover'],
+    // It says that it serves, and nothing is copied any more: a switchover would wait for ever.
+    [
+      {
+        database: ['healthy', 'impaired', 'unknown'],
+        frontDoor: ['healthy'],
+        capacity: ['healthy', 'impaired', 'unknown'],
+      },
+      'stalled',
+      'stay',
+    ],
+    [{ frontDoor: ['impaired', 'lost', 'unknown'] }, 'stalled', 'failover'],
+    [{ database: ['lost'] }, 'stalled', 'failover'],
+  ];
 
-const VERDICTS: readonly PartVerdict[] = ['healthy', 'impaired', 'lost', 'unknown'];
+const VERDICTS: readonly HomePartVerdict[] = ['healthy', 'impaired', 'lost', 'unknown'];
 const ALL = VERDICTS.flatMap((frontDoor) =>
   VERDICTS.flatMap((database) =>
     VERDICTS.flatMap((controlPlane) => VERDICTS.map((capacity) => ({ frontDoor, database, controlPlane, capacity }))),

@@ -1,13 +1,13 @@
 import { describe, expect, test } from 'vitest';
 import { known, unknown } from '../../../core/base/observed.ts';
 import {
+  computeCurrentLossBound_s,
+  computeLossBound_s,
   computeReportedLoss,
-  currentLossBound_s,
   estimateForcedLoss_s,
   type ForcedMoveFacts,
   findHomeSilentSince,
   getReplicatedUntil,
-  lossBound_s,
   type PlanObservation,
   pickLatestReplicatedUntil,
 } from '../../../core/plan/loss.ts';
@@ -37,7 +37,7 @@ describe('the copied data', () => {
     expect(pickLatestReplicatedUntil(unknown('silent'), known(later(10)))).toEqual(known(later(10)));
   });
   test('after the last write leaves no loss, and never less', () => {
-    expect(lossBound_s(known(later(10)), later(5))).toEqual(known(0));
+    expect(computeLossBound_s(known(later(10)), later(5))).toEqual(known(0));
   });
 });
 
@@ -56,30 +56,32 @@ describe('a plan', () => {
 describe('after the approval', () => {
   test('a home that is silent again has written until the first look, however long people thought', () => {
     expect(findHomeSilentSince(lost, second(600, 'silent'))).toBe(later(3));
-    expect(currentLossBound_s(lost, second(600, 'silent'))).toEqual(estimateForcedLoss_s('lost', lost.lag, START));
+    expect(computeCurrentLossBound_s(lost, second(600, 'silent'))).toEqual(
+      estimateForcedLoss_s('lost', lost.lag, START),
+    );
   });
   test.each(['answered', 'not-asked'] as const)('a home that is %s may have written until now', (home) => {
     expect(findHomeSilentSince(lost, second(600, home))).toBeUndefined();
-    expect(currentLossBound_s(lost, second(600, home))).toEqual(known(691.5));
+    expect(computeCurrentLossBound_s(lost, second(600, home))).toEqual(known(691.5));
   });
   test('a home that answered at first fixes nothing by being silent later', () => {
     expect(findHomeSilentSince(impaired, second(600, 'silent'))).toBeUndefined();
   });
   test('a data point from after the first look was sent by a home that was back', () => {
     expect(findHomeSilentSince(lost, second(600, 'silent', point(200, 500)))).toBeUndefined();
-    expect(currentLossBound_s(lost, second(600, 'silent', point(200, 500)))).toEqual(known(500.2));
+    expect(computeCurrentLossBound_s(lost, second(600, 'silent', point(200, 500)))).toEqual(known(500.2));
   });
   test('a data point from after it that only says how far behind the copy is by now proves nothing', () => {
     expect(findHomeSilentSince(lost, second(600, 'silent', point(120_000, 500)))).toBe(later(3));
   });
   test('a data point from before it is only late, and shortens the bound', () => {
     expect(findHomeSilentSince(lost, second(60, 'silent', point(200, 90)))).toBe(later(3));
-    expect(currentLossBound_s(lost, second(60, 'silent', point(200, 90)))).toEqual(known(33.2));
+    expect(computeCurrentLossBound_s(lost, second(60, 'silent', point(200, 90)))).toEqual(known(33.2));
   });
   test('while data points come, the bound of a home that answers grows no further than was planned', () => {
     const planned = estimateForcedLoss_s('impaired', point(200, 60), START);
     for (let seconds = 0; seconds < 600; seconds += 7) {
-      const now = currentLossBound_s(
+      const now = computeCurrentLossBound_s(
         { ...impaired, lag: point(200, 60) },
         second(seconds, 'not-asked', point(200, 60 + (seconds % 60))),
       );

@@ -2,8 +2,8 @@ import { describe, expect, test } from 'vitest';
 import {
   createNextPlacementRecord,
   isPlacementCurrent,
-  isWorthRecording,
   type RecordedPlacement,
+  shouldRecordPlacement,
 } from '../../../core/engine/placement-history.ts';
 import { isRegionLost } from '../../../core/plan/placement.ts';
 import { summarizeUsers } from '../../../core/plan/users.ts';
@@ -92,7 +92,7 @@ describe('the history', () => {
     expect(play({}, lost(60), { dns: 'unknown', seconds: 120 }).outage?.since).toBe(later(60));
   });
   test('records a change, a quarter of an hour of the same, and every minute of an outage', () => {
-    const isRecorded = (last: Scene, next: Scene): boolean => isWorthRecording(play(last), placementOf(next));
+    const isRecorded = (last: Scene, next: Scene): boolean => shouldRecordPlacement(play(last), placementOf(next));
     expect([isRecorded({}, { seconds: 840 }), isRecorded({}, { seconds: 900 })]).toEqual([false, true]);
     expect(isRecorded({}, { standby: 'api-silent', seconds: 60 })).toBe(true);
     expect([isRecorded(lost(0), lost(60)), isRecorded(lost(60), lost(0))]).toEqual([true, false]);

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { known, unknown } from '../../../core/base/observed.ts';
 import type { Operation } from '../../../core/engine/operation.ts';
-import { isPromoted } from '../../../core/plan/promoted.ts';
+import { isPromoteComplete } from '../../../core/plan/promoted.ts';
 import { findLastMove } from '../../../core/steps/switch-traffic/moved.ts';
 import { config, shop, topology } from '../fixture.ts';
 import { over, underWay } from '../messages-world.ts';
@@ -12,8 +12,8 @@ test('users whom Route 53 has moved since its check of home failed are not promo
   const checked = { ...app, traffic: { ...app.traffic, homeCheckId: 'own' } };
   const traffic = known({ answer: 'standby', addresses: [] } as const);
   const seen = (verdict: 'lost' | 'healthy') => ({ ...topology(verdict, { traffic }), database: undefined });
-  expect([isPromoted(app, seen('lost')), isPromoted(checked, seen('lost'))]).toEqual([true, false]);
-  expect(isPromoted(checked, seen('healthy'))).toBe(true);
+  expect([isPromoteComplete(app, seen('lost')), isPromoteComplete(checked, seen('lost'))]).toEqual([true, false]);
+  expect(isPromoteComplete(checked, seen('healthy'))).toBe(true);
 });
 
 test('users whom only Route 53 has moved are not promoted: its record sets still lead home', () => {
@@ -25,8 +25,8 @@ test('users whom only Route 53 has moved are not promoted: its record sets still
     const set = { name: 'blog.example.com', type: 'A', target, setIdentifier: undefined, routing: undefined };
     return { ...topology('lost', { traffic }), database: undefined, recordSets: known([set]) };
   };
-  expect(isPromoted(app, leading(blog.traffic.home.target))).toBe(false);
-  expect(isPromoted(app, leading(blog.traffic.standby.target))).toBe(true);
+  expect(isPromoteComplete(app, leading(blog.traffic.home.target))).toBe(false);
+  expect(isPromoteComplete(app, leading(blog.traffic.standby.target))).toBe(true);
 });
 
 test('users whom Muster has moved stay, while home is still lost and Route 53 does not tell why they are there', () => {
@@ -41,8 +41,8 @@ test('users whom Muster has moved stay, while home is still lost and Route 53 do
     recordSets: unknown('no answer from Route 53'),
   };
   for (const app of [checked, { ...blog, ...none }]) {
-    const movedTo = (to: string) => isPromoted(app, { ...seen, lastMove: { to, hasRecordsLeft: false } });
-    expect([isPromoted(app, seen), movedTo(app.standby), movedTo(app.home)]).toEqual([false, true, false]);
+    const movedTo = (to: string) => isPromoteComplete(app, { ...seen, lastMove: { to, hasRecordsLeft: false } });
+    expect([isPromoteComplete(app, seen), movedTo(app.standby), movedTo(app.home)]).toEqual([false, true, false]);
   }
 });
 
@@ -60,7 +60,7 @@ test('the flag decides whether users are held, and the ledger only where S3 did 
     database: undefined,
   };
   const lastMove = { to: app.standby, hasRecordsLeft: false };
-  const promoted = (facts: Partial<typeof seen>) => isPromoted(app, { ...seen, ...facts });
+  const promoted = (facts: Partial<typeof seen>) => isPromoteComplete(app, { ...seen, ...facts });
   expect([promoted({ lastMove, flag: known(true) }), promoted({ lastMove, flag: known(false) })]).toEqual([
     true,
     false,
@@ -81,7 +81,7 @@ test('record sets that the reconciler still moves leave nothing to promote', () 
   const traffic = known({ answer: 'standby', addresses: [] } as const);
   const seen = { ...topology('lost', { traffic }), database: undefined, recordSets: known([set]) };
   const left = (hasRecordsLeft: boolean) =>
-    isPromoted(app, { ...seen, lastMove: { to: blog.standby, hasRecordsLeft } });
+    isPromoteComplete(app, { ...seen, lastMove: { to: blog.standby, hasRecordsLeft } });
   expect([left(true), left(false)]).toEqual([true, false]);
 });
 

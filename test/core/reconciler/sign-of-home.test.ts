@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { findSignOfReturnHome } from '../../../core/reconciler/sign-of-home.ts';
+import { findSignOfAppAtHome } from '../../../core/reconciler/sign-of-home.ts';
 import { approvals, approvedBy, operationWith } from '../../lambdas/reconciler/operations.ts';
 import { ended } from '../../lambdas/steps/fixture.ts';
 import { HOME, STANDBY } from '../fixture.ts';
@@ -20,13 +20,13 @@ test.each<[Where, string | null | undefined]>([
   [{ writer: 'none', users: [HOME, STANDBY] }, undefined],
   [{ writer: 'none', users: 'unknown' }, undefined],
 ])('after users were moved, %j shows: %s', (where, sign) => {
-  expect(findSignOfReturnHome(routed, placed(where), false)).toBe(sign);
+  expect(findSignOfAppAtHome(routed, placed(where), false)).toBe(sign);
 });
 
 test('a standby that names itself as the writer proves nothing against home', () => {
-  expect(findSignOfReturnHome(routed, placed(AWAY), true)).toBe(`${HOME} names itself as the writer`);
+  expect(findSignOfAppAtHome(routed, placed(AWAY), true)).toBe(`${HOME} names itself as the writer`);
 });
 
 test('without a database, a home that answers counts until users were moved', () => {
-  expect(findSignOfReturnHome(early, placed({ writer: 'none', users: [STANDBY] }), false)).toBe(`${HOME} answers`);
+  expect(findSignOfAppAtHome(early, placed({ writer: 'none', users: [STANDBY] }), false)).toBe(`${HOME} answers`);
 });

@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
-import { describeMismatch, normalizeName } from '../../../core/base/name-matching.ts';
-import { checkConfirmation } from '../../../core/engine/approvals.ts';
-import { targetRegionConfirmation } from '../../../core/plan/approval.ts';
+import { describeNameMismatch, normalizeTypedName } from '../../../core/base/name-matching.ts';
+import { checkTypedConfirmation } from '../../../core/engine/approvals.ts';
+import { buildTargetRegionConfirmation } from '../../../core/plan/approval.ts';
 import { parseCommand } from '../../../core/slack/commands.ts';
 
 describe('a name typed on a phone', () => {
@@ -17,8 +17,8 @@ describe('a name typed on a phone', () => {
     'us-\u200bwest-2',
     'us- west-2',
   ])('%j is us-west-2', (typed) => {
-    expect(normalizeName(typed)).toBe('us-west-2');
-    expect(checkConfirmation(typed, targetRegionConfirmation({ to: 'us-west-2' }))).toBeUndefined();
+    expect(normalizeTypedName(typed)).toBe('us-west-2');
+    expect(checkTypedConfirmation(typed, buildTargetRegionConfirmation({ to: 'us-west-2' }))).toBeUndefined();
   });
 
   test.each([
@@ -31,8 +31,10 @@ describe('a name typed on a phone', () => {
     ['us-w\u0435st-2', 'character 5 is "\u0435 (U+0435)", it should be "e"'],
     ['', 'it ends where "u" should come (character 1)'],
   ])('%j is not: %s', (typed, where) => {
-    expect(describeMismatch(typed, 'us-west-2')).toBe(where);
-    expect(checkConfirmation(typed, targetRegionConfirmation({ to: 'us-west-2' }))?.sentence).toContain(where);
+    expect(describeNameMismatch(typed, 'us-west-2')).toBe(where);
+    expect(checkTypedConfirmation(typed, buildTargetRegionConfirmation({ to: 'us-west-2' }))?.sentence).toContain(
+      where,
+    );
   });
 
   test('of an application is understood in capitals, in every command', () => {

@@ -1,9 +1,9 @@
 import { describe, expect, test } from 'vitest';
 import type { Operation } from '../../../core/engine/operation.ts';
 import { withDeletion } from '../../../core/steps/delete-stale/stale.ts';
-import { listOperationsSinceMove, summarizeFailback } from '../../../core/steps/report/failback-summary.ts';
+import { listOperationsSinceMoveAway, summarizeFailback } from '../../../core/steps/report/failback-summary.ts';
 import { findRescueSnapshot } from '../../../core/steps/report/rescue.ts';
-import { findLastWriterTime } from '../../../core/steps/rescue-snapshot/last-writer.ts';
+import { findLastTimeKnownAsWriter } from '../../../core/steps/rescue-snapshot/last-writer.ts';
 import { ended } from '../../lambdas/steps/fixture.ts';
 import { FAILOVER } from '../acts.ts';
 import { approvedOperation, later, planned } from '../fixture.ts';
@@ -40,11 +40,11 @@ const back: Operation = {
 
 test('begins with the operation that moved users away, whatever failed since', () => {
   const declined: Operation = { ...back, id: 'failback-shop-0', noReturn: undefined };
-  expect(listOperationsSinceMove([back, declined, away], back).map(({ id }) => id)).toEqual([
+  expect(listOperationsSinceMoveAway([back, declined, away], back).map(({ id }) => id)).toEqual([
     'promote-shop-1',
     'failback-shop-0',
   ]);
-  expect(listOperationsSinceMove([back], back)).toEqual([]);
+  expect(listOperationsSinceMoveAway([back], back)).toEqual([]);
 });
 
 test('tells the time without a standby, what was lost and which snapshot is kept', () => {
@@ -90,11 +90,13 @@ test('a planned move that people forced by hand has a rescue snapshot to wait fo
 test('home was the writer at the request of the move away, or at its last return if that move was adopted', () => {
   const { from } = away.plan;
   const moved = movedBy(away, 'failover');
-  expect(findLastWriterTime([back, moved], from)).toBe(away.request.draftedAt);
+  expect(findLastTimeKnownAsWriter([back, moved], from)).toBe(away.request.draftedAt);
   const plan = { ...away.plan, database: { ...away.plan.database, method: 'adopt' } };
   const adopted = { ...moved, request: { ...moved.request, choices: [{ plan }] } } as unknown as Operation;
-  expect(findLastWriterTime([adopted], from)).toBeUndefined();
-  expect(findLastWriterTime([adopted, { ...movedBy(back, 'switchover'), ended: away.ended }], from)).toBe(later(300));
+  expect(findLastTimeKnownAsWriter([adopted], from)).toBeUndefined();
+  expect(findLastTimeKnownAsWriter([adopted, { ...movedBy(back, 'switchover'), ended: away.ended }], from)).toBe(
+    later(300),
+  );
 });
 
 describe('the snapshot of a deleted database', () => {

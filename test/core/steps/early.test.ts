@@ -2,7 +2,7 @@ import { describe, expect, test } from 'vitest';
 import type { Adjustment, FailedAdjustment } from '../../../core/aws/changes.ts';
 import type { Operation } from '../../../core/engine/operation.ts';
 import { formatLocations } from '../../../core/slack/messages/state.ts';
-import { findPendingEarlyCondition, isMoveCancelled } from '../../../core/steps/early-traffic/early.ts';
+import { findUnmetEarlyRoutingCondition, hasAwsCancelledMove } from '../../../core/steps/early-traffic/early.ts';
 import { acted } from '../../lambdas/steps/fixture.ts';
 import { PUT_FLAG, resource } from '../acts.ts';
 import { approvedOperation, HOME, later, members, planned, STANDBY, STANDBY_CLUSTER, timed } from '../fixture.ts';
@@ -34,33 +34,38 @@ describe('users are moved before the writer', () => {
     const moving = { ...operation(), plan, facts: { ...seen, writesAcross: null } };
     const over = { status: 'switching-over', members: members('home') };
     const at = (status: string) => ({ ...over, failover: { status, toArn: STANDBY_CLUSTER, dataLossAllowed: false } });
-    expect(findPendingEarlyCondition(moving, undefined, at('switching-over'))).toBeUndefined();
-    expect(findPendingEarlyCondition(moving, undefined, at('pending'))).toBeDefined();
-    expect(findPendingEarlyCondition({ ...moving, steps: new Map() }, undefined, at('switching-over'))).toBeDefined();
+    expect(findUnmetEarlyRoutingCondition(moving, undefined, at('switching-over'))).toBeUndefined();
+    expect(findUnmetEarlyRoutingCondition(moving, undefined, at('pending'))).toBeDefined();
+    expect(
+      findUnmetEarlyRoutingCondition({ ...moving, steps: new Map() }, undefined, at('switching-over')),
+    ).toBeDefined();
     const anywhere = { ...moving, facts: { ...seen, writesAcross: 'the global writer endpoint' } };
-    expect(findPendingEarlyCondition(anywhere, undefined, at('switching-over'))).toBeDefined();
+    expect(findUnmetEarlyRoutingCondition(anywhere, undefined, at('switching-over'))).toBeDefined();
   });
   test('if home was silent twice, Aurora is failing over, and the standby has the capacity', () => {
-    expect(findPendingEarlyCondition(operation(), silent, failingOver)).toBeUndefined();
+    expect(findUnmetEarlyRoutingCondition(operation(), silent, failingOver)).toBeUndefined();
   });
 
   test('at once if the standby shows them a page, and only if home is silent', () => {
     const writes = { ...facts({ writesAcross: 'the global writer endpoint' }), steps: new Map() };
-    expect(findPendingEarlyCondition(writes, silent, undefined, true)).toBeUndefined();
-    expect(findPendingEarlyCondition(writes, undefined, undefined, true)).toBeDefined();
-    expect(findPendingEarlyCondition(facts({ verdict: 'impaired' }), silent, undefined, true)).toBeDefined();
+    expect(findUnmetEarlyRoutingCondition(writes, silent, undefined, true)).toBeUndefined();
+    expect(findUnmetEarlyRoutingCondition(writes, undefined, undefined, true)).toBeDefined();
+    expect(findUnmetEarlyRoutingCondition(facts({ verdict: 'impaired' }), silent, undefined, true)).toBeDefined();
   });
 
   test.each<readonly [string, string | undefined]>([
-    ['home was not lost in the plan', findPendingEarlyCondition(facts({ verdict: 'impaired' }), silent, failingOver)],
+    [
+      'home was not lost in the plan',
+      findUnmetEarlyRoutingCondition(facts({ verdict: 'impaired' }), silent, failingOver),
+    ],
     [
       'home answered after the approval',
-      findPendingEarlyCondition(operation(), { home: 'answered', silentSince: null }, failingOver),
+      findUnmetEarlyRoutingCondition(operation(), { home: 'answered', silentSince: null }, failingOver),
     ],
-    ['home was not checked after the approval', findPendingEarlyCondition(operation(), undefined, failingOver)],
+    ['home was not checked after the approval', findUnmetEarlyRoutingCondition(operation(), undefined, failingOver)],
     [
       'home has answered since',
-      findPendingEarlyCondition(
+      findUnmetEarlyRoutingCondition(
         operation({ home: { ...operation().home, answeredAt: later(60) } }),
         silent,
         failingOver,
@@ -68,45 +73,45 @@ describe('users are moved before the writer', () => {
     ],
     [
       'the standby may write to the old writer',
-      findPendingEarlyCondition(facts({ writesAcross: 'write forwarding' }), silent, failingOver),
+      findUnmetEarlyRoutingCondition(facts({ writesAcross: 'write forwarding' }), silent, failingOver),
     ],
     [
       'the standby has no capacity',
-      findPendingEarlyCondition({ ...operation(), steps: new Map() }, silent, failingOver),
+      findUnmetEarlyRoutingCondition({ ...operation(), steps: new Map() }, silent, failingOver),
     ],
-    ['the database was not seen', findPendingEarlyCondition(operation(), silent, undefined)],
+    ['the database was not seen', findUnmetEarlyRoutingCondition(operation(), silent, undefined)],
     [
       'nothing is under way',
-      findPendingEarlyCondition(operation(), silent, { status: 'available', members: members('home') }),
+      findUnmetEarlyRoutingCondition(operation(), silent, { status: 'available', members: members('home') }),
     ],
     [
       'what AWS took is still being verified',
-      findPendingEarlyCondition(operation(), silent, {
+      findUnmetEarlyRoutingCondition(operation(), silent, {
         ...failingOver,
         failover: { status: 'pending', dataLossAllowed: true },
       }),
     ],
     [
       'AWS is giving it up',
-      findPendingEarlyCondition(operation(), silent, {
+      findUnmetEarlyRoutingCondition(operation(), silent, {
         ...failingOver,
         failover: { status: 'cancelling', dataLossAllowed: true },
       }),
     ],
     [
       'it is a switchover, which loses nothing and may be given up',
-      findPendingEarlyCondition(operation(), silent, {
+      findUnmetEarlyRoutingCondition(operation(), silent, {
         ...failingOver,
         failover: { status: 'failing-over', dataLossAllowed: false },
       }),
     ],
     [
       'AWS does not say whether data may be lost',
-      findPendingEarlyCondition(operation(), silent, { ...failingOver, failover: { status: 'failing-over' } }),
+      findUnmetEarlyRoutingCondition(operation(), silent, { ...failingOver, failover: { status: 'failing-over' } }),
     ],
     [
       'the standby to be detached is still a member',
-      findPendingEarlyCondition(detaching, silent, { status: 'available', members: members('home') }),
+      findUnmetEarlyRoutingCondition(detaching, silent, { status: 'available', members: members('home') }),
     ],
   ])('not if %s', (_, missing) => {
     expect(missing).toMatch(/.{10,}/);
@@ -114,14 +119,14 @@ describe('users are moved before the writer', () => {
 
   test('in a detach once the standby has left the global cluster', () => {
     const left = members('home').filter(({ clusterArn }) => clusterArn !== STANDBY_CLUSTER);
-    expect(findPendingEarlyCondition(detaching, silent, { status: 'available', members: left })).toBeUndefined();
+    expect(findUnmetEarlyRoutingCondition(detaching, silent, { status: 'available', members: left })).toBeUndefined();
   });
 
   test('not if people skipped the scale-out', () => {
     const steps = new Map(operation().steps);
     const scaleOut = steps.get('scale-out');
     if (scaleOut !== undefined) steps.set('scale-out', { ...scaleOut, outcome: 'skipped' });
-    expect(findPendingEarlyCondition(operation({ steps }), silent, failingOver)).toBeDefined();
+    expect(findUnmetEarlyRoutingCondition(operation({ steps }), silent, failingOver)).toBeDefined();
   });
 });
 
@@ -157,8 +162,8 @@ describe('a move that Aurora cancels', () => {
   const now_ms = Date.parse(later(210));
 
   test('is recognised after two checks with some time between them', () => {
-    expect(isMoveCancelled(seen('settled', HOME, 200), back, now_ms)).toBe(true);
-    expect(isMoveCancelled(seen('settled', HOME, 208), back, now_ms)).toBe(false);
+    expect(hasAwsCancelledMove(seen('settled', HOME, 200), back, now_ms)).toBe(true);
+    expect(hasAwsCancelledMove(seen('settled', HOME, 208), back, now_ms)).toBe(false);
   });
 
   test.each([
@@ -169,6 +174,6 @@ describe('a move that Aurora cancels', () => {
     ['the second check sees another status', seen('settled', HOME, 200), { ...back, status: 'failing-over' }],
     ['the second check sees another writer', seen('settled', HOME, 200), { ...back, members: members('standby') }],
   ])('is not recognised if %s', (_, of, look) => {
-    expect(isMoveCancelled(of, look, now_ms)).toBe(false);
+    expect(hasAwsCancelledMove(of, look, now_ms)).toBe(false);
   });
 });

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { isStandbyEmpty, listEmptyBalancedServices } from '../../../core/steps/scale-test/definition.ts';
+import { isStandbyEmpty, listBalancedServicesIdleAtZero } from '../../../core/steps/scale-test/definition.ts';
 import { shop } from '../fixture.ts';
 
 const app = shop();
@@ -24,6 +24,6 @@ test.each([
   ],
   ['one of them runs, and muster.yaml names no target group', [service('web', 1), service('jobs', 0)], ['jobs'], false],
 ])('%s', (_, services, empty, isEmpty) => {
-  expect(listEmptyBalancedServices({ services } as typeof app)).toEqual(empty);
+  expect(listBalancedServicesIdleAtZero({ services } as typeof app)).toEqual(empty);
   expect(isStandbyEmpty({ services } as typeof app)).toBe(isEmpty);
 });

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import type { Operation } from '../../../core/engine/operation.ts';
-import { findSpeedHint } from '../../../core/steps/report/speed-hint.ts';
+import { findEarlyTrafficHint } from '../../../core/steps/report/speed-hint.ts';
 
 const APP = {
   home: 'us-east-1',
@@ -10,7 +10,7 @@ const APP = {
 
 function hint(app: object, { kind = 'promote', method = 'failover', waited_s = 70 } = {}) {
   const [startedAt, endedAt] = [0, waited_s].map((second) => new Date(second * 1000).toISOString());
-  return findSpeedHint({
+  return findEarlyTrafficHint({
     request: { terms: { app: { ...APP, ...app } } },
     plan: { kind, database: { method } },
     facts: { verdict: 'lost' },

@@ -43,13 +43,13 @@ const gives =
   });
 /** Credentials as a function asks for them, in an environment that has just started. */
 async function fresh() {
-  const { getOrRenewCredentials, findAccessRefusal } = await import('../../../lambdas/base/access.ts');
+  const { getOrRenewCredentials, findAssumeRoleRefusal } = await import('../../../lambdas/base/access.ts');
   const ask = (wait_ms = 1_000) =>
     getOrRenewCredentials(ACCOUNT, CALLER, {}, wait_ms).then(
       ({ accessKeyId }) => accessKeyId,
       (error: Error) => `${error.name}: ${error.message}`,
     );
-  return { ask, refused: () => findAccessRefusal(ACCOUNT), refusedAccess: findAccessRefusal };
+  return { ask, refused: () => findAssumeRoleRefusal(ACCOUNT), refusedAccess: findAssumeRoleRefusal };
 }
 const pass = (minutes: number): void => void vi.setSystemTime(Date.now() + minutes * MINUTE_MS);
 const settled = async (): Promise<void> => {
@@ -151,9 +151,9 @@ describe('the environment of a function', () => {
     expect(readEnvironment()).toEqual({
       prefix: 'muster',
       region: 'us-west-2',
-      table: 't',
+      ledgerTableName: 't',
       macKeyId: 'k',
-      secrets: { signing: 's', botToken: 'b', selfTest: 'e' },
+      secretIds: { signing: 's', botToken: 'b', selfTest: 'e' },
       stateMachineArnPrefix: 'arn:aws:states:us-west-2:1:stateMachine:muster',
       experimentTemplates: {},
     });

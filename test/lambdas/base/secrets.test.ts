@@ -2,7 +2,7 @@ import { SecretsManagerClient } from '@aws-sdk/client-secrets-manager';
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
 import type { Environment } from '../../../lambdas/base/environment.ts';
 
-const environment = { region: 'us-west-2', secrets: { signing: 's', botToken: 'b', selfTest: 't' } } as Environment;
+const environment = { region: 'us-west-2', secretIds: { signing: 's', botToken: 'b', selfTest: 't' } } as Environment;
 
 /** What Secrets Manager answers next. */
 let answer: () => Promise<unknown>;

@@ -10,7 +10,7 @@ import { type Plan, type PlanResult, planPromote } from '../../../core/plan/plan
 import { getClientOptions } from '../../../lambdas/base/client-options.ts';
 import { STANDARD_RETRY } from '../../../lambdas/base/clients.ts';
 import { tryCall } from '../../../lambdas/base/errors.ts';
-import type { RebuildProgress } from '../../../lambdas/data/database-client.ts';
+import type { RebuildDecision } from '../../../lambdas/data/database-client.ts';
 import { getDatabaseClient, getRebuildClient } from '../../../lambdas/data/kinds.ts';
 import { toActiveDatabase } from '../../../lambdas/steps/stale-home.ts';
 import { withReplica } from '../../../sandbox/world/databases.ts';
@@ -168,12 +168,12 @@ describe.each(Object.entries(FIXTURES))('a database of the kind %s', (_, fixture
       const active = seen && toActiveDatabase(seen);
       if (active?.known !== true) throw new Error('the writer is not seen');
       const { value } = active;
-      const next: RebuildProgress | undefined =
+      const next: RebuildDecision | undefined =
         home?.id === old.id
-          ? { do: 'change', changes: client.listDeletions(home).map((action) => ({ act: action.act, action })) }
+          ? { do: 'change', changes: client.listNextDeletionCalls(home).map((action) => ({ act: action.act, action })) }
           : (client.planCleanUp(value) ??
             client.planReplicationSource(value) ??
-            client.planFollower(value, home, old.shape, 'shop'));
+            client.planFollowerCreation(value, home, old.shape, 'shop'));
       if (next === undefined) return;
       if (next.do === 'change') for (const { action } of next.changes) await action.apply();
       await world.pass(30 * MINUTE);

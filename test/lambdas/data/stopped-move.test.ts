@@ -12,7 +12,7 @@ vi.mock(import('../../../core/data/kinds.ts'), async (load) => {
   const kinds = await load();
   return {
     ...kinds,
-    getDatabaseRules: (app) => ({ ...kinds.getDatabaseRules(app), plannedFence: 'everything' }),
+    getDatabaseRules: (app) => ({ ...kinds.getDatabaseRules(app), plannedFenceScope: 'everything' }),
     getMoveRules: (plan) => ({ ...kinds.getMoveRules(plan), findCallObstacle }),
   } satisfies typeof kinds;
 });

@@ -27,7 +27,7 @@ beforeEach(() => {
   const dynamo: DynamoDb = createDynamoDb({ clock, accountId: ACCOUNT });
   dynamo.createTable({
     region: REGION,
-    name: ENVIRONMENT.table,
+    name: ENVIRONMENT.ledgerTableName,
     key: { partition: { name: 'stream', type: 'S' }, sort: { name: 'seq', type: 'N' } },
   });
   calls = [];
@@ -120,7 +120,7 @@ describe('a stream that was read before', () => {
     const { op } = ledger;
     vi.mocked(DynamoDBClient.prototype.send).mockImplementationOnce(async () => ({
       Responses: {},
-      UnprocessedKeys: { [ENVIRONMENT.table]: { Keys: [{ stream: { S: op(ID) }, seq: { N: '1' } }] } },
+      UnprocessedKeys: { [ENVIRONMENT.ledgerTableName]: { Keys: [{ stream: { S: op(ID) }, seq: { N: '1' } }] } },
     }));
     const [records = []] = await ledger.readAll(three(ledger));
     expect(notes(records)).toEqual(['news']);
@@ -139,7 +139,9 @@ describe('a stream that was read before', () => {
     vi.mocked(DynamoDBClient.prototype.send).mockImplementationOnce(async (command: unknown) => {
       const all = await real(command);
       return {
-        Responses: { [ENVIRONMENT.table]: all.Responses[ENVIRONMENT.table]?.filter(({ seq }) => seq.N !== '1') },
+        Responses: {
+          [ENVIRONMENT.ledgerTableName]: all.Responses[ENVIRONMENT.ledgerTableName]?.filter(({ seq }) => seq.N !== '1'),
+        },
       };
     });
     const [first = []] = await ledger.readAll(three(ledger));

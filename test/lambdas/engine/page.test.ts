@@ -6,8 +6,8 @@ import {
   findDuePage,
   type PagingDependencies,
   pageIfDue,
-  resolvePage,
-  wasPaged,
+  resolvePagerIncident,
+  wereApproversPaged,
 } from '../../../lambdas/engine/page.ts';
 import { readApproval } from '../../../lambdas/steps/read-approval/step.ts';
 import { requestApproval } from '../../../lambdas/steps/request-approval/step.ts';
@@ -174,7 +174,7 @@ describe('a page is cleared', () => {
     );
   const cleared = async (events: Parameters<typeof operationWith>[0], answer: object | Error = {}) => {
     const calls = fakeAws({ Publish: answer });
-    await resolvePage(operationWith(events), {
+    await resolvePagerIncident(operationWith(events), {
       config: config(),
       pageFormatter: PAGE_FORMATTERS,
     } as PagingDependencies);
@@ -191,9 +191,9 @@ describe('a page is cleared', () => {
   test('only if one was sent for this request, or for an unanswered one before it', async () => {
     expect(await cleared([decided('approved', 30)])).toEqual([]);
     const unanswered = [paged(1, 200), decided('expired', 910), asked(2, 911)];
-    expect(wasPaged(operationWith([...unanswered, decided('declined', 950, 2)]))).toBe(true);
+    expect(wereApproversPaged(operationWith([...unanswered, decided('declined', 950, 2)]))).toBe(true);
     const renewed = [paged(1, 200), decided('approved', 300), asked(2, 911), decided('approved', 950, 2)];
-    expect(wasPaged(operationWith(renewed))).toBe(false);
+    expect(wereApproversPaged(operationWith(renewed))).toBe(false);
   });
   test('without delaying the approval, and without failing it', async () => {
     vi.spyOn(console, 'error').mockImplementation(() => undefined);

@@ -1,7 +1,7 @@
 import { afterEach, describe, expect, test, vi } from 'vitest';
 import { estimateStoreLosses } from '../../../core/data/evaluate.ts';
 import { getMetricsClient } from '../../../lambdas/aws/metric-data.ts';
-import { readSeries } from '../../../lambdas/aws/series.ts';
+import { readMetricSeries } from '../../../lambdas/aws/series.ts';
 import { getClientOptions } from '../../../lambdas/base/client-options.ts';
 import { STANDARD_RETRY } from '../../../lambdas/base/clients.ts';
 import { getDatabaseClient } from '../../../lambdas/data/kinds.ts';
@@ -42,7 +42,7 @@ describe('a result of CloudWatch', () => {
     const first = { ...results({ Id: 'm0', StatusCode: 'PartialData', ...point(1) }), NextToken: 'more' };
     fakeAws({ GetMetricData: inTurn(first, results({ Id: 'm0', StatusCode: 'Complete', ...point(2) })) });
     const wanted = { namespace: 'AWS/S3', name: 'any', dimensions: {}, statistic: 'Sum' } as const;
-    const [series] = await readSeries(
+    const [series] = await readMetricSeries(
       getMetricsClient(app.home, getClientOptions(app, STANDARD_RETRY)),
       [wanted],
       Date.now(),
@@ -75,7 +75,7 @@ describe('the watch', () => {
     const now_ms = Date.now();
     const [metric] = getDatabaseClient(shop()).lagMetrics;
     const clientOptions = getClientOptions(shop(), STANDARD_RETRY);
-    const series = await readSeries(getMetricsClient(app.standby, clientOptions), metric?.series ?? [], now_ms);
+    const series = await readMetricSeries(getMetricsClient(app.standby, clientOptions), metric?.series ?? [], now_ms);
     const finding = await metric?.evaluate(series, clientOptions);
     expect([finding?.says, finding?.isNew]).toEqual([expect.stringContaining('of writes are not in'), isNew]);
   });

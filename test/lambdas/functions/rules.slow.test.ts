@@ -30,8 +30,8 @@ vi.mock('../../../core/plan/targets.ts', async (load) => {
 });
 vi.mock('../../../core/engine/freshness.ts', async (load) => {
   const real = await load<typeof import('../../../core/engine/freshness.ts')>();
-  const tooOld = (...all: Parameters<typeof real.findApprovalStaleness>) =>
-    (planted.by.tooOld?.(real.findApprovalStaleness) ?? real.findApprovalStaleness)(...all);
+  const tooOld = (...all: Parameters<typeof real.findStaleApprovalReason>) =>
+    (planted.by.tooOld?.(real.findStaleApprovalReason) ?? real.findStaleApprovalReason)(...all);
   return { ...real, findApprovalStaleness: tooOld };
 });
 vi.mock('../../../core/engine/abort.ts', async (load) => {

@@ -6,7 +6,11 @@ import type { SlackAccount } from '../../../core/base/slack-account.ts';
 import { createStreamNames } from '../../../core/base/streams.ts';
 import type { SignedRequest } from '../../../core/slack/inbound.ts';
 import { loadOperation } from '../../../lambdas/engine/ledger.ts';
-import { acquireLock, ensureHolderExecution, findLockHolder } from '../../../lambdas/operations/operation-lock.ts';
+import {
+  acquireOperationLock,
+  ensureLockHolderExecution,
+  findLockHolder,
+} from '../../../lambdas/operations/operation-lock.ts';
 import { type RequestInput, requestOperation } from '../../../lambdas/operations/request.ts';
 import type { RequestContext } from '../../../lambdas/slack/context.ts';
 import type { SlackFailure, SlackResult } from '../../../lambdas/slack/slack.ts';
@@ -17,7 +21,7 @@ import { end, lost } from '../reconciler/operations.ts';
 
 const environment = {
   ...ENVIRONMENT,
-  secrets: { signing: 's', botToken: 'b', selfTest: 't' },
+  secretIds: { signing: 's', botToken: 'b', selfTest: 't' },
   stateMachineArnPrefix: 'arn:aws:states:us-west-2:1:stateMachine:muster',
 };
 const NOW_S = 1_800_000_000;
@@ -229,10 +233,10 @@ describe('the lock of an application', () => {
   };
   test('is taken once, however often', async () => {
     const { context, started } = world();
-    expect([await acquireLock(context, 'shop', ID, 'ana'), await acquireLock(context, 'shop', ID, 'ana')]).toEqual([
-      undefined,
-      undefined,
-    ]);
+    expect([
+      await acquireOperationLock(context, 'shop', ID, 'ana'),
+      await acquireOperationLock(context, 'shop', ID, 'ana'),
+    ]).toEqual([undefined, undefined]);
     expect(started()).toEqual([ID]);
     expect((await findLockHolder(context, 'shop'))?.id).toBe(ID);
     expect(await findLockHolder(context, 'blog')).toBeUndefined();
@@ -240,15 +244,15 @@ describe('the lock of an application', () => {
   test('is not taken while another operation runs, and is once that ended', async () => {
     const { context, started, held, ledger } = world();
     held(ID);
-    expect((await acquireLock(context, 'shop', OTHER, 'bo'))?.id).toBe(ID);
+    expect((await acquireOperationLock(context, 'shop', OTHER, 'bo'))?.id).toBe(ID);
     ledger.put(ledger.op(ID), end('declined', 100).event);
     expect(await findLockHolder(context, 'shop')).toBeUndefined();
-    expect([await acquireLock(context, 'shop', OTHER, 'bo'), started()]).toEqual([undefined, [ID, OTHER]]);
+    expect([await acquireOperationLock(context, 'shop', OTHER, 'bo'), started()]).toEqual([undefined, [ID, OTHER]]);
   });
   test('of an operation that the ledger does not know is free', async () => {
     const { context, held } = world();
     held('promote-shop-20261120-2313-ffff');
-    expect([await findLockHolder(context, 'shop'), await acquireLock(context, 'shop', ID, 'ana')]).toEqual([
+    expect([await findLockHolder(context, 'shop'), await acquireOperationLock(context, 'shop', ID, 'ana')]).toEqual([
       undefined,
       undefined,
     ]);
@@ -260,7 +264,7 @@ describe('the lock of an application', () => {
       isDone = true;
       of.held(ID);
     });
-    expect((await acquireLock(of.context, 'shop', OTHER, 'bo'))?.id).toBe(ID);
+    expect((await acquireOperationLock(of.context, 'shop', OTHER, 'bo'))?.id).toBe(ID);
     expect([isDone, of.started()]).toEqual([true, [ID]]);
   });
   test('comes before the request, and the request before the execution', async () => {
@@ -328,9 +332,9 @@ describe('the lock of an application', () => {
     const calls = fakeAws({ StartExecution: {} });
     const holder = await findLockHolder(context, 'shop');
     if (holder === undefined) throw new Error('it is held');
-    await ensureHolderExecution(context, { ...holder, request: { ...holder.request, requestedAt: undefined } });
+    await ensureLockHolderExecution(context, { ...holder, request: { ...holder.request, requestedAt: undefined } });
     expect(calls).toEqual([]);
-    await ensureHolderExecution(context, holder);
+    await ensureLockHolderExecution(context, holder);
     expect(inputsOf(calls, 'StartExecution')).toMatchObject([{ name: ID }]);
   });
 });

@@ -27,7 +27,7 @@ function minutes({ isRequested = true } = {}) {
   const minute = async (inFlight: number): Promise<number> => {
     await recordInFlightCount({ recent: [await load()], lockedAt: later(0) }, {
       ledger,
-      inFlight,
+      inFlightCount: inFlight,
     } as unknown as MinutelyRunDependencies);
     return (await load()).inFlight;
   };

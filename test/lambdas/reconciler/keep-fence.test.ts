@@ -81,7 +81,7 @@ describe('home after the point of no return', () => {
     ['may not be switched', { state: 'enabled', awsState: 'ENABLED', blocker: 'it has another role' }, 'draining'],
     ['cannot be read', undefined, 'draining'],
   ])('counts as closed behind its 503 only if no schedule works: one that %s', (_, schedule, expected) => {
-    const listener = { ok: true, value: { arn: 'listener', isClosed: true, blocker: undefined } } as const;
+    const listener = { ok: true, value: { arn: 'listener', isBlocking: true, blocker: undefined } } as const;
     expect(decide([stopped('web', 6), stopped('orders')], cron(schedule), [listener]).fence).toBe(expected);
   });
 

@@ -1,5 +1,5 @@
 import { afterEach, beforeEach, describe, expect, test, vi } from 'vitest';
-import { retryRecordMove } from '../../../lambdas/reconciler/move-records-later.ts';
+import { retryRecordSetMove } from '../../../lambdas/reconciler/move-records-later.ts';
 import { recordTraffic } from '../../../sandbox/rehearsal/scenarios/routing.ts';
 import { shop } from '../../core/fixture.ts';
 import { AT_HOME, AWAY } from '../../core/placed.ts';
@@ -37,7 +37,7 @@ describe('record sets that a promote could not move', () => {
   test('are moved once Route 53 answers, after the old ones are in the ledger; this is reported once', async () => {
     const { run, told, types } = await found(promoted, 460);
     const calls = fakeAws({ ListResourceRecordSets: primary(traffic.home.target), ...WRITES });
-    await run(retryRecordMove, { app });
+    await run(retryRecordSetMove, { app });
     expect(inputsOf(calls, 'ChangeResourceRecordSets')).toMatchObject([
       { ChangeBatch: { Changes: [{ ResourceRecordSet: { Failover: 'PRIMARY' } }] } },
     ]);
@@ -49,14 +49,14 @@ describe('record sets that a promote could not move', () => {
       },
     ]);
     fakeAws({ ListResourceRecordSets: primary(traffic.standby.target) });
-    await run(retryRecordMove, { app });
-    await run(retryRecordMove, { app });
+    await run(retryRecordSetMove, { app });
+    await run(retryRecordSetMove, { app });
     expect(types()).toEqual(['fence-acting', 'step-noted']);
   });
   test('wait while Route 53 is silent', async () => {
     const { run, types } = await found(promoted, 460);
     const calls = fakeAws({ ListResourceRecordSets: silence() });
-    await run(retryRecordMove, { app });
+    await run(retryRecordSetMove, { app });
     expect([namesOf(calls), types()]).toEqual([['us-east-1 ListResourceRecordSets'], []]);
   });
   test.each([
@@ -68,7 +68,7 @@ describe('record sets that a promote could not move', () => {
     const { run, taken } = await found(events, 460);
     const calls = fakeAws({ ...WRITES, ListResourceRecordSets: primary(traffic.home.target) });
     if (isTaken) taken();
-    await run(retryRecordMove, { app });
+    await run(retryRecordSetMove, { app });
     expect(inputsOf(calls, 'ChangeResourceRecordSets')).toEqual([]);
   });
 });

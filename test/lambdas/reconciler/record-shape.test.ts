@@ -1,5 +1,5 @@
 import { afterEach, expect, test, vi } from 'vitest';
-import { recordDatabaseShape } from '../../../lambdas/reconciler/record-shape.ts';
+import { recordDatabaseSetup } from '../../../lambdas/reconciler/record-shape.ts';
 import { type Answer, fakeAws, silence } from '../aws.ts';
 import { found, type Timed } from './found.ts';
 import { end } from './operations.ts';
@@ -24,7 +24,7 @@ async function recorded(
   const { world, watch, ledger } = await found(events, 500, []);
   for (const [DescribeDBClusters, DescribeDBInstances] of databases) {
     fakeAws({ DescribeDBClusters, DescribeDBInstances });
-    await recordDatabaseShape(watch, { ...world, now_ms });
+    await recordDatabaseSetup(watch, { ...world, now_ms });
     vi.restoreAllMocks();
   }
   return ledger.streams.get(ledger.shape('shop')) ?? [];

@@ -51,7 +51,9 @@ describe('which operations a batch is about', () => {
       },
     });
     const Records = [of('finding-closed'), of('finding-opened'), of('findings-drawn'), of('reminder-snoozed')];
-    expect(listOperationUpdates({ Records }, 'us-west-2')).toEqual([{ id: 'drill-shop-1', isOfFindings: true }]);
+    expect(listOperationUpdates({ Records }, 'us-west-2')).toEqual([
+      { id: 'drill-shop-1', haveOnlyFindingsChanged: true },
+    ]);
   });
 
   test('an operation that the reconciler names is always redrawn', () => {

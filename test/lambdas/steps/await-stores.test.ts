@@ -3,7 +3,7 @@ import type { BucketObserved, CopyJob } from '../../../core/aws/stores.ts';
 import { known, unknown } from '../../../core/base/observed.ts';
 import type { BackfillEvidence } from '../../../core/steps/await-sync/copy-home.ts';
 import { findNewestCopyJob } from '../../../lambdas/data/s3-bucket/jobs.ts';
-import { decideStores } from '../../../lambdas/steps/await-sync/stores.ts';
+import { decideStoreSync } from '../../../lambdas/steps/await-sync/stores.ts';
 import { at, failed, metrics, wellCopied, wholeRule } from '../../core/data/buckets.ts';
 import { approvedOperation, later } from '../../core/fixture.ts';
 import { plannedHome, shopHome } from '../../core/way-home.ts';
@@ -11,7 +11,7 @@ import { plannedHome, shopHome } from '../../core/way-home.ts';
 const data = [{ kind: 's3-bucket', home: 'photos-use1', standby: 'photos-usw2' } as const];
 const bucket = (pending: number, change: Partial<BucketObserved> = {}): BucketObserved => ({
   ...wellCopied('photos-usw2', 'photos-use1'),
-  metrics: metrics({ pending: [at(pending), at(0, 120)] }),
+  metrics: metrics({ pendingObjects: [at(pending), at(0, 120)] }),
   ...change,
 });
 const operation = approvedOperation([], plannedHome());
@@ -22,7 +22,7 @@ const context = {
 };
 const OLD_RULE: BackfillEvidence = { rulesPredateMove: known(true), job: known(undefined) };
 const decide = (seen: BucketObserved | undefined, waited_s = 60, older: BackfillEvidence | undefined = OLD_RULE) =>
-  decideStores(
+  decideStoreSync(
     {
       stores: [seen === undefined ? unknown('AccessDenied') : known(seen)],
       backfillEvidence: [older],
@@ -103,7 +103,7 @@ test('a rule that leaves out KMS objects is overruled by one that copies them, a
 
 const job = (change: Partial<CopyJob>): BackfillEvidence => ({
   rulesPredateMove: known(false),
-  job: known({ id: 'j-1', status: 'Complete', created_ms: 0, attemptedCount: 5, failedCount: 0, ...change }),
+  job: known({ id: 'j-1', status: 'Complete', createdAt_ms: 0, attemptedCount: 5, failedCount: 0, ...change }),
 });
 
 test('a rule that is newer than the move away needs a job that has copied every older object', () => {

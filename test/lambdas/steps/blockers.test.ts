@@ -2,7 +2,7 @@ import { afterEach, beforeEach, describe, expect, test, vi } from 'vitest';
 import { known } from '../../../core/base/observed.ts';
 import type { Plan } from '../../../core/plan/plan.ts';
 import { applyPlanToApp } from '../../../core/plan/targets.ts';
-import { decideBlocked, findPlannedMoveBlocker } from '../../../lambdas/steps/blockers.ts';
+import { decideOnMoveBlocker, findPlannedMoveBlocker } from '../../../lambdas/steps/blockers.ts';
 import { promoteDatabase } from '../../../lambdas/steps/promote-database/step.ts';
 import { byControls } from '../../../sandbox/rehearsal/scenarios/arc.ts';
 import { FAILOVER } from '../../core/acts.ts';
@@ -134,7 +134,7 @@ test.each([
   [{ why: 'x', isTransient: true }, 179, 'wait'],
   [{ why: 'x', isTransient: true }, 180, 'pause'],
 ] as const)('%o after %i s: %s', (blocker, elapsed_s, expected) => {
-  expect(decideBlocked(blocker, elapsed_s).do).toBe(expected);
+  expect(decideOnMoveBlocker(blocker, elapsed_s).do).toBe(expected);
 });
 
 describe('right before a switchover', () => {

@@ -120,13 +120,13 @@ test('a listener is set to forward to another target group, and is observed to',
   const client = createListenerClient(STANDBY, OWN);
   const first = await client.observe(arn);
   expect(first).toMatchObject({
-    leads: `forward to ${maintenance}`,
+    destinationText: `forward to ${maintenance}`,
     targetGroupArn: maintenance,
     targetGroups: [maintenance],
   });
   for (let twice = 0; twice < 2; twice += 1) await client.forward(arn, active);
   expect(await client.observe(arn)).toMatchObject({
-    leads: `forward to ${active}`,
+    destinationText: `forward to ${active}`,
     targetGroupArn: active,
     targetGroups: [active],
   });

@@ -47,7 +47,7 @@ function look(change: Partial<DeleteStaleObservation> = {}): DeleteStaleObservat
       id: 'cluster-OLD',
       status: 'available',
       memberOf: undefined,
-      isProtected: false,
+      hasDeletionProtection: false,
       encrypted: true,
       instances: [{ id: 'shop-use1-1', status: 'available' }],
       shape: { cluster: {}, instances: [], left: [] },

@@ -93,9 +93,9 @@ describe('a home whose load balancer may be closed', () => {
   );
   const door = (change: Partial<ListenerBlockState> = {}): FenceObservation['listeners'][number] => ({
     ok: true,
-    value: { arn: LISTENER, isClosed: false, blocker: undefined, ...change },
+    value: { arn: LISTENER, isBlocking: false, blocker: undefined, ...change },
   });
-  const closed = door({ isClosed: true });
+  const closed = door({ isBlocking: true });
   const atHome = (seconds: number) => at(seconds, impaired, closable);
 
   test('first turns users away, then stops its tasks, in one round', () => {

@@ -2,56 +2,59 @@ import { describe, expect, test } from 'vitest';
 import type { Observed } from '../../../core/base/observed.ts';
 import { orientAppForMove } from '../../../core/plan/direction.ts';
 import type { CacheObserved } from '../../../lambdas/base/caches.ts';
-import { decideCaches, promoteCaches } from '../../../lambdas/steps/promote-caches/step.ts';
+import { decideCachePromotion, promoteCaches } from '../../../lambdas/steps/promote-caches/step.ts';
 import { planned, shop } from '../../core/fixture.ts';
 import { changesOf, contextOf, remembered } from './fixture.ts';
 
 const cache = { globalDatastore: 'ldgnf-sessions', home: 'sessions-use1', standby: 'sessions-usw2' };
 const at = (events = {}) => contextOf('promote-caches', 101, events);
-const seen = (primary: string | undefined, status = 'available') => [
-  { cache, observed: { known: true, value: { status, primary } } satisfies Observed<CacheObserved> },
+const seen = (primaryRegion: string | undefined, status = 'available') => [
+  { cache, observed: { known: true, value: { status, primaryRegion } } satisfies Observed<CacheObserved> },
 ];
 
 describe('the cache of the region that takes over', () => {
   test('is made the primary, whatever the group’s status is called, but never while it is being changed', () => {
     for (const status of ['available', 'primary-only', 'something new']) {
-      const [change, ...more] = changesOf(decideCaches(seen('us-east-1', status), at()));
+      const [change, ...more] = changesOf(decideCachePromotion(seen('us-east-1', status), at()));
       expect(more).toEqual([]);
       expect(change).toMatchObject({ action: cache, change: { region: 'us-west-2', after: { primary: 'us-west-2' } } });
     }
-    expect(decideCaches(seen('us-east-1', 'modifying'), at())).toMatchObject({ do: 'wait' });
-    expect(decideCaches(seen('us-west-2', 'modifying'), at())).toMatchObject({ do: 'wait' });
+    expect(decideCachePromotion(seen('us-east-1', 'modifying'), at())).toMatchObject({ do: 'wait' });
+    expect(decideCachePromotion(seen('us-west-2', 'modifying'), at())).toMatchObject({ do: 'wait' });
   });
 
   test('that takes writes already is adopted; after an act of ours it is done', () => {
-    expect(decideCaches(seen('us-west-2'), at())).toMatchObject({ do: 'done', outcome: 'adopted' });
-    const acted = remembered('promote-caches', decideCaches(seen('us-east-1'), at()), 100);
-    expect(decideCaches(seen('us-west-2'), at({ events: acted }))).toMatchObject({ do: 'done', outcome: 'done' });
+    expect(decideCachePromotion(seen('us-west-2'), at())).toMatchObject({ do: 'done', outcome: 'adopted' });
+    const acted = remembered('promote-caches', decideCachePromotion(seen('us-east-1'), at()), 100);
+    expect(decideCachePromotion(seen('us-west-2'), at({ events: acted }))).toMatchObject({
+      do: 'done',
+      outcome: 'done',
+    });
   });
 
   test('closes the abort if no database has, because no rollback moves it home', () => {
     const { operation, state } = at();
     const plan = { ...operation.plan, database: { method: 'none' } } as const;
-    expect(changesOf(decideCaches(seen('us-east-1'), at()))[0]?.closesAbort).toBeUndefined();
-    const [change] = changesOf(decideCaches(seen('us-east-1'), { operation: { ...operation, plan }, state }));
+    expect(changesOf(decideCachePromotion(seen('us-east-1'), at()))[0]?.closesAbort).toBeUndefined();
+    const [change] = changesOf(decideCachePromotion(seen('us-east-1'), { operation: { ...operation, plan }, state }));
     expect(change?.closesAbort).toBe(true);
   });
 
   test('that cannot be seen is waited for, with the reason', () => {
     const unseen = [{ cache, observed: { known: false, why: 'no answer in 10 s' } as const }];
-    expect(decideCaches(unseen, at())).toEqual({ do: 'wait', why: 'ldgnf-sessions: no answer in 10 s' });
+    expect(decideCachePromotion(unseen, at())).toEqual({ do: 'wait', why: 'ldgnf-sessions: no answer in 10 s' });
   });
 
   test('stays where another application writes to it, and the report says whose it is', () => {
     const needed = seen('us-east-1').map((one) => ({ ...one, otherWritingApp: 'blog' }));
-    expect(decideCaches(needed, at())).toEqual({
+    expect(decideCachePromotion(needed, at())).toEqual({
       do: 'done',
       outcome: 'unconfirmed',
       detail: 'ldgnf-sessions stays in us-east-1, where blog writes to it: it moves with blog',
     });
     const own = { ...cache, globalDatastore: 'ldgnf-own' };
     const both = [...needed, ...seen('us-east-1').map((one) => ({ ...one, cache: own }))];
-    expect(changesOf(decideCaches(both, at())).map(({ action }) => action)).toEqual([own]);
+    expect(changesOf(decideCachePromotion(both, at())).map(({ action }) => action)).toEqual([own]);
   });
 
   test('is tried again if ElastiCache is busy with it; any other refusal is reported', () => {

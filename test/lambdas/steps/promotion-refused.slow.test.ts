@@ -24,7 +24,7 @@ describe('AWS refuses the failover', () => {
       expect(answer(code, 279)?.do).toBe('retry');
       expect(answer(code, 281)).toMatchObject({
         do: 'ask',
-        abortable: true,
+        allowsAbortUntilRetry: true,
         plan: { database: { method: 'detach' } },
       });
       expect(answer(code, 400, [...tried, resumed(300)])?.do).toBe('retry');
@@ -68,7 +68,7 @@ describe('AWS refuses the failover', () => {
     test('the failover is tried twice a minute, and an abort stays possible', () => {
       const tries = Array.from({ length: 120 }, (_, second) => decidePromotion(before, at(300 + second, asking)));
       expect(tries.filter((one) => one.do === 'change')).toHaveLength(8);
-      expect(answer(CODE, 311, asking)).toMatchObject({ do: 'retry', abortable: true });
+      expect(answer(CODE, 311, asking)).toMatchObject({ do: 'retry', allowsAbortUntilRetry: true });
     });
     test('a failover that AWS then accepts is reported, and has its own ten minutes before an approved detach', () => {
       const taken = [...asking, accepted(FAILOVER, 400)];

@@ -98,8 +98,8 @@ test('one failed health check of ten is a failure, and without an answer nothing
 });
 
 test.each([
-  ['keeps up', { latency: [{ value: 4, age_s: 60 }], pending: [] }, 'pass'],
-  ['is late', { latency: [{ value: 901, age_s: 60 }], pending: [] }, 'fail'],
+  ['keeps up', { latency_s: [{ value: 4, age_s: 60 }], pendingObjects: [] }, 'pass'],
+  ['is late', { latency_s: [{ value: 901, age_s: 60 }], pendingObjects: [] }, 'fail'],
   ['is silent', undefined, 'not-measured'],
 ] as const)('a bucket whose copy %s', (_, metrics, result) => {
   const pair = { kind: 's3-bucket', home: 'images-use1', standby: 'images-usw2' } as const;

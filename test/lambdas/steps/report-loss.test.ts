@@ -35,8 +35,8 @@ const bucket = (behind_s: number) =>
       },
     ]),
     usesKms: known(false),
-    failedCopies: known({ count: 0, hasJob: false }),
-    metrics: known([{ rule: 'all', latency: [at(behind_s)], pending: [at(0), at(0, 120)] }]),
+    failedCopies: known({ count: 0, hasRecopyJob: false }),
+    metrics: known([{ rule: 'all', latency_s: [at(behind_s)], pendingObjects: [at(0), at(0, 120)] }]),
   } as unknown as StoreObserved);
 const plannedWith = (verdict: HomeVerdict, behind_s: number) =>
   planned(verdict, { app, topology: { stores: [bucket(behind_s)] } });

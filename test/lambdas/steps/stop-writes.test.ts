@@ -53,18 +53,18 @@ test('people stop what muster.yaml does not name', () => {
 
 describe('the region that is left', () => {
   test('stops with all its services', () => {
-    expect(actsIn(decideStopWrites({ oldRegion: SERVES, tables }, looking(101)))).toEqual([
+    expect(actsIn(decideStopWrites({ oldRegionFence: SERVES, tables }, looking(101)))).toEqual([
       setCapacity('ecs web', HOME, [0, 0, 2]),
       setCapacity('ecs orders', HOME, [0, 0, 2]),
     ]);
   });
   test('serves users until the writer has moved', () => {
-    expect(decideStopWrites({ oldRegion: SERVES, tables }, looking(101, [], withTable))).toMatchObject({
+    expect(decideStopWrites({ oldRegionFence: SERVES, tables }, looking(101, [], withTable))).toMatchObject({
       do: 'wait',
       waitsForStep: true,
     });
     const moved = looking(101, [ended('promote-database', 99)], withTable);
-    expect(decideStopWrites({ oldRegion: SERVES, tables }, moved).do).toBe('change');
+    expect(decideStopWrites({ oldRegionFence: SERVES, tables }, moved).do).toBe('change');
   });
   test('stops its crons and consumers, too', () => {
     const [worker] = WORKERS;
@@ -72,18 +72,18 @@ describe('the region that is left', () => {
     const result = { ok: true, value: { state: 'enabled', awsState: 'ENABLED' } } as const;
     const context = looking(101, [], { ...bare, workers: [worker] });
     expect(
-      actsIn(decideStopWrites({ oldRegion: { ...STILL, workers: [{ worker, result }] }, tables }, context)),
+      actsIn(decideStopWrites({ oldRegionFence: { ...STILL, workers: [{ worker, result }] }, tables }, context)),
     ).toMatchObject([{ kind: 'disable-worker', region: HOME }]);
   });
   test('serves users while any table cannot be read', () => {
-    expect(decideStopWrites({ oldRegion: SERVES, tables: [...tables, unknown('no answer')] }, looking(101)).do).toBe(
-      'wait',
-    );
+    expect(
+      decideStopWrites({ oldRegionFence: SERVES, tables: [...tables, unknown('no answer')] }, looking(101)).do,
+    ).toBe('wait');
   });
   test('is stopped again if something starts there, whatever the tables say by then', () => {
-    expect(decideStopWrites({ oldRegion: SERVES, tables: [unknown('no answer')] }, looking(130, [stopped])).do).toBe(
-      'change',
-    );
+    expect(
+      decideStopWrites({ oldRegionFence: SERVES, tables: [unknown('no answer')] }, looking(130, [stopped])).do,
+    ).toBe('change');
   });
   test('is needed by this step only once the writer has moved', () => {
     const needs = (events: Events['events']) => stopWrites.needsOldRegion?.(looking(101, events, withTable).operation);
@@ -96,9 +96,9 @@ describe('the region that is left', () => {
   });
   test('serves users while a table is behind; after a quarter of an hour people are asked', () => {
     const behind = [known(table({ metrics: known({ latency: [at(60_000)], writes: [] }) }))];
-    expect(decideStopWrites({ oldRegion: SERVES, tables: behind }, looking(200))).toMatchObject({ do: 'wait' });
+    expect(decideStopWrites({ oldRegionFence: SERVES, tables: behind }, looking(200))).toMatchObject({ do: 'wait' });
     const started = timed({ type: 'step-started', by: 'x', data: { step: 'stop-writes', region: HOME } }, 100);
-    expect(decideStopWrites({ oldRegion: SERVES, tables: behind }, looking(1_001, [started]))).toMatchObject({
+    expect(decideStopWrites({ oldRegionFence: SERVES, tables: behind }, looking(1_001, [started]))).toMatchObject({
       do: 'pause',
     });
   });
@@ -106,21 +106,25 @@ describe('the region that is left', () => {
 
 describe('users move', () => {
   test('not while a task runs', () => {
-    expect(decideStopWrites({ oldRegion: left(2, 0), tables }, looking(130, [stopped]))).toMatchObject({ do: 'wait' });
+    expect(decideStopWrites({ oldRegionFence: left(2, 0), tables }, looking(130, [stopped]))).toMatchObject({
+      do: 'wait',
+    });
   });
   test('not while the region does not answer, although nothing ran there before', () => {
     const unseen = { ...STILL, services: STILL.services.map(() => ({ ok: false, failure: silent }) as const) };
-    expect(decideStopWrites({ oldRegion: unseen, tables }, looking(400, [stopped, stillSince(140)])).do).toBe('wait');
+    expect(decideStopWrites({ oldRegionFence: unseen, tables }, looking(400, [stopped, stillSince(140)])).do).toBe(
+      'wait',
+    );
   });
   test('not in the check that first finds the region still', () => {
-    expect(decideStopWrites({ oldRegion: STILL, tables }, looking(400, [stopped])).do).toBe('wait');
+    expect(decideStopWrites({ oldRegionFence: STILL, tables }, looking(400, [stopped])).do).toBe('wait');
   });
   test('not at once after something ran again', () => {
     const data = { step: 'stop-writes', note: { kind: 'writes-again' } } as const;
     const again = timed({ type: 'step-noted', by: 'step:stop-writes', data }, 150);
-    expect(decideStopWrites({ oldRegion: STILL, tables }, looking(400, [stopped, stillSince(140), again])).do).toBe(
-      'wait',
-    );
+    expect(
+      decideStopWrites({ oldRegionFence: STILL, tables }, looking(400, [stopped, stillSince(140), again])).do,
+    ).toBe('wait');
   });
   test.each([
     ['the slowest table', known(table({ metrics: known({ latency: [at(900), at(20_000, 300)], writes: [] }) })), 200],
@@ -128,7 +132,7 @@ describe('users move', () => {
   ])('when the last writes to %s are copied', (_, slow, copied_s) => {
     const decide = (still_s: number) =>
       decideStopWrites(
-        { oldRegion: STILL, tables: [...tables, slow] },
+        { oldRegionFence: STILL, tables: [...tables, slow] },
         looking(140 + still_s, [stopped, stillSince(140)]),
       );
     expect([decide(copied_s - 1).do, decide(copied_s).do]).toEqual(['wait', 'done']);
@@ -138,14 +142,14 @@ describe('users move', () => {
     ['when ten times the latency is over', 10, 'done'],
   ])('%s', (_, still_s, expected) => {
     const context = looking(140 + still_s, [stopped, stillSince(140)]);
-    expect(decideStopWrites({ oldRegion: STILL, tables }, context).do).toBe(expected);
+    expect(decideStopWrites({ oldRegionFence: STILL, tables }, context).do).toBe(expected);
   });
 });
 
 test('the ledger has since when nothing runs, and that something runs again', () => {
   const notes = (seen: FenceObservation, events: Events['events'] = []) =>
     stopWrites
-      .eventsToRecord?.({ oldRegion: seen, tables }, looking(150, events) as never)
+      .eventsToRecord?.({ oldRegionFence: seen, tables }, looking(150, events) as never)
       .map(({ data }) => (data as { note: { kind: string } }).note.kind);
   expect(notes(SERVES)).toEqual([]);
   expect(notes(STILL)).toEqual(['writes-stopped']);
@@ -159,7 +163,9 @@ test('it observes and stops all services and workers of the old region, and no l
   const context = { ...looking(101, [], app), configuredApp: app };
   const seen = await stopWrites.observe(context as never);
   expect(
-    [seen.oldRegion.listeners, seen.oldRegion.services, seen.oldRegion.workers, seen.tables].map((all) => all.length),
+    [seen.oldRegionFence.listeners, seen.oldRegionFence.services, seen.oldRegionFence.workers, seen.tables].map(
+      (all) => all.length,
+    ),
   ).toEqual([0, 2, 1, 1]);
   expect(namesOf(calls)).toEqual(
     expect.arrayContaining([`${HOME} DescribeServices`, `${HOME} DescribeRule`, `${STANDBY} DescribeTable`]),

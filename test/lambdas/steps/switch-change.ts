@@ -14,8 +14,8 @@ export const FIRST_TRY: SwitchProgress = {
   attemptedActs: [],
   wasSetAtLastPoll: false,
   wereUsersRoutedEarly: false,
-  acceptedAgo_s: undefined,
-  changedAgo_s: () => undefined,
+  recordChangeAcceptedAgo_s: undefined,
+  secondsSinceChangeFrom: () => undefined,
   haveUsersArrived: async () => false,
-  recordChangeAccepted: async () => undefined,
+  recordRoute53Acceptance: async () => undefined,
 };

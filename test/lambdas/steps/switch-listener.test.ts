@@ -1,7 +1,7 @@
 import type { Action } from '@aws-sdk/client-elastic-load-balancing-v2';
 import { describe, expect, test } from 'vitest';
 import { toListenerObservation, withForwardAction } from '../../../lambdas/aws/listener.ts';
-import { decideListener, switchListener } from '../../../lambdas/steps/switch-listener/step.ts';
+import { decideListenerSwitch, switchListener } from '../../../lambdas/steps/switch-listener/step.ts';
 import { config, planned, shop } from '../../core/fixture.ts';
 import { changesOf, contextOf, remembered } from './fixture.ts';
 
@@ -40,10 +40,10 @@ describe('the default action of a listener', () => {
     ],
   ])('%s', (_, actions, found) => expect(toListenerObservation(actions).targetGroupArn).toBe(found));
   test('is said in words, weights too', () => {
-    expect(toListenerObservation([{ Type: 'fixed-response', FixedResponseConfig: { StatusCode: '503' } }]).leads).toBe(
-      'fixed-response 503',
-    );
-    expect(toListenerObservation([weights(1, 0)]).leads).toContain(`${active} (weight 0)`);
+    expect(
+      toListenerObservation([{ Type: 'fixed-response', FixedResponseConfig: { StatusCode: '503' } }]).destinationText,
+    ).toBe('fixed-response 503');
+    expect(toListenerObservation([weights(1, 0)]).destinationText).toContain(`${active} (weight 0)`);
   });
 });
 
@@ -105,10 +105,10 @@ describe('the step', () => {
   });
   const group = { arn: active, alternates: [] };
   const seen = (leads: string, targetGroupArn?: string) => ({
-    listener: { leads, targetGroupArn },
+    listener: { destinationText: leads, targetGroupArn },
     activeGroup: group,
   });
-  const first = decideListener(seen('fixed-response 503'), listener, at());
+  const first = decideListenerSwitch(seen('fixed-response 503'), listener, at());
   test('sets it, with what was there before', () => {
     expect(changesOf(first)).toEqual([
       {
@@ -126,8 +126,8 @@ describe('the step', () => {
   test('is done when it is observed, by its own doing or by another', () => {
     const there = seen(`forward to ${active}`, active);
     const events = remembered('switch-listener', first, 100);
-    expect(decideListener(there, listener, at({ events }))).toMatchObject({ do: 'done', outcome: 'done' });
-    expect(decideListener(there, listener, at())).toMatchObject({ do: 'done', outcome: 'adopted' });
+    expect(decideListenerSwitch(there, listener, at({ events }))).toMatchObject({ do: 'done', outcome: 'done' });
+    expect(decideListenerSwitch(there, listener, at())).toMatchObject({ do: 'done', outcome: 'adopted' });
   });
   test('stays as it is while a neighbour’s users come through it, and people read whose', () => {
     const blogs = config().applications['blog']?.services[0]?.standby.targetGroupArn ?? '';
@@ -139,19 +139,19 @@ describe('the step', () => {
       },
     ];
     for (const action of led)
-      expect(decideListener({ listener: toListenerObservation([action]), activeGroup: group }, listener, at())).toEqual(
-        {
-          do: 'pause',
-          why: expect.stringContaining('blog'),
-        },
-      );
+      expect(
+        decideListenerSwitch({ listener: toListenerObservation([action]), activeGroup: group }, listener, at()),
+      ).toEqual({
+        do: 'pause',
+        why: expect.stringContaining('blog'),
+      });
     const idle = { TargetGroups: [{ TargetGroupArn: maintenance }, { TargetGroupArn: blogs, Weight: 0 }] };
     const unused = toListenerObservation([{ Type: 'forward', ForwardConfig: idle }]);
-    expect(decideListener({ listener: unused, activeGroup: group }, listener, at()).do).toBe('change');
+    expect(decideListenerSwitch({ listener: unused, activeGroup: group }, listener, at()).do).toBe('change');
   });
   test('leads users to the group that a deployment has moved the tasks to, whatever muster.yaml names', () => {
     const moved = { ...seen(`forward to ${active}`, active), activeGroup: { arn: green, alternates: [active] } };
-    const [change] = changesOf(decideListener(moved, listener, at()));
+    const [change] = changesOf(decideListenerSwitch(moved, listener, at()));
     expect(change?.act).toEqual({ kind: 'forward-listener', listener: listener.arn, targetGroup: green });
   });
 });

@@ -69,13 +69,13 @@ describe('a silent Route 53', () => {
     expect(decide({ ...silent, routing: answering('home') })).toMatchObject({
       do: 'wait',
       every_s: 60,
-      isEndless: true,
+      ignoresTimeLimit: true,
     });
-    expect(decide({ ...silent, routing: unknown('none') })).toMatchObject({ do: 'wait', isEndless: true });
+    expect(decide({ ...silent, routing: unknown('none') })).toMatchObject({ do: 'wait', ignoresTimeLimit: true });
   });
   test('is waited for while the users of a silent resolver may be led elsewhere', () => {
     const routing = known<TrafficObserved>({ answer: 'standby', addresses: ['192.0.2.1'], isIncomplete: true });
-    expect(decide({ ...silent, routing })).toMatchObject({ do: 'wait', isEndless: true });
+    expect(decide({ ...silent, routing })).toMatchObject({ do: 'wait', ignoresTimeLimit: true });
   });
   test('leaves resolvers their time once it has taken the change', () => {
     const limit = (seconds: number, events: Parameters<typeof contextOf>[2]) => {
@@ -104,7 +104,12 @@ describe('record sets', () => {
   /** With `kept`, users are on their way home. */
   const observe = (ResourceRecordSets: readonly object[], of: typeof app, kept?: readonly RecordSetChange[]) => {
     fakeAws({ ListResourceRecordSets: { ResourceRecordSets } });
-    const move = { operationId: 'x', configuredApp: app, isWayHome: !!kept, readEarlierMoves: async () => kept ?? [] };
+    const move = {
+      operationId: 'x',
+      configuredApp: app,
+      isReturningHome: !!kept,
+      readEarlierRecordChanges: async () => kept ?? [],
+    };
     return getTrafficClient(of).observe(move, FIRST_TRY);
   };
   test('are moved in one change, which has the old ones', async () => {

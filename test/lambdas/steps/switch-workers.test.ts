@@ -5,8 +5,8 @@ import { known, unknown } from '../../../core/base/observed.ts';
 import { toUpdateScheduleInput, toWorkerObservation } from '../../../lambdas/aws/workers.ts';
 import {
   decideWorkers,
+  getHomeCallTimeout_ms,
   type HomeWorkerResult,
-  homeCallTimeout_ms,
   switchWorkers,
   type WorkerPairObservation,
 } from '../../../lambdas/steps/switch-workers/step.ts';
@@ -161,15 +161,15 @@ describe('home does not answer', () => {
     });
   });
   test('home has three seconds in all, and one more short check after a change', () => {
-    expect(homeCallTimeout_ms(at(100))).toBe(3_000);
-    expect(homeCallTimeout_ms(at(102))).toBe(1_000);
-    expect(homeCallTimeout_ms(at(104))).toBe(0);
+    expect(getHomeCallTimeout_ms(at(100))).toBe(3_000);
+    expect(getHomeCallTimeout_ms(at(102))).toBe(1_000);
+    expect(getHomeCallTimeout_ms(at(104))).toBe(0);
     const events = remembered('switch-workers', decideWorkers([one('DISABLED', home('ENABLED'))], at(100)), 100);
-    expect(homeCallTimeout_ms(at(104, { events }))).toBe(1_000);
+    expect(getHomeCallTimeout_ms(at(104, { events }))).toBe(1_000);
     const there = remembered('switch-workers', decideWorkers([one('DISABLED', lost)], at(100)), 100);
-    expect(homeCallTimeout_ms(at(104, { events: there }))).toBe(0);
+    expect(getHomeCallTimeout_ms(at(104, { events: there }))).toBe(0);
     // In a planned move it answers.
-    expect(homeCallTimeout_ms(at(104, { from: planned('healthy') }))).toBe(1_000);
+    expect(getHomeCallTimeout_ms(at(104, { from: planned('healthy') }))).toBe(1_000);
   });
 });
 

@@ -20,7 +20,7 @@ const MixedInstances = v.object({
     }),
   ),
 });
-const Group = v.object({
+const AutoScalingGroupSchema = v.object({
   DesiredCapacity: v.optional(v.number(), 0),
   Instances: v.optional(v.array(v.unknown()), []),
   SuspendedProcesses: v.optional(v.array(v.object({ ProcessName: optionalString })), []),
@@ -65,23 +65,23 @@ export async function readAutoScalingGroup(
   read: ReadAws,
   { service, side, region, id, label }: RegionalAutoScalingGroup,
 ) {
-  const found = await read({
+  const group = await read({
     action: 'autoscaling:DescribeAutoScalingGroups',
     region,
     input: { AutoScalingGroupNames: [service[side].group] },
     // For a missing group, AWS answers with an empty list and no error.
-    answer: firstItemSchema('AutoScalingGroups', v.optional(Group)),
+    answer: firstItemSchema('AutoScalingGroups', v.optional(AutoScalingGroupSchema)),
   });
-  if (found === undefined) throw new ReadError('absent', id, `there is no ${label}`, formatServiceFix(service, side));
-  return found;
+  if (group === undefined) throw new ReadError('absent', id, `there is no ${label}`, formatServiceFix(service, side));
+  return group;
 }
 
 export interface LaunchSettings {
-  readonly image: string | undefined;
+  readonly imageId: string | undefined;
   /** In the group's order of preference. Empty if the group chooses types by their attributes. */
-  readonly types: readonly { readonly name: string; readonly units: number }[];
+  readonly instanceTypes: readonly { readonly name: string; readonly units: number }[];
   /** Returns how many of so many units are no Spot Instances. */
-  countOnDemand(units: number): number;
+  countOnDemandUnits(units: number): number;
 }
 
 /** Returns undefined if the group has a launch configuration instead of a launch template. */
@@ -108,11 +108,11 @@ export async function readLaunchSettings(
   const { OnDemandBaseCapacity: onDemandBase = 0, OnDemandPercentageAboveBaseCapacity: onDemand_percent = 100 } =
     mixedPolicy?.InstancesDistribution ?? {};
   return {
-    image: data.ImageId,
-    types: candidates.flatMap(({ InstanceType: name, WeightedCapacity = 1 }) =>
+    imageId: data.ImageId,
+    instanceTypes: candidates.flatMap(({ InstanceType: name, WeightedCapacity = 1 }) =>
       name === undefined ? [] : [{ name, units: Number(WeightedCapacity) }],
     ),
-    countOnDemand: (units) =>
+    countOnDemandUnits: (units) =>
       data.InstanceMarketOptions?.MarketType === 'spot'
         ? 0
         : Math.min(units, Math.ceil(onDemandBase + ((units - onDemandBase) * onDemand_percent) / 100)),

@@ -13,17 +13,17 @@ import {
 const InstanceTypeInfo = v.object({ InstanceType: v.string(), VCpuInfo: v.object({ DefaultVCpus: v.number() }) });
 
 /** Returns the types that the region has, in the group's order. A filter leaves the others out; a list would be refused. */
-async function readAvailableTypes(read: ReadAws, region: string, { types }: LaunchSettings) {
-  if (types.length === 0) return [];
-  const input = { Filters: [{ Name: 'instance-type', Values: types.map(({ name }) => name) }] };
-  const available = await read({
+async function readAvailableTypes(read: ReadAws, region: string, { instanceTypes }: LaunchSettings) {
+  if (instanceTypes.length === 0) return [];
+  const input = { Filters: [{ Name: 'instance-type', Values: instanceTypes.map(({ name }) => name) }] };
+  const availableTypes = await read({
     action: 'ec2:DescribeInstanceTypes',
     region,
     input,
     answer: listSchema('InstanceTypes', InstanceTypeInfo),
   });
-  return types.flatMap((type) =>
-    available
+  return instanceTypes.flatMap((type) =>
+    availableTypes
       .filter((info) => info.InstanceType === type.name)
       .map((info) => ({ ...type, vcpus: info.VCpuInfo.DefaultVCpus })),
   );
@@ -41,8 +41,8 @@ export const launchTemplatesCheck: ReadinessCheck = {
         const what = `${label} has a launch configuration, so Muster checks neither its image nor its quota`;
         return warn(`configuration ${id}`, what, 'give the group a launch template');
       }
-      if (launch.types.length === 0 || (await readAvailableTypes(read, region, launch)).length > 0) return PASS;
-      const types = launch.types.map(({ name }) => name).join(', ');
+      if (launch.instanceTypes.length === 0 || (await readAvailableTypes(read, region, launch)).length > 0) return PASS;
+      const types = launch.instanceTypes.map(({ name }) => name).join(', ');
       const fix = `choose one of: aws ec2 describe-instance-type-offerings --region ${region}`;
       return fail(
         `types ${id} ${types}`,
@@ -58,13 +58,13 @@ const MAX_IMAGE_LAG_MS = 3600_000;
 
 /** Returns undefined if the group names no image by its id. Muster reads no parameter, so it follows no `resolve:ssm:`. */
 async function readImage(read: ReadAws, regionalGroup: RegionalAutoScalingGroup) {
-  const id = (await readLaunchSettings(read, regionalGroup))?.image;
+  const id = (await readLaunchSettings(read, regionalGroup))?.imageId;
   if (id?.startsWith('ami-') !== true) return undefined;
   const input = { ImageIds: [id], IncludeDisabled: true };
-  const found = await ignoreAbsent(
+  const images = await ignoreAbsent(
     read({ action: 'ec2:DescribeImages', region: regionalGroup.region, input, answer: listSchema('Images', Image) }),
   );
-  return { id, state: found?.[0]?.State ?? 'missing', created_ms: Date.parse(found?.[0]?.CreationDate ?? '') };
+  return { id, state: images?.[0]?.State ?? 'missing', created_ms: Date.parse(images?.[0]?.CreationDate ?? '') };
 }
 
 export const ec2ImagesCheck: ReadinessCheck = {
@@ -109,7 +109,8 @@ export const ec2QuotasCheck: ReadinessCheck = {
       const launch = await readLaunchSettings(context.read, regionalGroup);
       const [type] = launch === undefined ? [] : await readAvailableTypes(context.read, regionalGroup.region, launch);
       if (launch === undefined || type === undefined) return [];
-      const countVcpus = (units: number): number => Math.ceil(launch.countOnDemand(units) / type.units) * type.vcpus;
+      const countVcpus = (units: number): number =>
+        Math.ceil(launch.countOnDemandUnits(units) / type.units) * type.vcpus;
       const { desired, max } = regionalGroup.service.active;
       return [{ type: type.name, desired: countVcpus(desired), max: countVcpus(max) }];
     });

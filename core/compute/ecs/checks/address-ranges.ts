@@ -29,18 +29,18 @@ export const addressRangesCheck: ReadinessCheck = {
       });
     };
     const [homeVpcs, standbyVpcs] = await Promise.all([readVpcs('home'), readVpcs('standby')]);
-    const pairs = homeVpcs.flatMap((vpc) => standbyVpcs.map((otherVpc) => [vpc, otherVpc] as const));
-    const checkPair = async ([vpc, otherVpc]: (typeof pairs)[number]): Promise<CheckOutcome> => {
-      const overlap = findOverlap(vpc, otherVpc);
+    const pairs = homeVpcs.flatMap((homeVpc) => standbyVpcs.map((standbyVpc) => [homeVpc, standbyVpc] as const));
+    const checkPair = async ([homeVpc, standbyVpc]: (typeof pairs)[number]): Promise<CheckOutcome> => {
+      const overlap = findOverlappingCidr(homeVpc, standbyVpc);
       if (overlap === undefined) return PASS;
       const areOnGateway = await Promise.all([
-        isOnTransitGateway(read, app.home, vpc),
-        isOnTransitGateway(read, app.standby, otherVpc),
+        isOnTransitGateway(read, app.home, homeVpc),
+        isOnTransitGateway(read, app.standby, standbyVpc),
       ]);
       if (areOnGateway.includes(false)) return PASS;
-      const what = `${vpc.VpcId} in ${app.home} and ${otherVpc.VpcId} in ${app.standby} both have ${overlap}, and are on transit gateways`;
-      const fix = `aws ec2 associate-vpc-cidr-block --region ${app.standby} --vpc-id ${otherVpc.VpcId} --cidr-block ..., then move the subnets there`;
-      return warn(`overlap ${vpc.VpcId} ${otherVpc.VpcId}`, what, fix);
+      const what = `${homeVpc.VpcId} in ${app.home} and ${standbyVpc.VpcId} in ${app.standby} both have ${overlap}, and are on transit gateways`;
+      const fix = `aws ec2 associate-vpc-cidr-block --region ${app.standby} --vpc-id ${standbyVpc.VpcId} --cidr-block ..., then move the subnets there`;
+      return warn(`overlap ${homeVpc.VpcId} ${standbyVpc.VpcId}`, what, fix);
     };
     return Promise.all(pairs.map(checkPair));
   },
@@ -57,7 +57,7 @@ const isOnTransitGateway = async (read: ReadAws, region: string, { VpcId }: Vpc)
 };
 
 /** Returns the smaller of two ranges that overlap. One of them always contains the other. Pure. */
-function findOverlap(vpc: Vpc, otherVpc: Vpc): string | undefined {
+function findOverlappingCidr(vpc: Vpc, otherVpc: Vpc): string | undefined {
   const listRanges = ({ CidrBlockAssociationSet }: Vpc) =>
     CidrBlockAssociationSet.map(({ CidrBlock }) => parseCidr(CidrBlock));
   const pairs = listRanges(vpc).flatMap((a) =>

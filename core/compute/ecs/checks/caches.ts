@@ -10,7 +10,7 @@ const CACHE_ENDPOINT_PATTERN = /([a-z][a-z0-9-]*(?:\.[a-z0-9-]+)+)\.cache\.amazo
  * With encryption, the role or node comes before the name: `master.shop.abc123.use1`, `shop-001.shop.abc123.use1`.
  * Without, it is a suffix, which may also be part of the name: `shop-ro.abc123.ng.0001.use1`, `shop-001.abc123.0001.use1`.
  */
-function listGroupIds(endpoint: string): readonly string[] {
+function listCandidateGroupIds(endpoint: string): readonly string[] {
   const labels = endpoint.split('.');
   const [first = '', second = '', third = ''] = labels;
   if (labels.length === 4 && !/^(?:clustercfg|cfg|\d{4})$/.test(third)) return [second];
@@ -55,7 +55,7 @@ export const cachesCheck: ReadinessCheck = {
     checkEachEnvReference(context, CACHE_ENDPOINT_PATTERN, async ({ match: [, endpoint = ''] }) => {
       const { app, read } = context;
       const { home, standby } = app;
-      const ids = listGroupIds(endpoint);
+      const ids = listCandidateGroupIds(endpoint);
       const group = await findReplicationGroup(read, home, ids);
       const name = group?.id ?? ids[0];
       // Serverless caches and Memcached have no Global Datastore (ElastiCache User Guide, "Global datastores:

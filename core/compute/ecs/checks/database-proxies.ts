@@ -32,7 +32,8 @@ export const databaseProxiesCheck: ReadinessCheck = {
         const [, name, endpointSuffix] =
           [...standbyValue.matchAll(PROXY_ENDPOINT_PATTERN)].find(([, , , proxyRegion]) => proxyRegion === region) ??
           [];
-        if (name !== undefined) return (endpointSuffix === undefined ? checkProxy : checkEndpoint)(name, region, read);
+        if (name !== undefined)
+          return (endpointSuffix === undefined ? checkProxy : checkProxyEndpoint)(name, region, read);
         const what = `home’s tasks reach the database through the proxy ${homeProxyName}, and those in ${region} through none`;
         return warn(`none-there ${homeProxyName}`, what, formatCreateCommand(homeProxyName, region));
       },
@@ -63,7 +64,7 @@ async function checkProxy(DBProxyName: string, region: string, read: ReadAws): P
       );
 }
 
-async function checkEndpoint(name: string, region: string, read: ReadAws): Promise<CheckOutcome> {
+async function checkProxyEndpoint(name: string, region: string, read: ReadAws): Promise<CheckOutcome> {
   const schema = firstItemSchema('DBProxyEndpoints', v.object({ Status: v.string(), DBProxyName: v.string() }));
   const input = { DBProxyEndpointName: name };
   const endpoint = await ignoreAbsent(read({ action: 'rds:DescribeDBProxyEndpoints', region, input, answer: schema }));

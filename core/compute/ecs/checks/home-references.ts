@@ -8,8 +8,8 @@ export const homeReferencesCheck: ReadinessCheck = {
   why: 'When home is lost its images and secrets are too, and no task starts without them; an address there leads nowhere.',
   run: ({ app, read }) =>
     checkEach(listEcsServices(app, ['standby']), async (regionalService) => {
-      const references = (await readContainers(read, regionalService)).flatMap((item) =>
-        findRegionReferences(item, app.home),
+      const references = (await readContainers(read, regionalService)).flatMap((container) =>
+        findRegionReferences(container, app.home),
       );
       const fix = `register a task definition without ${app.home} for the ${regionalService.label}`;
       return references.length === 0

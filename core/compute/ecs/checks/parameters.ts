@@ -7,7 +7,7 @@ import { readContainers } from './tasks.ts';
 const Parameter = v.object({ Name: v.string(), LastModifiedDate: v.optional(v.date()) });
 
 /** Reads the parameter's metadata, and never its value. */
-const readParameter = async (
+const readParameterMetadata = async (
   read: ReadAws,
   region: string,
   name: string,
@@ -39,15 +39,15 @@ export const parametersCheck: ReadinessCheck = {
       );
       return checkEach([...new Set(names)], async (name) => {
         const [standbyParameter, homeParameter] = await Promise.all([
-          readParameter(read, regionalService.region, name),
-          readParameter(read, app.home, name),
+          readParameterMetadata(read, regionalService.region, name),
+          readParameterMetadata(read, app.home, name),
         ]);
         const fix = `aws ssm put-parameter --region ${regionalService.region} --name ${name} --overwrite --value ...`;
         if (standbyParameter === undefined)
           return fail(`absent ${name}`, `the parameter ${name} does not exist in ${regionalService.region}`, fix);
-        const behind_ms =
+        const standbyLag_ms =
           (homeParameter?.LastModifiedDate?.getTime() ?? 0) - (standbyParameter.LastModifiedDate?.getTime() ?? 0);
-        const isOlderThanHome = homeParameter !== undefined && behind_ms > MAX_SYNC_DELAY_MS;
+        const isOlderThanHome = homeParameter !== undefined && standbyLag_ms > MAX_SYNC_DELAY_MS;
         return isOlderThanHome
           ? warn(
               `older ${name}`,

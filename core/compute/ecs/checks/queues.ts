@@ -55,12 +55,12 @@ async function checkHomeBacklog(
     input: { QueueUrl, AttributeNames: ['ApproximateNumberOfMessages'] },
     answer: v.object({ Attributes: v.object({ ApproximateNumberOfMessages: v.string() }) }),
   });
-  const describeCommand = `see why no consumer takes them: aws sqs get-queue-attributes --region ${region} --queue-url ${QueueUrl} --attribute-names All`;
+  const fix = `see why no consumer takes them: aws sqs get-queue-attributes --region ${region} --queue-url ${QueueUrl} --attribute-names All`;
   return Number(Attributes.ApproximateNumberOfMessages) > MAX_BACKLOG_MESSAGES
     ? warn(
         `waiting ${name}`,
         `more than ${MAX_BACKLOG_MESSAGES} messages wait in the queue ${name} in ${region}, and would stay there`,
-        describeCommand,
+        fix,
       )
     : PASS;
 }

@@ -34,8 +34,11 @@ export const ecsQuotasCheck: ReadinessCheck = {
   run: async (context) => {
     const services = listAppsSharingQuotas(context).flatMap((app) => listEcsServices(app, ['standby']));
     const pendingVcpuNeeds = services.map(async (regionalService) => {
-      const vcpus = await readVcpusPerTask(context.read, regionalService);
-      return { desired: vcpus * regionalService.config.active.desired, max: vcpus * regionalService.config.active.max };
+      const vcpusPerTask = await readVcpusPerTask(context.read, regionalService);
+      return {
+        desired: vcpusPerTask * regionalService.config.active.desired,
+        max: vcpusPerTask * regionalService.config.active.max,
+      };
     });
     return checkVcpuQuota(context, FARGATE_VCPU_QUOTA, await Promise.all(pendingVcpuNeeds));
   },
@@ -62,13 +65,14 @@ export const ECS_LOAD_READER: LoadReader = {
       }),
     );
     if (services.every(({ growth }) => growth === 0)) return 1;
-    const ownService = listEcsServices(app, ['standby']).find(({ config }) => config.name === serviceName);
-    if (ownService !== undefined && (await ignoreAbsent(readVcpusPerTask(read, ownService))) === 0) return 1;
-    const vcpus = await Promise.all(
+    const requestedService = listEcsServices(app, ['standby']).find(({ config }) => config.name === serviceName);
+    if (requestedService !== undefined && (await ignoreAbsent(readVcpusPerTask(read, requestedService))) === 0)
+      return 1;
+    const vcpusPerTask = await Promise.all(
       services.map(({ regional: regionalService }) => ignoreAbsent(readVcpusPerTask(read, regionalService))),
     );
     const sumVcpus = (key: 'desired' | 'growth'): number =>
-      services.reduce((total, service, index) => total + service[key] * (vcpus[index] ?? 0), 0);
+      services.reduce((total, service, index) => total + service[key] * (vcpusPerTask[index] ?? 0), 0);
     const spareVcpus = Math.max(0, (await readQuota(read, app.standby, FARGATE_VCPU_QUOTA)) - sumVcpus('desired'));
     return sumVcpus('growth') <= spareVcpus ? 1 : spareVcpus / sumVcpus('growth');
   },

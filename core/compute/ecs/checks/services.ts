@@ -85,7 +85,7 @@ export async function readEcsService(
 ): Promise<EcsService> {
   const { cluster, service } = config[side];
   const missing = { what: `there is no active ${label}`, fix: formatServiceFix(config, side) };
-  const found = await read({
+  const describedService = await read({
     action: 'ecs:DescribeServices',
     region,
     input: { cluster, services: [service] },
@@ -93,6 +93,6 @@ export async function readEcsService(
     answer: firstItemSchema('services', v.optional(EcsServiceSchema)),
     missing,
   });
-  if (found?.status === 'ACTIVE') return found;
+  if (describedService?.status === 'ACTIVE') return describedService;
   throw new ReadError('absent', id, missing.what, missing.fix);
 }

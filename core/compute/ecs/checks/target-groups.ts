@@ -13,7 +13,7 @@ const Action = v.object({
 });
 const Rule = v.object({ RuleArn: v.string(), Actions: v.array(Action) });
 
-const getGroupName = (group: string): string => group.split('/')[1] ?? group;
+const getGroupName = (targetGroupArn: string): string => targetGroupArn.split('/')[1] ?? targetGroupArn;
 
 export const targetGroupsCheck: ReadinessCheck = {
   id: 'target-groups',
@@ -80,9 +80,9 @@ async function readRulesForwardingTo(read: ReadAws, region: string, group: strin
     );
 }
 
-function forwardsTo({ TargetGroupArn, ForwardConfig }: v.InferOutput<typeof Action>, group: string): boolean {
-  const weighted = ForwardConfig?.TargetGroups ?? [];
-  return weighted.length === 0
-    ? TargetGroupArn === group
-    : weighted.some((entry) => entry.TargetGroupArn === group && entry.Weight > 0);
+function forwardsTo({ TargetGroupArn, ForwardConfig }: v.InferOutput<typeof Action>, targetGroupArn: string): boolean {
+  const weightedGroups = ForwardConfig?.TargetGroups ?? [];
+  return weightedGroups.length === 0
+    ? TargetGroupArn === targetGroupArn
+    : weightedGroups.some((entry) => entry.TargetGroupArn === targetGroupArn && entry.Weight > 0);
 }

@@ -23,26 +23,26 @@ function checkFreeAddresses(
   { id, config, region, label }: RegionalEcsService,
   subnets: readonly Subnet[],
 ): CheckOutcome {
-  const freeAddresses = subnets.reduce((sum, subnet) => sum + subnet.AvailableIpAddressCount, 0);
+  const freeAddressCount = subnets.reduce((sum, subnet) => sum + subnet.AvailableIpAddressCount, 0);
   const { active, idle } = config;
   const fix = `aws ec2 create-subnet --region ${region} --vpc-id ${subnets[0]?.VpcId} --cidr-block ... --availability-zone ..., then name it in the service`;
   const formatShortage = (tasks: number): string =>
     `the subnets of ${label} have no addresses for ${formatCount(tasks, 'task')}`;
-  if (freeAddresses < active.desired - idle.desired)
+  if (freeAddressCount < active.desired - idle.desired)
     return fail(`addresses ${id} ${active.desired}`, formatShortage(active.desired), fix);
-  return freeAddresses < active.max - idle.desired
+  return freeAddressCount < active.max - idle.desired
     ? warn(`addresses ${id} ${active.max}`, formatShortage(active.max), fix)
     : PASS;
 }
 
 function checkZoneCount(
   { id, config, region, label }: RegionalEcsService,
-  subnets: readonly Subnet[],
+  standbySubnets: readonly Subnet[],
   homeSubnets: readonly Subnet[],
 ): CheckOutcome {
   const listZones = (all: readonly Subnet[]): readonly string[] =>
     [...new Set(all.map((subnet) => subnet.AvailabilityZone))].toSorted();
-  const [standbyZones, homeZones] = [listZones(subnets), listZones(homeSubnets)];
+  const [standbyZones, homeZones] = [listZones(standbySubnets), listZones(homeSubnets)];
   const { cluster, service } = config.standby;
   const fix = `aws ecs update-service --region ${region} --cluster ${cluster} --service ${service} --network-configuration 'awsvpcConfiguration={subnets=[...],securityGroups=[...]}'`;
   return standbyZones.length < homeZones.length

@@ -2,7 +2,7 @@ import { fail, PASS, type ReadinessCheck, warn } from '../../../checks/check.ts'
 import { compareEngineVersions } from '../versions.ts';
 import { readAuroraCluster } from './clusters.ts';
 
-export const engineVersions: ReadinessCheck = {
+export const engineVersionsCheck: ReadinessCheck = {
   id: 'engine-versions',
   title: 'Engine versions of the two clusters',
   why: 'Aurora refuses switchover and managed failover between unequal versions. The standby must then be detached, which costs its place in the global cluster.',

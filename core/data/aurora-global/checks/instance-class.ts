@@ -1,5 +1,5 @@
 import * as v from 'valibot';
-import { findServerlessProblem, formatServerlessCommand } from '../../../aws/aurora-limits.ts';
+import { findServerlessProblem, formatRaiseAcuRangeCommand } from '../../../aws/aurora-limits.ts';
 import {
   chooseProvisionedClass,
   findLargestInstanceSize,
@@ -56,7 +56,7 @@ export async function readLargestInstance(
   );
 }
 
-export const instanceClass: ReadinessCheck = {
+export const instanceClassCheck: ReadinessCheck = {
   id: 'instance-class',
   title: 'Size of the standby’s database',
   why: 'The promoted instance gets all of production’s queries: a smaller one answers late, and a cluster without any cannot be promoted.',
@@ -86,7 +86,7 @@ export const instanceClass: ReadinessCheck = {
       limitsOutcome ??
         (largestAtHome === undefined
           ? PASS
-          : compareMemory(context, largestAfterMove, largestAtHome, largestAfterMove === addedSize)),
+          : checkStandbyMemory(context, largestAfterMove, largestAtHome, largestAfterMove === addedSize)),
       ...(addedInstance === null
         ? []
         : await runCheckSafely(() => checkAddedInstance(context, cluster, addedInstance))),
@@ -100,7 +100,7 @@ const formatWhenToApply = ({ isIntendedInStandby }: CheckContext): string =>
     ? 'after the failback: it interrupts users'
     : 'apply it now, while the standby serves no one';
 
-function compareMemory(
+function checkStandbyMemory(
   context: CheckContext,
   standby: InstanceWithSize,
   home: InstanceWithSize,
@@ -126,24 +126,25 @@ function compareMemory(
 /** A serverless instance is as large as its cluster's limits let it be. Returns undefined if they lack nothing. */
 async function checkServerlessLimits(
   context: CheckContext,
-  { DBClusterIdentifier: cluster, ServerlessV2ScalingConfiguration: range }: Cluster,
-  home: InstanceSize | undefined,
+  { DBClusterIdentifier: cluster, ServerlessV2ScalingConfiguration: standbyRange }: Cluster,
+  homeSize: InstanceSize | undefined,
 ): Promise<CheckOutcome | undefined> {
   const { app, read } = context;
-  const isHomeServerless = home?.class === SERVERLESS_CLASS;
+  const isHomeServerless = homeSize?.class === SERVERLESS_CLASS;
   const homeRange = isHomeServerless
     ? (await readAuroraCluster(read, app, 'home'))?.ServerlessV2ScalingConfiguration
     : undefined;
-  const requiredRange = homeRange ?? { MaxCapacity: ((home && findMemory_GiB(home)) ?? 0) / GIB_PER_ACU };
-  const command = formatServerlessCommand({ region: app.standby, cluster }, [range, requiredRange]);
+  const requiredRange = homeRange ?? { MaxCapacity: ((homeSize && findMemory_GiB(homeSize)) ?? 0) / GIB_PER_ACU };
+  const command = formatRaiseAcuRangeCommand({ region: app.standby, cluster }, [standbyRange, requiredRange]);
   const fix = `${command} # then reboot its instances, to raise max_connections; ${formatWhenToApply(context)}`;
-  if (range === undefined) return fail(`no-limits ${cluster}`, `${cluster} has no range for serverless instances`, fix);
+  if (standbyRange === undefined)
+    return fail(`no-limits ${cluster}`, `${cluster} has no range for serverless instances`, fix);
   const problem = findServerlessProblem(
-    range,
+    standbyRange,
     requiredRange,
-    isHomeServerless || home === undefined ? undefined : formatInstanceSize(home),
+    isHomeServerless || homeSize === undefined ? undefined : formatInstanceSize(homeSize),
   );
-  const id = `limits ${cluster} ${JSON.stringify([range, homeRange])}`;
+  const id = `limits ${cluster} ${JSON.stringify([standbyRange, homeRange])}`;
   return problem === undefined ? undefined : warn(id, `${cluster} ${problem}`, fix);
 }
 

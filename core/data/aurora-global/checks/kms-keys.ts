@@ -1,5 +1,5 @@
 import * as v from 'valibot';
-import { isKeyUsable } from '../../../aws/key-state.ts';
+import { isKmsKeyUsable } from '../../../aws/key-state.ts';
 import { type CheckOutcome, fail, ignoreAbsent, PASS, type ReadinessCheck, warn } from '../../../checks/check.ts';
 import { listSchema } from '../../../checks/response-schemas.ts';
 import { readAuroraCluster } from './clusters.ts';
@@ -10,7 +10,7 @@ const KeyResponse = v.pipe(
   v.transform(({ KeyMetadata }) => KeyMetadata),
 );
 
-export const kmsKeys: ReadinessCheck = {
+export const kmsKeysCheck: ReadinessCheck = {
   id: 'kms-keys',
   title: 'The standby database’s key and its grants',
   why: 'Without its key Aurora cannot open the standby’s storage: there is nothing to promote, and no snapshot of it can be restored.',
@@ -31,7 +31,7 @@ export const kmsKeys: ReadinessCheck = {
         ),
       ];
     }
-    if (!isKeyUsable(key.KeyState)) return [failUnusableKey(KeyId, key.KeyState, region)];
+    if (!isKmsKeyUsable(key.KeyState)) return [failUnusableKey(KeyId, key.KeyState, region)];
     // The grants on AWS's own key are AWS's.
     if (key.KeyManager === 'AWS') return [PASS];
     const grants = await read({
@@ -52,10 +52,10 @@ export const kmsKeys: ReadinessCheck = {
 };
 
 /** KMS Developer Guide, "Key states of AWS KMS keys". */
-function failUnusableKey(key: string, state: string, region: string): CheckOutcome {
-  const keyArguments = `--region ${region} --key-id ${key}`;
+function failUnusableKey(keyId: string, state: string, region: string): CheckOutcome {
+  const keyArguments = `--region ${region} --key-id ${keyId}`;
   const enableCommand = `aws kms enable-key ${keyArguments}`;
   const fix =
     state === 'PendingDeletion' ? `aws kms cancel-key-deletion ${keyArguments} && ${enableCommand}` : enableCommand;
-  return fail(`${state} ${key}`, `the standby database’s key ${key} is ${state}`, fix);
+  return fail(`${state} ${keyId}`, `the standby database’s key ${keyId} is ${state}`, fix);
 }

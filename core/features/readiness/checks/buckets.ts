@@ -13,27 +13,29 @@ import {
   warn,
 } from '../../../checks/check.ts';
 import {
+  causesMissingObjects,
   FIX_BY_COPY_FAULT,
   findReplicationGaps,
-  lacksObjects,
   listDecidingRules,
 } from '../../../data/s3-bucket/coverage.ts';
 import { listStoresOfKind } from '../../../data/stores.ts';
 
 const OptionalString = v.optional(v.string());
 const StatusSchema = v.optional(v.object({ Status: OptionalString }));
-const Selection = v.object({ Prefix: OptionalString, Tags: v.optional(v.array(v.object({}))) });
-const Rule = v.object({
+const AndFilterSchema = v.object({ Prefix: OptionalString, Tags: v.optional(v.array(v.object({}))) });
+const ReplicationRuleSchema = v.object({
   Status: v.string(),
   Priority: v.optional(v.number()),
   Prefix: OptionalString,
-  Filter: v.optional(v.object({ Prefix: OptionalString, Tag: v.optional(v.object({})), And: v.optional(Selection) })),
+  Filter: v.optional(
+    v.object({ Prefix: OptionalString, Tag: v.optional(v.object({})), And: v.optional(AndFilterSchema) }),
+  ),
   SourceSelectionCriteria: v.optional(v.object({ SseKmsEncryptedObjects: StatusSchema })),
   Destination: v.object({ Bucket: v.string(), Metrics: StatusSchema, StorageClass: OptionalString }),
   DeleteMarkerReplication: StatusSchema,
 });
-const Rules = v.pipe(
-  v.object({ ReplicationConfiguration: v.object({ Rules: v.array(Rule) }) }),
+const ReplicationRulesResponse = v.pipe(
+  v.object({ ReplicationConfiguration: v.object({ Rules: v.array(ReplicationRuleSchema) }) }),
   v.transform(({ ReplicationConfiguration }) => ReplicationConfiguration.Rules),
 );
 const EncryptionRule = v.object({
@@ -62,29 +64,35 @@ export const bucketsCheck: ReadinessCheck = {
     ]),
 };
 
-/** Checks one direction. `reportMissing` makes the finding if objects are not copied. */
+/** Checks one direction. `toMissingCopyOutcome` makes the finding if objects are not copied. */
 async function checkReplication(
   pair: BucketReplicationPair,
   region: string,
   read: CheckContext['read'],
-  reportMissing: typeof fail,
+  toMissingCopyOutcome: typeof fail,
 ): Promise<readonly CheckOutcome[]> {
   const { source, destination } = pair;
   const input = { Bucket: source };
   const allRules =
-    (await ignoreAbsent(read({ action: 's3:GetReplicationConfiguration', region, input, answer: Rules }))) ?? [];
+    (await ignoreAbsent(
+      read({ action: 's3:GetReplicationConfiguration', region, input, answer: ReplicationRulesResponse }),
+    )) ?? [];
   const rules = listDecidingRules(allRules, pair);
   const fix = `aws s3api put-bucket-replication --region ${region} --bucket ${source} --replication-configuration file://...`;
   if (rules.length === 0) {
-    return [reportMissing(`not-replicated ${source}`, `${source} is not replicated to ${destination}`, fix)];
+    return [toMissingCopyOutcome(`not-replicated ${source}`, `${source} is not replicated to ${destination}`, fix)];
   }
   const usesKms = await ignoreAbsent(
     read({ action: 's3:GetEncryptionConfiguration', region, input, answer: UsesKmsResponse }),
   );
   const problems = [
     ...findReplicationGaps(allRules, pair, usesKms === true).map((gap) =>
-      lacksObjects(gap)
-        ? reportMissing(`${gap.kind} ${source}`, `replication of ${source}: ${gap.says}`, FIX_BY_COPY_FAULT[gap.kind])
+      causesMissingObjects(gap)
+        ? toMissingCopyOutcome(
+            `${gap.kind} ${source}`,
+            `replication of ${source}: ${gap.says}`,
+            FIX_BY_COPY_FAULT[gap.kind],
+          )
         : warn(`delete-markers ${source}`, `delete markers of ${source} are not replicated to ${destination}`, fix),
     ),
     ...(rules.every(hasReplicationMetrics)

@@ -17,7 +17,7 @@ import { listAutoScalingGroups, readAutoScalingGroup } from '../../../compute/ec
 import { readSubnetsById } from '../../../compute/ecs/checks/networks.ts';
 import { listEcsServices, readEcsService } from '../../../compute/ecs/checks/services.ts';
 
-export const ROUTES_QUOTA = { title: 'routes per route table', ServiceCode: 'vpc', QuotaCode: 'L-93826ACB' };
+export const ROUTES_PER_TABLE_QUOTA = { title: 'routes per route table', ServiceCode: 'vpc', QuotaCode: 'L-93826ACB' };
 const RouteTable = v.object({
   Routes: v.array(v.unknown()),
   Associations: v.optional(v.array(v.object({ Main: v.optional(v.boolean()), SubnetId: v.optional(v.string()) })), []),
@@ -32,7 +32,7 @@ export const isolationCheck: ReadinessCheck = {
     const subnets = context.app.drill?.isolate?.subnets;
     return subnets === undefined
       ? []
-      : checkEach([checkTaskSubnets, checkRoutesQuota, checkNeighbours], (check) => check(context, subnets));
+      : checkEach([checkTaskSubnets, checkRoutesQuota, checkSharedSubnets], (check) => check(context, subnets));
   },
 };
 
@@ -78,18 +78,18 @@ async function checkRoutesQuota(
     );
   });
   const neededRoutes = Math.max(...(await Promise.all(routeCounts))) + (home === 'us-east-1' ? 350 : 250);
-  const limit = await readQuota(read, region, ROUTES_QUOTA);
-  const fix = `aws service-quotas request-service-quota-increase --region ${region} --service-code vpc --quota-code ${ROUTES_QUOTA.QuotaCode} --desired-value ${neededRoutes}`;
+  const limit = await readQuota(read, region, ROUTES_PER_TABLE_QUOTA);
+  const fix = `aws service-quotas request-service-quota-increase --region ${region} --service-code vpc --quota-code ${ROUTES_PER_TABLE_QUOTA.QuotaCode} --desired-value ${neededRoutes}`;
   return limit >= neededRoutes
     ? PASS
     : warn(
         `routes ${limit}`,
-        `${region} allows ${limit} ${ROUTES_QUOTA.title}, and a live drill needs ${neededRoutes}`,
+        `${region} allows ${limit} ${ROUTES_PER_TABLE_QUOTA.title}, and a live drill needs ${neededRoutes}`,
         fix,
       );
 }
 
-function checkNeighbours(
+function checkSharedSubnets(
   { app, name, fleet, read }: CheckContext,
   subnets: readonly string[],
 ): Promise<readonly CheckOutcome[]> {

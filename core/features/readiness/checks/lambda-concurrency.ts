@@ -25,8 +25,8 @@ export const lambdaConcurrencyCheck: ReadinessCheck = {
   run: async ({ app, deployment, read }) => {
     // Muster lives in its own account, and consumers of event sources are functions.
     const isMusterAccount = app.account === undefined;
-    const hasFunctions = app.workers.some(({ kind }) => kind === 'event-source-mapping');
-    if (!isMusterAccount && !hasFunctions) return [];
+    const hasLambdaWorkers = app.workers.some(({ kind }) => kind === 'event-source-mapping');
+    if (!isMusterAccount && !hasLambdaWorkers) return [];
     const standbyLimits = await readAccountLimits(read, app.standby);
     const formatIncreaseCommand = (desired: number): string =>
       `aws service-quotas request-service-quota-increase --region ${app.standby} --service-code lambda --quota-code L-B99A9384 --desired-value ${desired}`;
@@ -36,7 +36,7 @@ export const lambdaConcurrencyCheck: ReadinessCheck = {
       const toOutcome = deployment?.reserveConcurrency === false ? warn : fail;
       return [toOutcome(`musters ${standbyLimits.UnreservedConcurrentExecutions}`, what, formatIncreaseCommand(1_000))];
     }
-    if (!hasFunctions) return [PASS];
+    if (!hasLambdaWorkers) return [PASS];
     const homeLimits = await readAccountLimits(read, app.home);
     const what = `Lambda in ${app.standby} may run ${standbyLimits.ConcurrentExecutions} at once, and ${homeLimits.ConcurrentExecutions} in ${app.home}`;
     return [

@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import { minPollInterval_s, roundUpToPowerOfTwo } from '../../../../core/engine/pace.ts';
+import { getMinPollInterval_s, roundUpToPowerOfTwo } from '../../../../core/engine/pace.ts';
 import type { Clock } from '../../../clock.ts';
 import { seeded } from '../../../random.ts';
 import { Rates } from '../../rates.ts';
@@ -92,7 +92,7 @@ describe('applications that are moved at once', () => {
     [100, 2],
     [100, 3],
   ])('%i of them with %i services each are never throttled at their pace', (operations, services) => {
-    expect(refusedShare(operations, services, minPollInterval_s(roundUpToPowerOfTwo(operations), services))).toBe(0);
+    expect(refusedShare(operations, services, getMinPollInterval_s(roundUpToPowerOfTwo(operations), services))).toBe(0);
   });
 
   test('most reads of a hundred operations that check every second would be refused', () => {

@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import { READINESS_CHECK_IDS } from '../../../../core/base/readiness-ids.ts';
-import { READ_ACTIONS, type ReadAction } from '../../../../core/checks/actions.ts';
+import { READINESS_READ_ACTIONS, type ReadAction } from '../../../../core/checks/actions.ts';
 import { type ReadAws, ReadError, runCheckSafely } from '../../../../core/checks/check.ts';
 import { getReadinessCheck } from '../../../../core/features/readiness/checks.ts';
 import { HEALTHY } from './healthy.ts';
@@ -58,7 +58,7 @@ describe.each(
 test('every action that a check may ask is asked by one', async () => {
   const all = await Promise.all(READINESS_CHECK_IDS.map(asked));
   // The example has no Auto Scaling group (ec2.test.ts). Its quota was raised once, and it moves by a flag (verdicts.test.ts).
-  const others = READ_ACTIONS.filter(
+  const others = READINESS_READ_ACTIONS.filter(
     (action) => !/^autoscaling:|DefaultServiceQuota$|GetHostedZone$|RoutingControlState$/.test(action),
   );
   expect([...new Set(all.flatMap((one) => [...one]))].toSorted()).toEqual(others.toSorted());

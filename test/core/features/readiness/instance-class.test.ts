@@ -2,7 +2,7 @@ import * as v from 'valibot';
 import { expect, test } from 'vitest';
 import type { ApplicationConfig } from '../../../../core/base/config/schema.ts';
 import { type ReadAws, ReadError } from '../../../../core/checks/check.ts';
-import { instanceClass } from '../../../../core/data/aurora-global/checks/instance-class.ts';
+import { instanceClassCheck } from '../../../../core/data/aurora-global/checks/instance-class.ts';
 import { sampleHomeInstances } from '../../../../core/features/readiness/home-instances.ts';
 import { shop } from '../../fixture.ts';
 
@@ -30,7 +30,7 @@ const createReader =
 
 async function listFindings(home: Size, standby: Size, addInstance?: object) {
   const app = { ...shop(), database: { ...shop().database, addInstance } } as ApplicationConfig;
-  const outcomes = await instanceClass.run({
+  const outcomes = await instanceClassCheck.run({
     name: 'shop',
     app,
     fleet: {},

@@ -8,7 +8,7 @@ import {
   renderReminderMessage,
 } from '../../../../core/features/reminders/reminder-message.ts';
 import {
-  renderPassModal,
+  renderPassTurnModal,
   renderScheduleModal,
   renderSnoozeModal,
 } from '../../../../core/features/reminders/reminder-modals-message.ts';
@@ -66,7 +66,7 @@ describe('a reminder', () => {
   });
 
   test('offers no rehearsal where only something else needs a look', () => {
-    const openIssues = [{ id: 'away:x', days: ['2026-12-18'] as const, text: 'It runs in us-west-2.' }];
+    const openIssues = [{ id: 'away:x', reminderDays: ['2026-12-18'] as const, text: 'It runs in us-west-2.' }];
     const words = wordsOf(config(), told({ isRehearsalDue: false, openIssues }));
     expect(words).toContain('It runs in us-west-2.');
     expect(words).not.toContain('Start rehearsal');
@@ -82,7 +82,7 @@ test('one message for many stays within the limits of Slack, whatever names and 
       application: `${'a'.repeat(28)}${index}`,
       person: 'p1',
       passedOver: Object.keys(people).map((person) => ({ person, why: 'left the rota' as const })),
-      openIssues: Array.from({ length: 30 }, (_, n) => ({ id: `${n}`, days: [TODAY] as const, text: LONG })),
+      openIssues: Array.from({ length: 30 }, (_, n) => ({ id: `${n}`, reminderDays: [TODAY] as const, text: LONG })),
     }),
   );
   const message = renderReminderMessage({ ...config(), people }, many, 80, TODAY);
@@ -94,7 +94,7 @@ test('one message for many stays within the limits of Slack, whatever names and 
 test('each dialog is one that Slack takes, and says what stands now', () => {
   const postponement = {
     kind: 'snoozed',
-    after: null,
+    lastPassedDrillId: null,
     seq: 3,
     remindOn: '2026-12-25',
     by: 'bo',
@@ -106,7 +106,7 @@ test('each dialog is one that Slack takes, and says what stands now', () => {
   for (const view of [
     renderScheduleModal(config(), now),
     renderSnoozeModal(config(), now),
-    renderPassModal(config(), now),
+    renderPassTurnModal(config(), now),
   ]) {
     expect(complaintsOfView(view, 'modal')).toEqual([]);
     expect(JSON.stringify(view)).toContain('Bo Larsen snoozed its reminders until Friday 25 December');

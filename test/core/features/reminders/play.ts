@@ -8,10 +8,10 @@ import {
   assignReminders,
   findDueReminder,
   getRota,
-  listTopicIds,
+  listDueTopicIds,
   type OpenIssue,
 } from '../../../../core/features/reminders/round.ts';
-import { findTurn, listTurns, pickSuccessor } from '../../../../core/features/reminders/turns.ts';
+import { findCurrentTurn, listTurns, pickSuccessor } from '../../../../core/features/reminders/turns.ts';
 import type { Random } from '../../../../simulator/random.ts';
 
 /** A message that people have, whatever the ledger knows of it. */
@@ -61,7 +61,7 @@ export class Play {
     const now = new Date(this.now_ms).toISOString();
     for (const entry of assignReminders(due, all, getRota(this.config), leftSlack, now)) {
       const { person, passedOver, rehearsal } = entry;
-      const said = { after: rehearsal.after, on: day, about: listTopicIds(entry), person };
+      const said = { after: rehearsal.lastPassedDrillId, on: day, about: listDueTopicIds(entry), person };
       const { id } = this.#append(entry.application, {
         type: 'reminder-begun',
         by: 'muster',
@@ -104,7 +104,7 @@ export class Play {
         return;
       }
       case 'pass': {
-        const turn = findTurn(foldReminders(application.events), after);
+        const turn = findCurrentTurn(foldReminders(application.events), after);
         const turns = this.#watched().flatMap((one) => listTurns(one.reminders, one.lastPassedDrill?.id ?? null));
         const to = pickSuccessor(getRota(this.config), turn, turns);
         if (to === undefined) return;

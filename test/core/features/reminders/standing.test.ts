@@ -113,7 +113,7 @@ describe('a finding', () => {
   test('without an owner is reported after three days, all of an operation in one line', () => {
     const another = { ...opened, data: { ...opened.data, finding: 'f2' } };
     const [standing, ...more] = due(opened, another);
-    expect([standing?.days, more]).toEqual([['2026-12-19'], []]);
+    expect([standing?.reminderDays, more]).toEqual([['2026-12-19'], []]);
     expect(standing?.text).toMatch(/^2 findings have no owner yet, such as: the alarm came late/);
   });
 

@@ -16,13 +16,13 @@ const turn = (
   person: string | null,
   since: string,
   isOpen = false,
-  passedBy: readonly string[] = [],
+  passedOnBy: readonly string[] = [],
 ): TurnWithStatus => ({
-  after: null,
+  lastPassedDrillId: null,
   person,
   since,
   isOpen,
-  passedBy,
+  passedOnBy,
 });
 
 describe('the next turn', () => {
@@ -62,7 +62,7 @@ describe('the person who is reminded', () => {
 
   test('is no one if all have left, and a person who passed it on if no other is left', () => {
     expect(resolveTurn(ROTA, new Set(ROTA), undefined, [])).toMatchObject({ person: null });
-    const passed: RotaTurn = { after: null, person: 'chen', since: '1', passedBy: ['ana', 'bo'] };
+    const passed: RotaTurn = { lastPassedDrillId: null, person: 'chen', since: '1', passedOnBy: ['ana', 'bo'] };
     expect(resolveTurn(ROTA, new Set(['chen']), passed, [])).toMatchObject({ person: 'ana' });
   });
 });

@@ -44,9 +44,9 @@ export function ledgerWith(
   const environment = {
     prefix: '',
     region: '',
-    table: '',
+    ledgerTableName: '',
     macKeyId: '',
-    secrets: { signing: '', botToken: '', selfTest: '' },
+    secretIds: { signing: '', botToken: '', selfTest: '' },
     stateMachineArnPrefix: '',
   };
   const now_ms = (): number => Date.parse(later(seconds));

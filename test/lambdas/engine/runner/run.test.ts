@@ -192,7 +192,10 @@ test('a refusal of the same call after another approval is recorded too, or the 
 
 test('a call that can be aborted between two tries takes its place in the order before each', async () => {
   const note = { kind: 'recreation-waits' } as const;
-  const free: Step<null, string> = { ...again, handleRefusal: () => ({ do: 'retry', note, abortable: true }) };
+  const free: Step<null, string> = {
+    ...again,
+    handleRefusal: () => ({ do: 'retry', note, allowsAbortUntilRetry: true }),
+  };
   const { world, told, aborts } = ledgerWith([began], 101);
   for (let nth = 0; nth < 2; nth += 1) await run(free, world);
   expect(performed).toHaveLength(2);

@@ -1,7 +1,7 @@
 import type { Config } from '../../../../core/base/config/schema.ts';
 import type { foldAbort } from '../../../../core/engine/abort.ts';
 import type { evaluateQuorum, evaluateVote } from '../../../../core/engine/approvals.ts';
-import type { findApprovalStaleness } from '../../../../core/engine/freshness.ts';
+import type { findStaleApprovalReason } from '../../../../core/engine/freshness.ts';
 import { getCurrentRound, type Operation } from '../../../../core/engine/operation.ts';
 import { createTerms } from '../../../../core/engine/terms.ts';
 import { orientAppForMove } from '../../../../core/plan/direction.ts';
@@ -16,7 +16,7 @@ import type { Way } from './ways.ts';
 export interface Planted {
   readonly judgeVote?: (real: typeof evaluateVote) => typeof evaluateVote;
   readonly quorum?: (real: typeof evaluateQuorum) => typeof evaluateQuorum;
-  readonly tooOld?: (real: typeof findApprovalStaleness) => typeof findApprovalStaleness;
+  readonly tooOld?: (real: typeof findStaleApprovalReason) => typeof findStaleApprovalReason;
   readonly foldAbort?: (real: typeof foldAbort) => typeof foldAbort;
   readonly targetsOf?: (today: Config) => typeof applyPlanToApp;
   readonly takeBackRefused?: (takeBackAnyway: typeof withdrawNoReturn) => typeof withdrawRefusedCall;

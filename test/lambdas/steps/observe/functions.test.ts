@@ -150,7 +150,7 @@ test('notify draws a message again, and the caller does not wait for it', async 
 
 describe('a page', () => {
   const TOPIC = 'arn:aws:sns:eu-west-1:1:pages';
-  const page = { name: ID, subject: 'approval needed', text: 'You are paged because "no one" answered.' };
+  const page = { incidentName: ID, subject: 'approval needed', text: 'You are paged because "no one" answered.' };
   const sent = async (change: object = {}) => {
     const calls = fakeAws({ Publish: {} });
     await publishPagerMessage(TOPIC, { ...page, ...change });

@@ -1,5 +1,5 @@
 import { afterEach, expect, test, vi } from 'vitest';
-import { areControlsSetToStandby, setRoutingControls } from '../../../../lambdas/traffic/arc/controls.ts';
+import { areControlsSetToStandby, setControlsToStandby } from '../../../../lambdas/traffic/arc/controls.ts';
 import { recordTraffic } from '../../../../sandbox/rehearsal/scenarios/routing.ts';
 import { shop } from '../../../core/fixture.ts';
 import { fakeAws, namesOf, no, silence } from '../../aws.ts';
@@ -17,7 +17,7 @@ const traffic = {
 
 test('both controls are set in one call, at an endpoint outside home, and no rule is overridden', async () => {
   const calls = fakeAws({ UpdateRoutingControlStates: {} });
-  await setRoutingControls(app, traffic);
+  await setControlsToStandby(app, traffic);
   expect(calls.map(({ region, input }) => [region, input])).toEqual([
     [
       'us-west-2',
@@ -33,10 +33,10 @@ test('both controls are set in one call, at an endpoint outside home, and no rul
 
 test('a silent endpoint is followed by the next, home’s last; a refusal is an answer', async () => {
   const silent = fakeAws({ UpdateRoutingControlStates: silence() });
-  await expect(setRoutingControls(app, traffic)).rejects.toBeDefined();
+  await expect(setControlsToStandby(app, traffic)).rejects.toBeDefined();
   expect(namesOf(silent).map((name) => name.split(' ')[0])).toEqual([...regions.slice(1), 'us-east-1']);
   const refused = fakeAws({ UpdateRoutingControlStates: no('ConflictException') });
-  await expect(setRoutingControls(app, traffic)).rejects.toMatchObject({ name: 'ConflictException' });
+  await expect(setControlsToStandby(app, traffic)).rejects.toMatchObject({ name: 'ConflictException' });
   expect(refused).toHaveLength(1);
 });
 

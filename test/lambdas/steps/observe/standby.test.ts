@@ -39,17 +39,21 @@ describe('the rule that turns users away', () => {
     return { calls, listener: await client().observe(LISTENER) };
   };
 
-  test.each<[string, readonly (readonly object[])[], { isClosed: boolean; blocker?: RegExp }]>([
-    ['stands at priority 1', [[ours('1'), theirs('default')]], { isClosed: true }],
-    ['stands there though the page of it comes last', [[theirs('5')], [theirs('7')], [ours('1')]], { isClosed: true }],
-    ['is not there', [[theirs('2'), theirs('default')]], { isClosed: false }],
-    ['closes nothing where another rule comes first', [[ours('10'), theirs('2')]], { isClosed: false }],
-    ['cannot be made where another has its place', [[theirs('1')]], { isClosed: false, blocker: /arn:listener/ }],
-    ['is not there where nothing is', [[]], { isClosed: false }],
-    ['is not a rule without actions', [[{ Priority: '1' }]], { isClosed: false, blocker: /arn:listener/ }],
+  test.each<[string, readonly (readonly object[])[], { isBlocking: boolean; blocker?: RegExp }]>([
+    ['stands at priority 1', [[ours('1'), theirs('default')]], { isBlocking: true }],
+    [
+      'stands there though the page of it comes last',
+      [[theirs('5')], [theirs('7')], [ours('1')]],
+      { isBlocking: true },
+    ],
+    ['is not there', [[theirs('2'), theirs('default')]], { isBlocking: false }],
+    ['closes nothing where another rule comes first', [[ours('10'), theirs('2')]], { isBlocking: false }],
+    ['cannot be made where another has its place', [[theirs('1')]], { isBlocking: false, blocker: /arn:listener/ }],
+    ['is not there where nothing is', [[]], { isBlocking: false }],
+    ['is not a rule without actions', [[{ Priority: '1' }]], { isBlocking: false, blocker: /arn:listener/ }],
   ])('%s', async (_, pages, expected) => {
     const { listener } = await seen(...pages);
-    expect(listener.isClosed).toBe(expected.isClosed);
+    expect(listener.isBlocking).toBe(expected.isBlocking);
     if (expected.blocker === undefined) expect(listener.blocker).toBeUndefined();
     else expect(listener.blocker).toMatch(expected.blocker);
   });
@@ -69,7 +73,7 @@ describe('the rule that turns users away', () => {
   );
   test('comes before every other, for every path', async () => {
     const calls = fakeAws({ DescribeRules: { Rules: [] }, CreateRule: {} });
-    await client().close(LISTENER);
+    await client().createBlockRules(LISTENER);
     expect(calls[1]).toMatchObject({
       region: 'us-east-1',
       input: {
@@ -97,12 +101,12 @@ describe('the rule that turns users away', () => {
       ),
       DeleteRule: {},
     });
-    await client().open(LISTENER);
+    await client().deleteBlockRules(LISTENER);
     expect(inputsOf(calls, 'DeleteRule')).toEqual([{ RuleArn: 'arn:a' }, { RuleArn: 'arn:b' }]);
   });
   test('that is gone is nothing to take away', async () => {
     const calls = fakeAws({ DescribeRules: {} });
-    await client().open(LISTENER);
+    await client().deleteBlockRules(LISTENER);
     expect(inputsOf(calls, 'DeleteRule')).toEqual([]);
   });
 });
