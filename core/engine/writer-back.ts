@@ -1,4 +1,8 @@
+import { formatReverseCommand } from '../plan/requests.ts';
 import type { Operation } from './operation.ts';
+
+/** One check may show an old state: reads of RDS lag behind its writes. */
+export const WRITER_BACK_CERTAIN_AFTER_S = 30;
 
 /** Returns whether the region that was left had the writer again after this operation had moved it. Only others move it there. */
 export function isWriterBackInOldRegion({
@@ -8,4 +12,16 @@ export function isWriterBackInOldRegion({
 }: Pick<Operation, 'plan' | 'database' | 'steps'>): boolean {
   const movedAt = steps.get('promote-database')?.endedAt;
   return movedAt !== undefined && database !== undefined && database.writer === plan.from && database.at > movedAt;
+}
+
+/** Returns whether the operation has come as far as to move the users. */
+export const hasBegunUserMove = ({ steps }: Pick<Operation, 'steps'>): boolean =>
+  steps.has('verify') || (steps.get('switch-traffic')?.acts.length ?? 0) > 0;
+
+export function formatWriterBackPause(operation: Pick<Operation, 'plan' | 'steps'>): string {
+  const { plan } = operation;
+  const wayBack = hasBegunUserMove(operation)
+    ? `Abort, then run ${formatReverseCommand(plan)} to send users there`
+    : 'Press Abort to stay there';
+  return `the writer is in ${plan.from} again. ${wayBack}. Or move the writer to ${plan.to} again, and press Retry`;
 }

@@ -1,13 +1,17 @@
 import { toCanonicalJson } from '../../core/base/canonical.ts';
 import type { ApplicationConfig } from '../../core/base/config/schema.ts';
+import { getMoveRules } from '../../core/data/kinds.ts';
+import { hasReachedGoal } from '../../core/engine/goal-state.ts';
 import type { NewEvent } from '../../core/engine/ledger.ts';
 import type { Operation } from '../../core/engine/operation.ts';
 import { getApprovedAppOr } from '../../core/engine/terms.ts';
 import { getCurrentUsersObserved } from '../../core/engine/users.ts';
+import { secondsSince } from '../../core/engine/waiting.ts';
+import { isWriterBackInOldRegion, WRITER_BACK_CERTAIN_AFTER_S } from '../../core/engine/writer-back.ts';
 import { evaluateHomeProbes, HOME_SAMPLE_INTERVAL_S, type HomeVerdict } from '../../core/plan/home.ts';
 import { isRegionLost, type Placement, wereApisAsked, withEndpointVerified } from '../../core/plan/placement.ts';
 import { isMove } from '../../core/plan/plan.ts';
-import { isOutage, listRegionProbes, summarizeUsers } from '../../core/plan/users.ts';
+import { isOutage, listRegionProbes, summarizeUsers, type UsersObserved } from '../../core/plan/users.ts';
 import { isDatabaseEndpointVerified } from '../../core/steps/verify/endpoint.ts';
 import { sleep } from '../aws/web.ts';
 import type { ApplicationHistory, ReconcilerDependencies } from '../engine/recent-operations.ts';
@@ -44,7 +48,9 @@ export async function recordPlacementChanges(
 const needsSecondObservation = (event: NewEvent, operation: Operation): boolean =>
   event.type === 'users-observed'
     ? isOutage(event.data) && getCurrentUsersObserved(operation)?.canWrite === 'all'
-    : event.type === 'region-observed' || (event.type === 'home-observed' && event.data.verdict === 'lost');
+    : event.type === 'region-observed' ||
+      event.type === 'database-observed' ||
+      (event.type === 'home-observed' && event.data.verdict === 'lost');
 
 /** Returns the events for what differs from the operation's last observation. Pure. */
 export function listPlacementEvents(
@@ -74,7 +80,27 @@ export function listPlacementEvents(
     ...(isRegionLossUpToDate ? [] : [{ type: 'region-observed', by, data: homeLoss } as const]),
     ...(verdict === lastVerdict ? [] : [{ type: 'home-observed', by, data: { verdict, says: summary } } as const]),
     ...(areUsersUnchanged ? [] : [{ type: 'users-observed', by, data: usersSummary } as const]),
+    ...listWriterEvents(operation, usersSummary),
   ];
+}
+
+/**
+ * Returns the event that others have moved the writer back, or forth again. No step observes it between
+ * `promote-database` and `verify` (lambdas/engine/runner/writer-back.ts).
+ */
+function listWriterEvents(operation: Operation, { writer, at }: UsersObserved): readonly NewEvent[] {
+  const { plan, steps } = operation;
+  const isCertain = secondsSince(steps.get('promote-database')?.endedAt, Date.parse(at)) >= WRITER_BACK_CERTAIN_AFTER_S;
+  if (!hasReachedGoal(operation, 'promote-database') || !isCertain || steps.has('verify')) return [];
+  const hasMoved = writer === (isWriterBackInOldRegion(operation) ? plan.to : plan.from);
+  if (!hasMoved || getMoveRules(plan).oldDatabaseAfterMove !== 'follows') return [];
+  const data = {
+    step: 'promote-database',
+    writer,
+    movement: 'settled',
+    says: `the writer is in ${writer} again`,
+  } as const;
+  return [{ type: 'database-observed', by: 'muster:reconciler', data }];
 }
 
 /** Returns what people were last told of home. The facts of a later round replace an earlier check. */

@@ -1,13 +1,10 @@
 import { findWriterRegion, getWriterMovement } from '../../core/data/database-state.ts';
 import type { NewEvent } from '../../core/engine/ledger.ts';
-import { formatReverseCommand } from '../../core/plan/requests.ts';
+import { formatWriterBackPause, WRITER_BACK_CERTAIN_AFTER_S } from '../../core/engine/writer-back.ts';
 import type { Decision, StepContext } from '../engine/runner/step.ts';
 import type { GoalObservation } from './goal-state.ts';
 import { listDatabaseEvents } from './promote-database/step.ts';
 import { secondsSince } from './promote-database/stuck.ts';
-
-/** One check may show an old state: reads of RDS lag behind its writes. */
-const WRITER_BACK_CERTAIN_AFTER_S = 30;
 
 type Context = Pick<StepContext, 'operation' | 'now_ms'>;
 type GoalDatabaseObservation = Pick<GoalObservation, 'database'>;
@@ -50,7 +47,7 @@ export function decideIfWriterMovedBack(
   const calledAct = openNoReturns.find(({ how }) => how === 'called')?.act;
   return {
     do: 'pause',
-    why: `the writer is in ${plan.from} again. Abort, then run ${formatReverseCommand(plan)} to send users there. Or move the writer to ${plan.to} again, and press Retry`,
+    why: formatWriterBackPause(context.operation),
     ...(calledAct === undefined ? {} : { cancelled: calledAct }),
   };
 }

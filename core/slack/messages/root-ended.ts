@@ -16,7 +16,7 @@ import {
 } from '../../engine/format/text.ts';
 import { mayHaveMovedApplication } from '../../engine/intent.ts';
 import type { Operation } from '../../engine/operation.ts';
-import { isWriterBackInOldRegion } from '../../engine/writer-back.ts';
+import { hasBegunUserMove, isWriterBackInOldRegion } from '../../engine/writer-back.ts';
 import { listDrillChecks, listDrillLeftovers } from '../../operations/drill-checks.ts';
 import { listFollowUps } from '../../operations/follow-ups.ts';
 import { getRunMode } from '../../plan/live-drill.ts';
@@ -260,7 +260,7 @@ function formatNextActionAdvice(operation: Operation): string {
   const statusCommand = `\`/dr status ${application}\``;
   if (ended === undefined) return statusCommand;
   if (ended.replacedBy !== undefined) return `Decide on the newer request. ${statusCommand} shows it.`;
-  if (isWriterBackInOldRegion(operation) && ended.outcome !== 'succeeded') {
+  if (isWriterBackInOldRegion(operation) && hasBegunUserMove(operation) && ended.outcome !== 'succeeded') {
     return `Writer and users are in different regions. Run \`${formatReverseCommand(plan)}\` to send users to ${plan.from}, or ${repeatCommand} to move the writer to ${plan.to}.`;
   }
   switch (ended.outcome) {

@@ -7,6 +7,7 @@ import { getProgressInterval_s } from '../../../core/engine/pace.ts';
 import type { StepResult } from '../../../core/engine/protocol.ts';
 import { getApprovedApp } from '../../../core/engine/terms.ts';
 import { secondsSince } from '../../../core/engine/waiting.ts';
+import { isWriterBackInOldRegion } from '../../../core/engine/writer-back.ts';
 import { toCallFailure } from '../../base/errors.ts';
 import { type Attempt, createStepContext, findAccessBlocker, pauseOrEndUnconfirmed } from './attempt.ts';
 import { appendUnlessEnded, finishStep, repeatIn, STOP_RESULT } from './entries.ts';
@@ -17,6 +18,7 @@ import { observeAndDecide, type StepEvaluation } from './observe.ts';
 import { getNextPollDelay_s, performChanges, wasChangeTried } from './perform.ts';
 import { requestNewApproval } from './round.ts';
 import type { Decision, StepContext } from './step.ts';
+import { holdIfWriterIsBack } from './writer-back.ts';
 
 /** Seconds until a failed check is repeated. The SDK's own retries have already waited before that. */
 const RETRY_OBSERVATION_S = 2;
@@ -51,10 +53,13 @@ export async function runAttempt<Observation, Action, Data>(
   }
   const context = createStepContext(attempt, configuredApp);
   const interruption = findStepInterruption(attempt);
-  if (interruption !== undefined || operation.lostRegion !== undefined) await pendingStartRecord;
+  if (interruption !== undefined || operation.lostRegion !== undefined || isWriterBackInOldRegion(operation))
+    await pendingStartRecord;
   if (interruption !== undefined) return holdInterruptedStep(attempt, interruption);
   const lostRegionResult = await reactToLostRegion(attempt, context);
   if (lostRegionResult !== undefined) return lostRegionResult;
+  const writerBackResult = await holdIfWriterIsBack(attempt);
+  if (writerBackResult !== undefined) return writerBackResult;
   let evaluation: StepEvaluation<Observation, Action, Data>;
   try {
     evaluation = await observeAndDecide(attempt, context, pendingStartRecord);

@@ -38,6 +38,7 @@ import { CHANGES_ACCEPTED } from './perform.ts';
 import { recordRoundDecision } from './round.ts';
 import type { PreviousObservation, Step } from './step.ts';
 import { verifyApprovals } from './verify-votes.ts';
+import { holdIfWriterIsBack } from './writer-back.ts';
 
 /** The result of an attempt, and what the next one may reuse (poll.ts). */
 type RunResult<Observation> = AttemptResult<Observation> & {
@@ -182,6 +183,8 @@ async function recheckPausedStep<Observation, Action, Data>(
   // People who have moved the application home must not be left with a question about something else.
   if (interruption !== undefined)
     return shouldAskAboutInterruption(interruption, now_ms) ? holdInterruptedStep(attempt, interruption) : undefined;
+  const writerBackResult = await holdIfWriterIsBack(attempt);
+  if (writerBackResult !== undefined) return writerBackResult;
   const isPausedBeforeLimit = step.delaysUsers?.(operation) === true && !isPastStepLimit(attempt, context);
   if (step.pollsWhilePaused !== true && !isPausedBeforeLimit) return undefined;
   try {

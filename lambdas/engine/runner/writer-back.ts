@@ -1,0 +1,34 @@
+import type { StepResult } from '../../../core/engine/protocol.ts';
+import { secondsSince } from '../../../core/engine/waiting.ts';
+import { formatWriterBackPause, isWriterBackInOldRegion } from '../../../core/engine/writer-back.ts';
+import type { Attempt } from './attempt.ts';
+import { pauseStep, repeatIn } from './entries.ts';
+import { withdrawNoReturn } from './no-return.ts';
+
+/** People may have moved the writer again before they pressed Retry. The reconciler has seen that by then. */
+const RECONCILER_WAIT_S = 90;
+
+/**
+ * Holds the steps between `promote-database` and `verify` once the reconciler has seen the writer back in the region that
+ * was left. They would lead users and workers to a database that takes no writes. An abort is possible from then on.
+ * Returns undefined if the step may run, or if people have been asked already.
+ */
+export async function holdIfWriterIsBack<Observation, Action, Data>({
+  step,
+  deps,
+  operation,
+  now_ms,
+}: Attempt<Observation, Action, Data>): Promise<StepResult | undefined> {
+  const { id, runsWithoutApproval } = step.definition;
+  // `verify` observes the writer itself.
+  const isVerifying = id === 'verify' || operation.steps.has('verify');
+  if (runsWithoutApproval || isVerifying || !isWriterBackInOldRegion(operation)) return undefined;
+  const state = operation.steps.get(id);
+  const why = formatWriterBackPause(operation);
+  if (state?.status === 'paused' && state.pause?.why === why) return undefined;
+  const isJustRetried = state?.resumedAt !== undefined && secondsSince(state.resumedAt, now_ms) < RECONCILER_WAIT_S;
+  if (isJustRetried && state.status !== 'paused') return repeatIn(5);
+  for (const { act } of operation.openNoReturns)
+    await withdrawNoReturn(deps, operation, id, act, 'the writer is not there any more');
+  return pauseStep(deps, operation, id, why, now_ms);
+}
