@@ -32,8 +32,10 @@ function factsOf(step: StepDefinition): string {
   return `> ${facts.filter(Boolean).join(' ')}`;
 }
 
-function skipOf({ isShown, noSkipReason, skipNeedsSecondPerson, pauseTimeout_minutes }: StepDefinition): string {
-  if (!isShown) return 'It has no buttons.';
+function skipOf(step: StepDefinition): string {
+  const { afterCrash, isShown, noSkipReason, skipNeedsSecondPerson, pauseTimeout_minutes } = step;
+  // A step that is called until it works never pauses.
+  if (!isShown || afterCrash === 'call-again') return 'It has no buttons.';
   if (noSkipReason !== undefined) return `It cannot be skipped: ${noSkipReason}.`;
   const who = skipNeedsSecondPerson ? 'Another approver than the requester may skip it.' : 'Any approver may skip it.';
   return pauseTimeout_minutes === undefined
