@@ -114,7 +114,7 @@ check_caller() {
       --state-machine-arn "arn:$partition:states:$STANDBY:$\{MUSTER_ACCOUNT:-$account}:stateMachine:$MUSTER-$kind" \
       --query "executions[?contains(name, '-$APP-')]|[0].executionArn" 2>/dev/null); then
       [ "$running" = None ] ||
-        die "Muster itself is at work. Leave it, or stop it first and wait 60 s:
+        die "Muster itself is at work. Leave it, or stop it first and wait 2 minutes:
   aws stepfunctions stop-execution --region $STANDBY --execution-arn $running"
     else
       log "could not see whether Muster works on $APP ($kind): make sure that no one else moves it"
