@@ -11,6 +11,7 @@ import {
   findUnsupportedReplicaSetup,
   formatRemoveSuccessorTagCommand,
   getReplicationStatus,
+  PROMOTION_STATUSES,
 } from './instance.ts';
 import { findReplicationProblem } from './lag.ts';
 import { formatHomeStaysWritableNotice, listReplaceStandbyCommands } from './moves.ts';
@@ -44,6 +45,7 @@ export function planReplicaPromote(
   const targetArn = replica.instance.DBInstanceArn ?? '';
   const base = { kind: database.kind, globalCluster: observed.globalCluster, targetArn, callRegion: app.standby };
   if (findReplicationSourceArn(replica.instance) === undefined) {
+    if (isHomeBeingPromoted(app, replica)) return err(refuseWhileHomeIsPromoted(app, facts));
     const plan: DatabasePlan = { ...base, method: 'adopt', fallback: null, writerArn: targetArn };
     return getWriterKind(observed, targetArn) !== undefined && hasNewestData(facts, observed, replica)
       ? ok(toAdoptDecision(app, plan))
@@ -74,6 +76,16 @@ export function planReplicaPromote(
     ],
   });
 }
+
+/** The standby lists home as its replica until that promotion is over. Nothing stops it, and a later write would be lost. */
+const isHomeBeingPromoted = (app: ReplicaApp, { instance, homeInstance }: ReplicaObserved): boolean =>
+  findSuccessorArn(app, instance) !== undefined && PROMOTION_STATUSES.includes(homeInstance?.DBInstanceStatus ?? '');
+
+const refuseWhileHomeIsPromoted = ({ database }: ReplicaApp, { application }: PromoteFacts): Refusal =>
+  refuse('database-not-ready', {
+    why: `a failback is promoting ${database.home}, and AWS cannot cancel that`,
+    next: `Let that failback continue. If it has ended, type \`/dr failback ${application}\`.`,
+  });
 
 /** A planned move needs home's APIs for its fence, and a replica that follows. */
 function decideIfPlanned(
