@@ -14,7 +14,7 @@ import { listRecordSetsByName } from '../../lambdas/aws/records.ts';
 import { tryCall } from '../../lambdas/base/errors.ts';
 import {
   type AdoptDependencies,
-  AdoptionError,
+  AdoptRecordError,
   requireHealthyFlagCheck,
   requireHealthyIfReadable,
   requirePrimaryCheckId,
@@ -39,7 +39,7 @@ export async function adoptRecord(
     return 0;
   }
   const blockers = listFailoverPairBlockers(oldSets, traffic);
-  if (blockers.length > 0) throw new AdoptionError(blockers.join('.\n'));
+  if (blockers.length > 0) throw new AdoptRecordError(blockers.join('.\n'));
   await requireHealthyFlagCheck(dependencies, traffic, { shouldAwaitStableStatus: true });
   const unreadCheckIds = await requireHealthyHomeChecks(dependencies, traffic, oldSets, pairSets);
   terminal.print(`One change batch for the hosted zone ${traffic.hostedZoneId}:\n${formatChanges(changes)}`);
@@ -47,7 +47,7 @@ export async function adoptRecord(
     terminal.print(`Route 53's API does not show whether ${id} is healthy: check it in the console.`);
   if (!isConfirmed) {
     const answer = await terminal.prompt('Send it? Type yes: ');
-    if (answer?.trim().toLowerCase() !== 'yes') throw new AdoptionError('you did not answer yes');
+    if (answer?.trim().toLowerCase() !== 'yes') throw new AdoptRecordError('you did not answer yes');
     // The question may have been open for long.
     await requireHealthyFlagCheck(dependencies, traffic, { shouldAwaitStableStatus: false });
     await requireHealthyHomeChecks(dependencies, traffic, oldSets, pairSets);
@@ -100,7 +100,7 @@ async function sendChanges(
     const currentSets = await tryCall(readSets(dependencies, traffic));
     if (!currentSets.ok || diffRecordSets(currentSets.value, pairSets).length > 0) {
       if (currentSets.ok && sendResult.failure.kind === 'refused') {
-        throw new AdoptionError(`Route 53 refused the batch (${sendResult.failure.text})`);
+        throw new AdoptRecordError(`Route 53 refused the batch (${sendResult.failure.text})`);
       }
       terminal.printError(`Route 53 did not confirm the change (${sendResult.failure.text}). Run this command again.`);
       return 1;

@@ -18,7 +18,7 @@ export interface AdoptDependencies {
 }
 
 /** The reason why the command changes no record, with the next action. */
-export class AdoptionError extends Error {
+export class AdoptRecordError extends Error {
   override readonly name = 'AdoptionError';
 }
 
@@ -40,29 +40,29 @@ export async function requireHealthyFlagCheck(
   const { route53, timer, terminal } = dependencies;
   const config = await findHealthCheck(dependencies, id);
   if (config === undefined) {
-    throw new AdoptionError(
+    throw new AdoptRecordError(
       `there is no health check ${id}. Deploy the stack Stop, and write its output HealthCheckOf... into traffic.healthCheckId`,
     );
   }
   if (config.Inverted !== true) {
-    throw new AdoptionError(`the health check ${id} is not inverted. Correct traffic.healthCheckId, or the check`);
+    throw new AdoptRecordError(`the health check ${id} is not inverted. Correct traffic.healthCheckId, or the check`);
   }
-  if (config.Disabled === true) throw new AdoptionError(`the health check ${id} is pinned. ${FAILBACK_FIRST_HINT}`);
+  if (config.Disabled === true) throw new AdoptRecordError(`the health check ${id} is pinned. ${FAILBACK_FIRST_HINT}`);
   if (shouldAwaitStableStatus)
     terminal.show(`Waiting until the health check ${id} is healthy. This takes a minute or more.`);
   const reports = await (shouldAwaitStableStatus
     ? waitForSettledHealthCheck(route53, id, config, timer)
     : readCheckerReports(route53, id));
   if (reports === undefined || reports.length === 0) {
-    throw new AdoptionError(
+    throw new AdoptRecordError(
       `the checkers of ${id} gave no steady result within ${HEALTH_CHECK_SETTLE_TIMEOUT_MINUTES} minutes. Read their reports in the Route 53 console`,
     );
   }
   if (isEndpointPassing(reports))
-    throw new AdoptionError(`the flag s3://${flag.bucket}/${flag.key} exists. ${FAILBACK_FIRST_HINT}`);
+    throw new AdoptRecordError(`the flag s3://${flag.bucket}/${flag.key} exists. ${FAILBACK_FIRST_HINT}`);
   if (!is404ForMostCheckers(reports)) {
     const status = reports.find((report) => !is404ForMostCheckers([report]))?.status;
-    throw new AdoptionError(
+    throw new AdoptRecordError(
       `the flag's endpoint does not answer 404, so a promote could not move users ("${status}"). Repair the endpoint`,
     );
   }
@@ -78,7 +78,9 @@ export async function requireHealthyIfReadable(dependencies: AdoptDependencies, 
   const reports = config.Disabled === true ? undefined : await readCheckerReports(dependencies.route53, id);
   if (reports?.length === 0) return false;
   if ((reports === undefined || isEndpointPassing(reports)) !== (config.Inverted === true)) return true;
-  throw new AdoptionError(`the health check ${id} of home is unhealthy. Run this command again when home serves users`);
+  throw new AdoptRecordError(
+    `the health check ${id} of home is unhealthy. Run this command again when home serves users`,
+  );
 }
 
 /** Returns the id of PRIMARY's check: the flag's, or with `homeCheckId` the one that needs both to be healthy. */
@@ -96,7 +98,7 @@ export async function requirePrimaryCheckId({ route53 }: AdoptDependencies, traf
     );
     if (calculatedCheck?.Id !== undefined) return calculatedCheck.Id;
   }
-  throw new AdoptionError(
+  throw new AdoptRecordError(
     `no CALCULATED health check needs both ${healthCheckId} and ${homeCheckId}. Deploy the stack Stop, which creates it`,
   );
 }

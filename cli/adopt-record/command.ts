@@ -8,7 +8,7 @@ import { readConfig, requireApplication } from '../config-file.ts';
 import { openTerminal } from '../remote.ts';
 import { UsageError, withUsageErrors } from '../usage.ts';
 import { adoptRecord } from './adopt.ts';
-import { AdoptionError } from './checks.ts';
+import { AdoptRecordError } from './checks.ts';
 
 const USAGE = `usage: muster adopt-record <application> [--yes] [--config muster.yaml]
 
@@ -67,7 +67,7 @@ export function adoptRecordCommand(args: readonly string[]): Promise<number> {
 }
 
 function formatFailure(error: unknown, { account, traffic }: ApplicationConfig): string {
-  if (error instanceof AdoptionError) return error.message;
+  if (error instanceof AdoptRecordError) return error.message;
   if (error instanceof NoCredentials) return `${error.message}: ${error.todo}`;
   const { denied, text } = describeAwsError(error);
   const accountText = account === undefined ? "the application's account" : `the account ${account.id}`;

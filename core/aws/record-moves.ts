@@ -10,7 +10,7 @@ import {
 } from './record-sets.ts';
 
 type RecordTarget = TrafficConfig['home'];
-type TrafficNames = Pick<TrafficConfig, 'record' | 'names' | 'home' | 'standby' | 'ipv6' | 'ttl_s'>;
+type RecordConfig = Pick<TrafficConfig, 'record' | 'names' | 'home' | 'standby' | 'ipv6' | 'ttl_s'>;
 
 /** What Muster wrote over a record set. `before` is left out if there was none. */
 export interface RecordSetChange {
@@ -23,16 +23,16 @@ export interface RecordSetChange {
  * policy and weight, and loses its health check. That check asks the region that users leave. When it fails, Route 53
  * would answer with any other set, such as a static page. Pure.
  */
-export const planRecordMoves = (sets: readonly RecordSet[], traffic: TrafficNames): readonly RecordSetChange[] =>
+export const planRecordMoves = (sets: readonly RecordSet[], traffic: RecordConfig): readonly RecordSetChange[] =>
   listRecordNames(traffic).flatMap((name) => {
     const setsOfName = filterByName(name, sets);
-    const existingMoves = setsOfName
+    const movesOfExistingSets = setsOfName
       .filter(
         (set) =>
-          shouldMoveRecordSet(summarizeRecordSet(set), traffic) || isMovedWithOldHealthCheck(set, setsOfName, traffic),
+          shouldMoveRecordSet(summarizeRecordSet(set), traffic) || isMovedByHandWithCheck(set, setsOfName, traffic),
       )
       .map((before) => ({ before, after: withRecordTarget(withoutHealthCheck(before), traffic.standby, traffic) }));
-    return [...existingMoves, ...planMissingAddressSets(name, setsOfName, traffic)];
+    return [...movesOfExistingSets, ...planMissingAddressSets(name, setsOfName, traffic)];
   });
 
 const withoutHealthCheck = ({ HealthCheckId: _id, ...set }: RecordSet): RecordSet => set;
@@ -41,7 +41,7 @@ const withoutHealthCheck = ({ HealthCheckId: _id, ...set }: RecordSet): RecordSe
  * Returns whether a person has pointed the set at the standby and left its health check. It is then the only set of the
  * application, and the others stand in for it when that check fails.
  */
-function isMovedWithOldHealthCheck(set: RecordSet, setsOfName: readonly RecordSet[], traffic: TrafficNames): boolean {
+function isMovedByHandWithCheck(set: RecordSet, setsOfName: readonly RecordSet[], traffic: RecordConfig): boolean {
   const isPreferred = set.Failover === 'PRIMARY' || (set.Weight ?? 0) > 0;
   if (!isPreferred || set.HealthCheckId === undefined || !leadsToDestination(set, traffic)) return false;
   const siblingSets = setsOfName.filter((other) => other !== set && other.Type === set.Type);
@@ -59,7 +59,7 @@ const filterByName = (name: string, sets: readonly RecordSet[]): readonly Record
 function planMissingAddressSets(
   name: string,
   setsOfName: readonly RecordSet[],
-  traffic: TrafficNames,
+  traffic: RecordConfig,
 ): readonly RecordSetChange[] {
   if (setsOfName.some((set) => set.Type === 'CNAME' || summarizeRecordSet(set).routing !== undefined)) return [];
   return listAddressTypes(traffic)
@@ -79,7 +79,7 @@ export function withRecordTarget(set: RecordSet, to: RecordTarget, { ttl_s }: Pi
 export function rebaseMoveOnCurrentHome(
   move: RecordSetChange,
   oldHomeTarget: RecordTarget,
-  traffic: TrafficNames,
+  traffic: RecordConfig,
 ): RecordSetChange {
   const { before } = move;
   const hasHomeTargetChanged = normalizeHostName(oldHomeTarget.target) !== normalizeHostName(traffic.home.target);
@@ -108,7 +108,7 @@ export interface RecordRestorePlan {
 export function planRecordRestore(
   sets: readonly RecordSet[],
   ledgerMoves: readonly RecordSetChange[],
-  traffic: TrafficNames,
+  traffic: RecordConfig,
 ): RecordRestorePlan {
   const plans = listRecordNames(traffic).flatMap((name) => {
     const setsOfName = filterByName(name, sets);
@@ -126,13 +126,13 @@ export function planRecordRestore(
 const NO_MOVES: RecordRestorePlan = { moves: [] };
 
 /** Returns the old set. If there was none, or a person had moved it already, it is pointed home. */
-function getSetToRestore({ before, after }: RecordSetChange, traffic: TrafficNames): RecordSet {
+function getSetToRestore({ before, after }: RecordSetChange, traffic: RecordConfig): RecordSet {
   const wasRoutedHome = before !== undefined && !isTargetInSourceRegion(summarizeRecordSet(before).target, traffic);
   return wasRoutedHome ? before : withRecordTarget(before ?? after, traffic.standby, traffic);
 }
 
 /** A set that was moved with weight 0 keeps the weight that people have given it since, so that users can come home. */
-function withCurrentWeightIfZero(move: RecordSetChange, currentSet: RecordSet | undefined): RecordSetChange {
+function withCurrentWeightIfMovedAtZero(move: RecordSetChange, currentSet: RecordSet | undefined): RecordSetChange {
   const { before, after } = move;
   const Weight = currentSet?.Weight;
   return before?.Weight === 0 && Weight !== undefined
@@ -147,7 +147,7 @@ function withCurrentWeightIfZero(move: RecordSetChange, currentSet: RecordSet | 
 export function findZeroWeightFault(
   sets: readonly RecordSet[],
   moves: readonly RecordSetChange[],
-  traffic: TrafficNames,
+  traffic: RecordConfig,
 ): string | undefined {
   const restoredSets = sets.map((set) => moves.find(({ after }) => getSetKey(after) === getSetKey(set))?.after ?? set);
   const faults = restoredSets.flatMap((homeSet) => {
@@ -171,11 +171,11 @@ export function findZeroWeightFault(
 function planRestoreFromLedger(
   setsOfName: readonly RecordSet[],
   recordedMoves: readonly RecordSetChange[],
-  traffic: TrafficNames,
+  traffic: RecordConfig,
 ): readonly RecordRestorePlan[] {
   return recordedMoves.map((recordedMove) => {
     const currentSet = setsOfName.find((set) => getSetKey(set) === getSetKey(recordedMove.after));
-    const move = withCurrentWeightIfZero(recordedMove, currentSet);
+    const move = withCurrentWeightIfMovedAtZero(recordedMove, currentSet);
     const { after } = move;
     const setToRestore = getSetToRestore(move, traffic);
     // `force-home.sh` has no ledger. It points a set home, and cannot give it its health check back.
@@ -205,7 +205,7 @@ function planRestoreFromLedger(
 function planRestoreWithoutLedger(
   name: string,
   setsOfName: readonly RecordSet[],
-  traffic: TrafficNames,
+  traffic: RecordConfig,
 ): RecordRestorePlan {
   if (setsOfName.every((set) => summarizeRecordSet(set).routing === undefined))
     return { moves: planRecordMoves(setsOfName, withSingleName(name, traffic)) };
@@ -237,23 +237,24 @@ function planRestoreWithoutLedger(
   };
 }
 
-const withSingleName = (record: string, traffic: TrafficNames): TrafficNames => ({ ...traffic, record, names: [] });
+const withSingleName = (record: string, traffic: RecordConfig): RecordConfig => ({ ...traffic, record, names: [] });
 
-const leadsToDestination = (set: RecordSet, traffic: TrafficNames): boolean =>
+const leadsToDestination = (set: RecordSet, traffic: RecordConfig): boolean =>
   isTargetInSourceRegion(summarizeRecordSet(set).target, { home: traffic.standby });
 
 /** Both versions, by what differs: `weight 100, now weight 42`. */
-function formatManualChange(after: RecordSet, currentSet: RecordSet | undefined): string {
-  const { name, type, setIdentifier } = summarizeRecordSet(after);
+function formatManualChange(writtenSet: RecordSet, currentSet: RecordSet | undefined): string {
+  const { name, type, setIdentifier } = summarizeRecordSet(writtenSet);
   const setLabel = `${name} ${type}${setIdentifier === undefined ? '' : ` '${setIdentifier}'`}`;
-  if (currentSet === undefined) return `${setLabel} was deleted by hand, it was ${formatSetSettings(after).join(', ')}`;
-  const [writtenParts, currentParts] = [formatSetSettings(after), formatSetSettings(currentSet)];
+  if (currentSet === undefined)
+    return `${setLabel} was deleted by hand, it was ${formatSetSettings(writtenSet).join(', ')}`;
+  const [writtenParts, currentParts] = [formatSetSettings(writtenSet), formatSetSettings(currentSet)];
   const removedParts = writtenParts.filter((part) => !currentParts.includes(part));
   const addedParts = currentParts.filter((part) => !writtenParts.includes(part));
   const hasDifference = removedParts.length + addedParts.length > 0;
   const [oldParts, newParts] = hasDifference
     ? [removedParts, addedParts]
-    : [[JSON.stringify(after)], [JSON.stringify(currentSet)]];
+    : [[JSON.stringify(writtenSet)], [JSON.stringify(currentSet)]];
   return `${setLabel} was changed by hand: ${oldParts.join(', ') || 'no such part'}, now ${newParts.join(', ') || 'without it'}`;
 }
 

@@ -18,7 +18,7 @@ export interface KindTraits {
   /** It needs approvals. Otherwise one listed person starts it, and it begins at once. */
   readonly needsApproval: boolean;
   /** People are asked a second time when everything is ready, before users notice anything. */
-  readonly needsSecondApproval: boolean;
+  readonly needsSecondRound: boolean;
   /** `alone_after_minutes` applies to it. */
   readonly mayApproveAlone: boolean;
   /** It may delete a stale database, under the rule `approvals.delete`. */
@@ -41,7 +41,7 @@ const DEFAULT_TRAITS = {
   takesLockFrom: null,
   isInternal: false,
   needsApproval: true,
-  needsSecondApproval: false,
+  needsSecondRound: false,
   mayApproveAlone: false,
   mayDeleteStaleDatabase: false,
   fence: null,
@@ -65,7 +65,7 @@ export const KIND_TRAITS: Readonly<Record<OperationKind, KindTraits>> = {
     ...DEFAULT_TRAITS,
     sides: { from: 'standby', to: 'home' },
     takesLockFrom: 'promote',
-    needsSecondApproval: true,
+    needsSecondRound: true,
     mayDeleteStaleDatabase: true,
     // Both regions answer, and users are served until the writer moves. So there is time to be sure.
     fence: 'awaited',

@@ -46,7 +46,7 @@ export const READINESS_READ_ACTIONS = [
 ] as const;
 
 /** Only a deployment with an Auto Scaling group may make these (infra/grants/ec2.ts). */
-export const EC2_READ_ACTIONS = [
+export const SCALING_GROUP_READ_ACTIONS = [
   'ec2:DescribeImages',
   'ec2:DescribeInstanceTypes',
   'ec2:DescribeLaunchTemplateVersions',
@@ -62,7 +62,7 @@ type AddedInstanceAction = 'rds:DescribeDBParameterGroups' | 'rds:DescribeOrdera
 type DoctorAction = 'rds:DescribeGlobalClusters' | 's3:GetBucketVersioning' | 's3:ListBucket';
 
 export type ReadAction =
-  | (typeof READINESS_READ_ACTIONS | typeof EC2_READ_ACTIONS)[number]
+  | (typeof READINESS_READ_ACTIONS | typeof SCALING_GROUP_READ_ACTIONS)[number]
   | OptionalAction
   | AddedInstanceAction
   | DoctorAction;

@@ -34,7 +34,7 @@ export function getAgeAndRetries(operation: Operation, now_ms: number): AgeAndRe
 
 /** Returns when people approved that users may notice the operation, after a wait of hours. */
 function findSecondApprovalTime({ plan, steps }: Operation, approvalTimes: readonly string[]): string | undefined {
-  const preflightStartedAt = KIND_TRAITS[plan.kind].needsSecondApproval ? steps.get('preflight')?.startedAt : undefined;
+  const preflightStartedAt = KIND_TRAITS[plan.kind].needsSecondRound ? steps.get('preflight')?.startedAt : undefined;
   return preflightStartedAt === undefined ? undefined : approvalTimes.find((at) => at > preflightStartedAt);
 }
 

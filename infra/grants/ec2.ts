@@ -1,5 +1,5 @@
 import type { Side } from '../../core/base/side.ts';
-import { EC2_READ_ACTIONS } from '../../core/checks/actions.ts';
+import { SCALING_GROUP_READ_ACTIONS } from '../../core/checks/actions.ts';
 import { listServicesOfKind } from '../../core/compute/rules.ts';
 import { arn, type DeploymentTarget } from '../deployment-target.ts';
 import { allowOnAllResourcesIfServices, type ComputeGrants } from './compute.ts';
@@ -49,7 +49,7 @@ export const EC2_GRANTS: ComputeGrants = {
     return [
       {
         sid: 'ReadLaunches',
-        actions: EC2_READ_ACTIONS,
+        actions: SCALING_GROUP_READ_ACTIONS,
         resources: ['*'],
         wildcardReason: 'these have no resource-level permissions',
       },

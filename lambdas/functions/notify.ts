@@ -7,7 +7,7 @@ import { withLease } from '../base/lease.ts';
 import { readBotToken } from '../base/secrets.ts';
 import { createLedger } from '../engine/ledger.ts';
 import type { StreamCache } from '../engine/stream-cache.ts';
-import { pageIfUnattended } from '../features/armed/page.ts';
+import { pageIfArmedPromoteWaits } from '../features/armed/page.ts';
 import { redrawFindings } from '../features/findings/publish.ts';
 import { publishGroup } from '../features/groups/publish.ts';
 import { isUpdatePublished, publishOperation } from '../slack/notify/publish.ts';
@@ -46,7 +46,7 @@ async function publishUpdates(event: DynamoDBStreamEvent | RedrawRequest): Promi
     groupsToRedraw: new Map<string, GroupRequest>(),
   };
   // The page does not wait for Slack.
-  const pendingPage = pageIfUnattended(
+  const pendingPage = pageIfArmedPromoteWaits(
     deps,
     updates.flatMap(({ id, haveOnlyFindingsChanged }) => (haveOnlyFindingsChanged ? [] : [id])),
   );

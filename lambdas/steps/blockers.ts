@@ -109,18 +109,18 @@ async function findRecordSetBlocker(context: StepContext): Promise<MoveBlocker |
     const risk = `Both regions may write to ${oneRegion.join(', ')} if a health check moves users early`;
     return { why: `${risk}. The Route 53 API would tell, and does not answer`, isTransient: true };
   }
-  const { fault, candidateSets, failsOverEarly } = await getTrafficClient(app).preview(
+  const { fault, setsToDestination, movesUsersByItself } = await getTrafficClient(app).preview(
     recordSets.value,
     getUserMove(context),
   );
   if (fault !== undefined) return { why: `Users could not follow the move. ${fault}. Correct that in Route 53` };
-  if (failsOverEarly && mustKeepUsersOut) {
+  if (movesUsersByItself && mustKeepUsersOut) {
     const cause = `Route 53 fails over as soon as ${from} stops, before its last writes are copied`;
     return {
       why: `Both regions would write to ${oneRegion.join(', ')}. ${cause}. A listener in muster.yaml would keep users out`,
     };
   }
-  const targets = candidateSets.map((set) => summarizeRecordSet(set).target);
+  const targets = setsToDestination.map((set) => summarizeRecordSet(set).target);
   for (const target of new Set(
     targets.filter((candidate) => isTargetInSourceRegion(candidate, { home: app.traffic.standby })),
   )) {
@@ -129,7 +129,7 @@ async function findRecordSetBlocker(context: StepContext): Promise<MoveBlocker |
       return { why: `Users would be sent to ${target}, which does not exist. Correct Route 53 or muster.yaml` };
     }
   }
-  return isInPreflight(context) ? toBlocker(await findMissingHealthCheck(context, candidateSets)) : undefined;
+  return isInPreflight(context) ? toBlocker(await findMissingHealthCheck(context, setsToDestination)) : undefined;
 }
 
 /** Without a switchover, users are served while `stop-writes` waits for the tables. */

@@ -73,11 +73,11 @@ export function createCapacityChange(
   scaleInCause?: string,
 ): StepChange<CapacityAction> {
   const { region } = observation;
-  const repeatFields = scaleInCause === undefined ? {} : ({ again: true, says: scaleInCause } as const);
+  const setAgainMarker = scaleInCause === undefined ? {} : ({ again: true, says: scaleInCause } as const);
   const resource = { kind: service.kind, name: service.name };
   return {
     action: { service: service.name, capacity },
-    act: { kind: 'set-capacity', service: resource, region, capacity: toCapacityBounds(capacity), ...repeatFields },
+    act: { kind: 'set-capacity', service: resource, region, capacity: toCapacityBounds(capacity), ...setAgainMarker },
     change: { resource, region, before: toCapacity(observation), after: capacity },
   };
 }

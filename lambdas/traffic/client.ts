@@ -70,9 +70,9 @@ export interface SwitchPreview {
   /** Why users could not follow. */
   readonly fault: string | undefined;
   /** The sets that may lead users to the side that takes over. */
-  readonly candidateSets: readonly RecordSet[];
+  readonly setsToDestination: readonly RecordSet[];
   /** Route 53 moves users by itself as soon as the side that is left stops. */
-  readonly failsOverEarly: boolean;
+  readonly movesUsersByItself: boolean;
 }
 
 /** Returns why the strategy's own switch could not be moved. `isTransient`: it may end without people. */

@@ -19,8 +19,8 @@ export function previewWithUnchangedSets(
   const leadsToStandby = summaries.some(({ target }) => isTargetInSourceRegion(target, { home: traffic.standby }));
   return {
     fault: getTrafficRules(configuredApp.traffic).findMoveBlocker(summaries),
-    candidateSets: sets,
-    failsOverEarly:
+    setsToDestination: sets,
+    movesUsersByItself:
       leadsToStandby && summaries.some((set) => isTargetInSourceRegion(set.target, traffic) && failsWithRegion(set)),
   };
 }

@@ -31,28 +31,28 @@ export function normalizeConfigInput(schema: object, raw: unknown): NormalizedCo
   const warnings: KeyProblem[] = [];
   const misspeltKeys = new Map<string, string>();
 
-  /** `schemaPath` is the part of `path` that the schema names. */
+  /** `fixedKeyPath` is the part of `path` that the schema names. */
   const normalizeValue = (
     at: InspectableSchema,
     value: unknown,
     path: KeyPath,
-    schemaPath: readonly string[],
+    fixedKeyPath: readonly string[],
   ): unknown => {
     if (at.wrapped?.type === 'strict_object' && value === false)
       problems.push({ path, value, fix: 'remove this key: it takes a mapping of keys, and may be left out' });
-    if (at.wrapped !== undefined) return normalizeValue(at.wrapped, value, path, schemaPath);
+    if (at.wrapped !== undefined) return normalizeValue(at.wrapped, value, path, fixedKeyPath);
     // `database: none` is short for `database: { kind: none }`.
     if (
       typeof value === 'string' &&
       typeof at.key === 'string' &&
       findMatchingVariant(at, { [at.key]: value }) !== undefined
     )
-      return normalizeValue(at, { [at.key]: value }, path, schemaPath);
+      return normalizeValue(at, { [at.key]: value }, path, fixedKeyPath);
     const { item, value: valueSchema } = at;
     if (Array.isArray(value)) {
       return item === undefined
         ? value
-        : value.map((child, index) => normalizeValue(item, child, [...path, index], schemaPath));
+        : value.map((child, index) => normalizeValue(item, child, [...path, index], fixedKeyPath));
     }
     if (isMapping(value)) {
       if (at.type === 'record' && valueSchema !== undefined) {
@@ -62,7 +62,7 @@ export function normalizeConfigInput(schema: object, raw: unknown): NormalizedCo
             value: value[name],
             fix: 'choose another name: this one is reserved',
           });
-        return mapValues(value, (child, key) => normalizeValue(valueSchema, child, [...path, key], schemaPath));
+        return mapValues(value, (child, key) => normalizeValue(valueSchema, child, [...path, key], fixedKeyPath));
       }
       const correctedMapping = correctKeys(at, value, path);
       const entries = findMatchingVariant(at, correctedMapping)?.entries ?? {};
@@ -70,7 +70,7 @@ export function normalizeConfigInput(schema: object, raw: unknown): NormalizedCo
         const example =
           isRequiredSchema(entry) &&
           !Object.hasOwn(correctedMapping, key) &&
-          formatConfigExample(entry, [...schemaPath, key]);
+          formatConfigExample(entry, [...fixedKeyPath, key]);
         if (example)
           problems.push({
             path: [...path, key],
@@ -79,10 +79,12 @@ export function normalizeConfigInput(schema: object, raw: unknown): NormalizedCo
           });
       }
       return mapValues(correctedMapping, (child, key) =>
-        entries[key] === undefined ? child : normalizeValue(entries[key], child, [...path, key], [...schemaPath, key]),
+        entries[key] === undefined
+          ? child
+          : normalizeValue(entries[key], child, [...path, key], [...fixedKeyPath, key]),
       );
     }
-    const example = at.type === 'strict_object' && formatConfigExample(at, schemaPath);
+    const example = at.type === 'strict_object' && formatConfigExample(at, fixedKeyPath);
     if (example) problems.push({ path, value, fix: `write a mapping of keys, such as \`${example}\`` });
     if (typeof value !== 'string') return value;
     if (IN_TYPOGRAPHIC_QUOTES.test(value))

@@ -28,9 +28,9 @@ export function createReplicaRules(database: ReplicaConfig, { home, standby }: A
     planPromote: (facts, choice) => planReplicaPromote(app, facts, choice),
     findLagBeforeSilence: ({ lag, replica }, homeSilentFor_s) =>
       lag.known ? toLossBoundingLag(replica?.lagPoints ?? [], homeSilentFor_s) : lag,
-    getAcceptedLoss_s: ({ forced }, expected_s) => {
+    getAcceptedLoss_s: ({ forced }, expectedLoss_s) => {
       if (!forced) return 0;
-      return expected_s.known ? Math.max(database.maxLoss_s, Math.ceil(expected_s.value)) : null;
+      return expectedLoss_s.known ? Math.max(database.maxLoss_s, Math.ceil(expectedLoss_s.value)) : null;
     },
     findCrossRegionWriteRisk: () => null,
     findNameMismatch: (_, observed) => checkReplicaInstances(app, observed),
@@ -79,23 +79,23 @@ function checkStandby(app: ReplicaApp, { lag, replica, status }: DatabaseObserve
 }
 
 function describeTasks({ recreate, syncedFor_minutes }: ReplicaConfig): Readonly<Record<DatabaseTask, TaskWork>> {
-  const createWork = (note: string, ...calls: readonly string[]): TaskWork => ({ calls, note });
+  const describeCalls = (note: string, ...calls: readonly string[]): TaskWork => ({ calls, note });
   return {
-    check: createWork('the state of the replica, and its lag'),
+    check: describeCalls('the state of the replica, and its lag'),
     rescue: 'RDS takes no snapshot of the old writer',
-    sync: createWork(`replicating, with a small lag for ${formatCount(syncedFor_minutes, 'minute')}`),
+    sync: describeCalls(`replicating, with a small lag for ${formatCount(syncedFor_minutes, 'minute')}`),
     keep: 'home’s database is there',
-    snapshot: createWork('a manual one, which stays until people delete it', 'rds:CreateDBSnapshot'),
+    snapshot: describeCalls('a manual one, which stays until people delete it', 'rds:CreateDBSnapshot'),
     'clean-up': 'home has no old instance',
-    delete: createWork(
+    delete: describeCalls(
       'for good; people are asked about it once more, when the snapshot is there',
       'rds:DeleteDBInstance',
     ),
     create:
       typeof recreate === 'object'
-        ? createWork(`${recreate.terraform.project} applies the infrastructure code`, 'codebuild:StartBuild')
+        ? describeCalls(`${recreate.terraform.project} applies the infrastructure code`, 'codebuild:StartBuild')
         : recreate === 'by-hand'
-          ? createWork('asks people to create home’s replica')
-          : createWork('under the same name, as it was set up before', 'rds:CreateDBInstanceReadReplica'),
+          ? describeCalls('asks people to create home’s replica')
+          : describeCalls('under the same name, as it was set up before', 'rds:CreateDBInstanceReadReplica'),
   };
 }

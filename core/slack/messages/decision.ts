@@ -163,7 +163,7 @@ function formatLossAndDowntimeLines(operation: Operation, isShort: boolean, show
 
 /** Returns whether the next step waits for the stores, so that their lag now costs nothing. */
 export const willWaitForStores = ({ facts, plan, rounds }: Operation): boolean =>
-  KIND_TRAITS[plan.kind].needsSecondApproval &&
+  KIND_TRAITS[plan.kind].needsSecondRound &&
   rounds.length < 2 &&
   plan.database.method !== 'adopt' &&
   formatStoreLosses(facts.data) !== '' &&

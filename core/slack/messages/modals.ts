@@ -123,7 +123,7 @@ export function formatApprovalNote(operation: Operation, config: Config): string
 function formatMeanwhileNote(operation: Operation, config: Config): string {
   const { plan } = operation;
   if (!isMove(plan)) return '';
-  if (KIND_TRAITS[plan.kind].needsSecondApproval)
+  if (KIND_TRAITS[plan.kind].needsSecondRound)
     return `Muster asks again when ${plan.to} is ready, before users notice anything. `;
   const willPrewarm = getApprovedApp(operation)?.prewarm === true && isRequesterEligible(config, operation);
   return willPrewarm

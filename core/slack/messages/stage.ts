@@ -14,7 +14,7 @@ export interface ApprovalStage {
 
 /** Returns undefined for an operation that asks once, and for a question after the last planned one. */
 export function getApprovalStage({ plan, rounds, steps, request }: Operation): ApprovalStage | undefined {
-  if (!KIND_TRAITS[plan.kind].needsSecondApproval) return undefined;
+  if (!KIND_TRAITS[plan.kind].needsSecondRound) return undefined;
   // The deletion of a stale database has an approval of its own, between the other two.
   const plans = [plan, request.choices[0]?.plan ?? plan, ...rounds.map((round) => round.plan)];
   const approvalCount = plans.some((candidate) => getRebuild(candidate)?.stale != null) ? 3 : 2;

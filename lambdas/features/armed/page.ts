@@ -11,7 +11,7 @@ import { type Ledger, loadOperation } from '../../engine/ledger.ts';
  * Pages at once when Muster's own promote waits for people, because no one may be awake. Pauses at the same time are one
  * page. It never throws, which would hold up Slack's messages: the next event tries again, and the alarm `stuck` follows.
  */
-export async function pageIfUnattended(
+export async function pageIfArmedPromoteWaits(
   { config, ledger }: { readonly config: Config; readonly ledger: Ledger },
   operationIds: readonly string[],
 ): Promise<void> {

@@ -123,7 +123,7 @@ function createStoreLagCheck(store: StoreConfig, app: ApplicationConfig): LagChe
       region: home,
       seriesSelectors: listTableSeriesSelectors(store.name, direction),
       evaluate: async ([latency = [], writes = []]) => {
-        const metrics = known({ latency: zeroToleratedLags(latency[0] ?? []), writes: writes[0] ?? [] });
+        const metrics = known({ latency: withSmallLagsAsZero(latency[0] ?? []), writes: writes[0] ?? [] });
         const laggingReplica = toLagVerdict(
           evaluateStoreReplication(
             { kind: 'dynamodb-table', name: store.name, description: assumedTableDescription, metrics },
@@ -148,5 +148,5 @@ function createStoreLagCheck(store: StoreConfig, app: ApplicationConfig): LagChe
 }
 
 /** A rehearsal fails at half a minute. People are told only of minutes. */
-const zeroToleratedLags = (latency: readonly MetricPoint[]): readonly MetricPoint[] =>
+const withSmallLagsAsZero = (latency: readonly MetricPoint[]): readonly MetricPoint[] =>
   latency.map((point) => (point.value <= MAX_TABLE_LAG_MS ? { ...point, value: 0 } : point));

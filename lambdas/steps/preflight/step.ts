@@ -117,7 +117,7 @@ export const preflight: Step<PreflightObservation, never, PreflightData> = {
         operation.facts,
         getPlanner(operation.plan.kind).observe,
       );
-    if (KIND_TRAITS[operation.plan.kind].needsSecondApproval) {
+    if (KIND_TRAITS[operation.plan.kind].needsSecondRound) {
       const servingProblem = await findServingProblem(configuredApp);
       if (servingProblem !== undefined) return { why: servingProblem, topology: undefined };
       const why = findSecondApprovalReason(operation, configuredApp);

@@ -36,7 +36,7 @@ export async function findOtherAppWritingToCache(
 /** A move that waits for an approval or for its wave still serves where it is, and may stay there. */
 function isApprovedMoveRunning(operation: Operation): boolean {
   const { abort, ended, plan, steps } = operation;
-  const isApproved = KIND_TRAITS[plan.kind].needsSecondApproval
+  const isApproved = KIND_TRAITS[plan.kind].needsSecondRound
     ? steps.get('preflight')?.status === 'done'
     : findApprovedRound(operation) !== undefined;
   return isMove(plan) && isApproved && ended === undefined && abort === undefined && !isAwaitingWave(operation);

@@ -105,7 +105,7 @@ export function createRecordClient(traffic: RecordTraffic, app: ApplicationConfi
       const { moves, fault } = move.isReturningHome
         ? await planFailbackRestore(sets, move)
         : { moves: planRecordMoves(sets, traffic), fault: preview.fault };
-      return { ...preview, fault, candidateSets: moves.map(({ after }) => after) };
+      return { ...preview, fault, setsToDestination: moves.map(({ after }) => after) };
     },
     readBack: () => undefined,
     reversalDetector: null,

@@ -215,8 +215,8 @@ describe('after people gave home’s set weight 0', () => {
     [10, 90],
     [0, 0],
   ])('the weights %i and %i end the fault, and stay', async (Weight, standbyWeight) => {
-    const { fault, candidateSets } = await preview(weigh(Weight, standbyWeight));
-    expect([fault, candidateSets]).toEqual([undefined, [{ ...homeSet, Weight }]]);
+    const { fault, setsToDestination } = await preview(weigh(Weight, standbyWeight));
+    expect([fault, setsToDestination]).toEqual([undefined, [{ ...homeSet, Weight }]]);
   });
   test('another set with a weight may lead home', () => {
     const green = alias(home.target, { SetIdentifier: 'green', Weight: 100 });
