@@ -19,7 +19,7 @@ export interface AdoptDependencies {
 
 /** The reason why the command changes no record, with the next action. */
 export class AdoptRecordError extends Error {
-  override readonly name = 'AdoptionError';
+  override readonly name = 'AdoptRecordError';
 }
 
 /** Returns undefined if there is no such health check. */
@@ -31,7 +31,7 @@ const findHealthCheck = ({ route53 }: AdoptDependencies, id: string) =>
 
 const FAILBACK_FIRST_HINT = 'The pair would send all users to the standby. After a promote, run `/dr failback` first';
 
-/** Returns once the flag's check is healthy, and throws AdoptionError if it will not be. `shouldAwaitStableStatus` waits for its first data. */
+/** Returns once the flag's check is healthy, and throws AdoptRecordError if it will not be. `shouldAwaitStableStatus` waits for its first data. */
 export async function requireHealthyFlagCheck(
   dependencies: AdoptDependencies,
   { healthCheckId: id, flag }: StopTraffic,
@@ -71,7 +71,7 @@ export async function requireHealthyFlagCheck(
 /** Types whose checkers report. The others follow other checks, an alarm or a routing control. */
 const CHECKER_TYPE_PATTERN = /^(HTTP|TCP)/;
 
-/** Throws AdoptionError if one of the team's own checks keeps users away from home. Returns false if no API tells. */
+/** Throws AdoptRecordError if one of the team's own checks keeps users away from home. Returns false if no API tells. */
 export async function requireHealthyIfReadable(dependencies: AdoptDependencies, id: string): Promise<boolean> {
   const config = await findHealthCheck(dependencies, id);
   if (config === undefined || !CHECKER_TYPE_PATTERN.test(config.Type ?? '')) return false;
