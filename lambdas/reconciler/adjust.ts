@@ -108,7 +108,10 @@ export async function endBake(history: ApplicationHistory, deps: ReconcilerDepen
     const result = serviceResults[index];
     return result?.ok === false ? [{ resource: { kind, name }, region, why: toFailureCause(result.failure) }] : [];
   });
-  const data = mergeProgress(recordedScaleIn, { done, left: [...left, ...observationFailures] });
+  const data = mergeProgress(recordedScaleIn, {
+    done,
+    left: [...left, ...observationFailures.filter((failure) => !wasSet(failure, recordedScaleIn))],
+  });
   if (data === undefined) return;
   await ledger.append(ledger.op(operation.id), () => ({ type: 'side-scaled-in', by, data: { region, ...data } }));
 }
@@ -136,11 +139,13 @@ async function listStaticPageSettings(
 const listPendingSettings = (
   settings: readonly DesiredSetting[],
   recordedAdjustments: Adjustments | undefined,
-): readonly DesiredSetting[] =>
-  settings.filter(
-    ({ change }) =>
-      recordedAdjustments?.done.some((adjustment) => getResourceKey(adjustment) === getResourceKey(change)) !== true,
-  );
+): readonly DesiredSetting[] => settings.filter(({ change }) => !wasSet(change, recordedAdjustments));
+
+const wasSet = (
+  target: Pick<FailedAdjustment, 'resource' | 'region'>,
+  recordedAdjustments: Adjustments | undefined,
+): boolean =>
+  recordedAdjustments?.done.some((adjustment) => getResourceKey(adjustment) === getResourceKey(target)) === true;
 
 /** A refusal of the guard stands while Muster cannot observe the resource. */
 function preserveGuardRefusal(
