@@ -16,7 +16,7 @@ export function isWriterBackInOldRegion({
 
 /** Returns whether the operation has come as far as to move the users. */
 export const hasBegunUserMove = ({ steps }: Pick<Operation, 'steps'>): boolean =>
-  steps.has('verify') || (steps.get('switch-traffic')?.acts.length ?? 0) > 0;
+  steps.get('switch-traffic')?.endedAt !== undefined || (steps.get('switch-traffic')?.acts.length ?? 0) > 0;
 
 export function formatWriterBackPause(operation: Pick<Operation, 'plan' | 'steps'>): string {
   const { plan } = operation;

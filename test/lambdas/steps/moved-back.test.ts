@@ -24,7 +24,12 @@ const observed = (writer: string, seconds: number) =>
   );
 const at = (seconds: number, ...events: readonly ReturnType<typeof observed>[]) =>
   contextOf('verify', seconds, {
-    events: [observed(STANDBY, 190), ended('promote-database', 200, 'done'), ...events],
+    events: [
+      observed(STANDBY, 190),
+      ended('promote-database', 200, 'done'),
+      ended('switch-traffic', 250, 'done'),
+      ...events,
+    ],
   }) as unknown as StepContext;
 
 test('a writer that others move back is in the ledger when that is seen, and again when it comes', () => {
