@@ -57,6 +57,7 @@ export const oneLineOnce: Rule = {
         return words === '' ||
           last === undefined ||
           isAskedAgain ||
+          before.length < countDivergences(line, eventsOf(operations.get(key), scene)) ||
           (!before.includes(line) && isTrueAgain(last, line, eventsOf(operations.get(key), scene)))
           ? []
           : [`told again: ${line}`];
@@ -83,6 +84,14 @@ const diedAfterPost = (posted_ms: number, lostAt_ms: readonly number[], { world 
 const isNew = ({ revisions, ephemeralFor }: Message): boolean => revisions.length === 1 && ephemeralFor === undefined;
 
 const asksPeople = ({ type }: LedgerEvent): boolean => type === 'step-paused' || type === 'approval-asked';
+
+/** Returns how often what the line says began. It begins again only after all was as intended. */
+function countDivergences(line: string, events: readonly LedgerEvent[]): number {
+  const turns = events.filter(
+    ({ type, data }) => type === 'intent-met' || (type === 'intent-blocked' && line.includes(data.says)),
+  );
+  return turns.filter(({ type }, index) => type === 'intent-blocked' && turns[index - 1]?.type !== type).length;
+}
 
 const threadOf = ({ channel, ts }: Pick<Message, 'channel' | 'ts'>): string => `${channel}/${ts}`;
 
