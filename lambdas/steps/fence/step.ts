@@ -100,10 +100,13 @@ export function decideFenceStep(
   }
   const elapsed_s = context.elapsed_s - capacityAllowance_s;
   const { changes, fence, detail } = decideFence(observation, getFenceScope(context));
-  // Only a confirmed stop keeps such a move planned.
-  const stopAttemptsLimit_s = needsWritesStopped(operation.plan)
-    ? getFenceTimeLimit_s(operation)
-    : getBestEffortFenceLimit_s(operation);
+  // A healthy home serves users meanwhile, so more tries cost them nothing. AWS may throttle for a minute or two.
+  const isWaitFree = !operation.plan.forced && operation.facts.verdict === 'healthy' && fence !== 'unreachable';
+  // Only a confirmed stop keeps a move planned that needs the writes stopped.
+  const stopAttemptsLimit_s =
+    isWaitFree || needsWritesStopped(operation.plan)
+      ? getFenceTimeLimit_s(operation)
+      : getBestEffortFenceLimit_s(operation);
   const mayEndUnconfirmed = !asksPeopleIfNotStopped(operation.plan);
   if (changes.length > 0 && (elapsed_s < stopAttemptsLimit_s || !mayEndUnconfirmed)) return { do: 'change', changes };
   if (isFenceConfirmed(fence)) return { do: 'done', outcome: 'done', detail, data: { fence } };
