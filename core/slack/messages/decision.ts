@@ -92,13 +92,20 @@ export function formatDecisionWarnings(operation: Operation, config: Config, sho
     ...(hasDrillBecomeReal(operation) ? [':rotating_light: *This is REAL now.* It began as a drill.'] : []),
     ...formatLockWarning(config, override?.locks ?? [], override?.reason),
     ...formatLockWarning(config, locksSinceRequest),
-    ...(facts.stay === undefined ? [] : [':octagonal_sign: *Muster proposes not to move.*']),
-    ...(plan.forced && facts.verdict !== 'healthy' && getHomeVerdictSincePlan(operation) === 'healthy'
-      ? [`:warning: *${plan.from} is healthy again.* Abort if it stays healthy.`]
-      : []),
+    ...formatStayAdvice(operation),
     ...formatDeletionWarning(plan),
     ...(warningTexts.length === 0 ? [] : [`:warning: ${warningTexts.join(' ')}`]),
   ];
+}
+
+/** Returns what speaks for not moving, in one line. */
+function formatStayAdvice(operation: Operation): readonly string[] {
+  const { plan, facts } = operation;
+  const hasRecovered = plan.forced && facts.verdict !== 'healthy' && getHomeVerdictSincePlan(operation) === 'healthy';
+  const recoveryText = `*${plan.from} is healthy again.*`;
+  if (facts.stay !== undefined)
+    return [`:octagonal_sign: *Muster proposes not to move.*${hasRecovered ? ` ${recoveryText}` : ''}`];
+  return hasRecovered ? [`:warning: ${recoveryText} Abort if it stays healthy.`] : [];
 }
 
 const formatAndMoreSuffix = (count: number): string => (count > 1 ? `, and ${count - 1} more` : '');
