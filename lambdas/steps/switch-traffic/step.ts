@@ -4,8 +4,10 @@ import type { TrafficObserved } from '../../../core/aws/topology.ts';
 import type { Observed } from '../../../core/base/observed.ts';
 import { assertNever } from '../../../core/base/refusals.ts';
 import { getMoveRules } from '../../../core/data/kinds.ts';
+import { secondsSince } from '../../../core/engine/waiting.ts';
 import { switchTraffic as definition, type TrafficData } from '../../../core/steps/switch-traffic/definition.ts';
 import { getTrafficMove } from '../../../core/traffic/kinds.ts';
+import { DNS_PROPAGATION_S } from '../../aws/records.ts';
 import type { Step, StepChange, StepContext } from '../../engine/runner/step.ts';
 import type { SwitchChange, SwitchProgress, SwitchState } from '../../traffic/client.ts';
 import { getTrafficClient } from '../../traffic/kinds.ts';
@@ -76,6 +78,8 @@ export const switchTraffic: Step<SwitchObservation, SwitchChange, TrafficData> =
       const hint = isRegionUnknown ? '. API Gateway’s addresses do not tell the region: set verify.regionHeader' : '';
       return { do: 'wait', why: `${formatCurrentRouting(answer, context)} (${addresses.join(', ')})${hint}` };
     }
+    if (observation.routing.value.isIncomplete && mayResolversHaveOldAnswer(context))
+      return { do: 'wait', why: 'a resolver is silent, and its users may still have the old answer' };
     const hasActed = (context.state?.acts.length ?? 0) > 0;
     return {
       do: 'done',
@@ -117,6 +121,11 @@ function formatCurrentRouting(
 
 const areUsersFullyRouted = ({ routing }: SwitchObservation): boolean =>
   routing.known && routing.value.answer === 'standby' && !routing.value.isIncomplete;
+
+function mayResolversHaveOldAnswer({ app, operation, now_ms }: StepContext): boolean {
+  const acceptedAt = findRecordChangeAcceptedAt(operation);
+  return acceptedAt !== undefined && secondsSince(acceptedAt, now_ms) <= app.traffic.ttl_s + DNS_PROPAGATION_S;
+}
 
 const DEFER_CHANGES_AFTER_S = 30;
 
