@@ -30,6 +30,7 @@ import { getApprovedApp } from '../../engine/terms.ts';
 import { buildTargetRegionConfirmation } from '../../plan/approval.ts';
 import { formatSourceDependencies, isMove, isRoute53InSourceRegion, type Plan } from '../../plan/plan.ts';
 import { formatRepeatCommand } from '../../plan/requests.ts';
+import { prewarm } from '../../steps/prewarm/definition.ts';
 import { REASON_MODAL } from '../inbound.ts';
 import { formatDecisionLines, isSingleApproverRule } from './decision.ts';
 import { confirmationInput, reasonInput } from './inputs.ts';
@@ -125,7 +126,9 @@ function formatMeanwhileNote(operation: Operation, config: Config): string {
   if (!isMove(plan)) return '';
   if (KIND_TRAITS[plan.kind].needsSecondRound)
     return `Muster asks again when ${plan.to} is ready, before users notice anything. `;
-  const willPrewarm = getApprovedApp(operation)?.prewarm === true && isRequesterEligible(config, operation);
+  const app = getApprovedApp(operation);
+  const willPrewarm =
+    app !== undefined && prewarm.describe(plan, app).applies && isRequesterEligible(config, operation);
   return willPrewarm
     ? `Muster starts tasks in ${plan.to} meanwhile, and stops them if the request is not approved. `
     : '';

@@ -1,4 +1,5 @@
 import { findPlannedInstance } from '../../data/added-instance.ts';
+import { getMoveRules } from '../../data/kinds.ts';
 import {
   describeReversibleStep,
   notApplicable,
@@ -17,6 +18,9 @@ export const prewarm: StepDefinition<'prewarm'> = {
   permissions: ['read-capacity:to', 'set-capacity:to', 'suspend-scaling:to', 'read-instance-cluster', 'add-instance'],
   describe: (plan, app) => {
     if (!app.prewarm) return notApplicable('switched off in muster.yaml');
+    // A failback may have stopped its tasks for a promotion in the other region. They would write beside that one.
+    if (plan.database.method === 'adopt' && getMoveRules(plan).oldDatabaseAfterMove === 'stale')
+      return notApplicable(`the database in ${plan.to} takes writes already, so its tasks start after the approval`);
     const instanceCalls = findPlannedInstance(plan, 'before-move') === undefined ? [] : ['rds:CreateDBInstance'];
     if (app.services.length + instanceCalls.length === 0) return notApplicable(NO_SERVICES_REASON);
     // A second worker while the other region's still works is not harmless.
