@@ -136,6 +136,8 @@ function mayComeAgain(event: LedgerEvent, since: readonly LedgerEvent[]): boolea
     case 'home-observed':
     case 'region-observed':
       return until.some(({ type }) => type === event.type);
+    case 'intent-met':
+      return until.some(({ type }) => type === 'intent-blocked');
     case 'step-acting':
       // A move that AWS gave up and people have called again.
       if (event.data.act.kind === 'move-writer') return true;
