@@ -142,6 +142,16 @@ export function findOutageStart(
     (observation, index) => index < outageIndex && !isOutage(observation),
   );
   const since = userObservations[lastServedIndex + 1]?.at ?? '';
+  // Users may have been served during a gap of the watch, so an outage from before it is another one.
+  const lastBeforeGap = placements.findLast(
+    ({ placement: { at }, outage }, index) =>
+      at >= since &&
+      at < (userObservations[outageIndex]?.at ?? '') &&
+      placements[index + 1]?.outage?.isUnobservedBefore === true &&
+      placements[index + 1]?.outage?.since !== outage?.since,
+  );
+  const firstAfterGap = lastBeforeGap && userObservations.find(({ at }) => at > lastBeforeGap.placement.at);
+  if (firstAfterGap !== undefined) return { since: firstAfterGap.at, bound: 'at-least' };
   // A record knows the start of its outage, however long ago that was. The oldest one may be younger than the plan.
   const coveringOutage = placements.find(({ placement: { at } }) =>
     lastServedIndex < 0 ? at >= since : at === since,
