@@ -142,13 +142,11 @@ export function findOutageStart(
     (observation, index) => index < outageIndex && !isOutage(observation),
   );
   const since = userObservations[lastServedIndex + 1]?.at ?? '';
-  // Users may have been served during a gap of the watch, so an outage from before it is another one.
   const lastBeforeGap = placements.findLast(
-    ({ placement: { at }, outage }, index) =>
-      at >= since &&
-      at < (userObservations[outageIndex]?.at ?? '') &&
-      placements[index + 1]?.outage?.isUnobservedBefore === true &&
-      placements[index + 1]?.outage?.since !== outage?.since,
+    (record, index) =>
+      record.placement.at >= since &&
+      record.placement.at < (userObservations[outageIndex]?.at ?? '') &&
+      isOtherOutageAfterGap(record, placements[index + 1]),
   );
   const firstAfterGap = lastBeforeGap && userObservations.find(({ at }) => at > lastBeforeGap.placement.at);
   if (firstAfterGap !== undefined) return { since: firstAfterGap.at, bound: 'at-least' };
@@ -163,6 +161,12 @@ export function findOutageStart(
   const hadWatchGap = placements.find(({ placement }) => placement.at >= since)?.outage?.isUnobservedBefore === true;
   return { since, bound: lastServedIndex < 0 || hadWatchGap ? 'at-least' : 'seen' };
 }
+
+/** Users may have been served during a gap of the watch. Only a region that is lost on both sides speaks against that. */
+const isOtherOutageAfterGap = (before: RecordedPlacement, after: RecordedPlacement | undefined): boolean =>
+  after?.outage?.isUnobservedBefore === true &&
+  after.outage.since !== before.outage?.since &&
+  !Object.keys(before.lostSince).some((region) => region in after.lostSince);
 
 /** Returns from when users may have failed unseen, if the watch could not tell after it had last seen them served. */
 function findUnobservedSince(
