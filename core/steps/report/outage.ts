@@ -129,7 +129,10 @@ export function findOutageStart(
     const earlierOutageObservation = userObservations.find(
       (observation, index) => index > draftIndex && observation.at < firstImpactAt && isOutage(observation),
     );
-    const failedAt = earlierOutageObservation?.at ?? findFailureTimeBeforeStop(operation, placements, firstImpactAt);
+    const failedAt =
+      earlierOutageObservation?.at ??
+      findUncausedOutageTime(operation, userObservations, firstImpactAt) ??
+      findFailureTimeBeforeStop(operation, placements, firstImpactAt);
     const possibleStarts = [
       failedAt && getEarliestStartSinceServed(failedAt, userObservations),
       operation.steps.get('promote-database')?.cancelled?.firstCalledAt,
@@ -189,6 +192,21 @@ function getEarliestStartSinceServed(foundAt: string, userObservations: readonly
   return lastServedObservation === undefined || lastServedObservation.at < earliestStart
     ? earliestStart
     : addSeconds(lastServedObservation.at, 0.001);
+}
+
+/**
+ * Returns the time of the first observation after Muster's first change, if the old region failed its users then although
+ * Muster had only changed DNS. That failure may have begun before the change.
+ */
+function findUncausedOutageTime(
+  { plan, steps }: Operation,
+  userObservations: readonly UsersObserved[],
+  firstImpactAt: string,
+): string | undefined {
+  const next = userObservations.find(({ at }) => at >= firstImpactAt);
+  if (next === undefined || !next.routedTo.includes(plan.from) || next.regions.includes(plan.from)) return undefined;
+  const isOnlyDnsChanged = steps.get('switch-traffic')?.acts[0]?.at === firstImpactAt;
+  return isOnlyDnsChanged && isOutage(next) ? next.at : undefined;
 }
 
 /**
