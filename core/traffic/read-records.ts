@@ -32,10 +32,32 @@ const RecordSetsPage = v.object({
   NextRecordIdentifier: v.optional(v.string()),
 });
 
-export const describeMissingZone = (id: string) => ({
+const ZoneResponse = v.object({
+  HostedZone: v.object({
+    Name: v.string(),
+    Config: v.optional(v.object({ PrivateZone: v.optional(v.boolean()) }), {}),
+    Features: v.optional(v.object({ AcceleratedRecoveryStatus: v.optional(v.string()) }), {}),
+  }),
+});
+
+const describeMissingZone = (id: string) => ({
   what: `there is no hosted zone ${id} in Route 53`,
   fix: 'fix traffic.hostedZoneId in muster.yaml',
 });
+
+export async function readHostedZone(
+  read: ReadAws,
+  Id: string,
+): Promise<v.InferOutput<typeof ZoneResponse>['HostedZone']> {
+  const { HostedZone } = await read({
+    action: 'route53:GetHostedZone',
+    region: 'us-east-1',
+    input: { Id },
+    answer: ZoneResponse,
+    missing: describeMissingZone(Id),
+  });
+  return HostedZone;
+}
 
 export async function readTrafficRecords(read: ReadAws, app: ApplicationConfig): Promise<readonly TrafficRecordSet[]> {
   const setsByName = await Promise.all(

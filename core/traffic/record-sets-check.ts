@@ -9,7 +9,7 @@ import type { TrafficConfig } from '../base/config/schema.ts';
 import { type CheckContext, type CheckOutcome, fail, pass, warn } from '../checks/check.ts';
 import type { RecordSetProblem } from './faults.ts';
 import { getTrafficRules } from './kinds.ts';
-import { readTrafficRecords } from './read-records.ts';
+import { readHostedZone, readTrafficRecords } from './read-records.ts';
 import { checkRecordHealthChecks } from './record-health.ts';
 
 /** Each strategy has this check. */
@@ -31,7 +31,16 @@ interface StrategyHooks {
 export async function checkRecordSets(context: CheckContext, hooks: StrategyHooks): Promise<readonly CheckOutcome[]> {
   const { traffic } = context.app;
   const rules = getTrafficRules(traffic);
-  const sets = await readTrafficRecords(context.read, context.app);
+  const [zone, sets] = await Promise.all([
+    readHostedZone(context.read, traffic.hostedZoneId),
+    readTrafficRecords(context.read, context.app),
+  ]);
+  // A private zone often has the name and the records of the public one.
+  if (zone.Config.PrivateZone === true) {
+    const what = `${traffic.hostedZoneId} is a private hosted zone, so its records lead no user outside the VPC`;
+    const fix = `set traffic.hostedZoneId to the public zone: aws route53 list-hosted-zones-by-name --dns-name ${zone.Name}`;
+    return [fail('private-zone', what, fix)];
+  }
   const listCommand = `aws route53 list-resource-record-sets --hosted-zone-id ${traffic.hostedZoneId} --start-record-name ${traffic.record} --max-items 10`;
   const blocker = rules.findMoveBlocker(sets);
   const problems = listRecordNames(traffic).flatMap((name) =>

@@ -21,6 +21,7 @@ const RECORDS = { ResourceRecordSets: [alias('a', traffic.home.target), alias('b
 /** What doctor finds if an endpoint in `region` answers so about a control. */
 async function found(answer: (region: string, control: string) => object | Error) {
   const calls = fakeAws({
+    GetHostedZone: { HostedZone: { Name: 'example.com.' } },
     ListResourceRecordSets: RECORDS,
     GetHealthCheck: { HealthCheck: { HealthCheckConfig: {} } },
     GetRoutingControlState: ({ RoutingControlArn }: { RoutingControlArn: string }, { region }: Call) =>

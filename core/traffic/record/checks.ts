@@ -1,20 +1,10 @@
-import * as v from 'valibot';
 import { filterRecordSetsByName, isTargetInSourceRegion, type RecordSetSummary } from '../../aws/record-sets.ts';
 import { inferRoutingSetting } from '../../aws/routing.ts';
 import { type CheckOutcome, fail, PASS, pass, type ReadinessCheck, warn } from '../../checks/check.ts';
-import { describeMissingZone, readTrafficRecords } from '../read-records.ts';
+import { readHostedZone, readTrafficRecords } from '../read-records.ts';
 import { checkRecordSets, RECORD_SETS_CHECK } from '../record-sets-check.ts';
 import type { RecordTraffic } from './rules.ts';
 import { listForeignSets } from './sets.ts';
-
-const Zone = v.object({
-  Name: v.string(),
-  Features: v.optional(v.object({ AcceleratedRecoveryStatus: v.optional(v.string()) }), {}),
-});
-const ZoneResponse = v.pipe(
-  v.object({ HostedZone: Zone }),
-  v.transform(({ HostedZone }) => HostedZone),
-);
 
 const acceleratedRecoveryCheck: ReadinessCheck = {
   id: 'accelerated-recovery',
@@ -23,13 +13,7 @@ const acceleratedRecoveryCheck: ReadinessCheck = {
   run: async ({ app, read }) => {
     const { strategy, hostedZoneId: Id } = app.traffic;
     if (strategy !== 'record') return [PASS];
-    const { Name, Features } = await read({
-      action: 'route53:GetHostedZone',
-      region: 'us-east-1',
-      input: { Id },
-      answer: ZoneResponse,
-      missing: describeMissingZone(Id),
-    });
+    const { Name, Features } = await readHostedZone(read, Id);
     const status = Features.AcceleratedRecoveryStatus ?? 'DISABLED';
     if (status === 'ENABLED') return [PASS];
     if (status.endsWith('_LOCKED')) {

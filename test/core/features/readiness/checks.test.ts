@@ -59,7 +59,7 @@ test('every action that a check may ask is asked by one', async () => {
   const all = await Promise.all(READINESS_CHECK_IDS.map(asked));
   // The example has no Auto Scaling group (ec2.test.ts). Its quota was raised once, and it moves by a flag (verdicts.test.ts).
   const others = READINESS_READ_ACTIONS.filter(
-    (action) => !/^autoscaling:|DefaultServiceQuota$|GetHostedZone$|RoutingControlState$/.test(action),
+    (action) => !/^autoscaling:|DefaultServiceQuota$|RoutingControlState$/.test(action),
   );
   expect([...new Set(all.flatMap((one) => [...one]))].toSorted()).toEqual(others.toSorted());
 });

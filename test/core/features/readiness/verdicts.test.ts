@@ -89,6 +89,11 @@ const ROWS: {
 } = {
   'record-sets': [
     [
+      'in a private zone',
+      { 'route53:GetHostedZone': { HostedZone: { Name: 'example.com.', Config: { PrivateZone: true } } } },
+      'fail: private-zone',
+    ],
+    [
       'the name is not there',
       { 'route53:ListResourceRecordSets': { ResourceRecordSets: [] } },
       ['fail: not-movable', 'Z0SHOPEXAMPLE'],
