@@ -6,7 +6,7 @@ import type { EventData } from '../engine/ledger.ts';
 import type { Operation } from '../engine/operation.ts';
 import type { RecordedPlacement } from '../engine/placement-history.ts';
 import { isWorkerService } from '../plan/capacity-calls.ts';
-import { getRegionPlacement, listUserRegions, type Placement } from '../plan/placement.ts';
+import { getRegionPlacement, isRegionLost, listUserRegions, type Placement } from '../plan/placement.ts';
 import { formatRequestCommand } from '../plan/requests.ts';
 import {
   EXTERNAL_MOVE_GRACE_S,
@@ -50,7 +50,7 @@ function findDuplicateWorkers(facts: GuardFacts): (Workers & { readonly region: 
 
 /**
  * Returns the workers to stop, and where. Those of the region that people have left stop also if they run only there, but
- * only until Muster has posted the move: people may want them. Pure.
+ * only until Muster has posted the move: people may want them. A lost region cannot take their work over. Pure.
  */
 export function findWorkersToStop(facts: GuardFacts): ReturnType<typeof findDuplicateWorkers> {
   const { app, intentHolder, placement, otherRunningOperation } = facts;
@@ -58,7 +58,8 @@ export function findWorkersToStop(facts: GuardFacts): ReturnType<typeof findDupl
     intentHolder === undefined ||
     otherRunningOperation !== undefined ||
     intentHolder.home.intentBlocked?.cause === 'moved' ||
-    !isExternalMoveComplete(facts)
+    !isExternalMoveComplete(facts) ||
+    isRegionLost(placement, getIntent(intentHolder).fenced.region)
   )
     return findDuplicateWorkers(facts);
   const { workers: region } = getIntent(intentHolder);
@@ -125,6 +126,8 @@ export function describeExternalMove(
   const move = findExternalMove(facts);
   const writerRegion = getWriterRegion(placement);
   if (intentHolder === undefined || move === undefined || writerRegion === null) return undefined;
+  // Route 53 falls back to home if both regions fail. No command leads to a lost region, and the watch tells of the outage.
+  if (isRegionLost(placement, writerRegion ?? move.to)) return undefined;
   const subject = isExternalMoveComplete(facts)
     ? `${application} was`
     : move.movedParts[0] === 'writer'

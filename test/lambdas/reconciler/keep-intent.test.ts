@@ -117,6 +117,11 @@ describe('a move outside Muster', () => {
     await minute(where);
     expect(messages()).toEqual([message]);
   });
+  test('into a lost region is none: the workers go on, and no one is sent there', async () => {
+    const { minute, messages } = await stage();
+    expect(await minute({ writer: 'none', users: [HOME], home: 'lost', standby: WORKING })).toEqual([]);
+    expect(messages()).toEqual([]);
+  });
   test('stops the workers that were left behind, until people have read of it', async () => {
     const { minute } = await stage();
     const leftBehind = { ...AT_HOME, standby: WORKING };
