@@ -18,7 +18,7 @@ import { isSafeUnfence } from '../plan/two-writers.ts';
 import { findArmedVote } from './armed.ts';
 import { countExtensions, EXTENSION_MINUTES, MAX_EXTENSIONS } from './extension.ts';
 import { type ApprovalRound, isApproval, type Vote } from './folds/rounds.ts';
-import { getRetryLabel, type StepState } from './folds/steps.ts';
+import { findNoSkipReason, getRetryLabel, type StepState } from './folds/steps.ts';
 import { formatNoReturn } from './format/acts.ts';
 import { getStepTitle } from './format/text.ts';
 import type { VoteChoice } from './ledger.ts';
@@ -256,8 +256,9 @@ function checkPauseDecision(
 ): Refusal | undefined {
   const stepState = request.step === undefined ? undefined : operation.steps.get(request.step);
   if (stepState?.status !== 'paused') return refuse('nothing-to-decide', { application: operation.application });
-  const { noSkipReason: why, skipNeedsSecondPerson } = getStepRules(stepState.step);
-  if (request.choice === 'skip' && why !== undefined && stepState.pause?.canSkip !== true)
+  const { skipNeedsSecondPerson } = getStepRules(stepState.step);
+  const why = findNoSkipReason(stepState);
+  if (request.choice === 'skip' && why !== undefined)
     return refuse('skip-not-allowed', { step: getStepTitle(stepState.step, operation), why });
   // An approver who decided the promote alone may also retry alone, because Retry calls what they approved.
   const wasApprovedAlone = findSoloVote(findApprovedRound(operation)) !== undefined;

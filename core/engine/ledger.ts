@@ -172,6 +172,8 @@ export interface EventData {
     readonly isOfWave?: true;
     /** Muster did not run for a while, and the application may be home. Retry says that no one has moved it there. */
     readonly isAfterInterruption?: true;
+    /** Others have moved the writer back to the region that was left. */
+    readonly isWriterBack?: true;
     /** `why` is a team's own question. Retry confirms it, and ends the step. */
     readonly isQuestion?: true;
     /** What to run before Retry, to copy from the thread. */

@@ -1,7 +1,7 @@
 import { isSameAct } from '../../aws/acts.ts';
 import type { EventData, LedgerEvent, StepOutcome } from '../ledger.ts';
 import { markActAccepted, markActRefused, type RecordedAct } from '../recorded-acts.ts';
-import type { StepId } from '../steps.ts';
+import { getStepRules, type StepId } from '../steps.ts';
 
 export interface StepState {
   readonly step: StepId;
@@ -28,6 +28,15 @@ export interface StepState {
 
 /** Returns what people call the vote `retry` for this pause. */
 export const getRetryLabel = ({ pause }: Pick<StepState, 'pause'>): string => (pause?.isQuestion ? 'Confirm' : 'Retry');
+
+/** Returns why people may not skip this paused step. Undefined if they may. */
+export function findNoSkipReason({ step, pause }: Pick<StepState, 'step' | 'pause'>): string | undefined {
+  if (pause?.canSkip === true) return undefined;
+  const holdsEveryStep = pause?.isAfterInterruption === true || pause?.isWriterBack === true;
+  return (
+    getStepRules(step).noSkipReason ?? (holdsEveryStep ? 'the next step would pause for the same reason' : undefined)
+  );
+}
 
 /**
  * Changes the step that the event is about. It extends the map in place, because a copy for each event would take

@@ -1,5 +1,5 @@
-import type { StepState } from '../../engine/folds/steps.ts';
-import { getStepRules, type StepId } from '../../engine/steps.ts';
+import { findNoSkipReason, type StepState } from '../../engine/folds/steps.ts';
+import type { StepId } from '../../engine/steps.ts';
 import type { Plan } from '../../plan/plan.ts';
 import { getTrafficMove } from '../../traffic/kinds.ts';
 
@@ -38,7 +38,7 @@ export const formatRetryEffect = (step: StepId, plan: Plan): string =>
 
 /** Returns the effect of Skip on a paused step, or undefined if people cannot skip it. */
 export function formatSkipEffect({ step, pause }: Pick<StepState, 'step' | 'pause'>, plan: Plan): string | undefined {
-  if (getStepRules(step).noSkipReason !== undefined && pause?.canSkip !== true) return undefined;
+  if (findNoSkipReason({ step, pause }) !== undefined) return undefined;
   const effect = SKIP_EFFECTS[step]?.(plan) ?? 'continues without this step.';
   // No step follows the check of users.
   return step === 'verify' ? effect : `${effect} Muster does not check it again.`;

@@ -1,10 +1,10 @@
 import { findOpenVetoWindow } from '../../engine/armed.ts';
 import { countExtensions, EXTENSION_MINUTES, MAX_EXTENSIONS } from '../../engine/extension.ts';
-import { getRetryLabel, type StepState } from '../../engine/folds/steps.ts';
+import { findNoSkipReason, getRetryLabel, type StepState } from '../../engine/folds/steps.ts';
 import { actions, type Block, type Button, plainText } from '../../engine/format/block-kit.ts';
 import { prefixIfDrill, quoteStepTitle } from '../../engine/format/text.ts';
 import { getCurrentRound, type Operation } from '../../engine/operation.ts';
-import { getStepRules, type StepId } from '../../engine/steps.ts';
+import type { StepId } from '../../engine/steps.ts';
 import { getApprovedApp } from '../../engine/terms.ts';
 import { findBake } from '../bake.ts';
 import { findOpenApproval, listPausedSteps, type Phase } from './state.ts';
@@ -83,8 +83,6 @@ export function formatNextDecisions(operation: Operation, phase: Phase): readonl
 function renderPauseRow(operation: Operation, { step, pause }: StepState): readonly Block[] {
   return actions([
     { ...button(operation, 'retry', `${getRetryLabel({ pause })} ...`, step), style: 'primary' },
-    ...(getStepRules(step).noSkipReason !== undefined && pause?.canSkip !== true
-      ? []
-      : [button(operation, 'skip', 'Skip ...', step)]),
+    ...(findNoSkipReason({ step, pause }) === undefined ? [button(operation, 'skip', 'Skip ...', step)] : []),
   ]);
 }

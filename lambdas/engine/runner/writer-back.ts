@@ -30,5 +30,5 @@ export async function holdIfWriterIsBack<Observation, Action, Data>({
   if (isJustRetried && state.status !== 'paused') return repeatIn(5);
   for (const { act } of operation.openNoReturns)
     await withdrawNoReturn(deps, operation, id, act, 'the writer is not there any more');
-  return pauseStep(deps, operation, id, why, now_ms);
+  return pauseStep(deps, operation, id, why, now_ms, { isWriterBack: true });
 }

@@ -302,6 +302,15 @@ describe('a request', () => {
       );
       expect(judgement.accepted).toBe(true);
     });
+    test.each([{ isWriterBack: true }, { isAfterInterruption: true }] as const)(
+      'to skip is refused if the pause holds every step: %j',
+      (cause) => {
+        const data = { step: 'fence', why: 'no', deadline: later(9000), nonce: NONCE, ...cause } as const;
+        const held = approvedOperation([timed({ type: 'step-paused', by: 'step:fence', data }, 80)]);
+        expect(judged(held, choose('skip', 'fence'))).toBe('skip-not-allowed');
+        expect(judged(held, choose('retry', 'fence'))).toBe('accepted: bo');
+      },
+    );
     test('to skip the database, or the check before the first change, is refused', () => {
       expect(judged(paused('promote-database'), choose('skip', 'promote-database'))).toBe('skip-not-allowed');
       expect(judged(paused('preflight'), choose('skip', 'preflight'))).toBe('skip-not-allowed');
