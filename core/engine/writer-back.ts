@@ -14,6 +14,9 @@ export function isWriterBackInOldRegion({
   return movedAt !== undefined && database !== undefined && database.writer === plan.from && database.at > movedAt;
 }
 
+export const isVerifying = ({ steps }: Pick<Operation, 'steps'>): boolean =>
+  steps.has('verify') && steps.get('verify')?.status !== 'done';
+
 /** Returns whether the operation has come as far as to move the users. */
 export const hasBegunUserMove = ({ steps }: Pick<Operation, 'steps'>): boolean =>
   steps.get('switch-traffic')?.endedAt !== undefined || (steps.get('switch-traffic')?.acts.length ?? 0) > 0;

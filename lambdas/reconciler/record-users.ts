@@ -7,7 +7,7 @@ import type { Operation } from '../../core/engine/operation.ts';
 import { getApprovedAppOr } from '../../core/engine/terms.ts';
 import { getCurrentUsersObserved } from '../../core/engine/users.ts';
 import { secondsSince } from '../../core/engine/waiting.ts';
-import { isWriterBackInOldRegion, WRITER_BACK_CERTAIN_AFTER_S } from '../../core/engine/writer-back.ts';
+import { isVerifying, isWriterBackInOldRegion, WRITER_BACK_CERTAIN_AFTER_S } from '../../core/engine/writer-back.ts';
 import { evaluateHomeProbes, HOME_SAMPLE_INTERVAL_S, type HomeVerdict } from '../../core/plan/home.ts';
 import { isRegionLost, type Placement, wereApisAsked, withEndpointVerified } from '../../core/plan/placement.ts';
 import { isMove } from '../../core/plan/plan.ts';
@@ -85,13 +85,13 @@ export function listPlacementEvents(
 }
 
 /**
- * Returns the event that others have moved the writer back, or forth again. No step observes it between
- * `promote-database` and `verify` (lambdas/engine/runner/writer-back.ts).
+ * Returns the event that others have moved the writer back, or forth again. After `promote-database`, only
+ * `verify` observes it (lambdas/engine/runner/writer-back.ts).
  */
 function listWriterEvents(operation: Operation, { writer, at }: UsersObserved): readonly NewEvent[] {
   const { plan, steps } = operation;
   const isCertain = secondsSince(steps.get('promote-database')?.endedAt, Date.parse(at)) >= WRITER_BACK_CERTAIN_AFTER_S;
-  if (!hasReachedGoal(operation, 'promote-database') || !isCertain || steps.has('verify')) return [];
+  if (!hasReachedGoal(operation, 'promote-database') || !isCertain || isVerifying(operation)) return [];
   const hasMoved = writer === (isWriterBackInOldRegion(operation) ? plan.to : plan.from);
   if (!hasMoved || getMoveRules(plan).oldDatabaseAfterMove !== 'follows') return [];
   const data = {

@@ -37,15 +37,13 @@ type OperationEnd = NonNullable<Operation['ended']>;
  * core/features/report has the full measurements.
  */
 export function formatEndedLines(operation: Operation, ended: OperationEnd, config: Config): readonly string[] {
-  const { application, plan } = operation;
+  const { plan } = operation;
   if (KIND_TRAITS[plan.kind].hasVerdict && ended.outcome !== 'aborted') return formatDrillLines(operation);
   const isSuccessfulMove = ended.outcome === 'succeeded' && isMove(plan);
   const why = quoteText(shortenToSentences(ended.why, 200));
   const mayHaveMoved = isMove(plan) && mayHaveMovedApplication(operation);
   return [
-    isSuccessfulMove
-      ? `*${application} runs in ${plan.to}${formatUsersServedSuffix(operation)}*`
-      : `*${withFullStop(capitalize(why))}*`,
+    isSuccessfulMove ? `*${formatMoveResult(operation)}*` : `*${withFullStop(capitalize(why))}*`,
     ...(isSuccessfulMove || !isMove(plan) ? [] : [formatOutageAndLocations(operation)]),
     ...(mayHaveMoved
       ? [
@@ -71,11 +69,15 @@ function formatIsolationLines(operation: Operation): readonly string[] {
   ];
 }
 
-function formatUsersServedSuffix(operation: Operation): string {
-  const usersStatement = describeUsers(operation);
-  return usersStatement?.claims.users?.canWrite === 'all'
-    ? ' and serves users.'
-    : `. ${usersStatement?.sentence ?? ''}`.trimEnd();
+/** Steps after `verify` may take a long time, in which others can move the application again. */
+function formatMoveResult(operation: Operation): string {
+  const { application, plan } = operation;
+  const { claims, sentence = '' } = describeUsers(operation) ?? {};
+  const { canWrite, regions = [] } = claims?.users ?? {};
+  if (isWriterBackInOldRegion(operation))
+    return `${application} was moved to ${plan.to}, but its writer is in ${plan.from} again. ${sentence}`.trimEnd();
+  if (regions.length > 0 && !regions.includes(plan.to)) return `${application} was moved to ${plan.to}. ${sentence}`;
+  return `${application} runs in ${plan.to}${canWrite === 'all' ? ' and serves users.' : `. ${sentence}`.trimEnd()}`;
 }
 
 /** Returns where writer and users are. If Muster moved neither, whether users are served matters more. */

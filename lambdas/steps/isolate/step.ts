@@ -2,6 +2,7 @@ import type { Experiment } from '@aws-sdk/client-fis';
 import type { Result } from '../../../core/base/result.ts';
 import type { NewEvent } from '../../../core/engine/ledger.ts';
 import type { Note } from '../../../core/engine/notes.ts';
+import { isWriterBackInOldRegion } from '../../../core/engine/writer-back.ts';
 import { isolate as definition, type IsolateData } from '../../../core/steps/isolate/definition.ts';
 import { findExperimentId, findIsolationFailure } from '../../../core/steps/isolate/result.ts';
 import { readAlarms } from '../../aws/alarms.ts';
@@ -142,6 +143,8 @@ function decideExperiment(
     };
   }
   const isWithinGrace = context.now_ms - (endTime?.getTime() ?? 0) < GRACE_S * 1000;
+  if (isWriterBackInOldRegion(context.operation))
+    return { do: 'done', outcome: 'unconfirmed', detail: `the writer was moved back, and ${summary}` };
   if (usersProblem !== undefined) {
     const why = `users still fail, although ${summary}: ${usersProblem}`;
     return isWithinGrace ? { do: 'wait', why } : { do: 'pause', why };
