@@ -163,7 +163,7 @@ export interface WatchEvidence {
   readonly works: readonly string[];
   /** Such as `4 of 5 checks in 38 s`. */
   readonly looked: string;
-  /** The application was moved to the standby, so a promote does not help. */
+  /** Muster has moved the application to the standby. */
   readonly isAway?: true;
 }
 

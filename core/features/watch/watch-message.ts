@@ -52,9 +52,11 @@ export function renderWatchMessage(
       : '';
   const isRecovered = isAvailabilityChange && event.service === 'served';
   const group = isAvailabilityChange && areUsersAffected(event) ? findLargestGroup(config, name) : undefined;
-  const nextAction = event.isAway
-    ? `\`/dr status ${name}\` shows both regions. \`/dr failback ${name}\` moves it to ${app.home}.`
-    : `To move ${name} to ${app.standby}, open the plan. ${formatWhoDecides(app)}`;
+  const move = chooseHelpfulMove(event, app);
+  const nextAction =
+    move === 'failback'
+      ? `\`/dr status ${name}\` shows both regions. \`/dr failback ${name}\` moves it to ${app.home}.`
+      : `To move ${name} to ${app.standby}, open the plan. ${formatWhoDecides(app, event)}`;
   const isBetterThanWorst =
     isAvailabilityChange &&
     worstChange !== undefined &&
@@ -77,7 +79,7 @@ export function renderWatchMessage(
       section(truncateMrkdwn(lines.join('\n'), SLACK_LIMITS.section)),
       isAvailabilityChange && event.users && !event.isPartial ? toUserClaims(event.users) : {},
     ),
-    ...(isRecovered || event.isAway
+    ...(isRecovered || move === 'failback'
       ? []
       : actions([renderPromoteButton(name), ...(group ? [renderGroupPromoteButton(group)] : [])])),
     ...(event.looked === '' ? [] : [context(`${event.looked}, from ${app.standby}`)]),
@@ -86,8 +88,17 @@ export function renderWatchMessage(
   return { text: truncateMrkdwn(armedLine === undefined ? text : `${text}\n${armedLine}`, SLACK_LIMITS.text), blocks };
 }
 
-const formatWhoDecides = ({ armed }: Pick<ApplicationConfig, 'armed'>): string =>
-  armed === undefined
+/** Returns the move that may serve users again. Others may have taken the users home since the last promote. */
+function chooseHelpfulMove(
+  event: AvailabilityChange | ReceivedAlert,
+  { home }: Pick<ApplicationConfig, 'home'>,
+): 'promote' | 'failback' {
+  const users = 'service' in event ? event.users : undefined;
+  return event.isAway && users?.routedTo.join() !== home ? 'failback' : 'promote';
+}
+
+const formatWhoDecides = ({ armed }: Pick<ApplicationConfig, 'armed'>, { isAway }: WatchEvidence): string =>
+  armed === undefined || isAway
     ? 'Nothing moves before people approve it.'
     : 'It is armed: Muster checks every minute whether it may promote by itself.';
 
@@ -162,21 +173,20 @@ function formatHeadline(name: string, app: ApplicationConfig, change: Availabili
 }
 
 /** Returns the text of a page, for people who do not look at Slack. */
-export const formatOutagePagerText = (
-  name: string,
-  { since, fails, works, isPartial, isAway }: AvailabilityChange,
-  app: Pick<ApplicationConfig, 'armed'> = {},
-): string =>
-  [
+export function formatOutagePagerText(name: string, change: AvailabilityChange, app: ApplicationConfig): string {
+  const { since, fails, works, isPartial } = change;
+  const move = chooseHelpfulMove(change, app);
+  return [
     `${name} ${isPartial ? 'fails for some users' : 'is down'} since ${formatUtcTime(since)}.`,
     `Failed: ${fails.join('; ')}`,
     `Works: ${works.join('; ') || 'nothing that Muster checked'}`,
-    `To move ${name}: /dr ${isAway ? 'failback' : 'promote'} ${name} in Slack, or npx muster ${isAway ? 'failback' : 'promote'} ${name} in a terminal. ${formatWhoDecides(isAway ? {} : app)}`,
+    `To move ${name}: /dr ${move} ${name} in Slack, or npx muster ${move} ${name} in a terminal. ${formatWhoDecides(app, change)}`,
   ].join('\n');
+}
 
 /** Returns what the one page for a group adds to that of its first application. */
-export const formatGroupPagerLine = (group: string, { isAway }: AvailabilityChange): string =>
-  `Others of the group ${group} may be down too, and get no page of their own for ${GROUP_PAGE_WINDOW_MS / 60_000} minutes. To see all: /dr status ${group}.${isAway ? '' : ` To move all: /dr promote ${group} in Slack, or npx muster promote ${group} in a terminal.`}`;
+export const formatGroupPagerLine = (group: string, change: AvailabilityChange, app: ApplicationConfig): string =>
+  `Others of the group ${group} may be down too, and get no page of their own for ${GROUP_PAGE_WINDOW_MS / 60_000} minutes. To see all: /dr status ${group}.${chooseHelpfulMove(change, app) === 'failback' ? '' : ` To move all: /dr promote ${group} in Slack, or npx muster promote ${group} in a terminal.`}`;
 
 /** Slack refuses two buttons with the same action in one block. */
 export const OPEN_GROUP_ACTION = 'modal:open-group';

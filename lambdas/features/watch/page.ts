@@ -59,7 +59,7 @@ async function sendOutagePage(
     // A second page is better than none.
     const [lastPageRecord] = await ledger.readNewest(stream, 1).catch(() => []);
     if (lastPageRecord !== undefined && Date.now() - Date.parse(lastPageRecord.event.at) < GROUP_PAGE_WINDOW_MS) return;
-    await send(`${subject} (group ${group})`, formatGroupPagerLine(group, change));
+    await send(`${subject} (group ${group})`, formatGroupPagerLine(group, change, app));
     const event = { type: 'group-paged', by: 'muster', data: { application: name } } as const;
     await ledger.append(stream, () => event, 'newest-only');
   };

@@ -1,7 +1,8 @@
 import { expect, test } from 'vitest';
 import { type Availability, collectWatchEvidence } from '../../../core/features/watch/availability.ts';
 import type { AvailabilityChange } from '../../../core/features/watch/notifications.ts';
-import { renderWatchMessage } from '../../../core/features/watch/watch-message.ts';
+import { formatOutagePagerText, renderWatchMessage } from '../../../core/features/watch/watch-message.ts';
+import { summarizeUsers } from '../../../core/plan/users.ts';
 import { config, later, shop } from '../fixture.ts';
 import { readable } from '../messages-text.ts';
 import { HOME, placementOf, type Scene, STANDBY } from '../placements.ts';
@@ -56,3 +57,20 @@ test.each(['not-served', 'at-risk'] as const)(
     expect(lines.at(-1)).toMatch(/^\*Before:\* shop failed for some users from 23:14 UTC/);
   },
 );
+
+test.each<[Scene, string]>([
+  [{ dns: [STANDBY], writer: STANDBY, standby: 'lost' }, 'failback'],
+  [{ dns: [HOME], writer: HOME, home: 'lost' }, 'promote'],
+  [{ dns: [HOME], writer: 'none', home: 'lost' }, 'promote'],
+  [{ dns: [HOME], writer: STANDBY, home: 'lost' }, 'promote'],
+])('after a promote, an alert about %j advises a %s', (scene, move) => {
+  const placement = placementOf(scene);
+  const evidence = collectWatchEvidence(placement, shop(), STANDBY);
+  const change = { ...toChange('not-served', scene), ...evidence, users: summarizeUsers(placement) };
+  const text = readable(renderWatchMessage(config(), 'shop', shop(), change));
+  expect([text.includes('Open promote'), text.includes('/dr failback')]).toEqual([
+    move === 'promote',
+    move === 'failback',
+  ]);
+  expect(formatOutagePagerText('shop', change, shop())).toContain(`/dr ${move} shop`);
+});
