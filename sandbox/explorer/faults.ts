@@ -184,6 +184,15 @@ export const FAULTS: Readonly<Record<string, Trouble>> = {
     },
   },
   'slack-down': failSlack('503'),
+  'paging-fails': failApi({ service: 'sns', how: '503' }, ['paging']),
+  'ledger-throttled': failApi({ service: 'dynamodb', how: 'throttle', share: 0.2 }, [], 'standby'),
+  'ledger-loses-answers': failApi({ service: 'dynamodb', how: 'effect-then-500', share: 0.15 }, [], 'standby'),
+  'signing-fails': failApi({ service: 'kms', how: '500', share: 0.2 }, []),
+  'executions-lose-answers': failApi({ service: 'sfn', how: 'effect-then-500', share: 0.5 }, []),
+  'sts-fails': {
+    ...failApi({ service: 'sts', how: '503' }, ['capacity', 'database', 'routing', 'observing']),
+    fits: ({ account }) => account !== undefined,
+  },
   'connections-die': setConditions({ idleConnection_ms: 0 }),
   /** The receiver is left out, because Slack waits only 3 s for it. */
   'slow-cpu': setConditions({ cpuPerRequest_ms: (name) => (name.endsWith('-slack') ? 0 : 30) }),

@@ -12,10 +12,10 @@ export const movesUsers = ({ kind }: Operation['plan']): boolean => kind === 'pr
 /**
  * What a fault keeps Muster from doing. A rule demands nothing that is impossible at the time.
  * `capacity`: to start or stop tasks and workers. `database`: to read or move the writer. `routing`: to move users.
- * `slack`: to be heard in the channel. `observing`: to ask the application from outside. `reaching-home`: to see a
- * home that serves.
+ * `slack`: to be heard in the channel. `paging`: to send a page. `observing`: to ask the application from outside.
+ * `reaching-home`: to see a home that serves.
  */
-export type Ability = 'capacity' | 'database' | 'routing' | 'slack' | 'observing' | 'reaching-home';
+export type Ability = 'capacity' | 'database' | 'routing' | 'slack' | 'paging' | 'observing' | 'reaching-home';
 
 /** Something that breaks for a time, or that people do outside Muster. */
 export interface Trouble {

@@ -63,7 +63,8 @@ export const LIVENESS: Readonly<Record<string, Rule>> = {
       onSample: ({ at_ms }, operation) => {
         const isWaiting = operation !== undefined && operation.plan.kind !== 'drill' && isWaitingForPeople(operation);
         if (!isWaiting) since_ms = at_ms - MINUTE_MS / 2;
-        const canReach = world.config.paging !== undefined || !stage.isHindered('slack');
+        const canPage = world.config.paging !== undefined && !stage.isHindered('paging');
+        const canReach = canPage || !stage.isHindered('slack');
         if (countMinutes(isWaiting && canReach) <= 4 || paged_ms >= since_ms) return;
         if (posts.some((one) => one.isInChannel && one.isNew && one.at_ms >= since_ms)) return;
         // The alarm on this count pages at its next evaluation. The simulator does not run it.
