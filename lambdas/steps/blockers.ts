@@ -74,8 +74,16 @@ async function findDatabaseCopyBlocker({
   );
 }
 
-/** Route 53 refuses to write a set whose health check is gone, and does not define where an existing one leads users. */
-async function findMissingHealthCheck(
+async function isMissingInDns({ verify }: StepContext['app'], name: string): Promise<boolean> {
+  const address = await tryCall(resolveFirstAddress(verify.resolvers, name, CALL_TIMEOUT_MS));
+  return address.ok && address.value === undefined;
+}
+
+/**
+ * Route 53 refuses to write a set whose health check is gone, and does not define where an existing one leads users. A
+ * check of a name that is gone, such as a load balancer that was rebuilt, keeps them away.
+ */
+async function findBrokenHealthCheck(
   { app }: StepContext,
   recordSets: readonly RecordSet[],
 ): Promise<string | undefined> {
@@ -83,6 +91,9 @@ async function findMissingHealthCheck(
     const healthCheck = await tryCall(readHealthCheck(createRoute53Client(app, CALL_TIMEOUT_MS), id));
     if (!healthCheck.ok && healthCheck.failure.kind === 'refused' && healthCheck.failure.code === 'NoSuchHealthCheck')
       return `Users could not follow the move. The health check ${id} does not exist. Correct its record set in Route 53`;
+    const { FullyQualifiedDomainName: host, IPAddress, Disabled, Inverted } = healthCheck.ok ? healthCheck.value : {};
+    if (host !== undefined && !(IPAddress || Disabled || Inverted) && (await isMissingInDns(app, host)))
+      return `Users could not follow the move. The health check ${id} asks ${host}, which does not exist. Correct it in Route 53`;
   }
   return undefined;
 }
@@ -124,12 +135,11 @@ async function findRecordSetBlocker(context: StepContext): Promise<MoveBlocker |
   for (const target of new Set(
     targets.filter((candidate) => isTargetInSourceRegion(candidate, { home: app.traffic.standby })),
   )) {
-    const address = await tryCall(resolveFirstAddress(app.verify.resolvers, target, CALL_TIMEOUT_MS));
-    if (address.ok && address.value === undefined) {
+    if (await isMissingInDns(app, target)) {
       return { why: `Users would be sent to ${target}, which does not exist. Correct Route 53 or muster.yaml` };
     }
   }
-  return isInPreflight(context) ? toBlocker(await findMissingHealthCheck(context, setsToDestination)) : undefined;
+  return isInPreflight(context) ? toBlocker(await findBrokenHealthCheck(context, setsToDestination)) : undefined;
 }
 
 /** Without a switchover, users are served while `stop-writes` waits for the tables. */

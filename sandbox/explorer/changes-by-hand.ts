@@ -90,6 +90,8 @@ async function rebuildBalancer(stage: Stage): Promise<void> {
   if (isInUse) throw new Error('it is in use');
   Object.assign(app.application.regions[0] ?? {}, { loadBalancer: nameRebuilt(app.config).toLowerCase() });
   await world.updates.deploy();
+  if (JSON.stringify(stage.firstRecords).includes('HealthCheckId'))
+    stage.note('home’s health check still asks the old name', 'hand');
 }
 
 function tuneRecords(stage: Stage): Promise<void> {
