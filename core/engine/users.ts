@@ -23,9 +23,10 @@ export function listUserImpactTimes(operation: Operation): readonly string[] {
   const callTimes = (['early-traffic', 'promote-database', 'stop-writes', 'switch-traffic'] as const).map(
     (step) => steps.get(step)?.acts.find(({ act }) => act.kind !== 'create-instance')?.at,
   );
-  return [...(stopsUsers ? [steps.get('fence')?.startedAt] : []), ...callTimes]
-    .filter((at) => at !== undefined)
-    .toSorted();
+  // A planned move that had nothing to fence may have become a forced one since.
+  const fence = steps.get('fence');
+  const fencedAt = stopsUsers && fence?.outcome !== 'not-needed' ? fence?.startedAt : undefined;
+  return [fencedAt, ...callTimes].filter((at) => at !== undefined).toSorted();
 }
 
 /** Returns the newest observation, unless Muster has changed something since that users notice. */
