@@ -25,6 +25,8 @@ export const usesAbortStream = (choice: VoteChoice): boolean => choice === 'abor
 export interface AbortState {
   /** Points of no return that were not withdrawn. While there are any, Muster accepts no abort. */
   readonly openNoReturns: readonly NoReturn[];
+  /** When the newest irreversible call took its place, also if it was withdrawn. */
+  readonly lastCalledAt: string | undefined;
   /** The operation is about to end, or has ended, so an abort comes too late. */
   readonly isOperationEnding: boolean;
   readonly abort: AcceptedAbort | undefined;
@@ -47,6 +49,7 @@ export function countNoReturnEntries(events: readonly LedgerEvent[], act: Act): 
  */
 export function foldAbort(events: readonly LedgerEvent[]): AbortState {
   let openNoReturns: readonly NoReturn[] = [];
+  let lastCalledAt: string | undefined;
   let isOperationEnding = false;
   let abort: AcceptedAbort | undefined;
   for (const event of events) {
@@ -56,8 +59,10 @@ export function foldAbort(events: readonly LedgerEvent[]): AbortState {
         // An entry after an abort has already given way to it.
         if (abort !== undefined) break;
         if (how === 'ended') isOperationEnding = true;
-        else if (!openNoReturns.some((entry) => isSameAct(entry.act, act)))
+        else if (!openNoReturns.some((entry) => isSameAct(entry.act, act))) {
           openNoReturns = [...openNoReturns, { how, act, at: event.at }];
+          if (how === 'called') lastCalledAt = event.at;
+        }
         break;
       }
       case 'no-return-withdrawn': {
@@ -75,5 +80,5 @@ export function foldAbort(events: readonly LedgerEvent[]): AbortState {
         break;
     }
   }
-  return { openNoReturns, isOperationEnding, abort };
+  return { openNoReturns, lastCalledAt, isOperationEnding, abort };
 }

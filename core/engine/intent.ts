@@ -136,8 +136,8 @@ export function isReplacingOldWriter(operation: Operation, now: string): boolean
   return sinceMove_s < OLD_WRITER_MAX_AGE_S && findUnsettledInterruption(operation, now) === undefined;
 }
 
-/** Returns whether the fence that stands since the newest irreversible call was already lifted. Pure. */
+/** Returns whether the fence that stands since the newest try of the move was already lifted. Pure. */
 export const isFenceLifted = (
   events: readonly Pick<LedgerEvent, 'type' | 'at'>[],
-  { noReturn }: Pick<Operation, 'noReturn'>,
-): boolean => events.some(({ type, at }) => type === 'fence-lifted' && at >= (noReturn?.at ?? ''));
+  { home: { fencedSince = '' } }: Pick<Operation, 'home'>,
+): boolean => events.some(({ type, at }) => type === 'fence-lifted' && at >= fencedSince);

@@ -2,7 +2,7 @@ import type { WriterMovement } from '../data/database-state.ts';
 import type { Plan, PlanFacts } from '../plan/plan.ts';
 import type { UsersObserved } from '../plan/users.ts';
 import { type AcceptedAbort, foldAbort, type NoReturn } from './abort.ts';
-import { EMPTY_HOME_HISTORY, foldHome, type HomeHistory, refenceAfterNoReturn } from './folds/home.ts';
+import { EMPTY_HOME_HISTORY, foldHome, type HomeHistory, withFenceRenewed } from './folds/home.ts';
 import { foldActivity, type OperationActivity, resumeInterruptedSteps } from './folds/interruption.ts';
 import { foldLostRegion, type LostRegion } from './folds/lost-region.ts';
 import { foldRequest, type OperationRequest, readDraftedRequest } from './folds/request.ts';
@@ -85,7 +85,7 @@ export function foldOperation(
   const request = readDraftedRequest(events);
   if (firstEvent?.type !== 'operation-drafted' || request === undefined) return undefined;
   const { plan, planHash, facts } = request.choices[0];
-  const { openNoReturns, abort } = foldAbort(aborts);
+  const { openNoReturns, lastCalledAt, abort } = foldAbort(aborts);
   const state: FoldState = {
     id,
     application: firstEvent.data.application,
@@ -110,7 +110,9 @@ export function foldOperation(
   for (const event of events.slice(1)) applyEvent(state, event);
   for (const event of votes) state.rounds = foldVote(event, state.rounds);
   state.noReturn = openNoReturns[0] ?? findObservedNoReturn(state);
-  state.home = refenceAfterNoReturn(state.home, state.noReturn?.at ?? '');
+  // `promote-database` stops home again before it repeats its call.
+  const lastActAt = state.steps.get('promote-database')?.acts.at(-1)?.at;
+  state.home = withFenceRenewed(state.home, [state.noReturn?.at, lastCalledAt, lastActAt]);
   return state;
 }
 

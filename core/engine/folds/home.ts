@@ -18,6 +18,8 @@ export interface HomeHistory {
   readonly fenceActs: readonly TimestampedEventData<'fence-acting'>[];
   /** Undefined while the fence stands. */
   readonly fenceLifted: (TimestampedEventData<'fence-lifted'> & { readonly by: string }) | undefined;
+  /** When the fence was raised again after a lift. Left out unless it was, and stands. */
+  readonly fencedSince?: string;
   /** The last verdict on home during this operation. Undefined if it is still the plan's. */
   readonly lastObservation: TimestampedEventData<'home-observed'> | undefined;
   /** Home as it was seen since the plan, oldest first. */
@@ -96,6 +98,10 @@ export function foldHome(event: LedgerEvent, home: HomeHistory): HomeHistory {
   }
 }
 
-/** An irreversible call after the fence was lifted fences home again. */
-export const refenceAfterNoReturn = (home: HomeHistory, noReturnAt: string): HomeHistory =>
-  noReturnAt > (home.fenceLifted?.at ?? '~') ? { ...home, fenceLifted: undefined, restored: undefined } : home;
+/** Another try of the move fences home again after a lift, also if AWS gives that try up too. */
+export function withFenceRenewed(home: HomeHistory, tryTimes: readonly (string | undefined)[]): HomeHistory {
+  const fencedSince = tryTimes.reduce<string>((latest, at = '') => (at > latest ? at : latest), '');
+  return fencedSince > (home.fenceLifted?.at ?? '~')
+    ? { ...home, fencedSince, fenceLifted: undefined, restored: undefined }
+    : home;
+}

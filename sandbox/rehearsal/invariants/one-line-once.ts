@@ -136,6 +136,12 @@ function mayComeAgain(event: LedgerEvent, since: readonly LedgerEvent[]): boolea
     case 'home-observed':
     case 'region-observed':
       return until.some(({ type }) => type === event.type);
+    // Another try of the move has fenced home again.
+    case 'fence-lifted':
+    case 'home-restored':
+      return until.some((one) => one.type === 'step-acting' && stopsHome(one));
+    case 'approval-paged':
+      return until.some(({ type }) => type === 'approval-page-failed');
     case 'intent-met':
       return until.some(({ type }) => type === 'intent-blocked');
     case 'step-acting':

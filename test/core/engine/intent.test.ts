@@ -265,7 +265,8 @@ describe('an unfence', () => {
 test('a fence that was lifted, raised by a newer call and lifted again is lifted', () => {
   const events = [...approvedBy(60), lifted(220), noReturn(400), lifted(600)];
   expect(operationWith(events, approvals).home.fenceLifted?.at).toBe(later(600));
+  const fencedAgain = operationWith(events.slice(0, -1), approvals);
   const op = [220, 600].map((seconds) => ({ type: 'fence-lifted', at: later(seconds) }) as const);
-  expect(isFenceLifted(op, { noReturn: { how: 'called', act: FAILOVER, at: later(400) } })).toBe(true);
-  expect(isFenceLifted(op.slice(0, -1), { noReturn: { how: 'called', act: FAILOVER, at: later(400) } })).toBe(false);
+  expect(isFenceLifted(op, fencedAgain)).toBe(true);
+  expect(isFenceLifted(op.slice(0, -1), fencedAgain)).toBe(false);
 });
