@@ -1,10 +1,17 @@
-import { type DatabaseObserved, findWriter, type ServiceObserved, type TrafficObserved } from '../aws/topology.ts';
+import {
+  type ClusterObserved,
+  type DatabaseObserved,
+  findWriter,
+  type ServiceObserved,
+  type TrafficObserved,
+} from '../aws/topology.ts';
 import type { ApplicationConfig } from '../base/config/schema.ts';
 import { known, type Observed, unknown } from '../base/observed.ts';
 import {
   findWriterRegion,
   getWriterMovement,
   isAvailableWithoutMove,
+  isInstanceServing,
   isStandalone,
   isUnpromotable,
 } from '../data/database-state.ts';
@@ -80,6 +87,16 @@ export function toWriterPlacement(
   };
 }
 
+/** A cluster of its own is `available` before it has an instance, such as a headless one after a detach. */
+export function toClusterPlacement({ status, instances, memberOf, source }: ClusterObserved): {
+  readonly status: string;
+  readonly isDown: boolean;
+} {
+  if (isUnpromotable(status)) return { status, isDown: true };
+  const lacksInstance = memberOf === undefined && source === undefined && !instances.some(isInstanceServing);
+  return lacksInstance ? { status: 'no instance serves', isDown: true } : { status, isDown: false };
+}
+
 /**
  * Returns the placement that the observation for a plan contains, so that people wait for no second one. It has no
  * workers.
@@ -112,10 +129,7 @@ export function toPlacement(topology: Topology, app: ApplicationConfig): Placeme
         frontDoor: notObserved,
         ...fronts?.standby,
         ...(standbyCluster && {
-          cluster: mapKnownValue({ ...standbyCluster, at }, ({ status }) => ({
-            status,
-            isDown: isUnpromotable(status),
-          })),
+          cluster: mapKnownValue({ ...standbyCluster, at }, toClusterPlacement),
         }),
         services: toServices(topology.standbyServices),
         workers: {},

@@ -2,10 +2,10 @@ import type { ClusterObserved } from '../../core/aws/topology.ts';
 import type { ApplicationConfig } from '../../core/base/config/schema.ts';
 import { NO_CREDENTIALS_CODE, unknown } from '../../core/base/observed.ts';
 import { SIDES, type Side } from '../../core/base/side.ts';
-import { isUnpromotable, NO_GLOBAL_CLUSTER_STATUS } from '../../core/data/database-state.ts';
+import { NO_GLOBAL_CLUSTER_STATUS } from '../../core/data/database-state.ts';
 import { getDatabaseRules } from '../../core/data/kinds.ts';
 import type { Placement, RegionPlacement, TimedObservation, WriterPlacement } from '../../core/plan/placement.ts';
-import { mapKnownValue, toRouting, toWriterPlacement } from '../../core/plan/to-placement.ts';
+import { mapKnownValue, toClusterPlacement, toRouting, toWriterPlacement } from '../../core/plan/to-placement.ts';
 import { observeTraffic } from '../aws/traffic.ts';
 import { createWorkerClient } from '../aws/workers.ts';
 import { getClientOptions, preloadAccountCredentials } from '../base/client-options.ts';
@@ -132,7 +132,7 @@ async function observeRegionResources(
     }),
   ]);
   return {
-    ...(cluster && { cluster: mapKnownValue(cluster, ({ status }) => ({ status, isDown: isUnpromotable(status) })) }),
+    ...(cluster && { cluster: mapKnownValue(cluster, toClusterPlacement) }),
     services,
     workers,
   };

@@ -48,7 +48,7 @@ const targets = (count: number): Answer => ({
 });
 const WELL: Readonly<Record<string, Answer>> = {
   DescribeDBClusters: cluster('available'),
-  DescribeDBInstances: {},
+  DescribeDBInstances: { DBInstances: [{ DBInstanceIdentifier: 'i', DBInstanceStatus: 'available' }] },
   DescribeServices: service(6, 6),
   DescribeScalableTargets: {},
   DescribeTargetHealth: targets(6),
