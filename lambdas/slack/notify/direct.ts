@@ -4,7 +4,7 @@ import type { Message } from '../../../core/engine/format/block-kit.ts';
 import type { EventData, LedgerRecord } from '../../../core/engine/ledger.ts';
 import { getCurrentRound, type Operation } from '../../../core/engine/operation.ts';
 import { withFootnote } from '../../../core/slack/messages/root-footer.ts';
-import { listPendingApprovers } from '../../../core/slack/messages/state.ts';
+import { listPausedSteps, listPendingApprovers } from '../../../core/slack/messages/state.ts';
 import { logError } from '../../base/log.ts';
 import { type Ledger, loadOperation } from '../../engine/ledger.ts';
 import { findChannelProblem } from '../channel-access.ts';
@@ -63,10 +63,8 @@ export async function askApproversByDirectMessage(
   const stream = ledger.view(operation.id);
   const lastRequest = findLastDirectRequest(await ledger.read(stream));
   const round = getCurrentRound(operation);
-  const pausedAt = [...operation.steps.values()]
-    .flatMap(({ pause }) => pause?.at ?? [])
-    .toSorted()
-    .at(-1);
+  // The message has the buttons of one decision: of an open round, or else of the first pause.
+  const pausedAt = round?.decision === undefined ? undefined : listPausedSteps(operation)[0]?.pause?.at;
   const isDecisionOpen =
     round !== undefined && operation.ended === undefined && (!round.decision || pausedAt !== undefined);
   const wereApproversAsked = isDecisionOpen && lastRequest?.round === round.round && lastRequest.pausedAt === pausedAt;
