@@ -16,16 +16,19 @@ export const listUsersObserved = ({ request, rounds, users }: Operation): readon
 
 /** Returns the times of Muster's own changes that may interrupt users, oldest first. An older observation is outdated. */
 export function listUserImpactTimes(operation: Operation): readonly string[] {
-  const { steps, plan } = operation;
+  const { rounds, steps } = operation;
+  const fenceStartedAt = steps.get('fence')?.startedAt;
+  // A planned move may have become a forced one since.
+  const { plan } =
+    rounds.findLast(({ decision }) => decision?.outcome === 'approved' && decision.at <= (fenceStartedAt ?? '')) ??
+    operation;
   const app = getApprovedApp(operation);
   // A fence stops the workers of a planned move, too: users notice if only workers serve them.
   const stopsUsers = plan.forced || needsWritesStopped(plan) || (app !== undefined && isServedOnlyByWorkers(app));
   const callTimes = (['early-traffic', 'promote-database', 'stop-writes', 'switch-traffic'] as const).map(
     (step) => steps.get(step)?.acts.find(({ act }) => act.kind !== 'create-instance')?.at,
   );
-  // A planned move that had nothing to fence may have become a forced one since.
-  const fence = steps.get('fence');
-  const fencedAt = stopsUsers && fence?.outcome !== 'not-needed' ? fence?.startedAt : undefined;
+  const fencedAt = stopsUsers ? fenceStartedAt : undefined;
   return [fencedAt, ...callTimes].filter((at) => at !== undefined).toSorted();
 }
 
