@@ -143,9 +143,14 @@ export function describeExternalMove(
     ({ change, runsTwice }) => runsTwice && change.region === intendedWorkersRegion,
   );
   const hasWorkers = wereWorkersStopped || countWorkers(activeWorkers) > 0;
+  const isAnyWorkerIdle =
+    workersStateText === 'are stopped' &&
+    countWorkers(listActiveWorkers(placement, move.to, app)) <
+      countWorkers({ services: app.services.filter(isWorkerService), workers: app.workers });
+  const idleText = isAnyWorkerIdle ? `, and not all run in ${move.to}` : '';
   const workersSentence =
     hasWorkers && (writerRegion ?? move.to) === move.to
-      ? ` Its workers in ${intendedWorkersRegion} ${workersStateText}.`
+      ? ` Its workers in ${intendedWorkersRegion} ${workersStateText}${idleText}.`
       : '';
   const command = formatMoveCommand(writerRegion ?? move.to, application, app);
   return { cause: 'moved', command, says: `${subject} moved to ${move.to} outside Muster.${workersSentence}` };
@@ -160,8 +165,10 @@ export function describeGuardRefusal(
   facts: GuardFacts,
   now_ms: number,
 ): BlockedIntent | undefined {
-  const { app } = facts;
-  const { application, home, undone } = operation;
+  const { app, intentHolder } = facts;
+  const { application, home, request, undone } = operation;
+  // A later move has decided what runs where, and nothing before it is rolled back.
+  if (intentHolder !== undefined && intentHolder.request.draftedAt > request.draftedAt) return undefined;
   const refusedAdjustments = [undone, home.restored, home.scaledIn].flatMap((adjustments) => {
     const age_s = adjustments === undefined ? 0 : (now_ms - Date.parse(adjustments.at)) / 1000;
     return age_s > getPropagationTime_s(app) ? (adjustments?.left.filter(isRefusedByGuard) ?? []) : [];

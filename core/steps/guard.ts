@@ -198,7 +198,7 @@ function checkFenceWithoutDatabase(
     latestVerdict.atWork?.includes('moved') === true &&
     secondsSince(latestVerdict.at, Date.parse(placement.at)) < EXTERNAL_MOVE_GRACE_S;
   return isFenceConfirmed(latestVerdict.fence) || isInExternalMoveGrace
-    ? refuse('moved', `${region} was started again outside Muster, and users may be on their way`)
+    ? refuse('moved', `${region} is open again, and users may be on their way`)
     : undefined;
 }
 

@@ -1,6 +1,7 @@
 import { afterEach, describe, expect, test, vi } from 'vitest';
 import { toEvents } from '../../../core/engine/ledger.ts';
 import type { Operation } from '../../../core/engine/operation.ts';
+import { describeGuardRefusal } from '../../../core/reconciler/divergence.ts';
 import { listChannelNotices } from '../../../core/slack/messages/notices.ts';
 import { recordPlacement } from '../../../lambdas/engine/placement-history.ts';
 import { reconcileIntent } from '../../../lambdas/reconciler/keep-intent.ts';
@@ -11,7 +12,7 @@ import { fakeAws } from '../aws.ts';
 import { place } from '../place.ts';
 import { ended } from '../steps/fixture.ts';
 import { found, type Timed } from './found.ts';
-import { approvedBy, end, prewarmed } from './operations.ts';
+import { approvedBy, end, operationWith, prewarmed, promoted } from './operations.ts';
 
 afterEach(() => {
   vi.restoreAllMocks();
@@ -117,6 +118,12 @@ describe('a move outside Muster', () => {
     await minute(where);
     expect(messages()).toEqual([message]);
   });
+  test('says so if that leaves a worker running nowhere', async () => {
+    const { minute, messages } = await stage();
+    const leftBehind = { ...AT_HOME, standby: WORKING };
+    await minute(leftBehind, leftBehind, AT_HOME);
+    expect(messages()).toEqual([expect.stringContaining('are stopped, and not all run in us-east-1.')]);
+  });
   test('into a lost region is none: the workers go on, and no one is sent there', async () => {
     const { minute, messages } = await stage();
     expect(await minute({ writer: 'none', users: [HOME], home: 'lost', standby: WORKING })).toEqual([]);
@@ -189,6 +196,18 @@ describe('a refusal of the guard', () => {
     await minute(AT_HOME);
     await minute(AT_HOME);
     expect(messages()).toEqual(expected);
+  });
+  test('is not told once a later move has decided what runs where', () => {
+    const declined = operationWith(refused('users-there'));
+    const moved = promoted('fenced');
+    const laterMove = { ...moved, request: { ...moved.request, draftedAt: later(200) } };
+    const describe = (intentHolder: Operation | undefined) =>
+      describeGuardRefusal(
+        declined,
+        { app: withWorkers(), placement: placed(AWAY), intentHolder, otherRunningOperation: undefined },
+        Date.parse(later(341)),
+      );
+    expect([describe(undefined)?.cause, describe(laterMove)]).toEqual(['refused', undefined]);
   });
   test('advises no move where the records send users to both regions', async () => {
     const { minute, messages } = await stage(refused('users-there'), 341);
