@@ -144,7 +144,12 @@ export interface EventData {
   /**
    * What a waiting step sees. It is written from time to time (pace.ts), so that people see that the step still checks.
    */
-  'step-looked': { readonly step: StepId; readonly says: string };
+  'step-looked': {
+    readonly step: StepId;
+    readonly says: string;
+    /** Set in a wait without a limit, which people are told of. Left out before version 4. */
+    readonly waitsFor?: 'route53-api';
+  };
   /** `refused` is the act that this note is about. It had no effect and is tried again. */
   'step-noted': { readonly step: StepId; readonly note: Note; readonly refused?: Act };
   /** Where the writer is according to AWS, written when that changes. `writer` is null if AWS names none. */

@@ -19,7 +19,7 @@ export interface StepState {
     | undefined;
   readonly pause: (Omit<EventData['step-paused'], 'step'> & { readonly at: string }) | undefined;
   /** What it last reported while it waited. Undefined if it did not wait for long. */
-  readonly progress: { readonly says: string; readonly at: string } | undefined;
+  readonly progress: (Omit<EventData['step-looked'], 'step'> & { readonly at: string }) | undefined;
   /** When people last chose Retry. Failures before it no longer count. */
   readonly resumedAt: string | undefined;
   /** How often people chose Retry. */
@@ -87,8 +87,10 @@ function getStepUpdate(event: LedgerEvent, { acts, cancelled, retries }: StepSta
           firstCalledAt: cancelled?.firstCalledAt ?? acts.find(({ act }) => isSameAct(act, event.data.act))?.at ?? at,
         },
       };
-    case 'step-looked':
-      return { progress: { says: event.data.says, at } };
+    case 'step-looked': {
+      const { step: _, ...progress } = event.data;
+      return { progress: { ...progress, at } };
+    }
     case 'step-done': {
       const { outcome, detail, data } = event.data;
       return { status: 'done', endedAt: at, outcome, detail, data, pause: undefined };

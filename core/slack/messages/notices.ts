@@ -1,19 +1,27 @@
 import type { Config } from '../../base/config/schema.ts';
 import { getMoveRules } from '../../data/kinds.ts';
+import { listEligibleApprovers } from '../../engine/approvals.ts';
 import { isFenceConfirmed } from '../../engine/fence/observation.ts';
 import { actions, type Message, plainText, quoteText, section } from '../../engine/format/block-kit.ts';
+import { prefixIfDrill } from '../../engine/format/text.ts';
 import type { LedgerEvent } from '../../engine/ledger.ts';
 import type { Operation } from '../../engine/operation.ts';
+import { listNextActions } from './next-action.ts';
 import { formatMentionPrefix, listPeopleToNotify } from './state.ts';
 
-/** A new message in the channel about an operation that has ended. */
+/** A new message in the channel about an operation, which asks for no decision. */
 export interface ChannelNotice {
   /** Of its event. */
   readonly seq: number;
   readonly message: Message;
+  /** It is pointless once people have asked for a failback. */
+  readonly proposesFailback?: boolean;
 }
 
-/** Returns the notices for the events after `afterSeq`: an intent that only people can reach, and a home that is back. */
+/**
+ * Returns the notices for the events after `afterSeq`: what a running operation needs, an intent that only people can
+ * reach, and a home that is back.
+ */
 export function listChannelNotices(
   operation: Operation,
   events: readonly LedgerEvent[],
@@ -26,6 +34,7 @@ export function listChannelNotices(
   const blockedEvent = events.findLast((event) => event.type === 'intent-blocked');
   const homeBackEvent = findHomeBackEvent(operation, events);
   const notices = [
+    ...listActionNotices(operation, events, config),
     blockedEvent && {
       seq: blockedEvent.seq,
       message: {
@@ -33,9 +42,25 @@ export function listChannelNotices(
         blocks: [],
       },
     },
-    homeBackEvent && { seq: homeBackEvent.seq, message: renderHomeBack(operation, homeBackEvent, mentions) },
+    homeBackEvent && {
+      seq: homeBackEvent.seq,
+      message: renderHomeBack(operation, homeBackEvent, mentions),
+      proposesFailback: true,
+    },
   ];
   return notices.flatMap((notice) => (notice !== undefined && notice.seq > afterSeq ? [notice] : []));
+}
+
+function listActionNotices(
+  operation: Operation,
+  events: readonly LedgerEvent[],
+  config: Config,
+): readonly ChannelNotice[] {
+  return listNextActions(operation).flatMap(({ notice, isDueAt }) => {
+    const seq = events.find(isDueAt)?.seq;
+    const text = `${formatMentionPrefix(listEligibleApprovers(config, operation), 8)}${notice}`;
+    return seq === undefined ? [] : [{ seq, message: { text: prefixIfDrill(operation.plan, text), blocks: [] } }];
+  });
 }
 
 /** A database is back when it follows again. A detached one never will, so there it is enough that home answers. */

@@ -12,6 +12,7 @@ import { isMove } from '../../plan/plan.ts';
 import { formatArmedMoveAnnouncement } from './armed.ts';
 import { CONFIRM_EFFECT_TEXT, formatRetryEffect, formatSkipEffect } from './choices.ts';
 import { fitDecisionLines, formatHomeOutage, isSingleApproverRule } from './decision.ts';
+import { formatActionLines } from './next-action.ts';
 import { formatProgressLines } from './progress.ts';
 import { formatEndedLines } from './root-ended.ts';
 import { countScreenRows } from './rows.ts';
@@ -44,10 +45,8 @@ export function formatTopLines(operation: Operation, config: Config, phase: Phas
         ...phase.steps.slice(0, 1).flatMap((state) => formatPausedLines(operation, state, usersSentence)),
         ...formatSoloOrArmedWarning(operation, config),
       ];
-    case 'running': {
-      const noAbortNote = operation.noReturn === undefined ? '' : ' Abort is no longer possible.';
-      return [...userLines, ...formatProgressLines(operation, phase.steps), `No action is needed.${noAbortNote}`];
-    }
+    case 'running':
+      return [...userLines, ...formatProgressLines(operation, phase.steps), ...formatActionLines(operation)];
     case 'ended':
       return formatEndedLines(operation, phase.ended, config);
     default:

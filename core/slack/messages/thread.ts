@@ -1,4 +1,3 @@
-import type { Adjustments } from '../../aws/changes.ts';
 import type { Config } from '../../base/config/schema.ts';
 import { KIND_TRAITS } from '../../base/kinds.ts';
 import { isSameIgnoringWording } from '../../base/same.ts';
@@ -11,7 +10,6 @@ import { foldStep, type StepState } from '../../engine/folds/steps.ts';
 import { formatAct } from '../../engine/format/acts.ts';
 import { escapeEntities, packLines, quoteText, SLACK_LIMITS, truncateMrkdwn } from '../../engine/format/block-kit.ts';
 import { formatNote } from '../../engine/format/notes.ts';
-import { formatAdjustment, formatFailedAdjustment } from '../../engine/format/resources.ts';
 import { capitalize, formatSlackDateTime, prefixIfDrill, quoteStepTitle } from '../../engine/format/text.ts';
 import { getPauseDeadline } from '../../engine/gate.ts';
 import type { EventData, LedgerEvent } from '../../engine/ledger.ts';
@@ -20,9 +18,11 @@ import { withPendingPlan } from '../../engine/rounds.ts';
 import type { StepId } from '../../engine/steps.ts';
 import type { OperationHistory } from '../../engine/stored.ts';
 import { getStepDefinition } from '../../operations/registry.ts';
-import { isRefusedByGuard } from '../../steps/guard.ts';
 import { isOwnQuestion } from '../../steps/own/progress.ts';
+import { needsTrafficApiIn } from '../../traffic/kinds.ts';
+import { formatBakeEnd, formatRollback, isLeftToOtherOperation } from './adjustments.ts';
 import { formatLockOverrideLines } from './locks.ts';
+import { hasRoute53TakenChange } from './next-action.ts';
 import { formatPlanLines } from './plan-lines.ts';
 import { listApplicableSteps } from './progress.ts';
 import {
@@ -208,7 +208,7 @@ function formatEvent(
     case 'operation-revived':
       return `Muster started it again: ${quoteText(event.data.why, 400)}`;
     case 'operation-undone':
-      return formatAdjustmentResults(event.data);
+      return formatRollback(event.data);
     case 'fence-acting':
       if (event.data.runsTwice)
         return `*A worker runs in both regions, or away from the application.* Muster stops it: ${quoteText(formatAct(event.data.act), 300)}`;
@@ -228,15 +228,15 @@ function formatEvent(
     case 'side-scaled-in':
       // A move outside Muster has a message of its own.
       if (event.data.done.length === 0 && event.data.left.some(({ why }) => why.code === 'moved')) return undefined;
-      return `*The bake is over*: ${event.data.region} ${event.data.left.some(isRefusedByGuard) ? 'keeps its capacity' : 'scales in to its idle capacity'}. ${formatAdjustmentResults(event.data)}`;
+      return formatBakeEnd(event.data);
     case 'rescue-observed':
       return `${SNAPSHOT_STATES_NEEDING_PEOPLE.includes(event.data.state) ? formatMentionsIfEnded(operation, config) : ''}*${LOST_WRITES_SNAPSHOT_TEXTS[event.data.state]}*: ${quoteText(event.data.says, 1_000)}`;
     case 'intent-met':
       return `${operation.application} is back in ${operation.plan.to}.`;
     case 'home-restored':
       // The move has gone on meanwhile.
-      if (event.data.done.length === 0 && event.data.left.some(({ why }) => why.code === 'in-use')) return undefined;
-      return `${operation.plan.from}: ${formatAdjustmentResults(event.data)}`;
+      if (event.data.done.length === 0 && event.data.left.some(isLeftToOtherOperation)) return undefined;
+      return `${operation.plan.from}: ${formatRollback(event.data)}`;
     case 'vote':
       return formatUncountedVote(event.data, event.at, operation, config) ?? formatVote(event.data, operation, config);
     default:
@@ -310,18 +310,6 @@ function formatPlanOrDiff(operation: Operation, askedRound: number): readonly st
   return changedLines.length === 0 ? [] : [`*Changed in the plan since round ${askedRound - 1}:*`, ...changedLines];
 }
 
-function formatAdjustmentResults({ done, left }: Adjustments): string {
-  const restoredText = done.map((adjustment) => quoteText(formatAdjustment(adjustment), 300)).join('; ');
-  const formatUnappliedAdjustments = (adjustments: typeof left): string =>
-    adjustments.map((adjustment) => quoteText(formatFailedAdjustment(adjustment), 300)).join('; ');
-  const [failedText, heldBackText] = [
-    formatUnappliedAdjustments(left.filter((adjustment) => !isRefusedByGuard(adjustment))),
-    formatUnappliedAdjustments(left.filter(isRefusedByGuard)),
-  ];
-  const waitingNote = heldBackText === '' ? '' : ` *Not safe yet*, so Muster waits: ${heldBackText}.`;
-  return `${restoredText === '' ? 'Nothing was rolled back' : `Rolled back: ${restoredText}`}.${failedText === '' ? '' : ` *NOT rolled back, check this yourself:* ${failedText}.`}${waitingNote}`;
-}
-
 function describeVote(data: EventData['vote'], operation: Operation, config: Config) {
   const voter = data.identity === null ? `<@${data.slackUser}>` : formatPersonName(config, data.identity);
   const confirmsOwnQuestion = data.choice === 'retry' && data.step !== undefined && isOwnQuestion(operation, data.step);
@@ -372,21 +360,29 @@ const hasMusterStoppedHome = ({ home, plan, steps }: Operation, byTime: string):
  * is the same whenever it is posted.
  */
 function formatHomeChange(
-  { data: { verdict, says }, seq }: Extract<LedgerEvent, { type: 'home-observed' }>,
+  { data: { verdict, says }, seq, at }: Extract<LedgerEvent, { type: 'home-observed' }>,
   operation: Operation,
   { events }: OperationHistory,
 ): string {
   const earlierEvents = events.filter((event) => event.seq < seq);
-  const { facts, home, noReturn, plan, steps } = foldOperation(operation.id, earlierEvents, [], []) ?? operation;
+  const { facts, home, noReturn, notes, plan, steps } = foldOperation(operation.id, earlierEvents, [], []) ?? operation;
+  // Without a database, only the stream `abort#` has the point of no return.
   const isPastNoReturn =
-    noReturn !== undefined || [...steps.values()].some(({ acts }) => acts.some((act) => act.noReturn === true));
+    noReturn !== undefined ||
+    operation.openNoReturns.some((entry) => entry.at <= at) ||
+    [...steps.values()].some(({ acts }) => acts.some((act) => act.noReturn === true));
   const wasHealthy = (home.states.at(-1)?.state ?? facts.verdict) === 'healthy';
   const partialChangeText = wasHealthy ? `Part of ${plan.from} fails now` : `${plan.from} answers in part again`;
   const detail = capitalize(quoteText(says, 400).replace(/\.$/, ''));
   const noReturnText = 'The move is past its point of no return';
+  const haveUsersMoved = steps.get('switch-traffic')?.status === 'done' || hasRoute53TakenChange({ notes });
+  const dependencyText =
+    needsTrafficApiIn(plan.from, plan.traffic) && !haveUsersMoved
+      ? 'Unless a health check moves users, the move needs Route 53’s API there'
+      : 'The move does not need it';
   switch (verdict) {
     case 'lost':
-      return `*${plan.from} does not answer any more.* ${detail}. The move does not need it`;
+      return `*${plan.from} does not answer any more.* ${detail}. ${dependencyText}`;
     case 'impaired':
       return `*${partialChangeText}.* ${detail}. ${isPastNoReturn ? noReturnText : 'Abort is still possible'}`;
     case 'healthy':

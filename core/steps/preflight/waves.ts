@@ -1,5 +1,6 @@
 import { formatList } from '../../engine/format/block-kit.ts';
-import { hasTargetServedUsers, listEarlierWaveApplications } from '../../engine/groups.ts';
+import { shortenToSentences } from '../../engine/format/text.ts';
+import { hasTargetServedUsers, isAwaitingWave, listEarlierWaveApplications } from '../../engine/groups.ts';
 import type { Operation } from '../../engine/operation.ts';
 import { getLastDecisionTime, secondsSince } from '../../engine/waiting.ts';
 
@@ -34,7 +35,20 @@ export function decideWave(
   const why = `An earlier wave does not serve users in ${operation.plan.to}`;
   if (shouldPauseForStoppedMove)
     return { do: 'pause', why: `${why}: the move of ${formatList(stoppedApplications, 2)} has stopped` };
-  return { do: isEarlierWaveOverdue ? 'pause' : 'wait', why: `${why} yet: ${formatList(awaitedApplications, 2)}` };
+  const waitReason = `${why} yet: ${formatList(awaitedApplications, 2)}`;
+  if (!isEarlierWaveOverdue) return { do: 'wait', why: waitReason };
+  const [cause = ''] = earlierWaveOperations.flatMap(listWaitCauses);
+  return { do: 'pause', why: `${waitReason}${cause}` };
+}
+
+/** Returns what the running steps of an awaited move last said that they wait for, each as a further sentence. */
+function listWaitCauses(other: Operation): readonly string[] {
+  if (hasTargetServedUsers(other) || hasEndedOrPaused(other) || isAwaitingWave(other)) return [];
+  return [...other.steps.values()].flatMap(({ status, progress, resumedAt = '' }) =>
+    status === 'running' && progress !== undefined && progress.at >= resumedAt
+      ? [`. The move of ${other.application} says: "${shortenToSentences(progress.says, 100)}"`]
+      : [],
+  );
 }
 
 /** A pause of `preflight` for a still earlier wave counts too: nothing goes on there without people. */

@@ -2,6 +2,7 @@ import type { Act } from '../../../core/aws/acts.ts';
 import { assertNever } from '../../../core/base/refusals.ts';
 import { formatAct } from '../../../core/engine/format/acts.ts';
 import { formatDuration } from '../../../core/engine/format/text.ts';
+import type { EventData } from '../../../core/engine/ledger.ts';
 import { isOutageLimitExceeded } from '../../../core/engine/outage-limit.ts';
 import { getProgressInterval_s } from '../../../core/engine/pace.ts';
 import type { StepResult } from '../../../core/engine/protocol.ts';
@@ -127,6 +128,7 @@ async function applyWait<Observation, Action, Data>(
     isUnobserved,
     waitsForStep,
     ignoresTimeLimit,
+    waitsFor,
   }: Extract<Decision<Action, Data>, { do: 'wait' }>,
 ): Promise<AttemptResult<Observation>> {
   const giveUpReason =
@@ -134,7 +136,7 @@ async function applyWait<Observation, Action, Data>(
       ? findAccessBlocker(attempt, context.app)
       : findReasonToGiveUp(attempt, context, () => `not finished after ${formatElapsed(context)}: ${waitReason}`);
   if (giveUpReason !== undefined) return pauseOrEndUnconfirmed(attempt, giveUpReason);
-  const wroteProgress = await recordProgress(attempt, context, waitReason);
+  const wroteProgress = await recordProgress(attempt, context, { says: waitReason, ...(waitsFor && { waitsFor }) });
   const repeatResult = repeatIn(every_s ?? (isUnobserved === true ? RETRY_OBSERVATION_S : getNextPollDelay_s(context)));
   // The first attempt has written the start of the step, too.
   const mustReload = wroteEvents || wroteProgress || context.state === undefined || waitsForStep === true;
@@ -186,7 +188,7 @@ const recordStepStart = <Observation, Action, Data>({
 async function recordProgress<Observation, Action, Data>(
   { step, deps, operation }: Attempt<Observation, Action, Data>,
   { state }: StepContext,
-  waitReason: string,
+  progress: Omit<EventData['step-looked'], 'step'>,
 ): Promise<boolean> {
   if (state === undefined) return false;
   const { id } = step.definition;
@@ -200,7 +202,7 @@ async function recordProgress<Observation, Action, Data>(
   await appendUnlessEnded(deps, operation, {
     type: 'step-looked',
     by: `step:${id}`,
-    data: { step: id, says: waitReason },
+    data: { step: id, ...progress },
   });
   return true;
 }

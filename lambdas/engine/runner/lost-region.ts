@@ -29,7 +29,7 @@ export async function reactToLostRegion<Observation, Action, Data>(
   const advice =
     noReturn === undefined
       ? `Abort keeps ${application} in ${plan.from}`
-      : `To serve users in ${plan.from}, type /dr promote ${application}`;
+      : `If users are not served in ${plan.from}, type /dr promote ${application}`;
   const why = `${region} does not answer. ${advice}. Otherwise Muster continues when it answers`;
   return pauseStep(deps, operation, step.definition.id, why, now_ms, { lostRegion: region });
 }

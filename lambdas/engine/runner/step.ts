@@ -93,6 +93,7 @@ export type Decision<Action, Data = unknown> =
       readonly every_s?: number;
       /** Only AWS's recovery ends the wait, and people could do nothing. So the step's time limit does not apply. */
       readonly ignoresTimeLimit?: true;
+      readonly waitsFor?: EventData['step-looked']['waitsFor'];
     }
   | { readonly do: 'done'; readonly outcome: StepOutcome; readonly detail: string; readonly data?: Data }
   /**

@@ -12,6 +12,7 @@ import {
 import { logError } from '../../base/log.ts';
 import { findChannelProblem } from '../channel-access.ts';
 import type { MessageRef, PostOptions, SlackResult } from '../slack.ts';
+import { isFailbackOpenOrDone } from './failback.ts';
 import type { OperationSnapshot, PublishDependencies, ThreadBatch, ThreadProgress } from './publish-context.ts';
 import { SlackRefusal } from './refusal.ts';
 import { sendWithSimplerFallback } from './send-simplified.ts';
@@ -102,9 +103,11 @@ export async function updateThread(
   });
   // A question cannot wait. The end comes last: below it there is nothing left to read.
   if (notification !== undefined && phase.phase !== 'ended') await postNotification(notification);
-  for (const { seq, message } of listChannelNotices(operation, history.events, snapshot.cursor.opSeq, deps.config)) {
+  const notices = listChannelNotices(operation, history.events, snapshot.cursor.opSeq, deps.config);
+  for (const { seq, message, proposesFailback } of notices) {
     const { noticeSeqs = [] } = getProgress();
     if (noticeSeqs.includes(seq)) continue;
+    if (proposesFailback === true && (await isFailbackOpenOrDone(deps.ledger, operation.application))) continue;
     await postReply(message, { isBroadcast: true, dedupeKey: `${root.ts}/notice/${seq}` });
     saveProgress({ noticeSeqs: [...noticeSeqs, seq] });
   }

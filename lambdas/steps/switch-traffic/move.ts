@@ -51,6 +51,7 @@ export const createRoute53WaitDecision = (why: string) =>
     why: `the Route 53 API does not answer (${why}), and no health check has moved users. Muster tries again every minute`,
     every_s: 60,
     ignoresTimeLimit: true,
+    waitsFor: 'route53-api',
   }) as const;
 
 /** Returns for how long the step had to wait until Route 53 took its change. Users can arrive only after that. */

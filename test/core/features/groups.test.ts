@@ -99,6 +99,21 @@ describe('a later wave', () => {
     expect(decide(underWay(), 601)).toBe('pause');
   });
 
+  test('says in its pause what the earlier move waits for', () => {
+    const explain = (earlier: Streams) =>
+      decideWave(
+        toMember(asked().approve(), 'shop', group),
+        [toMember(over(), 'mail', group), toMember(earlier, 'identity', group)],
+        Date.parse(over().now) + 601_000,
+      );
+    const why = 'An earlier wave does not serve users in us-west-2 yet: identity';
+    expect(explain(underWay())).toEqual({ do: 'pause', why });
+    expect(explain(underWay().op('step-looked', { step: 'promote-database', says: 'it fails over' }))).toEqual({
+      do: 'pause',
+      why: `${why}. The move of identity says: "it fails over"`,
+    });
+  });
+
   test('waits ten more minutes after Retry', () => {
     const retried = pause(asked().approve(), 'preflight', true)
       .pass(600)

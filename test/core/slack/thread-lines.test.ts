@@ -20,6 +20,7 @@ const of = <T extends EventType>(type: T, data: Extract<NewEvent, { type: T }>['
 /** Words of a call or a remark. The tests compare the line around them. */
 const said = (words: string) => ({ kind: 'unknown', words }) as const;
 const WEB = { resource: { kind: 'ecs', name: 'web' }, region: 'us-west-2', value: '1' } as const;
+const IN_USE = { ...WEB, why: { code: 'in-use', operation: 'failback-1' } } as const;
 
 describe('the thread says', () => {
   test.each<[string, NewEvent, RegExp]>([
@@ -148,6 +149,21 @@ describe('the thread says', () => {
       'that the fence was lifted by itself',
       of('fence-lifted', { cause: 'rejoined', why: 'it follows', restores: false }, 'muster:reconciler'),
       /\*us-east-1 is no longer fenced\*, by Muster: it follows\. Muster changes nothing there\.$/,
+    ],
+    [
+      'what the end of the bake has set, and what it leaves to a running operation',
+      of('side-scaled-in', { region: 'us-west-2', done: [WEB], left: [IN_USE] }),
+      /idle capacity\. Set: ecs web in us-west-2: 1\. Left to another operation, so do not change it: ecs web in us-west-2: failback-1 uses it now\.$/,
+    ],
+    [
+      'that a running operation keeps all capacity after the bake',
+      of('side-scaled-in', { region: 'us-west-2', done: [], left: [IN_USE] }),
+      /us-west-2 keeps its capacity\. Left to another operation/,
+    ],
+    [
+      'what the end of the bake could not set',
+      of('side-scaled-in', { region: 'us-west-2', done: [], left: [{ ...WEB, why: { code: 'Busy', says: 'later' } }] }),
+      /idle capacity\. \*NOT set, check this yourself:\* ecs web in us-west-2: 1 \(later\)\.$/,
     ],
     [
       'what home got back',

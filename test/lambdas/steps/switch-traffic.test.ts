@@ -70,6 +70,7 @@ describe('a silent Route 53', () => {
       do: 'wait',
       every_s: 60,
       ignoresTimeLimit: true,
+      waitsFor: 'route53-api',
     });
     expect(decide({ ...silent, routing: unknown('none') })).toMatchObject({ do: 'wait', ignoresTimeLimit: true });
   });

@@ -97,7 +97,7 @@ describe('the region that takes over is lost', () => {
   });
   test('past the point of no return it names the promote, since no abort is accepted', async () => {
     const { pause } = await attempt([acted('promote-database', FAILOVER, 105, undefined, true), LOST], failback);
-    expect(pause?.why).toContain('/dr promote shop');
+    expect(pause?.why).toContain('If users are not served in us-west-2, type /dr promote shop');
     expect(pause?.why).not.toContain('Abort');
   });
   test('after Retry the step tries for two minutes', async () => {

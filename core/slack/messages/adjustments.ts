@@ -1,0 +1,37 @@
+import type { Adjustments, FailedAdjustment } from '../../aws/changes.ts';
+import { quoteText } from '../../engine/format/block-kit.ts';
+import { formatAdjustment, formatFailedAdjustment } from '../../engine/format/resources.ts';
+import { isRefusedByGuard } from '../../steps/guard.ts';
+
+export const isLeftToOtherOperation = ({ why }: FailedAdjustment): boolean => why.code === 'in-use';
+
+/** Returns what a rollback did and left, for the thread. */
+export function formatRollback({ done, left }: Adjustments): string {
+  const doneText = done.length === 0 ? 'Nothing was rolled back' : `Rolled back: ${formatDone(done)}`;
+  return `${doneText}.${formatLeft(left, 'NOT rolled back')}`;
+}
+
+/** Returns what the end of the bake did and left in `region`, for the thread. */
+export function formatBakeEnd({ region, done, left }: Adjustments & { readonly region: string }): string {
+  const keepsCapacity = left.some(isRefusedByGuard) || (done.length === 0 && left.some(isLeftToOtherOperation));
+  const doneText = done.length === 0 ? '' : ` Set: ${formatDone(done)}.`;
+  return `*The bake is over*: ${region} ${keepsCapacity ? 'keeps its capacity' : 'scales in to its idle capacity'}.${doneText}${formatLeft(left, 'NOT set')}`;
+}
+
+const formatDone = (done: Adjustments['done']): string =>
+  done.map((adjustment) => quoteText(formatAdjustment(adjustment), 300)).join('; ');
+
+/** People are asked to check only what has failed. They must not change what Muster holds back or still uses. */
+function formatLeft(left: Adjustments['left'], failedLabel: string): string {
+  const formatGroup = (label: string, isInGroup: (adjustment: FailedAdjustment) => boolean): string => {
+    const texts = left.filter(isInGroup).map((adjustment) => quoteText(formatFailedAdjustment(adjustment), 300));
+    return texts.length === 0 ? '' : ` ${label} ${texts.join('; ')}.`;
+  };
+  const hasFailed = (adjustment: FailedAdjustment): boolean =>
+    !isRefusedByGuard(adjustment) && !isLeftToOtherOperation(adjustment);
+  return [
+    formatGroup(`*${failedLabel}, check this yourself:*`, hasFailed),
+    formatGroup('*Not safe yet*, so Muster waits:', isRefusedByGuard),
+    formatGroup('Left to another operation, so do not change it:', isLeftToOtherOperation),
+  ].join('');
+}

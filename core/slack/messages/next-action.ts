@@ -1,0 +1,83 @@
+import { ROUTE_53_REGION } from '../../aws/record-sets.ts';
+import { getMoveRules } from '../../data/kinds.ts';
+import { quoteText } from '../../engine/format/block-kit.ts';
+import { getElapsed_s } from '../../engine/format/text.ts';
+import type { LedgerEvent } from '../../engine/ledger.ts';
+import type { Operation } from '../../engine/operation.ts';
+import { getStepData } from '../../engine/step-result.ts';
+import { listUsersObserved } from '../../engine/users.ts';
+import { promoteDatabase } from '../../steps/promote-database/definition.ts';
+
+/** What people must do or know while an operation runs and asks for no decision. */
+export interface NextAction {
+  /** For the operation's message, for as long as it holds. */
+  readonly sentence: string;
+  /** For the one message that notifies people. */
+  readonly notice: string;
+  /** Returns whether this event is a reason for that message. The first such event sends it. */
+  readonly isDueAt: (event: LedgerEvent, index: number, events: readonly LedgerEvent[]) => boolean;
+}
+
+/** A shorter silence is not worth a ringing phone. */
+const NOTIFY_OF_ROUTE_53_WAIT_AFTER_S = 180;
+
+export function listNextActions(operation: Operation): readonly NextAction[] {
+  if (operation.ended !== undefined || operation.abort !== undefined) return [];
+  return [findNewAddressAction(operation), findRoute53Wait(operation)].filter((action) => action !== undefined);
+}
+
+/** Returns the last lines of a running operation's message: what the reader has to do. */
+export function formatActionLines(operation: Operation): readonly string[] {
+  const sentences = listNextActions(operation).map(({ sentence }) => sentence);
+  const noAbortNote = operation.noReturn === undefined ? '' : ' Abort is no longer possible.';
+  return [...sentences.slice(0, -1), `${sentences.at(-1) ?? 'No action is needed.'}${noAbortNote}`];
+}
+
+/** After a detach, only `verify` shows that the tasks write to the new address. */
+function findNewAddressAction(operation: Operation): NextAction | undefined {
+  const { application, plan, steps } = operation;
+  const { standalone, endpoint } = getStepData(operation, promoteDatabase) ?? {};
+  if (standalone !== true || !getMoveRules(plan).changesEndpoint || steps.get('verify')?.status === 'done')
+    return undefined;
+  const address = endpoint === undefined ? 'the standby cluster’s own endpoint' : `\`${quoteText(endpoint, 255)}\``;
+  const sentence = `*Give ${application} its new database address now*, unless it has it already: ${address}.`;
+  return {
+    sentence,
+    notice: `${sentence} The global writer endpoint still leads to ${plan.from}. Muster continues meanwhile.`,
+    isDueAt: ({ type, data }) => type === 'step-done' && data.step === 'promote-database',
+  };
+}
+
+function findRoute53Wait(operation: Operation): NextAction | undefined {
+  const { application, noReturn, plan, steps } = operation;
+  const state = steps.get('switch-traffic');
+  if (state?.status !== 'running' || state.progress?.waitsFor !== 'route53-api') return undefined;
+  const isOutdated = state.progress.at < (state.resumedAt ?? '') || hasRoute53TakenChange(operation);
+  if (isOutdated || wereUsersServed(operation)) return undefined;
+  const waitText = `waits for Route 53’s API in ${ROUTE_53_REGION}`;
+  const retryText = 'It asks every minute, and continues by itself.';
+  return {
+    sentence: `*Muster ${waitText}.* ${retryText}`,
+    notice: [
+      `*Muster cannot move the users of ${application} to ${plan.to}: it ${waitText}.* ${retryText}`,
+      'If the hosted zone has accelerated recovery, that takes about 60 minutes. Otherwise it lasts until AWS repairs the API.',
+      'A change by hand needs the same API, and only a health check that your records have already moves users without it.',
+      noReturn === undefined
+        ? `You can wait, or end the move: \`/dr abort ${application}\`.`
+        : 'Let the operation run.',
+    ].join(' '),
+    isDueAt: ({ type, data, at }, index, events) =>
+      type === 'step-looked' &&
+      data.waitsFor === 'route53-api' &&
+      getElapsed_s(state.startedAt, at) >= NOTIFY_OF_ROUTE_53_WAIT_AFTER_S &&
+      !wereUsersServed({ ...operation, users: listUserObservations(events.slice(0, index)) }),
+  };
+}
+
+export const hasRoute53TakenChange = ({ notes }: Pick<Operation, 'notes'>): boolean =>
+  notes.some(({ note }) => note.kind === 'record-change-accepted');
+
+const wereUsersServed = (operation: Operation): boolean => listUsersObserved(operation).at(-1)?.canWrite === 'all';
+
+const listUserObservations = (events: readonly LedgerEvent[]): Operation['users'] =>
+  events.flatMap(({ type, data }) => (type === 'users-observed' ? [data] : []));

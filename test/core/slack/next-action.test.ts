@@ -1,0 +1,105 @@
+import { describe, expect, test } from 'vitest';
+import type { UsersObserved } from '../../../core/plan/users.ts';
+import { listChannelNotices } from '../../../core/slack/messages/notices.ts';
+import { renderRootMessage } from '../../../core/slack/messages/root.ts';
+import { buildThreadUpdate } from '../../../core/slack/messages/thread.ts';
+import { PUT_FLAG } from '../acts.ts';
+import { asked, config, ID, type Streams, underWay } from '../messages-world.ts';
+
+const NO_ACTION = 'No action is needed';
+const readRoot = (streams: Streams): string => renderRootMessage(streams.operation(), config, streams.now).text;
+const listNotices = (streams: Streams, afterSeq = 0): readonly string[] =>
+  listChannelNotices(streams.operation(), streams.events(), afterSeq, config).map(({ message }) => message.text);
+const listHomeLines = (streams: Streams): readonly string[] =>
+  buildThreadUpdate(
+    streams.operation(),
+    { events: streams.events(), votes: [], head: '' },
+    { opSeq: 0, voteSeq: 0 },
+    config,
+  ).lines.filter((line) => line.includes('Probed'));
+const observeUsers = (streams: Streams, canWrite: UsersObserved['canWrite']): Streams =>
+  streams.op('users-observed', { at: streams.now, canWrite, regions: [], routedTo: [], writer: null });
+
+describe('while Route 53’s API does not answer', () => {
+  const step = 'switch-traffic';
+  const start = (): Streams => observeUsers(underWay(), 'none').done('promote-database', 'moved').start(step);
+  const wait = (streams: Streams, span_s: number): Streams =>
+    streams.pass(span_s).op('step-looked', { step, says: 'no answer', waitsFor: 'route53-api' });
+  const accept = (streams: Streams): Streams =>
+    streams.op('step-noted', { step, note: { kind: 'record-change-accepted', change: 'C1' } });
+
+  test('the message says what Muster waits for', () => {
+    const text = readRoot(wait(start(), 60));
+    expect(text).toContain('waits for Route 53’s API in us-east-1. It asks every minute, and continues by itself.');
+    expect(text).not.toContain(NO_ACTION);
+  });
+
+  test('the approvers are mentioned once, after three minutes', () => {
+    const streams = wait(start(), 179);
+    expect(listNotices(streams)).toEqual([]);
+    expect(listNotices(wait(streams, 1))).toEqual([expect.stringMatching(/<@U0BO>.*Route 53.*Let the operation run/)]);
+    const toldSeq = streams.events().length;
+    expect(listNotices(wait(streams, 60), toldSeq)).toEqual([]);
+  });
+
+  test('no one is called while users are served, but as soon as they are not', () => {
+    const streams = wait(observeUsers(start().pass(1), 'all'), 200);
+    expect([listNotices(streams), readRoot(streams)]).toEqual([[], expect.stringContaining(NO_ACTION)]);
+    const toldSeq = streams.events().length;
+    expect(listNotices(wait(observeUsers(streams, 'none'), 60), toldSeq)).toHaveLength(1);
+  });
+
+  test.each<[string, (streams: Streams) => Streams]>([
+    ['Route 53 takes the change', accept],
+    ['the step waits for something else', (streams) => streams.op('step-looked', { step, says: 'DNS is slow' })],
+    ['people choose Retry', (streams) => streams.pass(1).op('step-resumed', { step, choice: 'retry', by: 'bo' })],
+    ['the step is done', (streams) => streams.done(step, 'moved')],
+  ])('the wait is over when %s', (_, change) => {
+    const streams = change(wait(start(), 200));
+    expect([listNotices(streams), readRoot(streams)]).toEqual([[], expect.stringContaining(NO_ACTION)]);
+  });
+
+  test('the thread says that the move needs home, until Route 53 has taken the change', () => {
+    const lose = (streams: Streams): Streams => streams.op('home-observed', { verdict: 'lost', says: 'probed' });
+    expect(listHomeLines(lose(accept(lose(start()))))).toEqual([
+      expect.stringMatching(/the move needs Route 53’s API there$/),
+      expect.stringMatching(/The move does not need it$/),
+    ]);
+  });
+});
+
+describe('after a detach', () => {
+  const promote = (standalone: boolean): Streams => {
+    const data = { by: 'detach', copiedUntil: null, why: '', endpoint: 'west.example.com', standalone };
+    return underWay().op('step-done', { step: 'promote-database', outcome: 'done', detail: 'moved', data });
+  };
+
+  test('the message asks for the new address until verify is done, and mentions the approvers once', () => {
+    const streams = promote(true);
+    expect(listNotices(streams)).toEqual([expect.stringMatching(/<@U0BO>.*new database address.*west\.example\.com/)]);
+    const toldSeq = streams.events().length;
+    streams.start('verify');
+    expect(listNotices(streams, toldSeq)).toEqual([]);
+    expect(readRoot(streams)).toMatch(/Give shop its new database address now.*west\.example\.com/);
+    expect(readRoot(streams)).not.toContain(NO_ACTION);
+    expect(readRoot(streams.done('verify', 'served'))).toContain(NO_ACTION);
+  });
+
+  test('a writer that stays in its global cluster needs none', () => {
+    expect([listNotices(promote(false)), readRoot(promote(false))]).toEqual([[], expect.stringContaining(NO_ACTION)]);
+  });
+});
+
+test('the thread offers no abort after a point of no return that only the stream abort# has', () => {
+  const observe = (streams: Streams): Streams => streams.op('home-observed', { verdict: 'impaired', says: 'probed' });
+  const streams = observe(asked().approve()).pass(1);
+  streams.append(`abort#us-west-2#${ID}`, {
+    type: 'no-return',
+    by: 'muster',
+    data: { step: 'switch-traffic', how: 'called', act: PUT_FLAG },
+  });
+  expect(listHomeLines(observe(streams.pass(1)))).toEqual([
+    expect.stringMatching(/Abort is still possible$/),
+    expect.stringMatching(/past its point of no return$/),
+  ]);
+});
