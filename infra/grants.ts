@@ -225,7 +225,20 @@ const FUNCTION_GRANTS: Readonly<Record<string, GrantBuilder>> = {
   // `command` for a promote only if an application is armed.
   watch: (deployment, musterArns) => [
     ...allowReadSecrets(musterArns, 'botToken'),
-    ...allowLedger(deployment, musterArns, ['app', 'watch', 'placement', ...OPERATION_STREAMS], ['watch', 'placement']),
+    ...allowLedger(
+      deployment,
+      musterArns,
+      [
+        ...new Set<StreamKind>([
+          'app',
+          'watch',
+          'placement',
+          ...OPERATION_STREAMS,
+          ...listStreamsForArmedVote(deployment),
+        ]),
+      ],
+      ['watch', 'placement'],
+    ),
     ...allowInvokeIfArmed(deployment, 'command'),
     ...allowPagePeople(deployment),
   ],

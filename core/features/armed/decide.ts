@@ -1,6 +1,6 @@
 import type { ApplicationConfig } from '../../base/config/schema.ts';
 import { formatDuration } from '../../base/units.ts';
-import { getMoveRules } from '../../data/kinds.ts';
+import { getDatabaseRules, getMoveRules } from '../../data/kinds.ts';
 import { canRunUnattended, isArmedRequest } from '../../engine/armed.ts';
 import { formatStoreName } from '../../engine/format/stores.ts';
 import { getElapsed_s } from '../../engine/format/text.ts';
@@ -28,7 +28,9 @@ export const HOLD_REASONS = [
 
 export interface ArmedHold {
   readonly does: 'hold';
+  /** The first condition that fails. */
   readonly why: (typeof HOLD_REASONS)[number];
+  /** May name a later condition, if that one lasts (`preferLastingHold`). */
   readonly says: string;
 }
 export type ArmedDecision = { readonly does: 'move' } | ArmedHold;
@@ -59,7 +61,23 @@ export const decideArmedPromote = (facts: ArmedFacts, plannedMove: Pick<Operatio
   findHoldBeforePlan(facts) ?? findPlanHold(facts.app, plannedMove) ?? { does: 'move' };
 
 export const findHoldBeforePlan = (facts: ArmedFacts): ArmedHold | undefined =>
-  findHomeNotLostHold(facts) ?? findLedgerHold(facts);
+  findHomeNotLostHold(facts) ?? findBusyHold(facts) ?? findLedgerHold(facts);
+
+const PASSING_HOLD_REASONS: readonly ArmedHold['why'][] = ['home-answers', 'checkers-disagree', 'busy'];
+
+/** Returns whether a decision is a hold that may end within minutes by itself. */
+export const isPassingHold = (decision: ArmedDecision): decision is ArmedHold =>
+  decision.does === 'hold' && PASSING_HOLD_REASONS.includes(decision.why);
+
+/** Returns the hold in the words of a reason that will outlast it, if there is one. So no one waits for Muster in vain. Pure. */
+export function preferLastingHold(hold: ArmedHold, facts: ArmedFacts): ArmedHold {
+  const { app, placements } = facts;
+  // Some reasons depend on when home fell silent.
+  if (placements.at(-1)?.lostSince[app.home] === undefined) return hold;
+  if (getDatabaseRules(app).plannedFenceScope === 'everything')
+    return { ...hold, says: 'the promote of its database always needs people' };
+  return { ...hold, says: findLedgerHold(facts)?.says ?? hold.says };
+}
 
 /** The checks of a run are 10 s apart. The schedule starts the next run at any second of its minute. */
 const MAX_CHECK_GAP_S = 120;
@@ -85,17 +103,22 @@ export function findHomeNotLostHold(facts: Pick<ArmedFacts, 'app' | 'now' | 'pla
     span_s < (MAX_WATCH_SAMPLES - 2) * WATCH_SAMPLE_INTERVAL_S
   )
     return createArmedHold('home-answers', `${home} was not silent in all of the last ${MAX_WATCH_SAMPLES} checks`);
+  // With latency records, or a health check that has failed for long, the answer is the same whether home is lost or not.
+  if (newest.routedWhileUp?.includes(home) !== true)
+    return createArmedHold(
+      'checkers-disagree',
+      `the resolvers did not lead to ${home} while it answered, so they prove nothing`,
+    );
   const { dns, hasSilentResolver } = newest.placement;
   if (!dns.known || hasSilentResolver) return createArmedHold('checkers-disagree', 'a resolver does not answer');
-  if (dns.value.join() !== standby)
-    return createArmedHold('checkers-disagree', `Route 53 has not sent all users to ${standby} yet`);
-  // With latency records, or a health check that has failed for long, the answer is the same whether home is lost or not.
-  return newest.routedWhileUp?.includes(home) === true
+  return dns.value.join() === standby
     ? undefined
-    : createArmedHold(
-        'checkers-disagree',
-        `the resolvers did not lead to ${home} while it answered, so they prove nothing`,
-      );
+    : createArmedHold('checkers-disagree', `Route 53 has not sent all users to ${standby} yet`);
+}
+
+function findBusyHold({ operations }: ArmedFacts): ArmedHold | undefined {
+  const runningOperation = operations.find(({ ended }) => ended === undefined);
+  return runningOperation && createArmedHold('busy', `a ${runningOperation.plan.kind} is under way`);
 }
 
 const MAX_READINESS_AGE_S = 2 * 3_600;
@@ -103,8 +126,6 @@ export const ARMED_COOLDOWN_S = 24 * 3_600;
 
 function findLedgerHold(facts: ArmedFacts): ArmedHold | undefined {
   const { app, now, operations, readiness, readinessCheckedAt: checkedAt } = facts;
-  const runningOperation = operations.find(({ ended }) => ended === undefined);
-  if (runningOperation !== undefined) return createArmedHold('busy', `a ${runningOperation.plan.kind} is under way`);
   if (facts.locks.length > 0) return createArmedHold('locked', 'a person has locked it');
   const wasReadinessChecked = checkedAt !== undefined && readiness.passed.length > 0;
   if (!wasReadinessChecked || getElapsed_s(checkedAt, now) >= MAX_READINESS_AGE_S)

@@ -4,7 +4,13 @@ import { quoteText } from '../../../core/engine/format/block-kit.ts';
 import { getElapsed_s } from '../../../core/engine/format/text.ts';
 import { toEvents } from '../../../core/engine/ledger.ts';
 import type { RecordedPlacement } from '../../../core/engine/placement-history.ts';
-import { type ArmedDecision, createArmedHold, findHomeNotLostHold } from '../../../core/features/armed/decide.ts';
+import {
+  type ArmedDecision,
+  createArmedHold,
+  findHomeNotLostHold,
+  isPassingHold,
+  preferLastingHold,
+} from '../../../core/features/armed/decide.ts';
 import { MAX_WATCH_SAMPLES } from '../../../core/features/watch/availability.ts';
 import { findWorstAvailabilityChange } from '../../../core/features/watch/notifications.ts';
 import { renderWatchMessage } from '../../../core/features/watch/watch-message.ts';
@@ -16,6 +22,7 @@ import { readBotToken } from '../../base/secrets.ts';
 import { readPlacements } from '../../engine/placement-history.ts';
 import { findLockHolder } from '../../operations/operation-lock.ts';
 import { createSlack } from '../../slack/slack.ts';
+import { readArmedFacts } from '../armed/facts.ts';
 import { loadWatchContext, type WatchTarget } from './watch-target.ts';
 
 /** The watch has a minute. A plan takes about 10 s, and `command` goes on if the watch stops waiting. */
@@ -65,6 +72,10 @@ async function requestArmedDecision(
   return answer.ok ? answer.value : undefined;
 }
 
+async function explainDecision({ ledger, name, app }: WatchTarget, decision: ArmedDecision): Promise<ArmedDecision> {
+  return isPassingHold(decision) ? preferLastingHold(decision, await readArmedFacts(ledger, name, app)) : decision;
+}
+
 /** Adds a line to the open alert that says what Muster does, and records that. */
 export async function showArmedDecision(target: WatchTarget, checkedDecision: ArmedDecision): Promise<void> {
   const { config, environment, ledger, name, app } = target;
@@ -79,7 +90,9 @@ export async function showArmedDecision(target: WatchTarget, checkedDecision: Ar
   ]);
   if (intendedRegion !== app.home) return;
   const decision: ArmedDecision =
-    lockHolder !== undefined && isArmedRequest(lockHolder) ? { does: 'move' } : checkedDecision;
+    lockHolder !== undefined && isArmedRequest(lockHolder)
+      ? { does: 'move' }
+      : await explainDecision(target, checkedDecision);
   const lastPostEvent = history.findLast((event) => event.type === 'watch-told');
   const openAlertPost =
     lastPostEvent !== undefined && lastPostEvent.at >= lastChangeEvent.at ? lastPostEvent : undefined;

@@ -9,7 +9,12 @@ import type { NewEvent } from '../../../core/engine/ledger.ts';
 import type { Operation } from '../../../core/engine/operation.ts';
 import { listRegionsRoutedWhileUp, type RecordedPlacement } from '../../../core/engine/placement-history.ts';
 import { createTerms } from '../../../core/engine/terms.ts';
-import { type ArmedFacts, decideArmedPromote } from '../../../core/features/armed/decide.ts';
+import {
+  type ArmedFacts,
+  decideArmedPromote,
+  isPassingHold,
+  preferLastingHold,
+} from '../../../core/features/armed/decide.ts';
 import { decideVetoWindow } from '../../../core/features/armed/veto-window.ts';
 import { armedLimitCheck } from '../../../core/features/readiness/checks/armed.ts';
 import type { Placement } from '../../../core/plan/placement.ts';
@@ -103,6 +108,25 @@ describe('the decision', () => {
     ['needs-people', 'it is not armed', { app: shop() }],
   ])('is %s if %s', (expected, _, change) => {
     expect(summarize(decideArmedPromote(factsAt(0, change), PLANNED))).toBe(expected);
+  });
+
+  const replicaApp = { ...APP, database: { ...APP.database, kind: 'rds-replica' } } as typeof APP;
+  test.each<[string, Partial<ArmedFacts>]>([
+    ['has not sent all users', {}],
+    ['has not sent all users', { operations: [fold(requestBy('ana'))] }],
+    ['has locked it', { locks: [LOCK] }],
+    ['readiness check of the standby failed', finding('fail')],
+    ['in the last 24 hours', { operations: [ended(MUSTER_IDENTITY, 'expired', -10)] }],
+    ['always needs people', { app: replicaApp }],
+    ['prove nothing', { placements: row(0, { ...check(-3, 'silent', leadingTo(HOME)), routedWhileUp: [] }) }],
+  ])('while resolvers lead home, people read the reason that lasts: %s', (says, change) => {
+    const facts = factsAt(0, { placements: row(0, check(-3, 'silent', leadingTo(HOME))), ...change });
+    const decision = decideArmedPromote(facts, PLANNED);
+    expect(isPassingHold(decision) && preferLastingHold(decision, facts)).toEqual({
+      does: 'hold',
+      why: 'checkers-disagree',
+      says: expect.stringContaining(says),
+    });
   });
 
   test('may ask again after 24 hours', () => {
