@@ -112,7 +112,7 @@ export const listDaemonNotices = (homeServices: readonly Observed<ServiceObserve
   homeServices.flatMap((service) =>
     service.known && service.value.isDaemon === true
       ? [
-          `Muster cannot stop ${service.value.name} in ${service.value.region}. Stop it by hand: it is a DAEMON service, which has no count.`,
+          `Muster cannot stop ${service.value.name} in ${service.value.region}, so stop it by hand. It is a DAEMON service, which has no count.`,
         ]
       : [],
   );

@@ -20,7 +20,7 @@ export function findConflictingSchedules(
     const boundsText = [min === undefined ? [] : [`min ${min}`], max === undefined ? [] : [`max ${max}`]]
       .flat()
       .join(', ');
-    const description = `A scheduled action will set ${service} in ${plan.to} to ${boundsText}. This plan needs more (${name}, ${when}).`;
+    const description = `A scheduled action will lower ${service} in ${plan.to} to ${boundsText}. This plan needs more (${name}, ${when}).`;
     return isBelowPlannedCapacity ? [{ service, name, description }] : [];
   });
 }

@@ -125,8 +125,8 @@ export function listLoadNotices({
     const [first, ...others] = grownServices.filter((growth) => growth.cap === cap);
     if (first === undefined) return [];
     const { service, count, peak, unit } = first;
-    const overflowNote = others.length === 0 ? '' : `, and ${formatCount(others.length, 'more service')}`;
-    return [`Capped by ${CAP_LABELS[cap]}: ${service} gets ${count} of ${formatCount(peak, unit)}${overflowNote}.`];
+    const overflowNote = others.length === 0 ? '' : `, like ${formatCount(others.length, 'more service')}`;
+    return [`${service} gets ${count} of ${formatCount(peak, unit)}, capped by ${CAP_LABELS[cap]}${overflowNote}.`];
   });
   const unlistedCount = grownServices.length - MAX_LISTED_SERVICES;
   const notices = [

@@ -27,5 +27,5 @@ export const formatUnobservedService = (
   { standby }: ApplicationConfig,
 ): string =>
   isMissing
-    ? `The service ${name} does NOT exist in ${standby}. This plan moves without it. If users need it, create it and ask again (AWS: ${why}).`
+    ? `The service ${name} does NOT exist in ${standby}, so this plan moves without it. If users need it, create it and ask again (AWS: ${why}).`
     : `Muster could not check the service ${name} in ${standby}. The step "Scale out" may pause for it (${why}).`;

@@ -37,7 +37,7 @@ describe('when home has grown', () =>
     'home-grew-slow-approval': expectTwenty,
     'home-grew-quota': (run) => {
       expect(capacity(run, 'us-west-2')).toEqual({ web: 17, orders: 3 });
-      expect(operationOf(run)?.facts.warnings).toContain('Capped by the Fargate quota: web gets 17 of 20 tasks.');
+      expect(operationOf(run)?.facts.warnings).toContain('web gets 17 of 20 tasks, capped by the Fargate quota.');
       expect(JSON.stringify(eventsOf(run.world, run.world.streams.ready('shop')))).toContain('capped web quota');
     },
   }));

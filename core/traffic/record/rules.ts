@@ -1,10 +1,12 @@
 import {
   formatRecordTarget,
   isTargetInSourceRegion,
+  type RecordSetSummary,
   ROUTE_53_REGION,
   shouldMoveRecordSet,
 } from '../../aws/record-sets.ts';
 import { swapSides } from '../../base/side.ts';
+import { formatCount } from '../../base/units.ts';
 import { findMissingRecordProblem } from '../faults.ts';
 import type { TrafficFacts, TrafficKind, TrafficNotices, TrafficOf } from '../rules.ts';
 import { findRegionalNameProblem, findUnwritableSetsProblem, listForeignSets } from './sets.ts';
@@ -37,13 +39,8 @@ export const RECORD_STRATEGY: TrafficKind<RecordTraffic> = {
       findRegionalNameProblem(traffic, sets),
     listForeignSets: (sets) => listForeignSets(traffic, sets),
     listNotices: (from, to, { recordSets, traffic: observedTraffic }) => {
-      if (recordSets?.known === false) return buildSilentApiNotices(from, to, observedTraffic, recordSets.why);
-      const warnings = listForeignSets(traffic, recordSets?.value ?? []).map((set) => {
-        const effect = shouldMoveRecordSet(set, traffic)
-          ? 'this plan moves the name away from it'
-          : 'this plan leaves it as it is: users whom Route 53 sends there stay there';
-        return `${formatRecordTarget(set)}. That is no load balancer of muster.yaml, and ${effect}.`;
-      });
+      if (recordSets?.known === false) return buildSilentApiNotices(traffic, from, to, observedTraffic, recordSets.why);
+      const warnings = listForeignSetWarnings(traffic, recordSets?.value ?? []);
       const apiLocation = from === ROUTE_53_REGION ? 'us-east-1, the region being left' : 'us-east-1';
       const notice = `Traffic moves by a Route 53 record change: that control plane is in ${apiLocation}. If it is lost, the change waits: about 60 minutes where the zone has accelerated recovery.`;
       return { warnings, notices: [notice], isDowntimeOpen: false };
@@ -51,7 +48,23 @@ export const RECORD_STRATEGY: TrafficKind<RecordTraffic> = {
   }),
 };
 
+/** Returns one warning for each effect. Only its first sentence stands above the buttons. */
+function listForeignSetWarnings(traffic: RecordTraffic, sets: readonly RecordSetSummary[]): readonly string[] {
+  const foreignSets = listForeignSets(traffic, sets);
+  return [true, false].flatMap((isMoved) => {
+    const affectedSets = foreignSets.filter((set) => shouldMoveRecordSet(set, traffic) === isMoved);
+    const [target, ...otherTargets] = new Set(affectedSets.map((set) => set.target));
+    if (target === undefined) return [];
+    const targetsText =
+      otherTargets.length === 0 ? target : `${target} and ${formatCount(otherTargets.length, 'more target')}`;
+    const effect = isMoved ? 'This plan takes users away from' : 'This plan does not move users who are sent to';
+    const setsText = affectedSets.map(formatRecordTarget).join('; ');
+    return [`${effect} ${targetsText}. That is no load balancer of muster.yaml: ${setsText}.`];
+  });
+}
+
 function buildSilentApiNotices(
+  { routing = 'simple' }: RecordTraffic,
   from: string,
   to: string,
   observedTraffic: TrafficFacts['traffic'],
@@ -60,9 +73,13 @@ function buildSilentApiNotices(
   const { answer, isPartlyElsewhere } = observedTraffic.known ? observedTraffic.value : { answer: 'neither' };
   const areSomeUsersRouted = answer === 'standby' || answer === 'mixed';
   const mixedNote = answer === 'mixed' ? ` Some resolvers still answer with ${from}.` : '';
+  // The sets cannot be read, so only muster.yaml tells whether Route 53 has others to choose from.
+  const hasSingleSet = routing === 'simple' || routing === 'cname';
+  const stuckText = hasSingleSet ? 'Users cannot move' : 'Only a health check can move users';
+  const healthCheckNote = hasSingleSet ? ' Before that, only a health check on your records moves users.' : '';
   const warning =
     areSomeUsersRouted && isPartlyElsewhere !== true
-      ? `Route 53 already routes users to ${to}. Muster cannot hold them there until the Route 53 API in ${ROUTE_53_REGION} answers. If ${from} recovers first, users may return to it for up to 3 minutes.${mixedNote}`
-      : `Users cannot move until Route 53’s API in ${ROUTE_53_REGION} answers. Muster tries every minute, for about an hour if the hosted zone has accelerated recovery. Before that, only a health check on your records moves users (${why}).`;
+      ? `Route 53 already routes users to ${to}, but Muster cannot hold them there yet. That needs the Route 53 API in ${ROUTE_53_REGION}. If ${from} recovers first, users may return to it for up to 3 minutes.${mixedNote}`
+      : `${stuckText} until Route 53’s API in ${ROUTE_53_REGION} answers. Muster tries every minute, for about an hour if the hosted zone has accelerated recovery (${why}).${healthCheckNote}`;
   return { warnings: [warning], notices: [], isDowntimeOpen: !areSomeUsersRouted };
 }

@@ -20,18 +20,18 @@ describe('the count of a plan', () => {
   test.each([
     ['a sample', sampled(20), 20, 'web: 20 tasks, the peak of 24 hours (muster.yaml: 6).'],
     ['home', { ...sampled(9), ...running(12) }, 12, 'web: 12 tasks, the count in us-east-1 (muster.yaml: 6).'],
-    ['active.max', sampled(30), 24, 'Capped by active.max: web gets 24 of 30 tasks.'],
+    ['active.max', sampled(30), 24, 'web gets 24 of 30 tasks, capped by active.max.'],
     [
       'the quota',
       { ...sampled(20, { share: 0.5 }), ...running(22) },
       13,
-      'Capped by the Fargate quota: web gets 13 of 22 tasks.',
+      'web gets 13 of 22 tasks, capped by the Fargate quota.',
     ],
   ])('follows %s', (_, change, count, notice) => {
     const { plan: made, facts } = plan(change);
     expect(made.capacity[0]).toEqual({ service: 'web', min: count, desired: count, max: 24 });
     expect(facts.notices).toContain(notice);
-    expect(facts.warnings?.includes(notice)).toBe(notice.startsWith('Capped'));
+    expect(facts.warnings?.includes(notice)).toBe(notice.includes('capped'));
   });
 
   test('is never lowered, and a plan without samples says so', () => {

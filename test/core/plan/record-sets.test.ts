@@ -1,5 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import { known, unknown } from '../../../core/base/observed.ts';
+import { quoteFirstSentence } from '../../../core/engine/format/text.ts';
 import { planPromote } from '../../../core/plan/plan.ts';
 import { config, shop, topology } from '../fixture.ts';
 import { naming } from '../naming.ts';
@@ -41,13 +42,39 @@ describe('several record sets of one name', () => {
     expect(planned?.ok === true && planned.value.facts.notices.join()).toContain('TimeoutError');
   });
   test.each([
-    ['standby', /^Route 53 already routes users to us-west-2\. Muster cannot hold them there .* up to 3 minutes\.$/],
-    ['mixed', /^Route 53 already routes users to us-west-2\. .* Some resolvers still answer with us-east-2\.$/],
+    ['standby', /^Route 53 already routes users to us-west-2, but Muster cannot hold them there .* up to 3 minutes\.$/],
+    ['mixed', /^Route 53 already routes users to us-west-2, .* Some resolvers still answer with us-east-2\.$/],
     ['home', /^Users cannot move until Route 53’s API in us-east-1 answers/],
   ] as const)('are not seen, and resolvers answer %s: people read what that means', (answer, says) => {
     const seen = known({ answer, addresses: [] });
     const planned = ask({ recordSets: unknown('TimeoutError'), traffic: seen });
     expect(planned?.ok === true && planned.value.facts.warnings).toContainEqual(expect.stringMatching(says));
+  });
+  const listFirstSentences = (planned: ReturnType<typeof ask>) =>
+    planned?.ok === true ? planned.value.facts.warnings?.map((warning) => quoteFirstSentence(warning, 110)) : [];
+  test('are not seen, and are a failover pair: people read that its health check can move users', () => {
+    const app = blog && ({ ...blog, traffic: { ...blog.traffic, routing: 'failover' } } as typeof blog);
+    expect(listFirstSentences(ask({ recordSets: unknown('TimeoutError') }, app))).toContain(
+      'Only a health check can move users until Route 53’s API in us-east-1 answers',
+    );
+  });
+  test('that lead to a static page are one warning, which begins with the effect', () => {
+    const set = (type: string, routing: string, target: string) => ({
+      name: 'blog.example.com',
+      type,
+      routing,
+      target,
+      setIdentifier: routing,
+    });
+    const sets = [
+      set('A', 'failover PRIMARY', blog?.traffic.home.target ?? ''),
+      set('A', 'failover SECONDARY', '192.0.2.99'),
+      set('AAAA', 'failover SECONDARY', '2001:db8::99'),
+    ];
+    const sentences = listFirstSentences(ask({ recordSets: known(sets) }));
+    expect(sentences?.filter((sentence) => /192\.0|db8/.test(sentence))).toEqual([
+      'This plan does not move users who are sent to 192.0.2.99 and 1 more target',
+    ]);
   });
   test('of its second name are refused too', () => {
     const app = blog && { ...blog, traffic: { ...blog.traffic, names: ['www.example.com'] } };
