@@ -162,7 +162,12 @@ export const plainText = (text: string, limit: number): PlainText => ({
   type: 'plain_text',
   text: truncateText(text, limit),
 });
-const mrkdwn = (text: string): Mrkdwn => ({ type: 'mrkdwn', text: truncateMrkdwn(text, SLACK_LIMITS.section) });
+/** A quote that was cut ends with dots, and the sentence around it adds its full stop. */
+const CUT_WITH_FULL_STOP_PATTERN = /(?<!\.)\.{4}(?=[\s*]|$)/g;
+const mrkdwn = (text: string): Mrkdwn => ({
+  type: 'mrkdwn',
+  text: truncateMrkdwn(text.replace(CUT_WITH_FULL_STOP_PATTERN, '...'), SLACK_LIMITS.section),
+});
 
 export const header = (text: string): Block => ({ type: 'header', text: plainText(text, SLACK_LIMITS.header) });
 export const section = (text: string): Block => ({ type: 'section', text: mrkdwn(text) });

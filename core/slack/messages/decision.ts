@@ -13,6 +13,7 @@ import {
   formatSlackTime,
   getHomeRegion,
   quoteFirstSentence,
+  withFullStop,
 } from '../../engine/format/text.ts';
 import type { PersonLock } from '../../engine/ledger.ts';
 import type { Operation } from '../../engine/operation.ts';
@@ -79,11 +80,13 @@ export function formatDecisionWarnings(operation: Operation, config: Config, sho
   const warningTexts = [
     ...warnings
       .slice(0, warnings.length - hiddenPlanWarningCount)
-      .map((warning) => `${quoteFirstSentence(warning, 110)}.`),
+      .map((warning) => withFullStop(quoteFirstSentence(warning, 110))),
     ...(sourceDependencies === undefined || hidesDependencies
       ? []
-      : [`The move needs ${plan.from}: ${quoteFirstSentence(sourceDependencies, 60)}.`]),
-    ...(readinessFailures.length === 0 || hidesReadiness ? [] : [`The standby is NOT ready${notReadyDetail}.`]),
+      : [withFullStop(`The move needs ${plan.from}: ${quoteFirstSentence(sourceDependencies, 60)}`)]),
+    ...(readinessFailures.length === 0 || hidesReadiness
+      ? []
+      : [withFullStop(`The standby is NOT ready${notReadyDetail}`)]),
     ...(hiddenWarningCount === 0
       ? []
       : [`Approve shows ${hiddenWarningCount} more warning${hiddenWarningCount === 1 ? '' : 's'}.`]),
@@ -118,10 +121,11 @@ function formatLockWarning(
 ): readonly string[] {
   const [first] = locks;
   if (first === undefined) return [];
-  const overrideNote = overrideReason === undefined ? '' : ` Requested anyway: ${quoteText(overrideReason, 60)}.`;
+  const overrideNote =
+    overrideReason === undefined ? '' : ` Requested anyway: ${withFullStop(quoteText(overrideReason, 60))}`;
   const sinceText = overrideReason === undefined ? ' since the request' : '';
   return [
-    `:lock: *Locked by ${formatPersonName(config, first.by)}${sinceText}*${formatAndMoreSuffix(locks.length)}: ${quoteText(first.reason, 60)}.${overrideNote}`,
+    `:lock: *Locked by ${formatPersonName(config, first.by)}${sinceText}*${formatAndMoreSuffix(locks.length)}: ${withFullStop(quoteText(first.reason, 60))}${overrideNote}`,
   ];
 }
 
@@ -159,7 +163,7 @@ function formatLossAndDowntimeLines(operation: Operation, isShort: boolean, show
   const firstApprovalLossLines = isShort ? [] : [lossAndDowntimeLines.join(' ')];
   return [
     ...(stage === undefined ? [] : [isShort ? stage.shortLine : stage.line]),
-    ...(planChange === undefined ? [] : [`*What changed:* ${planChange.says}.`]),
+    ...(planChange === undefined ? [] : [`*What changed:* ${withFullStop(planChange.says)}`]),
     ...(stage?.isLast === false
       ? firstApprovalLossLines
       : isShort
@@ -250,7 +254,7 @@ function formatDatabaseLossLine(
   suffix = ' of writes',
 ): string {
   if (method === 'switchover' || (method === 'adopt' && loss.known && loss.value === 0)) return 'none.';
-  if (!loss.known) return `*UNKNOWN.* Muster could not measure it: ${quoteFirstSentence(loss.why, 90)}.`;
+  if (!loss.known) return `*UNKNOWN.* Muster could not measure it: ${withFullStop(quoteFirstSentence(loss.why, 90))}`;
   const lagNote = lag.known && !isShort ? ` The last measured lag was ${formatDuration(lag.value.lag_ms / 1000)}.` : '';
   return `at most ${formatDuration(Math.ceil(loss.value))}${suffix}.${lagNote}`;
 }
