@@ -1,6 +1,7 @@
 import * as v from 'valibot';
 import { listRecordNames, normalizeHostName } from '../aws/alias.ts';
 import type { RecordSetSummary } from '../aws/record-sets.ts';
+import { parseLoadBalancerRegion } from '../base/config/regions.ts';
 import { type CheckContext, type CheckOutcome, type ReadAws, warn } from '../checks/check.ts';
 import { readTrafficRecords } from './read-records.ts';
 
@@ -9,16 +10,17 @@ export async function checkRecordHealthChecks(
   context: CheckContext,
   sets: readonly RecordSetSummary[],
 ): Promise<readonly CheckOutcome[]> {
-  return [...checkSecondaryRecords(sets), ...(await checkRoutingHealthChecks(context, listHealthCheckIds(sets)))];
+  return [...checkSecondaryRecords(sets), ...(await checkRoutingHealthChecks(context, listHealthCheckIds(sets), sets))];
 }
 
 export async function checkRoutingHealthChecks(
   context: CheckContext,
   ids: readonly string[],
+  sets: readonly RecordSetSummary[],
 ): Promise<readonly CheckOutcome[]> {
   if (ids.length === 0) return [];
   return (
-    await Promise.all([...ids.map((id) => checkProbedHost(context, id)), checkSharedHealthChecks(context, ids)])
+    await Promise.all([...ids.map((id) => checkProbedHost(context, id, sets)), checkSharedHealthChecks(context, ids)])
   ).flat();
 }
 
@@ -54,12 +56,39 @@ const checkSecondaryRecords = (sets: readonly RecordSetSummary[]): readonly Chec
       ),
     );
 
-async function checkProbedHost({ app, read }: CheckContext, id: string): Promise<readonly CheckOutcome[]> {
-  const ProbedHostSchema = v.object({ FullyQualifiedDomainName: v.optional(v.string(), '') });
-  const { FullyQualifiedDomainName: host } = await readHealthCheck(read, id, ProbedHostSchema);
+async function checkProbedHost(
+  { app, read }: CheckContext,
+  id: string,
+  sets: readonly RecordSetSummary[],
+): Promise<readonly CheckOutcome[]> {
+  const ProbedHostSchema = v.object({
+    FullyQualifiedDomainName: v.optional(v.string(), ''),
+    IPAddress: v.optional(v.string()),
+  });
+  const { FullyQualifiedDomainName: host, IPAddress } = await readHealthCheck(read, id, ProbedHostSchema);
+  // Beside an address, the name is only a header of the request.
+  const otherLoadBalancerWarnings = IPAddress ? [] : checkProbedLoadBalancer(app, id, normalizeHostName(host), sets);
+  if (otherLoadBalancerWarnings.length > 0) return otherLoadBalancerWarnings;
   if (!listRecordNames(app.traffic).some((name) => normalizeHostName(name) === normalizeHostName(host))) return [];
   const what = `the health check ${id} asks ${host}, the name that it decides about: users would change region every 1 to 3 minutes`;
   return [warn(`asks-own-name ${id}`, what, `let it ask ${app.traffic.home.target}`)];
+}
+
+/** A load balancer that is rebuilt gets a new name. Behind a target of another kind, any load balancer may be the right one. */
+function checkProbedLoadBalancer(
+  { traffic: { home, standby } }: CheckContext['app'],
+  id: string,
+  host: string,
+  sets: readonly RecordSetSummary[],
+): readonly CheckOutcome[] {
+  const region = parseLoadBalancerRegion(host);
+  const targets = [home, standby].map(({ target }) => normalizeHostName(target));
+  const intendedTarget = targets.find((target) => parseLoadBalancerRegion(target) === region);
+  if (region === undefined || intendedTarget === undefined) return [];
+  if (targets.includes(host) || sets.some(({ target }) => target === host)) return [];
+  const what = `the health check ${id} asks ${host}, which is no target of muster.yaml: if that is gone, Route 53 keeps users away from a healthy ${region}`;
+  const fix = `aws route53 update-health-check --health-check-id ${id} --fully-qualified-domain-name ${intendedTarget}`;
+  return [warn(`asks-other-balancer ${id}`, what, fix)];
 }
 
 /** Applications of one account. A failure of one would also move the users of the other. */

@@ -111,7 +111,7 @@ export async function checkCalculatedHealthCheck(
       return [fail(`not-calculated ${id}`, what, fix)];
     },
   );
-  return (await Promise.all([checkRoutingHealthChecks(context, [homeCheckId]), ...pendingOutcomes])).flat();
+  return (await Promise.all([checkRoutingHealthChecks(context, [homeCheckId], sets), ...pendingOutcomes])).flat();
 }
 
 const flagBucketCheck: ReadinessCheck = {

@@ -44,6 +44,19 @@ test('what leads users elsewhere than people expect is named', async () => {
   expect(await judge('x', ...both)).toEqual(['warn: shared-check hc shop']);
 });
 
+test.each([
+  ['old-123.us-east-2.elb.amazonaws.com', 'x', ['warn: asks-other-balancer hc']],
+  ['old-123.elb.us-east-2.amazonaws.com', 'x', ['warn: asks-other-balancer hc']],
+  ['green.elb.us-east-2.amazonaws.com', 'green.elb.us-east-2.amazonaws.com', []],
+  [`dualstack.${blog.traffic.home.target.toUpperCase()}.`, 'x', []],
+  [blog.traffic.standby.target, 'x', []],
+  ['home.example.com', 'x', []],
+  ['abc.lambda-url.us-east-2.on.aws', 'x', []],
+])('a health check of %s on a set that leads to %s', async (host, DNSName, found) => {
+  const primary = set('blog.example.com.', 'PRIMARY', { ...checked, AliasTarget: { DNSName } });
+  expect(await judge(host, primary)).toEqual(found);
+});
+
 test('with a check of the team’s own, PRIMARY needs both to be healthy', async () => {
   const { traffic } = shop;
   if (traffic.strategy !== 'stop') throw new Error('shop has another strategy');
