@@ -6,7 +6,7 @@ export const engineVersionsCheck: ReadinessCheck = {
   id: 'engine-versions',
   title: 'Engine versions of the two clusters',
   why: 'Aurora refuses switchover and managed failover between unequal versions. The standby must then be detached, which costs its place in the global cluster.',
-  run: async ({ app, read }) => {
+  run: async ({ app, read, isIntendedInStandby }) => {
     const [home, standby] = await Promise.all([
       readAuroraCluster(read, app, 'home'),
       readAuroraCluster(read, app, 'standby'),
@@ -14,8 +14,13 @@ export const engineVersionsCheck: ReadinessCheck = {
     if (home === undefined || standby === undefined) return [];
     if (home.EngineVersion === standby.EngineVersion) return [PASS];
     const what = `${home.DBClusterIdentifier} runs ${home.EngineVersion}, ${standby.DBClusterIdentifier} ${standby.EngineVersion}`;
-    // The secondary first (Aurora User Guide, "Upgrading an Amazon Aurora global database", minor versions).
-    const fix = `aws rds modify-db-cluster --region ${app.standby} --db-cluster-identifier ${standby.DBClusterIdentifier} --engine-version ${home.EngineVersion} --apply-immediately`;
+    // Aurora never downgrades. An upgrade begins with the secondary, so halfway through it the writer is the older one
+    // (Aurora User Guide, "Upgrading an Amazon Aurora global database", minor versions).
+    const isHomeOlder = home.EngineVersion.localeCompare(standby.EngineVersion, 'en', { numeric: true }) < 0;
+    const [older, newer, region] = isHomeOlder ? [home, standby, app.home] : [standby, home, app.standby];
+    const writer = isIntendedInStandby === true ? standby : home;
+    const timing = older === writer ? '# the writer restarts in its next maintenance window' : '--apply-immediately';
+    const fix = `aws rds modify-db-cluster --region ${region} --db-cluster-identifier ${older.DBClusterIdentifier} --engine-version ${newer.EngineVersion} ${timing}`;
     const isSwitchoverRefused = compareEngineVersions(home.EngineVersion, standby.EngineVersion) === 'refused';
     return [(isSwitchoverRefused ? fail : warn)(`differ ${home.EngineVersion} ${standby.EngineVersion}`, what, fix)];
   },
