@@ -49,6 +49,8 @@ export interface CheckContext {
   readonly fleet: Config['applications'];
   /** People have approved that its users are in the standby. What holds them there is then no fault. */
   readonly isIntendedInStandby?: boolean;
+  /** The services in the standby whose scaling Muster has suspended, and will resume. */
+  readonly heldServices?: readonly string[];
   /** Left out: the defaults. */
   readonly deployment?: Config['deployment'];
   /** The samples of the whole fleet. Only the hourly run has them. */
@@ -61,10 +63,11 @@ export interface CheckContext {
 /**
  * `id` identifies the fact within the application, and stays the same as long as the fact does. It contains no figure
  * that changes from hour to hour, because people would be told of it again. `what` describes the fact, and `fix` is the
- * command or change that corrects it. Only doctor shows the `what` of a pass.
+ * command or change that corrects it. Only doctor shows the `what` of a pass. `skippedIdPrefix` names the findings that
+ * were not looked for this time.
  */
 export type CheckOutcome =
-  | { readonly verdict: 'pass'; readonly what?: string }
+  | { readonly verdict: 'pass'; readonly what?: string; readonly skippedIdPrefix?: string }
   | {
       readonly verdict: Exclude<ReadinessVerdict, 'pass'>;
       readonly id: string;
@@ -85,8 +88,14 @@ export interface ReadinessCheck {
 
 export const PASS: CheckOutcome = { verdict: 'pass' };
 export const pass = (what: string): CheckOutcome => ({ verdict: 'pass', what });
+/** A part of a check that did not run. The earlier findings whose ids begin so are not solved. */
+export const skip = (skippedIdPrefix: string): CheckOutcome => ({ verdict: 'pass', skippedIdPrefix });
 export const warn = (id: string, what: string, fix: string): CheckOutcome => ({ verdict: 'warn', id, what, fix });
 export const fail = (id: string, what: string, fix: string): CheckOutcome => ({ verdict: 'fail', id, what, fix });
+
+/** Begins the id of a failure that holds only an armed promote. A promote that people approve works in spite of it. */
+export const ARMING_ID_PREFIX = 'armed ';
+export const isAboutArming = ({ id }: { readonly id: string }): boolean => id.startsWith(ARMING_ID_PREFIX);
 
 /** Judges several resources separately. If one cannot be read, the others are still judged. */
 export async function checkEach<T>(

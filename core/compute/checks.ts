@@ -4,7 +4,16 @@ import type { ScheduledActionObserved } from '../aws/topology.ts';
 import type { ApplicationConfig, ServiceConfig } from '../base/config/schema.ts';
 import type { Side } from '../base/side.ts';
 import type { ReadAction } from '../checks/actions.ts';
-import { type CheckContext, type CheckOutcome, fail, ignoreAbsent, PASS, type ReadAws, warn } from '../checks/check.ts';
+import {
+  type CheckContext,
+  type CheckOutcome,
+  fail,
+  ignoreAbsent,
+  PASS,
+  type ReadAws,
+  skip,
+  warn,
+} from '../checks/check.ts';
 
 // The checks that every kind has under the same id. Each kind adds its own `run`.
 export const SERVICES_CHECK = {
@@ -40,7 +49,7 @@ interface ScalingState {
 /** A promote resumes suspended scaling, and suspends it again if the operation ends without a move. */
 export function checkScaling(
   service: ServiceConfig,
-  region: string,
+  { app: { standby: region }, heldServices = [] }: CheckContext,
   { suspended, schedules, deleteCommand }: ScalingState,
 ): readonly CheckOutcome[] {
   const { name, active } = service;
@@ -60,7 +69,8 @@ export function checkScaling(
       `${deleteCommand} --scheduled-action-name ...`,
     ),
   );
-  return [...(suspended.length === 0 ? [] : [suspendedWarning]), ...scheduleWarnings, PASS];
+  const suspensionOutcome = heldServices.includes(name) ? skip(`suspended ${name} `) : suspendedWarning;
+  return [...(suspended.length === 0 ? [] : [suspensionOutcome]), ...scheduleWarnings, PASS];
 }
 
 /** Returns whether two applications share their quotas. All that leave the same home move on the same day. */

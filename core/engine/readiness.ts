@@ -2,6 +2,7 @@ import type { InstanceSize } from '../aws/instance-sizes.ts';
 import type { ApplicationLoad } from '../aws/load.ts';
 import type { ReadinessCheckId } from '../base/readiness-ids.ts';
 import type { ReadinessVerdict } from '../base/verdicts.ts';
+import { isAboutArming } from '../checks/check.ts';
 
 /** Something that does not pass, of one application. */
 export interface ReadinessFinding {
@@ -77,10 +78,14 @@ export const countFindingsByVerdict = ({ findings }: Readiness): ReadinessNotice
   return { fail: count('fail'), unknown: count('unknown'), warn: count('warn') };
 };
 
-export const toReadinessNotice = (state: Readiness, lookedAt: string | null): ReadinessNotice => ({
-  lookedAt,
-  fails: state.findings
-    .flatMap(({ verdict, what }) => (verdict === 'fail' ? [what] : []))
-    .slice(0, MAX_LISTED_FAILURES),
-  counts: countFindingsByVerdict(state),
-});
+/** What concerns only arming is no reason to doubt the standby, so it counts as a warning here. */
+export function toReadinessNotice(state: Readiness, lookedAt: string | null): ReadinessNotice {
+  const findings = state.findings.map(
+    (finding): ReadinessFinding => (isAboutArming(finding) ? { ...finding, verdict: 'warn' } : finding),
+  );
+  return {
+    lookedAt,
+    fails: findings.flatMap(({ verdict, what }) => (verdict === 'fail' ? [what] : [])).slice(0, MAX_LISTED_FAILURES),
+    counts: countFindingsByVerdict({ ...state, findings }),
+  };
+}

@@ -32,8 +32,9 @@ const ScheduledAction = v.object({
 
 const ec2ScalingCheck: ReadinessCheck = {
   ...SCALING_CHECK,
-  run: ({ app, read }) =>
-    checkEach(listAutoScalingGroups(app, 'standby'), async (regionalGroup) => {
+  run: (context) =>
+    checkEach(listAutoScalingGroups(context.app, 'standby'), async (regionalGroup) => {
+      const { read } = context;
       const { service, region } = regionalGroup;
       const { group } = service.standby;
       const { SuspendedProcesses } = await readAutoScalingGroup(read, regionalGroup);
@@ -43,7 +44,7 @@ const ec2ScalingCheck: ReadinessCheck = {
         input: { AutoScalingGroupName: group },
         answer: listSchema('ScheduledUpdateGroupActions', ScheduledAction),
       });
-      return checkScaling(service, region, {
+      return checkScaling(service, context, {
         suspended: listSuspendedProcesses(SuspendedProcesses),
         schedules: actions.map((action) => parseAsgScheduledAction(service.name, action)),
         deleteCommand: `aws autoscaling delete-scheduled-action --region ${region} --auto-scaling-group-name ${group}`,

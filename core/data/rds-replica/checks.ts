@@ -3,7 +3,7 @@ import { hasLessMemory } from '../../aws/instance-sizes.ts';
 import { type RdsInstance, RdsInstanceSchema } from '../../aws/rds-instance.ts';
 import type { MetricPoint } from '../../aws/stores.ts';
 import type { Side } from '../../base/side.ts';
-import { type CheckContext, fail, ignoreAbsent, pass, type ReadinessCheck, warn } from '../../checks/check.ts';
+import { type CheckContext, fail, ignoreAbsent, pass, type ReadinessCheck, skip, warn } from '../../checks/check.ts';
 import { firstItemSchema } from '../../checks/response-schemas.ts';
 import { type ReplicaApp, reverseReplicaApp } from './config.ts';
 import {
@@ -84,7 +84,7 @@ const readReplicaCheck: ReadinessCheck = {
     ];
     // While the standby serves, its instance is the writer on purpose.
     if (context.isIntendedInStandby && findReplicationSourceArn(standbyInstance) === undefined)
-      return [pass(`${database.standby} is the writer`), ...tagWarnings];
+      return [pass(`${database.standby} is the writer`), skip('smaller '), ...tagWarnings];
     const problem = findReplicationProblem(
       standbyInstance,
       await readLags(context, app, 'standby'),

@@ -1,7 +1,8 @@
 import type { ApplicationConfig } from '../../base/config/schema.ts';
 import { formatCount } from '../../base/units.ts';
+import { isAboutArming } from '../../checks/check.ts';
 import { escapeInline, type Message, packSections, quoteText, SLACK_LIMITS } from '../../engine/format/block-kit.ts';
-import { formatDuration, formatSlackDateTime, getElapsed_s } from '../../engine/format/text.ts';
+import { formatDuration, formatSlackDateTime, getElapsed_s, withFullStop } from '../../engine/format/text.ts';
 import {
   countFindingsByVerdict,
   type Readiness,
@@ -79,13 +80,15 @@ function formatDetailedLines({ name, app, state, history }: ApplicationReadiness
   ];
 }
 
+const ARMING_EFFECT = 'Muster does not promote by itself. People can promote as usual.';
+
 function formatFinding(finding: ReadinessFinding, history: readonly ReadinessSnapshot[], now: string): string {
   const { verdict, what, checks, since, seen, fix } = finding;
   const [id] = checks;
   const why =
     verdict === 'unknown' || id === undefined
       ? `Muster could not check this: ${checks.join(', ')}.`
-      : `${getReadinessCheck(id).why} (Check: ${id}.)`;
+      : `${isAboutArming(finding) ? ARMING_EFFECT : getReadinessCheck(id).why} (Check: ${id}.)`;
   const lastSeenNote =
     seen === undefined ? '' : ` Last seen ${formatSlackDateTime(seen)}. Muster could not check it since then.`;
   const flappingNote = isFindingFlapping(getFindingKey(finding), history, now) ? ' It comes and goes.' : '';
@@ -101,7 +104,9 @@ function formatShortLines({ name, state }: ApplicationReadiness): readonly strin
   const shownFailures = state.findings.filter(({ verdict }) => verdict === 'fail').slice(0, MAX_FAILURES_IN_SUMMARY);
   return [
     `*${name}: ${formatReadinessVerdict(state)}*${state.findings.length === 0 ? '' : `  \`/dr readiness ${name}\``}`,
-    ...shownFailures.map(({ what, fix }) => `${VERDICT_EMOJI.fail} ${quoteText(what, 300)}. ${formatFix(fix)}`),
+    ...shownFailures.map(
+      ({ what, fix }) => `${VERDICT_EMOJI.fail} ${withFullStop(quoteText(what, 300))} ${formatFix(fix)}`,
+    ),
   ];
 }
 
@@ -136,14 +141,18 @@ export function renderReadinessChanges(changes: ReadonlyMap<string, ReadinessCha
     resolved.map(({ what }) => `:white_check_mark: *${name}:* solved: ${quoteText(what, 300)}`),
   );
   const addedLines = addedFindings.map(
-    ({ name, verdict, what, fix }) => `${VERDICT_EMOJI[verdict]} *${name}:* ${quoteText(what, 300)}. ${formatFix(fix)}`,
+    ({ name, verdict, what, fix }) =>
+      `${VERDICT_EMOJI[verdict]} *${name}:* ${withFullStop(quoteText(what, 300))} ${formatFix(fix)}`,
   );
-  const failureCount = addedFindings.filter(({ verdict }) => verdict === 'fail').length;
-  const warningCount = addedFindings.length - failureCount;
+  const failures = addedFindings.filter(({ verdict }) => verdict === 'fail');
+  const armingCount = failures.filter(isAboutArming).length;
+  const failureCount = failures.length - armingCount;
+  const warningCount = addedFindings.length - failures.length;
   const title = `Readiness: ${[
     ...(failureCount === 0
       ? []
       : [`${formatPlural(failureCount, 'new problem')} would stop a promote or make it fail`]),
+    ...(armingCount === 0 ? [] : [`${formatPlural(armingCount, 'new problem')} would stop only an armed promote`]),
     ...(warningCount === 0 ? [] : [formatPlural(warningCount, 'new warning')]),
     ...(resolvedLines.length === 0 ? [] : [`${resolvedLines.length} solved`]),
   ].join(', ')}.`;

@@ -1,6 +1,6 @@
 import { READINESS_CHECK_IDS, type ReadinessCheckId } from '../../base/readiness-ids.ts';
 import type { ReadinessVerdict } from '../../base/verdicts.ts';
-import { type CheckContext, type CheckOutcome, runCheckSafely } from '../../checks/check.ts';
+import { type CheckContext, type CheckOutcome, isAboutArming, runCheckSafely } from '../../checks/check.ts';
 import type { Readiness, ReadinessFinding } from '../../engine/readiness.ts';
 import { getReadinessCheck } from './checks.ts';
 
@@ -20,14 +20,15 @@ export async function runReadinessChecks(context: CheckContext): Promise<CheckRu
 const VERDICT_ORDER: readonly ReadinessVerdict[] = ['fail', 'unknown', 'warn'];
 
 export const compareWorstFirst = (a: ReadinessFinding, b: ReadinessFinding): number =>
-  VERDICT_ORDER.indexOf(a.verdict) - VERDICT_ORDER.indexOf(b.verdict);
+  VERDICT_ORDER.indexOf(a.verdict) - VERDICT_ORDER.indexOf(b.verdict) ||
+  Number(isAboutArming(a)) - Number(isAboutArming(b));
 
 /** Returns the key by which the next run recognises the same finding. */
 export const getFindingKey = ({ verdict, id }: Pick<ReadinessFinding, 'verdict' | 'id'>): string => `${verdict} ${id}`;
 
 /**
- * Returns the state after a run. If a check had no result, its earlier findings stay. So the faults of a lost region do
- * not disappear. Pure.
+ * Returns the state after a run. If a check had no result or skipped a part, its earlier findings stay. So the faults of a
+ * lost region do not disappear. The findings of a check that is left out are forgotten, and not reported as solved. Pure.
  */
 export function applyCheckResults(
   previousState: Readiness,
@@ -49,17 +50,31 @@ export function applyCheckResults(
       findingsByKey.set(key, { ...problem, checks: checks.includes(id) ? checks : [...checks, id], since });
     }
   }
+  const isSkipped = (finding: ReadinessFinding, id: ReadinessCheckId): boolean =>
+    (results.get(id) ?? []).some(
+      (outcome) =>
+        outcome.verdict === 'pass' &&
+        outcome.skippedIdPrefix !== undefined &&
+        finding.id.startsWith(outcome.skippedIdPrefix),
+    );
   const carriedOverFindings = previousState.findings.filter(
     (finding) =>
       finding.verdict !== 'unknown' &&
       !findingsByKey.has(getFindingKey(finding)) &&
-      finding.checks.some((id) => inconclusiveChecks.has(id)),
+      finding.checks.some((id) => inconclusiveChecks.has(id) || isSkipped(finding, id)),
   );
   const findings = [
     ...findingsByKey.values(),
     ...carriedOverFindings.map((finding) => ({ seen: previousRunAt, ...finding })),
   ].toSorted(compareWorstFirst);
-  return { passed, findings, told: previousState.told };
+  const leftOutKeys = previousState.findings
+    .filter((finding) => finding.checks.every((id) => !results.has(id)) && !findingsByKey.has(getFindingKey(finding)))
+    .map(getFindingKey);
+  return {
+    passed: passed.filter((id) => carriedOverFindings.every(({ checks }) => !checks.includes(id))),
+    findings,
+    told: previousState.told.filter((finding) => !leftOutKeys.includes(getFindingKey(finding))),
+  };
 }
 
 /**

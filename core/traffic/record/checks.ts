@@ -1,6 +1,15 @@
 import { filterRecordSetsByName, isTargetInSourceRegion, type RecordSetSummary } from '../../aws/record-sets.ts';
 import { inferRoutingSetting } from '../../aws/routing.ts';
-import { type CheckOutcome, fail, PASS, pass, type ReadinessCheck, warn } from '../../checks/check.ts';
+import {
+  ARMING_ID_PREFIX,
+  type CheckOutcome,
+  fail,
+  PASS,
+  pass,
+  type ReadinessCheck,
+  skip,
+  warn,
+} from '../../checks/check.ts';
 import { readHostedZone, readTrafficRecords } from '../read-records.ts';
 import { checkRecordSets, RECORD_SETS_CHECK } from '../record-sets-check.ts';
 import type { RecordTraffic } from './rules.ts';
@@ -39,10 +48,16 @@ const recordSetsCheck: ReadinessCheck = {
   run: async (context) => {
     const { traffic, armed } = context.app;
     if (traffic.strategy !== 'record') return [];
-    const isArmedAndAtHome = armed !== undefined && context.isIntendedInStandby !== true;
-    return checkRecordSets(context, {
-      runStrategyChecks: async (sets) => (isArmedAndAtHome ? checkRecordSetsOfArmedApp(traffic, sets) : []),
+    if (armed === undefined) return checkRecordSets(context, {});
+    // Sets that a promote has written, or that have a fault, say nothing about arming.
+    let isArmingChecked = false;
+    const outcomes = await checkRecordSets(context, {
+      runStrategyChecks: async (sets) => {
+        isArmingChecked = context.isIntendedInStandby !== true;
+        return isArmingChecked ? checkRecordSetsOfArmedApp(traffic, sets) : [];
+      },
     });
+    return isArmingChecked ? outcomes : [...outcomes, skip(ARMING_ID_PREFIX)];
   },
 };
 
@@ -52,7 +67,7 @@ export function checkRecordSetsOfArmedApp(
   sets: readonly RecordSetSummary[],
 ): readonly CheckOutcome[] {
   return sets.flatMap(({ name, type, target, routing, healthCheckId }) => {
-    const id = `armed ${name} ${type} ${target}`;
+    const id = `${ARMING_ID_PREFIX}${name} ${type} ${target}`;
     if (!isTargetInSourceRegion(target, traffic)) {
       const what = `${name} (${type}) sends users to ${target} by chance, so an armed Muster learns nothing from the resolvers`;
       return /^weight [1-9]/.test(routing ?? '')

@@ -9,6 +9,7 @@ import {
   markChangesNotified,
   type ReadinessChanges,
 } from '../../../core/features/readiness/changes.ts';
+import { listHeldServices } from '../../../core/features/readiness/held-services.ts';
 import { sampleHomeInstances } from '../../../core/features/readiness/home-instances.ts';
 import { sampleFleetLoad } from '../../../core/features/readiness/load.ts';
 import { renderReadinessChanges } from '../../../core/features/readiness/readiness-message.ts';
@@ -72,6 +73,7 @@ export async function checkFleetReadiness(deps: Dependencies, cache: StreamCache
         fleet,
         deployment,
         isIntendedInStandby,
+        heldServices: listHeldServices(recent, app),
         load: loadSamples,
         read,
         now,

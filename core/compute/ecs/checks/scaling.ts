@@ -27,8 +27,9 @@ const readScalableTargets = (read: ReadAws, regionalService: RegionalEcsService)
 
 export const ecsScalingCheck: ReadinessCheck = {
   ...SCALING_CHECK,
-  run: ({ app, read }) =>
-    checkEach(listEcsServices(app, ['standby']), async (regionalService) => {
+  run: (context) =>
+    checkEach(listEcsServices(context.app, ['standby']), async (regionalService) => {
+      const { read } = context;
       const { config, region } = regionalService;
       const ResourceId = formatResourceId(regionalService);
       const [[target], actions] = await Promise.all([
@@ -40,7 +41,7 @@ export const ecsScalingCheck: ReadinessCheck = {
           answer: listSchema('ScheduledActions', ScheduledAction),
         }),
       ]);
-      return checkScaling(config, region, {
+      return checkScaling(config, context, {
         suspended: listSuspendedFlags(target?.SuspendedState),
         schedules: actions.map((action) => parseEcsScheduledAction(config.name, action)),
         deleteCommand: `aws application-autoscaling delete-scheduled-action --region ${region} --service-namespace ecs --scalable-dimension ecs:service:DesiredCount --resource-id ${ResourceId}`,

@@ -1,0 +1,114 @@
+import { describe, expect, test } from 'vitest';
+import type { CheckContext } from '../../../../core/checks/check.ts';
+import { section } from '../../../../core/engine/format/block-kit.ts';
+import type { Operation } from '../../../../core/engine/operation.ts';
+import { EMPTY_READINESS, type Readiness, toReadinessNotice } from '../../../../core/engine/readiness.ts';
+import { findReadinessChanges, markChangesNotified } from '../../../../core/features/readiness/changes.ts';
+import { getReadinessCheck } from '../../../../core/features/readiness/checks.ts';
+import { listHeldServices } from '../../../../core/features/readiness/held-services.ts';
+import { renderReadinessChanges } from '../../../../core/features/readiness/readiness-message.ts';
+import { applyCheckResults } from '../../../../core/features/readiness/ready.ts';
+import { approvedOperation, config, HOME, planned, STANDBY, shop, timed } from '../../fixture.ts';
+import { HEALTHY } from './healthy.ts';
+import { type Answers, answering, inStandby, NOW } from './world.ts';
+
+const run = (id: Parameters<typeof getReadinessCheck>[0], answers: Answers, change: Partial<CheckContext> = {}) =>
+  getReadinessCheck(id).run({
+    name: 'shop',
+    app: shop(),
+    fleet: {},
+    read: answering({ ...HEALTHY, ...answers }),
+    now: NOW,
+    ...change,
+  });
+
+test.each([
+  ['16.10', '16.8', false, /us-west-2 .* 16\.10 --apply-immediately$/],
+  ['16.8', '16.10', false, /us-east-1 .* 16\.10 # the writer restarts/],
+  ['16.8', '16.10', true, /us-east-1 .* 16\.10 --apply-immediately$/],
+  ['8.0.mysql_aurora.3.10.0', '8.0.mysql_aurora.3.08.2', true, /us-west-2 .*3\.10\.0 # the writer restarts/],
+])(
+  'home on %s, the standby on %s (writes: %s): the older one is upgraded',
+  async (home, standby, isIntendedInStandby, fix) => {
+    const answers: Answers = {
+      'rds:DescribeDBClusters': (question: Parameters<typeof inStandby>[0]) => ({
+        DBClusters: [{ DBClusterIdentifier: 'db', EngineVersion: inStandby(question) ? standby : home }],
+      }),
+    };
+    expect(await run('engine-versions', answers, { isIntendedInStandby })).toMatchObject([
+      { verdict: 'fail', fix: expect.stringMatching(fix) },
+    ]);
+  },
+);
+
+describe('a failure that concerns only arming', () => {
+  const { blog } = config().applications;
+  if (blog === undefined) throw new Error('muster.yaml lacks an application');
+  const look = async (previous: Readiness, side: 'home' | 'standby', isArmed = true) => {
+    const app = isArmed ? { ...blog, armed: { veto_s: 60, maxLoss_s: 300 } } : blog;
+    const set = { Name: blog.traffic.record, Type: 'A', AliasTarget: { DNSName: blog.traffic[side].target } };
+    const answers = { 'route53:ListResourceRecordSets': { ResourceRecordSets: [set] } };
+    const outcomes = await run('record-sets', answers, { app, isIntendedInStandby: side === 'standby' });
+    const state = applyCheckResults(previous, new Map([['record-sets', outcomes]]), NOW, NOW);
+    const changes = findReadinessChanges(state, [], NOW);
+    return { changes, state: markChangesNotified(state, changes) };
+  };
+
+  test('is a failure of readiness, and no reason for approvers to doubt the standby', async () => {
+    const { changes, state } = await look(EMPTY_READINESS, 'home');
+    expect(state.findings).toMatchObject([{ verdict: 'fail' }]);
+    expect(toReadinessNotice(state, NOW)).toMatchObject({ fails: [], counts: { fail: 0, warn: 1 } });
+    expect(renderReadinessChanges(new Map([['blog', changes]])).text).toMatch(
+      /^Readiness: 1 new problem would stop only an armed promote\./,
+    );
+  });
+
+  test('is neither solved in the standby nor new afterwards, and is solved by disarming', async () => {
+    const away = await look((await look(EMPTY_READINESS, 'home')).state, 'standby');
+    const back = await look(away.state, 'home');
+    for (const { changes } of [away, back]) expect(changes).toEqual({ added: [], resolved: [] });
+    expect(away.state.passed).toEqual([]);
+    expect((await look(back.state, 'home', false)).changes.resolved).toHaveLength(1);
+  });
+
+  test('is not called solved when its check is left out', async () => {
+    const { state } = await look(EMPTY_READINESS, 'home');
+    expect(applyCheckResults(state, new Map(), NOW, NOW)).toEqual(EMPTY_READINESS);
+  });
+});
+
+describe('scaling that Muster has suspended', () => {
+  const done = (step: 'verify') =>
+    timed({ type: 'step-done', by: `step:${step}`, data: { step, outcome: 'done', detail: '' } }, 590);
+  const ended = timed({ type: 'operation-ended', by: 'step:report', data: { outcome: 'succeeded', why: '' } }, 600);
+  const moved = approvedOperation([done('verify'), ended], planned('healthy'));
+  /** The move leaves the standby of this application. */
+  const app = { ...shop(), home: STANDBY, standby: HOME };
+  const withStops = (names: readonly string[], scaledIn?: object) => {
+    const fenceActs = names.map((name) => ({ change: { region: HOME, resource: { kind: 'ecs', name } } }));
+    return [{ ...moved, home: { ...moved.home, fenceActs, scaledIn } } as unknown as Operation];
+  };
+
+  test('is held until the bake ends, and that of a worker until the next promote', () => {
+    const services = app.services.map((service) => ({ ...service, worker: service.name === 'orders' }));
+    expect(listHeldServices(withStops(['web', 'orders']), app)).toEqual(['web', 'orders']);
+    expect(listHeldServices(withStops(['orders']), app)).toEqual(['orders']);
+    expect(listHeldServices(withStops(['web', 'orders'], {}), { ...app, services })).toEqual(['orders']);
+    expect(listHeldServices(withStops(['web', 'orders']), shop())).toEqual([]);
+  });
+
+  test('is no warning, and that of another service is', async () => {
+    const ScalableTargets = [{ SuspendedState: { DynamicScalingOutSuspended: true } }];
+    const answers = { 'application-autoscaling:DescribeScalableTargets': { ScalableTargets } };
+    const outcomes = await run('scaling', answers, { heldServices: ['orders'] });
+    expect(outcomes.filter(({ verdict }) => verdict !== 'pass')).toMatchObject([
+      { id: 'suspended web DynamicScalingOutSuspended' },
+    ]);
+  });
+});
+
+test('a sentence that was cut ends with three dots', () => {
+  expect(section('It is so.... *It was....* Go....')).toMatchObject({
+    text: { text: 'It is so... *It was...* Go...' },
+  });
+});
