@@ -12,7 +12,12 @@ const HOME = '192.0.2.1';
 const USERS = '192.0.2.2';
 const STANDBY = '192.0.2.3';
 const clusters = (Status: string) => ({
-  DBClusters: ['shop-use1', 'shop-usw2'].map((id) => ({ DBClusterIdentifier: id, DBClusterArn: id, Status })),
+  DBClusters: ['shop-use1', 'shop-usw2'].map((id) => ({
+    DBClusterIdentifier: id,
+    DBClusterArn: id,
+    GlobalClusterIdentifier: 'shop',
+    Status,
+  })),
 });
 const writerIn = (writer: string, members = ['us-east-1', 'us-west-2']) => ({
   GlobalClusters: [
@@ -228,6 +233,7 @@ test('an application that is being moved is recorded and not reported, and one t
   expect([(await watched()).pages, slack.posted, types()]).toEqual([[], [], []]);
   expect(ledger.streams.get(ledger.placement('shop'))).toHaveLength(1);
   ({ ledger } = await found([...begun, end('succeeded', 400)], 600));
+  net.resolve = (_, name) => [name.includes('use1') ? HOME : STANDBY];
   expect((await watched()).pages).toHaveLength(1);
   expect(decodeURIComponent(slack.posted.join())).toContain('failback');
   expect(slack.posted.join()).not.toContain('open-promote');
