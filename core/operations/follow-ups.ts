@@ -85,3 +85,9 @@ function listSnapshotFollowUps(newestFirst: readonly Operation[]): readonly Foll
   const olderSnapshots = snapshotsInReports.filter(({ operation }) => newestFirst.every(({ id }) => id !== operation));
   return [...recentSnapshots, ...olderSnapshots].map((rescue) => ({ kind: 'snapshot', ...rescue }));
 }
+
+/** The commands delete the standby's database. That is safe only while home is seen to work. */
+export function withoutStandbyCommands(followUp: FollowUp): FollowUp {
+  const { kind, operation, region } = followUp;
+  return kind === 'standby' ? { kind, operation, region } : followUp;
+}

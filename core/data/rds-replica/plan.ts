@@ -135,7 +135,7 @@ const toAdoptDecision = ({ database, home }: ReplicaApp, plan: DatabasePlan): Da
 
 function refuseStaleStandby(
   app: ReplicaApp,
-  { application, traffic }: PromoteFacts,
+  { application, home: { verdict }, traffic }: PromoteFacts,
   { instance }: ReplicaObserved,
 ): Refusal {
   const { database, home } = app;
@@ -147,15 +147,22 @@ function refuseStaleStandby(
       next: `Delete nothing. If ${database.home} was promoted, type \`/dr failback ${application}\`. If it was not, remove the tag: \`${formatRemoveSuccessorTagCommand(instance)}\`.`,
     });
   }
+  const why = `there is NO STANDBY, because ${database.standby} is not a replica of ${database.home}, and its data may be old`;
+  const adoptAdvice = isTaggedAsStale ? '' : 'If you promoted it to leave home, type `bash promote-dr.sh detach`. ';
+  // A new replica needs home. Without it, this instance may be the only database that is left.
+  if (verdict !== 'healthy') {
+    return refuse('database-not-ready', {
+      why,
+      next: `Delete nothing: home is ${verdict}, so ${database.standby} may be your only database. ${adoptAdvice}Replace it only when ${home} is healthy: ${STALE_STANDBY_DOC}.`,
+    });
+  }
   const commands = listReplaceStandbyCommands(
     instance,
     toInstanceArn(instance.DBInstanceArn ?? '', home, database.home),
   );
-  const advice = isTaggedAsStale
-    ? 'Replace it'
-    : 'If you promoted it to leave home, type `bash promote-dr.sh detach`. If it is stale, replace it';
+  const advice = isTaggedAsStale ? 'Replace it' : `${adoptAdvice}If it is stale, replace it`;
   return refuse('database-not-ready', {
-    why: `there is NO STANDBY, because ${database.standby} is not a replica of ${database.home}, and its data may be old`,
+    why,
     next: `${advice} (${STALE_STANDBY_DOC}): ${commands.map((command) => `\`${command}\``).join(', then ')}.`,
   });
 }

@@ -6,7 +6,7 @@ import { findDecidingOperation, findFenceHolder, findIntendedRegion } from '../.
 import type { PersonLock } from '../../engine/ledger.ts';
 import { findApprovedRound, type Operation } from '../../engine/operation.ts';
 import { listAllDrillLeftovers } from '../../operations/drill-checks.ts';
-import { type FollowUp, listFollowUps } from '../../operations/follow-ups.ts';
+import { type FollowUp, listFollowUps, withoutStandbyCommands } from '../../operations/follow-ups.ts';
 import { areUsersUnanswered } from '../../plan/fill-unknown.ts';
 import { toHomeFacts } from '../../plan/home.ts';
 import { planPromote } from '../../plan/plan.ts';
@@ -76,6 +76,7 @@ export function buildApplicationStatus(
     isEndpointVerified: isDatabaseEndpointVerified(recentOperations),
   };
   const { canWrite, regions } = summarizeUsers(toPlacement(topology, app));
+  const isOnlyHomeNeeded = topology.home.verdict === 'healthy' && !regions.includes(app.standby);
   const runningOperation = recentOperations[0]?.ended === undefined ? recentOperations[0] : undefined;
   const statusWithoutState: Omit<ApplicationStatus, 'says' | 'state'> = {
     application: topology.application,
@@ -109,9 +110,9 @@ export function buildApplicationStatus(
     fence: buildFenceStatus(findFenceHolder(recentOperations)),
     awaySince: findAwaySince(topology, app, findDecidingOperation(recentOperations)),
     // Only an operation's own end records that a stale standby is missing. That it follows again is observed here.
-    followUps: (input.followUps ?? listFollowUps(recentOperations)).filter(
-      ({ kind }) => kind !== 'standby' || isReplicating(topology, app) !== true,
-    ),
+    followUps: (input.followUps ?? listFollowUps(recentOperations))
+      .filter(({ kind }) => kind !== 'standby' || isReplicating(topology, app) !== true)
+      .map((followUp) => (isOnlyHomeNeeded ? followUp : withoutStandbyCommands(followUp))),
     leftovers: listAllDrillLeftovers(recentOperations),
     unread: input.ledgerError ?? null,
     drills: records === undefined ? null : buildDrillsStatus(topology.application, config, records, input.now),

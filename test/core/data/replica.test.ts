@@ -161,6 +161,18 @@ test.each<[string, HomeVerdict, DatabaseObserved, string]>([
 
 const TAGGED = { ...PROMOTED, TagList: [{ Key: SUCCESSOR_TAG, Value: HOME_ARN }] };
 
+test.each<HomeVerdict>(['healthy', 'impaired', 'lost'])(
+  'a promote prints the commands that delete a stale standby only if home is healthy: %s',
+  (verdict) => {
+    for (const instance of [PROMOTED, TAGGED]) {
+      const text = JSON.stringify(plan(verdict, observed(instance, [{ value: 1, age_s: 7_200 }])));
+      expect(text).toContain('NO STANDBY');
+      expect(text.includes('delete-db-instance')).toBe(verdict === 'healthy');
+      expect(text.includes('Delete nothing')).toBe(verdict !== 'healthy');
+    }
+  },
+);
+
 test('a promote never advises deleting a tagged instance while users are sent to it', () => {
   const { traffic } = topology('healthy');
   const inStandby = traffic.known ? known({ ...traffic.value, answer: 'standby' as const }) : traffic;
