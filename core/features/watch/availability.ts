@@ -1,7 +1,7 @@
 import type { ApplicationConfig } from '../../base/config/schema.ts';
 import { formatDuration, getElapsed_s } from '../../engine/format/text.ts';
 import type { RecordedPlacement } from '../../engine/placement-history.ts';
-import { evaluateHomePart, type Probe } from '../../plan/home.ts';
+import { evaluateHomePart, type HomePart, type Probe } from '../../plan/home.ts';
 import { canReachWriter, getUserAccess, type Placement } from '../../plan/placement.ts';
 import { listRegionProbes, summarizeUsers, toFrontDoorProbe, type UsersObserved } from '../../plan/users.ts';
 import type { Alert } from './alerts.ts';
@@ -151,11 +151,30 @@ export function collectWatchEvidence(
   const probes = listAvailabilityProbes(placement, app, intendedRegion);
   const format = ({ what, detail }: Probe): string => `${what}: ${detail}`;
   const isOk = ({ result }: Probe): boolean => result === 'ok';
+  const isAway = intendedRegion === app.standby;
+  const silentTargets = [...(isAway ? [app.home] : []), app.standby].filter((region) =>
+    isTargetSilent(placement, app, region),
+  );
   return {
     fails: probes.filter((probe) => !isOk(probe)).map(format),
     works: probes.filter(isOk).map(format),
-    ...(intendedRegion === app.standby && { isAway: true }),
+    ...(isAway && { isAway: true }),
+    ...(silentTargets.length > 0 && { silentTargets }),
   };
+}
+
+/**
+ * A failback needs both home's application and its APIs. The standby counts only if neither answers, because people who
+ * must leave home need the plan even then.
+ */
+function isTargetSilent(placement: Placement, app: ApplicationConfig, region: string): boolean {
+  const probes = listRegionProbes(placement, app, region).filter(({ result }) => result !== 'untold');
+  const isPartSilent = (name: HomePart): boolean => {
+    const partProbes = probes.filter(({ part }) => part === name);
+    return partProbes.length > 0 && partProbes.every(({ result }) => result === 'silent');
+  };
+  const parts = ['frontDoor', 'controlPlane'] as const;
+  return region === app.home ? parts.some(isPartSilent) : parts.every(isPartSilent);
 }
 
 export interface WatchEvidence {
@@ -165,6 +184,8 @@ export interface WatchEvidence {
   readonly looked: string;
   /** Muster has moved the application to the standby. */
   readonly isAway?: true;
+  /** The regions that a move could lead to, and that did not answer. Left out before version 4 of the ledger. */
+  readonly silentTargets?: readonly string[];
 }
 
 /** watch#: of one application. */

@@ -52,11 +52,13 @@ export function renderWatchMessage(
       : '';
   const isRecovered = isAvailabilityChange && event.service === 'served';
   const group = isAvailabilityChange && areUsersAffected(event) ? findLargestGroup(config, name) : undefined;
-  const move = chooseHelpfulMove(event, app);
-  const nextAction =
-    move === 'failback'
-      ? `\`/dr status ${name}\` shows both regions. \`/dr failback ${name}\` moves it to ${app.home}.`
-      : `To move ${name} to ${app.standby}, open the plan. ${formatWhoDecides(app, event)}`;
+  const { move, to } = chooseHelpfulMove(event, app);
+  const statusAdvice = `\`/dr status ${name}\` shows both regions.`;
+  const nextAction = {
+    promote: `To move ${name} to ${to}, open the plan. ${formatWhoDecides(app, event)}`,
+    failback: `${statusAdvice} \`/dr failback ${name}\` moves it to ${to}.`,
+    none: `${formatSilentTarget(name, to)} ${statusAdvice}`,
+  }[move];
   const isBetterThanWorst =
     isAvailabilityChange &&
     worstChange !== undefined &&
@@ -79,7 +81,7 @@ export function renderWatchMessage(
       section(truncateMrkdwn(lines.join('\n'), SLACK_LIMITS.section)),
       isAvailabilityChange && event.users && !event.isPartial ? toUserClaims(event.users) : {},
     ),
-    ...(isRecovered || move === 'failback'
+    ...(isRecovered || move !== 'promote'
       ? []
       : actions([renderPromoteButton(name), ...(group ? [renderGroupPromoteButton(group)] : [])])),
     ...(event.looked === '' ? [] : [context(`${event.looked}, from ${app.standby}`)]),
@@ -88,14 +90,22 @@ export function renderWatchMessage(
   return { text: truncateMrkdwn(armedLine === undefined ? text : `${text}\n${armedLine}`, SLACK_LIMITS.text), blocks };
 }
 
-/** Returns the move that may serve users again. Others may have taken the users home since the last promote. */
+/**
+ * Returns the move that may serve users again, or `none` if its target does not answer. Others may have taken the users
+ * home since the last promote.
+ */
 function chooseHelpfulMove(
   event: AvailabilityChange | ReceivedAlert,
-  { home }: Pick<ApplicationConfig, 'home'>,
-): 'promote' | 'failback' {
+  { home, standby }: Pick<ApplicationConfig, 'home' | 'standby'>,
+): { readonly move: 'promote' | 'failback' | 'none'; readonly to: string } {
   const users = 'service' in event ? event.users : undefined;
-  return event.isAway && users?.routedTo.join() !== home ? 'failback' : 'promote';
+  const to = event.isAway && users?.routedTo.join() !== home ? home : standby;
+  if (event.silentTargets?.includes(to)) return { move: 'none', to };
+  return { move: to === home ? 'failback' : 'promote', to };
 }
+
+const formatSilentTarget = (name: string, region: string): string =>
+  `Do not move ${name} to ${region} now: it does not answer.`;
 
 const formatWhoDecides = ({ armed }: Pick<ApplicationConfig, 'armed'>, { isAway }: WatchEvidence): string =>
   armed === undefined || isAway
@@ -175,18 +185,20 @@ function formatHeadline(name: string, app: ApplicationConfig, change: Availabili
 /** Returns the text of a page, for people who do not look at Slack. */
 export function formatOutagePagerText(name: string, change: AvailabilityChange, app: ApplicationConfig): string {
   const { since, fails, works, isPartial } = change;
-  const move = chooseHelpfulMove(change, app);
+  const { move, to } = chooseHelpfulMove(change, app);
   return [
     `${name} ${isPartial ? 'fails for some users' : 'is down'} since ${formatUtcTime(since)}.`,
     `Failed: ${fails.join('; ')}`,
     `Works: ${works.join('; ') || 'nothing that Muster checked'}`,
-    `To move ${name}: /dr ${move} ${name} in Slack, or npx muster ${move} ${name} in a terminal. ${formatWhoDecides(app, change)}`,
+    move === 'none'
+      ? `${formatSilentTarget(name, to)} To see both regions: /dr status ${name} in Slack, or npx muster status ${name} in a terminal.`
+      : `To move ${name}: /dr ${move} ${name} in Slack, or npx muster ${move} ${name} in a terminal. ${formatWhoDecides(app, change)}`,
   ].join('\n');
 }
 
 /** Returns what the one page for a group adds to that of its first application. */
 export const formatGroupPagerLine = (group: string, change: AvailabilityChange, app: ApplicationConfig): string =>
-  `Others of the group ${group} may be down too, and get no page of their own for ${GROUP_PAGE_WINDOW_MS / 60_000} minutes. To see all: /dr status ${group}.${chooseHelpfulMove(change, app) === 'failback' ? '' : ` To move all: /dr promote ${group} in Slack, or npx muster promote ${group} in a terminal.`}`;
+  `Others of the group ${group} may be down too, and get no page of their own for ${GROUP_PAGE_WINDOW_MS / 60_000} minutes. To see all: /dr status ${group}.${chooseHelpfulMove(change, app).move !== 'promote' ? '' : ` To move all: /dr promote ${group} in Slack, or npx muster promote ${group} in a terminal.`}`;
 
 /** Slack refuses two buttons with the same action in one block. */
 export const OPEN_GROUP_ACTION = 'modal:open-group';

@@ -1,7 +1,11 @@
 import { expect, test } from 'vitest';
 import { type Availability, collectWatchEvidence } from '../../../core/features/watch/availability.ts';
 import type { AvailabilityChange } from '../../../core/features/watch/notifications.ts';
-import { formatOutagePagerText, renderWatchMessage } from '../../../core/features/watch/watch-message.ts';
+import {
+  formatGroupPagerLine,
+  formatOutagePagerText,
+  renderWatchMessage,
+} from '../../../core/features/watch/watch-message.ts';
 import { summarizeUsers } from '../../../core/plan/users.ts';
 import { config, later, shop } from '../fixture.ts';
 import { readable } from '../messages-text.ts';
@@ -73,4 +77,26 @@ test.each<[Scene, string]>([
     move === 'failback',
   ]);
   expect(formatOutagePagerText('shop', change, shop())).toContain(`/dr ${move} shop`);
+});
+
+test.each<[string, Scene, string]>([
+  [STANDBY, { dns: [HOME, STANDBY], writer: STANDBY, home: 'lost' }, HOME],
+  [STANDBY, { dns: [STANDBY], writer: STANDBY, standby: 'failing', home: 'lost' }, HOME],
+  [STANDBY, { dns: [STANDBY], writer: STANDBY, standby: 'failing', home: 'api-silent' }, HOME],
+  [HOME, { home: 'failing', standby: 'lost' }, STANDBY],
+])('in %s, neither the alert nor the page about %j advises a move to %s', (intendedRegion, scene, silentRegion) => {
+  const placement = placementOf(scene);
+  const evidence = collectWatchEvidence(placement, shop(), intendedRegion);
+  const change = { ...toChange('not-served', scene), ...evidence, users: summarizeUsers(placement) };
+  const alert = readable(renderWatchMessage(config(), 'shop', shop(), change));
+  const page = formatOutagePagerText('shop', change, shop()) + formatGroupPagerLine('all', change, shop());
+  for (const text of [alert, page]) {
+    expect(text).toContain(`Do not move shop to ${silentRegion} now: it does not answer.`);
+    expect(text).not.toMatch(/promote|failback/);
+  }
+});
+
+test.each(['silent', 'api-silent'] as const)('a standby of which a part answers (%s) keeps the button', (standby) => {
+  const change = toChange('not-served', { home: 'lost', standby });
+  expect(readable(renderWatchMessage(config(), 'shop', shop(), change))).toContain('Open promote');
 });
