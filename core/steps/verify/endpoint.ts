@@ -5,10 +5,16 @@ import { getStepData } from '../../engine/step-result.ts';
 import { promoteDatabase } from '../promote-database/definition.ts';
 import { verify } from './definition.ts';
 
-/** Returns whether this operation has detached the standby's cluster, or has found it detached. */
-export const isStandbyDetachedBy = (operation: Operation): boolean =>
-  getMoveRules(operation.plan).oldDatabaseAfterMove === 'stale' ||
-  getStepData(operation, promoteDatabase)?.standalone === true;
+/**
+ * Returns whether this operation has detached the standby's cluster, or has found it detached. The plan counts only
+ * until the writer has moved, because another call than the planned one may have moved it.
+ */
+export function isStandbyDetachedBy(operation: Operation): boolean {
+  const promotionData = getStepData(operation, promoteDatabase);
+  return promotionData === undefined
+    ? getMoveRules(operation.plan).oldDatabaseAfterMove === 'stale'
+    : promotionData.standalone === true;
+}
 
 /** Returns whether `verify` has written through the standby since its detach. Only that shows the tasks' endpoint. Pure. */
 export function isDatabaseEndpointVerified(newestFirst: readonly Operation[]): boolean {

@@ -25,9 +25,11 @@ import { summarizeFailback } from '../../../core/steps/report/failback-summary.t
 import { getTotalOutage_s, measureOutage, type WatchRecords } from '../../../core/steps/report/outage.ts';
 import { findRescueSnapshot } from '../../../core/steps/report/rescue.ts';
 import { findEarlyTrafficHint } from '../../../core/steps/report/speed-hint.ts';
+import { areUsersLeftBehind, formatUsersLeftBehind } from '../../../core/steps/report/users-left.ts';
 import { rescueSnapshot } from '../../../core/steps/rescue-snapshot/definition.ts';
 import { switchWorkers } from '../../../core/steps/switch-workers/definition.ts';
 import { verify } from '../../../core/steps/verify/definition.ts';
+import { isStandbyDetachedBy } from '../../../core/steps/verify/endpoint.ts';
 import { readBucketCopyFaults } from '../../engine/known-faults.ts';
 import { loadOperation } from '../../engine/ledger.ts';
 import { readPlacements } from '../../engine/placement-history.ts';
@@ -80,12 +82,11 @@ export async function report(input: StepInput, deps: StepDependencies): Promise<
 function getOutcome(operation: Operation): { readonly outcome: OperationOutcome; readonly why: string } {
   const { application, plan } = operation;
   const verify = operation.steps.get('verify');
-  return verify?.outcome === 'done'
-    ? { outcome: 'succeeded', why: `${application} runs in ${plan.to}` }
-    : {
-        outcome: 'failed',
-        why: `${application} was moved to ${plan.to} and not verified (${verify?.detail ?? ''}): check it now`,
-      };
+  if (verify?.outcome === 'done') return { outcome: 'succeeded', why: `${application} runs in ${plan.to}` };
+  const why = areUsersLeftBehind(operation)
+    ? formatUsersLeftBehind(operation)
+    : `${application} was moved to ${plan.to} and not verified (${verify?.detail ?? ''}): check it now`;
+  return { outcome: 'failed', why };
 }
 
 /** What Muster saw at the end of the operation. Fields that it could not read are left out. */
@@ -182,7 +183,7 @@ function buildReport(operation: Operation, observation: FinalObservation): Repor
   const outage = measureOutage(operation, observation.watchRecords);
   const fenceStep = operation.steps.get('fence');
   const { forced, from } = operation.plan;
-  const { changesEndpoint, oldDatabaseAfterMove, standbyCommands } = getMoveRules(operation.plan);
+  const { changesEndpoint, standbyCommands } = getMoveRules(operation.plan);
   const [firstMoveAway] = observation.operationsSinceMove;
   const rescue =
     firstMoveAway && findRescueSnapshot(firstMoveAway, getStepData(operation, rescueSnapshot)?.copy ?? null);
@@ -196,7 +197,7 @@ function buildReport(operation: Operation, observation: FinalObservation): Repor
     ...instanceToDos,
     // After a forced move, the reconciler disables them as soon as it can.
     ...(forced ? [] : describeUnstoppedOldWorkers(operation).map((item) => `disable ${item}`)),
-    ...(changesEndpoint && (oldDatabaseAfterMove === 'stale' || promotionData?.standalone === true)
+    ...(changesEndpoint && isStandbyDetachedBy(operation)
       ? [
           `give the application its new database address ${promotionData?.endpoint ?? '(the standby cluster’s own endpoint)'}; the global writer endpoint still leads to ${from}`,
         ]

@@ -1,0 +1,54 @@
+import { afterEach, beforeEach, expect, test, vi } from 'vitest';
+import type { Operation } from '../../../core/engine/operation.ts';
+import type { Plan } from '../../../core/plan/plan.ts';
+import { requireOperation } from '../../../lambdas/engine/runner/entries.ts';
+import { report } from '../../../lambdas/steps/report/step.ts';
+import { config, ID, later, opening, type timed } from '../../core/fixture.ts';
+import { fakeAws } from '../aws.ts';
+import { ENVIRONMENT, memoryLedger } from '../memory-ledger.ts';
+import { observer } from '../place.ts';
+import { approvedBy, lost } from '../reconciler/operations.ts';
+import { connect, net } from '../web.ts';
+import { ended } from './fixture.ts';
+
+beforeEach(() => {
+  net.resolve = () => new Error('no resolver answers');
+  connect();
+  fakeAws({});
+});
+afterEach(() => vi.restoreAllMocks());
+
+async function reportAfter(plan: Plan, events: readonly ReturnType<typeof timed>[]): Promise<Operation['ended']> {
+  const ledger = memoryLedger({ now: () => later(100) });
+  ledger.put(ledger.app('shop'), { type: 'operation-started', by: 'ana', data: { operation: ID, by: 'ana' } });
+  for (const { event } of [...opening(plan, lost.facts), ...approvedBy(60), ...events])
+    ledger.put(ledger.op(ID), event);
+  const now_ms = (): number => Date.parse(later(100));
+  const deps = { config: config(), environment: ENVIRONMENT, ledger, observer, now_ms, createNonce: () => 'n' };
+  await report({ operation: ID, step: 'report' }, deps);
+  return (await requireOperation(deps, ID)).ended;
+}
+
+const promoted = (standalone: boolean) =>
+  ended('promote-database', 80, 'done', { by: null, copiedUntil: null, why: '', ...(standalone && { standalone }) });
+
+test.each([
+  ['detach', true],
+  ['detach', false],
+  ['failover', true],
+  ['failover', false],
+] as const)('a planned %s needs a new address only if the cluster ended detached: %s', async (method, isDetached) => {
+  const { database } = lost.plan;
+  if (database.method === 'none') expect.unreachable();
+  const plan = { ...lost.plan, database: { ...database, method } };
+  const end = await reportAfter(plan, [promoted(isDetached), ended('verify', 90)]);
+  expect(end?.report?.toDo.join().includes('new database address')).toBe(isDetached);
+});
+
+test.each([
+  ['skipped', 'the writer of shop moved to us-west-2, but its users were not moved'],
+  ['done', 'shop was moved to us-west-2 and not verified'],
+] as const)('a move that is not verified says whether users moved: switch-traffic is %s', async (outcome, why) => {
+  const events = [promoted(false), ended('switch-traffic', 85, outcome), ended('verify', 90, 'skipped')];
+  expect(await reportAfter(lost.plan, events)).toMatchObject({ outcome: 'failed', why: expect.stringContaining(why) });
+});
