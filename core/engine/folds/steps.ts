@@ -18,6 +18,8 @@ export interface StepState {
     | (EventData['step-cancelled'] & { readonly at: string; readonly firstCalledAt: string })
     | undefined;
   readonly pause: (Omit<EventData['step-paused'], 'step'> & { readonly at: string }) | undefined;
+  /** Why it was paused when people skipped it. */
+  readonly skippedPauseWhy?: string | undefined;
   /** What it last reported while it waited. Undefined if it did not wait for long. */
   readonly progress: (Omit<EventData['step-looked'], 'step'> & { readonly at: string }) | undefined;
   /** When people last chose Retry. Failures before it no longer count. */
@@ -65,7 +67,10 @@ export function foldStep(event: LedgerEvent, steps: Map<StepId, StepState>, defa
   if (change !== undefined) steps.set(step, { ...stepState, ...change });
 }
 
-function getStepUpdate(event: LedgerEvent, { acts, cancelled, retries }: StepState): Partial<StepState> | undefined {
+function getStepUpdate(
+  event: LedgerEvent,
+  { acts, cancelled, pause: openPause, retries }: StepState,
+): Partial<StepState> | undefined {
   const { at } = event;
   switch (event.type) {
     case 'step-started':
@@ -93,7 +98,8 @@ function getStepUpdate(event: LedgerEvent, { acts, cancelled, retries }: StepSta
     }
     case 'step-done': {
       const { outcome, detail, data } = event.data;
-      return { status: 'done', endedAt: at, outcome, detail, data, pause: undefined };
+      const skipped = outcome === 'skipped' && { skippedPauseWhy: openPause?.why };
+      return { status: 'done', endedAt: at, outcome, detail, data, pause: undefined, ...skipped };
     }
     case 'step-paused': {
       const { step: _, ...pause } = event.data;

@@ -29,12 +29,12 @@ import { getStepRules } from '../../engine/steps.ts';
 import { getApprovedApp } from '../../engine/terms.ts';
 import { buildTargetRegionConfirmation } from '../../plan/approval.ts';
 import { formatSourceDependencies, isMove, isRoute53InSourceRegion, type Plan } from '../../plan/plan.ts';
-import { formatRepeatCommand } from '../../plan/requests.ts';
 import { prewarm } from '../../steps/prewarm/definition.ts';
 import { REASON_MODAL } from '../inbound.ts';
 import { formatDecisionLines, isSingleApproverRule } from './decision.ts';
 import { confirmationInput, reasonInput } from './inputs.ts';
 import { renderLockOverride } from './locks.ts';
+import { formatNextRequestCommand } from './next-command.ts';
 import { renderPlanSections } from './plan-lines.ts';
 import { countScreenRows } from './rows.ts';
 import { modalView } from './view.ts';
@@ -220,7 +220,7 @@ function formatDeclineEffect(operation: Operation): string {
   const effect = getDeclineEffect(operation);
   switch (effect) {
     case 'ends':
-      return `*Decline ends \`${id}\`.* ${isMove(plan) ? `${application} stays in ${plan.from}` : `${plan.to} stays fenced`}${formatRollbackNote(operation)}. To ask again: \`${formatRepeatCommand(plan)}\`.`;
+      return `*Decline ends \`${id}\`.* ${isMove(plan) ? `${application} stays in ${plan.from}` : `${plan.to} stays fenced`}${formatRollbackNote(operation)}. To ask again: \`${formatNextRequestCommand(operation)}\`.`;
     case 'waits':
       return `*Decline does not end \`${id}\`.* Muster waits for the ${plan.database.method === 'adopt' ? 'move that had begun before' : plan.database.method} that you approved. It asks again if that does not finish. ${abortHint}`;
     case 'pauses':

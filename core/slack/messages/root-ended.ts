@@ -1,7 +1,6 @@
 import type { StepCheckResult } from '../../base/check-results.ts';
 import type { Config } from '../../base/config/schema.ts';
 import { KIND_TRAITS } from '../../base/kinds.ts';
-import { assertNever } from '../../base/refusals.ts';
 import { getMoveRules } from '../../data/kinds.ts';
 import { isFenceConfirmed } from '../../engine/fence/observation.ts';
 import { formatList, quoteForReport, quoteText } from '../../engine/format/block-kit.ts';
@@ -16,18 +15,18 @@ import {
 } from '../../engine/format/text.ts';
 import { mayHaveMovedApplication } from '../../engine/intent.ts';
 import type { Operation } from '../../engine/operation.ts';
-import { hasBegunUserMove, isWriterBackInOldRegion } from '../../engine/writer-back.ts';
+import { isWriterBackInOldRegion } from '../../engine/writer-back.ts';
 import { listDrillChecks, listDrillLeftovers } from '../../operations/drill-checks.ts';
-import { listFollowUps } from '../../operations/follow-ups.ts';
-import { getRunMode } from '../../plan/live-drill.ts';
+import { listFollowUps, withoutStandbyCommands } from '../../operations/follow-ups.ts';
 import { isMove } from '../../plan/plan.ts';
-import { formatRepeatCommand, formatReverseCommand } from '../../plan/requests.ts';
 import { getEarlyRoutingState } from '../../steps/early-traffic/early.ts';
 import { isRefusedByGuard } from '../../steps/guard.ts';
 import { findIsolationResult } from '../../steps/isolate/result.ts';
 import { formatFollowUp } from './follow-ups.ts';
 import { formatMeasuredDowntime, formatMeasuredLoss } from './measured.ts';
+import { formatNextActionAdvice } from './next-command.ts';
 import { formatLocations } from './state.ts';
+import { listDeletionToDos, listSkippedSyncToDos, listSkippedTrafficToDos } from './step-to-dos.ts';
 import { describeRemainingOutage, describeUsers } from './users.ts';
 
 type OperationEnd = NonNullable<Operation['ended']>;
@@ -129,7 +128,9 @@ function listToDos(operation: Operation, { at, report }: OperationEnd, { deploym
   const failedRollbacks = undone?.left.filter((adjustment) => !isRefusedByGuard(adjustment)) ?? [];
   const { fence, fenceLifted } = operation.home;
   const reportToDos = report?.toDo ?? [];
-  const followUps = listFollowUps([operation]);
+  const followUps = listFollowUps([operation]).map((followUp) =>
+    isServedAfterMove(operation) ? followUp : withoutStandbyCommands(followUp),
+  );
   const formatFollowUpsOfKind = (...kinds: readonly string[]): readonly string[] =>
     followUps
       .filter(({ kind }) => kinds.includes(kind))
@@ -142,6 +143,7 @@ function listToDos(operation: Operation, { at, report }: OperationEnd, { deploym
     fence !== undefined &&
     isFenceConfirmed(fence.fence);
   const toDos = [
+    ...listSkippedTrafficToDos(operation),
     ...formatFollowUpsOfKind('fence'),
     ...(isStillFenced
       ? [`*${plan.from} is still fenced* and serves no users. To end that: \`/dr unfence ${operation.application}\`.`]
@@ -152,6 +154,8 @@ function listToDos(operation: Operation, { at, report }: OperationEnd, { deploym
     ...(failedRollbacks.length > 2
       ? [`Restore ${failedRollbacks.length - 2} more resources. The thread names them.`]
       : []),
+    ...listSkippedSyncToDos(operation),
+    ...listDeletionToDos(operation),
     ...reportToDos.slice(0, 2).map((note) => withFullStop(capitalize(quoteFirstSentence(note, 200)))),
     // Only the event of the end has them. The report's document does not.
     ...(reportToDos.length > 2
@@ -168,6 +172,12 @@ function listToDos(operation: Operation, { at, report }: OperationEnd, { deploym
       needsNoNextCommand(operation) ? noStandbyText : `${noStandbyText} ${formatNextActionAdvice(operation)}`,
     ];
   return toDos.length > 0 && needsNoNextCommand(operation) ? toDos : [...toDos, formatNextActionAdvice(operation)];
+}
+
+/** Returns whether the region that took over was last seen with the writer and with all users served. */
+function isServedAfterMove(operation: Operation): boolean {
+  const { canWrite, regions = [] } = describeUsers(operation)?.claims.users ?? {};
+  return canWrite === 'all' && regions.join() === operation.plan.to && !isWriterBackInOldRegion(operation);
 }
 
 /** Returns whether no command has to follow the operation: it moved nothing, or the application is home. */
@@ -253,34 +263,4 @@ export function formatStandbyState(ended: OperationEnd): string {
   return noStandbySince === null
     ? `there is one${standby === undefined ? '' : `: ${quoteForReport(standby)}`}`
     : `*NO STANDBY since ${formatSlackDateTime(noStandbySince)}*: if this region fails too, there is nothing to move to`;
-}
-
-/** Returns the next command to type. It names only commands that exist. */
-function formatNextActionAdvice(operation: Operation): string {
-  const { application, ended, noReturn, plan } = operation;
-  const repeatCommand = `\`${formatRepeatCommand(plan)}\``;
-  const statusCommand = `\`/dr status ${application}\``;
-  if (ended === undefined) return statusCommand;
-  if (ended.replacedBy !== undefined) return `Decide on the newer request. ${statusCommand} shows it.`;
-  if (isWriterBackInOldRegion(operation) && hasBegunUserMove(operation) && ended.outcome !== 'succeeded') {
-    return `Writer and users are in different regions. Run \`${formatReverseCommand(plan)}\` to send users to ${plan.from}, or ${repeatCommand} to move the writer to ${plan.to}.`;
-  }
-  switch (ended.outcome) {
-    case 'succeeded':
-      if (!isMove(plan)) return `nothing. ${statusCommand} shows what runs in ${plan.to}.`;
-      if (KIND_TRAITS[plan.kind].sides.to === 'home') return `nothing. ${application} is home.`;
-      return getRunMode(plan) === 'live drill'
-        ? `Run ${repeatCommand} to move ${application} home, as the second half of the drill.`
-        : `When ${plan.from} is healthy, run \`/dr failback ${application}\`.`;
-    case 'declined':
-    case 'expired':
-    case 'refused':
-    case 'aborted':
-      return `Run ${repeatCommand} to ask again, if it is still needed.`;
-    case 'failed':
-      if (KIND_TRAITS[plan.kind].hasVerdict) return `Make all checks run and pass, then run ${repeatCommand} again.`;
-      return `Run ${statusCommand}, then ${repeatCommand}. ${noReturn === undefined ? 'It starts from the beginning.' : 'It continues with the steps that are not done.'}`;
-    default:
-      return assertNever(ended.outcome);
-  }
 }

@@ -1,7 +1,31 @@
 import { expect, test } from 'vitest';
+import { unknown } from '../../../core/base/observed.ts';
+import type { Operation } from '../../../core/engine/operation.ts';
+import type { StepId } from '../../../core/engine/steps.ts';
 import { toLedgerExportLine } from '../../../core/features/report/export.ts';
+import type { Plan } from '../../../core/plan/plan.ts';
 import { formatEndedLines } from '../../../core/slack/messages/root-ended.ts';
-import { config, ID, over } from '../messages-world.ts';
+import { asked, config, ID, NONCE, over, type Streams, topologyOf, underWay } from '../messages-world.ts';
+import { statusOf } from '../status-world.ts';
+
+const [HOME, STANDBY] = ['us-east-1', 'us-west-2'];
+const FAILBACK = { kind: 'failback', from: STANDBY, to: HOME, forced: false } as const;
+
+const formatEnd = (operation: Operation): string =>
+  formatEndedLines(operation, operation.ended ?? expect.unreachable(), config).join('\n');
+
+function withPlan(streams: Streams, change: Partial<Plan>): Operation {
+  const operation = streams.operation();
+  return { ...operation, plan: { ...operation.plan, ...change } };
+}
+
+const skip = (streams: Streams, step: StepId, why: string): Streams =>
+  streams
+    .start(step)
+    .op('step-paused', { step, why, nonce: NONCE, deadline: streams.now })
+    .done(step, 'skipped by Bo Larsen: no time', 'skipped');
+
+const abort = (streams: Streams): Streams => streams.op('operation-ended', { outcome: 'aborted', why: 'aborted' });
 
 test('the last message says where the things to do are that it has no room for', () => {
   const toDo = ['disable one', 'disable two', 'disable three'];
@@ -14,4 +38,84 @@ test('the last message says where the things to do are that it has no room for',
     at: expect.stringMatching(/^2026-11-20/),
     data: { report: { toDo } },
   });
+});
+
+test('if people skipped the move of the users, moving them comes first, unless they are seen to have moved', () => {
+  const streams = underWay().pass(200).done('promote-database', 'the writer is in us-west-2');
+  skip(
+    streams,
+    'switch-traffic',
+    'the record sets are of the kind multivalue answer: move it by hand, then choose Retry',
+  );
+  streams.op('operation-ended', { outcome: 'failed', why: 'failed' });
+  const text = formatEnd(streams.operation());
+  expect(text).toContain(
+    '1. *Move users to us-west-2 by hand.* The step was skipped: the record sets are of the kind multivalue answer. See',
+  );
+  expect(text).not.toContain('/dr promote');
+  const users = { at: streams.pass(60).now, canWrite: 'all', regions: [STANDBY], routedTo: [STANDBY] } as const;
+  streams.op('users-observed', { ...users, writer: STANDBY });
+  expect(formatEnd(streams.operation())).not.toContain('Move users');
+});
+
+test('an aborted live drill advises a promote only if home has failed', () => {
+  const drill = { forced: false, drill: { isLive: true } } as const;
+  const healthy = withPlan(abort(asked({ verdict: 'healthy' })), drill);
+  expect(formatEnd(healthy)).toContain('Run `/dr drill shop live` to ask again');
+  const lost = { ...healthy, lostRegion: { region: HOME, since: healthy.request.draftedAt } };
+  const askedToForce = withPlan(abort(asked()), drill);
+  for (const operation of [lost, askedToForce])
+    expect(formatEnd(operation)).toContain('us-east-1 has failed during the drill. Run `/dr promote shop`');
+});
+
+test('an aborted failback advises another only for when a lost home answers again', () => {
+  const streams = abort(asked());
+  const operation = { ...withPlan(streams, FAILBACK), lostRegion: { region: HOME, since: streams.now } };
+  expect(formatEnd(operation)).toContain('When us-east-1 answers again, run `/dr failback shop`');
+});
+
+test('an aborted failback names the snapshot and the settings of a database that it has begun to delete', () => {
+  const left = ['the parameter group team'];
+  const data = { snapshot: 'muster-stale-1', at: null, since: null, shape: { cluster: {}, instances: [], left } };
+  const keep = () => asked().op('step-done', { step: 'snapshot-stale', outcome: 'done', detail: '', data });
+  const act = { kind: 'delete-instance', instance: 'shop-east' } as const;
+  const beginDeletion = () => keep().op('step-acting', { step: 'delete-stale', act, noReturn: false });
+  const recreated = beginDeletion()
+    .done('delete-stale', 'shop-east is deleted')
+    .op('step-done', { step: 'recreate-home', outcome: 'done', detail: '', data: { left } });
+  const [kept, begun, done] = [keep(), beginDeletion(), recreated].map((streams) =>
+    formatEnd(withPlan(abort(streams), FAILBACK)),
+  );
+  expect(kept).not.toMatch(/delete|by hand/);
+  expect(begun).toContain('*Muster began to delete the old database in us-east-1.* Keep the snapshot `muster-stale-1`');
+  expect(begun).toContain('When the new database exists, set up by hand: the parameter group team.');
+  expect(done).toContain('*Muster deleted the old database in us-east-1.* Keep the snapshot `muster-stale-1`');
+  expect(done).toContain('Set up by hand for the new database: the parameter group team.');
+});
+
+test('a failback for which people skipped the wait for the stores leaves data to copy, if it has moved', () => {
+  const why = 'no enabled rule copies files-west to files-east. Run the commands';
+  const text = formatEnd(withPlan(skip(over(), 'await-sync', why), FAILBACK));
+  expect(text).toContain(
+    '*Copy to us-east-1 the data that only us-west-2 has.* The step was skipped: no enabled rule copies files-west to files-east.',
+  );
+  expect(formatEnd(withPlan(abort(skip(asked(), 'await-sync', why)), FAILBACK))).not.toContain('Copy to');
+});
+
+test('the commands that delete a stale standby are printed only while home is seen to work', () => {
+  const streams = over();
+  const standbyCommands = ['aws rds delete-db-instance'];
+  const planned = streams.operation().plan.database;
+  if (planned.method === 'none') expect.unreachable();
+  const database = { ...planned, kind: 'rds-replica', standbyCommands } as const;
+  const served = withPlan(streams, { ...FAILBACK, database });
+  expect(formatEnd(served)).toMatch(/Only while home is healthy.*delete-db-instance/);
+  const users = { at: streams.pass(60).now, canWrite: 'none', regions: [], routedTo: [HOME], writer: HOME } as const;
+  expect(formatEnd({ ...served, users: [users] })).not.toContain('delete-db-instance');
+  const findCommands = (verdict: 'healthy' | 'impaired' | 'lost') => {
+    const topology = { ...topologyOf({ verdict }), database: unknown('no answer') };
+    const followUp = statusOf({ topology, recent: [served] }).followUps.find(({ kind }) => kind === 'standby');
+    return followUp?.kind === 'standby' ? (followUp.commands ?? []) : undefined;
+  };
+  expect((['healthy', 'impaired', 'lost'] as const).map(findCommands)).toEqual([standbyCommands, [], []]);
 });

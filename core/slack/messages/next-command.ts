@@ -1,0 +1,56 @@
+import { KIND_TRAITS } from '../../base/kinds.ts';
+import { assertNever } from '../../base/refusals.ts';
+import { getCurrentRound, type Operation } from '../../engine/operation.ts';
+import { hasBegunUserMove, isWriterBackInOldRegion } from '../../engine/writer-back.ts';
+import { getRunMode, withoutDrill } from '../../plan/live-drill.ts';
+import { isMove } from '../../plan/plan.ts';
+import { formatRepeatCommand, formatReverseCommand } from '../../plan/requests.ts';
+import { areUsersLeftBehind } from '../../steps/report/users-left.ts';
+
+/** Returns whether home has failed during the first half of a live drill. Muster refuses another drill then. */
+function hasHomeFailedDuringDrill(operation: Operation): boolean {
+  const { lostRegion, plan } = operation;
+  if (getRunMode(plan) !== 'live drill' || KIND_TRAITS[plan.kind].sides.to === 'home') return false;
+  if (lostRegion?.region === plan.from) return true;
+  const round = getCurrentRound(operation);
+  return round?.plan.forced === true && round.facts.verdict !== 'healthy' && round.decision?.outcome !== 'not-needed';
+}
+
+/** Returns the command that requests this operation's move again. */
+export const formatNextRequestCommand = (operation: Operation): string =>
+  formatRepeatCommand(hasHomeFailedDuringDrill(operation) ? withoutDrill(operation.plan) : operation.plan);
+
+/** Returns the next command to type. It names only commands that exist. */
+export function formatNextActionAdvice(operation: Operation): string {
+  const { application, ended, lostRegion, noReturn, plan } = operation;
+  const repeatCommand = `\`${formatNextRequestCommand(operation)}\``;
+  const statusCommand = `\`/dr status ${application}\``;
+  if (ended === undefined) return statusCommand;
+  if (ended.replacedBy !== undefined) return `Decide on the newer request. ${statusCommand} shows it.`;
+  if (isWriterBackInOldRegion(operation) && hasBegunUserMove(operation) && ended.outcome !== 'succeeded') {
+    return `Writer and users are in different regions. Run \`${formatReverseCommand(plan)}\` to send users to ${plan.from}, or ${repeatCommand} to move the writer to ${plan.to}.`;
+  }
+  const run = lostRegion?.region === plan.to ? `When ${plan.to} answers again, run` : 'Run';
+  switch (ended.outcome) {
+    case 'succeeded':
+      if (!isMove(plan)) return `nothing. ${statusCommand} shows what runs in ${plan.to}.`;
+      if (KIND_TRAITS[plan.kind].sides.to === 'home') return `nothing. ${application} is home.`;
+      return getRunMode(plan) === 'live drill'
+        ? `Run ${repeatCommand} to move ${application} home, as the second half of the drill.`
+        : `When ${plan.from} is healthy, run \`/dr failback ${application}\`.`;
+    case 'declined':
+    case 'expired':
+    case 'refused':
+    case 'aborted':
+      return hasHomeFailedDuringDrill(operation)
+        ? `${plan.from} has failed during the drill. Run ${repeatCommand} to move ${application} to ${plan.to}.`
+        : `${run} ${repeatCommand} to ask again, if it is still needed.`;
+    case 'failed':
+      if (KIND_TRAITS[plan.kind].hasVerdict) return `Make all checks run and pass, then run ${repeatCommand} again.`;
+      // Another request would meet the obstacle that people have skipped.
+      if (areUsersLeftBehind(operation)) return `Run ${statusCommand} to see whether users are served.`;
+      return `${run} ${statusCommand}, then ${repeatCommand}. ${noReturn === undefined ? 'It starts from the beginning.' : 'It continues with the steps that are not done.'}`;
+    default:
+      return assertNever(ended.outcome);
+  }
+}

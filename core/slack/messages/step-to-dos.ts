@@ -1,0 +1,54 @@
+import { formatList, quoteText } from '../../engine/format/block-kit.ts';
+import { quoteFirstSentence, withFullStop } from '../../engine/format/text.ts';
+import { mayHaveMovedApplication } from '../../engine/intent.ts';
+import type { Operation } from '../../engine/operation.ts';
+import { getStepData } from '../../engine/step-result.ts';
+import type { StepId } from '../../engine/steps.ts';
+import { getLatestVerifiedSnapshot } from '../../steps/delete-stale/kept-snapshot.ts';
+import { recreateHome } from '../../steps/recreate-home/definition.ts';
+import { areUsersLeftBehind } from '../../steps/report/users-left.ts';
+import { rescueSnapshot } from '../../steps/rescue-snapshot/definition.ts';
+
+/** Returns why the step was paused when people skipped it, and where the docs say how to do it by hand. */
+function formatSkippedStep({ steps }: Operation, step: StepId): string {
+  const why = steps.get(step)?.skippedPauseWhy;
+  const reason = why === undefined ? '' : `: ${quoteFirstSentence(why, 160)}`;
+  return `${withFullStop(`The step was skipped${reason}`)} See docs/steps.md, section "${step}".`;
+}
+
+export function listSkippedTrafficToDos(operation: Operation): readonly string[] {
+  if (!areUsersLeftBehind(operation)) return [];
+  const { lostRegion, plan } = operation;
+  const condition = lostRegion?.region === plan.to ? ' when it answers again' : '';
+  return [`*Move users to ${plan.to} by hand${condition}.* ${formatSkippedStep(operation, 'switch-traffic')}`];
+}
+
+export function listSkippedSyncToDos(operation: Operation): readonly string[] {
+  const { plan, steps } = operation;
+  return steps.get('await-sync')?.outcome === 'skipped' && mayHaveMovedApplication(operation)
+    ? [`*Copy to ${plan.to} the data that only ${plan.from} has.* ${formatSkippedStep(operation, 'await-sync')}`]
+    : [];
+}
+
+/** Returns what a failback leaves to do once it has begun to delete home's database. Empty if its report says that. */
+export function listDeletionToDos(operation: Operation): readonly string[] {
+  const { ended, plan, steps } = operation;
+  const deletion = steps.get('delete-stale');
+  if (ended?.report !== undefined || !deletion?.acts.some(({ act }) => act.kind !== 'take-snapshot')) return [];
+  const staleSnapshot = getLatestVerifiedSnapshot(operation);
+  const snapshots = [staleSnapshot?.snapshot, getStepData(operation, rescueSnapshot)?.copy].flatMap((name) =>
+    name == null ? [] : `\`${name}\``,
+  );
+  const keepAdvice =
+    snapshots.length === 0
+      ? ''
+      : ` Keep the snapshot${snapshots.length === 1 ? '' : 's'} ${snapshots.join(' and ')} while you need the old rows.`;
+  const recreation = getStepData(operation, recreateHome);
+  const manualSettings = (recreation ?? staleSnapshot?.shape)?.left.map((setting) => quoteText(setting, 120)) ?? [];
+  const settingsLabel =
+    recreation === undefined ? 'When the new database exists, set up by hand' : 'Set up by hand for the new database';
+  return [
+    `*Muster ${deletion.outcome === 'done' ? 'deleted' : 'began to delete'} the old database in ${plan.to}.*${keepAdvice}`,
+    ...(manualSettings.length === 0 ? [] : [`${settingsLabel}: ${formatList(manualSettings, 4)}.`]),
+  ];
+}
