@@ -1,7 +1,9 @@
 import type { ApplicationConfig } from '../../core/base/config/schema.ts';
 import { formatRefusal } from '../../core/base/refusals.ts';
+import { ok } from '../../core/base/result.ts';
 import type { ApprovalRound } from '../../core/engine/folds/rounds.ts';
 import type { Operation } from '../../core/engine/operation.ts';
+import { correctFactsForSkippedSync } from '../../core/engine/skipped-sync.ts';
 import { findApprovalInvalidation } from '../../core/plan/approval.ts';
 import { getDatabaseSeenFromTarget } from '../../core/plan/direction.ts';
 import { describeHomePartChange } from '../../core/plan/home.ts';
@@ -15,7 +17,7 @@ import { getPlanner } from '../plan/planners.ts';
 
 /** Keeps the method that a person chose over the proposal, as long as it is possible. */
 export function planAgain(
-  operation: Pick<Operation, 'application' | 'request' | 'plan' | 'planHash' | 'facts' | 'home'>,
+  operation: Pick<Operation, 'application' | 'request' | 'plan' | 'planHash' | 'facts' | 'home' | 'steps'>,
   app: ApplicationConfig,
   observedTopology: Topology,
 ): PlanResult {
@@ -42,7 +44,9 @@ export function planAgain(
       : planner.plan(application, app, topology, 'proposed', plan.terms);
   // A plan that can no longer be a drill is a real move, and people decide on it as one.
   const liveDrillResult = getRunMode(plan) === 'live drill' ? asLiveDrill(replanned) : replanned;
-  return liveDrillResult.ok ? liveDrillResult : replanned;
+  const result = liveDrillResult.ok ? liveDrillResult : replanned;
+  if (!result.ok) return result;
+  return ok({ ...result.value, facts: correctFactsForSkippedSync(operation, result.value.plan, result.value.facts) });
 }
 
 /**

@@ -5,6 +5,7 @@ import { formatRefusal } from '../../../core/base/refusals.ts';
 import { getMoveRules } from '../../../core/data/kinds.ts';
 import { getApprovalRule } from '../../../core/engine/approvals.ts';
 import { formatArmedHold, isApprovedByMuster } from '../../../core/engine/armed.ts';
+import { getStepTitle } from '../../../core/engine/format/text.ts';
 import { findStaleApprovalReason } from '../../../core/engine/freshness.ts';
 import type { Operation } from '../../../core/engine/operation.ts';
 import type { ReadinessNotice } from '../../../core/engine/readiness.ts';
@@ -78,17 +79,25 @@ async function findServingProblem(app: ApplicationConfig): Promise<string | unde
   return result === 'ok' ? undefined : `the ${what} does not serve in ${app.home}: ${result} (${detail})`;
 }
 
+const STEPS_THAT_MAKE_HOME_READY = ['await-sync', 'scale-out', 'own-capacity'] as const;
+
 /**
  * Returns why people have to approve once more, or undefined if they have. A failback can run for hours after its first
  * approval. So people approve again, with the present state, before users notice it.
  */
-function findSecondApprovalReason({ rounds, steps }: Operation, app: ApplicationConfig): string | undefined {
+export function findSecondApprovalReason(operation: Operation, app: ApplicationConfig): string | undefined {
+  const { rounds, steps } = operation;
   const readyAt = steps.get('lift-fence')?.endedAt ?? steps.get('scale-out')?.endedAt ?? '';
   const isReapproved = rounds.some(({ askedAt, decision }) => askedAt > readyAt && decision?.outcome === 'approved');
   if (isReapproved) return undefined;
-  const homeStateText = isServedOnlyByWorkers(app)
-    ? 'home was not checked, because only workers serve users there'
-    : 'home is ready';
+  const skippedTitles = STEPS_THAT_MAKE_HOME_READY.filter((step) => steps.get(step)?.outcome === 'skipped').map(
+    (step) => `"${getStepTitle(step, operation)}"`,
+  );
+  const doubts = [
+    ...(isServedOnlyByWorkers(app) ? ['home was not checked, because only workers serve users there'] : []),
+    ...(skippedTitles.length === 0 ? [] : [`people skipped ${skippedTitles.join(' and ')}, so home may not be ready`]),
+  ];
+  const homeStateText = doubts.join('; ') || 'home is ready';
   return `${homeStateText}: from here on the writer and the users move, and users notice it`;
 }
 

@@ -1,0 +1,31 @@
+import { type StoreLoss, unmeasuredLoss } from '../data/store.ts';
+import { getLargestLoss_s } from '../data/stores.ts';
+import type { Plan, PlanFacts } from '../plan/plan.ts';
+import type { Operation } from './operation.ts';
+
+const wasSyncSkipped = ({ steps }: Pick<Operation, 'steps'>): boolean => steps.get('await-sync')?.outcome === 'skipped';
+
+/** S3's metrics do not show the objects that no rule has copied. So they limit no loss after people skipped `await-sync`. */
+export function correctLossesForSkippedSync(
+  operation: Pick<Operation, 'steps'>,
+  losses: readonly StoreLoss[],
+): readonly StoreLoss[] {
+  if (!wasSyncSkipped(operation)) return losses;
+  const skippedSyncLoss = unmeasuredLoss('people did not wait until its objects were copied');
+  return losses.map((loss) =>
+    loss.kind === 's3-bucket' && loss.loss !== 'not-measured' ? { ...loss, ...skippedSyncLoss } : loss,
+  );
+}
+
+/** Returns the facts of a later round with the same correction. The plan, and so its hash, stays. */
+export function correctFactsForSkippedSync(
+  operation: Pick<Operation, 'steps'>,
+  plan: Plan,
+  facts: PlanFacts,
+): PlanFacts {
+  if (!wasSyncSkipped(operation) || facts.data === undefined) return facts;
+  const data = correctLossesForSkippedSync(operation, facts.data);
+  // With a database, the expected loss is the database's alone.
+  const expectedLoss_s = plan.database.method === 'none' ? getLargestLoss_s(undefined, data) : facts.expectedLoss_s;
+  return { ...facts, data, expectedLoss_s };
+}

@@ -1,0 +1,55 @@
+import { expect, test } from 'vitest';
+import type { StoreObserved } from '../../../core/aws/stores.ts';
+import { known } from '../../../core/base/observed.ts';
+import { formatLoss } from '../../../core/engine/format/loss.ts';
+import { correctFactsForSkippedSync } from '../../../core/engine/skipped-sync.ts';
+import { planAgain } from '../../../lambdas/steps/plan-again.ts';
+import { findSecondApprovalReason } from '../../../lambdas/steps/preflight/step.ts';
+import { at } from '../../core/data/tables.ts';
+import { approvedOperation, shop, termsWith } from '../../core/fixture.ts';
+import { plannedHome, seenForHome } from '../../core/way-home.ts';
+import { ended } from './fixture.ts';
+
+const app = { ...shop(), data: [{ kind: 's3-bucket', home: 'files-use1', standby: 'files-usw2' } as const] };
+/** A new rule has nothing to copy, whatever was written before it. */
+const bucket = known({
+  kind: 's3-bucket',
+  source: 'files-usw2',
+  destination: 'files-use1',
+  rules: known([
+    {
+      ID: 'all',
+      Status: 'Enabled',
+      DeleteMarkerReplication: { Status: 'Enabled' },
+      Destination: { Bucket: 'arn:aws:s3:::files-use1', Metrics: { Status: 'Enabled' } },
+    },
+  ]),
+  usesKms: known(false),
+  failedCopies: known({ count: 0, hasRecopyJob: false }),
+  metrics: known([{ rule: 'all', latency_s: [at(0)], pendingObjects: [at(0), at(0, 120)] }]),
+} as unknown as StoreObserved);
+const first = plannedHome({ homeStores: [bucket] }, app);
+const failback = (...events: Parameters<typeof ended>[]) =>
+  approvedOperation([...events.map((event) => ended(...event)), ended('lift-fence', 200)], first, termsWith(app));
+
+test.each([
+  ['done', 'none'],
+  ['skipped', 'not-measured'],
+] as const)('after a wait that was %s, a later round has the same plan, and the loss %s', (outcome, loss) => {
+  const replanned = planAgain(failback(['await-sync', 90, outcome]), app, seenForHome({ homeStores: [bucket] }));
+  expect(replanned).toMatchObject({ value: { plan: first.plan, facts: { data: [{ loss }] } } });
+});
+
+test('without a database, the whole loss is unknown after the skip', () => {
+  const plan = { ...first.plan, database: { method: 'none' } } as typeof first.plan;
+  const facts = correctFactsForSkippedSync(failback(['await-sync', 90, 'skipped']), plan, first.facts);
+  expect(facts.expectedLoss_s.known).toBe(false);
+  expect(formatLoss(plan, facts, facts.observedAt)).toContain('not measured');
+});
+
+test('the second approval calls home ready only if people skipped nothing that makes it so', () => {
+  expect(findSecondApprovalReason(failback(['scale-out', 90]), app)).toMatch(/^home is ready:/);
+  expect(findSecondApprovalReason(failback(['scale-out', 90, 'skipped']), app)).toMatch(
+    /^people skipped "Scale out", so home may not be ready:/,
+  );
+});
