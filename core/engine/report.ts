@@ -44,9 +44,11 @@ export interface Report {
   readonly data?: NonNullable<PlanFacts['data']>;
   readonly isUnbounded?: true;
   readonly rpoHow: string;
+  /** What `rpo_s` consists of, in words, if it spans a silence of home that has ended. Not in ledgers before version 4. */
+  readonly rpoParts?: string;
   /**
    * The last replication lag that was seen before a forced move, and when. It shows what was probably lost. Null if
-   * none was seen.
+   * none was seen, or if users were seen to write to the old database.
    */
   readonly lag?: { readonly lag_s: number; readonly at: string } | null;
   /** `after` is the value as it was read at the end, or as it was set if it could not be read. */

@@ -1,7 +1,8 @@
 import { compareByTime } from '../base/order.ts';
-import { needsWritesStopped } from '../data/kinds.ts';
+import { getMoveRules, needsWritesStopped } from '../data/kinds.ts';
 import { isServedOnlyByWorkers } from '../plan/capacity-calls.ts';
 import type { UsersObserved } from '../plan/users.ts';
+import { isFenceConfirmed } from './fence/observation.ts';
 import type { Operation } from './operation.ts';
 import { getApprovedApp } from './terms.ts';
 
@@ -14,6 +15,12 @@ export const listUsersObserved = ({ request, rounds, users }: Operation): readon
     .filter((observation) => observation !== undefined)
     .toSorted(compareByTime);
 
+/** A fence stops the workers of a planned move, too: users notice if only workers serve them. */
+function isFenceNoticedByUsers(operation: Operation, plan: Operation['plan']): boolean {
+  const app = getApprovedApp(operation);
+  return plan.forced || needsWritesStopped(plan) || (app !== undefined && isServedOnlyByWorkers(app));
+}
+
 /** Returns the times of Muster's own changes that may interrupt users, oldest first. An older observation is outdated. */
 export function listUserImpactTimes(operation: Operation): readonly string[] {
   const { rounds, steps } = operation;
@@ -22,18 +29,31 @@ export function listUserImpactTimes(operation: Operation): readonly string[] {
   const { plan } =
     rounds.findLast(({ decision }) => decision?.outcome === 'approved' && decision.at <= (fenceStartedAt ?? '')) ??
     operation;
-  const app = getApprovedApp(operation);
-  // A fence stops the workers of a planned move, too: users notice if only workers serve them.
-  const stopsUsers = plan.forced || needsWritesStopped(plan) || (app !== undefined && isServedOnlyByWorkers(app));
   const callTimes = (['early-traffic', 'promote-database', 'stop-writes', 'switch-traffic'] as const).map(
     (step) => steps.get(step)?.acts.find(({ act }) => act.kind !== 'create-instance')?.at,
   );
-  const fencedAt = stopsUsers ? fenceStartedAt : undefined;
+  const fencedAt = isFenceNoticedByUsers(operation, plan) ? fenceStartedAt : undefined;
   return [fencedAt, ...callTimes].filter((at) => at !== undefined).toSorted();
 }
 
 /** Returns the newest observation, unless Muster has changed something since that users notice. */
 export function getCurrentUsersObserved(operation: Operation): UsersObserved | undefined {
   const newest = listUsersObserved(operation).at(-1);
-  return newest !== undefined && newest.at >= (listUserImpactTimes(operation).at(-1) ?? '') ? newest : undefined;
+  if (newest === undefined || wasFencedSince(operation, newest)) return undefined;
+  return newest.at >= (listUserImpactTimes(operation).at(-1) ?? '') ? newest : undefined;
 }
+
+/** Returns whether the reconciler has fenced the region that served these users. Nothing observes them after the end. */
+function wasFencedSince(operation: Operation, users: UsersObserved): boolean {
+  const { ended, home, plan } = operation;
+  if (!users.regions.includes(plan.from) || !isFenceNoticedByUsers(operation, plan)) return false;
+  const confirmations = home.fence !== undefined && isFenceConfirmed(home.fence.fence) ? [home.fence] : [];
+  return [...home.fenceActs, ...confirmations].some(({ at }) => at > users.at && at <= (ended?.at ?? at));
+}
+
+/** Returns whether these users write to the database that the move has left behind. */
+export const isWritingToOldDatabase = ({ plan }: Operation, { regions, writer }: UsersObserved): boolean =>
+  getMoveRules(plan).oldDatabaseAfterMove === 'stale' && writer === plan.to && regions.includes(plan.from);
+
+export const wasOldDatabaseWritten = (operation: Operation): boolean =>
+  listUsersObserved(operation).some((users) => isWritingToOldDatabase(operation, users));

@@ -51,7 +51,7 @@ const getRpo_s = ({ ended, plan }: MeasuredOperation): number | null =>
     : (ended?.report?.rpo_s ?? null);
 
 function formatLossBound({ ended, plan }: MeasuredOperation): string {
-  const { rpoHow = '', lag } = ended?.report ?? {};
+  const { rpoHow = '', rpoParts, lag } = ended?.report ?? {};
   const rpo_s = getRpo_s({ ended, plan });
   if (rpo_s === 0) return 'none';
   if (rpo_s === null) {
@@ -60,6 +60,7 @@ function formatLossBound({ ended, plan }: MeasuredOperation): string {
     return `*unknown*${why === undefined ? ', not measured' : `: ${quoteText(why, 120)}`}`;
   }
   const upperBound = `at most ${formatDuration(Math.ceil(rpo_s))}`;
+  if (rpoParts !== undefined) return `${upperBound}: ${quoteText(rpoParts, 120)}`;
   if (lag == null || !plan.forced) return upperBound;
   return `probably ${lag.lag_s < 1 ? 'under 1 s' : `about ${formatDuration(lag.lag_s)}`}, ${upperBound}`;
 }
@@ -100,11 +101,12 @@ export function formatLossSentence(operation: MeasuredOperation): string {
 }
 
 function formatLossBoundSentence({ ended, plan }: MeasuredOperation): string {
-  const { isUnbounded, lag } = ended?.report ?? {};
+  const { isUnbounded, rpoParts, lag } = ended?.report ?? {};
   const rpo_s = getRpo_s({ ended, plan });
   if (rpo_s === 0) return 'No write was lost';
   if (rpo_s === null) return `Writes lost: ${isUnbounded === true ? 'not bounded' : 'not measured'}`;
   const upperBound = `at most ${formatDuration(Math.ceil(rpo_s))}`;
+  if (rpoParts !== undefined) return `Writes lost: ${upperBound}: ${rpoParts}`;
   if (lag == null || !plan.forced) return `Writes lost: ${upperBound}`;
   const likelyLossText = lag.lag_s < 1 ? 'under 1 s' : `about ${formatDuration(lag.lag_s)}`;
   return `Writes lost: probably ${likelyLossText} (lag ${formatDuration(lag.lag_s)} at ${formatClockTime(lag.at)}); ${upperBound}`;

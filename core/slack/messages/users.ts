@@ -2,7 +2,7 @@ import { getMoveRules, needsWritesStopped } from '../../data/kinds.ts';
 import { type MessageClaims, toUserClaims } from '../../engine/claims.ts';
 import { formatSlackTime } from '../../engine/format/text.ts';
 import type { Operation } from '../../engine/operation.ts';
-import { getCurrentUsersObserved, listUsersObserved } from '../../engine/users.ts';
+import { getCurrentUsersObserved, isWritingToOldDatabase, listUsersObserved } from '../../engine/users.ts';
 import { isMove } from '../../plan/plan.ts';
 import { isOutage, type UsersObserved } from '../../plan/users.ts';
 import { getLatestFenceVerdict } from '../../steps/fence/verdict.ts';
@@ -27,6 +27,21 @@ const toStatement = (users: Pick<UsersObserved, 'at' | 'canWrite' | 'regions'>):
   sentence: formatUsersServedSentence(users),
   claims: toUserClaims(users),
 });
+
+/** They can write, and that is bad news. */
+function describeOldDatabaseWrites(operation: Operation, users: UsersObserved): UsersStatement {
+  const isCurrent = getCurrentUsersObserved(operation) !== undefined;
+  const subject = users.canWrite === 'all' && users.regions.length === 1 ? 'Users' : 'Some users';
+  const target = `the old database in ${operation.plan.from}`;
+  const predicate =
+    isCurrent && operation.ended === undefined
+      ? `write to ${target}`
+      : `wrote to ${target} at ${formatSlackTime(users.at)}`;
+  return {
+    sentence: `${subject} ${predicate}. The new one lacks those writes.`,
+    claims: isCurrent ? toUserClaims(users) : {},
+  };
+}
 
 const UNCERTAIN_STATEMENT: UsersStatement = { sentence: 'Users may not be served.', claims: {} };
 
@@ -107,6 +122,8 @@ export function describeUsers(operation: Operation): UsersStatement | undefined 
   if (newestObservation === undefined) return undefined;
   if (isEarlyInSwitchover(operation, newestObservation)) return SWITCHOVER_STATEMENT;
   if (isObservationInconclusive(operation, newestObservation)) return UNCERTAIN_STATEMENT;
+  if (isWritingToOldDatabase(operation, newestObservation))
+    return describeOldDatabaseWrites(operation, newestObservation);
   if (newestObservation.canWrite !== 'all' || getCurrentUsersObserved(operation) !== undefined)
     return toStatement(newestObservation);
   return {

@@ -4,14 +4,11 @@ import type { ApplicationConfig } from '../../../core/base/config/schema.ts';
 import { known, type Observed, unknown } from '../../../core/base/observed.ts';
 import { estimateStoreLosses } from '../../../core/data/evaluate.ts';
 import { getMoveRules } from '../../../core/data/kinds.ts';
-import {
-  isWithinMetricWindow,
-  type StoreCopyFaults,
-  type StoreLoss,
-  unmeasuredLoss,
-} from '../../../core/data/store.ts';
+import { isWithinMetricWindow, type StoreCopyFaults, type StoreLoss } from '../../../core/data/store.ts';
 import { findDeclaredStores, getLargestLoss_s } from '../../../core/data/stores.ts';
+import { formatDuration } from '../../../core/engine/format/text.ts';
 import type { Operation } from '../../../core/engine/operation.ts';
+import { correctLossesForSkippedSync } from '../../../core/engine/skipped-sync.ts';
 import { getStepData } from '../../../core/engine/step-result.ts';
 import {
   computeReportedLoss,
@@ -26,7 +23,8 @@ import { observeStores } from '../../data/stores.ts';
 import { INTERACTIVE_LIMITS } from '../../plan/limits.ts';
 import { sampleHome } from '../../plan/observe.ts';
 
-type Loss = ReportedLoss & { readonly data?: readonly StoreLoss[] };
+/** `parts` is the report's `rpoParts`. */
+type Loss = ReportedLoss & { readonly data?: readonly StoreLoss[]; readonly parts?: string };
 
 /** Returns the largest measured loss of the database and the stores. Pure. */
 export function computeLargestLoss(
@@ -48,6 +46,9 @@ export function computeLargestLoss(
     how: largestLoss.known
       ? (databaseLoss?.how ?? 'the largest loss of any store')
       : `not measured: ${largestLoss.why}`,
+    ...(databaseLoss?.parts !== undefined && largestLoss.known && largestLoss.value === databaseLoss.rpo_s
+      ? { parts: databaseLoss.parts }
+      : {}),
     ...(storeLosses === undefined ? {} : { data: storeLosses }),
   };
 }
@@ -66,7 +67,7 @@ function computeDatabaseLoss(
   operation: Operation,
   promotionData: PromoteDatabaseData | undefined,
   latestHomeResponse: HomeResponse,
-): ReportedLoss {
+): Loss {
   const { plan, facts } = operation;
   if (promotionData === undefined) return { rpo_s: null, how: 'not measured' };
   if (promotionData.by === 'switchover')
@@ -83,13 +84,35 @@ function computeDatabaseLoss(
     (fenceVerdict === undefined || fenceVerdict.fence === 'unreachable');
   // A data point newer than the silence shows that home was back in between.
   const wasHomeBack = silentSince !== undefined && copiedUntil !== null && copiedUntil > silentSince;
-  return computeReportedLoss({
+  const fencedAt = fenceVerdict?.fence === 'fenced' ? fenceVerdict.at : undefined;
+  const loss = computeReportedLoss({
     from: plan.from,
     copiedUntil: copiedUntil === null ? unknown(promotionData.why) : known(copiedUntil),
     silentSince: isHomeStillSilent && !wasHomeBack ? silentSince : undefined,
-    fencedAt: fenceVerdict?.fence === 'fenced' ? fenceVerdict.at : undefined,
+    fencedAt,
     writesAcross: facts.writesAcross ?? undefined,
   });
+  if (silentSince === undefined || copiedUntil === null || isHomeStillSilent || wasHomeBack) return loss;
+  // The ledger has changes, and not each check. So it does not prove how long the silence lasted, and the figure counts it.
+  const parts = formatLossAroundSilence(operation, copiedUntil, silentSince);
+  if (fencedAt === undefined) return { ...loss, how: `not bounded: ${parts}` };
+  return loss.rpo_s === null ? loss : { ...loss, how: `${loss.how}. That is ${parts}`, parts };
+}
+
+/** Returns what a home has lost that was silent for the plan, and not until the end. */
+function formatLossAroundSilence({ home, plan }: Operation, copiedUntil: string, silentSince: string): string {
+  const lossBefore_s = Math.ceil((Date.parse(silentSince) - Date.parse(copiedUntil)) / 1000);
+  const [seenAt] = [
+    ...home.states.filter(({ state }) => state !== 'lost' && state !== 'open'),
+    ...home.fenceActs.filter(({ act }) => act.kind === 'set-capacity' && act.region === plan.from),
+    { at: home.answeredAt ?? '' },
+  ]
+    .map(({ at }) => at)
+    .filter((at) => at > silentSince)
+    .toSorted();
+  const afterText =
+    seenAt === undefined ? 'may have taken since' : `took after it woke (seen at ${seenAt.slice(11, 16)} UTC)`;
+  return `up to ${formatDuration(lossBefore_s)} before ${plan.from} was lost, and what it ${afterText}`;
 }
 
 /**
@@ -132,12 +155,7 @@ export function assessStoreLoss(
   const mayBeLongLost = !answeredAt.some((at) => at !== undefined && isWithinMetricWindow(at, now_ms));
   const move = { from: plan.from, to: plan.to, isForced: plan.forced || isSourceLost, mayBeLongLost };
   const losses = estimateStoreLosses(stores, observation, move, [...bucketCopyFaults, ...(facts.data ?? [])]);
-  if (steps.get('await-sync')?.outcome !== 'skipped') return losses;
-  // S3's metrics do not show the objects that no rule has copied.
-  const skippedSyncLoss = unmeasuredLoss('people did not wait until its objects were copied');
-  return losses.map((loss) =>
-    loss.kind === 's3-bucket' && loss.loss === 'none' ? { ...loss, ...skippedSyncLoss } : loss,
-  );
+  return correctLossesForSkippedSync({ steps }, losses);
 }
 
 /** People wait for the result. */

@@ -13,6 +13,7 @@ import type { StepInput, StepResult } from '../../../core/engine/protocol.ts';
 import type { Report } from '../../../core/engine/report.ts';
 import { getStepData } from '../../../core/engine/step-result.ts';
 import { getApprovedApp } from '../../../core/engine/terms.ts';
+import { wasOldDatabaseWritten } from '../../../core/engine/users.ts';
 import { addSeconds, type HomeResponse } from '../../../core/plan/loss.ts';
 import { getLatestVerifiedSnapshot } from '../../../core/steps/delete-stale/kept-snapshot.ts';
 import { formatSnapshotNotes } from '../../../core/steps/delete-stale/stale.ts';
@@ -209,8 +210,9 @@ function buildReport(operation: Operation, observation: FinalObservation): Repor
     rpo_s: loss.rpo_s,
     ...(loss.isUnbounded === true ? { isUnbounded: true } : {}),
     rpoHow: loss.how,
+    ...(loss.parts === undefined ? {} : { rpoParts: loss.parts }),
     ...(loss.data === undefined ? {} : { data: loss.data }),
-    ...(forced ? { lag: getLagAtPlanTime(operation) } : {}),
+    ...(forced ? { lag: wasOldDatabaseWritten(operation) ? null : getLagAtPlanTime(operation) } : {}),
     drift: computeDrift(
       listRecordedChanges([...observation.operationsSinceMove, operation]).filter(createNonBakeFilter(operation)),
       observation.currentValues,

@@ -2,6 +2,7 @@ import { expect, test } from 'vitest';
 import type { Act } from '../../../core/aws/acts.ts';
 import { readMessageClaims } from '../../../core/engine/claims.ts';
 import { formatNoAbortNotice, formatPointOfNoReturn } from '../../../core/engine/format/text.ts';
+import { wasOldDatabaseWritten } from '../../../core/engine/users.ts';
 import { summarizeUsers } from '../../../core/plan/users.ts';
 import { renderRootMessage } from '../../../core/slack/messages/root.ts';
 import { describeRemainingOutage, describeUsers } from '../../../core/slack/messages/users.ts';
@@ -106,4 +107,60 @@ test('a home that returns during the failover may take writes, so no outage is c
   expect(sentenceOf(moving.pass(30).done('promote-database', 'moved'))).toBe('Users may not be served.');
   moving.pass(30).op('home-observed', { verdict: 'lost', says: 'no answer' });
   expect(sentenceOf(moving)).toBe('Users are not served.');
+});
+
+const STOP_HOME: Act = {
+  kind: 'set-capacity',
+  service: { kind: 'ecs', name: 'web' },
+  region: 'us-east-1',
+  capacity: { min: 0, desired: 0, max: 24 },
+};
+/** Home has woken after the writer moved, and serves its users. */
+function wakeHome(): Streams {
+  const streams = underWay().done('promote-database', 'moved').pass(600);
+  const home = ['us-east-1'];
+  return streams.op('users-observed', {
+    at: streams.now,
+    canWrite: 'all',
+    regions: home,
+    routedTo: home,
+    writer: STANDBY,
+  });
+}
+function asDetach(streams: Streams) {
+  const operation = streams.operation();
+  const database = { ...operation.plan.database, method: 'detach' };
+  return { ...operation, plan: { ...operation.plan, database } } as typeof operation;
+}
+
+test('users of a home that wakes after a detach write to the old database', () => {
+  expect(describeUsers(asDetach(wakeHome()))).toMatchObject({
+    sentence: 'Users write to the old database in us-east-1. The new one lacks those writes.',
+    claims: { users: { canWrite: 'all', regions: ['us-east-1'] } },
+  });
+  expect(wasOldDatabaseWritten(asDetach(wakeHome()))).toBe(true);
+  // After a failover, they are served only if their writes reach the new writer.
+  expect(sentenceOf(wakeHome())).toBe('Users are served in us-east-1.');
+  expect(wasOldDatabaseWritten(wakeHome().operation())).toBe(false);
+});
+
+test.each<[string, (streams: Streams) => Streams]>([
+  [
+    'call',
+    (streams) =>
+      streams.op('fence-acting', {
+        act: STOP_HOME,
+        change: { resource: { kind: 'ecs', name: 'web' }, region: 'us-east-1', before: null, after: null },
+      }),
+  ],
+  ['confirmation', (streams) => streams.op('fence-observed', { fence: 'fenced', detail: 'nothing runs' })],
+])('the %s of the reconciler’s fence outdates that users are served at home', (_, fence) => {
+  const fenced = fence(wakeHome().pass(1));
+  expect(sentenceOf(fenced)).toMatch(INTERRUPTED);
+  expect(describeUsers(asDetach(fenced))).toEqual({
+    sentence: expect.stringMatching(/^Users wrote to the old database in us-east-1 at .*\. The new one lacks those/),
+    claims: {},
+  });
+  const moved = fence(observe(wakeHome(), { writer: STANDBY, dns: [STANDBY] }).pass(1));
+  expect(sentenceOf(moved)).toBe('Users are served in us-west-2.');
 });

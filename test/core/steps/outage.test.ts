@@ -237,6 +237,7 @@ describe('what is said', () => {
       'Writes lost: probably about 1 min 35 s (lag 1 min 35 s at 02:59:02 UTC); at most 3 min 36 s',
     ],
     [{ rpo_s: 216, rpoHow: 'x', lag: null }, 'Writes lost: at most 3 min 36 s'],
+    [{ rpo_s: 216, rpoHow: 'x', rpoParts: 'a, and b', lag }, 'Writes lost: at most 3 min 36 s: a, and b'],
     // Rounded up, like the figure in the channel.
     [{ rpo_s: 215.3, rpoHow: 'x', lag: null }, 'Writes lost: at most 3 min 36 s'],
     // Home may have written on: the last lag says nothing of that.

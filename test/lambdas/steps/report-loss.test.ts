@@ -81,6 +81,7 @@ describe('the loss of a bucket', () => {
   });
   test('is not measured if people skipped the wait for it', () => {
     expect(judge(move('healthy', [ended('await-sync', 90, 'skipped')]), 10, false)).toBeNull();
+    expect(judge(move('healthy', [ended('await-sync', 90, 'skipped')]), 600, true)).toBeNull();
     expect(judge(move('healthy', [ended('await-sync', 90)]), 10, false)).toBe(0);
   });
   test('depends on a new check of home after a planned promote, and not after a failback', async () => {
@@ -148,6 +149,28 @@ describe('a failover', () => {
       rpo_s: null,
       isUnbounded: true,
     });
+  });
+  const before = 'up to 1 min before us-east-1 was lost, and what it';
+  const woke = `${before} took after it woke (seen at ${later(90).slice(11, 16)} UTC)`;
+  test.each([
+    ['woke', [silent, answered], failed, woke],
+    ['was not seen to wake before the end', [silent], failed, `${before} may have taken since`],
+    [
+      'sent data',
+      [silent],
+      { ...failed, copiedUntil: later(30) },
+      'us-east-1 was alive, and was not seen to stop writing',
+    ],
+  ] as const)('says what is known of a silent home that %s', (_, events, database, words) => {
+    expect(computeLargestLoss(move('lost', events), database, 'answered', undefined).how).toBe(`not bounded: ${words}`);
+  });
+  test('counts until the fence of a home that woke, and names the parts unless a store lost more', () => {
+    const fenced = timed({ type: 'fence-observed', by: 'x', data: { fence: 'fenced', detail: '' } }, 600);
+    const lost = move('lost', [silent, answered, fenced]);
+    const operation = { ...lost, facts: { ...lost.facts, writesAcross: null } };
+    expect(computeLargestLoss(operation, failed, 'answered', undefined)).toMatchObject({ rpo_s: 657, parts: woke });
+    const store = { kind: 's3-bucket', name: 'files', loss: 'up-to', rpo_s: 900, how: '' } as const;
+    expect(computeLargestLoss(operation, failed, 'answered', [store]).parts).toBeUndefined();
   });
   test('that replaced a switchover counts from the check for its own plan', () => {
     const { plan, facts } = plannedWith('lost', 10);
