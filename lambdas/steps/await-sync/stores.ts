@@ -5,6 +5,7 @@ import { known, type Observed } from '../../../core/base/observed.ts';
 import { evaluateStoreReplication } from '../../../core/data/evaluate.ts';
 import { listStores, listStoresOfKind } from '../../../core/data/stores.ts';
 import { formatStoreName } from '../../../core/engine/format/stores.ts';
+import { isOutageLimitExceeded } from '../../../core/engine/outage-limit.ts';
 import { type BackfillEvidence, findCopyGap } from '../../../core/steps/await-sync/copy-home.ts';
 import { STANDARD_RETRY } from '../../base/clients.ts';
 import { getAccountId } from '../../data/s3-bucket/jobs.ts';
@@ -62,7 +63,7 @@ const MAX_UNKNOWN_STATE_WAIT_S = 600;
 /** Returns what to do about the stores, once the database follows. `waited_s` is the time since then. Pure. */
 export function decideStoreSync(
   observation: StoreSyncObservation,
-  context: Pick<StepContext, 'configuredApp' | 'operation' | 'environment'>,
+  context: Pick<StepContext, 'configuredApp' | 'operation' | 'environment' | 'state' | 'now_ms'>,
   waited_s: number,
 ): Decision<never> {
   const { to } = context.operation.plan;
@@ -84,6 +85,8 @@ export function decideStoreSync(
   const why = unsyncedStores.map(({ title, says }) => `${title}: ${says}`).join('; ');
   const isStuck =
     waited_s > MAX_WAIT_S ||
+    // People may prefer missing data to an outage. Without users' writes, a table's lag is not measured again.
+    isOutageLimitExceeded(context.operation, context.state, context.now_ms) ||
     (waited_s > MAX_UNKNOWN_STATE_WAIT_S && unsyncedStores.some(({ follows }) => follows === 'unknown'));
   return isStuck
     ? {
