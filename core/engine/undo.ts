@@ -71,7 +71,10 @@ export function planHomeRestore(
   const operationsSinceNormal = [
     liftedOperation,
     ...(lastNormalIndex < 0 ? olderOperations : olderOperations.slice(0, lastNormalIndex)),
-  ].filter((operation) => operation === liftedOperation || operation.undone?.left.length !== 0);
+  ]
+    // A failback that did not finish took its things from the other region.
+    .filter(({ plan }) => plan.from === liftedOperation.plan.from)
+    .filter((operation) => operation === liftedOperation || operation.undone?.left.length !== 0);
   return toOriginalSettings(
     operationsSinceNormal.flatMap((operation) =>
       listChanges(operation).filter((change) => isOldRegionChange(change, operation)),

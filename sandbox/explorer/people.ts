@@ -75,6 +75,16 @@ export class People {
     }
   }
 
+  /** People who have replaced a move, and then given up its replacement, are told to ask for one more. */
+  async finishHalfMove(app: RunningApplication): Promise<void> {
+    const stage = this.#stage;
+    const isHalfMoved = stage.listOperations(app).some(({ ended }) => ended?.replacedBy !== undefined);
+    const { isDown, routedTo, writer } = readTruth(stage.world, app);
+    if (!isHalfMoved || !isDown || writer === routedTo || stage.findOpenOperation(app) !== undefined) return;
+    await this.request(app, PLAIN_ACT);
+    await this.attend('approve', 35);
+  }
+
   /** Asks once for the promote of the whole group. */
   async requestGroup(): Promise<void> {
     const stage = this.#stage;

@@ -58,6 +58,7 @@ export async function playStory(stage: Stage, { setup, acts }: Run): Promise<voi
   troubles.heal();
   const healed_ms = stage.now_ms();
   await people.attend('approve', HEALING_MINUTES);
+  await people.finishHalfMove(app);
   const waits_min = Math.max(app.config.bake_minutes, app.config.prewarmKept_minutes, HELD_MINUTES) + 3;
   const ends_ms = involved
     .flatMap((one) => stage.listOperations(one))
