@@ -132,7 +132,8 @@ function mayComeAgain(event: LedgerEvent, since: readonly LedgerEvent[]): boolea
     // People may try again what was refused, and abort what is ending already.
     case 'vote':
       return ['retry', 'abort'].includes(event.data.choice) || !event.data.accepted;
-    // The region was otherwise meanwhile.
+    // The region was otherwise meanwhile, or a rollback had another reason to wait.
+    case 'operation-undone':
     case 'home-observed':
     case 'region-observed':
       return until.some(({ type }) => type === event.type);

@@ -18,6 +18,8 @@ const operation = approvedOperation([], plannedHome());
 const context = {
   configuredApp: { ...shopHome(), data },
   operation,
+  state: undefined,
+  now_ms: Date.parse(later(60)),
   environment: { stateMachineArnPrefix: 'arn:aws:states:us-west-2:111122223333:stateMachine:muster' } as never,
 };
 const OLD_RULE: BackfillEvidence = { rulesPredateMove: known(true), job: known(undefined) };
