@@ -41,7 +41,10 @@ export const rootNeverBackwards: Rule = {
 
 const backwards = (before: Shown, now: Shown): readonly string[] => [
   ...phaseFaults(before, now),
-  ...(now.at_s < before.at_s ? [`drawn at ${now.at_s} over what was drawn at ${before.at_s}`] : []),
+  // An end has the time of its event, which may take seconds to sign and store.
+  ...(now.at_s < before.at_s && (now.phase !== 'ended' || before.phase === 'ended')
+    ? [`drawn at ${now.at_s} over what was drawn at ${before.at_s}`]
+    : []),
   ...[...(now.steps ?? '')].flatMap((letter, index) => stepFaults(now.operation, index, before.steps?.[index], letter)),
 ];
 
