@@ -231,7 +231,8 @@ export const SAFETY: Readonly<Record<string, Rule>> = {
         const mayStay = (line: string): boolean =>
           (isStale && line.startsWith('standby: the listener ')) ||
           app.config.services.some(
-            (one) => (isStale || (isShared && !isWorker(one))) && line.startsWith(`standby: ${one.name} `),
+            // Only a verified move has a bake.
+            (one) => (isStale || isHalfWay || (isShared && !isWorker(one))) && line.startsWith(`standby: ${one.name} `),
           );
         const listMissing = (lines: string[], from: string[]) =>
           lines.filter((one) => !from.includes(one) && !mayStay(one));
