@@ -9,7 +9,10 @@ export const MAX_OUTAGE_S = 10 * 60;
 /** A step that follows a slow one still gets so long for a change. Resolvers need up to 100 s. */
 const MIN_STEP_TIME_S = 120;
 
-/** Returns whether users have waited for so long since people last decided something that this step must give up. */
+/**
+ * Returns whether users have waited for so long that this step must give up. The time counts from people's last
+ * decision, or from the end of a wait without a limit.
+ */
 export function isOutageLimitExceeded(operation: Operation, step: StepState | undefined, now_ms: number): boolean {
   const userObservations = listUsersObserved(operation);
   const outage = userObservations
@@ -19,9 +22,9 @@ export function isOutageLimitExceeded(operation: Operation, step: StepState | un
   if (outage === undefined || decidedAt === undefined || step === undefined) return false;
   const areAllOlderThan = (limit_s: number, ...times: readonly (string | undefined)[]): boolean =>
     times.every((at) => at === undefined || secondsSince(at, now_ms) >= limit_s);
-  const retryTimes = [...operation.steps.values()].map(({ resumedAt }) => resumedAt);
+  const restartTimes = [...operation.steps.values()].flatMap(({ resumedAt, waitEndedAt }) => [resumedAt, waitEndedAt]);
   return (
-    areAllOlderThan(MAX_OUTAGE_S, outage.at, decidedAt, ...retryTimes) &&
+    areAllOlderThan(MAX_OUTAGE_S, outage.at, decidedAt, ...restartTimes) &&
     areAllOlderThan(MIN_STEP_TIME_S, step.startedAt, step.acts[0]?.at)
   );
 }

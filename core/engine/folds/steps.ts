@@ -22,6 +22,8 @@ export interface StepState {
   readonly skippedPauseWhy?: string | undefined;
   /** What it last reported while it waited. Undefined if it did not wait for long. */
   readonly progress: (Omit<EventData['step-looked'], 'step'> & { readonly at: string }) | undefined;
+  /** When its last wait without a limit ended. Its limits count from then. */
+  readonly waitEndedAt?: string;
   /** When people last chose Retry. Failures before it no longer count. */
   readonly resumedAt: string | undefined;
   /** How often people chose Retry. */
@@ -69,7 +71,7 @@ export function foldStep(event: LedgerEvent, steps: Map<StepId, StepState>, defa
 
 function getStepUpdate(
   event: LedgerEvent,
-  { acts, cancelled, pause: openPause, retries }: StepState,
+  { acts, cancelled, pause: openPause, progress: lastProgress, retries }: StepState,
 ): Partial<StepState> | undefined {
   const { at } = event;
   switch (event.type) {
@@ -94,7 +96,8 @@ function getStepUpdate(
       };
     case 'step-looked': {
       const { step: _, ...progress } = event.data;
-      return { progress: { ...progress, at } };
+      const endsWait = lastProgress?.waitsFor !== undefined && progress.waitsFor === undefined;
+      return { progress: { ...progress, at }, ...(endsWait && { waitEndedAt: at }) };
     }
     case 'step-done': {
       const { outcome, detail, data } = event.data;

@@ -25,8 +25,12 @@ export function createStepContext<Observation, Action, Data>(
   configuredApp: ApplicationConfig,
 ): StepContext {
   const state = operation.steps.get(step.definition.id);
-  // The time that people took to approve is not the step's.
-  const elapsed_s = getStepElapsed_s(operation, secondsSince(state?.resumedAt ?? state?.startedAt, now_ms), now_ms);
+  // The time that people took to approve is not the step's, nor is a wait without a limit.
+  const runningSince = [state?.resumedAt ?? state?.startedAt, state?.waitEndedAt]
+    .flatMap((at) => at ?? [])
+    .sort()
+    .at(-1);
+  const elapsed_s = getStepElapsed_s(operation, secondsSince(runningSince, now_ms), now_ms);
   const app = applyPlanToApp(operation.plan, configuredApp);
   return { ...deps, app, configuredApp, operation, now_ms, elapsed_s, state, token: input.token };
 }

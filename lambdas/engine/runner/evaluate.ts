@@ -11,7 +11,7 @@ import { secondsSince } from '../../../core/engine/waiting.ts';
 import { isWriterBackInOldRegion } from '../../../core/engine/writer-back.ts';
 import { toCallFailure } from '../../base/errors.ts';
 import { type Attempt, createStepContext, findAccessBlocker, pauseOrEndUnconfirmed } from './attempt.ts';
-import { appendUnlessEnded, finishStep, repeatIn, STOP_RESULT } from './entries.ts';
+import { appendUnlessEnded, finishStep, repeatIn, requireOperation, STOP_RESULT } from './entries.ts';
 import { findStepInterruption, holdInterruptedStep } from './interruption.ts';
 import { reactToLostRegion } from './lost-region.ts';
 import { withdrawIneffectiveCall, withdrawNoReturn } from './no-return.ts';
@@ -68,11 +68,35 @@ export async function runAttempt<Observation, Action, Data>(
     await pendingStartRecord;
     // Reading the error also counts that AWS throttled the call.
     const { text } = toCallFailure(error);
+    if (isInUnlimitedWait(context)) {
+      await endUnlimitedWait(attempt, context);
+      return repeatIn(RETRY_OBSERVATION_S);
+    }
     const why = findReasonToGiveUp(attempt, context, () => `still not seen after ${formatElapsed(context)}: ${text}`);
     if (why !== undefined) return pauseOrEndUnconfirmed(attempt, why);
     return repeatIn(getNextPollDelay_s(context));
   }
-  return applyDecision(attempt, context, evaluation);
+  const { decision } = evaluation;
+  const hasTimeLimit = decision.do === 'change' || (decision.do === 'wait' && decision.waitsFor === undefined);
+  if (!hasTimeLimit || !isInUnlimitedWait(context)) return applyDecision(attempt, context, evaluation);
+  return applyDecision(attempt, await endUnlimitedWait(attempt, context), { ...evaluation, wroteEvents: true });
+}
+
+const isInUnlimitedWait = ({ state }: StepContext): boolean => state?.progress?.waitsFor !== undefined;
+
+/** Records the end of the wait, which may have taken hours. Returns the context in which the step has its full time. */
+async function endUnlimitedWait<Observation, Action, Data>(
+  attempt: Attempt<Observation, Action, Data>,
+  { configuredApp }: StepContext,
+): Promise<StepContext> {
+  const { step, deps, operation } = attempt;
+  const { id } = step.definition;
+  await appendUnlessEnded(deps, operation, {
+    type: 'step-looked',
+    by: `step:${id}`,
+    data: { step: id, says: 'the wait for the Route 53 API is over' },
+  });
+  return createStepContext({ ...attempt, operation: await requireOperation(deps, operation.id) }, configuredApp);
 }
 
 async function applyDecision<Observation, Action, Data>(

@@ -57,7 +57,8 @@ export const createRoute53WaitDecision = (why: string) =>
 /** Returns for how long the step had to wait until Route 53 took its change. Users can arrive only after that. */
 export function getRoute53Wait_s(operation: Operation): number {
   const state = operation.steps.get('switch-traffic');
-  const waitingSince = [state?.startedAt ?? '', getLastDecisionTime(operation, state)].toSorted().at(-1) ?? '';
+  const waitingSince =
+    [state?.startedAt ?? '', state?.waitEndedAt ?? '', getLastDecisionTime(operation, state)].toSorted().at(-1) ?? '';
   const acceptedAt = findRecordChangeAcceptedAt(operation) ?? '';
   return acceptedAt > waitingSince && waitingSince !== '' ? getElapsed_s(waitingSince, acceptedAt) : 0;
 }

@@ -1,4 +1,4 @@
-import { describe, expect, test } from 'vitest';
+import { describe, expect, test, vi } from 'vitest';
 import type { UsersObserved } from '../../../../core/plan/users.ts';
 import { scaleOut as definition } from '../../../../core/steps/scale-out/definition.ts';
 import { runStep } from '../../../../lambdas/engine/runner/run.ts';
@@ -56,6 +56,32 @@ describe('while users cannot write', () => {
     expect(await attempt(DOWN, 660, { decide: () => ({ do: 'wait', why: 'x', waitsForStep: true }) })).toBe(
       'step-looked',
     );
+  });
+});
+
+describe('after an hour of waiting for Route 53’s API', () => {
+  const looked = (seconds: number, cause: object = {}) =>
+    timed({ type: 'step-looked', by: 'step:scale-out', data: { step: 'scale-out', says: 'x', ...cause } }, seconds);
+  const tried = [...DOWN, acted('scale-out', PUT_FLAG, 80), looked(120, { waitsFor: 'route53-api' })];
+  const decide = () => ({ do: 'change', changes: [{ act: PUT_FLAG, action: undefined as never }] }) as const;
+  test('a change that was tried before is made', async () => {
+    const perform = vi.fn(() => Promise.resolve());
+    expect(await attempt(tried, 3_500, { decide, perform })).toBe('step-looked');
+    expect(perform).toHaveBeenCalled();
+  });
+  test.each([
+    ['another wait', {}],
+    ['a failed check', { observe: () => Promise.reject(new Error('throttled')) }],
+  ])('%s asks no one', async (_, change) => {
+    expect(await attempt(tried, 3_500, change)).toBe('step-looked');
+  });
+  test.each([
+    ['outage', 600, {}],
+    ['step', 900, { delaysUsers: () => false }],
+  ])('the limit of the %s counts from its end', async (_, limit_s, change) => {
+    const attemptAfter = (seconds: number) =>
+      attempt([...tried, looked(3_500)], 3_500 + seconds, { decide, ...change });
+    expect([await attemptAfter(limit_s - 1), await attemptAfter(limit_s)]).toEqual([undefined, 'step-paused']);
   });
 });
 
