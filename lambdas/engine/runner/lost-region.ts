@@ -1,3 +1,5 @@
+import { hasReachedGoal } from '../../../core/engine/goal-state.ts';
+import type { Operation } from '../../../core/engine/operation.ts';
 import type { StepResult } from '../../../core/engine/protocol.ts';
 import { secondsSince } from '../../../core/engine/waiting.ts';
 import type { Attempt } from './attempt.ts';
@@ -16,7 +18,7 @@ export async function reactToLostRegion<Observation, Action, Data>(
   { step, deps, operation, now_ms }: Attempt<Observation, Action, Data>,
   context: StepContext,
 ): Promise<StepResult | undefined> {
-  const { application, lostRegion, noReturn, plan, rounds } = operation;
+  const { lostRegion, plan, rounds } = operation;
   if (lostRegion === undefined || plan.forced) return undefined;
   const { region, since } = lostRegion;
   if (region === plan.from) {
@@ -26,10 +28,15 @@ export async function reactToLostRegion<Observation, Action, Data>(
   }
   const { resumedAt = '' } = context.state ?? {};
   if (resumedAt > since && secondsSince(resumedAt, now_ms) < GRACE_AFTER_RETRY_S) return undefined;
-  const advice =
-    noReturn === undefined
-      ? `Abort keeps ${application} in ${plan.from}`
-      : `If users are not served in ${plan.from}, type /dr promote ${application}`;
-  const why = `${region} does not answer. ${advice}. Otherwise Muster continues when it answers`;
+  const why = `${region} does not answer. ${formatLostTargetAdvice(operation)}. Otherwise Muster continues when it answers`;
   return pauseStep(deps, operation, step.definition.id, why, now_ms, { lostRegion: region });
+}
+
+function formatLostTargetAdvice(operation: Operation): string {
+  const { application, database, noReturn, plan } = operation;
+  if (noReturn === undefined) return `Abort keeps ${application} in ${plan.from}`;
+  const action = `type /dr promote ${application}`;
+  if (hasReachedGoal(operation, 'switch-traffic')) return `Users are sent there, so ${action}`;
+  if (database?.writer === plan.to) return `The writer is there, so ${action}`;
+  return `If users are not served in ${plan.from}, ${action}`;
 }

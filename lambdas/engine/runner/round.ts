@@ -129,7 +129,7 @@ function hadApprovalEndedBy(operation: Operation, id: StepId, at_ms: number): bo
 
 /**
  * Plans again and asks people, unless they have declined that or let it expire. With `lostRegion`, it asks only about a
- * forced plan, and returns undefined if the region answers after all.
+ * forced plan, and returns undefined if the region's APIs answer after all.
  */
 export async function replanAndAsk<Observation, Action, Data>(
   step: Step<Observation, Action, Data>,
@@ -163,8 +163,14 @@ export async function replanAndAsk<Observation, Action, Data>(
   const renewal = await step.replan(context);
   if (!renewal.ok) return pauseStep(deps, operation, id, `${why}. ${renewal.failure}`, now_ms, lostRegionField);
   const { plan, facts } = renewal.value;
-  if (lostRegion !== undefined && !plan.forced) return undefined;
-  return requestNewApproval(deps, operation, id, { why, plan, facts, isRenewal: true, ...lostRegionField });
+  const question = { why, plan, facts, isRenewal: true, ...lostRegionField } as const;
+  if (lostRegion === undefined) return requestNewApproval(deps, operation, id, question);
+  if (!plan.forced) return undefined;
+  if (facts.verdict === 'lost') return requestNewApproval(deps, operation, id, question);
+  // The ledger is up to a minute behind. With APIs that answer, the step finds out itself whether it can switch over.
+  if (!facts.home?.parts.some(({ part, verdict }) => part === 'controlPlane' && verdict === 'lost')) return undefined;
+  const whyApis = `the AWS APIs in ${lostRegion} still fail, and the planned move needs them`;
+  return requestNewApproval(deps, operation, id, { ...question, why: whyApis });
 }
 
 /** Writes down what the votes say of the round that people are asked in, once. */

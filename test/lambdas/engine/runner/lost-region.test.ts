@@ -6,13 +6,19 @@ import { runStep } from '../../../../lambdas/engine/runner/run.ts';
 import type { RenewalResult, Step } from '../../../../lambdas/engine/runner/step.ts';
 import { FAILOVER } from '../../../core/acts.ts';
 import { chain, HOME, ID, later, opening, planned, STANDBY, timed, vote } from '../../../core/fixture.ts';
-import { acted } from '../../steps/fixture.ts';
+import { acted, ended } from '../../steps/fixture.ts';
 import { ledgerWith } from './ledger-with.ts';
 
 type Timed = ReturnType<typeof timed>;
 const healthy = planned('healthy');
 const forced = planned('lost');
 const failback = { ...healthy, plan: { ...healthy.plan, from: STANDBY, to: HOME } };
+
+/** A new plan that is still forced, although home answers in part. */
+const replanWithApis = (verdict: 'healthy' | 'lost') => async (): Promise<RenewalResult> => {
+  const home = { parts: [{ part: 'controlPlane', verdict, says: '', since: null }], lookedAt: [] } as const;
+  return { ok: true, value: { plan: forced.plan, facts: { ...forced.facts, verdict: 'impaired', home } } };
+};
 
 const observed = (isLost: boolean, seconds: number) =>
   timed({ type: 'region-observed', by: 'muster:reconciler', data: { region: HOME, isLost } }, seconds);
@@ -68,9 +74,14 @@ describe('the region that a planned move leaves is lost', () => {
     ['it answers again', [[LOST, observed(false, 120)]]],
     ['the step does not need it', [[LOST], healthy, { needsOldRegion: () => false }]],
     ['a new observation finds it well', [[LOST], healthy, { replan: async () => ({ ok: true, value: healthy }) }]],
+    ['a new observation finds that its APIs answer', [[LOST], healthy, { replan: replanWithApis('healthy') }]],
     ['the move is forced', [[LOST], forced]],
   ])('no one is asked if %s', async (_, given) => {
     expect(await attempt(...given)).toMatchObject({ hasObserved: true, rounds: [{ round: 1 }], pause: undefined });
+  });
+  test('the question names the APIs if only they still fail', async () => {
+    const { rounds } = await attempt([LOST], healthy, { replan: replanWithApis('lost') });
+    expect(rounds[1]).toMatchObject({ why: expect.stringContaining('APIs in us-east-1 still fail'), lostRegion: HOME });
   });
   test('the step goes on while people decide', async () => {
     expect(await attempt([LOST, asked(120)])).toMatchObject({ hasObserved: true, rounds: [{}, { round: 2 }] });
@@ -99,6 +110,14 @@ describe('the region that takes over is lost', () => {
     const { pause } = await attempt([acted('promote-database', FAILOVER, 105, undefined, true), LOST], failback);
     expect(pause?.why).toContain('If users are not served in us-west-2, type /dr promote shop');
     expect(pause?.why).not.toContain('Abort');
+  });
+  const writer = { step: 'promote-database', writer: HOME, movement: 'settled', says: '' } as const;
+  test.each([
+    ['Users are sent there', ended('switch-traffic', 108)],
+    ['The writer is there', timed({ type: 'database-observed', by: 'step:promote-database', data: writer }, 108)],
+  ])('it names the promote without a condition: %s', async (fact, event) => {
+    const { pause } = await attempt([acted('promote-database', FAILOVER, 105, undefined, true), event, LOST], failback);
+    expect(pause?.why).toContain(`${fact}, so type /dr promote shop`);
   });
   test('after Retry the step tries for two minutes', async () => {
     const lost = [observed(true, 70), paused(71)];
