@@ -186,9 +186,11 @@ export function planPromote(
     ...(databaseDecision.forced ? {} : planOneRegionTables(app)),
     ...(termsHash === undefined ? {} : { terms: termsHash }),
   };
-  const trafficNotices = getTrafficRules(app.traffic).listNotices(plan.from, plan.to, topology);
+  const trafficRules = getTrafficRules(app.traffic);
+  const trafficNotices = trafficRules.listNotices(plan.from, plan.to, topology);
+  const recordSets = topology.recordSets?.known ? topology.recordSets.value : [];
   const warnings = [
-    ...listWriteStopNotices(plan, app),
+    ...listWriteStopNotices(plan, app, trafficRules.movesUsersByItself(recordSets)),
     ...listPlanWarnings(app, topology, plan, databaseDecision.notices, crossRegionWriteReason),
     ...loadNotices.warnings,
   ];

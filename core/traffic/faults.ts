@@ -1,5 +1,5 @@
 import { listAddressTypes, listRecordNames } from '../aws/alias.ts';
-import { filterRecordSetsByName, type RecordSetSummary } from '../aws/record-sets.ts';
+import { filterRecordSetsByName, isTargetInSourceRegion, type RecordSetSummary } from '../aws/record-sets.ts';
 import type { TrafficConfig } from '../base/config/schema.ts';
 
 /** `isBlocking` means that the switch would not move users to the standby. */
@@ -34,3 +34,12 @@ export function findRecordSetBlocker<Traffic extends TrafficConfig>(
   );
   return findMissingRecordProblem(traffic, sets) ?? (problems.length === 0 ? undefined : problems.join('; '));
 }
+
+/** Returns whether Route 53 leads users to the standby when home fails. `failsWithRegion` says which sets fail with it. */
+export const canFailOverByHealth = (
+  traffic: TrafficConfig,
+  sets: readonly RecordSetSummary[],
+  failsWithRegion = ({ evaluatesHealth }: RecordSetSummary): boolean => evaluatesHealth === true,
+): boolean =>
+  sets.some(({ target }) => isTargetInSourceRegion(target, { home: traffic.standby })) &&
+  sets.some((set) => isTargetInSourceRegion(set.target, traffic) && failsWithRegion(set));

@@ -77,6 +77,8 @@ export interface TrafficRules {
   reverseSides(): TrafficConfig;
   /** Returns why users of these record sets would not follow a move, or undefined if they would. */
   findMoveBlocker(sets: readonly RecordSetSummary[]): string | undefined;
+  /** Returns whether Route 53 moves the users of these sets as soon as home's tasks stop. */
+  movesUsersByItself(sets: readonly RecordSetSummary[]): boolean;
   /** Returns the sets that lead to no load balancer of muster.yaml, although they are no fault. */
   listForeignSets(sets: readonly RecordSetSummary[]): readonly RecordSetSummary[];
   /** Returns what the plan of a promote tells approvers. */

@@ -128,7 +128,7 @@ async function findRecordSetBlocker(context: StepContext): Promise<MoveBlocker |
   if (movesUsersByItself && mustKeepUsersOut) {
     const cause = `Route 53 fails over as soon as ${from} stops, before its last writes are copied`;
     return {
-      why: `Both regions would write to ${oneRegion.join(', ')}. ${cause}. A listener in muster.yaml would keep users out`,
+      why: `Both regions would write to ${oneRegion.join(', ')}. Abort, and configure a listener. ${cause}`,
     };
   }
   const targets = setsToDestination.map((set) => summarizeRecordSet(set).target);

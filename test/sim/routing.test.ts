@@ -35,7 +35,7 @@ const MORE: Readonly<Record<string, (run: Run) => void>> = {
     const { steps, notes, facts } = run.world.operation(run.result.operation ?? '') ?? {};
     expect(steps?.get('switch-traffic')?.data).toMatchObject({ recordsLeft: true });
     expect(notes?.map(({ note }) => note.kind)).toContain('records-moved');
-    expect(facts?.warnings?.join()).toMatch(/already routes .* us-west-2/);
+    expect(facts?.warnings?.join()).toMatch(/only a health check moves them .* others reach us-west-2 already/);
     for (const answers of Object.values(run.result.led)) expect(answers.at(-1)?.region).toBe('us-west-2');
   },
   'weighted-no-check': inOneBatch,

@@ -2,7 +2,7 @@ import { normalizeHostName } from '../../aws/alias.ts';
 import type { RecordSetSummary } from '../../aws/record-sets.ts';
 import type { TrafficConfig } from '../../base/config/schema.ts';
 import { SIDES, swapSides } from '../../base/side.ts';
-import { findRecordSetBlocker, type RecordSetProblem } from '../faults.ts';
+import { canFailOverByHealth, findRecordSetBlocker, type RecordSetProblem } from '../faults.ts';
 import { NO_NOTICES, type TrafficKind, type TrafficOf } from '../rules.ts';
 
 export type ArcTraffic = TrafficOf<'arc'>;
@@ -36,6 +36,7 @@ export const ARC_STRATEGY: TrafficKind<ArcTraffic> = {
       isRoutedHome: null,
       reverseSides: () => reverseArcTraffic(traffic),
       findMoveBlocker: (sets) => findRecordSetBlocker(traffic, sets, listArcRecordSetProblems),
+      movesUsersByItself: (sets) => canFailOverByHealth(traffic, sets),
       listForeignSets: () => [],
       listNotices: () => NO_NOTICES,
     };

@@ -7,9 +7,9 @@ import {
 } from '../../aws/record-sets.ts';
 import { swapSides } from '../../base/side.ts';
 import { formatCount } from '../../base/units.ts';
-import { findMissingRecordProblem } from '../faults.ts';
+import { canFailOverByHealth, findMissingRecordProblem } from '../faults.ts';
 import type { TrafficFacts, TrafficKind, TrafficNotices, TrafficOf } from '../rules.ts';
-import { findRegionalNameProblem, findUnwritableSetsProblem, listForeignSets } from './sets.ts';
+import { findRegionalNameProblem, findUnwritableSetsProblem, isFallbackSet, listForeignSets } from './sets.ts';
 
 export type RecordTraffic = TrafficOf<'record'>;
 
@@ -37,10 +37,12 @@ export const RECORD_STRATEGY: TrafficKind<RecordTraffic> = {
       findMissingRecordProblem(traffic, sets) ??
       findUnwritableSetsProblem(traffic, sets) ??
       findRegionalNameProblem(traffic, sets),
+    movesUsersByItself: (sets) =>
+      canFailOverByHealth(traffic, sets, (set) => set.evaluatesHealth === true || set.healthCheckId !== undefined),
     listForeignSets: (sets) => listForeignSets(traffic, sets),
     listNotices: (from, to, { recordSets, traffic: observedTraffic }) => {
       if (recordSets?.known === false) return buildSilentApiNotices(traffic, from, to, observedTraffic, recordSets.why);
-      const warnings = listForeignSetWarnings(traffic, recordSets?.value ?? []);
+      const warnings = listForeignSetWarnings(traffic, to, recordSets?.value ?? []);
       const apiLocation = from === ROUTE_53_REGION ? 'us-east-1, the region being left' : 'us-east-1';
       const notice = `Traffic moves by a Route 53 record change: that control plane is in ${apiLocation}. If it is lost, the change waits: about 60 minutes where the zone has accelerated recovery.`;
       return { warnings, notices: [notice], isDowntimeOpen: false };
@@ -49,17 +51,25 @@ export const RECORD_STRATEGY: TrafficKind<RecordTraffic> = {
 };
 
 /** Returns one warning for each effect. Only its first sentence stands above the buttons. */
-function listForeignSetWarnings(traffic: RecordTraffic, sets: readonly RecordSetSummary[]): readonly string[] {
+function listForeignSetWarnings(
+  traffic: RecordTraffic,
+  to: string,
+  sets: readonly RecordSetSummary[],
+): readonly string[] {
+  const describeEffect = (set: RecordSetSummary): string => {
+    if (shouldMoveRecordSet(set, traffic)) return 'This plan takes users away from';
+    return isFallbackSet(traffic, set, sets)
+      ? `This plan keeps the fallback, and moves its users to ${to} from`
+      : 'This plan does not move users who are sent to';
+  };
   const foreignSets = listForeignSets(traffic, sets);
-  return [true, false].flatMap((isMoved) => {
-    const affectedSets = foreignSets.filter((set) => shouldMoveRecordSet(set, traffic) === isMoved);
+  return [...new Set(foreignSets.map(describeEffect))].map((effect) => {
+    const affectedSets = foreignSets.filter((set) => describeEffect(set) === effect);
     const [target, ...otherTargets] = new Set(affectedSets.map((set) => set.target));
-    if (target === undefined) return [];
     const targetsText =
       otherTargets.length === 0 ? target : `${target} and ${formatCount(otherTargets.length, 'more target')}`;
-    const effect = isMoved ? 'This plan takes users away from' : 'This plan does not move users who are sent to';
     const setsText = affectedSets.map(formatRecordTarget).join('; ');
-    return [`${effect} ${targetsText}. That is no load balancer of muster.yaml: ${setsText}.`];
+    return `${effect} ${targetsText}. That is no load balancer of muster.yaml: ${setsText}.`;
   });
 }
 
@@ -71,15 +81,19 @@ function buildSilentApiNotices(
   why: string,
 ): TrafficNotices {
   const { answer, isPartlyElsewhere } = observedTraffic.known ? observedTraffic.value : { answer: 'neither' };
-  const areSomeUsersRouted = answer === 'standby' || answer === 'mixed';
-  const mixedNote = answer === 'mixed' ? ` Some resolvers still answer with ${from}.` : '';
   // The sets cannot be read, so only muster.yaml tells whether Route 53 has others to choose from.
   const hasSingleSet = routing === 'simple' || routing === 'cname';
   const stuckText = hasSingleSet ? 'Users cannot move' : 'Only a health check can move users';
   const healthCheckNote = hasSingleSet ? ' Before that, only a health check on your records moves users.' : '';
-  const warning =
-    areSomeUsersRouted && isPartlyElsewhere !== true
-      ? `Route 53 already routes users to ${to}, but Muster cannot hold them there yet. That needs the Route 53 API in ${ROUTE_53_REGION}. If ${from} recovers first, users may return to it for up to 3 minutes.${mixedNote}`
-      : `${stuckText} until Route 53’s API in ${ROUTE_53_REGION} answers. Muster tries every minute, for about an hour if the hosted zone has accelerated recovery (${why}).${healthCheckNote}`;
-  return { warnings: [warning], notices: [], isDowntimeOpen: !areSomeUsersRouted };
+  const retryText = `Muster tries every minute, for about an hour if the hosted zone has accelerated recovery (${why}).`;
+  // A failover pair moves all users at once, so its resolvers differ only until their caches expire.
+  const isFailingOver = answer === 'mixed' && routing === 'failover';
+  const cacheNote = isFailingOver ? ` Some resolvers still answer with ${from}.` : '';
+  const areAllUsersRouted = (answer === 'standby' || isFailingOver) && isPartlyElsewhere !== true;
+  const waitWarning =
+    answer === 'mixed' && isPartlyElsewhere !== true
+      ? `Some users are still sent to ${from}, and only a health check moves them until Route 53’s API answers. ${retryText} The others reach ${to} already.`
+      : `${stuckText} until Route 53’s API in ${ROUTE_53_REGION} answers. ${retryText}${healthCheckNote}`;
+  const holdWarning = `Route 53 already routes users to ${to}, but Muster cannot hold them there yet. That needs the Route 53 API in ${ROUTE_53_REGION}. If ${from} recovers first, users may return to it for up to 3 minutes.${cacheNote}`;
+  return { warnings: [areAllUsersRouted ? holdWarning : waitWarning], notices: [], isDowntimeOpen: !areAllUsersRouted };
 }

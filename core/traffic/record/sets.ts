@@ -70,3 +70,20 @@ export function listForeignSets(
   const appTargets = [traffic.home.target, traffic.standby.target, ...listRecordNames(traffic)].map(normalizeHostName);
   return sets.filter(({ target }) => !appTargets.includes(target));
 }
+
+const isLastResort = ({ routing }: RecordSetSummary): boolean =>
+  routing === 'failover SECONDARY' || routing === 'weight 0';
+
+/** Returns whether a set gets users only while a set of the application fails. After a move, that one leads to the standby. */
+export const isFallbackSet = (
+  traffic: TrafficNamesAndTargets,
+  set: RecordSetSummary,
+  sets: readonly RecordSetSummary[],
+): boolean =>
+  isLastResort(set) &&
+  filterRecordSetsByName(set.name, sets).some(
+    (other) =>
+      other.type === set.type &&
+      !isLastResort(other) &&
+      (isTargetInSourceRegion(other.target, traffic) || other.target === normalizeHostName(traffic.standby.target)),
+  );

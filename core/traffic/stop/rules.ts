@@ -1,6 +1,6 @@
 import type { Config } from '../../base/config/schema.ts';
 import { swapSides } from '../../base/side.ts';
-import { findRecordSetBlocker } from '../faults.ts';
+import { canFailOverByHealth, findRecordSetBlocker } from '../faults.ts';
 import { NO_NOTICES, type TrafficKind } from '../rules.ts';
 import { listFailoverPairProblems, type StopTraffic } from './pair.ts';
 
@@ -40,6 +40,7 @@ export const STOP_STRATEGY: TrafficKind<StopTraffic> = {
       isRoutedHome: null,
       reverseSides: () => swapSides(traffic),
       findMoveBlocker: (sets) => findRecordSetBlocker(traffic, sets, listFailoverPairProblems),
+      movesUsersByItself: (sets) => homeCheckId !== undefined || canFailOverByHealth(traffic, sets),
       listForeignSets: () => [],
       listNotices: () => NO_NOTICES,
     };

@@ -7,7 +7,7 @@ import {
   type RecordRestorePlan,
   type RecordSetChange,
 } from '../../../core/aws/record-moves.ts';
-import { type RecordSet, type RecordSetSummary, summarizeRecordSet } from '../../../core/aws/record-sets.ts';
+import { type RecordSet, summarizeRecordSet } from '../../../core/aws/record-sets.ts';
 import type { ApplicationConfig } from '../../../core/base/config/schema.ts';
 import { swapSides } from '../../../core/base/side.ts';
 import type { RecordTraffic } from '../../../core/traffic/record/rules.ts';
@@ -101,7 +101,7 @@ export function createRecordClient(traffic: RecordTraffic, app: ApplicationConfi
       if (moves.length > 0) await writeRecordSets(app, moves);
     },
     preview: async (sets, move) => {
-      const preview = previewWithUnchangedSets(sets, traffic, move, isHealthChecked);
+      const preview = previewWithUnchangedSets(sets, traffic, move);
       const { moves, fault } = move.isReturningHome
         ? await planFailbackRestore(sets, move)
         : { moves: planRecordMoves(sets, traffic), fault: preview.fault };
@@ -118,9 +118,6 @@ export function createRecordClient(traffic: RecordTraffic, app: ApplicationConfi
     },
   };
 }
-
-const isHealthChecked = ({ evaluatesHealth, healthCheckId }: RecordSetSummary): boolean =>
-  evaluatesHealth === true || healthCheckId !== undefined;
 
 /** Writing these record sets, as the ledger has it: one change for all names. */
 function toSwitchChange(

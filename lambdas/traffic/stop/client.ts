@@ -114,8 +114,7 @@ export function createStopClient(traffic: StopTraffic, app: ApplicationConfig): 
     routeHome: () => deleteFlag(app, app.standby, flag),
     preview: async (sets, move) => {
       const preview = previewWithUnchangedSets(sets, traffic, move);
-      const failsOver = preview.movesUsersByItself || traffic.homeCheckId !== undefined;
-      return { ...preview, movesUsersByItself: failsOver && !move.isReturningHome };
+      return { ...preview, movesUsersByItself: preview.movesUsersByItself && !move.isReturningHome };
     },
     readBack: ({ resource, region }, timeout_ms) => {
       if (isSameResource(resource, healthCheckResource)) return readHealthCheckMode(app, healthCheck, timeout_ms);

@@ -43,12 +43,16 @@ describe('several record sets of one name', () => {
   });
   test.each([
     ['standby', /^Route 53 already routes users to us-west-2, but Muster cannot hold them there .* up to 3 minutes\.$/],
-    ['mixed', /^Route 53 already routes users to us-west-2, .* Some resolvers still answer with us-east-2\.$/],
+    [
+      'mixed',
+      /^Some users are still sent to us-east-2, and only a health check moves them until Route 53’s API answers\./,
+    ],
     ['home', /^Users cannot move until Route 53’s API in us-east-1 answers/],
   ] as const)('are not seen, and resolvers answer %s: people read what that means', (answer, says) => {
     const seen = known({ answer, addresses: [] });
     const planned = ask({ recordSets: unknown('TimeoutError'), traffic: seen });
     expect(planned?.ok === true && planned.value.facts.warnings).toContainEqual(expect.stringMatching(says));
+    expect(planned?.ok === true && planned.value.facts.isDowntimeOpen).toBe(answer === 'standby' ? undefined : true);
   });
   const listFirstSentences = (planned: ReturnType<typeof ask>) =>
     planned?.ok === true ? planned.value.facts.warnings?.map((warning) => quoteFirstSentence(warning, 110)) : [];
@@ -58,7 +62,25 @@ describe('several record sets of one name', () => {
       'Only a health check can move users until Route 53’s API in us-east-1 answers',
     );
   });
-  test('that lead to a static page are one warning, which begins with the effect', () => {
+  test('are not seen, and a failover pair has moved the users of some resolvers: the others follow', () => {
+    const app = blog && ({ ...blog, traffic: { ...blog.traffic, routing: 'failover' } } as typeof blog);
+    const planned = ask(
+      { recordSets: unknown('TimeoutError'), traffic: known({ answer: 'mixed', addresses: [] }) },
+      app,
+    );
+    expect(planned?.ok === true && planned.value.facts.warnings?.join()).toMatch(
+      /Route 53 already routes users to us-west-2, .* Some resolvers still answer with us-east-2\./,
+    );
+    expect(planned).not.toHaveProperty('value.facts.isDowntimeOpen');
+  });
+  const FALLBACK = 'This plan keeps the fallback, and moves its users to us-west-2 from';
+  const SHARE = 'This plan does not move users who are sent to';
+  test.each([
+    ['failover PRIMARY', 'failover SECONDARY', FALLBACK],
+    ['weight 9', 'weight 0', FALLBACK],
+    ['weight 9', 'weight 1', SHARE],
+    ['weight 0', 'weight 0', SHARE],
+  ])('beside %s, a static page with %s is one warning, which begins with the effect', (own, page, effect) => {
     const set = (type: string, routing: string, target: string) => ({
       name: 'blog.example.com',
       type,
@@ -67,13 +89,13 @@ describe('several record sets of one name', () => {
       setIdentifier: routing,
     });
     const sets = [
-      set('A', 'failover PRIMARY', blog?.traffic.home.target ?? ''),
-      set('A', 'failover SECONDARY', '192.0.2.99'),
-      set('AAAA', 'failover SECONDARY', '2001:db8::99'),
+      ...['A', 'AAAA'].map((type) => set(type, own, blog?.traffic.home.target ?? '')),
+      set('A', page, '192.0.2.99'),
+      set('AAAA', page, '2001:db8::99'),
     ];
     const sentences = listFirstSentences(ask({ recordSets: known(sets) }));
     expect(sentences?.filter((sentence) => /192\.0|db8/.test(sentence))).toEqual([
-      'This plan does not move users who are sent to 192.0.2.99 and 1 more target',
+      `${effect} 192.0.2.99 and 1 more target`,
     ]);
   });
   test('of its second name are refused too', () => {
@@ -147,6 +169,22 @@ describe('the strategy stop', () => {
       );
     expect(plan('both').ok).toBe(true);
     expect(plan('own')).toMatchObject({ ok: false, failure: { sentence: naming('CALCULATED') } });
+  });
+  const listener = { arn: 'arn:listener', activeTargetGroupArn: 'arn:group', page: false };
+  test.each([
+    ['a PRIMARY that fails with home', true, undefined, /^Without a listener the move will pause, .* to carts\./],
+    ['the same behind a listener', true, listener, /^Muster stops all tasks/],
+    ['a PRIMARY that only the flag moves', false, undefined, /^Muster stops all tasks/],
+  ])('tells what a table with one writing region means for %s', (_, evaluatesHealth, configured, says) => {
+    const data = [{ kind: 'dynamodb-table', name: 'carts', writes: 'one-region' } as const];
+    const { listener: _own, ...app } = { ...shop(), data };
+    const recordSets = known([set('PRIMARY', { evaluatesHealth }), set('SECONDARY')]);
+    const plan = planPromote(
+      'shop',
+      { ...app, ...(configured && { listener: configured }) },
+      topology('healthy', { recordSets }),
+    );
+    expect(plan.ok && plan.value.facts.warnings?.[0]).toMatch(says);
   });
   test('does not need Route 53 to answer', () => {
     const plan = planPromote('shop', shop(), topology('lost', { recordSets: unknown('TimeoutError') }));

@@ -176,7 +176,10 @@ describe('a table with one writing region', () => {
     ['nor behind a closed listener', [checked, secondary], { ...app, listener }, false],
   ])('%s', async (_, sets, configured, isBlocked) => {
     hasSets(...sets);
-    expect((await findPlannedMoveBlocker(promote(configured)))?.why.includes('carts') ?? false).toBe(isBlocked);
+    expect(
+      (await findPlannedMoveBlocker(promote(configured)))?.why.includes('carts. Abort, and configure a listener') ??
+        false,
+    ).toBe(isBlocked);
   });
 });
 
