@@ -72,15 +72,15 @@ export function shouldAnnounceAlert(sentAt: string, history: readonly LedgerEven
 
 /**
  * Returns where people hear of a change. A state worse than all others in this outage is a new message in the channel,
- * and a page if users are not served. Every other change redraws that message and adds a line to its thread. So a home
- * that flaps causes two messages at most, however long it does. Pure.
+ * and a page if users are not served. So is a damped outage that lasts. Every other change redraws that message and adds
+ * a line to its thread. So a home that flaps quickly causes two messages at most, however long it does. Pure.
  */
 export function chooseWatchMessageDestination(
   update: AvailabilityChange | ReceivedAlert,
   earlierEvents: readonly LedgerEvent[],
   now_ms: number,
 ): 'channel' | PostedMessage {
-  if (!('service' in update) || update.isAfterMove === true) return 'channel';
+  if (!('service' in update) || update.isAfterMove === true || update.isLasting === true) return 'channel';
   const { service } = update;
   const sameOutageEvents = earlierEvents.filter(({ at }) => now_ms - Date.parse(at) < SAME_OUTAGE_WINDOW_MS);
   const lastMessage = sameOutageEvents.findLast((event) => event.type === 'watch-told');

@@ -15,6 +15,7 @@ import {
   section,
   truncateMrkdwn,
 } from '../../engine/format/block-kit.ts';
+import { formatMessageUrl } from '../../engine/format/link.ts';
 import { formatSlackTime, formatUtcTime } from '../../engine/format/text.ts';
 import { formatOnCallMention } from '../../slack/messages/state.ts';
 import { formatMention } from '../reminders/reminder-message.ts';
@@ -180,6 +181,12 @@ function formatHeadline(name: string, app: ApplicationConfig, change: Availabili
     case 'served':
       return `*${name} is healthy again* in ${routedRegions} since ${sinceText}.`;
   }
+}
+
+/** Returns what replaces an alert that a newer one continues. Only the newer one is kept up to date. */
+export function renderReplacedAlert(name: string, newAlert: Parameters<typeof formatMessageUrl>[0]): Message {
+  const text = `${name} recovered, and then failed again. <${formatMessageUrl(newAlert)}|Open the newer alert>.`;
+  return { text, blocks: [section(text)] };
 }
 
 /** Returns the text of a page, for people who do not look at Slack. */

@@ -7,7 +7,7 @@ import {
   getReportedAvailability,
   type ReceivedAlert,
 } from '../../../core/features/watch/notifications.ts';
-import { renderWatchMessage } from '../../../core/features/watch/watch-message.ts';
+import { renderReplacedAlert, renderWatchMessage } from '../../../core/features/watch/watch-message.ts';
 import { logError } from '../../base/log.ts';
 import { readBotToken } from '../../base/secrets.ts';
 import { findChannelProblem } from '../../slack/channel-access.ts';
@@ -46,6 +46,8 @@ export async function postWatchMessage(
   const isRecovered = 'service' in changeOrAlert && changeOrAlert.service === 'served';
   const messageToEdit = destination !== 'channel' ? destination : isRecovered ? lastAlertMessage : undefined;
   if (messageToEdit !== undefined && !isEndedByMove) await slack.update(messageToEdit, message);
+  if ('isLasting' in changeOrAlert && lastAlertMessage !== undefined)
+    await slack.update(lastAlertMessage, renderReplacedAlert(name, { channel, ts }));
   const data = {
     channel,
     ts,

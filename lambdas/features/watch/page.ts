@@ -12,15 +12,16 @@ import { listAvailabilityChanges } from '../../../core/steps/report/detected-out
 import { publishPagerMessage } from '../../aws/pages.ts';
 import type { WatchTarget } from './watch-target.ts';
 
-/** People who were just paged are already looking. */
-export const shouldPage = (
+/** Marks an outage for a page, or as damped if it follows closely on one that people were told of. */
+export function markForPaging(
   { config }: WatchTarget,
   change: AvailabilityChange,
   history: readonly LedgerEvent[],
-): boolean =>
-  config.paging !== undefined &&
-  areUsersAffected(change) &&
-  chooseWatchMessageDestination(change, history, Date.now()) === 'channel';
+): AvailabilityChange {
+  if (!areUsersAffected(change)) return change;
+  if (chooseWatchMessageDestination(change, history, Date.now()) !== 'channel') return { ...change, isDamped: true };
+  return config.paging === undefined ? change : { ...change, needsPage: true };
+}
 
 /** Pages for the newest change that needs a page, while users are affected and until SNS has accepted one. */
 export async function pageOutage(target: WatchTarget, history: readonly LedgerEvent[]): Promise<void> {

@@ -9,6 +9,7 @@ import {
   evaluateAvailability,
   WATCH_SAMPLE_INTERVAL_S,
 } from '../../../core/features/watch/availability.ts';
+import { findLastingOutage, markIfLasting } from '../../../core/features/watch/lasting-outage.ts';
 import {
   type AvailabilityChange,
   findUnpostedWatchEvent,
@@ -25,7 +26,7 @@ import { recordPlacement } from '../../engine/placement-history.ts';
 import { createFleetClients, type ObservationClients } from '../../plan/fleet.ts';
 import { showArmedDecision, watchArmedHome } from './armed.ts';
 import { postWatchMessage } from './notify.ts';
-import { pageOutage, shouldPage } from './page.ts';
+import { markForPaging, pageOutage } from './page.ts';
 import { watchReplication } from './watch-replication.ts';
 import { loadWatchContext, observeWatchTarget, type WatchTarget } from './watch-target.ts';
 
@@ -112,8 +113,16 @@ async function reportAvailability(target: WatchTarget, getSample: GetSample): Pr
   }
   const availability = evaluateAvailability(firstSample.placement, app, intendedRegion);
   const believedAvailability = getBelievedAvailability(history, isAfterMove ? lastMove : undefined, availability);
-  const change = await confirmChange(target, intendedRegion, believedAvailability, firstSample, getSample);
-  if (change !== undefined) return recordAndNotify(target, { ...change, ...(isAfterMove && { isAfterMove }) }, history);
+  const confirmedChange = await confirmChange(target, intendedRegion, believedAvailability, firstSample, getSample);
+  const change = confirmedChange
+    ? markIfLasting(confirmedChange, history, firstSample.placement.at)
+    : findLastingOutage(history, firstSample.placement, app, intendedRegion);
+  if (change !== undefined) {
+    // A move that began or ended during the checks may have caused what they found.
+    const context = await loadWatchContext(target);
+    if (context.isMoveAffectingUsers || context.intendedRegion !== intendedRegion) return;
+    return recordAndNotify(target, { ...change, ...(isAfterMove && { isAfterMove }) }, history);
+  }
   const isAvailabilityUnchanged = (availability ?? believedAvailability) === believedAvailability;
   await awaitAllNotifications([
     availability === 'served' ? undefined : pageOutage(target, history),
@@ -134,7 +143,7 @@ async function recordAndNotify(
   history: readonly LedgerEvent[],
 ): Promise<void> {
   const { ledger, name } = target;
-  const data: AvailabilityChange = { ...change, ...(shouldPage(target, change, history) && { needsPage: true }) };
+  const data = markForPaging(target, change, history);
   const { records } = await ledger.append(ledger.watch(name), () => ({ type: 'service-changed', by: 'muster', data }));
   await awaitAllNotifications([
     pageOutage(target, toEvents(records.slice(-WATCH_HISTORY_LENGTH))),

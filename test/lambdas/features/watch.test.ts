@@ -1,6 +1,6 @@
 import { afterEach, beforeEach, describe, expect, test, vi } from 'vitest';
 import { runWatch } from '../../../lambdas/features/watch/watch.ts';
-import { config, later, planned, timed } from '../../core/fixture.ts';
+import { config, ID, later, planned, timed } from '../../core/fixture.ts';
 import { type Answer, fakeAws, inputsOf, silence } from '../aws.ts';
 import { ENVIRONMENT, memoryLedger } from '../memory-ledger.ts';
 import { found } from '../reconciler/found.ts';
@@ -320,4 +320,49 @@ test('the end of a long outage is a new message, and the alert offers no promote
   expect(texts).toHaveLength(2);
   expect(texts.filter((one) => one.includes('0.9'))).toHaveLength(1);
   expect(texts.join()).not.toContain('open-promote');
+});
+
+describe('an outage soon after a recovery', () => {
+  const runAt = async (minute: number, status: number) => {
+    vi.setSystemTime(later(minute * 60));
+    net.ask = () => ({ status });
+    slack.posted.length = 0;
+    const { run, pages } = await watched();
+    expect(run.failure).toBeUndefined();
+    const posts = slack.posted.map((body) => new URLSearchParams(body));
+    const alerts = posts.filter((post) => !post.has('ts') && !post.has('thread_ts') && post.has('text'));
+    return [pages.length, alerts.length];
+  };
+  beforeEach(async () => {
+    vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout', 'Date'] });
+    ledger = memoryLedger({ now: () => new Date().toISOString() });
+    expect([...(await runAt(0, 503)), ...(await runAt(2, 200))]).toEqual([1, 1, 0, 0]);
+  });
+
+  test('is a page and a new alert after 3 minutes, once', async () => {
+    expect([...(await runAt(4, 503)), ...(await runAt(6, 503))]).toEqual([0, 0, 0, 0]);
+    expect(await runAt(7.1, 503)).toEqual([1, 1]);
+    expect(slack.posted.map((body) => new URLSearchParams(body).get('text'))).toEqual([
+      expect.stringContaining('shop is down'),
+      expect.stringContaining('Open the newer alert'),
+    ]);
+    expect([...(await runAt(8, 503)), ...(await runAt(30, 503))]).toEqual([0, 0, 0, 0]);
+  });
+
+  test('stays in the thread while it comes and goes', async () => {
+    for (const minute of [4, 8, 12])
+      expect([...(await runAt(minute, 503)), ...(await runAt(minute + 3, 200))]).toEqual([0, 0, 0, 0]);
+  });
+});
+
+test('nothing is reported if a move begins during the checks', async () => {
+  ({ ledger } = await found(approvedBy(60), 61, undefined, planned('healthy')));
+  let probeCount = 0;
+  net.ask = ({ host }) => {
+    const data = { step: 'preflight', outcome: 'done', detail: '' } as const;
+    if (host === USERS && ++probeCount === 3) ledger.put(ledger.op(ID), { type: 'step-done', by: 'muster', data });
+    return { status: 503 };
+  };
+  const { run, pages } = await watched();
+  expect([run.failure, pages, slack.posted, types(), probeCount > 3]).toEqual([undefined, [], [], [], true]);
 });
