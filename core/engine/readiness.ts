@@ -79,10 +79,11 @@ export const countFindingsByVerdict = ({ findings }: Readiness): ReadinessNotice
 };
 
 /** What concerns only arming is no reason to doubt the standby, so it counts as a warning here. */
+export const listStandbyFindings = ({ findings }: Readiness): readonly ReadinessFinding[] =>
+  findings.map((finding) => (isAboutArming(finding) ? { ...finding, verdict: 'warn' } : finding));
+
 export function toReadinessNotice(state: Readiness, lookedAt: string | null): ReadinessNotice {
-  const findings = state.findings.map(
-    (finding): ReadinessFinding => (isAboutArming(finding) ? { ...finding, verdict: 'warn' } : finding),
-  );
+  const findings = listStandbyFindings(state);
   return {
     lookedAt,
     fails: findings.flatMap(({ verdict, what }) => (verdict === 'fail' ? [what] : [])).slice(0, MAX_LISTED_FAILURES),

@@ -264,6 +264,8 @@ export interface ReadinessStatus {
   readonly passed: number;
   readonly findings: number;
   readonly worst: Pick<ReadinessFinding, 'verdict' | 'what' | 'fix'> | null;
+  /** What stops only an armed promote. `worst` counts it as a warning. */
+  readonly armingFailure?: string;
 }
 
 export interface WatchStatus {

@@ -1,8 +1,9 @@
 import { toLocalTime } from '../../base/calendar.ts';
 import type { Config } from '../../base/config/schema.ts';
+import { isAboutArming } from '../../checks/check.ts';
 import type { LedgerEvent } from '../../engine/ledger.ts';
 import type { Operation } from '../../engine/operation.ts';
-import type { Readiness } from '../../engine/readiness.ts';
+import { listStandbyFindings, type Readiness } from '../../engine/readiness.ts';
 import { filterOpenFindings, foldFindings } from '../findings/fold.ts';
 import { findScheduledRehearsal, getNextRehearsal } from '../reminders/due.ts';
 import { foldReminders } from '../reminders/fold.ts';
@@ -54,7 +55,9 @@ export function buildReadinessStatus(
   { readiness, readinessCheckedAt }: StatusLedgerRecords,
   lastOperationEndedAt?: string,
 ): ReadinessStatus {
-  const [worstFinding] = readiness.findings;
+  const findings = listStandbyFindings(readiness);
+  const worstFinding = findings.find(({ verdict }) => verdict !== 'warn') ?? findings[0];
+  const armingFailure = readiness.findings.find((finding) => finding.verdict === 'fail' && isAboutArming(finding));
   return {
     isOutdated:
       readinessCheckedAt !== undefined &&
@@ -67,6 +70,7 @@ export function buildReadinessStatus(
       worstFinding === undefined
         ? null
         : { verdict: worstFinding.verdict, what: worstFinding.what, fix: worstFinding.fix },
+    ...(armingFailure && { armingFailure: armingFailure.what }),
   };
 }
 

@@ -169,6 +169,9 @@ function listToDos(status: ApplicationStatus, config: Config, selfTest: SelfTest
           `the standby is NOT ready: ${quoteFirstSentence(worstFinding.what, 120)}. Run \`/dr readiness ${application}\``,
         ]
       : []),
+    ...(readiness?.armingFailure === undefined || readiness.isOutdated
+      ? []
+      : [`Muster would not promote by itself. Run \`/dr readiness ${application}\``]),
     // The details contain a self-test that passed.
     ...(selfTest.state === 'failed' || selfTest.state === 'overdue'
       ? [

@@ -5,6 +5,7 @@ import { EMPTY_READINESS } from '../../../core/engine/readiness.ts';
 import type { DetailedObservation } from '../../../core/features/status/application.ts';
 import type { StatusLedgerRecords } from '../../../core/features/status/recorded.ts';
 import { formatStatusDetails } from '../../../core/features/status/status-message.ts';
+import { formatShortStatus } from '../../../core/features/status/status-short-message.ts';
 import { config } from '../messages-world.ts';
 import { type StatusScene, statusOf } from '../status-world.ts';
 
@@ -127,4 +128,23 @@ test('without the ledger, no application is called ready: an operation may be ru
   expect(read(given)).toMatch(
     /^\*shop: MUSTER’S LEDGER COULD NOT BE READ \(no answer in 1\.9 s\), so an operation may be/,
   );
+});
+
+test('a failure that concerns only arming is a warning, and hides no other failure', () => {
+  const arming = {
+    checks: [],
+    verdict: 'fail',
+    id: 'armed shop A',
+    what: 'no health check',
+    fix: '',
+    since: AT,
+  } as const;
+  const selfTest = { state: 'passed', at: AT, passedAt: null, why: null, commandAt: null } as const;
+  const readBoth = (...findings: StatusLedgerRecords['readiness']['findings']): string => {
+    const given = { records: { ...NOTHING, readiness: { ...EMPTY_READINESS, findings }, readinessCheckedAt: AT } };
+    return `${formatShortStatus(statusOf(given, config), config, selfTest)}\n${read(given)}`;
+  };
+  expect(readBoth(arming)).toMatch(/Muster would not promote by itself.*ready, with a warning: no health check/s);
+  expect(readBoth(arming)).not.toMatch(/NOT (ready|READY)/);
+  expect(readBoth(arming, { ...arming, id: 'key', what: 'the key is off' })).toContain('NOT ready: the key is off');
 });
