@@ -6,6 +6,8 @@ export interface LeftOutMember {
   readonly why: string;
   /** It had an operation of its own, so later waves wait for it all the same. */
   readonly isAwaited?: true;
+  /** It ran in the standby already. Left out before version 4 of the ledger. */
+  readonly isInStandby?: true;
 }
 
 /** One request for many applications. Each of their operations records it in full, so a group needs no stream. */

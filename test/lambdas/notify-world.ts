@@ -1,8 +1,10 @@
 import { vi } from 'vitest';
 import { createStreamNames, type Stream } from '../../core/base/streams.ts';
+import type { GroupRequest } from '../../core/engine/group-request.ts';
 import type { EventData, LedgerRecord } from '../../core/engine/ledger.ts';
 import type { Ledger } from '../../lambdas/engine/ledger.ts';
 import { redrawFindings } from '../../lambdas/features/findings/publish.ts';
+import { publishGroup } from '../../lambdas/features/groups/publish.ts';
 import { FEATURE_MESSAGE_HOOKS } from '../../lambdas/functions/message-parts.ts';
 import { publishOperation } from '../../lambdas/slack/notify/publish.ts';
 import type { PublishDependencies, PublishedState } from '../../lambdas/slack/notify/publish-context.ts';
@@ -56,6 +58,10 @@ export class NotifyWorld {
   /** One invocation of an execution environment; another `memory` is another environment. */
   async draw(memory = this.memory): Promise<void> {
     await this.during(publishOperation(this.#drawing(memory), this.#news()));
+  }
+
+  async drawGroup(group: GroupRequest): Promise<void> {
+    await this.during(publishGroup(this.#drawing(this.memory), group));
   }
 
   /** As the stream tells of what people did with a finding. */

@@ -76,13 +76,19 @@ export function getGroupStatus(view: GroupView): GroupStatus {
       notificationKeys: pauseKeys,
     };
   }
-  const leftOutApplications = group.leftOut.map(({ application }) => application);
+  const leftOutApplications = group.leftOut.flatMap(({ application, isInStandby }) =>
+    isInStandby ? [] : [application],
+  );
+  const applicationsInStandby = group.leftOut.flatMap(({ application, isInStandby }) =>
+    isInStandby ? [application] : [],
+  );
+  const formatCountLine = (label: string, names: readonly string[]): readonly string[] =>
+    names.length === 0 ? [] : [`• *${label}: ${names.length}* (${kit.formatList(names, 3)})`];
   const lines = [
     ...new Set(members.flatMap((member) => formatSoloOrArmedWarning(member, config))),
     ...formatMemberStateLines(members, config, now),
-    ...(leftOutApplications.length === 0
-      ? []
-      : [`• *Left out: ${leftOutApplications.length}* (${kit.formatList(leftOutApplications, 3)})`]),
+    ...formatCountLine(`Already in ${members[0]?.plan.to}`, applicationsInStandby),
+    ...formatCountLine('Left out', leftOutApplications),
   ];
   const outcome = findGroupOutcome(members);
   if (outcome === undefined)

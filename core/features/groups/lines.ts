@@ -84,9 +84,13 @@ export function formatMemberLines({ members, leftOut }: GroupRequest, plans: rea
     const lossAndDowntime = `${formatLossShort(plan, facts)}; downtime ${formatExpectedDowntime(facts)}${wave === 1 ? '' : ' once its wave begins'}`;
     return [`• *${plan.application}* (${moveText}): ${lossAndDowntime}.`, ...warnings].join(' ');
   });
-  const leftOutLines = leftOut.map(({ application, wave, why, isAwaited }) => {
+  const leftOutLines = leftOut.map(({ application, wave, why, isAwaited, isInStandby }) => {
     const laterWavesNote =
-      wave >= lastWave ? '' : isAwaited ? ' Later waves wait for it.' : ' *Later waves do not wait for it.*';
+      wave >= lastWave || isInStandby
+        ? ''
+        : isAwaited
+          ? ' Later waves wait for it.'
+          : ' *Later waves do not wait for it.*';
     return `• *${application} is left out.* ${quoteText(why, 300)}${laterWavesNote}`;
   });
   return [...lines, ...leftOutLines];

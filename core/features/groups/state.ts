@@ -7,6 +7,7 @@ import { hasTargetServedUsers, isAwaitingWave, isGroupRound, isPausedForWave } f
 import type { OperationOutcome } from '../../engine/ledger.ts';
 import { getCurrentRound, type Operation } from '../../engine/operation.ts';
 import { isWriterBackInOldRegion } from '../../engine/writer-back.ts';
+import { listNextActions, type NextAction } from '../../slack/messages/next-action.ts';
 import { findOpenApproval, getPhase } from '../../slack/messages/state.ts';
 
 /** Returns the members that people are asked to approve now. */
@@ -45,6 +46,11 @@ export function hasMemberMoved(member: Operation): boolean {
   return hasWriterMoved && hasReachedGoal(member, 'switch-traffic') && member.abort === undefined;
 }
 
+const NEXT_ACTION_STATES: Readonly<Record<NextAction['kind'], string>> = {
+  'new-address': 'Moving, with a new database address',
+  'route53-wait': 'Waiting for Route 53’s API',
+};
+
 function describeMemberState(member: Operation, config: Config, now: string): string {
   if (member.request.requestedAt === undefined) return 'Not started';
   const phase = getPhase(member, config, now);
@@ -54,6 +60,8 @@ function describeMemberState(member: Operation, config: Config, now: string): st
   if (phase.phase === 'paused' || phase.phase === 'asking') return 'Waiting for people';
   if (hasTargetServedUsers(member)) return 'Moved and verified';
   if (phase.phase === 'ended') return 'Moved, NOT verified';
+  const [nextAction] = listNextActions(member);
+  if (nextAction !== undefined) return NEXT_ACTION_STATES[nextAction.kind];
   return isAwaitingWave(member) ? 'Waiting for an earlier wave' : 'Moving';
 }
 

@@ -10,6 +10,7 @@ import { promoteDatabase } from '../../steps/promote-database/definition.ts';
 
 /** What people must do or know while an operation runs and asks for no decision. */
 export interface NextAction {
+  readonly kind: 'new-address' | 'route53-wait';
   /** For the operation's message, for as long as it holds. */
   readonly sentence: string;
   /** For the one message that notifies people. */
@@ -20,6 +21,8 @@ export interface NextAction {
 
 /** A shorter silence is not worth a ringing phone. */
 const NOTIFY_OF_ROUTE_53_WAIT_AFTER_S = 180;
+const ROUTE_53_WAIT_TEXT = `waits for Route 53’s API in ${ROUTE_53_REGION}`;
+const ROUTE_53_RETRY_TEXT = 'It asks every minute, and continues by itself.';
 
 export function listNextActions(operation: Operation): readonly NextAction[] {
   if (operation.ended !== undefined || operation.abort !== undefined) return [];
@@ -42,6 +45,7 @@ function findNewAddressAction(operation: Operation): NextAction | undefined {
   const address = endpoint === undefined ? 'the standby cluster’s own endpoint' : `\`${quoteText(endpoint, 255)}\``;
   const sentence = `*Give ${application} its new database address now*, unless it has it already: ${address}.`;
   return {
+    kind: 'new-address',
     sentence,
     notice: `${sentence} The global writer endpoint still leads to ${plan.from}. Muster continues meanwhile.`,
     isDueAt: ({ type, data }) => type === 'step-done' && data.step === 'promote-database',
@@ -54,18 +58,10 @@ function findRoute53Wait(operation: Operation): NextAction | undefined {
   if (state?.status !== 'running' || state.progress?.waitsFor !== 'route53-api') return undefined;
   const isOutdated = state.progress.at < (state.resumedAt ?? '') || hasRoute53TakenChange(operation);
   if (isOutdated || wereUsersServed(operation)) return undefined;
-  const waitText = `waits for Route 53’s API in ${ROUTE_53_REGION}`;
-  const retryText = 'It asks every minute, and continues by itself.';
   return {
-    sentence: `*Muster ${waitText}.* ${retryText}`,
-    notice: [
-      `*Muster cannot move the users of ${application} to ${plan.to}: it ${waitText}.* ${retryText}`,
-      'If the hosted zone has accelerated recovery, that takes about 60 minutes. Otherwise it lasts until AWS repairs the API.',
-      'A change by hand needs the same API, and only a health check that your records have already moves users without it.',
-      noReturn === undefined
-        ? `You can wait, or end the move: \`/dr abort ${application}\`.`
-        : 'Let the operation run.',
-    ].join(' '),
+    kind: 'route53-wait',
+    sentence: `*Muster ${ROUTE_53_WAIT_TEXT}.* ${ROUTE_53_RETRY_TEXT}`,
+    notice: formatRoute53WaitNotice(application, plan.to, noReturn === undefined ? application : undefined),
     isDueAt: ({ type, data, at }, index, events) =>
       type === 'step-looked' &&
       data.waitsFor === 'route53-api' &&
@@ -73,6 +69,17 @@ function findRoute53Wait(operation: Operation): NextAction | undefined {
       !wereUsersServed({ ...operation, users: listUserObservations(events.slice(0, index)) }),
   };
 }
+
+/** `nameToAbort` is that of an application or a group, and undefined past the point of no return. */
+export const formatRoute53WaitNotice = (applications: string, to: string, nameToAbort: string | undefined): string =>
+  [
+    `*Muster cannot move the users of ${applications} to ${to}: it ${ROUTE_53_WAIT_TEXT}.* ${ROUTE_53_RETRY_TEXT}`,
+    'If the hosted zone has accelerated recovery, that takes about 60 minutes. Otherwise it lasts until AWS repairs the API.',
+    'A change by hand needs the same API, and only a health check that your records have already moves users without it.',
+    nameToAbort === undefined
+      ? 'Let the operation run.'
+      : `You can wait, or end the move: \`/dr abort ${nameToAbort}\`.`,
+  ].join(' ');
 
 export const hasRoute53TakenChange = ({ notes }: Pick<Operation, 'notes'>): boolean =>
   notes.some(({ note }) => note.kind === 'record-change-accepted');

@@ -6,12 +6,14 @@ import { foldOperation } from '../../../core/engine/operation.ts';
 import { secondsSince } from '../../../core/engine/waiting.ts';
 import { getGroupStatus, renderGroupMessage } from '../../../core/features/groups/group-message.ts';
 import { formatMemberEndLines, formatMemberLines, toMemberPlan } from '../../../core/features/groups/lines.ts';
+import { listGroupNotices } from '../../../core/features/groups/notices.ts';
 import { formatRefusedVotes } from '../../../core/features/groups/refused-votes.ts';
 import { findHomeBackEvent } from '../../../core/slack/messages/notices.ts';
 import { needsOwnMessage } from '../../../core/slack/messages/own-message.ts';
 import { formatMentionPrefix } from '../../../core/slack/messages/state.ts';
 import { findChannelProblem } from '../../slack/channel-access.ts';
 import { postToRequester, withChannelWarning } from '../../slack/notify/direct.ts';
+import { isFailbackOpenOrDone } from '../../slack/notify/failback.ts';
 import { requireSlackOk, waitForUpdateSlot } from '../../slack/notify/publish.ts';
 import type { PublishDependencies } from '../../slack/notify/publish-context.ts';
 import { isMessageUneditable, SlackRefusal } from '../../slack/notify/refusal.ts';
@@ -98,24 +100,34 @@ export async function publishGroup(deps: PublishDependencies, group: GroupReques
   const memberWithHomeBack = snapshots.find(
     ({ operation, op: operationEvents }) => findHomeBackEvent(operation, operationEvents) !== undefined,
   )?.operation;
-  await notifyOnce(memberWithHomeBack && status.notificationKeys.includes('end') ? ['home'] : [], (dedupeKey) => {
+  await notifyOnce(memberWithHomeBack && status.notificationKeys.includes('end') ? ['home'] : [], async (dedupeKey) => {
+    const failbacks = await Promise.all(members.map(({ application }) => isFailbackOpenOrDone(ledger, application)));
+    if (failbacks.includes(true)) return;
     const text = `${mentions}*${memberWithHomeBack?.plan.from} is back.* The applications of ${group.name} stay in ${memberWithHomeBack?.plan.to} until you move each home: \`/dr failback ${memberWithHomeBack?.application}\`.`;
-    return replyInThread([text], dedupeKey, true);
+    await replyInThread([text], dedupeKey, true);
   });
   const notifiedKeys = notifiedEvents.flatMap(({ data }) => data.keys);
+  const snapshotsWithoutMessage = snapshots.filter(
+    ({ operation, view: memberViewEvents }) =>
+      findRootMessage(memberViewEvents.map((event) => ({ event }))) === undefined && !needsOwnMessage(operation),
+  );
+  // A repetition may have more lines, and must then not count as the same post.
+  for (const { keys, lines, isBroadcast } of listGroupNotices(group, snapshotsWithoutMessage, notifiedKeys, config))
+    await notifyOnce(keys, (dedupeKey) => replyInThread(lines, `${dedupeKey}/${keys.length}`, isBroadcast));
   if (formatRefusedVotes(snapshots, notifiedKeys, config).keys.length > 0) {
     await deps.sleep(ALL_VOTES_WITHIN_MS);
     const { lines, keys } = formatRefusedVotes(await loadMemberSnapshots(deps, group), notifiedKeys, config);
     await notifyOnce(keys, (dedupeKey) => replyInThread(lines, dedupeKey));
   }
-  await runAllToEnd(snapshots, async ({ operation, op: operationEvents, votes, view: memberViewEvents }) => {
-    if (findRootMessage(memberViewEvents.map((event) => ({ event }))) !== undefined || needsOwnMessage(operation))
-      return;
-    const data = { opSeq: operationEvents.length, voteSeq: votes.length, isOfGroup: true } as const;
-    const lastThreadProgress = memberViewEvents.findLast((event) => event.type === 'thread-told')?.data;
-    if (lastThreadProgress?.opSeq === data.opSeq && lastThreadProgress.voteSeq === data.voteSeq) return;
-    await ledger.append(ledger.view(operation.id), () => ({ type: 'thread-told', by: 'muster', data }));
-  });
+  await runAllToEnd(
+    snapshotsWithoutMessage,
+    async ({ operation, op: operationEvents, votes, view: memberViewEvents }) => {
+      const data = { opSeq: operationEvents.length, voteSeq: votes.length, isOfGroup: true } as const;
+      const lastThreadProgress = memberViewEvents.findLast((event) => event.type === 'thread-told')?.data;
+      if (lastThreadProgress?.opSeq === data.opSeq && lastThreadProgress.voteSeq === data.voteSeq) return;
+      await ledger.append(ledger.view(operation.id), () => ({ type: 'thread-told', by: 'muster', data }));
+    },
+  );
 }
 
 async function loadMemberSnapshots({ ledger }: PublishDependencies, { members }: GroupRequest) {

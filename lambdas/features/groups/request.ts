@@ -80,6 +80,8 @@ async function loadGroupDraft(
       const refusal = firstEvent?.type === 'operation-refused' ? firstEvent.data : undefined;
       const why = draft ? findLeftOutReason(draft) : (refusal?.why ?? 'Muster could not plan it in time.');
       const isOtherOperationRunning = refusal?.code === 'already-running' || refusal?.code === 'drill-running';
+      if (why !== undefined && refusal?.code === 'already-promoted')
+        return { application, wave, why, isInStandby: true };
       return why === undefined
         ? undefined
         : { application, wave, why, ...(isOtherOperationRunning && { isAwaited: isOtherOperationRunning }) };

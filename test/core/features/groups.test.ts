@@ -6,6 +6,7 @@ import type { Operation } from '../../../core/engine/operation.ts';
 import { renderGroupMessage } from '../../../core/features/groups/group-message.ts';
 import { renderGroupModal } from '../../../core/features/groups/group-modals.ts';
 import { findLeftOutReason } from '../../../core/features/groups/lines.ts';
+import { listGroupNotices } from '../../../core/features/groups/notices.ts';
 import type { Plan } from '../../../core/plan/plan.ts';
 import { parseCommand } from '../../../core/slack/commands.ts';
 import { needsOwnMessage } from '../../../core/slack/messages/own-message.ts';
@@ -167,4 +168,51 @@ test('the end counts an application as moved if it failed after its writer and i
   const moved = underWay().done('promote-database', 'moved').start('switch-traffic').done('switch-traffic', 'moved');
   expect(renderFailed(moved)).toMatch(/^MOVED WITH FAILURES.*1 of 1 application moved.*FAILED: 1/s);
   expect(renderFailed(underWay())).toMatch(/^FAILED.*0 of 1 application moved/s);
+});
+
+test('an application that ran in the standby already does not count as not moved', () => {
+  const inStandby = { application: 'blog', wave: 1, why: '', isInStandby: true } as const;
+  const renderEnd = (leftOut: GroupRequest['leftOut']): string => {
+    const group = { ...createGroup(['shop']), leftOut };
+    return renderGroupMessage({ group, members: [toMember(over(), 'shop', group)], config, now: over().now }).text;
+  };
+  expect(renderEnd([inStandby])).toMatch(/^DONE.*1 of 1 application moved.*Already in us-west-2: 1 \(blog\)/s);
+  expect(renderEnd([inStandby, ...createGroup().leftOut])).toMatch(/^PARTLY MOVED.*1 of 2.*Left out: 1 \(desk\)/s);
+});
+
+describe('a hundred applications that need people', () => {
+  const names = Array.from({ length: 100 }, (_, nth) => `app-${nth}`);
+  const group = createGroup(names.slice(0, 99), names.slice(99));
+  const listNotices = (streams: Streams, count: number, notifiedKeys: readonly string[] = []) => {
+    const members = names
+      .slice(0, count)
+      .map((name) => ({ operation: toMember(streams, name, group), op: streams.events() }));
+    return listGroupNotices(group, members, notifiedKeys, config);
+  };
+
+  test('are one mention after three minutes without Route 53’s API', () => {
+    const step = 'switch-traffic';
+    const wait = (span_s: number): Streams =>
+      underWay().start(step).pass(span_s).op('step-looked', { step, says: 'no answer', waitsFor: 'route53-api' });
+    expect(listNotices(wait(179), 99)).toEqual([]);
+    const notices = listNotices(wait(180), 99);
+    expect(notices).toMatchObject([
+      { isBroadcast: true, lines: [expect.stringMatching(/<@U0BO>.*96 more.*Route 53/)] },
+    ]);
+    expect(listNotices(wait(240), 99, notices[0]?.keys)).toEqual([]);
+    const members = [toMember(wait(180), 'app-0', group)];
+    expect(renderGroupMessage({ group, members, config, now: wait(180).now }).text).toContain('Waiting for Route 53');
+  });
+
+  test('are one mention for each wave, and a line for each new address', () => {
+    const data = { by: 'detach', copiedUntil: null, why: '', endpoint: 'west.example.com', standalone: true };
+    const streams = underWay().op('step-done', { step: 'promote-database', outcome: 'done', detail: 'moved', data });
+    const first = listNotices(streams, 2);
+    expect(first[0]?.lines[1]).toMatch(/^• \*Give app-1 its new database address.*west\.example\.com/);
+    const notifiedKeys = first.flatMap(({ keys }) => keys);
+    const countLines = (count: number) =>
+      listNotices(streams, count, notifiedKeys).map(({ lines, isBroadcast }) => [lines.length, isBroadcast]);
+    expect([first[1]?.isBroadcast, countLines(2), countLines(99)]).toEqual([true, [], [[97, false]]]);
+    expect(countLines(100).at(-1)).toEqual([1, true]);
+  });
 });

@@ -1,6 +1,6 @@
 import { afterEach, expect, test, vi } from 'vitest';
 import type { EventData } from '../../../core/engine/ledger.ts';
-import { over, Streams } from '../../core/messages-world.ts';
+import { ID, over, Streams } from '../../core/messages-world.ts';
 import { NotifyWorld } from '../notify-world.ts';
 
 afterEach(() => {
@@ -37,4 +37,7 @@ test.each([
   const world = new NotifyWorld(streams);
   await world.draw();
   expect(world.replies().filter(({ text }) => text.includes('until you move it home'))).toHaveLength(count);
+  const members = [{ application: 'shop', wave: 1, operation: ID }];
+  await world.drawGroup({ id: 'promote-all-20261120-2314-7f3a', name: 'all', members, leftOut: [] });
+  expect(world.replies().filter(({ text }) => text.includes('until you move each home'))).toHaveLength(count);
 });
