@@ -150,7 +150,9 @@ function formatLossAndDowntimeLines(operation: Operation, isShort: boolean, show
   // A deletion is a separate question, and the warning has already asked it.
   const stage = getApprovalStage(operation);
   const planChange =
-    getDatabaseDeletion(plan) === undefined && stage?.isLast !== true ? describePlanChange(operation) : undefined;
+    getDatabaseDeletion(plan) === undefined && (stage?.isLast !== true || stage.isRepeated)
+      ? describePlanChange(operation)
+      : undefined;
   const lossAndDowntimeLines = [
     ...(planChange?.isLoss === true
       ? []

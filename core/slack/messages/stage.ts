@@ -1,19 +1,26 @@
 import { KIND_TRAITS } from '../../base/kinds.ts';
 import { getDatabaseDeletion, getRebuild } from '../../data/rebuild.ts';
+import { quoteText } from '../../engine/format/block-kit.ts';
+import { capitalize, withFullStop } from '../../engine/format/text.ts';
 import type { Operation } from '../../engine/operation.ts';
+import { getApprovedApp } from '../../engine/terms.ts';
+import { listHomeDoubts } from '../../steps/preflight/doubts.ts';
 
 /** Which of a failback's approvals is asked for. */
 export interface ApprovalStage {
   /** `Approval 1 of 2: prepares us-east-1.`, and what users notice. */
   readonly line: string;
-  /** The same in one line of a phone. */
+  /** The same for a phone that has warnings to show. */
   readonly shortLine: string;
   /** Users are moved after this one. */
   readonly isLast: boolean;
+  /** The last approval is asked for again, because the request expired. */
+  readonly isRepeated?: boolean;
 }
 
 /** Returns undefined for an operation that asks once, and for a question after the last planned one. */
-export function getApprovalStage({ plan, rounds, steps, request }: Operation): ApprovalStage | undefined {
+export function getApprovalStage(operation: Operation): ApprovalStage | undefined {
+  const { plan, rounds, steps, request } = operation;
   if (!KIND_TRAITS[plan.kind].needsSecondRound) return undefined;
   // The deletion of a stale database has an approval of its own, between the other two.
   const plans = [plan, request.choices[0]?.plan ?? plan, ...rounds.map((round) => round.plan)];
@@ -27,9 +34,18 @@ export function getApprovalStage({ plan, rounds, steps, request }: Operation): A
         : shortLine;
     return { line, shortLine, isLast: false };
   }
-  // A question that is repeated with another plan says what has changed instead.
-  const [firstRoundSincePreflight, ...laterRounds] = rounds.filter(({ askedAt }) => askedAt >= preflightStartedAt);
-  if (firstRoundSincePreflight === undefined || laterRounds.length > 0) return undefined;
-  const shortLine = `*Approval ${approvalCount} of ${approvalCount}: moves users.*`;
-  return { line: `${shortLine} ${plan.to} is ready.`, shortLine, isLast: true };
+  // A question that follows an answered one says what has changed instead.
+  const [currentRound, ...earlierRounds] = rounds.filter(({ askedAt }) => askedAt >= preflightStartedAt).toReversed();
+  if (currentRound === undefined || earlierRounds.some(({ decision }) => decision?.outcome !== 'expired'))
+    return undefined;
+  const title = `*Approval ${approvalCount} of ${approvalCount}: moves users.*`;
+  const stage = { isLast: true, isRepeated: earlierRounds.length > 0 };
+  const doubts = listHomeDoubts(operation, getApprovedApp(operation));
+  if (doubts.length === 0)
+    return { ...stage, line: stage.isRepeated ? title : `${title} ${plan.to} is ready.`, shortLine: title };
+  return {
+    ...stage,
+    line: `${title} :warning: ${withFullStop(quoteText(capitalize(doubts.join('; ')), 240))}`,
+    shortLine: `${title} :warning: ${plan.to} may not be ready.`,
+  };
 }
