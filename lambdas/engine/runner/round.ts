@@ -161,7 +161,15 @@ export async function replanAndAsk<Observation, Action, Data>(
   }
   if (step.replan === undefined) throw new Error(`${id} calls what cannot be undone, and cannot renew its approval`);
   const renewal = await step.replan(context);
-  if (!renewal.ok) return pauseStep(deps, operation, id, `${why}. ${renewal.failure}`, now_ms, lostRegionField);
+  if (!renewal.ok)
+    return pauseStep(
+      deps,
+      operation,
+      id,
+      `${renewal.failure} Muster had to plan again: ${why}`,
+      now_ms,
+      lostRegionField,
+    );
   const { plan, facts } = renewal.value;
   const question = { why, plan, facts, isRenewal: true, ...lostRegionField } as const;
   if (lostRegion === undefined) return requestNewApproval(deps, operation, id, question);

@@ -5,7 +5,6 @@ import { formatRefusal } from '../../../core/base/refusals.ts';
 import { getMoveRules } from '../../../core/data/kinds.ts';
 import { getApprovalRule } from '../../../core/engine/approvals.ts';
 import { formatArmedHold, isApprovedByMuster } from '../../../core/engine/armed.ts';
-import { getStepTitle } from '../../../core/engine/format/text.ts';
 import { findStaleApprovalReason } from '../../../core/engine/freshness.ts';
 import type { Operation } from '../../../core/engine/operation.ts';
 import type { ReadinessNotice } from '../../../core/engine/readiness.ts';
@@ -15,6 +14,7 @@ import { findHomeSilentSince, type HomeResponse } from '../../../core/plan/loss.
 import { isMove } from '../../../core/plan/plan.ts';
 import type { Topology } from '../../../core/plan/topology.ts';
 import { preflight as definition, type PreflightData } from '../../../core/steps/preflight/definition.ts';
+import { listHomeDoubts } from '../../../core/steps/preflight/doubts.ts';
 import { findArmedObjection } from '../../engine/runner/armed-approval.ts';
 import type { Step } from '../../engine/runner/step.ts';
 import { INTERACTIVE_LIMITS, PLAN_LIMITS } from '../../plan/limits.ts';
@@ -79,8 +79,6 @@ async function findServingProblem(app: ApplicationConfig): Promise<string | unde
   return result === 'ok' ? undefined : `the ${what} does not serve in ${app.home}: ${result} (${detail})`;
 }
 
-const STEPS_THAT_MAKE_HOME_READY = ['await-sync', 'scale-out', 'own-capacity'] as const;
-
 /**
  * Returns why people have to approve once more, or undefined if they have. A failback can run for hours after its first
  * approval. So people approve again, with the present state, before users notice it.
@@ -90,14 +88,7 @@ export function findSecondApprovalReason(operation: Operation, app: ApplicationC
   const readyAt = steps.get('lift-fence')?.endedAt ?? steps.get('scale-out')?.endedAt ?? '';
   const isReapproved = rounds.some(({ askedAt, decision }) => askedAt > readyAt && decision?.outcome === 'approved');
   if (isReapproved) return undefined;
-  const skippedTitles = STEPS_THAT_MAKE_HOME_READY.filter((step) => steps.get(step)?.outcome === 'skipped').map(
-    (step) => `"${getStepTitle(step, operation)}"`,
-  );
-  const doubts = [
-    ...(isServedOnlyByWorkers(app) ? ['home was not checked, because only workers serve users there'] : []),
-    ...(skippedTitles.length === 0 ? [] : [`people skipped ${skippedTitles.join(' and ')}, so home may not be ready`]),
-  ];
-  const homeStateText = doubts.join('; ') || 'home is ready';
+  const homeStateText = listHomeDoubts(operation, app).join('; ') || 'home is ready';
   return `${homeStateText}: from here on the writer and the users move, and users notice it`;
 }
 
@@ -198,7 +189,7 @@ export const preflight: Step<PreflightObservation, never, PreflightData> = {
           facts: replanned.value.facts,
           ...(observation.isRenewal ? { isRenewal: true } : {}),
         }
-      : { do: 'pause', why: `${observation.why}. ${formatRefusal(replanned.failure)}` };
+      : { do: 'pause', why: `${formatRefusal(replanned.failure)} Muster had to plan again: ${observation.why}` };
   },
   // Whatever the steps need, a lost home must be fenced, and its stores may lack writes.
   needsOldRegion: () => true,

@@ -96,3 +96,12 @@ test('a switchover towards a lost home does not keep people from a promote, whic
   expect(decidePromotion(homeward, at(110, [], from)).do).toBe('change');
   expect(() => planned('healthy', { topology: { database: homeward } })).toThrow('already moving');
 });
+
+test('a pause of preflight begins with why no plan is possible', () => {
+  const { context } = looking('preflight', 130, { from: healthy });
+  const unseen = topology('lost', { database: { known: false, why: 'RDS is silent' } });
+  expect(preflight.decide({ why: 'the writer has changed', topology: unseen }, context)).toMatchObject({
+    do: 'pause',
+    why: expect.stringMatching(/.\. Muster had to plan again: the writer has changed$/),
+  });
+});

@@ -96,7 +96,7 @@ describe('the region that a planned move leaves is lost', () => {
   );
   test('it pauses with the reason if no plan is possible', async () => {
     const { pause } = await attempt([LOST], healthy, { replan: async () => ({ ok: false, failure: 'RDS is silent' }) });
-    expect(pause).toMatchObject({ why: expect.stringContaining('RDS is silent'), lostRegion: HOME });
+    expect(pause).toMatchObject({ why: expect.stringMatching(/^RDS is silent/), lostRegion: HOME });
   });
 });
 
