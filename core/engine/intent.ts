@@ -48,6 +48,10 @@ export function findIntendedRegion(operationsNewestFirst: readonly Operation[]):
   return intentHolder && getIntent(intentHolder).users;
 }
 
+/** Returns whether home was observed to serve again since this promote. `/dr unfence` restores it too, but moves nothing. */
+export const isBackHomeWithoutFailback = ({ home: { fenceLifted } }: Operation): boolean =>
+  fenceLifted?.restores === true && fenceLifted.cause !== 'said-so';
+
 /** Returns whether the steps that users notice have begun and are not over. They then decide what runs where. */
 export const isMoveUnderWay = (operation: Operation): boolean =>
   operation.ended === undefined &&

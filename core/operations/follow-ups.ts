@@ -1,6 +1,6 @@
 import { KIND_TRAITS } from '../base/kinds.ts';
 import { getMoveRules } from '../data/kinds.ts';
-import { findFenceHolder, findIntentHolder } from '../engine/intent.ts';
+import { findFenceHolder, findIntentHolder, isBackHomeWithoutFailback } from '../engine/intent.ts';
 import type { LedgerEvent } from '../engine/ledger.ts';
 import type { Operation } from '../engine/operation.ts';
 import type { RescueSnapshot } from '../engine/report.ts';
@@ -69,10 +69,10 @@ export function listFollowUps(
 }
 
 /** The code describes the application at home. A failback checks that it does so again, unless people skip that. */
-const isInfrastructureCodeOutdated = ({ home, plan, steps }: Operation): boolean =>
-  KIND_TRAITS[plan.kind].sides.to === 'standby'
-    ? home.fenceLifted?.restores !== true
-    : ['skipped', 'unconfirmed'].includes(steps.get('restore-infrastructure-code')?.outcome ?? '');
+const isInfrastructureCodeOutdated = (operation: Operation): boolean =>
+  KIND_TRAITS[operation.plan.kind].sides.to === 'standby'
+    ? !isBackHomeWithoutFailback(operation)
+    : ['skipped', 'unconfirmed'].includes(operation.steps.get('restore-infrastructure-code')?.outcome ?? '');
 
 /** A failback's report carries the entry of the promote before it, which may be many operations ago by then. */
 function listSnapshotFollowUps(newestFirst: readonly Operation[]): readonly FollowUp[] {

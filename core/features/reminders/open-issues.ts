@@ -5,7 +5,7 @@ import { getMoveRules } from '../../data/kinds.ts';
 import { quoteText } from '../../engine/format/block-kit.ts';
 import { formatMessageUrl } from '../../engine/format/link.ts';
 import { formatDuration } from '../../engine/format/text.ts';
-import { findDecidingOperation } from '../../engine/intent.ts';
+import { findDecidingOperation, isBackHomeWithoutFailback } from '../../engine/intent.ts';
 import type { LedgerEvent, PersonLock } from '../../engine/ledger.ts';
 import type { Operation } from '../../engine/operation.ts';
 import { LOCK_REMINDER_DAYS } from '../../engine/person-locks.ts';
@@ -84,9 +84,7 @@ export function findLastMoveIssue(
       text: formatStaleStandby(standby, standbyCommands),
     };
   }
-  // Home was observed to serve again without a failback. `/dr unfence` restores it too, but moves nothing.
-  const { fenceLifted } = lastMove.home;
-  if (fenceLifted?.restores === true && fenceLifted.cause !== 'said-so') return undefined;
+  if (isBackHomeWithoutFailback(lastMove)) return undefined;
   const noStandbyNote = hasNoStandby(lastMove) ? ', without a standby' : '';
   const text = `It runs in ${standby} since ${formatDay(moveEndDay, today)}${noStandbyNote}. When ${home} is healthy, run \`${formatRequestCommand('failback', application)}\`.`;
   return { id: `away:${lastMove.id}`, reminderDays: [addDays(moveEndDay, 1)], text };

@@ -1,6 +1,6 @@
 import type { ApplicationConfig } from '../../../core/base/config/schema.ts';
 import type { Stream } from '../../../core/base/streams.ts';
-import { findIntentHolder, getIntent } from '../../../core/engine/intent.ts';
+import { findIntentHolder, getIntent, isBackHomeWithoutFailback } from '../../../core/engine/intent.ts';
 import type { LedgerRecord, NewEvent } from '../../../core/engine/ledger.ts';
 import type { Readiness } from '../../../core/engine/readiness.ts';
 import {
@@ -65,7 +65,7 @@ export async function checkFleetReadiness(deps: Dependencies, cache: StreamCache
       const isIntendedInStandby =
         intentHolder !== undefined &&
         getIntent(intentHolder).users === app.standby &&
-        !intentHolder.home.fenceLifted?.restores;
+        !isBackHomeWithoutFailback(intentHolder);
       const { applications: fleet, deployment } = config;
       const result = await runReadinessChecks({
         name,

@@ -33,7 +33,10 @@ test('each entry ends when the reconciler observes that it is done', () => {
   expect(
     (['kept', 'refused', 'never-came', 'deleted'] as const).map((one) => after(rescue(one)).includes('snapshot')),
   ).toEqual([true, true, false, false]);
-  expect(after(lifted(900))).toEqual(['snapshot']);
+  const backHome = later({ type: 'fence-lifted', by, data: { cause: 'home-writes', why: '', restores: true } });
+  expect(after(backHome)).toEqual(['snapshot']);
+  // An unfence moves nothing, so the code still describes another state.
+  expect(after(lifted(900))).toEqual(['code', 'snapshot']);
 });
 
 test('a request that moved nothing leaves nothing, and hides nothing of the move before it', () => {
