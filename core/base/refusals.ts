@@ -264,10 +264,7 @@ const REFUSALS = {
     'Muster does not fence the home of {application}, so there is no fence to end.',
     '`/dr status {application}` shows its state.',
   ],
-  'no-standby-to-rehearse': [
-    'Nothing was started: {application} runs in {region} ({why}), so there is no standby to rehearse in.',
-    'Move it home first: `/dr failback {application}`.',
-  ],
+  'no-standby-to-rehearse': ['Nothing was started: {why}, so there is no standby to rehearse in.', '{advice}'],
   'no-live-drill': [
     'Nothing was started: a live drill needs two healthy regions ({why}).',
     'If this is a real outage, type `/dr {command} {application}`. Else wait until `/dr status {application}` says that all is well.',

@@ -19,9 +19,9 @@ export function planDrill(
   /** The hash that it carries (core/engine/terms.ts). */
   termsHash?: string,
 ): PlanResult {
-  const standbyActivity = findStandbyActivity(standby, topology);
+  const standbyActivity = findStandbyActivity(name, standby, topology);
   if (standbyActivity !== undefined) {
-    return err(refuse('no-standby-to-rehearse', { application: name, region: standby, why: standbyActivity }));
+    return err(refuse('no-standby-to-rehearse', standbyActivity));
   }
   const plan: Plan = {
     version: 1,
@@ -55,11 +55,26 @@ export function planDrill(
   });
 }
 
-/** Returns why users may be served in the standby, or undefined if there is no sign of it. */
-function findStandbyActivity(standby: string, { database, traffic }: Topology): string | undefined {
+/**
+ * Returns why users may be served in the standby and what to do, or undefined if there is no sign of it. A health check or
+ * a latency record leads users there without a move, and a failback would not end that.
+ */
+function findStandbyActivity(
+  name: string,
+  standby: string,
+  { database, intendedRegion, traffic }: Topology,
+): { readonly why: string; readonly advice: string } | undefined {
+  const describeMove = (sign: string) => ({
+    why: `${name} runs in ${standby} (${sign})`,
+    advice: `Move it home first: \`/dr failback ${name}\`.`,
+  });
   const observed = database?.known === true ? database.value : undefined;
   if (observed !== undefined && (findWriter(observed)?.region === standby || isStandalone(observed)))
-    return 'the writer is there';
-  const isRoutedToStandby = traffic.known && (traffic.value.answer === 'standby' || traffic.value.answer === 'mixed');
-  return isRoutedToStandby ? 'users are led there' : undefined;
+    return describeMove('the writer is there');
+  if (!traffic.known || (traffic.value.answer !== 'standby' && traffic.value.answer !== 'mixed')) return undefined;
+  if (intendedRegion === standby) return describeMove('users are led there');
+  return {
+    why: `DNS sends ${traffic.value.answer === 'mixed' ? 'some' : 'the'} users of ${name} to ${standby}`,
+    advice: `\`/dr status ${name}\` shows whether home works. If it is down, type \`/dr promote ${name}\`.`,
+  };
 }

@@ -7,6 +7,7 @@ import {
   warningCheck,
 } from '../../../core/base/check-results.ts';
 import { known } from '../../../core/base/observed.ts';
+import { formatRefusal } from '../../../core/base/refusals.ts';
 import { formatResource } from '../../../core/engine/format/resources.ts';
 import { buildApplicationStatus } from '../../../core/features/status/application.ts';
 import { formatStatusDetails } from '../../../core/features/status/status-message.ts';
@@ -77,6 +78,22 @@ describe('the plan of a rehearsal', () => {
     const atStandby = topology('healthy', { traffic: known({ answer: 'standby', addresses: [] }) });
     expect(planDrill('shop', app, atStandby)).toMatchObject({ ok: false, failure: { code: 'no-standby-to-rehearse' } });
   });
+
+  test.each([
+    ['standby', app.standby, /runs in us-west-2.*\/dr failback shop/],
+    ['standby', undefined, /DNS sends the users of shop to us-west-2.*\/dr promote shop/],
+    ['mixed', app.home, /DNS sends some users of shop to us-west-2.*\/dr promote shop/],
+  ] as const)(
+    'a failback is advised only after a move: DNS answers %s, the intent is %s',
+    (answer, intendedRegion, text) => {
+      const result = planDrill(
+        'shop',
+        app,
+        topology('healthy', { traffic: known({ answer, addresses: [] }), intendedRegion }),
+      );
+      expect(result.ok ? '' : formatRefusal(result.failure)).toMatch(text);
+    },
+  );
 });
 
 describe('resources that a rehearsal left behind', () => {
