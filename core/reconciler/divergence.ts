@@ -17,6 +17,7 @@ import {
 } from '../steps/guard.ts';
 import { findInterruption } from '../steps/interruption.ts';
 import { hasRecordSetsLeadingHome } from '../steps/switch-traffic/moved.ts';
+import { getTrafficRules } from '../traffic/kinds.ts';
 
 type Workers = Pick<ApplicationConfig, 'services' | 'workers'>;
 type BlockedIntent = EventData['intent-blocked'];
@@ -184,10 +185,18 @@ export function describeGuardRefusal(
   if (why.code === 'moved') return undefined;
   const isRegionInUse = why.code === 'users-there' || why.code === 'writer-there';
   const destination = isRegionInUse ? chooseDestination(region, facts) : undefined;
+  const mayRouteByLocation =
+    why.code === 'users-there' &&
+    destination === undefined &&
+    region === app.standby &&
+    (intentHolder === undefined || getIntent(intentHolder).users === app.home) &&
+    getTrafficRules(app.traffic).canRouteByLocation;
   return {
     cause: 'refused',
     command: destination === undefined ? `/dr status ${application}` : formatMoveCommand(destination, application, app),
-    says: `Muster does not roll back ${application} in ${region} (${resourceNames}), because ${why.says}.`,
+    says: mayRouteByLocation
+      ? `${application} keeps its active capacity in ${region} (${resourceNames}), because DNS sends some users there. Latency and geolocation records always do. With those, lower it yourself to what these users need.`
+      : `Muster does not roll back ${application} in ${region} (${resourceNames}), because ${why.says}.`,
   };
 }
 

@@ -209,6 +209,14 @@ describe('a refusal of the guard', () => {
       );
     expect([describe(undefined)?.cause, describe(laterMove)]).toEqual(['refused', undefined]);
   });
+  test('leaves the capacity to people where the records may always send users to the standby', () => {
+    const traffic = { ...app.traffic, strategy: 'record' } as typeof app.traffic;
+    const placement = placed({ ...AT_HOME, users: [HOME, STANDBY] });
+    const facts = { app: { ...app, traffic }, placement, intentHolder: undefined, otherRunningOperation: undefined };
+    expect(describeGuardRefusal(operationWith(refused('users-there')), facts, Date.parse(later(999)))?.says).toMatch(
+      /^shop keeps its active capacity in us-west-2 \(ecs web\).*lower it yourself/,
+    );
+  });
   test('advises no move where the records send users to both regions', async () => {
     const { minute, messages } = await stage(refused('users-there'), 341);
     await minute({ ...AT_HOME, users: [HOME, STANDBY] });
