@@ -7,6 +7,7 @@ import type { Operation } from '../../engine/operation.ts';
 import { getStepData } from '../../engine/step-result.ts';
 import { listUsersObserved } from '../../engine/users.ts';
 import { promoteDatabase } from '../../steps/promote-database/definition.ts';
+import { listManualMoveRequests } from './step-to-dos.ts';
 
 /** What people must do or know while an operation runs and asks for no decision. */
 export interface NextAction {
@@ -29,9 +30,16 @@ export function listNextActions(operation: Operation): readonly NextAction[] {
   return [findNewAddressAction(operation), findRoute53Wait(operation)].filter((action) => action !== undefined);
 }
 
+/** It gets no message of its own: people have just chosen Skip, and `verify` calls them if users do not arrive. */
+export const formatManualMoveLines = (operation: Operation): readonly string[] =>
+  listManualMoveRequests(operation).map((request) => `${request} See docs/steps.md, section "switch-traffic".`);
+
 /** Returns the last lines of a running operation's message: what the reader has to do. */
 export function formatActionLines(operation: Operation): readonly string[] {
-  const sentences = listNextActions(operation).map(({ sentence }) => sentence);
+  const sentences = [
+    ...formatManualMoveLines(operation),
+    ...listNextActions(operation).map(({ sentence }) => sentence),
+  ];
   const noAbortNote = operation.noReturn === undefined ? '' : ' Abort is no longer possible.';
   return [...sentences.slice(0, -1), `${sentences.at(-1) ?? 'No action is needed.'}${noAbortNote}`];
 }

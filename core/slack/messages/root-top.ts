@@ -12,7 +12,7 @@ import { isMove } from '../../plan/plan.ts';
 import { formatArmedMoveAnnouncement } from './armed.ts';
 import { CONFIRM_EFFECT_TEXT, formatRetryEffect, formatSkipEffect } from './choices.ts';
 import { fitDecisionLines, formatHomeOutage, isSingleApproverRule } from './decision.ts';
-import { formatActionLines } from './next-action.ts';
+import { formatActionLines, formatManualMoveLines } from './next-action.ts';
 import { formatProgressLines } from './progress.ts';
 import { formatEndedLines } from './root-ended.ts';
 import { countScreenRows } from './rows.ts';
@@ -147,6 +147,7 @@ function formatPausedLines(
   if (pause?.isQuestion) {
     return [
       `${usersPrefix}"${quoteStepTitle(step, operation)}" asks: *${quoteText(pause.why)}*${formatPauseDeadline(operation, state)}`,
+      ...formatManualMoveLines(operation),
       `• *Confirm* ${CONFIRM_EFFECT_TEXT}`,
       `• *Skip* ${skipEffect}`,
     ];
@@ -160,6 +161,7 @@ function formatPausedLines(
         : ' Read the thread first.';
   return [
     `${usersPrefix}"${quoteStepTitle(step, operation)}" in ${region} is paused: ${withFullStop(quoteText(shortReason))}${formatPauseDeadline(operation, state)}`,
+    ...formatManualMoveLines(operation),
     `• *Retry* ${formatRetryEffect(step, plan)}${threadHint}`,
     ...(skipEffect === undefined ? [] : [`• *Skip* ${skipEffect}`]),
   ];

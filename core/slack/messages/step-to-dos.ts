@@ -16,12 +16,16 @@ function formatSkippedStep({ steps }: Operation, step: StepId): string {
   return `${withFullStop(`The step was skipped${reason}`)} See docs/steps.md, section "${step}".`;
 }
 
-export function listSkippedTrafficToDos(operation: Operation): readonly string[] {
+/** Returns the request to move the users that a skipped step has left behind. Empty if there are none. */
+export function listManualMoveRequests(operation: Operation): readonly string[] {
   if (!areUsersLeftBehind(operation)) return [];
   const { lostRegion, plan } = operation;
   const condition = lostRegion?.region === plan.to ? ' when it answers again' : '';
-  return [`*Move users to ${plan.to} by hand${condition}.* ${formatSkippedStep(operation, 'switch-traffic')}`];
+  return [`*Move users to ${plan.to} by hand${condition}.*`];
 }
+
+export const listSkippedTrafficToDos = (operation: Operation): readonly string[] =>
+  listManualMoveRequests(operation).map((request) => `${request} ${formatSkippedStep(operation, 'switch-traffic')}`);
 
 export function listSkippedSyncToDos(operation: Operation): readonly string[] {
   const { plan, steps } = operation;

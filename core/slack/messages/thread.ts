@@ -4,7 +4,6 @@ import { isSameIgnoringWording } from '../../base/same.ts';
 import { listEligibleApprovers } from '../../engine/approvals.ts';
 import { formatArmedHold } from '../../engine/armed.ts';
 import { EXTENSION_MINUTES } from '../../engine/extension.ts';
-import type { FenceState } from '../../engine/fence/observation.ts';
 import { isVoteTooLate } from '../../engine/folds/rounds.ts';
 import { foldStep, type StepState } from '../../engine/folds/steps.ts';
 import { formatAct } from '../../engine/format/acts.ts';
@@ -21,6 +20,7 @@ import { getStepDefinition } from '../../operations/registry.ts';
 import { isOwnQuestion } from '../../steps/own/progress.ts';
 import { needsTrafficApiIn } from '../../traffic/kinds.ts';
 import { formatBakeEnd, formatRollback, isLeftToOtherOperation } from './adjustments.ts';
+import { formatFenceChange } from './fence-change.ts';
 import { formatLockOverrideLines } from './locks.ts';
 import { hasRoute53TakenChange } from './next-action.ts';
 import { formatPlanLines } from './plan-lines.ts';
@@ -214,7 +214,7 @@ function formatEvent(
         return `*A worker runs in both regions, or away from the application.* Muster stops it: ${quoteText(formatAct(event.data.act), 300)}`;
       return `Muster keeps ${event.data.change.resource.kind === 'record' ? `users away from ${operation.plan.from}` : `${operation.plan.from} fenced`}: ${quoteText(formatAct(event.data.act), 300)}`;
     case 'fence-observed':
-      return `*${operation.plan.from} is ${formatFenceState(event.data.fence)}*: ${quoteText(event.data.detail, 400)}`;
+      return formatFenceChange(event, operation.plan.from, history.events);
     case 'home-observed':
       return event.data.verdict === 'impaired' && hasMusterStoppedHome(operation, event.at)
         ? undefined
@@ -222,7 +222,7 @@ function formatEvent(
     case 'region-observed':
       return event.data.isLost
         ? `*${event.data.region} does not answer any more.* Muster asks you if the move cannot go on without it`
-        : `*${event.data.region} answers again.* The planned move continues${formatApprovalClosedNote(event, operation)}`;
+        : `*${event.data.region} answers again.* The ${operation.plan.forced ? 'forced' : 'planned'} move continues${formatApprovalClosedNote(event, operation)}`;
     case 'fence-lifted':
       return `*${operation.plan.from} is no longer fenced*, by ${event.by === 'muster:reconciler' ? 'Muster' : formatPersonName(config, event.by)}: ${quoteText(event.data.why, 400)}. ${event.data.restores ? 'Muster starts again what it had stopped there.' : 'Muster changes nothing there.'}`;
     case 'side-scaled-in':
@@ -272,14 +272,6 @@ const LOST_WRITES_SNAPSHOT_TEXTS = {
   deleted: 'Someone has deleted the writes that were not replicated',
   'never-came': 'Writes that were not replicated are lost, if there were any',
 } as const satisfies Record<EventData['rescue-observed']['state'], string>;
-const FENCE_TEXTS = {
-  fenced: 'FENCED',
-  closed: 'CLOSED to users. Its last tasks are stopping',
-  draining: 'NOT fenced (draining)',
-  unreachable: 'NOT fenced (unreachable)',
-  unknown: 'NOT fenced (unknown)',
-} as const satisfies Record<FenceState, string>;
-const formatFenceState = (fence: FenceState): string => FENCE_TEXTS[fence];
 
 /**
  * Returns whether the thread already has the note. The ledger has it for each refused call, but people need it once.
@@ -375,7 +367,9 @@ function formatHomeChange(
   const partialChangeText = wasHealthy ? `Part of ${plan.from} fails now` : `${plan.from} answers in part again`;
   const detail = capitalize(quoteText(says, 400).replace(/\.$/, ''));
   const noReturnText = 'The move is past its point of no return';
-  const haveUsersMoved = steps.get('switch-traffic')?.status === 'done' || hasRoute53TakenChange({ notes });
+  const trafficStep = steps.get('switch-traffic');
+  const haveUsersMoved =
+    (trafficStep?.status === 'done' && trafficStep.outcome !== 'skipped') || hasRoute53TakenChange({ notes });
   const dependencyText =
     needsTrafficApiIn(plan.from, plan.traffic) && !haveUsersMoved
       ? 'Unless a health check moves users, the move needs Route 53’s API there'

@@ -4,7 +4,7 @@ import { listChannelNotices } from '../../../core/slack/messages/notices.ts';
 import { renderRootMessage } from '../../../core/slack/messages/root.ts';
 import { buildThreadUpdate } from '../../../core/slack/messages/thread.ts';
 import { PUT_FLAG } from '../acts.ts';
-import { asked, config, ID, type Streams, underWay } from '../messages-world.ts';
+import { asked, config, ID, NONCE, type Streams, underWay } from '../messages-world.ts';
 
 const NO_ACTION = 'No action is needed';
 const readRoot = (streams: Streams): string => renderRootMessage(streams.operation(), config, streams.now).text;
@@ -102,4 +102,27 @@ test('the thread offers no abort after a point of no return that only the stream
     expect.stringMatching(/Abort is still possible$/),
     expect.stringMatching(/past its point of no return$/),
   ]);
+});
+
+describe('after people skipped the move of the users', () => {
+  const skip = (): Streams =>
+    observeUsers(underWay(), 'none')
+      .done('promote-database', 'moved')
+      .done('switch-traffic', 'skipped', 'skipped')
+      .start('verify');
+
+  test('the running and the paused message ask them to move users, until verify has passed', () => {
+    const streams = skip();
+    expect(readRoot(streams)).toContain('Move users to us-west-2 by hand');
+    expect(readRoot(streams)).not.toContain(NO_ACTION);
+    streams.op('step-paused', { step: 'verify', why: 'home answers', nonce: NONCE, deadline: streams.now });
+    expect(readRoot(streams)).toMatch(/is paused.*Move users to us-west-2 by hand.*Retry/s);
+    expect(readRoot(streams.done('verify', 'served'))).toContain(NO_ACTION);
+  });
+
+  test('the thread says that the move still needs a lost home', () => {
+    expect(listHomeLines(skip().op('home-observed', { verdict: 'lost', says: 'probed' }))).toEqual([
+      expect.stringMatching(/the move needs Route 53’s API there$/),
+    ]);
+  });
 });

@@ -220,6 +220,18 @@ describe('the thread says', () => {
     );
     expect(lines[0]).not.toContain('<@');
   });
+  test('once that a fence became unknown and was confirmed again, unless something was seen running', () => {
+    const fenced = of('fence-observed', { fence: 'fenced', detail: '', atWork: [] });
+    const unseen = of('fence-observed', { fence: 'unknown', detail: '', atWork: [] });
+    const running = of('fence-observed', { fence: 'unknown', detail: '', atWork: ['web:3'] });
+    const events = [fenced, unseen, fenced, unseen, fenced, unseen, running, fenced];
+    const timedEvents = events.map((event, nth) => timed(event, 80 + nth));
+    const arePosted = events.map((event, nth) => line(event, timedEvents.slice(0, nth)) !== undefined);
+    expect(arePosted).toEqual([true, true, true, false, false, false, true, true]);
+  });
+  test('of a forced move not that it is planned', () => {
+    expect(line(of('region-observed', { region: 'us-east-1', isLost: false }))).toMatch(/The forced move continues$/);
+  });
   test('nothing of tokens and starts', () => {
     expect(line(of('approval-waiting', { round: 1, token: 'secret' }))).toBeUndefined();
     expect(line(of('step-started', { step, region: 'us-west-2' }))).toBeUndefined();

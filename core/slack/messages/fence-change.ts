@@ -1,0 +1,40 @@
+import type { FenceState } from '../../engine/fence/observation.ts';
+import { quoteText } from '../../engine/format/block-kit.ts';
+import type { LedgerEvent } from '../../engine/ledger.ts';
+
+type FenceEvent = Extract<LedgerEvent, { type: 'fence-observed' }>;
+
+const FENCE_TEXTS = {
+  fenced: 'FENCED',
+  closed: 'CLOSED to users. Its last tasks are stopping',
+  draining: 'NOT fenced (draining)',
+  unreachable: 'NOT fenced (unreachable)',
+  unknown: 'NOT fenced (unknown)',
+} as const satisfies Record<FenceState, string>;
+
+/** Returns the thread's line about the fence of `region`, or undefined if it is no news. */
+export const formatFenceChange = (
+  event: FenceEvent,
+  region: string,
+  events: readonly LedgerEvent[],
+): string | undefined =>
+  isRepeatedFlap(event, events)
+    ? undefined
+    : `*${region} is ${FENCE_TEXTS[event.data.fence]}*: ${quoteText(event.data.detail, 400)}`;
+
+/**
+ * Returns whether the thread has already told that the fence became unknown and was confirmed again, and nothing else was
+ * seen since. Throttled APIs cause that every few minutes.
+ */
+function isRepeatedFlap({ seq }: FenceEvent, events: readonly LedgerEvent[]): boolean {
+  const observations = events.flatMap((event) =>
+    event.type === 'fence-observed' && event.seq <= seq ? [event.data] : [],
+  );
+  const quietStates = observations
+    .slice(observations.findLastIndex((observation) => !isQuiet(observation)) + 1)
+    .map(({ fence }) => fence);
+  return quietStates.filter((state, index) => state === 'unknown' && quietStates[index - 1] === 'fenced').length > 1;
+}
+
+const isQuiet = ({ fence, atWork }: FenceEvent['data']): boolean =>
+  fence === 'fenced' || (fence === 'unknown' && atWork?.length === 0);
