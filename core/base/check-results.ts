@@ -12,6 +12,8 @@ export interface StepCheck {
   readonly says: string;
   /** The figure itself, for programs. Left out if there is none. */
   readonly figure?: { readonly value: number; readonly unit: 'ms' | 's' | 'count' | 'bytes' } | undefined;
+  /** Set if the check failed at something that a move would change, so that users would not meet it. */
+  readonly cause?: 'closed-listener' | undefined;
 }
 
 /** The data that each step of a rehearsal records. */
@@ -22,6 +24,7 @@ export const StepCheckData = v.object({
       result: v.picklist(STEP_CHECK_RESULTS),
       says: v.string(),
       figure: v.optional(v.object({ value: v.number(), unit: v.picklist(['ms', 's', 'count', 'bytes']) })),
+      cause: v.optional(v.literal('closed-listener')),
     }),
   ),
 });

@@ -5,6 +5,10 @@ import { isRefusedByGuard } from '../../steps/guard.ts';
 
 export const isLeftToOtherOperation = ({ why }: FailedAdjustment): boolean => why.code === 'in-use';
 
+/** People are asked to check only what has failed. They must not change what Muster holds back or still uses. */
+export const needsRepairByHand = (adjustment: FailedAdjustment): boolean =>
+  !isRefusedByGuard(adjustment) && !isLeftToOtherOperation(adjustment);
+
 /** Returns what a rollback did and left, for the thread. */
 export function formatRollback({ done, left }: Adjustments): string {
   const doneText = done.length === 0 ? 'Nothing was rolled back' : `Rolled back: ${formatDone(done)}`;
@@ -21,16 +25,13 @@ export function formatBakeEnd({ region, done, left }: Adjustments & { readonly r
 const formatDone = (done: Adjustments['done']): string =>
   done.map((adjustment) => quoteText(formatAdjustment(adjustment), 300)).join('; ');
 
-/** People are asked to check only what has failed. They must not change what Muster holds back or still uses. */
 function formatLeft(left: Adjustments['left'], failedLabel: string): string {
   const formatGroup = (label: string, isInGroup: (adjustment: FailedAdjustment) => boolean): string => {
     const texts = left.filter(isInGroup).map((adjustment) => quoteText(formatFailedAdjustment(adjustment), 300));
     return texts.length === 0 ? '' : ` ${label} ${texts.join('; ')}.`;
   };
-  const hasFailed = (adjustment: FailedAdjustment): boolean =>
-    !isRefusedByGuard(adjustment) && !isLeftToOtherOperation(adjustment);
   return [
-    formatGroup(`*${failedLabel}, check this yourself:*`, hasFailed),
+    formatGroup(`*${failedLabel}, check this yourself:*`, needsRepairByHand),
     formatGroup('*Not safe yet*, so Muster waits:', isRefusedByGuard),
     formatGroup('Left to another operation, so do not change it:', isLeftToOtherOperation),
   ].join('');

@@ -16,12 +16,12 @@ import {
 import { mayHaveMovedApplication } from '../../engine/intent.ts';
 import type { Operation } from '../../engine/operation.ts';
 import { isWriterBackInOldRegion } from '../../engine/writer-back.ts';
-import { listDrillChecks, listDrillLeftovers } from '../../operations/drill-checks.ts';
+import { type DrillCheck, listDrillChecks, listDrillLeftovers } from '../../operations/drill-checks.ts';
 import { listFollowUps, withoutStandbyCommands } from '../../operations/follow-ups.ts';
 import { isMove } from '../../plan/plan.ts';
 import { getEarlyRoutingState } from '../../steps/early-traffic/early.ts';
-import { isRefusedByGuard } from '../../steps/guard.ts';
 import { findIsolationResult } from '../../steps/isolate/result.ts';
+import { needsRepairByHand } from './adjustments.ts';
 import { formatFollowUp } from './follow-ups.ts';
 import { formatMeasuredDowntime, formatMeasuredLoss } from './measured.ts';
 import { formatNextActionAdvice } from './next-command.ts';
@@ -124,8 +124,7 @@ const formatToDoList = (items: readonly string[]): readonly string[] =>
 /** Returns what Muster could not do or does not do, most dangerous first. */
 function listToDos(operation: Operation, { at, report }: OperationEnd, { deployment }: Config): readonly string[] {
   const { plan, undone } = operation;
-  // What the guard holds back is not for people to do. Muster calls them if it lasts.
-  const failedRollbacks = undone?.left.filter((adjustment) => !isRefusedByGuard(adjustment)) ?? [];
+  const failedRollbacks = undone?.left.filter(needsRepairByHand) ?? [];
   const { fence, fenceLifted } = operation.home;
   const reportToDos = report?.toDo ?? [];
   const followUps = listFollowUps([operation]).map((followUp) =>
@@ -205,7 +204,7 @@ function formatDrillLines(operation: Operation): readonly string[] {
     ...listDrillLeftovers(operation).map(
       (entry) => `:warning: *LEFT BEHIND:* ${quoteText(entry)}. Muster tries again every minute.`,
     ),
-    `*${formatDrillResult(failedChecks.length, unmeasuredChecks.length, checks.length)}* ${formatDrillConclusion(operation, failedChecks.length, unmeasuredChecks.length)}`,
+    `*${formatDrillResult(failedChecks.length, unmeasuredChecks.length, checks.length)}* ${formatDrillConclusion(operation, failedChecks, unmeasuredChecks.length)}`,
     ...problemLines.slice(0, 4),
     ...(problemLines.length > 4 ? [`... and ${problemLines.length - 4} more in the thread`] : []),
     // That all passed is said above.
@@ -230,16 +229,21 @@ const formatDrillResult = (failedCount: number, unmeasuredCount: number, total: 
         ? 'The check passed.'
         : `All ${total} checks passed.`;
 
-const formatDrillConclusion = (
+function formatDrillConclusion(
   { application, plan }: Operation,
-  failedCount: number,
+  failedChecks: readonly DrillCheck[],
   unmeasuredCount: number,
-): string =>
-  failedCount > 0
-    ? `Users would meet this if ${application} moved to ${plan.to} now.`
-    : unmeasuredCount > 0
-      ? `Muster cannot say whether ${application} could move to ${plan.to}.`
-      : `${application} could move to ${plan.to} now.`;
+): string {
+  const unknownText = `Muster cannot say whether ${application} could move to ${plan.to}.`;
+  if (failedChecks.length === 0)
+    return unmeasuredCount > 0 ? unknownText : `${application} could move to ${plan.to} now.`;
+  if (failedChecks.every(({ cause }) => cause !== 'closed-listener'))
+    return `Users would meet this if ${application} moved to ${plan.to} now.`;
+  // Smoke tests pass through the same listener.
+  return failedChecks.every(({ step }) => step === 'health-checks' || step === 'smoke-tests')
+    ? unknownText
+    : `${application} is not ready to move to ${plan.to}.`;
+}
 
 export function formatFenceVerdict(operation: Operation, ended: OperationEnd): string {
   const { fence, fenceLifted } = operation.home;

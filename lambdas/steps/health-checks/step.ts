@@ -53,25 +53,32 @@ export const healthChecks: Step<HealthObservation, never, StepCheckData> = {
         result.ok
           ? {
               took_ms: result.value.took_ms,
-              fault: isSuccessStatus(result.value.status) ? undefined : `HTTP ${result.value.status}`,
+              fault: isSuccessStatus(result.value.status) ? undefined : formatStatus(result.value.status),
             }
           : { took_ms: REQUEST_TIMEOUT_MS, fault: result.failure.text },
       );
     }
     return { addressProblem: undefined, answers };
   },
-  decide: (observation) => {
+  decide: (observation, { app }) => {
     if (observation.isStandbyStarting === true)
       return { do: 'wait', why: 'the standby has no task yet', waitsForStep: true };
-    const check = evaluateHealthResponses(observation);
+    const check = evaluateHealthResponses(observation, app);
     return { do: 'done', outcome: 'done', detail: formatStepChecks([check]), data: { checks: [check] } };
   },
   perform: async () => undefined,
 };
 
 const isSuccessStatus = (status: number): boolean => status >= 200 && status < 300;
+const formatStatus = (status: number): string => `HTTP ${status}`;
 
-export function evaluateHealthResponses({ addressProblem, answers }: HealthObservation): StepCheck {
+const CLOSED_LISTENER_ADVICE =
+  'The listener is closed until a promote. Give it a rule for a host name of its own, and name that in drill.host';
+
+export function evaluateHealthResponses(
+  { addressProblem, answers }: HealthObservation,
+  { drill, listener }: Pick<ApplicationConfig, 'drill' | 'listener'>,
+): StepCheck {
   const name = 'health checks through the standby’s load balancer';
   if (addressProblem !== undefined) return unmeasuredCheck(name, addressProblem);
   const slowest_ms = Math.max(...answers.map(({ took_ms }) => took_ms));
@@ -80,8 +87,10 @@ export function evaluateHealthResponses({ addressProblem, answers }: HealthObser
     const says = `${answers.length} of ${answers.length}, the slowest in ${formatMilliseconds(slowest_ms)}`;
     return passedCheck(name, says, { value: slowest_ms, unit: 'ms' });
   }
-  return failedCheck(
-    name,
-    `${answers.length - problems.length} of ${answers.length}; ${[...new Set(problems)].join('; ')}`,
-  );
+  const says = `${answers.length - problems.length} of ${answers.length}; ${[...new Set(problems)].join('; ')}`;
+  const isListenerClosed =
+    listener !== undefined && drill?.host === undefined && answers.every(({ fault }) => fault === formatStatus(503));
+  return isListenerClosed
+    ? { ...failedCheck(name, `${says}. ${CLOSED_LISTENER_ADVICE}`), cause: 'closed-listener' }
+    : failedCheck(name, says);
 }

@@ -1,4 +1,6 @@
 import { expect, test } from 'vitest';
+import type { FailedAdjustment } from '../../../core/aws/changes.ts';
+import { failedCheck, type StepCheck } from '../../../core/base/check-results.ts';
 import { unknown } from '../../../core/base/observed.ts';
 import type { Operation } from '../../../core/engine/operation.ts';
 import type { StepId } from '../../../core/engine/steps.ts';
@@ -118,4 +120,27 @@ test('the commands that delete a stale standby are printed only while home is se
     return followUp?.kind === 'standby' ? (followUp.commands ?? []) : undefined;
   };
   expect((['healthy', 'impaired', 'lost'] as const).map(findCommands)).toEqual([standbyCommands, [], []]);
+});
+
+test('people are not asked to restore what another operation uses', () => {
+  const web = { resource: { kind: 'ecs', name: 'web' }, region: STANDBY, value: '1' } as const;
+  const formatWith = (why: FailedAdjustment['why']) =>
+    formatEnd(abort(asked().op('operation-undone', { done: [], left: [{ ...web, why }] })).operation());
+  expect(formatWith({ code: 'Busy', says: 'later' })).toContain('Restore this yourself');
+  expect(formatWith({ code: 'in-use', operation: 'failback-1' })).not.toContain('Restore this yourself');
+});
+
+test('a rehearsal does not say that users would meet a listener that a promote opens', () => {
+  const formatWith = (check: StepCheck) => {
+    const streams = asked().op('step-done', {
+      step: 'health-checks',
+      outcome: 'done',
+      detail: '',
+      data: { checks: [check] },
+    });
+    return formatEnd(withPlan(streams.op('operation-ended', { outcome: 'failed', why: '' }), { kind: 'drill' }));
+  };
+  const failed = failedCheck('health checks', 'HTTP 503');
+  expect(formatWith(failed)).toContain('Users would meet this');
+  expect(formatWith({ ...failed, cause: 'closed-listener' })).toContain('Muster cannot say whether shop could move');
 });

@@ -87,14 +87,29 @@ describe('a smoke test', () => {
 
 test('one failed health check of ten is a failure, and without an answer nothing is measured', () => {
   const good = { took_ms: 20, fault: undefined };
-  expect(evaluateHealthResponses({ addressProblem: undefined, answers: Array(10).fill(good) }).result).toBe('pass');
+  expect(evaluateHealthResponses({ addressProblem: undefined, answers: Array(10).fill(good) }, {}).result).toBe('pass');
   expect(
-    evaluateHealthResponses({
-      addressProblem: undefined,
-      answers: [...Array(9).fill(good), { took_ms: 3, fault: 'HTTP 503' }],
-    }),
+    evaluateHealthResponses(
+      {
+        addressProblem: undefined,
+        answers: [...Array(9).fill(good), { took_ms: 3, fault: 'HTTP 503' }],
+      },
+      {},
+    ),
   ).toMatchObject({ result: 'fail', says: '9 of 10; HTTP 503' });
-  expect(evaluateHealthResponses({ addressProblem: 'no address', answers: [] }).result).toBe('not-measured');
+  expect(evaluateHealthResponses({ addressProblem: 'no address', answers: [] }, {}).result).toBe('not-measured');
+});
+
+test('a 503 is put down to the closed listener only if there is one, and no host name leads past it', () => {
+  const closed = { addressProblem: undefined, answers: Array(10).fill({ took_ms: 3, fault: 'HTTP 503' }) };
+  const listener = { arn: 'listener', activeTargetGroupArn: 'group' };
+  expect(evaluateHealthResponses(closed, { listener })).toMatchObject({
+    result: 'fail',
+    cause: 'closed-listener',
+    says: expect.stringMatching(/closed until a promote.*drill\.host/),
+  });
+  const drill = { host: 'test.example.com' } as NonNullable<Parameters<typeof evaluateHealthResponses>[1]['drill']>;
+  for (const app of [{}, { listener, drill }]) expect(evaluateHealthResponses(closed, app).cause).toBeUndefined();
 });
 
 test.each([
