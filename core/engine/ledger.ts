@@ -99,7 +99,8 @@ export interface EventData {
   'approval-waiting': { readonly round: number; readonly token: string };
   'approval-decided': {
     readonly round: number;
-    readonly decision: 'approved' | 'declined' | 'expired';
+    /** `not-needed`: the step could make the approved call after all. Not in ledgers before version 4. */
+    readonly decision: 'approved' | 'declined' | 'expired' | 'not-needed';
     readonly by: readonly string[];
     /** The newest event of vote# at that time, so that votes cannot be cut off unseen. */
     readonly votes: StreamHead;

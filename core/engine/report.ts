@@ -41,6 +41,8 @@ export interface Report {
   readonly outage: Outage | null;
   /** The most that may be lost, also of a store in `data`. Null if it was not measured, or if nothing limits it. */
   readonly rpo_s: number | null;
+  /** The database's own bound, if `rpo_s` differs from it because of a store. Not in ledgers before version 4. */
+  readonly databaseRpo_s?: number;
   readonly data?: NonNullable<PlanFacts['data']>;
   readonly isUnbounded?: true;
   readonly rpoHow: string;

@@ -4,7 +4,7 @@ import { findFenceHolder, findIntentHolder, isBackHomeWithoutFailback } from '..
 import type { LedgerEvent } from '../engine/ledger.ts';
 import type { Operation } from '../engine/operation.ts';
 import type { RescueSnapshot } from '../engine/report.ts';
-import { lacksConfirmedFence } from '../steps/fence/verdict.ts';
+import { findStopBeforeSilence, lacksConfirmedFence } from '../steps/fence/verdict.ts';
 import { hasNoStandby } from '../steps/report/failback-summary.ts';
 import { findRescueSnapshot } from '../steps/report/rescue.ts';
 import { lacksConfirmedPin } from '../steps/switch-traffic/moved.ts';
@@ -19,6 +19,8 @@ export type FollowUp =
       readonly kind: Exclude<(typeof FOLLOW_UP_KINDS)[number], 'snapshot'>;
       /** What people run to end it. Left out if a command of Muster does. */
       readonly commands?: readonly string[];
+      /** With `fence`: when the region was seen stopped, if it has fallen silent since. UTC, ISO 8601. */
+      readonly stoppedAt?: string;
     })
   | (RescueSnapshot & { readonly kind: 'snapshot' });
 
@@ -48,8 +50,12 @@ export function listFollowUps(
       ? [{ kind, operation: operation.id, region: operation.plan.from }]
       : [];
   const standbyCommands = intentHolder === undefined ? [] : getMoveRules(intentHolder.plan).standbyCommands;
+  const stoppedAt = fenceHolder && findStopBeforeSilence(fenceHolder);
   const followUps: readonly FollowUp[] = [
-    ...listFollowUpIfOpen('fence', fenceHolder, lacksConfirmedFence),
+    ...listFollowUpIfOpen('fence', fenceHolder, lacksConfirmedFence).map((entry) => ({
+      ...entry,
+      ...(stoppedAt !== undefined && { stoppedAt }),
+    })),
     ...listFollowUpIfOpen('code', intentHolder, isInfrastructureCodeOutdated),
     ...listSnapshotFollowUps(endedOperations),
     ...listFollowUpIfOpen(

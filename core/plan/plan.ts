@@ -85,6 +85,8 @@ export interface PlanFacts {
   readonly lag: Observed<LagPoint>;
   /** Upper bound of the database's loss (loss.ts), or why it is unknown. Without a database, that of the stores. */
   readonly expectedLoss_s: Observed<number>;
+  /** With a fallback: the smaller bound that holds if the old region stays silent or stopped. Not before version 4. */
+  readonly lossIfStillDown_s?: number | undefined;
   /** The loss of each store beside the database. Left out if muster.yaml names none. */
   readonly data?: readonly StoreLoss[];
   /** Why counts differ from muster.yaml, or may be too low. Left out if neither is so. */

@@ -14,6 +14,8 @@ interface HomeState {
 export interface HomeHistory {
   /** The last verdict on the fence. */
   readonly fence: TimestampedEventData<'fence-observed'> | undefined;
+  /** The verdict before it. */
+  readonly previousFence?: TimestampedEventData<'fence-observed'> | undefined;
   /** The reconciler's changes. */
   readonly fenceActs: readonly TimestampedEventData<'fence-acting'>[];
   /** Undefined while the fence stands. */
@@ -65,6 +67,7 @@ export function foldHome(event: LedgerEvent, home: HomeHistory): HomeHistory {
       return {
         ...home,
         fence: { ...event.data, at },
+        previousFence: home.fence,
         ...(event.data.fence === 'unreachable' ? appendState('lost') : { answeredAt: at }),
         ...(isFenceConfirmed(event.data.fence) ? appendState('fenced') : {}),
       };

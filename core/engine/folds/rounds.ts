@@ -45,7 +45,7 @@ export interface ApprovalRound {
   /** When Muster's own request was announced, and why Muster did not vote for it (core/engine/armed.ts). */
   readonly announcedAt?: string;
   readonly hold?: { readonly says: string; readonly at: string };
-  /** `not-needed`: the step that asked came to its end without an answer, or the lost region is back. */
+  /** `not-needed`: the step that asked could go on without an answer, or the lost region is back. */
   readonly decision:
     | {
         readonly outcome: 'approved' | 'declined' | 'expired' | 'not-needed';

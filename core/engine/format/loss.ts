@@ -34,7 +34,11 @@ function formatDatabaseLoss(plan: Plan, facts: PlanFacts, plannedAt: string, isR
   const basis = lag.known
     ? `lag ${formatDuration(lag.value.lag_ms / 1000)}, measured ${formatDuration(lag.value.age_s)} before the plan of ${formatSlackDateTime(plannedAt)}`
     : `bound from the plan of ${formatSlackDateTime(plannedAt)}`;
-  return `${isRounded ? `at most *${formatDuration(Math.ceil(loss.value))}*` : `up to *${formatDuration(loss.value)}*`} of writes (${basis})`;
+  const stillDownText =
+    facts.lossIfStillDown_s === undefined
+      ? ''
+      : `, and ${formatDuration(Math.ceil(facts.lossIfStillDown_s))} if ${plan.from} stays down`;
+  return `${isRounded ? `at most *${formatDuration(Math.ceil(loss.value))}*` : `up to *${formatDuration(loss.value)}*`} of writes (${basis})${stillDownText}`;
 }
 
 /** Returns the same for a notification or a dialog's plain text. */

@@ -251,12 +251,14 @@ function formatLossLine(plan: Plan, facts: PlanFacts, isShort: boolean, showsRea
 
 function formatDatabaseLossLine(
   { database: { method } }: Plan,
-  { expectedLoss_s: loss, lag }: PlanFacts,
+  { expectedLoss_s: loss, lag, lossIfStillDown_s }: PlanFacts,
   isShort: boolean,
   suffix = ' of writes',
 ): string {
   if (method === 'switchover' || (method === 'adopt' && loss.known && loss.value === 0)) return 'none.';
   if (!loss.known) return `*UNKNOWN.* Muster could not measure it: ${withFullStop(quoteFirstSentence(loss.why, 90))}`;
+  if (lossIfStillDown_s !== undefined)
+    return `at most ${formatDuration(Math.ceil(loss.value))} (${formatDuration(Math.ceil(lossIfStillDown_s))} if home stays down).`;
   const lagNote = lag.known && !isShort ? ` The last measured lag was ${formatDuration(lag.value.lag_ms / 1000)}.` : '';
   return `at most ${formatDuration(Math.ceil(loss.value))}${suffix}.${lagNote}`;
 }

@@ -43,6 +43,15 @@ export function getLatestFenceVerdict(operation: Operation): FenceVerdict | unde
     : stepVerdict;
 }
 
+/** Returns when home was seen stopped, if it has fallen silent since. Muster cannot tell whether it still is. */
+export function findStopBeforeSilence(operation: Operation): string | undefined {
+  const verdict = getLatestFenceVerdict(operation);
+  if (verdict?.fence !== 'unreachable' || !verdict.isFromReconciler) return undefined;
+  const { home } = operation;
+  const previousVerdict = getLatestFenceVerdict({ ...operation, home: { ...home, fence: home.previousFence } });
+  return previousVerdict?.fence === 'fenced' ? previousVerdict.at : undefined;
+}
+
 /** Returns whether a worker at home was not seen disabled, or the step ended before it could check. */
 function mayWorkersRunAtHome(operation: Operation): boolean {
   const step = operation.steps.get('switch-workers');
@@ -89,3 +98,6 @@ export function lacksConfirmedFence(operation: Operation): boolean {
   const verdict = getLatestFenceVerdict(operation);
   return verdict === undefined || !isFenceConfirmed(verdict.fence);
 }
+
+/** Returns whether tasks were seen to start again after a planned move had stopped them. */
+export const wasFenceBroken = ({ notes }: Operation): boolean => notes.some(({ note }) => note.kind === 'fence-broken');

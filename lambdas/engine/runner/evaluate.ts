@@ -17,7 +17,7 @@ import { reactToLostRegion } from './lost-region.ts';
 import { withdrawIneffectiveCall, withdrawNoReturn } from './no-return.ts';
 import { observeAndDecide, type StepEvaluation } from './observe.ts';
 import { getNextPollDelay_s, performChanges, wasChangeTried } from './perform.ts';
-import { requestNewApproval } from './round.ts';
+import { requestNewApproval, tryCloseRound } from './round.ts';
 import type { Decision, StepContext } from './step.ts';
 import { holdIfWriterIsBack } from './writer-back.ts';
 
@@ -124,6 +124,17 @@ async function applyDecision<Observation, Action, Data>(
       return STOP_RESULT;
     case 'change': {
       if (deps.changeUntil_ms !== undefined && deps.now_ms() > deps.changeUntil_ms) return repeatIn(1);
+      if (decision.closesRound !== undefined) {
+        const { closesRound, ...change } = decision;
+        const reloaded = await tryCloseRound(deps, operation, closesRound);
+        if (reloaded === undefined) return repeatIn(1);
+        // The same observation counts: if the next one failed, people would have neither the change nor a question.
+        return applyDecision(
+          { ...attempt, operation: reloaded },
+          { ...context, operation: reloaded },
+          { ...evaluation, decision: change },
+        );
+      }
       const wereAllChangesTried = decision.changes.every((change) => wasChangeTried(change, context.state));
       if (wereAllChangesTried && isPastStepOrOutageLimit(attempt, context)) {
         // The last check has just shown that the changes had no effect.

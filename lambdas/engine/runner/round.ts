@@ -1,7 +1,7 @@
 import { type Act, isSameAct } from '../../../core/aws/acts.ts';
 import { createBallot, evaluateQuorum, getApprovalRule } from '../../../core/engine/approvals.ts';
 import { findApprovalExpiry, findStaleApprovalReason } from '../../../core/engine/freshness.ts';
-import { getStreamHead, type NewEvent } from '../../../core/engine/ledger.ts';
+import { type EventData, getStreamHead, type NewEvent } from '../../../core/engine/ledger.ts';
 import { findApprovedRound, getCurrentRound, type Operation } from '../../../core/engine/operation.ts';
 import type { StepResult } from '../../../core/engine/protocol.ts';
 import { countNonRenewalRounds, MAX_ROUNDS } from '../../../core/engine/rounds.ts';
@@ -190,18 +190,34 @@ export async function recordRoundDecision(deps: StepDependencies, operation: Ope
   const by = quorum.state === 'expired' ? [] : quorum.by;
   const intentField =
     quorum.state === 'approved' && isMove(openRound.plan) ? { intent: deriveIntent(openRound.plan) } : {};
+  return appendRoundDecision(deps, operation, { round: openRound.round, decision: quorum.state, by, ...intentField });
+}
+
+/** Closes a round as not needed, and returns the operation. Returns undefined if the round was decided first. */
+export async function tryCloseRound(
+  deps: StepDependencies,
+  operation: Operation,
+  round: number,
+): Promise<Operation | undefined> {
+  const reloaded = await appendRoundDecision(deps, operation, { round, decision: 'not-needed', by: [] });
+  const lastRound = getCurrentRound(reloaded);
+  return lastRound?.round === round && lastRound.decision?.outcome === 'not-needed' ? reloaded : undefined;
+}
+
+/** The first decision of a round wins. */
+async function appendRoundDecision(
+  deps: StepDependencies,
+  operation: Operation,
+  decision: Omit<EventData['approval-decided'], 'votes'>,
+): Promise<Operation> {
   // Read after the votes were counted, so this position covers them all, and perhaps more.
-  const voteStreamHead = getStreamHead(await deps.ledger.readNewest(deps.ledger.vote(operation.id), 1));
+  const votes = getStreamHead(await deps.ledger.readNewest(deps.ledger.vote(operation.id), 1));
   await deps.ledger.append(deps.ledger.op(operation.id), (records) =>
     records.some(({ event: { type, data } }) =>
-      type === 'approval-decided' ? data.round === openRound.round : type === 'operation-ended',
+      type === 'approval-decided' ? data.round === decision.round : type === 'operation-ended',
     )
       ? undefined
-      : {
-          type: 'approval-decided',
-          by: 'muster',
-          data: { round: openRound.round, decision: quorum.state, by, votes: voteStreamHead, ...intentField },
-        },
+      : { type: 'approval-decided', by: 'muster', data: { ...decision, votes } },
   );
   return requireOperation(deps, operation.id);
 }

@@ -78,8 +78,11 @@ export type PauseOptions = Pick<
 
 /** What a step decides after an observation. */
 export type Decision<Action, Data = unknown> =
-  /** Changes run in parallel. Then the step checks again. */
-  | { readonly do: 'change'; readonly changes: readonly StepChange<Action>[] }
+  /**
+   * Changes run in parallel. Then the step checks again. `closesRound` is an open round that they make needless. They
+   * are made only if it is closed before people decide it.
+   */
+  | { readonly do: 'change'; readonly changes: readonly StepChange<Action>[]; readonly closesRound?: number }
   /**
    * `isUnobserved` means that the step could not see its subject. That is no sign of a long wait, so it checks again soon.
    * `waitsForStep` means that it waits for another step, so it reads the ledger again before the next check.

@@ -1,11 +1,16 @@
 import type { DatabaseObserved } from '../../../core/aws/topology.ts';
+import type { DatabasePlan } from '../../../core/data/database-plan.ts';
 import { getMoveRules, needsWritesStopped } from '../../../core/data/kinds.ts';
+import { getApprovalRule } from '../../../core/engine/approvals.ts';
 import { FENCE_STEP_PARTS } from '../../../core/engine/fence/decide.ts';
+import { findStaleApprovalReason } from '../../../core/engine/freshness.ts';
 import type { NewEvent } from '../../../core/engine/ledger.ts';
+import { getCurrentRound } from '../../../core/engine/operation.ts';
 import type { RecordedAct } from '../../../core/engine/recorded-acts.ts';
-import { getLatestFenceVerdict } from '../../../core/steps/fence/verdict.ts';
+import { getLatestFenceVerdict, wasFenceBroken } from '../../../core/steps/fence/verdict.ts';
 import type { Decision, StepContext } from '../../engine/runner/step.ts';
 import { observeFence } from '../fence/fence-home.ts';
+import { findPendingPrerequisite } from './before-call.ts';
 import { findNewestCall } from './calls.ts';
 import { escalateIfOutageLasts, escalateIfStuck, proposeFallback } from './stuck.ts';
 
@@ -32,16 +37,13 @@ export async function observeOldRegionTasks(context: StepContext): Promise<OldRe
   return services.every((service) => service.ok) ? 'stopped' : 'unseen';
 }
 
-const wasFenceBroken = ({ operation }: Context): boolean =>
-  operation.notes.some(({ note }) => note.kind === 'fence-broken');
-
 /** The fence no longer marks the last write, also if people stop the tasks again. So the ledger keeps a restart. */
 export function listFenceBrokenEvents(
   oldRegionTasks: OldRegionTaskState | undefined,
   context: Context,
 ): readonly NewEvent[] {
   const wasFenced = getLatestFenceVerdict(context.operation)?.fence === 'fenced';
-  if (oldRegionTasks !== 'restarted' || !wasFenced || wasFenceBroken(context)) return [];
+  if (oldRegionTasks !== 'restarted' || !wasFenced || wasFenceBroken(context.operation)) return [];
   const data = { step: 'promote-database', note: { kind: 'fence-broken' } } as const;
   return [{ type: 'step-noted', by: 'step:promote-database', data }];
 }
@@ -55,7 +57,7 @@ export function decideIfCallObstructed(
 ): Decision<never, never> | undefined {
   const { plan } = context.operation;
   const fenceVerdict = getLatestFenceVerdict(context.operation);
-  const isFenceBroken = oldRegionTasks === 'restarted' || wasFenceBroken(context);
+  const isFenceBroken = oldRegionTasks === 'restarted' || wasFenceBroken(context.operation);
   const fencedAt = fenceVerdict?.fence === 'fenced' && !isFenceBroken ? fenceVerdict.at : undefined;
   const unobservedTasksObstacle = {
     why: `Muster cannot see whether the tasks in ${plan.from} are still stopped`,
@@ -73,4 +75,29 @@ export function decideIfCallObstructed(
   }
   const nextSteps = `Abort keeps the application in ${plan.from}. To finish by hand, see docs/steps.md, section "promote-database"`;
   return proposeFallback(context, why) ?? { do: 'pause', why: `${why}, so the move could lose writes. ${nextSteps}` };
+}
+
+/** The approval must outlast the call's tries. Otherwise people would lose their question only to get another one. */
+const MIN_APPROVAL_LEFT_S = 30;
+
+/** Returns the open round about the fallback if the planned call was never made, and can go out after all. */
+export function findNeedlessFallbackRound(
+  plan: DatabasePlan,
+  observation: DatabaseObserved,
+  oldRegionTasks: OldRegionTaskState | undefined,
+  context: Context,
+): number | undefined {
+  const { operation, now_ms } = context;
+  const round = getCurrentRound(operation);
+  if (round === undefined || round.decision !== undefined || round.isRenewal || !round.plan.forced) return undefined;
+  const { valid_minutes } = getApprovalRule(operation);
+  const canCall =
+    isAwaitingLastWrites(context) &&
+    findNewestCall(context, 'switchover') === undefined &&
+    oldRegionTasks === 'stopped' &&
+    operation.home.fenceLifted === undefined &&
+    findStaleApprovalReason(operation, valid_minutes, now_ms + 1000 * MIN_APPROVAL_LEFT_S) === undefined &&
+    findPendingPrerequisite(context, plan) === undefined &&
+    decideIfCallObstructed(observation, oldRegionTasks, undefined, context) === undefined;
+  return canCall ? round.round : undefined;
 }

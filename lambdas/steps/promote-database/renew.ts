@@ -61,7 +61,7 @@ function refreshFacts({ facts, plan }: Operation, app: ApplicationConfig, topolo
   const { at, home } = topology;
   const database = getDatabaseSeenFromTarget(topology, app, plan);
   const lag = database?.known === true ? database.value.lag : unknown('the database was not seen');
-  const { lostSince: _, ...otherFacts } = facts;
+  const { lostSince: _, lossIfStillDown_s: __, ...otherFacts } = facts;
   return {
     ...otherFacts,
     observedAt: at,

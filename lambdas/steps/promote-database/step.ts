@@ -15,7 +15,6 @@ import type { FenceAction } from '../../../core/engine/fence/decide.ts';
 import type { FenceObservation, FenceState } from '../../../core/engine/fence/observation.ts';
 import type { NewEvent } from '../../../core/engine/ledger.ts';
 import { findObservedNoReturn } from '../../../core/engine/no-return.ts';
-import type { RecordedAct } from '../../../core/engine/recorded-acts.ts';
 import type { StepId } from '../../../core/engine/steps.ts';
 import { getLatestReplicatedUntil } from '../../../core/plan/loss.ts';
 import { formatRepeatCommand } from '../../../core/plan/requests.ts';
@@ -46,6 +45,7 @@ import { applyFallbackFence, decideFallbackFence, observeFallbackFence } from '.
 import { decideHeadlessInstance, handleInstanceRefusal, listInstanceServesEvents } from './headless.ts';
 import {
   decideIfCallObstructed,
+  findNeedlessFallbackRound,
   isAwaitingLastWrites,
   listFenceBrokenEvents,
   OLD_REGION_TIMEOUT_MS,
@@ -53,12 +53,8 @@ import {
   observeOldRegionTasks,
 } from './last-writes.ts';
 import { observeAbandonedSwitchover } from './lost-target.ts';
-import {
-  findLateFailoverAcceptedAt,
-  handlePromotionRefusal,
-  isFailoverRetryDue,
-  listLateFailoverEvents,
-} from './refused.ts';
+import { shouldOverrideStuckMove } from './override.ts';
+import { handlePromotionRefusal, isFailoverRetryDue, listLateFailoverEvents } from './refused.ts';
 import { observeAndReplan } from './renew.ts';
 import { escalateIfStuck, escalateIfUnobserved, getStuckAfter_s, isAwaitingApproval, secondsSince } from './stuck.ts';
 
@@ -123,6 +119,8 @@ export const promoteDatabase: Step<
     if (promotionDecision.do !== 'change' || promotionDecision.changes.every(({ noReturn }) => noReturn !== true))
       return promotionDecision;
     if (decisionBeforeCall !== undefined || blocker === undefined) return decisionBeforeCall ?? promotionDecision;
+    // People are asked already, and a pause would hold up the fallback that they approve.
+    if (promotionDecision.closesRound !== undefined) return { do: 'wait', why: blocker.why };
     return decideBlockedBeforeCall(blocker, context);
   },
   replan: observeAndReplan,
@@ -218,6 +216,9 @@ export function decidePromotion(
   const otherCancellation =
     movement === 'settled' ? decideIfOtherMoveCancelled(databasePlan, observation.value, context) : undefined;
   if (otherCancellation !== undefined) return otherCancellation;
+  const needlessRound = findNeedlessFallbackRound(databasePlan, observation.value, oldRegionTasks, context);
+  if (needlessRound !== undefined)
+    return { ...planPromotionCall(databasePlan, observation.value, context, undefined), closesRound: needlessRound };
   if (isAwaitingApproval(context) && !isFailoverRetryDue(context)) return { do: 'wait', why: stateText };
   if (movement === 'settled') {
     const cancellation = decideIfMoveCancelled(databasePlan, observation.value, recordedCall, context);
@@ -254,7 +255,7 @@ function planPromotionCall(
   observation: DatabaseObserved,
   context: Context,
   homeFenceState: FenceState | undefined,
-): PromotionDecision {
+): Extract<PromotionDecision, { do: 'change' }> {
   const plannedCall = getMoveRules({ database: plan }).call;
   if (plannedCall === null) throw new Error(`a plan with the method ${plan.method} calls nothing`);
   return {
@@ -309,30 +310,6 @@ function decideIfPromoted(
   const completion = toCompletionDecision(writerKind, plan, observation, context);
   if (completion.do !== 'done') return completion;
   return { ...completion, outcome: 'unconfirmed', detail: `${completion.detail}. RDS still says: ${stateText}` };
-}
-
-/**
- * Returns whether to call the approved fallback over a move that is still stuck: a failover over a switchover, or a
- * detach over a failover. Muster retries it, because AWS does not document when it starts to accept the fallback.
- */
-function shouldOverrideStuckMove(
-  plan: DatabasePlan,
-  observation: DatabaseObserved,
-  recordedCall: RecordedAct | undefined,
-  context: Context,
-): boolean {
-  if (
-    recordedCall !== undefined &&
-    (recordedCall.acceptedAt !== undefined || mayCallStillTakeEffect(recordedCall, context))
-  )
-    return false;
-  const isSwitchoverInTheWay =
-    hasCalledSwitchover(context) || (observation.failover?.toArn ?? plan.targetArn) !== plan.targetArn;
-  if (plan.method === 'failover') return isSwitchoverInTheWay && observation.status === 'switching-over';
-  if (plan.method !== 'detach' || findNewestCall(context, 'failover') === undefined) return false;
-  // A failover that AWS accepted during the approval gets its own time first.
-  const acceptedAt = findLateFailoverAcceptedAt(context);
-  return acceptedAt === undefined || secondsSince(acceptedAt, context) >= getStuckAfter_s(context.app);
 }
 
 interface CopiedUntil {

@@ -1,7 +1,7 @@
 import type { ApplicationConfig } from '../../../core/base/config/schema.ts';
 import { formatCount } from '../../../core/base/units.ts';
 import { getDatabaseRules, getMoveRules, needsWritesStopped } from '../../../core/data/kinds.ts';
-import { getCurrentRound } from '../../../core/engine/operation.ts';
+import { getCurrentRound, type Operation } from '../../../core/engine/operation.ts';
 import { isOutageLimitExceeded, MAX_OUTAGE_S } from '../../../core/engine/outage-limit.ts';
 import type { RecordedAct } from '../../../core/engine/recorded-acts.ts';
 import { countNonRenewalRounds, MAX_ROUNDS } from '../../../core/engine/rounds.ts';
@@ -9,6 +9,8 @@ import { listUsersObserved } from '../../../core/engine/users.ts';
 import { withoutDrill } from '../../../core/plan/live-drill.ts';
 import { APPROVAL_ALLOWANCE_S, addSeconds, computeLossBound_s, getReplicatedUntil } from '../../../core/plan/loss.ts';
 import { isOutage } from '../../../core/plan/users.ts';
+import { getLatestFenceVerdict, wasFenceBroken } from '../../../core/steps/fence/verdict.ts';
+import { findConfirmedHomeSilentSince } from '../../../core/steps/preflight/silence.ts';
 import type { Decision, StepContext } from '../../engine/runner/step.ts';
 
 type Context = Pick<StepContext, 'app' | 'operation' | 'state' | 'now_ms'>;
@@ -133,7 +135,29 @@ export function proposeFallback({ app, operation, now_ms }: Context, cause: stri
         getReplicatedUntil(facts.lag, facts.observedAt),
         addSeconds(new Date(now_ms).toISOString(), APPROVAL_ALLOWANCE_S),
       ),
+      lossIfStillDown_s: computeLossIfStillDown_s(operation),
       ...(warnings.length === 0 ? {} : { notices: warnings, warnings }),
     },
   };
+}
+
+/**
+ * Returns the loss until home fell silent or was stopped, if it has stayed so. It is no upper bound: home may start
+ * again while people decide, and that does not void their approval of a fallback.
+ */
+function computeLossIfStillDown_s(operation: Operation): number | undefined {
+  const { facts, home } = operation;
+  const silentSince = facts.verdict === 'lost' ? findConfirmedHomeSilentSince(operation) : undefined;
+  const isStillSilent = silentSince !== undefined && (home.answeredAt ?? '') < silentSince;
+  const verdict = getLatestFenceVerdict(operation);
+  const isStillStopped =
+    verdict?.fence === 'fenced' &&
+    (operation.plan.forced || needsWritesStopped(operation.plan)) &&
+    !wasFenceBroken(operation) &&
+    home.fenceLifted === undefined &&
+    facts.writesAcross === null;
+  const downSince = isStillSilent ? silentSince : isStillStopped ? verdict.at : undefined;
+  if (downSince === undefined) return undefined;
+  const loss_s = computeLossBound_s(getReplicatedUntil(facts.lag, facts.observedAt), downSince);
+  return loss_s.known && loss_s.value > 0 ? loss_s.value : undefined;
 }

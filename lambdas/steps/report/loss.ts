@@ -8,23 +8,18 @@ import { isWithinMetricWindow, type StoreCopyFaults, type StoreLoss } from '../.
 import { findDeclaredStores, getLargestLoss_s } from '../../../core/data/stores.ts';
 import { formatDuration } from '../../../core/engine/format/text.ts';
 import type { Operation } from '../../../core/engine/operation.ts';
+import type { Report } from '../../../core/engine/report.ts';
 import { correctLossesForSkippedSync } from '../../../core/engine/skipped-sync.ts';
-import { getStepData } from '../../../core/engine/step-result.ts';
-import {
-  computeReportedLoss,
-  findHomeSilentSince,
-  type HomeResponse,
-  type ReportedLoss,
-} from '../../../core/plan/loss.ts';
-import { getLatestFenceVerdict } from '../../../core/steps/fence/verdict.ts';
-import { preflight } from '../../../core/steps/preflight/definition.ts';
+import { computeReportedLoss, type HomeResponse, type ReportedLoss } from '../../../core/plan/loss.ts';
+import { findStopBeforeSilence, getLatestFenceVerdict } from '../../../core/steps/fence/verdict.ts';
+import { findConfirmedHomeSilentSince } from '../../../core/steps/preflight/silence.ts';
 import type { PromoteDatabaseData } from '../../../core/steps/promote-database/definition.ts';
 import { observeStores } from '../../data/stores.ts';
 import { INTERACTIVE_LIMITS } from '../../plan/limits.ts';
 import { sampleHome } from '../../plan/observe.ts';
 
 /** `parts` is the report's `rpoParts`. */
-type Loss = ReportedLoss & { readonly data?: readonly StoreLoss[]; readonly parts?: string };
+type Loss = ReportedLoss & Pick<Report, 'data' | 'databaseRpo_s'> & { readonly parts?: string };
 
 /** Returns the largest measured loss of the database and the stores. Pure. */
 export function computeLargestLoss(
@@ -41,8 +36,10 @@ export function computeLargestLoss(
   if (databaseLoss?.rpo_s === null)
     return { ...databaseLoss, ...(storeLosses === undefined ? {} : { data: storeLosses }) };
   const largestLoss = getLargestLoss_s(databaseLoss === undefined ? undefined : known(databaseLoss.rpo_s), storeLosses);
+  const rpo_s = largestLoss.known ? largestLoss.value : null;
   return {
-    rpo_s: largestLoss.known ? largestLoss.value : null,
+    rpo_s,
+    ...(databaseLoss === undefined || databaseLoss.rpo_s === rpo_s ? {} : { databaseRpo_s: databaseLoss.rpo_s }),
     how: largestLoss.known
       ? (databaseLoss?.how ?? 'the largest loss of any store')
       : `not measured: ${largestLoss.why}`,
@@ -51,15 +48,6 @@ export function computeLargestLoss(
       : {}),
     ...(storeLosses === undefined ? {} : { data: storeLosses }),
   };
-}
-
-/** Returns since when home was silent in two checks: around the approval, or for a plan that replaced the first one. */
-export function findConfirmedHomeSilentSince(operation: Operation): string | undefined {
-  const { facts, steps } = operation;
-  const wasPlanReplaced =
-    operation.lostRegion !== undefined && facts.observedAt > (steps.get('preflight')?.endedAt ?? '');
-  if (!wasPlanReplaced) return getStepData(operation, preflight)?.silentSince ?? undefined;
-  return findHomeSilentSince(facts, { at: facts.observedAt, lag: facts.lag, home: 'silent' });
 }
 
 /** Returns the database's maximum loss. If it relies on home's silence, home must still be silent now. */
@@ -92,7 +80,12 @@ function computeDatabaseLoss(
     fencedAt,
     writesAcross: facts.writesAcross ?? undefined,
   });
-  if (silentSince === undefined || copiedUntil === null || isHomeStillSilent || wasHomeBack) return loss;
+  if (silentSince === undefined || copiedUntil === null || isHomeStillSilent || wasHomeBack) {
+    const stoppedAt = loss.isUnbounded === true ? findStopBeforeSilence(operation) : undefined;
+    if (stoppedAt === undefined) return loss;
+    const stopText = `${plan.from} was stopped at ${stoppedAt.slice(11, 16)} UTC, and then fell silent`;
+    return { ...loss, how: `not bounded: ${stopText}, so its tasks may have started again` };
+  }
   // The ledger has changes, and not each check. So it does not prove how long the silence lasted, and the figure counts it.
   const parts = formatLossAroundSilence(operation, copiedUntil, silentSince);
   if (fencedAt === undefined) return { ...loss, how: `not bounded: ${parts}` };

@@ -18,6 +18,7 @@ import { addSeconds, type HomeResponse } from '../../../core/plan/loss.ts';
 import { getLatestVerifiedSnapshot } from '../../../core/steps/delete-stale/kept-snapshot.ts';
 import { formatSnapshotNotes } from '../../../core/steps/delete-stale/stale.ts';
 import { wasIsolationStopped } from '../../../core/steps/isolate/result.ts';
+import { findConfirmedHomeSilentSince } from '../../../core/steps/preflight/silence.ts';
 import { promoteDatabase } from '../../../core/steps/promote-database/definition.ts';
 import { recreateHome } from '../../../core/steps/recreate-home/definition.ts';
 import { findDetectedOutage, WATCH_HISTORY_LENGTH } from '../../../core/steps/report/detected-outage.ts';
@@ -40,7 +41,7 @@ import { tryPassNoReturn } from '../../engine/runner/no-return.ts';
 import { hasHomeWrittenSince } from '../../plan/home-writes.ts';
 import { sampleHome } from '../../plan/observe.ts';
 import { loadOperationsSinceMove } from '../since-move.ts';
-import { computeLargestLoss, findConfirmedHomeSilentSince, observeStoreLoss } from './loss.ts';
+import { computeLargestLoss, observeStoreLoss } from './loss.ts';
 import { type OldSideState, observeAddedInstanceToDos, observeOldSide, readCurrentValues } from './read-back.ts';
 
 /** Writes the report and ends the operation. Runs only if `verify` is done and there was no abort. */
@@ -208,6 +209,7 @@ function buildReport(operation: Operation, observation: FinalObservation): Repor
     rto_s: outage === null ? null : getTotalOutage_s(outage),
     outage,
     rpo_s: loss.rpo_s,
+    ...(loss.databaseRpo_s === undefined ? {} : { databaseRpo_s: loss.databaseRpo_s }),
     ...(loss.isUnbounded === true ? { isUnbounded: true } : {}),
     rpoHow: loss.how,
     ...(loss.parts === undefined ? {} : { rpoParts: loss.parts }),

@@ -2,6 +2,7 @@ import { isSameAct } from '../../../core/aws/acts.ts';
 import type { WorkerConfig } from '../../../core/base/config/schema.ts';
 import type { Observed } from '../../../core/base/observed.ts';
 import type { Side } from '../../../core/base/side.ts';
+import { getLatestFenceVerdict } from '../../../core/steps/fence/verdict.ts';
 import { switchWorkers as definition, type WorkersData } from '../../../core/steps/switch-workers/definition.ts';
 import { createWorkerClient, type WorkerObserved } from '../../aws/workers.ts';
 import { getClientOptions } from '../../base/client-options.ts';
@@ -140,9 +141,19 @@ export function getHomeCallTimeout_ms(context: Pick<StepContext, 'state' | 'elap
   return isHomeWorthCalling(context) ? HOME_TIMEOUT_MS : 0;
 }
 
-/** Returns whether home is worth a question still: it answers in a planned move, and may after a call of this step. */
-const isHomeWorthCalling = ({ state, operation: { plan } }: Pick<StepContext, 'state' | 'operation'>): boolean =>
-  !plan.forced || state?.acts.some((recorded) => recorded.change?.region === plan.from) === true;
+/**
+ * Returns whether home is worth a question still: it answers in a planned move, and may after a call of this step, or
+ * if it answered the last check of its fence.
+ */
+function isHomeWorthCalling({ state, operation }: Pick<StepContext, 'state' | 'operation'>): boolean {
+  const { plan } = operation;
+  const fence = getLatestFenceVerdict(operation)?.fence ?? 'unknown';
+  return (
+    !plan.forced ||
+    (fence !== 'unknown' && fence !== 'unreachable') ||
+    state?.acts.some((recorded) => recorded.change?.region === plan.from) === true
+  );
+}
 
 export function decideWorkers(
   observation: readonly WorkerPairObservation[],

@@ -60,3 +60,11 @@ test('a kept snapshot is named, with a link if the team has said where it reads 
     /`muster-rescue-1` in us-east-1: <https:\/\/wiki\.example\.com\/operate#recover-lost-rows\|/,
   );
 });
+
+test('a home that fell silent after its fence is not said to have been left running', () => {
+  const silent = later({ type: 'fence-observed', by, data: { fence: 'unreachable', detail: '' } });
+  const formatFirst = (operation: Operation) =>
+    listFollowUps([operation]).map((one) => formatFollowUp(one, undefined))[0];
+  expect(formatFirst(promoted('fenced', [silent]))).toMatch(/stopped at \d\d:\d\d UTC, and does not answer now/);
+  expect(formatFirst(promoted('unreachable', [silent]))).toContain('could not stop its tasks');
+});

@@ -238,6 +238,14 @@ describe('what is said', () => {
     ],
     [{ rpo_s: 216, rpoHow: 'x', lag: null }, 'Writes lost: at most 3 min 36 s'],
     [{ rpo_s: 216, rpoHow: 'x', rpoParts: 'a, and b', lag }, 'Writes lost: at most 3 min 36 s: a, and b'],
+    [
+      {
+        rpo_s: 690,
+        databaseRpo_s: 68,
+        data: [{ kind: 's3-bucket', name: 'files', loss: 'up-to', rpo_s: 690, how: '' }],
+      },
+      'Writes lost: at most 1 min 8 s in the database. Bucket files: at most 11 min 30 s',
+    ],
     // Rounded up, like the figure in the channel.
     [{ rpo_s: 215.3, rpoHow: 'x', lag: null }, 'Writes lost: at most 3 min 36 s'],
     // Home may have written on: the last lag says nothing of that.

@@ -1,8 +1,8 @@
-import { expect, test, vi } from 'vitest';
+import { describe, expect, test, vi } from 'vitest';
 import type { CallObstacle } from '../../../core/data/database-rules.ts';
 import { listServicesToFence } from '../../../core/plan/capacity-calls.ts';
 import { decidePromotion } from '../../../lambdas/steps/promote-database/step.ts';
-import { later, shop } from '../../core/fixture.ts';
+import { later, shop, timed } from '../../core/fixture.ts';
 import { ended } from '../steps/fixture.ts';
 import { at, before, healthy } from '../steps/promotion.ts';
 
@@ -13,6 +13,7 @@ vi.mock(import('../../../core/data/kinds.ts'), async (load) => {
   return {
     ...kinds,
     getDatabaseRules: (app) => ({ ...kinds.getDatabaseRules(app), plannedFenceScope: 'everything' }),
+    needsWritesStopped: (plan) => plan.database.method === 'switchover',
     getMoveRules: (plan) => ({ ...kinds.getMoveRules(plan), findCallObstacle }),
   } satisfies typeof kinds;
 });
@@ -41,4 +42,34 @@ test('people are asked about a forced move if home was not seen to stop', () => 
   const decision = decide('unknown', { why: 'home may still write', isLasting: true });
   expect(findCallObstacle).toHaveBeenLastCalledWith(expect.anything(), undefined);
   expect(decision).toMatchObject({ do: 'ask', plan: { forced: true, maxLoss_s: null } });
+});
+
+describe('while people are asked about a forced move', () => {
+  const question = { round: 2, planHash: 'h', deadline: later(9_000), why: 'no proof', nonce: 'n' };
+  const asked = timed(
+    {
+      type: 'approval-asked',
+      by: 'step:promote-database',
+      data: { ...question, plan: { ...healthy.plan, forced: true } },
+    },
+    125,
+  );
+  const events = [ended('fence', 110, 'done', { fence: 'fenced' }), ended('scale-out', 120), asked];
+  const decideAt = (seconds: number, tasks: 'stopped' | 'unseen' | 'restarted', obstacle?: CallObstacle) => {
+    findCallObstacle.mockReturnValue(obstacle);
+    return decidePromotion(before, at(seconds, events, healthy), undefined, tasks);
+  };
+  test('the planned call is made once the proof is there, and closes the round', () => {
+    expect(decideAt(130, 'stopped')).toMatchObject({
+      do: 'change',
+      closesRound: 2,
+      changes: [{ act: { method: 'switchover' } }],
+    });
+  });
+  test('the question stays without the proof, without stopped tasks, or if the first approval is too old', () => {
+    expect(decideAt(130, 'stopped', { why: 'home may still write', isLasting: true }).do).toBe('wait');
+    expect(decideAt(130, 'unseen').do).toBe('wait');
+    expect(decideAt(130, 'restarted').do).toBe('wait');
+    expect(decideAt(8_000, 'stopped').do).toBe('wait');
+  });
 });

@@ -1,11 +1,12 @@
 import { describe, expect, test } from 'vitest';
 import { isSameAct } from '../../../core/aws/acts.ts';
 import type { WriterMovement } from '../../../core/data/database-state.ts';
-import { escalateIfStuck } from '../../../lambdas/steps/promote-database/stuck.ts';
+import { formatLoss } from '../../../core/engine/format/loss.ts';
+import { escalateIfStuck, proposeFallback } from '../../../lambdas/steps/promote-database/stuck.ts';
 import { FAILOVER, move } from '../../core/acts.ts';
-import { HOME, planned, timed } from '../../core/fixture.ts';
+import { HOME, later, planned, timed } from '../../core/fixture.ts';
 import { naming } from '../../core/naming.ts';
-import { contextOf } from './fixture.ts';
+import { contextOf, ended } from './fixture.ts';
 
 const STEP = 'promote-database';
 const BY = 'step:promote-database';
@@ -57,5 +58,31 @@ test.each([
     do: 'ask',
     why: naming(method, '10 minutes'),
     plan: { forced: true, maxLoss_s: null, database: { method: next, callRegion: 'us-west-2' } },
+  });
+});
+
+describe('the loss in the question about a fallback', () => {
+  const silent = ended('preflight', 70, 'done', { home: 'silent', silentSince: later(3) });
+  const answered = timed({ type: 'home-observed', by: 'x', data: { verdict: 'healthy', says: '' } }, 90);
+  const fenced = timed({ type: 'fence-observed', by: 'x', data: { fence: 'fenced', detail: '' } }, 203);
+  function ask(seconds: number, events: readonly (typeof called)[], writesAcross: string | null = null) {
+    const { operation, ...context } = contextOf(STEP, seconds, { events });
+    const facts = { ...operation.facts, writesAcross };
+    const question = proposeFallback({ ...context, operation: { ...operation, facts } }, 'it hangs');
+    if (question?.do !== 'ask') throw new Error('no question');
+    return question;
+  }
+  const getLoss_s = (...args: Parameters<typeof ask>) => ask(...args).facts.lossIfStillDown_s;
+
+  test('has a second figure that ends with the silence of home, and does not grow', () => {
+    const { plan, facts } = ask(700, [silent]);
+    expect(getLoss_s(1_500, [silent])).toBe(facts.lossIfStillDown_s);
+    expect(facts.expectedLoss_s).toEqual({ known: true, value: (facts.lossIfStillDown_s ?? 0) + 997 });
+    expect(formatLoss(plan, facts, later(0), true)).toContain('if us-east-1 stays down');
+  });
+  test('counts until the fence of a home that woke, and has no second figure without one', () => {
+    expect(getLoss_s(700, [silent, answered, fenced])).toBe((getLoss_s(700, [silent]) ?? 0) + 200);
+    expect(getLoss_s(700, [silent, answered])).toBeUndefined();
+    expect(getLoss_s(700, [silent, answered, fenced], 'it writes through the global endpoint')).toBeUndefined();
   });
 });

@@ -5,12 +5,8 @@ import type { StoreLoss } from '../../../core/data/store.ts';
 import type { Operation } from '../../../core/engine/operation.ts';
 import type { HomeVerdict } from '../../../core/plan/home.ts';
 import type { Topology } from '../../../core/plan/topology.ts';
-import {
-  assessStoreLoss,
-  computeLargestLoss,
-  findConfirmedHomeSilentSince,
-  observeStoreLoss,
-} from '../../../lambdas/steps/report/loss.ts';
+import { findConfirmedHomeSilentSince } from '../../../core/steps/preflight/silence.ts';
+import { assessStoreLoss, computeLargestLoss, observeStoreLoss } from '../../../lambdas/steps/report/loss.ts';
 import { at } from '../../core/data/tables.ts';
 import { approvedOperation, HOME, later, planned, STANDBY, shop, termsWith, timed } from '../../core/fixture.ts';
 import { fakeAws, namesOf } from '../aws.ts';
@@ -171,6 +167,26 @@ describe('a failover', () => {
     expect(computeLargestLoss(operation, failed, 'answered', undefined)).toMatchObject({ rpo_s: 657, parts: woke });
     const store = { kind: 's3-bucket', name: 'files', loss: 'up-to', rpo_s: 900, how: '' } as const;
     expect(computeLargestLoss(operation, failed, 'answered', [store]).parts).toBeUndefined();
+  });
+  test('says when home was stopped, if it fell silent afterwards', () => {
+    const seen = (fence: 'fenced' | 'draining' | 'unreachable', seconds: number) =>
+      timed({ type: 'fence-observed', by: 'x', data: { fence, detail: '' } }, seconds);
+    const report = (...events: ReturnType<typeof seen>[]) =>
+      computeLargestLoss(move('lost', events), failed, 'not-asked', undefined);
+    expect(report(seen('fenced', 200), seen('unreachable', 400))).toMatchObject({
+      rpo_s: null,
+      how: expect.stringContaining(`was stopped at ${later(200).slice(11, 16)} UTC, and then fell silent`),
+    });
+    expect(report(seen('fenced', 200), seen('draining', 300), seen('unreachable', 400)).how).toContain('was alive');
+  });
+  test('keeps its own bound beside that of a store that lost more', () => {
+    const report = (rpo_s: number | null) =>
+      computeLargestLoss(move('lost', [silent]), failed, 'silent', [
+        { kind: 's3-bucket', name: 'files', loss: rpo_s === null ? 'not-measured' : 'up-to', rpo_s, how: '' },
+      ]);
+    expect(report(900)).toMatchObject({ rpo_s: 900, databaseRpo_s: 60 });
+    expect(report(null).databaseRpo_s).toBeUndefined();
+    expect(report(20).databaseRpo_s).toBeUndefined();
   });
   test('that replaced a switchover counts from the check for its own plan', () => {
     const { plan, facts } = plannedWith('lost', 10);

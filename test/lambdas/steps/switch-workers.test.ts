@@ -11,7 +11,7 @@ import {
   type WorkerPairObservation,
 } from '../../../lambdas/steps/switch-workers/step.ts';
 import { resource } from '../../core/acts.ts';
-import { planned, shop } from '../../core/fixture.ts';
+import { planned, shop, timed } from '../../core/fixture.ts';
 import { naming } from '../../core/naming.ts';
 import { actsIn, changesOf, contextOf, remembered, silent, throttled } from './fixture.ts';
 
@@ -170,6 +170,13 @@ describe('home does not answer', () => {
     expect(getHomeCallTimeout_ms(at(104, { events: there }))).toBe(0);
     // In a planned move it answers.
     expect(getHomeCallTimeout_ms(at(104, { from: planned('healthy') }))).toBe(1_000);
+  });
+  test.each([
+    ['fenced', 1_000],
+    ['unreachable', 0],
+  ] as const)('home that was last seen %s gets %i ms for a late check', (fence, timeout_ms) => {
+    const events = [timed({ type: 'fence-observed', by: 'x', data: { fence, detail: '' } }, 90)];
+    expect(getHomeCallTimeout_ms(at(104, { events }))).toBe(timeout_ms);
   });
 });
 

@@ -1,0 +1,13 @@
+import type { Operation } from '../../engine/operation.ts';
+import { getStepData } from '../../engine/step-result.ts';
+import { findHomeSilentSince } from '../../plan/loss.ts';
+import { preflight } from './definition.ts';
+
+/** Returns since when home was silent in two checks: around the approval, or for a plan that replaced the first one. */
+export function findConfirmedHomeSilentSince(operation: Operation): string | undefined {
+  const { facts, steps } = operation;
+  const wasPlanReplaced =
+    operation.lostRegion !== undefined && facts.observedAt > (steps.get('preflight')?.endedAt ?? '');
+  if (!wasPlanReplaced) return getStepData(operation, preflight)?.silentSince ?? undefined;
+  return findHomeSilentSince(facts, { at: facts.observedAt, lag: facts.lag, home: 'silent' });
+}

@@ -1,0 +1,33 @@
+import type { DatabaseObserved } from '../../../core/aws/topology.ts';
+import type { DatabasePlan } from '../../../core/data/database-plan.ts';
+import type { RecordedAct } from '../../../core/engine/recorded-acts.ts';
+import type { StepContext } from '../../engine/runner/step.ts';
+import { findNewestCall, hasCalledSwitchover, mayCallStillTakeEffect } from './calls.ts';
+import { findLateFailoverAcceptedAt } from './refused.ts';
+import { getStuckAfter_s, secondsSince } from './stuck.ts';
+
+type Context = Pick<StepContext, 'app' | 'operation' | 'state' | 'now_ms'>;
+
+/**
+ * Returns whether to call the approved fallback over a move that is still stuck: a failover over a switchover, or a
+ * detach over a failover. Muster retries it, because AWS does not document when it starts to accept the fallback.
+ */
+export function shouldOverrideStuckMove(
+  plan: DatabasePlan,
+  observation: DatabaseObserved,
+  recordedCall: RecordedAct | undefined,
+  context: Context,
+): boolean {
+  if (
+    recordedCall !== undefined &&
+    (recordedCall.acceptedAt !== undefined || mayCallStillTakeEffect(recordedCall, context))
+  )
+    return false;
+  const isSwitchoverInTheWay =
+    hasCalledSwitchover(context) || (observation.failover?.toArn ?? plan.targetArn) !== plan.targetArn;
+  if (plan.method === 'failover') return isSwitchoverInTheWay && observation.status === 'switching-over';
+  if (plan.method !== 'detach' || findNewestCall(context, 'failover') === undefined) return false;
+  // A failover that AWS accepted during the approval gets its own time first.
+  const acceptedAt = findLateFailoverAcceptedAt(context);
+  return acceptedAt === undefined || secondsSince(acceptedAt, context) >= getStuckAfter_s(context.app);
+}

@@ -1,0 +1,47 @@
+import { expect, test } from 'vitest';
+import type { NewEvent } from '../../../../core/engine/ledger.ts';
+import { hashPlan } from '../../../../core/plan/plan.ts';
+import { promoteDatabase } from '../../../../core/steps/promote-database/definition.ts';
+import { requireOperation } from '../../../../lambdas/engine/runner/entries.ts';
+import { runStep } from '../../../../lambdas/engine/runner/run.ts';
+import type { Step } from '../../../../lambdas/engine/runner/step.ts';
+import { digest, ID, later } from '../../../core/fixture.ts';
+import { CALL, from, STEP, world } from './races-world.ts';
+
+const question: NewEvent = {
+  type: 'approval-asked',
+  by: `step:${STEP}`,
+  data: { round: 2, planHash: hashPlan(from.plan, digest), deadline: later(900), why: '', nonce: 'n' },
+};
+const approval: NewEvent = {
+  type: 'approval-decided',
+  by: 'muster',
+  data: { round: 2, decision: 'approved', by: ['ana', 'bo'], votes: { seq: 0, mac: '' } },
+};
+
+test.each([
+  ['is closed before the call', false, 'not-needed', ['x']],
+  ['prevents the call if people approve it first', true, 'approved', []],
+])('a round that a call makes needless %s', async (_, isApproved, outcome, expectedCalls) => {
+  const { of } = world(undefined, [question]);
+  const calls: string[] = [];
+  const step: Step<null, string> = {
+    definition: promoteDatabase,
+    limit_s: () => 3600,
+    atLimit: 'pause',
+    observe: async () => {
+      if (isApproved) await of.ledger.append(of.ledger.op(ID), () => approval);
+      return null;
+    },
+    decide: () =>
+      calls.length > 0
+        ? { do: 'wait', why: 'it moves' }
+        : { do: 'change', changes: [{ action: 'x', act: CALL, noReturn: true }], closesRound: 2 },
+    perform: async (action) => {
+      calls.push(action);
+    },
+  };
+  await runStep(step, { operation: ID, step: STEP }, of);
+  expect((await requireOperation(of, ID)).rounds.at(-1)?.decision?.outcome).toBe(outcome);
+  expect(calls).toEqual(expectedCalls);
+});
