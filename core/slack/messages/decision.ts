@@ -232,7 +232,9 @@ function formatFallbackEffects(operation: Operation, previousPlan: Plan | undefi
 }
 
 /** Unknown is never zero. */
-function formatLossLine(plan: Plan, facts: PlanFacts, isShort: boolean, showsReason: boolean): string {
+function formatLossLine(plan: Plan, allFacts: PlanFacts, isShort: boolean, showsReason: boolean): string {
+  // The second figure must not take the place of a warning. The thread has it.
+  const facts = showsReason ? allFacts : { ...allFacts, lossIfStillDown_s: undefined };
   if (plan.database.method === 'none') {
     if (facts.data === undefined) return `not measured. ${NO_STORE_REASON}.`;
     const storesText = formatStoreLossesShort(facts.data, isShort ? 1 : 2);
