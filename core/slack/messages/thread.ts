@@ -364,7 +364,9 @@ function formatHomeChange(
   const isPastNoReturn =
     noReturn !== undefined ||
     operation.openNoReturns.some((entry) => entry.at <= at) ||
-    [...steps.values()].some(({ acts }) => acts.some((act) => act.noReturn === true));
+    // A call that AWS refused or gave up no longer stands.
+    (operation.noReturn !== undefined &&
+      [...steps.values()].some(({ acts }) => acts.some((act) => act.noReturn === true)));
   const wasHealthy = (home.states.at(-1)?.state ?? facts.verdict) === 'healthy';
   const partialChangeText = wasHealthy ? `Part of ${plan.from} fails now` : `${plan.from} answers in part again`;
   const detail = capitalize(quoteText(says, 400).replace(/\.$/, ''));

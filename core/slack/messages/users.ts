@@ -2,10 +2,12 @@ import { getMoveRules, needsWritesStopped } from '../../data/kinds.ts';
 import { type MessageClaims, toUserClaims } from '../../engine/claims.ts';
 import { formatSlackTime } from '../../engine/format/text.ts';
 import type { Operation } from '../../engine/operation.ts';
+import { getStepData } from '../../engine/step-result.ts';
 import { getCurrentUsersObserved, isWritingToOldDatabase, listUsersObserved } from '../../engine/users.ts';
 import { isMove } from '../../plan/plan.ts';
 import { isOutage, type UsersObserved } from '../../plan/users.ts';
 import { getLatestFenceVerdict } from '../../steps/fence/verdict.ts';
+import { switchTraffic } from '../../steps/switch-traffic/definition.ts';
 import { isStandbyDetachedBy } from '../../steps/verify/endpoint.ts';
 
 /** A sentence about users, and the same as data. */
@@ -111,7 +113,9 @@ export function describeUsers(operation: Operation): UsersStatement | undefined 
       newestObservation.at < verifiedAt ||
       !contradictsVerify(operation, newestObservation))
   ) {
-    return toStatement({ at: verifiedAt, canWrite: 'all', regions: [plan.to] });
+    // Records that route by location may have led `verify` to either region.
+    const isShared = getStepData(operation, switchTraffic)?.isShared === true;
+    return toStatement({ at: verifiedAt, canWrite: 'all', regions: isShared ? [] : [plan.to] });
   }
   // `switch-traffic` asks the resolvers every few seconds, and `verify` follows at once.
   const trafficStep = steps.get('switch-traffic');
