@@ -1,13 +1,14 @@
 import type { ApplicationConfig } from '../../../core/base/config/schema.ts';
 import { formatCount } from '../../../core/base/units.ts';
 import { getDatabaseRules, getMoveRules, needsWritesStopped } from '../../../core/data/kinds.ts';
+import { getApprovalRule } from '../../../core/engine/approvals.ts';
 import { getCurrentRound, type Operation } from '../../../core/engine/operation.ts';
 import { isOutageLimitExceeded, MAX_OUTAGE_S } from '../../../core/engine/outage-limit.ts';
 import type { RecordedAct } from '../../../core/engine/recorded-acts.ts';
 import { countNonRenewalRounds, MAX_ROUNDS } from '../../../core/engine/rounds.ts';
 import { listUsersObserved } from '../../../core/engine/users.ts';
 import { withoutDrill } from '../../../core/plan/live-drill.ts';
-import { APPROVAL_ALLOWANCE_S, addSeconds, computeLossBound_s, getReplicatedUntil } from '../../../core/plan/loss.ts';
+import { addSeconds, computeLossBound_s, getReplicatedUntil } from '../../../core/plan/loss.ts';
 import { isOutage } from '../../../core/plan/users.ts';
 import { getLatestFenceVerdict, wasFenceBroken } from '../../../core/steps/fence/verdict.ts';
 import { findConfirmedHomeSilentSince } from '../../../core/steps/preflight/silence.ts';
@@ -130,10 +131,10 @@ export function proposeFallback({ app, operation, now_ms }: Context, cause: stri
     facts: {
       ...facts,
       why,
-      // Home may write until the fallback is called, which includes the time that people need to decide.
+      // Home may write until the fallback is called, and a late approval does not void it.
       expectedLoss_s: computeLossBound_s(
         getReplicatedUntil(facts.lag, facts.observedAt),
-        addSeconds(new Date(now_ms).toISOString(), APPROVAL_ALLOWANCE_S),
+        addSeconds(new Date(now_ms).toISOString(), 60 * getApprovalRule(operation).expires_minutes),
       ),
       lossIfStillDown_s: computeLossIfStillDown_s(operation),
       ...(warnings.length === 0 ? {} : { notices: warnings, warnings }),

@@ -77,7 +77,7 @@ describe('the loss in the question about a fallback', () => {
   test('has a second figure that ends with the silence of home, and does not grow', () => {
     const { plan, facts } = ask(700, [silent]);
     expect(getLoss_s(1_500, [silent])).toBe(facts.lossIfStillDown_s);
-    expect(facts.expectedLoss_s).toEqual({ known: true, value: (facts.lossIfStillDown_s ?? 0) + 997 });
+    expect(facts.expectedLoss_s).toEqual({ known: true, value: (facts.lossIfStillDown_s ?? 0) + 1_597 });
     expect(formatLoss(plan, facts, later(0), true)).toContain('if us-east-1 stays down');
   });
   test('counts until the fence of a home that woke, and has no second figure without one', () => {
