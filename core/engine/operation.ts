@@ -112,7 +112,9 @@ export function foldOperation(
   state.noReturn = openNoReturns[0] ?? findObservedNoReturn(state);
   // `promote-database` stops home again before it repeats its call.
   const lastActAt = state.steps.get('promote-database')?.acts.at(-1)?.at;
-  state.home = withFenceRenewed(state.home, [state.noReturn?.at, lastCalledAt, lastActAt]);
+  // The reports of older ledgers keep their hash.
+  const tryTimes = firstEvent.v >= 4 ? [lastCalledAt, lastActAt] : [];
+  state.home = withFenceRenewed(state.home, [state.noReturn?.at, ...tryTimes]);
   return state;
 }
 

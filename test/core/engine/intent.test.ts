@@ -13,7 +13,7 @@ import {
   isHomeNeededToServe,
   isMoveUnderWay,
 } from '../../../core/engine/intent.ts';
-import type { Operation } from '../../../core/engine/operation.ts';
+import { foldOperation, type Operation } from '../../../core/engine/operation.ts';
 import type { StepId } from '../../../core/engine/steps.ts';
 import { findApprovalInvalidation, getTypedConfirmation } from '../../../core/plan/approval.ts';
 import type { PlanResult } from '../../../core/plan/plan.ts';
@@ -34,11 +34,15 @@ import { acted, ended } from '../../lambdas/steps/fixture.ts';
 import { FAILOVER, PUT_FLAG } from '../acts.ts';
 import {
   approvedOperation,
+  chain,
   config,
   database,
   HOME,
+  ID,
   later,
   members,
+  opening,
+  planned,
   planned as plannedFor,
   STANDBY,
   shop,
@@ -269,4 +273,19 @@ test('a fence that was lifted, raised by a newer call and lifted again is lifted
   const op = [220, 600].map((seconds) => ({ type: 'fence-lifted', at: later(seconds) }) as const);
   expect(isFenceLifted(op, fencedAgain)).toBe(true);
   expect(isFenceLifted(op.slice(0, -1), fencedAgain)).toBe(false);
+});
+
+test.each([
+  [4, undefined],
+  [3, later(220)],
+])('in a ledger of version %i, a later try that does not stand leaves the lift at %s', (v, liftedAt) => {
+  const { plan, facts } = planned();
+  const records = chain(`op#${STANDBY}#${ID}`, [
+    ...opening(plan, facts),
+    ...approvedBy(60),
+    lifted(220),
+    noReturn(400),
+  ]);
+  const events = records.map(({ event }) => ({ ...event, v }));
+  expect(foldOperation(ID, events, [], [])?.home.fenceLifted?.at).toBe(liftedAt);
 });
