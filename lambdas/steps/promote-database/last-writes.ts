@@ -94,6 +94,8 @@ export function findNeedlessFallbackRound(
   const canCall =
     isAwaitingLastWrites(context) &&
     findNewestCall(context, 'switchover') === undefined &&
+    // A call that AWS gave up is repeated only after Retry.
+    context.state?.cancelled === undefined &&
     oldRegionTasks === 'stopped' &&
     operation.home.fenceLifted === undefined &&
     findStaleApprovalReason(operation, valid_minutes, now_ms + 1000 * MIN_APPROVAL_LEFT_S) === undefined &&

@@ -66,6 +66,13 @@ describe('while people are asked about a forced move', () => {
       changes: [{ act: { method: 'switchover' } }],
     });
   });
+  test('the question stays if AWS has given the planned call up', () => {
+    const context = at(130, events, healthy);
+    const cancelled = { step: 'promote-database', act: {}, why: 'gave up', at: later(128), firstCalledAt: later(122) };
+    const state = { ...context.state, acts: [], cancelled } as unknown as typeof context.state;
+    findCallObstacle.mockReturnValue(undefined);
+    expect(decidePromotion(before, { ...context, state }, undefined, 'stopped').do).toBe('wait');
+  });
   test('the question stays without the proof, without stopped tasks, or if the first approval is too old', () => {
     expect(decideAt(130, 'stopped', { why: 'home may still write', isLasting: true }).do).toBe('wait');
     expect(decideAt(130, 'unseen').do).toBe('wait');
