@@ -100,10 +100,17 @@ function chooseHelpfulMove(
   { home, standby }: Pick<ApplicationConfig, 'home' | 'standby'>,
 ): { readonly move: 'promote' | 'failback' | 'none'; readonly to: string } {
   const users = 'service' in event ? event.users : undefined;
-  const to = event.isAway && users?.routedTo.join() !== home ? home : standby;
+  // Route 53 also falls back to a fenced home if the standby fails.
+  const needsPromoteAgain =
+    users?.routedTo.join() === home &&
+    (users.writer !== standby || event.silentTargets?.includes(home) === true || !hasFailingPartIn(event, standby));
+  const to = event.isAway && !needsPromoteAgain ? home : standby;
   if (event.silentTargets?.includes(to)) return { move: 'none', to };
   return { move: to === home ? 'failback' : 'promote', to };
 }
+
+const hasFailingPartIn = ({ fails }: WatchEvidence, region: string): boolean =>
+  fails.some((description) => findProbeRegion(description) === region);
 
 const formatSilentTarget = (name: string, region: string): string =>
   `Do not move ${name} to ${region} now: it does not answer.`;

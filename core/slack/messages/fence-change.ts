@@ -12,6 +12,8 @@ const FENCE_TEXTS = {
   unknown: 'NOT fenced (unknown)',
 } as const satisfies Record<FenceState, string>;
 
+const FLAP_WINDOW_MS = 30 * 60_000;
+
 /** Returns the thread's line about the fence of `region`, or undefined if it is no news. */
 export const formatFenceChange = (
   event: FenceEvent,
@@ -26,9 +28,11 @@ export const formatFenceChange = (
  * Returns whether the thread has already told that the fence became unknown and was confirmed again, and nothing else was
  * seen since. Throttled APIs cause that every few minutes.
  */
-function isRepeatedFlap({ seq }: FenceEvent, events: readonly LedgerEvent[]): boolean {
+function isRepeatedFlap({ seq, at }: FenceEvent, events: readonly LedgerEvent[]): boolean {
   const observations = events.flatMap((event) =>
-    event.type === 'fence-observed' && event.seq <= seq ? [event.data] : [],
+    event.type === 'fence-observed' && event.seq <= seq && Date.parse(at) - Date.parse(event.at) < FLAP_WINDOW_MS
+      ? [event.data]
+      : [],
   );
   const quietStates = observations
     .slice(observations.findLastIndex((observation) => !isQuiet(observation)) + 1)

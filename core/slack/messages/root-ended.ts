@@ -176,7 +176,7 @@ function listToDos(operation: Operation, { at, report }: OperationEnd, { deploym
 /** Returns whether the region that took over was last seen with the writer and with all users served. */
 function isServedAfterMove(operation: Operation): boolean {
   const { canWrite, regions = [] } = describeUsers(operation)?.claims.users ?? {};
-  return canWrite === 'all' && regions.join() === operation.plan.to && !isWriterBackInOldRegion(operation);
+  return canWrite === 'all' && !regions.includes(operation.plan.from) && !isWriterBackInOldRegion(operation);
 }
 
 /** Returns whether no command has to follow the operation: it moved nothing, or the application is home. */

@@ -64,6 +64,8 @@ test.each(['not-served', 'at-risk'] as const)(
 
 test.each<[Scene, string]>([
   [{ dns: [STANDBY], writer: STANDBY, standby: 'lost' }, 'failback'],
+  [{ dns: [HOME], writer: STANDBY, standby: 'failing' }, 'failback'],
+  [{ dns: [HOME], writer: STANDBY }, 'promote'],
   [{ dns: [HOME], writer: HOME, home: 'lost' }, 'promote'],
   [{ dns: [HOME], writer: 'none', home: 'lost' }, 'promote'],
   [{ dns: [HOME], writer: STANDBY, home: 'lost' }, 'promote'],
