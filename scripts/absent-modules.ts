@@ -1,3 +1,4 @@
+import { readFile } from 'node:fs/promises';
 import type { Plugin } from 'esbuild';
 
 /**
@@ -59,6 +60,9 @@ export const ENV_CMDS_FULL_URI = 'AWS_CONTAINER_CREDENTIALS_FULL_URI';
 export const ENV_CMDS_RELATIVE_URI = 'AWS_CONTAINER_CREDENTIALS_RELATIVE_URI';
 `;
 
+/** Each client of the SDK imports its whole `package.json`, and reads only the version, for its user agent. */
+const SDK_MANIFEST = /[\\/]@aws-sdk[\\/][\w-]+[\\/]package\.json$/;
+
 export const absentModules: Plugin = {
   name: 'absent-modules',
   setup(build) {
@@ -83,6 +87,10 @@ export const absentModules: Plugin = {
       contents: absentCredentials,
       loader: 'js',
     }));
+    build.onLoad({ filter: SDK_MANIFEST }, async ({ path }) => {
+      const { version } = JSON.parse(await readFile(path, 'utf8')) as { readonly version: string };
+      return { contents: JSON.stringify({ version }), loader: 'json' };
+    });
     build.onLoad({ filter: /.*/, namespace: 'absent' }, ({ path }) => ({
       contents: absentStandIn(path),
       loader: 'js',
