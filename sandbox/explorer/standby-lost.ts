@@ -12,6 +12,8 @@ async function forceHome(stage: Stage): Promise<void> {
   const { writer = home, routedTo } = readTruth(world, app);
   // The script refuses a standby that answers.
   if (stage.serves(standby) || (writer === home && routedTo === home && !stage.isMovedAway(app))) return;
+  // It changes nothing in a lost home.
+  if (!stage.serves(home)) return;
   stage.note('people run force-home.sh', 'hand');
   await new WayHomeByHand(world, app, stage.firstRecords).move('failover');
   stage.note('force-home.sh has ended', 'hand');
