@@ -76,7 +76,13 @@ export function checkRecordSetsOfArmedApp(
     }
     const what = `${name} (${type}) has no health check that takes users from home, so Muster never moves it by itself`;
     const fix = "make it a failover pair with a health check on home's set, or remove 'armed'";
-    return healthCheckId === undefined || routing === undefined ? [fail(id, what, fix)] : [];
+    if (healthCheckId === undefined || routing === undefined) return [fail(id, what, fix)];
+    const fallbacks = sets.filter(
+      (set) => set.name === name && set.type === type && !isTargetInSourceRegion(set.target, traffic),
+    );
+    if (listForeignSets(traffic, fallbacks).length < fallbacks.length) return [];
+    const noFallback = `${name} (${type}) does not fall back to the standby, so Muster never moves it by itself`;
+    return [fail(id, noFallback, "point its second set at the standby's load balancer, or remove 'armed'")];
   });
 }
 

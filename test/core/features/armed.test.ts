@@ -364,6 +364,8 @@ describe('the permission', () => {
     expect(count(set('home', 'weight 100', 'id'), set('standby', 'weight 0'))).toBe(0);
     expect(count(set('home', 'failover PRIMARY'), set('standby', 'failover SECONDARY'))).toBe(1);
     expect(count(set('home', undefined, 'id'))).toBe(1);
+    const page = { ...set('standby', 'failover SECONDARY'), target: 'page.example.net' };
+    expect(count(set('home', 'failover PRIMARY', 'id'), page)).toBe(1);
     expect(count(set('home', 'weight 90', 'id'), set('standby', 'weight 10'))).toBe(1);
   });
 });
