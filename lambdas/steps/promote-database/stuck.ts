@@ -132,11 +132,13 @@ export function proposeFallback({ app, operation, now_ms }: Context, cause: stri
       ...facts,
       why,
       // Home may write until the fallback is called, and a late approval does not void it.
-      expectedLoss_s: computeLossBound_s(
-        getReplicatedUntil(facts.lag, facts.observedAt),
-        addSeconds(new Date(now_ms).toISOString(), 60 * getApprovalRule(operation).expires_minutes),
-      ),
-      lossIfStillDown_s: computeLossIfStillDown_s(operation),
+      expectedLoss_s: facts.expectedLoss_s.known
+        ? computeLossBound_s(
+            getReplicatedUntil(facts.lag, facts.observedAt),
+            addSeconds(new Date(now_ms).toISOString(), 60 * getApprovalRule(operation).expires_minutes),
+          )
+        : facts.expectedLoss_s,
+      lossIfStillDown_s: facts.expectedLoss_s.known ? computeLossIfStillDown_s(operation) : undefined,
       ...(warnings.length === 0 ? {} : { notices: warnings, warnings }),
     },
   };

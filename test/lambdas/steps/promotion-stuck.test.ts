@@ -80,6 +80,13 @@ describe('the loss in the question about a fallback', () => {
     expect(facts.expectedLoss_s).toEqual({ known: true, value: (facts.lossIfStillDown_s ?? 0) + 1_597 });
     expect(formatLoss(plan, facts, later(0), true)).toContain('if us-east-1 stays down');
   });
+  test('stays unknown if the plan could not bound it, whatever the lag was', () => {
+    const { operation, ...context } = contextOf(STEP, 700, { events: [silent] });
+    const facts = { ...operation.facts, expectedLoss_s: { known: false, why: 'it is not synchronised' } as const };
+    expect(proposeFallback({ ...context, operation: { ...operation, facts } }, 'it hangs')).toMatchObject({
+      facts: { expectedLoss_s: facts.expectedLoss_s, lossIfStillDown_s: undefined },
+    });
+  });
   test('counts until the fence of a home that woke, and has no second figure without one', () => {
     expect(getLoss_s(700, [silent, answered, fenced])).toBe((getLoss_s(700, [silent]) ?? 0) + 200);
     expect(getLoss_s(700, [silent, answered])).toBeUndefined();
