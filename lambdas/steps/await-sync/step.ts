@@ -62,7 +62,9 @@ export const awaitSync: Step<SyncObservation, never> = {
     const decision = decideSync(database, context);
     if (decision.do !== 'done' || stores.stores.length === 0) return decision;
     const inSyncSince_ms = getInSyncSince_ms(context) ?? context.now_ms;
-    const storesDecision = decideStoreSync(stores, context, (context.now_ms - inSyncSince_ms) / 1000);
+    // Retry gives the stores their full time again.
+    const waited_s = Math.min(context.elapsed_s, (context.now_ms - inSyncSince_ms) / 1000);
+    const storesDecision = decideStoreSync(stores, context, waited_s);
     return storesDecision.do === 'done'
       ? { ...decision, detail: `${decision.detail}; ${storesDecision.detail}` }
       : storesDecision;
