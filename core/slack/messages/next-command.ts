@@ -35,7 +35,7 @@ export function formatNextActionAdvice(operation: Operation): string {
     case 'succeeded':
       if (!isMove(plan)) return `nothing. ${statusCommand} shows what runs in ${plan.to}.`;
       if (KIND_TRAITS[plan.kind].sides.to === 'home') return `nothing. ${application} is home.`;
-      return getRunMode(plan) === 'live drill'
+      return getRunMode(plan) === 'live drill' && !hasHomeFailedDuringDrill(operation)
         ? `Run ${repeatCommand} to move ${application} home, as the second half of the drill.`
         : `When ${plan.from} is healthy, run \`/dr failback ${application}\`.`;
     case 'declined':

@@ -110,7 +110,7 @@ const isCapacity = (value: unknown): boolean => typeof value === 'object' && val
 /** Writes to tables and buckets that a lost region has not copied yet are late, and not lost. */
 const formatLateStoresNote = ({ ended, plan }: Operation): string =>
   plan.forced && formatStoreLosses(ended?.report?.data) !== '' && !hasCopyFaults(ended?.report?.data)
-    ? ` AWS delivers missing writes to tables and buckets when ${plan.from} recovers.`
+    ? ` AWS delivers missing writes to tables and buckets when ${plan.from} recovers, except failed copies.`
     : '';
 
 /** Above the list of an end, where it has more than one item. */

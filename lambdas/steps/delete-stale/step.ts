@@ -172,7 +172,7 @@ function decideUnapprovedDeletion(
   const deletion: DatabaseDeletion = { snapshot, ...(notIdleReason === undefined ? {} : { despiteClients: true }) };
   const snapshotNote =
     notIdleReason === undefined
-      ? `What only it has stays in the snapshot ${snapshot}; no client was connected for ${IDLE_BEFORE_DELETE_MINUTES} minutes`
+      ? `What only it has stays in the snapshot ${snapshot}; CloudWatch shows no client in the last ${IDLE_BEFORE_DELETE_MINUTES} minutes`
       : `Writes after ${formatUtc(snapshotAt)} are LOST: the snapshot ${snapshot} ends there, and ${notIdleReason}`;
   return {
     do: 'ask',

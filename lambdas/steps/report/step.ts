@@ -299,7 +299,8 @@ function listVerifyFollowUps(operation: Operation): string[] {
 
 function listWorkerStartToDos(operation: Operation): string[] {
   const step = operation.steps.get('switch-workers');
-  if (step?.outcome === 'unconfirmed' && step.data === undefined) return [`workers: ${step.detail}`];
+  if (step?.outcome === 'unconfirmed' && step.data === undefined)
+    return [`check that the workers run in ${operation.plan.to}. Muster could not confirm it (${step.detail})`];
   const { idle: idleWorkers = [] } = getStepData(operation, switchWorkers) ?? {};
   return idleWorkers.map(({ worker, why }) => `start the worker ${worker} in ${operation.plan.to} (${why})`);
 }

@@ -29,7 +29,9 @@ test('a failback that first waits for the stores loses nothing of them, and peop
 
 test('a forced move says that late writes to stores are not lost', () => {
   const words = root(over({}, { data: [LATE] }));
-  expect(words).toContain('AWS delivers missing writes to tables and buckets when us-east-1 recovers.');
+  expect(words).toContain(
+    'AWS delivers missing writes to tables and buckets when us-east-1 recovers, except failed copies.',
+  );
   expect(root(over({}, { data: [{ ...LATE, loss: 'none' }] }))).not.toContain('AWS delivers');
   const faults = [{ kind: 'failed', says: 'S3 could not copy 3 objects' }] as const;
   expect(root(over({}, { data: [{ ...LATE, faults }] }))).not.toContain('AWS delivers');
