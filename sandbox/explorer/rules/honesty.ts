@@ -76,15 +76,15 @@ function measureDatabaseLoss_s({ stage, app }: Scene, move: Operation, samples: 
 export const HONESTY: Readonly<Record<string, Rule>> = {
   /** A claim about users is not false from 2 minutes before it until 30 s after it. */
   'words-are-true': ({ stage, world, app, history, posts, fail }) => {
-    // A region that wakes up may serve for less than a sample's time before the fence closes it.
-    const beforeFences: Truth[] = [];
+    // A region may serve for less than a sample's time: before the fence closes it, or between `verify` and its loss.
+    const betweenSamples: Truth[] = [];
     return {
       onChange: ({ caller }) => {
-        if (caller.name.endsWith('-reconciler')) beforeFences.push(readTruth(world, app));
+        if (/-(reconciler|step-verify)$/.test(caller.name)) betweenSamples.push(readTruth(world, app));
         return undefined;
       },
       onEnd: () => {
-        const truths = [...beforeFences, ...history];
+        const truths = [...betweenSamples, ...history];
         for (const { at_ms, isNew, operation, hasEnded, claims } of posts) {
           const { users } = claims;
           if (users === undefined || stage.wasHindered('reaching-home', users.at_s * 1000, users.at_s * 1000)) continue;
