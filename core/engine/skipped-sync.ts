@@ -1,3 +1,4 @@
+import { type Observed, unknown } from '../base/observed.ts';
 import { type StoreLoss, unmeasuredLoss } from '../data/store.ts';
 import { getLargestLoss_s } from '../data/stores.ts';
 import type { Plan, PlanFacts } from '../plan/plan.ts';
@@ -17,6 +18,18 @@ export function correctLossesForSkippedSync(
   );
 }
 
+/** Returns the loss of the database and all stores. After a skip, a store that is not measured makes it unknown. */
+export function getTotalLoss_s(
+  operation: Pick<Operation, 'steps'>,
+  databaseLoss_s: Observed<number> | undefined,
+  losses: readonly StoreLoss[] | undefined,
+): Observed<number> {
+  const unmeasuredStore = wasSyncSkipped(operation) ? losses?.find(({ loss }) => loss === 'not-measured') : undefined;
+  return unmeasuredStore === undefined
+    ? getLargestLoss_s(databaseLoss_s, losses)
+    : unknown(`${unmeasuredStore.name}: ${unmeasuredStore.how}`);
+}
+
 /** Returns the facts of a later round with the same correction. The plan, and so its hash, stays. */
 export function correctFactsForSkippedSync(
   operation: Pick<Operation, 'steps'>,
@@ -26,6 +39,7 @@ export function correctFactsForSkippedSync(
   if (!wasSyncSkipped(operation) || facts.data === undefined) return facts;
   const data = correctLossesForSkippedSync(operation, facts.data);
   // With a database, the expected loss is the database's alone.
-  const expectedLoss_s = plan.database.method === 'none' ? getLargestLoss_s(undefined, data) : facts.expectedLoss_s;
+  const expectedLoss_s =
+    plan.database.method === 'none' ? getTotalLoss_s(operation, undefined, data) : facts.expectedLoss_s;
   return { ...facts, data, expectedLoss_s };
 }

@@ -5,11 +5,11 @@ import { known, type Observed, unknown } from '../../../core/base/observed.ts';
 import { estimateStoreLosses } from '../../../core/data/evaluate.ts';
 import { getMoveRules } from '../../../core/data/kinds.ts';
 import { isWithinMetricWindow, type StoreCopyFaults, type StoreLoss } from '../../../core/data/store.ts';
-import { findDeclaredStores, getLargestLoss_s } from '../../../core/data/stores.ts';
+import { findDeclaredStores } from '../../../core/data/stores.ts';
 import { formatDuration } from '../../../core/engine/format/text.ts';
 import type { Operation } from '../../../core/engine/operation.ts';
 import type { Report } from '../../../core/engine/report.ts';
-import { correctLossesForSkippedSync } from '../../../core/engine/skipped-sync.ts';
+import { correctLossesForSkippedSync, getTotalLoss_s } from '../../../core/engine/skipped-sync.ts';
 import { computeReportedLoss, type HomeResponse, type ReportedLoss } from '../../../core/plan/loss.ts';
 import { findStopBeforeSilence, getLatestFenceVerdict } from '../../../core/steps/fence/verdict.ts';
 import { findConfirmedHomeSilentSince } from '../../../core/steps/preflight/silence.ts';
@@ -35,7 +35,11 @@ export function computeLargestLoss(
       : computeDatabaseLoss(operation, promotionData, latestHomeResponse);
   if (databaseLoss?.rpo_s === null)
     return { ...databaseLoss, ...(storeLosses === undefined ? {} : { data: storeLosses }) };
-  const largestLoss = getLargestLoss_s(databaseLoss === undefined ? undefined : known(databaseLoss.rpo_s), storeLosses);
+  const largestLoss = getTotalLoss_s(
+    operation,
+    databaseLoss === undefined ? undefined : known(databaseLoss.rpo_s),
+    storeLosses,
+  );
   const rpo_s = largestLoss.known ? largestLoss.value : null;
   return {
     rpo_s,

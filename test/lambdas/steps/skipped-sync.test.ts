@@ -5,6 +5,7 @@ import { formatLoss } from '../../../core/engine/format/loss.ts';
 import { correctFactsForSkippedSync } from '../../../core/engine/skipped-sync.ts';
 import { planAgain } from '../../../lambdas/steps/plan-again.ts';
 import { findSecondApprovalReason } from '../../../lambdas/steps/preflight/step.ts';
+import { computeLargestLoss } from '../../../lambdas/steps/report/loss.ts';
 import { at } from '../../core/data/tables.ts';
 import { approvedOperation, shop, termsWith } from '../../core/fixture.ts';
 import { plannedHome, seenForHome } from '../../core/way-home.ts';
@@ -45,6 +46,22 @@ test('without a database, the whole loss is unknown after the skip', () => {
   const facts = correctFactsForSkippedSync(failback(['await-sync', 90, 'skipped']), plan, first.facts);
   expect(facts.expectedLoss_s.known).toBe(false);
   expect(formatLoss(plan, facts, facts.observedAt)).toContain('not measured');
+});
+
+test('a measured table does not stand for the total after the skip', () => {
+  const operation = failback(['await-sync', 90, 'skipped']);
+  const table = { kind: 'dynamodb-table', name: 'carts', loss: 'up-to', rpo_s: 20, how: '' } as const;
+  const plan = { ...first.plan, database: { method: 'none' } } as typeof first.plan;
+  const data = [table, ...(first.facts.data ?? [])];
+  const facts = correctFactsForSkippedSync(operation, plan, { ...first.facts, data });
+  expect(facts.expectedLoss_s).toMatchObject({ known: false, why: expect.stringContaining('did not wait') });
+  const switched = { by: 'switchover', copiedUntil: null, why: '' } as const;
+  expect(computeLargestLoss(operation, switched, 'not-asked', facts.data)).toMatchObject({
+    rpo_s: null,
+    databaseRpo_s: 0,
+    how: expect.stringMatching(/^not measured: .*did not wait/),
+  });
+  expect(computeLargestLoss(operation, switched, 'not-asked', [table]).rpo_s).toBe(20);
 });
 
 test('the second approval calls home ready only if people skipped nothing that makes it so', () => {
