@@ -61,9 +61,9 @@ function formatLossBound({ ended, plan }: MeasuredOperation): string {
   const rpo_s = getRpo_s({ ended, plan });
   if (rpo_s === 0) return `none${formatScope({ ended })}`;
   if (rpo_s === null) {
-    // Reads `not bounded: the application writes ..., so the standby may ...`.
-    const why = /^[^:]+: (.+?)(, so .*)?$/.exec(rpoHow)?.[1];
-    return `*unknown*${why === undefined ? ', not measured' : `: ${quoteText(why, 120)}`}`;
+    // Reads `not bounded: REASON` or `not measured: REASON`.
+    const why = /^[^:]+: (.+)$/s.exec(rpoHow)?.[1];
+    return `*unknown*${why === undefined ? ', not measured' : `: ${quoteText(why, 180)}`}`;
   }
   const upperBound = `at most ${formatDuration(Math.ceil(rpo_s))}${formatScope({ ended })}`;
   if (rpoParts !== undefined) return `${upperBound}: ${quoteText(rpoParts, 120)}`;

@@ -24,3 +24,12 @@ test('no text claims that nothing was lost where a store was not measured', () =
   expect(formatLossSentence(ended(partly))).toBe('Writes lost: table carts: not measured');
   expect(formatMeasuredLoss(ended(partly, 'switchover'))).toBe('table carts: not measured');
 });
+
+test.each([
+  'us-east-1 was stopped at 03:10 UTC, and then fell silent, so its tasks may have started again',
+  'write forwarding of shop-production-standby is enabled, so the standby may have written to ap-southeast-2’s old writer too',
+])('an unknown loss has its whole reason: %s', (why) => {
+  const report = { rpo_s: null, isUnbounded: true, rpoHow: `not bounded: ${why}` };
+  const operation = { plan: { database: { method: 'failover' } }, ended: { report } } as never;
+  expect(formatMeasuredLoss(operation)).toBe(`*unknown*: ${why}`);
+});
