@@ -6,6 +6,7 @@ import type { Operation } from '../../../core/engine/operation.ts';
 import type { StepId } from '../../../core/engine/steps.ts';
 import { toLedgerExportLine } from '../../../core/features/report/export.ts';
 import type { Plan } from '../../../core/plan/plan.ts';
+import { formatNextActionAdvice } from '../../../core/slack/messages/next-command.ts';
 import { formatEndedLines } from '../../../core/slack/messages/root-ended.ts';
 import { asked, config, ID, NONCE, over, type Streams, topologyOf, underWay } from '../messages-world.ts';
 import { statusOf } from '../status-world.ts';
@@ -68,6 +69,14 @@ test('an aborted live drill advises a promote only if home has failed', () => {
   const askedToForce = withPlan(abort(asked()), drill);
   for (const operation of [lost, askedToForce])
     expect(formatEnd(operation)).toContain('us-east-1 has failed during the drill. Run `/dr promote shop`');
+});
+
+test('a live drill that succeeded has a second half only if home has not failed', () => {
+  const streams = asked({ verdict: 'healthy' }).op('operation-ended', { outcome: 'succeeded', why: '' });
+  const healthy = withPlan(streams, { forced: false, drill: { isLive: true } });
+  expect(formatNextActionAdvice(healthy)).toContain('as the second half of the drill');
+  const lost = { ...healthy, lostRegion: { region: HOME, since: streams.now } };
+  expect(formatNextActionAdvice(lost)).toBe('When us-east-1 is healthy, run `/dr failback shop`.');
 });
 
 test('an aborted failback advises another only for when a lost home answers again', () => {

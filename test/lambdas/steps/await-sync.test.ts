@@ -86,3 +86,14 @@ describe('home is in step', () => {
     expect(decideSync(lag(9_999), context([], elapsed_s))).toMatchObject({ every_s });
   });
 });
+
+test('Retry gives the stores their full time, however long the database has been in sync', () => {
+  const data = [{ kind: 'dynamodb-table', name: 'carts' } as const];
+  const stores = { ...NO_STORES, stores: [unknown('AccessDenied')] };
+  const decideAfter = (elapsed_s: number) =>
+    awaitSync.decide({ database: lag(0), stores }, {
+      ...context([since(100)], elapsed_s),
+      configuredApp: { ...shopHome(), data },
+    } as never).do;
+  expect([decideAfter(0), decideAfter(600), decideAfter(601)]).toEqual(['wait', 'wait', 'pause']);
+});

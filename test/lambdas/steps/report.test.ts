@@ -52,3 +52,11 @@ test.each([
   const events = [promoted(false), ended('switch-traffic', 85, outcome), ended('verify', 90, 'skipped')];
   expect(await reportAfter(lost.plan, events)).toMatchObject({ outcome: 'failed', why: expect.stringContaining(why) });
 });
+
+test('workers that Muster could not confirm are a thing to do, with the action first', async () => {
+  const workers = ended('switch-workers', 85, 'unconfirmed', undefined, 'no answer');
+  const end = await reportAfter(lost.plan, [promoted(false), workers, ended('verify', 90)]);
+  expect(end?.report?.toDo).toContain(
+    'check that the workers run in us-west-2. Muster could not confirm it (no answer)',
+  );
+});
