@@ -3,6 +3,7 @@ import { findConflictingSchedules } from '../aws/schedules.ts';
 import type { ApplicationConfig } from '../base/config/schema.ts';
 import type { DatabaseMethod } from '../data/database-plan.ts';
 import { getTrafficRules } from '../traffic/kinds.ts';
+import type { HomeVerdict } from './home.ts';
 import type { Topology } from './topology.ts';
 import { formatUnobservedService, listUnobservedServices } from './unobserved-services.ts';
 
@@ -31,20 +32,21 @@ export const listPlanWarnings = (
   ...listScalingNotices(plan, topology),
   ...(plan.forced ? listDaemonNotices(topology.homeServices) : []),
   ...getTrafficRules(app.traffic).listNotices(plan.from, plan.to, topology).warnings,
-  ...listUnboundedLossNotices(plan, topology, whyCrossRegionWrites),
+  ...listUnboundedLossNotices(plan, topology.home.verdict, whyCrossRegionWrites),
 ];
 
 /** Returns the notices that every plan of its kind has. */
 export const listStandardNotices = ({ forced, from }: NoticeInput): readonly string[] =>
   forced ? [`Muster stops ${from} if it answers. If it comes back later, tasks may run there for up to a minute.`] : [];
 
-function listUnboundedLossNotices(
+/** Returns a warning if the move may lose writes that its figure does not count. */
+export function listUnboundedLossNotices(
   { forced, database, from }: NoticeInput,
-  { home }: Topology,
+  homeVerdict: HomeVerdict,
   whyCrossRegionWrites: string | null,
 ): string[] {
   const mayLoseData = forced && (database.method === 'failover' || database.method === 'detach');
-  if (!mayLoseData || whyCrossRegionWrites === null || home.verdict === 'lost') return [];
+  if (!mayLoseData || whyCrossRegionWrites === null || homeVerdict === 'lost') return [];
   return [
     `Writes to the old database in ${from} during the move would be lost too. The application may make some (${whyCrossRegionWrites}).`,
   ];

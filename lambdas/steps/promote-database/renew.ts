@@ -20,6 +20,7 @@ import type { RenewalResult, StepContext } from '../../engine/runner/step.ts';
 import { observeForNewRound } from '../../plan/observe.ts';
 import { getPlanner } from '../../plan/planners.ts';
 import { planAgain } from '../plan-again.ts';
+import { getLongestRound_s } from './stuck.ts';
 
 /**
  * Returns the plan to ask people about when their approval is too old, or home is lost. It observes both regions and
@@ -57,11 +58,14 @@ export function replanPromotion(
 const hasAcceptedCall = ({ state }: Pick<StepContext, 'state'>): boolean =>
   state?.acts.some((call) => call.acceptedAt !== undefined) === true;
 
-function refreshFacts({ facts, plan }: Operation, app: ApplicationConfig, topology: Topology): PlanFacts {
+function refreshFacts(operation: Operation, app: ApplicationConfig, topology: Topology): PlanFacts {
+  const { facts, plan } = operation;
   const { at, home } = topology;
   const database = getDatabaseSeenFromTarget(topology, app, plan);
   const lag = database?.known === true ? database.value.lag : unknown('the database was not seen');
   const { lostSince: _, lossIfStillDown_s: __, ...otherFacts } = facts;
+  // No later check limits the loss of a fallback, so its figure must cover the latest approval.
+  const allowance_s = plan.maxLoss_s === null ? getLongestRound_s(operation) : APPROVAL_ALLOWANCE_S;
   return {
     ...otherFacts,
     observedAt: at,
@@ -71,7 +75,7 @@ function refreshFacts({ facts, plan }: Operation, app: ApplicationConfig, topolo
     lag,
     expectedLoss_s: computeLossBound_s(
       lag.known ? getLatestReplicatedUntil(facts, lag, at) : lag,
-      addSeconds(at, APPROVAL_ALLOWANCE_S),
+      addSeconds(at, allowance_s),
     ),
   };
 }

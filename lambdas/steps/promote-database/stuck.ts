@@ -2,6 +2,7 @@ import type { ApplicationConfig } from '../../../core/base/config/schema.ts';
 import { formatCount } from '../../../core/base/units.ts';
 import { getDatabaseRules, getMoveRules, needsWritesStopped } from '../../../core/data/kinds.ts';
 import { getApprovalRule } from '../../../core/engine/approvals.ts';
+import { EXTENSION_MINUTES, MAX_EXTENSIONS } from '../../../core/engine/extension.ts';
 import { getCurrentRound, type Operation } from '../../../core/engine/operation.ts';
 import { isOutageLimitExceeded, MAX_OUTAGE_S } from '../../../core/engine/outage-limit.ts';
 import type { RecordedAct } from '../../../core/engine/recorded-acts.ts';
@@ -9,6 +10,7 @@ import { countNonRenewalRounds, MAX_ROUNDS } from '../../../core/engine/rounds.t
 import { listUsersObserved } from '../../../core/engine/users.ts';
 import { withoutDrill } from '../../../core/plan/live-drill.ts';
 import { addSeconds, computeLossBound_s, getReplicatedUntil } from '../../../core/plan/loss.ts';
+import { listUnboundedLossNotices } from '../../../core/plan/notices.ts';
 import { isOutage } from '../../../core/plan/users.ts';
 import { getLatestFenceVerdict, wasFenceBroken } from '../../../core/steps/fence/verdict.ts';
 import { findConfirmedHomeSilentSince } from '../../../core/steps/preflight/silence.ts';
@@ -118,16 +120,22 @@ export function proposeFallback({ app, operation, now_ms }: Context, cause: stri
   const fallbackRules = getMoveRules(plan).fallback;
   if (database.targetArn === undefined || fallbackRules === null || countNonRenewalRounds(operation) >= MAX_ROUNDS)
     return;
-  const { method, fallback, why, warnings } = fallbackRules;
+  const { method, fallback, why } = fallbackRules;
+  const fallbackPlan = {
+    ...withoutDrill(plan),
+    forced: true,
+    database: { ...database, method, fallback, callRegion: plan.to },
+    maxLoss_s: null,
+  };
+  // They come first, because a short message hides the last warnings.
+  const newWarnings = [
+    ...fallbackRules.warnings,
+    ...listUnboundedLossNotices(fallbackPlan, facts.verdict, facts.writesAcross),
+  ];
   return {
     do: 'ask',
     why: fallbackRules.formatQuestion(cause, Math.round(getStuckAfter_s(app) / 60)),
-    plan: {
-      ...withoutDrill(plan),
-      forced: true,
-      database: { ...database, method, fallback, callRegion: plan.to },
-      maxLoss_s: null,
-    },
+    plan: fallbackPlan,
     facts: {
       ...facts,
       why,
@@ -135,14 +143,19 @@ export function proposeFallback({ app, operation, now_ms }: Context, cause: stri
       expectedLoss_s: facts.expectedLoss_s.known
         ? computeLossBound_s(
             getReplicatedUntil(facts.lag, facts.observedAt),
-            addSeconds(new Date(now_ms).toISOString(), 60 * getApprovalRule(operation).expires_minutes),
+            addSeconds(new Date(now_ms).toISOString(), getLongestRound_s(operation)),
           )
         : facts.expectedLoss_s,
       lossIfStillDown_s: facts.expectedLoss_s.known ? computeLossIfStillDown_s(operation) : undefined,
-      ...(warnings.length === 0 ? {} : { notices: warnings, warnings }),
+      notices: [...new Set([...newWarnings, ...facts.notices])],
+      warnings: [...new Set([...newWarnings, ...(facts.warnings ?? facts.notices)])],
     },
   };
 }
+
+/** Returns how long people can take to approve, with every Extend. */
+export const getLongestRound_s = (operation: Operation): number =>
+  60 * (getApprovalRule(operation).expires_minutes + MAX_EXTENSIONS * EXTENSION_MINUTES);
 
 /**
  * Returns the loss until home fell silent or was stopped, if it has stayed so. It is no upper bound: home may start

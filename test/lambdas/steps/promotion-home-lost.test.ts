@@ -1,6 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import { known } from '../../../core/base/observed.ts';
 import { getMoveRules } from '../../../core/data/kinds.ts';
+import { APPROVAL_ALLOWANCE_S } from '../../../core/plan/loss.ts';
 import type { Topology } from '../../../core/plan/topology.ts';
 import { preflight } from '../../../lambdas/steps/preflight/step.ts';
 import { replanPromotion } from '../../../lambdas/steps/promote-database/renew.ts';
@@ -54,6 +55,18 @@ describe('the new plan when home is lost during a planned promote', () => {
     expect(renew({}, [ended('scale-out', 120)], app)).toMatchObject({ plan: { oneRegion: ['carts'] } });
     expect(renew({}, [], app)).not.toHaveProperty('plan.oneRegion');
   });
+});
+
+test('a fallback that is asked about again counts its loss until the last Extend', () => {
+  const events = [called, accepted(SWITCHOVER, 111)];
+  const { context } = looking('promote-database', 200, { from: lost, events });
+  const getLoss_s = (maxLoss_s: number | null): number => {
+    const operation = { ...context.operation, plan: { ...context.operation.plan, maxLoss_s } };
+    const renewed = replanPromotion({ ...context, operation }, topology('lost'));
+    const loss = renewed.ok ? renewed.value.facts.expectedLoss_s : expect.unreachable();
+    return loss.known ? loss.value : expect.unreachable();
+  };
+  expect(getLoss_s(null) - getLoss_s(600)).toBeCloseTo(45 * 60 - APPROVAL_ALLOWANCE_S);
 });
 
 test('the step needs home until the writer has arrived', () => {

@@ -1,7 +1,9 @@
 import { describe, expect, test } from 'vitest';
 import { isSameAct } from '../../../core/aws/acts.ts';
+import { DETACH_REFUSAL_NOTICE, ENDPOINT_CHANGE_NOTICE } from '../../../core/data/aurora-global/moves.ts';
 import type { WriterMovement } from '../../../core/data/database-state.ts';
 import { formatLoss } from '../../../core/engine/format/loss.ts';
+import type { PlanFacts } from '../../../core/plan/plan.ts';
 import { escalateIfStuck, proposeFallback } from '../../../lambdas/steps/promote-database/stuck.ts';
 import { FAILOVER, move } from '../../core/acts.ts';
 import { HOME, later, planned, timed } from '../../core/fixture.ts';
@@ -74,10 +76,10 @@ describe('the loss in the question about a fallback', () => {
   }
   const getLoss_s = (...args: Parameters<typeof ask>) => ask(...args).facts.lossIfStillDown_s;
 
-  test('has a second figure that ends with the silence of home, and does not grow', () => {
+  test('covers both Extends, and has a second figure that ends with the silence of home, and does not grow', () => {
     const { plan, facts } = ask(700, [silent]);
     expect(getLoss_s(1_500, [silent])).toBe(facts.lossIfStillDown_s);
-    expect(facts.expectedLoss_s).toEqual({ known: true, value: (facts.lossIfStillDown_s ?? 0) + 1_597 });
+    expect(facts.expectedLoss_s).toEqual({ known: true, value: (facts.lossIfStillDown_s ?? 0) + 1_597 + 30 * 60 });
     expect(formatLoss(plan, facts, later(0), true)).toContain('if us-east-1 stays down');
   });
   test('stays unknown if the plan could not bound it, whatever the lag was', () => {
@@ -91,5 +93,29 @@ describe('the loss in the question about a fallback', () => {
     expect(getLoss_s(700, [silent, answered, fenced])).toBe((getLoss_s(700, [silent]) ?? 0) + 200);
     expect(getLoss_s(700, [silent, answered])).toBeUndefined();
     expect(getLoss_s(700, [silent, answered, fenced], 'it writes through the global endpoint')).toBeUndefined();
+  });
+});
+
+describe('the warnings in the question about a fallback', () => {
+  function ask(verdict: 'healthy' | 'lost', change: Partial<PlanFacts>): PlanFacts {
+    const { operation, ...context } = contextOf(STEP, 700, { from: planned(verdict) });
+    const facts = { ...operation.facts, ...change };
+    const question = proposeFallback({ ...context, operation: { ...operation, facts } }, 'it hangs');
+    return question?.do === 'ask' ? question.facts : expect.unreachable();
+  }
+
+  test('are its own, and then those of the earlier approval, each once', () => {
+    const earlier = ['Users cannot move.', ENDPOINT_CHANGE_NOTICE];
+    const warnings = [ENDPOINT_CHANGE_NOTICE, DETACH_REFUSAL_NOTICE, 'Users cannot move.'];
+    expect(ask('lost', { warnings: earlier, notices: [...earlier, 'A detail.'] })).toMatchObject({
+      warnings,
+      notices: [...warnings, 'A detail.'],
+    });
+  });
+  test('name the writes that a failover loses beyond its figure', () => {
+    expect(ask('healthy', { warnings: [], writesAcross: 'it forwards writes' }).warnings).toEqual([
+      expect.stringContaining('during the move would be lost too'),
+    ]);
+    expect(ask('healthy', { warnings: [], writesAcross: null }).warnings).toEqual([]);
   });
 });
