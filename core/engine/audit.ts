@@ -1,8 +1,9 @@
 import { isSameAct } from '../aws/acts.ts';
 import type { Result } from '../base/result.ts';
 import type { StreamNames } from '../base/streams.ts';
+import { containsStreamHead } from './chain.ts';
 import { formatAct } from './format/acts.ts';
-import { containsStreamHead, EVENT_VERSION, type LedgerEvent, type LedgerRecord } from './ledger.ts';
+import { EVENT_VERSION, type LedgerEvent, type LedgerRecord } from './ledger.ts';
 import { describeChainFault, parseStoredEvent } from './stored.ts';
 
 /** An item of the table, unchanged. An item that Muster wrote has all fields. */

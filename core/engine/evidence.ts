@@ -1,6 +1,7 @@
 import type { Config } from '../base/config/schema.ts';
+import { containsStreamHead } from './chain.ts';
 import { hasQuorum } from './gate.ts';
-import { containsStreamHead, type LedgerEvent, type LedgerRecord, toEvents } from './ledger.ts';
+import { type LedgerEvent, type LedgerRecord, toEvents } from './ledger.ts';
 import { findApprovedRound, foldOperation, type Operation } from './operation.ts';
 import { describeChainFault } from './stored.ts';
 

@@ -1,6 +1,5 @@
 import type { Act } from '../aws/acts.ts';
 import type { Adjustments, Change } from '../aws/changes.ts';
-import { toCanonicalJson } from '../base/canonical.ts';
 import type { OperationKind } from '../base/kinds.ts';
 import type { Stream } from '../base/streams.ts';
 import type { MethodChoice } from '../data/database-plan.ts';
@@ -368,15 +367,6 @@ export interface StreamHead {
   readonly mac: string;
 }
 
-export const getStreamHead = (records: readonly LedgerRecord[]): StreamHead => {
-  const last = records.at(-1);
-  return { seq: last?.event.seq ?? 0, mac: last?.mac ?? '' };
-};
-
-/** Returns whether the event that was once the newest is still at its place. */
-export const containsStreamHead = (records: readonly LedgerRecord[], { seq, mac }: StreamHead): boolean =>
-  seq === 0 || records[seq - 1]?.mac === mac;
-
 /** An event with the canonical text that is stored, and the keyed hash over exactly that text. */
 export interface LedgerRecord {
   /** In the form of today's version. `v` says which version wrote it. */
@@ -391,23 +381,3 @@ export const toEvents = (records: readonly LedgerRecord[] = []): readonly Ledger
 export type NewEvent = {
   [T in EventType]: { readonly type: T; readonly by: string; readonly data: EventData[T] };
 }[EventType];
-
-export function createNextEvent(
-  stream: Stream,
-  lastRecord: LedgerRecord | undefined,
-  event: NewEvent,
-  id: string,
-  at: string,
-): LedgerEvent {
-  return {
-    v: EVENT_VERSION,
-    stream,
-    seq: (lastRecord?.event.seq ?? 0) + 1,
-    id,
-    at,
-    ...event,
-    prev: lastRecord?.mac ?? '',
-  } as LedgerEvent;
-}
-
-export const serializeEvent = (event: LedgerEvent): string => toCanonicalJson(event);

@@ -1,5 +1,6 @@
 import { toCanonicalJson } from '../base/canonical.ts';
-import { type LedgerEvent, type LedgerRecord, serializeEvent } from './ledger.ts';
+import { serializeEvent } from './chain.ts';
+import type { LedgerEvent, LedgerRecord } from './ledger.ts';
 import { type StoredEvent, upgradeFromVersion2 } from './version-2.ts';
 
 /** The event of a stored text, in the form of today's version. Throws where the text is no JSON. */

@@ -1,13 +1,8 @@
 import { randomUUID } from 'node:crypto';
 import { KMSClient } from '@aws-sdk/client-kms';
 import { createStreamNames, type Stream, type StreamNames } from '../../core/base/streams.ts';
-import {
-  createNextEvent,
-  type LedgerRecord,
-  type NewEvent,
-  serializeEvent,
-  toEvents,
-} from '../../core/engine/ledger.ts';
+import { createNextEvent, serializeEvent } from '../../core/engine/chain.ts';
+import { type LedgerRecord, type NewEvent, toEvents } from '../../core/engine/ledger.ts';
 import { findNewerVersionProblem, foldOperationIfSupported } from '../../core/engine/newer-version.ts';
 import { foldOperation, type Operation } from '../../core/engine/operation.ts';
 import { cachePerRegion, createClientConfig, STANDARD_RETRY } from '../base/clients.ts';

@@ -8,13 +8,8 @@ import { known } from '../../core/base/observed.ts';
 import type { Stream } from '../../core/base/streams.ts';
 import { parseConfig } from '../../core/config/parse.ts';
 import type { MethodChoice } from '../../core/data/database-plan.ts';
-import {
-  createNextEvent,
-  type LedgerRecord,
-  type NewEvent,
-  serializeEvent,
-  type VoteChoice,
-} from '../../core/engine/ledger.ts';
+import { createNextEvent, serializeEvent } from '../../core/engine/chain.ts';
+import type { LedgerRecord, NewEvent, VoteChoice } from '../../core/engine/ledger.ts';
 import { foldOperation, type Operation } from '../../core/engine/operation.ts';
 import { createTerms, hashTerms, type Terms } from '../../core/engine/terms.ts';
 import type { HomeVerdict } from '../../core/plan/home.ts';

@@ -4,15 +4,8 @@ import { known, unknown } from '../../core/base/observed.ts';
 import type { Stream } from '../../core/base/streams.ts';
 import { parseConfig } from '../../core/config/parse.ts';
 import type { MethodChoice } from '../../core/data/database-plan.ts';
-import {
-  createNextEvent,
-  type EventData,
-  type LedgerEvent,
-  type LedgerRecord,
-  type NewEvent,
-  type PlanChoice,
-  serializeEvent,
-} from '../../core/engine/ledger.ts';
+import { createNextEvent, serializeEvent } from '../../core/engine/chain.ts';
+import type { EventData, LedgerEvent, LedgerRecord, NewEvent, PlanChoice } from '../../core/engine/ledger.ts';
 import { foldOperation, type Operation } from '../../core/engine/operation.ts';
 import type { Report } from '../../core/engine/report.ts';
 import type { StepId } from '../../core/engine/steps.ts';

@@ -14,10 +14,10 @@ import { rehearsed } from './rehearsed.ts';
 const rewording: Plugin = {
   name: 'rewording',
   setup({ onLoad }) {
-    onLoad({ filter: /[\\/]core[\\/]engine[\\/]ledger\.ts$/ }, async ({ path }) => {
+    onLoad({ filter: /[\\/]core[\\/]engine[\\/]chain\.ts$/ }, async ({ path }) => {
       const source = await readFile(path, 'utf8');
       const contents = source.replace('export function createNextEvent(', 'function worded(');
-      if (contents === source) throw new Error('core/engine/ledger.ts has no function createNextEvent');
+      if (contents === source) throw new Error('core/engine/chain.ts has no function createNextEvent');
       const ours = `
         import { reworded } from '../../test/sim/reworded.ts';
         export const createNextEvent: typeof worded = (stream, last, event, id, at) =>

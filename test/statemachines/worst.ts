@@ -1,9 +1,10 @@
 import { vi } from 'vitest';
 import { unknown } from '../../core/base/observed.ts';
 import { createStreamNames, type Stream } from '../../core/base/streams.ts';
+import { createNextEvent, serializeEvent } from '../../core/engine/chain.ts';
 import { countExtensions, MAX_EXTENSIONS } from '../../core/engine/extension.ts';
 import { findUnsettledInterruption } from '../../core/engine/folds/interruption.ts';
-import { createNextEvent, type LedgerRecord, type NewEvent, serializeEvent } from '../../core/engine/ledger.ts';
+import type { LedgerRecord, NewEvent } from '../../core/engine/ledger.ts';
 import { foldOperation, getCurrentRound, type Operation } from '../../core/engine/operation.ts';
 import type { StepInput } from '../../core/engine/protocol.ts';
 import { describeReadOnlyStep } from '../../core/engine/step-definition.ts';

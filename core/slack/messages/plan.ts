@@ -1,8 +1,9 @@
 import { formatRefusal, type Refusal } from '../../base/refusals.ts';
 import { createStreamNames } from '../../base/streams.ts';
+import { createNextEvent } from '../../engine/chain.ts';
 import { type Block, escapeProse } from '../../engine/format/block-kit.ts';
 import { formatPlanTitle } from '../../engine/format/text.ts';
-import { createNextEvent, type PlanChoice } from '../../engine/ledger.ts';
+import type { PlanChoice } from '../../engine/ledger.ts';
 import { foldOperation, type Operation } from '../../engine/operation.ts';
 import type { Terms } from '../../engine/terms.ts';
 import { formatRequestCommand } from '../../plan/requests.ts';

@@ -1,7 +1,8 @@
 import { type Act, isSameAct } from '../../../core/aws/acts.ts';
 import { createBallot, evaluateQuorum, getApprovalRule } from '../../../core/engine/approvals.ts';
+import { getStreamHead } from '../../../core/engine/chain.ts';
 import { findApprovalExpiry, findStaleApprovalReason } from '../../../core/engine/freshness.ts';
-import { type EventData, getStreamHead, type NewEvent } from '../../../core/engine/ledger.ts';
+import type { EventData, NewEvent } from '../../../core/engine/ledger.ts';
 import { findApprovedRound, getCurrentRound, type Operation } from '../../../core/engine/operation.ts';
 import type { StepResult } from '../../../core/engine/protocol.ts';
 import { countNonRenewalRounds, MAX_ROUNDS } from '../../../core/engine/rounds.ts';

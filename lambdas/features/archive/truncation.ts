@@ -1,6 +1,6 @@
 import { ListObjectsV2Command, type S3Client } from '@aws-sdk/client-s3';
 import { parseStream, STREAM_KINDS, type Stream } from '../../../core/base/streams.ts';
-import { containsStreamHead } from '../../../core/engine/ledger.ts';
+import { containsStreamHead } from '../../../core/engine/chain.ts';
 import type { Ledger } from '../../engine/ledger.ts';
 
 /** Returns the archive's folder of a stream: `vote#us-west-2#x` -> `vote/us-west-2/x/`. */

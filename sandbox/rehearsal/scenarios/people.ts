@@ -1,6 +1,6 @@
 import { ledgerTableName } from '../../../core/base/names.ts';
 import type { RefusalCode } from '../../../core/base/refusals.ts';
-import { createNextEvent, serializeEvent } from '../../../core/engine/ledger.ts';
+import { createNextEvent, serializeEvent } from '../../../core/engine/chain.ts';
 import type { Operation } from '../../../core/engine/operation.ts';
 import { failCalls } from '../../world/api-faults.ts';
 import type { World } from '../../world/world.ts';

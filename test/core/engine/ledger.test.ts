@@ -1,7 +1,8 @@
 import { describe, expect, test } from 'vitest';
 import type { Act } from '../../../core/aws/acts.ts';
 import { toCanonicalJson } from '../../../core/base/canonical.ts';
-import { type LedgerRecord, serializeEvent } from '../../../core/engine/ledger.ts';
+import { serializeEvent } from '../../../core/engine/chain.ts';
+import type { LedgerRecord } from '../../../core/engine/ledger.ts';
 import { foldOperation } from '../../../core/engine/operation.ts';
 import { findChainFault } from '../../../core/engine/stored.ts';
 import { FAILOVER, PUT_FLAG } from '../acts.ts';

@@ -1,12 +1,7 @@
 import { createHash } from 'node:crypto';
 import { createStreamNames, type Stream, type StreamKind } from '../../../../core/base/streams.ts';
-import {
-  createNextEvent,
-  type LedgerEvent,
-  type LedgerRecord,
-  type NewEvent,
-  serializeEvent,
-} from '../../../../core/engine/ledger.ts';
+import { createNextEvent, serializeEvent } from '../../../../core/engine/chain.ts';
+import type { LedgerEvent, LedgerRecord, NewEvent } from '../../../../core/engine/ledger.ts';
 import type { Ledger } from '../../../../lambdas/engine/ledger.ts';
 
 /**

@@ -1,6 +1,7 @@
 import { expect, test } from 'vitest';
 import type { Stream } from '../../../../core/base/streams.ts';
-import { getStreamHead, type LedgerRecord, type NewEvent, serializeEvent } from '../../../../core/engine/ledger.ts';
+import { getStreamHead, serializeEvent } from '../../../../core/engine/chain.ts';
+import type { LedgerRecord, NewEvent } from '../../../../core/engine/ledger.ts';
 import { promoteDatabase as definition } from '../../../../core/steps/promote-database/definition.ts';
 import type { StepDependencies } from '../../../../lambdas/engine/runner/dependencies.ts';
 import { recordRoundDecision } from '../../../../lambdas/engine/runner/round.ts';

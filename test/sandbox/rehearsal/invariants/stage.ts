@@ -2,13 +2,8 @@ import { createHash } from 'node:crypto';
 import { describe, expect, test } from 'vitest';
 import type { Stream } from '../../../../core/base/streams.ts';
 import type { MethodChoice } from '../../../../core/data/database-plan.ts';
-import {
-  createNextEvent,
-  type EventData,
-  type LedgerRecord,
-  type NewEvent,
-  serializeEvent,
-} from '../../../../core/engine/ledger.ts';
+import { createNextEvent, serializeEvent } from '../../../../core/engine/chain.ts';
+import type { EventData, LedgerRecord, NewEvent } from '../../../../core/engine/ledger.ts';
 import { createTerms } from '../../../../core/engine/terms.ts';
 import { hashPlan, type Plan, type PlanFacts } from '../../../../core/plan/plan.ts';
 import { renderRootMessage } from '../../../../core/slack/messages/root.ts';
