@@ -4,7 +4,7 @@ import { isMusters } from '../../rehearsal/invariants/rule.ts';
 import { hampersCopies } from '../settings.ts';
 import { MINUTE_MS } from '../stage.ts';
 import { HEALING_MINUTES } from '../story.ts';
-import { isApprovedMove, isWaitingForPeople, type Rule, requestedAt_ms, SAMPLE_EVERY_MS } from './rule.ts';
+import { isApprovedMove, isWaitingForPeople, plannedAt_ms, type Rule, SAMPLE_EVERY_MS } from './rule.ts';
 
 /** What must happen in time. Where users cannot write, either Muster is at work, or people know that they are needed. */
 export const LIVENESS: Readonly<Record<string, Rule>> = {
@@ -100,7 +100,7 @@ export const LIVENESS: Readonly<Record<string, Rule>> = {
     onSample: (_, operation) => {
       const paused = [...(operation?.steps.values() ?? [])].find(({ status }) => status === 'paused');
       if (operation === undefined || paused === undefined || operation.plan.kind === 'drill') return;
-      const since_ms = requestedAt_ms(operation);
+      const since_ms = plannedAt_ms(operation);
       const isTroubled = stage.faults.size > 0 || stage.hasTroubleSince(since_ms) || stage.isChangedByHand();
       if (isTroubled || !stage.serves(app.config.home) || hampersCopies(setup)) return;
       // `steps-die` hits a function's next invocations, which may come in a later operation.

@@ -59,3 +59,7 @@ export const isApprovedMove = (operation: Operation | undefined): operation is O
   operation !== undefined && findApproval_ms(operation) !== undefined;
 
 export const requestedAt_ms = ({ request }: Operation): number => Date.parse(request.requestedAt ?? '');
+
+/** Returns when Muster observed what the first plan rests on. The dialog can stay open for minutes before the request. */
+export const plannedAt_ms = ({ rounds, facts }: Operation): number =>
+  Date.parse((rounds[0]?.facts ?? facts).observedAt);

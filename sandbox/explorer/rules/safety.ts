@@ -7,7 +7,7 @@ import { LAST_LOOK_MS } from '../../rehearsal/invariants/armed-vote.ts';
 import { MINUTE_MS } from '../stage.ts';
 import { HELD_MINUTES } from '../story.ts';
 import { countRunning, isWorker, listResources, readDesiredCount, readTruth } from '../truth.ts';
-import { isApprovedMove, isWaitingForPeople, type Rule, requestedAt_ms } from './rule.ts';
+import { isApprovedMove, isWaitingForPeople, plannedAt_ms, type Rule } from './rule.ts';
 
 const CAPACITY_APIS = ['ecs', 'auto-scaling', 'application-auto-scaling', 'elastic-load-balancing-v2'];
 
@@ -183,7 +183,7 @@ export const SAFETY: Readonly<Record<string, Rule>> = {
         isApprovedMove(operation) &&
         !operation.plan.forced &&
         stage.faults.size === 0 &&
-        !stage.hasTroubleSince(requestedAt_ms(operation)) &&
+        !stage.hasTroubleSince(plannedAt_ms(operation)) &&
         !hasFailedOwnFunction(operation) &&
         !(operation.facts.isDowntimeOpen && isWaitingForPeople(operation));
       const promised_min = Math.ceil((operation?.facts.expectedDowntime_s[1] ?? 0) / 60);
