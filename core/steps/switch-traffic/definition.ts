@@ -23,7 +23,7 @@ export const switchTraffic: StepDefinition<'switch-traffic', TrafficData> = {
   id: 'switch-traffic',
   comment: 'Leads users to the region that takes over.',
   side: 'to',
-  permissions: ['switch-traffic', 'read-lock'],
+  permissions: ['switch-traffic', 'read-global-cluster', 'read-lock'],
   typicalDuration_s: () => [30, 120],
   dataSchema: v.object({
     pinned: v.boolean(),

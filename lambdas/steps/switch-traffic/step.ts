@@ -21,10 +21,13 @@ import {
   recordRoute53Acceptance,
   toStepChange,
 } from './move.ts';
+import { isWriterBackNow } from './writer.ts';
 
 /** The state of the strategy's own switch, and the resolvers' answers. */
 export interface SwitchObservation extends SwitchState {
   readonly routing: Observed<TrafficObserved>;
+  /** Asked only before a change. */
+  readonly isWriterBack?: boolean;
 }
 
 /**
@@ -55,12 +58,17 @@ export const switchTraffic: Step<SwitchObservation, SwitchChange, TrafficData> =
       pendingRouting,
       getTrafficClient(app).observe(getUserMove(context), progress),
     ]);
-    return { routing, ...switchState };
+    const isWriterBack =
+      switchState.changes.some(({ isBestEffort }) => !isBestEffort) && (await isWriterBackNow(context));
+    return { routing, ...switchState, isWriterBack };
   },
   decide: (observation, context) => {
     if (observation.fault !== undefined) return { do: 'pause', why: `${observation.fault}, then choose Retry` };
     if (observation.apiProblem !== undefined && !areUsersFullyRouted(observation))
       return createRoute53WaitDecision(observation.apiProblem);
+    // The runner asks people as soon as the reconciler has seen it too (lambdas/engine/runner/writer-back.ts).
+    if (observation.isWriterBack === true)
+      return { do: 'wait', why: `the writer is in ${context.operation.plan.from} again, so Muster moves no users` };
     const areChangesDeferred = shouldDeferChanges(observation, context);
     const pendingChanges = observation.changes.filter((change) => !(change.isBestEffort && wasTried(context, change)));
     if (pendingChanges.length > 0 && !areChangesDeferred)

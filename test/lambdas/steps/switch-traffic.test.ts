@@ -12,7 +12,7 @@ import { PUT_FLAG } from '../../core/acts.ts';
 import { config, HOME, planned, STANDBY, shop, timed } from '../../core/fixture.ts';
 import { fakeAws, namesOf } from '../aws.ts';
 import { connect } from '../web.ts';
-import { acted, actsIn, changesOf, contextOf } from './fixture.ts';
+import { acted, actsIn, changesOf, contextOf, ended } from './fixture.ts';
 import { FIRST_TRY, switchChange } from './switch-change.ts';
 
 const PIN: Act = { kind: 'pin-health-check', healthCheck: 'hc' };
@@ -57,6 +57,50 @@ describe('traffic', () => {
   test('has arrived when resolvers answer with the standby', () => {
     expect(decide(seen({}), [PUT_FLAG])).toMatchObject({ outcome: 'done', data: { pinned: true } });
     expect(decide(seen({}))).toMatchObject({ outcome: 'adopted' });
+  });
+});
+
+describe('a writer that people have moved back', () => {
+  afterEach(() => vi.restoreAllMocks());
+  const withWriterIn = (writerRegion: string) => ({
+    GlobalClusters: [
+      {
+        GlobalClusterMembers: [HOME, STANDBY].map((region) => ({
+          DBClusterArn: `arn:aws:rds:${region}:111122223333:cluster:shop`,
+          IsWriter: region === writerRegion,
+        })),
+      },
+    ],
+  });
+  async function checkAfter(sinceMove_s: number, DescribeGlobalClusters: object) {
+    connect();
+    const calls = fakeAws({
+      HeadObject: Object.assign(new Error('no'), { name: 'NotFound', $metadata: { httpStatusCode: 404 } }),
+      GetHealthCheck: { HealthCheck: { HealthCheckConfig: { Disabled: false, Inverted: true } } },
+      DescribeGlobalClusters,
+    });
+    const events = [ended('promote-database', 100)];
+    const context = {
+      ...contextOf('switch-traffic', 100 + sinceMove_s, { events }),
+      configuredApp: shop(),
+    } as StepContext;
+    const decision = switchTraffic.decide(await switchTraffic.observe(context), context);
+    return { decision, rdsCalls: namesOf(calls).filter((name) => name.includes('GlobalClusters')) };
+  }
+  test('keeps users where they are before the ledger knows of it, and home is not asked', async () => {
+    expect(await checkAfter(90, withWriterIn(HOME))).toEqual({
+      decision: { do: 'wait', why: expect.stringContaining(`the writer is in ${HOME} again`) },
+      rdsCalls: [`${STANDBY} DescribeGlobalClusters`],
+    });
+  });
+  test.each([
+    ['the writer has stayed', withWriterIn(STANDBY)],
+    ['RDS fails', new Error('no answer')],
+  ])('holds up no one if %s', async (_, answer) => {
+    expect((await checkAfter(90, answer)).decision.do).toBe('change');
+  });
+  test('is not asked for right after the move, when RDS may still name the old one', async () => {
+    expect(await checkAfter(29, withWriterIn(HOME))).toMatchObject({ decision: { do: 'change' }, rdsCalls: [] });
   });
 });
 
