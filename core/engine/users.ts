@@ -51,6 +51,14 @@ function wasFencedSince(operation: Operation, users: UsersObserved): boolean {
   return [...home.fenceActs, ...confirmations].some(({ at }) => at > users.at && at <= (ended?.at ?? at));
 }
 
+/** Returns whether the move takes the writer from these users, or stops their region. A change of DNS interrupts no one. */
+export function isInterruptedByMove(operation: Operation, { regions, writer }: UsersObserved): boolean {
+  const { plan, steps } = operation;
+  const mayBeInOldRegion = regions.length === 0 || regions.includes(plan.from);
+  const stopsOldRegion = isFenceNoticedByUsers(operation, plan) || (steps.get('stop-writes')?.acts.length ?? 0) > 0;
+  return writer === plan.from || (mayBeInOldRegion && stopsOldRegion);
+}
+
 /** Returns whether these users write to the database that the move has left behind. */
 export const isWritingToOldDatabase = ({ plan }: Operation, { regions, writer }: UsersObserved): boolean =>
   getMoveRules(plan).oldDatabaseAfterMove === 'stale' && writer === plan.to && regions.includes(plan.from);

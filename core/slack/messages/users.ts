@@ -3,7 +3,12 @@ import { type MessageClaims, toUserClaims } from '../../engine/claims.ts';
 import { formatSlackTime } from '../../engine/format/text.ts';
 import type { Operation } from '../../engine/operation.ts';
 import { getStepData } from '../../engine/step-result.ts';
-import { getCurrentUsersObserved, isWritingToOldDatabase, listUsersObserved } from '../../engine/users.ts';
+import {
+  getCurrentUsersObserved,
+  isInterruptedByMove,
+  isWritingToOldDatabase,
+  listUsersObserved,
+} from '../../engine/users.ts';
 import { isMove } from '../../plan/plan.ts';
 import { isOutage, type UsersObserved } from '../../plan/users.ts';
 import { getLatestFenceVerdict } from '../../steps/fence/verdict.ts';
@@ -130,10 +135,14 @@ export function describeUsers(operation: Operation): UsersStatement | undefined 
     return describeOldDatabaseWrites(operation, newestObservation);
   if (newestObservation.canWrite !== 'all' || getCurrentUsersObserved(operation) !== undefined)
     return toStatement(newestObservation);
-  return {
-    sentence: `Users were served at ${formatSlackTime(newestObservation.at)}. The move interrupts their writes.`,
-    claims: {},
-  };
+  return { sentence: formatOutdatedSentence(operation, newestObservation), claims: {} };
+}
+
+/** They were served, and Muster has changed something since. */
+function formatOutdatedSentence(operation: Operation, users: UsersObserved): string {
+  const time = formatSlackTime(users.at);
+  if (isInterruptedByMove(operation, users)) return `Users were served at ${time}. The move interrupts their writes.`;
+  return `Users were served${users.regions.length === 0 ? '' : ` in ${users.regions.join(' and ')}`} at ${time}.`;
 }
 
 /** Returns how users are left by an operation that ends without success. Undefined if they were served throughout. */

@@ -6,6 +6,7 @@ import { wasOldDatabaseWritten } from '../../../core/engine/users.ts';
 import { summarizeUsers } from '../../../core/plan/users.ts';
 import { renderRootMessage } from '../../../core/slack/messages/root.ts';
 import { describeRemainingOutage, describeUsers } from '../../../core/slack/messages/users.ts';
+import { PUT_FLAG } from '../acts.ts';
 import { readable } from '../messages-text.ts';
 import { config, type Scene, Streams, underWay } from '../messages-world.ts';
 import { type Scene as Placed, placementOf, STANDBY } from '../placements.ts';
@@ -60,6 +61,25 @@ test('a planned move stops only workers at first, and all tasks once only one re
   };
   planned.start('stop-writes', 'us-east-1').op('step-acting', { step: 'stop-writes', act });
   expect(sentenceOf(planned)).toMatch(INTERRUPTED);
+});
+
+test('users who keep their region and their writer are not said to be interrupted', () => {
+  const switchTraffic = (streams: Streams): Streams =>
+    streams.pass(5).start('switch-traffic').op('step-acting', { step: 'switch-traffic', act: PUT_FLAG });
+  const served = (choice: 'proposed' | 'failover', region: string, writer: string | null): Streams => {
+    const streams = approved(choice).pass(30);
+    const regions = [region];
+    return streams.op('users-observed', { at: streams.now, canWrite: 'all', regions, routedTo: regions, writer });
+  };
+  const inStandby = /^Users were served in us-west-2 at [^.]*\.$/;
+  expect(sentenceOf(switchTraffic(served('failover', STANDBY, STANDBY)))).toMatch(inStandby);
+  expect(sentenceOf(served('failover', STANDBY, null).pass(5).start('fence', 'us-east-1'))).toMatch(inStandby);
+  expect(sentenceOf(switchTraffic(served('proposed', 'us-east-1', STANDBY)))).toMatch(
+    /^Users were served in us-east-1 at [^.]*\.$/,
+  );
+  // They write to home from the standby, or the fence stops their region.
+  expect(sentenceOf(served('failover', STANDBY, 'us-east-1').pass(5).start('fence', 'us-east-1'))).toMatch(INTERRUPTED);
+  expect(sentenceOf(switchTraffic(served('failover', 'us-east-1', STANDBY)))).toMatch(INTERRUPTED);
 });
 
 test('without a database the move of users is the point of no return, as the step enforces it', () => {
