@@ -13,11 +13,13 @@ import {
   shortenToSentences,
   withFullStop,
 } from '../../engine/format/text.ts';
-import { mayHaveMovedApplication } from '../../engine/intent.ts';
+import { getIntent, mayHaveMovedApplication } from '../../engine/intent.ts';
 import type { Operation } from '../../engine/operation.ts';
+import { getApprovedApp } from '../../engine/terms.ts';
 import { isWriterBackInOldRegion } from '../../engine/writer-back.ts';
 import { type DrillCheck, listDrillChecks, listDrillLeftovers } from '../../operations/drill-checks.ts';
 import { listFollowUps, withoutStandbyCommands } from '../../operations/follow-ups.ts';
+import { isWorkerService } from '../../plan/capacity-calls.ts';
 import { isMove } from '../../plan/plan.ts';
 import { getEarlyRoutingState } from '../../steps/early-traffic/early.ts';
 import { findIsolationResult } from '../../steps/isolate/result.ts';
@@ -95,7 +97,19 @@ function formatOutageAndLocations(operation: Operation): string {
   if (isNothingMoved)
     return `${outageNote}Muster moved ${movesWriter ? 'neither the database nor users' : 'no users'}.${restartNote}`;
   const { writer, traffic } = formatLocations(operation);
-  return `${outageNote}${movesWriter ? `*Database writer:* ${writer}. ` : ''}*Users:* ${traffic}.${restartNote}`;
+  return `${outageNote}${movesWriter ? `*Database writer:* ${writer}. ` : ''}*Users:* ${traffic}.${restartNote}${formatKeptCapacityNote(operation)}`;
+}
+
+/** Returns that the standby is not scaled in after a failback that ended half way. It may be the side that serves. */
+function formatKeptCapacityNote(operation: Operation): string {
+  const { ended, plan, steps } = operation;
+  const isHalfWayHome = KIND_TRAITS[plan.kind].sides.to === 'home' && mayHaveMovedApplication(operation);
+  const wasStandbyStopped =
+    getIntent(operation).fenced.parts === 'everything' || (steps.get('stop-writes')?.acts.length ?? 0) > 0;
+  const hasCapacity = getApprovedApp(operation)?.services.some((service) => !isWorkerService(service)) === true;
+  return isHalfWayHome && hasCapacity && !wasStandbyStopped && ended?.replacedBy === undefined
+    ? ` ${plan.from} keeps its full capacity, at full cost, until a failback succeeds.`
+    : '';
 }
 
 /** Returns that users wait for tasks that Muster had stopped, or nothing if it had stopped none. */

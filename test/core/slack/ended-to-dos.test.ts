@@ -85,6 +85,23 @@ test('an aborted failback advises another only for when a lost home answers agai
   expect(formatEnd(operation)).toContain('When us-east-1 answers again, run `/dr failback shop`');
 });
 
+test('a failback that ends half way says that the standby keeps its capacity, unless Muster has stopped it', () => {
+  const KEPT = 'us-west-2 keeps its full capacity, at full cost, until a failback succeeds.';
+  const moved = () => underWay().done('promote-database', 'moved');
+  const fail = (streams: Streams) => streams.op('operation-ended', { outcome: 'failed', why: 'failed' });
+  // The recorded intent is that of a forced promote, so the plan must tell.
+  const asFailback = (streams: Streams): Operation => ({ ...withPlan(streams, FAILBACK), rounds: [] });
+  expect(formatEnd(asFailback(fail(moved())))).toContain(KEPT);
+  expect(formatEnd(asFailback(abort(moved())))).toContain(KEPT);
+  const service = { kind: 'ecs', name: 'web' } as const;
+  const act = { kind: 'set-capacity', service, region: STANDBY, capacity: { min: 0, desired: 0, max: 24 } } as const;
+  const stopped = moved().start('stop-writes').op('step-acting', { step: 'stop-writes', act });
+  const replaced = moved().op('operation-ended', { outcome: 'failed', why: 'paused', replacedBy: 'promote-2' });
+  for (const streams of [fail(stopped), replaced, abort(asked()), over()])
+    expect(formatEnd(asFailback(streams))).not.toContain('full capacity');
+  expect(formatEnd(fail(moved()).operation())).not.toContain('full capacity');
+});
+
 test('an aborted failback names the snapshot and the settings of a database that it has begun to delete', () => {
   const left = ['the parameter group team'];
   const data = { snapshot: 'muster-stale-1', at: null, since: null, shape: { cluster: {}, instances: [], left } };
