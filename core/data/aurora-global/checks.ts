@@ -1,19 +1,11 @@
-import * as v from 'valibot';
 import { formatHomeInstancesSetting, listUnpermittedInstances } from '../../aws/aurora-instances.ts';
 import { SIDES } from '../../base/side.ts';
 import { formatCount } from '../../base/units.ts';
 import { checkEach, fail, pass, type ReadinessCheck, warn } from '../../checks/check.ts';
-import { firstItemSchema } from '../../checks/response-schemas.ts';
-import { readAuroraCluster } from './checks/clusters.ts';
+import { readAuroraCluster, readGlobalCluster } from './checks/clusters.ts';
 import { engineVersionsCheck } from './checks/engine-versions.ts';
 import { instanceClassCheck } from './checks/instance-class.ts';
 import { kmsKeysCheck } from './checks/kms-keys.ts';
-
-const Member = v.object({ DBClusterArn: v.string(), IsWriter: v.optional(v.boolean()) });
-const GlobalCluster = v.object({
-  Status: v.optional(v.string(), '?'),
-  GlobalClusterMembers: v.optional(v.array(Member), []),
-});
 
 const globalClusterCheck: ReadinessCheck = {
   id: null,
@@ -23,13 +15,7 @@ const globalClusterCheck: ReadinessCheck = {
     const { database, standby: region } = app;
     if (database.kind !== 'aurora-global') return [];
     const label = `global cluster ${database.globalCluster}`;
-    const { Status, GlobalClusterMembers: members } = await read({
-      action: 'rds:DescribeGlobalClusters',
-      region,
-      input: { GlobalClusterIdentifier: database.globalCluster },
-      answer: firstItemSchema('GlobalClusters', GlobalCluster),
-      missing: { what: `there is no ${label} in ${region}`, fix: 'fix database.globalCluster in muster.yaml' },
-    });
+    const { Status, GlobalClusterMembers: members } = await readGlobalCluster(read, database.globalCluster, region);
     const missingMembers = SIDES.filter(
       (side) =>
         !members.some(({ DBClusterArn: arn }) => arn.includes(`:${app[side]}:`) && arn.endsWith(`:${database[side]}`)),

@@ -19,6 +19,25 @@ const Cluster = v.object({
 });
 export type Cluster = v.InferOutput<typeof Cluster>;
 
+const Member = v.object({ DBClusterArn: v.string(), IsWriter: v.optional(v.boolean()) });
+const GlobalCluster = v.object({
+  Status: v.optional(v.string(), '?'),
+  GlobalClusterMembers: v.optional(v.array(Member), []),
+});
+
+/** Only doctor has the right to this. */
+export const readGlobalCluster = (read: ReadAws, id: string, region: string) =>
+  read({
+    action: 'rds:DescribeGlobalClusters',
+    region,
+    input: { GlobalClusterIdentifier: id },
+    answer: firstItemSchema('GlobalClusters', GlobalCluster),
+    missing: {
+      what: `there is no global cluster ${id} in ${region}`,
+      fix: 'fix database.globalCluster in muster.yaml',
+    },
+  });
+
 /** Returns the application's cluster on one side, or undefined if it has no database. */
 export async function readAuroraCluster(
   read: ReadAws,

@@ -1,12 +1,13 @@
-import { fail, PASS, type ReadinessCheck, warn } from '../../../checks/check.ts';
+import { type CheckContext, fail, PASS, type ReadinessCheck, warn } from '../../../checks/check.ts';
 import { compareEngineVersions } from '../versions.ts';
-import { readAuroraCluster } from './clusters.ts';
+import { readAuroraCluster, readGlobalCluster } from './clusters.ts';
 
 export const engineVersionsCheck: ReadinessCheck = {
   id: 'engine-versions',
   title: 'Engine versions of the two clusters',
   why: 'Aurora refuses switchover and managed failover between unequal versions. The standby must then be detached, which costs its place in the global cluster.',
-  run: async ({ app, read, isIntendedInStandby }) => {
+  run: async (context) => {
+    const { app, read } = context;
     const [home, standby] = await Promise.all([
       readAuroraCluster(read, app, 'home'),
       readAuroraCluster(read, app, 'standby'),
@@ -18,10 +19,20 @@ export const engineVersionsCheck: ReadinessCheck = {
     // (Aurora User Guide, "Upgrading an Amazon Aurora global database", minor versions).
     const isHomeOlder = home.EngineVersion.localeCompare(standby.EngineVersion, 'en', { numeric: true }) < 0;
     const [older, newer, region] = isHomeOlder ? [home, standby, app.home] : [standby, home, app.standby];
-    const writer = isIntendedInStandby === true ? standby : home;
-    const timing = older === writer ? '# the writer restarts in its next maintenance window' : '--apply-immediately';
+    const timing = (await isSecondaryIn(region, context))
+      ? '--apply-immediately'
+      : '# the writer restarts in its next maintenance window';
     const fix = `aws rds modify-db-cluster --region ${region} --db-cluster-identifier ${older.DBClusterIdentifier} --engine-version ${newer.EngineVersion} ${timing}`;
     const isSwitchoverRefused = compareEngineVersions(home.EngineVersion, standby.EngineVersion) === 'refused';
     return [(isSwitchoverRefused ? fail : warn)(`differ ${home.EngineVersion} ${standby.EngineVersion}`, what, fix)];
   },
 };
+
+/** Readiness knows the intent. Doctor has no ledger and asks RDS. Without an answer, the cluster may be the writer. */
+async function isSecondaryIn(region: string, { app, read, isIntendedInStandby }: CheckContext): Promise<boolean> {
+  if (isIntendedInStandby !== undefined) return region === (isIntendedInStandby ? app.home : app.standby);
+  if (app.database.kind !== 'aurora-global') return false;
+  const globalCluster = await readGlobalCluster(read, app.database.globalCluster, app.standby).catch(() => undefined);
+  const members = globalCluster?.GlobalClusterMembers ?? [];
+  return members.some(({ DBClusterArn, IsWriter }) => DBClusterArn.split(':')[3] === region && IsWriter === false);
+}

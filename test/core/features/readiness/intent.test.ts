@@ -41,6 +41,27 @@ test.each([
   },
 );
 
+test.each([
+  ['home writes', { [HOME]: true, [STANDBY]: false }, true],
+  ['the standby writes', { [HOME]: false, [STANDBY]: true }, false],
+  ['the standby is detached', { [HOME]: true }, false],
+  ['RDS does not tell', undefined, false],
+])('without an intent, an older standby is upgraded at once only as a secondary: %s', async (_, writers, isAtOnce) => {
+  const GlobalClusterMembers = Object.entries(writers ?? {}).map(([region, IsWriter]) => ({
+    DBClusterArn: `arn:aws:rds:${region}:111122223333:cluster:db`,
+    IsWriter,
+  }));
+  const answers: Answers = {
+    'rds:DescribeDBClusters': (question: Parameters<typeof inStandby>[0]) => ({
+      DBClusters: [{ DBClusterIdentifier: 'db', EngineVersion: inStandby(question) ? '16.8' : '16.10' }],
+    }),
+    'rds:DescribeGlobalClusters': writers === undefined ? {} : { GlobalClusters: [{ GlobalClusterMembers }] },
+  };
+  expect(await run('engine-versions', answers)).toMatchObject([
+    { fix: expect.stringMatching(isAtOnce ? /--apply-immediately$/ : /# the writer restarts/) },
+  ]);
+});
+
 describe('a failure that concerns only arming', () => {
   const { blog } = config().applications;
   if (blog === undefined) throw new Error('muster.yaml lacks an application');
