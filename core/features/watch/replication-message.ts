@@ -23,6 +23,23 @@ export function renderReplicationMessage(
   const headline = isRecovered
     ? `*The standby of ${name} follows again.* ${standby} has the data of ${home}.`
     : `*The standby of ${name} does not follow.* If you promote now, ${standby} lacks writes.`;
+  return renderLaggingReplicas(headline, laggingReplicas, standby);
+}
+
+/** Returns the message about failed copies from the standby to home, or that a job has copied them. */
+export function renderCopiesToHomeMessage(
+  name: string,
+  { home, standby }: ApplicationConfig,
+  failedCopies: readonly LaggingReplica[],
+): Message {
+  const headline =
+    failedCopies.length === 0
+      ? `*The failed copies of ${name} have reached ${home}.*`
+      : `*${home} lacks objects that ${name} wrote in ${standby}.* A failback waits for them.`;
+  return renderLaggingReplicas(headline, failedCopies, standby);
+}
+
+function renderLaggingReplicas(headline: string, laggingReplicas: readonly LaggingReplica[], standby: string): Message {
   const lines = laggingReplicas
     .slice(0, MAX_LISTED_REPLICAS)
     .map(

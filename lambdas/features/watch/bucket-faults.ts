@@ -1,7 +1,7 @@
 import type { ApplicationConfig } from '../../../core/base/config/schema.ts';
 import { known } from '../../../core/base/observed.ts';
 import { formatBatchJobCommand } from '../../../core/data/s3-bucket/commands.ts';
-import { listCopyFaults } from '../../../core/data/s3-bucket/coverage.ts';
+import { formatObjectCount, listCopyFaults } from '../../../core/data/s3-bucket/coverage.ts';
 import { findStoreCopyFaults, type StoreCopyFaults } from '../../../core/data/store.ts';
 import { listStoresOfKind } from '../../../core/data/stores.ts';
 import { formatStoreName } from '../../../core/engine/format/stores.ts';
@@ -45,13 +45,49 @@ export async function recordCopyFaults(
   return stores.flatMap((store) =>
     (store.faults ?? [])
       .filter(({ kind }) => kind === 'failed')
-      .map(({ says }) => ({
-        what: `failed copies of ${formatStoreName(store)}`,
-        says: `${says}, and does not try again`,
-        fix: 'check the replication role, the bucket policy and the KMS keys. Then run the job below',
-        command: formatBatchJobCommand(store.name, batchJobOptions),
-      })),
+      .map(({ says }) => describeFailedCopies(store.name, says, batchJobOptions)),
   );
+}
+
+const nameFailedCopies = (bucket: string): string =>
+  `failed copies of ${formatStoreName({ kind: 's3-bucket', name: bucket })}`;
+
+const describeFailedCopies = (
+  bucket: string,
+  says: string,
+  batchJobOptions: Parameters<typeof formatBatchJobCommand>[1],
+): LaggingReplica => ({
+  what: nameFailedCopies(bucket),
+  says: `${says}, and does not try again`,
+  fix: 'check the replication role, the bucket policy and the KMS keys. Then run the job below',
+  command: formatBatchJobCommand(bucket, batchJobOptions),
+});
+
+/** Returns the failed copies out of the standby's buckets. The `reportedCopies` stay until a job has copied them. */
+export async function findFailedCopiesToHome(
+  { environment }: Pick<Dependencies, 'environment'>,
+  app: ApplicationConfig,
+  reportedCopies: readonly LaggingReplica[],
+): Promise<readonly LaggingReplica[]> {
+  const [region, now_ms] = [app.standby, Date.now()];
+  const clientOptions = getClientOptions(app, bestEffortRetry(5_000));
+  const copies = listStoresOfKind(app, 's3-bucket').map((store) => getReplicationPair(store, app, region));
+  const selectors = copies.map((copy) => [createFailedCopiesSelector(copy, now_ms)]);
+  const series = await tryCall(readMetricSeriesGroups(getMetricsClient(region, clientOptions), selectors, now_ms));
+  if (!series.ok) return reportedCopies;
+  const batchJobOptions = { region, account: getAccountId(app, environment), owner: 'muster' };
+  const failuresByBucket = copies.map(async (copy, index): Promise<readonly LaggingReplica[]> => {
+    const reported = reportedCopies.filter(({ what }) => what === nameFailedCopies(copy.source));
+    const source = { app, region, clientOptions, now_ms, hadFailedCopies: reported.length > 0 };
+    const selector = createFailedCopiesSelector(copy, now_ms);
+    const failures = await countFailedCopies(copy.source, selector, known(series.value[index] ?? []), source);
+    if (!failures.known) return reported;
+    const { count, hasRecopyJob } = failures.value;
+    if (count === 0) return hasRecopyJob ? [] : reported;
+    const says = `S3 could not copy ${formatObjectCount(count)} to ${copy.destination}`;
+    return [describeFailedCopies(copy.source, says, batchJobOptions)];
+  });
+  return (await Promise.all(failuresByBucket)).flat();
 }
 
 /** The ledger does not keep the order of an object's keys. */

@@ -1,20 +1,26 @@
+import type { Stream } from '../../../core/base/streams.ts';
 import { getDatabaseRules } from '../../../core/data/kinds.ts';
 import { REPLICATION_CHECK_INTERVAL_MINUTES } from '../../../core/data/recent-lag.ts';
-import { listStores } from '../../../core/data/stores.ts';
+import { listStores, listStoresOfKind } from '../../../core/data/stores.ts';
 import { toEvents } from '../../../core/engine/ledger.ts';
 import { getReportedAvailability } from '../../../core/features/watch/notifications.ts';
 import {
   findReplicationUpdate,
+  type LaggingReplica,
   listReportedLaggingReplicas,
   REPLICATION_HISTORY_LENGTH,
+  type ReplicationUpdate,
 } from '../../../core/features/watch/replication.ts';
-import { renderReplicationMessage } from '../../../core/features/watch/replication-message.ts';
+import {
+  renderCopiesToHomeMessage,
+  renderReplicationMessage,
+} from '../../../core/features/watch/replication-message.ts';
 import { WATCH_HISTORY_LENGTH } from '../../../core/steps/report/detected-outage.ts';
 import { logError } from '../../base/log.ts';
 import { readBotToken } from '../../base/secrets.ts';
 import { isMessageUneditable } from '../../slack/notify/refusal.ts';
 import { createSlack } from '../../slack/slack.ts';
-import { hasUnreadCopyFaults, recordCopyFaults } from './bucket-faults.ts';
+import { findFailedCopiesToHome, hasUnreadCopyFaults, recordCopyFaults } from './bucket-faults.ts';
 import { findLaggingReplicas } from './replication.ts';
 import { loadWatchContext, type WatchTarget } from './watch-target.ts';
 
@@ -22,7 +28,7 @@ const isReplicationCheckDue = (): boolean => Math.floor(Date.now() / 60_000) % R
 
 /** Reports once that the standby does not follow home, and edits that message when it follows again. */
 export async function watchReplication(target: WatchTarget): Promise<void> {
-  const { config, environment, ledger, name, app } = target;
+  const { ledger, name, app } = target;
   if (!isReplicationCheckDue()) {
     if (hasUnreadCopyFaults(name)) await recordCopyFaults(target, name, app);
     return;
@@ -35,17 +41,44 @@ export async function watchReplication(target: WatchTarget): Promise<void> {
     findLaggingReplicas(app, Date.now(), listReportedLaggingReplicas(history)),
   ]);
   const laggingReplicas = laggingBySource.flat();
-  const { isLaggingListChanged, notification } = findReplicationUpdate(history, laggingReplicas, Date.now());
+  const update = findReplicationUpdate(history, laggingReplicas, Date.now());
   // After a move home resynchronises, and an operation's own messages tell about its data.
-  if ((!isLaggingListChanged && notification === undefined) || !(await isHomeAndNotMoving(target))) return;
+  if ((!update.isLaggingListChanged && update.notification === undefined) || !(await isHomeAndNotMoving(target)))
+    return;
   // A lost region copies nothing. Beside the alert of the outage, that would only confuse people.
   const watchRecords = await ledger.readNewest(ledger.watch(name), WATCH_HISTORY_LENGTH);
   if (getReportedAvailability(toEvents(watchRecords)) === 'not-served') return;
+  await publishUpdate(target, stream, laggingReplicas, update, renderReplicationMessage);
+}
+
+/** Reports once that S3 could not copy objects home while the application is away, and edits that after a job. */
+export async function watchCopiesToHome(target: WatchTarget): Promise<void> {
+  const { ledger, name, app } = target;
+  if (!isReplicationCheckDue() || listStoresOfKind(app, 's3-bucket').length === 0) return;
+  const stream = ledger.watch(`${name}/copies-to-home`);
+  const history = toEvents(await ledger.readNewest(stream, REPLICATION_HISTORY_LENGTH));
+  const reportedCopies = listReportedLaggingReplicas(history);
+  if (reportedCopies.length === 0) {
+    const { intendedRegion, isMoveAffectingUsers } = await loadWatchContext(target);
+    if (intendedRegion === app.home || isMoveAffectingUsers) return;
+  }
+  const failedCopies = await findFailedCopiesToHome(target, app, reportedCopies);
+  const update = findReplicationUpdate(history, failedCopies, Date.now());
+  await publishUpdate(target, stream, failedCopies, update, renderCopiesToHomeMessage);
+}
+
+async function publishUpdate(
+  { config, environment, ledger, name, app }: WatchTarget,
+  stream: Stream,
+  laggingReplicas: readonly LaggingReplica[],
+  { isLaggingListChanged, notification }: ReplicationUpdate,
+  renderMessage: typeof renderReplicationMessage,
+): Promise<void> {
   if (isLaggingListChanged)
     await ledger.append(stream, () => ({ type: 'copies-read', by: 'muster', data: { behind: laggingReplicas } }));
   if (notification === undefined) return;
   const slack = createSlack(await readBotToken(environment), config.slack.command, { retries: 0 });
-  const message = renderReplicationMessage(name, app, notification.behind);
+  const message = renderMessage(name, app, notification.behind);
   const { messageToEdit } = notification;
   const editResult = messageToEdit === undefined ? undefined : await slack.update(messageToEdit, message);
   const needsNewMessage = editResult === undefined || (!editResult.ok && isMessageUneditable(editResult.failure));

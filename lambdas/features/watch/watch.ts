@@ -27,7 +27,7 @@ import { createFleetClients, type ObservationClients } from '../../plan/fleet.ts
 import { showArmedDecision, watchArmedHome } from './armed.ts';
 import { postWatchMessage } from './notify.ts';
 import { markForPaging, pageOutage } from './page.ts';
-import { watchReplication } from './watch-replication.ts';
+import { watchCopiesToHome, watchReplication } from './watch-replication.ts';
 import { loadWatchContext, observeWatchTarget, type WatchTarget } from './watch-target.ts';
 
 /**
@@ -44,7 +44,11 @@ export async function runWatch(deps: Dependencies, event?: unknown): Promise<voi
     alerts.length === 0
       ? targets
           .filter(({ app }) => app.watch)
-          .flatMap((application) => [watchApplication(application, clients), watchReplication(application)])
+          .flatMap((application) => [
+            watchApplication(application, clients),
+            watchReplication(application),
+            watchCopiesToHome(application),
+          ])
       : targets.flatMap((target) =>
           alerts
             .filter(({ application }) => application === target.name)

@@ -1,6 +1,6 @@
 import { afterEach, expect, test, vi } from 'vitest';
 import { createStreamNames } from '../../../core/base/streams.ts';
-import { recordCopyFaults } from '../../../lambdas/features/watch/bucket-faults.ts';
+import { findFailedCopiesToHome, recordCopyFaults } from '../../../lambdas/features/watch/bucket-faults.ts';
 import { wholeRule } from '../../core/data/buckets.ts';
 import { shop } from '../../core/fixture.ts';
 import { type Answer, fakeAws, inTurn, silence } from '../aws.ts';
@@ -74,4 +74,29 @@ test('the watch remembers failed copies until a job of that bucket has copied ob
     '',
   );
   expect(records).toHaveLength(2);
+});
+
+test('failed copies to home are read in the standby, and stay until a job of its bucket has copied them', async () => {
+  for (const name of [...VARIABLES.map((one) => `MUSTER_${one}`), 'AWS_REGION'])
+    vi.stubEnv(name, stateMachineArnPrefix);
+  const find = async (
+    answers: Readonly<Record<string, Answer>>,
+    reported: Parameters<typeof findFailedCopiesToHome>[2],
+  ) => {
+    const calls = fakeAws({ GetMetricData: failures(0), ListJobs: {}, ...answers });
+    const failed = await findFailedCopiesToHome({ environment: { stateMachineArnPrefix } } as never, app, reported);
+    expect(new Set(calls.map(({ region }) => region))).toEqual(new Set([app.standby]));
+    return failed;
+  };
+  expect(await find({}, [])).toEqual([]);
+  const reported = await find({ GetMetricData: failures(3) }, []);
+  expect(reported).toMatchObject([
+    {
+      says: expect.stringContaining('3 objects to files-a'),
+      command: expect.stringMatching(/--region us-west-2 .*muster\/files-b/),
+    },
+  ]);
+  for (const answers of [{}, { GetMetricData: silence() }, { ListJobs: jobs('muster/files-a', 3) }])
+    expect(await find(answers, reported)).toEqual(reported);
+  expect(await find({ ListJobs: jobs('muster/files-b', 3) }, reported)).toEqual([]);
 });
