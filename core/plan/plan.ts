@@ -67,6 +67,8 @@ export interface Plan {
 
 /** Noisy facts, shown beside the plan and never hashed. */
 export interface PlanFacts {
+  /** The round that repeats this plan although Muster could not make it again. */
+  readonly refusedInRound?: number;
   /** When all of it was observed, home first. UTC, ISO 8601. */
   readonly observedAt: string;
   readonly verdict: HomeVerdict;

@@ -68,6 +68,7 @@ export function planRepeatedRound(
   if (!replanned.ok)
     return {
       ...unchangedPlanFields,
+      facts: { ...round.facts, refusedInRound: round.round + 1 },
       observationText: `observed again: ${changeText}. ${formatRefusal(replanned.failure)}`,
     };
   const hash = hashPlan(replanned.value.plan, digest);

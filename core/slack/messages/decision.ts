@@ -16,7 +16,7 @@ import {
   withFullStop,
 } from '../../engine/format/text.ts';
 import type { PersonLock } from '../../engine/ledger.ts';
-import type { Operation } from '../../engine/operation.ts';
+import { getCurrentRound, type Operation } from '../../engine/operation.ts';
 import { getDeclineEffect } from '../../engine/rounds.ts';
 import { getApprovedApp } from '../../engine/terms.ts';
 import { hasDrillBecomeReal } from '../../plan/live-drill.ts';
@@ -95,10 +95,18 @@ export function formatDecisionWarnings(operation: Operation, config: Config, sho
     ...(hasDrillBecomeReal(operation) ? [':rotating_light: *This is REAL now.* It began as a drill.'] : []),
     ...formatLockWarning(config, override?.locks ?? [], override?.reason),
     ...formatLockWarning(config, locksSinceRequest),
+    ...formatRefusalWarning(operation),
     ...formatStayAdvice(operation),
     ...formatDeletionWarning(plan),
     ...(warningTexts.length === 0 ? [] : [`:warning: ${warningTexts.join(' ')}`]),
   ];
+}
+
+function formatRefusalWarning(operation: Operation): readonly string[] {
+  const round = getCurrentRound(operation);
+  return round !== undefined && round.facts.refusedInRound === round.round
+    ? [':warning: *Muster would refuse this plan now.* The thread says why.']
+    : [];
 }
 
 /** Returns what speaks for not moving, in one line. */

@@ -112,5 +112,6 @@ describe('the round after an unanswered one', () => {
     const again = secondRound(planned('lost'), there);
     expect(again.planHash).toBe(again.first.planHash);
     expect(again.observationText).toContain('AccessDenied');
+    expect(again.facts.refusedInRound).toBe(2);
   });
 });
