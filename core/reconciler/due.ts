@@ -7,7 +7,9 @@ import { getApprovedAppOr } from '../engine/terms.ts';
 import { planRollback } from '../engine/undo.ts';
 import { isAdjustmentDue } from '../engine/work-due.ts';
 import { findBake } from '../slack/bake.ts';
+import { findInterruption } from '../steps/interruption.ts';
 import { switchWorkers } from '../steps/switch-workers/definition.ts';
+import { wereLateWorkersStarted } from '../steps/switch-workers/started-later.ts';
 
 /**
  * Returns the operation to roll back now: one that ended without a move. Newer operations come first, because an older
@@ -67,13 +69,20 @@ export function findDueScaleIn(
     : bake.operation;
 }
 
+/** Most moves have ended by then. One that is paused, or waits for people or for an API, may take days. */
+const RETRY_WORKERS_IN_MOVE_AFTER_MS = 3 * 60_000;
+
 /** Returns whether a move went on without one of its workers, and no one has seen it start since. Pure. */
 export function hasUnstartedWorkers(intentHolder: Operation, now_ms: number): boolean {
-  const { ended, home, notes, steps } = intentHolder;
-  if (ended === undefined || steps.get('switch-workers')?.outcome !== 'unconfirmed') return false;
+  const { ended, home, steps } = intentHolder;
+  const { outcome, endedAt = '' } = steps.get('switch-workers') ?? {};
+  if (outcome !== 'unconfirmed' || (ended === undefined && mayMoveBeGivenUp(intentHolder, now_ms))) return false;
+  const dueAt_ms = ended === undefined ? Date.parse(endedAt) + RETRY_WORKERS_IN_MOVE_AFTER_MS : Date.parse(ended.at);
   if (getStepData(intentHolder, switchWorkers)?.idle.length === 0 || home.fenceLifted?.restores === true) return false;
-  return (
-    !notes.some(({ note }) => note.kind === 'workers-started') &&
-    isAdjustmentDue(Date.parse(ended.at), undefined, now_ms)
-  );
+  return !wereLateWorkersStarted(intentHolder) && isAdjustmentDue(dueAt_ms, undefined, now_ms);
 }
+
+const mayMoveBeGivenUp = (operation: Operation, now_ms: number): boolean =>
+  operation.abort !== undefined ||
+  isHomeNeededToServe(operation) ||
+  findInterruption(operation, new Date(now_ms).toISOString()) !== undefined;

@@ -7,14 +7,16 @@ import { getStepData } from '../../core/engine/step-result.ts';
 import { isWorkerService } from '../../core/plan/capacity-calls.ts';
 import { getRegionPlacement } from '../../core/plan/placement.ts';
 import { hasUnstartedWorkers } from '../../core/reconciler/due.ts';
+import { getWriterRegion } from '../../core/steps/guard.ts';
 import { switchWorkers } from '../../core/steps/switch-workers/definition.ts';
+import { wasWorkerSeenStarted } from '../../core/steps/switch-workers/started-later.ts';
 import { createWorkerClient } from '../aws/workers.ts';
 import { getClientOptions } from '../base/client-options.ts';
 import { bestEffortRetry } from '../base/clients.ts';
 import { tryCall } from '../base/errors.ts';
 import { createCapacityClient } from '../compute/capacity.ts';
 import type { ApplicationHistory, ReconcilerDependencies } from '../engine/recent-operations.ts';
-import type { Guard } from '../steps/guard.ts';
+import { createGuard, type Guard } from '../steps/guard.ts';
 import { recordNoteOnce } from './rollback-log.ts';
 
 const CALL_TIMEOUT_MS = 3_000;
@@ -24,14 +26,21 @@ const CALL_TIMEOUT_MS = 3_000;
  * switched on, so people may switch it off afterwards.
  */
 export async function retryWorkerStart(
-  { app, recent }: ApplicationHistory,
+  history: ApplicationHistory,
   deps: ReconcilerDependencies,
-  guard: Guard,
+  sharedGuard: Guard,
 ): Promise<void> {
+  const { app, recent } = history;
   const operation = findIntentHolder(recent);
   if (operation === undefined || !hasUnstartedWorkers(operation, deps.now_ms)) return;
-  const region = getIntent(operation).workers;
-  const regionPlacement = getRegionPlacement(await guard.observe(), region);
+  const { workers: region, writer } = getIntent(operation);
+  const isRunning = operation.ended === undefined;
+  // The start is part of that move, so its lock is no obstacle.
+  const guard = isRunning ? createGuard(deps, history, operation.id) : sharedGuard;
+  const placement = await guard.observe();
+  // The guard notices a writer that people have moved back only after a successful move.
+  if (isRunning && writer !== null && getWriterRegion(placement) !== writer) return;
+  const regionPlacement = getRegionPlacement(placement, region);
   const clientArguments = [
     region,
     getSide(app, region),
@@ -88,15 +97,15 @@ function listPendingWorkers(
   app: ApplicationConfig,
 ): Pick<ApplicationConfig, 'services' | 'workers'> {
   const unstartedWorkerNames = getStepData(operation, switchWorkers)?.idle.map(({ worker }) => worker);
-  const wasSeenStarted = (section: 'services' | 'workers', name: string): boolean =>
-    operation.notes.some(({ note }) => note.kind === 'some-workers-started' && note[section].includes(name));
   return {
     workers: app.workers.filter(
-      ({ name }) => (unstartedWorkerNames?.includes(name) ?? true) && !wasSeenStarted('workers', name),
+      ({ name }) => (unstartedWorkerNames?.includes(name) ?? true) && !wasWorkerSeenStarted(operation, 'workers', name),
     ),
     services: app.services.filter(
       (service) =>
-        unstartedWorkerNames === undefined && isWorkerService(service) && !wasSeenStarted('services', service.name),
+        unstartedWorkerNames === undefined &&
+        isWorkerService(service) &&
+        !wasWorkerSeenStarted(operation, 'services', service.name),
     ),
   };
 }

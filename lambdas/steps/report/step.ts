@@ -30,6 +30,7 @@ import { findEarlyTrafficHint } from '../../../core/steps/report/speed-hint.ts';
 import { areUsersLeftBehind, formatUsersLeftBehind } from '../../../core/steps/report/users-left.ts';
 import { rescueSnapshot } from '../../../core/steps/rescue-snapshot/definition.ts';
 import { switchWorkers } from '../../../core/steps/switch-workers/definition.ts';
+import { wasWorkerSeenStarted, wereLateWorkersStarted } from '../../../core/steps/switch-workers/started-later.ts';
 import { verify } from '../../../core/steps/verify/definition.ts';
 import { isStandbyDetachedBy } from '../../../core/steps/verify/endpoint.ts';
 import { readBucketCopyFaults } from '../../engine/known-faults.ts';
@@ -298,11 +299,14 @@ function listVerifyFollowUps(operation: Operation): string[] {
 }
 
 function listWorkerStartToDos(operation: Operation): string[] {
+  if (wereLateWorkersStarted(operation)) return [];
   const step = operation.steps.get('switch-workers');
   if (step?.outcome === 'unconfirmed' && step.data === undefined)
     return [`check that the workers run in ${operation.plan.to}. Muster could not confirm it (${step.detail})`];
   const { idle: idleWorkers = [] } = getStepData(operation, switchWorkers) ?? {};
-  return idleWorkers.map(({ worker, why }) => `start the worker ${worker} in ${operation.plan.to} (${why})`);
+  return idleWorkers
+    .filter(({ worker }) => !wasWorkerSeenStarted(operation, 'workers', worker))
+    .map(({ worker, why }) => `start the worker ${worker} in ${operation.plan.to} (${why})`);
 }
 
 const describeUnstoppedOldWorkers = (operation: Operation): readonly string[] =>

@@ -12,8 +12,10 @@ afterEach(() => vi.restoreAllMocks());
 const GAVE_UP = ended('switch-workers', 300, 'unconfirmed');
 
 /** Runs the duty once for each placement, and returns all that it started and recorded. */
-async function started(step: Timed, ...minutes: readonly Where[]) {
-  const { runAgain, types } = await found([...approvedBy(60), noReturn(80), step, end('succeeded', 400)], 460);
+const started = (step: Timed, ...minutes: readonly Where[]) => startedAt(460, [step, end('succeeded', 400)], minutes);
+
+async function startedAt(seconds: number, events: readonly Timed[], minutes: readonly Where[]) {
+  const { runAgain, types } = await found([...approvedBy(60), noReturn(80), ...events], seconds);
   const calls = fakeAws({
     DescribeServices: { services: [{ status: 'ACTIVE', desiredCount: 0, runningCount: 0 }] },
     DescribeScalableTargets: {},
@@ -58,4 +60,14 @@ test('a worker that was seen switched on stays off, also while another does not 
     'us-west-2 3',
     'step-noted',
   ]);
+});
+
+test.each<[string, number, Where, readonly string[]]>([
+  ['are started after three minutes', 480, AWAY, ['us-west-2 nightly', 'us-west-2 3']],
+  ['are not started earlier', 479, AWAY, []],
+  ['stay off while they run at home', 480, { ...AWAY, home: WORKING }, []],
+  ['stay off if the writer is back at home', 480, { ...AWAY, writer: 'us-east-1' }, []],
+])('the workers of a move that has not ended %s', async (_, seconds, where, expected) => {
+  const events = [ended('fence', 90, 'done'), ended('promote-database', 200, 'done'), GAVE_UP];
+  expect(await startedAt(seconds, events, [where])).toEqual(expected);
 });
