@@ -1,3 +1,4 @@
+import { isLocationRouting, isRoutedByLocation } from '../aws/record-sets.ts';
 import { findWriter } from '../aws/topology.ts';
 import type { ApplicationConfig } from '../base/config/schema.ts';
 import { known, unknown } from '../base/observed.ts';
@@ -5,6 +6,7 @@ import { refuse } from '../base/refusals.ts';
 import { err, ok } from '../base/result.ts';
 import { isStandalone } from '../data/database-state.ts';
 import { toHomeFacts } from './home.ts';
+import { listBalancedServicesIdleAtZero } from './idle-services.ts';
 import type { Plan, PlanResult } from './plan.ts';
 import type { Topology } from './topology.ts';
 
@@ -14,12 +16,14 @@ import type { Topology } from './topology.ts';
  */
 export function planDrill(
   name: string,
-  { home, standby }: ApplicationConfig,
+  app: ApplicationConfig,
   topology: Topology,
   /** The hash that it carries (core/engine/terms.ts). */
   termsHash?: string,
 ): PlanResult {
-  const standbyActivity = findStandbyActivity(name, standby, topology);
+  const { home, standby } = app;
+  const isStandbyShared = isSharedByLocation(app, topology);
+  const standbyActivity = findStandbyActivity(name, standby, topology, isStandbyShared);
   if (standbyActivity !== undefined) {
     return err(refuse('no-standby-to-rehearse', standbyActivity));
   }
@@ -34,6 +38,7 @@ export function planDrill(
     capacity: [],
     traffic: { strategy: 'none', record: '', target: '' },
     maxLoss_s: 0,
+    ...(isStandbyShared && { isStandbyShared }),
     ...(termsHash === undefined ? {} : { terms: termsHash }),
   };
   return ok({
@@ -42,7 +47,7 @@ export function planDrill(
       observedAt: topology.at,
       verdict: topology.home.verdict,
       home: toHomeFacts(topology.home),
-      why: `Checks whether ${name} could move to ${standby} now. Users stay in ${home}.`,
+      why: `Checks whether ${name} could move to ${standby} now. Users stay ${isStandbyShared ? 'where they are' : `in ${home}`}.`,
       lag: unknown('nothing is moved'),
       expectedLoss_s: known(0),
       writesAcross: null,
@@ -55,15 +60,31 @@ export function planDrill(
   });
 }
 
+const isStandbyInDnsAnswer = ({ traffic }: Topology): boolean =>
+  traffic.known && (traffic.value.answer === 'standby' || traffic.value.answer === 'mixed');
+
+/** Returns whether the standby has users as on every day: records route by location, and both regions can serve. */
+function isSharedByLocation(app: ApplicationConfig, topology: Topology): boolean {
+  const { home, intendedRegion, recordSets } = topology;
+  const routesByLocation = recordSets?.known
+    ? recordSets.value.some(({ routing }) => isLocationRouting(routing))
+    : isRoutedByLocation(app.traffic);
+  const hasIdleTasks = listBalancedServicesIdleAtZero(app).length === 0;
+  const isAtHome = home.verdict === 'healthy' && intendedRegion !== app.standby;
+  return routesByLocation && hasIdleTasks && isAtHome && isStandbyInDnsAnswer(topology);
+}
+
 /**
- * Returns why users may be served in the standby and what to do, or undefined if there is no sign of it. A health check or
- * a latency record leads users there without a move, and a failback would not end that.
+ * Returns why users may be served in the standby and what to do, or undefined if there is no sign of it. A health check
+ * leads users there without a move, and a failback would not end that.
  */
 function findStandbyActivity(
   name: string,
   standby: string,
-  { database, intendedRegion, traffic }: Topology,
+  topology: Topology,
+  isStandbyShared: boolean,
 ): { readonly why: string; readonly advice: string } | undefined {
+  const { database, intendedRegion, traffic } = topology;
   const describeMove = (sign: string) => ({
     why: `${name} runs in ${standby} (${sign})`,
     advice: `Move it home first: \`/dr failback ${name}\`.`,
@@ -71,7 +92,7 @@ function findStandbyActivity(
   const observed = database?.known === true ? database.value : undefined;
   if (observed !== undefined && (findWriter(observed)?.region === standby || isStandalone(observed)))
     return describeMove('the writer is there');
-  if (!traffic.known || (traffic.value.answer !== 'standby' && traffic.value.answer !== 'mixed')) return undefined;
+  if (!traffic.known || !isStandbyInDnsAnswer(topology) || isStandbyShared) return undefined;
   if (intendedRegion === standby) return describeMove('users are led there');
   return {
     why: `DNS sends ${traffic.value.answer === 'mixed' ? 'some' : 'the'} users of ${name} to ${standby}`,

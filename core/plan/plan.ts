@@ -63,6 +63,8 @@ export interface Plan {
   readonly terms?: string;
   /** Marks a live drill, which moves users for practice. Left out for the real thing. */
   readonly drill?: { readonly isLive: true };
+  /** A rehearsal of a standby that serves the users near it. It changes no capacity. Left out otherwise. */
+  readonly isStandbyShared?: true;
 }
 
 /** Noisy facts, shown beside the plan and never hashed. */

@@ -8,8 +8,8 @@ import {
 } from '../../../core/base/check-results.ts';
 import type { ApplicationConfig } from '../../../core/base/config/schema.ts';
 import { formatMilliseconds } from '../../../core/base/units.ts';
+import { listBalancedServicesIdleAtZero } from '../../../core/plan/idle-services.ts';
 import { healthChecks as definition } from '../../../core/steps/health-checks/definition.ts';
-import { listBalancedServicesIdleAtZero } from '../../../core/steps/scale-test/definition.ts';
 import { sleep } from '../../aws/web.ts';
 import { tryCall } from '../../base/errors.ts';
 import type { Step } from '../../engine/runner/step.ts';

@@ -15,6 +15,7 @@ import { evaluateDrill, listAllDrillLeftovers } from '../../../core/operations/d
 import { orientAppForMove } from '../../../core/plan/direction.ts';
 import { planDrill } from '../../../core/plan/drill.ts';
 import { parseCommand } from '../../../core/slack/commands.ts';
+import { scaleTest } from '../../../core/steps/scale-test/definition.ts';
 import { notAdjusted } from '../acts.ts';
 import { config, fold, later, opening, shop, timed, topology } from '../fixture.ts';
 
@@ -94,6 +95,24 @@ describe('the plan of a rehearsal', () => {
       expect(result.ok ? '' : formatRefusal(result.failure)).toMatch(text);
     },
   );
+});
+
+describe('a rehearsal with latency records that lead to the standby', () => {
+  const drill = { smokeTests: [], tables: [], buckets: [], scaleOut_percent: 50 };
+  const app = { ...shop(), drill };
+  const set = { name: app.traffic.record, type: 'A', target: 'x', setIdentifier: 'west', routing: 'latency us-west-2' };
+  const shared = { traffic: known({ answer: 'mixed', addresses: [] } as const), recordSets: known([set]) };
+
+  test('starts no capacity, which it could not remove again', () => {
+    const result = planDrill('shop', app, topology('healthy', shared));
+    if (!result.ok) throw new Error(result.failure.sentence);
+    expect(JSON.stringify(scaleTest.describe(result.value.plan, app))).toContain('could not remove it again');
+  });
+
+  test('is refused if home is not healthy, or after a move', () => {
+    expect(planDrill('shop', app, topology('lost', shared)).ok).toBe(false);
+    expect(planDrill('shop', app, topology('healthy', { ...shared, intendedRegion: app.standby })).ok).toBe(false);
+  });
 });
 
 describe('resources that a rehearsal left behind', () => {

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { isStandbyEmpty, listBalancedServicesIdleAtZero } from '../../../core/steps/scale-test/definition.ts';
+import { isStandbyEmpty, listBalancedServicesIdleAtZero } from '../../../core/plan/idle-services.ts';
 import { shop } from '../fixture.ts';
 
 const app = shop();
