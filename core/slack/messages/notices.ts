@@ -1,11 +1,11 @@
 import type { Config } from '../../base/config/schema.ts';
-import { getMoveRules } from '../../data/kinds.ts';
 import { listEligibleApprovers } from '../../engine/approvals.ts';
 import { isFenceConfirmed } from '../../engine/fence/observation.ts';
 import { actions, type Message, plainText, quoteText, section } from '../../engine/format/block-kit.ts';
 import { prefixIfDrill } from '../../engine/format/text.ts';
 import type { LedgerEvent } from '../../engine/ledger.ts';
 import type { Operation } from '../../engine/operation.ts';
+import { canOldDatabaseFollow, isStandbyDetachedBy } from '../../steps/verify/endpoint.ts';
 import { listNextActions } from './next-action.ts';
 import { formatMentionPrefix, listPeopleToNotify } from './state.ts';
 
@@ -64,10 +64,11 @@ function listActionNotices(
 }
 
 /** A database is back when it follows again. A detached one never will, so there it is enough that home answers. */
-export function findHomeBackEvent({ ended, plan }: Operation, events: readonly LedgerEvent[]): LedgerEvent | undefined {
+export function findHomeBackEvent(operation: Operation, events: readonly LedgerEvent[]): LedgerEvent | undefined {
+  const { ended, plan } = operation;
   if (ended?.outcome !== 'succeeded' || !plan.forced) return undefined;
   const rejoinedEvent = events.find((event) => event.type === 'fence-lifted' && event.data.cause === 'rejoined');
-  if (getMoveRules(plan).oldDatabaseAfterMove === 'follows') return rejoinedEvent;
+  if (canOldDatabaseFollow(operation)) return rejoinedEvent;
   const fenceEvents = events.flatMap((event) => (event.type === 'fence-observed' ? [event] : []));
   const homeUnreachableAt = fenceEvents.find(({ data }) => data.fence === 'unreachable')?.at;
   const showsHomeIsBack = ({ at, data }: (typeof fenceEvents)[number]): boolean =>
@@ -77,12 +78,10 @@ export function findHomeBackEvent({ ended, plan }: Operation, events: readonly L
     : fenceEvents.find((fence) => fence.at > homeUnreachableAt && showsHomeIsBack(fence));
 }
 
-function renderHomeBack({ application, plan }: Operation, { type }: LedgerEvent, mentions: string): Message {
+function renderHomeBack(operation: Operation, { type }: LedgerEvent, mentions: string): Message {
+  const { application, plan } = operation;
   const homeStateText = type === 'fence-lifted' ? 'is back and in sync' : 'answers again';
-  const rebuildNote =
-    getMoveRules(plan).oldDatabaseAfterMove === 'stale'
-      ? ' Its database is stale, so the failback creates it again.'
-      : '';
+  const rebuildNote = isStandbyDetachedBy(operation) ? ' Its database is stale, so the failback creates it again.' : '';
   const text = `${mentions}*${plan.from} ${homeStateText}.* ${application} stays in ${plan.to} until you move it home: \`/dr failback ${application}\`.${rebuildNote}`;
   const button = {
     type: 'button',

@@ -16,6 +16,10 @@ export function isStandbyDetachedBy(operation: Operation): boolean {
     : promotionData.standalone === true;
 }
 
+/** Returns whether the database that was left can follow the new writer, by the call that really moved it. */
+export const canOldDatabaseFollow = (operation: Operation): boolean =>
+  getMoveRules(operation.plan).oldDatabaseAfterMove !== 'unchanged' && !isStandbyDetachedBy(operation);
+
 /** Returns whether `verify` has written through the standby since its detach. Only that shows the tasks' endpoint. Pure. */
 export function isDatabaseEndpointVerified(newestFirst: readonly Operation[]): boolean {
   const intentHolder = findIntentHolder(newestFirst);
