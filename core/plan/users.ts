@@ -21,6 +21,8 @@ export interface UsersObserved {
   readonly routedTo: readonly string[];
   /** Null if it is not known, while it moves, and without a database. */
   readonly writer: string | null;
+  /** In a planned move, the reconciler had no credentials and no sign of home. So it would miss that home is lost. */
+  readonly isHomeUnchecked?: true;
 }
 
 export function summarizeUsers(placement: Placement): UsersObserved {

@@ -1,6 +1,5 @@
 import { toCanonicalJson } from '../../core/base/canonical.ts';
 import type { ApplicationConfig } from '../../core/base/config/schema.ts';
-import { getMoveRules } from '../../core/data/kinds.ts';
 import { hasReachedGoal } from '../../core/engine/goal-state.ts';
 import type { NewEvent } from '../../core/engine/ledger.ts';
 import type { Operation } from '../../core/engine/operation.ts';
@@ -12,7 +11,7 @@ import { evaluateHomeProbes, HOME_SAMPLE_INTERVAL_S, type HomeVerdict } from '..
 import { isRegionLost, type Placement, wereApisAsked, withEndpointVerified } from '../../core/plan/placement.ts';
 import { isMove } from '../../core/plan/plan.ts';
 import { isOutage, listRegionProbes, summarizeUsers, type UsersObserved } from '../../core/plan/users.ts';
-import { isDatabaseEndpointVerified } from '../../core/steps/verify/endpoint.ts';
+import { canOldDatabaseFollow, isDatabaseEndpointVerified } from '../../core/steps/verify/endpoint.ts';
 import { sleep } from '../aws/web.ts';
 import type { ApplicationHistory, ReconcilerDependencies } from '../engine/recent-operations.ts';
 import { observePlacement } from '../plan/observe-placement.ts';
@@ -47,7 +46,8 @@ export async function recordPlacementChanges(
 
 const needsSecondObservation = (event: NewEvent, operation: Operation): boolean =>
   event.type === 'users-observed'
-    ? isOutage(event.data) && getCurrentUsersObserved(operation)?.canWrite === 'all'
+    ? (isOutage(event.data) && getCurrentUsersObserved(operation)?.canWrite === 'all') ||
+      event.data.isHomeUnchecked === true
     : event.type === 'region-observed' ||
       event.type === 'database-observed' ||
       (event.type === 'home-observed' && event.data.verdict === 'lost');
@@ -59,14 +59,15 @@ export function listPlacementEvents(
   placement: Placement,
 ): readonly NewEvent[] {
   const by = 'muster:reconciler';
-  const usersSummary = summarizeUsers(placement);
-  const areUsersUnchanged =
-    toCanonicalJson({ ...getCurrentUsersObserved(operation), at: '' }) === toCanonicalJson({ ...usersSummary, at: '' });
   const probes = listRegionProbes(placement, app, app.home).filter(({ result }) => result !== 'untold');
   const lastVerdict = getLastHomeVerdict(operation);
   // A load balancer alone proves neither loss nor health. Its answer only ends a silence.
   const isHomeFullyObserved = wereApisAsked(placement, app.home);
   const hasHomeAnswered = probes.some(({ result }) => result !== 'silent');
+  const isHomeUnchecked = !(operation.plan.forced || isHomeFullyObserved || hasHomeAnswered || operation.lostRegion);
+  const usersSummary: UsersObserved = { ...summarizeUsers(placement), ...(isHomeUnchecked && { isHomeUnchecked }) };
+  const areUsersUnchanged =
+    toCanonicalJson({ ...getCurrentUsersObserved(operation), at: '' }) === toCanonicalJson({ ...usersSummary, at: '' });
   const partialVerdict = hasHomeAnswered && lastVerdict === 'lost' ? 'impaired' : lastVerdict;
   const observedVerdict = isHomeFullyObserved ? evaluateHomeProbes(probes) : partialVerdict;
   const verdict = operation.plan.forced && probes.length > 0 ? observedVerdict : lastVerdict;
@@ -93,7 +94,7 @@ function listWriterEvents(operation: Operation, { writer, at }: UsersObserved): 
   const isCertain = secondsSince(steps.get('promote-database')?.endedAt, Date.parse(at)) >= WRITER_BACK_CERTAIN_AFTER_S;
   if (!hasReachedGoal(operation, 'promote-database') || !isCertain || isVerifying(operation)) return [];
   const hasMoved = writer === (isWriterBackInOldRegion(operation) ? plan.to : plan.from);
-  if (!hasMoved || getMoveRules(plan).oldDatabaseAfterMove !== 'follows') return [];
+  if (!hasMoved || !canOldDatabaseFollow(operation)) return [];
   const data = {
     step: 'promote-database',
     writer,

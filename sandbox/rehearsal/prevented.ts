@@ -4,7 +4,7 @@ import type { Operation } from '../../core/engine/operation.ts';
 import type { StepId } from '../../core/engine/steps.ts';
 import { type DrillCheck, listDrillChecks } from '../../core/operations/drill-checks.ts';
 import { isWorkerService } from '../../core/plan/capacity-calls.ts';
-import { listBalancedServicesIdleAtZero } from '../../core/steps/scale-test/definition.ts';
+import { listBalancedServicesIdleAtZero } from '../../core/plan/idle-services.ts';
 import type { RunningApplication } from '../world/applications.ts';
 import type { World } from '../world/world.ts';
 import { membersOf } from './scenarios/own-people.ts';

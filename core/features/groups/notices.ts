@@ -2,10 +2,15 @@ import type { Config } from '../../base/config/schema.ts';
 import { groupBy } from '../../base/group-by.ts';
 import { listEligibleApprovers } from '../../engine/approvals.ts';
 import { formatList } from '../../engine/format/block-kit.ts';
+import { getHomeRegion } from '../../engine/format/text.ts';
 import type { GroupRequest } from '../../engine/group-request.ts';
 import type { LedgerEvent } from '../../engine/ledger.ts';
 import type { Operation } from '../../engine/operation.ts';
-import { formatRoute53WaitNotice, listNextActions } from '../../slack/messages/next-action.ts';
+import {
+  formatMissingCredentialsNotice,
+  formatRoute53WaitNotice,
+  listNextActions,
+} from '../../slack/messages/next-action.ts';
 import { formatMentionPrefix } from '../../slack/messages/state.ts';
 
 /** A reply in the group's thread about what running members need. */
@@ -50,10 +55,12 @@ export function listGroupNotices(
       3,
     );
     const nameToAbort = operations.some(({ noReturn }) => noReturn === undefined) ? group.name : undefined;
-    const text =
-      dueAction.kind === 'route53-wait'
-        ? formatRoute53WaitNotice(names, dueAction.operation.plan.to, nameToAbort)
-        : `*Group ${group.name}: give ${names} a new database address now.* This thread has each address. Others of the group may follow there, without a mention. Muster continues meanwhile.`;
+    const { plan } = dueAction.operation;
+    const text = {
+      'route53-wait': formatRoute53WaitNotice(names, plan.to, nameToAbort),
+      'no-credentials': formatMissingCredentialsNotice(names, getHomeRegion(plan)),
+      'new-address': `*Group ${group.name}: give ${names} a new database address now.* This thread has each address. Others of the group may follow there, without a mention. Muster continues meanwhile.`,
+    }[dueAction.kind];
     const mentions = formatMentionPrefix(listEligibleApprovers(config, dueAction.operation), 8);
     return [{ keys: [waveKey], lines: [`${mentions}${text}`], isBroadcast: true }];
   });

@@ -49,6 +49,7 @@ export function hasMemberMoved(member: Operation): boolean {
 const NEXT_ACTION_STATES: Readonly<Record<NextAction['kind'], string>> = {
   'new-address': 'Moving, with a new database address',
   'route53-wait': 'Waiting for Route 53’s API',
+  'no-credentials': 'Not observed, without credentials',
 };
 
 function describeMemberState(member: Operation, config: Config, now: string): string {

@@ -1,7 +1,7 @@
 import { ROUTE_53_REGION } from '../../aws/record-sets.ts';
 import { getMoveRules } from '../../data/kinds.ts';
 import { quoteText } from '../../engine/format/block-kit.ts';
-import { getElapsed_s } from '../../engine/format/text.ts';
+import { getElapsed_s, getHomeRegion } from '../../engine/format/text.ts';
 import type { LedgerEvent } from '../../engine/ledger.ts';
 import type { Operation } from '../../engine/operation.ts';
 import { getStepData } from '../../engine/step-result.ts';
@@ -11,7 +11,7 @@ import { listManualMoveRequests } from './step-to-dos.ts';
 
 /** What people must do or know while an operation runs and asks for no decision. */
 export interface NextAction {
-  readonly kind: 'new-address' | 'route53-wait';
+  readonly kind: 'new-address' | 'route53-wait' | 'no-credentials';
   /** For the operation's message, for as long as it holds. */
   readonly sentence: string;
   /** For the one message that notifies people. */
@@ -27,7 +27,9 @@ const ROUTE_53_RETRY_TEXT = 'It asks every minute, and continues by itself.';
 
 export function listNextActions(operation: Operation): readonly NextAction[] {
   if (operation.ended !== undefined || operation.abort !== undefined) return [];
-  return [findNewAddressAction(operation), findRoute53Wait(operation)].filter((action) => action !== undefined);
+  return [findNewAddressAction(operation), findRoute53Wait(operation), findMissingCredentials(operation)].filter(
+    (action) => action !== undefined,
+  );
 }
 
 /** It gets no message of its own: people have just chosen Skip, and `verify` calls them if users do not arrive. */
@@ -59,6 +61,25 @@ function findNewAddressAction(operation: Operation): NextAction | undefined {
     isDueAt: ({ type, data }) => type === 'step-done' && data.step === 'promote-database',
   };
 }
+
+/** Without credentials no step learns that home is lost, so none asks people. */
+function findMissingCredentials(operation: Operation): NextAction | undefined {
+  const { application, plan } = operation;
+  if (plan.forced || listUsersObserved(operation).at(-1)?.isHomeUnchecked !== true) return undefined;
+  return {
+    kind: 'no-credentials',
+    sentence: `*Muster cannot observe ${application}:* STS gives no credentials. Check ${getHomeRegion(plan)} yourself.`,
+    notice: formatMissingCredentialsNotice(application, getHomeRegion(plan)),
+    isDueAt: ({ type, data }) => type === 'users-observed' && data.isHomeUnchecked === true,
+  };
+}
+
+export const formatMissingCredentialsNotice = (applications: string, home: string): string =>
+  [
+    `*Muster cannot observe ${applications}: STS gives it no credentials.*`,
+    `It has no answer from the application in ${home} either, so that region may be lost.`,
+    'Muster tries every minute. Check whether users are served. If they are not, docs/steps.md has each step by hand.',
+  ].join(' ');
 
 function findRoute53Wait(operation: Operation): NextAction | undefined {
   const { application, noReturn, plan, steps } = operation;

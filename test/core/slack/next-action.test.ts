@@ -126,3 +126,21 @@ describe('after people skipped the move of the users', () => {
     ]);
   });
 });
+
+test('the approvers learn once that Muster cannot observe a planned move, and the message says so while it lasts', () => {
+  const observeNothing = (streams: Streams): Streams =>
+    streams.pass(60).op('users-observed', {
+      at: streams.now,
+      canWrite: 'none',
+      regions: [],
+      routedTo: [],
+      writer: null,
+      isHomeUnchecked: true,
+    });
+  const streams = observeNothing(underWay({ verdict: 'healthy' }));
+  expect(listNotices(streams)).toEqual([expect.stringMatching(/<@U0BO>.*cannot observe shop.*us-east-1.*may be lost/)]);
+  expect(readRoot(streams)).toContain('STS gives no credentials');
+  const toldSeq = streams.events().length;
+  expect(listNotices(observeNothing(streams), toldSeq)).toEqual([]);
+  expect(readRoot(observeUsers(streams.pass(60), 'all'))).not.toContain('STS');
+});

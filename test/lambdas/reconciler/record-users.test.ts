@@ -77,6 +77,18 @@ describe('without credentials for the application’s account', () => {
       expect(listHomeChanges('silent', operation)).toEqual([]);
   });
 
+  test('a planned move records that it would miss the loss of home, unless that is known or home answers', () => {
+    const isUnchecked = (result: 'ok' | 'silent', operation: Operation): boolean =>
+      listPlacementEvents(operation, shop(), observe(result)).some(
+        (event) => event.type === 'users-observed' && event.data.isHomeUnchecked === true,
+      );
+    const plannedMove = approvedOperation([], planned('healthy'));
+    expect(isUnchecked('silent', plannedMove)).toBe(true);
+    expect(isUnchecked('ok', plannedMove)).toBe(false);
+    expect(isUnchecked('silent', lostWhilePlanned)).toBe(false);
+    expect(isUnchecked('silent', operationWith())).toBe(false);
+  });
+
   test('a load balancer that answers ends the silence, and proves no health', () => {
     expect(listHomeChanges('ok', operationWith())).toMatchObject([{ data: { verdict: 'impaired' } }]);
     expect(listHomeChanges('ok', lostWhilePlanned)).toMatchObject([{ data: { isLost: false } }]);
