@@ -3,7 +3,7 @@ import type { Operation } from '../../../core/engine/operation.ts';
 import type { Plan } from '../../../core/plan/plan.ts';
 import { requireOperation } from '../../../lambdas/engine/runner/entries.ts';
 import { report } from '../../../lambdas/steps/report/step.ts';
-import { config, ID, later, opening, type timed } from '../../core/fixture.ts';
+import { config, ID, later, opening, timed } from '../../core/fixture.ts';
 import { fakeAws } from '../aws.ts';
 import { ENVIRONMENT, memoryLedger } from '../memory-ledger.ts';
 import { observer } from '../place.ts';
@@ -59,4 +59,18 @@ test('workers that Muster could not confirm are a thing to do, with the action f
   expect(end?.report?.toDo).toContain(
     'check that the workers run in us-west-2. Muster could not confirm it (no answer)',
   );
+});
+
+test.each([
+  [{ kind: 'some-workers-started', workers: ['nightly'], services: [] }, ['hourly']],
+  [{ kind: 'workers-started' }, []],
+] as const)('a worker that the reconciler has started is no thing to do: %j', async (note, expected) => {
+  const idle = ['nightly', 'hourly'].map((worker) => ({ worker, why: 'Updating' }));
+  const end = await reportAfter(lost.plan, [
+    promoted(false),
+    ended('switch-workers', 85, 'unconfirmed', { stranded: [], idle }),
+    timed({ type: 'step-noted', by: 'muster:reconciler', data: { step: 'switch-workers', note } }, 88),
+    ended('verify', 90),
+  ]);
+  expect(end?.report?.toDo.flatMap((toDo) => /^start the worker (\w+)/.exec(toDo)?.[1] ?? [])).toEqual(expected);
 });
