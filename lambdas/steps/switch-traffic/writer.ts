@@ -1,7 +1,7 @@
-import { getMoveRules } from '../../../core/data/kinds.ts';
 import { hasReachedGoal } from '../../../core/engine/goal-state.ts';
 import { secondsSince } from '../../../core/engine/waiting.ts';
 import { WRITER_BACK_CERTAIN_AFTER_S } from '../../../core/engine/writer-back.ts';
+import { canOldDatabaseFollow } from '../../../core/steps/verify/endpoint.ts';
 import { getClientOptions } from '../../base/client-options.ts';
 import { bestEffortRetry } from '../../base/clients.ts';
 import { tryCallWithin } from '../../base/deadline.ts';
@@ -16,8 +16,7 @@ const RDS_TIMEOUT_MS = 1_000;
  */
 export async function isWriterBackNow({ app, operation, now_ms }: StepContext): Promise<boolean> {
   const { plan, steps } = operation;
-  if (!hasReachedGoal(operation, 'promote-database') || getMoveRules(plan).oldDatabaseAfterMove !== 'follows')
-    return false;
+  if (!hasReachedGoal(operation, 'promote-database') || !canOldDatabaseFollow(operation)) return false;
   if (secondsSince(steps.get('promote-database')?.endedAt, now_ms) < WRITER_BACK_CERTAIN_AFTER_S) return false;
   const clientOptions = getClientOptions(app, bestEffortRetry(RDS_TIMEOUT_MS));
   const membership = await tryCallWithin(

@@ -191,7 +191,7 @@ const RIGHTS: Readonly<Record<StepId, readonly Permission[]>> = {
   isolate: ['run-experiment'],
   'switch-listener': ['switch-listener'],
   'promote-caches': ['promote-caches', 'read-lock'],
-  'switch-traffic': ['switch-traffic', 'read-lock'],
+  'switch-traffic': ['switch-traffic', 'read-global-cluster', 'read-lock'],
   verify: [
     'read-capacity:to',
     'read-scaling:to',

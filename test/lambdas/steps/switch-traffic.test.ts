@@ -72,14 +72,14 @@ describe('a writer that people have moved back', () => {
       },
     ],
   });
-  async function checkAfter(sinceMove_s: number, DescribeGlobalClusters: object) {
+  async function checkAfter(sinceMove_s: number, DescribeGlobalClusters: object, promotionData?: object) {
     connect();
     const calls = fakeAws({
       HeadObject: Object.assign(new Error('no'), { name: 'NotFound', $metadata: { httpStatusCode: 404 } }),
       GetHealthCheck: { HealthCheck: { HealthCheckConfig: { Disabled: false, Inverted: true } } },
       DescribeGlobalClusters,
     });
-    const events = [ended('promote-database', 100)];
+    const events = [ended('promote-database', 100, 'done', promotionData)];
     const context = {
       ...contextOf('switch-traffic', 100 + sinceMove_s, { events }),
       configuredApp: shop(),
@@ -98,6 +98,10 @@ describe('a writer that people have moved back', () => {
     ['RDS fails', new Error('no answer')],
   ])('holds up no one if %s', async (_, answer) => {
     expect((await checkAfter(90, answer)).decision.do).toBe('change');
+  });
+  test('is not asked for after a detach by hand, which leaves home the writer of the old global cluster', async () => {
+    const result = await checkAfter(90, withWriterIn(HOME), { by: null, copiedUntil: null, why: '', standalone: true });
+    expect(result).toMatchObject({ decision: { do: 'change' }, rdsCalls: [] });
   });
   test('is not asked for right after the move, when RDS may still name the old one', async () => {
     expect(await checkAfter(29, withWriterIn(HOME))).toMatchObject({ decision: { do: 'change' }, rdsCalls: [] });
