@@ -6,6 +6,7 @@ import { getStepData } from '../engine/step-result.ts';
 import { getApprovedAppOr } from '../engine/terms.ts';
 import { planRollback } from '../engine/undo.ts';
 import { isAdjustmentDue } from '../engine/work-due.ts';
+import { hasBegunUserMove } from '../engine/writer-back.ts';
 import { findBake } from '../slack/bake.ts';
 import { findInterruption } from '../steps/interruption.ts';
 import { switchWorkers } from '../steps/switch-workers/definition.ts';
@@ -82,7 +83,9 @@ export function hasUnstartedWorkers(intentHolder: Operation, now_ms: number): bo
   return !wereLateWorkersStarted(intentHolder) && isAdjustmentDue(dueAt_ms, undefined, now_ms);
 }
 
+/** Until users move, people can still take the writer back and abort. That rollback would not know of a late start. */
 const mayMoveBeGivenUp = (operation: Operation, now_ms: number): boolean =>
+  !hasBegunUserMove(operation) ||
   operation.abort !== undefined ||
   isHomeNeededToServe(operation) ||
   findInterruption(operation, new Date(now_ms).toISOString()) !== undefined;

@@ -69,5 +69,10 @@ test.each<[string, number, Where, readonly string[]]>([
   ['stay off if the writer is back at home', 480, { ...AWAY, writer: 'us-east-1' }, []],
 ])('the workers of a move that has not ended %s', async (_, seconds, where, expected) => {
   const events = [ended('fence', 90, 'done'), ended('promote-database', 200, 'done'), GAVE_UP];
-  expect(await startedAt(seconds, events, [where])).toEqual(expected);
+  expect(await startedAt(seconds, [...events, ended('switch-traffic', 320)], [where])).toEqual(expected);
+});
+
+test('no worker is started late while an abort could still roll the move back', async () => {
+  const events = [ended('fence', 90, 'done'), ended('promote-database', 200, 'done'), GAVE_UP];
+  expect(await startedAt(480, events, [AWAY])).toEqual([]);
 });
