@@ -1,5 +1,5 @@
 import type { ApplicationConfig } from '../../core/base/config/schema.ts';
-import { formatRefusal } from '../../core/base/refusals.ts';
+import { formatRefusal, type Refusal } from '../../core/base/refusals.ts';
 import { ok } from '../../core/base/result.ts';
 import type { ApprovalRound } from '../../core/engine/folds/rounds.ts';
 import type { Operation } from '../../core/engine/operation.ts';
@@ -47,6 +47,12 @@ export function planAgain(
   const result = liveDrillResult.ok ? liveDrillResult : replanned;
   if (!result.ok) return result;
   return ok({ ...result.value, facts: correctFactsForSkippedSync(operation, result.value.plan, result.value.facts) });
+}
+
+/** Returns the refusal of a new plan for a pause. The operation holds the lock, so a new request would be refused too. */
+export function formatReplanRefusal(refusal: Refusal): string {
+  const text = formatRefusal(refusal);
+  return /`\/dr (promote|failback) /.test(text) ? `${text} Abort this operation before you request another.` : text;
 }
 
 /**

@@ -1,7 +1,6 @@
 import type { ApplicationConfig } from '../../../core/base/config/schema.ts';
 import { KIND_TRAITS } from '../../../core/base/kinds.ts';
 import { unknown } from '../../../core/base/observed.ts';
-import { formatRefusal } from '../../../core/base/refusals.ts';
 import { getMoveRules } from '../../../core/data/kinds.ts';
 import { getApprovalRule } from '../../../core/engine/approvals.ts';
 import { formatArmedHold, isApprovedByMuster } from '../../../core/engine/armed.ts';
@@ -22,7 +21,7 @@ import { observeAppDatabase, observeForNewRound, sampleHome } from '../../plan/o
 import { getPlanner } from '../../plan/planners.ts';
 import { probeHomeFrontDoor } from '../../plan/probes.ts';
 import { decideOnMoveBlocker, findPlannedMoveBlocker, type MoveBlocker } from '../blockers.ts';
-import { planAgain } from '../plan-again.ts';
+import { formatReplanRefusal, planAgain } from '../plan-again.ts';
 import { observeAndReplan } from '../promote-database/renew.ts';
 import { awaitEarlierWaves } from './waves.ts';
 
@@ -189,7 +188,7 @@ export const preflight: Step<PreflightObservation, never, PreflightData> = {
           facts: replanned.value.facts,
           ...(observation.isRenewal ? { isRenewal: true } : {}),
         }
-      : { do: 'pause', why: `${formatRefusal(replanned.failure)} Muster had to plan again: ${observation.why}` };
+      : { do: 'pause', why: `${formatReplanRefusal(replanned.failure)} Muster had to plan again: ${observation.why}` };
   },
   // Whatever the steps need, a lost home must be fenced, and its stores may lack writes.
   needsOldRegion: () => true,

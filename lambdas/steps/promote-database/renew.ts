@@ -1,6 +1,5 @@
 import type { ApplicationConfig } from '../../../core/base/config/schema.ts';
 import { known, unknown } from '../../../core/base/observed.ts';
-import { formatRefusal } from '../../../core/base/refusals.ts';
 import type { Operation } from '../../../core/engine/operation.ts';
 import { getStepData } from '../../../core/engine/step-result.ts';
 import { getDatabaseSeenFromTarget } from '../../../core/plan/direction.ts';
@@ -19,7 +18,7 @@ import { promoteDatabase } from '../../../core/steps/promote-database/definition
 import type { RenewalResult, StepContext } from '../../engine/runner/step.ts';
 import { observeForNewRound } from '../../plan/observe.ts';
 import { getPlanner } from '../../plan/planners.ts';
-import { planAgain } from '../plan-again.ts';
+import { formatReplanRefusal, planAgain } from '../plan-again.ts';
 import { getLongestRound_s } from './stuck.ts';
 
 /**
@@ -45,7 +44,7 @@ export function replanPromotion(
     return { ok: true, value: { plan: operation.plan, facts: refreshFacts(operation, configuredApp, topology) } };
   }
   const replanned = planAgain(operation, configuredApp, { ...topology, isBegun: true });
-  if (!replanned.ok) return { ok: false, failure: formatRefusal(replanned.failure) };
+  if (!replanned.ok) return { ok: false, failure: formatReplanRefusal(replanned.failure) };
   // Unlike a writer that others moved, this one is known to have everything.
   const hasWriterAllData = getStepData(operation, promoteDatabase)?.by === 'switchover';
   const facts = hasWriterAllData ? { ...replanned.value.facts, expectedLoss_s: known(0) } : replanned.value.facts;

@@ -2,7 +2,7 @@ import { describe, expect, test } from 'vitest';
 import { known, unknown } from '../../../core/base/observed.ts';
 import { getCurrentRound } from '../../../core/engine/operation.ts';
 import type { Topology } from '../../../core/plan/topology.ts';
-import { planRepeatedRound } from '../../../lambdas/steps/plan-again.ts';
+import { formatReplanRefusal, planRepeatedRound } from '../../../lambdas/steps/plan-again.ts';
 import { database, fold, later, members, opening, planned, shop, topology } from '../../core/fixture.ts';
 import { homeOf } from '../../core/homes.ts';
 import { naming } from '../../core/naming.ts';
@@ -114,4 +114,10 @@ describe('the round after an unanswered one', () => {
     expect(again.observationText).toContain('AccessDenied');
     expect(again.facts.refusedInRound).toBe(2);
   });
+});
+
+test('a pause that advises a new request says to abort first, because this operation holds the lock', () => {
+  const format = (next: string) => formatReplanRefusal({ code: 'patch-first', sentence: 'Refused.', next });
+  expect(format('Type `/dr promote shop` again.')).toMatch(/Abort this operation before you request another\.$/);
+  expect(format('Type `/dr status shop`.')).not.toContain('Abort');
 });
