@@ -17,6 +17,7 @@ import {
 } from '../../engine/format/block-kit.ts';
 import { formatMessageUrl } from '../../engine/format/link.ts';
 import { formatSlackTime, formatUtcTime } from '../../engine/format/text.ts';
+import { isOutage } from '../../plan/users.ts';
 import { formatOnCallMention } from '../../slack/messages/state.ts';
 import { formatMention } from '../reminders/reminder-message.ts';
 import { AVAILABILITIES, type WatchEvidence } from './availability.ts';
@@ -58,6 +59,7 @@ export function renderWatchMessage(
   const nextAction = {
     promote: `To move ${name} to ${to}, open the plan. ${formatWhoDecides(app, event)}`,
     failback: `${statusAdvice} \`/dr failback ${name}\` moves it to ${to}.`,
+    dns: `${formatBrokenPath(to)} ${statusAdvice}`,
     none: `${formatSilentTarget(name, to)} ${statusAdvice}`,
   }[move];
   const isBetterThanWorst =
@@ -92,25 +94,32 @@ export function renderWatchMessage(
 }
 
 /**
- * Returns the move that may serve users again, or `none` if its target does not answer. Others may have taken the users
- * home since the last promote.
+ * Returns the move that may serve users again, `none` if its target does not answer, or `dns` if users only miss a
+ * working standby. Others may have taken the users home since the last promote.
  */
 function chooseHelpfulMove(
   event: AvailabilityChange | ReceivedAlert,
   { home, standby }: Pick<ApplicationConfig, 'home' | 'standby'>,
-): { readonly move: 'promote' | 'failback' | 'none'; readonly to: string } {
+): { readonly move: 'promote' | 'failback' | 'dns' | 'none'; readonly to: string } {
   const users = 'service' in event ? event.users : undefined;
   // Route 53 also falls back to a fenced home if the standby fails.
   const needsPromoteAgain =
     users?.routedTo.join() === home &&
     (users.writer !== standby || event.silentTargets?.includes(home) === true || !hasFailingPartIn(event, standby));
   const to = event.isAway && !needsPromoteAgain ? home : standby;
+  const isLedAstray = users !== undefined && isOutage(users) && users.routedTo.length === 0 && users.writer !== home;
+  if (to === home && isLedAstray && event.fails.every(isUsersProbe)) return { move: 'dns', to: standby };
   if (event.silentTargets?.includes(to)) return { move: 'none', to };
   return { move: to === home ? 'failback' : 'promote', to };
 }
 
 const hasFailingPartIn = ({ fails }: WatchEvidence, region: string): boolean =>
   fails.some((description) => findProbeRegion(description) === region);
+
+const isUsersProbe = (description: string): boolean => description.startsWith('users at ');
+
+const formatBrokenPath = (region: string): string =>
+  `${region} works, and DNS leads to neither region. Check the records, and what stands before the load balancer.`;
 
 const formatSilentTarget = (name: string, region: string): string =>
   `Do not move ${name} to ${region} now: it does not answer.`;
@@ -204,8 +213,8 @@ export function formatOutagePagerText(name: string, change: AvailabilityChange, 
     `${name} ${isPartial ? 'fails for some users' : 'is down'} since ${formatUtcTime(since)}.`,
     `Failed: ${fails.join('; ')}`,
     `Works: ${works.join('; ') || 'nothing that Muster checked'}`,
-    move === 'none'
-      ? `${formatSilentTarget(name, to)} To see both regions: /dr status ${name} in Slack, or npx muster status ${name} in a terminal.`
+    move === 'none' || move === 'dns'
+      ? `${move === 'dns' ? formatBrokenPath(to) : formatSilentTarget(name, to)} To see both regions: /dr status ${name} in Slack, or npx muster status ${name} in a terminal.`
       : `To move ${name}: /dr ${move} ${name} in Slack, or npx muster ${move} ${name} in a terminal. ${formatWhoDecides(app, change)}`,
   ].join('\n');
 }

@@ -1,4 +1,5 @@
 import { ROUTE_53_REGION } from '../../aws/record-sets.ts';
+import { KIND_TRAITS } from '../../base/kinds.ts';
 import { getMoveRules } from '../../data/kinds.ts';
 import { quoteText } from '../../engine/format/block-kit.ts';
 import { getElapsed_s, getHomeRegion } from '../../engine/format/text.ts';
@@ -6,6 +7,7 @@ import type { LedgerEvent } from '../../engine/ledger.ts';
 import type { Operation } from '../../engine/operation.ts';
 import { getStepData } from '../../engine/step-result.ts';
 import { listUsersObserved } from '../../engine/users.ts';
+import { isOutage } from '../../plan/users.ts';
 import { promoteDatabase } from '../../steps/promote-database/definition.ts';
 import { listManualMoveRequests } from './step-to-dos.ts';
 
@@ -36,9 +38,20 @@ export function listNextActions(operation: Operation): readonly NextAction[] {
 export const formatManualMoveLines = (operation: Operation): readonly string[] =>
   listManualMoveRequests(operation).map((request) => `${request} See docs/steps.md, section "switch-traffic".`);
 
+/** A failback prepares home for minutes or hours. It needs no message of its own: the watch alerts until users move. */
+function formatOutageWhilePreparing(operation: Operation): readonly string[] {
+  const { application, plan, steps } = operation;
+  const users = listUsersObserved(operation).at(-1);
+  const isPreparing = KIND_TRAITS[plan.kind].needsSecondRound && !plan.forced && !steps.has('preflight');
+  return isPreparing && users !== undefined && isOutage(users)
+    ? [`*Do not wait for this move:* it still prepares ${plan.to}. \`/dr status ${application}\` shows what fails.`]
+    : [];
+}
+
 /** Returns the last lines of a running operation's message: what the reader has to do. */
 export function formatActionLines(operation: Operation): readonly string[] {
   const sentences = [
+    ...formatOutageWhilePreparing(operation),
     ...formatManualMoveLines(operation),
     ...listNextActions(operation).map(({ sentence }) => sentence),
   ];

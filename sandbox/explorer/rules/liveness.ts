@@ -1,10 +1,16 @@
 import { ROUTE_53_REGION } from '../../../core/aws/record-sets.ts';
 import { findPlannedInstance } from '../../../core/data/added-instance.ts';
+import type { Operation } from '../../../core/engine/operation.ts';
 import { isMusters } from '../../rehearsal/invariants/rule.ts';
 import { hampersCopies } from '../settings.ts';
 import { MINUTE_MS } from '../stage.ts';
 import { HEALING_MINUTES } from '../story.ts';
 import { isApprovedMove, isWaitingForPeople, plannedAt_ms, type Rule, SAMPLE_EVERY_MS } from './rule.ts';
+
+/** While a planned failback prepares home, no answer of people could serve users sooner. */
+const canMoveUsers = (operation: Operation | undefined): operation is Operation =>
+  operation !== undefined &&
+  (operation.plan.kind !== 'failback' || operation.plan.forced || operation.steps.has('preflight'));
 
 /** What must happen in time. Where users cannot write, either Muster is at work, or people know that they are needed. */
 export const LIVENESS: Readonly<Record<string, Rule>> = {
@@ -20,7 +26,7 @@ export const LIVENESS: Readonly<Record<string, Rule>> = {
       const instance = operation && findPlannedInstance(operation.plan, 'before-move');
       const isCreating =
         instance !== undefined && app.services.rds.statusOf(app.config.standby, instance.id) === 'creating';
-      const isSilent = isDown && canRoute && operation !== undefined && !isWaitingForPeople(operation) && !isCreating;
+      const isSilent = isDown && canRoute && canMoveUsers(operation) && !isWaitingForPeople(operation) && !isCreating;
       // The 12 minutes begin again when the wait for an earlier wave is over.
       const released = operation?.request.isWaveReleased && operation.steps.get('preflight')?.resumedAt;
       const isJustReleased = at_ms - Date.parse(released || '') <= SAMPLE_EVERY_MS;
@@ -80,10 +86,10 @@ export const LIVENESS: Readonly<Record<string, Rule>> = {
     };
   },
 
-  /** After 6 minutes of outage with no operation, the newest message about users says so. */
+  /** After 6 minutes of outage with no operation that could end it, the newest message about users says so. */
   'outage-is-told': ({ stage, app, posts, fail, countMinutes }) => ({
     onSample: ({ isDown, users }, operation) => {
-      const isAlone = app.config.watch && isDown && operation === undefined && !stage.isHindered('slack', 'observing');
+      const isAlone = app.config.watch && isDown && !canMoveUsers(operation) && !stage.isHindered('slack', 'observing');
       if (countMinutes(isAlone) <= 6) return;
       // People read the channel from below: an edit of an older message is no news.
       const messages = new Map(posts.filter(({ isInChannel }) => isInChannel).map((one) => [one.id, one.claims.users]));

@@ -102,3 +102,17 @@ test.each(['silent', 'api-silent'] as const)('a standby of which a part answers 
   const change = toChange('not-served', { home: 'lost', standby });
   expect(readable(renderWatchMessage(config(), 'shop', shop(), change))).toContain('Open promote');
 });
+
+test.each<['ok' | 'failing', boolean]>([
+  ['ok', false],
+  ['failing', true],
+])('if DNS leads to neither region and the standby is %s, the advice of a failback is %s', (standby, isAdvised) => {
+  const scene: Scene = { dns: [], users: 'silent', writer: STANDBY, standby };
+  const placement = placementOf(scene);
+  const evidence = collectWatchEvidence(placement, shop(), STANDBY);
+  const change = { ...toChange('not-served', scene), ...evidence, users: summarizeUsers(placement) };
+  const alert = readable(renderWatchMessage(config(), 'shop', shop(), change));
+  for (const text of [alert, formatOutagePagerText('shop', change, shop())]) {
+    expect([text.includes('/dr failback'), text.includes('Check the records')]).toEqual([isAdvised, !isAdvised]);
+  }
+});

@@ -1,5 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import type { UsersObserved } from '../../../core/plan/users.ts';
+import { formatActionLines } from '../../../core/slack/messages/next-action.ts';
 import { listChannelNotices } from '../../../core/slack/messages/notices.ts';
 import { renderRootMessage } from '../../../core/slack/messages/root.ts';
 import { buildThreadUpdate } from '../../../core/slack/messages/thread.ts';
@@ -143,4 +144,15 @@ test('the approvers learn once that Muster cannot observe a planned move, and th
   const toldSeq = streams.events().length;
   expect(listNotices(observeNothing(streams), toldSeq)).toEqual([]);
   expect(readRoot(observeUsers(streams.pass(60), 'all'))).not.toContain('STS');
+});
+
+test('a failback that still prepares home tells people not to wait for it while users fail', () => {
+  const readAction = (streams: Streams): string => {
+    const operation = streams.operation();
+    return formatActionLines({ ...operation, plan: { ...operation.plan, kind: 'failback', forced: false } }).join();
+  };
+  const streams = asked().approve().start('await-sync');
+  expect(readAction(observeUsers(streams.pass(60), 'all'))).toContain(NO_ACTION);
+  expect(readAction(observeUsers(streams.pass(60), 'none'))).toMatch(/^\*Do not wait for this move.*status shop/);
+  expect(readAction(streams.start('preflight'))).toContain(NO_ACTION);
 });
