@@ -16,7 +16,14 @@ import { formatActionLines, formatManualMoveLines } from './next-action.ts';
 import { formatProgressLines } from './progress.ts';
 import { formatEndedLines } from './root-ended.ts';
 import { countScreenRows } from './rows.ts';
-import { type findOpenApproval, formatPersonName, formatPersonNames, type Phase } from './state.ts';
+import {
+  type findOpenApproval,
+  formatMentionPrefix,
+  formatPersonName,
+  formatPersonNames,
+  listPeopleToNotify,
+  type Phase,
+} from './state.ts';
 import { describeUsers } from './users.ts';
 
 type ApprovalPhase = NonNullable<ReturnType<typeof findOpenApproval>>;
@@ -41,10 +48,7 @@ export function formatTopLines(operation: Operation, config: Config, phase: Phas
         'Muster is restoring the capacity that it changed. No action is needed.',
       ];
     case 'paused':
-      return [
-        ...phase.steps.slice(0, 1).flatMap((state) => formatPausedLines(operation, state, usersSentence)),
-        ...formatSoloOrArmedWarning(operation, config),
-      ];
+      return fitPausedLines(operation, config, phase, usersSentence);
     case 'running':
       return [...userLines, ...formatProgressLines(operation, phase.steps), ...formatActionLines(operation)];
     case 'ended':
@@ -131,18 +135,41 @@ function formatPauseDeadline(operation: Operation, state: StepState): string {
     : ` Without a decision, Muster continues at ${formatSlackTime(deadline)}.`;
 }
 
+/** Twelve rows, less two for the title. */
+const PHONE_PAUSE_ROWS = 10;
+/** In characters, longest first. The thread has the whole reason. */
+const PAUSE_REASON_LIMITS = [110, 70, 40] as const;
+
+/** Returns the lines with the longest reason that keeps the buttons on a phone's first screen. */
+function fitPausedLines(
+  operation: Operation,
+  config: Config,
+  phase: Extract<Phase, { phase: 'paused' }>,
+  usersSentence: string | undefined,
+): readonly string[] {
+  const variants = PAUSE_REASON_LIMITS.map((limit) => [
+    ...phase.steps.slice(0, 1).flatMap((state) => formatPausedLines(operation, state, usersSentence, limit)),
+    ...formatSoloOrArmedWarning(operation, config),
+  ]);
+  const mentions = formatMentionPrefix(listPeopleToNotify(operation, config, phase), 8).replace(/[<>]/g, '');
+  const countRows = (lines: readonly string[]): number => countScreenRows([`${mentions}${lines.join('\n')}`], 'phone');
+  const maxRows = Math.max(PHONE_PAUSE_ROWS, Math.min(...variants.map(countRows)));
+  return variants.find((lines) => countRows(lines) <= maxRows) ?? [];
+}
+
 /** Users first, then the cause, then the choice. */
 function formatPausedLines(
   operation: Operation,
   state: StepState,
   usersSentence: string | undefined,
+  maxReasonLength: number,
 ): readonly string[] {
   const { plan } = operation;
   const { step, region, pause } = state;
   const usersPrefix = usersSentence === undefined ? '' : `*${usersSentence}* `;
   // The sentence of AWS says more than its code.
   const fullReason = (pause?.why ?? 'it waits').replace(/\b\w+(?:Exception|Fault): /g, '').replace(/\.(\)?)\.?$/, '$1');
-  const shortReason = shortenToSentences(fullReason, 110);
+  const shortReason = shortenToSentences(fullReason, maxReasonLength);
   const skipEffect = formatSkipEffect(state, plan);
   if (pause?.isQuestion) {
     return [

@@ -3,6 +3,9 @@ import type { UsersObserved } from '../../../core/plan/users.ts';
 import { formatActionLines } from '../../../core/slack/messages/next-action.ts';
 import { listChannelNotices } from '../../../core/slack/messages/notices.ts';
 import { renderRootMessage } from '../../../core/slack/messages/root.ts';
+import { formatTopLines } from '../../../core/slack/messages/root-top.ts';
+import { countScreenRows } from '../../../core/slack/messages/rows.ts';
+import { getPhase } from '../../../core/slack/messages/state.ts';
 import { buildThreadUpdate } from '../../../core/slack/messages/thread.ts';
 import { PUT_FLAG } from '../acts.ts';
 import { asked, config, ID, NONCE, type Streams, underWay } from '../messages-world.ts';
@@ -119,6 +122,17 @@ describe('after people skipped the move of the users', () => {
     streams.op('step-paused', { step: 'verify', why: 'home answers', nonce: NONCE, deadline: streams.now });
     expect(readRoot(streams)).toMatch(/is paused.*Move users to us-west-2 by hand.*Retry/s);
     expect(readRoot(streams.done('verify', 'served'))).toContain(NO_ACTION);
+  });
+
+  test('a long reason gives way, so that the buttons stay on a phone’s first screen', () => {
+    const why = `not finished after 10 min: https://shop.example.com/healthz at 198.51.100.10: ${'no answer '.repeat(9)}`;
+    const streams = skip();
+    const operation = streams
+      .op('step-paused', { step: 'verify', why, nonce: NONCE, deadline: streams.now })
+      .operation();
+    const lines = formatTopLines(operation, config, getPhase(operation, config, streams.now));
+    expect(lines.join('\n')).toMatch(/not finished after 10 min.*Read the thread first/s);
+    expect(countScreenRows([`@U0ANA @U0BO @U0CHEN ${lines.join('\n')}`], 'phone')).toBeLessThanOrEqual(10);
   });
 
   test('the thread says that the move still needs a lost home', () => {
