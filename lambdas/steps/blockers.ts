@@ -1,5 +1,6 @@
 import { isTargetInSourceRegion, type RecordSet, summarizeRecordSet } from '../../core/aws/record-sets.ts';
 import { getMoveRules, needsWritesStopped } from '../../core/data/kinds.ts';
+import { withFullStop } from '../../core/engine/format/text.ts';
 import { isMove } from '../../core/plan/plan.ts';
 import { getTrafficMove } from '../../core/traffic/kinds.ts';
 import { listHealthCheckIds } from '../../core/traffic/record-health.ts';
@@ -46,7 +47,17 @@ export async function findPlannedMoveBlocker(context: StepContext): Promise<Move
         ]
       : []),
   ]);
-  return blockers.find((blocker) => blocker !== undefined);
+  return mergeBlockers(blockers.filter((blocker) => blocker !== undefined));
+}
+
+/** One Skip accepts all of them, so people must read all. Those that only people can end come first. */
+function mergeBlockers(blockers: readonly MoveBlocker[]): MoveBlocker | undefined {
+  const [first, ...others] = blockers.toSorted(
+    (a, b) => Number(a.isTransient ?? false) - Number(b.isTransient ?? false),
+  );
+  if (first === undefined) return undefined;
+  const why = others.reduce((text, other) => `${withFullStop(text)} Also: ${other.why}`, first.why);
+  return { ...first, why };
 }
 
 /** What seldom changes is read once, so that the step that moves the writer needs no right to it. */

@@ -69,6 +69,16 @@ describe('before a planned promote', () => {
     const data = [{ kind: 'dynamodb-table', name: 'carts', writes: 'one-region' } as const];
     expect(await findPlannedMoveBlocker({ ...promote({ ...byRecord, data }), now_ms: Date.now() })).toEqual(blocker);
   });
+  test('people read every finding, because one Skip accepts them all', async () => {
+    fakeAws({
+      ListResourceRecordSets: { ResourceRecordSets: [] },
+      DescribeTable: { Table: { TableStatus: 'CREATING', MultiRegionConsistency: 'STRONG', Replicas: [] } },
+    });
+    const data = [{ kind: 'dynamodb-table', name: 'carts', writes: 'one-region' } as const];
+    expect(await findPlannedMoveBlocker({ ...promote({ ...byRecord, data }), now_ms: Date.now() })).toEqual({
+      why: expect.stringMatching(/no such record.*\. Also: .*carts/),
+    });
+  });
 });
 
 test.each([
