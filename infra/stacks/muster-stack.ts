@@ -132,6 +132,7 @@ export class MusterStack extends MusterBaseStack {
     for (const [invokeConfig, name] of onFailureDependencies) invokeConfig.node.addDependency(getFunction(name));
     for (const name of TABLE_STREAM_READERS) {
       addStreamMapping(this, `${toPascalCase(name)}Stream`, {
+        reader: name,
         lambda: getFunction(name),
         streamArn,
         failureDestination: deadLetterQueue.queueArn,

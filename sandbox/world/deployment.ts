@@ -170,18 +170,18 @@ export function deployMuster(
   );
   const topic = config.paging?.topicArn.split(':');
   if (topic !== undefined) services.sns.seedTopic(topic[3] ?? '', topic[5] ?? '');
-  const read = (reader: string): StreamMapping =>
+  const read = (reader: string, maximumRetryAttempts: number, maximumRecordAge_s: number): StreamMapping =>
     lambda.mapStream(region, {
       functionName: names.functionName(DEFAULT_PREFIX, reader),
       eventSourceArn: table.streamArn ?? '',
       partitionKey: 'stream',
       batchSize: 100,
-      // Slack may be down for a while. Once it is back only the newest state is drawn, so older records may be dropped.
-      maximumRetryAttempts: 100,
-      maximumRecordAge_s: 3600,
+      maximumRetryAttempts,
+      maximumRecordAge_s,
     });
-  const stream = read('notify');
-  const archive = read('archive');
+  // As in infra/constructs/stream.ts.
+  const stream = read('notify', 100, 3_600);
+  const archive = read('archive', 10_000, 23 * 3_600);
   return {
     region,
     prefix: DEFAULT_PREFIX,

@@ -140,7 +140,8 @@ describe('the ledger', () => {
     const mappings = muster.ofType('AWS::Lambda::EventSourceMapping').map(({ Properties }) => Properties);
     expect(mappings.map((one) => one.FunctionName).sort()).toEqual(['muster-archive', 'muster-notify']);
     for (const one of mappings) {
-      expect(one).toMatchObject({ MaximumRetryAttempts: 100, MaximumRecordAgeInSeconds: 3600 });
+      const limits = one.FunctionName === 'muster-archive' ? [10_000, 82_800] : [100, 3_600];
+      expect([one.MaximumRetryAttempts, one.MaximumRecordAgeInSeconds]).toEqual(limits);
       expect(one.DestinationConfig.OnFailure.Destination).toContain('AWS::SQS::Queue');
     }
   });
