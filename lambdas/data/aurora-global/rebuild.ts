@@ -64,7 +64,7 @@ export function createAuroraRebuildClient(
           deployedConfig,
           instances.map(({ id }) => id),
         );
-        const remedy = `Write "${formatHomeInstancesSetting(deployedConfig, undeletableInstanceIds)}" under database in muster.yaml, and deploy Muster`;
+        const remedy = `Write "${formatHomeInstancesSetting(deployedConfig, undeletableInstanceIds)}" under database in muster.yaml, and deploy Muster with this operation's id in -c deployDuringOperation`;
         if (undeletableInstanceIds.length > 0)
           return `Muster's roles may not delete ${undeletableInstanceIds.join(', ')}. ${remedy}`;
       }
