@@ -10,8 +10,8 @@ export interface FunctionSpec {
   readonly name: string;
   /** The bundle in `dist/lambdas/`. `slack` is `dist/lambdas/slack.cjs` with the export `handler`. */
   readonly bundle: string;
-  /** docs/architecture.md, "Steps and state machines", has the reasons for both values. */
   readonly timeout_s: number;
+  /** docs/architecture.md, "Steps and state machines", has the reason. */
   readonly memory_mb: number;
   /** For asynchronous invocations: how often Lambda retries, and the maximum age of an event. */
   readonly retries: 0 | 1 | 2;

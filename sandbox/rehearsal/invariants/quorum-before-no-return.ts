@@ -166,7 +166,7 @@ function planFaults(plan: Plan, planHash: string, at: FaultPoint, method: string
   ];
 }
 
-/** JSON with sorted keys, as the plan's hash is made over (docs/architecture.md, "Ledger"). */
+/** JSON with sorted keys, as the plan's hash is made over. */
 function sorted(value: unknown): string {
   const order = (_: string, inner: unknown): unknown =>
     inner !== null && typeof inner === 'object' && !Array.isArray(inner)
