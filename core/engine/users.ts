@@ -43,12 +43,16 @@ export function getCurrentUsersObserved(operation: Operation): UsersObserved | u
   return newest.at >= (listUserImpactTimes(operation).at(-1) ?? '') ? newest : undefined;
 }
 
-/** Returns whether the reconciler has fenced the region that served these users. Nothing observes them after the end. */
+/**
+ * Returns whether the step or the reconciler has fenced the region that served these users. The step may wait for minutes
+ * before its first call. Nothing observes users after the end.
+ */
 function wasFencedSince(operation: Operation, users: UsersObserved): boolean {
-  const { ended, home, plan } = operation;
+  const { ended, home, plan, steps } = operation;
   if (!users.regions.includes(plan.from) || !isFenceNoticedByUsers(operation, plan)) return false;
   const confirmations = home.fence !== undefined && isFenceConfirmed(home.fence.fence) ? [home.fence] : [];
-  return [...home.fenceActs, ...confirmations].some(({ at }) => at > users.at && at <= (ended?.at ?? at));
+  const changes = [...(steps.get('fence')?.acts ?? []), ...home.fenceActs, ...confirmations];
+  return changes.some(({ at }) => at > users.at && at <= (ended?.at ?? at));
 }
 
 /** Returns whether the move takes the writer from these users, or stops their region. A change of DNS interrupts no one. */

@@ -184,3 +184,9 @@ test.each<[string, (streams: Streams) => Streams]>([
   const moved = fence(observe(wakeHome(), { writer: STANDBY, dns: [STANDBY] }).pass(1));
   expect(sentenceOf(moved)).toBe('Users are served in us-west-2.');
 });
+
+test('a fence that has waited before its first call outdates what was observed meanwhile', () => {
+  const waiting = observe(approved('failover').start('fence', 'us-east-1'), {});
+  expect(sentenceOf(waiting)).toBe('Users are served in us-east-1.');
+  expect(sentenceOf(waiting.pass(30).op('step-acting', { step: 'fence', act: STOP_HOME }))).toMatch(INTERRUPTED);
+});
