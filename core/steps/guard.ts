@@ -58,7 +58,7 @@ const refuse = (code: (typeof GUARD_CODES)[number], says: string): GuardRefusal 
 export const isRefusedByGuard = ({ why }: FailedAdjustment): boolean => GUARD_CODES.some((code) => code === why.code);
 
 export function checkGuardedChange(change: GuardedChange, facts: GuardFacts): GuardRefusal | undefined {
-  const { placement, otherRunningOperation } = facts;
+  const { app, intentHolder, placement, otherRunningOperation } = facts;
   const { kind, region } = change;
   if (otherRunningOperation !== undefined && conflictsWithOperation(change, otherRunningOperation, placement))
     return { code: 'in-use', operation: otherRunningOperation.id };
@@ -69,6 +69,10 @@ export function checkGuardedChange(change: GuardedChange, facts: GuardFacts): Gu
   if (externalMove !== undefined && (kind === 'lower-capacity' || region !== externalMove.to)) {
     return refuse('moved', `the application was moved to ${externalMove.to} outside Muster`);
   }
+  // Before its first move, an application belongs at home. A rollback starts nothing there behind a writer that has left.
+  const hasWriterLeftHome = intentHolder === undefined && getWriterRegion(placement) === app.standby;
+  if (hasWriterLeftHome && region === app.home && (kind === 'keep-capacity' || kind === 'start-worker'))
+    return refuse('moved', `the writer was moved to ${app.standby} outside Muster`);
   switch (kind) {
     case 'keep-capacity':
       return undefined;

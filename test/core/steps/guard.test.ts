@@ -94,6 +94,14 @@ test.each([[[0, 2]], [[2, 0]]] as const)('a worker service with desired and runn
   expect(verdict(start, { ...AT_HOME, standby: { orders } })).toBe('runs-elsewhere');
 });
 
+test.each<GuardedChange>([
+  { kind: 'keep-capacity', region: HOME },
+  { kind: 'start-worker', region: HOME, target: 'services', name: 'orders' },
+])('a rollback makes no $kind at home after people have moved the writer away', (change) => {
+  expect(verdict(change, AT_HOME)).toBe('allowed');
+  expect(verdict(change, { ...AT_HOME, writer: STANDBY })).toBe('moved');
+});
+
 test('a worker may be stopped whatever is known', () => {
   const stop = { kind: 'stop-worker', region: STANDBY } as const;
   expect(verdict(stop, { writer: 'unknown', users: 'unknown' })).toBe('allowed');
