@@ -17,11 +17,14 @@ export function isWriterBackInOldRegion({
 export const isVerifying = ({ steps }: Pick<Operation, 'steps'>): boolean =>
   steps.has('verify') && steps.get('verify')?.status !== 'done';
 
-/** Returns whether the operation has come as far as to move the users. */
-export const hasBegunUserMove = ({ steps }: Pick<Operation, 'steps'>): boolean =>
-  steps.get('switch-traffic')?.endedAt !== undefined || (steps.get('switch-traffic')?.acts.length ?? 0) > 0;
+/** Returns whether the operation has come as far as to move the users. After a Skip, people may have moved them. */
+export function hasBegunUserMove({ plan, steps, users }: Pick<Operation, 'plan' | 'steps' | 'users'>): boolean {
+  const { acts = [], endedAt, outcome } = steps.get('switch-traffic') ?? {};
+  if (acts.length > 0) return true;
+  return outcome === 'skipped' ? users.at(-1)?.routedTo.join() !== plan.from : endedAt !== undefined;
+}
 
-export function formatWriterBackPause(operation: Pick<Operation, 'plan' | 'steps'>): string {
+export function formatWriterBackPause(operation: Pick<Operation, 'plan' | 'steps' | 'users'>): string {
   const { plan } = operation;
   const wayBack = hasBegunUserMove(operation)
     ? `Abort, then run ${formatReverseCommand(plan)} to send users there`

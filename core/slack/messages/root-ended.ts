@@ -89,6 +89,7 @@ function formatOutageAndLocations(operation: Operation): string {
     !mayHaveMovedApplication(operation) &&
     getEarlyRoutingState(operation) === undefined &&
     method !== 'adopt' &&
+    !isWriterBackInOldRegion(operation) &&
     (database === undefined || database.writer === plan.from);
   const restartNote = formatRestartNote(operation);
   const outageSentence = describeRemainingOutage(operation)?.sentence;

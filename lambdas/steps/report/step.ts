@@ -14,6 +14,7 @@ import type { Report } from '../../../core/engine/report.ts';
 import { getStepData } from '../../../core/engine/step-result.ts';
 import { getApprovedApp } from '../../../core/engine/terms.ts';
 import { wasOldDatabaseWritten } from '../../../core/engine/users.ts';
+import { isWriterBackInOldRegion } from '../../../core/engine/writer-back.ts';
 import { addSeconds, type HomeResponse } from '../../../core/plan/loss.ts';
 import { getLatestVerifiedSnapshot } from '../../../core/steps/delete-stale/kept-snapshot.ts';
 import { formatSnapshotNotes } from '../../../core/steps/delete-stale/stale.ts';
@@ -86,6 +87,8 @@ function getOutcome(operation: Operation): { readonly outcome: OperationOutcome;
   const { application, plan } = operation;
   const verify = operation.steps.get('verify');
   if (verify?.outcome === 'done') return { outcome: 'succeeded', why: `${application} runs in ${plan.to}` };
+  if (isWriterBackInOldRegion(operation))
+    return { outcome: 'failed', why: `the writer of ${application} was moved back to ${plan.from} outside Muster` };
   const why = areUsersLeftBehind(operation)
     ? formatUsersLeftBehind(operation)
     : `${application} was moved to ${plan.to} and not verified (${verify?.detail ?? ''}): check it now`;

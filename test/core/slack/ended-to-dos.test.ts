@@ -170,3 +170,26 @@ test('a rehearsal does not say that users would meet a listener that a promote o
   expect(formatWith(failed)).toContain('Users would meet this');
   expect(formatWith({ ...failed, cause: 'closed-listener' })).toContain('Muster cannot say whether shop could move');
 });
+
+test.each([
+  [HOME, false],
+  [STANDBY, true],
+])(
+  'the writer is moved back after a Skip of the traffic, with users in %s: they are apart is %s',
+  (region, areApart) => {
+    const streams = underWay().pass(200).done('promote-database', 'the writer is in us-west-2');
+    skip(streams, 'switch-traffic', 'Route 53 refuses');
+    const users = {
+      at: streams.pass(60).now,
+      canWrite: 'none',
+      regions: [],
+      routedTo: [region],
+      writer: HOME,
+    } as const;
+    streams.op('users-observed', users);
+    streams.op('database-observed', { step: 'promote-database', writer: HOME, movement: 'settled', says: 'back' });
+    const text = formatEnd(abort(streams).operation());
+    expect(text.includes('Writer and users are in different regions')).toBe(areApart);
+    expect(text).not.toContain('Muster moved neither');
+  },
+);
