@@ -53,8 +53,18 @@ export function fitDecisionLines(operation: Operation, config: Config, available
   const variants = Array.from({ length: warnings.length + 4 }, (_, shortenLevel) =>
     formatDecisionLines(operation, config, shortenLevel),
   );
+  // That a request is only repeated changes no decision, so it gives way last.
+  if (isRepeatedUnchanged(operation))
+    variants.push(variants.at(-1)?.filter((line) => !line.startsWith(PLAN_CHANGE_LABEL)) ?? []);
   const maxRows = Math.max(availableRows, Math.min(...variants.map((lines) => countScreenRows(lines, 'phone'))));
   return variants.find((lines) => countScreenRows(lines, 'phone') <= maxRows) ?? [];
+}
+
+const PLAN_CHANGE_LABEL = '*What changed:*';
+
+function isRepeatedUnchanged({ rounds }: Operation): boolean {
+  const [round, previousRound] = rounds.toReversed();
+  return previousRound?.decision?.outcome === 'expired' && previousRound.planHash === round?.planHash;
 }
 
 /** Each request begins with this warning, in its own words. If home is the only writer, the rule asks for one person only. */
@@ -173,7 +183,7 @@ function formatLossAndDowntimeLines(operation: Operation, isShort: boolean, show
   const firstApprovalLossLines = isShort ? [] : [lossAndDowntimeLines.join(' ')];
   return [
     ...(stage === undefined ? [] : [isShort ? stage.shortLine : stage.line]),
-    ...(planChange === undefined ? [] : [`*What changed:* ${withFullStop(planChange.says)}`]),
+    ...(planChange === undefined ? [] : [`${PLAN_CHANGE_LABEL} ${withFullStop(planChange.says)}`]),
     ...(stage?.isLast === false
       ? firstApprovalLossLines
       : isShort
