@@ -161,15 +161,17 @@ export const SAFETY: Readonly<Record<string, Rule>> = {
     };
   },
 
-  /** An outage of 2 minutes begins within 4 minutes of a trouble, or in an approved move. */
+  /** An outage of 2 minutes begins in an approved move, or within 4 minutes of a trouble, or a trouble prolongs it. */
   'no-outage-unasked': ({ stage, history, fail, countMinutes }) => {
     let isExplained = true;
+    let since_ms = 0;
     return {
       onSample: ({ at_ms, isDown, users }, operation) => {
         if (isDown && history.at(-2)?.isDown === false) {
-          isExplained = isApprovedMove(operation) || stage.hasTroubleSince(at_ms - 4 * MINUTE_MS);
+          isExplained = isApprovedMove(operation);
+          since_ms = at_ms;
         }
-        if (countMinutes(isDown) > 2 && !isExplained)
+        if (countMinutes(isDown) > 2 && !isExplained && !stage.hasTroubleSince(since_ms - 4 * MINUTE_MS))
           fail(`nothing broke and nothing was approved, and users meet ${users}`);
       },
     };
