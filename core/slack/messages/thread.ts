@@ -204,9 +204,11 @@ function formatEvent(
       const stageText = `${stage} of ${stages}${round === 1 ? '' : `, round ${round}`}`;
       return `*Muster paged the approvers* (${stageText}): ${quoteText(why, 300)}`;
     }
-    case 'approval-page-failed':
-      if (event.data.isRetry) return undefined;
-      return `Muster could not send page ${event.data.stage}: ${quoteText(event.data.error, 300)}. *Call the approvers by phone.*`;
+    case 'approval-page-failed': {
+      const { error, isRetry, round, stage } = event.data;
+      if (isRetry) return undefined;
+      return `Muster could not send page ${stage}${round === 1 ? '' : ` of round ${round}`}: ${quoteText(error, 300)}. *Call the approvers by phone.*`;
+    }
     case 'operation-revived':
       return `Muster started it again: ${quoteText(event.data.why, 400)}`;
     case 'operation-undone':
