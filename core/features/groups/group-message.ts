@@ -9,6 +9,7 @@ import type { GroupRequest } from '../../engine/group-request.ts';
 import type { Operation } from '../../engine/operation.ts';
 import { formatHomeOutage, isSingleApproverRule } from '../../slack/messages/decision.ts';
 import { formatSoloOrArmedWarning } from '../../slack/messages/root-top.ts';
+import { countButtonRows, countScreenRows, fitByCuts, fitsFirstScreen } from '../../slack/messages/rows.ts';
 import {
   findOpenApproval,
   formatMentionPrefix,
@@ -152,6 +153,20 @@ function formatVoters({ members, config }: GroupView): string {
   return voteTexts.size === 0 ? '' : `${kit.formatList([...voteTexts], 8)}. `;
 }
 
+/** Returns the lines of a decision that leave its buttons in sight. The list gives way from its end, then the reason. */
+function fitGroupLines(
+  title: string,
+  mentions: string,
+  lines: readonly string[],
+  rowsBelow: number,
+): readonly string[] {
+  return fitByCuts(
+    lines.filter((line) => line.startsWith('• ') || line.startsWith('*Why:*')).toReversed(),
+    (cutLines) => [lines.filter((line) => !cutLines.includes(line))],
+    (keptLines) => fitsFirstScreen(title, [`${mentions}${keptLines.join('\n')}`], rowsBelow),
+  );
+}
+
 /** Returns the one message of a group, from the request to the end of its last operation. */
 export function renderGroupMessage(view: GroupView, status = getGroupStatus(view)): kit.Message {
   const { group, members, config } = view;
@@ -170,16 +185,18 @@ export function renderGroupMessage(view: GroupView, status = getGroupStatus(view
     }),
   );
   const requester = formatPersonName(config, members[0]?.request.requester ?? '');
+  const footer = `Requested by ${requester}. ${isAwaitingApproval ? '' : formatVoters(view)}The thread lists all applications.`;
+  const rowsBelow = countButtonRows(kit.actions(buttons)) + countScreenRows([footer], 'desktop');
+  const shownLines =
+    status.buttons.length === 0 ? status.lines : fitGroupLines(title, mentions, status.lines, rowsBelow);
   const body = `${mentions}${status.lines.join('\n')}`;
   return {
     text: replaceSlackDates(`${title}. ${body}`).replaceAll(/:[a-z_]+: |[*`]/g, ''),
     blocks: [
       kit.header(title),
-      kit.section(body),
+      kit.section(`${mentions}${shownLines.join('\n')}`),
       ...kit.actions(buttons),
-      kit.context(
-        `Requested by ${requester}. ${isAwaitingApproval ? '' : formatVoters(view)}The thread lists all applications.`,
-      ),
+      kit.context(footer),
     ],
   };
 }

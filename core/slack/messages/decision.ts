@@ -29,33 +29,57 @@ import { getApprovalStage } from './stage.ts';
 import { formatPersonName } from './state.ts';
 
 /**
+ * What gives way in a request that is too long without the plan's warnings, the least important first. The dialog of
+ * Approve has all of it. A deletion, the loss, and that a move is forced or real never give way.
+ */
+export const REQUEST_CUTS = ['lock-reasons', 'why', 'isolation', 'downtime', 'locks', 'advice'] as const;
+export type RequestCut = (typeof REQUEST_CUTS)[number];
+
+/**
  * Returns what a person must know to decide, with a line for each fact. It is above the buttons of a message and above
  * the field of a dialog. The thread has the rest of the plan (plan-lines.ts). `shortenLevel` 1 leaves out reasons,
  * and each further level a warning.
  */
-export function formatDecisionLines(operation: Operation, config: Config, shortenLevel = 0): readonly string[] {
-  const warnings = formatDecisionWarnings(operation, config, shortenLevel);
+export function formatDecisionLines(
+  operation: Operation,
+  config: Config,
+  shortenLevel = 0,
+  cuts: readonly RequestCut[] = [],
+): readonly string[] {
+  const warnings = formatDecisionWarnings(operation, config, shortenLevel, cuts);
   const isolationText = formatIsolationPlan(operation.plan, getApprovedApp(operation));
   return [
     ...warnings,
     ...formatLossAndDowntimeLines(
       operation,
-      warnings.length > 0 || isSingleApproverRule(operation),
+      warnings.length > 0 || cuts.length > 0 || isSingleApproverRule(operation),
       shortenLevel === 0,
+      cuts,
     ),
-    ...(isolationText === undefined ? [] : [`Then ${isolationText}.`]),
+    ...(isolationText === undefined || cuts.includes('isolation') ? [] : [`Then ${isolationText}.`]),
   ];
 }
 
-/** Returns the fullest lines that fit into so many rows of a phone. No one approves without the dialog, which has all. */
-export function fitDecisionLines(operation: Operation, config: Config, availableRows: number): readonly string[] {
+/** Returns the lines at each level of shortening, the fullest first. */
+export function listDecisionVariants(
+  operation: Operation,
+  config: Config,
+  cuts: readonly RequestCut[],
+): readonly (readonly string[])[] {
   const { warnings = operation.facts.notices } = operation.facts;
   const variants = Array.from({ length: warnings.length + 4 }, (_, shortenLevel) =>
-    formatDecisionLines(operation, config, shortenLevel),
+    formatDecisionLines(operation, config, shortenLevel, cuts),
   );
   // That a request is only repeated changes no decision, so it gives way last.
   if (isRepeatedUnchanged(operation))
     variants.push(variants.at(-1)?.filter((line) => !line.startsWith(PLAN_CHANGE_LABEL)) ?? []);
+  // No warning of the plan takes the place of a lock or of advice.
+  return cuts.includes('locks') ? variants.slice(-1) : variants;
+}
+
+/** Returns the fullest lines that fit into so many rows of a phone. No one approves without the dialog, which has all. */
+export function fitDecisionLines(operation: Operation, config: Config, availableRows: number): readonly string[] {
+  const variants = listDecisionVariants(operation, config, []);
   const maxRows = Math.max(availableRows, Math.min(...variants.map((lines) => countScreenRows(lines, 'phone'))));
   return variants.find((lines) => countScreenRows(lines, 'phone') <= maxRows) ?? [];
 }
@@ -72,7 +96,12 @@ export const isSingleApproverRule = (operation: Operation): boolean =>
   !isSafeUnfence(operation.plan) && formatSingleApproverWarning(getApprovalRule(operation)) !== undefined;
 
 /** Returns everything that changes the decision. A warning is cut to its first sentence. */
-export function formatDecisionWarnings(operation: Operation, config: Config, shortenLevel: number): readonly string[] {
+export function formatDecisionWarnings(
+  operation: Operation,
+  config: Config,
+  shortenLevel: number,
+  cuts: readonly RequestCut[] = [],
+): readonly string[] {
   const { plan, facts } = operation;
   const { override, locksSinceRequest, readiness } = operation.request;
   const sourceDependencies =
@@ -82,7 +111,19 @@ export function formatDecisionWarnings(operation: Operation, config: Config, sho
   const hiddenPlanWarningCount = Math.min(warnings.length, Math.max(0, shortenLevel - 1));
   const hidesDependencies = sourceDependencies !== undefined && shortenLevel > warnings.length + 1;
   const hidesReadiness = readinessFailures.length > 0 && shortenLevel > warnings.length + 2;
-  const hiddenWarningCount = hiddenPlanWarningCount + (hidesDependencies ? 1 : 0) + (hidesReadiness ? 1 : 0);
+  const showsLockReasons = !cuts.includes('lock-reasons');
+  const lockLines = [
+    ...formatLockWarning(config, override?.locks ?? [], showsLockReasons, override?.reason),
+    ...formatLockWarning(config, locksSinceRequest, showsLockReasons),
+  ];
+  const adviceLines = [...formatRefusalWarning(operation), ...formatStayAdvice(operation)];
+  const hiddenLines = [...(cuts.includes('locks') ? lockLines : []), ...(cuts.includes('advice') ? adviceLines : [])];
+  const hidesIsolation =
+    cuts.includes('isolation') && formatIsolationPlan(plan, getApprovedApp(operation)) !== undefined;
+  const hiddenWarningCount =
+    hiddenPlanWarningCount +
+    hiddenLines.length +
+    [hidesDependencies, hidesReadiness, hidesIsolation].filter(Boolean).length;
   const notReadyDetail =
     shortenLevel > 0
       ? ''
@@ -102,11 +143,10 @@ export function formatDecisionWarnings(operation: Operation, config: Config, sho
       : [`Approve shows ${hiddenWarningCount} more warning${hiddenWarningCount === 1 ? '' : 's'}.`]),
   ];
   return [
-    ...(hasDrillBecomeReal(operation) ? [':rotating_light: *This is REAL now.* It began as a drill.'] : []),
-    ...formatLockWarning(config, override?.locks ?? [], override?.reason),
-    ...formatLockWarning(config, locksSinceRequest),
-    ...formatRefusalWarning(operation),
-    ...formatStayAdvice(operation),
+    ...(hasDrillBecomeReal(operation)
+      ? [`:rotating_light: *This is REAL now.*${cuts.includes('why') ? '' : ' It began as a drill.'}`]
+      : []),
+    ...[...lockLines, ...adviceLines].filter((line) => !hiddenLines.includes(line)),
     ...formatDeletionWarning(plan),
     ...(warningTexts.length === 0 ? [] : [`:warning: ${warningTexts.join(' ')}`]),
   ];
@@ -135,6 +175,7 @@ const formatAndMoreSuffix = (count: number): string => (count > 1 ? `, and ${cou
 function formatLockWarning(
   config: Config,
   locks: readonly Omit<PersonLock, 'seq'>[],
+  showsReasons: boolean,
   overrideReason?: string,
 ): readonly string[] {
   const [first] = locks;
@@ -142,9 +183,8 @@ function formatLockWarning(
   const overrideNote =
     overrideReason === undefined ? '' : ` Requested anyway: ${withFullStop(quoteText(overrideReason, 60))}`;
   const sinceText = overrideReason === undefined ? ' since the request' : '';
-  return [
-    `:lock: *Locked by ${formatPersonName(config, first.by)}${sinceText}*${formatAndMoreSuffix(locks.length)}: ${withFullStop(quoteText(first.reason, 60))}${overrideNote}`,
-  ];
+  const heading = `:lock: *Locked by ${formatPersonName(config, first.by)}${sinceText}*${formatAndMoreSuffix(locks.length)}`;
+  return [showsReasons ? `${heading}: ${withFullStop(quoteText(first.reason, 60))}${overrideNote}` : `${heading}.`];
 }
 
 function formatDeletionWarning(plan: Plan): readonly string[] {
@@ -161,15 +201,20 @@ function formatDeletionWarning(plan: Plan): readonly string[] {
  * Returns data loss and downtime, with one figure each. An operation that moves nothing costs neither, and says what it
  * does.
  */
-function formatLossAndDowntimeLines(operation: Operation, isShort: boolean, showsReason: boolean): readonly string[] {
+function formatLossAndDowntimeLines(
+  operation: Operation,
+  isShort: boolean,
+  showsReason: boolean,
+  cuts: readonly RequestCut[],
+): readonly string[] {
   const { plan, facts } = operation;
-  if (!isMove(plan)) return [quoteText(facts.why, 240)];
+  if (!isMove(plan)) return [quoteText(facts.why, cuts.includes('downtime') ? 140 : 240)];
   const downtime = formatExpectedDowntime(facts).replace(/(?=minute)/, facts.users?.canWrite === 'none' ? 'more ' : '');
   // A deletion is a separate question, and the warning has already asked it.
   const stage = getApprovalStage(operation);
   const planChange =
     getDatabaseDeletion(plan) === undefined && (stage?.isLast !== true || stage.isRepeated)
-      ? describePlanChange(operation)
+      ? describePlanChange(operation, !cuts.includes('why'))
       : undefined;
   const lossAndDowntimeLines = [
     ...(planChange?.isLoss === true
@@ -177,7 +222,7 @@ function formatLossAndDowntimeLines(operation: Operation, isShort: boolean, show
       : [
           `*Data loss:* ${willWaitForStores(operation) ? `none. Muster waits until ${plan.to} has all data, and then asks again.` : formatLossLine(plan, facts, isShort, showsReason)}`,
         ]),
-    `*Downtime${stage?.isLast === false ? ' later' : ''}:* ${downtime}.`,
+    ...(cuts.includes('downtime') ? [] : [`*Downtime${stage?.isLast === false ? ' later' : ''}:* ${downtime}.`]),
   ];
   // Beside warnings every line counts. An approval that moves no users costs nothing yet, and the last one has the figures.
   const firstApprovalLossLines = isShort ? [] : [lossAndDowntimeLines.join(' ')];
@@ -189,7 +234,7 @@ function formatLossAndDowntimeLines(operation: Operation, isShort: boolean, show
       : isShort
         ? [lossAndDowntimeLines.join(' ')]
         : lossAndDowntimeLines),
-  ];
+  ].filter((line) => line !== '');
 }
 
 /** Returns whether the next step waits for the stores, so that their lag now costs nothing. */
@@ -206,9 +251,9 @@ const hasUnreplicatedDeletions = ({ data = [] }: Operation['facts']): boolean =>
 
 /**
  * Returns why people are asked again, or undefined for the first question. `isLoss` means that it contains the figure
- * of the loss.
+ * of the loss. Without the reason, only a grown loss and the effects of a fallback are left.
  */
-function describePlanChange(operation: Operation): { says: string; isLoss: boolean } | undefined {
+function describePlanChange(operation: Operation, showsReason: boolean): { says: string; isLoss: boolean } | undefined {
   const [round, previousRound] = operation.rounds.toReversed();
   if (round?.why == null) return undefined;
   const [currentLoss, previousLoss] = [round, previousRound].map(
@@ -224,13 +269,16 @@ function describePlanChange(operation: Operation): { says: string; isLoss: boole
   const [maxLossText, approvedLossText] = [currentLoss, previousLoss].map((observedLoss) =>
     observedLoss?.known === true ? formatDuration(Math.ceil(observedLoss.value)) : '',
   );
+  const fallbackEffects = formatFallbackEffects(operation, previousRound?.plan);
+  if (!hasLossGrown && !showsReason)
+    return fallbackEffects === '' ? undefined : { says: fallbackEffects.replace(/^\. /, ''), isLoss: false };
   return hasLossGrown
     ? {
         says: `more writes may be lost, at most ${maxLossText} now. You approved ${approvedLossText}`,
         isLoss: hasLossGrown,
       }
     : {
-        says: `${quoteFirstSentence(round.why, 140)}${formatFallbackEffects(operation, previousRound?.plan)}`,
+        says: `${quoteFirstSentence(round.why, 140)}${fallbackEffects}`,
         isLoss: hasLossGrown,
       };
 }

@@ -21,9 +21,10 @@ export const renderDraftModal: typeof renderPlanModal = (operation, config, now,
   const homeStateText = facts.home?.isUnconfirmed
     ? formatNoAnswerYet(home)
     : `${home}: one check found a fault, checking again`;
+  const topLine = `*${formatPlanQuestion(plan)}* Nothing has started.`;
   const blocks = [
-    section(`*${formatPlanQuestion(plan)}* Nothing has started.`),
-    ...renderLockOverride(config, locks),
+    section(topLine),
+    ...renderLockOverride(config, locks, [topLine]),
     section(`⏳ *${homeStateText}.* The plan appears here in a few seconds.`),
     ...(needsApproval ? [confirmationInput(buildTargetRegionConfirmation(plan))] : []),
     reasonInput(reason),

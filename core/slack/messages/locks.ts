@@ -4,6 +4,7 @@ import { formatSlackDateTime } from '../../engine/format/text.ts';
 import type { PersonLock } from '../../engine/ledger.ts';
 import type { Operation } from '../../engine/operation.ts';
 import { multilineInput } from './inputs.ts';
+import { countLinesAboveField } from './rows.ts';
 import { formatPersonName } from './state.ts';
 
 /** Returns who locked an application, and why: `Ana Souza since 23:14: deploy freeze`. */
@@ -16,12 +17,23 @@ export const formatLockLines = (config: Config, locks: readonly PersonLock[]): r
 /** An override applies to the locks that the dialog showed, up to this place of lock#. */
 const OVERRIDE_BLOCK_PATTERN = /^override-(\d+)$/;
 
-/** Returns the locks in a dialog, with an input for the reason to pass them. */
-export function renderLockOverride(config: Config, locks: readonly PersonLock[]): readonly Block[] {
+/** Returns the locks in a dialog, with an input for the reason to pass them. Those that would hide it follow it. */
+export function renderLockOverride(
+  config: Config,
+  locks: readonly PersonLock[],
+  topLines: readonly string[] = [],
+): readonly Block[] {
   const newestSeq = Math.max(0, ...locks.map(({ seq }) => seq));
   if (newestSeq === 0) return [];
   const label = 'Why move it although it is locked? Approvers read your answer.';
-  return [...packSections('', formatLockLines(config, locks), 1), multilineInput(`override-${newestSeq}`, label)];
+  const lines = formatLockLines(config, locks);
+  const countAbove = Math.max(1, countLinesAboveField(topLines, lines));
+  const render = (part: readonly string[]): readonly Block[] => (part.length === 0 ? [] : packSections('', part, 1));
+  return [
+    ...render(lines.slice(0, countAbove)),
+    multilineInput(`override-${newestSeq}`, label),
+    ...render(lines.slice(countAbove)),
+  ];
 }
 
 /** Returns the reason for passing the locks, with its input. Undefined if the dialog showed no locks. */

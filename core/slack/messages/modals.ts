@@ -36,7 +36,7 @@ import { confirmationInput, reasonInput } from './inputs.ts';
 import { renderLockOverride } from './locks.ts';
 import { formatNextRequestCommand } from './next-command.ts';
 import { renderPlanSections } from './plan-lines.ts';
-import { countScreenRows } from './rows.ts';
+import { countLinesAboveField } from './rows.ts';
 import { modalView } from './view.ts';
 
 /**
@@ -60,7 +60,7 @@ export function renderPlanModal(
   ];
   const blocks: readonly Block[] = [
     section(topLines.join('\n')),
-    ...renderLockOverride(config, locks),
+    ...renderLockOverride(config, locks, topLines),
     ...renderFactsAndFields(topLines, formatDecisionLines(operation, config), [
       ...renderMethodInput(operation),
       ...(needsApproval ? [confirmationInput(buildTargetRegionConfirmation(plan))] : []),
@@ -80,8 +80,6 @@ export function renderPlanModal(
   return modalView(plan.kind, ids, prefixIfDrill(plan, dialogTitle), blocks, needsApproval ? 'Ask' : 'Start');
 }
 
-const MAX_ROWS_ABOVE_FIELD = 10;
-
 /** Returns a dialog's facts with its fields. Facts that would push the first field out of sight come after the fields. */
 export function renderFactsAndFields(
   topLines: readonly string[],
@@ -89,16 +87,10 @@ export function renderFactsAndFields(
   fields: readonly Block[],
 ): readonly Block[] {
   const bullets = facts.map((fact) => `• ${fact}`);
-  const fitsAboveFields = (index: number): boolean =>
-    fields.length === 0 ||
-    countScreenRows([...topLines, ...bullets.slice(0, index + 1)], 'desktop') <= MAX_ROWS_ABOVE_FIELD;
+  const countAbove = fields.length === 0 ? bullets.length : countLinesAboveField(topLines, bullets);
   const render = (lines: readonly string[]): readonly Block[] =>
     lines.length === 0 ? [] : [section(lines.join('\n'))];
-  return [
-    ...render(bullets.filter((_, index) => fitsAboveFields(index))),
-    ...fields,
-    ...render(bullets.filter((_, index) => !fitsAboveFields(index))),
-  ];
+  return [...render(bullets.slice(0, countAbove)), ...fields, ...render(bullets.slice(countAbove))];
 }
 
 /** Returns the question of a dialog: `Move shop from us-east-1 to us-west-2? This is a REAL promote.` */

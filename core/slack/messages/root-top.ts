@@ -11,11 +11,18 @@ import { getStepRules } from '../../engine/steps.ts';
 import { isMove } from '../../plan/plan.ts';
 import { formatArmedMoveAnnouncement } from './armed.ts';
 import { CONFIRM_EFFECT_TEXT, formatRetryEffect, formatSkipEffect } from './choices.ts';
-import { fitDecisionLines, formatHomeOutage, isSingleApproverRule } from './decision.ts';
+import {
+  fitDecisionLines,
+  formatHomeOutage,
+  isSingleApproverRule,
+  listDecisionVariants,
+  REQUEST_CUTS,
+} from './decision.ts';
 import { formatActionLines, formatManualMoveLines } from './next-action.ts';
 import { formatProgressLines } from './progress.ts';
 import { formatEndedLines } from './root-ended.ts';
-import { countScreenRows } from './rows.ts';
+import { createFitTest } from './root-frame.ts';
+import { countScreenRows, fitByCuts } from './rows.ts';
 import {
   type findOpenApproval,
   formatMentionPrefix,
@@ -24,6 +31,7 @@ import {
   listPeopleToNotify,
   type Phase,
 } from './state.ts';
+import { listManualMoveRequests } from './step-to-dos.ts';
 import { describeUsers } from './users.ts';
 
 type ApprovalPhase = NonNullable<ReturnType<typeof findOpenApproval>>;
@@ -61,11 +69,8 @@ export function formatTopLines(operation: Operation, config: Config, phase: Phas
 /** A phone shows twelve rows above the buttons. The title and the first line take two each. */
 const PHONE_DECISION_ROWS = 8;
 
-function formatApprovalLines(
-  operation: Operation,
-  config: Config,
-  { missing, round }: ApprovalPhase,
-): readonly string[] {
+function formatApprovalLines(operation: Operation, config: Config, phase: ApprovalPhase): readonly string[] {
+  const { missing, round } = phase;
   const deadlineText = formatSlackTime(round.deadline);
   const missingApprovalsText = missing === 1 ? 'One approval is' : `${missing} approvals are`;
   const forceNote = operation.plan.forced ? ' *By force.*' : '';
@@ -73,18 +78,25 @@ function formatApprovalLines(
     ? [`${formatArmedHold(quoteText(round.hold.says, 80))}.`]
     : formatWhyLines(operation, round.why);
   const announcement = formatArmedMoveAnnouncement(operation);
-  if (announcement !== undefined) {
-    const lines = [
-      ...whyLines,
-      ...fitDecisionLines(operation, config, PHONE_DECISION_ROWS - 1 - countScreenRows(whyLines, 'phone')),
-    ];
-    return [`*${announcement}. Press Decline to prevent it.*`, ...lines];
-  }
-  return [
-    `${isSingleApproverRule(operation) ? `:warning: *ONE PERSON DECIDES ALONE* by ${deadlineText}.` : `${missingApprovalsText} needed by ${deadlineText}.`}${forceNote}`,
-    ...whyLines,
-    ...fitDecisionLines(operation, config, PHONE_DECISION_ROWS - countScreenRows(whyLines, 'phone')),
-  ];
+  const firstLine =
+    announcement === undefined
+      ? `${isSingleApproverRule(operation) ? `:warning: *ONE PERSON DECIDES ALONE* by ${deadlineText}.` : `${missingApprovalsText} needed by ${deadlineText}.`}${forceNote}`
+      : `*${announcement}. Press Decline to prevent it.*`;
+  const decisionRows = PHONE_DECISION_ROWS - (announcement === undefined ? 0 : 1) - countScreenRows(whyLines, 'phone');
+  const usualLines = [firstLine, ...whyLines, ...fitDecisionLines(operation, config, decisionRows)];
+  const fits = createFitTest(operation, config, phase);
+  if (fits(usualLines)) return usualLines;
+  return fitByCuts(
+    REQUEST_CUTS,
+    (cuts) =>
+      listDecisionVariants(operation, config, cuts).map((lines) => [
+        firstLine,
+        // After an announcement, people must learn that they have to approve after all.
+        ...(cuts.includes('why') && !round.hold ? [] : whyLines),
+        ...lines,
+      ]),
+    fits,
+  );
 }
 
 /**
@@ -116,14 +128,13 @@ function formatDecision(config: Config, phase: Extract<Phase, { phase: 'decided'
 }
 
 /** Every approver must see it while an abort can still stop it. */
-export function formatSoloOrArmedWarning({ rounds }: Operation, config: Config): readonly string[] {
-  if (isApprovedByMuster({ rounds })) return [':warning: *Muster approved this by itself.* No one declined.'];
+export function formatSoloOrArmedWarning({ rounds }: Operation, config: Config, showsReason = true): readonly string[] {
+  if (isApprovedByMuster({ rounds }))
+    return [`:warning: *Muster approved this by itself.*${showsReason ? ' No one declined.' : ''}`];
   const vote = rounds.map(findSoloVote).findLast((soloVote) => soloVote !== undefined);
-  return vote == null
-    ? []
-    : [
-        `:warning: *${formatPersonName(config, vote.identity ?? '')} approved this ALONE:* ${quoteText(vote.reason ?? '', 100)}`,
-      ];
+  if (vote == null) return [];
+  const heading = `:warning: *${formatPersonName(config, vote.identity ?? '')} approved this ALONE`;
+  return [showsReason ? `${heading}:* ${quoteText(vote.reason ?? '', 100)}` : `${heading}.*`];
 }
 
 /** Returns what happens without a decision, and when. Nothing does after the point of no return. */
@@ -140,6 +151,20 @@ const PHONE_PAUSE_ROWS = 10;
 /** In characters, longest first. The thread has the whole reason. */
 const PAUSE_REASON_LIMITS = [110, 70, 40] as const;
 
+/**
+ * What gives way in a pause that is too long with the shortest reason, the least important first. Each button's dialog
+ * has its effect and the whole reason or question, and the thread says who approved.
+ */
+const PAUSE_CUTS = [
+  'approval-reason',
+  'retry-effect',
+  'docs-hint',
+  'skip-effect',
+  'past-approval',
+  'question',
+] as const;
+type PauseCut = (typeof PAUSE_CUTS)[number];
+
 /** Returns the lines with the longest reason that keeps the buttons on a phone's first screen. */
 function fitPausedLines(
   operation: Operation,
@@ -147,14 +172,20 @@ function fitPausedLines(
   phase: Extract<Phase, { phase: 'paused' }>,
   usersSentence: string | undefined,
 ): readonly string[] {
-  const variants = PAUSE_REASON_LIMITS.map((limit) => [
-    ...phase.steps.slice(0, 1).flatMap((state) => formatPausedLines(operation, state, usersSentence, limit)),
-    ...formatSoloOrArmedWarning(operation, config),
-  ]);
+  const listVariants = (cuts: readonly PauseCut[]): readonly (readonly string[])[] =>
+    PAUSE_REASON_LIMITS.map((limit) => [
+      ...phase.steps.slice(0, 1).flatMap((state) => formatPausedLines(operation, state, usersSentence, limit, cuts)),
+      ...(cuts.includes('past-approval') && operation.noReturn !== undefined
+        ? []
+        : formatSoloOrArmedWarning(operation, config, !cuts.includes('approval-reason'))),
+    ]);
+  const variants = listVariants([]);
   const mentions = formatMentionPrefix(listPeopleToNotify(operation, config, phase), 8).replace(/[<>]/g, '');
   const countRows = (lines: readonly string[]): number => countScreenRows([`${mentions}${lines.join('\n')}`], 'phone');
   const maxRows = Math.max(PHONE_PAUSE_ROWS, Math.min(...variants.map(countRows)));
-  return variants.find((lines) => countRows(lines) <= maxRows) ?? [];
+  const usualLines = variants.find((lines) => countRows(lines) <= maxRows) ?? [];
+  const fits = createFitTest(operation, config, phase);
+  return fits(usualLines) ? usualLines : fitByCuts(PAUSE_CUTS, listVariants, fits);
 }
 
 /** Users first, then the cause, then the choice. */
@@ -163,6 +194,7 @@ function formatPausedLines(
   state: StepState,
   usersSentence: string | undefined,
   maxReasonLength: number,
+  cuts: readonly PauseCut[],
 ): readonly string[] {
   const { plan } = operation;
   const { step, region, pause } = state;
@@ -171,12 +203,18 @@ function formatPausedLines(
   const fullReason = (pause?.why ?? 'it waits').replace(/\b\w+(?:Exception|Fault): /g, '').replace(/\.(\)?)\.?$/, '$1');
   const shortReason = shortenToSentences(fullReason, maxReasonLength);
   const skipEffect = formatSkipEffect(state, plan);
+  const skipLines = skipEffect === undefined || cuts.includes('skip-effect') ? [] : [`• *Skip* ${skipEffect}`];
+  const manualMoveLines = cuts.includes('docs-hint')
+    ? listManualMoveRequests(operation)
+    : formatManualMoveLines(operation);
   if (pause?.isQuestion) {
+    const isCut = cuts.includes('question') && pause.why.length > maxReasonLength;
     return [
-      `${usersPrefix}"${quoteStepTitle(step, operation)}" asks: *${quoteText(pause.why)}*${formatPauseDeadline(operation, state)}`,
-      ...formatManualMoveLines(operation),
-      `• *Confirm* ${CONFIRM_EFFECT_TEXT}`,
-      `• *Skip* ${skipEffect}`,
+      `${usersPrefix}"${quoteStepTitle(step, operation)}" asks: *${quoteText(pause.why, isCut ? maxReasonLength : undefined)}*${formatPauseDeadline(operation, state)}`,
+      ...manualMoveLines,
+      ...(cuts.includes('retry-effect') ? [] : [`• *Confirm* ${CONFIRM_EFFECT_TEXT}`]),
+      ...(isCut ? ['Confirm shows the whole question first.'] : []),
+      ...skipLines,
     ];
   }
   // What people have to do first often stands at the end.
@@ -186,10 +224,8 @@ function formatPausedLines(
       : shortReason === fullReason
         ? ''
         : ' Read the thread first.';
-  return [
-    `${usersPrefix}"${quoteStepTitle(step, operation)}" in ${region} is paused: ${withFullStop(quoteText(shortReason))}${formatPauseDeadline(operation, state)}`,
-    ...formatManualMoveLines(operation),
-    `• *Retry* ${formatRetryEffect(step, plan)}${threadHint}`,
-    ...(skipEffect === undefined ? [] : [`• *Skip* ${skipEffect}`]),
-  ];
+  const pauseLine = `${usersPrefix}"${quoteStepTitle(step, operation)}" in ${region} is paused: ${withFullStop(quoteText(shortReason))}${formatPauseDeadline(operation, state)}`;
+  return cuts.includes('retry-effect')
+    ? [`${pauseLine}${threadHint}`, ...manualMoveLines, ...skipLines]
+    : [pauseLine, ...manualMoveLines, `• *Retry* ${formatRetryEffect(step, plan)}${threadHint}`, ...skipLines];
 }

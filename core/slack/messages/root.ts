@@ -14,8 +14,6 @@ import { quoteStepTitle, replaceSlackDates } from '../../engine/format/text.ts';
 import { hasReport } from '../../engine/has-report.ts';
 import type { Operation } from '../../engine/operation.ts';
 import { withPendingPlan } from '../../engine/rounds.ts';
-import { getRunModeRules } from '../../plan/live-drill.ts';
-import { leavesHome } from '../../plan/plan.ts';
 import { encodeMessageState, getStepIndicator, type StepIndicator } from './message-state.ts';
 import { listApplicableSteps } from './progress.ts';
 import {
@@ -27,17 +25,11 @@ import {
 import { getRootMessageClaims } from './root-claims.ts';
 import { TO_DO_HEADING } from './root-ended.ts';
 import { formatFooter, formatPlanIds, formatRequestSummary } from './root-footer.ts';
+import { formatRootMentionPrefix } from './root-frame.ts';
 import { formatHeadline, formatShortTitle } from './root-headline.ts';
 import { formatTopLines } from './root-top.ts';
-import { countScreenRows } from './rows.ts';
-import {
-  findOpenApproval,
-  formatMentionPrefix,
-  formatOnCallMention,
-  getPhase,
-  listPeopleToNotify,
-  type Phase,
-} from './state.ts';
+import { countButtonRows, countScreenRows, fitsFirstScreen, MAX_ROWS } from './rows.ts';
+import { getPhase, type Phase } from './state.ts';
 
 /**
  * Returns the message of an operation, from the request to its end. In at most twelve lines, it says what happened,
@@ -50,7 +42,7 @@ export function renderRootMessage(storedOperation: Operation, config: Config, no
   const title = `${formatHeadline(operation, phase)} · ${formatShortTitle(operation.plan, phase.phase === 'ended')}`;
   const topLines = prependMentions(mentions, formatTopLines(operation, config, phase));
   const buttons = [...renderPauseButtons(operation, phase), ...renderDecisionButtons(operation, phase)];
-  const spareRows = MAX_DESKTOP_ROWS - countScreenRows([title, ...topLines], 'desktop') - buttons.length;
+  const spareRows = MAX_ROWS - countScreenRows([title, ...topLines], 'desktop') - countButtonRows(buttons);
   const { nextDecisionLines, footer } = fitBelowButtons(operation, config, phase, now, spareRows);
   const blocks: readonly Block[] = [
     { ...header(title), block_id: encodeMessageState(operation, phase, now) },
@@ -66,15 +58,6 @@ export function renderRootMessage(storedOperation: Operation, config: Config, no
     blocks: blocks.slice(0, SLACK_LIMITS.messageBlocks),
   };
 }
-
-/** Returns the mentions of those who must act. Only a real move away from home is worth waking the on-call for. */
-function formatRootMentionPrefix(operation: Operation, config: Config, phase: Phase): string {
-  const { plan } = operation;
-  const isUrgent = findOpenApproval(phase) !== undefined && leavesHome(plan) && !getRunModeRules(plan).isPractice;
-  return `${isUrgent ? formatOnCallMention(config) : ''}${formatMentionPrefix(listPeopleToNotify(operation, config, phase), 8)}`;
-}
-
-const MAX_DESKTOP_ROWS = 12;
 
 /** Returns the fullest text that a request for a decision has rows for. Other messages have no limit. */
 function fitBelowButtons(
@@ -144,13 +127,13 @@ export function renderApprovalReply(storedOperation: Operation, config: Config, 
   const mentions = formatRootMentionPrefix(operation, config, phase);
   const title = `*${formatHeadline(operation, phase)} · ${formatShortTitle(operation.plan)}*`;
   const lines = [title, ...prependMentions(mentions, formatTopLines(operation, config, phase))];
+  const buttons = renderDecisionButtons(operation, phase);
+  const footer = formatFooter(operation, config, phase, now, true);
+  const rowsBelow = countButtonRows(buttons) + countScreenRows([footer], 'desktop');
+  const hasRowsForFooter = fitsFirstScreen(title.slice(1, -1), lines.slice(1), rowsBelow);
   return {
     text: truncateMrkdwn(formatNotificationText(operation, config, phase, mentions), SLACK_LIMITS.text),
-    blocks: [
-      section(lines.join('\n')),
-      ...renderDecisionButtons(operation, phase),
-      context(formatFooter(operation, config, phase, now, true)),
-    ],
+    blocks: [section(lines.join('\n')), ...buttons, context(hasRowsForFooter ? footer : formatPlanIds(operation))],
   };
 }
 

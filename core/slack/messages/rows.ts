@@ -1,3 +1,4 @@
+import type { Block } from '../../engine/format/block-kit.ts';
 import { replaceSlackDates } from '../../engine/format/text.ts';
 
 /** The characters of a row on a phone, and in Slack's desktop client at its usual width. */
@@ -8,3 +9,57 @@ export const countScreenRows = (lines: readonly string[], screen: keyof typeof C
   lines
     .flatMap((line) => replaceSlackDates(line).split('\n'))
     .reduce((sum, line) => sum + Math.ceil(line.length / CHARACTERS_PER_ROW[screen]), 0);
+
+/** What fits above the buttons on a phone, and into a whole request on a desktop. */
+export const MAX_ROWS = 12;
+const MAX_WORDS = 100;
+
+/** Returns mrkdwn without the characters that Slack does not show. */
+const toShownText = (text: string): string =>
+  replaceSlackDates(text)
+    .replace(/<(?:!subteam\^|@)(\w+)>/g, '@$1')
+    .replace(/&(?:lt|gt|amp);/g, '&')
+    .replaceAll('\ufeff', '');
+
+/** Returns whether people see the buttons at once. `rowsBelow` is what the buttons and the foot take on a desktop. */
+export function fitsFirstScreen(title: string, lines: readonly string[], rowsBelow: number): boolean {
+  const text = [`# ${title}`, ...lines].map(toShownText).join('\n');
+  return (
+    countScreenRows([text], 'phone') <= MAX_ROWS &&
+    countScreenRows([text], 'desktop') + rowsBelow <= MAX_ROWS &&
+    text.split(/\s+/).length <= MAX_WORDS
+  );
+}
+
+/** Returns how many rows these blocks' buttons take on a desktop. */
+export const countButtonRows = (blocks: readonly Block[]): number =>
+  countScreenRows(
+    blocks.flatMap((block) =>
+      block.type === 'actions' ? block.elements.map(({ text }) => `[${text.text}]`).join(' ') : [],
+    ),
+    'desktop',
+  );
+
+/**
+ * Returns the first layout that fits. Each round makes one more of the `cuts`, and tries the layouts that `format`
+ * returns for them. If none fits, the last one becomes a single paragraph, which wastes no end of a row.
+ */
+export function fitByCuts<Cut>(
+  cuts: readonly Cut[],
+  format: (madeCuts: readonly Cut[]) => readonly (readonly string[])[],
+  fits: (lines: readonly string[]) => boolean,
+): readonly string[] {
+  for (let count = 0; count <= cuts.length; count += 1) {
+    const lines = format(cuts.slice(0, count)).find(fits);
+    if (lines !== undefined) return lines;
+  }
+  return [(format(cuts).at(-1) ?? []).join(' ')];
+}
+
+const MAX_ROWS_ABOVE_FIELD = 10;
+
+/** Returns how many of these lines a dialog can show between its top lines and its first field. */
+export const countLinesAboveField = (topLines: readonly string[], lines: readonly string[]): number =>
+  lines.filter(
+    (_, index) => countScreenRows([...topLines, ...lines.slice(0, index + 1)], 'desktop') <= MAX_ROWS_ABOVE_FIELD,
+  ).length;

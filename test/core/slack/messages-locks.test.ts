@@ -28,7 +28,11 @@ describe('an approver of an application that people have locked', () => {
 
   test('reads of a later lock too, and that it delays nothing', () => {
     streams.pass(10).op('application-locked', { reason: 'freeze' }, 'chen');
+    // With the reasons of both locks, the buttons would not fit a phone.
     expect(readable(renderRootMessage(operation(), config, streams.now))).toMatch(
+      /\*Locked by Bo Larsen\*\.\n.*\*Locked by Chen Wei since the request\*\./,
+    );
+    expect(readable(renderApprovalModal(operation(), config, streams.now))).toMatch(
       /\*Locked by Chen Wei since the request\*: freeze\./,
     );
   });
