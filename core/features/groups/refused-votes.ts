@@ -3,7 +3,7 @@ import { groupBy } from '../../base/group-by.ts';
 import { formatList } from '../../engine/format/block-kit.ts';
 import type { LedgerEvent } from '../../engine/ledger.ts';
 import type { Operation } from '../../engine/operation.ts';
-import { formatUncountedVote } from '../../slack/messages/thread.ts';
+import { formatUncountedVote } from '../../slack/messages/thread-votes.ts';
 
 /** Returns a line for each vote that did not count, with its applications. `keys` are those votes, and `notifiedKeys` earlier keys. */
 export function formatRefusedVotes(

@@ -1,13 +1,9 @@
 import type { Config } from '../../base/config/schema.ts';
 import { KIND_TRAITS } from '../../base/kinds.ts';
 import { isSameIgnoringWording } from '../../base/same.ts';
-import { listEligibleApprovers } from '../../engine/approvals.ts';
-import { formatArmedHold } from '../../engine/armed.ts';
-import { EXTENSION_MINUTES } from '../../engine/extension.ts';
-import { isVoteTooLate } from '../../engine/folds/rounds.ts';
 import { foldStep, type StepState } from '../../engine/folds/steps.ts';
 import { formatAct } from '../../engine/format/acts.ts';
-import { escapeEntities, packLines, quoteText, SLACK_LIMITS, truncateMrkdwn } from '../../engine/format/block-kit.ts';
+import { escapeEntities, packLines, quoteText, SLACK_LIMITS } from '../../engine/format/block-kit.ts';
 import { formatNote } from '../../engine/format/notes.ts';
 import { capitalize, formatSlackDateTime, prefixIfDrill, quoteStepTitle } from '../../engine/format/text.ts';
 import { getPauseDeadline } from '../../engine/gate.ts';
@@ -17,7 +13,6 @@ import { withPendingPlan } from '../../engine/rounds.ts';
 import type { StepId } from '../../engine/steps.ts';
 import type { OperationHistory } from '../../engine/stored.ts';
 import { getStepDefinition } from '../../operations/registry.ts';
-import { isOwnQuestion } from '../../steps/own/progress.ts';
 import { needsTrafficApiIn } from '../../traffic/kinds.ts';
 import { formatBakeEnd, formatRollback, isLeftToOtherOperation } from './adjustments.ts';
 import { formatFenceChange } from './fence-change.ts';
@@ -28,13 +23,14 @@ import { listApplicableSteps } from './progress.ts';
 import {
   findOpenApproval,
   formatMentionPrefix,
-  formatMentions,
   formatPersonName,
   formatPersonNames,
   listPausedSteps,
   listPeopleToNotify,
   type Phase,
 } from './state.ts';
+import { isRepeatedLine } from './thread-repeats.ts';
+import { formatUncountedVote, formatVote, humanizeCode } from './thread-votes.ts';
 
 /** How much of an operation's streams the thread already contains. */
 export interface ThreadCursor {
@@ -67,9 +63,17 @@ export function buildThreadUpdate(
 ): ThreadUpdate {
   const events = history.events.filter((event) => event.seq > cursor.opSeq);
   const votes = history.votes.filter((event) => event.seq > cursor.voteSeq);
+  const lineByEvent = new Map<LedgerEvent, string | undefined>();
+  const formatLine = (event: LedgerEvent): string | undefined => {
+    if (!lineByEvent.has(event)) lineByEvent.set(event, formatEvent(event, operation, history, config));
+    return lineByEvent.get(event);
+  };
   const lines = sortByTime([...events, ...votes]).flatMap((event) => {
-    const line = formatEvent(event, operation, history, config);
-    return line === undefined ? [] : `${formatSlackDateTime(event.at)} ${line}`.split('\n');
+    const line = formatLine(event);
+    const stream = event.type === 'vote' ? history.votes : history.events;
+    return line === undefined || isRepeatedLine(event, stream, formatLine)
+      ? []
+      : `${formatSlackDateTime(event.at)} ${line}`.split('\n');
   });
   const nextCursor = {
     opSeq: Math.max(cursor.opSeq, ...events.map((event) => event.seq)),
@@ -154,8 +158,10 @@ function formatEvent(
       ].join('\n');
     case 'application-locked':
       return `:lock: *${formatPersonName(config, event.by)} has locked ${operation.application}* since this was asked for: ${quoteText(event.data.reason, 400)}. This operation continues. To stop it, press Decline or Abort`;
-    case 'deploy-forced':
-      return '*Muster was deployed during this operation* (`deployDuringOperation`). The plan and its approvals stay valid. If a step fails with `AccessDenied` now, deploy the version from before.';
+    case 'deploy-forced': {
+      const count = history.events.filter(({ type, seq }) => type === event.type && seq <= event.seq).length;
+      return `*Muster was deployed ${count === 1 ? '' : `${count} times `}during this operation* (\`deployDuringOperation\`). The plan and its approvals stay valid. If a step fails with \`AccessDenied\` now, deploy the version from before.`;
+    }
     case 'approval-asked':
       return [formatApprovalRequested(event.data), ...formatPlanOrDiff(operation, event.data.round)].join('\n');
     case 'approval-decided':
@@ -242,7 +248,10 @@ function formatEvent(
       if (event.data.done.length === 0 && event.data.left.some(isLeftToOtherOperation)) return undefined;
       return `${operation.plan.from}: ${formatRollback(event.data)}`;
     case 'vote':
-      return formatUncountedVote(event.data, event.at, operation, config) ?? formatVote(event.data, operation, config);
+      return (
+        formatUncountedVote(event.data, event.at, operation, config) ??
+        formatVote(event.data, event.at, operation, config)
+      );
     default:
       // Tokens, starts and drafts are not for people; the end has a message of its own (`renderNotificationReply`).
       return undefined;
@@ -283,9 +292,6 @@ const LOST_WRITES_SNAPSHOT_TEXTS = {
 const isRepeatedNote = ({ at, data }: Extract<LedgerEvent, { type: 'step-noted' }>, { notes }: Operation): boolean =>
   notes.some((note) => note.at < at && note.step === data.step && isSameIgnoringWording(note.note, data.note));
 
-/** Converts the ledger's words for people: `not-needed`, `already-decided`. */
-const humanizeCode = (code: string): string => quoteText(code.replaceAll('-', ' '), 200);
-
 function formatApprovalRequested({ why, deadline, round, planHash }: EventData['approval-asked']): string {
   const headline = why === null ? 'Approval is needed' : '*Approval is needed again*';
   const reasonText = why === null ? '' : ` Why: ${quoteText(why, 500).replace(/\.$/, '')}.`;
@@ -304,44 +310,6 @@ function formatPlanOrDiff(operation: Operation, askedRound: number): readonly st
   const previousLines = new Set(formatRoundPlanLines(previousRound));
   const changedLines = formatRoundPlanLines(round).filter((line) => !previousLines.has(line));
   return changedLines.length === 0 ? [] : [`*Changed in the plan since round ${askedRound - 1}:*`, ...changedLines];
-}
-
-function describeVote(data: EventData['vote'], operation: Operation, config: Config) {
-  const voter = data.identity === null ? `<@${data.slackUser}>` : formatPersonName(config, data.identity);
-  const confirmsOwnQuestion = data.choice === 'retry' && data.step !== undefined && isOwnQuestion(operation, data.step);
-  const what = `${confirmsOwnQuestion ? 'confirm' : data.choice}${data.step === undefined ? '' : ` "${quoteStepTitle(data.step, operation)}"`}`;
-  const why = data.reason === undefined || data.reason === '' ? '' : `: ${quoteText(data.reason, 400)}`;
-  return { voter, what, why, round: operation.rounds.find((r) => r.round === data.round) };
-}
-
-/** Returns the line of a vote that was refused or came too late, or undefined for any other. */
-export function formatUncountedVote(
-  data: EventData['vote'],
-  at: string,
-  operation: Operation,
-  config: Config,
-): string | undefined {
-  const { voter, what, why, round } = describeVote(data, operation, config);
-  if (data.accepted && round !== undefined && isVoteTooLate(data.choice, at, round))
-    return `${voter}: ${what} was not counted: it came too late`;
-  if (data.accepted || data.choice === 'armed') return undefined;
-  const refusal = humanizeCode(data.refusal ?? 'refused');
-  return truncateMrkdwn(`${voter}: ${what} was not counted (${refusal})${why}`, SLACK_LIMITS.section);
-}
-
-function formatVote(data: EventData['vote'], operation: Operation, config: Config): string {
-  const { voter, what, why, round } = describeVote(data, operation, config);
-  if (data.choice === 'armed') {
-    const heldBackText = `*${formatArmedHold(quoteText(data.reason ?? '', 200))}.* The request now needs approvals`;
-    return `${formatMentions(listEligibleApprovers(config, operation))} ${data.accepted ? '*Muster approved it by itself*, because no one declined' : heldBackText}`;
-  }
-  if (data.choice === 'extend') {
-    return `${voter} *extended* round ${data.round} by ${EXTENSION_MINUTES} minutes; its deadline is now ${formatSlackDateTime(round?.deadline ?? '')}`;
-  }
-  if (data.choice === 'approve-alone') {
-    return `${formatMentions(listEligibleApprovers(config, operation))} *${voter} DECIDED ALONE*, because no one else answered (round ${data.round})${why}. Until the point of no return \`/dr abort ${operation.application}\` stops it`;
-  }
-  return `${voter}: *${what}* (round ${data.round})${why}`;
 }
 
 /** Returns whether Muster itself had stopped home by then. Its own fence is no news of a failure. */

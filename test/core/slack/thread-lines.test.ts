@@ -1,6 +1,10 @@
 import { describe, expect, test } from 'vitest';
+import { foldVote } from '../../../core/engine/folds/rounds.ts';
+import { formatSlackDateTime } from '../../../core/engine/format/text.ts';
 import type { EventType, NewEvent } from '../../../core/engine/ledger.ts';
+import { addSeconds } from '../../../core/plan/loss.ts';
 import { buildThreadUpdate } from '../../../core/slack/messages/thread.ts';
+import { formatUncountedVote } from '../../../core/slack/messages/thread-votes.ts';
 import { chain, config, fold, ID, later, opening, planned, timed, vote } from '../fixture.ts';
 
 /** What people read of an event. A change without a line is invisible to them. */
@@ -26,8 +30,8 @@ describe('the thread says', () => {
   test.each<[string, NewEvent, RegExp]>([
     [
       'who asked, and why',
-      of('operation-requested', { reason: 'home is gone', choice: 'proposed' }),
-      /Ana Souza requested it: home is gone$/,
+      of('operation-requested', { reason: 'home is dark', choice: 'proposed' }),
+      /Ana Souza requested it: home is dark$/,
     ],
     [
       'that no reason was given',
@@ -257,5 +261,68 @@ describe('the thread says', () => {
     expect(voted({ ...event, data: { ...event.data, choice: 'extend' } })).toMatch(
       /\*extended\* round 1 by 15 minutes; its deadline is now/,
     );
+  });
+});
+
+describe('the thread repeats', () => {
+  const acting = of('step-acting', { step, act: said('move it') });
+  const refused = of('step-refused', { step, act: said('move it'), error: 'Busy' });
+  const paged = of('approval-paged', { round: 1, stage: 1, stages: 2, why: 'x' });
+  const pageFailed = of('approval-page-failed', { round: 1, stage: 1, error: 'x' });
+  const baked = (says: string) =>
+    of('side-scaled-in', { region: 'us-west-2', done: [], left: [{ ...WEB, why: { code: says, says } }] });
+  const timeEach = (...events: readonly NewEvent[]) => events.map((event, nth) => timed(event, 90 + nth));
+
+  test.each<[string, NewEvent, NewEvent]>([
+    ['a change after its refusal', acting, refused],
+    ['a change after Retry', acting, of('step-resumed', { step, choice: 'retry', by: 'bo' })],
+    ['a refusal after another call', refused, acting],
+    ['that AWS gave up after another call', of('step-cancelled', { step, act: said('move it'), why: 'x' }), acting],
+    ['a page after its failure', paged, pageFailed],
+    ['a state after another', baked('Busy'), baked('Denied')],
+  ])('%s, and only then', (_, event, between) => {
+    expect(line(event, timeEach(event, between))).toBe(line(event));
+    expect(
+      line(event, timeEach(event, of('step-resumed', { step: 'fence', choice: 'retry', by: 'bo' }))),
+    ).toBeUndefined();
+  });
+  test.each([pageFailed, of('operation-revived', { why: 'x' }), of('application-locked', { reason: 'x' }, 'bo')])(
+    'no $type',
+    (event) => {
+      expect(line(event)).toBeDefined();
+      expect(line(event, timeEach(event, acting))).toBeUndefined();
+    },
+  );
+  test('a pause, unless two runs of the step wrote it at once', () => {
+    const paused = of('step-paused', { step, why: 'x', deadline: later(9_000), nonce: 'n' });
+    expect(line(paused, timeEach(paused))).toBeDefined();
+    expect(line(paused, [timed(paused, 100)])).toBeUndefined();
+  });
+  test('a deployment with its count', () => {
+    const deployed = of('deploy-forced', { stack: 's' });
+    expect(line(deployed)).toContain('*Muster was deployed during this operation*');
+    expect(line(deployed, timeEach(deployed))).toContain('*Muster was deployed 2 times during this operation*');
+  });
+
+  const operation = fold(before);
+  const [round] = operation.rounds;
+  const { event } = vote('bo', 'approve', 50, plan);
+  if (round === undefined || event.type !== 'vote') throw new Error('it is a vote of a round');
+  test('an extension with the deadline that it set', () => {
+    const extensions = [50, 60].map((at_s) => timed({ ...event, data: { ...event.data, choice: 'extend' } }, at_s));
+    const votes = chain(`vote#us-west-2#${ID}`, extensions).map((record) => record.event);
+    const extended = { ...operation, rounds: votes.reduce((rounds, one) => foldVote(one, rounds), operation.rounds) };
+    const { lines } = buildThreadUpdate(extended, { events: [], votes, head: 'h' }, { opSeq: 0, voteSeq: 0 }, config());
+    expect(lines.map((text) => text.split('is now ')[1])).toEqual(
+      [900, 1_800].map((seconds) => formatSlackDateTime(addSeconds(round.deadline, seconds))),
+    );
+  });
+  test('a late or refused vote with its round', () => {
+    const askedAgain = { ...operation, rounds: [{ ...round, round: 2 }] };
+    expect(
+      formatUncountedVote({ ...event.data, round: 2 }, addSeconds(round.deadline, 1), askedAgain, config()),
+    ).toMatch(/approve in round 2 was not counted: it came too late$/);
+    const refusedVote = { ...event.data, round: 2, accepted: false };
+    expect(formatUncountedVote(refusedVote, later(50), askedAgain, config())).toContain('approve in round 2 was not');
   });
 });
