@@ -1,3 +1,4 @@
+import { isSameAct } from '../../../core/aws/acts.ts';
 import { parseStream } from '../../../core/base/streams.ts';
 import type { LedgerEvent } from '../../../core/engine/ledger.ts';
 import type { Message } from '../../../simulator/slack/model.ts';
@@ -58,7 +59,7 @@ export const oneLineOnce: Rule = {
           last === undefined ||
           isAskedAgain ||
           before.length < countDivergences(line, eventsOf(operations.get(key), scene)) ||
-          (!before.includes(line) && isTrueAgain(last, line, eventsOf(operations.get(key), scene)))
+          (!before.includes(line) && isTrueAgain(last, line, eventsOf(operations.get(key), scene), scene))
           ? []
           : [`told again: ${line}`];
       });
@@ -72,13 +73,23 @@ const RECORDED_WITHIN_MS = 5_000;
 /** If `notify` dies between a post and its record, it cannot know that Slack has the line. A lost one would be worse. */
 const diedAfterPost = (posted_ms: number, lostAt_ms: readonly number[], { world }: Scene): boolean =>
   lostAt_ms.some((at_ms) => at_ms >= posted_ms && at_ms <= posted_ms + RECORDED_WITHIN_MS) ||
-  world.lambda.logs.some(
-    ({ at_ms, level, functionName, message }) =>
-      level === 'PLATFORM' &&
-      functionName.endsWith('-notify') &&
-      message.includes('signal: killed') &&
-      at_ms >= posted_ms &&
-      at_ms <= posted_ms + RECORDED_WITHIN_MS,
+  listKilledAfter(posted_ms, world).some((functionName) => functionName.endsWith('-notify'));
+
+/** Returns the functions that were killed before they could record what they did at that time. */
+const listKilledAfter = (acted_ms: number, { lambda }: Scene['world']): readonly string[] =>
+  lambda.logs
+    .filter(({ level, message }) => level === 'PLATFORM' && message.includes('signal: killed'))
+    .filter(({ at_ms }) => at_ms >= acted_ms && at_ms <= acted_ms + RECORDED_WITHIN_MS)
+    .map(({ functionName }) => functionName);
+
+/** A step that dies between a refusal and its pause makes the call again, and AWS answers again. */
+const diedAfterRefusal = (event: LedgerEvent, sinceLast: readonly LedgerEvent[], { world }: Scene): boolean =>
+  (event.type === 'step-acting' || event.type === 'step-refused') &&
+  sinceLast.some(
+    (one) =>
+      one.type === 'step-refused' &&
+      isSameAct(one.data.act, event.data.act) &&
+      listKilledAfter(Date.parse(one.at), world).some((functionName) => !functionName.endsWith('-notify')),
   );
 
 const isNew = ({ revisions, ephemeralFor }: Message): boolean => revisions.length === 1 && ephemeralFor === undefined;
@@ -103,11 +114,14 @@ const eventsOf = (operation: string | undefined, { world, book }: Scene): readon
       );
 
 /** The ledger says what a line is about: by the time that stands before it. */
-function isTrueAgain(last: string, line: string, events: readonly LedgerEvent[]): boolean {
+function isTrueAgain(last: string, line: string, events: readonly LedgerEvent[], scene: Scene): boolean {
   const [before, now] = [last, line].map((one) => events.filter(({ at }) => secondOf(at) === TIME.exec(one)?.[1]));
   return (now ?? []).some((event) =>
     (before ?? []).some(
-      (earlier) => isOfOneKind(earlier, event) && mayComeAgain(event, events.slice(events.indexOf(earlier) + 1)),
+      (earlier) =>
+        isOfOneKind(earlier, event) &&
+        (mayComeAgain(event, earlier, events) ||
+          diedAfterRefusal(event, events.slice(events.indexOf(earlier), events.indexOf(event)), scene)),
     ),
   );
 }
@@ -117,8 +131,9 @@ const stepOf = ({ data }: LedgerEvent): string | undefined => ('step' in data ? 
 const isOfOneKind = (one: LedgerEvent, other: LedgerEvent): boolean =>
   one.type === other.type && stepOf(one) === stepOf(other);
 
-/** Returns whether a line may be posted again. `since` are the events after its first post. */
-function mayComeAgain(event: LedgerEvent, since: readonly LedgerEvent[]): boolean {
+/** Returns whether a line may be posted again. `earlier` is the event of its last post. */
+function mayComeAgain(event: LedgerEvent, earlier: LedgerEvent, events: readonly LedgerEvent[]): boolean {
+  const since = events.slice(events.indexOf(earlier) + 1);
   const until = since.slice(0, since.indexOf(event));
   switch (event.type) {
     // The database goes through the same states once more; a step pauses as often as what it needs is away; home is fenced,
@@ -131,16 +146,29 @@ function mayComeAgain(event: LedgerEvent, since: readonly LedgerEvent[]): boolea
       return true;
     // People may try again what was refused, and abort what is ending already.
     case 'vote':
+      // A step whose wait for a wave was skipped may pause, and be skipped itself.
+      if (event.data.choice === 'skip' && event.data.accepted)
+        return (
+          earlier.type === 'vote' && earlier.data.choice === 'skip' && earlier.data.pausedAt !== event.data.pausedAt
+        );
       return ['retry', 'abort'].includes(event.data.choice) || !event.data.accepted;
-    // The region was otherwise meanwhile, or a rollback had another reason to wait.
+    // The region was otherwise meanwhile, a rollback or the end of a bake had another reason to wait, or the copy of the
+    // rescue snapshot was refused in between.
     case 'operation-undone':
+    case 'side-scaled-in':
+    case 'rescue-observed':
     case 'home-observed':
     case 'region-observed':
       return until.some(({ type }) => type === event.type);
     // Another try of the move has fenced home again.
     case 'fence-lifted':
-    case 'home-restored':
       return until.some((one) => one.type === 'step-acting' && stopsHome(one));
+    // The same, or the restore had another reason to wait.
+    case 'home-restored':
+      return until.some((one) => one.type === event.type || (one.type === 'step-acting' && stopsHome(one)));
+    // AWS has given up another call.
+    case 'step-cancelled':
+      return until.some((one) => one.type === 'step-acting' && isSameAct(one.data.act, event.data.act));
     case 'approval-paged':
       return until.some(({ type }) => type === 'approval-page-failed');
     case 'intent-met':
@@ -157,9 +185,10 @@ function mayComeAgain(event: LedgerEvent, since: readonly LedgerEvent[]): boolea
   }
 }
 
-/** A step that goes on after a pause makes again what never arrived, or was taken away meanwhile. */
+/** A step that goes on after a pause or a new approval makes again what never arrived, or was taken away meanwhile. */
 const isRetried = (event: LedgerEvent, until: readonly LedgerEvent[]): boolean =>
-  until.some((one) => (one.type === 'step-paused' || one.type === 'step-resumed') && one.data.step === stepOf(event));
+  until.some((one) => (one.type === 'step-paused' || one.type === 'step-resumed') && one.data.step === stepOf(event)) ||
+  until.some((one) => one.type === 'approval-decided' && one.data.decision === 'approved');
 
 /** Home got back what the fence had stopped, and the next move stops it once more. */
 const stopsHome = (event: LedgerEvent): boolean => ['fence', 'promote-database'].includes(stepOf(event) ?? '');

@@ -69,7 +69,12 @@ caught('short-decisions', [
 ]);
 
 /** Two events at different times whose lines have the same words, and what happened between them. */
-const twice = async (event: NewEvent, between: readonly NewEvent[]): Promise<readonly string[]> => {
+const twice = async (
+  event: NewEvent,
+  between: readonly NewEvent[],
+  second = event,
+  killed?: string,
+): Promise<readonly string[]> => {
   const stage = new Stage();
   const { world } = stage;
   const { workspace } = world.slack;
@@ -77,11 +82,15 @@ const twice = async (event: NewEvent, between: readonly NewEvent[]): Promise<rea
   const { ts } = workspace.messages.post({ ...message, text: 'root', blocks: [] });
   const posted: NewEvent = { type: 'message-posted', by: 'muster', data: { channel: message.channel, ts } };
   stage.append(world.streams.view(ID), posted);
-  for (const one of [event, ...between, event]) {
+  for (const one of [event, ...between, second]) {
     stage.append(world.streams.op(ID), one);
-    if (one === event) {
+    if (one === event || one === second) {
       const text = at(Math.floor(world.clock.now_ms() / 1000))('the same words');
       workspace.messages.post({ ...message, text, blocks: [], thread_ts: ts });
+    }
+    if (one.type === 'step-refused' && killed !== undefined) {
+      const line = { at_ms: world.clock.now_ms(), level: 'PLATFORM', functionName: killed, message: 'signal: killed' };
+      Object.assign(world.lambda, { logs: [line] });
     }
     await stage.bare.pass(2);
   }
@@ -123,14 +132,54 @@ const database: NewEvent = {
   by,
   data: { step: 'promote-database', writer: 'us-east-1', movement: 'settled', says: 'available' },
 };
+const decided = (decision: 'approved' | 'expired'): NewEvent => ({
+  type: 'approval-decided',
+  by,
+  data: { round: 2, decision, by: [], votes: { seq: 0, mac: '' } },
+});
+const givenUp: NewEvent = {
+  type: 'step-cancelled',
+  by,
+  data: { step: 'switch-traffic', act: { kind: 'put-flag', flag: 'f' }, why: '' },
+};
+const rescue = (state: 'copying' | 'refused'): NewEvent => ({
+  type: 'rescue-observed',
+  by,
+  data: { state, snapshot: null, says: '' },
+});
+const baked: NewEvent = { type: 'side-scaled-in', by, data: { region: 'us-east-1', done: [], left: [] } };
+const restored: NewEvent = { type: 'home-restored', by, data: { done: [], left: [] } };
 
 test.each([
+  ['a step makes the same change after a new approval', flag, [decided('approved')], [decided('expired')]],
+  ['AWS gives up a call that was made again', givenUp, [flag], [stop]],
+  ['the copy of the rescue snapshot is refused again', rescue('refused'), [rescue('copying')], []],
+  ['the end of a bake had another result meanwhile', baked, [{ ...baked }], [restored]],
+  ['the restore of home had another result meanwhile', restored, [{ ...restored }], [baked]],
   ['a step that was retried makes the same change again', flag, [retried('switch-traffic')], [retried('scale-out')]],
   ['home is stopped again once it has got back what the fence took', stop, [lifted], []],
   ['home is again as it was before', home('impaired'), [home('healthy')], []],
 ] as const)('one-line-once: %s, and only then', async (_, event, between, other) => {
   expect(await twice(event, between)).toEqual([]);
   expect(await twice(event, other)).toEqual([expect.stringContaining('told again')]);
+});
+
+test('one-line-once: a step is skipped again at another pause, and only then', async () => {
+  const voter = { round: 1, planHash: '', identity: 'bo', slackUser: 'U0BO', accepted: true, click: '' };
+  const skip = (pausedAt: string): NewEvent => ({
+    type: 'vote',
+    by: 'bo',
+    data: { ...voter, choice: 'skip', step: 'switch-traffic', pausedAt },
+  });
+  expect(await twice(skip('1'), [], skip('2'))).toEqual([]);
+  expect(await twice(skip('1'), [])).toEqual([expect.stringContaining('told again')]);
+});
+
+test('one-line-once: a step that was killed after a refusal calls again, and only then', async () => {
+  const act = { kind: 'put-flag', flag: 'f' } as const;
+  const refused: NewEvent = { type: 'step-refused', by, data: { step: 'switch-traffic', act, error: '' } };
+  expect(await twice(flag, [refused], flag, 'muster-traffic')).toEqual([]);
+  expect(await twice(flag, [refused], flag, 'muster-notify')).toEqual([expect.stringContaining('told again')]);
 });
 
 test('one-line-once: the database may go through the same states once more', async () => {
