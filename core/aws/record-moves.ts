@@ -251,11 +251,12 @@ function formatManualChange(writtenSet: RecordSet, currentSet: RecordSet | undef
   const [writtenParts, currentParts] = [formatSetSettings(writtenSet), formatSetSettings(currentSet)];
   const removedParts = writtenParts.filter((part) => !currentParts.includes(part));
   const addedParts = currentParts.filter((part) => !writtenParts.includes(part));
-  const hasDifference = removedParts.length + addedParts.length > 0;
-  const [oldParts, newParts] = hasDifference
-    ? [removedParts, addedParts]
-    : [[JSON.stringify(writtenSet)], [JSON.stringify(currentSet)]];
-  return `${setLabel} was changed by hand: ${oldParts.join(', ') || 'no such part'}, now ${newParts.join(', ') || 'without it'}`;
+  if (removedParts.length + addedParts.length === 0) {
+    const keys = Object.keys({ ...writtenSet, ...currentSet }) as (keyof RecordSet)[];
+    const changedKeys = keys.filter((key) => JSON.stringify(writtenSet[key]) !== JSON.stringify(currentSet[key]));
+    return `${setLabel} was changed by hand, in ${changedKeys.join(', ')}`;
+  }
+  return `${setLabel} was changed by hand: ${removedParts.join(', ') || 'no such part'}, now ${addedParts.join(', ') || 'without it'}`;
 }
 
 /** Everything that a person may have changed: policy, target, TTL, health check. */

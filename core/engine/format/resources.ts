@@ -45,9 +45,16 @@ const VALUE_LABELS: Readonly<Record<string, string>> = {
   redeployed: 'a forced new deployment',
 };
 
+/** A report keeps the targets of record sets as JSON. In a message they are words: `shop.example.com A to lb.example.com`. */
+function formatAdjustedValue({ resource, value }: Pick<FailedAdjustment, 'resource' | 'value'>): string {
+  if (resource.kind !== 'record' || typeof value !== 'object' || value === null) return formatResourceValue(value);
+  const targets = Object.entries(value).map(([set, target]) => `${set} to ${target}`);
+  return targets.join(', ') || 'no set';
+}
+
 /** `ecs web in us-west-2: min 1, desired 1, max 2` */
 export const formatAdjustment = ({ resource, region, value }: Adjustment): string =>
-  `${formatResource(resource)} in ${region}${value === 'absent' ? ' removed' : `: ${formatResourceValue(value)}`}`;
+  `${formatResource(resource)} in ${region}${value === 'absent' ? ' removed' : `: ${formatAdjustedValue({ resource, value })}`}`;
 
 /** Returns the same, and why it was not done. */
 export function formatFailedAdjustment({ resource, region, value, why }: FailedAdjustment): string {
@@ -57,5 +64,5 @@ export function formatFailedAdjustment({ resource, region, value, why }: FailedA
   if (value === 'absent') return `${resourceText} could not be removed (${why.says})`;
   return value === undefined
     ? `${resourceText} cannot be seen (${why.says})`
-    : `${resourceText}: ${formatResourceValue(value)} (${why.says})`;
+    : `${resourceText}: ${formatAdjustedValue({ resource, value })} (${why.says})`;
 }
