@@ -108,7 +108,8 @@ function chooseHelpfulMove(
     (users.writer !== standby || event.silentTargets?.includes(home) === true || !hasFailingPartIn(event, standby));
   const to = event.isAway && !needsPromoteAgain ? home : standby;
   const isLedAstray = users !== undefined && isOutage(users) && users.routedTo.length === 0 && users.writer !== home;
-  if (to === home && isLedAstray && event.fails.every(isUsersProbe)) return { move: 'dns', to: standby };
+  const isStandbyWorking = event.fails.every(isUsersProbe) && event.works.some(isFrontDoorProbe);
+  if (to === home && isLedAstray && isStandbyWorking) return { move: 'dns', to: standby };
   if (event.silentTargets?.includes(to)) return { move: 'none', to };
   return { move: to === home ? 'failback' : 'promote', to };
 }
@@ -118,8 +119,10 @@ const hasFailingPartIn = ({ fails }: WatchEvidence, region: string): boolean =>
 
 const isUsersProbe = (description: string): boolean => description.startsWith('users at ');
 
+const isFrontDoorProbe = (description: string): boolean => description.startsWith('application at ');
+
 const formatBrokenPath = (region: string): string =>
-  `${region} works, and DNS leads to neither region. Check the records, and what stands before the load balancer.`;
+  `${region} works, and users do not reach it. Check the records, and what stands before the load balancer.`;
 
 const formatSilentTarget = (name: string, region: string): string =>
   `Do not move ${name} to ${region} now: it does not answer.`;

@@ -116,3 +116,12 @@ test.each<['ok' | 'failing', boolean]>([
     expect([text.includes('/dr failback'), text.includes('Check the records')]).toEqual([isAdvised, !isAdvised]);
   }
 });
+
+test('a standby whose load balancer was not seen to answer is not said to work', () => {
+  const scene: Scene = { dns: [], users: 'silent', writer: STANDBY };
+  const placement = placementOf(scene);
+  const evidence = collectWatchEvidence(placement, shop(), STANDBY);
+  const works = evidence.works.filter((probe) => !probe.startsWith('application'));
+  const change = { ...toChange('not-served', scene), ...evidence, works, users: summarizeUsers(placement) };
+  expect(formatOutagePagerText('shop', change, shop())).toContain('/dr failback shop');
+});
