@@ -53,7 +53,9 @@ function makesNewsAgain(earlier: LedgerEvent, event: LedgerEvent): boolean {
     case 'fence-lifted':
     case 'vote':
       return isOfAnotherSecond;
+    // The facts of a new round may have told that home was otherwise.
     case 'home-observed':
+      return isAnyOf('fence-lifted', 'approval-asked');
     case 'home-restored':
       return isAnyOf('fence-lifted');
     case 'approval-paged':

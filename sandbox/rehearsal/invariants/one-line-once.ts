@@ -157,9 +157,11 @@ function mayComeAgain(event: LedgerEvent, earlier: LedgerEvent, events: readonly
     case 'operation-undone':
     case 'side-scaled-in':
     case 'rescue-observed':
-    case 'home-observed':
     case 'region-observed':
       return until.some(({ type }) => type === event.type);
+    // The same, as the reconciler or the plan of a new round saw it.
+    case 'home-observed':
+      return until.some(({ type }) => type === event.type || type === 'approval-asked');
     // Another try of the move has fenced home again.
     case 'fence-lifted':
       return until.some((one) => one.type === 'step-acting' && stopsHome(one));
