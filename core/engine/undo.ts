@@ -6,7 +6,7 @@ import { getResourceKey } from '../base/resources.ts';
 import { getSide, type Side } from '../base/side.ts';
 import { isWorkerService } from '../plan/capacity-calls.ts';
 import { isMove } from '../plan/plan.ts';
-import { isSuccessfulMove, mayHaveMovedApplication } from './intent.ts';
+import { getIntent, isSuccessfulMove, mayHaveMovedApplication } from './intent.ts';
 import type { Operation } from './operation.ts';
 import { getStepRules, type StepId } from './steps.ts';
 
@@ -82,6 +82,13 @@ export function planHomeRestore(
     app,
     liftedOperation,
   );
+}
+
+/** Returns the workers that the reconciler stopped in the intended region, while the application was elsewhere. Pure. */
+export function planWorkerRestart(operation: Operation, app: ApplicationConfig): readonly DesiredSetting[] {
+  const { workers: region } = getIntent(operation);
+  const stops = operation.home.fenceActs.filter(({ change, runsTwice }) => runsTwice && change.region === region);
+  return toOriginalSettings(stops, app, operation).map((setting) => ({ ...setting, role: 'active' }));
 }
 
 /** Returns whether home was in its normal state after this operation. Then no older change is left to restore. */

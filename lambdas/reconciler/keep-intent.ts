@@ -1,8 +1,10 @@
 import { isSameAct } from '../../core/aws/acts.ts';
+import type { ApplicationConfig } from '../../core/base/config/schema.ts';
 import { decideFence, type FenceScope } from '../../core/engine/fence/decide.ts';
 import { findFenceHolder, findIntentHolder, getIntent, isMoveUnderWay } from '../../core/engine/intent.ts';
 import type { NewEvent } from '../../core/engine/ledger.ts';
 import type { Operation } from '../../core/engine/operation.ts';
+import { planWorkerRestart } from '../../core/engine/undo.ts';
 import { listUserRegions, type Placement } from '../../core/plan/placement.ts';
 import { isMove } from '../../core/plan/plan.ts';
 import {
@@ -17,6 +19,7 @@ import { readCurrentPlacement } from '../engine/placement-history.ts';
 import type { ApplicationHistory, ReconcilerDependencies } from '../engine/recent-operations.ts';
 import { observeFence } from '../steps/fence/fence-home.ts';
 import type { Guard } from '../steps/guard.ts';
+import { applySettings } from '../steps/rollback.ts';
 import { isWriterDisputedWithUsersHome } from './disputed-writer.ts';
 import { applyFenceChanges } from './keep-fence.ts';
 
@@ -60,8 +63,11 @@ export async function reconcileIntent(
     if (
       stopOutcome !== 'stopping' &&
       !mayExternalMoveContinue(facts, await readCurrentPlacement(ledger, name), deps.now_ms)
-    )
-      await recordEvent(operationToNotify, findIntentEventToRecord(name, facts, stopOutcome));
+    ) {
+      const event = findIntentEventToRecord(name, facts, stopOutcome);
+      const isBack = event?.type === 'intent-met';
+      await recordEvent(operationToNotify, isBack ? await restartWorkers(operationToNotify, app, deps, guard) : event);
+    }
   }
   // Only a duty that has just tried again knows that the guard still refuses.
   const describeRefusal = (candidate: Operation) =>
@@ -80,16 +86,33 @@ function findIntentEventToRecord(
   facts: GuardFacts,
   stoppedWorkers?: WorkersToStop,
 ): NewEvent | undefined {
-  const { intentHolder, placement, otherRunningOperation } = facts;
+  const { app, intentHolder, placement, otherRunningOperation } = facts;
   if (intentHolder === undefined || otherRunningOperation !== undefined) return undefined;
-  const { intentBlocked } = intentHolder.home;
+  const { hasStoppedWorker, intentBlocked } = intentHolder.home;
   const data = describeExternalMove(name, facts, stoppedWorkers);
   if (data !== undefined)
     return data.command === intentBlocked?.command ? undefined : { type: 'intent-blocked', by, data };
   const { users, writer } = getIntent(intentHolder);
   const isIntentMet =
     listUserRegions(placement).join() === users && (writer === null || getWriterRegion(placement) === writer);
-  return intentBlocked?.cause === 'moved' && isIntentMet ? { type: 'intent-met', by, data: {} } : undefined;
+  // It may be back before people were told that it had left.
+  const hasLeft =
+    intentBlocked?.cause === 'moved' || (hasStoppedWorker && planWorkerRestart(intentHolder, app).length > 0);
+  return hasLeft && isIntentMet ? { type: 'intent-met', by, data: {} } : undefined;
+}
+
+/** Gives an application that is back the workers that Muster stopped. Returns the event, or undefined to try again. */
+async function restartWorkers(
+  intentHolder: Operation,
+  app: ApplicationConfig,
+  { now_ms }: ReconcilerDependencies,
+  guard: Guard,
+): Promise<NewEvent | undefined> {
+  const settings = planWorkerRestart(intentHolder, app);
+  if (settings.length === 0) return { type: 'intent-met', by, data: {} };
+  const { left } = await applySettings(settings, app, guard, now_ms);
+  if (left.some(({ why }) => why.code !== 'runs-elsewhere')) return undefined;
+  return { type: 'intent-met', by, data: { workers: left.length === 0 ? 'started' : 'run-elsewhere' } };
 }
 
 type WorkersToStop = ReturnType<typeof findWorkersToStop>;

@@ -241,8 +241,14 @@ function formatEvent(
       return formatBakeEnd(event.data);
     case 'rescue-observed':
       return `${SNAPSHOT_STATES_NEEDING_PEOPLE.includes(event.data.state) ? formatMentionsIfEnded(operation, config) : ''}*${LOST_WRITES_SNAPSHOT_TEXTS[event.data.state]}*: ${quoteText(event.data.says, 1_000)}`;
-    case 'intent-met':
-      return `${operation.application} is back in ${operation.plan.to}.`;
+    case 'intent-met': {
+      const workersText = {
+        started: ' Muster has started its workers there again.',
+        'run-elsewhere': ` Some of its workers stay off there, because they run in ${operation.plan.from}.`,
+        untouched: '',
+      }[event.data.workers ?? 'untouched'];
+      return `${operation.application} is back in ${operation.plan.to}.${workersText}`;
+    }
     case 'home-restored':
       // The move has gone on meanwhile.
       if (event.data.done.length === 0 && event.data.left.some(isLeftToOtherOperation)) return undefined;

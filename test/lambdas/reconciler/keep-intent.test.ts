@@ -35,6 +35,7 @@ async function stage(events: readonly Timed[] = moved, seconds = 5_000) {
       DescribeRule: { State: 'ENABLED' },
       UpdateService: {},
       DisableRule: {},
+      EnableRule: {},
     });
     await of.runAgain(
       async (watch, world, guard) => {
@@ -161,6 +162,16 @@ describe('a move outside Muster', () => {
     expect(types()).toEqual([]);
     for (const where of [AT_HOME, { ...AWAY, writer: 'unknown' }, AT_HOME, AWAY, AWAY, AT_HOME]) await minute(where);
     expect(types()).toEqual(['intent-blocked', 'intent-met', 'intent-blocked']);
+  });
+  test.each<[string, Where, readonly string[], string]>([
+    ['gets back the workers that Muster stopped', AWAY, [`${STANDBY} nightly`, `${STANDBY} orders`], 'started'],
+    ['gets no worker that runs at home', { ...AWAY, home: WORKING }, [], 'run-elsewhere'],
+  ])('that is undone %s', async (_, back, started, workers) => {
+    const { minute, told } = await stage();
+    expect(await minute({ ...AT_HOME, standby: WORKING })).toHaveLength(2);
+    expect(await minute(back)).toEqual(started);
+    expect(told().at(-1)).toMatchObject({ type: 'intent-met', data: { workers } });
+    expect(await minute(back)).toEqual([]);
   });
   test('is looked for in AWS only if the watch has recorded a sign of it', async () => {
     vi.useFakeTimers({ now: Date.parse(later(5_060)), toFake: ['Date'] });
