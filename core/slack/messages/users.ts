@@ -50,6 +50,9 @@ function describeOldDatabaseWrites(operation: Operation, users: UsersObserved): 
   };
 }
 
+/** A guess. */
+const MOVE_SETTLES_WITHIN_MS = 120_000;
+
 const UNCERTAIN_STATEMENT: UsersStatement = { sentence: 'Users may not be served.', claims: {} };
 
 /**
@@ -75,8 +78,12 @@ function isObservationInconclusive(
     home.lastObservation?.verdict === 'impaired' &&
     getLatestFenceVerdict(operation)?.fence === 'unreachable';
   if (mayWriteToStaleDatabase && canWrite === 'none' && routedTo.includes(plan.from)) return true;
-  // A home that was lost has missed the order to stop writing. Once it is back, it may take writes until the writer has moved.
   const promotion = steps.get('promote-database');
+  // AWS shows a move as under way for a while after the new writer has begun to take writes.
+  const sinceMove_ms = promotion?.outcome === 'done' ? Date.parse(at) - Date.parse(promotion.endedAt ?? '') : -1;
+  const isMoveSettling = writer === null && sinceMove_ms >= 0 && sinceMove_ms < MOVE_SETTLES_WITHIN_MS;
+  if (isMoveSettling && canWrite === 'none' && routedTo.includes(plan.to)) return true;
+  // A home that was lost has missed the order to stop writing. Once it is back, it may take writes until the writer has moved.
   const isWriterMoving = writer === null && promotion !== undefined && at <= (promotion.endedAt ?? at);
   if (canWrite !== 'none' || !isWriterMoving || noReturn === undefined) return false;
   return (

@@ -190,3 +190,10 @@ test('a fence that has waited before its first call outdates what was observed m
   expect(sentenceOf(waiting)).toBe('Users are served in us-east-1.');
   expect(sentenceOf(waiting.pass(30).op('step-acting', { step: 'fence', act: STOP_HOME }))).toMatch(INTERRUPTED);
 });
+
+test('users at a new writer that AWS still shows as moving may be served, but not for long', () => {
+  const moved = approved('failover').start('promote-database').done('promote-database', 'moved');
+  const settling = { writer: null, dns: [STANDBY] };
+  expect(sentenceOf(observe(moved, settling))).toBe('Users may not be served.');
+  expect(sentenceOf(observe(moved.pass(60), settling))).toBe('Users are not served.');
+});
