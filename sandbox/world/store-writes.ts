@@ -46,10 +46,16 @@ export function writeIntoStores(
   const [low_ms, high_ms] = isSeldom ? SELDOM_MS : EVERY_MS;
   const written = new Map<RunningApplication, Written[]>();
   const late = new Map<RunningApplication, Map<string, number>>();
-  const stoppedAt_ms = new Map<string, number>();
+  const losses: { readonly region: string; readonly at_ms: number }[] = [];
   environment.onRegionChange((region) => {
-    if (!environment.regionServes(region)) stoppedAt_ms.set(region, clock.now_ms());
+    if (!environment.regionServes(region)) losses.push({ region, at_ms: clock.now_ms() });
   });
+  /** A region that wakes and is lost again before users write there has taken no more writes. */
+  const findStop_ms = (running: RunningApplication, region: string): number => {
+    const lastWrite_ms = written.get(running)?.findLast((one) => one.region === region)?.at_ms ?? 0;
+    const ofRegion = losses.filter((loss) => loss.region === region);
+    return (ofRegion.find(({ at_ms }) => at_ms >= lastWrite_ms) ?? ofRegion.at(-1))?.at_ms ?? clock.now_ms();
+  };
   for (const running of applications) {
     const stores = listStores(running.config);
     if (stores.length === 0) continue;
@@ -80,7 +86,7 @@ export function writeIntoStores(
       const region = servedIn(running) ?? running.config.standby;
       return listStores(running.config).map((store) => {
         const missing = missingIn(running, store, region, written.get(running));
-        const loss_ms = missing.map((one) => (stoppedAt_ms.get(one.region) ?? clock.now_ms()) - one.at_ms);
+        const loss_ms = missing.map((one) => findStop_ms(running, one.region) - one.at_ms);
         const name = getStoreName(store);
         const trueLoss_s = Math.max(0, ...loss_ms) / 1000;
         return { name, missing: missing.length, trueLoss_s, late: late.get(running)?.get(name) ?? 0 };
