@@ -52,6 +52,10 @@ export function planAuroraPromote(
   if (!decisionResult.ok) return decisionResult;
   const decision = decisionResult.value;
   if (decision.plan.method === 'none') return decisionResult;
+  // Muster adds its instance only before a move of its own. Without one the standby is no writer, and its tasks may go on
+  // writing to home's.
+  const instanceRefusal = decision.plan.method === 'adopt' ? checkHasInstance(context) : undefined;
+  if (instanceRefusal !== undefined) return err(instanceRefusal);
   const { plan, notices } = planAddedInstance(
     app.database,
     target,
@@ -96,8 +100,7 @@ function planAdoption(context: PlanningContext): Result<DatabaseDecision, Refusa
         ),
       );
     case 'standalone': {
-      // Without an instance it is no writer, and the standby's tasks would go on writing to home's.
-      const refusal = checkDetachedStandby(context) ?? checkHasInstance(context);
+      const refusal = checkDetachedStandby(context);
       if (refusal !== undefined) return err(refusal);
       const decision = buildAdoptDecision(
         true,

@@ -99,6 +99,11 @@ describe('there is no plan', () => {
     ['a standby cluster that cannot be seen', seeing({ standbyCluster: unknown('silent') }), 'database-unobservable'],
     ['a standby without an instance', seeing({ standbyCluster: cluster({ instances: [] }) }), 'no-standby-instance'],
     [
+      'a standby without an instance that people are promoting',
+      seeing({ status: 'failing-over', standbyCluster: cluster({ instances: [] }) }),
+      'no-standby-instance',
+    ],
+    [
       'a standby whose instances are being deleted',
       seeing({ standbyCluster: cluster({ instances: instances('deleting') }) }),
       'no-standby-instance',
