@@ -94,15 +94,12 @@ describe('the method', () => {
 });
 
 describe('there is no plan', () => {
+  const headless = { standbyCluster: cluster({ instances: [] }) };
   test.each([
     ['a database that cannot be seen', { database: unknown('silent') }, 'database-unobservable'],
     ['a standby cluster that cannot be seen', seeing({ standbyCluster: unknown('silent') }), 'database-unobservable'],
-    ['a standby without an instance', seeing({ standbyCluster: cluster({ instances: [] }) }), 'no-standby-instance'],
-    [
-      'a standby without an instance that people are promoting',
-      seeing({ status: 'failing-over', standbyCluster: cluster({ instances: [] }) }),
-      'no-standby-instance',
-    ],
+    ['a standby without an instance', seeing(headless), 'no-standby-instance'],
+    ['the same while people promote it', seeing({ ...headless, status: 'failing-over' }), 'no-standby-instance'],
     [
       'a standby whose instances are being deleted',
       seeing({ standbyCluster: cluster({ instances: instances('deleting') }) }),
