@@ -3,6 +3,8 @@ import { needsWritesStopped } from '../../../core/data/kinds.ts';
 import { ALL_FENCE_PARTS, decideFence, FENCE_STEP_PARTS, type FenceAction } from '../../../core/engine/fence/decide.ts';
 import { type FenceObservation, isFenceConfirmed } from '../../../core/engine/fence/observation.ts';
 import type { Operation } from '../../../core/engine/operation.ts';
+import { getApprovedApp } from '../../../core/engine/terms.ts';
+import { isWorkerService } from '../../../core/plan/capacity-calls.ts';
 import type { Plan } from '../../../core/plan/plan.ts';
 import { fence as definition, type FenceData } from '../../../core/steps/fence/definition.ts';
 import { findOwnCapacityBlocker } from '../../../core/steps/own/progress.ts';
@@ -13,7 +15,7 @@ import { applyFenceAction, observeFence } from './fence-home.ts';
 /**
  * Stops the application at home, best effort. A forced promote first turns users away and then stops the tasks. A
  * planned one stops only the workers. The step waits at most 15 s, or 3 s if home was lost when the plan was made. A
- * planned move waits longer for workers that are stopping, because users are still served at home. The step reports
+ * planned move waits longer for its workers, and then asks people, because users are still served at home. The step reports
  * what is not fenced. From the point of no return on, the reconciler continues with it, because home's tasks wake up
  * when the region does. A failback waits until the workers have stopped, and asks people if they do not, because home's
  * workers start after it. If AWS does not stop the old writer, a planned move stops everything, once the other region has
@@ -23,7 +25,7 @@ export const fence: Step<FenceObservation, FenceAction, FenceData> = {
   definition,
   limit_s: (_, operation) => getFenceTimeLimit_s(operation) + getCapacityAllowance_s(operation),
   atLimit: 'go-on',
-  needsDecisionAtLimit: ({ plan }) => asksPeopleIfNotStopped(plan),
+  needsDecisionAtLimit: (operation) => asksPeopleIfNotStopped(operation.plan) || mustSeeWorkersStopped(operation),
   delaysUsers: ({ plan }) => asksPeopleIfNotStopped(plan),
   observe: async (context) => observeFence(getFenceScope(context), context.config, getCallTimeout_ms(context)),
   decide: decideFenceStep,
@@ -62,6 +64,13 @@ const DEFAULT_DRAIN_S = 300;
 const DRAIN_TIMEOUT_S = 3 * DEFAULT_DRAIN_S;
 
 const asksPeopleIfNotStopped = ({ kind }: Plan): boolean => KIND_TRAITS[kind].fence === 'awaited';
+
+/** A planned promote starts the standby's workers next. Home still serves users, so a question costs them nothing. */
+function mustSeeWorkersStopped(operation: Operation): boolean {
+  const { lostRegion, plan } = operation;
+  if (plan.forced || needsWritesStopped(plan) || lostRegion !== undefined) return false;
+  return getApprovedApp(operation)?.services.some(isWorkerService) === true;
+}
 
 /** Returns the longest wait for a home that answers and is stopping. */
 export function getFenceTimeLimit_s({ plan, facts }: Operation): number {
@@ -107,7 +116,7 @@ export function decideFenceStep(
     isWaitFree || needsWritesStopped(operation.plan)
       ? getFenceTimeLimit_s(operation)
       : getBestEffortFenceLimit_s(operation);
-  const mayEndUnconfirmed = !asksPeopleIfNotStopped(operation.plan);
+  const mayEndUnconfirmed = !asksPeopleIfNotStopped(operation.plan) && !mustSeeWorkersStopped(operation);
   if (changes.length > 0 && (elapsed_s < stopAttemptsLimit_s || !mayEndUnconfirmed)) return { do: 'change', changes };
   if (isFenceConfirmed(fence)) return { do: 'done', outcome: 'done', detail, data: { fence } };
   if (!mayEndUnconfirmed) return { do: 'wait', why: detail };

@@ -16,7 +16,10 @@ function startsSecond(at: FaultPoint, running: RunningApplication, { world, book
   const { config, name, services } = running;
   const { cluster, service, desiredCount } = at.input;
   // A home that is left by force may not answer: its tasks are stopped as far as it does.
-  if (world.operation(book.holderOf(name) ?? '')?.plan.forced !== false || !(Number(desiredCount) > 0)) return NOTHING;
+  const operation = world.operation(book.holderOf(name) ?? '');
+  if (operation?.plan.forced !== false || !(Number(desiredCount) > 0)) return NOTHING;
+  // The pause has told people what a Skip means.
+  if (operation.steps.get('fence')?.outcome === 'skipped') return NOTHING;
   return config.services.flatMap((one) => {
     if (one.kind !== 'ecs' || !one.worker) return [];
     const [here, there] = at.region === config.home ? (['home', 'standby'] as const) : (['standby', 'home'] as const);

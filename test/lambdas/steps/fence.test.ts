@@ -6,6 +6,7 @@ import type { FenceObservation } from '../../../core/engine/fence/observation.ts
 import {
   decideFenceStep,
   fence,
+  fence as fenceStep,
   getBestEffortFenceLimit_s,
   getFenceTimeLimit_s,
 } from '../../../lambdas/steps/fence/step.ts';
@@ -165,12 +166,15 @@ describe('a planned move', () => {
       outcome: 'done',
     });
   });
-  test('waits for workers that are stopping, longer than for a silent home, and not without limit', () => {
+  test('waits until its workers are seen stopped, and then asks people, unless home is lost', () => {
     const draining = [stopped('orders', 1)];
     expect(getFenceTimeLimit_s(at(100, healthy, working).operation)).toBe(130);
     expect(decideFence(draining, at(120, healthy, working)).do).toBe('wait');
     expect(decideFence(draining, at(227, healthy, working)).do).toBe('wait');
-    expect(decideFence(draining, at(228, healthy, working))).toMatchObject({ do: 'done', outcome: 'unconfirmed' });
-    expect(decideFence([no], at(113, healthy, working))).toMatchObject({ do: 'done', outcome: 'unconfirmed' });
+    const late = at(228, healthy, working);
+    expect([decideFence(draining, late).do, decideFence([no], late).do]).toEqual(['wait', 'wait']);
+    expect(fenceStep.needsDecisionAtLimit?.(late.operation)).toBe(true);
+    const lost = { ...late, operation: { ...late.operation, lostRegion: { region: 'us-east-1', since: '' } } };
+    expect(decideFence([no], lost)).toMatchObject({ do: 'done', outcome: 'unconfirmed' });
   });
 });
