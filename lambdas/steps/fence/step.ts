@@ -4,8 +4,10 @@ import { ALL_FENCE_PARTS, decideFence, FENCE_STEP_PARTS, type FenceAction } from
 import { type FenceObservation, isFenceConfirmed } from '../../../core/engine/fence/observation.ts';
 import type { Operation } from '../../../core/engine/operation.ts';
 import { getApprovedApp } from '../../../core/engine/terms.ts';
+import { listUsersObserved } from '../../../core/engine/users.ts';
 import { isWorkerService } from '../../../core/plan/capacity-calls.ts';
 import type { Plan } from '../../../core/plan/plan.ts';
+import { isOutage } from '../../../core/plan/users.ts';
 import { fence as definition, type FenceData } from '../../../core/steps/fence/definition.ts';
 import { findOwnCapacityBlocker } from '../../../core/steps/own/progress.ts';
 import { type AwsCallFailure, toFailureCause } from '../../base/errors.ts';
@@ -27,6 +29,8 @@ export const fence: Step<FenceObservation, FenceAction, FenceData> = {
   atLimit: 'go-on',
   needsDecisionAtLimit: (operation) => asksPeopleIfNotStopped(operation.plan) || mustSeeWorkersStopped(operation),
   delaysUsers: ({ plan }) => asksPeopleIfNotStopped(plan),
+  // The question is obsolete once the workers have stopped, home is lost, or the move is forced.
+  pollsWhilePaused: true,
   observe: async (context) => observeFence(getFenceScope(context), context.config, getCallTimeout_ms(context)),
   decide: decideFenceStep,
   perform: async (action, context) =>
@@ -65,10 +69,12 @@ const DRAIN_TIMEOUT_S = 3 * DEFAULT_DRAIN_S;
 
 const asksPeopleIfNotStopped = ({ kind }: Plan): boolean => KIND_TRAITS[kind].fence === 'awaited';
 
-/** A planned promote starts the standby's workers next. Home still serves users, so a question costs them nothing. */
+/** A planned promote starts the standby's workers next. While home serves users, a question costs them nothing. */
 function mustSeeWorkersStopped(operation: Operation): boolean {
   const { lostRegion, plan } = operation;
   if (plan.forced || needsWritesStopped(plan) || lostRegion !== undefined) return false;
+  const users = listUsersObserved(operation).at(-1);
+  if (users !== undefined && isOutage(users)) return false;
   return getApprovedApp(operation)?.services.some(isWorkerService) === true;
 }
 

@@ -176,5 +176,7 @@ describe('a planned move', () => {
     expect(fenceStep.needsDecisionAtLimit?.(late.operation)).toBe(true);
     const lost = { ...late, operation: { ...late.operation, lostRegion: { region: 'us-east-1', since: '' } } };
     expect(decideFence([no], lost)).toMatchObject({ do: 'done', outcome: 'unconfirmed' });
+    const users = [{ at: '2099-01-01T00:00:00Z', canWrite: 'none', regions: [], routedTo: [], writer: null } as const];
+    expect(decideFence([no], { ...late, operation: { ...late.operation, users } }).do).toBe('done');
   });
 });
