@@ -200,8 +200,8 @@ export interface EventData {
   'fence-acting': { readonly act: Act; readonly change: Change; readonly runsTwice?: true };
   /** People have to act: something was moved outside Muster, or the guard goes on refusing a change. */
   'intent-blocked': { readonly cause: 'moved' | 'refused'; readonly command: string; readonly says: string };
-  /** What was moved outside Muster is back. `workers`: what became of those that Muster had stopped meanwhile. */
-  'intent-met': { readonly workers?: 'started' | 'run-elsewhere' };
+  /** What was moved outside Muster is back. `workers`: the restart of those that Muster had stopped meanwhile. */
+  'intent-met': { readonly workers?: Adjustments };
   /**
    * Home as the reconciler sees it from the point of no return on. Written when `fence` or `atWork` (fence/decide.ts)
    * changes.

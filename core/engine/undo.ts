@@ -84,10 +84,16 @@ export function planHomeRestore(
   );
 }
 
+/** Returns what the reconciler has stopped, without the workers that it dealt with when the application was last back. */
+export const listStandingFenceActs = ({ home }: Operation): Operation['home']['fenceActs'] =>
+  home.fenceActs.filter(({ at, runsTwice }) => runsTwice !== true || at > (home.intentMetAt ?? ''));
+
 /** Returns the workers that the reconciler stopped in the intended region, while the application was elsewhere. Pure. */
 export function planWorkerRestart(operation: Operation, app: ApplicationConfig): readonly DesiredSetting[] {
   const { workers: region } = getIntent(operation);
-  const stops = operation.home.fenceActs.filter(({ change, runsTwice }) => runsTwice && change.region === region);
+  const stops = listStandingFenceActs(operation).filter(
+    ({ change, runsTwice }) => runsTwice && change.region === region,
+  );
   return toOriginalSettings(stops, app, operation).map((setting) => ({ ...setting, role: 'active' }));
 }
 

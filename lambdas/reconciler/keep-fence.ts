@@ -14,6 +14,7 @@ import { findFenceHolder, isFenceLifted, isHomeNeededToServe, isReplacingOldWrit
 import { toEvents } from '../../core/engine/ledger.ts';
 import { foldOperation, type Operation } from '../../core/engine/operation.ts';
 import { getApprovedAppOr } from '../../core/engine/terms.ts';
+import { listStandingFenceActs } from '../../core/engine/undo.ts';
 import { listUserRegions, type Placement } from '../../core/plan/placement.ts';
 import { type FenceVerdict, getLatestFenceVerdict } from '../../core/steps/fence/verdict.ts';
 import { type GuardRefusal, getWriterRegion, mayUsersHaveDrifted } from '../../core/steps/guard.ts';
@@ -151,7 +152,7 @@ export async function applyFenceChanges(
   if (changes.length === 0 || refusal !== undefined) return refusal;
   for (const { action: _, ...data } of changes) {
     // The act is recorded before the change, with the old state. A second try of the same change needs no second entry.
-    if (operation.home.fenceActs.some((entry) => isSameAct(entry.act, data.act))) continue;
+    if (listStandingFenceActs(operation).some((entry) => isSameAct(entry.act, data.act))) continue;
     await ledger.append(ledger.op(operation.id), () => ({ type: 'fence-acting', by: 'muster:reconciler', data }));
   }
   // A request may have taken the lock while that was written.

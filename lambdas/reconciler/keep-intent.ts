@@ -4,8 +4,8 @@ import { decideFence, type FenceScope } from '../../core/engine/fence/decide.ts'
 import { findFenceHolder, findIntentHolder, getIntent, isMoveUnderWay } from '../../core/engine/intent.ts';
 import type { NewEvent } from '../../core/engine/ledger.ts';
 import type { Operation } from '../../core/engine/operation.ts';
-import { planWorkerRestart } from '../../core/engine/undo.ts';
-import { listUserRegions, type Placement } from '../../core/plan/placement.ts';
+import { listStandingFenceActs, planWorkerRestart } from '../../core/engine/undo.ts';
+import { getRegionPlacement, listUserRegions, type Placement } from '../../core/plan/placement.ts';
 import { isMove } from '../../core/plan/plan.ts';
 import {
   describeExternalMove,
@@ -88,7 +88,7 @@ function findIntentEventToRecord(
 ): NewEvent | undefined {
   const { app, intentHolder, placement, otherRunningOperation } = facts;
   if (intentHolder === undefined || otherRunningOperation !== undefined) return undefined;
-  const { hasStoppedWorker, intentBlocked } = intentHolder.home;
+  const { intentBlocked } = intentHolder.home;
   const data = describeExternalMove(name, facts, stoppedWorkers);
   if (data !== undefined)
     return data.command === intentBlocked?.command ? undefined : { type: 'intent-blocked', by, data };
@@ -96,12 +96,11 @@ function findIntentEventToRecord(
   const isIntentMet =
     listUserRegions(placement).join() === users && (writer === null || getWriterRegion(placement) === writer);
   // It may be back before people were told that it had left.
-  const hasLeft =
-    intentBlocked?.cause === 'moved' || (hasStoppedWorker && planWorkerRestart(intentHolder, app).length > 0);
+  const hasLeft = intentBlocked?.cause === 'moved' || planWorkerRestart(intentHolder, app).length > 0;
   return hasLeft && isIntentMet ? { type: 'intent-met', by, data: {} } : undefined;
 }
 
-/** Gives an application that is back the workers that Muster stopped. Returns the event, or undefined to try again. */
+/** Gives an application that is back the workers that Muster stopped. Returns undefined while one still stops in the other region. */
 async function restartWorkers(
   intentHolder: Operation,
   app: ApplicationConfig,
@@ -110,9 +109,13 @@ async function restartWorkers(
 ): Promise<NewEvent | undefined> {
   const settings = planWorkerRestart(intentHolder, app);
   if (settings.length === 0) return { type: 'intent-met', by, data: {} };
-  const { left } = await applySettings(settings, app, guard, now_ms);
-  if (left.some(({ why }) => why.code !== 'runs-elsewhere')) return undefined;
-  return { type: 'intent-met', by, data: { workers: left.length === 0 ? 'started' : 'run-elsewhere' } };
+  const { services } = getRegionPlacement(await guard.observe(), getIntent(intentHolder).fenced.region);
+  const isAnyStopping = settings.some((setting) => {
+    const observed = setting.kind === 'service' ? services[setting.service.name] : undefined;
+    return observed?.known === true && observed.value.desired === 0 && observed.value.running > 0;
+  });
+  if (isAnyStopping) return undefined;
+  return { type: 'intent-met', by, data: { workers: await applySettings(settings, app, guard, now_ms) } };
 }
 
 type WorkersToStop = ReturnType<typeof findWorkersToStop>;
@@ -144,7 +147,7 @@ async function stopMisplacedWorkers(
   if (stillRunningWorkers === undefined) return workersToStop;
   // Lambda needs some seconds to disable a mapping.
   const isFirstTry = changes.some(
-    ({ act }) => !operation.home.fenceActs.some((fenceAct) => isSameAct(fenceAct.act, act)),
+    ({ act }) => !listStandingFenceActs(operation).some((fenceAct) => isSameAct(fenceAct.act, act)),
   );
   return isFirstTry && stillRunningWorkers.workers.some(({ kind }) => kind === 'event-source-mapping')
     ? 'stopping'

@@ -34,8 +34,8 @@ export interface HomeHistory {
   readonly restored: TimestampedEventData<'home-restored'> | undefined;
   /** What people were told to do. Undefined if nothing blocks the intent. */
   readonly intentBlocked: TimestampedEventData<'intent-blocked'> | undefined;
-  /** The reconciler has stopped a worker in the wrong region, and the application has not been back since. */
-  readonly hasStoppedWorker: boolean;
+  /** When what was moved outside Muster was last back. */
+  readonly intentMetAt: string | undefined;
   /** The old side after the bake of a planned move. Undefined while it keeps its capacity. */
   readonly scaledIn: TimestampedEventData<'side-scaled-in'> | undefined;
   /**
@@ -55,7 +55,7 @@ export const EMPTY_HOME_HISTORY: HomeHistory = {
   openedAt: undefined,
   restored: undefined,
   intentBlocked: undefined,
-  hasStoppedWorker: false,
+  intentMetAt: undefined,
   scaledIn: undefined,
   rescue: undefined,
 };
@@ -82,11 +82,7 @@ export function foldHome(event: LedgerEvent, home: HomeHistory): HomeHistory {
         ...(event.data.verdict === 'lost' ? {} : { answeredAt: at }),
       };
     case 'fence-acting':
-      return {
-        ...home,
-        fenceActs: [...home.fenceActs, { ...event.data, at }],
-        hasStoppedWorker: home.hasStoppedWorker || event.data.runsTwice === true,
-      };
+      return { ...home, fenceActs: [...home.fenceActs, { ...event.data, at }] };
     case 'fence-lifted': {
       // The newest: a call since an earlier one fenced home again.
       const fenceLifted = { ...event.data, by: event.by, at };
@@ -98,7 +94,7 @@ export function foldHome(event: LedgerEvent, home: HomeHistory): HomeHistory {
     case 'intent-blocked':
       return { ...home, intentBlocked: { ...event.data, at } };
     case 'intent-met':
-      return { ...home, intentBlocked: undefined, hasStoppedWorker: false };
+      return { ...home, intentBlocked: undefined, intentMetAt: at };
     case 'side-scaled-in':
       return { ...home, scaledIn: { ...event.data, at } };
     case 'rescue-observed':

@@ -22,6 +22,13 @@ export function formatBakeEnd({ region, done, left }: Adjustments & { readonly r
   return `*The bake is over*: ${region} ${keepsCapacity ? 'keeps its capacity' : 'scales in to its idle capacity'}.${doneText}${formatLeft(left, 'NOT set')}`;
 }
 
+/** Muster tries that once, so people must see to the rest. */
+export function formatWorkerRestart({ left }: Adjustments): string {
+  if (left.length === 0) return 'Muster has started its workers there again.';
+  const texts = left.map((adjustment) => quoteText(formatFailedAdjustment(adjustment), 300));
+  return `*These workers stay off there.* Start each when it runs nowhere else: ${texts.join('; ')}.`;
+}
+
 const formatDone = (done: Adjustments['done']): string =>
   done.map((adjustment) => quoteText(formatAdjustment(adjustment), 300)).join('; ');
 

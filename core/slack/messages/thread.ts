@@ -14,7 +14,7 @@ import type { StepId } from '../../engine/steps.ts';
 import type { OperationHistory } from '../../engine/stored.ts';
 import { getStepDefinition } from '../../operations/registry.ts';
 import { needsTrafficApiIn } from '../../traffic/kinds.ts';
-import { formatBakeEnd, formatRollback, isLeftToOtherOperation } from './adjustments.ts';
+import { formatBakeEnd, formatRollback, formatWorkerRestart, isLeftToOtherOperation } from './adjustments.ts';
 import { formatFenceChange } from './fence-change.ts';
 import { formatLockOverrideLines } from './locks.ts';
 import { hasRoute53TakenChange } from './next-action.ts';
@@ -242,12 +242,9 @@ function formatEvent(
     case 'rescue-observed':
       return `${SNAPSHOT_STATES_NEEDING_PEOPLE.includes(event.data.state) ? formatMentionsIfEnded(operation, config) : ''}*${LOST_WRITES_SNAPSHOT_TEXTS[event.data.state]}*: ${quoteText(event.data.says, 1_000)}`;
     case 'intent-met': {
-      const workersText = {
-        started: ' Muster has started its workers there again.',
-        'run-elsewhere': ` Some of its workers stay off there, because they run in ${operation.plan.from}.`,
-        untouched: '',
-      }[event.data.workers ?? 'untouched'];
-      return `${operation.application} is back in ${operation.plan.to}.${workersText}`;
+      const { workers } = event.data;
+      const mentions = workers?.left.length ? formatMentionsIfEnded(operation, config) : '';
+      return `${mentions}${operation.application} is back in ${operation.plan.to}.${workers ? ` ${formatWorkerRestart(workers)}` : ''}`;
     }
     case 'home-restored':
       // The move has gone on meanwhile.

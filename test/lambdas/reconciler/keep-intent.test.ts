@@ -163,15 +163,17 @@ describe('a move outside Muster', () => {
     for (const where of [AT_HOME, { ...AWAY, writer: 'unknown' }, AT_HOME, AWAY, AWAY, AT_HOME]) await minute(where);
     expect(types()).toEqual(['intent-blocked', 'intent-met', 'intent-blocked']);
   });
-  test.each<[string, Where, readonly string[], string]>([
-    ['gets back the workers that Muster stopped', AWAY, [`${STANDBY} nightly`, `${STANDBY} orders`], 'started'],
-    ['gets no worker that runs at home', { ...AWAY, home: WORKING }, [], 'run-elsewhere'],
-  ])('that is undone %s', async (_, back, started, workers) => {
+  test.each<[string, Where, readonly string[], number]>([
+    ['gets back the workers that Muster stopped', AWAY, [`${STANDBY} nightly`, `${STANDBY} orders`], 0],
+    ['gets no worker that runs at home', { ...AWAY, home: WORKING }, [], 2],
+  ])('that is undone %s', async (_, back, started, leftCount) => {
     const { minute, told } = await stage();
     expect(await minute({ ...AT_HOME, standby: WORKING })).toHaveLength(2);
+    expect(await minute({ ...AWAY, home: { orders: [0, 1] } })).toEqual([]);
     expect(await minute(back)).toEqual(started);
-    expect(told().at(-1)).toMatchObject({ type: 'intent-met', data: { workers } });
-    expect(await minute(back)).toEqual([]);
+    expect(told().at(-1)).toMatchObject({ type: 'intent-met', data: { workers: { left: { length: leftCount } } } });
+    // Muster stops nothing this time, so it starts nothing.
+    for (const where of [back, AT_HOME, back]) expect(await minute(where)).toEqual([]);
   });
   test('is looked for in AWS only if the watch has recorded a sign of it', async () => {
     vi.useFakeTimers({ now: Date.parse(later(5_060)), toFake: ['Date'] });
