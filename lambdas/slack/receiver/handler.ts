@@ -9,6 +9,7 @@ import { CANNOT_VERIFY_TEXT, FOREIGN_APP_TEXT } from './texts.ts';
 import {
   type FunctionUrlEvent,
   type FunctionUrlResponse,
+  hasCurrentTimestamp,
   isCertificateCheck,
   isSignedWithKey,
   parseUrlEvent,
@@ -107,7 +108,7 @@ async function verifyAndDispatch(
   budget: TimeBudget,
   now_ms: number,
 ): Promise<FunctionUrlResponse> {
-  if (!isSignedWithKey(request, signer.key, now_ms)) return textResponse(401, 'The signature does not match.');
+  if (!isSignedWithKey(request, signer.key, now_ms)) return rejectSignature(request, now_ms);
   if (isCertificateCheck(request)) return textResponse(200, '');
   const signedRequest = toSignedRequest(request);
   const payloadResult = readPayload(request, state.env);
@@ -145,6 +146,20 @@ function toBoltEvent(
     isBase64Encoded: false,
     muster: receiverRequest,
   };
+}
+
+/** Slack shows people only "dispatch_failed". Anyone can send such a request, so the log has nothing of it. */
+function rejectSignature(request: ReceivedRequest, now_ms: number): FunctionUrlResponse {
+  logError(`refused a request: ${explainBadSignature(request, now_ms)}`);
+  return textResponse(401, 'The signature does not match.');
+}
+
+function explainBadSignature(request: ReceivedRequest, now_ms: number): string {
+  if (!hasCurrentTimestamp(request, now_ms))
+    return 'its timestamp is not current. It is probably a replay, and needs no action.';
+  return request.claimsToBeSelfTest
+    ? 'its signature does not match the self-test’s key. If that key has just changed, run the self-test again in 5 minutes.'
+    : 'its signature does not match. If Slack shows "dispatch_failed", the stored signing secret is probably wrong. Run `npx muster setup --secrets`, and try again in 5 minutes.';
 }
 
 function rejectForeignApp(payload: ReceivedPayload): FunctionUrlResponse {

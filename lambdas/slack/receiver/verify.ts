@@ -58,13 +58,16 @@ export function parseUrlEvent(event: FunctionUrlEvent): Result<ReceivedRequest, 
  * which would make a replay valid for any length of time. The self-test signs in the same way, with a key of its own.
  */
 export function isSignedWithKey(request: ReceivedRequest, key: string, now_ms: number): boolean {
-  if (!/^\d{1,12}$/.test(request.timestamp)) return false;
-  const age_s = now_ms / 1000 - Number(request.timestamp);
-  if (age_s > MAX_SIGNATURE_AGE_S || age_s < -MAX_CLOCK_SKEW_S) return false;
+  if (!hasCurrentTimestamp(request, now_ms)) return false;
   const hmac = createHmac('sha256', key).update(`v0:${request.timestamp}:`).update(request.body);
   const expected = Buffer.from(`v0=${hmac.digest('hex')}`);
   const actual = Buffer.from(request.signature);
   return actual.length === expected.length && timingSafeEqual(actual, expected);
+}
+
+export function hasCurrentTimestamp({ timestamp }: ReceivedRequest, now_ms: number): boolean {
+  const age_s = now_ms / 1000 - Number(timestamp);
+  return /^\d{1,12}$/.test(timestamp) && age_s <= MAX_SIGNATURE_AGE_S && age_s >= -MAX_CLOCK_SKEW_S;
 }
 
 /**

@@ -6,6 +6,7 @@ import {
   command,
   interaction,
   never,
+  SECRET,
   SELF_TEST_KEY,
   SlackWorld,
   sign,
@@ -301,4 +302,14 @@ describe('the two secrets', () => {
     expect(JSON.parse(answer.body).text).toBe(CANNOT_VERIFY_TEXT);
     expect(world.sent).toEqual([]);
   });
+});
+
+test.each([
+  ['another secret', 0, /signature does not match.*dispatch_failed.*npx muster setup --secrets/],
+  ['an old timestamp', 302, /timestamp is not current/],
+])('a request with %s is logged in one line, which has nothing of it', async (_, age_s, cause) => {
+  await world.answer(signedEvent(command('hush'), { secret: 'another', timestamp_s: now_s() - age_s }));
+  const lines = vi.mocked(console.error).mock.calls;
+  expect(lines).toEqual([[{ text: expect.stringMatching(cause) }]]);
+  expect(JSON.stringify(lines)).not.toMatch(new RegExp(`hush|v0=|${SECRET}`));
 });
