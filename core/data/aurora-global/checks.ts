@@ -25,7 +25,7 @@ const globalClusterCheck: ReadinessCheck = {
         fail(
           'no-member',
           `${label} has no member ${missingMembers.join(' and ')}`,
-          'fix database in muster.yaml, or add the cluster',
+          'after a detach, /dr status says how to go on. Otherwise fix database in muster.yaml, or add the cluster',
         ),
       ];
     const writerRegion = members.find(({ IsWriter }) => IsWriter)?.DBClusterArn.split(':')[3];

@@ -3,9 +3,18 @@ import { hasLessMemory } from '../../aws/instance-sizes.ts';
 import { type RdsInstance, RdsInstanceSchema } from '../../aws/rds-instance.ts';
 import type { MetricPoint } from '../../aws/stores.ts';
 import type { Side } from '../../base/side.ts';
-import { type CheckContext, fail, ignoreAbsent, pass, type ReadinessCheck, skip, warn } from '../../checks/check.ts';
+import {
+  type CheckContext,
+  type CheckOutcome,
+  fail,
+  ignoreAbsent,
+  pass,
+  type ReadinessCheck,
+  skip,
+  warn,
+} from '../../checks/check.ts';
 import { firstItemSchema } from '../../checks/response-schemas.ts';
-import { type ReplicaApp, reverseReplicaApp } from './config.ts';
+import { isInstanceArnOfSide, type ReplicaApp, reverseReplicaApp } from './config.ts';
 import {
   findReplicationSourceArn,
   findSuccessorArn,
@@ -62,6 +71,23 @@ const checkSuccessorTag = (app: ReplicaApp, writer: RdsInstance | undefined, rep
       ]
     : [];
 
+/** While the standby serves, its instance is the writer on purpose. Doctor has no ledger, and sees that only in home's. */
+function checkWritableStandby(
+  app: ReplicaApp,
+  { isIntendedInStandby }: CheckContext,
+  homeInstance: RdsInstance | undefined,
+): CheckOutcome {
+  const { home, standby } = app.database;
+  if (isIntendedInStandby) return pass(`${standby} is the writer`);
+  const writerArn =
+    homeInstance && (findReplicationSourceArn(homeInstance) ?? findSuccessorArn(reverseReplicaApp(app), homeInstance));
+  if (isIntendedInStandby === undefined && writerArn !== undefined && isInstanceArnOfSide(app, 'standby', writerArn))
+    return warn('away', `the writer is ${standby} in ${app.standby}`, 'nothing, if it was moved on purpose');
+  const cause = 'it is no read replica';
+  const fix = `see /dr status first: after a promote it is the writer, and must stay. Only if users write in ${app.home}, replace it: docs/operate.md, section "A stale standby"`;
+  return fail(cause, `${standby} does not follow ${home}: ${cause}`, fix);
+}
+
 const readReplicaCheck: ReadinessCheck = {
   id: 'read-replica',
   title: 'The read replica',
@@ -82,9 +108,8 @@ const readReplicaCheck: ReadinessCheck = {
       ...checkSuccessorTag(app, standbyInstance, homeInstance),
       ...checkSuccessorTag(reverseReplicaApp(app), homeInstance, standbyInstance),
     ];
-    // While the standby serves, its instance is the writer on purpose.
-    if (context.isIntendedInStandby && findReplicationSourceArn(standbyInstance) === undefined)
-      return [pass(`${database.standby} is the writer`), skip('smaller '), ...tagWarnings];
+    if (findReplicationSourceArn(standbyInstance) === undefined)
+      return [checkWritableStandby(app, context, homeInstance), skip('smaller '), ...tagWarnings];
     const problem = findReplicationProblem(
       standbyInstance,
       await readLags(context, app, 'standby'),

@@ -53,7 +53,11 @@ const recordSetsCheck: ReadinessCheck = {
     let isArmingChecked = false;
     const outcomes = await checkRecordSets(context, {
       runStrategyChecks: async (sets) => {
-        isArmingChecked = context.isIntendedInStandby !== true;
+        // Doctor has no ledger, and sees a promote only in the sets.
+        const leadsHome = sets.some(
+          ({ target, routing }) => isTargetInSourceRegion(target, traffic) && routing !== 'weight 0',
+        );
+        isArmingChecked = !(context.isIntendedInStandby ?? !leadsHome);
         return isArmingChecked ? checkRecordSetsOfArmedApp(traffic, sets) : [];
       },
     });

@@ -1,7 +1,7 @@
 import * as v from 'valibot';
 import type { ApplicationConfig } from '../../../base/config/schema.ts';
 import type { Side } from '../../../base/side.ts';
-import type { ReadAws } from '../../../checks/check.ts';
+import type { CheckContext, ReadAws } from '../../../checks/check.ts';
 import { firstItemSchema } from '../../../checks/response-schemas.ts';
 
 const Cluster = v.object({
@@ -56,4 +56,16 @@ export async function readAuroraCluster(
       fix: 'fix database in muster.yaml',
     },
   });
+}
+
+/** Readiness knows the intent. Doctor has no ledger and asks RDS. Without an answer, the cluster may be the writer. */
+export async function isSecondaryIn(
+  region: string,
+  { app, read, isIntendedInStandby }: CheckContext,
+): Promise<boolean> {
+  if (isIntendedInStandby !== undefined) return region === (isIntendedInStandby ? app.home : app.standby);
+  if (app.database.kind !== 'aurora-global') return false;
+  const globalCluster = await readGlobalCluster(read, app.database.globalCluster, app.standby).catch(() => undefined);
+  const members = globalCluster?.GlobalClusterMembers ?? [];
+  return members.some(({ DBClusterArn, IsWriter }) => DBClusterArn.split(':')[3] === region && IsWriter === false);
 }

@@ -1,6 +1,6 @@
-import { type CheckContext, fail, PASS, type ReadinessCheck, warn } from '../../../checks/check.ts';
+import { fail, PASS, type ReadinessCheck, warn } from '../../../checks/check.ts';
 import { compareEngineVersions } from '../versions.ts';
-import { readAuroraCluster, readGlobalCluster } from './clusters.ts';
+import { isSecondaryIn, readAuroraCluster } from './clusters.ts';
 
 export const engineVersionsCheck: ReadinessCheck = {
   id: 'engine-versions',
@@ -27,12 +27,3 @@ export const engineVersionsCheck: ReadinessCheck = {
     return [(isSwitchoverRefused ? fail : warn)(`differ ${home.EngineVersion} ${standby.EngineVersion}`, what, fix)];
   },
 };
-
-/** Readiness knows the intent. Doctor has no ledger and asks RDS. Without an answer, the cluster may be the writer. */
-async function isSecondaryIn(region: string, { app, read, isIntendedInStandby }: CheckContext): Promise<boolean> {
-  if (isIntendedInStandby !== undefined) return region === (isIntendedInStandby ? app.home : app.standby);
-  if (app.database.kind !== 'aurora-global') return false;
-  const globalCluster = await readGlobalCluster(read, app.database.globalCluster, app.standby).catch(() => undefined);
-  const members = globalCluster?.GlobalClusterMembers ?? [];
-  return members.some(({ DBClusterArn, IsWriter }) => DBClusterArn.split(':')[3] === region && IsWriter === false);
-}

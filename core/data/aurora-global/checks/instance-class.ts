@@ -26,7 +26,7 @@ import {
 import { listSchema } from '../../../checks/response-schemas.ts';
 import type { AddedInstance } from '../../added-instance.ts';
 import { formatFirstInstanceCommand, getInstanceToAdd } from '../instances.ts';
-import { type Cluster, readAuroraCluster } from './clusters.ts';
+import { type Cluster, isSecondaryIn, readAuroraCluster } from './clusters.ts';
 
 const Instance = v.object({ DBInstanceIdentifier: v.string(), DBInstanceClass: v.string() });
 type InstanceWithSize = InstanceSize & { readonly id: string };
@@ -86,7 +86,7 @@ export const instanceClassCheck: ReadinessCheck = {
       limitsOutcome ??
         (largestAtHome === undefined
           ? PASS
-          : checkStandbyMemory(context, largestAfterMove, largestAtHome, largestAfterMove === addedSize)),
+          : await checkStandbyMemory(context, largestAfterMove, largestAtHome, largestAfterMove === addedSize)),
       ...(addedInstance === null
         ? []
         : await runCheckSafely(() => checkAddedInstance(context, cluster, addedInstance))),
@@ -95,17 +95,17 @@ export const instanceClassCheck: ReadinessCheck = {
 };
 
 /** A new class is an outage of the instance, and a higher maximum raises `max_connections` only after a reboot. */
-const formatWhenToApply = ({ isIntendedInStandby }: CheckContext): string =>
-  isIntendedInStandby === true
-    ? 'after the failback: it interrupts users'
-    : 'apply it now, while the standby serves no one';
+async function formatWhenToApply(context: CheckContext): Promise<string> {
+  if (await isSecondaryIn(context.app.standby, context)) return 'apply it now, while the standby serves no one';
+  return `${context.isIntendedInStandby ? '' : 'if the standby is the writer, only '}after the failback: it interrupts users`;
+}
 
-function checkStandbyMemory(
+async function checkStandbyMemory(
   context: CheckContext,
   standby: InstanceWithSize,
   home: InstanceWithSize,
   isAddedInstance: boolean,
-): CheckOutcome {
+): Promise<CheckOutcome> {
   const id = `${standby.id} ${standby.class} ${home.class}`;
   const name = isAddedInstance ? 'the class in database.addInstance' : standby.id;
   const what = `${name} has ${formatInstanceSize(standby)}, and home has ${formatInstanceSize(home)}`;
@@ -119,7 +119,7 @@ function checkStandbyMemory(
   const requiredClass = chooseProvisionedClass(standby, home);
   const fix = isAddedInstance
     ? `write "class: ${requiredClass}" under database.addInstance in muster.yaml, and deploy Muster`
-    : `aws rds modify-db-instance --region ${context.app.standby} --db-instance-identifier ${standby.id} --db-instance-class ${requiredClass} --apply-immediately # ${formatWhenToApply(context)}`;
+    : `aws rds modify-db-instance --region ${context.app.standby} --db-instance-identifier ${standby.id} --db-instance-class ${requiredClass} --apply-immediately # ${await formatWhenToApply(context)}`;
   return warn(`smaller ${id}`, what, fix);
 }
 
@@ -136,7 +136,7 @@ async function checkServerlessLimits(
     : undefined;
   const requiredRange = homeRange ?? { MaxCapacity: ((homeSize && findMemory_GiB(homeSize)) ?? 0) / GIB_PER_ACU };
   const command = formatRaiseAcuRangeCommand({ region: app.standby, cluster }, [standbyRange, requiredRange]);
-  const fix = `${command} # then reboot its instances, to raise max_connections; ${formatWhenToApply(context)}`;
+  const fix = `${command} # then reboot its instances, to raise max_connections; ${await formatWhenToApply(context)}`;
   if (standbyRange === undefined)
     return fail(`no-limits ${cluster}`, `${cluster} has no range for serverless instances`, fix);
   const problem = findServerlessProblem(

@@ -10,7 +10,7 @@ import { shop } from '../../fixture.ts';
 type Size = string | number | undefined;
 
 const createReader =
-  (home: Size, standby: Size): ReadAws =>
+  (home: Size, standby: Size, standbyMember: object | null = { IsWriter: false }): ReadAws =>
   async ({ action, region, input, answer, missing }) => {
     const size = region === 'us-east-1' ? home : standby;
     if (input['DBParameterGroupName'] === 'gone') throw new ReadError('absent', 'gone', `${missing?.what}`, '');
@@ -21,6 +21,15 @@ const createReader =
     const answers: Record<string, unknown> = {
       'rds:DescribeDBInstances': { DBInstances: size === undefined ? [] : [instance] },
       'rds:DescribeDBClusters': { DBClusters: [{ ...cluster, ServerlessV2ScalingConfiguration: range }] },
+      'rds:DescribeGlobalClusters': {
+        GlobalClusters: [
+          {
+            GlobalClusterMembers: standbyMember
+              ? [{ DBClusterArn: 'arn:aws:rds:us-west-2:1:cluster:shop', ...standbyMember }]
+              : [],
+          },
+        ],
+      },
       'rds:DescribeOrderableDBInstanceOptions': {
         OrderableDBInstanceOptions: input['DBInstanceClass'] === 'db.r9g.large' ? [] : [{}],
       },
@@ -85,4 +94,15 @@ test('a silent home keeps the size that was last seen', async () => {
   expect(seen).toEqual({ shop: { class: 'db.serverless', maxAcu: 128 } });
   const silent: ReadAws = () => Promise.reject(new ReadError('silent', '', '', ''));
   expect(await sampleHomeInstances({ shop: shop() }, seen, async () => silent)).toEqual(seen);
+});
+
+test.each([
+  ['the writer', 'db.r6g.large', { IsWriter: true }],
+  ['a serverless writer', 8, { IsWriter: true }],
+  ['detached', 'db.r6g.large', null],
+])('without an intent, no one is told to resize a standby at once that is %s', async (_, size, member) => {
+  const read = createReader('db.r6g.2xlarge', size, member);
+  expect(await instanceClassCheck.run({ name: 'shop', app: shop(), fleet: {}, now: '', read })).toMatchObject([
+    { fix: expect.stringMatching(/if the standby is the writer, only after the failback: it interrupts users$/) },
+  ]);
 });

@@ -92,6 +92,22 @@ describe('a failure that concerns only arming', () => {
     expect((await look(back.state, 'home', false)).changes.resolved).toHaveLength(1);
   });
 
+  test.each([
+    [0, 0],
+    [100, 1],
+  ])('without an intent, and with the weight %i at home, the standby’s weight is %i faults', async (weight, count) => {
+    const ResourceRecordSets = (['home', 'standby'] as const).map((side) => ({
+      Name: blog.traffic.record,
+      Type: 'A',
+      SetIdentifier: side,
+      Weight: side === 'home' ? weight : 100,
+      AliasTarget: { DNSName: blog.traffic[side].target },
+    }));
+    const app = { ...blog, armed: { veto_s: 60, maxLoss_s: 300 } };
+    const outcomes = await run('record-sets', { 'route53:ListResourceRecordSets': { ResourceRecordSets } }, { app });
+    expect(outcomes.filter((outcome) => 'fix' in outcome && outcome.fix.includes('the weight 0'))).toHaveLength(count);
+  });
+
   test('is not called solved when its check is left out', async () => {
     const { state } = await look(EMPTY_READINESS, 'home');
     expect(applyCheckResults(state, new Map(), NOW, NOW)).toEqual(EMPTY_READINESS);
