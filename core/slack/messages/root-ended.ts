@@ -13,9 +13,10 @@ import {
   shortenToSentences,
   withFullStop,
 } from '../../engine/format/text.ts';
-import { getIntent, mayHaveMovedApplication } from '../../engine/intent.ts';
+import { getIntent, isFencing, mayHaveMovedApplication } from '../../engine/intent.ts';
 import type { Operation } from '../../engine/operation.ts';
 import { getApprovedApp } from '../../engine/terms.ts';
+import { planRollback } from '../../engine/undo.ts';
 import { isWriterBackInOldRegion } from '../../engine/writer-back.ts';
 import { type DrillCheck, listDrillChecks, listDrillLeftovers } from '../../operations/drill-checks.ts';
 import { listFollowUps, withoutStandbyCommands } from '../../operations/follow-ups.ts';
@@ -91,7 +92,7 @@ function formatOutageAndLocations(operation: Operation): string {
     method !== 'adopt' &&
     !isWriterBackInOldRegion(operation) &&
     (database === undefined || database.writer === plan.from);
-  const restartNote = formatRestartNote(operation);
+  const restartNote = formatRestartNote(operation) || formatFenceRollbackNote(operation);
   const outageSentence = describeRemainingOutage(operation)?.sentence;
   const outageNote = outageSentence === undefined ? '' : `*${outageSentence}* `;
   const movesWriter = getMoveRules(plan).decidingStep === 'promote-database';
@@ -120,6 +121,35 @@ function formatRestartNote({ home, plan, undone }: Operation): string {
   return areTasksRestarted ? ` Muster had stopped tasks in ${plan.from}. They are starting again.` : '';
 }
 
+/** Returns whether the operation is over, and the region that users need was last seen stopped. */
+function isLastSeenFenced(operation: Operation): boolean {
+  const { fence, fenceLifted } = operation.home;
+  return (
+    !mayHaveMovedApplication(operation) &&
+    formatRestartNote(operation) === '' &&
+    fenceLifted === undefined &&
+    fence !== undefined &&
+    isFenceConfirmed(fence.fence)
+  );
+}
+
+/** Returns whether the rollback opens the region again. Nothing keeps up the fence then, so there is none to end. */
+function isFenceRolledBack(operation: Operation): boolean {
+  const app = getApprovedApp(operation);
+  const settings = app === undefined || isFencing(operation) ? [] : planRollback(operation, app);
+  return settings.some(({ change }) => change.region === operation.plan.from);
+}
+
+/** Returns that the rollback of the fence is still to come. What has failed of it is in the list of things to do. */
+function formatFenceRollbackNote(operation: Operation): string {
+  const { plan, undone } = operation;
+  const left = undone?.left.filter(({ region }) => region === plan.from);
+  const isPending = left === undefined || (left.length > 0 && !left.some(needsRepairByHand));
+  return isPending && isLastSeenFenced(operation) && isFenceRolledBack(operation)
+    ? ` ${plan.from} is still fenced. Muster opens it by itself, as soon as that is safe.`
+    : '';
+}
+
 const isCapacity = (value: unknown): boolean => typeof value === 'object' && value !== null && 'desired' in value;
 
 /** Writes to tables and buckets that a lost region has not copied yet are late, and not lost. */
@@ -140,7 +170,6 @@ const formatToDoList = (items: readonly string[]): readonly string[] =>
 function listToDos(operation: Operation, { at, report }: OperationEnd, { deployment }: Config): readonly string[] {
   const { plan, undone } = operation;
   const failedRollbacks = undone?.left.filter(needsRepairByHand) ?? [];
-  const { fence, fenceLifted } = operation.home;
   const reportToDos = report?.toDo ?? [];
   const followUps = listFollowUps([operation]).map((followUp) =>
     isServedAfterMove(operation) ? followUp : withoutStandbyCommands(followUp),
@@ -149,17 +178,10 @@ function listToDos(operation: Operation, { at, report }: OperationEnd, { deploym
     followUps
       .filter(({ kind }) => kinds.includes(kind))
       .map((followUp) => formatFollowUp(followUp, deployment.runbookUrl));
-  // The operation is over, and the region that users need is still stopped.
-  const isStillFenced =
-    !mayHaveMovedApplication(operation) &&
-    formatRestartNote(operation) === '' &&
-    fenceLifted === undefined &&
-    fence !== undefined &&
-    isFenceConfirmed(fence.fence);
   const toDos = [
     ...listSkippedTrafficToDos(operation),
     ...formatFollowUpsOfKind('fence'),
-    ...(isStillFenced
+    ...(isLastSeenFenced(operation) && !isFenceRolledBack(operation)
       ? [`*${plan.from} is still fenced* and serves no users. To end that: \`/dr unfence ${operation.application}\`.`]
       : []),
     ...failedRollbacks

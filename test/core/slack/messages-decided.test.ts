@@ -1,9 +1,11 @@
 import { expect, test } from 'vitest';
+import type { FailedAdjustment } from '../../../core/aws/changes.ts';
 import type { StoreLoss } from '../../../core/data/store.ts';
 import type { Operation } from '../../../core/engine/operation.ts';
 import { formatRetryEffect } from '../../../core/slack/messages/choices.ts';
-import { formatDecisionLines } from '../../../core/slack/messages/decision.ts';
+import { formatDecisionLines, REQUEST_CUTS, type RequestCut } from '../../../core/slack/messages/decision.ts';
 import { renderRootMessage } from '../../../core/slack/messages/root.ts';
+import { setCapacity } from '../acts.ts';
 import { readable } from '../messages-text.ts';
 import { asked, config, over, type Scene, Streams, underWay } from '../messages-world.ts';
 
@@ -157,4 +159,36 @@ test('a pause shows the sentence of AWS without its code', () => {
     'is paused: AWS did not change the routing controls (The safety rule shop-one-region prevents this).',
   );
   expect(words).not.toContain('Read the thread first');
+});
+
+test('no one is told to end a fence that the rollback ends', () => {
+  const web = { resource: { kind: 'ecs', name: 'web' }, region: 'us-east-1' } as const;
+  const showEnd = (why?: FailedAdjustment['why']) => {
+    const change = { ...web, before: { desired: 6 }, after: { desired: 0 } };
+    const streams = asked()
+      .approve()
+      .start('fence', 'us-east-1')
+      .op('step-acting', { step: 'fence', act: setCapacity('web', web.region, [0, 0, 0]), noReturn: false, change })
+      .op('fence-observed', { fence: 'fenced', detail: 'nothing runs' });
+    if (why !== undefined) streams.op('operation-undone', { done: [], left: [{ ...web, why }] });
+    return root(streams.op('operation-ended', { outcome: 'failed', why: 'it stopped' }));
+  };
+  const [due, held, failed] = [
+    showEnd(),
+    showEnd({ code: 'unobserved', says: 'it cannot be seen' }),
+    showEnd({ code: 'AccessDeniedException', says: 'denied' }),
+  ];
+  for (const words of [due, held]) expect(words).toContain('us-east-1 is still fenced. Muster opens it by itself');
+  expect(failed).toContain('Restore this yourself');
+  expect(failed).not.toContain('by itself');
+  expect(due + held + failed).not.toContain('/dr unfence');
+});
+
+test('the shortest request leaves out the smaller loss of a fallback, and never the bound', () => {
+  const operation = asked().operation();
+  const facts = { ...operation.facts, expectedLoss_s: { known: true, value: 2_400 } as const, lossIfStillDown_s: 50 };
+  const show = (level: number, cuts: readonly RequestCut[]) =>
+    formatDecisionLines({ ...operation, facts }, config, level, cuts).join('\n');
+  expect(show(0, [])).toContain('at most 40 min (50 s if home stays down)');
+  expect(show(99, REQUEST_CUTS)).toContain('*Data loss:* at most 40 min of writes.');
 });
