@@ -1,4 +1,5 @@
 import type { Config } from '../../core/base/config/schema.ts';
+import { formatCount } from '../../core/base/units.ts';
 import { FLAG_ENDPOINT_FUNCTION } from '../../core/operations/functions.ts';
 import type { Resource, Template, Templates } from './template.ts';
 
@@ -71,11 +72,11 @@ function musterRows(muster: Template, config: Config): readonly string[] {
     row('KMS keys', `${keys.length}`, '1.00', usd(keys.length * USD.key)),
     row(
       'KMS, older versions of a rotated key',
-      `${rotated} key${rotated === 1 ? '' : 's'}: nothing in the first year, then one version, then two for good`,
+      `${formatCount(rotated, 'key')}: nothing in the first year, then one version, then two for good`,
       '1.00',
       range(0, rotated * 2 * USD.rotatedVersion),
     ),
-    row('Secrets Manager', `${secrets} secret${secrets === 1 ? '' : 's'}`, '0.40', usd(secrets * USD.secret)),
+    row('Secrets Manager', formatCount(secrets, 'secret'), '0.40', usd(secrets * USD.secret)),
     row(
       'Scheduled functions, Lambda',
       runs.map(({ says }) => says).join('; '),
@@ -85,13 +86,13 @@ function musterRows(muster: Template, config: Config): readonly string[] {
     row('EventBridge Scheduler', `${whole(all)} calls`, '1.00 a million', usd(all * USD.perScheduled)),
     row(
       'Reconciler, DynamoDB',
-      `at most ${RECONCILER.queries} queries a run and application and ${RECONCILER.ofSelfTest} for the self-test, ${RECONCILER.units} units each: ${(units / 1e6).toFixed(0)} million units for ${apps} applications at worst, under 1 million while nothing happened lately`,
+      `at most ${RECONCILER.queries} queries a run and application and ${RECONCILER.ofSelfTest} for the self-test, ${RECONCILER.units} units each: ${(units / 1e6).toFixed(0)} million units for ${formatCount(apps, 'application')} at worst, under 1 million while nothing happened lately`,
       '0.125 a million',
       range(reads * RECONCILER.quietShare, reads),
     ),
     row(
       'Watch, placements',
-      `${WATCH.units} read units a run and application, and ${whole(WATCH.records)} records for each of ${apps} applications`,
+      `${WATCH.units} read units a run and application, and ${whole(WATCH.records)} records for each of ${formatCount(apps, 'application')}`,
       '0.125 a million units; 12.00 a million records (table, key, archive, stream readers)',
       usd(apps * ((MONTH_S / 60) * WATCH.units * USD.perRead + WATCH.records * USD.perRecord)),
     ),
@@ -110,7 +111,7 @@ function stopRows(stop: Template): readonly string[] {
   return [
     row(
       'Health check of `stop`',
-      `${String(Type)}, ${String(interval_s)} s: ${options} optional features; more if AWS counts a function URL as an endpoint outside AWS`,
+      `${String(Type)}, ${String(interval_s)} s: ${formatCount(options, 'optional feature')}; more if AWS counts a function URL as an endpoint outside AWS`,
       'inside: nothing (the first 50), 1.00 a feature; outside: 0.75, 2.00 a feature',
       range(price(USD.check.inside), price(USD.check.outside)),
     ),
@@ -129,7 +130,7 @@ function stopRows(stop: Template): readonly string[] {
 function alarmRow(template: Template, what: string): string {
   const alarms = template.ofType('AWS::CloudWatch::Alarm').map(({ Properties }) => Properties);
   const metrics = alarms.reduce<number>((sum, { Metrics }) => sum + metricsOf(Metrics), 0);
-  const words = metrics === 1 ? '1 alarm metric' : `${metrics} alarm metrics (${alarms.length} alarms)`;
+  const words = metrics === 1 ? '1 alarm metric' : `${metrics} alarm metrics (${formatCount(alarms.length, 'alarm')})`;
   return row(what, words, '0.10', usd(metrics * USD.alarmMetric));
 }
 
