@@ -36,6 +36,8 @@ export interface WriterPlacement {
   readonly takesRemoteWrites: boolean;
   /** After a detach the old writer takes writes too, which the new one never gets. Left out if there is one writer. */
   readonly oldRegion?: string;
+  /** The other region's database is no member any more. It may be gone, or take writes of its own. */
+  readonly hasNoFollower?: true;
   /** A switchover is under way, and AWS still names the old writer. `isPending`: it has not begun. */
   readonly switchover?: { readonly from: string; readonly isPending: boolean };
   /** A detach is under way, which does not stop the old writer. `isReachedByBoth`: the global endpoint leads to it. */

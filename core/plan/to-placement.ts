@@ -81,6 +81,7 @@ export function toWriterPlacement(
     region: writerRegion,
     takesRemoteWrites: hasBothMembers && (hasGlobalEndpoint || hasWriteForwarding),
     ...(secondWriterRegion && { oldRegion: secondWriterRegion }),
+    ...(writerRegion !== null && !hasBothMembers && { hasNoFollower: true }),
     ...(switchoverFrom && { switchover: { from: switchoverFrom, isPending: failover?.status === 'pending' } }),
     ...(detachFrom && { detach: { from: detachFrom, isReachedByBoth: hasGlobalEndpoint } }),
     ...(hasGlobalEndpoint && isStandalone(observed) && { isEndpointUnverified: true }),

@@ -118,6 +118,13 @@ function checkRegionUnused(region: string, placement: Placement): GuardRefusal |
   return writerRegion === null ? WRITER_UNKNOWN_REFUSAL : undefined;
 }
 
+/** A bake begins with a database that follows. People who detach it may be about to send users there. */
+export function checkBakeEnd({ kind, region }: GuardedChange, { writer }: Placement): GuardRefusal | undefined {
+  return kind === 'lower-capacity' && writer?.known === true && writer.value.hasNoFollower
+    ? refuse('writer-there', `the database in ${region} no longer follows the writer, and may take writes`)
+    : undefined;
+}
+
 /** Users follow the writer. They may wait for a region to start only if they cannot write where they are either. */
 function checkRoute(region: string, placement: Placement): GuardRefusal | undefined {
   const writerRegion = getWriterRegion(placement);

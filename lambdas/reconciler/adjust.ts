@@ -7,7 +7,7 @@ import { type DesiredSetting, isHomeBackToNormal, planHomeRestore, planRollback 
 import { getRegionPlacement } from '../../core/plan/placement.ts';
 import { findDueHomeRestore, findDueRollback, findDueScaleIn } from '../../core/reconciler/due.ts';
 import { planIdleCapacity } from '../../core/slack/bake.ts';
-import { isRefusedByGuard } from '../../core/steps/guard.ts';
+import { checkBakeEnd, isRefusedByGuard } from '../../core/steps/guard.ts';
 import { getClientOptions } from '../base/client-options.ts';
 import { bestEffortRetry } from '../base/clients.ts';
 import { toFailureCause, toObserved, tryCall } from '../base/errors.ts';
@@ -103,7 +103,9 @@ export async function endBake(history: ApplicationHistory, deps: ReconcilerDepen
     [...staticPageSettings, ...planIdleCapacity(operation, app, serviceResults.map(toObserved))],
     recordedScaleIn,
   );
-  const { done, left } = await applySettings(settings, app, guard, deps.now_ms);
+  const check: Guard['check'] = async (change) =>
+    (await guard.check(change)) ?? checkBakeEnd(change, await guard.observe());
+  const { done, left } = await applySettings(settings, app, { ...guard, check }, deps.now_ms);
   const observationFailures = app.services.flatMap(({ kind, name }, index): FailedAdjustment[] => {
     const result = serviceResults[index];
     return result?.ok === false ? [{ resource: { kind, name }, region, why: toFailureCause(result.failure) }] : [];

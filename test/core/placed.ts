@@ -21,6 +21,7 @@ type Runs =
 export interface Where {
   /** Null while it moves. */
   readonly writer: string | null | 'unknown' | 'none';
+  readonly hasNoFollower?: true;
   readonly users: readonly string[] | 'unknown';
   readonly home?: Runs;
   readonly standby?: Runs;
@@ -31,7 +32,7 @@ export const AT_HOME: Where = { writer: HOME, users: [HOME] };
 export const AWAY: Where = { writer: STANDBY, users: [STANDBY] };
 
 /** A placement of shop. Unless told otherwise, both regions serve and neither runs a worker. */
-export function placed({ writer, users, home = {}, standby = {} }: Where, seconds = 5_000): Placement {
+export function placed({ writer, hasNoFollower, users, home = {}, standby = {} }: Where, seconds = 5_000): Placement {
   const at = later(seconds);
   const seen = <T>(value: T) => ({ known: true, value, at }) as const;
   const silent = { known: false, why: 'no answer', code: 'silent', at } as const;
@@ -52,7 +53,12 @@ export function placed({ writer, users, home = {}, standby = {} }: Where, second
     at,
     ...(writer === 'none'
       ? {}
-      : { writer: writer === 'unknown' ? silent : seen({ region: writer, takesRemoteWrites: false }) }),
+      : {
+          writer:
+            writer === 'unknown'
+              ? silent
+              : seen({ region: writer, takesRemoteWrites: false, ...(hasNoFollower && { hasNoFollower }) }),
+        }),
     dns: users === 'unknown' ? silent : seen(users),
     users: silent,
     regions: { [HOME]: region(home), [STANDBY]: region(standby) },

@@ -18,9 +18,10 @@ import { renderRunbookPage } from '../../../core/features/runbook/page.ts';
 import type { HomeVerdict } from '../../../core/plan/home.ts';
 import { hasReplicatedWriteAfter } from '../../../core/plan/loss.ts';
 import { planPromote } from '../../../core/plan/plan.ts';
+import { toWriterPlacement } from '../../../core/plan/to-placement.ts';
 import type { Topology } from '../../../core/plan/topology.ts';
 import { withReplica } from '../../../sandbox/world/databases.ts';
-import { NOW, verdicts } from '../features/readiness/world.ts';
+import { judgedBy, NOW, verdicts } from '../features/readiness/world.ts';
 import { HOME, later, STANDBY, START, shop, topology } from '../fixture.ts';
 
 const APP = withReplica(shop());
@@ -215,7 +216,7 @@ test.each<[RdsInstance, number, readonly string[]]>([
   [REPLICA, 1, ['pass']],
   [REPLICA, -1, ['fail: ReplicaLag is -1, so its replication is broken']],
   [BROKEN, 1, ['fail: RDS reports its replication as "error"']],
-  [PROMOTED, 1, ['fail: it is no read replica']],
+  [PROMOTED, 1, ['fail: it is no read replica', 'pass']],
   [{ ...REPLICA, Engine: 'oracle-ee' }, 1, ['fail: unsupported']],
 ])('readiness judges the replica and its lag (%#)', async (standby, lag_s, expected) => {
   const answers = {
@@ -225,6 +226,37 @@ test.each<[RdsInstance, number, readonly string[]]>([
     'cloudwatch:GetMetricData': { MetricDataResults: [{ Values: [lag_s], Timestamps: [new Date(NOW)] }] },
   };
   expect(await verdicts(getReadinessCheck('read-replica'), answers, APP)).toEqual(expected);
+});
+
+test.each<[string, RdsInstance, string, RegExp]>([
+  ['follows it', { ReadReplicaSourceDBInstanceIdentifier: STANDBY_ARN }, 'warn', /^nothing, if it was moved/],
+  [
+    'is tagged as stale',
+    { TagList: [{ Key: SUCCESSOR_TAG, Value: STANDBY_ARN }] },
+    'warn',
+    /^nothing, if it was moved/,
+  ],
+  ['tells nothing', {}, 'fail', /^see \/dr status first/],
+])('doctor neither replaces nor resizes a promoted replica while home %s', async (_, home, verdict, fix) => {
+  const answers = {
+    'rds:DescribeDBInstances': ({ region }: ReadRequest<unknown>) => ({
+      DBInstances: [
+        region === STANDBY
+          ? { ...PROMOTED, DBInstanceClass: 'db.r6g.large' }
+          : { DBInstanceArn: HOME_ARN, DBInstanceClass: 'db.r6g.2xlarge', ...home },
+      ],
+    }),
+  };
+  const outcomes = await judgedBy(getReadinessCheck('read-replica'), answers, APP);
+  expect(outcomes.filter((outcome) => outcome.verdict !== 'pass')).toMatchObject([
+    { verdict, fix: expect.stringMatching(fix) },
+  ]);
+});
+
+test('the placement shows whether the other region’s database follows the writer', () => {
+  const followed = { ...PROMOTED, ReadReplicaDBInstanceIdentifiers: [HOME_ARN ?? ''] };
+  const placements = [REPLICA, followed, PROMOTED].map((instance) => toWriterPlacement(observed(instance), APP));
+  expect(placements.map(({ hasNoFollower }) => hasNoFollower)).toEqual([undefined, undefined, true]);
 });
 
 test('the runbook sends people to its own sections where no script makes the move', () => {

@@ -54,8 +54,9 @@ test('nothing is raised that people have set lower', async () => {
   expect((await minute(30, { DescribeServices: running(0) })).set).not.toContain('web 1');
 });
 
-test.each([
+test.each<[string, Where]>([
   ['moved', AT_HOME],
+  ['writer-there', { ...AWAY, hasNoFollower: true }],
   ['users-there', { ...AWAY, users: [HOME, 'us-west-2'] }],
   ['unobserved', { ...AWAY, writer: 'unknown' }],
 ])('it keeps every task, a worker’s too, if the guard says %s', async (code, where) => {
