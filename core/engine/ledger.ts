@@ -128,6 +128,8 @@ export interface EventData {
     readonly change?: Change;
     /** True for the call after which nothing brings the old state back. */
     readonly noReturn?: boolean;
+    /** Whether the health page answered just before the first call that stops users. Ledgers before version 4 lack it. */
+    readonly wereUsersServed?: boolean;
   };
   /** The call was refused for certain: it had no effect. */
   'step-refused': {

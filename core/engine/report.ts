@@ -11,7 +11,7 @@ export interface Outage {
   readonly until: string;
   /**
    * `at-least`: the outage had begun before Muster's first check. `at-most`: it is counted from the call that stopped
-   * home.
+   * users, or from when they were last seen served.
    */
   readonly bound: 'seen' | 'at-least' | 'at-most';
   /** Seconds until the watch had told people. Left out if the watch did not see the outage (core/features/watch/notifications.ts). */

@@ -1,9 +1,11 @@
 import { compareByTime } from '../base/order.ts';
 import { getMoveRules, needsWritesStopped } from '../data/kinds.ts';
 import { isServedOnlyByWorkers } from '../plan/capacity-calls.ts';
-import type { UsersObserved } from '../plan/users.ts';
+import { isOutage, type UsersObserved } from '../plan/users.ts';
 import { isFenceConfirmed } from './fence/observation.ts';
 import type { Operation } from './operation.ts';
+import type { RecordedAct } from './recorded-acts.ts';
+import type { StepId } from './steps.ts';
 import { getApprovedApp } from './terms.ts';
 
 /**
@@ -34,6 +36,26 @@ export function listUserImpactTimes(operation: Operation): readonly string[] {
   );
   const fencedAt = isFenceNoticedByUsers(operation, plan) ? fenceStartedAt : undefined;
   return [fencedAt, ...callTimes].filter((at) => at !== undefined).toSorted();
+}
+
+const listStepsThatStopUsers = (operation: Operation): readonly StepId[] => [
+  ...(isFenceNoticedByUsers(operation, operation.plan) ? (['fence'] as const) : []),
+  'promote-database',
+  'stop-writes',
+];
+
+/** Returns Muster's first call that stops users. A later observation cannot tell whether they had failed before it. */
+export const findFirstStoppingCall = (operation: Operation): RecordedAct | undefined =>
+  listStepsThatStopUsers(operation)
+    .flatMap((step) => operation.steps.get(step)?.acts ?? [])
+    .filter(({ act }) => act.kind !== 'create-instance')
+    .toSorted(compareByTime)[0];
+
+/** Returns whether the step's next call is the first that stops users. Users who are known to fail wait for no check. */
+export function shouldCheckUsersBefore(operation: Operation, step: StepId): boolean {
+  const newest = listUsersObserved(operation).at(-1);
+  if (newest === undefined || isOutage(newest) || operation.facts.verdict === 'lost') return false;
+  return listStepsThatStopUsers(operation).includes(step) && findFirstStoppingCall(operation) === undefined;
 }
 
 /** Returns the newest observation, unless Muster has changed something since that users notice. */

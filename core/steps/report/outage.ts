@@ -1,14 +1,15 @@
 import { compareByTime } from '../../base/order.ts';
-import { needsWritesStopped } from '../../data/kinds.ts';
 import type { Operation } from '../../engine/operation.ts';
 import type { RecordedPlacement } from '../../engine/placement-history.ts';
 import type { Outage } from '../../engine/report.ts';
 import { getStepData } from '../../engine/step-result.ts';
 import { listUserImpactTimes, listUsersObserved } from '../../engine/users.ts';
-import { addSeconds } from '../../plan/loss.ts';
 import { isOutage, summarizeUsers, type UsersObserved } from '../../plan/users.ts';
 import { verify } from '../verify/definition.ts';
 import { getAwsWait_s } from './aws-share.ts';
+import { listHiddenRecoverySpans } from './hidden-recovery.ts';
+import { getEarliestChangeTime, mergeSpans, OBSERVATION_INTERVAL_MS, type TimeSpan } from './time-span.ts';
+import { getUpperBoundStart, listCertainlyServedSpans } from './upper-bound.ts';
 import { listWokenWriterObservations } from './woken-writer.ts';
 
 /** What the watch adds to an operation's own observations. */
@@ -21,13 +22,6 @@ export interface WatchRecords {
 
 type OutageStart = Pick<Outage, 'since' | 'bound'>;
 
-interface TimeSpan {
-  readonly from_ms: number;
-  readonly to_ms: number;
-}
-
-/** The watch and the reconciler observe every minute, and an observation takes some seconds. */
-const OBSERVATION_INTERVAL_MS = 75_000;
 /** `switch-traffic` ends up to so long after the last resolver has changed: a pause, a question and a write to the ledger. */
 const ROUTING_DETECTION_DELAY_MS = 6_000;
 
@@ -36,7 +30,11 @@ const ROUTING_DETECTION_DELAY_MS = 6_000;
  * Muster cannot see the very last write that was served, so `bound` says on which side of the truth the figure is.
  * Returns null if Muster did not see when users could write again. Pure.
  */
-export function measureOutage(operation: Operation, watchRecords: WatchRecords = { placements: [] }): Outage | null {
+export function measureOutage(
+  operation: Operation,
+  watchRecords: WatchRecords = { placements: [] },
+  homeAnsweredAt?: string,
+): Outage | null {
   const verifiedWriteAt = getStepData(operation, verify)?.writtenAt;
   const userObservations = listObservations(operation, watchRecords).filter(
     ({ at }) => verifiedWriteAt != null && at < verifiedWriteAt,
@@ -57,9 +55,12 @@ export function measureOutage(operation: Operation, watchRecords: WatchRecords =
   const lastDownAt = isUpperBound
     ? verifiedWriteAt
     : getLastUnservedAt(operation, observationsInOutage, outageStart, verifiedWriteAt, isEndObserved);
+  const { placements } = watchRecords;
+  const hiddenSpans =
+    bound === 'at-least' ? listHiddenRecoverySpans(operation, { userObservations, placements, homeAnsweredAt }) : [];
   const servedSpans = isUpperBound
-    ? listCertainlyServedSpans(operation, observationsInOutage)
-    : listServedSpans(operation, observationsInOutage, outageStart, lastDownAt);
+    ? listCertainlyServedSpans(operation, observationsInOutage, placements)
+    : mergeSpans([...listServedSpans(operation, observationsInOutage, outageStart, lastDownAt), ...hiddenSpans]);
   const wasNotifiedInOutage =
     bound === 'seen' && watchRecords.notifiedAt !== undefined && watchRecords.notifiedAt >= since;
   const outage = {
@@ -124,22 +125,16 @@ export function findOutageStart(
     if (wereUsersMovedAlready || firstImpactAt === undefined) return undefined;
     // A region that was lost meanwhile may have failed its users before Muster's first change.
     const wasRegionLostMeanwhile = plan.forced && !request.choices.some((choice) => choice.plan.forced);
-    if (wasRegionLostMeanwhile) return { since: firstImpactAt, bound: 'seen' };
-    // An outage between the plan and the first change counts too, from the observation before it.
-    const earlierOutageObservation = userObservations.find(
-      (observation, index) => index > draftIndex && observation.at < firstImpactAt && isOutage(observation),
-    );
-    const failedAt =
-      earlierOutageObservation?.at ??
-      findUncausedOutageTime(operation, userObservations, firstImpactAt) ??
-      findFailureTimeBeforeStop(operation, placements, firstImpactAt);
-    const possibleStarts = [
-      failedAt && getEarliestStartSinceServed(failedAt, userObservations),
-      operation.steps.get('promote-database')?.cancelled?.firstCalledAt,
-      plan.forced ? findUnobservedSince(userObservations, placements, firstImpactAt) : undefined,
-    ];
-    const since = possibleStarts.reduce<string>((earliest, at) => (at && at < earliest ? at : earliest), firstImpactAt);
-    return { since, bound: 'at-most' };
+    const wasLostWithUsersUnseen =
+      operation.facts.verdict === 'lost' &&
+      listUsersObserved(operation).length > 0 &&
+      findLastIndexAtOrBefore(firstImpactAt) < 0;
+    if (wasRegionLostMeanwhile || wasLostWithUsersUnseen) return { since: firstImpactAt, bound: 'seen' };
+    const draftAt = userObservations[draftIndex]?.at ?? '';
+    return {
+      since: getUpperBoundStart(operation, userObservations, placements, { draftAt, firstImpactAt }),
+      bound: 'at-most',
+    };
   }
   const lastServedIndex = userObservations.findLastIndex(
     (observation, index) => index < outageIndex && !isOutage(observation),
@@ -171,60 +166,6 @@ const isOtherOutageAfterGap = (before: RecordedPlacement, after: RecordedPlaceme
   after.outage.since !== before.outage?.since &&
   !Object.keys(before.lostSince).some((region) => region in after.lostSince);
 
-/** Returns from when users may have failed unseen, if the watch could not tell after it had last seen them served. */
-function findUnobservedSince(
-  userObservations: readonly UsersObserved[],
-  placements: readonly RecordedPlacement[],
-  firstImpactAt: string,
-): string | undefined {
-  const servedAt = userObservations.findLast(({ at }) => at <= firstImpactAt)?.at ?? '';
-  // The observations have every placement that tells.
-  const nextPlacement = placements.find(({ placement: { at } }) => at > servedAt && at < firstImpactAt)?.placement;
-  return nextPlacement && getEarliestStartSinceServed(nextPlacement.at, userObservations);
-}
-
-/** Returns the earliest start of an outage that was found at this time. It is after users were last seen served. */
-function getEarliestStartSinceServed(foundAt: string, userObservations: readonly UsersObserved[]): string {
-  const earliestStart = getEarliestOutageStart(foundAt);
-  const lastServedObservation = userObservations.findLast(
-    (observation) => observation.at < foundAt && !isOutage(observation),
-  );
-  return lastServedObservation === undefined || lastServedObservation.at < earliestStart
-    ? earliestStart
-    : addSeconds(lastServedObservation.at, 0.001);
-}
-
-/**
- * Returns the time of the first observation after Muster's first change, if the old region failed its users then although
- * Muster had only changed DNS. That failure may have begun before the change.
- */
-function findUncausedOutageTime(
-  { plan, steps }: Operation,
-  userObservations: readonly UsersObserved[],
-  firstImpactAt: string,
-): string | undefined {
-  const next = userObservations.find(({ at }) => at >= firstImpactAt);
-  if (next === undefined || !next.routedTo.includes(plan.from) || next.regions.includes(plan.from)) return undefined;
-  const isOnlyDnsChanged = steps.get('switch-traffic')?.acts[0]?.at === firstImpactAt;
-  return isOnlyDnsChanged && isOutage(next) ? next.at : undefined;
-}
-
-/**
- * Returns when the watch first looked after Muster's first change, if the old region failed then although Muster had not
- * stopped it. That failure may have begun before the change.
- */
-function findFailureTimeBeforeStop(
-  { plan, steps }: Operation,
-  placements: readonly RecordedPlacement[],
-  firstImpactAt: string,
-): string | undefined {
-  const nextPlacement = placements.find(({ placement }) => placement.at >= firstImpactAt)?.placement;
-  const frontDoor = nextPlacement?.regions[plan.from]?.frontDoor;
-  if (nextPlacement === undefined || frontDoor?.known !== true || frontDoor.value.result === 'ok') return undefined;
-  const stoppedAt = steps.get(needsWritesStopped(plan) || plan.forced ? 'fence' : 'stop-writes')?.acts[0]?.at;
-  return stoppedAt !== undefined && stoppedAt <= frontDoor.at ? undefined : nextPlacement.at;
-}
-
 /** Returns whether Muster could not see the users for a time before they were found in the new region. */
 function wereUsersUnobservedAtEnd(operation: Operation, userObservations: readonly UsersObserved[]): boolean {
   const routedAt = operation.steps.get('switch-traffic')?.endedAt;
@@ -252,13 +193,9 @@ function isUnobservedRecovery(
   );
 }
 
-/** The watch's schedule fires at any second of its minute, so the observation before may be two intervals older. */
-const getEarliestOutageStart = (observedAt: string): string =>
-  new Date(Date.parse(observedAt) - 2 * OBSERVATION_INTERVAL_MS).toISOString();
-
 /** An estimate needs both ends. */
 const toUpperBound = (start: OutageStart): OutageStart =>
-  start.bound === 'seen' ? { since: getEarliestOutageStart(start.since), bound: 'at-most' } : start;
+  start.bound === 'seen' ? { since: getEarliestChangeTime(start.since), bound: 'at-most' } : start;
 
 /** Returns the last instant at which users could not write. They write some time before `verify` does. */
 function getLastUnservedAt(
@@ -284,18 +221,6 @@ function getLastUnservedAt(
     steps.get('promote-database')?.outcome === 'done' ? writableAt_ms : 0,
   ];
   return new Date(Math.min(Math.max(...lowerBounds_ms), Date.parse(until))).toISOString();
-}
-
-/** Returns the time between the end of an earlier outage and Muster's first change, which an upper bound leaves out. */
-function listCertainlyServedSpans(
-  operation: Operation,
-  userObservations: readonly UsersObserved[],
-): readonly TimeSpan[] {
-  const [firstImpactAt = ''] = listUserImpactTimes(operation);
-  const cancelledAt = operation.steps.get('promote-database')?.cancelled?.at ?? '';
-  const observationsBeforeImpact = userObservations.filter(({ at }) => at > cancelledAt && at < firstImpactAt);
-  const recovery = observationsBeforeImpact[observationsBeforeImpact.findLastIndex(isOutage) + 1];
-  return recovery === undefined ? [] : [{ from_ms: Date.parse(recovery.at), to_ms: Date.parse(firstImpactAt) }];
 }
 
 /**
@@ -339,7 +264,7 @@ function splitOutage(
   const getDowntimeUntil_s = (at: string): number => {
     const at_ms = clampTime_ms(at, since, until);
     const served_ms = served.reduce(
-      (sum_ms, span) => sum_ms + Math.max(0, Math.min(at_ms, span.to_ms) - span.from_ms),
+      (sum_ms, span) => sum_ms + Math.max(0, Math.min(at_ms, span.to_ms) - Math.max(span.from_ms, Date.parse(since))),
       0,
     );
     return Math.round((at_ms - Date.parse(since) - served_ms) / 1000);

@@ -5,6 +5,7 @@ import { formatAct } from '../../../core/engine/format/acts.ts';
 import type { Operation } from '../../../core/engine/operation.ts';
 import type { StepResult } from '../../../core/engine/protocol.ts';
 import type { StepId } from '../../../core/engine/steps.ts';
+import { shouldCheckUsersBefore } from '../../../core/engine/users.ts';
 import { getLastDecisionTime, getPollInterval_s } from '../../../core/engine/waiting.ts';
 import { countAttempts, toCallFailure } from '../../base/errors.ts';
 import { isRetryableRefusal } from '../../base/retryable.ts';
@@ -45,12 +46,13 @@ export async function performChanges<Observation, Action, Data>(
       (await verifyApprovals(deps, operation, id, context.now_ms));
     if (blockingResult !== undefined) return blockingResult;
   }
+  const wereUsersServed = shouldCheckUsersBefore(operation, id) ? await step.checkUsersServed?.(context) : undefined;
   // Without a database, these changes are the point of no return. Their steps cannot ask home, so the ledger tells.
   if (operation.noReturn === undefined && changes.some(({ closesAbort }) => closesAbort === true)) {
     const objection = await findArmedObjection(context, true);
     if (objection !== undefined) return finishStep(deps, operation, id, 'failed', formatArmedHold(objection.why));
   }
-  await recordChanges(id, deps, context, changes);
+  await recordChanges(id, deps, context, changes, wereUsersServed);
   if (!(await claimRightToPerform(id, deps, context, changes))) return STOP_RESULT;
   const results = await Promise.allSettled(changes.map((stepChange) => step.perform(stepChange.action, context)));
   for (const [index, result] of results.entries()) {
@@ -78,6 +80,7 @@ async function recordChanges<Action>(
   deps: StepDependencies,
   { operation, state }: StepContext,
   changes: readonly StepChange<Action>[],
+  wereUsersServed: boolean | undefined,
 ): Promise<void> {
   for (const stepChange of changes) {
     if (wasChangeTried(stepChange, state, isOrderedWithAbort(stepChange) ? '' : getLastDecisionTime(operation, state)))
@@ -91,6 +94,7 @@ async function recordChanges<Action>(
         act,
         ...(change === undefined ? {} : { change }),
         ...(noReturn === true ? { noReturn } : {}),
+        ...(wereUsersServed === undefined ? {} : { wereUsersServed }),
       },
     });
   }

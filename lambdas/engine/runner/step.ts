@@ -167,6 +167,8 @@ export interface Step<Observation, Action, Data = unknown> {
   /** Pure. */
   decide(observation: Observation, context: StepContext): Decision<Action, Data>;
   perform(action: Action, context: StepContext): Promise<void>;
+  /** Returns whether users are served now, for the downtime's bound. Required if a change may stop them. Never rejects. */
+  checkUsersServed?(context: StepContext): Promise<boolean>;
   /** Returns what the ledger should know of this observation, whatever the step decides. Pure. */
   eventsToRecord?(observation: Observation, context: StepContext): readonly NewEvent[];
   /**

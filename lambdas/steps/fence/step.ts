@@ -12,6 +12,7 @@ import { fence as definition, type FenceData } from '../../../core/steps/fence/d
 import { findOwnCapacityBlocker } from '../../../core/steps/own/progress.ts';
 import { type AwsCallFailure, toFailureCause } from '../../base/errors.ts';
 import type { Decision, RefusalHandling, Step, StepContext } from '../../engine/runner/step.ts';
+import { checkUsersServed } from '../users-served.ts';
 import { applyFenceAction, observeFence } from './fence-home.ts';
 
 /**
@@ -33,6 +34,7 @@ export const fence: Step<FenceObservation, FenceAction, FenceData> = {
   pollsWhilePaused: true,
   observe: async (context) => observeFence(getFenceScope(context), context.config, getCallTimeout_ms(context)),
   decide: decideFenceStep,
+  checkUsersServed,
   perform: async (action, context) =>
     applyFenceAction(action, getFenceScope(context), context.config, getCallTimeout_ms(context), context.now_ms),
   handleRefusal: (_, failure) => handleFenceRefusal(failure),

@@ -30,6 +30,7 @@ import { type CreateInstanceAction, createInstance } from '../add-instance.ts';
 import type { MoveBlocker } from '../blockers.ts';
 import { handleFenceRefusal } from '../fence/step.ts';
 import { readRecordedShape } from '../stale-home.ts';
+import { checkUsersServed } from '../users-served.ts';
 import { decideBlockedBeforeCall, findBlockerBeforeCall, findPendingPrerequisite } from './before-call.ts';
 import {
   findCallThatMovedWriter,
@@ -129,6 +130,7 @@ export const promoteDatabase: Step<
     if ('instance' in action) return handleInstanceRefusal(action, failure, context);
     return 'plan' in action ? handlePromotionRefusal(action, failure, context) : handleFenceRefusal(failure);
   },
+  checkUsersServed,
   perform: async (action, context) => {
     if ('instance' in action) return createInstance(action, context);
     return 'plan' in action

@@ -186,7 +186,8 @@ async function recheckHome(operation: Operation, { now_ms }: StepDependencies): 
 function buildReport(operation: Operation, observation: FinalObservation): Report {
   const promotionData = getStepData(operation, promoteDatabase);
   const loss = computeLargestLoss(operation, promotionData, observation.home, observation.storeLosses);
-  const outage = measureOutage(operation, observation.watchRecords);
+  const homeAnsweredAt = observation.home === 'answered' ? operation.steps.get('verify')?.endedAt : undefined;
+  const outage = measureOutage(operation, observation.watchRecords, homeAnsweredAt);
   const fenceStep = operation.steps.get('fence');
   const { forced, from } = operation.plan;
   const { changesEndpoint, standbyCommands } = getMoveRules(operation.plan);

@@ -10,6 +10,7 @@ import type { Decision, Step, StepContext } from '../../engine/runner/step.ts';
 import { applyFenceAction, observeFence } from '../fence/fence-home.ts';
 import { handleFenceRefusal } from '../fence/step.ts';
 import { observeAndReplan } from '../promote-database/renew.ts';
+import { checkUsersServed } from '../users-served.ts';
 import { listTableBlockers, observeOneRegionTables, type TableObservations } from './tables.ts';
 
 interface StopWritesObservation {
@@ -50,6 +51,7 @@ export const stopWrites: Step<StopWritesObservation, FenceAction> = {
     return [{ type: 'step-noted', by: 'step:stop-writes', data: { step: 'stop-writes', note } }];
   },
   decide: decideStopWrites,
+  checkUsersServed,
   perform: (action, context) =>
     applyFenceAction(action, getStopScope(context), context.config, CALL_TIMEOUT_MS, context.now_ms),
   handleRefusal: (_, failure) => handleFenceRefusal(failure),

@@ -1,0 +1,33 @@
+import { afterEach, beforeEach, expect, test, vi } from 'vitest';
+import { checkUsersServed } from '../../../lambdas/steps/users-served.ts';
+import { shop } from '../../core/fixture.ts';
+import { connect, net } from '../web.ts';
+
+const context = { app: shop() };
+
+beforeEach(() => {
+  net.resolve = () => ['192.0.2.1'];
+  connect();
+});
+afterEach(() => {
+  vi.useRealTimers();
+  vi.restoreAllMocks();
+});
+
+test.each([
+  [200, true],
+  [503, false],
+])('a health page that answers %i shows that users are served: %s', async (status, isServed) => {
+  net.ask = () => ({ status });
+  expect(await checkUsersServed(context)).toBe(isServed);
+});
+
+test('a silent health page holds up the call for about a second', async () => {
+  vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout'] });
+  net.ask = () => 'silence';
+  const onAnswer = vi.fn();
+  const check = checkUsersServed(context).then(onAnswer);
+  await vi.advanceTimersByTimeAsync(1_500);
+  expect(onAnswer).toHaveBeenCalledWith(false);
+  await check;
+});
