@@ -50,12 +50,9 @@ function listAvailabilityProbes(
     const reachesWriter = canReachWriter(placement, probedRegion);
     return reachesWriter.known && !reachesWriter.value && probedRegion !== writerRegion;
   });
-  const detail = writerRegion === null ? 'the database has no writer' : `the database’s writer is in ${writerRegion}`;
   const regions = [...new Set([intendedRegion, ...routedTo])];
   return [
-    ...regionsUnableToWrite.map(
-      (probedRegion): Probe => ({ part: 'database', what: `writes in ${probedRegion}`, result: 'failing', detail }),
-    ),
+    ...regionsUnableToWrite.map((probedRegion) => buildWriterProbe(placement, probedRegion, writerRegion)),
     toFrontDoorProbe(`users at ${new URL(app.verify.healthUrl).hostname}`, placement.users),
     ...regions.flatMap((probedRegion) =>
       listRegionProbes(placement, app, probedRegion).map((probe) =>
@@ -63,6 +60,17 @@ function listAvailabilityProbes(
       ),
     ),
   ].filter(({ result }) => result !== 'untold');
+}
+
+/** Returns why a region's tasks do not reach the writer. After a detach their writes succeed, but stay where they are. */
+function buildWriterProbe({ writer }: Placement, region: string, writerRegion: string | null): Probe {
+  const failure = { part: 'database', result: 'failing' } as const;
+  if (writer?.known === true && writer.value.oldRegion === region) {
+    const detail = `the database in ${writerRegion} is detached and gets none of the writes`;
+    return { ...failure, what: `replication in ${region}`, detail };
+  }
+  const detail = writerRegion === null ? 'the database has no writer' : `the database’s writer is in ${writerRegion}`;
+  return { ...failure, what: `writes in ${region}`, detail };
 }
 
 const withRegion = (probe: Probe, region: string): Probe =>

@@ -5,6 +5,7 @@ import { parseAlerts } from '../../../core/features/watch/alerts.ts';
 import {
   AVAILABILITIES,
   type Availability,
+  collectWatchEvidence,
   debounceAvailability,
   evaluateAvailability,
   MAX_WATCH_SAMPLES,
@@ -19,6 +20,14 @@ import { config, shop } from '../fixture.ts';
 import { HOME, placementOf, type Scene, STANDBY } from '../placements.ts';
 
 const AWAY = { dns: [STANDBY], writer: STANDBY };
+
+test('a detached standby is told as a broken replication, not as failing writes', () => {
+  const listFailures = (scene: Scene) => collectWatchEvidence(placementOf(scene), shop(), HOME).fails;
+  expect(listFailures({ writer: STANDBY, oldRegion: HOME })).toEqual([
+    `replication in ${HOME}: the database in ${STANDBY} is detached and gets none of the writes`,
+  ]);
+  expect(listFailures({ writer: STANDBY })).toEqual([`writes in ${HOME}: the database’s writer is in ${STANDBY}`]);
+});
 
 describe('one check says', () => {
   test.each<[string, Availability | undefined, Scene, string]>([
