@@ -74,12 +74,16 @@ type FoldState = Mutable<Omit<Operation, 'steps' | 'notes'>> & {
   readonly notes: Operation['notes'][number][];
 };
 
-/** Folds the events of an operation's streams, each in its own order. Undefined if there is no draft. */
+/**
+ * Folds the events of an operation's streams, each in its own order. Undefined if there is no draft. `onEvent` sees the
+ * steps and rounds after each of `events`, without the votes.
+ */
 export function foldOperation(
   id: string,
   events: readonly LedgerEvent[],
   votes: readonly LedgerEvent[],
   aborts: readonly LedgerEvent[],
+  onEvent?: (event: LedgerEvent, state: Pick<Operation, 'steps' | 'rounds'>) => void,
 ): Operation | undefined {
   const [firstEvent] = events;
   const request = readDraftedRequest(events);
@@ -107,7 +111,10 @@ export function foldOperation(
     eventCount: events.length + votes.length + aborts.length,
     ended: undefined,
   };
-  for (const event of events.slice(1)) applyEvent(state, event);
+  for (const event of events.slice(1)) {
+    applyEvent(state, event);
+    onEvent?.(event, state);
+  }
   for (const event of votes) state.rounds = foldVote(event, state.rounds);
   state.noReturn = openNoReturns[0] ?? findObservedNoReturn(state);
   // `promote-database` stops home again before it repeats its call.

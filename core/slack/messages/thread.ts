@@ -1,7 +1,7 @@
 import type { Config } from '../../base/config/schema.ts';
 import { KIND_TRAITS } from '../../base/kinds.ts';
 import { isSameIgnoringWording } from '../../base/same.ts';
-import { foldStep, type StepState } from '../../engine/folds/steps.ts';
+import type { StepState } from '../../engine/folds/steps.ts';
 import { formatAct } from '../../engine/format/acts.ts';
 import { escapeEntities, packLines, quoteText, SLACK_LIMITS } from '../../engine/format/block-kit.ts';
 import { formatNote } from '../../engine/format/notes.ts';
@@ -85,7 +85,8 @@ export function buildThreadUpdate(
   // A member of a group may get its own message long after its end, which the group's thread has told.
   const isUnannouncedEnd = (event: LedgerEvent): boolean =>
     event.type === 'operation-ended' && (operation.request.group === undefined || event === history.events.at(-1));
-  const pauseShownSeq = rootMessageState?.phase.phase === 'paused' ? findPauseShownSeq(history) : undefined;
+  const pauseShownSeq =
+    rootMessageState?.phase.phase === 'paused' ? findPauseShownSeq(operation.id, history) : undefined;
   const notifyingEvent =
     rootMessageState &&
     events.findLast(
@@ -101,18 +102,17 @@ export function buildThreadUpdate(
 }
 
 /**
- * Returns the event since which the message shows its present pause. People decide about one step at a time, so a pause
- * behind another calls for them when that one is over.
+ * Returns the event since which the message shows its present pause. People decide one thing at a time, so a pause
+ * behind another, or behind an approval, calls for them when that one is over. Either may also end by an observation.
  */
-function findPauseShownSeq({ events }: OperationHistory): number | undefined {
-  const steps = new Map<StepId, StepState>();
-  let shownPause: { readonly pause: StepState['pause']; readonly seq: number } | undefined;
-  for (const event of events) {
-    foldStep(event, steps, '');
-    const pause = listPausedSteps({ steps })[0]?.pause;
-    if (pause !== shownPause?.pause) shownPause = { pause, seq: event.seq };
-  }
-  return shownPause?.seq;
+function findPauseShownSeq(id: string, { events }: OperationHistory): number | undefined {
+  let shown: { readonly pause: StepState['pause']; readonly closedRounds: number; readonly seq: number } | undefined;
+  foldOperation(id, events, [], [], ({ seq }, state) => {
+    const pause = listPausedSteps(state)[0]?.pause;
+    const closedRounds = state.rounds.filter(({ decision }) => decision !== undefined).length;
+    if (pause !== shown?.pause || closedRounds !== shown?.closedRounds) shown = { pause, closedRounds, seq };
+  });
+  return shown?.seq;
 }
 
 /** Returns whether an approval or the end calls for people now. It does not if it was decided or aborted since. */
@@ -122,9 +122,6 @@ function needsAttention(event: LedgerEvent, phase: Phase): boolean {
       return true;
     case 'approval-asked':
       return findOpenApproval(phase) !== undefined;
-    // A pause has waited behind this approval.
-    case 'approval-decided':
-      return phase.phase === 'paused';
     default:
       return false;
   }
