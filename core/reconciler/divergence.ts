@@ -183,6 +183,12 @@ export function describeGuardRefusal(
     .join(', ');
   // The move has a message of its own.
   if (why.code === 'moved') return undefined;
+  if (why.code === 'no-follower')
+    return {
+      cause: 'refused',
+      command: `/dr status ${application}`,
+      says: `${application} keeps its capacity in ${region} (${resourceNames}), because ${why.says}. If you do not need that capacity, lower it yourself.`,
+    };
   const isRegionInUse = why.code === 'users-there' || why.code === 'writer-there';
   const destination = isRegionInUse ? chooseDestination(region, facts) : undefined;
   const mayRouteByLocation =

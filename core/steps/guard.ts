@@ -45,6 +45,7 @@ const GUARD_CODES = [
   'moved',
   'users-there',
   'writer-there',
+  'no-follower',
   'cannot-write',
   'runs-elsewhere',
   'unobserved',
@@ -121,7 +122,7 @@ function checkRegionUnused(region: string, placement: Placement): GuardRefusal |
 /** A bake begins with a database that follows. People who detach it may be about to send users there. */
 export function checkBakeEnd({ kind, region }: GuardedChange, { writer }: Placement): GuardRefusal | undefined {
   return kind === 'lower-capacity' && writer?.known === true && writer.value.hasNoFollower
-    ? refuse('writer-there', `the database in ${region} no longer follows the writer, and may take writes`)
+    ? refuse('no-follower', `no database in ${region} follows the writer`)
     : undefined;
 }
 

@@ -1,9 +1,11 @@
 import { afterEach, expect, test, vi } from 'vitest';
+import type { EventData } from '../../../core/engine/ledger.ts';
+import { describeGuardRefusal } from '../../../core/reconciler/divergence.ts';
 import { findDueScaleIn } from '../../../core/reconciler/due.ts';
 import { endBake } from '../../../lambdas/reconciler/adjust.ts';
 import { resource } from '../../core/acts.ts';
 import { approvedOperation, HOME, later, planned, STANDBY, shop } from '../../core/fixture.ts';
-import { AT_HOME, AWAY, type Where, withWorkers } from '../../core/placed.ts';
+import { AT_HOME, AWAY, placed, type Where, withWorkers } from '../../core/placed.ts';
 import { type Answer, fakeAws, inputsOf, no, silence } from '../aws.ts';
 import { place } from '../place.ts';
 import { acted, ended } from '../steps/fixture.ts';
@@ -56,13 +58,31 @@ test('nothing is raised that people have set lower', async () => {
 
 test.each<[string, Where]>([
   ['moved', AT_HOME],
-  ['writer-there', { ...AWAY, hasNoFollower: true }],
+  ['no-follower', { ...AWAY, hasNoFollower: true }],
   ['users-there', { ...AWAY, users: [HOME, 'us-west-2'] }],
   ['unobserved', { ...AWAY, writer: 'unknown' }],
 ])('it keeps every task, a worker’s too, if the guard says %s', async (code, where) => {
   expect(await minute(30, {}, false, where)).toMatchObject({
     set: [],
     told: [{ done: [], left: [{ why: { code } }, { why: { code } }] }],
+  });
+});
+
+test('where no database follows any more, people are told to lower the capacity, and not to fail back', async () => {
+  const where: Where = { ...AWAY, hasNoFollower: true };
+  const [data] = (await minute(30, {}, false, where)).told;
+  const scaledIn = { ...(data as EventData['side-scaled-in']), at: later(2_200) };
+  const refused = { ...MOVED, home: { ...MOVED.home, scaledIn } };
+  const facts = {
+    app: withWorkers(),
+    placement: placed(where),
+    intentHolder: refused,
+    otherRunningOperation: undefined,
+  };
+  expect(describeGuardRefusal(refused, facts, at_ms(3_000))).toEqual({
+    cause: 'refused',
+    command: '/dr status shop',
+    says: 'shop keeps its capacity in us-east-1 (ecs web, ecs orders), because no database in us-east-1 follows the writer. If you do not need that capacity, lower it yourself.',
   });
 });
 
