@@ -78,6 +78,13 @@ describe('what a bucket loses with home', () => {
     const fast = { latency_s: [at(4, 100)], pendingObjects: [] };
     expect(lost({ metrics: known([fast, slow]) }).rpo_s).toBe(300);
   });
+  test('is not measured if one of its rules has no metrics', () => {
+    const unmeasuredRule = { Priority: 2, Filter: { Prefix: 'a/' }, Destination: { Bucket } };
+    expect(lost(rules({}, unmeasuredRule))).toMatchObject({
+      loss: 'not-measured',
+      how: expect.stringContaining('Metrics: { Status: Enabled }'),
+    });
+  });
   test('is not measured without metrics, and the setting is named', () => {
     expect(lost({ metrics: known([]) })).toMatchObject({ loss: 'not-measured', rpo_s: null });
     expect(lost({ metrics: known([]) }).how).toContain('Metrics: { Status: Enabled }');

@@ -110,6 +110,15 @@ describe('an aborted move', () => {
       'web silent',
     ]);
   });
+  test('starts a worker of one task at home only once it is off in the standby', async () => {
+    const events = [...approvedBy(60), orders('fence', HOME, 1, 0, 70), end('aborted', 500)];
+    const { minute } = await stage(rollBackEndedOperation, events);
+    expect(await minute({ ...AT_HOME, standby: { orders: [0, 1] } })).toMatchObject({
+      set: [],
+      left: ['orders runs-elsewhere'],
+    });
+    expect(await minute(AT_HOME)).toMatchObject({ set: ['us-east-1 orders 1'], left: [] });
+  });
   test('stops a worker in the standby even if users are there', async () => {
     const { minute } = await stage(rollBackEndedOperation, [...begun, end('aborted', 500)]);
     expect(await minute({ writer: 'none', users: [STANDBY] })).toMatchObject({

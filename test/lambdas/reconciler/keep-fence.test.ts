@@ -6,8 +6,8 @@ import type { FenceObservation, FenceWorkerObservation } from '../../../core/eng
 import { findDecidingOperation, findFenceHolder, isFencing } from '../../../core/engine/intent.ts';
 import { getLatestFenceVerdict, lacksConfirmedFence } from '../../../core/steps/fence/verdict.ts';
 import { FAILOVER, setCapacity } from '../../core/acts.ts';
-import { HOME, service, shop, timed } from '../../core/fixture.ts';
-import { silent, throttled } from '../steps/fixture.ts';
+import { HOME, later, service, shop, timed } from '../../core/fixture.ts';
+import { ended, silent, throttled } from '../steps/fixture.ts';
 import { approvals, approvedBy, end, fenceStep, lifted, noReturn, operationWith, promoted } from './operations.ts';
 
 type Seen = FenceObservation['services'][number];
@@ -104,11 +104,11 @@ describe('the promote that owns home’s fence', () => {
   test('a forced one keeps home fenced, and says so until the fence is seen', () => {
     expect(lacksConfirmedFence(promoted('unreachable'))).toBe(true);
     expect(lacksConfirmedFence(promoted('fenced'))).toBe(false);
-    const later = timed(
+    const observed = timed(
       { type: 'fence-observed', by: 'muster:reconciler', data: { fence: 'fenced', detail: 'at rest' } },
       900,
     );
-    const fenced = promoted('unreachable', [later]);
+    const fenced = promoted('unreachable', [observed]);
     expect(lacksConfirmedFence(fenced)).toBe(false);
     expect(getLatestFenceVerdict(fenced)).toMatchObject({ fence: 'fenced', isFromReconciler: true });
   });
@@ -121,6 +121,16 @@ describe('the promote that owns home’s fence', () => {
     const data = { step: 'switch-workers' as const, outcome: 'unconfirmed' as const, detail: 'nightly in us-east-1' };
     const stranded = timed({ type: 'step-done', by: 'step:switch-workers', data }, 90);
     expect(getLatestFenceVerdict(promoted('fenced', [stranded]))).toMatchObject({ fence: 'unknown' });
+  });
+
+  test('home counts as stopped from the later of its tasks and its workers', () => {
+    const findStoppedAt = (workersStopped_s: number, outcome: 'done' | 'not-needed' = 'done') =>
+      getLatestFenceVerdict(promoted('fenced', [ended('switch-workers', workersStopped_s, outcome)]))?.at;
+    expect([findStoppedAt(90), findStoppedAt(65), findStoppedAt(90, 'not-needed')]).toEqual([
+      later(90),
+      later(70),
+      later(70),
+    ]);
   });
 
   test('while it runs, from its point of no return on', () => {

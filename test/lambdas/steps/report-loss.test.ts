@@ -1,12 +1,13 @@
 import { afterEach, describe, expect, test, vi } from 'vitest';
 import type { StoreObserved } from '../../../core/aws/stores.ts';
-import { known } from '../../../core/base/observed.ts';
+import { known, unknown } from '../../../core/base/observed.ts';
 import type { StoreLoss } from '../../../core/data/store.ts';
 import type { Operation } from '../../../core/engine/operation.ts';
 import type { HomeVerdict } from '../../../core/plan/home.ts';
 import type { Topology } from '../../../core/plan/topology.ts';
 import { findConfirmedHomeSilentSince } from '../../../core/steps/preflight/silence.ts';
 import { assessStoreLoss, computeLargestLoss, observeStoreLoss } from '../../../lambdas/steps/report/loss.ts';
+import { wellCopied } from '../../core/data/buckets.ts';
 import { at } from '../../core/data/tables.ts';
 import { approvedOperation, HOME, later, planned, STANDBY, shop, termsWith, timed } from '../../core/fixture.ts';
 import { fakeAws, namesOf } from '../aws.ts';
@@ -62,6 +63,19 @@ describe('the loss of a bucket', () => {
     expect(judge(move('healthy'), 0, true)).toBe(60);
     expect(judge(move('healthy'), 0, true, 3600)).toBeNull();
     expect(judge(move('lost', [answered]), 0, false, 3600)).toBeNull();
+  });
+  test('is not measured if S3 shows no lag, and home was not well for the plan', () => {
+    const forced = move('lost');
+    expect(judge({ ...forced, facts: { ...forced.facts, verdict: 'impaired' } }, 0, false)).toBeNull();
+  });
+  test('keeps the faults that the plan knew, if home can no longer tell them', () => {
+    const copied = wellCopied('files-use1', 'files-usw2');
+    const stores = [known({ ...copied, usesKms: known(true) })];
+    const operation = approvedOperation([], planned('healthy', { app, topology: { stores } }), termsWith(app));
+    const unread = { ...copied, rules: unknown('silent'), usesKms: unknown('silent'), failedCopies: unknown('silent') };
+    expect(assessStoreLoss(operation, app.data, [known(unread)], true, Date.parse(later(300)))).toMatchObject([
+      { loss: 'not-measured', faults: [{ kind: 'kms' }] },
+    ]);
   });
   test.each<[string, HomeVerdict, number, Topology['since'], string]>([
     ['no lag, and no watch', 'lost', 0, undefined, 'not-measured'],

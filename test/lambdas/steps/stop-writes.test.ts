@@ -7,7 +7,7 @@ import { setCapacity } from '../../core/acts.ts';
 import { at, table } from '../../core/data/tables.ts';
 import { HOME, later, planned, STANDBY, service, shop, timed } from '../../core/fixture.ts';
 import { fakeAws, namesOf } from '../aws.ts';
-import { acted, actsIn, contextOf, ended, silent } from './fixture.ts';
+import { acted, actsIn, contextOf, ended, silent, throttled } from './fixture.ts';
 
 const carts = { kind: 'dynamodb-table', name: 'carts', writes: 'one-region' } as const;
 const withTable = { ...shop(), data: [carts] };
@@ -155,6 +155,17 @@ test('the ledger has since when nothing runs, and that something runs again', ()
   expect(notes(STILL)).toEqual(['writes-stopped']);
   expect(notes(STILL, [stillSince(140)])).toEqual([]);
   expect(notes(left(1, 0), [stillSince(140)])).toEqual(['writes-again']);
+});
+
+test.each([
+  ['does not answer', silent],
+  ['answers with an error', throttled],
+])('a region that %s does not count as stopped, so the wait for the copy starts again', (_, failure) => {
+  const unread = { ...STILL, services: STILL.services.map(() => ({ ok: false, failure }) as const) };
+  const record = (events: Events['events']) =>
+    stopWrites.eventsToRecord?.({ oldRegionFence: unread, tables }, looking(150, events) as never);
+  expect(record([stopped])).toEqual([]);
+  expect(record([stopped, stillSince(140)])).toMatchObject([{ data: { note: { kind: 'writes-again' } } }]);
 });
 
 test('it observes and stops all services and workers of the old region, and no listener', async () => {

@@ -4,6 +4,7 @@ import type { RecordSetChange } from '../../../core/aws/record-moves.ts';
 import type { TrafficObserved } from '../../../core/aws/topology.ts';
 import { known, unknown } from '../../../core/base/observed.ts';
 import { orientAppForMove } from '../../../core/plan/direction.ts';
+import { DNS_PROPAGATION_S } from '../../../lambdas/aws/records.ts';
 import type { StepContext } from '../../../lambdas/engine/runner/step.ts';
 import { isTrafficSharedAgain } from '../../../lambdas/steps/switch-traffic/move.ts';
 import { type SwitchObservation, switchTraffic } from '../../../lambdas/steps/switch-traffic/step.ts';
@@ -53,6 +54,15 @@ describe('traffic', () => {
   });
   test('is waited for while no resolver answers', () => {
     expect(decide(seen({ routing: unknown('none answered') }))).toEqual({ do: 'wait', why: 'none answered' });
+  });
+  test('is waited for while a silent resolver may still have the old record', () => {
+    const routing = known<TrafficObserved>({ answer: 'standby', addresses: ['192.0.2.1'], isIncomplete: true });
+    const data = { step: 'switch-traffic', note: { kind: 'record-change-accepted', change: '/change/C1' } } as const;
+    const events = [timed({ type: 'step-noted', by: 'step:switch-traffic', data }, 110)];
+    const decideAt = (seconds: number) =>
+      switchTraffic.decide(seen({ routing }), contextOf('switch-traffic', seconds, { events }) as StepContext).do;
+    const expiresAt_s = 110 + DNS_PROPAGATION_S + shop().traffic.ttl_s;
+    expect([decideAt(expiresAt_s), decideAt(expiresAt_s + 1)]).toEqual(['wait', 'done']);
   });
   test('has arrived when resolvers answer with the standby', () => {
     expect(decide(seen({}), [PUT_FLAG])).toMatchObject({ outcome: 'done', data: { pinned: true } });

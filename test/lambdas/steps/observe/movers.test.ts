@@ -305,6 +305,21 @@ describe('the writer, as promote-database observes it', () => {
     );
     expect(calls.at(-1)).toMatchObject({ region: 'us-east-1', name: 'UpdateService', input: { desiredCount: 0 } });
   });
+  test('of a fallback has home checked before each try, until AWS accepts one', async () => {
+    const tried = [
+      ended('fence', 90, 'done', { fence: 'fenced' }),
+      ...forcedLater(190),
+      acted('promote-database', FAILOVER, 195, undefined, true),
+    ];
+    const data = { step: 'promote-database', act: FAILOVER } as const;
+    const accepted = timed({ type: 'step-accepted', by: 'step:promote-database', data }, 196);
+    const isHomeChecked = async (events: typeof tried): Promise<boolean> => {
+      fakeAws(world());
+      const { context } = looking('promote-database', 200, { events, from: planned('healthy') });
+      return (await promoteDatabase.observe(context)).homeFence !== undefined;
+    };
+    expect([await isHomeChecked(tried), await isHomeChecked([...tried, accepted])]).toEqual([true, false]);
+  });
   test('is news where it is not what was written last, and AWS’s no is judged by what was called', async () => {
     const { database } = await look(world({ GlobalClusterMembers: members(STANDBY_CLUSTER) }));
     const { context } = looking('promote-database', 110, { from: planned('lost') });
