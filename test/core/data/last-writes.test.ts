@@ -24,3 +24,10 @@ test('a region goes on serving users while a table is behind, or was a moment ag
   expect(findTableStopBlocker(latency([800, 60], [45_000, 120]), way)).toMatch(/45/);
   expect(findTableStopBlocker(table({ metrics: unknown('AccessDenied') }), way)).toMatch(/AccessDenied/);
 });
+
+test('a latency counts for ten minutes, and keeps the region serving from 30 s on', () => {
+  const drainTimes_s = [600, 601].map((age_s) => getReplicationDrainTime_s(known(latency([5_000, age_s]))));
+  expect(drainTimes_s).toEqual([50, 10]);
+  expect(findTableStopBlocker(latency([800, 60], [29_999, 300]), way)).toBeUndefined();
+  expect(findTableStopBlocker(latency([800, 60], [30_000, 300]), way)).toMatch(/carts.*30 s/);
+});

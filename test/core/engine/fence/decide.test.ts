@@ -1,0 +1,181 @@
+import * as v from 'valibot';
+import { describe, expect, test } from 'vitest';
+import type { ListenerBlockState } from '../../../../core/aws/block-rules.ts';
+import { DAEMON_STOP_HINT } from '../../../../core/aws/capacity.ts';
+import type { ServiceObserved } from '../../../../core/aws/topology.ts';
+import { ALL_FENCE_PARTS, decideFence, type FenceScope } from '../../../../core/engine/fence/decide.ts';
+import {
+  type FenceObservation,
+  type FenceState,
+  FenceStateSchema,
+  type FenceWorkerObservation,
+  isFenceConfirmed,
+} from '../../../../core/engine/fence/observation.ts';
+import { HOME, planned, STANDBY, service, shop } from '../../fixture.ts';
+import { naming } from '../../naming.ts';
+
+const app = shop();
+const FORCED: FenceScope = { plan: planned('lost', { app }).plan, app, parts: ALL_FENCE_PARTS };
+const SILENT = { ok: false, failure: { kind: 'silent', text: 'no answer' } } as const;
+const THROTTLED = { ok: false, failure: { kind: 'throttled', text: 'Rate exceeded' } } as const;
+const answer = <T>(value: T) => ({ ok: true, value }) as const;
+
+/** Behind the load balancer, and stopped. */
+const web = (change: Partial<ServiceObserved> = {}) =>
+  answer(service({ region: HOME, min: 0, desired: 0, running: 0, ...change }));
+const orders = (change: Partial<ServiceObserved> = {}) => web({ name: 'orders', ...change });
+const listener = (change: Partial<ListenerBlockState> = {}) =>
+  answer({ arn: 'arn:listener', isBlocking: true, blocker: undefined, ...change });
+const cron = (result: FenceObservation['workers'][number]['result'], name = 'nightly') => ({
+  worker: {
+    kind: 'eventbridge-rule',
+    name,
+    home: { name, bus: 'default' },
+    standby: { name, bus: 'default' },
+  } as const,
+  result,
+});
+const inState = (state: FenceWorkerObservation['state'], blocker?: string) =>
+  answer({ state, awsState: state.toUpperCase(), ...(blocker === undefined ? {} : { blocker }) });
+
+const OPEN = listener({ isBlocking: false });
+const BARRED = listener({ isBlocking: false, blocker: 'priority 1 is taken' });
+const OFF = cron(inState('disabled'), 'hourly');
+const ON = cron(inState('enabled'));
+const DRAINS = [web({ running: 3 }), orders()];
+const DAEMON = { isDaemon: true, desired: 2, running: 2 } as const;
+
+type Seen = Partial<FenceObservation>;
+/** What is left out is seen stopped. */
+const decide = (seen: Seen, scope: Partial<FenceScope> = {}) =>
+  decideFence(
+    { listeners: [listener()], services: [web(), orders()], workers: [OFF], ...seen },
+    { ...FORCED, ...scope },
+  );
+
+test.each<[FenceState, string, Seen]>([
+  ['fenced', 'everything is seen stopped', {}],
+  ['fenced', 'nothing runs behind a listener that does not answer', { listeners: [SILENT] }],
+  ['closed', 'only tasks behind the 503 drain', { services: DRAINS }],
+  ['draining', 'tasks drain and no listener is named', { services: DRAINS, listeners: [] }],
+  ['draining', 'tasks drain and one listener stays open', { services: DRAINS, listeners: [listener(), BARRED] }],
+  ['draining', 'tasks and a cron are stopping', { services: DRAINS, workers: [OFF, cron(inState('changing'))] }],
+  ['draining', 'a task without users drains', { services: [web(), orders({ running: 1 })] }],
+  ['draining', 'a daemon runs behind the 503', { services: [web(DAEMON), orders()] }],
+  ['draining', 'a cron is still changing', { workers: [OFF, cron(inState('changing'))] }],
+  ['draining', 'only people can stop a cron', { workers: [OFF, cron(inState('enabled', 'another role'))] }],
+  ['draining', 'a cron is being disabled', { workers: [OFF, ON] }],
+  ['draining', 'a listener is being closed', { listeners: [OPEN] }],
+  ['draining', 'scaling could start a task', { services: [web({ min: 1 }), orders()] }],
+  ['unknown', 'one service is being stopped and one is silent', { services: [web({ desired: 2 }), SILENT] }],
+  ['unknown', 'the service behind the 503 is silent', { services: [SILENT, orders()] }],
+  ['unknown', 'one cron is silent', { workers: [OFF, cron(SILENT)] }],
+  ['unknown', 'only an error comes back', { listeners: [], services: [THROTTLED, SILENT], workers: [] }],
+  ['unknown', 'only a listener answers', { listeners: [OPEN], services: [SILENT, SILENT], workers: [] }],
+  ['unknown', 'only a cron answers', { listeners: [], services: [SILENT, SILENT], workers: [ON] }],
+  ['unreachable', 'nothing answers', { listeners: [SILENT], services: [SILENT, SILENT], workers: [cron(SILENT)] }],
+  ['unreachable', 'it has only a listener, which is silent', { listeners: [SILENT], services: [], workers: [] }],
+  ['unreachable', 'nothing was checked', { listeners: [], services: [], workers: [] }],
+])('a region is %s if %s', (fence, _, seen) => {
+  expect(decide(seen).fence).toBe(fence);
+  expect(v.is(FenceStateSchema, fence)).toBe(true);
+  expect(isFenceConfirmed(fence)).toBe(['fenced', 'closed'].includes(fence));
+});
+
+test('a region is not closed while ECS still wants tasks there', () => {
+  expect(decide({ services: [web({ desired: 3, running: 3 }), orders()] }, { parts: ['users'] }).fence).toBe('unknown');
+});
+
+describe('the changes of a fence', () => {
+  const before = { min: 2, desired: 3, max: 12, suspended: [] };
+  const serving = { listeners: [OPEN], services: [web(), orders({ ...before, running: 3 })], workers: [OFF, ON] };
+
+  test('stop users, services and workers in this order, and keep the old state for an abort', () => {
+    const suspended = ['DynamicScalingInSuspended', 'DynamicScalingOutSuspended', 'ScheduledScalingSuspended'];
+    const after = { min: 0, desired: 0, max: 12, suspended };
+    const [ecs, rule] = [
+      { kind: 'ecs', name: 'orders' },
+      { kind: 'eventbridge-rule', name: 'nightly' },
+    ];
+    expect(decide(serving).changes).toEqual([
+      {
+        action: { part: 'users', listener: 'arn:listener' },
+        act: { kind: 'close-listener', listener: 'arn:listener' },
+        change: { resource: { kind: 'listener', name: 'arn:listener' }, region: HOME, before: 'open', after: 'closed' },
+      },
+      {
+        action: { part: 'services', service: 'orders', capacity: after },
+        act: {
+          kind: 'set-capacity',
+          service: ecs,
+          region: HOME,
+          capacity: { min: 0, desired: 0, max: 12, isSuspended: true },
+        },
+        change: { resource: ecs, region: HOME, before, after },
+      },
+      {
+        action: { part: 'workers', worker: 'nightly' },
+        act: { kind: 'disable-worker', worker: rule, region: HOME },
+        change: { resource: rule, region: HOME, before: 'ENABLED', after: 'disabled' },
+      },
+    ]);
+  });
+  test('are made in the region that is left, also on the way back', () => {
+    const { changes } = decide(serving, { plan: { ...FORCED.plan, from: STANDBY, to: HOME } });
+    expect(changes.map(({ change }) => change.region)).toEqual([STANDBY, STANDBY, STANDBY]);
+  });
+  test.each(ALL_FENCE_PARTS)('can be limited to %s', (part) => {
+    expect(decide(serving, { parts: [part] }).changes.map(({ action }) => action.part)).toEqual([part]);
+  });
+  test('leave out what is stopped, changing, barred or not seen', () => {
+    const workers = [OFF, cron(inState('changing')), cron(inState('enabled', 'another role')), cron(SILENT)];
+    const seen = { listeners: [listener(), BARRED, SILENT], services: [web(DAEMON), THROTTLED], workers };
+    expect(decide(seen).changes).toEqual([]);
+  });
+});
+
+test('what is not seen stopped counts as at work, and a service with its running tasks', () => {
+  expect(decide({}).atWork).toEqual([]);
+  expect(decide({ services: [SILENT, orders({ running: 1 })] }).atWork).toEqual(['orders:1']);
+  const workers = [OFF, ON, cron(inState('changing'), 'weekly'), cron(SILENT, 'yearly')];
+  const services = [web({ desired: 6, running: 3 }), orders({ desired: 1 })];
+  expect(decide({ listeners: [listener(), OPEN, THROTTLED], services, workers }).atWork).toEqual([
+    'web:3',
+    'nightly',
+    'weekly',
+    'yearly',
+    'arn:listener',
+    'throttled',
+  ]);
+});
+
+describe('people read', () => {
+  const { plan: switchover } = planned('healthy', { app });
+  const ofReplica = { ...switchover, database: { ...switchover.database, kind: 'rds-replica' } } as typeof switchover;
+
+  test.each([
+    ['nothing', 'a forced move', FORCED.plan],
+    ['nothing', 'a planned move of a read replica', ofReplica],
+    ['no worker', 'a switchover', switchover],
+  ])('that %s runs any more after the fence of %s', (what, _, plan) => {
+    expect(decide({ listeners: [] }, { plan }).detail).toBe(`${what} runs in ${HOME} any more`);
+  });
+  test.each<[string, Seen, string[]]>([
+    ['that the 503 is confirmed', {}, ['503', 'confirmed']],
+    ['what drains behind the 503', { services: DRAINS }, [`users of ${HOME} get a 503`, 'draining: web 3']],
+    ['that a silent region may run again', { listeners: [], services: [SILENT], workers: [] }, [`${HOME} does not`]],
+    ['that a part is not known', { services: [web(), SILENT] }, [HOME, 'not known', '503']],
+    ['that the rule is missing', { listeners: [listener(), OPEN] }, ['not turned away', 'not there yet']],
+    ['why no rule is possible', { listeners: [BARRED, THROTTLED] }, ['not turned away', 'priority 1', 'Rate exceeded']],
+    ['that a daemon needs them', { services: [web(), orders(DAEMON)] }, [`orders 2 (${DAEMON_STOP_HINT})`]],
+  ])('%s', (_, seen, facts) => {
+    expect(decide(seen).detail).toEqual(naming(...facts));
+  });
+  test('exactly what is still at work', () => {
+    const workers = [OFF, ON, cron(inState('enabled', 'another role'), 'weekly'), cron(SILENT, 'yearly')];
+    expect(decide({ listeners: [], services: DRAINS, workers }).detail).toBe(
+      `${HOME} answers and is being stopped; still at work: web 3, nightly, weekly (another role), yearly`,
+    );
+    expect(decide({ listeners: [OPEN] }).detail).not.toContain('at work');
+  });
+});

@@ -1,0 +1,8 @@
+import type { StepId } from '../../../core/engine/steps.ts';
+import { HOME, timed } from '../../core/fixture.ts';
+
+export const started = (step: StepId, seconds: number) =>
+  timed({ type: 'step-started', by: `step:${step}`, data: { step, region: HOME } }, seconds);
+
+export const retried = (step: StepId, seconds: number) =>
+  timed({ type: 'step-resumed', by: 'bo', data: { step, choice: 'retry', by: 'bo' } }, seconds);
