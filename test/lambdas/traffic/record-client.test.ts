@@ -1,0 +1,163 @@
+import { afterEach, describe, expect, test, vi } from 'vitest';
+import type { RecordSet } from '../../../core/aws/record-sets.ts';
+import { config } from '../../core/fixture.ts';
+import { type Call, fails, fakeAws, inputsOf, no, silence } from '../aws.ts';
+import { FIRST_TRY } from '../steps/switch-change.ts';
+import { applyChanges, leaveHome, listBestEffortMarks, returnHome } from './fixture.ts';
+
+afterEach(() => vi.restoreAllMocks());
+
+const { blog: app } = config().applications;
+if (app === undefined) throw new Error('muster.yaml has no application blog');
+const { home, standby } = app.traffic;
+const alias = ({ target, zoneId }: typeof home, EvaluateTargetHealth: boolean): RecordSet => ({
+  Name: 'blog.example.com.',
+  Type: 'A',
+  AliasTarget: { DNSName: target, HostedZoneId: zoneId, EvaluateTargetHealth },
+});
+const [before, after] = [alias(home, true), alias(standby, false)];
+const elsewhere = alias({ target: 'd1.cloudfront.net', zoneId: 'ZCDN' }, false);
+const unwritable = { ...before, SetIdentifier: 'a', MultiValueAnswer: true };
+const sets = [{ before, after }];
+const [away, back] = [leaveHome(app), returnHome(app, sets)];
+const change = {
+  resource: { kind: 'record', name: 'blog.example.com' },
+  region: 'global',
+  before: { 'blog.example.com A': home.target },
+  after: standby.target,
+  sets,
+} as const;
+
+const fakeZone = (answer: RecordSet | Error) =>
+  fakeAws({
+    ListResourceRecordSets: answer instanceof Error ? answer : { ResourceRecordSets: [answer] },
+    ChangeResourceRecordSets: { ChangeInfo: { Id: '/change/C1' } },
+  });
+const expectWrites = (calls: readonly Call[], written: readonly RecordSet[]): void =>
+  expect(inputsOf(calls, 'ChangeResourceRecordSets')).toMatchObject(
+    written.map((ResourceRecordSet) => ({ ChangeBatch: { Changes: [{ ResourceRecordSet }] } })),
+  );
+
+describe('the switch', () => {
+  test.each([
+    ['promote', before, after, true, away],
+    ['failback', after, before, undefined, back],
+  ])('of a %s writes the set, and notes the acceptance', async (_, now, written, isDeferrable, { client, move }) => {
+    const calls = fakeZone(now);
+    const recordRoute53Acceptance = vi.fn(async () => undefined);
+    const state = await client.observe(move, { ...FIRST_TRY, recordRoute53Acceptance });
+    expect([state.isSet, state.changes.map((one) => one.isDeferrable)]).toEqual([false, [isDeferrable]]);
+    expect(state.changes[0]?.change).toMatchObject({ after: written.AliasTarget?.DNSName, sets: [{ before: now }] });
+    expectWrites(calls, []);
+    await applyChanges(state);
+    expectWrites(calls, [written]);
+    expect(recordRoute53Acceptance.mock.calls).toEqual([['/change/C1']]);
+  });
+  test.each([
+    ['promote', after, away],
+    ['failback', before, back],
+  ])('of a %s is set if the set leads there', async (_, now, { client, move }) => {
+    fakeZone(now);
+    expect(await client.observe(move, FIRST_TRY)).toEqual({ isSet: true, changes: [], detailSuffix: '' });
+  });
+  test('of a failback names home’s target for a set that a person changed', async () => {
+    fakeZone(elsewhere);
+    const fault = expect.stringContaining(`Lead it to ${home.target} in Route 53`);
+    expect(await back.client.observe(back.move, FIRST_TRY)).toMatchObject({ isSet: false, changes: [], fault });
+  });
+  // The TTL of 60 s, and two minutes.
+  test.each([
+    [undefined, true, false],
+    [180, false, true],
+    [181, false, false],
+    [181, true, true],
+  ])('accepted %s s ago, users arrived: %s. It is trusted unread: %s', async (ago_s, arrived, isTrusted) => {
+    const calls = fakeZone(before);
+    const progress = { ...FIRST_TRY, recordChangeAcceptedAgo_s: ago_s, haveUsersArrived: async () => arrived };
+    const { isSet } = await away.client.observe(away.move, progress);
+    expect([isSet, calls.length]).toEqual([isTrusted, isTrusted ? 0 : 1]);
+  });
+});
+
+describe('an API that does not tell the sets', () => {
+  test.each([silence(), fails(), no('Throttling')])('is waited for: %s', async (error) => {
+    fakeZone(error);
+    expect(await away.client.observe(away.move, FIRST_TRY)).toMatchObject({
+      changes: [],
+      apiProblem: expect.any(String),
+    });
+  });
+  test('is an error if it refuses', async () => {
+    fakeZone(no('AccessDenied'));
+    await expect(away.client.observe(away.move, FIRST_TRY)).rejects.toThrow(/blog\.example\.com leads: AccessDenied/);
+  });
+  test.each([silence(), no('AccessDenied')])('holds up nothing once it has accepted the change: %s', async (error) => {
+    fakeZone(error);
+    expect(await away.client.observe(away.move, { ...FIRST_TRY, recordChangeAcceptedAgo_s: 500 })).toEqual({
+      isSet: true,
+      changes: [],
+      detailSuffix: expect.stringContaining('not looked at'),
+    });
+  });
+});
+
+describe('an early switch', () => {
+  test('keeps the old set in its change', async () => {
+    const calls = fakeZone(before);
+    const state = await away.client.observeEarlySwitch(away.move);
+    expect(state.changes.map((one) => one.change)).toEqual([change]);
+    await applyChanges(state);
+    expectWrites(calls, [after]);
+  });
+  test.each([
+    [silence(), 'Route 53 does not answer'],
+    [unwritable, 'move it by hand'],
+  ])('is not made if the sets cannot be read or written (%#)', async (answer, says) => {
+    fakeZone(answer);
+    const fault = expect.stringContaining(says);
+    expect(await away.client.observeEarlySwitch(away.move)).toMatchObject({ isSet: false, changes: [], fault });
+  });
+  test.each([
+    ['the standby', after, [before]],
+    ['home', before, []],
+  ])('is undone from a set that leads to %s', async (_, now, written) => {
+    const calls = fakeZone(now);
+    await away.client.routeHome(change);
+    expectWrites(calls, written);
+  });
+  test('is not undone over what a person wrote', async () => {
+    const calls = fakeZone(elsewhere);
+    await expect(away.client.routeHome(change)).rejects.toThrow(`Lead it to ${home.target} by hand`);
+    expectWrites(calls, []);
+  });
+});
+
+test.each([
+  ['leads home', before, [change]],
+  ['was moved', after, []],
+  ['cannot be written', unwritable, undefined],
+  ['cannot be read', silence(), undefined],
+])('the reconciler learns what is left of a set that %s', async (_, answer, changes) => {
+  fakeZone(answer);
+  expect((await away.client.observeDeferredChanges?.())?.map((one) => one.change)).toEqual(changes);
+});
+
+test('a preview has the sets as they would be written, or why they cannot be', async () => {
+  const preview = ({ client, move }: typeof away, set: RecordSet) => client.preview([set], move);
+  expect(await preview(away, before)).toMatchObject({ fault: undefined, setsToDestination: [after] });
+  expect(await preview(back, after)).toMatchObject({ fault: undefined, setsToDestination: [before] });
+  expect((await preview(away, unwritable)).fault).toContain('multivalue');
+  expect((await preview(back, elsewhere)).fault).toContain('changed by hand');
+});
+
+test.each([
+  ['us-east-1', true],
+  ['us-east-2', false],
+])('calls are best effort if users leave Route 53’s region, and in the reconciler: %s', async (region, isLeft) => {
+  fakeZone(before);
+  const { client, move } = leaveHome({ ...app, home: region });
+  await applyChanges(await client.observe(move, FIRST_TRY));
+  await applyChanges(await client.observeEarlySwitch(move));
+  await applyChanges({ changes: (await client.observeDeferredChanges?.()) ?? [] });
+  expect(listBestEffortMarks()).toEqual([isLeft, isLeft, isLeft, isLeft, true, true]);
+});
