@@ -1,7 +1,9 @@
 import { describe, expect, test } from 'vitest';
 import type { ApplicationConfig } from '../../../core/base/config/schema.ts';
 import type { Operation } from '../../../core/engine/operation.ts';
+import { getRegionPlacement } from '../../../core/plan/placement.ts';
 import {
+  checkBakeEnd,
   checkGuardedChange,
   findExternalMove,
   type GuardedChange,
@@ -155,6 +157,8 @@ describe('a fence', () => {
         ...[4_700, 4_600].map((at) => withVerdict('unknown', ['moved'], at)),
       ];
       expect(holders.map((holder) => fence(holder, away))).toEqual(['moved', 'moved', 'allowed']);
+      const atTheLimit = [4_641, 4_640].map((at) => withVerdict('unknown', ['moved'], at));
+      expect(atTheLimit.map((holder) => fence(holder, away))).toEqual(['moved', 'allowed']);
     });
   });
   test('closes the writer’s region only while its own move runs', () => {
@@ -185,6 +189,12 @@ describe('a fence', () => {
       'unobserved',
     ]);
   });
+  test('stands although the standby fails, unless all users have come back', () => {
+    const failing = { writer: 'unknown', standby: { door: 'silent' } } as const;
+    for (const users of [[STANDBY], [HOME, STANDBY]]) expect(fence(forced, { ...failing, users })).toBe('allowed');
+    const neverLeft = promoted('fenced', [ended('promote-database', 200)]);
+    expect(fence(neverLeft, { ...failing, users: [HOME] })).toBe('allowed');
+  });
   test('needs no answer of RDS once the writer was seen to move', () => {
     const silent = { ...AWAY, writer: 'unknown' };
     expect([fence(forced, silent), fence(cut, silent)]).toEqual(['allowed', 'unobserved']);
@@ -213,6 +223,11 @@ describe('another operation', () => {
     }
     expect(verdict({ kind: 'stop-worker', region: STANDBY }, AT_HOME, of)).toBe('in-use');
     expect(verdict({ kind: 'stop-worker', region: HOME }, AT_HOME, of)).toBe('allowed');
+  });
+  test('that may have been overtaken by a move home does not keep its workers running', () => {
+    const activity = { lastEventAt: later(4_990), interruption: { length_s: 900, sign: 'the writer is home' } };
+    const running = { ...moving, activity };
+    expect(verdict({ kind: 'stop-worker', region: STANDBY }, AT_HOME, { running })).toBe('allowed');
   });
 });
 
@@ -259,6 +274,36 @@ describe('a move outside Muster', () => {
     for (const region of [HOME, STANDBY])
       expect(verdict({ kind: 'lower-capacity', region }, AT_HOME, of)).toBe('moved');
   });
+});
+
+test.each<['lower-capacity' | 'keep-capacity', Where, string | undefined]>([
+  ['lower-capacity', { ...AWAY, hasNoFollower: true }, 'no-follower'],
+  ['keep-capacity', { ...AWAY, hasNoFollower: true }, undefined],
+  ['lower-capacity', AWAY, undefined],
+  ['lower-capacity', { ...AWAY, writer: 'none' }, undefined],
+])('a bake lowers nothing where no database follows any more: %s with %j', (kind, where, code) => {
+  expect(checkBakeEnd({ kind, region: HOME }, placed(where))?.code).toBe(code);
+});
+
+test('users may be routed to where they all are, also if that region cannot be seen to serve', () => {
+  const placement = placed({ writer: 'none', users: [STANDBY] });
+  const frontDoor = { known: false, why: 'no answer', at: placement.at } as const;
+  const regions = { ...placement.regions, [STANDBY]: { ...getRegionPlacement(placement, STANDBY), frontDoor } };
+  const facts = { ...factsOf(AWAY), placement: { ...placement, regions } };
+  expect(checkGuardedChange({ kind: 'route-users', region: STANDBY }, facts)).toBeUndefined();
+});
+
+test.each([
+  'moved',
+  'users-there',
+  'writer-there',
+  'no-follower',
+  'cannot-write',
+  'runs-elsewhere',
+  'unobserved',
+  'deferred',
+])('people must not make by hand what was held back as %s', (code) => {
+  expect(isRefusedByGuard(notAdjusted('ecs web', code))).toBe(true);
 });
 
 test('what AWS refused is not the guard’s refusal', () => {

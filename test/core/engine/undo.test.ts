@@ -1,0 +1,190 @@
+import { describe, expect, test } from 'vitest';
+import type { Change, OwnStepEvent } from '../../../core/aws/changes.ts';
+import type { ApplicationConfig } from '../../../core/base/config/schema.ts';
+import type { Operation } from '../../../core/engine/operation.ts';
+import type { StepId } from '../../../core/engine/steps.ts';
+import {
+  type DesiredSetting,
+  fillMissingValues,
+  findRestoreTarget,
+  getPreviousCapacity,
+  listStandingFenceActs,
+  planHomeRestore,
+  planRollback,
+  planWorkerRestart,
+} from '../../../core/engine/undo.ts';
+import { end, lifted, noReturn, operationWith, undone } from '../../lambdas/reconciler/operations.ts';
+import { acted } from '../../lambdas/steps/fixture.ts';
+import { END, notAdjusted, resource } from '../acts.ts';
+import { HOME, later, STANDBY, timed } from '../fixture.ts';
+import { withWorkers } from '../placed.ts';
+
+const app = { ...withWorkers(), fence: { listeners: ['first', 'second'] } } as ApplicationConfig;
+const changeOf = (words: string, region: string, before: unknown = 'old', more: Partial<Change> = {}): Change => ({
+  resource: resource(words),
+  region,
+  before,
+  after: 'new',
+  ...more,
+});
+const byStep = (step: StepId, seconds: number, change?: Change) => acted(step, END, seconds, change);
+const byReconciler = (seconds: number, change: Change, runsTwice?: true) =>
+  timed({ type: 'fence-acting', by: 'muster', data: { act: END, change, ...(runsTwice && { runsTwice }) } }, seconds);
+const format = (settings: readonly DesiredSetting[]): string[] =>
+  settings.map(({ kind, change, side, role }) => `${kind} ${change.resource.name} ${side} ${role}`);
+const listValues = (settings: readonly DesiredSetting[]): unknown[] => settings.map(({ change }) => change.before);
+const withPlan = (operation: Operation, plan: Partial<Operation['plan']>): Operation => ({
+  ...operation,
+  plan: { ...operation.plan, ...plan },
+});
+const BACK = { from: STANDBY, to: HOME };
+const call = { do: 'run' } as OwnStepEvent;
+
+describe('a rollback', () => {
+  const plan = (...events: ReturnType<typeof timed>[]) => planRollback(operationWith(events), app);
+  const begun = [
+    byStep('prewarm', 10, changeOf('ecs web', STANDBY)),
+    byStep('fence', 70, changeOf('listener second', HOME)),
+    byReconciler(71, changeOf('ecs web', HOME)),
+    byStep('fence', 72, changeOf('ecs orders', HOME)),
+    byStep('scale-out', 80, changeOf('ecs orders', STANDBY)),
+    byStep('scale-out', 81),
+    byStep('promote-database', 82, changeOf('db-instance added', STANDBY)),
+    byStep('own-capacity', 83, changeOf('function warm', STANDBY, 'old', { call })),
+    byStep('switch-listener', 84, changeOf('listener door', STANDBY, 'old', { listenerAction: {} })),
+    byStep('early-traffic', 85, changeOf('flag f', STANDBY)),
+  ];
+
+  test('takes back the changes of the steps and of the reconciler, the last one first', () => {
+    expect(format(plan(...begun))).toEqual([
+      'traffic f home idle',
+      'page door standby idle',
+      'function warm standby idle',
+      'instance added standby idle',
+      'service orders standby off',
+      'service orders home active',
+      'service web home active',
+      'users second home active',
+      'service web standby idle',
+    ]);
+  });
+  test('takes back nothing after the point of no return', () => {
+    expect(plan(...begun, noReturn(90))).toEqual([]);
+  });
+  test.each([
+    ['a step that is never rolled back', byStep('own-ready', 80, changeOf('function f', STANDBY, 'old', { call }))],
+    ['the reconciler in the region that is moved to', byReconciler(80, changeOf('ecs orders', STANDBY))],
+    ['a listener of which there is no copy', byStep('switch-listener', 80, changeOf('listener door', STANDBY))],
+    ['a service that is not configured', byStep('fence', 80, changeOf('ecs gone', HOME))],
+  ])('leaves the change of %s', (_, event) => {
+    expect(plan(event)).toEqual([]);
+  });
+  test('of a failback gives the standby its capacity back, and lets home stand by', () => {
+    const failback = operationWith([
+      byStep('scale-out', 70, changeOf('ecs web', HOME)),
+      byStep('scale-out', 71, changeOf('ecs orders', HOME)),
+      byStep('stop-writes', 80, changeOf('ecs orders', STANDBY)),
+    ]);
+    expect(format(planRollback(withPlan(failback, BACK), app))).toEqual([
+      'service orders standby active',
+      'service orders home off',
+      'service web home idle',
+    ]);
+  });
+  test('of a rehearsal deletes its name, and has left no region whose changes it would take back', () => {
+    const drill = operationWith([
+      byStep('test-record', 70, changeOf('test-record drill.example', STANDBY)),
+      byReconciler(80, changeOf('ecs web', STANDBY)),
+    ]);
+    expect(format(planRollback(withPlan(drill, { kind: 'drill', from: STANDBY }), app))).toEqual([
+      'record drill.example standby idle',
+    ]);
+  });
+  test('restores the oldest value by time, and takes a missing one from the first change that has it', () => {
+    const settings = plan(
+      byStep('fence', 72, changeOf('ecs web', HOME, { min: 4, desired: 0, max: 24 })),
+      byReconciler(70, changeOf('ecs web', HOME, { desired: 6 })),
+      byReconciler(74, changeOf('ecs web', HOME, { min: 0, desired: 0, max: 9 })),
+    );
+    expect(listValues(settings)).toEqual([{ min: 4, desired: 6, max: 24 }]);
+  });
+});
+
+describe('the restore of home', () => {
+  const stopping = (before: string, seconds: number, ...more: ReturnType<typeof timed>[]) =>
+    operationWith([byStep('fence', seconds, changeOf('ecs web', HOME, before)), ...more]);
+  const failback = withPlan(operationWith([byStep('stop-writes', 70, changeOf('ecs web', STANDBY))]), BACK);
+
+  test.each<[string, Operation, string]>([
+    ['failed', stopping('older', 70, end('failed', 90)), 'older'],
+    ['was rolled back in part', stopping('older', 70, undone([notAdjusted('ecs web')], 90)), 'older'],
+    ['was rolled back', stopping('older', 70, undone([], 90)), 'own'],
+    ['succeeded', stopping('older', 70, end('succeeded', 90)), 'own'],
+    ['had its fence lifted', stopping('older', 70, lifted(90)), 'own'],
+    ['left the other region', failback, 'own'],
+  ])('after an operation that %s', (_, older, expected) => {
+    expect(listValues(planHomeRestore([stopping('own', 500, lifted(600)), older], app))).toEqual([expected]);
+  });
+  test('covers what its own operation took from home, also after a rollback, and leaves the standby', () => {
+    const own = stopping('own', 70, byStep('scale-out', 80, changeOf('ecs web', STANDBY)), undone([], 90), lifted(99));
+    expect(format(planHomeRestore([own], app))).toEqual(['service web home active']);
+    expect(planHomeRestore([], app)).toEqual([]);
+  });
+});
+
+describe('once the application is back where it belongs', () => {
+  const operation = operationWith([
+    byReconciler(500, changeOf('ecs web', STANDBY)),
+    byReconciler(510, changeOf('eventbridge-rule nightly', STANDBY), true),
+    byReconciler(520, changeOf('ecs orders', HOME), true),
+    byReconciler(530, changeOf('ecs orders', STANDBY), true),
+  ]);
+  test('the workers that were stopped there because they ran twice start again', () => {
+    expect(format(planWorkerRestart(operation, app))).toEqual([
+      'service orders standby active',
+      'worker nightly standby active',
+    ]);
+  });
+  test('those that were dealt with the last time do not, and the acts of a fence still stand', () => {
+    const backBefore = { ...operation, home: { ...operation.home, intentMetAt: later(510) } };
+    expect(format(planWorkerRestart(backBefore, app))).toEqual(['service orders standby active']);
+    expect(listStandingFenceActs(backBefore).map(({ at }) => at)).toEqual([500, 520, 530].map(later));
+  });
+});
+
+test.each<[string, object | undefined]>([
+  ['ecs orders', { kind: 'service', service: { name: 'orders' } }],
+  ['eventbridge-rule nightly', { kind: 'worker', worker: { name: 'nightly' } }],
+  ['listener second', { kind: 'users', listener: 'second' }],
+  ['test-record drill.example', { kind: 'record', record: 'drill.example' }],
+  ['eventbridge-rule orders', undefined],
+  ['ecs nightly', undefined],
+  ['ecs second', undefined],
+  ['listener third', undefined],
+])('a change is matched with the configuration by kind and name: %s', (words, expected) => {
+  const target = findRestoreTarget(changeOf(words, HOME), app);
+  if (expected === undefined) expect(target).toBeUndefined();
+  else expect(target).toMatchObject(expected);
+});
+
+test.each<[unknown, unknown, unknown]>([
+  [
+    { min: undefined, desired: 0 },
+    { min: 4, desired: 6 },
+    { min: 4, desired: 0 },
+  ],
+  ['ENABLED', 'DISABLED', 'ENABLED'],
+  [null, { min: 4 }, null],
+  [{ desired: 6 }, 'absent', { desired: 6 }],
+])('a later change fills only the gaps of a capacity: %j and %j', (oldest, next, expected) => {
+  const [first, second] = [changeOf('ecs web', HOME, oldest), changeOf('ecs web', HOME, next)];
+  expect(fillMissingValues(first, second)).toEqual({ ...first, before: expected });
+});
+
+test.each([
+  [{ min: 4, desired: 6, max: 24, suspended: [] }, {}],
+  [{ min: 4, desired: 6, max: 24 }, {}],
+  [{}, { min: undefined, desired: 0, max: undefined }],
+])('the previous capacity invents no bounds and no suspension: %j', (before, defaults) => {
+  expect(getPreviousCapacity(changeOf('ecs web', HOME, before))).toStrictEqual({ ...defaults, ...before });
+});

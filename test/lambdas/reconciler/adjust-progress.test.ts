@@ -1,0 +1,171 @@
+import { afterEach, describe, expect, test, vi } from 'vitest';
+import type { Adjustments } from '../../../core/aws/changes.ts';
+import type { Operation } from '../../../core/engine/operation.ts';
+import { getRegionPlacement } from '../../../core/plan/placement.ts';
+import { loadRecentOperations } from '../../../lambdas/engine/recent-operations.ts';
+import { endBake, restoreHome, restoreHomeAfter } from '../../../lambdas/reconciler/adjust.ts';
+import type { Guard } from '../../../lambdas/steps/guard.ts';
+import { END, resource } from '../../core/acts.ts';
+import { approvedOperation, config, HOME, ID, later, opening, planned, STANDBY, shop } from '../../core/fixture.ts';
+import { AT_HOME, placed } from '../../core/placed.ts';
+import { type Answer, fakeAws, inputsOf, no, silence } from '../aws.ts';
+import { ENVIRONMENT, memoryLedger } from '../memory-ledger.ts';
+import { acted, ended } from '../steps/fixture.ts';
+import type { Timed } from './found.ts';
+import { at_ms, end, lifted, lost } from './operations.ts';
+
+afterEach(() => vi.restoreAllMocks());
+
+const [app, world] = [shop(), { config: config(), environment: ENVIRONMENT, now_ms: at_ms(9_000) }];
+const ANSWERS = {
+  DescribeServices: ({ services }: { services: string[] }) => ({
+    services: services.map((serviceName) => ({ serviceName, status: 'ACTIVE', desiredCount: 6, runningCount: 6 })),
+  }),
+  DescribeScalableTargets: {},
+  DescribeTargetHealth: {},
+  DescribeListeners: { Listeners: [{ DefaultActions: [{ Type: 'forward' }] }] },
+  ModifyListener: {},
+  UpdateService: {},
+};
+const declined = (count: number): Timed[][] => Array(count).fill([end('declined', 9)]);
+
+/** A ledger with these operations, oldest first, and a guard that gives these codes in turn and then allows all. */
+async function stage(operations: readonly (readonly Timed[])[], codes: (string | undefined)[] = [], showsPage = false) {
+  let now = later(0);
+  const ledger = memoryLedger({ now: () => now });
+  for (const [index, events] of operations.entries()) {
+    const operation = `${ID}${index}`;
+    ledger.put(ledger.app('shop'), { type: 'operation-started', by: 'ana', data: { operation, by: 'ana' } });
+    for (const { event, at } of [...opening(lost.plan, lost.facts), ...events]) {
+      now = later(index * 100 + (Date.parse(at) - at_ms(0)) / 1000);
+      ledger.put(ledger.op(operation), event);
+    }
+  }
+  const placement = placed(AT_HOME);
+  const standby = {
+    ...getRegionPlacement(placement, STANDBY),
+    showsPage: { known: true, value: showsPage, at: placement.at },
+  } as const;
+  const observe = async () => ({ ...placement, regions: { ...placement.regions, [STANDBY]: standby } });
+  const check = async () => {
+    const code = codes.shift();
+    return code === undefined ? undefined : { code, says: '' };
+  };
+  const guard: Guard = { observe, observeAgain: observe, peekPlacement: observe, check };
+  const history = { name: 'shop', app, ...(await loadRecentOperations(ledger, 'shop')) };
+  const readLast = (id: string) => ledger.streams.get(ledger.op(id))?.at(-1)?.event;
+  return { history, deps: { ...world, ledger }, guard, readLast };
+}
+
+describe('home', () => {
+  const stopped = (desired: number) =>
+    acted('fence', END, 70, { resource: resource('ecs web'), region: HOME, before: { desired }, after: {} });
+
+  test('gets the count from before the first of its stops, however many requests lie between or came since', async () => {
+    const { history, deps, guard } = await stage([
+      [stopped(9), end('failed', 80), lifted(90)],
+      [stopped(6), end('failed', 80)],
+      ...declined(5),
+      [stopped(0), end('failed', 80), lifted(90)],
+      ...declined(1),
+    ]);
+    const calls = fakeAws(ANSWERS);
+    await restoreHome(history, deps, guard);
+    expect(inputsOf(calls, 'UpdateService')).toMatchObject([{ desiredCount: 6 }]);
+  });
+  test('is left alone while its fence stands', async () => {
+    const { history, deps, guard } = await stage([[stopped(6), end('failed', 80)]]);
+    const calls = fakeAws(ANSWERS);
+    await restoreHome(history, deps, guard);
+    expect(calls).toEqual([]);
+  });
+  test('has one record of a restore that a Retry held up, because the step waits for it', async () => {
+    const { history, deps, guard, readLast } = await stage([[stopped(6), lifted(90)]], ['in-use', 'in-use']);
+    const restore = async () => {
+      const [operation] = (await loadRecentOperations(deps.ledger, 'shop')).recent;
+      await restoreHomeAfter(operation as Operation, history, deps, guard);
+      return readLast(`${ID}0`);
+    };
+    const first = await restore();
+    expect(first).toMatchObject({ type: 'home-restored', data: { done: [], left: [{ why: { code: 'in-use' } }] } });
+    expect(await restore()).toEqual(first);
+  });
+});
+
+const MOVED = approvedOperation([ended('verify', 390), end('succeeded', 400)], planned('healthy'));
+
+describe('another try at the end of a bake', () => {
+  /** `web` or `web moved` */
+  const toEntry = (words: string) => {
+    const [name, code = ''] = words.split(' ');
+    return { resource: resource(`ecs ${name}`), region: HOME, value: {}, why: { code, says: '' } };
+  };
+  type Progress = { done?: string[]; left: string[] };
+  const [silent, denied] = [{ DescribeServices: silence() }, { UpdateService: no('Denied') }];
+
+  // The guard is asked about web, and then about orders.
+  test.each<[string, Progress, (string | undefined)[], Record<string, Answer>, Progress | undefined]>([
+    ['adds to what is done', { done: ['web'], left: ['orders moved'] }, [], {}, { done: ['web', 'orders'], left: [] }],
+    ['does not miss a service that is done', { done: ['web'], left: ['orders silent'] }, [], silent, undefined],
+    [
+      'tells one new cause among old ones',
+      { left: ['web moved', 'orders moved'] },
+      ['moved', 'users-there'],
+      {},
+      { done: [], left: ['web moved', 'orders users-there'] },
+    ],
+    [
+      'keeps a refusal of the guard, and no failure of AWS, while the guard cannot see',
+      { left: ['orders moved', 'web Denied'] },
+      ['unobserved', 'unobserved'],
+      {},
+      { done: [], left: ['web unobserved', 'orders moved'] },
+    ],
+    [
+      'replaces a refusal of the guard with one of AWS',
+      { left: ['web moved', 'orders moved'] },
+      ['moved'],
+      denied,
+      { done: [], left: ['web moved', 'orders Denied'] },
+    ],
+    ['is silent while it waits for a newer operation', { left: ['web moved'] }, ['in-use'], denied, undefined],
+    [
+      'records what it did before a newer operation came',
+      { left: ['web moved', 'orders moved'] },
+      [undefined, 'in-use'],
+      {},
+      { done: ['web'], left: ['orders in-use'] },
+    ],
+  ])('%s', async (_, { done = [], left }, codes, answers, expected) => {
+    const { history, deps, guard, readLast } = await stage([], [...codes]);
+    const scaledIn = { region: HOME, done: done.map(toEntry), left: left.map(toEntry), at: later(8_000) };
+    fakeAws({ ...ANSWERS, ...answers });
+    await endBake({ ...history, recent: [{ ...MOVED, home: { ...MOVED.home, scaledIn } }] }, deps, guard);
+    const data = readLast(ID)?.data as Adjustments | undefined;
+    expect(
+      data && {
+        done: data.done.map(({ resource }) => resource.name),
+        left: data.left.map(({ resource, why }) => `${resource.name} ${why.code}`),
+      },
+    ).toEqual(expected);
+  });
+});
+
+test.each<[string, { from?: string; arn?: string | null; showsPage?: boolean }, string[]]>([
+  ['shows the page that the newest promote replaced, however long ago', {}, ['newer']],
+  ['keeps a page that people have put there', { showsPage: true }, []],
+  ['gets no page of another listener', { arn: 'other' }, []],
+  ['is left alone if it is no longer configured', { arn: null }, []],
+  ['stays open if the bake was home’s', { from: HOME }, []],
+])('after a bake the standby’s listener %s', async (_, { from = STANDBY, arn = 'l', showsPage }, expected) => {
+  const change = { resource: resource('listener l'), region: STANDBY, before: '', after: '' };
+  const opened = (Type: string) => [acted('switch-listener', END, 70, { ...change, listenerAction: { Type } })];
+  const { history, deps, guard } = await stage([opened('older'), opened('newer'), ...declined(5)], [], showsPage);
+  const calls = fakeAws(ANSWERS);
+  const recent = [{ ...MOVED, plan: { ...MOVED.plan, from, to: from === HOME ? STANDBY : HOME } }];
+  const listener = arn === null ? undefined : { arn, activeTargetGroupArn: 'g' };
+  await endBake({ ...history, recent, app: { ...app, listener } }, deps, guard);
+  expect(inputsOf(calls, 'ModifyListener')).toEqual(
+    expected.map((Type) => ({ ListenerArn: 'l', DefaultActions: [{ Type }] })),
+  );
+});
