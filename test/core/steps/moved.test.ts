@@ -1,0 +1,41 @@
+import { describe, expect, test } from 'vitest';
+import type { Note } from '../../../core/engine/notes.ts';
+import {
+  findLastMove,
+  HEALTH_CHECK_PINNED_NOTE,
+  hasRecordSetsLeadingHome,
+  lacksConfirmedPin,
+  RECORDS_MOVED_NOTE,
+} from '../../../core/steps/switch-traffic/moved.ts';
+import { end, lifted, noReturn } from '../../lambdas/reconciler/operations.ts';
+import { ended } from '../../lambdas/steps/fixture.ts';
+import { approvedOperation, planned, STANDBY, timed } from '../fixture.ts';
+
+const lost = planned('lost');
+const moveWith = (events: readonly ReturnType<typeof timed>[]) => approvedOperation([noReturn(80), ...events], lost);
+const noted = (note: Note) =>
+  timed({ type: 'step-noted', by: 'reconciler', data: { step: 'switch-traffic', note } }, 500);
+const left = ended('switch-traffic', 300, 'adopted', { pinned: false, recordsLeft: true });
+const succeeded = end('succeeded', 400);
+
+describe('what switch-traffic left to the reconciler', () => {
+  test.each([
+    ['is not touched while the operation runs', [left], false, false],
+    ['is due once it has ended', [left, succeeded], true, true],
+    ['is only the pin once the record sets were moved', [left, succeeded, noted(RECORDS_MOVED_NOTE)], false, true],
+    ['is only the record sets once the pin holds', [left, succeeded, noted(HEALTH_CHECK_PINNED_NOTE)], true, false],
+    ['is dropped once home serves again', [left, succeeded, lifted(500)], false, false],
+    ['is nothing if it did all', [ended('switch-traffic', 300, 'done', { pinned: true }), succeeded], false, false],
+  ])('%s', (_, events, areRecordsDue, isPinDue) => {
+    const operation = moveWith(events);
+    expect([hasRecordSetsLeadingHome(operation), lacksConfirmedPin(operation)]).toEqual([areRecordsDue, isPinDue]);
+  });
+  test('is never a pin after a move that lifted the flag', () => {
+    const plan = { ...lost.plan, traffic: { ...lost.plan.traffic, flag: 'lifted' } } as const;
+    expect(lacksConfirmedPin({ ...moveWith([left, succeeded]), plan })).toBe(false);
+  });
+  test('is known to the next plan if the move succeeded', () => {
+    expect(findLastMove([moveWith([left, succeeded])])).toEqual({ to: STANDBY, hasRecordsLeft: true });
+    expect(findLastMove([moveWith([left, end('failed', 400)])])).toBeUndefined();
+  });
+});

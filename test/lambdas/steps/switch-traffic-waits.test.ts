@@ -1,0 +1,220 @@
+import { afterEach, beforeEach, describe, expect, test, vi } from 'vitest';
+import type { Act } from '../../../core/aws/acts.ts';
+import type { TrafficObserved } from '../../../core/aws/topology.ts';
+import { known } from '../../../core/base/observed.ts';
+import type { Note } from '../../../core/engine/notes.ts';
+import type { StepContext } from '../../../lambdas/engine/runner/step.ts';
+import { type SwitchObservation, switchTraffic } from '../../../lambdas/steps/switch-traffic/step.ts';
+import { PUT_FLAG, resource } from '../../core/acts.ts';
+import { approvedOperation, HOME, HOME_CLUSTER, later, planned, STANDBY, shop, timed } from '../../core/fixture.ts';
+import { fakeAws, inputsOf, no } from '../aws.ts';
+import { connect, net } from '../web.ts';
+import { acted, ended } from './fixture.ts';
+import { looking } from './observe/context.ts';
+import { switchChange } from './switch-change.ts';
+
+const app = shop();
+const lost = planned('lost');
+const { context: base } = looking('switch-traffic', 100);
+type Events = readonly ReturnType<typeof timed>[];
+
+/** The step began at second 100. */
+function promoteAt(seconds: number, events: Events = []): StepContext {
+  const operation = approvedOperation(events, lost);
+  const state = operation.steps.get('switch-traffic');
+  return { ...base, operation, state, now_ms: Date.parse(later(seconds)), elapsed_s: seconds - 100 };
+}
+function failbackAt(seconds: number, events: Events = []): StepContext {
+  const context = promoteAt(seconds, events);
+  const plan = { ...lost.plan, from: STANDBY, to: HOME, traffic: { ...lost.plan.traffic, flag: 'lifted' } } as const;
+  return { ...context, operation: { ...context.operation, plan } };
+}
+
+const PIN: Act = { kind: 'pin-health-check', healthCheck: '5d1f6a3e-6f0e-4d0b-9f57-0a1b2c3d4e5f' };
+const POINT: Act = { kind: 'point-names', names: [], target: 'standby' };
+const noted = (note: Note, seconds: number) =>
+  timed({ type: 'step-noted', by: 'step:switch-traffic', data: { step: 'switch-traffic', note } }, seconds);
+const accepted = (seconds: number) => noted({ kind: 'record-change-accepted', change: '/change/C1' }, seconds);
+const changedFrom = (before: string, act: Act, seconds: number) =>
+  acted('switch-traffic', act, seconds, { resource: resource('health-check hc'), region: 'global', before, after: '' });
+const seen = (answer: TrafficObserved['answer'], more: Partial<SwitchObservation> = {}): SwitchObservation => ({
+  routing: known({ answer, addresses: ['192.0.2.1'] }),
+  isSet: true,
+  changes: [],
+  detailSuffix: '',
+  ...more,
+});
+const healthCheck = (Disabled: boolean, Inverted: boolean) => ({
+  HealthCheck: { HealthCheckConfig: { Disabled, Inverted } },
+});
+function routeUsersTo(address: '192.0.2.1' | '203.0.113.1'): void {
+  net.resolve = (_, name) => {
+    if (name.endsWith('.example.com')) return [address];
+    return [name.includes('-usw2.') ? '203.0.113.1' : '192.0.2.1'];
+  };
+}
+const decideAfterLook = async (context: StepContext) =>
+  switchTraffic.decide(await switchTraffic.observe(context), context);
+
+beforeEach(connect);
+afterEach(() => vi.restoreAllMocks());
+
+describe('users who have not arrived', () => {
+  test('count as delayed', () => {
+    expect(switchTraffic.delaysUsers?.(base.operation)).toBe(true);
+  });
+  test.each([
+    ['home', `DNS still sends users to ${HOME} (192.0.2.1)`],
+    ['mixed', `DNS still sends some users to ${HOME} (192.0.2.1)`],
+  ] as const)('are said to be in the region that is left while resolvers answer %s', (answer, why) => {
+    expect(switchTraffic.decide(seen(answer), base)).toEqual({ do: 'wait', why });
+  });
+  test.each([
+    ['d-1.execute-api.us-west-2.amazonaws.com', undefined, true],
+    ['d-1.execute-api.us-west-2.amazonaws.com', 'x-region', false],
+    [app.traffic.standby.target, undefined, false],
+  ])('behind %s with the region header %s lead to the advice to set one: %s', (target, regionHeader, isAdvised) => {
+    const traffic = { ...app.traffic, standby: { ...app.traffic.standby, target } };
+    const verify = { ...app.verify, ...(regionHeader && { regionHeader }) };
+    const decision = switchTraffic.decide(seen('home'), { ...base, app: { ...app, traffic, verify } });
+    expect(decision.do === 'wait' && decision.why.includes('set verify.regionHeader')).toBe(isAdvised);
+  });
+  test.each([
+    [150, 'wait'],
+    [151, 'pause'],
+  ])('%i s after the last try of the pin, with a check that holds them at home: %s', async (after_s, verb) => {
+    routeUsersTo('192.0.2.1');
+    fakeAws({ HeadObject: {}, GetHealthCheck: healthCheck(true, false) });
+    const events = [
+      changedFrom('watching', PIN, 101),
+      changedFrom('watching', PIN, 110),
+      changedFrom('absent', PUT_FLAG, 120),
+    ];
+    expect((await decideAfterLook(promoteAt(110 + after_s, events))).do).toBe(verb);
+  });
+});
+
+describe('the flag', () => {
+  test.each([
+    [true, 0],
+    [false, 1],
+  ])('that stood at the last look (%s) is read %i times', async (isSet, reads) => {
+    const calls = fakeAws({ HeadObject: {} });
+    await switchTraffic.observe(base, { observation: seen('home', { isSet }), at_ms: base.now_ms - 1_000 });
+    expect(inputsOf(calls, 'HeadObject')).toHaveLength(reads);
+  });
+  test('is not claimed to be pinned unless it is set', () => {
+    expect(switchTraffic.decide(seen('standby', { isSet: false }), base)).toHaveProperty('data', { pinned: false });
+  });
+});
+
+describe('a writer that is back in the region that was left', () => {
+  const GlobalClusters = [{ GlobalClusterMembers: [{ DBClusterArn: HOME_CLUSTER, IsWriter: true }] }];
+  test.each([
+    ['stops the flag from 30 s after the move', no('NotFound'), 'done', 'wait'],
+    ['stops the flag after a move that was adopted', no('NotFound'), 'adopted', 'wait'],
+    ['is not asked for if people skipped the move', no('NotFound'), 'skipped', 'change'],
+    ['is not asked for before the pin, which moves no user', {}, 'done', 'change'],
+  ] as const)('%s', async (_, HeadObject, outcome, verb) => {
+    fakeAws({ HeadObject, DescribeGlobalClusters: { GlobalClusters } });
+    expect((await decideAfterLook(promoteAt(130, [ended('promote-database', 100, outcome)]))).do).toBe(verb);
+  });
+  test('is not asked for once nothing is left to change', async () => {
+    routeUsersTo('203.0.113.1');
+    const calls = fakeAws({ HeadObject: {}, GetHealthCheck: healthCheck(true, true) });
+    await switchTraffic.observe(promoteAt(130, [ended('promote-database', 100), acted('switch-traffic', PIN, 110)]));
+    expect(inputsOf(calls, 'DescribeGlobalClusters')).toEqual([]);
+  });
+});
+
+describe('a change that the reconciler can make later', () => {
+  const point = switchChange(POINT, { isDeferrable: true });
+  const tried = [acted('switch-traffic', POINT, 101), acted('switch-traffic', PUT_FLAG, 101)];
+  const partly = known<TrafficObserved>({ answer: 'standby', addresses: [], isIncomplete: true });
+  test('is left to it after 30 s, once all users have arrived', () => {
+    const decision = switchTraffic.decide(seen('standby', { isSet: false, changes: [point] }), promoteAt(130, tried));
+    expect(decision).toMatchObject({ do: 'done', data: { pinned: false, recordsLeft: true } });
+  });
+  test.each([
+    ['before 30 s', seen('standby', { changes: [point] }), 129, tried],
+    ['if it was never tried', seen('standby', { changes: [point] }), 130, tried.slice(1)],
+    ['while some users are at home', seen('mixed', { changes: [point] }), 130, tried],
+    ['while a resolver is silent', seen('standby', { changes: [point], routing: partly }), 130, tried],
+    ['beside one that cannot wait', seen('standby', { changes: [point, switchChange(PUT_FLAG)] }), 130, tried],
+  ])('is made by the step %s', (_, observation, seconds, events) => {
+    expect(switchTraffic.decide(observation, promoteAt(seconds, events)).do).toBe('change');
+  });
+  test('is not claimed if none is left', () => {
+    expect(switchTraffic.decide(seen('standby'), promoteAt(130, tried))).toHaveProperty('data', { pinned: true });
+  });
+  test('holds up no one for a silent resolver if Route 53 took none', () => {
+    expect(switchTraffic.decide(seen('standby', { routing: partly }), promoteAt(105, tried)).do).toBe('done');
+  });
+});
+
+describe('a change that Route 53 took', () => {
+  const { blog } = base.config.applications;
+  if (blog === undefined) throw new Error('muster.yaml has no application blog');
+  test.each([
+    ['is trusted for the TTL and two minutes', [accepted(110)], 290, 0],
+    ['is read again after that', [accepted(110)], 291, 1],
+    ['is trusted anew when it was taken again', [accepted(110), accepted(295)], 300, 0],
+    ['is not inferred from another note', [noted({ kind: 'records-moved' }, 110)], 115, 1],
+  ])('%s', async (_, events, seconds, reads) => {
+    routeUsersTo('192.0.2.1');
+    const calls = fakeAws({ ListResourceRecordSets: { ResourceRecordSets: [] } });
+    await switchTraffic.observe({ ...promoteAt(seconds, events), app: blog, configuredApp: blog });
+    expect(inputsOf(calls, 'ListResourceRecordSets')).toHaveLength(reads);
+  });
+  test.each([
+    ['the start of the step', {}, 400],
+    ['the end of a wait without a limit', { waitEndedAt: later(300) }, 200],
+    ['the last Retry', { waitEndedAt: later(300), resumedAt: later(450) }, 50],
+    ['nothing, if Retry came after it', { resumedAt: later(600) }, 0],
+  ])('extends the time limit by the time since %s', (_, times, extension_s) => {
+    const { operation, state } = promoteAt(700, [acted('switch-traffic', POINT, 100), accepted(500)]);
+    const steps = new Map(state && [[state.step, { ...state, ...times }]]);
+    expect(switchTraffic.limit_s(app, { ...operation, steps })).toBe(900 + extension_s);
+  });
+});
+
+test('a refusal pauses the step as one without effect, but only if the strategy explains it', () => {
+  const failure = { kind: 'refused', code: 'Conflict', text: 'a safety rule' } as const;
+  const explained = switchChange(PUT_FLAG, {
+    explainRefusal: ({ text }, elapsed_s) => (elapsed_s < 20 ? undefined : `${text} for ${elapsed_s} s`),
+  });
+  const pause = { do: 'pause', why: 'a safety rule for 30 s', surelyHadNoEffect: true };
+  expect(switchTraffic.handleRefusal?.(explained, failure, promoteAt(130))).toEqual(pause);
+  expect(switchTraffic.handleRefusal?.(explained, failure, promoteAt(110))).toBeUndefined();
+  expect(switchTraffic.handleRefusal?.(switchChange(PUT_FLAG), failure, promoteAt(130))).toBeUndefined();
+});
+
+describe('a failback', () => {
+  test.each([
+    ['held-home', 99, 'wait'],
+    ['held-home', 100, 'done'],
+    ['pinned', 1, 'done'],
+  ])('that enabled a check that was %s, %i s later: %s', async (before, after_s, verb) => {
+    routeUsersTo('203.0.113.1');
+    fakeAws({ HeadObject: no('NotFound'), GetHealthCheck: healthCheck(false, true) });
+    const unpin = changedFrom(before, { kind: 'unpin-health-check', healthCheck: 'hc' }, 110);
+    expect((await decideAfterLook(failbackAt(110 + after_s, [unpin]))).do).toBe(verb);
+  });
+
+  const sets = [{}, { Weight: 50 }].map((routing) => ({ after: { Name: 'shop.example.com.', Type: 'A', ...routing } }));
+  const change = { resource: resource('record shop'), region: 'global', before: '', after: '', sets };
+  const restored = [acted('switch-traffic', POINT, 110, change), accepted(110)];
+  test('ends with users in both regions if one of its record sets shares them, and says so', () => {
+    const decision = switchTraffic.decide(seen('mixed'), failbackAt(400, restored));
+    expect(decision).toMatchObject({ do: 'done', outcome: 'done', data: { pinned: false, isShared: true } });
+  });
+  test('does not call users shared who have all arrived', () => {
+    expect(switchTraffic.decide(seen('standby'), failbackAt(400, restored))).toHaveProperty('data', { pinned: false });
+  });
+  test.each([
+    ['a failback whose change Route 53 has not taken', failbackAt(400, restored.slice(0, 1))],
+    ['a promote', promoteAt(400, restored)],
+  ])('is the only move that may end so: %s waits for all users', (_, context) => {
+    expect(switchTraffic.decide(seen('mixed'), context).do).toBe('wait');
+  });
+});
