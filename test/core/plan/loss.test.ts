@@ -90,6 +90,31 @@ describe('after the approval', () => {
   });
 });
 
+describe('a replica’s lag, which goes on without its source', () => {
+  const idle = known({ lag_ms: 0, age_s: 60, newest_ms: 0 });
+  test('does not shorten the bound of a home that was lost', () => {
+    expect(computeCurrentLossBound_s(lost, second(600, 'silent', idle))).toEqual(known(94.5));
+  });
+  test('counts for a home that answered', () => {
+    expect(computeCurrentLossBound_s(impaired, second(600, 'not-asked', idle))).toEqual(known(60));
+  });
+});
+
+test('a data point is fresh for 3 minutes', () => {
+  expect(estimateForcedLoss_s('impaired', point(0, 180), START)).toEqual(known(240));
+});
+
+describe('a home that the watch lost a minute before the plan', () => {
+  const watched = { ...lost, lostSince: later(-60) };
+  test('has written until the watch’s check', () => {
+    expect(estimateForcedLoss_s('lost', lost.lag, START, later(-60))).toEqual(known(34.5));
+    expect(findHomeSilentSince(watched, second(600, 'silent'))).toBe(later(-57));
+  });
+  test('has written until the plan’s check if data came in between', () => {
+    expect(findHomeSilentSince(watched, second(600, 'silent', point(0, 630)))).toBe(later(3));
+  });
+});
+
 describe('a report', () => {
   const move: ForcedMoveFacts = {
     from: 'us-east-1',

@@ -1,0 +1,230 @@
+import { afterEach, beforeEach, describe, expect, test } from 'vitest';
+import type { StoreConfig } from '../../../core/base/config/data.ts';
+import { known } from '../../../core/base/observed.ts';
+import { STANDARD_RETRY } from '../../../lambdas/base/clients.ts';
+import { groupMetricsByRule, readBucketKmsKeyArn } from '../../../lambdas/data/s3-bucket/bucket.ts';
+import { countFailedCopies, createFailedCopiesSelector } from '../../../lambdas/data/s3-bucket/failed-copies.ts';
+import { observeStores } from '../../../lambdas/data/stores.ts';
+import { at, failed, wholeRule } from '../../core/data/buckets.ts';
+import { HOME, STANDBY, shop } from '../../core/fixture.ts';
+import { type Answer, fakeAws, inTurn, namesOf, no, silence } from '../aws.ts';
+import {
+  ACCOUNT,
+  CARTS,
+  completeJob,
+  FILES,
+  NOW_MS,
+  neverAnswer,
+  outwait,
+  type Published,
+  restoreAll,
+  storeAnswers,
+  stubEnvironment,
+} from './stores-fixture.ts';
+
+beforeEach(stubEnvironment);
+afterEach(restoreAll);
+
+const DAY_S = 86_400;
+const app = shop();
+const clientOptions = { ...STANDARD_RETRY, account: undefined };
+const AWAY = { from: HOME, to: STANDBY };
+const FAILURES = `${HOME} OperationsFailedReplication Sum files-use1 files-usw2`;
+const observe = (stores: readonly StoreConfig[], direction = AWAY, failedCopiesSince_ms?: number) =>
+  observeStores(stores, app, direction, NOW_MS, {
+    sourceTimeout_ms: 1_000,
+    targetRetry: STANDARD_RETRY,
+    deadline_ms: NOW_MS + 7_000,
+    failedCopiesSince_ms,
+  });
+async function observeOne(
+  store: StoreConfig,
+  answers: Record<string, Answer>,
+  published: Published = {},
+  since_ms?: number,
+) {
+  fakeAws({ ...storeAnswers(published), ...answers });
+  const [observed] = await observe([store], AWAY, since_ms);
+  if (observed?.known !== true) throw new Error('the store was not observed');
+  return observed.value;
+}
+const encryptedWith = (ApplyServerSideEncryptionByDefault: object) => ({
+  GetBucketEncryption: { ServerSideEncryptionConfiguration: { Rules: [{}, { ApplyServerSideEncryptionByDefault }] } },
+});
+
+test.each([
+  [HOME, STANDBY, FILES.home, FILES.standby],
+  [STANDBY, HOME, FILES.standby, FILES.home],
+])('from %s to %s, each fact of a store is read in the region that has it', async (from, to, source, destination) => {
+  const calls = fakeAws(
+    storeAnswers({
+      [`${from} ReplicationLatency Maximum carts ${to}`]: [[at(900)]],
+      [`${from} ConsumedWriteCapacityUnits Sum carts`]: [[at(12)]],
+      [`${from} OperationsFailedReplication Sum ${source} ${destination}`]: [[at(2)]],
+      [`${to} ReplicationLatency Maximum ${source} ${destination}`]: [[at(4)], [at(5)]],
+      [`${to} OperationsPendingReplication Maximum ${source} ${destination}`]: [[at(6)], [at(7)]],
+    }),
+  );
+  expect(await observe([CARTS, { ...FILES, prefix: 'a/' }], { from, to })).toEqual([
+    known({
+      ...CARTS,
+      description: known({
+        status: 'ACTIVE',
+        isStronglyConsistent: false,
+        replicas: [{ region: from, status: 'ACTIVE' }],
+      }),
+      metrics: known({ latency: [at(900)], writes: [at(12)] }),
+    }),
+    known({
+      kind: 's3-bucket',
+      source,
+      destination,
+      prefix: 'a/',
+      role: 'copies',
+      rules: known([wholeRule(destination)]),
+      usesKms: known(false),
+      failedCopies: failed(2),
+      metrics: known([
+        { latency_s: [at(4)], pendingObjects: [at(6)] },
+        { latency_s: [at(5)], pendingObjects: [at(7)] },
+      ]),
+    }),
+  ]);
+  expect(
+    calls.filter(({ name }) => name !== 'GetMetricData').toSorted((a, b) => a.name.localeCompare(b.name)),
+  ).toMatchObject([
+    { name: 'DescribeTable', region: to, input: { TableName: 'carts' } },
+    { name: 'GetBucketEncryption', region: from, input: { Bucket: source } },
+    { name: 'GetBucketReplication', region: from, input: { Bucket: source } },
+    { name: 'ListJobs', region: from, input: { AccountId: ACCOUNT } },
+  ]);
+});
+
+test('a store that has not answered by the deadline is not seen, and the others are', async () => {
+  fakeAws({ ...storeAnswers(), DescribeTable: neverAnswer });
+  expect(await outwait(() => observe([CARTS, FILES]))).toMatchObject([
+    { known: false, why: expect.stringMatching(/ 7 s/) },
+    { known: true },
+  ]);
+});
+
+test('metrics that CloudWatch does not give are unknown, and never empty', async () => {
+  const answers = { GetMetricData: no('AccessDenied') };
+  expect(await observeOne(CARTS, answers)).toMatchObject({ description: { known: true }, metrics: { known: false } });
+  expect(await observeOne(FILES, answers)).toMatchObject({ metrics: { known: false }, failedCopies: { known: false } });
+});
+
+test.each([
+  [
+    { MultiRegionConsistency: 'STRONG', TableStatus: 'CREATING' },
+    { isStronglyConsistent: true, status: 'CREATING', replicas: [] },
+  ],
+  [
+    { MultiRegionConsistency: 'EVENTUAL', Replicas: [{ RegionName: HOME }] },
+    { isStronglyConsistent: false, status: 'unknown', replicas: [{ region: HOME, status: 'unknown' }] },
+  ],
+])('a table is no better than DynamoDB says: %j', async (Table, description) => {
+  expect(await observeOne(CARTS, { DescribeTable: { Table } })).toMatchObject({ description: known(description) });
+});
+
+describe('a bucket', () => {
+  test.each<[string, Record<string, Answer>, object]>([
+    [
+      'without replication has no rules',
+      { GetBucketReplication: no('ReplicationConfigurationNotFoundError') },
+      { rules: known([]) },
+    ],
+    [
+      'whose rules are denied has unknown ones',
+      { GetBucketReplication: no('AccessDenied') },
+      { rules: { known: false } },
+    ],
+    ['in a silent region has unknown rules', { GetBucketReplication: silence() }, { rules: { known: false } }],
+    [
+      'without encryption uses no KMS',
+      { GetBucketEncryption: no('ServerSideEncryptionConfigurationNotFoundError') },
+      { usesKms: known(false) },
+    ],
+    [
+      'whose encryption is denied may use KMS',
+      { GetBucketEncryption: no('AccessDenied') },
+      { usesKms: { known: false } },
+    ],
+    ['with S3’s keys uses no KMS', encryptedWith({ SSEAlgorithm: 'AES256' }), { usesKms: known(false) }],
+    ['with a KMS key uses KMS', encryptedWith({ SSEAlgorithm: 'aws:kms' }), { usesKms: known(true) }],
+  ])('%s', async (_, answers, expected) => {
+    expect(await observeOne(FILES, answers)).toMatchObject(expected);
+  });
+
+  const kms = `arn:aws:kms:${HOME}:${ACCOUNT}`;
+  test.each([
+    [undefined, `${kms}:alias/aws/s3`],
+    ['', `${kms}:alias/aws/s3`],
+    ['alias/files', `${kms}:alias/files`],
+    ['1234', `${kms}:key/1234`],
+    ['arn:aws:kms:us-east-1:444455556666:key/k', 'arn:aws:kms:us-east-1:444455556666:key/k'],
+  ])('with the key %j has it named as an ARN', async (KMSMasterKeyID, arn) => {
+    fakeAws(encryptedWith({ KMSMasterKeyID }));
+    expect(await readBucketKmsKeyArn(FILES.home, HOME, ACCOUNT, clientOptions)).toBe(arn);
+  });
+
+  test('keeps a rule that has published only one of its metrics', () => {
+    expect(groupMetricsByRule([[[at(4)]], []])).toEqual([{ latency_s: [at(4)], pendingObjects: [] }]);
+    expect(groupMetricsByRule([[], [[at(6)]]])).toEqual([{ latency_s: [], pendingObjects: [at(6)] }]);
+  });
+});
+
+describe('failed copies', () => {
+  const jobs = (age_s: number, bucket: string = FILES.home) => ({
+    ListJobs: { Jobs: [completeJob(`op/${bucket}`, age_s)] },
+  });
+  const published = {
+    [FAILURES]: [
+      [at(1, 570), at(2, 630), at(4, 14 * DAY_S)],
+      [at(8, DAY_S), at(16, 14 * DAY_S + 1)],
+    ],
+  };
+
+  test.each([
+    ['for two weeks, over all rules', undefined, 15],
+    ['for two weeks after a recent move', DAY_S, 15],
+    ['since an older move', 20 * DAY_S, 31],
+  ])('count %s', async (_, movedBefore_s, count) => {
+    const since_ms = movedBefore_s === undefined ? undefined : NOW_MS - movedBefore_s * 1000;
+    expect(await observeOne(FILES, {}, published, since_ms)).toMatchObject({ failedCopies: failed(count) });
+  });
+
+  test.each<[string, Record<string, Answer>, object]>([
+    ['count from the minute after a job began', jobs(620), failed(1, true)],
+    ['count from the minute at which a job began', jobs(630), failed(3, true)],
+    ['are gone after a newer job', jobs(300), failed(0, true)],
+    ['stay after the job of another bucket', jobs(300, FILES.standby), failed(15)],
+    ['stay after a job from before the window', jobs(15 * DAY_S), failed(15)],
+    ['stay if S3 does not list its jobs', { ListJobs: no('AccessDenied') }, failed(15)],
+  ])('%s', async (_, answers, failedCopies) => {
+    expect(await observeOne(FILES, answers, published)).toMatchObject({ failedCopies });
+  });
+
+  const selector = createFailedCopiesSelector({ source: FILES.home, destination: FILES.standby }, NOW_MS);
+  const count = (failures: number, more: { hadFailedCopies?: boolean } = {}) =>
+    countFailedCopies(FILES.home, selector, known([[[at(failures)]]]), {
+      app,
+      region: HOME,
+      clientOptions,
+      now_ms: NOW_MS,
+      ...more,
+    });
+
+  test('that never happened need no list of jobs, and those that CloudWatch has forgotten do', async () => {
+    const calls = fakeAws({ ...storeAnswers(), ...jobs(300) });
+    expect(await count(0)).toEqual(failed(0));
+    expect(calls).toEqual([]);
+    expect(await count(0, { hadFailedCopies: true })).toEqual(failed(0, true));
+  });
+  test('since a job are unknown if CloudWatch is silent, unless the job began in this minute', async () => {
+    const calls = fakeAws({ ListJobs: inTurn(jobs(10).ListJobs, jobs(300).ListJobs), GetMetricData: silence() });
+    expect(await count(3)).toEqual(failed(0, true));
+    expect(namesOf(calls)).toEqual([`${HOME} ListJobs`]);
+    expect(await count(3)).toMatchObject({ known: false });
+  });
+});
