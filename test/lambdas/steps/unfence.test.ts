@@ -1,11 +1,25 @@
-import { expect, test } from 'vitest';
+import { expect, test, vi } from 'vitest';
 import { known } from '../../../core/base/observed.ts';
 import { hashTerms } from '../../../core/engine/terms.ts';
 import { planUnfence } from '../../../core/plan/unfence.ts';
+import { loadOperation } from '../../../lambdas/engine/ledger.ts';
 import { unfence } from '../../../lambdas/steps/unfence/step.ts';
-import { database, digest, later, members, opening, shop, TERMS, topology, vote } from '../../core/fixture.ts';
+import {
+  database,
+  digest,
+  HOME,
+  later,
+  members,
+  opening,
+  ID as PROMOTE_ID,
+  STANDBY,
+  shop,
+  TERMS,
+  topology,
+  vote,
+} from '../../core/fixture.ts';
 import { found, type Timed } from '../reconciler/found.ts';
-import { approvedBy, end, noReturn } from '../reconciler/operations.ts';
+import { approvedBy, end, lifted, lost, noReturn } from '../reconciler/operations.ts';
 
 const ID = 'unfence-shop-20261121-0917-7f3a';
 const planned = planUnfence(
@@ -18,8 +32,9 @@ if (!planned.ok) throw new Error('it is never refused');
 const { plan, facts } = planned.value;
 
 /** Home is fenced since a forced promote, and people were asked to end that. */
-async function asked(votes: readonly Timed[], isDecided = true) {
-  const { world, ledger, told } = await found([...approvedBy(60), noReturn(80), end('succeeded', 400)], 120);
+async function asked(votes: readonly Timed[], isDecided = true, since: readonly Timed[] = [], promote = lost) {
+  const moved = [...approvedBy(60), noReturn(80), end('succeeded', 400), ...since];
+  const { world, ledger, told } = await found(moved, 120, [vote('bo', 'approve', 59, promote.plan)], promote);
   ledger.put(ledger.app('shop'), { type: 'operation-started', by: 'ana', data: { operation: ID, by: 'ana' } });
   const events = [...opening(plan, facts), ...(isDecided ? approvedBy(60) : [])];
   for (const { event } of events) ledger.put(ledger.op(ID), event);
@@ -36,7 +51,7 @@ async function asked(votes: readonly Timed[], isDecided = true) {
       },
     );
   const own = () => (ledger.streams.get(ledger.op(ID)) ?? []).slice(events.length).map(({ event }) => event);
-  return { run, told, own };
+  return { run, told, own, ledger };
 }
 
 test('the quorum ends the fence once, with the requester and the reason, and ends the operation', async () => {
@@ -60,4 +75,51 @@ test.each<[string, readonly Timed[], boolean]>([
 ])('where %s it lifts nothing, whatever the state machine says', async (_, votes, isDecided) => {
   const { run, told, own } = await asked(votes, isDecided);
   expect([(await run()).status, told(), own().map(({ type }) => type)]).toEqual(['stop', [], ['step-noted']]);
+});
+
+const approval = [vote('bo', 'approve', 59, plan)];
+
+test('the end of the fence is a point of no return, and names the region and the promote', async () => {
+  const { run, own } = await asked(approval);
+  await run();
+  expect(
+    own().filter(({ type }) => type === 'step-acting' || type === 'step-done' || type === 'operation-ended'),
+  ).toMatchObject([
+    { data: { act: { kind: 'end-fence', region: HOME, operation: PROMOTE_ID }, noReturn: true } },
+    { data: { outcome: 'done' } },
+    { data: { outcome: 'succeeded', why: `Muster no longer fences ${HOME}` } },
+  ]);
+});
+
+test.each<[string, readonly Timed[], typeof lost]>([
+  ['has ended meanwhile', [lifted(500)], lost],
+  ['is that of the other region', [], { ...lost, plan: { ...lost.plan, from: STANDBY, to: HOME } }],
+])('a fence that %s is left as it is, and the operation succeeds', async (_, since, promote) => {
+  const { run, told, ledger } = await asked(approval, true, since, promote);
+  expect([(await run()).status, told()]).toEqual(['done', []]);
+  const operation = await loadOperation(ledger, ID);
+  expect([operation?.steps.get('unfence')?.outcome, operation?.ended?.outcome]).toEqual(['adopted', 'succeeded']);
+});
+
+test('a fence that the reconciler lifts in the same moment is not lifted again', async () => {
+  const { run, told, ledger } = await asked(approval);
+  const { append } = ledger;
+  vi.spyOn(ledger, 'append').mockImplementation((stream, decide) => {
+    if (stream === ledger.op(PROMOTE_ID)) ledger.put(stream, lifted(120, false).event);
+    return append(stream, decide);
+  });
+  await run();
+  expect(told()).toMatchObject([{ type: 'fence-lifted', data: { restores: false } }]);
+});
+
+test('an abort that comes before the end keeps the operation from succeeding', async () => {
+  const { run, own, ledger } = await asked(approval, true, [lifted(500)]);
+  const { append } = ledger;
+  vi.spyOn(ledger, 'append').mockImplementation((stream, decide) => {
+    const data = { identity: 'bo', slackUser: 'U0BO', click: 'bo-1' };
+    if (stream === ledger.abort(ID)) ledger.put(stream, { type: 'abort-accepted', by: 'bo', data });
+    return append(stream, decide);
+  });
+  expect((await run()).status).toBe('stop');
+  expect(own().map(({ type }) => type)).not.toContain('operation-ended');
 });

@@ -1,0 +1,66 @@
+import { describe, expect, test } from 'vitest';
+import type { GlobalClusterMembership } from '../../../../core/aws/topology.ts';
+import {
+  createFenceLiftByTraffic,
+  findFenceLiftByWriter,
+  hasTrafficPropagated,
+} from '../../../../core/engine/fence/lift.ts';
+import type { Note } from '../../../../core/engine/notes.ts';
+import { at_ms, lost, operationWith } from '../../../lambdas/reconciler/operations.ts';
+import { acted } from '../../../lambdas/steps/fixture.ts';
+import { PUT_FLAG } from '../../acts.ts';
+import { HOME, members, STANDBY, shop, timed } from '../../fixture.ts';
+
+describe('the fence of an application with a database', () => {
+  const view = (writer: 'home' | 'standby', behind = '', status = 'available'): GlobalClusterMembership => ({
+    status,
+    members: members(writer).map((one) =>
+      one.region === behind ? { ...one, synchronization: 'pending-resync' } : one,
+    ),
+  });
+  const rejoined = { cause: 'rejoined', why: `${HOME} follows the writer in ${STANDBY} again`, restores: false };
+  const homeWrites = { cause: 'home-writes', why: expect.stringContaining(`${HOME} is the only`), restores: true };
+
+  test.each<[string, string, GlobalClusterMembership | undefined, boolean, object | undefined]>([
+    ['ends without a restore if a stopped home follows', STANDBY, view('standby'), true, rejoined],
+    ['stands if home follows, but still works', STANDBY, view('standby'), false, undefined],
+    ['stands if a stopped home does not follow yet', STANDBY, view('standby', HOME), true, undefined],
+    ['stands if the standby contradicts itself', STANDBY, view('home'), true, undefined],
+    ['ends with a restore if a stopped home is the writer', HOME, view('home'), true, homeWrites],
+    ['ends with a restore if a working home is the writer', HOME, view('home'), false, homeWrites],
+    ['stands if home denies that it is the writer', HOME, view('standby'), true, undefined],
+    ['stands while the writer leaves home', HOME, view('home', '', 'failing-over'), true, undefined],
+    ['stands without a second answer', HOME, undefined, true, undefined],
+  ])('%s', (_, writerRegion, writerRegionView, isFenced, expected) => {
+    expect(findFenceLiftByWriter(lost.plan, writerRegion, writerRegionView, isFenced)).toEqual(expected);
+  });
+});
+
+test('without a database, home is restored when users are led back to it', () => {
+  expect(createFenceLiftByTraffic(lost.plan)).toEqual({
+    cause: 'users-led-back',
+    why: expect.stringContaining(`led to ${HOME}`),
+    restores: true,
+  });
+});
+
+describe('a change of the traffic has reached the users three minutes after the TTL', () => {
+  const traffic = { ...shop().traffic, ttl_s: 30 };
+  const noted = (note: Note, seconds: number) =>
+    timed({ type: 'step-noted', by: 'muster:reconciler', data: { step: 'switch-traffic', note } }, seconds);
+  const switched = [acted('switch-traffic', PUT_FLAG, 100), acted('switch-traffic', PUT_FLAG, 200)];
+
+  test.each([
+    ['the last call of the step', switched, 200],
+    ['that call, whatever else is noted', [...switched, noted({ kind: 'fence-broken' }, 900)], 200],
+    ['record sets that were moved later', [...switched, noted({ kind: 'records-moved' }, 900)], 900],
+  ])('counted from %s', (_, events, changed_s) => {
+    const hasPropagatedAfter = (seconds: number) =>
+      hasTrafficPropagated(operationWith(events), { traffic }, at_ms(changed_s + seconds));
+    expect([210, 211].map(hasPropagatedAfter)).toEqual([false, true]);
+  });
+
+  test('and at once if Muster has changed nothing', () => {
+    expect(hasTrafficPropagated(operationWith(), { traffic }, at_ms(10))).toBe(true);
+  });
+});

@@ -1,0 +1,218 @@
+import { afterEach, describe, expect, test, vi } from 'vitest';
+import type { FenceState } from '../../../core/engine/fence/observation.ts';
+import { enforceFence } from '../../../lambdas/reconciler/keep-fence.ts';
+import { FAILOVER } from '../../core/acts.ts';
+import { HOME, HOME_CLUSTER, ID, later, opening, STANDBY, STANDBY_CLUSTER, shop, timed } from '../../core/fixture.ts';
+import { AT_HOME, AWAY, type Where } from '../../core/placed.ts';
+import { type Call, fakeAws, inputsOf } from '../aws.ts';
+import { place } from '../place.ts';
+import { ended } from '../steps/fixture.ts';
+import { found, type Timed } from './found.ts';
+import { approvedBy, end, fenceStep, homeStopped, lifted, lost, noReturn } from './operations.ts';
+
+afterEach(() => vi.restoreAllMocks());
+
+const app = shop();
+const step = 'promote-database';
+const by = `step:${step}`;
+const past = [...approvedBy(60), homeStopped(65), fenceStep('fenced', 70), noReturn(80)];
+const over = [...past, end('failed', 400)];
+
+/** Each service at home, and the calls that change it. */
+const tasks = (desiredCount: number, runningCount: number) => ({
+  DescribeServices: { services: [{ status: 'ACTIVE', desiredCount, runningCount }] },
+  DescribeScalableTargets: {},
+  DescribeTargetHealth: {},
+  DescribeScalingActivities: {},
+  RegisterScalableTarget: {},
+  UpdateService: {},
+});
+const eachNamesItself = {
+  DescribeGlobalClusters: (_: never, { region }: Call) => ({
+    GlobalClusters: [
+      {
+        Status: 'available',
+        GlobalClusterMembers: [HOME_CLUSTER, STANDBY_CLUSTER].map((arn) => ({
+          DBClusterArn: arn,
+          IsWriter: arn.includes(region),
+          SynchronizationStatus: 'connected',
+        })),
+      },
+    ],
+  }),
+};
+
+async function arrange(events: readonly Timed[], where: Where, answers: Parameters<typeof fakeAws>[0], seconds = 600) {
+  const scene = await found(events, seconds);
+  place(where);
+  const calls = fakeAws(answers);
+  const listCounts = () =>
+    inputsOf(calls, 'UpdateService').map(({ service, desiredCount }) => `${service} ${desiredCount}`);
+  return { ...scene, calls, listCounts };
+}
+const STOPPED = ['web 0', 'orders 0'];
+
+describe('while people decide about a move that AWS gave up, home', () => {
+  const paused = [
+    ...past,
+    timed({ type: 'step-cancelled', by, data: { step, act: FAILOVER, why: 'given up' } }, 100),
+    timed({ type: 'database-observed', by, data: { step, writer: HOME, movement: 'settled', says: '' } }, 100),
+    timed({ type: 'step-paused', by, data: { step, why: 'given up', deadline: later(9_000), nonce: 'n' } }, 110),
+  ];
+  const retry = { type: 'step-resumed', by: 'bo', data: { step, choice: 'retry', by: 'bo' } } as const;
+  const homeWrites = { ...tasks(0, 0), ...eachNamesItself };
+
+  test('gets its capacity back, once', async () => {
+    const { run, runAgain, told, listCounts, calls } = await arrange(paused, AT_HOME, homeWrites);
+    await run(enforceFence);
+    await run(enforceFence);
+    expect(told()).toMatchObject([
+      { type: 'fence-lifted', data: { cause: 'home-writes', restores: true } },
+      { type: 'home-restored', data: { left: [] } },
+    ]);
+    expect(listCounts()).toEqual(['web 6']);
+    calls.length = 0;
+    await runAgain(enforceFence);
+    expect(calls).toEqual([]);
+  });
+
+  test('is not stopped, even if it cannot confirm that it is the writer', async () => {
+    const { run, types, listCounts } = await arrange(paused, AT_HOME, tasks(6, 6));
+    await run(enforceFence);
+    expect([types(), listCounts()]).toEqual([[], []]);
+  });
+
+  test('stays stopped if Retry comes before the lift', async () => {
+    const { run, types, ledger, listCounts } = await arrange(paused, AT_HOME, homeWrites);
+    ledger.put(ledger.op(ID), retry);
+    await run(enforceFence);
+    expect([types(), listCounts()]).toEqual([['step-resumed'], []]);
+  });
+
+  test('has its restore recorded if Retry comes right after the lift, because the step waits for that', async () => {
+    const { run, types, ledger } = await arrange(paused, AT_HOME, homeWrites);
+    const { append } = ledger;
+    vi.spyOn(ledger, 'append').mockImplementationOnce(async (...args) => {
+      const result = await append(...args);
+      ledger.put(ledger.op(ID), retry);
+      return result;
+    });
+    await run(enforceFence);
+    expect(types()).toEqual(['fence-lifted', 'step-resumed', 'home-restored']);
+  });
+});
+
+describe('after the end of the move', () => {
+  test('home is restored at once if it is the writer, also behind a newer request that was declined', async () => {
+    const { runAgain, types, ledger, listCounts } = await arrange(over, AT_HOME, {
+      ...tasks(0, 0),
+      ...eachNamesItself,
+    });
+    const operation = 'promote-shop-20261120-2322-0000';
+    ledger.put(ledger.app('shop'), { type: 'operation-started', by: 'bo', data: { operation, by: 'bo' } });
+    for (const { event } of [...opening(lost.plan, lost.facts), end('declined', 0)])
+      ledger.put(ledger.op(operation), event);
+    await runAgain(enforceFence);
+    expect([types(), listCounts()]).toEqual([['fence-lifted', 'home-restored'], ['web 6']]);
+  });
+
+  test('a home that follows again is not started', async () => {
+    const { run, types, listCounts } = await arrange(over, AWAY, { ...tasks(0, 0), ...eachNamesItself });
+    await run(enforceFence);
+    expect([types(), listCounts()]).toEqual([['fence-lifted'], []]);
+  });
+
+  test('a fence that people have just ended is not lifted again', async () => {
+    const { run, told, ledger } = await arrange(over, AT_HOME, { ...tasks(0, 0), ...eachNamesItself });
+    ledger.put(ledger.op(ID), lifted(600).event);
+    await run(enforceFence);
+    expect(told()).toMatchObject([{ by: 'ana' }]);
+  });
+
+  test('a home that is only draining is not taken for one that follows', async () => {
+    const { run, types } = await arrange(over, AWAY, { ...tasks(0, 2), ...eachNamesItself });
+    await run(enforceFence);
+    expect(types()).toEqual(['fence-observed']);
+  });
+
+  test('without a database, users in both regions do not end the fence', async () => {
+    const events = [...approvedBy(60), ended('switch-traffic', 300, 'adopted'), end('succeeded', 400)];
+    const { run, types } = await arrange(events, { writer: 'none', users: [HOME, STANDBY] }, tasks(6, 6));
+    await run(enforceFence, { app: { ...app, database: { kind: 'none' } } });
+    expect(types()).toEqual(['fence-observed']);
+  });
+});
+
+test.each([
+  ['the approved ones while the move runs', past, STOPPED],
+  ['those of today’s muster.yaml after it', over, ['web 0']],
+])('the services that are stopped are %s', async (_, events, expected) => {
+  const { run, listCounts } = await arrange(events, AWAY, tasks(6, 6));
+  await run(enforceFence, { app: { ...app, services: app.services.slice(0, 1) } });
+  expect(listCounts()).toEqual(expected);
+});
+
+describe('with users at home and each region naming itself as the writer', () => {
+  const moved = [...past, ended(step, 100)];
+  const usersHome = { ...AWAY, users: [HOME] };
+
+  test.each([
+    ['home is stopped right after the move', moved, 200, STOPPED],
+    ['nothing is stopped half an hour later', moved, 1_900, []],
+    ['nothing is stopped after the operation', over, 600, []],
+  ])('%s', async (_, events, seconds, expected) => {
+    const { run, listCounts } = await arrange(events, usersHome, { ...tasks(6, 6), ...eachNamesItself }, seconds);
+    await run(enforceFence);
+    expect(listCounts()).toEqual(expected);
+  });
+
+  test('a home with nothing to stop is still reported', async () => {
+    const { run, told } = await arrange(over, usersHome, { ...tasks(0, 2), ...eachNamesItself });
+    await run(enforceFence);
+    expect(told()).toMatchObject([{ type: 'fence-observed', data: { fence: 'draining' } }]);
+  });
+});
+
+describe('a refusal of the guard', () => {
+  test('is recorded with its reason, and no change is', async () => {
+    const { run, told } = await arrange(over, AT_HOME, tasks(6, 6));
+    await run(enforceFence);
+    const data = { fence: 'unknown', detail: `the writer may be in ${HOME}`, atWork: ['writer-there'] };
+    expect(told()).toMatchObject([{ type: 'fence-observed', data }]);
+  });
+
+  test('does not hide the state of a home with nothing to stop', async () => {
+    const { run, told } = await arrange(over, AT_HOME, tasks(0, 0));
+    await run(enforceFence);
+    expect(told()).toMatchObject([{ type: 'fence-observed', data: { fence: 'fenced' } }]);
+  });
+});
+
+describe('the state of home', () => {
+  const observed = (fence: FenceState, ...atWork: string[]) => [
+    timed({ type: 'fence-observed', by: 'muster:reconciler', data: { fence, detail: 'earlier', atWork } }, 90),
+  ];
+  const draining = observed('draining', 'web:2', 'orders:2');
+
+  test.each<[string, readonly Timed[], Parameters<typeof fakeAws>[0], readonly object[]]>([
+    ['is recorded if only the step has seen it', [], tasks(0, 0), [{ fence: 'fenced', atWork: [] }]],
+    ['is not recorded again while it is fenced', observed('fenced', 'listener'), tasks(0, 0), []],
+    ['is not recorded again while it is silent', observed('unreachable', 'nightly'), {}, []],
+    ['is not recorded again while the same tasks drain', draining, tasks(0, 2), []],
+    ['is recorded if fewer drain', draining, tasks(0, 1), [{ fence: 'draining', atWork: ['web:1', 'orders:1'] }]],
+    ['is recorded if a fenced home falls silent', observed('fenced'), {}, [{ fence: 'unreachable' }]],
+  ])('%s', async (_, events, answers, expected) => {
+    const { run, told } = await arrange([...past, ...events], AWAY, answers, 200);
+    await run(enforceFence);
+    expect(told().map(({ data }) => data)).toMatchObject(expected);
+  });
+});
+
+test('a service that wakes up later is recorded too, and one that was recorded is not', async () => {
+  const { run, runAgain, told } = await arrange(over, AWAY, tasks(6, 6));
+  await run(enforceFence, { app: { ...app, services: app.services.slice(0, 1) } });
+  await runAgain(enforceFence, { app: { ...app, services: app.services.slice(1) } });
+  await runAgain(enforceFence);
+  const names = told().flatMap((event) => (event.type === 'fence-acting' ? [event.data.change.resource.name] : []));
+  expect(names).toEqual(['web', 'orders']);
+});
