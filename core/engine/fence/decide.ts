@@ -149,8 +149,11 @@ function evaluateFence(observation: FenceObservation, scope: FenceScope, changeC
   );
   const servicesState = evaluateServicesFence(observation.services);
   if (servicesState === 'fenced') {
-    if (areWorkersDisabled) return 'fenced';
-    return observation.workers.every((result) => result.result.ok) ? 'draining' : 'unknown';
+    // Without services that were seen to stop, only the listeners keep users away.
+    const decidingListeners = observation.services.length === 0 ? observation.listeners : [];
+    if (areWorkersDisabled && decidingListeners.every(isListenerClosed)) return 'fenced';
+    const decidingResults = [...decidingListeners, ...observation.workers.map(({ result }) => result)];
+    return decidingResults.every((result) => result.ok) ? 'draining' : 'unknown';
   }
   return areWorkersDisabled && areListenersClosed(observation) && areOnlyUserTasksDraining(observation, scope)
     ? 'closed'
@@ -168,8 +171,11 @@ export function evaluateServicesFence(services: FenceObservation['services']): E
     : 'unknown';
 }
 
+const isListenerClosed = (result: FenceObservation['listeners'][number]): boolean =>
+  result.ok && result.value.isBlocking;
+
 const areListenersClosed = ({ listeners }: FenceObservation): boolean =>
-  listeners.length > 0 && listeners.every((result) => result.ok && result.value.isBlocking);
+  listeners.length > 0 && listeners.every(isListenerClosed);
 
 /**
  * Returns whether only tasks for users are still draining. After it was stopped, a task behind the load balancer stays
@@ -209,7 +215,9 @@ function formatFenceDetail(fence: FenceState, observation: FenceObservation, { p
     case 'draining':
       return `${from} answers and is being stopped${stillRunningText === '' ? '' : `; still at work: ${stillRunningText}`}${listenerDetail}`;
     case 'unreachable':
-      return `${from} does not answer, and its tasks may run again when it recovers`;
+      return observation.listeners.some((result) => result.ok)
+        ? `the services of ${from} do not answer, and their tasks may still run${listenerDetail}`
+        : `${from} does not answer, and its tasks may run again when it recovers`;
     case 'unknown':
       return `${from} answers only in part: what runs there is not known${listenerDetail}`;
   }

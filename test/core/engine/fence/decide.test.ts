@@ -56,6 +56,9 @@ const decide = (seen: Seen, scope: Partial<FenceScope> = {}) =>
 test.each<[FenceState, string, Seen]>([
   ['fenced', 'everything is seen stopped', {}],
   ['fenced', 'nothing runs behind a listener that does not answer', { listeners: [SILENT] }],
+  ['fenced', 'it has no services, and its listener is closed', { services: [] }],
+  ['draining', 'it has no services, and its listener stays open', { services: [], listeners: [listener(), BARRED] }],
+  ['unknown', 'it has no services, and its listener is not seen', { services: [], listeners: [THROTTLED] }],
   ['closed', 'only tasks behind the 503 drain', { services: DRAINS }],
   ['draining', 'tasks drain and no listener is named', { services: DRAINS, listeners: [] }],
   ['draining', 'tasks drain and one listener stays open', { services: DRAINS, listeners: [listener(), BARRED] }],
@@ -164,6 +167,7 @@ describe('people read', () => {
     ['that the 503 is confirmed', {}, ['503', 'confirmed']],
     ['what drains behind the 503', { services: DRAINS }, [`users of ${HOME} get a 503`, 'draining: web 3']],
     ['that a silent region may run again', { listeners: [], services: [SILENT], workers: [] }, [`${HOME} does not`]],
+    ['of the 503 before silent services', { services: [SILENT, SILENT] }, [`services of ${HOME}`, '503', 'confirmed']],
     ['that a part is not known', { services: [web(), SILENT] }, [HOME, 'not known', '503']],
     ['that the rule is missing', { listeners: [listener(), OPEN] }, ['not turned away', 'not there yet']],
     ['why no rule is possible', { listeners: [BARRED, THROTTLED] }, ['not turned away', 'priority 1', 'Rate exceeded']],
