@@ -1,5 +1,5 @@
 import { copiesKmsObjects, hasReplicationMetrics } from '../../aws/replication-rules.ts';
-import type { BucketObserved, BucketReplicationPair, ReplicationRuleMetrics } from '../../aws/stores.ts';
+import type { BucketObserved, BucketReplicationPair, MetricPoint, ReplicationRuleMetrics } from '../../aws/stores.ts';
 import { formatDuration } from '../../base/units.ts';
 import {
   boundedLoss,
@@ -74,15 +74,20 @@ export function evaluateBucketReplication(
     : verdict;
 }
 
+/** Returns whether a rule's metric has stopped. CloudWatch also keeps the series of a rule that was removed. */
+function hasStoppedSeries(bucket: BucketObserved, series: readonly (readonly MetricPoint[])[]): boolean {
+  const recentCount = series.filter((points) => points.some(({ age_s }) => age_s <= MAX_METRIC_AGE_S)).length;
+  const ruleCount = bucket.rules.known ? listDecidingRules(bucket.rules.value, bucket).length : series.length;
+  return recentCount < Math.min(series.length, Math.max(ruleCount, 1));
+}
+
 function evaluatePendingObjects(
-  { destination }: BucketObserved,
+  bucket: BucketObserved,
   ruleMetrics: readonly ReplicationRuleMetrics[],
 ): ReplicationVerdict {
+  const { destination } = bucket;
   const newestPoints = ruleMetrics.map(({ pendingObjects }) => pendingObjects.slice(0, 2));
-  if (
-    newestPoints.some((points) => points.length < 2) ||
-    newestPoints.flat().every(({ age_s }) => age_s > MAX_METRIC_AGE_S)
-  ) {
+  if (newestPoints.some((points) => points.length < 2) || hasStoppedSeries(bucket, newestPoints)) {
     return { follows: 'unknown', says: 'S3 has not published two recent data points yet', fix: 'wait some minutes' };
   }
   const pendingObjectCount = Math.max(...newestPoints.flat().map(({ value }) => value));

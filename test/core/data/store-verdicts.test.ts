@@ -44,6 +44,12 @@ describe('a bucket', () => {
     ['if the newer data point is 7 minutes old', pending([at(0, 420), at(0, 480)]), 'yes'],
     ['perhaps, if it is older', pending([at(0, 421), at(0, 481)]), 'unknown'],
     ['perhaps, if one rule has only one data point', pending([at(0), at(0, 120)], [at(0)]), 'unknown'],
+    ['if only the metric of a removed rule has stopped', pending([at(0), at(0, 120)], [at(0, 600), at(0, 660)]), 'yes'],
+    [
+      'perhaps, if the metric of one of its two rules has stopped',
+      { ...rules({}, under('x/')), ...pending([at(0), at(0, 120)], [at(0, 600), at(0, 660)]) },
+      'unknown',
+    ],
     ['not, if an object of the second rule waits', pending([at(0), at(0, 120)], [at(0), at(1, 120)]), 'no'],
   ])('is complete %s', (_, change, follows) => {
     expect(evaluateBucketReplication(bucket(change), way, true).follows).toBe(follows);
