@@ -157,8 +157,8 @@ async function isShowingMaintenancePage({ app, operation, state }: StepContext):
 async function observeMembersOnceMoving(context: StepContext): Promise<GlobalClusterMembership | undefined> {
   const { app, operation } = context;
   // Before the move was accepted and seen nothing can follow from it.
-  const signOfMove = operation.database !== undefined || operation.steps.get('promote-database')?.acts.length;
-  if (signOfMove === undefined) return undefined;
+  const wasMoveCalled = (operation.steps.get('promote-database')?.acts.length ?? 0) > 0;
+  if (operation.database === undefined && !wasMoveCalled) return undefined;
   const observation = await tryCall(
     getDatabaseClient(app).observeMembers(operation.plan.to, getClientOptions(app, STANDARD_RETRY)),
   );
