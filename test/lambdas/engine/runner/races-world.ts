@@ -5,6 +5,7 @@ import { END, FAILOVER } from '../../../core/acts.ts';
 import { config, ID, later, opening, planned, vote } from '../../../core/fixture.ts';
 import { ENVIRONMENT, type MemoryLedger, memoryLedger } from '../../memory-ledger.ts';
 
+const CONFIG = config();
 export const from = planned();
 export const STEP = promoteDatabase.id;
 export const CALL = FAILOVER;
@@ -43,7 +44,7 @@ export function world(at: Point = () => undefined, more: readonly NewEvent[] = [
   ledger.put(ledger.vote(ID), vote('bo', 'approve', 59, from.plan).event);
   for (const event of [decided, by({ region: 'us-west-2' }, 'step-started'), ...more]) ledger.put(ledger.op(ID), event);
   const of = {
-    config: config(),
+    config: CONFIG,
     environment: ENVIRONMENT,
     ledger,
     now_ms: () => Date.parse(later(seconds)),

@@ -1,0 +1,311 @@
+import { describe, expect, test } from 'vitest';
+import type { ApprovalConfig } from '../../../core/base/config/schema.ts';
+import {
+  checkCanStop,
+  checkTypedConfirmation,
+  createBallot,
+  evaluateQuorum,
+  evaluateVote,
+  formatSingleApproverWarning,
+  getApprovalRule,
+  isRequesterEligible,
+  listRemainingApprovers,
+  type VoteRequest,
+} from '../../../core/engine/approvals.ts';
+import { evaluateGate, getPauseDeadline, hasQuorum } from '../../../core/engine/gate.ts';
+import type { Operation } from '../../../core/engine/operation.ts';
+import {
+  findSoloVote,
+  getRequiredConfirmation,
+  getSoloApprovalTime,
+  haveAllPagesFailed,
+} from '../../../core/engine/solo-approval.ts';
+import type { StepId } from '../../../core/engine/steps.ts';
+import type { Terms } from '../../../core/engine/terms.ts';
+import type { Plan } from '../../../core/plan/plan.ts';
+import { FAILOVER } from '../acts.ts';
+import { config, fold, later, NONCE, opening, planned, STANDBY, TERMS, timed, vote } from '../fixture.ts';
+import { ask, decide, FACTS, failPage, PLAN, page, type Timed } from './rounds-fixture.ts';
+
+const CONFIG = config();
+if (PLAN.database.method === 'none') throw new Error('the example has a database');
+const rebuild = { stale: null, deletion: { snapshot: 'kept' } };
+const DELETION: Plan = { ...PLAN, database: { ...PLAN.database, rebuild } };
+const NO_RETURN = { how: 'called', act: FAILOVER, at: later(80) } as const;
+const APPROVED = decide(1, 'approved', 60, ['ana', 'bo']);
+const BO = vote('bo', 'approve', 59, PLAN);
+
+const withRule = (change: Partial<ApprovalConfig>): Terms => ({ ...TERMS, rule: { ...TERMS.rule, ...change } });
+const request = (events: readonly Timed[] = [], votes: readonly Timed[] = [], terms = TERMS): Operation =>
+  fold([...opening(PLAN, FACTS, 'ana', terms), ...events], votes);
+const pause = (step: StepId) =>
+  timed({ type: 'step-paused', by: 'muster', data: { step, why: 'no', deadline: later(500), nonce: NONCE } }, 80);
+function getLastRound({ rounds }: Operation) {
+  const round = rounds.at(-1);
+  if (round === undefined) throw new Error('no one was asked');
+  return round;
+}
+const count = (operation: Operation) =>
+  evaluateQuorum(createBallot(CONFIG, operation), getLastRound(operation), later(200));
+function judge(operation: Operation, slackUser: string, change: Partial<VoteRequest> = {}, seconds = 200): string {
+  const { round } = getLastRound(operation);
+  const cast = { slackUser, choice: 'approve', round, nonce: NONCE, step: undefined, reason: undefined } as const;
+  const result = evaluateVote(createBallot(CONFIG, operation), { ...cast, ...change }, later(seconds));
+  return result.accepted ? 'accepted' : result.refusal.code;
+}
+
+describe('the rule', () => {
+  const getRule = (plan: Plan, terms: Terms) => getApprovalRule({ plan, request: { terms } });
+
+  test.each([
+    [1, 2],
+    [2, 2],
+    [3, 3],
+  ])('of %i for a move asks %i people other than the requester for a deletion', (people, expected) => {
+    expect(getRule(DELETION, withRule({ people }))).toMatchObject({ people: expected, requesterCounts: false });
+  });
+  test('is shown as a warning if one person decides', () => {
+    expect(formatSingleApproverWarning({ ...TERMS.rule, people: 1 })).toMatch(/ALONE.*the requester counts/);
+    expect(formatSingleApproverWarning(TERMS.rule)).toBeUndefined();
+  });
+  test('for deletions holds in the round about a deletion, and in no other', () => {
+    const deletion = { ...TERMS.rule, people: 3 };
+    const operation = request([APPROVED, ask(2, 70, { plan: DELETION })], [BO], { ...TERMS, deletion });
+    expect(getApprovalRule(operation)).toEqual(deletion);
+    expect(createBallot(CONFIG, operation, operation.rounds[0]).rule).toEqual(TERMS.rule);
+    expect(hasQuorum(CONFIG, operation)).toBe(true);
+  });
+  test.each([
+    ['unfence', 0, { people: 1, requesterCounts: true }],
+    ['unfence', null, { people: 2, requesterCounts: false }],
+    ['promote', 0, { people: 2, requesterCounts: false }],
+  ] as const)('is eased only for an unfence without risk: %s, loss %s', (kind, maxLoss_s, expected) => {
+    expect(getRule({ ...PLAN, kind, maxLoss_s }, withRule({ requesterCounts: false }))).toMatchObject(expected);
+  });
+});
+
+describe('the request as a vote', () => {
+  test.each([
+    ['after an unanswered round about the same plan', [decide(1, 'expired', 60), ask(2, 70)], true],
+    ['once it was part of an approval', [APPROVED, ask(2, 70)], false],
+    ['for another plan', [decide(1, 'expired', 60), ask(2, 70, { planHash: 'other' })], false],
+  ])('%s', (_, events, isCounted) => {
+    const operation = request(events);
+    const remaining = listRemainingApprovers(createBallot(CONFIG, operation), getLastRound(operation));
+    expect(count(operation)).toMatchObject({ state: 'pending', votes: isCounted ? ['ana'] : [] });
+    expect(judge(operation, 'U0ANA')).toBe(isCounted ? 'requester-does-not-count' : 'accepted');
+    expect(remaining.map(({ id }) => id)).toEqual(isCounted ? ['bo', 'chen'] : ['ana', 'bo', 'chen']);
+  });
+  test('is enough where one person decides, unless the requester does not count', () => {
+    expect(count(request([], [], withRule({ people: 1 })))).toEqual({ state: 'approved', by: ['ana'], at: later(6) });
+    const strict = request([], [], withRule({ people: 1, requesterCounts: false }));
+    expect([count(strict).state, judge(strict, 'U0ANA')]).toEqual(['pending', 'requester-does-not-count']);
+  });
+  test('starts nothing early if the requester is no approver', () => {
+    expect(isRequesterEligible(CONFIG, request())).toBe(true);
+    expect(isRequesterEligible(CONFIG, fold(opening(PLAN, FACTS, 'dee')))).toBe(false);
+  });
+});
+
+describe('a vote', () => {
+  test.each(['extend', 'retry', 'skip'] as const)('to %s is no approval, and does not use one up', (choice) => {
+    const operation = request([], [vote('bo', choice, 50, PLAN)]);
+    const remaining = listRemainingApprovers(createBallot(CONFIG, operation), getLastRound(operation));
+    expect([count(operation).state, judge(operation, 'U0BO')]).toEqual(['pending', 'accepted']);
+    expect(remaining.map(({ id }) => id)).toEqual(['bo', 'chen']);
+  });
+  test('may extend a request twice, which leaves approving possible', () => {
+    const extend = (seconds: number) => vote('bo', 'extend', seconds, PLAN);
+    const twice = request([], [extend(50), extend(51)]);
+    expect(judge(request([], [extend(50)]), 'U0BO', { choice: 'extend' })).toBe('accepted');
+    expect([judge(twice, 'U0BO', { choice: 'extend' }), judge(twice, 'U0BO')]).toEqual(['extended-enough', 'accepted']);
+  });
+  test('of a third person is accepted where three must approve', () => {
+    expect(judge(request([], [BO], withRule({ people: 3 })), 'U0CHEN')).toBe('accepted');
+  });
+  test.each([
+    ['approved', 'already-decided'],
+    ['expired', 'request-expired'],
+    ['not-needed', 'request-not-needed'],
+  ] as const)('is refused in a round that was recorded as %s, whatever its votes say', (outcome, code) => {
+    expect(judge(request([decide(1, outcome, 60)]), 'U0CHEN')).toBe(code);
+  });
+  test('is refused after an abort, and in an earlier round', () => {
+    expect(judge(request([], [vote('bo', 'abort', 50, PLAN)]), 'U0CHEN')).toBe('already-decided');
+    expect(judge(request([APPROVED, ask(2, 70)], [BO]), 'U0CHEN', { round: 1 })).toBe('request-outdated');
+  });
+  test('to decline a later question is possible past the point of no return, where an abort is not', () => {
+    const moved = { ...request([APPROVED, ask(2, 70)], [BO]), noReturn: NO_RETURN };
+    expect(judge(moved, 'U0CHEN', { choice: 'decline' })).toBe('accepted');
+    expect([checkCanStop(moved, 'decline'), checkCanStop(moved, 'abort')?.code]).toEqual([undefined, 'past-no-return']);
+    const over = request([timed({ type: 'operation-ended', by: 'muster', data: { outcome: 'failed', why: '' } }, 9)]);
+    expect(checkCanStop(over, 'decline')?.code).toBe('operation-over');
+  });
+});
+
+describe('one person alone', () => {
+  const SOLO = withRule({ alone_after_minutes: 5 });
+  const ALONE = { choice: 'approve-alone' } as const;
+
+  test.each([
+    ['the first question', [], 306],
+    [
+      'the first of three unanswered',
+      [decide(1, 'expired', 60), ask(2, 70), decide(2, 'expired', 80), ask(3, 90)],
+      306,
+    ],
+    ['the question after an approval', [APPROVED, ask(2, 70), decide(2, 'expired', 80), ask(3, 90)], 370],
+    ['the question after the last answer', [APPROVED, ask(2, 70), decide(2, 'declined', 80), ask(3, 90)], 390],
+  ])('waits from %s', (_, events, allowed_s) => {
+    const operation = request(events, [], SOLO);
+    expect(judge(operation, 'U0BO', ALONE, allowed_s - 1)).toBe('alone-too-early');
+    expect(judge(operation, 'U0BO', ALONE, allowed_s)).toBe('accepted');
+  });
+  test('has waited as long when the votes are counted again later', () => {
+    const operation = request([APPROVED, ask(2, 70)], [], SOLO);
+    expect(operation.rounds.map((round) => getSoloApprovalTime(SOLO.rule, operation, round))).toEqual([
+      later(306),
+      later(370),
+    ]);
+  });
+  test('is the only one who approved', () => {
+    const alone = request([], [vote('bo', 'approve-alone', 306, PLAN)], SOLO);
+    expect(count(alone)).toEqual({ state: 'approved', by: ['bo'], at: later(306) });
+  });
+  test('needs the confirmation of this round', () => {
+    expect(judge(request([], [], SOLO), 'U0BO', { ...ALONE, nonce: 'another' }, 306)).toBe('request-outdated');
+  });
+  test.each([
+    ['in time', 'bo', 306, SOLO, 'approved'],
+    ['too early, not even as a second vote', 'bo', 305, SOLO, 'pending'],
+    ['without being an approver', 'dee', 306, SOLO, 'pending'],
+    ['where muster.yaml does not allow it', 'bo', 306, TERMS, 'pending'],
+  ])('who votes %s', (_, identity, seconds, terms, state) => {
+    expect(count(request([], [vote(identity, 'approve-alone', seconds, PLAN)], terms)).state).toBe(state);
+  });
+  test.each([
+    ['approved', ['bo'], 'bo'],
+    ['approved', ['chen'], undefined],
+    ['approved', ['bo', 'chen'], undefined],
+    ['declined', ['bo'], undefined],
+  ] as const)('is named only if that vote decided: %s by %j', (outcome, by, expected) => {
+    const votes = [vote('chen', 'approve', 300, PLAN), vote('bo', 'approve-alone', 306, PLAN)];
+    expect(findSoloVote(getLastRound(request([decide(1, outcome, 310, by)], votes)))?.identity).toBe(expected);
+  });
+  test.each([
+    ['none was due', [], false],
+    ['the only one failed', [page(1, 1, 9), failPage(1, 1, 10)], true],
+    ['an earlier one went out', [page(1, 1, 9), failPage(1, 2, 10)], false],
+    ['one failed in the unanswered round before', [failPage(1, 1, 9), decide(1, 'expired', 60), ask(2, 70)], true],
+    ['one went out in that round', [page(1, 1, 9), decide(1, 'expired', 60), ask(2, 70), failPage(2, 1, 71)], false],
+    ['one went out only for an answered round', [page(1, 1, 9), APPROVED, ask(2, 70), failPage(2, 1, 71)], true],
+  ])('is barred only if every page failed: %s', (_, events, isBarred) => {
+    expect(haveAllPagesFailed([request(events)])).toBe(isBarred);
+  });
+  const lossless = planned('healthy').plan;
+  test('types the region even for a plan that two people approve with a click', () => {
+    expect(getRequiredConfirmation('approve', lossless)).toBeUndefined();
+    expect(getRequiredConfirmation('approve-alone', lossless)?.expectedText).toBe(STANDBY);
+    expect(getRequiredConfirmation('approve', PLAN)?.expectedText).toBe(STANDBY);
+  });
+});
+
+test.each([
+  ['us-west-2', undefined],
+  [' US-West-2 ', undefined],
+  ['us-east-1', 'typed-mismatch'],
+  ['us-west', 'typed-mismatch'],
+  ['us-west-22', 'typed-mismatch'],
+  ['', 'typed-mismatch'],
+])('the typed confirmation must be the whole name: %j', (input, code) => {
+  const confirmation = getRequiredConfirmation('approve', PLAN);
+  if (confirmation === undefined) throw new Error('a forced move asks for its region');
+  expect(checkTypedConfirmation(input, confirmation)?.code).toBe(code);
+});
+
+describe('a decision about a pause', () => {
+  const RETRY = { choice: 'retry', step: 'verify' } as const;
+  const SKIP = { ...RETRY, choice: 'skip' } as const;
+
+  test.each([
+    ['two approved', TERMS, APPROVED, BO, 'requester-not-alone', 'requester-not-alone'],
+    ['one is enough', withRule({ people: 1 }), APPROVED, BO, 'accepted', 'accepted'],
+    [
+      'one decided alone',
+      TERMS,
+      decide(1, 'approved', 60, ['ana']),
+      vote('ana', 'approve-alone', 59, PLAN),
+      'accepted',
+      'requester-not-alone',
+    ],
+  ])('by the requester, where %s', (_, terms, decision, cast, retry, skip) => {
+    const operation = request([decision, pause('verify')], [cast], terms);
+    expect([judge(operation, 'U0ANA', RETRY), judge(operation, 'U0ANA', SKIP)]).toEqual([retry, skip]);
+  });
+  test('needs a step that is still paused', () => {
+    const resumed = timed({ type: 'step-resumed', by: 'bo', data: { ...RETRY, by: 'bo' } }, 90);
+    expect(judge(request([APPROVED, pause('verify'), resumed], [BO]), 'U0BO', SKIP)).toBe('nothing-to-decide');
+  });
+  test.each([
+    ['U0ANA', [], /Bo Larsen, Chen Wei/, /Ana/],
+    ['U0BO', [vote('chen', 'retry', 90, PLAN, { step: 'verify' })], /retried.*Chen Wei|Chen Wei.*retried/, /skipped/],
+  ])('that is refused names who can decide, or who did: %s', (slackUser, votes, said, unsaid) => {
+    const ballot = createBallot(CONFIG, request([APPROVED, pause('verify')], [BO, ...votes]));
+    const result = evaluateVote(ballot, { ...SKIP, slackUser, round: 1, nonce: NONCE, reason: 'seen' }, later(200));
+    const text = result.accepted ? '' : `${result.refusal.sentence} ${result.refusal.next}`;
+    expect(text).toMatch(said);
+    expect(text).not.toMatch(unsaid);
+  });
+});
+
+describe('the gate', () => {
+  const pass = (operation: Operation, step: StepId) => evaluateGate(CONFIG, operation, step, later(600)).do;
+
+  test('stays shut for another plan than the approved one', () => {
+    expect(pass({ ...request([APPROVED], [BO]), planHash: 'other' }, 'fence')).toBe('stop');
+  });
+  test('counts the votes of the newest approval, and not those of an earlier one', () => {
+    const events = [APPROVED, ask(2, 70), decide(2, 'approved', 90, ['ana', 'bo'])];
+    const votes = ['bo', 'ana'].map((identity) => vote(identity, 'approve', 80, PLAN, { round: 2 }));
+    expect(pass(request(events, [BO, ...votes.slice(0, 1)]), 'fence')).toBe('stop');
+    expect(pass(request(events, [BO, ...votes]), 'fence')).toBe('run');
+  });
+  test('shuts after an abort, although the approval stays proven', () => {
+    const aborted = request([APPROVED], [BO, vote('chen', 'abort', 70, PLAN)]);
+    expect([pass(aborted, 'fence'), hasQuorum(CONFIG, aborted)]).toEqual(['stop', true]);
+    expect(pass(aborted, 'close')).toBe('run');
+  });
+  test('stops a failed step again, also past the point of no return', () => {
+    const failed = timed(
+      { type: 'step-done', by: 'muster', data: { step: 'fence', outcome: 'failed', detail: '' } },
+      90,
+    );
+    expect(pass({ ...request([APPROVED, failed], [BO]), noReturn: NO_RETURN }, 'fence')).toBe('stop');
+  });
+  test.each([
+    ['not-needed', 'run'],
+    ['expired', 'stop'],
+  ] as const)('judges preflight by the last question that mattered: a later one was %s', (outcome, expected) => {
+    expect(pass(request([APPROVED, ask(2, 70), decide(2, outcome, 80)], [BO]), 'preflight')).toBe(expected);
+  });
+  test('follows the first Retry or Skip of an approver, and no other vote', () => {
+    const cast = (identity: string, choice: 'extend' | 'retry' | 'skip', seconds: number) =>
+      vote(identity, choice, seconds, PLAN, { step: 'verify' });
+    const votes = [
+      cast('bo', 'extend', 80),
+      cast('dee', 'skip', 80),
+      cast('chen', 'retry', 80),
+      cast('bo', 'skip', 81),
+    ];
+    const decision = evaluateGate(CONFIG, request([APPROVED, pause('verify')], [BO, ...votes]), 'verify', later(600));
+    expect(decision).toMatchObject({ do: 'resume', choice: 'retry', vote: { identity: 'chen' } });
+  });
+  test.each([
+    ['verify', undefined],
+    ['check-database', later(500)],
+  ] as const)('ends a pause past the point of no return only if the step has a timeout: %s', (step, deadline) => {
+    const state = request([APPROVED, pause(step)], [BO]).steps.get(step);
+    if (state === undefined) throw new Error('the step has paused');
+    expect(getPauseDeadline({ noReturn: NO_RETURN }, state)).toBe(deadline);
+  });
+});

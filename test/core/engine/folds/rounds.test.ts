@@ -1,0 +1,100 @@
+import { describe, expect, test } from 'vitest';
+import type { StepId } from '../../../../core/engine/steps.ts';
+import { fold, later, NONCE, opening, timed, vote } from '../../fixture.ts';
+import { ask, decide, FACTS, failPage, PLAN, PLAN_HASH, page, type Timed } from '../rounds-fixture.ts';
+
+const OPENING = opening(PLAN, FACTS);
+const OTHER_PLAN = { ...PLAN, maxLoss_s: 900 };
+const listRounds = (events: readonly Timed[], votes: readonly Timed[] = []) =>
+  fold([...OPENING, ...events], votes).rounds;
+
+describe('a round', () => {
+  test('begins undecided, about the plan in force', () => {
+    expect(listRounds([])).toEqual([
+      {
+        round: 1,
+        planHash: PLAN_HASH,
+        plan: PLAN,
+        facts: FACTS,
+        askedAt: later(6),
+        askedBy: 'step:request-approval',
+        deadline: later(900),
+        why: null,
+        isRenewal: false,
+        nonce: NONCE,
+        pagedStage: 0,
+        votes: [],
+      },
+    ]);
+  });
+  test('keeps its own plan, facts and cause, and inherits no vote', () => {
+    const facts = { ...FACTS, observedAt: later(70) };
+    const own = { plan: OTHER_PLAN, planHash: 'other', facts, isRenewal: true, lostRegion: 'us-east-1' } as const;
+    const [, second] = listRounds([ask(2, 70, own)], [vote('bo', 'approve', 50, PLAN)]);
+    expect(second).toMatchObject({ ...own, votes: [] });
+  });
+  test('keeps its first decision, which decides no other round', () => {
+    const rounds = listRounds([ask(2, 20), decide(1, 'declined', 30, ['bo']), decide(1, 'approved', 40, ['ana'])]);
+    expect(rounds.map(({ decision }) => decision)).toEqual([
+      { outcome: 'declined', by: ['bo'], at: later(30) },
+      undefined,
+    ]);
+  });
+  test.each<[StepId, string | undefined]>([
+    ['promote-database', 'not-needed'],
+    ['fence', undefined],
+  ])('that is open is needless only once the step that asked is done: %s', (step, outcome) => {
+    const done = timed({ type: 'step-done', by: `step:${step}`, data: { step, outcome: 'done', detail: '' } }, 90);
+    const rounds = listRounds([ask(2, 20), decide(2, 'declined', 30), ask(3, 40), done]);
+    expect(rounds.map(({ decision }) => decision?.outcome)).toEqual([undefined, 'declined', outcome]);
+  });
+  test('has the newest token of its own wait', () => {
+    const wait = (token: string) => timed({ type: 'approval-waiting', by: 'muster', data: { round: 2, token } }, 30);
+    expect(listRounds([ask(2, 20), wait('old'), wait('new')]).map(({ token }) => token)).toEqual([undefined, 'new']);
+  });
+  test.each([
+    ['both were sent', [page(2, 1, 30), page(2, 2, 40)], [1, 2], undefined],
+    ['the second failed', [page(2, 1, 30), page(2, 2, 40), failPage(2, 2, 41)], [1], later(41)],
+    ['the first failed', [page(2, 1, 30), failPage(2, 1, 31), page(2, 2, 40)], [2], undefined],
+  ])('knows which of its pages went out: %s', (_, pages, sentPageStages, pageFailedAt) => {
+    const [, second] = listRounds([page(1, 3, 10), ask(2, 20), ...pages]);
+    expect(second).toMatchObject({ pagedStage: 2, sentPageStages, pageFailedAt });
+  });
+});
+
+describe('a vote', () => {
+  const countVotes = (cast: Timed) => listRounds([], [cast])[0]?.votes.length;
+
+  test.each([
+    ['approve', 0, 0],
+    ['approve-alone', 0, 0],
+    ['armed', 0, 0],
+    ['decline', 0, 1],
+    ['extend', 1, 0],
+    ['retry', 1, 1],
+    ['skip', 1, 1],
+  ] as const)('to %s counts %i times for another plan, and %i times after the deadline', (choice, other, late) => {
+    expect(countVotes(vote('bo', choice, 900, PLAN))).toBe(1);
+    expect(countVotes(vote('bo', choice, 50, OTHER_PLAN))).toBe(other);
+    expect(countVotes(vote('bo', choice, 901, PLAN))).toBe(late);
+  });
+  test('counts only in its own round, and only if it was accepted', () => {
+    const votes = [
+      vote('ana', 'approve', 30, PLAN, { round: 3 }),
+      vote('bo', 'approve', 31, PLAN, { round: 2 }),
+      vote('chen', 'approve', 32, PLAN, { round: 2, accepted: false }),
+    ];
+    expect(listRounds([ask(2, 20)], votes).map((round) => [round.votes.map((v) => v.identity), round.hold])).toEqual([
+      [[], undefined],
+      [['bo'], undefined],
+    ]);
+  });
+  test('moves the deadline only if it is an extension', () => {
+    const votes = [vote('bo', 'approve', 50, PLAN), vote('chen', 'extend', 51, PLAN)];
+    expect(listRounds([], votes)[0]?.deadline).toBe(later(900 + 15 * 60));
+  });
+  test('that Muster withholds is a hold with its reason, and no approval', () => {
+    const [held] = listRounds([], [vote('Muster', 'armed', 70, PLAN, { accepted: false, reason: 'home answers' })]);
+    expect(held).toMatchObject({ votes: [], hold: { says: 'home answers', at: later(70) } });
+  });
+});

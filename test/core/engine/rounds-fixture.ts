@@ -1,0 +1,32 @@
+import type { EventData } from '../../../core/engine/ledger.ts';
+import { hashPlan } from '../../../core/plan/plan.ts';
+import { digest, later, NONCE, planned, timed } from '../fixture.ts';
+
+export type Timed = ReturnType<typeof timed>;
+export const { plan: PLAN, facts: FACTS } = planned();
+export const PLAN_HASH = hashPlan(PLAN, digest);
+
+/** A later question, open for 15 minutes, by default about the first plan. */
+export const ask = (round: number, seconds: number, more: Partial<EventData['approval-asked']> = {}): Timed =>
+  timed(
+    {
+      type: 'approval-asked',
+      by: 'step:promote-database',
+      data: { round, planHash: PLAN_HASH, deadline: later(seconds + 900), why: 'again', nonce: NONCE, ...more },
+    },
+    seconds,
+  );
+
+export const decide = (
+  round: number,
+  decision: EventData['approval-decided']['decision'],
+  seconds: number,
+  by: readonly string[] = [],
+): Timed =>
+  timed({ type: 'approval-decided', by: 'muster', data: { round, decision, by, votes: { seq: 0, mac: '' } } }, seconds);
+
+export const page = (round: number, stage: number, seconds: number): Timed =>
+  timed({ type: 'approval-paged', by: 'muster', data: { round, stage, stages: 2, why: 'no answer' } }, seconds);
+
+export const failPage = (round: number, stage: number, seconds: number): Timed =>
+  timed({ type: 'approval-page-failed', by: 'muster', data: { round, stage, error: 'no' } }, seconds);

@@ -1,0 +1,267 @@
+import { describe, expect, test } from 'vitest';
+import { ok } from '../../../../core/base/result.ts';
+import type { LedgerEvent, NewEvent } from '../../../../core/engine/ledger.ts';
+import type { Operation } from '../../../../core/engine/operation.ts';
+import { promoteDatabase } from '../../../../core/steps/promote-database/definition.ts';
+import { ASK_RESULT, requireOperation } from '../../../../lambdas/engine/runner/entries.ts';
+import { performChanges } from '../../../../lambdas/engine/runner/perform.ts';
+import type { RefusalHandling, Step, StepChange, StepContext } from '../../../../lambdas/engine/runner/step.ts';
+import { DETACH, FAILOVER, PUT_FLAG, resource } from '../../../core/acts.ts';
+import { ID, later, STANDBY, shop } from '../../../core/fixture.ts';
+import { fails, no, silence } from '../../aws.ts';
+import { accepted, by, ended, from, STEP, world } from './races-world.ts';
+
+type Change = StepChange<string>;
+type World = ReturnType<typeof world>;
+const APP = shop();
+const MOVE: Change = { action: 'move', act: FAILOVER, noReturn: true };
+const DELETE: Change = { action: 'delete', act: DETACH, destroysResource: true };
+const SWITCH: Change = { action: 'switch', act: PUT_FLAG, closesAbort: true };
+const SET: Change = { action: 'set', act: PUT_FLAG };
+const acting = ({ act }: Change): NewEvent => by({ act }, 'step-acting');
+
+interface Setting {
+  /** What the step had written when it observed. */
+  readonly before?: readonly NewEvent[];
+  /** What happens between its observation and its changes. */
+  readonly meanwhile?: (ledger: World['ledger']) => void;
+  readonly errors?: Readonly<Record<string, Error>>;
+  readonly step?: Partial<Step<null, string>>;
+  readonly adjust?: (context: StepContext) => Partial<StepContext>;
+}
+
+/** Makes the changes in an approved operation, at second 120. */
+async function perform(changes: readonly Change[], { before, meanwhile, errors, step, adjust }: Setting = {}) {
+  const { of, ledger, told, aborts } = world(undefined, before);
+  const operation = await requireOperation(of, ID);
+  const state = operation.steps.get(STEP);
+  const context = { ...of, app: APP, configuredApp: APP, operation, state, now_ms: of.now_ms(), elapsed_s: 0 };
+  const observed = { ...context, token: undefined };
+  const calls: string[] = [];
+  const pauses: unknown[] = [];
+  meanwhile?.(ledger);
+  const known = told().length;
+  const result = await performChanges<null, string, unknown>(
+    {
+      definition: promoteDatabase,
+      limit_s: () => 600,
+      atLimit: 'pause',
+      observe: async () => null,
+      decide: () => ({ do: 'change', changes }),
+      replan: async () => ok(from),
+      perform: async (action) => {
+        calls.push(action);
+        if (errors?.[action] !== undefined) throw errors[action];
+      },
+      ...step,
+    },
+    of,
+    { ...observed, ...adjust?.(observed) },
+    changes,
+    async (why, options) => {
+      pauses.push({ why, options });
+      return ASK_RESULT;
+    },
+  );
+  const types = told().slice(known);
+  const events: readonly LedgerEvent[] = (await ledger.read(ledger.op(ID))).map(({ event }) => event);
+  const written = events.slice(events.length - types.length).map(({ data }) => data);
+  return { result, calls, pauses, types, written, aborts: aborts() };
+}
+
+const forgeVote = (ledger: World['ledger']): void => {
+  const votes = ledger.streams.get(ledger.vote(ID)) ?? [];
+  ledger.streams.set(
+    ledger.vote(ID),
+    votes.map((record) => ({ ...record, mac: 'of another key' })),
+  );
+};
+const changeOperation =
+  (change: (operation: Operation) => Partial<Operation>) =>
+  ({ operation }: StepContext) => ({ operation: { ...operation, ...change(operation) } });
+
+describe('what cannot be undone', () => {
+  const DESTRUCTIVE = [
+    ['a move', [MOVE]],
+    ['a deletion', [DELETE]],
+    ['a move beside another change', [SET, MOVE]],
+    ['a deletion beside another change', [SET, DELETE]],
+  ] as const;
+  const anHourLater = () => ({ now_ms: Date.parse(later(3600)) });
+
+  test.each(DESTRUCTIVE)('needs a recent approval: %s', async (_, changes) => {
+    const { calls, types, aborts } = await perform(changes, { adjust: anHourLater });
+    expect([calls, types, aborts]).toEqual([[], ['approval-asked'], []]);
+  });
+  test.each(DESTRUCTIVE)('needs signed votes: %s', async (_, changes) => {
+    const { calls, types, aborts } = await perform(changes, { meanwhile: forgeVote });
+    expect([calls, types, aborts]).toEqual([[], ['step-paused'], []]);
+  });
+  test('is the only thing that needs them', async () => {
+    expect((await perform([SET], { adjust: anHourLater, meanwhile: forgeVote })).calls).toEqual(['set']);
+  });
+  test.each([
+    ['this call', FAILOVER, []],
+    ['another call', DETACH, ['move']],
+  ])('is not repeated if AWS has accepted it since the observation: it accepted %s', async (_, act, expected) => {
+    const meanwhile = (ledger: World['ledger']) => {
+      for (const type of ['step-acting', 'step-accepted'] as const) ledger.put(ledger.op(ID), by({ act }, type));
+    };
+    const { calls, result } = await perform([MOVE], { meanwhile });
+    expect([calls, result.status]).toEqual([expected, 'again']);
+  });
+});
+
+describe('the record', () => {
+  test.each([
+    [MOVE, ['step-acting', 'step-accepted'], ['no-return']],
+    [SWITCH, ['step-acting'], ['no-return']],
+    [DELETE, ['step-acting'], []],
+    [SET, ['step-acting'], []],
+  ])('of $action prevents an abort only if it moves the writer or users', async (change, types, aborts) => {
+    const outcome = await perform([change]);
+    expect(outcome).toMatchObject({ calls: [change.action], types, aborts, result: { status: 'again', wait_s: 1 } });
+  });
+  test('holds the old state, and marks only the irreversible call', async () => {
+    const change = { resource: resource('ecs web'), region: STANDBY, before: 'old', after: 'new' };
+    expect((await perform([SET, { ...MOVE, change }])).written).toStrictEqual([
+      { step: STEP, act: PUT_FLAG },
+      { step: STEP, act: FAILOVER, change, noReturn: true },
+      { step: STEP, act: FAILOVER, before: 'old' },
+    ]);
+  });
+  test.each([
+    [SET, 120, []],
+    [SET, 121, ['step-acting']],
+    [SWITCH, 121, []],
+  ])('of a second try is written only for a plain change after a Retry: %#', async (change, resumed_s, types) => {
+    const adjust = ({ state }: StepContext) => ({ state: state && { ...state, resumedAt: later(resumed_s) } });
+    expect(await perform([change], { before: [acting(change)], adjust })).toMatchObject({
+      calls: [change.action],
+      types,
+    });
+  });
+  test.each([
+    ['a first try takes a place of its own', [], 3],
+    ['a later try takes no third place', [acting(MOVE)], 2],
+  ])('beside two places of the same call: %s', async (_, before, places) => {
+    const place = by({ act: FAILOVER, how: 'called' }, 'no-return');
+    const meanwhile = (ledger: World['ledger']) => [place, place].map((event) => ledger.put(ledger.abort(ID), event));
+    expect((await perform([MOVE], { before, meanwhile })).aborts).toHaveLength(places);
+  });
+  test('of another change does not stand for this one', async () => {
+    expect((await perform([SET], { before: [acting(DELETE)] })).types).toEqual(['step-acting']);
+  });
+  test.each([
+    ['healthy', false],
+    ['lost', undefined],
+  ] as const)('says whether users were served, unless home was lost: %s', async (verdict, wereUsersServed) => {
+    const users = [{ at: later(100), canWrite: 'all', regions: [], routedTo: [], writer: null }] as const;
+    const adjust = changeOperation(({ facts }) => ({ users, facts: { ...facts, verdict } }));
+    const { written } = await perform([SET], { adjust, step: { checkUsersServed: async () => false } });
+    expect(written).toEqual([{ step: STEP, act: PUT_FLAG, wereUsersServed }]);
+  });
+});
+
+describe('after an abort', () => {
+  const abort = (ledger: World['ledger']) => ledger.put(ledger.abort(ID), accepted);
+
+  test.each([MOVE, SET])('$action is not called, and its record says so', async (change) => {
+    const { result, calls, types, written } = await perform([change], { meanwhile: abort });
+    expect([result.status, calls, types]).toEqual(['stop', [], ['step-acting', 'step-refused']]);
+    expect(written[1]).toMatchObject({ act: change.act, called: false });
+  });
+  test('an earlier try keeps its record, so that it is rolled back', async () => {
+    expect(await perform([SET], { before: [acting(SET)], meanwhile: abort })).toMatchObject({ calls: [], types: [] });
+  });
+  test.each([
+    [SET, SET, ['step-acting']],
+    [SET, DELETE, ['step-acting', 'step-refused']],
+    [SWITCH, SWITCH, ['step-acting', 'step-refused']],
+  ])('so does the same change of another invocation, unless it had to give way too: %#', async (own, other, types) => {
+    const meanwhile = (ledger: World['ledger']) => [ledger.put(ledger.op(ID), acting(other)), abort(ledger)];
+    expect(await perform([own], { meanwhile })).toMatchObject({ calls: [], types });
+  });
+  test('or the end, not even a reversible change is called', async () => {
+    const { result, calls } = await perform([SET], { meanwhile: (ledger) => ledger.put(ledger.op(ID), ended) });
+    expect([result.status, calls]).toEqual(['stop', []]);
+  });
+});
+
+describe('on Muster’s own approval', () => {
+  const armed = (more: Partial<Operation>, answeredAt?: string) =>
+    changeOperation(({ rounds, home }) => ({
+      rounds: rounds.map((round) => ({ ...round, votes: round.votes.map((vote) => ({ ...vote, choice: 'armed' })) })),
+      home: { ...home, answeredAt },
+      ...more,
+    }));
+
+  test('users are not moved once home has answered', async () => {
+    const { result, calls, written } = await perform([SET, SWITCH], { adjust: armed({}, later(110)) });
+    expect([result.status, calls, written]).toMatchObject(['stop', [], [{ outcome: 'failed' }]]);
+  });
+  test.each([
+    ['home is still silent', SWITCH, armed({})],
+    ['the change moves no user', SET, armed({}, later(110))],
+    ['the writer has moved', SWITCH, armed({ noReturn: { how: 'called', act: FAILOVER, at: later(90) } }, later(110))],
+  ])('the step goes on if %s', async (_, change, adjust) => {
+    expect((await perform([change], { adjust })).calls).toEqual([change.action]);
+  });
+});
+
+describe('a call that fails', () => {
+  const PLACE = ['no-return'];
+  const WITHDRAWN = ['no-return', 'no-return-withdrawn'];
+  const refuse = (handling: RefusalHandling | undefined, before: readonly NewEvent[] = [], error = no('Denied')) =>
+    perform([MOVE], { before, errors: { move: error }, step: { handleRefusal: () => handling } });
+
+  test.each([
+    ['no answer', silence()],
+    ['a failure of AWS', fails()],
+    ['throttling', no('Throttling')],
+    ['a refusal that the SDK has retried', no('Denied', 2)],
+  ])('with %s may have had its effect', async (_, error) => {
+    expect(await refuse(undefined, [], error)).toMatchObject({ types: ['step-acting'], aborts: PLACE, pauses: [] });
+  });
+  test('is repeated less often after a long time, unlike the check of an accepted one', async () => {
+    const adjust = () => ({ elapsed_s: 600 });
+    expect((await perform([SET, MOVE], { adjust, errors: { set: silence() } })).result.wait_s).toBeGreaterThan(1);
+    expect((await perform([SET, MOVE], { adjust })).result.wait_s).toBe(1);
+  });
+  test('for good pauses the step with AWS’s words, and allows an abort again', async () => {
+    expect(await refuse(undefined)).toMatchObject({
+      result: ASK_RESULT,
+      types: ['step-acting', 'step-refused'],
+      aborts: WITHDRAWN,
+      pauses: [{ why: expect.stringContaining('AWS says Denied') }],
+    });
+  });
+  test.each([
+    [[], WITHDRAWN],
+    [[acting(MOVE)], PLACE],
+  ])('because AWS is busy asks no one, and allows an abort only after a first try: %#', async (before, aborts) => {
+    expect(await refuse(undefined, before, no('InvalidDBClusterStateFault'))).toMatchObject({ aborts, pauses: [] });
+  });
+  test.each([
+    [true, ['step-refused'], WITHDRAWN],
+    [false, [], PLACE],
+  ])('at a second try is withdrawn only if the step is sure: %s', async (surelyHadNoEffect, types, aborts) => {
+    const pause = { why: 'the step knows why', options: { canSkip: true } } as const;
+    const outcome = await refuse({ do: 'pause', ...pause, surelyHadNoEffect }, [acting(MOVE)], no('UpdateInProgress'));
+    expect(outcome).toMatchObject({ types, aborts, pauses: [pause] });
+  });
+  test.each([
+    [[], {}, FAILOVER, PLACE],
+    [[], { allowsAbortUntilRetry: true } as const, FAILOVER, WITHDRAWN],
+    [[acting(MOVE)], {}, undefined, PLACE],
+  ])('and is tried again counts as refused only at its first try: %#', async (before, more, refused, aborts) => {
+    const note = { kind: 'deletion-waits' } as const;
+    const outcome = await refuse({ do: 'retry', note, ...more }, before);
+    expect(outcome).toMatchObject({ aborts, pauses: [] });
+    expect(outcome.written.at(-1)).toEqual({ step: STEP, note, refused });
+  });
+  test('leads to a new question if the step has another plan', async () => {
+    const outcome = await refuse({ do: 'ask', why: 'only a detach is left', ...from, surelyHadNoEffect: true });
+    expect(outcome).toMatchObject({ types: ['step-acting', 'step-refused', 'approval-asked'], pauses: [] });
+  });
+});

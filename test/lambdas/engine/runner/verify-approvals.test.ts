@@ -1,0 +1,72 @@
+import { expect, test } from 'vitest';
+import type { LedgerRecord, NewEvent } from '../../../../core/engine/ledger.ts';
+import { requireOperation } from '../../../../lambdas/engine/runner/entries.ts';
+import { verifyApprovals } from '../../../../lambdas/engine/runner/verify-votes.ts';
+import { ID, later } from '../../../core/fixture.ts';
+import { no, silence } from '../../aws.ts';
+import { by, STEP, world } from './races-world.ts';
+
+const NOTED = by({ note: { kind: 'approvals-not-verified' } }, 'step-noted');
+
+/** `events` are from second 120. Without a status, the step may make its call. */
+async function verify(
+  isGenuine: (record: LedgerRecord) => Promise<boolean>,
+  events: readonly NewEvent[] = [],
+  seconds = 120,
+) {
+  const { of, ledger, told } = world(undefined, events);
+  const deps = { ...of, ledger: { ...ledger, isGenuine } };
+  const result = await verifyApprovals(deps, await requireOperation(of, ID), STEP, Date.parse(later(seconds)));
+  return [result?.status, told()];
+}
+
+test.each(['operation-drafted', 'operation-requested', 'approval-asked', 'approval-decided', 'vote'])(
+  'a step pauses if KMS does not confirm %s',
+  async (type) => {
+    expect(await verify(async ({ event }) => event.type !== type)).toEqual(['again', ['step-paused']]);
+  },
+);
+
+test('a record that approves nothing needs no confirmation', async () => {
+  expect(await verify(async ({ event }) => event.type !== 'step-started')).toEqual([undefined, []]);
+});
+
+test('a step pauses if the signed records approve another plan than its own', async () => {
+  const { of, told } = world();
+  const operation = { ...(await requireOperation(of, ID)), planHash: 'other' };
+  expect([(await verifyApprovals(of, operation, STEP, of.now_ms()))?.status, told()]).toEqual([
+    'again',
+    ['step-paused'],
+  ]);
+});
+
+test.each([
+  ['is silent for 59 s', silence(), [NOTED], 179, []],
+  ['is silent for 60 s', silence(), [NOTED], 180, ['step-paused']],
+  ['throttles', no('ThrottlingException'), [], 120, ['step-noted']],
+  ['refuses', no('DisabledException'), [], 120, ['step-paused']],
+  [
+    'failed only for another step',
+    silence(),
+    [by({ ...NOTED.data, step: 'fence' }, 'step-noted')],
+    180,
+    ['step-noted'],
+  ],
+  [
+    'fails after another note',
+    silence(),
+    [by({ note: { kind: 'deletion-waits' } }, 'step-noted')],
+    180,
+    ['step-noted'],
+  ],
+])(
+  'people are asked after a refusal or a minute, and nothing passes: KMS %s',
+  async (_, error, events, seconds, told) => {
+    expect(await verify(() => Promise.reject(error), events, seconds)).toEqual(['again', told]);
+  },
+);
+
+test('a step that is done stops instead of pausing', async () => {
+  const done = by({ outcome: 'done', detail: '' }, 'step-done');
+  expect(await verify(async () => false, [done])).toEqual(['stop', []]);
+});
