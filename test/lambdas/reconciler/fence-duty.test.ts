@@ -2,7 +2,7 @@ import { afterEach, beforeEach, describe, expect, test, vi } from 'vitest';
 import type { EventType } from '../../../core/engine/ledger.ts';
 import { enforceFence } from '../../../lambdas/reconciler/keep-fence.ts';
 import { HOME, HOME_CLUSTER, STANDBY_CLUSTER, shop, timed } from '../../core/fixture.ts';
-import { AT_HOME, AWAY, type Where } from '../../core/placed.ts';
+import { AT_HOME, AWAY, type Where, withWorkers } from '../../core/placed.ts';
 import { type Answer, fakeAws, inputsOf, no, silence } from '../aws.ts';
 import { place } from '../place.ts';
 import { ended as stepEnded } from '../steps/fixture.ts';
@@ -76,6 +76,15 @@ describe('the fence of home', () => {
       await run(enforceFence);
       expect([calls, types()]).toEqual([[], []]);
     }
+  });
+  test.each([
+    ['while the operation runs: it is left alone', past, []],
+    ['after the operation has ended: it is disabled', over, [{ Name: 'nightly' }]],
+  ])('meets a cron that muster.yaml got since the approval, %s', async (_, events, disabled) => {
+    const { run } = await found(events, 600);
+    const calls = fakeAws({ ...running, ...sets, DescribeRule: { State: 'ENABLED' }, DisableRule: {} });
+    await run(enforceFence, { app: withWorkers() });
+    expect(inputsOf(calls, 'DisableRule')).toMatchObject(disabled);
   });
   test('says a change once, and tries it again', async () => {
     const { run, runAgain, types } = await found(past, 200);

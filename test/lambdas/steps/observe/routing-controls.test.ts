@@ -2,7 +2,7 @@ import { afterEach, expect, test, vi } from 'vitest';
 import { areControlsSetToStandby, setControlsToStandby } from '../../../../lambdas/traffic/arc/controls.ts';
 import { recordTraffic } from '../../../../sandbox/rehearsal/scenarios/routing.ts';
 import { shop } from '../../../core/fixture.ts';
-import { fakeAws, namesOf, no, silence } from '../../aws.ts';
+import { fails, fakeAws, inTurn, namesOf, no, silence } from '../../aws.ts';
 
 afterEach(() => vi.restoreAllMocks());
 
@@ -38,6 +38,15 @@ test('a silent endpoint is followed by the next, home’s last; a refusal is an 
   const refused = fakeAws({ UpdateRoutingControlStates: no('ConflictException') });
   await expect(setControlsToStandby(app, traffic)).rejects.toMatchObject({ name: 'ConflictException' });
   expect(refused).toHaveLength(1);
+});
+
+test.each([
+  ['fails', fails('EndpointTemporarilyUnavailableException')],
+  ['throttles', no('ThrottlingException')],
+])('an endpoint that %s is followed by the next', async (_, error) => {
+  const calls = fakeAws({ UpdateRoutingControlStates: inTurn(error, {}) });
+  await setControlsToStandby(app, traffic);
+  expect(calls.map(({ region }) => region)).toEqual(['us-west-2', 'eu-west-1']);
 });
 
 test('users are away only if home is Off and the standby On', async () => {
