@@ -12,6 +12,7 @@ test.each([
   ['that Muster created', { DBInstanceStatus: 'available', TagList }, 1, undefined],
   ['that never came up', { DBInstanceStatus: 'failed', TagList }, 1, undefined],
   ['that is still being created', { DBInstanceStatus: 'creating', TagList }, 0, 'deferred'],
+  ['that is being deleted', { DBInstanceStatus: 'deleting', TagList }, 0, undefined],
   ['that people created', { DBInstanceStatus: 'available' }, 0, 'failing'],
   ['of another name', { DBInstanceIdentifier: 'shop-usw2-1', DBInstanceStatus: 'available', TagList }, 0, undefined],
 ])('the rollback of an instance %s', async (_, instance, deletions, code) => {

@@ -2,10 +2,11 @@ import { afterEach, expect, test, vi } from 'vitest';
 import type { Operation } from '../../../core/engine/operation.ts';
 import { cleanUpDrills } from '../../../lambdas/reconciler/clean-drills.ts';
 import { notAdjusted, resource } from '../../core/acts.ts';
-import { timed } from '../../core/fixture.ts';
+import { shop, timed } from '../../core/fixture.ts';
 import { AT_HOME } from '../../core/placed.ts';
-import { type Answer, fakeAws, inputsOf } from '../aws.ts';
+import { type Answer, fakeAws, inputsOf, inTurn } from '../aws.ts';
 import { place } from '../place.ts';
+import { acted } from '../steps/fixture.ts';
 import { found } from './found.ts';
 import {
   approvals,
@@ -86,6 +87,37 @@ test('a rehearsal that runs, one that left nothing, and any other operation are 
   expect((await cleaned([{ ...running, ended: undefined }])).calls).toEqual([]);
   expect((await cleaned([drill([undone([], 110)])])).calls).toEqual([]);
   expect((await cleaned([operationWith([prewarmed(10), end('declined', 100)])])).calls).toEqual([]);
+});
+
+test.each<[string, readonly Operation[]]>([
+  [
+    'an older request that left capacity',
+    [drill(), operationWith([end('declined', 30), undone([notAdjusted('ecs web')], 31)])],
+  ],
+  ['a newer request that changed nothing', [operationWith([end('declined', 500)]), drill()]],
+  ['a newer request that is rolled back', [operationWith([end('declined', 500), undone([], 501)]), drill()]],
+])('%s does not keep its tasks', async (_, newestFirst) => {
+  expect((await cleaned(newestFirst)).counts).toEqual([1]);
+});
+
+test('the record of a rehearsal is removed even while a newer operation keeps its tasks', async () => {
+  const record = { kind: 'test-record', name: 'standby-test.example.com' } as const;
+  const { target } = shop().traffic.standby;
+  const change = { resource: record, region: 'us-west-2', before: 'absent', after: target };
+  const created = acted('test-record', { kind: 'create-test-record', name: record.name, target }, 70, change);
+  const ResourceRecordSets = [{ Name: `${record.name}.`, Type: 'A', AliasTarget: { DNSName: target } }];
+  const { calls, told } = await cleaned([operationWith([prewarmed(200)]), drill([created])], 600, {
+    ListResourceRecordSets: inTurn({ ResourceRecordSets }, { ResourceRecordSets: [] }),
+    ChangeResourceRecordSets: {},
+  });
+  expect(inputsOf(calls, 'ChangeResourceRecordSets')).toMatchObject([
+    { ChangeBatch: { Changes: [{ Action: 'DELETE' }] } },
+  ]);
+  expect(told).toMatchObject([{ done: [{ resource: record }], left: [{ resource: resource('ecs web') }] }]);
+});
+
+test('a rehearsal that changed nothing gets no rollback', async () => {
+  expect((await cleaned([{ ...drill(), steps: new Map() }])).told).toEqual([]);
 });
 
 function ledToStandby(): Operation {

@@ -2,11 +2,11 @@ import { afterEach, expect, test, vi } from 'vitest';
 import type { NewEvent } from '../../../core/engine/ledger.ts';
 import { loadRecentOperations } from '../../../lambdas/engine/recent-operations.ts';
 import { preserveRescueSnapshot } from '../../../lambdas/reconciler/keep-rescue.ts';
-import { timed } from '../../core/fixture.ts';
+import { HOME, STANDBY, timed } from '../../core/fixture.ts';
 import { fakeAws, inputsOf, no, silence } from '../aws.ts';
 import { ended } from '../steps/fixture.ts';
 import { found, type Timed } from './found.ts';
-import { approvedBy, at_ms, end, noReturn } from './operations.ts';
+import { approvals, approvedBy, at_ms, end, lifted, lost, noReturn } from './operations.ts';
 
 /** The snapshot that Aurora takes of what only the old writer had: it comes late, or never. */
 afterEach(() => vi.restoreAllMocks());
@@ -15,10 +15,10 @@ const DAY_S = 24 * 3_600;
 const RESCUE = 'rds:unplanned-global-failover-shop-use1-2026-11-21-02-10';
 const COPY = 'muster-rescue-shop-use1-2026-11-21-02-10';
 
-const movedBy = (by: string): readonly Timed[] => [
+const movedBy = (by: string, outcome: Parameters<typeof ended>[2] = 'done'): readonly Timed[] => [
   ...approvedBy(60),
   noReturn(80),
-  ended('promote-database', 300, 'done', { by, copiedUntil: null, why: 'not measured' }),
+  ended('promote-database', 300, outcome, { by, copiedUntil: null, why: 'not measured' }),
   end('succeeded', 400),
 ];
 const seenAt = (fence: 'fenced' | 'unreachable', seconds: number): Timed =>
@@ -154,4 +154,46 @@ test('the copy of an earlier failover is not taken for this one’s', async () =
   const own = { ...snapshot(RESCUE), SnapshotCreateTime: new Date(at_ms(1_500)) };
   const seen = await looks(movedBy('failover'), [1_000, [earlier]], [2_000, [earlier, own]]);
   expect(seen).toEqual({ copies: [COPY], states: ['copying'] });
+});
+
+test.each([
+  ['adopted', [COPY, COPY], ['copying']],
+  ['not-needed', [], []],
+] as const)(
+  'after a failover that was %s, the copies are %j, and are reported once',
+  async (outcome, copies, states) => {
+    const shown = [snapshot(RESCUE)];
+    expect(await looks(movedBy('failover', outcome), [1_000, shown], [2_000, shown])).toEqual({ copies, states });
+  },
+);
+
+test.each([
+  [HOME, STANDBY, 'shop-use1'],
+  [STANDBY, HOME, 'shop-usw2'],
+])('after a failover from %s, that region is asked every ten minutes', async (from, to, DBClusterIdentifier) => {
+  const { world, watch } = await found(movedBy('failover'), 500, approvals, {
+    ...lost,
+    plan: { ...lost.plan, from, to },
+  });
+  const calls = fakeAws({ DescribeDBClusterSnapshots: {} });
+  for (let minute = 0; minute < 20; minute += 1)
+    await preserveRescueSnapshot(watch, { ...world, now_ms: at_ms(1_000 + 60 * minute) });
+  const call = { region: from, input: { DBClusterIdentifier } };
+  expect(calls).toMatchObject([call, call]);
+});
+
+test('the days that Muster looks count from home’s return, or from the move if its fence was lifted', async () => {
+  const silent = [...movedBy('failover'), seenAt('unreachable', 450)];
+  expect((await looks([...silent, seenAt('fenced', 5 * DAY_S)], [12 * DAY_S - 1_000, []])).states).toEqual([]);
+  expect((await looks([...silent, lifted(460)], [8 * DAY_S, []])).states).toEqual(['never-came']);
+});
+
+test.each([
+  ['has taken no snapshot', []],
+  [`left the snapshot ${RESCUE} failed`, [snapshot(RESCUE, 'failed')]],
+])('in the end people read that Aurora %s', async (words, DBClusterSnapshots) => {
+  const { world, watch, told } = await found(movedBy('failover'), 500);
+  fakeAws({ DescribeDBClusterSnapshots: { DBClusterSnapshots } });
+  await preserveRescueSnapshot(watch, { ...world, now_ms: lookingAt(8 * DAY_S) });
+  expect(told()).toMatchObject([{ data: { state: 'never-came', says: expect.stringContaining(words) } }]);
 });

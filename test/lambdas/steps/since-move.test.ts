@@ -46,6 +46,14 @@ const snapshotted: RecordedOperation = {
   plan: FAILBACK,
   events: [...approvedBy(60), ended('snapshot-stale', 70, 'done', SNAPSHOT), end('failed', 99)],
 };
+const keptNothing: RecordedOperation = {
+  plan: FAILBACK,
+  events: [
+    ...approvedBy(60),
+    ended('snapshot-stale', 70, 'not-needed', { ...SNAPSHOT, snapshot: null }),
+    end('failed', 99),
+  ],
+};
 
 /** Records these operations, oldest first, and then a failback that is verified. */
 function recordBeforeFailback(earlier: readonly RecordedOperation[]): { deps: StepDependencies; id: string } {
@@ -72,6 +80,8 @@ describe('the history of a stale home', () => {
     ['passes over a promote that was declined', [detached, declined], COPIED_UNTIL, undefined],
     ['passes over a promote that only adopted', [detached, adopted], COPIED_UNTIL, undefined],
     ['reaches behind many requests', [detached, snapshotted, ...manyDeclined], COPIED_UNTIL, SNAPSHOT],
+    ['passes over a failback that kept nothing', [detached, snapshotted, keptNothing], COPIED_UNTIL, SNAPSHOT],
+    ['takes no time from a move home', [detached, toMove(FAILBACK, 'switchover', later(50))], null, undefined],
     ['takes nothing from an earlier stay in the standby', [detached, snapshotted, returned, adopted], null, undefined],
   ])('%s', async (_, earlier, copiedUntil, keptSnapshot) => {
     const { deps, id } = recordBeforeFailback(earlier);

@@ -1,0 +1,188 @@
+import { describe, expect, test } from 'vitest';
+import type { ClusterObserved, TrafficObserved } from '../../../core/aws/topology.ts';
+import { known, unknown } from '../../../core/base/observed.ts';
+import {
+  describeHomeWriteRisk,
+  findDatabaseToDelete,
+  isFailedStatus,
+  toClusterArn,
+} from '../../../core/data/rebuild.ts';
+import {
+  getLatestVerifiedSnapshot,
+  listRetakenSnapshots,
+  wasClientConnectedSince,
+  wasDeletedDespiteClients,
+} from '../../../core/steps/delete-stale/kept-snapshot.ts';
+import {
+  type DeletionObservation,
+  findDeletionBlocker,
+  findReasonClusterNotIdle,
+  formatSnapshotNotes,
+  withDeletion,
+} from '../../../core/steps/delete-stale/stale.ts';
+import { lost } from '../../lambdas/reconciler/operations.ts';
+import { acted } from '../../lambdas/steps/fixture.ts';
+import {
+  askDeletion,
+  createFailbackContext,
+  KEPT,
+  listIdleMinutes,
+  planFailback,
+  retaken,
+  SNAPSHOT,
+  SNAPSHOT_NAME,
+  STALE,
+  STALE_CLUSTER,
+  snapshotted,
+  type Timed,
+} from '../../lambdas/steps/stale-fixture.ts';
+import { database, HOME, HOME_CLUSTER, later, members, STANDBY_CLUSTER, service } from '../fixture.ts';
+
+const failbackWith = (events: readonly Timed[] = [], plan = planFailback()) =>
+  createFailbackContext('delete-stale', events, plan).operation;
+
+describe('a cluster is idle', () => {
+  test('if at most two of 15 minutes lack a data point', () => {
+    expect(findReasonClusterNotIdle(listIdleMinutes(13))).toBeUndefined();
+    expect(findReasonClusterNotIdle(listIdleMinutes(12))).toContain('has 12 of the last 15 minutes');
+    const old = listIdleMinutes(60).slice(17);
+    expect(findReasonClusterNotIdle(old)).toContain('has 0 of the last 15 minutes');
+  });
+
+  test('15 minutes after its last client, and two more for CloudWatch’s delay', () => {
+    const findReason = (age_s: number) => findReasonClusterNotIdle([...listIdleMinutes(16), { count: 1, age_s }]);
+    expect(findReason(17 * 60)).toMatch(/up to 1 client was connected .* the last 17 min ago/);
+    expect(findReason(17 * 60 + 1)).toBeUndefined();
+  });
+
+  test('or else people read the peak of its clients, and when the last was seen', () => {
+    const samples = [0, 1, 5, 2].map((count, index) => ({ count, age_s: 110 + 60 * index }));
+    expect(findReasonClusterNotIdle(samples)).toMatch(/up to 5 clients were connected .* the last 3 min ago/);
+  });
+});
+
+test('one data point with a client after the snapshot outdates it', () => {
+  const wasConnected = (count: number) =>
+    wasClientConnectedSince(later(0), [...listIdleMinutes(3), { count, age_s: 240 }], Date.parse(later(600)));
+  expect([0, 1].map(wasConnected)).toEqual([false, true]);
+});
+
+describe('the state of AWS', () => {
+  const withWriter = (change: Partial<ClusterObserved>) => {
+    const instances = [{ id: 'shop-usw2-1', status: 'available' }];
+    const cluster = { arn: STANDBY_CLUSTER, status: 'available', engineVersion: '16.4', instances, ...change };
+    return { activeDatabase: known(database({ members: members('standby'), standbyCluster: known(cluster) })) };
+  };
+  const SOUND = { home: STALE_CLUSTER, snapshot: SNAPSHOT, keyState: 'Enabled', ...withWriter({}) };
+  type Change = Partial<DeletionObservation>;
+  const findBlocker = (change: Change, plan = planFailback()) =>
+    findDeletionBlocker({ ...SOUND, ...change }, failbackWith([], plan));
+
+  test.each<[string, Change]>([
+    ['beside the writer of the global cluster', {}],
+    ['beside a detached writer', { activeDatabase: known(database({ members: [] })) }],
+    [
+      'without encryption',
+      { home: { ...STALE, encrypted: false }, snapshot: { ...SNAPSHOT, encrypted: false }, keyState: undefined },
+    ],
+  ])('allows a deletion %s', (_, change) => {
+    expect(findBlocker(change)).toBeUndefined();
+  });
+
+  test.each<[string, Change, string]>([
+    ['a new cluster', { home: { ...STALE_CLUSTER, id: 'cluster-NEW' } }, 'not the database of the plan'],
+    ['another ARN', { home: { ...STALE_CLUSTER, arn: `${HOME_CLUSTER}-2` } }, 'not the database of the plan'],
+    ['a silent RDS', { activeDatabase: unknown('silent') }, 'cannot be seen: silent'],
+    ['an unseen writer', { activeDatabase: known(database({ standbyCluster: unknown('silent') })) }, 'seen: silent'],
+    ['another writer', withWriter({ arn: 'other' }), `was ${STANDBY_CLUSTER} and is now other`],
+    ['a standby that only follows', { activeDatabase: known(database()) }, 'is not the writer'],
+    ['a stopped writer', withWriter({ status: 'stopped' }), 'shop-usw2 is not well'],
+    ['a writer without instances', withWriter({ instances: [] }), 'shop-usw2 is not well'],
+    ['a disabled key', { keyState: 'Disabled' }, 'is Disabled'],
+    ['an unseen key', { keyState: undefined }, 'is unknown'],
+  ])('forbids a deletion with %s', (_, change, why) => {
+    expect(findBlocker(change)).toContain(why);
+  });
+
+  test('forbids the deletion of a cluster that the plan does not identify, or that is its writer', () => {
+    expect(findBlocker({}, planFailback({ stale: null }))).toContain('not the database of the plan');
+    const nameless = { ...STALE_CLUSTER, id: '' };
+    expect(findBlocker({ home: nameless }, planFailback({ stale: nameless }))).toContain('not the database of the');
+    const writer = { ...STALE_CLUSTER, arn: STANDBY_CLUSTER };
+    expect(findBlocker({ home: writer }, planFailback({ stale: writer }))).toContain('is the active database');
+  });
+});
+
+test('only a plan with a deletion names a database to delete', () => {
+  const deletion = { snapshot: SNAPSHOT_NAME };
+  const plans = [lost.plan, planFailback(), withDeletion(planFailback(), deletion)];
+  expect(plans.map(findDatabaseToDelete)).toEqual([undefined, undefined, 'shop-use1']);
+  expect(() => withDeletion(lost.plan, deletion)).toThrow('deletes nothing');
+});
+
+describe('the snapshot that people are told to keep', () => {
+  const first = [snapshotted, ...askDeletion({ snapshot: SNAPSHOT_NAME }, 'approved')];
+  const second = [...first, retaken('second', 1_000), ...askDeletion({ snapshot: 'second' }, 'approved', { round: 3 })];
+  const third = [...second, retaken('third', 2_000)];
+
+  test.each<[string, readonly Timed[], object | undefined]>([
+    ['is none before the first is verified', [], undefined],
+    ['is the first while another is not verified', [...first, retaken('second', 1_000)], KEPT],
+    ['is not the one under way', third, { ...KEPT, snapshot: 'second', at: later(1_000) }],
+    [
+      'is the one of the last question',
+      [...third, ...askDeletion({ snapshot: 'third' }, undefined, { round: 4 })],
+      { ...KEPT, snapshot: 'third', at: later(2_000) },
+    ],
+  ])('%s', (_, events, snapshot) => {
+    expect(getLatestVerifiedSnapshot(failbackWith(events))).toEqual(snapshot);
+  });
+
+  test('is not confused with the other calls of the step', () => {
+    const deleted = acted('delete-stale', { kind: 'delete-cluster', cluster: 'shop-use1' }, 1_100);
+    expect(listRetakenSnapshots(failbackWith([...second, deleted]))).toEqual([
+      { snapshot: 'second', at: later(1_000) },
+    ]);
+  });
+
+  test.each([
+    [{ snapshot: SNAPSHOT_NAME, despiteClients: true }, 'approved', true],
+    [{ snapshot: SNAPSHOT_NAME, despiteClients: true }, 'declined', false],
+    [{ snapshot: 'other', despiteClients: true }, 'approved', false],
+    [{ snapshot: SNAPSHOT_NAME }, 'approved', false],
+  ] as const)('may lack writes after %j was %s: %s', (deletion, outcome, mayLackWrites) => {
+    expect(wasDeletedDespiteClients(failbackWith(askDeletion(deletion, outcome)), SNAPSHOT_NAME)).toBe(mayLackWrites);
+  });
+
+  test('comes with its region, the time that it covers, and the command that restores it', () => {
+    const [note] = formatSnapshotNotes(KEPT, planFailback());
+    expect(note).toContain(`keep the snapshot ${SNAPSHOT_NAME} in ${HOME}`);
+    expect(note).toContain(`from ${later(-5)} until ${later(600)}`);
+    expect(note).toContain(`--region ${HOME} --snapshot-identifier ${SNAPSHOT_NAME} --engine aurora-postgresql`);
+    const [vagueNote] = formatSnapshotNotes({ ...KEPT, at: null, since: null, shape: null }, planFailback());
+    expect(vagueNote).toMatch(/since the standby took over until its deletion.*--engine ENGINE/);
+    expect(formatSnapshotNotes({ ...KEPT, snapshot: null }, planFailback())).toEqual([]);
+  });
+});
+
+test.each<[TrafficObserved['answer'] | undefined, number, string | undefined]>([
+  ['home', 0, 'users are led there'],
+  ['mixed', 0, 'users are led there'],
+  ['standby', 1, 'tasks run there (web)'],
+  [undefined, 1, 'tasks run there (web)'],
+  ['standby', 0, undefined],
+  [undefined, 0, undefined],
+])('with DNS at %s and %i tasks at home, its database may take writes: %s', (answer, running, risk) => {
+  const traffic = answer === undefined ? unknown('silent') : known({ answer, addresses: [] });
+  const homeServices = [unknown('silent'), known(service({ running })), known(service({ name: 'jobs', running: 0 }))];
+  expect(describeHomeWriteRisk({ traffic, homeServices })).toBe(risk);
+});
+
+test('a cluster to come has the account of its sibling, and a name in lower case', () => {
+  expect(toClusterArn(STANDBY_CLUSTER, HOME, 'Shop-USE1')).toBe(HOME_CLUSTER);
+});
+
+test('a part that is still on its way has not failed', () => {
+  const failed = ['failed', 'inaccessible-encryption-credentials', 'incompatible-network'];
+  expect([...failed, 'creating', 'available', 'failing-over'].filter(isFailedStatus)).toEqual(failed);
+});

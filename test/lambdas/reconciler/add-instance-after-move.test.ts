@@ -1,0 +1,114 @@
+import { afterEach, expect, test, vi } from 'vitest';
+import type { PlannedInstance } from '../../../core/data/added-instance.ts';
+import type { Note } from '../../../core/engine/notes.ts';
+import { addInstanceAfterMove } from '../../../lambdas/reconciler/added-instance.ts';
+import { createGuard, type Guard } from '../../../lambdas/steps/guard.ts';
+import { ID, STANDBY, timed } from '../../core/fixture.ts';
+import { type Answer, fakeAws, inputsOf, no, silence } from '../aws.ts';
+import { ended } from '../steps/fixture.ts';
+import { found, type Timed } from './found.ts';
+import { approvals, approvedBy, at_ms, end, lost, noReturn } from './operations.ts';
+
+afterEach(() => vi.restoreAllMocks());
+
+const instance = 'shop-usw2-muster';
+const INSTANCE: PlannedInstance = { id: instance, cluster: 'shop-usw2', class: 'db.r6g.xlarge', when: 'after-move' };
+const REQUESTED: Note = { kind: 'instance-requested', instance, class: INSTANCE.class };
+const MOVING = [...approvedBy(60), noReturn(80)];
+const MOVED = [...MOVING, ended('verify', 300), end('succeeded', 400)];
+
+const withNotes = (...notes: Note[]): readonly Timed[] => [
+  ...MOVED,
+  ...notes.map((note) =>
+    timed({ type: 'step-noted', by: 'muster:reconciler', data: { step: 'promote-database', note } }, 450),
+  ),
+];
+
+interface Setting {
+  readonly events?: readonly Timed[];
+  readonly at_s?: number;
+  readonly when?: PlannedInstance['when'];
+  /** Of the added instance. Left out if there is none. */
+  readonly status?: string;
+  readonly writer?: string;
+  readonly refusal?: Awaited<ReturnType<Guard['check']>>;
+  readonly answers?: Readonly<Record<string, Answer>>;
+}
+
+async function reconcile({
+  events = MOVED,
+  at_s = 500,
+  when = 'after-move',
+  status,
+  writer,
+  refusal,
+  answers,
+}: Setting) {
+  const { database } = lost.plan;
+  if (database.method === 'none') throw new Error('shop has a database');
+  const plan = { ...lost.plan, database: { ...database, addInstance: { ...INSTANCE, when } } };
+  const { world, watch, told } = await found(events, 500, approvals, { plan, facts: lost.facts });
+  const DBClusterMembers = [{ DBInstanceIdentifier: writer, IsClusterWriter: true }];
+  const calls = fakeAws({
+    DescribeDBClusters: { DBClusters: [{ DBClusterArn: 'arn', Engine: 'aurora-postgresql', DBClusterMembers }] },
+    DescribeDBInstances: { DBInstances: status ? [{ DBInstanceIdentifier: instance, DBInstanceStatus: status }] : [] },
+    CreateDBInstance: {},
+    ...answers,
+  });
+  const check = vi.fn(async () => refusal);
+  await addInstanceAfterMove(watch, { ...world, now_ms: at_ms(at_s) }, { ...createGuard(world, watch), check });
+  const notes = told().flatMap((event) => (event.type === 'step-noted' ? [event.data.note] : []));
+  return { created: inputsOf(calls, 'CreateDBInstance'), notes, check };
+}
+
+test('a small standby gets its instance once the move is verified and the guard agrees', async () => {
+  const { created, notes, check } = await reconcile({ at_s: 300 + 15 * 60 });
+  expect(created).toMatchObject([
+    { DBInstanceIdentifier: instance, DBInstanceClass: INSTANCE.class, Tags: [{ Value: ID }] },
+  ]);
+  expect(notes).toEqual([REQUESTED]);
+  expect(check).toHaveBeenCalledWith({ kind: 'keep-capacity', region: STANDBY });
+});
+
+test.each<[string, Setting]>([
+  ['without a move', { events: [end('declined', 50)] }],
+  ['before the move is verified', { events: MOVING }],
+  ['if the plan needed it before the move', { when: 'before-move' }],
+  ['more than a day later', { at_s: 301 + 24 * 3_600 }],
+  ['once it was ready', { events: withNotes(REQUESTED, { kind: 'instance-ready', instance, commands: [] }) }],
+  ['once it was lost', { events: withNotes(REQUESTED, { kind: 'instance-lost', instance, status: 'deleting' }) }],
+  ['while RDS is silent', { answers: { DescribeDBClusters: silence() } }],
+  ['while the guard refuses', { refusal: { code: 'failing', says: 'no' } }],
+  ['while it starts', { events: withNotes(REQUESTED), status: 'creating' }],
+  ['while an earlier one is being deleted', { status: 'deleting' }],
+])('nothing is created or said %s', async (_, setting) => {
+  expect(await reconcile(setting)).toMatchObject({ created: [], notes: [] });
+});
+
+const FAIL_OVER = expect.stringMatching(`failover-db-cluster --region ${STANDBY} .* ${instance}$`);
+
+test.each<[string, Setting, Note]>([
+  ['serves', { status: 'available' }, { kind: 'instance-ready', instance, commands: [FAIL_OVER] }],
+  ['is the writer', { status: 'available', writer: instance }, { kind: 'instance-ready', instance, commands: [] }],
+  ['failed', { status: 'failed' }, { kind: 'instance-lost', instance, status: 'failed' }],
+])('people are told that the instance %s', async (_, setting, note) => {
+  expect(await reconcile({ events: withNotes(REQUESTED), ...setting })).toMatchObject({ created: [], notes: [note] });
+});
+
+test.each([
+  ['a lasting refusal at once', no('InstanceQuotaExceeded'), 60, ['InstanceQuotaExceeded']],
+  ['no busy cluster at first', no('InvalidDBClusterStateFault'), 899, []],
+  ['no silence at first', silence(), 899, []],
+  ['no taken name at first', no('DBInstanceAlreadyExists'), 899, []],
+  ['a busy cluster after 15 minutes', no('InvalidDBClusterStateFault'), 900, ['InvalidDBClusterStateFault']],
+  ['a taken name after 15 minutes', no('DBInstanceAlreadyExists'), 900, ['DBInstanceAlreadyExists']],
+])('Muster reports %s', async (_, CreateDBInstance, waited_s, codes) => {
+  const setting = { events: withNotes(REQUESTED), at_s: 300 + waited_s, answers: { CreateDBInstance } };
+  expect((await reconcile(setting)).notes).toMatchObject(codes.map((code) => ({ kind: 'instance-refused', code })));
+});
+
+test('after a reported refusal Muster tries again, and does not report a passing one', async () => {
+  const events = withNotes(REQUESTED, { kind: 'instance-refused', instance, code: 'InstanceQuotaExceeded', says: '' });
+  const result = await reconcile({ events, at_s: 2_000, answers: { CreateDBInstance: silence() } });
+  expect(result).toMatchObject({ created: [{ DBInstanceIdentifier: instance }], notes: [] });
+});

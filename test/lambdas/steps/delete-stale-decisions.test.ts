@@ -1,0 +1,254 @@
+import { afterEach, describe, expect, test, vi } from 'vitest';
+import type { Act } from '../../../core/aws/acts.ts';
+import { known, unknown } from '../../../core/base/observed.ts';
+import { formatUtc } from '../../../core/engine/format/text.ts';
+import { type DeleteStaleObservation, deleteStale } from '../../../lambdas/steps/delete-stale/step.ts';
+import { database, HOME, HOME_CLUSTER, ID, later, members, STANDBY_CLUSTER } from '../../core/fixture.ts';
+import { type Call, inputsOf, no, silence } from '../aws.ts';
+import { acted, actsIn, changesOf } from './fixture.ts';
+import {
+  askDeletion,
+  createFailbackContext,
+  fakeStaleHome,
+  listIdleMinutes,
+  planFailback,
+  retaken,
+  retried,
+  SNAPSHOT,
+  SNAPSHOT_NAME,
+  STALE,
+  STALE_CLUSTER,
+  snapshotted,
+  type Timed,
+} from './stale-fixture.ts';
+
+afterEach(() => vi.restoreAllMocks());
+
+type Change = Partial<DeleteStaleObservation>;
+
+const IDLE: DeleteStaleObservation = {
+  home: STALE_CLUSTER,
+  activeDatabase: known(database({ members: members('standby') })),
+  snapshot: SNAPSHOT,
+  keyState: 'Enabled',
+  connectionSamples: listIdleMinutes(20),
+};
+const IN_USE: Change = { connectionSamples: [{ count: 2, age_s: 30 }, ...listIdleMinutes(20)] };
+const USED_AFTER_SNAPSHOT: Change = { connectionSamples: [...listIdleMinutes(20), { count: 1, age_s: 1_800 }] };
+const DELETION = { snapshot: SNAPSHOT_NAME };
+const DESPITE_CLIENTS = { ...DELETION, despiteClients: true } as const;
+const APPROVED = askDeletion(DELETION, 'approved');
+const AGAIN = `${SNAPSHOT_NAME}-again`;
+const DELETE_INSTANCE: Act = { kind: 'delete-instance', instance: 'shop-use1-1' };
+
+const createContext = (events: readonly Timed[] = []) =>
+  createFailbackContext('delete-stale', [snapshotted, ...events]);
+const decide = (change: Change, events: readonly Timed[] = [], elapsed_s = 60) =>
+  deleteStale.decide({ ...IDLE, ...change }, { ...createContext(events), elapsed_s });
+const withHome = (change: Partial<typeof STALE_CLUSTER>): Change => ({ home: { ...STALE_CLUSTER, ...change } });
+
+describe('the question', () => {
+  test('about an idle cluster names its snapshot, and needs a whole new approval of fresh facts', () => {
+    expect(decide({})).toEqual({
+      do: 'ask',
+      why: expect.stringMatching(`deletes shop-use1 in ${HOME} for good.*stays in the snapshot ${SNAPSHOT_NAME}`),
+      plan: planFailback({ stale: STALE, deletion: DELETION }),
+      facts: { ...createContext().operation.facts, observedAt: later(3_600) },
+      isRenewal: true,
+    });
+  });
+
+  test('about a cluster in use comes after 45 minutes, and says which writes are lost', () => {
+    expect(decide(IN_USE, [], 45 * 60 - 1)).toMatchObject({ do: 'wait', why: expect.stringContaining('2 clients') });
+    expect(decide(IN_USE, [], 45 * 60)).toMatchObject({
+      why: expect.stringContaining(`Writes after ${formatUtc(later(600))} are LOST`),
+      plan: planFailback({ stale: STALE, deletion: DESPITE_CLIENTS }),
+    });
+  });
+
+  const expired = askDeletion(DELETION, 'expired');
+  test.each<[string, readonly Timed[], string]>([
+    ['is open', askDeletion(DELETION), 'wait'],
+    ['was declined', askDeletion(DELETION, 'declined'), 'stop'],
+    ['has expired', expired, 'pause'],
+    ['has expired since the last Retry', [retried('delete-stale', 750), ...expired], 'pause'],
+    ['has expired before a Retry', [...expired, retried('delete-stale', 1_000)], 'ask'],
+    ['was approved for another snapshot', askDeletion({ snapshot: 'other', despiteClients: true }, 'approved'), 'ask'],
+  ])('%s', (_, events, next) => {
+    expect(decide({}, events).do).toBe(next);
+  });
+
+  test('is repeated with the same plan if its approval has become too old', async () => {
+    expect(await deleteStale.replan?.(createContext(APPROVED))).toMatchObject({
+      ok: true,
+      value: { plan: planFailback({ stale: STALE, deletion: DELETION }), facts: { observedAt: later(3_600) } },
+    });
+  });
+});
+
+describe('an approved deletion', () => {
+  const leaving = { id: 'shop-use1-2', status: 'deleting' };
+
+  test('marks each call as one that destroys, and makes it at home', async () => {
+    const changes = changesOf(decide({}, APPROVED));
+    expect(changes).toMatchObject([{ act: DELETE_INSTANCE, destroysResource: true }]);
+    const calls = fakeStaleHome({ DeleteDBInstance: {} });
+    for (const { action } of changes) await deleteStale.perform(action, createContext(APPROVED));
+    expect(calls).toEqual([{ name: 'DeleteDBInstance', region: HOME, input: { DBInstanceIdentifier: 'shop-use1-1' } }]);
+  });
+
+  test('cuts clients off only if people approved that', () => {
+    expect(decide(IN_USE, APPROVED).do).toBe('wait');
+    expect(actsIn(decide(IN_USE, askDeletion(DESPITE_CLIENTS, 'approved')))).toEqual([DELETE_INSTANCE]);
+  });
+
+  test('needs its snapshot even if it cuts clients off', () => {
+    expect(decide({ ...IN_USE, snapshot: undefined }, askDeletion(DESPITE_CLIENTS, 'approved')).do).toBe('pause');
+  });
+
+  test.each([
+    ['no instance', [], [{ kind: 'delete-cluster', cluster: 'shop-use1' }]],
+    ['only an instance that is being deleted', [leaving], [{ kind: 'delete-cluster', cluster: 'shop-use1' }]],
+    ['one instance left', [leaving, ...STALE_CLUSTER.instances], []],
+  ])('without data points, of a cluster with %s', (_, instances, acts) => {
+    expect(actsIn(decide({ ...withHome({ instances }), connectionSamples: [] }, APPROVED))).toEqual(acts);
+  });
+
+  test('waits while AWS deletes the cluster, but not for another one of its name', () => {
+    expect(decide(withHome({ status: 'deleting' }), APPROVED).do).toBe('wait');
+    expect(decide(withHome({ status: 'deleting', id: 'cluster-NEW' }), APPROVED).do).toBe('pause');
+  });
+});
+
+describe('another snapshot', () => {
+  const requested = [...APPROVED, retaken(AGAIN, 3_000)];
+  const withRetaken = (status: string): Change => ({ snapshot: { ...SNAPSHOT, id: AGAIN, status, at: later(3_000) } });
+
+  test('is taken at home before people are asked, if a client came after the first', async () => {
+    const calls = fakeStaleHome();
+    for (const { action } of changesOf(decide(USED_AFTER_SNAPSHOT))) await deleteStale.perform(action, createContext());
+    expect(calls).toMatchObject([
+      { region: HOME, input: { DBClusterSnapshotIdentifier: AGAIN, Tags: [{ Value: ID }] } },
+    ]);
+  });
+
+  test('is taken if the first has no time and a client came during the failback', () => {
+    const decision = decide({ ...USED_AFTER_SNAPSHOT, snapshot: { ...SNAPSHOT, at: undefined } }, APPROVED);
+    expect(actsIn(decision)).toMatchObject([{ snapshot: AGAIN }]);
+  });
+
+  test('is requested again under the same name while AWS does not list it', () => {
+    const act = { kind: 'take-snapshot', snapshot: AGAIN, cluster: HOME_CLUSTER };
+    expect(actsIn(decide({ snapshot: undefined }, requested))).toEqual([act]);
+    const twice = [...requested, retaken('third', 3_100), retaken('fourth', 3_200)];
+    expect(actsIn(decide(withRetaken('available'), twice))).toEqual([{ ...act, snapshot: 'fourth' }]);
+  });
+
+  test.each<[string, Change, readonly Timed[], string]>([
+    ['waits for a busy cluster', { ...USED_AFTER_SNAPSHOT, ...withHome({ status: 'backing-up' }) }, [], 'wait'],
+    ['is awaited', withRetaken('creating'), requested, 'wait'],
+    ['needs its own approval', withRetaken('available'), requested, 'ask'],
+    ['that failed pauses the step', withRetaken('failed'), requested, 'pause'],
+    [
+      'that failed after a Retry pauses it again',
+      withRetaken('failed'),
+      [retried('delete-stale', 750), ...requested],
+      'pause',
+    ],
+    ['is not taken of a new cluster', { ...withHome({ id: 'cluster-NEW' }), snapshot: undefined }, requested, 'pause'],
+  ])('%s', (_, change, events, next) => {
+    expect(decide(change, events).do).toBe(next);
+  });
+
+  test('that failed is followed by one of a new name after Retry', () => {
+    const decision = decide(withRetaken('failed'), [...requested, retried('delete-stale', 3_100)]);
+    expect(actsIn(decision)).toMatchObject([{ kind: 'take-snapshot', snapshot: `${AGAIN}-2` }]);
+  });
+});
+
+describe('once the cluster is gone, the step', () => {
+  test.each<[string, DeleteStaleObservation['activeDatabase'], object]>([
+    ['ends', IDLE.activeDatabase, { do: 'done', outcome: 'done', detail: 'shop-use1 is deleted' }],
+    ['waits for RDS', unknown('silent'), { do: 'wait', why: 'silent', isUnobserved: true }],
+    ['waits for the writer', known(database({ standbyCluster: unknown('silent') })), { do: 'wait', why: 'silent' }],
+    [
+      'deletes the empty global cluster',
+      known(database({ members: [] })),
+      { changes: [{ act: { kind: 'delete-global-cluster' } }] },
+    ],
+  ])('%s', (_, activeDatabase, decision) => {
+    expect(decide({ home: undefined, activeDatabase }, APPROVED)).toMatchObject(decision);
+  });
+});
+
+test('a cluster that the plan does not name is left alone', () => {
+  const context = createFailbackContext('delete-stale', [], planFailback({ stale: null }));
+  expect(deleteStale.decide(IDLE, context)).toMatchObject({ do: 'done', outcome: 'not-needed' });
+});
+
+describe('a refusal', () => {
+  const take: Act = { kind: 'take-snapshot', snapshot: AGAIN, cluster: HOME_CLUSTER };
+  const leave: Act = { kind: 'leave-global-cluster', globalCluster: 'shop', cluster: 'shop-use1' };
+  const handle = (act: Act, code: string, events: readonly Timed[] = []) =>
+    deleteStale.handleRefusal?.(
+      { act, apply: async () => {} },
+      { kind: 'refused', code, text: '' },
+      createContext(events),
+    )?.do;
+  const calledAt = (...times_s: number[]) =>
+    times_s.map((at_s) => acted('delete-stale', { kind: 'delete-instance', instance: `shop-use1-${at_s}` }, at_s));
+
+  test.each<[string, Act, string | undefined]>([
+    ['DBClusterSnapshotAlreadyExistsFault', take, 'retry'],
+    ['SnapshotQuotaExceeded', take, undefined],
+    ['DBSnapshotAlreadyExists', DELETE_INSTANCE, undefined],
+    ['DBInstanceNotFound', DELETE_INSTANCE, 'retry'],
+    ['InvalidDBInstanceState', DELETE_INSTANCE, 'retry'],
+    ['InvalidGlobalClusterStateFault', leave, 'retry'],
+    ['AccessDenied', leave, undefined],
+  ])('with %s is tried again only if it may pass', (code, act, next) => {
+    expect(handle(act, code)).toBe(next);
+  });
+
+  test.each<[string, readonly Timed[], string | undefined]>([
+    ['within 20 minutes of the last call', calledAt(900, 1_000, 2_401), 'retry'],
+    ['20 minutes after it', calledAt(2_400), undefined],
+    ['soon after a Retry', [...calledAt(900), retried('delete-stale', 3_000)], 'retry'],
+    ['soon after a call that followed a Retry', [retried('delete-stale', 900), ...calledAt(3_000)], 'retry'],
+  ])('by a busy cluster %s', (_, events, next) => {
+    expect(handle(DELETE_INSTANCE, 'InvalidDBClusterStateFault', events)).toBe(next);
+  });
+});
+
+describe('the step observes', () => {
+  test.each<[string, readonly Timed[], string, number]>([
+    ['two minutes before the first snapshot', [], SNAPSHOT_NAME, 480],
+    ['two minutes before the newest', [retaken('a', 900), retaken('b', 950), retaken(AGAIN, 1_000)], AGAIN, 880],
+    ['at least 20 minutes ago', [retaken(AGAIN, 3_500)], AGAIN, 2_400],
+  ])('the newest snapshot, and clients since %s', async (_, events, id, since_s) => {
+    const calls = fakeStaleHome();
+    expect((await deleteStale.observe(createContext(events))).snapshot?.id).toBe(id);
+    expect(inputsOf(calls, 'GetMetricData')).toMatchObject([
+      { StartTime: new Date(later(since_s)), EndTime: new Date(later(3_600)) },
+    ]);
+  });
+
+  test('both clusters, the key, and whether the recorded shape can be created in the writer’s version', async () => {
+    fakeStaleHome();
+    expect(await deleteStale.observe(createContext())).toMatchObject({
+      home: STALE,
+      activeDatabase: { value: { standbyCluster: { value: { arn: STANDBY_CLUSTER } } } },
+      keyState: 'Disabled',
+      rebuildBlocker: expect.stringContaining('aurora-postgresql 16.6'),
+    });
+  });
+
+  test.each([
+    ['home’s cluster is gone', no('DBClusterNotFoundFault'), { DBClusters: [{ DBClusterArn: STANDBY_CLUSTER }] }],
+    ['the writer is silent', { DBClusters: [{ DBClusterArn: HOME_CLUSTER }] }, silence()],
+  ])('what it can if %s and no snapshot is recorded', async (_, home, standby) => {
+    fakeStaleHome({ DescribeDBClusters: (_: never, { region }: Call) => (region === HOME ? home : standby) });
+    const observation = await deleteStale.observe(createFailbackContext('delete-stale'));
+    expect(observation).toMatchObject({ snapshot: undefined, rebuildBlocker: undefined });
+  });
+});

@@ -1,0 +1,129 @@
+import { afterEach, expect, test, vi } from 'vitest';
+import type { StepContext } from '../../../lambdas/engine/runner/step.ts';
+import { type StaleClusterObservation, snapshotStale } from '../../../lambdas/steps/snapshot-stale/step.ts';
+import { readRecordedShape } from '../../../lambdas/steps/stale-home.ts';
+import { HOME, HOME_CLUSTER, ID, later } from '../../core/fixture.ts';
+import { type Call, no } from '../aws.ts';
+import { memoryLedger } from '../memory-ledger.ts';
+import {
+  createFailbackContext,
+  fakeStaleHome,
+  KEPT,
+  planFailback,
+  retried,
+  SHAPE,
+  SNAPSHOT,
+  SNAPSHOT_NAME,
+  STALE,
+  STALE_CLUSTER,
+} from './stale-fixture.ts';
+
+afterEach(() => vi.restoreAllMocks());
+
+const FIRST_TRY = createFailbackContext('snapshot-stale');
+const SECOND_TRY = createFailbackContext('snapshot-stale', [retried('snapshot-stale', 900)]);
+
+type Change = Partial<StaleClusterObservation>;
+const decide = (change: Change = {}, context: StepContext = FIRST_TRY) =>
+  snapshotStale.decide(
+    {
+      home: STALE_CLUSTER,
+      snapshot: SNAPSHOT,
+      keyState: 'Enabled',
+      staleHomeHistory: { copiedUntil: later(-5), keptSnapshot: undefined },
+      ...change,
+    },
+    context,
+  );
+
+test.each([
+  ['the first try', FIRST_TRY, SNAPSHOT_NAME],
+  ['a Retry', SECOND_TRY, `${SNAPSHOT_NAME}-2`],
+])('%s takes a snapshot under a name of its own', (_, context, name) => {
+  expect(decide({ snapshot: undefined }, context)).toEqual({
+    do: 'change',
+    changes: [{ action: name, act: { kind: 'take-snapshot', snapshot: name, cluster: HOME_CLUSTER } }],
+  });
+});
+
+test('the snapshot is taken at home, and bears the id of the operation', async () => {
+  const calls = fakeStaleHome();
+  await snapshotStale.perform(SNAPSHOT_NAME, FIRST_TRY);
+  const Tags = [{ Key: 'muster:operation', Value: ID }];
+  const input = { DBClusterIdentifier: 'shop-use1', DBClusterSnapshotIdentifier: SNAPSHOT_NAME, Tags };
+  expect(calls).toEqual([{ name: 'CreateDBClusterSnapshot', region: HOME, input }]);
+});
+
+test.each<[string, Change]>([
+  ['with an enabled key', {}],
+  [
+    'of a cluster without encryption',
+    { home: { ...STALE_CLUSTER, encrypted: false }, snapshot: { ...SNAPSHOT, encrypted: false }, keyState: undefined },
+  ],
+])('an available snapshot %s is recorded with the time that only it covers', (_, change) => {
+  const detail = `${SNAPSHOT_NAME} is kept in ${HOME}`;
+  expect(decide(change)).toEqual({ do: 'done', outcome: 'done', detail, data: KEPT });
+});
+
+test.each<[string, Change, string]>([
+  ['waits for a busy cluster', { snapshot: undefined, home: { ...STALE_CLUSTER, status: 'backing-up' } }, 'backing-up'],
+  ['waits for the snapshot', { snapshot: { ...SNAPSHOT, status: 'creating' } }, 'is creating'],
+])('the step %s', (_, change, why) => {
+  expect(decide(change)).toMatchObject({ do: 'wait', why: expect.stringContaining(why) });
+});
+
+test.each<[string, Change, RegExp]>([
+  ['the cluster is gone', { home: undefined }, /not there any more.*\/dr failback shop/],
+  ['the cluster is a new one', { home: { ...STALE_CLUSTER, id: 'cluster-NEW' }, snapshot: undefined }, /created again/],
+  ['it could not be created again', { rebuildBlocker: 'no such class', snapshot: undefined }, /no such class/],
+  ['that shows only after the snapshot', { rebuildBlocker: 'no such class' }, /no such class/],
+  ['the snapshot failed', { snapshot: { ...SNAPSHOT, status: 'failed' } }, /is failed/],
+  ['the snapshot is of another cluster', { snapshot: { ...SNAPSHOT, clusterId: 'x' } }, /another database/],
+  ['the snapshot is of another operation', { snapshot: { ...SNAPSHOT, operation: 'x' } }, /not made by this/],
+  ['the snapshot lost its encryption', { snapshot: { ...SNAPSHOT, encrypted: false } }, /not encrypted/],
+  ['the key is disabled', { keyState: 'Disabled' }, /key-1 .* is Disabled: it could not be restored/],
+  ['the key is not seen', { keyState: undefined }, /is unknown: it could not be restored/],
+])('the step pauses if %s', (_, change, why) => {
+  expect(decide(change)).toMatchObject({ do: 'pause', why: expect.stringMatching(why) });
+});
+
+test.each([
+  ['adopts the snapshot of an earlier failback', KEPT, 'adopted', KEPT],
+  ['claims no snapshot if none was kept', undefined, 'not-needed', { snapshot: null, at: null, shape: null }],
+])('without an old cluster, the step %s', (_, keptSnapshot, outcome, data) => {
+  const context = createFailbackContext('snapshot-stale', [], planFailback({ stale: null }));
+  const change = { home: undefined, snapshot: undefined, staleHomeHistory: { copiedUntil: null, keptSnapshot } };
+  expect(decide(change, context)).toMatchObject({ do: 'done', outcome, data });
+});
+
+test('only a snapshot that exists already is no reason to ask people', () => {
+  const handle = (code: string) =>
+    snapshotStale.handleRefusal?.(SNAPSHOT_NAME, { kind: 'refused', code, text: code }, FIRST_TRY)?.do;
+  expect(['DBClusterSnapshotAlreadyExistsFault', 'SnapshotQuotaExceeded'].map(handle)).toEqual(['retry', undefined]);
+});
+
+test('the step observes the snapshot of this try, its key, and whether home has the writer’s version', async () => {
+  fakeStaleHome();
+  expect(await snapshotStale.observe(SECOND_TRY)).toMatchObject({
+    home: STALE,
+    snapshot: { id: `${SNAPSHOT_NAME}-2` },
+    keyState: 'Disabled',
+    rebuildBlocker: expect.stringContaining(`${HOME} does not have as-now 16.6`),
+  });
+});
+
+test('a cluster that is gone is observed as gone', async () => {
+  fakeStaleHome({
+    DescribeDBClusters: (_: never, { region }: Call) =>
+      region === HOME ? no('DBClusterNotFoundFault') : { DBClusters: [{ DBClusterArn: 'writer' }] },
+  });
+  expect(await snapshotStale.observe(FIRST_TRY)).toMatchObject({ home: undefined, rebuildBlocker: undefined });
+});
+
+test('the recorded shape of a cluster is the newest one', async () => {
+  const ledger = memoryLedger({ now: () => later(0) });
+  expect(await readRecordedShape({ ...FIRST_TRY, ledger })).toBeUndefined();
+  for (const shape of [{ ...SHAPE, left: ['older'] }, SHAPE])
+    ledger.put(ledger.shape('shop'), { type: 'database-shaped', by: 'muster:reconciler', data: { shape } });
+  expect(await readRecordedShape({ ...FIRST_TRY, ledger })).toEqual(SHAPE);
+});
