@@ -68,7 +68,7 @@ const summarize = (decision: { does: string; why?: string }): string => decision
 const ANNOUNCED = timed({ type: 'armed-announced', by: 'muster', data: { via: 'page', at: later(7) } }, 7);
 const requestBy = (requester: string, from = PLANNED, terms = TERMS) =>
   opening(from.plan, from.facts, requester, terms);
-const ended = (requester: string, outcome: 'declined' | 'expired', at_s: number): Operation =>
+const ended = (requester: string, outcome: 'declined' | 'aborted' | 'expired', at_s: number): Operation =>
   fold([...requestBy(requester), timed({ type: 'operation-ended', by: 'muster', data: { outcome, why: '' } }, at_s)]);
 const LOCK = { seq: 1, by: 'ana', at: later(-500), reason: 'a migration' };
 const finding = (verdict: 'fail' | 'warn' | 'unknown', since_s = 0) => ({
@@ -105,6 +105,7 @@ describe('the decision', () => {
     ['not-ready', 'readiness failed', finding('fail')],
     ['used', 'Muster has asked today', { operations: [ended(MUSTER_IDENTITY, 'expired', -10)] }],
     ['needs-people', 'people declined in this outage', { operations: [ended('ana', 'declined', -10)] }],
+    ['needs-people', 'people aborted in this outage', { operations: [ended('ana', 'aborted', -10)] }],
     ['needs-people', 'it is not armed', { app: shop() }],
   ])('is %s if %s', (expected, _, change) => {
     expect(summarize(decideArmedPromote(factsAt(0, change), PLANNED))).toBe(expected);

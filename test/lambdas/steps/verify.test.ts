@@ -4,11 +4,11 @@ import { known, unknown } from '../../../core/base/observed.ts';
 import { classifyAddresses, findSideByHeader } from '../../../lambdas/aws/traffic.ts';
 import type { StepContext } from '../../../lambdas/engine/runner/step.ts';
 import type { GoalObservation } from '../../../lambdas/steps/goal-state.ts';
-import { decideVerification, type Verification } from '../../../lambdas/steps/verify/step.ts';
+import { decideVerification, type Verification, verify } from '../../../lambdas/steps/verify/step.ts';
 import { setCapacity } from '../../core/acts.ts';
-import { config, service, shop } from '../../core/fixture.ts';
+import { config, database, HOME, STANDBY, service, shop, timed } from '../../core/fixture.ts';
 import { naming } from '../../core/naming.ts';
-import { actsIn, contextOf } from './fixture.ts';
+import { acted, actsIn, contextOf, ended } from './fixture.ts';
 
 const web = (change: Partial<ServiceObserved> = {}) =>
   known(service({ min: 6, desired: 6, max: 24, running: 6, healthy: 6, ...change }));
@@ -35,6 +35,16 @@ const decide = (change: Partial<Verification> = {}, more: object = {}) =>
 describe('a verification', () => {
   test('that found no fault is done, and says since when writes are served', () => {
     expect(decide()).toMatchObject({ do: 'done', outcome: 'done', data: { writtenAt: WELL.writtenAt, checks: 3 } });
+  });
+
+  test('claims no write if none was made', () => {
+    expect(decide({ writtenAt: undefined })).toMatchObject({ detail: naming('no write address') });
+  });
+
+  test('names all resolvers as witnesses if each was silent once', () => {
+    expect(decide({ silentResolvers: ['1.1.1.1', '8.8.8.8'] })).toMatchObject({
+      detail: naming('through 1.1.1.1, 8.8.8.8'),
+    });
   });
 
   test('waits as long as anything is wrong, also a ringing alarm', () => {
@@ -73,7 +83,11 @@ describe('the goal, checked once more', () => {
   });
   test('enough healthy targets let users in, and the report names what is still starting', () => {
     const decision = decide({ goal: goal({ capacity: [web({ running: 5, healthy: 5 }), orders()] }) });
-    expect(decision).toMatchObject({ do: 'done', data: { starting: ['web: 5 of 6 running, 5 healthy'] } });
+    expect(decision).toMatchObject({
+      do: 'done',
+      detail: naming('still starting: web'),
+      data: { starting: ['web: 5 of 6 running, 5 healthy'] },
+    });
   });
   test('a goal that was lost again is not a success', () => {
     expect(decide({ goal: goal({ regressions: ['worker nightly in us-west-2 is DISABLED again'] }) })).toEqual({
@@ -101,6 +115,29 @@ describe('the goal, checked once more', () => {
       detail: naming('scaling bounds', 'web', 'no answer'),
       data: { bounds: ['web (no answer in 1.5 s)'] },
     });
+  });
+  test('bounds that were set in vain delay no user while a task runs, and are not set again', () => {
+    const capped = goal({ capacity: [web({ min: 1, max: 2, desired: 2, running: 2, healthy: 2 }), orders()] });
+    const events = actsIn(decide({ goal: capped })).map((act) => acted('verify', act, 150));
+    expect(decide({ goal: capped }, contextOf('verify', 200, { events }))).toMatchObject({
+      do: 'done',
+      data: { bounds: [naming('web')], starting: [naming('web')] },
+    });
+  });
+  test('no one is blamed for bounds that scale-out could not set', () => {
+    const events = [ended('scale-out', 90, 'done', { starting: [], bounds: ['orders (no answer)'] })];
+    const decision = decide({ goal: goal({ capacity: [web(), fallen] }) }, contextOf('verify', 200, { events }));
+    expect(actsIn(decision)).toEqual([setCapacity('ecs orders', 'us-west-2', [3, 3, 12])]);
+  });
+  test('a writer that is back at home is recorded, and then people are asked before any capacity is set', () => {
+    const back = { ...WELL, goal: goal({ database: known(database()), capacity: [web(), fallen] }) };
+    const data = { step: 'promote-database', writer: STANDBY, movement: 'settled', says: '' } as const;
+    const moved = [timed({ type: 'database-observed', by: 'muster', data }, 90)];
+    const recorded =
+      verify.eventsToRecord?.(back, contextOf('verify', 150, { events: moved }) as unknown as StepContext) ?? [];
+    expect(recorded).toMatchObject([{ type: 'database-observed', data: { writer: HOME } }]);
+    const events = [...moved, ...recorded.map((event) => timed(event, 150))];
+    expect(decide(back, contextOf('verify', 200, { events }))).toMatchObject({ do: 'pause', why: naming(HOME) });
   });
   test('capacity that this operation did not reach is not expected', () => {
     expect(decide({ goal: goal({ capacity: [] }) })).toMatchObject({ do: 'done' });

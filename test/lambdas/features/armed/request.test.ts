@@ -1,0 +1,113 @@
+import { expect, test } from 'vitest';
+import { MUSTER_IDENTITY } from '../../../../core/engine/armed.ts';
+import { requestArmedPromote } from '../../../../lambdas/features/armed/request.ts';
+import { config, HOME, ID, later, STANDBY } from '../../../core/fixture.ts';
+import { naming } from '../../../core/naming.ts';
+import { type Answer, fakeAws, inputsOf, no, silence } from '../../aws.ts';
+import { net } from '../../web.ts';
+import { armedConfig, createWorld, event, finish, requestBy, type Timed, useLostHome, type World } from './fixture.ts';
+
+useLostHome();
+
+const NO_DATABASE = armedConfig({ database: { kind: 'none' } });
+const DISARMED = config();
+const LOCK = event('lock-set', { reason: 'a migration', command: 'c' }, 0);
+const hold = (why: string, says: string) => ({ does: 'hold', why, says: naming(says) });
+
+async function request(world: World, application = 'shop', answers: Record<string, Answer> = {}) {
+  const calls = fakeAws({
+    DescribeServices: (_: never, { region }) =>
+      region === HOME ? silence() : { services: [{ status: 'ACTIVE', desiredCount: 1, runningCount: 1 }] },
+    StartExecution: {},
+    ...answers,
+  });
+  const decision = await finish(requestArmedPromote(world, application));
+  return { decision, calls, started: inputsOf(calls, 'StartExecution').map(({ name }) => String(name)) };
+}
+
+test('Muster requests a forced promote in its own name, after a second check of home, and writes no vote', async () => {
+  const world = createWorld(0, [], NO_DATABASE);
+  const { decision, started } = await request(world);
+  expect([decision, started]).toEqual([{ does: 'move' }, [expect.stringMatching(/^promote-shop-20261120-2314-/)]]);
+  const [id = ''] = started;
+  const plan = { kind: 'promote', forced: true, from: HOME, to: STANDBY };
+  expect(world.read(world.ledger.op(id))).toMatchObject([
+    { type: 'operation-drafted', data: { requester: MUSTER_IDENTITY, choices: [{ plan }] } },
+    { type: 'draft-seen-again' },
+    {
+      type: 'operation-requested',
+      by: MUSTER_IDENTITY,
+      data: { reason: expect.stringMatching(/us-east-1 is silent.*us-west-2/) },
+    },
+  ]);
+  expect(world.read(world.ledger.vote(id))).toEqual([]);
+});
+
+test('it holds if home answers its own check, whatever the watch has recorded', async () => {
+  net.ask = () => ({ status: 503 });
+  expect(await request(createWorld(0, [], NO_DATABASE))).toMatchObject({ decision: { does: 'hold' }, started: [] });
+});
+
+test('it holds if a person locks the application while it plans', async () => {
+  const world = createWorld(0, [], NO_DATABASE);
+  const { ask } = net;
+  net.ask = (sent) => {
+    world.ledger.put(world.ledger.lock('shop'), LOCK.event);
+    return ask(sent);
+  };
+  expect(await request(world)).toMatchObject({ decision: hold('locked', 'locked'), started: [] });
+});
+
+test('it leaves the promote to people if it can make no plan', async () => {
+  const { decision, started } = await request(createWorld(0));
+  expect([decision, started]).toEqual([
+    { does: 'hold', why: 'needs-people', says: expect.stringMatching(/[^.]$/) },
+    [],
+  ]);
+});
+
+test.each(['shop', 'unknown'])('it asks AWS nothing about the application %s, which is not armed', async (name) => {
+  expect(await request(createWorld(0, [], DISARMED), name)).toMatchObject({
+    decision: hold('needs-people', 'not armed'),
+    calls: [],
+  });
+});
+
+test('it asks AWS nothing while an operation runs', async () => {
+  expect(await request(createWorld(10, requestBy('ana')))).toMatchObject({
+    decision: hold('busy', 'promote'),
+    calls: [],
+  });
+});
+
+test('it finds its own request of the last 24 hours behind many others', async () => {
+  const expired = (requester: string, at_s: number): Timed[] =>
+    [...requestBy(requester), event('operation-ended', { outcome: 'expired', why: '' }, 0)].map((one) => ({
+      ...one,
+      at: later(at_s),
+    }));
+  const world = createWorld(0, expired(MUSTER_IDENTITY, -86_399));
+  for (const nth of [1, 2, 3, 4, 5]) world.start(`${ID.slice(0, -1)}${nth}`, expired('ana', -86_000));
+  expect(await request(world)).toMatchObject({ decision: hold('used', '24 hours'), calls: [] });
+});
+
+test.each<[string, 'lock' | 'app', (world: World) => void]>([
+  ['locked', 'lock', ({ ledger }) => ledger.put(ledger.lock('shop'), LOCK.event)],
+  ['busy', 'app', (world) => world.start(ID, requestBy('ana'))],
+])('it holds as %s if a person comes first at the moment of the request', async (why, stream, act) => {
+  const world = createWorld(0, [], NO_DATABASE);
+  const append: World['ledger']['append'] = (name, ...rest) => {
+    if (name === world.ledger[stream]('shop')) act(world);
+    return world.ledger.append(name, ...rest);
+  };
+  expect(await request({ ...world, ledger: { ...world.ledger, append } })).toMatchObject({
+    decision: { does: 'hold', why },
+    started: [],
+  });
+});
+
+test('it claims no move if the state machine does not run', async () => {
+  const answers = { StartExecution: no('ExecutionAlreadyExists'), DescribeExecution: { status: 'FAILED' } };
+  const { decision } = await request(createWorld(0, [], NO_DATABASE), 'shop', answers);
+  expect(decision).toEqual(hold('needs-people', 'already over'));
+});

@@ -1,0 +1,210 @@
+import { describe, expect, test } from 'vitest';
+import { MUSTER_IDENTITY, type VetoPoll } from '../../../../core/engine/armed.ts';
+import { vetoIfArmed } from '../../../../lambdas/features/armed/veto.ts';
+import { settleVetoWindow } from '../../../../lambdas/features/armed/vote.ts';
+import { pollVetoWindow } from '../../../../lambdas/steps/request-approval/veto-window.ts';
+import { FAILOVER } from '../../../core/acts.ts';
+import { config, fold, HOME, ID, later, vote } from '../../../core/fixture.ts';
+import { naming } from '../../../core/naming.ts';
+import { fails, fakeAws, inputsOf } from '../../aws.ts';
+import { net } from '../../web.ts';
+import {
+  ANNOUNCED,
+  APPROVED,
+  createWorld,
+  event,
+  finish,
+  listInvocations,
+  PLANNED,
+  REQUESTED,
+  requestBy,
+  silentCheck,
+  type Timed,
+  useLostHome,
+  type World,
+} from './fixture.ts';
+
+useLostHome();
+
+const ABORTED = event('abort-accepted', { identity: 'ana', slackUser: 'U0ANA', click: 'c' }, 20);
+const ENDED = event('operation-ended', { outcome: 'failed', why: '' }, 20);
+
+describe('approve, during a veto window that ends at second 70', () => {
+  const NOTHING = { votes: [], aborts: [], woken: [] };
+  async function settle(world: World, poll: Omit<VetoPoll, 'armed'> = {}) {
+    const calls = fakeAws({ SendTaskSuccess: {} });
+    const [votes, aborts] = [world.ledger.vote(ID), world.ledger.abort(ID)];
+    const [voteCount, abortCount] = [world.read(votes).length, world.read(aborts).length];
+    await settleVetoWindow(world, { armed: ID, ...poll });
+    return {
+      votes: world.read(votes).slice(voteCount),
+      aborts: world.read(aborts).slice(abortCount),
+      woken: inputsOf(calls, 'SendTaskSuccess').map(({ taskToken }) => taskToken),
+    };
+  }
+  const held = (refusal: string, reason: string) => ({
+    votes: [{ data: { choice: 'armed', accepted: false, refusal, reason: naming(reason) } }],
+    aborts: [],
+    woken: ['token'],
+  });
+
+  test('writes nothing before its end', async () => {
+    expect(await settle(createWorld(69, ANNOUNCED))).toEqual(NOTHING);
+  });
+
+  test.each([70, 130])('votes once for the announced plan at second %i, and wakes the state machine', async (at_s) => {
+    const world = createWorld(at_s, ANNOUNCED);
+    const data = { identity: 'Muster', round: 1, planHash: fold(ANNOUNCED).planHash, choice: 'armed', accepted: true };
+    expect(await settle(world)).toMatchObject({
+      votes: [{ type: 'vote', by: 'Muster', data }],
+      aborts: [],
+      woken: ['token'],
+    });
+    expect(await settle(world)).toEqual(NOTHING);
+  });
+
+  test('wakes no state machine that does not wait yet', async () => {
+    const events = ANNOUNCED.filter((one) => one.event.type !== 'approval-waiting');
+    expect(await settle(createWorld(70, events))).toMatchObject({ votes: [{ data: { accepted: true } }], woken: [] });
+  });
+
+  test('holds for good once a person has pressed Decline', async () => {
+    const world = createWorld(70, ANNOUNCED);
+    expect(await settle(world, { isVetoed: true })).toMatchObject(held('needs-people', 'Decline'));
+    expect(await settle(world)).toEqual(NOTHING);
+  });
+
+  test('holds for a lock, also for one that was set after the request and lifted again', async () => {
+    const world = createWorld(30, ANNOUNCED);
+    world.put(world.ledger.lock('shop'), event('lock-set', { reason: 'a migration', command: 'c' }, 20));
+    expect(await settle(world)).toMatchObject(held('locked', 'locked'));
+    const lifted = createWorld(30, [...ANNOUNCED, event('application-locked', { reason: 'a migration' }, 20)]);
+    expect(await settle(lifted)).toMatchObject(held('locked', 'locked'));
+  });
+
+  test('waits 60 s for the announcement', async () => {
+    expect(await settle(createWorld(65, REQUESTED))).toEqual(NOTHING);
+    expect(await settle(createWorld(66, REQUESTED))).toMatchObject(held('not-announced', 'announcement'));
+  });
+
+  test.each([
+    [0, true],
+    [1, false],
+  ])('with a silence of home that began %i s after the draft, accepts: %s', async (since_s, accepted) => {
+    const world = createWorld(70, ANNOUNCED);
+    const check = { ...silentCheck(69), lostSince: { [HOME]: later(since_s) } };
+    world.put(world.ledger.placement('shop'), event('placement-observed', check, 69));
+    expect((await settle(world)).votes).toMatchObject([{ data: { accepted } }]);
+  });
+
+  test('is not held up by one approval', async () => {
+    const world = createWorld(70, ANNOUNCED);
+    world.put(world.ledger.vote(ID), vote('bo', 'approve', 20, PLANNED.plan));
+    expect((await settle(world)).votes).toMatchObject([{ data: { accepted: true } }]);
+  });
+
+  test.each<[string, readonly Timed[], boolean]>([
+    ['the poll', [], true],
+    ['the reconciler', [event('home-observed', { verdict: 'impaired', says: '' }, 20)], false],
+  ])('aborts the request, without a vote, if %s got an answer of home', async (_, events, hasHomeAnswered) => {
+    expect(await settle(createWorld(70, [...ANNOUNCED, ...events]), { hasHomeAnswered })).toMatchObject({
+      votes: [],
+      aborts: [{ type: 'abort-accepted', by: 'Muster', data: { identity: MUSTER_IDENTITY, reason: naming(HOME) } }],
+      woken: ['token'],
+    });
+  });
+
+  test('aborts nothing after the point of no return', async () => {
+    const world = createWorld(30, ANNOUNCED);
+    world.put(world.ledger.abort(ID), event('no-return', { step: 'promote-database', act: FAILOVER, how: 'seen' }, 20));
+    expect((await settle(world, { hasHomeAnswered: true })).aborts).toEqual([]);
+  });
+
+  test.each<[string, readonly Timed[], readonly Timed[], readonly Timed[]]>([
+    ['a decline', ANNOUNCED, [vote('bo', 'decline', 20, PLANNED.plan)], []],
+    ['two approvals', ANNOUNCED, ['ana', 'bo'].map((id) => vote(id, 'approve', 20, PLANNED.plan)), []],
+    ['an abort', ANNOUNCED, [], [ABORTED]],
+    ['the end of the operation', [...ANNOUNCED, ENDED], [], []],
+    ['a person’s request', requestBy('ana'), [], []],
+    ['a draft that asked no one', REQUESTED.slice(0, 2), [], []],
+    ['no request', [], [], []],
+  ])('neither votes nor aborts after %s', async (_, events, votes, aborts) => {
+    const world = createWorld(70, events);
+    world.put(world.ledger.vote(ID), ...votes);
+    world.put(world.ledger.abort(ID), ...aborts);
+    expect([await settle(world), await settle(world, { hasHomeAnswered: true })]).toEqual([NOTHING, NOTHING]);
+  });
+
+  const DISARMED = config();
+  test('holds if a deployment has disarmed the application, and does nothing if it has removed it', async () => {
+    expect(await settle(createWorld(70, ANNOUNCED, DISARMED))).toMatchObject(held('needs-people', 'not armed'));
+    expect(await settle(createWorld(70, ANNOUNCED, { ...DISARMED, applications: {} }))).toEqual(NOTHING);
+  });
+});
+
+test.each<[string, readonly Timed[], string, number]>([
+  ['a listed person in the window', ANNOUNCED, 'U0BO', 1],
+  ['a guest', ANNOUNCED, 'U0GUEST', 0],
+  ['a listed person after the approval', APPROVED, 'U0BO', 0],
+  ['a listed person on a person’s request', requestBy('ana'), 'U0BO', 0],
+])('the press of Decline is a veto only from a listed person in the window: %s', async (_, events, user, count) => {
+  const calls = fakeAws({ Invoke: {} });
+  await vetoIfArmed(createWorld(30), fold(events), user);
+  expect(listInvocations(calls)).toEqual(
+    Array(count).fill(['muster-approve', 'RequestResponse', { armed: ID, isVetoed: true }]),
+  );
+});
+
+describe('request-approval, during the veto window', () => {
+  /** Polls for the last `left_s` of the function's 27 s. */
+  async function poll(world: World, left_s = 0, answer: () => object = () => ({})) {
+    const seconds: number[] = [];
+    const calls = fakeAws({
+      Invoke: () => {
+        seconds.push(Math.round((Date.now() - Date.parse(later(0))) / 1000));
+        return answer();
+      },
+    });
+    await finish(pollVetoWindow(world, ID, Date.now() - (27 - left_s) * 1000));
+    return { seconds, invocations: listInvocations(calls) };
+  }
+
+  test('asks approve every 3 s, at the end of the window, and then every second, while its time lasts', async () => {
+    expect((await poll(createWorld(62, ANNOUNCED), 10)).seconds).toEqual([62, 65, 68, 70, 71, 72]);
+  });
+
+  test('goes on if approve fails, and ends when the window is closed', async () => {
+    expect((await poll(createWorld(20, ANNOUNCED), 4, fails)).seconds).toEqual([20, 23]);
+    const world = createWorld(20, ANNOUNCED);
+    expect((await poll(world, 27, () => world.ledger.put(world.ledger.abort(ID), ABORTED.event))).seconds).toEqual([
+      20,
+    ]);
+    expect((await poll(createWorld(20, requestBy('ana')), 27)).seconds).toEqual([]);
+  });
+
+  test.each<[string, Partial<typeof net>, boolean]>([
+    ['is silent', {}, false],
+    ['serves', { ask: () => ({ status: 200 }) }, true],
+    ['answers with an error', { ask: () => ({ status: 503 }) }, true],
+    ['cannot be resolved', { resolve: () => new Error('queryA ETIMEOUT') }, false],
+  ])('tells approve whether home has answered, if it %s', async (_, change, hasHomeAnswered) => {
+    Object.assign(net, change);
+    expect((await poll(createWorld(20, ANNOUNCED))).invocations).toEqual([
+      ['muster-approve', 'RequestResponse', { armed: ID, hasHomeAnswered }],
+    ]);
+  });
+
+  const POSTED = event('message-posted', { channel: 'C', ts: '1' }, 12);
+  const TOLD = event('thread-told', { opSeq: 1, voteSeq: 0 }, 8);
+  test.each<[string, readonly Timed[], readonly Timed[], readonly object[]]>([
+    ['when Slack took the message', REQUESTED, [TOLD, POSTED], [{ via: 'slack', at: later(12) }]],
+    ['with a page that came first', ANNOUNCED, [POSTED], [{ via: 'page', at: later(7) }]],
+    ['only with a message or a page', REQUESTED, [TOLD], []],
+  ])('starts the window %s', async (_, events, view, expected) => {
+    const world = createWorld(20, events);
+    world.put(world.ledger.view(ID), ...view);
+    await poll(world);
+    const announcements = world.read(world.ledger.op(ID)).filter(({ type }) => type === 'armed-announced');
+    expect(announcements.map(({ data }) => data)).toEqual(expected);
+  });
+});
