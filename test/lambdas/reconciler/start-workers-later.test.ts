@@ -1,11 +1,13 @@
 import { afterEach, expect, test, vi } from 'vitest';
+import { deriveIntent } from '../../../core/plan/intent.ts';
 import { retryWorkerStart } from '../../../lambdas/reconciler/start-workers-later.ts';
+import { timed } from '../../core/fixture.ts';
 import { AT_HOME, AWAY, type Where, WORKING, withWorkers } from '../../core/placed.ts';
-import { fakeAws } from '../aws.ts';
+import { fakeAws, inputsOf, silence } from '../aws.ts';
 import { place } from '../place.ts';
 import { ended } from '../steps/fixture.ts';
 import { found, type Timed } from './found.ts';
-import { approvedBy, end, noReturn } from './operations.ts';
+import { approvedBy, end, lost, noReturn } from './operations.ts';
 
 afterEach(() => vi.restoreAllMocks());
 
@@ -27,6 +29,7 @@ async function startedAt(seconds: number, events: readonly Timed[], minutes: rea
     await runAgain(retryWorkerStart, { app: withWorkers() });
   }
   const changes = calls.filter(({ name }) => !name.startsWith('Describe'));
+  expect(inputsOf(calls, 'DisableRule')).toEqual([]);
   return [...changes.map(({ region, input }) => `${region} ${input['Name'] ?? input['desiredCount']}`), ...types()];
 }
 
@@ -75,4 +78,58 @@ test.each<[string, number, Where, readonly string[]]>([
 test('no worker is started late while an abort could still roll the move back', async () => {
   const events = [ended('fence', 90, 'done'), ended('promote-database', 200, 'done'), GAVE_UP];
   expect(await startedAt(480, events, [AWAY])).toEqual([]);
+});
+
+test.each<[string, Where, readonly string[]]>([
+  [
+    'a service that runs in the standby is left alone',
+    { ...AWAY, standby: { orders: [1, 0] } },
+    ['us-west-2 nightly', 'step-noted'],
+  ],
+  ['a service that still drains at home stays off', { ...AWAY, home: { orders: [0, 1] } }, ['us-west-2 nightly']],
+  ['a rule that is on at home stays off', { ...AWAY, home: { nightly: true } }, ['us-west-2 3']],
+  ['none is started while only home’s application answers', { ...AWAY, home: 'apis-silent' }, []],
+  [
+    'those that cannot be seen do not count as started',
+    { ...AWAY, standby: 'apis-silent' },
+    ['us-west-2 nightly', 'us-west-2 3'],
+  ],
+])('each worker is judged by itself: %s', async (_, where, expected) => {
+  expect(await started(GAVE_UP, where)).toEqual(expected);
+});
+
+test('a service that was seen running stays off, also while a rule does not start', async () => {
+  expect(await started(GAVE_UP, { ...AWAY, standby: { orders: [3, 3] } }, AWAY)).toEqual([
+    'us-west-2 nightly',
+    'us-west-2 nightly',
+    'step-noted',
+  ]);
+});
+
+test.each<[string, number, number | 'silent', readonly number[]]>([
+  ['the approved count', 7, 0, [7]],
+  ['no more than its maximum', 20, 0, [12]],
+  ['no less than its active count', 1, 0, [3]],
+  ['no call if people have started it meanwhile', 3, 5, []],
+  ['no call if its count cannot be read', 3, 'silent', []],
+])('a late service gets %s', async (_, desired, count, expected) => {
+  const planned = deriveIntent(lost.plan);
+  const services = planned.capacity.services.map((entry) => ({
+    ...entry,
+    desired: entry.service === 'orders' ? desired : 9,
+  }));
+  const intent = { ...planned, capacity: { ...planned.capacity, services } };
+  const data = { round: 1, decision: 'approved', by: ['ana', 'bo'], votes: { seq: 0, mac: '' }, intent } as const;
+  const approval = timed({ type: 'approval-decided', by: 'muster', data }, 60);
+  const { run } = await found([approval, noReturn(80), GAVE_UP, end('succeeded', 400)], 460);
+  const calls = fakeAws({
+    DescribeServices:
+      count === 'silent' ? silence() : { services: [{ status: 'ACTIVE', desiredCount: count, runningCount: 0 }] },
+    DescribeScalableTargets: {},
+    UpdateService: {},
+    EnableRule: {},
+  });
+  place(AWAY);
+  await run(retryWorkerStart, { app: withWorkers() });
+  expect(inputsOf(calls, 'UpdateService').map((input) => input['desiredCount'])).toEqual(expected);
 });

@@ -1,0 +1,193 @@
+import { afterEach, describe, expect, test, vi } from 'vitest';
+import type { RdsInstance } from '../../../core/aws/rds-instance.ts';
+import type { DatabaseObserved } from '../../../core/aws/topology.ts';
+import { known, unknown } from '../../../core/base/observed.ts';
+import { getMoveRules } from '../../../core/data/kinds.ts';
+import type { ReplicaApp } from '../../../core/data/rds-replica/config.ts';
+import { SUCCESSOR_TAG, toClusterObserved, toMembership } from '../../../core/data/rds-replica/instance.ts';
+import { type OldRegionTaskState, observeOldRegionTasks } from '../../../lambdas/steps/promote-database/last-writes.ts';
+import { promoteDatabase } from '../../../lambdas/steps/promote-database/step.ts';
+import { withReplica } from '../../../sandbox/world/databases.ts';
+import { database, HOME, later, planned, STANDBY, timed } from '../../core/fixture.ts';
+import { fakeAws, silence } from '../aws.ts';
+import { actsIn, ended } from './fixture.ts';
+import { accepted, healthy } from './promotion.ts';
+import {
+  asked,
+  called,
+  createContext,
+  decided,
+  givenUp,
+  type History,
+  lifted,
+  noted,
+  refused,
+  SHOP,
+} from './promotion-events.ts';
+
+afterEach(() => vi.restoreAllMocks());
+
+const APP = withReplica(SHOP);
+const PROMOTED: RdsInstance = {
+  DBInstanceArn: `arn:aws:rds:${STANDBY}:111122223333:db:shop-usw2`,
+  DBInstanceStatus: 'available',
+  Engine: 'mysql',
+};
+const REPLICA: RdsInstance = {
+  ...PROMOTED,
+  ReadReplicaSourceDBInstanceIdentifier: `arn:aws:rds:${HOME}:111122223333:db:shop-use1`,
+  StatusInfos: [{ StatusType: 'read replication', Status: 'replicating' }],
+};
+/** The replica has every write until this second. */
+const copiedUntil = (seconds: number, instance = REPLICA) =>
+  known<DatabaseObserved>({
+    ...database(),
+    globalCluster: 'shop-usw2',
+    ...toMembership(APP as ReplicaApp, instance),
+    standbyCluster: known(toClusterObserved(APP as ReplicaApp, instance)),
+    homeVersion: unknown('not asked'),
+    replica: {
+      instance,
+      homeInstance: undefined,
+      lagPoints: [{ value: 0, age_s: 10 }],
+      completeAt_ms: Date.parse(later(seconds)),
+    },
+  });
+const PLANNED = planned('healthy', { app: APP, topology: { database: copiedUntil(-10) } });
+const PROMOTION = getMoveRules(PLANNED.plan).call?.act ?? expect.unreachable();
+const SCALED = ended('scale-out', 90);
+const FENCED = [SCALED, ended('fence', 110, 'done', { fence: 'fenced' })];
+const UNCONFIRMED = [SCALED, ended('fence', 110, 'unconfirmed', { fence: 'unknown' })];
+const BROKEN = [...FENCED, noted({ kind: 'fence-broken' }, 115)];
+const FALLBACK = { do: 'ask', plan: { forced: true, database: { method: 'detach' } } };
+
+interface Moment {
+  readonly events?: History;
+  readonly tasks?: OldRegionTaskState;
+  readonly copied_s?: number;
+  readonly seconds?: number;
+  readonly blocker?: { readonly why: string };
+}
+function arrange({ events = FENCED, tasks = 'stopped', copied_s = 111, seconds = 130, blocker }: Moment) {
+  const observation = { database: copiedUntil(copied_s), homeFence: undefined, oldRegionTasks: tasks, blocker };
+  return [observation, createContext(PLANNED, events, seconds, APP)] as const;
+}
+const decide = (moment: Moment) => promoteDatabase.decide(...arrange(moment));
+
+describe('the old region’s tasks', () => {
+  type Counts = readonly [desired: number, running: number] | 'silent';
+  const answer = (web: Counts, orders: Counts) =>
+    fakeAws({
+      DescribeServices: ({ services: [name] }: { services: string[] }) => {
+        const counts = name === 'web' ? web : orders;
+        if (counts === 'silent') return silence();
+        return { services: [{ status: 'ACTIVE', desiredCount: counts[0], runningCount: counts[1] }] };
+      },
+      DescribeScalableTargets: {},
+      DescribeTargetHealth: {},
+    });
+  test.each<[Counts, Counts, OldRegionTaskState]>([
+    [[0, 0], [0, 0], 'stopped'],
+    [[0, 0], [1, 0], 'restarted'],
+    [[0, 1], [0, 0], 'restarted'],
+    ['silent', [1, 1], 'restarted'],
+    [[0, 0], 'silent', 'unseen'],
+  ])('with the counts %j and %j are %s', async (web, orders, expected) => {
+    const calls = answer(web, orders);
+    expect(await observeOldRegionTasks(createContext(PLANNED, FENCED, 130, APP))).toBe(expected);
+    expect(new Set(calls.map(({ region }) => region))).toEqual(new Set([HOME]));
+  });
+  test('are checked from the fence until AWS accepts the call, and never for Aurora', async () => {
+    answer([0, 0], [0, 0]);
+    const tried = [...FENCED, called(PROMOTION, 120)];
+    const contexts = [[SCALED], tried, [...tried, accepted(PROMOTION, 121)]].map((events) =>
+      createContext(PLANNED, events, 130, APP),
+    );
+    const states = await Promise.all([...contexts, createContext(healthy, FENCED, 130)].map(observeOldRegionTasks));
+    expect(states).toEqual([undefined, 'stopped', undefined, undefined]);
+  });
+  test.each<[string, Moment, number]>([
+    ['a restart', { tasks: 'restarted' }, 1],
+    ['not twice', { tasks: 'restarted', events: BROKEN }, 0],
+    ['not if they never stopped', { tasks: 'restarted', events: UNCONFIRMED }, 0],
+    ['not silence', { tasks: 'unseen' }, 0],
+    ['not a stop', {}, 0],
+  ])('are noted if they break the fence: %s', (_, moment, count) => {
+    const notes = promoteDatabase.eventsToRecord?.(...arrange(moment)).filter(({ type }) => type === 'step-noted');
+    expect(notes).toMatchObject(Array(count).fill({ data: { note: { kind: 'fence-broken' } } }));
+  });
+});
+
+describe('the planned promotion of a replica', () => {
+  const data = { at: later(110), canWrite: 'none', regions: [], routedTo: [HOME], writer: HOME } as const;
+  const started = timed({ type: 'step-started', by: 'x', data: { step: 'promote-database', region: STANDBY } }, 100);
+  const outage = [SCALED, started, timed({ type: 'users-observed', by: 'muster:reconciler', data }, 110)];
+  const slowFence = [...outage, ended('fence', 500, 'done', { fence: 'fenced' })];
+  const refusal = [...slowFence, called(PROMOTION, 510), refused(PROMOTION, 511)];
+  const CALL = { do: 'change', changes: [{ act: PROMOTION, noReturn: true }] };
+  const WAIT = { do: 'wait', every_s: 3 };
+  test.each<[string, Moment, object]>([
+    ['is called once the replica has the last writes', {}, CALL],
+    ['waits for a proof from after the fence', { copied_s: 110 }, WAIT],
+    ['waits while the tasks cannot be seen', { tasks: 'unseen' }, WAIT],
+    ['is given up if tasks run again', { tasks: 'restarted' }, FALLBACK],
+    ['is given up if tasks ran meanwhile', { events: BROKEN }, FALLBACK],
+    ['is given up if the stop was not confirmed', { events: UNCONFIRMED }, FALLBACK],
+    ['waits for the proof for 10 minutes', { copied_s: 0, seconds: 709 }, WAIT],
+    ['is given up after them', { copied_s: 0, seconds: 710 }, FALLBACK],
+    ['is given up earlier after a slow fence', { events: slowFence, copied_s: 0, seconds: 710 }, FALLBACK],
+    ['is called late if the proof is there', { events: slowFence, copied_s: 501, seconds: 710 }, CALL],
+    ['is called again after a refusal', { events: refusal, copied_s: 501, seconds: 709 }, CALL],
+    ['is given up if AWS refuses at the outage’s limit', { events: refusal, copied_s: 501, seconds: 710 }, FALLBACK],
+  ])('%s', (_, moment, expected) => {
+    expect(decide(moment)).toMatchObject(expected);
+  });
+
+  test('pauses without a fallback, if writes could be lost', () => {
+    const plan = { ...PLANNED.plan, database: { ...PLANNED.plan.database, fallback: null } } as typeof PLANNED.plan;
+    const [observation] = arrange({ tasks: 'restarted' });
+    expect(promoteDatabase.decide(observation, createContext({ ...PLANNED, plan }, FENCED, 130, APP))).toMatchObject({
+      do: 'pause',
+      why: expect.stringContaining('Abort keeps the application in us-east-1'),
+    });
+  });
+
+  describe('while people are asked about force', () => {
+    const forced = { ...PLANNED.plan, forced: true };
+    const question = asked(forced, 125);
+    const events = [...FENCED, question];
+    test.each([130, 1_769])('is called after all, and closes the question (second %i)', (seconds) => {
+      expect(decide({ events, seconds })).toMatchObject({ ...CALL, closesRound: 2 });
+    });
+    test.each<[string, Moment]>([
+      ['the proof is missing', { copied_s: 110 }],
+      ['the tasks cannot be seen', { tasks: 'unseen' }],
+      ['the tasks run', { tasks: 'restarted' }],
+      ['the first approval ends within 30 s', { seconds: 1_770 }],
+      ['a blocker is found', { blocker: { why: 'x' } }],
+      ['the standby still scales out', { events: events.slice(1) }],
+      ['home was set back', { events: [...events, lifted(126)] }],
+      ['it was tried before', { events: [...FENCED, called(PROMOTION, 120), refused(PROMOTION, 121), question] }],
+      ['AWS gave it up', { events: [...FENCED, called(PROMOTION, 120), givenUp(PROMOTION, 121), question] }],
+      ['the question renews the approval', { events: [...FENCED, asked(forced, 125, { isRenewal: true })] }],
+      ['the question is about a planned move', { events: [...FENCED, asked(PLANNED.plan, 125)] }],
+    ])('waits if %s', (_, moment) => {
+      expect(decide({ events, ...moment }).do).toBe('wait');
+    });
+    test('closes no question that people have answered', () => {
+      const decision = decide({ events: [...events, decided('declined', 126)] });
+      expect(decision).toMatchObject(CALL);
+      expect(decision).not.toHaveProperty('closesRound');
+    });
+  });
+});
+
+test('an adopted writer loses the tag that calls it stale before the step ends', () => {
+  const plan = { ...PLANNED.plan, database: { ...PLANNED.plan.database, method: 'adopt' } } as typeof PLANNED.plan;
+  const context = createContext({ ...PLANNED, plan }, FENCED, 130, APP);
+  const decideOn = (instance: RdsInstance) =>
+    promoteDatabase.decide({ database: copiedUntil(0, instance), homeFence: undefined }, context);
+  const tagged = { ...PROMOTED, TagList: [{ Key: SUCCESSOR_TAG, Value: 'shop-use1' }] };
+  expect(actsIn(decideOn(tagged))).toEqual([{ kind: 'unmark-stale', instance: 'shop-usw2' }]);
+  expect(decideOn(PROMOTED)).toMatchObject({ outcome: 'adopted', detail: expect.not.stringContaining('address') });
+});

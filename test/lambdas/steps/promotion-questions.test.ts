@@ -1,0 +1,174 @@
+import { describe, expect, test } from 'vitest';
+import { known, unknown } from '../../../core/base/observed.ts';
+import type { DatabasePlan } from '../../../core/data/database-plan.ts';
+import { APPROVAL_ALLOWANCE_S } from '../../../core/plan/loss.ts';
+import type { Topology } from '../../../core/plan/topology.ts';
+import { isFailoverRetryDue } from '../../../lambdas/steps/promote-database/refused.ts';
+import { replanPromotion } from '../../../lambdas/steps/promote-database/renew.ts';
+import { decidePromotion, promoteDatabase } from '../../../lambdas/steps/promote-database/step.ts';
+import { DETACH, FAILOVER, SWITCHOVER } from '../../core/acts.ts';
+import { database, later, planned, topology } from '../../core/fixture.ts';
+import { actsIn, ended } from './fixture.ts';
+import { accepted, before, healthy, lost, moved, resumed } from './promotion.ts';
+import {
+  asked,
+  called,
+  createContext,
+  decided,
+  type History,
+  lifted,
+  noted,
+  type Planned,
+  refused,
+} from './promotion-events.ts';
+
+const detaching = planned('lost', { topology: { database: known(database({ homeVersion: known('16.3') })) } });
+const TRIED = [called(FAILOVER, 100), refused(FAILOVER, 101)];
+const ASKING = [...TRIED, asked(detaching.plan, 290)];
+
+describe('a refusal', () => {
+  const BUSY = 'InvalidGlobalClusterStateFault';
+  function refuse(code: string, from: Planned, events: History, seconds: number) {
+    const context = createContext(from, events, seconds);
+    const action = { plan: context.operation.plan.database as DatabasePlan };
+    return promoteDatabase.handleRefusal?.(action, { kind: 'refused', code, text: `${code}: no` }, context);
+  }
+  const RETRY = { do: 'retry', note: { kind: 'move-refused', minutes: 3 } };
+  const ASK = { do: 'ask', plan: { database: { method: 'detach' } }, surelyHadNoEffect: false };
+  const PAUSE = { do: 'pause', surelyHadNoEffect: true };
+  const byChoice = { ...lost, facts: { ...lost.facts, verdict: 'healthy' } } as const;
+  const switchover = [called(SWITCHOVER, 100)];
+  test.each<[string, Planned, History, number, object]>([
+    ['is retried for 3 minutes', lost, TRIED, 279, RETRY],
+    ['is retried if no call is recorded', lost, [resumed(100)], 900, RETRY],
+    ['is retried for 3 minutes after Retry', lost, [...TRIED, resumed(300)], 479, RETRY],
+    ['is retried for 3 minutes after a decision', lost, [...ASKING, decided('declined', 300)], 479, RETRY],
+    [
+      'then leads to the detach',
+      lost,
+      TRIED,
+      280,
+      { ...ASK, allowsAbortUntilRetry: true, why: expect.stringContaining('goes on trying') },
+    ],
+    ['then pauses if home is healthy', byChoice, TRIED, 280, PAUSE],
+    [
+      'then pauses a switchover',
+      healthy,
+      switchover,
+      280,
+      { ...PAUSE, why: expect.stringContaining('engine versions') },
+    ],
+    [
+      'then pauses a switchover, though home is impaired',
+      { ...healthy, facts: { ...healthy.facts, verdict: 'impaired' } },
+      switchover,
+      280,
+      PAUSE,
+    ],
+    [
+      'then pauses a detach',
+      detaching,
+      [called(DETACH, 100)],
+      280,
+      { ...PAUSE, why: expect.not.stringContaining('engine versions') },
+    ],
+    [
+      'is retried without end over a switchover',
+      lost,
+      [...switchover, ...TRIED],
+      900,
+      { do: 'retry', note: { kind: 'failover-waits-for-switchover' } },
+    ],
+    ['leaves an abort open while people decide', lost, ASKING, 900, { do: 'retry', allowsAbortUntilRetry: true }],
+  ])('that may pass %s', (_, from, events, seconds, expected) => {
+    expect(refuse(BUSY, from, events, seconds)).toMatchObject(expected);
+  });
+
+  test.each(['InvalidParameterCombination', 'InvalidParameterValue'])('with %s is not retried', (code) => {
+    const question = refuse(code, lost, TRIED, 101);
+    expect(question).toMatchObject({ ...ASK, why: expect.not.stringContaining('goes on trying') });
+    expect(question).not.toHaveProperty('allowsAbortUntilRetry');
+    expect(refuse(code, healthy, switchover, 101)).toMatchObject({ do: 'pause', surelyHadNoEffect: false });
+  });
+  test('of the caller, or in an adopted move, proposes nothing', () => {
+    expect(refuse('AccessDenied', lost, TRIED, 101)).toBeUndefined();
+    expect(refuse(BUSY, planned('lost', { topology: { database: moved } }), [], 101)).toBeUndefined();
+  });
+});
+
+describe('while people decide about the detach', () => {
+  test('the refused failover is called again every 30 s', () => {
+    const listActs = (seconds: number) => actsIn(decidePromotion(before, createContext(lost, ASKING, seconds)));
+    expect([319, 320, 321, 322, 335, 350].map(listActs)).toEqual([[], [FAILOVER], [FAILOVER], [], [], [FAILOVER]]);
+  });
+  test.each<[string, Planned, History]>([
+    ['home serves again', lost, [...ASKING, lifted(300)]],
+    ['AWS has accepted it', lost, [...ASKING, accepted(FAILOVER, 300)]],
+    ['AWS never refused it', lost, [called(FAILOVER, 100), asked(detaching.plan, 290)]],
+    ['the question is another', lost, [...TRIED, asked(lost.plan, 290)]],
+    ['the plan has no failover', healthy, ASKING],
+  ])('it is not if %s', (_, from, events) => {
+    expect(isFailoverRetryDue(createContext(from, events, 320))).toBe(false);
+  });
+
+  const late = [...ASKING, accepted(FAILOVER, 300)];
+  test.each<[string, History, number]>([
+    ['after the question', late, 1],
+    ['after another note', [...late, noted({ kind: 'fence-broken' }, 301)], 1],
+    ['not twice', [...late, noted({ kind: 'failover-accepted-late' }, 301)], 0],
+    ['not before the question', [...TRIED, accepted(FAILOVER, 290), asked(detaching.plan, 290)], 0],
+    ['not without a question', [...TRIED, accepted(FAILOVER, 300)], 0],
+    ['not while AWS refuses', ASKING, 0],
+  ])('they are told that AWS accepted the failover: %s', (_, events, count) => {
+    const news = promoteDatabase.eventsToRecord?.(
+      { database: before, homeFence: undefined },
+      createContext(lost, events, 320),
+    );
+    expect(news).toMatchObject(Array(count).fill({ data: { note: { kind: 'failover-accepted-late' } } }));
+  });
+});
+
+describe('a renewed approval', () => {
+  const renew = (from: Planned, events: History, seen: Topology) =>
+    replanPromotion(createContext(from, events, 2_000), seen);
+  const observe = (verdict: 'lost' | 'healthy' | 'impaired', change: Partial<Topology> = {}) =>
+    topology(verdict, { at: later(2_000), ...change });
+  const underWay = [called(SWITCHOVER, 90), refused(SWITCHOVER, 91), called(FAILOVER, 100), accepted(FAILOVER, 101)];
+
+  test.each(['lost', 'healthy'] as const)('keeps a forced move that AWS accepted, with new facts: %s', (verdict) => {
+    const from = { ...lost, facts: { ...lost.facts, lossIfStillDown_s: 5 } };
+    const lag = known({ lag_ms: 1_000, age_s: 20 });
+    const result = renew(from, underWay, observe(verdict, { database: known(database({ lag })) }));
+    const facts = { observedAt: later(2_000), verdict, lag, expectedLoss_s: known(21 + APPROVAL_ALLOWANCE_S) };
+    expect(result).toMatchObject({ ok: true, value: { plan: lost.plan, facts } });
+    expect(result).not.toHaveProperty('value.facts.lossIfStillDown_s');
+  });
+  test('gives the loss as unknown if the database is not seen', () => {
+    expect(renew(lost, underWay, observe('lost', { database: unknown('silent') }))).toMatchObject({
+      value: { facts: { lag: { known: false }, expectedLoss_s: { known: false } } },
+    });
+  });
+  test('keeps an accepted switchover unless home is lost', () => {
+    const events = [called(SWITCHOVER, 100), accepted(SWITCHOVER, 101)];
+    expect(renew(healthy, events, observe('impaired'))).toMatchObject({ value: { plan: healthy.plan } });
+    expect(renew(healthy, events, observe('lost'))).toMatchObject({
+      value: { plan: { database: { method: 'failover' } } },
+    });
+  });
+  test('plans again if AWS has accepted nothing, and says if it cannot', () => {
+    expect(renew(lost, TRIED, observe('lost', { database: moved }))).toMatchObject({
+      value: { plan: { database: { method: 'adopt' } } },
+    });
+    expect(renew(lost, TRIED, observe('lost', { database: unknown('silent') })).ok).toBe(false);
+  });
+  test.each([
+    ['switchover', true],
+    ['failover', false],
+    [null, false],
+  ])('claims that nothing is lost only after Muster’s switchover: %s', (by, isLossless) => {
+    const done = ended('promote-database', 150, 'done', { by, copiedUntil: null, why: '' });
+    const result = renew(healthy, [done], observe('lost', { database: moved }));
+    const loss = result.ok ? result.value.facts.expectedLoss_s : expect.unreachable();
+    expect(loss.known && loss.value === 0).toBe(isLossless);
+  });
+});
