@@ -2,12 +2,13 @@ import type { DatabaseObserved } from '../../core/aws/topology.ts';
 import { KIND_TRAITS } from '../../core/base/kinds.ts';
 import type { Observed } from '../../core/base/observed.ts';
 import { known, unknown } from '../../core/base/observed.ts';
+import { getRebuild } from '../../core/data/rebuild.ts';
 import type { DatabaseShape } from '../../core/data/shape.ts';
 import type { Operation } from '../../core/engine/operation.ts';
 import { getStepData } from '../../core/engine/step-result.ts';
 import { getLatestVerifiedSnapshot } from '../../core/steps/delete-stale/kept-snapshot.ts';
 import { promoteDatabase } from '../../core/steps/promote-database/definition.ts';
-import type { StaleSnapshotData } from '../../core/steps/snapshot-stale/definition.ts';
+import { type StaleSnapshotData, snapshotStale } from '../../core/steps/snapshot-stale/definition.ts';
 import { getClientOptions } from '../base/client-options.ts';
 import { STANDARD_RETRY } from '../base/clients.ts';
 import type { ActiveDatabase, ClusterDetails, RebuildClient } from '../data/database-client.ts';
@@ -47,27 +48,37 @@ export interface StaleHomeHistory {
   readonly copiedUntil: string | null;
   /** The result of the newest failback that kept a snapshot since the writer left home. */
   readonly keptSnapshot: StaleSnapshotData | undefined;
+  /** How the cluster was set up before an earlier failback took its protection or its instances. */
+  readonly shapeBeforeDeletion?: DatabaseShape | undefined;
 }
 
 export async function loadStaleHomeHistory(
   ledger: Ledger,
-  { id, application }: StepContext['operation'],
+  { id, application, plan }: StepContext['operation'],
 ): Promise<StaleHomeHistory> {
   const isOtherWriterMove = (operation: Operation): boolean =>
     operation.id !== id && (hasMovedWriterAway(operation) || hasMovedWriterHome(operation));
   const { recent } = await loadOperationsBackTo(ledger, application, isOtherWriterMove);
   const lastWriterMove = recent.find(isOtherWriterMove);
-  const keptSnapshot = recent
+  const operationsSinceMove = recent
     .slice(0, lastWriterMove && recent.indexOf(lastWriterMove))
-    .filter((operation) => operation.id !== id)
+    .filter((operation) => operation.id !== id);
+  const keptSnapshot = operationsSinceMove
     .flatMap((operation) => getLatestVerifiedSnapshot(operation) ?? [])
     .find(({ snapshot }) => snapshot !== null);
+  const unfinishedDeletion = operationsSinceMove.find(
+    (operation) => getRebuild(operation.plan)?.stale?.id === getRebuild(plan)?.stale?.id && hasBegunDeletion(operation),
+  );
+  const shapeBeforeDeletion = (unfinishedDeletion && getLatestVerifiedSnapshot(unfinishedDeletion)?.shape) ?? undefined;
   const moveAwayData =
     lastWriterMove !== undefined && hasMovedWriterAway(lastWriterMove)
       ? getStepData(lastWriterMove, promoteDatabase)
       : undefined;
-  return { copiedUntil: moveAwayData?.copiedUntil ?? null, keptSnapshot };
+  return { copiedUntil: moveAwayData?.copiedUntil ?? null, keptSnapshot, shapeBeforeDeletion };
 }
+
+const hasBegunDeletion = ({ steps }: Operation): boolean =>
+  (steps.get('delete-stale')?.acts ?? []).some(({ act }) => act.kind !== 'take-snapshot');
 
 /** A promote that was declined, or that found the writer moved, knows nothing of what was copied. */
 const hasMovedWriterAway = (operation: Operation): boolean =>
@@ -81,4 +92,12 @@ const hasMovedWriterHome = (operation: Operation): boolean =>
 export async function readRecordedShape({ ledger, operation }: StepContext): Promise<DatabaseShape | undefined> {
   const [newestRecord] = await ledger.readNewest(ledger.shape(operation.application), 1);
   return newestRecord?.event.type === 'database-shaped' ? newestRecord.event.data.shape : undefined;
+}
+
+/** Returns how to create home's database. People may have deleted the old cluster's instances before its snapshot. */
+export async function readShapeToCreate(context: StepContext): Promise<DatabaseShape | undefined> {
+  const shape = getStepData(context.operation, snapshotStale)?.shape;
+  if (shape != null && shape.instances.length > 0) return shape;
+  const recordedShape = await readRecordedShape(context);
+  return shape == null ? recordedShape : { ...shape, instances: recordedShape?.instances ?? [] };
 }

@@ -217,6 +217,10 @@ function planInstanceCreation(
     });
     return { do: 'change', changes };
   }
+  if (shape?.instances.length === 0 && home.status === 'available' && home.instances.length === 0) {
+    const why = `Muster has no record of the instances of ${clusterName}. Create one by hand (docs/steps.md, section "recreate-home"): Muster sees that and goes on`;
+    return { do: 'pause', why };
+  }
   const isClusterServing =
     home.status === 'available' && home.instances.length > 0 && home.instances.every(isInstanceServing);
   return isClusterServing

@@ -2,9 +2,7 @@ import type { DatabaseObserved } from '../../../core/aws/topology.ts';
 import type { Observed } from '../../../core/base/observed.ts';
 import { getDatabaseRules } from '../../../core/data/kinds.ts';
 import type { DatabaseShape } from '../../../core/data/shape.ts';
-import { getStepData } from '../../../core/engine/step-result.ts';
 import { recreateHome as definition, type RecreateHomeData } from '../../../core/steps/recreate-home/definition.ts';
-import { snapshotStale } from '../../../core/steps/snapshot-stale/definition.ts';
 import { createBuildClient } from '../../aws/code-builds.ts';
 import { getClientOptions } from '../../base/client-options.ts';
 import { STANDARD_RETRY } from '../../base/clients.ts';
@@ -12,7 +10,7 @@ import { toFailureCause } from '../../base/errors.ts';
 import { isRetryableRefusal } from '../../base/retryable.ts';
 import type { ClusterDetails, RebuildCall } from '../../data/database-client.ts';
 import type { Decision, Step, StepContext } from '../../engine/runner/step.ts';
-import { observeActiveDatabase, readRecordedShape, requireRebuildClient, toActiveDatabase } from '../stale-home.ts';
+import { observeActiveDatabase, readShapeToCreate, requireRebuildClient, toActiveDatabase } from '../stale-home.ts';
 import {
   type ApplyBuildObservation,
   BUILD_LOG_TAIL_LINES,
@@ -39,11 +37,10 @@ export const recreateHome: Step<RecreationObservation, RebuildCall, RecreateHome
   pollInterval_s: 15,
   pollsWhilePaused: true,
   observe: async (context) => {
-    const { operation } = context;
     const [home, activeDatabase, shape, applyBuild] = await Promise.all([
       requireRebuildClient(context).observeHome(),
       observeActiveDatabase(context),
-      getStepData(operation, snapshotStale)?.shape ?? readRecordedShape(context),
+      readShapeToCreate(context),
       observeApplyBuild(context),
     ]);
     return { home, activeDatabase, shape, applyBuild };

@@ -71,7 +71,7 @@ function decideSnapshot(
     snapshot,
     keyState,
     rebuildBlocker,
-    staleHomeHistory: { copiedUntil, keptSnapshot },
+    staleHomeHistory: { copiedUntil, keptSnapshot, shapeBeforeDeletion },
   }: StaleClusterObservation,
   context: Pick<StepContext, 'configuredApp' | 'operation' | 'state' | 'elapsed_s'>,
 ): Decision<string, StaleSnapshotData> {
@@ -113,7 +113,12 @@ function decideSnapshot(
     do: 'done',
     outcome: 'done',
     detail: `${snapshotName} is kept in ${to}`,
-    data: { snapshot: snapshotName, at: snapshot.at ?? null, since: copiedUntil, shape: home.shape },
+    data: {
+      snapshot: snapshotName,
+      at: snapshot.at ?? null,
+      since: copiedUntil,
+      shape: shapeBeforeDeletion ?? home.shape,
+    },
   };
 }
 

@@ -11,7 +11,8 @@ import { ENVIRONMENT, memoryLedger } from '../memory-ledger.ts';
 import { observer } from '../place.ts';
 import { approvedBy, end, lost } from '../reconciler/operations.ts';
 import { connect, net } from '../web.ts';
-import { ended } from './fixture.ts';
+import { acted, ended } from './fixture.ts';
+import { planFailback } from './stale-fixture.ts';
 
 beforeEach(() => {
   net.resolve = () => new Error('no resolver answers');
@@ -87,6 +88,33 @@ describe('the history of a stale home', () => {
     const { deps, id } = recordBeforeFailback(earlier);
     const history = await loadStaleHomeHistory(deps.ledger, await requireOperation(deps, id));
     expect(history).toEqual({ copiedUntil, keptSnapshot });
+  });
+
+  const shape = { cluster: { DeletionProtection: true }, instances: [], left: [] };
+  const abortedAfter = (act: Parameters<typeof acted>[1], plan = FAILBACK): RecordedOperation => ({
+    plan,
+    events: [
+      ...approvedBy(60),
+      ended('snapshot-stale', 70, 'done', { ...SNAPSHOT, shape }),
+      acted('delete-stale', act, 80),
+      end('aborted', 99),
+    ],
+  });
+  const unprotect = { kind: 'unprotect-cluster', cluster: 'shop-use1' } as const;
+  const ofOtherCluster = planFailback();
+
+  test.each<[string, readonly RecordedOperation[], typeof shape | undefined]>([
+    ['has the shape from before a deletion that was begun', [abortedAfter(unprotect), snapshotted], shape],
+    [
+      'has none after snapshots alone',
+      [abortedAfter({ kind: 'take-snapshot', snapshot: 's', cluster: 'c' })],
+      undefined,
+    ],
+    ['has none of another cluster', [abortedAfter(unprotect, ofOtherCluster)], undefined],
+  ])('%s', async (_, earlier, expected) => {
+    const { deps, id } = recordBeforeFailback([detached, ...earlier]);
+    const history = await loadStaleHomeHistory(deps.ledger, await requireOperation(deps, id));
+    expect(history.shapeBeforeDeletion).toEqual(expected);
   });
 });
 

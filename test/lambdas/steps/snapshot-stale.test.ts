@@ -1,10 +1,11 @@
 import { afterEach, expect, test, vi } from 'vitest';
 import type { StepContext } from '../../../lambdas/engine/runner/step.ts';
 import { type StaleClusterObservation, snapshotStale } from '../../../lambdas/steps/snapshot-stale/step.ts';
-import { readRecordedShape } from '../../../lambdas/steps/stale-home.ts';
+import { readRecordedShape, readShapeToCreate, requireRebuildClient } from '../../../lambdas/steps/stale-home.ts';
 import { HOME, HOME_CLUSTER, ID, later } from '../../core/fixture.ts';
 import { type Call, no } from '../aws.ts';
 import { memoryLedger } from '../memory-ledger.ts';
+import { ended } from './fixture.ts';
 import {
   createFailbackContext,
   fakeStaleHome,
@@ -126,4 +127,33 @@ test('the recorded shape of a cluster is the newest one', async () => {
   for (const shape of [{ ...SHAPE, left: ['older'] }, SHAPE])
     ledger.put(ledger.shape('shop'), { type: 'database-shaped', by: 'muster:reconciler', data: { shape } });
   expect(await readRecordedShape({ ...FIRST_TRY, ledger })).toEqual(SHAPE);
+});
+
+const WITH_INSTANCE = { ...SHAPE, instances: [{ DBInstanceIdentifier: 'shop-use1-1' }] };
+
+test('a cluster that an earlier failback began to delete is recorded as it was before', () => {
+  const staleHomeHistory = { copiedUntil: null, keptSnapshot: KEPT, shapeBeforeDeletion: WITH_INSTANCE };
+  expect(decide({ staleHomeHistory })).toMatchObject({ data: { snapshot: SNAPSHOT_NAME, shape: WITH_INSTANCE } });
+});
+
+const HOURLY = { cluster: { Engine: 'older' }, instances: [{ DBInstanceIdentifier: 'recorded' }], left: [] };
+
+test.each([
+  ['as it was at its snapshot', WITH_INSTANCE, WITH_INSTANCE],
+  ['with the recorded instances if it had none left', SHAPE, { ...SHAPE, instances: HOURLY.instances }],
+  ['as recorded if it was gone', null, HOURLY],
+])('the cluster is created again %s', async (_, shape, expected) => {
+  const context = createFailbackContext('recreate-home', [ended('snapshot-stale', 700, 'done', { ...KEPT, shape })]);
+  const ledger = memoryLedger({ now: () => later(0) });
+  ledger.put(ledger.shape('shop'), { type: 'database-shaped', by: 'muster:reconciler', data: { shape: HOURLY } });
+  expect(await readShapeToCreate({ ...context, ledger })).toEqual(expected);
+});
+
+test('people are asked for an instance if Muster knows of none', () => {
+  const home = { ...STALE_CLUSTER, memberOf: 'shop', instances: [] };
+  const database = { globalCluster: 'shop' } as never;
+  expect(requireRebuildClient(FIRST_TRY).planFollowerCreation(database, home, SHAPE, 'shop')).toMatchObject({
+    do: 'pause',
+    why: expect.stringContaining('no record of the instances of shop-use1'),
+  });
 });
