@@ -7,6 +7,7 @@ import {
   type FenceChange,
   type FenceDecision,
   type FenceScope,
+  isEverythingStopped,
 } from '../../core/engine/fence/decide.ts';
 import { createFenceLiftByTraffic, type FenceLift, findFenceLiftByWriter } from '../../core/engine/fence/lift.ts';
 import type { FenceState } from '../../core/engine/fence/observation.ts';
@@ -58,10 +59,12 @@ export async function enforceFence(
   // After the operation has ended, today's muster.yaml describes what runs at home.
   const app = operation.ended === undefined ? getApprovedAppOr(history.app, operation) : history.app;
   const scope: FenceScope = { plan: operation.plan, app, parts: ALL_FENCE_PARTS };
-  const decision = decideFence(await observeFence(scope, deps.config, HOME_TIMEOUT_MS), scope);
+  const observation = await observeFence(scope, deps.config, HOME_TIMEOUT_MS);
+  const decision = decideFence(observation, scope);
+  const isStopped = decision.changes.length === 0 && isEverythingStopped(observation);
   // Muster's own forced move may still run against the old writer.
   const canLiftFence = operation.ended !== undefined || doesNewestNeedHome;
-  const fenceLift = canLiftFence ? await findFenceLift(operation, app, decision.fence, guard) : undefined;
+  const fenceLift = canLiftFence ? await findFenceLift(operation, app, { ...decision, isStopped }, guard) : undefined;
   if (fenceLift !== undefined) return recordLiftAndRestore(fenceLift, operation, history, deps, guard);
   // An operation holds a fence only while its call that moves the application stands.
   if (operation !== fenceHolder) return;
@@ -83,7 +86,7 @@ export async function enforceFence(
 async function findFenceLift(
   operation: Operation,
   app: ApplicationConfig,
-  fence: FenceState,
+  { fence, isStopped }: { readonly fence: FenceState; readonly isStopped: boolean },
   guard: Guard,
 ): Promise<FenceLift | undefined> {
   // Muster cannot restore a home that does not answer, whatever resolvers say.
@@ -98,12 +101,11 @@ async function findFenceLift(
       : undefined;
   }
   const writerRegion = getWriterRegion(placement);
-  const isFenced = fence === 'fenced';
-  if (writerRegion !== plan.from && !(writerRegion === plan.to && isFenced)) return undefined;
+  if (writerRegion !== plan.from && !(writerRegion === plan.to && isStopped)) return undefined;
   const writerRegionView = await tryCall(
     getDatabaseClient(app).observeMembers(writerRegion, getClientOptions(app, bestEffortRetry(HOME_TIMEOUT_MS))),
   );
-  return findFenceLiftByWriter(plan, writerRegion, writerRegionView.ok ? writerRegionView.value : undefined, isFenced);
+  return findFenceLiftByWriter(plan, writerRegion, writerRegionView.ok ? writerRegionView.value : undefined, isStopped);
 }
 
 /**

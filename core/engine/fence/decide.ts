@@ -144,9 +144,7 @@ function evaluateFence(observation: FenceObservation, scope: FenceScope, changeC
     return 'unreachable';
   }
   if (changeCount > 0) return observation.services.every((result) => result.ok) ? 'draining' : 'unknown';
-  const areWorkersDisabled = observation.workers.every(
-    (result) => result.result.ok && result.result.value.state === 'disabled',
-  );
+  const areWorkersDisabled = observation.workers.every(isWorkerDisabled);
   const servicesState = evaluateServicesFence(observation.services);
   if (servicesState === 'fenced') {
     // Without services that were seen to stop, only the listeners keep users away.
@@ -159,6 +157,13 @@ function evaluateFence(observation: FenceObservation, scope: FenceScope, changeC
     ? 'closed'
     : servicesState;
 }
+
+const isWorkerDisabled = ({ result }: FenceObservation['workers'][number]): boolean =>
+  result.ok && result.value.state === 'disabled';
+
+/** Returns whether every service and worker was seen stopped. A listener that Muster cannot close does not count. */
+export const isEverythingStopped = ({ services, workers }: FenceObservation): boolean =>
+  evaluateServicesFence(services) === 'fenced' && workers.every(isWorkerDisabled);
 
 /** Judges the services alone. `draining` means that all answered and all were set to 0. */
 export function evaluateServicesFence(services: FenceObservation['services']): Exclude<FenceState, 'closed'> {

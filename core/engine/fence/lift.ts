@@ -18,11 +18,11 @@ export function findFenceLiftByWriter(
   { from, to }: Operation['plan'],
   writerRegion: string,
   writerRegionView: GlobalClusterMembership | undefined,
-  isFenced: boolean,
+  isStopped: boolean,
 ): FenceLift | undefined {
   const findMember = (region: string) => writerRegionView?.members.find((member) => member.region === region);
   if (findMember(writerRegion)?.isWriter !== true) return undefined;
-  if (writerRegion === to && isFenced && findMember(from)?.synchronization === 'connected') {
+  if (writerRegion === to && isStopped && findMember(from)?.synchronization === 'connected') {
     return { cause: 'rejoined', why: `${from} follows the writer in ${to} again`, restores: false };
   }
   const why = `${from} is the only writer: the move of the database failed, or it was moved back`;

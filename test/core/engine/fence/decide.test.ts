@@ -3,7 +3,12 @@ import { describe, expect, test } from 'vitest';
 import type { ListenerBlockState } from '../../../../core/aws/block-rules.ts';
 import { DAEMON_STOP_HINT } from '../../../../core/aws/capacity.ts';
 import type { ServiceObserved } from '../../../../core/aws/topology.ts';
-import { ALL_FENCE_PARTS, decideFence, type FenceScope } from '../../../../core/engine/fence/decide.ts';
+import {
+  ALL_FENCE_PARTS,
+  decideFence,
+  type FenceScope,
+  isEverythingStopped,
+} from '../../../../core/engine/fence/decide.ts';
 import {
   type FenceObservation,
   type FenceState,
@@ -83,6 +88,14 @@ test.each<[FenceState, string, Seen]>([
   expect(decide(seen).fence).toBe(fence);
   expect(v.is(FenceStateSchema, fence)).toBe(true);
   expect(isFenceConfirmed(fence)).toBe(['fenced', 'closed'].includes(fence));
+});
+
+test.each<[boolean, string, Seen]>([
+  [true, 'only a listener stays open', { services: [], listeners: [BARRED] }],
+  [false, 'a task runs', { services: DRAINS }],
+  [false, 'a cron is not seen', { workers: [cron(SILENT)] }],
+])('that everything is stopped is %s if %s', (isStopped, _, seen) => {
+  expect(isEverythingStopped({ listeners: [], services: [web()], workers: [OFF], ...seen })).toBe(isStopped);
 });
 
 test('a region is not closed while ECS still wants tasks there', () => {
