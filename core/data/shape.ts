@@ -19,5 +19,26 @@ export const omitDefaultGroups = (settings: Readonly<Record<string, unknown>>): 
     Object.entries(settings).filter(([, value]) => typeof value !== 'string' || !value.startsWith('default.')),
   );
 
+/**
+ * Returns the present shape, with the protection and the instances that an unfinished deletion took. What people have
+ * changed since stays. If they have created instances, those replace the deleted ones.
+ */
+export function withDeletedParts(present: DatabaseShape, before: DatabaseShape): DatabaseShape {
+  type Settings = DatabaseShape['cluster'];
+  const findIn = ({ instances }: DatabaseShape, instance: Settings): Settings | undefined =>
+    instances.find((other) => other['DBInstanceIdentifier'] === instance['DBInstanceIdentifier']);
+  const withProtection = (settings: Settings, earlier: Settings | undefined): Settings =>
+    earlier?.['DeletionProtection'] === true ? { ...settings, DeletionProtection: true } : settings;
+  const hasNewInstance = present.instances.some((instance) => findIn(before, instance) === undefined);
+  return {
+    ...present,
+    cluster: withProtection(present.cluster, before.cluster),
+    instances: [
+      ...present.instances.map((instance) => withProtection(instance, findIn(before, instance))),
+      ...(hasNewInstance ? [] : before.instances.filter((instance) => findIn(present, instance) === undefined)),
+    ],
+  };
+}
+
 /** The number of connected clients, with a data point a minute, newest first. */
 export type ConnectionSamples = readonly { readonly count: number; readonly age_s: number }[];

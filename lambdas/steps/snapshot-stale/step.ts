@@ -1,5 +1,6 @@
 import { findStaleSnapshotProblem, getStaleSnapshotName, type SnapshotObserved } from '../../../core/aws/snapshots.ts';
 import { getRebuild } from '../../../core/data/rebuild.ts';
+import { withDeletedParts } from '../../../core/data/shape.ts';
 import { snapshotStale as definition, type StaleSnapshotData } from '../../../core/steps/snapshot-stale/definition.ts';
 import { digest } from '../../base/digest.ts';
 import { toFailureCause } from '../../base/errors.ts';
@@ -109,6 +110,7 @@ function decideSnapshot(
       why: `${why}: it could not be restored. Enable the key, then press Retry for another snapshot`,
     };
   }
+  const shape = shapeBeforeDeletion === undefined ? home.shape : withDeletedParts(home.shape, shapeBeforeDeletion);
   return {
     do: 'done',
     outcome: 'done',
@@ -117,7 +119,7 @@ function decideSnapshot(
       snapshot: snapshotName,
       at: snapshot.at ?? null,
       since: copiedUntil,
-      shape: shapeBeforeDeletion ?? home.shape,
+      shape,
     },
   };
 }

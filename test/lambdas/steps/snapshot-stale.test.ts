@@ -131,9 +131,23 @@ test('the recorded shape of a cluster is the newest one', async () => {
 
 const WITH_INSTANCE = { ...SHAPE, instances: [{ DBInstanceIdentifier: 'shop-use1-1' }] };
 
-test('a cluster that an earlier failback began to delete is recorded as it was before', () => {
-  const staleHomeHistory = { copiedUntil: null, keptSnapshot: KEPT, shapeBeforeDeletion: WITH_INSTANCE };
-  expect(decide({ staleHomeHistory })).toMatchObject({ data: { snapshot: SNAPSHOT_NAME, shape: WITH_INSTANCE } });
+const instance = (DBInstanceIdentifier: string, DBInstanceClass = 'old') => ({ DBInstanceIdentifier, DBInstanceClass });
+
+test.each([
+  ['its instances are gone', [], [instance('a'), instance('b')]],
+  ['one is left, and people have changed it', [instance('b', 'new')], [instance('b', 'new'), instance('a')]],
+  ['people have created another', [instance('c', 'new')], [instance('c', 'new')]],
+])('a cluster gets back what an unfinished deletion took, if %s', (_, present, instances) => {
+  const before = {
+    cluster: { Port: 1, DeletionProtection: true },
+    instances: [instance('a'), instance('b')],
+    left: [],
+  };
+  const shape = { cluster: { Port: 2, DeletionProtection: false }, instances: present, left: [] };
+  const staleHomeHistory = { copiedUntil: null, keptSnapshot: KEPT, shapeBeforeDeletion: before };
+  expect(decide({ home: { ...STALE_CLUSTER, shape }, staleHomeHistory })).toMatchObject({
+    data: { snapshot: SNAPSHOT_NAME, shape: { cluster: { Port: 2, DeletionProtection: true }, instances } },
+  });
 });
 
 const HOURLY = { cluster: { Engine: 'older' }, instances: [{ DBInstanceIdentifier: 'recorded' }], left: [] };
