@@ -61,13 +61,21 @@ export function findDueScaleIn(
   if (bake === undefined || !isAdjustmentDue(Date.parse(bake.until), bake.operation.home.scaledIn, now_ms))
     return undefined;
   // A newer request may keep its pre-warm there. Its rollback comes first, because it restores the capacity of the bake.
-  const isInOldRegion = ({ region }: { readonly region: string }): boolean => region === bake.operation.plan.from;
+  return hasLaterRollbackIn(bake.operation.plan.from, bake.operation, newestFirst, app) ? undefined : bake.operation;
+}
+
+/** Returns whether an operation after this move has yet to roll something back in the region. Pure. */
+export function hasLaterRollbackIn(
+  region: string,
+  move: Operation,
+  newestFirst: readonly Operation[],
+  app: ApplicationConfig,
+): boolean {
+  const isInRegion = (part: { readonly region: string }): boolean => part.region === region;
   const hasPendingRollback = (operation: Operation): boolean =>
-    planRollback(operation, getApprovedAppOr(app, operation)).some(({ change }) => isInOldRegion(change)) &&
-    (operation.undone?.left.some(isInOldRegion) ?? true);
-  return newestFirst.slice(0, newestFirst.indexOf(bake.operation)).some(hasPendingRollback)
-    ? undefined
-    : bake.operation;
+    planRollback(operation, getApprovedAppOr(app, operation)).some(({ change }) => isInRegion(change)) &&
+    (operation.undone?.left.some(isInRegion) ?? true);
+  return newestFirst.slice(0, newestFirst.indexOf(move)).some(hasPendingRollback);
 }
 
 /** Most moves have ended by then. One that is paused, or waits for people or for an API, may take days. */

@@ -10,7 +10,7 @@ import { getStepData } from '../../core/engine/step-result.ts';
 import { getApprovedAppOr } from '../../core/engine/terms.ts';
 import { isWorkerService } from '../../core/plan/capacity-calls.ts';
 import { applyPlanToApp } from '../../core/plan/targets.ts';
-import { findDueRollback } from '../../core/reconciler/due.ts';
+import { findDueRollback, hasLaterRollbackIn } from '../../core/reconciler/due.ts';
 import { scaleOut } from '../../core/steps/scale-out/definition.ts';
 import { verify } from '../../core/steps/verify/definition.ts';
 import { getClientOptions } from '../base/client-options.ts';
@@ -83,9 +83,10 @@ export async function releaseHeldMinimums(
   const heldMinimums = operation === undefined ? [] : listMinimumsToRelease(operation, history.recent, deps.now_ms);
   if (operation === undefined || heldMinimums.length === 0) return;
   const { app } = history;
-  // The rollback of a later operation would bring back the minimum that it found.
-  if (findDueRollback(history.recent, app, deps.now_ms) !== undefined) return;
   const { region } = getIntent(operation).capacity;
+  // The rollback of a later operation would bring back the minimum that it found there.
+  const isRollbackDue = findDueRollback(history.recent, app, deps.now_ms) !== undefined;
+  if (isRollbackDue && hasLaterRollbackIn(region, operation, history.recent, app)) return;
   if ((await guard.check({ kind: 'keep-capacity', region })) !== undefined) return;
   const client = createCapacityClient(
     region,

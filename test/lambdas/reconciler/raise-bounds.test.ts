@@ -1,13 +1,15 @@
 import { afterEach, beforeEach, describe, expect, test, vi } from 'vitest';
+import { hasLaterRollbackIn } from '../../../core/reconciler/due.ts';
 import { releaseHeldMinimums, retryScalingBounds } from '../../../lambdas/reconciler/raise-bounds.ts';
 import { resource, setCapacity } from '../../core/acts.ts';
+import { HOME, STANDBY, shop } from '../../core/fixture.ts';
 import { naming } from '../../core/naming.ts';
 import { AT_HOME, AWAY, type Where } from '../../core/placed.ts';
 import { type Answer, fakeAws, inputsOf, no, silence } from '../aws.ts';
 import { place } from '../place.ts';
 import { acted, ended } from '../steps/fixture.ts';
 import { found } from './found.ts';
-import { approvals, approvedBy, end, noReturn } from './operations.ts';
+import { approvals, approvedBy, end, noReturn, operationWith, prewarmed, undone } from './operations.ts';
 
 beforeEach(() => {
   place(AWAY);
@@ -118,6 +120,14 @@ describe('the minimum that a move held at the count', () => {
   });
   test('is tried again if AWS does not take it', async () => {
     expect(await release(raised(1), 1_400, 6, { RegisterScalableTarget: silence() })).toEqual([[4, 4], 0]);
+  });
+  test('waits for the rollback of a later request only in its own region, until that is done', () => {
+    const move = operationWith(moved([]));
+    const declined = [prewarmed(10), end('declined', 50)];
+    const waitsIn = (region: string, events: typeof declined) =>
+      hasLaterRollbackIn(region, move, [operationWith(events), move], shop());
+    expect([waitsIn(STANDBY, declined), waitsIn(HOME, declined)]).toEqual([true, false]);
+    expect(waitsIn(STANDBY, [...declined, undone([], 60)])).toBe(false);
   });
   test('stays if people have moved the application', async () => {
     place(AT_HOME);
