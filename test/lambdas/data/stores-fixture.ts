@@ -25,7 +25,7 @@ const SEARCH =
   /^SEARCH\('\{AWS\/S3,SourceBucket,DestinationBucket,RuleId\} MetricName="(\w+)" SourceBucket="(.+)" DestinationBucket="(.+)"', '(\w+)'/;
 
 /** Answers GetMetricData with the data points that are in the window of the call. */
-export const publish =
+const publish =
   (published: Published) =>
   ({ MetricDataQueries = [], StartTime, EndTime }: GetMetricDataInput, { region }: Call) => ({
     MetricDataResults: MetricDataQueries.flatMap(({ Id, Expression = '', MetricStat }) => {
