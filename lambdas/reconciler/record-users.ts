@@ -12,6 +12,7 @@ import { isRegionLost, type Placement, wereApisAsked, withEndpointVerified } fro
 import { isMove } from '../../core/plan/plan.ts';
 import { isOutage, listRegionProbes, summarizeUsers, type UsersObserved } from '../../core/plan/users.ts';
 import { canOldDatabaseFollow, isDatabaseEndpointVerified } from '../../core/steps/verify/endpoint.ts';
+import { getVerifiedAt } from '../../core/steps/verify/verified-at.ts';
 import { sleep } from '../aws/web.ts';
 import type { ApplicationHistory, ReconcilerDependencies } from '../engine/recent-operations.ts';
 import { observePlacement } from '../plan/observe-placement.ts';
@@ -44,10 +45,15 @@ export async function recordPlacementChanges(
   }
 }
 
+/** An outage that was recorded before the move's own checks passed is over, and one that looks the same is another. */
+function areUsersBelievedServed(operation: Operation): boolean {
+  const users = getCurrentUsersObserved(operation);
+  return users?.canWrite === 'all' || (users !== undefined && users.at < (getVerifiedAt(operation) ?? ''));
+}
+
 const needsSecondObservation = (event: NewEvent, operation: Operation): boolean =>
   event.type === 'users-observed'
-    ? (isOutage(event.data) && getCurrentUsersObserved(operation)?.canWrite === 'all') ||
-      event.data.isHomeUnchecked === true
+    ? (isOutage(event.data) && areUsersBelievedServed(operation)) || event.data.isHomeUnchecked === true
     : event.type === 'region-observed' ||
       event.type === 'database-observed' ||
       (event.type === 'home-observed' && event.data.verdict === 'lost');
@@ -67,6 +73,7 @@ export function listPlacementEvents(
   const isHomeUnchecked = !(operation.plan.forced || isHomeFullyObserved || hasHomeAnswered || operation.lostRegion);
   const usersSummary: UsersObserved = { ...summarizeUsers(placement), ...(isHomeUnchecked && { isHomeUnchecked }) };
   const areUsersUnchanged =
+    !(isOutage(usersSummary) && areUsersBelievedServed(operation)) &&
     toCanonicalJson({ ...getCurrentUsersObserved(operation), at: '' }) === toCanonicalJson({ ...usersSummary, at: '' });
   const partialVerdict = hasHomeAnswered && lastVerdict === 'lost' ? 'impaired' : lastVerdict;
   const observedVerdict = isHomeFullyObserved ? evaluateHomeProbes(probes) : partialVerdict;

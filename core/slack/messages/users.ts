@@ -14,6 +14,7 @@ import { isOutage, type UsersObserved } from '../../plan/users.ts';
 import { getLatestFenceVerdict } from '../../steps/fence/verdict.ts';
 import { switchTraffic } from '../../steps/switch-traffic/definition.ts';
 import { isStandbyDetachedBy } from '../../steps/verify/endpoint.ts';
+import { getVerifiedAt } from '../../steps/verify/verified-at.ts';
 
 /** A sentence about users, and the same as data. */
 export interface UsersStatement {
@@ -114,10 +115,7 @@ export function describeUsers(operation: Operation): UsersStatement | undefined 
   const { ended, plan, steps } = operation;
   if (!isMove(plan)) return undefined;
   const newestObservation = listUsersObserved(operation).at(-1);
-  const [verifyStep, isolateStep] = [steps.get('verify'), steps.get('isolate')];
-  // `isolate` records data only after the same checks have passed again.
-  const lastVerifyingStep = isolateStep?.data === undefined ? verifyStep : isolateStep;
-  const verifiedAt = verifyStep?.outcome === 'done' ? (lastVerifyingStep?.endedAt ?? '') : undefined;
+  const verifiedAt = getVerifiedAt(operation);
   // A failback goes on after `verify`, and its users may fail or be sent elsewhere meanwhile.
   if (
     verifiedAt !== undefined &&

@@ -2,10 +2,12 @@ import { describe, expect, test } from 'vitest';
 import { NO_CREDENTIALS_CODE, unknown } from '../../../core/base/observed.ts';
 import type { Operation } from '../../../core/engine/operation.ts';
 import { getRegionPlacement, type Placement } from '../../../core/plan/placement.ts';
-import { listRegionProbes } from '../../../core/plan/users.ts';
+import { listRegionProbes, summarizeUsers } from '../../../core/plan/users.ts';
+import { describeUsers } from '../../../core/slack/messages/users.ts';
 import { listPlacementEvents } from '../../../lambdas/reconciler/record-users.ts';
 import { approvedOperation, later, planned, shop, timed } from '../../core/fixture.ts';
 import { HOME, placementOf, type Scene, STANDBY } from '../../core/placements.ts';
+import { ended } from '../steps/fixture.ts';
 import { approvals, approvedBy, fenceStep, operationWith } from './operations.ts';
 
 const seen = (verdict: 'lost' | 'impaired' | 'healthy', seconds: number) =>
@@ -34,6 +36,27 @@ test('users whom Route 53 has moved are recorded', () => {
 test('the same observation is recorded again after Muster has changed something', () => {
   const fenced = operationWith([...approvedBy(60), fenceStep('unreachable', 70)], approvals);
   expect(changes({ home: 'lost' }, fenced)).toMatchObject([{ type: 'users-observed' }]);
+});
+
+describe('an outage that was recorded at second 100', () => {
+  const failing: Scene = { home: 'lost', standby: 'failing', dns: [STANDBY], writer: STANDBY };
+  const data = summarizeUsers(placementOf({ ...failing, seconds: 100 }));
+  const verifiedWithWriteAt = (seconds: number) =>
+    operationWith([
+      timed({ type: 'users-observed', by: 'muster:reconciler', data }, 100),
+      ended('verify', 130, 'done', { writtenAt: later(seconds), checks: 3, starting: [], unseen: [], silent: [] }),
+    ]);
+
+  test('is recorded again if it is back after the write of `verify`', () => {
+    const operation = verifiedWithWriteAt(120);
+    expect(describeUsers(operation)?.sentence).toBe(`Users are served in ${STANDBY}.`);
+    expect(changes(failing, operation)).toMatchObject([{ type: 'users-observed', data: { canWrite: 'none' } }]);
+  });
+  test('stands if `verify` wrote before it, and only ended later', () => {
+    const operation = verifiedWithWriteAt(90);
+    expect(describeUsers(operation)?.sentence).toBe('Users are not served.');
+    expect(changes(failing, operation)).toEqual([]);
+  });
 });
 
 test('that home answered once is kept, whatever is seen afterwards', () => {

@@ -1,0 +1,15 @@
+import type { Operation } from '../../engine/operation.ts';
+import { getStepData } from '../../engine/step-result.ts';
+import { verify } from './definition.ts';
+
+/**
+ * Returns when the move's own checks last found users served, or undefined if they have not. That overrules an older
+ * observation. After its write, `verify` may still wait a long time for an API.
+ */
+export function getVerifiedAt(operation: Operation): string | undefined {
+  const [verifyStep, isolateStep] = [operation.steps.get('verify'), operation.steps.get('isolate')];
+  if (verifyStep?.outcome !== 'done') return undefined;
+  // `isolate` records data only after the same checks have passed again.
+  if (isolateStep?.data !== undefined) return isolateStep.endedAt ?? '';
+  return getStepData(operation, verify)?.writtenAt ?? verifyStep.endedAt ?? '';
+}
