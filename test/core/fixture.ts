@@ -29,11 +29,22 @@ export const digest = (text: string): string => createHash('sha256').update(text
 
 type Raw = Record<string, unknown>;
 
+const EXAMPLE = parse(YAML);
+/** Thousands of tests ask for the same few files, and parsing one takes longer than most tests. */
+const parsedConfigs = new Map<string, Config>();
+
 /** The example, changed by hand, through the real parser. */
 export function config(change: (raw: { applications: { shop: Raw } } & Raw) => void = () => undefined): Config {
-  const raw = parse(YAML);
+  const raw = structuredClone(EXAMPLE);
   change(raw);
-  const result = parseConfig(stringify(raw));
+  const key = JSON.stringify(raw);
+  const parsed = parsedConfigs.get(key) ?? parseOrThrow(stringify(raw));
+  parsedConfigs.set(key, parsed);
+  return structuredClone(parsed);
+}
+
+function parseOrThrow(yaml: string): Config {
+  const result = parseConfig(yaml);
   if (!result.ok) throw new Error(result.failure.map((p) => formatConfigProblem(p)).join('\n'));
   return result.value.config;
 }
