@@ -72,8 +72,11 @@ export function listPlacementEvents(
   const hasHomeAnswered = probes.some(({ result }) => result !== 'silent');
   const isHomeUnchecked = !(operation.plan.forced || isHomeFullyObserved || hasHomeAnswered || operation.lostRegion);
   const usersSummary: UsersObserved = { ...summarizeUsers(placement), ...(isHomeUnchecked && { isHomeUnchecked }) };
+  // AWS shows a move as under way for a while after the new writer has begun to take writes.
+  const isWriterShownMoving = placement.writer?.known === true && placement.writer.value.region === null;
+  const isNewOutage = isOutage(usersSummary) && areUsersBelievedServed(operation) && !isWriterShownMoving;
   const areUsersUnchanged =
-    !(isOutage(usersSummary) && areUsersBelievedServed(operation)) &&
+    !isNewOutage &&
     toCanonicalJson({ ...getCurrentUsersObserved(operation), at: '' }) === toCanonicalJson({ ...usersSummary, at: '' });
   const partialVerdict = hasHomeAnswered && lastVerdict === 'lost' ? 'impaired' : lastVerdict;
   const observedVerdict = isHomeFullyObserved ? evaluateHomeProbes(probes) : partialVerdict;

@@ -41,9 +41,9 @@ test('the same observation is recorded again after Muster has changed something'
 describe('an outage that was recorded at second 100', () => {
   const failing: Scene = { home: 'lost', standby: 'failing', dns: [STANDBY], writer: STANDBY };
   const data = summarizeUsers(placementOf({ ...failing, seconds: 100 }));
-  const verifiedWithWriteAt = (seconds: number) =>
+  const verifiedWithWriteAt = (seconds: number, users = data) =>
     operationWith([
-      timed({ type: 'users-observed', by: 'muster:reconciler', data }, 100),
+      timed({ type: 'users-observed', by: 'muster:reconciler', data: users }, 100),
       ended('verify', 130, 'done', { writtenAt: later(seconds), checks: 3, starting: [], unseen: [], silent: [] }),
     ]);
 
@@ -51,6 +51,11 @@ describe('an outage that was recorded at second 100', () => {
     const operation = verifiedWithWriteAt(120);
     expect(describeUsers(operation)?.sentence).toBe(`Users are served in ${STANDBY}.`);
     expect(changes(failing, operation)).toMatchObject([{ type: 'users-observed', data: { canWrite: 'none' } }]);
+  });
+  test('is not recorded again only because AWS still shows the move', () => {
+    const moving: Scene = { home: 'lost', dns: [STANDBY], writer: null };
+    const users = summarizeUsers(placementOf({ ...moving, seconds: 100 }));
+    expect([users.canWrite, changes(moving, verifiedWithWriteAt(120, users))]).toEqual(['none', []]);
   });
   test('stands if `verify` wrote before it, and only ended later', () => {
     const operation = verifiedWithWriteAt(90);
