@@ -31,12 +31,12 @@ export function withDeletedParts(present: DatabaseShape, before: DatabaseShape):
     earlier?.['DeletionProtection'] === true ? { ...settings, DeletionProtection: true } : settings;
   const hasNewInstance = present.instances.some((instance) => findIn(before, instance) === undefined);
   return {
-    ...present,
     cluster: withProtection(present.cluster, before.cluster),
     instances: [
       ...present.instances.map((instance) => withProtection(instance, findIn(before, instance))),
       ...(hasNewInstance ? [] : before.instances.filter((instance) => findIn(present, instance) === undefined)),
     ],
+    left: [...new Set([...present.left, ...before.left])],
   };
 }
 

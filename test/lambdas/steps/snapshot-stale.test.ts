@@ -141,12 +141,15 @@ test.each([
   const before = {
     cluster: { Port: 1, DeletionProtection: true },
     instances: [instance('a'), instance('b')],
-    left: [],
+    left: ['scaling'],
   };
   const shape = { cluster: { Port: 2, DeletionProtection: false }, instances: present, left: [] };
   const staleHomeHistory = { copiedUntil: null, keptSnapshot: KEPT, shapeBeforeDeletion: before };
   expect(decide({ home: { ...STALE_CLUSTER, shape }, staleHomeHistory })).toMatchObject({
-    data: { snapshot: SNAPSHOT_NAME, shape: { cluster: { Port: 2, DeletionProtection: true }, instances } },
+    data: {
+      snapshot: SNAPSHOT_NAME,
+      shape: { cluster: { Port: 2, DeletionProtection: true }, instances, left: ['scaling'] },
+    },
   });
 });
 
