@@ -121,8 +121,8 @@ function formatRestartNote({ home, plan, undone }: Operation): string {
   return areTasksRestarted ? ` Muster had stopped tasks in ${plan.from}. They are starting again.` : '';
 }
 
-/** Returns whether the operation is over, and the region that users need was last seen stopped. */
-function isLastSeenFenced(operation: Operation): boolean {
+/** Returns whether the operation is over, and the region that users need was last observed stopped. */
+function wasLastObservedFenced(operation: Operation): boolean {
   const { fence, fenceLifted } = operation.home;
   return (
     !mayHaveMovedApplication(operation) &&
@@ -145,7 +145,7 @@ function formatFenceRollbackNote(operation: Operation): string {
   const { plan, undone } = operation;
   const left = undone?.left.filter(({ region }) => region === plan.from);
   const isPending = left === undefined || (left.length > 0 && !left.some(needsRepairByHand));
-  return isPending && isLastSeenFenced(operation) && isFenceRolledBack(operation)
+  return isPending && wasLastObservedFenced(operation) && isFenceRolledBack(operation)
     ? ` ${plan.from} is still fenced. Muster opens it by itself, as soon as that is safe.`
     : '';
 }
@@ -181,7 +181,7 @@ function listToDos(operation: Operation, { at, report }: OperationEnd, { deploym
   const toDos = [
     ...listSkippedTrafficToDos(operation),
     ...formatFollowUpsOfKind('fence'),
-    ...(isLastSeenFenced(operation) && !isFenceRolledBack(operation)
+    ...(wasLastObservedFenced(operation) && !isFenceRolledBack(operation)
       ? [`*${plan.from} is still fenced* and serves no users. To end that: \`/dr unfence ${operation.application}\`.`]
       : []),
     ...failedRollbacks
