@@ -78,5 +78,15 @@ function checkArnAccounts(app: ApplicationConfig, account: string | undefined): 
   );
 }
 
+/** A listener in another account is no error: released versions accept it, and a forced move goes on without a fence. */
+export function warnOfFenceInAnotherAccount(app: ApplicationConfig, config: Config): KeyProblem[] {
+  const account = app.account?.id ?? config.account;
+  if (account === undefined) return [];
+  const fix = `Muster cannot close a listener of another account. Name one in account ${account}, where the application lives`;
+  return (app.fence?.listeners ?? []).flatMap((arn, index) =>
+    parseArnAccount(arn) === account ? [] : [{ path: ['fence', 'listeners', index], value: arn, fix }],
+  );
+}
+
 /** `arn:aws:elasticloadbalancing:us-west-2:111122223333:...` -> `111122223333`. */
 const parseArnAccount = (arn: string): string => arn.split(':')[4] ?? '';

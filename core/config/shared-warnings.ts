@@ -1,4 +1,5 @@
 import type { ApplicationConfig, Config, KeyProblem } from '../base/config/schema.ts';
+import { getTrafficRules } from '../traffic/kinds.ts';
 import { findSharedResources, type SharedResource, type SharedResourceKind } from './shared.ts';
 
 /**
@@ -26,7 +27,26 @@ export function findSharingWarnings(config: Config): readonly KeyProblem[] {
   return [
     ...sharedResources.flatMap(warnOfSharedResource),
     ...Object.keys(config.applications).flatMap((name) => warnOfUnfenceableHome(name, config, sharedResources)),
+    ...warnOfCrossedRoutingControls(config),
   ];
+}
+
+/**
+ * One application's standby has the routing control of another's home. Released versions accept that, and a promote of
+ * one of them works, so it is no error. The same control for the same side is one (overlaps.ts).
+ */
+function warnOfCrossedRoutingControls({ applications }: Config): KeyProblem[] {
+  const controls = Object.entries(applications).flatMap(([name, { traffic }]) =>
+    getTrafficRules(traffic)
+      .exclusiveResources.filter(({ path }) => path[0] === 'controls')
+      .map(({ path, value }) => ({ path: ['applications', name, 'traffic', ...path], value })),
+  );
+  return controls.flatMap((control) => {
+    const first = controls.find(({ value }) => value === control.value);
+    if (first === undefined || first === control) return [];
+    const fix = `${first.path.join('.')} names it too. A move of one application would switch off a region of the other. Give each application routing controls of its own`;
+    return [{ ...control, fix }];
+  });
 }
 
 function warnOfSharedResource({ kind, name, usedBy: [firstUsage, ...otherUsages] }: SharedResource): KeyProblem[] {

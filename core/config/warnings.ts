@@ -1,14 +1,17 @@
 import type { ApplicationConfig, Config, KeyProblem } from '../base/config/schema.ts';
 import { getDatabaseRules } from '../data/kinds.ts';
+import { warnOfFenceInAnotherAccount } from './accounts.ts';
 import { findSharingWarnings } from './shared-warnings.ts';
 
 /** Settings that are valid but surprise people during a move. Every command that reads `muster.yaml` shows them. */
 export const findConfigWarnings = (config: Config): readonly KeyProblem[] => [
   ...Object.entries(config.applications).flatMap(([name, app]) =>
-    [...warnOfZeroCapacity(app), ...warnOfIneffectiveArming(app)].map((warning) => ({
-      ...warning,
-      path: ['applications', name, ...warning.path],
-    })),
+    [...warnOfZeroCapacity(app), ...warnOfIneffectiveArming(app), ...warnOfFenceInAnotherAccount(app, config)].map(
+      (warning) => ({
+        ...warning,
+        path: ['applications', name, ...warning.path],
+      }),
+    ),
   ),
   ...findSharingWarnings(config),
   ...warnOfDeletionQuorum(config),

@@ -3,6 +3,7 @@ import { parse, stringify } from 'yaml';
 import { filterConfigByAccount, getFunctionRoleName, listOtherAccounts } from '../../../core/base/access.ts';
 import type { ConfigProblem } from '../../../core/base/config/problem.ts';
 import { parseConfig } from '../../../core/config/parse.ts';
+import { findConfigWarnings } from '../../../core/config/warnings.ts';
 import { MAIN_FUNCTIONS } from '../../../core/operations/functions.ts';
 import { ELSEWHERE, inAnotherAccount } from '../../../sandbox/rehearsal/scenarios/accounts.ts';
 import { config, STANDBY, YAML } from '../fixture.ts';
@@ -26,6 +27,18 @@ const problemsOf = (yaml: string): readonly ConfigProblem[] => {
 };
 
 test('every application can live in another account', () => expect(problemsOf(elsewhere())).toEqual([]));
+
+test.each([
+  [THERE.id, []],
+  [OWN, ['applications.shop.fence.listeners.0']],
+])('a listener of the fence in account %s is valid, with warnings for %j', (account, keys) => {
+  const read = parseConfig(
+    elsewhere(({ applications: { shop } }) => {
+      shop.fence = { listeners: [elb(account).replace(STANDBY, shop.home)] };
+    }),
+  );
+  expect(read.ok && findConfigWarnings(read.value.config).map(({ path }) => path.join('.'))).toEqual(keys);
+});
 
 const cases: readonly [string, (raw: ReturnType<typeof parse>) => void, string, RegExp][] = [
   ["Muster's account is missing", (r) => delete r.account, 'account', /the account that Muster is deployed in/],

@@ -1,6 +1,8 @@
 import { expect, test } from 'vitest';
+import { parse, stringify } from 'yaml';
 import { formatConfigProblem } from '../../../core/base/config/problem.ts';
 import { parseConfig } from '../../../core/config/parse.ts';
+import { findConfigWarnings } from '../../../core/config/warnings.ts';
 import { YAML } from '../fixture.ts';
 
 const control = (id: string): string =>
@@ -31,4 +33,33 @@ test.each([
   ['one control twice', problemsOf(ENDPOINTS, control('a'), control('a')), /:\d+: .*traffic\.controls\.standby .* own/],
 ])('%s fails the build with key, line and fix', (_, problems, says) => {
   expect(problems).toContainEqual(expect.stringMatching(says));
+});
+
+test('one control twice in an application is one error', () => {
+  expect(problemsOf(ENDPOINTS, control('a'), control('a'))).toHaveLength(1);
+});
+
+test.each([
+  ['c', 'd', []],
+  ['a', 'd', ['error applications.blog.traffic.controls.home']],
+  ['b', 'd', ['warning applications.blog.traffic.controls.home']],
+  ['c', 'a', ['warning applications.blog.traffic.controls.standby']],
+])('beside an application with the controls a and b, one with %s and %s gets %j', (home, standby, expected) => {
+  const raw = parse(YAML.replace('strategy: record', 'strategy: arc'));
+  const { shop, blog } = raw.applications;
+  const arc = { ...blog.traffic, endpoints: ENDPOINTS };
+  const { record, home: shopHome, standby: shopStandby } = shop.traffic;
+  shop.traffic = {
+    ...arc,
+    record,
+    home: shopHome,
+    standby: shopStandby,
+    controls: { home: control('a'), standby: control('b') },
+  };
+  blog.traffic = { ...arc, controls: { home: control(home), standby: control(standby) } };
+  const read = parseConfig(stringify(raw));
+  const found = read.ok
+    ? findConfigWarnings(read.value.config).map(({ path }) => `warning ${path.join('.')}`)
+    : read.failure.map(({ key }) => `error ${key}`);
+  expect(found).toEqual(expected);
 });
