@@ -22,11 +22,12 @@ const OWN: MusterResourceArns = {
   deadLetterQueueArn: '<dropped queue>',
 };
 
-/** CloudFormation's own placeholders, readable. */
+/** CloudFormation's own placeholders, readable. An ARN from the example `muster.yaml` gets the same one. */
 const plain = (text: string): string =>
   text
     .replace(/\$\{Token\[AWS\.Partition[^\]]*\]\}/g, 'aws')
-    .replace(/\$\{Token\[AWS\.AccountId[^\]]*\]\}/g, '<account>');
+    .replace(/\$\{Token\[AWS\.AccountId[^\]]*\]\}/g, '<account>')
+    .replaceAll(':111122223333:', ':<account>:');
 
 function line({ sid, actions, resources, conditions, wildcardReason }: Grant): string {
   const when = conditions === undefined ? '' : `; when ${JSON.stringify(conditions)}`;
@@ -87,10 +88,13 @@ export function rightsPage(): string {
   return [
     '# Rights',
     '',
-    'For a security review: what the role of each function may do, with the example `muster.yaml`. Each function has its own',
-    'role. Statements whose names begin with `See`, `Look` or `List` only read. Tests compare the roles with the calls of',
+    'For a security review: what the functions of the stack `Muster` may do, with the example `muster.yaml`. Each function has',
+    'its own role. Statements whose names begin with `See`, `Look` or `List` only read. Tests compare the roles with the calls of',
     'simulated operations. To change a right, edit `infra/grants.ts` or the definition of the',
-    'step (`core/engine/step-definition.ts`), then run `npm run rights`, which writes this page.',
+    'step (`core/steps/<id>/definition.ts`), then run `npm run rights`, which writes this page.',
+    '',
+    'Not listed are the optional `webhook`, and `flag-endpoint` and `await-check` of the stack `Stop`. Their rights are in',
+    '`infra/grants.ts`.',
     '',
     '## Shared statements',
     '',

@@ -8,6 +8,12 @@ const STEPS_PAGE = packagePath('docs/steps.md');
 
 const DOCUMENTED = [...new Map(APPLICATION_CHANGING_KINDS.flatMap(listSteps).map((step) => [step.id, step])).values()];
 
+/** Steps with a `noSkipReason` whose function offers Skip in some pauses all the same (`canSkip`). */
+const SKIPPABLE_PAUSES: Readonly<Record<string, string>> = {
+  preflight: 'for a finding or an earlier wave',
+  'await-sync': 'for the stores',
+};
+
 /** Returns the page with the definitions of today: a section for each step, in the order of the flows. People write the rest. */
 export function stepsPage(page: string): string {
   const [head = '', ...sections] = page.split(/^(?=## )/m);
@@ -36,7 +42,12 @@ function skipOf(step: StepDefinition): string {
   const { afterCrash, isShown, noSkipReason, skipNeedsSecondPerson, pauseTimeout_minutes } = step;
   // A step that is called until it works never pauses.
   if (!isShown || afterCrash === 'call-again') return 'It has no buttons.';
-  if (noSkipReason !== undefined) return `It cannot be skipped: ${noSkipReason}.`;
+  if (noSkipReason !== undefined) {
+    const pauses = SKIPPABLE_PAUSES[step.id];
+    return pauses === undefined
+      ? `It cannot be skipped: ${noSkipReason}.`
+      : `Only a pause ${pauses} offers Skip. The rest cannot be skipped: ${noSkipReason}.`;
+  }
   const who = skipNeedsSecondPerson ? 'Another approver than the requester may skip it.' : 'Any approver may skip it.';
   return pauseTimeout_minutes === undefined
     ? who

@@ -34,7 +34,7 @@ export const CONFIG_DESCRIPTIONS: Readonly<Record<string, SectionDescriptions>> 
     keys: {
       version: 'The version of this format: 1.',
       account:
-        "Muster's own AWS account, 12 digits in quotation marks. Needed if an application lives in another account: the roles there trust only this one. ARNs of other accounts are then refused.",
+        "Muster's own AWS account, 12 digits in quotation marks. Needed if an application lives in another account: the roles there trust only this one. An application's ARNs of other accounts are then refused, except routing controls. `fence.listeners` gets a warning.",
       newRegions:
         'Regions that AWS has opened since this version of Muster, such as `[eu-north-7]`. Every other unknown region is an error that names the nearest one.',
       groups:
@@ -149,7 +149,7 @@ export const CONFIG_DESCRIPTIONS: Readonly<Record<string, SectionDescriptions>> 
   },
   'applications.<name>.account': {
     description:
-      'For an application in another account than Muster (docs/deploy.md#an-application-in-another-account). All its parts must be in that account. It cannot share a hosted zone or a bucket with an application of another account.',
+      'For an application in another account than Muster (docs/deploy.md#an-application-in-another-account). All its parts must be in that account. It cannot share a hosted zone or the bucket of `traffic.flag` with an application of another account.',
     keys: {
       id: "The account, 12 digits in quotation marks. Not Muster's own.",
       externalId:
@@ -238,7 +238,7 @@ export const CONFIG_DESCRIPTIONS: Readonly<Record<string, SectionDescriptions>> 
         'The name that users resolve, or the one behind it where the regions part. A wildcard, such as `"*.example.com"`, is verified through the host of `verify.healthUrl`.',
       names: 'Further names in the same hosted zone, such as `www`. All move together. At most 20.',
       early:
-        'Moves users while Aurora still works, and back if it gives up. Not done if tasks write through the global endpoint.',
+        'Moves users while Aurora still works, and back if it gives up. Not done in a planned move if tasks write through the global endpoint. With a read replica or a `listener`, done only in a forced move with `listener.page`.',
       routing:
         'The record sets that `rehearse --config` and `sandbox` simulate: `simple` (if left out), `cname`, `failover` (a pair with health checks), `weighted`, `latency` or `geolocation`. In `failover-page` and `weighted-page` the other set is a static page. `doctor` compares it with Route 53.',
       hostedZoneId: 'The public hosted zone of these names.',

@@ -88,7 +88,7 @@ function decideRescue(
       return {
         do: 'done',
         outcome: 'not-needed',
-        detail: `Aurora shows no rescue snapshot of ${cluster} so far: Muster goes on looking for ${formatCount(within_days, 'day')} after the move away`,
+        detail: `Aurora shows no rescue snapshot of ${cluster} so far: Muster goes on looking until ${formatCount(within_days, 'day')} after home’s return`,
         data: { copy: null },
       };
   }
