@@ -42,10 +42,9 @@ export function measureOutage(
   const observedStart = findOutageStart(operation, userObservations, watchRecords.placements);
   if (verifiedWriteAt == null || observedStart === undefined || verifiedWriteAt < observedStart.since) return null;
   const isEndObserved = !wereUsersUnobservedAtEnd(operation, userObservations);
-  const hasUnobservedRecovery = userObservations.some(
-    (observation, index) =>
-      observation.at > observedStart.since && isUnobservedRecovery(operation, userObservations[index - 1], observation),
-  );
+  const { placements } = watchRecords;
+  const unobservedRecoveries = listUnobservedRecoveries(operation, userObservations, placements);
+  const hasUnobservedRecovery = unobservedRecoveries.some(({ at }) => at > observedStart.since);
   const outageStart: OutageStart = !isEndObserved
     ? toUpperBound(observedStart)
     : { ...observedStart, ...(hasUnobservedRecovery && observedStart.bound === 'seen' && { bound: 'at-least' }) };
@@ -55,12 +54,18 @@ export function measureOutage(
   const lastDownAt = isUpperBound
     ? verifiedWriteAt
     : getLastUnservedAt(operation, observationsInOutage, outageStart, verifiedWriteAt, isEndObserved);
-  const { placements } = watchRecords;
   const hiddenSpans =
     bound === 'at-least' ? listHiddenRecoverySpans(operation, { userObservations, placements, homeAnsweredAt }) : [];
   const servedSpans = isUpperBound
     ? listCertainlyServedSpans(operation, observationsInOutage, placements)
-    : mergeSpans([...listServedSpans(operation, observationsInOutage, outageStart, lastDownAt), ...hiddenSpans]);
+    : mergeSpans([
+        ...listServedSpans(operation, observationsInOutage, {
+          ...outageStart,
+          until: lastDownAt,
+          unobservedRecoveries,
+        }),
+        ...hiddenSpans,
+      ]);
   const wasNotifiedInOutage =
     bound === 'seen' && watchRecords.notifiedAt !== undefined && watchRecords.notifiedAt >= since;
   const outage = {
@@ -180,17 +185,32 @@ function wereUsersUnobservedAtEnd(operation: Operation, userObservations: readon
   );
 }
 
-/** Returns whether users were found served after a time in which Muster could not see them. */
-function isUnobservedRecovery(
+/** Returns the observations that found users served after a time in which Muster did not see them. */
+function listUnobservedRecoveries(
   operation: Operation,
-  previous: Pick<UsersObserved, 'at' | 'canWrite'> | undefined,
-  next: Pick<UsersObserved, 'at' | 'canWrite'>,
-): boolean {
-  if (previous === undefined || !isOutage(previous) || isOutage(next)) return false;
-  return listUsersObserved(operation).some(
-    ({ at, canWrite }) =>
-      canWrite === 'unknown' && at > previous.at && Date.parse(next.at) - Date.parse(at) > OBSERVATION_INTERVAL_MS,
-  );
+  userObservations: readonly UsersObserved[],
+  placements: readonly RecordedPlacement[],
+): readonly UsersObserved[] {
+  return userObservations.filter((observation, index) => {
+    const previous = userObservations[index - 1];
+    if (previous === undefined || !isOutage(previous) || isOutage(observation)) return false;
+    // A watch that runs records every minute of an outage.
+    const hadWatchGap = placements.length > 0 && previous.at < getEarliestChangeTime(observation.at);
+    if (hadWatchGap && isSpontaneousRecovery(operation, observation)) return true;
+    return listUsersObserved(operation).some(
+      ({ at, canWrite }) =>
+        canWrite === 'unknown' &&
+        at > previous.at &&
+        Date.parse(observation.at) - Date.parse(at) > OBSERVATION_INTERVAL_MS,
+    );
+  });
+}
+
+/** Returns whether users are served without Muster's doing, so that no step tells since when. */
+function isSpontaneousRecovery(operation: Operation, { at, regions }: UsersObserved): boolean {
+  const [firstImpactAt = operation.steps.get('switch-traffic')?.endedAt ?? at] = listUserImpactTimes(operation);
+  const { forced, from } = operation.plan;
+  return at < firstImpactAt || (forced && regions.includes(from));
 }
 
 /** An estimate needs both ends. */
@@ -223,33 +243,41 @@ function getLastUnservedAt(
   return new Date(Math.min(Math.max(...lowerBounds_ms), Date.parse(until))).toISOString();
 }
 
+interface OutageExtent extends OutageStart {
+  readonly until: string;
+  readonly unobservedRecoveries: readonly UsersObserved[];
+}
+
 /**
  * Returns when users were served in between. For a lower bound, a span begins with the observation before. For an
- * estimate, it begins halfway between the two. Once Muster moves users, its steps tell more than that.
+ * estimate, it begins halfway between the two. Where Muster has ended the outage, its steps tell more than that.
  */
 function listServedSpans(
   operation: Operation,
   userObservations: readonly UsersObserved[],
-  { since, bound }: OutageStart,
-  until: string,
+  { since, bound, until, unobservedRecoveries }: OutageExtent,
 ): readonly TimeSpan[] {
-  const [firstImpactAt = until] = listUserImpactTimes(operation);
   const spans: TimeSpan[] = [];
   let lastDownAt_ms = Date.parse(since);
   let servedFrom_ms: number | undefined;
-  for (const [index, observation] of [...userObservations, { at: until, canWrite: 'none' } as const].entries()) {
+  const estimateRecovery_ms = (observation: UsersObserved): number => {
     const at_ms = Date.parse(observation.at);
+    if (unobservedRecoveries.includes(observation)) return lastDownAt_ms;
+    if (bound === 'at-least') return Math.max(lastDownAt_ms, at_ms - OBSERVATION_INTERVAL_MS);
+    // The reconciler records only changes, so it has seen the outage for longer than its record says.
+    const earliest_ms = Math.max(lastDownAt_ms, Date.parse(getEarliestChangeTime(observation.at)));
+    return isSpontaneousRecovery(operation, observation) ? (earliest_ms + at_ms) / 2 : at_ms;
+  };
+  for (const observation of userObservations) {
     if (!isOutage(observation)) {
-      const likelyServedFrom_ms = observation.at < firstImpactAt ? (lastDownAt_ms + at_ms) / 2 : at_ms;
-      if (isUnobservedRecovery(operation, userObservations[index - 1], observation)) servedFrom_ms = lastDownAt_ms;
-      servedFrom_ms ??=
-        bound === 'at-least' ? Math.max(lastDownAt_ms, at_ms - OBSERVATION_INTERVAL_MS) : likelyServedFrom_ms;
+      servedFrom_ms ??= estimateRecovery_ms(observation);
       continue;
     }
+    const at_ms = Date.parse(observation.at);
     if (servedFrom_ms !== undefined) spans.push({ from_ms: servedFrom_ms, to_ms: at_ms });
     [servedFrom_ms, lastDownAt_ms] = [undefined, at_ms];
   }
-  return spans;
+  return servedFrom_ms === undefined ? spans : [...spans, { from_ms: servedFrom_ms, to_ms: Date.parse(until) }];
 }
 
 /**

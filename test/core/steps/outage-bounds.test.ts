@@ -69,6 +69,27 @@ test('users are checked before the first call that stops them, unless they are k
   expect(shouldCheckUsersBefore(asked().approve().operation(), 'promote-database')).toBe(false);
 });
 
+describe('an estimate of an outage that ends during the move', () => {
+  /** The outage begins at 0 s, the call is at 88 s, and the watch last sees the outage at 300 s. */
+  const measureUntil = (recovery: Scene): [string, number] => {
+    const streams = callWriter(asked().pass(60).approve()).pass(600).done('switch-traffic', 'moved').pass(4);
+    const down = [0, 60, 120, 180, 240, 300].map((seconds): Scene => ({ seconds, home: 'lost' }));
+    return measure(streams, [{ seconds: -60 }, ...down, recovery]);
+  };
+
+  test('ends halfway between two observations if a woken home serves users', () => {
+    expect(measureUntil({ seconds: 420 })).toEqual(['seen', 360]);
+  });
+
+  test('becomes a lower bound if the watch missed that time', () => {
+    expect(measureUntil({ seconds: 460 })).toEqual(['at-least', 300]);
+  });
+
+  test('stays an estimate if Muster has moved users meanwhile', () => {
+    expect(measureUntil({ seconds: 460, home: 'lost', writer: STANDBY, dns: [STANDBY] })).toEqual(['seen', 460]);
+  });
+});
+
 describe('a lower bound', () => {
   /** The call is at 88 s. The outage counts until 682 s. */
   const getBound_s = (scenes: readonly Scene[], hasHomeAnswered = false): number => {

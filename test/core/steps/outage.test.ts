@@ -91,8 +91,8 @@ test('an estimate does not shrink when users are seen to write just before the v
     if (outage?.bound !== 'seen') throw new Error('it was estimated');
     return getTotalOutage_s(outage);
   };
-  const served = (streams: Streams) =>
-    streams.op('users-observed', { ...summarizeUsers(placementOf({ home: 'ok' })), at: streams.now });
+  const inStandby = summarizeUsers(placementOf({ home: 'lost', writer: STANDBY, dns: [STANDBY] }));
+  const served = (streams: Streams) => streams.op('users-observed', { ...inStandby, at: streams.now });
   expect(estimate_s(served)).toBe(estimate_s(() => undefined));
 });
 
