@@ -3,16 +3,19 @@ import type { RunningApplication } from '../../world/applications.ts';
 import { isMusters, NOTHING, named, type Rule, type Scene } from './rule.ts';
 import { findMovedApplication, isPromotingReplica } from './truth.ts';
 
+type WriterCall = FaultPoint & { readonly at_ms: number };
+
 export const oneWriter: Rule = {
   name: 'one-writer',
   says: 'Muster never makes a second writer: a planned move leaves one, and home is not scaled up while the writer is elsewhere, but for a failback or an approved unfence',
   begin: (scene) => {
-    const last = new Map<string, FaultPoint>();
+    const last = new Map<string, WriterCall>();
     const told = new Set<string>();
     const promoted = new Map<RunningApplication, FaultPoint>();
     return (happened) => {
       if (happened.what === 'effect' && isMusters(happened.at) && movesWriter(happened.at)) {
-        last.set(String(happened.at.input['GlobalClusterIdentifier']), happened.at);
+        const at_ms = scene.world.clock.now_ms();
+        last.set(String(happened.at.input['GlobalClusterIdentifier']), { ...happened.at, at_ms });
       }
       if (happened.what === 'effect' && isMusters(happened.at) && happened.at.action === 'PromoteReadReplica') {
         const running = findMovedApplication(scene.world, happened.at);
@@ -34,18 +37,24 @@ const movesWriter = ({ service, action }: FaultPoint): boolean =>
   service === 'rds' && ['SwitchoverGlobalCluster', ...FORCED].includes(action);
 
 /** Both clusters of an application take writes, and Muster's last move of it was no forced one. */
-function twoWriters({ world }: Scene, last: ReadonlyMap<string, FaultPoint>, told: Set<string>): readonly string[] {
+function twoWriters({ world }: Scene, last: Map<string, WriterCall>, told: Set<string>): readonly string[] {
   if (last.size === 0) return NOTHING;
   return world.applications.flatMap(({ name, config: { database, home, standby }, services: { rds } }) => {
     if (database.kind !== 'aurora-global') return [];
     const by = last.get(database.globalCluster);
     if (by === undefined || told.has(name)) return [];
+    const change = rds.writerChanges(database.globalCluster).at(-1);
+    // A cluster that is detached from a lost region leaves a writer behind, whatever Muster had called before.
+    const isRegionLost = [home, standby].some((region) => !world.environment.regionServes(region));
+    if (change?.how === 'detach' && change.at_ms > by.at_ms && isRegionLost) {
+      last.delete(database.globalCluster);
+      return [];
+    }
     const isForced =
       FORCED.includes(by.action) && (by.action !== 'FailoverGlobalCluster' || by.input['AllowDataLoss'] === true);
     if (isForced || !rds.acceptsWrites(home, database.home) || !rds.acceptsWrites(standby, database.standby)) return [];
     // People have forced a move since then, and Aurora's fence of the old writer is best effort.
-    if (rds.writerChanges(database.globalCluster).at(-1)?.how === 'failover' && by.action === 'SwitchoverGlobalCluster')
-      return [];
+    if (change?.how === 'failover' && by.action === 'SwitchoverGlobalCluster') return [];
     told.add(name);
     return [`${name}: both ${home} and ${standby} take writes after ${named(by)}, which was to lose nothing`];
   });
