@@ -79,6 +79,8 @@ const hasDatabase = (_: unknown, { database }: Setup): boolean => database !== '
 const usesBothRegions = (traffic: SettingValue | undefined): boolean =>
   traffic === 'latency' || traffic === 'geolocation';
 
+const NEED_SERVICES = ['ec2', 'idleAtZero', 'listener', 'neighbour', 'isolate', 'load', 'replica'];
+
 const OWN_STEP_SETS = {
   none: {},
   capacity: { capacity: OWN_STEPS.capacity },
@@ -301,6 +303,15 @@ export const SETTINGS: Readonly<Record<string, Setting>> = {
     values: ['none', 'none', 'none', 'none', 'home', 'standby'],
     fits: hasBucket,
     seed: (side) => (side === 'none' ? {} : { stores: { failingFrom: side } }),
+  }),
+  /** It runs on something that Muster does not scale, such as EKS. A read replica and `one-region` need tasks to stop. */
+  noServices: define({
+    values: oneIn(8),
+    fits: (_, setup) =>
+      NEED_SERVICES.every((key) => !(key in setup)) &&
+      !['service', 'all'].includes(`${setup['workers']}`) &&
+      !['one-region', 'both'].includes(`${setup['store']}`),
+    configure: inShop(() => ({ services: [] })),
   }),
   ownSteps: define<keyof typeof OWN_STEP_SETS>({
     values: [...NO_PARTS, 'capacity', 'functions', 'functions', 'ready-question', 'other-questions'],
