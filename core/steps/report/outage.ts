@@ -195,7 +195,7 @@ function listUnobservedRecoveries(
     const previous = userObservations[index - 1];
     if (previous === undefined || !isOutage(previous) || isOutage(observation)) return false;
     // A watch that runs records every minute of an outage.
-    const hadWatchGap = placements.length > 0 && previous.at < getEarliestChangeTime(observation.at);
+    const hadWatchGap = placements.length > 0 && !isWithinObservationInterval(previous.at, observation.at);
     if (hadWatchGap && isSpontaneousRecovery(operation, observation)) return true;
     return listUsersObserved(operation).some(
       ({ at, canWrite }) =>
@@ -250,13 +250,14 @@ interface OutageExtent extends OutageStart {
 
 /**
  * Returns when users were served in between. For a lower bound, a span begins with the observation before. For an
- * estimate, it begins halfway between the two. Where Muster has ended the outage, its steps tell more than that.
+ * estimate, it begins halfway between the two. Once Muster moves users, its steps tell more than that.
  */
 function listServedSpans(
   operation: Operation,
   userObservations: readonly UsersObserved[],
   { since, bound, until, unobservedRecoveries }: OutageExtent,
 ): readonly TimeSpan[] {
+  const [firstImpactAt = until] = listUserImpactTimes(operation);
   const spans: TimeSpan[] = [];
   let lastDownAt_ms = Date.parse(since);
   let servedFrom_ms: number | undefined;
@@ -264,9 +265,7 @@ function listServedSpans(
     const at_ms = Date.parse(observation.at);
     if (unobservedRecoveries.includes(observation)) return lastDownAt_ms;
     if (bound === 'at-least') return Math.max(lastDownAt_ms, at_ms - OBSERVATION_INTERVAL_MS);
-    // The reconciler records only changes, so it has seen the outage for longer than its record says.
-    const earliest_ms = Math.max(lastDownAt_ms, Date.parse(getEarliestChangeTime(observation.at)));
-    return isSpontaneousRecovery(operation, observation) ? (earliest_ms + at_ms) / 2 : at_ms;
+    return observation.at < firstImpactAt ? (lastDownAt_ms + at_ms) / 2 : at_ms;
   };
   for (const observation of userObservations) {
     if (!isOutage(observation)) {

@@ -77,12 +77,12 @@ describe('an estimate of an outage that ends during the move', () => {
     return measure(streams, [{ seconds: -60 }, ...down, recovery]);
   };
 
-  test('ends halfway between two observations if a woken home serves users', () => {
-    expect(measureUntil({ seconds: 420 })).toEqual(['seen', 360]);
+  test('ends when the watch finds that a woken home serves users', () => {
+    expect(measureUntil({ seconds: 360 })).toEqual(['seen', 360]);
   });
 
   test('becomes a lower bound if the watch missed that time', () => {
-    expect(measureUntil({ seconds: 460 })).toEqual(['at-least', 300]);
+    expect(measureUntil({ seconds: 380 })).toEqual(['at-least', 300]);
   });
 
   test('stays an estimate if Muster has moved users meanwhile', () => {
