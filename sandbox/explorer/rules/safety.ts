@@ -1,9 +1,11 @@
 import { getSide } from '../../../core/base/side.ts';
 import { getInstanceToAdd } from '../../../core/data/aurora-global/instances.ts';
 import { mayHaveMovedApplication } from '../../../core/engine/intent.ts';
+import { toEvents } from '../../../core/engine/ledger.ts';
 import type { Operation } from '../../../core/engine/operation.ts';
 import { findOwnStep } from '../../../core/plan/own-steps.ts';
 import { LAST_LOOK_MS } from '../../rehearsal/invariants/armed-vote.ts';
+import type { World } from '../../world/world.ts';
 import { MINUTE_MS } from '../stage.ts';
 import { HELD_MINUTES } from '../story.ts';
 import { countRunning, isWorker, listResources, readDesiredCount, readTruth } from '../truth.ts';
@@ -17,6 +19,12 @@ const hasFailedOwnFunction = ({ steps }: Operation): boolean =>
     ({ step, pause, retries }) =>
       step.startsWith('own-') && (retries > 0 || (pause !== undefined && !pause.isQuestion)),
   );
+
+/** Returns whether the operation ends early. Its rollback comes before its end, and waits for a team's function. */
+function isClosing(world: World, { id, abort }: Operation): boolean {
+  const events = toEvents(world.ledger().get(world.streams.abort(id)));
+  return abort !== undefined || events.some(({ type, data }) => type === 'no-return' && data.step === 'close');
+}
 
 /** What must never happen. */
 export const SAFETY: Readonly<Record<string, Rule>> = {
@@ -142,7 +150,6 @@ export const SAFETY: Readonly<Record<string, Rule>> = {
         const verified_ms = Date.parse(steps.get('verify')?.endedAt ?? '') || at_ms;
         const isHeld =
           (steps.has('prewarm') || steps.has('scale-out')) &&
-          !steps.has('close') &&
           // A minimum that followed the load returns before the infrastructure code is planned.
           !(steps.has('restore-infrastructure-code') && (move.facts.load?.grown.length ?? 0) > 0) &&
           (move.ended?.outcome ?? 'succeeded') === 'succeeded' &&
@@ -156,7 +163,8 @@ export const SAFETY: Readonly<Record<string, Rule>> = {
           if (count >= desired && (app.config.prewarm || steps.has('scale-out'))) reached.add(`${id}/${name}`);
           return count < desired && reached.has(`${id}/${name}`) ? [`${name} is back at ${count} of ${desired}`] : [];
         });
-        if (countMinutes(short.length > 0) > 0.5) fail(`${plan.to} was scaled out for users, and ${short.join(', ')}`);
+        const isShort = short.length > 0 && !isClosing(world, move);
+        if (countMinutes(isShort) > 0.5) fail(`${plan.to} was scaled out for users, and ${short.join(', ')}`);
       },
     };
   },
