@@ -39,6 +39,31 @@ export function evaluateAvailability(
   return partVerdicts.some((verdict) => verdict === 'lost' || verdict === 'impaired') ? 'at-risk' : 'served';
 }
 
+/** An outage that is so old at a run's first sample was seen by an earlier run too. */
+const MIN_LASTING_OUTAGE_S = 60;
+
+/**
+ * Returns what each sample of a run says. One that tells nothing speaks for no change, unless this run and an earlier
+ * one found an outage with no recovery between them. Otherwise a throttled API could delay the alert without limit. Pure.
+ */
+export function evaluateSamples(
+  samples: readonly RecordedPlacement[],
+  app: ApplicationConfig,
+  intendedRegion: string,
+  believedAvailability: Availability,
+): readonly Availability[] {
+  const availabilities = samples.map(({ placement }) => evaluateAvailability(placement, app, intendedRegion));
+  const [first] = samples;
+  const isOutageLasting =
+    availabilities[0] === 'not-served' &&
+    first?.outage !== undefined &&
+    getElapsed_s(first.outage.since, first.placement.at) >= MIN_LASTING_OUTAGE_S;
+  return samples.map(
+    ({ outage }, index) =>
+      availabilities[index] ?? (isOutageLasting && outage !== undefined ? 'not-served' : believedAvailability),
+  );
+}
+
 /** Returns the probes of the users' own path, of `intendedRegion`, and of every other region that users are routed to. */
 function listAvailabilityProbes(
   placement: Placement,

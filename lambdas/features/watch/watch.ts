@@ -7,6 +7,7 @@ import {
   collectWatchEvidence,
   debounceAvailability,
   evaluateAvailability,
+  evaluateSamples,
   WATCH_SAMPLE_INTERVAL_S,
 } from '../../../core/features/watch/availability.ts';
 import { findLastingOutage, markIfLasting } from '../../../core/features/watch/lasting-outage.ts';
@@ -165,10 +166,7 @@ async function confirmChange(
 ): Promise<AvailabilityChange | undefined> {
   const samples = [firstSample];
   for (;;) {
-    // An observation that tells nothing speaks for no change.
-    const availabilities = samples.map(
-      ({ placement }) => evaluateAvailability(placement, app, region) ?? believedAvailability,
-    );
+    const availabilities = evaluateSamples(samples, app, region, believedAvailability);
     const availability =
       availabilities[0] === believedAvailability
         ? believedAvailability

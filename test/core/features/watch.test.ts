@@ -1,6 +1,7 @@
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import type { LedgerEvent } from '../../../core/engine/ledger.ts';
+import { createNextPlacementRecord, type RecordedPlacement } from '../../../core/engine/placement-history.ts';
 import { parseAlerts } from '../../../core/features/watch/alerts.ts';
 import {
   AVAILABILITIES,
@@ -8,6 +9,7 @@ import {
   collectWatchEvidence,
   debounceAvailability,
   evaluateAvailability,
+  evaluateSamples,
   MAX_WATCH_SAMPLES,
 } from '../../../core/features/watch/availability.ts';
 import {
@@ -27,6 +29,27 @@ test('a detached standby is told as a broken replication, not as failing writes'
     `replication in ${HOME}: the database in ${STANDBY} is detached and gets none of the writes`,
   ]);
   expect(listFailures({ writer: STANDBY })).toEqual([`writes in ${HOME}: the database’s writer is in ${STANDBY}`]);
+});
+
+describe('a check that tells nothing', () => {
+  const DOWN: Scene = { home: 'lost', dns: [STANDBY] };
+  const UNKNOWN: Scene = { ...DOWN, writer: 'unknown' };
+  /** The earlier run was a minute before. */
+  function evaluateLast(earlier: Scene, run: readonly Scene[]): Availability | undefined {
+    const records: RecordedPlacement[] = [];
+    const scenes = [{ ...earlier, seconds: 0 }, ...run.map((scene, index) => ({ ...scene, seconds: 60 + 10 * index }))];
+    for (const scene of scenes) records.push(createNextPlacementRecord(records.at(-1), placementOf(scene)));
+    return evaluateSamples(records.slice(1), shop(), HOME, 'served').at(-1);
+  }
+
+  test.each<[string, Availability, Scene, Scene[]]>([
+    ['does not interrupt an outage that two runs have found', 'not-served', DOWN, [DOWN, UNKNOWN]],
+    ['does not confirm an outage that has just begun', 'served', {}, [DOWN, UNKNOWN]],
+    ['does not confirm an outage that only an earlier run found', 'served', DOWN, [UNKNOWN, UNKNOWN]],
+    ['does not continue an outage after a recovery', 'served', DOWN, [DOWN, {}, UNKNOWN]],
+  ])('%s', (_, expected, earlier, run) => {
+    expect(evaluateLast(earlier, run)).toBe(expected);
+  });
 });
 
 describe('one check says', () => {
