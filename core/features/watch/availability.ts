@@ -39,12 +39,13 @@ export function evaluateAvailability(
   return partVerdicts.some((verdict) => verdict === 'lost' || verdict === 'impaired') ? 'at-risk' : 'served';
 }
 
-/** An outage that is so old at a run's first sample was seen by an earlier run too. */
-const MIN_LASTING_OUTAGE_S = 60;
+/** An outage of the first age was seen by an earlier run. Beyond the second, it justifies no further samples. */
+const UNCONFIRMED_OUTAGE_AGE_S = { min: 60, max: 900 };
 
 /**
- * Returns what each sample of a run says. One that tells nothing speaks for no change, unless this run and an earlier
- * one found an outage with no recovery between them. Otherwise a throttled API could delay the alert without limit. Pure.
+ * Returns what each sample of a run says, or nothing until one tells whether an outage that an earlier run found goes on.
+ * A sample that tells nothing speaks for no change, unless another one confirms that outage, and users meet the same in
+ * both. Otherwise a throttled API could delay the alert without limit. Pure.
  */
 export function evaluateSamples(
   samples: readonly RecordedPlacement[],
@@ -54,15 +55,24 @@ export function evaluateSamples(
 ): readonly Availability[] {
   const availabilities = samples.map(({ placement }) => evaluateAvailability(placement, app, intendedRegion));
   const [first] = samples;
-  const isOutageLasting =
-    availabilities[0] === 'not-served' &&
-    first?.outage !== undefined &&
-    getElapsed_s(first.outage.since, first.placement.at) >= MIN_LASTING_OUTAGE_S;
+  const age_s = first?.outage === undefined ? 0 : getElapsed_s(first.outage.since, first.placement.at);
+  const isUnconfirmed = believedAvailability !== 'not-served' && age_s >= UNCONFIRMED_OUTAGE_AGE_S.min;
+  const mayTakeSample = samples.length < MAX_WATCH_SAMPLES && age_s <= UNCONFIRMED_OUTAGE_AGE_S.max;
+  if (isUnconfirmed && mayTakeSample && availabilities.every((availability) => availability === undefined)) return [];
+  const confirmingSamples = isUnconfirmed ? samples.filter((_, index) => availabilities[index] === 'not-served') : [];
+  const continuesOutage = ({ placement, outage }: RecordedPlacement): boolean =>
+    outage !== undefined && confirmingSamples.some((sample) => isSameForUsers(sample.placement, placement));
   return samples.map(
-    ({ outage }, index) =>
-      availabilities[index] ?? (isOutageLasting && outage !== undefined ? 'not-served' : believedAvailability),
+    (sample, index) => availabilities[index] ?? (continuesOutage(sample) ? 'not-served' : believedAvailability),
   );
 }
+
+/** Returns whether users were seen to be sent to the same regions, and to get the same answer there. */
+const isSameForUsers = (a: Placement, b: Placement): boolean =>
+  a.users.known &&
+  b.users.known &&
+  a.users.value.result === b.users.value.result &&
+  summarizeUsers(a).routedTo.join() === summarizeUsers(b).routedTo.join();
 
 /** Returns the probes of the users' own path, of `intendedRegion`, and of every other region that users are routed to. */
 function listAvailabilityProbes(

@@ -167,10 +167,8 @@ async function confirmChange(
   const samples = [firstSample];
   for (;;) {
     const availabilities = evaluateSamples(samples, app, region, believedAvailability);
-    const availability =
-      availabilities[0] === believedAvailability
-        ? believedAvailability
-        : debounceAvailability(believedAvailability, availabilities);
+    if (availabilities[0] === believedAvailability) return undefined;
+    const availability = debounceAvailability(believedAvailability, availabilities);
     if (availability === believedAvailability) return undefined;
     if (availability !== 'again')
       return buildAvailabilityChange(app, region, { was: believedAvailability, service: availability }, samples);

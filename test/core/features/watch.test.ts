@@ -42,10 +42,14 @@ describe('a check that tells nothing', () => {
     return evaluateSamples(records.slice(1), shop(), HOME, 'served').at(-1);
   }
 
-  test.each<[string, Availability, Scene, Scene[]]>([
+  test.each<[string, Availability | undefined, Scene, Scene[]]>([
     ['does not interrupt an outage that two runs have found', 'not-served', DOWN, [DOWN, UNKNOWN]],
     ['does not confirm an outage that has just begun', 'served', {}, [DOWN, UNKNOWN]],
-    ['does not confirm an outage that only an earlier run found', 'served', DOWN, [UNKNOWN, UNKNOWN]],
+    ['asks for another check if an earlier run found an outage', undefined, DOWN, [UNKNOWN, UNKNOWN]],
+    ['may come before the check that confirms the outage', 'not-served', DOWN, [UNKNOWN, DOWN, UNKNOWN]],
+    ['does not confirm an outage that only an earlier run found', 'served', DOWN, Array(5).fill(UNKNOWN)],
+    ['does not join two failed probes', 'served', { home: 'failing' }, [{ home: 'failing' }, { writer: 'unknown' }]],
+    ['does not continue an outage that users have left', 'served', DOWN, [DOWN, { writer: 'unknown' }]],
     ['does not continue an outage after a recovery', 'served', DOWN, [DOWN, {}, UNKNOWN]],
   ])('%s', (_, expected, earlier, run) => {
     expect(evaluateLast(earlier, run)).toBe(expected);
