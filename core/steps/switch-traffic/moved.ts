@@ -1,5 +1,5 @@
 import { isSameIgnoringWording } from '../../base/same.ts';
-import { findDecidingOperation } from '../../engine/intent.ts';
+import { findDecidingOperation, isBackHomeWithoutFailback } from '../../engine/intent.ts';
 import type { Note } from '../../engine/notes.ts';
 import type { Operation } from '../../engine/operation.ts';
 import { getStepData } from '../../engine/step-result.ts';
@@ -14,7 +14,7 @@ export const RECORDS_MOVED_NOTE: Note = { kind: 'records-moved' };
 export const hasRecordSetsLeadingHome = (operation: Operation): boolean =>
   operation.ended !== undefined &&
   // Home serves again, and its users stay there.
-  operation.home.fenceLifted?.restores !== true &&
+  !isBackHomeWithoutFailback(operation) &&
   getStepData(operation, switchTraffic)?.recordsLeft === true &&
   !operation.notes.some(({ note }) => isSameIgnoringWording(note, RECORDS_MOVED_NOTE));
 
@@ -38,12 +38,11 @@ export const HEALTH_CHECK_PINNED_NOTE: Note = { kind: 'health-check-pinned' };
  */
 export function lacksConfirmedPin(operation: Operation): boolean {
   const { ended, notes, plan, steps } = operation;
-  const { fenceLifted } = operation.home;
   // Users were moved home, so no pin has to hold them.
   if (plan.traffic.flag === 'lifted') return false;
   const step = steps.get('switch-traffic');
   // The fence is lifted and home serves again. A pin would keep users away from it.
-  if (ended === undefined || step === undefined || fenceLifted?.restores === true) return false;
+  if (ended === undefined || step === undefined || isBackHomeWithoutFailback(operation)) return false;
   if (!wasTrafficSwitched(operation) && step.acts.length === 0) return false;
   return (
     getStepData(operation, switchTraffic)?.pinned !== true &&

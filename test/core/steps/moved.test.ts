@@ -9,6 +9,7 @@ import {
 } from '../../../core/steps/switch-traffic/moved.ts';
 import { end, lifted, noReturn } from '../../lambdas/reconciler/operations.ts';
 import { ended } from '../../lambdas/steps/fixture.ts';
+import { lifted as seenBackHome } from '../../lambdas/steps/promotion-events.ts';
 import { approvedOperation, planned, STANDBY, timed } from '../fixture.ts';
 
 const lost = planned('lost');
@@ -24,7 +25,8 @@ describe('what switch-traffic left to the reconciler', () => {
     ['is due once it has ended', [left, succeeded], true, true],
     ['is only the pin once the record sets were moved', [left, succeeded, noted(RECORDS_MOVED_NOTE)], false, true],
     ['is only the record sets once the pin holds', [left, succeeded, noted(HEALTH_CHECK_PINNED_NOTE)], true, false],
-    ['is dropped once home serves again', [left, succeeded, lifted(500)], false, false],
+    ['is dropped once home serves again', [left, succeeded, seenBackHome(500)], false, false],
+    ['stays due after an unfence, which moves no user', [left, succeeded, lifted(500)], true, true],
     ['is nothing if it did all', [ended('switch-traffic', 300, 'done', { pinned: true }), succeeded], false, false],
   ])('%s', (_, events, areRecordsDue, isPinDue) => {
     const operation = moveWith(events);

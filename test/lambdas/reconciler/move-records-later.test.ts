@@ -6,6 +6,7 @@ import { AT_HOME, AWAY } from '../../core/placed.ts';
 import { type Answer, fakeAws, inputsOf, namesOf, silence } from '../aws.ts';
 import { place } from '../place.ts';
 import { ended as stepEnded } from '../steps/fixture.ts';
+import { lifted as seenBackHome } from '../steps/promotion-events.ts';
 import { found } from './found.ts';
 import { approvedBy, end, fenceStep, lifted, noReturn } from './operations.ts';
 
@@ -53,6 +54,12 @@ describe('record sets that a promote could not move', () => {
     await run(retryRecordSetMove, { app });
     expect(types()).toEqual(['fence-acting', 'step-noted']);
   });
+  test('are moved after an unfence too', async () => {
+    const { run } = await found([...promoted, lifted(450)], 460);
+    const calls = fakeAws({ ...WRITES, ListResourceRecordSets: primary(traffic.home.target) });
+    await run(retryRecordSetMove, { app });
+    expect(inputsOf(calls, 'ChangeResourceRecordSets')).toHaveLength(1);
+  });
   test('wait while Route 53 is silent', async () => {
     const { run, types } = await found(promoted, 460);
     const calls = fakeAws({ ListResourceRecordSets: silence() });
@@ -61,7 +68,7 @@ describe('record sets that a promote could not move', () => {
   });
   test.each([
     ['the writer is home again', promoted, AT_HOME, false],
-    ['the fence was lifted and home serves', [...promoted, lifted(450)], AWAY, false],
+    ['the fence was lifted and home serves', [...promoted, seenBackHome(450)], AWAY, false],
     ['a newer operation has the lock', promoted, AWAY, true],
   ])('stay if %s', async (_, events, where, isTaken) => {
     place(where);

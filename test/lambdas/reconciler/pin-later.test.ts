@@ -2,7 +2,8 @@ import { expect, test } from 'vitest';
 import { lacksConfirmedPin } from '../../../core/steps/switch-traffic/moved.ts';
 import { PUT_FLAG } from '../../core/acts.ts';
 import { acted, ended } from '../steps/fixture.ts';
-import { approvals, approvedBy, end, lifted, noReturn, operationWith } from './operations.ts';
+import { lifted } from '../steps/promotion-events.ts';
+import { approvals, approvedBy, end, noReturn, operationWith } from './operations.ts';
 
 const led = [ended('switch-traffic', 300, 'done', { pinned: false })];
 const over = (outcome: Parameters<typeof end>[0], more: Parameters<typeof operationWith>[0] = led) =>
@@ -27,6 +28,6 @@ test('nothing is pinned if no user was moved, nor while the operation runs, nor 
   expect(lacksConfirmedPin(over('succeeded', [ended('switch-traffic', 300, 'done', { pinned: true })]))).toBe(false);
 });
 
-test('after a failback, users are not kept away from home', () => {
+test('once home serves again, users are not kept away from it', () => {
   expect(lacksConfirmedPin(over('failed', [...led, lifted(500)]))).toBe(false);
 });
