@@ -35,8 +35,8 @@ test('each entry ends when the reconciler observes that it is done', () => {
   ).toEqual([true, true, false, false]);
   const backHome = later({ type: 'fence-lifted', by, data: { cause: 'home-writes', why: '', restores: true } });
   expect(after(backHome)).toEqual(['snapshot']);
-  // An unfence moves nothing, so the code still describes another state.
-  expect(after(lifted(900))).toEqual(['code', 'snapshot']);
+  // An unfence moves nothing, so the code still describes another state, and the pin still has to hold users.
+  expect(after(lifted(900))).toEqual(['code', 'snapshot', 'pin']);
 });
 
 test('a request that moved nothing leaves nothing, and hides nothing of the move before it', () => {
