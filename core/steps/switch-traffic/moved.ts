@@ -10,11 +10,18 @@ import { switchTraffic } from './definition.ts';
 /** The reconciler has seen that no record set leads home any more. */
 export const RECORDS_MOVED_NOTE: Note = { kind: 'records-moved' };
 
+/**
+ * Returns whether users may stay at home, so that a late change of traffic would harm them. An unfence brings no writer
+ * back, so it is enough only for an application without a database.
+ */
+const canHomeServeAgain = (operation: Operation): boolean =>
+  isBackHomeWithoutFailback(operation) ||
+  (operation.plan.database.method === 'none' && operation.home.fenceLifted?.restores === true);
+
 /** Returns whether record sets still lead home after a promote, as far as the ledger knows. Pure. */
 export const hasRecordSetsLeadingHome = (operation: Operation): boolean =>
   operation.ended !== undefined &&
-  // Home serves again, and its users stay there.
-  !isBackHomeWithoutFailback(operation) &&
+  !canHomeServeAgain(operation) &&
   getStepData(operation, switchTraffic)?.recordsLeft === true &&
   !operation.notes.some(({ note }) => isSameIgnoringWording(note, RECORDS_MOVED_NOTE));
 
@@ -41,8 +48,7 @@ export function lacksConfirmedPin(operation: Operation): boolean {
   // Users were moved home, so no pin has to hold them.
   if (plan.traffic.flag === 'lifted') return false;
   const step = steps.get('switch-traffic');
-  // The fence is lifted and home serves again. A pin would keep users away from it.
-  if (ended === undefined || step === undefined || isBackHomeWithoutFailback(operation)) return false;
+  if (ended === undefined || step === undefined || canHomeServeAgain(operation)) return false;
   if (!wasTrafficSwitched(operation) && step.acts.length === 0) return false;
   return (
     getStepData(operation, switchTraffic)?.pinned !== true &&

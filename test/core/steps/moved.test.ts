@@ -32,6 +32,15 @@ describe('what switch-traffic left to the reconciler', () => {
     const operation = moveWith(events);
     expect([hasRecordSetsLeadingHome(operation), lacksConfirmedPin(operation)]).toEqual([areRecordsDue, isPinDue]);
   });
+  test('is dropped after an unfence if there is no database, because users can write at home', () => {
+    const plan = { ...lost.plan, database: { method: 'none' } } as const;
+    const isDue = (events: Parameters<typeof moveWith>[0]) => {
+      const operation = { ...moveWith(events), plan };
+      return [hasRecordSetsLeadingHome(operation), lacksConfirmedPin(operation)];
+    };
+    expect(isDue([left, succeeded])).toEqual([true, true]);
+    expect(isDue([left, succeeded, lifted(500)])).toEqual([false, false]);
+  });
   test('is never a pin after a move that lifted the flag', () => {
     const plan = { ...lost.plan, traffic: { ...lost.plan.traffic, flag: 'lifted' } } as const;
     expect(lacksConfirmedPin({ ...moveWith([left, succeeded]), plan })).toBe(false);
