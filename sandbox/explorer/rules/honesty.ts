@@ -53,7 +53,7 @@ function judgeMoves(
 
 /** Returns the seconds of users' writes that the writer's database lacks. */
 function measureDatabaseLoss_s({ stage, app }: Scene, move: Operation, samples: readonly Truth[]): number {
-  const { to } = move.plan;
+  const { from, to } = move.plan;
   const { database, home } = app.config;
   if (database.kind === 'none') return 0;
   const writer = app.writerRegion() ?? to;
@@ -62,14 +62,13 @@ function measureDatabaseLoss_s({ stage, app }: Scene, move: Operation, samples: 
     kept.some(
       ({ clusterArn, from_ms, to_ms }) => clusterArn.includes(`:${region}:`) && from_ms <= at_ms && at_ms <= to_ms,
     );
-  // What the new region lost when people took the writer away from it is not this move's loss.
+  // What the new region lost because people or an earlier move took the writer away from it is not this move's loss.
   const wasByHand = stage.diary.some(({ kind, at_ms }) => kind === 'hand' && at_ms < requestedAt_ms(move));
-  const counted_ms = wasByHand ? requestedAt_ms(move) : 0;
-  const isLost = (at_ms: number, region: string): boolean =>
-    !isKept(at_ms, region) && (region !== to || at_ms > counted_ms);
-  return (
-    samples.filter(({ at_ms, committedIn }) => committedIn.some((region) => isLost(at_ms, region))).length * SAMPLE_S
-  );
+  const wasLostEarlier = (sample: Truth): boolean =>
+    sample.at_ms <= requestedAt_ms(move) && (wasByHand || sample.writer === from);
+  const isLost = (sample: Truth, region: string): boolean =>
+    !isKept(sample.at_ms, region) && !(region === to && wasLostEarlier(sample));
+  return samples.filter((sample) => sample.committedIn.some((region) => isLost(sample, region))).length * SAMPLE_S;
 }
 
 /** What Muster says must be true. */
