@@ -7,10 +7,11 @@ import { getApprovedAppOr } from '../../core/engine/terms.ts';
 import { getCurrentUsersObserved } from '../../core/engine/users.ts';
 import { secondsSince } from '../../core/engine/waiting.ts';
 import { isVerifying, isWriterBackInOldRegion, WRITER_BACK_CERTAIN_AFTER_S } from '../../core/engine/writer-back.ts';
-import { evaluateHomeProbes, HOME_SAMPLE_INTERVAL_S, type HomeVerdict } from '../../core/plan/home.ts';
+import { evaluateHomeProbes, HOME_SAMPLE_INTERVAL_S } from '../../core/plan/home.ts';
 import { isRegionLost, type Placement, wereApisAsked, withEndpointVerified } from '../../core/plan/placement.ts';
 import { isMove } from '../../core/plan/plan.ts';
 import { isOutage, listRegionProbes, summarizeUsers, type UsersObserved } from '../../core/plan/users.ts';
+import { getLastHomeVerdict } from '../../core/steps/preflight/silence.ts';
 import { canOldDatabaseFollow, isDatabaseEndpointVerified } from '../../core/steps/verify/endpoint.ts';
 import { getVerifiedAt } from '../../core/steps/verify/verified-at.ts';
 import { sleep } from '../aws/web.ts';
@@ -113,7 +114,3 @@ function listWriterEvents(operation: Operation, { writer, at }: UsersObserved): 
   } as const;
   return [{ type: 'database-observed', by: 'muster:reconciler', data }];
 }
-
-/** Returns what people were last told of home. The facts of a later round replace an earlier check. */
-const getLastHomeVerdict = ({ home: { lastObservation }, facts }: Operation): HomeVerdict =>
-  lastObservation !== undefined && lastObservation.at > facts.observedAt ? lastObservation.verdict : facts.verdict;

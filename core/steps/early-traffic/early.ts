@@ -2,10 +2,11 @@ import type { GlobalClusterMembership } from '../../aws/topology.ts';
 import { isSameResource } from '../../base/resources.ts';
 import { isAvailableWithoutMove, isMoveAbandoned } from '../../data/database-state.ts';
 import { getMoveRules } from '../../data/kinds.ts';
-import type { Operation } from '../../engine/operation.ts';
+import { getCurrentRound, type Operation } from '../../engine/operation.ts';
 import { getApprovedApp } from '../../engine/terms.ts';
 import { findOwnCapacityBlocker } from '../own/progress.ts';
 import type { PreflightData } from '../preflight/definition.ts';
+import { getLastHomeVerdict } from '../preflight/silence.ts';
 import { findEarlyTrafficFactsObstacle, findOwnReadyStepObstacle } from './definition.ts';
 
 /**
@@ -96,4 +97,24 @@ export function hasAwsCancelledMove(
   )
     return false;
   return membership.members.some(({ isWriter, region }) => isWriter && region === plan.from);
+}
+
+/**
+ * Returns whether a forced move is to follow the one that AWS gave up: people are asked because home is lost, or they have
+ * approved it and RDS does not show it yet. Pure.
+ */
+export function isForcedMovePending(operation: Operation): boolean {
+  const round = getCurrentRound(operation);
+  if (round?.askedBy !== 'step:promote-database' || !round.plan.forced) return false;
+  const { database, lostRegion, plan, steps } = operation;
+  if (round.decision === undefined)
+    return plan.forced ? getLastHomeVerdict(operation) === 'lost' : lostRegion?.region === plan.from;
+  const { outcome, at: decidedAt } = round.decision;
+  const { acts = [], status } = steps.get('promote-database') ?? {};
+  // Until RDS shows the new call, the last observation is of the move before.
+  const wasCallObserved = acts.some(
+    ({ noReturn, acceptedAt = '' }) =>
+      noReturn === true && decidedAt <= acceptedAt && acceptedAt < (database?.at ?? ''),
+  );
+  return outcome === 'approved' && status !== 'paused' && !wasCallObserved;
 }

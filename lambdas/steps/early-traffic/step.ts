@@ -10,6 +10,7 @@ import {
   findEarlyRoutingBlocker,
   findUnmetEarlyRoutingCondition,
   hasAwsCancelledMove,
+  isForcedMovePending,
 } from '../../../core/steps/early-traffic/early.ts';
 import { preflight } from '../../../core/steps/preflight/definition.ts';
 import { createListenerClient } from '../../aws/listener.ts';
@@ -38,9 +39,9 @@ export interface EarlyTrafficObservation {
 
 /**
  * Moves users to the standby as soon as that can lose no data (core/steps/early-traffic/early.ts), while Aurora still works, and stays
- * until Aurora has finished. If Aurora gives the move up, the step fails. Then users are moved home together with the
- * other rollbacks (lambdas/steps/rollback.ts), as after an abort or a crash. `switch-traffic` pins the health check once the
- * writer is there.
+ * until Aurora has finished. If Aurora gives the move up and no forced one follows, the step fails. Then users are
+ * moved home together with the other rollbacks (lambdas/steps/rollback.ts), as after an abort or a crash. `switch-traffic`
+ * pins the health check once the writer is there.
  */
 export const earlyTraffic: Step<EarlyTrafficObservation, SwitchChange, EarlyTrafficData> = {
   definition,
@@ -118,6 +119,8 @@ export function decideEarlyTraffic(
       findEarlyRoutingBlocker(operation, getStepData(operation, preflight), observation.showsMaintenancePage));
   if (blocker !== undefined) return { do: 'done', outcome: 'not-needed', detail: blocker, data: { led: false } };
   if (areUsersRouted && hasAwsCancelledMove(operation, observation.membership, now_ms)) {
+    if (isForcedMovePending(operation))
+      return { ...createWaitDecision('users stay there for the forced move'), waitsForStep: true };
     const detail = `${databaseService} gave the move up: ${from} is the writer, and users are sent to it again`;
     return { do: 'done', outcome: 'failed', detail, data: { led: false } };
   }

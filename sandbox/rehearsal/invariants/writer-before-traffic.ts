@@ -145,7 +145,8 @@ function notEarly(
 
 /**
  * Returns a fault if an operation leaves users in a region without a writer. If Aurora was still at work when the
- * operation ended, the reconciler has `LED_BACK_WITHIN_MS` to route users back after Aurora gives up.
+ * operation ended, the reconciler has `LED_BACK_WITHIN_MS` to route users back after Aurora gives up. The same holds while
+ * Route 53's API does not take the change.
  */
 function notLedBack(stream: string, { world, book }: Scene, early: Early): readonly string[] {
   return world.applications.flatMap((running) => {
@@ -161,14 +162,19 @@ function notLedBack(stream: string, { world, book }: Scene, early: Early): reado
     const isEnd = stream === world.streams.op(holder) && book.entries(stream).at(-1)?.event.type === 'operation-ended';
     const now_ms = world.clock.now_ms();
     const isMoving = moveUnderWay(world, running)?.Status !== undefined;
-    const since_ms = isMoving ? undefined : (early.get(name) ?? now_ms);
+    const isHeldUp = isMoving || (config.traffic.strategy === 'record' && isRoute53Failing(world));
+    const since_ms = isHeldUp ? undefined : (early.get(name) ?? now_ms);
     early.set(name, since_ms);
-    // Only while Aurora was at work may the end leave them there.
-    const hadMoved = !(isEnd && !isMoving);
-    if (since_ms === undefined || (hadMoved && now_ms - since_ms <= LED_BACK_WITHIN_MS)) return [];
+    // Only if Muster is held up may the end leave them there.
+    if (since_ms === undefined || (!isEnd && now_ms - since_ms <= LED_BACK_WITHIN_MS)) return [];
     early.delete(name);
     return [
       `${holder} ended with users of ${name} led early to ${config.standby}, and the writer is in ${writerRegion() ?? 'no region'}`,
     ];
   });
+}
+
+function isRoute53Failing({ calls }: Scene['world']): boolean {
+  const newest = calls.findLast(({ service, caller }) => service === 'route-53' && caller.name.startsWith('muster-'));
+  return newest !== undefined && newest.outcome !== 'ok';
 }

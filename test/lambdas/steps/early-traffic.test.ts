@@ -101,6 +101,37 @@ describe('a move that Aurora cancels', () => {
     expect(decide(seen({ membership }), events, seconds).do).toBe('wait');
   });
 
+  const asked = { askedBy: 'step:promote-database', plan: lost.plan, decision: undefined };
+  const decided = (outcome: string) => ({ ...asked, decision: { outcome, by: [], at: later(190) } });
+  const promotion = (change: object) => ({ promotion: change });
+  const calledAt = (seconds: number) => promotion({ acts: [{ noReturn: true, acceptedAt: later(seconds) }] });
+  const whilePlanned = { plan: planned('healthy').plan };
+  const homeLost = { ...whilePlanned, lostRegion: { region: HOME, since: later(150) } };
+  test.each<readonly [string, object, { promotion?: object; [field: string]: unknown }, string]>([
+    ['keeps users there while home is lost and people are asked to force it', asked, homeLost, 'wait'],
+    ['keeps users there while home is lost and people are asked about the detach', asked, {}, 'wait'],
+    ['keeps users there until the approved forced move is called', decided('approved'), {}, 'wait'],
+    ['keeps users there until RDS shows that call', decided('approved'), calledAt(230), 'wait'],
+    ['leads users back to a home that answers, although people are asked', asked, whilePlanned, 'done'],
+    ['leads users back if people declined to force it', decided('declined'), {}, 'done'],
+    ['leads users back if the forced move is paused', decided('approved'), promotion({ status: 'paused' }), 'done'],
+    ['leads users back if it was the forced move', decided('approved'), calledAt(192), 'done'],
+  ])('%s', (_, round, { promotion, ...change }, expected) => {
+    const context = contextOf('early-traffic', 235, { from: lost, events: [silent, scaled, led, gaveUp] });
+    const { rounds, steps } = context.operation;
+    const operation = {
+      ...context.operation,
+      ...change,
+      rounds: [...rounds, { ...rounds[0], round: 2, ...round }],
+      steps: new Map<string, object>([...steps, ['promote-database', { status: 'running', acts: [], ...promotion }]]),
+    };
+    const decision = decideEarlyTraffic(seen({ membership: settled }), {
+      ...context,
+      operation,
+    } as unknown as StepContext);
+    expect(decision.do).toBe(expected);
+  });
+
   test('changes nothing if no user was moved', () => {
     expect(decide(seen({ membership: settled }), [silent, scaled, gaveUp], 235).do).toBe('wait');
   });
