@@ -41,7 +41,7 @@ import { requestApproval } from '../steps/request-approval/step.ts';
 import { rescueSnapshot } from '../steps/rescue-snapshot/step.ts';
 import { restartTasks } from '../steps/restart-tasks/step.ts';
 import { restoreInfrastructureCode } from '../steps/restore-infrastructure-code/step.ts';
-import { scaleOut } from '../steps/scale-out/step.ts';
+import { scaleOutWithLateFence } from '../steps/scale-out/late-fence.ts';
 import { scaleTest } from '../steps/scale-test/step.ts';
 import { smokeTests } from '../steps/smoke-tests/step.ts';
 import { snapshotStale } from '../steps/snapshot-stale/step.ts';
@@ -73,7 +73,7 @@ const STEP_RUNNERS: Readonly<Record<StepId, StepRunner>> = {
   'await-sync': toStepRunner(awaitSync),
   'lift-fence': toStepRunner(liftFence),
   'promote-database': toStepRunner(promoteDatabase),
-  'scale-out': toStepRunner(scaleOut),
+  'scale-out': toStepRunner(scaleOutWithLateFence),
   'own-capacity': toStepRunner(createOwnStep(ownCapacity)),
   'own-ready': toStepRunner(createOwnStep(ownReady)),
   'own-served': toStepRunner(createOwnStep(ownServed)),

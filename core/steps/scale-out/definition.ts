@@ -20,7 +20,14 @@ export const scaleOut: StepDefinition<'scale-out', ScaleOutData> = {
   id: 'scale-out',
   comment: 'Waits until the capacity that was approved runs in the region that takes over.',
   side: 'to',
-  permissions: ['read-capacity:to', 'set-capacity:to', 'suspend-scaling:to'],
+  permissions: [
+    'read-capacity:to',
+    'set-capacity:to',
+    'suspend-scaling:to',
+    'read-running:from',
+    'set-capacity:from',
+    'suspend-scaling:from',
+  ],
   typicalDuration_s: () => [20, 300],
   dataSchema: v.object({ bounds: v.array(v.string()) }),
   describe: (plan, app) => {

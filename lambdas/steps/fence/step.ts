@@ -72,7 +72,7 @@ const DRAIN_TIMEOUT_S = 3 * DEFAULT_DRAIN_S;
 const asksPeopleIfNotStopped = ({ kind }: Plan): boolean => KIND_TRAITS[kind].fence === 'awaited';
 
 /** A planned promote starts the standby's workers next. While home serves users, a question costs them nothing. */
-function mustSeeWorkersStopped(operation: Operation): boolean {
+export function mustSeeWorkersStopped(operation: Operation): boolean {
   const { lostRegion, plan } = operation;
   if (plan.forced || needsWritesStopped(plan) || lostRegion !== undefined) return false;
   const users = listUsersObserved(operation).at(-1);

@@ -4,7 +4,7 @@ import { isNotFound, type Observed } from '../../../core/base/observed.ts';
 import { findServiceStartStep, isWorkerService } from '../../../core/plan/capacity-calls.ts';
 import { getTaskCountToWaitFor } from '../../../core/plan/load.ts';
 import { scaleOut as definition, type ScaleOutData } from '../../../core/steps/scale-out/definition.ts';
-import type { Step } from '../../engine/runner/step.ts';
+import type { Decision, Step } from '../../engine/runner/step.ts';
 import { type CapacityAction, findCapacityGap, formatUnsetBounds } from '../capacity-change.ts';
 import { observeStandbyServices, setStandbyCapacity } from '../prewarm/step.ts';
 
@@ -21,13 +21,13 @@ const LOAD_BASED_COUNT_WAIT_S = 120;
  * Sets the standby's services to the plan's capacity, and waits until enough of it runs and is healthy behind its load
  * balancer. The rest starts while users are let in, because one task that never starts must not keep all users out.
  */
-export const scaleOut: Step<readonly Observed<ServiceObserved>[], CapacityAction, ScaleOutData> = {
+export const scaleOut = {
   definition,
   limit_s: () => 15 * 60,
   delaysUsers: () => true,
   atLimit: 'pause',
   observe: observeStandbyServices,
-  decide: (observation, context) => {
+  decide: (observation, context): Decision<CapacityAction, ScaleOutData> => {
     const { app, operation } = context;
     const changes = [];
     const waitReasons: string[] = [];
@@ -89,7 +89,7 @@ export const scaleOut: Step<readonly Observed<ServiceObserved>[], CapacityAction
   },
   perform: setStandbyCapacity,
   callsPerPoll: (app) => app.services.length,
-};
+} satisfies Step<readonly Observed<ServiceObserved>[], CapacityAction, ScaleOutData>;
 
 const wasPrewarmed = (context: { operation: { steps: ReadonlyMap<string, { acts: readonly unknown[] }> } }): boolean =>
   (context.operation.steps.get('prewarm')?.acts.length ?? 0) > 0;

@@ -165,7 +165,14 @@ const RIGHTS: Readonly<Record<StepId, readonly Permission[]>> = {
     'read-block:from',
     'set-block:from',
   ],
-  'scale-out': ['read-capacity:to', 'set-capacity:to', 'suspend-scaling:to'],
+  'scale-out': [
+    'read-capacity:to',
+    'set-capacity:to',
+    'suspend-scaling:to',
+    'read-running:from',
+    'set-capacity:from',
+    'suspend-scaling:from',
+  ],
   'stop-writes': [
     'read-running:from',
     'set-capacity:from',

@@ -1,0 +1,81 @@
+import type { ServiceObserved } from '../../../core/aws/topology.ts';
+import type { Observed } from '../../../core/base/observed.ts';
+import { decideFence, type FenceAction, type FenceDecision } from '../../../core/engine/fence/decide.ts';
+import { type FenceObservation, isFenceConfirmed } from '../../../core/engine/fence/observation.ts';
+import { secondsSince } from '../../../core/engine/waiting.ts';
+import { findServiceStartStep, isWorkerService } from '../../../core/plan/capacity-calls.ts';
+import type { ScaleOutData } from '../../../core/steps/scale-out/definition.ts';
+import type { Step, StepContext } from '../../engine/runner/step.ts';
+import type { CapacityAction } from '../capacity-change.ts';
+import { applyFenceAction, observeFence } from '../fence/fence-home.ts';
+import {
+  getBestEffortFenceLimit_s,
+  getFenceScope,
+  getFenceTimeLimit_s,
+  handleFenceRefusal,
+  mustSeeWorkersStopped,
+} from '../fence/step.ts';
+import { scaleOut } from './step.ts';
+
+const HOME_TIMEOUT_MS = 3_000;
+
+interface ScaleOutObservation {
+  readonly services: readonly Observed<ServiceObserved>[];
+  /** Read only right before workers start behind a fence that is not confirmed. */
+  readonly homeFence: FenceObservation | undefined;
+}
+
+/**
+ * `scale-out`, with the rest of the fence of a planned move. That fence ends unconfirmed while home is lost, and home may
+ * answer again before the standby's workers have started. Then home's workers are stopped first.
+ */
+export const scaleOutWithLateFence: Step<ScaleOutObservation, CapacityAction | FenceAction, ScaleOutData> = {
+  ...scaleOut,
+  observe: async (context, previous) => {
+    const previousServices = previous && { ...previous, observation: previous.observation.services };
+    const services = await scaleOut.observe(context, previousServices);
+    const homeFence = needsLateFence(services, context)
+      ? await observeFence(getFenceScope(context), context.config, HOME_TIMEOUT_MS)
+      : undefined;
+    return { services, homeFence };
+  },
+  decide: ({ services, homeFence }, context) => {
+    const decision = scaleOut.decide(services, context);
+    if (homeFence === undefined || decision.do !== 'change') return decision;
+    const fenceDecision = decideFence(homeFence, getFenceScope(context));
+    if (!shouldHoldWorkers(fenceDecision, context)) return decision;
+    const workerNames = context.app.services.filter(isWorkerService).map(({ name }) => name);
+    const otherChanges = decision.changes.filter(({ action }) => !workerNames.includes(action.service));
+    const changes = [...otherChanges, ...fenceDecision.changes];
+    if (changes.length > 0) return { do: 'change', changes };
+    return {
+      do: 'wait',
+      why: `workers stay off until ${context.operation.plan.from} is fenced: ${fenceDecision.detail}`,
+    };
+  },
+  perform: (action, context) =>
+    'part' in action
+      ? applyFenceAction(action, getFenceScope(context), context.config, HOME_TIMEOUT_MS, context.now_ms)
+      : scaleOut.perform(action, context),
+  handleRefusal: (action, failure) => ('part' in action ? handleFenceRefusal(failure) : undefined),
+};
+
+function needsLateFence(services: ScaleOutObservation['services'], { app, operation }: StepContext): boolean {
+  const { plan, steps } = operation;
+  if (plan.forced || steps.get('fence')?.outcome !== 'unconfirmed') return false;
+  return app.services.some((service, index) => {
+    const observation = services[index];
+    const isIdle = observation?.known === true && observation.value.desired === 0;
+    return isIdle && isWorkerService(service) && findServiceStartStep(service, plan) === 'scale-out';
+  });
+}
+
+/** Waits as the step `fence` does: until the workers have stopped if users are served, and otherwise within its bounds. */
+function shouldHoldWorkers({ changes, fence }: FenceDecision, { operation, state, now_ms }: StepContext): boolean {
+  if (isFenceConfirmed(fence)) return false;
+  if (mustSeeWorkersStopped(operation)) return true;
+  const firstStopAt = state?.acts.find(({ change }) => change?.region === operation.plan.from)?.at;
+  if (firstStopAt === undefined) return changes.length > 0;
+  const limit_s = changes.length > 0 ? getBestEffortFenceLimit_s(operation) : getFenceTimeLimit_s(operation);
+  return fence === 'draining' && secondsSince(firstStopAt, now_ms) < limit_s;
+}
