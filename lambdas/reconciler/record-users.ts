@@ -72,7 +72,10 @@ export function listPlacementEvents(
   const isHomeFullyObserved = wereApisAsked(placement, app.home);
   const hasHomeAnswered = probes.some(({ result }) => result !== 'silent');
   const isHomeUnchecked = !(operation.plan.forced || isHomeFullyObserved || hasHomeAnswered || operation.lostRegion);
-  const usersSummary: UsersObserved = { ...summarizeUsers(placement), ...(isHomeUnchecked && { isHomeUnchecked }) };
+  const usersSummary: UsersObserved = {
+    ...summarizeUsersDuringMove(operation, app, placement),
+    ...(isHomeUnchecked && { isHomeUnchecked }),
+  };
   // AWS shows a move as under way for a while after the new writer has begun to take writes.
   const isWriterShownMoving = placement.writer?.known === true && placement.writer.value.region === null;
   const isNewOutage = isOutage(usersSummary) && areUsersBelievedServed(operation) && !isWriterShownMoving;
@@ -94,6 +97,16 @@ export function listPlacementEvents(
     ...(areUsersUnchanged ? [] : [{ type: 'users-observed', by, data: usersSummary } as const]),
     ...listWriterEvents(operation, usersSummary),
   ];
+}
+
+/** A silent resolver may keep the old answer for a TTL after the others have the new one. Until then its users are unknown. */
+function summarizeUsersDuringMove(operation: Operation, app: ApplicationConfig, placement: Placement): UsersObserved {
+  const users = summarizeUsers(placement);
+  const step = operation.steps.get('switch-traffic');
+  if (step === undefined || !placement.hasSilentResolver || users.canWrite !== 'all') return users;
+  const sinceSwitch_s = secondsSince(step.endedAt ?? placement.at, Date.parse(placement.at));
+  const mayHaveOldAnswer = users.routedTo.includes(operation.plan.to) && sinceSwitch_s < app.traffic.ttl_s;
+  return mayHaveOldAnswer ? { ...users, canWrite: 'unknown', regions: [] } : users;
 }
 
 /**

@@ -33,6 +33,17 @@ test('users whom Route 53 has moved are recorded', () => {
   ]);
 });
 
+test.each([
+  ['unknown within a TTL of the switch', 170, true, 'unknown'],
+  ['served after that', 130, true, 'all'],
+  ['served at once if every resolver answers', 170, false, 'all'],
+])('users of a silent resolver are %s', (_, switchedAt_s, isSilent, canWrite) => {
+  const placement = placementOf({ seconds: 200, home: 'lost', dns: [STANDBY], writer: STANDBY });
+  const operation = operationWith([ended('switch-traffic', switchedAt_s, 'done', { pinned: true })]);
+  const events = listPlacementEvents(operation, shop(), { ...placement, ...(isSilent && { hasSilentResolver: true }) });
+  expect(events).toMatchObject([{ type: 'users-observed', data: { canWrite } }]);
+});
+
 test('the same observation is recorded again after Muster has changed something', () => {
   const fenced = operationWith([...approvedBy(60), fenceStep('unreachable', 70)], approvals);
   expect(changes({ home: 'lost' }, fenced)).toMatchObject([{ type: 'users-observed' }]);
