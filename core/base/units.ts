@@ -2,7 +2,7 @@
 export function formatDuration(span_s: number): string {
   if (!Number.isFinite(span_s) || span_s < 0) return 'unknown';
   if (span_s === 0) return '0 s';
-  if (span_s < 1) return `${Math.max(1, Math.round(span_s * 1000))} ms`;
+  if (span_s < 0.9995) return `${Math.max(1, Math.round(span_s * 1000))} ms`;
   const rounded_s = Math.round(span_s);
   const parts: readonly (readonly [number, string])[] = [
     [Math.floor(rounded_s / 86_400), 'd'],

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { formatCount, formatMilliseconds } from '../../../core/base/units.ts';
+import { formatCount, formatDuration, formatMilliseconds } from '../../../core/base/units.ts';
 
 test.each([
   [0, '0 ms'],
@@ -12,3 +12,7 @@ test.each([
 
 test('a count agrees with its noun', () =>
   expect([0, 1, 18_354].map((count) => formatCount(count, 'write'))).toEqual(['0 writes', '1 write', '18,354 writes']));
+
+test('a duration just below a second is rounded to the next unit', () => {
+  expect([0.9994, 0.9996].map(formatDuration)).toEqual(['999 ms', '1 s']);
+});
