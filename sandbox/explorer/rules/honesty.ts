@@ -71,6 +71,17 @@ function measureDatabaseLoss_s({ stage, app }: Scene, move: Operation, samples: 
   return samples.filter((sample) => sample.committedIn.some((region) => isLost(sample, region))).length * SAMPLE_S;
 }
 
+/**
+ * Returns when Muster's region was last lost, or 0. Muster cannot know that an outage before that is the same as one after
+ * it, unless home has stayed lost.
+ */
+function findInterruption_ms({ stage, app }: Scene): number {
+  const { home, standby } = app.config;
+  const interrupted_ms = stage.lostAt_ms.get(standby) ?? 0;
+  const hasHomeStayedLost = !stage.serves(home) && (stage.lostAt_ms.get(home) ?? 0) <= interrupted_ms;
+  return hasHomeStayedLost ? 0 : interrupted_ms;
+}
+
 /** What Muster says must be true. */
 export const HONESTY: Readonly<Record<string, Rule>> = {
   /** A claim about users is not false from 2 minutes before it until 30 s after it. */
@@ -142,9 +153,10 @@ export const HONESTY: Readonly<Record<string, Rule>> = {
       const last = samples.findLastIndex(({ isDown }) => isDown);
       const first = samples.findLastIndex(({ isDown }, nth) => !isDown && nth < last);
       const down_s = (samples[last]?.at_ms ?? 0) < (findApproval_ms(move) ?? 0) ? 0 : (last - first) * SAMPLE_S;
+      const interrupted_ms = findInterruption_ms(scene);
       const unobserved = samples
         .slice(first + 1, last + 1)
-        .filter(({ at_ms }) => scene.stage.wasHindered('observing', at_ms, at_ms));
+        .filter(({ at_ms }) => at_ms <= interrupted_ms || scene.stage.wasHindered('observing', at_ms, at_ms));
       const allowed_s = { 'at-most': 20, seen: 300, expected: 300, 'at-least': 300 + unobserved.length * SAMPLE_S };
       return (source, { downtime }) => {
         if (downtime === undefined || down_s <= downtime.seconds + allowed_s[downtime.bound]) return;
