@@ -102,10 +102,11 @@ export function listPlacementEvents(
 /** A silent resolver may keep the old answer for a TTL after the others have the new one. Until then its users are unknown. */
 function summarizeUsersDuringMove(operation: Operation, app: ApplicationConfig, placement: Placement): UsersObserved {
   const users = summarizeUsers(placement);
-  const step = operation.steps.get('switch-traffic');
-  if (step === undefined || !placement.hasSilentResolver || users.canWrite !== 'all') return users;
-  const sinceSwitch_s = secondsSince(step.endedAt ?? placement.at, Date.parse(placement.at));
-  const mayHaveOldAnswer = users.routedTo.includes(operation.plan.to) && sinceSwitch_s < app.traffic.ttl_s;
+  const switchedAt = operation.steps.get('switch-traffic')?.endedAt;
+  if (switchedAt === undefined || !placement.hasSilentResolver || users.canWrite !== 'all') return users;
+  const mayHaveOldAnswer =
+    users.routedTo.join() === operation.plan.to &&
+    secondsSince(switchedAt, Date.parse(placement.at)) < app.traffic.ttl_s;
   return mayHaveOldAnswer ? { ...users, canWrite: 'unknown', regions: [] } : users;
 }
 

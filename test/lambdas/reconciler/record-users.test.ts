@@ -44,6 +44,14 @@ test.each([
   expect(events).toMatchObject([{ type: 'users-observed', data: { canWrite } }]);
 });
 
+test('a silent resolver does not hide that some users write in the old region', () => {
+  const placement = placementOf({ seconds: 200, dns: [HOME, STANDBY], writer: STANDBY, takesRemoteWrites: true });
+  const operation = operationWith([ended('switch-traffic', 170, 'done', { pinned: true })]);
+  expect(listPlacementEvents(operation, shop(), { ...placement, hasSilentResolver: true }).at(-1)).toMatchObject({
+    data: { canWrite: 'all', regions: [HOME, STANDBY] },
+  });
+});
+
 test('the same observation is recorded again after Muster has changed something', () => {
   const fenced = operationWith([...approvedBy(60), fenceStep('unreachable', 70)], approvals);
   expect(changes({ home: 'lost' }, fenced)).toMatchObject([{ type: 'users-observed' }]);
