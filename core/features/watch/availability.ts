@@ -250,7 +250,7 @@ export interface WatchEvents {
     readonly needsPage?: true;
     /** Users are affected, but only the thread of an earlier alert says so. Left out before version 4 of the ledger. */
     readonly isDamped?: true;
-    /** A damped outage has lasted, and is announced now. The state may be that of the change before. */
+    /** A damped outage has lasted, or a partial one has reached all users. The state may be that of the change before. */
     readonly isLasting?: true;
   };
   /** An alarm or an incident tool reported it first, and the watch checked once. Written before people are told. */

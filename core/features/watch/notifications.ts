@@ -57,7 +57,8 @@ export function getBelievedAvailability(
 export function findWorstAvailabilityChange(history: readonly LedgerEvent[]): AvailabilityChange | undefined {
   const changes = listAvailabilityChanges(history).map(({ data }) => data);
   const outageChanges = changes.slice(changes.findLastIndex(({ service }) => service === 'served') + 1);
-  return outageChanges.find(({ service }) => service === 'not-served') ?? outageChanges[0];
+  const notServedChanges = outageChanges.filter(({ service }) => service === 'not-served');
+  return notServedChanges.find(({ isPartial }) => !isPartial) ?? notServedChanges[0] ?? outageChanges[0];
 }
 
 /**
@@ -72,8 +73,9 @@ export function shouldAnnounceAlert(sentAt: string, history: readonly LedgerEven
 
 /**
  * Returns where people hear of a change. A state worse than all others in this outage is a new message in the channel,
- * and a page if users are not served. So is a damped outage that lasts. Every other change redraws that message and adds
- * a line to its thread. So a home that flaps quickly causes two messages at most, however long it does. Pure.
+ * and a page if users are not served. So is a damped outage that lasts, and a partial one that reaches all users.
+ * Every other change redraws that message and adds a line to its thread.
+ * So a home that flaps quickly causes two messages at most, however long it does. Pure.
  */
 export function chooseWatchMessageDestination(
   update: AvailabilityChange | ReceivedAlert,

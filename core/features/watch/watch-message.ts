@@ -203,8 +203,13 @@ function formatHeadline(name: string, app: ApplicationConfig, change: Availabili
 }
 
 /** Returns what replaces an alert that a newer one continues. Only the newer one is kept up to date. */
-export function renderReplacedAlert(name: string, newAlert: Parameters<typeof formatMessageUrl>[0]): Message {
-  const text = `${name} recovered, and then failed again. <${formatMessageUrl(newAlert)}|Open the newer alert>.`;
+export function renderReplacedAlert(
+  name: string,
+  { service, was }: AvailabilityChange,
+  newAlert: Parameters<typeof formatMessageUrl>[0],
+): Message {
+  const course = service === was ? 'failed for some users, and then for all' : 'recovered, and then failed again';
+  const text = `${name} ${course}. <${formatMessageUrl(newAlert)}|Open the newer alert>.`;
   return { text, blocks: [section(text)] };
 }
 

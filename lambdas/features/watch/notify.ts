@@ -47,7 +47,7 @@ export async function postWatchMessage(
   const messageToEdit = destination !== 'channel' ? destination : isRecovered ? lastAlertMessage : undefined;
   if (messageToEdit !== undefined && !isEndedByMove) await slack.update(messageToEdit, message);
   if ('isLasting' in changeOrAlert && lastAlertMessage !== undefined)
-    await slack.update(lastAlertMessage, renderReplacedAlert(name, { channel, ts }));
+    await slack.update(lastAlertMessage, renderReplacedAlert(name, changeOrAlert, { channel, ts }));
   const data = {
     channel,
     ts,

@@ -18,6 +18,7 @@ import {
   getReportedAvailability,
   shouldAnnounceAlert,
 } from '../../../core/features/watch/notifications.ts';
+import { findSpreadOutage } from '../../../core/features/watch/spread-outage.ts';
 import { hasUnverifiedEndpoint } from '../../../core/plan/placement.ts';
 import { summarizeUsers } from '../../../core/plan/users.ts';
 import { listAvailabilityChanges, WATCH_HISTORY_LENGTH } from '../../../core/steps/report/detected-outage.ts';
@@ -121,7 +122,8 @@ async function reportAvailability(target: WatchTarget, getSample: GetSample): Pr
   const confirmedChange = await confirmChange(target, intendedRegion, believedAvailability, firstSample, getSample);
   const change = confirmedChange
     ? markIfLasting(confirmedChange, history, firstSample.placement.at)
-    : findLastingOutage(history, firstSample.placement, app, intendedRegion);
+    : (findLastingOutage(history, firstSample.placement, app, intendedRegion) ??
+      (await confirmSpreadOutage(target, intendedRegion, history, getSample)));
   if (change !== undefined) {
     // A move that began or ended during the checks may have caused what they found.
     const context = await loadWatchContext(target);
@@ -173,6 +175,20 @@ async function confirmChange(
     if (availability !== 'again')
       return buildAvailabilityChange(app, region, { was: believedAvailability, service: availability }, samples);
     samples.push(await getSample(samples.length));
+  }
+}
+
+async function confirmSpreadOutage(
+  { app }: WatchTarget,
+  region: string,
+  history: readonly LedgerEvent[],
+  getSample: GetSample,
+): Promise<AvailabilityChange | undefined> {
+  const samples: RecordedPlacement[] = [];
+  for (;;) {
+    samples.push(await getSample(samples.length));
+    const change = findSpreadOutage(history, samples, app, region);
+    if (change !== 'again') return change;
   }
 }
 

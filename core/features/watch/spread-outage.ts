@@ -1,0 +1,26 @@
+import type { ApplicationConfig } from '../../base/config/schema.ts';
+import type { LedgerEvent } from '../../engine/ledger.ts';
+import type { RecordedPlacement } from '../../engine/placement-history.ts';
+import { summarizeUsers } from '../../plan/users.ts';
+import { listAvailabilityChanges } from '../../steps/report/detected-outage.ts';
+import { buildAvailabilityChange, MAX_WATCH_SAMPLES } from './availability.ts';
+import type { AvailabilityChange } from './notifications.ts';
+
+/**
+ * Returns the news that no user can write, if the channel last heard that only some cannot. Every check of a run must
+ * agree, so it returns `again` until there are enough. Pure.
+ */
+export function findSpreadOutage(
+  history: readonly LedgerEvent[],
+  samples: readonly RecordedPlacement[],
+  app: ApplicationConfig,
+  intendedRegion: string,
+): AvailabilityChange | 'again' | undefined {
+  const { service, isPartial, isDamped } = listAvailabilityChanges(history).at(-1)?.data ?? {};
+  if (service !== 'not-served' || !isPartial || isDamped) return undefined;
+  if (samples.some(({ placement }) => summarizeUsers(placement).canWrite !== 'none')) return undefined;
+  const [firstSample] = samples;
+  if (firstSample === undefined || samples.length < MAX_WATCH_SAMPLES) return 'again';
+  const change = buildAvailabilityChange(app, intendedRegion, { was: 'at-risk', service }, samples);
+  return { ...change, was: service, since: firstSample.placement.at, isLasting: true };
+}

@@ -1,0 +1,35 @@
+import { expect, test } from 'vitest';
+import type { LedgerEvent } from '../../../core/engine/ledger.ts';
+import { findSpreadOutage } from '../../../core/features/watch/spread-outage.ts';
+import { later, shop } from '../fixture.ts';
+import { HOME, placementOf, type Scene, STANDBY } from '../placements.ts';
+
+const DOWN: Scene = { home: 'lost' };
+const PARTIAL: Scene = { dns: [HOME, STANDBY] };
+const find = (scenes: readonly Scene[], reported: object = { isPartial: true }) =>
+  findSpreadOutage(
+    [{ type: 'service-changed', data: { service: 'not-served', was: 'served', ...reported } } as LedgerEvent],
+    scenes.map((scene, index) => ({ placement: placementOf({ ...scene, seconds: 100 + 10 * index }), lostSince: {} })),
+    shop(),
+    HOME,
+  );
+
+test('an outage of some users that reaches all of them is news after five checks', () => {
+  expect(find([DOWN, DOWN, DOWN, DOWN])).toBe('again');
+  const change = find([DOWN, DOWN, DOWN, DOWN, DOWN]);
+  expect(change).toMatchObject({
+    service: 'not-served',
+    since: later(100),
+    users: { canWrite: 'none' },
+    isLasting: true,
+  });
+  expect(change).not.toHaveProperty('isPartial');
+});
+
+test.each([
+  ['some users can write in one check', [DOWN, PARTIAL], { isPartial: true }],
+  ['people know that all are affected', [DOWN], {}],
+  ['the outage is damped, because it gets its own alert once it lasts', [DOWN], { isPartial: true, isDamped: true }],
+])('it is no news if %s', (_, scenes, reported) => {
+  expect(find(scenes, reported)).toBeUndefined();
+});
