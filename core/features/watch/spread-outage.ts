@@ -16,8 +16,9 @@ export function findSpreadOutage(
   app: ApplicationConfig,
   intendedRegion: string,
 ): AvailabilityChange | 'again' | undefined {
-  const { service, isPartial, isDamped } = listAvailabilityChanges(history).at(-1)?.data ?? {};
-  if (service !== 'not-served' || !isPartial || isDamped) return undefined;
+  const { service, users, isDamped } = listAvailabilityChanges(history).at(-1)?.data ?? {};
+  const wasPosted = history.at(-1)?.type !== 'service-changed';
+  if (service !== 'not-served' || users?.canWrite !== 'some' || isDamped || !wasPosted) return undefined;
   if (samples.some(({ placement }) => summarizeUsers(placement).canWrite !== 'none')) return undefined;
   const [firstSample] = samples;
   if (firstSample === undefined || samples.length < MAX_WATCH_SAMPLES) return 'again';

@@ -6,9 +6,15 @@ import { HOME, placementOf, type Scene, STANDBY } from '../placements.ts';
 
 const DOWN: Scene = { home: 'lost' };
 const PARTIAL: Scene = { dns: [HOME, STANDBY] };
-const find = (scenes: readonly Scene[], reported: object = { isPartial: true }) =>
+const find = (scenes: readonly Scene[], reported: object = {}, isPosted = true) =>
   findSpreadOutage(
-    [{ type: 'service-changed', data: { service: 'not-served', was: 'served', ...reported } } as LedgerEvent],
+    [
+      {
+        type: 'service-changed',
+        data: { service: 'not-served', was: 'served', users: { canWrite: 'some' }, ...reported },
+      },
+      ...(isPosted ? [{ type: 'watch-told' }] : []),
+    ] as LedgerEvent[],
     scenes.map((scene, index) => ({ placement: placementOf({ ...scene, seconds: 100 + 10 * index }), lostSince: {} })),
     shop(),
     HOME,
@@ -27,9 +33,13 @@ test('an outage of some users that reaches all of them is news after five checks
 });
 
 test.each([
-  ['some users can write in one check', [DOWN, PARTIAL], { isPartial: true }],
-  ['people know that all are affected', [DOWN], {}],
-  ['the outage is damped, because it gets its own alert once it lasts', [DOWN], { isPartial: true, isDamped: true }],
+  ['some users can write in one check', [DOWN, PARTIAL], {}],
+  ['people know that all are affected', [DOWN], { users: { canWrite: 'none' } }],
+  ['the outage is damped, because it gets its own alert once it lasts', [DOWN], { isDamped: true }],
 ])('it is no news if %s', (_, scenes, reported) => {
   expect(find(scenes, reported)).toBeUndefined();
+});
+
+test('it waits until Slack has taken the alert that it replaces', () => {
+  expect(find([DOWN], {}, false)).toBeUndefined();
 });
