@@ -2,11 +2,11 @@ import { parseArgs } from 'node:util';
 import type { App } from 'aws-cdk-lib';
 import type { Config } from '../core/base/config/schema.ts';
 import { InvalidConfigError } from '../infra/config-file.ts';
-import { listTemplateLimitProblems, NO_CDK_RESOURCE_LIMIT } from '../infra/limits.ts';
+import { listTemplateLimitProblems, NO_RESOURCE_LIMIT_CONTEXT } from '../infra/limits.ts';
 import { createMusterApp } from '../infra/muster-app.ts';
 import { ensureBuilt } from './built.ts';
 import { readConfig } from './config-file.ts';
-import { UsageError, withUsageErrors } from './usage.ts';
+import { runWithUsageErrors, UsageError } from './usage.ts';
 
 const USAGE = `usage: muster app [--config muster.yaml]
 
@@ -18,8 +18,10 @@ exit status: 0 described, 1 CloudFormation would refuse it, 2 wrong usage`;
 /** CDK says where it reads the description; by hand it is written into the folder that CDK itself would choose. */
 function createApp(config: Config): App {
   try {
-    return createMusterApp(config, { outdir: process.env['CDK_OUTDIR'] ?? 'cdk.out', context: NO_CDK_RESOURCE_LIMIT })
-      .app;
+    return createMusterApp(config, {
+      outdir: process.env['CDK_OUTDIR'] ?? 'cdk.out',
+      context: NO_RESOURCE_LIMIT_CONTEXT,
+    }).app;
   } catch (error) {
     // A flag of cdk deploy with a value that its key cannot have.
     if (error instanceof InvalidConfigError) throw new UsageError(error.message);
@@ -28,7 +30,7 @@ function createApp(config: Config): App {
 }
 
 export function appCommand(args: readonly string[]): Promise<number> {
-  return withUsageErrors('app', USAGE, async () => {
+  return runWithUsageErrors('app', USAGE, async () => {
     const { values } = parseArgs({
       args: [...args],
       options: {
@@ -44,7 +46,7 @@ export function appCommand(args: readonly string[]): Promise<number> {
     await ensureBuilt('wire');
     const { stacks } = createApp(config).synth();
     const limitProblems = listTemplateLimitProblems(stacks);
-    for (const why of limitProblems) console.error(`muster app: ${why}`);
+    for (const problem of limitProblems) console.error(`muster app: ${problem}`);
     return limitProblems.length === 0 ? 0 : 1;
   });
 }

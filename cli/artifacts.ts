@@ -5,13 +5,13 @@ import { OPERATION_KINDS } from '../core/base/kinds.ts';
 import { parseConfig } from '../core/config/parse.ts';
 import { embedConfigInBundle } from '../infra/bundles.ts';
 import { loadConfigFile, requireValidConfig } from '../infra/config-file.ts';
-import { packagePath } from '../infra/package-path.ts';
+import { resolvePackagePath } from '../infra/package-path.ts';
 import type { Scenario } from '../sandbox/rehearsal/scenario.ts';
 import type { Artifacts } from '../sandbox/world/deployment.ts';
 import { loadBundles, type SdkTransport } from './built.ts';
 
 /** The example. Throws InvalidConfigError. */
-export async function loadConfigOrExample(file = packagePath('muster.yaml')): Promise<Config> {
+export async function loadConfigOrExample(file = resolvePackagePath('muster.yaml')): Promise<Config> {
   return loadConfigFile(file);
 }
 
@@ -28,7 +28,7 @@ export async function loadArtifacts(config: Config, transport: SdkTransport = 'w
         };
   const machines = await Promise.all(
     OPERATION_KINDS.map(
-      async (name) => [name, await readFile(packagePath(`statemachines/${name}.asl.json`), 'utf8')] as const,
+      async (name) => [name, await readFile(resolvePackagePath(`statemachines/${name}.asl.json`), 'utf8')] as const,
     ),
   );
   return { ...bundleArtifacts, machines: Object.fromEntries(machines) };

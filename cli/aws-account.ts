@@ -111,13 +111,13 @@ function toCredentialsError(error: unknown): NoCredentials | undefined {
 }
 
 /** How a failed read is reported. `denied`: the caller lacks the permission; otherwise the service failed. */
-export function describeAwsError(error: unknown): { readonly denied: boolean; readonly text: string } {
+export function describeAwsError(error: unknown): { readonly isDenied: boolean; readonly text: string } {
   const failure = toCallFailure(error);
   if (failure.kind === 'refused') {
-    const denied = isAccessDenied(error);
-    return { denied, text: denied ? `AccessDenied (${failure.code})` : failure.text };
+    const isDenied = isAccessDenied(error);
+    return { isDenied, text: isDenied ? `AccessDenied (${failure.code})` : failure.text };
   }
   // A person at a terminal can repair the connection, and needs the connection's own message for that.
-  if (failure.kind === 'silent') return { denied: false, text: `no answer (${String(error)})` };
-  return { denied: false, text: failure.text };
+  if (failure.kind === 'silent') return { isDenied: false, text: `no answer (${String(error)})` };
+  return { isDenied: false, text: failure.text };
 }

@@ -40,8 +40,8 @@ export async function runBrowserSandbox(args: readonly string[]): Promise<number
   const listeningPort = await serve(await loadPageFiles(config.slack.command), stage, port).catch(
     (error: NodeJS.ErrnoException) => {
       if (error.code !== 'EADDRINUSE' && error.code !== 'EACCES') throw error;
-      const why = error.code === 'EACCES' ? 'may not be opened by you' : 'is used by another program';
-      console.error(`muster sandbox: port ${port} ${why}: choose another one with --port.`);
+      const reason = error.code === 'EACCES' ? 'may not be opened by you' : 'is used by another program';
+      console.error(`muster sandbox: port ${port} ${reason}: choose another one with --port.`);
     },
   );
   if (listeningPort === undefined) return 1;

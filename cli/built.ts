@@ -1,6 +1,6 @@
 import { readFile } from 'node:fs/promises';
 import { LAMBDA_BUNDLES } from '../core/operations/functions.ts';
-import { packagePath } from '../infra/package-path.ts';
+import { resolvePackagePath } from '../infra/package-path.ts';
 
 /** Defined in a package alone (scripts/build-cli.ts): it has all that is built, and nothing to build with. */
 declare const MUSTER_IS_PACKAGED: true | undefined;
@@ -48,7 +48,9 @@ async function readTextFiles(
   extension = '',
 ): Promise<Readonly<Record<string, string>>> {
   const texts = await Promise.all(
-    names.map(async (name) => [name, await readFile(packagePath(`${folder}/${name}${extension}`), 'utf8')] as const),
+    names.map(
+      async (name) => [name, await readFile(resolvePackagePath(`${folder}/${name}${extension}`), 'utf8')] as const,
+    ),
   );
   return Object.fromEntries(texts);
 }

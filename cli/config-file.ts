@@ -1,7 +1,7 @@
 import type { ApplicationConfig, Config } from '../core/base/config/schema.ts';
 import { findNearestWord } from '../core/base/nearest.ts';
 import type { ConfigResult } from '../core/config/parse.ts';
-import { checkConfigFile, InvalidConfigError, loadConfigFile, printConfigWarnings } from '../infra/config-file.ts';
+import { InvalidConfigError, loadConfigFile, parseConfigFile, printConfigWarnings } from '../infra/config-file.ts';
 import { UsageError } from './usage.ts';
 
 /** `muster.yaml`, valid; throws UsageError with every problem in words. */
@@ -9,7 +9,7 @@ export const readConfig = async (file: string): Promise<Config> => withConfigErr
 
 /** `muster.yaml` with its problems, for a command that lists them itself; throws UsageError where there is no file. */
 export function checkConfigAndPrintWarnings(file: string): ConfigResult {
-  const result = withConfigErrors(file, () => checkConfigFile(file));
+  const result = withConfigErrors(file, () => parseConfigFile(file));
   printConfigWarnings(result, file);
   return result;
 }

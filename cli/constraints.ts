@@ -1,7 +1,7 @@
 import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { gunzipSync } from 'node:zlib';
-import { packagePath } from '../infra/package-path.ts';
+import { resolvePackagePath } from '../infra/package-path.ts';
 import { servicesOf } from '../sandbox/world/accounts.ts';
 import { createWorld } from '../sandbox/world/world.ts';
 import type { Service } from '../simulator/aws/service.ts';
@@ -10,7 +10,7 @@ import { modelOf } from '../simulator/aws/wire/model.ts';
 import { VirtualClock } from '../simulator/clock.ts';
 import { loadArtifacts, loadConfigOrExample } from './artifacts.ts';
 
-const CONSTRAINTS_FILE = packagePath('simulator/aws/wire/constraints.json');
+const CONSTRAINTS_FILE = resolvePackagePath('simulator/aws/wire/constraints.json');
 const USAGE = `usage: npm run constraints -- FOLDER
 
   FOLDER  the models of botocore: 'data' in its package (pip download botocore), or beside an AWS command line`;
@@ -93,18 +93,18 @@ function extractConstraints(service: Service, model: Model): Structures {
     if (model.operations[name] === undefined && input !== undefined) structures[input] = {};
   }
   // An input without constraints stays: a test sees by it that the list knows the operation.
-  const shouldKeep = ([name, rules]: [string, object]): boolean =>
+  const shouldKeepStructure = ([name, rules]: [string, object]): boolean =>
     inputShapeNames.includes(name) || !(name in model.shapes) || Object.keys(rules).length > 0;
-  return Object.fromEntries(Object.entries(structures).filter(shouldKeep));
+  return Object.fromEntries(Object.entries(structures).filter(shouldKeepStructure));
 }
 
 /** The patterns are Java's. Those that JavaScript cannot read are left out, and those that a short text keeps busy. */
 function isParsableAndFastPattern(pattern: string): boolean {
   try {
     const anchoredPattern = new RegExp(`^(?:${pattern})$`, 'u');
-    const startUsage = process.cpuUsage();
+    const cpuUsageAtStart = process.cpuUsage();
     for (const letter of ['a', '0', ' ', '.', '-', '/']) anchoredPattern.test(`a${letter.repeat(26)}\n`);
-    return process.cpuUsage(startUsage).user < 100_000;
+    return process.cpuUsage(cpuUsageAtStart).user < 100_000;
   } catch {
     return false;
   }

@@ -8,7 +8,7 @@ import {
 } from '../core/base/config/figures.ts';
 import { computeCostPerHour, computeOutageCost, computeStandbyBusinessCase } from '../core/features/cost/cost.ts';
 import { remoteCommand } from './remote.ts';
-import { UsageError, withUsageErrors } from './usage.ts';
+import { runWithUsageErrors, UsageError } from './usage.ts';
 
 /** `annualRevenue` -> `annual-revenue`. */
 const toOptionName = (name: CostFigureName): string => name.replace(/[A-Z]/g, (letter) => `-${letter.toLowerCase()}`);
@@ -33,9 +33,9 @@ const REMOTE_OPTIONS = ['--json', '--region', '--url', '--config', '--prefix'];
 
 /** With figures it reckons here, without an account; without them it asks Muster what `/dr cost` asks. */
 export function costCommand(args: readonly string[]): Promise<number> {
-  const options = args.filter((arg) => arg.startsWith('-')).map((arg) => arg.split('=')[0] ?? '');
-  if (options.every((option) => REMOTE_OPTIONS.includes(option))) return remoteCommand('cost', args);
-  return withUsageErrors('cost', USAGE, async () => {
+  const givenOptions = args.filter((arg) => arg.startsWith('-')).map((arg) => arg.split('=')[0] ?? '');
+  if (givenOptions.every((option) => REMOTE_OPTIONS.includes(option))) return remoteCommand('cost', args);
+  return runWithUsageErrors('cost', USAGE, async () => {
     const options: ParseArgsOptionsConfig = {
       ...Object.fromEntries(COST_FIGURE_NAMES.map((name) => [toOptionName(name), { type: 'string' }])),
       json: { type: 'boolean' },

@@ -16,13 +16,13 @@ export interface RunPlayer {
 /** The rule that a run breaks if the simulation itself fails. */
 export const NOT_PLAYED_RULE = 'not-played';
 
-const createNotPlayedFailure = (detail: string): readonly Failure[] => [{ at_ms: 0, rule: NOT_PLAYED_RULE, detail }];
+const createNotPlayedFailures = (detail: string): readonly Failure[] => [{ at_ms: 0, rule: NOT_PLAYED_RULE, detail }];
 
 export const createInProcessPlayer = (target: Target): RunPlayer => ({
   play: (run) =>
     playRun(target, run, loadScenarioDirectly).then(
       ({ failures }) => failures,
-      (error: unknown) => createNotPlayedFailure(String(error)),
+      (error: unknown) => createNotPlayedFailures(String(error)),
     ),
   close: () => undefined,
 });
@@ -43,17 +43,17 @@ export function forkPlayer(): RunPlayer {
   return {
     play: (run) =>
       new Promise((resolve) => {
-        const player = child ?? forkChild();
-        child = player;
+        const playerProcess = child ?? forkChild();
+        child = playerProcess;
         const onExit = (status: number | null, signal: string | null): void => {
           child = undefined;
-          resolve(createNotPlayedFailure(`its process ended with ${signal ?? `status ${status}`}`));
+          resolve(createNotPlayedFailures(`its process ended with ${signal ?? `status ${status}`}`));
         };
-        player.once('exit', onExit).once('message', (failures) => {
-          player.off('exit', onExit);
+        playerProcess.once('exit', onExit).once('message', (failures) => {
+          playerProcess.off('exit', onExit);
           resolve(failures as readonly Failure[]);
         });
-        player.send(run);
+        playerProcess.send(run);
       }),
     close: () => child?.disconnect(),
   };

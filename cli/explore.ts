@@ -24,7 +24,7 @@ import {
   type RunPlayer,
 } from './explore-pool.ts';
 import { chooseApplication, loadSimulatedConfig, parseSeed } from './simulated.ts';
-import { UsageError, withUsageErrors } from './usage.ts';
+import { runWithUsageErrors, UsageError } from './usage.ts';
 
 const USAGE = `usage: muster rehearse --explore N [--config FILE] [--app NAME] [--seed N] [--json]
        muster rehearse --tell RUN [--config FILE] [--app NAME]
@@ -66,7 +66,7 @@ export const hasExploreFlag = (args: readonly string[]): boolean =>
 
 /** `muster rehearse --explore N` and `npm run explore`. */
 export const exploreCommand = (args: readonly string[]): Promise<number> =>
-  withUsageErrors('rehearse --explore', USAGE, async () => {
+  runWithUsageErrors('rehearse --explore', USAGE, async () => {
     if (args.includes('--help') || args.includes('-h')) {
       console.log(USAGE);
       return 0;
@@ -114,7 +114,7 @@ function drawRunsWithFeatures(target: Target, seed: string, count: number, featu
   const runs = drawRuns(target, seed, count, features);
   if (runs.length === count) return runs;
   const knownFeatures = [...new Set(drawRuns(target, seed, MAX_MISSES).flatMap(listFeatures))];
-  const unknownFeature = features.find((one) => !knownFeatures.includes(one));
+  const unknownFeature = features.find((feature) => !knownFeatures.includes(feature));
   if (unknownFeature === undefined) {
     throw new UsageError(`${features.join(' with ')} is drawn too seldom, or never`, 'Leave out one --with.');
   }
@@ -198,8 +198,9 @@ async function explore(players: readonly RunPlayer[], runs: readonly Run[], opti
     (failedRun) => options.shouldShrink && failedRuns.find(({ rule }) => rule === failedRun.rule) === failedRun,
   );
   const smallestRuns = await distributeToPlayers(players, firstFailurePerRule, async (player, { run, rule }) => {
-    const stillFails = async (smaller: Run) => (await player.play(smaller)).some((failure) => failure.rule === rule);
-    const smallest = compactRun(await shrinkRun(run, stillFails));
+    const isStillFailing = async (smaller: Run) =>
+      (await player.play(smaller)).some((failure) => failure.rule === rule);
+    const smallest = compactRun(await shrinkRun(run, isStillFailing));
     print(`\n${run.seed} breaks ${rule}. To read the smallest such run, add:\n--tell '${JSON.stringify(smallest)}'`);
     return smallest;
   });

@@ -15,22 +15,23 @@ export async function exists(file: string): Promise<boolean> {
  * Writes a whole file or none: a full disk or an early end leaves an old file as it was. Without `canOverwrite` one that is
  * there, even since a moment ago, is left alone and an error thrown.
  */
-export async function writeWholeFile(file: string, text: string | Uint8Array, canOverwrite: boolean): Promise<void> {
+export async function writeWholeFile(file: string, content: string | Uint8Array, canOverwrite: boolean): Promise<void> {
   const oldStats = await stat(file).catch(() => undefined);
   // What is no ordinary file, such as /dev/stdout, cannot be replaced by another one.
-  if (canOverwrite && oldStats?.isFile() === true) return replaceAtomically(await realpath(file), text, oldStats.mode);
+  if (canOverwrite && oldStats?.isFile() === true)
+    return replaceAtomically(await realpath(file), content, oldStats.mode);
   try {
-    await writeFile(file, text, { flag: canOverwrite ? 'w' : 'wx' });
+    await writeFile(file, content, { flag: canOverwrite ? 'w' : 'wx' });
   } catch (error) {
     if (oldStats === undefined && (error as { code?: unknown }).code !== 'EEXIST') await rm(file, { force: true });
     throw error;
   }
 }
 
-async function replaceAtomically(file: string, text: string | Uint8Array, mode: number): Promise<void> {
+async function replaceAtomically(file: string, content: string | Uint8Array, mode: number): Promise<void> {
   const tempFile = join(dirname(file), `.${basename(file)}.${process.pid}.part`);
   try {
-    await writeFile(tempFile, text, { flag: 'wx', mode });
+    await writeFile(tempFile, content, { flag: 'wx', mode });
     await rename(tempFile, file);
   } finally {
     await rm(tempFile, { force: true });

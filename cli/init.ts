@@ -6,14 +6,14 @@ import { ConfigSchema } from '../core/base/config/schema.ts';
 import { writeCdkFileIfMissing } from './cdk-file.ts';
 import { type DiscoveryResult, formatDiscoverySummary, listStateFiles, runDiscovery } from './discover/discover.ts';
 import { claimUniqueName, toConfigKey } from './discover/names.ts';
-import { writeDraftConfigFile } from './discover/schema-link.ts';
 import type { ApproverAnswer, InitAnswers } from './discover/write.ts';
+import { writeDraftConfigFile } from './discover/write-draft.ts';
 import { findIdentityProblem } from './discover/write-for-init.ts';
 import { exists, requireWritableOutput } from './files.ts';
 import { formatPersonPlaceholder, isPlaceholderSlackId, SLACK_ID_PLACEHOLDERS } from './placeholders.ts';
-import { CANCELLED_EXIT_STATUS, isYes, PromptCancelled, promptUntilValid, readLine } from './questions.ts';
+import { CANCELLED_EXIT_STATUS, isYes, PromptCancelled, promptUntilValid, readLine } from './prompt.ts';
 import { createSlackCallerFromEnv, isSlackId, parsePastedId, resolveSlackId } from './slack-ids.ts';
-import { type RegionPair, requireKnownRegion, requireRegionPair, UsageError, withUsageErrors } from './usage.ts';
+import { type RegionPair, requireKnownRegion, requireRegionPair, runWithUsageErrors, UsageError } from './usage.ts';
 
 const USAGE = `usage: muster init [--home REGION] [--standby REGION] [--approver 'Ana Souza']... [--me NAME] [--email ADDRESS]
                    [--team T...] [--channel C...] [--app A...] [--tfstate FILE...] [--offline] [--out FILE] [--force]
@@ -33,7 +33,7 @@ const USAGE = `usage: muster init [--home REGION] [--standby REGION] [--approver
 exit status: 0 complete, 1 something is left to fill in or could not be read, 2 wrong usage`;
 
 export function initCommand(args: readonly string[]): Promise<number> {
-  return withUsageErrors('init', USAGE, () => init(args));
+  return runWithUsageErrors('init', USAGE, () => init(args));
 }
 
 function parseInitArgs(args: readonly string[]) {
@@ -95,7 +95,7 @@ async function promptAndWrite(args: readonly string[], terminal: Interface | und
   const { pair, answers } = await promptForAnswers(values, terminal);
   // While it is open Ctrl-C is a key like others, and would not end the reading.
   terminal?.close();
-  const scope = { pair, stateFiles: values.tfstate, offline: values.offline === true };
+  const scope = { pair, stateFiles: values.tfstate, isOffline: values.offline === true };
   const result: DiscoveryResult | number = await runDiscovery(scope, answers);
   if (typeof result === 'number') return result;
   await writeDraftConfigFile(outFile, result.text, canOverwrite);
@@ -124,7 +124,7 @@ async function promptForAnswers(
   values: InitOptions,
   terminal: Interface | undefined,
 ): Promise<{ pair: RegionPair; answers: InitAnswers }> {
-  const prompt = createFlagOrPrompt(terminal);
+  const prompt = createPromptUnlessFlag(terminal);
   const allowsAnyRegion = values['any-region'];
   const email = values.email && createValidator('--email', DeploymentSchema.entries.alarmEmail.wrapped)(values.email);
   const home = await prompt('--home', values.home, 'Home region (serves in normal times)', (text) =>
@@ -168,9 +168,12 @@ async function promptForAnswers(
     (text) => createValidator('--app', AppIdSchema)(parsePastedId('app', text) ?? (text || SLACK_ID_PLACEHOLDERS.app)),
   );
   const people = await promptForApprovers(values.approver, slackTeamId, terminal);
-  const meQuestion = 'Which approver are you, to approve from this AWS sign-in while Slack is down (empty: none)';
-  const callerPersonId = await prompt('--me', getPresetAnswer(values.me, values.offline !== true), meQuestion, (text) =>
-    requireApproverKey(text, people),
+  const callerQuestion = 'Which approver are you, to approve from this AWS sign-in while Slack is down (empty: none)';
+  const callerPersonId = await prompt(
+    '--me',
+    getPresetAnswer(values.me, values.offline !== true),
+    callerQuestion,
+    (text) => requireApproverKey(text, people),
   );
   return {
     pair,
@@ -193,9 +196,12 @@ function listRemainingSetupNotes(
   { slackTeamId, slackAppId, slackChannelId, people, init }: InitAnswers,
   { callerArn }: DiscoveryResult,
 ): readonly string[] {
-  const hasPlaceholder = [slackTeamId, slackAppId, slackChannelId, ...people.flatMap(({ slack }) => slack)].some(
-    (id = '') => isPlaceholderSlackId(id),
-  );
+  const hasPlaceholder = [
+    slackTeamId,
+    slackAppId,
+    slackChannelId,
+    ...people.flatMap(({ slackUserIds }) => slackUserIds),
+  ].some((id = '') => isPlaceholderSlackId(id));
   const identityProblem = init?.callerPersonId ? findIdentityProblem(callerArn) : undefined;
   return [
     ...(hasPlaceholder
@@ -218,19 +224,19 @@ const createValidator =
     throw new UsageError(`${flag} '${text}': ${parsed.issues[0].message}`);
   };
 
-type FlagOrPrompt = (
+type PromptUnlessFlag = (
   flag: string,
   flagValue: string | undefined,
   question: string,
-  accept: (text: string) => string | Promise<string>,
+  validate: (text: string) => string | Promise<string>,
 ) => Promise<string>;
 
 /** Asks again until the answer is good; a flag that is wrong ends it. */
-function createFlagOrPrompt(terminal: Interface | undefined): FlagOrPrompt {
-  return async (flag, flagValue, question, accept) => {
-    if (flagValue !== undefined) return accept(flagValue);
+function createPromptUnlessFlag(terminal: Interface | undefined): PromptUnlessFlag {
+  return async (flag, flagValue, question, validate) => {
+    if (flagValue !== undefined) return validate(flagValue);
     if (terminal === undefined) throw new UsageError(`${flag} is missing, and there is no terminal to ask at`);
-    return promptUntilValid(() => readLine(terminal, `${question}: `), accept);
+    return promptUntilValid(() => readLine(terminal, `${question}: `), validate);
   };
 }
 
@@ -246,7 +252,7 @@ async function promptForApprovers(
   const people: ApproverAnswer[] = [];
   for (const text of flagValues ?? []) people.push(await resolveApprover(text, slackTeamId, claimedKeys));
   if (flagValues === undefined && terminal !== undefined) {
-    const prompt = createFlagOrPrompt(terminal);
+    const prompt = createPromptUnlessFlag(terminal);
     for (let isDone = false; !isDone; ) {
       const stopHint = people.length >= MIN_APPROVERS ? '; empty: no more' : '';
       const example = `the name in Slack, such as Ana Souza${stopHint}`;
@@ -259,8 +265,8 @@ async function promptForApprovers(
   }
   if (people.length < MIN_APPROVERS)
     throw new UsageError(`--approver is needed ${MIN_APPROVERS} times: two people must approve a promote`);
-  const slackUserIds = people.flatMap((person) => person.slack);
-  const duplicateUserId = slackUserIds.find((account, index) => slackUserIds.indexOf(account) !== index);
+  const slackUserIds = people.flatMap((person) => person.slackUserIds);
+  const duplicateUserId = slackUserIds.find((userId, index) => slackUserIds.indexOf(userId) !== index);
   if (duplicateUserId !== undefined)
     throw new UsageError(`--approver: the account ${duplicateUserId} is named twice; it belongs to one person`);
   return people;
@@ -288,5 +294,5 @@ async function resolveApprover(text: string, slackTeamId: string, claimedKeys: S
     toConfigKey((name.split(/\s+/)[0] ?? '').normalize('NFD').replaceAll(/\p{M}/gu, '')),
     claimedKeys,
   );
-  return { id, name, slack: slackIds };
+  return { id, name, slackUserIds: slackIds };
 }

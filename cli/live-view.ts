@@ -30,9 +30,9 @@ export class LiveView {
     this.#seed = seed;
   }
 
-  start(world: World, zero_ms: () => number | undefined): void {
+  start(world: World, getClockZero_ms: () => number | undefined): void {
     this.#world = world;
-    this.#getClockZero_ms = zero_ms;
+    this.#getClockZero_ms = getClockZero_ms;
     world.onCall.push((call) => {
       if (!call.caller.name.startsWith('muster-')) return;
       this.#callCount += 1;
@@ -62,9 +62,9 @@ export class LiveView {
   #lastFrame_ms = 0;
   #drawnLineCount = 0;
 
-  #draw(now_ms: number, ignoresFrameRate = false): void {
+  #draw(now_ms: number, shouldForce = false): void {
     const realNow_ms = performance.now();
-    if (!ignoresFrameRate && realNow_ms - this.#lastFrame_ms < FRAME_MS) return;
+    if (!shouldForce && realNow_ms - this.#lastFrame_ms < FRAME_MS) return;
     this.#lastFrame_ms = realNow_ms;
     const { columns, rows } = process.stdout;
     const lines = fitToTerminal(this.#renderFrame(now_ms), columns || 110, rows || 50);

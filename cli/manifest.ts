@@ -5,12 +5,12 @@ import { normalizeConfigInput } from '../core/base/config/normalize.ts';
 import { formatConfigProblem } from '../core/base/config/problem.ts';
 import { ConfigSchema } from '../core/base/config/schema.ts';
 import { getValueAt } from '../core/base/config/values-at.ts';
-import { readYaml } from '../core/base/config/yaml-file.ts';
+import { parseYamlFile } from '../core/base/config/yaml-file.ts';
 import { FILE_LIMITS } from '../core/base/file-limits.ts';
 import { DEFAULT_SLASH_COMMAND } from '../core/base/slash-command.ts';
 import { readFileWithinLimit } from '../infra/read-limited.ts';
 import { exists } from './files.ts';
-import { UsageError, withUsageErrors } from './usage.ts';
+import { runWithUsageErrors, UsageError } from './usage.ts';
 
 const USAGE = `usage: muster manifest --url URL [--command /dr] [--name Muster] [--config FILE] [--json]
 
@@ -98,7 +98,7 @@ async function readConfiguredSlashCommand(configPath: string | undefined): Promi
   const decodeResult =
     bytes === undefined ? { ok: false as const, failure: CONFIG_TOO_LARGE_PROBLEM } : decodeConfigFile(bytes);
   const yamlResult = decodeResult.ok
-    ? readYaml(decodeResult.value)
+    ? parseYamlFile(decodeResult.value)
     : { ok: false as const, failure: [decodeResult.failure] };
   if (!yamlResult.ok) {
     const [problem] = yamlResult.failure.map((configProblem) => formatConfigProblem(configProblem, file));
@@ -133,7 +133,7 @@ function requireMaxLength(part: keyof typeof MAX_LENGTHS, text: string): void {
 }
 
 export function manifestCommand(args: readonly string[]): Promise<number> {
-  return withUsageErrors('manifest', USAGE, async () => {
+  return runWithUsageErrors('manifest', USAGE, async () => {
     const { values } = parseArgs({
       args: [...args],
       options: {

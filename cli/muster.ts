@@ -6,7 +6,7 @@ import { isHelpWord } from '../core/slack/stray-arguments.ts';
 import { renderCompletionScript } from './completion.ts';
 import { shortenSdkWarning } from './sdk-warning.ts';
 import { UsageError } from './usage.ts';
-import { importNeedingCdk } from './with-cdk.ts';
+import { importCdkDependentModule } from './with-cdk.ts';
 
 /** `muster runbook | head` closes the pipe early. The command finishes its work all the same, without the output. */
 function ignoreClosedPipe(): void {
@@ -61,11 +61,12 @@ const LOCAL_COMMANDS = {
   },
   package: {
     description: 'write templates, code and a Terraform module, to deploy without CDK',
-    run: async (args: readonly string[]) => (await importNeedingCdk(() => import('./package.ts'))).packageCommand(args),
+    run: async (args: readonly string[]) =>
+      (await importCdkDependentModule(() => import('./package.ts'))).packageCommand(args),
   },
   app: {
     description: 'describe the stacks of muster.yaml to CDK, which calls it',
-    run: async (args: readonly string[]) => (await importNeedingCdk(() => import('./app.ts'))).appCommand(args),
+    run: async (args: readonly string[]) => (await importCdkDependentModule(() => import('./app.ts'))).appCommand(args),
   },
   cost: {
     description: 'calculate the cost of an outage, and whether a standby region pays off',
@@ -135,13 +136,13 @@ async function main(args: readonly string[]): Promise<number> {
   if (metaCommand !== undefined) return metaCommand(commandArgs);
   if (REMOTE_COMMANDS.some((row) => row.name === name))
     return (await import('./remote.ts')).remoteCommand(name, commandArgs);
-  const isHelp = commandArgs.length === 1 && commandArgs.every(isHelpWord);
+  const wantsHelp = commandArgs.length === 1 && commandArgs.every(isHelpWord);
   if (Object.hasOwn(LOCAL_COMMANDS, name))
-    return LOCAL_COMMANDS[name as keyof typeof LOCAL_COMMANDS].run(isHelp ? ['--help'] : commandArgs);
-  const { typed, suggestions } = suggestCommands(listCommandNames(), args);
+    return LOCAL_COMMANDS[name as keyof typeof LOCAL_COMMANDS].run(wantsHelp ? ['--help'] : commandArgs);
+  const { typedName, suggestions } = suggestCommands(listCommandNames(), args);
   const suggestion = suggestions.length === 0 ? undefined : suggestions.join("' or '");
   console.error(
-    `muster: there is no command '${typed}'${suggestion === undefined ? '' : `; did you mean '${suggestion}'?`}`,
+    `muster: there is no command '${typedName}'${suggestion === undefined ? '' : `; did you mean '${suggestion}'?`}`,
   );
   console.error("'npx muster help' lists them.");
   return 2;

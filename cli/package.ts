@@ -1,10 +1,10 @@
 import { relative } from 'node:path';
 import { parseArgs } from 'node:util';
-import { packagePath } from '../infra/package-path.ts';
-import { listNonPackagePathsToReplace, writeDeploymentPackage } from '../infra/terraform/package.ts';
+import { resolvePackagePath } from '../infra/package-path.ts';
+import { listConflictingPaths, writeDeploymentPackage } from '../infra/terraform/package.ts';
 import { ensureBuilt } from './built.ts';
 import { readConfig } from './config-file.ts';
-import { UsageError, withUsageErrors } from './usage.ts';
+import { runWithUsageErrors, UsageError } from './usage.ts';
 
 const USAGE = `usage: muster package [--out DIR] [--config muster.yaml] [--deploy-during-operation OPERATION]
 
@@ -18,7 +18,7 @@ const USAGE = `usage: muster package [--out DIR] [--config muster.yaml] [--deplo
 exit status: 0 written, 2 wrong usage or too many applications for one deployment`;
 
 export function packageCommand(args: readonly string[]): Promise<number> {
-  return withUsageErrors('package', USAGE, async () => {
+  return runWithUsageErrors('package', USAGE, async () => {
     const { values } = parseArgs({
       args: [...args],
       options: {
@@ -33,7 +33,7 @@ export function packageCommand(args: readonly string[]): Promise<number> {
       return 0;
     }
     const config = await readConfig(values.config);
-    const nonPackagePaths = listNonPackagePathsToReplace(values.out);
+    const nonPackagePaths = listConflictingPaths(values.out);
     if (nonPackagePaths.length > 0) {
       throw new UsageError(
         `it would replace ${nonPackagePaths.join(', ')}, and that folder holds no earlier package`,
@@ -47,7 +47,7 @@ export function packageCommand(args: readonly string[]): Promise<number> {
     for (const { name, region, account, template } of stacks) {
       console.log(`${name} in ${region}${account === null ? '' : ` of ${account}`}: ${values.out}/${template}`);
     }
-    const deployDocPath = relative('.', packagePath('docs/deploy.md'));
+    const deployDocPath = relative('.', resolvePackagePath('docs/deploy.md'));
     console.log(`How to deploy it with Terraform: ${deployDocPath} (module "${relative('.', values.out)}")`);
     return 0;
   });

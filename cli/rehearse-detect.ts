@@ -4,7 +4,7 @@ import { LOSSES } from '../sandbox/watch/losses.ts';
 import { type BlipsPlayed, type Detection, playBlips, playLosses } from '../sandbox/watch/play.ts';
 import { loadArtifacts } from './artifacts.ts';
 import { chooseApplication, loadSimulatedConfig } from './simulated.ts';
-import { UsageError, withUsageErrors } from './usage.ts';
+import { runWithUsageErrors, UsageError } from './usage.ts';
 
 const USAGE = `usage: muster rehearse detect [--config FILE] [--app NAME] [--seeds N] [--days N] [--json]
 
@@ -36,7 +36,7 @@ interface DetectionTimes {
 }
 
 export const rehearseDetectCommand = (args: readonly string[]): Promise<number> =>
-  withUsageErrors('rehearse detect', USAGE, async () => {
+  runWithUsageErrors('rehearse detect', USAGE, async () => {
     const { values } = parseArgs({
       args: [...args],
       options: {
@@ -53,12 +53,12 @@ export const rehearseDetectCommand = (args: readonly string[]): Promise<number> 
       return 0;
     }
     const seeds = Array.from({ length: parseCount('seeds', values.seeds, MAX_SEEDS) }, (_, index) => String(index + 1));
-    const days = parseCount('days', values.days, MAX_DAYS);
+    const dayCount = parseCount('days', values.days, MAX_DAYS);
     const config = await loadSimulatedConfig(values.config);
     const application = chooseApplication(config, values.app);
     const options = { config, application, artifacts: await loadArtifacts(config, 'direct') };
     const detections = await playLosses(options, seeds);
-    const blipResults = await playBlips({ ...options, seed: '1' }, days);
+    const blipResults = await playBlips({ ...options, seed: '1' }, dayCount);
     const report = {
       application,
       losses: [...new Set(detections.map(({ loss }) => loss))].map((loss) => summarizeDetections(loss, detections)),
@@ -82,12 +82,12 @@ function summarizeDetections(lossName: string, detections: readonly Detection[])
     .filter((detection) => detection.loss === lossName)
     .map(({ told_s }) => told_s ?? Number.POSITIVE_INFINITY);
   const sortedTimes_s = detectionTimes_s.toSorted((a, b) => a - b);
-  const finiteOrNull = (value_s: number | undefined): number | null =>
+  const toFiniteOrNull = (value_s: number | undefined): number | null =>
     Number.isFinite(value_s) ? (value_s ?? null) : null;
   return {
     loss: lossName,
-    p50_s: finiteOrNull(sortedTimes_s[Math.floor((sortedTimes_s.length - 1) / 2)]),
-    worst_s: finiteOrNull(sortedTimes_s.at(-1)),
+    p50_s: toFiniteOrNull(sortedTimes_s[Math.floor((sortedTimes_s.length - 1) / 2)]),
+    worst_s: toFiniteOrNull(sortedTimes_s.at(-1)),
   };
 }
 

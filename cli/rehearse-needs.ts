@@ -2,7 +2,7 @@ import { parseArgs } from 'node:util';
 import { formatNeeds, measureNeeds } from '../sandbox/needs/needs.ts';
 import { loadArtifacts } from './artifacts.ts';
 import { chooseApplication, loadSimulatedConfig, parseSeed } from './simulated.ts';
-import { withUsageErrors } from './usage.ts';
+import { runWithUsageErrors } from './usage.ts';
 
 const USAGE = `usage: muster rehearse needs [--config FILE] [--app NAME] [--seed N] [--json]
 
@@ -23,7 +23,7 @@ const OPTIONS = {
 } as const;
 
 export const rehearseNeedsCommand = (args: readonly string[]): Promise<number> =>
-  withUsageErrors('rehearse needs', USAGE, async () => {
+  runWithUsageErrors('rehearse needs', USAGE, async () => {
     const { values } = parseArgs({ args: [...args], options: OPTIONS });
     if (values.help) {
       console.log(USAGE);

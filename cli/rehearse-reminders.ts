@@ -4,7 +4,7 @@ import { formatCount } from '../core/base/units.ts';
 import { playReminders, type RemindersPlayed } from '../sandbox/reminders/play.ts';
 import { loadArtifacts } from './artifacts.ts';
 import { loadSimulatedConfig, parseSeed } from './simulated.ts';
-import { UsageError, withUsageErrors } from './usage.ts';
+import { runWithUsageErrors, UsageError } from './usage.ts';
 
 const USAGE = `usage: muster rehearse reminders [--config FILE] [--days N] [--seed N] [--json]
 
@@ -19,7 +19,7 @@ exit status: 0 every rule held, 1 anything else, 2 wrong usage`;
 const MAX_DAYS = 1_000;
 
 export const rehearseRemindersCommand = (args: readonly string[]): Promise<number> =>
-  withUsageErrors('rehearse reminders', USAGE, async () => {
+  runWithUsageErrors('rehearse reminders', USAGE, async () => {
     const { values } = parseArgs({
       args: [...args],
       options: {

@@ -15,13 +15,13 @@ import { loadScenarioDeployment } from './artifacts.ts';
 import type { SdkTransport } from './built.ts';
 import { exploreCommand, hasExploreFlag } from './explore.ts';
 import { LiveView } from './live-view.ts';
-import { withOwnStepAnswers } from './own-answers.ts';
+import { withOwnStepAnswers } from './own-step-answers.ts';
 import { rehearseDetectCommand } from './rehearse-detect.ts';
 import { rehearseNeedsCommand } from './rehearse-needs.ts';
 import { rehearseRemindersCommand } from './rehearse-reminders.ts';
 import { formatRehearsalReport } from './report-text.ts';
 import { chooseApplication, loadSimulatedConfig, parseSeed, requireGroup } from './simulated.ts';
-import { UsageError, withUsageErrors } from './usage.ts';
+import { runWithUsageErrors, UsageError } from './usage.ts';
 
 const USAGE = `usage: muster rehearse [promote | failback | drill] [--scenario NAME] [--config FILE] [--app NAME | --all | --group NAME] [--seed N] [--json]
 
@@ -71,7 +71,7 @@ export async function rehearseCommand(args: readonly string[]): Promise<number> 
   if (args[0] === 'needs') return rehearseNeedsCommand(args.slice(1));
   if (args[0] === 'detect') return rehearseDetectCommand(args.slice(1));
   if (hasExploreFlag(args)) return exploreCommand(args);
-  return withUsageErrors('rehearse', USAGE, async () => {
+  return runWithUsageErrors('rehearse', USAGE, async () => {
     const { values, positionals } = parseArgs({ args: [...args], allowPositionals: true, options: OPTIONS });
     if (values.help === true) {
       console.log(USAGE);
@@ -92,9 +92,9 @@ export async function rehearseCommand(args: readonly string[]): Promise<number> 
       console.log(availableScenarios.map((s) => `${s.name.padEnd(width)}  ${s.says}`).join('\n'));
       return 0;
     }
-    const json = values.json === true;
+    const isJson = values.json === true;
     const wantsLiveView = args.length === 0 || values.pace === true;
-    const isPaced = !json && values['no-pace'] !== true && process.stdout.isTTY === true && wantsLiveView;
+    const isPaced = !isJson && values['no-pace'] !== true && process.stdout.isTTY === true && wantsLiveView;
     const transport = values.wire === true ? 'wire' : 'direct';
     const selectedScenarios = isAll
       ? listScenarioPerApplication(config, positionals, values.scenario)
@@ -103,13 +103,13 @@ export async function rehearseCommand(args: readonly string[]): Promise<number> 
     const seed = parseSeed(values.seed);
     const failedApplications: string[] = [];
     for (const scenario of scenarios)
-      if ((await playScenario(config, scenario, seed, { transport, json, isPaced })) !== 0)
+      if ((await playScenario(config, scenario, seed, { transport, isJson, isPaced })) !== 0)
         failedApplications.push(scenario.application);
     const playedApplications = scenarios.map(({ application }) => application);
     // A scenario of the example chooses its own application.
     const isApplicationChosen =
       (values.app ?? group) !== undefined || (!isAll && values.scenario !== undefined && isExample(config));
-    if (!json && !isApplicationChosen && Object.keys(config.applications).length > 1)
+    if (!isJson && !isApplicationChosen && Object.keys(config.applications).length > 1)
       console.log(`\n${formatPlayedApplications(config, playedApplications, isAll ? failedApplications : undefined)}`);
     return failedApplications.length === 0 ? 0 : 1;
   });
@@ -159,7 +159,11 @@ async function playScenario(
   baseConfig: Config,
   scenario: Scenario,
   seed: string,
-  { transport, json, isPaced }: { readonly transport: SdkTransport; readonly json: boolean; readonly isPaced: boolean },
+  {
+    transport,
+    isJson,
+    isPaced,
+  }: { readonly transport: SdkTransport; readonly isJson: boolean; readonly isPaced: boolean },
 ): Promise<number> {
   const { config, artifacts } = await loadScenarioDeployment(baseConfig, scenario, transport);
   const liveView = isPaced ? new LiveView(scenario, seed) : undefined;
@@ -177,15 +181,15 @@ async function playScenario(
   });
   liveView?.finish();
   const result = withSlashCommand(rehearsal.result, config.slack.command);
-  console.log(json ? asSimulated(JSON.stringify(result)) : formatRehearsalReport(result, config.people));
+  console.log(isJson ? asSimulated(JSON.stringify(result)) : formatRehearsalReport(result, config.people));
   return result.outcome === 'succeeded' && result.violations.length === 0 ? 0 : 1;
 }
 
 /** The kinds of rehearsal, each with its scenarios and the default one. */
 const SCENARIOS_BY_KIND = {
-  promote: { scenarios: PROMOTE_SCENARIOS, first: 'home-region-lost' },
-  failback: { scenarios: FAILBACK_SCENARIOS, first: 'after-managed-failover' },
-  drill: { scenarios: [...DRILL_SCENARIOS, ...LIVE_DRILL_SCENARIOS], first: 'rehearsal' },
+  promote: { scenarios: PROMOTE_SCENARIOS, defaultName: 'home-region-lost' },
+  failback: { scenarios: FAILBACK_SCENARIOS, defaultName: 'after-managed-failover' },
+  drill: { scenarios: [...DRILL_SCENARIOS, ...LIVE_DRILL_SCENARIOS], defaultName: 'rehearsal' },
 } as const;
 const isRehearsableKind = (kind: string): kind is keyof typeof SCENARIOS_BY_KIND =>
   Object.hasOwn(SCENARIOS_BY_KIND, kind);
@@ -225,7 +229,7 @@ function requireScenario(
   availableScenarios: readonly Scenario[],
   kind = 'promote',
 ): Scenario {
-  const defaultName = isRehearsableKind(kind) ? SCENARIOS_BY_KIND[kind].first : '';
+  const defaultName = isRehearsableKind(kind) ? SCENARIOS_BY_KIND[kind].defaultName : '';
   const name =
     requestedName ??
     (availableScenarios.some((candidate) => candidate.name === defaultName)

@@ -5,14 +5,14 @@ import { GetFunctionUrlConfigCommand, LambdaClient } from '@aws-sdk/client-lambd
 import { type MusterConnection, RemoteCommandError } from '../client/connection.ts';
 import { runRemoteCommand } from '../client/run.ts';
 import type { Terminal } from '../client/terminal.ts';
-import { DEFAULT_PREFIX, functionName } from '../core/base/names.ts';
+import { DEFAULT_PREFIX, getDeployedFunctionName } from '../core/base/names.ts';
 import { findCommand } from '../core/slack/commands.ts';
 import { isHelpRequest, isHelpWord } from '../core/slack/stray-arguments.ts';
 import { createCliClientConfig, describeAwsError } from './aws-account.ts';
 import { readConfig } from './config-file.ts';
 import { exists, writeWholeFile } from './files.ts';
 import { chooseReportDocument, getReportOptionsHelp, type ReportDocument } from './report-document.ts';
-import { requireWebUrl, UsageError, withUsageErrors } from './usage.ts';
+import { requireWebUrl, runWithUsageErrors, UsageError } from './usage.ts';
 
 const OPTIONS_HELP = `  --json           print only JSON; while it watches, one line for each change
   --no-watch       do not watch the operation afterwards
@@ -28,7 +28,7 @@ exit status: 0 done, 1 refused, not answered, or the operation did not succeed, 
 export async function remoteCommand(name: string, args: readonly string[]): Promise<number> {
   const commandSyntax = findCommand(name)?.usage.replace('/dr', 'muster') ?? `muster ${name}`;
   const usage = `usage: ${commandSyntax} [options]\n\n${getReportOptionsHelp(name)}${OPTIONS_HELP}`;
-  return withUsageErrors(name, usage, async () => {
+  return runWithUsageErrors(name, usage, async () => {
     if (args.some((arg) => /^--dry-?run\b/.test(arg)))
       throw new UsageError(
         'there is no --dry-run',
@@ -54,22 +54,22 @@ export async function remoteCommand(name: string, args: readonly string[]): Prom
       console.log(usage);
       return 0;
     }
-    const document = await chooseReportDocument(name, values);
+    const reportDocument = await chooseReportDocument(name, values);
     const terminal = openTerminal(name);
     try {
       const options = {
-        text: [name, ...positionals].join(' '),
-        json: values.json === true,
-        watch: values['no-watch'] !== true,
+        commandText: [name, ...positionals].join(' '),
+        shouldPrintJson: values.json === true,
+        shouldWatch: values['no-watch'] !== true,
       };
       const connection = await connectToMuster(values);
-      return document === undefined
+      return reportDocument === undefined
         ? await runRemoteCommand(connection, terminal, options)
         : await runAndWriteDocument(
-            document,
+            reportDocument,
             terminal,
             (outputTerminal) =>
-              runRemoteCommand(connection, outputTerminal, { ...options, renderDocument: document.render }),
+              runRemoteCommand(connection, outputTerminal, { ...options, renderDocument: reportDocument.render }),
             values,
           );
     } catch (error) {
@@ -95,16 +95,16 @@ async function wantsHelp(positionalArgs: readonly string[], file = 'muster.yaml'
 async function runAndWriteDocument(
   { file }: ReportDocument,
   terminal: Terminal,
-  runWith: (terminal: Terminal) => Promise<number>,
+  runCommand: (terminal: Terminal) => Promise<number>,
   { force = false }: { readonly force?: boolean | undefined },
 ): Promise<number> {
-  if (file === undefined) return runWith(terminal);
+  if (file === undefined) return runCommand(terminal);
   const capturedTexts: string[] = [];
-  const status = await runWith({ ...terminal, print: (text) => void capturedTexts.push(text) });
-  if (status !== 0) return status;
+  const exitStatus = await runCommand({ ...terminal, print: (text) => void capturedTexts.push(text) });
+  if (exitStatus !== 0) return exitStatus;
   await writeWholeFile(file, capturedTexts.join('\n'), force);
   terminal.show(`The report is in ${file}: open it in a browser.`);
-  return status;
+  return exitStatus;
 }
 
 /** Prints answers to the standard output. Questions and notes for the person at the terminal go to the standard error. */
@@ -166,9 +166,9 @@ export async function connectToMuster({
   const lambda = new LambdaClient(createCliClientConfig(region));
   let clockSkew_ms = 0;
   return {
-    url: givenUrl ?? new URL(await readFunctionUrl(lambda, region, functionName(prefix, 'api'))),
+    url: givenUrl ?? new URL(await readFunctionUrl(lambda, region, getDeployedFunctionName(prefix, 'api'))),
     region,
-    credentials: async () => {
+    loadCredentials: async () => {
       try {
         return await lambda.config.credentials();
       } catch (error) {
@@ -181,7 +181,7 @@ export async function connectToMuster({
     },
     now_ms: () => Date.now() + clockSkew_ms,
     sleep: (delay_ms) => new Promise((resolve) => setTimeout(resolve, delay_ms)),
-    newId: () => randomUUID(),
+    createId: () => randomUUID(),
     send: async ({ url: target, ...request }) => {
       const answer = await fetch(target, { ...request, signal: AbortSignal.timeout(REQUEST_TIMEOUT_MS) });
       // Signatures follow the server's clock, as those of the AWS SDKs do. A fast sandbox is far ahead of this machine.

@@ -4,7 +4,7 @@ import { parseArgs } from 'node:util';
 import { withSlashCommand } from '../core/base/slash-command.ts';
 import { renderRunbook } from '../core/features/runbook/runbook.ts';
 import { readConfig, requireApplication } from './config-file.ts';
-import { withUsageErrors } from './usage.ts';
+import { runWithUsageErrors } from './usage.ts';
 
 const USAGE = `usage: muster runbook [application] [--out DIR] [--config muster.yaml]
 
@@ -16,7 +16,7 @@ const USAGE = `usage: muster runbook [application] [--out DIR] [--config muster.
 exit status: 0 written, 2 wrong usage`;
 
 export function runbookCommand(args: readonly string[]): Promise<number> {
-  return withUsageErrors('runbook', USAGE, async () => {
+  return runWithUsageErrors('runbook', USAGE, async () => {
     const { values, positionals } = parseArgs({
       args: [...args],
       allowPositionals: true,

@@ -8,7 +8,7 @@ import { runBrowserSandbox } from './browser.ts';
 import { runRepl } from './repl.ts';
 import { formatSandboxHelp } from './sandbox-text.ts';
 import { loadSimulatedConfig, parseSeed } from './simulated.ts';
-import { UsageError, withUsageErrors } from './usage.ts';
+import { runWithUsageErrors, UsageError } from './usage.ts';
 
 const USAGE = `usage: muster sandbox [--config FILE] [--speed N] [--port-base PORT] [--seed N] [--talk] [--json]
        muster sandbox --browser [--port PORT] [--config FILE] [--seed N]
@@ -30,7 +30,7 @@ interface SandboxOptions {
   readonly portBase: number;
   readonly seed: string;
   readonly isInteractive: boolean;
-  readonly json: boolean;
+  readonly isJson: boolean;
 }
 
 /** The world is this old when its ports open: targets are healthy, metrics exist, caches are warm. */
@@ -38,25 +38,25 @@ const WARM_UP_MS = 6 * 60_000;
 
 /** `muster sandbox ...`: the simulated world on local ports, until a signal ends it. */
 export const runSandbox = (args: readonly string[]): Promise<number> =>
-  withUsageErrors('sandbox', USAGE, async () => {
+  runWithUsageErrors('sandbox', USAGE, async () => {
     if (args.includes('--browser') && !args.includes('--help') && !args.includes('-h')) return runBrowserSandbox(args);
     const options = parseSandboxArgs(args);
     if (options === undefined) {
       console.log(USAGE);
       return 0;
     }
-    const { world, open } = await openSandbox(options).catch(exitIfPortTaken);
+    const { world, openedPorts } = await openSandbox(options).catch(exitIfPortTaken);
     const stopSignal = waitForStopSignal();
     process.on('uncaughtException', reportDefect);
-    const { speed, json, isInteractive } = options;
+    const { speed, isJson, isInteractive } = options;
     console.log(
-      json
-        ? JSON.stringify(open.ports)
-        : withSlashCommand(formatSandboxHelp(world, open.ports, speed), world.config.slack.command),
+      isJson
+        ? JSON.stringify(openedPorts.ports)
+        : withSlashCommand(formatSandboxHelp(world, openedPorts.ports, speed), world.config.slack.command),
     );
     await (isInteractive ? Promise.race([stopSignal, runRepl(world)]) : stopSignal);
-    await open.close();
-    if (!json) console.log('\nThe sandbox is closed.');
+    await openedPorts.close();
+    if (!isJson) console.log('\nThe sandbox is closed.');
     // The world's own clock would keep the process alive.
     process.exit(0);
   });
@@ -66,14 +66,14 @@ async function openSandbox({
   speed,
   portBase,
   seed,
-}: SandboxOptions): Promise<{ world: World; open: OpenPorts }> {
+}: SandboxOptions): Promise<{ world: World; openedPorts: OpenPorts }> {
   const config = await loadSimulatedConfig(file);
   const artifacts = await loadArtifacts(config);
   const openedAt_ms = Date.now();
   const clock = new LiveClock(openedAt_ms - WARM_UP_MS, speed);
   const world = createWorld({ config, artifacts, clock, seed: `sandbox/${seed}`, isWatched: true });
   await clock.goLive(openedAt_ms);
-  return { world, open: await openPorts({ world, speed, portBase }) };
+  return { world, openedPorts: await openPorts({ world, speed, portBase }) };
 }
 
 /** Reports a defect and goes on. A world with a defect is still more useful than none. */
@@ -126,6 +126,6 @@ function parseSandboxArgs(args: readonly string[]): SandboxOptions | undefined {
     portBase,
     seed: parseSeed(values.seed),
     isInteractive: values.talk,
-    json: values.json,
+    isJson: values.json,
   };
 }

@@ -43,7 +43,7 @@ export async function resolveSlackId(
     );
   }
   const matches = findSlackEntries(
-    await (kind === 'channel' ? listSlackChannels : listWorkspaceMembers)(call, teamId),
+    await (kind === 'channel' ? listSlackChannels : listActiveHumanMembers)(call, teamId),
     text,
   );
   const [entry, ...others] = matches;
@@ -82,7 +82,7 @@ export function findSlackEntries(list: readonly SlackDirectoryEntry[], text: str
 
 export async function listSlackChannels(call: SlackCall, teamId: string): Promise<readonly SlackDirectoryEntry[]> {
   const types = 'public_channel,private_channel';
-  const channels = await listAll(call, 'conversations.list', 'channels', {
+  const channels = await listAllSlackItems(call, 'conversations.list', 'channels', {
     types,
     exclude_archived: 'true',
     ...toTeamArgument(teamId),
@@ -90,8 +90,8 @@ export async function listSlackChannels(call: SlackCall, teamId: string): Promis
   return channels.map((data) => ({ id: String(data['id']), label: `#${data['name']}`, names: [data['name']], data }));
 }
 
-export async function listWorkspaceMembers(call: SlackCall, teamId: string): Promise<readonly SlackDirectoryEntry[]> {
-  const members = await listAll(call, 'users.list', 'members', toTeamArgument(teamId));
+export async function listActiveHumanMembers(call: SlackCall, teamId: string): Promise<readonly SlackDirectoryEntry[]> {
+  const members = await listAllSlackItems(call, 'users.list', 'members', toTeamArgument(teamId));
   return members
     .filter((data) => data['deleted'] !== true && data['is_bot'] !== true)
     .map((data) => {
@@ -109,14 +109,17 @@ export async function listWorkspaceMembers(call: SlackCall, teamId: string): Pro
 const toTeamArgument = (teamId: string): Readonly<Record<string, string>> =>
   isPlaceholderSlackId(teamId) ? {} : { team_id: teamId };
 
-function listAll(call: SlackCall, method: string, itemsKey: string, args: Readonly<Record<string, string>>) {
+function listAllSlackItems(call: SlackCall, method: string, itemsKey: string, args: Readonly<Record<string, string>>) {
   return readAllPages<SlackObject>(async (cursor) => {
     const input = { ...args, limit: '200', ...(cursor === undefined ? {} : { cursor }) };
     const { ok, error, body } = await call(method, input).catch((cause: unknown) => {
       throw cause instanceof SlackUnavailableError ? new UsageError(cause.message) : cause;
     });
     if (!ok) throw new UsageError(`Slack refuses ${method} to the bot token: ${error}`);
-    const next = (body['response_metadata'] as SlackObject | undefined)?.['next_cursor'];
-    return { items: body[itemsKey] as readonly SlackObject[], next: typeof next === 'string' ? next : undefined };
+    const nextCursor = (body['response_metadata'] as SlackObject | undefined)?.['next_cursor'];
+    return {
+      items: body[itemsKey] as readonly SlackObject[],
+      next: typeof nextCursor === 'string' ? nextCursor : undefined,
+    };
   });
 }

@@ -18,7 +18,7 @@ export class UsageError extends Error {
 }
 
 /** Runs a command. Exit status 2: wrong usage. */
-export async function withUsageErrors(command: string, usage: string, run: () => Promise<number>): Promise<number> {
+export async function runWithUsageErrors(command: string, usage: string, run: () => Promise<number>): Promise<number> {
   try {
     return await run();
   } catch (error) {
@@ -30,8 +30,8 @@ export async function withUsageErrors(command: string, usage: string, run: () =>
 
 /** Prints what is wrong and what to do, one line each, so that a typing error needs no manual. Returns the exit status. */
 function printUsageError(command: string, usage: string, problemText: string, todo: string | undefined): number {
-  const [, flag] = /^Unknown option '(--[^']+)'/.exec(problemText) ?? [];
-  const suggestion = flag && findNearestWord(flag, [...new Set(usage.match(/--[a-z][a-z-]*/g))]);
+  const [, unknownFlag] = /^Unknown option '(--[^']+)'/.exec(problemText) ?? [];
+  const suggestion = unknownFlag && findNearestWord(unknownFlag, [...new Set(usage.match(/--[a-z][a-z-]*/g))]);
   // Node adds how to write an argument that begins with '-', which no command takes.
   const shortReason = problemText.replace(/(Unknown option '[^']+')\. To specify .*/s, '$1');
   console.error(`muster ${command}: ${shortReason}${suggestion ? `; did you mean '${suggestion}'?` : ''}`);
@@ -90,7 +90,7 @@ export function requireRegionPair(
   return pair;
 }
 
-/** A region that exists; `any`: or may exist by now. Throws UsageError. */
+/** A region that exists; `allowsAnyRegion`: or may exist by now. Throws UsageError. */
 export function requireKnownRegion(
   flag: 'home' | 'standby',
   name: string | undefined,

@@ -4,7 +4,7 @@ import { UsageError } from './usage.ts';
  * Returns the module that `load` imports, which needs CDK. CDK is a peer dependency, and some installations leave it
  * out. Throws UsageError if it is missing.
  */
-export async function importNeedingCdk<T>(load: () => Promise<T>): Promise<T> {
+export async function importCdkDependentModule<T>(load: () => Promise<T>): Promise<T> {
   try {
     return await load();
   } catch (error) {

@@ -24,12 +24,12 @@ export interface MusterConnection {
   /** Muster's region. */
   readonly region: string;
   /** Asked for every request: a session may have been renewed meanwhile. */
-  credentials(): Promise<Credentials>;
+  loadCredentials(): Promise<Credentials>;
   /** Unix milliseconds. An answer may correct this clock. */
   now_ms(): number;
   sleep(delay_ms: number): Promise<void>;
   /** Unique to one sending. */
-  newId(): string;
+  createId(): string;
   /** Rejects if Muster does not answer in time. */
   send(request: HttpRequest): Promise<{ readonly status: number; readonly text: string }>;
 }
@@ -64,7 +64,7 @@ const CLOCK_SKEW_PATTERN = /Signature (expired|not yet current)|signed more than
 
 async function postSigned(connection: MusterConnection, form: string): ReturnType<MusterConnection['send']> {
   const { url, region, now_ms } = connection;
-  const credentials = await connection.credentials();
+  const credentials = await connection.loadCredentials();
   const signedAt_ms = now_ms();
   const body = JSON.stringify(await signAsCaller(form, region, credentials, Math.floor(signedAt_ms / 1000)));
   const signer = new SignatureV4({ service: 'lambda', region, credentials, sha256: Sha256, applyChecksum: false });

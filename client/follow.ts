@@ -1,4 +1,4 @@
-import type { WatchCommandData } from '../core/features/watch/watch.ts';
+import type { WatchCommandData } from '../core/features/watch/command-data.ts';
 import { encodeCommandForm } from '../lambdas/slack/slack-forms.ts';
 import { type MusterConnection, RemoteCommandError, sendForm } from './connection.ts';
 import { toTerminalText } from './markup.ts';
@@ -17,21 +17,22 @@ export const isWatchData = (data: object | undefined): data is WatchCommandData 
 export async function followOperation(
   connection: MusterConnection,
   terminal: Terminal,
-  { json, watch }: RemoteCommandOptions,
+  { shouldPrintJson, shouldWatch }: RemoteCommandOptions,
   initialProgress: WatchCommandData,
 ): Promise<number> {
   let progress = initialProgress;
   let lastSummary = '';
   for (;;) {
     const { operation, lines, upTo } = progress;
-    if (json && (lines.length > 0 || operation.says !== lastSummary)) terminal.print(JSON.stringify(progress));
-    if (!json) {
+    if (shouldPrintJson && (lines.length > 0 || operation.says !== lastSummary))
+      terminal.print(JSON.stringify(progress));
+    if (!shouldPrintJson) {
       for (const line of lines) terminal.print(toTerminalText(line, terminal.isColored));
       if (operation.says !== lastSummary) terminal.print(toTerminalText(`*${operation.says}*`, terminal.isColored));
     }
     lastSummary = operation.says;
     if (operation.outcome !== null) return operation.outcome === 'succeeded' ? 0 : 1;
-    if (!watch) return 0;
+    if (!shouldWatch) return 0;
     await connection.sleep(POLL_INTERVAL_MS);
     progress = await pollWithRetry(connection, terminal, `watch ${operation.id} ${upTo}`);
   }
@@ -48,7 +49,7 @@ async function pollWithRetry(
     try {
       const { data } = await sendForm(
         connection,
-        encodeCommandForm({ text: commandText, triggerId: connection.newId() }),
+        encodeCommandForm({ text: commandText, triggerId: connection.createId() }),
       );
       if (isWatchData(data)) return data;
       throw new RemoteCommandError('Muster answered what this version cannot read', 'refused');

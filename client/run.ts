@@ -21,7 +21,7 @@ export async function runRemoteCommand(
   try {
     const response = await sendForm(
       connection,
-      encodeCommandForm({ text: options.text, triggerId: connection.newId() }),
+      encodeCommandForm({ text: options.commandText, triggerId: connection.createId() }),
     );
     if (isWatchData(response.data)) return await followOperation(connection, terminal, options, response.data);
     const { view } = response;
@@ -39,7 +39,7 @@ export async function runRemoteCommand(
 function printResponse(
   terminal: Terminal,
   { view, said, data }: CliResponse,
-  { json, renderDocument }: RemoteCommandOptions,
+  { shouldPrintJson, renderDocument }: RemoteCommandOptions,
 ): void {
   if (view?.callback_id === REFUSAL_MODAL)
     throw new RemoteCommandError(formatModal(view, false).replaceAll('\n', ' '), 'refused');
@@ -47,7 +47,7 @@ function printResponse(
   if (data !== undefined && 'refused' in data)
     throw new RemoteCommandError(toTerminalText(said.join(' '), false), 'refused');
   if (renderDocument !== undefined) terminal.print(renderDocument(data));
-  else if (json) terminal.print(JSON.stringify(data ?? { says: toTerminalText(said.join('\n'), false) }));
+  else if (shouldPrintJson) terminal.print(JSON.stringify(data ?? { says: toTerminalText(said.join('\n'), false) }));
   else for (const text of said) terminal.print(toTerminalText(text, terminal.isColored));
 }
 
@@ -71,17 +71,17 @@ async function submitModalAndFollow(
     const { callback_id: callbackId, private_metadata: metadata } = view;
     const response = await sendForm(
       connection,
-      encodeSubmissionForm({ viewId: connection.newId(), callbackId, metadata, values }),
+      encodeSubmissionForm({ viewId: connection.createId(), callbackId, metadata, values }),
     );
     const { answer } = response;
     if (answer === null) {
       const { operation = '' } = JSON.parse(metadata) as { readonly operation?: string };
       const responseText = toTerminalText(response.said.join('\n'), false);
       // While it watches, each line of JSON is a change of the operation.
-      if (options.json && options.watch) terminal.show(responseText);
+      if (options.shouldPrintJson && options.shouldWatch) terminal.show(responseText);
       else printResponse(terminal, { ...response, data: response.data ?? { operation, says: responseText } }, options);
-      return options.watch
-        ? await runRemoteCommand(connection, terminal, { ...options, text: `watch ${operation}` })
+      return options.shouldWatch
+        ? await runRemoteCommand(connection, terminal, { ...options, commandText: `watch ${operation}` })
         : 0;
     }
     if (answer.response_action === 'update') {

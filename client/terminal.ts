@@ -16,11 +16,11 @@ export interface Terminal extends Prompter {
 
 export interface RemoteCommandOptions {
   /** As behind `/dr`: `status shop`. */
-  readonly text: string;
+  readonly commandText: string;
   /** Data instead of words. */
-  readonly json: boolean;
+  readonly shouldPrintJson: boolean;
   /** The data as a document instead. */
   readonly renderDocument?: (data: object | undefined) => string;
   /** Go on until the operation that was asked for, or decided, has ended. */
-  readonly watch: boolean;
+  readonly shouldWatch: boolean;
 }

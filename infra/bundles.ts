@@ -1,10 +1,10 @@
 import { existsSync, readFileSync } from 'node:fs';
 import type { Config } from '../core/base/config/schema.ts';
-import { packagePath } from './package-path.ts';
+import { resolvePackagePath } from './package-path.ts';
 
 /** The bundle of a function as scripts/build.ts made it, without a configuration. */
 export function readBuiltBundle(bundleName: string): string {
-  const file = packagePath(`dist/lambdas/${bundleName}.cjs`);
+  const file = resolvePackagePath(`dist/lambdas/${bundleName}.cjs`);
   if (!existsSync(file)) throw new Error(`the bundle ${bundleName} is not built: run \`npm run build\` first`);
   return readFileSync(file, 'utf8');
 }

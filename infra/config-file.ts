@@ -12,14 +12,14 @@ export class InvalidConfigError extends Error {
 }
 
 /** The one place that reads `muster.yaml`, for the CDK app, the scripts and every command. */
-export function checkConfigFile(file: string): ConfigResult {
+export function parseConfigFile(file: string): ConfigResult {
   const bytes = readFileWithinLimit(file, FILE_LIMITS.config_bytes);
   return bytes === undefined ? err([CONFIG_TOO_LARGE_PROBLEM]) : parseConfig(bytes);
 }
 
 /** `muster.yaml`, valid, after its warnings were written to the standard error. Throws InvalidConfigError. */
 export function loadConfigFile(file: string): Config {
-  const result = checkConfigFile(file);
+  const result = parseConfigFile(file);
   printConfigWarnings(result, file);
   return requireValidConfig(result, file);
 }

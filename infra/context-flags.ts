@@ -8,12 +8,12 @@ type DeploymentConfig = Config['deployment'];
 
 /** The flags `-c NAME=VALUE` of the first release, each with the key of `deployment` that came after it. */
 const DEPLOYMENT_CONTEXT_FLAGS = {
-  email: { key: 'alarmEmail', accepted: DeploymentSchema.entries.alarmEmail },
+  email: { key: 'alarmEmail', schema: DeploymentSchema.entries.alarmEmail },
   // Any text that leads people to it, as it always was.
-  runbook: { key: 'runbookUrl', accepted: v.string() },
+  runbook: { key: 'runbookUrl', schema: v.string() },
   warm: {
     key: 'warmReceiver',
-    accepted: v.pipe(
+    schema: v.pipe(
       v.picklist(['yes', 'true', 'no', 'false'], 'write yes or no'),
       v.transform((input) => input === 'yes' || input === 'true'),
     ),
@@ -31,10 +31,10 @@ export function getContextFlag(app: Stage, name: string): string | undefined {
  * a flag has a value that its key cannot have.
  */
 export function applyContextFlags(app: Stage, deploymentConfig: DeploymentConfig): DeploymentConfig {
-  const overrides = Object.entries(DEPLOYMENT_CONTEXT_FLAGS).flatMap(([name, { key, accepted }]) => {
+  const overrides = Object.entries(DEPLOYMENT_CONTEXT_FLAGS).flatMap(([name, { key, schema }]) => {
     const input = getContextFlag(app, name);
     if (input === undefined) return [];
-    const parsed = v.safeParse(accepted, input);
+    const parsed = v.safeParse(schema, input);
     if (!parsed.success) throw new InvalidConfigError(`-c ${name}=${input}: ${parsed.issues[0].message}`);
     console.error(
       `muster: -c ${name}=${input} sets deployment.${key} for this deployment only. To keep it, write the key into muster.yaml.`,

@@ -33,19 +33,19 @@ export const scopeToAccount = (deployment: DeploymentTarget, account: string | u
 });
 
 export const functionName = (deployment: DeploymentTarget, name: string): string =>
-  names.functionName(deployment.prefix, name);
+  names.getDeployedFunctionName(deployment.prefix, name);
 /** Returns the name of a function's role, the same in every account. */
 export const functionRoleName = (deployment: DeploymentTarget, name: string): string =>
   getFunctionRoleName(functionName(deployment, name), deployment.region);
 /** The name contains the region, because IAM has none. */
 export const commandLinePolicyName = ({ prefix, region }: DeploymentTarget): string =>
   `${prefix}-command-line-${region}`;
-export const tableName = (deployment: DeploymentTarget): string => names.ledgerTableName(deployment.prefix);
-export const machineName = (deployment: DeploymentTarget, name: string): string =>
-  names.stateMachineName(deployment.prefix, name);
-export const topicName = (deployment: DeploymentTarget): string => names.pagingTopicName(deployment.prefix);
+export const tableName = (deployment: DeploymentTarget): string => names.getLedgerTableName(deployment.prefix);
+export const machineName = (deployment: DeploymentTarget, kind: string): string =>
+  names.getStateMachineName(deployment.prefix, kind);
+export const topicName = (deployment: DeploymentTarget): string => names.getPagingTopicName(deployment.prefix);
 export const logGroupName = (deployment: DeploymentTarget, name: string): string =>
-  names.logGroupName(deployment.prefix, name);
+  names.getLogGroupName(deployment.prefix, name);
 
 /** `arn:<partition>:<service>:<region>:<this account>:<rest>`. */
 export const arn = (service: string, region: string, resource: string): string =>
@@ -57,8 +57,8 @@ export const functionArn = (deployment: DeploymentTarget, name: string): string 
   arn('lambda', deployment.region, `function:${functionName(deployment, name)}`);
 export const tableArn = (deployment: DeploymentTarget): string =>
   arn('dynamodb', deployment.region, `table/${tableName(deployment)}`);
-export const machineArn = (deployment: DeploymentTarget, name: string): string =>
-  arn('states', deployment.region, `stateMachine:${machineName(deployment, name)}`);
+export const machineArn = (deployment: DeploymentTarget, kind: string): string =>
+  arn('states', deployment.region, `stateMachine:${machineName(deployment, kind)}`);
 /** Returns the common start of all state machines' ARNs. `-<kind>` follows. */
 export const machineArnPrefix = (deployment: DeploymentTarget): string =>
   arn('states', deployment.region, `stateMachine:${deployment.prefix}`);

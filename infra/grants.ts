@@ -37,7 +37,7 @@ import {
   allowWriteArchive,
   allowWriteLogs,
   type MusterResourceArns,
-} from './grants/muster.ts';
+} from './grants/muster-resources.ts';
 import { allowCheckOwnStepFunctions, allowUndoOwnCapacityStep } from './grants/own-steps.ts';
 import {
   createStepAppGrantBuilder,
@@ -276,8 +276,8 @@ function allowFailureDestination(
   deployment: DeploymentTarget,
   musterArns: MusterResourceArns,
 ): readonly Grant[] {
-  if (spec.onFailure !== undefined)
-    return [{ ...requireSingleGrant(allowInvoke(deployment, spec.onFailure)), sid: 'GivenUp' }];
+  if (spec.onFailureFunction !== undefined)
+    return [{ ...requireSingleGrant(allowInvoke(deployment, spec.onFailureFunction)), sid: 'GivenUp' }];
   return isAsynchronous(spec) || TABLE_STREAM_READERS.some((name) => name === spec.name)
     ? allowSendToDeadLetterQueue(musterArns)
     : [];
@@ -288,10 +288,10 @@ function allowFailureDestination(
  * callers see a failure.
  */
 export const isAsynchronous = (spec: FunctionSpec): boolean =>
-  spec.onFailure !== undefined ||
+  spec.onFailureFunction !== undefined ||
   spec.schedule !== undefined ||
   spec.onExecutionStatuses !== undefined ||
-  MAIN_FUNCTIONS.some((other) => other.onFailure === spec.name) ||
+  MAIN_FUNCTIONS.some((other) => other.onFailureFunction === spec.name) ||
   // The reconciler asks the one to draw once more; a topic calls the other.
   ['notify', 'relay'].includes(spec.name);
 
@@ -389,7 +389,7 @@ export function getFlagEndpointGrants(
   return [...allowWriteLogs(deployment, name), ...allowReadFlag(flag)];
 }
 
-export const getAwaitCheckGrants = (deployment: DeploymentTarget): readonly Grant[] => [
+export const getAwaitHealthCheckGrants = (deployment: DeploymentTarget): readonly Grant[] => [
   ...allowWriteLogs(deployment, AWAIT_HEALTH_CHECK_FUNCTION.name),
   ...allowAwaitHealthChecks(),
 ];

@@ -16,7 +16,7 @@ interface TemplateResource {
 type Resources = Readonly<Record<string, TemplateResource>>;
 
 /** Context for an app whose stacks are checked here. CDK's own count would throw first, and names no next action. */
-export const NO_CDK_RESOURCE_LIMIT = { '@aws-cdk/core:stackResourceLimit': 0 };
+export const NO_RESOURCE_LIMIT_CONTEXT = { '@aws-cdk/core:stackResourceLimit': 0 };
 
 /** `muster.yaml` describes more than one deployment takes. Each line names a limit and what to do. */
 export class TemplateLimitError extends Error {

@@ -4,4 +4,4 @@ import { fileURLToPath } from 'node:url';
 const PACKAGE_ROOT = new URL('..', import.meta.url);
 
 /** The path of a file that every installation has (`files` in package.json), such as `muster.schema.json`. */
-export const packagePath = (path: string): string => fileURLToPath(new URL(path, PACKAGE_ROOT));
+export const resolvePackagePath = (path: string): string => fileURLToPath(new URL(path, PACKAGE_ROOT));

@@ -1,7 +1,7 @@
 import { writeFileSync } from 'node:fs';
 import { OPERATION_KINDS, type OperationKind } from '../core/base/kinds.ts';
 import { OPERATION_DEFINITIONS } from '../core/operations/registry.ts';
-import { packagePath } from '../infra/package-path.ts';
+import { resolvePackagePath } from '../infra/package-path.ts';
 import { compileStateMachine } from '../statemachines/compile.ts';
 
 /** The text of `statemachines/<kind>.asl.json`: the same source gives the same bytes. */
@@ -10,7 +10,7 @@ export function compileMachine(kind: OperationKind): string {
 }
 
 export function machineFile(kind: OperationKind): string {
-  return packagePath(`statemachines/${kind}.asl.json`);
+  return resolvePackagePath(`statemachines/${kind}.asl.json`);
 }
 
 if (import.meta.main) {

@@ -6,7 +6,7 @@ import { getStepDefinition } from '../core/operations/registry.ts';
 import { loadConfigFile } from '../infra/config-file.ts';
 import { createDeploymentTarget } from '../infra/deployment-target.ts';
 import type { Grant } from '../infra/grants/grant.ts';
-import type { MusterResourceArns } from '../infra/grants/muster.ts';
+import type { MusterResourceArns } from '../infra/grants/muster-resources.ts';
 import { getFunctionGrants } from '../infra/grants.ts';
 
 const file = (path: string): string => fileURLToPath(new URL(`../${path}`, import.meta.url));
@@ -18,7 +18,7 @@ const OWN: MusterResourceArns = {
   macKeyArn: '<key: MAC>',
   dataKeyArn: '<key: data>',
   streamArn: '<the table’s stream>',
-  archiveArn: '<archive bucket>',
+  archiveBucketArn: '<archive bucket>',
   deadLetterQueueArn: '<dropped queue>',
 };
 

@@ -1,11 +1,11 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import { toJsonSchema } from '@valibot/to-json-schema';
 import { ConfigSchema } from '../core/base/config/schema.ts';
-import { packagePath } from '../infra/package-path.ts';
+import { resolvePackagePath } from '../infra/package-path.ts';
 import { configurationPage, described, type Node } from './configuration.ts';
 
-export const SCHEMA_FILE = packagePath('muster.schema.json');
-const CONFIGURATION_PAGE = packagePath('docs/configuration.md');
+export const SCHEMA_FILE = resolvePackagePath('muster.schema.json');
+const CONFIGURATION_PAGE = resolvePackagePath('docs/configuration.md');
 
 /** Rules that JSON Schema cannot express; `parseConfig` checks them. */
 const UNSAID = ['check', 'trim', 'transform', 'metadata'];

@@ -2,9 +2,9 @@ import { readFileSync, writeFileSync } from 'node:fs';
 import { APPLICATION_CHANGING_KINDS } from '../core/base/kinds.ts';
 import type { StepDefinition } from '../core/engine/step-definition.ts';
 import { listSteps } from '../core/operations/registry.ts';
-import { packagePath } from '../infra/package-path.ts';
+import { resolvePackagePath } from '../infra/package-path.ts';
 
-const STEPS_PAGE = packagePath('docs/steps.md');
+const STEPS_PAGE = resolvePackagePath('docs/steps.md');
 
 const DOCUMENTED = [...new Map(APPLICATION_CHANGING_KINDS.flatMap(listSteps).map((step) => [step.id, step])).values()];
 

@@ -34,14 +34,14 @@ export function compileStateMachine({
   flow,
   close,
 }: OperationDefinition): StateMachineDefinition {
-  const first = flow[0];
-  if (first === undefined) throw new Error('a flow needs at least one part');
+  const firstPart = flow[0];
+  if (firstPart === undefined) throw new Error('a flow needs at least one part');
   const approvalPart = flow.find(hasApproval);
   const stateAfterFlow = KIND_TRAITS[kind].changes === 'rolled-back' ? close.id : 'ended';
   const exits = { done: stateAfterFlow, stop: close.id, ask: approvalPart && getEntryState(approvalPart) };
   return {
     Comment: comment,
-    StartAt: getEntryState(first),
+    StartAt: getEntryState(firstPart),
     TimeoutSeconds: timeout_s,
     States: mergeStates([
       compileChain(flow, exits),
@@ -70,8 +70,8 @@ function getEntryState(part: FlowNode): string {
 function compileChain(parts: readonly FlowNode[], exits: NextStates): States {
   return mergeStates(
     parts.map((part, index) => {
-      const next = parts[index + 1];
-      return compilePart(part, { ...exits, done: next === undefined ? exits.done : getEntryState(next) });
+      const nextPart = parts[index + 1];
+      return compilePart(part, { ...exits, done: nextPart === undefined ? exits.done : getEntryState(nextPart) });
     }),
   );
 }
@@ -99,10 +99,10 @@ function compileStep({ id, comment }: StepDefinition, exits: NextStates, stateOn
   return {
     [id]: createInvokeTask({
       comment,
-      function: `step-${id}`,
+      functionName: `step-${id}`,
       timeout_s: getFunctionTimeout_s(`step-${id}`),
-      step: id,
-      next: `${id}-next`,
+      stepId: id,
+      nextState: `${id}-next`,
       stateOnError: `${id}-crashed`,
     }),
     [`${id}-next`]: createChoiceState(`Goes where ${id} says.`, {
@@ -127,29 +127,29 @@ function compileStep({ id, comment }: StepDefinition, exits: NextStates, stateOn
  * Whatever is broken there, too, the operation goes on trying: it never ends because something crashed.
  */
 function compileCrashHandling(
-  name: string,
-  blamedStep: string,
+  stateName: string,
+  blamedStepId: string,
   exits: NextStates & { readonly again: string },
 ): States {
   return {
-    [`${name}-crashed`]: createInvokeTask({
-      comment: `Writes to the ledger that ${name} failed for good, and asks people.`,
-      function: 'crashed',
+    [`${stateName}-crashed`]: createInvokeTask({
+      comment: `Writes to the ledger that ${stateName} failed for good, and asks people.`,
+      functionName: 'crashed',
       timeout_s: getFunctionTimeout_s('crashed'),
-      step: blamedStep,
+      stepId: blamedStepId,
       errorPath: '$.error',
-      next: `${name}-crashed-next`,
-      stateOnError: `${name}-crashed-wait`,
+      nextState: `${stateName}-crashed-next`,
+      stateOnError: `${stateName}-crashed-wait`,
     }),
-    [`${name}-crashed-next`]: createChoiceState(`Goes where people said after ${name} failed.`, {
+    [`${stateName}-crashed-next`]: createChoiceState(`Goes where people said after ${stateName} failed.`, {
       ...exits,
-      unknown: `${name}-crashed-wait`,
+      unknown: `${stateName}-crashed-wait`,
     }),
-    [`${name}-crashed-wait`]: {
+    [`${stateName}-crashed-wait`]: {
       Type: 'Wait',
-      Comment: `Even the record of the failure failed; tries ${name} again.`,
+      Comment: `Even the record of the failure failed; tries ${stateName} again.`,
       Seconds: 30,
-      Next: name,
+      Next: stateName,
     },
   };
 }
@@ -160,10 +160,10 @@ function compileApproval(part: Extract<FlowNode, { kind: 'approval' }>, exits: N
   return {
     [requestStateName]: createCallbackTask({
       comment: request.comment,
-      function: `step-${requestStateName}`,
+      functionName: `step-${requestStateName}`,
       timeout_s: 30,
-      step: requestStateName,
-      next: readStateName,
+      stepId: requestStateName,
+      nextState: readStateName,
       stateOnError: `${requestStateName}-failed`,
     }),
     // Without it, a request that fails at once would be posted in a tight loop until the history is full.
@@ -226,11 +226,11 @@ function compileWarmUp({ steps }: Extract<FlowNode, { kind: 'warm' }>, exits: Ne
 }
 
 function compileBranch(parts: readonly FlowNode[]): { StartAt: string; States: States } {
-  const first = parts[0];
-  if (first === undefined) throw new Error('a branch needs at least one part');
-  const endStateName = `${getEntryState(first)}-branch-ended`;
+  const firstPart = parts[0];
+  if (firstPart === undefined) throw new Error('a branch needs at least one part');
+  const endStateName = `${getEntryState(firstPart)}-branch-ended`;
   return {
-    StartAt: getEntryState(first),
+    StartAt: getEntryState(firstPart),
     States: mergeStates([
       compileChain(parts, { done: endStateName, stop: endStateName, ask: endStateName }),
       { [endStateName]: { Type: 'Succeed', Comment: 'This branch is over; the next step reads the ledger.' } },

@@ -65,10 +65,10 @@ const APPROVAL_RETRY = [
 interface TaskOptions {
   readonly comment: string;
   /** The function's name without the deployment's prefix. */
-  readonly function: string;
+  readonly functionName: string;
   readonly timeout_s: number;
-  readonly step: string;
-  readonly next: string;
+  readonly stepId: string;
+  readonly nextState: string;
 }
 
 /** Calls a function and keeps its answer (a StepResult) in `$.result.answer`; nothing else travels through the machine. */
@@ -85,7 +85,7 @@ export function createInvokeTask(
     TimeoutSeconds: options.timeout_s + TASK_TIMEOUT_MARGIN_S,
     Retry: options.errorPath === undefined ? STEP_RETRY : CRASH_HANDLER_RETRY,
     Catch: [{ ErrorEquals: ['States.ALL'], ResultPath: '$.error', Next: options.stateOnError }],
-    Next: options.next,
+    Next: options.nextState,
   };
 }
 
@@ -100,18 +100,18 @@ export function createCallbackTask(options: TaskOptions & { readonly stateOnErro
     TimeoutSeconds: options.timeout_s,
     Retry: APPROVAL_RETRY,
     Catch: [
-      { ErrorEquals: ['States.Timeout'], ResultPath: null, Next: options.next },
+      { ErrorEquals: ['States.Timeout'], ResultPath: null, Next: options.nextState },
       { ErrorEquals: ['States.ALL'], ResultPath: null, Next: options.stateOnError },
     ],
-    Next: options.next,
+    Next: options.nextState,
   };
 }
 
 /** `${Prefix}` is filled in at deployment; the context object is the same inside a Parallel's branches. */
 function createTaskParameters(options: TaskOptions, extraPayload: Readonly<Record<string, string>>): object {
   return {
-    FunctionName: `\${Prefix}-${options.function}`,
-    Payload: { 'operation.$': '$$.Execution.Input.operation', step: options.step, ...extraPayload },
+    FunctionName: `\${Prefix}-${options.functionName}`,
+    Payload: { 'operation.$': '$$.Execution.Input.operation', step: options.stepId, ...extraPayload },
   };
 }
 

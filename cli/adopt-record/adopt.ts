@@ -75,9 +75,9 @@ async function requireHealthyHomeChecks(
   pairSets: readonly RecordSet[],
 ): Promise<readonly string[]> {
   const exemptCheckIds = [traffic.healthCheckId, ...pairSets.map(({ HealthCheckId }) => HealthCheckId)];
-  const oldHomeSetCheckIds = oldSets.filter((set) => isHomeSet(set, traffic)).map(({ HealthCheckId }) => HealthCheckId);
+  const oldHomeCheckIds = oldSets.filter((set) => isHomeSet(set, traffic)).map(({ HealthCheckId }) => HealthCheckId);
   const unreadCheckIds: string[] = [];
-  for (const id of new Set([traffic.homeCheckId, ...oldHomeSetCheckIds])) {
+  for (const id of new Set([traffic.homeCheckId, ...oldHomeCheckIds])) {
     if (id !== undefined && !exemptCheckIds.includes(id) && !(await requireHealthyIfReadable(dependencies, id)))
       unreadCheckIds.push(id);
   }
@@ -122,8 +122,8 @@ async function sendChanges(
 const IN_SYNC_TIMEOUT_MS = 180_000;
 
 async function waitForInSync({ route53, timer }: AdoptDependencies, Id: string | undefined): Promise<boolean> {
-  const deadline_ms = timer.now_ms() + IN_SYNC_TIMEOUT_MS;
-  while (timer.now_ms() < deadline_ms) {
+  const deadline_ms = timer.getNow_ms() + IN_SYNC_TIMEOUT_MS;
+  while (timer.getNow_ms() < deadline_ms) {
     const change = await tryCall(route53.send(new GetChangeCommand({ Id })));
     if (change.ok && change.value.ChangeInfo?.Status === 'INSYNC') return true;
     if (!change.ok && change.failure.kind === 'refused') return false;

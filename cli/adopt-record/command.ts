@@ -6,7 +6,7 @@ import type { ApplicationConfig } from '../../core/base/config/schema.ts';
 import { createCliClientConfig, describeAwsError, NoCredentials, readCallerIdentity } from '../aws-account.ts';
 import { readConfig, requireApplication } from '../config-file.ts';
 import { openTerminal } from '../remote.ts';
-import { UsageError, withUsageErrors } from '../usage.ts';
+import { runWithUsageErrors, UsageError } from '../usage.ts';
 import { adoptRecord } from './adopt.ts';
 import { AdoptRecordError } from './checks.ts';
 
@@ -20,7 +20,7 @@ const USAGE = `usage: muster adopt-record <application> [--yes] [--config muster
 
 exit status: 0 the pair is there, 1 it is not, 2 wrong usage`;
 
-const REQUIRED_ACTIONS = [
+const REQUIRED_IAM_ACTIONS = [
   'ListResourceRecordSets',
   'ChangeResourceRecordSets',
   'GetChange',
@@ -30,7 +30,7 @@ const REQUIRED_ACTIONS = [
 ];
 
 export function adoptRecordCommand(args: readonly string[]): Promise<number> {
-  return withUsageErrors('adopt-record', USAGE, async () => {
+  return runWithUsageErrors('adopt-record', USAGE, async () => {
     const { values, positionals } = parseArgs({
       args: [...args],
       allowPositionals: true,
@@ -55,7 +55,7 @@ export function adoptRecordCommand(args: readonly string[]): Promise<number> {
       // It explains missing and expired credentials.
       await readCallerIdentity(app.standby);
       const route53 = new Route53Client(createCliClientConfig(ROUTE_53_REGION));
-      const timer = { now_ms: () => Date.now(), sleep };
+      const timer = { getNow_ms: () => Date.now(), sleep };
       return await adoptRecord({ route53, timer, terminal }, traffic, { isConfirmed: values.yes === true });
     } catch (error) {
       terminal.printError(`${formatFailure(error, app)}.\nNothing was changed.`);
@@ -69,10 +69,10 @@ export function adoptRecordCommand(args: readonly string[]): Promise<number> {
 function formatFailure(error: unknown, { account, traffic }: ApplicationConfig): string {
   if (error instanceof AdoptRecordError) return error.message;
   if (error instanceof NoCredentials) return `${error.message}: ${error.todo}`;
-  const { denied, text } = describeAwsError(error);
+  const { isDenied, text } = describeAwsError(error);
   const accountText = account === undefined ? "the application's account" : `the account ${account.id}`;
-  const todo = denied
-    ? `Sign in to ${accountText}, with the rights ${REQUIRED_ACTIONS.map((action) => `route53:${action}`).join(', ')}`
+  const todo = isDenied
+    ? `Sign in to ${accountText}, with the rights ${REQUIRED_IAM_ACTIONS.map((action) => `route53:${action}`).join(', ')}`
     : `Check that you are signed in to ${accountText}, and that it has the hosted zone ${traffic.hostedZoneId}`;
   return `a call to AWS failed: ${text}. ${todo}`;
 }

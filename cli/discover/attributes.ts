@@ -12,8 +12,8 @@ export const asStrings = (value: unknown): readonly string[] =>
   asArray(value).filter((each) => typeof each === 'string');
 export const asBlocks = (value: unknown): readonly TerraformAttributes[] =>
   asArray(value).filter((each): each is TerraformAttributes => typeof each === 'object' && each !== null);
-export const lastArnSegment = (arn: string): string => arn.slice(arn.lastIndexOf('/') + 1);
-export const distinctNonEmpty = (names: readonly string[]): readonly string[] => [
+export const getLastArnSegment = (arn: string): string => arn.slice(arn.lastIndexOf('/') + 1);
+export const dedupeNonEmpty = (names: readonly string[]): readonly string[] => [
   ...new Set(names.filter((name) => name !== '')),
 ];
 

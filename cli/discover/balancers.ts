@@ -8,13 +8,13 @@ export const findServicesBehind = createLookup<EcsService>((service) => service.
 export const findScalingGroupsBehind = createLookup<ScalingGroup>((group) => group.targetGroupArns);
 const findGroupsByBalancer = createLookup<TargetGroup>((group) => group.loadBalancerArns);
 const findBalancersByArn = createLookup<LoadBalancer>((balancer) => balancer.arn);
-const findByHost = createLookup<LoadBalancer>((balancer) => balancer.host);
+const lookUpBalancersByHost = createLookup<LoadBalancer>((balancer) => balancer.host);
 
 export const getName = ({ name }: { readonly name: string }): string => name;
 export const getQualifiedServiceName = ({ cluster, name }: EcsService): string => `${cluster}/${name}`;
 
 export const findBalancersByHost = ({ loadBalancers }: RegionInventory, host: string): readonly LoadBalancer[] =>
-  findByHost(loadBalancers.items, host);
+  lookUpBalancersByHost(loadBalancers.items, host);
 
 export const listTargetGroupArnsBehind = (balancerArn: string, { targetGroups }: RegionInventory): readonly string[] =>
   findGroupsByBalancer(targetGroups.items, balancerArn).map((group) => group.arn);
@@ -33,7 +33,7 @@ export function sortTargetGroupsPublicFirst(
   inventory: RegionInventory,
   preferredArns: readonly string[],
 ): readonly string[] {
-  const rank = (arn: string): number => {
+  const getRank = (arn: string): number => {
     const ports = findTargetGroupsByArn(inventory.targetGroups.items, arn)[0]?.ports ?? [];
     const isPublic = findBalancersForGroups([arn], inventory).some((balancer) => !balancer.isInternal);
     return [preferredArns.includes(arn), isPublic, ports.includes(443), ports.includes(80)].reduce(
@@ -41,11 +41,11 @@ export function sortTargetGroupsPublicFirst(
       0,
     );
   };
-  return arns.toSorted((a, b) => rank(b) - rank(a));
+  return arns.toSorted((a, b) => getRank(b) - getRank(a));
 }
 
 /** Returns the only load balancer that users can reach, or undefined if there are several. */
-export function findSoleFrontBalancer(balancers: readonly LoadBalancer[]): LoadBalancer | undefined {
+export function findSoleUserFacingBalancer(balancers: readonly LoadBalancer[]): LoadBalancer | undefined {
   const publicBalancers = balancers.filter((balancer) => !balancer.isInternal);
   const [balancer, ...others] = publicBalancers.length > 0 ? publicBalancers : balancers;
   return others.length === 0 ? balancer : undefined;
@@ -67,7 +67,7 @@ export function findCounterpartBalancer(
       findCounterpart(group, otherInventory.scalingGroups.items, getName, regions),
     ),
   ];
-  const counterpartBalancer = findSoleFrontBalancer(
+  const counterpartBalancer = findSoleUserFacingBalancer(
     findBalancersForGroups(
       counterparts.flatMap((each) => each?.targetGroupArns ?? []),
       otherInventory,

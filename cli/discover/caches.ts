@@ -37,18 +37,18 @@ export function readGlobalDatastores(pair: RegionPair, reader: AccountReader): P
 /** The secondary names its Global Datastore, and the Global Datastore its primary. */
 export function listTerraformCaches(resources: readonly TerraformResource[], pair: RegionPair): readonly CacheConfig[] {
   const groups = resources.filter(({ type }) => type === 'aws_elasticache_replication_group');
-  const idOf = ({ attributes }: TerraformResource): string =>
+  const getGroupId = ({ attributes }: TerraformResource): string =>
     asString(attributes['replication_group_id']) || asString(attributes['id']);
   const findGroups = indexBy(groups, (resource) => [
     `in ${asString(resource.attributes['global_replication_group_id'])}`,
-    idOf(resource),
+    getGroupId(resource),
   ]);
   const members = resources
     .filter(({ type }) => type === 'aws_elasticache_global_replication_group')
     .flatMap(({ attributes }) => {
       const globalDatastore = asString(attributes['global_replication_group_id']) || asString(attributes['id']);
       const memberGroups = findGroups([`in ${globalDatastore}`, asString(attributes['primary_replication_group_id'])]);
-      return memberGroups.map((resource) => ({ globalDatastore, region: resource.region, id: idOf(resource) }));
+      return memberGroups.map((resource) => ({ globalDatastore, region: resource.region, id: getGroupId(resource) }));
     });
   return pairMembers(members, pair);
 }
@@ -56,8 +56,9 @@ export function listTerraformCaches(resources: readonly TerraformResource[], pai
 function pairMembers(members: readonly DatastoreMember[], { home, standby }: RegionPair): readonly CacheConfig[] {
   const findMembers = indexBy(members, (member) => member.globalDatastore);
   return [...new Set(members.map((member) => member.globalDatastore))].flatMap((globalDatastore) => {
-    const idIn = (region: string) => findMembers(globalDatastore).find((member) => member.region === region)?.id;
-    const [homeId, standbyId] = [idIn(home), idIn(standby)];
+    const findMemberIdIn = (region: string) =>
+      findMembers(globalDatastore).find((member) => member.region === region)?.id;
+    const [homeId, standbyId] = [findMemberIdIn(home), findMemberIdIn(standby)];
     return homeId && standbyId ? [{ globalDatastore, home: homeId, standby: standbyId }] : [];
   });
 }

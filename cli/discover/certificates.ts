@@ -9,7 +9,7 @@ import type { AccountReader } from './reader.ts';
  * Returns the region with the names on its load balancers' certificates. It reads only the certificates of load
  * balancers without a record.
  */
-export async function withCertificates(
+export async function addCertificateNames(
   inventory: RegionInventory,
   records: readonly AliasOrCname[],
   reader: AccountReader,

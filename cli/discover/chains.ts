@@ -17,11 +17,11 @@ export const listPublicRecords = memoize(({ records, zones }: Inventory): readon
   return records.items.filter((item) => !privateZoneIds.has(item.zoneId));
 });
 
-const findByName = createLookup<AliasOrCname>((record) => record.name);
-const findByTarget = createLookup<AliasOrCname>((record) => record.target);
+const findRecordsByName = createLookup<AliasOrCname>((record) => record.name);
+const findRecordsByTarget = createLookup<AliasOrCname>((record) => record.target);
 
 export const findRecordSetsByExactName = (inventory: Inventory, name: string): readonly AliasOrCname[] =>
-  findByName(listPublicRecords(inventory), name);
+  findRecordsByName(listPublicRecords(inventory), name);
 
 /** Returns the record sets that answer for a host: its own, or those of the nearest wildcard. */
 export function findAnsweringRecordSets(inventory: Inventory, host: string): readonly AliasOrCname[] {
@@ -34,7 +34,8 @@ export function findAnsweringRecordSets(inventory: Inventory, host: string): rea
 export function listNamesLeadingTo(inventory: Inventory, host: string): readonly string[] {
   const names = new Set([host]);
   // A set also visits what is added meanwhile, and nothing twice: records may form a loop.
-  for (const name of names) for (const set of findByTarget(listPublicRecords(inventory), name)) names.add(set.name);
+  for (const name of names)
+    for (const set of findRecordsByTarget(listPublicRecords(inventory), name)) names.add(set.name);
   return [...names].slice(1);
 }
 
@@ -76,7 +77,7 @@ export function findSingleRegionChainEnd(inventory: Inventory, host: string): Dn
 export const listRegionalNames = memoize((inventory: Inventory): ReadonlySet<string> => {
   const records = listPublicRecords(inventory);
   const names = [...new Set(records.map((record) => record.name))];
-  const sideOf = (name: string): Side | undefined => findSingleRegionChainEnd(inventory, name)?.side;
+  const findSideOfName = (name: string): Side | undefined => findSingleRegionChainEnd(inventory, name)?.side;
   const findSameBaseNames = indexBy(names, removeLocationLabels);
   const isNamedAfterRegion = (name: string): boolean => {
     const end = findSingleRegionChainEnd(inventory, name);
@@ -85,20 +86,20 @@ export const listRegionalNames = memoize((inventory: Inventory): ReadonlySet<str
     const hasOtherName = (): boolean => listNamesLeadingTo(inventory, end.host).length > 1;
     if (hasRegionCode(name, inventory.home.region) && hasOtherName()) return true;
     const otherSideNames = findSameBaseNames(removeLocationLabels(name)).filter(
-      (otherName) => (sideOf(otherName) ?? end.side) !== end.side,
+      (otherName) => (findSideOfName(otherName) ?? end.side) !== end.side,
     );
     // Of `app` and `app-dr`, the first is the users' name.
     const labelCount = name.split(/[.-]/).length;
     return otherSideNames.length > 0 && labelCount > removeLocationLabels(name).split(/[.-]/).filter(Boolean).length;
   };
   const twoRegionEdgeOrigins = (inventory.edges ?? [])
-    .filter((edge) => new Set(edge.origins.flatMap((host) => sideOf(host) ?? [])).size > 1)
+    .filter((edge) => new Set(edge.origins.flatMap((host) => findSideOfName(host) ?? [])).size > 1)
     .flatMap((edge) => edge.origins);
   const routingPolicyTargets = records
     .filter((record) => record.setIdentifier !== undefined)
     .map((record) => record.target);
   const isSingleRegionName = (name: string): boolean =>
-    findAnsweringRecordSets(inventory, name).length > 0 && sideOf(name) !== undefined;
+    findAnsweringRecordSets(inventory, name).length > 0 && findSideOfName(name) !== undefined;
   const regionalNames = new Set([
     ...[...routingPolicyTargets, ...twoRegionEdgeOrigins].filter(isSingleRegionName),
     ...names.filter(isNamedAfterRegion),

@@ -1,13 +1,13 @@
-import { REPLICA_ENGINES } from '../../core/data/rds-replica/instance.ts';
+import { SUPPORTED_REPLICA_ENGINES } from '../../core/data/rds-replica/instance.ts';
 import type { DatabaseCluster, GlobalCluster, Inventory, RegionInventory } from './inventory.ts';
 import { createLookup, indexBy, memoize } from './lookup.ts';
 import { listWordPrefixes, listWordRuns, toNameStem } from './names.ts';
 import {
   type Listing,
-  partialListing,
   type SearchResult,
   toKnownResult,
   toNotSeenResult,
+  toPartialListing,
   toSearchResult,
 } from './search-result.ts';
 
@@ -19,7 +19,7 @@ export interface DatabaseDraft {
   readonly home: SearchResult<string>;
   readonly standby: SearchResult<string>;
   /** Home's instances. Missing if discover could not read them. */
-  readonly instances?: readonly string[] | undefined;
+  readonly homeInstances?: readonly string[] | undefined;
 }
 
 interface DatabaseHints {
@@ -38,7 +38,9 @@ export function findDatabase(
   const [draft, ...others] = nameMatches.length === 0 && isOnlyApplication ? usableDatabases : nameMatches;
   if (draft !== undefined && others.length === 0) {
     const homeCluster = findCluster(draft.home, inventory.home);
-    return toKnownResult(homeCluster?.instances === undefined ? draft : { ...draft, instances: homeCluster.instances });
+    return toKnownResult(
+      homeCluster?.instanceIds === undefined ? draft : { ...draft, homeInstances: homeCluster.instanceIds },
+    );
   }
   const { home, standby } = inventory;
   // Instances outside a cluster, such as read replicas, are listed in `unmoved`.
@@ -46,8 +48,8 @@ export function findDatabase(
     listGlobalClusters(inventory),
     home.databaseClusters,
     standby.databaseClusters,
-    home.unmoved,
-    standby.unmoved,
+    home.unmovedResources,
+    standby.unmovedResources,
   ];
   const isComplete = listings.every((listing) => listing.isComplete);
   return toSearchResult<DatabaseDraft>(undefined, { isComplete }, listUsableDatabaseNames(inventory));
@@ -57,9 +59,9 @@ const listUsableDatabaseNames = memoize((inventory: Inventory) =>
   listUsableDatabases(inventory).map(formatDatabaseName),
 );
 
-export const REPLICA_LABEL = ' (rds-replica)';
+export const REPLICA_NAME_SUFFIX = ' (rds-replica)';
 export const formatDatabaseName = ({ globalCluster, isReplica }: DatabaseDraft): string =>
-  isReplica ? `${globalCluster}${REPLICA_LABEL}` : globalCluster;
+  isReplica ? `${globalCluster}${REPLICA_NAME_SUFFIX}` : globalCluster;
 
 const findClustersById = createLookup<DatabaseCluster>((cluster) => cluster.id);
 const findClustersByGlobalId = createLookup<DatabaseCluster>((cluster) => cluster.globalCluster ?? []);
@@ -74,13 +76,13 @@ export const listUsableDatabases = memoize((inventory: Inventory): readonly Data
 
 /** The standby's read replicas of an instance at home that is no replica itself. A source in another region is an ARN. */
 function listReplicaPairs({ home, standby }: Inventory): readonly DatabaseDraft[] {
-  return standby.unmoved.items.flatMap(({ name, replicationSource = '', engine = '' }) => {
+  return standby.unmovedResources.items.flatMap(({ name, replicationSource = '', engine = '' }) => {
     const sourceId = getArnResourceId(replicationSource);
-    const homeInstance = home.unmoved.items.find(
+    const homeInstance = home.unmovedResources.items.find(
       (item) => item.kind === 'aws_db_instance' && item.name.toLowerCase() === sourceId,
     );
     const isSupported = [engine, homeInstance?.engine].every(
-      (engineName) => !engineName || REPLICA_ENGINES.includes(engineName),
+      (engineName) => !engineName || SUPPORTED_REPLICA_ENGINES.includes(engineName),
     );
     if (
       getArnRegion(replicationSource) !== home.region ||
@@ -112,20 +114,20 @@ const listUsableGlobalClusters = memoize((inventory: Inventory): readonly Databa
 );
 
 const indexUsableDatabases = memoize((inventory: Inventory) => {
-  const stemOf = ({ globalCluster }: DatabaseDraft): string =>
+  const getStem = ({ globalCluster }: DatabaseDraft): string =>
     toNameStem(globalCluster, [inventory.home.region, inventory.standby.region]);
   return {
-    byStem: indexBy(listUsableDatabases(inventory), stemOf),
-    byBeginning: indexBy(listUsableDatabases(inventory), (draft) => listWordPrefixes(stemOf(draft))),
-    byRun: indexBy(listUsableDatabases(inventory), (draft) => listWordRuns(stemOf(draft))),
+    findByStem: indexBy(listUsableDatabases(inventory), getStem),
+    findByPrefix: indexBy(listUsableDatabases(inventory), (draft) => listWordPrefixes(getStem(draft))),
+    findByWordRun: indexBy(listUsableDatabases(inventory), (draft) => listWordRuns(getStem(draft))),
   };
 });
 
 /** Those whose names are, begin with, or have in them an application's words. Its own name comes first among the words. */
 export function findDatabasesNamedAfter(nameStems: readonly string[], inventory: Inventory): readonly DatabaseDraft[] {
-  const { byStem, byBeginning: byPrefix, byRun: byWordRun } = indexUsableDatabases(inventory);
+  const { findByStem, findByPrefix: byPrefix, findByWordRun: byWordRun } = indexUsableDatabases(inventory);
   const [applicationName = ''] = nameStems;
-  const nameMatches = byStem(nameStems);
+  const nameMatches = findByStem(nameStems);
   if (nameMatches.length > 0) return nameMatches;
   const prefixMatches = byPrefix(nameStems);
   const wordRunMatches = byWordRun(toNameStem(applicationName, []));
@@ -146,7 +148,7 @@ const listGlobalClusters = memoize(({ globalClusters, home, standby }: Inventory
   ].flatMap(({ globalCluster: id, engine, version }) =>
     id === undefined || listedIds.has(id)
       ? []
-      : [{ id, engine, version, memberArns: partialListing([]), writerArn: undefined }],
+      : [{ id, engine, version, memberArns: toPartialListing([]), writerArn: undefined }],
   );
   const items = [...globalClusters.items, ...unlistedGlobalClusters].map((globalCluster) => {
     const memberArns = findClustersByGlobalId(clusters, globalCluster.id).map((cluster) => cluster.arn);
@@ -209,8 +211,8 @@ export function listDatabaseNotes(
 function listHeadlessNotes(database: DatabaseDraft, { home, standby }: Inventory): readonly string[] {
   const cluster = findCluster(database.standby, standby);
   const areInstancesKnown =
-    standby.databaseClusters.isComplete || (findCluster(database.home, home)?.instances ?? []).length > 0;
-  if (cluster?.instances?.length !== 0 || !areInstancesKnown) return [];
+    standby.databaseClusters.isComplete || (findCluster(database.home, home)?.instanceIds ?? []).length > 0;
+  if (cluster?.instanceIds?.length !== 0 || !areInstancesKnown) return [];
   return [
     `the standby's cluster ${cluster.id} has no instance, so a promote is refused: add one in ${standby.region}, or set database.addInstance`,
   ];
@@ -218,10 +220,10 @@ function listHeadlessNotes(database: DatabaseDraft, { home, standby }: Inventory
 
 /** Managed failover needs the same version in all members (Aurora User Guide, "Recovering from an unplanned outage"). */
 function listVersionNotes(database: DatabaseDraft, inventory: Inventory): readonly string[] {
-  const versionOf = (id: SearchResult<string>, regionInventory: RegionInventory): string | undefined =>
+  const findVersion = (id: SearchResult<string>, regionInventory: RegionInventory): string | undefined =>
     findCluster(id, regionInventory)?.version || undefined;
-  const homeVersion = versionOf(database.home, inventory.home);
-  const standbyVersion = versionOf(database.standby, inventory.standby);
+  const homeVersion = findVersion(database.home, inventory.home);
+  const standbyVersion = findVersion(database.standby, inventory.standby);
   if (homeVersion === undefined || standbyVersion === undefined || homeVersion === standbyVersion) return [];
   return [`the engine versions differ (${homeVersion}, ${standbyVersion}): only a detach is possible until they agree`];
 }

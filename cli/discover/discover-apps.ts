@@ -1,5 +1,6 @@
 import { isWildcardName } from '../../core/aws/alias.ts';
 import { groupBy } from '../../core/base/group-by.ts';
+import { attachGatewayWorkloads, findAppsWithoutRecord } from './apps-without-record.ts';
 import { findBalancersByHost, listTargetGroupArnsBehind } from './balancers.ts';
 import {
   findRecordSetsByExactName,
@@ -16,7 +17,6 @@ import { createLookup } from './lookup.ts';
 import { findRoutedName, type RoutedName } from './routed-names.ts';
 import { toKnownResult, toNotSeenResult } from './search-result.ts';
 import { type DnsNameGroup, splitByApplication } from './shared-balancer.ts';
-import { attachGatewayWorkloads, findAppsWithoutRecord } from './unrecorded.ts';
 
 /**
  * Finds applications by the records that decide between the regions, and those without a record by the services that run
@@ -58,7 +58,7 @@ export function discoverApps(inventory: Inventory): readonly DiscoveredApp[] {
   return [...apps, ...findAppsWithoutRecord(inventory, apps)];
 }
 
-const findZones = createLookup<Zone>((zone) => zone.id);
+const findZonesById = createLookup<Zone>((zone) => zone.id);
 const compareShortFirstWildcardLast = (a: string, b: string): number =>
   Number(isWildcardName(a)) - Number(isWildcardName(b)) || a.length - b.length;
 
@@ -94,7 +94,7 @@ function createAppFromNames(
   const [siteHost = userFacingHost] = [mainName, ...movedNames]
     .flatMap((name) => listCloudFrontSiteNames(inventory, name.record))
     .toSorted(compareShortFirstWildcardLast);
-  const zoneName = findZones(inventory.zones.items, mainName.zoneId)[0]?.name;
+  const zoneName = findZonesById(inventory.zones.items, mainName.zoneId)[0]?.name;
   const titleHost = (siteHost === `www.${zoneName}` ? siteHost.slice(4) : siteHost).replace(/^\*\./, '');
   return {
     title: titleHost.split('.')[0] ?? titleHost,
@@ -114,7 +114,7 @@ function createAppFromNames(
           : toNotSeenResult([mainName, ...sameNameInOtherZones].map((name) => name.zoneId)),
       home: toKnownResult(home),
       standby,
-      ipv6: [mainName, ...movedNames].every((name) => name.ipv6),
+      hasIpv6Alias: [mainName, ...movedNames].every((name) => name.hasIpv6Alias),
       ttl_s: mainName.ttl_s,
       routing: mainName.routing,
       strategyDraft,
@@ -169,7 +169,7 @@ function listGatewayAppsWithoutRecord(
               : toNotSeenResult(matchingZones.map((zone) => zone.id)),
           home: toKnownResult({ target: host, zoneId }),
           standby: standbyGateway,
-          ipv6: false,
+          hasIpv6Alias: false,
           strategyDraft: { strategy: 'record' },
         },
         notes: [

@@ -1,14 +1,14 @@
 import { parseArgs } from 'node:util';
 import { type AwsIdentity, describeIdentityFailure, readCallerIdentity } from '../aws-account.ts';
 import { requireWritableOutput } from '../files.ts';
-import { type RegionPair, requireRegionPair, UsageError, withUsageErrors } from '../usage.ts';
+import { type RegionPair, requireRegionPair, runWithUsageErrors, UsageError } from '../usage.ts';
 import { draftApplications } from './draft.ts';
 import { createEmptyInventory, mergeInventories } from './inventory.ts';
 import { readAccount } from './read-account.ts';
 import { AccountReader } from './reader.ts';
-import { writeDraftConfigFile } from './schema-link.ts';
 import { readTerraform } from './terraform.ts';
 import { type InitAnswers, NO_ANSWERS, type RenderedConfig, renderConfig } from './write.ts';
+import { writeDraftConfigFile } from './write-draft.ts';
 
 const USAGE = `usage: muster discover --home REGION --standby REGION [--tfstate FILE...] [--out FILE] [--force] [--offline]
 
@@ -24,7 +24,7 @@ const USAGE = `usage: muster discover --home REGION --standby REGION [--tfstate 
 exit status: 0 complete, 1 something is left to fill in or could not be read, 2 wrong usage`;
 
 export function discoverCommand(args: readonly string[]): Promise<number> {
-  return withUsageErrors('discover', USAGE, () => discover(args));
+  return runWithUsageErrors('discover', USAGE, () => discover(args));
 }
 
 async function discover(args: readonly string[]): Promise<number> {
@@ -50,7 +50,7 @@ async function discover(args: readonly string[]): Promise<number> {
   const outPath = values.out ?? 'muster.yaml';
   // Checked before minutes of reading, not after.
   if (outPath !== '-') await requireWritableOutput('--out', outPath, values.force === true);
-  const scope = { pair, stateFiles: listStateFiles(values.tfstate, positionals), offline: values.offline === true };
+  const scope = { pair, stateFiles: listStateFiles(values.tfstate, positionals), isOffline: values.offline === true };
   const result = await runDiscovery(scope, NO_ANSWERS);
   if (typeof result === 'number') return result;
   if (outPath === '-') process.stdout.write(result.text);
@@ -72,7 +72,7 @@ export function listStateFiles(
 export interface DiscoveryScope {
   readonly pair: RegionPair;
   readonly stateFiles: readonly string[];
-  readonly offline: boolean;
+  readonly isOffline: boolean;
 }
 
 export interface DiscoveryResult extends RenderedConfig {
@@ -83,10 +83,10 @@ export interface DiscoveryResult extends RenderedConfig {
 
 /** Reads everything there is and writes the file's text, or tells why not and gives the exit status. */
 export async function runDiscovery(scope: DiscoveryScope, answers: InitAnswers): Promise<DiscoveryResult | number> {
-  const { pair, stateFiles, offline } = scope;
-  if (offline && stateFiles.length === 0) throw new UsageError('--offline needs at least one --tfstate');
+  const { pair, stateFiles, isOffline } = scope;
+  if (isOffline && stateFiles.length === 0) throw new UsageError('--offline needs at least one --tfstate');
   const stateInventory = stateFiles.length === 0 ? undefined : await readTerraform(stateFiles, pair);
-  const identity = offline ? undefined : await identifyCaller(pair);
+  const identity = isOffline ? undefined : await identifyCaller(pair);
   if (typeof identity === 'number') return identity;
   const reader = new AccountReader();
   const accountInventory =

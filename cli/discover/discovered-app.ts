@@ -20,7 +20,7 @@ export interface TrafficDraft {
   readonly zoneId: SearchResult<string>;
   readonly home: SearchResult<DnsTarget>;
   readonly standby: SearchResult<DnsTarget>;
-  readonly ipv6: boolean;
+  readonly hasIpv6Alias: boolean;
   /** The TTL of a CNAME. Undefined for an alias. */
   readonly ttl_s?: number | undefined;
   readonly strategyDraft: StrategyDraft;
@@ -49,11 +49,11 @@ const toDnsTarget = ({ host, zoneId }: LoadBalancer): DnsTarget => ({ target: ho
 export const toDnsTargetResult = (result: SearchResult<LoadBalancer>): SearchResult<DnsTarget> =>
   result.kind === 'known' ? toKnownResult(toDnsTarget(result.value)) : result;
 
-const findByTitle = createLookup<DiscoveredApp>((app) => toNameStem(app.title, []));
+const findAppsByTitleStem = createLookup<DiscoveredApp>((app) => toNameStem(app.title, []));
 
 /** Returns the applications whose name is in a resource's name; of `shop` and `shop-admin`, the longer one first. */
 export const findAppsNamedIn = memoize(
   (apps: readonly DiscoveredApp[], name: string): readonly DiscoveredApp[] =>
-    findByTitle(apps, listWordRuns(name)).toSorted((a, b) => b.title.length - a.title.length),
+    findAppsByTitleStem(apps, listWordRuns(name)).toSorted((a, b) => b.title.length - a.title.length),
   (name) => name,
 );

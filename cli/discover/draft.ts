@@ -83,7 +83,7 @@ function draftApplication(
   const nameStems = [name, ...ownServices.map((service) => toNameStem(service.cluster, context.regions))];
   const database = findDatabase(inventory, { nameStems, isOnlyApplication: context.isOnlyApplication });
   const { targetGroups } = inventory.home;
-  const targetGroupArns = services.items.flatMap((service) => service.at.home.targetGroupArns);
+  const targetGroupArns = services.items.flatMap((service) => service.resources.home.targetGroupArns);
   const [frontTargetGroupArn = []] = sortTargetGroupsPublicFirst(targetGroupArns, inventory.home, app.targetGroupArns);
   const healthPath = findTargetGroupsByArn(targetGroups.items, frontTargetGroupArn)[0]?.healthPath;
   return {
@@ -106,11 +106,11 @@ function draftWorkers(
   context: DraftContext,
 ): readonly WorkerDraft[] {
   const takenWorkerNames = new Set<string>();
-  const keyOf = ({ home }: WorkerPair): string => `${home.kind} ${formatWorker(home)}`;
+  const getClaimKey = ({ home }: WorkerPair): string => `${home.kind} ${formatWorker(home)}`;
   return (context.isOnlyApplication ? classifyWorkers(inventory).pairs : context.findWorkers(nameStems))
-    .filter((pair) => !context.claimedResources.has(keyOf(pair)))
+    .filter((pair) => !context.claimedResources.has(getClaimKey(pair)))
     .map((pair) => {
-      context.claimedResources.add(keyOf(pair));
+      context.claimedResources.add(getClaimKey(pair));
       const shortName = toConfigKey(toNameStem(pair.home.name, context.regions) || pair.home.name);
       return { ...pair, name: claimUniqueName(shortName, takenWorkerNames) };
     });

@@ -1,4 +1,4 @@
-import { distinctNonEmpty } from './attributes.ts';
+import { dedupeNonEmpty } from './attributes.ts';
 import { findAnsweringRecordSets, listNamesLeadingTo, listPublicRecords } from './chains.ts';
 import type { EdgeService, Inventory } from './inventory.ts';
 import { createLookup, memoize } from './lookup.ts';
@@ -8,7 +8,7 @@ import { formatNameList } from './yaml.ts';
 const listEdges = memoize((inventory: Inventory): readonly EdgeService[] => {
   const listedEdges = inventory.edges ?? [];
   const hosts = new Set(listedEdges.map((edge) => edge.host));
-  const inferredEdges = distinctNonEmpty(listPublicRecords(inventory).map((record) => record.target)).flatMap(
+  const inferredEdges = dedupeNonEmpty(listPublicRecords(inventory).map((record) => record.target)).flatMap(
     (host): EdgeService[] => {
       const isAccelerator = host.endsWith('.awsglobalaccelerator.com');
       if (hosts.has(host) || !(isAccelerator || host.endsWith('.cloudfront.net'))) return [];
@@ -21,7 +21,7 @@ const listEdges = memoize((inventory: Inventory): readonly EdgeService[] => {
 });
 
 const listNamesOfEdge = (inventory: Inventory, { host, aliases }: EdgeService): readonly string[] =>
-  distinctNonEmpty([...listNamesLeadingTo(inventory, host), ...aliases]);
+  dedupeNonEmpty([...listNamesLeadingTo(inventory, host), ...aliases]);
 
 /** The names that lead to CloudFront or Global Accelerator. A move of one would take it away from there. */
 export const listEdgeNames = memoize(
@@ -52,10 +52,10 @@ export function listEdgeNotes(inventory: Inventory, movedNames: ReadonlySet<stri
 }
 
 function formatOriginAdvice({ origins, hasOriginGroup }: EdgeService, isMoved: (host: string) => boolean): string {
-  const todo =
+  const advice =
     'give the application one origin whose name is a Route 53 record, such as origin.example.com, and write that name in traffic.record';
   if (origins.length === 0)
-    return `, which Muster does not change. Its origins were not read. To move its users, ${todo}`;
+    return `, which Muster does not change. Its origins were not read. To move its users, ${advice}`;
   const [movedOrigins, unmovedOrigins] = [origins.filter(isMoved), origins.filter((host) => !isMoved(host))];
   return [
     movedOrigins.length === 0
@@ -65,6 +65,6 @@ function formatOriginAdvice({ origins, hasOriginGroup }: EdgeService, isMoved: (
       ? ''
       : `. No record that Muster moves decides its origins ${formatNameList(unmovedOrigins)}: a promote does NOT move these users`,
     hasOriginGroup ? '. Its origin group fails over by itself, and only for GET, HEAD and OPTIONS' : '',
-    movedOrigins.length === 0 ? `. To move them, ${todo}` : '',
+    movedOrigins.length === 0 ? `. To move them, ${advice}` : '',
   ].join('');
 }

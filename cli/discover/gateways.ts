@@ -15,6 +15,11 @@ export function findCounterpartGateway(
   sourceInventory: RegionInventory,
   otherInventory: RegionInventory,
 ): SearchResult<DnsTarget> {
-  const [other] = findByDomain(otherInventory.gatewayDomains.items, findGateway(sourceInventory, host)?.domain ?? []);
-  return other === undefined ? toNotSeenResult() : toKnownResult({ target: other.host, zoneId: other.zoneId });
+  const [counterpart] = findByDomain(
+    otherInventory.gatewayDomains.items,
+    findGateway(sourceInventory, host)?.domain ?? [],
+  );
+  return counterpart === undefined
+    ? toNotSeenResult()
+    : toKnownResult({ target: counterpart.host, zoneId: counterpart.zoneId });
 }

@@ -2,7 +2,7 @@ import type { CacheConfig } from '../../core/base/config/cache.ts';
 import type { StoreConfig } from '../../core/base/config/data.ts';
 import { getStoreName } from '../../core/base/config/data-rules.ts';
 import type { RegionPair } from '../usage.ts';
-import { type Listing, partialListing } from './search-result.ts';
+import { type Listing, toPartialListing } from './search-result.ts';
 import type { UnmovedKind } from './unmoved-types.ts';
 
 /** The resources of an account that `muster.yaml` can name, as read from AWS or from Terraform state. */
@@ -15,7 +15,7 @@ export interface Inventory {
   readonly zones: Listing<Zone>;
   readonly records: Listing<AliasOrCname>;
   readonly healthChecks: Listing<HealthCheck>;
-  readonly controlClusters: Listing<ControlCluster>;
+  readonly arcClusters: Listing<ArcCluster>;
   readonly buckets: Listing<Bucket>;
   /** Tables and buckets that AWS copies from one of the two regions to the other. */
   readonly stores: Listing<StoreConfig>;
@@ -24,7 +24,7 @@ export interface Inventory {
   /** Only Terraform state has them. Without it they are known by the records that lead to them. */
   readonly edges?: readonly EdgeService[];
   /** What Muster cannot move, and is global or in no known region. */
-  readonly unmoved?: readonly UnmovedResource[];
+  readonly unmovedResources?: readonly UnmovedResource[];
   /** Notes about the sources themselves. */
   readonly notes: readonly string[];
 }
@@ -41,7 +41,7 @@ export interface RegionInventory {
   readonly schedules: Listing<Schedule>;
   readonly triggers: Listing<Trigger>;
   readonly gatewayDomains: Listing<ApiGatewayDomain>;
-  readonly unmoved: Listing<UnmovedResource>;
+  readonly unmovedResources: Listing<UnmovedResource>;
   readonly tableNames: Listing<string>;
   readonly secretNames: Listing<string>;
 }
@@ -61,7 +61,7 @@ export interface DatabaseCluster {
   /** The global cluster that it says it is a member of. */
   readonly globalCluster: string | undefined;
   /** Missing if discover could not read them. */
-  readonly instances?: readonly string[];
+  readonly instanceIds?: readonly string[];
 }
 export interface EcsService {
   readonly cluster: string;
@@ -72,7 +72,7 @@ export interface EcsService {
   /** The one that serves now comes first. */
   readonly targetGroupArns: readonly string[];
   /** Blue/green deployments: each swaps the two target groups. */
-  readonly isSwapped: boolean;
+  readonly isBlueGreen: boolean;
 }
 /** Application Auto Scaling's bounds of an ECS service. */
 export interface ScalingTarget {
@@ -127,12 +127,12 @@ interface CertificateNames {
 export interface Schedule {
   readonly name: string;
   readonly group: string;
-  readonly enabled: boolean;
+  readonly isEnabled: boolean;
   /** The name and path of the role that it assumes, or undefined if discover could not read it. */
   readonly roleName: string | undefined;
 }
 /** An EventBridge rule, or an event source mapping, whose `name` is its function's. */
-export type Trigger = { readonly name: string; readonly enabled: boolean } & (
+export type Trigger = { readonly name: string; readonly isEnabled: boolean } & (
   | { readonly kind: 'eventbridge-rule'; readonly bus: string }
   | { readonly kind: 'event-source-mapping'; readonly uuid: string; readonly source: string }
 );
@@ -165,7 +165,7 @@ export interface Zone {
   readonly id: string;
   readonly name: string;
   readonly isPrivate: boolean;
-  /** Its names, of any type, that begin with TEST_LABEL. Missing if its records were not read from the account. */
+  /** Its names, of any type, that begin with TEST_RECORD_PREFIX. Missing if its records were not read from the account. */
   readonly testRecordNames?: readonly string[];
 }
 export const TEST_RECORD_PREFIX = 'muster-test.';
@@ -183,9 +183,9 @@ export interface AliasOrCname {
   readonly hasIpv6Alias: boolean;
   /** Its SetIdentifier, if it is one of several sets among which Route 53 chooses. */
   readonly setIdentifier: string | undefined;
-  readonly failover: string | undefined;
-  /** Its policy, as `getRoutingPolicy` returns it. */
-  readonly routing?: string | undefined;
+  readonly failoverRole: string | undefined;
+  /** Its policy, as `formatRoutingPolicy` returns it. */
+  readonly routingPolicy?: string | undefined;
   readonly weight?: number | undefined;
   readonly healthCheckId: string | undefined;
 }
@@ -195,13 +195,13 @@ export interface HealthCheck {
   readonly path: string | undefined;
   readonly interval_s: number;
   readonly failureThreshold: number;
-  readonly inverted: boolean;
+  readonly isInverted: boolean;
   readonly routingControlArn?: string | undefined;
   /** It is healthy while at least `healthThreshold` of these other checks are. */
-  readonly calculated?: { readonly children: readonly string[]; readonly healthThreshold: number } | undefined;
+  readonly calculated?: { readonly childCheckIds: readonly string[]; readonly healthThreshold: number } | undefined;
 }
 /** A cluster of Application Recovery Controller. */
-export interface ControlCluster {
+export interface ArcCluster {
   readonly arn: string;
   readonly endpoints: readonly string[];
   readonly controlPanelArns: readonly string[];
@@ -215,19 +215,19 @@ export interface Bucket {
 export function createEmptyRegion(region: string): RegionInventory {
   return {
     region,
-    databaseClusters: partialListing([]),
-    services: partialListing([]),
-    scalingTargets: partialListing([]),
-    scheduledActions: partialListing([]),
-    scalingGroups: partialListing([]),
-    targetGroups: partialListing([]),
-    loadBalancers: partialListing([]),
-    schedules: partialListing([]),
-    triggers: partialListing([]),
-    gatewayDomains: partialListing([]),
-    unmoved: partialListing([]),
-    tableNames: partialListing([]),
-    secretNames: partialListing([]),
+    databaseClusters: toPartialListing([]),
+    services: toPartialListing([]),
+    scalingTargets: toPartialListing([]),
+    scheduledActions: toPartialListing([]),
+    scalingGroups: toPartialListing([]),
+    targetGroups: toPartialListing([]),
+    loadBalancers: toPartialListing([]),
+    schedules: toPartialListing([]),
+    triggers: toPartialListing([]),
+    gatewayDomains: toPartialListing([]),
+    unmovedResources: toPartialListing([]),
+    tableNames: toPartialListing([]),
+    secretNames: toPartialListing([]),
   };
 }
 
@@ -236,14 +236,14 @@ export const createEmptyInventory = ({ home, standby }: RegionPair): Inventory =
   account: undefined,
   home: createEmptyRegion(home),
   standby: createEmptyRegion(standby),
-  globalClusters: partialListing([]),
-  zones: partialListing([]),
-  records: partialListing([]),
-  healthChecks: partialListing([]),
-  controlClusters: partialListing([]),
-  buckets: partialListing([]),
-  stores: partialListing([]),
-  caches: partialListing([]),
+  globalClusters: toPartialListing([]),
+  zones: toPartialListing([]),
+  records: toPartialListing([]),
+  healthChecks: toPartialListing([]),
+  arcClusters: toPartialListing([]),
+  buckets: toPartialListing([]),
+  stores: toPartialListing([]),
+  caches: toPartialListing([]),
   notes: [],
 });
 
@@ -258,8 +258,8 @@ export function mergeInventories(accountInventory: Inventory, stateInventory: In
     accountInventory.account !== undefined &&
     stateInventory.account !== undefined &&
     accountInventory.account !== stateInventory.account;
-  const merge: MergeListings = (first, second, key) =>
-    mergeListings(isStateOfOtherAccount ? partialListing(first.items) : first, second, key);
+  const merge: MergeListings = (first, second, getKey) =>
+    mergeListings(isStateOfOtherAccount ? toPartialListing(first.items) : first, second, getKey);
   const foreignAccountNote = `the Terraform state is of account ${stateInventory.account}, the credentials are of ${accountInventory.account}: this file runs Muster in ${accountInventory.account}. To run it in ${stateInventory.account}, sign in there and write the file again`;
   return {
     account: accountInventory.account ?? stateInventory.account,
@@ -273,12 +273,12 @@ export function mergeInventories(accountInventory: Inventory, stateInventory: In
       (record) => `${record.zoneId} ${record.name} ${record.setIdentifier ?? ''}`,
     ),
     healthChecks: merge(accountInventory.healthChecks, stateInventory.healthChecks, (check) => check.id),
-    controlClusters: merge(accountInventory.controlClusters, stateInventory.controlClusters, (cluster) => cluster.arn),
+    arcClusters: merge(accountInventory.arcClusters, stateInventory.arcClusters, (cluster) => cluster.arn),
     buckets: merge(accountInventory.buckets, stateInventory.buckets, (bucket) => bucket.name),
     stores: merge(accountInventory.stores, stateInventory.stores, (each) => `${each.kind} ${getStoreName(each)}`),
     caches: merge(accountInventory.caches, stateInventory.caches, (each) => each.globalDatastore),
     edges: stateInventory.edges ?? [],
-    unmoved: stateInventory.unmoved ?? [],
+    unmovedResources: stateInventory.unmovedResources ?? [],
     notes: [...accountInventory.notes, ...stateInventory.notes, ...(isStateOfOtherAccount ? [foreignAccountNote] : [])],
   };
 }
@@ -307,21 +307,21 @@ function mergeRegions(account: RegionInventory, terraform: RegionInventory, merg
       'uuid' in trigger ? trigger.uuid : `${trigger.bus}/${trigger.name}`,
     ),
     gatewayDomains: merge(account.gatewayDomains, terraform.gatewayDomains, (gateway) => gateway.host),
-    unmoved: {
-      ...merge(account.unmoved, terraform.unmoved, (each) => `${each.kind} ${each.name}`),
+    unmovedResources: {
+      ...merge(account.unmovedResources, terraform.unmovedResources, (each) => `${each.kind} ${each.name}`),
       // The account lists only database instances here, so a queue that only the state has is no gap in that list.
-      isComplete: account.unmoved.isComplete,
+      isComplete: account.unmovedResources.isComplete,
     },
     tableNames: merge(account.tableNames, terraform.tableNames, identity),
     secretNames: merge(account.secretNames, terraform.secretNames, identity),
   };
 }
 
-type MergeListings = <T>(first: Listing<T>, second: Listing<T>, key: (each: T) => string) => Listing<T>;
+type MergeListings = <T>(first: Listing<T>, second: Listing<T>, getKey: (each: T) => string) => Listing<T>;
 
 /** A list that lacks what another source has was not whole after all. */
-const mergeListings: MergeListings = (first, second, key) => {
-  const keys = new Set(first.items.map(key));
-  const additionalItems = second.items.filter((item) => !keys.has(key(item)));
+const mergeListings: MergeListings = (first, second, getKey) => {
+  const keys = new Set(first.items.map(getKey));
+  const additionalItems = second.items.filter((item) => !keys.has(getKey(item)));
   return { items: [...first.items, ...additionalItems], isComplete: first.isComplete && additionalItems.length === 0 };
 };

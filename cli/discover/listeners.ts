@@ -31,7 +31,7 @@ export async function readListeners(
  * Returns the region with the host names and ports that lead to each target group. It reads only load balancers with
  * several names, and those of services with several target groups.
  */
-export async function withListenerHostsAndPorts(
+export async function addListenerHostsAndPorts(
   inventory: RegionInventory,
   records: readonly AliasOrCname[],
   reader: AccountReader,
@@ -39,7 +39,7 @@ export async function withListenerHostsAndPorts(
   const findRecords = indexBy(records, (record) => record.target);
   const hasSeveralNames = (host: string): boolean => new Set(findRecords(host).map((record) => record.name)).size > 1;
   const multiGroupServices = [
-    ...inventory.services.items.filter((item) => !item.isSwapped),
+    ...inventory.services.items.filter((item) => !item.isBlueGreen),
     ...inventory.scalingGroups.items,
   ].filter((each) => each.targetGroupArns.length > 1);
   const ambiguousBalancers = new Set(

@@ -3,13 +3,13 @@
 /** Returns `compute`, which then runs once for each object and key. */
 export function memoize<Subject extends object, Result, Rest extends readonly unknown[] = []>(
   compute: (subject: Subject, ...rest: Rest) => Result,
-  keyOf: (...rest: Rest) => unknown = () => undefined,
+  getKey: (...rest: Rest) => unknown = () => undefined,
 ): (subject: Subject, ...rest: Rest) => Result {
   const results = new WeakMap<Subject, Map<unknown, Result>>();
   return (subject, ...rest) => {
     const byKey = results.get(subject) ?? new Map<unknown, Result>();
     results.set(subject, byKey);
-    const key = keyOf(...rest);
+    const key = getKey(...rest);
     if (!byKey.has(key)) byKey.set(key, compute(subject, ...rest));
     return byKey.get(key) as Result;
   };
@@ -18,10 +18,10 @@ export function memoize<Subject extends object, Result, Rest extends readonly un
 type Keys = string | readonly string[];
 
 /** Returns a function that finds the items with one of some keys, in the order of their list. */
-export function indexBy<T>(items: readonly T[], keysOf: (item: T) => Keys): (keys: Keys) => readonly T[] {
+export function indexBy<T>(items: readonly T[], getKeys: (item: T) => Keys): (keys: Keys) => readonly T[] {
   const positionsByKey = new Map<string, number[]>();
   for (const [position, item] of items.entries()) {
-    for (const key of [keysOf(item)].flat()) {
+    for (const key of [getKeys(item)].flat()) {
       if (!positionsByKey.has(key)) positionsByKey.set(key, []);
       positionsByKey.get(key)?.push(position);
     }
@@ -33,7 +33,7 @@ export function indexBy<T>(items: readonly T[], keysOf: (item: T) => Keys): (key
 }
 
 /** As `indexBy`, for any list that the returned function is given. */
-export function createLookup<T>(keysOf: (item: T) => Keys): (items: readonly T[], keys: Keys) => readonly T[] {
-  const getIndex = memoize((items: readonly T[]) => indexBy(items, keysOf));
+export function createLookup<T>(getKeys: (item: T) => Keys): (items: readonly T[], keys: Keys) => readonly T[] {
+  const getIndex = memoize((items: readonly T[]) => indexBy(items, getKeys));
   return (items, keys) => getIndex(items)(keys);
 }

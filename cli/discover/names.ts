@@ -64,23 +64,23 @@ export const listWordRuns = (name: string): readonly string[] =>
 export function findCounterpart<T>(
   item: T,
   others: readonly T[],
-  nameOf: (each: T) => string,
+  getName: (each: T) => string,
   regions: readonly string[],
 ): T | undefined {
-  const { byName, byStem } = indexNames(others, regions)(nameOf as (each: unknown) => string);
-  const [sameName] = byName(nameOf(item));
-  if (sameName !== undefined) return sameName as T;
-  const stem = toNameStem(nameOf(item), regions);
-  const sameStem = stem === '' ? [] : byStem(stem);
-  return sameStem.length === 1 ? (sameStem[0] as T) : undefined;
+  const { findByName, findByStem } = indexNames(others, regions)(getName as (each: unknown) => string);
+  const [nameMatch] = findByName(getName(item));
+  if (nameMatch !== undefined) return nameMatch as T;
+  const stem = toNameStem(getName(item), regions);
+  const stemMatches = stem === '' ? [] : findByStem(stem);
+  return stemMatches.length === 1 ? (stemMatches[0] as T) : undefined;
 }
 
 /** Callers pass the same list and the same `getName` each time, so that the index is built once. */
 const indexNames = memoize(
-  (all: readonly unknown[], regions: readonly string[]) =>
-    memoize((nameOf: (each: unknown) => string) => ({
-      byName: indexBy(all, nameOf),
-      byStem: indexBy(all, (each) => toNameStem(nameOf(each), regions)),
+  (items: readonly unknown[], regions: readonly string[]) =>
+    memoize((getName: (each: unknown) => string) => ({
+      findByName: indexBy(items, getName),
+      findByStem: indexBy(items, (each) => toNameStem(getName(each), regions)),
     })),
   (regions) => regions.join(),
 );
@@ -88,7 +88,7 @@ const indexNames = memoize(
 const MAX_RANKED_CANDIDATES = 50;
 
 const groupByCounterpart = memoize(
-  (all: readonly unknown[], _others: readonly unknown[], find: (each: unknown) => unknown) => groupBy(all, find),
+  (items: readonly unknown[], _others: readonly unknown[], find: (each: unknown) => unknown) => groupBy(items, find),
   (others) => others,
 );
 
@@ -117,14 +117,15 @@ export function searchCounterpart<T>(
   const candidates = otherRegionItems.items.filter(
     (item) => !itemsByCounterpart.has(item) || (isCounterpartAmbiguous && item === counterpart),
   );
-  const lastSegmentStem = (each: T): string => toNameStem(getName(each).split('/').at(-1) ?? '', regions);
+  const getLastSegmentStem = (each: T): string => toNameStem(getName(each).split('/').at(-1) ?? '', regions);
   // Among hundreds, ranking takes longer than it helps.
   const rankedCandidates =
     candidates.length > MAX_RANKED_CANDIDATES
       ? candidates
       : candidates.toSorted(
           (a, b) =>
-            Number(lastSegmentStem(b) === lastSegmentStem(item)) - Number(lastSegmentStem(a) === lastSegmentStem(item)),
+            Number(getLastSegmentStem(b) === getLastSegmentStem(item)) -
+            Number(getLastSegmentStem(a) === getLastSegmentStem(item)),
         );
   return toSearchResult<T>(undefined, otherRegionItems, rankedCandidates.map(formatCandidate));
 }

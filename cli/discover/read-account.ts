@@ -9,11 +9,11 @@ import {
   Route53Client,
 } from '@aws-sdk/client-route-53';
 import { ListBucketsCommand, S3Client } from '@aws-sdk/client-s3';
-import { getRoutingPolicy } from '../../core/aws/record-sets.ts';
+import { formatRoutingPolicy } from '../../core/aws/record-sets.ts';
 import { createCliClientConfig } from '../aws-account.ts';
 import type { RegionPair } from '../usage.ts';
 import { readGlobalDatastores } from './caches.ts';
-import { withCertificates } from './certificates.ts';
+import { addCertificateNames } from './certificates.ts';
 import {
   type AliasOrCname,
   type Bucket,
@@ -25,17 +25,17 @@ import {
   TEST_RECORD_PREFIX,
   type Zone,
 } from './inventory.ts';
-import { withListenerHostsAndPorts } from './listeners.ts';
+import { addListenerHostsAndPorts } from './listeners.ts';
 import { readRegion } from './read-region.ts';
 import { readStores } from './read-stores.ts';
 import { type AccountReader, readAllPages, withMarker } from './reader.ts';
-import { withPairedScheduleRoles } from './schedules.ts';
-import { completeListing, partialListing } from './search-result.ts';
+import { addPairedScheduleRoles } from './schedules.ts';
+import { toCompleteListing, toPartialListing } from './search-result.ts';
 
 const NOT_SEARCHED_NOTE =
   'the account was not searched for what CloudFront, Global Accelerator and API Gateway lead to, for rules of custom event buses, or for other stores and services, such as EFS, OpenSearch, MSK, SQS and EKS: only Terraform state (--tfstate) shows them';
 
-/** Reads both regions and what is global. Never fails: what could not be read is in `reader.unread`. */
+/** Reads both regions and what is global. Never fails: what could not be read is in `reader.failedReads`. */
 export async function readAccount(
   { home, standby }: RegionPair,
   account: string,
@@ -53,7 +53,7 @@ export async function readAccount(
     reader.list('global', 's3:ListAllMyBuckets', () => readBuckets(new S3Client(createCliClientConfig(standby)))),
     readGlobalDatastores({ home, standby }, reader),
   ]);
-  const [homeWithRoles, standbyWithRoles] = await withPairedScheduleRoles(homeInventory, standbyInventory, reader);
+  const [homeWithRoles, standbyWithRoles] = await addPairedScheduleRoles(homeInventory, standbyInventory, reader);
   const stores = await readStores({ home: homeInventory, standby: standbyInventory, buckets }, reader);
   const records: AliasOrCname[] = [];
   const testNamesByZoneId = new Map<string, Pick<Zone, 'testRecordNames'>>();
@@ -72,14 +72,14 @@ export async function readAccount(
   }
   return {
     account,
-    home: await withListenerHostsAndPorts(await withCertificates(homeWithRoles, records, reader), records, reader),
-    standby: await withListenerHostsAndPorts(standbyWithRoles, [], reader),
+    home: await addListenerHostsAndPorts(await addCertificateNames(homeWithRoles, records, reader), records, reader),
+    standby: await addListenerHostsAndPorts(standbyWithRoles, [], reader),
     globalClusters,
     zones: { ...zones, items: zones.items.map((zone) => ({ ...zone, ...testNamesByZoneId.get(zone.id) })) },
     records: { items: records, isComplete: areRecordsComplete },
     healthChecks,
     // Only the recovery control configuration API has them.
-    controlClusters: partialListing([]),
+    arcClusters: toPartialListing([]),
     buckets,
     stores,
     caches,
@@ -101,7 +101,7 @@ async function readGlobalClusters(rds: RDSClient, regions: readonly string[]): P
     id: normalizeRdsId(cluster.GlobalClusterIdentifier),
     engine: cluster.Engine ?? '',
     version: cluster.EngineVersion ?? '',
-    memberArns: completeListing((cluster.GlobalClusterMembers ?? []).flatMap((member) => member.DBClusterArn ?? [])),
+    memberArns: toCompleteListing((cluster.GlobalClusterMembers ?? []).flatMap((member) => member.DBClusterArn ?? [])),
     writerArn: cluster.GlobalClusterMembers?.find((member) => member.IsWriter)?.DBClusterArn,
   }));
 }
@@ -151,8 +151,8 @@ function toAliasesAndCnames(recordSets: readonly ResourceRecordSet[], zone: Zone
       ttl_s: set.TTL,
       hasIpv6Alias: namesWithIpv6.has(set.Name),
       setIdentifier: set.SetIdentifier,
-      failover: set.Failover,
-      routing: getRoutingPolicy(set),
+      failoverRole: set.Failover,
+      routingPolicy: formatRoutingPolicy(set),
       weight: set.Weight,
       healthCheckId: set.HealthCheckId,
     }));
@@ -169,11 +169,11 @@ async function readHealthChecks(route53: Route53Client): Promise<readonly Health
     path: config?.ResourcePath,
     interval_s: config?.RequestInterval ?? 30,
     failureThreshold: config?.FailureThreshold ?? 3,
-    inverted: config?.Inverted ?? false,
+    isInverted: config?.Inverted ?? false,
     routingControlArn: config?.RoutingControlArn,
     calculated:
       config?.Type === 'CALCULATED'
-        ? { children: config.ChildHealthChecks ?? [], healthThreshold: config.HealthThreshold ?? 0 }
+        ? { childCheckIds: config.ChildHealthChecks ?? [], healthThreshold: config.HealthThreshold ?? 0 }
         : undefined,
   }));
 }

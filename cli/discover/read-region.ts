@@ -42,35 +42,36 @@ import {
 import { readTriggers } from './read-triggers.ts';
 import { type AccountReader, readAllPages, withMarker } from './reader.ts';
 import { readSchedules } from './schedules.ts';
-import { type Listing, partialListing } from './search-result.ts';
+import { type Listing, toPartialListing } from './search-result.ts';
 
-/** Everything regional, each list for itself. */
 export async function readRegion(region: string, reader: AccountReader): Promise<RegionInventory> {
   const clientConfig = createCliClientConfig(region);
-  const read = <T>(action: string, list: () => Promise<readonly T[]>): Promise<Listing<T>> =>
+  const readListing = <T>(action: string, list: () => Promise<readonly T[]>): Promise<Listing<T>> =>
     reader.list(region, action, list);
-  const schedules = read('scheduler:ListSchedules', () => readSchedules(new SchedulerClient(clientConfig)));
+  const schedules = readListing('scheduler:ListSchedules', () => readSchedules(new SchedulerClient(clientConfig)));
   const triggers = readTriggers(region, reader);
-  const standaloneInstances = read('rds:DescribeDBInstances', () =>
+  const standaloneInstances = readListing('rds:DescribeDBInstances', () =>
     readStandaloneDbInstances(new RDSClient(clientConfig)),
   );
   const scheduledScaling = readScheduledScaling(region, reader);
   const [clusters, services, scalingTargets, scalingGroups, targetGroups, loadBalancers, tables, secrets] =
     await Promise.all([
-      read('rds:DescribeDBClusters', () => readDatabaseClusters(new RDSClient(clientConfig))),
+      readListing('rds:DescribeDBClusters', () => readDatabaseClusters(new RDSClient(clientConfig))),
       readEcsServices(new ECSClient(clientConfig), region, reader),
-      read('application-autoscaling:DescribeScalableTargets', () =>
+      readListing('application-autoscaling:DescribeScalableTargets', () =>
         readScalingTargets(new ApplicationAutoScalingClient(clientConfig)),
       ),
-      read('autoscaling:DescribeAutoScalingGroups', () => readScalingGroups(new AutoScalingClient(clientConfig))),
-      read('elasticloadbalancing:DescribeTargetGroups', () =>
+      readListing('autoscaling:DescribeAutoScalingGroups', () =>
+        readScalingGroups(new AutoScalingClient(clientConfig)),
+      ),
+      readListing('elasticloadbalancing:DescribeTargetGroups', () =>
         readTargetGroups(new ElasticLoadBalancingV2Client(clientConfig)),
       ),
-      read('elasticloadbalancing:DescribeLoadBalancers', () =>
+      readListing('elasticloadbalancing:DescribeLoadBalancers', () =>
         readLoadBalancers(new ElasticLoadBalancingV2Client(clientConfig)),
       ),
-      read('dynamodb:ListTables', () => readTableNames(new DynamoDBClient(clientConfig))),
-      read('secretsmanager:ListSecrets', () => readSecretNames(new SecretsManagerClient(clientConfig))),
+      readListing('dynamodb:ListTables', () => readTableNames(new DynamoDBClient(clientConfig))),
+      readListing('secretsmanager:ListSecrets', () => readSecretNames(new SecretsManagerClient(clientConfig))),
     ]);
   const listings = {
     region,
@@ -88,8 +89,8 @@ export async function readRegion(region: string, reader: AccountReader): Promise
     scheduledActions: await scheduledScaling,
     schedules: await schedules,
     triggers: await triggers,
-    unmoved: await standaloneInstances,
-    gatewayDomains: partialListing([]),
+    unmovedResources: await standaloneInstances,
+    gatewayDomains: toPartialListing([]),
   };
 }
 
@@ -120,7 +121,7 @@ async function readDatabaseClusters(rds: RDSClient): Promise<readonly DatabaseCl
     engine: each.Engine ?? '',
     version: each.EngineVersion ?? '',
     globalCluster: normalizeRdsId(each.GlobalClusterIdentifier) || undefined,
-    instances: (each.DBClusterMembers ?? []).flatMap(({ DBInstanceIdentifier: id }) => id ?? []),
+    instanceIds: (each.DBClusterMembers ?? []).flatMap(({ DBInstanceIdentifier: id }) => id ?? []),
   }));
 }
 
@@ -172,7 +173,7 @@ function getBalancerAttachment(service: Service) {
   const hasAlternateGroup =
     service.loadBalancers?.some((balancer) => balancer.advancedConfiguration?.alternateTargetGroupArn) === true;
   const usesCodeDeploy = service.deploymentController?.type === 'CODE_DEPLOY';
-  return { targetGroupArns, isSwapped: hasAlternateGroup || (usesCodeDeploy && targetGroupArns.length > 0) };
+  return { targetGroupArns, isBlueGreen: hasAlternateGroup || (usesCodeDeploy && targetGroupArns.length > 0) };
 }
 
 /** `arn:aws:ecs:...:cluster/shop` -> `shop`. */

@@ -57,11 +57,11 @@ async function readReplicationDestinations(Bucket: string, region: string): Prom
 }
 
 async function flatMapInBatches<T, Found>(
-  all: readonly T[],
+  items: readonly T[],
   read: (item: T) => Promise<readonly Found[]>,
 ): Promise<Found[]> {
   const found: Found[] = [];
-  for (let start = 0; start < all.length; start += PARALLEL_READS)
-    found.push(...(await Promise.all(all.slice(start, start + PARALLEL_READS).map(read))).flat());
+  for (let start = 0; start < items.length; start += PARALLEL_READS)
+    found.push(...(await Promise.all(items.slice(start, start + PARALLEL_READS).map(read))).flat());
   return found;
 }

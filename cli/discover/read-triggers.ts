@@ -31,14 +31,14 @@ export async function readTriggers(region: string, reader: AccountReader): Promi
         kind: 'eventbridge-rule' as const,
         name: item.Name ?? '',
         bus: 'default',
-        enabled: item.State !== 'DISABLED',
+        isEnabled: item.State !== 'DISABLED',
       })),
     ...mappings.items.map((item) => ({
       kind: 'event-source-mapping' as const,
       name: getFunctionName(item.FunctionArn ?? ''),
       source: getEventSourceName(item.EventSourceArn ?? ''),
       uuid: item.UUID ?? '',
-      enabled: !item.State?.startsWith('Disabl'),
+      isEnabled: !item.State?.startsWith('Disabl'),
     })),
   ];
   return { items, isComplete: rules.isComplete && mappings.isComplete };

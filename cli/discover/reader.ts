@@ -1,12 +1,12 @@
 import { describeAwsError } from '../aws-account.ts';
-import { completeListing, type Listing, partialListing } from './search-result.ts';
+import { type Listing, toCompleteListing, toPartialListing } from './search-result.ts';
 
 export interface FailedRead {
   /** `elasticloadbalancing:DescribeTargetGroups`, as IAM writes it. */
   readonly action: string;
   readonly region: string;
-  readonly denied: boolean;
-  readonly why: string;
+  readonly isDenied: boolean;
+  readonly errorText: string;
 }
 
 /** Reads what can be read, and remembers what could not: a missing permission must not hide the rest. */
@@ -16,11 +16,11 @@ export class AccountReader {
   /** `read`'s answer, a whole list; on failure an empty one that is not, and a line in `failedReads`. */
   async list<T>(region: string, action: string, read: () => Promise<readonly T[]>): Promise<Listing<T>> {
     try {
-      return completeListing(await read());
+      return toCompleteListing(await read());
     } catch (error) {
-      const { denied, text } = describeAwsError(error);
-      this.failedReads.push({ action, region, denied, why: text });
-      return partialListing([]);
+      const { isDenied, text } = describeAwsError(error);
+      this.failedReads.push({ action, region, isDenied, errorText: text });
+      return toPartialListing([]);
     }
   }
 }
@@ -30,14 +30,14 @@ const MAX_PAGES = 200;
 
 /** All pages of a list: `read` gets the marker of the page before and gives items and the next marker. */
 export async function readAllPages<T>(
-  read: (marker: string | undefined) => Promise<{ items: readonly T[] | undefined; next: string | undefined }>,
+  readPage: (marker: string | undefined) => Promise<{ items: readonly T[] | undefined; next: string | undefined }>,
 ): Promise<readonly T[]> {
-  const all: T[] = [];
+  const allItems: T[] = [];
   let marker: string | undefined;
   for (let page = 0; page < MAX_PAGES; page += 1) {
-    const { items, next } = await read(marker);
-    all.push(...(items ?? []));
-    if (next === undefined || next === '') return all;
+    const { items, next } = await readPage(marker);
+    allItems.push(...(items ?? []));
+    if (next === undefined || next === '') return allItems;
     marker = next;
   }
   throw new Error(`more than ${MAX_PAGES} pages`);

@@ -18,7 +18,8 @@ import { type SearchResult, toKnownResult } from './search-result.ts';
 import { detectTrafficStrategy, findUnreadHealthCheckId, type StrategyDraft } from './strategy.ts';
 
 /** A name whose record sets decide between the regions. It leads to home, or did so before the application was moved. */
-export interface RoutedName extends Pick<TrafficDraft, 'standby' | 'ipv6' | 'ttl_s' | 'strategyDraft' | 'routing'> {
+export interface RoutedName
+  extends Pick<TrafficDraft, 'standby' | 'hasIpv6Alias' | 'ttl_s' | 'strategyDraft' | 'routing'> {
   readonly record: string;
   readonly zoneId: string;
   readonly home: DnsTarget;
@@ -31,24 +32,24 @@ export interface RoutedName extends Pick<TrafficDraft, 'standby' | 'ipv6' | 'ttl
   readonly notes: readonly string[];
 }
 
-const STRATEGY_DETAILS: HandlersByKind<
+const STRATEGY_DESCRIBERS: HandlersByKind<
   StrategyDraft,
   'strategy',
   { key: string; notes: readonly string[] },
   [AliasOrCname, Inventory]
 > = {
   record: (_, set, inventory) => ({ key: 'record', notes: listRecordStrategyNotes(set, inventory) }),
-  stop: ({ check }) => ({ key: `stop ${check.id}`, notes: [] }),
-  arc: ({ controls }) => ({ key: `arc ${JSON.stringify(controls)}`, notes: [] }),
+  stop: ({ flagCheck }) => ({ key: `stop ${flagCheck.id}`, notes: [] }),
+  arc: ({ controlArns }) => ({ key: `arc ${JSON.stringify(controlArns)}`, notes: [] }),
 };
 
 /** `records` are the sets of one name in one zone. */
 export function findRoutedName(records: readonly AliasOrCname[], inventory: Inventory): RoutedName | undefined {
-  const rank = ({ failover, weight = 0 }: AliasOrCname): number => (failover === 'SECONDARY' ? -1 : weight);
+  const getRank = ({ failoverRole, weight = 0 }: AliasOrCname): number => (failoverRole === 'SECONDARY' ? -1 : weight);
   const listSetsLeadingTo = (side: Side): readonly AliasOrCname[] =>
     records
       .filter((record) => findChainEndDecidedBySet(inventory, record)?.side === side)
-      .toSorted((a, b) => rank(b) - rank(a));
+      .toSorted((a, b) => getRank(b) - getRank(a));
   const [homeSet, ...otherHomeSets] = listSetsLeadingTo('home');
   const [standbySet] = listSetsLeadingTo('standby');
   const mainSet = homeSet ?? standbySet;
@@ -63,12 +64,13 @@ export function findRoutedName(records: readonly AliasOrCname[], inventory: Inve
     homeSet === undefined
       ? ({ strategy: 'record' } as const)
       : detectTrafficStrategy(homeSet, standbySet, inventory.healthChecks);
-  const { key, notes } = dispatchByKind(STRATEGY_DETAILS, 'strategy', strategyDraft, mainSet, inventory);
+  const { key, notes } = dispatchByKind(STRATEGY_DESCRIBERS, 'strategy', strategyDraft, mainSet, inventory);
   const isServedByStandby =
-    homeSet === undefined || (standbySet !== undefined && rank(homeSet) <= 0 && rank(standbySet) > rank(homeSet));
+    homeSet === undefined ||
+    (standbySet !== undefined && getRank(homeSet) <= 0 && getRank(standbySet) > getRank(homeSet));
   const routing = inferRoutingSetting(
     records.map((record) => ({
-      routing: record.routing,
+      routing: record.routingPolicy,
       isCname: record.ttl_s !== undefined,
       isApplicationSet: findChainEndDecidedBySet(inventory, record) !== undefined,
     })),
@@ -83,7 +85,7 @@ export function findRoutedName(records: readonly AliasOrCname[], inventory: Inve
       standbySet === undefined
         ? findCounterpartTarget(mainSet, 'standby', inventory)
         : toKnownResult(getTarget(standbySet, inventory)),
-    ipv6: mainSet.hasIpv6Alias,
+    hasIpv6Alias: mainSet.hasIpv6Alias,
     ttl_s: mainSet.ttl_s,
     strategyDraft,
     strategyKey: key,
@@ -97,7 +99,7 @@ export function findRoutedName(records: readonly AliasOrCname[], inventory: Inve
       ...notes,
       ...(routing === undefined
         ? [
-            `traffic.routing has no value for the ${mainSet.routing} sets of ${mainSet.name}: a rehearsal simulates a simple record`,
+            `traffic.routing has no value for the ${mainSet.routingPolicy} sets of ${mainSet.name}: a rehearsal simulates a simple record`,
           ]
         : []),
       ...unmovedHomeSets.map(

@@ -5,7 +5,7 @@ import type { RegionInventory, Schedule } from './inventory.ts';
 import { findCounterpart } from './names.ts';
 import { type AccountReader, readAllPages, withMarker } from './reader.ts';
 
-/** All schedules of a region, of every group. Their roles are not in the list: `withPairedScheduleRoles` reads those that matter. */
+/** All schedules of a region, of every group. Their roles are not in the list: `addPairedScheduleRoles` reads those that matter. */
 export async function readSchedules(scheduler: SchedulerClient): Promise<readonly Schedule[]> {
   const summaries = await readAllPages(async (marker) => {
     const page = await scheduler.send(new ListSchedulesCommand(withMarker('NextToken', marker)));
@@ -14,7 +14,7 @@ export async function readSchedules(scheduler: SchedulerClient): Promise<readonl
   return summaries.map((summary) => ({
     name: summary.Name ?? '',
     group: summary.GroupName ?? 'default',
-    enabled: summary.State !== 'DISABLED',
+    isEnabled: summary.State !== 'DISABLED',
     roleName: undefined,
   }));
 }
@@ -26,9 +26,9 @@ interface SchedulePair {
 
 /** On at home and off in the standby: what works in one region only. What is on in both, or off, works otherwise. */
 function pairSchedules(home: RegionInventory, standby: RegionInventory): readonly SchedulePair[] {
-  const disabledInStandby = standby.schedules.items.filter((item) => !item.enabled);
+  const disabledInStandby = standby.schedules.items.filter((item) => !item.isEnabled);
   return home.schedules.items
-    .filter((item) => item.enabled)
+    .filter((item) => item.isEnabled)
     .flatMap((item) => {
       const counterpart = findCounterpart(item, disabledInStandby, getQualifiedScheduleName, [
         home.region,
@@ -40,19 +40,19 @@ function pairSchedules(home: RegionInventory, standby: RegionInventory): readonl
 
 export const getQualifiedScheduleName = ({ group, name }: Schedule): string => `${group}/${name}`;
 
-export async function withPairedScheduleRoles(
+export async function addPairedScheduleRoles(
   home: RegionInventory,
   standby: RegionInventory,
   reader: AccountReader,
 ): Promise<readonly [RegionInventory, RegionInventory]> {
   const pairs = pairSchedules(home, standby);
   return Promise.all([
-    withScheduleRoles(
+    addScheduleRoles(
       home,
       pairs.map((pair) => pair.home),
       reader,
     ),
-    withScheduleRoles(
+    addScheduleRoles(
       standby,
       pairs.map((pair) => pair.standby),
       reader,
@@ -60,7 +60,7 @@ export async function withPairedScheduleRoles(
   ]);
 }
 
-async function withScheduleRoles(
+async function addScheduleRoles(
   inventory: RegionInventory,
   pairedSchedules: readonly Schedule[],
   reader: AccountReader,

@@ -19,8 +19,8 @@ export const toNotSeenResult = (candidates: readonly string[] = []): SearchResul
   candidates,
 });
 
-export const completeListing = <T>(items: readonly T[]): Listing<T> => ({ items, isComplete: true });
-export const partialListing = <T>(items: readonly T[]): Listing<T> => ({ items, isComplete: false });
+export const toCompleteListing = <T>(items: readonly T[]): Listing<T> => ({ items, isComplete: true });
+export const toPartialListing = <T>(items: readonly T[]): Listing<T> => ({ items, isComplete: false });
 
 /** `value` if there is one; else whether it can be absent: `listing` is whole, and nothing in it could be it. */
 export function toSearchResult<T>(

@@ -37,12 +37,12 @@ interface Capacities {
   readonly active: SearchResult<Capacity>;
   readonly idle: SearchResult<Capacity>;
   /** The region that runs more of it, or undefined if neither runs any. */
-  readonly runsIn: 'home' | 'standby' | undefined;
+  readonly activeSide: 'home' | 'standby' | undefined;
 }
 export type ServiceDraft = { readonly name: string } & Capacities &
   (
-    | { readonly kind: 'ecs'; readonly at: HomeAndCounterpart<EcsService> }
-    | { readonly kind: 'ec2'; readonly at: HomeAndCounterpart<ScalingGroup> }
+    | { readonly kind: 'ecs'; readonly resources: HomeAndCounterpart<EcsService> }
+    | { readonly kind: 'ec2'; readonly resources: HomeAndCounterpart<ScalingGroup> }
   );
 
 export interface ServicesDraft {
@@ -95,7 +95,7 @@ export function draftServices(
       {
         kind: 'ecs',
         name: claimUniqueName(toConfigKey(service.name), takenServiceNames),
-        at: toHomeAndCounterpart(service, counterpart),
+        resources: toHomeAndCounterpart(service, counterpart),
         ...draftCapacities(app, service, counterpart, (ecsService) =>
           findEcsCapacity(ecsService, ecsService === service ? home : standby),
         ),
@@ -111,7 +111,7 @@ export function draftServices(
       {
         kind: 'ec2',
         name: claimUniqueName(toConfigKey(toNameStem(group.name, regions) || group.name), takenServiceNames),
-        at: toHomeAndCounterpart(group, counterpart),
+        resources: toHomeAndCounterpart(group, counterpart),
         ...draftCapacities(app, group, counterpart, (scalingGroup) => toKnownResult(pickCapacity(scalingGroup))),
       },
     ];
@@ -137,7 +137,7 @@ const withPublicTargetGroupFirst = <T extends EcsService | ScalingGroup>(
   regionInventory: RegionInventory,
   preferredArns: readonly string[],
 ): T =>
-  'isSwapped' in resource && resource.isSwapped
+  'isBlueGreen' in resource && resource.isBlueGreen
     ? resource
     : {
         ...resource,
@@ -199,16 +199,16 @@ function draftCapacities<T extends { readonly desired: number }>(
   { servingSide }: DiscoveredApp,
   home: T,
   standby: SearchResult<T>,
-  capacityOf: (resource: T) => SearchResult<Capacity>,
+  findCapacity: (resource: T) => SearchResult<Capacity>,
 ): Capacities {
-  const homeCapacity = capacityOf(home);
+  const homeCapacity = findCapacity(home);
   if (standby.kind !== 'known')
-    return { active: homeCapacity, idle: toNotSeenResult(), runsIn: home.desired > 0 ? 'home' : undefined };
-  const standbyCapacity = capacityOf(standby.value);
+    return { active: homeCapacity, idle: toNotSeenResult(), activeSide: home.desired > 0 ? 'home' : undefined };
+  const standbyCapacity = findCapacity(standby.value);
   const desiredDifference = standby.value.desired - home.desired;
   if (desiredDifference > 0 || (desiredDifference === 0 && servingSide === 'standby' && home.desired > 0))
-    return { active: standbyCapacity, idle: homeCapacity, runsIn: 'standby' };
-  return { active: homeCapacity, idle: standbyCapacity, runsIn: home.desired > 0 ? 'home' : undefined };
+    return { active: standbyCapacity, idle: homeCapacity, activeSide: 'standby' };
+  return { active: homeCapacity, idle: standbyCapacity, activeSide: home.desired > 0 ? 'home' : undefined };
 }
 
 /** Without a scaling target the bounds are the desired count; whether there is none only a whole list tells. */

@@ -68,8 +68,8 @@ function areSeparateApplications<T extends { readonly record: string }>(
   return clusters.length > 0 && otherClusters.length > 0 && !hasOverlap(clusters, otherClusters);
 }
 
-const hasDatabaseNamedAfterHosts = (part: DnsNameGroup<{ readonly record: string }>, inventory: Inventory): boolean =>
-  findDatabaseNamedAfterHosts(part, inventory) !== undefined;
+const hasDatabaseNamedAfterHosts = (group: DnsNameGroup<{ readonly record: string }>, inventory: Inventory): boolean =>
+  findDatabaseNamedAfterHosts(group, inventory) !== undefined;
 
 /** Returns the only global cluster that has the name of these host names. */
 const findDatabaseNamedAfterHosts = memoize(
@@ -89,9 +89,9 @@ const listEcsClusters = ({ targetGroupArns }: DnsNameGroup<unknown>, { home }: I
 const hasOverlap = (first: readonly string[], other: readonly string[]): boolean =>
   first.some((each) => other.includes(each));
 
-function mergeGroups<T>(parts: readonly DnsNameGroup<T>[]): DnsNameGroup<T> {
+function mergeGroups<T>(groups: readonly DnsNameGroup<T>[]): DnsNameGroup<T> {
   return {
-    names: parts.flatMap((part) => part.names),
-    targetGroupArns: [...new Set(parts.flatMap((part) => part.targetGroupArns))],
+    names: groups.flatMap((part) => part.names),
+    targetGroupArns: [...new Set(groups.flatMap((part) => part.targetGroupArns))],
   };
 }

@@ -8,7 +8,7 @@ import {
   diagnoseNonJsonText,
   diagnoseNonStateJson,
   InvalidStateFileError,
-} from './not-state.ts';
+} from './state-diagnosis.ts';
 import { convertTerraformShowOutput } from './terraform-show.ts';
 
 /**

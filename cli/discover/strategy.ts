@@ -1,5 +1,5 @@
 import { getControlPanelArn } from '../../core/traffic/arc/safety-rules.ts';
-import type { AliasOrCname, ControlCluster, HealthCheck } from './inventory.ts';
+import type { AliasOrCname, ArcCluster, HealthCheck } from './inventory.ts';
 import { createLookup } from './lookup.ts';
 import { type Listing, type SearchResult, toKnownResult, toNotSeenResult } from './search-result.ts';
 
@@ -11,13 +11,13 @@ export type StrategyDraft =
   | {
       readonly strategy: 'stop';
       /** The inverted check that watches the flag. */
-      readonly check: HealthCheck;
+      readonly flagCheck: HealthCheck;
       /** The id of the team's own check of home. Left out if PRIMARY follows the flag alone. */
-      readonly homeCheck?: SearchResult<string>;
+      readonly homeCheckId?: SearchResult<string>;
     }
   | {
       readonly strategy: 'arc';
-      readonly controls: { readonly home: SearchResult<string>; readonly standby: SearchResult<string> };
+      readonly controlArns: { readonly home: SearchResult<string>; readonly standby: SearchResult<string> };
     };
 
 export function detectTrafficStrategy(
@@ -30,20 +30,23 @@ export function detectTrafficStrategy(
     const standbyControl = standbySet && findRoutingControl(standbySet, checks);
     return {
       strategy: 'arc',
-      controls: { home: toKnownResult(homeControl), standby: findStandbyControl(standbyControl, homeControl, checks) },
+      controlArns: {
+        home: toKnownResult(homeControl),
+        standby: findStandbyControl(standbyControl, homeControl, checks),
+      },
     };
   }
-  const isFailoverPair = homeSet.failover === 'PRIMARY' && standbySet?.failover === 'SECONDARY';
+  const isFailoverPair = homeSet.failoverRole === 'PRIMARY' && standbySet?.failoverRole === 'SECONDARY';
   const decidingChecks = listDecidingChecks(homeSet, checks);
   const [flagCheck, ...others] = decidingChecks.checks.filter(isFlagCheck);
   if (!isFailoverPair || flagCheck === undefined || others.length > 0) return { strategy: 'record' };
   const teamCheckIds = decidingChecks.ids.filter((id) => id !== flagCheck.id);
   const [homeCheckId] = teamCheckIds;
-  if (homeCheckId === undefined) return { strategy: 'stop', check: flagCheck };
+  if (homeCheckId === undefined) return { strategy: 'stop', flagCheck };
   return {
     strategy: 'stop',
-    check: flagCheck,
-    homeCheck: teamCheckIds.length === 1 ? toKnownResult(homeCheckId) : toNotSeenResult(teamCheckIds),
+    flagCheck,
+    homeCheckId: teamCheckIds.length === 1 ? toKnownResult(homeCheckId) : toNotSeenResult(teamCheckIds),
   };
 }
 
@@ -56,7 +59,7 @@ export const findUnreadHealthCheckId = (
 /** Returns the five endpoints of the cluster that has a routing control. Route 53 itself does not know them. */
 export function findControlEndpoints(
   control: SearchResult<string>,
-  { items }: Listing<ControlCluster>,
+  { items }: Listing<ArcCluster>,
 ): SearchResult<readonly string[]> {
   const panel = control.kind === 'known' ? getControlPanelArn(control.value) : undefined;
   const cluster = items.find(({ controlPanelArns }) => panel !== undefined && controlPanelArns.includes(panel));
@@ -75,16 +78,17 @@ function listDecidingChecks(
   const { calculated } = check;
   if (calculated === undefined) return { ids: [check.id], checks: [check] };
   // If fewer are enough, no single one of them moves users.
-  if (check.inverted || calculated.healthThreshold !== calculated.children.length) return { ids: [], checks: [] };
-  return { ids: calculated.children, checks: findChecks(items, calculated.children) };
+  if (check.isInverted || calculated.healthThreshold !== calculated.childCheckIds.length)
+    return { ids: [], checks: [] };
+  return { ids: calculated.childCheckIds, checks: findChecks(items, calculated.childCheckIds) };
 }
 
-const isFlagCheck = ({ inverted, routingControlArn, calculated }: HealthCheck): boolean =>
-  inverted && routingControlArn === undefined && calculated === undefined;
+const isFlagCheck = ({ isInverted, routingControlArn, calculated }: HealthCheck): boolean =>
+  isInverted && routingControlArn === undefined && calculated === undefined;
 
 function findRoutingControl(record: AliasOrCname, checks: Listing<HealthCheck>): string | undefined {
   const [control, ...others] = listDecidingChecks(record, checks).checks.flatMap((check) =>
-    check.inverted ? [] : (check.routingControlArn ?? []),
+    check.isInverted ? [] : (check.routingControlArn ?? []),
   );
   return others.length === 0 ? control : undefined;
 }

@@ -4,7 +4,7 @@ import {
   asNumber,
   asString,
   asStrings,
-  distinctNonEmpty,
+  dedupeNonEmpty,
   getBalancerArn,
   getResourceArn,
   type TerraformAttributes,
@@ -24,18 +24,20 @@ const listForwardedGroupArns = (actions: unknown): readonly string[] =>
  * Terraform creates a target group before its listener, so after a first apply only listeners and rules name its load
  * balancers. A Network Load Balancer that forwards to one of them counts too.
  */
-export function listTerraformTargetGroups(byType: AttributesByResourceType): readonly TargetGroup[] {
-  const findListeners = indexBy(byType('aws_lb_listener'), (each) => listForwardedGroupArns(each['default_action']));
-  const findListenersByArn = indexBy(byType('aws_lb_listener'), getResourceArn);
-  const findRules = indexBy(byType('aws_lb_listener_rule'), (each) => listForwardedGroupArns(each['action']));
-  const findAttachments = indexBy(byType('aws_lb_target_group_attachment'), (each) => asString(each['target_id']));
+export function listTerraformTargetGroups(listByType: AttributesByResourceType): readonly TargetGroup[] {
+  const findListeners = indexBy(listByType('aws_lb_listener'), (each) =>
+    listForwardedGroupArns(each['default_action']),
+  );
+  const findListenersByArn = indexBy(listByType('aws_lb_listener'), getResourceArn);
+  const findRules = indexBy(listByType('aws_lb_listener_rule'), (each) => listForwardedGroupArns(each['action']));
+  const findAttachments = indexBy(listByType('aws_lb_target_group_attachment'), (each) => asString(each['target_id']));
   const listBalancerArns = (arns: readonly string[]): readonly string[] =>
     findListeners(arns).map((each) => asString(each['load_balancer_arn']));
-  return byType('aws_lb_target_group').map((attributes) => {
+  return listByType('aws_lb_target_group').map((attributes) => {
     const arn = getResourceArn(attributes);
     const rules = findRules(arn);
     const ruleListenerArns = rules.map((rule) => asString(rule['listener_arn']));
-    const directBalancerArns = distinctNonEmpty([
+    const directBalancerArns = dedupeNonEmpty([
       ...asStrings(attributes['load_balancer_arns']),
       ...listBalancerArns([arn]),
       ...ruleListenerArns.map(getBalancerArn),
@@ -47,7 +49,7 @@ export function listTerraformTargetGroups(byType: AttributesByResourceType): rea
       arn,
       name: asString(attributes['name']),
       healthPath: asString(asBlocks(attributes['health_check'])[0]?.['path']) || undefined,
-      loadBalancerArns: distinctNonEmpty([...directBalancerArns, ...upstreamBalancerArns]),
+      loadBalancerArns: dedupeNonEmpty([...directBalancerArns, ...upstreamBalancerArns]),
       hosts: listRuleHosts(rules),
       ports: [...findListeners(arn), ...findListenersByArn(ruleListenerArns)].map((each) => asNumber(each['port'])),
     };
@@ -57,7 +59,7 @@ export function listTerraformTargetGroups(byType: AttributesByResourceType): rea
 /** Host names in the conditions of listener rules. Version 2 of the provider had `field` and `values`. */
 function listRuleHosts(rules: readonly TerraformAttributes[]): readonly string[] {
   const conditions = rules.flatMap((rule) => asBlocks(rule['condition']));
-  return distinctNonEmpty([
+  return dedupeNonEmpty([
     ...conditions
       .flatMap((condition) => asBlocks(condition['host_header']))
       .flatMap((each) => asStrings(each['values'])),
@@ -69,16 +71,16 @@ function listRuleHosts(rules: readonly TerraformAttributes[]): readonly string[]
 
 /** Each with the names on the certificates of its listeners, and the zone with the records that prove them. */
 export function listTerraformLoadBalancers(
-  byType: AttributesByResourceType,
+  listByType: AttributesByResourceType,
   records: readonly TerraformAttributes[],
 ): readonly LoadBalancer[] {
-  const findListeners = indexBy(byType('aws_lb_listener'), (each) => asString(each['load_balancer_arn']));
-  const findExtraCertificates = indexBy(byType('aws_lb_listener_certificate'), (each) =>
+  const findListeners = indexBy(listByType('aws_lb_listener'), (each) => asString(each['load_balancer_arn']));
+  const findExtraCertificates = indexBy(listByType('aws_lb_listener_certificate'), (each) =>
     asString(each['listener_arn']),
   );
-  const findCertificates = indexBy(byType('aws_acm_certificate'), getResourceArn);
+  const findCertificates = indexBy(listByType('aws_acm_certificate'), getResourceArn);
   const findRecords = indexBy(records, (each) => normalizeHostName(asString(each['fqdn'])));
-  return byType('aws_lb').map((attributes) => {
+  return listByType('aws_lb').map((attributes) => {
     const listeners = findListeners(getResourceArn(attributes));
     const certificates = findCertificates(
       [...listeners, ...findExtraCertificates(listeners.map(getResourceArn))].map((each) =>
@@ -88,7 +90,7 @@ export function listTerraformLoadBalancers(
     const validationRecordNames = certificates
       .flatMap((certificate) => asBlocks(certificate['domain_validation_options']))
       .map((each) => normalizeHostName(asString(each['resource_record_name'])));
-    const [validationZoneId, ...others] = distinctNonEmpty(
+    const [validationZoneId, ...others] = dedupeNonEmpty(
       findRecords(validationRecordNames).map((each) => asString(each['zone_id'])),
     );
     const names = certificates.flatMap((certificate) => [
@@ -102,7 +104,7 @@ export function listTerraformLoadBalancers(
       zoneId: asString(attributes['zone_id']),
       isInternal: attributes['internal'] === true,
       certificates: {
-        names: distinctNonEmpty(names),
+        names: dedupeNonEmpty(names),
         hostedZoneId: others.length === 0 ? validationZoneId : undefined,
       },
     };

@@ -3,7 +3,7 @@ import {
   asBlocks,
   asString,
   asStrings,
-  distinctNonEmpty,
+  dedupeNonEmpty,
   getBalancerArn,
   getResourceArn,
   type TerraformAttributes,
@@ -11,19 +11,19 @@ import {
 import { type ApiGatewayDomain, type EdgeService, normalizeHostName } from './inventory.ts';
 import { indexBy } from './lookup.ts';
 
-export const listTerraformEdges = (byType: AttributesByResourceType): readonly EdgeService[] => [
-  ...byType('aws_cloudfront_distribution').map((attributes) => ({
+export const listTerraformEdges = (listByType: AttributesByResourceType): readonly EdgeService[] => [
+  ...listByType('aws_cloudfront_distribution').map((attributes) => ({
     kind: 'cloudfront' as const,
     host: normalizeHostName(asString(attributes['domain_name'])),
     aliases: asStrings(attributes['aliases']).map(normalizeHostName),
-    origins: distinctNonEmpty(
+    origins: dedupeNonEmpty(
       asBlocks(attributes['origin']).map((each) => normalizeHostName(asString(each['domain_name']))),
     ),
     hasOriginGroup: asBlocks(attributes['origin_group']).length > 0,
   })),
   ...[
-    ...byType('aws_globalaccelerator_accelerator'),
-    ...byType('aws_globalaccelerator_custom_routing_accelerator'),
+    ...listByType('aws_globalaccelerator_accelerator'),
+    ...listByType('aws_globalaccelerator_custom_routing_accelerator'),
   ].map((attributes) => ({
     kind: 'accelerator' as const,
     host: normalizeHostName(asString(attributes['dns_name'])),
@@ -39,11 +39,11 @@ export const listTerraformEdges = (byType: AttributesByResourceType): readonly E
  */
 export function listTerraformGateways(
   region: string,
-  regionalByType: AttributesByResourceType,
-  allByType: AttributesByResourceType,
+  listRegionalByType: AttributesByResourceType,
+  listAllByType: AttributesByResourceType,
 ): readonly ApiGatewayDomain[] {
-  const indexResources = (types: readonly string[], keyOf: (attributes: TerraformAttributes) => string) =>
-    indexBy(types.flatMap(allByType), keyOf);
+  const indexResources = (types: readonly string[], getKey: (attributes: TerraformAttributes) => string) =>
+    indexBy(types.flatMap(listAllByType), getKey);
   const findMappings = indexResources(
     ['aws_api_gateway_base_path_mapping', 'aws_apigatewayv2_api_mapping'],
     (attributes) => normalizeHostName(asString(attributes['domain_name'])),
@@ -62,19 +62,20 @@ export function listTerraformGateways(
       uri.includes(':listener/') ? getBalancerArn(uri) : asString(attributes['integration_target']),
     ];
   };
-  return [...regionalByType('aws_api_gateway_domain_name'), ...regionalByType('aws_apigatewayv2_domain_name')].flatMap(
-    (attributes) => {
-      const [httpApiConfig] = asBlocks(attributes['domain_name_configuration']);
-      const domain = normalizeHostName(asString(attributes['domain_name']));
-      const host = normalizeHostName(
-        asString(attributes['regional_domain_name']) || asString(httpApiConfig?.['target_domain_name']),
-      );
-      const arns = findIntegrations(findMappings(domain).map((each) => asString(each['api_id']))).flatMap(
-        listBalancerArns,
-      );
-      const loadBalancerArns = distinctNonEmpty(arns).filter((arn) => arn.split(':')[3] === region);
-      const zoneId = asString(attributes['regional_zone_id']) || asString(httpApiConfig?.['hosted_zone_id']);
-      return host === '' ? [] : [{ domain, host, zoneId, loadBalancerArns }];
-    },
-  );
+  return [
+    ...listRegionalByType('aws_api_gateway_domain_name'),
+    ...listRegionalByType('aws_apigatewayv2_domain_name'),
+  ].flatMap((attributes) => {
+    const [httpApiConfig] = asBlocks(attributes['domain_name_configuration']);
+    const domain = normalizeHostName(asString(attributes['domain_name']));
+    const host = normalizeHostName(
+      asString(attributes['regional_domain_name']) || asString(httpApiConfig?.['target_domain_name']),
+    );
+    const arns = findIntegrations(findMappings(domain).map((each) => asString(each['api_id']))).flatMap(
+      listBalancerArns,
+    );
+    const loadBalancerArns = dedupeNonEmpty(arns).filter((arn) => arn.split(':')[3] === region);
+    const zoneId = asString(attributes['regional_zone_id']) || asString(httpApiConfig?.['hosted_zone_id']);
+    return host === '' ? [] : [{ domain, host, zoneId, loadBalancerArns }];
+  });
 }

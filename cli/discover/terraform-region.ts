@@ -6,9 +6,9 @@ import {
   asNumber,
   asString,
   asStrings,
-  distinctNonEmpty,
+  dedupeNonEmpty,
+  getLastArnSegment,
   getResourceArn,
-  lastArnSegment,
   type TerraformAttributes,
 } from './attributes.ts';
 import {
@@ -19,7 +19,7 @@ import {
   type UnmovedResource,
 } from './inventory.ts';
 import { indexBy } from './lookup.ts';
-import { type Listing, partialListing } from './search-result.ts';
+import { type Listing, toPartialListing } from './search-result.ts';
 import type { TerraformResource } from './state-file.ts';
 import { listTerraformLoadBalancers, listTerraformTargetGroups } from './terraform-balancers.ts';
 import { listTerraformGateways } from './terraform-edges.ts';
@@ -28,8 +28,8 @@ import { getEventSourceName, getFunctionName } from './workers.ts';
 
 export function toTerraformRegionInventory(region: string, resources: readonly TerraformResource[]): RegionInventory {
   const regionResources = resources.filter((resource) => resource.region === region);
-  const [byType, allByType] = [indexResourcesByType(regionResources), indexResourcesByType(resources)];
-  const findInstances = indexBy(byType('aws_rds_cluster_instance'), (each) =>
+  const [listByType, listAllByType] = [indexResourcesByType(regionResources), indexResourcesByType(resources)];
+  const findInstances = indexBy(listByType('aws_rds_cluster_instance'), (each) =>
     normalizeRdsId(asString(each['cluster_identifier'])),
   );
   const listInstances = (cluster: TerraformAttributes): readonly string[] => {
@@ -38,13 +38,15 @@ export function toTerraformRegionInventory(region: string, resources: readonly T
     );
     return declaredInstanceIds.length > 0 ? declaredInstanceIds : asStrings(cluster['cluster_members']);
   };
-  const findAttachments = indexBy(byType('aws_autoscaling_attachment'), (each) =>
+  const findAttachments = indexBy(listByType('aws_autoscaling_attachment'), (each) =>
     asString(each['autoscaling_group_name']),
   );
-  const findForwards = indexBy(listForwards(byType), (groups) => groups.map((group) => asString(group['arn'])));
+  const findForwards = indexBy(listForwardActions(listByType), (groups) =>
+    groups.map((group) => asString(group['arn'])),
+  );
   /** Names of those here, and of those elsewhere that have a replica here. */
   const listNamesInRegion = (type: string, replicaRegionKey: string): readonly string[] =>
-    distinctNonEmpty(
+    dedupeNonEmpty(
       resources
         .filter((resource) => resource.type === type)
         .filter(
@@ -56,60 +58,60 @@ export function toTerraformRegionInventory(region: string, resources: readonly T
         )
         .map((resource) => asString(resource.attributes['name'])),
     );
-  const listOfType = <T>(type: string, read: (attributes: TerraformAttributes) => T): Listing<T> =>
-    partialListing(byType(type).map(read));
+  const toListing = <T>(type: string, convert: (attributes: TerraformAttributes) => T): Listing<T> =>
+    toPartialListing(listByType(type).map(convert));
   return {
     region,
-    databaseClusters: listOfType('aws_rds_cluster', (attributes) => ({
+    databaseClusters: toListing('aws_rds_cluster', (attributes) => ({
       id: normalizeRdsId(asString(attributes['cluster_identifier'])),
       arn: getResourceArn(attributes),
       engine: asString(attributes['engine']),
       version: asString(attributes['engine_version_actual']) || asString(attributes['engine_version']),
       globalCluster: normalizeRdsId(asString(attributes['global_cluster_identifier'])) || undefined,
-      instances: listInstances(attributes),
+      instanceIds: listInstances(attributes),
     })),
-    services: listOfType('aws_ecs_service', (attributes) => ({
-      cluster: lastArnSegment(asString(attributes['cluster'])) || 'default',
+    services: toListing('aws_ecs_service', (attributes) => ({
+      cluster: getLastArnSegment(asString(attributes['cluster'])) || 'default',
       name: asString(attributes['name']),
       desired: asNumber(attributes['desired_count']),
       isDaemon: asString(attributes['scheduling_strategy']) === 'DAEMON',
       ...findServiceTargetGroups(attributes, findForwards),
     })),
-    scalingTargets: partialListing(byType('aws_appautoscaling_target').flatMap(toScalingTargets)),
-    scheduledActions: partialListing([
-      ...byType('aws_appautoscaling_scheduled_action').map((attributes) => ({
+    scalingTargets: toPartialListing(listByType('aws_appautoscaling_target').flatMap(toScalingTargets)),
+    scheduledActions: toPartialListing([
+      ...listByType('aws_appautoscaling_scheduled_action').map((attributes) => ({
         name: asString(attributes['name']),
         targetName: asString(attributes['resource_id']).replace(/^service\//, ''),
       })),
-      ...byType('aws_autoscaling_schedule').map((attributes) => ({
+      ...listByType('aws_autoscaling_schedule').map((attributes) => ({
         name: asString(attributes['scheduled_action_name']),
         targetName: asString(attributes['autoscaling_group_name']),
       })),
     ]),
-    scalingGroups: listOfType('aws_autoscaling_group', (attributes) =>
+    scalingGroups: toListing('aws_autoscaling_group', (attributes) =>
       toScalingGroup(attributes, findAttachments(asString(attributes['name']))),
     ),
-    targetGroups: partialListing(listTerraformTargetGroups(byType)),
-    loadBalancers: partialListing(listTerraformLoadBalancers(byType, allByType('aws_route53_record'))),
-    gatewayDomains: partialListing(listTerraformGateways(region, byType, allByType)),
-    triggers: partialListing(listTriggers(byType)),
-    unmoved: partialListing(listUnmovedTerraformResources(regionResources)),
-    schedules: listOfType('aws_scheduler_schedule', (attributes) => ({
+    targetGroups: toPartialListing(listTerraformTargetGroups(listByType)),
+    loadBalancers: toPartialListing(listTerraformLoadBalancers(listByType, listAllByType('aws_route53_record'))),
+    gatewayDomains: toPartialListing(listTerraformGateways(region, listByType, listAllByType)),
+    triggers: toPartialListing(listTriggers(listByType)),
+    unmovedResources: toPartialListing(listUnmovedTerraformResources(regionResources)),
+    schedules: toListing('aws_scheduler_schedule', (attributes) => ({
       name: asString(attributes['name']),
       group: asString(attributes['group_name']) || 'default',
-      enabled: asString(attributes['state']) !== 'DISABLED',
+      isEnabled: asString(attributes['state']) !== 'DISABLED',
       roleName: parseRoleName(asString(asBlocks(attributes['target'])[0]?.['role_arn'])),
     })),
-    tableNames: partialListing(listNamesInRegion('aws_dynamodb_table', 'region_name')),
-    secretNames: partialListing(listNamesInRegion('aws_secretsmanager_secret', 'region')),
+    tableNames: toPartialListing(listNamesInRegion('aws_dynamodb_table', 'region_name')),
+    secretNames: toPartialListing(listNamesInRegion('aws_secretsmanager_secret', 'region')),
   };
 }
 
 /** The target groups of one forward action, with their weights. */
 type WeightedTargetGroups = readonly TerraformAttributes[];
 
-const listForwards = (byType: AttributesByResourceType): readonly WeightedTargetGroups[] =>
-  [...byType('aws_lb_listener'), ...byType('aws_lb_listener_rule')]
+const listForwardActions = (listByType: AttributesByResourceType): readonly WeightedTargetGroups[] =>
+  [...listByType('aws_lb_listener'), ...listByType('aws_lb_listener_rule')]
     .flatMap((each) => [...asBlocks(each['default_action']), ...asBlocks(each['action'])])
     .flatMap((each) => asBlocks(each['forward']))
     .map((each) => asBlocks(each['target_group']));
@@ -136,7 +138,7 @@ function toScalingTargets(attributes: TerraformAttributes): RegionInventory['sca
 function findServiceTargetGroups(
   attributes: TerraformAttributes,
   findForwards: (arns: string | readonly string[]) => readonly WeightedTargetGroups[],
-): Pick<EcsService, 'targetGroupArns' | 'isSwapped'> {
+): Pick<EcsService, 'targetGroupArns' | 'isBlueGreen'> {
   const balancers = asBlocks(attributes['load_balancer']);
   const alternateGroupArns = balancers
     .flatMap((balancer) => asBlocks(balancer['advanced_configuration']))
@@ -144,13 +146,13 @@ function findServiceTargetGroups(
   const isBlueGreen =
     alternateGroupArns.length > 0 ||
     asString(asBlocks(attributes['deployment_controller'])[0]?.['type']) === 'CODE_DEPLOY';
-  const declaredGroupArns = distinctNonEmpty([
+  const declaredGroupArns = dedupeNonEmpty([
     ...balancers.map((balancer) => asString(balancer['target_group_arn'])),
     ...alternateGroupArns,
   ]);
   // A service of CodeDeploy names only the group that it was made with. The other one stands beside it in the listener.
   const siblingGroups = isBlueGreen ? findForwards(declaredGroupArns).flat() : [];
-  const arns = distinctNonEmpty([...declaredGroupArns, ...siblingGroups.map((group) => asString(group['arn']))]);
+  const arns = dedupeNonEmpty([...declaredGroupArns, ...siblingGroups.map((group) => asString(group['arn']))]);
   const hasZeroWeight = (arn: string): boolean => {
     const forwardEntries = findForwards(arn)
       .flat()
@@ -159,7 +161,7 @@ function findServiceTargetGroups(
   };
   return {
     targetGroupArns: arns.toSorted((a, b) => Number(hasZeroWeight(a)) - Number(hasZeroWeight(b))),
-    isSwapped: isBlueGreen && arns.length > 0,
+    isBlueGreen: isBlueGreen && arns.length > 0,
   };
 }
 
@@ -178,7 +180,7 @@ function toScalingGroup(
     min: asNumber(attributes['min_size']),
     desired: asNumber(attributes['desired_capacity']),
     max: asNumber(attributes['max_size']),
-    targetGroupArns: distinctNonEmpty([
+    targetGroupArns: dedupeNonEmpty([
       ...asStrings(attributes['target_group_arns']),
       ...attachedGroupArns,
       ...trafficSourceArns,
@@ -187,22 +189,22 @@ function toScalingGroup(
   };
 }
 
-function listTriggers(byType: AttributesByResourceType): readonly Trigger[] {
+function listTriggers(listByType: AttributesByResourceType): readonly Trigger[] {
   return [
-    ...byType('aws_cloudwatch_event_rule').map((attributes) => ({
+    ...listByType('aws_cloudwatch_event_rule').map((attributes) => ({
       kind: 'eventbridge-rule' as const,
       name: asString(attributes['name']),
       bus: asString(attributes['event_bus_name']).replace(/^arn:.*:event-bus\//, '') || 'default',
       // Before version 5.27 the provider had only `is_enabled`.
-      enabled:
+      isEnabled:
         asString(attributes['state']) === '' ? attributes['is_enabled'] !== false : attributes['state'] !== 'DISABLED',
     })),
-    ...byType('aws_lambda_event_source_mapping').map((attributes) => ({
+    ...listByType('aws_lambda_event_source_mapping').map((attributes) => ({
       kind: 'event-source-mapping' as const,
       name: getFunctionName(asString(attributes['function_arn']) || asString(attributes['function_name'])),
       source: getEventSourceName(asString(attributes['event_source_arn'])),
       uuid: asString(attributes['uuid']) || asString(attributes['id']),
-      enabled: attributes['enabled'] !== false,
+      isEnabled: attributes['enabled'] !== false,
     })),
   ];
 }

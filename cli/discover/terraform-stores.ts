@@ -1,6 +1,6 @@
 import type { StoreConfig } from '../../core/base/config/data.ts';
 import type { RegionPair } from '../usage.ts';
-import { asBlocks, asString, distinctNonEmpty, lastArnSegment } from './attributes.ts';
+import { asBlocks, asString, dedupeNonEmpty, getLastArnSegment } from './attributes.ts';
 import { indexBy } from './lookup.ts';
 import type { TerraformResource } from './state-file.ts';
 
@@ -22,12 +22,12 @@ function listGlobalTables(resources: readonly TerraformResource[], { home, stand
     if (type === 'aws_dynamodb_global_table') return [{ name: asString(attributes['name']), regions: replicaRegions }];
     const globalTableArn = asString(attributes['global_table_arn']);
     if (type !== 'aws_dynamodb_table_replica') return [];
-    return [{ name: lastArnSegment(globalTableArn), regions: [globalTableArn.split(':')[3] ?? '', region] }];
+    return [{ name: getLastArnSegment(globalTableArn), regions: [globalTableArn.split(':')[3] ?? '', region] }];
   });
   const findCopies = indexBy(copies, (each) => each.name);
-  const regionsOf = (name: string) => findCopies(name).flatMap((each) => each.regions);
-  return distinctNonEmpty(copies.map((copy) => copy.name)).filter((name) =>
-    [home, standby].every((region) => regionsOf(name).includes(region)),
+  const listRegions = (name: string) => findCopies(name).flatMap((each) => each.regions);
+  return dedupeNonEmpty(copies.map((copy) => copy.name)).filter((name) =>
+    [home, standby].every((region) => listRegions(name).includes(region)),
   );
 }
 
@@ -70,11 +70,11 @@ interface BucketReplication {
 /** A rule may copy from the standby, too: a pair is written once. */
 export function pairBuckets(
   replications: readonly BucketReplication[],
-  regionOf: (bucket: string) => string | undefined,
+  findRegion: (bucket: string) => string | undefined,
   { home, standby }: RegionPair,
 ): readonly StoreConfig[] {
   const pairs = replications.flatMap(({ from, sourceRegion, to }) => {
-    const destinationRegion = regionOf(to);
+    const destinationRegion = findRegion(to);
     if (sourceRegion === home && (destinationRegion ?? standby) === standby) return [{ home: from, standby: to }];
     return sourceRegion === standby && (destinationRegion ?? home) === home ? [{ home: to, standby: from }] : [];
   });

@@ -6,13 +6,13 @@ import {
   asNumber,
   asString,
   asStrings,
-  distinctNonEmpty,
+  dedupeNonEmpty,
   getResourceArn,
   type TerraformAttributes,
 } from './attributes.ts';
 import { listTerraformCaches } from './caches.ts';
-import { type ControlCluster, type Inventory, normalizeHostName, normalizeRdsId } from './inventory.ts';
-import { partialListing } from './search-result.ts';
+import { type ArcCluster, type Inventory, normalizeHostName, normalizeRdsId } from './inventory.ts';
+import { toPartialListing } from './search-result.ts';
 import { readTerraformStateFile, type TerraformResource, type TerraformState } from './state-file.ts';
 import { listTerraformEdges } from './terraform-edges.ts';
 import { indexResourcesByType, listUnmovedTerraformResources, toTerraformRegionInventory } from './terraform-region.ts';
@@ -25,9 +25,9 @@ import { listTerraformStores } from './terraform-stores.ts';
  */
 export async function readTerraform(files: readonly string[], { home, standby }: RegionPair): Promise<Inventory> {
   const states = await readStates(files);
-  const resources = distinctResources(states.flatMap((state) => state.resources));
-  const byType = indexResourcesByType(resources);
-  const zones = byType('aws_route53_zone').map((attributes) => ({
+  const resources = dedupeResources(states.flatMap((state) => state.resources));
+  const listByType = indexResourcesByType(resources);
+  const zones = listByType('aws_route53_zone').map((attributes) => ({
     id: asString(attributes['zone_id']),
     name: normalizeHostName(asString(attributes['name'])),
     isPrivate: asBlocks(attributes['vpc']).length > 0 || attributes['private_zone'] === true,
@@ -43,38 +43,38 @@ export async function readTerraform(files: readonly string[], { home, standby }:
     account: accounts.length === 1 ? accounts[0] : undefined,
     home: toTerraformRegionInventory(home, resources),
     standby: toTerraformRegionInventory(standby, resources),
-    globalClusters: partialListing(byType('aws_rds_global_cluster').map(toGlobalCluster)),
-    zones: partialListing(zones),
-    records: partialListing(toAliasesAndCnames(byType('aws_route53_record'), zones)),
-    healthChecks: partialListing(
-      byType('aws_route53_health_check').map((attributes) => ({
+    globalClusters: toPartialListing(listByType('aws_rds_global_cluster').map(toGlobalCluster)),
+    zones: toPartialListing(zones),
+    records: toPartialListing(toAliasesAndCnames(listByType('aws_route53_record'), zones)),
+    healthChecks: toPartialListing(
+      listByType('aws_route53_health_check').map((attributes) => ({
         id: asString(attributes['id']),
         host: asString(attributes['fqdn']) || undefined,
         path: asString(attributes['resource_path']) || undefined,
         interval_s: asNumber(attributes['request_interval']) || 30,
         failureThreshold: asNumber(attributes['failure_threshold']) || 3,
-        inverted: attributes['invert_healthcheck'] === true,
+        isInverted: attributes['invert_healthcheck'] === true,
         routingControlArn: asString(attributes['routing_control_arn']) || undefined,
         calculated:
           asString(attributes['type']) === 'CALCULATED'
             ? {
-                children: asStrings(attributes['child_healthchecks']),
+                childCheckIds: asStrings(attributes['child_healthchecks']),
                 healthThreshold: asNumber(attributes['child_health_threshold']),
               }
             : undefined,
       })),
     ),
-    controlClusters: partialListing(listControlClusters(byType)),
-    buckets: partialListing(
-      byType('aws_s3_bucket').map((attributes) => ({
+    arcClusters: toPartialListing(listArcClusters(listByType)),
+    buckets: toPartialListing(
+      listByType('aws_s3_bucket').map((attributes) => ({
         name: asString(attributes['bucket']),
         region: asString(attributes['region']) || undefined,
       })),
     ),
-    stores: partialListing(listTerraformStores(resources, { home, standby })),
-    caches: partialListing(listTerraformCaches(resources, { home, standby })),
-    edges: listTerraformEdges(byType),
-    unmoved: listUnmovedTerraformResources(resources.filter((resource) => resource.region === undefined)),
+    stores: toPartialListing(listTerraformStores(resources, { home, standby })),
+    caches: toPartialListing(listTerraformCaches(resources, { home, standby })),
+    edges: listTerraformEdges(listByType),
+    unmovedResources: listUnmovedTerraformResources(resources.filter((resource) => resource.region === undefined)),
     notes: [
       ...states.flatMap((state) => state.notes),
       ...listSeveralAccountsNotes(accounts),
@@ -96,9 +96,9 @@ async function readStates(files: readonly string[]): Promise<readonly TerraformS
 }
 
 /** Removes duplicates. One state may look up a resource that another manages, and a person may name a file twice. */
-function distinctResources(all: readonly TerraformResource[]): readonly TerraformResource[] {
+function dedupeResources(resources: readonly TerraformResource[]): readonly TerraformResource[] {
   const byId = new Map<unknown, TerraformResource>();
-  for (const resource of all) {
+  for (const resource of resources) {
     const { type, attributes, region, isDataSource } = resource;
     const id = getResourceArn(attributes) || asString(attributes['id']);
     const key = id === '' ? resource : `${type} ${region} ${id}`;
@@ -132,23 +132,23 @@ function toGlobalCluster(attributes: TerraformAttributes): Inventory['globalClus
     id: normalizeRdsId(asString(attributes['global_cluster_identifier'])),
     engine: asString(attributes['engine']),
     version: asString(attributes['engine_version_actual']) || asString(attributes['engine_version']),
-    memberArns: partialListing(
-      distinctNonEmpty([...listClusterArns(members), source.startsWith('arn:') ? source : '']),
+    memberArns: toPartialListing(
+      dedupeNonEmpty([...listClusterArns(members), source.startsWith('arn:') ? source : '']),
     ),
     writerArn,
   };
 }
 
 /** Routing controls and control panels name their cluster, and only the cluster has the endpoints. */
-function listControlClusters(byType: AttributesByResourceType): readonly ControlCluster[] {
+function listArcClusters(listByType: AttributesByResourceType): readonly ArcCluster[] {
   const panelsAndControls = [
-    ...byType('aws_route53recoverycontrolconfig_control_panel'),
-    ...byType('aws_route53recoverycontrolconfig_routing_control'),
+    ...listByType('aws_route53recoverycontrolconfig_control_panel'),
+    ...listByType('aws_route53recoverycontrolconfig_routing_control'),
   ];
-  return byType('aws_route53recoverycontrolconfig_cluster').map((attributes) => ({
+  return listByType('aws_route53recoverycontrolconfig_cluster').map((attributes) => ({
     arn: getResourceArn(attributes),
     endpoints: asBlocks(attributes['cluster_endpoints']).map((each) => asString(each['endpoint'])),
-    controlPanelArns: distinctNonEmpty(
+    controlPanelArns: dedupeNonEmpty(
       panelsAndControls
         .filter((part) => asString(part['cluster_arn']) === getResourceArn(attributes))
         .map((part) => getControlPanelArn(getResourceArn(part))),
@@ -156,7 +156,7 @@ function listControlClusters(byType: AttributesByResourceType): readonly Control
   }));
 }
 
-/** The provider's blocks, and the first word that `getRoutingPolicy` has for each. */
+/** The provider's blocks, and the first word that `formatRoutingPolicy` has for each. */
 const ROUTING_POLICIES = {
   failover_routing_policy: 'failover',
   weighted_routing_policy: 'weight',
@@ -171,15 +171,16 @@ function toAliasesAndCnames(
   zones: Inventory['zones']['items'],
 ): Inventory['records']['items'] {
   const zoneNames = new Map(zones.map(({ id, name }) => [id, name]));
-  const nameOf = (attributes: TerraformAttributes): string => {
+  const getFullName = (attributes: TerraformAttributes): string => {
     const declaredName = normalizeHostName(asString(attributes['fqdn']) || asString(attributes['name']));
     const zoneName = zoneNames.get(asString(attributes['zone_id']));
     if (zoneName === undefined || declaredName === zoneName || declaredName.endsWith(`.${zoneName}`))
       return declaredName;
     return declaredName === '' ? zoneName : `${declaredName}.${zoneName}`;
   };
-  const keyOf = (attributes: TerraformAttributes): string => `${asString(attributes['zone_id'])} ${nameOf(attributes)}`;
-  const keysWithIpv6 = new Set(records.filter((attributes) => asString(attributes['type']) === 'AAAA').map(keyOf));
+  const getKey = (attributes: TerraformAttributes): string =>
+    `${asString(attributes['zone_id'])} ${getFullName(attributes)}`;
+  const keysWithIpv6 = new Set(records.filter((attributes) => asString(attributes['type']) === 'AAAA').map(getKey));
   return records.flatMap((attributes) => {
     const [alias] = asBlocks(attributes['alias']);
     const [cnameTarget] = asString(attributes['type']) === 'CNAME' ? asStrings(attributes['records']) : [];
@@ -189,14 +190,14 @@ function toAliasesAndCnames(
     return [
       {
         zoneId: asString(attributes['zone_id']),
-        name: nameOf(attributes),
+        name: getFullName(attributes),
         target: normalizeHostName(cnameTarget ?? asString(alias?.['name'])),
         targetZoneId: asString(alias?.['zone_id']),
         ttl_s: cnameTarget === undefined ? undefined : asNumber(attributes['ttl']),
-        hasIpv6Alias: keysWithIpv6.has(keyOf(attributes)),
+        hasIpv6Alias: keysWithIpv6.has(getKey(attributes)),
         setIdentifier: asString(attributes['set_identifier']) || undefined,
-        failover: failoverPolicy === undefined ? undefined : asString(failoverPolicy['type']),
-        routing: Object.entries(ROUTING_POLICIES).find(([key]) => asBlocks(attributes[key]).length > 0)?.[1],
+        failoverRole: failoverPolicy === undefined ? undefined : asString(failoverPolicy['type']),
+        routingPolicy: Object.entries(ROUTING_POLICIES).find(([key]) => asBlocks(attributes[key]).length > 0)?.[1],
         weight: weightedPolicy && asNumber(weightedPolicy['weight']),
         healthCheckId: asString(attributes['health_check_id']) || undefined,
       },

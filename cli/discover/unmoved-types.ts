@@ -2,7 +2,7 @@
 export interface UnmovedType {
   readonly label: string;
   readonly nameAttribute: string;
-  readonly why: string;
+  readonly reason: string;
   /** An application with one must not be told that it has no database. */
   readonly isDatabase?: true;
 }
@@ -13,13 +13,17 @@ const STRANDED_MESSAGES_REASON = 'messages that wait in a lost region stay there
 const NOT_SCALED_REASON = 'Muster neither starts it in the standby nor stops it in home';
 const REGIONAL_ADDRESS_REASON = 'users who call its own address stay in its region';
 
-const defineDatabaseType = (label: string, nameAttribute: string, why = MANUAL_FAILOVER_REASON): UnmovedType => ({
+const defineDatabaseType = (label: string, nameAttribute: string, reason = MANUAL_FAILOVER_REASON): UnmovedType => ({
   label,
   nameAttribute,
-  why,
+  reason,
   isDatabase: true,
 });
-const defineType = (label: string, nameAttribute: string, why: string): UnmovedType => ({ label, nameAttribute, why });
+const defineType = (label: string, nameAttribute: string, reason: string): UnmovedType => ({
+  label,
+  nameAttribute,
+  reason,
+});
 
 /** By Terraform's name of the type. */
 export const UNMOVED_TYPES = {

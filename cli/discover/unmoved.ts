@@ -13,7 +13,7 @@ const getClusterKind = (engine: string): UnmovedKind =>
 const listUnmovedResources = memoize((inventory: Inventory): readonly UnmovedResource[] => {
   const usableDatabases = listUsableDatabases(inventory);
   const listUnmovedIn = (side: 'home' | 'standby'): readonly UnmovedResource[] => {
-    const { region, databaseClusters, unmoved }: RegionInventory = inventory[side];
+    const { region, databaseClusters, unmovedResources }: RegionInventory = inventory[side];
     const movableDatabaseIds = new Set(
       usableDatabases.map((draft) => draft[side]).flatMap((id) => (id.kind === 'known' ? [id.value] : [])),
     );
@@ -22,20 +22,20 @@ const listUnmovedResources = memoize((inventory: Inventory): readonly UnmovedRes
       ...databaseClusters.items
         .filter(({ id }) => !movableDatabaseIds.has(id))
         .map(({ id, engine }) => ({ kind: getClusterKind(engine), name: id })),
-      ...unmoved.items
+      ...unmovedResources.items
         .filter(({ kind, name }) => kind !== 'aws_elasticache_replication_group' || !cacheIds.has(name))
         .filter(({ kind, name }) => kind !== 'aws_db_instance' || !movableDatabaseIds.has(name.toLowerCase())),
     ].map(({ kind, name }) => ({ kind, name: `${name} in ${region}` }));
   };
-  const resources = [...listUnmovedIn('home'), ...listUnmovedIn('standby'), ...(inventory.unmoved ?? [])];
+  const resources = [...listUnmovedIn('home'), ...listUnmovedIn('standby'), ...(inventory.unmovedResources ?? [])];
   return [...new Map(resources.map((each) => [`${each.kind} ${each.name}`, each])).values()];
 });
 
 /** Returns one note for each type. */
 export const listUnmovedNotes = (inventory: Inventory): readonly string[] =>
   [...groupBy(listUnmovedResources(inventory), (each) => each.kind)].map(([kind, resources]) => {
-    const { label, why } = UNMOVED_TYPES[kind];
-    return `Muster does not move the ${label}${resources.length > 1 ? 's' : ''} ${formatNameList(resources.map((each) => each.name))}: ${why}`;
+    const { label, reason } = UNMOVED_TYPES[kind];
+    return `Muster does not move the ${label}${resources.length > 1 ? 's' : ''} ${formatNameList(resources.map((each) => each.name))}: ${reason}`;
   });
 
 /** Returns the databases that Muster cannot move, for people. Empty if none was seen. */

@@ -11,7 +11,7 @@ export interface WorkerPair {
   readonly standby: Worker;
 }
 
-const listWorkers = ({ schedules, triggers }: RegionInventory): readonly Worker[] => [
+const listTeamWorkers = ({ schedules, triggers }: RegionInventory): readonly Worker[] => [
   ...schedules.items.map((item) => ({ ...item, kind: 'schedule' as const })),
   // Those of Muster's own stacks work in both regions.
   ...triggers.items.filter(({ name }) => !/^muster/i.test(name)),
@@ -24,35 +24,36 @@ export const formatWorker = (worker: Worker): string => {
 
 /** Sorts what is on in home by its counterpart in the standby: one that is off makes a pair. */
 export const classifyWorkers = memoize(({ home, standby }: Inventory) => {
-  const standbyWorkers = listWorkers(standby);
+  const standbyWorkers = listTeamWorkers(standby);
   const workersByKindAndState = new Map<string, Worker[]>(
-    standbyWorkers.map(({ kind, enabled }) => [`${kind} ${enabled}`, []]),
+    standbyWorkers.map(({ kind, isEnabled }) => [`${kind} ${isEnabled}`, []]),
   );
-  for (const worker of standbyWorkers) workersByKindAndState.get(`${worker.kind} ${worker.enabled}`)?.push(worker);
-  const findStandbyWorker = (worker: Worker, enabled: boolean): Worker | undefined =>
-    findCounterpart(worker, workersByKindAndState.get(`${worker.kind} ${enabled}`) ?? [], formatWorker, [
+  for (const worker of standbyWorkers) workersByKindAndState.get(`${worker.kind} ${worker.isEnabled}`)?.push(worker);
+  const findStandbyWorker = (worker: Worker, isEnabled: boolean): Worker | undefined =>
+    findCounterpart(worker, workersByKindAndState.get(`${worker.kind} ${isEnabled}`) ?? [], formatWorker, [
       home.region,
       standby.region,
     ]);
-  const classifiedWorkers = { pairs: [] as WorkerPair[], inBoth: [] as Worker[], homeOnly: [] as Worker[] };
-  for (const worker of listWorkers(home).filter((each) => each.enabled)) {
+  const classifiedWorkers = { pairs: [] as WorkerPair[], enabledInBoth: [] as Worker[], homeOnly: [] as Worker[] };
+  for (const worker of listTeamWorkers(home).filter((each) => each.isEnabled)) {
     const disabledCounterpart = findStandbyWorker(worker, false);
     if (disabledCounterpart !== undefined) classifiedWorkers.pairs.push({ home: worker, standby: disabledCounterpart });
     else
-      (findStandbyWorker(worker, true) === undefined ? classifiedWorkers.homeOnly : classifiedWorkers.inBoth).push(
-        worker,
-      );
+      (findStandbyWorker(worker, true) === undefined
+        ? classifiedWorkers.homeOnly
+        : classifiedWorkers.enabledInBoth
+      ).push(worker);
   }
   return classifiedWorkers;
 });
 
 /** Returns notes on what is on in home and is no application's worker. */
 export function listWorkerNotes(inventory: Inventory, assignedWorkers: ReadonlySet<Worker>): readonly string[] {
-  const { pairs, inBoth: enabledInBothRegions, homeOnly } = classifyWorkers(inventory);
-  const listNoteIfAny = (workers: readonly Worker[], why: string): readonly string[] =>
+  const { pairs, enabledInBoth: enabledInBothRegions, homeOnly } = classifyWorkers(inventory);
+  const listNoteIfAny = (workers: readonly Worker[], reason: string): readonly string[] =>
     workers.length === 0
       ? []
-      : [`${formatNameList(workers.map((worker) => `${worker.kind} ${formatWorker(worker)}`))}: ${why}`];
+      : [`${formatNameList(workers.map((worker) => `${worker.kind} ${formatWorker(worker)}`))}: ${reason}`];
   return [
     ...listNoteIfAny(
       pairs.map((pair) => pair.home).filter((worker) => !assignedWorkers.has(worker)),

@@ -1,6 +1,6 @@
 import { formatHomeInstancesSetting, listUnpermittedInstances } from '../../core/aws/aurora-instances.ts';
 import type { RegionPair } from '../usage.ts';
-import { REPLICA_LABEL } from './database.ts';
+import { REPLICA_NAME_SUFFIX } from './database.ts';
 import type { ApplicationDraft, WorkerDraft } from './draft.ts';
 import type { SearchResult } from './search-result.ts';
 import type { Capacity, ServiceDraft } from './services.ts';
@@ -15,7 +15,7 @@ import {
 
 /** Returns the lines for an application whose load balancers are in another account than Muster's. */
 export function renderApplicationAccount({ services }: ApplicationDraft, musterAccount: string | undefined): string[] {
-  const [arn = ''] = services.items.flatMap((item) => item.at.home.targetGroupArns);
+  const [arn = ''] = services.items.flatMap((item) => item.resources.home.targetGroupArns);
   const account = arn.split(':')[4];
   if (!account || musterAccount === undefined || account === musterAccount) return [];
   return [
@@ -46,11 +46,11 @@ export function renderServices({ services, unclaimedServices }: ApplicationDraft
 }
 
 function renderService(service: ServiceDraft, pair: RegionPair): string[] {
-  const formatLocation = (location: ServiceDraft['at']['home']): string => {
+  const formatLocation = (location: ServiceDraft['resources']['home']): string => {
     const { targetGroupArns } = location;
     const targetGroupText =
       targetGroupArns[0] === undefined ? '' : `, targetGroupArn: ${toYamlScalar(targetGroupArns[0])}`;
-    const isBlueGreen = 'isSwapped' in location && location.isSwapped;
+    const isBlueGreen = 'isBlueGreen' in location && location.isBlueGreen;
     const groupNote = isBlueGreen
       ? ' # blue/green: this one served when it was read'
       : targetGroupArns.length > 1
@@ -63,13 +63,13 @@ function renderService(service: ServiceDraft, pair: RegionPair): string[] {
     return `{ ${identifiers}${targetGroupText} }${groupNote}`;
   };
   const placeholderForm = service.kind === 'ecs' ? '{ cluster: ..., service: ... }' : '{ group: ... }';
-  const standby: SearchResult<ServiceDraft['at']['home']> = service.at.standby;
+  const standby: SearchResult<ServiceDraft['resources']['home']> = service.resources.standby;
   return [
     `      - kind: ${service.kind}`,
     `        name: ${toYamlScalar(service.name)}`,
-    `        home: ${formatLocation(service.at.home)}`,
+    `        home: ${formatLocation(service.resources.home)}`,
     renderSearchResult('standby', standby, {
-      label: `${placeholderForm}: none that was seen in ${pair.standby} has a name like home's; if it runs in home only, remove this service`,
+      hint: `${placeholderForm}: none that was seen in ${pair.standby} has a name like home's; if it runs in home only, remove this service`,
       indent: 8,
       formatValue: formatLocation,
     }),
@@ -77,12 +77,12 @@ function renderService(service: ServiceDraft, pair: RegionPair): string[] {
   ];
 }
 
-function renderCapacities({ active, idle, runsIn }: ServiceDraft, pair: RegionPair): string[] {
-  const [activeRegion, idleRegion] = runsIn === 'standby' ? [pair.standby, pair.home] : [pair.home, pair.standby];
+function renderCapacities({ active, idle, activeSide }: ServiceDraft, pair: RegionPair): string[] {
+  const [activeRegion, idleRegion] = activeSide === 'standby' ? [pair.standby, pair.home] : [pair.home, pair.standby];
   const fillInHint =
     '{ min: ..., desired: ..., max: ... }, what it needs while it serves: it runs in neither region now';
   return [
-    runsIn === undefined
+    activeSide === undefined
       ? renderFillIn('active', fillInHint, 8)
       : renderCapacity('active', active, `as ${activeRegion} runs now`),
     renderCapacity('idle', idle, `as ${idleRegion} runs now`),
@@ -146,7 +146,8 @@ export function renderDatabase(
   const isReplica =
     databaseSearch.kind === 'known'
       ? databaseSearch.value.isReplica
-      : databaseSearch.candidates.length > 0 && databaseSearch.candidates.every((name) => name.endsWith(REPLICA_LABEL));
+      : databaseSearch.candidates.length > 0 &&
+        databaseSearch.candidates.every((name) => name.endsWith(REPLICA_NAME_SUFFIX));
   const renderDatabaseBlock = (lines: readonly string[], lossHint: string): string[] => [
     '    database:',
     `      kind: ${isReplica ? 'rds-replica' : 'aurora-global'}`,
@@ -176,21 +177,21 @@ export function renderDatabase(
   const { globalCluster, home, standby } = databaseSearch.value;
   const renderMember = (key: 'home' | 'standby', id: SearchResult<string>): string =>
     renderSearchResult(key, id, {
-      label: `the identifier of its cluster in ${pair[key]}, which was not seen`,
+      hint: `the identifier of its cluster in ${pair[key]}, which was not seen`,
       indent: 6,
       formatValue: toYamlScalar,
     });
-  const databaseIds = { home: home.kind === 'known' ? home.value : '' };
-  const instancesNotNamedAfterCluster = listUnpermittedInstances(databaseIds, databaseSearch.value.instances ?? []);
+  const clusterIds = { home: home.kind === 'known' ? home.value : '' };
+  const unpermittedInstances = listUnpermittedInstances(clusterIds, databaseSearch.value.homeInstances ?? []);
   return renderDatabaseBlock(
     [
       ...(isReplica ? [] : [`      globalCluster: ${toYamlScalar(globalCluster)}`]),
       renderMember('home', home),
       renderMember('standby', standby),
-      ...(instancesNotNamedAfterCluster.length === 0
+      ...(unpermittedInstances.length === 0
         ? []
         : [
-            `      ${formatHomeInstancesSetting(databaseIds, instancesNotNamedAfterCluster)} # home's instances that are not called after it`,
+            `      ${formatHomeInstancesSetting(clusterIds, unpermittedInstances)} # home's instances that are not called after it`,
           ]),
     ],
     lossHint,

@@ -1,6 +1,6 @@
 import * as v from 'valibot';
 import { Principal } from '../../core/base/config/values.ts';
-import { DEFAULT_PREFIX, pagingTopicName } from '../../core/base/names.ts';
+import { DEFAULT_PREFIX, getPagingTopicName } from '../../core/base/names.ts';
 import { findUnprovenSessionRole } from '../../core/base/people.ts';
 import type { ApplicationDraft } from './draft.ts';
 import { type Inventory, TEST_RECORD_PREFIX } from './inventory.ts';
@@ -18,7 +18,7 @@ export function findIdentityProblem(arn: string | undefined): string | undefined
 }
 
 export function renderPaging({ account, standby }: Inventory, callerArn = 'arn:aws'): string[] {
-  const arn = `arn:${callerArn.split(':')[1]}:sns:${standby.region}:${account ?? 'ACCOUNT'}:${pagingTopicName(DEFAULT_PREFIX)}`;
+  const arn = `arn:${callerArn.split(':')[1]}:sns:${standby.region}:${account ?? 'ACCOUNT'}:${getPagingTopicName(DEFAULT_PREFIX)}`;
   const pagingLine = `paging: { topicArn: ${arn} } # the deployment creates this topic; its subscribers are paged`;
   return [account === undefined ? `# ${pagingLine}` : pagingLine, ''];
 }

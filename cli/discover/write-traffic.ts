@@ -26,9 +26,9 @@ export function renderTraffic(traffic: TrafficDraft, pair: RegionPair, inventory
     ? "the custom domain's execute-api name and its hosted zone id"
     : "the load balancer's DNS name and its canonical hosted zone id";
   const wasZoneRead = traffic.zoneId.kind === 'known' && listZoneIds(inventory).has(traffic.zoneId.value);
-  const target = (side: 'home' | 'standby', hintSuffix: string): string =>
+  const renderTarget = (side: 'home' | 'standby', hintSuffix: string): string =>
     renderSearchResult(side, traffic[side], {
-      label: `{ target: ..., zoneId: ... }: ${targetDescription} in ${pair[side]}${hintSuffix}`,
+      hint: `{ target: ..., zoneId: ... }: ${targetDescription} in ${pair[side]}${hintSuffix}`,
       indent: 6,
       formatValue: ({ target, zoneId }) =>
         `{ target: ${toYamlScalar(target)}, zoneId: ${toYamlScalar(zoneId)} }${listRegionalNames(inventory).has(target) ? " # the region's own name: it never moves" : ''}`,
@@ -38,7 +38,7 @@ export function renderTraffic(traffic: TrafficDraft, pair: RegionPair, inventory
     '    traffic:',
     ...strategyLines.first,
     renderSearchResult('record', traffic.record, {
-      label: 'the name that users resolve',
+      hint: 'the name that users resolve',
       indent: 6,
       formatValue: (name) => `${toYamlScalar(name)}${traffic.isRecordFromCertificate ? ` ${certificateHint}` : ''}`,
     }),
@@ -50,7 +50,7 @@ export function renderTraffic(traffic: TrafficDraft, pair: RegionPair, inventory
       : [`      # These lead to it, and so follow it: ${collapseWhitespace(formatNameList(dependentNames))}`]),
     ...strategyLines.afterNames,
     renderSearchResult('hostedZoneId', traffic.zoneId, {
-      label: 'the public zone of that name',
+      hint: 'the public zone of that name',
       indent: 6,
       formatValue: (id) =>
         `${toYamlScalar(id)}${wasZoneRead ? '' : ' # CHECK: it was not read, and must be the public zone'}`,
@@ -58,9 +58,9 @@ export function renderTraffic(traffic: TrafficDraft, pair: RegionPair, inventory
     traffic.ttl_s === undefined
       ? "      ttl_s: 60 # an alias to a load balancer is answered with the load balancer's 60 s"
       : `      ttl_s: ${traffic.ttl_s} # the record's; it is part of the downtime, so set both to 60 or less`,
-    target('home', ''),
-    target('standby', "; none that was seen is like home's"),
-    ...(traffic.ipv6 ? ['      ipv6: true # AAAA records stand beside its A records'] : []),
+    renderTarget('home', ''),
+    renderTarget('standby', "; none that was seen is like home's"),
+    ...(traffic.hasIpv6Alias ? ['      ipv6: true # AAAA records stand beside its A records'] : []),
     ...strategyLines.last,
   ];
 }
@@ -101,12 +101,12 @@ const STRATEGY_LINE_RENDERERS: HandlersByKind<
 };
 
 function renderRoutingControls(
-  { controls }: Extract<StrategyDraft, { strategy: 'arc' }>,
+  { controlArns }: Extract<StrategyDraft, { strategy: 'arc' }>,
   inventory: Inventory,
 ): string[] {
   const renderControl = (side: 'home' | 'standby'): string =>
-    renderSearchResult(side, controls[side], {
-      label: `the ARN of the routing control that lets users into ${inventory[side].region}; its record set follows none`,
+    renderSearchResult(side, controlArns[side], {
+      hint: `the ARN of the routing control that lets users into ${inventory[side].region}; its record set follows none`,
       indent: 8,
       formatValue: toYamlScalar,
     });
@@ -114,9 +114,8 @@ function renderRoutingControls(
     '      controls:',
     renderControl('home'),
     renderControl('standby'),
-    renderSearchResult('endpoints', findControlEndpoints(controls.home, inventory.controlClusters), {
-      label:
-        "the five endpoints of the controls' cluster, as a list (aws route53-recovery-control-config list-clusters --region us-west-2)",
+    renderSearchResult('endpoints', findControlEndpoints(controlArns.home, inventory.arcClusters), {
+      hint: "the five endpoints of the controls' cluster, as a list (aws route53-recovery-control-config list-clusters --region us-west-2)",
       indent: 6,
       formatValue: (endpoints) => `[${endpoints.map(toYamlScalar).join(', ')}]`,
     }),
@@ -136,12 +135,12 @@ const findFlagBucket = memoize(({ buckets, standby }: Inventory): string | undef
 });
 
 function renderFlag(
-  { check, homeCheck }: Extract<StrategyDraft, { strategy: 'stop' }>,
+  { flagCheck, homeCheckId }: Extract<StrategyDraft, { strategy: 'stop' }>,
   inventory: Inventory,
 ): string[] {
   const bucket = findFlagBucket(inventory);
   const standbyBuckets = listStandbyBuckets(inventory);
-  const key = check.path === undefined ? undefined : parseFlagPath(check.path);
+  const key = flagCheck.path === undefined ? undefined : parseFlagPath(flagCheck.path);
   return [
     '      flag:',
     bucket === undefined
@@ -150,19 +149,19 @@ function renderFlag(
     key === undefined
       ? renderFillIn('key', 'the object that is there while the standby is active', 8)
       : `        key: ${toYamlScalar(key)} # the health check's path`,
-    `      healthCheckId: ${toYamlScalar(check.id)}`,
-    ...(homeCheck === undefined
+    `      healthCheckId: ${toYamlScalar(flagCheck.id)}`,
+    ...(homeCheckId === undefined
       ? []
       : [
-          renderSearchResult('homeCheckId', homeCheck, {
-            label: 'your own health check of home; PRIMARY follows several',
+          renderSearchResult('homeCheckId', homeCheckId, {
+            hint: 'your own health check of home; PRIMARY follows several',
             indent: 6,
             formatValue: (id) => `${toYamlScalar(id)} # Route 53 also moves users by itself when this one fails`,
           }),
         ]),
-    check.interval_s === 10 || check.interval_s === 30
-      ? `      interval_s: ${check.interval_s}`
-      : renderFillIn('interval_s', `10 or 30; the health check has ${check.interval_s}`, 6),
-    `      threshold: ${check.failureThreshold}`,
+    flagCheck.interval_s === 10 || flagCheck.interval_s === 30
+      ? `      interval_s: ${flagCheck.interval_s}`
+      : renderFillIn('interval_s', `10 or 30; the health check has ${flagCheck.interval_s}`, 6),
+    `      threshold: ${flagCheck.failureThreshold}`,
   ];
 }

@@ -46,14 +46,14 @@ function listUnclaimedResourceNames(
       .map(({ traffic }) => traffic.home)
       .map((result) => result.kind === 'known' && findSingleRegionChainEnd(inventory, result.value.target)?.host),
     ...findBalancersForGroups(
-      services.flatMap((service) => service.at.home.targetGroupArns),
+      services.flatMap((service) => service.resources.home.targetGroupArns),
       home,
     )
       .filter((balancer) => balancer.isInternal)
       .map((balancer) => balancer.host),
   ]);
   const claimedGroupNames = new Set(
-    services.filter((service) => service.kind === 'ec2').map((service) => service.at.home.name),
+    services.filter((service) => service.kind === 'ec2').map((service) => service.resources.home.name),
   );
   return [
     [
@@ -102,7 +102,7 @@ export function renderUnclaimedFooter(drafts: readonly ApplicationDraft[], inven
   const standbyTableNames = new Set(standby.tableNames.items);
   const unreplicatedTables = home.tableNames.items.filter((name) => standbyTableNames.has(name) && !isReplicated(name));
   const unclaimedServices = drafts[0]?.unclaimedServices ?? [];
-  const unclaimedDatabaseNames = listUnclaimedDatabases(drafts, inventory);
+  const unclaimedDatabaseNames = listUnclaimedDatabaseNames(drafts, inventory);
   const lines = [
     ...(unclaimedDatabaseNames.length === 0
       ? []
@@ -145,15 +145,15 @@ export function renderUnclaimedFooter(drafts: readonly ApplicationDraft[], inven
 }
 
 /** Those that no application has, and none is offered as a candidate. */
-function listUnclaimedDatabases(drafts: readonly ApplicationDraft[], inventory: Inventory): readonly string[] {
+function listUnclaimedDatabaseNames(drafts: readonly ApplicationDraft[], inventory: Inventory): readonly string[] {
   // The candidates of any application are all of them.
   if (drafts.some(({ database: databaseSearch }) => databaseSearch.kind === 'not seen')) return [];
-  const claimedIds = new Set(
+  const claimedNames = new Set(
     drafts.flatMap(({ database: databaseSearch }) =>
       databaseSearch.kind === 'known' ? [formatDatabaseName(databaseSearch.value)] : [],
     ),
   );
   return listUsableDatabases(inventory)
     .map(formatDatabaseName)
-    .filter((id) => !claimedIds.has(id));
+    .filter((id) => !claimedNames.has(id));
 }

@@ -32,7 +32,7 @@ export interface InitAnswers {
 export interface ApproverAnswer {
   readonly id: string;
   readonly name: string;
-  readonly slack: readonly string[];
+  readonly slackUserIds: readonly string[];
 }
 
 export const NO_ANSWERS: InitAnswers = {
@@ -113,7 +113,7 @@ function renderHeader(
       : [
           '#',
           '# NOT READ, so not known:',
-          ...failedReads.map((read) => `#   ${read.action} in ${read.region}: ${collapseWhitespace(read.why)}`),
+          ...failedReads.map((read) => `#   ${read.action} in ${read.region}: ${collapseWhitespace(read.errorText)}`),
         ]),
   ];
 }
@@ -176,8 +176,8 @@ function renderTopLevel(
       : [
           'people:',
           ...people.map(
-            ({ id, name, slack }) =>
-              `  ${id}: { name: ${toYamlScalar(name)}, slack: [${slack.map(toYamlScalar).join(', ')}]${formatAwsIdentity(id)}, approver: true }`,
+            ({ id, name, slackUserIds }) =>
+              `  ${id}: { name: ${toYamlScalar(name)}, slack: [${slackUserIds.map(toYamlScalar).join(', ')}]${formatAwsIdentity(id)}, approver: true }`,
           ),
         ]),
     '',

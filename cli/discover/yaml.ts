@@ -21,12 +21,12 @@ export const renderValueOrFillIn = (key: string, text: string | undefined, hint:
 export function renderSearchResult<T>(
   key: string,
   result: SearchResult<T>,
-  { label, indent, formatValue }: { label: string; indent: number; formatValue: (value: T) => string },
+  { hint, indent, formatValue }: { hint: string; indent: number; formatValue: (value: T) => string },
 ): string {
   if (result.kind === 'known') return `${' '.repeat(indent)}${key}: ${formatValue(result.value)}`;
   return renderFillIn(
     key,
-    result.kind === 'absent' ? `${label}; there is none yet` : `${label}${formatCandidates(result.candidates)}`,
+    result.kind === 'absent' ? `${hint}; there is none yet` : `${hint}${formatCandidates(result.candidates)}`,
     indent,
   );
 }

@@ -8,7 +8,7 @@ export const startVerificationAlarmChecks = (area: string, app: ApplicationConfi
   startAlarmChecks(area, app, {
     configKey: 'verify.alarms',
     names: app.verify.alarms,
-    means: 'the verification passes without them, whatever they watch',
+    consequence: 'the verification passes without them, whatever they watch',
   });
 
 /** The alarms that offer people a promote. Their events reach Muster in its own account alone. */
@@ -17,7 +17,7 @@ export const startTriggerAlarmChecks = ({ applications }: Config): PendingChecks
     startAlarmChecks(`application ${name}`, app, {
       configKey: 'alarms',
       names: app.alarms,
-      means: 'they never ring, so they offer no promote',
+      consequence: 'they never ring, so they offer no promote',
     }),
   );
 
@@ -25,13 +25,13 @@ interface AlarmList {
   readonly configKey: string;
   readonly names: readonly string[];
   /** The consequence if some do not exist. */
-  readonly means: string;
+  readonly consequence: string;
 }
 
 function startAlarmChecks(
   area: string,
   { home, standby }: ApplicationConfig,
-  { configKey, names, means }: AlarmList,
+  { configKey, names, consequence }: AlarmList,
 ): PendingChecks {
   if (names.length === 0) return [];
   const todo = `fix ${configKey} in muster.yaml, or create them in ${standby}`;
@@ -48,28 +48,28 @@ function startAlarmChecks(
           ? []
           : await listMissingAlarms(home, missingInStandby).catch(() => missingInStandby);
       return {
-        missing: missingInStandby,
-        atHome: missingInStandby.filter((name) => !missingInBothRegions.includes(name)),
+        missingInStandby,
+        onlyAtHome: missingInStandby.filter((name) => !missingInBothRegions.includes(name)),
       };
     },
-    evaluate: ({ missing: missingInStandby, atHome }) => {
+    evaluate: ({ missingInStandby, onlyAtHome }) => {
       if (missingInStandby.length === 0)
         return [ok(area, `all alarms of ${configKey} are in ${standby}: ${names.join(', ')}`)];
-      const homeHint = atHome.length === 0 ? '' : `; ${home} has ${atHome.join(', ')}`;
+      const homeHint = onlyAtHome.length === 0 ? '' : `; ${home} has ${onlyAtHome.join(', ')}`;
       return [
         warn(area, {
           what: `${standby} has no alarm ${missingInStandby.join(', ')} (${configKey})${homeHint}`,
-          means,
+          means: consequence,
           todo,
         }),
       ];
     },
-    whenAbsent: { means, todo },
+    adviceIfAbsent: { means: consequence, todo },
   });
   // Credentials of a pipeline may not read alarms, and no promote depends on them: that is no reason to fail it.
   return [
-    pendingFindings.then((all) =>
-      all.map((finding) => (finding.status === 'unknown' ? { ...finding, status: 'warn' as const } : finding)),
+    pendingFindings.then((findings) =>
+      findings.map((finding) => (finding.status === 'unknown' ? { ...finding, status: 'warn' as const } : finding)),
     ),
   ];
 }

@@ -22,19 +22,19 @@ export async function checkApplications(
   const { applications: fleet, deployment } = config;
   const baseContext = { fleet, deployment, read: createDoctorReader(), now: new Date().toISOString() };
   // One application after the other: together they could be throttled.
-  for (const [name, app] of Object.entries(config.applications)) {
-    const area = `application ${name}`;
+  for (const [appName, app] of Object.entries(config.applications)) {
+    const area = `application ${appName}`;
     const appAccount = app.account?.id ?? config.account ?? callerAccount;
     findings.push(
       ...(appAccount === callerAccount
         ? [
-            ...(await runReadinessChecks(area, { ...baseContext, name, app })),
-            ...(await runDoctorOnlyChecks(area, app, getOtherTargetGroupOwners(config, name))),
+            ...(await runReadinessChecks(area, { ...baseContext, appName, app })),
+            ...(await runDoctorOnlyChecks(area, app, getOtherTargetGroupOwners(config, appName))),
           ]
         : [
             (isBeforeDeploy ? skipped : unknown)(
               area,
-              describeOtherAccount(name, appAccount, callerAccount, app.account !== undefined),
+              describeOtherAccount(appName, appAccount, callerAccount, app.account !== undefined),
             ),
           ]),
     );

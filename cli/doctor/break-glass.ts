@@ -64,7 +64,7 @@ async function checkIdentity(config: Config, region: string): Promise<readonly D
 async function checkMusterResponds(region: string, connect: () => Promise<MusterConnection>): Promise<DoctorFinding> {
   try {
     const connection = await connect();
-    await sendForm(connection, encodeCommandForm({ text: 'may-deploy', triggerId: connection.newId() }));
+    await sendForm(connection, encodeCommandForm({ text: 'may-deploy', triggerId: connection.createId() }));
     return ok('Muster', `${connection.url.host} answers you`);
   } catch (error) {
     if (!(error instanceof RemoteCommandError)) throw error;
@@ -89,7 +89,7 @@ export async function checkSessionRoles(config: Config, region: string): Promise
       evaluate: ({ Role }) => [
         evaluateTrustPolicy(RoleName, decodeURIComponent(Role?.AssumeRolePolicyDocument ?? '{}')),
       ],
-      whenAbsent: { means: 'no one can sign in with it', todo: 'remove it from breakGlass.rolesWithNamedSessions' },
+      adviceIfAbsent: { means: 'no one can sign in with it', todo: 'remove it from breakGlass.rolesWithNamedSessions' },
     }),
   );
   return (await Promise.all(checks)).flat();

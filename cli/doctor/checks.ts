@@ -9,7 +9,7 @@ import {
 } from '../../core/checks/check.ts';
 import { listReadinessChecks } from '../../core/features/readiness/checks.ts';
 import { createCachedReader } from '../../lambdas/checks/cached-reader.ts';
-import { createSdkReader } from '../../lambdas/checks/reads.ts';
+import { createSdkReader } from '../../lambdas/checks/sdk-reader.ts';
 import { createCliClientConfig } from '../aws-account.ts';
 import { type DoctorFinding, ok, skipped } from './finding.ts';
 
@@ -45,10 +45,7 @@ export async function runReadinessChecks(
     outcomes.flatMap((outcome) => toFinding(area, check, outcome)),
   );
   const unskippedFindings = findings.filter(({ status }) => status !== 'skipped');
-  const findingsSkippedLast = [
-    ...unskippedFindings,
-    ...findings.filter((finding) => !unskippedFindings.includes(finding)),
-  ];
+  const sortedFindings = [...unskippedFindings, ...findings.filter((finding) => !unskippedFindings.includes(finding))];
   const notPassedCheckIds = results
     .filter(({ outcomes }) => outcomes.some(({ verdict }) => verdict !== 'pass'))
     .map(({ check }) => check.id);
@@ -58,8 +55,8 @@ export async function runReadinessChecks(
     ),
   );
   return [
-    ...findingsSkippedLast.filter(
-      (finding, index) => findingsSkippedLast.findIndex(({ what }) => what === finding.what) === index,
+    ...sortedFindings.filter(
+      (finding, index) => sortedFindings.findIndex(({ what }) => what === finding.what) === index,
     ),
     ...(passedCheckIds.size === 0 ? [] : [ok(area, `readiness checks that pass: ${[...passedCheckIds].join(', ')}`)]),
     ...leaveOut.map(({ check, why }) =>

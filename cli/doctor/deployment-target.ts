@@ -7,10 +7,10 @@ import { createCliClientConfig } from '../aws-account.ts';
 import { readAllPages, withMarker } from '../discover/reader.ts';
 
 export const getDeployedNames = (prefix: string) => ({
-  table: names.ledgerTableName(prefix),
-  macKey: `alias/${names.macKeyName(prefix)}`,
-  machine: (kind: OperationKind): string => names.stateMachineName(prefix, kind),
-  function: (name: string): string => names.functionName(prefix, name),
+  table: names.getLedgerTableName(prefix),
+  macKeyAlias: `alias/${names.getMacKeyAlias(prefix)}`,
+  getMachineName: (kind: OperationKind): string => names.getStateMachineName(prefix, kind),
+  getFunctionName: (name: string): string => names.getDeployedFunctionName(prefix, name),
 });
 
 export interface DeploymentTarget {

@@ -66,7 +66,7 @@ function checkFunctions(config: Config, { prefix, region }: DeploymentTarget): P
     action: 'lambda:ListFunctions',
     read: () => listDeployedFunctions(region, prefix),
     evaluate: (deployedFunctions) => evaluateFunctions(config, prefix, region, deployedFunctions),
-    whenAbsent: NOT_DEPLOYED_ADVICE,
+    adviceIfAbsent: NOT_DEPLOYED_ADVICE,
   });
 }
 
@@ -77,7 +77,7 @@ export function evaluateFunctions(
   deployedFunctions: readonly FunctionConfiguration[],
 ): readonly DoctorFinding[] {
   const deployedNames = new Set(deployedFunctions.map((configuration) => configuration.FunctionName));
-  const expectedNames = MAIN_FUNCTIONS.map((spec) => getDeployedNames(prefix).function(spec.name));
+  const expectedNames = MAIN_FUNCTIONS.map((spec) => getDeployedNames(prefix).getFunctionName(spec.name));
   const missingNames = expectedNames.filter((name) => !deployedNames.has(name));
   if (missingNames.length === expectedNames.length)
     return [
@@ -111,8 +111,9 @@ function checkDeployedConfig(
   deployedFunctions: readonly FunctionConfiguration[],
 ): readonly DoctorFinding[] {
   const getVariables = (name: string): Readonly<Record<string, string>> =>
-    deployedFunctions.find((configuration) => configuration.FunctionName === getDeployedNames(prefix).function(name))
-      ?.Environment?.Variables ?? {};
+    deployedFunctions.find(
+      (configuration) => configuration.FunctionName === getDeployedNames(prefix).getFunctionName(name),
+    )?.Environment?.Variables ?? {};
   const receiverVariables = getVariables('slack');
   const mismatchedKeys = [
     ...(receiverVariables['MUSTER_SLACK_APP_ID'] === config.slack.app_id ? [] : ['slack.app_id']),
@@ -123,17 +124,21 @@ function checkDeployedConfig(
     const what = 'the deployment does not say what it was made from';
     return [warn(AREA, { what, means: 'it may differ from muster.yaml', todo: DEPLOY_COMMAND })];
   }
-  const what = (parts: readonly string[]): string =>
+  const formatChange = (parts: readonly string[]): string =>
     `${new Intl.ListFormat('en-GB').format(parts)} of muster.yaml changed since the deployment`;
   if (mismatchedKeys.length > 0)
     return [
-      bad(AREA, { what: what(mismatchedKeys), means: 'every command from Slack is refused', todo: DEPLOY_COMMAND }),
+      bad(AREA, {
+        what: formatChange(mismatchedKeys),
+        means: 'every command from Slack is refused',
+        todo: DEPLOY_COMMAND,
+      }),
     ];
   if (changedSections.length === 0) return [ok(AREA, 'it was deployed with muster.yaml as it is now')];
   const means = changedSections.includes('people')
     ? 'who was added cannot act yet, and who was removed still can'
     : 'Muster goes by what was deployed';
-  return [warn(AREA, { what: what(changedSections), means, todo: DEPLOY_COMMAND })];
+  return [warn(AREA, { what: formatChange(changedSections), means, todo: DEPLOY_COMMAND })];
 }
 
 /** Nothing in home may be needed when home is lost: a Muster deployed there is lost with it. */
@@ -145,7 +150,7 @@ function checkNotDeployedAtHome({ prefix }: DeploymentTarget, home: string): Pro
     action: 'lambda:ListFunctions',
     read: () => listDeployedFunctions(home, prefix),
     evaluate: (deployedFunctions) => {
-      const musterNames = new Set(MAIN_FUNCTIONS.map((spec) => getDeployedNames(prefix).function(spec.name)));
+      const musterNames = new Set(MAIN_FUNCTIONS.map((spec) => getDeployedNames(prefix).getFunctionName(spec.name)));
       if (!deployedFunctions.some((configuration) => musterNames.has(configuration.FunctionName ?? ''))) return [];
       const what = `Muster's functions are in ${home}, which is home`;
       return [
@@ -156,7 +161,7 @@ function checkNotDeployedAtHome({ prefix }: DeploymentTarget, home: string): Pro
         }),
       ];
     },
-    whenAbsent: NOT_DEPLOYED_ADVICE,
+    adviceIfAbsent: NOT_DEPLOYED_ADVICE,
   });
 }
 
@@ -171,7 +176,7 @@ export async function findSlackRequestUrl({ prefix, region }: DeploymentTarget):
 
 async function readReceiverUrlConfig(prefix: string, region: string) {
   const lambda = new LambdaClient(createCliClientConfig(region));
-  const FunctionName = getDeployedNames(prefix).function('slack');
+  const FunctionName = getDeployedNames(prefix).getFunctionName('slack');
   try {
     return await lambda.send(new GetFunctionUrlConfigCommand({ FunctionName }));
   } catch (error) {
@@ -199,7 +204,7 @@ function checkReceiverUrl({ prefix, region }: DeploymentTarget): Promise<readonl
               todo: DEPLOY_COMMAND,
             }),
           ],
-    whenAbsent: NOT_DEPLOYED_ADVICE,
+    adviceIfAbsent: NOT_DEPLOYED_ADVICE,
   });
 }
 
@@ -207,7 +212,7 @@ function checkStateMachine(
   { prefix, region }: DeploymentTarget,
   kind: OperationKind,
 ): Promise<readonly DoctorFinding[]> {
-  const machineName = getDeployedNames(prefix).machine(kind);
+  const machineName = getDeployedNames(prefix).getMachineName(kind);
   const sfn = new SFNClient(createCliClientConfig(region));
   return runAwsCheck({
     area: AREA,
@@ -226,6 +231,6 @@ function checkStateMachine(
       stateMachine?.status === 'ACTIVE'
         ? [ok(AREA, `the state machine ${machineName} is active`)]
         : [bad(AREA, { what: `there is no active state machine ${machineName} in ${region}`, ...NOT_DEPLOYED_ADVICE })],
-    whenAbsent: NOT_DEPLOYED_ADVICE,
+    adviceIfAbsent: NOT_DEPLOYED_ADVICE,
   });
 }

@@ -8,7 +8,7 @@ import { formatSingleApproverWarning } from '../../core/engine/approvals.ts';
 import { type AwsIdentity, describeIdentityFailure, readCallerIdentity } from '../aws-account.ts';
 import { checkConfigAndPrintWarnings, readConfig } from '../config-file.ts';
 import { connectToMuster } from '../remote.ts';
-import { withUsageErrors } from '../usage.ts';
+import { runWithUsageErrors } from '../usage.ts';
 import { checkApplications, isMusterAccount } from './applications.ts';
 import { checkBreakGlass, checkSessionRoles } from './break-glass.ts';
 import { checkBeforeFirstDeploy, checkDeployment, findSlackRequestUrl } from './deployment.ts';
@@ -32,7 +32,7 @@ const USAGE = `usage: muster doctor [--break-glass | --before-deploy] [--config 
 exit status: 0 ready, 1 something is wrong or could not be checked, 2 wrong usage or a wrong muster.yaml`;
 
 export function doctorCommand(args: readonly string[]): Promise<number> {
-  return withUsageErrors('doctor', USAGE, async () => {
+  return runWithUsageErrors('doctor', USAGE, async () => {
     const { values } = parseArgs({
       args: [...args],
       options: {

@@ -25,7 +25,7 @@ export function startFenceChecks(
       action: 'elasticloadbalancing:DescribeRules',
       read: () => elb.send(new DescribeRulesCommand({ ListenerArn: arn })),
       evaluate: ({ Rules = [] }) => [evaluateFenceRules(area, arn, Rules, app, otherTargetGroupOwners)],
-      whenAbsent: {
+      adviceIfAbsent: {
         means: 'users of home cannot be turned away: the fence waits for its tasks to drain (300 s by default)',
         todo: 'fix fence.listeners in muster.yaml',
       },

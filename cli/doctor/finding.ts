@@ -48,9 +48,9 @@ export interface AwsCheck<T> {
   readonly action: string;
   readonly read: () => Promise<T>;
   readonly evaluate: (response: T) => readonly DoctorFinding[];
-  readonly whenAbsent: { readonly means: string; readonly todo: string };
+  readonly adviceIfAbsent: { readonly means: string; readonly todo: string };
   /** For a right that `ReadOnlyAccess` lacks on purpose. A denial then skips the check, and doctor does not ask for it. */
-  readonly whenDenied?: { readonly means: string; readonly todo: string };
+  readonly adviceIfDenied?: { readonly means: string; readonly todo: string };
 }
 
 /** Never throws: whatever goes wrong is a finding. */
@@ -61,15 +61,15 @@ export async function runAwsCheck<T>({
   action,
   read,
   evaluate,
-  whenAbsent,
-  whenDenied,
+  adviceIfAbsent,
+  adviceIfDenied,
 }: AwsCheck<T>): Promise<readonly DoctorFinding[]> {
   try {
     return evaluate(await read());
   } catch (error) {
-    if (isNotFoundError(error)) return [bad(area, { what: `there is no ${resource} in ${region}`, ...whenAbsent })];
-    const { denied, text } = describeAwsError(error);
-    if (!denied) {
+    if (isNotFoundError(error)) return [bad(area, { what: `there is no ${resource} in ${region}`, ...adviceIfAbsent })];
+    const { isDenied, text } = describeAwsError(error);
+    if (!isDenied) {
       const todo = `check the state of ${region} (status.aws), then run npx muster doctor again`;
       return [
         unknown(area, {
@@ -79,8 +79,8 @@ export async function runAwsCheck<T>({
         }),
       ];
     }
-    if (whenDenied !== undefined)
-      return [skipped(area, { what: `skipped: these credentials may not read the ${resource}`, ...whenDenied })];
+    if (adviceIfDenied !== undefined)
+      return [skipped(area, { what: `skipped: these credentials may not read the ${resource}`, ...adviceIfDenied })];
     const means = 'its state is not known; Muster itself has roles of its own';
     const todo = `allow ${action} in ${region} to your identity, or use credentials that allow it`;
     return [

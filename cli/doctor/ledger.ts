@@ -50,7 +50,7 @@ function checkTable({ prefix, region }: DeploymentTarget): Promise<readonly Doct
             }),
           ]),
     ],
-    whenAbsent: NOT_DEPLOYED_ADVICE,
+    adviceIfAbsent: NOT_DEPLOYED_ADVICE,
   });
 }
 
@@ -79,36 +79,36 @@ function checkBackups({ prefix, region }: DeploymentTarget): Promise<readonly Do
         'point-in-time recovery',
         'a damaged ledger could not be brought back',
       ),
-    whenAbsent: NOT_DEPLOYED_ADVICE,
+    adviceIfAbsent: NOT_DEPLOYED_ADVICE,
   });
 }
 
 function checkMacKey({ prefix, region }: DeploymentTarget): Promise<readonly DoctorFinding[]> {
-  const { macKey } = getDeployedNames(prefix);
+  const { macKeyAlias } = getDeployedNames(prefix);
   const kms = new KMSClient(createCliClientConfig(region));
   const consequence = 'no event can be signed, so nothing runs';
   return runAwsCheck({
     area: AREA,
-    resource: `key ${macKey}`,
+    resource: `key ${macKeyAlias}`,
     region,
     action: 'kms:DescribeKey',
-    read: () => kms.send(new DescribeKeyCommand({ KeyId: macKey })),
+    read: () => kms.send(new DescribeKeyCommand({ KeyId: macKeyAlias })),
     evaluate: ({ KeyMetadata: description }) => {
       const isUsable = isKmsKeyUsable(description?.KeyState) && description?.KeyUsage === 'GENERATE_VERIFY_MAC';
-      if (isUsable) return [ok(AREA, `the ledger's key ${macKey} is enabled`)];
+      if (isUsable) return [ok(AREA, `the ledger's key ${macKeyAlias} is enabled`)];
       const problem: DoctorProblem = {
-        what: `the key ${macKey} is ${description?.KeyState}, for ${description?.KeyUsage}`,
+        what: `the key ${macKeyAlias} is ${description?.KeyState}, for ${description?.KeyUsage}`,
         means: consequence,
         todo: 'enable it, or cancel its deletion, in the KMS console',
       };
       return [bad(AREA, problem)];
     },
-    whenAbsent: { means: consequence, todo: DEPLOY_COMMAND },
+    adviceIfAbsent: { means: consequence, todo: DEPLOY_COMMAND },
   });
 }
 
 function checkNotifyMapping({ prefix, region }: DeploymentTarget): Promise<readonly DoctorFinding[]> {
-  const FunctionName = getDeployedNames(prefix).function('notify');
+  const FunctionName = getDeployedNames(prefix).getFunctionName('notify');
   const lambda = new LambdaClient(createCliClientConfig(region));
   return runAwsCheck({
     area: AREA,
@@ -126,6 +126,6 @@ function checkNotifyMapping({ prefix, region }: DeploymentTarget): Promise<reado
       };
       return [state === undefined ? bad(AREA, problem) : warn(AREA, problem)];
     },
-    whenAbsent: NOT_DEPLOYED_ADVICE,
+    adviceIfAbsent: NOT_DEPLOYED_ADVICE,
   });
 }

@@ -44,7 +44,7 @@ export const checkAccountLimits = (
       ...(flagEndpoints.length === 0 ? [] : [AWAIT_HEALTH_CHECK_FUNCTION]),
       ...(config.deployment.webhooks ? [WEBHOOK_FUNCTION] : []),
     ];
-    return configuredFunctions.filter(({ name }) => !deployedNames.has(getDeployedNames(prefix).function(name)));
+    return configuredFunctions.filter(({ name }) => !deployedNames.has(getDeployedNames(prefix).getFunctionName(name)));
   });
   return collectFindings([
     checkConcurrency(config, region, missingFunctions),
@@ -67,9 +67,9 @@ function checkConcurrency(
     action: 'lambda:GetAccountSettings',
     read: async () => ({
       limits: (await lambda.send(new GetAccountSettingsCommand({}))).AccountLimit,
-      more: await missingFunctions,
+      newFunctions: await missingFunctions,
     }),
-    evaluate: ({ limits, more: newFunctions }) => {
+    evaluate: ({ limits, newFunctions }) => {
       const { ConcurrentExecutions: limit = 0, UnreservedConcurrentExecutions: unreservedConcurrency = 0 } =
         limits ?? {};
       const newReservedConcurrency = newFunctions.reduce(
@@ -109,7 +109,7 @@ function checkConcurrency(
         }),
       ];
     },
-    whenAbsent: NOT_DEPLOYED_ADVICE,
+    adviceIfAbsent: NOT_DEPLOYED_ADVICE,
   });
 }
 
@@ -128,9 +128,9 @@ function checkRoleQuota(region: string, missingFunctions: MissingFunctions): Pro
     action: 'iam:GetAccountSummary',
     read: async () => ({
       counts: (await iam.send(new GetAccountSummaryCommand({}))).SummaryMap,
-      more: await missingFunctions,
+      newFunctions: await missingFunctions,
     }),
-    evaluate: ({ counts, more: newFunctions }) => {
+    evaluate: ({ counts, newFunctions }) => {
       const { Roles: existingRoleCount = 0, RolesQuota: quota = 0 } = counts ?? {};
       const newRoleCount = countNewRoles(newFunctions);
       if (existingRoleCount + newRoleCount <= quota)
@@ -143,6 +143,6 @@ function checkRoleQuota(region: string, missingFunctions: MissingFunctions): Pro
         }),
       ];
     },
-    whenAbsent: NOT_DEPLOYED_ADVICE,
+    adviceIfAbsent: NOT_DEPLOYED_ADVICE,
   });
 }

@@ -1,6 +1,6 @@
 import { ListObjectsV2Command, S3Client } from '@aws-sdk/client-s3';
 import type { Config } from '../../core/base/config/schema.ts';
-import { runbookBucketName } from '../../core/base/names.ts';
+import { getRunbookBucketName } from '../../core/base/names.ts';
 import { renderRunbook } from '../../core/features/runbook/runbook.ts';
 import { createCliClientConfig } from '../aws-account.ts';
 import { readAllPages, withMarker } from '../discover/reader.ts';
@@ -16,25 +16,25 @@ export async function checkHomeRunbooks(
   { prefix, region }: DeploymentTarget,
   home: string,
 ): Promise<readonly DoctorFinding[]> {
-  const bucket = runbookBucketName(prefix, account, home);
+  const bucket = getRunbookBucketName(prefix, account, home);
   const applications = Object.entries(config.applications).flatMap(([name, app]) => (app.home === home ? [name] : []));
   const means = `if ${region} is lost after a promote, only your own copy of the runbooks leads home`;
-  const exportCommand = `aws lambda invoke --region ${region} --function-name ${getDeployedNames(prefix).function('archive')} /dev/null`;
+  const exportCommand = `aws lambda invoke --region ${region} --function-name ${getDeployedNames(prefix).getFunctionName('archive')} /dev/null`;
   const findings = await runAwsCheck({
     area: AREA,
     resource: `bucket ${bucket} for the runbooks`,
     region: home,
     action: 's3:ListBucket',
-    read: () => listKeys(bucket, account, home),
+    read: () => readObjectKeys(bucket, account, home),
     evaluate: (keys) => {
-      const missing = applications.filter((application) =>
+      const appsWithoutCopy = applications.filter((application) =>
         renderRunbook(config, application).some(({ name }) => !keys.includes(`${application}/${name}`)),
       );
-      if (missing.length === 0) return [ok(AREA, `${home} has a copy of the runbooks`)];
-      const what = `${home} has no copy of the runbook of ${missing.join(', ')}`;
+      if (appsWithoutCopy.length === 0) return [ok(AREA, `${home} has a copy of the runbooks`)];
+      const what = `${home} has no copy of the runbook of ${appsWithoutCopy.join(', ')}`;
       return [warn(AREA, { what, means, todo: `wait for the daily copy, or run ${exportCommand}` })];
     },
-    whenAbsent: {
+    adviceIfAbsent: {
       means,
       todo: `npx cdk deploy Home-${home}, or keep what npx muster runbook writes outside ${region}`,
     },
@@ -42,7 +42,11 @@ export async function checkHomeRunbooks(
   return findings.map((finding) => (finding.status === 'ok' ? finding : { ...finding, status: 'warn' }));
 }
 
-async function listKeys(bucket: string, account: string, region: string): Promise<readonly (string | undefined)[]> {
+async function readObjectKeys(
+  bucket: string,
+  account: string,
+  region: string,
+): Promise<readonly (string | undefined)[]> {
   const s3 = new S3Client(createCliClientConfig(region));
   const objects = await readAllPages(async (marker) => {
     const input = { Bucket: bucket, ExpectedBucketOwner: account, ...withMarker('ContinuationToken', marker) };

@@ -1,5 +1,5 @@
 import { GetSecretValueCommand, SecretsManagerClient } from '@aws-sdk/client-secrets-manager';
-import { isBareSecret, type SecretKind, secretName } from '../../core/base/secrets.ts';
+import { getSecretName, isBareSecret, type SecretKind } from '../../core/base/secrets.ts';
 import { createCliClientConfig } from '../aws-account.ts';
 import type { DeploymentTarget } from './deployment-target.ts';
 import { bad, type DoctorFinding, type DoctorProblem, ok, runAwsCheck } from './finding.ts';
@@ -29,17 +29,21 @@ export async function checkSecrets(
   const results = await Promise.all(SLACK_SECRETS.map((secret) => checkSecret(deployment, secret, createAppHint)));
   const [, botTokenResult] = results;
   const isTokenReadDenied = botTokenResult?.findings.some(({ status }) => status === 'skipped') === true;
-  return { findings: results.flatMap(({ findings }) => findings), token: botTokenResult?.word, isTokenReadDenied };
+  return {
+    findings: results.flatMap(({ findings }) => findings),
+    token: botTokenResult?.validSecret,
+    isTokenReadDenied,
+  };
 }
 
 export const readSecret = ({ prefix, region }: DeploymentTarget, secret: SlackSecret) =>
   new SecretsManagerClient(createCliClientConfig(region)).send(
-    new GetSecretValueCommand({ SecretId: secretName(prefix, secret) }),
+    new GetSecretValueCommand({ SecretId: getSecretName(prefix, secret) }),
   );
 
 async function checkSecret(deployment: DeploymentTarget, secret: SlackSecret, createAppHint: string) {
   const { prefix, region } = deployment;
-  const id = secretName(prefix, secret);
+  const id = getSecretName(prefix, secret);
   const storeCommand =
     `aws secretsmanager put-secret-value --region ${region} --secret-id ${id} ` +
     `--secret-string file:///dev/stdin ; then paste ${PASTE_HINTS[secret]}, Enter, Ctrl-D`;
@@ -61,10 +65,10 @@ async function checkSecret(deployment: DeploymentTarget, secret: SlackSecret, cr
       validSecret = SecretString.trim();
       return [ok(AREA, `the secret ${id} holds ${SECRET_LABELS[secret]}`)];
     },
-    whenAbsent: { means: WRONG_SECRET_CONSEQUENCES[secret], todo: 'npx cdk deploy Muster, which makes it' },
-    whenDenied: { means: `it is not known whether it holds ${SECRET_LABELS[secret]}`, todo: READ_DENIED_HINT },
+    adviceIfAbsent: { means: WRONG_SECRET_CONSEQUENCES[secret], todo: 'npx cdk deploy Muster, which makes it' },
+    adviceIfDenied: { means: `it is not known whether it holds ${SECRET_LABELS[secret]}`, todo: READ_DENIED_HINT },
   });
-  return { findings, word: validSecret };
+  return { findings, validSecret };
 }
 
 /** The signing secret can forge any approval, and the bot token speaks as Muster. */

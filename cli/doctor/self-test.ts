@@ -19,9 +19,9 @@ export function checkSelfTest(deployment: DeploymentTarget): Promise<readonly Do
     action: 'dynamodb:Query',
     read: () => loadRecentSelfTests(region, table),
     evaluate: (recentSelfTests) => [evaluateSelfTests(recentSelfTests, Date.now(), formatRunHint(deployment))],
-    whenAbsent: NOT_DEPLOYED_ADVICE,
+    adviceIfAbsent: NOT_DEPLOYED_ADVICE,
     // Reading the ledger also needs kms:Decrypt on its key.
-    whenDenied: { means: 'the result of the self-test is not known', todo: 'nothing: an alarm rings if it fails' },
+    adviceIfDenied: { means: 'the result of the self-test is not known', todo: 'nothing: an alarm rings if it fails' },
   });
 }
 
@@ -48,16 +48,16 @@ export async function loadRecentSelfTests(region: string, ledgerTableName: strin
 /** `recentSelfTests`: newest first. Pure. */
 export function evaluateSelfTests(recentSelfTests: readonly Operation[], now_ms: number, todo: string): DoctorFinding {
   const consequence = 'it is not known whether Muster works';
-  const lastTestResult = recentSelfTests.find((operation) => operation.ended !== undefined)?.ended;
-  if (lastTestResult === undefined)
+  const lastResult = recentSelfTests.find((operation) => operation.ended !== undefined)?.ended;
+  if (lastResult === undefined)
     return warn(AREA, { what: 'no self-test has run to its end yet', means: consequence, todo });
-  if (lastTestResult.outcome !== 'succeeded') {
-    const what = `the self-test of ${lastTestResult.at.slice(0, 16)} UTC failed: ${lastTestResult.why}`;
+  if (lastResult.outcome !== 'succeeded') {
+    const what = `the self-test of ${lastResult.at.slice(0, 16)} UTC failed: ${lastResult.why}`;
     return bad(AREA, { what, means: 'Muster may not work', todo: `fix that, then ${todo}` });
   }
-  const age_h = (now_ms - Date.parse(lastTestResult.at)) / 3_600_000;
+  const age_h = (now_ms - Date.parse(lastResult.at)) / 3_600_000;
   if (age_h > SELF_TEST_OVERDUE_HOURS) {
     return bad(AREA, { what: `no self-test has passed for ${Math.round(age_h)} hours`, means: consequence, todo });
   }
-  return ok(AREA, `the self-test of ${lastTestResult.at.slice(0, 16)} UTC passed`);
+  return ok(AREA, `the self-test of ${lastResult.at.slice(0, 16)} UTC passed`);
 }

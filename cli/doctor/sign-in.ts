@@ -2,7 +2,7 @@ import { bad, type DoctorFinding, ok, unknown, warn } from './finding.ts';
 
 type Settings = Readonly<Record<string, string | undefined>>;
 
-const area = 'signing in';
+const AREA = 'signing in';
 
 /**
  * Returns findings about the regions that the sign-in needs, by the environment and ~/.aws/config (AWS SDKs and tools
@@ -17,8 +17,8 @@ export function checkSignInRegions(
   if (environment['AWS_PROFILE'] === undefined && environment['AWS_ACCESS_KEY_ID'] !== undefined) {
     return [
       environment['AWS_SESSION_TOKEN'] === undefined
-        ? ok(area, 'keys of an IAM user, in the environment: they lean on no region')
-        : unknown(area, {
+        ? ok(AREA, 'keys of an IAM user, in the environment: they lean on no region')
+        : unknown(AREA, {
             what: 'there is a session’s key in the environment, which does not say where it came from',
             means: 'once it has expired, a new one may need the region that is gone',
             todo: 'run this with AWS_PROFILE set to the profile that you sign in with',
@@ -74,7 +74,7 @@ function checkProfile(
     ];
   }
   if (profile['aws_access_key_id'] !== undefined)
-    return [ok(area, `the profile ${profileName} has keys of its own: they lean on no region`)];
+    return [ok(AREA, `the profile ${profileName} has keys of its own: they lean on no region`)];
   return [createUnknownSignInFinding(`the profile ${profileName} does not say how it gets its credentials`)];
 }
 
@@ -84,10 +84,10 @@ const evaluateRegionDependency = (
   homeRegions: readonly string[],
   consequence: { readonly means: string; readonly todo: string },
 ): DoctorFinding =>
-  homeRegions.includes(region) ? warn(area, { what: `${what}, which may be lost`, ...consequence }) : ok(area, what);
+  homeRegions.includes(region) ? warn(AREA, { what: `${what}, which may be lost`, ...consequence }) : ok(AREA, what);
 
 const createUnknownSignInFinding = (what: string): DoctorFinding =>
-  unknown(area, {
+  unknown(AREA, {
     what,
     means: 'it is unknown whether you can sign in while a region is gone',
     todo: 'find out where your credentials come from, before you need them',
@@ -131,7 +131,7 @@ const allowsNamingSession = ({ Action }: Statement): boolean =>
   Action === undefined ||
   [Action].flat().some((pattern) => {
     const regexSource = pattern.toLowerCase().replaceAll('*', '.*').replaceAll('?', '.');
-    return SESSION_NAMING_ACTIONS.some((call) => new RegExp(`^${regexSource}$`).test(call));
+    return SESSION_NAMING_ACTIONS.some((action) => new RegExp(`^${regexSource}$`).test(action));
   });
 
 export const evaluateTrustPolicy = (role: string, trustPolicy: string): DoctorFinding =>

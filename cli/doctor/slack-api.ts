@@ -50,8 +50,8 @@ export function createSlackCaller(
       const scopes = (response.headers.get('x-oauth-scopes') ?? '').split(',').map((scope) => scope.trim());
       return { ok: body['ok'] === true, error, body, scopes };
     } catch (error) {
-      const why = error instanceof Error ? error.message : String(error);
-      throw new SlackUnavailableError(`Slack's ${method} at ${host}: ${why}`, { cause: error });
+      const reason = error instanceof Error ? error.message : String(error);
+      throw new SlackUnavailableError(`Slack's ${method} at ${host}: ${reason}`, { cause: error });
     }
   };
   return call;

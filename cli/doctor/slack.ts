@@ -224,5 +224,5 @@ function findAccountProblem(
   );
   const ineligibility = findWhySlackUserIneligible(account, config.slack.team_id);
   if (ineligibility !== undefined) return { what: `is ${ineligibility}`, means: consequence };
-  return account.user === accountId ? undefined : { what: `is now ${account.user} in Slack`, means: consequence };
+  return account.userId === accountId ? undefined : { what: `is now ${account.userId} in Slack`, means: consequence };
 }

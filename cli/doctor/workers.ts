@@ -29,7 +29,7 @@ export function startWorkerChecks(area: string, app: ApplicationConfig): Pending
                   todo: blocker.todo,
                 }),
               ],
-        whenAbsent: {
+        adviceIfAbsent: {
           means: 'it cannot be switched over',
           todo: `fix the worker ${worker.name}, ${side}, in muster.yaml`,
         },
@@ -104,7 +104,7 @@ export function startListenerChecks(area: string, { listener, standby }: Applica
           }),
         ];
       },
-      whenAbsent: {
+      adviceIfAbsent: {
         means: 'users would keep seeing what the standby shows now',
         todo: 'fix listener.arn in muster.yaml',
       },
@@ -143,7 +143,7 @@ export function startPagingChecks(config: Config): PendingChecks {
                 todo: 'subscribe your pager to it, and confirm',
               }),
             ],
-      whenAbsent: {
+      adviceIfAbsent: {
         means: 'no one is paged',
         todo: 'deploy Muster, which creates it (npx muster setup), or fix paging.topicArn in muster.yaml',
       },

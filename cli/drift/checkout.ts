@@ -27,15 +27,15 @@ export async function readCodeFiles(folder: string): Promise<readonly CodeFile[]
     const text = readFileWithinLimit(file, FILE_LIMITS.code_bytes)?.toString('utf8');
     if (text !== undefined && !(file.endsWith('.json') && isJsonTooDeep(text))) return [{ path, text }];
     // One generated file must not keep people from the patch for the others.
-    const why = text === undefined ? formatTooLarge(FILE_LIMITS.code_bytes) : TOO_DEEP_TEXT;
-    console.error(`warning: ${path} ${why}: check its variables yourself`);
+    const reason = text === undefined ? formatTooLarge(FILE_LIMITS.code_bytes) : TOO_DEEP_TEXT;
+    console.error(`warning: ${path} ${reason}: check its variables yourself`);
     return [];
   });
 }
 
 async function listCodeFiles(folder: string): Promise<readonly string[]> {
   const entries = (await readdir(folder, { withFileTypes: true })).toSorted((a, b) => (a.name < b.name ? -1 : 1));
-  const lists = await Promise.all(
+  const pathLists = await Promise.all(
     entries.map((entry): Promise<readonly string[]> | readonly string[] => {
       const path = join(folder, entry.name);
       if (entry.isDirectory())
@@ -43,7 +43,7 @@ async function listCodeFiles(folder: string): Promise<readonly string[]> {
       return entry.isFile() && getCodeFileKind(basename(path)) !== undefined ? [path] : [];
     }),
   );
-  return lists.flat();
+  return pathLists.flat();
 }
 
 /** `git apply` reads paths from the top of the repository; outside of one, from the folder itself. */

@@ -4,7 +4,7 @@ import type { ApplicationConfig, Config } from '../../core/base/config/schema.ts
 import { type CodeVariable, listChangingCodeVariables } from '../../core/plan/infrastructure-code.ts';
 import { observeTraffic } from '../../lambdas/aws/traffic.ts';
 import { readConfig } from '../config-file.ts';
-import { UsageError, withUsageErrors } from '../usage.ts';
+import { runWithUsageErrors, UsageError } from '../usage.ts';
 import { readCodeFiles } from './checkout.ts';
 import { findCodeDrift } from './patch.ts';
 
@@ -23,7 +23,7 @@ const USAGE = `usage: muster drift DIR [--app NAME] [--active REGION] [--config 
 exit status: 0 nothing differs, 1 something differs, 2 wrong usage`;
 
 export function driftCommand(args: readonly string[]): Promise<number> {
-  return withUsageErrors('drift', USAGE, async () => {
+  return runWithUsageErrors('drift', USAGE, async () => {
     const { values, positionals } = parseArgs({
       args: [...args],
       allowPositionals: true,
@@ -43,11 +43,7 @@ export function driftCommand(args: readonly string[]): Promise<number> {
     if (extraArgs.length > 0) throw new UsageError(`one folder at a time, and not '${extraArgs.join(' ')}' too`);
     const configFile = values.config ?? 'muster.yaml';
     const variables = await listExpectedVariables(await readConfig(configFile), configFile, values.app, values.active);
-    const {
-      patch,
-      unexpected: unexpectedValues,
-      missing: missingVariables,
-    } = findCodeDrift(await readCodeFiles(folder), variables);
+    const { patch, unexpectedValues, missingVariables } = findCodeDrift(await readCodeFiles(folder), variables);
     if (missingVariables.length > 0) {
       throw new UsageError(
         `no file in ${folder} gives a value to ${missingVariables.join(', ')}: is it the right folder?`,
@@ -107,13 +103,13 @@ async function findActiveRegion(
       `${name} is never active in ${requestedRegion}: write --active ${app.home} or --active ${app.standby}`,
     );
   }
-  const createUnknownRegionError = (why: string): UsageError =>
-    new UsageError(`it is unknown where ${name} is active (${why}): name the region with --active REGION`);
+  const createUnknownRegionError = (reason: string): UsageError =>
+    new UsageError(`it is unknown where ${name} is active (${reason}): name the region with --active REGION`);
   if (isRoutedByLocation(app.traffic))
     throw createUnknownRegionError('its records answer by location, so DNS may differ elsewhere');
   const traffic = await observeTraffic(app);
   const answer = traffic.known ? traffic.value.answer : undefined;
   if (answer === 'home' || answer === 'standby') return app[answer];
-  const why = traffic.known ? `DNS leads to ${answer === 'mixed' ? 'both regions' : 'neither region'}` : traffic.why;
-  throw createUnknownRegionError(why);
+  const reason = traffic.known ? `DNS leads to ${answer === 'mixed' ? 'both regions' : 'neither region'}` : traffic.why;
+  throw createUnknownRegionError(reason);
 }

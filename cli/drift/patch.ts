@@ -8,9 +8,9 @@ export interface CodeDrift {
   /** Corrects every variable that has the other region's value. Empty if none has. */
   readonly patch: string;
   /** Values that belong to neither region. A person must decide about them. */
-  readonly unexpected: readonly string[];
+  readonly unexpectedValues: readonly string[];
   /** Variables that no file gives a value. */
-  readonly missing: readonly string[];
+  readonly missingVariables: readonly string[];
 }
 
 interface FileAssignments {
@@ -56,8 +56,8 @@ export function findCodeDrift(files: readonly CodeFile[], variables: readonly Co
   );
   return {
     patch: patches.join(''),
-    unexpected: unexpectedValueTexts,
-    missing: names.filter((name) => !assignedNames.has(name)),
+    unexpectedValues: unexpectedValueTexts,
+    missingVariables: names.filter((name) => !assignedNames.has(name)),
   };
 }
 

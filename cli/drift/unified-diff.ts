@@ -1,15 +1,15 @@
 const CONTEXT_LINES = 3;
 
 /** Returns a unified diff of two texts with equally many lines, as `git apply` takes it. Empty if the texts are equal. */
-export function formatUnifiedDiff(path: string, before: string, after: string): string {
-  const [oldLines, newLines] = [splitLines(before), splitLines(after)];
+export function formatUnifiedDiff(path: string, oldText: string, newText: string): string {
+  const [oldLines, newLines] = [splitLines(oldText), splitLines(newText)];
   if (oldLines.length !== newLines.length) throw new Error(`${path}: lines were added or removed`);
   const changedIndexes = oldLines.flatMap((line, index) => (line === newLines[index] ? [] : [index]));
   if (changedIndexes.length === 0) return '';
   const hunks = groupIntoHunks(changedIndexes, oldLines.length).map(([from, to]) => {
-    const count = to - from;
+    const lineCount = to - from;
     const body = formatHunk(oldLines, newLines, from, to);
-    return `@@ -${from + 1},${count} +${from + 1},${count} @@\n${body}`;
+    return `@@ -${from + 1},${lineCount} +${from + 1},${lineCount} @@\n${body}`;
   });
   return `diff --git a/${path} b/${path}\n--- a/${path}\n+++ b/${path}\n${hunks.join('')}`;
 }

@@ -16,18 +16,18 @@ export interface ExportResult {
 export async function exportEventsSince(
   reader: LedgerReader,
   region: string,
-  since: string,
+  sinceTime: string,
   print: (lines: string) => void,
 ): Promise<ExportResult> {
   let eventCount = 0;
-  const countsByOtherRegion = new Map<string, number>();
+  const foreignEventCounts = new Map<string, number>();
   const faults: string[] = [];
-  for await (const items of reader.readItemsSince(since)) {
+  for await (const items of reader.readItemsSince(sinceTime)) {
     const lines: string[] = [];
     for (const item of items) {
       const streamRegion = parseStream(item.stream)?.region;
       if (streamRegion !== undefined && streamRegion !== region) {
-        countsByOtherRegion.set(streamRegion, (countsByOtherRegion.get(streamRegion) ?? 0) + 1);
+        foreignEventCounts.set(streamRegion, (foreignEventCounts.get(streamRegion) ?? 0) + 1);
         continue;
       }
       const parsed = parseLedgerItem(item);
@@ -37,5 +37,5 @@ export async function exportEventsSince(
     eventCount += lines.length;
     if (lines.length > 0) print(lines.join('\n'));
   }
-  return { eventCount, foreignEventCounts: countsByOtherRegion, faults };
+  return { eventCount, foreignEventCounts, faults };
 }

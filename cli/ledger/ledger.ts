@@ -5,7 +5,7 @@ import { parseInstant } from '../../core/features/report/export.ts';
 import { describeAwsError, NoCredentials } from '../aws-account.ts';
 import { readConfig } from '../config-file.ts';
 import { type DeploymentTarget, getDeployedNames } from '../doctor/deployment-target.ts';
-import { UsageError, withUsageErrors } from '../usage.ts';
+import { runWithUsageErrors, UsageError } from '../usage.ts';
 import { exportEventsSince } from './export.ts';
 import { createLedgerReader } from './read.ts';
 import { type VerificationResult, verifyAllStreams, verifyOperation } from './verify.ts';
@@ -36,7 +36,7 @@ const OPTIONS = {
 } as const;
 
 export function ledgerCommand(args: readonly string[]): Promise<number> {
-  return withUsageErrors('ledger', USAGE, async () => {
+  return runWithUsageErrors('ledger', USAGE, async () => {
     const { values, positionals } = parseArgs({ args: [...args], allowPositionals: true, options: OPTIONS });
     if (values.help === true) {
       console.log(USAGE);
@@ -81,14 +81,14 @@ const formatReadFailure = (error: unknown): string =>
   `The table could not be read: ${error instanceof NoCredentials ? `${error.message}; ${error.todo}` : describeAwsError(error).text}.`;
 
 /** Events go to the standard output and nothing else does, so that a program can read them. */
-async function exportAndReport(since: string, getLocation: () => Promise<LedgerLocation>): Promise<number> {
-  const location = await getLocation();
+async function exportAndReport(sinceTime: string, readLocation: () => Promise<LedgerLocation>): Promise<number> {
+  const location = await readLocation();
   const reader = createLedgerReader(location);
   try {
     const { eventCount, foreignEventCounts, faults } = await exportEventsSince(
       reader,
       location.region,
-      since,
+      sinceTime,
       (lines) => console.log(lines),
     );
     for (const fault of faults) console.error(`✗ ${fault}`);
@@ -97,7 +97,7 @@ async function exportAndReport(since: string, getLocation: () => Promise<LedgerL
         `${formatCount(count, 'event')} of the Muster in ${region} ${count === 1 ? 'was' : 'were'} left out: export them there.`,
       );
     }
-    const sinceText = since === EPOCH ? '' : ` since ${since}`;
+    const sinceText = sinceTime === EPOCH ? '' : ` since ${sinceTime}`;
     console.error(
       `${eventCount === 0 ? 'No events' : formatCount(eventCount, 'event')} of ${location.region}${sinceText}.`,
     );
@@ -112,9 +112,9 @@ async function exportAndReport(since: string, getLocation: () => Promise<LedgerL
 }
 
 async function verifyCommand(location: LedgerLocation, operationId?: string): Promise<number> {
-  const { table, macKey } = getDeployedNames(location.prefix);
+  const { table, macKeyAlias } = getDeployedNames(location.prefix);
   console.log(
-    `The ledger ${table} in ${location.region}, key ${macKey}${operationId === undefined ? '' : `: ${operationId}`}`,
+    `The ledger ${table} in ${location.region}, key ${macKeyAlias}${operationId === undefined ? '' : `: ${operationId}`}`,
   );
   const reader = createLedgerReader(location);
   let verification: VerificationResult | undefined;
@@ -152,7 +152,7 @@ function formatVerification(
     return `  ${name}: ${formatCount(records.length, 'event')}, the newest ${lastRecord?.event.type ?? 'none'} at ${lastRecord?.event.at ?? '-'}, MAC ${lastRecord?.mac ?? '-'}`;
   });
   const countsText = `${formatCount(eventCount, 'event')} in ${formatCount(streams.length, 'stream')}`;
-  const otherRegionLines =
+  const foreignStreamLines =
     foreignStreamCount === 0
       ? []
       : [`${foreignStreamCount} streams of another region were not checked: verify them there.`];
@@ -171,7 +171,7 @@ function formatVerification(
     '',
     ...(isSingleOperation ? newestEventLines : []),
     ...faults.map((fault) => `  ✗ ${fault}`),
-    ...otherRegionLines,
+    ...foreignStreamLines,
     ...(isSingleOperation || faults.length > 0 ? [''] : []),
     verdictText,
     ...(faults.length > 0 && unverifiedReason !== undefined

@@ -23,7 +23,7 @@ export interface LedgerReader {
 type AttributeMap = Record<string, AttributeValue>;
 
 export function createLedgerReader({ prefix, region }: Pick<DeploymentTarget, 'prefix' | 'region'>): LedgerReader {
-  const { table, macKey } = getDeployedNames(prefix);
+  const { table, macKeyAlias } = getDeployedNames(prefix);
   const dynamodb = new DynamoDBClient(createCliClientConfig(region));
   const kms = new KMSClient(createCliClientConfig(region));
   const commonInput = { TableName: table, ConsistentRead: true, ExpressionAttributeNames: { '#stream': 'stream' } };
@@ -60,7 +60,7 @@ export function createLedgerReader({ prefix, region }: Pick<DeploymentTarget, 'p
         cursor = page.LastEvaluatedKey;
       } while (cursor !== undefined);
     },
-    hasValidMac: (record) => verifyMac(kms, macKey, record),
+    hasValidMac: (record) => verifyMac(kms, macKeyAlias, record),
     close: () => {
       dynamodb.destroy();
       kms.destroy();
@@ -79,7 +79,7 @@ const toLedgerItem = ({ stream, seq, id, type, at, body, mac }: AttributeMap): L
 });
 
 async function readAllPages(
-  read: (cursor: { ExclusiveStartKey?: AttributeMap }) => Promise<{
+  readPage: (cursor: { ExclusiveStartKey?: AttributeMap }) => Promise<{
     readonly Items?: AttributeMap[] | undefined;
     readonly LastEvaluatedKey?: AttributeMap | undefined;
   }>,
@@ -87,7 +87,7 @@ async function readAllPages(
   const items: AttributeMap[] = [];
   let nextKey: AttributeMap | undefined;
   do {
-    const page = await read(nextKey === undefined ? {} : { ExclusiveStartKey: nextKey });
+    const page = await readPage(nextKey === undefined ? {} : { ExclusiveStartKey: nextKey });
     items.push(...(page.Items ?? []));
     nextKey = page.LastEvaluatedKey;
   } while (nextKey !== undefined);

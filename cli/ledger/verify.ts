@@ -86,18 +86,18 @@ async function auditOperation(reader: LedgerReader, region: string, id: string):
   const auditsByKind = new Map<StreamKind, StreamAudit>();
   for (const kind of READ_ORDER)
     auditsByKind.set(kind, auditStreamItems(await reader.readItems(streamNames[kind](id))));
-  const recordsOfKind = (kind: StreamKind): readonly LedgerRecord[] => auditsByKind.get(kind)?.records ?? [];
+  const getRecords = (kind: StreamKind): readonly LedgerRecord[] => auditsByKind.get(kind)?.records ?? [];
   const faults = [...auditsByKind.values()].flatMap((audit) => audit.faults);
   const streams = READ_ORDER.flatMap((kind) =>
-    recordsOfKind(kind).length === 0 ? [] : [{ name: streamNames[kind](id), records: recordsOfKind(kind) }],
+    getRecords(kind).length === 0 ? [] : [{ name: streamNames[kind](id), records: getRecords(kind) }],
   );
   // Reports an unreadable stream once. The gaps behind it follow from that.
   if (faults.length > 0) return { streams, faults };
   const crossReferenceFaults = auditCrossReferences(id, streamNames, {
-    op: recordsOfKind('op'),
-    vote: recordsOfKind('vote'),
-    abort: recordsOfKind('abort'),
-    view: recordsOfKind('view'),
+    op: getRecords('op'),
+    vote: getRecords('vote'),
+    abort: getRecords('abort'),
+    view: getRecords('view'),
   });
   return { streams, faults: crossReferenceFaults };
 }
@@ -105,7 +105,7 @@ async function auditOperation(reader: LedgerReader, region: string, id: string):
 async function verifyMacs(
   reader: LedgerReader,
   audits: readonly AuditResult[],
-  otherRegionStreamCount: number,
+  foreignStreamCount: number,
 ): Promise<VerificationResult> {
   const streams = audits.flatMap((result) => result.streams);
   const faults = audits.flatMap((result) => result.faults);
@@ -124,14 +124,14 @@ async function verifyMacs(
     return {
       streams,
       faults: [...faults, ...signatureFaults],
-      foreignStreamCount: otherRegionStreamCount,
+      foreignStreamCount,
       unverifiedReason: describeAwsError(error).text,
     };
   }
   return {
     streams,
     faults: [...faults, ...signatureFaults],
-    foreignStreamCount: otherRegionStreamCount,
+    foreignStreamCount,
     unverifiedReason: undefined,
   };
 }

@@ -1,6 +1,6 @@
 import type { Config } from '../../core/base/config/schema.ts';
 import type { DeploymentTarget } from '../doctor/deployment-target.ts';
-import type { Prompt } from '../questions.ts';
+import type { Prompt } from '../prompt.ts';
 import { UsageError } from '../usage.ts';
 
 /** What setup needs from its process. */
@@ -22,9 +22,9 @@ export interface SetupContext extends SetupDependencies {
 export class SetupError extends Error {
   override readonly name = 'SetupError';
   readonly exitStatus: 1 | 3;
-  constructor(message: string, status: 1 | 3 = 1) {
+  constructor(message: string, exitStatus: 1 | 3 = 1) {
     super(message);
-    this.exitStatus = status;
+    this.exitStatus = exitStatus;
   }
 }
 

@@ -3,7 +3,7 @@ import { once } from 'node:events';
 import { basename, delimiter, dirname, join, resolve } from 'node:path';
 import { shellQuote } from '../../core/base/shell.ts';
 import { exists } from '../files.ts';
-import { isYes } from '../questions.ts';
+import { isYes } from '../prompt.ts';
 import { RUN_AGAIN_HINT, requirePrompt, type SetupContext, SetupError } from './context.ts';
 import { SECRET_ENV_VARIABLES } from './secrets.ts';
 
@@ -39,7 +39,7 @@ export async function confirmAndDeploy(
   for (const args of commands) await runCdk(args, cwd, target.region);
 }
 
-const quoteIfNeeded = (word: string): string => (/^[\w./:-]+$/.test(word) ? word : shellQuote(word));
+const quoteIfNeeded = (arg: string): string => (/^[\w./:-]+$/.test(arg) ? arg : shellQuote(arg));
 
 /** The `cdk.json` beside a `muster.yaml` deploys it. Any other file is named to CDK. */
 async function findCdkApp(file: string): Promise<{ readonly cwd: string; readonly appArgs: readonly string[] }> {

@@ -5,16 +5,16 @@ import {
   formatSlackIdKey,
   isPlaceholderSlackId,
 } from '../placeholders.ts';
-import { isYes, promptUntilValid } from '../questions.ts';
-import { findSlackEntries, listSlackChannels, listWorkspaceMembers, type SlackDirectoryEntry } from '../slack-ids.ts';
+import { isYes, promptUntilValid } from '../prompt.ts';
+import { findSlackEntries, listActiveHumanMembers, listSlackChannels, type SlackDirectoryEntry } from '../slack-ids.ts';
 import { UsageError } from '../usage.ts';
 import { requirePrompt, type SetupContext } from './context.ts';
-import type { SlackApp } from './secrets.ts';
+import type { InstalledSlackApp } from './secrets.ts';
 
 /** Returns the id for each placeholder of the file. Throws UsageError if one of them stays open. */
 export async function resolvePlaceholderIds(
   context: SetupContext,
-  slack: SlackApp,
+  slack: InstalledSlackApp,
 ): Promise<readonly ConfiguredSlackId[]> {
   const { config, configFile, flags } = context;
   if (flags.channel !== undefined && !isPlaceholderSlackId(config.slack.channel))
@@ -29,7 +29,7 @@ export async function resolvePlaceholderIds(
     const key = formatSlackIdKey(placeholder);
     const person = keyPath[0] === 'people' ? config.people[String(keyPath[1])] : undefined;
     if (person !== undefined) {
-      eligibleMembers ??= (await listWorkspaceMembers(slack.call, teamId)).filter(
+      eligibleMembers ??= (await listActiveHumanMembers(slack.callSlack, teamId)).filter(
         ({ id, data }) =>
           findWhySlackUserIneligible(parseSlackAccount(id, data, slack.organisationId), teamId) === undefined,
       );
@@ -47,10 +47,14 @@ export async function resolvePlaceholderIds(
   return resolvedIds;
 }
 
-async function resolveChannelId(context: SetupContext, { call }: SlackApp, teamId: string): Promise<string> {
+async function resolveChannelId(
+  context: SetupContext,
+  { callSlack }: InstalledSlackApp,
+  teamId: string,
+): Promise<string> {
   const matchAndConfirm = async (text: string): Promise<string> => {
     // It may have been created, or Muster invited, since the last answer.
-    const channels = await listSlackChannels(call, teamId);
+    const channels = await listSlackChannels(callSlack, teamId);
     const matches = findSlackEntries(channels, text);
     const fix = 'check the name. A private channel is found only after the invitation: type /invite @Muster in it';
     if (matches.length === 0) throw new UsageError(`Slack shows Muster no channel '${text}': ${fix}`);

@@ -1,5 +1,5 @@
 import { PutSecretValueCommand, SecretsManagerClient } from '@aws-sdk/client-secrets-manager';
-import { secretName } from '../../core/base/secrets.ts';
+import { getSecretName } from '../../core/base/secrets.ts';
 import { getOrganisationId } from '../../core/base/slack-account.ts';
 import { DEFAULT_SLASH_COMMAND } from '../../core/base/slash-command.ts';
 import { createCliClientConfig } from '../aws-account.ts';
@@ -16,7 +16,7 @@ import { findAppId } from '../doctor/slack.ts';
 import { createSlackCaller, type SlackCall } from '../doctor/slack-api.ts';
 import { buildManifest, SLACK_BOT_SCOPES } from '../manifest.ts';
 import { isPlaceholderSlackId } from '../placeholders.ts';
-import { promptUntilValid } from '../questions.ts';
+import { promptUntilValid } from '../prompt.ts';
 import { UsageError } from '../usage.ts';
 import { RUN_AGAIN_HINT, requirePrompt, type SetupContext, SetupError } from './context.ts';
 
@@ -27,8 +27,8 @@ const WHERE_TO_FIND_SECRET = {
 } as const;
 
 /** The installed Slack app, as its bot token shows it. */
-export interface SlackApp {
-  readonly call: SlackCall;
+export interface InstalledSlackApp {
+  readonly callSlack: SlackCall;
   /** Undefined if the app is installed in a whole organisation. */
   readonly teamId: string | undefined;
   readonly appId: string;
@@ -36,7 +36,7 @@ export interface SlackApp {
 }
 
 /** Stores the secrets that are missing, once Slack has accepted the token. No message quotes a secret. */
-export async function ensureSlackSecrets(context: SetupContext): Promise<SlackApp> {
+export async function ensureSlackSecrets(context: SetupContext): Promise<InstalledSlackApp> {
   const { target, flags } = context;
   const readStoredSecret = async (secret: SlackSecret) => (await readSecret(target, secret)).SecretString?.trim() ?? '';
   const storedValues = { signing: await readStoredSecret('signing'), botToken: await readStoredSecret('botToken') };
@@ -44,9 +44,9 @@ export async function ensureSlackSecrets(context: SetupContext): Promise<SlackAp
   const newValues = { ...storedValues };
   for (const secret of SLACK_SECRETS) {
     const envValue = process.env[SECRET_ENV_VARIABLES[secret]]?.trim() || undefined;
-    const name = secretName(target.prefix, secret);
+    const name = getSecretName(target.prefix, secret);
     if (flags.secrets === true || isPlaceholderSecret(storedValues[secret]))
-      newValues[secret] = await obtainSecret(context, secret, envValue);
+      newValues[secret] = await readSecretFromEnvOrPrompt(context, secret, envValue);
     else if (findSecretProblem(secret, storedValues[secret], '') !== undefined)
       throw new SetupError(
         `${name} does not hold ${SECRET_LABELS[secret]}: replace it with npx muster setup --secrets`,
@@ -58,7 +58,7 @@ export async function ensureSlackSecrets(context: SetupContext): Promise<SlackAp
   const changedSecrets = SLACK_SECRETS.filter((secret) => newValues[secret] !== storedValues[secret]);
   const secretsManager = new SecretsManagerClient(createCliClientConfig(target.region));
   for (const secret of changedSecrets) {
-    const SecretId = secretName(target.prefix, secret);
+    const SecretId = getSecretName(target.prefix, secret);
     await secretsManager.send(new PutSecretValueCommand({ SecretId, SecretString: newValues[secret] }));
     console.log(`Stored ${SecretId}.`);
   }
@@ -75,7 +75,11 @@ async function printCreateAppLink({ config, target }: SetupContext): Promise<voi
   console.log(`Then copy ${WHERE_TO_FIND_SECRET.signing}, and ${WHERE_TO_FIND_SECRET.botToken}.`);
 }
 
-async function obtainSecret(context: SetupContext, secret: SlackSecret, envValue: string | undefined): Promise<string> {
+async function readSecretFromEnvOrPrompt(
+  context: SetupContext,
+  secret: SlackSecret,
+  envValue: string | undefined,
+): Promise<string> {
   if (envValue !== undefined) return requireSecretFormat(secret, envValue, SECRET_ENV_VARIABLES[secret]);
   const prompt = requirePrompt(context, `set ${SECRET_ENV_VARIABLES[secret]} to ${WHERE_TO_FIND_SECRET[secret]}`);
   const promptForSecret = () => prompt(`Paste ${WHERE_TO_FIND_SECRET[secret]}. It is not shown: `, { isHidden: true });
@@ -89,17 +93,17 @@ function requireSecretFormat(secret: SlackSecret, text: string, source: string):
   const fallbackLabel = /^(xoxe\.)?xoxp-/.test(text)
     ? 'a user token, which acts as that person'
     : `not ${SECRET_LABELS[secret]}`;
-  const whatWasGiven =
+  const givenLabel =
     matchingSecret === undefined
       ? fallbackLabel
       : `${SECRET_LABELS[matchingSecret]}, so the two secrets may be swapped`;
-  throw new UsageError(`${source} is ${whatWasGiven}: give ${WHERE_TO_FIND_SECRET[secret]}`);
+  throw new UsageError(`${source} is ${givenLabel}: give ${WHERE_TO_FIND_SECRET[secret]}`);
 }
 
 /** Throws SetupError unless Slack accepts the token, for the workspace and the app that the file names. */
-async function verifyToken({ config, configFile }: SetupContext, token: string): Promise<SlackApp> {
-  const call = createSlackCaller(token);
-  const authTest = await call('auth.test');
+async function verifyToken({ config, configFile }: SetupContext, token: string): Promise<InstalledSlackApp> {
+  const callSlack = createSlackCaller(token);
+  const authTest = await callSlack('auth.test');
   const replaceHint = `give ${WHERE_TO_FIND_SECRET.botToken} to npx muster setup --secrets`;
   if (!authTest.ok) throw new SetupError(`Slack refuses the bot token (${authTest.error}): ${replaceHint}`);
   const missingScopesText = SLACK_BOT_SCOPES.filter((scope) => !authTest.scopes.includes(scope)).join(', ');
@@ -108,7 +112,7 @@ async function verifyToken({ config, configFile }: SetupContext, token: string):
       `the app lacks the scopes ${missingScopesText}: add them under "OAuth & Permissions", reinstall it, ${RUN_AGAIN_HINT}`,
     );
   const teamId = authTest.body['is_enterprise_install'] === true ? undefined : String(authTest.body['team_id']);
-  const { appId, error } = await findAppId(call, authTest);
+  const { appId, error } = await findAppId(callSlack, authTest);
   if (appId === undefined) throw new SetupError(`Slack does not name the token's app (${error}): ${replaceHint}`);
   for (const [key, noun, id] of [
     ['team_id', 'workspace', teamId],
@@ -120,5 +124,5 @@ async function verifyToken({ config, configFile }: SetupContext, token: string):
         `the bot token is of the ${noun} ${id}, and ${configFile} names ${configuredId}: correct slack.${key}, or give the right token to npx muster setup --secrets`,
       );
   }
-  return { call, teamId, appId, organisationId: getOrganisationId(authTest.body) };
+  return { callSlack, teamId, appId, organisationId: getOrganisationId(authTest.body) };
 }

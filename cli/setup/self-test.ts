@@ -31,7 +31,7 @@ export async function waitForChannelInvitation({ config, timer }: SetupContext, 
 export async function ensureSelfTestPassed(context: SetupContext): Promise<void> {
   const { target, timer } = context;
   const { prefix, region } = target;
-  const FunctionName = getDeployedNames(prefix).function(SELF_TEST);
+  const FunctionName = getDeployedNames(prefix).getFunctionName(SELF_TEST);
   const logsHint = `read aws logs tail --region ${region} /aws/lambda/${FunctionName}`;
   const waitForNewestTestToEnd = async (isAwaitedTest: (id: string | undefined) => boolean) => {
     for (const waitStartedAt_ms = timer.now_ms(); ; await timer.sleep(POLL_INTERVAL_MS)) {

@@ -4,7 +4,7 @@ import { parseArgs } from 'node:util';
 import type { Config } from '../../core/base/config/schema.ts';
 import { DEFAULT_PREFIX } from '../../core/base/names.ts';
 import { withSlashCommand } from '../../core/base/slash-command.ts';
-import { checkConfigFile } from '../../infra/config-file.ts';
+import { parseConfigFile } from '../../infra/config-file.ts';
 import { describeAwsError, NoCredentials, readCallerIdentity } from '../aws-account.ts';
 import { readConfig } from '../config-file.ts';
 import { evaluateFunctions } from '../doctor/deployment.ts';
@@ -14,13 +14,13 @@ import { formatDoctorReport } from '../doctor/report.ts';
 import { SlackUnavailableError } from '../doctor/slack-api.ts';
 import { writeWholeFile } from '../files.ts';
 import { formatSlackIdKey } from '../placeholders.ts';
-import { CANCELLED_EXIT_STATUS, PromptCancelled, promptAtTerminal } from '../questions.ts';
-import { withUsageErrors } from '../usage.ts';
+import { CANCELLED_EXIT_STATUS, PromptCancelled, promptAtTerminal } from '../prompt.ts';
+import { runWithUsageErrors } from '../usage.ts';
 import { RUN_AGAIN_HINT, type SetupContext, type SetupDependencies, SetupError } from './context.ts';
 import { confirmAndDeploy } from './deploy.ts';
 import { fillInIdsAndProtect } from './edit-config.ts';
 import { resolvePlaceholderIds } from './ids.ts';
-import { ensureSlackSecrets, type SlackApp } from './secrets.ts';
+import { ensureSlackSecrets, type InstalledSlackApp } from './secrets.ts';
 import { ensureSelfTestPassed, waitForChannelInvitation } from './self-test.ts';
 
 const USAGE = `usage: muster setup [--config FILE] [--channel NAME] [--secrets] [--no-deploy] [--yes]
@@ -51,7 +51,7 @@ export function setupCommand(
     timer: { now_ms: () => Date.now(), sleep },
   },
 ): Promise<number> {
-  return withUsageErrors('setup', USAGE, async () => {
+  return runWithUsageErrors('setup', USAGE, async () => {
     const { values: flags } = parseArgs({ args: [...args], options: OPTIONS });
     if (flags.help === true) {
       console.log(USAGE);
@@ -64,9 +64,9 @@ export function setupCommand(
       await runStages({ ...deps, configFile: flags.config, config, target, account, flags });
       return 0;
     } catch (error) {
-      const sentence = formatFixableFailure(error);
-      if (sentence === undefined) throw error;
-      console.error(`muster setup: ${sentence}`);
+      const failureText = formatFixableFailure(error);
+      if (failureText === undefined) throw error;
+      console.error(`muster setup: ${failureText}`);
       return error instanceof PromptCancelled
         ? CANCELLED_EXIT_STATUS
         : error instanceof SetupError
@@ -98,9 +98,9 @@ async function runStages(initialContext: SetupContext): Promise<void> {
     if (remainingDifference !== undefined)
       throw new SetupError(`cdk has run, and still ${remainingDifference}: check that cdk.json deploys ${configFile}`);
   }
-  await waitForChannelInvitation(context, slack.call);
+  await waitForChannelInvitation(context, slack.callSlack);
   await ensureSelfTestPassed(context);
-  const report = await runDoctor(checkConfigFile(configFile), configFile, target.prefix);
+  const report = await runDoctor(parseConfigFile(configFile), configFile, target.prefix);
   const closingText = `${formatDoctorReport(report)}
 
 The self-test passed. Type \`/dr status\` in the channel: only that proves the signing secret.
@@ -116,7 +116,7 @@ function findExpectedAccount({ account, applications }: Config, isFirstDeploymen
   return account ?? (isFirstDeployment ? targetGroupArns[0]?.split(':')[4] : undefined);
 }
 
-async function writeIdsAndProtect(context: SetupContext, slack: SlackApp): Promise<Config> {
+async function writeIdsAndProtect(context: SetupContext, slack: InstalledSlackApp): Promise<Config> {
   const { configFile, config } = context;
   const ids = await resolvePlaceholderIds(context, slack);
   if (ids.length === 0 && config.deployment.protected) return config;
@@ -142,8 +142,8 @@ function formatFixableFailure(error: unknown): string | undefined {
   if (error instanceof SlackUnavailableError) return `${error.message}: check slack-status.com, ${RUN_AGAIN_HINT}`;
   // The SDK marks every error of a call, also that of a failed connection.
   if (!(error instanceof Error && '$metadata' in error)) return undefined;
-  const { denied, text } = describeAwsError(error);
-  if (denied)
+  const { isDenied, text } = describeAwsError(error);
+  if (isDenied)
     return `AWS denies a call (${error.message}): sign in with the rights of docs/deploy.md#rights-that-a-deployment-needs`;
   return `a call to AWS failed (${text}): npx muster doctor says more, ${RUN_AGAIN_HINT}`;
 }

@@ -1,16 +1,19 @@
 import type { DatabaseConfig } from '../base/config/schema.ts';
 
-type InstanceNaming = Pick<Extract<DatabaseConfig, { kind: 'aurora-global' }>, 'home' | 'homeInstances'>;
+type HomeInstanceNames = Pick<Extract<DatabaseConfig, { kind: 'aurora-global' }>, 'home' | 'homeInstances'>;
 
 /**
  * Returns the names of home's instances that Muster's roles may delete and create. `*` stands for any ending. The
  * console and most infrastructure code name instances after their cluster. muster.yaml has the others.
  */
-export const listPermittedInstancePatterns = ({ home, homeInstances = [] }: InstanceNaming): readonly string[] =>
+export const listPermittedInstancePatterns = ({ home, homeInstances = [] }: HomeInstanceNames): readonly string[] =>
   // RDS stores identifiers in lower case.
   [`${home}-*`, ...homeInstances].map((name) => name.toLowerCase());
 
-export const listUnpermittedInstances = (database: InstanceNaming, instances: readonly string[]): readonly string[] => {
+export const listUnpermittedInstances = (
+  database: HomeInstanceNames,
+  instances: readonly string[],
+): readonly string[] => {
   const permittedPatterns = listPermittedInstancePatterns(database);
   const matchesPattern = (id: string, pattern: string): boolean =>
     pattern.endsWith('*') ? id.startsWith(pattern.slice(0, -1)) : id === pattern;
@@ -23,7 +26,7 @@ export const isAutoscaledReplica = (instance: string): boolean => instance.start
 
 /** Returns the line of muster.yaml that brings these instances into reach. */
 export const formatHomeInstancesSetting = (
-  { homeInstances = [] }: InstanceNaming,
+  { homeInstances = [] }: HomeInstanceNames,
   unpermittedInstances: readonly string[],
 ): string => {
   const addedPatterns = unpermittedInstances.map((id) => (isAutoscaledReplica(id) ? `${AUTOSCALED_PREFIX}*` : id));

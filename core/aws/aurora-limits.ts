@@ -1,5 +1,5 @@
 /** The range of Aurora Serverless v2 in ACU, as DescribeDBClusters shows it. */
-export interface ServerlessLimits {
+export interface AcuRange {
   readonly MinCapacity?: number | undefined;
   readonly MaxCapacity?: number | undefined;
 }
@@ -10,14 +10,14 @@ export interface ServerlessLimits {
  * not serverless.
  */
 export function findServerlessProblem(
-  standbyLimits: ServerlessLimits,
-  homeLimits: ServerlessLimits,
+  standbyRange: AcuRange,
+  homeRange: AcuRange,
   homeSizeText?: string,
 ): string | undefined {
-  const { MinCapacity: min = 0, MaxCapacity: max = 0 } = standbyLimits;
+  const { MinCapacity: min = 0, MaxCapacity: max = 0 } = standbyRange;
   const rangeText = `is serverless with ${min} to ${max} ACU`;
-  if (homeLimits.MaxCapacity !== undefined && max < homeLimits.MaxCapacity)
-    return `${rangeText}, and home's has ${homeSizeText ?? `${homeLimits.MinCapacity ?? 0} to ${homeLimits.MaxCapacity}`}`;
+  if (homeRange.MaxCapacity !== undefined && max < homeRange.MaxCapacity)
+    return `${rangeText}, and home's has ${homeSizeText ?? `${homeRange.MinCapacity ?? 0} to ${homeRange.MaxCapacity}`}`;
   // A primary cluster never pauses, a secondary one does (Aurora User Guide, "Scaling to Zero ACUs").
   return min === 0 ? `${rangeText}: it pauses while it stands by, and takes about 15 s to resume` : undefined;
 }
@@ -28,9 +28,9 @@ const MAX_ACU = 256;
 /** The command that gives the standby at least home's range, with a minimum that keeps it awake. */
 export function formatRaiseAcuRangeCommand(
   { region, cluster }: { readonly region: string; readonly cluster: string },
-  ranges: readonly (ServerlessLimits | undefined)[],
+  ranges: readonly (AcuRange | undefined)[],
 ): string {
-  const min = Math.max(0.5, ...ranges.map((limits) => limits?.MinCapacity ?? 0));
-  const max = Math.min(MAX_ACU, Math.max(1, ...ranges.map((limits) => limits?.MaxCapacity ?? 0)));
+  const min = Math.max(0.5, ...ranges.map((range) => range?.MinCapacity ?? 0));
+  const max = Math.min(MAX_ACU, Math.max(1, ...ranges.map((range) => range?.MaxCapacity ?? 0)));
   return `aws rds modify-db-cluster --region ${region} --db-cluster-identifier ${cluster} --serverless-v2-scaling-configuration MinCapacity=${min},MaxCapacity=${max} --apply-immediately`;
 }

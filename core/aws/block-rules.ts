@@ -78,13 +78,13 @@ export function planBlockRules(
   }
   const missingRules: BlockRule[] = [];
   for (const rule of ownRules) {
-    const plannedRule = planRuleBefore(listenerArn, rule, {
+    const ruleResult = planRuleBefore(listenerArn, rule, {
       rules,
       ownTargetGroups,
       reservedPriorities: missingRules.map(({ priority }) => priority),
     });
-    if (!plannedRule.ok) return toPlanWithBlocker(plannedRule.failure);
-    if (plannedRule.value !== undefined) missingRules.push(plannedRule.value);
+    if (!ruleResult.ok) return toPlanWithBlocker(ruleResult.failure);
+    if (ruleResult.value !== undefined) missingRules.push(ruleResult.value);
   }
   return { missingRules, blocker: undefined };
 }

@@ -15,11 +15,11 @@ export interface BuildObserved {
   /** The present phase: `PROVISIONING`, `BUILD`. */
   readonly phase: string;
   /** Why it failed, in CodeBuild's words. Undefined if CodeBuild does not say. */
-  readonly failure: string | undefined;
+  readonly failureText: string | undefined;
   /** The exit status of the failed command, if CodeBuild names one. */
   readonly exitStatus: number | undefined;
   /** The place of its log. Undefined if it has none so far. */
-  readonly log: { readonly group: string; readonly stream: string } | undefined;
+  readonly logLocation: { readonly group: string; readonly stream: string } | undefined;
 }
 
 /**
@@ -49,7 +49,7 @@ const PLAN_HAS_CHANGES_PATTERN =
   /will perform the following actions|Plan: \d+ to add|Number of stacks with differences: [1-9]/;
 /** CodeBuild's own lines say nothing about the plan. */
 const CODEBUILD_LINE_PATTERN = /^\[Container\]/;
-const SHOWN_LOG_LINES = 5;
+const SHOWN_LOG_LINE_COUNT = 5;
 
 /**
  * Judges a build that plans. Only "no changes" passes. With changes, the build must fail, as `terraform plan
@@ -58,14 +58,14 @@ const SHOWN_LOG_LINES = 5;
  */
 export function evaluateCodePlanBuild(
   build: BuildObserved,
-  log: Observed<readonly string[]> | undefined,
+  logLines: Observed<readonly string[]> | undefined,
 ): CodePlanBuildResult {
   if (!build.isComplete) return { verdict: 'running', summary: build.phase };
-  const lines = (log?.known === true ? log.value : []).filter(
+  const lines = (logLines?.known === true ? logLines.value : []).filter(
     (line) => line.trim() !== '' && !CODEBUILD_LINE_PATTERN.test(line),
   );
   const lastLines = lines
-    .slice(-SHOWN_LOG_LINES)
+    .slice(-SHOWN_LOG_LINE_COUNT)
     .map((line) => line.trim())
     .join(' | ');
   const logTailText = lastLines === '' ? '' : `: ${lastLines}`;
@@ -80,6 +80,6 @@ export function evaluateCodePlanBuild(
   if (hasChanges || build.exitStatus === 2) return { verdict: 'changes', summary: `there are changes${logTailText}` };
   return {
     verdict: 'failed',
-    summary: `its build is ${build.status} (${build.failure ?? 'CodeBuild says no more'})${logTailText}`,
+    summary: `its build is ${build.status} (${build.failureText ?? 'CodeBuild says no more'})${logTailText}`,
   };
 }

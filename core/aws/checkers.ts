@@ -8,23 +8,23 @@ export interface CheckerReport {
 /** An endpoint passes if more than this share of the checkers says so (Developer Guide, "How Amazon Route 53 determines ..."). */
 const CHECKER_QUORUM_SHARE = 0.18;
 /** A health check asks from at least three regions. Fewer reports mean that it is still on its way to the checkers. */
-const MIN_CHECKERS = 3;
+const MIN_CHECKER_COUNT = 3;
 
-const getShare = (reports: readonly CheckerReport[], predicate: (report: CheckerReport) => boolean): number =>
+const getMatchingShare = (reports: readonly CheckerReport[], predicate: (report: CheckerReport) => boolean): number =>
   reports.length === 0 ? 0 : reports.filter(predicate).length / reports.length;
 
 export const isEndpointPassing = (reports: readonly CheckerReport[]): boolean =>
-  getShare(reports, ({ status }) => status.startsWith('Success')) > CHECKER_QUORUM_SHARE;
+  getMatchingShare(reports, ({ status }) => status.startsWith('Success')) > CHECKER_QUORUM_SHARE;
 
 /** Returns whether most checkers get a 404. Any other failure means that the flag's endpoint does not work. */
 export const is404ForMostCheckers = (reports: readonly CheckerReport[]): boolean =>
-  getShare(reports, ({ status }) => /\b404\b/.test(status)) > 0.5;
+  getMatchingShare(reports, ({ status }) => /\b404\b/.test(status)) > 0.5;
 
 /** Since when the same checkers have had the same result. */
 export interface CheckerStreak {
   readonly isPassing: boolean;
   readonly checkerCount: number;
-  readonly since_ms: number;
+  readonly startedAt_ms: number;
 }
 
 /** Returns the streak after these reports, or undefined if there are too few. A new checker or result starts it again. */
@@ -32,11 +32,11 @@ export function updateCheckerStreak(
   streak: CheckerStreak | undefined,
   reports: readonly CheckerReport[],
 ): CheckerStreak | undefined {
-  if (reports.length < MIN_CHECKERS) return undefined;
+  if (reports.length < MIN_CHECKER_COUNT) return undefined;
   if (streak !== undefined && streak.isPassing === isEndpointPassing(reports) && reports.length <= streak.checkerCount)
     return streak;
-  const since_ms = Math.max(...reports.map(({ checkedAt_ms }) => checkedAt_ms));
-  return { isPassing: isEndpointPassing(reports), checkerCount: reports.length, since_ms };
+  const startedAt_ms = Math.max(...reports.map(({ checkedAt_ms }) => checkedAt_ms));
+  return { isPassing: isEndpointPassing(reports), checkerCount: reports.length, startedAt_ms };
 }
 
 /**
@@ -49,4 +49,5 @@ export const isStreakSettled = (
   reports: readonly CheckerReport[],
   settleTime_ms: number,
 ): boolean =>
-  getShare(reports, ({ checkedAt_ms }) => checkedAt_ms < streak.since_ms + settleTime_ms) <= CHECKER_QUORUM_SHARE;
+  getMatchingShare(reports, ({ checkedAt_ms }) => checkedAt_ms < streak.startedAt_ms + settleTime_ms) <=
+  CHECKER_QUORUM_SHARE;

@@ -31,16 +31,18 @@ export function listArcEndpointProblems(
   responsesPerControl: readonly (readonly RoutingControlResponse[])[],
 ): readonly ArcEndpointProblem[] {
   return endpoints.flatMap((endpoint, index) => {
-    const [problem] = responsesPerControl.flatMap((answers) => {
-      const answer = answers[index];
-      if (answer === undefined || answer.ok) return [];
-      const { why, isRefusal } = answer.failure;
-      return !isRefusal || answers.some(({ ok }) => ok) ? [{ endpoint, why, isRefusal }] : [];
+    const [problem] = responsesPerControl.flatMap((responses) => {
+      const response = responses[index];
+      if (response === undefined || response.ok) return [];
+      const { why, isRefusal } = response.failure;
+      return !isRefusal || responses.some(({ ok }) => ok) ? [{ endpoint, why, isRefusal }] : [];
     });
     return problem ?? [];
   });
 }
 
 /** Returns the best answer of any endpoint about a control, because a promote needs only one. */
-export const pickBestArcResponse = (answers: readonly RoutingControlResponse[]): RoutingControlResponse | undefined =>
-  answers.find(({ ok }) => ok) ?? answers.find((response) => !response.ok && response.failure.isRefusal) ?? answers[0];
+export const pickBestArcResponse = (responses: readonly RoutingControlResponse[]): RoutingControlResponse | undefined =>
+  responses.find(({ ok }) => ok) ??
+  responses.find((response) => !response.ok && response.failure.isRefusal) ??
+  responses[0];

@@ -29,7 +29,8 @@ export const planRecordMoves = (sets: readonly RecordSet[], traffic: RecordConfi
     const movesOfExistingSets = setsOfName
       .filter(
         (set) =>
-          shouldMoveRecordSet(summarizeRecordSet(set), traffic) || isMovedByHandWithCheck(set, setsOfName, traffic),
+          shouldMoveRecordSet(summarizeRecordSet(set), traffic) ||
+          wasMovedByHandWithHealthCheck(set, setsOfName, traffic),
       )
       .map((before) => ({ before, after: withRecordTarget(withoutHealthCheck(before), traffic.standby, traffic) }));
     return [...movesOfExistingSets, ...planMissingAddressSets(name, setsOfName, traffic)];
@@ -41,7 +42,11 @@ const withoutHealthCheck = ({ HealthCheckId: _id, ...set }: RecordSet): RecordSe
  * Returns whether a person has pointed the set at the standby and left its health check. It is then the only set of the
  * application, and the others stand in for it when that check fails.
  */
-function isMovedByHandWithCheck(set: RecordSet, setsOfName: readonly RecordSet[], traffic: RecordConfig): boolean {
+function wasMovedByHandWithHealthCheck(
+  set: RecordSet,
+  setsOfName: readonly RecordSet[],
+  traffic: RecordConfig,
+): boolean {
   const isPreferred = set.Failover === 'PRIMARY' || (set.Weight ?? 0) > 0;
   if (!isPreferred || set.HealthCheckId === undefined || !leadsToDestination(set, traffic)) return false;
   const siblingSets = setsOfName.filter((other) => other !== set && other.Type === set.Type);
@@ -68,11 +73,19 @@ function planMissingAddressSets(
 }
 
 /** Returns the set as it leads to `to`. The load balancer's own health then moves no user. */
-export function withRecordTarget(set: RecordSet, to: RecordTarget, { ttl_s }: Pick<TrafficConfig, 'ttl_s'>): RecordSet {
+export function withRecordTarget(
+  set: RecordSet,
+  destination: RecordTarget,
+  { ttl_s }: Pick<TrafficConfig, 'ttl_s'>,
+): RecordSet {
   const { AliasTarget: _alias, ResourceRecords: _records, TTL, ...preservedFields } = set;
-  if (set.Type === 'CNAME') return { ...preservedFields, TTL: TTL ?? ttl_s, ResourceRecords: [{ Value: to.target }] };
-  const DNSName = getAliasTargetName(to.target, set.Type as AddressType);
-  return { ...preservedFields, AliasTarget: { HostedZoneId: to.zoneId, DNSName, EvaluateTargetHealth: false } };
+  if (set.Type === 'CNAME')
+    return { ...preservedFields, TTL: TTL ?? ttl_s, ResourceRecords: [{ Value: destination.target }] };
+  const DNSName = getAliasTargetName(destination.target, set.Type as AddressType);
+  return {
+    ...preservedFields,
+    AliasTarget: { HostedZoneId: destination.zoneId, DNSName, EvaluateTargetHealth: false },
+  };
 }
 
 /** Returns the move as if its old set had led to today's home, if it led to `oldHomeTarget`. The rest of the set stays. */
@@ -89,9 +102,9 @@ export function rebaseMoveOnCurrentHome(
     summarizeRecordSet(before).target !== normalizeHostName(oldHomeTarget.target)
   )
     return move;
-  const { AliasTarget: alias, ...rest } = withRecordTarget(before, traffic.home, traffic);
+  const { AliasTarget: alias, ...otherFields } = withRecordTarget(before, traffic.home, traffic);
   const EvaluateTargetHealth = before.AliasTarget?.EvaluateTargetHealth;
-  return { ...move, before: { ...rest, ...(alias && { AliasTarget: { ...alias, EvaluateTargetHealth } }) } };
+  return { ...move, before: { ...otherFields, ...(alias && { AliasTarget: { ...alias, EvaluateTargetHealth } }) } };
 }
 
 /** The way home of the names: what to write, and why Muster cannot write the rest. */
@@ -276,9 +289,9 @@ const getSetKey = ({ Name = '', Type, SetIdentifier }: RecordSet): string =>
 
 /** Returns whether both are the same set in Route 53, which answers names in lower case and with a dot. */
 export const isSameRecordSet = (set: RecordSet, other: RecordSet): boolean =>
-  isSameIgnoringWording(normalizeSet(set), normalizeSet(other));
+  isSameIgnoringWording(toComparableSet(set), toComparableSet(other));
 
-function normalizeSet({ Name = '', AliasTarget, ResourceRecords, ...rest }: RecordSet): object {
+function toComparableSet({ Name = '', AliasTarget, ResourceRecords, ...rest }: RecordSet): object {
   const alias = AliasTarget && {
     ...AliasTarget,
     DNSName: normalizeHostName(AliasTarget.DNSName ?? ''),

@@ -63,14 +63,14 @@ export function summarizeRecordSet(set: RecordSet): RecordSetSummary {
     target:
       set.AliasTarget === undefined ? normalizeHostName(values) : normalizeHostName(set.AliasTarget.DNSName ?? ''),
     setIdentifier: set.SetIdentifier,
-    routing: getRoutingPolicy(set),
+    routing: formatRoutingPolicy(set),
     healthCheckId: set.HealthCheckId,
     evaluatesHealth: set.AliasTarget?.EvaluateTargetHealth === true,
   };
 }
 
 /** Every policy but the simple one leaves its mark. */
-export function getRoutingPolicy(set: RecordSet): string | undefined {
+export function formatRoutingPolicy(set: RecordSet): string | undefined {
   if (set.Failover !== undefined) return `failover ${set.Failover}`;
   if (set.Weight !== undefined) return `weight ${set.Weight}`;
   if (set.Region !== undefined) return `latency ${set.Region}`;

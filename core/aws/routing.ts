@@ -2,7 +2,7 @@ import type { Routing } from '../base/config/traffic.ts';
 
 /** What the shape of a name depends on, of each of its record sets of one type. */
 export interface RoutedSet {
-  /** As `getRoutingPolicy` returns it, such as `weight 70`. Undefined for a simple set. */
+  /** As `formatRoutingPolicy` returns it, such as `weight 70`. Undefined for a simple set. */
   readonly routing: string | undefined;
   readonly isCname: boolean;
   /** It leads to the application, in either region. */

@@ -19,12 +19,12 @@ export interface SnapshotObserved {
   /** RDS's status, which may be any text. */
   readonly status: string;
   /** UTC, ISO 8601. Undefined if RDS does not say yet. */
-  readonly at: string | undefined;
+  readonly createdAt: string | undefined;
   /** `DbClusterResourceId` of its cluster. A new cluster with the same name has a different one. */
-  readonly clusterId?: string | undefined;
+  readonly clusterResourceId?: string | undefined;
   readonly encrypted?: boolean;
   /** The key that it is encrypted with. */
-  readonly key?: string | undefined;
+  readonly kmsKey?: string | undefined;
   /** Muster's operation that made it, by its tag. */
   readonly operation?: string | undefined;
 }
@@ -61,10 +61,13 @@ export function findStaleSnapshotProblem(
   cluster: { readonly id: string; readonly encrypted: boolean },
   operation: { readonly id: string; readonly request: { readonly draftedAt: string } },
 ): string | undefined {
-  if (snapshot.clusterId === undefined || snapshot.clusterId !== cluster.id) {
-    return `the snapshot ${snapshot.id} is of another database (${snapshot.cluster}, ${snapshot.clusterId ?? 'unknown'})`;
+  if (snapshot.clusterResourceId === undefined || snapshot.clusterResourceId !== cluster.id) {
+    return `the snapshot ${snapshot.id} is of another database (${snapshot.cluster}, ${snapshot.clusterResourceId ?? 'unknown'})`;
   }
-  if (snapshot.operation !== operation.id || (snapshot.at !== undefined && snapshot.at < operation.request.draftedAt)) {
+  if (
+    snapshot.operation !== operation.id ||
+    (snapshot.createdAt !== undefined && snapshot.createdAt < operation.request.draftedAt)
+  ) {
     return `the snapshot ${snapshot.id} was not made by this operation`;
   }
   if (cluster.encrypted && snapshot.encrypted !== true) return `the snapshot ${snapshot.id} is not encrypted`;
@@ -85,13 +88,13 @@ export function findRescueSnapshots(
   cluster: string,
   snapshots: readonly SnapshotObserved[],
   digest: Digest,
-  since: string | undefined,
+  notBefore: string | undefined,
 ): { readonly rescue: SnapshotObserved | undefined; readonly copy: SnapshotObserved | undefined } {
   const findNewest = (list: readonly SnapshotObserved[]) =>
-    list.toSorted((a, b) => ((a.at ?? '') < (b.at ?? '') ? 1 : -1))[0];
+    list.toSorted((a, b) => ((a.createdAt ?? '') < (b.createdAt ?? '') ? 1 : -1))[0];
   // A copy has the time at which it was made, so it may look newer than its failover.
   const earlierFailoverSnapshotIds = snapshots
-    .filter(({ at }) => at !== undefined && since !== undefined && at < since)
+    .filter(({ createdAt }) => createdAt !== undefined && notBefore !== undefined && createdAt < notBefore)
     .flatMap(({ id }) => [id, getRescueCopyName(id, digest)]);
   const clusterSnapshots = snapshots.filter(
     (snapshot) =>
@@ -118,9 +121,9 @@ export function getRescueSnapshotState(
   cluster: string,
   snapshots: readonly SnapshotObserved[],
   digest: Digest,
-  since: string | undefined,
+  notBefore: string | undefined,
 ): RescueSnapshotState {
-  const { rescue, copy } = findRescueSnapshots(cluster, snapshots, digest, since);
+  const { rescue, copy } = findRescueSnapshots(cluster, snapshots, digest, notBefore);
   if (copy !== undefined) return { state: 'copied', id: copy.id, status: copy.status };
   if (rescue === undefined) return { state: 'none' };
   return rescue.status === 'available'

@@ -30,12 +30,12 @@ export const StepCheckData = v.object({
 });
 export type StepCheckData = v.InferOutput<typeof StepCheckData>;
 
-export const passedCheck = (name: string, says: string, figure?: StepCheck['figure']): StepCheck =>
+export const createPassedCheck = (name: string, says: string, figure?: StepCheck['figure']): StepCheck =>
   createCheck(name, 'pass', says, figure);
-export const warningCheck = (name: string, says: string): StepCheck => createCheck(name, 'warn', says);
-export const failedCheck = (name: string, says: string, figure?: StepCheck['figure']): StepCheck =>
+export const createWarningCheck = (name: string, says: string): StepCheck => createCheck(name, 'warn', says);
+export const createFailedCheck = (name: string, says: string, figure?: StepCheck['figure']): StepCheck =>
   createCheck(name, 'fail', says, figure);
-export const unmeasuredCheck = (name: string, why: string): StepCheck => createCheck(name, 'unknown', why);
+export const createUnmeasuredCheck = (name: string, why: string): StepCheck => createCheck(name, 'unknown', why);
 
 const createCheck = (
   name: string,

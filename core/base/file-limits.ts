@@ -4,19 +4,19 @@ const MB = 1024 * 1024;
 export const FILE_LIMITS = {
   config_bytes: 2 * MB,
   /** Keys and values of `muster.yaml`. An application has about 200. */
-  values: 200_000,
+  valueCount: 200_000,
   state_bytes: 256 * MB,
   /** One file of infrastructure code, for `muster drift`. */
   code_bytes: 2 * MB,
   /** Mappings and lists within each other. */
-  levels: 100,
+  nestingDepth: 100,
 } as const;
 
 /** Returns, for example, `is larger than 2 MB, the most that Muster reads`. */
 export const formatTooLarge = (limit_bytes: number): string =>
   `is larger than ${limit_bytes / MB} MB, the most that Muster reads`;
 
-export const TOO_DEEP_TEXT = `is nested more than ${FILE_LIMITS.levels} levels deep, the most that Muster reads`;
+export const TOO_DEEP_TEXT = `is nested more than ${FILE_LIMITS.nestingDepth} levels deep, the most that Muster reads`;
 
 const [QUOTE, BACKSLASH, OPEN_LIST, OPEN_MAP, CLOSE_LIST, CLOSE_MAP] = [0x22, 0x5c, 0x5b, 0x7b, 0x5d, 0x7d];
 
@@ -31,7 +31,7 @@ export function isJsonTooDeep(text: string): boolean {
     else if (code === CLOSE_LIST || code === CLOSE_MAP) depth -= 1;
     else if (code === OPEN_LIST || code === OPEN_MAP) {
       depth += 1;
-      if (depth > FILE_LIMITS.levels) return true;
+      if (depth > FILE_LIMITS.nestingDepth) return true;
     }
   }
   return false;

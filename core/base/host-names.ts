@@ -22,15 +22,15 @@ function listRegionCodes(region: string): readonly string[] {
 }
 
 /** The labels before the registered domain, as words between dashes. */
-const joinSubdomainLabels = (name: string): string => `-${name.toLowerCase().split('.').slice(0, -2).join('-')}-`;
+const toDashedSubdomain = (name: string): string => `-${name.toLowerCase().split('.').slice(0, -2).join('-')}-`;
 
 /** Returns whether a host name has a region in it, as `app-usw2.example.com` and `us-west-2.app.example.com` do. */
 export const hasRegionCode = (name: string, region: string): boolean =>
-  listRegionCodes(region).some((code) => joinSubdomainLabels(name).includes(`-${code}-`));
+  listRegionCodes(region).some((code) => toDashedSubdomain(name).includes(`-${code}-`));
 
-const LOCATION_LABEL =
+const LOCATION_LABEL_PATTERN =
   /-(?:(?:us|eu|ap|sa|ca|me|af|il|mx)-?[a-z]{1,9}-?\d|east|west|north|south|central|home|standby|primary|secondary|dr)(?=-)/g;
 
 /** Returns a host name without the words that say where it leads. The names of two regions are then equal. */
 export const removeLocationLabels = (name: string): string =>
-  `${joinSubdomainLabels(name).replace(LOCATION_LABEL, '')}${name.toLowerCase().split('.').slice(-2).join('.')}`;
+  `${toDashedSubdomain(name).replace(LOCATION_LABEL_PATTERN, '')}${name.toLowerCase().split('.').slice(-2).join('.')}`;

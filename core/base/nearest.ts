@@ -2,7 +2,7 @@
 export function findNearestWord(word: string, candidates: readonly string[]): string | undefined {
   let best: { candidate: string; distance: number } | undefined;
   for (const candidate of candidates) {
-    const distance = editDistance(word.toLowerCase().slice(0, 40), candidate);
+    const distance = computeEditDistance(word.toLowerCase().slice(0, 40), candidate);
     if (distance <= 2 && distance < candidate.length / 2 && (best === undefined || distance < best.distance)) {
       best = { candidate, distance };
     }
@@ -11,7 +11,7 @@ export function findNearestWord(word: string, candidates: readonly string[]): st
 }
 
 /** Damerau-Levenshtein distance, optimal string alignment. Two exchanged neighbours count as one typing error. */
-function editDistance(a: string, b: string): number {
+function computeEditDistance(a: string, b: string): number {
   const rows: number[][] = [Array.from({ length: b.length + 1 }, (_, j) => j)];
   const getDistance = (i: number, j: number): number => rows[i]?.[j] ?? 0;
   for (let i = 1; i <= a.length; i += 1) {

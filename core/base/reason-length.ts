@@ -13,10 +13,10 @@ export const checkReasonLength = (text: string): Refusal | undefined =>
  */
 export function findOverlongField(
   values: Readonly<Record<string, string>>,
-): { readonly block: string; readonly refusal: Refusal } | undefined {
+): { readonly blockId: string; readonly refusal: Refusal } | undefined {
   for (const [blockId, text] of Object.entries(values)) {
     const refusal = checkReasonLength(text);
-    if (refusal !== undefined) return { block: blockId, refusal };
+    if (refusal !== undefined) return { blockId, refusal };
   }
   return undefined;
 }

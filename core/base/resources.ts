@@ -28,7 +28,7 @@ export interface Resource {
 }
 
 /** `s3://bucket/key` */
-export const flagUri = ({ bucket, key }: { readonly bucket: string; readonly key: string }): string =>
+export const formatFlagUri = ({ bucket, key }: { readonly bucket: string; readonly key: string }): string =>
   `s3://${bucket}/${key}`;
 
 export const isSameResource = (left: Resource, right: Resource): boolean =>

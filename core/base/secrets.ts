@@ -9,12 +9,13 @@ export const SECRET_NAME_SUFFIXES = {
 } as const;
 export type SecretKind = keyof typeof SECRET_NAME_SUFFIXES;
 
-export const secretName = (prefix: string, secret: SecretKind): string => `${prefix}/${SECRET_NAME_SUFFIXES[secret]}`;
+export const getSecretName = (prefix: string, secret: SecretKind): string =>
+  `${prefix}/${SECRET_NAME_SUFFIXES[secret]}`;
 
 /**
  * The secrets of the webhook's callers, one word each, separated by white space. It exists only if the webhook does.
  */
-export const webhookSecretName = (prefix: string): string => `${prefix}/webhook-secrets`;
+export const getWebhookSecretName = (prefix: string): string => `${prefix}/webhook-secrets`;
 
 /** A value that is JSON, quoted or several words was entered by mistake. */
 export const isBareSecret = (text: string): boolean => /^[^\s"'`{}]+$/.test(text);

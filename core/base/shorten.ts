@@ -18,21 +18,21 @@ export const simplifyAccessDenied = (text: string): string =>
 const ERROR_CODE_PATTERN = /\b[A-Z]\w*(?:Exception|Fault|Error|Denied|Failure)\b/;
 
 /** At most `limit` UTF-16 units of a text that others wrote. Of what AWS said the cause is kept, which stands at the end. */
-export function shortenKeepingCause(text: string, limit: number, truncate = truncateAtWord): string {
-  if (text.length <= limit) return text;
+export function shortenKeepingCause(text: string, maxLength: number, truncate = truncateAtWord): string {
+  if (text.length <= maxLength) return text;
   const simplified = replaceArnsWithNames(simplifyAccessDenied(text));
-  if (simplified.length <= limit || !ERROR_CODE_PATTERN.test(text)) return truncate(simplified, limit);
+  if (simplified.length <= maxLength || !ERROR_CODE_PATTERN.test(text)) return truncate(simplified, maxLength);
   // From a whole word on, unless there is only one.
-  const keptEnding = simplified.slice(-Math.floor(limit * 0.6)).replace(/^\S* (?=.)|^[\uDC00-\uDFFF]/, '');
-  return `${truncate(simplified, limit - keptEnding.length - 1)} ${keptEnding}`;
+  const keptEnding = simplified.slice(-Math.floor(maxLength * 0.6)).replace(/^\S* (?=.)|^[\uDC00-\uDFFF]/, '');
+  return `${truncate(simplified, maxLength - keptEnding.length - 1)} ${keptEnding}`;
 }
 
 /** Returns the same, but ends with a whole clause if nothing that AWS said is lost by it. */
-export function shortenToClause(text: string, limit: number): string {
-  if (text.length <= limit || ERROR_CODE_PATTERN.test(text)) return shortenKeepingCause(text, limit);
-  const semicolonIndex = text.lastIndexOf('; ', limit);
+export function shortenToClause(text: string, maxLength: number): string {
+  if (text.length <= maxLength || ERROR_CODE_PATTERN.test(text)) return shortenKeepingCause(text, maxLength);
+  const semicolonIndex = text.lastIndexOf('; ', maxLength);
   const clauseEndIndex = semicolonIndex >= MIN_CLAUSE_LENGTH ? semicolonIndex : text.indexOf(': ');
-  if (clauseEndIndex < MIN_CLAUSE_LENGTH || clauseEndIndex > limit) return shortenKeepingCause(text, limit);
+  if (clauseEndIndex < MIN_CLAUSE_LENGTH || clauseEndIndex > maxLength) return shortenKeepingCause(text, maxLength);
   // Not within brackets.
   return text.slice(0, clauseEndIndex).replace(/ \([^()]*$/, '');
 }
@@ -44,14 +44,14 @@ const MIN_CLAUSE_LENGTH = 30;
  * Cuts text without markup to `limit` UTF-16 units, and never within a character. A `<` or `&` in it has no special
  * meaning.
  */
-export function truncateText(text: string, limit: number): string {
-  if (text.length <= limit) return text;
-  return `${text.slice(0, limit - 3).replace(/[\uD800-\uDBFF]$/, '')}...`;
+export function truncateText(text: string, maxLength: number): string {
+  if (text.length <= maxLength) return text;
+  return `${text.slice(0, maxLength - 3).replace(/[\uD800-\uDBFF]$/, '')}...`;
 }
 
 /** Cuts like `truncateText`, but after a whole word, unless the first one is too long. */
-function truncateAtWord(text: string, limit: number): string {
-  if (text.length <= limit) return text;
-  const wholeWords = text.slice(0, Math.max(0, text.lastIndexOf(' ', limit - 3))).replace(/[\s,;:.]+$/, '');
-  return wholeWords === '' ? truncateText(text, limit) : `${wholeWords}...`;
+function truncateAtWord(text: string, maxLength: number): string {
+  if (text.length <= maxLength) return text;
+  const wholeWords = text.slice(0, Math.max(0, text.lastIndexOf(' ', maxLength - 3))).replace(/[\s,;:.]+$/, '');
+  return wholeWords === '' ? truncateText(text, maxLength) : `${wholeWords}...`;
 }

@@ -1,13 +1,13 @@
 /** Slack's data on a person's account. Muster reads it again for every action. */
 export interface SlackAccount {
-  readonly user: string;
+  readonly userId: string;
   /** The workspaces that the person belongs to. */
-  readonly teams: readonly string[];
+  readonly teamIds: readonly string[];
   /** The person belongs to the organisation in which the app is installed, in any of its workspaces. */
   readonly isInSameOrganisation?: boolean;
-  readonly deleted: boolean;
-  readonly bot: boolean;
-  readonly guest: boolean;
+  readonly isDeactivated: boolean;
+  readonly isBot: boolean;
+  readonly isGuest: boolean;
 }
 
 type JsonObject = Readonly<Record<string, unknown>>;
@@ -25,13 +25,13 @@ export function parseSlackAccount(requestedId: string, user: JsonObject, appOrga
   const isStranger = user['is_stranger'] === true || !isRequestedUser;
   const userTeamId = asString(user['team_id']) || asString(asObject(user['profile'])['team']);
   return {
-    user: id,
-    teams: isStranger ? [] : [userTeamId, ...asStrings(enterpriseUser['teams']), ...asStrings(user['teams'])],
+    userId: id,
+    teamIds: isStranger ? [] : [userTeamId, ...asStrings(enterpriseUser['teams']), ...asStrings(user['teams'])],
     isInSameOrganisation:
       !isStranger && appOrganisationId !== undefined && getOrganisationId(user) === appOrganisationId,
-    deleted: user['deleted'] === true,
-    bot: user['is_bot'] === true || user['is_workflow_bot'] === true || id === 'USLACKBOT',
-    guest: user['is_restricted'] === true || user['is_ultra_restricted'] === true,
+    isDeactivated: user['deleted'] === true,
+    isBot: user['is_bot'] === true || user['is_workflow_bot'] === true || id === 'USLACKBOT',
+    isGuest: user['is_restricted'] === true || user['is_ultra_restricted'] === true,
   };
 }
 
@@ -39,11 +39,11 @@ export const OTHER_WORKSPACE_REASON = 'of another workspace';
 
 /** Returns why an account may do nothing in the workspace `team`, in words that follow "is". Undefined if it may. */
 export function findWhySlackUserIneligible(
-  { teams, isInSameOrganisation, deleted, bot, guest }: SlackAccount,
-  team: string,
+  { teamIds, isInSameOrganisation, isDeactivated, isBot, isGuest }: SlackAccount,
+  teamId: string,
 ): string | undefined {
-  if (isInSameOrganisation !== true && !teams.includes(team)) return OTHER_WORKSPACE_REASON;
-  return deleted ? 'deactivated' : bot ? 'a bot' : guest ? 'a guest' : undefined;
+  if (isInSameOrganisation !== true && !teamIds.includes(teamId)) return OTHER_WORKSPACE_REASON;
+  return isDeactivated ? 'deactivated' : isBot ? 'a bot' : isGuest ? 'a guest' : undefined;
 }
 
 /**

@@ -16,9 +16,9 @@ const FIRST_COMMAND_IN_LINE = /^(.*?`\/dr(?![\w/-])[^`\n]*`)(?! in the channel)/
 export const addChannelHint = <T>(content: T): T =>
   mapStrings(content, (text) => text.replace(FIRST_COMMAND_IN_LINE, '$1 in the channel'));
 
-function mapStrings<T>(content: T, change: (text: string) => string): T {
+function mapStrings<T>(content: T, transform: (text: string) => string): T {
   const visit = (value: unknown): unknown => {
-    if (typeof value === 'string') return change(value);
+    if (typeof value === 'string') return transform(value);
     if (Array.isArray(value)) return value.map(visit);
     if (typeof value !== 'object' || value === null) return value;
     return Object.fromEntries(Object.entries(value).map(([key, child]) => [key, visit(child)]));

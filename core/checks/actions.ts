@@ -1,5 +1,5 @@
 /**
- * The calls that readiness may make in every deployment, as IAM names them. All of them only read. lambdas/checks/reads.ts
+ * The calls that readiness may make in every deployment, as IAM names them. All of them only read. lambdas/checks/sdk-reader.ts
  * makes them, and infra/grants/readiness.ts allows them.
  */
 export const READINESS_READ_ACTIONS = [

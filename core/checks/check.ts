@@ -13,9 +13,9 @@ export interface ReadRequest<T> {
   readonly endpoint?: string;
   readonly input: Readonly<Record<string, unknown>>;
   /** The required parts of the answer. An answer without them does not count, and no verdict relies on it. */
-  readonly answer: GenericSchema<unknown, T>;
+  readonly schema: GenericSchema<unknown, T>;
   /** What people read if AWS has no such resource. Left out: a sentence with the first name in `input`. */
-  readonly missing?: { readonly what: string; readonly fix: string };
+  readonly ifMissing?: { readonly what: string; readonly fix: string };
 }
 
 /** Rejects with `ReadError`. The same question of several checks is one call. */
@@ -34,27 +34,27 @@ export class ReadError extends Error {
   /** The subject of the question. */
   readonly id: string;
   readonly fix: string;
-  constructor(why: ReadFailureKind, id: string, message: string, fix: string) {
+  constructor(kind: ReadFailureKind, subjectId: string, message: string, fix: string) {
     super(message);
-    this.why = why;
-    this.id = id;
+    this.why = kind;
+    this.id = subjectId;
     this.fix = fix;
   }
 }
 
 export interface CheckContext {
-  readonly name: string;
+  readonly appName: string;
   readonly app: ApplicationConfig;
   /** All that may move on the same day. */
   readonly fleet: Config['applications'];
   /** People have approved that its users are in the standby. What holds them there is then no fault. */
   readonly isIntendedInStandby?: boolean;
   /** The services in the standby whose scaling Muster has suspended, and will resume. */
-  readonly heldServices?: readonly string[];
+  readonly servicesSuspendedByMuster?: readonly string[];
   /** Left out: the defaults. */
   readonly deployment?: Config['deployment'];
   /** The samples of the whole fleet. Only the hourly run has them. */
-  readonly load?: readonly ApplicationLoad[];
+  readonly loadSamples?: readonly ApplicationLoad[];
   readonly read: ReadAws;
   /** UTC, ISO 8601. */
   readonly now: string;
@@ -127,9 +127,9 @@ export const isPermissionDenied = (outcome: CheckOutcome): boolean =>
   outcome.verdict === 'unknown' && outcome.id.startsWith('denied ');
 
 /** Undefined where there is no such thing. All else that was not answered stays unanswered. */
-export async function ignoreAbsent<T>(pending: Promise<T>): Promise<T | undefined> {
+export async function ignoreAbsent<T>(pendingRead: Promise<T>): Promise<T | undefined> {
   try {
-    return await pending;
+    return await pendingRead;
   } catch (error) {
     if (isReadError(error) && error.why === 'absent') return undefined;
     throw error;

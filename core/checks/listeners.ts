@@ -11,8 +11,8 @@ async function readLoadBalancerArns(read: ReadAws, region: string, targetGroupAr
     action: 'elasticloadbalancing:DescribeTargetGroups',
     region,
     input: { TargetGroupArns: [targetGroupArn] },
-    answer: firstItemSchema('TargetGroups', TargetGroupSchema),
-    missing: {
+    schema: firstItemSchema('TargetGroups', TargetGroupSchema),
+    ifMissing: {
       what: `there is no ${formatTargetGroup(targetGroupArn)} in ${region}`,
       fix: 'fix its targetGroupArn in muster.yaml',
     },
@@ -48,7 +48,7 @@ export async function readTargetGroupListeners<T>(
         action: 'elasticloadbalancing:DescribeListeners',
         region,
         input: { LoadBalancerArn },
-        answer: listSchema('Listeners', listenerSchema),
+        schema: listSchema('Listeners', listenerSchema),
       }),
     ),
   );

@@ -41,7 +41,7 @@ export const formatServiceFix = ({ name }: ServiceConfig, side: Side): string =>
   `fix the service ${name}, ${side}, in muster.yaml, or create it`;
 
 interface ScalingState {
-  readonly suspended: readonly string[];
+  readonly suspendedParts: readonly string[];
   readonly schedules: readonly ScheduledActionObserved[];
   readonly deleteCommand: string;
 }
@@ -49,13 +49,13 @@ interface ScalingState {
 /** A promote resumes suspended scaling, and suspends it again if the operation ends without a move. */
 export function checkScaling(
   service: ServiceConfig,
-  { app: { standby: region }, heldServices = [] }: CheckContext,
-  { suspended, schedules, deleteCommand }: ScalingState,
+  { app: { standby: region }, servicesSuspendedByMuster = [] }: CheckContext,
+  { suspendedParts, schedules, deleteCommand }: ScalingState,
 ): readonly CheckOutcome[] {
   const { name, active } = service;
-  const what = `scaling of ${name} in ${region} is suspended: ${suspended.join(', ')}`;
+  const what = `scaling of ${name} in ${region} is suspended: ${suspendedParts.join(', ')}`;
   const suspendedWarning = warn(
-    `suspended ${name} ${suspended.join()}`,
+    `suspended ${name} ${suspendedParts.join()}`,
     what,
     'nothing, if that is meant: a promote resumes it',
   );
@@ -69,8 +69,8 @@ export function checkScaling(
       `${deleteCommand} --scheduled-action-name ...`,
     ),
   );
-  const suspensionOutcome = heldServices.includes(name) ? skip(`suspended ${name} `) : suspendedWarning;
-  return [...(suspended.length === 0 ? [] : [suspensionOutcome]), ...scheduleWarnings, PASS];
+  const suspensionOutcome = servicesSuspendedByMuster.includes(name) ? skip(`suspended ${name} `) : suspendedWarning;
+  return [...(suspendedParts.length === 0 ? [] : [suspensionOutcome]), ...scheduleWarnings, PASS];
 }
 
 /** Returns whether two applications share their quotas. All that leave the same home move on the same day. */
@@ -104,7 +104,7 @@ interface Quota {
 
 export async function readQuota(read: ReadAws, region: string, { ServiceCode, QuotaCode }: Quota): Promise<number> {
   const [input, schema] = [{ ServiceCode, QuotaCode }, v.object({ Quota: v.object({ Value: v.number() }) })];
-  const readValue = async (action: ReadAction) => (await read({ action, region, input, answer: schema })).Quota.Value;
+  const readValue = async (action: ReadAction) => (await read({ action, region, input, schema })).Quota.Value;
   // If no value was ever applied, AWS answers that there is no such quota (API reference, GetServiceQuota).
   const appliedQuota = await ignoreAbsent(readValue('servicequotas:GetServiceQuota'));
   return appliedQuota ?? readValue('servicequotas:GetAWSDefaultServiceQuota');
@@ -116,8 +116,8 @@ export async function checkVcpuQuota(
   { title, findingIdSuffix = '', ...input }: Quota,
   vcpuNeeds: readonly { readonly desired: number; readonly max: number }[],
 ): Promise<readonly CheckOutcome[]> {
-  const sum = (key: 'desired' | 'max'): number => vcpuNeeds.reduce((total, entry) => total + entry[key], 0);
-  const [desiredVcpus, maxVcpus, region] = [sum('desired'), sum('max'), app.standby];
+  const sumVcpus = (key: 'desired' | 'max'): number => vcpuNeeds.reduce((total, entry) => total + entry[key], 0);
+  const [desiredVcpus, maxVcpus, region] = [sumVcpus('desired'), sumVcpus('max'), app.standby];
   if (maxVcpus === 0) return [];
   const limit = await readQuota(read, region, { title, ...input });
   const fix = `aws service-quotas request-service-quota-increase --region ${region} --service-code ${input.ServiceCode} --quota-code ${input.QuotaCode} --desired-value ${Math.ceil(maxVcpus)}`;

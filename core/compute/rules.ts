@@ -26,7 +26,7 @@ export interface ComputeRules {
   listScaleCommands(side: Side, region: string, capacity: CapacityConfig): readonly string[];
   listRestartCommands(side: Side, region: string): readonly string[];
   /** The variables by which `script` finds the service. */
-  getScriptValues(side: Side): Readonly<Record<string, string>>;
+  getScriptVariables(side: Side): Readonly<Record<string, string>>;
   /** Bash for the runbook's scripts: the functions that core/features/runbook/bash/capacity.ts lists. */
   readonly script: string;
 }

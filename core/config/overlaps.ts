@@ -16,7 +16,7 @@ interface ExclusiveResource {
  */
 export function checkResourceOverlaps(config: Config): KeyProblem[] {
   const owners = new Map<string, string>();
-  const contradictions: KeyProblem[] = [];
+  const problems: KeyProblem[] = [];
   for (const [name, app] of Object.entries(config.applications)) {
     for (const { label, path, value } of [
       ...listTrafficResources(app),
@@ -26,11 +26,10 @@ export function checkResourceOverlaps(config: Config): KeyProblem[] {
       const fullPath = ['applications', name, ...path];
       const owner = owners.get(label);
       if (owner === undefined) owners.set(label, fullPath.join('.'));
-      else
-        contradictions.push({ path: fullPath, value, fix: `name another, or remove one: ${owner} names it already` });
+      else problems.push({ path: fullPath, value, fix: `name another, or remove one: ${owner} names it already` });
     }
   }
-  return contradictions;
+  return problems;
 }
 
 function listTrafficResources({ traffic, listener, drill }: ApplicationConfig): ExclusiveResource[] {

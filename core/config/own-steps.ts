@@ -5,14 +5,16 @@ export function checkOwnSteps(steps: ApplicationConfig['steps']): KeyProblem[] {
   return OWN_STEP_POINTS.flatMap((point) => {
     const step = steps?.[point];
     if (step === undefined) return [];
-    const refuse = (key: keyof OwnStepConfig, fix: string) => [{ path: ['steps', point, key], value: step[key], fix }];
+    const toProblems = (key: keyof OwnStepConfig, fix: string) => [
+      { path: ['steps', point, key], value: step[key], fix },
+    ];
     if (step.function === undefined && step.ask === undefined)
-      return refuse('function', "add 'function' with the name of a Lambda function, or 'ask' with a question");
+      return toProblems('function', "add 'function' with the name of a Lambda function, or 'ask' with a question");
     if (step.function !== undefined && step.ask !== undefined)
-      return refuse('ask', "remove 'ask' or 'function': a step has one of them");
+      return toProblems('ask', "remove 'ask' or 'function': a step has one of them");
     const canUndo = point === 'capacity' && step.function !== undefined;
     return step.undo === undefined || canUndo
       ? []
-      : refuse('undo', "remove it: only a function at 'capacity' is undone");
+      : toProblems('undo', "remove it: only a function at 'capacity' is undone");
   });
 }

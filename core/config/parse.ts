@@ -5,7 +5,7 @@ import type { ConfigProblem } from '../base/config/problem.ts';
 import { type Config, ConfigSchema, type KeyProblem } from '../base/config/schema.ts';
 import type { KeyPath } from '../base/config/values-at.ts';
 import { suggestValueFix } from '../base/config/wrong-value.ts';
-import { readYaml, type YamlFile } from '../base/config/yaml-file.ts';
+import { parseYamlFile, type YamlFile } from '../base/config/yaml-file.ts';
 import { groupBy } from '../base/group-by.ts';
 import { err, ok, type Result } from '../base/result.ts';
 import { findConfigContradictions } from './rules.ts';
@@ -26,7 +26,7 @@ const MAX_PROBLEMS = 1_000;
 export function parseConfig(file: string | Uint8Array): ConfigResult {
   const decodeResult = decodeConfigFile(file);
   if (!decodeResult.ok) return toFailure([decodeResult.failure]);
-  const yamlResult = readYaml(decodeResult.value);
+  const yamlResult = parseYamlFile(decodeResult.value);
   if (!yamlResult.ok) return toFailure(yamlResult.failure);
   const yaml = yamlResult.value;
   const normalized = normalizeConfigInput(ConfigSchema, yaml.value);

@@ -42,9 +42,9 @@ export function findConfigContradictions(config: Config): readonly KeyProblem[] 
         ...checkIsolation(app),
         ...checkOwnSteps(app.steps),
         ...checkCostFigures(app.cost),
-      ].map((contradiction) => ({
-        ...contradiction,
-        path: ['applications', name, ...contradiction.path],
+      ].map((problem) => ({
+        ...problem,
+        path: ['applications', name, ...problem.path],
       })),
     ),
   ];
@@ -88,9 +88,9 @@ function checkSoloApproval({ approvals: { promote }, paging }: Config): KeyProbl
 
 /** The daily self-test's lock and its person have this name in the ledger. */
 function checkReservedNames(config: Config): KeyProblem[] {
-  return (['applications', 'groups', 'people'] as const).flatMap((list) =>
-    SELF_TEST in (config[list] ?? {})
-      ? [{ path: [list, SELF_TEST], value: SELF_TEST, fix: "choose another name: this is the daily self-test's" }]
+  return (['applications', 'groups', 'people'] as const).flatMap((section) =>
+    SELF_TEST in (config[section] ?? {})
+      ? [{ path: [section, SELF_TEST], value: SELF_TEST, fix: "choose another name: this is the daily self-test's" }]
       : [],
   );
 }
@@ -98,26 +98,26 @@ function checkReservedNames(config: Config): KeyProblem[] {
 /** Each account belongs to one person. Otherwise one click could be two votes. */
 function checkPersonAccounts(config: Config): KeyProblem[] {
   const owners = new Map<string, string>();
-  const contradictions: KeyProblem[] = [];
+  const problems: KeyProblem[] = [];
   for (const [id, person] of Object.entries(config.people)) {
     if (listPersonAccounts(person).length === 0) {
       const fix = 'name at least one Slack user id; of a pipeline, its identity in AWS';
-      contradictions.push({ path: ['people', id, 'slack'], value: person.slack, fix });
+      problems.push({ path: ['people', id, 'slack'], value: person.slack, fix });
     }
     for (const accountType of ['slack', 'aws'] as const) {
       (person[accountType] ?? []).forEach((account, index) => {
         const path = ['people', id, accountType, index];
         const ownerId = owners.get(account);
         const fix = ownerId === id ? 'remove it: it is there twice' : `this account is already ${ownerId}'s`;
-        if (ownerId !== undefined) contradictions.push({ path, value: account, fix });
+        if (ownerId !== undefined) problems.push({ path, value: account, fix });
         owners.set(account, id);
         const unprovenSessionRole = findUnprovenSessionRole(config, account);
         if (unprovenSessionRole !== undefined)
-          contradictions.push({ path, value: account, fix: formatUnprovenSessionFix(unprovenSessionRole) });
+          problems.push({ path, value: account, fix: formatUnprovenSessionFix(unprovenSessionRole) });
       });
     }
   }
-  return contradictions;
+  return problems;
 }
 
 const formatUnprovenSessionFix = (role: string): string =>
@@ -126,10 +126,14 @@ const formatUnprovenSessionFix = (role: string): string =>
 /** Muster pages from its own region. A topic at home would be lost with home. */
 function checkPagingTopic(config: Config): KeyProblem[] {
   const topic = config.paging?.topicArn;
-  const standbys = [...new Set(Object.values(config.applications).map((app) => app.standby))];
-  if (topic === undefined || standbys.includes(topic.split(':')[3] ?? '')) return [];
+  const standbyRegions = [...new Set(Object.values(config.applications).map((app) => app.standby))];
+  if (topic === undefined || standbyRegions.includes(topic.split(':')[3] ?? '')) return [];
   return [
-    { path: ['paging', 'topicArn'], value: topic, fix: `name a topic in the standby region: ${standbys.join(' or ')}` },
+    {
+      path: ['paging', 'topicArn'],
+      value: topic,
+      fix: `name a topic in the standby region: ${standbyRegions.join(' or ')}`,
+    },
   ];
 }
 
@@ -154,93 +158,93 @@ const MIN_REMINDER_WINDOW_MINUTES = 120;
 const toMinuteOfDay = (time: string): number => Number(time.slice(0, 2)) * 60 + Number(time.slice(3));
 
 function checkAcrossApplications(config: Config): KeyProblem[] {
-  const contradictions: KeyProblem[] = [];
+  const problems: KeyProblem[] = [];
   const entries = Object.entries(config.applications);
   if (entries.length === 0) {
-    contradictions.push({ path: ['applications'], value: {}, fix: 'describe at least one application' });
+    problems.push({ path: ['applications'], value: {}, fix: 'describe at least one application' });
   }
   const owners = new Map<string, string>();
   for (const [name, app] of entries) {
     for (const { key, value, label } of getDatabaseRules(app).exclusiveKeys) {
       const id = `${app.account?.id ?? 'own'} ${label} ${value}`;
       const fix = `it belongs to ${owners.get(id)} already: ${label} moves with one application`;
-      if (owners.has(id)) contradictions.push({ path: ['applications', name, 'database', key], value, fix });
+      if (owners.has(id)) problems.push({ path: ['applications', name, 'database', key], value, fix });
       owners.set(id, name);
     }
   }
-  const standbys = new Set(entries.map(([, app]) => app.standby));
-  const [standby = ''] = standbys;
+  const standbyRegions = new Set(entries.map(([, app]) => app.standby));
+  const [standby = ''] = standbyRegions;
   const regionProblem = findStandbyRegionProblem(standby);
   if (regionProblem !== undefined) {
     const fix = `choose another standby region: ${regionProblem}`;
-    contradictions.push({ path: ['applications', entries[0]?.[0] ?? '', 'standby'], value: standby, fix });
+    problems.push({ path: ['applications', entries[0]?.[0] ?? '', 'standby'], value: standby, fix });
   }
-  if (standbys.size > 1) {
-    contradictions.push({
+  if (standbyRegions.size > 1) {
+    problems.push({
       path: ['applications'],
-      value: [...standbys],
+      value: [...standbyRegions],
       fix: 'give all applications one standby region: Muster runs there, once',
     });
   }
-  return contradictions;
+  return problems;
 }
 
 /** Home and standby share no region, cluster or load balancer. */
 function checkSidesDiffer(app: ApplicationConfig): KeyProblem[] {
   const { traffic } = app;
-  const contradictions: KeyProblem[] = [];
+  const problems: KeyProblem[] = [];
   if (app.home === app.standby) {
-    contradictions.push({ path: ['standby'], value: app.standby, fix: 'name another region than home' });
+    problems.push({ path: ['standby'], value: app.standby, fix: 'name another region than home' });
   }
   const partitionProblem = findRegionPairProblem(app.home, app.standby);
   if (partitionProblem !== undefined) {
     const fix = `name a region that can share a database with ${app.standby}: ${partitionProblem}`;
-    contradictions.push({ path: ['home'], value: app.home, fix });
+    problems.push({ path: ['home'], value: app.home, fix });
   }
-  contradictions.push(...getDatabaseRules(app).contradictions);
+  problems.push(...getDatabaseRules(app).configProblems);
   if (traffic.home.target === traffic.standby.target) {
-    contradictions.push({
+    problems.push({
       path: ['traffic', 'standby', 'target'],
       value: traffic.standby.target,
       fix: "name the standby's own load balancer: it has the same host name as home's",
     });
   }
-  contradictions.push(
-    ...getTrafficRules(traffic).configProblems.map((contradiction) => ({
-      ...contradiction,
-      path: ['traffic', ...contradiction.path],
+  problems.push(
+    ...getTrafficRules(traffic).configProblems.map((problem) => ({
+      ...problem,
+      path: ['traffic', ...problem.path],
     })),
   );
   for (const side of SIDES) {
     const region = parseLoadBalancerRegion(traffic[side].target);
     if (region === undefined || region === app[side]) continue;
     const fix = `name a load balancer in ${app[side]}, where ${side} is`;
-    contradictions.push({ path: ['traffic', side, 'target'], value: traffic[side].target, fix });
+    problems.push({ path: ['traffic', side, 'target'], value: traffic[side].target, fix });
   }
-  return contradictions;
+  return problems;
 }
 
 function checkServices(app: ApplicationConfig): KeyProblem[] {
   return app.services.flatMap((service, index) => {
     const path = ['services', index];
-    const contradictions = checkUniqueName(app.services, index, path, 'services');
+    const problems = checkUniqueName(app.services, index, path, 'services');
     for (const side of SIDES) {
       const arn = service[side].targetGroupArn;
       if (arn === undefined || parseArnRegion(arn) === app[side]) continue;
-      contradictions.push({
+      problems.push({
         path: [...path, side, 'targetGroupArn'],
         value: arn,
         fix: `name a target group in ${app[side]}, where ${side} is`,
       });
     }
     if ('worker' in service && service.worker && service.idle.desired > 0) {
-      contradictions.push({
+      problems.push({
         path: [...path, 'idle', 'desired'],
         value: service.idle.desired,
         fix: 'make it 0: a worker runs in one region only',
       });
     }
-    return contradictions;
+    return problems;
   });
 }
 

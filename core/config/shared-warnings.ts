@@ -42,9 +42,9 @@ function warnOfCrossedRoutingControls({ applications }: Config): KeyProblem[] {
       .map(({ path, value }) => ({ path: ['applications', name, 'traffic', ...path], value })),
   );
   return controls.flatMap((control) => {
-    const first = controls.find(({ value }) => value === control.value);
-    if (first === undefined || first === control) return [];
-    const fix = `${first.path.join('.')} names it too. A move of one application would switch off a region of the other. Give each application routing controls of its own`;
+    const firstUse = controls.find(({ value }) => value === control.value);
+    if (firstUse === undefined || firstUse === control) return [];
+    const fix = `${firstUse.path.join('.')} names it too. A move of one application would switch off a region of the other. Give each application routing controls of its own`;
     return [{ ...control, fix }];
   });
 }

@@ -19,7 +19,7 @@ export interface PlannedInstance extends AddedInstance {
 export const INSTANCE_CREATION_RANGE_S = [240, 600] as const;
 
 /** An instance that does not serve after this long needs people. */
-export const INSTANCE_OVERDUE_S = 15 * 60;
+export const INSTANCE_OVERDUE_AFTER_S = 15 * 60;
 
 export const isInstanceStarting = (status: string): boolean => ['creating', 'rebooting', 'starting'].includes(status);
 

@@ -31,7 +31,7 @@ export interface DatabaseRules {
   readonly parts: readonly DatabasePart[];
   /** The keys of muster.yaml whose value no second application may have. */
   readonly exclusiveKeys: readonly { readonly key: string; readonly value: string; readonly label: string }[];
-  readonly contradictions: readonly KeyProblem[];
+  readonly configProblems: readonly KeyProblem[];
   readonly reversedConfig: DatabaseConfig;
   /** Tasks write to the writer wherever it is, and not to their own region's part. */
   readonly hasGlobalEndpoint: boolean;
@@ -43,7 +43,7 @@ export interface DatabaseRules {
   /** How long AWS may take to create home's part. */
   readonly homeCreationTimeout_s: number;
   /** When home follows well enough for a failback. Null if nothing is copied. */
-  readonly sync: SyncRules | null;
+  readonly syncRules: SyncRules | null;
   planPromote(facts: Planning.PromoteFacts, choice: Planning.MethodChoice): Result<Planning.DatabaseDecision, Refusal>;
   /** Returns the lag that bounds the loss if home has been silent for so long. */
   findLagBeforeSilence(observed: DatabaseObserved, homeSilentFor_s: number): Observed<LagPoint>;
@@ -58,7 +58,7 @@ export interface DatabaseRules {
   /** Returns why users must not move before the writer, if no page stands between them and the database. */
   findEarlyTrafficObstacle(isForced: boolean): string | undefined;
   /** Returns what would let users move before the writer. `staticPageAdvice` advises a page, and `hasListener` hinders them. */
-  findEarlyTrafficRemedy(staticPageAdvice: string, hasListener: boolean): string | undefined;
+  findEarlyTrafficRemedy(staticPageAdvice: string, mustSwitchListener: boolean): string | undefined;
   /** The checks of a rehearsal. */
   checkStandby(observed: DatabaseObserved): readonly StepCheck[];
 }
@@ -76,11 +76,11 @@ export interface SyncRules {
 /** The rules of a kind for one plan. They need no configuration, so they also hold for a stored plan. Pure. */
 export interface MoveRules {
   /** Who moves the writer, as messages name it. */
-  readonly service: string;
+  readonly awsServiceName: string;
   /** The method in a dialog. Null if its usual title fits. */
-  readonly title: string | null;
+  readonly methodTitle: string | null;
   /** The move in a sentence: `switchover`, `promotion`. */
-  readonly noun: string;
+  readonly methodNoun: string;
   /** How long Muster repeats a call that AWS refuses because of a state. Then it asks people. */
   readonly refusalRetryWindow_s: number;
   /** The call that moves the writer. Null if the plan needs none. */
@@ -128,7 +128,7 @@ export interface MoveRules {
 /** With `isLasting`, waiting does not help, and people are asked about the fallback. */
 export interface CallObstacle {
   readonly why: string;
-  readonly isLasting: boolean;
+  readonly isPermanent: boolean;
   /** It shows before the old region is stopped, so `preflight` finds it while users are served. */
   readonly isKnownBeforeStop?: true;
 }
@@ -136,7 +136,7 @@ export interface CallObstacle {
 /** A kind's share of the exported runbook. */
 export interface DatabaseRunbook {
   /** Lines of bash that assign the names of muster.yaml. */
-  listVariables(from: Side, to: Side): readonly string[];
+  listShellAssignments(from: Side, to: Side): readonly string[];
   /** Bash for each script. It defines `prepare_move`, `has_moved`, `start_database_move` and `await_database_move`. */
   readonly promoteBash: readonly string[];
   readonly failbackBash: readonly string[];
@@ -154,8 +154,8 @@ export interface DatabaseRunbook {
   /** Returns the move as the page describes it. The commands themselves look up what exists. */
   planMove(isForced: boolean): Planning.PlannedDatabase;
   /** Returns the commands that move the writer, what AWS answers, and what to do if the answer differs. */
-  listCommands(isForced: boolean): {
-    readonly lines: readonly string[];
+  buildMoveInstructions(isForced: boolean): {
+    readonly commands: readonly string[];
     readonly expectedResult: string;
     readonly troubleshooting: string;
   };

@@ -84,8 +84,8 @@ export const findMember = (database: DatabaseObserved, arn: string): GlobalMembe
  */
 export function isStandalone(database: DatabaseObserved): boolean {
   if (!database.standbyCluster.known) return false;
-  const { arn, memberOf: global, source, status } = database.standbyCluster.value;
-  if (findMember(database, arn) !== undefined || global !== undefined || source !== undefined) return false;
+  const { arn, memberOf: globalCluster, source, status } = database.standbyCluster.value;
+  if (findMember(database, arn) !== undefined || globalCluster !== undefined || source !== undefined) return false;
   return status !== 'promoting' && !isUnpromotable(status);
 }
 

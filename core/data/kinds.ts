@@ -11,7 +11,7 @@ import { createReplicaMoveRules } from './rds-replica/moves.ts';
 import { createReplicaRules } from './rds-replica/rules.ts';
 import { createReplicaRunbook } from './rds-replica/runbook.ts';
 
-type App = Pick<ApplicationConfig, 'database'> & AppRegions;
+type AppWithDatabase = Pick<ApplicationConfig, 'database'> & AppRegions;
 
 const DATABASE_RULES: HandlersByKind<DatabaseConfig, 'kind', DatabaseRules, [AppRegions]> = {
   'aurora-global': createAuroraRules,
@@ -26,13 +26,14 @@ const MOVE_RULES: Readonly<Record<DatabaseConfig['kind'], (plan: DatabasePlan) =
 };
 
 /** A table of its own, so that no function's bundle contains the scripts. */
-const RUNBOOKS: HandlersByKind<DatabaseConfig, 'kind', DatabaseRunbook, [AppRegions]> = {
+const DATABASE_RUNBOOKS: HandlersByKind<DatabaseConfig, 'kind', DatabaseRunbook, [AppRegions]> = {
   'aurora-global': createAuroraRunbook,
   'rds-replica': createReplicaRunbook,
   none: createNoDatabaseRunbook,
 };
 
-export const getDatabaseRules = (app: App): DatabaseRules => dispatchByKind(DATABASE_RULES, 'kind', app.database, app);
+export const getDatabaseRules = (app: AppWithDatabase): DatabaseRules =>
+  dispatchByKind(DATABASE_RULES, 'kind', app.database, app);
 
 /** A rehearsal and an unfence move no database, whatever its kind. */
 export const getMoveRules = ({ database }: { readonly database: PlannedDatabase }): MoveRules =>
@@ -42,4 +43,5 @@ export const getMoveRules = ({ database }: { readonly database: PlannedDatabase 
 export const needsWritesStopped = (plan: { readonly database: PlannedDatabase }): boolean =>
   plan.database.method === 'switchover' && getMoveRules(plan).findCallObstacle !== null;
 
-export const getDatabaseRunbook = (app: App): DatabaseRunbook => dispatchByKind(RUNBOOKS, 'kind', app.database, app);
+export const getDatabaseRunbook = (app: AppWithDatabase): DatabaseRunbook =>
+  dispatchByKind(DATABASE_RUNBOOKS, 'kind', app.database, app);

@@ -49,8 +49,8 @@ export const parseClusterName = (arn: string): string => arn.split(':')[6] ?? ''
  * case.
  */
 export function toClusterArn(siblingArn: string, region: string, name: string): string {
-  const [arn, partition, rds, , account] = siblingArn.split(':');
-  return [arn, partition, rds, region, account, 'cluster', name.toLowerCase()].join(':');
+  const [arnPrefix, partition, rds, , account] = siblingArn.split(':');
+  return [arnPrefix, partition, rds, region, account, 'cluster', name.toLowerCase()].join(':');
 }
 
 /** Returns whether AWS did not bring up a cluster or an instance. */

@@ -8,7 +8,7 @@ export interface RegionCapabilities {
   readonly offeredClasses: readonly string[];
   readonly existingGroups: readonly DatabaseGroup[];
   /** The state of the encryption key. Undefined if the database is not encrypted. */
-  readonly keyState: string | undefined;
+  readonly kmsKeyState: string | undefined;
 }
 
 export interface DatabaseGroup {
@@ -48,25 +48,25 @@ export function findRecreateBlocker(
   region: string,
   capabilities: RegionCapabilities,
 ): string | undefined {
-  const engine = `${shape.cluster['Engine']} ${version}`;
+  const engineAndVersion = `${shape.cluster['Engine']} ${version}`;
   if (capabilities.parameterGroupFamily === undefined)
-    return `${region} does not have ${engine}. Upgrade the active database`;
+    return `${region} does not have ${engineAndVersion}. Upgrade the active database`;
   const missingClasses = listInstanceClasses(shape).filter(
     (instanceClass) => !capabilities.offeredClasses.includes(instanceClass),
   );
   if (missingClasses.length > 0) {
-    return `${region} does not have the instance class ${missingClasses.join(', ')} for ${engine}. Change the class of its instances`;
+    return `${region} does not have the instance class ${missingClasses.join(', ')} for ${engineAndVersion}. Change the class of its instances`;
   }
   for (const { kind, name } of listRequiredGroups(shape)) {
     const existingGroup = capabilities.existingGroups.find((group) => group.kind === kind && group.name === name);
     const label = `${kind === 'subnet' ? 'subnet' : 'parameter'} group ${name}`;
     if (existingGroup === undefined) return `the ${label} does not exist in ${region}. Create it`;
     if (existingGroup.family !== undefined && existingGroup.family !== capabilities.parameterGroupFamily) {
-      return `the ${label} is for ${existingGroup.family}, and ${engine} needs ${capabilities.parameterGroupFamily}. Give the database another group`;
+      return `the ${label} is for ${existingGroup.family}, and ${engineAndVersion} needs ${capabilities.parameterGroupFamily}. Give the database another group`;
     }
   }
-  const key = shape.cluster['KmsKeyId'];
-  return key === undefined || capabilities.keyState === 'Enabled'
+  const kmsKeyId = shape.cluster['KmsKeyId'];
+  return kmsKeyId === undefined || capabilities.kmsKeyState === 'Enabled'
     ? undefined
-    : `its key ${String(key)} is ${capabilities.keyState ?? 'unknown'}. Enable the key`;
+    : `its key ${String(kmsKeyId)} is ${capabilities.kmsKeyState ?? 'unknown'}. Enable the key`;
 }

@@ -23,20 +23,24 @@ export const omitDefaultGroups = (settings: Readonly<Record<string, unknown>>): 
  * Returns the present shape, with the protection and the instances that an unfinished deletion took. What people have
  * changed since stays. If they have created instances, those replace the deleted ones.
  */
-export function withDeletedParts(present: DatabaseShape, before: DatabaseShape): DatabaseShape {
+export function withDeletedParts(currentShape: DatabaseShape, earlierShape: DatabaseShape): DatabaseShape {
   type Settings = DatabaseShape['cluster'];
-  const findIn = ({ instances }: DatabaseShape, instance: Settings): Settings | undefined =>
+  const findSameInstance = ({ instances }: DatabaseShape, instance: Settings): Settings | undefined =>
     instances.find((other) => other['DBInstanceIdentifier'] === instance['DBInstanceIdentifier']);
-  const withProtection = (settings: Settings, earlier: Settings | undefined): Settings =>
-    earlier?.['DeletionProtection'] === true ? { ...settings, DeletionProtection: true } : settings;
-  const hasNewInstance = present.instances.some((instance) => findIn(before, instance) === undefined);
+  const withProtection = (settings: Settings, earlierSettings: Settings | undefined): Settings =>
+    earlierSettings?.['DeletionProtection'] === true ? { ...settings, DeletionProtection: true } : settings;
+  const hasNewInstance = currentShape.instances.some(
+    (instance) => findSameInstance(earlierShape, instance) === undefined,
+  );
   return {
-    cluster: withProtection(present.cluster, before.cluster),
+    cluster: withProtection(currentShape.cluster, earlierShape.cluster),
     instances: [
-      ...present.instances.map((instance) => withProtection(instance, findIn(before, instance))),
-      ...(hasNewInstance ? [] : before.instances.filter((instance) => findIn(present, instance) === undefined)),
+      ...currentShape.instances.map((instance) => withProtection(instance, findSameInstance(earlierShape, instance))),
+      ...(hasNewInstance
+        ? []
+        : earlierShape.instances.filter((instance) => findSameInstance(currentShape, instance) === undefined)),
     ],
-    left: [...new Set([...present.left, ...before.left])],
+    left: [...new Set([...currentShape.left, ...earlierShape.left])],
   };
 }
 

@@ -14,7 +14,7 @@ export type ReplicationVerdict =
       readonly says: string;
       readonly fix: string;
       /** Seconds of writes that it lacks at most. Left out if AWS did not measure them. */
-      readonly behind_s?: number;
+      readonly maxLoss_s?: number;
     };
 
 /** CloudWatch has a data point a minute, and shows it a minute or two later. */
@@ -77,5 +77,5 @@ export const unboundedLoss = (faults: readonly CopyFault[]): Loss => ({
 /** Returns the loss of a planned move, which loses nothing if the region that takes over has everything. */
 export function toPlannedMoveLoss(verdict: ReplicationVerdict): Loss {
   if (verdict.follows === 'yes') return noLoss(verdict.says);
-  return verdict.behind_s === undefined ? unmeasuredLoss(verdict.says) : boundedLoss(verdict.behind_s, verdict.says);
+  return verdict.maxLoss_s === undefined ? unmeasuredLoss(verdict.says) : boundedLoss(verdict.maxLoss_s, verdict.says);
 }

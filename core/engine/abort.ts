@@ -15,7 +15,7 @@ export interface AcceptedAbort {
   readonly reason: string | undefined;
   readonly at: string;
   /** The click or the typed word behind it, so that a repeated delivery is one abort. */
-  readonly click: string;
+  readonly clickId: string;
 }
 
 /** Returns whether the vote first takes its place in the stream `abort#`. The vote event is written afterwards. */
@@ -73,7 +73,7 @@ export function foldAbort(events: readonly LedgerEvent[]): AbortState {
       case 'abort-accepted': {
         if (openNoReturns.length > 0 || isOperationEnding) break;
         const { identity, slackUser, reason, click } = event.data;
-        abort ??= { identity, slackUser, reason, at: event.at, click };
+        abort ??= { identity, slackUser, reason, at: event.at, clickId: click };
         break;
       }
       default:

@@ -100,7 +100,7 @@ export const listEligibleApprovers = (
  * starts early.
  */
 export const isRequesterEligible = (config: Config, operation: Operation): boolean =>
-  operation.request.notCounted === undefined && isEligibleVoter(config, operation, getRequester(operation));
+  operation.request.notCountedReason === undefined && isEligibleVoter(config, operation, getRequester(operation));
 
 const getRequester = ({ request: { requester, requesterSlack } }: Operation) => ({
   identity: requester,
@@ -108,7 +108,7 @@ const getRequester = ({ request: { requester, requesterSlack } }: Operation) => 
 });
 
 export type QuorumState =
-  | { readonly state: 'pending'; readonly votes: readonly string[]; readonly missing: number }
+  | { readonly state: 'pending'; readonly approverIds: readonly string[]; readonly missingCount: number }
   | { readonly state: 'approved'; readonly by: readonly string[]; readonly at: string }
   | { readonly state: 'declined'; readonly by: readonly string[]; readonly reason: string }
   | { readonly state: 'aborted'; readonly by: readonly string[]; readonly reason: string }
@@ -148,7 +148,7 @@ export function evaluateQuorum(ballot: Ballot, round: ApprovalRound, now: string
     if (approverIds.size >= rule.people) return { state: 'approved', by: [...approverIds], at: vote.at };
   }
   if (now > round.deadline) return { state: 'expired' };
-  return { state: 'pending', votes: [...approverIds], missing: rule.people - approverIds.size };
+  return { state: 'pending', approverIds: [...approverIds], missingCount: rule.people - approverIds.size };
 }
 
 /**
@@ -163,7 +163,7 @@ export function isRequestCountedAsVote(
   const hasEarlierApproval = operation.rounds.some(
     (approvalRound) => approvalRound.round < round.round && approvalRound.decision?.outcome === 'approved',
   );
-  if (operation.request.notCounted !== undefined || hasEarlierApproval) return false;
+  if (operation.request.notCountedReason !== undefined || hasEarlierApproval) return false;
   return rule.requesterCounts && round.planHash === operation.rounds[0]?.planHash;
 }
 
@@ -213,8 +213,8 @@ function requireEligibleApprover(
 ): Result<Identity, Refusal> {
   if (identity === undefined) return checkRole(config, 'approver', identity);
   if (isEligibleVoter(config, operation, { identity: identity.id, slackUser })) return ok(identity);
-  const approvers = formatPeopleNames(listEligibleApprovers(config, operation));
-  return err(refuse(identity.approver ? 'approver-since' : 'not-an-approver', { approvers }));
+  const approverNames = formatPeopleNames(listEligibleApprovers(config, operation));
+  return err(refuse(identity.approver ? 'approver-since' : 'not-an-approver', { approvers: approverNames }));
 }
 
 /**
@@ -257,9 +257,9 @@ function checkPauseDecision(
   const stepState = request.step === undefined ? undefined : operation.steps.get(request.step);
   if (stepState?.status !== 'paused') return refuse('nothing-to-decide', { application: operation.application });
   const { skipNeedsSecondPerson } = getStepRules(stepState.step);
-  const why = findNoSkipReason(stepState);
-  if (request.choice === 'skip' && why !== undefined)
-    return refuse('skip-not-allowed', { step: getStepTitle(stepState.step, operation), why });
+  const noSkipReason = findNoSkipReason(stepState);
+  if (request.choice === 'skip' && noSkipReason !== undefined)
+    return refuse('skip-not-allowed', { step: getStepTitle(stepState.step, operation), why: noSkipReason });
   // An approver who decided the promote alone may also retry alone, because Retry calls what they approved.
   const wasApprovedAlone = findSoloVote(findApprovedRound(operation)) !== undefined;
   const needsSecondPerson = request.choice === 'retry' ? !wasApprovedAlone : skipNeedsSecondPerson;
@@ -320,31 +320,32 @@ function checkRoundVote(ballot: Ballot, identity: Identity, request: VoteRequest
     return refuse('extended-enough', { minutes, at: round.deadline, command: repeatCommand.command });
   }
   if (!isApproval(request.choice)) return undefined;
-  const otherApprovers = formatRemainingApprovers(ballot, round);
+  const otherApproverNames = formatRemainingApprovers(ballot, round);
   // An approval counts only from Muster's own question about this very round.
   const isNonceOutdated = request.nonce !== round.nonce;
   if (request.choice === 'approve-alone') {
     const soloAllowedAt = getSoloApprovalTime(rule, operation, round);
     // Once preflight is done, no page goes to people who could still decline. So one person cannot decide alone.
     if (soloAllowedAt === undefined || getDeclineEffect(operation) !== 'ends')
-      return refuse('never-alone', { others: otherApprovers });
+      return refuse('never-alone', { others: otherApproverNames });
     if (now < soloAllowedAt)
       return refuse('alone-too-early', {
         at: soloAllowedAt,
-        others: otherApprovers,
+        others: otherApproverNames,
         application: operation.application,
       });
     if (haveAllPagesFailed([operation]))
-      return refuse('alone-not-paged', { others: otherApprovers, application: operation.application });
+      return refuse('alone-not-paged', { others: otherApproverNames, application: operation.application });
     return isNonceOutdated ? refuse('request-outdated') : undefined;
   }
   const earlierApproval = round.votes.find((vote) => vote.choice === 'approve' && vote.identity === identity.id);
-  if (earlierApproval !== undefined) return refuse('already-voted', { at: earlierApproval.at, others: otherApprovers });
+  if (earlierApproval !== undefined)
+    return refuse('already-voted', { at: earlierApproval.at, others: otherApproverNames });
   if (identity.id === operation.request.requester && (!rule.requesterCounts || isRequestCountedAsVote(ballot, round))) {
     const explanation = rule.requesterCounts
       ? 'Your request already counts as your approval'
       : 'Your approval does not count, because you requested this';
-    return refuse('requester-does-not-count', { counted: explanation, others: otherApprovers });
+    return refuse('requester-does-not-count', { counted: explanation, others: otherApproverNames });
   }
   return isNonceOutdated ? refuse('request-outdated') : undefined;
 }
@@ -369,9 +370,9 @@ export const formatRemainingApprovers = (ballot: Ballot, round: ApprovalRound): 
  */
 export function checkTypedConfirmation(input: string, { label, expectedText }: TypedConfirmation): Refusal | undefined {
   if (normalizeTypedName(input) === expectedText) return undefined;
-  const word = input.trim().slice(0, 60).replaceAll('`', "'");
+  const shownInput = input.trim().slice(0, 60).replaceAll('`', "'");
   return refuse('typed-mismatch', {
-    word,
+    word: shownInput,
     what: label,
     name: expectedText,
     difference: describeNameMismatch(input, expectedText),

@@ -64,7 +64,8 @@ export interface VetoPoll {
 /** Returns the veto window while Muster still means to move by itself. */
 export function findOpenVetoWindow(operation: Operation): VetoWindow | undefined {
   const round = operation.rounds.at(-1);
-  if (round === undefined || (round.decision ?? round.hold ?? operation.abort ?? operation.ended)) return undefined;
+  if (round === undefined || (round.decision ?? round.armedHold ?? operation.abort ?? operation.ended))
+    return undefined;
   const endsAt = getVetoWindowEnd(operation, round);
   return endsAt === undefined ? undefined : { round, endsAt };
 }

@@ -74,12 +74,12 @@ export function auditCrossReferences(
   streams: OperationRecords,
 ): readonly string[] {
   const { op, vote, view } = streams;
-  const formatMissing = ({ from, description }: MissingRecord): string =>
-    `${streamNames[from](operationId)}: ${description}`;
+  const formatMissing = ({ stream, description }: MissingRecord): string =>
+    `${streamNames[stream](operationId)}: ${description}`;
   if (op.length === 0) {
     return [
       formatMissing({
-        from: 'op',
+        stream: 'op',
         description: `nothing is left of the operation ${operationId}, which other streams speak of`,
       }),
     ];
@@ -88,7 +88,7 @@ export function auditCrossReferences(
 }
 
 interface MissingRecord {
-  readonly from: keyof OperationRecords;
+  readonly stream: keyof OperationRecords;
   readonly description: string;
 }
 
@@ -97,26 +97,26 @@ function findMissingRecord(event: LedgerEvent, { op, vote, abort }: OperationRec
     case 'thread-told': {
       const { opSeq, voteSeq } = event.data;
       const formatMissingEnd = (seq: number): string => `its end is missing, up to event ${seq} it was told in Slack`;
-      if (opSeq > op.length) return { from: 'op', description: formatMissingEnd(opSeq) };
-      return voteSeq > vote.length ? { from: 'vote', description: formatMissingEnd(voteSeq) } : undefined;
+      if (opSeq > op.length) return { stream: 'op', description: formatMissingEnd(opSeq) };
+      return voteSeq > vote.length ? { stream: 'vote', description: formatMissingEnd(voteSeq) } : undefined;
     }
     case 'approval-decided': {
       const { votes, round } = event.data;
       if (votes === undefined || containsStreamHead(vote, votes)) return undefined;
       return {
-        from: 'vote',
+        stream: 'vote',
         description: `event ${votes.seq}, the newest when round ${round} was decided, is missing`,
       };
     }
     case 'step-accepted':
       return abort.some((entry) => entry.event.type === 'no-return' && isSameAct(entry.event.data.act, event.data.act))
         ? undefined
-        : { from: 'abort', description: `the point of no return before "${formatAct(event.data.act)}" is missing` };
+        : { stream: 'abort', description: `the point of no return before "${formatAct(event.data.act)}" is missing` };
     case 'vote': {
       if (event.data.choice !== 'abort' || !event.data.accepted) return undefined;
       return abort.some((entry) => entry.event.type === 'abort-accepted')
         ? undefined
-        : { from: 'abort', description: `the abort that was counted as vote ${event.seq} is missing` };
+        : { stream: 'abort', description: `the abort that was counted as vote ${event.seq} is missing` };
     }
     default:
       return undefined;

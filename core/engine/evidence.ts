@@ -7,8 +7,8 @@ import { describeChainFault } from './stored.ts';
 
 /** The two streams with an operation's approval: the request with its questions, and the votes. */
 export interface ApprovalEvidence {
-  readonly events: readonly LedgerRecord[];
-  readonly votes: readonly LedgerRecord[];
+  readonly opRecords: readonly LedgerRecord[];
+  readonly voteRecords: readonly LedgerRecord[];
 }
 
 /** The proposal, the request, the questions, their causes and the decisions. The request can be the requester's vote. */
@@ -25,8 +25,11 @@ const APPROVAL_EVENT_TYPES: readonly LedgerEvent['type'][] = [
  * Returns the records that an approval relies on, each of which must be genuine: the questions, and the votes of the
  * approved round. The others decide nothing here.
  */
-export function listApprovalRecords({ events, votes }: ApprovalEvidence, round: number): readonly LedgerRecord[] {
-  const requestRecords = events.filter(({ event }) => APPROVAL_EVENT_TYPES.includes(event.type));
+export function listApprovalRecords(
+  { opRecords, voteRecords: votes }: ApprovalEvidence,
+  round: number,
+): readonly LedgerRecord[] {
+  const requestRecords = opRecords.filter(({ event }) => APPROVAL_EVENT_TYPES.includes(event.type));
   const voteRecords = votes.filter(
     ({ event }) => event.type === 'vote' && event.data.round === round && event.data.accepted,
   );
@@ -34,12 +37,12 @@ export function listApprovalRecords({ events, votes }: ApprovalEvidence, round: 
 }
 
 /** Returns a fault in the two streams that is visible without the key, or undefined if there is none. */
-export function findEvidenceFault({ events, votes }: ApprovalEvidence): string | undefined {
-  const chainFault = describeChainFault(events) ?? describeChainFault(votes);
+export function findEvidenceFault({ opRecords, voteRecords }: ApprovalEvidence): string | undefined {
+  const chainFault = describeChainFault(opRecords) ?? describeChainFault(voteRecords);
   if (chainFault !== undefined) return chainFault;
-  for (const { event } of events) {
+  for (const { event } of opRecords) {
     if (event.type !== 'approval-decided' || event.data.votes === undefined) continue;
-    if (containsStreamHead(votes, event.data.votes)) continue;
+    if (containsStreamHead(voteRecords, event.data.votes)) continue;
     return `${event.stream}: vote ${event.data.votes.seq}, which was there when round ${event.data.round} was decided, is missing`;
   }
   return undefined;
@@ -52,8 +55,8 @@ export function findEvidenceFault({ events, votes }: ApprovalEvidence): string |
 export function isApprovalProven(config: Config, operation: Operation, verifiedEvidence: ApprovalEvidence): boolean {
   const provenOperation = foldOperation(
     operation.id,
-    toEvents(verifiedEvidence.events),
-    toEvents(verifiedEvidence.votes),
+    toEvents(verifiedEvidence.opRecords),
+    toEvents(verifiedEvidence.voteRecords),
     [],
   );
   if (provenOperation === undefined || !hasQuorum(config, provenOperation)) return false;

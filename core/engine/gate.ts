@@ -10,8 +10,8 @@ export type GateDecision =
   | { readonly do: 'run' }
   /** The step is done already, and reports that again. */
   | { readonly do: 'done' }
-  /** `isUnproven` means that the step was called without the approval that it needs. */
-  | { readonly do: 'stop'; readonly why: string; readonly isUnproven?: true }
+  /** `isApprovalMissing` means that the step was called without the approval that it needs. */
+  | { readonly do: 'stop'; readonly why: string; readonly isApprovalMissing?: true }
   /** People are still deciding whether it may. */
   | { readonly do: 'ask' }
   /** The step is paused, and waits for a decision. */
@@ -21,10 +21,10 @@ export type GateDecision =
   | { readonly do: 'give-up' };
 
 export function evaluateGate(config: Config, operation: Operation, stepId: StepId, now: string): GateDecision {
-  const state = operation.steps.get(stepId);
+  const stepState = operation.steps.get(stepId);
   // A step reports its result in the same way each time. If it failed, its first call stopped.
-  if (state?.outcome === 'failed') return { do: 'stop', why: `${stepId} failed` };
-  if (state?.status === 'done') return { do: 'done' };
+  if (stepState?.outcome === 'failed') return { do: 'stop', why: `${stepId} failed` };
+  if (stepState?.status === 'done') return { do: 'done' };
   if (getStepRules(stepId).alwaysRuns) return operation.ended === undefined ? { do: 'run' } : { do: 'done' };
   if (operation.ended !== undefined) return { do: 'stop', why: `the operation is over: ${operation.ended.outcome}` };
   if (operation.abort !== undefined) return { do: 'stop', why: `aborted by ${operation.abort.identity}` };
@@ -40,9 +40,9 @@ export function evaluateGate(config: Config, operation: Operation, stepId: StepI
     return { do: 'stop', why: `the request was ${round?.decision?.outcome ?? 'never made'}` };
   }
   if (!getStepRules(stepId).runsWithoutApproval && !hasQuorum(config, operation)) {
-    return { do: 'stop', why: 'the ledger does not show the quorum for this plan', isUnproven: true };
+    return { do: 'stop', why: 'the ledger does not show the quorum for this plan', isApprovalMissing: true };
   }
-  return state?.status === 'paused' ? evaluatePausedGate(config, operation, state, now) : { do: 'run' };
+  return stepState?.status === 'paused' ? evaluatePausedGate(config, operation, stepState, now) : { do: 'run' };
 }
 
 /**
@@ -56,12 +56,12 @@ export function hasQuorum(config: Config, operation: Operation): boolean {
   return quorum.state === 'approved';
 }
 
-function evaluatePausedGate(config: Config, operation: Operation, state: StepState, now: string): GateDecision {
-  const { pause } = state;
+function evaluatePausedGate(config: Config, operation: Operation, stepState: StepState, now: string): GateDecision {
+  const { pause } = stepState;
   if (pause === undefined) return { do: 'run' };
-  const vote = findPauseDecision(config, operation, state);
+  const vote = findPauseDecision(config, operation, stepState);
   if (vote !== undefined) return { do: 'resume', choice: vote.choice === 'skip' ? 'skip' : 'retry', vote };
-  const pauseDeadline = getPauseDeadline(operation, state);
+  const pauseDeadline = getPauseDeadline(operation, stepState);
   return pauseDeadline !== undefined && now > pauseDeadline ? { do: 'give-up' } : { do: 'wait' };
 }
 

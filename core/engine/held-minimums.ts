@@ -1,15 +1,15 @@
 import { type Capacity, HOLD_MIN_CAPACITY_MINUTES } from '../aws/capacity.ts';
+import { isAdjustmentDue } from './adjustment-due.ts';
 import { findIntentHolder, getIntent } from './intent.ts';
 import type { Operation } from './operation.ts';
 import { getApprovedApp } from './terms.ts';
 import { getPreviousCapacity } from './undo.ts';
-import { isAdjustmentDue } from './work-due.ts';
 
 /** A service whose minimum Muster has raised to `heldMin`. `min` is what it gets back. */
 export interface HeldMinimum {
   readonly service: string;
   readonly heldMin: number;
-  readonly min: number;
+  readonly minToRestore: number;
 }
 
 const listChanges = (operations: readonly Operation[]) =>
@@ -41,7 +41,7 @@ export function listMinimumsToRelease(
   // Their pre-warm was still there, and the load may have given them another count.
   const expiredRequests = olderOperations
     .slice(0, previousHolder && olderOperations.indexOf(previousHolder))
-    .filter(({ ended, undone }) => ended?.outcome === 'expired' && undone === undefined);
+    .filter(({ ended, rollback }) => ended?.outcome === 'expired' && rollback === undefined);
   return services.flatMap(({ service, min: plannedMin, desired }) => {
     const listMinimumChanges = (operations: readonly Operation[]) =>
       listChanges(operations)
@@ -54,7 +54,7 @@ export function listMinimumsToRelease(
     const originalMin = leftoverRaises.reduce((min, { from, to }) => (to === min ? from : min), minBeforeRaise);
     const configuredMin = getApprovedApp(intentHolder)?.services.find(({ name }) => name === service)?.active.min;
     // A higher minimum that people had set stays.
-    const min = Math.max(Math.min(plannedMin, configuredMin ?? plannedMin), originalMin);
-    return min < heldMin ? [{ service, heldMin, min }] : [];
+    const minToRestore = Math.max(Math.min(plannedMin, configuredMin ?? plannedMin), originalMin);
+    return minToRestore < heldMin ? [{ service, heldMin, minToRestore }] : [];
   });
 }

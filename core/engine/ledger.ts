@@ -75,7 +75,7 @@ export interface EventData {
     readonly outcome: OperationOutcome;
     readonly why: string;
     readonly report?: Report;
-    /** How a promote could be faster (core/steps/report/speed-hint.ts). */
+    /** How a promote could be faster (core/steps/report/early-traffic-hint.ts). */
     readonly hint?: string;
   };
   'approval-asked': {

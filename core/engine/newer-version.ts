@@ -27,7 +27,7 @@ export function foldOperationIfSupported(
   if (versionProblem === undefined || events[0]?.type !== 'operation-drafted')
     return foldOperation(id, events, votes, aborts);
   const endEvent = events.find((event) => event.type === 'operation-ended');
-  if (endEvent === undefined || doEventsSuggestMove(id, events, aborts)) return new Error(versionProblem);
+  if (endEvent === undefined || mayHaveMoved(id, events, aborts)) return new Error(versionProblem);
   try {
     return foldOperation(id, events, votes, aborts);
   } catch {
@@ -35,7 +35,7 @@ export function foldOperationIfSupported(
   }
 }
 
-function doEventsSuggestMove(id: string, events: Events, aborts: Events): boolean {
+function mayHaveMoved(id: string, events: Events, aborts: Events): boolean {
   return (
     (findKindTraits(id)?.changes ?? 'kept') === 'kept' &&
     (aborts.some(({ type }) => type === 'no-return') ||

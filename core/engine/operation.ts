@@ -49,7 +49,7 @@ export interface Operation extends CurrentPlan {
   /** Undefined while it is only a draft. */
   readonly activity?: OperationActivity;
   /** Undefined if nothing was rolled back yet. */
-  readonly undone: (EventData['operation-undone'] & { readonly at: string }) | undefined;
+  readonly rollback: (EventData['operation-undone'] & { readonly at: string }) | undefined;
   /** The reconciler's last count of the operations that run at the same time, including this one. */
   readonly inFlight: number;
   /** How many events its streams had. A higher number means news. */
@@ -106,7 +106,7 @@ export function foldOperation(
     abort,
     home: EMPTY_HOME_HISTORY,
     users: [],
-    undone: undefined,
+    rollback: undefined,
     inFlight: 1,
     eventCount: events.length + votes.length + aborts.length,
     ended: undefined,
@@ -120,8 +120,8 @@ export function foldOperation(
   // `promote-database` stops home again before it repeats its call.
   const lastActAt = state.steps.get('promote-database')?.acts.at(-1)?.at;
   // The reports of older ledgers keep their hash.
-  const tryTimes = firstEvent.v >= 4 ? [lastCalledAt, lastActAt] : [];
-  state.home = withFenceRenewed(state.home, [state.noReturn?.at, ...tryTimes]);
+  const moveAttemptTimes = firstEvent.v >= 4 ? [lastCalledAt, lastActAt] : [];
+  state.home = withFenceRenewed(state.home, [state.noReturn?.at, ...moveAttemptTimes]);
   return state;
 }
 
@@ -159,7 +159,7 @@ function applyEvent(state: FoldState, event: LedgerEvent): void {
       state.inFlight = event.data.inFlight;
       return;
     case 'operation-undone':
-      state.undone = { ...event.data, at: event.at };
+      state.rollback = { ...event.data, at: event.at };
       return;
     case 'operation-ended':
       state.ended = {

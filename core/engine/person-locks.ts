@@ -30,12 +30,12 @@ export function listActiveLocks(events: readonly LedgerEvent[]): readonly Person
  */
 export function findLockToRemove(
   locks: readonly PersonLock[],
-  caller: string,
+  callerId: string,
   ownerName: string,
 ): PersonLock | undefined {
   const owner =
     ownerName === ''
-      ? caller
+      ? callerId
       : matchTypedName(
           ownerName.replace(/^@/, ''),
           locks.map(({ by }) => by),

@@ -74,8 +74,9 @@ export interface ReadinessNotice {
 const MAX_LISTED_FAILURES = 5;
 
 export const countFindingsByVerdict = ({ findings }: Readiness): ReadinessNotice['counts'] => {
-  const count = (verdict: string): number => findings.filter((finding) => finding.verdict === verdict).length;
-  return { fail: count('fail'), unknown: count('unknown'), warn: count('warn') };
+  const countWithVerdict = (verdict: string): number =>
+    findings.filter((finding) => finding.verdict === verdict).length;
+  return { fail: countWithVerdict('fail'), unknown: countWithVerdict('unknown'), warn: countWithVerdict('warn') };
 };
 
 /** What concerns only arming is no reason to doubt the standby, so it counts as a warning here. */

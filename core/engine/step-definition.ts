@@ -68,7 +68,7 @@ export type StepDescription =
       /** An explanation, if the calls alone are not clear. */
       readonly note: string;
       /** After its first accepted call nothing brings the old state back. */
-      readonly irreversible: boolean;
+      readonly isIrreversible: boolean;
     }
   | { readonly applies: false; readonly why: string };
 
@@ -94,7 +94,7 @@ export interface StepDefinition<Id extends string = string, Data = unknown> exte
    * The usual duration in seconds, the shortest and the longest. Undefined if it is too short to mention, or varies too
    * much.
    */
-  readonly typicalDuration_s: ((plan: Plan) => readonly [number, number]) | undefined;
+  readonly getTypicalDuration_s: ((plan: Plan) => readonly [number, number]) | undefined;
   /** The schema of the `data` that the step records at its end. Undefined if it records none. */
   readonly dataSchema: GenericSchema<unknown, Data> | undefined;
   /**
@@ -112,7 +112,7 @@ export interface StepDefinition<Id extends string = string, Data = unknown> exte
 export const STEP_DEFAULTS = {
   isShown: true,
   overdueAfter_minutes: 60,
-  typicalDuration_s: undefined,
+  getTypicalDuration_s: undefined,
   dataSchema: undefined,
 } as const;
 
@@ -129,7 +129,7 @@ export const INTERNAL_STEP_DEFAULTS = {
   side: 'to',
   isShown: false,
   overdueAfter_minutes: 60,
-  typicalDuration_s: undefined,
+  getTypicalDuration_s: undefined,
   dataSchema: undefined,
   describe: (plan: Plan): StepDescription => describeReadOnlyStep(plan.to, 'writes to the ledger only'),
 } as const;
@@ -139,7 +139,7 @@ export const describeReadOnlyStep = (region: string, note: string): StepDescript
   region,
   calls: [],
   note,
-  irreversible: false,
+  isIrreversible: false,
 });
 
 /** A step that changes something, and can be undone or made again. */
@@ -148,7 +148,7 @@ export const describeReversibleStep = (region: string, calls: readonly string[],
   region,
   calls,
   note,
-  irreversible: false,
+  isIrreversible: false,
 });
 
 export const notApplicable = (why: string): StepDescription => ({ applies: false, why });

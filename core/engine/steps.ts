@@ -25,7 +25,7 @@ export interface StepRules {
   /** It ends an operation that stops early, so it runs whatever has happened. */
   readonly alwaysRuns: boolean;
   /** The key of `steps` in muster.yaml that says what it does, and gives its title. Left out for Muster's steps. */
-  readonly point?: OwnStepPoint;
+  readonly ownStepPoint?: OwnStepPoint;
 }
 
 /** Most steps run after the approval, and two people may skip them. People are asked when they crash. */
@@ -84,9 +84,9 @@ export const STEP_RULES = {
     title: 'Open the load balancer',
     noSkipReason: 'users would be led to a region that answers them with 503',
   },
-  'own-capacity': { ...DEFAULT_RULES, title: 'Own step: capacity', point: 'capacity', isRolledBack: true },
-  'own-ready': { ...DEFAULT_RULES, title: 'Own step: ready', point: 'ready' },
-  'own-served': { ...DEFAULT_RULES, title: 'Own step: served', point: 'served', pauseTimeout_minutes: 30 },
+  'own-capacity': { ...DEFAULT_RULES, title: 'Own step: capacity', ownStepPoint: 'capacity', isRolledBack: true },
+  'own-ready': { ...DEFAULT_RULES, title: 'Own step: ready', ownStepPoint: 'ready' },
+  'own-served': { ...DEFAULT_RULES, title: 'Own step: served', ownStepPoint: 'served', pauseTimeout_minutes: 30 },
   preflight: {
     ...DEFAULT_RULES,
     title: 'Check that the plan still holds',

@@ -49,5 +49,5 @@ const matchesSignedBody = ({ event, body }: LedgerRecord): boolean =>
 export interface OperationHistory {
   readonly events: readonly LedgerEvent[];
   readonly votes: readonly LedgerEvent[];
-  readonly head: string;
+  readonly headMac: string;
 }

@@ -33,13 +33,13 @@ interface Approver {
  * alone.
  */
 export function getConfiguredApprovalRule({ approvals }: Config, kind: OperationKind): ApprovalConfig {
-  const { alone_after_minutes: _, ...withoutSolo } = approvals.promote;
-  return approvals[kind] ?? withoutSolo;
+  const { alone_after_minutes: _, ...ruleWithoutSolo } = approvals.promote;
+  return approvals[kind] ?? ruleWithoutSolo;
 }
 
 /**
  * Returns the terms of an operation that is drafted now. `config` must be the result of `getOperationConfig` for the
- * operation (core/features/self-test/self-test.ts).
+ * operation (core/engine/self-test.ts).
  */
 export function createTerms(config: Config, kind: OperationKind, application: string): Terms {
   const app = config.applications[application];

@@ -34,7 +34,7 @@ export type RestoreTarget = { readonly change: Change; readonly side: Side } & (
  */
 export type DesiredSetting = RestoreTarget & { readonly role: 'active' | 'idle' | 'off' };
 
-type RecordedChange = { readonly at: string; readonly step?: string; readonly change?: Change };
+type ActWithOptionalChange = { readonly at: string; readonly step?: string; readonly change?: Change };
 
 /**
  * Returns what to roll back after an operation that ended without a move. The oldest change of each resource has the
@@ -43,7 +43,7 @@ type RecordedChange = { readonly at: string; readonly step?: string; readonly ch
  */
 export function planRollback(operation: Operation, app: ApplicationConfig): readonly DesiredSetting[] {
   if (mayHaveMovedApplication(operation)) return [];
-  const changesToUndo = listChanges(operation).filter(
+  const changesToUndo = listAllActs(operation).filter(
     (recordedChange) =>
       isOldRegionChange(recordedChange, operation) ||
       recordedChange.change?.resource.kind === 'db-instance' ||
@@ -74,10 +74,10 @@ export function planHomeRestore(
   ]
     // A failback that did not finish took its things from the other region.
     .filter(({ plan }) => plan.from === liftedOperation.plan.from)
-    .filter((operation) => operation === liftedOperation || operation.undone?.left.length !== 0);
+    .filter((operation) => operation === liftedOperation || operation.rollback?.left.length !== 0);
   return toOriginalSettings(
     operationsSinceNormal.flatMap((operation) =>
-      listChanges(operation).filter((change) => isOldRegionChange(change, operation)),
+      listAllActs(operation).filter((change) => isOldRegionChange(change, operation)),
     ),
     app,
     liftedOperation,
@@ -85,13 +85,13 @@ export function planHomeRestore(
 }
 
 /** Returns what the reconciler has stopped, without the workers that it dealt with when the application was last back. */
-export const listStandingFenceActs = ({ home }: Operation): Operation['home']['fenceActs'] =>
+export const listFenceActsInForce = ({ home }: Operation): Operation['home']['fenceActs'] =>
   home.fenceActs.filter(({ at, runsTwice }) => runsTwice !== true || at > (home.intentMetAt ?? ''));
 
 /** Returns the workers that the reconciler stopped in the intended region, while the application was elsewhere. Pure. */
 export function planWorkerRestart(operation: Operation, app: ApplicationConfig): readonly DesiredSetting[] {
   const { workers: region } = getIntent(operation);
-  const stops = listStandingFenceActs(operation).filter(
+  const stops = listFenceActsInForce(operation).filter(
     ({ change, runsTwice }) => runsTwice && change.region === region,
   );
   return toOriginalSettings(stops, app, operation).map((setting) => ({ ...setting, role: 'active' }));
@@ -102,7 +102,7 @@ export const isHomeBackToNormal = (operation: Operation): boolean =>
   isSuccessfulMove(operation) || operation.home.fenceLifted !== undefined;
 
 /** Returns what the steps changed, and what the reconciler stopped at home during the move. */
-const listChanges = ({ steps, home: { fenceActs } }: Operation): readonly RecordedChange[] => [
+const listAllActs = ({ steps, home: { fenceActs } }: Operation): readonly ActWithOptionalChange[] => [
   ...[...steps.values()].flatMap(({ acts }) => acts),
   ...fenceActs,
 ];
@@ -111,11 +111,11 @@ const listChanges = ({ steps, home: { fenceActs } }: Operation): readonly Record
  * Returns whether the change took something from home: what ran there, or the users who were moved early. Users who
  * were moved after the writer stay there.
  */
-const isOldRegionChange = ({ step, change }: RecordedChange, { plan, steps }: Operation): boolean =>
+const isOldRegionChange = ({ step, change }: ActWithOptionalChange, { plan, steps }: Operation): boolean =>
   (isMove(plan) && change?.region === plan.from) || (step === 'early-traffic' && !steps.has('switch-traffic'));
 
 function toOriginalSettings(
-  changes: readonly RecordedChange[],
+  changes: readonly ActWithOptionalChange[],
   app: ApplicationConfig,
   { plan }: Operation,
 ): readonly DesiredSetting[] {
@@ -138,8 +138,8 @@ function toOriginalSettings(
     .map((target) => ({ ...target, role: getSettingRole(target, plan.to) }));
 }
 
-function getSettingRole(target: RestoreTarget, to: string): DesiredSetting['role'] {
-  if (target.change.region !== to) return 'active';
+function getSettingRole(target: RestoreTarget, targetRegion: string): DesiredSetting['role'] {
+  if (target.change.region !== targetRegion) return 'active';
   return target.kind === 'service' && isWorkerService(target.service) ? 'off' : 'idle';
 }
 

@@ -224,8 +224,8 @@ function parseResource(sentenceText: unknown): Resource {
   const text = String(sentenceText);
   for (const [prefix, kind] of RESOURCE_PREFIXES)
     if (text.startsWith(prefix)) return { kind, name: text.slice(prefix.length) };
-  const [kind = '', ...name] = text.split(' ');
-  return { kind: kind as ResourceKind, name: name.join('') };
+  const [kind = '', ...nameWords] = text.split(' ');
+  return { kind: kind as ResourceKind, name: nameWords.join('') };
 }
 
 const upgradeChange = ({ resource, before, after, ...rest }: UntypedFields): UntypedFields => ({
@@ -264,13 +264,13 @@ function parseFailedAdjustment(sentenceText: string): FailedAdjustment {
     const [, resource, region = '', operation = ''] = inUseMatch;
     return { resource: parseResource(resource), region, why: { code: 'in-use', operation } };
   }
-  const [, rest = sentenceText, says = ''] = /^(.*?) \((.*)\)$/s.exec(sentenceText) ?? [];
-  const unobservedMatch = /^(\S+) in (\S+) cannot be seen$/.exec(rest);
+  const [, adjustmentText = sentenceText, says = ''] = /^(.*?) \((.*)\)$/s.exec(sentenceText) ?? [];
+  const unobservedMatch = /^(\S+) in (\S+) cannot be seen$/.exec(adjustmentText);
   if (unobservedMatch !== null) {
     const [, name = '', region = ''] = unobservedMatch;
     return { resource: { kind: 'ecs', name }, region, why: parseCause(says) };
   }
-  return { ...parseAdjustment(rest), why: parseCause(says) };
+  return { ...parseAdjustment(adjustmentText), why: parseCause(says) };
 }
 
 /** `checks` are a drill's checks with their results, or how often the application was checked from outside. */

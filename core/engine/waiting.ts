@@ -16,19 +16,19 @@ export interface AgeAndRetries {
    */
   readonly age_s: number;
   /** How often people chose Retry, for any step. */
-  readonly retries: number;
+  readonly retryCount: number;
 }
 
 export function getAgeAndRetries(operation: Operation, now_ms: number): AgeAndRetries {
   const approvalTimes = operation.rounds.flatMap(({ decision }) =>
     decision?.outcome === 'approved' ? [decision.at] : [],
   );
-  const retries = [...operation.steps.values()].reduce((sum, step) => sum + step.retries, 0);
+  const retryCount = [...operation.steps.values()].reduce((sum, step) => sum + step.retryCount, 0);
   const age_s = secondsSince(approvalTimes[0] ?? operation.request.requestedAt, now_ms);
   const sinceSecondApproval_s = secondsSince(findSecondApprovalTime(operation, approvalTimes), now_ms);
   return {
     age_s: sinceSecondApproval_s > 0 && sinceSecondApproval_s < HOUR_S ? sinceSecondApproval_s : age_s,
-    retries,
+    retryCount,
   };
 }
 
@@ -57,8 +57,8 @@ export function getPausedPollInterval_s(paused_s: number): number {
 }
 
 /** The least time from the beginning of one call of a step to the next, in seconds. */
-export const getMinInvocationInterval_s = ({ age_s, retries }: AgeAndRetries): number =>
-  Math.max(pickByAge(age_s, [1, 60, 300, 600, 900]), retries <= 5 ? 1 : retries <= 20 ? 20 : 60);
+export const getMinInvocationInterval_s = ({ age_s, retryCount }: AgeAndRetries): number =>
+  Math.max(pickByAge(age_s, [1, 60, 300, 600, 900]), retryCount <= 5 ? 1 : retryCount <= 20 ? 20 : 60);
 
 /**
  * Returns the seconds until Muster calls a step again whose function failed more often than Step Functions retries it.
@@ -104,9 +104,9 @@ export const secondsSince = (at: string | undefined, now_ms: number): number =>
   at === undefined ? 0 : Math.max(0, (now_ms - Date.parse(at)) / 1000);
 
 /** Returns when people last decided how a step goes on, by an approval or by Retry. Empty if they never did. */
-export function getLastDecisionTime(operation: Operation, state: StepState | undefined): string {
+export function getLastDecisionTime(operation: Operation, stepState: StepState | undefined): string {
   const approvedAt = findApprovedRound(operation)?.decision?.at ?? '';
-  const resumedAt = state?.resumedAt ?? '';
+  const resumedAt = stepState?.resumedAt ?? '';
   return resumedAt > approvedAt ? resumedAt : approvedAt;
 }
 

@@ -24,10 +24,10 @@ export function hasBegunUserMove({ plan, steps, users }: Pick<Operation, 'plan' 
   return outcome === 'skipped' ? users.at(-1)?.routedTo.join() !== plan.from : endedAt !== undefined;
 }
 
-export function formatWriterBackPause(operation: Pick<Operation, 'plan' | 'steps' | 'users'>): string {
+export function formatWriterBackPauseReason(operation: Pick<Operation, 'plan' | 'steps' | 'users'>): string {
   const { plan } = operation;
-  const wayBack = hasBegunUserMove(operation)
+  const abortAdvice = hasBegunUserMove(operation)
     ? `Abort, then run ${formatReverseCommand(plan)} to send users there`
     : 'Press Abort to stay there';
-  return `the writer is in ${plan.from} again. ${wayBack}. Or move the writer to ${plan.to} again, and press Retry`;
+  return `the writer is in ${plan.from} again. ${abortAdvice}. Or move the writer to ${plan.to} again, and press Retry`;
 }

@@ -1,5 +1,5 @@
 import type { Config } from '../base/config/schema.ts';
-import { leaseTableName } from '../base/names.ts';
+import { getLeaseTableName } from '../base/names.ts';
 import type { FunctionSpec } from './functions.ts';
 
 const MAX_LAMBDA_TIMEOUT_S = 900;
@@ -24,7 +24,7 @@ export function applyConcurrencySetting(
     timeout_s: spec.timeout_s + leaseWait_s,
     environment: {
       ...spec.environment,
-      MUSTER_LEASE_TABLE: leaseTableName(prefix),
+      MUSTER_LEASE_TABLE: getLeaseTableName(prefix),
       MUSTER_LEASE_WAIT_S: String(leaseWait_s),
     },
   };

@@ -45,7 +45,7 @@ export function describeSteps(
 }
 
 function withOwnStepTitle(step: StepDefinition<StepId>, plan: Plan, app: ApplicationConfig): StepDefinition<StepId> {
-  const ownStep = step.point && findOwnStep(step.point, app, plan);
+  const ownStep = step.ownStepPoint && findOwnStep(step.ownStepPoint, app, plan);
   return ownStep === undefined ? step : { ...step, title: ownStep.title };
 }
 

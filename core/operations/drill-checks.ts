@@ -59,11 +59,11 @@ export const listAllDrillLeftovers = (recentOperations: readonly Operation[]): r
   );
 
 /** Returns what a rehearsal changed and Muster has not seen restored. Empty while the rehearsal runs. */
-export function listDrillLeftovers({ plan, ended, steps, undone }: Operation): readonly string[] {
+export function listDrillLeftovers({ plan, ended, steps, rollback }: Operation): readonly string[] {
   if (KIND_TRAITS[plan.kind].changes !== 'rolled-back' || ended === undefined) return [];
   const actTexts = [...steps.values()].flatMap(({ acts }) => acts.map(({ act }) => formatAct(act)));
   return (
-    undone?.left.map(formatFailedAdjustment) ?? actTexts.map((description) => `not taken back yet: ${description}`)
+    rollback?.left.map(formatFailedAdjustment) ?? actTexts.map((description) => `not taken back yet: ${description}`)
   );
 }
 

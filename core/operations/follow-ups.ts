@@ -4,7 +4,7 @@ import { findFenceHolder, findIntentHolder, isBackHomeWithoutFailback } from '..
 import type { LedgerEvent } from '../engine/ledger.ts';
 import type { Operation } from '../engine/operation.ts';
 import type { RescueSnapshot } from '../engine/report.ts';
-import { findStopBeforeSilence, lacksConfirmedFence } from '../steps/fence/verdict.ts';
+import { findStopTimeBeforeSilence, lacksConfirmedFence } from '../steps/fence/verdict.ts';
 import { hasNoStandby } from '../steps/report/failback-summary.ts';
 import { findRescueSnapshot } from '../steps/report/rescue.ts';
 import { lacksConfirmedPin } from '../steps/switch-traffic/moved.ts';
@@ -41,7 +41,7 @@ export function listFollowUps(
 ): readonly FollowUp[] {
   const endedOperations = newestFirst.filter((operation) => operation.ended !== undefined);
   const [intentHolder, fenceHolder] = [findIntentHolder(endedOperations), findFenceHolder(newestFirst)];
-  const listFollowUpIfOpen = (
+  const listIfOpen = (
     kind: Exclude<FollowUp['kind'], 'snapshot'>,
     operation: Operation | undefined,
     isOpen: (operation: Operation) => boolean,
@@ -50,20 +50,20 @@ export function listFollowUps(
       ? [{ kind, operation: operation.id, region: operation.plan.from }]
       : [];
   const standbyCommands = intentHolder === undefined ? [] : getMoveRules(intentHolder.plan).standbyCommands;
-  const stoppedAt = fenceHolder && findStopBeforeSilence(fenceHolder);
+  const stoppedAt = fenceHolder && findStopTimeBeforeSilence(fenceHolder);
   const followUps: readonly FollowUp[] = [
-    ...listFollowUpIfOpen('fence', fenceHolder, lacksConfirmedFence).map((entry) => ({
+    ...listIfOpen('fence', fenceHolder, lacksConfirmedFence).map((entry) => ({
       ...entry,
       ...(stoppedAt !== undefined && { stoppedAt }),
     })),
-    ...listFollowUpIfOpen('code', intentHolder, isInfrastructureCodeOutdated),
+    ...listIfOpen('code', intentHolder, isInfrastructureCodeOutdated),
     ...listSnapshotFollowUps(endedOperations),
-    ...listFollowUpIfOpen(
+    ...listIfOpen(
       'pin',
       intentHolder,
       (operation) => getTrafficMove(operation.plan)?.needsPin === true && lacksConfirmedPin(operation),
     ),
-    ...listFollowUpIfOpen('standby', intentHolder, hasNoStandby).map((entry) => ({
+    ...listIfOpen('standby', intentHolder, hasNoStandby).map((entry) => ({
       ...entry,
       ...(standbyCommands.length > 0 && { commands: standbyCommands }),
     })),

@@ -14,12 +14,12 @@ export interface FunctionSpec {
   /** docs/architecture.md, "Steps and state machines", has the reason. */
   readonly memory_mb: number;
   /** For asynchronous invocations: how often Lambda retries, and the maximum age of an event. */
-  readonly retries: 0 | 1 | 2;
-  readonly maximumAge_s: number;
+  readonly maxRetries: 0 | 1 | 2;
+  readonly maxEventAge_s: number;
   /** How many may run at once. Undefined if only the account limits it. */
   readonly reservedConcurrency?: number;
   /** The function that gets the asynchronous events which were given up. */
-  readonly onFailure?: string;
+  readonly onFailureFunction?: string;
   /** A schedule expression for EventBridge Scheduler. Cron is in UTC. */
   readonly schedule?: string;
   /** Called by EventBridge when an execution of ours ends so. */
@@ -34,8 +34,8 @@ const buildStepLambdaSpec = (id: StepId): FunctionSpec => ({
   // A step checks for 50 s (lambdas/engine/runner/poll.ts), and its last check may take its full time.
   timeout_s: 110,
   memory_mb: 512,
-  retries: 0,
-  maximumAge_s: 60,
+  maxRetries: 0,
+  maxEventAge_s: 60,
   environment: { MUSTER_STEP: id },
 });
 
@@ -47,8 +47,8 @@ export const MAIN_FUNCTIONS: readonly FunctionSpec[] = [
     bundle: 'slack',
     timeout_s: 10,
     memory_mb: 1024,
-    retries: 0,
-    maximumAge_s: 60,
+    maxRetries: 0,
+    maxEventAge_s: 60,
     // Kept free for it whatever else the account runs, and the most that a flood through its public URL can cost.
     reservedConcurrency: 60,
     environment: {},
@@ -59,8 +59,8 @@ export const MAIN_FUNCTIONS: readonly FunctionSpec[] = [
     bundle: 'api',
     timeout_s: 65,
     memory_mb: 512,
-    retries: 0,
-    maximumAge_s: 60,
+    maxRetries: 0,
+    maxEventAge_s: 60,
     environment: {},
   },
   {
@@ -68,9 +68,9 @@ export const MAIN_FUNCTIONS: readonly FunctionSpec[] = [
     bundle: 'command',
     timeout_s: 60,
     memory_mb: 1024,
-    retries: 0,
-    maximumAge_s: 60,
-    onFailure: 'undelivered',
+    maxRetries: 0,
+    maxEventAge_s: 60,
+    onFailureFunction: 'undelivered',
     environment: {},
   },
   {
@@ -78,9 +78,9 @@ export const MAIN_FUNCTIONS: readonly FunctionSpec[] = [
     bundle: 'approve',
     timeout_s: 60,
     memory_mb: 512,
-    retries: 1,
-    maximumAge_s: 180,
-    onFailure: 'undelivered',
+    maxRetries: 1,
+    maxEventAge_s: 180,
+    onFailureFunction: 'undelivered',
     environment: {},
   },
   // Reports dropped events to people. It retries, because Slack may be down for a while.
@@ -89,8 +89,8 @@ export const MAIN_FUNCTIONS: readonly FunctionSpec[] = [
     bundle: 'undelivered',
     timeout_s: 30,
     memory_mb: 512,
-    retries: 2,
-    maximumAge_s: 3600,
+    maxRetries: 2,
+    maxEventAge_s: 3600,
     environment: {},
   },
   // Only one runs at a time, so that no two fence the same home at once. A missed minute is not repeated.
@@ -99,8 +99,8 @@ export const MAIN_FUNCTIONS: readonly FunctionSpec[] = [
     bundle: 'reconciler',
     timeout_s: 60,
     memory_mb: 512,
-    retries: 0,
-    maximumAge_s: 60,
+    maxRetries: 0,
+    maxEventAge_s: 60,
     reservedConcurrency: 1,
     schedule: 'rate(1 minute)',
     environment: {},
@@ -110,8 +110,8 @@ export const MAIN_FUNCTIONS: readonly FunctionSpec[] = [
     bundle: 'released',
     timeout_s: 60,
     memory_mb: 512,
-    retries: 2,
-    maximumAge_s: 3600,
+    maxRetries: 2,
+    maxEventAge_s: 3600,
     onExecutionStatuses: ['FAILED', 'TIMED_OUT', 'ABORTED'],
     environment: {},
   },
@@ -122,8 +122,8 @@ export const MAIN_FUNCTIONS: readonly FunctionSpec[] = [
     bundle: 'notify',
     timeout_s: 60,
     memory_mb: 512,
-    retries: 0,
-    maximumAge_s: 60,
+    maxRetries: 0,
+    maxEventAge_s: 60,
     reservedConcurrency: 1,
     environment: {},
   },
@@ -134,21 +134,29 @@ export const MAIN_FUNCTIONS: readonly FunctionSpec[] = [
     bundle: 'archive',
     timeout_s: 60,
     memory_mb: 512,
-    retries: 2,
-    maximumAge_s: 3600,
+    maxRetries: 2,
+    maxEventAge_s: 3600,
     schedule: 'cron(47 9 * * ? *)',
     environment: {},
   },
   // Forwards Aurora's events from home to the standby's topic.
-  { name: 'relay', bundle: 'relay', timeout_s: 30, memory_mb: 256, retries: 2, maximumAge_s: 3600, environment: {} },
+  {
+    name: 'relay',
+    bundle: 'relay',
+    timeout_s: 30,
+    memory_mb: 256,
+    maxRetries: 2,
+    maxEventAge_s: 3600,
+    environment: {},
+  },
   // Plays the person of the daily self-test, and waits for its end. That may take most of a quarter of an hour.
   {
     name: SELF_TEST,
     bundle: SELF_TEST,
     timeout_s: 900,
     memory_mb: 256,
-    retries: 0,
-    maximumAge_s: 3600,
+    maxRetries: 0,
+    maxEventAge_s: 3600,
     schedule: 'cron(17 9 * * ? *)',
     environment: {},
   },
@@ -159,8 +167,8 @@ export const MAIN_FUNCTIONS: readonly FunctionSpec[] = [
     bundle: 'watch',
     timeout_s: 60,
     memory_mb: 256,
-    retries: 0,
-    maximumAge_s: 180,
+    maxRetries: 0,
+    maxEventAge_s: 180,
     reservedConcurrency: 1,
     schedule: 'rate(1 minute)',
     environment: {},
@@ -171,9 +179,9 @@ export const MAIN_FUNCTIONS: readonly FunctionSpec[] = [
     bundle: 'readiness',
     timeout_s: 900,
     memory_mb: 512,
-    retries: 0,
+    maxRetries: 0,
     // The reconciler starts it after a move, which may have to wait for the hourly run.
-    maximumAge_s: 1_200,
+    maxEventAge_s: 1_200,
     reservedConcurrency: 1,
     schedule: 'cron(52 * * * ? *)',
     environment: {},
@@ -184,8 +192,8 @@ export const MAIN_FUNCTIONS: readonly FunctionSpec[] = [
     bundle: 'reminders',
     timeout_s: 60,
     memory_mb: 512,
-    retries: 0,
-    maximumAge_s: 60,
+    maxRetries: 0,
+    maxEventAge_s: 60,
     schedule: 'rate(1 hour)',
     environment: {},
   },
@@ -195,11 +203,19 @@ export const MAIN_FUNCTIONS: readonly FunctionSpec[] = [
     bundle: 'deploy-guard',
     timeout_s: 60,
     memory_mb: 512,
-    retries: 0,
-    maximumAge_s: 60,
+    maxRetries: 0,
+    maxEventAge_s: 60,
     environment: {},
   },
-  { name: 'crashed', bundle: 'crashed', timeout_s: 30, memory_mb: 512, retries: 0, maximumAge_s: 60, environment: {} },
+  {
+    name: 'crashed',
+    bundle: 'crashed',
+    timeout_s: 30,
+    memory_mb: 512,
+    maxRetries: 0,
+    maxEventAge_s: 60,
+    environment: {},
+  },
   ...STEP_DEFINITIONS.map(({ id }) => buildStepLambdaSpec(id)),
 ];
 
@@ -212,8 +228,8 @@ export const FLAG_ENDPOINT_FUNCTION: FunctionSpec = {
   bundle: 'flag-endpoint',
   timeout_s: 3,
   memory_mb: 256,
-  retries: 0,
-  maximumAge_s: 60,
+  maxRetries: 0,
+  maxEventAge_s: 60,
   // Sixteen of Route 53's checkers ask every 10 s, which is about two a second. Each request takes some tens of
   // milliseconds.
   reservedConcurrency: 5,
@@ -226,8 +242,8 @@ export const AWAIT_HEALTH_CHECK_FUNCTION: FunctionSpec = {
   bundle: 'await-check',
   timeout_s: 900,
   memory_mb: 256,
-  retries: 0,
-  maximumAge_s: 60,
+  maxRetries: 0,
+  maxEventAge_s: 60,
   environment: {},
 };
 
@@ -237,8 +253,8 @@ export const WEBHOOK_FUNCTION: FunctionSpec = {
   bundle: 'webhook',
   timeout_s: 10,
   memory_mb: 512,
-  retries: 0,
-  maximumAge_s: 60,
+  maxRetries: 0,
+  maxEventAge_s: 60,
   // Limits the cost of a flood through its public URL. This reserves no capacity of Slack's receiver.
   reservedConcurrency: 2,
   environment: {},

@@ -6,7 +6,7 @@ import { findDatabaseToDelete, getDatabaseDeletion } from '../data/rebuild.ts';
 import { computeCurrentLossBound_s, type HomeResponse } from './loss.ts';
 import type { Plan, PlanFacts } from './plan.ts';
 import type { Topology } from './topology.ts';
-import { findUnfenceInvalidation, risksTwoWriters } from './two-writers.ts';
+import { findReasonForMoreApprovals, risksTwoWriters } from './two-writers.ts';
 
 /**
  * Returns whether the plan gives up data that the standby does not have yet. Then the requester and the approvers type
@@ -59,7 +59,7 @@ export function findApprovalInvalidation(
   facts: PlanFacts,
   { database, at, home }: { readonly database: Topology['database']; readonly at: string; readonly home: HomeResponse },
 ): string | undefined {
-  if (plan.database.method === 'none') return findUnfenceInvalidation(plan, database);
+  if (plan.database.method === 'none') return findReasonForMoreApprovals(plan, database);
   const targetChange = database?.known === true ? findWriterOrTargetChange(plan.database, database.value) : undefined;
   if (targetChange !== undefined) return targetChange;
   const { method } = plan.database;
@@ -72,8 +72,8 @@ export function findApprovalInvalidation(
     : undefined;
 }
 
-function findWriterOrTargetChange(plan: DatabasePlan, observed: DatabaseObserved): string | undefined {
-  const { method, writerArn, targetArn } = plan;
+function findWriterOrTargetChange(databasePlan: DatabasePlan, observed: DatabaseObserved): string | undefined {
+  const { method, writerArn, targetArn } = databasePlan;
   const cluster = observed.standbyCluster;
   if (cluster.known && cluster.value.arn !== targetArn) {
     return `the target was ${targetArn} and is now ${cluster.value.arn}`;
@@ -89,7 +89,7 @@ function findWriterOrTargetChange(plan: DatabasePlan, observed: DatabaseObserved
   if (currentWriterArn !== writerArn)
     return `the writer was ${writerArn ?? 'unknown'} and is now ${currentWriterArn ?? 'unknown'}`;
   const member = findMember(observed, targetArn);
-  if (member === undefined) return `${targetArn} no longer follows the writer of ${plan.globalCluster}`;
+  if (member === undefined) return `${targetArn} no longer follows the writer of ${databasePlan.globalCluster}`;
   return method === 'switchover' && member.synchronization === 'pending-resync'
     ? 'the standby is resynchronising now (pending-resync)'
     : undefined;

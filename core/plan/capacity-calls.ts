@@ -33,9 +33,9 @@ export function findServiceStartStep(
 ): 'scale-out' | 'switch-workers' | undefined {
   if (excludedServices.includes(service.name)) return undefined;
   // Such a database's fence waits for the scale-out.
-  const fenceWaitsForScaleOut = getMoveRules({ database }).findCallObstacle !== null;
-  const waitsForFence = KIND_TRAITS[kind].fence === 'awaited' || oneRegionTables !== undefined || fenceWaitsForScaleOut;
-  return isWorkerService(service) && waitsForFence ? 'switch-workers' : 'scale-out';
+  const isFenceAfterScaleOut = getMoveRules({ database }).findCallObstacle !== null;
+  const mustAwaitFence = KIND_TRAITS[kind].fence === 'awaited' || oneRegionTables !== undefined || isFenceAfterScaleOut;
+  return isWorkerService(service) && mustAwaitFence ? 'switch-workers' : 'scale-out';
 }
 
 /**

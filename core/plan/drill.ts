@@ -66,12 +66,12 @@ const isStandbyInDnsAnswer = ({ traffic }: Topology): boolean =>
 /** Returns whether the standby has users as on every day: records route by location, and both regions can serve. */
 function isSharedByLocation(app: ApplicationConfig, topology: Topology): boolean {
   const { home, intendedRegion, recordSets } = topology;
-  const routesByLocation = recordSets?.known
+  const hasLocationRouting = recordSets?.known
     ? recordSets.value.some(({ routing }) => isLocationRouting(routing))
     : isRoutedByLocation(app.traffic);
   const hasIdleTasks = listBalancedServicesIdleAtZero(app).length === 0;
   const isAtHome = home.verdict === 'healthy' && intendedRegion !== app.standby;
-  return routesByLocation && hasIdleTasks && isAtHome && isStandbyInDnsAnswer(topology);
+  return hasLocationRouting && hasIdleTasks && isAtHome && isStandbyInDnsAnswer(topology);
 }
 
 /**
@@ -85,15 +85,15 @@ function findStandbyActivity(
   isStandbyShared: boolean,
 ): { readonly why: string; readonly advice: string } | undefined {
   const { database, intendedRegion, traffic } = topology;
-  const describeMove = (sign: string) => ({
-    why: `${name} runs in ${standby} (${sign})`,
+  const adviseFailback = (evidence: string) => ({
+    why: `${name} runs in ${standby} (${evidence})`,
     advice: `Move it home first: \`/dr failback ${name}\`.`,
   });
   const observed = database?.known === true ? database.value : undefined;
   if (observed !== undefined && (findWriter(observed)?.region === standby || isStandalone(observed)))
-    return describeMove('the writer is there');
+    return adviseFailback('the writer is there');
   if (!traffic.known || !isStandbyInDnsAnswer(topology) || isStandbyShared) return undefined;
-  if (intendedRegion === standby) return describeMove('users are led there');
+  if (intendedRegion === standby) return adviseFailback('users are led there');
   return {
     why: `DNS sends ${traffic.value.answer === 'mixed' ? 'some' : 'the'} users of ${name} to ${standby}`,
     advice: `\`/dr status ${name}\` shows whether home works. If it is down, type \`/dr promote ${name}\`.`,

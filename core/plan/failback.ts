@@ -94,7 +94,7 @@ function planTrafficHome({ traffic }: ApplicationConfig): Plan['traffic'] {
     record,
     ...(names.length === 0 ? {} : { names }),
     target: traffic.home.target,
-    ...getTrafficRules(traffic).failback.fields,
+    ...getTrafficRules(traffic).failbackExtras.fields,
   };
 }
 
@@ -129,7 +129,7 @@ function buildFailbackFacts(
     notices: [
       ...databaseDecision.notices,
       ...warnings,
-      ...getTrafficRules(app.traffic).failback.notices,
+      ...getTrafficRules(app.traffic).failbackExtras.notices,
       ...loadNotices.notices,
       ...(topology.home.verdict === 'impaired'
         ? [`${app.home} is impaired. Muster checks its application again before the writer moves.`]

@@ -20,36 +20,36 @@ export const areUsersUnanswered = ({ fronts }: Pick<Topology, 'fronts'>): boolea
 export const hasUnknownFacts = (topology: Topology): boolean =>
   containsUnknownValue(topology) || areUsersUnanswered(topology);
 
-/** Returns `first`, with each unknown fact taken from `later`. Known facts stay, because the bound on the loss relies on them. */
-export function fillUnknownFacts(first: Topology, later: Topology): Topology {
-  const { home: _, ...facts } = first;
-  const database = rebaseLagAge(later.database, later.at, first.at);
-  const homeDatabase = rebaseLagAge(later.homeDatabase, later.at, first.at);
+/** Returns `earlier`, with each unknown fact taken from `later`. Known facts stay, because the bound on the loss relies on them. */
+export function fillUnknownFacts(earlier: Topology, later: Topology): Topology {
+  const { home: _, ...facts } = earlier;
+  const database = rebaseLagAge(later.database, later.at, earlier.at);
+  const homeDatabase = rebaseLagAge(later.homeDatabase, later.at, earlier.at);
   const filledFacts = fillUnknownValues(facts, { ...later, database, homeDatabase }) as typeof facts;
   // These carry their own time, so the newer ones are the better ones.
-  if (later.fronts === undefined) return { ...filledFacts, home: first.home };
+  if (later.fronts === undefined) return { ...filledFacts, home: earlier.home };
   // Who answers users follows from where DNS leads at that time.
   return {
     ...filledFacts,
-    home: first.home,
+    home: earlier.home,
     fronts: later.fronts,
     ...(later.traffic.known && { traffic: later.traffic }),
   };
 }
 
-/** Returns `later`, with the lag of `first` if it has none. Copied data stays copied, so an older lag is still a bound. */
-export function withEarlierLag(first: Topology, later: Topology): Topology {
-  const earlierDatabase = rebaseLagAge(first.database, first.at, later.at);
+/** Returns `later`, with the lag of `earlier` if it has none. Copied data stays copied, so an older lag is still a bound. */
+export function withEarlierLag(earlier: Topology, later: Topology): Topology {
+  const earlierDatabase = rebaseLagAge(earlier.database, earlier.at, later.at);
   if (later.database?.known !== true || later.database.value.lag.known || earlierDatabase?.known !== true) return later;
   const { lag } = earlierDatabase.value;
   return lag.known ? { ...later, database: known({ ...later.database.value, lag }) } : later;
 }
 
-function fillUnknownValues(first: unknown, later: unknown): unknown {
-  if (!isObject(first) || !isObject(later) || !containsUnknownValue(first)) return first;
-  if (isUnknownOrPartial(first)) return isUnknownOrPartial(later) ? first : later;
-  if (Array.isArray(first)) return first.map((child, index) => fillUnknownValues(child, later[index]));
-  return Object.fromEntries(Object.entries(first).map(([key, child]) => [key, fillUnknownValues(child, later[key])]));
+function fillUnknownValues(earlier: unknown, later: unknown): unknown {
+  if (!isObject(earlier) || !isObject(later) || !containsUnknownValue(earlier)) return earlier;
+  if (isUnknownOrPartial(earlier)) return isUnknownOrPartial(later) ? earlier : later;
+  if (Array.isArray(earlier)) return earlier.map((child, index) => fillUnknownValues(child, later[index]));
+  return Object.fromEntries(Object.entries(earlier).map(([key, child]) => [key, fillUnknownValues(child, later[key])]));
 }
 
 /**

@@ -18,9 +18,9 @@ export function getRunMode({ kind, drill, forced }: Pick<Plan, 'kind' | 'drill' 
 
 /** The rules that depend on an operation's nature, whatever its kind. */
 const RUN_MODE_RULES = {
-  real: { isPractice: false, mark: '', busy: 'already-running' },
-  'live drill': { isPractice: true, mark: 'DRILL: ', busy: 'drill-running' },
-  rehearsal: { isPractice: true, mark: '', busy: 'already-running' },
+  real: { isPractice: false, textPrefix: '', busyRefusalCode: 'already-running' },
+  'live drill': { isPractice: true, textPrefix: 'DRILL: ', busyRefusalCode: 'drill-running' },
+  rehearsal: { isPractice: true, textPrefix: '', busyRefusalCode: 'already-running' },
 } as const;
 
 export const getRunModeRules = (plan: Plan): (typeof RUN_MODE_RULES)[RunMode] => RUN_MODE_RULES[getRunMode(plan)];

@@ -122,10 +122,10 @@ export function listLoadNotices({
   lacks: whyNoSamples,
 }: PlannedLoad): Record<'warnings' | 'notices', readonly string[]> {
   const warnings = (['active.max', 'quota'] as const).flatMap((cap) => {
-    const [first, ...others] = grownServices.filter((growth) => growth.cap === cap);
-    if (first === undefined) return [];
-    const { service, count, peak, unit } = first;
-    const overflowNote = others.length === 0 ? '' : `, like ${formatCount(others.length, 'more service')}`;
+    const [firstCapped, ...otherCapped] = grownServices.filter((growth) => growth.cap === cap);
+    if (firstCapped === undefined) return [];
+    const { service, count, peak, unit } = firstCapped;
+    const overflowNote = otherCapped.length === 0 ? '' : `, like ${formatCount(otherCapped.length, 'more service')}`;
     return [`${service} gets ${count} of ${formatCount(peak, unit)}, capped by ${CAP_LABELS[cap]}${overflowNote}.`];
   });
   const unlistedCount = grownServices.length - MAX_LISTED_SERVICES;

@@ -55,8 +55,7 @@ export function hasReplicatedWriteAfter(instant: string, lag: Observed<LagPoint>
   return addSeconds(readAt, -(age_s + newest_ms / 1000)) > instant;
 }
 
-const mayMetricOutliveSourceDatabase = (lag: Observed<LagPoint>): boolean =>
-  lag.known && lag.value.newest_ms !== undefined;
+const canMetricOutliveSource = (lag: Observed<LagPoint>): boolean => lag.known && lag.value.newest_ms !== undefined;
 
 /** Returns until when the standby has everything by a later check than the plan's, or else by the plan's own. */
 export function getLatestReplicatedUntil(
@@ -65,7 +64,7 @@ export function getLatestReplicatedUntil(
   at: string,
 ): Observed<string> {
   const replicatedUntilAtPlan = getReplicatedUntil(planObservation.lag, planObservation.observedAt);
-  return planObservation.verdict === 'lost' && mayMetricOutliveSourceDatabase(lag)
+  return planObservation.verdict === 'lost' && canMetricOutliveSource(lag)
     ? replicatedUntilAtPlan
     : pickLatestReplicatedUntil(replicatedUntilAtPlan, getReplicatedUntil(lag, at));
 }
@@ -149,13 +148,13 @@ export function computeCurrentLossBound_s(
 export interface ForcedMoveFacts {
   readonly from: string;
   /** Until when the new writer certainly has everything. */
-  readonly copiedUntil: Observed<string>;
+  readonly replicatedUntil: Observed<string>;
   /** Since when home was silent in every check, including the last one. Undefined if it was not. */
   readonly silentSince: string | undefined;
   /** Since when Muster saw nothing of the application run at home. */
   readonly fencedAt: string | undefined;
   /** Why something in the standby could write to the old writer. Undefined if nothing could. */
-  readonly writesAcross: string | undefined;
+  readonly whyCrossRegionWrites: string | undefined;
 }
 
 /** The most that was lost, and how Muster knows that. */
@@ -167,8 +166,8 @@ export interface ReportedLoss {
 }
 
 export function computeReportedLoss(move: ForcedMoveFacts): ReportedLoss {
-  const { from, copiedUntil, fencedAt, writesAcross } = move;
-  if (!copiedUntil.known) return { rpo_s: null, how: `not measured: ${copiedUntil.why}` };
+  const { from, replicatedUntil, fencedAt, whyCrossRegionWrites } = move;
+  if (!replicatedUntil.known) return { rpo_s: null, how: `not measured: ${replicatedUntil.why}` };
   const wroteUntil = move.silentSince ?? fencedAt;
   if (wroteUntil === undefined) {
     return {
@@ -178,21 +177,21 @@ export function computeReportedLoss(move: ForcedMoveFacts): ReportedLoss {
     };
   }
   // A home that is silent in every respect takes no writes from another region either.
-  if (move.silentSince === undefined && writesAcross !== undefined) {
+  if (move.silentSince === undefined && whyCrossRegionWrites !== undefined) {
     return {
       rpo_s: null,
       isUnbounded: true,
-      how: `not bounded: ${writesAcross}, so the standby may have written to ${from}’s old writer`,
+      how: `not bounded: ${whyCrossRegionWrites}, so the standby may have written to ${from}’s old writer`,
     };
   }
-  const bound = computeLossBound_s(copiedUntil, wroteUntil);
+  const bound_s = computeLossBound_s(replicatedUntil, wroteUntil);
   const stopEvidence =
     move.silentSince === undefined
       ? `nothing of it was seen to run in ${from} from ${formatClockTime(wroteUntil)} on`
       : `${from} was silent in every look from ${formatClockTime(wroteUntil)} on`;
   return {
-    rpo_s: bound.known ? bound.value : null,
-    how: `upper bound: the standby had everything until ${formatClockTime(copiedUntil.value)} (replication lag and age of its data point), and ${stopEvidence}`,
+    rpo_s: bound_s.known ? bound_s.value : null,
+    how: `upper bound: the standby had everything until ${formatClockTime(replicatedUntil.value)} (replication lag and age of its data point), and ${stopEvidence}`,
   };
 }
 

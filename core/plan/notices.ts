@@ -45,8 +45,8 @@ export function listUnboundedLossNotices(
   homeVerdict: HomeVerdict,
   whyCrossRegionWrites: string | null,
 ): string[] {
-  const mayLoseData = forced && (database.method === 'failover' || database.method === 'detach');
-  if (!mayLoseData || whyCrossRegionWrites === null || homeVerdict === 'lost') return [];
+  const canLoseWrites = forced && (database.method === 'failover' || database.method === 'detach');
+  if (!canLoseWrites || whyCrossRegionWrites === null || homeVerdict === 'lost') return [];
   return [
     `Writes to the old database in ${from} during the move would be lost too. The application may make some (${whyCrossRegionWrites}).`,
   ];

@@ -20,16 +20,16 @@ export const hasServicesOrWorkers = ({ services, workers }: Pick<ApplicationConf
 
 /**
  * Returns the notice that users are cut off on purpose, or that people have to do it. Empty if neither holds.
- * `movesUsersByItself`: Route 53 fails over as soon as the tasks stop, and only a closed listener keeps users out.
+ * `hasDnsFailover`: Route 53 fails over as soon as the tasks stop, and only a closed listener keeps users out.
  */
 export function listWriteStopNotices(
   { from, forced }: { readonly from: string; readonly forced: boolean },
   app: ApplicationConfig,
-  movesUsersByItself = false,
+  hasDnsFailover = false,
 ): readonly string[] {
   const tables = listOneRegionTables(app).join(', ');
   if (forced || tables === '') return [];
-  if (movesUsersByItself && app.listener === undefined && hasServicesOrWorkers(app)) {
+  if (hasDnsFailover && app.listener === undefined && hasServicesOrWorkers(app)) {
     return [
       `Without a listener the move will pause, because both regions would write to ${tables}. Route 53 fails over as soon as Muster stops the tasks in ${from}. Configure a listener in muster.yaml first, or accept that with Skip.`,
     ];

@@ -194,9 +194,9 @@ function canCurrentUsersWriteIn(placement: Placement, region: string): Observed<
   if (mayWriteDuringDetach(placement, region)) return unknown('the old writer may take writes during a detach');
   const { writer } = placement;
   const writeAccess = canWriteIfRoutedTo(withOldWriterAsWriter(placement, region), region);
-  const isWriterEndpointUnverified =
+  const isEndpointUnverified =
     hasUnverifiedEndpoint(placement) && writer?.known === true && writer.value.region === region;
-  return writeAccess.known && writeAccess.value && isWriterEndpointUnverified
+  return writeAccess.known && writeAccess.value && isEndpointUnverified
     ? unknown(`the database’s endpoint has changed, and no write in ${region} was seen since`)
     : writeAccess;
 }
@@ -207,10 +207,12 @@ export function getUserAccess(placement: Placement): Observed<UserAccess> {
   if (!dns.known) return unknown(dns.why);
   const writeAccessByRegion = listUserRegions(placement).map((region) => ({
     region,
-    can: canCurrentUsersWriteIn(placement, region),
+    writeAccess: canCurrentUsersWriteIn(placement, region),
   }));
-  const writableRegions = writeAccessByRegion.flatMap(({ region, can }) => (can.known && can.value ? [region] : []));
-  const unknownAccess = writeAccessByRegion.map(({ can }) => can).find((can) => !can.known);
+  const writableRegions = writeAccessByRegion.flatMap(({ region, writeAccess }) =>
+    writeAccess.known && writeAccess.value ? [region] : [],
+  );
+  const unknownAccess = writeAccessByRegion.map(({ writeAccess: access }) => access).find((access) => !access.known);
   if (dns.value.length > 0) {
     if (unknownAccess?.known === false) return unknown(unknownAccess.why);
     return known({
@@ -228,8 +230,8 @@ export function getUserAccess(placement: Placement): Observed<UserAccess> {
   });
   const possibleOrigins = writableRegions.filter((region) => {
     const { frontDoor } = getRegionPlacement(placement, region);
-    const headerFingerprint = frontDoor.known ? frontDoor.value.signature : undefined;
-    return headerFingerprint === undefined || headerFingerprint === publicHealth.value.signature;
+    const signature = frontDoor.known ? frontDoor.value.signature : undefined;
+    return signature === undefined || signature === publicHealth.value.signature;
   });
   if (possibleOrigins.length > 0)
     return known({ canWrite: 'all', regions: possibleOrigins.length === 1 ? possibleOrigins : [] });

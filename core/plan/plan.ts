@@ -127,7 +127,7 @@ export const hashPlan = (plan: Plan, digest: Digest): string => digest(toCanonic
  * the plan carries. Pure.
  */
 export function planPromote(
-  name: string,
+  application: string,
   app: ApplicationConfig,
   topology: Topology,
   choice: MethodChoice = 'proposed',
@@ -136,7 +136,7 @@ export function planPromote(
   const missingServices = listUnobservedServices(app, topology).flatMap(({ name, isMissing }) =>
     isMissing ? [name] : [],
   );
-  const refusal = findPromoteRefusal(name, app, topology, missingServices);
+  const refusal = findPromoteRefusal(application, app, topology, missingServices);
   if (refusal !== undefined) return err(refusal);
   const rules = getDatabaseRules(app);
   const homeInstance =
@@ -168,7 +168,7 @@ export function planPromote(
   const lossyStores = databaseDecision.forced
     ? (storeLosses ?? []).flatMap(({ loss, name }) => (loss === 'none' ? [] : [name]))
     : [];
-  const crossRegionWriteReason = rules.findCrossRegionWriteRisk(topology.database);
+  const crossRegionWriteRisk = rules.findCrossRegionWriteRisk(topology.database);
   const reasonToStay = findReasonToStay(topology, app.home);
   const plannedLoad =
     topology.draftLoad ?? planLoad(app, topology.loadSamples, { region: app.home, services: topology.homeServices });
@@ -177,7 +177,7 @@ export function planPromote(
   const plan: Plan = {
     version: 1,
     kind: 'promote',
-    application: name,
+    application,
     from: app.home,
     to: app.standby,
     database: databaseDecision.plan,
@@ -196,8 +196,8 @@ export function planPromote(
   const trafficNotices = trafficRules.listNotices(plan.from, plan.to, topology);
   const recordSets = topology.recordSets?.known ? topology.recordSets.value : [];
   const warnings = [
-    ...listWriteStopNotices(plan, app, trafficRules.movesUsersByItself(recordSets)),
-    ...listPlanWarnings(app, topology, plan, databaseDecision.notices, crossRegionWriteReason),
+    ...listWriteStopNotices(plan, app, trafficRules.canFailOverWhenHomeStops(recordSets)),
+    ...listPlanWarnings(app, topology, plan, databaseDecision.notices, crossRegionWriteRisk),
     ...loadNotices.warnings,
   ];
   return ok({
@@ -216,7 +216,7 @@ export function planPromote(
       ...(storeLosses === undefined ? {} : { data: storeLosses }),
       ...toLoadFacts(load),
       ...(homeInstance === undefined ? {} : { homeInstance }),
-      writesAcross: crossRegionWriteReason,
+      writesAcross: crossRegionWriteRisk,
       ...estimateDowntime(app, plan, getMoveRules(plan).durationRange_s),
       ...(trafficNotices.isDowntimeOpen ? { isDowntimeOpen: true } : {}),
       notices: [...warnings, ...trafficNotices.notices, ...loadNotices.notices, ...listStandardNotices(plan)],
@@ -239,10 +239,10 @@ function findPromoteRefusal(
     const account = app.account?.id ?? '';
     return refuse('account-closed', { account, why: topology.accessError, stack: getAccessStackName(account) });
   }
-  const recordFault = topology.recordSets?.known
+  const moveBlocker = topology.recordSets?.known
     ? getTrafficRules(app.traffic).findMoveBlocker(topology.recordSets.value)
     : undefined;
-  if (recordFault !== undefined) return refuse('record-not-movable', { why: recordFault });
+  if (moveBlocker !== undefined) return refuse('record-not-movable', { why: moveBlocker });
   if (!topology.isBegun && isPromoteComplete(app, topology))
     return refuse('already-promoted', { application, region: app.standby });
   return missingServices.length > 0 && missingServices.length === app.services.length

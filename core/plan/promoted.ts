@@ -22,12 +22,12 @@ export function areUsersInStandby(
   { intendedRegion, isBegun, recordSets, traffic }: Topology,
 ): boolean {
   if (!traffic.known || traffic.value.answer !== 'standby') return false;
-  const mayOthersReachHome = recordSets?.known
+  const maySomeUsersReachHome = recordSets?.known
     ? recordSets.value.some(
         ({ routing, target }) => isLocationRouting(routing) && isTargetInSourceRegion(target, app.traffic),
       )
     : isRoutedByLocation(app.traffic);
-  return !mayOthersReachHome || isBegun === true || intendedRegion === app.standby;
+  return !maySomeUsersReachHome || isBegun === true || intendedRegion === app.standby;
 }
 
 /**

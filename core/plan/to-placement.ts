@@ -65,7 +65,7 @@ export function toWriterPlacement(
   const { home, standby } = app;
   const { failover, members, standbyCluster, status } = observed;
   const writerRegion = getWriterMovement(observed) === 'settled' ? findWriterRegion(observed, standby) : null;
-  const hasBothMembers = [home, standby].every((entry) => members.some((member) => member.region === entry));
+  const hasBothMembers = [home, standby].every((region) => members.some((member) => member.region === region));
   const hasWriteForwarding =
     isForwarding ?? (standbyCluster.known && standbyCluster.value.writeForwarding === 'enabled');
   const hasGlobalEndpoint = getDatabaseRules(app).hasGlobalEndpoint;
@@ -108,10 +108,10 @@ export function toPlacement(topology: Topology, app: ApplicationConfig): Placeme
   const toServices = (observations: readonly Observed<ServiceObserved>[]): RegionPlacement['services'] =>
     Object.fromEntries(
       app.services.flatMap(({ name }, index) => {
-        const entry = observations[index];
-        return entry === undefined
+        const observed = observations[index];
+        return observed === undefined
           ? []
-          : [[name, mapKnownValue({ ...entry, at }, ({ desired, running }) => ({ desired, running }))]];
+          : [[name, mapKnownValue({ ...observed, at }, ({ desired, running }) => ({ desired, running }))]];
       }),
     );
   const standbyCluster = database?.known === true ? database.value.standbyCluster : database;

@@ -37,7 +37,7 @@ export function findTwoWriterRisk(home: string, database: Topology['database']):
 }
 
 /** Returns why a plan that one person approved now needs more approvals, or undefined if it does not. */
-export function findUnfenceInvalidation(plan: AcceptedRisk, database: Topology['database']): string | undefined {
+export function findReasonForMoreApprovals(plan: AcceptedRisk, database: Topology['database']): string | undefined {
   const risk = isSafeUnfence(plan) ? findTwoWriterRisk(plan.to, database) : undefined;
   return risk === undefined ? undefined : `${plan.to} is not seen to be the only writer any more: ${risk}`;
 }

@@ -102,7 +102,7 @@ function chooseWorkersRegion({
   const writerRegion = getWriterRegion(placement);
   const [usersRegion, ...otherRegions] = listUserRegions(placement);
   if (interruption !== undefined) {
-    if (runningMove !== undefined && interruption.sign === undefined) return null;
+    if (runningMove !== undefined && interruption.backHomeEvidence === undefined) return null;
     return writerRegion === undefined && otherRegions.length === 0 ? usersRegion : writerRegion;
   }
   if (writerRegion !== undefined) return writerRegion;
@@ -134,14 +134,14 @@ export function describeExternalMove(
     : move.movedParts[0] === 'writer'
       ? `The writer of ${application} was`
       : `Users of ${application} were`;
-  const { workers: intendedWorkersRegion } = getIntent(intentHolder);
-  const activeWorkers = listActiveWorkers(placement, intendedWorkersRegion, app);
+  const { workers: intendedRegion } = getIntent(intentHolder);
+  const activeWorkers = listActiveWorkers(placement, intendedRegion, app);
   const workersStateText =
     countWorkers(activeWorkers) <= (stoppedWorkers === undefined ? 0 : countWorkers(stoppedWorkers))
       ? 'are stopped'
       : 'still run';
   const wereWorkersStopped = intentHolder.home.fenceActs.some(
-    ({ change, runsTwice }) => runsTwice && change.region === intendedWorkersRegion,
+    ({ change, runsTwice }) => runsTwice && change.region === intendedRegion,
   );
   const hasWorkers = wereWorkersStopped || countWorkers(activeWorkers) > 0;
   const isAnyWorkerIdle =
@@ -151,7 +151,7 @@ export function describeExternalMove(
   const idleText = isAnyWorkerIdle ? `, and not all run in ${move.to}` : '';
   const workersSentence =
     hasWorkers && (writerRegion ?? move.to) === move.to
-      ? ` Its workers in ${intendedWorkersRegion} ${workersStateText}${idleText}.`
+      ? ` Its workers in ${intendedRegion} ${workersStateText}${idleText}.`
       : '';
   const command = formatMoveCommand(writerRegion ?? move.to, application, app);
   return { cause: 'moved', command, says: `${subject} moved to ${move.to} outside Muster.${workersSentence}` };
@@ -167,10 +167,10 @@ export function describeGuardRefusal(
   now_ms: number,
 ): BlockedIntent | undefined {
   const { app, intentHolder } = facts;
-  const { application, home, request, undone } = operation;
+  const { application, home, request, rollback } = operation;
   // A later move has decided what runs where, and nothing before it is rolled back.
   if (intentHolder !== undefined && intentHolder.request.draftedAt > request.draftedAt) return undefined;
-  const refusedAdjustments = [undone, home.restored, home.scaledIn].flatMap((adjustments) => {
+  const refusedAdjustments = [rollback, home.restored, home.scaledIn].flatMap((adjustments) => {
     const age_s = adjustments === undefined ? 0 : (now_ms - Date.parse(adjustments.at)) / 1000;
     return age_s > getPropagationTime_s(app) ? (adjustments?.left.filter(isRefusedByGuard) ?? []) : [];
   });

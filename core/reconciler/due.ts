@@ -1,11 +1,11 @@
 import type { ApplicationConfig } from '../base/config/schema.ts';
 import { KIND_TRAITS } from '../base/kinds.ts';
+import { isAdjustmentDue } from '../engine/adjustment-due.ts';
 import { findIntentHolder, isHomeNeededToServe, isSuccessfulMove, mayHaveMovedApplication } from '../engine/intent.ts';
 import type { Operation } from '../engine/operation.ts';
 import { getStepData } from '../engine/step-result.ts';
 import { getApprovedAppOr } from '../engine/terms.ts';
 import { planRollback } from '../engine/undo.ts';
-import { isAdjustmentDue } from '../engine/work-due.ts';
 import { hasBegunUserMove } from '../engine/writer-back.ts';
 import { findBake } from '../slack/bake.ts';
 import { findInterruption } from '../steps/interruption.ts';
@@ -23,17 +23,17 @@ export function findDueRollback(
 ): Operation | undefined {
   for (const operation of newestFirst) {
     if (isSuccessfulMove(operation) || mayHaveMovedApplication(operation)) return undefined;
-    const { ended, plan, undone } = operation;
+    const { ended, plan, rollback } = operation;
     const approvedApp = getApprovedAppOr(app, operation);
     const rollbackSettings = planRollback(operation, approvedApp);
-    if (ended === undefined || rollbackSettings.length === 0 || undone?.left.length === 0) continue;
+    if (ended === undefined || rollbackSettings.length === 0 || rollback?.left.length === 0) continue;
     // Another duty cleans up rehearsals. The older state has to wait for that.
     if (KIND_TRAITS[plan.kind].changes === 'rolled-back') return undefined;
     const keepsPrewarm =
-      ended.outcome === 'expired' && undone === undefined && rollbackSettings.every(({ side }) => side === 'standby');
+      ended.outcome === 'expired' && rollback === undefined && rollbackSettings.every(({ side }) => side === 'standby');
     const dueAt_ms = Date.parse(ended.at) + (keepsPrewarm ? approvedApp.prewarmKept_minutes * 60_000 : 0);
     if (now_ms < dueAt_ms) return undefined;
-    if (isAdjustmentDue(dueAt_ms, undone, now_ms)) return operation;
+    if (isAdjustmentDue(dueAt_ms, rollback, now_ms)) return operation;
   }
   return undefined;
 }
@@ -74,25 +74,25 @@ export function hasLaterRollbackIn(
   const isInRegion = (part: { readonly region: string }): boolean => part.region === region;
   const hasPendingRollback = (operation: Operation): boolean =>
     planRollback(operation, getApprovedAppOr(app, operation)).some(({ change }) => isInRegion(change)) &&
-    (operation.undone?.left.some(isInRegion) ?? true);
+    (operation.rollback?.left.some(isInRegion) ?? true);
   return newestFirst.slice(0, newestFirst.indexOf(move)).some(hasPendingRollback);
 }
 
 /** Most moves have ended by then. One that is paused, or waits for people or for an API, may take days. */
-const RETRY_WORKERS_IN_MOVE_AFTER_MS = 3 * 60_000;
+const WORKER_RETRY_DELAY_MS = 3 * 60_000;
 
 /** Returns whether a move went on without one of its workers, and no one has seen it start since. Pure. */
 export function hasUnstartedWorkers(intentHolder: Operation, now_ms: number): boolean {
   const { ended, home, steps } = intentHolder;
   const { outcome, endedAt = '' } = steps.get('switch-workers') ?? {};
-  if (outcome !== 'unconfirmed' || (ended === undefined && mayMoveBeGivenUp(intentHolder, now_ms))) return false;
-  const dueAt_ms = ended === undefined ? Date.parse(endedAt) + RETRY_WORKERS_IN_MOVE_AFTER_MS : Date.parse(ended.at);
+  if (outcome !== 'unconfirmed' || (ended === undefined && mayMoveBeAborted(intentHolder, now_ms))) return false;
+  const dueAt_ms = ended === undefined ? Date.parse(endedAt) + WORKER_RETRY_DELAY_MS : Date.parse(ended.at);
   if (getStepData(intentHolder, switchWorkers)?.idle.length === 0 || home.fenceLifted?.restores === true) return false;
   return !wereLateWorkersStarted(intentHolder) && isAdjustmentDue(dueAt_ms, undefined, now_ms);
 }
 
 /** Until users move, people can still take the writer back and abort. That rollback would not know of a late start. */
-const mayMoveBeGivenUp = (operation: Operation, now_ms: number): boolean =>
+const mayMoveBeAborted = (operation: Operation, now_ms: number): boolean =>
   !hasBegunUserMove(operation) ||
   operation.abort !== undefined ||
   isHomeNeededToServe(operation) ||

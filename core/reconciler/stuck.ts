@@ -18,15 +18,15 @@ const SLACK_POST_TIMEOUT_MINUTES = 1;
  */
 export function findStuckReason(operation: Operation, now_ms: number, unpostedSince_ms = Infinity): string | undefined {
   if (operation.ended !== undefined || operation.request.requestedAt === undefined) return undefined;
-  const minutesSince = (at: string): number => (now_ms - Date.parse(at)) / 60_000;
+  const countMinutesSince = (at: string): number => (now_ms - Date.parse(at)) / 60_000;
   const round = getCurrentRound(operation);
-  if (round === undefined && minutesSince(operation.request.requestedAt) > APPROVAL_ASK_TIMEOUT_MINUTES) {
+  if (round === undefined && countMinutesSince(operation.request.requestedAt) > APPROVAL_ASK_TIMEOUT_MINUTES) {
     return 'no one was asked for an approval';
   }
   const decisionTimeout_minutes = getApprovalRule(operation).page_minutes[0] ?? DECISION_TIMEOUT_MINUTES;
   const isDecisionOverdue = (at: string): boolean =>
-    minutesSince(at) > decisionTimeout_minutes ||
-    (Date.parse(at) >= unpostedSince_ms && minutesSince(at) > SLACK_POST_TIMEOUT_MINUTES);
+    countMinutesSince(at) > decisionTimeout_minutes ||
+    (Date.parse(at) >= unpostedSince_ms && countMinutesSince(at) > SLACK_POST_TIMEOUT_MINUTES);
   const isRoundOpen = round !== undefined && round.decision === undefined;
   if (isRoundOpen && !STEPS_THAT_PAGE.includes(round.askedBy) && isDecisionOverdue(round.askedAt)) {
     return 'people were asked again, and have not decided';
@@ -38,7 +38,7 @@ export function findStuckReason(operation: Operation, now_ms: number, unpostedSi
       return `${step} is paused, and no one has decided`;
     }
     const { overdueAfter_minutes } = getStepDefinition(step);
-    const runTime_minutes = Math.min(minutesSince(resumedAt), minutesSince(round?.decision?.at ?? resumedAt));
+    const runTime_minutes = Math.min(countMinutesSince(resumedAt), countMinutesSince(round?.decision?.at ?? resumedAt));
     if (status === 'running' && !isAwaitingApproval && runTime_minutes > overdueAfter_minutes) {
       return `${step} has run for more than ${overdueAfter_minutes} minutes`;
     }

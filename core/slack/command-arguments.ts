@@ -92,7 +92,7 @@ export const parseApplicationAndReason: ArgumentParser<{ readonly application: s
   input,
 ) => {
   const { command, words, applications } = input;
-  const [firstWord, ...rest] = words;
+  const [firstWord, ...otherWords] = words;
   const soleApplication = applications.length === 1 ? applications[0] : undefined;
   if (firstWord === undefined) {
     return soleApplication === undefined
@@ -100,8 +100,11 @@ export const parseApplicationAndReason: ArgumentParser<{ readonly application: s
       : accept({ application: soleApplication, reason: '' });
   }
   const matchedApplication = matchTypedName(firstWord, applications);
-  if (matchedApplication !== undefined) return accept({ application: matchedApplication, reason: rest.join(' ') });
-  return soleApplication !== undefined && rest.length > 0 && findNearestWord(firstWord, [soleApplication]) === undefined
+  if (matchedApplication !== undefined)
+    return accept({ application: matchedApplication, reason: otherWords.join(' ') });
+  return soleApplication !== undefined &&
+    otherWords.length > 0 &&
+    findNearestWord(firstWord, [soleApplication]) === undefined
     ? accept({ application: soleApplication, reason: words.join(' ') })
     : reject(refuseUnknownApplication(firstWord, applications));
 };
@@ -126,7 +129,7 @@ export const parseDrillArguments: ArgumentParser<{
   );
   if (!parsed.ok) return parsed;
   const { application, reason } = parsed.value;
-  const [word = '', ...rest] = reason.split(' ');
+  const [word = '', ...reasonWords] = reason.split(' ');
   const drillMode = matchDrillMode(word);
   const suggestion = drillMode === undefined ? findNearestWord(normalizeTypedName(word), DRILL_MODES) : undefined;
   if (suggestion !== undefined)
@@ -141,7 +144,7 @@ export const parseDrillArguments: ArgumentParser<{
   return accept({
     application,
     drill: drillMode ?? 'rehearsal',
-    reason: drillMode === undefined ? reason : rest.join(' '),
+    reason: drillMode === undefined ? reason : reasonWords.join(' '),
   });
 };
 
@@ -156,7 +159,7 @@ export const parseApplicationAndPerson: ArgumentParser<{
   readonly application: string;
   readonly personName: string;
 }> = (input) => {
-  const [firstWord = '', ...rest] = input.words;
+  const [firstWord = '', ...otherWords] = input.words;
   const [soleApplication, ...otherApplications] = input.applications;
   if (
     soleApplication !== undefined &&
@@ -165,7 +168,7 @@ export const parseApplicationAndPerson: ArgumentParser<{
   )
     return accept({ application: soleApplication, personName: input.words.join(' ') });
   const result = parseApplicationAndReason(input);
-  return result.ok ? accept({ application: result.value.application, personName: rest.join(' ') }) : result;
+  return result.ok ? accept({ application: result.value.application, personName: otherWords.join(' ') }) : result;
 };
 
 export const parseApplicationAndFollowUp: ArgumentParser<{ readonly application: string; readonly entry: string }> = (
@@ -189,8 +192,8 @@ export interface OperationAndReason {
  */
 export const parseOperationAndReason: ArgumentParser<OperationAndReason> = (input) => {
   const { applications, words } = input;
-  const [firstWord = '', ...rest] = words;
-  const reason = rest.join(' ');
+  const [firstWord = '', ...otherWords] = words;
+  const reason = otherWords.join(' ');
   const namedApplication = matchTypedName(firstWord, applications);
   if (namedApplication !== undefined) return accept({ running: namedApplication, reason });
   const operation = normalizeTypedName(firstWord);

@@ -24,16 +24,16 @@ const normalizeSpelling = (text: string): string => normalizeTypedName(text).rep
 export function suggestCommands(
   commands: readonly string[],
   [name = '', nextWord]: readonly string[],
-): { readonly typed: string; readonly suggestions: readonly string[] } {
+): { readonly typedName: string; readonly suggestions: readonly string[] } {
   const commandsBySpelling = new Map<string, readonly string[]>([
     ...commands.map((command) => [normalizeSpelling(command), [command]] as const),
     ...Object.entries(COMMAND_SYNONYMS),
   ]);
   const twoWordMatch =
     nextWord === undefined ? undefined : commandsBySpelling.get(normalizeSpelling(`${name}${nextWord}`));
-  if (twoWordMatch !== undefined) return { typed: `${name} ${nextWord}`, suggestions: twoWordMatch };
+  if (twoWordMatch !== undefined) return { typedName: `${name} ${nextWord}`, suggestions: twoWordMatch };
   return {
-    typed: name,
+    typedName: name,
     suggestions:
       commandsBySpelling.get(findNearestWord(normalizeSpelling(name), [...commandsBySpelling.keys()]) ?? '') ?? [],
   };

@@ -43,7 +43,7 @@ export interface CommandSpec<Name extends string = string, Args extends object =
    * The help explains this command in a sentence, because people need it most in an outage or on a quiet day. It only
    * names the others.
    */
-  readonly menu?: { readonly when: keyof typeof HELP_SECTION_TITLES; readonly description: string };
+  readonly menu?: { readonly section: keyof typeof HELP_SECTION_TITLES; readonly description: string };
   /**
    * The kind of operation whose plan the command shows in a dialog. Both have the same name. The command asks for a
    * change, so Slack must confirm the account as well.
@@ -64,11 +64,11 @@ export interface CommandSpec<Name extends string = string, Args extends object =
 /** A row, and what it reads in the words behind its name. */
 function defineCommand<const Name extends string, Args extends object>(spec: CommandSpec<Name, Args>) {
   const { name, parse } = spec;
-  const read = (words: readonly string[], applications: readonly string[]) => {
+  const parseWords = (words: readonly string[], applications: readonly string[]) => {
     const parsed = parse({ command: name, words, applications });
     return parsed.ok ? ({ ok: true, value: { name, ...parsed.value } } as const) : parsed;
   };
-  return { ...spec, read };
+  return { ...spec, read: parseWords };
 }
 
 export const COMMANDS = [
@@ -78,7 +78,7 @@ export const COMMANDS = [
     description:
       'shows where an application runs and whether it can move; `details` shows all facts; without a name it lists all applications',
     // Guests and strangers can type commands too, and where things run is not for them.
-    menu: { when: 'outage', description: 'Who serves users, and can it move?' },
+    menu: { section: 'outage', description: 'Who serves users, and can it move?' },
     role: 'listed',
     takesGroup: true,
     parse: parseApplicationOrPage,
@@ -95,7 +95,7 @@ export const COMMANDS = [
     name: 'readiness',
     usage: '/dr readiness [application]',
     description: 'lists what would stop a promote, worst first, and the command that fixes it',
-    menu: { when: 'quiet', description: 'What would stop a promote, and how to fix it.' },
+    menu: { section: 'quiet', description: 'What would stop a promote, and how to fix it.' },
     role: 'listed',
     parse: parseOptionalApplication,
   }),
@@ -104,7 +104,7 @@ export const COMMANDS = [
     usage: '/dr promote [application] [reason]',
     description:
       'moves an application, or a group of them, to its standby region; shows the plan and asks for approval first',
-    menu: { when: 'outage', description: 'Move to the standby region. People approve first.' },
+    menu: { section: 'outage', description: 'Move to the standby region. People approve first.' },
     role: 'listed',
     dialog: 'promote',
     takesGroup: true,
@@ -114,7 +114,7 @@ export const COMMANDS = [
     name: 'failback',
     usage: '/dr failback [application] [reason]',
     description: 'moves an application back to its home region; asks for approval first, and again before users notice',
-    menu: { when: 'outage', description: 'Move home again.' },
+    menu: { section: 'outage', description: 'Move home again.' },
     role: 'listed',
     dialog: 'failback',
     parse: parseApplicationAndReason,
@@ -173,7 +173,7 @@ export const COMMANDS = [
     usage: '/dr abort [application or operation] [reason]',
     description:
       'stops an operation, or those of a group, before its point of no return; the requester and every approver can do this',
-    menu: { when: 'outage', description: 'Stop a move before the point of no return.' },
+    menu: { section: 'outage', description: 'Stop a move before the point of no return.' },
     role: 'approver',
     vote: 'abort',
     parse: parseOperationAndReason,
@@ -191,7 +191,7 @@ export const COMMANDS = [
     name: 'drill',
     usage: '/dr drill [application] [rehearsal|live] [reason]',
     description: 'tests the standby without moving users; `live` moves them for practice, and then home again',
-    menu: { when: 'quiet', description: 'Test the standby. Users are not moved.' },
+    menu: { section: 'quiet', description: 'Test the standby. Users are not moved.' },
     role: 'listed',
     dialog: 'drill',
     parse: parseDrillArguments,
@@ -223,7 +223,7 @@ export const COMMANDS = [
     usage: '/dr lock [application] <reason>',
     description:
       'announces a deploy freeze or maintenance; pipelines wait, and a person who starts a move must give a reason',
-    menu: { when: 'quiet', description: 'Announce a deploy freeze or maintenance.' },
+    menu: { section: 'quiet', description: 'Announce a deploy freeze or maintenance.' },
     role: 'listed',
     changesState: true,
     parse: parseApplicationAndReason,
@@ -289,7 +289,7 @@ const hasModal = ({ dialog, vote }: CommandSpec): boolean =>
   dialog !== undefined || (vote !== undefined && needsConfirmationModal(vote));
 
 /** Returns whether the text after `/dr` opens a dialog. The dialog then also shows its help, or what is wrong with it. */
-export function commandOpensModal(input: string): boolean {
+export function opensCommandModal(input: string): boolean {
   const spec = findCommand(splitWords(input)[0] ?? '');
   return spec !== undefined && hasModal(spec);
 }
@@ -303,19 +303,18 @@ export function parseCommand(text: string, applications: readonly string[], grou
   const takesGroup = spec.takesGroup === true || spec.vote !== undefined;
   // With one application, its name may be left out.
   const acceptsGroupNames = group !== undefined || (takesGroup && applications.length > 1);
-  const applicationAndGroupNames = acceptsGroupNames ? [...applications, ...Object.keys(groups)] : applications;
-  if (spec.role !== 'anyone' && isHelpRequest(words, applicationAndGroupNames))
-    return parseCommand(`help ${spec.name}`, []);
+  const knownNames = acceptsGroupNames ? [...applications, ...Object.keys(groups)] : applications;
+  if (spec.role !== 'anyone' && isHelpRequest(words, knownNames)) return parseCommand(`help ${spec.name}`, []);
   if (group !== undefined && !takesGroup && spec.role !== 'anyone')
     return { ok: false, failure: refuse('group-not-taken', { command: spec.name, group }) };
   // `approve alone` is a command in two words, not an approval with a remark.
-  const [freeWord = ''] = words.filter((word) => matchTypedName(word, applicationAndGroupNames) === undefined);
-  if (COMMANDS.some((command) => command.name === `${spec.name}-${normalizeTypedName(freeWord)}`))
-    return { ok: false, failure: refuseUnknownCommand(name, [freeWord]) };
+  const [firstFreeWord = ''] = words.filter((word) => matchTypedName(word, knownNames) === undefined);
+  if (COMMANDS.some((command) => command.name === `${spec.name}-${normalizeTypedName(firstFreeWord)}`))
+    return { ok: false, failure: refuseUnknownCommand(name, [firstFreeWord]) };
   const input = { command: spec.name, words, applications };
-  const dryRunRefusal = checkNoDryRun({ ...input, applications: applicationAndGroupNames });
+  const dryRunRefusal = checkNoDryRun({ ...input, applications: knownNames });
   if (dryRunRefusal !== undefined) return { ok: false, failure: dryRunRefusal };
-  const parsedArguments = spec.read(words, applicationAndGroupNames);
+  const parsedArguments = spec.read(words, knownNames);
   if (!parsedArguments.ok) return parsedArguments;
   const refusal = checkFreeText(input, spec, parsedArguments.value);
   return refusal === undefined
@@ -333,7 +332,7 @@ function checkFreeText(input: CommandInput, spec: CommandSpec, command: Command)
 const COMMAND_NAMES = COMMANDS.map(({ name }) => name);
 
 function refuseUnknownCommand(name: string, words: readonly string[]): Refusal {
-  const { typed, suggestions } = suggestCommands(COMMAND_NAMES, [name, ...words]);
+  const { typedName, suggestions } = suggestCommands(COMMAND_NAMES, [name, ...words]);
   const choices = suggestions.map((suggestion) => {
     const spec: CommandSpec | undefined = findCommand(suggestion);
     return suggestions.length > 1
@@ -341,7 +340,7 @@ function refuseUnknownCommand(name: string, words: readonly string[]): Refusal {
       : `\`/dr ${suggestion}\``;
   });
   return refuse('unknown-command', {
-    word: sanitizeWord(typed),
+    word: sanitizeWord(typedName),
     nearest: suggestions.length === 0 ? '' : ` Did you mean ${choices.join(' or ')}?`,
   });
 }
@@ -362,7 +361,7 @@ export function formatHelp(topic: string | undefined, application = 'shop'): str
     `*${title}*`,
     ...commandSpecs.flatMap(({ name, usage, menu }) => {
       const requiredArgument = /<.*>/.exec(usage)?.[0];
-      return menu?.when === helpSection
+      return menu?.section === helpSection
         ? [
             `\`/dr ${name} ${application}${requiredArgument === undefined ? '' : ` ${requiredArgument}`}\` ${menu.description}`,
           ]

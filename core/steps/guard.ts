@@ -25,9 +25,9 @@ export type GuardedChange = { readonly region: string } & (
   /** Lowers no count: it raises one, sets bounds, or opens a listener. */
   | { readonly kind: 'keep-capacity' }
   /** Closes listeners and stops everything. */
-  | { readonly kind: 'fence'; readonly holder: Operation }
+  | { readonly kind: 'fence'; readonly intentHolder: Operation }
   | { readonly kind: 'route-users' }
-  | { readonly kind: 'start-worker'; readonly target: 'services' | 'workers'; readonly name: string }
+  | { readonly kind: 'start-worker'; readonly section: 'services' | 'workers'; readonly name: string }
   | { readonly kind: 'stop-worker' }
 );
 
@@ -64,7 +64,7 @@ export function checkGuardedChange(change: GuardedChange, facts: GuardFacts): Gu
   if (otherRunningOperation !== undefined && conflictsWithOperation(change, otherRunningOperation, placement))
     return { code: 'in-use', operation: otherRunningOperation.id };
   if (kind === 'stop-worker') return undefined;
-  if (kind === 'fence') return checkFence(change.holder, region, facts);
+  if (kind === 'fence') return checkFence(change.intentHolder, region, facts);
   // Where people have taken the application, Muster may still give back what it took away.
   const externalMove = findExternalMove(facts);
   if (externalMove !== undefined && (kind === 'lower-capacity' || region !== externalMove.to)) {
@@ -95,7 +95,9 @@ function conflictsWithOperation(
   const isTargetRegion = runningOperation.plan.to === region;
   if (kind === 'stop-worker')
     return (
-      isTargetRegion && isMoveUnderWay(runningOperation) && findInterruption(runningOperation, at)?.sign === undefined
+      isTargetRegion &&
+      isMoveUnderWay(runningOperation) &&
+      findInterruption(runningOperation, at)?.backHomeEvidence === undefined
     );
   if (kind === 'fence') return isTargetRegion && runningOperation.steps.has('scale-out');
   return isMoveUnderWay(runningOperation) || (isTargetRegion && kind === 'lower-capacity');
@@ -141,11 +143,11 @@ function checkRoute(region: string, placement: Placement): GuardRefusal | undefi
 }
 
 function checkStoppedInOtherRegion(
-  { region, target, name }: Extract<GuardedChange, { kind: 'start-worker' }>,
+  { region, section, name }: Extract<GuardedChange, { kind: 'start-worker' }>,
   { app, intentHolder, placement }: GuardFacts,
 ): GuardRefusal | undefined {
   const otherRegion = region === app.home ? app.standby : app.home;
-  const observed = getRegionPlacement(placement, otherRegion)[target][name];
+  const observed = getRegionPlacement(placement, otherRegion)[section][name];
   if (observed?.known === true) {
     const { value } = observed;
     const isWorkerOff = 'isEnabled' in value ? !value.isEnabled : value.desired === 0 && value.running === 0;
@@ -165,30 +167,31 @@ function checkStoppedInOtherRegion(
  * A fence may close a region that has users, because their writes would be lost. It may close one that has the writer only
  * while its move replaces that writer.
  */
-function checkFence(holder: Operation, region: string, facts: GuardFacts): GuardRefusal | undefined {
+function checkFence(intentHolder: Operation, region: string, facts: GuardFacts): GuardRefusal | undefined {
   const { at, writer } = facts.placement;
-  const { fenced } = getIntent(holder);
+  const { fenced } = getIntent(intentHolder);
   if (fenced.region !== region || fenced.parts !== 'everything') {
     return refuse('users-there', `no one has approved a fence of ${region}`);
   }
-  if (writer?.known === true && writer.value.region === region && !isReplacingOldWriter(holder, at))
+  if (writer?.known === true && writer.value.region === region && !isReplacingOldWriter(intentHolder, at))
     return refuse('writer-there', `the writer may be in ${region}`);
   // No one brings an application back to a database that a detach has left behind.
   const hasStaleDatabase = writer?.known === true && writer.value.oldRegion === region;
-  if (holder.ended === undefined && !hasStaleDatabase && findInterruption(holder, at) !== undefined)
+  if (intentHolder.ended === undefined && !hasStaleDatabase && findInterruption(intentHolder, at) !== undefined)
     return refuse('unobserved', `Muster stood still, and people may have brought the application to ${region}`);
-  if (writer === undefined) return checkFenceWithoutDatabase(holder, region, facts);
-  if (!writer.known && mayWriterHaveBeenForcedBack(holder, region, facts.placement)) return WRITER_UNKNOWN_REFUSAL;
+  if (writer === undefined) return checkFenceWithoutDatabase(intentHolder, region, facts);
+  if (!writer.known && mayWriterHaveBeenForcedBack(intentHolder, region, facts.placement))
+    return WRITER_UNKNOWN_REFUSAL;
   // A stale writer that wakes up takes writes that are lost. So a silent API does not hold up the fence of a finished move.
-  return writer.known || isReplacingOldWriter(holder, at) || hasReachedGoal(holder, 'promote-database')
+  return writer.known || isReplacingOldWriter(intentHolder, at) || hasReachedGoal(intentHolder, 'promote-database')
     ? undefined
     : WRITER_UNKNOWN_REFUSAL;
 }
 
 /** The standby's database and application may fail while Muster runs. Users who are back then may have the writer with them. */
-function mayWriterHaveBeenForcedBack(holder: Operation, region: string, placement: Placement): boolean {
-  const { frontDoor } = getRegionPlacement(placement, holder.plan.to);
-  const areUsersBack = hasReachedGoal(holder, 'switch-traffic') && listUserRegions(placement).join() === region;
+function mayWriterHaveBeenForcedBack(intentHolder: Operation, region: string, placement: Placement): boolean {
+  const { frontDoor } = getRegionPlacement(placement, intentHolder.plan.to);
+  const areUsersBack = hasReachedGoal(intentHolder, 'switch-traffic') && listUserRegions(placement).join() === region;
   return areUsersBack && frontDoor.known && frontDoor.value.result !== 'ok';
 }
 
@@ -197,13 +200,13 @@ export const EXTERNAL_MOVE_GRACE_S = 6 * 60;
 
 /** Without a writer, only the users show that people have moved the application. */
 function checkFenceWithoutDatabase(
-  holder: Operation,
+  intentHolder: Operation,
   region: string,
   { app, placement }: GuardFacts,
 ): GuardRefusal | undefined {
-  if (holder.ended === undefined && !hasReachedGoal(holder, 'switch-traffic')) return undefined;
-  const refusal = mayUsersHaveDrifted(holder, app, placement) ? undefined : checkRegionUnused(region, placement);
-  const latestVerdict = getLatestFenceVerdict(holder);
+  if (intentHolder.ended === undefined && !hasReachedGoal(intentHolder, 'switch-traffic')) return undefined;
+  const refusal = mayUsersHaveDrifted(intentHolder, app, placement) ? undefined : checkRegionUnused(region, placement);
+  const latestVerdict = getLatestFenceVerdict(intentHolder);
   if (refusal !== undefined || latestVerdict?.isFromReconciler !== true) return refusal;
   // The reconciler records this refusal as its verdict, which starts the time.
   const isInExternalMoveGrace =
@@ -243,10 +246,10 @@ export function findExternalMove({
  * Returns whether users may be outside the intended region without anyone's doing: by a health check, or by a TTL. After an
  * interruption, people may have decided that they stay there.
  */
-export function mayUsersHaveDrifted(holder: Operation, app: ApplicationConfig, { at }: Placement): boolean {
+export function mayUsersHaveDrifted(intentHolder: Operation, app: ApplicationConfig, { at }: Placement): boolean {
   const { home, traffic } = app;
-  if (holder.ended !== undefined && findInterruption(holder, at) !== undefined) return false;
-  if (!hasTrafficPropagated(holder, app, Date.parse(at))) return true;
-  if (getIntent(holder).users !== home) return hasRecordSetsLeadingHome(holder);
+  if (intentHolder.ended !== undefined && findInterruption(intentHolder, at) !== undefined) return false;
+  if (!hasTrafficPropagated(intentHolder, app, Date.parse(at))) return true;
+  if (getIntent(intentHolder).users !== home) return hasRecordSetsLeadingHome(intentHolder);
   return getTrafficRules(traffic).canFailOverWithoutMuster;
 }

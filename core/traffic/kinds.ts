@@ -34,7 +34,7 @@ const RUNBOOKS: HandlersByKind<TrafficConfig, 'strategy', TrafficRunbook, [app: 
 export const getTrafficRunbook = (app: ApplicationConfig, to: Side): TrafficRunbook =>
   dispatchByKind(RUNBOOKS, 'strategy', app.traffic, app, to);
 
-const findKind = ({ strategy }: Pick<TrafficPlan, 'strategy'>): TrafficKind<never> | undefined =>
+const findTrafficKind = ({ strategy }: Pick<TrafficPlan, 'strategy'>): TrafficKind<never> | undefined =>
   strategy === 'none' ? undefined : TRAFFIC_KINDS[strategy];
 
 export const getTrafficRules = (traffic: TrafficConfig): TrafficRules =>
@@ -43,9 +43,9 @@ export const getTrafficRules = (traffic: TrafficConfig): TrafficRules =>
 /** Returns how a plan moves users, or undefined if it moves none. */
 export function getTrafficMove(plan: TrafficMoveInput): TrafficMove | undefined {
   const { record, names = [] } = plan.traffic;
-  return findKind(plan.traffic)?.describeMove(plan, listRecordNames({ record, names: [...names] }).join(', '));
+  return findTrafficKind(plan.traffic)?.describeMove(plan, listRecordNames({ record, names: [...names] }).join(', '));
 }
 
 /** Returns whether users can leave this region only through an API that is in it. */
 export const needsTrafficApiIn = (region: string, traffic: Pick<TrafficPlan, 'strategy'>): boolean =>
-  findKind(traffic)?.apiRegion === region;
+  findTrafficKind(traffic)?.apiRegion === region;

@@ -53,8 +53,8 @@ export async function readHostedZone(
     action: 'route53:GetHostedZone',
     region: 'us-east-1',
     input: { Id },
-    answer: ZoneResponse,
-    missing: describeMissingZone(Id),
+    schema: ZoneResponse,
+    ifMissing: describeMissingZone(Id),
   });
   return HostedZone;
 }
@@ -67,8 +67,8 @@ export async function readTrafficRecords(read: ReadAws, app: ApplicationConfig):
           action: 'route53:ListResourceRecordSets',
           region: 'us-east-1',
           input: { ...input },
-          answer: RecordSetsPage,
-          missing: describeMissingZone(app.traffic.hostedZoneId),
+          schema: RecordSetsPage,
+          ifMissing: describeMissingZone(app.traffic.hostedZoneId),
         }),
       ),
     ),

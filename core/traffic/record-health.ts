@@ -33,11 +33,11 @@ export const readHealthCheck = <T>(
     action: 'route53:GetHealthCheck',
     region: 'us-east-1',
     input: { HealthCheckId: id },
-    answer: v.pipe(
+    schema: v.pipe(
       v.object({ HealthCheck: v.object({ HealthCheckConfig }) }),
       v.transform(({ HealthCheck }) => HealthCheck.HealthCheckConfig as T),
     ),
-    missing: { what: `there is no health check ${id} in Route 53`, fix: 'fix its id in muster.yaml, or create it' },
+    ifMissing: { what: `there is no health check ${id} in Route 53`, fix: 'fix its id in muster.yaml, or create it' },
   });
 
 export const listHealthCheckIds = (sets: readonly RecordSetSummary[]): readonly string[] => [
@@ -67,8 +67,8 @@ async function checkProbedHost(
   });
   const { FullyQualifiedDomainName: host, IPAddress } = await readHealthCheck(read, id, ProbedHostSchema);
   // Beside an address, the name is only a header of the request.
-  const otherLoadBalancerWarnings = IPAddress ? [] : checkProbedLoadBalancer(app, id, normalizeHostName(host), sets);
-  if (otherLoadBalancerWarnings.length > 0) return otherLoadBalancerWarnings;
+  const wrongLoadBalancerWarnings = IPAddress ? [] : checkProbedLoadBalancer(app, id, normalizeHostName(host), sets);
+  if (wrongLoadBalancerWarnings.length > 0) return wrongLoadBalancerWarnings;
   if (!listRecordNames(app.traffic).some((name) => normalizeHostName(name) === normalizeHostName(host))) return [];
   const what = `the health check ${id} asks ${host}, the name that it decides about: users would change region every 1 to 3 minutes`;
   return [warn(`asks-own-name ${id}`, what, `let it ask ${app.traffic.home.target}`)];
@@ -93,11 +93,11 @@ function checkProbedLoadBalancer(
 
 /** Applications of one account. A failure of one would also move the users of the other. */
 async function checkSharedHealthChecks(
-  { name, app, fleet, read }: CheckContext,
+  { appName, app, fleet, read }: CheckContext,
   ids: readonly string[],
 ): Promise<readonly CheckOutcome[]> {
   const otherApplications = Object.entries(fleet).filter(
-    ([otherName, { account }]) => otherName !== name && account?.id === app.account?.id,
+    ([otherName, { account }]) => otherName !== appName && account?.id === app.account?.id,
   );
   const warnings = await Promise.all(
     otherApplications.map(async ([otherName, otherApp]) => {

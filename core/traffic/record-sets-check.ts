@@ -7,10 +7,10 @@ import {
 } from '../aws/record-sets.ts';
 import type { TrafficConfig } from '../base/config/schema.ts';
 import { type CheckContext, type CheckOutcome, fail, pass, warn } from '../checks/check.ts';
-import type { RecordSetProblem } from './faults.ts';
 import { getTrafficRules } from './kinds.ts';
 import { readHostedZone, readTrafficRecords } from './read-records.ts';
 import { checkRecordHealthChecks } from './record-health.ts';
+import type { RecordSetProblem } from './record-set-problems.ts';
 
 /** Each strategy has this check. */
 export const RECORD_SETS_CHECK = {
@@ -62,11 +62,11 @@ export async function checkRecordSets(context: CheckContext, hooks: StrategyHook
     const fix = hooks.fix === undefined ? listCommand : `${hooks.fix}; ${listCommand}`;
     return [fail(blocker === undefined ? `differs ${what}` : 'not-movable', what, fix), ...foreignSetOutcomes];
   }
-  const furtherOutcomes = await Promise.all([
+  const extraOutcomeLists = await Promise.all([
     checkRecordHealthChecks(context, sets),
     hooks.runStrategyChecks?.(sets) ?? [],
   ]);
-  const outcomes = [...foreignSetOutcomes, ...furtherOutcomes.flat()];
+  const outcomes = [...foreignSetOutcomes, ...extraOutcomeLists.flat()];
   const formatPass = (name: string): string => `${name} has record sets as the strategy ${traffic.strategy} needs them`;
   return outcomes.length === 0 ? listRecordNames(traffic).map((name) => pass(formatPass(name))) : outcomes;
 }

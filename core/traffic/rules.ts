@@ -71,14 +71,14 @@ export interface TrafficRules {
   /** Its record sets may answer by a resolver's place. */
   readonly canRouteByLocation: boolean;
   /** What the plan of a failback stores and says beyond that of any strategy. */
-  readonly failback: { readonly fields: Pick<TrafficPlan, 'flag'>; readonly notices: readonly string[] };
+  readonly failbackExtras: { readonly fields: Pick<TrafficPlan, 'flag'>; readonly notices: readonly string[] };
   /** Returns whether the switch still leads home. Null if the record sets do not show that. */
   readonly isRoutedHome: ((sets: readonly RecordSetSummary[]) => boolean) | null;
   reverseSides(): TrafficConfig;
   /** Returns why users of these record sets would not follow a move, or undefined if they would. */
   findMoveBlocker(sets: readonly RecordSetSummary[]): string | undefined;
   /** Returns whether Route 53 moves the users of these sets as soon as home's tasks stop. */
-  movesUsersByItself(sets: readonly RecordSetSummary[]): boolean;
+  canFailOverWhenHomeStops(sets: readonly RecordSetSummary[]): boolean;
   /** Returns the sets that lead to no load balancer of muster.yaml, although they are no fault. */
   listForeignSets(sets: readonly RecordSetSummary[]): readonly RecordSetSummary[];
   /** Returns what the plan of a promote tells approvers. */
@@ -98,7 +98,7 @@ export interface TrafficRunbook {
   readonly script: string;
   readonly variables: Readonly<Record<string, string>>;
   /** Each becomes a function that calls its argument with the variables of each entry. */
-  readonly lists: Readonly<Record<string, readonly Readonly<Record<string, string>>[]>>;
+  readonly loops: Readonly<Record<string, readonly Readonly<Record<string, string>>[]>>;
 }
 
 /** A row of the table in kinds.ts. */

@@ -44,11 +44,15 @@ export class Alarms extends Construct {
   readonly #topic: ITopic;
   readonly #runbookUrl: string;
 
-  constructor(scope: Construct, id: string, options: { deployment: DeploymentTarget; topic: ITopic; runbook: string }) {
+  constructor(
+    scope: Construct,
+    id: string,
+    options: { deployment: DeploymentTarget; topic: ITopic; runbookUrl: string },
+  ) {
     super(scope, id);
     this.#deployment = options.deployment;
     this.#topic = options.topic;
-    this.#runbookUrl = options.runbook;
+    this.#runbookUrl = options.runbookUrl;
   }
 
   add(spec: AlarmSpec): void {
@@ -74,22 +78,22 @@ export class Alarms extends Construct {
    * Returns the team's own topic, if it is not Muster's, which every alarm notifies. An alarm can notify only topics of
    * its region.
    */
-  #importPagingTopics(name: string): readonly ITopic[] {
+  #importPagingTopics(alarmName: string): readonly ITopic[] {
     const { scopedConfig, region } = this.#deployment;
     const arn = scopedConfig.paging?.topicArn ?? '';
     const [, , , topicRegion, account, topic] = arn.split(':');
     // The template fits any account, so Muster's topic is known by its name unless muster.yaml names the account.
     const isMusterTopic = topic === topicName(this.#deployment) && account === (scopedConfig.account ?? account);
-    return topicRegion !== region || isMusterTopic ? [] : [Topic.fromTopicArn(this, `${name}-pager`, arn)];
+    return topicRegion !== region || isMusterTopic ? [] : [Topic.fromTopicArn(this, `${alarmName}-pager`, arn)];
   }
 }
 
 /** https://docs.aws.amazon.com/lambda/latest/dg/monitoring-metrics-types.html */
-export function createLambdaMetric(deployment: DeploymentTarget, name: string, metricName: string): Metric {
+export function createLambdaMetric(deployment: DeploymentTarget, functionName: string, metricName: string): Metric {
   return new Metric({
     namespace: 'AWS/Lambda',
     metricName,
-    dimensionsMap: { FunctionName: `${deployment.prefix}-${name}` },
+    dimensionsMap: { FunctionName: `${deployment.prefix}-${functionName}` },
     statistic: metricName === 'Duration' || metricName === 'IteratorAge' ? 'Maximum' : 'Sum',
     period: Duration.minutes(5),
     region: deployment.region,

@@ -3,11 +3,11 @@ import { CfnRule } from 'aws-cdk-lib/aws-events';
 import { CfnPermission, type Function as LambdaFunction } from 'aws-cdk-lib/aws-lambda';
 import { CfnSecret } from 'aws-cdk-lib/aws-secretsmanager';
 import type { Construct } from 'constructs';
-import { webhookSecretName } from '../../core/base/secrets.ts';
+import { getWebhookSecretName } from '../../core/base/secrets.ts';
 import { listWatchedAlarms } from '../../core/features/watch/alerts.ts';
 import { WEBHOOK_FUNCTION } from '../../core/operations/functions.ts';
 import type { DeploymentTarget } from '../deployment-target.ts';
-import type { MusterResourceArns } from '../grants/muster.ts';
+import type { MusterResourceArns } from '../grants/muster-resources.ts';
 import { getFunctionGrants } from '../grants.ts';
 import { acknowledgeNag } from './acknowledge.ts';
 import { type Alarms, createLambdaMetric } from './alarms.ts';
@@ -48,7 +48,7 @@ interface WebhookProps {
 
 /** Creates the webhook for incident tools: a function, its public URL, and the secrets that the tools sign with. */
 export function addWebhook(scope: Construct, { deployment, musterArns, environment, alarms }: WebhookProps): void {
-  const secretName = webhookSecretName(deployment.prefix);
+  const secretName = getWebhookSecretName(deployment.prefix);
   const secret = new CfnSecret(scope, 'SecretWebhooks', {
     name: secretName,
     description: 'The secrets of the tools that call the webhook, with white space between them',

@@ -2,7 +2,7 @@ import { CfnOutput } from 'aws-cdk-lib';
 import { CfnUrl, type Function as LambdaFunction } from 'aws-cdk-lib/aws-lambda';
 import type { Construct } from 'constructs';
 import { commandLinePolicyName, type DeploymentTarget } from '../deployment-target.ts';
-import { allowUseCommandLine } from '../grants/people.ts';
+import { allowUseCommandLine } from '../grants/command-line.ts';
 import { createManagedPolicy } from './policy.ts';
 
 /**

@@ -4,7 +4,7 @@ import { AnyPrincipal, Effect, PolicyDocument, PolicyStatement } from 'aws-cdk-l
 import { Key, KeySpec, KeyUsage } from 'aws-cdk-lib/aws-kms';
 import { BlockPublicAccess, Bucket, BucketEncryption, ObjectLockRetention } from 'aws-cdk-lib/aws-s3';
 import { Construct } from 'constructs';
-import { macKeyName } from '../../core/base/names.ts';
+import { getMacKeyAlias } from '../../core/base/names.ts';
 import { ACCOUNT_ID, type DeploymentTarget, PARTITION, tableArn, tableName } from '../deployment-target.ts';
 import { acknowledgeNag } from './acknowledge.ts';
 
@@ -21,7 +21,7 @@ export class LedgerStore extends Construct {
   readonly table: Table;
   readonly dataKey: Key;
   readonly macKey: Key;
-  readonly archive: Bucket;
+  readonly archiveBucket: Bucket;
 
   constructor(scope: Construct, id: string, deployment: DeploymentTarget) {
     super(scope, id);
@@ -34,7 +34,7 @@ export class LedgerStore extends Construct {
     // HMAC keys are not rotated: every event ever written must still verify.
     this.macKey = new Key(this, 'MacKey', {
       description: `Signs the chain of the ledger of ${deployment.prefix}`,
-      alias: macKeyName(deployment.prefix),
+      alias: getMacKeyAlias(deployment.prefix),
       keySpec: KeySpec.HMAC_256,
       keyUsage: KeyUsage.GENERATE_VERIFY_MAC,
       // A key of one region can never become one of several (KMS developer guide, "Multi-Region keys"): decided now.
@@ -55,7 +55,7 @@ export class LedgerStore extends Construct {
       removalPolicy: RETAIN_UNLESS_CREATE_FAILS,
       resourcePolicy: createAppendOnlyPolicy(deployment),
     });
-    this.archive = new Bucket(this, 'Archive', {
+    this.archiveBucket = new Bucket(this, 'Archive', {
       objectLockEnabled: true,
       // Governance: who holds s3:BypassGovernanceRetention can still undo a mistake, and CloudTrail says so.
       objectLockDefaultRetention: ObjectLockRetention.governance(Duration.days(ARCHIVE_RETENTION_DAYS)),
@@ -67,7 +67,7 @@ export class LedgerStore extends Construct {
       lifecycleRules: [{ noncurrentVersionExpiration: Duration.days(ARCHIVE_RETENTION_DAYS + 1) }],
     });
     acknowledgeNag(
-      this.archive,
+      this.archiveBucket,
       'AwsSolutions-S1',
       'One function writes to it, and Muster never reads it. CloudTrail shows other readers.',
     );

@@ -8,7 +8,7 @@ import { Construct } from 'constructs';
 import type { OperationKind } from '../../core/base/kinds.ts';
 import { type DeploymentTarget, machineName } from '../deployment-target.ts';
 import { getMachineGrants } from '../grants.ts';
-import { packagePath } from '../package-path.ts';
+import { resolvePackagePath } from '../package-path.ts';
 import { acknowledgeNag } from './acknowledge.ts';
 import { createRole } from './policy.ts';
 
@@ -20,10 +20,10 @@ export class MusterStateMachine extends Construct {
   constructor(scope: Construct, id: string, deployment: DeploymentTarget, kind: OperationKind) {
     super(scope, id);
     this.kind = kind;
-    const path = packagePath(`statemachines/${kind}.asl.json`);
+    const path = resolvePackagePath(`statemachines/${kind}.asl.json`);
     // In the template, the definitions would take a quarter of what CloudFormation accepts.
     const definition = new Asset(this, 'Definition', { path });
-    const logs = new LogGroup(this, 'Logs', {
+    const logGroup = new LogGroup(this, 'Logs', {
       // Names that begin so need no resource policy of their own, whose size is limited (Step Functions, "Logging").
       logGroupName: `/aws/vendedlogs/states/${machineName(deployment, kind)}`,
       retention: RetentionDays.THREE_MONTHS,
@@ -45,7 +45,7 @@ export class MusterStateMachine extends Construct {
         level: 'ALL',
         // A task token in a log could approve: what travels is in the ledger anyway.
         includeExecutionData: false,
-        destinations: [{ cloudWatchLogsLogGroup: { logGroupArn: logs.logGroupArn } }],
+        destinations: [{ cloudWatchLogsLogGroup: { logGroupArn: logGroup.logGroupArn } }],
       },
     });
     acknowledgeNag(

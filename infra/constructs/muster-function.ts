@@ -14,7 +14,7 @@ import { applyConcurrencySetting } from '../../core/operations/concurrency.ts';
 import type { FunctionSpec } from '../../core/operations/functions.ts';
 import { type DeploymentTarget, functionName, logGroupName } from '../deployment-target.ts';
 import type { Grant } from '../grants/grant.ts';
-import { writeFunctionAsset } from './code.ts';
+import { writeFunctionAsset } from './function-asset.ts';
 import { createRole } from './policy.ts';
 
 export interface MusterFunctionProps {
@@ -66,8 +66,8 @@ export class MusterFunction extends Construct {
     this.asyncInvokeConfig = new CfnEventInvokeConfig(this, 'Events', {
       functionName: this.lambda.functionName,
       qualifier: '$LATEST',
-      maximumRetryAttempts: spec.retries,
-      maximumEventAgeInSeconds: spec.maximumAge_s,
+      maximumRetryAttempts: spec.maxRetries,
+      maximumEventAgeInSeconds: spec.maxEventAge_s,
       destinationConfig: { onFailure: { destination: props.failureDestinationArn } },
     });
   }

@@ -5,8 +5,8 @@ import type { Construct } from 'constructs';
  * Creates the URL that Slack posts to. Slack cannot sign AWS requests, so the URL is public, and the receiver verifies
  * Slack's own signature. A URL needs both permissions (Lambda developer guide, "Control access to function URLs").
  */
-export function addSlackReceiverUrl(scope: Construct, receiver: LambdaFunction, isWarm: boolean): string {
-  const alias = isWarm
+export function addSlackReceiverUrl(scope: Construct, receiver: LambdaFunction, shouldKeepWarm: boolean): string {
+  const alias = shouldKeepWarm
     ? new Alias(scope, 'ReceiverWarm', {
         aliasName: 'warm',
         version: receiver.currentVersion as IVersion,

@@ -1,7 +1,7 @@
 import { Duration, RemovalPolicy } from 'aws-cdk-lib';
 import { BlockPublicAccess, Bucket, BucketEncryption } from 'aws-cdk-lib/aws-s3';
 import type { Construct } from 'constructs';
-import { runbookBucketName } from '../../core/base/names.ts';
+import { getRunbookBucketName } from '../../core/base/names.ts';
 import { ACCOUNT_ID, type DeploymentTarget } from '../deployment-target.ts';
 import { acknowledgeNag } from './acknowledge.ts';
 
@@ -12,7 +12,7 @@ import { acknowledgeNag } from './acknowledge.ts';
 export class RunbookBucket extends Bucket {
   constructor(scope: Construct, { prefix }: DeploymentTarget, region: string) {
     super(scope, 'Runbooks', {
-      bucketName: runbookBucketName(prefix, ACCOUNT_ID, region),
+      bucketName: getRunbookBucketName(prefix, ACCOUNT_ID, region),
       versioned: true,
       encryption: BucketEncryption.S3_MANAGED,
       blockPublicAccess: BlockPublicAccess.BLOCK_ALL,

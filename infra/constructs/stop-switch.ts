@@ -19,7 +19,7 @@ interface StopSwitchProps {
   readonly traffic: StopTraffic;
   readonly flagBucket: IBucket;
   /** The function that waits until a health check has data. */
-  readonly awaitCheckFunction: IFunction;
+  readonly awaitHealthCheckFunction: IFunction;
 }
 
 /** The flags of every application; versioned, so that it stays known who set and who removed one. */
@@ -85,7 +85,7 @@ export class StopSwitch extends Construct {
     const awaitDataResource = new CfnResource(this, 'CheckHasData', {
       type: 'Custom::MusterAwaitCheck',
       properties: {
-        ServiceToken: props.awaitCheckFunction.functionArn,
+        ServiceToken: props.awaitHealthCheckFunction.functionArn,
         ServiceTimeout: String(AWAIT_HEALTH_CHECK_FUNCTION.timeout_s),
         HealthCheckId: flagCheck.attrHealthCheckId,
       },

@@ -2,7 +2,7 @@ import { listPermittedInstancePatterns } from '../../core/aws/aurora-instances.t
 import { getSnapshotNamePattern, STALE_SNAPSHOT_PREFIX } from '../../core/aws/snapshots.ts';
 import type { AuroraApp, AuroraConfig } from '../../core/data/aurora-global/config.ts';
 import { arn } from '../deployment-target.ts';
-import { clusterArns, globalClusterArns } from './aurora-global.ts';
+import { listClusterArns, listGlobalClusterArns } from './aurora-global.ts';
 import { allowRunBuilds } from './builds.ts';
 import { allowUseDatabaseKmsKeys } from './database-keys.ts';
 import { type Grant, grantIfAnyResource, unique } from './grant.ts';
@@ -20,19 +20,18 @@ const listHomeRegionArns = (
 ): readonly string[] =>
   unique(apps.flatMap(({ home, database }) => listResources(database).map((resource) => arn(service, home, resource))));
 
-const homeClusterArns = (apps: Apps) => unique(clusterArns(apps, ['home']));
-const uniqueGlobalClusterArns = (apps: Apps) => unique(globalClusterArns(apps));
-const snapshotArns = (apps: Apps) =>
+const listHomeClusterArns = (apps: Apps) => unique(listClusterArns(apps, ['home']));
+const listUniqueGlobalArns = (apps: Apps) => unique(listGlobalClusterArns(apps));
+const listSnapshotArns = (apps: Apps) =>
   listHomeRegionArns(apps, ({ home }) => [
     `cluster-snapshot:${getSnapshotNamePattern(`${STALE_SNAPSHOT_PREFIX}${home}-`)}`,
   ]);
-const subnetAndParameterGroupArns = (apps: Apps) =>
-  listHomeRegionArns(apps, () => ['subgrp:*', 'cluster-pg:*', 'pg:*']);
+const listDbGroupArns = (apps: Apps) => listHomeRegionArns(apps, () => ['subgrp:*', 'cluster-pg:*', 'pg:*']);
 /** IAM is asked about the engine's default group, although the call names none (Service Authorization Reference). */
-const optionGroupArns = (apps: Apps) => listHomeRegionArns(apps, () => ['og:default*']);
-const instanceArns = (apps: Apps) =>
+const listOptionGroupArns = (apps: Apps) => listHomeRegionArns(apps, () => ['og:default*']);
+const listInstanceArns = (apps: Apps) =>
   listHomeRegionArns(apps, (database) => listPermittedInstancePatterns(database).map((name) => `db:${name}`));
-const keyArns = (apps: Apps) => listHomeRegionArns(apps, () => ['key/*'], 'kms');
+const listKeyArns = (apps: Apps) => listHomeRegionArns(apps, () => ['key/*'], 'kms');
 
 const GROUPS_WILDCARD_REASON = 'muster.yaml does not name the database’s subnet and parameter groups';
 const SNAPSHOTS_WILDCARD_REASON = 'the names of Muster’s snapshots end in the operation';
@@ -43,13 +42,13 @@ const allowCheckBeforeDeletion = (apps: Apps): readonly Grant[] => [
   ...grantIfAnyResource({
     sid: 'SeeOwnSnapshots',
     actions: ['rds:DescribeDBClusterSnapshots'],
-    resources: snapshotArns(apps),
+    resources: listSnapshotArns(apps),
     wildcardReason: SNAPSHOTS_WILDCARD_REASON,
   }),
   ...grantIfAnyResource({
     sid: 'SeeKeys',
     actions: ['kms:DescribeKey'],
-    resources: keyArns(apps),
+    resources: listKeyArns(apps),
     wildcardReason: 'muster.yaml does not name the database’s key, and its state is all that can be seen',
   }),
   ...allowReadRegionCapabilities(apps),
@@ -66,7 +65,7 @@ const allowReadRegionCapabilities = (apps: Apps): readonly Grant[] => [
   ...grantIfAnyResource({
     sid: 'SeeDatabaseGroups',
     actions: ['rds:DescribeDBSubnetGroups', 'rds:DescribeDBClusterParameterGroups', 'rds:DescribeDBParameterGroups'],
-    resources: subnetAndParameterGroupArns(apps),
+    resources: listDbGroupArns(apps),
     wildcardReason: GROUPS_WILDCARD_REASON,
   }),
 ];
@@ -76,13 +75,13 @@ export const allowSnapshotHomeCluster = (apps: Apps): readonly Grant[] => [
   ...grantIfAnyResource({
     sid: 'TakeSnapshots',
     actions: ['rds:CreateDBClusterSnapshot'],
-    resources: [...homeClusterArns(apps), ...snapshotArns(apps)],
+    resources: [...listHomeClusterArns(apps), ...listSnapshotArns(apps)],
     wildcardReason: SNAPSHOTS_WILDCARD_REASON,
   }),
   ...grantIfAnyResource({
     sid: 'TagSnapshots',
     actions: ['rds:AddTagsToResource'],
-    resources: snapshotArns(apps),
+    resources: listSnapshotArns(apps),
     wildcardReason: SNAPSHOTS_WILDCARD_REASON,
   }),
 ];
@@ -92,28 +91,28 @@ export const allowDeleteHomeCluster = (apps: Apps): readonly Grant[] => [
   ...grantIfAnyResource({
     sid: 'LeaveGlobal',
     actions: ['rds:RemoveFromGlobalCluster'],
-    resources: [...uniqueGlobalClusterArns(apps), ...homeClusterArns(apps)],
+    resources: [...listUniqueGlobalArns(apps), ...listHomeClusterArns(apps)],
   }),
   ...grantIfAnyResource({
     sid: 'DeleteCluster',
     actions: ['rds:ModifyDBCluster', 'rds:DeleteDBCluster'],
-    resources: homeClusterArns(apps),
+    resources: listHomeClusterArns(apps),
   }),
   ...grantIfAnyResource({
     sid: 'DeleteInstances',
     actions: ['rds:DeleteDBInstance'],
-    resources: instanceArns(apps),
+    resources: listInstanceArns(apps),
     wildcardReason: INSTANCES_WILDCARD_REASON,
   }),
   ...grantIfAnyResource({
     sid: 'DeleteGlobal',
     actions: ['rds:DeleteGlobalCluster'],
-    resources: uniqueGlobalClusterArns(apps),
+    resources: listUniqueGlobalArns(apps),
   }),
 ];
 
 export const allowRecreateHomeCluster = (apps: Apps): readonly Grant[] => {
-  const standbyClusterArns = unique(clusterArns(apps, ['standby']));
+  const standbyClusterArns = unique(listClusterArns(apps, ['standby']));
   const buildProjects = apps.flatMap(({ database: { recreate } }) =>
     typeof recreate === 'object' ? [recreate.terraform] : [],
   );
@@ -122,24 +121,24 @@ export const allowRecreateHomeCluster = (apps: Apps): readonly Grant[] => {
     ...grantIfAnyResource({
       sid: 'CreateGlobal',
       actions: ['rds:CreateGlobalCluster'],
-      resources: [...uniqueGlobalClusterArns(apps), ...standbyClusterArns],
+      resources: [...listUniqueGlobalArns(apps), ...standbyClusterArns],
     }),
     ...grantIfAnyResource({
       sid: 'CreateHome',
       actions: ['rds:CreateDBCluster', 'rds:CreateDBInstance'],
       resources: [
-        ...uniqueGlobalClusterArns(apps),
-        ...homeClusterArns(apps),
-        ...instanceArns(apps),
-        ...subnetAndParameterGroupArns(apps),
-        ...optionGroupArns(apps),
+        ...listUniqueGlobalArns(apps),
+        ...listHomeClusterArns(apps),
+        ...listInstanceArns(apps),
+        ...listDbGroupArns(apps),
+        ...listOptionGroupArns(apps),
       ],
       wildcardReason: `${GROUPS_WILDCARD_REASON}; ${INSTANCES_WILDCARD_REASON}`,
     }),
     ...grantIfAnyResource({
       sid: 'TagHome',
       actions: ['rds:AddTagsToResource'],
-      resources: [...homeClusterArns(apps), ...instanceArns(apps)],
+      resources: [...listHomeClusterArns(apps), ...listInstanceArns(apps)],
       wildcardReason: INSTANCES_WILDCARD_REASON,
     }),
     ...allowUseDatabaseKmsKeys(apps, ['home']),

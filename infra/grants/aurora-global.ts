@@ -10,21 +10,25 @@ type Apps = readonly AuroraApp[];
 const mapClusters = (apps: Apps, sides: readonly Side[], toValue: (region: string, cluster: string) => string) =>
   apps.flatMap((app) => sides.map((side) => toValue(app[side], app.database[side])));
 /** Global clusters belong to no region. */
-export const globalClusterArns = (apps: Apps): readonly string[] =>
+export const listGlobalClusterArns = (apps: Apps): readonly string[] =>
   apps.map(({ database }) => arn('rds', '', `global-cluster:${database.globalCluster}`));
-export const clusterArns = (apps: Apps, sides: readonly Side[]): readonly string[] =>
+export const listClusterArns = (apps: Apps, sides: readonly Side[]): readonly string[] =>
   mapClusters(apps, sides, (region, cluster) => arn('rds', region, `cluster:${cluster}`));
-const wildcardArns = (apps: Apps, sides: readonly Side[], type: string): readonly string[] =>
+const listWildcardArns = (apps: Apps, sides: readonly Side[], type: string): readonly string[] =>
   unique(mapClusters(apps, sides, (region) => arn('rds', region, `${type}:*`)));
 
 export const allowReadGlobalClusters = (apps: Apps): readonly Grant[] =>
-  grantIfAnyResource({ sid: 'SeeGlobal', actions: ['rds:DescribeGlobalClusters'], resources: globalClusterArns(apps) });
+  grantIfAnyResource({
+    sid: 'SeeGlobal',
+    actions: ['rds:DescribeGlobalClusters'],
+    resources: listGlobalClusterArns(apps),
+  });
 
 export const allowReadClusters = (apps: Apps, sides: readonly Side[]): readonly Grant[] => [
   ...grantIfAnyResource({
     sid: 'SeeClusters',
     actions: ['rds:DescribeDBClusters'],
-    resources: clusterArns(apps, sides),
+    resources: listClusterArns(apps, sides),
   }),
   ...allowReadInstances(apps, sides),
 ];
@@ -33,7 +37,7 @@ export const allowReadInstances = (apps: Apps, sides: readonly Side[]): readonly
   grantIfAnyResource({
     sid: 'SeeInstances',
     actions: ['rds:DescribeDBInstances'],
-    resources: wildcardArns(apps, sides, 'db'),
+    resources: listWildcardArns(apps, sides, 'db'),
     wildcardReason: 'instances are asked for by their cluster: a filter, which IAM does not see',
   });
 
@@ -42,7 +46,7 @@ export const allowReadInstances = (apps: Apps, sides: readonly Side[]): readonly
  * that Aurora makes up; the copies are Muster's own by their names.
  */
 export function allowCopyRescueSnapshots(apps: Apps, sides: readonly Side[]): readonly Grant[] {
-  const snapshotArns = (prefix: string) =>
+  const listSnapshotArns = (prefix: string) =>
     mapClusters(apps, sides, (region, cluster) =>
       arn('rds', region, `cluster-snapshot:${getSnapshotNamePattern(`${prefix}${cluster}-`)}`),
     );
@@ -50,13 +54,13 @@ export function allowCopyRescueSnapshots(apps: Apps, sides: readonly Side[]): re
     ...grantIfAnyResource({
       sid: 'SeeSnapshots',
       actions: ['rds:DescribeDBClusterSnapshots'],
-      resources: [...clusterArns(apps, sides), ...wildcardArns(apps, sides, 'cluster-snapshot')],
+      resources: [...listClusterArns(apps, sides), ...listWildcardArns(apps, sides, 'cluster-snapshot')],
       wildcardReason: 'snapshots are asked for by their cluster: a filter, which IAM does not see',
     }),
     ...grantIfAnyResource({
       sid: 'KeepSnapshots',
       actions: ['rds:CopyDBClusterSnapshot', 'rds:AddTagsToResource'],
-      resources: [...snapshotArns(RESCUE_SNAPSHOT_PREFIX), ...snapshotArns(RESCUE_COPY_PREFIX)],
+      resources: [...listSnapshotArns(RESCUE_SNAPSHOT_PREFIX), ...listSnapshotArns(RESCUE_COPY_PREFIX)],
       wildcardReason: 'the names of snapshots end in a time',
     }),
     ...allowUseDatabaseKmsKeys(apps, sides),
@@ -75,7 +79,7 @@ export function allowListClusters(apps: Apps): readonly Grant[] {
     {
       sid: 'ListClusters',
       actions: ['rds:DescribeDBClusters'],
-      resources: wildcardArns(apps, SIDES, 'cluster'),
+      resources: listWildcardArns(apps, SIDES, 'cluster'),
       wildcardReason,
     },
   ];
@@ -86,5 +90,5 @@ export const allowMoveWriter = (apps: Apps): readonly Grant[] =>
   grantIfAnyResource({
     sid: 'MoveDatabase',
     actions: ['rds:SwitchoverGlobalCluster', 'rds:FailoverGlobalCluster', 'rds:RemoveFromGlobalCluster'],
-    resources: [...globalClusterArns(apps), ...clusterArns(apps, SIDES)],
+    resources: [...listGlobalClusterArns(apps), ...listClusterArns(apps, SIDES)],
   });

@@ -6,7 +6,7 @@ import { grantOnAllResources, listApplications } from './grant.ts';
 
 const COMPUTE_GRANTS: Readonly<Record<ServiceConfig['kind'], ComputeGrants>> = { ecs: ECS_GRANTS, ec2: EC2_GRANTS };
 
-const allowForAllKinds =
+const allowComputeAccess =
   (...accesses: readonly (keyof ComputeGrants)[]): ComputeGrantBuilder =>
   (deployment, sides) =>
     accesses.flatMap((access) =>
@@ -26,16 +26,16 @@ const withTargetHealth =
   };
 
 /** How many tasks or instances should run, and how many do. */
-export const allowReadComputeCounts = allowForAllKinds('readCounts');
+export const allowReadComputeCounts = allowComputeAccess('readCounts');
 /** For the region that an operation leaves. Muster does not ask that region's load balancers. */
-export const allowReadCountsAndBounds = allowForAllKinds('readCounts', 'readBounds');
+export const allowReadCountsAndBounds = allowComputeAccess('readCounts', 'readBounds');
 export const allowReadCapacity = withTargetHealth(allowReadCountsAndBounds);
-export const allowReadTargetHealth = withTargetHealth(allowForAllKinds('readTargetGroups'));
-export const allowReadScalingActivities = allowForAllKinds('readActivities');
-export const allowReadScheduledScaling = allowForAllKinds('readSchedules');
-export const allowSetCapacity = allowForAllKinds('set');
+export const allowReadTargetHealth = withTargetHealth(allowComputeAccess('readTargetGroups'));
+export const allowReadScalingActivities = allowComputeAccess('readActivities');
+export const allowReadScheduledScaling = allowComputeAccess('readScheduledActions');
+export const allowSetCapacity = allowComputeAccess('setCapacity');
 /** Sets capacity back without reading it first. */
-export const allowRestoreCapacity = allowForAllKinds('set', 'setWithoutRead');
-export const allowSuspendScaling = allowForAllKinds('suspend');
-export const allowReplaceTasks = allowForAllKinds('restart');
-export const allowComputeChecks = allowForAllKinds('check');
+export const allowRestoreCapacity = allowComputeAccess('setCapacity', 'setWithoutRead');
+export const allowSuspendScaling = allowComputeAccess('suspendScaling');
+export const allowReplaceTasks = allowComputeAccess('replaceTasks');
+export const allowComputeChecks = allowComputeAccess('check');

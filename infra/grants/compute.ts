@@ -11,13 +11,13 @@ export interface ComputeGrants {
   readonly readCounts: ComputeGrantBuilder;
   readonly readBounds: ComputeGrantBuilder | null;
   readonly readActivities: ComputeGrantBuilder | null;
-  readonly readSchedules: ComputeGrantBuilder | null;
+  readonly readScheduledActions: ComputeGrantBuilder | null;
   /** Min, max and desired. */
-  readonly set: ComputeGrantBuilder;
+  readonly setCapacity: ComputeGrantBuilder;
   /** What AWS demands of a caller of `set` that has no `readCounts`. */
   readonly setWithoutRead: ComputeGrantBuilder | null;
-  readonly suspend: ComputeGrantBuilder | null;
-  readonly restart: ComputeGrantBuilder | null;
+  readonly suspendScaling: ComputeGrantBuilder | null;
+  readonly replaceTasks: ComputeGrantBuilder | null;
   /** What the kind's checks read beyond infra/grants/readiness.ts. */
   readonly check: ComputeGrantBuilder | null;
 }

@@ -34,15 +34,18 @@ export const EC2_GRANTS: ComputeGrants = {
     'autoscaling:DescribeScalingActivities',
     listAutoScalingGroupArns,
   ),
-  readSchedules: allowOnAllResourcesIfServices(
+  readScheduledActions: allowOnAllResourcesIfServices(
     'SeeGroupSchedules',
     'autoscaling:DescribeScheduledActions',
     listAutoScalingGroupArns,
   ),
-  set: allowOnScalingGroups('SetGroups', ['autoscaling:UpdateAutoScalingGroup']),
+  setCapacity: allowOnScalingGroups('SetGroups', ['autoscaling:UpdateAutoScalingGroup']),
   setWithoutRead: null,
-  suspend: allowOnScalingGroups('SuspendGroups', ['autoscaling:SuspendProcesses', 'autoscaling:ResumeProcesses']),
-  restart: null,
+  suspendScaling: allowOnScalingGroups('SuspendGroups', [
+    'autoscaling:SuspendProcesses',
+    'autoscaling:ResumeProcesses',
+  ]),
+  replaceTasks: null,
   check: (deployment, sides) => {
     if (listAutoScalingGroupArns(deployment, sides).length === 0) return [];
     const quotasArn = arn('servicequotas', deployment.region, 'ec2/*');

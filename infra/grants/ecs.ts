@@ -3,7 +3,7 @@ import type { Side } from '../../core/base/side.ts';
 import { listServicesOfKind, type ServiceOfKind } from '../../core/compute/rules.ts';
 import { arn, type DeploymentTarget } from '../deployment-target.ts';
 import { allowOnAllResourcesIfServices, type ComputeGrantBuilder, type ComputeGrants } from './compute.ts';
-import { listDependentActions } from './dependent.ts';
+import { listDependentActions } from './dependent-actions.ts';
 import { collectFromSides, type Grant, grantIfAnyResource, grantOnAllResources } from './grant.ts';
 
 const listServiceArns = (deployment: DeploymentTarget, sides: readonly Side[]): readonly string[] =>
@@ -33,12 +33,12 @@ export const ECS_GRANTS: ComputeGrants = {
     'application-autoscaling:DescribeScalingActivities',
     listServiceArns,
   ),
-  readSchedules: allowOnAllResourcesIfServices(
+  readScheduledActions: allowOnAllResourcesIfServices(
     'SeeSchedules',
     'application-autoscaling:DescribeScheduledActions',
     listServiceArns,
   ),
-  set: (deployment, sides) => [
+  setCapacity: (deployment, sides) => [
     ...grantIfAnyResource({
       sid: 'SetServices',
       actions: ['ecs:UpdateService'],
@@ -69,8 +69,8 @@ export const ECS_GRANTS: ComputeGrants = {
       ),
       resources: listServiceArns(deployment, sides),
     }),
-  suspend: null,
-  restart: allowRestart,
+  suspendScaling: null,
+  replaceTasks: allowRestart,
   check: null,
 };
 

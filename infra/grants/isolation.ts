@@ -1,7 +1,7 @@
 import { ROUTES_PER_TABLE_QUOTA } from '../../core/features/readiness/checks/isolation.ts';
 import { arn, type DeploymentTarget } from '../deployment-target.ts';
 import { type Grant, listApplications, unique } from './grant.ts';
-import type { MusterResourceArns } from './muster.ts';
+import type { MusterResourceArns } from './muster-resources.ts';
 import { allowReadAlarms } from './traffic.ts';
 
 const listIsolatedSubnets = (deployment: DeploymentTarget): readonly string[] =>

@@ -21,7 +21,12 @@ import { allowDatabaseAccess, allowReadDatabase, allowReadReplicationLag } from 
 import { allowRunSmokeTests } from './drill.ts';
 import type { Grant } from './grant.ts';
 import { allowRunExperiments } from './isolation.ts';
-import { allowInvokeIfArmed, allowPagePeople, allowSendTaskSuccess, type MusterResourceArns } from './muster.ts';
+import {
+  allowInvokeIfArmed,
+  allowPagePeople,
+  allowSendTaskSuccess,
+  type MusterResourceArns,
+} from './muster-resources.ts';
 import { allowRunOwnStep, allowUndoOwnCapacityStep } from './own-steps.ts';
 import { allowReadPlacement } from './placement.ts';
 import {

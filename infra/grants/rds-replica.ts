@@ -9,11 +9,11 @@ import { type Grant, unique } from './grant.ts';
 
 type Apps = readonly ReplicaApp[];
 
-const instanceArns = (apps: Apps, sides: readonly Side[]): readonly string[] =>
+const listInstanceArns = (apps: Apps, sides: readonly Side[]): readonly string[] =>
   unique(apps.flatMap((app) => sides.map((side) => arn('rds', app[side], `db:${app.database[side].toLowerCase()}`))));
 const listHomeRegionArns = (apps: Apps, resources: readonly string[], service = 'rds'): readonly string[] =>
   unique(apps.flatMap(({ home }) => resources.map((resource) => arn(service, home, resource))));
-const snapshotArns = (apps: Apps): readonly string[] =>
+const listSnapshotArns = (apps: Apps): readonly string[] =>
   apps.map(({ home, database }) =>
     arn('rds', home, `snapshot:${getSnapshotNamePattern(`${STALE_SNAPSHOT_PREFIX}${database.home.toLowerCase()}-`)}`),
   );
@@ -23,15 +23,15 @@ const SNAPSHOTS_WILDCARD_REASON = 'the names of Muster’s snapshots end in the 
 
 /** An instance names its source and its replicas, so one call tells all. */
 export const allowReadInstances = (apps: Apps): readonly Grant[] => [
-  { sid: 'SeeReplicas', actions: ['rds:DescribeDBInstances'], resources: instanceArns(apps, SIDES) },
+  { sid: 'SeeReplicas', actions: ['rds:DescribeDBInstances'], resources: listInstanceArns(apps, SIDES) },
 ];
 
 export const allowPromoteReplica = (apps: Apps): readonly Grant[] => [
-  { sid: 'PromoteReplica', actions: ['rds:PromoteReadReplica'], resources: instanceArns(apps, SIDES) },
+  { sid: 'PromoteReplica', actions: ['rds:PromoteReadReplica'], resources: listInstanceArns(apps, SIDES) },
   {
     sid: 'MarkStale',
     actions: ['rds:AddTagsToResource', 'rds:RemoveTagsFromResource'],
-    resources: instanceArns(apps, SIDES),
+    resources: listInstanceArns(apps, SIDES),
     conditions: { 'ForAllValues:StringEquals': { 'aws:TagKeys': [SUCCESSOR_TAG] } },
   },
 ];
@@ -41,7 +41,7 @@ const allowCheckBeforeDeletion = (apps: Apps): readonly Grant[] => [
   {
     sid: 'SeeInstanceSnapshots',
     actions: ['rds:DescribeDBSnapshots'],
-    resources: snapshotArns(apps),
+    resources: listSnapshotArns(apps),
     wildcardReason: SNAPSHOTS_WILDCARD_REASON,
   },
   {
@@ -69,13 +69,13 @@ export const allowSnapshotHomeInstance = (apps: Apps): readonly Grant[] => [
   {
     sid: 'TakeInstanceSnapshots',
     actions: ['rds:CreateDBSnapshot'],
-    resources: [...instanceArns(apps, ['home']), ...snapshotArns(apps)],
+    resources: [...listInstanceArns(apps, ['home']), ...listSnapshotArns(apps)],
     wildcardReason: SNAPSHOTS_WILDCARD_REASON,
   },
   {
     sid: 'TagInstanceSnapshots',
     actions: ['rds:AddTagsToResource'],
-    resources: snapshotArns(apps),
+    resources: listSnapshotArns(apps),
     wildcardReason: SNAPSHOTS_WILDCARD_REASON,
   },
 ];
@@ -85,7 +85,7 @@ export const allowDeleteHomeInstance = (apps: Apps): readonly Grant[] => [
   {
     sid: 'DeleteHomeInstance',
     actions: ['rds:ModifyDBInstance', 'rds:DeleteDBInstance'],
-    resources: instanceArns(apps, ['home']),
+    resources: listInstanceArns(apps, ['home']),
   },
 ];
 
@@ -97,10 +97,10 @@ export const allowRecreateHomeInstance = (apps: Apps): readonly Grant[] => [
   {
     sid: 'CreateReplica',
     actions: ['rds:CreateDBInstanceReadReplica'],
-    resources: [...instanceArns(apps, SIDES), ...listHomeRegionArns(apps, ['subgrp:*', 'pg:*', 'og:*'])],
+    resources: [...listInstanceArns(apps, SIDES), ...listHomeRegionArns(apps, ['subgrp:*', 'pg:*', 'og:*'])],
     wildcardReason: GROUPS_WILDCARD_REASON,
   },
-  { sid: 'TagReplica', actions: ['rds:AddTagsToResource'], resources: instanceArns(apps, ['home']) },
+  { sid: 'TagReplica', actions: ['rds:AddTagsToResource'], resources: listInstanceArns(apps, ['home']) },
   // Aurora's statement may name other regions in its condition, and IAM takes a Sid once.
   ...allowUseDatabaseKmsKeys(apps, ['home']).map((grant) => ({ ...grant, sid: 'UseReplicaKeys' })),
 ];

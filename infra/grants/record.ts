@@ -1,11 +1,11 @@
 import { escapeRecordName, listRecordNames } from '../../core/aws/alias.ts';
 import type { RecordTraffic } from '../../core/traffic/record/rules.ts';
 import { type Grant, grantIfAnyResource, unique } from './grant.ts';
-import { allowReadZones, type TrafficGrants, zoneArn } from './traffic.ts';
+import { allowReadZones, getZoneArn, type TrafficGrants } from './traffic.ts';
 
 /** The application's own records that lead users, UPSERT only. */
 function allowChangeRecords(recordConfigs: readonly RecordTraffic[]): readonly Grant[] {
-  const zoneArns = unique(recordConfigs.map(zoneArn));
+  const zoneArns = unique(recordConfigs.map(getZoneArn));
   return [
     ...allowReadZones(zoneArns),
     ...grantIfAnyResource({

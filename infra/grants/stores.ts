@@ -8,7 +8,7 @@ import { collectFromSides, type Grant, grantIfAnyResource, grantOnAllResources, 
  * are those that follow.
  */
 
-const tableArns = (deployment: DeploymentTarget, sides: readonly Side[]): readonly string[] =>
+const listTableArns = (deployment: DeploymentTarget, sides: readonly Side[]): readonly string[] =>
   collectFromSides(deployment, sides, (app, side) =>
     listStoresOfKind(app, 'dynamodb-table').map(({ name }) => arn('dynamodb', app[side], `table/${name}`)),
   );
@@ -18,11 +18,11 @@ export const allowReadTables = (deployment: DeploymentTarget, sides: readonly Si
   grantIfAnyResource({
     sid: 'SeeTables',
     actions: ['dynamodb:DescribeTable'],
-    resources: tableArns(deployment, sides),
+    resources: listTableArns(deployment, sides),
   });
 
 /** The buckets that are copied are on the other side. */
-const sourceBucketArns = (deployment: DeploymentTarget, replicaSides: readonly Side[]): readonly string[] =>
+const listSourceBucketArns = (deployment: DeploymentTarget, replicaSides: readonly Side[]): readonly string[] =>
   collectFromSides(deployment, replicaSides, (app, side) =>
     listStoresOfKind(app, 's3-bucket').map((bucket) => globalArn('s3', bucket[side === 'home' ? 'standby' : 'home'])),
   );
@@ -35,12 +35,12 @@ export const allowReadBucketReplication = (
   ...grantIfAnyResource({
     sid: 'SeeReplication',
     actions: ['s3:GetReplicationConfiguration', 's3:GetEncryptionConfiguration'],
-    resources: sourceBucketArns(deployment, replicaSides),
+    resources: listSourceBucketArns(deployment, replicaSides),
   }),
   ...grantOnAllResources(
     'SeeCopyJobs',
     ['s3:ListJobs'],
-    sourceBucketArns(deployment, replicaSides).length > 0,
+    listSourceBucketArns(deployment, replicaSides).length > 0,
     'ListJobs has no resource-level permission',
   ),
 ];

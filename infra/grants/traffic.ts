@@ -50,9 +50,9 @@ export const allowReadAlarms = (deployment: DeploymentTarget): readonly Grant[] 
  * users.
  */
 export const allowReadRecords = (deployment: DeploymentTarget): readonly Grant[] =>
-  allowReadZones(unique(listApplications(deployment).map(({ traffic }) => zoneArn(traffic))));
+  allowReadZones(unique(listApplications(deployment).map(({ traffic }) => getZoneArn(traffic))));
 
-export const zoneArn = ({ hostedZoneId }: ApplicationConfig['traffic']): string =>
+export const getZoneArn = ({ hostedZoneId }: ApplicationConfig['traffic']): string =>
   globalArn('route53', `hostedzone/${hostedZoneId}`);
 export const allowReadZones = (zoneArns: readonly string[]): readonly Grant[] =>
   grantIfAnyResource({ sid: 'SeeRecords', actions: ['route53:ListResourceRecordSets'], resources: zoneArns });
@@ -65,7 +65,7 @@ const createTestRecordGrantBuilder =
     return grantIfAnyResource({
       sid,
       actions: ['route53:ChangeResourceRecordSets'],
-      resources: unique(appsWithTestRecord.map(({ traffic }) => zoneArn(traffic))),
+      resources: unique(appsWithTestRecord.map(({ traffic }) => getZoneArn(traffic))),
       conditions: {
         'ForAllValues:StringEquals': {
           'route53:ChangeResourceRecordSetsNormalizedRecordNames': appsWithTestRecord.map(({ drill }) =>
@@ -89,9 +89,9 @@ export const allowSwitchListeners = (deployment: DeploymentTarget): readonly Gra
   ...grantIfAnyResource({
     sid: 'SetListeners',
     actions: ['elasticloadbalancing:ModifyListener'],
-    resources: listenerArns(deployment),
+    resources: listListenerArns(deployment),
   }),
-  // A listener keeps its sign-in, and the load balancer reads its client with the caller's rights (dependent.ts).
+  // A listener keeps its sign-in, and the load balancer reads its client with the caller's rights (dependent-actions.ts).
   ...grantIfAnyResource({
     sid: 'SignInClients',
     actions: ['cognito-idp:DescribeUserPoolClient'],
@@ -119,26 +119,26 @@ const keepOnlyServicesBehindListener = (
   ),
 });
 
-const listenerArns = (deployment: DeploymentTarget): readonly string[] =>
+const listListenerArns = (deployment: DeploymentTarget): readonly string[] =>
   listApplications(deployment).flatMap(({ listener }) => (listener === undefined ? [] : [listener.arn]));
 
 export const allowReadListeners = (deployment: DeploymentTarget): readonly Grant[] =>
   grantOnAllResources(
     'SeeListeners',
     ['elasticloadbalancing:DescribeListeners'],
-    listenerArns(deployment).length > 0,
+    listListenerArns(deployment).length > 0,
     'the Describe actions of Elastic Load Balancing have no resource-level permissions',
   );
 
 /** Home's listeners that answer 503 when home is left (`fence` in muster.yaml). */
-const fenceListenerArns = (deployment: DeploymentTarget, sides: readonly Side[]): readonly string[] =>
+const listFenceListenerArns = (deployment: DeploymentTarget, sides: readonly Side[]): readonly string[] =>
   collectFromSides(deployment, sides, (app, side) => (side === 'home' ? (app.fence?.listeners ?? []) : []));
 
 export const allowReadBlockRules = (deployment: DeploymentTarget, sides: readonly Side[]): readonly Grant[] =>
   grantOnAllResources(
     'SeeRules',
     ['elasticloadbalancing:DescribeRules'],
-    fenceListenerArns(deployment, sides).length > 0,
+    listFenceListenerArns(deployment, sides).length > 0,
     'the Describe actions of Elastic Load Balancing have no resource-level permissions',
   );
 
@@ -146,14 +146,14 @@ export const allowCreateBlockRules = (deployment: DeploymentTarget, sides: reado
   grantIfAnyResource({
     sid: 'CloseListeners',
     actions: ['elasticloadbalancing:CreateRule'],
-    resources: fenceListenerArns(deployment, sides),
+    resources: listFenceListenerArns(deployment, sides),
   });
 
 export const allowDeleteBlockRules = (deployment: DeploymentTarget, sides: readonly Side[]): readonly Grant[] =>
   grantIfAnyResource({
     sid: 'OpenListeners',
     actions: ['elasticloadbalancing:DeleteRule'],
-    resources: fenceListenerArns(deployment, sides).map(
+    resources: listFenceListenerArns(deployment, sides).map(
       (listener) => `${listener.replace(':listener/', ':listener-rule/')}/*`,
     ),
     wildcardReason: 'a rule’s ARN holds an id that AWS makes up behind its listener’s',

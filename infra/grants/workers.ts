@@ -7,7 +7,7 @@ import { arn, type DeploymentTarget } from '../deployment-target.ts';
 import { allowReadCapacity, allowSetCapacity } from './compute-kinds.ts';
 import { collectFromSides, type Grant, grantIfAnyResource } from './grant.ts';
 
-const scheduleRoleArns = (deployment: DeploymentTarget, sides: readonly Side[]): readonly string[] =>
+const listScheduleRoleArns = (deployment: DeploymentTarget, sides: readonly Side[]): readonly string[] =>
   collectFromSides(deployment, sides, (app, side) =>
     app.workers.flatMap((worker) =>
       worker.kind === 'schedule' ? [arn('iam', '', `role/${worker[side].roleName}`)] : [],
@@ -15,25 +15,25 @@ const scheduleRoleArns = (deployment: DeploymentTarget, sides: readonly Side[]):
   );
 
 type WorkerKind = ApplicationConfig['workers'][number]['kind'];
-const workerArns = (deployment: DeploymentTarget, sides: readonly Side[], kind: WorkerKind): readonly string[] =>
+const listWorkerArns = (deployment: DeploymentTarget, sides: readonly Side[], kind: WorkerKind): readonly string[] =>
   collectFromSides(deployment, sides, (app, side) =>
-    app.workers.flatMap((worker) => (worker.kind === kind ? [workerArn(app[side], worker, side)] : [])),
+    app.workers.flatMap((worker) => (worker.kind === kind ? [getWorkerArn(app[side], worker, side)] : [])),
   );
 
 /** Whether they work. */
 export function allowReadWorkers(deployment: DeploymentTarget, sides: readonly Side[]): readonly Grant[] {
-  const arnsOfKind = (kind: WorkerKind): readonly string[] => workerArns(deployment, sides, kind);
+  const listArns = (kind: WorkerKind): readonly string[] => listWorkerArns(deployment, sides, kind);
   return [
     ...grantIfAnyResource({
       sid: 'Rules',
       actions: ['events:DescribeRule'],
-      resources: arnsOfKind('eventbridge-rule'),
+      resources: listArns('eventbridge-rule'),
     }),
-    ...grantIfAnyResource({ sid: 'Schedules', actions: ['scheduler:GetSchedule'], resources: arnsOfKind('schedule') }),
+    ...grantIfAnyResource({ sid: 'Schedules', actions: ['scheduler:GetSchedule'], resources: listArns('schedule') }),
     ...grantIfAnyResource({
       sid: 'Mappings',
       actions: ['lambda:GetEventSourceMapping'],
-      resources: arnsOfKind('event-source-mapping'),
+      resources: listArns('event-source-mapping'),
     }),
   ];
 }
@@ -47,27 +47,27 @@ const allowSwitchWorkers = (
   sides: readonly Side[],
   state: 'Off' | 'On',
 ): readonly Grant[] => {
-  const arnsOfKind = (kind: WorkerKind): readonly string[] => workerArns(deployment, sides, kind);
+  const listArns = (kind: WorkerKind): readonly string[] => listWorkerArns(deployment, sides, kind);
   const action = state === 'On' ? 'events:EnableRule' : 'events:DisableRule';
   return [
     ...allowReadWorkers(deployment, sides),
-    ...grantIfAnyResource({ sid: `Rules${state}`, actions: [action], resources: arnsOfKind('eventbridge-rule') }),
+    ...grantIfAnyResource({ sid: `Rules${state}`, actions: [action], resources: listArns('eventbridge-rule') }),
     ...grantIfAnyResource({
       sid: 'SwitchSchedules',
       actions: ['scheduler:UpdateSchedule'],
-      resources: arnsOfKind('schedule'),
+      resources: listArns('schedule'),
     }),
     // UpdateSchedule hands the schedule its own role again (EventBridge Scheduler, "Using identity-based policies").
     ...grantIfAnyResource({
       sid: 'ScheduleRoles',
       actions: ['iam:PassRole'],
-      resources: scheduleRoleArns(deployment, sides),
+      resources: listScheduleRoleArns(deployment, sides),
       conditions: { StringEquals: { 'iam:PassedToService': 'scheduler.amazonaws.com' } },
     }),
     ...grantIfAnyResource({
       sid: 'SwitchMappings',
       actions: ['lambda:UpdateEventSourceMapping'],
-      resources: arnsOfKind('event-source-mapping'),
+      resources: listArns('event-source-mapping'),
     }),
   ];
 };
@@ -77,10 +77,10 @@ export const allowStopWorkers = (deployment: DeploymentTarget, sides: readonly S
 /** Returns the deployment with each application as `select` returns it, and without those for which it returns undefined. */
 function mapApplications(
   deployment: DeploymentTarget,
-  select: (app: ApplicationConfig) => ApplicationConfig | undefined,
+  mapApp: (app: ApplicationConfig) => ApplicationConfig | undefined,
 ): DeploymentTarget {
   const selectedEntries = Object.entries(deployment.scopedConfig.applications).flatMap(([name, app]) => {
-    const selectedApp = select(app);
+    const selectedApp = mapApp(app);
     return selectedApp === undefined ? [] : [[name, selectedApp] as const];
   });
   return {
@@ -101,19 +101,19 @@ export const allowFenceToStopWorkers = (deployment: DeploymentTarget, sides: rea
  * promote's `scale-out` starts them, with rights of its own.
  */
 export function allowStartWorkers(deployment: DeploymentTarget, sides: readonly Side[]): readonly Grant[] {
-  const withWorkerServicesOnly = mapApplications(deployment, (app) => ({
+  const workersDeployment = mapApplications(deployment, (app) => ({
     ...app,
     services: app.services.filter(isWorkerService),
   }));
-  const withWorkersStartedAfterFence = mapApplications(withWorkerServicesOnly, (app) =>
+  const postFenceDeployment = mapApplications(workersDeployment, (app) =>
     listOneRegionTables(app).length > 0 ? app : keepIfFenceStopsEverything(app),
   );
   return [
     ...allowSwitchWorkers(deployment, sides, 'On'),
-    ...allowReadCapacity(withWorkerServicesOnly, ['home']),
-    ...allowSetCapacity(withWorkerServicesOnly, ['home']),
-    ...allowReadCapacity(withWorkersStartedAfterFence, ['standby']),
-    ...allowSetCapacity(withWorkersStartedAfterFence, ['standby']),
+    ...allowReadCapacity(workersDeployment, ['home']),
+    ...allowSetCapacity(workersDeployment, ['home']),
+    ...allowReadCapacity(postFenceDeployment, ['standby']),
+    ...allowSetCapacity(postFenceDeployment, ['standby']),
   ];
 }
 
@@ -122,10 +122,10 @@ export const allowEnableWorkerRules = (deployment: DeploymentTarget): readonly G
   grantIfAnyResource({
     sid: 'RulesBack',
     actions: ['events:EnableRule'],
-    resources: workerArns(deployment, SIDES, 'eventbridge-rule'),
+    resources: listWorkerArns(deployment, SIDES, 'eventbridge-rule'),
   });
 
-function workerArn(region: string, worker: ApplicationConfig['workers'][number], side: Side): string {
+function getWorkerArn(region: string, worker: ApplicationConfig['workers'][number], side: Side): string {
   switch (worker.kind) {
     case 'eventbridge-rule': {
       const { name, bus } = worker[side];

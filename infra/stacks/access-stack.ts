@@ -6,7 +6,7 @@ import { MAIN_FUNCTIONS } from '../../core/operations/functions.ts';
 import { createRole } from '../constructs/policy.ts';
 import { type DeploymentTarget, functionRoleName, PARTITION } from '../deployment-target.ts';
 import { getCrossAccountGrants } from '../grants.ts';
-import { MusterBaseStack } from './own-stack.ts';
+import { MusterBaseStack } from './base-stack.ts';
 
 export interface AccessStackProps extends StackProps {
   readonly deployment: DeploymentTarget;

@@ -4,7 +4,7 @@ import type { Construct } from 'constructs';
 import { RunbookBucket } from '../constructs/runbook-bucket.ts';
 import { AlarmTopic, listAuroraClustersIn, subscribeToAuroraEvents } from '../constructs/topic.ts';
 import { type DeploymentTarget, functionArn, getAuroraEventsTopicName } from '../deployment-target.ts';
-import { MusterBaseStack } from './own-stack.ts';
+import { MusterBaseStack } from './base-stack.ts';
 
 /**
  * Everything that Muster deploys into a home region. It is optional, and no operation needs it.

@@ -11,9 +11,9 @@ import type { Construct } from 'constructs';
 import { isOptInRegion } from '../../core/base/config/regions.ts';
 import { computeConfigStamp } from '../../core/base/config/stamp.ts';
 import { OPERATION_KINDS, type OperationKind, SELF_TEST } from '../../core/base/kinds.ts';
-import { leaseTableName } from '../../core/base/names.ts';
+import { getLeaseTableName } from '../../core/base/names.ts';
 import { joinSlackUserIdsForReceiver } from '../../core/base/people.ts';
-import { type SecretKind, secretName } from '../../core/base/secrets.ts';
+import { getSecretName, type SecretKind } from '../../core/base/secrets.ts';
 import { needsLease } from '../../core/operations/concurrency.ts';
 import { type FunctionSpec, MAIN_FUNCTIONS } from '../../core/operations/functions.ts';
 import { acknowledgeNag } from '../constructs/acknowledge.ts';
@@ -28,7 +28,7 @@ import { MusterFunction } from '../constructs/muster-function.ts';
 import { createRole } from '../constructs/policy.ts';
 import { addSlackReceiverUrl } from '../constructs/receiver-url.ts';
 import { RunbookBucket } from '../constructs/runbook-bucket.ts';
-import { addStreamMapping } from '../constructs/stream.ts';
+import { addStreamMapping } from '../constructs/stream-mapping.ts';
 import { AlarmTopic, subscribeToAuroraEvents } from '../constructs/topic.ts';
 import {
   ACCOUNT_ID,
@@ -44,11 +44,11 @@ import {
   tableName,
   topicName,
 } from '../deployment-target.ts';
-import type { MusterResourceArns } from '../grants/muster.ts';
+import type { MusterResourceArns } from '../grants/muster-resources.ts';
 import { getFunctionGrants, getSchedulerGrants, isAsynchronous, TABLE_STREAM_READERS } from '../grants.ts';
 import { addOperationalAlarms } from './alarms.ts';
+import { MusterBaseStack } from './base-stack.ts';
 import { addDashboard } from './dashboard.ts';
-import { MusterBaseStack } from './own-stack.ts';
 
 export interface MusterStackProps extends StackProps {
   readonly deployment: DeploymentTarget;
@@ -89,15 +89,15 @@ export class MusterStack extends MusterBaseStack {
       macKeyArn: ledgerStore.macKey.keyArn,
       dataKeyArn: ledgerStore.dataKey.keyArn,
       streamArn,
-      archiveArn: ledgerStore.archive.bucketArn,
+      archiveBucketArn: ledgerStore.archiveBucket.bucketArn,
       deadLetterQueueArn: deadLetterQueue.queueArn,
       ...(templateIdsByApplication.length > 0 && { experimentTemplateArns }),
     };
     const { topic } = new AlarmTopic(this, 'Pages', topicName(deployment));
-    const environment = getCommonVariables(deployment, ledgerStore);
+    const commonVariables = getCommonVariables(deployment, ledgerStore);
     const variablesByFunction: Readonly<Record<string, Readonly<Record<string, string>>>> = {
       'deploy-guard': { MUSTER_CONFIGURATION: computeConfigStamp(deployment.scopedConfig) },
-      archive: { MUSTER_ARCHIVE_BUCKET: ledgerStore.archive.bucketName, MUSTER_ACCOUNT: ACCOUNT_ID },
+      archive: { MUSTER_ARCHIVE_BUCKET: ledgerStore.archiveBucket.bucketName, MUSTER_ACCOUNT: ACCOUNT_ID },
       slack: { MUSTER_SLACK_LISTED: joinSlackUserIdsForReceiver(deployment.scopedConfig) },
       relay: { MUSTER_PAGES_TOPIC_ARN: topic.topicArn },
       'step-isolate': { MUSTER_EXPERIMENT_TEMPLATES: this.toJsonString(Object.fromEntries(templateIdsByApplication)) },
@@ -116,15 +116,15 @@ export class MusterStack extends MusterBaseStack {
         spec,
         grants: getFunctionGrants(spec, deployment, musterArns),
         roleName: functionRoleName(deployment, spec.name),
-        environment: { ...environment, ...functionVariables },
+        environment: { ...commonVariables, ...functionVariables },
         ...(isAsynchronous(spec)
           ? { failureDestinationArn: getFailureDestinationArn(deployment, spec, deadLetterQueue) }
           : {}),
       });
       functions.set(spec.name, lambda);
       if (leaseTable !== undefined && needsLease(spec, deployment.scopedConfig)) lambda.node.addDependency(leaseTable);
-      if (asyncInvokeConfig !== undefined && spec.onFailure !== undefined)
-        onFailureDependencies.push([asyncInvokeConfig, spec.onFailure]);
+      if (asyncInvokeConfig !== undefined && spec.onFailureFunction !== undefined)
+        onFailureDependencies.push([asyncInvokeConfig, spec.onFailureFunction]);
       if (spec.schedule !== undefined) addSchedule(this, deployment, spec, lambda, spec.schedule);
       if (spec.onExecutionStatuses !== undefined) addExecutionStatusRule(this, spec, lambda, machines);
     }
@@ -135,17 +135,18 @@ export class MusterStack extends MusterBaseStack {
         reader: name,
         lambda: getFunction(name),
         streamArn,
-        failureDestination: deadLetterQueue.queueArn,
+        failureDestinationArn: deadLetterQueue.queueArn,
       });
     }
     addRelayPermissions(this, musterAccountDeployment, getFunction('relay'));
     if (props.alarmEmail !== undefined) topic.addSubscription(new EmailSubscription(props.alarmEmail));
     subscribeToAuroraEvents(this, musterAccountDeployment, deployment.region, topic);
     const { runbookUrl } = props;
-    const alarms = new Alarms(this, 'Alarms', { deployment, topic, runbook: runbookUrl });
+    const alarms = new Alarms(this, 'Alarms', { deployment, topic, runbookUrl });
     addOperationalAlarms(alarms, { deployment, deadLetterQueue });
     addWatchedAlarmsRule(this, deployment, getFunction('watch'));
-    if (deployment.scopedConfig.deployment.webhooks) addWebhook(this, { deployment, musterArns, environment, alarms });
+    if (deployment.scopedConfig.deployment.webhooks)
+      addWebhook(this, { deployment, musterArns, environment: commonVariables, alarms });
     if (deployment.scopedConfig.deployment.dashboard)
       addDashboard(this, { deployment, alarms: alarms.alarms, machines, deadLetterQueue, runbookUrl });
     const receiverUrl = addSlackReceiverUrl(this, getFunction('slack'), props.isReceiverWarm);
@@ -156,10 +157,10 @@ export class MusterStack extends MusterBaseStack {
     addCommandLineUrl(this, deployment, getFunction('api'));
     addOutput(
       'SigningSecretName',
-      secretName(deployment.prefix, 'signing'),
+      getSecretName(deployment.prefix, 'signing'),
       'Takes the signing secret of the Slack app',
     );
-    addOutput('BotTokenName', secretName(deployment.prefix, 'botToken'), 'Takes its bot token');
+    addOutput('BotTokenName', getSecretName(deployment.prefix, 'botToken'), 'Takes its bot token');
     addOutput('PagesTopicArn', topic.topicArn, 'paging.topicArn of muster.yaml');
     addDeployCheck(
       this,
@@ -186,9 +187,9 @@ const getCommonVariables = (deployment: DeploymentTarget, { macKey }: LedgerStor
   MUSTER_PREFIX: deployment.prefix,
   MUSTER_TABLE: tableName(deployment),
   MUSTER_MAC_KEY_ID: macKey.keyArn,
-  MUSTER_SIGNING_SECRET_ID: secretName(deployment.prefix, 'signing'),
-  MUSTER_BOT_TOKEN_ID: secretName(deployment.prefix, 'botToken'),
-  MUSTER_SELF_TEST_KEY_ID: secretName(deployment.prefix, 'selfTest'),
+  MUSTER_SIGNING_SECRET_ID: getSecretName(deployment.prefix, 'signing'),
+  MUSTER_BOT_TOKEN_ID: getSecretName(deployment.prefix, 'botToken'),
+  MUSTER_SELF_TEST_KEY_ID: getSecretName(deployment.prefix, 'selfTest'),
   MUSTER_SLACK_APP_ID: deployment.scopedConfig.slack.app_id,
   MUSTER_SLACK_TEAM_ID: deployment.scopedConfig.slack.team_id,
   MUSTER_MACHINES: machineArnPrefix(deployment),
@@ -212,7 +213,7 @@ const MACHINE_CONSTRUCT_IDS: Readonly<Record<OperationKind, string>> = {
 function createSecrets(scope: Construct, deployment: DeploymentTarget): Readonly<Record<SecretKind, string>> {
   const createSecret = (secretKind: SecretKind, description: string, noRotationReason: string): string => {
     const resource = new CfnSecret(scope, `Secret${secretKind}`, {
-      name: secretName(deployment.prefix, secretKind),
+      name: getSecretName(deployment.prefix, secretKind),
       description,
       generateSecretString: { passwordLength: 40, excludePunctuation: true },
     });
@@ -233,7 +234,7 @@ function createSecrets(scope: Construct, deployment: DeploymentTarget): Readonly
 
 /** A function that informs people, or the queue that an alarm watches. */
 const getFailureDestinationArn = (deployment: DeploymentTarget, spec: FunctionSpec, deadLetterQueue: Queue): string =>
-  spec.onFailure === undefined ? deadLetterQueue.queueArn : functionArn(deployment, spec.onFailure);
+  spec.onFailureFunction === undefined ? deadLetterQueue.queueArn : functionArn(deployment, spec.onFailureFunction);
 
 /** EventBridge Scheduler: a minute that is missed is not made up for. */
 function addSchedule(
@@ -310,7 +311,7 @@ const toPascalCase = (name: string): string =>
 /** One item for each function that must run one at a time. The ledger cannot hold them, because it keeps every write. */
 function addLeaseTable(scope: Construct, { prefix }: DeploymentTarget): Table {
   const table = new Table(scope, 'Leases', {
-    tableName: leaseTableName(prefix),
+    tableName: getLeaseTableName(prefix),
     partitionKey: { name: 'name', type: AttributeType.STRING },
     billingMode: BillingMode.PAY_PER_REQUEST,
     removalPolicy: RemovalPolicy.DESTROY,

@@ -10,8 +10,8 @@ import { MusterFunction } from '../constructs/muster-function.ts';
 import { createFlagBucket, StopSwitch } from '../constructs/stop-switch.ts';
 import { AlarmTopic } from '../constructs/topic.ts';
 import { type DeploymentTarget, topicArn, topicName } from '../deployment-target.ts';
-import { getAwaitCheckGrants } from '../grants.ts';
-import { MusterBaseStack } from './own-stack.ts';
+import { getAwaitHealthCheckGrants } from '../grants.ts';
+import { MusterBaseStack } from './base-stack.ts';
 
 export interface StopStackProps extends StackProps {
   readonly deployment: DeploymentTarget;
@@ -32,16 +32,16 @@ export class StopStack extends MusterBaseStack {
     const topic = props.shouldCreateAlarmTopic
       ? new AlarmTopic(this, 'Pages', topicName(deployment)).topic
       : Topic.fromTopicArn(this, 'Pages', topicArn(deployment));
-    const alarms = new Alarms(this, 'Alarms', { deployment, topic, runbook: props.runbookUrl });
+    const alarms = new Alarms(this, 'Alarms', { deployment, topic, runbookUrl: props.runbookUrl });
     const applications = listStopStrategyApplications(deployment.scopedConfig);
     const bucketNames = [...new Set(applications.map(([, traffic]) => traffic.flag.bucket))];
     const buckets = new Map(
       bucketNames.map((bucket, index) => [bucket, createFlagBucket(this, `Flags${index}`, bucket)]),
     );
-    const { lambda: awaitCheckFunction } = new MusterFunction(this, 'AwaitCheck', {
+    const { lambda: awaitHealthCheckFunction } = new MusterFunction(this, 'AwaitCheck', {
       deployment,
       spec: AWAIT_HEALTH_CHECK_FUNCTION,
-      grants: getAwaitCheckGrants(deployment),
+      grants: getAwaitHealthCheckGrants(deployment),
       environment: {},
     });
     for (const [application, traffic] of applications) {
@@ -52,7 +52,7 @@ export class StopStack extends MusterBaseStack {
         application,
         traffic,
         flagBucket: bucket as IBucket,
-        awaitCheckFunction,
+        awaitHealthCheckFunction,
       });
       alarms.add({
         kind: 'flag',
@@ -79,10 +79,14 @@ export class StopStack extends MusterBaseStack {
  * a 429).
  */
 function createEndpointErrorMetric(deployment: DeploymentTarget, flagEndpointName: string): MathExpression {
-  const metric = (metricName: string): Metric => createLambdaMetric(deployment, flagEndpointName, metricName);
+  const createMetric = (metricName: string): Metric => createLambdaMetric(deployment, flagEndpointName, metricName);
   return new MathExpression({
     expression: 'IF(asked > 0, FILL(failed, 0) + FILL(throttled, 0), 1)',
-    usingMetrics: { asked: metric('UrlRequestCount'), failed: metric('Url5xxCount'), throttled: metric('Throttles') },
+    usingMetrics: {
+      asked: createMetric('UrlRequestCount'),
+      failed: createMetric('Url5xxCount'),
+      throttled: createMetric('Throttles'),
+    },
     period: Duration.minutes(5),
     label: 'answers that the health check cannot use',
   });

@@ -4,15 +4,15 @@ import { join } from 'node:path';
 import { CfnParameter, DefaultStackSynthesizer, type IReusableStackSynthesizer, type Stack } from 'aws-cdk-lib';
 import { AssetManifestArtifact, type CloudAssembly } from 'aws-cdk-lib/cx-api';
 import type { Config } from '../../core/base/config/schema.ts';
-import { NO_CDK_RESOURCE_LIMIT, requireWithinTemplateLimits } from '../limits.ts';
+import { NO_RESOURCE_LIMIT_CONTEXT, requireWithinTemplateLimits } from '../limits.ts';
 import { createMusterApp, listMusterStacks } from '../muster-app.ts';
-import { packagePath } from '../package-path.ts';
+import { resolvePackagePath } from '../package-path.ts';
 import { createZip } from './zip.ts';
 
 /** The one parameter of the templates: the bucket that the functions' code was uploaded to. */
 const BUCKET_PARAMETER = 'CodeBucket';
 
-const REPLACED_FOLDERS = ['templates', 'code'];
+const GENERATED_FOLDERS = ['templates', 'code'];
 /** In the head of main.tf. It must stay, because the packages of earlier versions are known by it. */
 const PACKAGE_MARK = '# Written by `npx muster package`';
 
@@ -30,10 +30,10 @@ export interface PackagedStack {
 }
 
 /** Returns the paths that `writeDeploymentPackage` would replace, unless they belong to an earlier package. */
-export function listNonPackagePathsToReplace(packageFolder: string): readonly string[] {
+export function listConflictingPaths(packageFolder: string): readonly string[] {
   const moduleFile = join(packageFolder, 'main.tf');
   if (existsSync(moduleFile) && readFileSync(moduleFile, 'utf8').includes(PACKAGE_MARK)) return [];
-  return [...REPLACED_FOLDERS, 'main.tf', 'stacks.json']
+  return [...GENERATED_FOLDERS, 'main.tf', 'stacks.json']
     .map((name) => join(packageFolder, name))
     .filter((path) => existsSync(path));
 }
@@ -48,7 +48,7 @@ export function writeDeploymentPackage(
   try {
     const musterApp = createMusterApp(config, {
       outdir: synthFolder,
-      context: { ...NO_CDK_RESOURCE_LIMIT, ...context },
+      context: { ...NO_RESOURCE_LIMIT_CONTEXT, ...context },
       defaultStackSynthesizer: new DefaultStackSynthesizer({
         fileAssetsBucketName: `\${${BUCKET_PARAMETER}}`,
         generateBootstrapVersionRule: false,
@@ -69,8 +69,8 @@ export function writeDeploymentPackage(
     mkdirSync(packageFolder, { recursive: true });
     // First, so that a package that was interrupted has its mark.
     // Not copied: an installed file may be read-only, and its copy could then not be replaced next time.
-    writeFileSync(join(packageFolder, 'main.tf'), readFileSync(packagePath('infra/terraform/main.tf')));
-    for (const folder of REPLACED_FOLDERS) {
+    writeFileSync(join(packageFolder, 'main.tf'), readFileSync(resolvePackagePath('infra/terraform/main.tf')));
+    for (const folder of GENERATED_FOLDERS) {
       rmSync(join(packageFolder, folder), { recursive: true, force: true });
       mkdirSync(join(packageFolder, folder), { recursive: true });
     }
@@ -100,7 +100,7 @@ function writeStack(
     region: stack.region,
     account: otherAccountOrFalse === false ? null : otherAccountOrFalse,
     template: templatePath,
-    code: hasCode ? writeCode(assembly, stack, template, packageFolder) : [],
+    code: hasCode ? writeAssets(assembly, stack, template, packageFolder) : [],
     bucketParameters: hasCode ? [BUCKET_PARAMETER] : [],
   };
 }
@@ -109,7 +109,12 @@ function writeStack(
  * Writes the assets that the template names: each function's bundle as an archive, and each state machine's definition. A
  * manifest has assets of other stacks too.
  */
-function writeCode(assembly: CloudAssembly, stack: Stack, template: string, packageFolder: string): readonly string[] {
+function writeAssets(
+  assembly: CloudAssembly,
+  stack: Stack,
+  template: string,
+  packageFolder: string,
+): readonly string[] {
   const manifest = assembly.artifacts
     .filter((artifact) => AssetManifestArtifact.isAssetManifestArtifact(artifact))
     .find(({ id }) => id === `${stack.artifactId}.assets`);

@@ -31,7 +31,7 @@ export interface BuildClient {
    * Starts a build, with more variables for its buildspec. `attempt` counts from 1. The same attempt within 5 minutes
    * is the same build (CodeBuild API reference, StartBuild, `idempotencyToken`). After that, `list` finds it.
    */
-  start(key: BuildKey, attempt: number, variables?: Readonly<Record<string, string>>): Promise<void>;
+  start(key: BuildKey, attemptNumber: number, variables?: Readonly<Record<string, string>>): Promise<void>;
   /** Returns the last lines of the build's log, oldest first. Empty if it has none so far. */
   readLogTail(build: BuildObserved, lineCount: number): Promise<Observed<readonly string[]>>;
 }
@@ -80,9 +80,9 @@ export function createBuildClient(region: string, clientOptions: ClientOptions):
         }),
       );
     },
-    readLogTail: async ({ log }, lineCount) => {
-      if (log === undefined) return known([]);
-      const { group: logGroupName, stream: logStreamName } = log;
+    readLogTail: async ({ logLocation }, lineCount) => {
+      if (logLocation === undefined) return known([]);
+      const { group: logGroupName, stream: logStreamName } = logLocation;
       const result = await tryCall(
         getLogsClient(region, clientOptions).send(
           new GetLogEventsCommand({ logGroupName, logStreamName, limit: lineCount }),
@@ -100,7 +100,7 @@ const findBuildVariable = ({ environment }: Build, name: string): string | undef
   environment?.environmentVariables?.find((variable) => variable.name === name)?.value;
 
 function toBuildObservation(build: Build): BuildObserved {
-  const failure = (build.phases ?? [])
+  const failureText = (build.phases ?? [])
     .flatMap(({ phaseStatus, contexts = [] }) => (phaseStatus === 'SUCCEEDED' ? [] : contexts))
     .map(({ message }) => message?.trim())
     .find((message) => message !== undefined && message !== '');
@@ -111,8 +111,8 @@ function toBuildObservation(build: Build): BuildObserved {
     status: build.buildStatus ?? 'unknown',
     isComplete: build.buildComplete === true,
     phase: build.currentPhase ?? 'unknown',
-    failure,
-    exitStatus: parseBuildExitStatus(failure),
-    log: group === undefined || stream === undefined ? undefined : { group, stream },
+    failureText,
+    exitStatus: parseBuildExitStatus(failureText),
+    logLocation: group === undefined || stream === undefined ? undefined : { group, stream },
   };
 }

@@ -8,7 +8,7 @@ export function respondToCloudFormation(url: string, answer: object): Promise<vo
   const body = JSON.stringify(answer);
   const target = new URL(url);
   return new Promise((resolve, reject) => {
-    const outgoing = request(
+    const httpRequest = request(
       {
         method: 'PUT',
         // A kept connection may have died while the function was frozen.
@@ -18,24 +18,24 @@ export function respondToCloudFormation(url: string, answer: object): Promise<vo
         // The address is signed for an empty type.
         headers: { 'content-type': '', 'content-length': String(Buffer.byteLength(body)) },
       },
-      (incoming) => {
-        incoming.resume();
-        incoming.on('end', () => {
+      (response) => {
+        response.resume();
+        response.on('end', () => {
           clearTimeout(timer);
-          const { statusCode = 0 } = incoming;
+          const { statusCode = 0 } = response;
           if (statusCode === 200) resolve();
           else reject(new Error(`CloudFormation did not take the answer: HTTP ${statusCode}`));
         });
-        incoming.on('error', reject);
+        response.on('error', reject);
       },
     );
     const timer = setTimeout(() => {
-      outgoing.destroy(new Error('CloudFormation did not take the answer within 10 s'));
+      httpRequest.destroy(new Error('CloudFormation did not take the answer within 10 s'));
     }, 10_000);
-    outgoing.on('error', (error) => {
+    httpRequest.on('error', (error) => {
       clearTimeout(timer);
       reject(error);
     });
-    outgoing.end(body);
+    httpRequest.end(body);
   });
 }

@@ -55,8 +55,8 @@ function buildQueries(
 
 function findNewestPoint(series: readonly MetricDataResult[], now_ms: number): DataPoint | undefined {
   const points = series.flatMap(({ Values, Timestamps }) => {
-    const [value, at] = [Values?.[0], Timestamps?.[0]];
-    return value === undefined || at === undefined ? [] : [{ value, at_ms: at.getTime() }];
+    const [value, timestamp] = [Values?.[0], Timestamps?.[0]];
+    return value === undefined || timestamp === undefined ? [] : [{ value, at_ms: timestamp.getTime() }];
   });
   const [newest] = points.toSorted((a, b) => b.at_ms - a.at_ms);
   return newest && { value: newest.value, age_s: Math.max(0, (now_ms - newest.at_ms) / 1000) };

@@ -42,7 +42,7 @@ export async function describeExecution(environment: Environment, operation: str
     const execution = await createSfnClient(environment).send(
       new DescribeExecutionCommand({ executionArn: getExecutionArn(environment, operation) }),
     );
-    const cause = [execution.error, execution.cause].filter((word) => word !== undefined && word !== '').join(': ');
+    const cause = [execution.error, execution.cause].filter((part) => part !== undefined && part !== '').join(': ');
     return {
       status: ENDED_STATUSES.find((status) => status === execution.status) ?? 'RUNNING',
       cause: cause || undefined,

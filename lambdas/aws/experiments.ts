@@ -2,7 +2,7 @@ import { FisClient, GetExperimentCommand, StartExperimentCommand, StopExperiment
 import { cachePerRegion, createClientConfig, type RetryPolicy } from '../base/clients.ts';
 
 /** The step repeats each call itself. A silent FIS must not delay its checks of the users. */
-const FIS_RETRY: RetryPolicy = { timeout_ms: 5_000, attempts: 1, bestEffort: false };
+const FIS_RETRY: RetryPolicy = { timeout_ms: 5_000, attempts: 1, isBestEffort: false };
 const getClient = cachePerRegion((region, policy: RetryPolicy) => new FisClient(createClientConfig(region, policy)));
 
 /** Returns the experiment's id. The same token gives the same experiment (FIS API reference, StartExperiment). */
@@ -13,7 +13,7 @@ export async function startExperiment(region: string, templateId: string, client
   return experiment.id;
 }
 
-export const observeExperiment = async (region: string, id: string) =>
+export const readExperiment = async (region: string, id: string) =>
   (await getClient(region, FIS_RETRY).send(new GetExperimentCommand({ id }))).experiment;
 
 export async function stopExperiment(region: string, id: string): Promise<void> {

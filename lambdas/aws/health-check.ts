@@ -38,7 +38,7 @@ const POLL_INTERVAL_MS = 5_000;
 export const HEALTH_CHECK_SETTLE_TIMEOUT_MINUTES = 12;
 
 export interface Timer {
-  now_ms(): number;
+  getNow_ms(): number;
   sleep(delay_ms: number): Promise<void>;
 }
 
@@ -52,9 +52,9 @@ export async function waitForSettledHealthCheck(
   { RequestInterval = 30, FailureThreshold = 3 }: HealthCheckConfig,
   timer: Timer,
 ): Promise<readonly CheckerReport[] | undefined> {
-  const deadline_ms = timer.now_ms() + HEALTH_CHECK_SETTLE_TIMEOUT_MINUTES * 60_000;
+  const deadline_ms = timer.getNow_ms() + HEALTH_CHECK_SETTLE_TIMEOUT_MINUTES * 60_000;
   let streak: CheckerStreak | undefined;
-  while (timer.now_ms() < deadline_ms) {
+  while (timer.getNow_ms() < deadline_ms) {
     try {
       const reports = await readCheckerReports(route53, id);
       streak = updateCheckerStreak(streak, reports);

@@ -46,15 +46,15 @@ const createIncompleteError = (why: string | undefined): Error =>
 
 /** A result with `PartialData` goes on in the next page, under the same id and label. */
 function appendPage(
-  previous: readonly MetricDataResult[],
+  earlierResults: readonly MetricDataResult[],
   page: readonly MetricDataResult[],
 ): readonly MetricDataResult[] {
-  const merged = [...previous];
+  const merged = [...earlierResults];
   for (const result of page) {
-    const partialIndex = previous.findIndex(
+    const partialIndex = earlierResults.findIndex(
       (earlier) => earlier.StatusCode === 'PartialData' && earlier.Id === result.Id && earlier.Label === result.Label,
     );
-    const partial = previous[partialIndex];
+    const partial = earlierResults[partialIndex];
     if (partial === undefined) merged.push(result);
     else {
       const Timestamps = [...(partial.Timestamps ?? []), ...(result.Timestamps ?? [])];

@@ -16,7 +16,7 @@ import {
 } from '../../core/aws/record-sets.ts';
 import type { ApplicationConfig } from '../../core/base/config/schema.ts';
 import { getClientOptions } from '../base/client-options.ts';
-import { bestEffortRetry, createClientConfig, type RetryPolicy, STANDARD_RETRY } from '../base/clients.ts';
+import { createBestEffortRetry, createClientConfig, type RetryPolicy, STANDARD_RETRY } from '../base/clients.ts';
 
 /**
  * Returns the client for the strategy `record`, which changes the alias itself. Route 53's control plane is in
@@ -77,4 +77,4 @@ export const ROUTE_53_TIMEOUT_MS = 5_000;
 
 /** Route 53's control plane is in us-east-1. If users leave that region, nothing may depend on an answer from there. */
 export const getRoute53Retry = (sourceRegion: string): RetryPolicy =>
-  sourceRegion === ROUTE_53_REGION ? bestEffortRetry(ROUTE_53_TIMEOUT_MS) : STANDARD_RETRY;
+  sourceRegion === ROUTE_53_REGION ? createBestEffortRetry(ROUTE_53_TIMEOUT_MS) : STANDARD_RETRY;

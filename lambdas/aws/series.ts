@@ -51,8 +51,8 @@ export async function readMetricSeries(
       .filter(({ Id }) => Id === `m${queryIndex}`)
       .map(({ Values = [], Timestamps = [] }) =>
         Values.flatMap((value, index): MetricPoint[] => {
-          const at = Timestamps[index];
-          return at === undefined ? [] : [{ value, age_s: Math.max(0, (now_ms - at.getTime()) / 1000) }];
+          const timestamp = Timestamps[index];
+          return timestamp === undefined ? [] : [{ value, age_s: Math.max(0, (now_ms - timestamp.getTime()) / 1000) }];
         }),
       )
       .filter((points) => points.length > 0),
@@ -75,16 +75,16 @@ export async function readMetricSeriesGroups(
 
 const HOUR_MS = 3_600_000;
 /** CloudWatch keeps minutes for 15 days, five minutes for 63 days, and then hours (user guide, "Metrics retention"). */
-const choosePeriod_s = (span_ms: number): number =>
-  span_ms <= 3 * HOUR_MS ? 60 : span_ms <= 63 * 24 * HOUR_MS ? 300 : 3600;
+const choosePeriod_s = (window_ms: number): number =>
+  window_ms <= 3 * HOUR_MS ? 60 : window_ms <= 63 * 24 * HOUR_MS ? 300 : 3600;
 
 function buildQuery(
   { namespace, name, dimensions, otherDimensions = [], statistic, period_s }: SeriesSelector,
   queryIndex: number,
-  span_ms: number,
+  window_ms: number,
 ) {
   const Id = `m${queryIndex}`;
-  const Period = period_s ?? choosePeriod_s(span_ms);
+  const Period = period_s ?? choosePeriod_s(window_ms);
   const dimensionEntries = Object.entries(dimensions);
   if (otherDimensions.length === 0) {
     const Metric = {

@@ -58,15 +58,15 @@ export async function readDeregistrationDelay_s(
 }
 
 /** A target that is healthy in two groups is one target. */
-export const countHealthyTargets = (observation: readonly TargetsObserved[]): number =>
-  new Set(observation.flatMap(({ healthy }) => healthy.map(({ id, port }) => `${id}:${port}`))).size;
+export const countHealthyTargets = (groups: readonly TargetsObserved[]): number =>
+  new Set(groups.flatMap(({ healthy }) => healthy.map(({ id, port }) => `${id}:${port}`))).size;
 
-export const listHealthyTargetIds = (observation: readonly TargetsObserved[]): readonly string[] => [
-  ...new Set(observation.flatMap(({ healthy }) => healthy.map(({ id }) => id))),
+export const listHealthyTargetIds = (groups: readonly TargetsObserved[]): readonly string[] => [
+  ...new Set(groups.flatMap(({ healthy }) => healthy.map(({ id }) => id))),
 ];
 
 /** Returns the group that holds the tasks, or the first one while none has any. */
-export const findFullestTargetGroup = ([first, ...others]: readonly TargetsObserved[]): string | undefined =>
+export const findFullestGroupArn = ([first, ...others]: readonly TargetsObserved[]): string | undefined =>
   others.reduce(
     (best, candidate) => (candidate.registered.length > (best?.registered.length ?? 0) ? candidate : best),
     first,

@@ -13,12 +13,12 @@ type TrafficSide = TrafficObserved['answer'];
 export async function observeTraffic(app: ApplicationConfig): Promise<Observed<TrafficObserved>> {
   const { verify } = app;
   const viewsPerResolver = await Promise.all(verify.resolvers.map((resolver) => observeResolver(resolver, app)));
-  const answers = viewsPerResolver.filter((answer) => answer !== undefined);
-  if (answers.length === 0) return unknown(`none of the resolvers ${verify.resolvers.join(', ')} answered`);
-  const mergedView = mergeViews(answers);
+  const answeredViews = viewsPerResolver.filter((answer) => answer !== undefined);
+  if (answeredViews.length === 0) return unknown(`none of the resolvers ${verify.resolvers.join(', ')} answered`);
+  const mergedView = mergeViews(answeredViews);
   const distinctSides = new Set(mergedView.sides);
   const [soleSide] = distinctSides;
-  const hasSilentResolver = answers.length < viewsPerResolver.length;
+  const hasSilentResolver = answeredViews.length < viewsPerResolver.length;
   const isIncomplete = hasSilentResolver && isRoutedByLocation(app.traffic);
   return known({
     answer: distinctSides.size === 1 && soleSide !== undefined ? soleSide : 'mixed',
@@ -42,12 +42,16 @@ const mergeViews = (views: readonly ResolverView[]): ResolverView => ({
 
 /** Returns one resolver's answer for all names. If one name leads elsewhere, the users are not all on one side. */
 async function observeResolver(resolver: string, app: ApplicationConfig): Promise<ResolverView | undefined> {
-  const views = await Promise.all(listRecordNames(app.traffic).map((name) => observeName(resolver, app, name)));
+  const views = await Promise.all(listRecordNames(app.traffic).map((name) => observeRecordName(resolver, app, name)));
   const answeredViews = views.filter((view) => view !== undefined);
   return answeredViews.length < views.length ? undefined : mergeViews(answeredViews);
 }
 
-async function observeName(resolver: string, app: ApplicationConfig, name: string): Promise<ResolverView | undefined> {
+async function observeRecordName(
+  resolver: string,
+  app: ApplicationConfig,
+  name: string,
+): Promise<ResolverView | undefined> {
   const { traffic } = app;
   const tryResolve = (host: string, type: 'A' | 'AAAA'): Promise<readonly string[] | undefined> =>
     resolveAddresses(resolver, host, RESOLVE_TIMEOUT_MS, type).catch(() => undefined);
@@ -96,7 +100,7 @@ export function findSideByHeader(
 }
 
 /** Returns the side of these addresses, by what the fastest resolver gives for each region's target. */
-export async function locateAddresses(
+export async function findSideByAddresses(
   addresses: readonly string[],
   { traffic }: Pick<ApplicationConfig, 'traffic'>,
   resolvers: readonly string[],

@@ -13,7 +13,7 @@ export interface ProbeResponse {
   /** By lower-case name; several values of one are joined. */
   readonly headers: Readonly<Record<string, string>>;
   /** When the answer was complete, UTC. */
-  readonly at: string;
+  readonly answeredAt: string;
   /** Counted from the first packet. */
   readonly took_ms: number;
 }
@@ -102,7 +102,7 @@ export function sendHttpsRequest(
   const target = new URL(url);
   const startedAt_ms = Date.now();
   return new Promise((resolve, reject) => {
-    const outgoing = https.request(
+    const httpRequest = https.request(
       {
         method,
         // A new user has no connection either, and a kept one may have died while the function was frozen.
@@ -113,27 +113,33 @@ export function sendHttpsRequest(
         servername: target.hostname,
         headers: { host: target.host, 'user-agent': 'muster-verify', 'content-length': '0' },
       },
-      (incoming) => {
+      (response) => {
         const chunks: Buffer[] = [];
-        incoming.on('data', (chunk: Buffer) => chunks.push(chunk));
-        incoming.on('end', () => {
+        response.on('data', (chunk: Buffer) => chunks.push(chunk));
+        response.on('end', () => {
           cancelTimeout();
           const body = Buffer.concat(chunks).toString('utf8').slice(0, 2_000);
-          const at_ms = Date.now();
-          const at = new Date(at_ms).toISOString();
-          const status = incoming.statusCode ?? 0;
-          resolve({ status, body, headers: normalizeHeaders(incoming.headers), at, took_ms: at_ms - startedAt_ms });
+          const answeredAt_ms = Date.now();
+          const answeredAt = new Date(answeredAt_ms).toISOString();
+          const status = response.statusCode ?? 0;
+          resolve({
+            status,
+            body,
+            headers: normalizeHeaders(response.headers),
+            answeredAt,
+            took_ms: answeredAt_ms - startedAt_ms,
+          });
         });
-        incoming.on('error', reject);
+        response.on('error', reject);
       },
     );
     const cancelTimeout = startWaitBudget(timeout_ms).onExpiry(() => {
-      outgoing.destroy(createTimeoutError(`no answer from ${address} within ${formatMilliseconds(timeout_ms)}`));
+      httpRequest.destroy(createTimeoutError(`no answer from ${address} within ${formatMilliseconds(timeout_ms)}`));
     });
-    outgoing.on('error', (error) => {
+    httpRequest.on('error', (error) => {
       cancelTimeout();
       reject(error);
     });
-    outgoing.end();
+    httpRequest.end();
   });
 }

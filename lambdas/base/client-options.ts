@@ -1,5 +1,5 @@
 import type { AccountConfig } from '../../core/base/access.ts';
-import { type CallingFunction, type Credentials, getOrRenewCredentials } from './access.ts';
+import { type CallingFunction, type Credentials, getOrRenewCredentials } from './account-credentials.ts';
 import { type ClientOptions, createClientConfig, type RetryPolicy, STANDARD_RETRY } from './clients.ts';
 import { readEnvironment } from './environment.ts';
 
@@ -13,7 +13,7 @@ export const getClientOptions = ({ account }: HasAccount, retryPolicy: RetryPoli
   account:
     account === undefined
       ? undefined
-      : { id: account.id, credentials: () => getAccountCredentials(account, retryPolicy) },
+      : { id: account.id, getCredentials: () => getAccountCredentials(account, retryPolicy) },
 });
 
 /**
@@ -25,12 +25,12 @@ export async function preloadAccountCredentials({ account }: HasAccount): Promis
 }
 
 /** STS normally answers at once. Waiting for it must not use up the function's own time limit. */
-const STS_RETRY: RetryPolicy = { timeout_ms: 5_000, attempts: 3, bestEffort: false };
+const STS_RETRY: RetryPolicy = { timeout_ms: 5_000, attempts: 3, isBestEffort: false };
 
 /** Returns credentials for one call. A best-effort call waits for them no longer than for its answer. */
 function getAccountCredentials(
   account: AccountConfig,
-  { bestEffort: isBestEffort, timeout_ms }: RetryPolicy,
+  { isBestEffort, timeout_ms }: RetryPolicy,
 ): Promise<Credentials> {
   const caller = getCallingFunction();
   const credentialsTimeout_ms = isBestEffort ? timeout_ms : STS_RETRY.timeout_ms * STS_RETRY.attempts + 3_000;

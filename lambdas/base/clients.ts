@@ -11,24 +11,33 @@ export interface RetryPolicy {
   /**
    * Best effort, so nothing may depend on the answer. The user agent says so too, which makes it visible in CloudTrail.
    */
-  readonly bestEffort: boolean;
+  readonly isBestEffort: boolean;
 }
 
 /**
  * For calls to the standby that the operation needs. More tries of a throttled call take some seconds. Giving up would
  * cost a person the whole command.
  */
-export const STANDARD_RETRY: RetryPolicy = { timeout_ms: 10_000, attempts: 4, throttledAttempts: 8, bestEffort: false };
+export const STANDARD_RETRY: RetryPolicy = {
+  timeout_ms: 10_000,
+  attempts: 4,
+  throttledAttempts: 8,
+  isBestEffort: false,
+};
 
 /** For calls to the region that is left, and to distant control planes. One try. */
-export const bestEffortRetry = (timeout_ms: number): RetryPolicy => ({ timeout_ms, attempts: 1, bestEffort: true });
+export const createBestEffortRetry = (timeout_ms: number): RetryPolicy => ({
+  timeout_ms,
+  attempts: 1,
+  isBestEffort: true,
+});
 
 /**
  * Returns the reach for a service that only adds to another's answer. If it is silent, that costs about a second. If it throttles,
  * it gets some more tries.
  */
 export const withShortTimeout = (clientOptions: ClientOptions): ClientOptions =>
-  clientOptions.bestEffort
+  clientOptions.isBestEffort
     ? clientOptions
     : {
         ...clientOptions,
@@ -46,7 +55,7 @@ export interface ClientOptions extends RetryPolicy {
 /** Another account, and where its credentials come from (client-options.ts). */
 interface AssumedAccount {
   readonly id: string;
-  readonly credentials: () => Promise<{ readonly accessKeyId: string; readonly secretAccessKey: string }>;
+  readonly getCredentials: () => Promise<{ readonly accessKeyId: string; readonly secretAccessKey: string }>;
 }
 
 /**
@@ -58,7 +67,7 @@ export function cachePerRegion<Client, Options extends RetryPolicy>(
 ): (region: string, options: Options) => Client {
   const cache = new Map<string, Client>();
   return (region, options) => {
-    if (options.bestEffort) return create(region, options);
+    if (options.isBestEffort) return create(region, options);
     const key = `${region} ${options.attempts}/${options.throttledAttempts} x ${options.timeout_ms} ms in ${findAssumedAccount(options)?.id ?? 'own'}`;
     const client = cache.get(key) ?? create(region, options);
     cache.set(key, client);
@@ -109,13 +118,13 @@ export function createClientConfig(region: string, policy: RetryPolicy | ClientO
   const account = findAssumedAccount(policy);
   return {
     region,
-    ...(account === undefined ? {} : { credentials: account.credentials }),
+    ...(account === undefined ? {} : { credentials: account.getCredentials }),
     retryStrategy: new UnbudgetedRetryStrategy(policy),
     requestHandler: {
       ...createAgentsWithTimeout(policy.timeout_ms),
       ...(policy.timeout_ms > CONNECT_TIMEOUT_MS ? { connectionTimeout: CONNECT_TIMEOUT_MS } : {}),
     },
-    customUserAgent: [['muster', userAgentTag], ...(policy.bestEffort ? [['muster-best-effort', 'yes']] : [])] as [
+    customUserAgent: [['muster', userAgentTag], ...(policy.isBestEffort ? [['muster-best-effort', 'yes']] : [])] as [
       string,
       string,
     ][],

@@ -32,15 +32,15 @@ interface AgentInternals {
  * Returns the agents for requests that wait at most `limit_ms` for the start of their answer. The SDK's `requestTimeout`
  * would also count the time in which the function prepares its other requests.
  */
-export const createAgentsWithTimeout = (limit_ms: number): typeof agents => ({
-  httpAgent: withResponseTimeout(agents.httpAgent, limit_ms),
-  httpsAgent: withResponseTimeout(agents.httpsAgent, limit_ms),
+export const createAgentsWithTimeout = (timeout_ms: number): typeof agents => ({
+  httpAgent: withResponseTimeout(agents.httpAgent, timeout_ms),
+  httpsAgent: withResponseTimeout(agents.httpsAgent, timeout_ms),
 });
 
-function withResponseTimeout<Agent extends http.Agent>(agent: Agent, limit_ms: number): Agent {
+function withResponseTimeout<Agent extends http.Agent>(agent: Agent, timeout_ms: number): Agent {
   const addRequest: AgentInternals['addRequest'] = (request, options) => {
-    const cancelTimeout = startWaitBudget(limit_ms).onExpiry(() => {
-      const error = new Error(`no answer within ${formatMilliseconds(limit_ms)}`);
+    const cancelTimeout = startWaitBudget(timeout_ms).onExpiry(() => {
+      const error = new Error(`no answer within ${formatMilliseconds(timeout_ms)}`);
       request.destroy(Object.assign(error, { name: 'TimeoutError', code: 'ETIMEDOUT' }));
     });
     request.once('response', cancelTimeout).once('close', cancelTimeout);

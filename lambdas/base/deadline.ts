@@ -5,7 +5,7 @@ import { startStopwatch } from './stopwatch.ts';
 /** A time limit that counts only the time in which the function waits (stopwatch.ts). */
 export interface WaitBudget {
   readonly limit_ms: number;
-  remaining_ms(): number;
+  getRemaining_ms(): number;
   /** Calls `expire` when no time is left. Returns the function that cancels. */
   onExpiry(expire: () => void): () => void;
 }
@@ -15,21 +15,23 @@ const MIN_TIMER_MS = 5;
 
 export function startWaitBudget(limit_ms: number): WaitBudget {
   const stopwatch = startStopwatch();
-  const remaining_ms = (): number => Math.max(0, limit_ms - stopwatch.waited_ms());
+  const getRemaining_ms = (): number => Math.max(0, limit_ms - stopwatch.getWaitTime_ms());
   const onExpiry = (expire: () => void): (() => void) => {
     let timer: NodeJS.Timeout;
     const scheduleExpiry = (): void => {
-      const cpuAtStart_ms = stopwatch.cpu_ms();
+      const cpuAtStart_ms = stopwatch.getCpuTime_ms();
       timer = setTimeout(
         () =>
-          Math.min(stopwatch.cpu_ms() - cpuAtStart_ms, remaining_ms()) < MIN_TIMER_MS ? expire() : scheduleExpiry(),
-        remaining_ms(),
+          Math.min(stopwatch.getCpuTime_ms() - cpuAtStart_ms, getRemaining_ms()) < MIN_TIMER_MS
+            ? expire()
+            : scheduleExpiry(),
+        getRemaining_ms(),
       );
     };
     scheduleExpiry();
     return () => clearTimeout(timer);
   };
-  return { limit_ms, remaining_ms, onExpiry };
+  return { limit_ms, getRemaining_ms, onExpiry };
 }
 
 /** Returns the result of `promise`, or `fallback` if the deadline passes first. It continues in the background. */
@@ -47,11 +49,11 @@ export async function withWaitBudget<T>(budget: WaitBudget, promise: Promise<T>,
 
 /** Returns the answer of a service that nothing may depend on, or after `within_ms` a failure that names it. */
 export const tryCallWithin = <T>(
-  within_ms: number,
+  timeout_ms: number,
   service: string,
   call: Promise<T>,
 ): Promise<Result<T, AwsCallFailure>> =>
-  withWaitBudget<Result<T, AwsCallFailure>>(startWaitBudget(within_ms), tryCall(call), {
+  withWaitBudget<Result<T, AwsCallFailure>>(startWaitBudget(timeout_ms), tryCall(call), {
     ok: false,
-    failure: { kind: 'silent', text: `${service} gave ${formatNoAnswer(within_ms)}` },
+    failure: { kind: 'silent', text: `${service} gave ${formatNoAnswer(timeout_ms)}` },
   });

@@ -128,6 +128,6 @@ export async function tryCall<T>(call: Promise<T>): Promise<Result<T, AwsCallFai
   try {
     return { ok: true, value: await call };
   } catch (error) {
-    return { ok: false, failure: toCallFailure(error, stopwatch.waited_ms()) };
+    return { ok: false, failure: toCallFailure(error, stopwatch.getWaitTime_ms()) };
   }
 }

@@ -3,8 +3,8 @@
  * build, sign and send its requests, and more on a slow machine. That time says nothing about the other side.
  */
 export interface Stopwatch {
-  cpu_ms(): number;
-  waited_ms(): number;
+  getCpuTime_ms(): number;
+  getWaitTime_ms(): number;
 }
 
 /** More own work counts as waiting, so that every time limit ends before the function's own. */
@@ -19,12 +19,12 @@ const readEventLoopUsage = () => performance.eventLoopUtilization?.() ?? { activ
 export function startStopwatch(): Stopwatch {
   const startedAt_ms = Date.now();
   const startUsage = readEventLoopUsage();
-  const cpu_ms = (): number => {
+  const getCpuTime_ms = (): number => {
     const usage = readEventLoopUsage();
     const [active_ms, idle_ms] = [usage.active - startUsage.active, usage.idle - startUsage.idle];
     return Date.now() - startedAt_ms > active_ms + idle_ms + MAX_CLOCK_DRIFT_MS
       ? 0
       : Math.min(MAX_CPU_MS, Math.round(active_ms));
   };
-  return { cpu_ms, waited_ms: () => Math.max(0, Date.now() - startedAt_ms - cpu_ms()) };
+  return { getCpuTime_ms, getWaitTime_ms: () => Math.max(0, Date.now() - startedAt_ms - getCpuTime_ms()) };
 }

@@ -8,7 +8,7 @@ import {
   isNotFoundError,
   toCallFailure,
 } from '../base/errors.ts';
-import type { SdkReader } from './reads.ts';
+import type { SdkReader } from './sdk-reader.ts';
 
 /**
  * Calls a second that the checks may make, for each service and region. This is at most half of AWS's default rate
@@ -32,9 +32,9 @@ export class RateLimiter {
   async acquire(service: string, region: string): Promise<void> {
     const key = `${service} ${region}`;
     const now_ms = Date.now();
-    const at_ms = Math.max(now_ms, this.#nextCallAt_ms.get(key) ?? 0);
-    this.#nextCallAt_ms.set(key, at_ms + 1_000 / (CALLS_PER_S[service] ?? DEFAULT_CALLS_PER_S));
-    if (at_ms > now_ms) await new Promise((resolve) => setTimeout(resolve, at_ms - now_ms));
+    const callAt_ms = Math.max(now_ms, this.#nextCallAt_ms.get(key) ?? 0);
+    this.#nextCallAt_ms.set(key, callAt_ms + 1_000 / (CALLS_PER_S[service] ?? DEFAULT_CALLS_PER_S));
+    if (callAt_ms > now_ms) await new Promise((resolve) => setTimeout(resolve, callAt_ms - now_ms));
   }
 }
 
@@ -65,7 +65,7 @@ export function createCachedReader({
   const consecutiveFailuresByService = new Map<string, number>();
   let callCount = 0;
 
-  const call = async (request: ReadRequest<unknown>): Promise<unknown> => {
+  const sendUncached = async (request: ReadRequest<unknown>): Promise<unknown> => {
     const { action, region, endpoint, input } = request;
     const [service = ''] = action.split(':');
     const key = `${service} ${endpoint ?? region}`;
@@ -92,16 +92,16 @@ export function createCachedReader({
   };
 
   const read = async <T>(request: ReadRequest<T>): Promise<T> => {
-    const { action, region, endpoint, input, answer, missing } = request;
+    const { action, region, endpoint, input, schema, ifMissing } = request;
     const key = JSON.stringify([action, endpoint ?? region, input]);
-    const pendingResponse = cache.get(key) ?? call(request);
+    const pendingResponse = cache.get(key) ?? sendUncached(request);
     cache.set(key, pendingResponse);
     const response = await pendingResponse.catch((error: ReadError) => {
-      throw error.why === 'absent' && missing !== undefined
-        ? new ReadError('absent', error.id, missing.what, missing.fix)
+      throw error.why === 'absent' && ifMissing !== undefined
+        ? new ReadError('absent', error.id, ifMissing.what, ifMissing.fix)
         : error;
     });
-    const parsed = v.safeParse(answer, response);
+    const parsed = v.safeParse(schema, response);
     if (parsed.success) return parsed.output;
     const problem = `the answer of ${action} in ${region} lacks what it should have (${parsed.issues[0].message})`;
     throw new ReadError(

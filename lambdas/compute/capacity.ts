@@ -28,27 +28,27 @@ export interface CapacityClient {
   /** Sends no count, because scaling may just have raised it. */
   setBounds(service: ServiceConfig, bounds: Pick<Capacity, 'min' | 'max'>): Promise<void>;
   /** The scheduled actions of its scaling. */
-  listSchedules(service: ServiceConfig): Promise<readonly ScheduledActionObserved[]>;
+  listScheduledActions(service: ServiceConfig): Promise<readonly ScheduledActionObserved[]>;
   /** Returns the last scaling activity since that time, in AWS's words, or undefined if there was none. */
   findLastScalingCause(service: ServiceConfig, since_ms: number): Promise<string | undefined>;
 }
 
 export function createCapacityClient(region: string, side: Side, clientOptions: ClientOptions): CapacityClient {
-  const clientFor = (service: ServiceConfig) => getComputeClient(service, region, side, clientOptions);
+  const getClient = (service: ServiceConfig) => getComputeClient(service, region, side, clientOptions);
   return {
-    observe: (service) => clientFor(service).observe('all'),
-    observeCount: (service, previous) => clientFor(service).observe('count', previous),
-    observeRemaining: (service) => clientFor(service).observe('left'),
-    set: (service, capacity) => clientFor(service).set(capacity),
-    setBounds: (service, bounds) => clientFor(service).setBounds(bounds),
-    listSchedules: (service) => clientFor(service).listSchedules(),
+    observe: (service) => getClient(service).observe('all'),
+    observeCount: (service, previous) => getClient(service).observe('count', previous),
+    observeRemaining: (service) => getClient(service).observe('left'),
+    set: (service, capacity) => getClient(service).set(capacity),
+    setBounds: (service, bounds) => getClient(service).setBounds(bounds),
+    listScheduledActions: (service) => getClient(service).listScheduledActions(),
     findLastScalingCause: async (service, since_ms) => {
-      const activities = await clientFor(service).listActivities(MAX_ACTIVITIES);
-      const activitiesSince = activities.filter((activity) => (activity.StartTime?.getTime() ?? 0) >= since_ms);
+      const activities = await getClient(service).listActivities(MAX_ACTIVITIES);
+      const recentActivities = activities.filter((activity) => (activity.StartTime?.getTime() ?? 0) >= since_ms);
       // Both services return the newest first. An activity that only carried out another's bounds explains less.
       const causingActivity =
-        activitiesSince.find((activity) => /scheduled action|alarm|policy|user request/i.test(activity.Cause ?? '')) ??
-        activitiesSince[0];
+        recentActivities.find((activity) => /scheduled action|alarm|policy|user request/i.test(activity.Cause ?? '')) ??
+        recentActivities[0];
       return causingActivity === undefined
         ? undefined
         : shortenKeepingCause(`${causingActivity.Cause ?? causingActivity.Description ?? ''}`, 200);

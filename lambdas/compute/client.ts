@@ -11,9 +11,9 @@ export interface ComputeClient {
   observeInBatch(batches: ComputeBatches): Promise<ServiceObserved>;
   set(capacity: Capacity): Promise<void>;
   setBounds(bounds: Pick<Capacity, 'min' | 'max'>): Promise<void>;
-  listSchedules(): Promise<readonly ScheduledActionObserved[]>;
+  listScheduledActions(): Promise<readonly ScheduledActionObserved[]>;
   /** The newest activities of its scaling, the newest first. */
-  listActivities(max: number): Promise<readonly ScalingActivity[]>;
+  listActivities(maxCount: number): Promise<readonly ScalingActivity[]>;
   /** Null if no deployment moves the service out of the target group that muster.yaml names. */
   readonly deployments: {
     listTargetGroups(): Promise<readonly string[]>;
@@ -30,7 +30,7 @@ export type ComputeBatches = Map<string, (name: string) => Promise<ServiceObserv
 /** A task that ECS keeps. Draining or stopping tasks are not listed. */
 export interface TaskObserved {
   readonly arn: string;
-  readonly running: boolean;
+  readonly isRunning: boolean;
   /** Unix milliseconds. Undefined if it has not started yet. */
   readonly startedAt_ms: number | undefined;
 }
@@ -64,14 +64,14 @@ export type ObservationScope = 'all' | 'count' | 'left';
 export function createServicePartReader(scope: ObservationScope) {
   const failuresByPart: { bounds?: string; health?: string } = {};
   return {
-    told: async <T>(part: keyof typeof failuresByPart, answer: Promise<T>): Promise<T | undefined> => {
+    readPart: async <T>(part: keyof typeof failuresByPart, answer: Promise<T>): Promise<T | undefined> => {
       if (scope === 'all') return answer;
       const result = await tryCall(answer);
       if (result.ok) return result.value;
       failuresByPart[part] = result.failure.text;
       return undefined;
     },
-    unreadParts: () =>
+    getUnreadParts: () =>
       scope === 'count' && Object.keys(failuresByPart).length > 0 ? { unreadParts: failuresByPart } : {},
   };
 }

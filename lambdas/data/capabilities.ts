@@ -28,10 +28,12 @@ export async function readRegionCapabilities(
   const rds = getRdsClient(region, clientOptions);
   const Engine = String(shape.cluster['Engine']);
   const kmsKeyId = shape.cluster['KmsKeyId'];
-  const [versions, classes, groups, keyState] = await Promise.all([
+  const [versions, classes, groups, kmsKeyState] = await Promise.all([
     rds.send(new DescribeDBEngineVersionsCommand({ Engine, EngineVersion: engineVersion })),
     Promise.all(
-      listInstanceClasses(shape).map((instanceClass) => listIfOrderable(rds, Engine, engineVersion, instanceClass)),
+      listInstanceClasses(shape).map((instanceClass) =>
+        listClassIfOrderable(rds, Engine, engineVersion, instanceClass),
+      ),
     ),
     Promise.all(listRequiredGroups(shape).map((group) => emptyIfNotFound(describeGroup(rds, group)))),
     typeof kmsKeyId === 'string' ? readKmsKeyState(region, clientOptions, kmsKeyId) : undefined,
@@ -40,11 +42,11 @@ export async function readRegionCapabilities(
     parameterGroupFamily: versions.DBEngineVersions?.[0]?.DBParameterGroupFamily,
     offeredClasses: classes.flat(),
     existingGroups: groups.flat(),
-    keyState,
+    kmsKeyState,
   };
 }
 
-async function listIfOrderable(rds: RDSClient, Engine: string, EngineVersion: string, DBInstanceClass: string) {
+async function listClassIfOrderable(rds: RDSClient, Engine: string, EngineVersion: string, DBInstanceClass: string) {
   const input = { Engine, EngineVersion, DBInstanceClass, MaxRecords: 20 };
   const { OrderableDBInstanceOptions: orderable = [] } = await rds.send(
     new DescribeOrderableDBInstanceOptionsCommand(input),

@@ -71,7 +71,7 @@ export interface DatabaseClient {
   /** For the watch: whether the standby has stopped following, and its metrics, which are read with the stores'. */
   findReplicationFault(clientOptions: ClientOptions): Promise<ReplicationFinding | undefined>;
   readonly lagMetrics: readonly {
-    readonly series: readonly SeriesSelector[];
+    readonly selectors: readonly SeriesSelector[];
     evaluate(
       metricSeries: readonly MetricSeriesList[],
       clientOptions: ClientOptions,
@@ -137,7 +137,7 @@ export interface RebuildClient {
    * Returns why home's part could not be deleted whole, or created again, with the next action. `deployedConfig` is what the
    * roles were made for.
    */
-  findRebuildObstacle(
+  findRebuildBlocker(
     home: ClusterDetails,
     engineVersion: string,
     deployedConfig: DatabaseConfig | undefined,

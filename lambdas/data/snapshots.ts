@@ -9,10 +9,10 @@ export const toSnapshotObservation = (snapshot: DBSnapshot): SnapshotObserved =>
   arn: snapshot.DBSnapshotArn ?? '',
   cluster: snapshot.DBInstanceIdentifier ?? '',
   status: snapshot.Status ?? 'unknown',
-  at: snapshot.SnapshotCreateTime?.toISOString(),
-  clusterId: snapshot.DbiResourceId,
+  createdAt: snapshot.SnapshotCreateTime?.toISOString(),
+  clusterResourceId: snapshot.DbiResourceId,
   encrypted: snapshot.Encrypted === true,
-  key: snapshot.KmsKeyId,
+  kmsKey: snapshot.KmsKeyId,
   operation: snapshot.TagList?.find(({ Key }) => Key === OPERATION_TAG)?.Value,
 });
 
@@ -22,6 +22,6 @@ export const readSnapshotKeyState = async (
   clientOptions: ClientOptions,
   snapshot: SnapshotObserved | undefined,
 ): Promise<string | undefined> =>
-  snapshot?.encrypted === true && snapshot.key !== undefined
-    ? readKmsKeyState(region, clientOptions, snapshot.key)
+  snapshot?.encrypted === true && snapshot.kmsKey !== undefined
+    ? readKmsKeyState(region, clientOptions, snapshot.kmsKey)
     : undefined;

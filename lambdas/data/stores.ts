@@ -6,7 +6,7 @@ import type { ReplicationDirection } from '../../core/data/store.ts';
 import { getMetricsClient } from '../aws/metric-data.ts';
 import { readMetricSeriesGroups, type SeriesSelector } from '../aws/series.ts';
 import { getClientOptions } from '../base/client-options.ts';
-import { bestEffortRetry, type RetryPolicy } from '../base/clients.ts';
+import { createBestEffortRetry, type RetryPolicy } from '../base/clients.ts';
 import { startWaitBudget, withWaitBudget } from '../base/deadline.ts';
 import { formatNoAnswer, toObserved, tryCall } from '../base/errors.ts';
 import { listTableSeriesSelectors, observeTable } from './dynamodb-table/table.ts';
@@ -39,7 +39,7 @@ export async function observeStores(
   { sourceTimeout_ms, targetRetry, deadline_ms, failedCopiesSince_ms }: ObserveStoresOptions,
 ): Promise<readonly Observed<StoreObserved>[]> {
   const clientOptions = {
-    from: getClientOptions(app, bestEffortRetry(sourceTimeout_ms)),
+    from: getClientOptions(app, createBestEffortRetry(sourceTimeout_ms)),
     to: getClientOptions(app, targetRetry),
   };
   const { from } = direction;
@@ -64,11 +64,11 @@ export async function observeStores(
   const observeBucket = async (store: BucketConfig, index: number): Promise<StoreObserved> => {
     const pair = getReplicationPair(store, app, from);
     const sourceContext = { app, region: from, clientOptions: clientOptions.from, now_ms };
-    const failedCopies = getFailedCopyMetrics(index).then((observedSeries) =>
+    const pendingFailedCopies = getFailedCopyMetrics(index).then((observedSeries) =>
       countFailedCopies(pair.source, createFailureSelector(store), observedSeries, sourceContext),
     );
     const [source, lags] = await Promise.all([
-      observeSourceBucket(pair, from, clientOptions.from, failedCopies),
+      observeSourceBucket(pair, from, clientOptions.from, pendingFailedCopies),
       getDestinationMetrics(index),
     ]);
     return { kind: 's3-bucket', ...source, metrics: lags.known ? known(groupMetricsByRule(lags.value)) : lags };

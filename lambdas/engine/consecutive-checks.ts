@@ -14,10 +14,10 @@ export const getCheckStreakDuration_s = ({ verify }: Pick<ApplicationConfig, 've
 export const isStreakSpreadOverInvocations = (app: Pick<ApplicationConfig, 'verify'>): boolean =>
   getCheckStreakDuration_s(app) > MAX_INLINE_STREAK_S;
 
-type Context = Pick<StepContext, 'app' | 'operation' | 'now_ms' | 'state'>;
+type StreakContext = Pick<StepContext, 'app' | 'operation' | 'now_ms' | 'state'>;
 
 /** Since when every check has passed, Unix milliseconds. A pause in which none was made ends the row. */
-function findPassingSince_ms({ operation, state }: Pick<Context, 'operation' | 'state'>): number | undefined {
+function findPassingSince_ms({ operation, state }: Pick<StreakContext, 'operation' | 'state'>): number | undefined {
   const lastNote = operation.notes.findLast(
     ({ step, at }) => step === 'verify' && at >= getLastDecisionTime(operation, state),
   )?.note;
@@ -25,13 +25,13 @@ function findPassingSince_ms({ operation, state }: Pick<Context, 'operation' | '
 }
 
 /** Returns how many checks in a row have passed, including the present one. */
-export function countConsecutivePasses(context: Context): number {
+export function countConsecutivePasses(context: StreakContext): number {
   const since_ms = findPassingSince_ms(context) ?? context.now_ms;
   return 1 + Math.floor((context.now_ms - since_ms) / (context.app.verify.every_s * 1000));
 }
 
 /** Returns a note only for a change: since when checks pass, or that one failed. */
-export function listStreakEvents(problem: string | undefined, context: Context): readonly NewEvent[] {
+export function listStreakEvents(problem: string | undefined, context: StreakContext): readonly NewEvent[] {
   const wasPassing = findPassingSince_ms(context) !== undefined;
   if (!isStreakSpreadOverInvocations(context.app) || wasPassing === (problem === undefined)) return [];
   const note =

@@ -14,6 +14,6 @@ export interface Dependencies {
 
 export interface Observer {
   observePlacement(app: ApplicationConfig): Promise<Placement>;
-  now_ms(): number;
+  getNow_ms(): number;
   sleep(time_ms: number): Promise<void>;
 }

@@ -31,7 +31,7 @@ export interface Ledger extends StreamNames {
     versionMode?: 'newer-too',
   ): Promise<readonly LedgerRecord[]>;
   /** Returns whether this record was signed with the ledger's key. Throws if KMS does not answer. */
-  isGenuine(record: LedgerRecord): Promise<boolean>;
+  hasValidMac(record: LedgerRecord): Promise<boolean>;
   /**
    * Appends the event that `decide` returns for the present stream, or none if it returns undefined. If another writer
    * was first, it reads the stream again and repeats `decide`. Of a stream that is too long to read, `newest-only` gives
@@ -70,11 +70,11 @@ export function createLedger(environment: Environment, cache: StreamCache = new 
       const recordsByStream = await reader.readAll(streams);
       return versionMode === undefined ? recordsByStream.map(requireSupportedVersion) : recordsByStream;
     },
-    readNewest: async (stream, count, knownRecords, versionMode) => {
-      const records = await table.readNewest(stream, count, knownRecords);
+    readNewest: async (stream, count, beforeSeq, versionMode) => {
+      const records = await table.readNewest(stream, count, beforeSeq);
       return versionMode === undefined ? requireSupportedVersion(records) : records;
     },
-    isGenuine: (record) => verifyMac(kms, environment.macKeyId, record),
+    hasValidMac: (record) => verifyMac(kms, environment.macKeyId, record),
     append: async (stream, decide, readMode) => {
       const cacheRecords = (records: readonly LedgerRecord[]) =>
         readMode === undefined ? remember(stream, records) : records;
@@ -160,7 +160,7 @@ export async function loadOperationWithHistory(ledger: Ledger, id: string) {
   const history = {
     events: toEvents(operationRecords),
     votes: toEvents(voteRecords),
-    head: operationRecords.at(-1)?.mac ?? '',
+    headMac: operationRecords.at(-1)?.mac ?? '',
   };
   const operation = foldOperation(id, history.events, history.votes, toEvents(abortRecords));
   return operation && { operation, history };

@@ -3,4 +3,4 @@ import { observePlacement } from '../plan/observe-placement.ts';
 import type { Observer } from './dependencies.ts';
 
 /** Asks AWS, in real time. */
-export const AWS_OBSERVER: Observer = { observePlacement, sleep, now_ms: () => Date.now() };
+export const AWS_OBSERVER: Observer = { observePlacement, sleep, getNow_ms: () => Date.now() };

@@ -8,23 +8,29 @@ import { isGroupRound, needsGroupApproval } from '../../core/engine/groups.ts';
 import type { EventData } from '../../core/engine/ledger.ts';
 import { getCurrentRound, type Operation } from '../../core/engine/operation.ts';
 import { findSoloVote, haveAllPagesFailed, listUnansweredRounds } from '../../core/engine/solo-approval.ts';
-import { publishPagerMessage } from '../aws/pages.ts';
+import { publishPagerMessage } from '../aws/pager.ts';
 import type { RetryPolicy } from '../base/clients.ts';
 import { toCallFailure } from '../base/errors.ts';
 import { logError } from '../base/log.ts';
 import { loadGroupOperations } from './groups.ts';
 import type { StepDependencies } from './runner/dependencies.ts';
 
-interface Page {
+interface PageText {
   readonly subject: string;
   readonly text: string;
 }
 
 /** What a pager shows. The function's entry point passes it in, because it is made like the messages in Slack. */
 interface PageFormatter {
-  formatDuePage(operation: Operation, config: Config, now: string, why: string, members?: readonly Operation[]): Page;
-  formatSoloApproval(operation: Operation, config: Config, vote: Vote): Page;
-  formatResolvedPage(operation: Operation, config: Config): Page;
+  formatDuePage(
+    operation: Operation,
+    config: Config,
+    now: string,
+    why: string,
+    members?: readonly Operation[],
+  ): PageText;
+  formatSoloApproval(operation: Operation, config: Config, vote: Vote): PageText;
+  formatResolvedPage(operation: Operation, config: Config): PageText;
 }
 export type PagingDependencies = StepDependencies & { readonly pageFormatter: PageFormatter };
 
@@ -54,12 +60,12 @@ export function findDuePage(
   const isUrgent = postingProblem !== undefined || shouldPageAtOnce(operation, round);
   const armedPages = planArmedPages(operation, round, approvalRule);
   const stageMinutes =
-    armedPages?.minutes ?? (isUrgent ? [0, ...approvalRule.page_minutes] : approvalRule.page_minutes);
+    armedPages?.stageMinutes ?? (isUrgent ? [0, ...approvalRule.page_minutes] : approvalRule.page_minutes);
   const elapsed_minutes = (now_ms - Date.parse(round.askedAt)) / 60_000;
   const stage = stageMinutes.filter((after_minutes) => elapsed_minutes >= after_minutes).length;
   const isRetryDue =
     round.pageFailedAt !== undefined && now_ms - Date.parse(round.pageFailedAt) >= PAGE_RETRY_INTERVAL_MS;
-  if (stage <= (isRetryDue ? 0 : round.pagedStage)) return undefined;
+  if (stage <= (isRetryDue ? 0 : round.lastPageStage)) return undefined;
   const after_minutes = stageMinutes[stage - 1] ?? 0;
   const why =
     after_minutes === 0
@@ -75,14 +81,14 @@ export function findDuePage(
 function planArmedPages(operation: Operation, round: ApprovalRound, approvalRule: ApprovalConfig) {
   const vetoEndsAt = getVetoWindowEnd(operation, round);
   if (vetoEndsAt === undefined) return undefined;
-  const { hold, askedAt } = round;
-  const windowEnd_minutes = (Date.parse(hold?.at ?? vetoEndsAt) - Date.parse(askedAt)) / 60_000;
-  const laterStageMinutes = [...(hold ? [0] : []), ...approvalRule.page_minutes].map(
+  const { armedHold, askedAt } = round;
+  const windowEnd_minutes = (Date.parse(armedHold?.at ?? vetoEndsAt) - Date.parse(askedAt)) / 60_000;
+  const laterStageMinutes = [...(armedHold ? [0] : []), ...approvalRule.page_minutes].map(
     (minutes) => windowEnd_minutes + minutes,
   );
   return {
-    minutes: [0, ...laterStageMinutes],
-    why: hold ? formatArmedHold(hold.says) : 'Muster has requested the promote by itself',
+    stageMinutes: [0, ...laterStageMinutes],
+    why: armedHold ? formatArmedHold(armedHold.says) : 'Muster has requested the promote by itself',
   };
 }
 
@@ -109,10 +115,10 @@ const POST_GRACE_MS = 20_000;
 /** Returns why the channel does not show the request for approval, or undefined if it does or still may. */
 async function findPostingProblem(
   { id, rounds }: Operation,
-  { ledger, config, now_ms }: StepDependencies,
+  { ledger, config, getNow_ms }: StepDependencies,
 ): Promise<string | undefined> {
   const round = rounds.at(-1);
-  if (round === undefined || round.sentPageStages?.length || now_ms() - Date.parse(round.askedAt) < POST_GRACE_MS)
+  if (round === undefined || round.sentPageStages?.length || getNow_ms() - Date.parse(round.askedAt) < POST_GRACE_MS)
     return undefined;
   const postedEvent = (await ledger.read(ledger.view(id))).findLast(
     ({ event }) => event.type === 'message-posted',
@@ -151,18 +157,18 @@ export async function pageIfDue(operation: Operation, deps: PagingDependencies):
   const duePage = findDuePage(
     operation,
     getApprovalRule(operation),
-    deps.now_ms(),
+    deps.getNow_ms(),
     await findPostingProblem(operation, deps),
   );
   if (duePage === undefined) return;
   // The first member that waits for the answer pages for its whole group.
   const members = await loadMembersIfGroupRound(operation, deps);
   if (members !== undefined && members.find(needsGroupApproval)?.id !== operation.id) return;
-  const { pageFailedAt, pagedStage = 0 } = getCurrentRound(operation) ?? {};
+  const { pageFailedAt, lastPageStage = 0 } = getCurrentRound(operation) ?? {};
   const isAfterFailure = pageFailedAt !== undefined || haveAllPagesFailed(members ?? [operation]);
-  const isRetry = duePage.stage <= pagedStage;
+  const isRetry = duePage.stage <= lastPageStage;
   if (!isAfterFailure && !(await tryRecordPage(deps, operation.id, duePage, isRetry))) return;
-  const now = new Date(deps.now_ms()).toISOString();
+  const now = new Date(deps.getNow_ms()).toISOString();
   const { subject, text } = deps.pageFormatter.formatDuePage(operation, deps.config, now, duePage.why, members);
   try {
     await publishPagerMessage(
@@ -186,7 +192,7 @@ export async function pageIfDue(operation: Operation, deps: PagingDependencies):
   }
   if (isAfterFailure) await tryRecordPage(deps, operation.id, duePage, isRetry);
   if (findOpenVetoWindow(operation) !== undefined)
-    await recordArmedAnnouncement(deps, operation.id, { via: 'page', at: new Date(deps.now_ms()).toISOString() });
+    await recordArmedAnnouncement(deps, operation.id, { via: 'page', at: new Date(deps.getNow_ms()).toISOString() });
 }
 
 async function loadMembersIfGroupRound(operation: Operation, { ledger }: StepDependencies) {
@@ -195,11 +201,11 @@ async function loadMembersIfGroupRound(operation: Operation, { ledger }: StepDep
 }
 
 /** An approved operation must not wait for SNS. */
-const SINGLE_QUICK_TRY: RetryPolicy = { timeout_ms: 2_000, attempts: 1, bestEffort: false };
+const SINGLE_QUICK_TRY: RetryPolicy = { timeout_ms: 2_000, attempts: 1, isBestEffort: false };
 
 /** Returns whether people were paged for the last decision, or for the unanswered requests before it. Pure. */
 export const wereApproversPaged = ({ rounds }: Pick<Operation, 'rounds'>): boolean =>
-  listUnansweredRounds(rounds, rounds.at(-1)).some(({ pagedStage }) => pagedStage > 0);
+  listUnansweredRounds(rounds, rounds.at(-1)).some(({ lastPageStage }) => lastPageStage > 0);
 
 /** Opens a separate incident when one person has decided alone. Only people can close it. */
 export async function pageSoloApproval(operation: Operation, deps: PagingDependencies): Promise<void> {

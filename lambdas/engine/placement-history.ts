@@ -50,7 +50,7 @@ export async function readOutageStarts(ledger: Ledger, application: string, home
  * When this execution environment last observed each application. The ledger shows no gap between two heartbeats. Losing
  * it makes the downtime of an outage that begins in the same minute a lower bound.
  */
-const lastObservedAt = new Map<string, string>();
+const lastObservedAtByApp = new Map<string, string>();
 
 /**
  * Records a placement unless it says nothing new, and returns it with its history. Of an armed application it records
@@ -67,7 +67,7 @@ export async function recordPlacement(
     ledger.placement(application),
     (records) => {
       const previous = listRecordedPlacements(toEvents(records)).at(-1);
-      recordedPlacement = createNextPlacementRecord(previous, placement, lastObservedAt.get(application));
+      recordedPlacement = createNextPlacementRecord(previous, placement, lastObservedAtByApp.get(application));
       if (isArmed)
         recordedPlacement = { ...recordedPlacement, routedWhileUp: listRegionsRoutedWhileUp(previous, placement) };
       const isArmedAndRegionLost =
@@ -78,6 +78,6 @@ export async function recordPlacement(
     },
     'newest-only',
   );
-  lastObservedAt.set(application, placement.at);
+  lastObservedAtByApp.set(application, placement.at);
   return recordedPlacement;
 }

@@ -19,7 +19,7 @@ export interface MinutelyRunDependencies extends ReconcilerDependencies {
 /** The newest operations under one lock, and since when the newest holds it. */
 export interface RecentOperations {
   /** Newest first. */
-  readonly recent: readonly Operation[];
+  readonly operations: readonly Operation[];
   /** UTC, ISO 8601. Undefined if no operation was ever started. */
   readonly lockedAt: string | undefined;
 }
@@ -76,11 +76,11 @@ export async function loadRecentOperations(
   maxCount = RECENT_OPERATION_COUNT,
 ): Promise<RecentOperations> {
   const lockEntries = await readLockEntries(ledger, application, maxCount);
-  return { recent: await loadStartedOperations(ledger, lockEntries), lockedAt: lockEntries[0]?.at };
+  return { operations: await loadStartedOperations(ledger, lockEntries), lockedAt: lockEntries[0]?.at };
 }
 
 /** So many ids are read at once further back, and so many operations. */
-const IDS_PER_READ = 500;
+const LOCK_ENTRIES_PER_READ = 500;
 const OPERATIONS_PER_READ = 20;
 
 /** Rehearsals decide nothing, and there are more of them than of all else. */
@@ -101,18 +101,22 @@ export async function loadOperationsBackTo(
   }: { readonly initialCount?: number; readonly isRelevant?: typeof isNotRehearsal } = {},
 ): Promise<RecentOperations> {
   const newestEntries = await readLockEntries(ledger, application, initialCount);
-  const recent = [...(await loadStartedOperations(ledger, newestEntries))];
+  const operations = [...(await loadStartedOperations(ledger, newestEntries))];
   let oldestSeq = newestEntries.at(-1)?.seq ?? 1;
-  while (oldestSeq > 1 && !recent.some(isOldestNeeded)) {
-    const olderEntries = await readLockEntries(ledger, application, IDS_PER_READ, oldestSeq);
+  while (oldestSeq > 1 && !operations.some(isOldestNeeded)) {
+    const olderEntries = await readLockEntries(ledger, application, LOCK_ENTRIES_PER_READ, oldestSeq);
     oldestSeq = olderEntries.at(-1)?.seq ?? 1;
     const relevantEntries = olderEntries.filter(({ id }) => isRelevant(id));
-    for (let offset = 0; offset < relevantEntries.length && !recent.some(isOldestNeeded); offset += OPERATIONS_PER_READ)
-      recent.push(
+    for (
+      let offset = 0;
+      offset < relevantEntries.length && !operations.some(isOldestNeeded);
+      offset += OPERATIONS_PER_READ
+    )
+      operations.push(
         ...(await loadStartedOperations(ledger, relevantEntries.slice(offset, offset + OPERATIONS_PER_READ))),
       );
   }
-  return { recent, lockedAt: newestEntries[0]?.at };
+  return { operations, lockedAt: newestEntries[0]?.at };
 }
 
 /**
@@ -121,7 +125,7 @@ export async function loadOperationsBackTo(
  */
 export async function isOperationStillNewest(ledger: Ledger, history: ApplicationHistory): Promise<boolean> {
   const id = await readNewestOperationId(ledger, history.name);
-  return id !== undefined && id === history.recent[0]?.id;
+  return id !== undefined && id === history.operations[0]?.id;
 }
 
 /** Returns the operation that took the application's lock last, or undefined if none ever did. */

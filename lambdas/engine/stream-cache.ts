@@ -8,7 +8,7 @@ import { type LedgerTable, parseLedgerRecord } from './ledger-table.ts';
  */
 export type StreamCache = Map<Stream, readonly LedgerRecord[]>;
 
-type Records = readonly LedgerRecord[];
+type StreamRecords = readonly LedgerRecord[];
 
 /**
  * Number of next places to read at once, which covers the events of some seconds. Each place costs a read, and one call
@@ -19,24 +19,24 @@ const MAX_BATCH_KEYS = 100;
 
 /** Reads streams from the table, and from what is known of them. */
 export interface StreamReader {
-  read(stream: Stream): Promise<Records>;
+  read(stream: Stream): Promise<StreamRecords>;
   /** One call to DynamoDB is enough for all known streams with little news. */
-  readAll(streams: readonly Stream[]): Promise<readonly Records[]>;
+  readAll(streams: readonly Stream[]): Promise<readonly StreamRecords[]>;
   /** Returns the longer one of these records and the known ones, and keeps it. Two reads may run at the same time. */
-  remember(stream: Stream, records: Records): Records;
+  remember(stream: Stream, records: StreamRecords): StreamRecords;
 }
 
 export function createStreamReader(table: LedgerTable, cache: StreamCache): StreamReader {
-  const remember = (stream: Stream, records: Records): Records => {
+  const remember = (stream: Stream, records: StreamRecords): StreamRecords => {
     const cachedRecords = cache.get(stream);
     if (cachedRecords !== undefined && cachedRecords.length >= records.length) return cachedRecords;
     cache.set(stream, records);
     return records;
   };
 
-  const read = async (stream: Stream): Promise<Records> => {
+  const read = async (stream: Stream): Promise<StreamRecords> => {
     const cachedRecords = cache.get(stream) ?? [];
-    return remember(stream, [...cachedRecords, ...(await table.readFrom({ stream, seq: nextSeq(cachedRecords) }))]);
+    return remember(stream, [...cachedRecords, ...(await table.readFrom({ stream, seq: getNextSeq(cachedRecords) }))]);
   };
 
   /** Returns the known streams with their new records. Leaves out a stream if DynamoDB did not return all of it. */
@@ -44,18 +44,18 @@ export function createStreamReader(table: LedgerTable, cache: StreamCache): Stre
     // Another read may fill the cache meanwhile. The answer says nothing about the places after those records.
     const cacheBeforeRead = new Map(streams.map((stream) => [stream, cache.get(stream) ?? []]));
     const positions = [...cacheBeforeRead].flatMap(([stream, records]) => {
-      const firstUnreadSeq = nextSeq(records);
-      return Array.from({ length: READ_AHEAD_RECORDS }, (_, ahead) => ({ stream, seq: firstUnreadSeq + ahead }));
+      const firstUnreadSeq = getNextSeq(records);
+      return Array.from({ length: READ_AHEAD_RECORDS }, (_, offset) => ({ stream, seq: firstUnreadSeq + offset }));
     });
     const { items, unreadStreams } = await table.readAt(positions);
-    const completeStreams = new Map<Stream, Records>();
+    const completeStreams = new Map<Stream, StreamRecords>();
     for (const [stream, knownRecords] of cacheBeforeRead) {
       const records = [...knownRecords];
       const streamItems = items.filter((item) => item['stream']?.S === stream);
       // DynamoDB does not read the places at one instant. A record behind an empty place came later, and the next read
       // finds it.
       for (const item of streamItems.toSorted((a, b) => Number(a['seq']?.N) - Number(b['seq']?.N))) {
-        if (Number(item['seq']?.N) === nextSeq(records)) records.push(parseLedgerRecord(stream, item));
+        if (Number(item['seq']?.N) === getNextSeq(records)) records.push(parseLedgerRecord(stream, item));
       }
       const longestRecords = remember(stream, records);
       if (records.length < knownRecords.length + READ_AHEAD_RECORDS && !unreadStreams.has(stream))
@@ -64,7 +64,7 @@ export function createStreamReader(table: LedgerTable, cache: StreamCache): Stre
     return completeStreams;
   };
 
-  const readAll = async (streams: readonly Stream[]): Promise<readonly Records[]> => {
+  const readAll = async (streams: readonly Stream[]): Promise<readonly StreamRecords[]> => {
     const cachedStreams = streams.filter((stream) => cache.has(stream)).slice(0, MAX_BATCH_KEYS / READ_AHEAD_RECORDS);
     const pendingTails = cachedStreams.length < 2 ? undefined : readTails(cachedStreams);
     return Promise.all(
@@ -77,4 +77,4 @@ export function createStreamReader(table: LedgerTable, cache: StreamCache): Stre
   return { read, readAll, remember };
 }
 
-const nextSeq = (records: Records): number => (records.at(-1)?.event.seq ?? 0) + 1;
+const getNextSeq = (records: StreamRecords): number => (records.at(-1)?.event.seq ?? 0) + 1;

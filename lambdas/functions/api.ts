@@ -30,26 +30,26 @@ export async function handler(event: UrlEvent): Promise<UrlResponse> {
   setUserAgentTag('api');
   const principal = event.requestContext?.authorizer?.iam?.userArn;
   if (principal === undefined)
-    return jsonResponse(403, { error: 'AWS did not say who asks: this URL must have AWS_IAM' });
+    return toJsonResponse(403, { error: 'AWS did not say who asks: this URL must have AWS_IAM' });
   if (findIdentity(config, principal) === undefined) {
-    return jsonResponse(403, { refusal: refuseUnknownPrincipal(config, principal) });
+    return toJsonResponse(403, { refusal: refuseUnknownPrincipal(config, principal) });
   }
   const signedRequest = parseSignedRequest(event);
   const route = signedRequest === undefined ? undefined : routeRequest(signedRequest);
   if (route === undefined) {
-    return jsonResponse(400, {
+    return toJsonResponse(400, {
       error: 'Muster cannot read this request: use the command line of the version that is deployed',
     });
   }
   try {
-    return jsonResponse(200, await invokeForCli(readEnvironment(), route.functionName, route.inbound));
+    return toJsonResponse(200, await invokeForCli(readEnvironment(), route.functionName, route.inbound));
   } catch (error) {
     logError(`not answered: ${String(error)}`);
-    return jsonResponse(502, { error: error instanceof Error ? error.message : String(error) });
+    return toJsonResponse(502, { error: error instanceof Error ? error.message : String(error) });
   }
 }
 
-const jsonResponse = (statusCode: number, value: object): UrlResponse => ({
+const toJsonResponse = (statusCode: number, value: object): UrlResponse => ({
   statusCode,
   headers: { 'content-type': 'application/json' },
   body: JSON.stringify(value),

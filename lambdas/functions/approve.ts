@@ -15,7 +15,7 @@ import {
   needsConfirmationModal,
   type SubmissionResponse,
 } from '../../core/slack/inbound.ts';
-import { modalView, renderRefusalModal } from '../../core/slack/messages/view.ts';
+import { renderModalView, renderRefusalModal } from '../../core/slack/messages/view.ts';
 import { formatVoteReceipt } from '../../core/slack/messages/vote-receipt.ts';
 import type { SelfTestRequest } from '../../core/slack/self-test-request.ts';
 import { setUserAgentTag } from '../base/clients.ts';
@@ -50,7 +50,7 @@ export async function handler(inbound: InboundRequest | VetoPoll): Promise<Submi
   }
   const verifiedRequest = await verifyRequest(config, environment, inbound.signed, Date.now());
   const response = await dispatch(verifiedRequest, inbound);
-  return withSlashCommand(verifiedRequest.context.terminal?.getResponse(response) ?? response, config.slack.command);
+  return withSlashCommand(verifiedRequest.context.terminal?.toCliResponse(response) ?? response, config.slack.command);
 }
 
 async function dispatch(
@@ -65,7 +65,7 @@ async function dispatch(
     return reject(refuse('not-listed', { approvers: formatApproverNames(context.config) }));
   }
   const overlongField = payload.kind === 'submission' ? findOverlongField(payload.values) : undefined;
-  if (overlongField !== undefined) return toFieldError(overlongField.block, overlongField.refusal);
+  if (overlongField !== undefined) return toFieldError(overlongField.blockId, overlongField.refusal);
   const parsed = payload.kind === 'command' ? await parseVoteCommand(context, payload) : ok(payload);
   if (!parsed.ok) return reject(parsed.failure);
   const request = parsed.value;
@@ -119,7 +119,9 @@ async function sendGroupVoteReceipt(
   const text = escapeProse(receipt);
   if (payload.kind === 'submission' && terminal === undefined) {
     const blocks = packSections('', text.split('\n'), MAX_RECEIPT_SECTIONS);
-    return isPartial ? { response_action: 'update', view: modalView('receipt', {}, 'Not for all', blocks) } : null;
+    return isPartial
+      ? { response_action: 'update', view: renderModalView('receipt', {}, 'Not for all', blocks) }
+      : null;
   }
   if (payload.kind === 'command' || terminal !== undefined || isPartial)
     await slack.respond(payload.kind === 'submission' ? '' : (payload.responseUrl ?? ''), text);
@@ -148,7 +150,7 @@ const verifyAccount: VerifyVoter = async (context, { slackUser }) =>
 /** Slack does not know the self-test's user. So Muster looks up an approver instead, which also tests lookups. */
 const verifySlackLookupWorks: VerifyVoter = async (context) => {
   const approver = Object.values(context.config.people).find((person) => person.approver);
-  const account = await context.slack.usersInfo(approver?.slack[0] ?? '');
+  const account = await context.slack.readAccount(approver?.slack[0] ?? '');
   return account.ok ? undefined : refuseFailedLookup(account.failure);
 };
 
@@ -169,7 +171,7 @@ async function respondWithRefusal(
       : toFieldError(field, refusal);
   }
   const view = renderRefusalModal(refusal);
-  if (viewId !== undefined && (await context.slack.viewsUpdate(viewId, view)).ok) return null;
+  if (viewId !== undefined && (await context.slack.updateView(viewId, view)).ok) return null;
   const { responseUrl } = payload;
   const text = escapeProse(formatRefusal(refusal));
   const respondResult = responseUrl === undefined ? { ok: false } : await context.slack.respond(responseUrl, text);

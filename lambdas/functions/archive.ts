@@ -108,7 +108,7 @@ async function archiveRecord({ s3, bucket }: Archive, record: DynamoDBRecord): P
   return `INSERT at a place that was taken: ${key}`;
 }
 
-function reportTampering(findings: readonly string[]): void {
-  if (findings.length > 0)
-    emitMetric(requireEnvVariable('MUSTER_PREFIX'), 'LedgerChanged', findings.length, { where: findings });
+function reportTampering(problems: readonly string[]): void {
+  if (problems.length > 0)
+    emitMetric(requireEnvVariable('MUSTER_PREFIX'), 'LedgerChanged', problems.length, { where: problems });
 }

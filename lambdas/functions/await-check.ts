@@ -45,5 +45,7 @@ async function waitForHealthCheckData(id: string): Promise<boolean> {
   // A promote has pinned it. It is not new, and its checkers ask nothing.
   if (healthCheck.Disabled === true) return true;
   const sleep = (delay_ms: number) => new Promise<void>((resolve) => setTimeout(resolve, delay_ms));
-  return (await waitForSettledHealthCheck(route53, id, healthCheck, { now_ms: () => Date.now(), sleep })) !== undefined;
+  return (
+    (await waitForSettledHealthCheck(route53, id, healthCheck, { getNow_ms: () => Date.now(), sleep })) !== undefined
+  );
 }

@@ -54,8 +54,8 @@ export async function handler(
     return requestArmedPromote({ config, environment, ledger: createLedger(environment) }, inbound.armed);
   const now_ms = Date.now();
   const verifiedRequest = await verifyRequest(config, environment, inbound.signed, now_ms);
-  const answer = await dispatch(verifiedRequest, inbound, now_ms);
-  return withSlashCommand(verifiedRequest.context.terminal?.getResponse(answer) ?? answer, config.slack.command);
+  const response = await dispatch(verifiedRequest, inbound, now_ms);
+  return withSlashCommand(verifiedRequest.context.terminal?.toCliResponse(response) ?? response, config.slack.command);
 }
 
 async function dispatch(
@@ -82,10 +82,10 @@ async function dispatch(
         await runAsCommand(context, origin, await awaitPickedCommand(payload), inbound);
         return null;
       }
-      const answer = await handleSubmission(context, payload, inbound, now_ms);
+      const response = await handleSubmission(context, payload, inbound, now_ms);
       // In Slack the dialog closes, and the message in the channel says the rest.
-      if (answer === null) await context.terminal?.respond('', formatRequestReceipt(payload.ids?.operation ?? ''));
-      return answer;
+      if (response === null) await context.terminal?.respond('', formatRequestReceipt(payload.ids?.operation ?? ''));
+      return response;
     }
     default:
       return assertNever(payload);
@@ -131,7 +131,7 @@ function handleSubmission(
   now_ms: number,
 ): Promise<SubmissionResponse> {
   const overlongField = findOverlongField(payload.values);
-  if (overlongField !== undefined) return Promise.resolve(toFieldError(overlongField.block, overlongField.refusal));
+  if (overlongField !== undefined) return Promise.resolve(toFieldError(overlongField.blockId, overlongField.refusal));
   const featureModal = findFeatureModal(payload.callbackId);
   if (featureModal !== undefined) return featureModal.submit(context, payload, now_ms);
   const spec = findCommandByModal(payload.callbackId);
@@ -210,9 +210,11 @@ async function handleAction(context: RequestContext, payload: ActionPayload, inb
       ? renderRefusalModal(refuse('button-unknown'))
       : renderStopModal(modalKind, operation, ids?.round ?? 0);
   // To stop no dialog is needed.
-  const refusal = refuse('confirmation-not-opened', { application: operation?.application ?? '<application>' });
+  const notOpenedRefusal = refuse('confirmation-not-opened', {
+    application: operation?.application ?? '<application>',
+  });
   await Promise.all([
-    showModal(context, payload, viewId, view, refusal),
+    showModal(context, payload, viewId, view, notOpenedRefusal),
     operation && isReasonModalKind(modalKind) && vetoIfArmed(context, operation, payload.user),
   ]);
 }
@@ -225,7 +227,7 @@ async function showModal(
   view: ModalView,
   notOpenedRefusal: Refusal,
 ): Promise<void> {
-  const updateResult = viewId === undefined ? { ok: false } : await slack.viewsUpdate(viewId, view);
+  const updateResult = viewId === undefined ? { ok: false } : await slack.updateView(viewId, view);
   if (!updateResult.ok && responseUrl !== undefined)
     await slack.respond(responseUrl, escapeEntities(formatRefusal(notOpenedRefusal)));
 }

@@ -13,7 +13,7 @@ export async function handler(input: StepInput): Promise<StepResult> {
     config: getOperationConfig(config, input.operation),
     environment: env,
     ledger: createLedger(env),
-    now_ms: () => Date.now(),
+    getNow_ms: () => Date.now(),
     createNonce: randomUUID,
   });
 }

@@ -10,6 +10,6 @@ import { checkDeploy } from '../features/deploy-check/check-deploy.ts';
 export async function handler(event: CloudFormationCustomResourceEvent): Promise<void> {
   setUserAgentTag('deploy-guard');
   const env = readEnvironment();
-  const answer = await checkDeploy(event, { config, environment: env, ledger: createLedger(env) });
-  await respondToCloudFormation(event.ResponseURL, answer);
+  const response = await checkDeploy(event, { config, environment: env, ledger: createLedger(env) });
+  await respondToCloudFormation(event.ResponseURL, response);
 }

@@ -37,10 +37,10 @@ let flagAssumedUntil_ms = 0;
  * for any other path costs no call to S3, and hardly any of the function's few concurrent executions.
  */
 export async function handler({ rawPath }: FlagRequest): Promise<FlagResponse> {
-  const key = requireVariable('FLAG_KEY');
+  const key = requireEnvVariable('FLAG_KEY');
   if (rawPath !== `/${key}` && parseFlagPath(rawPath) !== key) return toFlagResponse(404, 'not asked for the flag');
   try {
-    await s3.send(new HeadObjectCommand({ Bucket: requireVariable('FLAG_BUCKET'), Key: key }));
+    await s3.send(new HeadObjectCommand({ Bucket: requireEnvVariable('FLAG_BUCKET'), Key: key }));
   } catch (error) {
     if (isNotFound(error)) {
       flagAssumedUntil_ms = 0;
@@ -66,7 +66,7 @@ const toFlagResponse = (statusCode: FlagResponse['statusCode'], body: string): F
   body,
 });
 
-function requireVariable(name: string): string {
+function requireEnvVariable(name: string): string {
   const value = process.env[name];
   if (!value) throw new Error(`environment variable ${name} is not set`);
   return value;

@@ -39,7 +39,7 @@ async function publishUpdates(event: DynamoDBStreamEvent | RedrawRequest): Promi
     // again from the ledger.
     slack: createSlack(await readBotToken(env), config.slack.command, { retries: 0 }),
     config,
-    now: () => Date.now(),
+    getNow_ms: () => Date.now(),
     sleep: (delay_ms: number) => new Promise<void>((resolve) => setTimeout(resolve, delay_ms)),
     publishedCache,
     featureHooks: FEATURE_MESSAGE_HOOKS,
@@ -52,17 +52,17 @@ async function publishUpdates(event: DynamoDBStreamEvent | RedrawRequest): Promi
   );
   const failures: unknown[] = [];
   for (const update of updates) {
-    const published =
+    const pendingPublish =
       update.haveOnlyFindingsChanged === true ? redrawFindings(deps, update.id) : publishOperation(deps, update);
-    await published.catch((error: unknown) => failures.push(error));
+    await pendingPublish.catch((error: unknown) => failures.push(error));
   }
   for (const group of deps.groupsToRedraw.values()) {
     await publishGroup(deps, group).catch((error: unknown) => {
       failures.push(error);
       // Otherwise the repeated batch would pass over a member with a message of its own, and so over its group.
       for (const { operation } of group.members) {
-        const published = publishedCache.get(operation);
-        if (published !== undefined) publishedCache.set(operation, { ...published, opSeq: 0 });
+        const publishedState = publishedCache.get(operation);
+        if (publishedState !== undefined) publishedCache.set(operation, { ...publishedState, opSeq: 0 });
       }
     });
   }

@@ -13,20 +13,20 @@ import {
 import type { StreamCache } from '../engine/stream-cache.ts';
 import { addInstanceAfterMove, deleteAddedInstance } from '../reconciler/added-instance.ts';
 import { endBake, restoreHome, rollBackEndedOperation } from '../reconciler/adjust.ts';
-import { checkInterruption } from '../reconciler/check-interruption.ts';
+import { recordInterruptionCheck } from '../reconciler/check-interruption.ts';
 import { cleanUpDrills } from '../reconciler/clean-drills.ts';
+import { enforceFence } from '../reconciler/enforce-fence.ts';
 import { isInFlight, recordInFlightCount } from '../reconciler/in-flight.ts';
-import { enforceFence } from '../reconciler/keep-fence.ts';
-import { reconcileIntent } from '../reconciler/keep-intent.ts';
-import { preserveRescueSnapshot } from '../reconciler/keep-rescue.ts';
 import { reconcileLock } from '../reconciler/locks.ts';
 import { retryRecordSetMove } from '../reconciler/move-records-later.ts';
 import { retryPin } from '../reconciler/pin-later.ts';
 import { releaseHeldMinimums, retryScalingBounds } from '../reconciler/raise-bounds.ts';
 import { recheckReadiness } from '../reconciler/recheck-readiness.ts';
-import { recordDatabaseSetup } from '../reconciler/record-shape.ts';
-import { recordPlacementChanges } from '../reconciler/record-users.ts';
+import { reconcileIntent } from '../reconciler/reconcile-intent.ts';
+import { recordDatabaseSetup } from '../reconciler/record-database-setup.ts';
+import { recordPlacementChanges } from '../reconciler/record-placement.ts';
 import { redrawStaleMessages } from '../reconciler/redraw.ts';
+import { preserveRescueSnapshot } from '../reconciler/rescue-snapshot.ts';
 import { retryWorkerStart } from '../reconciler/start-workers-later.ts';
 import { emitStuckOperationMetric } from '../reconciler/stuck.ts';
 import { createGuard, type Guard } from '../steps/guard.ts';
@@ -36,7 +36,7 @@ const DUTIES: readonly Duty[] = [
   reconcileLock,
   recordInFlightCount,
   recordPlacementChanges,
-  checkInterruption,
+  recordInterruptionCheck,
   enforceFence,
   restoreHome,
   retryPin,
@@ -76,11 +76,11 @@ async function reconcileAll(): Promise<void> {
     ),
   );
   const inFlightCount = historyResults.filter(
-    (history) => history.status === 'fulfilled' && isInFlight(history.value.recent[0]),
+    (result) => result.status === 'fulfilled' && isInFlight(result.value.operations[0]),
   ).length;
   const deps: MinutelyRunDependencies = { ...baseDeps, inFlightCount };
-  const dutyRuns = historyResults.map((history) =>
-    history.status === 'rejected' ? Promise.reject(history.reason) : runDuties(history.value, deps),
+  const dutyRuns = historyResults.map((result) =>
+    result.status === 'rejected' ? Promise.reject(result.reason) : runDuties(result.value, deps),
   );
   // The self-test needs only one duty: its lock must not outlive its execution.
   const selfTestRun = loadRecentOperations(deps.ledger, SELF_TEST, 1).then((recent) =>

@@ -1,5 +1,5 @@
 import type { SNSEvent } from 'aws-lambda';
-import { publishPagerMessage } from '../aws/pages.ts';
+import { publishPagerMessage } from '../aws/pager.ts';
 import { setUserAgentTag } from '../base/clients.ts';
 
 /** Forwards Aurora's events from home to the standby's topic, because a topic at home would be lost with home. */

@@ -32,7 +32,7 @@ export async function handler(
   setLogContext(operationId);
   const operation = await loadOperation(deps.ledger, operationId);
   if (operation === undefined) return;
-  const why = [error, cause].filter((word) => word !== null && word !== '').join(': ');
+  const why = [error, cause].filter((part) => part !== null && part !== '').join(': ');
   await endOperationAsFailed(deps, operationId, formatDeadExecution(operation, status, why));
   const app = config.applications[operation.application];
   if (app === undefined) return;

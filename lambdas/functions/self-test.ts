@@ -70,30 +70,30 @@ interface SelfTestRun {
 }
 
 /** Returns undefined if the whole operation worked, or else what failed. */
-async function runSelfTest(test: SelfTestRun): Promise<string | undefined> {
+async function runSelfTest(run: SelfTestRun): Promise<string | undefined> {
   let lastRefusal: string | undefined;
   const lastSentAt_ms = { request: Number.NEGATIVE_INFINITY, vote: Number.NEGATIVE_INFINITY };
   const isSendDue = (sendKind: keyof typeof lastSentAt_ms): boolean =>
     Date.now() - lastSentAt_ms[sendKind] >= RESEND_INTERVAL_MS;
   for (;;) {
-    const operation = await loadOperation(test.ledger, test.operationId);
+    const operation = await loadOperation(run.ledger, run.operationId);
     if (operation?.ended !== undefined)
       return operation.ended.outcome === 'succeeded' ? undefined : operation.ended.why;
-    const elapsed_ms = Date.now() - test.startedAt_ms;
+    const elapsed_ms = Date.now() - run.startedAt_ms;
     if (operation === undefined && elapsed_ms > REQUEST_ARRIVAL_TIMEOUT_MS) {
       return `the request never reached the ledger: ${lastRefusal ?? 'the receiver took it, and command did nothing'}`;
     }
     if (elapsed_ms > SELF_TEST_TIMEOUT_MS) return `it did not end within ${SELF_TEST_TIMEOUT_MS / 60_000} minutes`;
     if (operation === undefined && isSendDue('request')) {
       lastSentAt_ms.request = Date.now();
-      lastRefusal = await sendSelfTestCommand(test.receiver, test.requestedAt_s, test.triggerId);
+      lastRefusal = await sendSelfTestCommand(run.receiver, run.requestedAt_s, run.triggerId);
     }
     if (operation !== undefined && isAwaitingFirstVote(operation) && isSendDue('vote')) {
       lastSentAt_ms.vote = Date.now();
       const { round = 1, nonce = '' } = getCurrentRound(operation) ?? {};
       const now_s = Math.floor(lastSentAt_ms.vote / 1000);
-      const viewId = `${test.triggerId}-${now_s}`;
-      await submitSelfTestApproval(test.receiver, now_s, { operation: test.operationId, round, nonce, viewId });
+      const viewId = `${run.triggerId}-${now_s}`;
+      await submitSelfTestApproval(run.receiver, now_s, { operation: run.operationId, round, nonce, viewId });
     }
     await new Promise<void>((resolve) => setTimeout(resolve, POLL_INTERVAL_MS));
   }

@@ -12,9 +12,9 @@ import { logInfo, setLogContext } from '../base/log.ts';
 import { createLedger } from '../engine/ledger.ts';
 import type { PagingDependencies } from '../engine/page.ts';
 import type { PollDependencies } from '../engine/runner/dependencies.ts';
-import { DONE_RESULT } from '../engine/runner/entries.ts';
 import { pollStep } from '../engine/runner/poll.ts';
 import type { Step } from '../engine/runner/step.ts';
+import { DONE_RESULT } from '../engine/runner/step-events.ts';
 import { awaitSync } from '../steps/await-sync/step.ts';
 import { checkBuckets } from '../steps/check-buckets/step.ts';
 import { checkDatabase } from '../steps/check-database/step.ts';
@@ -117,9 +117,9 @@ export async function handler(input: StepInput): Promise<StepResult> {
     config: getOperationConfig(config, input.operation),
     environment: env,
     ledger: createLedger(env),
-    now_ms: () => Date.now(),
+    getNow_ms: () => Date.now(),
     sleep: (delay_ms) => new Promise((resolve) => setTimeout(resolve, delay_ms)),
-    random: Math.random,
+    getRandom: Math.random,
     createNonce: randomUUID,
     pageFormatter: GROUP_PAGE_FORMATTERS,
   });

@@ -40,7 +40,7 @@ export async function handler(record: FailureRecord): Promise<void> {
     const why = undeliveredRequest.wasHandlerStarted ? 'Muster failed while it worked on it' : 'it waited too long';
     const view = renderRefusalModal(refuse('not-delivered', { why }));
     // The dialog may be closed by now, so the message in the channel is the one that counts.
-    await slack.viewsUpdate(inbound.viewId, view);
+    await slack.updateView(inbound.viewId, view);
   }
   const postResult = await slack.postMessage(config.slack.channel, renderUndeliveredMessage(undeliveredRequest));
   if (!postResult.ok) throw new Error(`Slack did not take the message: ${JSON.stringify(postResult.failure)}`);

@@ -6,10 +6,10 @@ import { createLedger } from '../engine/ledger.ts';
 import { runWatch } from '../features/watch/watch.ts';
 
 /** Runs every minute, and for each alert of another tool. */
-async function run(event?: unknown): Promise<void> {
+async function watchFleet(event?: unknown): Promise<void> {
   setUserAgentTag('watch');
   const env = readEnvironment();
   await runWatch({ config, environment: env, ledger: createLedger(env) }, event);
 }
 
-export const handler = withLease(run, { whenBusy: 'fail' });
+export const handler = withLease(watchFleet, { whenBusy: 'fail' });

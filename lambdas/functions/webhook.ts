@@ -5,7 +5,12 @@ import { config } from '../base/config.ts';
 import { readEnvironment } from '../base/environment.ts';
 import { readWebhookKeys } from '../base/secrets.ts';
 import { type GetHeader, hasValidSignature, WEBHOOK_SENDERS } from '../features/webhook/senders.ts';
-import { type FunctionUrlEvent, type FunctionUrlResponse, getHeader, textResponse } from '../slack/receiver/verify.ts';
+import {
+  createTextResponse,
+  type FunctionUrlEvent,
+  type FunctionUrlResponse,
+  getHeader,
+} from '../slack/receiver/verify.ts';
 
 const MAX_BODY_BYTES = 256 * 1024;
 const MAX_REQUEST_AGE_MS = 300_000;
@@ -20,39 +25,39 @@ const lastAlertAtByApp_ms = new Map<string, number>();
  */
 export async function handler(event: FunctionUrlEvent & { readonly rawPath?: string }): Promise<FunctionUrlResponse> {
   setUserAgentTag('webhook');
-  if (event.requestContext?.http?.method !== 'POST') return textResponse(405, 'Only POST.', { allow: 'POST' });
+  if (event.requestContext?.http?.method !== 'POST') return createTextResponse(405, 'Only POST.', { allow: 'POST' });
   const getRequestHeader: GetHeader = (name) => getHeader(event, name);
   const sender = WEBHOOK_SENDERS.find((webhookSender) => getRequestHeader(webhookSender.signatureHeader) !== '');
   if (sender === undefined)
-    return textResponse(
+    return createTextResponse(
       401,
       `Not signed: send one of ${WEBHOOK_SENDERS.map((webhookSender) => webhookSender.signatureHeader).join(', ')}.`,
     );
   const body = Buffer.from(event.body ?? '', event.isBase64Encoded === true ? 'base64' : 'utf8');
-  if (body.length > MAX_BODY_BYTES) return textResponse(413, 'The request is too large.');
+  if (body.length > MAX_BODY_BYTES) return createTextResponse(413, 'The request is too large.');
   const env = readEnvironment();
   if (!hasValidSignature(sender, getRequestHeader, body, await readWebhookKeys(env)))
-    return textResponse(401, 'The signature does not match.');
+    return createTextResponse(401, 'The signature does not match.');
 
   let incident: ReturnType<typeof sender.parse>;
   try {
     incident = sender.parse(JSON.parse(body.toString('utf8')), getRequestHeader);
   } catch {
-    return textResponse(400, `This is not what ${sender.displayName} sends.`);
+    return createTextResponse(400, `This is not what ${sender.displayName} sends.`);
   }
   const { sentAt_ms, summary } = incident;
   const now_ms = Date.now();
   if (!(now_ms - sentAt_ms <= MAX_REQUEST_AGE_MS && sentAt_ms - now_ms <= MAX_CLOCK_SKEW_MS)) {
-    return textResponse(400, 'Its time is more than five minutes from now, so Muster ignores it.');
+    return createTextResponse(400, 'Its time is more than five minutes from now, so Muster ignores it.');
   }
-  if (summary === undefined) return textResponse(200, 'Ignored: this is no new incident.');
+  if (summary === undefined) return createTextResponse(200, 'Ignored: this is no new incident.');
   const application = (event.rawPath ?? '').replace(/^\/|\/$/g, '');
   if (!Object.hasOwn(config.applications, application)) {
     const paths = Object.keys(config.applications).map((name) => `/${name}`);
-    return textResponse(404, `The URL names no application of muster.yaml: end it with ${paths.join(' or ')}.`);
+    return createTextResponse(404, `The URL names no application of muster.yaml: end it with ${paths.join(' or ')}.`);
   }
   if (now_ms - (lastAlertAtByApp_ms.get(application) ?? 0) < MIN_ALERT_INTERVAL_MS)
-    return textResponse(200, `The watch looks at ${application} already.`);
+    return createTextResponse(200, `The watch looks at ${application} already.`);
   const alert: Alert = {
     application,
     by: sender.displayName,
@@ -61,5 +66,5 @@ export async function handler(event: FunctionUrlEvent & { readonly rawPath?: str
   };
   await invokeAsync(env, 'watch', alert);
   lastAlertAtByApp_ms.set(application, now_ms);
-  return textResponse(202, `The watch looks at ${application}, and tells people if they do not know yet.`);
+  return createTextResponse(202, `The watch looks at ${application}, and tells people if they do not know yet.`);
 }

@@ -9,7 +9,7 @@ import { hashTerms, type Terms } from '../../core/engine/terms.ts';
 import { asLiveDrill } from '../../core/plan/live-drill.ts';
 import { hashPlan, type PlanResult } from '../../core/plan/plan.ts';
 import type { Topology } from '../../core/plan/topology.ts';
-import { digest } from '../base/digest.ts';
+import { hashText } from '../base/digest.ts';
 import { getPlanner } from '../plan/planners.ts';
 
 /** Muster's proposal first, then the alternatives that a person may choose. */
@@ -25,7 +25,7 @@ export function planChoices(
   isLiveDrill = false,
 ): Result<PlanChoices, Refusal> {
   const planWithMethod = (choice: MethodChoice): Result<PlanChoice, Refusal> => {
-    const planResult = getPlanner(kind).plan(application, app, topology, choice, hashTerms(terms, digest));
+    const planResult = getPlanner(kind).plan(application, app, topology, choice, hashTerms(terms, hashText));
     return toPlanChoice(choice, isLiveDrill ? asLiveDrill(planResult) : planResult);
   };
   const proposal = planWithMethod('proposed');
@@ -33,7 +33,7 @@ export function planChoices(
   const { method } = proposal.value.plan.database;
   if (getMoveRules(proposal.value.plan).call === null) return ok([proposal.value]);
   const alternatives = getPlanner(kind)
-    .methods.filter((choice) => choice !== method)
+    .alternativeMethods.filter((choice) => choice !== method)
     .map(planWithMethod);
   return ok([
     proposal.value,
@@ -45,5 +45,10 @@ export function planChoices(
 
 const toPlanChoice = (choice: MethodChoice, result: PlanResult): Result<PlanChoice, Refusal> =>
   result.ok
-    ? ok({ choice, plan: result.value.plan, planHash: hashPlan(result.value.plan, digest), facts: result.value.facts })
+    ? ok({
+        choice,
+        plan: result.value.plan,
+        planHash: hashPlan(result.value.plan, hashText),
+        facts: result.value.facts,
+      })
     : result;

@@ -141,9 +141,9 @@ async function readReadiness({ ledger }: Dependencies, application: string): Pro
     Promise.all([readReadinessHistory(ledger, application, 1), readLastReadinessRun(ledger, application)]),
   );
   if (!readResult.ok) return undefined;
-  const [readinessHistory, { at: lookedAt, tables }] = readResult.value;
+  const [readinessHistory, { at: checkedAt, tables }] = readResult.value;
   return {
-    ...toReadinessNotice(getLatestReadiness(readinessHistory), lookedAt ?? null),
+    ...toReadinessNotice(getLatestReadiness(readinessHistory), checkedAt ?? null),
     ...(tables.length === 0 ? {} : { tables }),
   };
 }

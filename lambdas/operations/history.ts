@@ -7,7 +7,7 @@ import { findLastMove } from '../../core/steps/switch-traffic/moved.ts';
 import { isDatabaseEndpointVerified } from '../../core/steps/verify/endpoint.ts';
 import { getTrafficRules } from '../../core/traffic/kinds.ts';
 import { toObserved, tryCall } from '../base/errors.ts';
-import { readBucketCopyFaults } from '../engine/known-faults.ts';
+import { readBucketCopyFaults } from '../engine/bucket-copy-faults.ts';
 import type { Ledger } from '../engine/ledger.ts';
 import { readOutageStarts } from '../engine/placement-history.ts';
 import { readLastReadinessRun } from '../engine/readiness-history.ts';
@@ -52,13 +52,13 @@ async function readPriorMoveFacts(
     if (!getTrafficRules(app.traffic).canRouteByLocation) return {};
     // An unreadable ledger entry must not prevent a promote.
     const operations = await tryCall(loadOperationsBackTo(ledger, application));
-    return operations.ok ? { intendedRegion: findIntendedRegion(operations.value.recent) } : {};
+    return operations.ok ? { intendedRegion: findIntendedRegion(operations.value.operations) } : {};
   }
-  const [{ recent }, flag] = await Promise.all([loadOperationsBackTo(ledger, application), observeFlag(app)]);
+  const [{ operations }, flag] = await Promise.all([loadOperationsBackTo(ledger, application), observeFlag(app)]);
   return {
-    lastMove: findLastMove(recent),
-    intendedRegion: findIntendedRegion(recent),
+    lastMove: findLastMove(operations),
+    intendedRegion: findIntendedRegion(operations),
     flag,
-    isEndpointVerified: isDatabaseEndpointVerified(recent),
+    isEndpointVerified: isDatabaseEndpointVerified(operations),
   };
 }

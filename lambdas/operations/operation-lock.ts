@@ -87,7 +87,7 @@ export async function ensureLockHolderExecution(deps: Dependencies, holder: Oper
 }
 
 export const refuseAlreadyRunning = (deps: Pick<Dependencies, 'config'>, holder: Operation): Refusal =>
-  refuse(getRunModeRules(holder.plan).busy, {
+  refuse(getRunModeRules(holder.plan).busyRefusalCode, {
     region: holder.plan.to,
     operation: holder.id,
     application: holder.application,

@@ -48,7 +48,7 @@ interface RefusedRequest {
   readonly refusal: Refusal;
   /** The input that is wrong, or the operation that holds the lock. */
   readonly field?: 'region' | 'reason' | 'choice' | 'override' | undefined;
-  readonly holder?: string;
+  readonly lockHolderId?: string;
 }
 
 export type RequestResult =
@@ -57,14 +57,14 @@ export type RequestResult =
   | { readonly kind: 'unread'; readonly locks: readonly PersonLock[] }
   | RefusedRequest;
 
-const reject = (refusal: Refusal, field?: RefusedRequest['field']): RefusedRequest => ({
+const toRefusedRequest = (refusal: Refusal, field?: RefusedRequest['field']): RefusedRequest => ({
   kind: 'refused',
   refusal,
   field,
 });
 
-const rejectStaleDraft = ({ plan }: Operation, why: string): RefusedRequest =>
-  reject(refuse('draft-gone', { why, ...getRepeatCommandParts(plan) }));
+const refuseStaleDraft = ({ plan }: Operation, why: string): RefusedRequest =>
+  toRefusedRequest(refuse('draft-gone', { why, ...getRepeatCommandParts(plan) }));
 
 /**
  * Requests a drafted operation (draft.ts), and is the only way to start one. It checks the request, takes the lock,
@@ -92,9 +92,9 @@ export async function requestOperation(
       ? undefined
       : await passPersonLocks(ledger, operation, by, input.override);
   if (lockPass?.kind === 'unread') return lockPass;
-  if (lockPass?.kind === 'no-reason') return reject(refuse('reason-missing'), 'override');
+  if (lockPass?.kind === 'no-reason') return toRefusedRequest(refuse('reason-missing'), 'override');
   const holder = await acquireOperationLock(deps, application, id, by);
-  if (holder !== undefined) return { ...reject(refuseAlreadyRunning(deps, holder)), holder: holder.id };
+  if (holder !== undefined) return { ...toRefusedRequest(refuseAlreadyRunning(deps, holder)), lockHolderId: holder.id };
   const data = {
     ...checkedInput.value,
     ...(lockPass?.override && { override: lockPass.override }),
@@ -111,9 +111,9 @@ export async function requestOperation(
       : { type: 'operation-ended', by, data: { outcome: 'refused', why: PLAN_CHANGED_REASON } };
   });
   if (!records.some(({ event }) => event.type === 'operation-requested'))
-    return rejectStaleDraft(operation, PLAN_CHANGED_REASON);
+    return refuseStaleDraft(operation, PLAN_CHANGED_REASON);
   const isExecutionClosed = (await startExecution(deps.environment, id)) === 'closed';
-  return isExecutionClosed ? rejectStaleDraft(operation, 'its operation is already over') : { kind: 'started' };
+  return isExecutionClosed ? refuseStaleDraft(operation, 'its operation is already over') : { kind: 'started' };
 }
 
 /** Returns what `requestOperation` would refuse in the draft or the input. It changes nothing. */
@@ -134,27 +134,27 @@ function checkDraft(
 ): RefusedRequest | undefined {
   const { id, application, ended, plan, request } = operation;
   if (request.requester !== input.requester) {
-    return reject(
+    return toRefusedRequest(
       refuse('not-your-dialog', { who: formatNamesById(config, [request.requester]), ...getRepeatCommandParts(plan) }),
     );
   }
   if (ended !== undefined)
-    return reject(refuse('operation-over', { operation: id, outcome: ended.outcome, application }));
+    return toRefusedRequest(refuse('operation-over', { operation: id, outcome: ended.outcome, application }));
   if (request.requestedAt === undefined) {
     // Reading a plan takes no lock, so a deploy may have come in between. People approve the present configuration.
     if (
       request.terms !== undefined &&
       !isSameTerms(request.terms, createTerms(getOperationConfig(config, id), plan.kind, application))
     ) {
-      return rejectStaleDraft(operation, 'muster.yaml was changed and deployed since its plan was made');
+      return refuseStaleDraft(operation, 'muster.yaml was changed and deployed since its plan was made');
     }
     if (draftAge_s > DRAFT_TTL_S)
-      return rejectStaleDraft(operation, `its plan is ${Math.round(draftAge_s / 60)} minutes old`);
+      return refuseStaleDraft(operation, `its plan is ${Math.round(draftAge_s / 60)} minutes old`);
   }
   if (input.shownRevision !== null || !isAwaitingRecheck(operation)) return undefined;
   return draftAge_s > HOME_CHECKS_TIMEOUT_S
-    ? rejectStaleDraft(operation, 'its checks of home did not finish')
-    : reject(refuse('seen-once'));
+    ? refuseStaleDraft(operation, 'its checks of home did not finish')
+    : toRefusedRequest(refuse('seen-once'));
 }
 
 /** Returns the reason and the chosen method, or what is wrong with the input. */
@@ -167,18 +167,18 @@ function checkInput(
   const regionRefusal = KIND_TRAITS[plan.kind].needsApproval
     ? checkTypedConfirmation(input.region, buildTargetRegionConfirmation(plan))
     : undefined;
-  if (regionRefusal !== undefined) return err(reject(regionRefusal, 'region'));
+  if (regionRefusal !== undefined) return err(toRefusedRequest(regionRefusal, 'region'));
   const reason = input.reason.trim();
-  if (reason === '') return err(reject(refuse('reason-missing'), 'reason'));
+  if (reason === '') return err(toRefusedRequest(refuse('reason-missing'), 'reason'));
   const choiceId = input.choice || (facts.stay === undefined ? 'proposed' : STAY_CHOICE);
-  if (choiceId === STAY_CHOICE) return err(reject(refuse('stays'), 'choice'));
+  if (choiceId === STAY_CHOICE) return err(toRefusedRequest(refuse('stays'), 'choice'));
   const chosenOption = request.choices.find(({ choice }) => choice === choiceId);
-  if (chosenOption === undefined) return err(rejectStaleDraft(operation, 'it offers another method now'));
+  if (chosenOption === undefined) return err(refuseStaleDraft(operation, 'it offers another method now'));
   // A method that gives up data needs a second check of home, which runs while the requester reads. So a fast requester
   // has to submit again. If that check never comes because its function died, the request passes later.
   const isSecondSamplePending =
     (chosenOption.facts.home?.lookedAt.length ?? MAX_HOME_SAMPLES) <= 1 && draftAge_s <= SECOND_SAMPLE_WITHIN_S;
   const needsSecondSample =
     isSecondSamplePending && request.requestedAt === undefined && canLoseData(chosenOption.plan);
-  return needsSecondSample ? err(reject(refuse('seen-once'))) : ok({ reason, choice: chosenOption.choice });
+  return needsSecondSample ? err(toRefusedRequest(refuse('seen-once'))) : ok({ reason, choice: chosenOption.choice });
 }

@@ -9,12 +9,12 @@ import { getDatabaseClient } from '../data/kinds.ts';
 
 /** The clients that `observe` needs for an application. */
 export interface ObservationClients {
-  readonly database: (app: ApplicationConfig) => DatabaseClient;
-  readonly capacity: (
+  readonly getDatabaseClient: (app: ApplicationConfig) => DatabaseClient;
+  readonly getCapacityClient: (
     region: string,
     side: Side,
     clientOptions: ClientOptions,
-  ) => Pick<CapacityClient, 'observe' | 'observeCount' | 'listSchedules'>;
+  ) => Pick<CapacityClient, 'observe' | 'observeCount' | 'listScheduledActions'>;
 }
 
 /**
@@ -24,20 +24,20 @@ export interface ObservationClients {
 export function createFleetClients(): ObservationClients {
   const databaseBatches = new Map<string, unknown>();
   const computeBatches = new Map<string, ComputeBatches>();
-  const getOrCreate = <T>(cache: Map<string, T>, key: string, make: () => T): T => {
-    const value = cache.get(key) ?? make();
+  const getOrCreate = <T>(cache: Map<string, T>, key: string, create: () => T): T => {
+    const value = cache.get(key) ?? create();
     cache.set(key, value);
     return value;
   };
   const toBatchKey = (region: string, { account, timeout_ms }: ClientOptions): string =>
     `${region} ${account?.id ?? 'own'} ${timeout_ms}`;
   return {
-    database: (app) => getDatabaseClient(app, databaseBatches),
-    capacity: (region, side, clientOptions) => {
+    getDatabaseClient: (app) => getDatabaseClient(app, databaseBatches),
+    getCapacityClient: (region, side, clientOptions) => {
       const batches = getOrCreate(computeBatches, toBatchKey(region, clientOptions), (): ComputeBatches => new Map());
       const observe = (service: ServiceConfig) =>
         getComputeClient(service, region, side, clientOptions).observeInBatch(batches);
-      return { listSchedules: () => Promise.resolve([]), observe, observeCount: observe };
+      return { listScheduledActions: () => Promise.resolve([]), observe, observeCount: observe };
     },
   };
 }

@@ -10,9 +10,9 @@ import { createFleetClients, type ObservationClients } from './fleet.ts';
 export interface ObservationLimits {
   /** For all calls to home together. */
   readonly home_ms: number;
-  readonly standby: RetryPolicy;
+  readonly standbyRetry: RetryPolicy;
   /** For everything, including credentials for another account. */
-  readonly all_ms: number;
+  readonly total_ms: number;
   /**
    * Which applications' records to read. Applications with the strategy `stop` depend on them too, and a plan must
    * include all their users.
@@ -22,14 +22,14 @@ export interface ObservationLimits {
   readonly clients?: ObservationClients;
 }
 
-export const UNBATCHED_CLIENTS: ObservationClients = { database: getDatabaseClient, capacity: createCapacityClient };
+export const UNBATCHED_CLIENTS: ObservationClients = { getDatabaseClient, getCapacityClient: createCapacityClient };
 
 /** Muster makes a plan without home rather than late. It asks a throttled standby again. */
 export const PLAN_LIMITS: ObservationLimits = {
   home_ms: 3_000,
-  // Without the writer there is no plan. Up to `all_ms`, another try costs people less than another command.
-  standby: { ...STANDARD_RETRY, throttledAttempts: 24 },
-  all_ms: 15_000,
+  // Without the writer there is no plan. Up to `total_ms`, another try costs people less than another command.
+  standbyRetry: { ...STANDARD_RETRY, throttledAttempts: 24 },
+  total_ms: 15_000,
   dnsRecordScope: 'every',
 };
 /**
@@ -38,12 +38,12 @@ export const PLAN_LIMITS: ObservationLimits = {
  */
 export const INTERACTIVE_LIMITS: ObservationLimits = { ...PLAN_LIMITS, home_ms: 1_200 };
 /** For a second check. A fact that stays unknown delays the verdict on home by little. */
-export const RECHECK_LIMITS: ObservationLimits = { ...PLAN_LIMITS, all_ms: 5_000 };
+export const RECHECK_LIMITS: ObservationLimits = { ...PLAN_LIMITS, total_ms: 5_000 };
 /** People wait at most 3 s for the answer, and can ask again. A cold start and Slack take one of these seconds. */
 export const STATUS_LIMITS: ObservationLimits = {
   home_ms: 1_200,
-  standby: { timeout_ms: 1_700, attempts: 2, bestEffort: false },
-  all_ms: 1_900,
+  standbyRetry: { timeout_ms: 1_700, attempts: 2, isBestEffort: false },
+  total_ms: 1_900,
   dnsRecordScope: 'moved',
 };
 

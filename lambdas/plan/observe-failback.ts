@@ -3,7 +3,7 @@ import { unknown } from '../../core/base/observed.ts';
 import { listStores } from '../../core/data/stores.ts';
 import { orientAppForMove } from '../../core/plan/direction.ts';
 import type { Topology } from '../../core/plan/topology.ts';
-import { bestEffortRetry } from '../base/clients.ts';
+import { createBestEffortRetry } from '../base/clients.ts';
 import { startWaitBudget, withWaitBudget } from '../base/deadline.ts';
 import { formatNoAnswer } from '../base/errors.ts';
 import { observeStores } from '../data/stores.ts';
@@ -16,22 +16,22 @@ export async function observeFailback(
   app: ApplicationConfig,
   limits: ObservationLimits = PLAN_LIMITS,
 ): Promise<Topology> {
-  const { home_ms, all_ms } = limits;
+  const { home_ms, total_ms } = limits;
   const timeoutFallback = unknown(`RDS in ${app.home} gave ${formatNoAnswer(home_ms)}`);
   const pendingHomeDatabase = observeAppDatabase(orientAppForMove(app, { from: app.standby }), Date.now(), {
     home_ms,
-    standby: bestEffortRetry(home_ms),
+    standbyRetry: createBestEffortRetry(home_ms),
   });
   const now_ms = Date.now();
-  const waitBudget = startWaitBudget(all_ms);
-  const homeRetry = bestEffortRetry(home_ms);
+  const waitBudget = startWaitBudget(total_ms);
+  const homeRetry = createBestEffortRetry(home_ms);
   const [topology, homeDatabase, homeStores] = await Promise.all([
     observeTopology(name, app, limits),
     withWaitBudget(waitBudget, pendingHomeDatabase, timeoutFallback),
     observeStores(listStores(app), app, { from: app.standby, to: app.home }, now_ms, {
       sourceTimeout_ms: home_ms,
       targetRetry: homeRetry,
-      deadline_ms: now_ms + all_ms,
+      deadline_ms: now_ms + total_ms,
     }),
   ]);
   return {

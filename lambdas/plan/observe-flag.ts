@@ -13,5 +13,5 @@ import { STATUS_LIMITS } from './limits.ts';
 export async function observeFlag(app: ApplicationConfig): Promise<Topology['flag']> {
   const { areUsersHeldInStandby } = getTrafficReader(app);
   if (areUsersHeldInStandby === null || !isMoveShownOnlyByRouting(app)) return undefined;
-  return toObserved(await tryCallWithin(STATUS_LIMITS.all_ms, `S3 in ${app.standby}`, areUsersHeldInStandby()));
+  return toObserved(await tryCallWithin(STATUS_LIMITS.total_ms, `S3 in ${app.standby}`, areUsersHeldInStandby()));
 }

@@ -9,11 +9,11 @@ import { mapKnownValue, toClusterPlacement, toRouting, toWriterPlacement } from 
 import { observeTraffic } from '../aws/traffic.ts';
 import { createWorkerClient } from '../aws/workers.ts';
 import { getClientOptions, preloadAccountCredentials } from '../base/client-options.ts';
-import { bestEffortRetry } from '../base/clients.ts';
+import { createBestEffortRetry } from '../base/clients.ts';
 import { toObserved, tryCall } from '../base/errors.ts';
 import { getDatabaseClient } from '../data/kinds.ts';
 import { createFleetClients, type ObservationClients } from './fleet.ts';
-import { observeFrontDoors, probeHealth } from './observe-fronts.ts';
+import { observeFrontDoors, probeHealth } from './observe-front-doors.ts';
 
 /** Either region may be lost, so no call is repeated, and none takes longer. */
 const CALL_TIMEOUT_MS = 3_000;
@@ -30,7 +30,7 @@ interface PlacementReader {
  */
 export async function observePlacement(
   app: ApplicationConfig,
-  clients: ObservationClients = { ...createFleetClients(), database: getDatabaseClient },
+  clients: ObservationClients = { ...createFleetClients(), getDatabaseClient },
 ): Promise<Placement> {
   // Late or missing credentials say nothing about a region.
   const assumeResult = await tryCall(preloadAccountCredentials(app));
@@ -70,7 +70,10 @@ type PendingClusterRead = Promise<TimedObservation<ClusterObserved>> | undefined
 function observeCluster({ app, clients, read }: PlacementReader, side: Side): PendingClusterRead {
   const part = getDatabaseRules(app).parts.find((resource) => resource.side === side);
   return (
-    part && read(() => clients.database(app).observePart(part, getClientOptions(app, bestEffortRetry(CALL_TIMEOUT_MS))))
+    part &&
+    read(() =>
+      clients.getDatabaseClient(app).observePart(part, getClientOptions(app, createBestEffortRetry(CALL_TIMEOUT_MS))),
+    )
   );
 }
 
@@ -81,7 +84,11 @@ async function observeWriter(
 ): Promise<TimedObservation<WriterPlacement> | undefined> {
   const { standby } = app;
   const [globalCluster, homeCluster, standbyCluster] = await Promise.all([
-    read(() => clients.database(app).observeMembers(standby, getClientOptions(app, bestEffortRetry(CALL_TIMEOUT_MS)))),
+    read(() =>
+      clients
+        .getDatabaseClient(app)
+        .observeMembers(standby, getClientOptions(app, createBestEffortRetry(CALL_TIMEOUT_MS))),
+    ),
     ...pendingClusters,
   ]);
   if (standbyCluster === undefined) return undefined;
@@ -110,9 +117,9 @@ async function observeWriter(
 async function observeRegionResources(
   { app, clients, read }: PlacementReader,
   side: Side,
-  clusterRead: PendingClusterRead,
+  pendingCluster: PendingClusterRead,
 ): Promise<Pick<RegionPlacement, 'cluster' | 'services' | 'workers'>> {
-  const clientOptions = getClientOptions(app, bestEffortRetry(CALL_TIMEOUT_MS));
+  const clientOptions = getClientOptions(app, createBestEffortRetry(CALL_TIMEOUT_MS));
   const observeByName = async <Resource extends { readonly name: string }, T>(
     resources: readonly Resource[],
     call: (resource: Resource) => Promise<T>,
@@ -121,9 +128,11 @@ async function observeRegionResources(
       await Promise.all(resources.map(async (resource) => [resource.name, await read(() => call(resource))] as const)),
     );
   const [cluster, services, workers] = await Promise.all([
-    clusterRead,
+    pendingCluster,
     observeByName(app.services, async (service) => {
-      const { desired, running } = await clients.capacity(app[side], side, clientOptions).observeCount(service);
+      const { desired, running } = await clients
+        .getCapacityClient(app[side], side, clientOptions)
+        .observeCount(service);
       return { desired, running };
     }),
     observeByName(app.workers, async (worker) => {

@@ -19,14 +19,14 @@ import { getTrafficRules } from '../../core/traffic/kinds.ts';
 import { observeRecordSets } from '../aws/records.ts';
 import { observeTraffic } from '../aws/traffic.ts';
 import { getClientOptions, preloadAccountCredentials } from '../base/client-options.ts';
-import { bestEffortRetry, STANDARD_RETRY } from '../base/clients.ts';
+import { createBestEffortRetry, STANDARD_RETRY } from '../base/clients.ts';
 import { startWaitBudget, withWaitBudget } from '../base/deadline.ts';
 import { formatNoAnswer, toObserved, tryCall } from '../base/errors.ts';
 import { startStopwatch } from '../base/stopwatch.ts';
 import type { CapacityClient } from '../compute/capacity.ts';
 import { observeStores } from '../data/stores.ts';
 import { type ObservationLimits, PLAN_LIMITS, RECHECK_LIMITS, UNBATCHED_CLIENTS } from './limits.ts';
-import { observeFrontDoors } from './observe-fronts.ts';
+import { observeFrontDoors } from './observe-front-doors.ts';
 import {
   markIdleHomeFenced,
   probeHomeAppAndDatabase,
@@ -51,10 +51,10 @@ export async function sampleHome(
     const accessError = assumeResult.failure.text;
     return { ...evaluateHomeSamples([{ at, probes: createNoAccessProbes(app, accessError) }]), accessError };
   }
-  const homeClient = (limits.clients ?? UNBATCHED_CLIENTS).capacity(
+  const homeClient = (limits.clients ?? UNBATCHED_CLIENTS).getCapacityClient(
     app.home,
     'home',
-    getClientOptions(app, bestEffortRetry(limits.home_ms)),
+    getClientOptions(app, createBestEffortRetry(limits.home_ms)),
   );
   const [probes, services] = await Promise.all([
     probeHomeAppAndDatabase(app, limits),
@@ -82,7 +82,7 @@ export async function* resampleHome(
     await new Promise((resolve) => setTimeout(resolve, HOME_SAMPLE_INTERVAL_S * 1000));
     if (mergedTopology.home.samples.length > 1) {
       // From the third check on, home differs from the first one, so everything else is observed again too.
-      const laterTopology = await observeAll(name, app, { ...limits, all_ms: PLAN_LIMITS.all_ms });
+      const laterTopology = await observeAll(name, app, { ...limits, total_ms: PLAN_LIMITS.total_ms });
       mergedTopology = {
         ...withEarlierLag(mergedTopology, laterTopology),
         home: mergeHomeSamples(mergedTopology, laterTopology.home),
@@ -137,8 +137,8 @@ export async function observeTopology(
   app: ApplicationConfig,
   limits: ObservationLimits = PLAN_LIMITS,
 ): Promise<Topology> {
-  const waitBudget = startWaitBudget(limits.all_ms);
-  const timeoutText = formatNoAnswer(limits.all_ms);
+  const waitBudget = startWaitBudget(limits.total_ms);
+  const timeoutText = formatNoAnswer(limits.total_ms);
   const withinWaitBudget = <T>(promise: Promise<T>, fallback: T): Promise<T> =>
     withWaitBudget(waitBudget, promise, fallback);
   // Gets the credentials before home's time limit starts, because late credentials must not look like a silent home.
@@ -154,9 +154,9 @@ export async function observeTopology(
     withinWaitBudget(observeTraffic(app), unknown(`the resolvers gave ${timeoutText}`));
   if (assumeResult?.ok === false)
     return { ...createNoAccessTopology(name, app, assumeResult.failure.text, now_ms), traffic: await observeRouting() };
-  const { capacity } = limits.clients ?? UNBATCHED_CLIENTS;
-  const homeClient = capacity(app.home, 'home', getClientOptions(app, bestEffortRetry(limits.home_ms)));
-  const standbyClient = capacity(app.standby, 'standby', getClientOptions(app, limits.standby));
+  const { getCapacityClient } = limits.clients ?? UNBATCHED_CLIENTS;
+  const homeClient = getCapacityClient(app.home, 'home', getClientOptions(app, createBestEffortRetry(limits.home_ms)));
+  const standbyClient = getCapacityClient(app.standby, 'standby', getClientOptions(app, limits.standbyRetry));
   const timeoutResult = { ok: false, failure: { kind: 'silent', text: timeoutText } } as const;
   const observeServicesWith = (observe: CapacityClient['observe']): Promise<readonly ServiceReadResult[]> =>
     Promise.all(
@@ -170,25 +170,25 @@ export async function observeTopology(
       withinWaitBudget(observeAppDatabase(app, now_ms, limits), unknown(`RDS in ${app.standby} gave ${timeoutText}`)),
       observeStores(listStores(app), app, { from: app.home, to: app.standby }, now_ms, {
         sourceTimeout_ms: limits.home_ms,
-        targetRetry: limits.standby,
-        deadline_ms: now_ms + waitBudget.remaining_ms(),
+        targetRetry: limits.standbyRetry,
+        deadline_ms: now_ms + waitBudget.getRemaining_ms(),
       }),
       observeServicesWith(standbyClient.observeCount),
       observeServicesWith(homeClient.observe),
       observeRouting(),
       withinWaitBudget(observeFrontDoors(app, limits.home_ms), undefined),
       withinWaitBudget(
-        tryCall(Promise.all(app.services.map((service) => standbyClient.listSchedules(service)))),
+        tryCall(Promise.all(app.services.map((service) => standbyClient.listScheduledActions(service)))),
         timeoutResult,
       ),
       limits.dnsRecordScope === 'every' ||
       (limits.dnsRecordScope === 'moved' && getTrafficRules(app.traffic).isRoutedHome !== null)
-        ? withinWaitBudget(tryCall(observeRecordSets(app, bestEffortRetry(limits.home_ms))), timeoutResult)
+        ? withinWaitBudget(tryCall(observeRecordSets(app, createBestEffortRetry(limits.home_ms))), timeoutResult)
         : undefined,
     ]);
   const homeProbes = [...markIdleHomeFenced(probes, homeServices, routing), ...toServiceProbes(app, homeServices)];
   // On a slow CPU the requests left later, and home may have written until then.
-  const at = new Date(now_ms + stopwatch.cpu_ms()).toISOString();
+  const at = new Date(now_ms + stopwatch.getCpuTime_ms()).toISOString();
   return {
     application: name,
     at,
@@ -238,11 +238,11 @@ export function observeAppDatabase(
   app: ApplicationConfig,
   /** If undefined, the lag is not read. */
   now_ms: number | undefined,
-  limits?: Pick<ObservationLimits, 'home_ms' | 'standby' | 'clients'>,
+  limits?: Pick<ObservationLimits, 'home_ms' | 'standbyRetry' | 'clients'>,
 ): Promise<Topology['database']> {
-  const homeClientOptions = limits && getClientOptions(app, bestEffortRetry(limits.home_ms));
-  const client = (limits?.clients ?? UNBATCHED_CLIENTS).database(app);
-  return client.observe(getClientOptions(app, limits?.standby ?? STANDARD_RETRY), {
+  const homeClientOptions = limits && getClientOptions(app, createBestEffortRetry(limits.home_ms));
+  const client = (limits?.clients ?? UNBATCHED_CLIENTS).getDatabaseClient(app);
+  return client.observe(getClientOptions(app, limits?.standbyRetry ?? STANDARD_RETRY), {
     now_ms,
     home: homeClientOptions,
     lagTimeout_ms: limits?.home_ms,

@@ -21,33 +21,33 @@ export interface Planner {
     termsHash: string | undefined,
   ) => PlanResult;
   /** The methods that a person may choose instead of Muster's proposal. */
-  readonly methods: readonly Exclude<MethodChoice, 'proposed'>[];
+  readonly alternativeMethods: readonly Exclude<MethodChoice, 'proposed'>[];
 }
 
 const PLANNERS: Readonly<Record<OperationKind, Planner>> = {
   promote: {
     observe: (name, app, limits) => observeTopology(name, app, limits),
     plan: planPromote,
-    methods: ['switchover', 'failover'],
+    alternativeMethods: ['switchover', 'failover'],
   },
   // A failback gives up no data, and has only one method. It needs home for its plan, so home gets its full time.
   failback: {
     observe: (name, app) => observeFailback(name, app),
     plan: (name, app, topology, _, termsHash) => planFailback(name, app, topology, termsHash),
-    methods: [],
+    alternativeMethods: [],
   },
   // The self-test plans nothing, and has no second round of approval.
-  'self-test': { observe: (name, app) => observeTopology(name, app), plan: planPromote, methods: [] },
+  'self-test': { observe: (name, app) => observeTopology(name, app), plan: planPromote, alternativeMethods: [] },
   unfence: {
     observe: (name, app) => observeTopology(name, app),
     plan: (name, app, topology, _, termsHash) => planUnfence(name, app, topology, termsHash),
-    methods: [],
+    alternativeMethods: [],
   },
   drill: {
     // A drill only checks whether the standby is ready, and the requester has to see the dialog within 3 s.
     observe: (name, app, limits) => observeTopology(name, app, limits === RECHECK_LIMITS ? limits : STATUS_LIMITS),
     plan: (name, app, topology, _, termsHash) => planDrill(name, app, topology, termsHash),
-    methods: [],
+    alternativeMethods: [],
   },
 };
 

@@ -12,7 +12,7 @@ import type { Topology } from '../../core/plan/topology.ts';
 import { findSideByHeader } from '../aws/traffic.ts';
 import { type ProbeResponse, resolveFirstAddress, sendHttpsRequest } from '../aws/web.ts';
 import { getClientOptions } from '../base/client-options.ts';
-import { bestEffortRetry } from '../base/clients.ts';
+import { createBestEffortRetry } from '../base/clients.ts';
 import { startWaitBudget, withWaitBudget } from '../base/deadline.ts';
 import { type AwsCallFailure, formatNoAnswer, toObserved, tryCall } from '../base/errors.ts';
 import { startStopwatch } from '../base/stopwatch.ts';
@@ -26,8 +26,8 @@ export function toServiceReadResult(result: Result<ServiceObserved, AwsCallFailu
   return result.ok ? known(result.value) : { ...toObserved(result), failure: result.failure };
 }
 
-export const withoutFailure = (value: ServiceReadResult): Observed<ServiceObserved> =>
-  value.known ? known(value.value) : unknown(value.why, value.code);
+export const withoutFailure = (result: ServiceReadResult): Observed<ServiceObserved> =>
+  result.known ? known(result.value) : unknown(result.why, result.code);
 
 /** Where users have left home and no task is wanted there, its load balancer answers 503 by intention: that is no failure. */
 export function markIdleHomeFenced(
@@ -108,7 +108,7 @@ async function retryServerErrors<T>(
   for (let attemptNumber = 1; attemptNumber <= MAX_ATTEMPTS; attemptNumber += 1) {
     // A failure with an answer says more than a later try without one.
     lastResult = await withWaitBudget(waitBudget, call(), lastResult);
-    if (lastResult.ok || lastResult.failure.kind !== 'failing' || waitBudget.remaining_ms() === 0) break;
+    if (lastResult.ok || lastResult.failure.kind !== 'failing' || waitBudget.getRemaining_ms() === 0) break;
   }
   return lastResult;
 }
@@ -116,9 +116,9 @@ async function retryServerErrors<T>(
 /** Checks RDS and the database. Only RDS can report the database's own state. */
 async function probeDatabase(app: ApplicationConfig, part: DatabasePart, limits: ObservationLimits): Promise<Probe[]> {
   const { clients = UNBATCHED_CLIENTS, home_ms } = limits;
-  const clientOptions = getClientOptions(app, bestEffortRetry(home_ms));
+  const clientOptions = getClientOptions(app, createBestEffortRetry(home_ms));
   const result = await retryServerErrors(home_ms, () =>
-    tryCall(clients.database(app).observePart(part, clientOptions)),
+    tryCall(clients.getDatabaseClient(app).observePart(part, clientOptions)),
   );
   const apiProbeSubject = { part: 'controlPlane', what: `RDS in ${app.home}` } as const;
   const databaseProbeSubject = { part: 'database', what: `database ${part.name}` } as const;
@@ -149,25 +149,25 @@ export async function probeHomeFrontDoor(app: ApplicationConfig, timeout_ms: num
     const address = await resolveFirstAddress(app.verify.resolvers, app.traffic.home.target, timeout_ms);
     if (address === undefined) return { part, what, result: 'silent', detail: 'its name does not resolve' };
     // One deadline for both questions.
-    const answer = await sendHttpsRequest(
+    const response = await sendHttpsRequest(
       'GET',
       app.verify.healthUrl,
       address,
-      Math.max(100, timeout_ms - stopwatch.waited_ms()),
+      Math.max(100, timeout_ms - stopwatch.getWaitTime_ms()),
     );
-    if (answer.body.includes(FENCE_MARKER))
+    if (response.body.includes(FENCE_MARKER))
       return { part, what, result: 'fenced', detail: 'the fence of an earlier move' };
     // A CDN, or a record that has moved, may send the request elsewhere. The answer then says nothing about home.
-    if (findSideByHeader(answer, app) === 'standby') {
+    if (findSideByHeader(response, app) === 'standby') {
       return { part, what, result: 'silent', detail: `${app.standby} answered in its place` };
     }
-    if (isEdgeError(answer, app)) {
-      return { part, what, result: 'silent', detail: `HTTP ${answer.status} from what stands in front of it` };
+    if (isEdgeError(response, app)) {
+      return { part, what, result: 'silent', detail: `HTTP ${response.status} from what stands in front of it` };
     }
-    const isHealthy = answer.status >= 200 && answer.status < 400;
-    return { part, what, result: isHealthy ? 'ok' : 'failing', detail: `HTTP ${answer.status}` };
+    const isHealthy = response.status >= 200 && response.status < 400;
+    return { part, what, result: isHealthy ? 'ok' : 'failing', detail: `HTTP ${response.status}` };
   } catch {
-    return { part, what, result: 'silent', detail: formatNoAnswer(stopwatch.waited_ms()) };
+    return { part, what, result: 'silent', detail: formatNoAnswer(stopwatch.getWaitTime_ms()) };
   }
 }
 

@@ -4,15 +4,15 @@ import {
   findInstance,
   findPlannedInstance,
   formatClusterFailoverCommand,
-  INSTANCE_OVERDUE_S,
+  INSTANCE_OVERDUE_AFTER_S,
   isInstanceStarting,
 } from '../../core/data/added-instance.ts';
 import { isInstanceServing } from '../../core/data/database-state.ts';
+import { isAdjustmentDue } from '../../core/engine/adjustment-due.ts';
 import { findIntentHolder } from '../../core/engine/intent.ts';
 import type { Note } from '../../core/engine/notes.ts';
 import { getApprovedAppOr } from '../../core/engine/terms.ts';
 import { secondsSince } from '../../core/engine/waiting.ts';
-import { isAdjustmentDue } from '../../core/engine/work-due.ts';
 import { getClientOptions } from '../base/client-options.ts';
 import { STANDARD_RETRY } from '../base/clients.ts';
 import { toFailureCause, tryCall } from '../base/errors.ts';
@@ -34,7 +34,7 @@ export async function addInstanceAfterMove(
   { ledger, now_ms }: ReconcilerDependencies,
   guard: Guard,
 ): Promise<void> {
-  const operation = findIntentHolder(history.recent);
+  const operation = findIntentHolder(history.operations);
   const plannedInstance = operation && findPlannedInstance(operation.plan, 'after-move');
   const verifiedAt = operation?.steps.get('verify')?.endedAt;
   if (operation === undefined || plannedInstance === undefined || verifiedAt === undefined) return;
@@ -69,7 +69,7 @@ export async function addInstanceAfterMove(
   if (createResult.ok && createResult.value) return;
   const isPermanentRefusal =
     !createResult.ok && createResult.failure.kind === 'refused' && !isRetryableRefusal(createResult.failure);
-  const isInstanceOverdue = secondsSince(verifiedAt, now_ms) >= INSTANCE_OVERDUE_S;
+  const isInstanceOverdue = secondsSince(verifiedAt, now_ms) >= INSTANCE_OVERDUE_AFTER_S;
   const cause = createResult.ok ? NAME_TAKEN_CAUSE : toFailureCause(createResult.failure);
   if (isPermanentRefusal || (isInstanceOverdue && !hasNote('instance-refused')))
     await recordNote({ kind: 'instance-refused', instance: id, ...cause });

@@ -9,7 +9,7 @@ import { findDueHomeRestore, findDueRollback, findDueScaleIn } from '../../core/
 import { planIdleCapacity } from '../../core/slack/bake.ts';
 import { checkBakeEnd, isRefusedByGuard } from '../../core/steps/guard.ts';
 import { getClientOptions } from '../base/client-options.ts';
-import { bestEffortRetry } from '../base/clients.ts';
+import { createBestEffortRetry } from '../base/clients.ts';
 import { toFailureCause, toObserved, tryCall } from '../base/errors.ts';
 import { createCapacityClient } from '../compute/capacity.ts';
 import {
@@ -22,7 +22,7 @@ import { applySettings, type DeleteInstance } from '../steps/rollback.ts';
 import { areFailuresRecorded, recordRollback } from './rollback-log.ts';
 
 const CALL_TIMEOUT_MS = 3_000;
-const by = 'muster:reconciler';
+const ACTOR = 'muster:reconciler';
 
 /**
  * Rolls back an operation that ended without a move. This includes the pre-warm of an expired request when its time is
@@ -34,10 +34,10 @@ export async function rollBackEndedOperation(
   guard: Guard,
   deleteInstance?: DeleteInstance,
 ): Promise<void> {
-  const operation = findDueRollback(history.recent, history.app, deps.now_ms);
+  const operation = findDueRollback(history.operations, history.app, deps.now_ms);
   if (operation === undefined) return;
   const app = getApprovedAppOr(history.app, operation);
-  const { undone: recordedRollback } = operation;
+  const { rollback: recordedRollback } = operation;
   const settings = listPendingSettings(planRollback(operation, app), recordedRollback);
   const adjustments = await applySettings(settings, app, guard, deps.now_ms, deleteInstance);
   const data = mergeProgress(recordedRollback, adjustments);
@@ -50,7 +50,7 @@ export async function restoreHome(
   deps: ReconcilerDependencies,
   guard: Guard,
 ): Promise<void> {
-  const operation = findDueHomeRestore(history.recent, deps.now_ms);
+  const operation = findDueHomeRestore(history.operations, deps.now_ms);
   if (operation !== undefined) await restoreHomeAfter(operation, history, deps, guard);
 }
 
@@ -66,8 +66,8 @@ export async function restoreHomeAfter(
   // If operations adopted one another's work, the oldest of them found home in its normal state.
   const isEarlierWithHomeNormal = (entry: Operation): boolean =>
     entry.request.draftedAt < operation.request.draftedAt && isHomeBackToNormal(entry);
-  const { recent } = await loadOperationsBackTo(ledger, history.name, isEarlierWithHomeNormal);
-  const operationAndEarlier = recent.slice(recent.findIndex(({ id }) => id === operation.id));
+  const { operations } = await loadOperationsBackTo(ledger, history.name, isEarlierWithHomeNormal);
+  const operationAndEarlier = operations.slice(operations.findIndex(({ id }) => id === operation.id));
   const { restored: recordedRestore } = operation.home;
   const { done, left } = await applySettings(
     listPendingSettings(planHomeRestore(operationAndEarlier, app), recordedRestore),
@@ -81,13 +81,14 @@ export async function restoreHomeAfter(
   const data =
     mergeProgress(recordedRestore, adjustments) ??
     (recordedRestore === undefined && operation.ended === undefined ? adjustments : undefined);
-  if (data !== undefined) await ledger.append(ledger.op(operation.id), () => ({ type: 'home-restored', by, data }));
+  if (data !== undefined)
+    await ledger.append(ledger.op(operation.id), () => ({ type: 'home-restored', by: ACTOR, data }));
 }
 
 /** Sets the side that a planned move has left to its idle capacity when its bake is over. */
 export async function endBake(history: ApplicationHistory, deps: ReconcilerDependencies, guard: Guard): Promise<void> {
-  const { app, recent } = history;
-  const operation = findDueScaleIn(recent, app, deps.now_ms);
+  const { app, operations } = history;
+  const operation = findDueScaleIn(operations, app, deps.now_ms);
   if (operation === undefined) return;
   const { ledger } = deps;
   const { scaledIn: recordedScaleIn } = operation.home;
@@ -95,7 +96,7 @@ export async function endBake(history: ApplicationHistory, deps: ReconcilerDepen
   const client = createCapacityClient(
     region,
     getSide(app, region),
-    getClientOptions(app, bestEffortRetry(CALL_TIMEOUT_MS)),
+    getClientOptions(app, createBestEffortRetry(CALL_TIMEOUT_MS)),
   );
   const serviceResults = await Promise.all(app.services.map((service) => tryCall(client.observe(service))));
   const staticPageSettings = region === app.standby ? await listStaticPageSettings(history, deps, guard) : [];
@@ -104,7 +105,7 @@ export async function endBake(history: ApplicationHistory, deps: ReconcilerDepen
     recordedScaleIn,
   );
   const check: Guard['check'] = async (change) =>
-    (await guard.check(change)) ?? checkBakeEnd(change, await guard.observe());
+    (await guard.check(change)) ?? checkBakeEnd(change, await guard.observePlacement());
   const { done, left } = await applySettings(settings, app, { ...guard, check }, deps.now_ms);
   const observationFailures = app.services.flatMap(({ kind, name }, index): FailedAdjustment[] => {
     const result = serviceResults[index];
@@ -115,7 +116,11 @@ export async function endBake(history: ApplicationHistory, deps: ReconcilerDepen
     left: [...left, ...observationFailures.filter((failure) => !wasSet(failure, recordedScaleIn))],
   });
   if (data === undefined) return;
-  await ledger.append(ledger.op(operation.id), () => ({ type: 'side-scaled-in', by, data: { region, ...data } }));
+  await ledger.append(ledger.op(operation.id), () => ({
+    type: 'side-scaled-in',
+    by: ACTOR,
+    data: { region, ...data },
+  }));
 }
 
 /** Returns what the standby's listener showed before a promote opened it, unless people have put something there. */
@@ -125,15 +130,15 @@ async function listStaticPageSettings(
   guard: Guard,
 ): Promise<readonly DesiredSetting[]> {
   if (app.listener === undefined) return [];
-  const { showsPage } = getRegionPlacement(await guard.observe(), app.standby);
+  const { showsPage } = getRegionPlacement(await guard.observePlacement(), app.standby);
   if (showsPage?.known === true && showsPage.value) return [];
   const getListenerChange = ({ steps }: Operation) => steps.get('switch-listener')?.acts[0]?.change;
-  const { recent } = await loadOperationsBackTo(
+  const { operations } = await loadOperationsBackTo(
     ledger,
     name,
     (operation) => getListenerChange(operation) !== undefined,
   );
-  const change = recent.map(getListenerChange).find((entry) => entry !== undefined);
+  const change = operations.map(getListenerChange).find((entry) => entry !== undefined);
   return change?.resource.name === app.listener.arn ? [{ kind: 'page', role: 'idle', side: 'standby', change }] : [];
 }
 

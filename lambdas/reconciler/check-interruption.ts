@@ -10,26 +10,27 @@ import type { ApplicationHistory, ReconcilerDependencies } from '../engine/recen
 import type { Guard } from '../steps/guard.ts';
 import { doBothRegionsClaimWriter } from './disputed-writer.ts';
 
-const by = 'muster:reconciler';
+const ACTOR = 'muster:reconciler';
 
 /**
  * Keeps the stream of a promote free of gaps while Muster runs. After a gap it records whether people may have brought the
  * application home. The steps wait for that (lambdas/engine/runner/interruption.ts).
  */
-export async function checkInterruption(
+export async function recordInterruptionCheck(
   history: ApplicationHistory,
   { ledger, now_ms }: ReconcilerDependencies,
   guard: Guard,
 ): Promise<void> {
   const now = new Date(now_ms).toISOString();
-  const candidates = new Set([history.recent[0], findIntentHolder(history.recent)]);
+  const candidates = new Set([history.operations[0], findIntentHolder(history.operations)]);
   for (const operation of candidates) {
     if (operation === undefined || !wouldUndoMissedMoveHome(operation, now)) continue;
     const interruption = findInterruption(operation, now);
-    if (interruption?.sign !== undefined) continue;
+    if (interruption?.backHomeEvidence !== undefined) continue;
     const checkEvent = interruption && (await observeAfterInterruption(operation, history, guard));
     const isHeartbeatDue = secondsSince(operation.activity?.lastEventAt, now_ms) >= getHeartbeatInterval_s(operation);
-    const event = checkEvent ?? (isHeartbeatDue ? ({ type: 'reconciler-ran', by, data: {} } as const) : undefined);
+    const event =
+      checkEvent ?? (isHeartbeatDue ? ({ type: 'reconciler-ran', by: ACTOR, data: {} } as const) : undefined);
     if (event !== undefined) await ledger.append(ledger.op(operation.id), () => event);
   }
 }
@@ -42,8 +43,9 @@ async function observeAfterInterruption(
 ): Promise<NewEvent | undefined> {
   const findSign = async (placement: Placement) =>
     findSignOfAppAtHome(operation, placement, await doBothRegionsClaimWriter(app, placement));
-  const firstPlacement = await guard.observe();
+  const firstPlacement = await guard.observePlacement();
   const returnHomeSign = await findSign(firstPlacement);
-  if (returnHomeSign === undefined || returnHomeSign !== (await findSign(await guard.observeAgain()))) return undefined;
-  return { type: 'interruption-checked', by, data: { observedAt: firstPlacement.at, sign: returnHomeSign } };
+  if (returnHomeSign === undefined || returnHomeSign !== (await findSign(await guard.waitAndObserve())))
+    return undefined;
+  return { type: 'interruption-checked', by: ACTOR, data: { observedAt: firstPlacement.at, sign: returnHomeSign } };
 }

@@ -16,12 +16,12 @@ export async function cleanUpDrills(
   deps: ReconcilerDependencies,
   guard: Guard,
 ): Promise<void> {
-  for (const [index, drill] of history.recent.entries()) {
+  for (const [index, drill] of history.operations.entries()) {
     if (KIND_TRAITS[drill.plan.kind].changes !== 'rolled-back') continue;
-    if (drill.ended === undefined || drill.undone?.left.length === 0) continue;
+    if (drill.ended === undefined || drill.rollback?.left.length === 0) continue;
     // The rehearsal's own clean-up comes first.
     if (deps.now_ms - Date.parse(drill.ended.at) < 60_000) continue;
-    const newerOperations = history.recent.slice(0, index);
+    const newerOperations = history.operations.slice(0, index);
     // Users are served in the standby now, so its capacity stays.
     const app = newerOperations.some((operation) => isSuccessfulMove(operation) || mayHaveMovedApplication(operation))
       ? { ...getApprovedAppOr(history.app, drill), services: [] }
@@ -36,4 +36,4 @@ export async function cleanUpDrills(
  * restored last.
  */
 const findBlockingOperationId = (newerOperations: readonly Operation[]): string | undefined =>
-  newerOperations.find(({ ended, undone }) => ended === undefined || (undone?.left.length ?? 0) > 0)?.id;
+  newerOperations.find(({ ended, rollback }) => ended === undefined || (rollback?.left.length ?? 0) > 0)?.id;

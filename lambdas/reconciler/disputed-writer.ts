@@ -2,7 +2,7 @@ import type { ApplicationConfig } from '../../core/base/config/schema.ts';
 import { listUserRegions, type Placement } from '../../core/plan/placement.ts';
 import { getWriterRegion } from '../../core/steps/guard.ts';
 import { getClientOptions } from '../base/client-options.ts';
-import { bestEffortRetry } from '../base/clients.ts';
+import { createBestEffortRetry } from '../base/clients.ts';
 import { tryCall } from '../base/errors.ts';
 import { getDatabaseClient } from '../data/kinds.ts';
 
@@ -20,10 +20,10 @@ export async function doBothRegionsClaimWriter(app: ApplicationConfig, placement
   const { home, standby } = app;
   if (getWriterRegion(placement) !== standby) return false;
   const observeHomeFrom = async (region: string) => {
-    const view = await tryCall(
-      getDatabaseClient(app).observeMembers(region, getClientOptions(app, bestEffortRetry(CALL_TIMEOUT_MS))),
+    const membersResult = await tryCall(
+      getDatabaseClient(app).observeMembers(region, getClientOptions(app, createBestEffortRetry(CALL_TIMEOUT_MS))),
     );
-    return view.ok ? view.value?.members.find((member) => member.region === home) : undefined;
+    return membersResult.ok ? membersResult.value?.members.find((member) => member.region === home) : undefined;
   };
   if ((await observeHomeFrom(home))?.isWriter !== true) return false;
   // After a detach the standby knows home as a writer too. That is no old view: home's database is stale.

@@ -11,10 +11,10 @@ export const isInFlight = (operation: Operation | undefined): operation is Opera
  * changes.
  */
 export async function recordInFlightCount(
-  { recent }: RecentOperations,
+  { operations }: RecentOperations,
   { ledger, inFlightCount }: MinutelyRunDependencies,
 ): Promise<void> {
-  const [newestOperation] = recent;
+  const [newestOperation] = operations;
   if (!isInFlight(newestOperation)) return;
   const count = findInFlightCountToRecord(newestOperation.inFlight, inFlightCount);
   if (count === undefined) return;

@@ -29,7 +29,7 @@ const NO_ACTION: LockDecision = { do: 'nothing' };
  * delivery"), so every minute the lock is compared with the execution behind it.
  */
 export async function reconcileLock(history: RecentOperations, deps: ReconcilerDependencies): Promise<void> {
-  const [lockHolder] = history.recent;
+  const [lockHolder] = history.operations;
   if (lockHolder === undefined || lockHolder.ended !== undefined) return;
   const requestAge_s =
     (deps.now_ms - Date.parse(lockHolder.request.requestedAt ?? history.lockedAt ?? lockHolder.request.draftedAt)) /

@@ -17,7 +17,7 @@ export async function retryRecordSetMove(
   deps: ReconcilerDependencies,
   guard: Guard,
 ): Promise<void> {
-  const operation = findIntentHolder(history.recent);
+  const operation = findIntentHolder(history.operations);
   const { observeDeferredChanges } = getTrafficClient(history.app);
   if (operation === undefined || observeDeferredChanges === null || !hasRecordSetsLeadingHome(operation)) return;
   const pendingChanges = await observeDeferredChanges();

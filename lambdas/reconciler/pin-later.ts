@@ -17,12 +17,12 @@ import { recordNoteOnce } from './rollback-log.ts';
  * is seen to hold.
  */
 export async function retryPin(history: ApplicationHistory, deps: ReconcilerDependencies, guard: Guard): Promise<void> {
-  const operation = findIntentHolder(history.recent);
+  const operation = findIntentHolder(history.operations);
   const { pin } = getTrafficClient(history.app);
   if (operation === undefined || pin === null || !lacksConfirmedPin(operation)) return;
   const region = getIntent(operation).users;
   // The step did not see users arrive. In that case the pin itself would move them.
-  if (!wasTrafficSwitched(operation) && listUserRegions(await guard.observe()).join() !== region) return;
+  if (!wasTrafficSwitched(operation) && listUserRegions(await guard.observePlacement()).join() !== region) return;
   const isSetResult = await tryCall(pin.isSet());
   if (!isSetResult.ok) return;
   if (!isSetResult.value) {

@@ -14,7 +14,7 @@ import { findDueRollback, hasLaterRollbackIn } from '../../core/reconciler/due.t
 import { scaleOut } from '../../core/steps/scale-out/definition.ts';
 import { verify } from '../../core/steps/verify/definition.ts';
 import { getClientOptions } from '../base/client-options.ts';
-import { bestEffortRetry } from '../base/clients.ts';
+import { createBestEffortRetry } from '../base/clients.ts';
 import { toFailureCause, tryCall } from '../base/errors.ts';
 import { isRetryableRefusal } from '../base/retryable.ts';
 import { createCapacityClient } from '../compute/capacity.ts';
@@ -34,33 +34,37 @@ export async function retryScalingBounds(
   deps: ReconcilerDependencies,
   guard: Guard,
 ): Promise<void> {
-  const operation = findIntentHolder(history.recent);
+  const operation = findIntentHolder(history.operations);
   if (operation?.ended === undefined || !lacksScalingBounds(operation)) return;
   const { plan } = operation;
   const approvedApp = getApprovedAppOr(history.app, operation);
   const app = applyPlanToApp(plan, approvedApp);
-  const client = createCapacityClient(plan.to, 'standby', getClientOptions(app, bestEffortRetry(CALL_TIMEOUT_MS)));
+  const client = createCapacityClient(
+    plan.to,
+    'standby',
+    getClientOptions(app, createBestEffortRetry(CALL_TIMEOUT_MS)),
+  );
   const services = app.services.filter(
     (service) => getComputeRules(service).hasSeparateBoundsApi && plan.without?.includes(service.name) !== true,
   );
   const observations = await Promise.all(
-    services.map(async (service) => ({ service, seen: await tryCall(client.observe(service)) })),
+    services.map(async (service) => ({ service, result: await tryCall(client.observe(service)) })),
   );
-  const capacityRaises = observations.flatMap(({ service, seen }) => {
+  const capacityRaises = observations.flatMap(({ service, result }) => {
     // Not the plan's minimum: the time to give that back may be over.
     const { min } = (approvedApp.services.find(({ name }) => name === service.name) ?? service).active;
     // The count as well: the old bounds may have held it down.
-    const capacity = seen.ok ? planCapacityRaise(seen.value, { ...service.active, min }) : undefined;
+    const capacity = result.ok ? planCapacityRaise(result.value, { ...service.active, min }) : undefined;
     return capacity === undefined ? [] : [{ service, capacity }];
   });
   if (capacityRaises.length === 0) {
-    if (observations.every(({ seen }) => seen.ok))
+    if (observations.every(({ result }) => result.ok))
       await recordNoteOnce(deps.ledger, operation.id, 'scale-out', BOUNDS_SET_NOTE);
     return;
   }
   for (const { service, capacity } of capacityRaises) {
     const change = isWorkerService(service)
-      ? ({ kind: 'start-worker', target: 'services', name: service.name } as const)
+      ? ({ kind: 'start-worker', section: 'services', name: service.name } as const)
       : ({ kind: 'keep-capacity' } as const);
     if ((await guard.check({ ...change, region: plan.to })) !== undefined) continue;
     const result = await tryCall(client.set(service, capacity));
@@ -79,27 +83,27 @@ export async function releaseHeldMinimums(
   deps: ReconcilerDependencies,
   guard: Guard,
 ): Promise<void> {
-  const operation = findIntentHolder(history.recent);
-  const heldMinimums = operation === undefined ? [] : listMinimumsToRelease(operation, history.recent, deps.now_ms);
+  const operation = findIntentHolder(history.operations);
+  const heldMinimums = operation === undefined ? [] : listMinimumsToRelease(operation, history.operations, deps.now_ms);
   if (operation === undefined || heldMinimums.length === 0) return;
   const { app } = history;
   const { region } = getIntent(operation).capacity;
   // The rollback of a later operation would bring back the minimum that it found there.
-  const isRollbackDue = findDueRollback(history.recent, app, deps.now_ms) !== undefined;
-  if (isRollbackDue && hasLaterRollbackIn(region, operation, history.recent, app)) return;
+  const isRollbackDue = findDueRollback(history.operations, app, deps.now_ms) !== undefined;
+  if (isRollbackDue && hasLaterRollbackIn(region, operation, history.operations, app)) return;
   if ((await guard.check({ kind: 'keep-capacity', region })) !== undefined) return;
   const client = createCapacityClient(
     region,
     getSide(app, region),
-    getClientOptions(app, bestEffortRetry(CALL_TIMEOUT_MS)),
+    getClientOptions(app, createBestEffortRetry(CALL_TIMEOUT_MS)),
   );
-  const release = async ({ service: name, heldMin, min }: HeldMinimum): Promise<void> => {
+  const releaseMinimum = async ({ service: name, heldMin, minToRestore }: HeldMinimum): Promise<void> => {
     const service = app.services.find((candidate) => candidate.name === name);
     const observation = service && (await client.observe(service));
     if (service !== undefined && observation?.min === heldMin)
-      await client.setBounds(service, { min, max: observation.max });
+      await client.setBounds(service, { min: minToRestore, max: observation.max });
   };
-  const results = await Promise.all(heldMinimums.map((minimum) => tryCall(release(minimum))));
+  const results = await Promise.all(heldMinimums.map((minimum) => tryCall(releaseMinimum(minimum))));
   if (results.every(({ ok }) => ok))
     await recordNoteOnce(deps.ledger, operation.id, 'scale-out', { kind: 'minimum-released' });
 }

@@ -9,10 +9,10 @@ const MINUTE_MS = 60_000;
  * people read a check from before. If that minute's run is missed, the hourly one follows.
  */
 export async function recheckReadiness(
-  { recent }: ApplicationHistory,
+  { operations }: ApplicationHistory,
   { environment, now_ms }: ReconcilerDependencies,
 ): Promise<void> {
-  const approvedOperation = recent.find(findApprovedRound);
+  const approvedOperation = operations.find(findApprovedRound);
   const isInPreviousMinute = (at: string | undefined): boolean =>
     at !== undefined && Math.floor(Date.parse(at) / MINUTE_MS) + 1 === Math.floor(now_ms / MINUTE_MS);
   if (

@@ -14,28 +14,28 @@ const MAX_REDRAW_AGE_MS = 24 * 3_600_000;
  * Gives `notify` the events that Slack does not show yet. Slack may be down for longer than the stream mapping retries.
  */
 export async function redrawStaleMessages(history: RecentOperations, deps: ReconcilerDependencies): Promise<void> {
-  for (const operation of history.recent) {
+  for (const operation of history.operations) {
     if (operation.request.requestedAt === undefined || isTooOldToRedraw(operation, deps.now_ms)) continue;
     const { ledger } = deps;
     const { id } = operation;
-    const [operationRecords = [], votes = [], viewStreamRecords = []] = await ledger.readAll([
+    const [operationRecords = [], votes = [], viewRecords = []] = await ledger.readAll([
       ledger.op(id),
       ledger.vote(id),
       ledger.view(id),
     ]);
     if (
-      isFirstPostOverdue(operation, viewStreamRecords, deps.now_ms) ||
-      isMessageStale(operationRecords, votes, viewStreamRecords, deps.now_ms) ||
-      areReportFilesOverdue(operation, viewStreamRecords, deps.now_ms)
+      isFirstPostOverdue(operation, viewRecords, deps.now_ms) ||
+      isMessageStale(operationRecords, votes, viewRecords, deps.now_ms) ||
+      areReportFilesOverdue(operation, viewRecords, deps.now_ms)
     )
       await invokeRedraw(deps.environment, operation.id);
   }
 }
 
-function isTooOldToRedraw({ ended, home: { intentBlocked, fence }, undone }: Operation, now_ms: number): boolean {
+function isTooOldToRedraw({ ended, home: { intentBlocked, fence }, rollback }: Operation, now_ms: number): boolean {
   if (ended === undefined) return false;
   const lastNewsAt_ms = Math.max(
-    ...[ended.at, intentBlocked?.at, fence?.at, undone?.at].map((at) => (at === undefined ? 0 : Date.parse(at))),
+    ...[ended.at, intentBlocked?.at, fence?.at, rollback?.at].map((at) => (at === undefined ? 0 : Date.parse(at))),
   );
   return now_ms - lastNewsAt_ms > MAX_REDRAW_AGE_MS;
 }
@@ -46,31 +46,27 @@ function isTooOldToRedraw({ ended, home: { intentBlocked, fence }, undone }: Ope
  */
 const isFirstPostOverdue = (
   { request: { requestedAt = '' } }: Operation,
-  viewStreamRecords: readonly LedgerRecord[],
+  viewRecords: readonly LedgerRecord[],
   now_ms: number,
 ): boolean =>
-  !viewStreamRecords.some(({ event }) => event.type === 'message-posted') && now_ms - Date.parse(requestedAt) > 45_000;
+  !viewRecords.some(({ event }) => event.type === 'message-posted') && now_ms - Date.parse(requestedAt) > 45_000;
 
 /** Returns whether the report's files are missing. The thread may already have its summary. Pure. */
-const areReportFilesOverdue = (
-  operation: Operation,
-  viewStreamRecords: readonly LedgerRecord[],
-  now_ms: number,
-): boolean =>
+const areReportFilesOverdue = (operation: Operation, viewRecords: readonly LedgerRecord[], now_ms: number): boolean =>
   hasReport(operation) &&
-  (operation.request.group === undefined || findRootMessage(viewStreamRecords) !== undefined) &&
-  !viewStreamRecords.some(({ event }) => event.type === 'report-attached') &&
+  (operation.request.group === undefined || findRootMessage(viewRecords) !== undefined) &&
+  !viewRecords.some(({ event }) => event.type === 'report-attached') &&
   now_ms - Date.parse(operation.ended?.at ?? '') > STALE_AFTER_MS;
 
 /** Returns whether the ledger has had news for people for a while that the channel does not show. Pure. */
 export function isMessageStale(
   operationRecords: readonly LedgerRecord[],
   votes: readonly LedgerRecord[],
-  viewStreamRecords: readonly LedgerRecord[],
+  viewRecords: readonly LedgerRecord[],
   now_ms: number,
 ): boolean {
-  const cursor = viewStreamRecords.findLast((record) => record.event.type === 'thread-told')?.event;
-  const { opSeq, voteSeq } = cursor?.type === 'thread-told' ? cursor.data : { opSeq: 0, voteSeq: 0 };
+  const cursorEvent = viewRecords.findLast((record) => record.event.type === 'thread-told')?.event;
+  const { opSeq, voteSeq } = cursorEvent?.type === 'thread-told' ? cursorEvent.data : { opSeq: 0, voteSeq: 0 };
   const unpostedRecords = [
     ...operationRecords.filter((record) => record.event.seq > opSeq),
     ...votes.filter((record) => record.event.seq > voteSeq),

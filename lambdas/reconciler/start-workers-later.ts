@@ -12,7 +12,7 @@ import { switchWorkers } from '../../core/steps/switch-workers/definition.ts';
 import { wasWorkerSeenStarted } from '../../core/steps/switch-workers/started-later.ts';
 import { createWorkerClient } from '../aws/workers.ts';
 import { getClientOptions } from '../base/client-options.ts';
-import { bestEffortRetry } from '../base/clients.ts';
+import { createBestEffortRetry } from '../base/clients.ts';
 import { tryCall } from '../base/errors.ts';
 import { createCapacityClient } from '../compute/capacity.ts';
 import type { ApplicationHistory, ReconcilerDependencies } from '../engine/recent-operations.ts';
@@ -30,21 +30,21 @@ export async function retryWorkerStart(
   deps: ReconcilerDependencies,
   sharedGuard: Guard,
 ): Promise<void> {
-  const { app, recent } = history;
-  const operation = findIntentHolder(recent);
+  const { app, operations } = history;
+  const operation = findIntentHolder(operations);
   if (operation === undefined || !hasUnstartedWorkers(operation, deps.now_ms)) return;
   const { workers: region, writer } = getIntent(operation);
   const isRunning = operation.ended === undefined;
   // The start is part of that move, so its lock is no obstacle.
   const guard = isRunning ? createGuard(deps, history, operation.id) : sharedGuard;
-  const placement = await guard.observe();
+  const placement = await guard.observePlacement();
   // The guard notices a writer that people have moved back only after a successful move.
   if (isRunning && writer !== null && getWriterRegion(placement) !== writer) return;
   const regionPlacement = getRegionPlacement(placement, region);
   const clientArguments = [
     region,
     getSide(app, region),
-    getClientOptions(app, bestEffortRetry(CALL_TIMEOUT_MS)),
+    getClientOptions(app, createBestEffortRetry(CALL_TIMEOUT_MS)),
   ] as const;
   const pendingWorkers = listPendingWorkers(operation, app);
   const unstartedWorkers = pendingWorkers.workers.filter(({ name }) => {
@@ -71,13 +71,13 @@ export async function retryWorkerStart(
       services: startedServiceNames,
     });
   const canStartWorker = async (section: 'services' | 'workers', name: string): Promise<boolean> =>
-    (await guard.check({ kind: 'start-worker', region, target: section, name })) === undefined;
+    (await guard.check({ kind: 'start-worker', region, section, name })) === undefined;
   for (const worker of unstartedWorkers) {
     if (await canStartWorker('workers', worker.name))
       await tryCall(createWorkerClient(...clientArguments).setEnabled(worker, true, deps.now_ms));
   }
   for (const service of unstartedServices) {
-    const observation = await tryCall(createCapacityClient(...clientArguments).observeCount(service));
+    const countResult = await tryCall(createCapacityClient(...clientArguments).observeCount(service));
     // The count may have followed the load. No one would give back a minimum that is raised now.
     const intendedCount =
       getIntent(operation).capacity.services.find((entry) => entry.service === service.name)?.desired ?? 0;
@@ -85,7 +85,7 @@ export async function retryWorkerStart(
       ...service.active,
       desired: Math.min(service.active.max, Math.max(service.active.desired, intendedCount)),
     };
-    const capacity = observation.ok ? planCapacityRaise(observation.value, targetCapacity) : undefined;
+    const capacity = countResult.ok ? planCapacityRaise(countResult.value, targetCapacity) : undefined;
     if (capacity !== undefined && (await canStartWorker('services', service.name)))
       await tryCall(createCapacityClient(...clientArguments).set(service, capacity));
   }

@@ -4,10 +4,10 @@ import type { RecentOperations, ReconcilerDependencies } from '../engine/recent-
 
 /** Counts a stuck operation every minute. An alarm watches the count, because people may not be looking at Slack. */
 export async function emitStuckOperationMetric(
-  { recent }: RecentOperations,
+  { operations }: RecentOperations,
   deps: ReconcilerDependencies,
 ): Promise<void> {
-  const [newestOperation] = recent;
+  const [newestOperation] = operations;
   // The ledger is read again only if it matters what Slack shows.
   if (newestOperation === undefined || findStuckReason(newestOperation, deps.now_ms, 0) === undefined) return;
   const why =
@@ -19,9 +19,9 @@ export async function emitStuckOperationMetric(
 
 /** Returns the time of the oldest event that Slack does not show, or undefined if it shows all. */
 async function readOldestUnpostedAt_ms(id: string, { ledger }: ReconcilerDependencies): Promise<number | undefined> {
-  const [operationRecords = [], viewStreamRecords = []] = await ledger.readAll([ledger.op(id), ledger.view(id)]);
-  const cursor = viewStreamRecords.findLast(({ event }) => event.type === 'thread-told')?.event;
-  const opSeq = cursor?.type === 'thread-told' ? cursor.data.opSeq : 0;
+  const [operationRecords = [], viewRecords = []] = await ledger.readAll([ledger.op(id), ledger.view(id)]);
+  const cursorEvent = viewRecords.findLast(({ event }) => event.type === 'thread-told')?.event;
+  const opSeq = cursorEvent?.type === 'thread-told' ? cursorEvent.data.opSeq : 0;
   const oldestUnpostedRecord = operationRecords.find(({ event }) => event.seq > opSeq);
   return oldestUnpostedRecord && Date.parse(oldestUnpostedRecord.event.at);
 }

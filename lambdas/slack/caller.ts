@@ -43,7 +43,7 @@ export async function signAsCaller(
   signedAt_s: number,
 ): Promise<SignedRequest> {
   const signer = new SignatureV4({ service: 'sts', region, credentials, sha256: Sha256, applyChecksum: false });
-  const call = {
+  const stsRequest = {
     method: 'POST',
     protocol: 'https:',
     hostname: getStsHost(region),
@@ -51,7 +51,7 @@ export async function signAsCaller(
     body: GET_CALLER_IDENTITY,
   };
   const { headers } = await signer.sign(
-    { ...call, headers: createHeaders(region, body) },
+    { ...stsRequest, headers: createHeaders(region, body) },
     { signingDate: new Date(signedAt_s * 1000) },
   );
   const { sessionToken } = credentials;
@@ -81,8 +81,8 @@ export async function verifyCaller(signedRequest: SignedRequest, region: string,
     ...(sessionToken === undefined ? {} : { 'x-amz-security-token': sessionToken }),
   };
   // Reading has no effect, so a failed call is repeated once.
-  const answer = await callSts(region, headers).catch(() => callSts(region, headers));
-  const arn = /<Arn>([^<]+)<\/Arn>/.exec(answer)?.[1];
+  const responseXml = await callSts(region, headers).catch(() => callSts(region, headers));
+  const arn = /<Arn>([^<]+)<\/Arn>/.exec(responseXml)?.[1];
   if (arn === undefined) throw new Error('AWS does not say whose credentials these are: nothing was done');
   return arn;
 }
@@ -92,15 +92,15 @@ async function callSts(region: string, headers: Record<string, string>): Promise
   const timer = setTimeout(() => controller.abort(), STS_TIMEOUT_MS);
   try {
     const { signal } = controller;
-    const answer = await fetchAndClose(`https://${getStsHost(region)}/`, {
+    const response = await fetchAndClose(`https://${getStsHost(region)}/`, {
       method: 'POST',
       headers,
       body: GET_CALLER_IDENTITY,
       signal,
     });
-    const text = await answer.text();
+    const text = await response.text();
     // STS would refuse the same request again, so only its own failures are worth a second try.
-    if (answer.status >= 500) throw new Error(`STS answered ${answer.status}`);
+    if (response.status >= 500) throw new Error(`STS answered ${response.status}`);
     return text;
   } finally {
     clearTimeout(timer);

@@ -47,8 +47,8 @@ export function findChannelProblem(failure: SlackFailure): string | undefined {
  * Throws if Muster could not ask for an approval now, because people should not discover that during an outage. The
  * alarm on functions' errors reports it. If Slack does not answer, this proves nothing.
  */
-export async function requireChannelAccess(slack: Pick<Slack, 'channelInfo'>, channel: string): Promise<void> {
-  const result = await slack.channelInfo(channel);
+export async function requireChannelAccess(slack: Pick<Slack, 'checkChannelAccess'>, channel: string): Promise<void> {
+  const result = await slack.checkChannelAccess(channel);
   const channelProblem = result.ok ? undefined : findChannelProblem(result.failure);
   if (channelProblem !== undefined)
     throw new Error(`Muster cannot write in its Slack channel ${channel}; ${channelProblem}`);

@@ -17,9 +17,9 @@ import { readBotToken, readSelfTestKey, readSigningSecret } from '../base/secret
 import type { Dependencies } from '../engine/dependencies.ts';
 import { createLedger } from '../engine/ledger.ts';
 import { isSignedByAws, verifyCaller } from './caller.ts';
+import { CliResponder } from './cli-responder.ts';
 import { createSlack, isSlackSignatureValid, type Responder, type SlackFailure } from './slack.ts';
 import { parsePayload, type SlackPayload } from './slack-payloads.ts';
-import { CliResponder } from './terminal.ts';
 
 /** What the functions behind the receiver need to handle one request. */
 export interface RequestContext extends Dependencies {
@@ -51,7 +51,7 @@ export async function verifyRequest(
   // still counts.
   const [signingSecret, botToken] = await Promise.all([
     readSigningSecret(environment),
-    readBotToken(environment).catch(handleMissingToken),
+    readBotToken(environment).catch(logAndUseEmptyToken),
   ]);
   const isFromSlack = isSlackSignatureValid(signedRequest, signingSecret, now_s);
   if (!isFromSlack && !isSlackSignatureValid(signedRequest, await readSelfTestKey(environment), now_s)) {
@@ -77,7 +77,7 @@ async function verifyCliRequest(
 ): Promise<VerifiedRequest> {
   const [principal, botToken] = await Promise.all([
     verifyCaller(signedRequest, environment.region, now_s),
-    readBotToken(environment).catch(handleMissingToken),
+    readBotToken(environment).catch(logAndUseEmptyToken),
   ]);
   const payload = parsePayload(signedRequest.body);
   if (payload === undefined) throw new Error('a request of a form that Muster does not know: nothing was done');
@@ -95,7 +95,7 @@ async function verifyCliRequest(
   };
 }
 
-function handleMissingToken(error: unknown): string {
+function logAndUseEmptyToken(error: unknown): string {
   logError(`no bot token: ${String(error)}`);
   return '';
 }
@@ -126,9 +126,9 @@ export async function identifyPerson(
 ): Promise<Result<Identity, Refusal>> {
   const { config } = context;
   // Check the list first, so that unlisted people cost no lookup at Slack.
-  const person = checkRole(config, role, findIdentity(config, user));
-  const refusal = person.ok ? await checkAccountWithSlack(context, user) : undefined;
-  return refusal === undefined ? person : err(refusal);
+  const roleResult = checkRole(config, role, findIdentity(config, user));
+  const refusal = roleResult.ok ? await checkAccountWithSlack(context, user) : undefined;
+  return refusal === undefined ? roleResult : err(refusal);
 }
 
 /**
@@ -137,14 +137,14 @@ export async function identifyPerson(
  */
 const CACHE_TTL_MS = 60_000;
 const verifiedUntilByUser_ms = new Map<string, number>();
-const groupMembersCache = new Map<string, { readonly users: readonly string[]; readonly until_ms: number }>();
+const groupMembersCache = new Map<string, { readonly users: readonly string[]; readonly expiresAt_ms: number }>();
 
 /** Returns why Slack does not confirm this account, or undefined if it did within the last minute. Fails closed. */
 export async function checkAccountWithSlack(context: RequestContext, user: string): Promise<Refusal | undefined> {
   if ((verifiedUntilByUser_ms.get(user) ?? 0) > Date.now()) return undefined;
-  const account = await context.slack.usersInfo(user);
-  if (!account.ok) return refuseFailedLookup(account.failure);
-  const refusal = checkSlackAccount(context.config, account.value);
+  const accountResult = await context.slack.readAccount(user);
+  if (!accountResult.ok) return refuseFailedLookup(accountResult.failure);
+  const refusal = checkSlackAccount(context.config, accountResult.value);
   if (refusal === undefined) verifiedUntilByUser_ms.set(user, Date.now() + CACHE_TTL_MS);
   return refusal;
 }
@@ -159,16 +159,16 @@ export const refuseFailedLookup = (failure: SlackFailure): Refusal =>
  * group can only restrict the approvers. If the lookup fails, the vote is refused, with what to fix.
  */
 export async function checkApproverGroup(context: RequestContext, user: string): Promise<Refusal | undefined> {
-  const group = context.config.slack.approverGroup;
-  if (group === undefined) return undefined;
-  const cachedMembers = groupMembersCache.get(group);
+  const userGroupId = context.config.slack.approverGroup;
+  if (userGroupId === undefined) return undefined;
+  const cachedMembers = groupMembersCache.get(userGroupId);
   // Only membership is cached, so that a new member need not wait.
-  if (cachedMembers !== undefined && cachedMembers.until_ms > Date.now() && cachedMembers.users.includes(user))
+  if (cachedMembers !== undefined && cachedMembers.expiresAt_ms > Date.now() && cachedMembers.users.includes(user))
     return undefined;
-  const result = await context.slack.usergroupMembers(group, context.config.slack.team_id);
-  if (!result.ok) return refuse('person-unverified', { why: formatGroupFailure(group, result.failure) });
-  groupMembersCache.set(group, { users: result.value, until_ms: Date.now() + CACHE_TTL_MS });
-  return result.value.includes(user) ? undefined : refuse('not-in-group', { group });
+  const result = await context.slack.listUserGroupMembers(userGroupId, context.config.slack.team_id);
+  if (!result.ok) return refuse('person-unverified', { why: formatGroupFailure(userGroupId, result.failure) });
+  groupMembersCache.set(userGroupId, { users: result.value, expiresAt_ms: Date.now() + CACHE_TTL_MS });
+  return result.value.includes(user) ? undefined : refuse('not-in-group', { group: userGroupId });
 }
 
 /** https://docs.slack.dev/reference/methods/usergroups.users.list#errors */

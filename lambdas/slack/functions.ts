@@ -4,9 +4,9 @@ import type { RetryPolicy } from '../base/clients.ts';
 import type { Environment } from '../base/environment.ts';
 
 /** A dialog waits 2 s in all for what this answers. */
-const MODAL_RETRY: RetryPolicy = { timeout_ms: 1_500, attempts: 1, bestEffort: false };
+const MODAL_RETRY: RetryPolicy = { timeout_ms: 1_500, attempts: 1, isBestEffort: false };
 /** On the command line people wait for the plan itself, and see that they do. */
-const CLI_RETRY: RetryPolicy = { timeout_ms: 62_000, attempts: 1, bestEffort: false };
+const CLI_RETRY: RetryPolicy = { timeout_ms: 62_000, attempts: 1, isBestEffort: false };
 
 /** Passes a signed request to `approve`, which verifies the signature again. `Event` means asynchronously. */
 export const invokeApprove = (

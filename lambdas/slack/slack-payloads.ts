@@ -98,8 +98,8 @@ function parseCommandPayload(form: URLSearchParams): CommandPayload {
 }
 
 function parseActionPayload(data: JsonObject): ActionPayload | undefined {
-  const [first] = Array.isArray(data['actions']) ? data['actions'] : [];
-  const action = asObject(first);
+  const [firstAction] = Array.isArray(data['actions']) ? data['actions'] : [];
+  const action = asObject(firstAction);
   if (action === undefined) return undefined;
   const sender = parseSender(data);
   const container = asObject(data['container']);
@@ -145,8 +145,9 @@ function parseSubmissionPayload(data: JsonObject): SubmissionPayload | undefined
 function getInputValue(actions: unknown): string {
   const [first] = Object.values(asObject(actions) ?? {});
   const element = asObject(first);
-  const selected = asString(asObject(element?.['selected_option'])?.['value']) || asString(element?.['selected_date']);
-  return asString(element?.['value']) || selected;
+  const selectedValue =
+    asString(asObject(element?.['selected_option'])?.['value']) || asString(element?.['selected_date']);
+  return asString(element?.['value']) || selectedValue;
 }
 
 const parseSender = (data: JsonObject): Sender => ({
@@ -169,8 +170,8 @@ export function parsePayloadIds(json: string): PayloadIds | undefined {
   const step = isStepId(rawStep) ? rawStep : undefined;
   const rawNonce = asString(data['nonce']);
   const nonce = NONCE_PATTERN.test(rawNonce) ? rawNonce : undefined;
-  const finding = asString(data['finding']);
-  if (data['finding'] !== undefined && !canBeOperationId(finding)) return undefined;
+  const findingId = asString(data['finding']);
+  if (data['finding'] !== undefined && !canBeOperationId(findingId)) return undefined;
   const isCountOrAbsent = (value: unknown): boolean =>
     value === undefined || (Number.isSafeInteger(value) && Number(value) >= 0);
   if (!isCountOrAbsent(round) || !isCountOrAbsent(planRevision)) return undefined;
@@ -186,7 +187,7 @@ export function parsePayloadIds(json: string): PayloadIds | undefined {
     ...(rounds === undefined ? {} : { rounds }),
     ...(step === undefined ? {} : { step }),
     ...(nonce === undefined ? {} : { nonce }),
-    ...(finding === '' ? {} : { finding }),
+    ...(findingId === '' ? {} : { finding: findingId }),
     ...(planRevision === undefined ? {} : { shown: Number(planRevision) }),
     ...(data['isChecking'] === true ? { isChecking: true } : {}),
   };

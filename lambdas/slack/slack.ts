@@ -28,8 +28,7 @@ export interface MessageRef {
 }
 
 export interface PostOptions {
-  /** The message above: this one is a reply to it. */
-  readonly thread?: string | undefined;
+  readonly threadTs?: string | undefined;
   /** The channel shows the reply and notifies of it, too. */
   readonly isBroadcast?: boolean;
   /** Names what the message tells, so that it is there once, however often it is sent. */
@@ -45,17 +44,17 @@ interface TextFile {
 /** The calls that Muster makes to Slack. They never throw for an answer or a missing one. */
 export interface Slack {
   postMessage(channel: string, message: Message, options?: PostOptions): Promise<SlackResult<MessageRef>>;
-  update(messageRef: MessageRef, message: Message): Promise<SlackResult<MessageRef>>;
+  updateMessage(messageRef: MessageRef, message: Message): Promise<SlackResult<MessageRef>>;
   postEphemeral(channel: string, user: string, text: string): Promise<SlackResult<null>>;
-  viewsOpen(triggerId: string, view: ModalView): Promise<SlackResult<{ readonly viewId: string }>>;
-  viewsUpdate(viewId: string, view: ModalView): Promise<SlackResult<null>>;
-  usersInfo(user: string): Promise<SlackResult<SlackAccount>>;
+  openView(triggerId: string, view: ModalView): Promise<SlackResult<{ readonly viewId: string }>>;
+  updateView(viewId: string, view: ModalView): Promise<SlackResult<null>>;
+  readAccount(user: string): Promise<SlackResult<SlackAccount>>;
   /** Fails like a message would if the channel accepts none. */
-  channelInfo(channel: string): Promise<SlackResult<null>>;
+  checkChannelAccess(channel: string): Promise<SlackResult<null>>;
   /** `team` is required if the app is installed in a whole organisation. */
-  usergroupMembers(group: string, team: string): Promise<SlackResult<readonly string[]>>;
+  listUserGroupMembers(group: string, team: string): Promise<SlackResult<readonly string[]>>;
   /** Into the thread of a message, all of them at once. */
-  attach(threadRoot: MessageRef, files: readonly TextFile[]): Promise<SlackResult<null>>;
+  attachFiles(threadRoot: MessageRef, files: readonly TextFile[]): Promise<SlackResult<null>>;
   /** Five uses within 30 minutes, so never for progress. Only the person who asked sees it. */
   respond(responseUrl: string, text: string): Promise<SlackResult<null>>;
 }
@@ -63,7 +62,7 @@ export interface Slack {
 /** The calls that the answer to a person's request needs. */
 export type Responder = Pick<
   Slack,
-  'postMessage' | 'postEphemeral' | 'viewsUpdate' | 'usersInfo' | 'usergroupMembers' | 'respond'
+  'postMessage' | 'postEphemeral' | 'updateView' | 'readAccount' | 'listUserGroupMembers' | 'respond'
 >;
 
 const TIMEOUT_MS = 4_000;
@@ -87,11 +86,11 @@ export function createSlack(
   const call = (method: string, body: Readonly<Record<string, unknown>>): Promise<SlackResult<JsonObject>> =>
     toSlackResult(client.apiCall(method, withSlashCommand({ ...body }, slashCommand)));
   return {
-    postMessage: async (channel, message, { thread, isBroadcast = false, dedupeKey } = {}) => {
+    postMessage: async (channel, message, { threadTs, isBroadcast = false, dedupeKey } = {}) => {
       const body = {
         channel,
-        ...toMessageBody(thread === undefined ? message : addChannelHint(message)),
-        ...(thread === undefined ? {} : { thread_ts: thread }),
+        ...toMessageBody(threadTs === undefined ? message : addChannelHint(message)),
+        ...(threadTs === undefined ? {} : { thread_ts: threadTs }),
         ...(isBroadcast ? { reply_broadcast: true } : {}),
         unfurl_links: false,
         unfurl_media: false,
@@ -105,7 +104,7 @@ export function createSlack(
       }));
     },
     // A text without blocks would leave the old blocks. An empty list removes them on purpose.
-    update: async (messageRef, message) =>
+    updateMessage: async (messageRef, message) =>
       mapResult(
         await call('chat.update', {
           channel: messageRef.channel,
@@ -119,35 +118,35 @@ export function createSlack(
       ),
     postEphemeral: async (channel, user, text) =>
       discardValue(await call('chat.postEphemeral', { channel, user, text })),
-    viewsOpen: async (triggerId, view) =>
+    openView: async (triggerId, view) =>
       mapResult(await call('views.open', { trigger_id: triggerId, view }), (data) => ({
         viewId: asString(asObject(data['view'])['id']),
       })),
-    viewsUpdate: async (viewId, view) => discardValue(await call('views.update', { view_id: viewId, view })),
-    usersInfo: async (user) => {
+    updateView: async (viewId, view) => discardValue(await call('views.update', { view_id: viewId, view })),
+    readAccount: async (user) => {
       const userResult = await call('users.info', { user });
-      const resource = userResult.ok ? asObject(userResult.value['user']) : {};
-      const authTest = getOrganisationId(resource) === undefined ? undefined : await call('auth.test', {});
+      const userJson = userResult.ok ? asObject(userResult.value['user']) : {};
+      const authTest = getOrganisationId(userJson) === undefined ? undefined : await call('auth.test', {});
       if (authTest !== undefined && !authTest.ok) return authTest;
       return mapResult(userResult, () =>
-        parseSlackAccount(user, resource, authTest && getOrganisationId(authTest.value)),
+        parseSlackAccount(user, userJson, authTest && getOrganisationId(authTest.value)),
       );
     },
-    channelInfo: async (channel) => {
+    checkChannelAccess: async (channel) => {
       const channelResult = await call('conversations.info', { channel });
       if (!channelResult.ok) return channelResult;
-      const resource = asObject(channelResult.value['channel']);
-      const refusal = findChannelRefusal(resource);
+      const channelJson = asObject(channelResult.value['channel']);
+      const refusal = findChannelRefusal(channelJson);
       if (refusal !== undefined) return createRejection(refusal.code, `the channel ${refusal.state}`);
-      return resource['is_member'] === false
+      return channelJson['is_member'] === false
         ? createRejection('not_in_channel', 'Muster is not in the channel')
         : discardValue(channelResult);
     },
-    usergroupMembers: async (usergroup, team_id) =>
+    listUserGroupMembers: async (usergroup, team_id) =>
       mapResult(await call('usergroups.users.list', { usergroup, team_id }), (data) =>
         Array.isArray(data['users']) ? data['users'].filter((id) => typeof id === 'string') : [],
       ),
-    attach: (threadRoot, files) => uploadFiles(call, threadRoot, withSlashCommand(files, slashCommand)),
+    attachFiles: (threadRoot, files) => uploadFiles(call, threadRoot, withSlashCommand(files, slashCommand)),
     respond: (responseUrl, text) => respond(responseUrl, withSlashCommand(text, slashCommand)),
   };
 }
@@ -217,9 +216,9 @@ function mapResult<T>(result: SlackResult<JsonObject>, map: (data: JsonObject) =
   return result.ok ? { ok: true, value: map(result.value) } : result;
 }
 
-async function toSlackResult(answer: Promise<unknown>): Promise<SlackResult<JsonObject>> {
+async function toSlackResult(apiCall: Promise<unknown>): Promise<SlackResult<JsonObject>> {
   try {
-    return { ok: true, value: asObject(await answer) };
+    return { ok: true, value: asObject(await apiCall) };
   } catch (error) {
     return { ok: false, failure: toSlackFailure(error) };
   }
@@ -233,9 +232,9 @@ export function toSlackFailure(error: unknown): SlackFailure {
   // 503 means that the server does not handle the request now (RFC 9110, 15.6.4).
   if (code === 'slack_webapi_http_error' && statusCode === 503) return { kind: 'slack-down', why, hadNoEffect: true };
   if (code !== 'slack_webapi_platform_error') return { kind: 'slack-down', why };
-  const answer = asObject(data);
-  const metadata = asObject(answer['response_metadata']);
-  const errorCode = asString(answer['error']) || 'unknown_error';
+  const responseBody = asObject(data);
+  const metadata = asObject(responseBody['response_metadata']);
+  const errorCode = asString(responseBody['error']) || 'unknown_error';
   if (errorCode === 'ratelimited' || errorCode === 'rate_limited')
     return createRateLimitFailure(metadata['retryAfter']);
   // An answer that is no JSON, such as a proxy's error page, arrives in `error` too. Real codes are single words.
@@ -245,9 +244,9 @@ export function toSlackFailure(error: unknown): SlackFailure {
   return { kind: 'rejected', code: errorCode, why: details || errorCode };
 }
 
-const createRateLimitFailure = (retry_s: unknown): SlackFailure => ({
+const createRateLimitFailure = (retryAfter_s: unknown): SlackFailure => ({
   kind: 'rate-limited',
-  retry_s: typeof retry_s === 'number' && retry_s > 0 ? retry_s : 1,
+  retry_s: typeof retryAfter_s === 'number' && retryAfter_s > 0 ? retryAfter_s : 1,
 });
 
 async function respond(responseUrl: string, text: string): Promise<SlackResult<null>> {
@@ -261,14 +260,14 @@ async function respond(responseUrl: string, text: string): Promise<SlackResult<n
 /** To an address that Slack gave, outside of its Web API. */
 async function postToUrl(url: string, init: RequestInit, label: string): Promise<SlackResult<null>> {
   try {
-    const answer = await fetchWithTimeout(url, { method: 'POST', redirect: 'error', ...init });
-    if (answer.ok) return { ok: true, value: null };
-    if (answer.status === 429)
-      return { ok: false, failure: createRateLimitFailure(Number(answer.headers.get('retry-after'))) };
-    const why = `${label} answered ${answer.status}`;
-    return answer.status >= 500
+    const response = await fetchWithTimeout(url, { method: 'POST', redirect: 'error', ...init });
+    if (response.ok) return { ok: true, value: null };
+    if (response.status === 429)
+      return { ok: false, failure: createRateLimitFailure(Number(response.headers.get('retry-after'))) };
+    const why = `${label} answered ${response.status}`;
+    return response.status >= 500
       ? { ok: false, failure: { kind: 'slack-down', why } }
-      : createRejection(`http_${answer.status}`, why);
+      : createRejection(`http_${response.status}`, why);
   } catch (error) {
     return { ok: false, failure: { kind: 'slack-down', why: String(error) } };
   }

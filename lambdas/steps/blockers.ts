@@ -8,7 +8,7 @@ import { readHealthCheck } from '../aws/health-check.ts';
 import { getRoute53Retry, readRecordSets } from '../aws/records.ts';
 import { resolveFirstAddress } from '../aws/web.ts';
 import { getClientOptions } from '../base/client-options.ts';
-import { bestEffortRetry } from '../base/clients.ts';
+import { createBestEffortRetry } from '../base/clients.ts';
 import { tryCall } from '../base/errors.ts';
 import { getDatabaseClient } from '../data/kinds.ts';
 import type { Decision, PauseOptions, StepContext } from '../engine/runner/step.ts';
@@ -39,7 +39,7 @@ export async function findPlannedMoveBlocker(context: StepContext): Promise<Move
   const blockers = await Promise.all([
     findRecordSetBlocker(context),
     findTableBlocker(context),
-    ...(isInPreflight(context)
+    ...(isPreflightPending(context)
       ? [
           findTrafficSwitchBlocker(context),
           findDatabaseCopyBlocker(context),
@@ -52,16 +52,16 @@ export async function findPlannedMoveBlocker(context: StepContext): Promise<Move
 
 /** One Skip accepts all of them, so people must read all. Those that only people can end come first. */
 function mergeBlockers(blockers: readonly MoveBlocker[]): MoveBlocker | undefined {
-  const [first, ...others] = blockers.toSorted(
+  const [first, ...otherBlockers] = blockers.toSorted(
     (a, b) => Number(a.isTransient ?? false) - Number(b.isTransient ?? false),
   );
   if (first === undefined) return undefined;
-  const why = others.reduce((text, other) => `${withFullStop(text)} Also: ${other.why}`, first.why);
+  const why = otherBlockers.reduce((text, other) => `${withFullStop(text)} Also: ${other.why}`, first.why);
   return { ...first, why };
 }
 
 /** What seldom changes is read once, so that the step that moves the writer needs no right to it. */
-const isInPreflight = ({ operation }: StepContext): boolean => operation.steps.get('preflight')?.status !== 'done';
+const isPreflightPending = ({ operation }: StepContext): boolean => operation.steps.get('preflight')?.status !== 'done';
 
 const toBlocker = (why: string | undefined): MoveBlocker | undefined => (why === undefined ? undefined : { why });
 
@@ -77,7 +77,7 @@ async function findDatabaseCopyBlocker({
   now_ms,
 }: StepContext): Promise<MoveBlocker | undefined> {
   if (!needsWritesStopped(plan)) return undefined;
-  const database = await getDatabaseClient(app).observe(getClientOptions(app, bestEffortRetry(CALL_TIMEOUT_MS)));
+  const database = await getDatabaseClient(app).observe(getClientOptions(app, createBestEffortRetry(CALL_TIMEOUT_MS)));
   if (database?.known !== true) return undefined;
   const obstacle = getMoveRules(plan).findCallObstacle?.(database.value, new Date(now_ms).toISOString());
   return (
@@ -86,15 +86,15 @@ async function findDatabaseCopyBlocker({
 }
 
 async function isMissingInDns({ verify }: StepContext['app'], name: string): Promise<boolean> {
-  const address = await tryCall(resolveFirstAddress(verify.resolvers, name, CALL_TIMEOUT_MS));
-  return address.ok && address.value === undefined;
+  const addressResult = await tryCall(resolveFirstAddress(verify.resolvers, name, CALL_TIMEOUT_MS));
+  return addressResult.ok && addressResult.value === undefined;
 }
 
 /**
  * Route 53 refuses to write a set whose health check is gone, and does not define where an existing one leads users. A
  * check of a name that is gone, such as a load balancer that was rebuilt, keeps them away.
  */
-async function findBrokenHealthCheck(
+async function findHealthCheckProblem(
   { app }: StepContext,
   recordSets: readonly RecordSet[],
 ): Promise<string | undefined> {
@@ -127,16 +127,16 @@ async function findRecordSetBlocker(context: StepContext): Promise<MoveBlocker |
     const needsRoute53Api = getTrafficMove(operation.plan)?.calls.some((call) => call.startsWith('route53:'));
     const why = `Users could not follow the move: the Route 53 API does not answer. ${recordSets.failure.text}`;
     if (needsRoute53Api) return { why, isTransient: true };
-    if (!mustKeepUsersOut || !isInPreflight(context)) return undefined;
+    if (!mustKeepUsersOut || !isPreflightPending(context)) return undefined;
     const risk = `Both regions may write to ${oneRegion.join(', ')} if a health check moves users early`;
     return { why: `${risk}. The Route 53 API would tell, and does not answer`, isTransient: true };
   }
-  const { fault, setsToDestination, movesUsersByItself } = await getTrafficClient(app).preview(
+  const { fault, setsToDestination, isFailoverAutomatic } = await getTrafficClient(app).preview(
     recordSets.value,
     getUserMove(context),
   );
   if (fault !== undefined) return { why: `Users could not follow the move. ${fault}. Correct that in Route 53` };
-  if (movesUsersByItself && mustKeepUsersOut) {
+  if (isFailoverAutomatic && mustKeepUsersOut) {
     const cause = `Route 53 fails over as soon as ${from} stops, before its last writes are copied`;
     return {
       why: `Both regions would write to ${oneRegion.join(', ')}. Abort, and configure a listener. ${cause}`,
@@ -150,7 +150,7 @@ async function findRecordSetBlocker(context: StepContext): Promise<MoveBlocker |
       return { why: `Users would be sent to ${target}, which does not exist. Correct Route 53 or muster.yaml` };
     }
   }
-  return isInPreflight(context) ? toBlocker(await findBrokenHealthCheck(context, setsToDestination)) : undefined;
+  return isPreflightPending(context) ? toBlocker(await findHealthCheckProblem(context, setsToDestination)) : undefined;
 }
 
 /** Without a switchover, users are served while `stop-writes` waits for the tables. */

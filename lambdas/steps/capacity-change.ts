@@ -23,7 +23,7 @@ export interface CapacityGap {
   /** Why its scaling bounds are not set. Left out if they are. No user waits for them. */
   readonly boundsProblem?: string;
   /** The bounds were tried in vain, so the old ones may hold the count down: users get the tasks that run. */
-  readonly mayBeCappedByBounds?: true;
+  readonly canBeCappedByBounds?: true;
 }
 
 /**
@@ -53,7 +53,7 @@ export function findCapacityGap(
   return {
     ...(isDesiredCountSet ? {} : { change }),
     boundsProblem: boundsProblemText,
-    ...(isServiceUp(observation, 1) ? { mayBeCappedByBounds: true } : {}),
+    ...(isServiceUp(observation, 1) ? { canBeCappedByBounds: true } : {}),
   };
 }
 
@@ -73,11 +73,11 @@ export function createCapacityChange(
   scaleInCause?: string,
 ): StepChange<CapacityAction> {
   const { region } = observation;
-  const setAgainMarker = scaleInCause === undefined ? {} : ({ again: true, says: scaleInCause } as const);
+  const repeatFields = scaleInCause === undefined ? {} : ({ again: true, says: scaleInCause } as const);
   const resource = { kind: service.kind, name: service.name };
   return {
     action: { service: service.name, capacity },
-    act: { kind: 'set-capacity', service: resource, region, capacity: toCapacityBounds(capacity), ...setAgainMarker },
+    act: { kind: 'set-capacity', service: resource, region, capacity: toCapacityBounds(capacity), ...repeatFields },
     change: { resource, region, before: toCapacity(observation), after: capacity },
   };
 }

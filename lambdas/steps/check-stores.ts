@@ -1,11 +1,11 @@
 import type { StoreObserved } from '../../core/aws/stores.ts';
 import {
-  failedCheck,
+  createFailedCheck,
+  createPassedCheck,
+  createUnmeasuredCheck,
   formatStepChecks,
-  passedCheck,
   type StepCheck,
   type StepCheckData,
-  unmeasuredCheck,
 } from '../../core/base/check-results.ts';
 import type { StoreConfig } from '../../core/base/config/data.ts';
 import { getStoreName } from '../../core/base/config/data-rules.ts';
@@ -35,7 +35,7 @@ export function createStoreCheckStep<Id extends 'check-tables' | 'check-buckets'
 ): Step<StoreObservations, never, StepCheckData> {
   return {
     definition,
-    limit_s: () => 60,
+    getTimeLimit_s: () => 60,
     atLimit: 'go-on',
     observe: ({ app, now_ms }) =>
       observeStores(listStoresOfKind(app, kind), app, { from: app.home, to: app.standby }, now_ms, {
@@ -43,9 +43,9 @@ export function createStoreCheckStep<Id extends 'check-tables' | 'check-buckets'
         targetRetry: STANDARD_RETRY,
         deadline_ms: now_ms + OBSERVE_TIMEOUT_MS,
       }),
-    decide: (observation, { app }) => {
+    decide: (observations, { app }) => {
       const checks = listStoresOfKind(app, kind).map((store, index) =>
-        checkStore(store, observation[index], { from: app.home, to: app.standby }),
+        checkStore(store, observations[index], { from: app.home, to: app.standby }),
       );
       return { do: 'done', outcome: 'done', detail: formatStepChecks(checks), data: { checks } };
     },
@@ -59,11 +59,11 @@ export function checkStore(
   direction: ReplicationDirection,
 ): StepCheck {
   const name = `copy of ${formatStoreName({ kind: store.kind, name: getStoreName(store) })}`;
-  if (observation?.known !== true) return unmeasuredCheck(name, observation?.why ?? 'Muster did not read it');
+  if (observation?.known !== true) return createUnmeasuredCheck(name, observation?.why ?? 'Muster did not read it');
   const { follows, says } = evaluateStoreReplication(observation.value, direction);
   return follows === 'yes'
-    ? passedCheck(name, says)
+    ? createPassedCheck(name, says)
     : follows === 'no'
-      ? failedCheck(name, says)
-      : unmeasuredCheck(name, says);
+      ? createFailedCheck(name, says)
+      : createUnmeasuredCheck(name, says);
 }

@@ -14,7 +14,7 @@ import { STANDARD_RETRY } from '../base/clients.ts';
 import { tryCall } from '../base/errors.ts';
 import { createCapacityClient } from '../compute/capacity.ts';
 import type { StepContext } from '../engine/runner/step.ts';
-import { observeActiveTargetGroup } from '../plan/active-group.ts';
+import { observeActiveTargetGroup } from '../plan/active-target-group.ts';
 import { observeAppDatabase } from '../plan/observe.ts';
 import { getTrafficClient } from '../traffic/kinds.ts';
 import { observeStandbyServices } from './prewarm/step.ts';
@@ -29,13 +29,13 @@ export interface GoalObservation {
   /** Left out if this operation has not moved the writer. */
   readonly database?: Observed<DatabaseObserved> | undefined;
   /** The standby's services in the configured order. Undefined where this operation did not start the service. */
-  readonly capacity: readonly (Observed<ServiceObserved> | undefined)[];
+  readonly services: readonly (Observed<ServiceObserved> | undefined)[];
   /** By service: the activity that took its capacity away, in AWS's words. */
   readonly scaleInCauses: Readonly<Record<string, string>>;
   /** Other parts that fell back, one sentence each. Muster cannot tell why. */
   readonly regressions: readonly string[];
   /** Parts that Muster could not check, each with the reason. */
-  readonly unobservedNotes: readonly string[];
+  readonly uncheckedParts: readonly string[];
 }
 
 /** Resolves to the fault that a check found, or undefined if it found none. */
@@ -54,51 +54,49 @@ export async function observeGoal(context: StepContext): Promise<GoalObservation
     ...startTrafficSwitchChecks(context),
     ...startDnsNameChecks(context),
   ];
-  const [capacity, results] = await Promise.all([
+  const [services, results] = await Promise.all([
     observeStartedServices(context),
     Promise.all(checks.map(async ([subject, check]) => ({ subject, result: await tryCall(check) }))),
   ]);
   return {
     ...(database === undefined ? {} : { database: await database }),
-    capacity,
-    scaleInCauses: await findScaleInCauses(context, capacity),
+    services,
+    scaleInCauses: await findScaleInCauses(context, services),
     regressions: results.flatMap(({ result }) => (result.ok && result.value !== undefined ? [result.value] : [])),
-    unobservedNotes: results.flatMap(({ subject, result }) =>
+    uncheckedParts: results.flatMap(({ subject, result }) =>
       result.ok ? [] : [`${subject} (${result.failure.text})`],
     ),
   };
 }
 
-async function observeStartedServices(context: StepContext): Promise<GoalObservation['capacity']> {
+async function observeStartedServices(context: StepContext): Promise<GoalObservation['services']> {
   const { app, operation } = context;
   const wasStartedByIndex = app.services.map((service) =>
     hasReachedGoal(operation, findServiceStartStep(service, operation.plan)),
   );
   if (!wasStartedByIndex.includes(true)) return [];
-  const observation = await observeStandbyServices(context);
-  return observation.map((serviceObservation, index) =>
-    wasStartedByIndex[index] === true ? serviceObservation : undefined,
-  );
+  const observations = await observeStandbyServices(context);
+  return observations.map((observation, index) => (wasStartedByIndex[index] === true ? observation : undefined));
 }
 
 /** Asks AWS only about services that lost capacity. Usually there are none. */
 async function findScaleInCauses(
   context: StepContext,
-  capacity: GoalObservation['capacity'],
+  services: GoalObservation['services'],
 ): Promise<Readonly<Record<string, string>>> {
   const { app, operation } = context;
   const client = createCapacityClient(operation.plan.to, 'standby', getClientOptions(app, STANDARD_RETRY));
   const scaleOutStart_ms = Date.parse(operation.steps.get('scale-out')?.startedAt ?? operation.request.draftedAt);
   const results = await Promise.all(
     app.services.map(async (service, index) => {
-      const serviceObservation = capacity[index];
+      const observation = services[index];
       if (
-        serviceObservation?.known !== true ||
-        planCapacityRaise(serviceObservation.value, withMinimumAtDesired(service.active)) === undefined
+        observation?.known !== true ||
+        planCapacityRaise(observation.value, withMinimumAtDesired(service.active)) === undefined
       )
         return [];
-      const lastActivity = await tryCall(client.findLastScalingCause(service, scaleOutStart_ms));
-      return lastActivity.ok && lastActivity.value !== undefined ? [[service.name, lastActivity.value] as const] : [];
+      const causeResult = await tryCall(client.findLastScalingCause(service, scaleOutStart_ms));
+      return causeResult.ok && causeResult.value !== undefined ? [[service.name, causeResult.value] as const] : [];
     }),
   );
   return Object.fromEntries(results.flat());
@@ -148,7 +146,7 @@ function startTrafficSwitchChecks(context: StepContext): readonly (readonly [str
   const { reversalDetector } = getTrafficClient(context.app);
   const switchTrafficData = getStepData(context.operation, switchTraffic);
   if (reversalDetector === null || switchTrafficData === undefined || switchTrafficData.pinned) return [];
-  return [[reversalDetector.subject, reversalDetector.find(getUserMove(context))]];
+  return [[reversalDetector.subject, reversalDetector.findReversal(getUserMove(context))]];
 }
 
 /**
@@ -170,8 +168,8 @@ function startDnsNameChecks({ app, operation }: StepContext): readonly (readonly
 }
 
 export const EMPTY_GOAL_OBSERVATION: GoalObservation = {
-  capacity: [],
+  services: [],
   scaleInCauses: {},
   regressions: [],
-  unobservedNotes: [],
+  uncheckedParts: [],
 };

@@ -13,9 +13,9 @@ const OBSERVATION_TTL_MS = 5_000;
 /** The gate for every change that no person has just approved. core/steps/guard.ts has its rules. */
 export interface Guard {
   /** Returns a placement that is a few seconds old at most. */
-  observe(): Promise<Placement>;
+  observePlacement(): Promise<Placement>;
   /** Waits some seconds and observes again, because one answer of a resolver or of RDS may be stale. */
-  observeAgain(): Promise<Placement>;
+  waitAndObserve(): Promise<Placement>;
   /** Returns the newest placement, or undefined if no one has asked for one. */
   peekPlacement(): Promise<Placement> | undefined;
   /** Call it right before the change. Returns why it must not be made, or undefined if it may. */
@@ -25,28 +25,28 @@ export interface Guard {
 /** `ownOperationId` is the operation that asks, if it rolls back its own changes. */
 export function createGuard(
   { ledger, observer = AWS_OBSERVER }: Dependencies,
-  { name, app, recent }: Omit<ApplicationHistory, 'lockedAt'>,
+  { name, app, operations }: Omit<ApplicationHistory, 'lockedAt'>,
   ownOperationId?: string,
 ): Guard {
   let latestPlacement: Promise<Placement> | undefined;
   let freshUntil_ms = 0;
-  const observe = (): Promise<Placement> => {
-    if (latestPlacement !== undefined && observer.now_ms() < freshUntil_ms) return latestPlacement;
+  const observePlacement = (): Promise<Placement> => {
+    if (latestPlacement !== undefined && observer.getNow_ms() < freshUntil_ms) return latestPlacement;
     freshUntil_ms = Number.POSITIVE_INFINITY;
     latestPlacement = observer.observePlacement(app).finally(() => {
-      freshUntil_ms = observer.now_ms() + OBSERVATION_TTL_MS;
+      freshUntil_ms = observer.getNow_ms() + OBSERVATION_TTL_MS;
     });
     return latestPlacement;
   };
-  const observeAgain = async (): Promise<Placement> => {
+  const waitAndObserve = async (): Promise<Placement> => {
     await observer.sleep(HOME_SAMPLE_INTERVAL_S * 1000);
     freshUntil_ms = 0;
-    return observe();
+    return observePlacement();
   };
   const check: Guard['check'] = async (change) => {
-    const placement = await observe();
+    const placement = await observePlacement();
     // A request takes the lock first and acts afterwards. So whichever of the two comes second sees the other.
-    const [newestOperation] = recent;
+    const [newestOperation] = operations;
     const lockHolderId = await readNewestOperationId(ledger, name);
     if (lockHolderId !== undefined && lockHolderId !== newestOperation?.id)
       return { code: 'in-use', operation: lockHolderId };
@@ -56,7 +56,7 @@ export function createGuard(
     // The same worker may start in the other region next.
     if (change.kind === 'stop-worker') freshUntil_ms = 0;
     const intentHolder = findIntentHolder(
-      reloadedOperation === undefined ? recent : [reloadedOperation, ...recent.slice(1)],
+      reloadedOperation === undefined ? operations : [reloadedOperation, ...operations.slice(1)],
     );
     return checkGuardedChange(change, {
       app,
@@ -65,5 +65,5 @@ export function createGuard(
       otherRunningOperation: reloadedOperation?.ended === undefined ? reloadedOperation : undefined,
     });
   };
-  return { observe, observeAgain, peekPlacement: () => latestPlacement, check };
+  return { observePlacement, waitAndObserve, peekPlacement: () => latestPlacement, check };
 }

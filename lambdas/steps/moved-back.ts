@@ -1,6 +1,6 @@
 import { findWriterRegion, getWriterMovement } from '../../core/data/database-state.ts';
 import type { NewEvent } from '../../core/engine/ledger.ts';
-import { formatWriterBackPause, WRITER_BACK_CERTAIN_AFTER_S } from '../../core/engine/writer-back.ts';
+import { formatWriterBackPauseReason, WRITER_BACK_CERTAIN_AFTER_S } from '../../core/engine/writer-back.ts';
 import type { Decision, StepContext } from '../engine/runner/step.ts';
 import type { GoalObservation } from './goal-state.ts';
 import { listDatabaseEvents } from './promote-database/step.ts';
@@ -44,10 +44,10 @@ export function decideIfWriterMovedBack(
     return;
   if (database?.writer !== plan.from || secondsSince(database.at, context) < WRITER_BACK_CERTAIN_AFTER_S)
     return undefined;
-  const calledAct = openNoReturns.find(({ how }) => how === 'called')?.act;
+  const noReturnAct = openNoReturns.find(({ how }) => how === 'called')?.act;
   return {
     do: 'pause',
-    why: formatWriterBackPause(context.operation),
-    ...(calledAct === undefined ? {} : { cancelled: calledAct }),
+    why: formatWriterBackPauseReason(context.operation),
+    ...(noReturnAct === undefined ? {} : { cancelled: noReturnAct }),
   };
 }

@@ -12,7 +12,7 @@ import { NO_GROWTH } from '../../core/plan/load.ts';
 import type { HomeResponse } from '../../core/plan/loss.ts';
 import { hashPlan, type Plan, type PlanFacts, type PlanResult } from '../../core/plan/plan.ts';
 import type { Topology } from '../../core/plan/topology.ts';
-import { digest } from '../base/digest.ts';
+import { hashText } from '../base/digest.ts';
 import { getPlanner } from '../plan/planners.ts';
 
 /** Keeps the method that a person chose over the proposal, as long as it is possible. */
@@ -38,13 +38,13 @@ export function planAgain(
   const { application, plan } = operation;
   const planner = getPlanner(plan.kind);
   const chosenMethodResult = planner.plan(application, app, topology, choice, plan.terms);
-  const replanned =
+  const replanResult =
     chosenMethodResult.ok || choice === 'proposed'
       ? chosenMethodResult
       : planner.plan(application, app, topology, 'proposed', plan.terms);
   // A plan that can no longer be a drill is a real move, and people decide on it as one.
-  const liveDrillResult = getRunMode(plan) === 'live drill' ? asLiveDrill(replanned) : replanned;
-  const result = liveDrillResult.ok ? liveDrillResult : replanned;
+  const liveDrillResult = getRunMode(plan) === 'live drill' ? asLiveDrill(replanResult) : replanResult;
+  const result = liveDrillResult.ok ? liveDrillResult : replanResult;
   if (!result.ok) return result;
   return ok({ ...result.value, facts: correctFactsForSkippedSync(operation, result.value.plan, result.value.facts) });
 }
@@ -65,24 +65,24 @@ export function planRepeatedRound(
   app: ApplicationConfig,
   topology: Topology,
 ): { readonly plan: Plan; readonly planHash: string; readonly facts: PlanFacts; readonly observationText: string } {
-  const unchangedPlanFields = { plan: round.plan, planHash: round.planHash, facts: round.facts };
+  const unchangedPlan = { plan: round.plan, planHash: round.planHash, facts: round.facts };
   const changeText = describeChangeSinceRound(round, app, topology);
   const { verdict } = topology.home;
   if (changeText === undefined)
-    return { ...unchangedPlanFields, observationText: `observed again: home is ${verdict}, and the plan still holds` };
-  const replanned = planAgain({ ...operation, planHash: round.planHash }, app, topology);
-  if (!replanned.ok)
+    return { ...unchangedPlan, observationText: `observed again: home is ${verdict}, and the plan still holds` };
+  const replanResult = planAgain({ ...operation, planHash: round.planHash }, app, topology);
+  if (!replanResult.ok)
     return {
-      ...unchangedPlanFields,
+      ...unchangedPlan,
       facts: { ...round.facts, refusedInRound: round.round + 1 },
-      observationText: `observed again: ${changeText}. ${formatRefusal(replanned.failure)}`,
+      observationText: `observed again: ${changeText}. ${formatRefusal(replanResult.failure)}`,
     };
-  const hash = hashPlan(replanned.value.plan, digest);
+  const hash = hashPlan(replanResult.value.plan, hashText);
   const planNote = hash === round.planHash ? 'the plan is the same' : 'this is another plan, read it again';
   return {
-    plan: replanned.value.plan,
+    plan: replanResult.value.plan,
     planHash: hash,
-    facts: replanned.value.facts,
+    facts: replanResult.value.facts,
     observationText: `observed again: ${changeText}; ${planNote}`,
   };
 }

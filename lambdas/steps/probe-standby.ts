@@ -25,9 +25,9 @@ export async function resolveStandbyAddress({
   }
   const hasTestRecord = getStepData(operation, testRecord)?.checks.some(({ result }) => result === 'pass') === true;
   const target = (hasTestRecord ? drill?.record : undefined) ?? traffic.standby.target;
-  const address = await tryCall(resolveFirstAddress(verify.resolvers, target, RESOLVE_TIMEOUT_MS));
-  if (!address.ok) return unknown(`${target} has no address (${address.failure.text})`);
-  return address.value === undefined ? unknown(`${target} has no address`) : known(address.value);
+  const addressResult = await tryCall(resolveFirstAddress(verify.resolvers, target, RESOLVE_TIMEOUT_MS));
+  if (!addressResult.ok) return unknown(`${target} has no address (${addressResult.failure.text})`);
+  return addressResult.value === undefined ? unknown(`${target} has no address`) : known(addressResult.value);
 }
 
 /**

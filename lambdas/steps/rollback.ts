@@ -10,7 +10,7 @@ import { createListenerClient } from '../aws/listener.ts';
 import { removeTestRecord } from '../aws/test-record.ts';
 import { createWorkerClient, toWorkerObservation } from '../aws/workers.ts';
 import { getClientOptions } from '../base/client-options.ts';
-import { bestEffortRetry, STANDARD_RETRY } from '../base/clients.ts';
+import { createBestEffortRetry, STANDARD_RETRY } from '../base/clients.ts';
 import { toFailureCause, tryCall } from '../base/errors.ts';
 import { createBlockRuleClient } from '../compute/block-rule.ts';
 import { createCapacityClient } from '../compute/capacity.ts';
@@ -60,13 +60,13 @@ async function applyGuardedSetting(
   const refusal = change && (await guard.check(change));
   if (refusal !== undefined) return refusal;
   if (setting.kind === 'instance') {
-    const deletion = await tryCall(deleteInstance(app, setting.change.resource.name));
-    return deletion.ok ? deletion.value : toFailureCause(deletion.failure);
+    const deletionResult = await tryCall(deleteInstance(app, setting.change.resource.name));
+    return deletionResult.ok ? deletionResult.value : toFailureCause(deletionResult.failure);
   }
   let target: Exclude<RestoreTarget, { kind: 'instance' }> = setting;
   if (setting.kind === 'service' && setting.role === 'active') {
     // People or scaling may have started more than Muster had stopped.
-    const observedCount = getRegionPlacement(await guard.observe(), setting.change.region).services[
+    const observedCount = getRegionPlacement(await guard.observePlacement(), setting.change.region).services[
       setting.service.name
     ];
     if (observedCount?.known === false)
@@ -99,14 +99,14 @@ function toGuardedChange(setting: DesiredSetting, { home }: ApplicationConfig): 
       if (setting.role === 'idle' && isWorkerService(setting.service) && counts.every((count) => count === 0))
         return { kind: 'keep-capacity', region };
       if (setting.role !== 'active') return { kind: setting.role === 'off' ? 'stop-worker' : 'lower-capacity', region };
-      const startsWorker = isWorkerService(setting.service) && getPreviousCapacity(setting.change).desired > 0;
-      return startsWorker
-        ? { kind: 'start-worker', region, target: 'services', name: setting.service.name }
+      const isStartingWorker = isWorkerService(setting.service) && getPreviousCapacity(setting.change).desired > 0;
+      return isStartingWorker
+        ? { kind: 'start-worker', region, section: 'services', name: setting.service.name }
         : { kind: 'keep-capacity', region };
     }
     case 'worker':
       return toWorkerObservation(String(before)).state === 'enabled'
-        ? { kind: 'start-worker', region, target: 'workers', name: setting.worker.name }
+        ? { kind: 'start-worker', region, section: 'workers', name: setting.worker.name }
         : { kind: 'stop-worker', region };
     case 'users':
       return { kind: 'keep-capacity', region };
@@ -127,7 +127,10 @@ async function restoreSetting(
   now_ms: number,
 ): Promise<void> {
   const { side, change } = setting;
-  const clientOptions = getClientOptions(app, side === 'home' ? bestEffortRetry(HOME_TIMEOUT_MS) : STANDARD_RETRY);
+  const clientOptions = getClientOptions(
+    app,
+    side === 'home' ? createBestEffortRetry(HOME_TIMEOUT_MS) : STANDARD_RETRY,
+  );
   switch (setting.kind) {
     case 'service':
       return createCapacityClient(app[side], side, clientOptions).set(setting.service, getPreviousCapacity(change));

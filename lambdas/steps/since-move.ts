@@ -5,10 +5,10 @@ import { loadOperationsBackTo } from '../engine/recent-operations.ts';
 
 /** Returns the move away that `operation` reverses, however long ago, and the operations since. Oldest first. */
 export async function loadOperationsSinceMove(ledger: Ledger, operation: Operation): Promise<readonly Operation[]> {
-  const { recent } = await loadOperationsBackTo(
+  const { operations } = await loadOperationsBackTo(
     ledger,
     operation.application,
     (candidate) => listOperationsSinceMoveAway([operation, candidate], operation).length > 0,
   );
-  return listOperationsSinceMoveAway(recent, operation);
+  return listOperationsSinceMoveAway(operations, operation);
 }

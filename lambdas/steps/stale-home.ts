@@ -37,7 +37,7 @@ export function toActiveDatabase(observation: Observed<DatabaseObserved>): Obser
 
 /** The roles are those of the last deployment, and so are the names that they reach. */
 export const findRebuildBlocker = (context: StepContext, homeCluster: ClusterDetails, engineVersion: string) =>
-  requireRebuildClient(context).findRebuildObstacle(
+  requireRebuildClient(context).findRebuildBlocker(
     homeCluster,
     engineVersion,
     context.config.applications[context.operation.application]?.database,
@@ -47,7 +47,7 @@ export interface StaleHomeHistory {
   /** Until when the writer has everything that home had. UTC, ISO 8601. */
   readonly copiedUntil: string | null;
   /** The result of the newest failback that kept a snapshot since the writer left home. */
-  readonly keptSnapshot: StaleSnapshotData | undefined;
+  readonly earlierSnapshot: StaleSnapshotData | undefined;
   /** How the cluster was set up before an earlier failback took its protection or its instances. */
   readonly shapeBeforeDeletion?: DatabaseShape | undefined;
 }
@@ -58,12 +58,12 @@ export async function loadStaleHomeHistory(
 ): Promise<StaleHomeHistory> {
   const isOtherWriterMove = (operation: Operation): boolean =>
     operation.id !== id && (hasMovedWriterAway(operation) || hasMovedWriterHome(operation));
-  const { recent } = await loadOperationsBackTo(ledger, application, isOtherWriterMove);
-  const lastWriterMove = recent.find(isOtherWriterMove);
-  const operationsSinceMove = recent
-    .slice(0, lastWriterMove && recent.indexOf(lastWriterMove))
+  const { operations } = await loadOperationsBackTo(ledger, application, isOtherWriterMove);
+  const lastWriterMove = operations.find(isOtherWriterMove);
+  const operationsSinceMove = operations
+    .slice(0, lastWriterMove && operations.indexOf(lastWriterMove))
     .filter((operation) => operation.id !== id);
-  const keptSnapshot = operationsSinceMove
+  const earlierSnapshot = operationsSinceMove
     .flatMap((operation) => getLatestVerifiedSnapshot(operation) ?? [])
     .find(({ snapshot }) => snapshot !== null);
   const unfinishedDeletion = operationsSinceMove.find(
@@ -74,7 +74,7 @@ export async function loadStaleHomeHistory(
     lastWriterMove !== undefined && hasMovedWriterAway(lastWriterMove)
       ? getStepData(lastWriterMove, promoteDatabase)
       : undefined;
-  return { copiedUntil: moveAwayData?.copiedUntil ?? null, keptSnapshot, shapeBeforeDeletion };
+  return { copiedUntil: moveAwayData?.copiedUntil ?? null, earlierSnapshot, shapeBeforeDeletion };
 }
 
 const hasBegunDeletion = ({ steps }: Operation): boolean =>

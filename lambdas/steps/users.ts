@@ -41,8 +41,8 @@ async function areUsersServed(app: ApplicationConfig): Promise<boolean> {
         if (!dnsResult.ok) return undefined;
         const [address] = dnsResult.value;
         if (address === undefined) return false;
-        const answer = await tryCall(sendHttpsRequest('GET', getHealthUrl(app, name), address, PROBE_TIMEOUT_MS));
-        return answer.ok && answer.value.status >= 200 && answer.value.status < 300;
+        const result = await tryCall(sendHttpsRequest('GET', getHealthUrl(app, name), address, PROBE_TIMEOUT_MS));
+        return result.ok && result.value.status >= 200 && result.value.status < 300;
       }),
     ),
   );

@@ -18,9 +18,9 @@ export async function observeWorkerServices(context: StepContext): Promise<reado
   const { app, operation } = context;
   const services = app.services.filter((service) => findServiceStartStep(service, operation.plan) === 'switch-workers');
   if (services.length === 0) return [];
-  const observation = await observeStandbyServices({ ...context, app: { ...app, services } });
+  const observations = await observeStandbyServices({ ...context, app: { ...app, services } });
   return services.flatMap((service, index) => {
-    const standby = observation[index];
+    const standby = observations[index];
     return standby === undefined ? [] : [{ service, standby }];
   });
 }
@@ -30,23 +30,23 @@ export async function observeWorkerServices(context: StepContext): Promise<reado
  * their tasks run. Returns undefined if there are none.
  */
 export function decideWorkerServices(
-  observation: readonly WorkerServiceObservation[],
+  observations: readonly WorkerServiceObservation[],
   { operation, state }: Pick<StepContext, 'operation' | 'state'>,
 ): Decision<CapacityAction, never> | undefined {
-  if (observation.length === 0) return undefined;
+  if (observations.length === 0) return undefined;
   const { to } = operation.plan;
-  const changes = observation.flatMap(({ service, standby }) => {
+  const changes = observations.flatMap(({ service, standby }) => {
     const gap = standby.known ? findCapacityGap(service, standby.value, service.active, state) : {};
-    return gap.mayBeCappedByBounds === true ? [] : (gap.change ?? []);
+    return gap.canBeCappedByBounds === true ? [] : (gap.change ?? []);
   });
   if (changes.length > 0) return { do: 'change', changes };
-  const waitReasons = observation.flatMap(({ service, standby }) =>
+  const waitReasons = observations.flatMap(({ service, standby }) =>
     standby.known ? [] : [`${service.name} in ${to} cannot be seen (${standby.why})`],
   );
   if (waitReasons.length > 0) return { do: 'wait', why: waitReasons.join('; ') };
-  const wasStartedByStep = observation.some(({ service }) =>
+  const wasStartedByStep = observations.some(({ service }) =>
     state?.acts.some(({ change }) => change !== undefined && isSameResource(change.resource, service)),
   );
-  const names = observation.map(({ service }) => service.name).join(', ');
+  const names = observations.map(({ service }) => service.name).join(', ');
   return { do: 'done', outcome: wasStartedByStep ? 'done' : 'adopted', detail: `${names} started in ${to}` };
 }

@@ -23,7 +23,7 @@ export interface SwitchProgress {
   /** Seconds since Route 53 accepted a change. Undefined if it has accepted none. */
   readonly recordChangeAcceptedAgo_s: number | undefined;
   /** Returns the seconds since the step last changed something that had this value, or undefined if it has not. */
-  secondsSinceChangeFrom(previousValue: string): number | undefined;
+  getTimeSinceChangeFrom_s(previousValue: string): number | undefined;
   haveUsersArrived(): Promise<boolean>;
   recordRoute53Acceptance(changeId: string): Promise<void>;
 }
@@ -72,7 +72,7 @@ export interface SwitchPreview {
   /** The sets that may lead users to the side that takes over. */
   readonly setsToDestination: readonly RecordSet[];
   /** Route 53 moves users by itself as soon as the side that is left stops. */
-  readonly movesUsersByItself: boolean;
+  readonly isFailoverAutomatic: boolean;
 }
 
 /** Returns why the strategy's own switch could not be moved. `isTransient`: it may end without people. */
@@ -92,7 +92,10 @@ export interface TrafficClient {
   /** Reads a change's resource in the form in which it was written. Undefined if the strategy cannot. */
   readBack(change: Change, timeout_ms: number): Promise<unknown> | undefined;
   /** Returns how the switch was set back after the move, if it was. Null if only resolvers show that. */
-  readonly reversalDetector: { readonly subject: string; find(move: UserMove): Promise<string | undefined> } | null;
+  readonly reversalDetector: {
+    readonly subject: string;
+    findReversal(move: UserMove): Promise<string | undefined>;
+  } | null;
   /** Holds users in the standby even if the switch is lost. Null if the switch needs none. */
   readonly pin: { isSet(): Promise<boolean>; set(): Promise<void> } | null;
   /** Returns what a move had to leave while an API was silent, or undefined if it cannot tell. Null if it leaves nothing. */

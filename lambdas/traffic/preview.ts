@@ -13,6 +13,6 @@ export function previewWithUnchangedSets(
   return {
     fault: getTrafficRules(configuredApp.traffic).findMoveBlocker(summaries),
     setsToDestination: sets,
-    movesUsersByItself: getTrafficRules(traffic).movesUsersByItself(summaries),
+    isFailoverAutomatic: getTrafficRules(traffic).canFailOverWhenHomeStops(summaries),
   };
 }

@@ -203,7 +203,7 @@ export class People {
     }
     const nth = this.#pauses.get(id) ?? 0;
     this.#pauses.set(id, nth + 1);
-    if (shown?.step === 'await-sync' && shown.retries === 0) {
+    if (shown?.step === 'await-sync' && shown.retryCount === 0) {
       typeCopyCommands(stage.world, app.config, pause?.commands ?? []);
     }
     const choice = AT_PAUSES[nth % AT_PAUSES.length] ?? 'retry';

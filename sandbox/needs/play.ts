@@ -90,7 +90,7 @@ const isStuck = (operation: Operation | undefined): boolean =>
   (operation.ended !== undefined ||
     operation.rounds.length > 1 ||
     [...operation.steps.values()].some(
-      ({ step, status }) => status === 'paused' && getStepRules(step).point === undefined,
+      ({ step, status }) => status === 'paused' && getStepRules(step).ownStepPoint === undefined,
     ));
 
 async function requestAndApprove(world: World, application: string, region: string, leave: () => void): Promise<void> {

@@ -79,6 +79,6 @@ function plain({ request, home, ...operation }: Operation): object {
     homeOpenedAt: openedAt,
     homeRestored: restored,
     steps: [...operation.steps.values()],
-    rounds: operation.rounds.map(({ token: _, ...round }) => round),
+    rounds: operation.rounds.map(({ taskToken: _, ...round }) => round),
   };
 }

@@ -262,9 +262,9 @@ function tookAws_s({ services }: RunningApplication, { plan, steps }: Operation,
 /** A failover that AWS took back: until it had done so, and until people then said to call it again. */
 function retried_s({ services }: RunningApplication, operation: Operation): number {
   const step = operation.steps.get('promote-database');
-  if (step?.cancelled === undefined || step.resumedAt === undefined) return 0;
+  if (step?.lastCancellation === undefined || step.resumedAt === undefined) return 0;
   const failed = services.rds.events().findLast((event) => event.id === 'RDS-EVENT-0239');
-  const thought_ms = Date.parse(step.resumedAt) - Date.parse(step.cancelled.at);
+  const thought_ms = Date.parse(step.resumedAt) - Date.parse(step.lastCancellation.at);
   return failed === undefined ? 0 : seconds(Math.max(0, failed.at_ms - approvedAt_ms(operation) + thought_ms));
 }
 

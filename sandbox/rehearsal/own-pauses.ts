@@ -27,7 +27,7 @@ export async function attendOwnPauses(
     await world.clock.sleep(READING_MS);
     const operation = runningOperation(world);
     const [step] = operation === undefined || operation.abort !== undefined ? [] : listPausedSteps(operation);
-    const { point, pauseTimeout_minutes } = step === undefined ? {} : getStepRules(step.step);
+    const { ownStepPoint: point, pauseTimeout_minutes } = step === undefined ? {} : getStepRules(step.step);
     if (operation === undefined || step === undefined || point === undefined) continue;
     if (findPauseDecision(world.config, operation, step) !== undefined) continue;
     const key = `${operation.id} ${point}`;

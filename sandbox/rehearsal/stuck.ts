@@ -27,7 +27,7 @@ export function stuckIn(
     const isPaused = steps.some(
       ({ step, status, pause }) =>
         // own-pauses.ts decides about a team's own steps.
-        getStepRules(step).point === undefined &&
+        getStepRules(step).ownStepPoint === undefined &&
         status === 'paused' &&
         pause !== undefined &&
         minutesSince(Date.parse(pause.at)) > DECIDED_WITHIN_MINUTES,

@@ -1,5 +1,5 @@
 import type { ServiceConfig } from '../../core/base/config/schema.ts';
-import { DEFAULT_PREFIX, functionName } from '../../core/base/names.ts';
+import { DEFAULT_PREFIX, getDeployedFunctionName } from '../../core/base/names.ts';
 import type { Side } from '../../core/base/side.ts';
 import type { RunningApplication } from './applications.ts';
 import type { World } from './world.ts';
@@ -86,7 +86,7 @@ export function growService(world: World, where: Where, count: number): void {
 
 /** Runs readiness, as its schedule does every hour. */
 export async function sampleLoad(world: World): Promise<void> {
-  await world.lambda.invoke(world.deployment.region, functionName(DEFAULT_PREFIX, 'readiness'), {});
+  await world.lambda.invoke(world.deployment.region, getDeployedFunctionName(DEFAULT_PREFIX, 'readiness'), {});
 }
 
 /** Returns how many tasks or instances of a service run. */

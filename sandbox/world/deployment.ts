@@ -4,7 +4,7 @@ import { OPERATION_KINDS, SELF_TEST } from '../../core/base/kinds.ts';
 import * as names from '../../core/base/names.ts';
 import { DEFAULT_PREFIX } from '../../core/base/names.ts';
 import { joinSlackUserIdsForReceiver } from '../../core/base/people.ts';
-import { type SecretKind, secretName, webhookSecretName } from '../../core/base/secrets.ts';
+import { getSecretName, getWebhookSecretName, type SecretKind } from '../../core/base/secrets.ts';
 import { listWatchedAlarms } from '../../core/features/watch/alerts.ts';
 import { applyConcurrencySetting } from '../../core/operations/concurrency.ts';
 import { type FunctionSpec, MAIN_FUNCTIONS, WEBHOOK_FUNCTION } from '../../core/operations/functions.ts';
@@ -44,7 +44,7 @@ export interface Deployment {
   define(config: Config, artifacts: Artifacts, has: (name: string) => boolean): void;
 }
 
-const TABLE = names.ledgerTableName(DEFAULT_PREFIX);
+const TABLE = names.getLedgerTableName(DEFAULT_PREFIX);
 /** The deployment generates this key, and only Muster reads it. */
 const SELF_TEST_KEY = 'the-key-of-the-daily-self-test-0000000';
 const ARCHIVE = 'muster-archive';
@@ -77,17 +77,21 @@ export function deployMuster(
     pointInTimeRecovery: true,
   });
   if ([config, artifacts.next?.config].some((of) => of?.deployment.reserveConcurrency === false)) {
-    const name = names.leaseTableName(DEFAULT_PREFIX);
+    const name = names.getLeaseTableName(DEFAULT_PREFIX);
     services.dynamodb.createTable({ name, region, key: { partition: { name: 'name', type: 'S' } } });
   }
-  const key = services.kms.createKey({ region, usage: 'GENERATE_VERIFY_MAC', alias: names.macKeyName(DEFAULT_PREFIX) });
+  const key = services.kms.createKey({
+    region,
+    usage: 'GENERATE_VERIFY_MAC',
+    alias: names.getMacKeyAlias(DEFAULT_PREFIX),
+  });
   const secret = (which: SecretKind, value: string): string => {
-    const name = secretName(DEFAULT_PREFIX, which);
+    const name = getSecretName(DEFAULT_PREFIX, which);
     services.secrets.createSecret({ name, region, value });
     return name;
   };
   for (const kind of OPERATION_KINDS) {
-    const name = names.stateMachineName(DEFAULT_PREFIX, kind);
+    const name = names.getStateMachineName(DEFAULT_PREFIX, kind);
     const definition = (artifacts.machines[kind] ?? '').replaceAll(`\${Prefix}`, DEFAULT_PREFIX);
     const roleArn = `arn:aws:iam::${accountId}:role/${name}-machine`;
     // test/contract/machines.test.ts has them validated.
@@ -114,19 +118,19 @@ export function deployMuster(
   const homes = Object.values(config.applications).map(({ home }) => home);
   for (const of of new Set([region, ...homes])) {
     services.s3.seedBucket({
-      name: names.runbookBucketName(DEFAULT_PREFIX, accountId, of),
+      name: names.getRunbookBucketName(DEFAULT_PREFIX, accountId, of),
       region: of,
       versioning: 'Enabled',
     });
   }
   const urlOf = (name: string): string =>
-    `https://${lambda.urlHost(region, names.functionName(DEFAULT_PREFIX, name))}/`;
+    `https://${lambda.urlHost(region, names.getDeployedFunctionName(DEFAULT_PREFIX, name))}/`;
   const special: Readonly<Record<string, (config: Config) => Record<string, string>>> = {
     'deploy-guard': (of) => ({ MUSTER_CONFIGURATION: computeConfigStamp(of) }),
     archive: () => ({ MUSTER_ARCHIVE_BUCKET: ARCHIVE, MUSTER_ACCOUNT: accountId }),
     slack: (of) => ({ MUSTER_SLACK_LISTED: joinSlackUserIdsForReceiver(of) }),
     relay: () => ({
-      MUSTER_PAGES_TOPIC_ARN: `arn:aws:sns:${region}:${accountId}:${names.pagingTopicName(DEFAULT_PREFIX)}`,
+      MUSTER_PAGES_TOPIC_ARN: `arn:aws:sns:${region}:${accountId}:${names.getPagingTopicName(DEFAULT_PREFIX)}`,
     }),
     'step-isolate': getExperimentVariables,
     [SELF_TEST]: () => ({ MUSTER_RECEIVER_URL: urlOf('slack') }),
@@ -136,16 +140,18 @@ export function deployMuster(
     const source = bundles[spec.bundle];
     if (source === undefined) throw new Error(`the bundle ${spec.bundle} is not built: run npm run build`);
     lambda.define(region, {
-      name: names.functionName(DEFAULT_PREFIX, spec.name),
+      name: names.getDeployedFunctionName(DEFAULT_PREFIX, spec.name),
       source,
       constants,
       handler: 'index.handler',
       timeout_s: spec.timeout_s,
       memory_mb: spec.memory_mb,
-      retries: spec.retries,
-      maximumAge_s: spec.maximumAge_s,
+      retries: spec.maxRetries,
+      maximumAge_s: spec.maxEventAge_s,
       ...(spec.reservedConcurrency === undefined ? {} : { reservedConcurrency: spec.reservedConcurrency }),
-      ...(spec.onFailure === undefined ? {} : { onFailure: names.functionName(DEFAULT_PREFIX, spec.onFailure) }),
+      ...(spec.onFailureFunction === undefined
+        ? {}
+        : { onFailure: names.getDeployedFunctionName(DEFAULT_PREFIX, spec.onFailureFunction) }),
       environment: { ...common, ...special[spec.name]?.(of), ...spec.environment },
       // Neither Slack nor an incident tool signs AWS requests: these URLs are public, and check the callers' own signatures.
       ...(spec.name === 'slack' || row === WEBHOOK_FUNCTION ? { url: 'NONE' as const } : {}),
@@ -159,7 +165,7 @@ export function deployMuster(
   define(config, artifacts, () => true);
   if (config.deployment.webhooks) {
     const value = WEBHOOK_SECRETS.join('\n');
-    services.secrets.createSecret({ name: webhookSecretName(DEFAULT_PREFIX), region, value });
+    services.secrets.createSecret({ name: getWebhookSecretName(DEFAULT_PREFIX), region, value });
   }
   hearAlarms(services, listWatchedAlarms(config), call);
   callFunctions(
@@ -172,14 +178,14 @@ export function deployMuster(
   if (topic !== undefined) services.sns.seedTopic(topic[3] ?? '', topic[5] ?? '');
   const read = (reader: string, maximumRetryAttempts: number, maximumRecordAge_s: number): StreamMapping =>
     lambda.mapStream(region, {
-      functionName: names.functionName(DEFAULT_PREFIX, reader),
+      functionName: names.getDeployedFunctionName(DEFAULT_PREFIX, reader),
       eventSourceArn: table.streamArn ?? '',
       partitionKey: 'stream',
       batchSize: 100,
       maximumRetryAttempts,
       maximumRecordAge_s,
     });
-  // As in infra/constructs/stream.ts.
+  // As in infra/constructs/stream-mapping.ts.
   const stream = read('notify', 100, 3_600);
   const archive = read('archive', 10_000, 23 * 3_600);
   return {
@@ -202,7 +208,7 @@ function hearAlarms({ eventbridge }: RegionalServices, alarmName: readonly strin
     'detail-type': ['CloudWatch Alarm State Change'],
     detail: { alarmName, state: { value: ['ALARM'] } },
   };
-  const Arn = `arn:aws:lambda:${call.region}:${call.accountId}:function:${names.functionName(DEFAULT_PREFIX, 'watch')}`;
+  const Arn = `arn:aws:lambda:${call.region}:${call.accountId}:function:${names.getDeployedFunctionName(DEFAULT_PREFIX, 'watch')}`;
   const { operations } = eventbridge.service;
   operations['PutRule']?.({ Name: 'alarms', EventPattern: JSON.stringify(pattern) }, call);
   operations['PutTargets']?.({ Rule: 'alarms', Targets: [{ Id: 'function', Arn }] }, call);
@@ -217,7 +223,7 @@ function callFunctions(
 ): void {
   for (const spec of MAIN_FUNCTIONS) {
     if (spec.name === 'watch' && !isWatched) continue;
-    const name = names.functionName(DEFAULT_PREFIX, spec.name);
+    const name = names.getDeployedFunctionName(DEFAULT_PREFIX, spec.name);
     const arn = `arn:aws:lambda:${call.region}:${call.accountId}:function:${name}`;
     if (spec.schedule !== undefined) {
       scheduler.service.operations['CreateSchedule']?.(

@@ -1,4 +1,4 @@
-import { DEFAULT_PREFIX, functionName } from '../../core/base/names.ts';
+import { DEFAULT_PREFIX, getDeployedFunctionName } from '../../core/base/names.ts';
 import type { World } from './world.ts';
 
 /** Removes all of Muster's schedules but that of one function. With all of them, months would take hours to play. */
@@ -6,13 +6,13 @@ export async function leaveOnlySchedule(world: World, of: string): Promise<void>
   const { services, deployment } = world;
   const ours = services.scheduler.names(deployment.region).filter((name) => name.startsWith(`${DEFAULT_PREFIX}-`));
   for (const Name of ours) {
-    if (Name !== functionName(DEFAULT_PREFIX, of)) await call(world, 'DeleteSchedule', { Name });
+    if (Name !== getDeployedFunctionName(DEFAULT_PREFIX, of)) await call(world, 'DeleteSchedule', { Name });
   }
 }
 
 /** Turns the schedule of a function off, or on again. */
 export async function turnSchedule(world: World, of: string, State: 'ENABLED' | 'DISABLED'): Promise<void> {
-  const Name = functionName(DEFAULT_PREFIX, of);
+  const Name = getDeployedFunctionName(DEFAULT_PREFIX, of);
   const { Target, ScheduleExpression, FlexibleTimeWindow } = await call(world, 'GetSchedule', { Name });
   await call(world, 'UpdateSchedule', { Name, Target, ScheduleExpression, FlexibleTimeWindow, State });
 }

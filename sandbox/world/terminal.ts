@@ -34,10 +34,10 @@ export class TerminalUser {
     this.#connection = {
       url: new URL(deployment.apiUrl),
       region: deployment.region,
-      credentials: async () => keysOf(principal),
+      loadCredentials: async () => keysOf(principal),
       now_ms: () => clock.now_ms(),
       sleep: (delay_ms) => clock.sleep(delay_ms),
-      newId: () => ids.uuid(),
+      createId: () => ids.uuid(),
       send: async ({ body, ...request }) => {
         const answer = await network.send({ ...request, body: new TextEncoder().encode(body) }, caller);
         return { status: answer.status, text: new TextDecoder().decode(answer.body) };
@@ -59,7 +59,11 @@ export class TerminalUser {
       },
       isColored: false,
     };
-    const status = await runRemoteCommand(this.#connection, terminal, { text, json, watch });
+    const status = await runRemoteCommand(this.#connection, terminal, {
+      commandText: text,
+      shouldPrintJson: json,
+      shouldWatch: watch,
+    });
     return { status, out: out.join('\n'), err: err.join('\n') };
   }
 }

@@ -7,7 +7,7 @@ import { type BundleReport, bundleReport } from '../../bench/bundles.ts';
 import { bundlesText, WORTH_A_LOOK_BYTES } from '../../bench/bundles-text.ts';
 import { loadConfigOrExample } from '../../cli/artifacts.ts';
 import { ALL_FUNCTIONS, LAMBDA_BUNDLES, MAIN_FUNCTIONS } from '../../core/operations/functions.ts';
-import { packagePath } from '../../infra/package-path.ts';
+import { resolvePackagePath } from '../../infra/package-path.ts';
 import { type Bundle, buildConfigured } from '../../scripts/build.ts';
 
 /** The times depend on the machine, so these tests check only what is the same everywhere. */
@@ -52,7 +52,13 @@ test('the listed parts of a bundle add up to nearly all of it', () => {
 });
 
 test('a bundle that does not load is an error and no figure', async () => {
-  const broken = { bundle: 'broken', file: packagePath('bench/quartiles.ts'), bytes: 1, inputs: [], packages: {} };
+  const broken = {
+    bundle: 'broken',
+    file: resolvePackagePath('bench/quartiles.ts'),
+    bytes: 1,
+    inputs: [],
+    packages: {},
+  };
   await expect(bundleReport([broken], 1)).rejects.toThrow('no handler');
 });
 

@@ -85,10 +85,10 @@ describe('muster doctor --break-glass', () => {
   const connection = (status: number, text: object): MusterConnection => ({
     url: new URL('https://abc.lambda-url.us-west-2.on.aws/'),
     region: 'us-west-2',
-    credentials: async () => ({ accessKeyId: 'AKIA', secretAccessKey: 'any' }),
+    loadCredentials: async () => ({ accessKeyId: 'AKIA', secretAccessKey: 'any' }),
     now_ms: () => Date.now(),
     sleep: async () => undefined,
-    newId: () => 'id',
+    createId: () => 'id',
     send: async () => ({ status, text: JSON.stringify(text) }),
   });
   const ROLES = config((raw) => Object.assign(raw, { breakGlass: { rolesWithNamedSessions: ['on-call'] } }));

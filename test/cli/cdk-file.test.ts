@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import { writeCdkFileIfMissing } from '../../cli/cdk-file.ts';
 import { UsageError } from '../../cli/usage.ts';
-import { importNeedingCdk } from '../../cli/with-cdk.ts';
+import { importCdkDependentModule } from '../../cli/with-cdk.ts';
 
 let folder: string;
 beforeEach(async () => {
@@ -34,7 +34,7 @@ test('a draft of another name gets none', async () => {
 
 test('without CDK a command says how to install it, and another missing module is a defect', async () => {
   const missing = (name: string) =>
-    importNeedingCdk(() =>
+    importCdkDependentModule(() =>
       Promise.reject(Object.assign(new Error(`Cannot find package '${name}'`), { code: 'ERR_MODULE_NOT_FOUND' })),
     );
   await expect(missing('aws-cdk-lib')).rejects.toThrow('npm install --save-dev aws-cdk-lib constructs');

@@ -3,12 +3,12 @@ import { mkdtempSync, readdirSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { packagePath } from '../../infra/package-path.ts';
+import { resolvePackagePath } from '../../infra/package-path.ts';
 
 test('a command whose output nothing reads writes its files all the same', () => {
   const folder = mkdtempSync(join(tmpdir(), 'muster-pipe-'));
   try {
-    const command = `"${process.execPath}" "${packagePath('cli/muster.ts')}" runbook --config "${packagePath('muster.yaml')}"`;
+    const command = `"${process.execPath}" "${resolvePackagePath('cli/muster.ts')}" runbook --config "${resolvePackagePath('muster.yaml')}"`;
     const script = `{ sleep 0.2; ${command}; echo "status $?" >&2; } | true`;
     const { stderr } = spawnSync('bash', ['-c', script], { cwd: folder, encoding: 'utf8' });
     expect(stderr).toContain('status 0');

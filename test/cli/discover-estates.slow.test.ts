@@ -29,7 +29,7 @@ const TILL: Deployed = {
   dns: 'record',
   naming: 'generated',
   active: 'home',
-  isSwapped: false,
+  isBlueGreen: false,
   healthPath: '/up',
 };
 const ESTATE: Estate = {
@@ -101,7 +101,7 @@ describe('without a DNS record', () => {
 });
 
 test('of two target groups that blue/green deployments swap, the one that serves is written', async () => {
-  const estate = withTill({ isSwapped: true });
+  const estate = withTill({ isBlueGreen: true });
   const text = await discovered(estate);
   expect(text).toContain('# blue/green: this one served when it was read');
   const result = parseConfig(filledIn(text, estate));

@@ -151,7 +151,7 @@ test('names of one application stay together: one database, one ECS cluster', as
 
 test('of two target groups that CodeDeploy swaps, the one with the weight is written', async () => {
   const [orders] = await drafted([app('orders', 'acme', true)]);
-  expect(orders?.services.items[0]?.at.home.targetGroupArns[0]).toContain('targetgroup/orders-green/');
+  expect(orders?.services.items[0]?.resources.home.targetGroupArns[0]).toContain('targetgroup/orders-green/');
 });
 
 test('without the listener rules they are one application, and the database that is left over is named', async () => {

@@ -3,7 +3,7 @@ import type { ApplicationConfig } from '../../core/base/config/schema.ts';
 import type { ReadinessCheck } from '../../core/checks/check.ts';
 
 export const createContext = (app: ApplicationConfig) => ({
-  name: 'shop',
+  appName: 'shop',
   app,
   fleet: { shop: app },
   read: createDoctorReader(),

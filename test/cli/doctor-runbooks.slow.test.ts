@@ -2,7 +2,7 @@ import { PutObjectCommand, S3Client } from '@aws-sdk/client-s3';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { runDoctor } from '../../cli/doctor/doctor.ts';
 import { checkHomeRunbooks } from '../../cli/doctor/runbooks.ts';
-import { runbookBucketName } from '../../core/base/names.ts';
+import { getRunbookBucketName } from '../../core/base/names.ts';
 import { parseConfig } from '../../core/config/parse.ts';
 import { renderRunbook } from '../../core/features/runbook/runbook.ts';
 import { ACCOUNT } from '../../sandbox/world/world.ts';
@@ -30,7 +30,7 @@ describe('the runbooks at home', () => {
       expect.objectContaining({ status: 'warn', what: 'us-east-1 has no copy of the runbook of shop' }),
     );
     for (const { name } of renderRunbook(cli.world.config, 'shop')) {
-      const input = { Bucket: runbookBucketName('muster', ACCOUNT, 'us-east-1'), Key: `shop/${name}`, Body: name };
+      const input = { Bucket: getRunbookBucketName('muster', ACCOUNT, 'us-east-1'), Key: `shop/${name}`, Body: name };
       await new S3Client({ region: 'us-east-1' }).send(new PutObjectCommand(input));
     }
     expect(await check()).toMatchObject([{ status: 'ok' }]);

@@ -5,7 +5,7 @@ import { afterAll, beforeAll, beforeEach, describe, expect, test } from 'vitest'
 import { runDoctor } from '../../cli/doctor/doctor.ts';
 import type { DoctorFinding } from '../../cli/doctor/finding.ts';
 import type { DoctorReport } from '../../cli/doctor/report.ts';
-import { type SecretKind, secretName } from '../../core/base/secrets.ts';
+import { getSecretName, type SecretKind } from '../../core/base/secrets.ts';
 import { parseConfig } from '../../core/config/parse.ts';
 import { MAIN_FUNCTIONS } from '../../core/operations/functions.ts';
 import { copyTo } from '../../sandbox/world/seed-stores.ts';
@@ -35,7 +35,7 @@ const store = (secret: SecretKind, value: string): Promise<object> =>
     'us-west-2',
     'secrets-manager',
     'PutSecretValue',
-    { SecretId: secretName('muster', secret), SecretString: value },
+    { SecretId: getSecretName('muster', secret), SecretString: value },
     { name: 'person:ana', region: undefined },
   );
 

@@ -9,7 +9,12 @@ import {
   mergeInventories,
   type RegionInventory,
 } from '../../cli/discover/inventory.ts';
-import { completeListing, type Listing, partialListing, type SearchResult } from '../../cli/discover/search-result.ts';
+import {
+  type Listing,
+  type SearchResult,
+  toCompleteListing,
+  toPartialListing,
+} from '../../cli/discover/search-result.ts';
 import { NO_ANSWERS, renderConfig } from '../../cli/discover/write.ts';
 import { renderDatabase } from '../../cli/discover/write-application.ts';
 
@@ -19,7 +24,7 @@ const service = (cluster: string, name: string, targetGroupArns: string[] = []) 
   desired: 2,
   isDaemon: false,
   targetGroupArns,
-  isSwapped: false,
+  isBlueGreen: false,
 });
 const cluster = (region: string, id: string): string => `arn:aws:rds:${region}:111122223333:cluster:${id}`;
 const member = (id: string, version = '') => ({ id, arn: '', engine: '', version, globalCluster: undefined });
@@ -27,22 +32,25 @@ const global = (id: string) => ({
   id,
   engine: 'aurora-mysql',
   version: '8.0',
-  memberArns: completeListing([cluster('us-east-1', `${id}-a`), cluster('us-west-2', `${id}-b`)]),
+  memberArns: toCompleteListing([cluster('us-east-1', `${id}-a`), cluster('us-west-2', `${id}-b`)]),
   writerArn: cluster('us-east-1', `${id}-a`),
 });
 
 /** A region that was read, and where nothing is. */
 const wholeRegion = (name: string): RegionInventory =>
   Object.fromEntries(
-    Object.entries(createEmptyRegion(name)).map(([key, seen]) => [key, key === 'region' ? seen : completeListing([])]),
+    Object.entries(createEmptyRegion(name)).map(([key, seen]) => [
+      key,
+      key === 'region' ? seen : toCompleteListing([]),
+    ]),
   ) as unknown as RegionInventory;
 
 /** A region with a load balancer, a target group and a front service for each application. */
 function region(name: string, apps: readonly string[], more: Partial<RegionInventory> = {}): RegionInventory {
   return {
     ...wholeRegion(name),
-    services: completeListing(apps.map((app) => service(app, 'web', [`tg/${name}/${app}`]))),
-    targetGroups: completeListing(
+    services: toCompleteListing(apps.map((app) => service(app, 'web', [`tg/${name}/${app}`]))),
+    targetGroups: toCompleteListing(
       apps.map((app) => ({
         arn: `tg/${name}/${app}`,
         name: app,
@@ -50,7 +58,7 @@ function region(name: string, apps: readonly string[], more: Partial<RegionInven
         loadBalancerArns: [`lb/${name}/${app}`],
       })),
     ),
-    loadBalancers: completeListing(
+    loadBalancers: toCompleteListing(
       apps.map((app) => ({
         arn: `lb/${name}/${app}`,
         name: app,
@@ -72,21 +80,21 @@ function inventory(apps: readonly string[], more: Partial<Inventory> = {}): Inve
     targetZoneId: 'Z1',
     hasIpv6Alias: false,
     setIdentifier: undefined,
-    failover: undefined,
+    failoverRole: undefined,
     healthCheckId: undefined,
   });
   return {
     account: '111122223333',
     home: region('us-east-1', apps),
     standby: region('us-west-2', apps),
-    globalClusters: completeListing(apps.map(global)),
-    zones: completeListing([{ id: 'Z0', name: 'example.com', isPrivate: false }]),
-    records: completeListing(apps.map(record)),
-    healthChecks: completeListing([]),
-    controlClusters: partialListing([]),
-    stores: completeListing([]),
-    caches: completeListing([]),
-    buckets: completeListing([]),
+    globalClusters: toCompleteListing(apps.map(global)),
+    zones: toCompleteListing([{ id: 'Z0', name: 'example.com', isPrivate: false }]),
+    records: toCompleteListing(apps.map(record)),
+    healthChecks: toCompleteListing([]),
+    arcClusters: toPartialListing([]),
+    stores: toCompleteListing([]),
+    caches: toCompleteListing([]),
+    buckets: toCompleteListing([]),
     notes: [],
     ...more,
   };
@@ -109,7 +117,7 @@ test('two applications get each their own services and database', () => {
   expect(drafts.map((each) => each.name)).toEqual(['shop', 'blog']);
   for (const each of drafts) {
     expect(sure(each.database).globalCluster).toBe(each.name);
-    expect(each.services.items.map((one) => one.kind === 'ecs' && one.at.home.cluster)).toEqual([each.name]);
+    expect(each.services.items.map((one) => one.kind === 'ecs' && one.resources.home.cluster)).toEqual([each.name]);
     expect(sure(each.traffic?.standby).target).toBe(`${each.name}.us-west-2.elb.amazonaws.com`);
   }
 });
@@ -117,13 +125,13 @@ test('two applications get each their own services and database', () => {
 describe('several names', () => {
   const [record] = inventory(['shop']).records.items;
   if (record === undefined) throw new Error('shop has a record');
-  const check = { id: 'hc', host: 'flag', path: '/f', interval_s: 10, failureThreshold: 3, inverted: true };
+  const check = { id: 'hc', host: 'flag', path: '/f', interval_s: 10, failureThreshold: 3, isInverted: true };
   const pair = [
-    { ...record, setIdentifier: 'home', failover: 'PRIMARY', healthCheckId: 'hc' },
-    { ...record, setIdentifier: 'standby', failover: 'SECONDARY', target: 'shop.us-west-2.elb.amazonaws.com' },
+    { ...record, setIdentifier: 'home', failoverRole: 'PRIMARY', healthCheckId: 'hc' },
+    { ...record, setIdentifier: 'standby', failoverRole: 'SECONDARY', target: 'shop.us-west-2.elb.amazonaws.com' },
   ];
   const draftOf = (records: readonly AliasOrCname[], more: Partial<Inventory> = {}): ApplicationDraft =>
-    only(draftApplications(inventory(['shop'], { records: completeListing(records), ...more })));
+    only(draftApplications(inventory(['shop'], { records: toCompleteListing(records), ...more })));
 
   test('that lead to one load balancer are one application, the shortest first', () => {
     const draft = draftOf([{ ...record, name: 'www.shop.example.com' }, record]);
@@ -136,15 +144,15 @@ describe('several names', () => {
 
   test('that are a failover pair behind an inverted health check are moved by the flag, and by no other check', () => {
     const found = (change: object, records = pair) =>
-      draftOf(records, { healthChecks: completeListing([{ ...check, ...change }]) }).traffic.strategyDraft;
-    expect(found({})).toMatchObject({ strategy: 'stop', check: { id: 'hc' } });
-    expect(found({ inverted: false })).toEqual({ strategy: 'record' });
+      draftOf(records, { healthChecks: toCompleteListing([{ ...check, ...change }]) }).traffic.strategyDraft;
+    expect(found({})).toMatchObject({ strategy: 'stop', flagCheck: { id: 'hc' } });
+    expect(found({ isInverted: false })).toEqual({ strategy: 'record' });
     expect(found({ id: 'another' })).toEqual({ strategy: 'record' });
     expect(found({}, pair.slice(0, 1))).toEqual({ strategy: 'record' });
   });
 
   test('whose health check was not read may be moved by something else than their record sets', () => {
-    const { traffic, notes } = draftOf(pair, { healthChecks: partialListing([]) });
+    const { traffic, notes } = draftOf(pair, { healthChecks: toPartialListing([]) });
     expect(traffic.strategyDraft).toEqual({ strategy: 'record' });
     expect(notes.join()).toContain('the health check hc of shop.example.com was not read');
   });
@@ -163,7 +171,7 @@ describe('several names', () => {
       name: 'www.shop.example.com',
       healthCheckId: each.healthCheckId && 'hc2',
     }));
-    const draft = draftOf([...www, ...pair], { healthChecks: completeListing([check, { ...check, id: 'hc2' }]) });
+    const draft = draftOf([...www, ...pair], { healthChecks: toCompleteListing([check, { ...check, id: 'hc2' }]) });
     expect(draft.traffic).toMatchObject({ record: { value: 'shop.example.com' }, additionalNames: [] });
     expect(draft.notes.join()).toMatch(/www\.shop\.example\.com leads to the same load balancer.*not moved/);
   });
@@ -171,7 +179,7 @@ describe('several names', () => {
   test('of a private zone draft no application; of a zone that was not read, the zone is a question', () => {
     const inside = { ...record, zoneId: 'Z1' };
     const zones = [...inventory([]).zones.items, { id: 'Z1', name: 'example.com', isPrivate: true }];
-    expect(sure(draftOf([inside, record], { zones: completeListing(zones) }).traffic?.zoneId)).toBe('Z0');
+    expect(sure(draftOf([inside, record], { zones: toCompleteListing(zones) }).traffic?.zoneId)).toBe('Z0');
     expect(draftOf([inside, record]).traffic?.zoneId).toEqual({ kind: 'not seen', candidates: ['Z1', 'Z0'] });
   });
 });
@@ -180,7 +188,7 @@ test('services in the cluster of the front service belong to it, unless they are
   const others = [service('shop', 'worker'), service('shop', 'other', ['tg/us-east-1/other'])];
   const both = (name: string): RegionInventory => {
     const at = region(name, ['shop']);
-    return { ...at, services: completeListing([...others, ...at.services.items]) };
+    return { ...at, services: toCompleteListing([...others, ...at.services.items]) };
   };
   const draft = only(draftApplications(inventory(['shop'], { home: both('us-east-1'), standby: both('us-west-2') })));
   expect(draft.services.items.map((each) => each.name)).toEqual(['web', 'worker']);
@@ -192,24 +200,24 @@ describe('a service without a counterpart', () => {
     only(draftApplications(inventory(['shop'], { standby: region('us-west-2', ['shop'], { services }) })));
 
   test('is a note where there surely is none', () => {
-    const draft = draftOf(completeListing([]));
+    const draft = draftOf(toCompleteListing([]));
     expect(draft.services.items).toEqual([]);
     expect(draft.notes.join('\n')).toContain('shop/web is in home only');
   });
 
   test('is a question where one has another name, the likeliest first', () => {
-    const draft = draftOf(completeListing([service('oregon', 'cron'), service('oregon', 'web')]));
+    const draft = draftOf(toCompleteListing([service('oregon', 'cron'), service('oregon', 'web')]));
     const candidates = ['oregon/web', 'oregon/cron'];
-    expect(draft.services.items[0]?.at.standby).toEqual({ kind: 'not seen', candidates });
+    expect(draft.services.items[0]?.resources.standby).toEqual({ kind: 'not seen', candidates });
     expect(draft.notes).toEqual([]);
   });
 
   test('is a question where two could be one', () => {
     const named = ['web-use1', 'web-us-east-1'].map((name) => service('shop', name));
-    const home = region('us-east-1', [], { services: completeListing(named) });
-    const standby = region('us-west-2', [], { services: completeListing([service('shop', 'web-usw2')]) });
+    const home = region('us-east-1', [], { services: toCompleteListing(named) });
+    const standby = region('us-west-2', [], { services: toCompleteListing([service('shop', 'web-usw2')]) });
     const draft = only(draftApplications(inventory([], { home, standby })));
-    expect(draft.services.items.map((each) => each.at.standby)).toEqual(
+    expect(draft.services.items.map((each) => each.resources.standby)).toEqual(
       named.map(() => ({ kind: 'not seen', candidates: ['shop/web-usw2'] })),
     );
   });
@@ -219,7 +227,7 @@ test('a DAEMON service is noted and not scaled', () => {
   const agent = { ...service('shop', 'agent'), isDaemon: true };
   const both = (name: string): RegionInventory => {
     const at = region(name, ['shop']);
-    return { ...at, services: completeListing([agent, ...at.services.items]) };
+    return { ...at, services: toCompleteListing([agent, ...at.services.items]) };
   };
   const draft = only(draftApplications(inventory(['shop'], { home: both('us-east-1'), standby: both('us-west-2') })));
   expect(draft.services.items.map((each) => each.name)).toEqual(['web']);
@@ -234,15 +242,15 @@ describe('bounds', () => {
   test('are those of the scaling target, the desired count where there surely is none, and else a question', () => {
     const active = (scalingTargets: RegionInventory['scalingTargets']) =>
       draftOf({ scalingTargets }).services.items[0]?.active;
-    expect(sure(active(partialListing([target])))).toEqual({ min: 1, desired: 2, max: 9 });
-    expect(sure(active(completeListing([])))).toEqual({ min: 2, desired: 2, max: 2, isFixed: true });
-    expect(active(partialListing([]))).toMatchObject({ kind: 'not seen' });
+    expect(sure(active(toPartialListing([target])))).toEqual({ min: 1, desired: 2, max: 9 });
+    expect(sure(active(toCompleteListing([])))).toEqual({ min: 2, desired: 2, max: 2, isFixed: true });
+    expect(active(toPartialListing([]))).toMatchObject({ kind: 'not seen' });
   });
 
   test('that are suspended, or changed by a scheduled action, are noted', () => {
     const notes = draftOf({
-      scalingTargets: completeListing([{ ...target, suspendedProcesses: ['DynamicScalingOutSuspended'] }]),
-      scheduledActions: completeListing([{ name: 'evening', targetName: 'shop/web' }]),
+      scalingTargets: toCompleteListing([{ ...target, suspendedProcesses: ['DynamicScalingOutSuspended'] }]),
+      scheduledActions: toCompleteListing([{ name: 'evening', targetName: 'shop/web' }]),
     }).notes.join('\n');
     expect(notes).toContain('scaling of shop/web in us-east-1 is suspended now (DynamicScalingOutSuspended)');
     expect(notes).toContain('scheduled actions change the bounds of shop/web in us-east-1 (evening)');
@@ -255,43 +263,43 @@ describe('the database', () => {
 
   test.each([
     ['home', 'databaseClusters'],
-    ['home', 'unmoved'],
+    ['home', 'unmovedResources'],
     ['standby', 'databaseClusters'],
-    ['standby', 'unmoved'],
+    ['standby', 'unmovedResources'],
   ] as const)('is not called absent if the list %s.%s could not be read', (side, list) => {
-    const unread = { ...inventory(['shop'])[side], [list]: partialListing([]) };
-    expect(databaseOf(completeListing([]), { [side]: unread }).kind).toBe('not seen');
+    const unread = { ...inventory(['shop'])[side], [list]: toPartialListing([]) };
+    expect(databaseOf(toCompleteListing([]), { [side]: unread }).kind).toBe('not seen');
   });
 
   test('is absent although Terraform state has a queue, which the account is not asked for', () => {
-    const account = inventory(['shop'], { globalClusters: completeListing([]) });
-    const unmoved = partialListing([{ kind: 'aws_sqs_queue' as const, name: 'jobs' }]);
-    const merged = mergeInventories(account, { ...account, home: { ...account.home, unmoved } });
+    const account = inventory(['shop'], { globalClusters: toCompleteListing([]) });
+    const unmoved = toPartialListing([{ kind: 'aws_sqs_queue' as const, name: 'jobs' }]);
+    const merged = mergeInventories(account, { ...account, home: { ...account.home, unmovedResources: unmoved } });
     expect(only(draftApplications(merged)).database.kind).toBe('absent');
   });
 
   test('with an unclear name is left to a person, with the candidates', () => {
-    const globalClusters = completeListing([global('alpha'), global('beta')]);
+    const globalClusters = toCompleteListing([global('alpha'), global('beta')]);
     for (const each of draftApplications(inventory(['shop', 'blog'], { globalClusters })))
       expect(each.database).toEqual({ kind: 'not seen', candidates: ['alpha', 'beta'] });
   });
 
   test('that is the only one belongs to the only application', () => {
-    expect(sure(databaseOf(completeListing([global('alpha')])))).toMatchObject({
+    expect(sure(databaseOf(toCompleteListing([global('alpha')])))).toMatchObject({
       globalCluster: 'alpha',
       home: { value: 'alpha-a' },
     });
   });
 
   test('of another engine than Aurora is none', () => {
-    expect(databaseOf(completeListing([{ ...global('shop'), engine: 'docdb' }]))).toEqual({ kind: 'absent' });
+    expect(databaseOf(toCompleteListing([{ ...global('shop'), engine: 'docdb' }]))).toEqual({ kind: 'absent' });
   });
 
   test('whose members were not seen has their clusters as candidates', () => {
-    const databaseClusters = partialListing([member('orders')]);
+    const databaseClusters = toPartialListing([member('orders')]);
     const home = region('us-east-1', ['shop'], { databaseClusters });
-    const empty = { ...global('shop'), memberArns: partialListing([]), writerArn: undefined };
-    expect(databaseOf(partialListing([empty]), { home })).toMatchObject({
+    const empty = { ...global('shop'), memberArns: toPartialListing([]), writerArn: undefined };
+    expect(databaseOf(toPartialListing([empty]), { home })).toMatchObject({
       value: {
         globalCluster: 'shop',
         home: { kind: 'not seen', candidates: ['orders'] },
@@ -301,11 +309,11 @@ describe('the database', () => {
   });
 
   test('whose instances at home have names of their own gets them written down', () => {
-    const databaseClusters = completeListing([
-      { ...member('shop-a'), instances: ['shop-a-1', 'shopstack-writer1a2b'] },
+    const databaseClusters = toCompleteListing([
+      { ...member('shop-a'), instanceIds: ['shop-a-1', 'shopstack-writer1a2b'] },
     ]);
     const found = inventory(['shop'], {
-      globalClusters: completeListing([global('shop')]),
+      globalClusters: toCompleteListing([global('shop')]),
       home: region('us-east-1', ['shop'], { databaseClusters }),
     });
     const lines = renderDatabase(only(draftApplications(found)), { home: 'us-east-1', standby: 'us-west-2' });
@@ -314,9 +322,9 @@ describe('the database', () => {
 
   test('whose writer is elsewhere, or whose versions differ, is noted', () => {
     const turned = { ...global('shop'), writerArn: cluster('us-west-2', 'shop-b') };
-    const versions = (id: string, version: string) => ({ databaseClusters: completeListing([member(id, version)]) });
+    const versions = (id: string, version: string) => ({ databaseClusters: toCompleteListing([member(id, version)]) });
     const found = inventory(['shop'], {
-      globalClusters: completeListing([turned]),
+      globalClusters: toCompleteListing([turned]),
       home: region('us-east-1', ['shop'], versions('shop-a', '8.0.1')),
       standby: region('us-west-2', ['shop'], versions('shop-b', '8.0.2')),
     });
@@ -328,8 +336,8 @@ describe('the database', () => {
 
 test('an EC2 group behind the load balancer is a service of kind ec2', () => {
   const group = (name: string, arn: string) =>
-    completeListing([{ name, min: 1, desired: 2, max: 4, targetGroupArns: [arn], suspendedProcesses: ['Launch'] }]);
-  const services = completeListing<EcsService>([]);
+    toCompleteListing([{ name, min: 1, desired: 2, max: 4, targetGroupArns: [arn], suspendedProcesses: ['Launch'] }]);
+  const services = toCompleteListing<EcsService>([]);
   const found = inventory(['shop'], {
     home: region('us-east-1', ['shop'], { services, scalingGroups: group('shop-use1', 'tg/us-east-1/shop') }),
     standby: region('us-west-2', ['shop'], { services, scalingGroups: group('shop-usw2', 'tg/us-west-2/shop') }),
@@ -339,7 +347,7 @@ test('an EC2 group behind the load balancer is a service of kind ec2', () => {
     {
       kind: 'ec2',
       name: 'shop',
-      at: { home: { name: 'shop-use1' }, standby: { value: { name: 'shop-usw2' } } },
+      resources: { home: { name: 'shop-use1' }, standby: { value: { name: 'shop-usw2' } } },
       active: { value: { min: 1, desired: 2, max: 4 } },
     },
   ]);
@@ -360,8 +368,8 @@ describe('a list that is not whole never makes anything absent', () => {
     const [where = '', key = ''] = name.split(' ');
     const without =
       where === 'account'
-        ? { ...full, [key]: partialListing([]) }
-        : { ...full, [where]: { ...full[where as 'home' | 'standby'], [key]: partialListing([]) } };
+        ? { ...full, [key]: toPartialListing([]) }
+        : { ...full, [where]: { ...full[where as 'home' | 'standby'], [key]: toPartialListing([]) } };
     const drafts = draftApplications(without);
     const pair = { home: 'us-east-1', standby: 'us-west-2' };
     const sources = { pair, inventory: without, failedReads: [], stateFiles: [] };

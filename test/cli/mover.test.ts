@@ -2,8 +2,8 @@ import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { type ControlCluster, createEmptyInventory, type HealthCheck } from '../../cli/discover/inventory.ts';
-import { completeListing, partialListing, toKnownResult } from '../../cli/discover/search-result.ts';
+import { type ArcCluster, createEmptyInventory, type HealthCheck } from '../../cli/discover/inventory.ts';
+import { toCompleteListing, toKnownResult, toPartialListing } from '../../cli/discover/search-result.ts';
 import { detectTrafficStrategy, type StrategyDraft } from '../../cli/discover/strategy.ts';
 import { readTerraform } from '../../cli/discover/terraform.ts';
 import { renderTraffic } from '../../cli/discover/write-traffic.ts';
@@ -11,28 +11,32 @@ import { renderTraffic } from '../../cli/discover/write-traffic.ts';
 const PAIR = { home: 'us-east-1', standby: 'us-west-2' };
 const RECORD = { zoneId: 'Z0', name: 'shop.example.com', target: 'shop', targetZoneId: 'Z1', hasIpv6Alias: false };
 const check = (id: string, change: Partial<HealthCheck> = {}): HealthCheck => ({
-  ...{ id, host: 'shop', path: '/f', interval_s: 10, failureThreshold: 3, inverted: false },
+  ...{ id, host: 'shop', path: '/f', interval_s: 10, failureThreshold: 3, isInverted: false },
   ...change,
 });
 
 /** The mover of a failover pair that follows these checks. */
 const pairWith = (checks: readonly HealthCheck[], primary: string, secondary?: string): StrategyDraft =>
   detectTrafficStrategy(
-    { ...RECORD, setIdentifier: 'home', failover: 'PRIMARY', healthCheckId: primary },
-    { ...RECORD, setIdentifier: 'standby', failover: 'SECONDARY', healthCheckId: secondary },
-    completeListing(checks),
+    { ...RECORD, setIdentifier: 'home', failoverRole: 'PRIMARY', healthCheckId: primary },
+    { ...RECORD, setIdentifier: 'standby', failoverRole: 'SECONDARY', healthCheckId: secondary },
+    toCompleteListing(checks),
   );
 
 test('a calculated check has the flag’s check and the team’s own check of home', () => {
   const found = (children: string[], healthThreshold = children.length) =>
     pairWith(
-      [check('flag', { inverted: true }), check('own'), check('both', { calculated: { children, healthThreshold } })],
+      [
+        check('flag', { isInverted: true }),
+        check('own'),
+        check('both', { calculated: { childCheckIds: children, healthThreshold } }),
+      ],
       'both',
     );
-  const stop = { strategy: 'stop', check: { id: 'flag' } };
-  expect(found(['flag', 'own'])).toMatchObject({ ...stop, homeCheck: { kind: 'known', value: 'own' } });
-  expect(found(['flag', 'own', 'more'])).toMatchObject({ ...stop, homeCheck: { candidates: ['own', 'more'] } });
-  expect(found(['flag'])).not.toHaveProperty('homeCheck');
+  const stop = { strategy: 'stop', flagCheck: { id: 'flag' } };
+  expect(found(['flag', 'own'])).toMatchObject({ ...stop, homeCheckId: { kind: 'known', value: 'own' } });
+  expect(found(['flag', 'own', 'more'])).toMatchObject({ ...stop, homeCheckId: { candidates: ['own', 'more'] } });
+  expect(found(['flag'])).not.toHaveProperty('homeCheckId');
   // The flag alone would not make PRIMARY unhealthy.
   expect(found(['flag', 'own'], 1)).toEqual({ strategy: 'record' });
   expect(found(['own'])).toEqual({ strategy: 'record' });
@@ -44,7 +48,7 @@ const ENDPOINTS = ['us-east-1', 'us-west-2', 'eu-west-1', 'ap-northeast-1', 'ap-
   (region) => `https://0abc.route53-recovery-cluster.${region}.amazonaws.com/v1`,
 );
 const CONTROLLED = ['home1', 'standby1'].map((id) => check(id, { routingControlArn: control(id) }));
-const linesOf = (mover: StrategyDraft, controlClusters: readonly ControlCluster[] = []): string => {
+const linesOf = (mover: StrategyDraft, controlClusters: readonly ArcCluster[] = []): string => {
   const traffic = {
     record: toKnownResult('shop.example.com'),
     isRecordFromCertificate: false,
@@ -53,8 +57,8 @@ const linesOf = (mover: StrategyDraft, controlClusters: readonly ControlCluster[
     strategyDraft: mover,
   };
   const target = toKnownResult({ target: 'shop', zoneId: 'Z1' });
-  const found = { ...createEmptyInventory(PAIR), controlClusters: partialListing(controlClusters) };
-  return renderTraffic({ ...traffic, home: target, standby: target, ipv6: false }, PAIR, found).join('\n');
+  const found = { ...createEmptyInventory(PAIR), arcClusters: toPartialListing(controlClusters) };
+  return renderTraffic({ ...traffic, home: target, standby: target, hasIpv6Alias: false }, PAIR, found).join('\n');
 };
 
 test('routing controls are written, and their endpoints as soon as a source names the cluster', () => {
@@ -93,7 +97,7 @@ test('Terraform state tells routing controls, calculated checks and the endpoint
   const found = await readTerraform([file], PAIR).finally(() => rm(folder, { recursive: true }));
   expect(found.healthChecks.items).toMatchObject([
     { routingControlArn: control('home1'), calculated: undefined },
-    { routingControlArn: undefined, calculated: { children: ['flag', 'own'], healthThreshold: 2 } },
+    { routingControlArn: undefined, calculated: { childCheckIds: ['flag', 'own'], healthThreshold: 2 } },
   ]);
-  expect(found.controlClusters.items).toEqual([{ arn, endpoints: ENDPOINTS, controlPanelArns: [PANEL] }]);
+  expect(found.arcClusters.items).toEqual([{ arn, endpoints: ENDPOINTS, controlPanelArns: [PANEL] }]);
 });

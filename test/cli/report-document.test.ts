@@ -11,7 +11,7 @@ import { config, ID, over } from '../core/messages-world.ts';
 /** The command as it is typed; Muster's function URL answers what it is made to. */
 const WHERE = ['--region', 'us-west-2', '--url', 'https://muster.lambda-url.us-west-2.on.aws/'];
 const streams = over();
-const history = { events: streams.events(), votes: streams.votes(), head: 'MAC' };
+const history = { events: streams.events(), votes: streams.votes(), headMac: 'MAC' };
 const report = buildReport(streams.operation(), history, config, { findings: [], pastRuns: [] }, digest);
 
 let folder: string;

@@ -3,7 +3,7 @@ import { mkdtemp, readFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { dirname, join, resolve } from 'node:path';
 import { expect, test } from 'vitest';
-import { writeDraftConfigFile } from '../../cli/discover/schema-link.ts';
+import { writeDraftConfigFile } from '../../cli/discover/write-draft.ts';
 
 test('a written muster.yaml names a schema that is there, wherever the file lies', async () => {
   const file = join(await mkdtemp(join(tmpdir(), 'muster-')), 'muster.yaml');

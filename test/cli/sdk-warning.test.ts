@@ -1,12 +1,12 @@
 import { spawnSync } from 'node:child_process';
 import { expect, test } from 'vitest';
-import { packagePath } from '../../infra/package-path.ts';
+import { resolvePackagePath } from '../../infra/package-path.ts';
 
 test('the SDK’s warning of an old Node is one line, once, and other warnings stay as they are', () => {
   const sdk =
     'NodeVersionSupportWarning: The AWS SDK\\nwill require node >=22.\\n\\nTo continue, upgrade.\\nMore: a.co';
   const script = `
-    import { shortenSdkWarning } from ${JSON.stringify(packagePath('cli/sdk-warning.ts'))};
+    import { shortenSdkWarning } from ${JSON.stringify(resolvePackagePath('cli/sdk-warning.ts'))};
     shortenSdkWarning();
     for (const copy of [1, 2]) process.emitWarning('${sdk}');
     process.emitWarning('another', 'Other');`;

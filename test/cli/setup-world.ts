@@ -4,9 +4,9 @@ import { join } from 'node:path';
 import { setTimeout } from 'node:timers/promises';
 import { vi } from 'vitest';
 import { loadArtifacts, loadConfigOrExample } from '../../cli/artifacts.ts';
-import { PromptCancelled } from '../../cli/questions.ts';
+import { PromptCancelled } from '../../cli/prompt.ts';
 import { setupCommand } from '../../cli/setup/setup.ts';
-import { type SecretKind, secretName } from '../../core/base/secrets.ts';
+import { getSecretName, type SecretKind } from '../../core/base/secrets.ts';
 import { LiveClock } from '../../sandbox/ports/clock.ts';
 import { slackPort } from '../../sandbox/ports/forward.ts';
 import { createWorld } from '../../sandbox/world/world.ts';
@@ -106,14 +106,14 @@ export async function openSetupWorld() {
     read: () => readFile(file, 'utf8'),
     stored: () =>
       (['signing', 'botToken'] as const).map((secret) =>
-        world.services.secrets.valueIn(REGION, secretName('muster', secret)),
+        world.services.secrets.valueIn(REGION, getSecretName('muster', secret)),
       ),
     store: (secret: SecretKind, SecretString: string) =>
       world.endpoint.invoke(
         REGION,
         'secrets-manager',
         'PutSecretValue',
-        { SecretId: secretName('muster', secret), SecretString },
+        { SecretId: getSecretName('muster', secret), SecretString },
         CALLER,
       ),
     close: async () => {

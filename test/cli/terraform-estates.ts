@@ -29,7 +29,7 @@ export interface Deployed {
   readonly naming: Naming;
   readonly active: Side;
   /** Of `ecs`: the last deployment has swapped the target group that Terraform made it with for the other one. */
-  readonly isSwapped: boolean;
+  readonly isBlueGreen: boolean;
   readonly healthPath: string;
 }
 export interface Running {
@@ -89,7 +89,7 @@ const deployed = (name: string): fc.Arbitrary<Deployed> =>
       dns: fc.constantFrom('record' as const, 'certificate' as const, 'wildcard' as const, 'none' as const),
       naming: fc.constantFrom('same' as const, 'by-region' as const, 'generated' as const),
       active: fc.constantFrom('home' as const, 'home' as const, 'standby' as const),
-      isSwapped: kind === 'ecs' ? fc.boolean() : fc.constant(false),
+      isBlueGreen: kind === 'ecs' ? fc.boolean() : fc.constant(false),
       healthPath: fc.constantFrom('/', '/healthz', '/up?deep=1'),
     }),
   );

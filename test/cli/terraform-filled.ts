@@ -69,7 +69,7 @@ export async function discovered(estate: Estate): Promise<string> {
         return file;
       }),
     );
-    const survey = await runDiscovery({ pair: estate, stateFiles, offline: true }, NO_ANSWERS);
+    const survey = await runDiscovery({ pair: estate, stateFiles, isOffline: true }, NO_ANSWERS);
     if (typeof survey === 'number') throw new Error(`it ended with status ${survey}`);
     return survey.text;
   } finally {

@@ -106,13 +106,13 @@ const ANSWERS = {
   slackTeamId: 'T0TEAM',
   slackAppId: 'A0APP',
   slackChannelId: 'C0CHANNEL',
-  people: ['ana', 'bo', 'chen'].map((id) => ({ id, name: id, slack: [`U0${id.toUpperCase()}`] })),
+  people: ['ana', 'bo', 'chen'].map((id) => ({ id, name: id, slackUserIds: [`U0${id.toUpperCase()}`] })),
 };
 
 /** Returns what `muster discover --offline` makes of a file, or of standard input. */
 export async function draftFile(file: string) {
   const survey = await runDiscovery(
-    { pair: { home: HOME, standby: STANDBY }, stateFiles: [file], offline: true },
+    { pair: { home: HOME, standby: STANDBY }, stateFiles: [file], isOffline: true },
     ANSWERS,
   );
   if (typeof survey === 'number') throw new Error(`it ended with status ${survey}`);

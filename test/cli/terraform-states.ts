@@ -119,7 +119,7 @@ function balancerOf(app: Deployed, estate: Estate, side: Side): readonly Typed[]
     { arn: `${targetGroupArn}old`, weight: 0 },
     { arn: targetGroupArn, weight: 100 },
   ];
-  const forward = app.isSwapped
+  const forward = app.isBlueGreen
     ? { type: 'forward', target_group_arn: '', forward: [{ target_group: weighted }] }
     : { type: 'forward', target_group_arn: targetGroupArn };
   return [
@@ -186,7 +186,7 @@ function servicesOf(app: Deployed, estate: Estate, side: Side): readonly Typed[]
     });
   }
   // The state has the service as it was made, whatever was deployed since.
-  const groups = app.isSwapped
+  const groups = app.isBlueGreen
     ? {
         target_group_arn: `${targetGroupArn}old`,
         advanced_configuration: [{ alternate_target_group_arn: targetGroupArn }],

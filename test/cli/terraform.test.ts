@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { draftApplications } from '../../cli/discover/draft.ts';
 import { createEmptyRegion, type Inventory, mergeInventories } from '../../cli/discover/inventory.ts';
-import { completeListing, partialListing } from '../../cli/discover/search-result.ts';
+import { toCompleteListing, toPartialListing } from '../../cli/discover/search-result.ts';
 import { readTerraform } from '../../cli/discover/terraform.ts';
 import { renderConfig } from '../../cli/discover/write.ts';
 import { parseConfig } from '../../core/config/parse.ts';
@@ -28,7 +28,7 @@ const ANSWERS = {
   slackTeamId: 'T0TEAM',
   slackAppId: 'A0APP',
   slackChannelId: 'C0CHANNEL',
-  people: ['ana', 'bo'].map((id) => ({ id, name: id, slack: [`U0${id.toUpperCase()}`] })),
+  people: ['ana', 'bo'].map((id) => ({ id, name: id, slackUserIds: [`U0${id.toUpperCase()}`] })),
 };
 
 test('a whole application is known from its state file, paired although each region has its own names', async () => {
@@ -105,11 +105,11 @@ test('the account is believed before the state, which only adds to it', async ()
     desired: 9,
     isDaemon: false,
     targetGroupArns: [],
-    isSwapped: false,
+    isBlueGreen: false,
   };
-  const home = { ...createEmptyRegion('eu-west-1'), services: completeListing([service]) };
-  const both = mergeInventories({ ...state, home, globalClusters: partialListing([]) }, state);
-  expect(both.home.services).toEqual(completeListing([service]));
+  const home = { ...createEmptyRegion('eu-west-1'), services: toCompleteListing([service]) };
+  const both = mergeInventories({ ...state, home, globalClusters: toPartialListing([]) }, state);
+  expect(both.home.services).toEqual(toCompleteListing([service]));
   expect(both.home.loadBalancers.items).toHaveLength(1);
   expect(both.globalClusters.items.map((each) => each.id)).toEqual(['till']);
 });
@@ -364,8 +364,8 @@ describe('state as it is after a first apply, or in another shape', () => {
   test('the account is that of the ARNs; credentials of a different account get a note, and its lists prove nothing', async () => {
     const state = await read(STATE);
     expect(state.account).toBe('111122223333');
-    const account = { ...state, account: '444455556666', globalClusters: completeListing([]) };
-    const both = mergeInventories(account, { ...state, globalClusters: partialListing([]) });
+    const account = { ...state, account: '444455556666', globalClusters: toCompleteListing([]) };
+    const both = mergeInventories(account, { ...state, globalClusters: toPartialListing([]) });
     expect(both).toMatchObject({ account: '444455556666', globalClusters: { isComplete: false } });
     expect(both.notes.join()).toContain('the Terraform state is of account 111122223333');
     const about = { pair: PAIR, account: both.account, inventory: both, failedReads: [], stateFiles: ['a.tfstate'] };

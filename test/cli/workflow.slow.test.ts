@@ -4,7 +4,7 @@ import { dirname, join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { parse } from 'yaml';
 import { loadArtifacts } from '../../cli/artifacts.ts';
-import { secretName } from '../../core/base/secrets.ts';
+import { getSecretName } from '../../core/base/secrets.ts';
 import { prose } from '../contract/markdown.ts';
 import { ROOT } from '../contract/sources.ts';
 import { unzip } from '../infra/unzip.ts';
@@ -45,7 +45,7 @@ beforeAll(async () => {
     ['signing', signingSecret],
     ['botToken', botToken],
   ] as const) {
-    const input = { SecretId: secretName('muster', secret), SecretString: value };
+    const input = { SecretId: getSecretName('muster', secret), SecretString: value };
     await cli.world.endpoint.invoke('us-west-2', 'secrets-manager', 'PutSecretValue', input, {
       name: 'person:ana',
       region: undefined,

@@ -34,12 +34,12 @@ async function watched(answers: readonly Answer[], json = false) {
   const connection: MusterConnection = {
     url: new URL('https://abc.lambda-url.us-west-2.on.aws/'),
     region: 'us-west-2',
-    credentials: async () => ({ accessKeyId: 'AKIA', secretAccessKey: 'any' }),
+    loadCredentials: async () => ({ accessKeyId: 'AKIA', secretAccessKey: 'any' }),
     now_ms: () => now_ms,
     sleep: async (delay_ms) => {
       now_ms += delay_ms;
     },
-    newId: () => String(asked.length),
+    createId: () => String(asked.length),
     send: async ({ body }) => {
       const answer = answers[Math.min(asked.length, answers.length - 1)] ?? BROKEN;
       asked.push(new URLSearchParams((JSON.parse(body) as { body: string }).body).get('text'));
@@ -55,7 +55,11 @@ async function watched(answers: readonly Answer[], json = false) {
     isColored: false,
   };
   const began_ms = now_ms;
-  const status = await runRemoteCommand(connection, terminal, { text: 'watch shop', json, watch: true });
+  const status = await runRemoteCommand(connection, terminal, {
+    commandText: 'watch shop',
+    shouldPrintJson: json,
+    shouldWatch: true,
+  });
   return { status, out, err, asked, took_min: (now_ms - began_ms) / 60_000 };
 }
 

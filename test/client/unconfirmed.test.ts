@@ -8,10 +8,10 @@ test('an input that ends before the dialog is confirmed sends nothing, and the p
   const connection: MusterConnection = {
     url: new URL('https://abc.lambda-url.us-west-2.on.aws/'),
     region: 'us-west-2',
-    credentials: async () => ({ accessKeyId: 'AKIA', secretAccessKey: 'any' }),
+    loadCredentials: async () => ({ accessKeyId: 'AKIA', secretAccessKey: 'any' }),
     now_ms: () => 0,
     sleep: async () => undefined,
-    newId: () => 'id',
+    createId: () => 'id',
     send: async () => {
       sent += 1;
       return { status: 200, text: JSON.stringify({ said: [], answer: null, view }) };
@@ -25,7 +25,13 @@ test('an input that ends before the dialog is confirmed sends nothing, and the p
     prompt: async () => undefined,
     isColored: false,
   };
-  expect(await runRemoteCommand(connection, terminal, { text: 'promote shop', json: false, watch: true })).toBe(1);
+  expect(
+    await runRemoteCommand(connection, terminal, {
+      commandText: 'promote shop',
+      shouldPrintJson: false,
+      shouldWatch: true,
+    }),
+  ).toBe(1);
   expect(sent).toBe(1);
   expect(complaints).toEqual([expect.stringMatching(/^not confirmed, .*standard input$/)]);
 });

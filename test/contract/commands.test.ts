@@ -3,9 +3,9 @@ import { OPERATION_KINDS } from '../../core/base/kinds.ts';
 import {
   COMMANDS,
   type CommandSpec,
-  commandOpensModal,
   findCommandByModal,
   formatHelp,
+  opensCommandModal,
   parseCommand,
 } from '../../core/slack/commands.ts';
 import { needsConfirmationModal } from '../../core/slack/inbound.ts';
@@ -52,7 +52,7 @@ describe.each(rows)('/dr $name', (row) => {
   });
 
   test('opens its dialog, and no other', () => {
-    expect([commandOpensModal(name), commandOpensModal(`  ${name.toUpperCase()} shop`)]).toEqual(
+    expect([opensCommandModal(name), opensCommandModal(`  ${name.toUpperCase()} shop`)]).toEqual(
       row.dialog === undefined && !(row.vote !== undefined && needsConfirmationModal(row.vote))
         ? [false, false]
         : [true, true],
@@ -125,7 +125,7 @@ test('this test finds files that do', () => {
 
 test('every feature with dialogs is registered', () => {
   const named = sources().flatMap(({ path, text }) =>
-    path.startsWith('lambdas/features/') ? [...text.matchAll(/export const (\w+): FeatureModalLookup/g)] : [],
+    path.startsWith('lambdas/features/') ? [...text.matchAll(/export const (\w+): FindFeatureModal/g)] : [],
   );
   const table = sources().find(({ path }) => path === 'lambdas/functions/modals.ts')?.text ?? '';
   expect(named.length).toBeGreaterThan(1);

@@ -97,7 +97,9 @@ test('each step has a folder that says what it is, and one that does it', () => 
   const foldersIn = (module: string): string[] =>
     readdirSync(new URL(module, ROOT), { withFileTypes: true }).flatMap((one) => (one.isDirectory() ? [one.name] : []));
   // A team's own steps differ only in their point, so they share a folder.
-  const ids = [...new Set(STEP_DEFINITIONS.map(({ id, point }) => (point === undefined ? id : 'own')))].sort();
+  const ids = [
+    ...new Set(STEP_DEFINITIONS.map(({ id, ownStepPoint: point }) => (point === undefined ? id : 'own'))),
+  ].sort();
   expect(foldersIn('core/steps/').sort()).toEqual(ids);
   expect(foldersIn('lambdas/steps/').sort()).toEqual(ids);
 });

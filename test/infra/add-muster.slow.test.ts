@@ -7,12 +7,12 @@ import { afterAll, beforeAll, expect, test, vi } from 'vitest';
 import { loadConfigOrExample } from '../../cli/artifacts.ts';
 import { addMuster } from '../../infra/add-muster.ts';
 import { createMusterApp } from '../../infra/muster-app.ts';
-import { packagePath } from '../../infra/package-path.ts';
+import { resolvePackagePath } from '../../infra/package-path.ts';
 import { buildDeployed } from '../../scripts/build.ts';
 
 /** Muster's stacks in a team's own CDK app, and the flags of `cdk deploy` that come by the app's context. */
 const folder = mkdtempSync(join(tmpdir(), 'muster-add-'));
-const options = { config: packagePath('muster.yaml') };
+const options = { config: resolvePackagePath('muster.yaml') };
 /** The templates of `muster app`, by stack, and the feature flags that a new CDK app sets. */
 let alone: Readonly<Record<string, object>>;
 let recommended: Readonly<Record<string, unknown>>;
@@ -61,7 +61,7 @@ test('tags are on Muster’s stacks alone', () => {
 });
 
 test('every problem of muster.yaml is in the error', () => {
-  const broken = packagePath('package.json');
+  const broken = resolvePackagePath('package.json');
   expect(() => addMuster(appWith('broken'), { config: broken })).toThrow(/applications/);
 });
 

@@ -1,5 +1,5 @@
-import { SECRET_NAME_SUFFIXES, type SecretKind, secretName } from '../../core/base/secrets.ts';
-import { listDependentActions } from '../../infra/grants/dependent.ts';
+import { getSecretName, SECRET_NAME_SUFFIXES, type SecretKind } from '../../core/base/secrets.ts';
+import { listDependentActions } from '../../infra/grants/dependent-actions.ts';
 import { ACCOUNT } from '../../sandbox/world/world.ts';
 import type { CallRecord } from '../../simulator/aws/faults.ts';
 import { anywhere, arn, ask, CALLED, type Input, type Known, type Rights, text } from './asked.ts';
@@ -148,7 +148,7 @@ const RIGHTS: Readonly<Record<string, Rights>> = {
   'secrets-manager:GetSecretValue': (input, _, known) => {
     const arns = { signing: known.signingArn, botToken: known.botTokenArn, selfTest: known.selfTestArn };
     const secrets = Object.keys(SECRET_NAME_SUFFIXES) as SecretKind[];
-    const which = secrets.find((secret) => secretName('muster', secret) === input['SecretId']);
+    const which = secrets.find((secret) => getSecretName('muster', secret) === input['SecretId']);
     return [ask('secretsmanager:GetSecretValue', which === undefined ? text(input['SecretId']) : arns[which])];
   },
   'lambda:Invoke': (input, { region }) => [
@@ -212,7 +212,7 @@ const RIGHTS: Readonly<Record<string, Rights>> = {
         'application-autoscaling:scalable-dimension': text(input['ScalableDimension']),
       },
     ),
-    // Checked of the caller before the request is carried out (infra/grants/dependent.ts).
+    // Checked of the caller before the request is carried out (infra/grants/dependent-actions.ts).
     ...listDependentActions('application-autoscaling:RegisterScalableTarget').map((action) =>
       ask(action, arn('ecs', region, text(input['ResourceId']))),
     ),

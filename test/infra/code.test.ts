@@ -5,7 +5,7 @@ import { App, Stack } from 'aws-cdk-lib';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { loadConfigOrExample } from '../../cli/artifacts.ts';
 import type { Config } from '../../core/base/config/schema.ts';
-import { writeFunctionAsset } from '../../infra/constructs/code.ts';
+import { writeFunctionAsset } from '../../infra/constructs/function-asset.ts';
 import { buildDeployed } from '../../scripts/build.ts';
 
 const outdir = mkdtempSync(join(tmpdir(), 'muster-code-'));

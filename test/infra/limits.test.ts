@@ -2,13 +2,13 @@ import { App, CfnResource, Stack } from 'aws-cdk-lib';
 import { Template } from 'aws-cdk-lib/assertions';
 import { ServicePrincipal } from 'aws-cdk-lib/aws-iam';
 import { describe, expect, onTestFinished, test, vi } from 'vitest';
-import { withUsageErrors } from '../../cli/usage.ts';
+import { runWithUsageErrors } from '../../cli/usage.ts';
 import { createRole } from '../../infra/constructs/policy.ts';
 import { arn } from '../../infra/deployment-target.ts';
 import type { Grant } from '../../infra/grants/grant.ts';
 import {
   findTemplateLimitProblem,
-  NO_CDK_RESOURCE_LIMIT,
+  NO_RESOURCE_LIMIT_CONTEXT,
   requireWithinTemplateLimits,
   shortenTemplateIfTooLong,
 } from '../../infra/limits.ts';
@@ -33,11 +33,11 @@ test.each([
 ])('%i resources of %i bytes are wrong usage, with the limit and the next action', async (count, size, limit) => {
   const printed = vi.spyOn(console, 'error').mockImplementation(() => {});
   onTestFinished(() => printed.mockRestore());
-  const app = new App({ context: NO_CDK_RESOURCE_LIMIT, stackTraces: false, treeMetadata: false });
+  const app = new App({ context: NO_RESOURCE_LIMIT_CONTEXT, stackTraces: false, treeMetadata: false });
   const stack = new Stack(app, 'muster');
   for (let nth = 0; nth < count; nth += 1)
     new CfnResource(stack, `Part${nth}`, { type: 'Custom::Part', properties: { Text: 'x'.repeat(size) } });
-  const status = await withUsageErrors('package', '', async () => {
+  const status = await runWithUsageErrors('package', '', async () => {
     requireWithinTemplateLimits(app.synth().stacks);
     return 0;
   });

@@ -12,11 +12,7 @@ import {
   FLAG_ENDPOINT_FUNCTION,
   MAIN_FUNCTIONS,
 } from '../../core/operations/functions.ts';
-import {
-  listNonPackagePathsToReplace,
-  type PackagedStack,
-  writeDeploymentPackage,
-} from '../../infra/terraform/package.ts';
+import { listConflictingPaths, type PackagedStack, writeDeploymentPackage } from '../../infra/terraform/package.ts';
 import { ROOT } from '../contract/sources.ts';
 import { unzip } from './unzip.ts';
 
@@ -60,7 +56,7 @@ describe('the folder of a package', () => {
   test('may be new, hold an earlier package, or hold other files', () => {
     const own = mkdtempSync(join(folder, 'own-'));
     writeFileSync(join(own, 'muster.yaml'), 'ours');
-    expect([join(own, 'new'), out, own].flatMap(listNonPackagePathsToReplace)).toEqual([]);
+    expect([join(own, 'new'), out, own].flatMap(listConflictingPaths)).toEqual([]);
   });
 });
 

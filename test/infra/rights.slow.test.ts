@@ -3,7 +3,7 @@ import { loadArtifacts, loadConfigOrExample } from '../../cli/artifacts.ts';
 import type { Config } from '../../core/base/config/schema.ts';
 import { MAIN_FUNCTIONS } from '../../core/operations/functions.ts';
 import { createDeploymentTarget } from '../../infra/deployment-target.ts';
-import { DEPENDENT_ACTIONS } from '../../infra/grants/dependent.ts';
+import { DEPENDENT_ACTIONS } from '../../infra/grants/dependent-actions.ts';
 import { getFunctionGrants } from '../../infra/grants.ts';
 import { ALL_STEPS } from '../core/step-ids.ts';
 import { list, type Statement } from './policy-evaluator.ts';
@@ -142,8 +142,9 @@ describe('rights', () => {
   test('a function with an action also has the other rights that AWS checks of its caller', () => {
     const lacking = MAIN_FUNCTIONS.flatMap(({ name }) => {
       const granted = muster.grantsOf(`muster-${name}`).flatMap((one) => list(one.Action));
-      return DEPENDENT_ACTIONS.filter(({ action }) => granted.includes(action)).flatMap(({ action, needs }) =>
-        needs.filter((one) => !granted.includes(one)).map((one) => `${name} may ${action} and not ${one}`),
+      return DEPENDENT_ACTIONS.filter(({ action }) => granted.includes(action)).flatMap(
+        ({ action, dependencies: needs }) =>
+          needs.filter((one) => !granted.includes(one)).map((one) => `${name} may ${action} and not ${one}`),
       );
     });
     expect(lacking).toEqual([]);
@@ -162,7 +163,14 @@ describe('rights', () => {
     const [spec] = MAIN_FUNCTIONS;
     if (spec === undefined) throw new Error('there are no functions');
     const secretArns = { signing: '', botToken: '', selfTest: '' };
-    const own = { secretArns, macKeyArn: '', dataKeyArn: '', streamArn: '', archiveArn: '', deadLetterQueueArn: '' };
+    const own = {
+      secretArns,
+      macKeyArn: '',
+      dataKeyArn: '',
+      streamArn: '',
+      archiveBucketArn: '',
+      deadLetterQueueArn: '',
+    };
     const stranger = { ...spec, name: 'stranger' };
     expect(() => getFunctionGrants(stranger, createDeploymentTarget(config, 'muster'), own)).toThrow(
       'says nothing of the function stranger',

@@ -158,10 +158,12 @@ describe('what calls functions', () => {
     expect(configs.length).toBeGreaterThan(4);
     for (const one of configs) {
       const spec = MAIN_FUNCTIONS.find(({ name }) => `muster-${name}` === one.FunctionName);
-      expect(one.MaximumRetryAttempts).toBe(spec?.retries);
-      expect(one.MaximumEventAgeInSeconds).toBe(spec?.maximumAge_s);
+      expect(one.MaximumRetryAttempts).toBe(spec?.maxRetries);
+      expect(one.MaximumEventAgeInSeconds).toBe(spec?.maxEventAge_s);
       const to = one.DestinationConfig.OnFailure.Destination;
-      expect(to).toContain(spec?.onFailure === undefined ? 'AWS::SQS::Queue' : `function:muster-${spec.onFailure}`);
+      expect(to).toContain(
+        spec?.onFailureFunction === undefined ? 'AWS::SQS::Queue' : `function:muster-${spec.onFailureFunction}`,
+      );
     }
   });
 

@@ -59,7 +59,7 @@ export function memoryLedger({ now, at, isGenuine, streams = new Map() }: Settin
     readAll: (all) => Promise.all(all.map(read)),
     readNewest: async (stream, count, before = Number.POSITIVE_INFINITY) =>
       (await read(stream)).filter(({ event }) => event.seq < before).slice(-count),
-    isGenuine: isGenuine ?? (async ({ body, mac }) => macOf(body) === mac),
+    hasValidMac: isGenuine ?? (async ({ body, mac }) => macOf(body) === mac),
     append: async (stream, decide) => {
       for (;;) {
         const records = await read(stream);

@@ -45,7 +45,7 @@ export class NotifyWorld {
     ...createStreamNames('us-west-2'),
     read: (stream) => this.#read(stream),
     readAll: (all) => Promise.all(all.map((stream) => this.#read(stream))),
-    isGenuine: async () => true,
+    hasValidMac: async () => true,
     readNewest: async (stream, count) => (this.streams.records.get(stream) ?? []).slice(-count),
     append: async (stream, decide) => {
       const before: readonly LedgerRecord[] = this.streams.records.get(stream) ?? [];
@@ -78,7 +78,7 @@ export class NotifyWorld {
   #news(): OperationUpdate {
     const newest = (kind: 'op' | 'vote'): number =>
       (this.streams.records.get(`${kind}#us-west-2#${ID}`) ?? []).at(-1)?.event.seq ?? 0;
-    return { id: ID, upTo: { opSeq: newest('op'), voteSeq: newest('vote') } };
+    return { id: ID, newestCursor: { opSeq: newest('op'), voteSeq: newest('vote') } };
   }
 
   #drawing(publishedCache: Map<string, PublishedState>): PublishDependencies {
@@ -87,7 +87,7 @@ export class NotifyWorld {
       ledger,
       slack,
       config,
-      now: () => clock.now_ms(),
+      getNow_ms: () => clock.now_ms(),
       sleep: (delay_ms) => clock.sleep(delay_ms),
       publishedCache,
       featureHooks: FEATURE_MESSAGE_HOOKS,

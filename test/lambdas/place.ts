@@ -5,7 +5,7 @@ import { placed, type Where } from '../core/placed.ts';
 /** The observer of a test's world. No time passes between two observations. */
 export const observer: Observer = {
   observePlacement: () => Promise.reject(new Error('the test has not said where the application is')),
-  now_ms: () => Date.now(),
+  getNow_ms: () => Date.now(),
   sleep: async () => undefined,
 };
 

@@ -49,7 +49,7 @@ export class SlackWorld {
     MUSTER_SLACK_APP_ID: APP,
     MUSTER_SLACK_TEAM_ID: TEAM,
   };
-  readonly handler = createReceiverHandler({ variables: this.variables, now_ms: () => this.now_ms });
+  readonly handler = createReceiverHandler({ variables: this.variables, getNow_ms: () => this.now_ms });
 
   /** Answers HTTPS until the test's mocks are restored. */
   connect(): void {

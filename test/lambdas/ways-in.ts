@@ -73,10 +73,10 @@ export async function typed(api: Api, keys: Keys, id: string, text: string, answ
   const connection: MusterConnection = {
     url: new URL('https://api.lambda-url.us-west-2.on.aws/'),
     region: 'us-west-2',
-    credentials: async () => credentials,
+    loadCredentials: async () => credentials,
     now_ms: () => Date.now(),
     sleep: async () => undefined,
-    newId: () => {
+    createId: () => {
       nth += 1;
       return `${id}-${text}-${nth}`;
     },
@@ -95,6 +95,10 @@ export async function typed(api: Api, keys: Keys, id: string, text: string, answ
     return answer;
   };
   const terminal = { print: say, show: say, printError: say, prompt: ask, isColored: false };
-  const status = await runRemoteCommand(connection, terminal, { text, json: false, watch: false });
+  const status = await runRemoteCommand(connection, terminal, {
+    commandText: text,
+    shouldPrintJson: false,
+    shouldWatch: false,
+  });
   return { status, said: lines.join('\n'), sent };
 }

@@ -39,7 +39,7 @@ async function goOn(time: string, seen: DatabaseObserved) {
     },
   };
   const config = loadConfigFile(join(import.meta.dirname, 'muster.yaml'));
-  const world = { config, environment: ENVIRONMENT, ledger, now_ms: () => Date.parse(time), createNonce: () => 'n' };
+  const world = { config, environment: ENVIRONMENT, ledger, getNow_ms: () => Date.parse(time), createNonce: () => 'n' };
   const before = ledger.streams.get(OP)?.length ?? 0;
   const { status } = await runStep(step, { operation: OPERATION, step: 'promote-database' }, world);
   return {

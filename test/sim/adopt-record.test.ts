@@ -65,7 +65,8 @@ async function beforeAdoption(seed: string, check: Partial<HealthCheckConfig> = 
   const print = (text: string) => void lines.push(text);
   const adopt = (answer: () => Promise<string | undefined> = async () => 'yes', of = traffic) => {
     const terminal = { isColored: false, print, show: print, printError: print, prompt: answer };
-    return stage.play(() => adoptRecord({ route53, timer: clock, terminal }, of, { isConfirmed: false }));
+    const timer = { getNow_ms: () => clock.now_ms(), sleep: (duration_ms: number) => clock.sleep(duration_ms) };
+    return stage.play(() => adoptRecord({ route53, timer, terminal }, of, { isConfirmed: false }));
   };
   /** For how many seconds the writes of users failed, behind each of eight resolvers. */
   const failed_s = async (): Promise<number> => {
@@ -191,7 +192,8 @@ describe('the stack Stop', () => {
   async function askAwaitCheck({ world, config, play }: Before, RequestType: string, HealthCheckId: string) {
     const source = (await loadArtifacts(config, 'direct')).bundles[AWAIT_HEALTH_CHECK_FUNCTION.bundle] ?? '';
     const { constants = {} } = await loadArtifacts(config, 'direct');
-    world.lambda.define(REGION, { ...AWAIT_HEALTH_CHECK_FUNCTION, source, constants, handler: 'index.handler' });
+    const { maxRetries: retries, maxEventAge_s: maximumAge_s, ...spec } = AWAIT_HEALTH_CHECK_FUNCTION;
+    world.lambda.define(REGION, { ...spec, retries, maximumAge_s, source, constants, handler: 'index.handler' });
     const answers: unknown[] = [];
     world.updates.respond = ({ body }) => {
       answers.push(JSON.parse(new TextDecoder().decode(body)));

@@ -166,7 +166,7 @@ test('if neither Slack nor the paging topic takes the announcement, Muster holds
     people: async (world) => {
       world.slack.faults.set('503');
       const endPagingFault = failCalls(world, { service: 'sns', how: '503' });
-      await watchFor(world, 'the hold', () => roundsOf(world)[0]?.hold !== undefined);
+      await watchFor(world, 'the hold', () => roundsOf(world)[0]?.armedHold !== undefined);
       world.slack.faults.set(undefined);
       endPagingFault();
       await world.clock.sleep(300_000);

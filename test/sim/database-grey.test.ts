@@ -17,7 +17,7 @@ const MORE: Readonly<Record<string, (run: Run) => void>> = {
     expect(calls(run, 'FailoverGlobalCluster', 'ok')).toBe(2);
     const step = operationOf(run)?.steps.get('promote-database');
     // The second call is a person's decision, not Muster's own.
-    expect(step?.cancelled?.why).toMatch(/us-east-1/);
+    expect(step?.lastCancellation?.why).toMatch(/us-east-1/);
     expect(step?.resumedAt ?? '').toMatch(/^20/);
   },
   'moved-back-by-hand': ({ world, result }) => {

@@ -153,7 +153,7 @@ test('a lock needs its reason, a wrong region starts nothing, and a second perso
   });
   expect(getOutcomes(run)).toEqual(ALL_MOVED);
   expect(findOperation(run.world, 'identity')?.request.requester).toBe('chen');
-  expect(findOperation(run.world, 'blog')?.request.override?.reason).toBe('the migration is lost anyway');
+  expect(findOperation(run.world, 'blog')?.request.lockOverride?.reason).toBe('the migration is lost anyway');
   const [identity, shop] = run.result.group?.applications ?? [];
   expect(shop?.movedAt_s).toBeGreaterThan(identity?.servedAt_s ?? Number.NaN);
 });

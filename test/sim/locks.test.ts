@@ -8,7 +8,7 @@ test('the requester reads the locks first and gives a reason, and a later lock i
   const { result, world } = await playScenario(lockedByPeople, '1');
   expect([result.outcome, result.violations]).toEqual(['declined', []]);
   const operation = world.operation(result.operation ?? '');
-  expect(operation?.request.override).toMatchObject({
+  expect(operation?.request.lockOverride).toMatchObject({
     reason: 'the provider has set the date',
     locks: [{ by: 'bo' }, { by: 'chen' }],
   });

@@ -47,7 +47,7 @@ test('a function that fails or throws is called again only after Retry', async (
   const run = await play('own-step-fails');
   expect(run.result.outcome).toBe('succeeded');
   expect(listCalls(run).slice(1, -1)).toEqual(['run ready failed', 'run ready throws', 'run ready done']);
-  expect(run.world.operation(run.result.operation ?? '')?.steps.get('own-ready')?.retries).toBe(2);
+  expect(run.world.operation(run.result.operation ?? '')?.steps.get('own-ready')?.retryCount).toBe(2);
   expect(readChannel(run)).toContain('shop-dns threw: the token has expired');
 });
 

@@ -69,7 +69,7 @@ test('without an answer, approvers are paged after 3 and 7 minutes, asked once m
     expect(late).toBeGreaterThanOrEqual(0);
     expect(late).toBeLessThan(1.2);
   }
-  const kept = minutes(one.operation.ended?.at ?? '', Date.parse(one.operation.undone?.at ?? ''));
+  const kept = minutes(one.operation.ended?.at ?? '', Date.parse(one.operation.rollback?.at ?? ''));
   expect(kept).toBeGreaterThanOrEqual(60);
   expect(kept).toBeLessThan(62.5);
   const standby = one.result.world.services.filter((service) => service.region === 'us-west-2');

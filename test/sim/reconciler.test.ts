@@ -165,7 +165,7 @@ describe('the Slack group that narrows the approvers', () => {
     Object.assign(stage.world.slack.workspace.spec, { plan: 'free' });
     stage.world.lose(HOME);
     const pending = await askedFor(stage);
-    expect(stage.world.operation(pending.operation)?.request.notCounted).toEqual(expect.any(String));
+    expect(stage.world.operation(pending.operation)?.request.notCountedReason).toEqual(expect.any(String));
     const bo = await approveBy(pending, BO);
     expect(JSON.stringify(bo)).toMatch(/slack\.approverGroup.*npx muster/);
     expect(stage.world.operation(pending.operation)?.rounds[0]?.votes).toEqual([]);

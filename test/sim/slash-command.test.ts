@@ -1,6 +1,6 @@
 import { beforeAll, expect, test } from 'vitest';
 import type { Config } from '../../core/base/config/schema.ts';
-import { functionName, runbookBucketName } from '../../core/base/names.ts';
+import { getDeployedFunctionName, getRunbookBucketName } from '../../core/base/names.ts';
 import { COMMANDS } from '../../core/slack/commands.ts';
 import { BO, promoteByTwo, runningOperation, watchFor } from '../../sandbox/rehearsal/actions.ts';
 import { PROMOTE_SCENARIOS } from '../../sandbox/rehearsal/scenarios.ts';
@@ -72,8 +72,8 @@ test('no answer to a command names it, in Slack or as data in a terminal', { tim
 test('no exported runbook names it', async () => {
   const { world, play } = stage;
   const { region } = world.deployment;
-  await play(() => world.lambda.invoke(region, functionName('muster', 'archive'), {}));
-  const bucket = runbookBucketName('muster', ACCOUNT, region);
+  await play(() => world.lambda.invoke(region, getDeployedFunctionName('muster', 'archive'), {}));
+  const bucket = getRunbookBucketName('muster', ACCOUNT, region);
   const files = world.services.s3
     .keys(bucket)
     .map((key) => new TextDecoder().decode(world.services.s3.read(bucket, key)));

@@ -138,7 +138,7 @@ export async function play(day: Day) {
     read: async (stream) => read(stream),
     readAll: async (all) => all.map(read),
     readNewest: async (stream, count) => read(stream).slice(-count),
-    isGenuine: async () => true,
+    hasValidMac: async () => true,
     append: async (stream, decide) => {
       const event = await decide(read(stream));
       const appended = event === undefined ? undefined : put(stream, event);
@@ -159,10 +159,10 @@ export async function play(day: Day) {
     config: configured,
     environment: ENVIRONMENT,
     ledger,
-    now_ms,
+    getNow_ms: now_ms,
     createNonce: () => 'n0nce',
     pageFormatter: PAGE_FORMATTERS,
-    random: () => 0.5,
+    getRandom: () => 0.5,
     sleep: (delay_ms) => new Promise((resolve) => void sfn.clock.after(delay_ms, () => resolve())),
   };
 
@@ -189,7 +189,7 @@ export async function play(day: Day) {
         ...real.definition,
         describe: ({ to }) => describeReadOnlyStep(to, 'whatever the application has'),
       },
-      limit_s: real.limit_s,
+      getTimeLimit_s: real.getTimeLimit_s,
       atLimit: real.atLimit,
       ...('pollInterval_s' in real ? { pollInterval_s: real.pollInterval_s } : {}),
       ...('pollsWhilePaused' in real ? { pollsWhilePaused: true } : {}),

@@ -31,8 +31,8 @@ export function resolveAwsName(kind: AwsNameKind, input: string, path: KeyPath, 
 }
 
 function getMappingAt(rawConfig: Mapping, path: KeyPath): Mapping {
-  const found = getValueAt(rawConfig, path);
-  return isMapping(found) ? found : {};
+  const value = getValueAt(rawConfig, path);
+  return isMapping(value) ? value : {};
 }
 
 function listAllowedRegions(

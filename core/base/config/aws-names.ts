@@ -11,7 +11,7 @@ interface NamingRule {
   /** The key that names the parent. The ARN has the parent's name and a slash before this one. */
   readonly parentKey?: string;
   /** The prefix that AWS adds to the name in its answers. */
-  readonly prefix?: string;
+  readonly responsePrefix?: string;
   /** AWS stores it in lower case, whatever was typed. */
   readonly isLowerCase?: true;
   readonly isStandbyOnly?: true;
@@ -101,13 +101,13 @@ const NAMING_RULES = {
   hostedZone: {
     hint: "the public hosted zone's id, such as 'Z0123456789ABC'",
     name: 'Z[A-Z0-9]{3,}',
-    prefix: '/hostedzone/',
+    responsePrefix: '/hostedzone/',
     arn: ['route53', 'hostedzone/'],
   },
   balancerZone: {
     hint: "the load balancer's canonical hosted zone id",
     name: 'Z[A-Z0-9]{3,}',
-    prefix: '/hostedzone/',
+    responsePrefix: '/hostedzone/',
     arn: ['route53', 'hostedzone/'],
   },
   homeCheck: {
@@ -141,7 +141,7 @@ const buildArnPattern = (
 export const awsNameSchema = (kind: AwsNameKind) => {
   const naming: NamingRule = NAMING_RULES[kind];
   const message = `write ${naming.hint}`;
-  const prefix = naming.prefix === undefined ? '' : `(?:${naming.prefix})?`;
+  const prefix = naming.responsePrefix === undefined ? '' : `(?:${naming.responsePrefix})?`;
   return v.pipe(
     v.string(message),
     v.trim(),
@@ -152,8 +152,8 @@ export const awsNameSchema = (kind: AwsNameKind) => {
 };
 
 export function normalizeAwsName(kind: AwsNameKind, name: string): string {
-  const { isLowerCase, prefix = '' }: NamingRule = NAMING_RULES[kind];
-  const unprefixed = name.startsWith(prefix) ? name.slice(prefix.length) : name;
+  const { isLowerCase, responsePrefix = '' }: NamingRule = NAMING_RULES[kind];
+  const unprefixed = name.startsWith(responsePrefix) ? name.slice(responsePrefix.length) : name;
   return isLowerCase === true ? unprefixed.toLowerCase() : unprefixed;
 }
 

@@ -6,7 +6,7 @@ import { suggestRegionFix } from './regions.ts';
 import type { KeyProblem } from './schema.ts';
 import { type InspectableSchema, isRequiredSchema, type SchemaEntries } from './schema-parts.ts';
 import { isMapping, type KeyPath, type Mapping } from './values-at.ts';
-import { IN_TYPOGRAPHIC_QUOTES } from './wrong-value.ts';
+import { TYPOGRAPHICALLY_QUOTED_PATTERN } from './wrong-value.ts';
 import { RETYPE_SPACES_FIX, UNICODE_SPACE } from './yaml-errors.ts';
 
 export interface NormalizedConfigInput {
@@ -29,33 +29,33 @@ export function normalizeConfigInput(schema: object, raw: unknown): NormalizedCo
   const root = isMapping(raw) ? raw : {};
   const problems: KeyProblem[] = [];
   const warnings: KeyProblem[] = [];
-  const misspeltKeys = new Map<string, string>();
+  const typedKeyByPath = new Map<string, string>();
 
   /** `fixedKeyPath` is the part of `path` that the schema names. */
   const normalizeValue = (
-    at: InspectableSchema,
+    nodeSchema: InspectableSchema,
     value: unknown,
     path: KeyPath,
     fixedKeyPath: readonly string[],
   ): unknown => {
-    if (at.wrapped?.type === 'strict_object' && value === false)
+    if (nodeSchema.wrapped?.type === 'strict_object' && value === false)
       problems.push({ path, value, fix: 'remove this key: it takes a mapping of keys, and may be left out' });
-    if (at.wrapped !== undefined) return normalizeValue(at.wrapped, value, path, fixedKeyPath);
+    if (nodeSchema.wrapped !== undefined) return normalizeValue(nodeSchema.wrapped, value, path, fixedKeyPath);
     // `database: none` is short for `database: { kind: none }`.
     if (
       typeof value === 'string' &&
-      typeof at.key === 'string' &&
-      findMatchingVariant(at, { [at.key]: value }) !== undefined
+      typeof nodeSchema.key === 'string' &&
+      findMatchingVariant(nodeSchema, { [nodeSchema.key]: value }) !== undefined
     )
-      return normalizeValue(at, { [at.key]: value }, path, fixedKeyPath);
-    const { item, value: valueSchema } = at;
+      return normalizeValue(nodeSchema, { [nodeSchema.key]: value }, path, fixedKeyPath);
+    const { item, value: valueSchema } = nodeSchema;
     if (Array.isArray(value)) {
       return item === undefined
         ? value
         : value.map((child, index) => normalizeValue(item, child, [...path, index], fixedKeyPath));
     }
     if (isMapping(value)) {
-      if (at.type === 'record' && valueSchema !== undefined) {
+      if (nodeSchema.type === 'record' && valueSchema !== undefined) {
         for (const name of RESERVED_NAMES.filter((key) => Object.hasOwn(value, key)))
           problems.push({
             path: [...path, name],
@@ -64,8 +64,8 @@ export function normalizeConfigInput(schema: object, raw: unknown): NormalizedCo
           });
         return mapValues(value, (child, key) => normalizeValue(valueSchema, child, [...path, key], fixedKeyPath));
       }
-      const correctedMapping = correctKeys(at, value, path);
-      const entries = findMatchingVariant(at, correctedMapping)?.entries ?? {};
+      const correctedMapping = correctKeys(nodeSchema, value, path);
+      const entries = findMatchingVariant(nodeSchema, correctedMapping)?.entries ?? {};
       for (const [key, entry] of Object.entries(entries)) {
         const example =
           isRequiredSchema(entry) &&
@@ -84,12 +84,12 @@ export function normalizeConfigInput(schema: object, raw: unknown): NormalizedCo
           : normalizeValue(entries[key], child, [...path, key], [...fixedKeyPath, key]),
       );
     }
-    const example = at.type === 'strict_object' && formatConfigExample(at, fixedKeyPath);
+    const example = nodeSchema.type === 'strict_object' && formatConfigExample(nodeSchema, fixedKeyPath);
     if (example) problems.push({ path, value, fix: `write a mapping of keys, such as \`${example}\`` });
     if (typeof value !== 'string') return value;
-    if (IN_TYPOGRAPHIC_QUOTES.test(value))
+    if (TYPOGRAPHICALLY_QUOTED_PATTERN.test(value))
       warnings.push({ path, value, fix: "the quotation marks are part of it: type straight ones (')" });
-    const kind = getNameKind(at);
+    const kind = getNameKind(nodeSchema);
     if (kind === undefined) return value;
     const resolvedName =
       kind === 'region'
@@ -100,21 +100,24 @@ export function normalizeConfigInput(schema: object, raw: unknown): NormalizedCo
   };
 
   /** With every misspelt key as it should be, and without those that Muster does not know. */
-  const correctKeys = (at: InspectableSchema, value: Mapping, path: KeyPath): Mapping => {
-    const variant = findMatchingVariant(at, value);
+  const correctKeys = (nodeSchema: InspectableSchema, value: Mapping, path: KeyPath): Mapping => {
+    const variant = findMatchingVariant(nodeSchema, value);
     // `kind: ECS`: which keys belong there is not known.
-    if (variant === undefined && typeof at.key === 'string' && Object.hasOwn(value, at.key)) return value;
-    const { entries = getAllEntries(at) } = variant ?? {};
+    if (variant === undefined && typeof nodeSchema.key === 'string' && Object.hasOwn(value, nodeSchema.key))
+      return value;
+    const { entries = getAllEntries(nodeSchema) } = variant ?? {};
     const missingKeys = Object.keys(entries).filter((key) => !Object.hasOwn(value, key));
     return Object.fromEntries(
       Object.entries(value).flatMap(([key, child]) => {
         if (Object.hasOwn(entries, key)) return [[key, child]];
         const intendedKey = findNearestKey(key, missingKeys);
         const fix =
-          intendedKey === undefined ? explainUnknownKey(key, child, entries, at) : `did you mean '${intendedKey}'?`;
+          intendedKey === undefined
+            ? explainUnknownKey(key, child, entries, nodeSchema)
+            : `did you mean '${intendedKey}'?`;
         problems.push({ path: [...path, key], value: child, fix });
         if (intendedKey === undefined) return [];
-        misspeltKeys.set(toPathKey([...path, intendedKey]), key);
+        typedKeyByPath.set(toPathKey([...path, intendedKey]), key);
         return [[intendedKey, child]];
       }),
     );
@@ -122,13 +125,13 @@ export function normalizeConfigInput(schema: object, raw: unknown): NormalizedCo
 
   const value = normalizeValue(schema as InspectableSchema, raw, [], []);
   const toOriginalPath = (path: KeyPath): KeyPath =>
-    path.map((key, at) => misspeltKeys.get(toPathKey(path.slice(0, at + 1))) ?? key);
+    path.map((key, index) => typedKeyByPath.get(toPathKey(path.slice(0, index + 1))) ?? key);
   return { value, problems, warnings, toOriginalPath };
 }
 
 const toPathKey = (path: KeyPath): string => JSON.stringify(path);
-const mapValues = (mapping: Mapping, change: (value: unknown, key: string) => unknown): Mapping =>
-  Object.fromEntries(Object.entries(mapping).map(([key, value]) => [key, change(value, key)]));
+const mapValues = (mapping: Mapping, transform: (value: unknown, key: string) => unknown): Mapping =>
+  Object.fromEntries(Object.entries(mapping).map(([key, value]) => [key, transform(value, key)]));
 
 function getNameKind({ pipe = [] }: InspectableSchema): AwsNameKind | 'region' | undefined {
   const metadata = pipe.find((action) => 'metadata' in action) as
@@ -153,13 +156,13 @@ const getAllEntries = ({ wrapped, entries, options = [] }: InspectableSchema): S
     : getAllEntries(wrapped);
 
 /** Finds a key with the same letters, or with a missing unit: `healthURL` is `healthUrl`, and `ttl` is `ttl_s`. */
-function findNearestKey(input: string, missingKeys: readonly string[]): string | undefined {
+function findNearestKey(typedKey: string, missingKeys: readonly string[]): string | undefined {
   const toLetters = (key: string): string => key.toLowerCase().replace(/[^a-z]/g, '');
   const getStem = (key: string): string => key.split('_')[0] ?? '';
   return (
-    missingKeys.find((key) => toLetters(key) === toLetters(input)) ??
-    missingKeys.find((key) => getStem(key) === getStem(input)) ??
-    findNearestWord(input, missingKeys)
+    missingKeys.find((key) => toLetters(key) === toLetters(typedKey)) ??
+    missingKeys.find((key) => getStem(key) === getStem(typedKey)) ??
+    findNearestWord(typedKey, missingKeys)
   );
 }
 

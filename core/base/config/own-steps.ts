@@ -16,7 +16,7 @@ const singleLineSchema = (description: string, maxLength: number) =>
     v.maxLength(maxLength, `write at most ${maxLength} characters`),
   );
 
-const OwnStep = v.strictObject({
+const OwnStepSchema = v.strictObject({
   title: singleLineSchema("the step's title", 40),
   function: v.optional(awsNameSchema('stepFunction')),
   ask: v.optional(singleLineSchema('the question', 200)),
@@ -31,10 +31,10 @@ const OwnStep = v.strictObject({
   undo: v.optional(booleanSchema),
 });
 
-export const OwnSteps = v.strictObject({
-  capacity: v.optional(OwnStep),
-  ready: v.optional(OwnStep),
-  served: v.optional(OwnStep),
+export const OwnStepsSchema = v.strictObject({
+  capacity: v.optional(OwnStepSchema),
+  ready: v.optional(OwnStepSchema),
+  served: v.optional(OwnStepSchema),
 });
 
-export type OwnStepConfig = v.InferOutput<typeof OwnStep>;
+export type OwnStepConfig = v.InferOutput<typeof OwnStepSchema>;

@@ -11,10 +11,10 @@ import { DeploymentSchema } from './deployment.ts';
 import { DrillSchema } from './drill.ts';
 import { DrillIntervalDaysSchema, DrillRemindersSchema } from './drills.ts';
 import { FenceAtHomeSchema, StandbyListenerSchema } from './listeners.ts';
-import { OwnSteps } from './own-steps.ts';
+import { OwnStepsSchema } from './own-steps.ts';
 import { REGION_PATTERN } from './regions.ts';
-import { Service } from './services.ts';
-import { Traffic } from './traffic.ts';
+import { ServiceSchema } from './services.ts';
+import { TrafficSchema } from './traffic.ts';
 import {
   booleanSchema,
   HttpsUrl,
@@ -28,9 +28,9 @@ import {
   SlackUser,
   textSchema,
 } from './values.ts';
-import { Worker } from './workers.ts';
+import { WorkerSchema } from './workers.ts';
 
-const Verify = v.strictObject({
+const VerifySchema = v.strictObject({
   healthUrl: HttpsUrl,
   writeUrl: v.optional(HttpsUrl),
   /**
@@ -51,7 +51,7 @@ const Verify = v.strictObject({
  * The infrastructure code's variables that depend on the active region, and the projects that plan it. A plan must fail
  * if there are changes: `terraform plan -detailed-exitcode`, `cdk diff --fail`.
  */
-const InfrastructureCode = v.strictObject({
+const InfrastructureCodeSchema = v.strictObject({
   variables: v.optional(
     v.record(
       patternSchema(/^[A-Za-z_][\w:./-]*$/, "a variable's name, such as 'active_region'"),
@@ -78,7 +78,7 @@ const AccountId = patternSchema(/^\d{12}$/, "an AWS account's id: 12 digits, in 
 const ExternalId = patternSchema(/^[\w+=,.@:/-]{2,1224}$/, "2 to 1224 letters, digits or any of '_+=,.@:/-'");
 
 /** What the hourly check of the standby cannot find out by itself (core/features/readiness/). */
-const Readiness = v.strictObject({
+const ReadinessSchema = v.strictObject({
   /** Checks to leave out, each with the reason. Muster does not report what is intended. */
   leaveOut: v.optional(
     v.array(
@@ -101,15 +101,15 @@ const ApplicationSchema = v.strictObject({
   account: v.optional(v.strictObject({ id: AccountId, externalId: ExternalId })),
   database: DatabaseSchema,
   data: v.optional(DataStoresSchema),
-  services: v.pipe(v.array(Service), v.maxLength(50, 'name at most 50 services')),
-  workers: v.optional(v.pipe(v.array(Worker), v.maxLength(50, 'name at most 50 workers')), []),
+  services: v.pipe(v.array(ServiceSchema), v.maxLength(50, 'name at most 50 services')),
+  workers: v.optional(v.pipe(v.array(WorkerSchema), v.maxLength(50, 'name at most 50 workers')), []),
   caches: v.optional(v.pipe(v.array(CacheSchema), v.maxLength(20, 'name at most 20 caches'))),
   listener: v.optional(StandbyListenerSchema),
   fence: v.optional(FenceAtHomeSchema),
-  traffic: Traffic,
-  steps: v.optional(OwnSteps),
-  infrastructureCode: v.optional(InfrastructureCode),
-  verify: Verify,
+  traffic: TrafficSchema,
+  steps: v.optional(OwnStepsSchema),
+  infrastructureCode: v.optional(InfrastructureCodeSchema),
+  verify: VerifySchema,
   /**
    * How long a recovery may take (RTO) and how much data it may lose (RPO). Reports compare the measured values with
    * these.
@@ -118,7 +118,7 @@ const ApplicationSchema = v.strictObject({
   drill: v.optional(DrillSchema),
   /** For `/dr cost`. */
   cost: v.optional(CostSchema),
-  readiness: v.optional(Readiness),
+  readiness: v.optional(ReadinessSchema),
   /** Users are let in when this share of each service's active capacity is healthy. The rest starts meanwhile. */
   enough_percent: v.optional(integerSchema(1, 100), 80),
   /** A move starts as much as has run in the last 24 hours, between `active.desired` and `active.max`. */
@@ -147,7 +147,7 @@ const ApplicationSchema = v.strictObject({
   rehearseEvery_days: v.optional(DrillIntervalDaysSchema),
 });
 
-const Person = v.strictObject({
+const PersonSchema = v.strictObject({
   name: textSchema("the person's name"),
   /**
    * Every Slack account of this person. Two accounts are one vote. Left out for a pipeline, which has an AWS identity.
@@ -158,7 +158,7 @@ const Person = v.strictObject({
   approver: v.optional(booleanSchema, false),
 });
 
-const Approval = v.strictObject({
+const ApprovalSchema = v.strictObject({
   people: integerSchema(1, 10),
   requesterCounts: v.optional(booleanSchema, true),
   expires_minutes: v.optional(integerSchema(1, 120), 15),
@@ -178,9 +178,9 @@ const Approval = v.strictObject({
   ),
 });
 
-const PromoteApproval = v.strictObject({
-  ...Approval.entries,
-  people: v.optional(Approval.entries.people, 2),
+const PromoteApprovalSchema = v.strictObject({
+  ...ApprovalSchema.entries,
+  people: v.optional(ApprovalSchema.entries.people, 2),
   /**
    * After so long without an answer, one approver may decide a real promote alone. Left out, this is never possible.
    */
@@ -198,7 +198,7 @@ const Waves = v.pipe(
 );
 
 /** Settings of the command line (docs/configuration.md). */
-const BreakGlass = v.strictObject({
+const BreakGlassSchema = v.strictObject({
   /**
    * Roles whose trust policy has a condition on `sts:RoleSessionName`, so that callers cannot choose the name of their
    * session. The sessions of all other roles prove no identity, except those that IAM Identity Center makes.
@@ -235,9 +235,9 @@ export const ConfigSchema = v.strictObject({
     approverGroup: v.optional(patternSchema(/^S[A-Z0-9]{2,}$/, "a Slack user group's id, such as 'S024BE7LH'")),
     onCallGroup: v.optional(patternSchema(/^S[A-Z0-9]{2,}$/, "a Slack user group's id, such as 'S024BE7LH'")),
   }),
-  people: v.record(ShortName, Person),
+  people: v.record(ShortName, PersonSchema),
   /** The command line, for when Slack does not answer. */
-  breakGlass: v.optional(BreakGlass),
+  breakGlass: v.optional(BreakGlassSchema),
   /** Where Muster pages approvers who do not answer in Slack. */
   paging: v.optional(
     v.strictObject({
@@ -246,8 +246,8 @@ export const ConfigSchema = v.strictObject({
   ),
   approvals: v.optional(
     v.strictObject({
-      promote: v.optional(PromoteApproval, { people: 2 }),
-      delete: v.optional(Approval, { people: 2, requesterCounts: false }),
+      promote: v.optional(PromoteApprovalSchema, { people: 2 }),
+      delete: v.optional(ApprovalSchema, { people: 2, requesterCounts: false }),
     }),
     {},
   ),

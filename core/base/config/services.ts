@@ -2,7 +2,7 @@ import * as v from 'valibot';
 import { awsNameSchema } from './aws-names.ts';
 import { booleanSchema, integerSchema, ShortName, TargetGroupArnSchema } from './values.ts';
 
-const Capacity = v.pipe(
+const CapacitySchema = v.pipe(
   v.strictObject({ min: integerSchema(0, 10_000), desired: integerSchema(0, 10_000), max: integerSchema(0, 10_000) }),
   v.check((c) => c.min <= c.desired && c.desired <= c.max, "make it 'min <= desired <= max'"),
 );
@@ -19,11 +19,11 @@ const AutoScalingGroupTarget = v.strictObject({
 
 const capacityEntries = {
   /** The capacity of the region that serves users. */
-  active: Capacity,
+  active: CapacitySchema,
   /** The capacity of the region that stands by. */
-  idle: Capacity,
+  idle: CapacitySchema,
 };
-export const Service = v.variant(
+export const ServiceSchema = v.variant(
   'kind',
   [
     v.strictObject({

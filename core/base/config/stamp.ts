@@ -9,8 +9,8 @@ const MAX_STAMP_LENGTH = 2_500;
  * it, to show later whether the file has changed, and where. It protects nothing.
  */
 export function computeConfigStamp(config: Config): string {
-  const { applications, ...rest } = config;
-  const topLevelStamp = stampSections(Object.entries(rest));
+  const { applications, ...topLevelSections } = config;
+  const topLevelStamp = stampSections(Object.entries(topLevelSections));
   const applicationsStamp = stampSections(
     Object.entries(applications).map(([name, app]) => [`applications.${name}`, app]),
   );
@@ -30,10 +30,12 @@ export function listChangedSections(deployedStamp: string | undefined, config: C
   return [...names].filter((name) => deployedSums?.get(name) !== currentSums?.get(name)).sort();
 }
 
-const stampSections = (parts: readonly (readonly [string, unknown])[]): string =>
-  parts.flatMap(([name, value]) => (value === undefined ? [] : [`${name}:${fnv1a(toCanonicalJson(value))}`])).join(' ');
+const stampSections = (sections: readonly (readonly [string, unknown])[]): string =>
+  sections
+    .flatMap(([name, value]) => (value === undefined ? [] : [`${name}:${hashFnv1a(toCanonicalJson(value))}`]))
+    .join(' ');
 
-function fnv1a(text: string): string {
+function hashFnv1a(text: string): string {
   let sum = 0x811c9dc5;
   for (let index = 0; index < text.length; index += 1) sum = Math.imul(sum ^ text.charCodeAt(index), 0x01000193);
   return (sum >>> 0).toString(16).padStart(8, '0');

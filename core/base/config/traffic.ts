@@ -55,7 +55,7 @@ const ClusterEndpoint = patternSchema(
 );
 const FIVE_ENDPOINTS_MESSAGE = 'name the five endpoints of the cluster, each once';
 
-export const Traffic = v.variant(
+export const TrafficSchema = v.variant(
   'strategy',
   [
     v.strictObject({

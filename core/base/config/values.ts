@@ -6,15 +6,15 @@ export const textSchema = (description: string) =>
   v.pipe(v.string(`write ${description}`), v.trim(), v.nonEmpty(`write ${description}`));
 export const patternSchema = (pattern: RegExp, description: string) =>
   v.pipe(textSchema(description), v.regex(pattern, `write ${description}`));
-export const integerSchema = (low: number, high: number) =>
+export const integerSchema = (min: number, max: number) =>
   v.pipe(
-    v.number(`write a whole number from ${low} to ${high}`),
-    v.integer(`write a whole number from ${low} to ${high}`),
-    v.minValue(low, `write a whole number from ${low} to ${high}`),
-    v.maxValue(high, `write a whole number from ${low} to ${high}`),
+    v.number(`write a whole number from ${min} to ${max}`),
+    v.integer(`write a whole number from ${min} to ${max}`),
+    v.minValue(min, `write a whole number from ${min} to ${max}`),
+    v.maxValue(max, `write a whole number from ${min} to ${max}`),
   );
 export const booleanSchema = v.boolean('write true or false');
-export const perSide = <T extends v.GenericSchema>(side: T) => ({ home: side, standby: side });
+export const perSide = <T extends v.GenericSchema>(schema: T) => ({ home: schema, standby: schema });
 
 export const Region = v.pipe(
   patternSchema(REGION_PATTERN, "an AWS region, such as 'us-west-2'"),

@@ -3,7 +3,7 @@ import { awsNameSchema } from './aws-names.ts';
 import { perSide, ShortName } from './values.ts';
 
 /** A resource that works by itself and must be enabled in one region only. */
-export const Worker = v.variant(
+export const WorkerSchema = v.variant(
   'kind',
   [
     v.strictObject({

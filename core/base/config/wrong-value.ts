@@ -13,7 +13,9 @@ export function suggestValueFix(issue: BaseIssue<unknown>): string {
 const isStringOrNumber = (value: unknown): boolean => typeof value === 'string' || typeof value === 'number';
 const TYPOGRAPHIC_QUOTES = /[\u2018-\u201f\u00ab\u00bb]/;
 /** A text between typographic quotation marks, which YAML takes as a part of it. */
-export const IN_TYPOGRAPHIC_QUOTES = new RegExp(`^${TYPOGRAPHIC_QUOTES.source}.*${TYPOGRAPHIC_QUOTES.source}$`);
+export const TYPOGRAPHICALLY_QUOTED_PATTERN = new RegExp(
+  `^${TYPOGRAPHIC_QUOTES.source}.*${TYPOGRAPHIC_QUOTES.source}$`,
+);
 
 /** The value that people meant, written in another form. */
 function suggestNotationFix(type: string, input: unknown): string | undefined {

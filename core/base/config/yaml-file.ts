@@ -36,7 +36,7 @@ export interface YamlFile {
 const MAX_ALIASES = 10_000;
 
 /** Reads YAML 1.2 with the merge keys (`<<`) of 1.1. */
-export function readYaml(text: string): Result<YamlFile, readonly ConfigProblem[]> {
+export function parseYamlFile(text: string): Result<YamlFile, readonly ConfigProblem[]> {
   const exceededLimit = findExceededYamlLimit(text);
   if (exceededLimit !== undefined) return toFailure(exceededLimit.line, exceededLimit.fix);
   const lineCounter = new LineCounter();
@@ -167,28 +167,28 @@ function indexByKey(map: YAMLMap): ReadonlyMap<string, readonly Pair[]> {
   return index;
 }
 
-interface Entry {
+interface YamlEntry {
   /** For a list, the item itself. */
   readonly key: unknown;
   readonly value: unknown;
 }
 
 /** Returns the nodes of a key and its value, through aliases and merge keys. */
-export const findEntryAt = (document: Document, path: KeyPath): Entry | undefined =>
-  path.reduce<Entry | undefined>((parent, key) => parent && findChildEntry(document, parent.value, String(key)), {
+export const findEntryAt = (document: Document, path: KeyPath): YamlEntry | undefined =>
+  path.reduce<YamlEntry | undefined>((parent, key) => parent && findChildEntry(document, parent.value, String(key)), {
     key: undefined,
     value: document.contents,
   });
 
 /** Through aliases and merge keys. */
-function findChildEntry(document: Document, parent: unknown, name: string): Entry | undefined {
+function findChildEntry(document: Document, parent: unknown, name: string): YamlEntry | undefined {
   const node = isAlias(parent) ? parent.resolve(document) : parent;
   if (isSeq(node)) {
     const item = node.items[Number(name)];
     return item === undefined ? undefined : { key: item, value: item };
   }
   if (!isMap(node)) return undefined;
-  const listEntries = (key: string): readonly Entry[] => indexByKey(node).get(key) ?? [];
+  const listEntries = (key: string): readonly YamlEntry[] => indexByKey(node).get(key) ?? [];
   const mergeSources = listEntries(MERGE_KEY).flatMap(({ value }) => (isSeq(value) ? value.items : [value]));
   return (
     listEntries(name).at(-1) ??

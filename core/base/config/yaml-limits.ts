@@ -2,7 +2,7 @@ import { CST, Lexer, Parser } from 'yaml';
 import { FILE_LIMITS, TOO_DEEP_TEXT } from '../file-limits.ts';
 
 export const TOO_DEEP_FIX = `the file ${TOO_DEEP_TEXT}: check its brackets and its indentation`;
-const TOO_MANY_VALUES_FIX = `the file has more than ${FILE_LIMITS.values.toLocaleString('en-US')} keys and values, the most that Muster reads: check that it is the right one`;
+const TOO_MANY_VALUES_FIX = `the file has more than ${FILE_LIMITS.valueCount.toLocaleString('en-US')} keys and values, the most that Muster reads: check that it is the right one`;
 
 const VALUE_TOKENS = new Set([
   'scalar',
@@ -21,11 +21,11 @@ export function findExceededYamlLimit(
   let valueCount = 0;
   for (const lexeme of new Lexer().lex(text)) {
     if (VALUE_TOKENS.has(CST.tokenType(lexeme) ?? '')) valueCount += 1;
-    if (valueCount > FILE_LIMITS.values) return { line: undefined, fix: TOO_MANY_VALUES_FIX };
+    if (valueCount > FILE_LIMITS.valueCount) return { line: undefined, fix: TOO_MANY_VALUES_FIX };
     Array.from(parser.next(lexeme));
     // The stack also holds the document, and a scalar at its top.
-    if (parser.stack.length <= FILE_LIMITS.levels + 1) continue;
-    if (parser.stack.filter((token) => 'items' in token).length > FILE_LIMITS.levels)
+    if (parser.stack.length <= FILE_LIMITS.nestingDepth + 1) continue;
+    if (parser.stack.filter((token) => 'items' in token).length > FILE_LIMITS.nestingDepth)
       return { line: text.slice(0, parser.offset).split('\n').length, fix: TOO_DEEP_FIX };
   }
   return undefined;
@@ -34,7 +34,7 @@ export function findExceededYamlLimit(
 /** Aliases add levels that the text does not show. */
 export function isNestedTooDeep(value: object): boolean {
   let valuesAtDepth = new Set([value]);
-  for (let depth = 0; depth < FILE_LIMITS.levels && valuesAtDepth.size > 0; depth += 1) {
+  for (let depth = 0; depth < FILE_LIMITS.nestingDepth && valuesAtDepth.size > 0; depth += 1) {
     const children: readonly unknown[] = [...valuesAtDepth].flatMap((child) => Object.values(child));
     valuesAtDepth = new Set(children.filter((child) => typeof child === 'object' && child !== null));
   }

@@ -42,10 +42,10 @@ const ec2ScalingCheck: ReadinessCheck = {
         action: 'autoscaling:DescribeScheduledActions',
         region,
         input: { AutoScalingGroupName: group },
-        answer: listSchema('ScheduledUpdateGroupActions', ScheduledAction),
+        schema: listSchema('ScheduledUpdateGroupActions', ScheduledAction),
       });
       return checkScaling(service, context, {
-        suspended: listSuspendedProcesses(SuspendedProcesses),
+        suspendedParts: listSuspendedProcesses(SuspendedProcesses),
         schedules: actions.map((action) => parseAsgScheduledAction(service.name, action)),
         deleteCommand: `aws autoscaling delete-scheduled-action --region ${region} --auto-scaling-group-name ${group}`,
       });

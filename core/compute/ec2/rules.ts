@@ -20,6 +20,6 @@ export const createEc2Rules = (service: ServiceOfKind<'ec2'>): ComputeRules => (
       : [updateCommand, `aws autoscaling resume-processes ${groupOptions}`];
   },
   listRestartCommands: () => [],
-  getScriptValues: (side) => ({ SERVICE: service[side].group }),
+  getScriptVariables: (side) => ({ SERVICE: service[side].group }),
   script: EC2_SCRIPT,
 });

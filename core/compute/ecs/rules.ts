@@ -26,7 +26,7 @@ export const createEcsRules = (service: ServiceOfKind<'ecs'>): ComputeRules => (
   listRestartCommands: (side, region) => [
     `${formatUpdateServiceCommand(service[side], region)} --force-new-deployment --query service.serviceName`,
   ],
-  getScriptValues: (side) => ({ CLUSTER: service[side].cluster, SERVICE: service[side].service }),
+  getScriptVariables: (side) => ({ CLUSTER: service[side].cluster, SERVICE: service[side].service }),
   script: ECS_SCRIPT,
 });
 

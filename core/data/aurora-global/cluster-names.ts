@@ -20,8 +20,12 @@ export function checkClusterNames(
     const regionMember = observed.members.find((member) => member.region === region);
     if (regionMember === undefined || parseClusterName(regionMember.clusterArn) === database[side].toLowerCase())
       continue;
-    const names = { key: `database.${side}`, named: database[side], found: parseClusterName(regionMember.clusterArn) };
-    return refuse('cluster-misnamed', { application, global: observed.globalCluster, region, ...names });
+    const mismatch = {
+      key: `database.${side}`,
+      named: database[side],
+      found: parseClusterName(regionMember.clusterArn),
+    };
+    return refuse('cluster-misnamed', { application, global: observed.globalCluster, region, ...mismatch });
   }
   return undefined;
 }

@@ -24,7 +24,7 @@ export type HomeDatabaseState =
 
 export function evaluateHomeDatabase(app: AuroraApp, facts: FailbackFacts): HomeDatabaseState {
   const { database } = app;
-  const activeDatabase = facts.database?.known === true ? facts.database.value : undefined;
+  const observedFromStandby = facts.database?.known === true ? facts.database.value : undefined;
   const { homeDatabase } = facts;
   if (homeDatabase?.known !== true) {
     return { state: 'unreachable', why: homeDatabase?.why ?? `RDS in ${app.home} was not asked` };
@@ -34,33 +34,35 @@ export function evaluateHomeDatabase(app: AuroraApp, facts: FailbackFacts): Home
     return { state: 'unreachable', why: observedHomeCluster.why };
   const homeCluster = observedHomeCluster.known ? observedHomeCluster.value : undefined;
   const goneState: HomeDatabaseState = { state: 'gone', why: `RDS in ${app.home} has no cluster ${database.home}` };
-  if (activeDatabase === undefined) {
+  if (observedFromStandby === undefined) {
     return { state: 'unreachable', why: `the database cannot be seen from ${app.standby}` };
   }
   // The old global cluster names home as its writer then, and that is not the one that counts.
-  if (isStandalone(activeDatabase))
+  if (isStandalone(observedFromStandby))
     return homeCluster === undefined ? goneState : evaluateDetachedHome(app, facts, homeCluster);
   // Both regions' control planes must say so, because one alone may show an old state.
   if (
     homeCluster !== undefined &&
     getWriterKind(homeDatabase.value, homeCluster.arn) !== undefined &&
-    findWriter(activeDatabase)?.region === app.home
+    findWriter(observedFromStandby)?.region === app.home
   ) {
     return { state: 'home-writes', home: homeCluster, why: `the writer is ${homeCluster.arn}` };
   }
-  const standbyCluster = activeDatabase.standbyCluster.known ? activeDatabase.standbyCluster.value : undefined;
-  if (standbyCluster === undefined || getWriterKind(activeDatabase, standbyCluster.arn) === undefined) {
-    const writer = findWriter(activeDatabase)?.clusterArn ?? 'no cluster that AWS names';
-    return { state: 'elsewhere', why: `the writer is ${writer}, not ${database.standby} in ${app.standby}` };
+  const standbyCluster = observedFromStandby.standbyCluster.known
+    ? observedFromStandby.standbyCluster.value
+    : undefined;
+  if (standbyCluster === undefined || getWriterKind(observedFromStandby, standbyCluster.arn) === undefined) {
+    const writerName = findWriter(observedFromStandby)?.clusterArn ?? 'no cluster that AWS names';
+    return { state: 'elsewhere', why: `the writer is ${writerName}, not ${database.standby} in ${app.standby}` };
   }
   if (homeCluster === undefined) return goneState;
-  const member = findMember(activeDatabase, homeCluster.arn);
+  const member = findMember(observedFromStandby, homeCluster.arn);
   if (member === undefined) return evaluateDetachedHome(app, facts, homeCluster);
   if (isHeadless(homeCluster)) {
     return {
       state: 'unfinished',
       home: homeCluster,
-      why: `${homeCluster.arn} is a member of ${activeDatabase.globalCluster} without an instance`,
+      why: `${homeCluster.arn} is a member of ${observedFromStandby.globalCluster} without an instance`,
     };
   }
   return evaluateReplication(homeCluster, member.synchronization, homeDatabase.value);

@@ -29,9 +29,9 @@ export function getInstanceToAdd({ addInstance, standby }: AuroraConfig): AddedI
 const MAX_ID_LENGTH = 63;
 
 export function checkAddedInstanceName(database: AuroraConfig): readonly KeyProblem[] {
-  const { id = '', class: value } = getInstanceToAdd(database) ?? {};
+  const { id = '', class: instanceClass } = getInstanceToAdd(database) ?? {};
   const fix = `remove addInstance, or give the standby cluster a shorter name: RDS takes ${MAX_ID_LENGTH} characters, and ${id} has ${id.length}`;
-  return id.length > MAX_ID_LENGTH ? [{ path: ['database', 'addInstance', 'class'], value, fix }] : [];
+  return id.length > MAX_ID_LENGTH ? [{ path: ['database', 'addInstance', 'class'], value: instanceClass, fix }] : [];
 }
 
 const FALLBACK_INSTANCE_SIZE = { class: 'db.r6g.large' };
@@ -39,13 +39,13 @@ const FALLBACK_INSTANCE_SIZE = { class: 'db.r6g.large' };
 /** Returns the command that gives a headless cluster an instance like home's. Every cluster takes a provisioned class. */
 export function formatFirstInstanceCommand(
   region: string,
-  cluster: string,
+  clusterId: string,
   engine: string | undefined,
   homeSize: InstanceSize = FALLBACK_INSTANCE_SIZE,
 ): string {
   const instance = {
-    id: `${cluster.slice(0, MAX_ID_LENGTH - 2)}-1`,
-    cluster,
+    id: `${clusterId.slice(0, MAX_ID_LENGTH - 2)}-1`,
+    cluster: clusterId,
     class: chooseProvisionedClass(FALLBACK_INSTANCE_SIZE, homeSize),
   };
   return formatCreateInstanceCommand(region, instance, engine);

@@ -66,16 +66,16 @@ function assessVersionMismatch({ observed, target }: MethodInput): VersionMismat
 function chooseForVersionMismatch(
   { application, homeVerdict, proposal }: MethodInput,
   choice: 'proposed' | ChosenMethod['method'],
-  versions: string,
+  versionsText: string,
 ): Result<ChosenMethod, Refusal> {
   const isForced = choice === 'proposed' ? proposal === 'failover' : homeVerdict !== 'healthy';
-  if (!isForced) return err(refuse('patch-first', { versions, application }));
+  if (!isForced) return err(refuse('patch-first', { versions: versionsText, application }));
   if (choice === 'switchover' || choice === 'failover') {
-    return err(refuse('method-not-possible', { method: choice, why: `the engine versions differ (${versions})` }));
+    return err(refuse('method-not-possible', { method: choice, why: `the engine versions differ (${versionsText})` }));
   }
   return ok({
     method: 'detach',
-    why: `The engine versions differ (${versions}), so Aurora can only detach the standby: the database endpoint changes.`,
+    why: `The engine versions differ (${versionsText}), so Aurora can only detach the standby: the database endpoint changes.`,
     notices: [],
   });
 }
@@ -95,11 +95,12 @@ function chooseProposedMethod(input: MethodInput): Result<ChosenMethod, Refusal>
     const switchoverBlocker = findSwitchoverBlocker(input);
     return switchoverBlocker === undefined
       ? chooseSwitchover(input, 'Home is not well, but its database answers: it moves by switchover and loses nothing.')
-      : ok(chooseFailover(`Home is not well, and a switchover is not possible: ${switchoverBlocker}.`));
+      : ok(createFailoverChoice(`Home is not well, and a switchover is not possible: ${switchoverBlocker}.`));
   }
-  if (homeVerdict === 'lost') return ok(chooseFailover('Home does not answer, so the standby is promoted by force.'));
+  if (homeVerdict === 'lost')
+    return ok(createFailoverChoice('Home does not answer, so the standby is promoted by force.'));
   return ok(
-    chooseFailover(
+    createFailoverChoice(
       proposal === 'stay'
         ? 'A switchover needs RDS in home and a database that copies: only a promotion by force is possible.'
         : 'Home’s database gives no sign of life, so the standby is promoted by force.',
@@ -107,7 +108,7 @@ function chooseProposedMethod(input: MethodInput): Result<ChosenMethod, Refusal>
   );
 }
 
-const chooseFailover = (why: string): ChosenMethod => ({
+const createFailoverChoice = (why: string): ChosenMethod => ({
   method: 'failover',
   why: `${why} What was not yet copied is lost.`,
   notices: [],

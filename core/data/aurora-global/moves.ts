@@ -22,11 +22,11 @@ export const DETACH_REFUSAL_NOTICE =
   'AWS may refuse the detach during a failover. Muster tries for some minutes and shows the answer of AWS.';
 
 export const createAuroraMoveRules = (plan: DatabasePlan): MoveRules => ({
-  service: 'Aurora',
-  title: null,
-  noun: plan.method,
+  awsServiceName: 'Aurora',
+  methodTitle: null,
+  methodNoun: plan.method,
   refusalRetryWindow_s: 180,
-  call: describeCall(plan),
+  call: buildCallRule(plan),
   durationRange_s: estimateDurationRange_s(plan),
   isLossless: plan.method === 'switchover',
   losslessReason: 'a switchover waits',
@@ -35,7 +35,7 @@ export const createAuroraMoveRules = (plan: DatabasePlan): MoveRules => ({
   changesEndpoint: true,
   maySnapshotLostWrites: true,
   standbyCommands: [],
-  fallback: plan.fallback && describeFallback(plan.fallback, `The ${plan.method} did not come to its end`),
+  fallback: plan.fallback && buildFallback(plan.fallback, `The ${plan.method} did not come to its end`),
   // A switchover itself waits until everything is copied.
   findCallObstacle: null,
   describeFence: (from) => ({
@@ -56,12 +56,12 @@ function estimateDurationRange_s({ method, addInstance }: DatabasePlan): readonl
     : [low_s, high_s];
 }
 
-function describeCall({ method, fallback, globalCluster, targetArn: target }: DatabasePlan): MoveRules['call'] {
+function buildCallRule({ method, fallback, globalCluster, targetArn: target }: DatabasePlan): MoveRules['call'] {
   if (method === 'adopt') return null;
-  const escalation = `people are asked about a ${fallback ?? 'retry'}`;
+  const escalationNote = `people are asked about a ${fallback ?? 'retry'}`;
   const calls = {
-    switchover: ['SwitchoverGlobalCluster', `called in the primary's region; if it is stuck, ${escalation}`],
-    failover: ['FailoverGlobalCluster', `with AllowDataLoss; if it is stuck or refused, ${escalation}`],
+    switchover: ['SwitchoverGlobalCluster', `called in the primary's region; if it is stuck, ${escalationNote}`],
+    failover: ['FailoverGlobalCluster', `with AllowDataLoss; if it is stuck or refused, ${escalationNote}`],
     detach: ['RemoveFromGlobalCluster', 'the database endpoint changes; home stays a writer of its own, unfenced'],
   } as const;
   const [action, note] = calls[method];
@@ -69,7 +69,7 @@ function describeCall({ method, fallback, globalCluster, targetArn: target }: Da
   return { action, note, act, resource: { kind: 'global-cluster', name: globalCluster } };
 }
 
-const describeFallback = (method: 'failover' | 'detach', stuckReason: string): DatabaseFallback => ({
+const buildFallback = (method: 'failover' | 'detach', stuckReason: string): DatabaseFallback => ({
   method,
   fallback: FALLBACK_BY_METHOD[method],
   why: `${stuckReason}, so the standby is ${method === 'detach' ? 'detached' : 'promoted by force'}.`,
@@ -82,15 +82,15 @@ const describeFallback = (method: 'failover' | 'detach', stuckReason: string): D
 
 function formatGlobalClusterState(observed: DatabaseObserved): string {
   const { standbyCluster: cluster, failover } = observed;
-  const phase = failover === undefined || failover.status === observed.status ? '' : ` (${failover.status})`;
+  const phaseText = failover === undefined || failover.status === observed.status ? '' : ` (${failover.status})`;
   const region = findWriter(observed)?.region;
-  const writer = region === undefined ? 'no writer' : `writer in ${region}`;
-  const standby = cluster.known
+  const writerText = region === undefined ? 'no writer' : `writer in ${region}`;
+  const standbyText = cluster.known
     ? `, standby cluster ${cluster.value.status}, ${formatInstances(cluster.value.instances)}`
     : // While the writer moves, only the global cluster is asked.
       getWriterMovement(observed) === 'settled'
       ? `, standby cluster unknown (${cluster.why})`
       : '';
   const standaloneNote = isStandalone(observed) ? ', a database of its own' : '';
-  return `global cluster ${observed.status}${phase}, ${writer}${standby}${standaloneNote}`;
+  return `global cluster ${observed.status}${phaseText}, ${writerText}${standbyText}${standaloneNote}`;
 }

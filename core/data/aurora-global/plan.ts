@@ -24,7 +24,7 @@ import { ENDPOINT_CHANGE_NOTICE, FALLBACK_BY_METHOD } from './moves.ts';
 interface PlanningContext {
   readonly app: AuroraApp;
   readonly database: AuroraConfig;
-  readonly topology: PromoteFacts;
+  readonly facts: PromoteFacts;
   readonly observed: DatabaseObserved;
   readonly target: ClusterObserved;
   readonly basePlan: Pick<DatabasePlan, 'globalCluster' | 'targetArn' | 'writerArn'>;
@@ -47,7 +47,7 @@ export function planAuroraPromote(
   const target = observed.standbyCluster.value;
   const writerArn = findWriter(observed)?.clusterArn ?? null;
   const basePlan = { globalCluster: observed.globalCluster, targetArn: target.arn, writerArn };
-  const context: PlanningContext = { app, database: app.database, topology: facts, observed, target, basePlan };
+  const context: PlanningContext = { app, database: app.database, facts, observed, target, basePlan };
   const decisionResult = planAdoption(context) ?? planWriterMove(context, choice);
   if (!decisionResult.ok) return decisionResult;
   const decision = decisionResult.value;
@@ -81,12 +81,12 @@ function planAdoption(context: PlanningContext): Result<DatabaseDecision, Refusa
     plan: { ...basePlan, method: 'adopt', fallback: null, callRegion: standby },
     why,
     // An unhealthy home is fenced, whatever moved the writer.
-    forced: isForced || context.topology.home.verdict !== 'healthy',
+    forced: isForced || context.facts.home.verdict !== 'healthy',
     loss: { unknown: unknownLossReason },
     notices: [...notices, ...listDatabaseNotices(context)],
   });
   const alreadyMovedReason = 'the database was moved before this operation';
-  const { application, home, isBegun } = context.topology;
+  const { application, home, isBegun } = context.facts;
   const targetRefusal = checkNoMoveElsewhere(application, observed, target.arn);
   switch (getWriterKind(observed, target.arn)) {
     case 'global-writer':
@@ -168,7 +168,7 @@ function mayHaveMovedByForce({ app, observed, target }: PlanningContext): boolea
  * to it would lose everything since.
  */
 function checkDetachedStandby(context: PlanningContext): Refusal | undefined {
-  const { areUsersInStandby, home } = context.topology;
+  const { areUsersInStandby, home } = context.facts;
   const { verdict } = home;
   // Users are in the standby, so they write to this database.
   if (areUsersInStandby) return undefined;
@@ -215,7 +215,7 @@ function checkStandbyPromotable(context: PlanningContext): Refusal | undefined {
   return database.addInstance === undefined ? checkHasInstance(context) : undefined;
 }
 
-function checkHasInstance({ app, database, target, topology: { homeInstance } }: PlanningContext): Refusal | undefined {
+function checkHasInstance({ app, database, target, facts: { homeInstance } }: PlanningContext): Refusal | undefined {
   if (!isHeadless(target)) return undefined;
   return refuse('no-standby-instance', {
     cluster: database.standby,
@@ -228,7 +228,7 @@ function planWriterMove(context: PlanningContext, choice: MethodChoice): Result<
   const refusal = checkStandbyPromotable(context);
   if (refusal !== undefined) return err(refusal);
   const { app, observed, target, basePlan } = context;
-  const { application, home, proposal } = context.topology;
+  const { application, home, proposal } = context.facts;
   const { verdict } = home;
   const methodResult = chooseAuroraMethod(
     { application, homeRegion: app.home, homeVerdict: verdict, proposal, observed, target },

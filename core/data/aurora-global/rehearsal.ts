@@ -1,5 +1,11 @@
 import type { ClusterObserved, DatabaseObserved } from '../../aws/topology.ts';
-import { failedCheck, passedCheck, type StepCheck, unmeasuredCheck, warningCheck } from '../../base/check-results.ts';
+import {
+  createFailedCheck,
+  createPassedCheck,
+  createUnmeasuredCheck,
+  createWarningCheck,
+  type StepCheck,
+} from '../../base/check-results.ts';
 import { formatDuration, formatMilliseconds } from '../../base/units.ts';
 import { findMember, formatInstances, isHeadless, isInstanceServing, isUnpromotable } from '../database-state.ts';
 import type { AuroraConfig } from './config.ts';
@@ -11,30 +17,36 @@ export function checkAuroraStandby(database: AuroraConfig, observed: DatabaseObs
 
 function checkCluster(database: AuroraConfig, { standbyCluster }: DatabaseObserved): StepCheck {
   const name = `cluster ${database.standby}`;
-  if (!standbyCluster.known) return unmeasuredCheck(name, standbyCluster.why);
-  const { value } = standbyCluster;
-  const says = `${value.status}, ${formatInstances(value.instances)}, ${value.engineVersion}`;
+  if (!standbyCluster.known) return createUnmeasuredCheck(name, standbyCluster.why);
+  const { value: cluster } = standbyCluster;
+  const says = `${cluster.status}, ${formatInstances(cluster.instances)}, ${cluster.engineVersion}`;
   const addedInstance = getInstanceToAdd(database);
-  if (isHeadless(value) && addedInstance !== null && !isUnpromotable(value.status))
-    return warningCheck(name, `${says}: a promote creates ${addedInstance.id} first, and a rehearsal creates none`);
-  if (isHeadless(value)) return failedCheck(name, `${says}: Aurora promotes no cluster without an instance`);
-  if (isUnpromotable(value.status) || !hasServingInstance(value)) return failedCheck(name, says);
-  return value.status === 'available' && value.instances.every(({ status }) => status === 'available')
-    ? passedCheck(name, says)
-    : warningCheck(name, says);
+  if (isHeadless(cluster) && addedInstance !== null && !isUnpromotable(cluster.status))
+    return createWarningCheck(
+      name,
+      `${says}: a promote creates ${addedInstance.id} first, and a rehearsal creates none`,
+    );
+  if (isHeadless(cluster)) return createFailedCheck(name, `${says}: Aurora promotes no cluster without an instance`);
+  if (isUnpromotable(cluster.status) || !hasServingInstance(cluster)) return createFailedCheck(name, says);
+  return cluster.status === 'available' && cluster.instances.every(({ status }) => status === 'available')
+    ? createPassedCheck(name, says)
+    : createWarningCheck(name, says);
 }
 
 const hasServingInstance = ({ instances }: ClusterObserved): boolean => instances.some(isInstanceServing);
 
 function checkMembership({ globalCluster }: AuroraConfig, observed: DatabaseObserved): StepCheck {
   const name = `membership in ${globalCluster}`;
-  if (!observed.standbyCluster.known) return unmeasuredCheck(name, observed.standbyCluster.why);
+  if (!observed.standbyCluster.known) return createUnmeasuredCheck(name, observed.standbyCluster.why);
   const member = findMember(observed, observed.standbyCluster.value.arn);
-  if (member === undefined) return failedCheck(name, 'the standby’s cluster is no member: nothing is copied to it');
+  if (member === undefined)
+    return createFailedCheck(name, 'the standby’s cluster is no member: nothing is copied to it');
   const { synchronization } = member;
   // Aurora leaves the status out if it has nothing to report. Then the lag shows whether data is copied.
-  if (synchronization === undefined) return passedCheck(name, 'it is a member');
-  return synchronization === 'connected' ? passedCheck(name, 'connected') : failedCheck(name, synchronization);
+  if (synchronization === undefined) return createPassedCheck(name, 'it is a member');
+  return synchronization === 'connected'
+    ? createPassedCheck(name, 'connected')
+    : createFailedCheck(name, synchronization);
 }
 
 /** CloudWatch gets a data point a minute, and shows it some minutes late. */
@@ -42,14 +54,14 @@ const MAX_LAG_AGE_S = 10 * 60;
 
 function checkLag({ standby, maxLoss_s }: AuroraConfig, { lag }: DatabaseObserved): StepCheck {
   const name = `replication lag of ${standby}`;
-  if (!lag.known) return unmeasuredCheck(name, lag.why);
+  if (!lag.known) return createUnmeasuredCheck(name, lag.why);
   const { lag_ms, age_s } = lag.value;
   const says = `${formatMilliseconds(lag_ms)}, measured ${formatDuration(Math.round(age_s))} before; at most ${maxLoss_s} s of writes may be lost`;
   const figure = { value: lag_ms, unit: 'ms' } as const;
   if (age_s > MAX_LAG_AGE_S)
-    return unmeasuredCheck(
+    return createUnmeasuredCheck(
       name,
       `the newest data point is ${formatDuration(Math.round(age_s))} old (${formatMilliseconds(lag_ms)})`,
     );
-  return lag_ms > maxLoss_s * 1000 ? failedCheck(name, says, figure) : passedCheck(name, says, figure);
+  return lag_ms > maxLoss_s * 1000 ? createFailedCheck(name, says, figure) : createPassedCheck(name, says, figure);
 }

@@ -14,13 +14,15 @@ import { checkAuroraStandby } from './rehearsal.ts';
 export function createAuroraRules(database: AuroraConfig, { home, standby }: AppRegions): DatabaseRules {
   const app = { database, home, standby };
   const hasGlobalEndpoint = database.writesThrough === 'global';
-  const fix = 'name the standby cluster: it has the same identifier as home';
+  const sameClusterFix = 'name the standby cluster: it has the same identifier as home';
   return {
     name: database.globalCluster,
     parts: SIDES.map((side) => ({ kind: 'database cluster', side, region: app[side], name: database[side] })),
     exclusiveKeys: [{ key: 'globalCluster', value: database.globalCluster, label: 'a global cluster' }],
-    contradictions: [
-      ...(database.home === database.standby ? [{ path: ['database', 'standby'], value: database.standby, fix }] : []),
+    configProblems: [
+      ...(database.home === database.standby
+        ? [{ path: ['database', 'standby'], value: database.standby, fix: sameClusterFix }]
+        : []),
       ...checkAddedInstanceName(database),
     ],
     reversedConfig: swapSides(database),
@@ -30,7 +32,7 @@ export function createAuroraRules(database: AuroraConfig, { home, standby }: App
     recreate: database.recreate,
     // The step after it waits until the volume is copied.
     homeCreationTimeout_s: 2 * 3600,
-    sync: createSyncRules(database, standby),
+    syncRules: createSyncRules(database, standby),
     planPromote: (facts, choice) => planAuroraPromote(app, facts, choice),
     // Aurora's metric ends with its source.
     findLagBeforeSilence: ({ lag }) => lag,

@@ -5,7 +5,7 @@ import { renderChooseMethodBash, renderFailbackBash, renderForceHomeBash } from 
 import type { AuroraConfig } from './config.ts';
 
 export const createAuroraRunbook = (database: AuroraConfig, app: AppRegions): DatabaseRunbook => ({
-  listVariables: (from, to) => [
+  listShellAssignments: (from, to) => [
     formatShellAssignments({ GLOBAL: database.globalCluster, FROM_CLUSTER: database[from], TO_CLUSTER: database[to] }),
     formatShellAssignments({
       STUCK_AFTER_S: database.stuckAfter_minutes * 60,
@@ -34,15 +34,15 @@ export const createAuroraRunbook = (database: AuroraConfig, app: AppRegions): Da
     writerArn: database.home,
     callRegion: isForced ? app.standby : app.home,
   }),
-  listCommands: (isForced) => {
+  buildMoveInstructions: (isForced) => {
     const globalArgument = `--global-cluster-identifier ${shellQuote(database.globalCluster)}`;
     const describeCommand = `aws rds describe-global-clusters --region ${app.standby} ${globalArgument} --query 'GlobalClusters[0].[Status,FailoverState,GlobalClusterMembers[].[DBClusterArn,IsWriter]]'`;
     const moveCommand = isForced
       ? `aws rds failover-global-cluster --region ${app.standby} --allow-data-loss`
       : `aws rds switchover-global-cluster --region ${app.home}`;
-    const targetArgument = `--target-db-cluster-identifier ${formatArnQuery(app.standby, database.standby)}`;
+    const targetArgument = `--target-db-cluster-identifier ${formatArnSubstitution(app.standby, database.standby)}`;
     return {
-      lines: [describeCommand, `${moveCommand} ${globalArgument} ${targetArgument}`, describeCommand],
+      commands: [describeCommand, `${moveCommand} ${globalArgument} ${targetArgument}`, describeCommand],
       expectedResult: `after a few minutes \`IsWriter\` is true for the cluster in ${app.standby}. Call it once; then only look.`,
       troubleshooting: `after ${database.stuckAfter_minutes} minutes, or where AWS refuses it: \`bash promote-dr.sh ${isForced ? 'detach' : 'failover'}\`.`,
     };
@@ -50,7 +50,7 @@ export const createAuroraRunbook = (database: AuroraConfig, app: AppRegions): Da
   formatRebuildSection: (application) => formatRebuildSection(application, database, app),
 });
 
-const formatArnQuery = (region: string, cluster: string): string =>
+const formatArnSubstitution = (region: string, cluster: string): string =>
   `"$(aws rds describe-db-clusters --region ${region} --db-cluster-identifier ${shellQuote(cluster)} --query 'DBClusters[0].DBClusterArn' --output text)"`;
 
 /**
@@ -77,9 +77,9 @@ function formatRebuildSection(
       '# 2. How it was set up: write it down, step 4 needs it',
       `aws rds describe-db-clusters --region ${home} --db-cluster-identifier ${homeCluster} --query 'DBClusters[0].[Engine,DBSubnetGroup,VpcSecurityGroups[].VpcSecurityGroupId,KmsKeyId,DBClusterMembers[].DBInstanceIdentifier]'`,
       '# 3. Take it out, then delete it in the RDS console: its instances, then the cluster, then the empty global cluster',
-      `aws rds remove-from-global-cluster --region ${home} --global-cluster-identifier ${globalCluster} --db-cluster-identifier ${formatArnQuery(home, database.home)}`,
+      `aws rds remove-from-global-cluster --region ${home} --global-cluster-identifier ${globalCluster} --db-cluster-identifier ${formatArnSubstitution(home, database.home)}`,
       '# 4. Make the global cluster again from the database that users write to, and in the console add a region to it, with the old name',
-      `aws rds create-global-cluster --region ${standby} --global-cluster-identifier ${globalCluster} --source-db-cluster-identifier ${formatArnQuery(standby, database.standby)}`,
+      `aws rds create-global-cluster --region ${standby} --global-cluster-identifier ${globalCluster} --source-db-cluster-identifier ${formatArnSubstitution(standby, database.standby)}`,
       '```',
     ].join('\n'),
     'Then `bash failback.sh`: it waits until home has everything.',

@@ -8,9 +8,10 @@
 export type VersionCompatibility = 'refused' | 'says nothing';
 
 export function compareEngineVersions(left: string, right: string): VersionCompatibility {
-  const [a, b] = [parseEngineVersion(left), parseEngineVersion(right)];
-  if (a === undefined || b === undefined || a.engine !== b.engine) return 'says nothing';
-  return a.version === b.version ? 'says nothing' : 'refused';
+  const [parsedLeft, parsedRight] = [parseEngineVersion(left), parseEngineVersion(right)];
+  if (parsedLeft === undefined || parsedRight === undefined || parsedLeft.engine !== parsedRight.engine)
+    return 'says nothing';
+  return parsedLeft.version === parsedRight.version ? 'says nothing' : 'refused';
 }
 
 /** Reads a version. `8.0.mysql_aurora.3.04.1` is MySQL 8.0, Aurora 3.04.1. `16.4` is PostgreSQL 16, minor version 4. */

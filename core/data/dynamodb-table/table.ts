@@ -82,7 +82,7 @@ export function evaluateTableReplication(table: TableObserved, direction: Replic
   const says = `${formatMilliseconds(newestLatency.value)} behind, measured ${formatDuration(Math.round(newestLatency.age_s))} before`;
   return newestLatency.value < MAX_TABLE_LAG_MS
     ? { follows: 'yes', says }
-    : { follows: 'no', says, fix, behind_s: newestLatency.value / 1000 + newestLatency.age_s };
+    : { follows: 'no', says, fix, maxLoss_s: newestLatency.value / 1000 + newestLatency.age_s };
 }
 
 /** Returns what a move loses. Without the region that wrote, only strong consistency proves anything. */

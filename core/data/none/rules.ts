@@ -12,14 +12,14 @@ export const NO_DATABASE_RULES: DatabaseRules = {
   name: '',
   parts: [],
   exclusiveKeys: [],
-  contradictions: [],
+  configProblems: [],
   reversedConfig: { kind: 'none' },
   hasGlobalEndpoint: false,
   plannedFenceScope: 'workers',
   stuckAfter_s: 600,
   recreate: null,
   homeCreationTimeout_s: 0,
-  sync: null,
+  syncRules: null,
   planPromote: ({ home }) => ok({ ...EMPTY_DECISION, forced: home.verdict !== 'healthy', loss: 'no-database' }),
   // Muster does not ask again about the loss of a store.
   findLagBeforeSilence: ({ lag }) => lag,
@@ -35,9 +35,9 @@ export const NO_DATABASE_RULES: DatabaseRules = {
 };
 
 export const NO_MOVE_RULES: MoveRules = {
-  service: 'AWS',
-  title: null,
-  noun: 'move',
+  awsServiceName: 'AWS',
+  methodTitle: null,
+  methodNoun: 'move',
   refusalRetryWindow_s: 0,
   call: null,
   durationRange_s: [0, 60],

@@ -2,7 +2,7 @@ import { bash } from '../../base/shell.ts';
 import type { DatabaseRunbook } from '../database-rules.ts';
 
 export const createNoDatabaseRunbook = (): DatabaseRunbook => ({
-  listVariables: () => [],
+  listShellAssignments: () => [],
   promoteBash: [renderSharedBash(), renderPromoteBash()],
   failbackBash: [
     renderSharedBash(),
@@ -13,7 +13,7 @@ export const createNoDatabaseRunbook = (): DatabaseRunbook => ({
   manualFailbackSection: null,
   reconnectBash: [],
   planMove: () => ({ method: 'none' }),
-  listCommands: () => ({ lines: [], expectedResult: '', troubleshooting: '' }),
+  buildMoveInstructions: () => ({ commands: [], expectedResult: '', troubleshooting: '' }),
   formatRebuildSection: () => [],
 });
 

@@ -29,8 +29,8 @@ const readInstance = ({ read }: CheckContext, app: ReplicaApp, side: Side) =>
     action: 'rds:DescribeDBInstances',
     region: app[side],
     input: { DBInstanceIdentifier: app.database[side] },
-    answer: firstItemSchema('DBInstances', RdsInstanceSchema),
-    missing: {
+    schema: firstItemSchema('DBInstances', RdsInstanceSchema),
+    ifMissing: {
       what: `there is no DB instance ${app.database[side]} in ${app[side]}`,
       fix: 'fix database in muster.yaml, or create the replica. A Multi-AZ DB cluster is not supported',
     },
@@ -41,7 +41,11 @@ const LagResult = v.object({
   Timestamps: v.optional(v.array(v.date()), []),
 });
 
-async function readLags({ read, now }: CheckContext, app: ReplicaApp, side: Side): Promise<readonly MetricPoint[]> {
+async function readLagPoints(
+  { read, now }: CheckContext,
+  app: ReplicaApp,
+  side: Side,
+): Promise<readonly MetricPoint[]> {
   const now_ms = Date.parse(now);
   const Dimensions = [{ Name: 'DBInstanceIdentifier', Value: app.database[side].toLowerCase() }];
   const MetricStat = {
@@ -49,12 +53,16 @@ async function readLags({ read, now }: CheckContext, app: ReplicaApp, side: Side
     Period: 60,
     Stat: 'Maximum',
   };
-  const window = { StartTime: new Date(now_ms - 600_000), EndTime: new Date(now_ms), ScanBy: 'TimestampDescending' };
+  const timeRangeInput = {
+    StartTime: new Date(now_ms - 600_000),
+    EndTime: new Date(now_ms),
+    ScanBy: 'TimestampDescending',
+  };
   const { Values, Timestamps } = await read({
     action: 'cloudwatch:GetMetricData',
     region: app[side],
-    input: { ...window, MetricDataQueries: [{ Id: 'lag', MetricStat }] },
-    answer: firstItemSchema('MetricDataResults', LagResult),
+    input: { ...timeRangeInput, MetricDataQueries: [{ Id: 'lag', MetricStat }] },
+    schema: firstItemSchema('MetricDataResults', LagResult),
   });
   return Values.map((value, index) => ({ value, age_s: (now_ms - (Timestamps[index]?.getTime() ?? 0)) / 1000 }));
 }
@@ -112,7 +120,7 @@ const readReplicaCheck: ReadinessCheck = {
       return [checkWritableStandby(app, context, homeInstance), skip('smaller '), ...tagWarnings];
     const problem = findReplicationProblem(
       standbyInstance,
-      await readLags(context, app, 'standby'),
+      await readLagPoints(context, app, 'standby'),
       database.maxLoss_s,
     );
     const instanceArguments = `--region ${app.standby} --db-instance-identifier ${database.standby}`;

@@ -18,6 +18,6 @@ export const isInstanceArnOfSide = (app: ReplicaApp, side: Side, arn: string): b
 
 /** Returns the ARN of an instance in the account of `siblingArn`. */
 export function toInstanceArn(siblingArn: string, region: string, name: string): string {
-  const [arn, partition, rds, , account] = siblingArn.split(':');
-  return [arn, partition, rds, region, account, 'db', name.toLowerCase()].join(':');
+  const [arnPrefix, partition, rds, , account] = siblingArn.split(':');
+  return [arnPrefix, partition, rds, region, account, 'db', name.toLowerCase()].join(':');
 }

@@ -3,7 +3,7 @@ import type { ClusterObserved, GlobalClusterMembership, GlobalMember } from '../
 import { parseClusterName } from '../rebuild.ts';
 import { isInstanceArnOfSide, type ReplicaApp, toInstanceArn } from './config.ts';
 
-export const REPLICA_ENGINES = ['postgres', 'mysql', 'mariadb'];
+export const SUPPORTED_REPLICA_ENGINES = ['postgres', 'mysql', 'mariadb'];
 
 /**
  * After a promotion, RDS describes both instances as separate databases. So a planned move tags the one that it leaves
@@ -39,10 +39,10 @@ const toMember = (clusterArn: string, isWriter: boolean, synchronization?: strin
 /** Returns the database as the instance on `app`'s standby side describes it. A promoted one has no members. */
 export function toMembership(app: ReplicaApp, instance: RdsInstance): GlobalClusterMembership {
   const { DBInstanceArn: arn = '', DBInstanceStatus: status = 'unknown' } = instance;
-  const source = findReplicationSourceArn(instance);
-  if (source !== undefined) return { status, members: [toMember(source, true), toFollowerMember(instance)] };
-  const followerArn = instance.ReadReplicaDBInstanceIdentifiers?.find((other) =>
-    isInstanceArnOfSide(app, 'home', other),
+  const sourceArn = findReplicationSourceArn(instance);
+  if (sourceArn !== undefined) return { status, members: [toMember(sourceArn, true), toFollowerMember(instance)] };
+  const followerArn = instance.ReadReplicaDBInstanceIdentifiers?.find((replicaArn) =>
+    isInstanceArnOfSide(app, 'home', replicaArn),
   );
   if (followerArn !== undefined) return { status, members: [toMember(arn, true), toMember(followerArn, false)] };
   const successorArn = findSuccessorArn(app, instance);
@@ -87,16 +87,16 @@ export interface UnsupportedReplicaSetup {
 /** Returns why Muster cannot move these instances, or undefined. `home` is undefined if its region did not answer. */
 export function findUnsupportedReplicaSetup(
   app: ReplicaApp,
-  standby: RdsInstance,
-  home: RdsInstance | undefined,
+  standbyInstance: RdsInstance,
+  homeInstance: RdsInstance | undefined,
 ): UnsupportedReplicaSetup | undefined {
   const { database } = app;
-  const { Engine: engine = 'unknown' } = standby;
-  const cluster = standby.DBClusterIdentifier || standby.ReadReplicaSourceDBClusterIdentifier;
+  const { Engine: engine = 'unknown' } = standbyInstance;
+  const cluster = standbyInstance.DBClusterIdentifier || standbyInstance.ReadReplicaSourceDBClusterIdentifier;
   if (engine.startsWith('aurora')) {
     return { why: `${database.standby} is an instance of Aurora`, next: 'Write kind: aurora-global in muster.yaml.' };
   }
-  if (!REPLICA_ENGINES.includes(engine)) {
+  if (!SUPPORTED_REPLICA_ENGINES.includes(engine)) {
     const why = `${database.standby} runs ${engine}, and Muster does not support Oracle, SQL Server or Db2`;
     return { why, next: 'Write database: none in muster.yaml, and move the database in a step of your own.' };
   }
@@ -104,14 +104,17 @@ export function findUnsupportedReplicaSetup(
     const why = `${database.standby} belongs to the Multi-AZ DB cluster ${cluster}, and Muster cannot create one again`;
     return { why, next: 'Use a Multi-AZ DB instance, or move the database in a step of your own.' };
   }
-  const source = findReplicationSourceArn(standby);
-  if (source === undefined) return undefined;
+  const sourceArn = findReplicationSourceArn(standbyInstance);
+  if (sourceArn === undefined) return undefined;
   const next = `Correct database in muster.yaml, or create a read replica of the writer in ${app.standby}.`;
-  if (!isInstanceArnOfSide(app, 'home', source)) {
-    return { why: `${database.standby} is not a replica of ${database.home} in ${app.home}, but of ${source}`, next };
+  if (!isInstanceArnOfSide(app, 'home', sourceArn)) {
+    return {
+      why: `${database.standby} is not a replica of ${database.home} in ${app.home}, but of ${sourceArn}`,
+      next,
+    };
   }
-  const sourceOfHome = home && findReplicationSourceArn(home);
-  return sourceOfHome === undefined
+  const homeSourceArn = homeInstance && findReplicationSourceArn(homeInstance);
+  return homeSourceArn === undefined
     ? undefined
-    : { why: `${database.standby} is a replica of a replica: ${database.home} follows ${sourceOfHome}`, next };
+    : { why: `${database.standby} is a replica of a replica: ${database.home} follows ${homeSourceArn}`, next };
 }

@@ -9,20 +9,28 @@ import { findReplicationSourceArn, getReplicationStatus, SUCCESSOR_TAG } from '.
  * AWS needs "several minutes or longer" (RDS User Guide, "Promoting a read replica"). A planned move first waits until
  * the tasks have drained, which takes up to 5 minutes by default, and for a data point of the lag.
  */
-const DURATIONS_S = { switchover: [240, 1_080], failover: [120, 600], detach: [120, 600], adopt: [0, 600] } as const;
-const TITLES = { switchover: 'Promote the replica (planned)', detach: 'Promote the replica by force' } as const;
+const DURATION_RANGE_BY_METHOD_S = {
+  switchover: [240, 1_080],
+  failover: [120, 600],
+  detach: [120, 600],
+  adopt: [0, 600],
+} as const;
+const TITLE_BY_METHOD = {
+  switchover: 'Promote the replica (planned)',
+  detach: 'Promote the replica by force',
+} as const;
 
 export const formatHomeStaysWritableNotice = (region: string): string =>
   `Home stays writable: AWS does not fence the database in ${region}. It cannot follow again, so the failback copies the whole database, which can take hours.`;
 
 export const createReplicaMoveRules = (plan: DatabasePlan): MoveRules => ({
-  service: 'RDS',
-  title: plan.method === 'switchover' || plan.method === 'detach' ? TITLES[plan.method] : null,
-  noun: 'promotion',
-  call: describeCall(plan),
+  awsServiceName: 'RDS',
+  methodTitle: plan.method === 'switchover' || plan.method === 'detach' ? TITLE_BY_METHOD[plan.method] : null,
+  methodNoun: 'promotion',
+  call: buildCallRule(plan),
   // A backup, during which AWS refuses the call, takes minutes.
   refusalRetryWindow_s: 600,
-  durationRange_s: DURATIONS_S[plan.method],
+  durationRange_s: DURATION_RANGE_BY_METHOD_S[plan.method],
   isLossless: plan.method === 'switchover',
   losslessReason: 'Muster stops the tasks and waits',
   decidingStep: 'promote-database',
@@ -30,7 +38,7 @@ export const createReplicaMoveRules = (plan: DatabasePlan): MoveRules => ({
   changesEndpoint: false,
   maySnapshotLostWrites: false,
   standbyCommands: plan.standbyCommands ?? [],
-  fallback: plan.fallback && describeFallback(plan),
+  fallback: plan.fallback && buildFallback(plan),
   findCallObstacle: (observed, fencedAt) =>
     plan.method === 'switchover' ? findPromotionObstacle(observed, fencedAt) : undefined,
   // A failback tags the standby before it promotes home's replica. If home is lost meanwhile, the standby is still the writer.
@@ -48,7 +56,7 @@ export const createReplicaMoveRules = (plan: DatabasePlan): MoveRules => ({
     `aws rds restore-db-instance-from-db-snapshot --region ${region} --db-snapshot-identifier ${snapshot} --db-instance-identifier NEW_NAME`,
 });
 
-function describeCall({ method, globalCluster, targetArn: target }: DatabasePlan): MoveRules['call'] {
+function buildCallRule({ method, globalCluster, targetArn: target }: DatabasePlan): MoveRules['call'] {
   if (method === 'adopt') return null;
   return {
     action: 'PromoteReadReplica',
@@ -58,7 +66,7 @@ function describeCall({ method, globalCluster, targetArn: target }: DatabasePlan
   };
 }
 
-const describeFallback = ({ writerArn }: DatabasePlan): DatabaseFallback => ({
+const buildFallback = ({ writerArn }: DatabasePlan): DatabaseFallback => ({
   method: 'detach',
   fallback: null,
   why: 'Muster cannot confirm that the replica has every write, so it is promoted by force.',
@@ -70,26 +78,30 @@ function findPromotionObstacle(
   { replica, status: instanceStatus }: DatabaseObserved,
   fencedAt: string | undefined,
 ): CallObstacle | undefined {
-  if (fencedAt === undefined) return { why: 'Muster did not see every task stop', isLasting: true };
-  if (replica === undefined) return { why: 'the replica is gone', isLasting: false, isKnownBeforeStop: true };
+  if (fencedAt === undefined) return { why: 'Muster did not see every task stop', isPermanent: true };
+  if (replica === undefined) return { why: 'the replica is gone', isPermanent: false, isKnownBeforeStop: true };
   const replicationStatus = getReplicationStatus(replica.instance);
   if (replicationStatus !== 'replicating')
-    return { why: `RDS reports the replication as "${replicationStatus}"`, isLasting: false, isKnownBeforeStop: true };
+    return {
+      why: `RDS reports the replication as "${replicationStatus}"`,
+      isPermanent: false,
+      isKnownBeforeStop: true,
+    };
   // AWS refuses to promote it then.
   if (instanceStatus === 'backing-up')
-    return { why: 'RDS is backing up the replica', isLasting: false, isKnownBeforeStop: true };
+    return { why: 'RDS is backing up the replica', isPermanent: false, isKnownBeforeStop: true };
   return replica.completeAt_ms > Date.parse(fencedAt)
     ? undefined
-    : { why: 'CloudWatch does not show yet that the replica has the last writes', isLasting: false };
+    : { why: 'CloudWatch does not show yet that the replica has the last writes', isPermanent: false };
 }
 
 function formatReplicaState({ replica, status }: DatabaseObserved): string {
   if (replica === undefined) return 'the instance does not exist';
-  const source = findReplicationSourceArn(replica.instance);
+  const sourceArn = findReplicationSourceArn(replica.instance);
   const role =
-    source === undefined
+    sourceArn === undefined
       ? 'no replica any more'
-      : `a replica of ${parseClusterName(source)} (${getReplicationStatus(replica.instance)})`;
+      : `a replica of ${parseClusterName(sourceArn)} (${getReplicationStatus(replica.instance)})`;
   return `${parseClusterName(replica.instance.DBInstanceArn ?? '')} is ${status}, ${role}`;
 }
 
@@ -99,7 +111,7 @@ export function listReplaceStandbyCommands(staleInstance: RdsInstance, writerArn
   const name = parseClusterName(arn);
   const instanceArguments = `--region ${arn.split(':')[3]} --db-instance-identifier ${name}`;
   const snapshotArgument = `--db-snapshot-identifier stale-${id.toLowerCase()}`;
-  const settings = Object.entries({
+  const settingArguments = Object.entries({
     'db-instance-class': staleInstance.DBInstanceClass,
     'db-subnet-group-name': staleInstance.DBSubnetGroup?.DBSubnetGroupName,
     'vpc-security-group-ids': staleInstance.VpcSecurityGroups?.map((group) => group.VpcSecurityGroupId).join(' '),
@@ -110,7 +122,7 @@ export function listReplaceStandbyCommands(staleInstance: RdsInstance, writerArn
     `aws rds wait db-snapshot-available --region ${arn.split(':')[3]} ${snapshotArgument} && aws rds delete-db-instance ${instanceArguments} --skip-final-snapshot --no-delete-automated-backups`,
     [
       `aws rds wait db-instance-deleted ${instanceArguments} && aws rds create-db-instance-read-replica ${instanceArguments} --source-db-instance-identifier ${writerArn}`,
-      ...settings,
+      ...settingArguments,
     ].join(' '),
   ];
 }

@@ -43,10 +43,10 @@ export function planReplicaPromote(
   const refusal = checkReplicaInstances(app, observed);
   if (refusal !== undefined || replica === undefined) return err(refusal ?? refuseUnobservable('it was not seen'));
   const targetArn = replica.instance.DBInstanceArn ?? '';
-  const base = { kind: database.kind, globalCluster: observed.globalCluster, targetArn, callRegion: app.standby };
+  const basePlan = { kind: database.kind, globalCluster: observed.globalCluster, targetArn, callRegion: app.standby };
   if (findReplicationSourceArn(replica.instance) === undefined) {
     if (isHomeBeingPromoted(app, replica)) return err(refuseWhileHomeIsPromoted(app, facts));
-    const plan: DatabasePlan = { ...base, method: 'adopt', fallback: null, writerArn: targetArn };
+    const plan: DatabasePlan = { ...basePlan, method: 'adopt', fallback: null, writerArn: targetArn };
     return getWriterKind(observed, targetArn) !== undefined && hasNewestData(facts, observed, replica)
       ? ok(toAdoptDecision(app, plan))
       : err(refuseStaleStandby(app, facts, replica));
@@ -61,7 +61,12 @@ export function planReplicaPromote(
   const writerArn = findWriter(observed)?.clusterArn ?? null;
   const replicationStatus = getReplicationStatus(replica.instance);
   return ok({
-    plan: { ...base, writerArn, method: isPlanned ? 'switchover' : 'detach', fallback: isPlanned ? 'detach' : null },
+    plan: {
+      ...basePlan,
+      writerArn,
+      method: isPlanned ? 'switchover' : 'detach',
+      fallback: isPlanned ? 'detach' : null,
+    },
     why: isPlanned
       ? `Muster stops the tasks in ${home}, waits until the replica has every write, and promotes it.`
       : `Home is ${facts.home.verdict}, and the replica is promoted by force. What was not yet copied is lost.`,
@@ -95,19 +100,19 @@ function decideIfPlanned(
   { instance, lagPoints }: ReplicaObserved,
 ): Result<boolean, Refusal> {
   if ((choice === 'proposed' ? proposal : choice) !== 'switchover') return ok(false);
-  const problem = findReplicationProblem(instance, lagPoints, database.maxLoss_s)?.says;
-  if (verdict !== 'lost' && problem === undefined) return ok(true);
+  const problemText = findReplicationProblem(instance, lagPoints, database.maxLoss_s)?.says;
+  if (verdict !== 'lost' && problemText === undefined) return ok(true);
   if (choice === 'proposed' && verdict !== 'healthy') return ok(false);
   return err(
     refuse('database-not-ready', {
-      why: `a planned move needs home and a replica that follows, but ${problem ?? 'home does not answer'}`,
+      why: `a planned move needs home and a replica that follows, but ${problemText ?? 'home does not answer'}`,
       next: `Wait until ${database.standby} follows (/dr status ${application} shows it). Must home be left now? See docs/steps.md, section "promote-database".`,
     }),
   );
 }
 
 /** A failback takes longer than this, so a stale standby stopped following earlier. */
-const MAX_SINCE_FOLLOWED_S = 30 * 60;
+const MAX_UNREPLICATED_BEFORE_OUTAGE_S = 30 * 60;
 
 /**
  * Returns whether an instance that follows nothing has the newest data. So it is if users write to it, if home follows
@@ -121,7 +126,7 @@ function hasNewestData(
   // An operation that has begun saw it as a replica, or has adopted it.
   if (isBegun || members.length > 0 || areUsersInStandby) return true;
   const lostFor_s = (Date.parse(at) - Date.parse(since?.homeLost ?? at)) / 1000;
-  const wasReplicaUntilOutage = newest !== undefined && newest.age_s - lostFor_s <= MAX_SINCE_FOLLOWED_S;
+  const wasReplicaUntilOutage = newest !== undefined && newest.age_s - lostFor_s <= MAX_UNREPLICATED_BEFORE_OUTAGE_S;
   return wasReplicaUntilOutage && home.verdict !== 'healthy';
 }
 

@@ -1,5 +1,5 @@
 import type { DatabaseObserved } from '../../aws/topology.ts';
-import { failedCheck, passedCheck, type StepCheck, warningCheck } from '../../base/check-results.ts';
+import { createFailedCheck, createPassedCheck, createWarningCheck, type StepCheck } from '../../base/check-results.ts';
 import { SIDES, swapSides } from '../../base/side.ts';
 import { formatCount, formatDuration } from '../../base/units.ts';
 import type { AppRegions, DatabaseRules, DatabaseTask, SyncRules, TaskWork } from '../database-rules.ts';
@@ -16,7 +16,7 @@ export function createReplicaRules(database: ReplicaConfig, { home, standby }: A
     name: database.standby,
     parts: SIDES.map((side) => ({ kind: 'database instance', side, region: app[side], name: database[side] })),
     exclusiveKeys: [{ key: 'standby', value: database.standby, label: 'a read replica' }],
-    contradictions: [],
+    configProblems: [],
     reversedConfig: swapSides(database),
     hasGlobalEndpoint: false,
     plannedFenceScope: 'everything',
@@ -24,7 +24,7 @@ export function createReplicaRules(database: ReplicaConfig, { home, standby }: A
     recreate: database.recreate,
     // RDS copies all data before it calls a new replica available.
     homeCreationTimeout_s: 12 * 3600,
-    sync: createSyncRules(database),
+    syncRules: createSyncRules(database),
     planPromote: (facts, choice) => planReplicaPromote(app, facts, choice),
     findLagBeforeSilence: ({ lag, replica }, homeSilentFor_s) =>
       lag.known ? toLossBoundingLag(replica?.lagPoints ?? [], homeSilentFor_s) : lag,
@@ -64,38 +64,38 @@ function checkStandby(app: ReplicaApp, { lag, replica, status }: DatabaseObserve
   const [instanceCheckName, replicationCheckName] = [`instance ${standby}`, `replication of ${standby}`];
   const fault = replica && findUnsupportedReplicaSetup(app, replica.instance, undefined);
   if (replica === undefined || fault !== undefined)
-    return [failedCheck(instanceCheckName, fault?.why ?? 'it does not exist')];
+    return [createFailedCheck(instanceCheckName, fault?.why ?? 'it does not exist')];
   const problem = findReplicationProblem(replica.instance, replica.lagPoints, maxLoss_s);
   const lagText = `${formatLag(lag)}; at most ${formatDuration(maxLoss_s)} of writes may be lost`;
   return [
-    (isUnpromotable(status) ? failedCheck : status === 'available' ? passedCheck : warningCheck)(
+    (isUnpromotable(status) ? createFailedCheck : status === 'available' ? createPassedCheck : createWarningCheck)(
       instanceCheckName,
       status,
     ),
     problem === undefined
-      ? passedCheck(replicationCheckName, lagText)
-      : failedCheck(replicationCheckName, problem.says),
+      ? createPassedCheck(replicationCheckName, lagText)
+      : createFailedCheck(replicationCheckName, problem.says),
   ];
 }
 
 function describeTasks({ recreate, syncedFor_minutes }: ReplicaConfig): Readonly<Record<DatabaseTask, TaskWork>> {
-  const describeCalls = (note: string, ...calls: readonly string[]): TaskWork => ({ calls, note });
+  const createTaskWork = (note: string, ...calls: readonly string[]): TaskWork => ({ calls, note });
   return {
-    check: describeCalls('the state of the replica, and its lag'),
+    check: createTaskWork('the state of the replica, and its lag'),
     rescue: 'RDS takes no snapshot of the old writer',
-    sync: describeCalls(`replicating, with a small lag for ${formatCount(syncedFor_minutes, 'minute')}`),
+    sync: createTaskWork(`replicating, with a small lag for ${formatCount(syncedFor_minutes, 'minute')}`),
     keep: 'home’s database is there',
-    snapshot: describeCalls('a manual one, which stays until people delete it', 'rds:CreateDBSnapshot'),
+    snapshot: createTaskWork('a manual one, which stays until people delete it', 'rds:CreateDBSnapshot'),
     'clean-up': 'home has no old instance',
-    delete: describeCalls(
+    delete: createTaskWork(
       'for good; people are asked about it once more, when the snapshot is there',
       'rds:DeleteDBInstance',
     ),
     create:
       typeof recreate === 'object'
-        ? describeCalls(`${recreate.terraform.project} applies the infrastructure code`, 'codebuild:StartBuild')
+        ? createTaskWork(`${recreate.terraform.project} applies the infrastructure code`, 'codebuild:StartBuild')
         : recreate === 'by-hand'
-          ? describeCalls('asks people to create home’s replica')
-          : describeCalls('under the same name, as it was set up before', 'rds:CreateDBInstanceReadReplica'),
+          ? createTaskWork('asks people to create home’s replica')
+          : createTaskWork('under the same name, as it was set up before', 'rds:CreateDBInstanceReadReplica'),
   };
 }

@@ -4,12 +4,12 @@ import type { AppRegions, DatabaseRunbook } from '../database-rules.ts';
 import type { ReplicaApp, ReplicaConfig } from './config.ts';
 import { SUCCESSOR_TAG } from './instance.ts';
 
-const WAY_HOME_TITLE = 'The way home';
+const FAILBACK_SECTION_TITLE = 'The way home';
 
 export function createReplicaRunbook(database: ReplicaConfig, { home, standby }: AppRegions): DatabaseRunbook {
   const app = { database, home, standby };
   return {
-    listVariables: (from, to) => [
+    listShellAssignments: (from, to) => [
       formatShellAssignments({
         FROM_CLUSTER: database[from],
         TO_CLUSTER: database[to],
@@ -19,13 +19,13 @@ export function createReplicaRunbook(database: ReplicaConfig, { home, standby }:
     ],
     promoteBash: [renderReadInstanceBash(), renderPromoteBash()],
     failbackBash: renderRefusingScript(
-      `The way home of a read replica needs people: runbook.md, section '${WAY_HOME_TITLE}'.`,
+      `The way home of a read replica needs people: runbook.md, section '${FAILBACK_SECTION_TITLE}'.`,
     ),
     forceHomeBash: renderRefusingScript(
       'DELETE NOTHING: the database in $TO may be the only copy that is left. If it is a read replica, promote it (aws rds promote-read-replica). If it is stale, wait for $FROM, or accept the loss of all writes since you left $TO. Then start capacity and move users by hand: runbook.md.',
     ),
     extraMethods: [['detach', 'the same as failover, and goes on if the replica is promoted already']],
-    manualFailbackSection: WAY_HOME_TITLE,
+    manualFailbackSection: FAILBACK_SECTION_TITLE,
     reconnectBash: ['  each_to_service restart_service || true'],
     planMove: (isForced) => ({
       kind: database.kind,
@@ -36,19 +36,19 @@ export function createReplicaRunbook(database: ReplicaConfig, { home, standby }:
       writerArn: database.home,
       callRegion: standby,
     }),
-    listCommands: (isForced) => ({
-      lines: [...(isForced ? [] : listLagCheckCommands(app, 'standby')), ...listPromoteCommands(app, 'standby')],
+    buildMoveInstructions: (isForced) => ({
+      commands: [...(isForced ? [] : listLagCheckCommands(app, 'standby')), ...listPromoteCommands(app, 'standby')],
       expectedResult: 'after some minutes `available`, and no source. Call it once; then only look.',
       troubleshooting: 'AWS refuses a replica that is `backing-up`: wait, and call it again.',
     }),
-    formatRebuildSection: (application) => formatWayHome(application, app),
+    formatRebuildSection: (application) => formatFailbackSection(application, app),
   };
 }
 
 /** A script that stops before any change. */
-const renderRefusingScript = (text: string): readonly string[] => [
+const renderRefusingScript = (refusalText: string): readonly string[] => [
   renderReadInstanceBash(),
-  `prepare_move() { die "${text}"; }\nstart_database_move() { prepare_move; }\nawait_database_move() { prepare_move; }`,
+  `prepare_move() { die "${refusalText}"; }\nstart_database_move() { prepare_move; }\nawait_database_move() { prepare_move; }`,
 ];
 
 const formatInstanceArguments = (app: ReplicaApp, side: Side): string =>
@@ -67,12 +67,12 @@ const listPromoteCommands = (app: ReplicaApp, to: Side): readonly string[] => [
 ];
 
 /** In the order of Muster's own failback. Only people know the subnets and keys, so there is no script for it. */
-function formatWayHome(application: string, app: ReplicaApp): readonly string[] {
+function formatFailbackSection(application: string, app: ReplicaApp): readonly string[] {
   const [homeArguments, snapshotArgument] = [
     formatInstanceArguments(app, 'home'),
     '--db-snapshot-identifier "$SNAPSHOT"',
   ];
-  const formatArnQuery = (side: Side): string => `$(${formatDescribeCommand(app, side, 'DBInstanceArn')})`;
+  const formatArnSubstitution = (side: Side): string => `$(${formatDescribeCommand(app, side, 'DBInstanceArn')})`;
   const commands = [
     '# 1. Keep what only home has, and write down how it was set up',
     `SNAPSHOT=${shellQuote(`${application}-home-diverged`)}-$(date -u +%Y%m%d%H%M%S)`,
@@ -81,15 +81,15 @@ function formatWayHome(application: string, app: ReplicaApp): readonly string[] 
     '# 2. Delete it when its snapshot is available, and create it as a replica. The copy can take hours',
     `aws rds modify-db-instance ${homeArguments} --no-deletion-protection --query DBInstance.DBInstanceIdentifier`,
     `aws rds wait db-snapshot-available --region ${app.home} ${snapshotArgument} &&\n  aws rds delete-db-instance ${homeArguments} --skip-final-snapshot --no-delete-automated-backups`,
-    `aws rds wait db-instance-deleted ${homeArguments} &&\n  aws rds create-db-instance-read-replica ${homeArguments} --source-db-instance-identifier "${formatArnQuery('standby')}" --db-subnet-group-name SUBNETS --vpc-security-group-ids GROUPS --kms-key-id KEY`,
+    `aws rds wait db-instance-deleted ${homeArguments} &&\n  aws rds create-db-instance-read-replica ${homeArguments} --source-db-instance-identifier "${formatArnSubstitution('standby')}" --db-subnet-group-name SUBNETS --vpc-security-group-ids GROUPS --kms-key-id KEY`,
     `# 3. Follow "By hand, planned" with the regions exchanged, and these commands for the database`,
     ...listLagCheckCommands(app, 'home'),
     '# The tag tells Muster which of the two databases is stale. If you give up before the promotion, remove it (aws rds remove-tags-from-resource)',
-    `aws rds add-tags-to-resource --region ${app.standby} --resource-name "${formatArnQuery('standby')}" --tags "Key=${SUCCESSOR_TAG},Value=${formatArnQuery('home')}"`,
+    `aws rds add-tags-to-resource --region ${app.standby} --resource-name "${formatArnSubstitution('standby')}" --tags "Key=${SUCCESSOR_TAG},Value=${formatArnSubstitution('home')}"`,
     ...listPromoteCommands(app, 'home'),
   ];
   return [
-    `## ${WAY_HOME_TITLE}`,
+    `## ${FAILBACK_SECTION_TITLE}`,
     `After a promotion ${app.home} keeps its own database, which is out of date. **This can wait for daylight, and for Muster:**
 \`/dr failback ${application}\` does all of it. By hand, two people: one reads the names aloud, one types. Users write to the database in ${app.standby}: **never delete that.**`,
     ['```sh', ...commands, '```'].join('\n'),

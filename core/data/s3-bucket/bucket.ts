@@ -112,7 +112,7 @@ export function evaluateBucketLag(
   const says = `${formatDuration(Math.round(largestLagPoint.value))} behind, measured ${formatDuration(Math.round(largestLagPoint.age_s))} before`;
   return largestLagPoint.value <= MAX_BUCKET_LAG_S
     ? { follows: 'yes', says }
-    : { follows: 'no', says, fix, behind_s: largestLagPoint.value + largestLagPoint.age_s };
+    : { follows: 'no', says, fix, maxLoss_s: largestLagPoint.value + largestLagPoint.age_s };
 }
 
 /** Returns what a move loses. `earlierFaults` is what was known of the bucket before. */

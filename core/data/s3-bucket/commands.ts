@@ -2,7 +2,7 @@ import { getHighestRulePriority, toFilterFormatRules } from '../../aws/replicati
 import type { SourceBucketObserved } from '../../aws/stores.ts';
 
 /** One argument of a shell. A prefix may contain a quote. */
-const quoteJson = (value: unknown): string => `'${JSON.stringify(value).replaceAll("'", '\\u0027')}'`;
+const shellQuoteJson = (value: unknown): string => `'${JSON.stringify(value).replaceAll("'", '\\u0027')}'`;
 
 /** Returns the command that copies new objects of a bucket: a rule beside the existing ones, which overrules them. */
 export function formatReplicationRuleCommand(
@@ -30,7 +30,7 @@ export function formatReplicationRuleCommand(
       Metrics: { Status: 'Enabled' },
     },
   };
-  return `aws s3api put-bucket-replication --region ${region} --bucket ${source} --replication-configuration ${quoteJson({ Role, Rules: [...otherRules, rule] })}`;
+  return `aws s3api put-bucket-replication --region ${region} --bucket ${source} --replication-configuration ${shellQuoteJson({ Role, Rules: [...otherRules, rule] })}`;
 }
 
 /** Returns the description by which Muster finds a job. S3 does not list the bucket of a job, so it ends with that. */
@@ -59,6 +59,6 @@ export function formatBatchJobCommand(
     ObjectReplicationStatuses: ['NONE', 'FAILED'],
   };
   const SourceBucket = `arn:aws:s3:::${source}`;
-  const generator = { S3JobManifestGenerator: { SourceBucket, EnableManifestOutput: false, Filter } };
-  return `aws s3control create-job --region ${region} --account-id ${account} --role-arn BATCH_ROLE_ARN --priority 1 --no-confirmation-required --description ${formatJobDescription(owner, source)} --operation ${quoteJson({ S3ReplicateObject: {} })} --report ${quoteJson({ Enabled: false })} --manifest-generator ${quoteJson(generator)}`;
+  const manifestGenerator = { S3JobManifestGenerator: { SourceBucket, EnableManifestOutput: false, Filter } };
+  return `aws s3control create-job --region ${region} --account-id ${account} --role-arn BATCH_ROLE_ARN --priority 1 --no-confirmation-required --description ${formatJobDescription(owner, source)} --operation ${shellQuoteJson({ S3ReplicateObject: {} })} --report ${shellQuoteJson({ Enabled: false })} --manifest-generator ${shellQuoteJson(manifestGenerator)}`;
 }

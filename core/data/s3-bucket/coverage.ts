@@ -46,12 +46,18 @@ export function findReplicationGaps(
   const { source, destination, prefix = '' } = pair;
   const rules = listDecidingRules(allRules, pair);
   if (rules.length === 0)
-    return [{ kind: 'unselected', says: `no enabled rule copies ${formatSource(pair)} to ${destination}` }];
+    return [{ kind: 'unselected', says: `no enabled rule copies ${formatSourcePath(pair)} to ${destination}` }];
   const gaps: CopyFault[] = [];
   if (!rules.some((rule) => selectsAllUnderPrefix(rule, prefix))) {
-    const parts = [...new Set(rules.map(formatSelection))];
-    const shownParts = [...parts.slice(0, 3), ...(parts.length > 3 ? [`in ${parts.length - 3} more parts`] : [])];
-    gaps.push({ kind: 'unselected', says: `only objects ${shownParts.join(' or ')} are copied to ${destination}` });
+    const selectionTexts = [...new Set(rules.map(formatSelection))];
+    const shownSelections = [
+      ...selectionTexts.slice(0, 3),
+      ...(selectionTexts.length > 3 ? [`in ${selectionTexts.length - 3} more parts`] : []),
+    ];
+    gaps.push({
+      kind: 'unselected',
+      says: `only objects ${shownSelections.join(' or ')} are copied to ${destination}`,
+    });
   }
   if (usesKms && !rules.every(copiesKmsObjects))
     gaps.push({ kind: 'kms', says: `${source} encrypts with KMS, and such objects are not copied to ${destination}` });
@@ -68,7 +74,7 @@ export function findReplicationGaps(
   return gaps;
 }
 
-const formatSource = ({ source, prefix }: BucketReplicationPair): string =>
+const formatSourcePath = ({ source, prefix }: BucketReplicationPair): string =>
   prefix === undefined ? source : `${source}/${prefix}`;
 
 const formatSelection = (rule: ReplicationRule): string =>

@@ -17,16 +17,16 @@ export interface FenceLift {
 export function findFenceLiftByWriter(
   { from, to }: Operation['plan'],
   writerRegion: string,
-  writerRegionView: GlobalClusterMembership | undefined,
-  isStopped: boolean,
+  membershipInWriterRegion: GlobalClusterMembership | undefined,
+  isOldRegionStopped: boolean,
 ): FenceLift | undefined {
-  const findMember = (region: string) => writerRegionView?.members.find((member) => member.region === region);
+  const findMember = (region: string) => membershipInWriterRegion?.members.find((member) => member.region === region);
   if (findMember(writerRegion)?.isWriter !== true) return undefined;
-  if (writerRegion === to && isStopped && findMember(from)?.synchronization === 'connected') {
+  if (writerRegion === to && isOldRegionStopped && findMember(from)?.synchronization === 'connected') {
     return { cause: 'rejoined', why: `${from} follows the writer in ${to} again`, restores: false };
   }
   const why = `${from} is the only writer: the move of the database failed, or it was moved back`;
-  return writerRegion === from && writerRegionView?.status === 'available'
+  return writerRegion === from && membershipInWriterRegion?.status === 'available'
     ? { cause: 'home-writes', why, restores: true }
     : undefined;
 }

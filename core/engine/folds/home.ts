@@ -105,8 +105,8 @@ export function foldHome(event: LedgerEvent, home: HomeHistory): HomeHistory {
 }
 
 /** Another try of the move fences home again after a lift, also if AWS gives that try up too. */
-export function withFenceRenewed(home: HomeHistory, tryTimes: readonly (string | undefined)[]): HomeHistory {
-  const fencedSince = tryTimes.reduce<string>((latest, at = '') => (at > latest ? at : latest), '');
+export function withFenceRenewed(home: HomeHistory, moveAttemptTimes: readonly (string | undefined)[]): HomeHistory {
+  const fencedSince = moveAttemptTimes.reduce<string>((latest, at = '') => (at > latest ? at : latest), '');
   return fencedSince > (home.fenceLifted?.at ?? '~')
     ? { ...home, fencedSince, fenceLifted: undefined, restored: undefined }
     : home;

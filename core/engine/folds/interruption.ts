@@ -18,7 +18,7 @@ export interface Interruption {
   /** The first event after it. Left out if there is none yet. */
   readonly endedAt?: string;
   /** Why the application may be home. Left out until the reconciler has found that. */
-  readonly sign?: string;
+  readonly backHomeEvidence?: string;
 }
 
 export interface OperationActivity {
@@ -72,9 +72,12 @@ export function foldActivity(event: LedgerEvent, state: ActivityFoldState): Oper
   // A function that was frozen with its region may record what it saw before.
   const isFreshCheck =
     event.type === 'interruption-checked' && getSecondsBetween(event.data.observedAt, at) < RECONCILER_GRACE_S;
-  if (!isFreshCheck || unsettledInterruption.sign !== undefined) return { ...updatedActivity, interruption };
+  if (!isFreshCheck || unsettledInterruption.backHomeEvidence !== undefined)
+    return { ...updatedActivity, interruption };
   const { sign } = event.data;
-  return sign === null ? settledActivity : { ...updatedActivity, interruption: { ...interruption, sign } };
+  return sign === null
+    ? settledActivity
+    : { ...updatedActivity, interruption: { ...interruption, backHomeEvidence: sign } };
 }
 
 /** Ends the pauses that an interruption caused, once it is settled. One Retry so continues parallel steps too. */

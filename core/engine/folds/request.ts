@@ -9,7 +9,7 @@ export interface OperationRequest {
   /** The configuration that it was drafted with. */
   readonly terms: Terms;
   /** The version of Muster that planned it. */
-  readonly tool: string;
+  readonly musterVersion: string;
   /** The standby's readiness when the plan was made. Undefined if the plan does not move there. */
   readonly readiness: ReadinessNotice | undefined;
   readonly choices: readonly PlanChoice[];
@@ -22,9 +22,9 @@ export interface OperationRequest {
   readonly requestedAt: string | undefined;
   readonly reason: string;
   /** Why the request is not the requester's own vote. Undefined if it is. */
-  readonly notCounted: string | undefined;
+  readonly notCountedReason: string | undefined;
   /** The locks that it passed, and why. Undefined if there were none at the request. */
-  readonly override: LockOverride | undefined;
+  readonly lockOverride: LockOverride | undefined;
   readonly locksSinceRequest: readonly Omit<PersonLock, 'seq'>[];
   /** Undefined if it was requested by itself. */
   readonly group?: GroupRequest;
@@ -39,12 +39,12 @@ export function readDraftedRequest(events: readonly LedgerEvent[]) {
   const { tool, readiness, requester, requesterSlack, channel } = firstEvent.data;
   return {
     ...draft,
-    ...{ tool, readiness, requester, requesterSlack, channel },
+    ...{ musterVersion: tool, readiness, requester, requesterSlack, channel },
     draftedAt: firstEvent.at,
     requestedAt: undefined,
     reason: '',
-    notCounted: undefined,
-    override: undefined,
+    notCountedReason: undefined,
+    lockOverride: undefined,
     locksSinceRequest: [],
   } satisfies OperationRequest;
 }
@@ -53,7 +53,14 @@ export function foldRequest(event: LedgerEvent, request: OperationRequest): Oper
   switch (event.type) {
     case 'operation-requested': {
       const { reason, notCounted, override, group } = event.data;
-      return { ...request, requestedAt: event.at, reason, notCounted, override, ...(group && { group }) };
+      return {
+        ...request,
+        requestedAt: event.at,
+        reason,
+        notCountedReason: notCounted,
+        lockOverride: override,
+        ...(group && { group }),
+      };
     }
     case 'wave-released':
       return { ...request, isWaveReleased: true };

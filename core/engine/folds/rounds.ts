@@ -34,9 +34,9 @@ export interface ApprovalRound {
   /** Only Muster's own confirmation for this round contains it. */
   readonly nonce: string;
   /** The newest task token of the waiting state machine. */
-  readonly token: string | undefined;
+  readonly taskToken: string | undefined;
   /** The newest stage of paging that Muster tried to send. 0 if there is none. */
-  readonly pagedStage: number;
+  readonly lastPageStage: number;
   /** The stages that did not fail. */
   readonly sentPageStages?: readonly number[];
   /** When the newest page failed. Undefined if it did not. */
@@ -44,7 +44,7 @@ export interface ApprovalRound {
   readonly votes: readonly Vote[];
   /** When Muster's own request was announced, and why Muster did not vote for it (core/engine/armed.ts). */
   readonly announcedAt?: string;
-  readonly hold?: { readonly says: string; readonly at: string };
+  readonly armedHold?: { readonly says: string; readonly at: string };
   /** `not-needed`: the step that asked could go on without an answer, or the lost region is back. */
   readonly decision:
     | {
@@ -89,11 +89,19 @@ export function foldRounds(
       const lostRegionField = event.data.lostRegion === undefined ? {} : { lostRegion: event.data.lostRegion };
       return [
         ...rounds,
-        { ...askedRound, ...lostRegionField, facts, token: undefined, pagedStage: 0, votes: [], decision: undefined },
+        {
+          ...askedRound,
+          ...lostRegionField,
+          facts,
+          taskToken: undefined,
+          lastPageStage: 0,
+          votes: [],
+          decision: undefined,
+        },
       ];
     }
     case 'approval-waiting':
-      return updateRound(rounds, event.data.round, { token: event.data.token });
+      return updateRound(rounds, event.data.round, { taskToken: event.data.token });
     case 'approval-paged':
     case 'approval-page-failed': {
       const { round, stage } = event.data;
@@ -101,7 +109,7 @@ export function foldRounds(
       const otherStages = sentPageStages.filter((sentStage) => sentStage !== stage);
       const isSent = event.type === 'approval-paged';
       return updateRound(rounds, round, {
-        pagedStage: stage,
+        lastPageStage: stage,
         sentPageStages: isSent ? [...otherStages, stage] : otherStages,
         pageFailedAt: isSent ? undefined : event.at,
       });
@@ -131,7 +139,7 @@ export function foldRounds(
 /** Adds a vote of the stream `vote#` to its round, if it counts there. */
 export function foldVote(event: LedgerEvent, rounds: Rounds): Rounds {
   if (event.type === 'vote' && event.data.choice === 'armed' && !event.data.accepted)
-    return updateRound(rounds, event.data.round, { hold: { says: event.data.reason ?? '', at: event.at } });
+    return updateRound(rounds, event.data.round, { armedHold: { says: event.data.reason ?? '', at: event.at } });
   if (event.type !== 'vote' || !event.data.accepted || event.data.identity === null) return rounds;
   const { identity, slackUser, choice, reason, step, pausedAt, round, planHash } = event.data;
   const vote: Vote = { identity, slackUser, choice, at: event.at, reason, step, pausedAt };

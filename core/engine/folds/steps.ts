@@ -14,7 +14,7 @@ export interface StepState {
   readonly data: unknown;
   readonly acts: readonly RecordedAct[];
   /** The act that AWS took and gave up again, the newest. `firstCalledAt` is the time of the oldest such call. */
-  readonly cancelled:
+  readonly lastCancellation:
     | (EventData['step-cancelled'] & { readonly at: string; readonly firstCalledAt: string })
     | undefined;
   readonly pause: (Omit<EventData['step-paused'], 'step'> & { readonly at: string }) | undefined;
@@ -27,7 +27,7 @@ export interface StepState {
   /** When people last chose Retry. Failures before it no longer count. */
   readonly resumedAt: string | undefined;
   /** How often people chose Retry. */
-  readonly retries: number;
+  readonly retryCount: number;
 }
 
 /** Returns what people call the vote `retry` for this pause. */
@@ -36,9 +36,10 @@ export const getRetryLabel = ({ pause }: Pick<StepState, 'pause'>): string => (p
 /** Returns why people may not skip this paused step. Undefined if they may. */
 export function findNoSkipReason({ step, pause }: Pick<StepState, 'step' | 'pause'>): string | undefined {
   if (pause?.canSkip === true) return undefined;
-  const holdsEveryStep = pause?.isAfterInterruption === true || pause?.isWriterBack === true;
+  const wouldPauseEveryStep = pause?.isAfterInterruption === true || pause?.isWriterBack === true;
   return (
-    getStepRules(step).noSkipReason ?? (holdsEveryStep ? 'the next step would pause for the same reason' : undefined)
+    getStepRules(step).noSkipReason ??
+    (wouldPauseEveryStep ? 'the next step would pause for the same reason' : undefined)
   );
 }
 
@@ -59,11 +60,11 @@ export function foldStep(event: LedgerEvent, steps: Map<StepId, StepState>, defa
     detail: '',
     data: undefined,
     acts: [],
-    cancelled: undefined,
+    lastCancellation: undefined,
     pause: undefined,
     progress: undefined,
     resumedAt: undefined,
-    retries: 0,
+    retryCount: 0,
   };
   const change = getStepUpdate(event, stepState);
   if (change !== undefined) steps.set(step, { ...stepState, ...change });
@@ -71,7 +72,7 @@ export function foldStep(event: LedgerEvent, steps: Map<StepId, StepState>, defa
 
 function getStepUpdate(
   event: LedgerEvent,
-  { acts, cancelled, pause: openPause, progress: lastProgress, retries }: StepState,
+  { acts, lastCancellation, pause: openPause, progress: lastProgress, retryCount }: StepState,
 ): Partial<StepState> | undefined {
   const { at } = event;
   switch (event.type) {
@@ -88,10 +89,11 @@ function getStepUpdate(
     case 'step-cancelled':
       return {
         acts: acts.filter((recordedAct) => !isSameAct(recordedAct.act, event.data.act)),
-        cancelled: {
+        lastCancellation: {
           ...event.data,
           at,
-          firstCalledAt: cancelled?.firstCalledAt ?? acts.find(({ act }) => isSameAct(act, event.data.act))?.at ?? at,
+          firstCalledAt:
+            lastCancellation?.firstCalledAt ?? acts.find(({ act }) => isSameAct(act, event.data.act))?.at ?? at,
         },
       };
     case 'step-looked': {
@@ -101,8 +103,8 @@ function getStepUpdate(
     }
     case 'step-done': {
       const { outcome, detail, data } = event.data;
-      const skipped = outcome === 'skipped' && { skippedPauseWhy: openPause?.why };
-      return { status: 'done', endedAt: at, outcome, detail, data, pause: undefined, ...skipped };
+      const skippedField = outcome === 'skipped' && { skippedPauseWhy: openPause?.why };
+      return { status: 'done', endedAt: at, outcome, detail, data, pause: undefined, ...skippedField };
     }
     case 'step-paused': {
       const { step: _, ...pause } = event.data;
@@ -111,7 +113,7 @@ function getStepUpdate(
     case 'wave-released':
       return { status: 'running', pause: undefined, progress: undefined, resumedAt: at };
     case 'step-resumed':
-      return { status: 'running', pause: undefined, resumedAt: at, retries: retries + 1 };
+      return { status: 'running', pause: undefined, resumedAt: at, retryCount: retryCount + 1 };
     default:
       return undefined;
   }

@@ -163,10 +163,10 @@ export const plainText = (text: string, limit: number): PlainText => ({
   text: truncateText(text, limit),
 });
 /** A quote that was cut ends with dots, and the sentence around it adds its full stop. */
-const CUT_WITH_FULL_STOP_PATTERN = /(?<!\.)\.{4}(?=[\s*]|$)/g;
+const ELLIPSIS_WITH_FULL_STOP_PATTERN = /(?<!\.)\.{4}(?=[\s*]|$)/g;
 const mrkdwn = (text: string): Mrkdwn => ({
   type: 'mrkdwn',
-  text: truncateMrkdwn(text.replace(CUT_WITH_FULL_STOP_PATTERN, '...'), SLACK_LIMITS.section),
+  text: truncateMrkdwn(text.replace(ELLIPSIS_WITH_FULL_STOP_PATTERN, '...'), SLACK_LIMITS.section),
 });
 
 export const header = (text: string): Block => ({ type: 'header', text: plainText(text, SLACK_LIMITS.header) });

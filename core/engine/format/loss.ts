@@ -27,18 +27,19 @@ export function formatLoss(plan: Plan, facts: PlanFacts, plannedAt: string, isRo
 function formatDatabaseLoss(plan: Plan, facts: PlanFacts, plannedAt: string, isRounded: boolean): string {
   const { method } = plan.database;
   if (method === 'switchover') return `none: ${getMoveRules(plan).losslessReason} until ${plan.to} has everything`;
-  const { expectedLoss_s: loss, lag } = facts;
-  if (method === 'adopt') return `unknown: ${loss.known ? 'not measured by Muster' : quoteForReport(loss.why)}`;
-  if (!loss.known)
-    return `*unknown*: ${quoteForReport(loss.why)}. If you approve, you accept a loss that Muster could not measure`;
-  const basis = lag.known
+  const { expectedLoss_s, lag } = facts;
+  if (method === 'adopt')
+    return `unknown: ${expectedLoss_s.known ? 'not measured by Muster' : quoteForReport(expectedLoss_s.why)}`;
+  if (!expectedLoss_s.known)
+    return `*unknown*: ${quoteForReport(expectedLoss_s.why)}. If you approve, you accept a loss that Muster could not measure`;
+  const basisText = lag.known
     ? `lag ${formatDuration(lag.value.lag_ms / 1000)}, measured ${formatDuration(lag.value.age_s)} before the plan of ${formatSlackDateTime(plannedAt)}`
     : `bound from the plan of ${formatSlackDateTime(plannedAt)}`;
   const stillDownText =
     facts.lossIfStillDown_s === undefined
       ? ''
       : `, and ${formatDuration(Math.ceil(facts.lossIfStillDown_s))} if ${plan.from} stays down`;
-  return `${isRounded ? `at most *${formatDuration(Math.ceil(loss.value))}*` : `up to *${formatDuration(loss.value)}*`} of writes (${basis})${stillDownText}`;
+  return `${isRounded ? `at most *${formatDuration(Math.ceil(expectedLoss_s.value))}*` : `up to *${formatDuration(expectedLoss_s.value)}*`} of writes (${basisText})${stillDownText}`;
 }
 
 /** Returns the same for a notification or a dialog's plain text. */

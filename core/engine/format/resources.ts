@@ -48,7 +48,7 @@ const VALUE_LABELS: Readonly<Record<string, string>> = {
 /** A report keeps the targets of record sets as JSON. In a message they are words: `shop.example.com A to lb.example.com`. */
 function formatAdjustedValue({ resource, value }: Pick<FailedAdjustment, 'resource' | 'value'>): string {
   if (resource.kind !== 'record' || typeof value !== 'object' || value === null) return formatResourceValue(value);
-  const targets = Object.entries(value).map(([set, target]) => `${set} to ${target}`);
+  const targets = Object.entries(value).map(([recordSet, target]) => `${recordSet} to ${target}`);
   return targets.join(', ') || 'no set';
 }
 

@@ -21,19 +21,19 @@ export const formatStoreLoss = ({ loss, rpo_s }: StoreLoss): string =>
  * Returns the stores that may lack writes after the move: `bucket shop-use1: at most 1 min 30 s`. Empty if none does.
  * `withEvidence` adds how Muster knows that.
  */
-export function formatStoreLosses(stores: readonly StoreLoss[] = [], withEvidence = false): string {
+export function formatStoreLosses(stores: readonly StoreLoss[] = [], includesEvidence = false): string {
   const lossyStores = stores.filter(({ loss }) => loss !== 'none');
   const items = lossyStores.map(
     (store) =>
-      `${formatStoreName(store)}: ${formatStoreLoss(store)}${withEvidence ? ` (${quoteForReport(store.how)})` : ''}`,
+      `${formatStoreName(store)}: ${formatStoreLoss(store)}${includesEvidence ? ` (${quoteForReport(store.how)})` : ''}`,
   );
   return formatList(items, MAX_NAMED_STORES);
 }
 
 /** Returns the same for a line that must stay short: of more than `maxNamed` stores only their number. */
-export function formatStoreLossesShort(stores: readonly StoreLoss[] = [], maxNamed = 2): string {
+export function formatStoreLossesShort(stores: readonly StoreLoss[] = [], maxNamedCount = 2): string {
   const lossyStores = stores.filter(({ loss }) => loss !== 'none');
-  if (lossyStores.length <= maxNamed) return formatStoreLosses(lossyStores);
+  if (lossyStores.length <= maxNamedCount) return formatStoreLosses(lossyStores);
   return `${lossyStores.length} store${lossyStores.length === 1 ? '' : 's'} may lose writes`;
 }
 

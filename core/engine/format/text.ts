@@ -57,8 +57,11 @@ type OperationWithPlan = HasTerms & { readonly plan: Plan };
 
 /** For people, as plain text. A team's own step has the title that its operation was approved with. */
 export function getStepTitle(step: StepId, operation?: OperationWithPlan): string {
-  const { point, title } = getStepRules(step);
-  return (point && operation && findOwnStep(point, operation.request.terms.app, operation.plan)?.title) ?? title;
+  const { ownStepPoint, title } = getStepRules(step);
+  return (
+    (ownStepPoint && operation && findOwnStep(ownStepPoint, operation.request.terms.app, operation.plan)?.title) ??
+    title
+  );
 }
 
 /** Returns the same for Slack, where nothing in a team's title is markup. */
@@ -73,7 +76,7 @@ export const getOperationKindTitle = (plan: Plan): string => {
 };
 
 /** Marks words that stand alone as part of a drill, such as a button, a dialog's title or a line of the thread. */
-export const prefixIfDrill = (plan: Plan, content: string): string => `${getRunModeRules(plan).mark}${content}`;
+export const prefixIfDrill = (plan: Plan, content: string): string => `${getRunModeRules(plan).textPrefix}${content}`;
 
 /** Returns the kind, the application and the regions: `REAL promote of shop from us-east-1 to us-west-2`. */
 export const formatPlanTitle = (plan: Plan): string =>
@@ -91,7 +94,7 @@ export const getGenericMethodTitle = (method: DatabaseMethod): string => METHOD_
 
 /** Returns the title of a plan's method, in the words of its kind of database. */
 export const formatMethodTitle = (plan: Plan): string =>
-  getMoveRules(plan).title ?? getGenericMethodTitle(plan.database.method);
+  getMoveRules(plan).methodTitle ?? getGenericMethodTitle(plan.database.method);
 
 /** Returns the title of the plan's method between two texts, or nothing if the plan moves no database. */
 export const formatMethodClause = (plan: Plan, prefix: string, suffix = ''): string =>
@@ -128,9 +131,9 @@ export const withFullStop = (content: string): string => (content.endsWith('.') 
 
 /** Returns the whole sentences that fit, without the last full stop. A longer first sentence is shortened. */
 export function shortenToSentences(text: string, limit: number): string {
-  const [firstSentence = '', ...rest] = text.split(/(?<=\.) (?=[A-Z])/);
+  const [firstSentence = '', ...laterSentences] = text.split(/(?<=\.) (?=[A-Z])/);
   let fittedText = firstSentence;
-  for (const sentence of rest) {
+  for (const sentence of laterSentences) {
     if (fittedText.length + 1 + sentence.length > limit) break;
     fittedText = `${fittedText} ${sentence}`;
   }
@@ -141,17 +144,17 @@ export const capitalize = (content: string): string => content.charAt(0).toUpper
 
 /** Returns how long an approver can still abort, in one sentence. Undefined if the writer was moved before. */
 export function formatNoAbortNotice(plan: Plan): string | undefined {
-  const call = getMoveRules(plan).call?.action;
-  if (call !== undefined) return `*No abort* after AWS accepts \`${call}\`. You can move back.`;
+  const awsAction = getMoveRules(plan).call?.action;
+  if (awsAction !== undefined) return `*No abort* after AWS accepts \`${awsAction}\`. You can move back.`;
   return isMove(plan) && getMoveRules(plan).decidingStep === 'switch-traffic'
     ? `*No abort* once users begin to move to ${plan.to}. You can move back.`
     : undefined;
 }
 
 export function formatPointOfNoReturn(plan: Plan): string {
-  const call = getMoveRules(plan).call?.action;
-  if (call !== undefined)
-    return `once AWS has accepted \`${call}\`, it cannot be aborted; the way back is another move`;
+  const awsAction = getMoveRules(plan).call?.action;
+  if (awsAction !== undefined)
+    return `once AWS has accepted \`${awsAction}\`, it cannot be aborted; the way back is another move`;
   if (plan.database.method !== 'adopt')
     return `once users begin to move to ${plan.to}, it cannot be aborted; the way back is another move`;
   return plan.database.writerArn === plan.database.targetArn

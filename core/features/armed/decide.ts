@@ -63,11 +63,11 @@ export const decideArmedPromote = (facts: ArmedFacts, plannedMove: Pick<Operatio
 export const findHoldBeforePlan = (facts: ArmedFacts): ArmedHold | undefined =>
   findHomeNotLostHold(facts) ?? findBusyHold(facts) ?? findLedgerHold(facts);
 
-const PASSING_HOLD_REASONS: readonly ArmedHold['why'][] = ['home-answers', 'checkers-disagree', 'busy'];
+const TRANSIENT_HOLD_REASONS: readonly ArmedHold['why'][] = ['home-answers', 'checkers-disagree', 'busy'];
 
 /** Returns whether a decision is a hold that may end within minutes by itself. */
-export const isPassingHold = (decision: ArmedDecision): decision is ArmedHold =>
-  decision.does === 'hold' && PASSING_HOLD_REASONS.includes(decision.why);
+export const isTransientHold = (decision: ArmedDecision): decision is ArmedHold =>
+  decision.does === 'hold' && TRANSIENT_HOLD_REASONS.includes(decision.why);
 
 /** Returns the hold in the words of a reason that will outlast it, if there is one. So no one waits for Muster in vain. Pure. */
 export function preferLastingHold(hold: ArmedHold, facts: ArmedFacts): ArmedHold {

@@ -41,7 +41,7 @@ export function computeApplicationCost(
   if (figures === undefined) return { application, outage: null, perHour: null, now: null, standby: null };
   const perHour = computeCostPerHour(figures) ?? 0;
   const sortedDurations_s = moves_s.toSorted((a, b) => a - b);
-  const costAfter = (hours: number): number => Math.round(perHour * hours * 100) / 100;
+  const computeCostAfter = (hours: number): number => Math.round(perHour * hours * 100) / 100;
   return {
     application,
     outage: computeOutageCost(figures),
@@ -51,7 +51,7 @@ export function computeApplicationCost(
         ? null
         : {
             since,
-            soFar: costAfter(getElapsed_s(since, now) / 3600),
+            soFar: computeCostAfter(getElapsed_s(since, now) / 3600),
             move_s: sortedDurations_s[Math.floor((sortedDurations_s.length - 1) / 2)] ?? null,
           },
     standby: computeStandbyBusinessCase(figures) ?? null,

@@ -6,7 +6,7 @@ export const SKIP_DEPLOY_CHECK = 'unchecked';
 
 export type DeployDecision =
   /** `overridden` are running operations that a person named, so that the deploy may go on. */
-  | { readonly isAllowed: true; readonly overridden: readonly Operation[] }
+  | { readonly isAllowed: true; readonly overriddenOperations: readonly Operation[] }
   | { readonly isAllowed: false; readonly why: string };
 
 /**
@@ -18,7 +18,7 @@ export function decideDeploy(runningOperations: readonly Operation[], overridden
   const overriddenIds = overriddenIdsText.split(',').map((word) => word.trim());
   const blockingOperations = runningOperations.filter(({ id }) => !overriddenIds.includes(id));
   return blockingOperations.length === 0
-    ? { isAllowed: true, overridden: runningOperations }
+    ? { isAllowed: true, overriddenOperations: runningOperations }
     : { isAllowed: false, why: formatDeployBlocked(runningOperations) };
 }
 
@@ -35,6 +35,5 @@ export function formatRunningOperation({ id, request: { requestedAt, draftedAt }
   return `${id} is running since ${(requestedAt ?? draftedAt).slice(11, 16)} UTC${noReturnNote}`;
 }
 
-/** Returns why Muster cannot tell whether an operation runs, so that it deploys nothing. */
 export const formatDeployCheckFailure = (why: string): string =>
   `Nothing was deployed: Muster could not see whether an operation is running (${why}). Deploy again in a minute. If it stays so, look at /dr status yourself; when none is running, or in an emergency: cdk deploy -c deployDuringOperation=${SKIP_DEPLOY_CHECK}`;

@@ -22,12 +22,12 @@ export function listDeployBlockers(
   { application, newestOperation, fenceHolder, locks }: DeployState,
   getPersonName: (id: string) => string,
 ): readonly DeployBlocker[] {
-  const isChangingOperationRunning =
+  const isApplicationChanging =
     newestOperation !== undefined &&
     newestOperation.ended === undefined &&
     APPLICATION_CHANGING_KINDS.includes(newestOperation.plan.kind);
   return [
-    ...(isChangingOperationRunning
+    ...(isApplicationChanging
       ? [{ because: 'operation', why: `${formatRunningOperation(newestOperation)}: wait until it has ended` } as const]
       : []),
     // A deploy starts tasks, and that is what the fence keeps from happening.

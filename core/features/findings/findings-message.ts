@@ -13,9 +13,9 @@ import {
 } from '../../engine/format/block-kit.ts';
 import { formatSlackDateTime, prefixIfDrill } from '../../engine/format/text.ts';
 import type { Operation } from '../../engine/operation.ts';
-import { multilineInput } from '../../slack/messages/inputs.ts';
+import { renderMultilineInput } from '../../slack/messages/inputs.ts';
 import { formatPersonName } from '../../slack/messages/state.ts';
-import { modalView } from '../../slack/messages/view.ts';
+import { renderModalView } from '../../slack/messages/view.ts';
 import { type Finding, filterOpenFindings } from './fold.ts';
 
 /** The actions on findings. Each has a button that opens its dialog: `modal:finding-close`. */
@@ -42,11 +42,11 @@ export function renderFindingsMessage(operation: Operation, findings: readonly F
         renderFindingButton(operation, 'close', 'Close ...', item.id),
       ]),
     ]);
-  const closed = findings.flatMap(({ what, closed }) =>
-    closed === null
+  const closedLines = findings.flatMap(({ what, closed: closedLines }) =>
+    closedLines === null
       ? []
       : [
-          `• closed ${formatSlackDateTime(closed.at)} by ${formatPersonName(config, closed.by)}: ${quoteText(what, 200)} (${quoteText(closed.how, 200)})`,
+          `• closed ${formatSlackDateTime(closedLines.at)} by ${formatPersonName(config, closedLines.by)}: ${quoteText(what, 200)} (${quoteText(closedLines.how, 200)})`,
         ],
   );
   const text = prefixIfDrill(
@@ -67,7 +67,7 @@ export function renderFindingsMessage(operation: Operation, findings: readonly F
       section(`*${text}*`),
       ...findingBlocks,
       ...overflowBlocks,
-      ...(closed.length === 0 ? [] : [section(closed.slice(-15).join('\n'))]),
+      ...(closedLines.length === 0 ? [] : [section(closedLines.slice(-15).join('\n'))]),
       context('Muster reminds the owner of each finding until it is closed.'),
     ],
   };
@@ -109,8 +109,10 @@ export function renderFindingModal(
   );
   const title = { add: 'Add a finding', assign: 'Owner and date', close: 'Close' }[action];
   const inputs =
-    action === 'assign' ? renderAssignInputs(config, finding, today) : [multilineInput('reason', INPUT_LABELS[action])];
-  return modalView(
+    action === 'assign'
+      ? renderAssignInputs(config, finding, today)
+      : [renderMultilineInput('reason', INPUT_LABELS[action])];
+  return renderModalView(
     getModalId(action),
     privateMetadata,
     prefixIfDrill(operation.plan, title),

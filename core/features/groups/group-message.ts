@@ -51,12 +51,12 @@ export function getGroupStatus(view: GroupView): GroupStatus {
     );
     return listIdentities(config).filter(({ id }) => peopleToNotify.some((person) => person.id === id));
   };
-  const askingMembers = listMembersAwaitingApproval(members, config, now);
-  const roundKeys = askingMembers.map(({ id, rounds }) => `${id}/${rounds.length}`);
-  if (askingMembers.length > 0)
+  const membersToApprove = listMembersAwaitingApproval(members, config, now);
+  const roundKeys = membersToApprove.map(({ id, rounds }) => `${id}/${rounds.length}`);
+  if (membersToApprove.length > 0)
     return {
-      ...describeApprovalRequest(view, askingMembers),
-      peopleToNotify: listPeopleToNotifyFor(askingMembers),
+      ...getApprovalStatus(view, membersToApprove),
+      peopleToNotify: listPeopleToNotifyFor(membersToApprove),
       notificationKeys: roundKeys,
     };
   const membersPausedForWave = listMembersPausedForWave(members, config);
@@ -110,23 +110,23 @@ export function getGroupStatus(view: GroupView): GroupStatus {
   };
 }
 
-function describeApprovalRequest({ group, members, config, now }: GroupView, askingMembers: readonly Operation[]) {
-  const openApprovals = askingMembers.flatMap((member) => findOpenApproval(getPhase(member, config, now)) ?? []);
-  const missingApprovalCount = Math.max(...openApprovals.map((phase) => phase.missing));
+function getApprovalStatus({ group, members, config, now }: GroupView, membersToApprove: readonly Operation[]) {
+  const openApprovals = membersToApprove.flatMap((member) => findOpenApproval(getPhase(member, config, now)) ?? []);
+  const missingApprovalCount = Math.max(...openApprovals.map((phase) => phase.missingCount));
   const deadlineText = formatSlackTime(openApprovals.map(({ round }) => round.deadline).toSorted()[0] ?? now);
   const neededText = missingApprovalCount === 1 ? 'One approval is' : `${missingApprovalCount} approvals are`;
-  const plans = askingMembers.map((member) => toMemberPlan(member, config));
+  const plans = membersToApprove.map((member) => toMemberPlan(member, config));
   const unstartedApplications = members
     .filter(({ request }) => !request.requestedAt)
     .map(({ application }) => application);
   const whyAskedAgain = openApprovals[0]?.round.why;
-  const outageText = askingMembers.map(formatHomeOutage).find((text) => text !== undefined);
-  const reason = `${kit.quoteText(askingMembers[0]?.request.reason ?? '', 60)}.`;
+  const outageText = membersToApprove.map(formatHomeOutage).find((text) => text !== undefined);
+  const reason = `${kit.quoteText(membersToApprove[0]?.request.reason ?? '', 60)}.`;
   const canExtend = openApprovals.some(({ round }) => countExtensions(round) < MAX_EXTENSIONS);
   return {
     headline: 'APPROVAL NEEDED',
     lines: [
-      askingMembers.some(isSingleApproverRule)
+      membersToApprove.some(isSingleApproverRule)
         ? `:warning: *ONE PERSON DECIDES ALONE* by ${deadlineText}.`
         : `${neededText} needed by ${deadlineText}.`,
       `*Why:* ${whyAskedAgain ? `${quoteFirstSentence(whyAskedAgain.replace(/, and .*/, ''), 70)}.` : (outageText ?? reason)}`,
@@ -158,12 +158,12 @@ function fitGroupLines(
   title: string,
   mentions: string,
   lines: readonly string[],
-  rowsBelow: number,
+  reservedRowCount: number,
 ): readonly string[] {
   return fitByCuts(
     lines.filter((line) => line.startsWith('• ') || line.startsWith('*Why:*')).toReversed(),
     (cutLines) => [lines.filter((line) => !cutLines.includes(line))],
-    (keptLines) => fitsFirstScreen(title, [`${mentions}${keptLines.join('\n')}`], rowsBelow),
+    (keptLines) => fitsFirstScreen(title, [`${mentions}${keptLines.join('\n')}`], reservedRowCount),
   );
 }
 
@@ -186,9 +186,9 @@ export function renderGroupMessage(view: GroupView, status = getGroupStatus(view
   );
   const requester = formatPersonName(config, members[0]?.request.requester ?? '');
   const footer = `Requested by ${requester}. ${isAwaitingApproval ? '' : formatVoters(view)}The thread lists all applications.`;
-  const rowsBelow = countButtonRows(kit.actions(buttons)) + countScreenRows([footer], 'desktop');
+  const reservedRowCount = countButtonRows(kit.actions(buttons)) + countScreenRows([footer], 'desktop');
   const shownLines =
-    status.buttons.length === 0 ? status.lines : fitGroupLines(title, mentions, status.lines, rowsBelow);
+    status.buttons.length === 0 ? status.lines : fitGroupLines(title, mentions, status.lines, reservedRowCount);
   const body = `${mentions}${status.lines.join('\n')}`;
   return {
     text: replaceSlackDates(`${title}. ${body}`).replaceAll(/:[a-z_]+: |[*`]/g, ''),

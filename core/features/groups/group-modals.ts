@@ -9,11 +9,11 @@ import { buildTargetRegionConfirmation } from '../../plan/approval.ts';
 import { type ChoiceNeedingConfirmation, CONFIRM_MODAL, isStepChoice, REASON_MODAL } from '../../slack/inbound.ts';
 import { APPROVE_ALONE_WARNING, formatQuorumNote } from '../../slack/messages/confirm.ts';
 import { isSingleApproverRule } from '../../slack/messages/decision.ts';
-import { confirmationInput, multilineInput, reasonInput } from '../../slack/messages/inputs.ts';
+import { renderConfirmationInput, renderMultilineInput, renderReasonInput } from '../../slack/messages/inputs.ts';
 import { formatLock } from '../../slack/messages/locks.ts';
 import { formatApprovalNote, type ReasonModalKind } from '../../slack/messages/modals.ts';
 import { formatPersonName } from '../../slack/messages/state.ts';
-import { modalView } from '../../slack/messages/view.ts';
+import { renderModalView } from '../../slack/messages/view.ts';
 import type { GroupView } from './group-message.ts';
 import { formatGroupSummary, formatMemberLines, toMemberPlan } from './lines.ts';
 
@@ -35,15 +35,20 @@ export interface GroupDraft {
 const formatQuestion = (groupName: string): string => `*Move the group ${groupName}? This is a REAL promote.*`;
 
 /** Returns the dialog's fields while Muster plans. Slack keeps what is typed into them. */
-export function renderGroupCheckingModal(groupId: string, groupName: string, to: string, reason: string): ModalView {
+export function renderGroupCheckingModal(
+  groupId: string,
+  groupName: string,
+  targetRegion: string,
+  reason: string,
+): ModalView {
   const blocks = [
     section(
       `${formatQuestion(groupName)} Nothing has started.\n⏳ Muster checks each application. Press Ask after that.`,
     ),
-    confirmationInput(buildTargetRegionConfirmation({ to })),
-    reasonInput(reason),
+    renderConfirmationInput(buildTargetRegionConfirmation({ to: targetRegion })),
+    renderReasonInput(reason),
   ];
-  return modalView(GROUP_MODAL, { operation: groupId, isChecking: true }, 'Promote', blocks, 'Ask');
+  return renderModalView(GROUP_MODAL, { operation: groupId, isChecking: true }, 'Promote', blocks, 'Ask');
 }
 
 export function renderGroupModal(draft: GroupDraft, config: Config, reason: string): ModalView {
@@ -52,7 +57,7 @@ export function renderGroupModal(draft: GroupDraft, config: Config, reason: stri
   const lockLines = members.flatMap(({ application }, index) =>
     (locksByMember[index] ?? []).map((lock) => `• :lock: *${application} is locked* by ${formatLock(config, lock)}`),
   );
-  const overrideInput = multilineInput(OVERRIDE_FIELD, 'Why move what is locked? Approvers read your answer.');
+  const overrideInput = renderMultilineInput(OVERRIDE_FIELD, 'Why move what is locked? Approvers read your answer.');
   const summaryLines = [
     `${formatQuestion(group.name)} Nothing has started.`,
     ...(members.some(isSingleApproverRule) ? [':warning: *ONE PERSON DECIDES ALONE.*'] : []),
@@ -60,15 +65,15 @@ export function renderGroupModal(draft: GroupDraft, config: Config, reason: stri
   ];
   const blocks = [
     section(summaryLines.join('\n')),
-    ...members.slice(0, 1).map(({ plan }) => confirmationInput(buildTargetRegionConfirmation(plan))),
-    reasonInput(reason),
+    ...members.slice(0, 1).map(({ plan }) => renderConfirmationInput(buildTargetRegionConfirmation(plan))),
+    renderReasonInput(reason),
     ...(lockLines.length === 0 ? [] : [...packSections('', lockLines, MAX_SECTIONS), overrideInput]),
     ...packSections('', formatMemberLines(group, plans), MAX_SECTIONS),
     ...members
       .slice(0, 1)
       .map((member) => context(formatApprovalNote(member, config).replace(/The steps.*/, PLAN_HINT))),
   ];
-  return modalView(GROUP_MODAL, { operation: group.id, nonce: fingerprint }, 'Promote', blocks, 'Ask');
+  return renderModalView(GROUP_MODAL, { operation: group.id, nonce: fingerprint }, 'Promote', blocks, 'Ask');
 }
 
 /** Returns the confirmation of a vote on the view's members. `proof` binds the vote to what is shown. */
@@ -86,10 +91,10 @@ export function renderGroupConfirmation(
     const why = quoteText(firstMember?.steps.get('preflight')?.pause?.why ?? '');
     const blocks = [
       section(`*${question}* This is the REAL promote of the group ${group.name}.\n${why}.`),
-      ...(choice === 'skip' ? [reasonInput()] : []),
+      ...(choice === 'skip' ? [renderReasonInput()] : []),
       context(members.map(({ application }) => application).join(', ')),
     ];
-    return modalView(CONFIRM_MODAL, privateMetadata, title, blocks, title);
+    return renderModalView(CONFIRM_MODAL, privateMetadata, title, blocks, title);
   }
   const plans = members.map((member) => toMemberPlan(member, config));
   const isSoloApproval = choice === 'approve-alone';
@@ -99,15 +104,15 @@ export function renderGroupConfirmation(
   const requestText = `${formatPersonName(config, firstMember?.request.requester ?? '')}: ${quoteText(firstMember?.request.reason ?? '', 200)}`;
   const blocks = [
     section([formatQuestion(group.name), note, ...formatGroupSummary(group, plans)].join('\n')),
-    ...confirmations.slice(0, 1).map(confirmationInput),
-    ...(isSoloApproval ? [reasonInput()] : []),
+    ...confirmations.slice(0, 1).map(renderConfirmationInput),
+    ...(isSoloApproval ? [renderReasonInput()] : []),
     ...packSections('', formatMemberLines(group, plans), MAX_SECTIONS),
     context(
       `Requested by ${requestText}. Each application has its own point of no return. Your approval counts for these plans only: \`${hash.slice(0, 12)}\`.`,
     ),
   ];
   const title = isSoloApproval ? 'Approve alone' : 'Approve';
-  return modalView(CONFIRM_MODAL, privateMetadata, title, blocks, title);
+  return renderModalView(CONFIRM_MODAL, privateMetadata, title, blocks, title);
 }
 
 export function renderGroupStopModal(kind: ReasonModalKind, groupId: string, groupName: string): ModalView {
@@ -115,6 +120,6 @@ export function renderGroupStopModal(kind: ReasonModalKind, groupId: string, gro
     kind === 'abort'
       ? ['Abort', 'ends each operation that is before its point of no return. The others go on']
       : ['Decline', 'answers for each application that waits for this approval. The others go on'];
-  const blocks = [section(`*${title} of the group ${groupName}* ${effect}.`), reasonInput()];
-  return modalView(REASON_MODAL, { operation: groupId, kind }, title, blocks, title);
+  const blocks = [section(`*${title} of the group ${groupName}* ${effect}.`), renderReasonInput()];
+  return renderModalView(REASON_MODAL, { operation: groupId, kind }, title, blocks, title);
 }

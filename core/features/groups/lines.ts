@@ -67,11 +67,11 @@ export function formatGroupSummary(
     ...(leftOut.length === 0 ? [] : [`*${leftOut.length} left out*`]),
   ];
   // A store that is not measured may lose more than the worst measured one, whichever application has it.
-  const data = plans.flatMap(({ facts }) =>
+  const storeLosses = plans.flatMap(({ facts }) =>
     (facts.data ?? []).filter(({ loss }) => facts === worstLossPlan.facts || loss === 'not-measured'),
   );
-  const worstLoss = formatLossShort(worstLossPlan.plan, { ...worstLossPlan.facts, data });
-  return [`${countTexts.join(', ')}.`, `*Worst loss:* ${worstLoss}.`];
+  const worstLossText = formatLossShort(worstLossPlan.plan, { ...worstLossPlan.facts, data: storeLosses });
+  return [`${countTexts.join(', ')}.`, `*Worst loss:* ${worstLossText}.`];
 }
 
 /** Returns a line for each application, the worst loss first, and then for each that is left out. */

@@ -33,17 +33,17 @@ export function listGroupNotices(
 ): readonly GroupNotice[] {
   const actions = members.flatMap(({ operation, op: events }) => {
     const wave = group.members.find((member) => member.operation === operation.id)?.wave;
-    return listNextActions(operation).map(({ kind, sentence, isDueAt }) => {
+    return listNextActions(operation).map(({ kind, statusSentence, triggersNotice }) => {
       const keys = { waveKey: `${kind}/wave-${wave}`, memberKey: `${kind}/${operation.id}` };
-      return { operation, kind, sentence, isDue: events.some(isDueAt), ...keys };
+      return { operation, kind, sentence: statusSentence, isDue: events.some(triggersNotice), ...keys };
     });
   });
-  const newAddresses = actions.filter(
+  const addressActions = actions.filter(
     ({ kind, isDue, memberKey }) => kind === 'new-address' && isDue && !notifiedKeys.includes(memberKey),
   );
   const addressNotice = {
-    keys: newAddresses.map(({ memberKey }) => memberKey),
-    lines: newAddresses.map(({ sentence }) => `• ${sentence}`),
+    keys: addressActions.map(({ memberKey }) => memberKey),
+    lines: addressActions.map(({ sentence }) => `• ${sentence}`),
     isBroadcast: false,
   };
   const broadcasts = [...groupBy(actions, ({ waveKey }) => waveKey)].flatMap(([waveKey, waveActions]) => {
@@ -64,5 +64,5 @@ export function listGroupNotices(
     const mentions = formatMentionPrefix(listEligibleApprovers(config, dueAction.operation), 8);
     return [{ keys: [waveKey], lines: [`${mentions}${text}`], isBroadcast: true }];
   });
-  return [...(newAddresses.length === 0 ? [] : [addressNotice]), ...broadcasts];
+  return [...(addressActions.length === 0 ? [] : [addressNotice]), ...broadcasts];
 }

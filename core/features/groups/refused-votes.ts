@@ -6,7 +6,7 @@ import type { Operation } from '../../engine/operation.ts';
 import { formatUncountedVote } from '../../slack/messages/thread-votes.ts';
 
 /** Returns a line for each vote that did not count, with its applications. `keys` are those votes, and `notifiedKeys` earlier keys. */
-export function formatRefusedVotes(
+export function buildRefusedVotesNotice(
   members: readonly { readonly operation: Operation; readonly votes: readonly LedgerEvent[] }[],
   notifiedKeys: readonly string[],
   config: Config,

@@ -8,10 +8,12 @@ import { formatLockLines } from '../../slack/messages/locks.ts';
 import { formatPersonName } from '../../slack/messages/state.ts';
 
 /** Returns the same for the report, which names people by their ids in muster.yaml. */
-export function formatLockOverrideLines({ request: { override, locksSinceRequest } }: Operation): readonly string[] {
-  const overrideLines = (override?.locks ?? []).map(
+export function formatLockOverrideLines({
+  request: { lockOverride, locksSinceRequest },
+}: Operation): readonly string[] {
+  const overrideLines = (lockOverride?.locks ?? []).map(
     ({ by, reason }) =>
-      `${by} had locked the application (${reason}); it was asked for all the same: ${override?.reason}`,
+      `${by} had locked the application (${reason}); it was asked for all the same: ${lockOverride?.reason}`,
   );
   return [
     ...overrideLines,
@@ -51,12 +53,13 @@ export function renderUnlockedMessage(
   config: Config,
   application: string,
   removedLock: PersonLock,
-  by: string,
+  unlockedBy: string,
   remainingLocks: readonly PersonLock[],
 ) {
-  const ownerSlackId = by === removedLock.by ? undefined : config.people[removedLock.by]?.slack[0];
-  const lockText = by === removedLock.by ? 'their lock' : `the lock of ${formatPersonName(config, removedLock.by)}`;
-  const text = `:unlock: ${ownerSlackId === undefined ? '' : `<@${ownerSlackId}> `}*${formatPersonName(config, by)} removed ${lockText}* on ${application} (${quoteText(removedLock.reason)}). ${formatRemainingLocks(config, application, remainingLocks)}`;
+  const ownerSlackId = unlockedBy === removedLock.by ? undefined : config.people[removedLock.by]?.slack[0];
+  const lockText =
+    unlockedBy === removedLock.by ? 'their lock' : `the lock of ${formatPersonName(config, removedLock.by)}`;
+  const text = `:unlock: ${ownerSlackId === undefined ? '' : `<@${ownerSlackId}> `}*${formatPersonName(config, unlockedBy)} removed ${lockText}* on ${application} (${quoteText(removedLock.reason)}). ${formatRemainingLocks(config, application, remainingLocks)}`;
   return { text, blocks: [] };
 }
 

@@ -2,7 +2,7 @@ import type { OperationKind } from '../../base/kinds.ts';
 import { formatList, type ModalView, plainText, SLACK_LIMITS, section } from '../../engine/format/block-kit.ts';
 import { capitalize } from '../../engine/format/text.ts';
 import { PICKER_MODAL } from '../../slack/inbound.ts';
-import { modalView } from '../../slack/messages/view.ts';
+import { renderModalView } from '../../slack/messages/view.ts';
 
 /** Slack refuses a select with more. */
 const MAX_OPTIONS = 100;
@@ -39,7 +39,7 @@ export function renderPickerModal(
     label: plainText('Which application?', SLACK_LIMITS.label),
     element,
   } as const;
-  return modalView(
+  return renderModalView(
     PICKER_MODAL,
     { typed: commandText },
     capitalize(kind),

@@ -12,18 +12,18 @@ const HOURS_PER_DAY = 24;
 /** So often within a day is coming and going ... */
 const MAX_FLIPS_PER_DAY = 3;
 /** ... unless it has held still for so long since. */
-const STABLE_AFTER_H = 6;
+const STABLE_AFTER_HOURS = 6;
 /** The end of each operation starts a check too, so two checks in a row may be seconds apart. */
 const MIN_UNKNOWN_AGE_MS = 30 * 60_000;
 
 /** Returns whether a finding flaps, so that people would be told of it again and again. */
 export const isFindingFlapping = (findingKey: string, snapshots: readonly ReadinessSnapshot[], now: string): boolean =>
   countFlips(findingKey, snapshots, now, HOURS_PER_DAY) > MAX_FLIPS_PER_DAY &&
-  countFlips(findingKey, snapshots, now, STABLE_AFTER_H) > 0;
+  countFlips(findingKey, snapshots, now, STABLE_AFTER_HOURS) > 0;
 
 /**
  * Returns what to tell people of `state`. It contains only changes since the last message. Flapping findings are muted
- * until they have been stable for `STABLE_AFTER_H` hours. An unknown result is reported only after two failed checks in a row,
+ * until they have been stable for `STABLE_AFTER_HOURS`. An unknown result is reported only after two failed checks in a row,
  * half an hour apart or more. `earlierSnapshots` holds the states before, oldest first. Pure.
  */
 export function findReadinessChanges(
@@ -35,14 +35,14 @@ export function findReadinessChanges(
   const currentKeys = new Set(state.findings.map(getFindingKey));
   const isConfirmed = (candidate: ReadinessFinding): boolean =>
     candidate.verdict !== 'unknown' || Date.parse(now) - Date.parse(candidate.since) >= MIN_UNKNOWN_AGE_MS;
-  const isSteady = (key: string): boolean => !isFindingFlapping(key, [...earlierSnapshots, { at: now, state }], now);
+  const isStable = (key: string): boolean => !isFindingFlapping(key, [...earlierSnapshots, { at: now, state }], now);
   return {
     added: state.findings.filter(
       (finding) =>
-        !notifiedKeys.has(getFindingKey(finding)) && isConfirmed(finding) && isSteady(getFindingKey(finding)),
+        !notifiedKeys.has(getFindingKey(finding)) && isConfirmed(finding) && isStable(getFindingKey(finding)),
     ),
     resolved: state.told.filter(
-      (finding) => !currentKeys.has(getFindingKey(finding)) && isSteady(getFindingKey(finding)),
+      (finding) => !currentKeys.has(getFindingKey(finding)) && isStable(getFindingKey(finding)),
     ),
   };
 }

@@ -17,8 +17,8 @@ export async function sampleHomeInstances(
   getReader: (app: ApplicationConfig) => Promise<ReadAws>,
 ): Promise<Readonly<Record<string, InstanceSize>>> {
   const entries = Object.entries(fleet).map(async ([name, app]) => {
-    const pendingSize = INSTANCE_SIZE_READERS[app.database.kind]?.(await getReader(app), app, 'home');
-    const size = pendingSize && ((await pendingSize.catch(() => undefined)) ?? previousSizes[name]);
+    const sizePromise = INSTANCE_SIZE_READERS[app.database.kind]?.(await getReader(app), app, 'home');
+    const size = sizePromise && ((await sizePromise.catch(() => undefined)) ?? previousSizes[name]);
     return size === undefined ? [] : [[name, { class: size.class, maxAcu: size.maxAcu }] as const];
   });
   return Object.fromEntries((await Promise.all(entries)).flat());

@@ -26,10 +26,10 @@ export async function sampleFleetLoad(
       if (!app.followLoad || app.services.length === 0) return [];
       const previousLoad = previousLoads.find((load) => load.application === application);
       const read = await getReader(app);
-      const pendingCounts = app.services.map((service) =>
+      const countPromises = app.services.map((service) =>
         LOAD_READERS[service.kind].readDesiredCount(read, app, service.name),
       );
-      const counts = await Promise.all(pendingCounts).catch(() => undefined);
+      const counts = await Promise.all(countPromises).catch(() => undefined);
       // The region that is silent may be the one with the load. So the samples of a lost home stay.
       if (counts === undefined) return previousLoad === undefined ? [] : [previousLoad];
       // Readiness also runs after a change. The runs of one hour make one sample, so that 24 of them cover a day.
@@ -67,23 +67,26 @@ async function addQuotaShares(
     findServiceGrowth(service, { counts: findServiceLoad(loads, name, service.name)?.counts ?? [] })?.count ??
     service.active.desired;
   const context = { app, fleet, read: await getReader(app) };
-  const services = load.services.map(async ({ share: previousShare = 1, ...rest }): Promise<ServiceLoad> => {
-    const kind = app.services.find(({ name }) => name === rest.service)?.kind;
-    const pendingShare =
+  const services = load.services.map(async ({ share: previousShare = 1, ...serviceLoad }): Promise<ServiceLoad> => {
+    const kind = app.services.find(({ name }) => name === serviceLoad.service)?.kind;
+    const sharePromise =
       kind &&
-      (LOAD_READERS[kind].readGrowthShareInQuota?.(context, rest.service, getWantedCount).catch(() => undefined) ?? 1);
+      (LOAD_READERS[kind]
+        .readGrowthShareInQuota?.(context, serviceLoad.service, getWantedCount)
+        .catch(() => undefined) ??
+        1);
     // If the quota cannot be read, the last share stays.
-    const share = (await pendingShare) ?? previousShare;
-    return share < 1 ? { ...rest, share } : rest;
+    const share = (await sharePromise) ?? previousShare;
+    return share < 1 ? { ...serviceLoad, share } : serviceLoad;
   });
   return { ...load, services: await Promise.all(services) };
 }
 
 const createGrowthCapCheck =
   (cap: ServiceGrowth['cap'], formatFix: (app: ApplicationConfig, service: string) => string): ReadinessCheck['run'] =>
-  async ({ name, app, load = [] }) =>
+  async ({ appName, app, loadSamples = [] }) =>
     app.services.flatMap((service) => {
-      const growth = findServiceGrowth(service, findServiceLoad(load, name, service.name));
+      const growth = findServiceGrowth(service, findServiceLoad(loadSamples, appName, service.name));
       if (growth === undefined || growth.cap !== cap) return [];
       const what = `a promote starts less than has run. ${formatServiceGrowth(growth)}`;
       return [warn(`capped ${service.name} ${cap}`, what, formatFix(app, service.name))];

@@ -145,14 +145,16 @@ export function renderReadinessChanges(changes: ReadonlyMap<string, ReadinessCha
       `${VERDICT_EMOJI[verdict]} *${name}:* ${withFullStop(quoteText(what, 300))} ${formatFix(fix)}`,
   );
   const failures = addedFindings.filter(({ verdict }) => verdict === 'fail');
-  const armingCount = failures.filter(isAboutArming).length;
-  const failureCount = failures.length - armingCount;
+  const armingFailureCount = failures.filter(isAboutArming).length;
+  const promoteFailureCount = failures.length - armingFailureCount;
   const warningCount = addedFindings.length - failures.length;
   const title = `Readiness: ${[
-    ...(failureCount === 0
+    ...(promoteFailureCount === 0
       ? []
-      : [`${formatPlural(failureCount, 'new problem')} would stop a promote or make it fail`]),
-    ...(armingCount === 0 ? [] : [`${formatPlural(armingCount, 'new problem')} would stop only an armed promote`]),
+      : [`${formatPlural(promoteFailureCount, 'new problem')} would stop a promote or make it fail`]),
+    ...(armingFailureCount === 0
+      ? []
+      : [`${formatPlural(armingFailureCount, 'new problem')} would stop only an armed promote`]),
     ...(warningCount === 0 ? [] : [formatPlural(warningCount, 'new warning')]),
     ...(resolvedLines.length === 0 ? [] : [`${resolvedLines.length} solved`]),
   ].join(', ')}.`;

@@ -10,7 +10,7 @@ export interface ReminderTopic {
 
 export interface NextRehearsal extends ReminderTopic {
   readonly lastPassedDrillId: string | null;
-  readonly due: Day;
+  readonly dueOn: Day;
 }
 
 export interface RehearsalInterval {
@@ -21,10 +21,10 @@ export interface RehearsalInterval {
 
 export interface PassedDrill {
   readonly id: string;
-  readonly on: Day;
+  readonly day: Day;
 }
 
-const WEEK_DAYS = 7;
+const DAYS_PER_WEEK = 7;
 /** The first rehearsal is due so long after the first reminder of it, where no lead time is longer. */
 const FIRST_REHEARSAL_LEAD_DAYS = 14;
 
@@ -42,26 +42,26 @@ export function getNextRehearsal(
 ): NextRehearsal {
   const lastPassedDrillId = lastPassedDrill?.id ?? null;
   const id = getRehearsalTopicId(lastPassedDrillId);
-  const firstReminderDay = reminders.sent.find(({ topicIds }) => topicIds.includes(id))?.on ?? today;
-  const due =
+  const firstReminderDay = reminders.sentReminders.find(({ topicIds }) => topicIds.includes(id))?.sentOn ?? today;
+  const dueOn =
     lastPassedDrill === undefined
       ? addDays(firstReminderDay, Math.max(FIRST_REHEARSAL_LEAD_DAYS, ...remind_days))
-      : addDays(lastPassedDrill.on, every_days);
-  const advanceReminderDates = remind_days
-    .map((days) => addDays(due, -days))
-    .filter((day) => day > (lastPassedDrill?.on ?? ''))
+      : addDays(lastPassedDrill.day, every_days);
+  const advanceReminderDays = remind_days
+    .map((days) => addDays(dueOn, -days))
+    .filter((day) => day > (lastPassedDrill?.day ?? ''))
     .sort();
-  const [earliestDay = due, ...laterDays] =
-    lastPassedDrill === undefined ? [firstReminderDay, ...advanceReminderDates] : advanceReminderDates;
-  return { id, lastPassedDrillId, due, reminderDays: [earliestDay, ...laterDays, due] };
+  const [earliestDay = dueOn, ...laterDays] =
+    lastPassedDrill === undefined ? [firstReminderDay, ...advanceReminderDays] : advanceReminderDays;
+  return { id, lastPassedDrillId, dueOn, reminderDays: [earliestDay, ...laterDays, dueOn] };
 }
 
 /**
  * Returns the day of the next reminder of a matter. It depends on the reminders that people got, and not on when Muster
  * checked. So several days without a check bring one reminder, and not one each.
  */
-export function getNextReminderDay(topic: ReminderTopic, { sent, postponement }: ReminderState): Day {
-  const lastSent = sent.findLast(({ topicIds }) => topicIds.includes(topic.id));
+export function getNextReminderDay(topic: ReminderTopic, { sentReminders, postponement }: ReminderState): Day {
+  const lastSent = sentReminders.findLast(({ topicIds }) => topicIds.includes(topic.id));
   if (
     postponement !== undefined &&
     postponement.seq > (lastSent?.seq ?? 0) &&
@@ -74,8 +74,8 @@ export function getNextReminderDay(topic: ReminderTopic, { sent, postponement }:
   if (lastSent === undefined) return topic.reminderDays[0];
   // Do not remind on the same day again, because people may have the message. Do not wait a week either, because they
   // may not have it.
-  if (lastSent.isDeliveryUnknown) return addDays(lastSent.on, 1);
-  return topic.reminderDays.find((day) => day > lastSent.on) ?? addDays(lastSent.on, WEEK_DAYS);
+  if (lastSent.isDeliveryUnknown) return addDays(lastSent.sentOn, 1);
+  return topic.reminderDays.find((day) => day > lastSent.sentOn) ?? addDays(lastSent.sentOn, DAYS_PER_WEEK);
 }
 
 /** A snooze applies to all reminders of an application. A date applies only to the rehearsal that it was set for. */

@@ -5,7 +5,7 @@ import type { LedgerEvent } from '../../engine/ledger.ts';
 interface SentReminder {
   readonly id: string;
   readonly seq: number;
-  readonly on: Day;
+  readonly sentOn: Day;
   readonly topicIds: readonly string[];
   /** Muster does not know whether Slack took the message, because no answer came or the function died. */
   readonly isDeliveryUnknown: boolean;
@@ -28,14 +28,14 @@ export interface RotaTurn {
   readonly lastPassedDrillId: string | null;
   readonly person: string | null;
   /** UTC, ISO 8601: since when. */
-  readonly since: string;
+  readonly startedAt: string;
   /** The people who passed the turn on in this round. */
   readonly passedOnBy: readonly string[];
 }
 
 export interface ReminderState {
   /** In their order, without those that Slack refused. */
-  readonly sent: readonly SentReminder[];
+  readonly sentReminders: readonly SentReminder[];
   readonly postponement: Postponement | undefined;
   /** One for each round, the newest last. */
   readonly turns: readonly RotaTurn[];
@@ -49,7 +49,7 @@ export function foldReminders(events: readonly LedgerEvent[]): ReminderState {
   for (const { type, data, id, seq, at, by } of events) {
     switch (type) {
       case 'reminder-begun': {
-        sent.set(id, { id, seq, on: data.on, topicIds: data.about, isDeliveryUnknown: true, message: undefined });
+        sent.set(id, { id, seq, sentOn: data.on, topicIds: data.about, isDeliveryUnknown: true, message: undefined });
         const turn = turns.get(data.after);
         if (turn?.person !== data.person) {
           turns.set(data.after, {
@@ -57,7 +57,7 @@ export function foldReminders(events: readonly LedgerEvent[]): ReminderState {
             ...turn,
             lastPassedDrillId: data.after,
             person: data.person,
-            since: at,
+            startedAt: at,
           });
         }
         break;
@@ -88,10 +88,10 @@ export function foldReminders(events: readonly LedgerEvent[]): ReminderState {
       case 'turn-passed': {
         const { after, from, to } = data;
         const passedOnBy = [...(turns.get(after)?.passedOnBy ?? []), ...(from === null ? [] : [from])];
-        turns.set(after, { lastPassedDrillId: after, person: to, since: at, passedOnBy });
+        turns.set(after, { lastPassedDrillId: after, person: to, startedAt: at, passedOnBy });
         break;
       }
     }
   }
-  return { sent: [...sent.values()], postponement, turns: [...turns.values()] };
+  return { sentReminders: [...sent.values()], postponement, turns: [...turns.values()] };
 }

@@ -42,7 +42,7 @@ export function findLastPassedDrill(recentOperations: readonly Operation[], conf
   const passedDrill = recentOperations.find((operation) => isPassedDrill(operation, config));
   return passedDrill?.ended === undefined
     ? undefined
-    : { id: passedDrill.id, on: toLocalDay(passedDrill.ended.at, config.drills.timeZone) };
+    : { id: passedDrill.id, day: toLocalDay(passedDrill.ended.at, config.drills.timeZone) };
 }
 
 const toLocalDay = (at: string, timeZone: string): Day => toLocalTime(Date.parse(at), timeZone).day;
@@ -122,12 +122,14 @@ function listUnownedFindingIssues(
   { drills }: Config,
   events: readonly LedgerEvent[],
   operation: string,
-  [first, ...otherFindings]: readonly Finding[],
+  [firstFinding, ...otherFindings]: readonly Finding[],
 ): readonly OpenIssue[] {
-  if (first === undefined) return [];
+  if (firstFinding === undefined) return [];
   const subjectText = otherFindings.length === 0 ? 'A finding has' : `${otherFindings.length + 1} findings have`;
-  const text = `${subjectText} no owner yet, such as: ${quoteText(first.what, 200)} (${formatThreadLink(events, operation)})`;
-  const reminderDays = [addDays(toLocalDay(first.openedAt, drills.timeZone), UNOWNED_FINDING_GRACE_DAYS)] as const;
+  const text = `${subjectText} no owner yet, such as: ${quoteText(firstFinding.what, 200)} (${formatThreadLink(events, operation)})`;
+  const reminderDays = [
+    addDays(toLocalDay(firstFinding.openedAt, drills.timeZone), UNOWNED_FINDING_GRACE_DAYS),
+  ] as const;
   return [{ id: `findings:${operation}`, reminderDays, text }];
 }
 

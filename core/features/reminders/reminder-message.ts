@@ -78,7 +78,7 @@ function formatHeadline(
   today: Day,
 ): string {
   const scheduledRehearsal = findScheduledRehearsal(rehearsal, reminders, today);
-  const dueText = `${formatDay(rehearsal.due, today)}, ${formatDueIn(rehearsal.due, today)}`;
+  const dueText = `${formatDay(rehearsal.dueOn, today)}, ${formatDueIn(rehearsal.dueOn, today)}`;
   const subject = !isRehearsalDue
     ? `*${application}* needs attention.`
     : scheduledRehearsal?.remindOn === today
@@ -93,11 +93,11 @@ function formatLastRehearsal(
   { lastPassedDrill, lastRecoveryText, openFindingCount }: ReminderContent,
   today: Day,
 ): string {
-  const daysSinceRehearsal = lastPassedDrill === undefined ? 0 : countDaysBetween(lastPassedDrill.on, today);
+  const daysSinceRehearsal = lastPassedDrill === undefined ? 0 : countDaysBetween(lastPassedDrill.day, today);
   const lastRehearsalText =
     lastPassedDrill === undefined
       ? 'It was never rehearsed.'
-      : `The last rehearsal passed ${daysSinceRehearsal === 1 ? 'yesterday' : `${formatCount(daysSinceRehearsal, 'day')} ago`}, on ${formatDay(lastPassedDrill.on, today)}.`;
+      : `The last rehearsal passed ${daysSinceRehearsal === 1 ? 'yesterday' : `${formatCount(daysSinceRehearsal, 'day')} ago`}, on ${formatDay(lastPassedDrill.day, today)}.`;
   const findingsText =
     openFindingCount === 0 ? '' : ` ${openFindingCount} finding${openFindingCount === 1 ? ' is' : 's are'} open.`;
   return `${lastRehearsalText}${lastRecoveryText === undefined ? '' : ` ${lastRecoveryText}`}${findingsText}`;

@@ -2,8 +2,8 @@ import { addDays, type Day, formatDay } from '../../base/calendar.ts';
 import type { Config } from '../../base/config/schema.ts';
 import { type ModalView, type Option, plainText, quoteText, section } from '../../engine/format/block-kit.ts';
 import type { ReminderIds } from '../../slack/inbound.ts';
-import { reasonInput } from '../../slack/messages/inputs.ts';
-import { modalView } from '../../slack/messages/view.ts';
+import { renderReasonInput } from '../../slack/messages/inputs.ts';
+import { renderModalView } from '../../slack/messages/view.ts';
 import type { NextRehearsal } from './due.ts';
 import type { Postponement } from './fold.ts';
 
@@ -12,7 +12,7 @@ export interface ReminderModalState {
   readonly ids: ReminderIds;
   readonly rehearsal: NextRehearsal;
   readonly postponement: Postponement | undefined;
-  readonly person: string | null;
+  readonly currentPerson: string | null;
   readonly nextPerson: string | undefined;
   readonly today: Day;
 }
@@ -20,7 +20,7 @@ export interface ReminderModalState {
 const formatName = ({ people }: Config, id: string): string => quoteText(people[id]?.name ?? id, 80);
 
 function formatCurrentSchedule(config: Config, { ids, rehearsal, postponement, today }: ReminderModalState): string {
-  const dueText = `The rehearsal of *${ids.reminder}* is due ${formatDay(rehearsal.due, today)}.`;
+  const dueText = `The rehearsal of *${ids.reminder}* is due ${formatDay(rehearsal.dueOn, today)}.`;
   if (postponement === undefined || postponement.remindOn <= today) return dueText;
   const verb = postponement.kind === 'planned' ? 'planned it for' : 'snoozed its reminders until';
   const why = postponement.reason === '' ? '' : ` (${quoteText(postponement.reason)})`;
@@ -31,12 +31,12 @@ function formatCurrentSchedule(config: Config, { ids, rehearsal, postponement, t
  * Returns the days for which people can plan a rehearsal: from today until a month after its due date, or after today.
  */
 export const getPlannableRange = (
-  { due }: Pick<NextRehearsal, 'due'>,
+  { dueOn }: Pick<NextRehearsal, 'dueOn'>,
   today: Day,
-): readonly [first: Day, last: Day] => [today, addDays(due > today ? due : today, 30)];
+): readonly [first: Day, last: Day] => [today, addDays(dueOn > today ? dueOn : today, 30)];
 
 export const renderScheduleModal = (config: Config, state: ReminderModalState): ModalView =>
-  modalView(
+  renderModalView(
     'reminder-schedule',
     state.ids,
     'Schedule a rehearsal',
@@ -63,8 +63,8 @@ export function renderSnoozeModal(config: Config, state: ReminderModalState): Mo
     ([value, label]): Option => ({ text: plainText(label, 75), value }),
   );
   const element = { type: 'radio_buttons', action_id: 'value', options } as const;
-  const [first] = options;
-  return modalView(
+  const [initialOption] = options;
+  return renderModalView(
     'reminder-snooze',
     state.ids,
     'Snooze',
@@ -74,9 +74,9 @@ export function renderSnoozeModal(config: Config, state: ReminderModalState): Mo
         type: 'input',
         block_id: 'days',
         label: plainText('For how long?', 75),
-        element: first === undefined ? element : { ...element, initial_option: first },
+        element: initialOption === undefined ? element : { ...element, initial_option: initialOption },
       },
-      reasonInput(),
+      renderReasonInput(),
     ],
     'Snooze',
   );
@@ -87,7 +87,9 @@ export function renderPassTurnModal(
   state: ReminderModalState & { readonly nextPerson: string },
 ): ModalView {
   const turnText =
-    state.person === null ? 'No one has the turn now.' : `It is the turn of ${formatName(config, state.person)}.`;
+    state.currentPerson === null
+      ? 'No one has the turn now.'
+      : `It is the turn of ${formatName(config, state.currentPerson)}.`;
   const text = `${formatCurrentSchedule(config, state)}\n${turnText} *${formatName(config, state.nextPerson)}* is next. Muster tells them.`;
-  return modalView('reminder-pass', state.ids, 'Pass to next', [section(text)], 'Pass');
+  return renderModalView('reminder-pass', state.ids, 'Pass to next', [section(text)], 'Pass');
 }

@@ -74,15 +74,15 @@ export const listDueTopicIds = ({ rehearsal, isRehearsalDue, openIssues }: DueRe
 ];
 
 /** The others stay due, and come with the next run. */
-export const takeMostUrgentReminders = (entries: readonly DueReminder[], max: number): readonly DueReminder[] =>
-  entries.toSorted((a, b) => compareStrings(a.rehearsal.due, b.rehearsal.due)).slice(0, max);
+export const takeMostUrgentReminders = (entries: readonly DueReminder[], maxCount: number): readonly DueReminder[] =>
+  entries.toSorted((a, b) => compareStrings(a.rehearsal.dueOn, b.rehearsal.dueOn)).slice(0, maxCount);
 
 /** Assigns each entry to a person, in their order. `allApplications` serves for a fair share. */
 export function assignReminders(
   entries: readonly DueReminder[],
   allApplications: readonly ApplicationReminders[],
   rota: readonly string[],
-  peopleWhoLeftSlack: ReadonlySet<string>,
+  deactivatedPeople: ReadonlySet<string>,
   now: string,
 ): readonly AssignedReminder[] {
   const turns: TurnWithStatus[] = allApplications.flatMap(({ reminders, lastPassedDrill }) =>
@@ -91,9 +91,9 @@ export function assignReminders(
   return entries.map((entry) => {
     const { lastPassedDrillId } = entry.rehearsal;
     const currentTurn = findCurrentTurn(entry.reminders, lastPassedDrillId);
-    const { person, passedOver } = resolveTurn(rota, peopleWhoLeftSlack, currentTurn, turns);
+    const { person, passedOver } = resolveTurn(rota, deactivatedPeople, currentTurn, turns);
     if (person !== currentTurn?.person)
-      turns.push({ lastPassedDrillId, person, since: now, passedOnBy: [], isOpen: true });
+      turns.push({ lastPassedDrillId, person, startedAt: now, passedOnBy: [], isOpen: true });
     return { ...entry, person, passedOver };
   });
 }

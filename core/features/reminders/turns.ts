@@ -25,17 +25,19 @@ export const listTurns = ({ turns }: ReminderState, lastPassedDrillId: string | 
 export function pickNextPerson(
   rota: readonly string[],
   turns: readonly TurnWithStatus[],
-  excluded: readonly string[] = [],
+  excludedPeople: readonly string[] = [],
 ): string | undefined {
   const ranking = rota
-    .filter((person) => !excluded.includes(person))
+    .filter((person) => !excludedPeople.includes(person))
     .map((person, order) => {
       const personTurns = turns.filter((turn) => turn.person === person);
       const openTurnCount = personTurns.filter(({ isOpen }) => isOpen).length;
-      const lastTurnAt = personTurns.reduce((latest, { since }) => (since > latest ? since : latest), '');
-      return { person, open: openTurnCount, last: lastTurnAt, order };
+      const lastTurnAt = personTurns.reduce((latest, { startedAt }) => (startedAt > latest ? startedAt : latest), '');
+      return { person, openTurnCount, lastTurnAt, order };
     });
-  return ranking.sort((a, b) => a.open - b.open || compareStrings(a.last, b.last) || a.order - b.order)[0]?.person;
+  return ranking.sort(
+    (a, b) => a.openTurnCount - b.openTurnCount || compareStrings(a.lastTurnAt, b.lastTurnAt) || a.order - b.order,
+  )[0]?.person;
 }
 
 /**

@@ -7,7 +7,7 @@ import { getRunMode, type RunMode } from '../../plan/live-drill.ts';
 import { isMove } from '../../plan/plan.ts';
 import { formatOutageSentence } from '../../slack/messages/measured.ts';
 import { findIsolationResult } from '../../steps/isolate/result.ts';
-import { stripMrkdwn } from './plain.ts';
+import { stripMrkdwn } from './strip-mrkdwn.ts';
 
 /** A target, the measured value, and how it was measured. */
 export interface ReportCriterion {

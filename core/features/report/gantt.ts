@@ -16,8 +16,8 @@ export function renderGantt(timeline: readonly TimelineSpan[]): Markup {
   const times_ms = timeline.flatMap(({ at, until }) => [Date.parse(at), Date.parse(until ?? at)]);
   const from_ms = Math.min(...times_ms);
   const span_ms = Math.max(1_000, Math.max(...times_ms) - from_ms);
-  const toPercent = (at: string | number): number =>
-    Math.round((((typeof at === 'string' ? Date.parse(at) : at) - from_ms) / span_ms) * 9_980) / 100;
+  const toPercent = (time: string | number): number =>
+    Math.round((((typeof time === 'string' ? Date.parse(time) : time) - from_ms) / span_ms) * 9_980) / 100;
   const height = AXIS_HEIGHT + timeline.length * ROW_HEIGHT;
   const ticks = listTicks(from_ms, span_ms);
   return html`<svg class="gantt" width="100%" height="${height}" role="img" aria-label="The timeline as bars; the table below it has the same in words.">
@@ -44,15 +44,16 @@ function renderBar(span: TimelineSpan, y: number, toPercent: (at: string) => num
 }
 
 function listTicks(from_ms: number, span_ms: number): readonly { readonly at_ms: number; readonly label: string }[] {
-  const step_ms =
+  const interval_ms =
     1_000 *
     (TICK_INTERVALS_S.find((step) => span_ms / 1_000 / step <= MAX_TICKS) ?? Math.ceil(span_ms / 1_000 / MAX_TICKS));
-  const first_ms = Math.ceil(from_ms / step_ms) * step_ms;
-  const count = Math.max(0, Math.floor((from_ms + span_ms - first_ms) / step_ms) + 1);
+  const first_ms = Math.ceil(from_ms / interval_ms) * interval_ms;
+  const count = Math.max(0, Math.floor((from_ms + span_ms - first_ms) / interval_ms) + 1);
   return Array.from({ length: count }, (_, index) => {
-    const at_ms = first_ms + index * step_ms;
+    const at_ms = first_ms + index * interval_ms;
     const iso = new Date(at_ms).toISOString();
-    const label = step_ms < 60_000 ? iso.slice(11, 19) : step_ms < 43_200_000 ? iso.slice(11, 16) : iso.slice(5, 10);
+    const label =
+      interval_ms < 60_000 ? iso.slice(11, 19) : interval_ms < 43_200_000 ? iso.slice(11, 16) : iso.slice(5, 10);
     return { at_ms, label };
   });
 }

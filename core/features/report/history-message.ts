@@ -44,12 +44,12 @@ function formatFollowUpHints({ application, page, pages, operations: [first] }: 
   return page < pages ? `${reportHint}\`/dr history ${application} ${page + 1}\` shows older ones.` : reportHint.trim();
 }
 
-function formatOperation(operation: PastOperation, showsApplication: boolean): string {
+function formatOperation(operation: PastOperation, shouldShowApplication: boolean): string {
   const { id, application, title, requestedAt, requester, reason, refused } = operation;
   const requestText = `asked by ${quoteText(requester, 80)}${reason === '' ? '' : ` (${quoteText(reason, 60)})`}`;
   const parts = [formatOutcome(operation), requestText, ...formatApproval(operation), ...formatMeasurements(operation)];
   const refusedVoteNotes = refused.length === 0 ? [] : [`${formatCount(refused.length, 'vote')} refused`];
-  return `• ${formatSlackDateTime(requestedAt)} *${title}${showsApplication ? ` of ${application}` : ''}* ${[...parts, ...refusedVoteNotes].join('; ')}. \`${id}\``;
+  return `• ${formatSlackDateTime(requestedAt)} *${title}${shouldShowApplication ? ` of ${application}` : ''}* ${[...parts, ...refusedVoteNotes].join('; ')}. \`${id}\``;
 }
 
 function formatOutcome({ outcome, took_s, why }: PastOperation): string {

@@ -9,7 +9,7 @@ import { getRunMode, type RunMode } from '../../plan/live-drill.ts';
 import { formatMeasuredDowntime, formatMeasuredLoss } from '../../slack/messages/measured.ts';
 import { toPastRunMetrics } from './criteria.ts';
 import { listReportedVotes, type ReportedVote } from './people.ts';
-import { stripMrkdwn } from './plain.ts';
+import { stripMrkdwn } from './strip-mrkdwn.ts';
 
 /**
  * An operation in `/dr history`. Null means that a value does not apply or was not measured. Times are UTC, ISO 8601.

@@ -3,11 +3,11 @@ import { buildReportSections, type ReportSection } from './sections.ts';
 
 /** For a wiki or a ticket: GitHub's Markdown. */
 export function renderReportMarkdown(report: OperationReport): string {
-  const sections = buildReportSections(report).map((section) => `## ${section.title}\n\n${renderContent(section)}`);
+  const sections = buildReportSections(report).map((section) => `## ${section.title}\n\n${formatContent(section)}`);
   return `${[`# Report: ${escapeMarkdown(report.title)}`, ...sections].join('\n\n')}\n`;
 }
 
-function renderContent({ content }: ReportSection): string {
+function formatContent({ content }: ReportSection): string {
   switch (content.kind) {
     case 'facts':
       return content.rows.map(([name, value]) => `- **${name}:** ${escapeMarkdown(value)}`).join('\n');
@@ -15,14 +15,14 @@ function renderContent({ content }: ReportSection): string {
       return content.items.map((item) => `- ${escapeMarkdown(item)}`).join('\n');
     case 'table':
       return [
-        renderRow(content.columns),
-        renderRow(content.columns.map(() => '---')),
-        ...content.rows.map((cells) => renderRow(cells.map(escapeMarkdown))),
+        formatRow(content.columns),
+        formatRow(content.columns.map(() => '---')),
+        ...content.rows.map((cells) => formatRow(cells.map(escapeMarkdown))),
       ].join('\n');
   }
 }
 
-const renderRow = (cells: readonly string[]): string => `| ${cells.join(' | ')} |`;
+const formatRow = (cells: readonly string[]): string => `| ${cells.join(' | ')} |`;
 
 /**
  * Escapes text of others, so that it creates no markup, heading or column. An underscore within a word needs no escape.

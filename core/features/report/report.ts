@@ -36,7 +36,7 @@ import {
   type ReportedVote,
   type RoundDecision,
 } from './people.ts';
-import { stripMrkdwn } from './plain.ts';
+import { stripMrkdwn } from './strip-mrkdwn.ts';
 import { buildTimeline, type TimelineSpan } from './timeline.ts';
 
 /** The data that a report needs in addition to its own operation. */
@@ -112,7 +112,7 @@ export function buildReport(
   history: OperationHistory,
   config: Config,
   context: ReportContext,
-  digest: Digest,
+  computeDigest: Digest,
 ): OperationReport {
   const { plan, ended } = operation;
   const content: Omit<OperationReport, 'contentHash'> = {
@@ -126,7 +126,7 @@ export function buildReport(
     scope: buildScope(operation),
     plan: {
       hash: operation.planHash,
-      toolVersion: operation.request.tool,
+      toolVersion: operation.request.musterVersion,
       expectedLoss: KIND_TRAITS[plan.kind].hasVerdict
         ? 'none: a rehearsal moves no writer'
         : stripMrkdwn(formatLoss(plan, operation.facts, getPlannedAt(operation))),
@@ -147,9 +147,9 @@ export function buildReport(
       owner: finding.owner === null ? null : formatNamesById(config, [finding.owner]),
     })),
     past: context.pastRuns,
-    ledger: { events: history.events.length, votes: history.votes.length, head: history.head },
+    ledger: { events: history.events.length, votes: history.votes.length, head: history.headMac },
   };
-  return { ...content, contentHash: digest(toCanonicalJson(content)) };
+  return { ...content, contentHash: computeDigest(toCanonicalJson(content)) };
 }
 
 /** A rehearsal only checks, and moves nothing. */
@@ -207,8 +207,8 @@ function listReportChecks(operation: Operation): OperationReport['checks'] {
 
 function listDriftRows(ended: OperationEnd | undefined): OperationReport['drift'] {
   if (ended?.report === undefined) return null;
-  return ended.report.drift.map(({ before, after, now, ...place }) => ({
-    resource: formatResourceInRegion(place),
+  return ended.report.drift.map(({ before, after, now, ...resourceRef }) => ({
+    resource: formatResourceInRegion(resourceRef),
     before: formatResourceValue(before),
     after: formatResourceValue(after),
     now: DRIFT_LABELS[now],
@@ -229,17 +229,17 @@ export function listDeviations(operation: Operation): readonly string[] {
       ? [`${getStepTitle(step, operation)}: ${outcome}${detail === '' ? '' : ` (${detail})`}`]
       : [],
   );
-  const retryNotes = stepStates.flatMap(({ step, retries }) =>
-    retries === 0
+  const retryNotes = stepStates.flatMap(({ step, retryCount }) =>
+    retryCount === 0
       ? []
-      : [`${getStepTitle(step, operation)}: people said Retry ${retries === 1 ? 'once' : `${retries} times`}`],
+      : [`${getStepTitle(step, operation)}: people said Retry ${retryCount === 1 ? 'once' : `${retryCount} times`}`],
   );
   const reapprovalNotes = rounds.flatMap(({ why, round }) =>
     why === null ? [] : [`approval was asked for again (round ${round}): ${why}`],
   );
-  const beganAsLiveDrill = hasDrillBecomeReal(operation);
+  const wasLiveDrill = hasDrillBecomeReal(operation);
   return [
-    ...(beganAsLiveDrill ? [`it began as a live drill and became a ${getOperationKindTitle(plan)}`] : []),
+    ...(wasLiveDrill ? [`it began as a live drill and became a ${getOperationKindTitle(plan)}`] : []),
     ...formatLockOverrideLines(operation),
     ...abnormalEndNotes,
     ...retryNotes,

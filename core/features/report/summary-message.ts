@@ -31,7 +31,7 @@ export function formatReportSummary(
     `*Report: ${quoteText(title)}:* ${outcomeText}.`,
     ...(result === null || result.outcome === 'succeeded' ? [] : [`*Why:* ${quoteShortened(result.why)}.`]),
     formatRequestAndApprovers(report),
-    ...(report.nature === 'rehearsal' ? formatChecks(report) : formatDowntimeAndLoss(report, operation)),
+    ...(report.nature === 'rehearsal' ? formatCheckLines(report) : formatDowntimeAndLoss(report, operation)),
     ...(firstDeviation === undefined ? [] : [`*Not as planned:* ${quoteShortened(firstDeviation)}${overflowNote}.`]),
     ...(findings.length === 0 ? [] : [`*Findings:* ${openFindingCount} of ${findings.length} open.`]),
     `*Full report:* ${threadUrl === undefined ? command : `<${threadUrl}|the files in the thread>, or ${command}`}`,
@@ -54,7 +54,7 @@ function formatRequestAndApprovers({ participants, scenario }: OperationReport):
   return `Requested by ${formatPeopleInRole('requester')}: ${reason}${approvers === '' ? '' : ` Approved by ${approvers}.`}`;
 }
 
-function formatChecks({ checks }: OperationReport): readonly string[] {
+function formatCheckLines({ checks }: OperationReport): readonly string[] {
   const checksNotPassed = checks.filter(({ outcome }) => outcome !== 'pass');
   return [
     `*Checks:* ${checks.length - checksNotPassed.length} of ${formatCount(checks.length, 'check')} passed.`,

@@ -46,15 +46,15 @@ const describePoint = ({ run, value_s, target_s }: TrendPoint): string =>
 
 function renderColumn({ run, value_s, target_s }: TrendPoint, x: number, slotWidth: number, max_s: number): Markup {
   const toY = (span_s: number): number => Math.round(PLOT_TOP + PLOT_HEIGHT * (1 - span_s / max_s));
-  const middle = x + slotWidth / 2;
+  const centerX = x + slotWidth / 2;
   const isOverTarget = value_s !== null && target_s !== null && value_s > target_s;
-  const top = value_s === null ? PLOT_TOP + PLOT_HEIGHT : Math.min(toY(value_s), PLOT_TOP + PLOT_HEIGHT - 2);
+  const barTop = value_s === null ? PLOT_TOP + PLOT_HEIGHT : Math.min(toY(value_s), PLOT_TOP + PLOT_HEIGHT - 2);
   const label = value_s === null ? 'n/m' : `${isOverTarget ? '▲ ' : ''}${formatShortDuration(value_s)}`;
-  return html`<g><rect class="bar ${isOverTarget ? 'failed' : run.nature.replace(' ', '-')}" x="${x + slotWidth * 0.2}%" width="${slotWidth * 0.6}%" y="${top}" height="${PLOT_TOP + PLOT_HEIGHT - top}"/>
+  return html`<g><rect class="bar ${isOverTarget ? 'failed' : run.nature.replace(' ', '-')}" x="${x + slotWidth * 0.2}%" width="${slotWidth * 0.6}%" y="${barTop}" height="${PLOT_TOP + PLOT_HEIGHT - barTop}"/>
 ${target_s === null ? EMPTY_MARKUP : html`<line class="target" x1="${x + slotWidth * 0.05}%" x2="${x + slotWidth * 0.95}%" y1="${toY(target_s)}" y2="${toY(target_s)}"/>`}
-<text x="${middle}%" y="${top - 6}" text-anchor="middle">${label}</text>
-<text class="mark" x="${middle}%" y="${PLOT_TOP + PLOT_HEIGHT + 15}" text-anchor="middle">${formatUtc(run.at).slice(5, 10)}</text>
-<text class="mark" x="${middle}%" y="${PLOT_TOP + PLOT_HEIGHT + 30}" text-anchor="middle">${run.nature === 'real' ? 'real' : 'drill'}</text></g>
+<text x="${centerX}%" y="${barTop - 6}" text-anchor="middle">${label}</text>
+<text class="mark" x="${centerX}%" y="${PLOT_TOP + PLOT_HEIGHT + 15}" text-anchor="middle">${formatUtc(run.at).slice(5, 10)}</text>
+<text class="mark" x="${centerX}%" y="${PLOT_TOP + PLOT_HEIGHT + 30}" text-anchor="middle">${run.nature === 'real' ? 'real' : 'drill'}</text></g>
 `;
 }
 

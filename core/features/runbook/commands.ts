@@ -15,7 +15,7 @@ import { getTrafficRunbook } from '../../traffic/kinds.ts';
 export interface ManualStep {
   /** Its place in a planned move. */
   readonly plannedOrder: number;
-  readonly lines: readonly string[];
+  readonly commands: readonly string[];
   readonly expectedResult: string;
   readonly troubleshooting: string;
 }
@@ -28,7 +28,7 @@ type BuildManualStep = (app: ApplicationConfig, mode: MoveMode) => ManualStep;
 const MANUAL_STEPS: Partial<Record<StepId, BuildManualStep>> = {
   fence: (app, mode) => ({
     plannedOrder: 2,
-    lines: [
+    commands: [
       ...listListenersToClose({ forced: mode === 'forced' }, app).flatMap((arn) => [
         '# Not if other applications are behind this load balancer: it answers everybody with 503.',
         `aws elbv2 create-rule --region ${app.home} --listener-arn ${shellQuote(arn)} --priority 1 --conditions 'Field=path-pattern,Values=*' --actions 'Type=fixed-response,FixedResponseConfig={StatusCode=503,ContentType=text/plain,MessageBody=muster-fence}'`,
@@ -45,10 +45,13 @@ const MANUAL_STEPS: Partial<Record<StepId, BuildManualStep>> = {
         ? `after 3 seconds without an answer go on, and do this again when ${app.home} wakes up.`
         : 'stop here: two regions would do the same work.',
   }),
-  'promote-database': (app, mode) => ({ plannedOrder: 3, ...getDatabaseRunbook(app).listCommands(mode === 'forced') }),
+  'promote-database': (app, mode) => ({
+    plannedOrder: 3,
+    ...getDatabaseRunbook(app).buildMoveInstructions(mode === 'forced'),
+  }),
   'scale-out': (app, mode) => ({
     plannedOrder: 1,
-    lines: listStartCommands('scale-out', app, mode),
+    commands: listStartCommands('scale-out', app, mode),
     expectedResult: `running: ${listServicesStartedByStep('scale-out', app, mode)
       .map((service) => `${service.name} ${getMinHealthyCount(service.active.desired, app.enough_percent)} or more`)
       .join(', ')}.`,
@@ -57,7 +60,7 @@ const MANUAL_STEPS: Partial<Record<StepId, BuildManualStep>> = {
   }),
   'stop-writes': (app) => ({
     plannedOrder: 4,
-    lines: [
+    commands: [
       ...app.services.flatMap((service) => listStopCommands(service, app)),
       ...app.workers.map((worker) => formatWorkerCommand(worker, 'home', app.home, false)),
       ...(hasServicesOrWorkers(app)
@@ -73,7 +76,7 @@ const MANUAL_STEPS: Partial<Record<StepId, BuildManualStep>> = {
   }),
   'switch-workers': (app, mode) => ({
     plannedOrder: 5,
-    lines: [
+    commands: [
       ...app.workers.map((worker) => formatWorkerCommand(worker, 'home', app.home, false)),
       ...app.workers.map((worker) => formatWorkerCommand(worker, 'standby', app.standby, true)),
       ...listStartCommands('switch-workers', app, mode),
@@ -83,13 +86,13 @@ const MANUAL_STEPS: Partial<Record<StepId, BuildManualStep>> = {
   }),
   'restart-tasks': (app) => ({
     plannedOrder: 6,
-    lines: app.services.flatMap((service) => getComputeRules(service).listRestartCommands('standby', app.standby)),
+    commands: app.services.flatMap((service) => getComputeRules(service).listRestartCommands('standby', app.standby)),
     expectedResult: 'the name of the service.',
     troubleshooting: 'go on, and watch the errors of the application.',
   }),
   'promote-caches': ({ caches = [], standby }) => ({
     plannedOrder: 8,
-    lines: caches.map(
+    commands: caches.map(
       (cache) =>
         `aws elasticache failover-global-replication-group --region ${standby} --global-replication-group-id ${shellQuote(cache.globalDatastore)} --primary-region ${standby} --primary-replication-group-id ${shellQuote(cache.standby)} --query GlobalReplicationGroup.Status`,
     ),
@@ -98,7 +101,7 @@ const MANUAL_STEPS: Partial<Record<StepId, BuildManualStep>> = {
   }),
   'switch-listener': ({ listener, standby }) => ({
     plannedOrder: 7,
-    lines: [
+    commands: [
       `aws elbv2 modify-listener --region ${standby} --listener-arn ${shellQuote(listener?.arn ?? '')} --default-actions ${shellQuote(`Type=forward,TargetGroupArn=${listener?.activeTargetGroupArn}`)}`,
     ],
     expectedResult: 'the listener with its new action.',
@@ -108,11 +111,11 @@ const MANUAL_STEPS: Partial<Record<StepId, BuildManualStep>> = {
   'switch-traffic': (app) => {
     const { commands, troubleshooting } = getTrafficRunbook(app, 'standby');
     const expectedResult = `within ${app.traffic.ttl_s + 60} seconds \`dig +short ${getHostToResolve(app)}\` answers what \`dig +short ${app.traffic.standby.target}\` does.`;
-    return { plannedOrder: 9, lines: commands, expectedResult, troubleshooting };
+    return { plannedOrder: 9, commands, expectedResult, troubleshooting };
   },
   verify: ({ verify }) => ({
     plannedOrder: 10,
-    lines: [
+    commands: [
       `curl -sS -m 5 -o /dev/null -w '%{http_code}\\n' ${shellQuote(verify.healthUrl)}`,
       ...(verify.writeUrl === undefined ? [] : [`curl -sS -m 5 -X POST ${shellQuote(verify.writeUrl)}`]),
     ],

@@ -46,8 +46,8 @@ after a forced move it must stay quiet: \`bash ${PROMOTE_SCRIPT_NAME} fence\`.`,
 const formatShellBlock = (lines: readonly string[]): string => ['```sh', ...lines, '```'].join('\n');
 
 const MODE_TEXTS = {
-  forced: { title: 'forced', says: 'What was not copied is lost. Do not wait for home.' },
-  planned: { title: 'planned', says: 'Nothing is lost. Home must answer.' },
+  forced: { title: 'forced', intro: 'What was not copied is lost. Do not wait for home.' },
+  planned: { title: 'planned', intro: 'Nothing is lost. Home must answer.' },
 } as const satisfies Record<MoveMode, object>;
 
 /** After the scale-out, before the listener, and after the verification. */
@@ -57,17 +57,17 @@ function listManualOwnSteps(
   point: OwnStepPoint,
   app: ApplicationConfig,
   plan: Plan,
-): { title: string; command: ManualStep }[] {
+): { title: string; manualStep: ManualStep }[] {
   const step = buildManualOwnStep(point, app, plan);
   if (step === undefined) return [];
   const troubleshooting = 'decide together whether to go on without it.';
   return [
     {
       title: step.title,
-      command: {
+      manualStep: {
         plannedOrder: PLANNED_ORDER_BY_OWN_POINT[point],
-        lines: [step.line],
-        expectedResult: step.expect,
+        commands: [step.line],
+        expectedResult: step.expectedResult,
         troubleshooting,
       },
     },
@@ -78,25 +78,23 @@ function listManualOwnSteps(
 function renderManualSteps(name: string, app: ApplicationConfig, mode: MoveMode): readonly string[] {
   const plan = buildRunbookPlan(name, app, mode);
   const steps = listSteps('promote').flatMap((step) => {
-    if (step.point !== undefined) return listManualOwnSteps(step.point, app, plan);
-    const applies = step.describe(plan, app).applies || listServicesStartedByStep(step.id, app, mode).length > 0;
-    const manualStep = applies ? getManualStep(step.id, app, mode) : undefined;
-    return manualStep === undefined || manualStep.lines.length === 0
-      ? []
-      : [{ title: step.title, command: manualStep }];
+    if (step.ownStepPoint !== undefined) return listManualOwnSteps(step.ownStepPoint, app, plan);
+    const isApplicable = step.describe(plan, app).applies || listServicesStartedByStep(step.id, app, mode).length > 0;
+    const manualStep = isApplicable ? getManualStep(step.id, app, mode) : undefined;
+    return manualStep === undefined || manualStep.commands.length === 0 ? [] : [{ title: step.title, manualStep }];
   });
   // A switchover waits until the standby can carry the load. A forced move does not wait.
   const orderedSteps =
-    mode === 'forced' ? steps : [...steps].sort((a, b) => a.command.plannedOrder - b.command.plannedOrder);
+    mode === 'forced' ? steps : [...steps].sort((a, b) => a.manualStep.plannedOrder - b.manualStep.plannedOrder);
   return [
     `## By hand, ${MODE_TEXTS[mode].title}`,
-    MODE_TEXTS[mode].says,
-    ...orderedSteps.map(({ title, command: manualStep }, index) => formatStep(`${index + 1}. ${title}`, manualStep)),
+    MODE_TEXTS[mode].intro,
+    ...orderedSteps.map(({ title, manualStep }, index) => formatStep(`${index + 1}. ${title}`, manualStep)),
   ];
 }
 
-const formatStep = (title: string, { lines, expectedResult, troubleshooting }: ManualStep): string =>
-  `**${title}**\n${formatShellBlock(lines)}\nExpect: ${expectedResult} Otherwise: ${troubleshooting}`;
+const formatStep = (title: string, { commands, expectedResult, troubleshooting }: ManualStep): string =>
+  `**${title}**\n${formatShellBlock(commands)}\nExpect: ${expectedResult} Otherwise: ${troubleshooting}`;
 
 /** Returns a plan like that of core/plan/plan.ts. The commands themselves look up which clusters exist. */
 function buildRunbookPlan(name: string, app: ApplicationConfig, mode: MoveMode): Plan {

@@ -21,7 +21,7 @@ export const PROMOTE_SCRIPT_NAME = 'promote-dr.sh';
 export const FAILBACK_SCRIPT_NAME = 'failback.sh';
 export const FORCE_HOME_SCRIPT_NAME = 'force-home.sh';
 
-type Usage = readonly (readonly [argument: string, help: string])[];
+type UsageRows = readonly (readonly [argument: string, help: string])[];
 
 const FENCE_ARGUMENT = ['fence', 'stops what runs in the region that was left, when it wakes up'] as const;
 const IDLE_ARGUMENT = ['idle', 'later: gives the region that was left its idle capacity'] as const;
@@ -31,21 +31,21 @@ export function renderRunbookScripts(config: Config, name: string, app: Applicat
   const databaseRunbook = getDatabaseRunbook(app);
   const toPlannedMoveHelp = (help: string): string =>
     databaseRunbook.manualFailbackSection === null ? help : 'stops and points to runbook.md: this move needs people';
-  const promoteArguments: Usage = [
+  const promoteUsage: UsageRows = [
     ['', 'looks at both regions, and proposes what loses least'],
     ['switchover', toPlannedMoveHelp('planned: nothing is lost, home must answer')],
     ['failover', 'forced: what was not copied is lost'],
   ];
   const renderScript = (
-    file: string,
+    fileName: string,
     to: Side,
     purpose: string,
-    usage: Usage,
+    usage: UsageRows,
     scriptSpecificParts: readonly string[],
   ) => ({
-    name: file,
+    name: fileName,
     text: `${[
-      renderHeader(file, purpose, usage),
+      renderHeader(fileName, purpose, usage),
       renderScriptSettings({ config, name, app, from: getOtherSide(to), to }),
       ...listSharedBashParts(app, to),
       renderOwnStepsBash(name, app, to),
@@ -57,7 +57,7 @@ export function renderRunbookScripts(config: Config, name: string, app: Applicat
       PROMOTE_SCRIPT_NAME,
       'standby',
       `Moves ${name} from ${home} to ${standby}`,
-      [...promoteArguments, ...databaseRunbook.extraMethods, FENCE_ARGUMENT, IDLE_ARGUMENT],
+      [...promoteUsage, ...databaseRunbook.extraMethods, FENCE_ARGUMENT, IDLE_ARGUMENT],
       [...databaseRunbook.promoteBash, PROMOTE_MAIN_BASH],
     ),
     renderScript(
@@ -114,8 +114,8 @@ function listSharedBashParts(app: ApplicationConfig, to: Side): readonly string[
  * Returns the head of a script. Names of applications and regions contain only letters, digits and hyphens, so they are
  * safe in a comment. It uses no other value of muster.yaml.
  */
-function renderHeader(file: string, purpose: string, usage: Usage): string {
-  const usageLines = usage.map(([argument, help]) => `#   ${`bash ${file} ${argument}`.trim().padEnd(32)} ${help}`);
+function renderHeader(fileName: string, purpose: string, usage: UsageRows): string {
+  const usageLines = usage.map(([argument, help]) => `#   ${`bash ${fileName} ${argument}`.trim().padEnd(32)} ${help}`);
   const argumentPattern = usage.map(([argument]) => (argument === '' ? "''" : argument)).join(' | ');
   return `#!/usr/bin/env bash
 # ${purpose}, without Muster: bash and the AWS command line are enough.

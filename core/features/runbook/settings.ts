@@ -31,7 +31,7 @@ export function renderScriptSettings({ config, name, app, from, to }: RunbookScr
       MUSTER_ACCOUNT: config.account ?? '',
       MUSTER: DEFAULT_PREFIX,
     }),
-    ...getDatabaseRunbook(app).listVariables(from, to),
+    ...getDatabaseRunbook(app).listShellAssignments(from, to),
     formatShellAssignments({
       RECORD: traffic.record,
       FROM_TARGET: traffic[from].target,
@@ -86,9 +86,9 @@ function renderForEachFunctions({ app, from, to }: RunbookScriptContext): readon
       'each_home_listener',
       (app.fence?.listeners ?? []).map((arn) => ({ extraArguments: shellQuote(arn) })),
     ),
-    ...Object.entries(getTrafficRunbook(app, to).lists).map(([list, items]) =>
+    ...Object.entries(getTrafficRunbook(app, to).loops).map(([functionName, items]) =>
       renderForEachFunction(
-        list,
+        functionName,
         items.map((variables) => ({ variables })),
       ),
     ),
@@ -117,7 +117,7 @@ function toServiceItem(service: ServiceConfig, side: Side, enough_percent: numbe
     variables: {
       NAME: service.name,
       KIND: service.kind,
-      ...getComputeRules(service).getScriptValues(side),
+      ...getComputeRules(service).getScriptVariables(side),
       TARGET_GROUP: service[side].targetGroupArn ?? '',
       WORKER: isWorkerService(service) ? 'yes' : 'no',
       MIN: active.min,

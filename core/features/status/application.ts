@@ -33,9 +33,14 @@ import type {
   TrafficStatus,
 } from './data.ts';
 import { buildDatabaseStatus, isReplicating } from './database.ts';
+import {
+  buildDrillsStatus,
+  buildReadinessStatus,
+  buildWatchStatus,
+  type StatusLedgerRecords,
+} from './ledger-records.ts';
 import { toMoveEstimate, toRefusalData } from './move.ts';
 import { formatPhase, isAwaitingDecision } from './operation.ts';
-import { buildDrillsStatus, buildReadinessStatus, buildWatchStatus, type StatusLedgerRecords } from './recorded.ts';
 import { formatStatusSentence } from './sentence.ts';
 
 /** The observation of one application, and its records in the ledger. */
@@ -275,5 +280,5 @@ function summarizeMoveDurations(operations: readonly Operation[], targetRegion: 
 }
 
 /** Returns a percentile by the nearest rank, which is always a measured value. Null if there is none. */
-const getPercentile = (ascending: readonly number[], percent: number): number | null =>
-  ascending[Math.ceil((percent / 100) * ascending.length) - 1] ?? null;
+const getPercentile = (sortedValues: readonly number[], percent: number): number | null =>
+  sortedValues[Math.ceil((percent / 100) * sortedValues.length) - 1] ?? null;

@@ -13,7 +13,7 @@ export function formatPhase(operation: Operation, phase: Phase, now: string): st
     case 'starting':
       return 'starting';
     case 'asking':
-      return `waiting for ${formatCount(phase.missing, 'approval')}`;
+      return `waiting for ${formatCount(phase.missingCount, 'approval')}`;
     case 'decided':
       return phase.outcome;
     case 'aborting':

@@ -65,7 +65,7 @@ const listPlanStepData = (plan: Plan, app: ApplicationConfig, facts: PlanChoice[
             region: description.region,
             calls: description.calls,
             note: description.note,
-            isNoReturn: description.irreversible,
+            isNoReturn: description.isIrreversible,
           },
         ]
       : [],

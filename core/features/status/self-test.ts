@@ -3,7 +3,6 @@ import type { Operation } from '../../engine/operation.ts';
 import { SELF_TEST_OVERDUE_HOURS } from '../self-test/self-test.ts';
 import type { SelfTestStatus } from './data.ts';
 
-/** Returns the status if Muster could not read the self-tests. */
 export const buildUnknownSelfTestStatus = (why: string): SelfTestStatus => ({
   state: 'unknown',
   at: null,

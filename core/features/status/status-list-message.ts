@@ -12,13 +12,19 @@ const MAX_LINE_LENGTH = 220;
 const NO_ACTION_STATES: readonly ApplicationState[] = ['moving', 'away', 'ready'];
 
 /** Returns a page of `/dr status` for all applications or a group, with a line for each, worst first. Pure. */
-export function formatStatusList(worstFirst: readonly ApplicationStatus[], requestedPage = 1, group?: string): string {
+export function formatStatusList(
+  worstFirst: readonly ApplicationStatus[],
+  requestedPage = 1,
+  groupName?: string,
+): string {
   const pages = paginate(worstFirst.map(formatLine));
   const page = Math.min(Math.max(1, requestedPage), pages.length);
   const lines = pages[page - 1] ?? [];
   const [worstStatus] = worstFirst;
   const nextPageHint =
-    page < pages.length ? ` \`/dr status ${group === undefined ? '' : `${group} `}${page + 1}\` shows the next.` : '';
+    page < pages.length
+      ? ` \`/dr status ${groupName === undefined ? '' : `${groupName} `}${page + 1}\` shows the next.`
+      : '';
   return [
     `*${formatSummary(worstFirst)}*`,
     ...lines,
@@ -49,22 +55,22 @@ function formatLine({ application, armed, operation, says: statusSentence, state
 }
 
 function paginate(lines: readonly string[]): readonly (readonly string[])[] {
-  const minPages = Math.max(1, Math.ceil(lines.length / MAX_LINES_PER_PAGE));
+  const minPageCount = Math.max(1, Math.ceil(lines.length / MAX_LINES_PER_PAGE));
   // All pages get the same number of lines, so that the last one does not have a single line.
-  const linesPerPage = Math.ceil(lines.length / minPages);
+  const linesPerPage = Math.ceil(lines.length / minPageCount);
   const pages: string[][] = [[]];
-  let pageCharacters = 0;
+  let pageLength = 0;
   for (const line of lines) {
     const lastPage = pages.at(-1) ?? [];
     if (
       lastPage.length > 0 &&
-      (lastPage.length >= linesPerPage || pageCharacters + line.length > SLACK_LIMITS.text - RESERVED_CHARACTERS)
+      (lastPage.length >= linesPerPage || pageLength + line.length > SLACK_LIMITS.text - RESERVED_CHARACTERS)
     ) {
       pages.push([line]);
-      pageCharacters = line.length + 1;
+      pageLength = line.length + 1;
     } else {
       lastPage.push(line);
-      pageCharacters += line.length + 1;
+      pageLength += line.length + 1;
     }
   }
   return pages;

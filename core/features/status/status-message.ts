@@ -6,7 +6,7 @@ import { formatFollowUp } from '../../slack/messages/follow-ups.ts';
 import { formatHomeLines, formatStayAdvice } from '../../slack/messages/home.ts';
 import type { ApplicationStatus, DnsAnswer, FenceStatus, ServiceStatus } from './data.ts';
 import { formatArmedStatus, formatStatusSentence } from './sentence.ts';
-import { formatLedgerStatusLines } from './status-recorded-message.ts';
+import { formatLedgerStatusLines } from './status-ledger-message.ts';
 
 /** Returns `/dr status` of one application: the answer first, then the facts behind it, each with its age. Pure. */
 export function formatStatusDetails(status: ApplicationStatus, runbookUrl?: string): string {
@@ -21,7 +21,7 @@ export function formatStatusDetails(status: ApplicationStatus, runbookUrl?: stri
           `• ${formatArmedStatus(status)} Veto window: ${formatDuration(status.armed.veto_s)}. Loss: at most ${formatDuration(status.armed.maxLoss_s)}.`,
         ]
       : []),
-    ...formatPromote(status),
+    ...formatPromoteEstimate(status),
     ...formatHome(status),
     // If Muster could not access the account, everything is unknown, and an earlier line already says why.
     ...(status.home.verdict === null ? [] : [...formatDatabase(status), ...formatServices(status)]),
@@ -38,7 +38,7 @@ export const formatRecheckedDetails = (status: ApplicationStatus): string =>
     [
       `*${status.application}, looked at again: ${formatSentence(status)}*`,
       ...formatHome(status),
-      ...formatPromote(status),
+      ...formatPromoteEstimate(status),
     ].join('\n'),
     SLACK_LIMITS.text,
   );
@@ -76,7 +76,12 @@ function formatFence(fence: FenceStatus, { application, home }: ApplicationStatu
     : `• *${side} ${region} is not fenced:* ${checkText}. Its tasks, crons and consumers may start again when the region comes back. Muster tries every minute to stop them.${fenceEndHint}`;
 }
 
-function formatPromote({ home, measured: measuredMoves, operation, promote }: ApplicationStatus): readonly string[] {
+function formatPromoteEstimate({
+  home,
+  measured: measuredMoves,
+  operation,
+  promote,
+}: ApplicationStatus): readonly string[] {
   if (operation !== null || !promote.ready || home.isUnconfirmed) return [];
   const { stay: whyNotToMove, methodWhy, downtime_s, notices } = promote;
   const [minDowntime_s, maxDowntime_s] = downtime_s;
@@ -177,12 +182,12 @@ function formatTraffic({ home, standby, traffic }: ApplicationStatus): readonly 
 /** Returns equal answers together, because the four name servers of a zone mostly agree. */
 const formatDnsAnswers = (answers: readonly DnsAnswer[]): readonly string[] =>
   [...groupBy(answers, (answer) => `${answer.kind} ${formatDnsAnswer(answer)}`).values()].flatMap((equalAnswers) => {
-    const [first] = equalAnswers;
-    if (first === undefined) return [];
+    const [firstAnswer] = equalAnswers;
+    if (firstAnswer === undefined) return [];
     const names = equalAnswers.map(({ server }) => quoteText(server, 80));
-    if (first.kind === 'resolver') return [`${names.join(' and ')}: ${formatDnsAnswer(first)}`];
+    if (firstAnswer.kind === 'resolver') return [`${names.join(' and ')}: ${formatDnsAnswer(firstAnswer)}`];
     return [
-      `${equalAnswers.length === 1 ? `name server ${names[0]}` : `${equalAnswers.length} name servers`}: ${formatDnsAnswer(first)}`,
+      `${equalAnswers.length === 1 ? `name server ${names[0]}` : `${equalAnswers.length} name servers`}: ${formatDnsAnswer(firstAnswer)}`,
     ];
   });
 

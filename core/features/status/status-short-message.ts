@@ -27,7 +27,7 @@ export function formatShortStatus(status: ApplicationStatus, config: Config, sel
     `${formatHeadline(status)}${formatLocks(config, status.locks)}${status.armed ? ` ${formatArmedStatus(status)}` : ''}`,
     ...formatPromoteEstimate(status),
     // If Muster could not access the account, everything is unknown, and the first line already says why.
-    ...(home.verdict === null ? [] : [formatRegion(status, home.region), formatRegion(status, standby.region)]),
+    ...(home.verdict === null ? [] : [formatRegionLine(status, home.region), formatRegionLine(status, standby.region)]),
     formatFooter(status, config, selfTest),
   ];
   return truncateMrkdwn(lines.join('\n'), SLACK_LIMITS.text);
@@ -42,19 +42,19 @@ export const formatRecheckedStatus = (status: ApplicationStatus): string =>
 
 /** Beside the answer, since a lock changes what people decide. */
 function formatLocks(config: Config, locks: ApplicationStatus['locks']): string {
-  const [first, ...others] = locks;
-  if (first === undefined) return '';
-  const overflowNote = others.length === 0 ? '' : ` ${others.length} more locked it.`;
-  return ` :lock: *Locked by ${formatPersonName(config, first.by)}:* ${quoteText(first.reason, 100).replace(/\.$/, '')}.${overflowNote}`;
+  const [firstLock, ...otherLocks] = locks;
+  if (firstLock === undefined) return '';
+  const overflowNote = otherLocks.length === 0 ? '' : ` ${otherLocks.length} more locked it.`;
+  return ` :lock: *Locked by ${formatPersonName(config, firstLock.by)}:* ${quoteText(firstLock.reason, 100).replace(/\.$/, '')}.${overflowNote}`;
 }
 
 function formatHeadline(status: ApplicationStatus): string {
   const { application, fence, home, operation, promote, standby, traffic, unread: ledgerError } = status;
   const outageText = formatOutageClause(status, { formatTime: formatSlackTime });
   const outageNote = outageText === undefined ? '' : ` *${capitalize(outageText)}.*`;
-  const isSimplyReady =
+  const isReadyWithoutCaveat =
     promote.ready && promote.stay === null && operation === null && fence === null && ledgerError === null;
-  if (isSimplyReady && traffic.led.to === home.region) {
+  if (isReadyWithoutCaveat && traffic.led.to === home.region) {
     if (home.verdict === 'healthy' && status.users.canWrite === 'all')
       return `*${application} is ready to promote.* ${home.region} serves users and is healthy.`;
     const readyText = `${outageNote} ${application} is ready to promote to ${standby.region}.`;
@@ -97,7 +97,7 @@ function formatPromoteEstimate({ home, operation, promote }: ApplicationStatus):
   const { data: storeLosses, loss_s, lossWhy, downtime_s, stay: whyNotToMove } = promote;
   const unmeasuredStores = (storeLosses ?? []).filter(({ loss }) => loss === 'not-measured').map(formatStoreName);
   const unmeasuredNote = unmeasuredStores.length === 0 ? '' : ` (not measured: ${formatList(unmeasuredStores, 3)})`;
-  const loss =
+  const lossText =
     loss_s === 0
       ? 'no data loss'
       : loss_s === null
@@ -105,11 +105,11 @@ function formatPromoteEstimate({ home, operation, promote }: ApplicationStatus):
         : `at most ${formatDuration(Math.ceil(loss_s))} of writes lost${unmeasuredNote}`;
   const advice = whyNotToMove === null ? '' : ' *Muster proposes not to move.*';
   return [
-    `*If you promote now:* ${loss}, ${formatExpectedDowntime({ ...promote, expectedDowntime_s: downtime_s })} of downtime.${advice}`,
+    `*If you promote now:* ${lossText}, ${formatExpectedDowntime({ ...promote, expectedDowntime_s: downtime_s })} of downtime.${advice}`,
   ];
 }
 
-function formatRegion(status: ApplicationStatus, region: string): string {
+function formatRegionLine(status: ApplicationStatus, region: string): string {
   const { home, services } = status;
   const serviceTexts = services
     .filter((service) => service.region === region)
@@ -142,9 +142,9 @@ function formatDatabaseRole({ database, home, standby }: ApplicationStatus, regi
 /** Returns only the most urgent action, and where the others are. */
 function formatFooter(status: ApplicationStatus, config: Config, selfTest: SelfTestStatus): string {
   const detailsCommand = `\`/dr status ${status.application} details\``;
-  const [first, ...others] = listToDos(status, config, selfTest);
-  if (first === undefined) return `All facts: ${detailsCommand}`;
-  return `*To do:* ${first}. ${others.length === 0 ? 'All facts' : `${others.length} more to do`}: ${detailsCommand}`;
+  const [firstToDo, ...otherToDos] = listToDos(status, config, selfTest);
+  if (firstToDo === undefined) return `All facts: ${detailsCommand}`;
+  return `*To do:* ${firstToDo}. ${otherToDos.length === 0 ? 'All facts' : `${otherToDos.length} more to do`}: ${detailsCommand}`;
 }
 
 function listToDos(status: ApplicationStatus, config: Config, selfTest: SelfTestStatus): readonly string[] {

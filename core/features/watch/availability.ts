@@ -54,16 +54,17 @@ export function evaluateSamples(
   believedAvailability: Availability,
 ): readonly Availability[] {
   const availabilities = samples.map(({ placement }) => evaluateAvailability(placement, app, intendedRegion));
-  const [first] = samples;
-  const age_s = first?.outage === undefined ? 0 : getElapsed_s(first.outage.since, first.placement.at);
-  const isUnconfirmed = believedAvailability !== 'not-served' && age_s >= UNCONFIRMED_OUTAGE_AGE_S.min;
-  const mayTakeSample = samples.length < MAX_WATCH_SAMPLES && age_s <= UNCONFIRMED_OUTAGE_AGE_S.max;
-  if (isUnconfirmed && mayTakeSample && availabilities.every((availability) => availability === undefined)) return [];
+  const [firstSample] = samples;
+  const outageAge_s =
+    firstSample?.outage === undefined ? 0 : getElapsed_s(firstSample.outage.since, firstSample.placement.at);
+  const isUnconfirmed = believedAvailability !== 'not-served' && outageAge_s >= UNCONFIRMED_OUTAGE_AGE_S.min;
+  const canTakeSample = samples.length < MAX_WATCH_SAMPLES && outageAge_s <= UNCONFIRMED_OUTAGE_AGE_S.max;
+  if (isUnconfirmed && canTakeSample && availabilities.every((availability) => availability === undefined)) return [];
   const confirmingSamples = isUnconfirmed ? samples.filter((_, index) => availabilities[index] === 'not-served') : [];
-  const continuesOutage = ({ placement, outage }: RecordedPlacement): boolean =>
+  const isSameOutage = ({ placement, outage }: RecordedPlacement): boolean =>
     outage !== undefined && confirmingSamples.some((sample) => isSameForUsers(sample.placement, placement));
   return samples.map(
-    (sample, index) => availabilities[index] ?? (continuesOutage(sample) ? 'not-served' : believedAvailability),
+    (sample, index) => availabilities[index] ?? (isSameOutage(sample) ? 'not-served' : believedAvailability),
   );
 }
 
@@ -121,9 +122,9 @@ export function debounceAvailability(
   lastReportedAvailability: Availability,
   samples: readonly Availability[],
 ): Availability | 'again' {
-  const [first] = samples;
-  if (first === undefined) return 'again';
-  const isWorse = getSeverity(first) > getSeverity(lastReportedAvailability);
+  const [firstSample] = samples;
+  if (firstSample === undefined) return 'again';
+  const isWorse = getSeverity(firstSample) > getSeverity(lastReportedAvailability);
   const maxDissentingSamples = isWorse ? MAX_WATCH_SAMPLES - MIN_AGREEING_SAMPLES : 0;
   const agreeingSamples = samples.filter((sample) =>
     isWorse
@@ -192,15 +193,15 @@ export function collectWatchEvidence(
   intendedRegion: string,
 ): Omit<WatchEvidence, 'looked'> {
   const probes = listAvailabilityProbes(placement, app, intendedRegion);
-  const format = ({ what, detail }: Probe): string => `${what}: ${detail}`;
+  const formatProbe = ({ what, detail }: Probe): string => `${what}: ${detail}`;
   const isOk = ({ result }: Probe): boolean => result === 'ok';
   const isAway = intendedRegion === app.standby;
   const silentTargets = [...(isAway ? [app.home] : []), app.standby].filter((region) =>
     isTargetSilent(placement, app, region),
   );
   return {
-    fails: probes.filter((probe) => !isOk(probe)).map(format),
-    works: probes.filter(isOk).map(format),
+    fails: probes.filter((probe) => !isOk(probe)).map(formatProbe),
+    works: probes.filter(isOk).map(formatProbe),
     ...(isAway && { isAway: true }),
     ...(silentTargets.length > 0 && { silentTargets }),
   };
@@ -212,8 +213,8 @@ export function collectWatchEvidence(
  */
 function isTargetSilent(placement: Placement, app: ApplicationConfig, region: string): boolean {
   const probes = listRegionProbes(placement, app, region).filter(({ result }) => result !== 'untold');
-  const isPartSilent = (name: HomePart): boolean => {
-    const partProbes = probes.filter(({ part }) => part === name);
+  const isPartSilent = (homePart: HomePart): boolean => {
+    const partProbes = probes.filter(({ part }) => part === homePart);
     return partProbes.length > 0 && partProbes.every(({ result }) => result === 'silent');
   };
   const parts = ['frontDoor', 'controlPlane'] as const;

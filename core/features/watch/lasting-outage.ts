@@ -11,7 +11,7 @@ import { type AvailabilityChange, areUsersAffected } from './notifications.ts';
 const MAX_DAMPED_OUTAGE_S = 180;
 
 /** Returns the changes of the present outage if it has lasted too long for a thread, and only a thread tells of it. */
-function listOverdueChanges(history: readonly LedgerEvent[], now: string): readonly AvailabilityChange[] {
+function listLastingDampedChanges(history: readonly LedgerEvent[], now: string): readonly AvailabilityChange[] {
   const changes = listAvailabilityChanges(history).map(({ data }) => data);
   const recoveryIndex = changes.findLastIndex((change) => !areUsersAffected(change));
   const outageChanges = recoveryIndex < 0 ? [] : changes.slice(recoveryIndex + 1);
@@ -25,7 +25,9 @@ export const markIfLasting = (
   history: readonly LedgerEvent[],
   now: string,
 ): AvailabilityChange =>
-  areUsersAffected(change) && listOverdueChanges(history, now).length > 0 ? { ...change, isLasting: true } : change;
+  areUsersAffected(change) && listLastingDampedChanges(history, now).length > 0
+    ? { ...change, isLasting: true }
+    : change;
 
 /** Returns a damped outage that has lasted, with the evidence of `placement`, if users still fail in that. Pure. */
 export function findLastingOutage(
@@ -34,7 +36,7 @@ export function findLastingOutage(
   app: ApplicationConfig,
   intendedRegion: string,
 ): AvailabilityChange | undefined {
-  const lastChange = listOverdueChanges(history, placement.at).at(-1);
+  const lastChange = listLastingDampedChanges(history, placement.at).at(-1);
   const hasUserProbeFailed = placement.users.known && placement.users.value.result !== 'ok';
   const isNotServed = evaluateAvailability(placement, app, intendedRegion) === 'not-served';
   if (lastChange === undefined || !(isNotServed || hasUserProbeFailed)) return undefined;

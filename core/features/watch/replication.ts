@@ -38,7 +38,7 @@ export interface ReplicationUpdate {
   readonly isLaggingListChanged: boolean;
   /** Post a message, or edit the one that people have. Undefined if people know everything. */
   readonly notification:
-    | { readonly behind: readonly LaggingReplica[]; readonly messageToEdit?: ReplicationEvents['copies-told'] }
+    | { readonly laggingReplicas: readonly LaggingReplica[]; readonly messageToEdit?: ReplicationEvents['copies-told'] }
     | undefined;
 }
 
@@ -54,7 +54,7 @@ export function listReportedLaggingReplicas(history: readonly LedgerEvent[]): re
 /** An older read says nothing of this fault. The watch may not have run in between. */
 const MAX_GAP_BETWEEN_READS_MS = 2.5 * REPLICATION_CHECK_INTERVAL_MINUTES * 60_000;
 
-const joinNames = (list: readonly LaggingReplica[]): string => list.map(({ what }) => what).join('\n');
+const joinNames = (replicas: readonly LaggingReplica[]): string => replicas.map(({ what }) => what).join('\n');
 
 /** A message of an older version is taken to show the read before it. */
 function joinShownNames(history: readonly LedgerEvent[], message: ReplicationEvents['copies-told']): string {
@@ -77,8 +77,8 @@ export function findReplicationUpdate(
   const openMessage = lastMessage?.type === 'copies-told' && !lastMessage.data.isOver ? lastMessage.data : undefined;
   const isLastReadRelevant =
     openMessage !== undefined || now_ms - Date.parse(lastRead?.at ?? '') < MAX_GAP_BETWEEN_READS_MS;
-  const lastLagging = lastRead?.type === 'copies-read' && isLastReadRelevant ? lastRead.data.behind : [];
-  const previouslyLagging = lastLagging.filter(
+  const lastReadReplicas = lastRead?.type === 'copies-read' && isLastReadRelevant ? lastRead.data.behind : [];
+  const previouslyLagging = lastReadReplicas.filter(
     ({ what }) =>
       openMessage !== undefined || !laggingReplicas.some((replica) => replica.what === what && replica.isNew),
   );
@@ -92,11 +92,11 @@ export function findReplicationUpdate(
       (confirmedLagging.length > 0 && joinNames(confirmedLagging) !== joinShownNames(history, openMessage));
     return {
       isLaggingListChanged,
-      notification: shouldNotify ? { behind: confirmedLagging, messageToEdit: openMessage } : undefined,
+      notification: shouldNotify ? { laggingReplicas: confirmedLagging, messageToEdit: openMessage } : undefined,
     };
   }
   return {
     isLaggingListChanged,
-    notification: confirmedLagging.length === 0 ? undefined : { behind: confirmedLagging },
+    notification: confirmedLagging.length === 0 ? undefined : { laggingReplicas: confirmedLagging },
   };
 }

@@ -53,28 +53,28 @@ export function renderWatchMessage(
       ? `${formatOnCallMention(config)}${listApproverMentions(config).join(' ')} `
       : '';
   const isRecovered = isAvailabilityChange && event.service === 'served';
-  const group = isAvailabilityChange && areUsersAffected(event) ? findLargestGroup(config, name) : undefined;
+  const largestGroup = isAvailabilityChange && areUsersAffected(event) ? findLargestGroup(config, name) : undefined;
   const { move, to } = chooseHelpfulMove(event, app);
   const statusAdvice = `\`/dr status ${name}\` shows both regions.`;
   const nextAction = {
     promote: `To move ${name} to ${to}, open the plan. ${formatWhoDecides(app, event)}`,
     failback: `${statusAdvice} \`/dr failback ${name}\` moves it to ${to}.`,
-    dns: `${formatBrokenPath(to)} ${statusAdvice}`,
-    none: `${formatSilentTarget(name, to)} ${statusAdvice}`,
+    dns: `${formatRoutingAdvice(to)} ${statusAdvice}`,
+    none: `${formatSilentTargetAdvice(name, to)} ${statusAdvice}`,
   }[move];
   const isBetterThanWorst =
     isAvailabilityChange &&
     worstChange !== undefined &&
     AVAILABILITIES.indexOf(event.service) < AVAILABILITIES.indexOf(worstChange.service);
-  const showsRegions = hasProbeOfOtherRegion(event, app);
+  const shouldShowRegions = hasProbeOfOtherRegion(event, app);
   const lines = [
     `${mentions}${headline}`,
     ...(event.fails.length === 0
       ? []
-      : [`*Failed:* ${formatProbes(event.fails, formatFailuresByReason, showsRegions)}`]),
-    ...(event.works.length === 0 ? [] : [`*Works:* ${formatProbes(event.works, formatProbeNames, showsRegions)}`]),
+      : [`*Failed:* ${formatProbes(event.fails, formatFailuresByReason, shouldShowRegions)}`]),
+    ...(event.works.length === 0 ? [] : [`*Works:* ${formatProbes(event.works, formatProbeNames, shouldShowRegions)}`]),
     ...(isBetterThanWorst
-      ? [formatEarlierOutage(name, worstChange, showsRegions || hasProbeOfOtherRegion(worstChange, app))]
+      ? [formatEarlierOutage(name, worstChange, shouldShowRegions || hasProbeOfOtherRegion(worstChange, app))]
       : []),
     ...(isRecovered ? [] : [nextAction]),
     ...(armedLine === undefined ? [] : [armedLine]),
@@ -86,7 +86,7 @@ export function renderWatchMessage(
     ),
     ...(isRecovered || move !== 'promote'
       ? []
-      : actions([renderPromoteButton(name), ...(group ? [renderGroupPromoteButton(group)] : [])])),
+      : actions([renderPromoteButton(name), ...(largestGroup ? [renderGroupPromoteButton(largestGroup)] : [])])),
     ...(event.looked === '' ? [] : [context(`${event.looked}, from ${app.standby}`)]),
   ];
   const text = `${mentions}${headline} ${quoteText(event.fails[0] ?? '')}`.replaceAll('*', '').trimEnd();
@@ -107,9 +107,10 @@ function chooseHelpfulMove(
     users?.routedTo.join() === home &&
     (users.writer !== standby || event.silentTargets?.includes(home) === true || !hasFailingPartIn(event, standby));
   const to = event.isAway && !needsPromoteAgain ? home : standby;
-  const isLedAstray = users !== undefined && isOutage(users) && users.routedTo.length === 0 && users.writer !== home;
+  const isRoutedToNoRegion =
+    users !== undefined && isOutage(users) && users.routedTo.length === 0 && users.writer !== home;
   const isStandbyWorking = event.fails.every(isUsersProbe) && event.works.some(isFrontDoorProbe);
-  if (to === home && isLedAstray && isStandbyWorking) return { move: 'dns', to: standby };
+  if (to === home && isRoutedToNoRegion && isStandbyWorking) return { move: 'dns', to: standby };
   if (event.silentTargets?.includes(to)) return { move: 'none', to };
   return { move: to === home ? 'failback' : 'promote', to };
 }
@@ -121,10 +122,10 @@ const isUsersProbe = (description: string): boolean => description.startsWith('u
 
 const isFrontDoorProbe = (description: string): boolean => description.startsWith('application at ');
 
-const formatBrokenPath = (region: string): string =>
+const formatRoutingAdvice = (region: string): string =>
   `${region} works, and users do not reach it. Check the records, and what stands before the load balancer.`;
 
-const formatSilentTarget = (name: string, region: string): string =>
+const formatSilentTargetAdvice = (name: string, region: string): string =>
   `Do not move ${name} to ${region} now: it does not answer.`;
 
 const formatWhoDecides = ({ armed }: Pick<ApplicationConfig, 'armed'>, { isAway }: WatchEvidence): string =>
@@ -146,12 +147,12 @@ const hasProbeOfOtherRegion = (
 function formatProbes(
   descriptions: readonly string[],
   format: (descriptions: readonly string[]) => string,
-  showsRegions: boolean,
+  shouldShowRegions: boolean,
 ): string {
-  if (!showsRegions) return format(descriptions);
+  if (!shouldShowRegions) return format(descriptions);
   return [...groupBy(descriptions, (description) => findProbeRegion(description) ?? '')]
     .toSorted(([a], [b]) => a.localeCompare(b))
-    .map(([region, members]) => `${region === '' ? '' : `in ${region}: `}${format(members)}`)
+    .map(([region, regionProbes]) => `${region === '' ? '' : `in ${region}: `}${format(regionProbes)}`)
     .join('; ');
 }
 
@@ -174,10 +175,10 @@ function formatFailuresByReason(failureTexts: readonly string[]): string {
   return formatList(reasonTexts, 5);
 }
 
-function formatEarlierOutage(name: string, change: AvailabilityChange, showsRegions: boolean): string {
+function formatEarlierOutage(name: string, change: AvailabilityChange, shouldShowRegions: boolean): string {
   const { fails, isPartial, since } = change;
   const outageText = `${name} ${isPartial ? 'failed for some users' : 'was down'}`;
-  return `*Before:* ${areUsersAffected(change) ? outageText : 'a part failed'} from ${formatSlackTime(since)}: ${formatProbes(fails, formatFailuresByReason, showsRegions)}.`;
+  return `*Before:* ${areUsersAffected(change) ? outageText : 'a part failed'} from ${formatSlackTime(since)}: ${formatProbes(fails, formatFailuresByReason, shouldShowRegions)}.`;
 }
 
 function formatHeadline(name: string, app: ApplicationConfig, change: AvailabilityChange): string {
@@ -208,8 +209,8 @@ export function renderReplacedAlert(
   { service, was }: AvailabilityChange,
   newAlert: Parameters<typeof formatMessageUrl>[0],
 ): Message {
-  const course = service === was ? 'failed for some users, and then for all' : 'recovered, and then failed again';
-  const text = `${name} ${course}. <${formatMessageUrl(newAlert)}|Open the newer alert>.`;
+  const outageText = service === was ? 'failed for some users, and then for all' : 'recovered, and then failed again';
+  const text = `${name} ${outageText}. <${formatMessageUrl(newAlert)}|Open the newer alert>.`;
   return { text, blocks: [section(text)] };
 }
 
@@ -222,14 +223,14 @@ export function formatOutagePagerText(name: string, change: AvailabilityChange, 
     `Failed: ${fails.join('; ')}`,
     `Works: ${works.join('; ') || 'nothing that Muster checked'}`,
     move === 'none' || move === 'dns'
-      ? `${move === 'dns' ? formatBrokenPath(to) : formatSilentTarget(name, to)} To see both regions: /dr status ${name} in Slack, or npx muster status ${name} in a terminal.`
+      ? `${move === 'dns' ? formatRoutingAdvice(to) : formatSilentTargetAdvice(name, to)} To see both regions: /dr status ${name} in Slack, or npx muster status ${name} in a terminal.`
       : `To move ${name}: /dr ${move} ${name} in Slack, or npx muster ${move} ${name} in a terminal. ${formatWhoDecides(app, change)}`,
   ].join('\n');
 }
 
 /** Returns what the one page for a group adds to that of its first application. */
-export const formatGroupPagerLine = (group: string, change: AvailabilityChange, app: ApplicationConfig): string =>
-  `Others of the group ${group} may be down too, and get no page of their own for ${GROUP_PAGE_WINDOW_MS / 60_000} minutes. To see all: /dr status ${group}.${chooseHelpfulMove(change, app).move !== 'promote' ? '' : ` To move all: /dr promote ${group} in Slack, or npx muster promote ${group} in a terminal.`}`;
+export const formatGroupPagerLine = (groupName: string, change: AvailabilityChange, app: ApplicationConfig): string =>
+  `Others of the group ${groupName} may be down too, and get no page of their own for ${GROUP_PAGE_WINDOW_MS / 60_000} minutes. To see all: /dr status ${groupName}.${chooseHelpfulMove(change, app).move !== 'promote' ? '' : ` To move all: /dr promote ${groupName} in Slack, or npx muster promote ${groupName} in a terminal.`}`;
 
 /** Slack refuses two buttons with the same action in one block. */
 export const OPEN_GROUP_ACTION = 'modal:open-group';

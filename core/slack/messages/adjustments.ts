@@ -11,15 +11,15 @@ export const needsRepairByHand = (adjustment: FailedAdjustment): boolean =>
 
 /** Returns what a rollback did and left, for the thread. */
 export function formatRollback({ done, left }: Adjustments): string {
-  const doneText = done.length === 0 ? 'Nothing was rolled back' : `Rolled back: ${formatDone(done)}`;
-  return `${doneText}.${formatLeft(left, 'NOT rolled back')}`;
+  const doneText = done.length === 0 ? 'Nothing was rolled back' : `Rolled back: ${formatDoneAdjustments(done)}`;
+  return `${doneText}.${formatFailedAdjustments(left, 'NOT rolled back')}`;
 }
 
 /** Returns what the end of the bake did and left in `region`, for the thread. */
 export function formatBakeEnd({ region, done, left }: Adjustments & { readonly region: string }): string {
   const keepsCapacity = left.some(isRefusedByGuard) || (done.length === 0 && left.some(isLeftToOtherOperation));
-  const doneText = done.length === 0 ? '' : ` Set: ${formatDone(done)}.`;
-  return `*The bake is over*: ${region} ${keepsCapacity ? 'keeps its capacity' : 'scales in to its idle capacity'}.${doneText}${formatLeft(left, 'NOT set')}`;
+  const doneText = done.length === 0 ? '' : ` Set: ${formatDoneAdjustments(done)}.`;
+  return `*The bake is over*: ${region} ${keepsCapacity ? 'keeps its capacity' : 'scales in to its idle capacity'}.${doneText}${formatFailedAdjustments(left, 'NOT set')}`;
 }
 
 /** Muster tries that once, so people must see to the rest. */
@@ -29,10 +29,10 @@ export function formatWorkerRestart({ left }: Adjustments): string {
   return `*These workers stay off there.* Start each when it runs nowhere else: ${texts.join('; ')}.`;
 }
 
-const formatDone = (done: Adjustments['done']): string =>
+const formatDoneAdjustments = (done: Adjustments['done']): string =>
   done.map((adjustment) => quoteText(formatAdjustment(adjustment), 300)).join('; ');
 
-function formatLeft(left: Adjustments['left'], failedLabel: string): string {
+function formatFailedAdjustments(left: Adjustments['left'], failedLabel: string): string {
   const formatGroup = (label: string, isInGroup: (adjustment: FailedAdjustment) => boolean): string => {
     const texts = left.filter(isInGroup).map((adjustment) => quoteText(formatFailedAdjustment(adjustment), 300));
     return texts.length === 0 ? '' : ` ${label} ${texts.join('; ')}.`;

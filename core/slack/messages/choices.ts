@@ -3,10 +3,10 @@ import type { StepId } from '../../engine/steps.ts';
 import type { Plan } from '../../plan/plan.ts';
 import { getTrafficMove } from '../../traffic/kinds.ts';
 
-type EffectText = (plan: Plan) => string;
+type EffectFormatter = (plan: Plan) => string;
 
 /** The effect of Skip on users. All other steps are just left out. */
-const SKIP_EFFECTS: Readonly<Partial<Record<StepId, EffectText>>> = {
+const SKIP_EFFECTS: Readonly<Partial<Record<StepId, EffectFormatter>>> = {
   'await-sync': ({ to }) => `moves users to ${to}, where data may be missing.`,
   fence: ({ from, to }) => `moves to ${to} while tasks may still run in ${from}.`,
   preflight: ({ to }) => `moves to ${to} all the same, with that consequence.`,
@@ -22,7 +22,7 @@ const SKIP_EFFECTS: Readonly<Partial<Record<StepId, EffectText>>> = {
   verify: ({ to }) => `ends the operation without a check that ${to} serves users.`,
 };
 
-const RETRY_EFFECTS: Readonly<Partial<Record<StepId, EffectText>>> = {
+const RETRY_EFFECTS: Readonly<Partial<Record<StepId, EffectFormatter>>> = {
   'scale-out': () => 'waits for the tasks again.',
   'switch-traffic': (plan) =>
     ['tries again to move users.', ...(getTrafficMove(plan)?.adviceBeforeRetry ?? [])].join(' '),

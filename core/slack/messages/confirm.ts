@@ -17,11 +17,11 @@ import { needsApproverReason } from '../../plan/approval.ts';
 import { CONFIRM_MODAL } from '../inbound.ts';
 import { CONFIRM_EFFECT_TEXT, formatRetryEffect, formatSkipEffect } from './choices.ts';
 import { formatDecisionLines, formatHomeOutage, isSingleApproverRule } from './decision.ts';
-import { confirmationInput, reasonInput } from './inputs.ts';
+import { renderConfirmationInput, renderReasonInput } from './inputs.ts';
 import { formatPlanQuestion, renderFactsAndFields } from './modals.ts';
 import { getApprovalStage } from './stage.ts';
 import { formatPersonName } from './state.ts';
-import { modalView } from './view.ts';
+import { renderModalView } from './view.ts';
 
 /**
  * Returns the question that an approval answers, built from the ledger for the open round. It shows the hash of the
@@ -33,38 +33,36 @@ export function renderApprovalModal(
   now: string,
   isApprovingAlone = false,
 ): ModalView {
-  const operationWithPendingPlan = withPendingPlan(operation);
-  const { plan } = operationWithPendingPlan;
+  const pendingOperation = withPendingPlan(operation);
+  const { plan } = pendingOperation;
   const choice = isApprovingAlone ? 'approve-alone' : 'approve';
   const confirmation = getRequiredConfirmation(choice, plan);
   const round = getCurrentRound(operation);
   const ids = { operation: operation.id, kind: choice, round: round?.round ?? 0, nonce: round?.nonce ?? '' };
-  const decisionLines = [...formatDecisionLines(operationWithPendingPlan, config), formatNoAbortNotice(plan)].filter(
+  const decisionLines = [...formatDecisionLines(pendingOperation, config), formatNoAbortNotice(plan)].filter(
     (line) => line !== undefined,
   );
   const topLines = [
     `*${formatPlanQuestion(plan)}*`,
-    isApprovingAlone ? APPROVE_ALONE_WARNING : formatQuorumNote(operationWithPendingPlan, config, now),
+    isApprovingAlone ? APPROVE_ALONE_WARNING : formatQuorumNote(pendingOperation, config, now),
   ];
   const blocks: readonly Block[] = [
     section(topLines.join('\n')),
     ...renderFactsAndFields(topLines, decisionLines, [
-      ...(confirmation === undefined ? [] : [confirmationInput(confirmation)]),
-      ...(isApprovingAlone || needsApproverReason(plan) ? [reasonInput()] : []),
+      ...(confirmation === undefined ? [] : [renderConfirmationInput(confirmation)]),
+      ...(isApprovingAlone || needsApproverReason(plan) ? [renderReasonInput()] : []),
     ]),
     context(
       [
         `Requested by ${formatPersonName(config, operation.request.requester)}: ${quoteText(operation.request.reason, 200) || 'no reason given'}.`,
-        ...(formatHomeOutage(operationWithPendingPlan) === undefined
-          ? []
-          : [formatHomeOutage(operationWithPendingPlan)]),
+        ...(formatHomeOutage(pendingOperation) === undefined ? [] : [formatHomeOutage(pendingOperation)]),
         'The checks, the steps and their AWS calls are in the thread.',
-        `Your approval counts for this plan only: \`${operationWithPendingPlan.planHash.slice(0, 12)}\`, round ${ids.round}${formatMethodClause(plan, ', ')}.`,
+        `Your approval counts for this plan only: \`${pendingOperation.planHash.slice(0, 12)}\`, round ${ids.round}${formatMethodClause(plan, ', ')}.`,
       ].join(' '),
     ),
   ];
   const title = isApprovingAlone ? 'Approve alone' : 'Approve';
-  return modalView(CONFIRM_MODAL, ids, prefixIfDrill(plan, title), blocks, title);
+  return renderModalView(CONFIRM_MODAL, ids, prefixIfDrill(plan, title), blocks, title);
 }
 
 export const APPROVE_ALONE_WARNING =
@@ -95,13 +93,13 @@ export function renderPauseDecisionModal(
           : `Skip ${formatSkipEffect({ step, pause }, plan) ?? ''} You are responsible for it.`,
       ].join('\n'),
     ),
-    ...(choice === 'skip' ? [reasonInput()] : []),
+    ...(choice === 'skip' ? [renderReasonInput()] : []),
     section(
       `*${pause?.isQuestion ? 'Question:' : 'Paused because'}* ${quoteText(pause?.why ?? 'it is paused', 1_500)}`,
     ),
     context(`\`${id}\`, plan \`${operation.planHash.slice(0, 12)}\`. Shown ${formatSlackDateTime(now)}.`),
   ];
-  return modalView(CONFIRM_MODAL, ids, prefixIfDrill(plan, title), blocks, title);
+  return renderModalView(CONFIRM_MODAL, ids, prefixIfDrill(plan, title), blocks, title);
 }
 
 /** Returns whether this approval is the last one, in words. */
@@ -110,9 +108,9 @@ export function formatQuorumNote(operation: Operation, config: Config, now: stri
   if (round === undefined) return '';
   const quorum = evaluateQuorum(createBallot(config, operation), round, now);
   if (quorum.state !== 'pending') return '';
-  const missingAfterThis = quorum.missing - 1;
-  if (missingAfterThis > 0)
-    return `After yours, ${missingAfterThis} more approval${missingAfterThis === 1 ? ' is' : 's are'} needed.`;
+  const stillMissingCount = quorum.missingCount - 1;
+  if (stillMissingCount > 0)
+    return `After yours, ${stillMissingCount} more approval${stillMissingCount === 1 ? ' is' : 's are'} needed.`;
   const isPreflightDone = operation.steps.get('preflight')?.status === 'done';
   const singleApproverWarning = isSingleApproverRule(operation) ? ':warning: *YOU DECIDE ALONE.*' : undefined;
   if (getApprovalStage(operation)?.isLast === false)

@@ -103,7 +103,7 @@ export function formatDecisionWarnings(
   cuts: readonly RequestCut[] = [],
 ): readonly string[] {
   const { plan, facts } = operation;
-  const { override, locksSinceRequest, readiness } = operation.request;
+  const { lockOverride, locksSinceRequest, readiness } = operation.request;
   const sourceDependencies =
     facts.verdict === 'healthy' || getHomeRegion(plan) !== plan.from ? undefined : formatSourceDependencies(plan);
   const readinessFailures = readiness?.fails ?? [];
@@ -113,7 +113,7 @@ export function formatDecisionWarnings(
   const hidesReadiness = readinessFailures.length > 0 && shortenLevel > warnings.length + 2;
   const showsLockReasons = !cuts.includes('lock-reasons');
   const lockLines = [
-    ...formatLockWarning(config, override?.locks ?? [], showsLockReasons, override?.reason),
+    ...formatLockWarning(config, lockOverride?.locks ?? [], showsLockReasons, lockOverride?.reason),
     ...formatLockWarning(config, locksSinceRequest, showsLockReasons),
   ];
   const adviceLines = [...formatRefusalWarning(operation), ...formatStayAdvice(operation)];
@@ -217,7 +217,7 @@ function formatLossAndDowntimeLines(
       ? describePlanChange(operation, !cuts.includes('why'))
       : undefined;
   const lossAndDowntimeLines = [
-    ...(planChange?.isLoss === true
+    ...(planChange?.includesLossFigure === true
       ? []
       : [
           `*Data loss:* ${willWaitForStores(operation) ? `none. Muster waits until ${plan.to} has all data, and then asks again.` : formatLossLine(plan, facts, isShort, showsReason)}`,
@@ -228,7 +228,7 @@ function formatLossAndDowntimeLines(
   const firstApprovalLossLines = isShort ? [] : [lossAndDowntimeLines.join(' ')];
   return [
     ...(stage === undefined ? [] : [isShort ? stage.shortLine : stage.line]),
-    ...(planChange === undefined ? [] : [`${PLAN_CHANGE_LABEL} ${withFullStop(planChange.says)}`]),
+    ...(planChange === undefined ? [] : [`${PLAN_CHANGE_LABEL} ${withFullStop(planChange.text)}`]),
     ...(stage?.isLast === false
       ? firstApprovalLossLines
       : isShort
@@ -250,10 +250,13 @@ const hasUnreplicatedDeletions = ({ data = [] }: Operation['facts']): boolean =>
   data.some(({ faults = [] }) => faults.some(({ kind }) => kind === 'deletions'));
 
 /**
- * Returns why people are asked again, or undefined for the first question. `isLoss` means that it contains the figure
+ * Returns why people are asked again, or undefined for the first question. `includesLossFigure` means that it contains the figure
  * of the loss. Without the reason, only a grown loss and the effects of a fallback are left.
  */
-function describePlanChange(operation: Operation, showsReason: boolean): { says: string; isLoss: boolean } | undefined {
+function describePlanChange(
+  operation: Operation,
+  showsReason: boolean,
+): { text: string; includesLossFigure: boolean } | undefined {
   const [round, previousRound] = operation.rounds.toReversed();
   if (round?.why == null) return undefined;
   const [currentLoss, previousLoss] = [round, previousRound].map(
@@ -271,15 +274,17 @@ function describePlanChange(operation: Operation, showsReason: boolean): { says:
   );
   const fallbackEffects = formatFallbackEffects(operation, previousRound?.plan);
   if (!hasLossGrown && !showsReason)
-    return fallbackEffects === '' ? undefined : { says: fallbackEffects.replace(/^\. /, ''), isLoss: false };
+    return fallbackEffects === ''
+      ? undefined
+      : { text: fallbackEffects.replace(/^\. /, ''), includesLossFigure: false };
   return hasLossGrown
     ? {
-        says: `more writes may be lost, at most ${maxLossText} now. You approved ${approvedLossText}`,
-        isLoss: hasLossGrown,
+        text: `more writes may be lost, at most ${maxLossText} now. You approved ${approvedLossText}`,
+        includesLossFigure: hasLossGrown,
       }
     : {
-        says: `${quoteFirstSentence(round.why, 140)}${fallbackEffects}`,
-        isLoss: hasLossGrown,
+        text: `${quoteFirstSentence(round.why, 140)}${fallbackEffects}`,
+        includesLossFigure: hasLossGrown,
       };
 }
 
@@ -300,20 +305,20 @@ function formatFallbackEffects(operation: Operation, previousPlan: Plan | undefi
 /** Unknown is never zero. */
 function formatLossLine(plan: Plan, allFacts: PlanFacts, isShort: boolean, showsReason: boolean): string {
   // The second figure must not take the place of a warning. The thread has it.
-  const facts = showsReason ? allFacts : { ...allFacts, lossIfStillDown_s: undefined };
+  const shownFacts = showsReason ? allFacts : { ...allFacts, lossIfStillDown_s: undefined };
   if (plan.database.method === 'none') {
-    if (facts.data === undefined) return `not measured. ${NO_STORE_REASON}.`;
-    const storesText = formatStoreLossesShort(facts.data, isShort ? 1 : 2);
+    if (shownFacts.data === undefined) return `not measured. ${NO_STORE_REASON}.`;
+    const storesText = formatStoreLossesShort(shownFacts.data, isShort ? 1 : 2);
     if (storesText === '') return 'none.';
-    return isShort || !plan.forced || hasCopyFaults(facts.data)
+    return isShort || !plan.forced || hasCopyFaults(shownFacts.data)
       ? `${storesText}.`
       : `${storesText}. AWS delivers missing writes when ${plan.from} recovers.`;
   }
   // The thread names each store.
-  const storesText = formatStoreLossesShort(facts.data, isShort ? 0 : 2);
-  if (!showsReason && !facts.expectedLoss_s.known && plan.database.method !== 'switchover') return '*UNKNOWN.*';
-  if (storesText === '') return formatDatabaseLossLine(plan, facts, isShort);
-  const databaseText = formatDatabaseLossLine(plan, facts, true, isShort ? '' : ' of writes');
+  const storesText = formatStoreLossesShort(shownFacts.data, isShort ? 0 : 2);
+  if (!showsReason && !shownFacts.expectedLoss_s.known && plan.database.method !== 'switchover') return '*UNKNOWN.*';
+  if (storesText === '') return formatDatabaseLossLine(plan, shownFacts, isShort);
+  const databaseText = formatDatabaseLossLine(plan, shownFacts, true, isShort ? '' : ' of writes');
   return `${databaseText === 'none.' ? 'none in the database.' : databaseText} ${capitalize(storesText)}.`;
 }
 

@@ -4,10 +4,10 @@ import { context, section } from '../../engine/format/block-kit.ts';
 import { getHomeRegion, prefixIfDrill } from '../../engine/format/text.ts';
 import { buildTargetRegionConfirmation } from '../../plan/approval.ts';
 import { formatNoAnswerYet } from '../../plan/home.ts';
-import { confirmationInput, reasonInput } from './inputs.ts';
+import { renderConfirmationInput, renderReasonInput } from './inputs.ts';
 import { renderLockOverride } from './locks.ts';
 import { formatPlanQuestion, renderPlanModal } from './modals.ts';
-import { modalView } from './view.ts';
+import { renderModalView } from './view.ts';
 
 /**
  * Returns the dialog of a draft: its plan, or while Muster checks home again, only its fields. The requester can fill them in
@@ -26,9 +26,15 @@ export const renderDraftModal: typeof renderPlanModal = (operation, config, now,
     section(topLine),
     ...renderLockOverride(config, locks, [topLine]),
     section(`⏳ *${homeStateText}.* The plan appears here in a few seconds.`),
-    ...(needsApproval ? [confirmationInput(buildTargetRegionConfirmation(plan))] : []),
-    reasonInput(reason),
+    ...(needsApproval ? [renderConfirmationInput(buildTargetRegionConfirmation(plan))] : []),
+    renderReasonInput(reason),
     context('You can fill in the fields now. Press Ask after you have read the plan.'),
   ];
-  return modalView(plan.kind, { operation: id, isChecking: true }, prefixIfDrill(plan, dialogTitle), blocks, 'Ask');
+  return renderModalView(
+    plan.kind,
+    { operation: id, isChecking: true },
+    prefixIfDrill(plan, dialogTitle),
+    blocks,
+    'Ask',
+  );
 };

@@ -34,11 +34,13 @@ function isRepeatedFlap({ seq, at }: FenceEvent, events: readonly LedgerEvent[])
       ? [event.data]
       : [],
   );
-  const quietStates = observations
-    .slice(observations.findLastIndex((observation) => !isQuiet(observation)) + 1)
+  const inactiveStates = observations
+    .slice(observations.findLastIndex((observation) => !showsNoActivity(observation)) + 1)
     .map(({ fence }) => fence);
-  return quietStates.filter((state, index) => state === 'unknown' && quietStates[index - 1] === 'fenced').length > 1;
+  return (
+    inactiveStates.filter((state, index) => state === 'unknown' && inactiveStates[index - 1] === 'fenced').length > 1
+  );
 }
 
-const isQuiet = ({ fence, atWork }: FenceEvent['data']): boolean =>
+const showsNoActivity = ({ fence, atWork }: FenceEvent['data']): boolean =>
   fence === 'fenced' || (fence === 'unknown' && atWork?.length === 0);

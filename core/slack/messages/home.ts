@@ -66,10 +66,10 @@ export function formatHomeLines(
   ];
 }
 
-function formatCheckTimes(lookedAt: readonly string[]): string {
-  const [first, last] = [lookedAt[0] ?? '', lookedAt.at(-1) ?? ''];
-  if (lookedAt.length < 2) return `once, ${formatSlackDateTime(first)}`;
-  const countText = lookedAt.length === 2 ? 'twice' : `${lookedAt.length} times`;
+function formatCheckTimes(checkTimes: readonly string[]): string {
+  const [first, last] = [checkTimes[0] ?? '', checkTimes.at(-1) ?? ''];
+  if (checkTimes.length < 2) return `once, ${formatSlackDateTime(first)}`;
+  const countText = checkTimes.length === 2 ? 'twice' : `${checkTimes.length} times`;
   return `${countText}, first ${formatSlackDateTime(first)}, over ${formatDuration(getElapsed_s(first, last))}`;
 }
 

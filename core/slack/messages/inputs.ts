@@ -4,23 +4,23 @@ import { type Block, plainText, SLACK_LIMITS, type TextInput } from '../../engin
 import type { TypedConfirmation } from '../../plan/approval.ts';
 
 /** An input of a dialog. Each one is a separate block, and the block's id identifies its value. */
-const inputBlock = (block_id: string, label: string, element: TextInput): Block => ({
+const renderInputBlock = (block_id: string, label: string, element: TextInput): Block => ({
   type: 'input',
   block_id,
   label: plainText(label, SLACK_LIMITS.label),
   element,
 });
 
-export const confirmationInput = ({ field, expectedText }: TypedConfirmation): Block =>
-  inputBlock(field, `To confirm, type ${expectedText}`, {
+export const renderConfirmationInput = ({ field, expectedText }: TypedConfirmation): Block =>
+  renderInputBlock(field, `To confirm, type ${expectedText}`, {
     type: 'plain_text_input',
     action_id: 'value',
     max_length: 80,
   });
 
 /** An input for words that are recorded. `initialValue` is what the person has already typed elsewhere. */
-export const multilineInput = (block_id: string, label: string, initialValue = ''): Block =>
-  inputBlock(block_id, label, {
+export const renderMultilineInput = (block_id: string, label: string, initialValue = ''): Block =>
+  renderInputBlock(block_id, label, {
     type: 'plain_text_input',
     action_id: 'value',
     multiline: true,
@@ -28,5 +28,5 @@ export const multilineInput = (block_id: string, label: string, initialValue = '
     ...(initialValue.trim() === '' ? {} : { initial_value: truncateText(initialValue.trim(), MAX_REASON_LENGTH) }),
   });
 
-export const reasonInput = (initialValue?: string): Block =>
-  multilineInput('reason', 'Why? Your reason is recorded.', initialValue);
+export const renderReasonInput = (initialValue?: string): Block =>
+  renderMultilineInput('reason', 'Why? Your reason is recorded.', initialValue);

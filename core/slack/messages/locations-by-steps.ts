@@ -3,7 +3,7 @@ import { quoteText } from '../../engine/format/block-kit.ts';
 import { formatUtcTime } from '../../engine/format/text.ts';
 import type { Operation } from '../../engine/operation.ts';
 import { isWriterBackInOldRegion } from '../../engine/writer-back.ts';
-import { getEarlyRoutingState } from '../../steps/early-traffic/early.ts';
+import { getEarlyTrafficState } from '../../steps/early-traffic/early.ts';
 
 /*
  * Where the steps of an operation last found the writer and the users. Frozen: the reports of ledger versions 2 and 3
@@ -37,7 +37,7 @@ export function formatTrafficLocation(operation: Operation): string {
   if (step?.outcome === 'done' || step?.outcome === 'adopted') return plan.to;
   if (step?.outcome === 'unconfirmed') return `${plan.to}, but not confirmed: ${quoteText(step.detail, 120)}`;
   if ((step?.acts.length ?? 0) > 0) return '*unknown*: the change was requested, its effect was not seen';
-  switch (getEarlyRoutingState(operation)) {
+  switch (getEarlyTrafficState(operation)) {
     case 'away':
       return `${plan.to}: users were sent there before the writer moved`;
     case 'home-again':

@@ -3,7 +3,7 @@ import { type Block, packSections, quoteText } from '../../engine/format/block-k
 import { formatSlackDateTime } from '../../engine/format/text.ts';
 import type { PersonLock } from '../../engine/ledger.ts';
 import type { Operation } from '../../engine/operation.ts';
-import { multilineInput } from './inputs.ts';
+import { renderMultilineInput } from './inputs.ts';
 import { countLinesAboveField } from './rows.ts';
 import { formatPersonName } from './state.ts';
 
@@ -27,32 +27,33 @@ export function renderLockOverride(
   if (newestSeq === 0) return [];
   const label = 'Why move it although it is locked? Approvers read your answer.';
   const lines = formatLockLines(config, locks);
-  const countAbove = Math.max(1, countLinesAboveField(topLines, lines));
-  const render = (part: readonly string[]): readonly Block[] => (part.length === 0 ? [] : packSections('', part, 1));
+  const linesAboveCount = Math.max(1, countLinesAboveField(topLines, lines));
+  const renderLines = (part: readonly string[]): readonly Block[] =>
+    part.length === 0 ? [] : packSections('', part, 1);
   return [
-    ...render(lines.slice(0, countAbove)),
-    multilineInput(`override-${newestSeq}`, label),
-    ...render(lines.slice(countAbove)),
+    ...renderLines(lines.slice(0, linesAboveCount)),
+    renderMultilineInput(`override-${newestSeq}`, label),
+    ...renderLines(lines.slice(linesAboveCount)),
   ];
 }
 
 /** Returns the reason for passing the locks, with its input. Undefined if the dialog showed no locks. */
 export function parseLockOverride(values: Readonly<Record<string, string>>) {
-  const [block, input = ''] = Object.entries(values).find(([id]) => OVERRIDE_BLOCK_PATTERN.test(id)) ?? [];
-  return block === undefined
+  const [blockId, input = ''] = Object.entries(values).find(([id]) => OVERRIDE_BLOCK_PATTERN.test(id)) ?? [];
+  return blockId === undefined
     ? undefined
-    : { block, seq: Number(OVERRIDE_BLOCK_PATTERN.exec(block)?.[1]), reason: input.trim() };
+    : { blockId, seq: Number(OVERRIDE_BLOCK_PATTERN.exec(blockId)?.[1]), reason: input.trim() };
 }
 
 /** Returns the locks that an operation passed, and those that came later, for its approvers. */
 export function formatLockOverrideLines(
-  { request: { override, locksSinceRequest } }: Operation,
+  { request: { lockOverride, locksSinceRequest } }: Operation,
   config: Config,
 ): readonly string[] {
   const overrideLines =
-    override === undefined
+    lockOverride === undefined
       ? []
-      : [...formatLockLines(config, override.locks), `• *Requested anyway:* ${quoteText(override.reason)}`];
+      : [...formatLockLines(config, lockOverride.locks), `• *Requested anyway:* ${quoteText(lockOverride.reason)}`];
   const laterLockLines = locksSinceRequest.map(
     (lock) => `• :lock: *Locked after the request* by ${formatLock(config, lock)}. This operation continues`,
   );

@@ -48,24 +48,24 @@ const isLossOnlyInStores = ({ ended, plan }: MeasuredOperation): boolean =>
  * Returns the bound that is printed before the stores' own. Reports without `data` said 0 for an application without a
  * database, although Muster had read no store.
  */
-const getRpo_s = ({ ended, plan }: MeasuredOperation): number | null =>
+const getDatabaseRpo_s = ({ ended, plan }: MeasuredOperation): number | null =>
   getMoveRules(plan).losslessReason === null && ended?.report?.data === undefined
     ? null
     : (ended?.report?.databaseRpo_s ?? ended?.report?.rpo_s ?? null);
 
-const formatScope = ({ ended }: Pick<Operation, 'ended'>): string =>
+const formatLossScopeSuffix = ({ ended }: Pick<Operation, 'ended'>): string =>
   ended?.report?.databaseRpo_s === undefined ? '' : ' in the database';
 
 function formatLossBound({ ended, plan }: MeasuredOperation): string {
   const { rpoHow = '', rpoParts, lag } = ended?.report ?? {};
-  const rpo_s = getRpo_s({ ended, plan });
-  if (rpo_s === 0) return `none${formatScope({ ended })}`;
+  const rpo_s = getDatabaseRpo_s({ ended, plan });
+  if (rpo_s === 0) return `none${formatLossScopeSuffix({ ended })}`;
   if (rpo_s === null) {
     // Reads `not bounded: REASON` or `not measured: REASON`.
     const why = /^[^:]+: (.+)$/s.exec(rpoHow)?.[1];
     return `*unknown*${why === undefined ? ', not measured' : `: ${quoteText(why, 180)}`}`;
   }
-  const upperBound = `at most ${formatDuration(Math.ceil(rpo_s))}${formatScope({ ended })}`;
+  const upperBound = `at most ${formatDuration(Math.ceil(rpo_s))}${formatLossScopeSuffix({ ended })}`;
   if (rpoParts !== undefined) return `${upperBound}: ${quoteText(rpoParts, 120)}`;
   if (lag == null || !plan.forced) return upperBound;
   return `probably ${lag.lag_s < 1 ? 'under 1 s' : `about ${formatDuration(lag.lag_s)}`}, ${upperBound}`;
@@ -108,10 +108,10 @@ export function formatLossSentence(operation: MeasuredOperation): string {
 
 function formatLossBoundSentence({ ended, plan }: MeasuredOperation): string {
   const { isUnbounded, rpoParts, lag } = ended?.report ?? {};
-  const rpo_s = getRpo_s({ ended, plan });
-  if (rpo_s === 0) return `No write was lost${formatScope({ ended })}`;
+  const rpo_s = getDatabaseRpo_s({ ended, plan });
+  if (rpo_s === 0) return `No write was lost${formatLossScopeSuffix({ ended })}`;
   if (rpo_s === null) return `Writes lost: ${isUnbounded === true ? 'not bounded' : 'not measured'}`;
-  const upperBound = `at most ${formatDuration(Math.ceil(rpo_s))}${formatScope({ ended })}`;
+  const upperBound = `at most ${formatDuration(Math.ceil(rpo_s))}${formatLossScopeSuffix({ ended })}`;
   if (rpoParts !== undefined) return `Writes lost: ${upperBound}: ${rpoParts}`;
   if (lag == null || !plan.forced) return `Writes lost: ${upperBound}`;
   const likelyLossText = lag.lag_s < 1 ? 'under 1 s' : `about ${formatDuration(lag.lag_s)}`;

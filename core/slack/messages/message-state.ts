@@ -40,13 +40,13 @@ export function encodeMessageState(operation: Operation, phase: Phase, now: stri
   const stepLetters = listSteps(plan.kind).map((step) =>
     applicableSteps.includes(step.id) ? getStepIndicator(operation, step.id)[0] : '-',
   );
-  const what = phase.phase === 'decided' ? phase.outcome : ended?.outcome;
+  const outcome = phase.phase === 'decided' ? phase.outcome : ended?.outcome;
   return JSON.stringify({
     operation: id,
     phase: phase.phase,
-    what,
+    what: outcome,
     round: rounds.length,
-    missing: findOpenApproval(phase)?.missing,
+    missing: findOpenApproval(phase)?.missingCount,
     at_s: Math.floor(Date.parse(ended?.at ?? now) / 1000),
     steps: phase.phase === 'running' ? stepLetters.join('') : undefined,
   });

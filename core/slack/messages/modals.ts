@@ -32,12 +32,12 @@ import { formatSourceDependencies, isMove, isRoute53InSourceRegion, type Plan } 
 import { prewarm } from '../../steps/prewarm/definition.ts';
 import { REASON_MODAL } from '../inbound.ts';
 import { formatDecisionLines, isSingleApproverRule } from './decision.ts';
-import { confirmationInput, reasonInput } from './inputs.ts';
+import { renderConfirmationInput, renderReasonInput } from './inputs.ts';
 import { renderLockOverride } from './locks.ts';
 import { formatNextRequestCommand } from './next-command.ts';
 import { renderPlanSections } from './plan-lines.ts';
 import { countLinesAboveField } from './rows.ts';
-import { modalView } from './view.ts';
+import { renderModalView } from './view.ts';
 
 /**
  * Returns the dialog of a command that plans, before people are asked or anything starts. It shows what would happen,
@@ -63,8 +63,8 @@ export function renderPlanModal(
     ...renderLockOverride(config, locks, topLines),
     ...renderFactsAndFields(topLines, formatDecisionLines(operation, config), [
       ...renderMethodInput(operation),
-      ...(needsApproval ? [confirmationInput(buildTargetRegionConfirmation(plan))] : []),
-      reasonInput(reason),
+      ...(needsApproval ? [renderConfirmationInput(buildTargetRegionConfirmation(plan))] : []),
+      renderReasonInput(reason),
     ]),
     context(needsApproval ? formatApprovalNote(operation, config) : NO_APPROVAL_NOTE),
     divider,
@@ -77,7 +77,7 @@ export function renderPlanModal(
     operation: operation.id,
     ...(operation.request.revision === 0 ? {} : { shown: operation.request.revision }),
   };
-  return modalView(plan.kind, ids, prefixIfDrill(plan, dialogTitle), blocks, needsApproval ? 'Ask' : 'Start');
+  return renderModalView(plan.kind, ids, prefixIfDrill(plan, dialogTitle), blocks, needsApproval ? 'Ask' : 'Start');
 }
 
 /** Returns a dialog's facts with its fields. Facts that would push the first field out of sight come after the fields. */
@@ -87,10 +87,10 @@ export function renderFactsAndFields(
   fields: readonly Block[],
 ): readonly Block[] {
   const bullets = facts.map((fact) => `• ${fact}`);
-  const countAbove = fields.length === 0 ? bullets.length : countLinesAboveField(topLines, bullets);
-  const render = (lines: readonly string[]): readonly Block[] =>
+  const linesAboveCount = fields.length === 0 ? bullets.length : countLinesAboveField(topLines, bullets);
+  const renderLines = (lines: readonly string[]): readonly Block[] =>
     lines.length === 0 ? [] : [section(lines.join('\n'))];
-  return [...render(bullets.slice(0, countAbove)), ...fields, ...render(bullets.slice(countAbove))];
+  return [...renderLines(bullets.slice(0, linesAboveCount)), ...fields, ...renderLines(bullets.slice(linesAboveCount))];
 }
 
 /** Returns the question of a dialog: `Move shop from us-east-1 to us-west-2? This is a REAL promote.` */
@@ -109,11 +109,11 @@ export function formatApprovalNote(operation: Operation, config: Config): string
     ? 'Your request counts as one if you are an approver.'
     : 'Your request does not count as one.';
   const quorumText = `${people} approval${people === 1 ? ' is' : 's are'} needed within ${formatCount(expires_minutes, 'minute')}.`;
-  return `${quorumText} ${people === 1 && requesterCounts ? '' : `${requesterNote} `}${formatMeanwhileNote(operation, config)}The steps and their AWS calls are below.`;
+  return `${quorumText} ${people === 1 && requesterCounts ? '' : `${requesterNote} `}${formatNoteUntilApproved(operation, config)}The steps and their AWS calls are below.`;
 }
 
 /** Returns what happens before the approvals are complete. */
-function formatMeanwhileNote(operation: Operation, config: Config): string {
+function formatNoteUntilApproved(operation: Operation, config: Config): string {
   const { plan } = operation;
   if (!isMove(plan)) return '';
   if (KIND_TRAITS[plan.kind].needsSecondRound)
@@ -130,8 +130,8 @@ const formatPlanChangedWarning = ({ request: { revision } }: Operation): readonl
   revision === 0 ? [] : [':warning: *The plan has changed since you opened this dialog.* Please read it again.'];
 
 export function renderAlternatives({ request: { choices }, facts }: Operation, title: string): readonly Block[] {
-  const [proposedChoice, ...rest] = choices;
-  const alternatives = facts.stay === undefined ? rest : choices;
+  const [proposedChoice, ...otherChoices] = choices;
+  const alternatives = facts.stay === undefined ? otherChoices : choices;
   if (proposedChoice === undefined || alternatives.length === 0) return [];
   const lines = alternatives
     .slice(0, 4)
@@ -173,14 +173,14 @@ function renderMethodInput({ request: { choices, revision }, facts, plan: { from
     value: STAY_CHOICE,
   };
   const options = facts.stay === undefined ? moveOptions : [stayOption, ...moveOptions];
-  const [first] = options;
-  if (first === undefined || options.length < 2) return [];
+  const [firstOption] = options;
+  if (firstOption === undefined || options.length < 2) return [];
   return [
     {
       type: 'input',
       block_id: getMethodBlockId(revision),
       label: plainText('Method', SLACK_LIMITS.label),
-      element: { type: 'radio_buttons', action_id: 'value', options, initial_option: first },
+      element: { type: 'radio_buttons', action_id: 'value', options, initial_option: firstOption },
     },
   ];
 }
@@ -193,11 +193,11 @@ export function renderReasonModal(kind: ReasonModalKind, operation: Operation, r
   const ids = { operation: operation.id, kind, round };
   const title = REASON_MODAL_TITLES[kind];
   const effectText = kind === 'decline' ? formatDeclineEffect(operation) : formatAbortEffect(operation);
-  return modalView(
+  return renderModalView(
     REASON_MODAL,
     ids,
     prefixIfDrill(withPendingPlan(operation).plan, title),
-    [section(effectText), reasonInput()],
+    [section(effectText), renderReasonInput()],
     title,
   );
 }

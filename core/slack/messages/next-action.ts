@@ -15,11 +15,11 @@ import { listManualMoveRequests } from './step-to-dos.ts';
 export interface NextAction {
   readonly kind: 'new-address' | 'route53-wait' | 'no-credentials';
   /** For the operation's message, for as long as it holds. */
-  readonly sentence: string;
+  readonly statusSentence: string;
   /** For the one message that notifies people. */
-  readonly notice: string;
+  readonly noticeText: string;
   /** Returns whether this event is a reason for that message. The first such event sends it. */
-  readonly isDueAt: (event: LedgerEvent, index: number, events: readonly LedgerEvent[]) => boolean;
+  readonly triggersNotice: (event: LedgerEvent, index: number, events: readonly LedgerEvent[]) => boolean;
 }
 
 /** A shorter silence is not worth a ringing phone. */
@@ -29,7 +29,7 @@ const ROUTE_53_RETRY_TEXT = 'It asks every minute, and continues by itself.';
 
 export function listNextActions(operation: Operation): readonly NextAction[] {
   if (operation.ended !== undefined || operation.abort !== undefined) return [];
-  return [findNewAddressAction(operation), findRoute53Wait(operation), findMissingCredentials(operation)].filter(
+  return [findNewAddressAction(operation), findRoute53WaitAction(operation), findNoCredentialsAction(operation)].filter(
     (action) => action !== undefined,
   );
 }
@@ -53,7 +53,7 @@ export function formatActionLines(operation: Operation): readonly string[] {
   const sentences = [
     ...formatOutageWhilePreparing(operation),
     ...formatManualMoveLines(operation),
-    ...listNextActions(operation).map(({ sentence }) => sentence),
+    ...listNextActions(operation).map(({ statusSentence }) => statusSentence),
   ];
   const noAbortNote = operation.noReturn === undefined ? '' : ' Abort is no longer possible.';
   return [...sentences.slice(0, -1), `${sentences.at(-1) ?? 'No action is needed.'}${noAbortNote}`];
@@ -66,24 +66,24 @@ function findNewAddressAction(operation: Operation): NextAction | undefined {
   if (standalone !== true || !getMoveRules(plan).changesEndpoint || steps.get('verify')?.status === 'done')
     return undefined;
   const address = endpoint === undefined ? 'the standby cluster’s own endpoint' : `\`${quoteText(endpoint, 255)}\``;
-  const sentence = `*Give ${application} its new database address now*, unless it has it already: ${address}.`;
+  const statusSentence = `*Give ${application} its new database address now*, unless it has it already: ${address}.`;
   return {
     kind: 'new-address',
-    sentence,
-    notice: `${sentence} The global writer endpoint still leads to ${plan.from}. Muster continues meanwhile.`,
-    isDueAt: ({ type, data }) => type === 'step-done' && data.step === 'promote-database',
+    statusSentence,
+    noticeText: `${statusSentence} The global writer endpoint still leads to ${plan.from}. Muster continues meanwhile.`,
+    triggersNotice: ({ type, data }) => type === 'step-done' && data.step === 'promote-database',
   };
 }
 
 /** Without credentials no step learns that home is lost, so none asks people. */
-function findMissingCredentials(operation: Operation): NextAction | undefined {
+function findNoCredentialsAction(operation: Operation): NextAction | undefined {
   const { application, plan } = operation;
   if (plan.forced || listUsersObserved(operation).at(-1)?.isHomeUnchecked !== true) return undefined;
   return {
     kind: 'no-credentials',
-    sentence: `*Muster cannot observe ${application}:* STS gives no credentials. Check ${getHomeRegion(plan)} yourself.`,
-    notice: formatMissingCredentialsNotice(application, getHomeRegion(plan)),
-    isDueAt: ({ type, data }) => type === 'users-observed' && data.isHomeUnchecked === true,
+    statusSentence: `*Muster cannot observe ${application}:* STS gives no credentials. Check ${getHomeRegion(plan)} yourself.`,
+    noticeText: formatMissingCredentialsNotice(application, getHomeRegion(plan)),
+    triggersNotice: ({ type, data }) => type === 'users-observed' && data.isHomeUnchecked === true,
   };
 }
 
@@ -94,21 +94,21 @@ export const formatMissingCredentialsNotice = (applications: string, home: strin
     'Muster tries every minute. Check whether users are served. If they are not, docs/steps.md has each step by hand.',
   ].join(' ');
 
-function findRoute53Wait(operation: Operation): NextAction | undefined {
+function findRoute53WaitAction(operation: Operation): NextAction | undefined {
   const { application, noReturn, plan, steps } = operation;
   const state = steps.get('switch-traffic');
   if (state?.status !== 'running' || state.progress?.waitsFor !== 'route53-api') return undefined;
-  const isOutdated = state.progress.at < (state.resumedAt ?? '') || hasRoute53TakenChange(operation);
+  const isOutdated = state.progress.at < (state.resumedAt ?? '') || hasRoute53AcceptedChange(operation);
   if (isOutdated || wereUsersServed(operation)) return undefined;
   return {
     kind: 'route53-wait',
-    sentence: `*Muster ${ROUTE_53_WAIT_TEXT}.* ${ROUTE_53_RETRY_TEXT}`,
-    notice: formatRoute53WaitNotice(application, plan.to, noReturn === undefined ? application : undefined),
-    isDueAt: ({ type, data, at }, index, events) =>
+    statusSentence: `*Muster ${ROUTE_53_WAIT_TEXT}.* ${ROUTE_53_RETRY_TEXT}`,
+    noticeText: formatRoute53WaitNotice(application, plan.to, noReturn === undefined ? application : undefined),
+    triggersNotice: ({ type, data, at }, index, events) =>
       type === 'step-looked' &&
       data.waitsFor === 'route53-api' &&
       getElapsed_s(state.startedAt, at) >= NOTIFY_OF_ROUTE_53_WAIT_AFTER_S &&
-      !wereUsersServed({ ...operation, users: listUserObservations(events.slice(0, index)) }),
+      !wereUsersServed({ ...operation, users: extractUsersObserved(events.slice(0, index)) }),
   };
 }
 
@@ -123,10 +123,10 @@ export const formatRoute53WaitNotice = (applications: string, to: string, nameTo
       : `You can wait, or end the move: \`/dr abort ${nameToAbort}\`.`,
   ].join(' ');
 
-export const hasRoute53TakenChange = ({ notes }: Pick<Operation, 'notes'>): boolean =>
+export const hasRoute53AcceptedChange = ({ notes }: Pick<Operation, 'notes'>): boolean =>
   notes.some(({ note }) => note.kind === 'record-change-accepted');
 
 const wereUsersServed = (operation: Operation): boolean => listUsersObserved(operation).at(-1)?.canWrite === 'all';
 
-const listUserObservations = (events: readonly LedgerEvent[]): Operation['users'] =>
+const extractUsersObserved = (events: readonly LedgerEvent[]): Operation['users'] =>
   events.flatMap(({ type, data }) => (type === 'users-observed' ? [data] : []));

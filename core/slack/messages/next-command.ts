@@ -5,7 +5,7 @@ import { hasBegunUserMove, isWriterBackInOldRegion } from '../../engine/writer-b
 import { getRunMode, withoutDrill } from '../../plan/live-drill.ts';
 import { isMove } from '../../plan/plan.ts';
 import { formatRepeatCommand, formatReverseCommand } from '../../plan/requests.ts';
-import { areUsersLeftBehind } from '../../steps/report/users-left.ts';
+import { areUsersLeftBehind } from '../../steps/report/users-left-behind.ts';
 
 /** Returns whether home has failed during the first half of a live drill. Muster refuses another drill then. */
 function hasHomeFailedDuringDrill(operation: Operation): boolean {
@@ -30,7 +30,7 @@ export function formatNextActionAdvice(operation: Operation): string {
   if (isWriterBackInOldRegion(operation) && hasBegunUserMove(operation) && ended.outcome !== 'succeeded') {
     return `Writer and users are in different regions. Run \`${formatReverseCommand(plan)}\` to send users to ${plan.from}, or ${repeatCommand} to move the writer to ${plan.to}.`;
   }
-  const run = lostRegion?.region === plan.to ? `When ${plan.to} answers again, run` : 'Run';
+  const runPrefix = lostRegion?.region === plan.to ? `When ${plan.to} answers again, run` : 'Run';
   switch (ended.outcome) {
     case 'succeeded':
       if (!isMove(plan)) return `nothing. ${statusCommand} shows what runs in ${plan.to}.`;
@@ -44,12 +44,12 @@ export function formatNextActionAdvice(operation: Operation): string {
     case 'aborted':
       return hasHomeFailedDuringDrill(operation)
         ? `${plan.from} has failed during the drill. Run ${repeatCommand} to move ${application} to ${plan.to}.`
-        : `${run} ${repeatCommand} to ask again, if it is still needed.`;
+        : `${runPrefix} ${repeatCommand} to ask again, if it is still needed.`;
     case 'failed':
       if (KIND_TRAITS[plan.kind].hasVerdict) return `Make all checks run and pass, then run ${repeatCommand} again.`;
       // Another request would meet the obstacle that people have skipped.
       if (areUsersLeftBehind(operation)) return `Run ${statusCommand} to see whether users are served.`;
-      return `${run} ${statusCommand}, then ${repeatCommand}. ${noReturn === undefined ? 'It starts from the beginning.' : 'It continues with the steps that are not done.'}`;
+      return `${runPrefix} ${statusCommand}, then ${repeatCommand}. ${noReturn === undefined ? 'It starts from the beginning.' : 'It continues with the steps that are not done.'}`;
     default:
       return assertNever(ended.outcome);
   }

@@ -56,9 +56,9 @@ function listActionNotices(
   events: readonly LedgerEvent[],
   config: Config,
 ): readonly ChannelNotice[] {
-  return listNextActions(operation).flatMap(({ notice, isDueAt }) => {
-    const seq = events.find(isDueAt)?.seq;
-    const text = `${formatMentionPrefix(listEligibleApprovers(config, operation), 8)}${notice}`;
+  return listNextActions(operation).flatMap(({ noticeText, triggersNotice }) => {
+    const seq = events.find(triggersNotice)?.seq;
+    const text = `${formatMentionPrefix(listEligibleApprovers(config, operation), 8)}${noticeText}`;
     return seq === undefined ? [] : [{ seq, message: { text: prefixIfDrill(operation.plan, text), blocks: [] } }];
   });
 }

@@ -109,12 +109,16 @@ function formatStepLines(operation: Operation): readonly string[] {
   const steps = app === undefined ? [] : describeSteps(plan, app, listPlanFacts(operation));
   const lines = steps
     .flatMap(({ step, description }) => (description.applies ? [{ step, does: description }] : []))
-    .map(({ step, does }, index) => {
-      const calls = does.calls.map((call) => `\`${call}\``).join(', ') || 'no change in AWS';
-      const noReturnNote = does.irreversible ? ' *Point of no return.*' : '';
-      const note = does.note === '' ? '' : ` (${step.point === undefined ? does.note : quoteText(does.note, 500)})`;
-      const sharedWithNote = does.calls.length === 0 ? '' : formatSharedWithNote(step, does.region, operation);
-      return `${index + 1}. *${quoteText(step.title)}*, ${does.region}: ${calls}${note}${noReturnNote}${sharedWithNote}`;
+    .map(({ step, does: description }, index) => {
+      const calls = description.calls.map((call) => `\`${call}\``).join(', ') || 'no change in AWS';
+      const noReturnNote = description.isIrreversible ? ' *Point of no return.*' : '';
+      const note =
+        description.note === ''
+          ? ''
+          : ` (${step.ownStepPoint === undefined ? description.note : quoteText(description.note, 500)})`;
+      const sharedWithNote =
+        description.calls.length === 0 ? '' : formatSharedWithNote(step, description.region, operation);
+      return `${index + 1}. *${quoteText(step.title)}*, ${description.region}: ${calls}${note}${noReturnNote}${sharedWithNote}`;
     });
   const inapplicableStepTexts = steps.flatMap(({ step, description }) =>
     description.applies ? [] : [`${step.title} (${description.why})`],

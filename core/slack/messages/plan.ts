@@ -16,7 +16,7 @@ export function formatPlanPreview(choices: readonly [PlanChoice, ...PlanChoice[]
   const { application, plan, planHash } = draft;
   return [
     `*${formatPlanTitle(plan)}, if you requested it now.* Nothing has started, and no one was asked.`,
-    ...[...renderPlanSections(draft), ...renderAlternatives(draft, '*Other methods*')].flatMap(getBlockText),
+    ...[...renderPlanSections(draft), ...renderAlternatives(draft, '*Other methods*')].flatMap(listSectionTexts),
     `Plan \`${planHash.slice(0, 12)}\`. To ask for approval: \`${formatRequestCommand(plan.kind, application)}\`.`,
   ].join('\n');
 }
@@ -39,7 +39,7 @@ function createPreviewDraft(choices: readonly [PlanChoice, ...PlanChoice[]], at:
   return draft;
 }
 
-const getBlockText = (block: Block): readonly string[] => (block.type === 'section' ? [block.text.text] : []);
+const listSectionTexts = (block: Block): readonly string[] => (block.type === 'section' ? [block.text.text] : []);
 
 export const formatPlanRefusal = (application: string, refusal: Refusal): string =>
   `*${application}: nothing can be planned now.* ${escapeProse(formatRefusal(refusal))}`;

@@ -48,7 +48,7 @@ const findNextStep = ({ steps }: Operation, applicableSteps: readonly StepId[]):
 
 /** While people are asked about another plan, it is the approved one that runs. */
 function formatTypicalDuration(operation: Operation, id: StepId): string {
-  const typical_s = getStepDefinition(id).typicalDuration_s?.(findApprovedRound(operation)?.plan ?? operation.plan);
+  const typical_s = getStepDefinition(id).getTypicalDuration_s?.(findApprovedRound(operation)?.plan ?? operation.plan);
   return typical_s === undefined ? '' : `, usually ${formatDurationRange(typical_s)}`;
 }
 

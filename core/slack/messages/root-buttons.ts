@@ -18,7 +18,7 @@ const toButtonValue = (operation: Operation, step?: StepId): string =>
   });
 
 /** Slack shows about 30 characters of a button. */
-const button = (operation: Operation, action_id: string, text: string, step?: StepId): Button => ({
+const renderButton = (operation: Operation, action_id: string, text: string, step?: StepId): Button => ({
   type: 'button',
   action_id,
   text: plainText(prefixIfDrill(operation.plan, text), 75),
@@ -34,25 +34,25 @@ export function renderDecisionButtons(operation: Operation, phase: Phase): reado
   const openApproval = findOpenApproval(phase);
   if (phase.phase === 'decided' && phase.outcome !== 'approved') return [];
   return actions([
-    ...(openApproval !== undefined ? [approveButton(operation), declineButton(operation)] : []),
+    ...(openApproval !== undefined ? [renderApproveButton(operation), renderDeclineButton(operation)] : []),
     ...(openApproval !== undefined &&
     countExtensions(openApproval.round) < MAX_EXTENSIONS &&
     !findOpenVetoWindow(operation)
-      ? [button(operation, 'extend', `Extend ${EXTENSION_MINUTES} minutes`)]
+      ? [renderButton(operation, 'extend', `Extend ${EXTENSION_MINUTES} minutes`)]
       : []),
-    ...(operation.noReturn === undefined ? [abortButton(operation)] : []),
+    ...(operation.noReturn === undefined ? [renderAbortButton(operation)] : []),
   ]);
 }
 
 /** The button counts nothing by itself. It opens the confirmation (confirm.ts). */
-const approveButton = (operation: Operation): Button => ({
-  ...button(operation, 'approve', 'Approve ...'),
+const renderApproveButton = (operation: Operation): Button => ({
+  ...renderButton(operation, 'approve', 'Approve ...'),
   style: 'primary',
 });
 
-const declineButton = (operation: Operation): Button => button(operation, 'modal:decline', 'Decline ...');
-const abortButton = (operation: Operation): Button => ({
-  ...button(operation, 'modal:abort', 'Abort ...'),
+const renderDeclineButton = (operation: Operation): Button => renderButton(operation, 'modal:decline', 'Decline ...');
+const renderAbortButton = (operation: Operation): Button => ({
+  ...renderButton(operation, 'modal:abort', 'Abort ...'),
   style: 'danger',
 });
 
@@ -65,7 +65,7 @@ export function renderMoveBackButton(operation: Operation, now: string): readonl
   const bake = app === undefined ? undefined : findBake([operation], app);
   const isBaking = bake !== undefined && operation.home.scaledIn === undefined && now < bake.until;
   if (!isBaking) return [];
-  return actions([button(operation, 'modal:move-back', 'Move back ...')]);
+  return actions([renderButton(operation, 'modal:move-back', 'Move back ...')]);
 }
 
 /** People decide about one step at a time, so that the message stays short. */
@@ -82,7 +82,7 @@ export function formatNextDecisions(operation: Operation, phase: Phase): readonl
 
 function renderPauseRow(operation: Operation, { step, pause }: StepState): readonly Block[] {
   return actions([
-    { ...button(operation, 'retry', `${getRetryLabel({ pause })} ...`, step), style: 'primary' },
-    ...(findNoSkipReason({ step, pause }) === undefined ? [button(operation, 'skip', 'Skip ...', step)] : []),
+    { ...renderButton(operation, 'retry', `${getRetryLabel({ pause })} ...`, step), style: 'primary' },
+    ...(findNoSkipReason({ step, pause }) === undefined ? [renderButton(operation, 'skip', 'Skip ...', step)] : []),
   ]);
 }

@@ -10,19 +10,20 @@ export function getRootMessageClaims(operation: Operation, phase: Phase): Messag
   const { ended, facts, plan } = operation;
   if (!isMove(plan) || phase.phase === 'starting' || phase.phase === 'aborting') return {};
   if (ended !== undefined) {
-    const users = ended.outcome === 'succeeded' ? describeUsers(operation) : describeRemainingOutage(operation);
+    const usersStatement =
+      ended.outcome === 'succeeded' ? describeUsers(operation) : describeRemainingOutage(operation);
     const { outage, rpo_s } = ended.report ?? {};
     return {
-      ...users?.claims,
+      ...usersStatement?.claims,
       ...(rpo_s === undefined ? {} : { loss_s: rpo_s === null ? null : Math.ceil(rpo_s) }),
       ...(outage == null ? {} : { downtime: { bound: outage.bound, seconds: getTotalOutage_s(outage) } }),
     };
   }
-  const users = describeUsers(operation)?.claims;
-  if (findOpenApproval(phase) === undefined) return { ...users };
+  const usersClaims = describeUsers(operation)?.claims;
+  if (findOpenApproval(phase) === undefined) return { ...usersClaims };
   const { expectedLoss_s: loss, expectedDowntime_s, isDowntimeOpen } = facts;
   return {
-    ...users,
+    ...usersClaims,
     loss_s: loss.known ? Math.ceil(loss.value) : null,
     ...(isDowntimeOpen ? {} : { downtime: { bound: 'expected', seconds: expectedDowntime_s[1] } }),
   };

@@ -22,7 +22,7 @@ import { type DrillCheck, listDrillChecks, listDrillLeftovers } from '../../oper
 import { listFollowUps, withoutStandbyCommands } from '../../operations/follow-ups.ts';
 import { isWorkerService } from '../../plan/capacity-calls.ts';
 import { isMove } from '../../plan/plan.ts';
-import { getEarlyRoutingState } from '../../steps/early-traffic/early.ts';
+import { getEarlyTrafficState } from '../../steps/early-traffic/early.ts';
 import { findIsolationResult } from '../../steps/isolate/result.ts';
 import { needsRepairByHand } from './adjustments.ts';
 import { formatFollowUp } from './follow-ups.ts';
@@ -88,7 +88,7 @@ function formatOutageAndLocations(operation: Operation): string {
   const { method } = plan.database;
   const isNothingMoved =
     !mayHaveMovedApplication(operation) &&
-    getEarlyRoutingState(operation) === undefined &&
+    getEarlyTrafficState(operation) === undefined &&
     method !== 'adopt' &&
     !isWriterBackInOldRegion(operation) &&
     (database === undefined || database.writer === plan.from);
@@ -115,8 +115,8 @@ function formatKeptCapacityNote(operation: Operation): string {
 }
 
 /** Returns that users wait for tasks that Muster had stopped, or nothing if it had stopped none. */
-function formatRestartNote({ home, plan, undone }: Operation): string {
-  const restoredSettings = [...(undone?.done ?? []), ...(home.restored?.done ?? [])];
+function formatRestartNote({ home, plan, rollback }: Operation): string {
+  const restoredSettings = [...(rollback?.done ?? []), ...(home.restored?.done ?? [])];
   const areTasksRestarted = restoredSettings.some(({ region, value }) => region === plan.from && isCapacity(value));
   return areTasksRestarted ? ` Muster had stopped tasks in ${plan.from}. They are starting again.` : '';
 }
@@ -142,9 +142,10 @@ function isFenceRolledBack(operation: Operation): boolean {
 
 /** Returns that the rollback of the fence is still to come. What has failed of it is in the list of things to do. */
 function formatFenceRollbackNote(operation: Operation): string {
-  const { plan, undone } = operation;
-  const left = undone?.left.filter(({ region }) => region === plan.from);
-  const isPending = left === undefined || (left.length > 0 && !left.some(needsRepairByHand));
+  const { plan, rollback } = operation;
+  const failedRollbacks = rollback?.left.filter(({ region }) => region === plan.from);
+  const isPending =
+    failedRollbacks === undefined || (failedRollbacks.length > 0 && !failedRollbacks.some(needsRepairByHand));
   return isPending && wasLastObservedFenced(operation) && isFenceRolledBack(operation)
     ? ` ${plan.from} is still fenced. Muster opens it by itself, as soon as that is safe.`
     : '';
@@ -168,8 +169,8 @@ const formatToDoList = (items: readonly string[]): readonly string[] =>
 
 /** Returns what Muster could not do or does not do, most dangerous first. */
 function listToDos(operation: Operation, { at, report }: OperationEnd, { deployment }: Config): readonly string[] {
-  const { plan, undone } = operation;
-  const failedRollbacks = undone?.left.filter(needsRepairByHand) ?? [];
+  const { plan, rollback } = operation;
+  const failedRollbacks = rollback?.left.filter(needsRepairByHand) ?? [];
   const reportToDos = report?.toDo ?? [];
   const followUps = listFollowUps([operation]).map((followUp) =>
     isServedAfterMove(operation) ? followUp : withoutStandbyCommands(followUp),
@@ -230,8 +231,8 @@ function formatDrillLines(operation: Operation): readonly string[] {
     listChecksWithResult('warn'),
     listChecksWithResult('pass'),
   ];
-  const createLineFormatter = (sign: string) => (entry: { readonly name: string; readonly says: string }) =>
-    `${sign} *${quoteText(entry.name)}:* ${quoteText(shortenToSentences(entry.says, 400), 400)}`;
+  const createLineFormatter = (sign: string) => (check: { readonly name: string; readonly says: string }) =>
+    `${sign} *${quoteText(check.name)}:* ${quoteText(shortenToSentences(check.says, 400), 400)}`;
   const problemLines = [
     ...failedChecks.map(createLineFormatter('✗')),
     ...unmeasuredChecks.map(createLineFormatter('? Not checked:')),
@@ -239,7 +240,7 @@ function formatDrillLines(operation: Operation): readonly string[] {
   ];
   return [
     ...listDrillLeftovers(operation).map(
-      (entry) => `:warning: *LEFT BEHIND:* ${quoteText(entry)}. Muster tries again every minute.`,
+      (leftover) => `:warning: *LEFT BEHIND:* ${quoteText(leftover)}. Muster tries again every minute.`,
     ),
     `*${formatDrillResult(failedChecks.length, unmeasuredChecks.length, checks.length)}* ${formatDrillConclusion(operation, failedChecks, unmeasuredChecks.length)}`,
     ...problemLines.slice(0, 4),
@@ -257,14 +258,14 @@ function formatDrillLines(operation: Operation): readonly string[] {
   ];
 }
 
-const formatDrillResult = (failedCount: number, unmeasuredCount: number, total: number): string =>
+const formatDrillResult = (failedCount: number, unmeasuredCount: number, totalCount: number): string =>
   failedCount > 0
-    ? `${failedCount} of ${total} checks failed.`
+    ? `${failedCount} of ${totalCount} checks failed.`
     : unmeasuredCount > 0
-      ? `${unmeasuredCount} of ${total} checks did not run.`
-      : total === 1
+      ? `${unmeasuredCount} of ${totalCount} checks did not run.`
+      : totalCount === 1
         ? 'The check passed.'
-        : `All ${total} checks passed.`;
+        : `All ${totalCount} checks passed.`;
 
 function formatDrillConclusion(
   { application, plan }: Operation,

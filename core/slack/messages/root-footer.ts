@@ -33,7 +33,6 @@ export function formatFooter(
     : `${participantSentences.join(' ')} ${DETAILS_HINT}\n${identifiers}`;
 }
 
-/** Returns the shortest foot. */
 export const formatPlanIds = ({ id, planHash, rounds }: Operation): string =>
   `\`${id}\` · plan \`${planHash.slice(0, 12)}\`${rounds.length > 1 ? `, round ${rounds.length}` : ''}`;
 
@@ -68,10 +67,10 @@ export function formatRequestSummary(operation: Operation, config: Config, phase
 
 function formatParticipants(operation: Operation, config: Config, phase: Phase): readonly string[] {
   const { rounds } = operation;
-  const { requester, reason, notCounted } = operation.request;
+  const { requester, reason, notCountedReason } = operation.request;
   const openApproval = findOpenApproval(phase);
   const approverIds =
-    openApproval?.votes ?? rounds.findLast(({ decision }) => decision?.outcome === 'approved')?.decision?.by ?? [];
+    openApproval?.voterIds ?? rounds.findLast(({ decision }) => decision?.outcome === 'approved')?.decision?.by ?? [];
   const otherApprovers = approverIds.filter((id) => id !== requester);
   const hasRequesterApproved = approverIds.includes(requester);
   // Said above the buttons, where nothing else says why.
@@ -84,7 +83,7 @@ function formatParticipants(operation: Operation, config: Config, phase: Phase):
       ? []
       : [`${hasRequesterApproved ? 'Also approved' : 'Approved'} by ${formatPersonNames(config, otherApprovers)}.`]),
     // Only the group below can be why.
-    ...(openApproval === undefined || notCounted === undefined ? [] : ['The request is not an approval.']),
+    ...(openApproval === undefined || notCountedReason === undefined ? [] : ['The request is not an approval.']),
     // Those who are asked again know it.
     ...(openApproval === undefined || rounds.length > 1 || config.slack.approverGroup === undefined
       ? []

@@ -16,7 +16,7 @@ export function formatRootMentionPrefix(operation: Operation, config: Config, ph
 }
 
 /** Returns the test of whether lines fit beside what never gives way: title, mentions, buttons and the shortest foot. */
-export function createFitTest(
+export function createFirstScreenTest(
   operation: Operation,
   config: Config,
   phase: Phase,

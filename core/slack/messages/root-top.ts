@@ -21,7 +21,7 @@ import {
 import { formatActionLines, formatManualMoveLines } from './next-action.ts';
 import { formatProgressLines } from './progress.ts';
 import { formatEndedLines } from './root-ended.ts';
-import { createFitTest } from './root-frame.ts';
+import { createFirstScreenTest } from './root-frame.ts';
 import { countScreenRows, fitByCuts } from './rows.ts';
 import {
   type findOpenApproval,
@@ -70,32 +70,32 @@ export function formatTopLines(operation: Operation, config: Config, phase: Phas
 const PHONE_DECISION_ROWS = 8;
 
 function formatApprovalLines(operation: Operation, config: Config, phase: ApprovalPhase): readonly string[] {
-  const { missing, round } = phase;
+  const { missingCount, round } = phase;
   const deadlineText = formatSlackTime(round.deadline);
-  const missingApprovalsText = missing === 1 ? 'One approval is' : `${missing} approvals are`;
+  const missingApprovalsText = missingCount === 1 ? 'One approval is' : `${missingCount} approvals are`;
   const forceNote = operation.plan.forced ? ' *By force.*' : '';
-  const whyLines = round.hold
-    ? [`${formatArmedHold(quoteText(round.hold.says, 80))}.`]
+  const whyLines = round.armedHold
+    ? [`${formatArmedHold(quoteText(round.armedHold.says, 80))}.`]
     : formatWhyLines(operation, round.why);
   const announcement = formatArmedMoveAnnouncement(operation);
   const firstLine =
     announcement === undefined
       ? `${isSingleApproverRule(operation) ? `:warning: *ONE PERSON DECIDES ALONE* by ${deadlineText}.` : `${missingApprovalsText} needed by ${deadlineText}.`}${forceNote}`
       : `*${announcement}. Press Decline to prevent it.*`;
-  const decisionRows = PHONE_DECISION_ROWS - (announcement === undefined ? 0 : 1) - countScreenRows(whyLines, 'phone');
-  const usualLines = [firstLine, ...whyLines, ...fitDecisionLines(operation, config, decisionRows)];
-  const fits = createFitTest(operation, config, phase);
-  if (fits(usualLines)) return usualLines;
+  const availableRows = PHONE_DECISION_ROWS - (announcement === undefined ? 0 : 1) - countScreenRows(whyLines, 'phone');
+  const uncutLines = [firstLine, ...whyLines, ...fitDecisionLines(operation, config, availableRows)];
+  const fitsScreen = createFirstScreenTest(operation, config, phase);
+  if (fitsScreen(uncutLines)) return uncutLines;
   return fitByCuts(
     REQUEST_CUTS,
     (cuts) =>
       listDecisionVariants(operation, config, cuts).map((lines) => [
         firstLine,
         // After an announcement, people must learn that they have to approve after all.
-        ...(cuts.includes('why') && !round.hold ? [] : whyLines),
+        ...(cuts.includes('why') && !round.armedHold ? [] : whyLines),
         ...lines,
       ]),
-    fits,
+    fitsScreen,
   );
 }
 
@@ -183,9 +183,9 @@ function fitPausedLines(
   const mentions = formatMentionPrefix(listPeopleToNotify(operation, config, phase), 8).replace(/[<>]/g, '');
   const countRows = (lines: readonly string[]): number => countScreenRows([`${mentions}${lines.join('\n')}`], 'phone');
   const maxRows = Math.max(PHONE_PAUSE_ROWS, Math.min(...variants.map(countRows)));
-  const usualLines = variants.find((lines) => countRows(lines) <= maxRows) ?? [];
-  const fits = createFitTest(operation, config, phase);
-  return fits(usualLines) ? usualLines : fitByCuts(PAUSE_CUTS, listVariants, fits);
+  const uncutLines = variants.find((lines) => countRows(lines) <= maxRows) ?? [];
+  const fitsScreen = createFirstScreenTest(operation, config, phase);
+  return fitsScreen(uncutLines) ? uncutLines : fitByCuts(PAUSE_CUTS, listVariants, fitsScreen);
 }
 
 /** Users first, then the cause, then the choice. */
@@ -208,12 +208,12 @@ function formatPausedLines(
     ? listManualMoveRequests(operation)
     : formatManualMoveLines(operation);
   if (pause?.isQuestion) {
-    const isCut = cuts.includes('question') && pause.why.length > maxReasonLength;
+    const isQuestionCut = cuts.includes('question') && pause.why.length > maxReasonLength;
     return [
-      `${usersPrefix}"${quoteStepTitle(step, operation)}" asks: *${quoteText(pause.why, isCut ? maxReasonLength : undefined)}*${formatPauseDeadline(operation, state)}`,
+      `${usersPrefix}"${quoteStepTitle(step, operation)}" asks: *${quoteText(pause.why, isQuestionCut ? maxReasonLength : undefined)}*${formatPauseDeadline(operation, state)}`,
       ...manualMoveLines,
       ...(cuts.includes('retry-effect') ? [] : [`• *Confirm* ${CONFIRM_EFFECT_TEXT}`]),
-      ...(isCut ? ['Confirm shows the whole question first.'] : []),
+      ...(isQuestionCut ? ['Confirm shows the whole question first.'] : []),
       ...skipLines,
     ];
   }

@@ -46,14 +46,14 @@ export const countButtonRows = (blocks: readonly Block[]): number =>
  */
 export function fitByCuts<Cut>(
   cuts: readonly Cut[],
-  format: (madeCuts: readonly Cut[]) => readonly (readonly string[])[],
+  listLayouts: (madeCuts: readonly Cut[]) => readonly (readonly string[])[],
   fits: (lines: readonly string[]) => boolean,
 ): readonly string[] {
-  for (let count = 0; count <= cuts.length; count += 1) {
-    const lines = format(cuts.slice(0, count)).find(fits);
+  for (let cutCount = 0; cutCount <= cuts.length; cutCount += 1) {
+    const lines = listLayouts(cuts.slice(0, cutCount)).find(fits);
     if (lines !== undefined) return lines;
   }
-  return [(format(cuts).at(-1) ?? []).join(' ')];
+  return [(listLayouts(cuts).at(-1) ?? []).join(' ')];
 }
 
 const MAX_ROWS_ABOVE_FIELD = 10;

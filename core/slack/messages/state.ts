@@ -24,8 +24,8 @@ import { formatTrafficLocation, formatWriterLocation } from './locations-by-step
 interface ApprovalPhase {
   readonly phase: 'asking';
   readonly round: ApprovalRound;
-  readonly votes: readonly string[];
-  readonly missing: number;
+  readonly voterIds: readonly string[];
+  readonly missingCount: number;
 }
 
 /** The state of an operation, as people need to read it. */
@@ -88,7 +88,7 @@ export const findOpenApproval = (phase: Phase): ApprovalPhase | undefined =>
 function quorumToPhase(state: QuorumState, round: ApprovalRound): Phase {
   switch (state.state) {
     case 'pending':
-      return { phase: 'asking', round, votes: state.votes, missing: state.missing };
+      return { phase: 'asking', round, voterIds: state.approverIds, missingCount: state.missingCount };
     case 'approved':
       return { phase: 'decided', outcome: 'approved', by: state.by, at: state.at };
     case 'declined':
@@ -106,15 +106,15 @@ export const listPendingApprovers = (operation: Operation, config: Config, round
 type MentionablePeople = readonly { readonly slack: readonly string[]; readonly name: string }[];
 
 /** Returns mentions, so that Slack notifies the people. A person without a Slack account appears by name. */
-export const formatMentions = (people: MentionablePeople, max = 20): string =>
+export const formatMentions = (people: MentionablePeople, maxPeople = 20): string =>
   people
-    .slice(0, max)
+    .slice(0, maxPeople)
     .map(({ slack: [account], name }) => (account === undefined ? quoteText(name, 80) : `<@${account}>`))
     .join(' ');
 
 /** Returns how a text for these people begins: with their mentions or names, or with nothing if there are none. */
-export function formatMentionPrefix(people: MentionablePeople, max?: number): string {
-  const mentions = formatMentions(people, max);
+export function formatMentionPrefix(people: MentionablePeople, maxPeople?: number): string {
+  const mentions = formatMentions(people, maxPeople);
   if (mentions === '') return '';
   return mentions.endsWith('>') ? `${mentions} ` : `${mentions}: `;
 }

@@ -6,14 +6,14 @@ import { getStepData } from '../../engine/step-result.ts';
 import type { StepId } from '../../engine/steps.ts';
 import { getLatestVerifiedSnapshot } from '../../steps/delete-stale/kept-snapshot.ts';
 import { recreateHome } from '../../steps/recreate-home/definition.ts';
-import { areUsersLeftBehind } from '../../steps/report/users-left.ts';
+import { areUsersLeftBehind } from '../../steps/report/users-left-behind.ts';
 import { rescueSnapshot } from '../../steps/rescue-snapshot/definition.ts';
 
 /** Returns why the step was paused when people skipped it, and where the docs say how to do it by hand. */
 function formatSkippedStep({ steps }: Operation, step: StepId): string {
-  const why = steps.get(step)?.skippedPauseWhy;
-  const reason = why === undefined ? '' : `: ${quoteFirstSentence(why, 160)}`;
-  return `${withFullStop(`The step was skipped${reason}`)} See docs/steps.md, section "${step}".`;
+  const pauseReason = steps.get(step)?.skippedPauseWhy;
+  const reasonSuffix = pauseReason === undefined ? '' : `: ${quoteFirstSentence(pauseReason, 160)}`;
+  return `${withFullStop(`The step was skipped${reasonSuffix}`)} See docs/steps.md, section "${step}".`;
 }
 
 /** Returns the request to move the users that a skipped step has left behind. Empty if there are none. */

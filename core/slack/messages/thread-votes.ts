@@ -17,9 +17,9 @@ export const humanizeCode = (code: string): string => quoteText(code.replaceAll(
 function describeVote(data: EventData['vote'], operation: Operation, config: Config) {
   const voter = data.identity === null ? `<@${data.slackUser}>` : formatPersonName(config, data.identity);
   const confirmsOwnQuestion = data.choice === 'retry' && data.step !== undefined && isOwnQuestion(operation, data.step);
-  const what = `${confirmsOwnQuestion ? 'confirm' : data.choice}${data.step === undefined ? '' : ` "${quoteStepTitle(data.step, operation)}"`}`;
-  const why = data.reason === undefined || data.reason === '' ? '' : `: ${quoteText(data.reason, 400)}`;
-  return { voter, what, why, round: operation.rounds.find((r) => r.round === data.round) };
+  const choiceText = `${confirmsOwnQuestion ? 'confirm' : data.choice}${data.step === undefined ? '' : ` "${quoteStepTitle(data.step, operation)}"`}`;
+  const reasonSuffix = data.reason === undefined || data.reason === '' ? '' : `: ${quoteText(data.reason, 400)}`;
+  return { voter, choiceText, reasonSuffix, round: operation.rounds.find((r) => r.round === data.round) };
 }
 
 /** Returns the line of a vote that was refused or came too late, or undefined for any other. */
@@ -29,17 +29,20 @@ export function formatUncountedVote(
   operation: Operation,
   config: Config,
 ): string | undefined {
-  const { voter, what, why, round } = describeVote(data, operation, config);
+  const { voter, choiceText, reasonSuffix, round } = describeVote(data, operation, config);
   const roundText = data.round > 1 ? ` in round ${data.round}` : '';
   if (data.accepted && round !== undefined && isVoteTooLate(data.choice, at, round))
-    return `${voter}: ${what}${roundText} was not counted: it came too late`;
+    return `${voter}: ${choiceText}${roundText} was not counted: it came too late`;
   if (data.accepted || data.choice === 'armed') return undefined;
   const refusal = humanizeCode(data.refusal ?? 'refused');
-  return truncateMrkdwn(`${voter}: ${what}${roundText} was not counted (${refusal})${why}`, SLACK_LIMITS.section);
+  return truncateMrkdwn(
+    `${voter}: ${choiceText}${roundText} was not counted (${refusal})${reasonSuffix}`,
+    SLACK_LIMITS.section,
+  );
 }
 
 export function formatVote(data: EventData['vote'], at: string, operation: Operation, config: Config): string {
-  const { voter, what, why, round } = describeVote(data, operation, config);
+  const { voter, choiceText, reasonSuffix, round } = describeVote(data, operation, config);
   if (data.choice === 'armed') {
     const heldBackText = `*${formatArmedHold(quoteText(data.reason ?? '', 200))}.* The request now needs approvals`;
     return `${formatMentions(listEligibleApprovers(config, operation))} ${data.accepted ? '*Muster approved it by itself*, because no one declined' : heldBackText}`;
@@ -48,9 +51,9 @@ export function formatVote(data: EventData['vote'], at: string, operation: Opera
     return `${voter} *extended* round ${data.round} by ${EXTENSION_MINUTES} minutes; its deadline is now ${formatSlackDateTime(round === undefined ? '' : getDeadlineAt(round, at))}`;
   }
   if (data.choice === 'approve-alone') {
-    return `${formatMentions(listEligibleApprovers(config, operation))} *${voter} DECIDED ALONE*, because no one else answered (round ${data.round})${why}. Until the point of no return \`/dr abort ${operation.application}\` stops it`;
+    return `${formatMentions(listEligibleApprovers(config, operation))} *${voter} DECIDED ALONE*, because no one else answered (round ${data.round})${reasonSuffix}. Until the point of no return \`/dr abort ${operation.application}\` stops it`;
   }
-  return `${voter}: *${what}* (round ${data.round})${why}`;
+  return `${voter}: *${choiceText}* (round ${data.round})${reasonSuffix}`;
 }
 
 /** Returns the round's deadline as it was at that time, so that a line is the same whenever it is posted. */

@@ -17,7 +17,7 @@ import { needsTrafficApiIn } from '../../traffic/kinds.ts';
 import { formatBakeEnd, formatRollback, formatWorkerRestart, isLeftToOtherOperation } from './adjustments.ts';
 import { formatFenceChange } from './fence-change.ts';
 import { formatLockOverrideLines } from './locks.ts';
-import { hasRoute53TakenChange } from './next-action.ts';
+import { hasRoute53AcceptedChange } from './next-action.ts';
 import { formatPlanLines } from './plan-lines.ts';
 import { listApplicableSteps } from './progress.ts';
 import {
@@ -59,7 +59,7 @@ export function buildThreadUpdate(
   history: OperationHistory,
   cursor: ThreadCursor,
   config: Config,
-  rootMessageState?: { readonly phase: Phase; readonly posted_ms: number },
+  rootMessageState?: { readonly phase: Phase; readonly postedAt_ms: number },
 ): ThreadUpdate {
   const events = history.events.filter((event) => event.seq > cursor.opSeq);
   const votes = history.votes.filter((event) => event.seq > cursor.voteSeq);
@@ -81,7 +81,7 @@ export function buildThreadUpdate(
   };
   if (KIND_TRAITS[operation.plan.kind].isInternal) return { lines: [], notification: undefined, cursor: nextCursor };
   const shouldNotify = ({ at }: LedgerEvent): boolean =>
-    rootMessageState !== undefined && Date.parse(at) > rootMessageState.posted_ms;
+    rootMessageState !== undefined && Date.parse(at) > rootMessageState.postedAt_ms;
   // A member of a group may get its own message long after its end, which the group's thread has told.
   const isUnannouncedEnd = (event: LedgerEvent): boolean =>
     event.type === 'operation-ended' && (operation.request.group === undefined || event === history.events.at(-1));
@@ -106,13 +106,16 @@ export function buildThreadUpdate(
  * behind another, or behind an approval, calls for them when that one is over. Either may also end by an observation.
  */
 function findPauseShownSeq(id: string, { events }: OperationHistory): number | undefined {
-  let shown: { readonly pause: StepState['pause']; readonly closedRounds: number; readonly seq: number } | undefined;
+  let shownPause:
+    | { readonly pause: StepState['pause']; readonly decidedRoundCount: number; readonly seq: number }
+    | undefined;
   foldOperation(id, events, [], [], ({ seq }, state) => {
     const pause = listPausedSteps(state)[0]?.pause;
-    const closedRounds = state.rounds.filter(({ decision }) => decision !== undefined).length;
-    if (pause !== shown?.pause || closedRounds !== shown?.closedRounds) shown = { pause, closedRounds, seq };
+    const decidedRoundCount = state.rounds.filter(({ decision }) => decision !== undefined).length;
+    if (pause !== shownPause?.pause || decidedRoundCount !== shownPause?.decidedRoundCount)
+      shownPause = { pause, decidedRoundCount, seq };
   });
-  return shown?.seq;
+  return shownPause?.seq;
 }
 
 /** Returns whether an approval or the end calls for people now. It does not if it was decided or aborted since. */
@@ -156,8 +159,8 @@ function formatEvent(
     case 'application-locked':
       return `:lock: *${formatPersonName(config, event.by)} has locked ${operation.application}* since this was asked for: ${quoteText(event.data.reason, 400)}. This operation continues. To stop it, press Decline or Abort`;
     case 'deploy-forced': {
-      const count = history.events.filter(({ type, seq }) => type === event.type && seq <= event.seq).length;
-      return `*Muster was deployed ${count === 1 ? '' : `${count} times `}during this operation* (\`deployDuringOperation\`). The plan and its approvals stay valid. If a step fails with \`AccessDenied\` now, deploy the version from before.`;
+      const deployCount = history.events.filter(({ type, seq }) => type === event.type && seq <= event.seq).length;
+      return `*Muster was deployed ${deployCount === 1 ? '' : `${deployCount} times `}during this operation* (\`deployDuringOperation\`). The plan and its approvals stay valid. If a step fails with \`AccessDenied\` now, deploy the version from before.`;
     }
     case 'approval-asked':
       return [formatApprovalRequested(event.data), ...formatPlanOrDiff(operation, event.data.round)].join('\n');
@@ -259,8 +262,8 @@ function formatEvent(
 }
 
 /** The steps that ask people or end the operation are no steps to people. */
-const prefixWithStep = (step: StepId, says: string, operation: Operation): string =>
-  getStepDefinition(step).isShown ? `${quoteStepTitle(step, operation)}: ${says}` : capitalize(says);
+const prefixWithStep = (step: StepId, text: string, operation: Operation): string =>
+  getStepDefinition(step).isShown ? `${quoteStepTitle(step, operation)}: ${text}` : capitalize(text);
 
 const NOTE_KINDS_NEEDING_ACTION: readonly string[] = [
   'scaling-bounds-refused',
@@ -333,7 +336,7 @@ function formatHomeChange(
   // Without a database, only the stream `abort#` has the point of no return.
   const isPastNoReturn =
     noReturn !== undefined ||
-    operation.openNoReturns.some((entry) => entry.at <= at) ||
+    operation.openNoReturns.some((openNoReturn) => openNoReturn.at <= at) ||
     // A call that AWS refused or gave up no longer stands.
     (operation.noReturn !== undefined &&
       [...steps.values()].some(({ acts }) => acts.some((act) => act.noReturn === true)));
@@ -343,7 +346,7 @@ function formatHomeChange(
   const noReturnText = 'The move is past its point of no return';
   const trafficStep = steps.get('switch-traffic');
   const haveUsersMoved =
-    (trafficStep?.status === 'done' && trafficStep.outcome !== 'skipped') || hasRoute53TakenChange({ notes });
+    (trafficStep?.status === 'done' && trafficStep.outcome !== 'skipped') || hasRoute53AcceptedChange({ notes });
   const dependencyText =
     needsTrafficApiIn(plan.from, plan.traffic) && !haveUsersMoved
       ? 'Unless a health check moves users, the move needs Route 53’s API there'

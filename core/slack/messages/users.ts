@@ -41,12 +41,12 @@ function describeOldDatabaseWrites(operation: Operation, users: UsersObserved): 
   const isCurrent = getCurrentUsersObserved(operation) !== undefined;
   const subject = users.canWrite === 'all' && users.regions.length === 1 ? 'Users' : 'Some users';
   const target = `the old database in ${operation.plan.from}`;
-  const predicate =
+  const verbPhrase =
     isCurrent && operation.ended === undefined
       ? `write to ${target}`
       : `wrote to ${target} at ${formatSlackTime(users.at)}`;
   return {
-    sentence: `${subject} ${predicate}. The new one lacks those writes.`,
+    sentence: `${subject} ${verbPhrase}. The new one lacks those writes.`,
     claims: isCurrent ? toUserClaims(users) : {},
   };
 }

@@ -9,7 +9,7 @@ import {
 } from '../../engine/format/block-kit.ts';
 
 /** Dialogs contain only ids. A submission is judged against the ledger. */
-export const modalView = (
+export const renderModalView = (
   callback_id: string,
   privateMetadata: object,
   title: string,
@@ -29,7 +29,7 @@ export const REFUSAL_MODAL = 'refusal';
 
 /** Returns what happened, and the next action. The code is for programs, which need not read the text. */
 export const renderRefusalModal = (refusal: Refusal): ModalView =>
-  modalView(REFUSAL_MODAL, { code: refusal.code }, 'Not possible', [
+  renderModalView(REFUSAL_MODAL, { code: refusal.code }, 'Not possible', [
     section(escapeProse(refusal.sentence)),
     section(`*Next:* ${escapeProse(refusal.next)}`),
   ]);

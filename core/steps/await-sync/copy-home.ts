@@ -7,7 +7,7 @@ import { formatCopyFaults } from '../../data/store.ts';
 /** What shows whether the objects that users wrote away from home are copied, beside the metrics of new ones. */
 export interface BackfillEvidence {
   /** S3 measured every rule that decides before users left home. When a rule was created cannot be read. */
-  readonly rulesPredateMove: Observed<boolean>;
+  readonly doRulesPredateMove: Observed<boolean>;
   /** The newest job for this bucket and operation. Undefined if there is none. */
   readonly job: Observed<CopyJob | undefined>;
   /** The ARN of the KMS key that copies get at home. Left out if it was not read. */
@@ -20,8 +20,8 @@ interface CopyContext {
   readonly to: string;
   /** Since when users may have written there, UTC, ISO 8601. Undefined if that is not known. */
   readonly writesSince: string | undefined;
-  readonly operation: string;
-  readonly account: string;
+  readonly operationId: string;
+  readonly accountId: string;
 }
 
 /** Why a bucket's objects may be missing at home. With `commands`, people have to act. */
@@ -41,11 +41,11 @@ export function findCopyGap(
 ): CopyGap | undefined {
   const { source, destination, rules } = bucket;
   if (!rules.known) return { why: rules.why };
-  const { from, to, account, operation, writesSince } = context;
+  const { from, to, accountId, operationId, writesSince } = context;
   const createJobCommand = formatBatchJobCommand(source, {
     region: from,
-    account,
-    owner: operation,
+    account: accountId,
+    owner: operationId,
     createdAfter: writesSince,
   });
   const missingObjectFaults = listCopyFaults(bucket).filter(
@@ -64,7 +64,7 @@ export function findCopyGap(
     };
   }
   if (backfillEvidence === undefined) return { why: `Muster does not know whether ${source} was copied before` };
-  const { rulesPredateMove, job } = backfillEvidence;
+  const { doRulesPredateMove, job } = backfillEvidence;
   const failedCopyCount = bucket.failedCopies.known ? bucket.failedCopies.value.count : 0;
   const failedCopiesGap = {
     why: `S3 could not copy ${formatObjectCount(failedCopyCount)} from ${source} to ${destination}. Remove the cause, run the command in the thread, then press Retry`,
@@ -76,8 +76,8 @@ export function findCopyGap(
       (failedCopyCount > 0 ? failedCopiesGap : undefined)
     );
   }
-  if (!rulesPredateMove.known) return { why: rulesPredateMove.why };
-  if (rulesPredateMove.value && failedCopyCount === 0) return undefined;
+  if (!doRulesPredateMove.known) return { why: doRulesPredateMove.why };
+  if (doRulesPredateMove.value && failedCopyCount === 0) return undefined;
   if (!job.known) return { why: `Muster does not know the jobs that copy ${source} (${job.why})` };
   if (failedCopyCount > 0) return failedCopiesGap;
   return {
@@ -91,10 +91,10 @@ const UNSUCCESSFUL_JOB_STATUSES = ['Failed', 'Failing', 'Cancelled', 'Cancelling
 function findJobProblem(
   { id, status, attemptedCount, failedCount }: CopyJob,
   { source }: BucketObserved,
-  { from, account }: CopyContext,
+  { from, accountId }: CopyContext,
   createJobCommand: string,
 ): CopyGap | undefined {
-  const describeCommand = `aws s3control describe-job --region ${from} --account-id ${account} --job-id ${id} --query 'Job.[Status,ProgressSummary,FailureReasons]'`;
+  const describeCommand = `aws s3control describe-job --region ${from} --account-id ${accountId} --job-id ${id} --query 'Job.[Status,ProgressSummary,FailureReasons]'`;
   const jobPhrase = `the job ${id}, which copies ${source},`;
   if (status === 'Complete' && failedCount === 0 && attemptedCount > 0) return undefined;
   if (status === 'Complete' && failedCount > 0) {

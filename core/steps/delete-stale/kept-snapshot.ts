@@ -35,9 +35,9 @@ export const wasDeletedDespiteClients = ({ rounds }: Operation, snapshot: string
  * A data point bears the start of its minute, and may be measured at any second of it. So a client that it counts may
  * have stayed until the end of the next minute.
  */
-export const CLIENT_MAY_STAY_MS = 120_000;
+export const CONNECTION_SAMPLE_SPAN_MS = 120_000;
 
 export const wasClientConnectedSince = (at: string, connectionSamples: ConnectionSamples, now_ms: number): boolean =>
   connectionSamples.some(
-    ({ count, age_s }) => count > 0 && now_ms - age_s * 1000 + CLIENT_MAY_STAY_MS > Date.parse(at),
+    ({ count, age_s }) => count > 0 && now_ms - age_s * 1000 + CONNECTION_SAMPLE_SPAN_MS > Date.parse(at),
   );

@@ -50,21 +50,21 @@ export function formatSnapshotNotes(
 ): readonly string[] {
   const { to } = plan;
   if (snapshotData?.snapshot == null) return [];
-  const since = snapshotData.since === null ? 'since the standby took over' : `from ${snapshotData.since}`;
+  const sinceText = snapshotData.since === null ? 'since the standby took over' : `from ${snapshotData.since}`;
   const engine = String(snapshotData.shape?.cluster['Engine'] ?? 'ENGINE');
   return [
-    `keep the snapshot ${snapshotData.snapshot} in ${to} while you need the writes that only home's old database had. It took them ${since} until ${snapshotData.at ?? 'its deletion'}. To compare, restore it beside the live one: ${getMoveRules(plan).formatRestoreCommand(snapshotData.snapshot, to, engine)}. Delete the snapshot when you no longer need its rows`,
+    `keep the snapshot ${snapshotData.snapshot} in ${to} while you need the writes that only home's old database had. It took them ${sinceText} until ${snapshotData.at ?? 'its deletion'}. To compare, restore it beside the live one: ${getMoveRules(plan).formatRestoreCommand(snapshotData.snapshot, to, engine)}. Delete the snapshot when you no longer need its rows`,
   ];
 }
 
 /** The state that Muster checks right before each call that deletes something. */
 export interface DeletionObservation {
-  readonly home: { readonly arn: string; readonly id: string; readonly encrypted: boolean };
+  readonly homeCluster: { readonly arn: string; readonly id: string; readonly encrypted: boolean };
   /** The database as the writer's region sees it, so `standbyCluster` is the writer's. */
   readonly activeDatabase: Observed<DatabaseObserved>;
   readonly snapshot: SnapshotObserved | undefined;
   /** The state of the snapshot's key. Undefined if the snapshot is not encrypted. */
-  readonly keyState: string | undefined;
+  readonly kmsKeyState: string | undefined;
 }
 
 /**
@@ -73,20 +73,25 @@ export interface DeletionObservation {
  */
 export function findDeletionBlocker(observation: DeletionObservation, operation: Operation): string | undefined {
   const staleDatabase = getRebuild(operation.plan)?.stale;
-  const { home } = observation;
-  if (staleDatabase == null || home.id === '' || home.id !== staleDatabase.id || home.arn !== staleDatabase.arn) {
-    return `${home.arn} is not the database of the plan: it was created again meanwhile`;
+  const { homeCluster } = observation;
+  if (
+    staleDatabase == null ||
+    homeCluster.id === '' ||
+    homeCluster.id !== staleDatabase.id ||
+    homeCluster.arn !== staleDatabase.arn
+  ) {
+    return `${homeCluster.arn} is not the database of the plan: it was created again meanwhile`;
   }
   return findActiveClusterProblem(observation, operation) ?? findSnapshotBlocker(observation, operation);
 }
 
 /** The cluster that serves users must be a different one and healthy, because it is the only other copy. */
 function findActiveClusterProblem(
-  { home, activeDatabase }: DeletionObservation,
+  { homeCluster, activeDatabase }: DeletionObservation,
   { plan }: Operation,
 ): string | undefined {
   const writerArn = plan.database.writerArn ?? null;
-  if (home.arn === writerArn) return `${home.arn} is the active database`;
+  if (homeCluster.arn === writerArn) return `${homeCluster.arn} is the active database`;
   if (!activeDatabase.known) return `the active database cannot be seen: ${activeDatabase.why}`;
   const { standbyCluster: cluster } = activeDatabase.value;
   if (!cluster.known) return `the active database cannot be seen: ${cluster.why}`;
@@ -99,14 +104,14 @@ function findActiveClusterProblem(
 }
 
 function findSnapshotBlocker(
-  { home, snapshot, keyState }: DeletionObservation,
+  { homeCluster, snapshot, kmsKeyState }: DeletionObservation,
   operation: Operation,
 ): string | undefined {
   if (snapshot === undefined) return 'its snapshot is not there';
-  const problem = findStaleSnapshotProblem(snapshot, home, operation);
+  const problem = findStaleSnapshotProblem(snapshot, homeCluster, operation);
   if (problem !== undefined) return problem;
   if (snapshot.status !== 'available') return `the snapshot ${snapshot.id} is ${snapshot.status}`;
-  return snapshot.encrypted === true && keyState !== 'Enabled'
-    ? `the key of the snapshot ${snapshot.id} is ${keyState ?? 'unknown'}: it could not be restored`
+  return snapshot.encrypted === true && kmsKeyState !== 'Enabled'
+    ? `the key of the snapshot ${snapshot.id} is ${kmsKeyState ?? 'unknown'}: it could not be restored`
     : undefined;
 }

@@ -36,12 +36,12 @@ export const earlyTraffic: StepDefinition<'early-traffic', EarlyTrafficData> = {
     const configObstacle = findConfigObstacle(plan, app);
     if (trafficMove === undefined) return notApplicable('no traffic is moved');
     if (configObstacle !== undefined) return notApplicable(configObstacle);
-    const { service } = getMoveRules(plan);
-    const condition = `once ${service} is seen ${plan.forced ? 'failing over and home was silent in two looks' : 'switching over: home takes no writes then'}`;
+    const { awsServiceName } = getMoveRules(plan);
+    const condition = `once ${awsServiceName} is seen ${plan.forced ? 'failing over and home was silent in two looks' : 'switching over: home takes no writes then'}`;
     return describeReversibleStep(
       trafficMove.region,
       trafficMove.calls,
-      `${formatTrafficNames(plan.traffic)}, ${hasMaintenancePage(plan, app) ? `at once if home was silent in two looks: ${plan.to} shows a page until the application is ready` : condition}; undone if ${service} gives up`,
+      `${formatTrafficNames(plan.traffic)}, ${hasMaintenancePage(plan, app) ? `at once if home was silent in two looks: ${plan.to} shows a page until the application is ready` : condition}; undone if ${awsServiceName} gives up`,
     );
   },
 };

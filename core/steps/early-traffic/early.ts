@@ -13,7 +13,7 @@ import { findEarlyTrafficFactsObstacle, findOwnReadyStepObstacle } from './defin
  * Returns why users cannot be moved early in this operation, whatever happens. Undefined if they may. `showsMaintenancePage` means
  * that the standby's load balancer answers them itself, so that nothing they do reaches a database. Pure.
  */
-export function findEarlyRoutingBlocker(
+export function findEarlyTrafficBlocker(
   operation: Operation,
   preflight: PreflightData | undefined,
   showsMaintenancePage = false,
@@ -35,14 +35,14 @@ export function findEarlyRoutingBlocker(
  * Returns what is missing before users may be moved to the standby ahead of its writer. Undefined if all conditions
  * hold. Pure.
  */
-export function findUnmetEarlyRoutingCondition(
+export function findUnmetEarlyTrafficCondition(
   operation: Operation,
   preflight: PreflightData | undefined,
   membership: GlobalClusterMembership | undefined,
   showsMaintenancePage = false,
 ): string | undefined {
   const { plan, steps } = operation;
-  const blocker = findEarlyRoutingBlocker(operation, preflight, showsMaintenancePage);
+  const blocker = findEarlyTrafficBlocker(operation, preflight, showsMaintenancePage);
   if (blocker !== undefined || showsMaintenancePage) return blocker;
   const scaleOut = steps.get('scale-out');
   const isCapacityStepSkipped = [scaleOut, steps.get('own-capacity')].some((step) => step?.outcome === 'skipped');
@@ -60,21 +60,21 @@ export function findUnmetEarlyRoutingCondition(
   const isTargetStillMember = membership.members.some(({ clusterArn }) => clusterArn === database.targetArn);
   return isWriterMoving || (database.method === 'detach' && !isTargetStillMember)
     ? undefined
-    : `${getMoveRules(plan).service} does not move the writer yet`;
+    : `${getMoveRules(plan).awsServiceName} does not move the writer yet`;
 }
 
 /**
  * Returns where the users are who were moved before the writer, as far as the ledger knows. Undefined if none were, or
  * if `switch-traffic` has taken over. Pure.
  */
-export function getEarlyRoutingState({
+export function getEarlyTrafficState({
   steps,
-  undone,
+  rollback,
   home: { restored: homeRestored },
 }: Operation): 'away' | 'home-again' | undefined {
   const routingActs = steps.get('early-traffic')?.acts ?? [];
   if (routingActs.length === 0 || steps.has('switch-traffic')) return undefined;
-  const restoredResources = [...(undone?.done ?? []), ...(homeRestored?.done ?? [])];
+  const restoredResources = [...(rollback?.done ?? []), ...(homeRestored?.done ?? [])];
   const areUsersBackHome = routingActs.every(
     ({ change }) =>
       change !== undefined && restoredResources.some(({ resource }) => isSameResource(resource, change.resource)),

@@ -44,7 +44,7 @@ export function getLatestFenceVerdict(operation: Operation): FenceVerdict | unde
 }
 
 /** Returns when home was seen stopped, if it has fallen silent since. Muster cannot tell whether it still is. */
-export function findStopBeforeSilence(operation: Operation): string | undefined {
+export function findStopTimeBeforeSilence(operation: Operation): string | undefined {
   const verdict = getLatestFenceVerdict(operation);
   if (verdict?.fence !== 'unreachable' || !verdict.isFromReconciler) return undefined;
   const { home } = operation;

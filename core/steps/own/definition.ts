@@ -10,7 +10,7 @@ import { STEP_RULES } from '../../engine/steps.ts';
 import { findOwnStep } from '../../plan/own-steps.ts';
 
 export type OwnStepDefinition<Point extends OwnStepPoint = OwnStepPoint> = StepDefinition<`own-${Point}`> & {
-  readonly point: Point;
+  readonly ownStepPoint: Point;
 };
 
 /** A health check acts by itself, so no step can hold its users back. */
@@ -18,22 +18,22 @@ const USERS_WAIT_NOTE =
   'users come after it, unless homeCheckId or a health check on the records lets Route 53 move them earlier';
 
 const defineOwnStep = <Point extends OwnStepPoint>(
-  point: Point,
+  ownStepPoint: Point,
   comment: string,
   effectNote?: string,
 ): OwnStepDefinition<Point> => ({
   ...STEP_DEFAULTS,
-  ...STEP_RULES[`own-${point}`],
-  id: `own-${point}`,
-  point,
+  ...STEP_RULES[`own-${ownStepPoint}`],
+  id: `own-${ownStepPoint}`,
+  ownStepPoint,
   comment,
   side: 'to',
-  permissions: [`run-own-${point}`],
+  permissions: [`run-own-${ownStepPoint}`],
   // Above the largest `within_minutes`.
   overdueAfter_minutes: 65,
   describe: (plan, app) => {
-    const step = findOwnStep(point, app, plan);
-    if (step === undefined) return notApplicable(`muster.yaml has no steps.${point} for a ${plan.kind}`);
+    const step = findOwnStep(ownStepPoint, app, plan);
+    if (step === undefined) return notApplicable(`muster.yaml has no steps.${ownStepPoint} for a ${plan.kind}`);
     const noteSuffix = `${step.undo ? '; undone if nothing moves' : ''}${effectNote === undefined ? '' : `; ${effectNote}`}`;
     return step.function === undefined
       ? describeReadOnlyStep(plan.to, `asks people "${step.ask}"${noteSuffix}`)

@@ -12,6 +12,9 @@ export function findOwnCapacityBlocker(operation: Operation): string | undefined
 }
 
 export function isOwnQuestion(operation: Operation, id: StepId): boolean {
-  const { point } = getStepRules(id);
-  return point !== undefined && findOwnStep(point, getApprovedApp(operation), operation.plan)?.ask !== undefined;
+  const { ownStepPoint } = getStepRules(id);
+  return (
+    ownStepPoint !== undefined &&
+    findOwnStep(ownStepPoint, getApprovedApp(operation), operation.plan)?.ask !== undefined
+  );
 }

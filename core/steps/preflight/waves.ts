@@ -22,7 +22,7 @@ export function decideWave(
   if (awaitedApplications.length === 0) return { do: 'release' };
   const preflightState = operation.steps.get('preflight');
   const stoppedApplications = earlierWaveOperations
-    .filter((other) => !hasTargetServedUsers(other) && hasEndedOrPaused(other))
+    .filter((earlierOperation) => !hasTargetServedUsers(earlierOperation) && hasEndedOrPaused(earlierOperation))
     .map(({ application }) => application);
   const progressTimes = [
     getLastDecisionTime(operation, preflightState),
@@ -32,21 +32,21 @@ export function decideWave(
     secondsSince(progressTimes.toSorted().findLast(Boolean), now_ms) >= 60 * MAX_WAVE_WAIT_MINUTES;
   // Retry means that people expect it to recover.
   const shouldPauseForStoppedMove = stoppedApplications.length > 0 && preflightState?.resumedAt === undefined;
-  const why = `An earlier wave does not serve users in ${operation.plan.to}`;
+  const reasonPrefix = `An earlier wave does not serve users in ${operation.plan.to}`;
   if (shouldPauseForStoppedMove)
-    return { do: 'pause', why: `${why}: the move of ${formatList(stoppedApplications, 2)} has stopped` };
-  const waitReason = `${why} yet: ${formatList(awaitedApplications, 2)}`;
+    return { do: 'pause', why: `${reasonPrefix}: the move of ${formatList(stoppedApplications, 2)} has stopped` };
+  const waitReason = `${reasonPrefix} yet: ${formatList(awaitedApplications, 2)}`;
   if (!isEarlierWaveOverdue) return { do: 'wait', why: waitReason };
-  const [cause = ''] = earlierWaveOperations.flatMap(listWaitCauses);
-  return { do: 'pause', why: `${waitReason}${cause}` };
+  const [causeSentence = ''] = earlierWaveOperations.flatMap(listWaitCauseSentences);
+  return { do: 'pause', why: `${waitReason}${causeSentence}` };
 }
 
 /** Returns what the running steps of an awaited move last said that they wait for, each as a further sentence. */
-function listWaitCauses(other: Operation): readonly string[] {
-  if (hasTargetServedUsers(other) || hasEndedOrPaused(other) || isAwaitingWave(other)) return [];
-  return [...other.steps.values()].flatMap(({ status, progress, resumedAt = '' }) =>
+function listWaitCauseSentences(awaitedMove: Operation): readonly string[] {
+  if (hasTargetServedUsers(awaitedMove) || hasEndedOrPaused(awaitedMove) || isAwaitingWave(awaitedMove)) return [];
+  return [...awaitedMove.steps.values()].flatMap(({ status, progress, resumedAt = '' }) =>
     status === 'running' && progress !== undefined && progress.at >= resumedAt
-      ? [`. The move of ${other.application} says: "${shortenToSentences(progress.says, 100)}"`]
+      ? [`. The move of ${awaitedMove.application} says: "${shortenToSentences(progress.says, 100)}"`]
       : [],
   );
 }

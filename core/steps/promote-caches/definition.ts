@@ -28,7 +28,7 @@ export const promoteCaches: StepDefinition<'promote-caches'> = {
       `the caches in ${plan.to} take writes`,
     );
     return description.applies
-      ? { ...description, irreversible: getMoveRules(plan).decidingStep === 'switch-traffic' }
+      ? { ...description, isIrreversible: getMoveRules(plan).decidingStep === 'switch-traffic' }
       : description;
   },
 };

@@ -44,7 +44,7 @@ export const promoteDatabase: StepDefinition<'promote-database', PromoteDatabase
     'verify-votes',
     ...FENCE_PERMISSIONS,
   ],
-  typicalDuration_s: (plan) => getMoveRules(plan).durationRange_s,
+  getTypicalDuration_s: (plan) => getMoveRules(plan).durationRange_s,
   dataSchema: v.object({
     by: v.nullable(v.picklist(['switchover', 'failover', 'detach'])),
     copiedUntil: v.nullable(v.string()),
@@ -61,6 +61,6 @@ export const promoteDatabase: StepDefinition<'promote-database', PromoteDatabase
     const calls = [...(instance === undefined ? [] : ['rds:CreateDBInstance']), `rds:${call.action}`];
     const instanceNote =
       instance === undefined ? '' : `first waits for ${instance.id} in ${plan.to}, and creates it if it is missing; `;
-    return { applies: true, region, calls, note: `${instanceNote}${call.note}`, irreversible: true };
+    return { applies: true, region, calls, note: `${instanceNote}${call.note}`, isIrreversible: true };
   },
 };

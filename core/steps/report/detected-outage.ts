@@ -1,7 +1,7 @@
 import type { LedgerEvent } from '../../engine/ledger.ts';
 
 /** The number of newest events to read. A flapping home writes fewer in a quarter of an hour. */
-export const WATCH_HISTORY_LENGTH = 30;
+export const WATCH_HISTORY_EVENT_COUNT = 30;
 
 /** The outage that the watch saw and that lasts at an instant: its first check, and when people were told. Pure. */
 export interface DetectedOutage {

@@ -58,7 +58,7 @@ export function summarizeFailback(
     `Lost on the way home: ${formatFailbackLoss(operation, storeLosses)}. Lost when ${moveAway.plan.from} was left (\`${moveAway.id}\`): ${formatPromoteLoss(moveAway)}`,
     ...(staleSnapshotText === undefined ? [] : [staleSnapshotText]),
     ...(staleSnapshotText === undefined || findRescueSnapshot(moveAway, null)
-      ? [formatKeptSnapshotSentence(operation, moveAway)]
+      ? [formatRescueSnapshotSentence(operation, moveAway)]
       : []),
   ];
 }
@@ -115,13 +115,13 @@ function formatStaleSnapshot(
     : `${keptText}, with all that the old database had`;
 }
 
-function formatKeptSnapshotSentence(operation: Operation, moveAway: Operation): string {
+function formatRescueSnapshotSentence(operation: Operation, moveAway: Operation): string {
   if (!isForcedMove(moveAway)) return 'No snapshot was kept, and none is needed';
-  const keptSnapshot =
+  const rescueCopy =
     getStepData(operation, rescueSnapshot)?.copy ??
     (moveAway.home.rescue?.state === 'kept' ? moveAway.home.rescue.snapshot : null);
   const { from } = moveAway.plan;
-  return keptSnapshot === null
+  return rescueCopy === null
     ? `No snapshot of what only the old writer had is kept so far; Muster says in the thread of \`${moveAway.id}\` when one comes`
-    : `Kept: the snapshot ${keptSnapshot} in ${from}, with the writes that were not replicated. Delete it when you no longer need what was written there before ${formatUtc(moveAway.request.draftedAt)}`;
+    : `Kept: the snapshot ${rescueCopy} in ${from}, with the writes that were not replicated. Delete it when you no longer need what was written there before ${formatUtc(moveAway.request.draftedAt)}`;
 }

@@ -36,11 +36,11 @@ export function listHiddenRecoverySpans(operation: Operation, evidence: Recovery
 
 /** A region that failed its users may have recovered just before Muster stopped it. */
 function listSpansAroundFirstChange(userObservations: readonly UsersObserved[], firstImpactAt: string): TimeSpan[] {
-  const before = userObservations.findLast(({ at }) => at <= firstImpactAt);
-  const after = userObservations.find(({ at }) => at > firstImpactAt);
-  if (before === undefined) return [];
-  const to_ms = Date.parse(after?.at ?? firstImpactAt);
-  return [{ from_ms: getLastObservedTime_ms(before.at, firstImpactAt), to_ms }];
+  const observationBefore = userObservations.findLast(({ at }) => at <= firstImpactAt);
+  const observationAfter = userObservations.find(({ at }) => at > firstImpactAt);
+  if (observationBefore === undefined) return [];
+  const to_ms = Date.parse(observationAfter?.at ?? firstImpactAt);
+  return [{ from_ms: getLastObservedTime_ms(observationBefore.at, firstImpactAt), to_ms }];
 }
 
 /** A lost home wakes with its old writer. That takes writes, whatever RDS shows, until home is fenced or lost again. */
@@ -48,8 +48,8 @@ function listAwakeSpans(states: readonly OldRegionState[], firstImpactAt: string
   return states.flatMap(({ at, state }, index) => {
     const previous = states[index - 1];
     if (previous?.state !== 'lost' || state === 'lost' || at <= firstImpactAt) return [];
-    const end = states.slice(index).find((later) => later.state !== 'awake');
-    const to_ms = end === undefined ? Number.POSITIVE_INFINITY : Date.parse(end.at);
+    const endState = states.slice(index).find((later) => later.state !== 'awake');
+    const to_ms = endState === undefined ? Number.POSITIVE_INFINITY : Date.parse(endState.at);
     return [{ from_ms: getLastObservedTime_ms(previous.at, at), to_ms }];
   });
 }
@@ -60,8 +60,8 @@ const getLastObservedTime_ms = (recordedAt: string, changedAt: string): number =
 
 /** Users reach neither the old region nor its writer once DNS and the database have both moved. */
 function hadUsersLeft({ plan }: Operation, userObservations: readonly UsersObserved[], { from_ms }: TimeSpan): boolean {
-  const newest = userObservations.findLast(({ at }) => Date.parse(at) <= from_ms);
-  return newest?.routedTo.join() === plan.to && newest.writer === plan.to;
+  const newestObservation = userObservations.findLast(({ at }) => Date.parse(at) <= from_ms);
+  return newestObservation?.routedTo.join() === plan.to && newestObservation.writer === plan.to;
 }
 
 /** Returns what the plan, the watch, the reconciler and the report saw of the region that is left, oldest first. */

@@ -36,7 +36,7 @@ export function measureOutage(
   homeAnsweredAt?: string,
 ): Outage | null {
   const verifiedWriteAt = getStepData(operation, verify)?.writtenAt;
-  const userObservations = listObservations(operation, watchRecords).filter(
+  const userObservations = mergeUserObservations(operation, watchRecords).filter(
     ({ at }) => verifiedWriteAt != null && at < verifiedWriteAt,
   );
   const observedStart = findOutageStart(operation, userObservations, watchRecords.placements);
@@ -51,7 +51,7 @@ export function measureOutage(
   const { since, bound } = outageStart;
   const isUpperBound = bound === 'at-most';
   const observationsInOutage = userObservations.filter(({ at }) => at >= since);
-  const lastDownAt = isUpperBound
+  const lastUnservedAt = isUpperBound
     ? verifiedWriteAt
     : getLastUnservedAt(operation, observationsInOutage, outageStart, verifiedWriteAt, isEndObserved);
   const hiddenSpans =
@@ -61,7 +61,7 @@ export function measureOutage(
     : mergeSpans([
         ...listServedSpans(operation, observationsInOutage, {
           ...outageStart,
-          until: lastDownAt,
+          until: lastUnservedAt,
           unobservedRecoveries,
         }),
         ...hiddenSpans,
@@ -73,7 +73,7 @@ export function measureOutage(
     until: verifiedWriteAt,
     ...splitOutage(
       operation,
-      { since, until: lastDownAt, served: servedSpans },
+      { since, until: lastUnservedAt, servedSpans },
       wasNotifiedInOutage ? watchRecords.notifiedAt : undefined,
     ),
   };
@@ -83,7 +83,7 @@ export function measureOutage(
 export const getTotalOutage_s = ({ noticing_s = 0, deciding_s, approval_s, muster_s }: Outage): number =>
   noticing_s + deciding_s + approval_s + muster_s;
 
-function listObservations(operation: Operation, { placements }: WatchRecords): readonly UsersObserved[] {
+function mergeUserObservations(operation: Operation, { placements }: WatchRecords): readonly UsersObserved[] {
   const wokenWriterObservations = listWokenWriterObservations(operation, placements);
   // The reconciler keeps too little of what it observed to tell a woken writer from none.
   const isSupersededByWokenWriter = ({ at, writer }: UsersObserved): boolean =>
@@ -106,7 +106,7 @@ const isWithinObservationInterval = (from: string, at: string): boolean =>
 /** Returns when the outage began that this move ends. Undefined if it is not known, or if there is none yet. */
 export function findOutageStart(
   operation: Operation,
-  userObservations: readonly UsersObserved[] = listObservations(operation, { placements: [] }),
+  userObservations: readonly UsersObserved[] = mergeUserObservations(operation, { placements: [] }),
   placements: readonly RecordedPlacement[] = [],
 ): OutageStart | undefined {
   const { plan, request } = operation;
@@ -130,11 +130,11 @@ export function findOutageStart(
     if (wereUsersMovedAlready || firstImpactAt === undefined) return undefined;
     // A region that was lost meanwhile may have failed its users before Muster's first change.
     const wasRegionLostMeanwhile = plan.forced && !request.choices.some((choice) => choice.plan.forced);
-    const wasLostWithUsersUnseen =
+    const wasLostWithUsersUnobserved =
       operation.facts.verdict === 'lost' &&
       listUsersObserved(operation).length > 0 &&
       findLastIndexAtOrBefore(firstImpactAt) < 0;
-    if (wasRegionLostMeanwhile || wasLostWithUsersUnseen) return { since: firstImpactAt, bound: 'seen' };
+    if (wasRegionLostMeanwhile || wasLostWithUsersUnobserved) return { since: firstImpactAt, bound: 'seen' };
     const draftAt = userObservations[draftIndex]?.at ?? '';
     return {
       since: getUpperBoundStart(operation, userObservations, placements, { draftAt, firstImpactAt }),
@@ -149,7 +149,7 @@ export function findOutageStart(
     (record, index) =>
       record.placement.at >= since &&
       record.placement.at < (userObservations[outageIndex]?.at ?? '') &&
-      isOtherOutageAfterGap(record, placements[index + 1]),
+      isNewOutageAfterGap(record, placements[index + 1]),
   );
   const firstAfterGap = lastBeforeGap && userObservations.find(({ at }) => at > lastBeforeGap.placement.at);
   if (firstAfterGap !== undefined) return { since: firstAfterGap.at, bound: 'at-least' };
@@ -166,7 +166,7 @@ export function findOutageStart(
 }
 
 /** Users may have been served during a gap of the watch. Only a region that is lost on both sides speaks against that. */
-const isOtherOutageAfterGap = (before: RecordedPlacement, after: RecordedPlacement | undefined): boolean =>
+const isNewOutageAfterGap = (before: RecordedPlacement, after: RecordedPlacement | undefined): boolean =>
   after?.outage?.isUnobservedBefore === true &&
   after.outage.since !== before.outage?.since &&
   !Object.keys(before.lostSince).some((region) => region in after.lostSince);
@@ -259,13 +259,13 @@ function listServedSpans(
 ): readonly TimeSpan[] {
   const [firstImpactAt = until] = listUserImpactTimes(operation);
   const spans: TimeSpan[] = [];
-  let lastDownAt_ms = Date.parse(since);
+  let lastUnservedAt_ms = Date.parse(since);
   let servedFrom_ms: number | undefined;
   const estimateRecovery_ms = (observation: UsersObserved): number => {
     const at_ms = Date.parse(observation.at);
-    if (unobservedRecoveries.includes(observation)) return lastDownAt_ms;
-    if (bound === 'at-least') return Math.max(lastDownAt_ms, at_ms - OBSERVATION_INTERVAL_MS);
-    return observation.at < firstImpactAt ? (lastDownAt_ms + at_ms) / 2 : at_ms;
+    if (unobservedRecoveries.includes(observation)) return lastUnservedAt_ms;
+    if (bound === 'at-least') return Math.max(lastUnservedAt_ms, at_ms - OBSERVATION_INTERVAL_MS);
+    return observation.at < firstImpactAt ? (lastUnservedAt_ms + at_ms) / 2 : at_ms;
   };
   for (const observation of userObservations) {
     if (!isOutage(observation)) {
@@ -274,7 +274,7 @@ function listServedSpans(
     }
     const at_ms = Date.parse(observation.at);
     if (servedFrom_ms !== undefined) spans.push({ from_ms: servedFrom_ms, to_ms: at_ms });
-    [servedFrom_ms, lastDownAt_ms] = [undefined, at_ms];
+    [servedFrom_ms, lastUnservedAt_ms] = [undefined, at_ms];
   }
   return servedFrom_ms === undefined ? spans : [...spans, { from_ms: servedFrom_ms, to_ms: Date.parse(until) }];
 }
@@ -285,12 +285,16 @@ function listServedSpans(
  */
 function splitOutage(
   { request: { requestedAt }, rounds }: Operation,
-  { since, until, served }: { readonly since: string; readonly until: string; readonly served: readonly TimeSpan[] },
+  {
+    since,
+    until,
+    servedSpans,
+  }: { readonly since: string; readonly until: string; readonly servedSpans: readonly TimeSpan[] },
   notifiedAt: string | undefined,
 ): Pick<Outage, 'noticing_s' | 'deciding_s' | 'approval_s' | 'muster_s'> {
   const getDowntimeUntil_s = (at: string): number => {
     const at_ms = clampTime_ms(at, since, until);
-    const served_ms = served.reduce(
+    const served_ms = servedSpans.reduce(
       (sum_ms, span) => sum_ms + Math.max(0, Math.min(at_ms, span.to_ms) - Math.max(span.from_ms, Date.parse(since))),
       0,
     );
@@ -313,5 +317,5 @@ function splitOutage(
   };
 }
 
-const clampTime_ms = (at: string, low: string, high: string): number =>
-  Date.parse(at < low ? low : at > high ? high : at);
+const clampTime_ms = (at: string, earliest: string, latest: string): number =>
+  Date.parse(at < earliest ? earliest : at > latest ? latest : at);

@@ -19,11 +19,11 @@ export function getUpperBoundStart(
   );
   const possibleStarts = [
     earlierOutageObservation && getEarliestStartSinceServed(earlierOutageObservation.at, userObservations),
-    getLastSurelyServedAt(operation, userObservations, placements, firstImpactAt),
-    operation.steps.get('promote-database')?.cancelled?.firstCalledAt,
+    getLastCertainlyServedAt(operation, userObservations, placements, firstImpactAt),
+    operation.steps.get('promote-database')?.lastCancellation?.firstCalledAt,
     operation.plan.forced ? findUnobservedSince(userObservations, placements, firstImpactAt) : undefined,
   ];
-  return getEarliest(firstImpactAt, possibleStarts);
+  return getEarliestTime(firstImpactAt, possibleStarts);
 }
 
 /** Returns the time between the end of an earlier outage and Muster's first change, which an upper bound leaves out. */
@@ -33,11 +33,11 @@ export function listCertainlyServedSpans(
   placements: readonly RecordedPlacement[],
 ): readonly TimeSpan[] {
   const [firstImpactAt = ''] = listUserImpactTimes(operation);
-  const cancelledAt = operation.steps.get('promote-database')?.cancelled?.at ?? '';
+  const cancelledAt = operation.steps.get('promote-database')?.lastCancellation?.at ?? '';
   const observationsBeforeImpact = userObservations.filter(({ at }) => at > cancelledAt && at < firstImpactAt);
   const recovery = observationsBeforeImpact[observationsBeforeImpact.findLastIndex(isOutage) + 1];
   if (recovery === undefined) return [];
-  const servedAt = getLastSurelyServedAt(operation, userObservations, placements, firstImpactAt);
+  const servedAt = getLastCertainlyServedAt(operation, userObservations, placements, firstImpactAt);
   return [{ from_ms: Date.parse(recovery.at), to_ms: Date.parse(servedAt) }];
 }
 
@@ -64,11 +64,11 @@ function getEarliestStartSinceServed(foundAt: string, userObservations: readonly
     : addSeconds(lastServedObservation.at, 0.001);
 }
 
-const getEarliest = (latest: string, times: readonly (string | undefined)[]): string =>
+const getEarliestTime = (latest: string, times: readonly (string | undefined)[]): string =>
   times.reduce<string>((earliest, at) => (at && at < earliest ? at : earliest), latest);
 
 /** Returns the time of Muster's first change, or an earlier one if users may have failed already then. */
-function getLastSurelyServedAt(
+function getLastCertainlyServedAt(
   operation: Operation,
   userObservations: readonly UsersObserved[],
   placements: readonly RecordedPlacement[],
@@ -81,10 +81,10 @@ function getLastSurelyServedAt(
     userObservations.find(
       (users) => users.at >= firstImpactAt && users.at < (stoppingCall?.at ?? '') && isOutage(users),
     )?.at,
-    findUncausedOutageTime(operation, userObservations, firstImpactAt),
+    findUnrelatedOutageTime(operation, userObservations, firstImpactAt),
     findFailureTimeBeforeStop(operation, placements, firstImpactAt),
   ];
-  return getEarliest(
+  return getEarliestTime(
     firstImpactAt,
     failureTimes.map((at) => at && getEarliestStartSinceServed(at, userObservations)),
   );
@@ -94,15 +94,20 @@ function getLastSurelyServedAt(
  * Returns the time of the first observation after Muster's first change, if the old region failed its users then although
  * Muster had only changed DNS. That failure may have begun before the change.
  */
-function findUncausedOutageTime(
+function findUnrelatedOutageTime(
   { plan, steps }: Operation,
   userObservations: readonly UsersObserved[],
   firstImpactAt: string,
 ): string | undefined {
-  const next = userObservations.find(({ at }) => at >= firstImpactAt);
-  if (next === undefined || !next.routedTo.includes(plan.from) || next.regions.includes(plan.from)) return undefined;
+  const nextObservation = userObservations.find(({ at }) => at >= firstImpactAt);
+  if (
+    nextObservation === undefined ||
+    !nextObservation.routedTo.includes(plan.from) ||
+    nextObservation.regions.includes(plan.from)
+  )
+    return undefined;
   const isOnlyDnsChanged = steps.get('switch-traffic')?.acts[0]?.at === firstImpactAt;
-  return isOnlyDnsChanged && isOutage(next) ? next.at : undefined;
+  return isOnlyDnsChanged && isOutage(nextObservation) ? nextObservation.at : undefined;
 }
 
 /**

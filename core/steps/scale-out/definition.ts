@@ -28,7 +28,7 @@ export const scaleOut: StepDefinition<'scale-out', ScaleOutData> = {
     'set-capacity:from',
     'suspend-scaling:from',
   ],
-  typicalDuration_s: () => [20, 300],
+  getTypicalDuration_s: () => [20, 300],
   dataSchema: v.object({ bounds: v.array(v.string()) }),
   describe: (plan, app) => {
     if (app.services.length === 0) return notApplicable(NO_SERVICES_REASON);

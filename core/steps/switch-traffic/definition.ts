@@ -24,7 +24,7 @@ export const switchTraffic: StepDefinition<'switch-traffic', TrafficData> = {
   comment: 'Leads users to the region that takes over.',
   side: 'to',
   permissions: ['switch-traffic', 'read-global-cluster', 'read-lock'],
-  typicalDuration_s: () => [30, 120],
+  getTypicalDuration_s: () => [30, 120],
   dataSchema: v.object({
     pinned: v.boolean(),
     recordsLeft: v.optional(v.literal(true)),
@@ -38,7 +38,7 @@ export const switchTraffic: StepDefinition<'switch-traffic', TrafficData> = {
         : describeReversibleStep(trafficMove.region, trafficMove.calls, trafficMove.subject);
     // Without a database, this change decides which region serves.
     return description.applies
-      ? { ...description, irreversible: getMoveRules(plan).decidingStep === 'switch-traffic' }
+      ? { ...description, isIrreversible: getMoveRules(plan).decidingStep === 'switch-traffic' }
       : description;
   },
 };

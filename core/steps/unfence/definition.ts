@@ -13,6 +13,6 @@ export const unfence: StepDefinition<'unfence'> = {
     region: to,
     calls: [],
     note: 'writes to the ledger only; the reconciler starts again what the fence stopped',
-    irreversible: true,
+    isIrreversible: true,
   }),
 };

@@ -51,7 +51,7 @@ const routingControlsCheck: ReadinessCheck = {
     }
     const problems = listArcEndpointProblems(endpoints, responsesBySide);
     const silentEndpoints = problems.filter(({ isRefusal }) => !isRefusal).map(({ endpoint }) => endpoint);
-    const fewEndpointsText = `${silentEndpoints.length} of ${endpoints.length} endpoints of the routing controls do not answer: ${silentEndpoints.join(', ')}`;
+    const silentEndpointsText = `${silentEndpoints.length} of ${endpoints.length} endpoints of the routing controls do not answer: ${silentEndpoints.join(', ')}`;
     return [
       ...(await checkEach([...SIDES.entries()], async ([index, side]) => {
         const bestResponse = pickBestArcResponse(responsesBySide[index] ?? []);
@@ -70,7 +70,7 @@ const routingControlsCheck: ReadinessCheck = {
           : [],
       ),
       ...(silentEndpoints.length > MAX_ENDPOINTS_IN_MAINTENANCE
-        ? [warn('few-endpoints', fewEndpointsText, COMPARE_ARC_ENDPOINTS_FIX)]
+        ? [warn('few-endpoints', silentEndpointsText, COMPARE_ARC_ENDPOINTS_FIX)]
         : []),
     ];
   },
@@ -88,8 +88,8 @@ async function readControlState(
       region: parseArcEndpointRegion(endpoint),
       endpoint,
       input: { RoutingControlArn },
-      answer: ControlStateResponse,
-      missing: {
+      schema: ControlStateResponse,
+      ifMissing: {
         what: `there is no routing control ${RoutingControlArn}`,
         fix: `fix traffic.controls.${side} or traffic.endpoints in muster.yaml`,
       },

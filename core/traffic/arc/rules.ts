@@ -2,7 +2,7 @@ import { normalizeHostName } from '../../aws/alias.ts';
 import type { RecordSetSummary } from '../../aws/record-sets.ts';
 import type { TrafficConfig } from '../../base/config/schema.ts';
 import { SIDES, swapSides } from '../../base/side.ts';
-import { canFailOverByHealth, findRecordSetBlocker, type RecordSetProblem } from '../faults.ts';
+import { canFailOverByHealth, findRecordSetBlocker, type RecordSetProblem } from '../record-set-problems.ts';
 import { NO_NOTICES, type TrafficKind, type TrafficOf } from '../rules.ts';
 
 export type ArcTraffic = TrafficOf<'arc'>;
@@ -32,11 +32,11 @@ export const ARC_STRATEGY: TrafficKind<ArcTraffic> = {
       propagation_s: 60,
       canFailOverWithoutMuster: false,
       canRouteByLocation: true,
-      failback: { fields: {}, notices: [] },
+      failbackExtras: { fields: {}, notices: [] },
       isRoutedHome: null,
       reverseSides: () => reverseArcTraffic(traffic),
       findMoveBlocker: (sets) => findRecordSetBlocker(traffic, sets, listArcRecordSetProblems),
-      movesUsersByItself: (sets) => canFailOverByHealth(traffic, sets),
+      canFailOverWhenHomeStops: (sets) => canFailOverByHealth(traffic, sets),
       listForeignSets: () => [],
       listNotices: () => NO_NOTICES,
     };
@@ -53,11 +53,12 @@ export function listArcRecordSetProblems(
   { home, standby }: TrafficConfig,
   sets: readonly RecordSetSummary[],
 ): readonly RecordSetProblem[] {
-  const findSetTo = ({ target }: TrafficConfig['home']) => sets.find((set) => set.target === normalizeHostName(target));
+  const findSetLeadingTo = ({ target }: TrafficConfig['home']) =>
+    sets.find((set) => set.target === normalizeHostName(target));
   const problems: RecordSetProblem[] = [];
-  if (findSetTo(standby) === undefined)
+  if (findSetLeadingTo(standby) === undefined)
     problems.push({ description: `no record set leads to ${standby.target}`, isBlocking: true });
-  if (findSetTo(home) !== undefined && findSetTo(home)?.healthCheckId === undefined) {
+  if (findSetLeadingTo(home) !== undefined && findSetLeadingTo(home)?.healthCheckId === undefined) {
     const description = `the record set to ${home.target} has no health check, which its routing control would switch off`;
     problems.push({ description, isBlocking: true });
   }

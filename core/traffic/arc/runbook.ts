@@ -23,9 +23,9 @@ export function createArcRunbook(
     commands: [
       `aws route53-recovery-cluster update-routing-control-states ${firstEndpointArgs} --update-routing-control-state-entries RoutingControlArn=${controls[to]},RoutingControlState=On RoutingControlArn=${controls[from]},RoutingControlState=Off`,
     ],
-    troubleshooting: `if a safety rule refuses it, change that rule. Without an answer, use another endpoint: ${otherEndpointArgs.map((endpointArguments) => `\`${endpointArguments}\``).join(', ')}.`,
+    troubleshooting: `if a safety rule refuses it, change that rule. Without an answer, use another endpoint: ${otherEndpointArgs.map((endpointArgs) => `\`${endpointArgs}\``).join(', ')}.`,
     variables: { ON: controls[to], OFF: controls[from], ENDPOINTS: orderedEndpoints.join(' ') },
-    lists: {},
+    loops: {},
     script: bash`
 check_traffic() { :; }
 set_controls() {

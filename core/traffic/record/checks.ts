@@ -54,10 +54,10 @@ const recordSetsCheck: ReadinessCheck = {
     const outcomes = await checkRecordSets(context, {
       runStrategyChecks: async (sets) => {
         // Doctor has no ledger, and sees a promote only in the sets.
-        const leadsHome = sets.some(
+        const isRoutedHome = sets.some(
           ({ target, routing }) => isTargetInSourceRegion(target, traffic) && routing !== 'weight 0',
         );
-        isArmingChecked = !(context.isIntendedInStandby ?? !leadsHome);
+        isArmingChecked = !(context.isIntendedInStandby ?? !isRoutedHome);
         return isArmingChecked ? checkRecordSetsOfArmedApp(traffic, sets) : [];
       },
     });
@@ -85,8 +85,8 @@ export function checkRecordSetsOfArmedApp(
       (set) => set.name === name && set.type === type && !isTargetInSourceRegion(set.target, traffic),
     );
     if (listForeignSets(traffic, fallbacks).length < fallbacks.length) return [];
-    const noFallback = `${name} (${type}) does not fall back to the standby, so Muster never moves it by itself`;
-    return [fail(id, noFallback, "point its second set at the standby's load balancer, or remove 'armed'")];
+    const noFallbackText = `${name} (${type}) does not fall back to the standby, so Muster never moves it by itself`;
+    return [fail(id, noFallbackText, "point its second set at the standby's load balancer, or remove 'armed'")];
   });
 }
 

@@ -7,7 +7,7 @@ import {
 } from '../../aws/record-sets.ts';
 import { swapSides } from '../../base/side.ts';
 import { formatCount } from '../../base/units.ts';
-import { canFailOverByHealth, findMissingRecordProblem } from '../faults.ts';
+import { canFailOverByHealth, findMissingRecordProblem } from '../record-set-problems.ts';
 import type { TrafficFacts, TrafficKind, TrafficNotices, TrafficOf } from '../rules.ts';
 import { findRegionalNameProblem, findUnwritableSetsProblem, isFallbackSet, listForeignSets } from './sets.ts';
 
@@ -30,18 +30,19 @@ export const RECORD_STRATEGY: TrafficKind<RecordTraffic> = {
     propagation_s: 60,
     canFailOverWithoutMuster: true,
     canRouteByLocation: true,
-    failback: { fields: {}, notices: [] },
+    failbackExtras: { fields: {}, notices: [] },
     isRoutedHome: (sets) => sets.some(({ target }) => isTargetInSourceRegion(target, traffic)),
     reverseSides: () => swapSides(traffic),
     findMoveBlocker: (sets) =>
       findMissingRecordProblem(traffic, sets) ??
       findUnwritableSetsProblem(traffic, sets) ??
       findRegionalNameProblem(traffic, sets),
-    movesUsersByItself: (sets) =>
+    canFailOverWhenHomeStops: (sets) =>
       canFailOverByHealth(traffic, sets, (set) => set.evaluatesHealth === true || set.healthCheckId !== undefined),
     listForeignSets: (sets) => listForeignSets(traffic, sets),
     listNotices: (from, to, { recordSets, traffic: observedTraffic }) => {
-      if (recordSets?.known === false) return buildSilentApiNotices(traffic, from, to, observedTraffic, recordSets.why);
+      if (recordSets?.known === false)
+        return buildUnreachableApiNotices(traffic, from, to, observedTraffic, recordSets.why);
       const warnings = listForeignSetWarnings(traffic, to, recordSets?.value ?? []);
       const apiLocation = from === ROUTE_53_REGION ? 'us-east-1, the region being left' : 'us-east-1';
       const notice = `Traffic moves by a Route 53 record change: that control plane is in ${apiLocation}. If it is lost, the change waits: about 60 minutes where the zone has accelerated recovery.`;
@@ -73,7 +74,7 @@ function listForeignSetWarnings(
   });
 }
 
-function buildSilentApiNotices(
+function buildUnreachableApiNotices(
   { routing = 'simple' }: RecordTraffic,
   from: string,
   to: string,

@@ -37,7 +37,7 @@ export function createRecordRunbook(traffic: RecordTraffic, _: ApplicationConfig
       NAMES: listRecordNames(traffic).map(escapeRecordName).join(' '),
       SETS_QUERY: buildRowsQuery(traffic),
     },
-    lists: { each_name: listRecordNames(traffic).map((name) => ({ NAME: escapeRecordName(name) })) },
+    loops: { each_name: listRecordNames(traffic).map((name) => ({ NAME: escapeRecordName(name) })) },
     script: RECORD_SETS_BASH,
   };
 }

@@ -12,7 +12,7 @@ const HealthCheckConfig = v.object({
   FailureThreshold: v.optional(v.number()),
 });
 
-const flagHealthCheckReadiness: ReadinessCheck = {
+const flagHealthReadinessCheck: ReadinessCheck = {
   id: 'health-check',
   title: 'The inverted health check of the strategy `stop`',
   why: 'It is what moves the users once the flag is written: not inverted or switched off, it leaves them in the lost region.',
@@ -77,7 +77,7 @@ const recordSetsCheck: ReadinessCheck = {
     if (traffic.strategy !== 'stop') return [];
     return checkRecordSets(context, {
       listSetProblems: (sets) => listFailoverPairProblems(traffic, sets),
-      fix: `npx muster adopt-record ${context.name}, which makes the failover pair`,
+      fix: `npx muster adopt-record ${context.appName}, which makes the failover pair`,
       runStrategyChecks: (sets) => checkCalculatedHealthCheck(context, traffic, sets),
     });
   },
@@ -123,13 +123,17 @@ const flagBucketCheck: ReadinessCheck = {
     const { bucket } = traffic.flag;
     const label = `flag bucket ${bucket}`;
     const fix = `create it in ${region}, or fix traffic.flag.bucket`;
-    const request = { region, input: { Bucket: bucket }, missing: { what: `there is no ${label} in ${region}`, fix } };
+    const request = {
+      region,
+      input: { Bucket: bucket },
+      ifMissing: { what: `there is no ${label} in ${region}`, fix },
+    };
     const schema = v.object({ Status: v.optional(v.string()) });
-    await read({ action: 's3:ListBucket', ...request, answer: schema });
-    const { Status } = await read({ action: 's3:GetBucketVersioning', ...request, answer: schema });
+    await read({ action: 's3:ListBucket', ...request, schema });
+    const { Status } = await read({ action: 's3:GetBucketVersioning', ...request, schema });
     if (Status === 'Enabled') return [pass(`${label} is in ${region} and keeps versions`)];
     return [warn(`unversioned ${bucket}`, `${label} keeps no versions`, 'enable versioning')];
   },
 };
 
-export const STOP_CHECKS: readonly ReadinessCheck[] = [recordSetsCheck, flagHealthCheckReadiness, flagBucketCheck];
+export const STOP_CHECKS: readonly ReadinessCheck[] = [recordSetsCheck, flagHealthReadinessCheck, flagBucketCheck];

@@ -1,7 +1,7 @@
 import { listAddressTypes, listRecordNames, normalizeHostName } from '../../aws/alias.ts';
 import { isSameRecordSet, withRecordTarget } from '../../aws/record-moves.ts';
 import { formatRecordSet, type RecordSet, type RecordSetSummary, summarizeRecordSet } from '../../aws/record-sets.ts';
-import type { RecordSetProblem } from '../faults.ts';
+import type { RecordSetProblem } from '../record-set-problems.ts';
 import type { TrafficOf } from '../rules.ts';
 
 export type StopTraffic = TrafficOf<'stop'>;
@@ -77,8 +77,8 @@ function findPairBlocker(sets: readonly RecordSet[], traffic: StopTraffic): stri
   if (foreignSets.length > 0) {
     return `the pair would replace ${formatSets(foreignSets)}, which is no load balancer of muster.yaml. Correct traffic.home.target, change that set first, or use the strategy record`;
   }
-  const isFallbackSet = ({ Failover, Weight }: RecordSet): boolean => Failover === 'SECONDARY' || Weight === 0;
-  return nonHomeSets.length > 0 && homeSets.every(isFallbackSet)
+  const isLastResort = ({ Failover, Weight }: RecordSet): boolean => Failover === 'SECONDARY' || Weight === 0;
+  return nonHomeSets.length > 0 && homeSets.every(isLastResort)
     ? `users are in the standby (${formatSets(nonHomeSets)}), and the pair would send them home. Run \`/dr failback\` first`
     : undefined;
 }

@@ -1,6 +1,6 @@
 import type { Config } from '../../base/config/schema.ts';
 import { swapSides } from '../../base/side.ts';
-import { canFailOverByHealth, findRecordSetBlocker } from '../faults.ts';
+import { canFailOverByHealth, findRecordSetBlocker } from '../record-set-problems.ts';
 import { NO_NOTICES, type TrafficKind } from '../rules.ts';
 import { listFailoverPairProblems, type StopTraffic } from './pair.ts';
 
@@ -36,11 +36,11 @@ export const STOP_STRATEGY: TrafficKind<StopTraffic> = {
       propagation_s: traffic.interval_s * traffic.threshold,
       canFailOverWithoutMuster: homeCheckId !== undefined,
       canRouteByLocation: false,
-      failback: { fields: { flag: 'lifted' }, notices: [UNPIN_NOTICE] },
+      failbackExtras: { fields: { flag: 'lifted' }, notices: [UNPIN_NOTICE] },
       isRoutedHome: null,
       reverseSides: () => swapSides(traffic),
       findMoveBlocker: (sets) => findRecordSetBlocker(traffic, sets, listFailoverPairProblems),
-      movesUsersByItself: (sets) => homeCheckId !== undefined || canFailOverByHealth(traffic, sets),
+      canFailOverWhenHomeStops: (sets) => homeCheckId !== undefined || canFailOverByHealth(traffic, sets),
       listForeignSets: () => [],
       listNotices: () => NO_NOTICES,
     };

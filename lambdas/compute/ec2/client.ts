@@ -34,7 +34,7 @@ export function createEc2Client(
   const { group: AutoScalingGroupName, targetGroupArn } = service[side];
 
   const observe: ComputeClient['observe'] = async (scope) => {
-    const { told: readPart, unreadParts } = createServicePartReader(scope);
+    const { readPart, getUnreadParts } = createServicePartReader(scope);
     const [answer, targets] = await Promise.all([
       autoScaling.send(new DescribeAutoScalingGroupsCommand({ AutoScalingGroupNames: [AutoScalingGroupName] })),
       scope === 'left' || targetGroupArn === undefined
@@ -62,18 +62,20 @@ export function createEc2Client(
         countCapacityUnits(
           listHealthyTargetIds(targets).map((id) => instances.find((instance) => instance.InstanceId === id)),
         ),
-      ...unreadParts(),
+      ...getUnreadParts(),
     };
   };
 
   const set: ComputeClient['set'] = async (capacity) => {
     const { suspended } = capacity;
-    const toSuspend = AUTO_SCALING_PROCESSES.filter((name) => suspended?.includes(name) === true);
-    const toResume = AUTO_SCALING_PROCESSES.filter((name) => suspended?.includes(name) === false);
+    const processesToSuspend = AUTO_SCALING_PROCESSES.filter((name) => suspended?.includes(name) === true);
+    const processesToResume = AUTO_SCALING_PROCESSES.filter((name) => suspended?.includes(name) === false);
     // Name the processes in both calls, because an empty list means all of them. Suspend what would undo the change
     // before it, and resume the rest afterwards.
-    if (toSuspend.length > 0)
-      await autoScaling.send(new SuspendProcessesCommand({ AutoScalingGroupName, ScalingProcesses: toSuspend }));
+    if (processesToSuspend.length > 0)
+      await autoScaling.send(
+        new SuspendProcessesCommand({ AutoScalingGroupName, ScalingProcesses: processesToSuspend }),
+      );
     await autoScaling.send(
       new UpdateAutoScalingGroupCommand({
         AutoScalingGroupName,
@@ -82,8 +84,8 @@ export function createEc2Client(
         DesiredCapacity: capacity.desired,
       }),
     );
-    if (toResume.length > 0)
-      await autoScaling.send(new ResumeProcessesCommand({ AutoScalingGroupName, ScalingProcesses: toResume }));
+    if (processesToResume.length > 0)
+      await autoScaling.send(new ResumeProcessesCommand({ AutoScalingGroupName, ScalingProcesses: processesToResume }));
   };
 
   return {
@@ -94,7 +96,7 @@ export function createEc2Client(
     setBounds: async ({ min, max }) => {
       await autoScaling.send(new UpdateAutoScalingGroupCommand({ AutoScalingGroupName, MinSize: min, MaxSize: max }));
     },
-    listSchedules: async () => {
+    listScheduledActions: async () => {
       const answer = await autoScaling.send(new DescribeScheduledActionsCommand({ AutoScalingGroupName }));
       return (answer.ScheduledUpdateGroupActions ?? []).map((action) => parseAsgScheduledAction(service.name, action));
     },

@@ -32,7 +32,7 @@ export function createEcsClient(
     [];
 
   const observe: ComputeClient['observe'] = async (scope, previous) => {
-    const { told: readPart, unreadParts } = createServicePartReader(scope);
+    const { readPart, getUnreadParts } = createServicePartReader(scope);
     const [services, scalableTarget] = await Promise.all([
       describeServices([serviceRef.service]),
       previous === undefined || previous.unreadParts?.bounds !== undefined
@@ -55,7 +55,7 @@ export function createEcsClient(
     };
     if (previous !== undefined && previous.unreadParts?.bounds === undefined) {
       const { unreadParts: _, ...previousFields } = previous;
-      return { ...previousFields, ...counts, ...unreadParts() };
+      return { ...previousFields, ...counts, ...getUnreadParts() };
     }
     return {
       name: service.name,
@@ -65,13 +65,13 @@ export function createEcsClient(
       ...counts,
       ...(ecsService.schedulingStrategy === 'DAEMON' ? { isDaemon: true } : {}),
       ...(scalableTarget === undefined ? {} : { suspended: listSuspendedFlags(scalableTarget.SuspendedState) }),
-      ...unreadParts(),
+      ...getUnreadParts(),
     };
   };
 
   const set: ComputeClient['set'] = async (capacity) => {
     // Set the bounds first, in both directions. Scaling undoes a desired count outside them.
-    const [bounds] = await Promise.allSettled([scaling.setBounds(serviceRef, capacity)]);
+    const [boundsResult] = await Promise.allSettled([scaling.setBounds(serviceRef, capacity)]);
     // Tasks start and stop without them, and the next look shows that they are missing.
     await ecs.send(
       new UpdateServiceCommand({
@@ -80,7 +80,8 @@ export function createEcsClient(
         desiredCount: capacity.desired,
       }),
     );
-    if (bounds.status === 'rejected') throw Object.assign(bounds.reason as Error, { lacksOnlyBounds: true });
+    if (boundsResult.status === 'rejected')
+      throw Object.assign(boundsResult.reason as Error, { lacksOnlyBounds: true });
   };
 
   const observeCounts = async (names: readonly string[]): Promise<readonly (ServiceObserved | Error)[]> => {
@@ -115,8 +116,8 @@ export function createEcsClient(
     },
     set,
     setBounds: (bounds) => scaling.setBounds(serviceRef, bounds),
-    listSchedules: async () =>
-      (await scaling.listSchedules(serviceRef)).map((action) => parseEcsScheduledAction(service.name, action)),
+    listScheduledActions: async () =>
+      (await scaling.listScheduledActions(serviceRef)).map((action) => parseEcsScheduledAction(service.name, action)),
     listActivities: (max) => scaling.listActivities(serviceRef, max),
   };
 }

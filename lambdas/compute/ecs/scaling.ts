@@ -24,7 +24,7 @@ export interface EcsScalingClient {
   describeTarget(serviceRef: EcsServiceRef): Promise<ScalableTarget | undefined>;
   /** Does nothing where the capacity names no bounds. */
   setBounds(serviceRef: EcsServiceRef, capacity: Omit<Capacity, 'desired'>): Promise<void>;
-  listSchedules(serviceRef: EcsServiceRef): Promise<readonly ScheduledAction[]>;
+  listScheduledActions(serviceRef: EcsServiceRef): Promise<readonly ScheduledAction[]>;
   /** Newest first. */
   listActivities(serviceRef: EcsServiceRef, maxResults: number): Promise<readonly ScalingActivity[]>;
 }
@@ -54,7 +54,7 @@ export function createEcsScalingClient(region: string, clientOptions: ClientOpti
         }),
       );
     },
-    listSchedules: async (serviceRef) =>
+    listScheduledActions: async (serviceRef) =>
       (await scaling.send(new DescribeScheduledActionsCommand(toScalableDimension(serviceRef)))).ScheduledActions ?? [],
     listActivities: async (serviceRef, MaxResults) =>
       (await scaling.send(new DescribeScalingActivitiesCommand({ ...toScalableDimension(serviceRef), MaxResults })))

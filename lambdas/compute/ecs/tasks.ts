@@ -61,7 +61,7 @@ export function createEcsTaskClient(
             : [
                 {
                   arn: task.taskArn,
-                  running: task.lastStatus === 'RUNNING',
+                  isRunning: task.lastStatus === 'RUNNING',
                   startedAt_ms: task.startedAt?.getTime(),
                 },
               ],

@@ -6,7 +6,7 @@ import { getRdsClient } from '../../aws/rds.ts';
 import type { ClientOptions } from '../../base/clients.ts';
 import { toCallFailure } from '../../base/errors.ts';
 import type { AddedInstanceClient } from '../database-client.ts';
-import { createAuroraRegionClient } from './database.ts';
+import { createAuroraRegionClient } from './region-client.ts';
 
 export function createAddedInstanceClient(
   database: AuroraConfig,

@@ -9,8 +9,8 @@ import type { SeriesSelector } from '../../aws/series.ts';
 import type { ClientOptions } from '../../base/clients.ts';
 import { tryCall } from '../../base/errors.ts';
 import type { DatabaseBatches, DatabaseClient } from '../database-client.ts';
-import { createAuroraRegionClient, observeAuroraDatabase } from './database.ts';
-import { getBatchedAuroraReader } from './fleet.ts';
+import { getBatchedAuroraReader } from './batched-reader.ts';
+import { createAuroraRegionClient, observeAuroraDatabase } from './region-client.ts';
 
 export function createAuroraClient(
   database: AuroraConfig,
@@ -100,7 +100,7 @@ function createLagMetric(
   };
   const fix = `check the instances of ${standby}, and the load of the writer`;
   return {
-    series: [selector, { ...selector, otherDimensions: ['SourceRegion'] }],
+    selectors: [selector, { ...selector, otherDimensions: ['SourceRegion'] }],
     evaluate: async (lagSeries, clientOptions) => {
       const points = lagSeries.flat(2).toSorted((a, b) => a.age_s - b.age_s);
       const [newest, previous] = points;

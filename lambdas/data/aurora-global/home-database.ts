@@ -4,7 +4,7 @@ import { getRdsClient, ignoreRdsNotFound } from '../../aws/rds.ts';
 import { readMetricSeries } from '../../aws/series.ts';
 import type { ClientOptions } from '../../base/clients.ts';
 import type { ClusterDetails } from '../database-client.ts';
-import { describeClusterAndInstances, toClusterObservation } from './database.ts';
+import { describeClusterAndInstances, toClusterObservation } from './region-client.ts';
 import { toDatabaseShape } from './shape.ts';
 
 /** Returns undefined if there is none by that name. */
@@ -13,13 +13,13 @@ export async function describeClusterDetails(
   options: ClientOptions,
   name: string,
 ): Promise<ClusterDetails | undefined> {
-  const described = await ignoreRdsNotFound(
+  const clusterAndInstances = await ignoreRdsNotFound(
     'DBCluster',
     describeClusterAndInstances(getRdsClient(region, options), name),
   );
-  if (described === undefined) return undefined;
-  const [cluster = {}, members] = described;
-  const { arn, id = '', status, memberOf, instances } = toClusterObservation(region, name, cluster, members);
+  if (clusterAndInstances === undefined) return undefined;
+  const [cluster = {}, dbInstances] = clusterAndInstances;
+  const { arn, id = '', status, memberOf, instances } = toClusterObservation(region, name, cluster, dbInstances);
   const [hasDeletionProtection, encrypted] = [cluster.DeletionProtection === true, cluster.StorageEncrypted === true];
   return {
     arn,
@@ -29,7 +29,7 @@ export async function describeClusterDetails(
     hasDeletionProtection,
     encrypted,
     instances,
-    shape: toDatabaseShape(cluster, members),
+    shape: toDatabaseShape(cluster, dbInstances),
   };
 }
 

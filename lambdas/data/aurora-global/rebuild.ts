@@ -35,8 +35,8 @@ import type {
   RebuildDecision,
 } from '../database-client.ts';
 import { readSnapshotKeyState } from '../snapshots.ts';
-import { createAuroraRegionClient } from './database.ts';
 import { describeClusterDetails, readConnectionCounts } from './home-database.ts';
+import { createAuroraRegionClient } from './region-client.ts';
 import { createClusterSnapshotClient } from './snapshots.ts';
 
 export function createAuroraRebuildClient(
@@ -58,7 +58,7 @@ export function createAuroraRebuildClient(
     observeSnapshot: snapshotClient.find,
     observeKeyState: (snapshot) => readSnapshotKeyState(app.home, clientOptions, snapshot),
     takeSnapshot: (id, operation) => snapshotClient.create(homeDatabaseName, id, operation),
-    findRebuildObstacle: async ({ instances, shape }, version, deployedConfig) => {
+    findRebuildBlocker: async ({ instances, shape }, version, deployedConfig) => {
       if (deployedConfig?.kind === 'aurora-global') {
         const undeletableInstanceIds = listUnpermittedInstances(
           deployedConfig,

@@ -14,7 +14,7 @@ import {
 import { getRdsClient, ignoreRdsNotFound } from '../../aws/rds.ts';
 import type { ClientOptions } from '../../base/clients.ts';
 import { toSnapshotObservation } from '../snapshots.ts';
-import { readAllPages } from './database.ts';
+import { readAllPages } from './region-client.ts';
 
 /** The cluster snapshots of one region, as far as Muster has to do with them. */
 export interface ClusterSnapshotClient {

@@ -43,9 +43,9 @@ export async function observeTable(
   name: string,
   { to }: ReplicationDirection,
   clientOptions: ClientOptions,
-  series: Promise<Observed<readonly MetricSeriesList[]>>,
+  pendingSeries: Promise<Observed<readonly MetricSeriesList[]>>,
 ): Promise<TableObserved> {
-  const [table, metrics] = await Promise.all([tryCall(describeTable(to, clientOptions, name)), series]);
+  const [table, metrics] = await Promise.all([tryCall(describeTable(to, clientOptions, name)), pendingSeries]);
   return {
     kind: 'dynamodb-table',
     name,

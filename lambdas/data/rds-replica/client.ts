@@ -119,7 +119,7 @@ export function createReplicaClient(database: ReplicaConfig, { home, standby }: 
     const instance = await ignoreRdsNotFound('DBInstance', describeStandbyInstance(orientedApp, options));
     const membership = instance && toMembership(orientedApp, instance);
     const [writer, follower] = membership?.members ?? [];
-    if (membership === undefined || writer?.region !== region || follower === undefined || !options.bestEffort)
+    if (membership === undefined || writer?.region !== region || follower === undefined || !options.isBestEffort)
       return membership;
     // Only a replica's own region says whether it replicates.
     const followerResult = await tryCall(describeStandbyInstance(reverseReplicaApp(orientedApp), options));
@@ -168,7 +168,7 @@ export function createReplicaClient(database: ReplicaConfig, { home, standby }: 
         ? undefined
         : { says: `${database.standby}: ${says}`, fix, ...(problem?.isNew && { isNew: true }) };
     },
-    // The verdict on the lag depends on the engine, so `findDisconnection` reads both.
+    // The verdict on the lag depends on the engine, so `findReplicationFault` reads both.
     lagMetrics: [],
   };
 }

@@ -40,7 +40,7 @@ export function createReplicaRebuildClient(
         instance.StorageEncrypted === true,
       ];
       const otherReplicas = instance.ReadReplicaDBInstanceIdentifiers?.filter(
-        (other) => !isInstanceArnOfSide(app, 'standby', other),
+        (replicaId) => !isInstanceArnOfSide(app, 'standby', replicaId),
       );
       const memberOf = findReplicationSourceArn(instance);
       return {
@@ -73,7 +73,7 @@ export function createReplicaRebuildClient(
       const Tags = [{ Key: OPERATION_TAG, Value: operation }];
       await rds.send(new CreateDBSnapshotCommand({ DBInstanceIdentifier, DBSnapshotIdentifier, Tags }));
     },
-    findRebuildObstacle: async ({ otherReplicas = [], memberOf, shape }, version) => {
+    findRebuildBlocker: async ({ otherReplicas = [], memberOf, shape }, version) => {
       if (memberOf !== undefined) return `${homeDatabaseName} is a read replica now. Check who created it`;
       // RDS would promote each of them to a writer.
       if (otherReplicas.length > 0)

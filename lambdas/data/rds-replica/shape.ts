@@ -9,13 +9,13 @@ export function toReplicaShape(dbInstance: DBInstance): DatabaseShape {
   const parameterGroup = dbInstance.DBParameterGroups?.[0]?.DBParameterGroupName ?? 'default.';
   const optionGroup = dbInstance.OptionGroupMemberships?.[0]?.OptionGroupName ?? 'default:';
   // Of these engines only MySQL takes a parameter group (API reference, CreateDBInstanceReadReplica).
-  const takesParameterGroup = Engine === 'mysql';
+  const canSetParameterGroup = Engine === 'mysql';
   const instanceSettings = {
     DBInstanceClass: dbInstance.DBInstanceClass,
     MultiAZ: dbInstance.MultiAZ,
     Port: dbInstance.Endpoint?.Port,
     VpcSecurityGroupIds: listSecurityGroupIds(dbInstance.VpcSecurityGroups),
-    DBParameterGroupName: takesParameterGroup ? parameterGroup : undefined,
+    DBParameterGroupName: canSetParameterGroup ? parameterGroup : undefined,
     OptionGroupName: optionGroup.startsWith('default:') ? undefined : optionGroup,
     PubliclyAccessible: dbInstance.PubliclyAccessible,
     AutoMinorVersionUpgrade: dbInstance.AutoMinorVersionUpgrade,
@@ -36,7 +36,7 @@ export function toReplicaShape(dbInstance: DBInstance): DatabaseShape {
     cluster: withoutEmptyValues({ Engine, DBSubnetGroupName, KmsKeyId, BackupRetentionPeriod }),
     instances: [withoutEmptyValues(instanceSettings)],
     left: [
-      ...(takesParameterGroup || parameterGroup.startsWith('default.')
+      ...(canSetParameterGroup || parameterGroup.startsWith('default.')
         ? []
         : [`the parameter group ${parameterGroup} (aws rds modify-db-instance --db-parameter-group-name)`]),
       ...(dbInstance.AssociatedRoles ?? []).map(

@@ -12,8 +12,8 @@ import {
   secondsSince,
 } from '../../../core/engine/waiting.ts';
 import type { StepDependencies } from './dependencies.ts';
-import { pauseStep, repeatIn, requireOperation, toIsoTime } from './entries.ts';
 import { applyPauseVerdict } from './paused.ts';
+import { pauseStep, repeatIn, requireOperation, toIsoTime } from './step-events.ts';
 
 /**
  * Pauses a step whose function failed more often than Step Functions retries it, and asks people how to go on. The step
@@ -21,7 +21,7 @@ import { applyPauseVerdict } from './paused.ts';
  */
 export async function handleCrash(input: StepInput, deps: StepDependencies): Promise<StepResult> {
   const operation = await requireOperation(deps, input.operation);
-  const now_ms = deps.now_ms();
+  const now_ms = deps.getNow_ms();
   const ageAndRetries = getAgeAndRetries(operation, now_ms);
   const result = await continueAfterCrash(
     input,

@@ -3,10 +3,10 @@ import type { Operation } from '../../../core/engine/operation.ts';
 import type { StepInput, StepResult } from '../../../core/engine/protocol.ts';
 import { getStepElapsed_s, secondsSince } from '../../../core/engine/waiting.ts';
 import { applyPlanToApp } from '../../../core/plan/targets.ts';
-import { findAssumeRoleRefusal } from '../../base/access.ts';
+import { findAssumeRoleRefusal } from '../../base/account-credentials.ts';
 import type { StepDependencies } from './dependencies.ts';
-import { finishStep, pauseStep } from './entries.ts';
 import type { PauseOptions, PreviousObservation, Step, StepContext } from './step.ts';
+import { finishStep, pauseStep } from './step-events.ts';
 
 /** One try of a step to come nearer to its end: it observes, decides and acts, with the operation as the ledger has it. */
 export interface Attempt<Observation, Action, Data> {

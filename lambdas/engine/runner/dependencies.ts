@@ -2,7 +2,7 @@ import type { Dependencies } from '../dependencies.ts';
 import type { ResponseCache } from './response-cache.ts';
 
 export interface StepDependencies extends Dependencies {
-  readonly now_ms: () => number;
+  readonly getNow_ms: () => number;
   /** Returns a UUID that is impossible to guess. */
   readonly createNonce: () => string;
   /** Left out: every poll asks everything again. */
@@ -17,5 +17,5 @@ export interface StepDependencies extends Dependencies {
 export interface PollDependencies extends StepDependencies {
   readonly sleep: (delay_ms: number) => Promise<void>;
   /** From 0 to 1. */
-  readonly random: () => number;
+  readonly getRandom: () => number;
 }

@@ -11,7 +11,6 @@ import { secondsSince } from '../../../core/engine/waiting.ts';
 import { isWriterBackInOldRegion } from '../../../core/engine/writer-back.ts';
 import { toCallFailure } from '../../base/errors.ts';
 import { type Attempt, createStepContext, findAccessBlocker, pauseOrEndUnconfirmed } from './attempt.ts';
-import { appendUnlessEnded, finishStep, repeatIn, requireOperation, STOP_RESULT } from './entries.ts';
 import { findStepInterruption, holdInterruptedStep } from './interruption.ts';
 import { reactToLostRegion } from './lost-region.ts';
 import { withdrawIneffectiveCall, withdrawNoReturn } from './no-return.ts';
@@ -19,6 +18,7 @@ import { observeAndDecide, type StepEvaluation } from './observe.ts';
 import { getNextPollDelay_s, performChanges, wasChangeTried } from './perform.ts';
 import { requestNewApproval, tryCloseRound } from './round.ts';
 import type { Decision, StepContext } from './step.ts';
+import { appendUnlessEnded, finishStep, repeatIn, requireOperation, STOP_RESULT } from './step-events.ts';
 import { holdIfWriterIsBack } from './writer-back.ts';
 
 /** Seconds until a failed check is repeated. The SDK's own retries have already waited before that. */
@@ -72,8 +72,12 @@ export async function runAttempt<Observation, Action, Data>(
       await endUnlimitedWait(attempt, context);
       return repeatIn(RETRY_OBSERVATION_S);
     }
-    const why = findReasonToGiveUp(attempt, context, () => `still not seen after ${formatElapsed(context)}: ${text}`);
-    if (why !== undefined) return pauseOrEndUnconfirmed(attempt, why);
+    const giveUpReason = findReasonToGiveUp(
+      attempt,
+      context,
+      () => `still not seen after ${formatElapsed(context)}: ${text}`,
+    );
+    if (giveUpReason !== undefined) return pauseOrEndUnconfirmed(attempt, giveUpReason);
     return repeatIn(getNextPollDelay_s(context));
   }
   const { decision } = evaluation;
@@ -123,7 +127,7 @@ async function applyDecision<Observation, Action, Data>(
     case 'stop':
       return STOP_RESULT;
     case 'change': {
-      if (deps.changeUntil_ms !== undefined && deps.now_ms() > deps.changeUntil_ms) return repeatIn(1);
+      if (deps.changeUntil_ms !== undefined && deps.getNow_ms() > deps.changeUntil_ms) return repeatIn(1);
       if (decision.closesRound !== undefined) {
         const { closesRound, ...change } = decision;
         const reloaded = await tryCloseRound(deps, operation, closesRound);
@@ -182,7 +186,7 @@ async function applyWait<Observation, Action, Data>(
 export const isPastStepLimit = <Observation, Action, Data>(
   { step, operation }: Attempt<Observation, Action, Data>,
   { app, elapsed_s }: StepContext,
-): boolean => elapsed_s >= step.limit_s(app, operation);
+): boolean => elapsed_s >= step.getTimeLimit_s(app, operation);
 
 const isPastStepOrOutageLimit = <Observation, Action, Data>(
   attempt: Attempt<Observation, Action, Data>,
@@ -227,7 +231,7 @@ async function recordProgress<Observation, Action, Data>(
 ): Promise<boolean> {
   if (state === undefined) return false;
   const { id } = step.definition;
-  const now_ms = deps.now_ms();
+  const now_ms = deps.getNow_ms();
   const lastReportedAt = [state.startedAt, state.resumedAt, state.progress?.at]
     .flatMap((at) => at ?? [])
     .sort()

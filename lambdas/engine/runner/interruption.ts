@@ -4,7 +4,7 @@ import type { StepResult } from '../../../core/engine/protocol.ts';
 import { secondsSince } from '../../../core/engine/waiting.ts';
 import { formatReverseCommand } from '../../../core/plan/requests.ts';
 import type { Attempt } from './attempt.ts';
-import { appendUnlessEnded, pauseStep, repeatIn, toIsoTime } from './entries.ts';
+import { appendUnlessEnded, pauseStep, repeatIn, toIsoTime } from './step-events.ts';
 
 /** The reconciler has had two runs by then. */
 const MAX_RECONCILER_WAIT_S = 150;
@@ -17,8 +17,8 @@ export const findStepInterruption = <Observation, Action, Data>({
   step.definition.runsWithoutApproval ? undefined : findUnsettledInterruption(operation, toIsoTime(now_ms));
 
 /** Returns whether the application may be home, or the reconciler has not told in time. */
-export const shouldAskAboutInterruption = ({ endedAt, sign }: Interruption, now_ms: number): boolean =>
-  sign !== undefined || secondsSince(endedAt, now_ms) >= MAX_RECONCILER_WAIT_S;
+export const shouldAskAboutInterruption = ({ endedAt, backHomeEvidence }: Interruption, now_ms: number): boolean =>
+  backHomeEvidence !== undefined || secondsSince(endedAt, now_ms) >= MAX_RECONCILER_WAIT_S;
 
 /**
  * Holds a step of a promote that Muster has lost sight of, until the reconciler has observed where the application is.
@@ -28,7 +28,7 @@ export async function holdInterruptedStep<Observation, Action, Data>(
   { step, deps, operation, now_ms }: Attempt<Observation, Action, Data>,
   interruption: Interruption,
 ): Promise<StepResult> {
-  const { length_s, endedAt, sign } = interruption;
+  const { length_s, endedAt, backHomeEvidence } = interruption;
   const { id } = step.definition;
   const { application, noReturn, plan } = operation;
   const standstillText = `Muster stood still for ${formatDuration(60 * Math.round(length_s / 60))}`;
@@ -37,8 +37,8 @@ export async function holdInterruptedStep<Observation, Action, Data>(
     await appendUnlessEnded(deps, operation, { type: 'step-looked', by: `step:${id}`, data });
   }
   if (!shouldAskAboutInterruption(interruption, now_ms)) return repeatIn(5);
-  const observationText = sign ?? `cannot see where ${application} is`;
-  const wayOut = noReturn === undefined ? 'press Abort' : `type ${formatReverseCommand(plan)}`;
-  const why = `${standstillText}, and ${observationText}. If people have brought ${application} back to ${plan.from}, such as with force-home.sh, ${wayOut}. If no one has, Retry continues the move to ${plan.to}`;
+  const observationText = backHomeEvidence ?? `cannot see where ${application} is`;
+  const advice = noReturn === undefined ? 'press Abort' : `type ${formatReverseCommand(plan)}`;
+  const why = `${standstillText}, and ${observationText}. If people have brought ${application} back to ${plan.from}, such as with force-home.sh, ${advice}. If no one has, Retry continues the move to ${plan.to}`;
   return pauseStep(deps, operation, id, why, now_ms, { isAfterInterruption: true });
 }

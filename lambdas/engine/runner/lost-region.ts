@@ -3,9 +3,9 @@ import type { Operation } from '../../../core/engine/operation.ts';
 import type { StepResult } from '../../../core/engine/protocol.ts';
 import { secondsSince } from '../../../core/engine/waiting.ts';
 import type { Attempt } from './attempt.ts';
-import { pauseStep } from './entries.ts';
 import { replanAndAsk } from './round.ts';
 import type { StepContext } from './step.ts';
+import { pauseStep } from './step-events.ts';
 
 /** People who press Retry may know better. The step then tries for so long before it pauses again. */
 const GRACE_AFTER_RETRY_S = 120;
@@ -35,8 +35,8 @@ export async function reactToLostRegion<Observation, Action, Data>(
 function formatLostTargetAdvice(operation: Operation): string {
   const { application, database, noReturn, plan } = operation;
   if (noReturn === undefined) return `Abort keeps ${application} in ${plan.from}`;
-  const action = `type /dr promote ${application}`;
-  if (hasReachedGoal(operation, 'switch-traffic')) return `Users are sent there, so ${action}`;
-  if (database?.writer === plan.to) return `The writer is there, so ${action}`;
-  return `If users are not served in ${plan.from}, ${action}`;
+  const advice = `type /dr promote ${application}`;
+  if (hasReachedGoal(operation, 'switch-traffic')) return `Users are sent there, so ${advice}`;
+  if (database?.writer === plan.to) return `The writer is there, so ${advice}`;
+  return `If users are not served in ${plan.from}, ${advice}`;
 }

@@ -5,7 +5,7 @@ import { findObservedNoReturn } from '../../../core/engine/no-return.ts';
 import type { Operation } from '../../../core/engine/operation.ts';
 import type { StepId } from '../../../core/engine/steps.ts';
 import type { StepDependencies } from './dependencies.ts';
-import { appendUnlessEnded, requireOperation } from './entries.ts';
+import { appendUnlessEnded, requireOperation } from './step-events.ts';
 
 type NoReturnCause = EventData['no-return']['how'];
 

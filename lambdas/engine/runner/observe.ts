@@ -1,9 +1,9 @@
 import { startWaitBudget, withWaitBudget } from '../../base/deadline.ts';
 import type { Attempt } from './attempt.ts';
 import type { StepDependencies } from './dependencies.ts';
-import { appendUnlessEnded, requireOperation } from './entries.ts';
 import { tryRecordObservedWriterMove } from './no-return.ts';
 import type { Decision, StepContext } from './step.ts';
+import { appendUnlessEnded, requireOperation } from './step-events.ts';
 
 export interface StepEvaluation<Observation, Action, Data> {
   readonly decision: Decision<Action, Data>;
@@ -25,7 +25,7 @@ export async function observeAndDecide<Observation, Action, Data>(
     awaitWithinObserveLimit(step.observe(context, previousObservation), deps),
     pendingStartRecord,
   ]);
-  const events = step.eventsToRecord?.(observation, context) ?? [];
+  const events = step.listEventsToRecord?.(observation, context) ?? [];
   for (const event of events) await appendUnlessEnded(deps, operation, event);
   if (events.length > 0) {
     const reloadedOperation = await requireOperation(deps, operation.id);
@@ -38,12 +38,12 @@ export async function observeAndDecide<Observation, Action, Data>(
 /** Rejects before Lambda ends the function, so that the step can say what it waits for and keep its own limit. */
 async function awaitWithinObserveLimit<Observation>(
   observation: Promise<Observation>,
-  { now_ms, observeUntil_ms }: StepDependencies,
+  { getNow_ms, observeUntil_ms }: StepDependencies,
 ): Promise<Observation> {
   if (observeUntil_ms === undefined) return observation;
   const wrappedObservation = observation.then((value) => ({ value }));
   const result = await withWaitBudget(
-    startWaitBudget(Math.max(0, observeUntil_ms - now_ms())),
+    startWaitBudget(Math.max(0, observeUntil_ms - getNow_ms())),
     wrappedObservation,
     undefined,
   );

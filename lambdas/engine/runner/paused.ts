@@ -7,7 +7,7 @@ import type { StepResult } from '../../../core/engine/protocol.ts';
 import { getStepRules, type StepId } from '../../../core/engine/steps.ts';
 import { getAgeAndRetries, getMinInvocationInterval_s, secondsSince } from '../../../core/engine/waiting.ts';
 import type { StepDependencies } from './dependencies.ts';
-import { DONE_RESULT, finishStep, pauseStep, repeatIn } from './entries.ts';
+import { DONE_RESULT, finishStep, pauseStep, repeatIn } from './step-events.ts';
 
 /** Records people's decision on a paused step, or that the time for a decision is over. */
 export async function applyPauseVerdict(
@@ -24,8 +24,8 @@ export async function applyPauseVerdict(
   }
   const { choice, vote } = verdict;
   const { pause } = operation.steps.get(step) ?? {};
-  if (pause?.isAfterInterruption && choice === 'retry' && isVoteStale(vote.at, operation, deps.now_ms()))
-    return pauseStep(deps, operation, step, pause.why, deps.now_ms(), { isAfterInterruption: true });
+  if (pause?.isAfterInterruption && choice === 'retry' && isVoteStale(vote.at, operation, deps.getNow_ms()))
+    return pauseStep(deps, operation, step, pause.why, deps.getNow_ms(), { isAfterInterruption: true });
   const deciderName = formatNamesById(deps.config, [vote.identity]);
   const completion =
     choice === 'skip'

@@ -11,19 +11,26 @@ import { countAttempts, toCallFailure } from '../../base/errors.ts';
 import { isRetryableRefusal } from '../../base/retryable.ts';
 import { findArmedObjection } from './armed-approval.ts';
 import type { StepDependencies } from './dependencies.ts';
-import { appendUnlessEnded, finishStep, recordStepNote, repeatIn, requireOperation, STOP_RESULT } from './entries.ts';
 import { tryPassNoReturn, wasAnyCallAccepted, withdrawRefusedCall } from './no-return.ts';
 import { askAgainIfApprovalStale, requestNewApproval } from './round.ts';
 import { isOrderedWithAbort, type PauseOptions, type Step, type StepChange, type StepContext } from './step.ts';
+import {
+  appendUnlessEnded,
+  finishStep,
+  recordStepNote,
+  repeatIn,
+  requireOperation,
+  STOP_RESULT,
+} from './step-events.ts';
 import { verifyApprovals } from './verify-votes.ts';
 
-export const CHANGES_ACCEPTED: StepResult = { status: 'again', wait_s: 1 };
+export const CHANGES_ACCEPTED_RESULT: StepResult = { status: 'again', wait_s: 1 };
 
 export const wasChangeTried = <Action>(
   stepChange: StepChange<Action>,
   state: StepState | undefined,
-  since = '',
-): boolean => state?.acts.some((entry) => isSameAct(entry.act, stepChange.act) && entry.at >= since) === true;
+  triedSince = '',
+): boolean => state?.acts.some((entry) => isSameAct(entry.act, stepChange.act) && entry.at >= triedSince) === true;
 
 /** Records the changes of one attempt, makes them in parallel, and records AWS's answers. */
 export async function performChanges<Observation, Action, Data>(
@@ -65,7 +72,7 @@ export async function performChanges<Observation, Action, Data>(
     const failureResult = await handleFailedChange(step, deps, context, stepChange, result.reason, pauseOrEnd);
     if (failureResult !== undefined) return failureResult;
   }
-  if (results.every((result) => result.status === 'fulfilled')) return CHANGES_ACCEPTED;
+  if (results.every((result) => result.status === 'fulfilled')) return CHANGES_ACCEPTED_RESULT;
   // AWS throttled the call, failed or did not answer. The next attempt checks again, and repeats the change if it is
   // still needed.
   return repeatIn(context.elapsed_s < 2 ? 1 : getNextPollDelay_s(context));
@@ -147,7 +154,7 @@ async function handleFailedChange<Observation, Action, Data>(
  * and gives way to an earlier one.
  */
 async function claimRightToPerform<Action>(
-  id: StepId,
+  stepId: StepId,
   deps: StepDependencies,
   { operation, state }: StepContext,
   changes: readonly StepChange<Action>[],
@@ -157,17 +164,17 @@ async function claimRightToPerform<Action>(
   for (const stepChange of changes) {
     if (!isAllowed || !isOrderedWithAbort(stepChange)) continue;
     const isFirstTry = !wasChangeTried(stepChange, state);
-    isAllowed = await tryPassNoReturn(deps, operation, id, stepChange.act, 'called', { isFirstTry });
+    isAllowed = await tryPassNoReturn(deps, operation, stepId, stepChange.act, 'called', { isFirstTry });
   }
   if (isAllowed) return true;
-  const acts = reloadedOperation.steps.get(id)?.acts ?? [];
+  const acts = reloadedOperation.steps.get(stepId)?.acts ?? [];
   for (const stepChange of changes) {
     // If the step ran twice, the other run's change must still be rolled back.
     const isSoleTry =
       isOrderedWithAbort(stepChange) || acts.filter(({ act }) => isSameAct(act, stepChange.act)).length <= 1;
     if (wasChangeTried(stepChange, state) || !isSoleTry) continue;
-    const data = { step: id, act: stepChange.act, error: 'an abort or the end came first', called: false } as const;
-    await appendUnlessEnded(deps, operation, { type: 'step-refused', by: `step:${id}`, data });
+    const data = { step: stepId, act: stepChange.act, error: 'an abort or the end came first', called: false } as const;
+    await appendUnlessEnded(deps, operation, { type: 'step-refused', by: `step:${stepId}`, data });
   }
   return false;
 }

@@ -2,10 +2,10 @@ import type { Operation } from '../../../core/engine/operation.ts';
 import { getLedgerCacheTtl_s, getMinPollInterval_s, getThrottleBackoff_s } from '../../../core/engine/pace.ts';
 import type { StepInput, StepResult } from '../../../core/engine/protocol.ts';
 import type { PollDependencies } from './dependencies.ts';
-import { requireOperation } from './entries.ts';
 import { ResponseCache } from './response-cache.ts';
 import { runStep } from './run.ts';
 import type { PreviousObservation, Step } from './step.ts';
+import { requireOperation } from './step-events.ts';
 
 /** One invocation begins no check and no pause after so long. The longest of either still fits into the function's limit. */
 const MAX_POLLING_MS = 50_000;
@@ -32,24 +32,24 @@ export async function pollStep<Observation, Action, Data>(
   input: StepInput,
   baseDeps: PollDependencies,
 ): Promise<StepResult> {
-  const invokedAt_ms = baseDeps.now_ms();
+  const invokedAt_ms = baseDeps.getNow_ms();
   const deps = {
     ...baseDeps,
-    responseCache: new ResponseCache(baseDeps.now_ms),
+    responseCache: new ResponseCache(baseDeps.getNow_ms),
     observeUntil_ms: invokedAt_ms + OBSERVE_DEADLINE_MS,
   };
-  const isOutOfTime = (): boolean => deps.now_ms() - invokedAt_ms >= MAX_POLLING_MS;
+  const isOutOfTime = (): boolean => deps.getNow_ms() - invokedAt_ms >= MAX_POLLING_MS;
   let ledgerReadAt_ms = 0;
   let cachedOperation: Operation | undefined;
-  let fullObservation: PreviousObservation<Observation> | undefined;
+  let lastFullObservation: PreviousObservation<Observation> | undefined;
   let consecutiveThrottles = 0;
   for (let isFirstPoll = true; ; isFirstPoll = false) {
-    const pollStart_ms = deps.now_ms();
+    const pollStart_ms = deps.getNow_ms();
     const isCachedOperationFresh =
       cachedOperation !== undefined && pollStart_ms - ledgerReadAt_ms < 1000 * getLedgerCacheTtl_s(cachedOperation);
     const previousObservation =
-      fullObservation !== undefined && pollStart_ms - fullObservation.at_ms < OBSERVATION_TTL_MS
-        ? fullObservation
+      lastFullObservation !== undefined && pollStart_ms - lastFullObservation.at_ms < OBSERVATION_TTL_MS
+        ? lastFullObservation
         : undefined;
     const attemptDeps = isFirstPoll ? deps : { ...deps, changeUntil_ms: invokedAt_ms + LAST_CHANGE_START_MS };
     const result = await runStep(step, input, attemptDeps, {
@@ -60,12 +60,12 @@ export async function pollStep<Observation, Action, Data>(
     const { status, wait_s, operation, reusable } = result;
     if (status !== 'again' || operation === undefined) return { status, wait_s };
     cachedOperation = reusable === undefined ? undefined : operation;
-    if (reusable === undefined) fullObservation = undefined;
+    if (reusable === undefined) lastFullObservation = undefined;
     else if (previousObservation === undefined)
-      fullObservation = { observation: reusable.observation, at_ms: pollStart_ms };
+      lastFullObservation = { observation: reusable.observation, at_ms: pollStart_ms };
     // The execution's history limits how soon the next call may come. This call's time counts.
     const reinvokeIn = (desired_s: number): StepResult => {
-      const remaining_s = (result.minInterval_s ?? 1) - (deps.now_ms() - invokedAt_ms) / 1000;
+      const remaining_s = (result.minInterval_s ?? 1) - (deps.getNow_ms() - invokedAt_ms) / 1000;
       return { status, wait_s: Math.max(desired_s, Math.ceil(remaining_s)) };
     };
     if (result.isPaused === true || wait_s > MAX_SLEEP_S) return reinvokeIn(wait_s);
@@ -75,7 +75,7 @@ export async function pollStep<Observation, Action, Data>(
     const throttleDelay_s =
       consecutiveThrottles === 0
         ? 0
-        : getThrottleBackoff_s(consecutiveThrottles, deps.random(), step.pollInterval_s === 1);
+        : getThrottleBackoff_s(consecutiveThrottles, deps.getRandom(), step.pollInterval_s === 1);
     const sleep_s = Math.max(defaultInterval_s, minInterval_s, throttleDelay_s);
     // A slow check leaves no time for the pause.
     if (isOutOfTime()) return reinvokeIn(Math.ceil(sleep_s));
@@ -91,11 +91,11 @@ export async function pollStep<Observation, Action, Data>(
 function getJitteredMinInterval_s<Observation, Action, Data>(
   step: Step<Observation, Action, Data>,
   operation: Operation,
-  { config, random }: PollDependencies,
+  { config, getRandom }: PollDependencies,
 ): number {
   const app = config.applications[operation.application];
-  const minInterval_s = getMinPollInterval_s(operation.inFlight, app === undefined ? 1 : step.callsPerPoll?.(app));
-  return minInterval_s <= 1 ? minInterval_s : minInterval_s * (0.9 + random() / 5);
+  const minInterval_s = getMinPollInterval_s(operation.inFlight, app === undefined ? 1 : step.countCallsPerPoll?.(app));
+  return minInterval_s <= 1 ? minInterval_s : minInterval_s * (0.9 + getRandom() / 5);
 }
 
 /** Sleeps for `maxSleep_s`, or until the ledger has new events. A long pause reads the ledger every `LEDGER_POLL_INTERVAL_S` seconds. */
@@ -104,9 +104,9 @@ async function sleepUntilLedgerChanges(
   operation: Operation,
   deps: PollDependencies,
 ): Promise<void> {
-  const until_ms = deps.now_ms() + 1000 * maxSleep_s;
+  const deadline_ms = deps.getNow_ms() + 1000 * maxSleep_s;
   for (;;) {
-    const remaining_ms = until_ms - deps.now_ms();
+    const remaining_ms = deadline_ms - deps.getNow_ms();
     if (remaining_ms <= 0) return;
     const shouldPollLedger = remaining_ms > 1000 * LEDGER_POLL_INTERVAL_S;
     await deps.sleep(shouldPollLedger ? 1000 * LEDGER_POLL_INTERVAL_S : remaining_ms);

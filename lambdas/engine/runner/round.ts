@@ -10,18 +10,26 @@ import type { StepId } from '../../../core/engine/steps.ts';
 import { CALL_EFFECT_VISIBLE_WITHIN_S, secondsSince } from '../../../core/engine/waiting.ts';
 import { deriveIntent } from '../../../core/plan/intent.ts';
 import { hashPlan, isMove } from '../../../core/plan/plan.ts';
-import { digest } from '../../base/digest.ts';
+import { hashText } from '../../base/digest.ts';
 import { findArmedObjection } from './armed-approval.ts';
 import type { StepDependencies } from './dependencies.ts';
-import { ASK_RESULT, finishStep, pauseStep, recordStepNote, repeatIn, requireOperation, toIsoTime } from './entries.ts';
 import { withdrawIneffectiveCall } from './no-return.ts';
 import type { Step, StepContext } from './step.ts';
+import {
+  ASK_RESULT,
+  finishStep,
+  pauseStep,
+  recordStepNote,
+  repeatIn,
+  requireOperation,
+  toIsoTime,
+} from './step-events.ts';
 
 /** Asks people about this plan, because the present approval no longer covers what has to be done. */
 export async function requestNewApproval(
   deps: StepDependencies,
   operation: Operation,
-  id: StepId,
+  stepId: StepId,
   question: {
     readonly why: string;
     readonly plan: Operation['plan'];
@@ -35,16 +43,16 @@ export async function requestNewApproval(
     return finishStep(
       deps,
       operation,
-      id,
+      stepId,
       'failed',
       `the plan changed a third time (${question.why}): start again with a new plan`,
     );
   }
-  const hash = hashPlan(question.plan, digest);
-  const deadline = toIsoTime(deps.now_ms() + getApprovalRule(operation).expires_minutes * 60_000);
+  const hash = hashPlan(question.plan, hashText);
+  const deadline = toIsoTime(deps.getNow_ms() + getApprovalRule(operation).expires_minutes * 60_000);
   const askedEvent: NewEvent = {
     type: 'approval-asked',
-    by: `step:${id}`,
+    by: `step:${stepId}`,
     data: {
       round: nextRoundNumber,
       planHash: hash,
@@ -63,7 +71,7 @@ export async function requestNewApproval(
       ? undefined
       : askedEvent,
   );
-  return id === 'preflight' ? ASK_RESULT : repeatIn(2);
+  return stepId === 'preflight' ? ASK_RESULT : repeatIn(2);
 }
 
 /** For so long, what `preflight` saw of home also stands for a call on Muster's own approval. */
@@ -82,7 +90,7 @@ export async function askAgainIfApprovalStale<Observation, Action, Data>(
   const { operation, state, now_ms } = context;
   const { id } = step.definition;
   const { outcome, endedAt } = operation.steps.get('preflight') ?? {};
-  const isPreflightRecent = outcome === 'done' && secondsSince(endedAt, deps.now_ms()) <= MAX_PREFLIGHT_AGE_S;
+  const isPreflightRecent = outcome === 'done' && secondsSince(endedAt, deps.getNow_ms()) <= MAX_PREFLIGHT_AGE_S;
   const why =
     findStaleApprovalReason(operation, getApprovalRule(operation).valid_minutes, now_ms) ??
     findRecordedLapse(operation, id)?.why ??
@@ -113,17 +121,17 @@ export async function askAgainIfApprovalStale<Observation, Action, Data>(
 /** A lapse is final for its approval, even if its cause passes. So no try is later than the record. */
 function findRecordedLapse(
   operation: Operation,
-  id: StepId,
+  stepId: StepId,
 ): { readonly why: string; readonly at: string } | undefined {
   const round = findApprovedRound(operation)?.round ?? 0;
   return operation.notes.flatMap(({ step, note, at }) =>
-    step === id && note.kind === 'approval-lapsed' && note.round === round ? [{ why: note.says, at }] : [],
+    step === stepId && note.kind === 'approval-lapsed' && note.round === round ? [{ why: note.says, at }] : [],
   )[0];
 }
 
 /** Returns whether the ledger proves that the step has begun no call since that time. */
-function hadApprovalEndedBy(operation: Operation, id: StepId, at_ms: number): boolean {
-  const lapse = findRecordedLapse(operation, id);
+function hadApprovalEndedBy(operation: Operation, stepId: StepId, at_ms: number): boolean {
+  const lapse = findRecordedLapse(operation, stepId);
   if (lapse !== undefined && Date.parse(lapse.at) <= at_ms) return true;
   return findApprovalExpiry(operation, getApprovalRule(operation).valid_minutes, at_ms) !== undefined;
 }
@@ -178,15 +186,15 @@ export async function replanAndAsk<Observation, Action, Data>(
   if (facts.verdict === 'lost') return requestNewApproval(deps, operation, id, question);
   // The ledger is up to a minute behind. With APIs that answer, the step finds out itself whether it can switch over.
   if (!facts.home?.parts.some(({ part, verdict }) => part === 'controlPlane' && verdict === 'lost')) return undefined;
-  const whyApis = `the AWS APIs in ${lostRegion} still fail, and the planned move needs them`;
-  return requestNewApproval(deps, operation, id, { ...question, why: whyApis });
+  const apiFailureReason = `the AWS APIs in ${lostRegion} still fail, and the planned move needs them`;
+  return requestNewApproval(deps, operation, id, { ...question, why: apiFailureReason });
 }
 
 /** Writes down what the votes say of the round that people are asked in, once. */
 export async function recordRoundDecision(deps: StepDependencies, operation: Operation): Promise<Operation> {
   const openRound = getCurrentRound(operation);
   if (openRound === undefined || openRound.decision !== undefined || operation.ended !== undefined) return operation;
-  const quorum = evaluateQuorum(createBallot(deps.config, operation), openRound, toIsoTime(deps.now_ms()));
+  const quorum = evaluateQuorum(createBallot(deps.config, operation), openRound, toIsoTime(deps.getNow_ms()));
   if (quorum.state === 'pending' || quorum.state === 'aborted') return operation;
   const by = quorum.state === 'expired' ? [] : quorum.by;
   const intentField =
@@ -212,13 +220,13 @@ async function appendRoundDecision(
   decision: Omit<EventData['approval-decided'], 'votes'>,
 ): Promise<Operation> {
   // Read after the votes were counted, so this position covers them all, and perhaps more.
-  const votes = getStreamHead(await deps.ledger.readNewest(deps.ledger.vote(operation.id), 1));
+  const voteStreamHead = getStreamHead(await deps.ledger.readNewest(deps.ledger.vote(operation.id), 1));
   await deps.ledger.append(deps.ledger.op(operation.id), (records) =>
     records.some(({ event: { type, data } }) =>
       type === 'approval-decided' ? data.round === decision.round : type === 'operation-ended',
     )
       ? undefined
-      : { type: 'approval-decided', by: 'muster', data: { ...decision, votes } },
+      : { type: 'approval-decided', by: 'muster', data: { ...decision, votes: voteStreamHead } },
   );
   return requireOperation(deps, operation.id);
 }

@@ -13,10 +13,19 @@ import {
   secondsSince,
 } from '../../../core/engine/waiting.ts';
 import { hashPlan } from '../../../core/plan/plan.ts';
-import { digest } from '../../base/digest.ts';
+import { hashText } from '../../base/digest.ts';
 import { getThrottleCount } from '../../base/errors.ts';
 import { type Attempt, createStepContext } from './attempt.ts';
 import type { StepDependencies } from './dependencies.ts';
+import { type AttemptResult, isPastStepLimit, recordCallAbandonedByAws, runAttempt } from './evaluate.ts';
+import { findStepInterruption, holdInterruptedStep, shouldAskAboutInterruption } from './interruption.ts';
+import { reactToLostRegion } from './lost-region.ts';
+import { tryRecordObservedWriterMove } from './no-return.ts';
+import { observeAndDecide } from './observe.ts';
+import { applyPauseVerdict } from './paused.ts';
+import { CHANGES_ACCEPTED_RESULT } from './perform.ts';
+import { recordRoundDecision } from './round.ts';
+import type { PreviousObservation, Step } from './step.ts';
 import {
   ASK_RESULT,
   DONE_RESULT,
@@ -27,16 +36,7 @@ import {
   requireOperation,
   STOP_RESULT,
   toIsoTime,
-} from './entries.ts';
-import { type AttemptResult, isPastStepLimit, recordCallAbandonedByAws, runAttempt } from './evaluate.ts';
-import { findStepInterruption, holdInterruptedStep, shouldAskAboutInterruption } from './interruption.ts';
-import { reactToLostRegion } from './lost-region.ts';
-import { tryRecordObservedWriterMove } from './no-return.ts';
-import { observeAndDecide } from './observe.ts';
-import { applyPauseVerdict } from './paused.ts';
-import { CHANGES_ACCEPTED } from './perform.ts';
-import { recordRoundDecision } from './round.ts';
-import type { PreviousObservation, Step } from './step.ts';
+} from './step-events.ts';
 import { verifyApprovals } from './verify-votes.ts';
 import { holdIfWriterIsBack } from './writer-back.ts';
 
@@ -66,14 +66,14 @@ export async function runStep<Observation, Action, Data>(
   } = {},
 ): Promise<RunResult<Observation>> {
   const operation = cachedOperation ?? (await recordRoundDecision(deps, await requireOperation(deps, input.operation)));
-  const attempt = { step, input, deps, operation, now_ms: deps.now_ms(), previousObservation };
-  const throttlesBefore = getThrottleCount();
+  const attempt = { step, input, deps, operation, now_ms: deps.getNow_ms(), previousObservation };
+  const initialThrottleCount = getThrottleCount();
   const result = await (cachedOperation === undefined ? runIfAllowed(attempt) : attemptAndRecheck(attempt));
   if (result.status !== 'again') return result;
   return {
     ...result,
     operation,
-    ...(getThrottleCount() > throttlesBefore ? { isThrottled: true } : {}),
+    ...(getThrottleCount() > initialThrottleCount ? { isThrottled: true } : {}),
     // A step that waits for hours by its nature says its own pace.
     minInterval_s:
       result.minInterval_s ??
@@ -98,7 +98,7 @@ async function runIfAllowed<Observation, Action, Data>(
     case 'done':
       return DONE_RESULT;
     case 'stop':
-      if (verdict.isUnproven) await recordStepNote(deps, operation, id, { kind: 'not-approved' });
+      if (verdict.isApprovalMissing) await recordStepNote(deps, operation, id, { kind: 'not-approved' });
       return STOP_RESULT;
     case 'ask':
       return ASK_RESULT;
@@ -140,18 +140,19 @@ async function attemptAndRecheck<Observation, Action, Data>(
   attempt: Attempt<Observation, Action, Data>,
 ): Promise<AttemptResult<Observation>> {
   const result = await runAttempt(attempt);
-  if (result !== CHANGES_ACCEPTED) return result;
+  if (result !== CHANGES_ACCEPTED_RESULT) return result;
   const { step, deps, input } = attempt;
   const operation = await requireOperation(deps, input.operation);
-  const now_ms = deps.now_ms();
-  if (evaluateGate(deps.config, operation, step.definition.id, toIsoTime(now_ms)).do !== 'run') return CHANGES_ACCEPTED;
-  const { reusable: _, ...recheck } = await runAttempt({
+  const now_ms = deps.getNow_ms();
+  if (evaluateGate(deps.config, operation, step.definition.id, toIsoTime(now_ms)).do !== 'run')
+    return CHANGES_ACCEPTED_RESULT;
+  const { reusable: _, ...recheckResult } = await runAttempt({
     ...attempt,
     operation,
     now_ms,
     previousObservation: undefined,
   });
-  return recheck;
+  return recheckResult;
 }
 
 /** Returns whether the plan has the approved hash, and the configuration is the plan's. A step runs with no other. */
@@ -160,7 +161,7 @@ const matchesApprovedPlan = (
   { plan, ...operation }: Operation,
 ): boolean =>
   definition.runsWithoutApproval ||
-  (hashPlan(plan, digest) === operation.planHash && plan.terms === hashTerms(operation.request.terms, digest));
+  (hashPlan(plan, hashText) === operation.planHash && plan.terms === hashTerms(operation.request.terms, hashText));
 
 /**
  * Re-checks a paused step. Returns a result if the problem is resolved or the question is obsolete, otherwise

@@ -142,7 +142,7 @@ export type RefusalHandling = { readonly allowsAbortUntilRetry?: true } & (
 export interface Step<Observation, Action, Data = unknown> {
   readonly definition: StepDefinition<StepId, Data>;
   /** Seconds from its start (or the last Retry) after which it no longer tries on its own. */
-  limit_s(app: ApplicationConfig, operation: Operation): number;
+  getTimeLimit_s(app: ApplicationConfig, operation: Operation): number;
   /**
    * Users may wait for this step. It then ends its wait before its limit (core/engine/outage-limit.ts). After such an early
    * pause it continues its checks until the limit.
@@ -170,7 +170,7 @@ export interface Step<Observation, Action, Data = unknown> {
   /** Returns whether users are served now, for the downtime's bound. Required if a change may stop them. Never rejects. */
   checkUsersServed?(context: StepContext): Promise<boolean>;
   /** Returns what the ledger should know of this observation, whatever the step decides. Pure. */
-  eventsToRecord?(observation: Observation, context: StepContext): readonly NewEvent[];
+  listEventsToRecord?(observation: Observation, context: StepContext): readonly NewEvent[];
   /**
    * Decides how to go on after a refusal. If it is left out or returns undefined, people are asked and see AWS's
    * answer.
@@ -189,7 +189,7 @@ export interface Step<Observation, Action, Data = unknown> {
    */
   readonly pollInterval_s?: number;
   /** Returns the most calls that one check makes to the same API, 1 if left out. Pure. */
-  callsPerPoll?(app: ApplicationConfig): number;
+  countCallsPerPoll?(app: ApplicationConfig): number;
   /** The step continues its checks while it is paused, and ends if the problem resolves itself. */
   readonly pollsWhilePaused?: true;
 }

@@ -5,7 +5,7 @@ import type { StepResult } from '../../../core/engine/protocol.ts';
 import type { StepId } from '../../../core/engine/steps.ts';
 import { toCallFailure } from '../../base/errors.ts';
 import type { StepDependencies } from './dependencies.ts';
-import { pauseStep, recordStepNote, repeatIn, STOP_RESULT } from './entries.ts';
+import { pauseStep, recordStepNote, repeatIn, STOP_RESULT } from './step-events.ts';
 
 const NOT_VERIFIED_NOTE_KIND = 'approvals-not-verified';
 /** Seconds to retry a throttled or silent KMS before people are asked. */
@@ -26,8 +26,8 @@ export async function verifyApprovals(
   const pauseOrStop = async (why: string): Promise<StepResult> =>
     operation.steps.get(step)?.status === 'done' ? STOP_RESULT : pauseStep(deps, operation, step, why, now_ms);
   try {
-    const forgeryProblem = await findForgeryProblem(deps, operation);
-    return forgeryProblem === undefined ? undefined : await pauseOrStop(formatForgery(operation, forgeryProblem));
+    const forgery = await findForgery(deps, operation);
+    return forgery === undefined ? undefined : await pauseOrStop(formatForgery(operation, forgery));
   } catch (error) {
     const { kind, text } = toCallFailure(error);
     const summary = 'KMS does not verify the approvals';
@@ -48,24 +48,24 @@ export async function verifyApprovals(
 }
 
 /** Returns the record that is not as it was signed, or undefined if all are. Throws if KMS does not answer. */
-async function findForgeryProblem(
-  { ledger, config }: StepDependencies,
-  operation: Operation,
-): Promise<string | undefined> {
-  const [events = [], votes = []] = await ledger.readAll([ledger.op(operation.id), ledger.vote(operation.id)]);
-  const fault = findEvidenceFault({ events, votes });
+async function findForgery({ ledger, config }: StepDependencies, operation: Operation): Promise<string | undefined> {
+  const [opRecords = [], voteRecords = []] = await ledger.readAll([ledger.op(operation.id), ledger.vote(operation.id)]);
+  const fault = findEvidenceFault({ opRecords, voteRecords });
   if (fault !== undefined) return fault;
   const round = findApprovedRound(operation)?.round ?? 0;
-  const records = listApprovalRecords({ events, votes }, round);
-  const genuineFlags = await Promise.all(records.map((record) => ledger.isGenuine(record)));
+  const records = listApprovalRecords({ opRecords, voteRecords }, round);
+  const genuineFlags = await Promise.all(records.map((record) => ledger.hasValidMac(record)));
   const forgedEvent = records.find((_, index) => genuineFlags[index] !== true)?.event;
   if (forgedEvent !== undefined)
     return `${forgedEvent.stream}: event ${forgedEvent.seq} was not signed with Muster's key`;
-  const selectFrom = (list: readonly LedgerRecord[]) => records.filter((record) => list.includes(record));
-  return isApprovalProven(config, operation, { events: selectFrom(events), votes: selectFrom(votes) })
+  const selectApprovalsIn = (list: readonly LedgerRecord[]) => records.filter((record) => list.includes(record));
+  return isApprovalProven(config, operation, {
+    opRecords: selectApprovalsIn(opRecords),
+    voteRecords: selectApprovalsIn(voteRecords),
+  })
     ? undefined
     : `${ledger.vote(operation.id)}: the votes that were signed do not make the quorum for this plan`;
 }
 
-const formatForgery = ({ id }: Operation, faultText: string): string =>
-  `The record of the approvals is not genuine (${faultText}). The ledger may have been changed, so Muster called nothing. Before you press Retry, find out who changed it: run npx muster ledger verify ${id} and call your security team. Abort ends the operation`;
+const formatForgery = ({ id }: Operation, forgery: string): string =>
+  `The record of the approvals is not genuine (${forgery}). The ledger may have been changed, so Muster called nothing. Before you press Retry, find out who changed it: run npx muster ledger verify ${id} and call your security team. Abort ends the operation`;

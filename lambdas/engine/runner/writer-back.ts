@@ -1,9 +1,9 @@
 import type { StepResult } from '../../../core/engine/protocol.ts';
 import { secondsSince } from '../../../core/engine/waiting.ts';
-import { formatWriterBackPause, isVerifying, isWriterBackInOldRegion } from '../../../core/engine/writer-back.ts';
+import { formatWriterBackPauseReason, isVerifying, isWriterBackInOldRegion } from '../../../core/engine/writer-back.ts';
 import type { Attempt } from './attempt.ts';
-import { finishStep, pauseStep, repeatIn } from './entries.ts';
 import { withdrawNoReturn } from './no-return.ts';
+import { finishStep, pauseStep, repeatIn } from './step-events.ts';
 
 /** People may have moved the writer again before they pressed Retry. The reconciler has seen that by then. */
 const RECONCILER_WAIT_S = 90;
@@ -30,7 +30,7 @@ export async function holdIfWriterIsBack<Observation, Action, Data>({
     if (state?.status === 'running' && step.needsDecisionAtLimit?.(operation) === true) return undefined;
     return finishStep(deps, operation, id, 'unconfirmed', `the writer is in ${operation.plan.from} again`);
   }
-  const why = formatWriterBackPause(operation);
+  const why = formatWriterBackPauseReason(operation);
   if (state?.status === 'paused' && state.pause?.why === why) return undefined;
   const isJustRetried = state?.resumedAt !== undefined && secondsSince(state.resumedAt, now_ms) < RECONCILER_WAIT_S;
   if (isJustRetried && state.status !== 'paused') return repeatIn(5);

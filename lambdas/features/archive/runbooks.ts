@@ -1,9 +1,9 @@
 import { PutObjectCommand, S3Client } from '@aws-sdk/client-s3';
 import type { Config } from '../../../core/base/config/schema.ts';
-import { runbookBucketName } from '../../../core/base/names.ts';
+import { getRunbookBucketName } from '../../../core/base/names.ts';
 import { withSlashCommand } from '../../../core/base/slash-command.ts';
 import { renderRunbook } from '../../../core/features/runbook/runbook.ts';
-import { bestEffortRetry, createClientConfig, STANDARD_RETRY } from '../../base/clients.ts';
+import { createBestEffortRetry, createClientConfig, STANDARD_RETRY } from '../../base/clients.ts';
 import { toCallFailure } from '../../base/errors.ts';
 import { logError } from '../../base/log.ts';
 
@@ -24,13 +24,13 @@ export async function exportRunbooks(config: Config, { region, account, prefix }
     for (const bucketRegion of [region, home]) {
       const isMusterRegion = bucketRegion === region;
       const s3 = new S3Client(
-        createClientConfig(bucketRegion, isMusterRegion ? STANDARD_RETRY : bestEffortRetry(5_000)),
+        createClientConfig(bucketRegion, isMusterRegion ? STANDARD_RETRY : createBestEffortRetry(5_000)),
       );
       try {
         for (const { name, text } of renderRunbook(config, application)) {
           await s3.send(
             new PutObjectCommand({
-              Bucket: runbookBucketName(prefix, account, bucketRegion),
+              Bucket: getRunbookBucketName(prefix, account, bucketRegion),
               // Bucket names are global, so a bucket of another account must not get the file.
               ExpectedBucketOwner: account,
               Key: `${application}/${name}`,

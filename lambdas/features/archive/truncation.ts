@@ -60,7 +60,7 @@ async function listStreamTruncations(
 const formatTruncation = (stream: string, newestTableSeq: number): string =>
   `${stream}: events after ${newestTableSeq} are in the archive and not in the table`;
 
-const PARALLEL_STREAMS = 16;
+const MAX_PARALLEL_STREAMS = 16;
 
 /** Returns the same for every stream of this region in the archive, with one read for each. */
 export async function listAllTruncations(deps: ArchiveDependencies, region: string): Promise<readonly string[]> {
@@ -68,8 +68,8 @@ export async function listAllTruncations(deps: ArchiveDependencies, region: stri
   // Placements are too many to list each day, and an operation records those that it relies on.
   for (const kind of STREAM_KINDS.filter((streamKind) => streamKind !== 'placement')) {
     for await (const key of listKeys(deps, `${kind}/${region}/`)) {
-      const [, stream, seq] = /^(.+)\/(\d+)-/.exec(key) ?? [];
-      const streamName = stream?.replaceAll('/', '#') ?? '';
+      const [, folder, seq] = /^(.+)\/(\d+)-/.exec(key) ?? [];
+      const streamName = folder?.replaceAll('/', '#') ?? '';
       // Only valid names became folders, and `parseStream` checks that.
       if (parseStream(streamName) === undefined) continue;
       newestArchivedSeqs.set(
@@ -79,9 +79,9 @@ export async function listAllTruncations(deps: ArchiveDependencies, region: stri
     }
   }
   const problems: string[] = [];
-  const streams = [...newestArchivedSeqs];
-  for (let offset = 0; offset < streams.length; offset += PARALLEL_STREAMS) {
-    const batch = streams.slice(offset, offset + PARALLEL_STREAMS);
+  const seqEntries = [...newestArchivedSeqs];
+  for (let offset = 0; offset < seqEntries.length; offset += MAX_PARALLEL_STREAMS) {
+    const batch = seqEntries.slice(offset, offset + MAX_PARALLEL_STREAMS);
     const newestTableRecords = await Promise.all(batch.map(([stream]) => deps.ledger.readNewest(stream, 1)));
     for (const [index, [stream, seq]] of batch.entries()) {
       const tableSeq = newestTableRecords[index]?.at(-1)?.event.seq ?? 0;

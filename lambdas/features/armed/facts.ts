@@ -18,7 +18,7 @@ export async function readArmedFacts(
 ): Promise<ArmedFacts> {
   const isOlderThanCooldown = ({ request }: Operation): boolean =>
     secondsSince(request.requestedAt, Date.now()) > ARMED_COOLDOWN_S;
-  const [placements, { recent }, locks, readinessHistory, readinessCheckedAt] = await Promise.all([
+  const [placements, { operations: recent }, locks, readinessHistory, readinessCheckedAt] = await Promise.all([
     readPlacements(ledger, application, MAX_WATCH_SAMPLES),
     loadOperationsBackTo(ledger, application, isOlderThanCooldown),
     loadActiveLocks(ledger, application),

@@ -2,7 +2,7 @@ import type { Config } from '../../../core/base/config/schema.ts';
 import { withSlashCommand } from '../../../core/base/slash-command.ts';
 import { hasArmedApplication } from '../../../core/engine/armed.ts';
 import { formatUnattendedPage, listUnattendedWaitKeys } from '../../../core/features/armed/page.ts';
-import { publishPagerMessage } from '../../aws/pages.ts';
+import { publishPagerMessage } from '../../aws/pager.ts';
 import { toCallFailure } from '../../base/errors.ts';
 import { logError } from '../../base/log.ts';
 import { type Ledger, loadOperation } from '../../engine/ledger.ts';
@@ -22,8 +22,8 @@ export async function pageIfArmedPromoteWaits(
       const operation = await loadOperation(ledger, id);
       const waitKeys = operation === undefined ? [] : listUnattendedWaitKeys(operation);
       if (operation === undefined || waitKeys.length === 0) return;
-      const viewStreamRecords = await ledger.read(ledger.view(id));
-      const earlierPages = viewStreamRecords.flatMap(({ event }) => (event.type === 'armed-paged' ? [event.data] : []));
+      const records = await ledger.read(ledger.view(id));
+      const earlierPages = records.flatMap(({ event }) => (event.type === 'armed-paged' ? [event.data] : []));
       if (earlierPages.some((page) => page.keys.some((key) => waitKeys.includes(key)))) return;
       // The incident of the announcement is still open, and a page with its name might notify no one.
       const incidentName = `${id}-waits-${earlierPages.length + 1}`;

@@ -49,7 +49,7 @@ export async function requestArmedPromote(deps: Dependencies, application: strin
   const result = await requestOperation(deps, operation, input, Date.now());
   if (result.kind === 'started') return decision;
   if (result.kind === 'unread') return createArmedHold('locked', 'a person has locked it');
-  return result.holder === undefined
+  return result.lockHolderId === undefined
     ? toHoldFromRefusal(result.refusal)
     : createArmedHold('busy', 'another operation is under way');
 }

@@ -44,7 +44,7 @@ export async function settleVetoWindow(deps: Dependencies, poll: VetoPoll): Prom
         : { type: 'abort-accepted', by: MUSTER_IDENTITY, data };
     });
   }
-  if (round.token !== undefined) await wakeExecution(deps.environment, round.token);
+  if (round.taskToken !== undefined) await wakeExecution(deps.environment, round.taskToken);
 }
 
 /** Returns undefined if the operation has no open veto window, or if it is decided. */

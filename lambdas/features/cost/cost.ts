@@ -4,7 +4,7 @@ import type { Operation } from '../../../core/engine/operation.ts';
 import { getStepData } from '../../../core/engine/step-result.ts';
 import { computeApplicationCost, formatCostReport } from '../../../core/features/cost/cost-message.ts';
 import { leavesHome } from '../../../core/plan/plan.ts';
-import { findDetectedOutage, WATCH_HISTORY_LENGTH } from '../../../core/steps/report/detected-outage.ts';
+import { findDetectedOutage, WATCH_HISTORY_EVENT_COUNT } from '../../../core/steps/report/detected-outage.ts';
 import { findOutageStart } from '../../../core/steps/report/outage.ts';
 import { verify } from '../../../core/steps/verify/definition.ts';
 import { loadRecentOperations } from '../../engine/recent-operations.ts';
@@ -29,12 +29,15 @@ export const queryCost: Query<'cost'> = async function* ({ config, ledger }, { a
 };
 
 async function loadCostHistory(ledger: QueryContext['ledger'], application: string, now: string) {
-  const [records, { recent }] = await Promise.all([
-    ledger.readNewest(ledger.watch(application), WATCH_HISTORY_LENGTH),
+  const [records, { operations }] = await Promise.all([
+    ledger.readNewest(ledger.watch(application), WATCH_HISTORY_EVENT_COUNT),
     loadRecentOperations(ledger, application, MAX_SAMPLED_OPERATIONS),
   ]);
   const detectedOutage = findDetectedOutage(toEvents(records), now);
-  return { since: findCurrentOutageStart(recent, detectedOutage?.since), moves_s: recent.flatMap(listMoveDuration_s) };
+  return {
+    since: findCurrentOutageStart(operations, detectedOutage?.since),
+    moves_s: operations.flatMap(listMoveDurations_s),
+  };
 }
 
 /**
@@ -59,7 +62,7 @@ function findCurrentOutageStart(
 }
 
 /** Returns the time from the request until users were served. */
-function listMoveDuration_s({ ended, plan }: Operation): readonly number[] {
+function listMoveDurations_s({ ended, plan }: Operation): readonly number[] {
   const { outage } = ended?.report ?? {};
   return leavesHome(plan) && outage != null ? [outage.approval_s + outage.muster_s] : [];
 }

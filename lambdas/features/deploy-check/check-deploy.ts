@@ -22,7 +22,7 @@ const MAX_REASON_LENGTH = 900;
  */
 export async function checkDeploy(event: CloudFormationCustomResourceEvent, deps: Dependencies): Promise<object> {
   const decision = withSlashCommand<DeployDecision>(
-    event.RequestType === 'Create' ? await evaluateDeploy(event, deps) : { isAllowed: true, overridden: [] },
+    event.RequestType === 'Create' ? await evaluateDeploy(event, deps) : { isAllowed: true, overriddenOperations: [] },
     deps.config.slack.command,
   );
   if (!decision.isAllowed) logError(decision.why);
@@ -46,7 +46,9 @@ async function evaluateDeploy(
     const runningOperations = await loadRunningOperations(deps, await listRunningOperations(deps.environment));
     const decision = decideDeploy(runningOperations, typeof override === 'string' ? override : '');
     if (decision.isAllowed)
-      await Promise.all(decision.overridden.map((operation) => recordDeployOverride(ledger, operation, StackId)));
+      await Promise.all(
+        decision.overriddenOperations.map((operation) => recordDeployOverride(ledger, operation, StackId)),
+      );
     return decision;
   } catch (error) {
     return { isAllowed: false, why: formatDeployCheckFailure(toCallFailure(error).text) };
@@ -63,7 +65,7 @@ async function loadRunningOperations(
 ): Promise<readonly Operation[]> {
   try {
     const newestOperations = await Promise.all(
-      Object.keys(config.applications).map(async (name) => (await loadRecentOperations(ledger, name, 1)).recent[0]),
+      Object.keys(config.applications).map(async (name) => (await loadRecentOperations(ledger, name, 1)).operations[0]),
     );
     const operationsWithExecution = await Promise.all(idsWithExecution.map((id) => loadOperation(ledger, id)));
     const operationsById = new Map(

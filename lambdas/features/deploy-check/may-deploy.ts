@@ -30,9 +30,9 @@ export const queryMayDeploy: Query<'may-deploy'> = async function* (context, { a
 };
 
 async function loadDeployState({ ledger }: QueryContext, application: string): Promise<DeployState> {
-  const [{ recent }, locks] = await Promise.all([
+  const [{ operations }, locks] = await Promise.all([
     loadOperationsBackTo(ledger, application),
     loadActiveLocks(ledger, application),
   ]);
-  return { application, newestOperation: recent[0], fenceHolder: findFenceHolder(recent), locks };
+  return { application, newestOperation: operations[0], fenceHolder: findFenceHolder(operations), locks };
 }

@@ -17,7 +17,7 @@ import { renderRefusalModal } from '../../../core/slack/messages/view.ts';
 import { loadOperation } from '../../engine/ledger.ts';
 import {
   checkDayInRange,
-  type FeatureModalLookup,
+  type FindFeatureModal,
   isSubmissionRecorded,
   replaceWithRefusal,
   toFieldError,
@@ -128,7 +128,7 @@ function toFindingEvent(
     : ok({ type: 'finding-closed', by, data: { ...findingRef, how: text } });
 }
 
-export const findFindingModal: FeatureModalLookup = (name) => {
+export const findFindingModal: FindFeatureModal = (name) => {
   const action = parseFindingAction(name);
   return (
     action && {

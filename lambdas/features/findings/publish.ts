@@ -8,13 +8,13 @@ import { renderFindingsMessage } from '../../../core/features/findings/findings-
 import { findFindingsMessage, foldFindings } from '../../../core/features/findings/fold.ts';
 import { logError, setLogContext } from '../../base/log.ts';
 import { type Ledger, loadOperation } from '../../engine/ledger.ts';
-import { isMessageUneditable, SlackRefusal } from '../../slack/notify/refusal.ts';
+import { isMessageUneditable, SlackCallError } from '../../slack/notify/refusal.ts';
 import { findRootMessage, isReportAttached } from '../../slack/notify/view.ts';
 import type { MessageRef, Slack } from '../../slack/slack.ts';
 
 interface FindingsDependencies {
   readonly ledger: Ledger;
-  readonly slack: Pick<Slack, 'postMessage' | 'update'>;
+  readonly slack: Pick<Slack, 'postMessage' | 'updateMessage'>;
   readonly config: Config;
 }
 
@@ -40,12 +40,8 @@ export async function redrawFindings(deps: FindingsDependencies, operationId: st
   setLogContext(operationId);
   const operation = await loadOperation(deps.ledger, operationId);
   if (operation === undefined) return;
-  const viewStreamRecords = await deps.ledger.read(deps.ledger.view(operationId));
-  await publishFindings(
-    deps,
-    operation,
-    isReportAttached(viewStreamRecords) ? findRootMessage(viewStreamRecords) : undefined,
-  );
+  const records = await deps.ledger.read(deps.ledger.view(operationId));
+  await publishFindings(deps, operation, isReportAttached(records) ? findRootMessage(records) : undefined);
 }
 
 const MAX_REDRAWS = 4;
@@ -62,7 +58,7 @@ async function publishFindings(
   const { ledger, config } = deps;
   const stream = ledger.drill(operation.application);
   let publishedSeq: number | undefined;
-  for (let redraw = 1; redraw <= MAX_REDRAWS; redraw += 1) {
+  for (let attempt = 1; attempt <= MAX_REDRAWS; attempt += 1) {
     const events = toEvents(await ledger.read(stream));
     const lastSeq = events.findLast(({ data }) => 'finding' in data && data.operation === operation.id)?.seq ?? 0;
     const postedMessage = findFindingsMessage(events, operation.id);
@@ -91,16 +87,16 @@ async function postOrUpdate(
   const destination = postedMessage ?? (root === undefined ? undefined : { channel: root.channel, thread: root.ts });
   if (destination === undefined) return undefined;
   const { channel, thread } = destination;
-  const updateResult = postedMessage === undefined ? undefined : await slack.update(postedMessage, message);
+  const updateResult = postedMessage === undefined ? undefined : await slack.updateMessage(postedMessage, message);
   const result =
     updateResult === undefined || (!updateResult.ok && isMessageUneditable(updateResult.failure))
       ? await slack.postMessage(channel, message, {
-          thread,
+          threadTs: thread,
           dedupeKey: `${thread}/findings/${postedMessage?.ts ?? 'first'}`,
         })
       : updateResult;
   if (result.ok) return { channel, thread, ts: result.value.ts };
-  if (result.failure.kind !== 'rejected') throw new SlackRefusal('show the findings', result.failure);
+  if (result.failure.kind !== 'rejected') throw new SlackCallError('show the findings', result.failure);
   // Slack will not accept it later either. The report has the findings, and people are reminded of them.
   logError(`the findings are not in the thread: ${result.failure.why}`);
   return postedMessage;

@@ -14,7 +14,7 @@ export const handleDismiss: CommandHandler<'dismiss'> = async (context, { applic
   const { config, ledger } = context;
   const { id: by } = requirePerson(request);
   const triggerId = request.payload.triggerId;
-  const { recent } = await loadOperationsBackTo(ledger, application, undefined, {
+  const { operations } = await loadOperationsBackTo(ledger, application, undefined, {
     initialCount: STATUS_OPERATION_COUNT,
   });
   let openFollowUps: readonly FollowUp[] = [];
@@ -25,7 +25,7 @@ export const handleDismiss: CommandHandler<'dismiss'> = async (context, { applic
     isDuplicateDelivery = events.some(
       (event) => event.type === 'follow-up-dismissed' && event.data.command === triggerId,
     );
-    openFollowUps = listFollowUps(recent, events);
+    openFollowUps = listFollowUps(operations, events);
     dismissedFollowUp = openFollowUps.findLast(({ kind }) => kind === normalizeTypedName(entry));
     if (isDuplicateDelivery || dismissedFollowUp === undefined) return undefined;
     return {

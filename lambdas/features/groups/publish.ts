@@ -7,7 +7,7 @@ import { secondsSince } from '../../../core/engine/waiting.ts';
 import { getGroupStatus, renderGroupMessage } from '../../../core/features/groups/group-message.ts';
 import { formatMemberEndLines, formatMemberLines, toMemberPlan } from '../../../core/features/groups/lines.ts';
 import { listGroupNotices } from '../../../core/features/groups/notices.ts';
-import { formatRefusedVotes } from '../../../core/features/groups/refused-votes.ts';
+import { buildRefusedVotesNotice } from '../../../core/features/groups/refused-votes.ts';
 import { findHomeBackEvent } from '../../../core/slack/messages/notices.ts';
 import { needsOwnMessage } from '../../../core/slack/messages/own-message.ts';
 import { formatMentionPrefix } from '../../../core/slack/messages/state.ts';
@@ -16,17 +16,17 @@ import { postToRequester, withChannelWarning } from '../../slack/notify/direct.t
 import { isFailbackOpenOrDone } from '../../slack/notify/failback.ts';
 import { requireSlackOk, waitForUpdateSlot } from '../../slack/notify/publish.ts';
 import type { PublishDependencies } from '../../slack/notify/publish-context.ts';
-import { isMessageUneditable, SlackRefusal } from '../../slack/notify/refusal.ts';
+import { isMessageUneditable, SlackCallError } from '../../slack/notify/refusal.ts';
 import { sendWithSimplerFallback } from '../../slack/notify/send-simplified.ts';
 import { POST_INTERVAL_MS } from '../../slack/notify/update-thread.ts';
 import { findRootMessage } from '../../slack/notify/view.ts';
 import type { MessageRef, SlackResult } from '../../slack/slack.ts';
-import { runAllToEnd } from './in-turn.ts';
+import { runAllToEnd } from './concurrency.ts';
 
 /** The members of a group ask one question within so many seconds. Its first post waits for all: no edit notifies. */
-const ALL_ASKED_WITHIN_S = 15;
+const QUESTION_BATCH_WINDOW_S = 15;
 /** One click writes a vote for each member, usually within this time. The thread then has one line for all. */
-const ALL_VOTES_WITHIN_MS = 1_000;
+const VOTE_BATCH_WINDOW_MS = 1_000;
 
 /** Draws the one message of a group and its thread. What people were told is in the view of its first member. */
 export async function publishGroup(deps: PublishDependencies, group: GroupRequest): Promise<void> {
@@ -36,25 +36,27 @@ export async function publishGroup(deps: PublishDependencies, group: GroupReques
   const [firstSnapshot] = snapshots;
   if (firstSnapshot === undefined) return;
   const members = snapshots.map(({ operation }) => operation);
-  const view = { group, members, config, now: new Date(deps.now()).toISOString() };
+  const view = { group, members, config, now: new Date(deps.getNow_ms()).toISOString() };
   const previousRoot = findGroupMessage(firstSnapshot.view);
-  const oldestRequestAge_s = Math.max(...members.map(({ request }) => secondsSince(request.requestedAt, deps.now())));
+  const oldestRequestAge_s = Math.max(
+    ...members.map(({ request }) => secondsSince(request.requestedAt, deps.getNow_ms())),
+  );
   if (
     !previousRoot &&
-    oldestRequestAge_s < ALL_ASKED_WITHIN_S &&
+    oldestRequestAge_s < QUESTION_BATCH_WINDOW_S &&
     members.some(({ rounds, ended }) => !ended && !rounds.length)
   )
     return;
   const status = getGroupStatus(view);
   const message = renderGroupMessage(view, status);
   let root = await postOrUpdateRootMessage(deps, group, message, previousRoot);
-  const notifiedEvents = firstSnapshot.view.filter((event) => event.type === 'group-notified');
+  const notifications = firstSnapshot.view.filter((event) => event.type === 'group-notified');
   /** Sends nothing while people know of one of the keys. A key that comes right after the others is the same news. */
   const notifyOnce = async (keys: readonly string[], send: (dedupeKey: string) => Promise<unknown>): Promise<void> => {
-    if (keys.every((key) => notifiedEvents.some(({ data }) => data.keys.includes(key)))) return;
-    const earlierNotification = notifiedEvents.find(({ data }) => data.keys.some((key) => keys.includes(key)));
+    if (keys.every((key) => notifications.some(({ data }) => data.keys.includes(key)))) return;
+    const earlierNotification = notifications.find(({ data }) => data.keys.some((key) => keys.includes(key)));
     if (earlierNotification === undefined) await send(`${group.id}/${keys[0]}`);
-    else if (secondsSince(earlierNotification.at, deps.now()) > ALL_ASKED_WITHIN_S) return;
+    else if (secondsSince(earlierNotification.at, deps.getNow_ms()) > QUESTION_BATCH_WINDOW_S) return;
     const data = { keys };
     await ledger.append(ledger.view(firstSnapshot.operation.id), () => ({
       type: 'group-notified',
@@ -69,7 +71,7 @@ export async function publishGroup(deps: PublishDependencies, group: GroupReques
         slack.postMessage(
           root.channel,
           { text, blocks: [] },
-          { thread: root.ts, isBroadcast, dedupeKey: `${dedupeKey}/${index}` },
+          { threadTs: root.ts, isBroadcast, dedupeKey: `${dedupeKey}/${index}` },
         );
       let result = await post();
       if (!result.ok && root.channel === config.slack.channel && findChannelProblem(result.failure) !== undefined) {
@@ -101,12 +103,14 @@ export async function publishGroup(deps: PublishDependencies, group: GroupReques
     ({ operation, op: operationEvents }) => findHomeBackEvent(operation, operationEvents) !== undefined,
   )?.operation;
   await notifyOnce(memberWithHomeBack && status.notificationKeys.includes('end') ? ['home'] : [], async (dedupeKey) => {
-    const failbacks = await Promise.all(members.map(({ application }) => isFailbackOpenOrDone(ledger, application)));
-    if (failbacks.includes(true)) return;
+    const hasFailbackFlags = await Promise.all(
+      members.map(({ application }) => isFailbackOpenOrDone(ledger, application)),
+    );
+    if (hasFailbackFlags.includes(true)) return;
     const text = `${mentions}*${memberWithHomeBack?.plan.from} is back.* The applications of ${group.name} stay in ${memberWithHomeBack?.plan.to} until you move each home: \`/dr failback ${memberWithHomeBack?.application}\`.`;
     await replyInThread([text], dedupeKey, true);
   });
-  const notifiedKeys = notifiedEvents.flatMap(({ data }) => data.keys);
+  const notifiedKeys = notifications.flatMap(({ data }) => data.keys);
   const snapshotsWithoutMessage = snapshots.filter(
     ({ operation, view: memberViewEvents }) =>
       findRootMessage(memberViewEvents.map((event) => ({ event }))) === undefined && !needsOwnMessage(operation),
@@ -114,9 +118,9 @@ export async function publishGroup(deps: PublishDependencies, group: GroupReques
   // A repetition may have more lines, and must then not count as the same post.
   for (const { keys, lines, isBroadcast } of listGroupNotices(group, snapshotsWithoutMessage, notifiedKeys, config))
     await notifyOnce(keys, (dedupeKey) => replyInThread(lines, `${dedupeKey}/${keys.length}`, isBroadcast));
-  if (formatRefusedVotes(snapshots, notifiedKeys, config).keys.length > 0) {
-    await deps.sleep(ALL_VOTES_WITHIN_MS);
-    const { lines, keys } = formatRefusedVotes(await loadMemberSnapshots(deps, group), notifiedKeys, config);
+  if (buildRefusedVotesNotice(snapshots, notifiedKeys, config).keys.length > 0) {
+    await deps.sleep(VOTE_BATCH_WINDOW_MS);
+    const { lines, keys } = buildRefusedVotesNotice(await loadMemberSnapshots(deps, group), notifiedKeys, config);
     await notifyOnce(keys, (dedupeKey) => replyInThread(lines, dedupeKey));
   }
   await runAllToEnd(
@@ -139,17 +143,17 @@ async function loadMemberSnapshots({ ledger }: PublishDependencies, { members }:
   ]);
   const eventsByStream = (await ledger.readAll(streams)).map(toEvents);
   return members.flatMap(({ operation: id }, index) => {
-    const [operationEvents = [], votes = [], aborts = [], viewStreamEvents = []] = eventsByStream.slice(
+    const [operationEvents = [], votes = [], aborts = [], viewEvents = []] = eventsByStream.slice(
       4 * index,
       4 * index + 4,
     );
     const operation = foldOperation(id, operationEvents, votes, aborts);
-    return operation === undefined ? [] : [{ operation, op: operationEvents, votes, view: viewStreamEvents }];
+    return operation === undefined ? [] : [{ operation, op: operationEvents, votes, view: viewEvents }];
   });
 }
 
-function findGroupMessage(viewStreamEvents: readonly LedgerEvent[]): MessageRef | undefined {
-  return viewStreamEvents
+function findGroupMessage(viewEvents: readonly LedgerEvent[]): MessageRef | undefined {
+  return viewEvents
     .flatMap((event) => (event.type === 'message-posted' && event.data.isOfGroup ? [event.data] : []))
     .at(-1);
 }
@@ -168,13 +172,13 @@ async function postOrUpdateRootMessage(
   const renderedJson = JSON.stringify(message);
   if (previousRoot !== undefined && deps.publishedCache.get(group.id)?.renderedJson === renderedJson)
     return previousRoot;
-  const cacheEntry = { opSeq: 0, voteSeq: 0, at_ms: deps.now() };
+  const cacheEntry = { opSeq: 0, voteSeq: 0, publishedAt_ms: deps.getNow_ms() };
   deps.publishedCache.set(group.id, cacheEntry);
   const updateResult =
     previousRoot &&
-    (await sendWithSimplerFallback(message, (simplified) => deps.slack.update(previousRoot, simplified)));
+    (await sendWithSimplerFallback(message, (simplified) => deps.slack.updateMessage(previousRoot, simplified)));
   if (updateResult?.ok === false && !isMessageUneditable(updateResult.failure))
-    throw new SlackRefusal('update the message', updateResult.failure);
+    throw new SlackCallError('update the message', updateResult.failure);
   const root =
     previousRoot !== undefined && updateResult?.ok
       ? previousRoot
@@ -210,5 +214,5 @@ async function postRootMessage(
 
 /** Slack will not accept later what it rejects now, and the message itself is up to date. */
 function throwIfRetryable(result: SlackResult<MessageRef>): void {
-  if (!result.ok && result.failure.kind !== 'rejected') throw new SlackRefusal('write in the thread', result.failure);
+  if (!result.ok && result.failure.kind !== 'rejected') throw new SlackCallError('write in the thread', result.failure);
 }

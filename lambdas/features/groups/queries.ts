@@ -8,13 +8,13 @@ import * as lines from '../../../core/features/groups/lines.ts';
 import { findGroupOutcome } from '../../../core/features/groups/state.ts';
 import { isAwaitingDecision } from '../../../core/features/status/operation.ts';
 import { buildPlanData } from '../../../core/features/status/plan.ts';
-import type { WatchCommandData } from '../../../core/features/watch/watch.ts';
+import type { WatchCommandData } from '../../../core/features/watch/command-data.ts';
 import { getPhase } from '../../../core/slack/messages/state.ts';
 import { loadGroupOperations, loadNewestOperations } from '../../engine/groups.ts';
 import { loadOperations } from '../../engine/ledger.ts';
 import type { Query, QueryContext } from '../../slack/commands/query.ts';
 import { previewPromote } from '../status/plan.ts';
-import { observeStaggered } from './in-turn.ts';
+import { observeStaggered } from './concurrency.ts';
 
 /** Returns a request of a group by its id. By the group's name it is the newest, unless an older one still runs. */
 export async function loadGroupView(

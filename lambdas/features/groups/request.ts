@@ -14,17 +14,17 @@ import {
 } from '../../../core/features/groups/group-modals.ts';
 import { findLeftOutReason } from '../../../core/features/groups/lines.ts';
 import { OPEN_GROUP_ACTION } from '../../../core/features/watch/watch-message.ts';
-import { digest } from '../../base/digest.ts';
+import { hashText } from '../../base/digest.ts';
 import { loadOperations } from '../../engine/ledger.ts';
 import { createOperationId } from '../../engine/operation-id.ts';
 import { planOperation, recordDraft } from '../../operations/draft.ts';
 import { loadActiveLocks } from '../../operations/person-locks.ts';
 import { checkRequest, requestOperation } from '../../operations/request.ts';
 import { type CommandHandler, requirePerson } from '../../slack/commands/handler.ts';
-import { type FeatureModal, type FeatureModalLookup, toFieldError } from '../../slack/commands/modals.ts';
+import { type FeatureModal, type FindFeatureModal, toFieldError } from '../../slack/commands/modals.ts';
 import { showRefusal } from '../../slack/commands/respond.ts';
 import { checkApproverGroup, identifyPerson, type RequestContext } from '../../slack/context.ts';
-import { observeStaggered, runAllToEnd } from './in-turn.ts';
+import { observeStaggered, runAllToEnd } from './concurrency.ts';
 
 /** `/dr promote GROUP`: drafts an ordinary operation for each application, and shows all in one dialog. */
 export const draftAndShowGroupPlan: CommandHandler<'promote'> = async (
@@ -43,7 +43,7 @@ export const draftAndShowGroupPlan: CommandHandler<'promote'> = async (
   const standby = Object.values(config.applications)[0]?.standby ?? '';
   if (
     viewId === undefined ||
-    !(await slack.viewsUpdate(viewId, renderGroupCheckingModal(id, groupName, standby, reason))).ok
+    !(await slack.updateView(viewId, renderGroupCheckingModal(id, groupName, standby, reason))).ok
   )
     return showRefusal(context, request, notOpenedRefusal);
   await observeStaggered(entries, async ({ application, operation }) => {
@@ -60,7 +60,7 @@ export const draftAndShowGroupPlan: CommandHandler<'promote'> = async (
   });
   const draft = await loadGroupDraft(context, id, groupName);
   if (!draft.ok) return showRefusal(context, request, draft.failure);
-  const updateResult = await slack.viewsUpdate(viewId, renderGroupModal(draft.value, config, reason));
+  const updateResult = await slack.updateView(viewId, renderGroupModal(draft.value, config, reason));
   if (!updateResult.ok) await showRefusal(context, request, notOpenedRefusal);
 };
 
@@ -97,8 +97,8 @@ async function loadGroupDraft(
   const group = drafts.find((draft) => draft?.request.group !== undefined)?.request.group ?? freshGroup;
   const members = group.members.flatMap(({ operation }) => drafts.find((draft) => draft?.id === operation) ?? []);
   if (members.length === 0) {
-    const why = leftOut.slice(0, 5).map((entry) => `${entry.application}: ${entry.why}`);
-    return err(refuse('group-cannot-move', { group: groupName, why: why.join(' ') }));
+    const reasons = leftOut.slice(0, 5).map((entry) => `${entry.application}: ${entry.why}`);
+    return err(refuse('group-cannot-move', { group: groupName, why: reasons.join(' ') }));
   }
   const locksByMember = await Promise.all(members.map(({ application }) => loadActiveLocks(ledger, application)));
   const shownRevisions = members.map((member) => [
@@ -110,7 +110,7 @@ async function loadGroupDraft(
     group,
     members,
     locksByMember,
-    fingerprint: digest(JSON.stringify([shownRevisions, locksByMember])).slice(0, 36),
+    fingerprint: hashText(JSON.stringify([shownRevisions, locksByMember])).slice(0, 36),
   });
 }
 
@@ -118,26 +118,26 @@ async function loadGroupDraft(
 const submitGroup: FeatureModal['submit'] = async (context, { user, ids, values }, now_ms) => {
   const { config } = context;
   const { region = '', reason = '', [OVERRIDE_FIELD]: overrideReason = '' } = values;
-  const reject = (refusal: Refusal, block = 'region') => toFieldError(block, refusal);
+  const toErrorResponse = (refusal: Refusal, block = 'region') => toFieldError(block, refusal);
   const groupName = findGroupName(config, ids?.operation);
   const roleCheck = checkRole(config, 'listed', findIdentity(config, user));
-  if (!roleCheck.ok) return reject(roleCheck.failure);
-  if (ids === undefined || groupName === undefined) return reject(refuse('button-unknown'));
-  if (ids.isChecking) return reject(refuse('seen-once'));
-  const [draft, person, notCountedRefusal] = await Promise.all([
+  if (!roleCheck.ok) return toErrorResponse(roleCheck.failure);
+  if (ids === undefined || groupName === undefined) return toErrorResponse(refuse('button-unknown'));
+  if (ids.isChecking) return toErrorResponse(refuse('seen-once'));
+  const [draft, person, approverGroupRefusal] = await Promise.all([
     loadGroupDraft(context, ids.operation, groupName),
     identifyPerson(context, user, 'listed'),
     checkApproverGroup(context, user),
   ]);
-  if (!person.ok) return reject(person.failure);
-  if (!draft.ok) return reject(draft.failure);
+  if (!person.ok) return toErrorResponse(person.failure);
+  if (!draft.ok) return toErrorResponse(draft.failure);
   if (draft.value.fingerprint !== ids.nonce)
     return { response_action: 'update', view: renderGroupModal(draft.value, config, reason) };
   const sharedInput = {
     requester: person.value.id,
     region,
     reason,
-    notCounted: notCountedRefusal?.sentence,
+    notCounted: approverGroupRefusal?.sentence,
     group: draft.value.group,
   };
   const requests = draft.value.members.flatMap((member, index) => {
@@ -152,11 +152,11 @@ const submitGroup: FeatureModal['submit'] = async (context, { user, ids, values 
     command: 'promote',
     application: groupName,
   });
-  if (requests.length === 0 || requestProblem?.refusal.code === 'draft-gone') return reject(draftGoneRefusal);
+  if (requests.length === 0 || requestProblem?.refusal.code === 'draft-gone') return toErrorResponse(draftGoneRefusal);
   if (requestProblem !== undefined)
-    return reject(requestProblem.refusal, requestProblem.field === 'reason' ? 'reason' : 'region');
+    return toErrorResponse(requestProblem.refusal, requestProblem.field === 'reason' ? 'reason' : 'region');
   if (draft.value.locksByMember.flat().length > 0 && overrideReason.trim() === '')
-    return reject(refuse('reason-missing'), OVERRIDE_FIELD);
+    return toErrorResponse(refuse('reason-missing'), OVERRIDE_FIELD);
   const refusals = await runAllToEnd(requests, async ({ member, input }) => {
     const result = await requestOperation(context, member, input, now_ms);
     if (result.kind === 'started') return undefined;
@@ -166,7 +166,7 @@ const submitGroup: FeatureModal['submit'] = async (context, { user, ids, values 
     await recordNotStarted(context, member, refusal);
     return refusal;
   });
-  return refusals.includes(undefined) ? null : reject(refusals[0] ?? draftGoneRefusal);
+  return refusals.includes(undefined) ? null : toErrorResponse(refusals[0] ?? draftGoneRefusal);
 };
 
 /** Another person was faster with this application. The group's message says so, and the others go on. */
@@ -182,7 +182,7 @@ async function recordNotStarted({ ledger }: RequestContext, { id, request }: Ope
 const toGroupPromoteCommand: FeatureModal['open'] = (_, { application }) =>
   Promise.resolve(application === undefined ? '/dr help promote' : `/dr promote ${application}`);
 
-export const findGroupModal: FeatureModalLookup = (modalOrActionId) =>
+export const findGroupModal: FindFeatureModal = (modalOrActionId) =>
   modalOrActionId === GROUP_MODAL || modalOrActionId === OPEN_GROUP_ACTION
     ? { open: toGroupPromoteCommand, submit: submitGroup }
     : undefined;

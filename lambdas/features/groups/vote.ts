@@ -13,13 +13,13 @@ import { leavesHome } from '../../../core/plan/plan.ts';
 import { isStepChoice, needsConfirmationModal } from '../../../core/slack/inbound.ts';
 import { renderRefusalModal } from '../../../core/slack/messages/view.ts';
 import { formatVoteReceipt, VOTE_LABELS } from '../../../core/slack/messages/vote-receipt.ts';
-import { digest } from '../../base/digest.ts';
+import { hashText } from '../../base/digest.ts';
 import { loadNewestOperations } from '../../engine/groups.ts';
 import type { ButtonPress } from '../../slack/approve/confirmation.ts';
 import type { IncomingVote } from '../../slack/approve/incoming.ts';
 import { checkRequiredInputs, recordVote, type VerifyVoter } from '../../slack/approve/vote.ts';
 import { checkAccountWithSlack, checkApproverGroup, type RequestContext } from '../../slack/context.ts';
-import { runAllToEnd } from './in-turn.ts';
+import { runAllToEnd } from './concurrency.ts';
 import { loadGroupView } from './queries.ts';
 
 /** A member's question, as a vote on its group answers it. */
@@ -39,11 +39,11 @@ function bindVoteToRounds(members: readonly Operation[], roundNumbers: readonly 
     const nonce = isStepChoice(choice) ? member.steps.get('preflight')?.pause?.nonce : round?.nonce;
     return round === undefined ? [] : [{ member, round: round.round, nonce, planHash: round.planHash }];
   });
-  const hash = digest(toCanonicalJson(shownQuestions.map(({ member, planHash }) => [member.application, planHash])));
+  const hash = hashText(toCanonicalJson(shownQuestions.map(({ member, planHash }) => [member.application, planHash])));
   return {
-    shown: shownQuestions,
+    shownQuestions,
     hash,
-    nonce: digest(toCanonicalJson([hash, shownQuestions.map(({ nonce = '' }) => nonce)])).slice(0, 36),
+    nonce: hashText(toCanonicalJson([hash, shownQuestions.map(({ nonce = '' }) => nonce)])).slice(0, 36),
   };
 }
 
@@ -64,7 +64,7 @@ export async function renderGroupVoteModal(context: RequestContext, press: Butto
   const listRoundNumbers = (includedMembers: readonly Operation[]): readonly number[] =>
     members.map((member) => (includedMembers.includes(member) ? member.rounds.length : 0));
   const candidates = isStepChoice(choice) ? waitingMembers : members;
-  const verdicts = bindVoteToRounds(members, listRoundNumbers(candidates), choice).shown.map((question) => {
+  const verdicts = bindVoteToRounds(members, listRoundNumbers(candidates), choice).shownQuestions.map((question) => {
     const vote = { ...question, slackUser: press.user, choice, step: getVotedStep(choice), reason: undefined };
     return { member: question.member, ...evaluateVote(createBallot(config, question.member), vote, now) };
   });
@@ -78,9 +78,9 @@ export async function renderGroupVoteModal(context: RequestContext, press: Butto
   if (voterRefusal !== undefined) return reject(voterRefusal);
   // The vote covers exactly the members that the dialog shows.
   const shownMembers = acceptedVerdicts.map(({ member }) => member);
-  const rounds = listRoundNumbers(shownMembers);
-  const { hash, nonce } = bindVoteToRounds(members, rounds, choice);
-  return renderGroupConfirmation({ ...view, members: shownMembers }, choice, { hash, nonce, rounds });
+  const roundNumbers = listRoundNumbers(shownMembers);
+  const { hash, nonce } = bindVoteToRounds(members, roundNumbers, choice);
+  return renderGroupConfirmation({ ...view, members: shownMembers }, choice, { hash, nonce, rounds: roundNumbers });
 }
 
 const refuseNoQuestion = (group: string): Refusal => refuse('group-asks-nothing', { group });
@@ -210,26 +210,26 @@ async function selectQuestions(
     const runningMembers = members.filter(
       ({ request, ended }) => request.requestedAt !== undefined && ended === undefined,
     );
-    const stillAsking = choice === 'abort' ? runningMembers : runningMembers.filter(needsGroupApproval);
+    const askingMembers = choice === 'abort' ? runningMembers : runningMembers.filter(needsGroupApproval);
     if (runningMembers.length === 0) return err(refuse('nothing-running', { application: groupName }));
-    return stillAsking.length === 0
+    return askingMembers.length === 0
       ? err(refuseNoQuestion(groupName))
-      : ok({ members, questions: stillAsking.map(toQuestion) });
+      : ok({ members, questions: askingMembers.map(toQuestion) });
   }
-  const { shown: shownQuestions, hash, nonce } = bindVoteToRounds(members, rounds, choice);
+  const { shownQuestions, hash, nonce } = bindVoteToRounds(members, rounds, choice);
   if (shownQuestions.length === 0 || nonce !== incomingVote.nonce) return err(refuse('request-outdated'));
   if (isStepChoice(choice)) return ok({ members, questions: shownQuestions, groupHash: hash });
   const groupQuestions = shownQuestions.filter(({ member, round }) => isGroupRound(member, member.rounds[round - 1]));
-  const stillAsking = groupQuestions.filter(
+  const openQuestions = groupQuestions.filter(
     ({ member, round }) => getCurrentRound(member)?.round === round && needsGroupApproval(member),
   );
   // A wrong region must not approve the plans that ask for none.
-  const plans = stillAsking.flatMap(({ member }) => getCurrentRound(member)?.plan ?? []);
+  const plans = openQuestions.flatMap(({ member }) => getCurrentRound(member)?.plan ?? []);
   const inputRefusal = plans.map((plan) => checkRequiredInputs(plan, incomingVote)).find(Boolean);
   if (inputRefusal !== undefined) return err(inputRefusal);
   if (groupQuestions.length === 0) return err(refuseNoQuestion(groupName));
   // If nothing is open any more, one member says why.
-  const questions = stillAsking.length > 0 ? stillAsking : groupQuestions.slice(0, 1);
+  const questions = openQuestions.length > 0 ? openQuestions : groupQuestions.slice(0, 1);
   return ok({
     members,
     questions,

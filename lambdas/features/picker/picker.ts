@@ -3,14 +3,14 @@ import { toEvents } from '../../../core/engine/ledger.ts';
 import { renderPickerModal } from '../../../core/features/picker/picker-modal.ts';
 import { areUsersAffected } from '../../../core/features/watch/notifications.ts';
 import { findCommand, findKindIfApplicationOmitted } from '../../../core/slack/commands.ts';
-import { listAvailabilityChanges, WATCH_HISTORY_LENGTH } from '../../../core/steps/report/detected-outage.ts';
+import { listAvailabilityChanges, WATCH_HISTORY_EVENT_COUNT } from '../../../core/steps/report/detected-outage.ts';
 import { tryCallWithin } from '../../base/deadline.ts';
 import type { CommandRequest } from '../../slack/commands/handler.ts';
 import type { RequestContext } from '../../slack/context.ts';
 import type { SubmissionPayload } from '../../slack/slack-payloads.ts';
 
 /** The list matters more than its order, so it waits no longer for the ledger. */
-const READ_LIMIT_MS = 1_500;
+const READ_TIMEOUT_MS = 1_500;
 /** Slack must first show the loading view of the receiver's answer, or that view would replace a quick refusal. */
 const ACK_DELAY_MS = 500;
 
@@ -26,9 +26,9 @@ export async function tryShowApplicationPicker(
   if (findIdentity(config, payload.user) === undefined) return false;
   const isReportedDown = async (name: string): Promise<boolean> => {
     const result = await tryCallWithin(
-      READ_LIMIT_MS,
+      READ_TIMEOUT_MS,
       'DynamoDB',
-      ledger.readNewest(ledger.watch(name), WATCH_HISTORY_LENGTH),
+      ledger.readNewest(ledger.watch(name), WATCH_HISTORY_EVENT_COUNT),
     );
     const lastChange = result.ok ? listAvailabilityChanges(toEvents(result.value)).at(-1) : undefined;
     return lastChange !== undefined && areUsersAffected(lastChange.data);
@@ -39,7 +39,7 @@ export async function tryShowApplicationPicker(
   const downApplications = applicationNames.filter((_, index) => downFlags[index]);
   const groups = findCommand(kind)?.takesGroup ? Object.keys(config.groups ?? {}) : [];
   return (
-    await slack.viewsUpdate(viewId, renderPickerModal(kind, payload.text, applicationNames, downApplications, groups))
+    await slack.updateView(viewId, renderPickerModal(kind, payload.text, applicationNames, downApplications, groups))
   ).ok;
 }
 

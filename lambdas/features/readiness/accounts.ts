@@ -5,10 +5,10 @@ import { getClientOptions, preloadAccountCredentials } from '../../base/client-o
 import { createClientConfig, type RetryPolicy } from '../../base/clients.ts';
 import { tryCall } from '../../base/errors.ts';
 import { type CachedReader, createCachedReader, RateLimiter } from '../../checks/cached-reader.ts';
-import { createSdkReader } from '../../checks/reads.ts';
+import { createSdkReader } from '../../checks/sdk-reader.ts';
 
 /** No person waits for these answers, but a lost region must not use up the run. */
-export const READINESS_RETRY: RetryPolicy = { timeout_ms: 4_000, attempts: 2, bestEffort: true };
+export const READINESS_RETRY: RetryPolicy = { timeout_ms: 4_000, attempts: 2, isBestEffort: true };
 
 /** The clients for each account. All applications in an account share its answers, its pace and its access. */
 export class AccountReaders {

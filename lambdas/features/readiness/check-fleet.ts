@@ -9,11 +9,11 @@ import {
   markChangesNotified,
   type ReadinessChanges,
 } from '../../../core/features/readiness/changes.ts';
-import { listHeldServices } from '../../../core/features/readiness/held-services.ts';
 import { sampleHomeInstances } from '../../../core/features/readiness/home-instances.ts';
 import { sampleFleetLoad } from '../../../core/features/readiness/load.ts';
 import { renderReadinessChanges } from '../../../core/features/readiness/readiness-message.ts';
 import { applyCheckResults, isSameReadiness, runReadinessChecks } from '../../../core/features/readiness/ready.ts';
+import { listSuspendedServices } from '../../../core/features/readiness/suspended-services.ts';
 import { readBotToken } from '../../base/secrets.ts';
 import type { Dependencies } from '../../engine/dependencies.ts';
 import type { Ledger } from '../../engine/ledger.ts';
@@ -49,56 +49,56 @@ export async function checkFleetReadiness(deps: Dependencies, cache: StreamCache
   const [lastRunRecord] = await readNewestIntoCache(ledger.ready(READINESS_RUNS_KEY), 1);
   const accountReaders = new AccountReaders(startedAt_ms + TIME_LIMIT_MS);
   const lastRun = lastRunRecord?.event.type === 'readiness-looked' ? lastRunRecord.event.data : undefined;
-  const getReader = async (app: ApplicationConfig) => (await accountReaders.getReader(app)).read;
+  const getReadAws = async (app: ApplicationConfig) => (await accountReaders.getReader(app)).read;
   const [loadSamples, homeInstances] = await Promise.all([
-    sampleFleetLoad(config.applications, lastRun?.load ?? [], getReader, now),
-    sampleHomeInstances(config.applications, lastRun?.homeInstances ?? {}, getReader),
+    sampleFleetLoad(config.applications, lastRun?.load ?? [], getReadAws, now),
+    sampleHomeInstances(config.applications, lastRun?.homeInstances ?? {}, getReadAws),
   ]);
-  const results = await Promise.all(
-    Object.entries(config.applications).map(async ([name, app]): Promise<ReadinessUpdate> => {
-      const [{ read }, history, { recent }] = await Promise.all([
+  const updates = await Promise.all(
+    Object.entries(config.applications).map(async ([appName, app]): Promise<ReadinessUpdate> => {
+      const [{ read }, history, { operations }] = await Promise.all([
         accountReaders.getReader(app),
-        readNewestIntoCache(ledger.ready(name), READINESS_HISTORY_LENGTH).then(toReadinessSnapshots),
-        loadOperationsBackTo(ledger, name),
+        readNewestIntoCache(ledger.ready(appName), READINESS_HISTORY_LENGTH).then(toReadinessSnapshots),
+        loadOperationsBackTo(ledger, appName),
       ]);
-      const intentHolder = findIntentHolder(recent);
+      const intentHolder = findIntentHolder(operations);
       const isIntendedInStandby =
         intentHolder !== undefined &&
         getIntent(intentHolder).users === app.standby &&
         !isBackHomeWithoutFailback(intentHolder);
       const { applications: fleet, deployment } = config;
       const result = await runReadinessChecks({
-        name,
+        appName,
         app,
         fleet,
         deployment,
         isIntendedInStandby,
-        heldServices: listHeldServices(recent, app),
-        load: loadSamples,
+        servicesSuspendedByMuster: listSuspendedServices(operations, app),
+        loadSamples,
         read,
         now,
       });
       const previousState = getLatestReadiness(history);
       const state = applyCheckResults(previousState, result, now, lastRunRecord?.event.at ?? now);
-      return { name, previousState, state, changes: findReadinessChanges(state, history, now) };
+      return { name: appName, previousState, state, changes: findReadinessChanges(state, history, now) };
     }),
   );
-  const isNotified = await tryNotifyChanges(deps, results);
-  for (const { name, previousState, state, changes } of results) {
-    const nextState = isNotified ? markChangesNotified(state, changes) : state;
+  const wereChangesNotified = await tryNotifyChanges(deps, updates);
+  for (const { name, previousState, state, changes } of updates) {
+    const nextState = wereChangesNotified ? markChangesNotified(state, changes) : state;
     if (!isSameReadiness(previousState, nextState))
-      await recordEvent(ledger, name, { type: 'readiness-changed', by: ACTOR, data: { state: nextState } });
+      await recordReadinessEvent(ledger, name, { type: 'readiness-changed', by: ACTOR, data: { state: nextState } });
   }
   const tableLags = await observeTableLags(config.applications, Date.now(), READINESS_RETRY);
   const data = {
-    applications: results.length,
+    applications: updates.length,
     calls: await accountReaders.countCalls(),
     took_s: Math.round((Date.now() - startedAt_ms) / 1000),
     ...(loadSamples.length === 0 ? {} : { load: loadSamples }),
     ...(Object.keys(homeInstances).length === 0 ? {} : { homeInstances }),
     ...(tableLags.length === 0 ? {} : { tables: tableLags }),
   };
-  await recordEvent(ledger, READINESS_RUNS_KEY, { type: 'readiness-looked', by: ACTOR, data });
+  await recordReadinessEvent(ledger, READINESS_RUNS_KEY, { type: 'readiness-looked', by: ACTOR, data });
   await requireChannelAccess(createSlack(await readBotToken(environment), config.slack.command), config.slack.channel);
 }
 
@@ -111,14 +111,15 @@ interface ReadinessUpdate {
   readonly changes: ReadinessChanges;
 }
 
-const recordEvent = (ledger: Ledger, name: string, event: NewEvent) => ledger.append(ledger.ready(name), () => event);
+const recordReadinessEvent = (ledger: Ledger, name: string, event: NewEvent) =>
+  ledger.append(ledger.ready(name), () => event);
 
 /** Posts one message for the whole fleet. Returns false if Slack did not take it. The next check then tries again. */
 async function tryNotifyChanges(
   { config, environment }: Dependencies,
-  results: readonly ReadinessUpdate[],
+  updates: readonly ReadinessUpdate[],
 ): Promise<boolean> {
-  const changes = results
+  const changes = updates
     .filter((result) => hasReadinessChanges(result.changes))
     .map((result) => [result.name, result.changes] as const);
   if (changes.length === 0) return true;

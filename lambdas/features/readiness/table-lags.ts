@@ -22,15 +22,15 @@ export async function observeTableLags(
       const names = listStoresOfKind(app, 'dynamodb-table').map(({ name }) => name);
       if (names.length === 0) return [];
       const selectors = names.flatMap((name) => listTableSeriesSelectors(name, { to: app.standby }).slice(0, 1));
-      const answer = await tryCall(
+      const seriesResult = await tryCall(
         readMetricSeries(getMetricsClient(app.home, getClientOptions(app, retryPolicy)), selectors, now_ms),
       );
-      if (!answer.ok) return [];
+      if (!seriesResult.ok) return [];
       return names.flatMap((table, index) => {
-        const newest = answer.value[index]?.[0]?.[0];
-        if (newest === undefined) return [];
-        const at = new Date(now_ms - newest.age_s * 1000).toISOString();
-        return [{ application, table, lag_ms: newest.value, at }];
+        const newestPoint = seriesResult.value[index]?.[0]?.[0];
+        if (newestPoint === undefined) return [];
+        const at = new Date(now_ms - newestPoint.age_s * 1000).toISOString();
+        return [{ application, table, lag_ms: newestPoint.value, at }];
       });
     }),
   );

@@ -22,7 +22,7 @@ import type { ReminderIds, SubmissionResponse } from '../../../core/slack/inboun
 import { renderRefusalModal } from '../../../core/slack/messages/view.ts';
 import {
   checkDayInRange,
-  type FeatureModalLookup,
+  type FindFeatureModal,
   isSubmissionRecorded,
   replaceWithRefusal,
   toFieldError,
@@ -36,7 +36,7 @@ interface ModalStateWithHistory extends ReminderModalState {
 }
 
 /** The application as it is now, or why its reminder is of no account any more. */
-async function loadCurrentReminder(
+async function loadModalState(
   context: RequestContext,
   ids: ReminderIds,
   now_ms: number,
@@ -51,14 +51,14 @@ async function loadCurrentReminder(
   const { reminders, lastPassedDrill } = history;
   const rehearsal = getNextRehearsal(getRehearsalInterval(config, application), lastPassedDrill, reminders, today);
   if (rehearsal.lastPassedDrillId !== lastPassedDrillId)
-    return err(refuse('reminder-over', { application, due: formatDay(rehearsal.due, today) }));
+    return err(refuse('reminder-over', { application, due: formatDay(rehearsal.dueOn, today) }));
   const turn = findCurrentTurn(reminders, lastPassedDrillId);
   const nextPerson = pickSuccessor(getRota(config), turn, listTurns(reminders, lastPassedDrillId));
   return ok({
     ids,
     rehearsal,
     postponement: reminders.postponement,
-    person: turn?.person ?? null,
+    currentPerson: turn?.person ?? null,
     nextPerson,
     today,
     history,
@@ -74,7 +74,7 @@ async function openReminderModal(
 ): Promise<ModalView | undefined> {
   const [person, modalState] = await Promise.all([
     identifyPerson(context, user, 'listed'),
-    loadCurrentReminder(context, reminderIds, now_ms),
+    loadModalState(context, reminderIds, now_ms),
   ]);
   if (!person.ok) return renderRefusalModal(person.failure);
   if (!modalState.ok) return renderRefusalModal(modalState.failure);
@@ -108,7 +108,7 @@ async function submitReminder(
   if (reminderIds === undefined) return replaceWithRefusal(refuse('button-unknown'));
   const [person, modalState] = await Promise.all([
     identifyPerson(context, user, 'listed'),
-    loadCurrentReminder(context, reminderIds, now_ms),
+    loadModalState(context, reminderIds, now_ms),
   ]);
   if (!person.ok) return replaceWithRefusal(person.failure);
   if (!modalState.ok) return replaceWithRefusal(modalState.failure);
@@ -129,7 +129,7 @@ async function submitReminder(
 
 function toChoiceEvent(
   action: ReminderAction,
-  { rehearsal, today, person, nextPerson }: ModalStateWithHistory,
+  { rehearsal, today, currentPerson, nextPerson }: ModalStateWithHistory,
   values: SubmissionPayload['values'],
   origin: { readonly after: string | null; readonly slackUser: string; readonly click: string },
 ): Result<Omit<NewEvent, 'by'>, { readonly refusal: Refusal; readonly block?: string }> {
@@ -152,7 +152,7 @@ function toChoiceEvent(
     case 'pass':
       return nextPerson === undefined
         ? err({ refusal: refuse('nobody-else') })
-        : ok({ type: 'turn-passed', data: { ...origin, from: person, to: nextPerson } });
+        : ok({ type: 'turn-passed', data: { ...origin, from: currentPerson, to: nextPerson } });
     case 'start':
       return err({ refusal: refuse('button-unknown') });
     default:
@@ -185,16 +185,16 @@ async function postToThread(
   { history }: ModalStateWithHistory,
   text: string,
 ): Promise<void> {
-  const message = history.reminders.sent.findLast((reminder) => reminder.message !== undefined)?.message;
+  const message = history.reminders.sentReminders.findLast((reminder) => reminder.message !== undefined)?.message;
   const result = await slack.postMessage(
     message?.channel ?? config.slack.channel,
     { text, blocks: [] },
-    { thread: message?.ts },
+    { threadTs: message?.ts },
   );
   if (!result.ok) console.error(`not told in the thread: ${escapeEntities(JSON.stringify(result.failure))}`);
 }
 
-export const findReminderModal: FeatureModalLookup = (name) => {
+export const findReminderModal: FindFeatureModal = (name) => {
   const action = parseReminderAction(name);
   return (
     action && {

@@ -37,6 +37,6 @@ export async function assignRemindersToActivePeople(
  */
 async function hasLeftSlack({ people }: Config, slack: Slack, person: string): Promise<boolean> {
   const accounts = people[person]?.slack ?? [];
-  const results = await Promise.all(accounts.map((account) => slack.usersInfo(account)));
-  return results.every((result) => result.ok && result.value.deleted);
+  const results = await Promise.all(accounts.map((account) => slack.readAccount(account)));
+  return results.every((result) => result.ok && result.value.isDeactivated);
 }

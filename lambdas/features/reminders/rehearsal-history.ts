@@ -31,7 +31,7 @@ export async function loadRehearsalHistory(
 ): Promise<RehearsalHistory> {
   const { timeZone } = config.drills;
   const app = config.applications[application];
-  const [records, locks, { recent }, moveHistory] = await Promise.all([
+  const [records, locks, { operations }, moveHistory] = await Promise.all([
     ledger.read(ledger.drill(application)),
     loadActiveLocks(ledger, application),
     loadOperationsBackTo(ledger, application, (operation) => isPassedDrill(operation, config), {
@@ -41,10 +41,10 @@ export async function loadRehearsalHistory(
   ]);
   const events = toEvents(records);
   const lastMoveIssue =
-    app === undefined ? undefined : findLastMoveIssue(application, app, moveHistory.recent, timeZone, today);
+    app === undefined ? undefined : findLastMoveIssue(application, app, moveHistory.operations, timeZone, today);
   return {
     application,
-    lastPassedDrill: findLastPassedDrill(recent, config),
+    lastPassedDrill: findLastPassedDrill(operations, config),
     reminders: foldReminders(events),
     openIssues: [
       ...(lastMoveIssue === undefined ? [] : [lastMoveIssue]),
@@ -52,8 +52,9 @@ export async function loadRehearsalHistory(
       ...listFindingIssues(config, events, today),
     ],
     // Muster asks for no rehearsal while an operation runs, or while the application is away and has no standby.
-    isRehearsalOnHold: lastMoveIssue !== undefined || (recent[0] !== undefined && recent[0].ended === undefined),
-    lastRecoveryText: formatLastRecovery(moveHistory.recent, app, timeZone, today),
+    isRehearsalOnHold:
+      lastMoveIssue !== undefined || (operations[0] !== undefined && operations[0].ended === undefined),
+    lastRecoveryText: formatLastRecovery(moveHistory.operations, app, timeZone, today),
     openFindingCount: filterOpenFindings(foldFindings(events)).length,
   };
 }

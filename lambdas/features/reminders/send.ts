@@ -6,7 +6,7 @@ import { foldReminders } from '../../../core/features/reminders/fold.ts';
 import { type ReminderContent, renderReminderMessage } from '../../../core/features/reminders/reminder-message.ts';
 import { findDueReminder, listDueTopicIds } from '../../../core/features/reminders/round.ts';
 import type { Ledger } from '../../engine/ledger.ts';
-import { SlackRefusal } from '../../slack/notify/refusal.ts';
+import { SlackCallError } from '../../slack/notify/refusal.ts';
 import type { MessageRef, Slack, SlackFailure, SlackResult } from '../../slack/slack.ts';
 import type { RehearsalHistory } from './rehearsal-history.ts';
 
@@ -76,7 +76,7 @@ export async function sendReminders(
   }
   if (postResult.ok || hadNoEffect(postResult.failure))
     await recordDelivery(deps.ledger, reservedReminders, postResult);
-  if (!postResult.ok) throw new SlackRefusal('take the reminders', postResult.failure);
+  if (!postResult.ok) throw new SlackCallError('take the reminders', postResult.failure);
 }
 
 /** https://docs.slack.dev/reference/methods/chat.postMessage#errors */

@@ -4,7 +4,7 @@ import { renderReportHtml } from '../../../core/features/report/html.ts';
 import { renderReportMarkdown } from '../../../core/features/report/markdown.ts';
 import { logError } from '../../base/log.ts';
 import type { Ledger } from '../../engine/ledger.ts';
-import { SlackRefusal } from '../../slack/notify/refusal.ts';
+import { SlackCallError } from '../../slack/notify/refusal.ts';
 import { isReportAttached } from '../../slack/notify/view.ts';
 import type { MessageRef, Slack } from '../../slack/slack.ts';
 import { loadReport } from './load-report.ts';
@@ -18,7 +18,7 @@ export async function attachReport(
     ledger,
     slack,
     config,
-  }: { readonly ledger: Ledger; readonly slack: Pick<Slack, 'attach'>; readonly config: Config },
+  }: { readonly ledger: Ledger; readonly slack: Pick<Slack, 'attachFiles'>; readonly config: Config },
   operation: Operation,
   threadRoot: MessageRef,
 ): Promise<void> {
@@ -29,13 +29,13 @@ export async function attachReport(
     { name: `${id}.html`, title: `${report.title} (open in a browser)`, text: renderReportHtml(report) },
     { name: `${id}.md`, title: `${report.title} (Markdown)`, text: renderReportMarkdown(report) },
   ];
-  const uploadResult = await slack.attach(threadRoot, files);
+  const uploadResult = await slack.attachFiles(threadRoot, files);
   const failure = uploadResult.ok ? undefined : uploadResult.failure;
-  if (failure !== undefined && failure.kind !== 'rejected') throw new SlackRefusal('take the report', failure);
+  if (failure !== undefined && failure.kind !== 'rejected') throw new SlackCallError('take the report', failure);
   const refusalReason = failure?.why;
   if (refusalReason !== undefined) logError(`the report of ${id} is not in its thread: ${refusalReason}`);
-  await ledger.append(ledger.view(id), (viewStreamRecords) =>
-    isReportAttached(viewStreamRecords)
+  await ledger.append(ledger.view(id), (records) =>
+    isReportAttached(records)
       ? undefined
       : { type: 'report-attached', by: 'muster', data: refusalReason === undefined ? {} : { refused: refusalReason } },
   );

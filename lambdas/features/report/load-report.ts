@@ -5,7 +5,7 @@ import { getApprovedApp } from '../../../core/engine/terms.ts';
 import { foldFindings } from '../../../core/features/findings/fold.ts';
 import { toPastRunMetrics } from '../../../core/features/report/criteria.ts';
 import { buildReport, type OperationReport } from '../../../core/features/report/report.ts';
-import { digest } from '../../base/digest.ts';
+import { hashText } from '../../base/digest.ts';
 import { type Ledger, loadOperationWithHistory, tryLoadOperations } from '../../engine/ledger.ts';
 
 /** The report reads so many operations to find the durations of earlier runs. */
@@ -27,7 +27,7 @@ export async function loadReport(ledger: Ledger, config: Config, id: string): Pr
     .filter((recentOperation) => recentOperation.request.draftedAt <= draftedAt)
     .flatMap((recentOperation) => toPastRunMetrics(recentOperation, getApprovedApp(recentOperation)) ?? []);
   const findings = foldFindings(toEvents(drillRecords)).filter((finding) => finding.operation === id);
-  return buildReport(operation, history, config, { findings, pastRuns }, digest);
+  return buildReport(operation, history, config, { findings, pastRuns }, hashText);
 }
 
 /** Returns the newest operations, oldest first. One of a newer Muster must not hide the reports of the others. */

@@ -28,10 +28,8 @@ export const queryReport: Query<'report'> = async function* ({ config, ledger },
 
 /** Returns the address of the thread that has the report as files, or undefined if Slack has none. */
 async function findReportThreadUrl(ledger: Ledger, id: string): Promise<string | undefined> {
-  const viewStreamRecords = await ledger.read(ledger.view(id));
-  const root = findRootMessage(viewStreamRecords);
-  const hasFiles = viewStreamRecords.some(
-    ({ event }) => event.type === 'report-attached' && event.data.refused === undefined,
-  );
+  const records = await ledger.read(ledger.view(id));
+  const root = findRootMessage(records);
+  const hasFiles = records.some(({ event }) => event.type === 'report-attached' && event.data.refused === undefined);
   return root !== undefined && hasFiles ? formatMessageUrl(root) : undefined;
 }

@@ -26,11 +26,11 @@ const toSender = ({ slack: { team_id, app_id } }: ReceiverEndpoint) => ({
 /** `/dr self-test`, as Slack would send it. */
 export function sendSelfTestCommand(
   receiver: ReceiverEndpoint,
-  at_s: number,
+  sentAt_s: number,
   triggerId: string,
 ): Promise<string | undefined> {
   const input = { text: SELF_TEST, channel: receiver.slack.channel, triggerId };
-  return postSigned(receiver, encodeCommandForm(input, toSender(receiver)), at_s);
+  return postSigned(receiver, encodeCommandForm(input, toSender(receiver)), sentAt_s);
 }
 
 /**
@@ -39,7 +39,7 @@ export function sendSelfTestCommand(
  */
 export function submitSelfTestApproval(
   receiver: ReceiverEndpoint,
-  at_s: number,
+  sentAt_s: number,
   {
     viewId,
     ...vote
@@ -47,12 +47,12 @@ export function submitSelfTestApproval(
 ) {
   const metadata = JSON.stringify({ ...vote, kind: 'approve' });
   const submission = { viewId, callbackId: CONFIRM_MODAL, metadata, values: {} };
-  return postSigned(receiver, encodeSubmissionForm(submission, toSender(receiver)), at_s);
+  return postSigned(receiver, encodeSubmissionForm(submission, toSender(receiver)), sentAt_s);
 }
 
 /** Returns why the receiver refused the request, or undefined if it accepted it. */
-async function postSigned(receiver: ReceiverEndpoint, body: string, at_s: number): Promise<string | undefined> {
-  const timestamp = String(at_s);
+async function postSigned(receiver: ReceiverEndpoint, body: string, sentAt_s: number): Promise<string | undefined> {
+  const timestamp = String(sentAt_s);
   const controller = new AbortController();
   const timer = setTimeout(() => controller.abort(), TIMEOUT_MS);
   try {

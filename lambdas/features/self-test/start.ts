@@ -3,7 +3,7 @@ import { getOperationConfig, SELF_TEST_USER } from '../../../core/engine/self-te
 import { createTerms, hashTerms } from '../../../core/engine/terms.ts';
 import { createSelfTestPlan } from '../../../core/features/self-test/self-test.ts';
 import { hashPlan } from '../../../core/plan/plan.ts';
-import { digest } from '../../base/digest.ts';
+import { hashText } from '../../base/digest.ts';
 import type { Dependencies } from '../../engine/dependencies.ts';
 import { loadOperation } from '../../engine/ledger.ts';
 import { createOperationId } from '../../engine/operation-id.ts';
@@ -25,15 +25,15 @@ export async function startSelfTest(
   const id = createOperationId(SELF_TEST, request.at_s, request.triggerId);
   const terms = createTerms(getOperationConfig(config, id), SELF_TEST, SELF_TEST);
   const { plan: emptyPlan, facts } = createSelfTestPlan(environment.region);
-  const plan = { ...emptyPlan, terms: hashTerms(terms, digest) };
-  const choices = [{ choice: 'proposed', plan, planHash: hashPlan(plan, digest), facts }] as const;
+  const plan = { ...emptyPlan, terms: hashTerms(terms, hashText) };
+  const choices = [{ choice: 'proposed', plan, planHash: hashPlan(plan, hashText), facts }] as const;
   const sender = { requester: REQUESTER, requesterSlack: SELF_TEST_USER, viewId: null };
   await recordDraft(deps, id, { application: SELF_TEST, choices, terms, ...sender });
   const operation = await loadOperation(ledger, id);
   const input = { requester: REQUESTER, shownRevision: 0, region: plan.to, reason: 'daily' };
   const result = operation && (await requestOperation(deps, operation, input, Date.now()));
-  if (result?.kind !== 'refused' || result.holder === undefined) return;
-  const why = `the self-test before it, ${result.holder}, has not ended`;
+  if (result?.kind !== 'refused' || result.lockHolderId === undefined) return;
+  const why = `the self-test before it, ${result.lockHolderId}, has not ended`;
   await ledger.append(ledger.op(id), (records) =>
     records.some((record) => record.event.type === 'operation-ended')
       ? undefined

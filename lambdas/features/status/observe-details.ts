@@ -4,14 +4,14 @@ import { known, unknown } from '../../../core/base/observed.ts';
 import type { DetailedObservation } from '../../../core/features/status/application.ts';
 import type { HealthCheckStatus } from '../../../core/features/status/data.ts';
 import { getClientOptions } from '../../base/client-options.ts';
-import { bestEffortRetry } from '../../base/clients.ts';
+import { createBestEffortRetry } from '../../base/clients.ts';
 import { startWaitBudget, withWaitBudget } from '../../base/deadline.ts';
 import { formatNoAnswer, tryCall } from '../../base/errors.ts';
 import { createCapacityClient } from '../../compute/capacity.ts';
 import type { ObservationLimits } from '../../plan/limits.ts';
 import type { TrafficReader } from '../../traffic/client.ts';
 import { getTrafficReader } from '../../traffic/kinds.ts';
-import { observeDnsAnswers } from './name-answers.ts';
+import { observeDnsAnswers } from './dns-answers.ts';
 
 /**
  * Reads what is needed only for a single application, all in parallel. The result names every part that did not answer
@@ -19,11 +19,11 @@ import { observeDnsAnswers } from './name-answers.ts';
  */
 export async function observeStatusDetails(
   app: ApplicationConfig,
-  { all_ms, home_ms }: ObservationLimits,
+  { total_ms, home_ms }: ObservationLimits,
 ): Promise<DetailedObservation> {
-  const waitBudget = startWaitBudget(all_ms);
-  const timeoutText = formatNoAnswer(all_ms);
-  const homeClient = createCapacityClient(app.home, 'home', getClientOptions(app, bestEffortRetry(home_ms)));
+  const waitBudget = startWaitBudget(total_ms);
+  const timeoutText = formatNoAnswer(total_ms);
+  const homeClient = createCapacityClient(app.home, 'home', getClientOptions(app, createBestEffortRetry(home_ms)));
   const timeoutFailure = { ok: false, failure: { kind: 'silent', text: timeoutText } } as const;
   const healthCheckReader = getTrafficReader(app).healthCheck;
   const timedOutStatus = { isPinned: null, seesFlag: null, checkers: null, why: timeoutText };
@@ -32,7 +32,7 @@ export async function observeStatusDetails(
     healthCheckReader && withWaitBudget(waitBudget, readHealthCheck(healthCheckReader, home_ms), timedOutStatus),
     withWaitBudget(
       waitBudget,
-      tryCall(Promise.all(app.services.map((service) => homeClient.listSchedules(service)))),
+      tryCall(Promise.all(app.services.map((service) => homeClient.listScheduledActions(service)))),
       timeoutFailure,
     ),
   ]);
@@ -42,11 +42,11 @@ export async function observeStatusDetails(
 
 async function readHealthCheck(
   healthCheckReader: NonNullable<TrafficReader['healthCheck']>,
-  limit_ms: number,
+  timeout_ms: number,
 ): Promise<HealthCheckStatus> {
   const [mode, checkerCounts] = await Promise.all([
-    tryCall(healthCheckReader.readMode(limit_ms)),
-    tryCall(healthCheckReader.countCheckers(limit_ms)),
+    tryCall(healthCheckReader.readMode(timeout_ms)),
+    tryCall(healthCheckReader.countCheckers(timeout_ms)),
   ]);
   const { seesFlag, checkers } = checkerCounts.ok ? checkerCounts.value : { seesFlag: null, checkers: null };
   if (!mode.ok) return { isPinned: null, seesFlag, checkers, why: mode.failure.text };

@@ -40,15 +40,15 @@ export const queryPlan: Query<'plan'> = async function* (context, { application 
     };
     return;
   }
-  const previewFrom = (topology: Topology): PlanPreview =>
+  const createPreviewFrom = (topology: Topology): PlanPreview =>
     createPreview(context, application, app, { ...topology, ...history });
-  const firstPreview = previewFrom(observedTopology);
+  const firstPreview = createPreviewFrom(observedTopology);
   const isAwaitingHomeRecheck =
     isHomeVerdictUnconfirmed(observedTopology.home) && KIND_TRAITS[firstPreview.kind].sides.from === 'home';
   const waitingText = `*${formatNoAnswerYet(app.home)}.* The plan follows in a few seconds.`;
   yield { ...toQueryResult(application, app, firstPreview), ...(isAwaitingHomeRecheck ? { text: waitingText } : {}) };
   if (observedTopology.home.verdict === 'healthy' && firstPreview.choices.ok) return;
-  const secondPreview = previewFrom(await observeWithCommandLimits(application, app, firstPreview));
+  const secondPreview = createPreviewFrom(await observeWithCommandLimits(application, app, firstPreview));
   if (isAwaitingHomeRecheck || fingerprintPreview(secondPreview) !== fingerprintPreview(firstPreview))
     yield toQueryResult(application, app, secondPreview);
 };
@@ -91,13 +91,13 @@ function createPreview(
   app: ApplicationConfig,
   topology: Topology,
 ): PlanPreview {
-  const previewFor = (kind: OperationKind): PlanPreview => {
+  const createPreviewFor = (kind: OperationKind): PlanPreview => {
     const terms = createTerms(config, kind, application);
     return { topology, kind, terms, choices: planChoices(kind, application, app, topology, terms) };
   };
-  const promotePreview = previewFor('promote');
+  const promotePreview = createPreviewFor('promote');
   const isAlreadyPromoted = !promotePreview.choices.ok && promotePreview.choices.failure.code === 'already-promoted';
-  return isAlreadyPromoted ? previewFor('failback') : promotePreview;
+  return isAlreadyPromoted ? createPreviewFor('failback') : promotePreview;
 }
 
 /** Observes as the command itself does, with more time. */

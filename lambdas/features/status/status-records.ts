@@ -3,7 +3,7 @@ import { toEvents } from '../../../core/engine/ledger.ts';
 import type { Operation } from '../../../core/engine/operation.ts';
 import { foldReminders } from '../../../core/features/reminders/fold.ts';
 import { isPassedDrill, isPipelineRehearsal } from '../../../core/features/reminders/open-issues.ts';
-import type { StatusLedgerRecords } from '../../../core/features/status/recorded.ts';
+import type { StatusLedgerRecords } from '../../../core/features/status/ledger-records.ts';
 import { type Ledger, loadOperation } from '../../engine/ledger.ts';
 import { getLatestReadiness, readLastReadinessRunTime, readReadinessHistory } from '../../engine/readiness-history.ts';
 import { loadOperationsBackTo } from '../../engine/recent-operations.ts';
@@ -12,7 +12,7 @@ import { loadOperationsBackTo } from '../../engine/recent-operations.ts';
 export async function loadStatusRecords(
   { config, ledger }: { readonly config: Config; readonly ledger: Ledger },
   application: string,
-  recentOperationsPromise: Promise<readonly Operation[]>,
+  pendingOperations: Promise<readonly Operation[]>,
 ): Promise<StatusLedgerRecords> {
   const [drillRecords, readinessHistory, readinessCheckedAt, watchRecords, recentOperations] = await Promise.all([
     ledger.read(ledger.drill(application)),
@@ -20,22 +20,21 @@ export async function loadStatusRecords(
     readLastReadinessRunTime(ledger),
     // Each change is followed by an event that says where people were told of it.
     ledger.readNewest(ledger.watch(application), 2),
-    recentOperationsPromise,
+    pendingOperations,
   ]);
   const drillEvents = toEvents(drillRecords);
-  const lastServiceChangeEvent = toEvents(watchRecords).findLast((event) => event.type === 'service-changed');
+  const lastChangeEvent = toEvents(watchRecords).findLast((event) => event.type === 'service-changed');
   const isPassed = (operation: Operation): boolean => isPassedDrill(operation, config);
   // A pipeline's rehearsals push people's own out of the newest operations, long before a reminder names it.
   const olderOperations = recentOperations.some((operation) => isPipelineRehearsal(operation, config))
-    ? (await loadOperationsBackTo(ledger, application, isPassed, { isRelevant: () => true })).recent
+    ? (await loadOperationsBackTo(ledger, application, isPassed, { isRelevant: () => true })).operations
     : await loadOlderPassedDrill(ledger, drillEvents, recentOperations);
   return {
     drillEvents,
     operations: [...recentOperations, ...olderOperations],
     readiness: getLatestReadiness(readinessHistory),
     readinessCheckedAt,
-    lastAvailabilityChange:
-      lastServiceChangeEvent?.type === 'service-changed' ? lastServiceChangeEvent.data : undefined,
+    lastAvailabilityChange: lastChangeEvent?.type === 'service-changed' ? lastChangeEvent.data : undefined,
   };
 }
 

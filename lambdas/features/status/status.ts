@@ -18,7 +18,7 @@ import type { Topology } from '../../../core/plan/topology.ts';
 import { formatLockLines } from '../../../core/slack/messages/locks.ts';
 import { startWaitBudget, withWaitBudget } from '../../base/deadline.ts';
 import { formatNoAnswer, tryCall } from '../../base/errors.ts';
-import { readBucketCopyFaults } from '../../engine/known-faults.ts';
+import { readBucketCopyFaults } from '../../engine/bucket-copy-faults.ts';
 import type { Ledger } from '../../engine/ledger.ts';
 import { readOutageStarts } from '../../engine/placement-history.ts';
 import { loadOperationsBackTo, loadRecentOperations } from '../../engine/recent-operations.ts';
@@ -50,7 +50,7 @@ export const queryStatus: Query<'status'> = async function* (context, { applicat
   const now = new Date().toISOString();
   const selfTest = selfTestsResult.ok
     ? buildSelfTestStatus(
-        selfTestsResult.value.recent,
+        selfTestsResult.value.operations,
         now,
         lastCommandTimeResult.ok ? lastCommandTimeResult.value : null,
       )
@@ -117,12 +117,12 @@ const formatFullStatus = (
  * shown.
  */
 const tryReadLedgerWithinLimit = <T>(
-  { all_ms }: ObservationLimits,
-  promise: Promise<T>,
+  { total_ms }: ObservationLimits,
+  pendingRead: Promise<T>,
 ): ReturnType<typeof tryCall<T>> =>
-  withWaitBudget(startWaitBudget(all_ms), tryCall(promise), {
+  withWaitBudget(startWaitBudget(total_ms), tryCall(pendingRead), {
     ok: false,
-    failure: { kind: 'silent', text: formatNoAnswer(all_ms) },
+    failure: { kind: 'silent', text: formatNoAnswer(total_ms) },
   });
 
 /** The duration of a move, and what is left to do, come from this many operations and the last move. */
@@ -196,12 +196,15 @@ async function loadStatusOperations(
   name: string,
   initialCount: number,
 ): Promise<{ readonly recent: readonly Operation[]; readonly messageUrl: string | undefined }> {
-  const { recent } = await loadOperationsBackTo(ledger, name, undefined, { initialCount });
-  const [newest] = recent;
-  if (newest === undefined || newest.ended !== undefined) return { recent, messageUrl: undefined };
-  const viewStreamEvents = toEvents(await ledger.read(ledger.view(newest.id)));
-  const lastPostEvent = viewStreamEvents.findLast((event) => event.type === 'message-posted');
-  return { recent, messageUrl: lastPostEvent === undefined ? undefined : formatMessageUrl(lastPostEvent.data) };
+  const { operations } = await loadOperationsBackTo(ledger, name, undefined, { initialCount });
+  const [newest] = operations;
+  if (newest === undefined || newest.ended !== undefined) return { recent: operations, messageUrl: undefined };
+  const viewEvents = toEvents(await ledger.read(ledger.view(newest.id)));
+  const lastPostEvent = viewEvents.findLast((event) => event.type === 'message-posted');
+  return {
+    recent: operations,
+    messageUrl: lastPostEvent === undefined ? undefined : formatMessageUrl(lastPostEvent.data),
+  };
 }
 
 async function recheckStatus(

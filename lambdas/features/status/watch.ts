@@ -2,7 +2,7 @@ import type { Config } from '../../../core/base/config/schema.ts';
 import { formatRefusal, refuse } from '../../../core/base/refusals.ts';
 import { escapeEntities } from '../../../core/engine/format/block-kit.ts';
 import { isAwaitingDecision } from '../../../core/features/status/operation.ts';
-import type { WatchCommandData } from '../../../core/features/watch/watch.ts';
+import type { WatchCommandData } from '../../../core/features/watch/command-data.ts';
 import { formatPlainSummary } from '../../../core/slack/messages/root.ts';
 import { getPhase } from '../../../core/slack/messages/state.ts';
 import { buildThreadUpdate, packThreadLines, type ThreadCursor } from '../../../core/slack/messages/thread.ts';
@@ -18,7 +18,7 @@ export const queryWatch: Query<'watch'> = async function* (
   { config, ledger },
   { operation: requestedId, newestOf = '', upTo },
 ) {
-  const id = requestedId ?? (await loadRecentOperations(ledger, newestOf, 1)).recent[0]?.id;
+  const id = requestedId ?? (await loadRecentOperations(ledger, newestOf, 1)).operations[0]?.id;
   const progress = id === undefined ? undefined : await loadProgress(ledger, id, config, parseCursor(upTo));
   if (progress !== undefined) {
     yield progress;

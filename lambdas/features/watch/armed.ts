@@ -8,13 +8,13 @@ import {
   type ArmedDecision,
   createArmedHold,
   findHomeNotLostHold,
-  isPassingHold,
+  isTransientHold,
   preferLastingHold,
 } from '../../../core/features/armed/decide.ts';
 import { MAX_WATCH_SAMPLES } from '../../../core/features/watch/availability.ts';
 import { findWorstAvailabilityChange } from '../../../core/features/watch/notifications.ts';
 import { renderWatchMessage } from '../../../core/features/watch/watch-message.ts';
-import { listAvailabilityChanges, WATCH_HISTORY_LENGTH } from '../../../core/steps/report/detected-outage.ts';
+import { listAvailabilityChanges, WATCH_HISTORY_EVENT_COUNT } from '../../../core/steps/report/detected-outage.ts';
 import { invokeMusterFunction } from '../../aws/functions.ts';
 import { tryCall } from '../../base/errors.ts';
 import { logError } from '../../base/log.ts';
@@ -64,22 +64,25 @@ async function requestArmedDecision(
   { environment, name }: WatchTarget,
   timeout_ms: number,
 ): Promise<ArmedDecision | undefined> {
-  const singleAttempt = { timeout_ms, attempts: 1, bestEffort: false };
-  const answer = await tryCall(
-    invokeMusterFunction<ArmedDecision>(environment, 'command', { armed: name }, 'RequestResponse', singleAttempt),
+  const noRetryPolicy = { timeout_ms, attempts: 1, isBestEffort: false };
+  const result = await tryCall(
+    invokeMusterFunction<ArmedDecision>(environment, 'command', { armed: name }, 'RequestResponse', noRetryPolicy),
   );
-  if (!answer.ok) logError('command gave no decision about a promote', { application: name, failure: answer.failure });
-  return answer.ok ? answer.value : undefined;
+  if (!result.ok) logError('command gave no decision about a promote', { application: name, failure: result.failure });
+  return result.ok ? result.value : undefined;
 }
 
-async function explainDecision({ ledger, name, app }: WatchTarget, decision: ArmedDecision): Promise<ArmedDecision> {
-  return isPassingHold(decision) ? preferLastingHold(decision, await readArmedFacts(ledger, name, app)) : decision;
+async function resolveDecisionToShow(
+  { ledger, name, app }: WatchTarget,
+  decision: ArmedDecision,
+): Promise<ArmedDecision> {
+  return isTransientHold(decision) ? preferLastingHold(decision, await readArmedFacts(ledger, name, app)) : decision;
 }
 
 /** Adds a line to the open alert that says what Muster does, and records that. */
 export async function showArmedDecision(target: WatchTarget, checkedDecision: ArmedDecision): Promise<void> {
   const { config, environment, ledger, name, app } = target;
-  const history = toEvents(await ledger.readNewest(ledger.watch(name), WATCH_HISTORY_LENGTH));
+  const history = toEvents(await ledger.readNewest(ledger.watch(name), WATCH_HISTORY_EVENT_COUNT));
   const lastChangeEvent = listAvailabilityChanges(history).at(-1);
   if (lastChangeEvent === undefined || lastChangeEvent.data.service === 'served') return;
   const stream = ledger.watch(`${name}/armed`);
@@ -92,7 +95,7 @@ export async function showArmedDecision(target: WatchTarget, checkedDecision: Ar
   const decision: ArmedDecision =
     lockHolder !== undefined && isArmedRequest(lockHolder)
       ? { does: 'move' }
-      : await explainDecision(target, checkedDecision);
+      : await resolveDecisionToShow(target, checkedDecision);
   const lastPostEvent = history.findLast((event) => event.type === 'watch-told');
   const openAlertPost =
     lastPostEvent !== undefined && lastPostEvent.at >= lastChangeEvent.at ? lastPostEvent : undefined;
@@ -114,7 +117,9 @@ export async function showArmedDecision(target: WatchTarget, checkedDecision: Ar
   );
   const slack = createSlack(await readBotToken(environment), config.slack.command, { retries: 0 });
   const alertSeq =
-    openAlertPost !== undefined && (await slack.update(openAlertPost.data, message)).ok ? openAlertPost.seq : null;
+    openAlertPost !== undefined && (await slack.updateMessage(openAlertPost.data, message)).ok
+      ? openAlertPost.seq
+      : null;
   if (isDecisionRecorded(alertSeq)) return;
   const event = { type: 'armed-decided', by: 'muster', data: { decision, alertSeq } } as const;
   await ledger.append(stream, () => event, 'newest-only');

@@ -10,13 +10,13 @@ import type { LaggingReplica } from '../../../core/features/watch/replication.ts
 import { getMetricsClient } from '../../aws/metric-data.ts';
 import { readMetricSeriesGroups } from '../../aws/series.ts';
 import { getClientOptions } from '../../base/client-options.ts';
-import { bestEffortRetry } from '../../base/clients.ts';
+import { createBestEffortRetry } from '../../base/clients.ts';
 import { toObserved, tryCall } from '../../base/errors.ts';
 import { getReplicationPair, observeSourceBucket } from '../../data/s3-bucket/bucket.ts';
 import { countFailedCopies, createFailedCopiesSelector } from '../../data/s3-bucket/failed-copies.ts';
 import { getAccountId } from '../../data/s3-bucket/jobs.ts';
+import { readBucketCopyFaults } from '../../engine/bucket-copy-faults.ts';
 import type { Dependencies } from '../../engine/dependencies.ts';
-import { readBucketCopyFaults } from '../../engine/known-faults.ts';
 
 /** The applications whose failed copies this execution environment could not read last time. */
 const applicationsWithUnreadFaults = new Set<string>();
@@ -45,20 +45,20 @@ export async function recordCopyFaults(
   return stores.flatMap((store) =>
     (store.faults ?? [])
       .filter(({ kind }) => kind === 'failed')
-      .map(({ says }) => describeFailedCopies(store.name, says, batchJobOptions)),
+      .map(({ says }) => toFailedCopiesReplica(store.name, says, batchJobOptions)),
   );
 }
 
-const nameFailedCopies = (bucket: string): string =>
+const formatFailedCopiesName = (bucket: string): string =>
   `failed copies of ${formatStoreName({ kind: 's3-bucket', name: bucket })}`;
 
-const describeFailedCopies = (
+const toFailedCopiesReplica = (
   bucket: string,
-  says: string,
+  problemText: string,
   batchJobOptions: Parameters<typeof formatBatchJobCommand>[1],
 ): LaggingReplica => ({
-  what: nameFailedCopies(bucket),
-  says: `${says}, and does not try again`,
+  what: formatFailedCopiesName(bucket),
+  says: `${problemText}, and does not try again`,
   fix: 'check the replication role, the bucket policy and the KMS keys. Then run the job below',
   command: formatBatchJobCommand(bucket, batchJobOptions),
 });
@@ -70,24 +70,24 @@ export async function findFailedCopiesToHome(
   reportedCopies: readonly LaggingReplica[],
 ): Promise<readonly LaggingReplica[]> {
   const [region, now_ms] = [app.standby, Date.now()];
-  const clientOptions = getClientOptions(app, bestEffortRetry(5_000));
-  const copies = listStoresOfKind(app, 's3-bucket').map((store) => getReplicationPair(store, app, region));
-  const selectors = copies.map((copy) => [createFailedCopiesSelector(copy, now_ms)]);
+  const clientOptions = getClientOptions(app, createBestEffortRetry(5_000));
+  const pairs = listStoresOfKind(app, 's3-bucket').map((store) => getReplicationPair(store, app, region));
+  const selectors = pairs.map((pair) => [createFailedCopiesSelector(pair, now_ms)]);
   const series = await tryCall(readMetricSeriesGroups(getMetricsClient(region, clientOptions), selectors, now_ms));
   if (!series.ok) return reportedCopies;
   const batchJobOptions = { region, account: getAccountId(app, environment), owner: 'muster' };
-  const failuresByBucket = copies.map(async (copy, index): Promise<readonly LaggingReplica[]> => {
-    const reported = reportedCopies.filter(({ what }) => what === nameFailedCopies(copy.source));
-    const source = { app, region, clientOptions, now_ms, hadFailedCopies: reported.length > 0 };
-    const selector = createFailedCopiesSelector(copy, now_ms);
-    const failures = await countFailedCopies(copy.source, selector, known(series.value[index] ?? []), source);
-    if (!failures.known) return reported;
+  const pendingFailures = pairs.map(async (pair, index): Promise<readonly LaggingReplica[]> => {
+    const reportedForBucket = reportedCopies.filter(({ what }) => what === formatFailedCopiesName(pair.source));
+    const metricsSource = { app, region, clientOptions, now_ms, hadFailedCopies: reportedForBucket.length > 0 };
+    const selector = createFailedCopiesSelector(pair, now_ms);
+    const failures = await countFailedCopies(pair.source, selector, known(series.value[index] ?? []), metricsSource);
+    if (!failures.known) return reportedForBucket;
     const { count, hasRecopyJob } = failures.value;
-    if (count === 0) return hasRecopyJob ? [] : reported;
-    const says = `S3 could not copy ${formatObjectCount(count)} to ${copy.destination}`;
-    return [describeFailedCopies(copy.source, says, batchJobOptions)];
+    if (count === 0) return hasRecopyJob ? [] : reportedForBucket;
+    const says = `S3 could not copy ${formatObjectCount(count)} to ${pair.destination}`;
+    return [toFailedCopiesReplica(pair.source, says, batchJobOptions)];
   });
-  return (await Promise.all(failuresByBucket)).flat();
+  return (await Promise.all(pendingFailures)).flat();
 }
 
 /** The ledger does not keep the order of an object's keys. */
@@ -99,13 +99,13 @@ async function observeFaults(
   knownFaults: readonly StoreCopyFaults[],
   now_ms: number,
 ): Promise<{ readonly stores: readonly StoreCopyFaults[]; readonly wereMetricsRead: boolean }> {
-  const clientOptions = getClientOptions(app, bestEffortRetry(5_000));
-  const copies = listStoresOfKind(app, 's3-bucket').map((store) => getReplicationPair(store, app, app.home));
-  const selectors = copies.map((copy) => [createFailedCopiesSelector(copy, now_ms)]);
+  const clientOptions = getClientOptions(app, createBestEffortRetry(5_000));
+  const pairs = listStoresOfKind(app, 's3-bucket').map((store) => getReplicationPair(store, app, app.home));
+  const selectors = pairs.map((pair) => [createFailedCopiesSelector(pair, now_ms)]);
   const pendingSeries = tryCall(readMetricSeriesGroups(getMetricsClient(app.home, clientOptions), selectors, now_ms));
   const stores = await Promise.all(
-    copies.map(async (copy, index) => {
-      const store = { kind: 's3-bucket', name: copy.source } as const;
+    pairs.map(async (pair, index) => {
+      const store = { kind: 's3-bucket', name: pair.source } as const;
       const earlierFaults = findStoreCopyFaults(knownFaults, store);
       const metricsSource = {
         app,
@@ -116,12 +116,12 @@ async function observeFaults(
       };
       const pendingFailedCount = pendingSeries.then((result) => {
         const observedSeries = result.ok ? known(result.value[index] ?? []) : toObserved<never>(result);
-        return countFailedCopies(copy.source, createFailedCopiesSelector(copy, now_ms), observedSeries, metricsSource);
+        return countFailedCopies(pair.source, createFailedCopiesSelector(pair, now_ms), observedSeries, metricsSource);
       });
       return {
         ...store,
         faults: listCopyFaults(
-          await observeSourceBucket(copy, app.home, clientOptions, pendingFailedCount),
+          await observeSourceBucket(pair, app.home, clientOptions, pendingFailedCount),
           earlierFaults,
         ),
       };

@@ -35,8 +35,12 @@ export async function postWatchMessage(
     destination === 'channel'
       ? await postToChannelOrApprovers(target, slack, message)
       : isEndedByMove
-        ? await slack.update(destination, message)
-        : await slack.postMessage(destination.channel, { text: message.text, blocks: [] }, { thread: destination.ts });
+        ? await slack.updateMessage(destination, message)
+        : await slack.postMessage(
+            destination.channel,
+            { text: message.text, blocks: [] },
+            { threadTs: destination.ts },
+          );
   if (!postResult.ok) {
     logError('Slack did not take the watch’s message', { application: name, failure: postResult.failure });
     return;
@@ -45,9 +49,9 @@ export async function postWatchMessage(
   // The alert of a long outage is far up in the channel, and still offers a promote.
   const isRecovered = 'service' in changeOrAlert && changeOrAlert.service === 'served';
   const messageToEdit = destination !== 'channel' ? destination : isRecovered ? lastAlertMessage : undefined;
-  if (messageToEdit !== undefined && !isEndedByMove) await slack.update(messageToEdit, message);
+  if (messageToEdit !== undefined && !isEndedByMove) await slack.updateMessage(messageToEdit, message);
   if ('isLasting' in changeOrAlert && lastAlertMessage !== undefined)
-    await slack.update(lastAlertMessage, renderReplacedAlert(name, changeOrAlert, { channel, ts }));
+    await slack.updateMessage(lastAlertMessage, renderReplacedAlert(name, changeOrAlert, { channel, ts }));
   const data = {
     channel,
     ts,
@@ -68,10 +72,10 @@ async function postToChannelOrApprovers(
   const approverSlackIds = Object.values(config.people).flatMap((person) =>
     person.approver ? person.slack.slice(0, 1) : [],
   );
-  const directMessages = await Promise.all(
+  const directPostResults = await Promise.all(
     approverSlackIds.map((slackUserId) =>
       slack.postMessage(slackUserId, withChannelWarning(message, config, channelProblem)),
     ),
   );
-  return directMessages.find(({ ok }) => ok) ?? postResult;
+  return directPostResults.find(({ ok }) => ok) ?? postResult;
 }

@@ -9,7 +9,7 @@ import {
 } from '../../../core/features/watch/notifications.ts';
 import { formatGroupPagerLine, formatOutagePagerText } from '../../../core/features/watch/watch-message.ts';
 import { listAvailabilityChanges } from '../../../core/steps/report/detected-outage.ts';
-import { publishPagerMessage } from '../../aws/pages.ts';
+import { publishPagerMessage } from '../../aws/pager.ts';
 import type { WatchTarget } from './watch-target.ts';
 
 /** Marks an outage for a page, or as damped if it follows closely on one that people were told of. */

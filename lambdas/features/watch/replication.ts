@@ -12,13 +12,13 @@ import type { LaggingReplica } from '../../../core/features/watch/replication.ts
 import { getMetricsClient } from '../../aws/metric-data.ts';
 import { type MetricSeriesList, readMetricSeriesGroups, type SeriesSelector } from '../../aws/series.ts';
 import { getClientOptions } from '../../base/client-options.ts';
-import { bestEffortRetry } from '../../base/clients.ts';
+import { createBestEffortRetry } from '../../base/clients.ts';
 import { tryCall } from '../../base/errors.ts';
 import { describeTable, listTableSeriesSelectors } from '../../data/dynamodb-table/table.ts';
 import { getDatabaseClient } from '../../data/kinds.ts';
 import { getReplicationPair, groupMetricsByRule, listBucketSeriesSelectors } from '../../data/s3-bucket/bucket.ts';
 
-const WATCH_RETRY = bestEffortRetry(5_000);
+const WATCH_RETRY = createBestEffortRetry(5_000);
 /** DynamoDB normally takes a second. Some minutes are a fault, and no peak. */
 const MAX_TABLE_LAG_MS = 180_000;
 
@@ -95,10 +95,10 @@ async function findDisconnectedDatabase(
 }
 
 const listDatabaseLagChecks = (app: ApplicationConfig): readonly LagCheck[] =>
-  getDatabaseClient(app).lagMetrics.map(({ series, evaluate }) => ({
+  getDatabaseClient(app).lagMetrics.map(({ selectors, evaluate }) => ({
     replicaName: 'database',
     region: app.standby,
-    seriesSelectors: series,
+    seriesSelectors: selectors,
     evaluate: async (observedSeries) => {
       const finding = await evaluate(observedSeries, getClientOptions(app, WATCH_RETRY));
       return finding && { what: 'database', ...finding };
@@ -110,8 +110,8 @@ function createStoreLagCheck(store: StoreConfig, app: ApplicationConfig): LagChe
   const { home, standby } = app;
   const direction = { from: home, to: standby };
   const replicaName = formatStoreName({ kind: store.kind, name: getStoreName(store) });
-  const toLagVerdict = (found: ReplicationVerdict): LagVerdict =>
-    found.follows === 'no' ? { what: replicaName, says: found.says, fix: found.fix } : undefined;
+  const toLagVerdict = (verdict: ReplicationVerdict): LagVerdict =>
+    verdict.follows === 'no' ? { what: replicaName, says: verdict.says, fix: verdict.fix } : undefined;
   if (store.kind === 'dynamodb-table') {
     const assumedTableDescription = known({
       status: 'ACTIVE',
@@ -138,12 +138,12 @@ function createStoreLagCheck(store: StoreConfig, app: ApplicationConfig): LagChe
       },
     };
   }
-  const copy = getReplicationPair(store, app, home);
+  const pair = getReplicationPair(store, app, home);
   return {
     replicaName,
     region: standby,
-    seriesSelectors: listBucketSeriesSelectors(copy).slice(0, 1),
-    evaluate: (found) => toLagVerdict(evaluateBucketLag(copy, groupMetricsByRule(found))),
+    seriesSelectors: listBucketSeriesSelectors(pair).slice(0, 1),
+    evaluate: (series) => toLagVerdict(evaluateBucketLag(pair, groupMetricsByRule(series))),
   };
 }
 

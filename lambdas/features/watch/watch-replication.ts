@@ -15,7 +15,7 @@ import {
   renderCopiesToHomeMessage,
   renderReplicationMessage,
 } from '../../../core/features/watch/replication-message.ts';
-import { WATCH_HISTORY_LENGTH } from '../../../core/steps/report/detected-outage.ts';
+import { WATCH_HISTORY_EVENT_COUNT } from '../../../core/steps/report/detected-outage.ts';
 import { logError } from '../../base/log.ts';
 import { readBotToken } from '../../base/secrets.ts';
 import { isMessageUneditable } from '../../slack/notify/refusal.ts';
@@ -46,7 +46,7 @@ export async function watchReplication(target: WatchTarget): Promise<void> {
   if ((!update.isLaggingListChanged && update.notification === undefined) || !(await isHomeAndNotMoving(target)))
     return;
   // A lost region copies nothing. Beside the alert of the outage, that would only confuse people.
-  const watchRecords = await ledger.readNewest(ledger.watch(name), WATCH_HISTORY_LENGTH);
+  const watchRecords = await ledger.readNewest(ledger.watch(name), WATCH_HISTORY_EVENT_COUNT);
   if (getReportedAvailability(toEvents(watchRecords)) === 'not-served') return;
   await publishUpdate(target, stream, laggingReplicas, update, renderReplicationMessage);
 }
@@ -78,9 +78,9 @@ async function publishUpdate(
     await ledger.append(stream, () => ({ type: 'copies-read', by: 'muster', data: { behind: laggingReplicas } }));
   if (notification === undefined) return;
   const slack = createSlack(await readBotToken(environment), config.slack.command, { retries: 0 });
-  const message = renderMessage(name, app, notification.behind);
+  const message = renderMessage(name, app, notification.laggingReplicas);
   const { messageToEdit } = notification;
-  const editResult = messageToEdit === undefined ? undefined : await slack.update(messageToEdit, message);
+  const editResult = messageToEdit === undefined ? undefined : await slack.updateMessage(messageToEdit, message);
   const needsNewMessage = editResult === undefined || (!editResult.ok && isMessageUneditable(editResult.failure));
   const postResult = needsNewMessage ? await slack.postMessage(config.slack.channel, message) : editResult;
   if (!postResult.ok) {
@@ -88,7 +88,7 @@ async function publishUpdate(
     return;
   }
   const { channel, ts } = postResult.value;
-  const shown = notification.behind.map(({ what }) => what);
+  const shown = notification.laggingReplicas.map(({ what }) => what);
   const data = { channel, ts, isOver: shown.length === 0, shown };
   await ledger.append(stream, () => ({ type: 'copies-told', by: 'muster', data }));
 }

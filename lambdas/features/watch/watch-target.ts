@@ -1,5 +1,5 @@
 import type { ApplicationConfig } from '../../../core/base/config/schema.ts';
-import { getWatchContext, type WatchContext } from '../../../core/features/watch/situation.ts';
+import { getWatchContext, type WatchContext } from '../../../core/features/watch/watch-context.ts';
 import { hasUnverifiedEndpoint, type Placement, withEndpointVerified } from '../../../core/plan/placement.ts';
 import { isDatabaseEndpointVerified } from '../../../core/steps/verify/endpoint.ts';
 import type { Dependencies } from '../../engine/dependencies.ts';
@@ -16,7 +16,7 @@ export interface WatchTarget extends Dependencies {
 }
 
 export const loadWatchContext = async ({ ledger, name, app }: WatchTarget): Promise<WatchContext> =>
-  getWatchContext((await loadOperationsBackTo(ledger, name)).recent, app);
+  getWatchContext((await loadOperationsBackTo(ledger, name)).operations, app);
 
 /** Reads the operations only after a detach. */
 export async function observeWatchTarget(
@@ -25,5 +25,8 @@ export async function observeWatchTarget(
 ): Promise<Placement> {
   const placement = await observePlacement(app, clients);
   if (!hasUnverifiedEndpoint(placement)) return placement;
-  return withEndpointVerified(placement, isDatabaseEndpointVerified((await loadOperationsBackTo(ledger, name)).recent));
+  return withEndpointVerified(
+    placement,
+    isDatabaseEndpointVerified((await loadOperationsBackTo(ledger, name)).operations),
+  );
 }

@@ -21,7 +21,7 @@ import {
 import { findSpreadOutage } from '../../../core/features/watch/spread-outage.ts';
 import { hasUnverifiedEndpoint } from '../../../core/plan/placement.ts';
 import { summarizeUsers } from '../../../core/plan/users.ts';
-import { listAvailabilityChanges, WATCH_HISTORY_LENGTH } from '../../../core/steps/report/detected-outage.ts';
+import { listAvailabilityChanges, WATCH_HISTORY_EVENT_COUNT } from '../../../core/steps/report/detected-outage.ts';
 import { sleep } from '../../aws/web.ts';
 import type { Dependencies } from '../../engine/dependencies.ts';
 import { recordPlacement } from '../../engine/placement-history.ts';
@@ -46,11 +46,7 @@ export async function runWatch(deps: Dependencies, event?: unknown): Promise<voi
     alerts.length === 0
       ? targets
           .filter(({ app }) => app.watch)
-          .flatMap((application) => [
-            watchApplication(application, clients),
-            watchReplication(application),
-            watchCopiesToHome(application),
-          ])
+          .flatMap((target) => [watchApplication(target, clients), watchReplication(target), watchCopiesToHome(target)])
       : targets.flatMap((target) =>
           alerts
             .filter(({ application }) => application === target.name)
@@ -62,7 +58,7 @@ export async function runWatch(deps: Dependencies, event?: unknown): Promise<voi
 }
 
 const readWatchHistory = async ({ ledger, name }: WatchTarget): Promise<readonly LedgerEvent[]> =>
-  toEvents(await ledger.readNewest(ledger.watch(name), WATCH_HISTORY_LENGTH));
+  toEvents(await ledger.readNewest(ledger.watch(name), WATCH_HISTORY_EVENT_COUNT));
 
 /** Returns a check of this run by its place, and makes it once it is due. */
 type GetSample = (index: number) => Promise<RecordedPlacement>;
@@ -153,7 +149,7 @@ async function recordAndNotify(
   const data = markForPaging(target, change, history);
   const { records } = await ledger.append(ledger.watch(name), () => ({ type: 'service-changed', by: 'muster', data }));
   await awaitAllNotifications([
-    pageOutage(target, toEvents(records.slice(-WATCH_HISTORY_LENGTH))),
+    pageOutage(target, toEvents(records.slice(-WATCH_HISTORY_EVENT_COUNT))),
     postWatchMessage(target, change, history),
   ]);
 }

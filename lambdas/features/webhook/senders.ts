@@ -23,20 +23,20 @@ interface WebhookSender {
   readonly parse: (body: unknown, getHeader: GetHeader) => IncidentEvent;
 }
 
-const PagerDutyPayload = v.object({
+const PagerDutyPayloadSchema = v.object({
   event: v.object({
     event_type: v.string(),
     occurred_at: v.string(),
     data: v.object({ title: v.optional(v.string()) }),
   }),
 });
-const JiraPayload = v.object({
+const JiraPayloadSchema = v.object({
   timestamp: v.number(),
   webhookEvent: v.string(),
   issue: v.optional(v.object({ fields: v.object({ summary: v.string() }) })),
 });
-const StandardPayload = v.looseObject({ title: v.optional(v.string()), event_type: v.optional(v.string()) });
-const NamedIncident = v.object({ name: v.string() });
+const StandardPayloadSchema = v.looseObject({ title: v.optional(v.string()), event_type: v.optional(v.string()) });
+const NamedIncidentSchema = v.object({ name: v.string() });
 
 export const WEBHOOK_SENDERS: readonly WebhookSender[] = [
   {
@@ -46,7 +46,7 @@ export const WEBHOOK_SENDERS: readonly WebhookSender[] = [
     signaturePattern: /v1=([0-9a-f]{64})/g,
     signatureEncoding: 'hex',
     parse: (body) => {
-      const { event } = v.parse(PagerDutyPayload, body);
+      const { event } = v.parse(PagerDutyPayloadSchema, body);
       const summary = event.event_type === 'incident.triggered' ? (event.data.title ?? 'an incident') : undefined;
       return { sentAt_ms: Date.parse(event.occurred_at), summary };
     },
@@ -58,7 +58,7 @@ export const WEBHOOK_SENDERS: readonly WebhookSender[] = [
     signaturePattern: /sha256=([0-9a-f]{64})/g,
     signatureEncoding: 'hex',
     parse: (body) => {
-      const { timestamp, webhookEvent, issue } = v.parse(JiraPayload, body);
+      const { timestamp, webhookEvent, issue } = v.parse(JiraPayloadSchema, body);
       return {
         sentAt_ms: timestamp,
         summary: webhookEvent === 'jira:issue_created' ? issue?.fields.summary : undefined,
@@ -73,11 +73,11 @@ export const WEBHOOK_SENDERS: readonly WebhookSender[] = [
     signatureEncoding: 'base64',
     getSignedPrefix: (getHeader) => `${getHeader('webhook-id')}.${getHeader('webhook-timestamp')}.`,
     parse: (body, getHeader) => {
-      const event = v.parse(StandardPayload, body);
+      const event = v.parse(StandardPayloadSchema, body);
       const { event_type = '', title } = event;
       const isIncidentCreated = event_type.endsWith('.incident_created_v2');
       // incident.io sends no name for a private incident.
-      const incident = v.safeParse(NamedIncident, event[event_type]);
+      const incident = v.safeParse(NamedIncidentSchema, event[event_type]);
       const summary =
         title ?? (isIncidentCreated ? (incident.success ? incident.output.name : 'a private incident') : undefined);
       return { sentAt_ms: Number(getHeader('webhook-timestamp') || Number.NaN) * 1000, summary };
@@ -101,7 +101,7 @@ export function hasValidSignature(
       .update(body)
       .digest();
     return signatures.some(
-      (buffer) => buffer.length === expectedSignature.length && timingSafeEqual(buffer, expectedSignature),
+      (signature) => signature.length === expectedSignature.length && timingSafeEqual(signature, expectedSignature),
     );
   });
 }

@@ -26,7 +26,7 @@ export async function showConfirmation(
   render = renderConfirmation,
 ): Promise<void> {
   const view = await render(context, payload);
-  const updateResult = viewId === undefined ? { ok: false } : await context.slack.viewsUpdate(viewId, view);
+  const updateResult = viewId === undefined ? { ok: false } : await context.slack.updateView(viewId, view);
   if (updateResult.ok) return;
   const commandTarget = payload.ids?.operation ?? '<application>';
   const text = escapeEntities(formatRefusal(refuse('confirmation-not-opened', { application: commandTarget })));

@@ -48,9 +48,9 @@ export async function recordVote(
   verifyVoter: VerifyVoter,
 ): Promise<Refusal | undefined> {
   if (incomingVote.reason === '') return refuse('reason-missing');
-  const loadedOperation = await loadOperation(context.ledger, incomingVote.operation);
-  if (loadedOperation === undefined) return refuse('unknown-operation', { word: incomingVote.operation.slice(0, 60) });
-  const votedRound = loadedOperation.rounds.find((round) => round.round === incomingVote.round);
+  const initialOperation = await loadOperation(context.ledger, incomingVote.operation);
+  if (initialOperation === undefined) return refuse('unknown-operation', { word: incomingVote.operation.slice(0, 60) });
+  const votedRound = initialOperation.rounds.find((round) => round.round === incomingVote.round);
   const inputRefusal =
     isApproval(incomingVote.choice) && votedRound !== undefined
       ? checkRequiredInputs(votedRound.plan, incomingVote)
@@ -60,7 +60,7 @@ export async function recordVote(
   const verifyOnce = (): Promise<Refusal | undefined> => (verification ??= verifyVoter(context, incomingVote));
   // The lookup may take seconds, in which the request may be decided or expire. So the vote is judged again before it
   // is written.
-  await evaluateIncomingVote(context, loadedOperation, incomingVote, verifyOnce);
+  await evaluateIncomingVote(context, initialOperation, incomingVote, verifyOnce);
   const abortVerdict = usesAbortStream(incomingVote.choice)
     ? await recordAbort(context, incomingVote, verifyOnce)
     : undefined;
@@ -199,8 +199,8 @@ async function checkGroupPaged({ config, ledger }: RequestContext, operation: Op
   const [{ group }, round] = [operation.request, getCurrentRound(operation)];
   if (group === undefined || round === undefined || !isGroupRound(operation, round)) return undefined;
   if (!haveAllPagesFailed(await loadGroupOperations(ledger, group))) return undefined;
-  const remainingApproverNames = formatRemainingApprovers(createBallot(config, operation), round);
-  return refuse('alone-not-paged', { others: remainingApproverNames, application: group.name });
+  const approverNames = formatRemainingApprovers(createBallot(config, operation), round);
+  return refuse('alone-not-paged', { others: approverNames, application: group.name });
 }
 
 /** All other choices are about a step or the whole operation. */
@@ -221,10 +221,10 @@ async function wakeAndCheckLateVote(
   const now = new Date().toISOString();
   const round = getCurrentRound(operation);
   if (
-    round?.token !== undefined &&
+    round?.taskToken !== undefined &&
     evaluateQuorum(createBallot(operationConfig, operation), round, now).state !== 'pending'
   ) {
-    await wakeExecution(context.environment, round.token);
+    await wakeExecution(context.environment, round.taskToken);
   }
   const votedRound = operation.rounds.find((approvalRound) => approvalRound.round === incomingVote.round);
   const voteRecord = votes.findLast(

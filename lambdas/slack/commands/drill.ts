@@ -14,8 +14,8 @@ import { showPlan } from './show-plan.ts';
 export const handleDrill: CommandHandler<'drill'> = async (context, command, request) => {
   const { application } = command;
   if (command.drill !== 'live') return showPlan(context, command, request);
-  const { recent } = await loadOperationsBackTo(context.ledger, application, isSuccessfulMove);
-  const lastMove = recent.find(isSuccessfulMove);
+  const { operations } = await loadOperationsBackTo(context.ledger, application, isSuccessfulMove);
+  const lastMove = operations.find(isSuccessfulMove);
   const isInStandby = lastMove !== undefined && KIND_TRAITS[lastMove.plan.kind].sides.to === 'standby';
   if (!isInStandby) return showPlan(context, command, request, 'promote');
   return getRunModeRules(lastMove.plan).isPractice

@@ -1,6 +1,6 @@
 import { escapeEntities, section } from '../../../core/engine/format/block-kit.ts';
 import { formatHelp } from '../../../core/slack/commands.ts';
-import { modalView } from '../../../core/slack/messages/view.ts';
+import { renderModalView } from '../../../core/slack/messages/view.ts';
 import type { CommandHandler } from './handler.ts';
 import { respondPrivately } from './respond.ts';
 
@@ -9,7 +9,7 @@ export const handleHelp: CommandHandler<'help'> = async (context, { topic }, req
   const { viewId } = request;
   // After `/dr promote help`, the receiver has already opened a dialog.
   if (viewId !== undefined && context.terminal === undefined) {
-    const updateResult = await context.slack.viewsUpdate(viewId, modalView('help', {}, 'Help', [section(text)]));
+    const updateResult = await context.slack.updateView(viewId, renderModalView('help', {}, 'Help', [section(text)]));
     if (updateResult.ok) return;
   }
   await respondPrivately(context, request, text);

@@ -15,7 +15,7 @@ export interface FeatureModal {
 }
 
 /** Returns what a button or a dialog of this name does. Undefined if it does not belong to the feature. */
-export type FeatureModalLookup = (name: string) => FeatureModal | undefined;
+export type FindFeatureModal = (name: string) => FeatureModal | undefined;
 
 /** Replaces the dialog with the refusal, because no input in it can be corrected. */
 export const replaceWithRefusal = (refusal: Refusal): SubmissionResponse => ({

@@ -30,7 +30,7 @@ export async function postToChannel({ config, slack }: RequestContext, message: 
 export async function showRefusal(context: RequestContext, request: CommandRequest, refusal: Refusal): Promise<void> {
   const { viewId } = request;
   if (viewId !== undefined) {
-    const updateResult = await context.slack.viewsUpdate(viewId, renderRefusalModal(refusal));
+    const updateResult = await context.slack.updateView(viewId, renderRefusalModal(refusal));
     if (updateResult.ok) return;
   }
   await respondPrivately(context, request, escapeProse(formatRefusal(refusal)));

@@ -26,27 +26,27 @@ export async function showPlan(
   const { payload, viewId } = request;
   const requester = requirePerson(request).id;
   const id = createOperationId(`${kind}-${application}`, Number(request.inbound.signed.timestamp), payload.triggerId);
-  const reject = (refusal: Refusal): Promise<void> => showRefusal(context, request, refusal);
+  const refuseCommand = (refusal: Refusal): Promise<void> => showRefusal(context, request, refusal);
   const [firstRecord] = await ledger.read(ledger.op(id));
   if (firstRecord !== undefined) {
     if (isSameCommand(firstRecord, viewId)) return;
-    return reject(refuse('not-started', { why: 'another command of this minute has the same id', application }));
+    return refuseCommand(refuse('not-started', { why: 'another command of this minute has the same id', application }));
   }
   const planResult = await planOperation(context, { id, kind, application, requester, isLiveDrill: kind !== name });
-  if (!planResult.ok) return reject(planResult.failure);
+  if (!planResult.ok) return refuseCommand(planResult.failure);
   const notOpenedRefusal = refuse('dialog-not-opened', { command: kind, application });
-  if (viewId === undefined) return reject(notOpenedRefusal);
+  if (viewId === undefined) return refuseCommand(notOpenedRefusal);
   await recordDraft(context, id, { ...planResult.value.draft, requester, requesterSlack: payload.user, viewId });
   const showDraftModal = async (): Promise<boolean> => {
     const [operation, locks] = await Promise.all([loadOperation(ledger, id), loadActiveLocks(ledger, application)]);
     const view = operation && renderDraftModal(operation, config, new Date().toISOString(), reason, locks);
-    return view !== undefined && (await slack.viewsUpdate(viewId, view)).ok;
+    return view !== undefined && (await slack.updateView(viewId, view)).ok;
   };
   if (!(await showDraftModal()))
     return respondPrivately(context, request, escapeEntities(formatRefusal(notOpenedRefusal)));
   // Redraw the dialog only for news, because the requester may be reading it or typing.
   const refusal = await planResult.value.recheck(showDraftModal);
-  if (refusal !== undefined) await reject(refusal);
+  if (refusal !== undefined) await refuseCommand(refusal);
 }
 
 /**

@@ -19,9 +19,10 @@ export async function submitPlan(
   now_ms: number,
 ): Promise<SubmissionResponse> {
   // A rehearsal asks for no region.
-  const reject = (refusal: Refusal, block = 'region' in values ? 'region' : 'reason') => toFieldError(block, refusal);
-  const listedPerson = checkRole(context.config, 'listed', findIdentity(context.config, user));
-  if (!listedPerson.ok) return reject(listedPerson.failure);
+  const reject = (refusal: Refusal, blockId = 'region' in values ? 'region' : 'reason') =>
+    toFieldError(blockId, refusal);
+  const roleResult = checkRole(context.config, 'listed', findIdentity(context.config, user));
+  if (!roleResult.ok) return reject(roleResult.failure);
   const [operation, personResult, approverGroupRefusal] = await Promise.all([
     ids && loadOperation(context.ledger, ids.operation),
     // The requester needs the command's role. Commands for `anyone` have no plan.
@@ -34,7 +35,7 @@ export async function submitPlan(
     return reject(refuse('draft-gone', { why, command: spec.name, application: '<application>' }));
   }
   const { region = '', reason = '' } = values;
-  const [methodBlockId, override] = [getMethodBlockId(operation.request.revision), parseLockOverride(values)];
+  const [methodBlockId, lockOverride] = [getMethodBlockId(operation.request.revision), parseLockOverride(values)];
   const shownRevision = ids?.isChecking ? null : (ids?.shown ?? 0);
   const input = {
     requester: personResult.value.id,
@@ -42,7 +43,7 @@ export async function submitPlan(
     region,
     reason,
     choice: values[methodBlockId],
-    override,
+    override: lockOverride,
   };
   // People outside the Slack group may request a move, but others must approve it.
   const result = await requestOperation(
@@ -53,7 +54,12 @@ export async function submitPlan(
   );
   if (result.kind === 'started') return null;
   if (result.kind === 'refused') {
-    const blockIdByField = { region: 'region', reason: 'reason', choice: methodBlockId, override: override?.block };
+    const blockIdByField = {
+      region: 'region',
+      reason: 'reason',
+      choice: methodBlockId,
+      override: lockOverride?.blockId,
+    };
     return reject(result.refusal, result.field && blockIdByField[result.field]);
   }
   const view = renderDraftModal(operation, context.config, new Date(now_ms).toISOString(), reason, result.locks);

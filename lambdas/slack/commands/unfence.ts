@@ -11,8 +11,8 @@ import { showPlan } from './show-plan.ts';
 export const handleUnfence: CommandHandler<'unfence'> = async (context, command, request) => {
   const { application } = command;
   const isOperationRunning = (await findLockHolder(context, application)) !== undefined;
-  const { recent } = await loadOperationsBackTo(context.ledger, application);
-  const fenceHolder = findFenceHolder(recent);
+  const { operations } = await loadOperationsBackTo(context.ledger, application);
+  const fenceHolder = findFenceHolder(operations);
   if (!isOperationRunning && (fenceHolder === undefined || !leavesHome(fenceHolder.plan))) {
     return showRefusal(
       context,

@@ -9,11 +9,11 @@ import { logError } from '../../base/log.ts';
 import { type Ledger, loadOperation } from '../../engine/ledger.ts';
 import { findChannelProblem } from '../channel-access.ts';
 import type { MessageRef, Slack, SlackResult } from '../slack.ts';
-import { SlackRefusal } from './refusal.ts';
+import { SlackCallError } from './refusal.ts';
 
 interface DirectMessageDependencies {
   readonly ledger: Ledger;
-  readonly slack: Pick<Slack, 'postMessage' | 'update'>;
+  readonly slack: Pick<Slack, 'postMessage' | 'updateMessage'>;
   readonly config: Config;
 }
 
@@ -61,17 +61,24 @@ export async function askApproversByDirectMessage(
 ): Promise<void> {
   const { ledger, slack, config } = deps;
   const stream = ledger.view(operation.id);
-  const lastRequest = findLastDirectRequest(await ledger.read(stream));
+  const lastDirectRequest = findLastDirectRequest(await ledger.read(stream));
   const round = getCurrentRound(operation);
   // The message has the buttons of one decision: of an open round, or else of the first pause.
   const pausedAt = round?.decision === undefined ? undefined : listPausedSteps(operation)[0]?.pause?.at;
   const isDecisionOpen =
     round !== undefined && operation.ended === undefined && (!round.decision || pausedAt !== undefined);
-  const wereApproversAsked = isDecisionOpen && lastRequest?.round === round.round && lastRequest.pausedAt === pausedAt;
-  if (!wereApproversAsked && lastRequest !== undefined && lastRequest.copies.length > 0) {
-    const pendingUpdates = lastRequest.copies.map((copy) => slack.update(copy, { text: message.text, blocks: [] }));
+  const wereApproversAsked =
+    isDecisionOpen && lastDirectRequest?.round === round.round && lastDirectRequest.pausedAt === pausedAt;
+  if (!wereApproversAsked && lastDirectRequest !== undefined && lastDirectRequest.copies.length > 0) {
+    const pendingUpdates = lastDirectRequest.copies.map((copy) =>
+      slack.updateMessage(copy, { text: message.text, blocks: [] }),
+    );
     throwIfRetryable('take the buttons from the approvers’ messages', await Promise.all(pendingUpdates));
-    await ledger.append(stream, () => ({ type: 'asked-directly', by: 'muster', data: { ...lastRequest, copies: [] } }));
+    await ledger.append(stream, () => ({
+      type: 'asked-directly',
+      by: 'muster',
+      data: { ...lastDirectRequest, copies: [] },
+    }));
   }
   if (isDecisionOpen && !wereApproversAsked) {
     const candidates =
@@ -95,7 +102,7 @@ export async function askApproversByDirectMessage(
 /** Throws if Slack may take one of them later, so that the stream mapping sends all again. Those that it has stay as they are. */
 function throwIfRetryable(action: string, results: readonly SlackResult<MessageRef>[]): void {
   for (const result of results)
-    if (!result.ok && result.failure.kind !== 'rejected') throw new SlackRefusal(action, result.failure);
+    if (!result.ok && result.failure.kind !== 'rejected') throw new SlackCallError(action, result.failure);
 }
 
 function findLastDirectRequest(viewRecords: readonly LedgerRecord[]): EventData['asked-directly'] | undefined {

@@ -5,8 +5,8 @@ import { readNewestOperationId } from '../../engine/recent-operations.ts';
 /** Returns whether the application's newest operation moves it home, or has done so. One that cannot be read does not. */
 export async function isFailbackOpenOrDone(ledger: Ledger, application: string): Promise<boolean> {
   const id = await readNewestOperationId(ledger, application);
-  const [newest] = id === undefined ? [] : await tryLoadOperations(ledger, [id]);
-  if (newest === undefined || newest instanceof Error) return false;
-  const { ended, plan } = newest;
+  const [newestOperation] = id === undefined ? [] : await tryLoadOperations(ledger, [id]);
+  if (newestOperation === undefined || newestOperation instanceof Error) return false;
+  const { ended, plan } = newestOperation;
   return isMove(plan) && !leavesHome(plan) && (ended === undefined || ended.outcome === 'succeeded');
 }

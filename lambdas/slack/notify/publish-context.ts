@@ -9,7 +9,7 @@ import type { MessageRef, Slack } from '../slack.ts';
 
 /** The state of an operation that this execution environment last drew. */
 export interface PublishedState extends ThreadCursor {
-  readonly at_ms: number;
+  readonly publishedAt_ms: number;
   readonly thread?: ThreadProgress;
   /** Of a group: its message as JSON. */
   readonly renderedJson?: string;
@@ -27,10 +27,10 @@ export interface FeatureHooks {
 
 export interface PublishDependencies {
   readonly ledger: Ledger;
-  readonly slack: Pick<Slack, 'postMessage' | 'update' | 'attach'>;
+  readonly slack: Pick<Slack, 'postMessage' | 'updateMessage' | 'attachFiles'>;
   readonly config: Config;
   /** Unix milliseconds. */
-  readonly now: () => number;
+  readonly getNow_ms: () => number;
   readonly sleep: (delay_ms: number) => Promise<void>;
   readonly publishedCache: Map<string, PublishedState>;
   readonly featureHooks: FeatureHooks;

@@ -15,7 +15,7 @@ import { findChannelProblem } from '../channel-access.ts';
 import type { MessageRef, SlackFailure, SlackResult } from '../slack.ts';
 import { askApproversByDirectMessage, postToRequester, withChannelWarning } from './direct.ts';
 import type { OperationSnapshot, PublishDependencies, PublishedState } from './publish-context.ts';
-import { isMessageUneditable, SlackRefusal } from './refusal.ts';
+import { isMessageUneditable, SlackCallError } from './refusal.ts';
 import { sendWithSimplerFallback } from './send-simplified.ts';
 import type { OperationUpdate } from './stream-updates.ts';
 import { listOpenQuestions, updateQuestions } from './update-question.ts';
@@ -40,12 +40,12 @@ export async function publishOperation(deps: PublishDependencies, update: Operat
   if (isUpdatePublished(deps.publishedCache, update)) return;
   for (let pass = 1; pass <= MAX_PUBLISH_PASSES; pass += 1) {
     // In the first round, the stream record has already said that there is something to draw.
-    const hasNewEvents = pass === 1 && update.upTo !== undefined;
+    const hasNewEvents = pass === 1 && update.newestCursor !== undefined;
     if (!hasNewEvents && isSnapshotPublished(deps, id, await loadSnapshot(deps, id))) return;
     await waitForUpdateSlot(deps, id);
     const snapshot = await loadSnapshot(deps, id);
     // The reconciler redraws much later, so it does not wait for the question.
-    if (snapshot === undefined || (update.upTo !== undefined && isApprovalRequestImminent(snapshot))) return;
+    if (snapshot === undefined || (update.newestCursor !== undefined && isApprovalRequestImminent(snapshot))) return;
     try {
       await publishSnapshot(deps, snapshot);
     } catch (error) {
@@ -70,14 +70,14 @@ const isApprovalRequestImminent = ({ operation, rootMessage }: OperationSnapshot
 /** Returns whether this execution environment has already drawn the news. */
 export function isUpdatePublished(
   publishedCache: ReadonlyMap<string, PublishedState>,
-  { id, upTo }: OperationUpdate,
+  { id, newestCursor }: OperationUpdate,
 ): boolean {
   const publishedState = publishedCache.get(id);
   return (
-    upTo !== undefined &&
+    newestCursor !== undefined &&
     publishedState !== undefined &&
-    publishedState.opSeq >= upTo.opSeq &&
-    publishedState.voteSeq >= upTo.voteSeq
+    publishedState.opSeq >= newestCursor.opSeq &&
+    publishedState.voteSeq >= newestCursor.voteSeq
   );
 }
 
@@ -93,12 +93,13 @@ function isSnapshotPublished(deps: PublishDependencies, id: string, snapshot: Op
  */
 export async function waitForUpdateSlot(deps: PublishDependencies, id: string): Promise<void> {
   const publishedState = deps.publishedCache.get(id);
-  const remaining_ms = publishedState === undefined ? 0 : publishedState.at_ms + UPDATE_INTERVAL_MS - deps.now();
+  const remaining_ms =
+    publishedState === undefined ? 0 : publishedState.publishedAt_ms + UPDATE_INTERVAL_MS - deps.getNow_ms();
   if (remaining_ms > 0) await deps.sleep(remaining_ms);
 }
 
 const getRetryAfter_s = (error: unknown): number | undefined =>
-  error instanceof SlackRefusal && error.failure.kind === 'rate-limited' ? error.failure.retry_s : undefined;
+  error instanceof SlackCallError && error.failure.kind === 'rate-limited' ? error.failure.retry_s : undefined;
 
 /** Returns undefined if the channel should not see it: an operation that is not requested yet, one that its group shows, or an unknown id. */
 async function loadSnapshot(
@@ -106,22 +107,22 @@ async function loadSnapshot(
   id: string,
 ): Promise<OperationSnapshot | undefined> {
   const streams = [ledger.op(id), ledger.vote(id), ledger.abort(id), ledger.view(id)];
-  const [operationRecords = [], votes = [], aborts = [], viewStreamRecords = []] = await ledger.readAll(streams);
+  const [operationRecords = [], votes = [], aborts = [], viewRecords = []] = await ledger.readAll(streams);
   const operation = foldOperation(id, toEvents(operationRecords), toEvents(votes), toEvents(aborts));
   if (operation?.request.requestedAt === undefined) return undefined;
   const { group } = operation.request;
   if (group !== undefined) groupsToRedraw?.set(group.id, group);
-  if (group !== undefined && findRootMessage(viewStreamRecords) === undefined && !needsOwnMessage(operation))
+  if (group !== undefined && findRootMessage(viewRecords) === undefined && !needsOwnMessage(operation))
     return undefined;
   return {
     operation,
     operationRecords,
     votes,
-    rootMessage: findRootMessage(viewStreamRecords),
-    cursor: maxCursor(findThreadCursor(viewStreamRecords), publishedCache.get(id)?.thread?.cursor),
-    isThreadUpdatedSincePost: isThreadUpdatedSincePost(viewStreamRecords),
-    isReportAttached: isReportAttached(viewStreamRecords),
-    openQuestions: listOpenQuestions(viewStreamRecords),
+    rootMessage: findRootMessage(viewRecords),
+    cursor: maxCursor(findThreadCursor(viewRecords), publishedCache.get(id)?.thread?.cursor),
+    isThreadUpdatedSincePost: isThreadUpdatedSincePost(viewRecords),
+    isReportAttached: isReportAttached(viewRecords),
+    openQuestions: listOpenQuestions(viewRecords),
   };
 }
 
@@ -138,8 +139,8 @@ async function publishSnapshot(deps: PublishDependencies, snapshot: OperationSna
   const { id } = snapshot.operation;
   const previousState = deps.publishedCache.get(id) ?? { opSeq: 0, voteSeq: 0 };
   // Noted before the call, because a failed call also counts for the rate limit.
-  deps.publishedCache.set(id, { ...previousState, at_ms: deps.now() });
-  const now = new Date(deps.now()).toISOString();
+  deps.publishedCache.set(id, { ...previousState, publishedAt_ms: deps.getNow_ms() });
+  const now = new Date(deps.getNow_ms()).toISOString();
   let rootContent = renderRoot(deps, snapshot.operation, now);
   const isOutsideChannel = (messageRef: MessageRef | undefined): boolean =>
     messageRef !== undefined && messageRef.channel !== getOperationConfig(deps.config, id).slack.channel;
@@ -163,7 +164,7 @@ async function publishSnapshot(deps: PublishDependencies, snapshot: OperationSna
   try {
     await updateThread(deps, snapshot, root, notification);
   } catch (error) {
-    if (!(error instanceof SlackRefusal) || findChannelProblem(error.failure) === undefined) throw error;
+    if (!(error instanceof SlackCallError) || findChannelProblem(error.failure) === undefined) throw error;
     root = await moveToDirectMessages(
       deps,
       id,
@@ -177,7 +178,7 @@ async function publishSnapshot(deps: PublishDependencies, snapshot: OperationSna
     // need. Another invocation may have drawn a vote meanwhile, so the ledger is read again.
     if (isNewQuestion) {
       latestSnapshot = (await loadSnapshot(deps, id)) ?? snapshot;
-      rootContent = renderRoot(deps, latestSnapshot.operation, new Date(deps.now()).toISOString());
+      rootContent = renderRoot(deps, latestSnapshot.operation, new Date(deps.getNow_ms()).toISOString());
       root = await postOrUpdateRoot(rootContent, root);
     }
   }
@@ -187,7 +188,7 @@ async function publishSnapshot(deps: PublishDependencies, snapshot: OperationSna
   const publishedState = {
     opSeq: getLastSeq(snapshot.operationRecords),
     voteSeq: getLastSeq(snapshot.votes),
-    at_ms: deps.now(),
+    publishedAt_ms: deps.getNow_ms(),
   };
   deps.publishedCache.set(id, { ...deps.publishedCache.get(id), ...publishedState });
 }
@@ -214,8 +215,8 @@ async function postRoot(
   previousRoot: MessageRef | undefined,
 ): Promise<MessageRef> {
   const { channel } = getOperationConfig(deps.config, id).slack;
-  const postResult = await sendWithSimplerFallback(message, (messageVersion) =>
-    deps.slack.postMessage(channel, messageVersion, { dedupeKey: `${id}/${previousRoot?.ts ?? 'first'}` }),
+  const postResult = await sendWithSimplerFallback(message, (version) =>
+    deps.slack.postMessage(channel, version, { dedupeKey: `${id}/${previousRoot?.ts ?? 'first'}` }),
   );
   const isChannelUsable = postResult.ok || findChannelProblem(postResult.failure) === undefined;
   const postedMessage = requireSlackOk(
@@ -230,16 +231,16 @@ async function moveToDirectMessages(
   deps: PublishDependencies,
   id: string,
   message: Message,
-  messageRef: MessageRef,
+  previousRoot: MessageRef,
   failure: SlackFailure,
 ): Promise<MessageRef> {
   const postedMessage = requireSlackOk(
     await postToRequester(deps, id, message, { ok: false, failure }),
     'write in the thread',
   );
-  const root = await recordRoot(deps, id, postedMessage, messageRef);
+  const root = await recordRoot(deps, id, postedMessage, previousRoot);
   const text = `Muster cannot write in this thread, so ${id} goes on in direct messages. To follow it: \`/dr status\`.`;
-  await deps.slack.update(messageRef, { text, blocks: [] });
+  await deps.slack.updateMessage(previousRoot, { text, blocks: [] });
   return root;
 }
 
@@ -250,8 +251,8 @@ async function recordRoot(
   postedMessage: MessageRef,
   previousRoot: MessageRef | undefined,
 ): Promise<MessageRef> {
-  const { records } = await deps.ledger.append(deps.ledger.view(id), (viewStreamRecords) => {
-    const rootInLedger = findRootMessage(viewStreamRecords);
+  const { records } = await deps.ledger.append(deps.ledger.view(id), (viewRecords) => {
+    const rootInLedger = findRootMessage(viewRecords);
     return rootInLedger === undefined || rootInLedger.ts === previousRoot?.ts
       ? { type: 'message-posted', by: 'muster', data: { channel: postedMessage.channel, ts: postedMessage.ts } }
       : undefined;
@@ -259,7 +260,7 @@ async function recordRoot(
   const recordedRoot = findRootMessage(records) ?? postedMessage;
   if (recordedRoot.ts === postedMessage.ts) return postedMessage;
   const text = `Posted twice; the message of ${id} is ${formatEarlierMessageLink(recordedRoot)}.`;
-  await deps.slack.update(postedMessage, { text, blocks: [] });
+  await deps.slack.updateMessage(postedMessage, { text, blocks: [] });
   return recordedRoot;
 }
 
@@ -267,25 +268,18 @@ async function updateRoot(
   deps: PublishDependencies,
   id: string,
   message: Message,
-  messageRef: MessageRef,
+  root: MessageRef,
 ): Promise<MessageRef> {
-  const updateResult = await sendWithSimplerFallback(message, (messageVersion) =>
-    deps.slack.update(messageRef, messageVersion),
-  );
-  if (updateResult.ok) return messageRef;
-  if (!isMessageUneditable(updateResult.failure)) throw new SlackRefusal('update the message', updateResult.failure);
-  return await postRoot(
-    deps,
-    id,
-    withFootnote(message, `Replaces ${formatEarlierMessageLink(messageRef)}.`),
-    messageRef,
-  );
+  const updateResult = await sendWithSimplerFallback(message, (version) => deps.slack.updateMessage(root, version));
+  if (updateResult.ok) return root;
+  if (!isMessageUneditable(updateResult.failure)) throw new SlackCallError('update the message', updateResult.failure);
+  return await postRoot(deps, id, withFootnote(message, `Replaces ${formatEarlierMessageLink(root)}.`), root);
 }
 
 const formatEarlierMessageLink = (messageRef: MessageRef): string =>
   `<${formatMessageUrl(messageRef)}|an earlier message>`;
 
 export function requireSlackOk<T>(result: SlackResult<T>, action: string): T {
-  if (!result.ok) throw new SlackRefusal(action, result.failure);
+  if (!result.ok) throw new SlackCallError(action, result.failure);
   return result.value;
 }

@@ -2,12 +2,12 @@ import { findChannelProblem } from '../channel-access.ts';
 import type { SlackFailure } from '../slack.ts';
 
 /** Slack did not do what Muster asked. Thrown so that the stream mapping retries. */
-export class SlackRefusal extends Error {
+export class SlackCallError extends Error {
   readonly failure: SlackFailure;
   constructor(action: string, failure: SlackFailure) {
     const why = failure.kind === 'rate-limited' ? `try again in ${failure.retry_s} s` : failure.why;
     super(`Slack did not ${action}: ${failure.kind}, ${why}`);
-    this.name = 'SlackRefusal';
+    this.name = 'SlackCallError';
     this.failure = failure;
   }
 }

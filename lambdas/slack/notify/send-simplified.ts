@@ -2,7 +2,7 @@ import { type Message, toPlainMessage } from '../../../core/engine/format/block-
 import { logError } from '../../base/log.ts';
 import type { SlackResult } from '../slack.ts';
 
-const BLOCK_ERRORS = [
+const BLOCK_ERROR_CODES = [
   'invalid_blocks',
   'invalid_blocks_format',
   'msg_blocks_too_long',
@@ -19,7 +19,7 @@ export async function sendWithSimplerFallback<T>(
   let lastResult: SlackResult<T> | undefined;
   for (const version of versions) {
     lastResult = await send(version);
-    if (lastResult.ok || lastResult.failure.kind !== 'rejected' || !BLOCK_ERRORS.includes(lastResult.failure.code))
+    if (lastResult.ok || lastResult.failure.kind !== 'rejected' || !BLOCK_ERROR_CODES.includes(lastResult.failure.code))
       return lastResult;
     logError(`Slack refused the blocks: ${lastResult.failure.code} ${lastResult.failure.why}`);
   }

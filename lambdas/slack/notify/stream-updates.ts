@@ -14,7 +14,7 @@ export interface OperationUpdate {
   /**
    * The newest events in the batch. An invocation that has drawn them need not read the ledger. If left out, it must.
    */
-  readonly upTo?: ThreadCursor;
+  readonly newestCursor?: ThreadCursor;
   /** Only the operation's findings changed, and they are in another stream. */
   readonly haveOnlyFindingsChanged?: true;
 }

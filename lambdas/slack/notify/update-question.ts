@@ -2,23 +2,27 @@ import type { LedgerRecord } from '../../../core/engine/ledger.ts';
 import { renderRoundReply } from '../../../core/slack/messages/question.ts';
 import { logError } from '../../base/log.ts';
 import type { OpenQuestion, OperationSnapshot, PublishDependencies } from './publish-context.ts';
-import { SlackRefusal } from './refusal.ts';
+import { SlackCallError } from './refusal.ts';
 import { sendWithSimplerFallback } from './send-simplified.ts';
 
-export function listOpenQuestions(viewStreamRecords: readonly LedgerRecord[]): readonly OpenQuestion[] {
-  const closedTimestamps = viewStreamRecords.flatMap(({ event }) =>
+export function listOpenQuestions(viewRecords: readonly LedgerRecord[]): readonly OpenQuestion[] {
+  const closedTimestamps = viewRecords.flatMap(({ event }) =>
     event.type === 'question-closed' ? [event.data.ts] : [],
   );
-  return viewStreamRecords.flatMap(({ event }) =>
+  return viewRecords.flatMap(({ event }) =>
     event.type === 'question-posted' && !closedTimestamps.includes(event.data.ts) ? [event.data] : [],
   );
 }
 
-export async function recordQuestion({ ledger }: PublishDependencies, id: string, data: OpenQuestion): Promise<void> {
-  await ledger.append(ledger.view(id), (viewStreamRecords) =>
-    viewStreamRecords.some(({ event }) => event.type === 'question-posted' && event.data.ts === data.ts)
+export async function recordQuestion(
+  { ledger }: PublishDependencies,
+  id: string,
+  question: OpenQuestion,
+): Promise<void> {
+  await ledger.append(ledger.view(id), (records) =>
+    records.some(({ event }) => event.type === 'question-posted' && event.data.ts === question.ts)
       ? undefined
-      : { type: 'question-posted', by: 'muster', data },
+      : { type: 'question-posted', by: 'muster', data: question },
   );
 }
 
@@ -29,18 +33,16 @@ export async function updateQuestions(
 ): Promise<void> {
   const { ledger, slack, config } = deps;
   for (const { round, ...messageRef } of openQuestions) {
-    const { message, isOpen } = renderRoundReply(operation, round, config, new Date(deps.now()).toISOString());
-    const updateResult = await sendWithSimplerFallback(message, (messageVersion) =>
-      slack.update(messageRef, messageVersion),
-    );
+    const { message, isOpen } = renderRoundReply(operation, round, config, new Date(deps.getNow_ms()).toISOString());
+    const updateResult = await sendWithSimplerFallback(message, (version) => slack.updateMessage(messageRef, version));
     if (!updateResult.ok) {
-      if (updateResult.failure.kind !== 'rejected') throw new SlackRefusal('update a question', updateResult.failure);
+      if (updateResult.failure.kind !== 'rejected') throw new SlackCallError('update a question', updateResult.failure);
       // Slack will not accept it later either, and the root message has the same buttons.
       logError(`a question of ${operation.id} is out of date: ${updateResult.failure.why}`);
     }
     if (isOpen && updateResult.ok) continue;
-    await ledger.append(ledger.view(operation.id), (viewStreamRecords) =>
-      listOpenQuestions(viewStreamRecords).some(({ ts }) => ts === messageRef.ts)
+    await ledger.append(ledger.view(operation.id), (records) =>
+      listOpenQuestions(records).some(({ ts }) => ts === messageRef.ts)
         ? { type: 'question-closed', by: 'muster', data: { ts: messageRef.ts } }
         : undefined,
     );

@@ -14,23 +14,27 @@ import { findChannelProblem } from '../channel-access.ts';
 import type { MessageRef, PostOptions, SlackResult } from '../slack.ts';
 import { isFailbackOpenOrDone } from './failback.ts';
 import type { OperationSnapshot, PublishDependencies, ThreadBatch, ThreadProgress } from './publish-context.ts';
-import { SlackRefusal } from './refusal.ts';
+import { SlackCallError } from './refusal.ts';
 import { sendWithSimplerFallback } from './send-simplified.ts';
 import { recordQuestion } from './update-question.ts';
 
 /** chat.postMessage: about one a second in a channel. */
 export const POST_INTERVAL_MS = 1_100;
 
-export function findThreadCursor(viewStreamRecords: readonly LedgerRecord[]): ThreadCursor {
-  const event = viewStreamRecords.findLast(({ event }) => event.type === 'thread-told' && !event.data.isOfGroup)?.event;
+export function findThreadCursor(viewRecords: readonly LedgerRecord[]): ThreadCursor {
+  const event = viewRecords.findLast(({ event }) => event.type === 'thread-told' && !event.data.isOfGroup)?.event;
   return event?.type === 'thread-told' ? event.data : { opSeq: 0, voteSeq: 0 };
 }
 
 /** Returns the history up to the operation's end. Undefined unless more has happened since. */
-function cutHistoryAtEnd({ events, votes, head }: OperationHistory): OperationHistory | undefined {
-  const end = events.find(({ type }) => type === 'operation-ended');
-  if (end === undefined || end === events.at(-1)) return undefined;
-  return { events: events.filter(({ seq }) => seq <= end.seq), votes: votes.filter(({ at }) => at <= end.at), head };
+function cutHistoryAtEnd({ events, votes, headMac }: OperationHistory): OperationHistory | undefined {
+  const endEvent = events.find(({ type }) => type === 'operation-ended');
+  if (endEvent === undefined || endEvent === events.at(-1)) return undefined;
+  return {
+    events: events.filter(({ seq }) => seq <= endEvent.seq),
+    votes: votes.filter(({ at }) => at <= endEvent.at),
+    headMac,
+  };
 }
 
 /** `message` is the message that notifies people, if `phase` is worth a notification. */
@@ -44,11 +48,15 @@ export async function updateThread(
   const history = {
     events: toEvents(snapshot.operationRecords),
     votes: toEvents(snapshot.votes),
-    head: snapshot.operationRecords.at(-1)?.mac ?? '',
+    headMac: snapshot.operationRecords.at(-1)?.mac ?? '',
   };
   const getProgress = (): ThreadProgress => deps.publishedCache.get(operation.id)?.thread ?? {};
   const saveProgress = (progress: ThreadProgress): void => {
-    const publishedState = deps.publishedCache.get(operation.id) ?? { opSeq: 0, voteSeq: 0, at_ms: deps.now() };
+    const publishedState = deps.publishedCache.get(operation.id) ?? {
+      opSeq: 0,
+      voteSeq: 0,
+      publishedAt_ms: deps.getNow_ms(),
+    };
     deps.publishedCache.set(operation.id, { ...publishedState, thread: { ...publishedState.thread, ...progress } });
   };
   let isFirstReply = true;
@@ -56,13 +64,13 @@ export async function updateThread(
     if (!isFirstReply) await deps.sleep(POST_INTERVAL_MS);
     isFirstReply = false;
     const post = (content: Message): Promise<SlackResult<MessageRef>> =>
-      deps.slack.postMessage(root.channel, content, { thread: root.ts, ...options });
+      deps.slack.postMessage(root.channel, content, { threadTs: root.ts, ...options });
     const result = await (message.blocks.length === 0 ? post(message) : sendWithSimplerFallback(message, post));
     if (result.ok) return result.value;
     const isChannelUnusable =
       root.channel === deps.config.slack.channel && findChannelProblem(result.failure) !== undefined;
     if (result.failure.kind !== 'rejected' || isChannelUnusable)
-      throw new SlackRefusal('write in the thread', result.failure);
+      throw new SlackCallError('write in the thread', result.failure);
     // Slack will not accept these words later either. The ledger has them, and the root message is up to date.
     logError(`the thread of ${operation.id} lacks a message: ${result.failure.code} ${result.failure.why}`);
     return undefined;
@@ -99,7 +107,7 @@ export async function updateThread(
     snapshot.isThreadUpdatedSincePost && snapshot.rootMessage?.ts === root.ts ? 0 : 1000 * Number(root.ts);
   const { notification, cursor: finalCursor } = buildThreadUpdate(operation, history, snapshot.cursor, deps.config, {
     phase,
-    posted_ms: rootPostedAt_ms,
+    postedAt_ms: rootPostedAt_ms,
   });
   // A question cannot wait. The end comes last: below it there is nothing left to read.
   if (notification !== undefined && phase.phase !== 'ended') await postNotification(notification);
@@ -113,20 +121,19 @@ export async function updateThread(
   }
   const { pendingBatch } = getProgress();
   if (pendingBatch !== undefined) await postBatch(pendingBatch);
-  let postedCursorSoFar = pendingBatch?.cursor ?? snapshot.cursor;
+  let postedCursor = pendingBatch?.cursor ?? snapshot.cursor;
   // Slack may have the last lines although the ledger does not say so. It recognises a batch by where it ends, so what
   // the reconciler adds later is a batch of its own.
   const historyUntilEnd = cutHistoryAtEnd(history);
-  const updateUntilEnd =
-    historyUntilEnd && buildThreadUpdate(operation, historyUntilEnd, postedCursorSoFar, deps.config);
+  const updateUntilEnd = historyUntilEnd && buildThreadUpdate(operation, historyUntilEnd, postedCursor, deps.config);
   if (updateUntilEnd !== undefined && updateUntilEnd.lines.length > 0) {
     await postBatch({ texts: packThreadLines(updateUntilEnd.lines, operation), cursor: updateUntilEnd.cursor });
-    postedCursorSoFar = updateUntilEnd.cursor;
+    postedCursor = updateUntilEnd.cursor;
   }
-  const remainingLines = buildThreadUpdate(operation, history, postedCursorSoFar, deps.config).lines;
+  const remainingLines = buildThreadUpdate(operation, history, postedCursor, deps.config).lines;
   await postBatch({ texts: packThreadLines(remainingLines, operation), cursor: finalCursor });
-  await deps.ledger.append(deps.ledger.view(operation.id), (viewStreamRecords) => {
-    const recordedCursor = findThreadCursor(viewStreamRecords);
+  await deps.ledger.append(deps.ledger.view(operation.id), (records) => {
+    const recordedCursor = findThreadCursor(records);
     return recordedCursor.opSeq >= finalCursor.opSeq && recordedCursor.voteSeq >= finalCursor.voteSeq
       ? undefined
       : { type: 'thread-told', by: 'muster', data: finalCursor };

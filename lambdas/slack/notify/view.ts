@@ -2,19 +2,17 @@ import type { EventData, LedgerRecord } from '../../../core/engine/ledger.ts';
 
 /** Returns the newest message of an operation from its view in the ledger, or undefined if it has none of its own. */
 export function findRootMessage(
-  viewStreamRecords: readonly Pick<LedgerRecord, 'event'>[],
+  viewRecords: readonly Pick<LedgerRecord, 'event'>[],
 ): EventData['message-posted'] | undefined {
-  const event = viewStreamRecords.findLast(
-    ({ event }) => event.type === 'message-posted' && !event.data.isOfGroup,
-  )?.event;
+  const event = viewRecords.findLast(({ event }) => event.type === 'message-posted' && !event.data.isOfGroup)?.event;
   return event?.type === 'message-posted' ? event.data : undefined;
 }
 
 /** The files of its report are in the thread, or Slack refused them for good. */
-export const isReportAttached = (viewStreamRecords: readonly LedgerRecord[]): boolean =>
-  viewStreamRecords.some(({ event }) => event.type === 'report-attached');
+export const isReportAttached = (viewRecords: readonly LedgerRecord[]): boolean =>
+  viewRecords.some(({ event }) => event.type === 'report-attached');
 
-export const isThreadUpdatedSincePost = (viewStreamRecords: readonly LedgerRecord[]): boolean =>
-  viewStreamRecords.findLast(
+export const isThreadUpdatedSincePost = (viewRecords: readonly LedgerRecord[]): boolean =>
+  viewRecords.findLast(
     ({ event }) => event.type === 'message-posted' || (event.type === 'thread-told' && !event.data.isOfGroup),
   )?.event.type === 'thread-told';

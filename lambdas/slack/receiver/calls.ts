@@ -43,32 +43,32 @@ export async function callWithRetry(
   budget: TimeBudget,
 ): Promise<HttpResponse> {
   try {
-    return await attempt(budget.remaining_ms());
+    return await attempt(budget.getRemaining_ms());
   } catch (error) {
     if (!(error instanceof CallFailure) || error.effect === 'unknown') throw error;
-    return await attempt(budget.remaining_ms());
+    return await attempt(budget.getRemaining_ms());
   }
 }
 
 /** The rest of the time that Slack waits. */
 export interface TimeBudget {
-  readonly remaining_ms: () => number;
+  readonly getRemaining_ms: () => number;
 }
 
-export function startTimeBudget(now_ms: () => number, limit_ms: number): TimeBudget {
-  const end_ms = now_ms() + limit_ms;
-  return { remaining_ms: () => end_ms - now_ms() };
+export function startTimeBudget(getNow_ms: () => number, limit_ms: number): TimeBudget {
+  const end_ms = getNow_ms() + limit_ms;
+  return { getRemaining_ms: () => end_ms - getNow_ms() };
 }
 
 export function capTimeout(budget: TimeBudget, limit_ms: number): number {
-  return Math.min(budget.remaining_ms(), limit_ms);
+  return Math.min(budget.getRemaining_ms(), limit_ms);
 }
 
 /** Failures before the first byte was sent. ETIMEDOUT is not one of them, because it may also mean a lost answer. */
-const CONNECT_ERRORS = ['ECONNREFUSED', 'ENOTFOUND', 'EAI_AGAIN', 'EHOSTUNREACH', 'ENETUNREACH'];
+const CONNECT_ERROR_CODES = ['ECONNREFUSED', 'ENOTFOUND', 'EAI_AGAIN', 'EHOSTUNREACH', 'ENETUNREACH'];
 
 function inferCallEffect(cause: unknown): CallEffect {
-  return CONNECT_ERRORS.includes(getErrorCode(cause) ?? '') ? 'none' : 'unknown';
+  return CONNECT_ERROR_CODES.includes(getErrorCode(cause) ?? '') ? 'none' : 'unknown';
 }
 
 function getErrorCode(error: unknown): string | undefined {

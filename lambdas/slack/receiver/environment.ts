@@ -2,7 +2,7 @@
 export interface ReceiverEnvironment {
   readonly region: string;
   /** Functions are named `<prefix>-<name>`. */
-  readonly prefix: string;
+  readonly functionPrefix: string;
   /** Names or ARNs of the secrets, each one bare word. */
   readonly secretIds: { readonly signing: string; readonly botToken: string; readonly selfTest: string };
   readonly slackAppId: string;
@@ -30,7 +30,7 @@ export function readReceiverEnvironment(variables: EnvironmentVariables): Receiv
   const sessionToken = variables['AWS_SESSION_TOKEN'];
   return {
     region,
-    prefix: requireVariable(variables, 'MUSTER_PREFIX'),
+    functionPrefix: requireVariable(variables, 'MUSTER_PREFIX'),
     secretIds: {
       signing: requireVariable(variables, 'MUSTER_SIGNING_SECRET_ID'),
       botToken: requireVariable(variables, 'MUSTER_BOT_TOKEN_ID'),

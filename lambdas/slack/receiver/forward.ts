@@ -38,8 +38,8 @@ export async function forwardSubmission(
 ): Promise<Result<SubmissionResponse, CallEffect>> {
   const inbound: InboundRequest = { kind: 'submission', signed: request.signed };
   try {
-    const answer = await invokeAndWait(env, functionName, inbound, request.timeBudget);
-    if (isSubmissionResponse(answer)) return { ok: true, value: answer };
+    const response = await invokeAndWait(env, functionName, inbound, request.timeBudget);
+    if (isSubmissionResponse(response)) return { ok: true, value: response };
     throw new CallFailure('unknown', `${functionName} answered what no dialog understands`);
   } catch (error) {
     return { ok: false, failure: logFailureAndGetEffect(error) };

@@ -3,10 +3,11 @@ import { startTimeBudget, type TimeBudget } from './calls.ts';
 import { type ReceiverEnvironment, readReceiverEnvironment } from './environment.ts';
 import type { ReceiverRequest } from './forward.ts';
 import { createBoltHandler } from './listeners.ts';
-import { type ReceivedPayload, readPayload } from './payload.ts';
+import { parseAndClassifyPayload, type ReceivedPayload } from './payload.ts';
 import { createSecretReader } from './secret.ts';
 import { CANNOT_VERIFY_TEXT, FOREIGN_APP_TEXT } from './texts.ts';
 import {
+  createTextResponse,
   type FunctionUrlEvent,
   type FunctionUrlResponse,
   hasCurrentTimestamp,
@@ -14,7 +15,6 @@ import {
   isSignedWithKey,
   parseUrlEvent,
   type ReceivedRequest,
-  textResponse,
   toSignedRequest,
 } from './verify.ts';
 
@@ -25,19 +25,19 @@ export type UrlHandler = (event: FunctionUrlEvent, context: unknown) => Promise<
 
 export interface ReceiverDependencies {
   readonly variables: Readonly<Record<string, string | undefined>>;
-  readonly now_ms: () => number;
+  readonly getNow_ms: () => number;
 }
 
 /** Verifies, then lets Bolt answer. Keeps nothing between requests but the secret and what is made of it. */
 export function createReceiverHandler(deps: ReceiverDependencies): UrlHandler {
   let state: ReceiverState | undefined;
   return async (event) => {
-    const budget = startTimeBudget(deps.now_ms, ANSWER_LIMIT_MS);
+    const budget = startTimeBudget(deps.getNow_ms, ANSWER_LIMIT_MS);
     const result = parseUrlEvent(event);
     if (!result.ok) return result.failure;
     const request = result.value;
     if (request.signature === '')
-      return isCertificateCheck(request) ? textResponse(200, '') : textResponse(401, 'Not signed.');
+      return isCertificateCheck(request) ? createTextResponse(200, '') : createTextResponse(401, 'Not signed.');
     let signer: Signer;
     try {
       state ??= createReceiverState(deps);
@@ -46,7 +46,7 @@ export function createReceiverHandler(deps: ReceiverDependencies): UrlHandler {
       logError(`cannot verify requests: ${String(error)}`);
       return rejectUnverifiable(request);
     }
-    return await verifyAndDispatch(state, signer, request, budget, deps.now_ms());
+    return await verifyAndDispatch(state, signer, request, budget, deps.getNow_ms());
   };
 }
 
@@ -66,7 +66,7 @@ interface ReceiverState {
 function createReceiverState(deps: ReceiverDependencies): ReceiverState {
   const env = readReceiverEnvironment(deps.variables);
   const { signing, botToken, selfTest } = env.secretIds;
-  const createReader = (id: string) => createSecretReader(env, id, deps.now_ms);
+  const createReader = (id: string) => createSecretReader(env, id, deps.getNow_ms);
   const [readSigningSecret, readToken, readSelfTestKey] = [
     createReader(signing),
     createReader(botToken),
@@ -77,7 +77,7 @@ function createReceiverState(deps: ReceiverDependencies): ReceiverState {
     env,
     // Only dialogs need the token, and they are best effort. Muster verifies Slack's signature without it.
     loadSlackSigner: async (budget) => {
-      const [key, token] = await Promise.all([readSigningSecret(budget), readToken(budget).catch(handleMissingToken)]);
+      const [key, token] = await Promise.all([readSigningSecret(budget), readToken(budget).catch(logAndUseEmptyToken)]);
       return getSlackSigner(key, token);
     },
     // The self-test opens no dialog, so it needs no token.
@@ -85,7 +85,7 @@ function createReceiverState(deps: ReceiverDependencies): ReceiverState {
   };
 }
 
-function handleMissingToken(error: unknown): string {
+function logAndUseEmptyToken(error: unknown): string {
   logError(`no dialogs: ${String(error)}`);
   return '';
 }
@@ -109,15 +109,15 @@ async function verifyAndDispatch(
   now_ms: number,
 ): Promise<FunctionUrlResponse> {
   if (!isSignedWithKey(request, signer.key, now_ms)) return rejectSignature(request, now_ms);
-  if (isCertificateCheck(request)) return textResponse(200, '');
+  if (isCertificateCheck(request)) return createTextResponse(200, '');
   const signedRequest = toSignedRequest(request);
-  const payloadResult = readPayload(request, state.env);
+  const payloadResult = parseAndClassifyPayload(request, state.env);
   if (signedRequest === undefined || payloadResult.kind === 'malformed')
-    return textResponse(400, 'The request cannot be read.');
+    return createTextResponse(400, 'The request cannot be read.');
   if (payloadResult.kind === 'foreign') return rejectForeignApp(payloadResult.payload);
   // `command` and `approve` check in detail. Here it is enough that the self-test's key cannot sign people's requests.
   if (request.claimsToBeSelfTest && !payloadResult.isSelfTest)
-    return textResponse(403, 'The self-test may ask for itself alone.');
+    return createTextResponse(403, 'The self-test may ask for itself alone.');
   return (await signer.boltHandler(
     toBoltEvent(request, { signed: signedRequest, timeBudget: budget }),
     undefined,
@@ -151,7 +151,7 @@ function toBoltEvent(
 /** Slack shows people only "dispatch_failed". Anyone can send such a request, so the log has nothing of it. */
 function rejectSignature(request: ReceivedRequest, now_ms: number): FunctionUrlResponse {
   logError(`refused a request: ${explainBadSignature(request, now_ms)}`);
-  return textResponse(401, 'The signature does not match.');
+  return createTextResponse(401, 'The signature does not match.');
 }
 
 function explainBadSignature(request: ReceivedRequest, now_ms: number): string {
@@ -164,11 +164,11 @@ function explainBadSignature(request: ReceivedRequest, now_ms: number): string {
 
 function rejectForeignApp(payload: ReceivedPayload): FunctionUrlResponse {
   logError('a signed request names another Slack app or workspace');
-  if (payload.kind === 'command') return ephemeralResponse(FOREIGN_APP_TEXT);
+  if (payload.kind === 'command') return createEphemeralResponse(FOREIGN_APP_TEXT);
   if (payload.kind === 'submission' && payload.firstInputBlockId !== undefined) {
-    return jsonResponse({ response_action: 'errors', errors: { [payload.firstInputBlockId]: FOREIGN_APP_TEXT } });
+    return createJsonResponse({ response_action: 'errors', errors: { [payload.firstInputBlockId]: FOREIGN_APP_TEXT } });
   }
-  return textResponse(403, FOREIGN_APP_TEXT);
+  return createTextResponse(403, FOREIGN_APP_TEXT);
 }
 
 /**
@@ -177,14 +177,14 @@ function rejectForeignApp(payload: ReceivedPayload): FunctionUrlResponse {
  */
 function rejectUnverifiable({ body }: ReceivedRequest): FunctionUrlResponse {
   const isInteraction = body.subarray(0, 8).toString() === 'payload=';
-  return isInteraction ? textResponse(503, CANNOT_VERIFY_TEXT) : ephemeralResponse(CANNOT_VERIFY_TEXT);
+  return isInteraction ? createTextResponse(503, CANNOT_VERIFY_TEXT) : createEphemeralResponse(CANNOT_VERIFY_TEXT);
 }
 
 /** Slack shows the text to the person only if the status is 200. */
-function ephemeralResponse(text: string): FunctionUrlResponse {
-  return jsonResponse({ response_type: 'ephemeral', text });
+function createEphemeralResponse(text: string): FunctionUrlResponse {
+  return createJsonResponse({ response_type: 'ephemeral', text });
 }
 
-function jsonResponse(value: object): FunctionUrlResponse {
+function createJsonResponse(value: object): FunctionUrlResponse {
   return { statusCode: 200, headers: { 'content-type': 'application/json' }, body: JSON.stringify(value) };
 }

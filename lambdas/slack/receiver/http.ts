@@ -38,11 +38,11 @@ export function sendHttp(outgoing: OutgoingRequest, signal: AbortSignal): Promis
 
 async function readBody(incoming: IncomingMessage): Promise<string> {
   const chunks: Buffer[] = [];
-  let bytes = 0;
+  let byteCount = 0;
   for await (const chunk of incoming as AsyncIterable<Buffer>) {
     chunks.push(chunk);
-    bytes += chunk.length;
-    if (bytes > MAX_RESPONSE_BYTES) throw new Error(`the answer has more than ${MAX_RESPONSE_BYTES} bytes`);
+    byteCount += chunk.length;
+    if (byteCount > MAX_RESPONSE_BYTES) throw new Error(`the answer has more than ${MAX_RESPONSE_BYTES} bytes`);
   }
   return Buffer.concat(chunks).toString('utf8');
 }

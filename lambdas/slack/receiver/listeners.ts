@@ -6,7 +6,7 @@ import {
   LogLevel,
   type ViewResponseAction,
 } from '@slack/bolt';
-import { commandOpensModal } from '../../../core/slack/commands.ts';
+import { opensCommandModal } from '../../../core/slack/commands.ts';
 import {
   isVoteModal,
   needsConfirmationModal,
@@ -59,13 +59,13 @@ function listenToCommands(app: App, env: ReceiverEnvironment, botToken: string):
   app.command(/^\//, async ({ ack, command, context }) => {
     const request = getRequest(context);
     const viewId =
-      commandOpensModal(command.text) && mayUserBeListed(env, command.user_id)
-        ? await openLoadingView(botToken, command.trigger_id, request.timeBudget.remaining_ms())
+      opensCommandModal(command.text) && canUserBeListed(env, command.user_id)
+        ? await openLoadingView(botToken, command.trigger_id, request.timeBudget.getRemaining_ms())
         : undefined;
     const forwardResult = await forwardRequest(env, 'command', 'command', request, viewId);
     if (forwardResult.ok) return await ack();
     const text = formatForwardFailure(forwardResult.failure);
-    if (viewId !== undefined) await setLoadingViewText(botToken, viewId, text, request.timeBudget.remaining_ms());
+    if (viewId !== undefined) await setLoadingViewText(botToken, viewId, text, request.timeBudget.getRemaining_ms());
     await ack({ response_type: 'ephemeral', text });
   });
 }
@@ -73,15 +73,15 @@ function listenToCommands(app: App, env: ReceiverEnvironment, botToken: string):
 function listenToButtons(app: App, env: ReceiverEnvironment, botToken: string): void {
   app.action<BlockAction>({ type: 'block_actions', action_id: /.*/ }, async ({ ack, action, body, context }) => {
     const request = getRequest(context);
-    const getRemaining_ms = request.timeBudget.remaining_ms;
+    const getRemaining_ms = request.timeBudget.getRemaining_ms;
     // If the action is not acknowledged, Slack itself marks the button as failed, which is better than silence.
-    const respond = async (text: string): Promise<boolean> =>
+    const tryRespond = async (text: string): Promise<boolean> =>
       body.response_url !== undefined && (await respondEphemerally(body.response_url, text, getRemaining_ms()));
-    if (!mayUserBeListed(env, body.user.id)) return (await respond(NOT_LISTED_TEXT)) ? await ack() : undefined;
+    if (!canUserBeListed(env, body.user.id)) return (await tryRespond(NOT_LISTED_TEXT)) ? await ack() : undefined;
     const needsModal = opensInputModal(action.action_id) || needsConfirmationModal(action.action_id);
     const viewId = needsModal ? await openLoadingView(botToken, body.trigger_id, getRemaining_ms()) : undefined;
     if (needsModal && viewId === undefined) {
-      return (await respond(formatModalFailure('value' in action ? action.value : ''))) ? await ack() : undefined;
+      return (await tryRespond(formatModalFailure('value' in action ? action.value : ''))) ? await ack() : undefined;
     }
     const forwardResult = await forwardRequest(
       env,
@@ -93,7 +93,7 @@ function listenToButtons(app: App, env: ReceiverEnvironment, botToken: string): 
     if (forwardResult.ok) return await ack();
     const text = formatForwardFailure(forwardResult.failure);
     if (viewId !== undefined) await setLoadingViewText(botToken, viewId, text, getRemaining_ms());
-    const hasResponded = await respond(text);
+    const hasResponded = await tryRespond(text);
     if (hasResponded || viewId !== undefined) await ack();
   });
 }
@@ -119,11 +119,11 @@ function listenToModals(app: App, env: ReceiverEnvironment): void {
 }
 
 /** Muster's own views (core/slack/messages/) have read-only fields, and Bolt's types do not. */
-const toBoltResponse = (answer: NonNullable<SubmissionResponse>): ViewResponseAction =>
-  answer as unknown as ViewResponseAction;
+const toBoltResponse = (response: NonNullable<SubmissionResponse>): ViewResponseAction =>
+  response as unknown as ViewResponseAction;
 
 /** A button or a dialog costs calls of Slack's Web API. Its rate limits belong to the listed people. */
-const mayUserBeListed = (env: ReceiverEnvironment, user: string): boolean => env.listedSlackUserIds?.has(user) ?? true;
+const canUserBeListed = (env: ReceiverEnvironment, user: string): boolean => env.listedSlackUserIds?.has(user) ?? true;
 
 function getRequest(context: AllMiddlewareArgs['context']): ReceiverRequest {
   return context['muster'] as ReceiverRequest;

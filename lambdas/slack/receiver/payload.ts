@@ -18,7 +18,7 @@ export type PayloadResult =
 type JsonObject = Readonly<Record<string, unknown>>;
 
 /** Parses once, after verification, so that Bolt meets only what it can parse and what is meant for this deployment. */
-export function readPayload(request: ReceivedRequest, env: ReceiverEnvironment): PayloadResult {
+export function parseAndClassifyPayload(request: ReceivedRequest, env: ReceiverEnvironment): PayloadResult {
   const text = request.body.toString('utf8');
   const data = request.contentType === 'application/json' ? parseJson(text) : parseForm(text);
   if (data === undefined) return { kind: 'malformed' };

@@ -10,16 +10,16 @@ const CACHE_TTL_MS = 5 * 60_000;
 export function createSecretReader(
   env: ReceiverEnvironment,
   id: string,
-  now_ms: () => number,
+  getNow_ms: () => number,
 ): (budget: TimeBudget) => Promise<string> {
   let cached: { readonly secret: string; readonly expiresAt_ms: number } | undefined;
   return async (budget) => {
-    if (cached !== undefined && now_ms() < cached.expiresAt_ms) return cached.secret;
+    if (cached !== undefined && getNow_ms() < cached.expiresAt_ms) return cached.secret;
     try {
       const secret = (await readSecret(env, id, budget)).trim();
       // The error does not quote the value, because it may contain the secret.
       if (!isBareSecret(secret)) throw new Error(`the secret ${id} is not one bare word`);
-      cached = { secret, expiresAt_ms: now_ms() + CACHE_TTL_MS };
+      cached = { secret, expiresAt_ms: getNow_ms() + CACHE_TTL_MS };
       return secret;
     } catch (error) {
       if (cached === undefined) throw error;

@@ -33,12 +33,12 @@ export async function invokeAndWait(
   payload: unknown,
   budget: TimeBudget,
 ): Promise<unknown> {
-  const attempt = (limit_ms: number) =>
+  const invokeOnce = (limit_ms: number) =>
     invoke(env, functionName, 'RequestResponse', payload, Math.min(limit_ms, SUBMISSION_LIMIT_MS));
-  const answer = await callWithRetry(attempt, budget);
-  const functionError = answer.headers['x-amz-function-error'];
+  const response = await callWithRetry(invokeOnce, budget);
+  const functionError = response.headers['x-amz-function-error'];
   if (functionError !== undefined) throw new CallFailure('unknown', `${functionName} failed: ${functionError}`);
-  return parseJson(answer.text, functionName);
+  return parseJson(response.text, functionName);
 }
 
 /** https://docs.aws.amazon.com/lambda/latest/api/API_Invoke.html */
@@ -49,7 +49,7 @@ async function invoke(
   payload: unknown,
   limit_ms: number,
 ): Promise<HttpResponse> {
-  const url = new URL(`/2015-03-31/functions/${env.prefix}-${functionName}/invocations`, env.endpoints.lambda);
+  const url = new URL(`/2015-03-31/functions/${env.functionPrefix}-${functionName}/invocations`, env.endpoints.lambda);
   const headers = { 'content-type': 'application/json', 'x-amz-invocation-type': invocationType };
   return await callAws(env, 'lambda', url, headers, JSON.stringify(payload), limit_ms);
 }
@@ -70,8 +70,8 @@ export async function readSecret(env: ReceiverEnvironment, id: string, budget: T
       body,
       capTimeout(budget, SECRET_READ_LIMIT_MS),
     );
-  const answer = await read().catch(read);
-  const value = parseJson(answer.text, 'Secrets Manager');
+  const response = await read().catch(read);
+  const value = parseJson(response.text, 'Secrets Manager');
   if (
     typeof value === 'object' &&
     value !== null &&
@@ -100,11 +100,11 @@ async function callAws(
     headers: { ...headers, host: url.host },
     body,
   });
-  const answer = await callHttp({ method: 'POST', url, headers: signedRequest.headers, body }, limit_ms);
-  if (answer.status >= 200 && answer.status < 300) return answer;
+  const response = await callHttp({ method: 'POST', url, headers: signedRequest.headers, body }, limit_ms);
+  if (response.status >= 200 && response.status < 300) return response;
   // A refused request (throttled, forbidden, not found) had no effect. After a server error the effect is unknown.
-  const effect = answer.status < 500 ? 'none' : 'unknown';
-  throw new CallFailure(effect, `${service} answered ${answer.status} ${answer.headers['x-amzn-errortype'] ?? ''}`);
+  const effect = response.status < 500 ? 'none' : 'unknown';
+  throw new CallFailure(effect, `${service} answered ${response.status} ${response.headers['x-amzn-errortype'] ?? ''}`);
 }
 
 function parseJson(text: string, source: string): unknown {

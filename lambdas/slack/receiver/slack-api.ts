@@ -18,8 +18,8 @@ export async function openLoadingView(
   if (botToken === '') return undefined;
   const body = { trigger_id: triggerId, view: renderLoadingView(LOADING_TEXT) };
   try {
-    const answer = await callSlack('views.open', botToken, body, Math.min(remaining_ms, VIEW_LIMIT_MS));
-    const view = answer['view'];
+    const response = await callSlack('views.open', botToken, body, Math.min(remaining_ms, VIEW_LIMIT_MS));
+    const view = response['view'];
     return typeof view === 'object' && view !== null && 'id' in view && typeof view.id === 'string'
       ? view.id
       : undefined;
@@ -49,11 +49,11 @@ export async function respondEphemerally(responseUrl: string, text: string, rema
     const url = new URL(responseUrl);
     if (url.protocol !== 'https:') return false;
     const body = JSON.stringify({ response_type: 'ephemeral', replace_original: false, text });
-    const answer = await callHttp(
+    const response = await callHttp(
       { method: 'POST', url, headers: { 'content-type': 'application/json' }, body },
       remaining_ms,
     );
-    return answer.status === 200;
+    return response.status === 200;
   } catch (error) {
     logError(`response_url failed: ${String(error)}`);
     return false;
@@ -79,8 +79,8 @@ async function callSlack(
 ): Promise<Readonly<Record<string, unknown>>> {
   const headers = { authorization: `Bearer ${botToken}`, 'content-type': 'application/json; charset=utf-8' };
   const url = new URL(`https://slack.com/api/${method}`);
-  const answer = await callHttp({ method: 'POST', url, headers, body: JSON.stringify(body) }, limit_ms);
-  const data = JSON.parse(answer.text) as Readonly<Record<string, unknown>>;
+  const response = await callHttp({ method: 'POST', url, headers, body: JSON.stringify(body) }, limit_ms);
+  const data = JSON.parse(response.text) as Readonly<Record<string, unknown>>;
   if (data['ok'] !== true) throw new CallFailure('none', `${method}: ${String(data['error'])}`);
   return data;
 }

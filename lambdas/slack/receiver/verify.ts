@@ -48,8 +48,8 @@ export function parseUrlEvent(event: FunctionUrlEvent): Result<ReceivedRequest, 
   if (contentType === undefined) return rejectRequest(415, 'Only forms and JSON.');
   const timestamp = getHeader(event, 'x-slack-request-timestamp');
   const signature = getHeader(event, 'x-slack-signature');
-  const claimsToBeSelfTest = getHeader(event, 'x-muster-self-test') !== '';
-  return ok({ contentType, body, timestamp, signature, claimsToBeSelfTest });
+  const hasSelfTestHeader = getHeader(event, 'x-muster-self-test') !== '';
+  return ok({ contentType, body, timestamp, signature, claimsToBeSelfTest: hasSelfTestHeader });
 }
 
 /**
@@ -95,10 +95,10 @@ function rejectRequest(
   text: string,
   headers: Readonly<Record<string, string>> = {},
 ): Result<never, FunctionUrlResponse> {
-  return err(textResponse(statusCode, text, headers));
+  return err(createTextResponse(statusCode, text, headers));
 }
 
-export function textResponse(
+export function createTextResponse(
   statusCode: number,
   text: string,
   headers: Readonly<Record<string, string>> = {},

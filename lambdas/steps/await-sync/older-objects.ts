@@ -11,13 +11,13 @@ import { STANDARD_RETRY } from '../../base/clients.ts';
 import { toObserved, tryCall } from '../../base/errors.ts';
 import { readBucketKmsKeyArn } from '../../data/s3-bucket/bucket.ts';
 import { findNewestCopyJob, getAccountId, listBatchJobs } from '../../data/s3-bucket/jobs.ts';
-import { hadReplicationMetrics } from '../../data/s3-bucket/older-objects.ts';
+import { hadReplicationMetrics } from '../../data/s3-bucket/past-metrics.ts';
 import type { StepContext } from '../../engine/runner/step.ts';
 
 type Context = Pick<StepContext, 'configuredApp' | 'environment' | 'operation' | 'now_ms'>;
 
 /** Returns the newest job that copies a bucket home. */
-export type CopyJobLookup = (source: string) => Observed<CopyJob | undefined>;
+export type FindCopyJob = (sourceBucket: string) => Observed<CopyJob | undefined>;
 
 /**
  * Asks S3 once for the jobs of all buckets. `earlierOperations` are operations since users left home: a failback that
@@ -27,7 +27,7 @@ export async function observeCopyJobs(
   context: Context,
   earlierOperations: readonly Operation[],
   bucketCount: number,
-): Promise<CopyJobLookup> {
+): Promise<FindCopyJob> {
   const { configuredApp, operation, environment } = context;
   const clientOptions = getClientOptions(configuredApp, STANDARD_RETRY);
   const jobs = toObserved(
@@ -51,7 +51,7 @@ export function observeBackfillEvidence(
   stores: readonly Observed<StoreObserved>[],
   usersLeftAt_ms: number | undefined,
   { configuredApp, operation, environment, now_ms }: Context,
-  findJob: CopyJobLookup,
+  findJob: FindCopyJob,
 ): Promise<readonly (BackfillEvidence | undefined)[]> {
   const clientOptions = getClientOptions(configuredApp, STANDARD_RETRY);
   const { to } = operation.plan;
@@ -60,23 +60,23 @@ export function observeBackfillEvidence(
       if (!store.known || store.value.kind !== 's3-bucket' || !store.value.rules.known) return undefined;
       const bucket = store.value;
       const ruleIds = listDecidingRules(store.value.rules.value, bucket).map(({ ID = '' }) => ID);
-      const key = await tryCall(
+      const keyArnResult = await tryCall(
         readBucketKmsKeyArn(bucket.destination, to, getAccountId(configuredApp, environment), clientOptions),
       );
-      const replicaKeyArn = key.ok ? key.value : undefined;
+      const replicaKeyArn = keyArnResult.ok ? keyArnResult.value : undefined;
       const job = findJob(bucket.source);
       if (hadRuleGapAtRequest(operation, bucket.destination)) {
         // A rule that was widened keeps its metrics, and an older job went by the narrow one.
         const isJobOutdated = job.known && (job.value?.createdAt_ms ?? 0) < Date.parse(operation.request.draftedAt);
-        return { rulesPredateMove: known(false), job: isJobOutdated ? known(undefined) : job, replicaKeyArn };
+        return { doRulesPredateMove: known(false), job: isJobOutdated ? known(undefined) : job, replicaKeyArn };
       }
       if (usersLeftAt_ms === undefined || ruleIds.length === 0)
-        return { rulesPredateMove: known(false), job, replicaKeyArn };
-      const metricsLookup = hadReplicationMetrics(getMetricsClient(to, clientOptions), bucket, ruleIds, {
+        return { doRulesPredateMove: known(false), job, replicaKeyArn };
+      const hadMetricsCall = hadReplicationMetrics(getMetricsClient(to, clientOptions), bucket, ruleIds, {
         before_ms: usersLeftAt_ms,
         now_ms,
       });
-      return { rulesPredateMove: toObserved(await tryCall(metricsLookup)), job, replicaKeyArn };
+      return { doRulesPredateMove: toObserved(await tryCall(hadMetricsCall)), job, replicaKeyArn };
     }),
   );
 }

@@ -17,21 +17,21 @@ import { decideStoreSync, observeStoreSync, type StoreSyncObservation } from './
  * A home that already follows only has to wait for the configured minutes. A volume takes hours to copy, so a check a
  * minute is enough, and later an even rarer one.
  */
-const POLL_INTERVAL_S = 60;
+const BASE_POLL_INTERVAL_S = 60;
 const getPollInterval_s = (elapsed_s: number): number =>
   elapsed_s < 600
     ? 10
     : elapsed_s < 3_600
-      ? POLL_INTERVAL_S
+      ? BASE_POLL_INTERVAL_S
       : elapsed_s < 4 * 3_600
-        ? 2 * POLL_INTERVAL_S
-        : 5 * POLL_INTERVAL_S;
+        ? 2 * BASE_POLL_INTERVAL_S
+        : 5 * BASE_POLL_INTERVAL_S;
 
 type DatabaseObservation = Observed<DatabaseObserved> | undefined;
 
 interface SyncObservation {
   readonly database: DatabaseObservation;
-  readonly stores: StoreSyncObservation;
+  readonly storeSync: StoreSyncObservation;
 }
 
 /**
@@ -41,30 +41,31 @@ interface SyncObservation {
  */
 export const awaitSync: Step<SyncObservation, never> = {
   definition,
-  limit_s: () => definition.overdueAfter_minutes * 60,
+  getTimeLimit_s: () => definition.overdueAfter_minutes * 60,
   atLimit: 'pause',
   // Users are served meanwhile, so slow polling is enough.
   pollInterval_s: 15,
   pollsWhilePaused: true,
   observe: async (context) => {
-    const [database, stores] = await Promise.all([observeDatabaseIfMoving(context), observeStoreSync(context)]);
-    return { database, stores };
+    const [database, storeSync] = await Promise.all([observeDatabaseIfMoving(context), observeStoreSync(context)]);
+    return { database, storeSync };
   },
-  eventsToRecord: ({ database }, context) => {
+  listEventsToRecord: ({ database }, context) => {
     const note = findSyncChangeNote(database, context);
     return note === undefined
       ? []
       : [{ type: 'step-noted', by: 'step:await-sync', data: { step: 'await-sync', note } }];
   },
-  decide: ({ database, stores }, context) => {
+  decide: ({ database, storeSync }, context) => {
     // A writer that is home already has nothing to wait for.
-    if (getMoveRules(context.operation.plan).call === null) return decideStoreSync(stores, context, context.elapsed_s);
+    if (getMoveRules(context.operation.plan).call === null)
+      return decideStoreSync(storeSync, context, context.elapsed_s);
     const decision = decideSync(database, context);
-    if (decision.do !== 'done' || stores.stores.length === 0) return decision;
+    if (decision.do !== 'done' || storeSync.stores.length === 0) return decision;
     const inSyncSince_ms = getInSyncSince_ms(context) ?? context.now_ms;
     // Retry gives the stores their full time again.
     const waited_s = Math.min(context.elapsed_s, (context.now_ms - inSyncSince_ms) / 1000);
-    const storesDecision = decideStoreSync(stores, context, waited_s);
+    const storesDecision = decideStoreSync(storeSync, context, waited_s);
     return storesDecision.do === 'done'
       ? { ...decision, detail: `${decision.detail}; ${storesDecision.detail}` }
       : storesDecision;
@@ -103,14 +104,14 @@ export function decideSync(
   context: Pick<StepContext, 'app' | 'operation' | 'now_ms' | 'elapsed_s'>,
 ): Decision<never> {
   const { app, operation, now_ms } = context;
-  const { sync } = getDatabaseRules(app);
+  const { syncRules } = getDatabaseRules(app);
   const { targetArn } = operation.plan.database;
-  if (sync === null || targetArn === undefined || observation === undefined)
+  if (syncRules === null || targetArn === undefined || observation === undefined)
     throw new Error('there is no database to wait for');
   if (observation.known && getWriterKind(observation.value, targetArn) !== undefined) {
     return { do: 'done', outcome: 'adopted', detail: `${targetArn} is the writer already` };
   }
-  const syncBlocker = observation.known ? sync.findSyncBlocker(observation.value, targetArn) : undefined;
+  const syncBlocker = observation.known ? syncRules.findSyncBlocker(observation.value, targetArn) : undefined;
   if (syncBlocker !== undefined) {
     return {
       do: 'pause',
@@ -121,13 +122,17 @@ export function decideSync(
   // The operation does not have this check's own note yet. Without an earlier one, the cluster came into sync just now.
   const inSyncSince_ms = syncProblem === undefined ? (getInSyncSince_ms(context) ?? now_ms) : undefined;
   const inSync_s = inSyncSince_ms === undefined ? 0 : (now_ms - inSyncSince_ms) / 1000;
-  const syncText = `${formatLag(getReplicationLag(observation))}, ${sync.lagGoalText} for ${formatDuration(inSync_s)}`;
-  if (syncProblem === undefined && inSync_s >= sync.minInSync_minutes * 60) {
-    const outcome = context.elapsed_s < sync.minInSync_minutes * 60 + POLL_INTERVAL_S ? 'adopted' : 'done';
+  const syncText = `${formatLag(getReplicationLag(observation))}, ${syncRules.lagGoalText} for ${formatDuration(inSync_s)}`;
+  if (syncProblem === undefined && inSync_s >= syncRules.minInSync_minutes * 60) {
+    const outcome = context.elapsed_s < syncRules.minInSync_minutes * 60 + BASE_POLL_INTERVAL_S ? 'adopted' : 'done';
     return { do: 'done', outcome, detail: syncText };
   }
   const every_s = getPollInterval_s(context.elapsed_s);
-  return { do: 'wait', why: syncProblem ?? `${syncText} of ${formatCount(sync.minInSync_minutes, 'minute')}`, every_s };
+  return {
+    do: 'wait',
+    why: syncProblem ?? `${syncText} of ${formatCount(syncRules.minInSync_minutes, 'minute')}`,
+    every_s,
+  };
 }
 
 function findSyncProblem(
@@ -135,5 +140,5 @@ function findSyncProblem(
   { app, operation: { plan } }: Pick<StepContext, 'app' | 'operation'>,
 ): string | undefined {
   if (!observation.known) return `Muster cannot see the database in ${plan.to} (${observation.why})`;
-  return getDatabaseRules(app).sync?.findOutOfSyncReason(observation.value, plan.database.targetArn ?? '');
+  return getDatabaseRules(app).syncRules?.findOutOfSyncReason(observation.value, plan.database.targetArn ?? '');
 }

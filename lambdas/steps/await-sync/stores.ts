@@ -12,14 +12,14 @@ import { getAccountId } from '../../data/s3-bucket/jobs.ts';
 import { observeStores } from '../../data/stores.ts';
 import type { Decision, StepContext } from '../../engine/runner/step.ts';
 import { loadOperationsSinceMove } from '../since-move.ts';
-import { type CopyJobLookup, observeBackfillEvidence, observeCopyJobs } from './older-objects.ts';
+import { type FindCopyJob, observeBackfillEvidence, observeCopyJobs } from './older-objects.ts';
 
 export interface StoreSyncObservation {
   readonly stores: readonly Observed<StoreObserved>[];
   /** For each store, what shows that its older objects are copied. Undefined for a table, or if no rule is known. */
   readonly backfillEvidence: readonly (BackfillEvidence | undefined)[];
   /** Since when users may write in the region that is left, UTC, ISO 8601. Undefined if Muster did not move them. */
-  readonly writesSince: string | undefined;
+  readonly earliestWriteAt: string | undefined;
 }
 
 const SOURCE_TIMEOUT_MS = 3_000;
@@ -31,12 +31,12 @@ const EARLY_FAILOVER_MARGIN_MS = 86_400_000;
 export async function observeStoreSync(context: StepContext): Promise<StoreSyncObservation> {
   const { configuredApp, operation, ledger, now_ms } = context;
   const stores = listStores(configuredApp);
-  if (stores.length === 0) return { stores: [], backfillEvidence: [], writesSince: undefined };
+  if (stores.length === 0) return { stores: [], backfillEvidence: [], earliestWriteAt: undefined };
   const operationsSinceMove = await loadOperationsSinceMove(ledger, operation);
   const moveAwayDraftedAt = operationsSinceMove[0]?.request.draftedAt;
   const moveAwayDraftedAt_ms = moveAwayDraftedAt === undefined ? undefined : Date.parse(moveAwayDraftedAt);
   const bucketCount = listStoresOfKind(configuredApp, 's3-bucket').length;
-  const findJob: CopyJobLookup =
+  const findJob: FindCopyJob =
     bucketCount === 0 ? () => known(undefined) : await observeCopyJobs(context, operationsSinceMove, bucketCount);
   const limits = {
     sourceTimeout_ms: SOURCE_TIMEOUT_MS,
@@ -44,11 +44,11 @@ export async function observeStoreSync(context: StepContext): Promise<StoreSyncO
     deadline_ms: now_ms + OBSERVE_TIMEOUT_MS,
     failedCopiesSince_ms: moveAwayDraftedAt_ms,
   };
-  const observation = await observeStores(stores, configuredApp, operation.plan, now_ms, limits);
+  const storeObservations = await observeStores(stores, configuredApp, operation.plan, now_ms, limits);
   return {
-    stores: observation,
-    backfillEvidence: await observeBackfillEvidence(observation, moveAwayDraftedAt_ms, context, findJob),
-    writesSince:
+    stores: storeObservations,
+    backfillEvidence: await observeBackfillEvidence(storeObservations, moveAwayDraftedAt_ms, context, findJob),
+    earliestWriteAt:
       moveAwayDraftedAt_ms === undefined
         ? undefined
         : new Date(moveAwayDraftedAt_ms - EARLY_FAILOVER_MARGIN_MS).toISOString(),
@@ -69,8 +69,8 @@ export function decideStoreSync(
   const { to } = context.operation.plan;
   const configuredStores = listStores(context.configuredApp);
   const unsyncedStores = configuredStores.flatMap((store, index) => listIfUnsynced(store, index, observation, context));
-  const [first] = unsyncedStores;
-  if (first === undefined) {
+  const [firstUnsynced] = unsyncedStores;
+  if (firstUnsynced === undefined) {
     return { do: 'done', outcome: 'done', detail: `${to} has all data of ${configuredStores.length} stores` };
   }
   const storesNeedingCommands = unsyncedStores.filter(({ commands }) => commands !== undefined);
@@ -91,7 +91,7 @@ export function decideStoreSync(
   return isStuck
     ? {
         do: 'pause',
-        why: `${why}. ${first.fix === '' ? 'Check it' : `To fix it: ${first.fix}`}`,
+        why: `${why}. ${firstUnsynced.fix === '' ? 'Check it' : `To fix it: ${firstUnsynced.fix}`}`,
         options: { canSkip: true },
       }
     : { do: 'wait', why, every_s: 30 };
@@ -110,7 +110,7 @@ interface UnsyncedStore {
 function listIfUnsynced(
   store: StoreConfig,
   index: number,
-  { stores, backfillEvidence, writesSince }: StoreSyncObservation,
+  { stores, backfillEvidence, earliestWriteAt }: StoreSyncObservation,
   context: Pick<StepContext, 'configuredApp' | 'operation' | 'environment'>,
 ): readonly UnsyncedStore[] {
   const observation = stores[index];
@@ -120,13 +120,13 @@ function listIfUnsynced(
   const { id, plan } = context.operation;
   if (observation.value.kind === 's3-bucket') {
     const { from, to } = plan;
-    const account = getAccountId(context.configuredApp, context.environment);
+    const accountId = getAccountId(context.configuredApp, context.environment);
     const copyGap = findCopyGap(observation.value, backfillEvidence[index], {
       from,
       to,
-      writesSince,
-      operation: id,
-      account,
+      writesSince: earliestWriteAt,
+      operationId: id,
+      accountId,
     });
     if (copyGap !== undefined) {
       const { why: says, commands } = copyGap;

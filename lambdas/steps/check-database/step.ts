@@ -14,7 +14,7 @@ const LAG_TIMEOUT_MS = 10_000;
 /** Asks only the standby's region. Home's may be silent, and is not part of the rehearsal. */
 export const checkDatabase: Step<Observed<DatabaseObserved> | undefined, never, StepCheckData> = {
   definition,
-  limit_s: () => 60,
+  getTimeLimit_s: () => 60,
   atLimit: 'go-on',
   observe: ({ app, now_ms }) =>
     getDatabaseClient(app).observe(getClientOptions(app, STANDARD_RETRY), { now_ms, lagTimeout_ms: LAG_TIMEOUT_MS }),

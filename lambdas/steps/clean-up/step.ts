@@ -3,11 +3,11 @@ import type { EventData } from '../../../core/engine/ledger.ts';
 import type { Operation } from '../../../core/engine/operation.ts';
 import type { StepInput, StepResult } from '../../../core/engine/protocol.ts';
 import { getApprovedApp } from '../../../core/engine/terms.ts';
-import { findEarlyTrafficHint } from '../../../core/steps/report/speed-hint.ts';
+import { findEarlyTrafficHint } from '../../../core/steps/report/early-traffic-hint.ts';
 import { readNewestOperationId } from '../../engine/recent-operations.ts';
 import type { StepDependencies } from '../../engine/runner/dependencies.ts';
-import { DONE_RESULT, requireOperation } from '../../engine/runner/entries.ts';
 import { tryPassNoReturn } from '../../engine/runner/no-return.ts';
+import { DONE_RESULT, requireOperation } from '../../engine/runner/step-events.ts';
 import { rollBackDrill } from '../clean-drill.ts';
 import { createGuard } from '../guard.ts';
 
@@ -24,14 +24,14 @@ export async function cleanUp(
   const { ledger } = deps;
   const drill = await requireOperation(deps, input.operation);
   // A second call must not undo what people have set since then. The reconciler removes what was left.
-  if (drill.ended !== undefined && drill.undone !== undefined) return DONE_RESULT;
+  if (drill.ended !== undefined && drill.rollback !== undefined) return DONE_RESULT;
   // If an abort was accepted before this, the rehearsal ended by it. From here on, Muster accepts none.
   if (drill.ended === undefined) await tryPassNoReturn(deps, drill, 'clean-up', { kind: 'end-operation' }, 'ended');
   const app = getApprovedApp(drill);
   const newestOperationId = (await readNewestOperationId(ledger, drill.application)) ?? drill.id;
   const blockingOperationId = newestOperationId === drill.id ? undefined : newestOperationId;
-  const guard = app && createGuard(deps, { name: drill.application, app, recent: [drill] }, drill.id);
-  const adjustments = app && guard && (await rollBackDrill(drill, app, blockingOperationId, guard, deps.now_ms()));
+  const guard = app && createGuard(deps, { name: drill.application, app, operations: [drill] }, drill.id);
+  const adjustments = app && guard && (await rollBackDrill(drill, app, blockingOperationId, guard, deps.getNow_ms()));
   // If the function dies between the two events, it checks once more, and reports once.
   if (adjustments !== undefined) {
     await ledger.append(ledger.op(drill.id), (records) =>

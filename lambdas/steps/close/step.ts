@@ -11,8 +11,8 @@ import { getApprovedApp } from '../../../core/engine/terms.ts';
 import { type DesiredSetting, planRollback } from '../../../core/engine/undo.ts';
 import { loadOperationsBackTo } from '../../engine/recent-operations.ts';
 import type { StepDependencies } from '../../engine/runner/dependencies.ts';
-import { requireOperation } from '../../engine/runner/entries.ts';
 import { tryPassNoReturn } from '../../engine/runner/no-return.ts';
+import { requireOperation } from '../../engine/runner/step-events.ts';
 import { createGuard } from '../guard.ts';
 import { applySettings } from '../rollback.ts';
 
@@ -62,15 +62,15 @@ async function rollBack(
   // Tasks that were stopped at home are started again at once, even if the pre-warmed capacity is kept.
   const isStandbyOnly = settings.every(({ side }) => side === 'standby');
   if (outcome === 'expired' && isStandbyOnly && app.prewarmKept_minutes > 0) {
-    const until = new Date(deps.now_ms() + app.prewarmKept_minutes * 60_000).toISOString();
+    const until = new Date(deps.getNow_ms() + app.prewarmKept_minutes * 60_000).toISOString();
     return createNoteEvent({ kind: 'prewarm-kept', until });
   }
   const name = operation.application;
   const guard = createGuard(deps, { name, app, ...(await loadOperationsBackTo(deps.ledger, name)) }, operation.id);
   const nonListenerSettings = settings.filter(({ kind }) => kind !== 'page');
-  const { done, left } = await applySettings(nonListenerSettings, app, guard, deps.now_ms());
-  const deferredListenerAdjustments = settings.filter(({ kind }) => kind === 'page').map(toDeferredAdjustment);
-  return { type: 'operation-undone', by, data: { done, left: [...left, ...deferredListenerAdjustments] } };
+  const { done, left } = await applySettings(nonListenerSettings, app, guard, deps.getNow_ms());
+  const deferredAdjustments = settings.filter(({ kind }) => kind === 'page').map(toDeferredAdjustment);
+  return { type: 'operation-undone', by, data: { done, left: [...left, ...deferredAdjustments] } };
 }
 
 /** The reconciler closes the standby's listener, as at the end of a bake. So this function needs no right to it. */

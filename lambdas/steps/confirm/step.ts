@@ -13,10 +13,10 @@ export async function confirm(input: StepInput, deps: StepDependencies): Promise
   if (operation === undefined) throw new Error(`the ledger knows no operation ${input.operation}`);
   if (operation.ended !== undefined) return { status: 'done', wait_s: 1 };
   if (!hasQuorum(deps.config, operation)) return { status: 'stop', wait_s: 1 };
-  const viewStreamRecords = await deps.ledger.read(deps.ledger.view(operation.id));
-  const isPosted = viewStreamRecords.some((record) => record.event.type === 'message-posted');
+  const viewRecords = await deps.ledger.read(deps.ledger.view(operation.id));
+  const isPosted = viewRecords.some((record) => record.event.type === 'message-posted');
   const approvedAt = operation.rounds.at(-1)?.decision?.at ?? operation.request.draftedAt;
-  const waited_s = (deps.now_ms() - Date.parse(approvedAt)) / 1000;
+  const waited_s = (deps.getNow_ms() - Date.parse(approvedAt)) / 1000;
   if (!isPosted && waited_s < SELF_TEST_TIMEOUT_S) return { status: 'again', wait_s: POLL_INTERVAL_S };
   const endData: EventData['operation-ended'] = isPosted
     ? { outcome: 'succeeded', why: 'request, ledger, state machine, approval and message: all of them work' }

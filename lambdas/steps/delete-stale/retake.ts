@@ -1,6 +1,6 @@
 import { findStaleSnapshotProblem, getStaleSnapshotName, type SnapshotObserved } from '../../../core/aws/snapshots.ts';
 import { listRetakenSnapshots } from '../../../core/steps/delete-stale/kept-snapshot.ts';
-import { digest } from '../../base/digest.ts';
+import { hashText } from '../../base/digest.ts';
 import type { ClusterDetails, RebuildCall } from '../../data/database-client.ts';
 import type { Decision, StepContext } from '../../engine/runner/step.ts';
 import { requireRebuildClient } from '../stale-home.ts';
@@ -15,7 +15,7 @@ export function decideSnapshotRetake(homeCluster: ClusterDetails, context: Conte
     requireRebuildClient(context).homeDatabaseName,
     `${operation.id}-again`,
     retakeCount,
-    digest,
+    hashText,
   );
   return decideTakeSnapshot(name, homeCluster, context);
 }

@@ -13,7 +13,7 @@ import { getCurrentRound, type Operation } from '../../../core/engine/operation.
 import { getStepData } from '../../../core/engine/step-result.ts';
 import { deleteStale as definition } from '../../../core/steps/delete-stale/definition.ts';
 import {
-  CLIENT_MAY_STAY_MS,
+  CONNECTION_SAMPLE_SPAN_MS,
   listRetakenSnapshots,
   wasClientConnectedSince,
 } from '../../../core/steps/delete-stale/kept-snapshot.ts';
@@ -39,10 +39,10 @@ const REFUSAL_RETRY_WINDOW_S = 20 * 60;
 const MIN_CONNECTIONS_WINDOW_MS = (IDLE_BEFORE_DELETE_MINUTES + 5) * 60_000;
 
 export interface DeleteStaleObservation {
-  readonly home: ClusterDetails | undefined;
+  readonly homeCluster: ClusterDetails | undefined;
   readonly activeDatabase: Observed<DatabaseObserved>;
   readonly snapshot: SnapshotObserved | undefined;
-  readonly keyState: string | undefined;
+  readonly kmsKeyState: string | undefined;
   /** They begin before the snapshot. */
   readonly connectionSamples: ConnectionSamples;
   /** Why AWS cannot delete the whole cluster, or Muster cannot create it again. */
@@ -57,7 +57,7 @@ type Context = Pick<StepContext, 'configuredApp' | 'operation' | 'state' | 'elap
  */
 export const deleteStale: Step<DeleteStaleObservation, RebuildCall> = {
   definition,
-  limit_s: () => TIME_LIMIT_S,
+  getTimeLimit_s: () => TIME_LIMIT_S,
   atLimit: 'pause',
   // Users are served meanwhile, so slow polling is enough.
   pollInterval_s: 15,
@@ -68,25 +68,25 @@ export const deleteStale: Step<DeleteStaleObservation, RebuildCall> = {
     const firstSnapshotData = getStepData(operation, snapshotStale);
     const { snapshot: snapshotId, at: snapshotAt } = listRetakenSnapshots(operation).at(-1) ?? firstSnapshotData ?? {};
     const snapshotAt_ms = Date.parse(snapshotAt ?? operation.request.draftedAt);
-    const since_ms = Math.min(now_ms - MIN_CONNECTIONS_WINDOW_MS, snapshotAt_ms - CLIENT_MAY_STAY_MS);
-    const [home, activeDatabase, snapshot, connectionSamples] = await Promise.all([
+    const samplesFrom_ms = Math.min(now_ms - MIN_CONNECTIONS_WINDOW_MS, snapshotAt_ms - CONNECTION_SAMPLE_SPAN_MS);
+    const [homeCluster, activeDatabase, snapshot, connectionSamples] = await Promise.all([
       client.observeHome(),
       observeActiveDatabase(context),
       snapshotId == null ? undefined : client.observeSnapshot(snapshotId),
-      client.observeConnections(since_ms, now_ms),
+      client.observeConnections(samplesFrom_ms, now_ms),
     ]);
     const writer = activeDatabase.known ? activeDatabase.value.standbyCluster : undefined;
-    const [keyState, rebuildBlocker] = await Promise.all([
+    const [kmsKeyState, rebuildBlocker] = await Promise.all([
       client.observeKeyState(snapshot),
-      home === undefined || !writer?.known
+      homeCluster === undefined || !writer?.known
         ? undefined
         : findRebuildBlocker(
             context,
-            { ...home, shape: firstSnapshotData?.shape ?? home.shape },
+            { ...homeCluster, shape: firstSnapshotData?.shape ?? homeCluster.shape },
             writer.value.engineVersion,
           ),
     ]);
-    return { home, activeDatabase, snapshot, keyState, connectionSamples, rebuildBlocker };
+    return { homeCluster, activeDatabase, snapshot, kmsKeyState, connectionSamples, rebuildBlocker };
   },
   decide: decideDeletion,
   perform: async ({ apply }) => void (await apply()),
@@ -98,14 +98,16 @@ export const deleteStale: Step<DeleteStaleObservation, RebuildCall> = {
 function decideDeletion(observation: DeleteStaleObservation, context: Context): Decision<RebuildCall> {
   const { operation } = context;
   const staleDatabase = getRebuild(operation.plan)?.stale;
-  const { home } = observation;
-  if (staleDatabase == null || home === undefined) return decideCleanUp(observation, context);
-  if (home.id === staleDatabase.id && home.status === 'deleting')
+  const { homeCluster } = observation;
+  if (staleDatabase == null || homeCluster === undefined) return decideCleanUpAfterDeletion(observation, context);
+  if (homeCluster.id === staleDatabase.id && homeCluster.status === 'deleting')
     return { do: 'wait', why: `${staleDatabase.arn} is being deleted` };
   const retakeDecision =
-    home.id === staleDatabase.id ? decideUnfinishedRetake(home, observation.snapshot, context) : undefined;
+    homeCluster.id === staleDatabase.id
+      ? decideUnfinishedRetake(homeCluster, observation.snapshot, context)
+      : undefined;
   if (retakeDecision !== undefined) return retakeDecision;
-  const blocker = findDeletionBlocker({ ...observation, home }, operation);
+  const blocker = findDeletionBlocker({ ...observation, homeCluster }, operation);
   if (blocker !== undefined) {
     return { do: 'pause', why: `${parseClusterName(staleDatabase.arn)} is not deleted: ${blocker}. Retry looks again` };
   }
@@ -117,9 +119,9 @@ function decideDeletion(observation: DeleteStaleObservation, context: Context): 
     };
   }
   // A cluster without instances has no clients, and CloudWatch has no data points for it.
-  const hasLiveInstance = home.instances.some(({ status }) => status !== 'deleting');
+  const hasLiveInstance = homeCluster.instances.some(({ status }) => status !== 'deleting');
   const notIdleReason = hasLiveInstance ? findReasonClusterNotIdle(observation.connectionSamples) : undefined;
-  const snapshotAt = observation.snapshot?.at ?? operation.request.draftedAt;
+  const snapshotAt = observation.snapshot?.createdAt ?? operation.request.draftedAt;
   const isSnapshotOutdated = wasClientConnectedSince(snapshotAt, observation.connectionSamples, context.now_ms);
   const approvedDeletion = getDatabaseDeletion(operation.plan);
   const isCoveredByApproval =
@@ -127,12 +129,12 @@ function decideDeletion(observation: DeleteStaleObservation, context: Context): 
     ((notIdleReason === undefined && !isSnapshotOutdated) || approvedDeletion.despiteClients === true);
   if (!isCoveredByApproval || approvedDeletion.snapshot !== observation.snapshot?.id)
     return decideUnapprovedDeletion(
-      home,
+      homeCluster,
       { snapshot: observation.snapshot?.id ?? '', snapshotAt, isSnapshotOutdated },
       notIdleReason,
       context,
     );
-  const calls = requireRebuildClient(context).listNextDeletionCalls(home);
+  const calls = requireRebuildClient(context).listNextDeletionCalls(homeCluster);
   return { do: 'change', changes: calls.map((action) => ({ action, act: action.act, destroysResource: true })) };
 }
 
@@ -188,7 +190,7 @@ const withObservedAt = ({ facts }: Operation, now_ms: number): Operation['facts'
   observedAt: new Date(now_ms).toISOString(),
 });
 
-function decideCleanUp(observation: DeleteStaleObservation, context: Context): Decision<RebuildCall> {
+function decideCleanUpAfterDeletion(observation: DeleteStaleObservation, context: Context): Decision<RebuildCall> {
   const activeDatabase = toActiveDatabase(observation.activeDatabase);
   if (!activeDatabase.known) return { do: 'wait', why: activeDatabase.why, isUnobserved: true };
   const client = requireRebuildClient(context);

@@ -7,8 +7,8 @@ import {
   hasMaintenancePage,
 } from '../../../core/steps/early-traffic/definition.ts';
 import {
-  findEarlyRoutingBlocker,
-  findUnmetEarlyRoutingCondition,
+  findEarlyTrafficBlocker,
+  findUnmetEarlyTrafficCondition,
   hasAwsCancelledMove,
   isForcedMovePending,
 } from '../../../core/steps/early-traffic/early.ts';
@@ -34,7 +34,7 @@ export interface EarlyTrafficObservation {
   /** Home has written since it fell silent, so its users may be served. */
   readonly isHomeWriting?: boolean;
   /** The standby's load balancer answers users itself. */
-  readonly showsMaintenancePage?: boolean;
+  readonly isMaintenancePageShown?: boolean;
 }
 
 /**
@@ -45,20 +45,20 @@ export interface EarlyTrafficObservation {
  */
 export const earlyTraffic: Step<EarlyTrafficObservation, SwitchChange, EarlyTrafficData> = {
   definition,
-  limit_s: () => 6 * 3600,
+  getTimeLimit_s: () => 6 * 3600,
   atLimit: 'go-on',
   pollInterval_s: 1,
   observe: async (context) => {
-    const [membership, showsMaintenancePage] = await Promise.all([
+    const [membership, isMaintenancePageShown] = await Promise.all([
       observeMembersOnceMoving(context),
       isShowingMaintenancePage(context),
     ]);
-    if (!shouldObserveTrafficSwitch(membership, showsMaintenancePage, context)) return { membership, ...NO_CHANGES };
+    if (!shouldObserveTrafficSwitch(membership, isMaintenancePageShown, context)) return { membership, ...NO_CHANGES };
     const [switchState, isHomeWriting] = await Promise.all([
       observeTrafficSwitch(context),
       isHomeStillWriting(context),
     ]);
-    return { membership, ...switchState, isHomeWriting, showsMaintenancePage };
+    return { membership, ...switchState, isHomeWriting, isMaintenancePageShown };
   },
   decide: decideEarlyTraffic,
   perform: (change) => change.apply(),
@@ -72,7 +72,7 @@ async function isHomeStillWriting({ app, operation, state, now_ms }: StepContext
 
 const NO_CHANGES: Omit<EarlyTrafficObservation, 'membership'> = { pendingChanges: [], fault: undefined };
 /** A change shows within this time. */
-const CHANGE_VISIBLE_MS = 15_000;
+const CHANGE_PROPAGATION_MS = 15_000;
 
 /**
  * Route 53 accepts few calls a second for the whole account. So the step asks it only when something depends on the
@@ -80,18 +80,22 @@ const CHANGE_VISIBLE_MS = 15_000;
  */
 function shouldObserveTrafficSwitch(
   membership: GlobalClusterMembership | undefined,
-  showsMaintenancePage: boolean,
+  isMaintenancePageShown: boolean,
   context: StepContext,
 ): boolean {
   const { operation, state, now_ms } = context;
   const routedAt = state?.acts.at(-1)?.at;
   if (routedAt === undefined) {
     return (
-      findUnmetEarlyRoutingCondition(operation, getStepData(operation, preflight), membership, showsMaintenancePage) ===
-      undefined
+      findUnmetEarlyTrafficCondition(
+        operation,
+        getStepData(operation, preflight),
+        membership,
+        isMaintenancePageShown,
+      ) === undefined
     );
   }
-  return now_ms - Date.parse(routedAt) < CHANGE_VISIBLE_MS;
+  return now_ms - Date.parse(routedAt) < CHANGE_PROPAGATION_MS;
 }
 
 const hasRoutedUsers = ({ state }: Pick<StepContext, 'state'>): boolean => (state?.acts.length ?? 0) > 0;
@@ -102,7 +106,7 @@ export function decideEarlyTraffic(
 ): Decision<SwitchChange, EarlyTrafficData> {
   const { operation, now_ms } = context;
   const { from, to } = operation.plan;
-  const { service: databaseService } = getMoveRules(operation.plan);
+  const { awsServiceName: databaseService } = getMoveRules(operation.plan);
   const areUsersRouted = hasRoutedUsers(context);
   const promoteDatabaseState = operation.steps.get('promote-database');
   if (promoteDatabaseState?.status === 'done') {
@@ -116,7 +120,7 @@ export function decideEarlyTraffic(
   const blocker = areUsersRouted
     ? undefined
     : (stillWritingReason ??
-      findEarlyRoutingBlocker(operation, getStepData(operation, preflight), observation.showsMaintenancePage));
+      findEarlyTrafficBlocker(operation, getStepData(operation, preflight), observation.isMaintenancePageShown));
   if (blocker !== undefined) return { do: 'done', outcome: 'not-needed', detail: blocker, data: { led: false } };
   if (areUsersRouted && hasAwsCancelledMove(operation, observation.membership, now_ms)) {
     if (isForcedMovePending(operation))
@@ -135,13 +139,13 @@ export function decideEarlyTraffic(
     };
   }
   if (observation.fault !== undefined) return createWaitDecision(observation.fault);
-  const pendingCondition = findUnmetEarlyRoutingCondition(
+  const unmetCondition = findUnmetEarlyTrafficCondition(
     operation,
     getStepData(operation, preflight),
     observation.membership,
-    observation.showsMaintenancePage,
+    observation.isMaintenancePageShown,
   );
-  if (pendingCondition !== undefined) return { ...createWaitDecision(pendingCondition), waitsForStep: true };
+  if (unmetCondition !== undefined) return { ...createWaitDecision(unmetCondition), waitsForStep: true };
   return observation.pendingChanges.length > 0
     ? { do: 'change', changes: observation.pendingChanges }
     : createWaitDecision('users are sent there already');

@@ -6,7 +6,7 @@ import type { Step, StepContext } from '../../engine/runner/step.ts';
 /** `promote-database` has its own limits, and asks people. */
 const MAX_INSTANCE_WAIT_S = 24 * 3600;
 
-const findInstanceServingSince = ({ notes }: Operation): string | undefined =>
+const findInstanceReadyTime = ({ notes }: Operation): string | undefined =>
   notes.find(({ note }) => note.kind === 'instance-serves')?.at;
 
 /** Returns whether home answers, and Aurora cannot promote the headless standby yet. Pure. */
@@ -14,15 +14,15 @@ export const isAwaitingInstance = (operation: Operation): boolean =>
   findPlannedInstance(operation.plan, 'before-move') !== undefined &&
   operation.facts.verdict !== 'lost' &&
   operation.steps.get('promote-database')?.status !== 'done' &&
-  findInstanceServingSince(operation) === undefined;
+  findInstanceReadyTime(operation) === undefined;
 
 /** The step's bounds count from the end of the wait. */
 function excludeInstanceWait(context: StepContext): StepContext {
   const { operation, elapsed_s, now_ms } = context;
-  const servingSince = findInstanceServingSince(operation);
-  return servingSince === undefined
+  const instanceReadyAt = findInstanceReadyTime(operation);
+  return instanceReadyAt === undefined
     ? context
-    : { ...context, elapsed_s: Math.min(elapsed_s, secondsSince(servingSince, now_ms)) };
+    : { ...context, elapsed_s: Math.min(elapsed_s, secondsSince(instanceReadyAt, now_ms)) };
 }
 
 /** Returns a step that stops nothing at home for the minutes that the instance takes. AWS may never create it. */
@@ -30,10 +30,10 @@ export const withInstanceWait = <Observation, Action, Data>(
   step: Step<Observation, Action, Data>,
 ): Step<Observation, Action, Data> => ({
   ...step,
-  limit_s: (app, operation) => {
+  getTimeLimit_s: (app, operation) => {
     const startedAt = operation.steps.get(step.definition.id)?.startedAt;
-    const waited_s = secondsSince(startedAt, Date.parse(findInstanceServingSince(operation) ?? '')) || 0;
-    return step.limit_s(app, operation) + (isAwaitingInstance(operation) ? MAX_INSTANCE_WAIT_S : waited_s);
+    const waited_s = secondsSince(startedAt, Date.parse(findInstanceReadyTime(operation) ?? '')) || 0;
+    return step.getTimeLimit_s(app, operation) + (isAwaitingInstance(operation) ? MAX_INSTANCE_WAIT_S : waited_s);
   },
   observe: (context, previousObservation) => step.observe(excludeInstanceWait(context), previousObservation),
   decide: (observation, context) =>

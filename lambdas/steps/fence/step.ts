@@ -26,10 +26,10 @@ import { applyFenceAction, observeFence } from './fence-home.ts';
  */
 export const fence: Step<FenceObservation, FenceAction, FenceData> = {
   definition,
-  limit_s: (_, operation) => getFenceTimeLimit_s(operation) + getCapacityAllowance_s(operation),
+  getTimeLimit_s: (_, operation) => getFenceTimeLimit_s(operation) + getCapacityWait_s(operation),
   atLimit: 'go-on',
-  needsDecisionAtLimit: (operation) => asksPeopleIfNotStopped(operation.plan) || mustSeeWorkersStopped(operation),
-  delaysUsers: ({ plan }) => asksPeopleIfNotStopped(plan),
+  needsDecisionAtLimit: (operation) => needsDecisionIfNotStopped(operation.plan) || needsWorkerStopConfirmed(operation),
+  delaysUsers: ({ plan }) => needsDecisionIfNotStopped(plan),
   // The question is obsolete once the workers have stopped, home is lost, or the move is forced.
   pollsWhilePaused: true,
   observe: async (context) => observeFence(getFenceScope(context), context.config, getCallTimeout_ms(context)),
@@ -69,20 +69,20 @@ const STOP_TIMEOUT_S = 130;
 const DEFAULT_DRAIN_S = 300;
 const DRAIN_TIMEOUT_S = 3 * DEFAULT_DRAIN_S;
 
-const asksPeopleIfNotStopped = ({ kind }: Plan): boolean => KIND_TRAITS[kind].fence === 'awaited';
+const needsDecisionIfNotStopped = ({ kind }: Plan): boolean => KIND_TRAITS[kind].fence === 'awaited';
 
 /** A planned promote starts the standby's workers next. While home serves users, a question costs them nothing. */
-export function mustSeeWorkersStopped(operation: Operation): boolean {
+export function needsWorkerStopConfirmed(operation: Operation): boolean {
   const { lostRegion, plan } = operation;
   if (plan.forced || needsWritesStopped(plan) || lostRegion !== undefined) return false;
-  const users = listUsersObserved(operation).at(-1);
-  if (users !== undefined && isOutage(users)) return false;
+  const lastUsersObservation = listUsersObserved(operation).at(-1);
+  if (lastUsersObservation !== undefined && isOutage(lastUsersObservation)) return false;
   return getApprovedApp(operation)?.services.some(isWorkerService) === true;
 }
 
 /** Returns the longest wait for a home that answers and is stopping. */
 export function getFenceTimeLimit_s({ plan, facts }: Operation): number {
-  if (asksPeopleIfNotStopped(plan)) return DRAIN_TIMEOUT_S;
+  if (needsDecisionIfNotStopped(plan)) return DRAIN_TIMEOUT_S;
   if (needsWritesStopped(plan)) return DEFAULT_DRAIN_S + STOP_TIMEOUT_S;
   return plan.forced ? getBestEffortFenceLimit_s({ facts }) : STOP_TIMEOUT_S;
 }
@@ -91,7 +91,7 @@ export function getFenceTimeLimit_s({ plan, facts }: Operation): number {
 const MAX_CAPACITY_WAIT_S = 24 * 3600;
 
 /** Returns how long a fence that cuts users off has waited for the other region's capacity, or may still wait. */
-function getCapacityAllowance_s(operation: Operation): number {
+function getCapacityWait_s(operation: Operation): number {
   const { plan, steps } = operation;
   if (!needsWritesStopped(plan)) return 0;
   if (steps.get('scale-out')?.status !== 'done' || findOwnCapacityBlocker(operation)) return MAX_CAPACITY_WAIT_S;
@@ -107,27 +107,27 @@ export function decideFenceStep(
   context: Pick<StepContext, 'app' | 'operation' | 'elapsed_s'>,
 ): Decision<FenceAction, FenceData> {
   const { operation } = context;
-  const capacityAllowance_s = getCapacityAllowance_s(operation);
-  if (capacityAllowance_s === MAX_CAPACITY_WAIT_S) {
+  const capacityWait_s = getCapacityWait_s(operation);
+  if (capacityWait_s === MAX_CAPACITY_WAIT_S) {
     return {
       do: 'wait',
       why: `${operation.plan.from} serves users until the capacity has started`,
       waitsForStep: true,
     };
   }
-  const elapsed_s = context.elapsed_s - capacityAllowance_s;
+  const elapsed_s = context.elapsed_s - capacityWait_s;
   const { changes, fence, detail } = decideFence(observation, getFenceScope(context));
   // A healthy home serves users meanwhile, so more tries cost them nothing. AWS may throttle for a minute or two.
-  const isWaitFree = !operation.plan.forced && operation.facts.verdict === 'healthy' && fence !== 'unreachable';
+  const isWaitHarmless = !operation.plan.forced && operation.facts.verdict === 'healthy' && fence !== 'unreachable';
   // Only a confirmed stop keeps a move planned that needs the writes stopped.
   const stopAttemptsLimit_s =
-    isWaitFree || needsWritesStopped(operation.plan)
+    isWaitHarmless || needsWritesStopped(operation.plan)
       ? getFenceTimeLimit_s(operation)
       : getBestEffortFenceLimit_s(operation);
-  const mayEndUnconfirmed = !asksPeopleIfNotStopped(operation.plan) && !mustSeeWorkersStopped(operation);
-  if (changes.length > 0 && (elapsed_s < stopAttemptsLimit_s || !mayEndUnconfirmed)) return { do: 'change', changes };
+  const canEndUnconfirmed = !needsDecisionIfNotStopped(operation.plan) && !needsWorkerStopConfirmed(operation);
+  if (changes.length > 0 && (elapsed_s < stopAttemptsLimit_s || !canEndUnconfirmed)) return { do: 'change', changes };
   if (isFenceConfirmed(fence)) return { do: 'done', outcome: 'done', detail, data: { fence } };
-  if (!mayEndUnconfirmed) return { do: 'wait', why: detail };
+  if (!canEndUnconfirmed) return { do: 'wait', why: detail };
   // A planned move may wait beyond the bound, because the standby's workers start only after this step.
   if (changes.length === 0 && fence === 'draining' && elapsed_s + 2 < getFenceTimeLimit_s(operation)) {
     return { do: 'wait', why: detail };
@@ -141,7 +141,6 @@ export function decideFenceStep(
 
 /** A call may take the rest of the bound, but at most 3 s. */
 function getCallTimeout_ms(context: StepContext): number {
-  const remaining_s =
-    getFenceTimeLimit_s(context.operation) + getCapacityAllowance_s(context.operation) - context.elapsed_s;
+  const remaining_s = getFenceTimeLimit_s(context.operation) + getCapacityWait_s(context.operation) - context.elapsed_s;
   return Math.round(Math.min(3, Math.max(0.5, remaining_s)) * 1000);
 }

@@ -1,10 +1,10 @@
 import {
-  failedCheck,
+  createFailedCheck,
+  createPassedCheck,
+  createUnmeasuredCheck,
   formatStepChecks,
-  passedCheck,
   type StepCheck,
   type StepCheckData,
-  unmeasuredCheck,
 } from '../../../core/base/check-results.ts';
 import type { ApplicationConfig } from '../../../core/base/config/schema.ts';
 import { formatMilliseconds } from '../../../core/base/units.ts';
@@ -23,7 +23,7 @@ export interface HealthObservation {
   /** Why the standby's address is unknown. */
   readonly addressProblem: string | undefined;
   /** Duration of each answer, and what was wrong with it. */
-  readonly answers: readonly { readonly took_ms: number; readonly fault: string | undefined }[];
+  readonly responses: readonly { readonly took_ms: number; readonly fault: string | undefined }[];
   /** The scale test is still starting the standby's first tasks. */
   readonly isStandbyStarting?: true;
 }
@@ -36,20 +36,20 @@ const needsScaleTestFirst = (app: ApplicationConfig): boolean =>
 /** Requests the application's health URL ten times from the standby, as users would after a move. */
 export const healthChecks: Step<HealthObservation, never, StepCheckData> = {
   definition,
-  limit_s: (app) => (needsScaleTestFirst(app) ? STANDBY_START_TIMEOUT_S : 2 * 60),
+  getTimeLimit_s: (app) => (needsScaleTestFirst(app) ? STANDBY_START_TIMEOUT_S : 2 * 60),
   atLimit: 'go-on',
   observe: async (context) => {
     const { app, operation } = context;
     if (needsScaleTestFirst(app) && operation.steps.get('scale-test')?.status !== 'done') {
-      return { addressProblem: undefined, answers: [], isStandbyStarting: true };
+      return { addressProblem: undefined, responses: [], isStandbyStarting: true };
     }
     const address = await resolveStandbyAddress(context);
-    if (!address.known) return { addressProblem: address.why, answers: [] };
-    const answers: HealthObservation['answers'][number][] = [];
+    if (!address.known) return { addressProblem: address.why, responses: [] };
+    const responses: HealthObservation['responses'][number][] = [];
     for (let index = 0; index < REQUEST_COUNT; index += 1) {
       if (index > 0) await sleep(REQUEST_INTERVAL_MS);
       const result = await tryCall(sendToStandby(app, app.verify.healthUrl, address.value, REQUEST_TIMEOUT_MS));
-      answers.push(
+      responses.push(
         result.ok
           ? {
               took_ms: result.value.took_ms,
@@ -58,7 +58,7 @@ export const healthChecks: Step<HealthObservation, never, StepCheckData> = {
           : { took_ms: REQUEST_TIMEOUT_MS, fault: result.failure.text },
       );
     }
-    return { addressProblem: undefined, answers };
+    return { addressProblem: undefined, responses };
   },
   decide: (observation, { app }) => {
     if (observation.isStandbyStarting === true)
@@ -76,21 +76,21 @@ const CLOSED_LISTENER_ADVICE =
   'The listener is closed until a promote. Give it a rule for a host name of its own, and name that in drill.host';
 
 export function evaluateHealthResponses(
-  { addressProblem, answers }: HealthObservation,
+  { addressProblem, responses }: HealthObservation,
   { drill, listener }: Pick<ApplicationConfig, 'drill' | 'listener'>,
 ): StepCheck {
   const name = 'health checks through the standby’s load balancer';
-  if (addressProblem !== undefined) return unmeasuredCheck(name, addressProblem);
-  const slowest_ms = Math.max(...answers.map(({ took_ms }) => took_ms));
-  const problems = answers.flatMap((answer) => answer.fault ?? []);
-  if (problems.length === 0) {
-    const says = `${answers.length} of ${answers.length}, the slowest in ${formatMilliseconds(slowest_ms)}`;
-    return passedCheck(name, says, { value: slowest_ms, unit: 'ms' });
+  if (addressProblem !== undefined) return createUnmeasuredCheck(name, addressProblem);
+  const slowest_ms = Math.max(...responses.map(({ took_ms }) => took_ms));
+  const faults = responses.flatMap((answer) => answer.fault ?? []);
+  if (faults.length === 0) {
+    const says = `${responses.length} of ${responses.length}, the slowest in ${formatMilliseconds(slowest_ms)}`;
+    return createPassedCheck(name, says, { value: slowest_ms, unit: 'ms' });
   }
-  const says = `${answers.length - problems.length} of ${answers.length}; ${[...new Set(problems)].join('; ')}`;
+  const says = `${responses.length - faults.length} of ${responses.length}; ${[...new Set(faults)].join('; ')}`;
   const isListenerClosed =
-    listener !== undefined && drill?.host === undefined && answers.every(({ fault }) => fault === formatStatus(503));
+    listener !== undefined && drill?.host === undefined && responses.every(({ fault }) => fault === formatStatus(503));
   return isListenerClosed
-    ? { ...failedCheck(name, `${says}. ${CLOSED_LISTENER_ADVICE}`), cause: 'closed-listener' }
-    : failedCheck(name, says);
+    ? { ...createFailedCheck(name, `${says}. ${CLOSED_LISTENER_ADVICE}`), cause: 'closed-listener' }
+    : createFailedCheck(name, says);
 }

@@ -6,7 +6,7 @@ import { isWriterBackInOldRegion } from '../../../core/engine/writer-back.ts';
 import { isolate as definition, type IsolateData } from '../../../core/steps/isolate/definition.ts';
 import { findExperimentId, findIsolationFailure } from '../../../core/steps/isolate/result.ts';
 import { readAlarms } from '../../aws/alarms.ts';
-import { observeExperiment, startExperiment, stopExperiment } from '../../aws/experiments.ts';
+import { readExperiment, startExperiment, stopExperiment } from '../../aws/experiments.ts';
 import { sleep } from '../../aws/web.ts';
 import { getClientOptions } from '../../base/client-options.ts';
 import { STANDARD_RETRY } from '../../base/clients.ts';
@@ -19,7 +19,7 @@ import { checkHealthOnce, sendTestWrite } from '../verify/step.ts';
 const EXPERIMENT_START_TIMEOUT_S = 300;
 /** The time for an answer to the start, and for users to recover after the end. */
 const GRACE_S = 120;
-const CHECK_INTERVAL_S = 5;
+const POLL_INTERVAL_S = 5;
 
 export interface IsolationObservation {
   /** Why two checks in a row failed. Undefined if one passed. */
@@ -27,7 +27,7 @@ export interface IsolationObservation {
   /** Before the start: why the alarms do not allow it. */
   readonly alarmsProblem?: string | undefined;
   /** After the start. */
-  readonly experiment?: Result<Experiment | undefined, AwsCallFailure>;
+  readonly experimentResult?: Result<Experiment | undefined, AwsCallFailure>;
 }
 type ExperimentAction = { readonly startTemplate: string } | { readonly stopExperiment: string };
 type IsolationDecision = Decision<ExperimentAction, IsolateData>;
@@ -36,20 +36,20 @@ type IsolationDecision = Decision<ExperimentAction, IsolateData>;
 export const isolate: Step<IsolationObservation, ExperimentAction, IsolateData> = {
   definition,
   // FIS has ten minutes to change the routes and to restore them.
-  limit_s: (app) => EXPERIMENT_START_TIMEOUT_S + GRACE_S + 60 * (app.drill?.isolate?.for_minutes ?? 0) + 600,
+  getTimeLimit_s: (app) => EXPERIMENT_START_TIMEOUT_S + GRACE_S + 60 * (app.drill?.isolate?.for_minutes ?? 0) + 600,
   atLimit: 'go-on',
   needsDecisionAtLimit: (operation) => findExperimentId(operation) !== undefined,
-  pollInterval_s: CHECK_INTERVAL_S,
+  pollInterval_s: POLL_INTERVAL_S,
   pollsWhilePaused: true,
   observe: async (context) => {
     const experimentId = findExperimentId(context.operation);
     const usersProblem =
       (await findUsersProblem(context)) && (await sleep(2_000).then(() => findUsersProblem(context)));
     if (experimentId === undefined) return { usersProblem, alarmsProblem: await findAlarmsProblem(context) };
-    return { usersProblem, experiment: await tryCall(observeExperiment(context.operation.plan.to, experimentId)) };
+    return { usersProblem, experimentResult: await tryCall(readExperiment(context.operation.plan.to, experimentId)) };
   },
-  eventsToRecord: (observation, context) => {
-    const note = toNote(observation, context);
+  listEventsToRecord: (observation, context) => {
+    const note = findIsolationNote(observation, context);
     return note === undefined || hasNote(context, note.kind) ? [] : [toNoteEvent(note)];
   },
   decide: (observation, context) => {
@@ -61,10 +61,10 @@ export const isolate: Step<IsolationObservation, ExperimentAction, IsolateData> 
   perform: async (action, { ledger, operation }) => {
     const region = operation.plan.to;
     if ('stopExperiment' in action) return stopExperiment(region, action.stopExperiment);
-    const experiment = await startExperiment(region, action.startTemplate, operation.id);
-    const commands = [`aws fis stop-experiment --region ${region} --id ${experiment}`];
+    const experimentId = await startExperiment(region, action.startTemplate, operation.id);
+    const commands = [`aws fis stop-experiment --region ${region} --id ${experimentId}`];
     await ledger.append(ledger.op(operation.id), () =>
-      toNoteEvent({ kind: 'experiment-started', experiment, commands }),
+      toNoteEvent({ kind: 'experiment-started', experiment: experimentId, commands }),
     );
   },
 };
@@ -76,11 +76,10 @@ async function findUsersProblem(context: StepContext): Promise<string | undefine
 
 /** An alarm that is missing or has no data would stop nothing. */
 async function findAlarmsProblem({ app, operation }: StepContext): Promise<string | undefined> {
-  const alarmsRead = readAlarms(operation.plan.to, getClientOptions(app, STANDARD_RETRY), app.verify.alarms);
-  const alarms = await tryCallWithin(5_000, 'CloudWatch', alarmsRead);
+  const readCall = readAlarms(operation.plan.to, getClientOptions(app, STANDARD_RETRY), app.verify.alarms);
+  const alarms = await tryCallWithin(5_000, 'CloudWatch', readCall);
   if (!alarms.ok) return `Muster cannot read the alarms (${alarms.failure.text})`;
-  const getState = (notOkAlarm: string) =>
-    alarms.value.find(({ AlarmName }) => AlarmName === notOkAlarm)?.StateValue ?? 'missing';
+  const getState = (name: string) => alarms.value.find(({ AlarmName }) => AlarmName === name)?.StateValue ?? 'missing';
   const notOkAlarm = app.verify.alarms.find((alarm) => getState(alarm) !== 'OK');
   return notOkAlarm && `the alarm ${notOkAlarm} is not OK (${getState(notOkAlarm)})`;
 }
@@ -93,8 +92,11 @@ const toNoteEvent = (note: Note): NewEvent => ({
 const hasNote = ({ operation }: StepContext, kind: Note['kind']): boolean =>
   operation.notes.some(({ step, note }) => step === 'isolate' && note.kind === kind);
 
-function toNote({ usersProblem, experiment }: IsolationObservation, { now_ms, state }: StepContext): Note | undefined {
-  const status = experiment?.ok ? experiment.value?.state?.status : undefined;
+function findIsolationNote(
+  { usersProblem, experimentResult }: IsolationObservation,
+  { now_ms, state }: StepContext,
+): Note | undefined {
+  const status = experimentResult?.ok ? experimentResult.value?.state?.status : undefined;
   // A start without an answer may have cut the standby off, too.
   if (!state?.acts.length || status === 'pending' || status === 'cancelled') return undefined;
   if (usersProblem !== undefined) return { kind: 'isolation-failed', says: usersProblem };
@@ -129,10 +131,12 @@ function decideExperiment(
   observation: IsolationObservation,
   context: StepContext,
 ): IsolationDecision {
-  const { usersProblem, experiment } = observation;
-  const { state, endTime } = (experiment?.ok && experiment.value) || {};
-  const { status = 'in an unknown state', reason = experiment?.ok === false ? experiment.failure.text : '' } =
-    state ?? {};
+  const { usersProblem, experimentResult } = observation;
+  const { state, endTime } = (experimentResult?.ok && experimentResult.value) || {};
+  const {
+    status = 'in an unknown state',
+    reason = experimentResult?.ok === false ? experimentResult.failure.text : '',
+  } = state ?? {};
   const summary = `the experiment ${experimentId} is ${status} (FIS: ${reason.replace(/\.$/, '') || 'no reason'})`;
   const failure = findIsolationFailure(context.operation) ?? usersProblem;
   if (!['completed', 'stopped', 'failed', 'cancelled'].includes(status)) {

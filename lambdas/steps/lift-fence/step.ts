@@ -10,17 +10,17 @@ import type { Decision, Step, StepChange } from '../../engine/runner/step.ts';
 /** Lets users into the region that takes over again. It deletes Muster's own rule, and no other. */
 export const liftFence: Step<readonly CallResult<ListenerBlockState>[], string> = {
   definition,
-  limit_s: () => 5 * 60,
+  getTimeLimit_s: () => 5 * 60,
   atLimit: 'pause',
   observe: ({ configuredApp, operation }) => {
     const { to } = operation.plan;
     const blockRules = createBlockRuleClient(to, getClientOptions(configuredApp, STANDARD_RETRY), configuredApp);
-    const observation = async (arn: string): Promise<ListenerBlockState> => ({
+    const observeListener = async (arn: string): Promise<ListenerBlockState> => ({
       arn,
       isBlocking: await blockRules.hasBlockRule(arn),
       blocker: undefined,
     });
-    return Promise.all(listListenersToOpen(to, configuredApp).map((arn) => tryCall(observation(arn))));
+    return Promise.all(listListenersToOpen(to, configuredApp).map((arn) => tryCall(observeListener(arn))));
   },
   decide: (observation, { operation, state }) =>
     decideFenceLift(observation, operation.plan.to, (state?.acts.length ?? 0) > 0),

@@ -2,7 +2,7 @@ import * as v from 'valibot';
 import type { OwnStepEvent } from '../../../core/aws/changes.ts';
 import type { ApplicationConfig } from '../../../core/base/config/schema.ts';
 import { truncateText } from '../../../core/base/shorten.ts';
-import { invokeTeamFunction } from '../../aws/user-function.ts';
+import { invokeTeamFunction } from '../../aws/team-function.ts';
 import { sleep } from '../../aws/web.ts';
 import { getClientOptions } from '../../base/client-options.ts';
 import { tryCall } from '../../base/errors.ts';
@@ -32,14 +32,17 @@ export interface OwnFunctionAnswer {
 export async function callOwnFunction(
   app: ApplicationConfig,
   functionName: string,
-  call: OwnStepEvent,
+  event: OwnStepEvent,
 ): Promise<OwnFunctionAnswer> {
-  const options = getClientOptions(app, { timeout_ms: CALL_TIMEOUT_MS, attempts: 1, bestEffort: false });
-  const result = await tryCall(invokeTeamFunction(call.to, options, functionName, call));
+  const options = getClientOptions(app, { timeout_ms: CALL_TIMEOUT_MS, attempts: 1, isBestEffort: false });
+  const result = await tryCall(invokeTeamFunction(event.to, options, functionName, event));
   if (result.ok) return parseOwnFunctionAnswer(functionName, result.value);
   const { failure } = result;
   const isFinalRefusal = failure.kind === 'refused' && !isRetryableRefusal(failure);
-  return { status: isFinalRefusal ? 'failed' : 'again', description: `${functionName} in ${call.to}: ${failure.text}` };
+  return {
+    status: isFinalRefusal ? 'failed' : 'again',
+    description: `${functionName} in ${event.to}: ${failure.text}`,
+  };
 }
 
 export function parseOwnFunctionAnswer(
@@ -47,10 +50,10 @@ export function parseOwnFunctionAnswer(
   { body, error }: { readonly body: string; readonly error: string | undefined },
 ): OwnFunctionAnswer {
   if (error !== undefined) {
-    const thrown = v.safeParse(FunctionErrorSchema, body);
+    const parsedError = v.safeParse(FunctionErrorSchema, body);
     return {
       status: 'failed',
-      description: `${functionName} threw: ${toShortSingleLine(thrown.success ? thrown.output.errorMessage : body)}`,
+      description: `${functionName} threw: ${toShortSingleLine(parsedError.success ? parsedError.output.errorMessage : body)}`,
     };
   }
   const answer = v.safeParse(OwnFunctionAnswerSchema, body);
@@ -73,12 +76,12 @@ const toShortSingleLine = (text: string): string =>
 const UNDO_TIMEOUT_MS = 12_000;
 
 /** Asks a team's function to undo a call. Throws unless it is done. The reconciler then asks again. */
-export async function undoOwnCall(app: ApplicationConfig, functionName: string, call: OwnStepEvent): Promise<void> {
+export async function undoOwnCall(app: ApplicationConfig, functionName: string, event: OwnStepEvent): Promise<void> {
   const stopwatch = startStopwatch();
   for (;;) {
-    const { status, description } = await callOwnFunction(app, functionName, { ...call, do: 'undo' });
+    const { status, description } = await callOwnFunction(app, functionName, { ...event, do: 'undo' });
     if (status === 'done') return;
-    if (status === 'failed' || stopwatch.waited_ms() + OWN_CALL_INTERVAL_S * 1000 > UNDO_TIMEOUT_MS)
+    if (status === 'failed' || stopwatch.getWaitTime_ms() + OWN_CALL_INTERVAL_S * 1000 > UNDO_TIMEOUT_MS)
       throw new Error(description);
     await sleep(OWN_CALL_INTERVAL_S * 1000);
   }

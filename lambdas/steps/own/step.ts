@@ -11,19 +11,20 @@ import { callOwnFunction, OWN_CALL_INTERVAL_S, type OwnFunctionAnswer } from './
  * an observation. The one change records the first call before it is made, and orders it against an abort.
  */
 export function createOwnStep(definition: OwnStepDefinition): Step<OwnFunctionAnswer | undefined, undefined> {
-  const { point } = definition;
+  const { ownStepPoint } = definition;
   return {
     definition,
-    limit_s: (_, operation) =>
-      60 * (findOwnStep(point, getApprovedApp(operation), operation.plan)?.within_minutes ?? 0),
+    getTimeLimit_s: (_, operation) =>
+      60 * (findOwnStep(ownStepPoint, getApprovedApp(operation), operation.plan)?.within_minutes ?? 0),
     atLimit: 'pause',
     pollInterval_s: OWN_CALL_INTERVAL_S,
     observe: async ({ app, operation, state }) => {
-      const functionName = getOwnStep(point, operation).function;
+      const functionName = getOwnStep(ownStepPoint, operation).function;
       if (functionName === undefined || !state?.acts.length) return undefined;
-      return callOwnFunction(app, functionName, buildOwnStepEvent(operation.id, point, operation.plan));
+      return callOwnFunction(app, functionName, buildOwnStepEvent(operation.id, ownStepPoint, operation.plan));
     },
-    decide: (answer, context) => (answer === undefined ? decideStart(point, context) : decideAnswer(answer, context)),
+    decide: (answer, context) =>
+      answer === undefined ? decideStart(ownStepPoint, context) : decideAnswer(answer, context),
     perform: async () => undefined,
   };
 }
@@ -54,5 +55,5 @@ function decideAnswer({ status, description }: OwnFunctionAnswer, { state }: Ste
   if (status === 'done') return { do: 'done', outcome: 'done', detail: description };
   if (status === 'failed') return { do: 'pause', why: description };
   // The first try keeps its pace in an old operation too. Retries share the execution's history like those of any step.
-  return { do: 'wait', why: description, ...(state?.retries === 0 && { every_s: OWN_CALL_INTERVAL_S }) };
+  return { do: 'wait', why: description, ...(state?.retryCount === 0 && { every_s: OWN_CALL_INTERVAL_S }) };
 }

@@ -102,7 +102,7 @@ function formatNotReadyNote(notice: ReadinessNotice | undefined): string {
 /** Runs after the approval and before the first change. It checks that the approved plan still fits. */
 export const preflight: Step<PreflightObservation, never, PreflightData> = {
   definition,
-  limit_s: () => 5 * 60,
+  getTimeLimit_s: () => 5 * 60,
   atLimit: 'pause',
   awaitEarlierWaves,
   // Otherwise `promote-database` verifies them, before workers and users move.
@@ -123,13 +123,13 @@ export const preflight: Step<PreflightObservation, never, PreflightData> = {
       if (why !== undefined) return { why, topology: await reobserve(), isRenewal: true };
     }
     // After the wait for a wave, people are asked before home is fenced. The facts are checked below.
-    const operationObservedNow = {
+    const freshOperation = {
       ...operation,
       facts: { ...operation.facts, observedAt: new Date(now_ms).toISOString() },
     };
     const { valid_minutes } = getApprovalRule(operation);
     const stalenessReason =
-      operation.request.isWaveReleased && findStaleApprovalReason(operationObservedNow, valid_minutes, now_ms);
+      operation.request.isWaveReleased && findStaleApprovalReason(freshOperation, valid_minutes, now_ms);
     if (stalenessReason) return { why: stalenessReason, topology: await reobserve(), isRenewal: true };
     // The standby's answer and home's silence are enough to check the approval.
     const [database, homeResponse, objection] = await Promise.all([
@@ -179,16 +179,19 @@ export const preflight: Step<PreflightObservation, never, PreflightData> = {
         ? { do: 'wait', why: observation.why }
         : { do: 'pause', why: observation.why };
     }
-    const replanned = planAgain(operation, configuredApp, { ...observation.topology, isBegun: true });
-    return replanned.ok
+    const replanResult = planAgain(operation, configuredApp, { ...observation.topology, isBegun: true });
+    return replanResult.ok
       ? {
           do: 'ask',
           why: observation.why,
-          plan: replanned.value.plan,
-          facts: replanned.value.facts,
+          plan: replanResult.value.plan,
+          facts: replanResult.value.facts,
           ...(observation.isRenewal ? { isRenewal: true } : {}),
         }
-      : { do: 'pause', why: `${formatReplanRefusal(replanned.failure)} Muster had to plan again: ${observation.why}` };
+      : {
+          do: 'pause',
+          why: `${formatReplanRefusal(replanResult.failure)} Muster had to plan again: ${observation.why}`,
+        };
   },
   // Whatever the steps need, a lost home must be fenced, and its stores may lack writes.
   needsOldRegion: () => true,

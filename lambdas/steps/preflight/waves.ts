@@ -5,7 +5,7 @@ import { decideWave } from '../../../core/steps/preflight/waves.ts';
 import { loadNewestOperations } from '../../engine/groups.ts';
 import { loadOperations } from '../../engine/ledger.ts';
 import type { StepDependencies } from '../../engine/runner/dependencies.ts';
-import { appendUnlessEnded, pauseStep, repeatIn } from '../../engine/runner/entries.ts';
+import { appendUnlessEnded, pauseStep, repeatIn } from '../../engine/runner/step-events.ts';
 
 const POLL_INTERVAL_S = 3;
 const STEP_ID = 'preflight';
@@ -14,7 +14,7 @@ const STEP_ID = 'preflight';
  * Holds an operation of a group until the earlier waves serve users. A pause ends by itself when they do.
  */
 export async function awaitEarlierWaves(deps: StepDependencies, operation: Operation): Promise<StepResult | undefined> {
-  const decision = decideWave(operation, await loadEarlierWaveOperations(deps, operation), deps.now_ms());
+  const decision = decideWave(operation, await loadEarlierWaveOperations(deps, operation), deps.getNow_ms());
   const state = operation.steps.get(STEP_ID);
   if (decision.do === 'release') {
     await appendUnlessEnded(deps, operation, { type: 'wave-released', by: 'muster', data: { step: STEP_ID } });
@@ -22,7 +22,7 @@ export async function awaitEarlierWaves(deps: StepDependencies, operation: Opera
   }
   if (state?.status === 'paused') return undefined;
   if (decision.do === 'pause')
-    return pauseStep(deps, operation, STEP_ID, decision.why, deps.now_ms(), { canSkip: true, isOfWave: true });
+    return pauseStep(deps, operation, STEP_ID, decision.why, deps.getNow_ms(), { canSkip: true, isOfWave: true });
   if (state?.progress?.says !== decision.why) {
     const data = { step: STEP_ID, says: decision.why } as const;
     await appendUnlessEnded(deps, operation, { type: 'step-looked', by: `step:${STEP_ID}`, data });
@@ -39,12 +39,14 @@ async function loadEarlierWaveOperations(
   const members =
     operation.request.group?.members.filter(({ application }) => awaitedApplications.includes(application)) ?? [];
   const ids = members.map((member) => member.operation);
-  const memberOperations = (await loadOperations(ledger, ids)).filter((other) => other !== undefined);
-  const runningOrServingOperations = memberOperations.filter(
-    (other) => other.request.requestedAt && (!other.ended || hasTargetServedUsers(other)),
+  const memberOperations = (await loadOperations(ledger, ids)).filter(
+    (memberOperation) => memberOperation !== undefined,
+  );
+  const activeOperations = memberOperations.filter(
+    (candidate) => candidate.request.requestedAt && (!candidate.ended || hasTargetServedUsers(candidate)),
   );
   const remainingApplications = awaitedApplications.filter(
-    (name) => !runningOrServingOperations.some(({ application }) => application === name),
+    (name) => !activeOperations.some(({ application }) => application === name),
   );
-  return [...runningOrServingOperations, ...(await loadNewestOperations(ledger, remainingApplications))];
+  return [...activeOperations, ...(await loadNewestOperations(ledger, remainingApplications))];
 }

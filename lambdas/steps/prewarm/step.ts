@@ -27,7 +27,7 @@ interface PrewarmObservation {
  */
 export const prewarm: Step<PrewarmObservation, CapacityAction | CreateInstanceAction> = {
   definition,
-  limit_s: () => 5,
+  getTimeLimit_s: () => 5,
   atLimit: 'go-on',
   observe: async (context, previousObservation) => {
     const client = findPlannedInstance(context.operation.plan, 'before-move') && getInstanceClient(context);

@@ -20,13 +20,13 @@ export async function findOtherAppWritingToCache(
     ({ kind, name }) => kind === 'Global Datastore' && name === globalDatastore,
   );
   for (const { application } of neighbours) {
-    const { recent } = await loadOperationsBackTo(ledger, application);
-    const [newestOperation] = recent;
+    const { operations } = await loadOperationsBackTo(ledger, application);
+    const [newestOperation] = operations;
     // One that is on its way takes the cache along.
     const decidingOperation =
       newestOperation !== undefined && isApprovedMoveRunning(newestOperation)
         ? newestOperation
-        : findIntentHolder(recent);
+        : findIntentHolder(operations);
     const region = decidingOperation?.plan.to ?? config.applications[application]?.home;
     if (region === operation.plan.from) return application;
   }

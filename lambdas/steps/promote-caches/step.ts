@@ -23,7 +23,7 @@ export interface CacheObservation {
  */
 export const promoteCaches: Step<readonly CacheObservation[], CacheConfig> = {
   definition,
-  limit_s: () => 5 * 60,
+  getTimeLimit_s: () => 5 * 60,
   delaysUsers: () => true,
   atLimit: 'go-on',
   observe: async (context) => {

@@ -27,7 +27,7 @@ export function findPendingPrerequisite(
 const PREFLIGHT_VALID_S = 20;
 
 /** Returns for how long the call has waited for no other step. Only in that time were blockers searched. */
-const getSecondsSinceCallDue = (context: StepContext): number =>
+const getTimeSinceCallDue_s = (context: StepContext): number =>
   Math.min(
     context.elapsed_s,
     ...(['fence', 'scale-out', 'own-capacity'] as const).flatMap((step) => {
@@ -47,4 +47,4 @@ export function findBlockerBeforeCall(context: StepContext): Promise<MoveBlocker
 }
 
 export const decideBlockedBeforeCall = (blocker: MoveBlocker, context: StepContext): Decision<never, never> =>
-  decideOnMoveBlocker(blocker, getSecondsSinceCallDue(context));
+  decideOnMoveBlocker(blocker, getTimeSinceCallDue_s(context));

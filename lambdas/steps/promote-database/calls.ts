@@ -26,12 +26,12 @@ export const hasCalledSwitchover = (context: StepStateContext): boolean =>
  * Returns whether the effect of a call may still appear. An accepted call has long to show it (cancelled.ts decides
  * when to stop waiting). A refused call has no effect.
  */
-export function mayCallStillTakeEffect(recordedCall: RecordedAct, context: Pick<StepContext, 'now_ms'>): boolean {
+export function canCallStillTakeEffect(recordedCall: RecordedAct, context: Pick<StepContext, 'now_ms'>): boolean {
   if (recordedCall.acceptedAt !== undefined) return true;
   return recordedCall.refusedAt === undefined && secondsSince(recordedCall.at, context) < CALL_EFFECT_VISIBLE_WITHIN_S;
 }
 
-const showsFailover = ({ failover, status }: DatabaseObserved): boolean =>
+const isFailoverShown = ({ failover, status }: DatabaseObserved): boolean =>
   failover?.dataLossAllowed ?? status === 'failing-over';
 
 /** A failover from before the newest switchover was given up, or AWS would not have taken that one. */
@@ -41,14 +41,14 @@ function isFailoverRecorded(context: Context): boolean {
 }
 
 export const wasFailoverObserved = (observation: DatabaseObserved, context: Context): boolean =>
-  showsFailover(observation) || isFailoverRecorded(context);
+  isFailoverShown(observation) || isFailoverRecorded(context);
 
 /** Records a failover in place of the switchover, because AWS shows no trace of it once it has ended. */
 export function listFailoverEvents(observation: DatabaseObserved, context: Context): readonly NewEvent[] {
-  const expectsSwitchover =
+  const isSwitchoverExpected =
     (context.operation.plan.database.method === 'switchover' || hasCalledSwitchover(context)) &&
     findNewestCall(context, 'failover')?.acceptedAt === undefined;
-  if (!expectsSwitchover || !showsFailover(observation) || isFailoverRecorded(context)) return [];
+  if (!isSwitchoverExpected || !isFailoverShown(observation) || isFailoverRecorded(context)) return [];
   const data = { step: 'promote-database', note: { kind: 'failover-observed' } } as const;
   return [{ type: 'step-noted', by: 'step:promote-database', data }];
 }

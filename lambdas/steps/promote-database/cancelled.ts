@@ -6,7 +6,7 @@ import { getMoveRules } from '../../../core/data/kinds.ts';
 import type { Operation } from '../../../core/engine/operation.ts';
 import type { RecordedAct } from '../../../core/engine/recorded-acts.ts';
 import type { Decision, StepContext } from '../../engine/runner/step.ts';
-import { findNewestCall, getCallMethod, mayCallStillTakeEffect } from './calls.ts';
+import { canCallStillTakeEffect, findNewestCall, getCallMethod } from './calls.ts';
 import { isAwaitingApproval, secondsSince } from './stuck.ts';
 
 type Context = Pick<StepContext, 'app' | 'operation' | 'state' | 'now_ms'>;
@@ -29,16 +29,16 @@ export function decideIfMoveCancelled(
   context: Context,
 ): CancellationDecision | undefined {
   const { state } = context;
-  const recordedCancellation = state?.cancelled;
+  const recordedCancellation = state?.lastCancellation;
   const nextSteps = `Retry calls the ${plan.method} again. Abort ends the operation and gives back what was changed`;
   const why = `AWS gave up the ${plan.method}: ${getMoveRules({ database: plan }).formatState(observation)}. The writer is as it was before. ${nextSteps}`;
   if (recordedCall === undefined) {
     // The function may have died before it wrote the pause.
-    const awaitsRetry =
+    const isAwaitingRetry =
       recordedCancellation !== undefined &&
       isSameAct(getMoveRules({ database: plan }).call?.act, recordedCancellation.act) &&
       !((state?.resumedAt ?? '') > recordedCancellation.at);
-    return awaitsRetry ? { do: 'pause', why } : undefined;
+    return isAwaitingRetry ? { do: 'pause', why } : undefined;
   }
   return wasCancelledByAws(recordedCall, observation, context)
     ? { do: 'pause', why, cancelled: recordedCall.act }
@@ -76,7 +76,7 @@ function decideIfSwitchoverUnanswered(
   if (recordedCall === undefined || recordedCall.acceptedAt !== undefined || !isAvailableWithoutMove(observation))
     return undefined;
   if (round?.lostRegion === undefined || round.decision?.outcome === 'not-needed') return undefined;
-  if (mayCallStillTakeEffect({ ...recordedCall, at: round.askedAt }, context)) return undefined;
+  if (canCallStillTakeEffect({ ...recordedCall, at: round.askedAt }, context)) return undefined;
   return {
     do: 'cancelled',
     cancelled: recordedCall.act,

@@ -39,7 +39,7 @@ export function decideFallbackFence(
   const { fenceLifted, restored: homeRestored } = operation.home;
   if (fenceLifted !== undefined && homeRestored === undefined) {
     const why = `${plan.from} is still being set back`;
-    if (secondsSinceOrZero(fenceLifted.at, now_ms) < HOME_RESTORE_WAIT_S)
+    if (getElapsedOrZero_s(fenceLifted.at, now_ms) < HOME_RESTORE_WAIT_S)
       return { decisionBeforeCall: { do: 'wait', why }, fence };
   }
   const decidedAt = getLastDecisionTime(operation, state);
@@ -48,7 +48,7 @@ export function decideFallbackFence(
   const firstStopCallAt = state?.acts.find(
     (call) => call.noReturn !== true && call.act.kind !== 'create-instance' && call.at >= decidedAt,
   )?.at;
-  const waited_s = secondsSinceOrZero(firstStopCallAt ?? decidedAt, now_ms);
+  const waited_s = getElapsedOrZero_s(firstStopCallAt ?? decidedAt, now_ms);
   const isTimedOut =
     waited_s >= getBestEffortFenceLimit_s(operation) && (firstStopCallAt !== undefined || changes.length === 0);
   if (isFenceConfirmed(fence) || isTimedOut) return { decisionBeforeCall: undefined, fence };
@@ -59,4 +59,4 @@ export function decideFallbackFence(
   };
 }
 
-const secondsSinceOrZero = (at: string, now_ms: number): number => (at === '' ? 0 : (now_ms - Date.parse(at)) / 1000);
+const getElapsedOrZero_s = (at: string, now_ms: number): number => (at === '' ? 0 : (now_ms - Date.parse(at)) / 1000);

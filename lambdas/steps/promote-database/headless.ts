@@ -4,7 +4,7 @@ import {
   findInstance,
   findPlannedInstance,
   formatCreateInstanceCommand,
-  INSTANCE_OVERDUE_S,
+  INSTANCE_OVERDUE_AFTER_S,
   isInstanceStarting,
 } from '../../../core/data/added-instance.ts';
 import { formatInstances, isInstanceServing } from '../../../core/data/database-state.ts';
@@ -37,22 +37,23 @@ export function decideHeadlessInstance(
   if (cluster.instances.some(isInstanceServing)) return undefined;
   const { to } = operation.plan;
   const { status } = findInstance(cluster, instance.id) ?? {};
-  const isAnyInstanceCreating = cluster.instances.some((other) => other.status === 'creating');
+  const isAnyInstanceCreating = cluster.instances.some((candidate) => candidate.status === 'creating');
   const why = `${instance.cluster} needs an instance that serves, and has ${formatInstances(cluster.instances)}`;
   if (status === undefined && !isAnyInstanceCreating) {
-    if (secondsSinceFirstCreateCall(context) < INSTANCE_LISTED_WITHIN_S)
+    if (getTimeSinceCreateCall_s(context) < INSTANCE_LISTED_WITHIN_S)
       return { do: 'change', changes: [createInstanceChange(instance, cluster, to)] };
-    return pauseForInstance(`${why}. Another cluster may have the name ${instance.id}`, { instance, cluster }, to);
+    return createInstancePause(`${why}. Another cluster may have the name ${instance.id}`, { instance, cluster }, to);
   }
   const waitingSince = state?.resumedAt ?? state?.startedAt;
   const isInstanceExpected = isAnyInstanceCreating || status === 'deleting' || isInstanceStarting(status ?? '');
-  return isInstanceExpected && (waitingSince === undefined || secondsSince(waitingSince, context) < INSTANCE_OVERDUE_S)
+  return isInstanceExpected &&
+    (waitingSince === undefined || secondsSince(waitingSince, context) < INSTANCE_OVERDUE_AFTER_S)
     ? { do: 'wait', why }
-    : pauseForInstance(why, { instance, cluster }, to);
+    : createInstancePause(why, { instance, cluster }, to);
 }
 
 /** Lets the fence begin. A paused step would not follow it with its call. Pure. */
-export function listInstanceServesEvents(
+export function listInstanceReadyEvents(
   observation: Observed<DatabaseObserved> | undefined,
   context: Context,
 ): readonly NewEvent[] {
@@ -68,19 +69,19 @@ export function handleInstanceRefusal(
   failure: AwsCallFailure,
   context: Context,
 ): RefusalHandling | undefined {
-  if (isRetryableRefusal(failure) && secondsSinceFirstCreateCall(context) < REFUSAL_RETRY_WINDOW_S) return undefined;
+  if (isRetryableRefusal(failure) && getTimeSinceCreateCall_s(context) < REFUSAL_RETRY_WINDOW_S) return undefined;
   const why = `AWS refused to create the instance ${action.instance.id}: ${failure.text}`;
-  return { ...pauseForInstance(why, action, context.operation.plan.to), surelyHadNoEffect: false };
+  return { ...createInstancePause(why, action, context.operation.plan.to), surelyHadNoEffect: false };
 }
 
 /** Counts only tries since people last decided something. */
-function secondsSinceFirstCreateCall(context: Context): number {
+function getTimeSinceCreateCall_s(context: Context): number {
   const decidedAt = getLastDecisionTime(context.operation, context.state);
   const firstCreateAct = context.state?.acts.find(({ act, at }) => act.kind === 'create-instance' && at >= decidedAt);
   return firstCreateAct === undefined ? 0 : secondsSince(firstCreateAct.at, context);
 }
 
-function pauseForInstance(why: string, { instance, cluster }: CreateInstanceAction, region: string) {
+function createInstancePause(why: string, { instance, cluster }: CreateInstanceAction, region: string) {
   const alternativeInstance = { ...instance, id: `${instance.cluster}-1`, class: 'OTHER_CLASS' };
   return {
     do: 'pause',

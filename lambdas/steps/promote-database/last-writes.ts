@@ -12,7 +12,7 @@ import type { Decision, StepContext } from '../../engine/runner/step.ts';
 import { observeFence } from '../fence/fence-home.ts';
 import { findPendingPrerequisite } from './before-call.ts';
 import { findNewestCall } from './calls.ts';
-import { escalateIfOutageLasts, escalateIfStuck, proposeFallback } from './stuck.ts';
+import { escalateIfOutageTooLong, escalateIfStuck, proposeFallback } from './stuck.ts';
 
 type Context = Pick<StepContext, 'app' | 'operation' | 'state' | 'now_ms'>;
 
@@ -59,18 +59,18 @@ export function decideIfCallObstructed(
   const fenceVerdict = getLatestFenceVerdict(context.operation);
   const isFenceBroken = oldRegionTasks === 'restarted' || wasFenceBroken(context.operation);
   const fencedAt = fenceVerdict?.fence === 'fenced' && !isFenceBroken ? fenceVerdict.at : undefined;
-  const unobservedTasksObstacle = {
+  const tasksObstacle = {
     why: `Muster cannot see whether the tasks in ${plan.from} are still stopped`,
-    isLasting: false,
+    isPermanent: false,
   };
   const obstacle =
     getMoveRules(plan).findCallObstacle?.(observation, fencedAt) ??
-    (oldRegionTasks === 'unseen' ? unobservedTasksObstacle : undefined);
+    (oldRegionTasks === 'unseen' ? tasksObstacle : undefined);
   if (obstacle === undefined)
-    return recordedCall?.refusedAt ? escalateIfOutageLasts(context, 'AWS refuses the call') : undefined;
-  const { why, isLasting } = obstacle;
-  if (!isLasting) {
-    const escalation = escalateIfStuck(context, recordedCall, why) ?? escalateIfOutageLasts(context, why);
+    return recordedCall?.refusedAt ? escalateIfOutageTooLong(context, 'AWS refuses the call') : undefined;
+  const { why, isPermanent } = obstacle;
+  if (!isPermanent) {
+    const escalation = escalateIfStuck(context, recordedCall, why) ?? escalateIfOutageTooLong(context, why);
     return escalation ?? { do: 'wait', why, every_s: POLL_INTERVAL_S };
   }
   const nextSteps = `Abort keeps the application in ${plan.from}. To finish by hand, see docs/steps.md, section "promote-database"`;
@@ -78,7 +78,7 @@ export function decideIfCallObstructed(
 }
 
 /** The approval must outlast the call's tries. Otherwise people would lose their question only to get another one. */
-const MIN_APPROVAL_LEFT_S = 30;
+const MIN_APPROVAL_REMAINING_S = 30;
 
 /** Returns the open round about the fallback if the planned call was never made, and can go out after all. */
 export function findNeedlessFallbackRound(
@@ -95,10 +95,10 @@ export function findNeedlessFallbackRound(
     isAwaitingLastWrites(context) &&
     findNewestCall(context, 'switchover') === undefined &&
     // A call that AWS gave up is repeated only after Retry.
-    context.state?.cancelled === undefined &&
+    context.state?.lastCancellation === undefined &&
     oldRegionTasks === 'stopped' &&
     operation.home.fenceLifted === undefined &&
-    findStaleApprovalReason(operation, valid_minutes, now_ms + 1000 * MIN_APPROVAL_LEFT_S) === undefined &&
+    findStaleApprovalReason(operation, valid_minutes, now_ms + 1000 * MIN_APPROVAL_REMAINING_S) === undefined &&
     findPendingPrerequisite(context, plan) === undefined &&
     decideIfCallObstructed(observation, oldRegionTasks, undefined, context) === undefined;
   return canCall ? round.round : undefined;

@@ -2,7 +2,7 @@ import type { DatabaseObserved } from '../../../core/aws/topology.ts';
 import type { DatabasePlan } from '../../../core/data/database-plan.ts';
 import type { RecordedAct } from '../../../core/engine/recorded-acts.ts';
 import type { StepContext } from '../../engine/runner/step.ts';
-import { findNewestCall, hasCalledSwitchover, mayCallStillTakeEffect } from './calls.ts';
+import { canCallStillTakeEffect, findNewestCall, hasCalledSwitchover } from './calls.ts';
 import { findLateFailoverAcceptedAt } from './refused.ts';
 import { getStuckAfter_s, secondsSince } from './stuck.ts';
 
@@ -20,12 +20,12 @@ export function shouldOverrideStuckMove(
 ): boolean {
   if (
     recordedCall !== undefined &&
-    (recordedCall.acceptedAt !== undefined || mayCallStillTakeEffect(recordedCall, context))
+    (recordedCall.acceptedAt !== undefined || canCallStillTakeEffect(recordedCall, context))
   )
     return false;
-  const isSwitchoverInTheWay =
+  const isBlockedBySwitchover =
     hasCalledSwitchover(context) || (observation.failover?.toArn ?? plan.targetArn) !== plan.targetArn;
-  if (plan.method === 'failover') return isSwitchoverInTheWay && observation.status === 'switching-over';
+  if (plan.method === 'failover') return isBlockedBySwitchover && observation.status === 'switching-over';
   if (plan.method !== 'detach' || findNewestCall(context, 'failover') === undefined) return false;
   // A failover that AWS accepted during the approval gets its own time first.
   const acceptedAt = findLateFailoverAcceptedAt(context);

@@ -38,22 +38,22 @@ export function handlePromotionRefusal(
   if (!isRetryableRefusal(failure))
     return isInvalidParameterRefusal(failure) ? escalateRefusal(plan, failure, context) : undefined;
   const { operation, state } = context;
-  const { noun, refusalRetryWindow_s } = getMoveRules({ database: plan });
+  const { methodNoun, refusalRetryWindow_s } = getMoveRules({ database: plan });
   if (plan.method === 'failover' && hasCalledSwitchover(context)) {
     return { do: 'retry', note: { kind: 'failover-waits-for-switchover' } };
   }
   const callAt = findNewestCall(context, plan.method)?.at;
-  const retryingSince = [callAt, state?.resumedAt, getCurrentRound(operation)?.decision?.at]
+  const retryWindowStart = [callAt, state?.resumedAt, getCurrentRound(operation)?.decision?.at]
     .filter((at) => at !== undefined)
     .toSorted()
     .at(-1);
   if (
     callAt === undefined ||
-    retryingSince === undefined ||
-    secondsSince(retryingSince, context) < refusalRetryWindow_s
+    retryWindowStart === undefined ||
+    secondsSince(retryWindowStart, context) < refusalRetryWindow_s
   ) {
     const minutes = refusalRetryWindow_s / 60;
-    return { do: 'retry', note: { kind: 'move-refused', method: noun, minutes, ...toFailureCause(failure) } };
+    return { do: 'retry', note: { kind: 'move-refused', method: methodNoun, minutes, ...toFailureCause(failure) } };
   }
   return escalateRefusal(plan, failure, context, 'may pass');
 }
@@ -66,19 +66,19 @@ function escalateRefusal(
   plan: DatabasePlan,
   failure: AwsCallFailure,
   context: Context,
-  retryableMark?: 'may pass',
+  refusalKind?: 'may pass',
 ): RefusalHandling {
   const { operation } = context;
-  const { noun: methodNoun } = getMoveRules({ database: plan });
+  const { methodNoun } = getMoveRules({ database: plan });
   const why = `AWS refused the ${methodNoun}: ${failure.text}`;
   const canDetach = plan.method === 'failover' && operation.facts.verdict !== 'healthy';
   const retryText =
-    retryableMark === undefined
+    refusalKind === undefined
       ? ''
       : `. Muster goes on trying the ${plan.method} until the detach is approved, or ${operation.plan.from} serves again`;
   const fallbackProposal = canDetach ? proposeFallback(context, `${why}${retryText}`) : undefined;
   if (fallbackProposal?.do === 'ask')
-    return retryableMark === undefined
+    return refusalKind === undefined
       ? { ...fallbackProposal, surelyHadNoEffect: false }
       : { ...fallbackProposal, surelyHadNoEffect: false, allowsAbortUntilRetry: true };
   const versionHint =
@@ -88,7 +88,7 @@ function escalateRefusal(
   return {
     do: 'pause',
     why: `${why}.${versionHint} Retry calls it again`,
-    surelyHadNoEffect: retryableMark !== undefined,
+    surelyHadNoEffect: refusalKind !== undefined,
   };
 }
 

@@ -43,14 +43,14 @@ export function replanPromotion(
   if (hasAcceptedCall(context) && !isHomeLostInPlannedMove) {
     return { ok: true, value: { plan: operation.plan, facts: refreshFacts(operation, configuredApp, topology) } };
   }
-  const replanned = planAgain(operation, configuredApp, { ...topology, isBegun: true });
-  if (!replanned.ok) return { ok: false, failure: formatReplanRefusal(replanned.failure) };
+  const replanResult = planAgain(operation, configuredApp, { ...topology, isBegun: true });
+  if (!replanResult.ok) return { ok: false, failure: formatReplanRefusal(replanResult.failure) };
   // Unlike a writer that others moved, this one is known to have everything.
-  const hasWriterAllData = getStepData(operation, promoteDatabase)?.by === 'switchover';
-  const facts = hasWriterAllData ? { ...replanned.value.facts, expectedLoss_s: known(0) } : replanned.value.facts;
+  const wasMoveLossless = getStepData(operation, promoteDatabase)?.by === 'switchover';
+  const facts = wasMoveLossless ? { ...replanResult.value.facts, expectedLoss_s: known(0) } : replanResult.value.facts;
   // `scale-out` has left the workers to a later step because of these tables.
   const { oneRegion } = operation.steps.has('scale-out') ? operation.plan : {};
-  return { ok: true, value: { plan: { ...replanned.value.plan, ...(oneRegion && { oneRegion }) }, facts } };
+  return { ok: true, value: { plan: { ...replanResult.value.plan, ...(oneRegion && { oneRegion }) }, facts } };
 }
 
 /** AWS took a call of this operation, and has not given it up. */

@@ -23,7 +23,7 @@ import {
   type PromoteDatabaseData,
 } from '../../../core/steps/promote-database/definition.ts';
 import { getClientOptions } from '../../base/client-options.ts';
-import { bestEffortRetry, STANDARD_RETRY } from '../../base/clients.ts';
+import { createBestEffortRetry, STANDARD_RETRY } from '../../base/clients.ts';
 import { getDatabaseClient } from '../../data/kinds.ts';
 import type { Decision, Step, StepContext } from '../../engine/runner/step.ts';
 import { type CreateInstanceAction, createInstance } from '../add-instance.ts';
@@ -33,17 +33,17 @@ import { readRecordedShape } from '../stale-home.ts';
 import { checkUsersServed } from '../users-served.ts';
 import { decideBlockedBeforeCall, findBlockerBeforeCall, findPendingPrerequisite } from './before-call.ts';
 import {
+  canCallStillTakeEffect,
   findCallThatMovedWriter,
   findNewestCall,
   getCallMethod,
   hasCalledSwitchover,
   listFailoverEvents,
-  mayCallStillTakeEffect,
   wasFailoverObserved,
 } from './calls.ts';
 import { decideIfMoveCancelled, decideIfOtherMoveCancelled } from './cancelled.ts';
 import { applyFallbackFence, decideFallbackFence, observeFallbackFence } from './fallback-fence.ts';
-import { decideHeadlessInstance, handleInstanceRefusal, listInstanceServesEvents } from './headless.ts';
+import { decideHeadlessInstance, handleInstanceRefusal, listInstanceReadyEvents } from './headless.ts';
 import {
   decideIfCallObstructed,
   findNeedlessFallbackRound,
@@ -76,7 +76,7 @@ type Context = Pick<StepContext, 'app' | 'operation' | 'state' | 'now_ms'>;
 type PromotionDecision = Decision<PromoteAction | CreateInstanceAction, PromoteDatabaseData>;
 
 /** All other steps wait for this call. So a throttled one gets more tries, within the function's own limit. */
-const PROMOTE_RETRY = { timeout_ms: 8_000, attempts: 6, throttledAttempts: 24, bestEffort: false };
+const PROMOTE_RETRY = { timeout_ms: 8_000, attempts: 6, throttledAttempts: 24, isBestEffort: false };
 /** Without people, the runner checks home again between tries (lambdas/engine/runner/armed-approval.ts). */
 const ARMED_PROMOTE_RETRY = { ...PROMOTE_RETRY, attempts: 1, throttledAttempts: 4 };
 
@@ -93,7 +93,7 @@ export const promoteDatabase: Step<
 > = {
   definition,
   // A fallback that people approved late gets time of its own.
-  limit_s: (_, operation) => (operation.rounds.length > 1 ? 3 : 1) * 3600,
+  getTimeLimit_s: (_, operation) => (operation.rounds.length > 1 ? 3 : 1) * 3600,
   atLimit: 'pause',
   pollsWhilePaused: true,
   pollInterval_s: 1,
@@ -106,11 +106,11 @@ export const promoteDatabase: Step<
     ]);
     return { database, homeFence, blocker, oldRegionTasks };
   },
-  eventsToRecord: ({ database, oldRegionTasks }, context) => [
+  listEventsToRecord: ({ database, oldRegionTasks }, context) => [
     ...listDatabaseEvents(database, context),
     ...(database?.known === true ? listFailoverEvents(database.value, context) : []),
     ...listLateFailoverEvents(context),
-    ...listInstanceServesEvents(database, context),
+    ...listInstanceReadyEvents(database, context),
     ...listFenceBrokenEvents(oldRegionTasks, context),
   ],
   decide: ({ database, homeFence, blocker, oldRegionTasks }, context) => {
@@ -150,7 +150,7 @@ async function observeDatabase(context: StepContext): Promise<DatabaseObservatio
   if (isMoveCallAccepted(context))
     return (await observeAbandonedSwitchover(context)) ?? client.pollMove(clientOptions, responseCache);
   const oldWriterOptions = isAwaitingLastWrites(context)
-    ? getClientOptions(app, bestEffortRetry(OLD_REGION_TIMEOUT_MS))
+    ? getClientOptions(app, createBestEffortRetry(OLD_REGION_TIMEOUT_MS))
     : undefined;
   return client.observe(clientOptions, {
     now_ms: canStillCall(context) ? now_ms : undefined,
@@ -206,8 +206,8 @@ export function decidePromotion(
         isUnobserved: true,
       }
     );
-  const completion = decideIfPromoted(observation.value, databasePlan, context);
-  if (completion !== undefined) return completion;
+  const completionDecision = decideIfPromoted(observation.value, databasePlan, context);
+  if (completionDecision !== undefined) return completionDecision;
   const rules = getMoveRules(plan);
   const stateText = rules.formatState(observation.value);
   const movement = getWriterMovement(observation.value);
@@ -215,12 +215,15 @@ export function decidePromotion(
     escalateIfStuck(context, recordedCall, stateText) ?? { do: 'wait', why: stateText };
   if (movement !== 'settled' && !shouldOverrideStuckMove(databasePlan, observation.value, recordedCall, context))
     return waitOrEscalate();
-  const otherCancellation =
+  const otherMoveDecision =
     movement === 'settled' ? decideIfOtherMoveCancelled(databasePlan, observation.value, context) : undefined;
-  if (otherCancellation !== undefined) return otherCancellation;
-  const needlessRound = findNeedlessFallbackRound(databasePlan, observation.value, oldRegionTasks, context);
-  if (needlessRound !== undefined)
-    return { ...planPromotionCall(databasePlan, observation.value, context, undefined), closesRound: needlessRound };
+  if (otherMoveDecision !== undefined) return otherMoveDecision;
+  const needlessRoundNumber = findNeedlessFallbackRound(databasePlan, observation.value, oldRegionTasks, context);
+  if (needlessRoundNumber !== undefined)
+    return {
+      ...createPromotionDecision(databasePlan, observation.value, context, undefined),
+      closesRound: needlessRoundNumber,
+    };
   if (isAwaitingApproval(context) && !isFailoverRetryDue(context)) return { do: 'wait', why: stateText };
   if (movement === 'settled') {
     const cancellation = decideIfMoveCancelled(databasePlan, observation.value, recordedCall, context);
@@ -228,7 +231,7 @@ export function decidePromotion(
   }
   // The call was made, but nothing moves yet. The control plane may lag behind its own answer, and would refuse a
   // second call.
-  if (recordedCall !== undefined && mayCallStillTakeEffect(recordedCall, context)) return waitOrEscalate();
+  if (recordedCall !== undefined && canCallStillTakeEffect(recordedCall, context)) return waitOrEscalate();
   if (databasePlan.method === 'adopt')
     return {
       do: 'pause',
@@ -240,7 +243,7 @@ export function decidePromotion(
   if (prerequisite !== undefined) return { do: 'wait', why: prerequisite, waitsForStep: true };
   return (
     decideIfCallObstructed(observation.value, oldRegionTasks, recordedCall, context) ??
-    planPromotionCall(databasePlan, observation.value, context, homeFenceState)
+    createPromotionDecision(databasePlan, observation.value, context, homeFenceState)
   );
 }
 
@@ -252,7 +255,7 @@ function canStillCall(context: StepContext): boolean {
   return recordedCall === undefined || recordedCall.refusedAt !== undefined || movement === 'settled';
 }
 
-function planPromotionCall(
+function createPromotionDecision(
   plan: DatabasePlan,
   observation: DatabaseObserved,
   context: Context,
@@ -271,7 +274,7 @@ function planPromotionCall(
           region: plan.callRegion,
           before: {
             writer: findWriter(observation)?.clusterArn ?? null,
-            ...getCopiedUntil(plan, observation, context),
+            ...getCopyProgress(plan, observation, context),
             ...(homeFenceState === undefined ? {} : { home: homeFenceState }),
           },
           after: { writer: plan.targetArn },
@@ -314,7 +317,7 @@ function decideIfPromoted(
   return { ...completion, outcome: 'unconfirmed', detail: `${completion.detail}. RDS still says: ${stateText}` };
 }
 
-interface CopiedUntil {
+interface CopyProgress {
   /** Until when the target certainly has everything. UTC, ISO 8601. Null if that was not measured. */
   readonly copiedUntil: string | null;
 }
@@ -323,11 +326,11 @@ interface CopiedUntil {
  * Uses the plan's measurement too, because the last data point may be too old to be read again. A switchover copies
  * everything.
  */
-function getCopiedUntil(
+function getCopyProgress(
   plan: DatabasePlan,
   observation: DatabaseObserved,
   { operation, now_ms }: Context,
-): CopiedUntil | undefined {
+): CopyProgress | undefined {
   if (plan.method === 'switchover') return undefined;
   const replicatedUntil = getLatestReplicatedUntil(operation.facts, observation.lag, new Date(now_ms).toISOString());
   return { copiedUntil: replicatedUntil.known ? replicatedUntil.value : null };
@@ -344,33 +347,33 @@ function toCompletionDecision(
   context: Context,
 ): PromotionDecision {
   const { plan } = context.operation;
-  const movingCall = findCallThatMovedWriter(writerKind, databasePlan, observation, context);
+  const effectiveCall = findCallThatMovedWriter(writerKind, databasePlan, observation, context);
   const wasForcedByHand = hasCalledSwitchover(context) && wasFailoverObserved(observation, context);
-  const method = getCallMethod(movingCall) ?? null;
+  const method = getCallMethod(effectiveCall) ?? null;
   const { standbyCluster } = observation;
   const endpoint = standbyCluster.known ? standbyCluster.value.endpoint : undefined;
   const address = endpoint ?? 'the standby cluster’s own endpoint';
   const needsAddress = writerKind === 'standalone' && getMoveRules(plan).changesEndpoint;
   const addressNotice = needsAddress ? `. Give the application its new database address now: ${address}` : '';
   const locationText =
-    movingCall === undefined
+    effectiveCall === undefined
       ? wasForcedByHand
         ? `the writer is in ${plan.to}, by a failover that Muster did not call`
         : `the writer was already in ${plan.to}`
-      : `the writer is in ${plan.to}, by ${getMoveRules({ database: { ...databasePlan, method: method ?? databasePlan.method } }).noun}`;
+      : `the writer is in ${plan.to}, by ${getMoveRules({ database: { ...databasePlan, method: method ?? databasePlan.method } }).methodNoun}`;
   const adoptionReason = wasForcedByHand
     ? 'a failover by hand took the place of the switchover'
     : 'the database was moved before this operation';
-  const stateBeforeCall = movingCall?.change?.before as Partial<CopiedUntil> | undefined;
+  const stateBeforeCall = effectiveCall?.change?.before as Partial<CopyProgress> | undefined;
   return {
     do: 'done',
-    outcome: movingCall === undefined ? 'adopted' : 'done',
+    outcome: effectiveCall === undefined ? 'adopted' : 'done',
     detail: `${locationText}${addressNotice}`,
     data: {
       by: method,
       // Copied data stays copied, so the first try's figure holds for every later one.
       copiedUntil: stateBeforeCall?.copiedUntil ?? null,
-      why: movingCall === undefined ? adoptionReason : explainUnmeasuredLag(context),
+      why: effectiveCall === undefined ? adoptionReason : explainUnmeasuredLag(context),
       ...(endpoint === undefined ? {} : { endpoint }),
       ...(writerKind === 'standalone' ? { standalone: true } : {}),
     },

@@ -43,7 +43,7 @@ export function escalateIfStuck(
   if (!hasWaitedFor(limit_s, context, recordedCall)) return undefined;
   const minutes = Math.round(limit_s / 60);
   const { database } = operation.plan;
-  const moveNoun = database.method === 'adopt' ? 'move that was begun before' : getMoveRules(operation.plan).noun;
+  const moveNoun = database.method === 'adopt' ? 'move that was begun before' : getMoveRules(operation.plan).methodNoun;
   return (
     proposeFallback(context, `the ${moveNoun} has been stuck for ${formatCount(minutes, 'minute')} (${stateText})`) ?? {
       do: 'pause',
@@ -53,7 +53,7 @@ export function escalateIfStuck(
 }
 
 /** A slow fence and the wait for the last writes add up. So people are asked at the limit of the outage at the latest. */
-export function escalateIfOutageLasts(context: Context, obstacle: string): Escalation | undefined {
+export function escalateIfOutageTooLong(context: Context, obstacle: string): Escalation | undefined {
   const { operation, state, now_ms } = context;
   if (!needsWritesStopped(operation.plan)) return undefined;
   const fencedAt = operation.steps.get('fence')?.endedAt;
@@ -88,17 +88,17 @@ export function escalateIfUnobserved(
 /** Counts from the call, or from the last decision by people. The scale-out before it is not the database's delay. */
 function hasWaitedFor(limit_s: number, context: Context, recordedCall: RecordedAct | undefined): boolean {
   const { operation, state } = context;
-  const startCandidates = [
+  const startTimes = [
     findWriterMoveStart(context, recordedCall),
     getCurrentRound(operation)?.decision?.at,
     state?.resumedAt,
   ];
   if (recordedCall === undefined)
-    startCandidates.push(
+    startTimes.push(
       state?.startedAt,
       needsWritesStopped(operation.plan) ? operation.steps.get('fence')?.endedAt : undefined,
     );
-  const waitingSince = startCandidates
+  const waitingSince = startTimes
     .filter((at) => at !== undefined)
     .toSorted()
     .at(-1);
@@ -165,14 +165,14 @@ function computeLossIfStillDown_s(operation: Operation): number | undefined {
   const { facts, home } = operation;
   const silentSince = facts.verdict === 'lost' ? findConfirmedHomeSilentSince(operation) : undefined;
   const isStillSilent = silentSince !== undefined && (home.answeredAt ?? '') < silentSince;
-  const verdict = getLatestFenceVerdict(operation);
+  const fenceVerdict = getLatestFenceVerdict(operation);
   const isStillStopped =
-    verdict?.fence === 'fenced' &&
+    fenceVerdict?.fence === 'fenced' &&
     (operation.plan.forced || needsWritesStopped(operation.plan)) &&
     !wasFenceBroken(operation) &&
     home.fenceLifted === undefined &&
     facts.writesAcross === null;
-  const downSince = isStillSilent ? silentSince : isStillStopped ? verdict.at : undefined;
+  const downSince = isStillSilent ? silentSince : isStillStopped ? fenceVerdict.at : undefined;
   if (downSince === undefined) return undefined;
   const loss_s = computeLossBound_s(getReplicatedUntil(facts.lag, facts.observedAt), downSince);
   return loss_s.known && loss_s.value > 0 ? loss_s.value : undefined;

@@ -17,9 +17,9 @@ import { planRepeatedRound } from '../plan-again.ts';
  * request expired, Muster asks once more and pages at once.
  */
 export async function readApproval(input: StepInput, deps: PagingDependencies): Promise<StepResult> {
-  const loadedOperation = await loadOperation(deps.ledger, input.operation);
-  if (loadedOperation === undefined) throw new Error(`the ledger knows no operation ${input.operation}`);
-  const operation = await recordRoundDecision(deps, loadedOperation);
+  const initialOperation = await loadOperation(deps.ledger, input.operation);
+  if (initialOperation === undefined) throw new Error(`the ledger knows no operation ${input.operation}`);
+  const operation = await recordRoundDecision(deps, initialOperation);
   const status = await decideOrAskAgain(operation, deps);
   if (status === 'again') await pageIfDue(operation, deps);
   if (status === 'done') await pageSoloApproval(operation, deps);
@@ -46,7 +46,7 @@ async function decideOrAskAgain(operation: Operation, deps: StepDependencies): P
 async function tryAskAgain(operation: Operation, deps: StepDependencies): Promise<boolean> {
   const [lastRound, previousRound] = operation.rounds.toReversed();
   if (lastRound === undefined || previousRound?.decision?.outcome === 'expired') return false;
-  const deadline = new Date(deps.now_ms() + getApprovalRule(operation).expires_minutes * 60_000).toISOString();
+  const deadline = new Date(deps.getNow_ms() + getApprovalRule(operation).expires_minutes * 60_000).toISOString();
   const nextRound = await replanExpiredRound(operation, lastRound);
   await deps.ledger.append(deps.ledger.op(operation.id), (records) =>
     records.filter((record) => record.event.type === 'approval-asked').length > lastRound.round

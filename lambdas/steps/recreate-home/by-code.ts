@@ -10,12 +10,12 @@ export const BUILD_LOG_TAIL_LINES = 8;
 /** The newest build that was to make home's database, and the end of its log once it is over. */
 export interface ApplyBuildObservation {
   readonly builds: Observed<readonly BuildObserved[]>;
-  readonly log: Observed<readonly string[]> | undefined;
+  readonly logTail: Observed<readonly string[]> | undefined;
 }
 
-export const getApplyBuildKey = (project: string, operation: string): BuildKey => ({
+export const getApplyBuildKey = (project: string, operationId: string): BuildKey => ({
   project,
-  operation,
+  operation: operationId,
   purpose: 'recreate-home',
 });
 
@@ -31,35 +31,35 @@ type ByCodeDecision =
  */
 export function decideRecreationByCode(
   applyBuild: ApplyBuildObservation | undefined,
-  databaseExists: boolean,
+  hasDatabase: boolean,
   databaseName: string,
   state: StepContext['state'],
 ): ByCodeDecision | undefined {
   if (applyBuild === undefined) {
-    return databaseExists
+    return hasDatabase
       ? undefined
       : {
           do: 'pause',
           why: `apply the infrastructure code that makes ${databaseName} as a follower of the writer. Muster sees when it is there and goes on; Retry looks again`,
         };
   }
-  const { builds, log } = applyBuild;
+  const { builds, logTail } = applyBuild;
   if (!builds.known) return { do: 'wait', why: builds.why, every_s: POLL_INTERVAL_S };
   const [newestBuild] = builds.value;
   const isBuildOlderThanRetry =
     newestBuild?.startedAt !== undefined && newestBuild.startedAt < (state?.resumedAt ?? '');
-  const isBuildDue = newestBuild === undefined || (newestBuild.isComplete && isBuildOlderThanRetry && !databaseExists);
-  if (isBuildDue) return databaseExists ? undefined : { do: 'build', attempt: builds.value.length + 1 };
+  const isBuildDue = newestBuild === undefined || (newestBuild.isComplete && isBuildOlderThanRetry && !hasDatabase);
+  if (isBuildDue) return hasDatabase ? undefined : { do: 'build', attempt: builds.value.length + 1 };
   if (!newestBuild.isComplete)
     return { do: 'wait', why: `${newestBuild.id} is at ${newestBuild.phase}`, every_s: POLL_INTERVAL_S };
-  if (newestBuild.status === 'SUCCEEDED' && databaseExists) return undefined;
-  const logTail = log?.known === true ? log.value.filter((line) => line.trim() !== '').join(' | ') : '';
+  if (newestBuild.status === 'SUCCEEDED' && hasDatabase) return undefined;
+  const logTailText = logTail?.known === true ? logTail.value.filter((line) => line.trim() !== '').join(' | ') : '';
   const buildResultText =
     newestBuild.status === 'SUCCEEDED'
       ? `succeeded, and there is no ${databaseName}`
       : `ended as ${newestBuild.status}`;
   return {
     do: 'pause',
-    why: `${newestBuild.id} ${buildResultText}: ${newestBuild.failure ?? ''} ${logTail}. Retry applies again`,
+    why: `${newestBuild.id} ${buildResultText}: ${newestBuild.failureText ?? ''} ${logTailText}. Retry applies again`,
   };
 }

@@ -19,7 +19,7 @@ import {
 } from './by-code.ts';
 
 export interface RecreationObservation {
-  readonly home: ClusterDetails | undefined;
+  readonly homeCluster: ClusterDetails | undefined;
   readonly activeDatabase: Observed<DatabaseObserved>;
   readonly shape: DatabaseShape | undefined;
   /** The builds that recreate the cluster. Undefined unless `recreate` names a Terraform project. */
@@ -31,19 +31,19 @@ type Context = Pick<StepContext, 'configuredApp' | 'operation' | 'state'>;
 /** Recreates home's cluster as a secondary of the writer. Adopts every part that already exists. */
 export const recreateHome: Step<RecreationObservation, RebuildCall, RecreateHomeData> = {
   definition,
-  limit_s: (app) => getDatabaseRules(app).homeCreationTimeout_s,
+  getTimeLimit_s: (app) => getDatabaseRules(app).homeCreationTimeout_s,
   atLimit: 'pause',
   // Users are served meanwhile, so slow polling is enough.
   pollInterval_s: 15,
   pollsWhilePaused: true,
   observe: async (context) => {
-    const [home, activeDatabase, shape, applyBuild] = await Promise.all([
+    const [homeCluster, activeDatabase, shape, applyBuild] = await Promise.all([
       requireRebuildClient(context).observeHome(),
       observeActiveDatabase(context),
       readShapeToCreate(context),
       observeApplyBuild(context),
     ]);
-    return { home, activeDatabase, shape, applyBuild };
+    return { homeCluster, activeDatabase, shape, applyBuild };
   },
   decide: decideRecreation,
   perform: async ({ apply }) => void (await apply()),
@@ -61,19 +61,19 @@ function getTerraformProject({ configuredApp, operation }: Context) {
   const { project, region } = recreate.terraform;
   return {
     client: createBuildClient(region, getClientOptions(configuredApp, STANDARD_RETRY)),
-    build: getApplyBuildKey(project, operation.id),
+    buildKey: getApplyBuildKey(project, operation.id),
   };
 }
 
 async function observeApplyBuild(context: StepContext): Promise<ApplyBuildObservation | undefined> {
   const project = getTerraformProject(context);
   if (project === undefined) return undefined;
-  const { client, build } = project;
-  const builds = await client.list(build);
+  const { client, buildKey } = project;
+  const builds = await client.list(buildKey);
   const newestBuild = builds.known ? builds.value[0] : undefined;
   return {
     builds,
-    log: newestBuild?.isComplete === true ? await client.readLogTail(newestBuild, BUILD_LOG_TAIL_LINES) : undefined,
+    logTail: newestBuild?.isComplete === true ? await client.readLogTail(newestBuild, BUILD_LOG_TAIL_LINES) : undefined,
   };
 }
 
@@ -83,20 +83,21 @@ function decideRecreation(
 ): Decision<RebuildCall, RecreateHomeData> {
   const activeDatabase = toActiveDatabase(observation.activeDatabase);
   if (!activeDatabase.known) return { do: 'wait', why: activeDatabase.why, isUnobserved: true };
-  const { home } = observation;
+  const { homeCluster } = observation;
   const client = requireRebuildClient(context);
   const { homeDatabaseName } = client;
   const { recreate } = getDatabaseRules(context.configuredApp);
   const isByCode = recreate === 'by-hand' || typeof recreate === 'object';
   const prerequisiteDecision =
     client.planReplicationSource(activeDatabase.value) ??
-    (isByCode ? decideByCode(observation, homeDatabaseName, context) : undefined);
+    (isByCode ? decideBuildOrWait(observation, homeDatabaseName, context) : undefined);
   if (prerequisiteDecision !== undefined) return prerequisiteDecision;
   const shape = isByCode ? undefined : observation.shape;
-  if (home === undefined && shape === undefined) return { do: 'pause', why: formatUnknownShape(homeDatabaseName) };
+  if (homeCluster === undefined && shape === undefined)
+    return { do: 'pause', why: formatUnknownShape(homeDatabaseName) };
   const followerDecision = client.planFollowerCreation(
     activeDatabase.value,
-    home,
+    homeCluster,
     shape,
     context.operation.application,
   );
@@ -111,14 +112,14 @@ function decideRecreation(
   };
 }
 
-function decideByCode(
-  { home, applyBuild }: RecreationObservation,
+function decideBuildOrWait(
+  { homeCluster, applyBuild }: RecreationObservation,
   databaseName: string,
   context: Context,
 ): Decision<RebuildCall, never> | undefined {
   const codeDecision = decideRecreationByCode(
     applyBuild,
-    home !== undefined && home.instances.length > 0,
+    homeCluster !== undefined && homeCluster.instances.length > 0,
     databaseName,
     context.state,
   );
@@ -128,7 +129,7 @@ function decideByCode(
   const act = { kind: 'apply-code', cluster: databaseName, attempt: codeDecision.attempt } as const;
   return {
     do: 'change',
-    changes: [{ act, action: { act, apply: () => project.client.start(project.build, act.attempt) } }],
+    changes: [{ act, action: { act, apply: () => project.client.start(project.buildKey, act.attempt) } }],
   };
 }
 

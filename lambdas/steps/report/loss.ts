@@ -11,7 +11,7 @@ import type { Operation } from '../../../core/engine/operation.ts';
 import type { Report } from '../../../core/engine/report.ts';
 import { correctLossesForSkippedSync, getTotalLoss_s } from '../../../core/engine/skipped-sync.ts';
 import { computeReportedLoss, type HomeResponse, type ReportedLoss } from '../../../core/plan/loss.ts';
-import { findStopBeforeSilence, getLatestFenceVerdict } from '../../../core/steps/fence/verdict.ts';
+import { findStopTimeBeforeSilence, getLatestFenceVerdict } from '../../../core/steps/fence/verdict.ts';
 import { findConfirmedHomeSilentSince } from '../../../core/steps/preflight/silence.ts';
 import type { PromoteDatabaseData } from '../../../core/steps/promote-database/definition.ts';
 import { observeStores } from '../../data/stores.ts';
@@ -19,7 +19,7 @@ import { INTERACTIVE_LIMITS } from '../../plan/limits.ts';
 import { sampleHome } from '../../plan/observe.ts';
 
 /** `parts` is the report's `rpoParts`. */
-type Loss = ReportedLoss & Pick<Report, 'data' | 'databaseRpo_s'> & { readonly parts?: string };
+type Loss = ReportedLoss & Pick<Report, 'data' | 'databaseRpo_s'> & { readonly breakdownText?: string };
 
 /** Returns the largest measured loss of the database and the stores. Pure. */
 export function computeLargestLoss(
@@ -35,20 +35,20 @@ export function computeLargestLoss(
       : computeDatabaseLoss(operation, promotionData, latestHomeResponse);
   if (databaseLoss?.rpo_s === null)
     return { ...databaseLoss, ...(storeLosses === undefined ? {} : { data: storeLosses }) };
-  const largestLoss = getTotalLoss_s(
+  const largestLoss_s = getTotalLoss_s(
     operation,
     databaseLoss === undefined ? undefined : known(databaseLoss.rpo_s),
     storeLosses,
   );
-  const rpo_s = largestLoss.known ? largestLoss.value : null;
+  const rpo_s = largestLoss_s.known ? largestLoss_s.value : null;
   return {
     rpo_s,
     ...(databaseLoss === undefined || databaseLoss.rpo_s === rpo_s ? {} : { databaseRpo_s: databaseLoss.rpo_s }),
-    how: largestLoss.known
+    how: largestLoss_s.known
       ? (databaseLoss?.how ?? 'the largest loss of any store')
-      : `not measured: ${largestLoss.why}`,
-    ...(databaseLoss?.parts !== undefined && largestLoss.known && largestLoss.value === databaseLoss.rpo_s
-      ? { parts: databaseLoss.parts }
+      : `not measured: ${largestLoss_s.why}`,
+    ...(databaseLoss?.breakdownText !== undefined && largestLoss_s.known && largestLoss_s.value === databaseLoss.rpo_s
+      ? { breakdownText: databaseLoss.breakdownText }
       : {}),
     ...(storeLosses === undefined ? {} : { data: storeLosses }),
   };
@@ -79,27 +79,27 @@ function computeDatabaseLoss(
   const fencedAt = fenceVerdict?.fence === 'fenced' ? fenceVerdict.at : undefined;
   const loss = computeReportedLoss({
     from: plan.from,
-    copiedUntil: copiedUntil === null ? unknown(promotionData.why) : known(copiedUntil),
+    replicatedUntil: copiedUntil === null ? unknown(promotionData.why) : known(copiedUntil),
     silentSince: isHomeStillSilent && !wasHomeBack ? silentSince : undefined,
     fencedAt,
-    writesAcross: facts.writesAcross ?? undefined,
+    whyCrossRegionWrites: facts.writesAcross ?? undefined,
   });
   if (silentSince === undefined || copiedUntil === null || isHomeStillSilent || wasHomeBack) {
-    const stoppedAt = loss.isUnbounded === true ? findStopBeforeSilence(operation) : undefined;
+    const stoppedAt = loss.isUnbounded === true ? findStopTimeBeforeSilence(operation) : undefined;
     if (stoppedAt === undefined) return loss;
     const stopText = `${plan.from} was stopped at ${stoppedAt.slice(11, 16)} UTC, and then fell silent`;
     return { ...loss, how: `not bounded: ${stopText}, so its tasks may have started again` };
   }
   // The ledger has changes, and not each check. So it does not prove how long the silence lasted, and the figure counts it.
-  const parts = formatLossAroundSilence(operation, copiedUntil, silentSince);
-  if (fencedAt === undefined) return { ...loss, how: `not bounded: ${parts}` };
-  return loss.rpo_s === null ? loss : { ...loss, how: `${loss.how}. That is ${parts}`, parts };
+  const breakdownText = formatLossAroundSilence(operation, copiedUntil, silentSince);
+  if (fencedAt === undefined) return { ...loss, how: `not bounded: ${breakdownText}` };
+  return loss.rpo_s === null ? loss : { ...loss, how: `${loss.how}. That is ${breakdownText}`, breakdownText };
 }
 
 /** Returns what a home has lost that was silent for the plan, and not until the end. */
 function formatLossAroundSilence({ home, plan }: Operation, copiedUntil: string, silentSince: string): string {
   const lossBefore_s = Math.ceil((Date.parse(silentSince) - Date.parse(copiedUntil)) / 1000);
-  const [seenAt] = [
+  const [homeSeenAt] = [
     ...home.states.filter(({ state }) => state !== 'lost' && state !== 'open'),
     ...home.fenceActs.filter(({ act }) => act.kind === 'set-capacity' && act.region === plan.from),
     { at: home.answeredAt ?? '' },
@@ -108,7 +108,7 @@ function formatLossAroundSilence({ home, plan }: Operation, copiedUntil: string,
     .filter((at) => at > silentSince)
     .toSorted();
   const afterText =
-    seenAt === undefined ? 'may have taken since' : `took after it woke (seen at ${seenAt.slice(11, 16)} UTC)`;
+    homeSeenAt === undefined ? 'may have taken since' : `took after it woke (seen at ${homeSeenAt.slice(11, 16)} UTC)`;
   return `up to ${formatDuration(lossBefore_s)} before ${plan.from} was lost, and what it ${afterText}`;
 }
 
@@ -130,28 +130,28 @@ export async function observeStoreLoss(
   const { observedAt, data: storeLossesInPlan } = rounds.find((round) => round.plan.forced)?.facts ?? facts;
   const wasHomeSilent = facts.verdict === 'lost' && (homeAnsweredAt === undefined || homeAnsweredAt < observedAt);
   if (plan.forced && wasHomeSilent && storeLossesInPlan !== undefined) return storeLossesInPlan;
-  const { home_ms, standby } = INTERACTIVE_LIMITS;
-  const limits = { sourceTimeout_ms: home_ms, targetRetry: standby, deadline_ms: now_ms + STORES_TIMEOUT_MS };
-  const [observation, homeSample] = await Promise.all([
+  const { home_ms, standbyRetry } = INTERACTIVE_LIMITS;
+  const limits = { sourceTimeout_ms: home_ms, targetRetry: standbyRetry, deadline_ms: now_ms + STORES_TIMEOUT_MS };
+  const [observations, homeSample] = await Promise.all([
     observeStores(stores, app, plan, now_ms, limits),
     plan.forced || plan.from !== app.home || stores.length === 0 ? undefined : sampleHome(app, INTERACTIVE_LIMITS),
   ]);
-  return assessStoreLoss(operation, stores, observation, homeSample?.verdict === 'lost', now_ms, bucketCopyFaults);
+  return assessStoreLoss(operation, stores, observations, homeSample?.verdict === 'lost', now_ms, bucketCopyFaults);
 }
 
 /** A planned move loses nothing only while the region that it left still delivers its copies. Pure. */
 export function assessStoreLoss(
   { plan, steps, facts, home }: Operation,
   stores: readonly StoreConfig[],
-  observation: readonly Observed<StoreObserved>[],
+  observations: readonly Observed<StoreObserved>[],
   isSourceLost: boolean,
   now_ms: number,
   bucketCopyFaults: readonly StoreCopyFaults[] = [],
 ): readonly StoreLoss[] {
-  const answeredAt = [home.answeredAt, facts.verdict === 'healthy' ? facts.observedAt : undefined];
-  const mayBeLongLost = !answeredAt.some((at) => at !== undefined && isWithinMetricWindow(at, now_ms));
+  const answerTimes = [home.answeredAt, facts.verdict === 'healthy' ? facts.observedAt : undefined];
+  const mayBeLongLost = !answerTimes.some((at) => at !== undefined && isWithinMetricWindow(at, now_ms));
   const move = { from: plan.from, to: plan.to, isForced: plan.forced || isSourceLost, mayBeLongLost };
-  const losses = estimateStoreLosses(stores, observation, move, [...bucketCopyFaults, ...(facts.data ?? [])]);
+  const losses = estimateStoreLosses(stores, observations, move, [...bucketCopyFaults, ...(facts.data ?? [])]);
   return correctLossesForSkippedSync({ steps }, losses);
 }
 

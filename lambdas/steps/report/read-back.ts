@@ -12,7 +12,7 @@ import type { Plan } from '../../../core/plan/plan.ts';
 import { mergeChangesByResource } from '../../../core/steps/report/drift.ts';
 import { createWorkerClient } from '../../aws/workers.ts';
 import { getClientOptions } from '../../base/client-options.ts';
-import { bestEffortRetry } from '../../base/clients.ts';
+import { createBestEffortRetry } from '../../base/clients.ts';
 import { tryCall } from '../../base/errors.ts';
 import { createBlockRuleClient } from '../../compute/block-rule.ts';
 import { createCapacityClient } from '../../compute/capacity.ts';
@@ -42,7 +42,7 @@ export async function readCurrentValues(
 
 /** Reads the present value in the form in which the change was written. Returns undefined if Muster cannot read it. */
 function readCurrentValue(change: Change, app: ApplicationConfig): Promise<unknown> | undefined {
-  const clientOptions = getClientOptions(app, bestEffortRetry(CALL_TIMEOUT_MS));
+  const clientOptions = getClientOptions(app, createBestEffortRetry(CALL_TIMEOUT_MS));
   const target = findRestoreTarget(change, app);
   switch (target?.kind) {
     case 'service':
@@ -58,7 +58,7 @@ function readCurrentValue(change: Change, app: ApplicationConfig): Promise<unkno
         .hasBlockRule(target.listener)
         .then((isClosed) => (isClosed ? LISTENER_CLOSED : LISTENER_OPEN));
     case 'instance':
-      return observeAddedInstance(app, change.resource.name).then((found) => found?.size?.class ?? 'absent');
+      return observeAddedInstance(app, change.resource.name).then((instance) => instance?.size?.class ?? 'absent');
     case undefined:
       return (
         getDatabaseClient(app).readBack(change, clientOptions) ??
@@ -68,7 +68,7 @@ function readCurrentValue(change: Change, app: ApplicationConfig): Promise<unkno
 }
 
 async function observeAddedInstance(app: ApplicationConfig, id: string): Promise<InstanceObserved | undefined> {
-  const client = getAddedInstanceClient(app, getClientOptions(app, bestEffortRetry(CALL_TIMEOUT_MS)));
+  const client = getAddedInstanceClient(app, getClientOptions(app, createBestEffortRetry(CALL_TIMEOUT_MS)));
   return client === null ? undefined : findInstance(await client.observeCluster(), id);
 }
 
@@ -102,7 +102,7 @@ export interface OldSideState {
 export async function observeOldSide(plan: Plan, app: ApplicationConfig): Promise<OldSideState | undefined> {
   if (getMoveRules(plan).oldDatabaseAfterMove === 'unchanged') return undefined;
   const membership = await tryCall(
-    getDatabaseClient(app).observeMembers(plan.to, getClientOptions(app, bestEffortRetry(CALL_TIMEOUT_MS))),
+    getDatabaseClient(app).observeMembers(plan.to, getClientOptions(app, createBestEffortRetry(CALL_TIMEOUT_MS))),
   );
   if (!membership.ok) return undefined;
   const members = membership.value?.members ?? [];

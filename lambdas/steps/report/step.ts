@@ -22,24 +22,24 @@ import { wasIsolationStopped } from '../../../core/steps/isolate/result.ts';
 import { findConfirmedHomeSilentSince } from '../../../core/steps/preflight/silence.ts';
 import { promoteDatabase } from '../../../core/steps/promote-database/definition.ts';
 import { recreateHome } from '../../../core/steps/recreate-home/definition.ts';
-import { findDetectedOutage, WATCH_HISTORY_LENGTH } from '../../../core/steps/report/detected-outage.ts';
+import { findDetectedOutage, WATCH_HISTORY_EVENT_COUNT } from '../../../core/steps/report/detected-outage.ts';
 import { computeDrift } from '../../../core/steps/report/drift.ts';
+import { findEarlyTrafficHint } from '../../../core/steps/report/early-traffic-hint.ts';
 import { summarizeFailback } from '../../../core/steps/report/failback-summary.ts';
 import { getTotalOutage_s, measureOutage, type WatchRecords } from '../../../core/steps/report/outage.ts';
 import { findRescueSnapshot } from '../../../core/steps/report/rescue.ts';
-import { findEarlyTrafficHint } from '../../../core/steps/report/speed-hint.ts';
-import { areUsersLeftBehind, formatUsersLeftBehind } from '../../../core/steps/report/users-left.ts';
+import { areUsersLeftBehind, formatUsersLeftBehind } from '../../../core/steps/report/users-left-behind.ts';
 import { rescueSnapshot } from '../../../core/steps/rescue-snapshot/definition.ts';
 import { switchWorkers } from '../../../core/steps/switch-workers/definition.ts';
 import { wasWorkerSeenStarted, wereLateWorkersStarted } from '../../../core/steps/switch-workers/started-later.ts';
 import { verify } from '../../../core/steps/verify/definition.ts';
 import { isStandbyDetachedBy } from '../../../core/steps/verify/endpoint.ts';
-import { readBucketCopyFaults } from '../../engine/known-faults.ts';
+import { readBucketCopyFaults } from '../../engine/bucket-copy-faults.ts';
 import { loadOperation } from '../../engine/ledger.ts';
 import { readPlacements } from '../../engine/placement-history.ts';
 import type { StepDependencies } from '../../engine/runner/dependencies.ts';
-import { STOP_RESULT } from '../../engine/runner/entries.ts';
 import { tryPassNoReturn } from '../../engine/runner/no-return.ts';
+import { STOP_RESULT } from '../../engine/runner/step-events.ts';
 import { hasHomeWrittenSince } from '../../plan/home-writes.ts';
 import { sampleHome } from '../../plan/observe.ts';
 import { loadOperationsSinceMove } from '../since-move.ts';
@@ -85,19 +85,19 @@ export async function report(input: StepInput, deps: StepDependencies): Promise<
  */
 function getOutcome(operation: Operation): { readonly outcome: OperationOutcome; readonly why: string } {
   const { application, plan } = operation;
-  const verify = operation.steps.get('verify');
-  if (verify?.outcome === 'done') return { outcome: 'succeeded', why: `${application} runs in ${plan.to}` };
+  const verifyState = operation.steps.get('verify');
+  if (verifyState?.outcome === 'done') return { outcome: 'succeeded', why: `${application} runs in ${plan.to}` };
   if (isWriterBackInOldRegion(operation))
     return { outcome: 'failed', why: `the writer of ${application} was moved back to ${plan.from} outside Muster` };
   const why = areUsersLeftBehind(operation)
     ? formatUsersLeftBehind(operation)
-    : `${application} was moved to ${plan.to} and not verified (${verify?.detail ?? ''}): check it now`;
+    : `${application} was moved to ${plan.to} and not verified (${verifyState?.detail ?? ''}): check it now`;
   return { outcome: 'failed', why };
 }
 
 /** What Muster saw at the end of the operation. Fields that it could not read are left out. */
 interface FinalObservation {
-  readonly home: HomeResponse;
+  readonly homeResponse: HomeResponse;
   /** The database of the region that was left. Undefined if there is none, or if Muster could not read it. */
   readonly oldSide: OldSideState | undefined;
   /** The operations since the application left the region to which this one returns it. */
@@ -112,9 +112,14 @@ interface FinalObservation {
 
 async function observeFinalState(operation: Operation, deps: StepDependencies): Promise<FinalObservation> {
   const app = getApprovedApp(operation);
-  const pendingHomeResponse = recheckHome(operation, deps);
+  const pendingHomeResponse = recheckHomeSilence(operation, deps);
   if (app === undefined)
-    return { home: await pendingHomeResponse, oldSide: undefined, operationsSinceMove: [], currentValues: new Map() };
+    return {
+      homeResponse: await pendingHomeResponse,
+      oldSide: undefined,
+      operationsSinceMove: [],
+      currentValues: new Map(),
+    };
   const { plan } = operation;
   const earlierOperations = plan.to === app.home ? await loadOperationsSinceMove(deps.ledger, operation) : [];
   // If the application has come home since Muster's last move away, people made the move that this one reverses.
@@ -130,7 +135,7 @@ async function observeFinalState(operation: Operation, deps: StepDependencies): 
     observeAddedInstanceToDos(operationsSinceMove, app),
   ]);
   return {
-    home: await pendingHomeResponse,
+    homeResponse: await pendingHomeResponse,
     oldSide: oldSideState,
     operationsSinceMove,
     currentValues,
@@ -144,9 +149,9 @@ async function observeFinalState(operation: Operation, deps: StepDependencies): 
 const MAX_PLACEMENTS = 120;
 
 async function observeStoreLossWithCopyFaults(operation: Operation, app: ApplicationConfig, deps: StepDependencies) {
-  const leavesHome = operation.plan.from === app.home;
-  const bucketCopyFaults = leavesHome ? await readBucketCopyFaults(deps.ledger, operation.application, app) : [];
-  return observeStoreLoss(operation, app, deps.now_ms(), bucketCopyFaults);
+  const isLeavingHome = operation.plan.from === app.home;
+  const bucketCopyFaults = isLeavingHome ? await readBucketCopyFaults(deps.ledger, operation.application, app) : [];
+  return observeStoreLoss(operation, app, deps.getNow_ms(), bucketCopyFaults);
 }
 
 async function readWatchRecords(
@@ -155,7 +160,7 @@ async function readWatchRecords(
 ): Promise<WatchRecords> {
   const [placements, alerts] = await Promise.all([
     readPlacements(ledger, application, MAX_PLACEMENTS),
-    ledger.readNewest(ledger.watch(application), WATCH_HISTORY_LENGTH),
+    ledger.readNewest(ledger.watch(application), WATCH_HISTORY_EVENT_COUNT),
   ]);
   return { placements, notifiedAt: findDetectedOutage(toEvents(alerts), request.requestedAt ?? '')?.notifiedAt };
 }
@@ -171,13 +176,13 @@ const listRecordedChanges = (operations: readonly Operation[]): readonly Change[
  * Checks home once more if the loss bound relies on home's silence since the plan: home itself, and the data it has
  * sent since.
  */
-async function recheckHome(operation: Operation, { now_ms }: StepDependencies): Promise<HomeResponse> {
+async function recheckHomeSilence(operation: Operation, { getNow_ms }: StepDependencies): Promise<HomeResponse> {
   const app = getApprovedApp(operation);
   const silentSince = findConfirmedHomeSilentSince(operation);
   if (app === undefined || silentSince === undefined) return 'not-asked';
   const [{ verdict }, hasHomeWritten] = await Promise.all([
     sampleHome(app),
-    hasHomeWrittenSince(silentSince, app, now_ms()),
+    hasHomeWrittenSince(silentSince, app, getNow_ms()),
   ]);
   return verdict === 'lost' && !hasHomeWritten ? 'silent' : 'answered';
 }
@@ -185,8 +190,8 @@ async function recheckHome(operation: Operation, { now_ms }: StepDependencies): 
 /** Returns the operation's figures from its ledger events. A figure that was not measured says so. Pure. */
 function buildReport(operation: Operation, observation: FinalObservation): Report {
   const promotionData = getStepData(operation, promoteDatabase);
-  const loss = computeLargestLoss(operation, promotionData, observation.home, observation.storeLosses);
-  const homeAnsweredAt = observation.home === 'answered' ? operation.steps.get('verify')?.endedAt : undefined;
+  const loss = computeLargestLoss(operation, promotionData, observation.homeResponse, observation.storeLosses);
+  const homeAnsweredAt = observation.homeResponse === 'answered' ? operation.steps.get('verify')?.endedAt : undefined;
   const outage = measureOutage(operation, observation.watchRecords, homeAnsweredAt);
   const fenceStep = operation.steps.get('fence');
   const { forced, from } = operation.plan;
@@ -217,7 +222,7 @@ function buildReport(operation: Operation, observation: FinalObservation): Repor
     ...(loss.databaseRpo_s === undefined ? {} : { databaseRpo_s: loss.databaseRpo_s }),
     ...(loss.isUnbounded === true ? { isUnbounded: true } : {}),
     rpoHow: loss.how,
-    ...(loss.parts === undefined ? {} : { rpoParts: loss.parts }),
+    ...(loss.breakdownText === undefined ? {} : { rpoParts: loss.breakdownText }),
     ...(loss.data === undefined ? {} : { data: loss.data }),
     ...(forced ? { lag: wasOldDatabaseWritten(operation) ? null : getLagAtPlanTime(operation) } : {}),
     drift: computeDrift(

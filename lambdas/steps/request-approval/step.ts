@@ -16,7 +16,7 @@ import { pollVetoWindow } from './veto-window.ts';
  */
 export async function requestApproval(input: StepInput, deps: PagingDependencies): Promise<StepResult> {
   const { config, environment, ledger } = deps;
-  const startedAt_ms = deps.now_ms();
+  const startedAt_ms = deps.getNow_ms();
   await ledger.append(ledger.op(input.operation), (records) => {
     const wasApprovalAsked = records.some((record) => record.event.type === 'approval-asked');
     const draft = readDraft(toEvents(records));
@@ -27,7 +27,7 @@ export async function requestApproval(input: StepInput, deps: PagingDependencies
     const rule = getApprovalRule({ plan: planChoice.plan, request: draft });
     // If Muster holds after its veto window, people still have their whole time.
     const veto_s = request?.by === MUSTER_IDENTITY ? (draft.terms.app?.armed?.veto_s ?? 0) : 0;
-    const deadline = new Date(deps.now_ms() + (veto_s + rule.expires_minutes * 60) * 1000).toISOString();
+    const deadline = new Date(deps.getNow_ms() + (veto_s + rule.expires_minutes * 60) * 1000).toISOString();
     return {
       type: 'approval-asked',
       by: 'step:request-approval',
@@ -45,15 +45,15 @@ export async function requestApproval(input: StepInput, deps: PagingDependencies
   const { token } = input;
   if (token !== undefined) {
     await ledger.append(ledger.op(input.operation), (records) => {
-      const round = records.filter((record) => record.event.type === 'approval-asked').length;
-      return { type: 'approval-waiting', by: 'step:request-approval', data: { round, token } };
+      const roundNumber = records.filter((record) => record.event.type === 'approval-asked').length;
+      return { type: 'approval-waiting', by: 'step:request-approval', data: { round: roundNumber, token } };
     });
     // A vote may have come before its token was in the ledger, so check once more.
     const operation = await loadOperation(ledger, input.operation);
     const round = operation === undefined ? undefined : getCurrentRound(operation);
     if (operation === undefined || round === undefined)
       throw new Error(`the ledger knows no operation ${input.operation}`);
-    const now = new Date(deps.now_ms()).toISOString();
+    const now = new Date(deps.getNow_ms()).toISOString();
     const isDecided =
       round.decision !== undefined || evaluateQuorum(createBallot(config, operation), round, now).state !== 'pending';
     if (isDecided || operation.ended !== undefined) await wakeExecution(environment, token);

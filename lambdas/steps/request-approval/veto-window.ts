@@ -6,23 +6,23 @@ import { toCallFailure } from '../../base/errors.ts';
 import { logError } from '../../base/log.ts';
 import { recordArmedAnnouncement } from '../../engine/page.ts';
 import type { StepDependencies } from '../../engine/runner/dependencies.ts';
-import { requireOperation } from '../../engine/runner/entries.ts';
+import { requireOperation } from '../../engine/runner/step-events.ts';
 import { INTERACTIVE_LIMITS } from '../../plan/limits.ts';
-import { probeHealth } from '../../plan/observe-fronts.ts';
+import { probeHealth } from '../../plan/observe-front-doors.ts';
 
 /** The state waits for 30 s, and then calls this function again. */
-const POLL_FOR_MS = 27_000;
+const MAX_POLL_DURATION_MS = 27_000;
 const POLL_INTERVAL_MS = 3_000;
-const APPROVE_RETRY = { timeout_ms: 10_000, attempts: 1, bestEffort: false };
+const APPROVE_RETRY = { timeout_ms: 10_000, attempts: 1, isBestEffort: false };
 
 /** Has `approve` judge Muster's own request every few seconds, and when the veto window ends. Only it may vote. */
 export async function pollVetoWindow(deps: StepDependencies, operationId: string, startedAt_ms: number): Promise<void> {
   const { environment, ledger } = deps;
   for (;;) {
     const operation = await requireOperation(deps, operationId);
-    const [window, app] = [findOpenVetoWindow(operation), getApprovedApp(operation)];
-    if (window === undefined || app === undefined) return;
-    if (window.round.announcedAt === undefined) {
+    const [vetoWindow, app] = [findOpenVetoWindow(operation), getApprovedApp(operation)];
+    if (vetoWindow === undefined || app === undefined) return;
+    if (vetoWindow.round.announcedAt === undefined) {
       const postedRecord = (await ledger.read(ledger.view(operationId))).find(
         ({ event }) => event.type === 'message-posted',
       );
@@ -38,9 +38,9 @@ export async function pollVetoWindow(deps: StepDependencies, operationId: string
     await invokeMusterFunction(environment, 'approve', poll, 'RequestResponse', APPROVE_RETRY).catch((error: unknown) =>
       logError('approve did not judge the veto window', { failure: toCallFailure(error) }),
     );
-    const windowRemaining_ms = Date.parse(window.endsAt) - deps.now_ms();
+    const windowRemaining_ms = Date.parse(vetoWindow.endsAt) - deps.getNow_ms();
     const wait_ms = windowRemaining_ms > 0 ? Math.min(windowRemaining_ms, POLL_INTERVAL_MS) : 1_000;
-    if (deps.now_ms() + wait_ms > startedAt_ms + POLL_FOR_MS) return;
+    if (deps.getNow_ms() + wait_ms > startedAt_ms + MAX_POLL_DURATION_MS) return;
     await sleep(wait_ms);
   }
 }

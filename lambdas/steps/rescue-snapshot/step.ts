@@ -2,13 +2,13 @@ import { getRescueCopyName, getRescueSnapshotState, type SnapshotObserved } from
 import { formatCount } from '../../../core/base/units.ts';
 import { rescueSnapshot as definition, type RescueData } from '../../../core/steps/rescue-snapshot/definition.ts';
 import { findLastTimeKnownAsWriter } from '../../../core/steps/rescue-snapshot/last-writer.ts';
-import { digest } from '../../base/digest.ts';
+import { hashText } from '../../base/digest.ts';
 import type { RescueSnapshotClient } from '../../data/database-client.ts';
 import { loadOperationsBackTo } from '../../engine/recent-operations.ts';
 import type { Decision, Step, StepContext } from '../../engine/runner/step.ts';
 import { requireRebuildClient } from '../stale-home.ts';
 
-/** This step searches for so long. The reconciler continues for days (lambdas/reconciler/keep-rescue.ts). */
+/** This step searches for so long. The reconciler continues for days (lambdas/reconciler/rescue-snapshot.ts). */
 const SNAPSHOT_SEARCH_S = 60;
 /** Copying a volume takes minutes. No step waits for it, because AWS finishes a started copy by itself. */
 const TIME_LIMIT_S = 10 * 60;
@@ -24,30 +24,34 @@ interface RescueObservation {
  */
 export const rescueSnapshot: Step<RescueObservation, string, RescueData> = {
   definition,
-  limit_s: () => TIME_LIMIT_S,
+  getTimeLimit_s: () => TIME_LIMIT_S,
   atLimit: 'go-on',
   observe: async (context) => {
     const [snapshots, homeLastWriterAt] = await Promise.all([
       requireRescueClient(context).list(),
-      loadLastWriterTime(context),
+      loadHomeLastWriterTime(context),
     ]);
     return { snapshots, homeLastWriterAt };
   },
   decide: decideRescue,
   perform: (snapshotId, context) =>
-    requireRescueClient(context).copySnapshot(snapshotId, getRescueCopyName(snapshotId, digest), context.operation.id),
+    requireRescueClient(context).copySnapshot(
+      snapshotId,
+      getRescueCopyName(snapshotId, hashText),
+      context.operation.id,
+    ),
 };
 
-async function loadLastWriterTime({
+async function loadHomeLastWriterTime({
   ledger,
   operation: { application, plan },
 }: StepContext): Promise<string | undefined> {
-  const { recent } = await loadOperationsBackTo(
+  const { operations } = await loadOperationsBackTo(
     ledger,
     application,
     (earlier) => findLastTimeKnownAsWriter([earlier], plan.to) !== undefined,
   );
-  return findLastTimeKnownAsWriter(recent, plan.to);
+  return findLastTimeKnownAsWriter(operations, plan.to);
 }
 
 function requireRescueClient(context: Pick<StepContext, 'configuredApp'>): RescueSnapshotClient {
@@ -67,7 +71,7 @@ function decideRescue(
 ): Decision<string, RescueData> {
   const { cluster, within_days } = requireRescueClient({ configuredApp });
   const { to } = operation.plan;
-  const rescue = getRescueSnapshotState(cluster, snapshots, digest, homeLastWriterAt);
+  const rescue = getRescueSnapshotState(cluster, snapshots, hashText, homeLastWriterAt);
   switch (rescue.state) {
     case 'copied': {
       const outcome = rescue.status === 'failed' ? 'unconfirmed' : (state?.acts.length ?? 0) > 0 ? 'done' : 'adopted';
@@ -75,7 +79,7 @@ function decideRescue(
       return { do: 'done', outcome, detail: `${rescue.id} ${statusText} in ${to}`, data: { copy: rescue.id } };
     }
     case 'to-copy': {
-      const copyName = getRescueCopyName(rescue.id, digest);
+      const copyName = getRescueCopyName(rescue.id, hashText);
       const resource = { kind: 'snapshot', name: copyName } as const;
       const change = { resource, region: to, before: 'absent', after: { copyOf: rescue.id } };
       const act = { kind: 'copy-snapshot', snapshot: rescue.id, copy: copyName, region: to } as const;

@@ -26,7 +26,7 @@ const DEPLOYMENT_VISIBLE_MS = 10_000;
  */
 export const restartTasks: Step<readonly Observed<TasksObserved>[], TaskAction> = {
   definition,
-  limit_s: () => 10 * 60,
+  getTimeLimit_s: () => 10 * 60,
   delaysUsers: () => true,
   atLimit: 'go-on',
   observe: async (context) => {
@@ -68,26 +68,26 @@ const listRestartableServices = ({
 
 /** Returns since when connections are good, in Unix milliseconds. Undefined if the database was not moved. */
 function getPromotedAt_ms({ operation }: Pick<StepContext, 'operation'>): number | undefined {
-  const promotion = operation.steps.get('promote-database');
-  const wasWriterMoved = promotion?.outcome === 'done' || promotion?.outcome === 'adopted';
-  return wasWriterMoved && promotion.endedAt !== undefined ? Date.parse(promotion.endedAt) : undefined;
+  const promoteStep = operation.steps.get('promote-database');
+  const wasWriterMoved = promoteStep?.outcome === 'done' || promoteStep?.outcome === 'adopted';
+  return wasWriterMoved && promoteStep.endedAt !== undefined ? Date.parse(promoteStep.endedAt) : undefined;
 }
 
 export function decideRestart(
-  observation: readonly Observed<TasksObserved>[],
+  observations: readonly Observed<TasksObserved>[],
   context: Pick<StepContext, 'app' | 'operation' | 'state' | 'now_ms'>,
 ): Decision<TaskAction> {
-  const promotionEnd_ms = getPromotedAt_ms(context);
-  if (promotionEnd_ms === undefined) return { do: 'done', outcome: 'not-needed', detail: 'the database was not moved' };
+  const promotedAt_ms = getPromotedAt_ms(context);
+  if (promotedAt_ms === undefined) return { do: 'done', outcome: 'not-needed', detail: 'the database was not moved' };
   const changes: StepChange<TaskAction>[] = [];
   const waitReasons: string[] = [];
   for (const [index, service] of listRestartableServices(context).entries()) {
-    const serviceObservation = observation[index];
-    if (serviceObservation === undefined || !serviceObservation.known) {
-      waitReasons.push(`${service.name} cannot be seen (${serviceObservation?.why ?? 'not asked'})`);
+    const observation = observations[index];
+    if (observation === undefined || !observation.known) {
+      waitReasons.push(`${service.name} cannot be seen (${observation?.why ?? 'not asked'})`);
       continue;
     }
-    const changeOrWaitReason = planTaskReplacement(service, serviceObservation.value, promotionEnd_ms, context);
+    const changeOrWaitReason = planTaskReplacement(service, observation.value, promotedAt_ms, context);
     if (changeOrWaitReason === undefined) continue;
     if (typeof changeOrWaitReason === 'string') waitReasons.push(changeOrWaitReason);
     else changes.push(changeOrWaitReason);
@@ -103,12 +103,12 @@ export function decideRestart(
 function planTaskReplacement(
   service: ServiceConfig,
   observation: TasksObserved,
-  promotionEnd_ms: number,
+  promotedAt_ms: number,
   context: Pick<StepContext, 'operation' | 'state' | 'now_ms'>,
 ): StepChange<TaskAction> | string | undefined {
   const awaitedCount = getTaskCountToWaitFor(service, context.operation);
-  const staleTasks = observation.tasks.filter((task) => isStartedBefore(task, promotionEnd_ms));
-  const runningCount = observation.tasks.filter((task) => task.running).length;
+  const staleTasks = observation.tasks.filter((task) => isStartedBefore(task, promotedAt_ms));
+  const runningCount = observation.tasks.filter((task) => task.isRunning).length;
   const oldestStaleTask = [...staleTasks].sort((a, b) => (a.startedAt_ms ?? 0) - (b.startedAt_ms ?? 0))[0];
   const progressText = `${service.name}: ${staleTasks.length} older than the promotion, ${runningCount} of ${awaitedCount} running`;
   if (oldestStaleTask === undefined) {
@@ -116,20 +116,20 @@ function planTaskReplacement(
   }
   const change =
     observation.controller === 'ECS'
-      ? createRedeployChange(service, promotionEnd_ms, context)
+      ? createRedeployChange(service, promotedAt_ms, context)
       : createStopChange(service, oldestStaleTask, context);
   const lastAttempt = context.state?.acts.findLast((entry) => isSameAct(entry.act, change.act));
   if (lastAttempt !== undefined && context.now_ms - Date.parse(lastAttempt.at) < DEPLOYMENT_VISIBLE_MS)
     return progressText;
   // Any deployment since the promotion replaces all tasks, even if Muster did not start it.
   if (observation.controller === 'ECS')
-    return (observation.deployedAt_ms ?? 0) >= promotionEnd_ms ? progressText : change;
+    return (observation.deployedAt_ms ?? 0) >= promotedAt_ms ? progressText : change;
   // One by one: the next only when the one before is replaced.
   return runningCount >= awaitedCount ? change : progressText;
 }
 
-const isStartedBefore = (task: TaskObserved, promotionEnd_ms: number): boolean =>
-  task.startedAt_ms !== undefined && task.startedAt_ms < promotionEnd_ms;
+const isStartedBefore = (task: TaskObserved, promotedAt_ms: number): boolean =>
+  task.startedAt_ms !== undefined && task.startedAt_ms < promotedAt_ms;
 
 const toTasksResource = ({ name }: ServiceConfig): Resource => ({ kind: 'tasks', name });
 
@@ -140,10 +140,10 @@ const hasBegunRestart = (service: ServiceConfig, context: Pick<StepContext, 'sta
 
 function createRedeployChange(
   service: ServiceConfig,
-  promotionEnd_ms: number,
+  promotedAt_ms: number,
   { operation }: Pick<StepContext, 'operation'>,
 ): StepChange<TaskAction> {
-  const promotedAt = new Date(promotionEnd_ms).toISOString();
+  const promotedAt = new Date(promotedAt_ms).toISOString();
   return {
     action: { kind: 'redeploy', service: service.name },
     act: { kind: 'replace-tasks', service: service.name, region: operation.plan.to, startedBefore: promotedAt },

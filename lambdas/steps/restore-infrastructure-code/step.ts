@@ -24,7 +24,7 @@ interface BuildProject {
 /** The newest plan of one stack, and the end of its log once it is over. */
 export interface CodePlanObservation extends BuildProject {
   readonly builds: Observed<readonly BuildObserved[]>;
-  readonly log: Observed<readonly string[]> | undefined;
+  readonly logTail: Observed<readonly string[]> | undefined;
 }
 type StartBuildAction = BuildProject & { readonly attempt: number };
 
@@ -40,7 +40,7 @@ const getPlanBuildKey = ({ project }: BuildProject, { id }: Operation): BuildKey
  */
 export const restoreInfrastructureCode: Step<readonly CodePlanObservation[], StartBuildAction> = {
   definition,
-  limit_s: () => TIME_LIMIT_S,
+  getTimeLimit_s: () => TIME_LIMIT_S,
   atLimit: 'pause',
   // Users are served meanwhile, so slow polling is enough.
   pollInterval_s: 15,
@@ -50,9 +50,9 @@ export const restoreInfrastructureCode: Step<readonly CodePlanObservation[], Sta
         const client = createBuildClient(region, getClientOptions(configuredApp, STANDARD_RETRY));
         const builds = await client.list(getPlanBuildKey({ project, region }, operation));
         const newestBuild = builds.known ? builds.value[0] : undefined;
-        const log =
+        const logTail =
           newestBuild?.isComplete === true ? await client.readLogTail(newestBuild, BUILD_LOG_TAIL_LINES) : undefined;
-        return { project, region, builds, log };
+        return { project, region, builds, logTail };
       }),
     ),
   decide: (observation, context) => {
@@ -71,7 +71,7 @@ export const restoreInfrastructureCode: Step<readonly CodePlanObservation[], Sta
 };
 
 export function decideCodeRestore(
-  observation: readonly CodePlanObservation[],
+  stacks: readonly CodePlanObservation[],
   { configuredApp, operation, state }: Pick<StepContext, 'configuredApp' | 'operation' | 'state'>,
 ): Decision<StartBuildAction> {
   const variables = listChangingCodeVariables(configuredApp, operation.plan.to);
@@ -80,7 +80,7 @@ export function decideCodeRestore(
       ? ''
       : ` Its variables must be: ${formatCodeVariables(variables)}. \`npx muster drift DIR\` prints the patch for a checkout.`;
   const isResumed = state?.resumedAt !== undefined;
-  if (observation.length === 0) {
+  if (stacks.length === 0) {
     if (isResumed) {
       return {
         do: 'done',
@@ -93,26 +93,30 @@ export function decideCodeRestore(
       why: `the infrastructure code still says what was.${variablesHint} Retry says that it is applied`,
     };
   }
-  const unobservedReasons = observation.flatMap(({ builds, ...target }) =>
+  const unobservedReasons = stacks.flatMap(({ builds, ...target }) =>
     builds.known ? [] : [`${formatProject(target)}: ${builds.why}`],
   );
   if (unobservedReasons.length > 0) return { do: 'wait', why: unobservedReasons.join('; '), every_s: POLL_INTERVAL_S };
-  const buildStarts = observation.flatMap((stack) => planBuildStart(stack, state?.resumedAt));
+  const buildStarts = stacks.flatMap((stack) => planBuildStart(stack, state?.resumedAt));
   if (buildStarts.length > 0) return { do: 'change', changes: buildStarts };
-  const verdicts = observation.map((stack) => ({ place: formatProject(stack), ...evaluateNewestPlan(stack) }));
+  const verdicts = stacks.map((stack) => ({ projectText: formatProject(stack), ...evaluateNewestPlan(stack) }));
   const runningPlans = verdicts.filter(({ verdict }) => verdict === 'running');
   if (runningPlans.length > 0) {
     return {
       do: 'wait',
-      why: `planning: ${runningPlans.map(({ place }) => place).join(', ')}`,
+      why: `planning: ${runningPlans.map(({ projectText }) => projectText).join(', ')}`,
       every_s: POLL_INTERVAL_S,
     };
   }
-  const differingOrFailedPlans = verdicts.filter(({ verdict }) => verdict !== 'no-changes');
-  if (differingOrFailedPlans.length === 0) {
-    return { do: 'done', outcome: 'done', detail: `no changes: ${verdicts.map(({ place }) => place).join(', ')}` };
+  const blockingPlans = verdicts.filter(({ verdict }) => verdict !== 'no-changes');
+  if (blockingPlans.length === 0) {
+    return {
+      do: 'done',
+      outcome: 'done',
+      detail: `no changes: ${verdicts.map(({ projectText }) => projectText).join(', ')}`,
+    };
   }
-  const differences = differingOrFailedPlans.map(({ place, summary }) => `${place}: ${summary}`).join('; ');
+  const differences = blockingPlans.map(({ projectText, summary }) => `${projectText}: ${summary}`).join('; ');
   return {
     do: 'pause',
     why: `the infrastructure code does not say what is there. ${differences}.${variablesHint} Retry plans again`,
@@ -121,9 +125,9 @@ export function decideCodeRestore(
 
 const formatProject = ({ project, region }: BuildProject): string => `${project} in ${region}`;
 
-function evaluateNewestPlan({ builds, log }: CodePlanObservation): ReturnType<typeof evaluateCodePlanBuild> {
+function evaluateNewestPlan({ builds, logTail }: CodePlanObservation): ReturnType<typeof evaluateCodePlanBuild> {
   const newestBuild = builds.known ? builds.value[0] : undefined;
-  return newestBuild === undefined ? { verdict: 'running', summary: '' } : evaluateCodePlanBuild(newestBuild, log);
+  return newestBuild === undefined ? { verdict: 'running', summary: '' } : evaluateCodePlanBuild(newestBuild, logTail);
 }
 
 /** A stack that has no plan yet, or whose last one did not pass before people said Retry. */

@@ -13,7 +13,7 @@ import {
   getFenceScope,
   getFenceTimeLimit_s,
   handleFenceRefusal,
-  mustSeeWorkersStopped,
+  needsWorkerStopConfirmed,
 } from '../fence/step.ts';
 import { scaleOut } from './step.ts';
 
@@ -73,7 +73,7 @@ function needsLateFence(services: ScaleOutObservation['services'], { app, operat
 /** Waits as the step `fence` does: until the workers have stopped if users are served, and otherwise within its bounds. */
 function shouldHoldWorkers({ changes, fence }: FenceDecision, { operation, state, now_ms }: StepContext): boolean {
   if (isFenceConfirmed(fence)) return false;
-  if (mustSeeWorkersStopped(operation)) return true;
+  if (needsWorkerStopConfirmed(operation)) return true;
   const firstStopAt = state?.acts.find(({ change }) => change?.region === operation.plan.from)?.at;
   if (firstStopAt === undefined) return changes.length > 0;
   const limit_s = changes.length > 0 ? getBestEffortFenceLimit_s(operation) : getFenceTimeLimit_s(operation);

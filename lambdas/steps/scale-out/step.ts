@@ -12,7 +12,7 @@ import { observeStandbyServices, setStandbyCapacity } from '../prewarm/step.ts';
 const HEALTH_TIMEOUT_S = 90;
 
 /** So long the count is set again where old scaling bounds may hold it down. Some tasks serve users better than a lost region. */
-const RETRY_CAPPED_COUNT_S = 120;
+const CAPPED_RETRY_WINDOW_S = 120;
 
 /** So long a forced move waits for a count that followed the load. Then the count of muster.yaml is enough. */
 const LOAD_BASED_COUNT_WAIT_S = 120;
@@ -23,17 +23,17 @@ const LOAD_BASED_COUNT_WAIT_S = 120;
  */
 export const scaleOut = {
   definition,
-  limit_s: () => 15 * 60,
+  getTimeLimit_s: () => 15 * 60,
   delaysUsers: () => true,
   atLimit: 'pause',
   observe: observeStandbyServices,
-  decide: (observation, context): Decision<CapacityAction, ScaleOutData> => {
+  decide: (observations, context): Decision<CapacityAction, ScaleOutData> => {
     const { app, operation } = context;
     const changes = [];
     const waitReasons: string[] = [];
     const missingServices: string[] = [];
     const startingNotes: string[] = [];
-    let waitsForFence = false;
+    let isAwaitingFence = false;
     const runningNotes: string[] = [];
     const boundsProblems: string[] = [];
     for (const [index, service] of app.services.entries()) {
@@ -42,33 +42,33 @@ export const scaleOut = {
       // Two regions must not do the same work. So these workers start only after home's had their time to stop.
       if (isWorkerService(service) && operation.steps.get('fence')?.status !== 'done') {
         waitReasons.push(`${service.name}: workers wait until ${operation.plan.from} is fenced`);
-        waitsForFence = true;
+        isAwaitingFence = true;
         continue;
       }
-      const serviceObservation = observation[index];
-      if (isNotFound(serviceObservation)) missingServices.push(service.name);
-      if (serviceObservation === undefined || !serviceObservation.known) {
-        waitReasons.push(`${service.name} cannot be seen (${serviceObservation?.why ?? 'not asked'})`);
+      const observation = observations[index];
+      if (isNotFound(observation)) missingServices.push(service.name);
+      if (observation === undefined || !observation.known) {
+        waitReasons.push(`${service.name} cannot be seen (${observation?.why ?? 'not asked'})`);
         continue;
       }
-      const capacityGap = findCapacityGap(service, serviceObservation.value, requiredCapacity, context.state);
-      const isCappedByBounds = capacityGap.mayBeCappedByBounds === true && context.elapsed_s >= RETRY_CAPPED_COUNT_S;
+      const capacityGap = findCapacityGap(service, observation.value, requiredCapacity, context.state);
+      const isCappedByBounds = capacityGap.canBeCappedByBounds === true && context.elapsed_s >= CAPPED_RETRY_WINDOW_S;
       if (capacityGap.change !== undefined && !isCappedByBounds) changes.push(capacityGap.change);
       if (capacityGap.boundsProblem !== undefined) boundsProblems.push(capacityGap.boundsProblem);
-      const progress = formatScalingProgress(serviceObservation.value, requiredCapacity.desired);
-      const { health: healthReadProblem } = serviceObservation.value.unreadParts ?? {};
+      const progressText = formatScalingProgress(observation.value, requiredCapacity.desired);
+      const { health: healthReadProblem } = observation.value.unreadParts ?? {};
       const awaitedCount =
         context.elapsed_s < LOAD_BASED_COUNT_WAIT_S
           ? requiredCapacity.desired
           : getTaskCountToWaitFor(service, operation);
-      if (isCappedByBounds && !isServiceUp(serviceObservation.value, requiredCapacity.desired))
-        startingNotes.push(progress);
-      else if (!isServiceUp(serviceObservation.value, getMinHealthyCount(awaitedCount, app.enough_percent)))
-        waitReasons.push(progress);
+      if (isCappedByBounds && !isServiceUp(observation.value, requiredCapacity.desired))
+        startingNotes.push(progressText);
+      else if (!isServiceUp(observation.value, getMinHealthyCount(awaitedCount, app.enough_percent)))
+        waitReasons.push(progressText);
       else if (healthReadProblem !== undefined && context.elapsed_s < HEALTH_TIMEOUT_S)
-        waitReasons.push(`${progress}, health unknown (${healthReadProblem})`);
-      else if (!isServiceUp(serviceObservation.value, requiredCapacity.desired)) startingNotes.push(progress);
-      runningNotes.push(`${service.name} ${serviceObservation.value.running} running`);
+        waitReasons.push(`${progressText}, health unknown (${healthReadProblem})`);
+      else if (!isServiceUp(observation.value, requiredCapacity.desired)) startingNotes.push(progressText);
+      runningNotes.push(`${service.name} ${observation.value.running} running`);
     }
     if (changes.length > 0) return { do: 'change', changes };
     // The service existed when the plan was made, and waiting does not bring it back.
@@ -77,18 +77,18 @@ export const scaleOut = {
       return { do: 'pause', why: `${missingText}. Create it, then press Retry. Skip moves users without it` };
     }
     if (waitReasons.length > 0)
-      return { do: 'wait', why: waitReasons.join('; '), ...(waitsForFence ? { waitsForStep: true } : {}) };
+      return { do: 'wait', why: waitReasons.join('; '), ...(isAwaitingFence ? { waitsForStep: true } : {}) };
     const hasActed = (context.state?.acts.length ?? 0) > 0 || wasPrewarmed(context);
-    const startingNote = startingNotes.length === 0 ? '' : `; the rest is starting: ${startingNotes.join('; ')}`;
+    const startingText = startingNotes.length === 0 ? '' : `; the rest is starting: ${startingNotes.join('; ')}`;
     return {
       do: 'done',
       outcome: hasActed ? 'done' : 'adopted',
-      detail: `${runningNotes.join(', ')}${startingNote}${formatUnsetBounds(boundsProblems)}`,
+      detail: `${runningNotes.join(', ')}${startingText}${formatUnsetBounds(boundsProblems)}`,
       ...(boundsProblems.length === 0 ? {} : { data: { bounds: boundsProblems } }),
     };
   },
   perform: setStandbyCapacity,
-  callsPerPoll: (app) => app.services.length,
+  countCallsPerPoll: (app) => app.services.length,
 } satisfies Step<readonly Observed<ServiceObserved>[], CapacityAction, ScaleOutData>;
 
 const wasPrewarmed = (context: { operation: { steps: ReadonlyMap<string, { acts: readonly unknown[] }> } }): boolean =>

@@ -1,9 +1,9 @@
 import { formatScalingProgress, isServiceUp, planCapacityRaise } from '../../../core/aws/capacity.ts';
 import type { ServiceObserved } from '../../../core/aws/topology.ts';
 import {
-  failedCheck,
+  createFailedCheck,
+  createPassedCheck,
   formatStepChecks,
-  passedCheck,
   type StepCheck,
   type StepCheckData,
 } from '../../../core/base/check-results.ts';
@@ -21,7 +21,7 @@ const START_TIMEOUT_S = 10 * 60;
 /** Starts a share of what a promote would start, and measures how long that takes. `clean-up` removes it. */
 export const scaleTest: Step<readonly Observed<ServiceObserved>[], CapacityAction, StepCheckData> = {
   definition,
-  limit_s: () => START_TIMEOUT_S + 60,
+  getTimeLimit_s: () => START_TIMEOUT_S + 60,
   atLimit: 'go-on',
   observe: observeStandbyServices,
   decide: decideScaleTest,
@@ -35,34 +35,38 @@ export function computeCapacityShare({ active }: Pick<ServiceConfig, 'active'>, 
 }
 
 export function decideScaleTest(
-  observation: readonly Observed<ServiceObserved>[],
+  observations: readonly Observed<ServiceObserved>[],
   { app, elapsed_s, state }: Pick<StepContext, 'app' | 'elapsed_s' | 'state'>,
 ): Decision<CapacityAction, StepCheckData> {
   const testedServices = app.services.flatMap((service, index) => {
-    const serviceObservation = observation[index];
-    return isWorkerService(service) || serviceObservation === undefined
+    const observation = observations[index];
+    return isWorkerService(service) || observation === undefined
       ? []
-      : [{ service, one: serviceObservation, share: computeCapacityShare(service, app.drill?.scaleOut_percent ?? 0) }];
+      : [{ service, observed: observation, share: computeCapacityShare(service, app.drill?.scaleOut_percent ?? 0) }];
   });
-  const unobservedReasons = testedServices.flatMap(({ one }) => (one.known ? [] : [one.why]));
+  const unobservedReasons = testedServices.flatMap(({ observed }) => (observed.known ? [] : [observed.why]));
   if (unobservedReasons.length > 0)
     return { do: 'wait', why: `services cannot be seen (${unobservedReasons.join('; ')})`, isUnobserved: true };
-  const changes = testedServices.flatMap(({ service, one, share }) => {
-    const raisedCapacity = one.known ? planCapacityRaise(one.value, share) : undefined;
-    return one.known && raisedCapacity !== undefined ? [createCapacityChange(service, one.value, raisedCapacity)] : [];
+  const changes = testedServices.flatMap(({ service, observed, share }) => {
+    const raisedCapacity = observed.known ? planCapacityRaise(observed.value, share) : undefined;
+    return observed.known && raisedCapacity !== undefined
+      ? [createCapacityChange(service, observed.value, raisedCapacity)]
+      : [];
   });
   if (changes.length > 0 && (state?.acts ?? []).length === 0) return { do: 'change', changes };
   const startingServices = testedServices.filter(
-    ({ one, share }) => one.known && !isServiceUp(one.value, share.desired),
+    ({ observed, share }) => observed.known && !isServiceUp(observed.value, share.desired),
   );
   if (startingServices.length > 0 && elapsed_s < START_TIMEOUT_S) return { do: 'wait', why: 'the share is starting' };
   const duration = { value: Math.round(elapsed_s), unit: 's' } as const;
-  const checks = testedServices.flatMap(({ service, one, share }): StepCheck[] => {
-    if (!one.known) return [];
+  const checks = testedServices.flatMap(({ service, observed, share }): StepCheck[] => {
+    if (!observed.known) return [];
     const name = `start of ${service.name}`;
-    const says = `${formatScalingProgress(one.value, share.desired)} after ${duration.value} s`;
+    const says = `${formatScalingProgress(observed.value, share.desired)} after ${duration.value} s`;
     return [
-      isServiceUp(one.value, share.desired) ? passedCheck(name, says, duration) : failedCheck(name, says, duration),
+      isServiceUp(observed.value, share.desired)
+        ? createPassedCheck(name, says, duration)
+        : createFailedCheck(name, says, duration),
     ];
   });
   return { do: 'done', outcome: 'done', detail: formatStepChecks(checks), data: { checks } };

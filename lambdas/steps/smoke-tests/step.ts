@@ -1,16 +1,16 @@
 import {
-  failedCheck,
+  createFailedCheck,
+  createPassedCheck,
+  createUnmeasuredCheck,
   formatStepChecks,
-  passedCheck,
   type StepCheck,
   type StepCheckData,
-  unmeasuredCheck,
 } from '../../../core/base/check-results.ts';
 import type { SmokeTestConfig } from '../../../core/base/config/drill.ts';
 import type { Observed } from '../../../core/base/observed.ts';
 import { formatMilliseconds } from '../../../core/base/units.ts';
 import { smokeTests as definition } from '../../../core/steps/smoke-tests/definition.ts';
-import { invokeTeamFunction } from '../../aws/user-function.ts';
+import { invokeTeamFunction } from '../../aws/team-function.ts';
 import { getClientOptions } from '../../base/client-options.ts';
 import { tryCall } from '../../base/errors.ts';
 import type { Step, StepContext } from '../../engine/runner/step.ts';
@@ -28,13 +28,13 @@ export interface SmokeTestResponse {
 /** Runs each smoke test once. A test that passes only the second time has found a fault. */
 export const smokeTests: Step<readonly StepCheck[], never, StepCheckData> = {
   definition,
-  limit_s: () => 3 * 60,
+  getTimeLimit_s: () => 3 * 60,
   atLimit: 'go-on',
   observe: async (context) => {
     const tests = context.app.drill?.smokeTests ?? [];
     if (tests.length === 0) {
       return [
-        unmeasuredCheck(
+        createUnmeasuredCheck(
           'smoke tests',
           'none is configured: write drill.smokeTests of the application into muster.yaml',
         ),
@@ -59,15 +59,19 @@ async function runSmokeTest(
 ): Promise<StepCheck> {
   const name = `smoke test ${test.name}`;
   if (test.kind === 'lambda') {
-    const clientOptions = getClientOptions(app, { timeout_ms: test.within_ms + 1_000, attempts: 1, bestEffort: false });
-    const answer = await tryCall(
+    const clientOptions = getClientOptions(app, {
+      timeout_ms: test.within_ms + 1_000,
+      attempts: 1,
+      isBestEffort: false,
+    });
+    const result = await tryCall(
       invokeTeamFunction(app.standby, clientOptions, test.function, { drill: operation.id }),
     );
-    return answer.ok ? evaluateSmokeTest(test, answer.value) : failedCheck(name, answer.failure.text);
+    return result.ok ? evaluateSmokeTest(test, result.value) : createFailedCheck(name, result.failure.text);
   }
-  if (!address.known) return unmeasuredCheck(name, address.why);
-  const answer = await tryCall(sendToStandby(app, test.url, address.value, test.within_ms + 1_000));
-  return answer.ok ? evaluateSmokeTest(test, answer.value) : failedCheck(name, answer.failure.text);
+  if (!address.known) return createUnmeasuredCheck(name, address.why);
+  const result = await tryCall(sendToStandby(app, test.url, address.value, test.within_ms + 1_000));
+  return result.ok ? evaluateSmokeTest(test, result.value) : createFailedCheck(name, result.failure.text);
 }
 
 export function evaluateSmokeTest(
@@ -85,6 +89,6 @@ export function evaluateSmokeTest(
       : [`${formatMilliseconds(took_ms)}, more than ${formatMilliseconds(test.within_ms)}`]),
   ];
   return problems.length === 0
-    ? passedCheck(name, formatMilliseconds(took_ms), duration)
-    : failedCheck(name, problems.join('; '), duration);
+    ? createPassedCheck(name, formatMilliseconds(took_ms), duration)
+    : createFailedCheck(name, problems.join('; '), duration);
 }

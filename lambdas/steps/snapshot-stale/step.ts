@@ -2,7 +2,7 @@ import { findStaleSnapshotProblem, getStaleSnapshotName, type SnapshotObserved }
 import { getRebuild } from '../../../core/data/rebuild.ts';
 import { withDeletedParts } from '../../../core/data/shape.ts';
 import { snapshotStale as definition, type StaleSnapshotData } from '../../../core/steps/snapshot-stale/definition.ts';
-import { digest } from '../../base/digest.ts';
+import { hashText } from '../../base/digest.ts';
 import { toFailureCause } from '../../base/errors.ts';
 import type { ClusterDetails } from '../../data/database-client.ts';
 import type { Decision, Step, StepContext } from '../../engine/runner/step.ts';
@@ -18,10 +18,10 @@ const TIME_LIMIT_S = 8 * 3600;
 const POLL_INTERVAL_S = 30;
 
 export interface StaleClusterObservation {
-  readonly home: ClusterDetails | undefined;
+  readonly homeCluster: ClusterDetails | undefined;
   /** Under the name that this try gives it, whosever it is. */
   readonly snapshot: SnapshotObserved | undefined;
-  readonly keyState: string | undefined;
+  readonly kmsKeyState: string | undefined;
   /** Why AWS cannot delete the whole cluster, or Muster cannot create it again. */
   readonly rebuildBlocker?: string | undefined;
   readonly staleHomeHistory: StaleHomeHistory;
@@ -30,24 +30,24 @@ export interface StaleClusterObservation {
 /** Keeps the data that only home's old cluster has. Done only when the snapshot can be restored. */
 export const snapshotStale: Step<StaleClusterObservation, string, StaleSnapshotData> = {
   definition,
-  limit_s: () => TIME_LIMIT_S,
+  getTimeLimit_s: () => TIME_LIMIT_S,
   atLimit: 'pause',
   // Users are served meanwhile, so slow polling is enough.
   pollInterval_s: 15,
   observe: async (context) => {
     const { ledger, operation } = context;
     const client = requireRebuildClient(context);
-    const [home, snapshot, staleHomeHistory, writer] = await Promise.all([
+    const [homeCluster, snapshot, staleHomeHistory, writer] = await Promise.all([
       client.observeHome(),
       client.observeSnapshot(getSnapshotName(context)),
       loadStaleHomeHistory(ledger, operation),
       client.observeWriter(),
     ]);
-    const [keyState, rebuildBlocker] = await Promise.all([
+    const [kmsKeyState, rebuildBlocker] = await Promise.all([
       client.observeKeyState(snapshot),
-      home && findRebuildBlocker(context, home, writer.engineVersion),
+      homeCluster && findRebuildBlocker(context, homeCluster, writer.engineVersion),
     ]);
-    return { home, snapshot, keyState, rebuildBlocker, staleHomeHistory };
+    return { homeCluster, snapshot, kmsKeyState, rebuildBlocker, staleHomeHistory };
   },
   decide: decideSnapshot,
   perform: (name, context) => requireRebuildClient(context).takeSnapshot(name, context.operation.id),
@@ -62,27 +62,28 @@ const getSnapshotName = (context: Pick<StepContext, 'configuredApp' | 'operation
   getStaleSnapshotName(
     requireRebuildClient(context).homeDatabaseName,
     context.operation.id,
-    context.state?.retries ?? 0,
-    digest,
+    context.state?.retryCount ?? 0,
+    hashText,
   );
 
 function decideSnapshot(
   {
-    home,
+    homeCluster,
     snapshot,
-    keyState,
+    kmsKeyState,
     rebuildBlocker,
-    staleHomeHistory: { copiedUntil, keptSnapshot, shapeBeforeDeletion },
+    staleHomeHistory: { copiedUntil, earlierSnapshot, shapeBeforeDeletion },
   }: StaleClusterObservation,
   context: Pick<StepContext, 'configuredApp' | 'operation' | 'state' | 'elapsed_s'>,
 ): Decision<string, StaleSnapshotData> {
   const { operation } = context;
   const { to } = operation.plan;
   const staleDatabase = getRebuild(operation.plan)?.stale;
-  if (staleDatabase == null) return adoptEarlierSnapshot(keptSnapshot);
+  if (staleDatabase == null) return adoptEarlierSnapshot(earlierSnapshot);
   const nextSteps = `Abort, and type /dr failback ${operation.application} for a plan that fits`;
-  if (home === undefined) return { do: 'pause', why: `${staleDatabase.arn} is not there any more. ${nextSteps}` };
-  if (home.id !== staleDatabase.id)
+  if (homeCluster === undefined)
+    return { do: 'pause', why: `${staleDatabase.arn} is not there any more. ${nextSteps}` };
+  if (homeCluster.id !== staleDatabase.id)
     return { do: 'pause', why: `${staleDatabase.arn} was created again, so it is another database. ${nextSteps}` };
   const snapshotName = getSnapshotName(context);
   if (rebuildBlocker !== undefined) {
@@ -92,32 +93,33 @@ function decideSnapshot(
     };
   }
   if (snapshot === undefined) {
-    if (home.status !== 'available')
-      return { do: 'wait', why: `${staleDatabase.arn} is ${home.status}: no snapshot is taken` };
+    if (homeCluster.status !== 'available')
+      return { do: 'wait', why: `${staleDatabase.arn} is ${homeCluster.status}: no snapshot is taken` };
     const act = { kind: 'take-snapshot', snapshot: snapshotName, cluster: staleDatabase.arn } as const;
     return { do: 'change', changes: [{ action: snapshotName, act }] };
   }
-  const problem = findStaleSnapshotProblem(snapshot, home, operation);
+  const problem = findStaleSnapshotProblem(snapshot, homeCluster, operation);
   if (problem !== undefined)
     return { do: 'pause', why: `${problem}. Nothing was deleted. Retry takes one of another name` };
   if (snapshot.status !== 'available') {
     return { do: 'wait', why: `${snapshotName} is ${snapshot.status}`, every_s: POLL_INTERVAL_S };
   }
-  if (snapshot.encrypted === true && keyState !== 'Enabled') {
-    const why = `the key ${snapshot.key} of the snapshot ${snapshotName} is ${keyState ?? 'unknown'}`;
+  if (snapshot.encrypted === true && kmsKeyState !== 'Enabled') {
+    const why = `the key ${snapshot.kmsKey} of the snapshot ${snapshotName} is ${kmsKeyState ?? 'unknown'}`;
     return {
       do: 'pause',
       why: `${why}: it could not be restored. Enable the key, then press Retry for another snapshot`,
     };
   }
-  const shape = shapeBeforeDeletion === undefined ? home.shape : withDeletedParts(home.shape, shapeBeforeDeletion);
+  const shape =
+    shapeBeforeDeletion === undefined ? homeCluster.shape : withDeletedParts(homeCluster.shape, shapeBeforeDeletion);
   return {
     do: 'done',
     outcome: 'done',
     detail: `${snapshotName} is kept in ${to}`,
     data: {
       snapshot: snapshotName,
-      at: snapshot.at ?? null,
+      at: snapshot.createdAt ?? null,
       since: copiedUntil,
       shape,
     },
@@ -125,13 +127,13 @@ function decideSnapshot(
 }
 
 /** The old cluster no longer exists. An earlier failback may have kept its data. */
-function adoptEarlierSnapshot(keptSnapshot: StaleSnapshotData | undefined): Decision<string, StaleSnapshotData> {
-  if (keptSnapshot !== undefined) {
+function adoptEarlierSnapshot(earlierSnapshot: StaleSnapshotData | undefined): Decision<string, StaleSnapshotData> {
+  if (earlierSnapshot !== undefined) {
     return {
       do: 'done',
       outcome: 'adopted',
-      detail: `${keptSnapshot.snapshot} was kept by an earlier failback`,
-      data: keptSnapshot,
+      detail: `${earlierSnapshot.snapshot} was kept by an earlier failback`,
+      data: earlierSnapshot,
     };
   }
   const data = { snapshot: null, at: null, since: null, shape: null };

@@ -30,7 +30,7 @@ const MAX_WAIT_S = 15 * 60;
 export const stopWrites: Step<StopWritesObservation, FenceAction> = {
   definition,
   // It also waits for the database, whose own step asks people. `decide` has the limit for the rest.
-  limit_s: () => 6 * 3600,
+  getTimeLimit_s: () => 6 * 3600,
   delaysUsers: () => true,
   atLimit: 'pause',
   pollInterval_s: 2,
@@ -43,7 +43,7 @@ export const stopWrites: Step<StopWritesObservation, FenceAction> = {
     ]);
     return { oldRegionFence, tables };
   },
-  eventsToRecord: ({ oldRegionFence }, context) => {
+  listEventsToRecord: ({ oldRegionFence }, context) => {
     const isStopped = decideFence(oldRegionFence, getStopScope(context)).fence === 'fenced';
     if (isStopped === (getWritesStoppedAt_ms(context) !== undefined)) return [];
     const at = new Date(context.now_ms).toISOString();
@@ -56,11 +56,11 @@ export const stopWrites: Step<StopWritesObservation, FenceAction> = {
     applyFenceAction(action, getStopScope(context), context.config, CALL_TIMEOUT_MS, context.now_ms),
   handleRefusal: (_, failure) => handleFenceRefusal(failure),
   // Until then `promote-database` asks.
-  needsOldRegion: isWriterMoveOver,
+  needsOldRegion: isWriterMoveDone,
   replan: observeAndReplan,
 };
 
-function isWriterMoveOver({ plan, steps }: Operation): boolean {
+function isWriterMoveDone({ plan, steps }: Operation): boolean {
   return getMoveRules(plan).decidingStep !== 'promote-database' || steps.get('promote-database')?.status === 'done';
 }
 
@@ -87,7 +87,7 @@ export function decideStopWrites(
     getWaited_s(context) > MAX_WAIT_S
       ? { do: 'pause', why: `not finished after ${formatDuration(MAX_WAIT_S)}: ${why}` }
       : { do: 'wait', why };
-  if (!isWriterMoveOver(operation)) {
+  if (!isWriterMoveDone(operation)) {
     return { do: 'wait', why: 'the writer has not moved yet', waitsForStep: true };
   }
   const ownStepBlocker = findOwnCapacityBlocker(operation);
@@ -117,12 +117,12 @@ function getWaited_s({
   now_ms,
 }: Pick<StepContext, 'operation' | 'state' | 'now_ms'>): number {
   if (state === undefined) return 0;
-  const waitStartCandidates = [
+  const startTimes = [
     steps.get('promote-database')?.endedAt,
     steps.get('own-capacity')?.endedAt,
     state.startedAt,
     state.resumedAt,
     state.acts[0]?.at,
   ];
-  return Math.min(...waitStartCandidates.flatMap((at) => (at === undefined ? [] : [(now_ms - Date.parse(at)) / 1000])));
+  return Math.min(...startTimes.flatMap((at) => (at === undefined ? [] : [(now_ms - Date.parse(at)) / 1000])));
 }

@@ -5,11 +5,11 @@ import { createListenerClient, type ListenerObserved } from '../../aws/listener.
 import { getClientOptions } from '../../base/client-options.ts';
 import { STANDARD_RETRY } from '../../base/clients.ts';
 import type { Decision, Step, StepContext } from '../../engine/runner/step.ts';
-import { type ActiveTargetGroup, observeActiveTargetGroup } from '../../plan/active-group.ts';
+import { type ActiveTargetGroup, observeActiveTargetGroup } from '../../plan/active-target-group.ts';
 
 export interface ListenerAction {
-  readonly arn: string;
-  readonly group: ActiveTargetGroup;
+  readonly listenerArn: string;
+  readonly targetGroup: ActiveTargetGroup;
 }
 
 export interface ListenerSwitchObservation {
@@ -20,7 +20,7 @@ export interface ListenerSwitchObservation {
 /** Points the standby's listener to the application, and no longer to its target while it stood by. */
 export const switchListener: Step<ListenerSwitchObservation | undefined, ListenerAction> = {
   definition,
-  limit_s: () => 5 * 60,
+  getTimeLimit_s: () => 5 * 60,
   delaysUsers: () => true,
   atLimit: 'pause',
   observe: async ({ app, operation }) => {
@@ -34,11 +34,11 @@ export const switchListener: Step<ListenerSwitchObservation | undefined, Listene
     return { listener, activeGroup };
   },
   decide: (observation, context) => decideListenerSwitch(observation, context.app.listener, context),
-  perform: async ({ arn, group }, { app, operation }) =>
+  perform: async ({ listenerArn, targetGroup }, { app, operation }) =>
     createListenerClient(operation.plan.to, getClientOptions(app, STANDARD_RETRY)).forward(
-      arn,
-      group.arn,
-      group.alternates,
+      listenerArn,
+      targetGroup.arn,
+      targetGroup.alternates,
     ),
 };
 
@@ -68,7 +68,7 @@ export function decideListenerSwitch(
     do: 'change',
     changes: [
       {
-        action: { arn, group: activeGroup },
+        action: { listenerArn: arn, targetGroup: activeGroup },
         act: { kind: 'forward-listener', listener: arn, targetGroup: activeGroup.arn },
         change: {
           resource: { kind: 'listener', name: arn },

@@ -20,7 +20,7 @@ export const getUserMove = (context: StepContext): UserMove => ({
   operationId: context.operation.id,
   configuredApp: context.configuredApp,
   isReturningHome: isReturningHome(context),
-  readEarlierRecordChanges: () => loadRecordMovesSinceHome(context),
+  readEarlierRecordChanges: () => loadEarlierRecordChanges(context),
 });
 
 export const toStepChange = (change: SwitchChange): StepChange<SwitchChange> => ({
@@ -82,21 +82,21 @@ export function isTrafficSharedAgain(context: StepContext): boolean {
  * What Muster wrote over each record set since the application was last at home. Where muster.yaml has named another
  * load balancer since, the old sets lead to that one.
  */
-async function loadRecordMovesSinceHome({
+async function loadEarlierRecordChanges({
   configuredApp,
   ledger,
   operation,
 }: StepContext): Promise<readonly RecordSetChange[]> {
   const { to } = operation.plan;
   const isSuccessfulReturn = (candidate: Operation): boolean => isSuccessfulMove(candidate) && candidate.plan.to === to;
-  const { recent } = await loadOperationsBackTo(ledger, operation.application, isSuccessfulReturn);
-  const returnIndex = recent.findIndex(isSuccessfulReturn);
-  const movesAway = (returnIndex < 0 ? recent : recent.slice(0, returnIndex)).filter(
+  const { operations } = await loadOperationsBackTo(ledger, operation.application, isSuccessfulReturn);
+  const returnIndex = operations.findIndex(isSuccessfulReturn);
+  const movesAway = (returnIndex < 0 ? operations : operations.slice(0, returnIndex)).filter(
     (candidate) => candidate.plan.from === to,
   );
-  const listRetargetedMoves = (candidate: Operation): readonly RecordSetChange[] =>
+  const listRebasedChanges = (candidate: Operation): readonly RecordSetChange[] =>
     listRecordSetChanges(candidate).map((move) =>
       rebaseMoveOnCurrentHome(move, getApprovedAppOr(configuredApp, candidate).traffic.home, configuredApp.traffic),
     );
-  return listNewestRecordMoves(movesAway.map(listRetargetedMoves));
+  return listNewestRecordMoves(movesAway.map(listRebasedChanges));
 }

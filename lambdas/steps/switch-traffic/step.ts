@@ -35,7 +35,7 @@ export interface SwitchObservation extends SwitchState {
  */
 export const switchTraffic: Step<SwitchObservation, SwitchChange, TrafficData> = {
   definition,
-  limit_s: (_, operation) => 15 * 60 + getRoute53Wait_s(operation),
+  getTimeLimit_s: (_, operation) => 15 * 60 + getRoute53Wait_s(operation),
   delaysUsers: () => true,
   atLimit: 'pause',
   observe: async (context, previousObservation) => {
@@ -47,12 +47,12 @@ export const switchTraffic: Step<SwitchObservation, SwitchChange, TrafficData> =
       wasSetAtLastPoll: previousObservation?.observation.isSet === true,
       wereUsersRoutedEarly: (operation.steps.get('early-traffic')?.acts.length ?? 0) > 0,
       recordChangeAcceptedAgo_s: acceptedAt === undefined ? undefined : (now_ms - Date.parse(acceptedAt)) / 1000,
-      secondsSinceChangeFrom: (previousValue) => {
+      getTimeSinceChangeFrom_s: (previousValue) => {
         const at = state?.acts.findLast(({ change }) => change?.before === previousValue)?.at;
         return at === undefined ? undefined : (now_ms - Date.parse(at)) / 1000;
       },
-      haveUsersArrived: () => pendingRouting.then((answer) => answer.known && answer.value.answer === 'standby'),
-      recordRoute53Acceptance: (change) => recordRoute53Acceptance(context, change),
+      haveUsersArrived: () => pendingRouting.then((routing) => routing.known && routing.value.answer === 'standby'),
+      recordRoute53Acceptance: (changeId) => recordRoute53Acceptance(context, changeId),
     };
     const [routing, switchState] = await Promise.all([
       pendingRouting,
@@ -86,7 +86,7 @@ export const switchTraffic: Step<SwitchObservation, SwitchChange, TrafficData> =
       const hint = isRegionUnknown ? '. API Gateway’s addresses do not tell the region: set verify.regionHeader' : '';
       return { do: 'wait', why: `${formatCurrentRouting(answer, context)} (${addresses.join(', ')})${hint}` };
     }
-    if (observation.routing.value.isIncomplete && mayResolversHaveOldAnswer(context))
+    if (observation.routing.value.isIncomplete && canResolversBeStale(context))
       return { do: 'wait', why: 'a resolver is silent, and its users may still have the old answer' };
     const hasActed = (context.state?.acts.length ?? 0) > 0;
     return {
@@ -130,7 +130,7 @@ function formatCurrentRouting(
 const areUsersFullyRouted = ({ routing }: SwitchObservation): boolean =>
   routing.known && routing.value.answer === 'standby' && !routing.value.isIncomplete;
 
-function mayResolversHaveOldAnswer({ app, operation, now_ms }: StepContext): boolean {
+function canResolversBeStale({ app, operation, now_ms }: StepContext): boolean {
   const acceptedAt = findRecordChangeAcceptedAt(operation);
   return acceptedAt !== undefined && secondsSince(acceptedAt, now_ms) <= app.traffic.ttl_s + DNS_PROPAGATION_S;
 }

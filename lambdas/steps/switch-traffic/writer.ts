@@ -3,7 +3,7 @@ import { secondsSince } from '../../../core/engine/waiting.ts';
 import { WRITER_BACK_CERTAIN_AFTER_S } from '../../../core/engine/writer-back.ts';
 import { canOldDatabaseFollow } from '../../../core/steps/verify/endpoint.ts';
 import { getClientOptions } from '../../base/client-options.ts';
-import { bestEffortRetry } from '../../base/clients.ts';
+import { createBestEffortRetry } from '../../base/clients.ts';
 import { tryCallWithin } from '../../base/deadline.ts';
 import { getDatabaseClient } from '../../data/kinds.ts';
 import type { StepContext } from '../../engine/runner/step.ts';
@@ -18,7 +18,7 @@ export async function isWriterBackNow({ app, operation, now_ms }: StepContext): 
   const { plan, steps } = operation;
   if (!hasReachedGoal(operation, 'promote-database') || !canOldDatabaseFollow(operation)) return false;
   if (secondsSince(steps.get('promote-database')?.endedAt, now_ms) < WRITER_BACK_CERTAIN_AFTER_S) return false;
-  const clientOptions = getClientOptions(app, bestEffortRetry(RDS_TIMEOUT_MS));
+  const clientOptions = getClientOptions(app, createBestEffortRetry(RDS_TIMEOUT_MS));
   const membership = await tryCallWithin(
     RDS_TIMEOUT_MS,
     'RDS',

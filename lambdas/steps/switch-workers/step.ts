@@ -6,7 +6,7 @@ import { getLatestFenceVerdict } from '../../../core/steps/fence/verdict.ts';
 import { switchWorkers as definition, type WorkersData } from '../../../core/steps/switch-workers/definition.ts';
 import { createWorkerClient, type WorkerObserved } from '../../aws/workers.ts';
 import { getClientOptions } from '../../base/client-options.ts';
-import { bestEffortRetry, STANDARD_RETRY } from '../../base/clients.ts';
+import { createBestEffortRetry, STANDARD_RETRY } from '../../base/clients.ts';
 import { type AwsCallFailure, toObserved, tryCall } from '../../base/errors.ts';
 import type { Decision, Step, StepChange, StepContext } from '../../engine/runner/step.ts';
 import type { CapacityAction } from '../capacity-change.ts';
@@ -28,7 +28,7 @@ export interface WorkerPairObservation {
 export interface WorkerAction {
   readonly worker: string;
   readonly side: Side;
-  readonly enabled: boolean;
+  readonly shouldEnable: boolean;
 }
 
 /** Home is given this long in all, from the step's start. */
@@ -47,7 +47,7 @@ export const switchWorkers: Step<
   WorkersData
 > = {
   definition,
-  limit_s: () => 2 * 60,
+  getTimeLimit_s: () => 2 * 60,
   atLimit: 'go-on',
   observe: async (context) => {
     const [workers, services] = await Promise.all([observeWorkers(context), observeWorkerServices(context)]);
@@ -69,7 +69,7 @@ export const switchWorkers: Step<
     if (action.side === 'standby') {
       await createWorkerClient(to, 'standby', getClientOptions(context.app, STANDARD_RETRY)).setEnabled(
         worker,
-        action.enabled,
+        action.shouldEnable,
         context.now_ms,
       );
       return;
@@ -78,9 +78,9 @@ export const switchWorkers: Step<
     const homeClient = createWorkerClient(
       from,
       'home',
-      getClientOptions(context.app, bestEffortRetry(HOME_TIMEOUT_MS)),
+      getClientOptions(context.app, createBestEffortRetry(HOME_TIMEOUT_MS)),
     );
-    await tryCall(homeClient.setEnabled(worker, action.enabled, context.now_ms));
+    await tryCall(homeClient.setEnabled(worker, action.shouldEnable, context.now_ms));
   },
 };
 
@@ -94,7 +94,7 @@ async function observeWorkers(context: StepContext): Promise<readonly WorkerPair
   const homeClient = createWorkerClient(
     context.operation.plan.from,
     'home',
-    getClientOptions(context.app, bestEffortRetry(homeTimeout_ms)),
+    getClientOptions(context.app, createBestEffortRetry(homeTimeout_ms)),
   );
   return Promise.all(
     context.app.workers.map(async (worker) => {
@@ -121,12 +121,12 @@ function mergeDecisions(
   const decisions = [workersDecision, servicesDecision].flatMap((decision) => decision ?? []);
   const changes = decisions.flatMap((entry) => (entry.do === 'change' ? entry.changes : []));
   if (changes.length > 0) return { do: 'change', changes };
-  const [first, second] = decisions;
-  const leadingDecision = decisions.find((entry) => entry.do !== 'done') ?? first;
+  const [firstDecision, secondDecision] = decisions;
+  const leadingDecision = decisions.find((entry) => entry.do !== 'done') ?? firstDecision;
   if (leadingDecision === undefined) throw new Error('there are no workers to start');
-  if (leadingDecision.do !== 'done' || second?.do !== 'done') return leadingDecision;
-  const outcome = leadingDecision.outcome === 'adopted' ? second.outcome : leadingDecision.outcome;
-  return { ...leadingDecision, outcome, detail: `${leadingDecision.detail}; ${second.detail}` };
+  if (leadingDecision.do !== 'done' || secondDecision?.do !== 'done') return leadingDecision;
+  const outcome = leadingDecision.outcome === 'adopted' ? secondDecision.outcome : leadingDecision.outcome;
+  return { ...leadingDecision, outcome, detail: `${leadingDecision.detail}; ${secondDecision.detail}` };
 }
 
 function toHomeWorkerResult(result: Awaited<ReturnType<typeof tryCall<WorkerObserved>>> | undefined): HomeWorkerResult {
@@ -151,40 +151,40 @@ function isHomeWorthCalling({ state, operation }: Pick<StepContext, 'state' | 'o
   return (
     !plan.forced ||
     (fence !== 'unknown' && fence !== 'unreachable') ||
-    state?.acts.some((recorded) => recorded.change?.region === plan.from) === true
+    state?.acts.some((recordedAct) => recordedAct.change?.region === plan.from) === true
   );
 }
 
 export function decideWorkers(
-  observation: readonly WorkerPairObservation[],
+  pairs: readonly WorkerPairObservation[],
   context: Pick<StepContext, 'operation' | 'state' | 'elapsed_s'>,
 ): Decision<WorkerAction, WorkersData> {
   const { from, to } = context.operation.plan;
-  const homeChanges = observation.flatMap(({ worker, home }) =>
+  const homeChanges = pairs.flatMap(({ worker, home }) =>
     home.kind === 'seen' && canChangeFrom('enabled', home.value)
       ? [createWorkerChange(worker, 'home', from, home.value)]
       : [],
   );
   const wasTried = (change: StepChange<WorkerAction>): boolean =>
-    context.state?.acts.some((recorded) => isSameAct(recorded.act, change.act)) === true;
+    context.state?.acts.some((recordedAct) => isSameAct(recordedAct.act, change.act)) === true;
   const untriedHomeChanges = homeChanges.filter((change) => !wasTried(change));
   const isWithinHomeBudget = context.elapsed_s < HOME_BUDGET_S;
   // Disable home's first, once. So a worker runs in only one region if home answers.
   if (isWithinHomeBudget && untriedHomeChanges.length > 0) return { do: 'change', changes: untriedHomeChanges };
-  const standbyChanges = observation.flatMap(({ worker, standby }) =>
+  const standbyChanges = pairs.flatMap(({ worker, standby }) =>
     standby.known && canChangeFrom('disabled', standby.value)
       ? [createWorkerChange(worker, 'standby', to, standby.value)]
       : [],
   );
   if (standbyChanges.length > 0)
     return { do: 'change', changes: isWithinHomeBudget ? [...standbyChanges, ...homeChanges] : standbyChanges };
-  const waitReasons = observation.flatMap(({ worker, standby }) => {
+  const waitReasons = pairs.flatMap(({ worker, standby }) => {
     if (!standby.known) return [`${worker.name} in ${to} cannot be seen (${standby.why})`];
     const isSettled = standby.value.state === 'enabled' || standby.value.blocker !== undefined;
     return isSettled ? [] : [`${worker.name} in ${to} is ${standby.value.awsState}`];
   });
   if (waitReasons.length > 0) return { do: 'wait', why: waitReasons.join('; ') };
-  return buildDoneDecision(observation, context);
+  return buildDoneDecision(pairs, context);
 }
 
 const canChangeFrom = (state: WorkerObserved['state'], observation: WorkerObserved): boolean =>
@@ -195,37 +195,35 @@ const canChangeFrom = (state: WorkerObserved['state'], observation: WorkerObserv
  * known state of home's workers.
  */
 function buildDoneDecision(
-  observation: readonly WorkerPairObservation[],
+  pairs: readonly WorkerPairObservation[],
   context: Pick<StepContext, 'operation' | 'state'>,
 ): Decision<WorkerAction, WorkersData> {
   const { from, to } = context.operation.plan;
-  const unstoppedHomeWorkers = observation.flatMap(({ worker, home }) => {
+  const unstoppedWorkers = pairs.flatMap(({ worker, home }) => {
     const why = findReasonWorkerMayRun(home, from);
     return why === undefined ? [] : [{ worker: worker.name, why }];
   });
-  const unstartedStandbyWorkers = observation.flatMap(({ worker, standby }) =>
+  const unstartedWorkers = pairs.flatMap(({ worker, standby }) =>
     standby.known && standby.value.state !== 'enabled'
       ? [{ worker: worker.name, why: standby.value.blocker ?? standby.value.awsState }]
       : [],
   );
-  const enabledWorkers = observation.filter(
-    ({ worker }) => !unstartedStandbyWorkers.some((entry) => entry.worker === worker.name),
-  );
+  const enabledWorkers = pairs.filter(({ worker }) => !unstartedWorkers.some((entry) => entry.worker === worker.name));
   const enabledText = `${enabledWorkers.map(({ worker }) => worker.name).join(', ') || 'none'} enabled in ${to}`;
-  const formatWorkers = (list: typeof unstartedStandbyWorkers): string =>
+  const formatWorkers = (list: typeof unstartedWorkers): string =>
     list.map(({ worker, why }) => `${worker} (${why})`).join(', ');
-  if (unstoppedHomeWorkers.length > 0 || unstartedStandbyWorkers.length > 0) {
+  if (unstoppedWorkers.length > 0 || unstartedWorkers.length > 0) {
     const unstartedText =
-      unstartedStandbyWorkers.length === 0 ? '' : `; NOT WORKING in ${to}: ${formatWorkers(unstartedStandbyWorkers)}`;
+      unstartedWorkers.length === 0 ? '' : `; NOT WORKING in ${to}: ${formatWorkers(unstartedWorkers)}`;
     const unstoppedText =
-      unstoppedHomeWorkers.length === 0
+      unstoppedWorkers.length === 0
         ? ''
-        : `; not known to be disabled in ${from}: ${formatWorkers(unstoppedHomeWorkers)}. They may work in both regions once it wakes up`;
+        : `; not known to be disabled in ${from}: ${formatWorkers(unstoppedWorkers)}. They may work in both regions once it wakes up`;
     return {
       do: 'done',
       outcome: 'unconfirmed',
       detail: `${enabledText}${unstartedText}${unstoppedText}`,
-      data: { stranded: unstoppedHomeWorkers, idle: unstartedStandbyWorkers },
+      data: { stranded: unstoppedWorkers, idle: unstartedWorkers },
     };
   }
   const hasActed = (context.state?.acts.length ?? 0) > 0;
@@ -233,7 +231,7 @@ function buildDoneDecision(
     do: 'done',
     outcome: hasActed ? 'done' : 'adopted',
     detail: `${enabledText}, disabled in ${from}`,
-    data: { stranded: unstoppedHomeWorkers, idle: unstartedStandbyWorkers },
+    data: { stranded: unstoppedWorkers, idle: unstartedWorkers },
   };
 }
 
@@ -256,17 +254,17 @@ function createWorkerChange(
   region: string,
   before: WorkerObserved,
 ): StepChange<WorkerAction> {
-  const enabled = side === 'standby';
+  const shouldEnable = side === 'standby';
   const resource = { kind: worker.kind, name: worker.name };
   return {
-    action: { worker: worker.name, side, enabled },
+    action: { worker: worker.name, side, shouldEnable },
     act: {
-      kind: enabled ? 'enable-worker' : 'disable-worker',
+      kind: shouldEnable ? 'enable-worker' : 'disable-worker',
       worker: resource,
       region,
       place: getWorkerId(worker, side),
     },
-    change: { resource, region, before: before.awsState, after: enabled ? 'enabled' : 'disabled' },
+    change: { resource, region, before: before.awsState, after: shouldEnable ? 'enabled' : 'disabled' },
   };
 }
 

@@ -1,15 +1,15 @@
 import type { RecordSetSummary } from '../../../core/aws/record-sets.ts';
 import {
-  failedCheck,
+  createFailedCheck,
+  createPassedCheck,
+  createUnmeasuredCheck,
   formatStepChecks,
-  passedCheck,
   type StepCheckData,
-  unmeasuredCheck,
 } from '../../../core/base/check-results.ts';
 import type { ApplicationConfig } from '../../../core/base/config/schema.ts';
 import { testRecord as definition } from '../../../core/steps/test-record/definition.ts';
 import { createTestRecord, isTestRecord, observeTestRecordSets } from '../../aws/test-record.ts';
-import { locateAddresses } from '../../aws/traffic.ts';
+import { findSideByAddresses } from '../../aws/traffic.ts';
 import { resolveAddresses } from '../../aws/web.ts';
 import type { Decision, Step, StepChange, StepContext } from '../../engine/runner/step.ts';
 
@@ -26,7 +26,7 @@ export interface TestRecordObservation {
   readonly answers: readonly {
     readonly resolver: string;
     readonly addresses: readonly string[] | undefined;
-    readonly leadsHome: boolean;
+    readonly isPointingHome: boolean;
   }[];
 }
 
@@ -36,7 +36,7 @@ export interface TestRecordObservation {
  */
 export const testRecord: Step<TestRecordObservation, string, StepCheckData> = {
   definition,
-  limit_s: () => 3 * 60,
+  getTimeLimit_s: () => 3 * 60,
   atLimit: 'go-on',
   observe: async (context) => {
     const { app } = context;
@@ -44,12 +44,13 @@ export const testRecord: Step<TestRecordObservation, string, StepCheckData> = {
     if (name === undefined) return { sets: [], answers: [] };
     const sets = await observeTestRecordSets(app, name);
     if (!isTestRecordPropagated(sets, context)) return { sets, answers: [] };
-    const answers = app.verify.resolvers.map(async (resolver) => {
+    const pendingAnswers = app.verify.resolvers.map(async (resolver) => {
       const addresses = await resolveAddresses(resolver, name, RESOLVE_TIMEOUT_MS).catch(() => undefined);
-      const leadsHome = addresses !== undefined && (await locateAddresses(addresses, app, [resolver])) === 'home';
-      return { resolver, addresses, leadsHome };
+      const isPointingHome =
+        addresses !== undefined && (await findSideByAddresses(addresses, app, [resolver])) === 'home';
+      return { resolver, addresses, isPointingHome: isPointingHome };
     });
-    return { sets, answers: await Promise.all(answers) };
+    return { sets, answers: await Promise.all(pendingAnswers) };
   },
   decide: decideTestRecord,
   perform: (name, { app }) => createTestRecord(app, name),
@@ -72,24 +73,24 @@ export function decideTestRecord(
   const name = app.drill?.record;
   if (name === undefined) {
     return toDoneDecision(
-      unmeasuredCheck('test record', 'no name for it: write drill.record of the application into muster.yaml'),
+      createUnmeasuredCheck('test record', 'no name for it: write drill.record of the application into muster.yaml'),
     );
   }
   const checkName = `test record ${name}`;
   const foreignSet = sets.find((set) => !isTestRecord(set, app));
   if (foreignSet !== undefined) {
     return toDoneDecision(
-      failedCheck(
+      createFailedCheck(
         checkName,
         `the name is in use (${foreignSet.type} to ${foreignSet.target}): nothing was changed; name another`,
       ),
     );
   }
   if (sets.length === 0) return { do: 'change', changes: [createRecordChange(name, app, operation.plan.to)] };
-  const homeAnswer = answers.find(({ leadsHome }) => leadsHome);
+  const homeAnswer = answers.find(({ isPointingHome }) => isPointingHome);
   if (homeAnswer !== undefined) {
     return toDoneDecision(
-      failedCheck(
+      createFailedCheck(
         checkName,
         `${homeAnswer.resolver} answers with home's addresses (${homeAnswer.addresses?.join(', ')}): check traffic.standby.target, and that traffic.hostedZoneId is the zone that resolvers ask`,
       ),
@@ -104,7 +105,7 @@ export function decideTestRecord(
   const silentNote = silentResolvers.length === 0 ? '' : `; no answer from ${silentResolvers.join(', ')}`;
   const resultText = `${answersWithAddresses.map(({ resolver }) => resolver).join(', ')} lead to ${app.traffic.standby.target}${silentNote}`;
   return toDoneDecision(
-    passedCheck(
+    createPassedCheck(
       checkName,
       recordCreatedAt === undefined ? `${resultText}; an earlier rehearsal had left it` : resultText,
     ),

@@ -5,10 +5,10 @@ import type { StepInput, StepResult } from '../../../core/engine/protocol.ts';
 import { unfence as definition } from '../../../core/steps/unfence/definition.ts';
 import { loadOperationsBackTo } from '../../engine/recent-operations.ts';
 import type { PollDependencies } from '../../engine/runner/dependencies.ts';
-import { requireOperation, STOP_RESULT } from '../../engine/runner/entries.ts';
 import { tryPassNoReturn } from '../../engine/runner/no-return.ts';
 import { pollStep } from '../../engine/runner/poll.ts';
 import type { Step } from '../../engine/runner/step.ts';
+import { requireOperation, STOP_RESULT } from '../../engine/runner/step-events.ts';
 import { observeAndReplan } from '../promote-database/renew.ts';
 
 /**
@@ -17,10 +17,10 @@ import { observeAndReplan } from '../promote-database/renew.ts';
  */
 const endFence: Step<Operation | undefined, Operation> = {
   definition,
-  limit_s: () => 5 * 60,
+  getTimeLimit_s: () => 5 * 60,
   atLimit: 'pause',
   observe: async ({ ledger, operation }) =>
-    findFenceHolder((await loadOperationsBackTo(ledger, operation.application)).recent),
+    findFenceHolder((await loadOperationsBackTo(ledger, operation.application)).operations),
   decide: (fenceHolder, { operation, state }) => {
     const region = operation.plan.to;
     // People have approved the end of this region's fence, and of no other.

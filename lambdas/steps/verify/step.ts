@@ -8,7 +8,7 @@ import { scaleOut } from '../../../core/steps/scale-out/definition.ts';
 import { switchTraffic } from '../../../core/steps/switch-traffic/definition.ts';
 import { verify as definition, type VerifyData } from '../../../core/steps/verify/definition.ts';
 import { type AlarmsObservation, observeAlarms } from '../../aws/alarms.ts';
-import { classifyAddresses, findSideByHeader, locateAddresses } from '../../aws/traffic.ts';
+import { classifyAddresses, findSideByAddresses, findSideByHeader } from '../../aws/traffic.ts';
 import { type ProbeResponse, resolveAddresses, resolveFirstAddress, sendHttpsRequest, sleep } from '../../aws/web.ts';
 import { getClientOptions } from '../../base/client-options.ts';
 import { STANDARD_RETRY } from '../../base/clients.ts';
@@ -34,7 +34,7 @@ const REQUEST_TIMEOUT_MS = 3_000;
 const ALARMS_TIMEOUT_MS = 5_000;
 const ALARMS_NOT_READ = { ok: true, value: { firing: [], missing: [] } } as const;
 
-export interface Verification {
+export interface VerifyObservation {
   /** The first fault, or undefined if there was none. */
   readonly fault: string | undefined;
   readonly passedCheckCount: number;
@@ -55,9 +55,9 @@ export interface Verification {
  * new writer. The whole goal of the plan must still stand too. Capacity that was taken away is set again, because users
  * are already there.
  */
-export const verify: Step<Verification, CapacityAction, VerifyData> = {
+export const verify: Step<VerifyObservation, CapacityAction, VerifyData> = {
   definition,
-  limit_s: (app) =>
+  getTimeLimit_s: (app) =>
     app.verify.within_minutes * 60 + (isStreakSpreadOverInvocations(app) ? getCheckStreakDuration_s(app) : 0),
   delaysUsers: () => true,
   atLimit: 'pause',
@@ -105,9 +105,9 @@ export const verify: Step<Verification, CapacityAction, VerifyData> = {
       ),
       observeGoal(context),
     ]);
-    const problem = write.fault ?? (alarms.ok ? formatFiringAlarms(alarms.value) : undefined);
+    const fault = write.fault ?? (alarms.ok ? formatFiringAlarms(alarms.value) : undefined);
     return {
-      fault: problem,
+      fault,
       passedCheckCount,
       silentResolvers: [...silentResolvers],
       writtenAt: write.at,
@@ -116,7 +116,7 @@ export const verify: Step<Verification, CapacityAction, VerifyData> = {
     };
   },
   // A failed write or an alarm does not end the row.
-  eventsToRecord: ({ fault, passedCheckCount, goal }, context) => [
+  listEventsToRecord: ({ fault, passedCheckCount, goal }, context) => [
     ...listStreakEvents(passedCheckCount === 0 ? fault : undefined, context),
     ...listWriterMovedEvents(goal, context),
   ],
@@ -124,13 +124,16 @@ export const verify: Step<Verification, CapacityAction, VerifyData> = {
   perform: setStandbyCapacity,
 };
 
-export function decideVerification(observation: Verification, context: Context): Decision<CapacityAction, VerifyData> {
+export function decideVerification(
+  observation: VerifyObservation,
+  context: Context,
+): Decision<CapacityAction, VerifyData> {
   const { app } = context;
   const movedBackDecision = decideIfWriterMovedBack(observation.goal, context);
   if (movedBackDecision !== undefined) return movedBackDecision;
-  const capacityEvaluation = evaluateCapacity(observation.goal, context);
-  if (capacityEvaluation.changes.length > 0) return { do: 'change', changes: capacityEvaluation.changes };
-  const problems = [observation.fault, ...observation.goal.regressions, ...capacityEvaluation.short].filter(
+  const capacity = evaluateCapacity(observation.goal, context);
+  if (capacity.changes.length > 0) return { do: 'change', changes: capacity.changes };
+  const problems = [observation.fault, ...observation.goal.regressions, ...capacity.short].filter(
     (fault) => fault !== undefined,
   );
   if (problems.length > 0) return { do: 'wait', why: problems.join('; ') };
@@ -143,24 +146,23 @@ export function decideVerification(observation: Verification, context: Context):
   const resolvers = answeringResolvers.length === 0 ? app.verify.resolvers : answeringResolvers;
   const checksText = `${observation.passedCheckCount} health checks in a row through ${resolvers.join(', ')}`;
   const unverifiedParts = [
-    ...observation.goal.unobservedNotes,
-    ...capacityEvaluation.unseen,
+    ...observation.goal.uncheckedParts,
+    ...capacity.unseen,
     ...listAlarmReadFailures(observation),
   ];
-  const startingText =
-    capacityEvaluation.starting.length === 0 ? '' : `; still starting: ${capacityEvaluation.starting.join('; ')}`;
+  const startingText = capacity.starting.length === 0 ? '' : `; still starting: ${capacity.starting.join('; ')}`;
   const unverifiedText = unverifiedParts.length === 0 ? '' : `; NOT CHECKED again: ${unverifiedParts.join(', ')}`;
   return {
     do: 'done',
     outcome: 'done',
-    detail: `${checksText}; ${writeText}${formatSilentResolvers(observation)}${startingText}${unverifiedText}${formatMissingAlarms(observation)}${formatUnsetBounds(capacityEvaluation.bounds)}`,
+    detail: `${checksText}; ${writeText}${formatSilentResolvers(observation)}${startingText}${unverifiedText}${formatMissingAlarms(observation)}${formatUnsetBounds(capacity.bounds)}`,
     data: {
       writtenAt: observation.writtenAt ?? null,
       checks: observation.passedCheckCount,
-      starting: capacityEvaluation.starting,
+      starting: capacity.starting,
       unseen: unverifiedParts,
       silent: observation.silentResolvers,
-      bounds: capacityEvaluation.bounds,
+      bounds: capacity.bounds,
     },
   };
 }
@@ -178,48 +180,48 @@ const MAX_CAPACITY_UNOBSERVED_S = 60;
  * Returns which capacity to set again, which is too small to let users in, and which is enough while the rest starts.
  */
 function evaluateCapacity(
-  { capacity, scaleInCauses }: GoalObservation,
+  { services, scaleInCauses }: GoalObservation,
   { app, operation, elapsed_s }: Context,
 ): CapacityEvaluation {
   const evaluation: CapacityEvaluation = { changes: [], short: [], starting: [], bounds: [], unseen: [] };
   const wereBoundsUnset = (getStepData(operation, scaleOut)?.bounds ?? []).length > 0;
   for (const [index, service] of app.services.entries()) {
-    const serviceObservation = capacity[index];
-    if (serviceObservation === undefined) continue;
-    if (!serviceObservation.known) {
+    const observation = services[index];
+    if (observation === undefined) continue;
+    if (!observation.known) {
       if (elapsed_s < MAX_CAPACITY_UNOBSERVED_S)
-        evaluation.short.push(`${service.name} cannot be seen (${serviceObservation.why})`);
-      else evaluation.unseen.push(`the tasks of ${service.name} (${serviceObservation.why})`);
+        evaluation.short.push(`${service.name} cannot be seen (${observation.why})`);
+      else evaluation.unseen.push(`the tasks of ${service.name} (${observation.why})`);
       continue;
     }
     const requiredCapacity = service.active;
     const scaleInCause =
       scaleInCauses[service.name] ?? (wereBoundsUnset ? undefined : 'not by its scaling: a person or another tool');
-    const { change, boundsProblem, mayBeCappedByBounds } = findCapacityGap(
+    const { change, boundsProblem, canBeCappedByBounds } = findCapacityGap(
       service,
-      serviceObservation.value,
+      observation.value,
       requiredCapacity,
       operation.steps.get('verify'),
       scaleInCause,
     );
-    if (change !== undefined && mayBeCappedByBounds !== true) evaluation.changes.push(change);
+    if (change !== undefined && canBeCappedByBounds !== true) evaluation.changes.push(change);
     if (boundsProblem !== undefined) evaluation.bounds.push(boundsProblem);
-    const progressText = formatScalingProgress(serviceObservation.value, requiredCapacity.desired);
+    const progressText = formatScalingProgress(observation.value, requiredCapacity.desired);
     const awaitedCount = getTaskCountToWaitFor(service, operation);
     if (
-      mayBeCappedByBounds !== true &&
-      !isServiceUp(serviceObservation.value, getMinHealthyCount(awaitedCount, app.enough_percent))
+      canBeCappedByBounds !== true &&
+      !isServiceUp(observation.value, getMinHealthyCount(awaitedCount, app.enough_percent))
     )
       evaluation.short.push(progressText);
-    else if (!isServiceUp(serviceObservation.value, requiredCapacity.desired)) evaluation.starting.push(progressText);
+    else if (!isServiceUp(observation.value, requiredCapacity.desired)) evaluation.starting.push(progressText);
   }
   return evaluation;
 }
 
-const formatSilentResolvers = ({ silentResolvers }: Pick<Verification, 'silentResolvers'>): string =>
+const formatSilentResolvers = ({ silentResolvers }: Pick<VerifyObservation, 'silentResolvers'>): string =>
   silentResolvers.length === 0 ? '' : `; did not always answer: ${silentResolvers.join(', ')}`;
 
-type HealthCheckResult = Pick<Verification, 'fault' | 'silentResolvers'>;
+type HealthCheckResult = Pick<VerifyObservation, 'fault' | 'silentResolvers'>;
 
 /**
  * Checks once, by the rule of `switch-traffic`: at least one resolver must answer, and all that do must agree that all
@@ -245,14 +247,14 @@ export async function checkHealthOnce(context: StepContext): Promise<HealthCheck
       }
       const [address] = addresses;
       if (address === undefined) return `${resolver} has no answer for ${traffic.record}`;
-      const answer = await tryRequestAtAddress('GET', verifyConfig.healthUrl, address);
-      if (typeof answer === 'string') return answer;
+      const response = await tryRequestAtAddress('GET', verifyConfig.healthUrl, address);
+      if (typeof response === 'string') return response;
       const side =
-        findSideByHeader(answer, app) ??
+        findSideByHeader(response, app) ??
         classifyAddresses(addresses, { home: homeAddresses, standby: standbyAddresses });
       const isSideAccepted = side === 'standby' || (await isAnySideAccepted(context));
       if (!isSideAccepted) return `${resolver} answers ${addresses.join(', ')}: ${side}, not the standby`;
-      return findStatusProblem(verifyConfig.healthUrl, answer);
+      return findStatusProblem(verifyConfig.healthUrl, response);
     }),
   );
   const noAnswerText = `none of the resolvers ${verifyConfig.resolvers.join(', ')} answered`;
@@ -279,22 +281,22 @@ export async function sendTestWrite(
   if (writeUrl === undefined) return { fault: undefined, at: undefined };
   const address = await resolveFirstAddress(resolvers, new URL(writeUrl).hostname, REQUEST_TIMEOUT_MS);
   if (address === undefined) return { fault: `${resolvers.join(', ')} have no address for ${writeUrl}`, at: undefined };
-  const answer = await tryRequestAtAddress('POST', writeUrl, address);
-  if (typeof answer === 'string') return { fault: answer, at: undefined };
-  const problem = findStatusProblem(writeUrl, answer);
+  const response = await tryRequestAtAddress('POST', writeUrl, address);
+  if (typeof response === 'string') return { fault: response, at: undefined };
+  const problem = findStatusProblem(writeUrl, response);
   if (problem !== undefined) return { fault: problem, at: undefined };
-  const side = findSideByHeader(answer, app) ?? (await locateAddresses([address], app, resolvers));
+  const side = findSideByHeader(response, app) ?? (await findSideByAddresses([address], app, resolvers));
   if (side === 'home' && !(await isAnySideAccepted(context)))
     return { fault: `${writeUrl} was answered by ${app.home} (${address}), not by ${app.standby}`, at: undefined };
-  return { fault: undefined, at: answer.at };
+  return { fault: undefined, at: response.answeredAt };
 }
 
-const formatMissingAlarms = ({ alarms }: Pick<Verification, 'alarms'>): string =>
+const formatMissingAlarms = ({ alarms }: Pick<VerifyObservation, 'alarms'>): string =>
   !alarms.ok || alarms.value.missing.length === 0
     ? ''
     : `; NOT CHECKED, no such alarm: ${alarms.value.missing.join(', ')}`;
 
-const listAlarmReadFailures = ({ alarms }: Pick<Verification, 'alarms'>): readonly string[] =>
+const listAlarmReadFailures = ({ alarms }: Pick<VerifyObservation, 'alarms'>): readonly string[] =>
   alarms.ok ? [] : [`the CloudWatch alarms (${alarms.failure.text})`];
 
 const formatFiringAlarms = ({ firing }: AlarmsObservation): string | undefined =>
@@ -309,7 +311,7 @@ async function tryRequestAtAddress(
   return result.ok ? result.value : `${url} at ${address}: ${result.failure.text}`;
 }
 
-const findStatusProblem = (url: string, answer: ProbeResponse): string | undefined =>
-  answer.status >= 200 && answer.status < 300
+const findStatusProblem = (url: string, response: ProbeResponse): string | undefined =>
+  response.status >= 200 && response.status < 300
     ? undefined
-    : `${url} answered HTTP ${answer.status}: ${answer.body.slice(0, 120)}`;
+    : `${url} answered HTTP ${response.status}: ${response.body.slice(0, 120)}`;

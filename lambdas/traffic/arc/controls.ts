@@ -8,7 +8,7 @@ import type { ApplicationConfig } from '../../../core/base/config/schema.ts';
 import { SIDES } from '../../../core/base/side.ts';
 import type { ArcTraffic } from '../../../core/traffic/arc/rules.ts';
 import { getClientOptions } from '../../base/client-options.ts';
-import { bestEffortRetry, createClientConfig } from '../../base/clients.ts';
+import { createBestEffortRetry, createClientConfig } from '../../base/clients.ts';
 import { toCallFailure } from '../../base/errors.ts';
 
 type AppLocation = Pick<ApplicationConfig, 'account' | 'home'>;
@@ -32,7 +32,7 @@ async function callAnyEndpoint<T>(
   ];
   let lastError: unknown;
   for (const endpoint of orderedEndpoints) {
-    const clientOptions = getClientOptions(app, bestEffortRetry(ENDPOINT_TIMEOUT_MS));
+    const clientOptions = getClientOptions(app, createBestEffortRetry(ENDPOINT_TIMEOUT_MS));
     const client = new Route53RecoveryClusterClient({
       ...createClientConfig(parseArcEndpointRegion(endpoint), clientOptions),
       endpoint,
@@ -53,16 +53,16 @@ export const readControlState = (
   RoutingControlArn: string,
 ): Promise<string | undefined> =>
   callAnyEndpoint(app, traffic, async (client) => {
-    const answer = await client.send(new GetRoutingControlStateCommand({ RoutingControlArn }));
-    return answer.RoutingControlState;
+    const response = await client.send(new GetRoutingControlStateCommand({ RoutingControlArn }));
+    return response.RoutingControlState;
   });
 
 /** Returns whether users are led to the standby: its control is On, and home's is Off. */
 export async function areControlsSetToStandby(app: AppLocation, traffic: ArcTraffic): Promise<boolean> {
-  const [home, standby] = await Promise.all(
+  const [homeState, standbyState] = await Promise.all(
     SIDES.map((side) => readControlState(app, traffic, traffic.controls[side])),
   );
-  return home === 'Off' && standby === 'On';
+  return homeState === 'Off' && standbyState === 'On';
 }
 
 /** Sets both controls in one call, and overrides no safety rule. The states are absolute, so a repeated call has no effect. */

@@ -19,7 +19,7 @@ import {
   readRecordSets,
   writeRecordSets,
 } from '../../aws/records.ts';
-import { bestEffortRetry } from '../../base/clients.ts';
+import { createBestEffortRetry } from '../../base/clients.ts';
 import { tryCall } from '../../base/errors.ts';
 import {
   createBlockedSwitchState,
@@ -40,11 +40,11 @@ export function createRecordClient(traffic: RecordTraffic, app: ApplicationConfi
   const toSwitchState = (
     moves: readonly RecordSetChange[],
     write: WriteRecordSets,
-    traits: Pick<SwitchChange, 'isDeferrable'> = {},
+    options: Pick<SwitchChange, 'isDeferrable'> = {},
   ): SwitchState =>
     moves.length === 0
       ? SETTLED_SWITCH_STATE
-      : createPendingSwitchState({ ...toSwitchChange(moves, traffic, write), ...traits });
+      : createPendingSwitchState({ ...toSwitchChange(moves, traffic, write), ...options });
 
   function planMoveAway(sets: readonly RecordSet[], write: WriteRecordSets): SwitchState {
     const fault = findUnwritableSetsProblem(traffic, sets.map(summarizeRecordSet));
@@ -67,16 +67,16 @@ export function createRecordClient(traffic: RecordTraffic, app: ApplicationConfi
     // Once Route 53 has accepted the change, the resolvers decide. The API may be down afterwards, or have no news.
     if (recordChangeAcceptedAgo_s !== undefined && recordChangeAcceptedAgo_s <= traffic.ttl_s + DNS_PROPAGATION_S)
       return SETTLED_SWITCH_STATE;
-    const sets = await tryCall(readRecordSets(app, retry));
-    if (sets.ok) {
+    const setsResult = await tryCall(readRecordSets(app, retry));
+    if (setsResult.ok) {
       const write: WriteRecordSets = async (moves) =>
         progress.recordRoute53Acceptance(await writeRecordSets(app, moves, retry));
-      if (!move.isReturningHome) return planMoveAway(sets.value, write);
-      const { moves, fault } = await planFailbackRestore(sets.value, move);
+      if (!move.isReturningHome) return planMoveAway(setsResult.value, write);
+      const { moves, fault } = await planFailbackRestore(setsResult.value, move);
       if (fault === undefined) return toSwitchState(moves, write);
       return createBlockedSwitchState(`${fault}. Lead it to ${traffic.standby.target} in Route 53`);
     }
-    const { kind, text } = sets.failure;
+    const { kind, text } = setsResult.failure;
     if (recordChangeAcceptedAgo_s !== undefined)
       return { ...SETTLED_SWITCH_STATE, detailSuffix: `; not looked at in Route 53 (${text})` };
     if (kind === 'refused')
@@ -91,9 +91,9 @@ export function createRecordClient(traffic: RecordTraffic, app: ApplicationConfi
   return {
     observe,
     observeEarlySwitch: async () => {
-      const sets = await tryCall(readRecordSets(app, retry));
-      if (!sets.ok) return createBlockedSwitchState(`Route 53 does not answer (${sets.failure.text})`);
-      return planMoveAway(sets.value, (moves) => writeRecordSets(app, moves, retry));
+      const setsResult = await tryCall(readRecordSets(app, retry));
+      if (!setsResult.ok) return createBlockedSwitchState(`Route 53 does not answer (${setsResult.failure.text})`);
+      return planMoveAway(setsResult.value, (moves) => writeRecordSets(app, moves, retry));
     },
     routeHome: async ({ sets = [] }) => {
       const { moves, fault } = planRecordRestore(await readRecordSets(app), sets, swapSides(traffic));
@@ -111,9 +111,11 @@ export function createRecordClient(traffic: RecordTraffic, app: ApplicationConfi
     reversalDetector: null,
     pin: null,
     observeDeferredChanges: async () => {
-      const shortRetry = bestEffortRetry(ROUTE_53_TIMEOUT_MS);
-      const sets = await tryCall(readRecordSets(app, shortRetry));
-      const state = sets.ok ? planMoveAway(sets.value, (moves) => writeRecordSets(app, moves, shortRetry)) : undefined;
+      const shortRetry = createBestEffortRetry(ROUTE_53_TIMEOUT_MS);
+      const setsResult = await tryCall(readRecordSets(app, shortRetry));
+      const state = setsResult.ok
+        ? planMoveAway(setsResult.value, (moves) => writeRecordSets(app, moves, shortRetry))
+        : undefined;
       return state?.fault === undefined ? state?.changes : undefined;
     },
   };

@@ -1,6 +1,6 @@
 import { isSameAct } from '../../../core/aws/acts.ts';
 import type { ApplicationConfig } from '../../../core/base/config/schema.ts';
-import { flagUri, isSameResource } from '../../../core/base/resources.ts';
+import { formatFlagUri, isSameResource } from '../../../core/base/resources.ts';
 import { getHealthCheckSettleTime_s, type StopTraffic } from '../../../core/traffic/stop/pair.ts';
 import { tryCall } from '../../base/errors.ts';
 import {
@@ -15,7 +15,7 @@ import {
   type UserMove,
 } from '../client.ts';
 import { previewWithUnchangedSets } from '../preview.ts';
-import { deleteFlag, flagExists, setFlag } from './flag.ts';
+import { deleteFlag, isFlagSet, setFlag } from './flag.ts';
 import {
   countCheckersSeeingFlag,
   isHealthCheckPinned,
@@ -31,11 +31,11 @@ const USERS_OVERDUE_S = 150;
 
 export function createStopClient(traffic: StopTraffic, app: ApplicationConfig): TrafficClient {
   const { flag, healthCheckId: healthCheck } = traffic;
-  const flagAddress = flagUri(flag);
+  const flagAddress = formatFlagUri(flag);
   const flagResource = { kind: 'flag', name: flagAddress } as const;
   const healthCheckResource = { kind: 'health-check', name: healthCheck } as const;
   // The flag is in the standby's bucket, for both directions.
-  const hasFlag = ({ configuredApp }: UserMove): Promise<boolean> => flagExists(app, configuredApp.standby, flag);
+  const hasFlag = ({ configuredApp }: UserMove): Promise<boolean> => isFlagSet(app, configuredApp.standby, flag);
 
   const planPutFlag = ({ configuredApp: { standby: region }, operationId }: UserMove): SwitchState =>
     createPendingSwitchState({
@@ -63,14 +63,14 @@ export function createStopClient(traffic: StopTraffic, app: ApplicationConfig): 
     // Users who are overdue may be held at home by the check itself.
     const wasPinTried = progress.attemptedActs.some((act) => isSameAct(act, pinChange.act));
     const haveUsersArrived = wasPinTried && (await progress.haveUsersArrived());
-    const areUsersOverdue = !haveUsersArrived && (progress.secondsSinceChangeFrom('watching') ?? 0) > USERS_OVERDUE_S;
-    const mode =
+    const areUsersOverdue = !haveUsersArrived && (progress.getTimeSinceChangeFrom_s('watching') ?? 0) > USERS_OVERDUE_S;
+    const modeResult =
       haveUsersArrived || areUsersOverdue
         ? await tryCall(readHealthCheckMode(app, healthCheck, SHORT_PIN_TIMEOUT_MS))
         : undefined;
-    if (mode?.ok && mode.value === 'pinned')
+    if (modeResult?.ok && modeResult.value === 'pinned')
       return { ...SETTLED_SWITCH_STATE, detailSuffix: '; the health check is pinned' };
-    if (areUsersOverdue && mode?.ok && mode.value === 'held-home') {
+    if (areUsersOverdue && modeResult?.ok && modeResult.value === 'held-home') {
       return createBlockedSwitchState(
         `the health check is disabled and not inverted, as force-home.sh leaves it, so it holds users at home. To let them go, run aws route53 update-health-check --health-check-id ${healthCheck} --disabled --inverted`,
       );
@@ -98,7 +98,8 @@ export function createStopClient(traffic: StopTraffic, app: ApplicationConfig): 
     const changes = [...(isFlagPresent ? [removeFlagChange] : []), ...(mode === 'watching' ? [] : [unpinChange])];
     // A disabled check may keep its last result, and then leads users to the standby once more.
     const isSettling =
-      (progress.secondsSinceChangeFrom('held-home') ?? Number.POSITIVE_INFINITY) < getHealthCheckSettleTime_s(traffic);
+      (progress.getTimeSinceChangeFrom_s('held-home') ?? Number.POSITIVE_INFINITY) <
+      getHealthCheckSettleTime_s(traffic);
     return {
       isSet: changes.length === 0,
       changes,
@@ -114,16 +115,16 @@ export function createStopClient(traffic: StopTraffic, app: ApplicationConfig): 
     routeHome: () => deleteFlag(app, app.standby, flag),
     preview: async (sets, move) => {
       const preview = previewWithUnchangedSets(sets, traffic, move);
-      return { ...preview, movesUsersByItself: preview.movesUsersByItself && !move.isReturningHome };
+      return { ...preview, isFailoverAutomatic: preview.isFailoverAutomatic && !move.isReturningHome };
     },
     readBack: ({ resource, region }, timeout_ms) => {
       if (isSameResource(resource, healthCheckResource)) return readHealthCheckMode(app, healthCheck, timeout_ms);
       if (!isSameResource(resource, flagResource)) return undefined;
-      return flagExists(app, region, flag).then((isFlagPresent) => (isFlagPresent ? 'present' : 'absent'));
+      return isFlagSet(app, region, flag).then((isFlagPresent) => (isFlagPresent ? 'present' : 'absent'));
     },
     reversalDetector: {
       subject: 'the flag',
-      find: async (move) => {
+      findReversal: async (move) => {
         if ((await hasFlag(move)) !== move.isReturningHome) return undefined;
         return `the flag ${flagAddress} ${move.isReturningHome ? 'is there again: users will leave' : 'is gone: users will return'}`;
       },
@@ -134,7 +135,7 @@ export function createStopClient(traffic: StopTraffic, app: ApplicationConfig): 
 }
 
 export const createStopReader = ({ flag, healthCheckId }: StopTraffic, app: ApplicationConfig): TrafficReader => ({
-  areUsersHeldInStandby: () => flagExists(app, app.standby, flag),
+  areUsersHeldInStandby: () => isFlagSet(app, app.standby, flag),
   healthCheck: {
     readMode: (timeout_ms) => readHealthCheckMode(app, healthCheckId, timeout_ms),
     countCheckers: (timeout_ms) => countCheckersSeeingFlag(app, healthCheckId, timeout_ms),

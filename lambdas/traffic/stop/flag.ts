@@ -15,7 +15,7 @@ const getS3Client = cachePerRegion(
  * Returns whether the flag of the strategy `stop` exists. The inverted health check watches this object in the standby
  * region.
  */
-export async function flagExists(
+export async function isFlagSet(
   app: AppAccount,
   region: string,
   flag: { readonly bucket: string; readonly key: string },

@@ -6,7 +6,7 @@ import {
 } from '@aws-sdk/client-route-53';
 import type { ApplicationConfig } from '../../../core/base/config/schema.ts';
 import { getClientOptions } from '../../base/client-options.ts';
-import { bestEffortRetry, createClientConfig } from '../../base/clients.ts';
+import { createBestEffortRetry, createClientConfig } from '../../base/clients.ts';
 
 /** The application that owns the health check. */
 type AppAccount = Pick<ApplicationConfig, 'account'>;
@@ -14,7 +14,7 @@ type AppAccount = Pick<ApplicationConfig, 'account'>;
 /** Always best effort, because Route 53's control plane is in us-east-1. */
 const ROUTE53_TIMEOUT_MS = 3_000;
 export const createRoute53Client = (app: AppAccount, timeout_ms: number): Route53Client =>
-  new Route53Client(createClientConfig('us-east-1', getClientOptions(app, bestEffortRetry(timeout_ms))));
+  new Route53Client(createClientConfig('us-east-1', getClientOptions(app, createBestEffortRetry(timeout_ms))));
 
 /**
  * `Disabled` counts as healthy, and `Inverted` turns that into always unhealthy (Route 53 API reference, UpdateHealthCheck).
@@ -25,10 +25,10 @@ export async function readHealthCheckMode(
   healthCheckId: string,
   timeout_ms = ROUTE53_TIMEOUT_MS,
 ): Promise<'watching' | 'pinned' | 'held-home'> {
-  const answer = await createRoute53Client(app, timeout_ms).send(
+  const response = await createRoute53Client(app, timeout_ms).send(
     new GetHealthCheckCommand({ HealthCheckId: healthCheckId }),
   );
-  const config = answer.HealthCheck?.HealthCheckConfig;
+  const config = response.HealthCheck?.HealthCheckConfig;
   if (config?.Disabled !== true) return 'watching';
   return config.Inverted === true ? 'pinned' : 'held-home';
 }
@@ -48,10 +48,10 @@ export async function countCheckersSeeingFlag(
   healthCheckId: string,
   timeout_ms: number,
 ): Promise<{ readonly seesFlag: number; readonly checkers: number }> {
-  const answer = await createRoute53Client(app, timeout_ms).send(
+  const response = await createRoute53Client(app, timeout_ms).send(
     new GetHealthCheckStatusCommand({ HealthCheckId: healthCheckId }),
   );
-  const reports = (answer.HealthCheckObservations ?? []).map(({ StatusReport }) => StatusReport?.Status ?? '');
+  const reports = (response.HealthCheckObservations ?? []).map(({ StatusReport }) => StatusReport?.Status ?? '');
   return { seesFlag: reports.filter((status) => status.startsWith('Success')).length, checkers: reports.length };
 }
 

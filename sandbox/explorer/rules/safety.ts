@@ -16,7 +16,7 @@ const CAPACITY_APIS = ['ecs', 'auto-scaling', 'application-auto-scaling', 'elast
 /** A team's function that fails or overruns its limit is a trouble too. */
 const hasFailedOwnFunction = ({ steps }: Operation): boolean =>
   [...steps.values()].some(
-    ({ step, pause, retries }) =>
+    ({ step, pause, retryCount: retries }) =>
       step.startsWith('own-') && (retries > 0 || (pause !== undefined && !pause.isQuestion)),
   );
 

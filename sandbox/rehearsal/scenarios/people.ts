@@ -1,4 +1,4 @@
-import { ledgerTableName } from '../../../core/base/names.ts';
+import { getLedgerTableName } from '../../../core/base/names.ts';
 import type { RefusalCode } from '../../../core/base/refusals.ts';
 import { createNextEvent, serializeEvent } from '../../../core/engine/chain.ts';
 import type { Operation } from '../../../core/engine/operation.ts';
@@ -53,7 +53,7 @@ export const expired: Scenario = {
     await script.pause(60, 150);
     await askForPromote(script, world.person(ANA), { reason: REASON });
     await until(world, () => ended(world), 3600, 'the request expires');
-    await until(world, () => requested(world)?.undone !== undefined, 5400, 'the pre-warm is undone');
+    await until(world, () => requested(world)?.rollback !== undefined, 5400, 'the pre-warm is undone');
     await until(world, () => idle(world), 600, 'the standby is scaled in');
   },
 };
@@ -200,7 +200,7 @@ export async function forgeVote(
   };
   const { region, prefix } = world.deployment;
   await byHand(world, 'mallory', region, world.services.dynamodb.service, 'PutItem', {
-    TableName: ledgerTableName(prefix),
+    TableName: getLedgerTableName(prefix),
     Item,
   });
 }

@@ -6,14 +6,14 @@ import {
   RESCUE_SNAPSHOT_PREFIX,
   shortenSnapshotName,
 } from '../../../core/aws/snapshots.ts';
-import { digest } from '../../../lambdas/base/digest.ts';
+import { hashText } from '../../../lambdas/base/digest.ts';
 
 const LONG = `shop-${'x'.repeat(40)}-production-use1`;
 const OPERATION = 'failback-orders-and-carts-20261120-2314-7f3a';
 const names = (cluster: string) => [
-  ...[0, 1, 12].map((retries) => getStaleSnapshotName(cluster, OPERATION, retries, digest)),
+  ...[0, 1, 12].map((retries) => getStaleSnapshotName(cluster, OPERATION, retries, hashText)),
   ...['2026-11-20-23-14', '2026-11-21-23-14'].map((at) =>
-    getRescueCopyName(`${RESCUE_SNAPSHOT_PREFIX}${cluster}-${at}`, digest),
+    getRescueCopyName(`${RESCUE_SNAPSHOT_PREFIX}${cluster}-${at}`, hashText),
   ),
 ];
 
@@ -24,7 +24,7 @@ describe('the names of snapshots', () => {
     expect(new Set(all).size).toBe(all.length);
   });
   test('that fit are not changed', () => {
-    expect(getStaleSnapshotName('shop-use1', 'failback-shop-20261120-2314-7f3a', 1, digest)).toBe(
+    expect(getStaleSnapshotName('shop-use1', 'failback-shop-20261120-2314-7f3a', 1, hashText)).toBe(
       'muster-stale-shop-use1-failback-shop-20261120-2314-7f3a-2',
     );
   });
@@ -32,7 +32,7 @@ describe('the names of snapshots', () => {
     for (let length = 1; length <= 63; length += 1) {
       const beginning = `muster-stale-${'a-'.repeat(40).slice(0, length).replace(/-$/, 'b')}-`;
       const pattern = getSnapshotNamePattern(beginning);
-      const name = shortenSnapshotName(`${beginning}${OPERATION}`, digest);
+      const name = shortenSnapshotName(`${beginning}${OPERATION}`, hashText);
       expect(name.startsWith(pattern.slice(0, -1)), `${name} and ${pattern}`).toBe(true);
     }
   });

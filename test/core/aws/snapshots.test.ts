@@ -15,7 +15,7 @@ const seen = (id: string, at: string, more: Partial<SnapshotObserved> = {}): Sna
   arn: '',
   cluster: CLUSTER,
   status: 'available',
-  at: `2026-11-${at}T02:10:00.000Z`,
+  createdAt: `2026-11-${at}T02:10:00.000Z`,
   ...more,
 });
 const older = seen(`${RESCUE_SNAPSHOT_PREFIX}${CLUSTER}-1`, '20');

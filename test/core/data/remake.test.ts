@@ -36,7 +36,7 @@ const WHOLE: RegionCapabilities = {
     { kind: 'subnet', name: 'private' },
     { kind: 'cluster', name: 'shop-16', family },
   ],
-  keyState: 'Enabled',
+  kmsKeyState: 'Enabled',
 };
 const fault = (change: Partial<RegionCapabilities> = {}) =>
   findRecreateBlocker(shape, '16.6', 'us-east-1', { ...WHOLE, ...change });
@@ -53,7 +53,7 @@ describe('a cluster can be recreated', () => {
       { parameterGroupFamily: 'aurora-postgresql17' },
       /shop-16.*aurora-postgresql16/,
     ],
-    ['not with a key that is disabled', { keyState: 'Disabled' }, /key-1 is Disabled/],
+    ['not with a key that is disabled', { kmsKeyState: 'Disabled' }, /key-1 is Disabled/],
   ])('%s', (_, change, says) => expect(fault(change)).toMatch(says));
   test('with each class and group checked once, and no default group', () => {
     expect(listInstanceClasses(shape)).toEqual(['db.r6g.large']);

@@ -103,7 +103,7 @@ describe('a planned move', () => {
   });
 
   test('asks about a forced one if the fence is not confirmed', () => {
-    expect(findObstacle(observed(REPLICA, points(0)), undefined)).toMatchObject({ isLasting: true });
+    expect(findObstacle(observed(REPLICA, points(0)), undefined)).toMatchObject({ isPermanent: true });
     expect(result.ok && getMoveRules(result.value.plan).fallback?.method).toBe('detach');
   });
 

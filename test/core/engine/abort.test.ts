@@ -28,7 +28,7 @@ test('an abort takes a place in the order, and no other vote does', () => {
 
 test('the first abort stands, and all that follows gives way to it', () => {
   expect(foldAll(abortBy('bo'), pass(FAILOVER), abortBy('chen'), pass(END, 'ended'))).toEqual({
-    abort: { identity: 'bo', slackUser: 'U0bo', reason: 'wrong one', click: 'click of bo', at: later(0) },
+    abort: { identity: 'bo', slackUser: 'U0bo', reason: 'wrong one', clickId: 'click of bo', at: later(0) },
     openNoReturns: [],
     lastCalledAt: undefined,
     isOperationEnding: false,

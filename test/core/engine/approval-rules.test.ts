@@ -92,7 +92,7 @@ describe('the request as a vote', () => {
   ])('%s', (_, events, isCounted) => {
     const operation = request(events);
     const remaining = listRemainingApprovers(createBallot(CONFIG, operation), getLastRound(operation));
-    expect(count(operation)).toMatchObject({ state: 'pending', votes: isCounted ? ['ana'] : [] });
+    expect(count(operation)).toMatchObject({ state: 'pending', approverIds: isCounted ? ['ana'] : [] });
     expect(judge(operation, 'U0ANA')).toBe(isCounted ? 'requester-does-not-count' : 'accepted');
     expect(remaining.map(({ id }) => id)).toEqual(isCounted ? ['bo', 'chen'] : ['ana', 'bo', 'chen']);
   });

@@ -46,7 +46,7 @@ function state(operation: Operation, at = later(100), by = rule(), of = CONFIG) 
 
 describe('the quorum', () => {
   test('the request of an approver counts as a vote: one more is missing', () => {
-    expect(state(asked())).toEqual({ state: 'pending', votes: ['ana'], missing: 1 });
+    expect(state(asked())).toEqual({ state: 'pending', approverIds: ['ana'], missingCount: 1 });
   });
   test('a second approver completes it', () => {
     const votes = asked(vote('bo', 'approve', 50, plan));
@@ -54,14 +54,14 @@ describe('the quorum', () => {
   });
   test('the request of a person who is no approver does not count', () => {
     const of = (...votes: Parameters<typeof fold>[1] & object) => fold(opening(plan, facts, 'dee'), votes);
-    expect(state(of(vote('bo', 'approve', 50, plan)))).toMatchObject({ state: 'pending', missing: 1 });
+    expect(state(of(vote('bo', 'approve', 50, plan)))).toMatchObject({ state: 'pending', missingCount: 1 });
     expect(state(of(vote('bo', 'approve', 50, plan), vote('chen', 'approve', 51, plan)))).toMatchObject({
       by: ['bo', 'chen'],
     });
   });
   test('one person is one vote, however often they vote', () => {
     const twice = asked(vote('ana', 'approve', 40, plan), vote('ana', 'approve', 50, plan));
-    expect(state(twice)).toMatchObject({ state: 'pending', votes: ['ana'] });
+    expect(state(twice)).toMatchObject({ state: 'pending', approverIds: ['ana'] });
   });
   test('a vote of a person who is no longer an approver does not count', () => {
     const less = config((raw) => {
@@ -72,7 +72,7 @@ describe('the quorum', () => {
   test('if the requester does not count, two others are needed', () => {
     const strict = rule({ requesterCounts: false });
     const one = asked(vote('ana', 'approve', 40, plan), vote('bo', 'approve', 50, plan));
-    expect(state(one, later(100), strict)).toMatchObject({ state: 'pending', votes: ['bo'], missing: 1 });
+    expect(state(one, later(100), strict)).toMatchObject({ state: 'pending', approverIds: ['bo'], missingCount: 1 });
     const two = asked(vote('bo', 'approve', 50, plan), vote('chen', 'approve', 55, plan));
     expect(state(two, later(100), strict)).toMatchObject({ state: 'approved', by: ['bo', 'chen'] });
   });
@@ -114,7 +114,11 @@ describe('the quorum', () => {
       by: 'step:preflight',
       data: { round: 2, planHash: 'other', deadline: later(2000), why: 'the lag grew', plan: fresh, facts, nonce: 'n' },
     };
-    expect(state(approvedOperation([timed(again, 70)]))).toMatchObject({ state: 'pending', votes: [], missing: 2 });
+    expect(state(approvedOperation([timed(again, 70)]))).toMatchObject({
+      state: 'pending',
+      approverIds: [],
+      missingCount: 2,
+    });
   });
 });
 
@@ -320,14 +324,14 @@ describe('a request', () => {
 });
 
 describe('an account', () => {
-  const account = { user: 'U0BO', teams: ['T0MUSTER1'], deleted: false, bot: false, guest: false };
+  const account = { userId: 'U0BO', teamIds: ['T0MUSTER1'], isDeactivated: false, isBot: false, isGuest: false };
   test('that is active, in the team and owned by a person is accepted', () =>
     expect(checkSlackAccount(CONFIG, account)).toBeUndefined());
   test.each([
-    ['of another team', { teams: ['T0OTHER'] }, 'wrong-team'],
-    ['that was deactivated', { deleted: true }, 'guest-or-bot'],
-    ['of a bot', { bot: true }, 'guest-or-bot'],
-    ['of a guest', { guest: true }, 'guest-or-bot'],
+    ['of another team', { teamIds: ['T0OTHER'] }, 'wrong-team'],
+    ['that was deactivated', { isDeactivated: true }, 'guest-or-bot'],
+    ['of a bot', { isBot: true }, 'guest-or-bot'],
+    ['of a guest', { isGuest: true }, 'guest-or-bot'],
   ])('%s is refused', (_, change, code) => {
     expect(checkSlackAccount(CONFIG, { ...account, ...change })?.code).toBe(code);
   });

@@ -24,7 +24,7 @@ describe('without the quorum', () => {
     data: { round: 1, decision: 'approved', by: ['ana', 'bo'], votes: { seq: 0, mac: '' } },
   };
   test.each(mutating)('%s does not run', (step) => {
-    expect(go(fold(opening(plan, facts)), step)).toMatchObject({ do: 'stop', isUnproven: true });
+    expect(go(fold(opening(plan, facts)), step)).toMatchObject({ do: 'stop', isApprovalMissing: true });
   });
   test.each(mutating)('%s does not run though an event says approved', (step) => {
     const claimed = fold([...opening(plan, facts), timed(decided, 60)]);

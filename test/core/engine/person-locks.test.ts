@@ -49,7 +49,7 @@ describe('the locks of people', () => {
 });
 
 test.each([
-  [{ 'override-2': ' home is gone ' }, { block: 'override-2', seq: 2, reason: 'home is gone' }],
+  [{ 'override-2': ' home is gone ' }, { blockId: 'override-2', seq: 2, reason: 'home is gone' }],
   [{ reason: 'gone' }, undefined],
 ])('the dialog %j passes locks with %j', (values, expected) => {
   expect(parseLockOverride(values)).toEqual(expected);

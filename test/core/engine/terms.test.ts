@@ -86,22 +86,25 @@ describe('while people are asked', () => {
     expect(getApprovalRule(asked()).people).toBe(2);
     expect(state(asked(vote('bo', 'approve', 50, plan)), oneMore).state).toBe('approved');
     const easier = deployed(({ approvals }) => Object.assign(approvals, { promote: { people: 1 } }));
-    expect(state(asked(), easier)).toMatchObject({ state: 'pending', missing: 1 });
+    expect(state(asked(), easier)).toMatchObject({ state: 'pending', missingCount: 1 });
   });
   test('a vote of a person who was removed since does not count', () => {
     expect(state(asked(vote('bo', 'approve', 50, plan)), without('bo'))).toMatchObject({
       state: 'pending',
-      votes: ['ana'],
+      approverIds: ['ana'],
     });
     expect(state(asked(vote('bo', 'approve', 50, plan)), without('ana'))).toMatchObject({
       state: 'pending',
-      votes: ['bo'],
+      approverIds: ['bo'],
     });
     expect(isRequesterEligible(without('ana'), asked())).toBe(false);
   });
   test('a vote of a new approver does not count, nor one from an account that was added', () => {
     const dee = deployed(({ people }) => Object.assign(people['dee'] ?? {}, { approver: true }));
-    expect(state(asked(vote('dee', 'approve', 50, plan)), dee)).toMatchObject({ state: 'pending', votes: ['ana'] });
+    expect(state(asked(vote('dee', 'approve', 50, plan)), dee)).toMatchObject({
+      state: 'pending',
+      approverIds: ['ana'],
+    });
     const lent = deployed(({ people }) => {
       Object.assign(people['dee'] ?? {}, { slack: ['U0OTHER'] });
       Object.assign(people['bo'] ?? {}, { slack: ['U0BO', 'U0DEE'] });

@@ -8,7 +8,7 @@ import {
   fillMissingValues,
   findRestoreTarget,
   getPreviousCapacity,
-  listStandingFenceActs,
+  listFenceActsInForce,
   planHomeRestore,
   planRollback,
   planWorkerRestart,
@@ -148,7 +148,7 @@ describe('once the application is back where it belongs', () => {
   test('those that were dealt with the last time do not, and the acts of a fence still stand', () => {
     const backBefore = { ...operation, home: { ...operation.home, intentMetAt: later(510) } };
     expect(format(planWorkerRestart(backBefore, app))).toEqual(['service orders standby active']);
-    expect(listStandingFenceActs(backBefore).map(({ at }) => at)).toEqual([500, 520, 530].map(later));
+    expect(listFenceActsInForce(backBefore).map(({ at }) => at)).toEqual([500, 520, 530].map(later));
   });
 });
 

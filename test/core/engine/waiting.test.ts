@@ -47,7 +47,7 @@ describe('the least time between two calls', () => {
     [0, 21, 60],
     [4 * HOUR_S, 1_000, 300],
   ])('%i s after the approval and %i times Retry: %i s', (age_s, retries, least_s) => {
-    expect(getMinInvocationInterval_s({ age_s, retries })).toBe(least_s);
+    expect(getMinInvocationInterval_s({ age_s, retryCount: retries })).toBe(least_s);
   });
 
   test.each([
@@ -57,7 +57,7 @@ describe('the least time between two calls', () => {
     [8 * HOUR_S, 1_200],
     [24 * HOUR_S, 1_800],
   ])('%i s after the approval a function that died is called again after %i s', (age_s, wait_s) => {
-    expect(getCrashBackoff_s({ age_s, retries: 0 })).toBe(wait_s);
+    expect(getCrashBackoff_s({ age_s, retryCount: 0 })).toBe(wait_s);
   });
 });
 
@@ -104,7 +104,7 @@ describe('the history events of an operation', () => {
       ),
       resumed('verify', 6_100),
     ]);
-    expect(getAgeAndRetries(again, ms(6_160))).toEqual({ age_s: 6_100, retries: 1 });
+    expect(getAgeAndRetries(again, ms(6_160))).toEqual({ age_s: 6_100, retryCount: 1 });
   });
 
   test('in the hour after the approval from which on users notice a way home, it counts from there, and then as before', () => {
@@ -128,7 +128,7 @@ describe('the history events of an operation', () => {
 
   test('counts every Retry, of every step', () => {
     const pressed = [resumed('verify', 70), resumed('verify', 80), resumed('scale-out', 90)];
-    expect(getAgeAndRetries(approvedOperation(pressed), ms(100)).retries).toBe(3);
+    expect(getAgeAndRetries(approvedOperation(pressed), ms(100)).retryCount).toBe(3);
   });
 });
 

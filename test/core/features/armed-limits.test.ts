@@ -7,7 +7,7 @@ import {
   createArmedHold,
   decideArmedPromote,
   HOLD_REASONS,
-  isPassingHold,
+  isTransientHold,
   preferLastingHold,
 } from '../../../core/features/armed/decide.ts';
 import type { Plan, PlanFacts } from '../../../core/plan/plan.ts';
@@ -78,12 +78,12 @@ test('the limit of the loss is the application’s own, and a proposal to stay g
 });
 
 test('only the witnesses and a running operation may change within minutes', () => {
-  expect(HOLD_REASONS.filter((why) => isPassingHold(createArmedHold(why, '')))).toEqual([
+  expect(HOLD_REASONS.filter((why) => isTransientHold(createArmedHold(why, '')))).toEqual([
     'home-answers',
     'checkers-disagree',
     'busy',
   ]);
-  expect(isPassingHold({ does: 'move' })).toBe(false);
+  expect(isTransientHold({ does: 'move' })).toBe(false);
 });
 
 test('no lasting reason is named while home answers the newest check', () => {

@@ -12,7 +12,7 @@ import { createTerms } from '../../../core/engine/terms.ts';
 import {
   type ArmedFacts,
   decideArmedPromote,
-  isPassingHold,
+  isTransientHold,
   preferLastingHold,
 } from '../../../core/features/armed/decide.ts';
 import { decideVetoWindow } from '../../../core/features/armed/veto-window.ts';
@@ -123,7 +123,7 @@ describe('the decision', () => {
   ])('while resolvers lead home, people read the reason that lasts: %s', (says, change) => {
     const facts = factsAt(0, { placements: row(0, check(-3, 'silent', leadingTo(HOME))), ...change });
     const decision = decideArmedPromote(facts, PLANNED);
-    expect(isPassingHold(decision) && preferLastingHold(decision, facts)).toEqual({
+    expect(isTransientHold(decision) && preferLastingHold(decision, facts)).toEqual({
       does: 'hold',
       why: 'checkers-disagree',
       says: expect.stringContaining(says),
@@ -348,7 +348,7 @@ describe('the permission', () => {
 
   test('doctor shows it, and warns of a limit below 240 s', async () => {
     const run = (maxLoss_s: number) =>
-      armedLimitCheck.run({ name: 'shop', app: { ...APP, armed: { veto_s: 60, maxLoss_s } } } as never);
+      armedLimitCheck.run({ appName: 'shop', app: { ...APP, armed: { veto_s: 60, maxLoss_s } } } as never);
     expect(await run(240)).toMatchObject([{ verdict: 'pass', what: expect.stringContaining('shop is armed') }]);
     expect(await run(239)).toMatchObject([{ verdict: 'pass' }, { verdict: 'warn' }]);
   });

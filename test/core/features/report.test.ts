@@ -20,7 +20,7 @@ function reported(
     what === undefined
       ? []
       : [{ id: 'f1', operation: ID, what, openedAt: streams.now, owner: 'bo', due: '2026-12-24', closed: null }];
-  const history = { events: streams.events(), votes: streams.votes(), head: 'MAC-OF-THE-HEAD' };
+  const history = { events: streams.events(), votes: streams.votes(), headMac: 'MAC-OF-THE-HEAD' };
   const operation = streams.operation();
   const { terms } = operation.request;
   const app = more.app ?? terms.app;

@@ -3,7 +3,7 @@ import { known, unknown } from '../../../core/base/observed.ts';
 import type { EventData, EventType, LedgerEvent } from '../../../core/engine/ledger.ts';
 import { EMPTY_READINESS } from '../../../core/engine/readiness.ts';
 import type { DetailedObservation } from '../../../core/features/status/application.ts';
-import type { StatusLedgerRecords } from '../../../core/features/status/recorded.ts';
+import type { StatusLedgerRecords } from '../../../core/features/status/ledger-records.ts';
 import { formatStatusDetails } from '../../../core/features/status/status-message.ts';
 import { formatShortStatus } from '../../../core/features/status/status-short-message.ts';
 import { config } from '../messages-world.ts';

@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import { toTerminalText } from '../../../client/markup.ts';
 import { quoteText } from '../../../core/engine/format/block-kit.ts';
-import { stripMrkdwn } from '../../../core/features/report/plain.ts';
+import { stripMrkdwn } from '../../../core/features/report/strip-mrkdwn.ts';
 import { parsePayload } from '../../../lambdas/slack/slack-payloads.ts';
 import type { Html } from '../../../sandbox/browser/html.ts';
 import { mrkdwn } from '../../../sandbox/browser/mrkdwn.ts';

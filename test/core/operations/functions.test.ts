@@ -11,24 +11,35 @@ import { ALL_STEPS } from '../step-ids.ts';
  * Written out, not derived: how late a call may still start, how many may run at once and who is told of what was given
  * up. The other tests compare what is built and deployed with the table; this one says what the table must be.
  */
-type Limits = Pick<FunctionSpec, 'timeout_s' | 'retries' | 'maximumAge_s'> & Partial<FunctionSpec>;
+type Limits = Pick<FunctionSpec, 'timeout_s' | 'maxRetries' | 'maxEventAge_s'> & Partial<FunctionSpec>;
 const OURS: Readonly<Record<string, Limits>> = {
-  slack: { timeout_s: 10, retries: 0, maximumAge_s: 60, reservedConcurrency: 60 },
-  api: { timeout_s: 65, retries: 0, maximumAge_s: 60 },
-  command: { timeout_s: 60, retries: 0, maximumAge_s: 60, onFailure: 'undelivered' },
-  approve: { timeout_s: 60, retries: 1, maximumAge_s: 180, onFailure: 'undelivered' },
-  undelivered: { timeout_s: 30, retries: 2, maximumAge_s: 3600 },
-  reconciler: { timeout_s: 60, retries: 0, maximumAge_s: 60, reservedConcurrency: 1, schedule: 'rate(1 minute)' },
-  released: { timeout_s: 60, retries: 2, maximumAge_s: 3600, onExecutionStatuses: ['FAILED', 'TIMED_OUT', 'ABORTED'] },
-  notify: { timeout_s: 60, retries: 0, maximumAge_s: 60, reservedConcurrency: 1 },
-  archive: { timeout_s: 60, retries: 2, maximumAge_s: 3600, schedule: 'cron(47 9 * * ? *)' },
-  relay: { timeout_s: 30, retries: 2, maximumAge_s: 3600 },
-  'self-test': { timeout_s: 900, retries: 0, maximumAge_s: 3600, schedule: 'cron(17 9 * * ? *)' },
-  watch: { timeout_s: 60, retries: 0, maximumAge_s: 180, reservedConcurrency: 1, schedule: 'rate(1 minute)' },
-  readiness: { timeout_s: 900, retries: 0, maximumAge_s: 1200, reservedConcurrency: 1, schedule: 'cron(52 * * * ? *)' },
-  reminders: { timeout_s: 60, retries: 0, maximumAge_s: 60, schedule: 'rate(1 hour)' },
-  'deploy-guard': { timeout_s: 60, retries: 0, maximumAge_s: 60 },
-  crashed: { timeout_s: 30, retries: 0, maximumAge_s: 60 },
+  slack: { timeout_s: 10, maxRetries: 0, maxEventAge_s: 60, reservedConcurrency: 60 },
+  api: { timeout_s: 65, maxRetries: 0, maxEventAge_s: 60 },
+  command: { timeout_s: 60, maxRetries: 0, maxEventAge_s: 60, onFailureFunction: 'undelivered' },
+  approve: { timeout_s: 60, maxRetries: 1, maxEventAge_s: 180, onFailureFunction: 'undelivered' },
+  undelivered: { timeout_s: 30, maxRetries: 2, maxEventAge_s: 3600 },
+  reconciler: { timeout_s: 60, maxRetries: 0, maxEventAge_s: 60, reservedConcurrency: 1, schedule: 'rate(1 minute)' },
+  released: {
+    timeout_s: 60,
+    maxRetries: 2,
+    maxEventAge_s: 3600,
+    onExecutionStatuses: ['FAILED', 'TIMED_OUT', 'ABORTED'],
+  },
+  notify: { timeout_s: 60, maxRetries: 0, maxEventAge_s: 60, reservedConcurrency: 1 },
+  archive: { timeout_s: 60, maxRetries: 2, maxEventAge_s: 3600, schedule: 'cron(47 9 * * ? *)' },
+  relay: { timeout_s: 30, maxRetries: 2, maxEventAge_s: 3600 },
+  'self-test': { timeout_s: 900, maxRetries: 0, maxEventAge_s: 3600, schedule: 'cron(17 9 * * ? *)' },
+  watch: { timeout_s: 60, maxRetries: 0, maxEventAge_s: 180, reservedConcurrency: 1, schedule: 'rate(1 minute)' },
+  readiness: {
+    timeout_s: 900,
+    maxRetries: 0,
+    maxEventAge_s: 1200,
+    reservedConcurrency: 1,
+    schedule: 'cron(52 * * * ? *)',
+  },
+  reminders: { timeout_s: 60, maxRetries: 0, maxEventAge_s: 60, schedule: 'rate(1 hour)' },
+  'deploy-guard': { timeout_s: 60, maxRetries: 0, maxEventAge_s: 60 },
+  crashed: { timeout_s: 30, maxRetries: 0, maxEventAge_s: 60 },
 };
 
 /** All of a row but its bundle and its memory, which nothing hangs on but speed. */
@@ -54,7 +65,7 @@ describe('the table of functions', () => {
     (id) => {
       const spec = MAIN_FUNCTIONS.find(({ name }) => name === `step-${id}`);
       const environment = { MUSTER_STEP: id };
-      expect(spec && limitsOf(spec)).toEqual({ timeout_s: 110, retries: 0, maximumAge_s: 60, environment });
+      expect(spec && limitsOf(spec)).toEqual({ timeout_s: 110, maxRetries: 0, maxEventAge_s: 60, environment });
       expect(spec?.bundle).toBe('step');
     },
   );
@@ -63,8 +74,8 @@ describe('the table of functions', () => {
     expect(MAIN_FUNCTIONS).not.toContain(FLAG_ENDPOINT_FUNCTION);
     expect(limitsOf(FLAG_ENDPOINT_FUNCTION)).toEqual({
       timeout_s: 3,
-      retries: 0,
-      maximumAge_s: 60,
+      maxRetries: 0,
+      maxEventAge_s: 60,
       reservedConcurrency: 5,
       environment: {},
     });
@@ -74,8 +85,8 @@ describe('the table of functions', () => {
     expect(MAIN_FUNCTIONS).not.toContain(WEBHOOK_FUNCTION);
     expect(limitsOf(WEBHOOK_FUNCTION)).toEqual({
       timeout_s: 10,
-      retries: 0,
-      maximumAge_s: 60,
+      maxRetries: 0,
+      maxEventAge_s: 60,
       reservedConcurrency: 2,
       environment: {},
     });

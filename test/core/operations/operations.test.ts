@@ -137,7 +137,7 @@ describe('the description of a step in a plan', () => {
   test('the plan marks the point of no return at the database, and at the end of a fence', () => {
     const last = STEP_DEFINITIONS.filter((step) => {
       const described = step.describe(lost.plan, app);
-      return described.applies && described.irreversible;
+      return described.applies && described.isIrreversible;
     });
     expect(idsOf(last)).toEqual(['promote-database', 'unfence']);
   });
@@ -145,7 +145,7 @@ describe('the description of a step in a plan', () => {
   test('only the steps with a call that nothing brings back may verify votes, and preflight for a move without one', () => {
     const steps = STEP_DEFINITIONS.filter(({ permissions }) => permissions.includes('verify-votes'));
     expect(idsOf(steps)).toEqual(['preflight', 'promote-database', 'delete-stale', 'unfence']);
-    const calling = STEP_DEFINITIONS.filter(({ id, point }) =>
+    const calling = STEP_DEFINITIONS.filter(({ id, ownStepPoint: point }) =>
       /noReturn: true|destroysResource: true/.test(
         readFileSync(
           new URL(`../../../lambdas/steps/${point === undefined ? id : 'own'}/step.ts`, import.meta.url),

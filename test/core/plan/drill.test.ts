@@ -1,10 +1,10 @@
 import { describe, expect, test } from 'vitest';
 import {
-  failedCheck,
+  createFailedCheck,
+  createPassedCheck,
+  createUnmeasuredCheck,
+  createWarningCheck,
   formatStepChecks,
-  passedCheck,
-  unmeasuredCheck,
-  warningCheck,
 } from '../../../core/base/check-results.ts';
 import { known } from '../../../core/base/observed.ts';
 import { formatRefusal } from '../../../core/base/refusals.ts';
@@ -19,22 +19,22 @@ import { scaleTest } from '../../../core/steps/scale-test/definition.ts';
 import { notAdjusted } from '../acts.ts';
 import { config, fold, later, opening, shop, timed, topology } from '../fixture.ts';
 
-const good = passedCheck('lag', '20 ms');
+const good = createPassedCheck('lag', '20 ms');
 
 describe('the verdict of a rehearsal', () => {
   test('has passed only when everything was checked and nothing failed', () => {
-    expect(evaluateDrill([good, warningCheck('cluster', 'upgrading')])).toBe('passed');
-    expect(evaluateDrill([good, unmeasuredCheck('tables', 'no answer')])).toBe('incomplete');
-    expect(evaluateDrill([good, unmeasuredCheck('tables', 'no answer'), failedCheck('smoke', 'HTTP 500')])).toBe(
-      'failed',
-    );
+    expect(evaluateDrill([good, createWarningCheck('cluster', 'upgrading')])).toBe('passed');
+    expect(evaluateDrill([good, createUnmeasuredCheck('tables', 'no answer')])).toBe('incomplete');
+    expect(
+      evaluateDrill([good, createUnmeasuredCheck('tables', 'no answer'), createFailedCheck('smoke', 'HTTP 500')]),
+    ).toBe('failed');
     expect(evaluateDrill([])).toBe('incomplete');
   });
 
   test('names the worst result first', () => {
-    expect(formatStepChecks([good, failedCheck('smoke', 'HTTP 500'), unmeasuredCheck('tables', 'no answer')])).toBe(
-      '1 FAILED: smoke (HTTP 500). 1 NOT MEASURED: tables (no answer). 1 passed: lag (20 ms)',
-    );
+    expect(
+      formatStepChecks([good, createFailedCheck('smoke', 'HTTP 500'), createUnmeasuredCheck('tables', 'no answer')]),
+    ).toBe('1 FAILED: smoke (HTTP 500). 1 NOT MEASURED: tables (no answer). 1 passed: lag (20 ms)');
   });
 });
 

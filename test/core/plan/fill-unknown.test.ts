@@ -13,7 +13,7 @@ const copied = (topology: Topology) => getReplicatedUntil(getReplicationLag(topo
 test('each unknown fact comes from the later check, and each known one stays', () => {
   const facts = (one: unknown, running: number) => ({
     traffic: one,
-    stores: [known({ series: one }), one],
+    stores: [known({ selectors: one }), one],
     standbyServices: [known({ running }), known({ running, ...(one === LATE && { unreadParts: {} }) })],
   });
   const [first, later] = [seen(0, facts(LATE, 1)), seen(6, facts(known('new'), 2))];

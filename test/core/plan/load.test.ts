@@ -84,16 +84,18 @@ describe('the minimum returns to active.min', () => {
   test('15 minutes after verify', () => {
     const holder = moved([raised(1, 20)]);
     expect(listMinimumsToRelease(holder, [holder], at(1_099))).toEqual([]);
-    expect(listMinimumsToRelease(holder, [holder], at(1_100))).toEqual([{ service: 'web', heldMin: 20, min: 4 }]);
+    expect(listMinimumsToRelease(holder, [holder], at(1_100))).toEqual([
+      { service: 'web', heldMin: 20, minToRestore: 4 },
+    ]);
   });
 
   test('also if an expired request had another count', () => {
     const [more, less] = [moved([raised(12, 20)]), moved([])];
     expect(listMinimumsToRelease(more, [more, expired(12)], at(1_100))).toEqual([
-      { service: 'web', heldMin: 20, min: 4 },
+      { service: 'web', heldMin: 20, minToRestore: 4 },
     ]);
     expect(listMinimumsToRelease(less, [less, expired(22)], at(1_100))).toEqual([
-      { service: 'web', heldMin: 22, min: 4 },
+      { service: 'web', heldMin: 22, minToRestore: 4 },
     ]);
   });
 });

@@ -118,10 +118,10 @@ describe('a home that the watch lost a minute before the plan', () => {
 describe('a report', () => {
   const move: ForcedMoveFacts = {
     from: 'us-east-1',
-    copiedUntil: known(START),
+    replicatedUntil: known(START),
     silentSince: undefined,
     fencedAt: undefined,
-    writesAcross: undefined,
+    whyCrossRegionWrites: undefined,
   };
   const across = 'the application writes through the global writer endpoint';
   test('counts until home was silent for good, or until it was seen stopped', () => {
@@ -136,15 +136,17 @@ describe('a report', () => {
     });
   });
   test('does not take a fence at home for an end where the standby may write there', () => {
-    const { rpo_s, isUnbounded } = computeReportedLoss({ ...move, fencedAt: later(40), writesAcross: across });
+    const { rpo_s, isUnbounded } = computeReportedLoss({ ...move, fencedAt: later(40), whyCrossRegionWrites: across });
     expect(rpo_s).toBeNull();
     expect(isUnbounded).toBe(true);
   });
   test('of a silent home does not ask who may write to it', () => {
-    expect(computeReportedLoss({ ...move, silentSince: later(90), writesAcross: across })).toMatchObject({ rpo_s: 90 });
+    expect(computeReportedLoss({ ...move, silentSince: later(90), whyCrossRegionWrites: across })).toMatchObject({
+      rpo_s: 90,
+    });
   });
   test('without a data point has measured nothing, and says why', () => {
-    expect(computeReportedLoss({ ...move, copiedUntil: unknown('no data point'), silentSince: later(9) })).toEqual({
+    expect(computeReportedLoss({ ...move, replicatedUntil: unknown('no data point'), silentSince: later(9) })).toEqual({
       rpo_s: null,
       how: 'not measured: no data point',
     });

@@ -40,7 +40,7 @@ test('a question about a step is over with the step', () => {
   expect(buttonsOf(renderRootMessage(operation, config, streams.now)).map((one) => one.action_id)).not.toContain(
     'approve',
   );
-  const history = { events: streams.events(), votes: streams.votes(), head: '' };
+  const history = { events: streams.events(), votes: streams.votes(), headMac: '' };
   const { lines } = buildThreadUpdate(operation, history, { opSeq: 0, voteSeq: 0 }, config);
   expect(lines.filter((one) => one.includes('No approval is needed any more'))).toHaveLength(1);
   expect(evaluateGate(config, operation, 'switch-traffic', streams.now)).toEqual({ do: 'run' });

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import type { FailedAdjustment } from '../../../core/aws/changes.ts';
-import { failedCheck, type StepCheck } from '../../../core/base/check-results.ts';
+import { createFailedCheck, type StepCheck } from '../../../core/base/check-results.ts';
 import { unknown } from '../../../core/base/observed.ts';
 import type { Operation } from '../../../core/engine/operation.ts';
 import type { StepId } from '../../../core/engine/steps.ts';
@@ -166,7 +166,7 @@ test('a rehearsal does not say that users would meet a listener that a promote o
     });
     return formatEnd(withPlan(streams.op('operation-ended', { outcome: 'failed', why: '' }), { kind: 'drill' }));
   };
-  const failed = failedCheck('health checks', 'HTTP 503');
+  const failed = createFailedCheck('health checks', 'HTTP 503');
   expect(formatWith(failed)).toContain('Users would meet this');
   expect(formatWith({ ...failed, cause: 'closed-listener' })).toContain('Muster cannot say whether shop could move');
 });

@@ -57,7 +57,7 @@ describe('an extension', () => {
     if (round === undefined) throw new Error('people are asked');
     expect(evaluateQuorum({ config: base, rule, operation }, round, later(1_500))).toMatchObject({
       state: 'pending',
-      votes: ['ana'],
+      approverIds: ['ana'],
     });
     expect(evaluateQuorum({ config: base, rule, operation }, round, later(1_801)).state).toBe('expired');
   });
@@ -103,8 +103,8 @@ describe('a requester outside the Slack group that narrows the approvers', () =>
     const round = getCurrentRound(outside);
     if (round === undefined) throw new Error('people are asked');
     expect(evaluateQuorum({ config: base, rule, operation: outside }, round, later(60))).toMatchObject({
-      votes: [],
-      missing: 2,
+      approverIds: [],
+      missingCount: 2,
     });
     expect(listPendingApprovers(outside, base, round).map((person) => person.id)).toEqual(['ana', 'bo', 'chen']);
   });

@@ -120,7 +120,7 @@ describe.each(STATES)('%s', (_, state) => {
     const line = formatPlainSummary(operation, config, streams.now);
     expectAsked(line);
     expectAsked(formatApprovalPage(operation, config, line, 'no approver answered').text);
-    const history = { events: streams.events(), votes: streams.votes(), head: '' };
+    const history = { events: streams.events(), votes: streams.votes(), headMac: '' };
     const { lines } = buildThreadUpdate(operation, history, { opSeq: 0, voteSeq: 0 }, config);
     const newest = lines.findLast((one) => one.includes('Approval is needed'));
     expect(newest).toContain(`round ${round.round}, plan \`${votedOn}\``);
@@ -129,7 +129,7 @@ describe.each(STATES)('%s', (_, state) => {
 
 test('one place alone makes an Approve button, and it is on the root message', () => {
   const files = sources().filter(
-    ({ path, text }) => path.startsWith('core/') && /button\(\s*(operation, )?'approve'/.test(text),
+    ({ path, text }) => path.startsWith('core/') && /[bB]utton\(\s*(operation, )?'approve'/.test(text),
   );
   expect(files.map(({ path }) => path)).toEqual(['core/slack/messages/root-buttons.ts']);
 });

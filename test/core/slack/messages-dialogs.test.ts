@@ -203,7 +203,7 @@ describe('the steps of a plan', () => {
     const [choice] = choicesOf(HEALTHY);
     if (choice === undefined) throw new Error('no plan');
     const step = does(choice.plan, 'promote-database');
-    expect(step).toMatchObject({ region: 'us-east-1', calls: ['rds:SwitchoverGlobalCluster'], irreversible: true });
+    expect(step).toMatchObject({ region: 'us-east-1', calls: ['rds:SwitchoverGlobalCluster'], isIrreversible: true });
     expect(does(choice.plan, 'fence')?.applies).toBe(false);
     expect(formatSourceDependencies(choice.plan)).toContain('RDS');
   });
@@ -223,7 +223,7 @@ describe('the steps of a plan', () => {
     for (const { plan } of [...choicesOf(), ...choicesOf(HEALTHY)]) {
       expect(
         describeSteps(plan, shop)
-          .filter(({ description }) => description.applies && description.irreversible)
+          .filter(({ description }) => description.applies && description.isIrreversible)
           .map(({ step }) => step.id),
       ).toEqual(['promote-database']);
     }

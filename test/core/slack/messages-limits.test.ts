@@ -127,7 +127,7 @@ describe.each(SCENES.map((scene, n) => ({ scene, n })))('with words that are too
     for (const streams of stages(cfg, scene)) {
       const news = buildThreadUpdate(
         streams.operation(),
-        { events: streams.events(), votes: streams.votes(), head: '' },
+        { events: streams.events(), votes: streams.votes(), headMac: '' },
         { opSeq: 0, voteSeq: 0 },
         cfg,
       );

@@ -22,7 +22,7 @@ describe('an approver of an application that people have locked', () => {
     const short = '*Locked by Bo Larsen*: the zone is being moved. Requested anyway: users are down.';
     expect(readable(message).split('[Approve')[0]).toContain(short);
     expect(readable(renderApprovalModal(operation(), config, streams.now)).split('To confirm')[0]).toContain(short);
-    const history = { events: streams.events(), votes: [], head: '' };
+    const history = { events: streams.events(), votes: [], headMac: '' };
     expect(buildThreadUpdate(operation(), history, { opSeq: 0, voteSeq: 0 }, config).lines.join('\n')).toMatch(passed);
   });
 

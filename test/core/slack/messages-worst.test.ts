@@ -80,7 +80,7 @@ const warn = chain(
   changeFacts({ warnings: [fill(110), fill(100)] }),
   changeRequest(() => ({ readiness: { fails: [fill(80)], counts: { fail: 2 } } })),
 );
-const passLock = changeRequest(() => ({ override: { locks: [LOCK, LOCK], reason: fill(80) } }));
+const passLock = changeRequest(() => ({ lockOverride: { locks: [LOCK, LOCK], reason: fill(80) } }));
 const lockLater = changeRequest(() => ({ locksSinceRequest: [LOCK] }));
 const refuse = changeRound(({ facts, round }) => ({ facts: { ...facts, refusedInRound: round } }));
 const recover: Change = (operation) => ({
@@ -138,7 +138,7 @@ const REQUESTS: readonly (readonly [string, Operation, readonly Change[], readon
     'an armed move that is held',
     chain(
       arm,
-      changeRound(() => ({ hold: { says: fill(80), at: NOW } })),
+      changeRound(() => ({ armedHold: { says: fill(80), at: NOW } })),
     )(asked().operation()),
     [warn, lockLater, recover, refuse],
     [...FORCED_LOSS, /does not move it by itself/],

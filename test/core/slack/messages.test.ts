@@ -20,10 +20,10 @@ const labels = (streams: Streams): readonly string[] => buttonsOf(root(streams))
 const thread = (streams: Streams, told = { opSeq: 0, voteSeq: 0 }) =>
   buildThreadUpdate(
     streams.operation(),
-    { events: streams.events(), votes: streams.votes(), head: 'MAC-OF-THE-HEAD' },
+    { events: streams.events(), votes: streams.votes(), headMac: 'MAC-OF-THE-HEAD' },
     told,
     config,
-    { phase: getPhase(streams.operation(), config, streams.now), posted_ms: 0 },
+    { phase: getPhase(streams.operation(), config, streams.now), postedAt_ms: 0 },
   );
 
 describe('the request', () => {

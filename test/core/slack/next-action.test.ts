@@ -17,7 +17,7 @@ const listNotices = (streams: Streams, afterSeq = 0): readonly string[] =>
 const listHomeLines = (streams: Streams): readonly string[] =>
   buildThreadUpdate(
     streams.operation(),
-    { events: streams.events(), votes: [], head: '' },
+    { events: streams.events(), votes: [], headMac: '' },
     { opSeq: 0, voteSeq: 0 },
     config,
   ).lines.filter((line) => line.includes('Probed'));

@@ -23,8 +23,8 @@ function isPauseNotified(streams: Streams): boolean {
   const [operation, events] = [streams.operation(), streams.events()];
   const phase = getPhase(operation, config, streams.now);
   const cursor = { opSeq: events.at(-2)?.seq ?? 0, voteSeq: 0 };
-  const history = { events, votes: streams.votes(), head: '' };
-  const { notification } = buildThreadUpdate(operation, history, cursor, config, { phase, posted_ms: 0 });
+  const history = { events, votes: streams.votes(), headMac: '' };
+  const { notification } = buildThreadUpdate(operation, history, cursor, config, { phase, postedAt_ms: 0 });
   return phase.phase === 'paused' && notification?.shouldNotify === true;
 }
 

@@ -2,7 +2,7 @@ import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { formatRefusal, refuse } from '../../../core/base/refusals.ts';
 import { unescapeMrkdwn } from '../../../core/engine/format/block-kit.ts';
-import { COMMANDS, commandOpensModal, formatHelp, parseCommand } from '../../../core/slack/commands.ts';
+import { COMMANDS, formatHelp, opensCommandModal, parseCommand } from '../../../core/slack/commands.ts';
 import { renderRefusalModal } from '../../../core/slack/messages/view.ts';
 
 const ONE = ['shop'];
@@ -43,7 +43,7 @@ describe('over the table of commands', () => {
   });
 
   test('a command without a dialog takes no mistyped application for its reason', () => {
-    const atOnce = WITH_REASON.filter((name) => !commandOpensModal(name));
+    const atOnce = WITH_REASON.filter((name) => !opensCommandModal(name));
     expect(atOnce).toEqual(['decline', 'abort', 'lock']);
     fc.assert(
       fc.property(fc.constantFrom(...atOnce), applications, fc.nat(1), fc.boolean(), (name, all, at, isNamed) => {

@@ -14,7 +14,7 @@ const line = (event: NewEvent, more: readonly ReturnType<typeof timed>[] = []): 
   const events = [...before, ...more, timed(event, 100)];
   const records = chain(`op#us-west-2#${ID}`, events).map((record) => record.event);
   const told = { opSeq: events.length - 1, voteSeq: 0 };
-  return buildThreadUpdate(fold(events), { events: records, votes: [], head: 'h' }, told, config()).lines[0];
+  return buildThreadUpdate(fold(events), { events: records, votes: [], headMac: 'h' }, told, config()).lines[0];
 };
 const step = 'verify' as const;
 const by = 'step:verify';
@@ -192,7 +192,7 @@ describe('the thread says', () => {
     const called = of('step-acting', { step: 'promote-database', act, noReturn: true });
     const moved = of('database-observed', { step, writer: 'us-west-2', movement: 'settled', says: '' });
     const events = [...before, ...[back, called, back, moved].map((event, nth) => timed(event, 100 + nth))];
-    const history = { events: chain(`op#us-west-2#${ID}`, events).map(({ event }) => event), votes: [], head: 'h' };
+    const history = { events: chain(`op#us-west-2#${ID}`, events).map(({ event }) => event), votes: [], headMac: 'h' };
     const { lines } = buildThreadUpdate(fold(events), history, { opSeq: before.length, voteSeq: 0 }, config());
     expect([lines[0], lines[2]]).toEqual([
       expect.stringMatching(/Abort is still possible$/),
@@ -218,7 +218,7 @@ describe('the thread says', () => {
     const records = chain(`op#us-west-2#${ID}`, events).map((record) => record.event);
     const { lines } = buildThreadUpdate(
       fold(events),
-      { events: records, votes: [], head: 'h' },
+      { events: records, votes: [], headMac: 'h' },
       { opSeq: before.length, voteSeq: 0 },
       config(),
     );
@@ -243,7 +243,7 @@ describe('the thread says', () => {
   test('every vote, counted or not, with the reason', () => {
     const voted = (event: NewEvent) => {
       const votes = chain(`vote#us-west-2#${ID}`, [timed(event, 50)]).map((record) => record.event);
-      return buildThreadUpdate(fold(before), { events: [], votes, head: 'h' }, { opSeq: 0, voteSeq: 0 }, config())
+      return buildThreadUpdate(fold(before), { events: [], votes, headMac: 'h' }, { opSeq: 0, voteSeq: 0 }, config())
         .lines[0];
     };
     const { event } = vote('bo', 'approve', 50, plan);
@@ -312,7 +312,12 @@ describe('the thread repeats', () => {
     const extensions = [50, 60].map((at_s) => timed({ ...event, data: { ...event.data, choice: 'extend' } }, at_s));
     const votes = chain(`vote#us-west-2#${ID}`, extensions).map((record) => record.event);
     const extended = { ...operation, rounds: votes.reduce((rounds, one) => foldVote(one, rounds), operation.rounds) };
-    const { lines } = buildThreadUpdate(extended, { events: [], votes, head: 'h' }, { opSeq: 0, voteSeq: 0 }, config());
+    const { lines } = buildThreadUpdate(
+      extended,
+      { events: [], votes, headMac: 'h' },
+      { opSeq: 0, voteSeq: 0 },
+      config(),
+    );
     expect(lines.map((text) => text.split('is now ')[1])).toEqual(
       [900, 1_800].map((seconds) => formatSlackDateTime(addSeconds(round.deadline, seconds))),
     );

@@ -2,7 +2,7 @@ import { describe, expect, test } from 'vitest';
 import type { Adjustment, FailedAdjustment } from '../../../core/aws/changes.ts';
 import type { Operation } from '../../../core/engine/operation.ts';
 import { formatLocations } from '../../../core/slack/messages/state.ts';
-import { findUnmetEarlyRoutingCondition, hasAwsCancelledMove } from '../../../core/steps/early-traffic/early.ts';
+import { findUnmetEarlyTrafficCondition, hasAwsCancelledMove } from '../../../core/steps/early-traffic/early.ts';
 import { acted } from '../../lambdas/steps/fixture.ts';
 import { PUT_FLAG, resource } from '../acts.ts';
 import { approvedOperation, HOME, later, members, planned, STANDBY, STANDBY_CLUSTER, timed } from '../fixture.ts';
@@ -34,38 +34,38 @@ describe('users are moved before the writer', () => {
     const moving = { ...operation(), plan, facts: { ...seen, writesAcross: null } };
     const over = { status: 'switching-over', members: members('home') };
     const at = (status: string) => ({ ...over, failover: { status, toArn: STANDBY_CLUSTER, dataLossAllowed: false } });
-    expect(findUnmetEarlyRoutingCondition(moving, undefined, at('switching-over'))).toBeUndefined();
-    expect(findUnmetEarlyRoutingCondition(moving, undefined, at('pending'))).toBeDefined();
+    expect(findUnmetEarlyTrafficCondition(moving, undefined, at('switching-over'))).toBeUndefined();
+    expect(findUnmetEarlyTrafficCondition(moving, undefined, at('pending'))).toBeDefined();
     expect(
-      findUnmetEarlyRoutingCondition({ ...moving, steps: new Map() }, undefined, at('switching-over')),
+      findUnmetEarlyTrafficCondition({ ...moving, steps: new Map() }, undefined, at('switching-over')),
     ).toBeDefined();
     const anywhere = { ...moving, facts: { ...seen, writesAcross: 'the global writer endpoint' } };
-    expect(findUnmetEarlyRoutingCondition(anywhere, undefined, at('switching-over'))).toBeDefined();
+    expect(findUnmetEarlyTrafficCondition(anywhere, undefined, at('switching-over'))).toBeDefined();
   });
   test('if home was silent twice, Aurora is failing over, and the standby has the capacity', () => {
-    expect(findUnmetEarlyRoutingCondition(operation(), silent, failingOver)).toBeUndefined();
+    expect(findUnmetEarlyTrafficCondition(operation(), silent, failingOver)).toBeUndefined();
   });
 
   test('at once if the standby shows them a page, and only if home is silent', () => {
     const writes = { ...facts({ writesAcross: 'the global writer endpoint' }), steps: new Map() };
-    expect(findUnmetEarlyRoutingCondition(writes, silent, undefined, true)).toBeUndefined();
-    expect(findUnmetEarlyRoutingCondition(writes, undefined, undefined, true)).toBeDefined();
-    expect(findUnmetEarlyRoutingCondition(facts({ verdict: 'impaired' }), silent, undefined, true)).toBeDefined();
+    expect(findUnmetEarlyTrafficCondition(writes, silent, undefined, true)).toBeUndefined();
+    expect(findUnmetEarlyTrafficCondition(writes, undefined, undefined, true)).toBeDefined();
+    expect(findUnmetEarlyTrafficCondition(facts({ verdict: 'impaired' }), silent, undefined, true)).toBeDefined();
   });
 
   test.each<readonly [string, string | undefined]>([
     [
       'home was not lost in the plan',
-      findUnmetEarlyRoutingCondition(facts({ verdict: 'impaired' }), silent, failingOver),
+      findUnmetEarlyTrafficCondition(facts({ verdict: 'impaired' }), silent, failingOver),
     ],
     [
       'home answered after the approval',
-      findUnmetEarlyRoutingCondition(operation(), { home: 'answered', silentSince: null }, failingOver),
+      findUnmetEarlyTrafficCondition(operation(), { home: 'answered', silentSince: null }, failingOver),
     ],
-    ['home was not checked after the approval', findUnmetEarlyRoutingCondition(operation(), undefined, failingOver)],
+    ['home was not checked after the approval', findUnmetEarlyTrafficCondition(operation(), undefined, failingOver)],
     [
       'home has answered since',
-      findUnmetEarlyRoutingCondition(
+      findUnmetEarlyTrafficCondition(
         operation({ home: { ...operation().home, answeredAt: later(60) } }),
         silent,
         failingOver,
@@ -73,45 +73,45 @@ describe('users are moved before the writer', () => {
     ],
     [
       'the standby may write to the old writer',
-      findUnmetEarlyRoutingCondition(facts({ writesAcross: 'write forwarding' }), silent, failingOver),
+      findUnmetEarlyTrafficCondition(facts({ writesAcross: 'write forwarding' }), silent, failingOver),
     ],
     [
       'the standby has no capacity',
-      findUnmetEarlyRoutingCondition({ ...operation(), steps: new Map() }, silent, failingOver),
+      findUnmetEarlyTrafficCondition({ ...operation(), steps: new Map() }, silent, failingOver),
     ],
-    ['the database was not seen', findUnmetEarlyRoutingCondition(operation(), silent, undefined)],
+    ['the database was not seen', findUnmetEarlyTrafficCondition(operation(), silent, undefined)],
     [
       'nothing is under way',
-      findUnmetEarlyRoutingCondition(operation(), silent, { status: 'available', members: members('home') }),
+      findUnmetEarlyTrafficCondition(operation(), silent, { status: 'available', members: members('home') }),
     ],
     [
       'what AWS took is still being verified',
-      findUnmetEarlyRoutingCondition(operation(), silent, {
+      findUnmetEarlyTrafficCondition(operation(), silent, {
         ...failingOver,
         failover: { status: 'pending', dataLossAllowed: true },
       }),
     ],
     [
       'AWS is giving it up',
-      findUnmetEarlyRoutingCondition(operation(), silent, {
+      findUnmetEarlyTrafficCondition(operation(), silent, {
         ...failingOver,
         failover: { status: 'cancelling', dataLossAllowed: true },
       }),
     ],
     [
       'it is a switchover, which loses nothing and may be given up',
-      findUnmetEarlyRoutingCondition(operation(), silent, {
+      findUnmetEarlyTrafficCondition(operation(), silent, {
         ...failingOver,
         failover: { status: 'failing-over', dataLossAllowed: false },
       }),
     ],
     [
       'AWS does not say whether data may be lost',
-      findUnmetEarlyRoutingCondition(operation(), silent, { ...failingOver, failover: { status: 'failing-over' } }),
+      findUnmetEarlyTrafficCondition(operation(), silent, { ...failingOver, failover: { status: 'failing-over' } }),
     ],
     [
       'the standby to be detached is still a member',
-      findUnmetEarlyRoutingCondition(detaching, silent, { status: 'available', members: members('home') }),
+      findUnmetEarlyTrafficCondition(detaching, silent, { status: 'available', members: members('home') }),
     ],
   ])('not if %s', (_, missing) => {
     expect(missing).toMatch(/.{10,}/);
@@ -119,14 +119,14 @@ describe('users are moved before the writer', () => {
 
   test('in a detach once the standby has left the global cluster', () => {
     const left = members('home').filter(({ clusterArn }) => clusterArn !== STANDBY_CLUSTER);
-    expect(findUnmetEarlyRoutingCondition(detaching, silent, { status: 'available', members: left })).toBeUndefined();
+    expect(findUnmetEarlyTrafficCondition(detaching, silent, { status: 'available', members: left })).toBeUndefined();
   });
 
   test('not if people skipped the scale-out', () => {
     const steps = new Map(operation().steps);
     const scaleOut = steps.get('scale-out');
     if (scaleOut !== undefined) steps.set('scale-out', { ...scaleOut, outcome: 'skipped' });
-    expect(findUnmetEarlyRoutingCondition(operation({ steps }), silent, failingOver)).toBeDefined();
+    expect(findUnmetEarlyTrafficCondition(operation({ steps }), silent, failingOver)).toBeDefined();
   });
 });
 

@@ -72,8 +72,8 @@ describe('users are routed only to the writer, and never away from where they ca
 describe.each([
   ['services', 'orders'],
   ['workers', 'nightly'],
-] as const)('one of the %s', (target, name) => {
-  const start = (region: string) => ({ kind: 'start-worker', region, target, name }) as const;
+] as const)('one of the %s', (section, name) => {
+  const start = (region: string) => ({ kind: 'start-worker', region, section, name }) as const;
   test('starts only if it is seen off in the other region', () => {
     expect(verdict(start(HOME), { ...AT_HOME, home: WORKING })).toBe('allowed');
     expect(verdict(start(HOME), { ...AT_HOME, standby: WORKING })).toBe('runs-elsewhere');
@@ -92,13 +92,13 @@ describe.each([
 });
 
 test.each([[[0, 2]], [[2, 0]]] as const)('a worker service with desired and running %j is not off', (orders) => {
-  const start = { kind: 'start-worker', region: HOME, target: 'services', name: 'orders' } as const;
+  const start = { kind: 'start-worker', region: HOME, section: 'services', name: 'orders' } as const;
   expect(verdict(start, { ...AT_HOME, standby: { orders } })).toBe('runs-elsewhere');
 });
 
 test.each<GuardedChange>([
   { kind: 'keep-capacity', region: HOME },
-  { kind: 'start-worker', region: HOME, target: 'services', name: 'orders' },
+  { kind: 'start-worker', region: HOME, section: 'services', name: 'orders' },
 ])('a rollback makes no $kind at home after people have moved the writer away', (change) => {
   expect(verdict(change, AT_HOME)).toBe('allowed');
   expect(verdict(change, { ...AT_HOME, writer: STANDBY })).toBe('moved');
@@ -112,7 +112,7 @@ test('a worker may be stopped whatever is known', () => {
 
 describe('a fence', () => {
   const fence = (holder: Operation, where: Where, region = HOME, running?: Operation) =>
-    verdict({ kind: 'fence', region, holder }, where, { holder, ...(running && { running }) });
+    verdict({ kind: 'fence', region, intentHolder: holder }, where, { holder, ...(running && { running }) });
   const runs = operationWith([...approvedBy(60), noReturn(80)], approvals);
   const cut = operationWith([...approvedBy(60), noReturn(80), end('failed', 400)], approvals);
 
@@ -180,7 +180,9 @@ describe('a fence', () => {
     const facts = factsOf(AWAY, { holder });
     const value = { region: STANDBY, takesRemoteWrites: false, oldRegion: HOME };
     const placement = { ...facts.placement, writer: { known: true, at: facts.placement.at, value } as const };
-    expect(checkGuardedChange({ kind: 'fence', region: HOME, holder }, { ...facts, placement })).toBeUndefined();
+    expect(
+      checkGuardedChange({ kind: 'fence', region: HOME, intentHolder: holder }, { ...facts, placement }),
+    ).toBeUndefined();
   });
   test('spares a home that has its users back while the standby fails and names no writer', () => {
     const back = { writer: 'unknown', users: [HOME] };
@@ -225,7 +227,10 @@ describe('another operation', () => {
     expect(verdict({ kind: 'stop-worker', region: HOME }, AT_HOME, of)).toBe('allowed');
   });
   test('that may have been overtaken by a move home does not keep its workers running', () => {
-    const activity = { lastEventAt: later(4_990), interruption: { length_s: 900, sign: 'the writer is home' } };
+    const activity = {
+      lastEventAt: later(4_990),
+      interruption: { length_s: 900, backHomeEvidence: 'the writer is home' },
+    };
     const running = { ...moving, activity };
     expect(verdict({ kind: 'stop-worker', region: STANDBY }, AT_HOME, { running })).toBe('allowed');
   });

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import type { Operation } from '../../../core/engine/operation.ts';
-import { findEarlyTrafficHint } from '../../../core/steps/report/speed-hint.ts';
+import { findEarlyTrafficHint } from '../../../core/steps/report/early-traffic-hint.ts';
 
 const APP = {
   home: 'us-east-1',

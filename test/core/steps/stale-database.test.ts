@@ -73,7 +73,7 @@ describe('the state of AWS', () => {
     const cluster = { arn: STANDBY_CLUSTER, status: 'available', engineVersion: '16.4', instances, ...change };
     return { activeDatabase: known(database({ members: members('standby'), standbyCluster: known(cluster) })) };
   };
-  const SOUND = { home: STALE_CLUSTER, snapshot: SNAPSHOT, keyState: 'Enabled', ...withWriter({}) };
+  const SOUND = { homeCluster: STALE_CLUSTER, snapshot: SNAPSHOT, kmsKeyState: 'Enabled', ...withWriter({}) };
   type Change = Partial<DeletionObservation>;
   const findBlocker = (change: Change, plan = planFailback()) =>
     findDeletionBlocker({ ...SOUND, ...change }, failbackWith([], plan));
@@ -83,23 +83,27 @@ describe('the state of AWS', () => {
     ['beside a detached writer', { activeDatabase: known(database({ members: [] })) }],
     [
       'without encryption',
-      { home: { ...STALE, encrypted: false }, snapshot: { ...SNAPSHOT, encrypted: false }, keyState: undefined },
+      {
+        homeCluster: { ...STALE, encrypted: false },
+        snapshot: { ...SNAPSHOT, encrypted: false },
+        kmsKeyState: undefined,
+      },
     ],
   ])('allows a deletion %s', (_, change) => {
     expect(findBlocker(change)).toBeUndefined();
   });
 
   test.each<[string, Change, string]>([
-    ['a new cluster', { home: { ...STALE_CLUSTER, id: 'cluster-NEW' } }, 'not the database of the plan'],
-    ['another ARN', { home: { ...STALE_CLUSTER, arn: `${HOME_CLUSTER}-2` } }, 'not the database of the plan'],
+    ['a new cluster', { homeCluster: { ...STALE_CLUSTER, id: 'cluster-NEW' } }, 'not the database of the plan'],
+    ['another ARN', { homeCluster: { ...STALE_CLUSTER, arn: `${HOME_CLUSTER}-2` } }, 'not the database of the plan'],
     ['a silent RDS', { activeDatabase: unknown('silent') }, 'cannot be seen: silent'],
     ['an unseen writer', { activeDatabase: known(database({ standbyCluster: unknown('silent') })) }, 'seen: silent'],
     ['another writer', withWriter({ arn: 'other' }), `was ${STANDBY_CLUSTER} and is now other`],
     ['a standby that only follows', { activeDatabase: known(database()) }, 'is not the writer'],
     ['a stopped writer', withWriter({ status: 'stopped' }), 'shop-usw2 is not well'],
     ['a writer without instances', withWriter({ instances: [] }), 'shop-usw2 is not well'],
-    ['a disabled key', { keyState: 'Disabled' }, 'is Disabled'],
-    ['an unseen key', { keyState: undefined }, 'is unknown'],
+    ['a disabled key', { kmsKeyState: 'Disabled' }, 'is Disabled'],
+    ['an unseen key', { kmsKeyState: undefined }, 'is unknown'],
   ])('forbids a deletion with %s', (_, change, why) => {
     expect(findBlocker(change)).toContain(why);
   });
@@ -107,9 +111,11 @@ describe('the state of AWS', () => {
   test('forbids the deletion of a cluster that the plan does not identify, or that is its writer', () => {
     expect(findBlocker({}, planFailback({ stale: null }))).toContain('not the database of the plan');
     const nameless = { ...STALE_CLUSTER, id: '' };
-    expect(findBlocker({ home: nameless }, planFailback({ stale: nameless }))).toContain('not the database of the');
+    expect(findBlocker({ homeCluster: nameless }, planFailback({ stale: nameless }))).toContain(
+      'not the database of the',
+    );
     const writer = { ...STALE_CLUSTER, arn: STANDBY_CLUSTER };
-    expect(findBlocker({ home: writer }, planFailback({ stale: writer }))).toContain('is the active database');
+    expect(findBlocker({ homeCluster: writer }, planFailback({ stale: writer }))).toContain('is the active database');
   });
 });
 

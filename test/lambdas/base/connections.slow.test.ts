@@ -2,7 +2,7 @@ import { createServer, type RequestListener, type Server } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { ECSClient, ListClustersCommand } from '@aws-sdk/client-ecs';
 import { afterEach, expect, test } from 'vitest';
-import { bestEffortRetry, createClientConfig } from '../../../lambdas/base/clients.ts';
+import { createBestEffortRetry, createClientConfig } from '../../../lambdas/base/clients.ts';
 import { fetchAndClose, withFreshConnections } from '../../../lambdas/base/connections.ts';
 import { startWaitBudget, withWaitBudget } from '../../../lambdas/base/deadline.ts';
 import { tryCall } from '../../../lambdas/base/errors.ts';
@@ -25,7 +25,7 @@ async function serve(listener: RequestListener = (_, response) => response.end('
 function createCall(endpoint: string, limit_ms = 20_000) {
   const credentials = { accessKeyId: 'AKIDEXAMPLE', secretAccessKey: 'secret' };
   const client = new ECSClient({
-    ...createClientConfig('us-west-2', bestEffortRetry(limit_ms)),
+    ...createClientConfig('us-west-2', createBestEffortRetry(limit_ms)),
     endpoint,
     credentials,
   });

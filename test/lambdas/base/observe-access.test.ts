@@ -43,7 +43,7 @@ const gives =
   });
 /** Credentials as a function asks for them, in an environment that has just started. */
 async function fresh() {
-  const { getOrRenewCredentials, findAssumeRoleRefusal } = await import('../../../lambdas/base/access.ts');
+  const { getOrRenewCredentials, findAssumeRoleRefusal } = await import('../../../lambdas/base/account-credentials.ts');
   const ask = (wait_ms = 1_000) =>
     getOrRenewCredentials(ACCOUNT, CALLER, {}, wait_ms).then(
       ({ accessKeyId }) => accessKeyId,

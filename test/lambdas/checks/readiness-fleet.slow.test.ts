@@ -75,7 +75,7 @@ test('a fleet of 100 applications is checked completely, in time, and within hal
   );
   let took_s = Number.POSITIVE_INFINITY;
   const looking = Promise.all(
-    Object.entries(fleet).map(([name, app]) => runReadinessChecks({ name, app, fleet, read, now: NOW })),
+    Object.entries(fleet).map(([name, app]) => runReadinessChecks({ appName: name, app, fleet, read, now: NOW })),
   ).then((looks) => {
     took_s = (Date.now() - began_ms) / 1_000;
     return looks;

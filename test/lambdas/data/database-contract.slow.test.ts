@@ -201,7 +201,7 @@ describe.each(Object.entries(FIXTURES))('a database of the kind %s', (_, fixture
       expect(home.database.rebuild !== undefined).toBe(getMoveRules(away).oldDatabaseAfterMove === 'stale');
       if (home.database.rebuild !== undefined) await rebuild();
       await world.pass(120 * MINUTE);
-      const [seen, { sync }] = [
+      const [seen, { syncRules: sync }] = [
         await observe(orientAppForMove(app, home)),
         getDatabaseRules(orientAppForMove(app, home)),
       ];
@@ -234,7 +234,7 @@ describe.each(Object.entries(FIXTURES))('a database of the kind %s', (_, fixture
     await start();
     const runbook = getDatabaseRunbook(app);
     const { call } = getMoveRules(planOf(await planAway(isForced ? 'lost' : 'healthy')));
-    const lines = runbook.listCommands(isForced).lines.filter((line) => line.startsWith('aws rds'));
+    const lines = runbook.buildMoveInstructions(isForced).commands.filter((line) => line.startsWith('aws rds'));
     const commands = lines.map((line) => line.split(' ')[2]?.replaceAll('-', ''));
     expect(commands.filter((one) => !one?.startsWith('describe'))).toEqual(call ? [call.action.toLowerCase()] : []);
     expect(getMoveRules({ database: runbook.planMove(isForced) }).call?.action).toBe(call?.action);

@@ -29,7 +29,7 @@ test('a planned move stops every service if the kind asks for it', () => {
 });
 
 test('the call waits for the kind, which knows since when home is stopped', () => {
-  expect(decide('fenced', { why: 'still copying', isLasting: false })).toEqual({
+  expect(decide('fenced', { why: 'still copying', isPermanent: false })).toEqual({
     do: 'wait',
     why: 'still copying',
     every_s: 3,
@@ -39,7 +39,7 @@ test('the call waits for the kind, which knows since when home is stopped', () =
 });
 
 test('people are asked about a forced move if home was not seen to stop', () => {
-  const decision = decide('unknown', { why: 'home may still write', isLasting: true });
+  const decision = decide('unknown', { why: 'home may still write', isPermanent: true });
   expect(findCallObstacle).toHaveBeenLastCalledWith(expect.anything(), undefined);
   expect(decision).toMatchObject({ do: 'ask', plan: { forced: true, maxLoss_s: null } });
 });
@@ -68,13 +68,19 @@ describe('while people are asked about a forced move', () => {
   });
   test('the question stays if AWS has given the planned call up', () => {
     const context = at(130, events, healthy);
-    const cancelled = { step: 'promote-database', act: {}, why: 'gave up', at: later(128), firstCalledAt: later(122) };
-    const state = { ...context.state, acts: [], cancelled } as unknown as typeof context.state;
+    const lastCancellation = {
+      step: 'promote-database',
+      act: {},
+      why: 'gave up',
+      at: later(128),
+      firstCalledAt: later(122),
+    };
+    const state = { ...context.state, acts: [], lastCancellation } as unknown as typeof context.state;
     findCallObstacle.mockReturnValue(undefined);
     expect(decidePromotion(before, { ...context, state }, undefined, 'stopped').do).toBe('wait');
   });
   test('the question stays without the proof, without stopped tasks, or if the first approval is too old', () => {
-    expect(decideAt(130, 'stopped', { why: 'home may still write', isLasting: true }).do).toBe('wait');
+    expect(decideAt(130, 'stopped', { why: 'home may still write', isPermanent: true }).do).toBe('wait');
     expect(decideAt(130, 'unseen').do).toBe('wait');
     expect(decideAt(130, 'restarted').do).toBe('wait');
     expect(decideAt(8_000, 'stopped').do).toBe('wait');

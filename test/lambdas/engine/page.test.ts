@@ -90,10 +90,10 @@ describe('people are paged', () => {
     const of = {
       ...world,
       config: topic ? world.config : without,
-      now_ms: () => minutes(after_minutes),
+      getNow_ms: () => minutes(after_minutes),
       pageFormatter: PAGE_FORMATTERS,
     } as unknown as PagingDependencies;
-    const [operation] = watch.recent;
+    const [operation] = watch.operations;
     if (operation === undefined) throw new Error('there is one');
     for (let nth = 0; nth < times; nth += 1) await pageIfDue({ ...operation, plan: { ...operation.plan, kind } }, of);
     return { calls, told: told() };
@@ -107,14 +107,14 @@ describe('people are paged', () => {
   });
   test('for a new request, too, after an earlier one was paged for to the end', async () => {
     const { world, watch, told } = await found([paged(3, 500)], 600, []);
-    const [operation] = watch.recent;
+    const [operation] = watch.operations;
     const [round] = operation?.rounds ?? [];
     if (operation === undefined || round === undefined) throw new Error('there is one');
     const calls = fakeAws({ Publish: {} });
-    const again = { ...operation, rounds: [round, { ...round, round: 2, pagedStage: 0 }] };
+    const again = { ...operation, rounds: [round, { ...round, round: 2, lastPageStage: 0 }] };
     await pageIfDue(again, {
       ...world,
-      now_ms: () => minutes(3),
+      getNow_ms: () => minutes(3),
       pageFormatter: PAGE_FORMATTERS,
     } as unknown as PagingDependencies);
     expect([calls.length, told()]).toMatchObject([1, [{ data: { round: 2 } }]]);
@@ -133,7 +133,7 @@ describe('people are paged', () => {
     const { world, told } = await found([paged(1, 30), failed(1, 31)], 100, []);
     const calls = fakeAws({ Publish: answer });
     const operation = operationWith([paged(1, 30), failed(1, 31)]);
-    const deps = { ...world, now_ms: () => at_ms(100), pageFormatter: PAGE_FORMATTERS };
+    const deps = { ...world, getNow_ms: () => at_ms(100), pageFormatter: PAGE_FORMATTERS };
     await pageIfDue(operation, deps as unknown as PagingDependencies);
     expect([calls.length, told()]).toMatchObject([1, [result]]);
   });
@@ -226,7 +226,7 @@ describe('a step ends only after its page was sent', () => {
     });
     await step({ operation: ID, token: 't' } as Parameters<typeof readApproval>[0], {
       ...world,
-      now_ms: () => now_ms,
+      getNow_ms: () => now_ms,
       createNonce: () => 'n',
       pageFormatter: PAGE_FORMATTERS,
     });

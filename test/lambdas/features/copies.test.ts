@@ -75,7 +75,11 @@ describe('the watch', () => {
     const now_ms = Date.now();
     const [metric] = getDatabaseClient(shop()).lagMetrics;
     const clientOptions = getClientOptions(shop(), STANDARD_RETRY);
-    const series = await readMetricSeries(getMetricsClient(app.standby, clientOptions), metric?.series ?? [], now_ms);
+    const series = await readMetricSeries(
+      getMetricsClient(app.standby, clientOptions),
+      metric?.selectors ?? [],
+      now_ms,
+    );
     const finding = await metric?.evaluate(series, clientOptions);
     expect([finding?.says, finding?.isNew]).toEqual([expect.stringContaining('of writes are not in'), isNew]);
   });

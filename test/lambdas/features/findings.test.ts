@@ -22,11 +22,16 @@ function setUp() {
   const streams = over();
   streams.append(DRILL, opened);
   const ledger = memoryLedger({ now: () => new Date(NOW_MS).toISOString(), streams: new Map(streams.records) });
-  const usersInfo = vi.fn(async (user: string) => ({
+  const usersInfo = vi.fn(async (userId: string) => ({
     ok: true,
-    value: { user, teams: ['T0HARBOUR'], deleted: false, bot: false, guest: false },
+    value: { userId, teamIds: ['T0HARBOUR'], isDeactivated: false, isBot: false, isGuest: false },
   }));
-  const context = { config, environment: ENVIRONMENT, ledger, slack: { usersInfo } } as unknown as RequestContext;
+  const context = {
+    config,
+    environment: ENVIRONMENT,
+    ledger,
+    slack: { readAccount: usersInfo },
+  } as unknown as RequestContext;
   const press = (action: FindingAction, user = 'U0DORA', ids: object = { finding: FINDING }) =>
     openFindingModal(context, action, { user, ids: { operation: ID, ...ids } }, NOW_MS).then((view) =>
       JSON.stringify(view),

@@ -32,8 +32,8 @@ function requestGroup(eventCounts: Record<string, number> = {}, ruleChange = {})
       put(name, type, type === 'operation-requested' ? { ...own, group } : own, by);
     }
   }
-  const account = { teams: ['T0HARBOUR'] };
-  const slack = { usersInfo: async (id: string) => ({ ok: true, value: { ...account, id } }) };
+  const account = { teamIds: ['T0HARBOUR'] };
+  const slack = { readAccount: async (id: string) => ({ ok: true, value: { ...account, id } }) };
   const context = { config, environment: ENVIRONMENT, ledger, slack: slack as never };
   const openDialog = async (user = 'U0BO') => {
     const press = { actionId: 'approve', user, ids: { operation: group.id } };

@@ -29,9 +29,9 @@ beforeEach(() => {
 });
 
 const slack = {
-  usersInfo: async (user: string) => ({
+  readAccount: async (userId: string) => ({
     ok: true,
-    value: { user, teams: ['T0MUSTER1'], deleted: false, bot: false, guest: false },
+    value: { userId, teamIds: ['T0MUSTER1'], isDeactivated: false, isBot: false, isGuest: false },
   }),
   postMessage: async (_: string, { text }: { text: string }) => {
     channel.push(text);

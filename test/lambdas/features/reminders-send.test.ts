@@ -4,7 +4,7 @@ import type { ReminderContent } from '../../../core/features/reminders/reminder-
 import { findDueReminder } from '../../../core/features/reminders/round.ts';
 import type { RehearsalHistory } from '../../../lambdas/features/reminders/rehearsal-history.ts';
 import { reserveReminder, sendReminders } from '../../../lambdas/features/reminders/send.ts';
-import { SlackRefusal } from '../../../lambdas/slack/notify/refusal.ts';
+import { SlackCallError } from '../../../lambdas/slack/notify/refusal.ts';
 import type { Slack } from '../../../lambdas/slack/slack.ts';
 import { config } from '../../core/fixture.ts';
 import { memoryLedger } from '../memory-ledger.ts';
@@ -44,7 +44,7 @@ test('a message that Slack refuses for one application reaches people for the ot
       begun.flatMap((one) => one ?? []),
       0,
     ),
-  ).rejects.toBeInstanceOf(SlackRefusal);
+  ).rejects.toBeInstanceOf(SlackCallError);
   expect(typesOf('shop')).toEqual(['reminder-begun', 'reminder-posted']);
   expect(typesOf('blog')).toEqual(['reminder-begun', 'reminder-refused']);
 });

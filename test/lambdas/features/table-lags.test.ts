@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { bestEffortRetry } from '../../../lambdas/base/clients.ts';
+import { createBestEffortRetry } from '../../../lambdas/base/clients.ts';
 import { observeTableLags } from '../../../lambdas/features/readiness/table-lags.ts';
 import { shop } from '../../core/fixture.ts';
 import { fakeAws } from '../aws.ts';
@@ -10,6 +10,6 @@ const data = ['carts', 'idle'].map((name) => ({ kind: 'dynamodb-table' as const,
 
 test('the latency of each table that is written is noted, with its time', async () => {
   fakeAws({ GetMetricData: { MetricDataResults: [{ Id: 'm0', Values: [900], Timestamps: [new Date(at)] }] } });
-  const lags = await observeTableLags({ shop: { ...shop(), data } }, NOW_MS, bestEffortRetry(1_000));
+  const lags = await observeTableLags({ shop: { ...shop(), data } }, NOW_MS, createBestEffortRetry(1_000));
   expect(lags).toEqual([{ application: 'shop', table: 'carts', lag_ms: 900, at }]);
 });

@@ -5,7 +5,7 @@ import { getCurrentRound } from '../../../core/engine/operation.ts';
 import { createTerms } from '../../../core/engine/terms.ts';
 import type { InboundRequest } from '../../../core/slack/inbound.ts';
 import type { StepDependencies } from '../../../lambdas/engine/runner/dependencies.ts';
-import { requireOperation } from '../../../lambdas/engine/runner/entries.ts';
+import { requireOperation } from '../../../lambdas/engine/runner/step-events.ts';
 import { encodeSubmissionForm } from '../../../lambdas/slack/slack-forms.ts';
 import { refusalOf } from '../../../sandbox/rehearsal/refused.ts';
 import { config, ID, later, NONCE, opening, planned } from '../../core/fixture.ts';
@@ -61,7 +61,7 @@ async function state() {
     config: CONFIG,
     environment: ENVIRONMENT,
     ledger,
-    now_ms: Date.now,
+    getNow_ms: Date.now,
     createNonce: () => 'n',
   };
   const operation = await requireOperation(world, ID);
@@ -77,7 +77,7 @@ const accepted = () => votes().filter((vote) => vote.accepted);
 describe('approvals by Slack and by the command line', () => {
   test('make one quorum', async () => {
     expect(await bySlack('U0ANA')).toBeNull();
-    expect(await state()).toMatchObject({ state: 'pending', votes: ['ana'] });
+    expect(await state()).toMatchObject({ state: 'pending', approverIds: ['ana'] });
     const answer = await byTerminal('BO');
     expect(answer).toMatchObject({ status: 0, said: expect.any(String) });
     expect(await state()).toMatchObject({ state: 'approved', by: ['ana', 'bo'] });
@@ -90,13 +90,13 @@ describe('approvals by Slack and by the command line', () => {
       said: expect.stringMatching(refusalOf('already-voted')),
     });
     expect(await bySlack('U0ANA2')).toMatchObject({ response_action: expect.anything() });
-    expect(await state()).toMatchObject({ state: 'pending', votes: ['ana'], missing: 1 });
+    expect(await state()).toMatchObject({ state: 'pending', approverIds: ['ana'], missingCount: 1 });
   });
 
   test('in the same instant both count if they are from two people, and one if they are from one', async () => {
     await Promise.all([bySlack('U0ANA'), byTerminal('ANA')]);
     expect(accepted()).toHaveLength(1);
-    expect(await state()).toMatchObject({ state: 'pending', votes: ['ana'] });
+    expect(await state()).toMatchObject({ state: 'pending', approverIds: ['ana'] });
     await Promise.all([bySlack('U0ANA2'), byTerminal('BO')]);
     expect(accepted().map(({ identity }) => identity)).toEqual(['ana', 'bo']);
     expect(await state()).toMatchObject({ state: 'approved' });

@@ -119,12 +119,18 @@ describe('a signed request', () => {
 });
 
 describe('who asks', () => {
-  const well: SlackAccount = { user: 'U0BO', teams: ['T0MUSTER1'], deleted: false, bot: false, guest: false };
+  const well: SlackAccount = {
+    userId: 'U0BO',
+    teamIds: ['T0MUSTER1'],
+    isDeactivated: false,
+    isBot: false,
+    isGuest: false,
+  };
   const down: SlackFailure = { kind: 'slack-down', why: 'HTTP 503' };
   const context = (info: () => SlackResult<SlackAccount>, group?: () => SlackResult<readonly string[]>) => {
     const slack = {
-      usersInfo: vi.fn(async () => info()),
-      usergroupMembers: vi.fn(async () => group?.() ?? { ok: true, value: [] }),
+      readAccount: vi.fn(async () => info()),
+      listUserGroupMembers: vi.fn(async () => group?.() ?? { ok: true, value: [] }),
     };
     const of = group === undefined ? CONFIG : { ...CONFIG, slack: { ...CONFIG.slack, approverGroup: 'S0GROUP' } };
     return {
@@ -140,10 +146,10 @@ describe('who asks', () => {
     ['a person who is no approver', 'U0DEE', 'approver', ok(well), 'not-an-approver', 0],
     ['the same, where that is enough', 'U0DEE', 'listed', ok(well), 'may', 1],
     ['a stranger, who costs no look-up', 'U0X', 'listed', ok(well), 'not-listed', 0],
-    ['a guest', 'U0BO', 'approver', ok({ ...well, guest: true }), 'guest-or-bot', 1],
-    ['a bot', 'U0BO', 'approver', ok({ ...well, bot: true }), 'guest-or-bot', 1],
-    ['an account that was closed', 'U0BO', 'approver', ok({ ...well, deleted: true }), 'guest-or-bot', 1],
-    ['an account of another team', 'U0BO', 'approver', ok({ ...well, teams: ['T0OTHER'] }), 'wrong-team', 1],
+    ['a guest', 'U0BO', 'approver', ok({ ...well, isGuest: true }), 'guest-or-bot', 1],
+    ['a bot', 'U0BO', 'approver', ok({ ...well, isBot: true }), 'guest-or-bot', 1],
+    ['an account that was closed', 'U0BO', 'approver', ok({ ...well, isDeactivated: true }), 'guest-or-bot', 1],
+    ['an account of another team', 'U0BO', 'approver', ok({ ...well, teamIds: ['T0OTHER'] }), 'wrong-team', 1],
     [
       'an account that Slack does not confirm',
       'U0BO',
@@ -155,7 +161,7 @@ describe('who asks', () => {
   ])('%s', async (_, user, role, info, expected, lookUps) => {
     const { slack, context: of } = context(() => info);
     expect(codeOf(await identifyPerson(of, user, role))).toBe(expected);
-    expect(slack.usersInfo).toHaveBeenCalledTimes(lookUps);
+    expect(slack.readAccount).toHaveBeenCalledTimes(lookUps);
   });
   test('is believed for a minute, and a refusal is not', async () => {
     vi.useFakeTimers({ now: NOW_S * 1000, toFake: ['Date'] });
@@ -165,9 +171,9 @@ describe('who asks', () => {
     expect(await asked()).toBe('person-unverified');
     info = ok(well);
     expect([await asked(), await asked()]).toEqual(['may', 'may']);
-    expect(slack.usersInfo).toHaveBeenCalledTimes(2);
+    expect(slack.readAccount).toHaveBeenCalledTimes(2);
     vi.setSystemTime(NOW_S * 1000 + 60_000);
-    info = ok({ ...well, deleted: true });
+    info = ok({ ...well, isDeactivated: true });
     expect(await asked()).toBe('guest-or-bot');
   });
   test.each<[string, SlackResult<readonly string[]>, string]>([
@@ -203,7 +209,7 @@ describe('who asks', () => {
       undefined,
       undefined,
     ]);
-    expect(slack.usergroupMembers).toHaveBeenCalledTimes(2);
+    expect(slack.listUserGroupMembers).toHaveBeenCalledTimes(2);
   });
 });
 
@@ -301,7 +307,11 @@ describe('the lock of an application', () => {
     const { request, held } = world();
     held(ID);
     const calls = fakeAws({ StartExecution: {} });
-    expect(await request(OTHER)).toMatchObject({ kind: 'refused', refusal: { code: 'already-running' }, holder: ID });
+    expect(await request(OTHER)).toMatchObject({
+      kind: 'refused',
+      refusal: { code: 'already-running' },
+      lockHolderId: ID,
+    });
     expect(calls).toEqual([]);
   });
   test('of an execution that has ended is not said to be started', async () => {

@@ -2,7 +2,7 @@ import { expect, test, vi } from 'vitest';
 import { getClientOptions } from '../../../lambdas/base/client-options.ts';
 import { STANDARD_RETRY } from '../../../lambdas/base/clients.ts';
 import { tryCall } from '../../../lambdas/base/errors.ts';
-import { getBatchedAuroraReader } from '../../../lambdas/data/aurora-global/fleet.ts';
+import { getBatchedAuroraReader } from '../../../lambdas/data/aurora-global/batched-reader.ts';
 import { createFleetClients } from '../../../lambdas/plan/fleet.ts';
 import { shop } from '../../core/fixture.ts';
 import { type Call, fakeAws, inputsOf, namesOf, silence } from '../aws.ts';
@@ -64,7 +64,7 @@ test('services are read ten at a time for each cluster, and a missing one hides 
       ),
     }),
   });
-  const client = createFleetClients().capacity('us-west-2', 'standby', REACH);
+  const client = createFleetClients().getCapacityClient('us-west-2', 'standby', REACH);
   const capacity = { min: 1, desired: 2, max: 3 };
   const seen = await Promise.all(
     ids(12).map((id) => {
@@ -105,8 +105,8 @@ test('a resource with the same name in another account, region or ECS cluster is
     },
     DescribeServices: ({ cluster }: { cluster: string }) => ({ services: [running(cluster === 'shop' ? 1 : 2)] }),
   });
-  const credentials = () => Promise.resolve({ accessKeyId: 'x', secretAccessKey: 'x' });
-  const foreign = { ...STANDARD_RETRY, account: { id: '444455556666', credentials } };
+  const getCredentials = () => Promise.resolve({ accessKeyId: 'x', secretAccessKey: 'x' });
+  const foreign = { ...STANDARD_RETRY, account: { id: '444455556666', getCredentials } };
   const clients = createFleetClients();
   const places = [
     ['us-west-2', REACH],
@@ -114,7 +114,7 @@ test('a resource with the same name in another account, region or ECS cluster is
     ['us-east-1', REACH],
   ] as const;
   const seen = await Promise.all(
-    places.map(([region, reach]) => clients.database(shop()).observeMembers(region, reach)),
+    places.map(([region, reach]) => clients.getDatabaseClient(shop()).observeMembers(region, reach)),
   );
   expect(new Set(seen.map((one) => one?.status)).size).toBe(3);
   const capacity = { min: 1, desired: 2, max: 3 };
@@ -122,7 +122,9 @@ test('a resource with the same name in another account, region or ECS cluster is
     ['shop', 'blog'].map((cluster) => {
       const place = { cluster, service: 'web' };
       const service = { kind: 'ecs', worker: false, name: cluster, home: place, standby: place } as const;
-      return clients.capacity('us-west-2', 'standby', REACH).observe({ ...service, active: capacity, idle: capacity });
+      return clients
+        .getCapacityClient('us-west-2', 'standby', REACH)
+        .observe({ ...service, active: capacity, idle: capacity });
     }),
   );
   expect(services.map(({ running: one }) => one)).toEqual([1, 2]);

@@ -51,7 +51,7 @@ async function stage(operations: readonly (readonly Timed[])[], codes: (string |
     const code = codes.shift();
     return code === undefined ? undefined : { code, says: '' };
   };
-  const guard: Guard = { observe, observeAgain: observe, peekPlacement: observe, check };
+  const guard: Guard = { observePlacement: observe, waitAndObserve: observe, peekPlacement: observe, check };
   const history = { name: 'shop', app, ...(await loadRecentOperations(ledger, 'shop')) };
   const readLast = (id: string) => ledger.streams.get(ledger.op(id))?.at(-1)?.event;
   return { history, deps: { ...world, ledger }, guard, readLast };
@@ -82,7 +82,7 @@ describe('home', () => {
   test('has one record of a restore that a Retry held up, because the step waits for it', async () => {
     const { history, deps, guard, readLast } = await stage([[stopped(6), lifted(90)]], ['in-use', 'in-use']);
     const restore = async () => {
-      const [operation] = (await loadRecentOperations(deps.ledger, 'shop')).recent;
+      const [operation] = (await loadRecentOperations(deps.ledger, 'shop')).operations;
       await restoreHomeAfter(operation as Operation, history, deps, guard);
       return readLast(`${ID}0`);
     };
@@ -140,7 +140,7 @@ describe('another try at the end of a bake', () => {
     const { history, deps, guard, readLast } = await stage([], [...codes]);
     const scaledIn = { region: HOME, done: done.map(toEntry), left: left.map(toEntry), at: later(8_000) };
     fakeAws({ ...ANSWERS, ...answers });
-    await endBake({ ...history, recent: [{ ...MOVED, home: { ...MOVED.home, scaledIn } }] }, deps, guard);
+    await endBake({ ...history, operations: [{ ...MOVED, home: { ...MOVED.home, scaledIn } }] }, deps, guard);
     const data = readLast(ID)?.data as Adjustments | undefined;
     expect(
       data && {
@@ -164,7 +164,7 @@ test.each<[string, { from?: string; arn?: string | null; showsPage?: boolean }, 
   const calls = fakeAws(ANSWERS);
   const recent = [{ ...MOVED, plan: { ...MOVED.plan, from, to: from === HOME ? STANDBY : HOME } }];
   const listener = arn === null ? undefined : { arn, activeTargetGroupArn: 'g' };
-  await endBake({ ...history, recent, app: { ...app, listener } }, deps, guard);
+  await endBake({ ...history, operations: recent, app: { ...app, listener } }, deps, guard);
   expect(inputsOf(calls, 'ModifyListener')).toEqual(
     expected.map((Type) => ({ ListenerArn: 'l', DefaultActions: [{ Type }] })),
   );

@@ -43,9 +43,9 @@ async function stage(duty: typeof rollBackEndedOperation, events: readonly Timed
   const minute = async (turns: Where | readonly Where[], answers: Readonly<Record<string, Answer>> = {}) => {
     place(...[turns].flat());
     const calls = fakeAws({ ...ANSWERS, ...answers });
-    const { recent } = await loadRecentOperations(of.ledger, 'shop');
+    const { operations: recent } = await loadRecentOperations(of.ledger, 'shop');
     const terms = termsWith(app);
-    await of.run(duty, { app, recent: recent.map((one) => ({ ...one, request: { ...one.request, terms } })) });
+    await of.run(duty, { app, operations: recent.map((one) => ({ ...one, request: { ...one.request, terms } })) });
     const data = of.told().at(-1)?.data;
     const left = data !== undefined && 'left' in data ? data.left : undefined;
     return { calls, set: formatCalls(calls), left: left?.map((one) => `${one.resource.name} ${one.why.code}`) };

@@ -38,7 +38,7 @@ async function minute(
   const calls = fakeAws({ ...ANSWERS, ...answers });
   const { run, watch, told, taken } = await found([], 400 + minutes * 60);
   if (isTaken) taken();
-  await run(endBake, { recent: [MOVED], app: { ...withWorkers(watch.app), bake_minutes: 30 } });
+  await run(endBake, { operations: [MOVED], app: { ...withWorkers(watch.app), bake_minutes: 30 } });
   const set = inputsOf(calls, 'UpdateService').map(({ service, desiredCount }) => `${service} ${desiredCount}`);
   const regions = new Set(calls.map(({ region }) => region));
   return { calls: calls.length, regions: [...regions], set: set.toSorted(), told: told().map(({ data }) => data) };
@@ -116,7 +116,7 @@ test.each([
   const calls = fakeAws({ ...ANSWERS, DescribeListeners, ModifyListener: {} });
   place(where);
   await run(endBake, {
-    recent: [{ ...MOVED, plan: { ...MOVED.plan, from: STANDBY, to: HOME } }],
+    operations: [{ ...MOVED, plan: { ...MOVED.plan, from: STANDBY, to: HOME } }],
     app: { ...watch.app, bake_minutes: 30, listener: { arn: 'l', activeTargetGroupArn: 'g' } },
   });
   expect(inputsOf(calls, 'ModifyListener')).toEqual(
@@ -139,6 +139,6 @@ test('a refusal stands while the region cannot be seen, so that people do not re
   const left = ['ecs orders', 'ecs web'].map((name) => ({ resource: resource(name), region: HOME, value: {}, why }));
   const refused = { ...MOVED, home: { ...MOVED.home, scaledIn: { region: HOME, done: [], left, at: later(4_000) } } };
   const { run, told } = await found([], 9_000);
-  await run(endBake, { recent: [refused] });
+  await run(endBake, { operations: [refused] });
   expect(told()).toEqual([]);
 });

@@ -42,7 +42,7 @@ async function cleaned(
   ledger.put(ledger.app('shop'), { type: 'operation-started', by: 'ana', data: { operation, by: 'ana' } });
   place(AT_HOME);
   const calls = fakeAws({ RegisterScalableTarget: {}, UpdateService: {}, ...answers });
-  await run(cleanUpDrills, { recent: newestFirst });
+  await run(cleanUpDrills, { operations: newestFirst });
   const told = (ledger.streams.get(ledger.op(DRILL)) ?? []).map(({ event }) => event.data);
   return { counts: inputsOf(calls, 'UpdateService').map(({ desiredCount }) => desiredCount), calls, told };
 }

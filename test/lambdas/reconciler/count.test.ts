@@ -25,7 +25,7 @@ function minutes({ isRequested = true } = {}) {
     return operation;
   };
   const minute = async (inFlight: number): Promise<number> => {
-    await recordInFlightCount({ recent: [await load()], lockedAt: later(0) }, {
+    await recordInFlightCount({ operations: [await load()], lockedAt: later(0) }, {
       ledger,
       inFlightCount: inFlight,
     } as unknown as MinutelyRunDependencies);

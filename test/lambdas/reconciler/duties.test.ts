@@ -58,7 +58,7 @@ describe('a health check that the step did not pin', () => {
     ledger.put(ledger.app('shop'), { type: 'operation-started', by: 'bo', data: { operation: asking.id, by: 'bo' } });
     for (const { event } of opening(asking.plan, asking.facts)) ledger.put(ledger.op(asking.id), event);
     const calls = fakeAws({ GetHealthCheck: check(false, true), UpdateHealthCheck: {} });
-    await run(retryPin, { recent: [asking, ...watch.recent] });
+    await run(retryPin, { operations: [asking, ...watch.operations] });
     expect(inputsOf(calls, 'UpdateHealthCheck')).toHaveLength(1);
   });
   test.each([

@@ -1,6 +1,6 @@
 import { afterEach, describe, expect, test, vi } from 'vitest';
 import type { FenceState } from '../../../core/engine/fence/observation.ts';
-import { enforceFence } from '../../../lambdas/reconciler/keep-fence.ts';
+import { enforceFence } from '../../../lambdas/reconciler/enforce-fence.ts';
 import { FAILOVER } from '../../core/acts.ts';
 import { HOME, HOME_CLUSTER, ID, later, opening, STANDBY, STANDBY_CLUSTER, shop, timed } from '../../core/fixture.ts';
 import { AT_HOME, AWAY, type Where } from '../../core/placed.ts';

@@ -1,7 +1,7 @@
 import { afterEach, beforeEach, describe, expect, test, vi } from 'vitest';
 import type { Probe } from '../../../core/plan/home.ts';
 import { observeAppDatabase, observeTopology, sampleHome } from '../../../lambdas/plan/observe.ts';
-import { recordPlacementChanges } from '../../../lambdas/reconciler/record-users.ts';
+import { recordPlacementChanges } from '../../../lambdas/reconciler/record-placement.ts';
 import { preflight } from '../../../lambdas/steps/preflight/step.ts';
 import { config, HOME_CLUSTER, members, planned, STANDBY_CLUSTER, shop, timed } from '../../core/fixture.ts';
 import { type Answer, fails, fakeAws, inputsOf, inTurn, no, silence } from '../aws.ts';
@@ -383,7 +383,7 @@ describe('home, checked every minute', () => {
     const { watch: seen, world, told, ledger } = await found([], 90, []);
     fakeAws(NAMED);
     const looked = recordPlacementChanges(seen, world);
-    ledger.put(ledger.op(seen.recent[0]?.id ?? ''), {
+    ledger.put(ledger.op(seen.operations[0]?.id ?? ''), {
       type: 'operation-ended',
       by: 'step:close',
       data: { outcome: 'declined', why: '' },

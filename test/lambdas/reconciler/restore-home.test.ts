@@ -72,8 +72,8 @@ test('a fence is remembered past many requests that came to nothing', async () =
     data: { step: 'promote-database', act: FAILOVER, how: 'called' },
   });
   for (let nth = 1; nth <= 21; nth += 1) put(`promote-shop-20261121-00${nth + 10}-0000`, [end('declined', 400)]);
-  expect(findFenceHolder((await loadRecentOperations(ledger, 'shop')).recent)).toBeUndefined();
-  expect(findFenceHolder((await loadOperationsBackTo(ledger, 'shop')).recent)?.id).toBe(owner);
+  expect(findFenceHolder((await loadRecentOperations(ledger, 'shop')).operations)).toBeUndefined();
+  expect(findFenceHolder((await loadOperationsBackTo(ledger, 'shop')).operations)?.id).toBe(owner);
 });
 
 test('behind years of rehearsals it is found without reading them', async () => {
@@ -93,7 +93,7 @@ test('behind years of rehearsals it is found without reading them', async () => 
       return ledger.readAll(all);
     },
   };
-  const { recent } = await loadOperationsBackTo(counted, 'shop');
+  const { operations: recent } = await loadOperationsBackTo(counted, 'shop');
   expect(recent.map(({ id }) => id)).toEqual([moved]);
   expect(read).toHaveLength(3 * (5 + 1));
 });

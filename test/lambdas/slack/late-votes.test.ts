@@ -2,8 +2,8 @@ import { afterAll, beforeEach, expect, test, vi } from 'vitest';
 import type { VoteChoice } from '../../../core/engine/ledger.ts';
 import { createTerms } from '../../../core/engine/terms.ts';
 import type { StepDependencies } from '../../../lambdas/engine/runner/dependencies.ts';
-import { requireOperation } from '../../../lambdas/engine/runner/entries.ts';
 import { recordRoundDecision } from '../../../lambdas/engine/runner/round.ts';
+import { requireOperation } from '../../../lambdas/engine/runner/step-events.ts';
 import { recordVote } from '../../../lambdas/slack/approve/vote.ts';
 import { config, ID, later, NONCE, opening, planned } from '../../core/fixture.ts';
 import { ENVIRONMENT, memoryLedger } from '../memory-ledger.ts';
@@ -30,7 +30,7 @@ async function pressed(choice: VoteChoice, slow: 'look-up' | 'writing', until: n
     config: CONFIG,
     environment: ENVIRONMENT,
     ledger,
-    now_ms: Date.now,
+    getNow_ms: Date.now,
     createNonce: () => 'n',
   };
   const settle = async () => recordRoundDecision(world, await requireOperation(world, ID));

@@ -1,6 +1,6 @@
 import { afterEach, describe, expect, test, vi } from 'vitest';
 import { toPlainMessage } from '../../../core/engine/format/block-kit.ts';
-import { SlackRefusal } from '../../../lambdas/slack/notify/refusal.ts';
+import { SlackCallError } from '../../../lambdas/slack/notify/refusal.ts';
 import { shownBy } from '../../../sandbox/rehearsal/seen.ts';
 import { asked, over, underWay } from '../../core/messages-world.ts';
 import { NotifyWorld, shownIn } from '../notify-world.ts';
@@ -26,7 +26,7 @@ describe('when Slack fails', () => {
     const world = new NotifyWorld(asked());
     const start_ms = world.clock.now_ms();
     world.simulated.faults.down(start_ms, start_ms + 3_600_000, 'hang');
-    await expect(world.draw()).rejects.toBeInstanceOf(SlackRefusal);
+    await expect(world.draw()).rejects.toBeInstanceOf(SlackCallError);
     expect(world.clock.now_ms() - start_ms).toBeLessThan(10_000);
   });
 
@@ -43,7 +43,7 @@ describe('when Slack fails', () => {
     const nth = well.calls('chat.postMessage').length;
     const world = new NotifyWorld(over());
     world.simulated.faults.onCall('chat.postMessage', nth, 'ratelimited');
-    await expect(world.draw()).rejects.toBeInstanceOf(SlackRefusal);
+    await expect(world.draw()).rejects.toBeInstanceOf(SlackCallError);
     const before = world.replies().length;
     expect(before).toBe(nth - 2);
     await world.draw();
@@ -57,7 +57,7 @@ describe('when Slack fails', () => {
     await world.draw();
     world.streams.vote('bo', 'approve');
     world.simulated.faults.onCall('chat.update', 1, 'ratelimited');
-    await expect(world.draw()).rejects.toBeInstanceOf(SlackRefusal);
+    await expect(world.draw()).rejects.toBeInstanceOf(SlackCallError);
     await world.draw();
     expect(world.roots().map(shownBy)).toMatchObject([{ what: 'approved' }]);
   });
@@ -65,7 +65,7 @@ describe('when Slack fails', () => {
   test('an update whose thread failed is sent again, not skipped', async () => {
     const world = new NotifyWorld(asked());
     world.simulated.faults.onCall('chat.postMessage', 2, 'ratelimited');
-    await expect(world.draw()).rejects.toBeInstanceOf(SlackRefusal);
+    await expect(world.draw()).rejects.toBeInstanceOf(SlackCallError);
     expect(world.replies()).toEqual([]);
     await world.draw();
     expect(world.roots()).toHaveLength(1);
@@ -103,7 +103,7 @@ describe('when Slack fails', () => {
     test('though more has happened before it is sent again', async () => {
       const world = new NotifyWorld(underWay());
       for (const lost of [2, 3]) world.simulated.faults.onCall('chat.postMessage', lost, 'effect-then-hang');
-      await expect(world.draw()).rejects.toBeInstanceOf(SlackRefusal);
+      await expect(world.draw()).rejects.toBeInstanceOf(SlackCallError);
       const told = world.replies().map(({ text }) => text);
       expect(told).toHaveLength(1);
       world.streams.vote('bo', 'abort', { reason: 'wrong application' });
@@ -119,7 +119,7 @@ describe('when Slack fails', () => {
     const world = new NotifyWorld(asked());
     const post = world.slack.postMessage;
     world.slack.postMessage = (channel, message, how) =>
-      how?.thread === undefined
+      how?.threadTs === undefined
         ? post(channel, message, how)
         : Promise.resolve({ ok: false, failure: { kind: 'rejected', code: 'cannot_reply_to_message', why: 'no' } });
     await world.draw();
@@ -144,9 +144,9 @@ describe('when Slack fails', () => {
       );
       return post(channel, { ...message, blocks: broken }, thread);
     };
-    const { update } = world.slack;
+    const { updateMessage: update } = world.slack;
     let updates = 0;
-    world.slack.update = (at, message) => {
+    world.slack.updateMessage = (at, message) => {
       updates += 1;
       const broken = message.blocks.map((block) => ({ ...block, type: 'plan' as 'divider' }));
       return update(at, updates === 1 ? { ...message, blocks: broken } : message);

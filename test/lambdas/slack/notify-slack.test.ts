@@ -201,17 +201,19 @@ describe('the client', () => {
   test('looks people up, answers, and tells what was refused from what failed', async () => {
     const world = new NotifyWorld(asked());
     const { slack } = world;
-    expect(await world.during(slack.usersInfo('U0ANA'))).toMatchObject({
+    expect(await world.during(slack.readAccount('U0ANA'))).toMatchObject({
       ok: true,
-      value: { user: 'U0ANA', teams: ['T0HARBOUR'], deleted: false, bot: false, guest: false },
+      value: { userId: 'U0ANA', teamIds: ['T0HARBOUR'], isDeactivated: false, isBot: false, isGuest: false },
     });
-    expect(await world.during(slack.usersInfo('U0NOBODY'))).toMatchObject({
+    expect(await world.during(slack.readAccount('U0NOBODY'))).toMatchObject({
       ok: false,
       failure: { kind: 'rejected', code: 'user_not_found' },
     });
-    expect(await world.during(slack.usergroupMembers('S0ONCALL', 'T0HARBOUR'))).toMatchObject({ ok: true });
+    expect(await world.during(slack.listUserGroupMembers('S0ONCALL', 'T0HARBOUR'))).toMatchObject({ ok: true });
     expect(await world.during(slack.postEphemeral('C0DR', 'U0ANA', 'hello'))).toEqual({ ok: true, value: null });
-    const update = await world.during(slack.update({ channel: 'C0DR', ts: '1.000000' }, { text: 'x', blocks: [] }));
+    const update = await world.during(
+      slack.updateMessage({ channel: 'C0DR', ts: '1.000000' }, { text: 'x', blocks: [] }),
+    );
     expect(update).toMatchObject({ ok: false, failure: { kind: 'rejected', code: 'message_not_found' } });
   });
 
@@ -219,7 +221,7 @@ describe('the client', () => {
     const world = new NotifyWorld(asked());
     const start_ms = world.clock.now_ms();
     world.simulated.faults.down(start_ms, start_ms + 3_600_000, 'hang');
-    expect(await world.during(world.slack.usersInfo('U0ANA'))).toMatchObject({
+    expect(await world.during(world.slack.readAccount('U0ANA'))).toMatchObject({
       ok: false,
       failure: { kind: 'slack-down' },
     });
@@ -245,7 +247,7 @@ describe('the client', () => {
     const posted = await world.during(world.slack.postMessage('C0DR', { text: 'one', blocks: [] }));
     if (!posted.ok) throw new Error('not posted');
     const text = 'See <https://example.com/x|an earlier message>.';
-    await world.during(world.slack.update(posted.value, { text, blocks: [] }));
+    await world.during(world.slack.updateMessage(posted.value, { text, blocks: [] }));
     expect(world.simulated.workspace.messages.find(posted.value.channel, posted.value.ts)?.text).toBe(text);
   });
 

@@ -1,5 +1,5 @@
 import { afterEach, expect, test, vi } from 'vitest';
-import { SlackRefusal } from '../../../lambdas/slack/notify/refusal.ts';
+import { SlackCallError } from '../../../lambdas/slack/notify/refusal.ts';
 import type { SlackChannel } from '../../../simulator/slack/model.ts';
 import { asked, Streams, underWay } from '../../core/messages-world.ts';
 import { NotifyWorld } from '../notify-world.ts';
@@ -28,7 +28,7 @@ function archived(streams: Streams, change: Partial<SlackChannel> = { isArchived
   const { postMessage } = world.slack;
   world.slack.postMessage = (to, message, how) => {
     const hasButtons = message.blocks.some(({ type }) => type === 'actions');
-    if (how?.thread === undefined && to !== 'C0DR') asks.set(to, [...(asks.get(to) ?? []), hasButtons]);
+    if (how?.threadTs === undefined && to !== 'C0DR') asks.set(to, [...(asks.get(to) ?? []), hasButtons]);
     return postMessage(to, message, how);
   };
   return { world, asks };
@@ -58,7 +58,7 @@ test('an approver whose message Slack did not take now is asked later, and the o
   const { world } = archived(asked());
   // The channel, the requester, the thread, and then the approvers.
   world.simulated.faults.onCall('chat.postMessage', 5, 'ratelimited');
-  await expect(world.draw()).rejects.toBeInstanceOf(SlackRefusal);
+  await expect(world.draw()).rejects.toBeInstanceOf(SlackCallError);
   await world.draw();
   const messages = ['D0BO', 'D0CHEN'].map((to) => world.simulated.workspace.messages.in(to).length);
   expect(messages).toEqual([1, 1]);
@@ -68,8 +68,8 @@ test('the messages of a decided round lose their buttons, once', async () => {
   const { world } = archived(asked());
   await world.draw();
   const updated: number[] = [];
-  const { update } = world.slack;
-  world.slack.update = (at, message) => {
+  const { updateMessage: update } = world.slack;
+  world.slack.updateMessage = (at, message) => {
     updated.push(message.blocks.length);
     return update(at, message);
   };

@@ -1,7 +1,7 @@
 import type { DynamoDBStreamEvent } from 'aws-lambda';
 import { afterEach, describe, expect, test, vi } from 'vitest';
 import { isUpdatePublished } from '../../../lambdas/slack/notify/publish.ts';
-import { SlackRefusal } from '../../../lambdas/slack/notify/refusal.ts';
+import { SlackCallError } from '../../../lambdas/slack/notify/refusal.ts';
 import { listOperationUpdates } from '../../../lambdas/slack/notify/stream-updates.ts';
 import { asked, ID, over, Streams, underWay } from '../../core/messages-world.ts';
 import { NotifyWorld, shownIn } from '../notify-world.ts';
@@ -58,14 +58,14 @@ describe('which operations a batch is about', () => {
 
   test('an operation that the reconciler names is always redrawn', () => {
     expect(listOperationUpdates({ redraw: ['a'] }, 'us-west-2')).toEqual([{ id: 'a' }]);
-    const memory = new Map([['a', { opSeq: 9, voteSeq: 9, at_ms: 0 }]]);
+    const memory = new Map([['a', { opSeq: 9, voteSeq: 9, publishedAt_ms: 0 }]]);
     expect(isUpdatePublished(memory, { id: 'a' })).toBe(false);
   });
 
   test('an event that is already drawn is ignored, and costs no read', () => {
-    const memory = new Map([['a', { opSeq: 3, voteSeq: 2, at_ms: 0 }]]);
+    const memory = new Map([['a', { opSeq: 3, voteSeq: 2, publishedAt_ms: 0 }]]);
     const told = (opSeq: number, voteSeq: number, id = 'a') =>
-      isUpdatePublished(memory, { id, upTo: { opSeq, voteSeq } });
+      isUpdatePublished(memory, { id, newestCursor: { opSeq, voteSeq } });
     expect([told(3, 2), told(2, 0)]).toEqual([true, true]);
     expect([told(4, 2), told(3, 3), told(1, 1, 'b')]).toEqual([false, false, false]);
   });
@@ -99,11 +99,11 @@ describe('drawing', () => {
     const post = world.slack.postMessage;
     const shown: string[] = [];
     world.slack.postMessage = (channel, message, how) => {
-      if (how?.thread === undefined) return post(channel, message, how);
+      if (how?.threadTs === undefined) return post(channel, message, how);
       shown.push(message.text, JSON.stringify(world.roots()[0]?.blocks));
       return Promise.resolve({ ok: false, failure: { kind: 'slack-down', why: 'it hangs' } as const });
     };
-    await expect(world.draw()).rejects.toBeInstanceOf(SlackRefusal);
+    await expect(world.draw()).rejects.toBeInstanceOf(SlackCallError);
     expect(shown[0]).toContain(world.streams.operation().planHash.slice(0, 12));
     expect(shown[1]).not.toContain('"approve"');
     expect(JSON.stringify(world.roots()[0]?.blocks)).toContain('"approve"');
@@ -111,13 +111,13 @@ describe('drawing', () => {
 
   test('a vote that comes while the plan is posted is in the message with the buttons', async () => {
     const world = new NotifyWorld(asked());
-    const { postMessage, update } = world.slack;
+    const { postMessage, updateMessage: update } = world.slack;
     const phases: (string | undefined)[] = [];
     world.slack.postMessage = (channel, message, how) => {
-      if (how?.thread !== undefined) world.streams.vote('bo', 'approve');
+      if (how?.threadTs !== undefined) world.streams.vote('bo', 'approve');
       return postMessage(channel, message, how);
     };
-    world.slack.update = async (at, message) => {
+    world.slack.updateMessage = async (at, message) => {
       const updated = await update(at, message);
       phases.push(shownIn(world)?.phase);
       return updated;
@@ -245,7 +245,7 @@ describe('drawing', () => {
   test('a report that Slack refuses for good is not said to be there', async () => {
     vi.spyOn(console, 'error').mockImplementation(() => undefined);
     const world = new NotifyWorld(over());
-    world.slack.attach = async () => ({
+    world.slack.attachFiles = async () => ({
       ok: false,
       failure: { kind: 'rejected', code: 'file_uploads_disabled', why: 'file_uploads_disabled' },
     });
@@ -257,7 +257,7 @@ describe('drawing', () => {
   test('a report that Slack refused is posted later', async () => {
     const world = new NotifyWorld(over());
     for (const nth of [1, 2]) world.simulated.faults.onCall('files.completeUploadExternal', nth, '503');
-    await expect(world.draw()).rejects.toBeInstanceOf(SlackRefusal);
+    await expect(world.draw()).rejects.toBeInstanceOf(SlackCallError);
     expect(
       world
         .replies()

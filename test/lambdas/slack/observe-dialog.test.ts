@@ -19,7 +19,13 @@ const draftedFrom = (lookedAt: readonly string[]) => {
   return opening(lost.plan, home === undefined ? facts : { ...facts, home: { ...home, lookedAt } }).slice(0, 1);
 };
 const TYPED = { region: 'us-west-2', reason: 'home is gone' };
-const well = (user: string): SlackAccount => ({ user, teams: ['T0MUSTER1'], deleted: false, bot: false, guest: false });
+const well = (user: string): SlackAccount => ({
+  userId: user,
+  teamIds: ['T0MUSTER1'],
+  isDeactivated: false,
+  isBot: false,
+  isGuest: false,
+});
 
 beforeEach(() => {
   net.resolve = () => new Error('no resolver answers');
@@ -65,8 +71,8 @@ async function submit(
   }
   const base = config();
   const slack = {
-    usersInfo: async () => ({ ok: true, value: { ...well(user), ...change.account } }),
-    usergroupMembers: async () => ({ ok: true, value: change.group ?? [] }),
+    readAccount: async () => ({ ok: true, value: { ...well(user), ...change.account } }),
+    listUserGroupMembers: async () => ({ ok: true, value: change.group ?? [] }),
   };
   const of =
     change.group === undefined ? base : { ...base, slack: { ...base.slack, approverGroup: `S${change.group.length}` } };
@@ -95,7 +101,7 @@ describe('the dialog’s submission', () => {
   test.each<[string, Parameters<typeof submit>[0], RegExp]>([
     ['of a stranger', { user: 'U0X' }, refusalOf('not-listed')],
     ['of another person’s dialog', { user: 'U0BO' }, /Ana Souza.*`\/dr promote shop`/],
-    ['of an account that is closed', { user: 'U0ANA2', account: { deleted: true } }, /deactivated/],
+    ['of an account that is closed', { user: 'U0ANA2', account: { isDeactivated: true } }, /deactivated/],
     ['with another region', { values: { region: 'us-west-1' } }, /us-west-2/],
     ['without a region', { values: { region: '' } }, /us-west-2/],
     ['without a reason', { values: { reason: '   ' } }, /reason/],
@@ -176,7 +182,7 @@ describe('unfence', () => {
     const before = ledger.streams.size;
     const said: string[] = [];
     const slack = {
-      viewsUpdate: async (_: string, view: object) => {
+      updateView: async (_: string, view: object) => {
         said.push(JSON.stringify(view));
         return { ok: true, value: null };
       },

@@ -4,7 +4,7 @@ import type { StepInput, StepResult } from '../../../core/engine/protocol.ts';
 import { hashPlan } from '../../../core/plan/plan.ts';
 import { PAGE_FORMATTERS } from '../../../core/slack/messages/page.ts';
 import type { PagingDependencies } from '../../../lambdas/engine/page.ts';
-import { requireOperation } from '../../../lambdas/engine/runner/entries.ts';
+import { requireOperation } from '../../../lambdas/engine/runner/step-events.ts';
 import { close, getCloseOutcome } from '../../../lambdas/steps/close/step.ts';
 import { confirm } from '../../../lambdas/steps/confirm/step.ts';
 import { readApproval } from '../../../lambdas/steps/read-approval/step.ts';
@@ -57,7 +57,7 @@ function at(seconds: number, events: readonly Timed[], votes: readonly Timed[] =
     environment,
     ledger,
     observer,
-    now_ms: () => Date.parse(later(seconds)),
+    getNow_ms: () => Date.parse(later(seconds)),
     createNonce: () => 'n0nce',
     pageFormatter: PAGE_FORMATTERS,
   };

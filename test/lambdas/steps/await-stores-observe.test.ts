@@ -51,7 +51,7 @@ describe('the stores of a failback', () => {
     expect(await observeStoreSync(createContext([CARTS]))).toMatchObject({
       stores: [{ value: CARTS }],
       backfillEvidence: [undefined],
-      writesSince: undefined,
+      earliestWriteAt: undefined,
     });
     expect(namesOf(calls).toSorted()).toEqual([`${HOME} DescribeTable`, `${STANDBY} GetMetricData`]);
   });
@@ -64,15 +64,15 @@ describe('the stores of a failback', () => {
     fakeAws(storeAnswers(published));
     expect(await observeStoreSync(createContext([FILES], -20 * DAY_S))).toMatchObject({
       stores: [{ value: { source: FILES.standby, failedCopies: failed(3) } }],
-      backfillEvidence: [{ rulesPredateMove: known(true) }],
-      writesSince: later(-21 * DAY_S),
+      backfillEvidence: [{ doRulesPredateMove: known(true) }],
+      earliestWriteAt: later(-21 * DAY_S),
     });
   });
 
   test.each([ID, 'away'])('have the job of the operation %s as evidence', async (id) => {
     fakeAws({ ...storeAnswers(), ListJobs: { Jobs: [completeJob(`${id}/files-usw2`, 100)] } });
     expect((await observeStoreSync(createContext([FILES], -DAY_S))).backfillEvidence).toMatchObject([
-      { rulesPredateMove: known(false), job: { value: { id: 'j-1' } } },
+      { doRulesPredateMove: known(false), job: { value: { id: 'j-1' } } },
     ]);
   });
 
@@ -90,7 +90,7 @@ describe('a failback with two tables', () => {
   const behind = known(table({ description, metrics: known({ latency: [at(45_000)], writes: [] }) }));
   const unread = unknown('AccessDenied');
   const decide = (stores: readonly Observed<StoreObserved>[], waited_s: number) =>
-    decideStoreSync({ stores, backfillEvidence: [], writesSince: undefined }, context, waited_s);
+    decideStoreSync({ stores, backfillEvidence: [], earliestWriteAt: undefined }, context, waited_s);
 
   test.each([
     ['goes on when both follow', [well, well], 0, 'done'],
@@ -117,7 +117,7 @@ describe('a failback with two tables', () => {
     const outage = { at: later(100), canWrite: 'none', regions: [], routedTo: [STANDBY], writer: STANDBY } as const;
     const operation = { ...context.operation, users: [outage] };
     const state = approvedOperation([ended('await-sync', 100)], promote).steps.get('await-sync');
-    const observation = { stores: [behind, well], backfillEvidence: [], writesSince: undefined };
+    const observation = { stores: [behind, well], backfillEvidence: [], earliestWriteAt: undefined };
     const decideAt = (seconds: number) =>
       decideStoreSync(observation, { ...context, operation, state, now_ms: Date.parse(later(seconds)) }, 60).do;
     expect([decideAt(699), decideAt(700)]).toEqual(['wait', 'pause']);

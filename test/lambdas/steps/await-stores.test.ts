@@ -22,13 +22,13 @@ const context = {
   now_ms: Date.parse(later(60)),
   environment: { stateMachineArnPrefix: 'arn:aws:states:us-west-2:111122223333:stateMachine:muster' } as never,
 };
-const OLD_RULE: BackfillEvidence = { rulesPredateMove: known(true), job: known(undefined) };
+const OLD_RULE: BackfillEvidence = { doRulesPredateMove: known(true), job: known(undefined) };
 const decide = (seen: BucketObserved | undefined, waited_s = 60, older: BackfillEvidence | undefined = OLD_RULE) =>
   decideStoreSync(
     {
       stores: [seen === undefined ? unknown('AccessDenied') : known(seen)],
       backfillEvidence: [older],
-      writesSince: later(0),
+      earliestWriteAt: later(0),
     },
     context,
     waited_s,
@@ -104,14 +104,14 @@ test('a rule that leaves out KMS objects is overruled by one that copies them, a
 });
 
 const job = (change: Partial<CopyJob>): BackfillEvidence => ({
-  rulesPredateMove: known(false),
+  doRulesPredateMove: known(false),
   job: known({ id: 'j-1', status: 'Complete', createdAt_ms: 0, attemptedCount: 5, failedCount: 0, ...change }),
 });
 
 test('a rule that is newer than the move away needs a job that has copied every older object', () => {
   expect(decide(bucket(0), 60, job({}))).toMatchObject({ do: 'done' });
   const open: readonly (readonly [BackfillEvidence, RegExp, number])[] = [
-    [{ rulesPredateMove: known(false), job: known(undefined) }, /no job has copied them/, 1],
+    [{ doRulesPredateMove: known(false), job: known(undefined) }, /no job has copied them/, 1],
     [
       job({ status: 'Active', attemptedCount: 2 }),
       /S3 has copied photos-usw2\. The job j-1 is Active: 2 objects tried/,
@@ -138,15 +138,15 @@ test('failed copies need a newer job, and no Retry alone', () => {
     expect(decide(failing, 60, older)).toMatchObject({ do: 'pause', why: expect.stringContaining('4 objects') });
   }
   // A job that people started for them has to end first.
-  expect(decide(bucket(0), 60, { ...job({ status: 'Active' }), rulesPredateMove: known(true) })).toMatchObject({
+  expect(decide(bucket(0), 60, { ...job({ status: 'Active' }), doRulesPredateMove: known(true) })).toMatchObject({
     do: 'pause',
   });
 });
 
 test('a job or a rule’s age that AWS does not tell counts as no copy', () => {
   const denied = unknown('AccessDenied');
-  expect(decide(bucket(0), 60, { rulesPredateMove: denied, job: known(undefined) })).toMatchObject({ do: 'wait' });
-  expect(decide(bucket(0), 601, { rulesPredateMove: known(false), job: denied })).toMatchObject({
+  expect(decide(bucket(0), 60, { doRulesPredateMove: denied, job: known(undefined) })).toMatchObject({ do: 'wait' });
+  expect(decide(bucket(0), 601, { doRulesPredateMove: known(false), job: denied })).toMatchObject({
     do: 'pause',
     why: expect.stringContaining('AccessDenied'),
   });

@@ -27,7 +27,7 @@ const copying = members('standby').map((one) =>
   one.region === HOME ? { ...one, synchronization: 'pending-resync' as const } : one,
 );
 
-const NO_STORES = { stores: [], backfillEvidence: [], writesSince: later(0) };
+const NO_STORES = { stores: [], backfillEvidence: [], earliestWriteAt: later(0) };
 
 describe('home is in step', () => {
   test('when it has stayed close for five minutes, and not a second before', () => {
@@ -59,11 +59,11 @@ describe('home is in step', () => {
   ])('not while %s, however long it was before, and that is news once', (_, seen, why) => {
     const was = context([since(100)]);
     expect(decideSync(seen, was)).toMatchObject({ do: 'wait', why: expect.stringMatching(why) });
-    const told = awaitSync.eventsToRecord?.({ database: seen, stores: NO_STORES }, was as never) ?? [];
+    const told = awaitSync.listEventsToRecord?.({ database: seen, storeSync: NO_STORES }, was as never) ?? [];
     expect(told).toMatchObject([{ data: { note: { kind: 'out-of-sync' } } }]);
     expect(
-      awaitSync.eventsToRecord?.(
-        { database: seen, stores: NO_STORES },
+      awaitSync.listEventsToRecord?.(
+        { database: seen, storeSync: NO_STORES },
         context([since(100), noted({ kind: 'out-of-sync', says: 'x' }, 200)]) as never,
       ),
     ).toEqual([]);
@@ -91,7 +91,7 @@ test('Retry gives the stores their full time, however long the database has been
   const data = [{ kind: 'dynamodb-table', name: 'carts' } as const];
   const stores = { ...NO_STORES, stores: [unknown('AccessDenied')] };
   const decideAfter = (elapsed_s: number) =>
-    awaitSync.decide({ database: lag(0), stores }, {
+    awaitSync.decide({ database: lag(0), storeSync: stores }, {
       ...context([since(100)], elapsed_s),
       configuredApp: { ...shopHome(), data },
     } as never).do;

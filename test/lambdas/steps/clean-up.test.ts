@@ -40,25 +40,25 @@ async function cleanedUp(holder: string, where = AT_HOME) {
     ledger.put(ledger.app('shop'), { type: 'operation-started', by: 'ana', data: { operation, by: 'ana' } });
   for (const { event } of [...opening(drill, facts), scaled]) ledger.put(ledger.op(DRILL), event);
   const calls = fakeAws({ RegisterScalableTarget: {}, UpdateService: {} });
-  const now_ms = (): number => Date.parse(later(100));
-  const world = { config: config(), environment: ENVIRONMENT, ledger, observer, now_ms, createNonce: () => 'n' };
+  const getNow_ms = (): number => Date.parse(later(100));
+  const world = { config: config(), environment: ENVIRONMENT, ledger, observer, getNow_ms, createNonce: () => 'n' };
   await cleanUp({ operation: DRILL, step: 'clean-up' } as Parameters<typeof cleanUp>[0], world, getDrillOutcome);
   const events = (ledger.streams.get(ledger.op(DRILL)) ?? []).map(({ event }) => event);
   return {
     counts: inputsOf(calls, 'UpdateService').map(({ desiredCount }) => desiredCount),
-    undone: events.find(({ type }) => type === 'operation-undone')?.data,
+    rollback: events.find(({ type }) => type === 'operation-undone')?.data,
     isOver: events.some(({ type }) => type === 'operation-ended'),
   };
 }
 
 test('the end of a rehearsal stops the tasks that it started in the standby', async () => {
-  expect(await cleanedUp(DRILL)).toMatchObject({ counts: [1], undone: { left: [] }, isOver: true });
+  expect(await cleanedUp(DRILL)).toMatchObject({ counts: [1], rollback: { left: [] }, isOver: true });
 });
 
 test('it keeps them if Route 53 has sent users there meanwhile', async () => {
   expect(await cleanedUp(DRILL, { ...AT_HOME, users: ['us-west-2'] })).toMatchObject({
     counts: [],
-    undone: { left: [{ why: { code: 'users-there' } }] },
+    rollback: { left: [{ why: { code: 'users-there' } }] },
   });
 });
 
@@ -66,7 +66,7 @@ test('it takes none from an operation that has the application’s lock by then,
   const promote = 'promote-shop-20261120-2316-0bad';
   expect(await cleanedUp(promote)).toMatchObject({
     counts: [],
-    undone: { done: [], left: [{ resource: resource('ecs web'), why: { code: 'in-use', operation: promote } }] },
+    rollback: { done: [], left: [{ resource: resource('ecs web'), why: { code: 'in-use', operation: promote } }] },
     isOver: true,
   });
 });

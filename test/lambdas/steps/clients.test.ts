@@ -161,13 +161,16 @@ test('a redeployment replaces every task, and the client shows only those that s
   const service = await running('web', 'ECS');
   const client = createEcsTaskClient(service, STANDBY, 'standby', OWN);
   const before = await client.observe();
-  expect(before).toMatchObject({ controller: 'ECS', tasks: [{ running: true }, { running: true }, { running: true }] });
+  expect(before).toMatchObject({
+    controller: 'ECS',
+    tasks: [{ isRunning: true }, { isRunning: true }, { isRunning: true }],
+  });
   const at_ms = clock.now_ms();
   await client.redeploy();
   expect((await client.observe()).deployedAt_ms).toBeGreaterThanOrEqual(at_ms);
   await world.pass(15 * MINUTE);
   const { tasks } = await client.observe();
-  expect(tasks.filter((task) => task.running)).toHaveLength(3);
+  expect(tasks.filter((task) => task.isRunning)).toHaveLength(3);
   expect(tasks.every((task) => (task.startedAt_ms ?? 0) > at_ms)).toBe(true);
 });
 
@@ -183,5 +186,5 @@ test('a service under CodeDeploy refuses a redeployment; a task of it that is st
   const described = await new ECS({}).describeTasks({ cluster: service.standby.cluster, tasks: [first?.arn ?? ''] });
   expect(described.tasks?.[0]?.stoppedReason).toContain('older than the promotion');
   await world.pass(10 * MINUTE);
-  expect((await client.observe()).tasks.filter((task) => task.running)).toHaveLength(3);
+  expect((await client.observe()).tasks.filter((task) => task.isRunning)).toHaveLength(3);
 });

@@ -48,7 +48,7 @@ test('a build is found again by its operation and purpose, and the same try is n
   await builds.start({ ...ASKED, operation: 'failback-shop-2' }, 1);
   const [begun, ...others] = await seen();
   expect(others).toEqual([]);
-  expect(begun).toMatchObject({ status: 'IN_PROGRESS', isComplete: false, failure: undefined });
+  expect(begun).toMatchObject({ status: 'IN_PROGRESS', isComplete: false, failureText: undefined });
   expect(simulated.builds(STANDBY, 'shop-plan')).toHaveLength(2);
   await pass(15 * MINUTE);
   const [done] = await seen();
@@ -66,7 +66,9 @@ test('a build that failed tells its exit status, and its log ends with what it f
   const tail = await builds.readLogTail(newest, 20);
   expect(tail).toMatchObject({ known: true });
   expect(tail.known && tail.value).toContainEqual(expect.stringContaining('aws_ecs_service.web'));
-  expect(await builds.readLogTail({ ...newest, log: { group: '/aws/codebuild/none', stream: 'x' } }, 20)).toEqual({
+  expect(
+    await builds.readLogTail({ ...newest, logLocation: { group: '/aws/codebuild/none', stream: 'x' } }, 20),
+  ).toEqual({
     known: true,
     value: [],
   });

@@ -27,10 +27,10 @@ afterEach(() => vi.restoreAllMocks());
 type Change = Partial<DeleteStaleObservation>;
 
 const IDLE: DeleteStaleObservation = {
-  home: STALE_CLUSTER,
+  homeCluster: STALE_CLUSTER,
   activeDatabase: known(database({ members: members('standby') })),
   snapshot: SNAPSHOT,
-  keyState: 'Enabled',
+  kmsKeyState: 'Enabled',
   connectionSamples: listIdleMinutes(20),
 };
 const IN_USE: Change = { connectionSamples: [{ count: 2, age_s: 30 }, ...listIdleMinutes(20)] };
@@ -45,7 +45,7 @@ const createContext = (events: readonly Timed[] = []) =>
   createFailbackContext('delete-stale', [snapshotted, ...events]);
 const decide = (change: Change, events: readonly Timed[] = [], elapsed_s = 60) =>
   deleteStale.decide({ ...IDLE, ...change }, { ...createContext(events), elapsed_s });
-const withHome = (change: Partial<typeof STALE_CLUSTER>): Change => ({ home: { ...STALE_CLUSTER, ...change } });
+const withHome = (change: Partial<typeof STALE_CLUSTER>): Change => ({ homeCluster: { ...STALE_CLUSTER, ...change } });
 
 describe('the question', () => {
   test('about an idle cluster names its snapshot, and needs a whole new approval of fresh facts', () => {
@@ -122,7 +122,9 @@ describe('an approved deletion', () => {
 
 describe('another snapshot', () => {
   const requested = [...APPROVED, retaken(AGAIN, 3_000)];
-  const withRetaken = (status: string): Change => ({ snapshot: { ...SNAPSHOT, id: AGAIN, status, at: later(3_000) } });
+  const withRetaken = (status: string): Change => ({
+    snapshot: { ...SNAPSHOT, id: AGAIN, status, createdAt: later(3_000) },
+  });
 
   test('is taken at home before people are asked, if a client came after the first', async () => {
     const calls = fakeStaleHome();
@@ -133,7 +135,7 @@ describe('another snapshot', () => {
   });
 
   test('is taken if the first has no time and a client came during the failback', () => {
-    const decision = decide({ ...USED_AFTER_SNAPSHOT, snapshot: { ...SNAPSHOT, at: undefined } }, APPROVED);
+    const decision = decide({ ...USED_AFTER_SNAPSHOT, snapshot: { ...SNAPSHOT, createdAt: undefined } }, APPROVED);
     expect(actsIn(decision)).toMatchObject([{ snapshot: AGAIN }]);
   });
 
@@ -177,7 +179,7 @@ describe('once the cluster is gone, the step', () => {
       { changes: [{ act: { kind: 'delete-global-cluster' } }] },
     ],
   ])('%s', (_, activeDatabase, decision) => {
-    expect(decide({ home: undefined, activeDatabase }, APPROVED)).toMatchObject(decision);
+    expect(decide({ homeCluster: undefined, activeDatabase }, APPROVED)).toMatchObject(decision);
   });
 });
 
@@ -236,9 +238,9 @@ describe('the step observes', () => {
   test('both clusters, the key, and whether the recorded shape can be created in the writer’s version', async () => {
     fakeStaleHome();
     expect(await deleteStale.observe(createContext())).toMatchObject({
-      home: STALE,
+      homeCluster: STALE,
       activeDatabase: { value: { standbyCluster: { value: { arn: STANDBY_CLUSTER } } } },
-      keyState: 'Disabled',
+      kmsKeyState: 'Disabled',
       rebuildBlocker: expect.stringContaining('aurora-postgresql 16.6'),
     });
   });

@@ -5,7 +5,7 @@ import { formatNote } from '../../../core/engine/format/notes.ts';
 import type { NewEvent } from '../../../core/engine/ledger.ts';
 import { hashPlan, type Plan } from '../../../core/plan/plan.ts';
 import { withDeletion } from '../../../core/steps/delete-stale/stale.ts';
-import { digest } from '../../../lambdas/base/digest.ts';
+import { hashText } from '../../../lambdas/base/digest.ts';
 import type { RebuildCall } from '../../../lambdas/data/database-client.ts';
 import type { StepDependencies } from '../../../lambdas/engine/runner/dependencies.ts';
 import { runStep } from '../../../lambdas/engine/runner/run.ts';
@@ -42,7 +42,7 @@ const quiet = Array.from({ length: 18 }, (_, minute) => ({ count: 0, age_s: 60 *
 /** Home is stale, its snapshot exists, no client is connected, and the standby writes. */
 function look(change: Partial<DeleteStaleObservation> = {}): DeleteStaleObservation {
   return {
-    home: {
+    homeCluster: {
       arn: HOME,
       id: 'cluster-OLD',
       status: 'available',
@@ -58,13 +58,13 @@ function look(change: Partial<DeleteStaleObservation> = {}): DeleteStaleObservat
       arn: '',
       cluster: 'shop-use1',
       status: 'available',
-      at: later(250),
-      clusterId: 'cluster-OLD',
+      createdAt: later(250),
+      clusterResourceId: 'cluster-OLD',
       encrypted: true,
-      key: 'key-1',
+      kmsKey: 'key-1',
       operation: ID,
     },
-    keyState: 'Enabled',
+    kmsKeyState: 'Enabled',
     connectionSamples: quiet,
     ...change,
   };
@@ -98,7 +98,7 @@ async function asked({ votes, seen = look(), isClaimed = false, at_s = 400, vote
   ledger.put(op, decided(1, ['ana', 'bo']));
   const question = {
     round: 2,
-    planHash: hashPlan(deletion, digest),
+    planHash: hashPlan(deletion, hashText),
     deadline: later(2_000),
     why: 'delete?',
     nonce: 'n',
@@ -126,7 +126,7 @@ async function asked({ votes, seen = look(), isClaimed = false, at_s = 400, vote
     config: config(),
     environment: ENVIRONMENT,
     ledger,
-    now_ms: () => Date.parse(later(seconds)),
+    getNow_ms: () => Date.parse(later(seconds)),
     createNonce: () => 'n0nce',
   } satisfies StepDependencies;
   const before = (await ledger.read(op)).length;
@@ -169,7 +169,7 @@ describe('nothing is deleted', () => {
     expect((await asked({ votes: both, at_s: 200 + 31 * 60 })).called).toEqual([]);
   });
 
-  const { home, snapshot } = look();
+  const { homeCluster: home, snapshot } = look();
   if (home === undefined || snapshot === undefined) throw new Error('both are there');
   const active = database({ members: members('standby') });
   if (!active.standbyCluster.known) throw new Error('it is known');
@@ -178,16 +178,20 @@ describe('nothing is deleted', () => {
     ['whose snapshot is gone', { snapshot: undefined }, /its snapshot is not there/],
     [
       'whose snapshot is of another cluster',
-      { snapshot: { ...snapshot, clusterId: 'cluster-NEW' } },
+      { snapshot: { ...snapshot, clusterResourceId: 'cluster-NEW' } },
       /is of another database/,
     ],
     ['whose snapshot an earlier operation made', { snapshot: { ...snapshot, operation: 'x' } }, /not made by this/],
-    ['whose snapshot is older than this failback', { snapshot: { ...snapshot, at: later(-60) } }, /not made by this/],
+    [
+      'whose snapshot is older than this failback',
+      { snapshot: { ...snapshot, createdAt: later(-60) } },
+      /not made by this/,
+    ],
     ['whose snapshot is not ready', { snapshot: { ...snapshot, status: 'creating' } }, /is creating/],
     ['whose snapshot is not encrypted', { snapshot: { ...snapshot, encrypted: false } }, /is not encrypted/],
-    ['whose snapshot could not be decrypted', { keyState: 'PendingDeletion' }, /could not be restored/],
-    ['that was created again', { home: { ...home, id: 'cluster-NEW' } }, /created again/],
-    ['that has another ARN than the plan', { home: { ...home, arn: `${HOME}-2` } }, /created again/],
+    ['whose snapshot could not be decrypted', { kmsKeyState: 'PendingDeletion' }, /could not be restored/],
+    ['that was created again', { homeCluster: { ...home, id: 'cluster-NEW' } }, /created again/],
+    ['that has another ARN than the plan', { homeCluster: { ...home, arn: `${HOME}-2` } }, /created again/],
     ['while another cluster serves users than the plan says', { activeDatabase: known(replaced) }, /and is now/],
     ['that is the writer', { activeDatabase: known(database({ members: members('home') })) }, /is not the writer/],
     ['that AWS could not create again', { rebuildBlocker: 'there is no db.r6g.large' }, /there is no db.r6g.large/],
@@ -228,7 +232,7 @@ describe('a client that was connected after the snapshot began', () => {
   const runWithRetaken = (status: string) => {
     const seen = look({
       connectionSamples: connectedAt(300),
-      snapshot: { ...snapshot, id: AGAIN, status, at: later(1_600) },
+      snapshot: { ...snapshot, id: AGAIN, status, createdAt: later(1_600) },
     });
     return asked({ votes: both, at_s, seen, recorded });
   };

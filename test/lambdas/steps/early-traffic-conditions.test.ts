@@ -1,6 +1,6 @@
 import { afterEach, describe, expect, test, vi } from 'vitest';
 import type { ApplicationConfig } from '../../../core/base/config/schema.ts';
-import { findEarlyRoutingBlocker, getEarlyRoutingState } from '../../../core/steps/early-traffic/early.ts';
+import { findEarlyTrafficBlocker, getEarlyTrafficState } from '../../../core/steps/early-traffic/early.ts';
 import { earlyTraffic } from '../../../lambdas/steps/early-traffic/step.ts';
 import { FAILOVER, PUT_FLAG, resource } from '../../core/acts.ts';
 import {
@@ -79,7 +79,7 @@ describe('a maintenance page', () => {
     const { decision } = await look(ready, failingOver(), withReadyStep);
     expect(decision).toMatchObject({ outcome: 'not-needed', data: { led: false } });
     const operation = approvedOperation(ready, lost, termsWith(withReadyStep));
-    expect(findEarlyRoutingBlocker(operation, SILENT_HOME)).toContain('Pods');
+    expect(findEarlyTrafficBlocker(operation, SILENT_HOME)).toContain('Pods');
   });
 });
 
@@ -132,7 +132,7 @@ describe('a sign of life at home', () => {
   ])('at second %i counts only after the silence began, at second 3', (seconds, blocker) => {
     const operation = approvedOperation(ready, lost);
     const home = { ...operation.home, answeredAt: later(seconds) };
-    expect(findEarlyRoutingBlocker({ ...operation, home }, SILENT_HOME)).toBe(blocker);
+    expect(findEarlyTrafficBlocker({ ...operation, home }, SILENT_HOME)).toBe(blocker);
   });
   test('does not end the step once users were moved: it has to see whether Aurora gives up', async () => {
     const data = { verdict: 'healthy', says: '' } as const;
@@ -153,12 +153,12 @@ describe('users who were moved early', () => {
   const undone = (...names: string[]) => timed({ type: 'operation-undone', by: 'x', data: adjustments(names) }, 300);
   const restored = (...names: string[]) => timed({ type: 'home-restored', by: 'x', data: adjustments(names) }, 310);
   const both = [moved('record a'), moved('record b')];
-  test.each<readonly [string, Events, ReturnType<typeof getEarlyRoutingState>]>([
+  test.each<readonly [string, Events, ReturnType<typeof getEarlyTrafficState>]>([
     ['are away while one change stands', [...both, undone('record a')], 'away'],
     ['are away after a change that the ledger does not describe', [led, undone('record a')], 'away'],
     ['are home once all is undone, by whoever', [...both, undone('record a'), restored('record b')], 'home-again'],
     ['are left to switch-traffic once it has begun', [...both, acted('switch-traffic', PUT_FLAG, 200)], undefined],
   ])('%s', (_, events, state) => {
-    expect(getEarlyRoutingState(approvedOperation(events, lost))).toBe(state);
+    expect(getEarlyTrafficState(approvedOperation(events, lost))).toBe(state);
   });
 });

@@ -106,7 +106,7 @@ test.each<[Move, number, boolean]>([
   ['a failback', 900, true],
 ])('the fence of %s has %i s, and then asks people: %s', (move, limit_s, asks) => {
   const { operation } = MOVES[move];
-  expect([fence.limit_s(app, operation), fence.needsDecisionAtLimit?.(operation)]).toEqual([limit_s, asks]);
+  expect([fence.getTimeLimit_s(app, operation), fence.needsDecisionAtLimit?.(operation)]).toEqual([limit_s, asks]);
   expect(fence.delaysUsers?.(operation)).toBe(move === 'a failback');
 });
 
@@ -161,7 +161,7 @@ describe('the fence of a read replica', () => {
   ])('cuts no user off while the capacity %s', (_, events, of) => {
     const context = elapse(1_000, begin(replica, events, of));
     expect(fence.decide(HOMES.runs, context)).toMatchObject({ do: 'wait', waitsForStep: true });
-    expect(fence.limit_s(of, context.operation)).toBe(430 + DAY_S);
+    expect(fence.getTimeLimit_s(of, context.operation)).toBe(430 + DAY_S);
   });
   test.each<[string, Events, ApplicationConfig, number]>([
     ['the scale-out', [scaled(700)], app, 600],
@@ -169,7 +169,7 @@ describe('the fence of a read replica', () => {
     ['a Retry after the scale-out', [scaled(700), retried('fence', 1_200)], app, 0],
   ])('counts its time from %s', (_, events, of, waited_s) => {
     const context = begin(replica, events, of);
-    expect(fence.limit_s(of, context.operation)).toBe(430 + waited_s);
+    expect(fence.getTimeLimit_s(of, context.operation)).toBe(430 + waited_s);
     const decide = (own_s: number) => fence.decide(HOMES.runs, elapse(waited_s + own_s, context)).do;
     expect([decide(429), decide(430)]).toEqual(['change', 'done']);
   });
@@ -190,7 +190,7 @@ describe('with a headless standby, the fence', () => {
       begin(headless, [started('promote-database', 100), noted({ kind: 'writes-again' }, 110)]),
     );
     expect(step.decide(HOMES.runs, context)).toMatchObject({ do: 'wait', waitsForStep: true });
-    expect(step.limit_s(app, context.operation)).toBe(15 + DAY_S);
+    expect(step.getTimeLimit_s(app, context.operation)).toBe(15 + DAY_S);
   });
   test.each<[string, typeof healthy, Events, number]>([
     ['home is lost', adding('before-move', lost), [], 3],
@@ -200,13 +200,13 @@ describe('with a headless standby, the fence', () => {
     ['the instance served before it began', headless, [serves(70)], 15],
   ])('does not wait if %s', (_, from, events, limit_s) => {
     const context = begin(from, events);
-    expect(step.limit_s(app, context.operation)).toBe(limit_s);
+    expect(step.getTimeLimit_s(app, context.operation)).toBe(limit_s);
     const decide = (elapsed_s: number) => step.decide(HOMES.runs, elapse(elapsed_s, context)).do;
     expect([decide(limit_s - 1), decide(limit_s)]).toEqual(['change', 'done']);
   });
   test('has its whole time once the instance serves, to observe, decide and change', async () => {
     const context = begin(headless, [serves(500)]);
-    expect(step.limit_s(app, context.operation)).toBe(415);
+    expect(step.getTimeLimit_s(app, context.operation)).toBe(415);
     expect([414, 415].map((elapsed_s) => step.decide(HOMES.runs, elapse(elapsed_s, context)).do)).toEqual([
       'change',
       'done',

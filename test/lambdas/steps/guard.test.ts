@@ -24,7 +24,7 @@ function stage(recent: readonly Operation[] = [], events?: readonly Timed[], own
   }
   const seen = { now_ms: 0, count: 0, whileObserving: (): unknown => undefined };
   const observer = {
-    now_ms: () => seen.now_ms,
+    getNow_ms: () => seen.now_ms,
     sleep: async (time_ms: number) => {
       seen.now_ms += time_ms;
     },
@@ -35,14 +35,18 @@ function stage(recent: readonly Operation[] = [], events?: readonly Timed[], own
       return placed(AT_HOME, seen.now_ms / 1000);
     },
   };
-  return { guard: createGuard({ ...world, ledger, observer }, { name: 'shop', app, recent }, ownId), seen, lock };
+  return {
+    guard: createGuard({ ...world, ledger, observer }, { name: 'shop', app, operations: recent }, ownId),
+    seen,
+    lock,
+  };
 }
 
 describe('an observation', () => {
   test('is shared while it runs, and for 5 seconds after its end', async () => {
     const { guard, seen } = stage();
     seen.whileObserving = () => (seen.now_ms += 9_000);
-    await Promise.all([guard.observe(), guard.check(LOWER)]);
+    await Promise.all([guard.observePlacement(), guard.check(LOWER)]);
     seen.now_ms += 4_999;
     await guard.check(LOWER);
     expect(seen.count).toBe(1);
@@ -53,13 +57,13 @@ describe('an observation', () => {
   test('is not used again after the stop of a worker', async () => {
     const { guard, seen } = stage();
     await guard.check({ kind: 'stop-worker', region: STANDBY });
-    await guard.check({ kind: 'start-worker', region: HOME, target: 'workers', name: 'nightly' });
+    await guard.check({ kind: 'start-worker', region: HOME, section: 'workers', name: 'nightly' });
     expect(seen.count).toBe(2);
   });
   test('is repeated after 5 seconds on request, and a peek makes none', async () => {
     const { guard, seen } = stage();
     expect(guard.peekPlacement()).toBeUndefined();
-    const times = [await guard.observe(), await guard.observeAgain(), await guard.peekPlacement()];
+    const times = [await guard.observePlacement(), await guard.waitAndObserve(), await guard.peekPlacement()];
     expect([times.map((placement) => placement?.at), seen.count]).toEqual([[0, 5, 5].map(later), 2]);
   });
   test('that failed lets no change through', async () => {

@@ -54,7 +54,7 @@ function at(seconds: number, events = STARTED): StepContext {
 const fis = (status: string, usersProblem?: string) =>
   ({
     usersProblem,
-    experiment: { ok: true, value: { state: { status }, endTime: new Date(later(400)) } },
+    experimentResult: { ok: true, value: { state: { status }, endTime: new Date(later(400)) } },
   }) as IsolationObservation;
 
 beforeEach(() => {
@@ -140,7 +140,7 @@ test('a silent FIS is waited for, and the users are still checked', async () => 
 test('the step has time for the start, the experiment and FIS, and never goes on unseen once it has cut something off', () => {
   const withMinutes = (for_minutes: number) =>
     ({ ...app, drill: { ...app.drill, isolate: { subnets: [], for_minutes } } }) as typeof app;
-  expect([5, 30].map((minutes) => isolate.limit_s(withMinutes(minutes), BASE.operation) / 60)).toEqual([22, 47]);
+  expect([5, 30].map((minutes) => isolate.getTimeLimit_s(withMinutes(minutes), BASE.operation) / 60)).toEqual([22, 47]);
   expect([VERIFIED, STARTED].map((events) => isolate.needsDecisionAtLimit?.(at(200, events).operation))).toEqual([
     false,
     true,
@@ -150,13 +150,13 @@ test('the step has time for the start, the experiment and FIS, and never goes on
 
 test('only what users meet during the experiment is noted, and the checks of verify prove nothing about it', () => {
   const notes = (observation: IsolationObservation) =>
-    isolate.eventsToRecord?.(observation, at(200)).map(({ data }) => data);
+    isolate.listEventsToRecord?.(observation, at(200)).map(({ data }) => data);
   expect(notes(fis('running'))).toEqual([{ step: 'isolate', note: { kind: 'checks-pass', since: later(200) } }]);
   expect(notes(fis('running', 'HTTP 503'))).toEqual([
     { step: 'isolate', note: { kind: 'isolation-failed', says: 'HTTP 503' } },
   ]);
   expect(notes(fis('pending', 'HTTP 503'))).toEqual([]);
-  expect(notes({ usersProblem: undefined, experiment: { ok: false, failure: silent } })).toEqual([]);
+  expect(notes({ usersProblem: undefined, experimentResult: { ok: false, failure: silent } })).toEqual([]);
   expect(isolate.decide(fis('completed'), at(410))).toMatchObject({ data: { result: 'not-measured' } });
 });
 

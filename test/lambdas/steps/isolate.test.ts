@@ -33,7 +33,7 @@ const DOWN = { usersProblem: 'HTTP 503' };
 const fis = (status: string, users: IsolationObservation = SERVED) =>
   ({
     ...users,
-    experiment: { ok: true, value: { state: { status, reason: 'Its reason.' }, endTime: new Date(later(400)) } },
+    experimentResult: { ok: true, value: { state: { status, reason: 'Its reason.' }, endTime: new Date(later(400)) } },
   }) as IsolationObservation;
 
 test('it applies only to a live drill with the key that is still planned', () => {
@@ -78,7 +78,7 @@ describe('the experiment', () => {
   );
 
   test('is stopped when users fail, also if FIS does not show it, or if they have recovered since', () => {
-    const unseen = { ...DOWN, experiment: { ok: false, failure: silent } } as const;
+    const unseen = { ...DOWN, experimentResult: { ok: false, failure: silent } } as const;
     expect(actsIn(isolate.decide(unseen, at(200, STARTED)))).toEqual([STOP]);
     expect(actsIn(isolate.decide(fis('running'), at(200, FAILED)))).toEqual([STOP]);
     expect(isolate.decide(fis('stopping', DOWN), at(200, FAILED)).do).toBe('wait');
@@ -102,7 +102,7 @@ describe('the experiment', () => {
   });
 
   test('that FIS has not named yet counts as stopped if users fail, and one that was not started does not', () => {
-    const count = (events: typeof CALLED) => isolate.eventsToRecord?.(DOWN, at(200, events)).length;
+    const count = (events: typeof CALLED) => isolate.listEventsToRecord?.(DOWN, at(200, events)).length;
     expect([count(CALLED), count(VERIFIED)]).toEqual([1, 0]);
   });
 
@@ -119,7 +119,7 @@ describe('the experiment', () => {
 
   test('has one note for its first passed check, and one for its first failure', () => {
     const kinds = (observation: IsolationObservation, events: typeof STARTED) =>
-      isolate.eventsToRecord?.(observation, at(200, events)).map(({ data }) => 'note' in data && data.note.kind);
+      isolate.listEventsToRecord?.(observation, at(200, events)).map(({ data }) => 'note' in data && data.note.kind);
     expect([kinds(fis('running'), STARTED), kinds(fis('running', DOWN), CHECKED)]).toEqual([
       ['checks-pass'],
       ['isolation-failed'],

@@ -32,7 +32,7 @@ import { approvedOperation, config, ID, later, planned, shop, timed } from '../.
 import { type AslMachine, allStates } from '../../statemachines/asl.ts';
 
 /** Written out, not derived: what safety hangs on is pinned here, and a change of it is seen. */
-type Pinned = Pick<Step<never, never>, 'limit_s' | 'atLimit' | 'pollInterval_s' | 'pollsWhilePaused'>;
+type Pinned = Pick<Step<never, never>, 'getTimeLimit_s' | 'atLimit' | 'pollInterval_s' | 'pollsWhilePaused'>;
 
 /** Seconds until it no longer tries on its own; then it asks people, or goes on without. */
 const LIMITS: readonly (readonly [StepId, Pinned, limit_s: number, Pinned['atLimit']])[] = [
@@ -62,7 +62,7 @@ const HOME_LIMITS: typeof LIMITS = [
   ['restore-infrastructure-code', restoreInfrastructureCode, 3_900, 'pause'],
 ];
 const app = shop();
-const limitOf = (step: Pinned, operation = approvedOperation()): number => step.limit_s(app, operation);
+const limitOf = (step: Pinned, operation = approvedOperation()): number => step.getTimeLimit_s(app, operation);
 
 describe('the time limit of a step', () => {
   test.each([...LIMITS, ...HOME_LIMITS])('%s', (_, step, limit_s, atLimit) => {
@@ -84,7 +84,7 @@ describe('the time limit of a step', () => {
   });
   test('verify as long as muster.yaml says', () => {
     const longer = { ...app, verify: { ...app.verify, within_minutes: 25 } };
-    expect(verify.limit_s(longer, approvedOperation())).toBe(1_500);
+    expect(verify.getTimeLimit_s(longer, approvedOperation())).toBe(1_500);
   });
   test('steps that others wait for check every second, and some continue their checks while they are paused', () => {
     const steps = [...LIMITS, ...HOME_LIMITS].map(([id, step]) => [id, step] as const);
@@ -319,7 +319,7 @@ describe('the rights of a step', () => {
     const { plan } = planned('lost');
     if (plan.database.method === 'none') throw new Error('the example has a database');
     const does = promoteDatabase.definition.describe({ ...plan, database: { ...plan.database, method } }, app);
-    expect(does).toMatchObject({ applies: true, irreversible });
+    expect(does).toMatchObject({ applies: true, isIrreversible: irreversible });
   });
 });
 

@@ -70,7 +70,7 @@ describe('the cache of the region that takes over', () => {
       { ...cache, home: cache.standby, standby: cache.home },
     ]);
     const { plan } = planned();
-    expect(promoteCaches.definition.describe(plan, app)).toMatchObject({ applies: true, irreversible: false });
+    expect(promoteCaches.definition.describe(plan, app)).toMatchObject({ applies: true, isIrreversible: false });
     expect(promoteCaches.definition.describe(plan, shop())).toMatchObject({ applies: false });
   });
 });

@@ -253,7 +253,7 @@ describe('a switchover', () => {
     const hanging = [...called, accepted(SWITCHOVER, 706)];
     const listNews = (dataLossAllowed: boolean, events: typeof hanging) => {
       const seen = known(database({ failover: { status: 'pending', toArn: STANDBY_CLUSTER, dataLossAllowed } }));
-      const news = promoteDatabase.eventsToRecord?.(
+      const news = promoteDatabase.listEventsToRecord?.(
         { database: seen, homeFence: undefined },
         at(900, events, healthy) as StepContext,
       );

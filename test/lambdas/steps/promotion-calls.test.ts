@@ -302,7 +302,7 @@ describe('the ledger', () => {
     ['no answer', healthy, [], unknown('silent'), []],
     ['a standby that may be detached', lost, [], unseenStandby, []],
   ])('gets only news of the writer: %s', (_, from, events, seen, expected) => {
-    const news = promoteDatabase.eventsToRecord?.(
+    const news = promoteDatabase.listEventsToRecord?.(
       { database: seen, homeFence: undefined },
       createContext(from, events, 200),
     );
@@ -324,7 +324,8 @@ test.each<[string, History, boolean]>([
 });
 
 test('the step pauses after an hour, or three if people were asked again, and checks on while paused', () => {
-  const getLimit_s = (events: History) => promoteDatabase.limit_s(SHOP, createContext(healthy, events, 200).operation);
+  const getLimit_s = (events: History) =>
+    promoteDatabase.getTimeLimit_s(SHOP, createContext(healthy, events, 200).operation);
   expect([getLimit_s([]), getLimit_s(FORCED)]).toEqual([3_600, 10_800]);
   expect(promoteDatabase).toMatchObject({ atLimit: 'pause', pollsWhilePaused: true });
 });

@@ -113,7 +113,7 @@ describe('the old region’s tasks', () => {
     ['not silence', { tasks: 'unseen' }, 0],
     ['not a stop', {}, 0],
   ])('are noted if they break the fence: %s', (_, moment, count) => {
-    const notes = promoteDatabase.eventsToRecord?.(...arrange(moment)).filter(({ type }) => type === 'step-noted');
+    const notes = promoteDatabase.listEventsToRecord?.(...arrange(moment)).filter(({ type }) => type === 'step-noted');
     expect(notes).toMatchObject(Array(count).fill({ data: { note: { kind: 'fence-broken' } } }));
   });
 });

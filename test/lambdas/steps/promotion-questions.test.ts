@@ -120,7 +120,7 @@ describe('while people decide about the detach', () => {
     ['not without a question', [...TRIED, accepted(FAILOVER, 300)], 0],
     ['not while AWS refuses', ASKING, 0],
   ])('they are told that AWS accepted the failover: %s', (_, events, count) => {
-    const news = promoteDatabase.eventsToRecord?.(
+    const news = promoteDatabase.listEventsToRecord?.(
       { database: before, homeFence: undefined },
       createContext(lost, events, 320),
     );

@@ -73,7 +73,7 @@ describe('AWS refuses the failover', () => {
     test('a failover that AWS then accepts is reported, and has its own ten minutes before an approved detach', () => {
       const taken = [...asking, accepted(FAILOVER, 400)];
       const news =
-        promoteDatabase.eventsToRecord?.({ database: moving, homeFence: undefined }, at(401, taken) as never) ?? [];
+        promoteDatabase.listEventsToRecord?.({ database: moving, homeFence: undefined }, at(401, taken) as never) ?? [];
       expect(news.at(-1)).toMatchObject({ data: { note: { kind: 'failover-accepted-late' } } });
       const approved = [...taken, decided('approved', 402)];
       expect(decidePromotion(moving, at(999, approved)).do).toBe('wait');

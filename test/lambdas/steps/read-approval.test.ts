@@ -3,7 +3,7 @@ import { known } from '../../../core/base/observed.ts';
 import { hashPlan } from '../../../core/plan/plan.ts';
 import type { Topology } from '../../../core/plan/topology.ts';
 import { PAGE_FORMATTERS } from '../../../core/slack/messages/page.ts';
-import { requireOperation } from '../../../lambdas/engine/runner/entries.ts';
+import { requireOperation } from '../../../lambdas/engine/runner/step-events.ts';
 import { getPlanner } from '../../../lambdas/plan/planners.ts';
 import { readApproval } from '../../../lambdas/steps/read-approval/step.ts';
 import { ask, decide, FACTS, PLAN, PLAN_HASH, page, type Timed } from '../../core/engine/rounds-fixture.ts';
@@ -46,7 +46,7 @@ async function read(seconds: number, { events = [], votes = [], found = silence(
     config: CONFIG,
     environment: ENVIRONMENT,
     ledger,
-    now_ms: () => Date.parse(now),
+    getNow_ms: () => Date.parse(now),
     createNonce: () => 'new',
     pageFormatter: PAGE_FORMATTERS,
   };

@@ -35,7 +35,7 @@ describe('the test record', () => {
     evaluatesHealth: false,
   };
   const answer = (...addresses: readonly (readonly string[] | undefined)[]) =>
-    addresses.map((one, index) => ({ resolver: `1.1.1.${index}`, addresses: one, leadsHome: false }));
+    addresses.map((one, index) => ({ resolver: `1.1.1.${index}`, addresses: one, isPointingHome: false }));
   const decide = (sets: readonly RecordSetSummary[], answers: ReturnType<typeof answer> = []) =>
     checksIn(decideTestRecord({ sets, answers }, context(200)));
 
@@ -87,21 +87,23 @@ describe('a smoke test', () => {
 
 test('one failed health check of ten is a failure, and without an answer nothing is measured', () => {
   const good = { took_ms: 20, fault: undefined };
-  expect(evaluateHealthResponses({ addressProblem: undefined, answers: Array(10).fill(good) }, {}).result).toBe('pass');
+  expect(evaluateHealthResponses({ addressProblem: undefined, responses: Array(10).fill(good) }, {}).result).toBe(
+    'pass',
+  );
   expect(
     evaluateHealthResponses(
       {
         addressProblem: undefined,
-        answers: [...Array(9).fill(good), { took_ms: 3, fault: 'HTTP 503' }],
+        responses: [...Array(9).fill(good), { took_ms: 3, fault: 'HTTP 503' }],
       },
       {},
     ),
   ).toMatchObject({ result: 'fail', says: '9 of 10; HTTP 503' });
-  expect(evaluateHealthResponses({ addressProblem: 'no address', answers: [] }, {}).result).toBe('not-measured');
+  expect(evaluateHealthResponses({ addressProblem: 'no address', responses: [] }, {}).result).toBe('not-measured');
 });
 
 test('a 503 is put down to the closed listener only if there is one, and no host name leads past it', () => {
-  const closed = { addressProblem: undefined, answers: Array(10).fill({ took_ms: 3, fault: 'HTTP 503' }) };
+  const closed = { addressProblem: undefined, responses: Array(10).fill({ took_ms: 3, fault: 'HTTP 503' }) };
   const listener = { arn: 'listener', activeTargetGroupArn: 'group' };
   expect(evaluateHealthResponses(closed, { listener })).toMatchObject({
     result: 'fail',

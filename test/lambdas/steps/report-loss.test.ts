@@ -178,9 +178,12 @@ describe('a failover', () => {
     const fenced = timed({ type: 'fence-observed', by: 'x', data: { fence: 'fenced', detail: '' } }, 600);
     const lost = move('lost', [silent, answered, fenced]);
     const operation = { ...lost, facts: { ...lost.facts, writesAcross: null } };
-    expect(computeLargestLoss(operation, failed, 'answered', undefined)).toMatchObject({ rpo_s: 657, parts: woke });
+    expect(computeLargestLoss(operation, failed, 'answered', undefined)).toMatchObject({
+      rpo_s: 657,
+      breakdownText: woke,
+    });
     const store = { kind: 's3-bucket', name: 'files', loss: 'up-to', rpo_s: 900, how: '' } as const;
-    expect(computeLargestLoss(operation, failed, 'answered', [store]).parts).toBeUndefined();
+    expect(computeLargestLoss(operation, failed, 'answered', [store]).breakdownText).toBeUndefined();
   });
   test('says when home was stopped, if it fell silent afterwards', () => {
     const seen = (fence: 'fenced' | 'draining' | 'unreachable', seconds: number) =>

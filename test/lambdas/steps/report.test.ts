@@ -1,7 +1,7 @@
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
 import type { Operation } from '../../../core/engine/operation.ts';
 import type { Plan } from '../../../core/plan/plan.ts';
-import { requireOperation } from '../../../lambdas/engine/runner/entries.ts';
+import { requireOperation } from '../../../lambdas/engine/runner/step-events.ts';
 import { report } from '../../../lambdas/steps/report/step.ts';
 import { config, ID, later, opening, timed } from '../../core/fixture.ts';
 import { fakeAws } from '../aws.ts';
@@ -23,8 +23,8 @@ async function reportAfter(plan: Plan, events: readonly ReturnType<typeof timed>
   ledger.put(ledger.app('shop'), { type: 'operation-started', by: 'ana', data: { operation: ID, by: 'ana' } });
   for (const { event } of [...opening(plan, lost.facts), ...approvedBy(60), ...events])
     ledger.put(ledger.op(ID), event);
-  const now_ms = (): number => Date.parse(later(100));
-  const deps = { config: config(), environment: ENVIRONMENT, ledger, observer, now_ms, createNonce: () => 'n' };
+  const getNow_ms = (): number => Date.parse(later(100));
+  const deps = { config: config(), environment: ENVIRONMENT, ledger, observer, getNow_ms, createNonce: () => 'n' };
   await report({ operation: ID, step: 'report' }, deps);
   return (await requireOperation(deps, ID)).ended;
 }

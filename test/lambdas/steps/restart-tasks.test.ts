@@ -21,7 +21,7 @@ const tasks = (starts: readonly (number | undefined)[], change: Partial<TasksObs
   deployedAt_ms: ms(-100_000),
   tasks: starts.map((start, index) => ({
     arn: `task-${index}`,
-    running: start !== undefined,
+    isRunning: start !== undefined,
     startedAt_ms: start === undefined ? undefined : ms(start),
   })),
   ...change,
@@ -99,7 +99,7 @@ describe('a service that CodeDeploy deploys', () => {
       known({
         ...tasks(more, { controller: 'CODE_DEPLOY' }),
         tasks: [
-          ...left.map(({ arn, start }) => ({ arn, running: true, startedAt_ms: ms(start) })),
+          ...left.map(({ arn, start }) => ({ arn, isRunning: true, startedAt_ms: ms(start) })),
           ...tasks(more).tasks.map((task) => ({ ...task, arn: `new-${task.arn}` })),
         ],
       }),

@@ -14,17 +14,17 @@ const built = (more: Partial<BuildObserved> = {}): BuildObserved => ({
   status: 'SUCCEEDED',
   isComplete: true,
   phase: 'COMPLETED',
-  failure: undefined,
+  failureText: undefined,
   exitStatus: undefined,
-  log: { group: 'g', stream: 's' },
+  logLocation: { group: 'g', stream: 's' },
   ...more,
 });
-const failed = built({ status: 'FAILED', exitStatus: 2, failure: 'exit status 2' });
+const failed = built({ status: 'FAILED', exitStatus: 2, failureText: 'exit status 2' });
 const place = { project: 'shop-plan', region: 'us-east-1' };
 const seen = (builds: readonly BuildObserved[], log: readonly string[] = []): CodePlanObservation => ({
   ...place,
   builds: known(builds),
-  log: known(log),
+  logTail: known(log),
 });
 
 const STATE = {
@@ -37,11 +37,11 @@ const STATE = {
   detail: '',
   data: undefined,
   acts: [],
-  cancelled: undefined,
+  lastCancellation: undefined,
   pause: undefined,
   progress: undefined,
   resumedAt: undefined,
-  retries: 1,
+  retryCount: 1,
 } as const;
 /** After a failback, whose plan leads home; `resumedAt`: when people said Retry. */
 function decide(list: readonly CodePlanObservation[], resumedAt?: string) {
@@ -79,12 +79,12 @@ describe('the plan of each stack', () => {
     });
   });
   test('that could not be made is no plan without changes', () => {
-    const broken = built({ status: 'FAILED', exitStatus: 1, failure: 'exit status 1' });
+    const broken = built({ status: 'FAILED', exitStatus: 1, failureText: 'exit status 1' });
     expect(decide([seen([broken], ['Error: no credentials'])])).toMatchObject({
       do: 'pause',
       why: expect.stringContaining('no credentials'),
     });
-    expect(decide([{ ...place, builds: unknown('TimeoutError'), log: undefined }])).toMatchObject({ do: 'wait' });
+    expect(decide([{ ...place, builds: unknown('TimeoutError'), logTail: undefined }])).toMatchObject({ do: 'wait' });
   });
   test('is made again after Retry where it did not pass, and only there', () => {
     const passed = { ...seen([built()]), project: 'other' };

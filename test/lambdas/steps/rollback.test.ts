@@ -50,16 +50,16 @@ interface Stage {
 async function apply(settings: readonly DesiredSetting[], { where = AT_HOME, refusal, ...stage }: Stage = {}) {
   const calls = fakeAws({ RegisterScalableTarget: {}, UpdateService: {}, ...stage.answers });
   const asked: GuardedChange[] = [];
-  const observe = async () => placed(where);
+  const observePlacement = async () => placed(where);
   const check: Guard['check'] = async (change) => {
     asked.push(change);
     return refusal;
   };
-  const guard = { observe, observeAgain: observe, peekPlacement: observe, check };
+  const guard = { observePlacement, waitAndObserve: observePlacement, peekPlacement: observePlacement, check };
   return { ...(await applySettings(settings, app, guard, 0, stage.deleteInstance)), calls, asked };
 }
 
-const START_ORDERS = { kind: 'start-worker', target: 'services', name: 'orders' };
+const START_ORDERS = { kind: 'start-worker', section: 'services', name: 'orders' };
 test.each<[string, DesiredSetting, object]>([
   ['a service that gets its tasks back', service('web', 'active', HOME, 6, 0), { kind: 'keep-capacity' }],
   ['a service that is to stand by', service('web', 'idle', STANDBY, 1, 6), { kind: 'lower-capacity' }],
@@ -71,7 +71,7 @@ test.each<[string, DesiredSetting, object]>([
   ['the bounds of a stopped worker service', service('orders', 'idle', HOME, 0, 0), { kind: 'keep-capacity' }],
   ['a running worker service after a bake', service('orders', 'idle', HOME, 0, 3), { kind: 'lower-capacity' }],
   ['a worker service that would idle with a task', service('orders', 'idle', HOME, 1, 0), { kind: 'lower-capacity' }],
-  ['a cron that was on', cron(HOME, 'ENABLED'), { kind: 'start-worker', target: 'workers', name: 'nightly' }],
+  ['a cron that was on', cron(HOME, 'ENABLED'), { kind: 'start-worker', section: 'workers', name: 'nightly' }],
   ['a cron that was off', cron(STANDBY, 'DISABLED'), { kind: 'stop-worker' }],
   ['a closed listener', users, { kind: 'keep-capacity' }],
   ['the standby’s page', page, { kind: 'lower-capacity' }],

@@ -1,7 +1,7 @@
 import { afterEach, beforeEach, describe, expect, test, vi } from 'vitest';
 import type { Plan } from '../../../core/plan/plan.ts';
 import type { StepDependencies } from '../../../lambdas/engine/runner/dependencies.ts';
-import { requireOperation } from '../../../lambdas/engine/runner/entries.ts';
+import { requireOperation } from '../../../lambdas/engine/runner/step-events.ts';
 import { report } from '../../../lambdas/steps/report/step.ts';
 import { loadStaleHomeHistory } from '../../../lambdas/steps/stale-home.ts';
 import { FAILOVER } from '../../core/acts.ts';
@@ -73,7 +73,10 @@ function recordBeforeFailback(earlier: readonly RecordedOperation[]): { deps: St
       });
   }
   const now_ms = (): number => Date.parse(later(100));
-  return { deps: { config: config(), environment: ENVIRONMENT, ledger, observer, now_ms, createNonce: () => 'n' }, id };
+  return {
+    deps: { config: config(), environment: ENVIRONMENT, ledger, observer, getNow_ms: now_ms, createNonce: () => 'n' },
+    id,
+  };
 }
 
 describe('the history of a stale home', () => {
@@ -87,7 +90,7 @@ describe('the history of a stale home', () => {
   ])('%s', async (_, earlier, copiedUntil, keptSnapshot) => {
     const { deps, id } = recordBeforeFailback(earlier);
     const history = await loadStaleHomeHistory(deps.ledger, await requireOperation(deps, id));
-    expect(history).toEqual({ copiedUntil, keptSnapshot });
+    expect(history).toEqual({ copiedUntil, earlierSnapshot: keptSnapshot });
   });
 
   const shape = { cluster: { DeletionProtection: true }, instances: [], left: [] };

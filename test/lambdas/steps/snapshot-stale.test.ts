@@ -28,10 +28,10 @@ type Change = Partial<StaleClusterObservation>;
 const decide = (change: Change = {}, context: StepContext = FIRST_TRY) =>
   snapshotStale.decide(
     {
-      home: STALE_CLUSTER,
+      homeCluster: STALE_CLUSTER,
       snapshot: SNAPSHOT,
-      keyState: 'Enabled',
-      staleHomeHistory: { copiedUntil: later(-5), keptSnapshot: undefined },
+      kmsKeyState: 'Enabled',
+      staleHomeHistory: { copiedUntil: later(-5), earlierSnapshot: undefined },
       ...change,
     },
     context,
@@ -59,7 +59,11 @@ test.each<[string, Change]>([
   ['with an enabled key', {}],
   [
     'of a cluster without encryption',
-    { home: { ...STALE_CLUSTER, encrypted: false }, snapshot: { ...SNAPSHOT, encrypted: false }, keyState: undefined },
+    {
+      homeCluster: { ...STALE_CLUSTER, encrypted: false },
+      snapshot: { ...SNAPSHOT, encrypted: false },
+      kmsKeyState: undefined,
+    },
   ],
 ])('an available snapshot %s is recorded with the time that only it covers', (_, change) => {
   const detail = `${SNAPSHOT_NAME} is kept in ${HOME}`;
@@ -67,23 +71,31 @@ test.each<[string, Change]>([
 });
 
 test.each<[string, Change, string]>([
-  ['waits for a busy cluster', { snapshot: undefined, home: { ...STALE_CLUSTER, status: 'backing-up' } }, 'backing-up'],
+  [
+    'waits for a busy cluster',
+    { snapshot: undefined, homeCluster: { ...STALE_CLUSTER, status: 'backing-up' } },
+    'backing-up',
+  ],
   ['waits for the snapshot', { snapshot: { ...SNAPSHOT, status: 'creating' } }, 'is creating'],
 ])('the step %s', (_, change, why) => {
   expect(decide(change)).toMatchObject({ do: 'wait', why: expect.stringContaining(why) });
 });
 
 test.each<[string, Change, RegExp]>([
-  ['the cluster is gone', { home: undefined }, /not there any more.*\/dr failback shop/],
-  ['the cluster is a new one', { home: { ...STALE_CLUSTER, id: 'cluster-NEW' }, snapshot: undefined }, /created again/],
+  ['the cluster is gone', { homeCluster: undefined }, /not there any more.*\/dr failback shop/],
+  [
+    'the cluster is a new one',
+    { homeCluster: { ...STALE_CLUSTER, id: 'cluster-NEW' }, snapshot: undefined },
+    /created again/,
+  ],
   ['it could not be created again', { rebuildBlocker: 'no such class', snapshot: undefined }, /no such class/],
   ['that shows only after the snapshot', { rebuildBlocker: 'no such class' }, /no such class/],
   ['the snapshot failed', { snapshot: { ...SNAPSHOT, status: 'failed' } }, /is failed/],
-  ['the snapshot is of another cluster', { snapshot: { ...SNAPSHOT, clusterId: 'x' } }, /another database/],
+  ['the snapshot is of another cluster', { snapshot: { ...SNAPSHOT, clusterResourceId: 'x' } }, /another database/],
   ['the snapshot is of another operation', { snapshot: { ...SNAPSHOT, operation: 'x' } }, /not made by this/],
   ['the snapshot lost its encryption', { snapshot: { ...SNAPSHOT, encrypted: false } }, /not encrypted/],
-  ['the key is disabled', { keyState: 'Disabled' }, /key-1 .* is Disabled: it could not be restored/],
-  ['the key is not seen', { keyState: undefined }, /is unknown: it could not be restored/],
+  ['the key is disabled', { kmsKeyState: 'Disabled' }, /key-1 .* is Disabled: it could not be restored/],
+  ['the key is not seen', { kmsKeyState: undefined }, /is unknown: it could not be restored/],
 ])('the step pauses if %s', (_, change, why) => {
   expect(decide(change)).toMatchObject({ do: 'pause', why: expect.stringMatching(why) });
 });
@@ -93,7 +105,11 @@ test.each([
   ['claims no snapshot if none was kept', undefined, 'not-needed', { snapshot: null, at: null, shape: null }],
 ])('without an old cluster, the step %s', (_, keptSnapshot, outcome, data) => {
   const context = createFailbackContext('snapshot-stale', [], planFailback({ stale: null }));
-  const change = { home: undefined, snapshot: undefined, staleHomeHistory: { copiedUntil: null, keptSnapshot } };
+  const change = {
+    homeCluster: undefined,
+    snapshot: undefined,
+    staleHomeHistory: { copiedUntil: null, earlierSnapshot: keptSnapshot },
+  };
   expect(decide(change, context)).toMatchObject({ do: 'done', outcome, data });
 });
 
@@ -106,9 +122,9 @@ test('only a snapshot that exists already is no reason to ask people', () => {
 test('the step observes the snapshot of this try, its key, and whether home has the writer’s version', async () => {
   fakeStaleHome();
   expect(await snapshotStale.observe(SECOND_TRY)).toMatchObject({
-    home: STALE,
+    homeCluster: STALE,
     snapshot: { id: `${SNAPSHOT_NAME}-2` },
-    keyState: 'Disabled',
+    kmsKeyState: 'Disabled',
     rebuildBlocker: expect.stringContaining(`${HOME} does not have as-now 16.6`),
   });
 });
@@ -118,7 +134,7 @@ test('a cluster that is gone is observed as gone', async () => {
     DescribeDBClusters: (_: never, { region }: Call) =>
       region === HOME ? no('DBClusterNotFoundFault') : { DBClusters: [{ DBClusterArn: 'writer' }] },
   });
-  expect(await snapshotStale.observe(FIRST_TRY)).toMatchObject({ home: undefined, rebuildBlocker: undefined });
+  expect(await snapshotStale.observe(FIRST_TRY)).toMatchObject({ homeCluster: undefined, rebuildBlocker: undefined });
 });
 
 test('the recorded shape of a cluster is the newest one', async () => {
@@ -144,8 +160,8 @@ test.each([
     left: ['scaling'],
   };
   const shape = { cluster: { Port: 2, DeletionProtection: false }, instances: present, left: [] };
-  const staleHomeHistory = { copiedUntil: null, keptSnapshot: KEPT, shapeBeforeDeletion: before };
-  expect(decide({ home: { ...STALE_CLUSTER, shape }, staleHomeHistory })).toMatchObject({
+  const staleHomeHistory = { copiedUntil: null, earlierSnapshot: KEPT, shapeBeforeDeletion: before };
+  expect(decide({ homeCluster: { ...STALE_CLUSTER, shape }, staleHomeHistory })).toMatchObject({
     data: {
       snapshot: SNAPSHOT_NAME,
       shape: { cluster: { Port: 2, DeletionProtection: true }, instances, left: ['scaling'] },

@@ -36,10 +36,10 @@ export const SNAPSHOT: SnapshotObserved = {
   arn: '',
   cluster: 'shop-use1',
   status: 'available',
-  at: later(600),
-  clusterId: STALE.id,
+  createdAt: later(600),
+  clusterResourceId: STALE.id,
   encrypted: true,
-  key: 'key-1',
+  kmsKey: 'key-1',
   operation: ID,
 };
 

@@ -47,7 +47,7 @@ test('users wait for the step, so it retries, goes on without a Retry, and never
   const context = contextAt(101);
   expect(stopWrites).toMatchObject({ atLimit: 'pause', pollsWhilePaused: true });
   expect(stopWrites.delaysUsers?.(context.operation)).toBe(true);
-  expect(stopWrites.limit_s(app, context.operation)).toBe(6 * 3600);
+  expect(stopWrites.getTimeLimit_s(app, context.operation)).toBe(6 * 3600);
   expect(stopWrites.handleRefusal?.({ part: 'workers', worker: 'nightly' }, throttled, context)?.do).toBe('retry');
 });
 
@@ -80,7 +80,7 @@ test.each([
 
 describe('the wait for the last writes', () => {
   test('counts from the check that found the region still', () => {
-    expect(stopWrites.eventsToRecord?.(STILL, contextAt(140, [MOVED]))).toEqual([STILL_SINCE_140.event]);
+    expect(stopWrites.listEventsToRecord?.(STILL, contextAt(140, [MOVED]))).toEqual([STILL_SINCE_140.event]);
   });
   test.each([
     ['done', [stopped('ecs web', 110)]],

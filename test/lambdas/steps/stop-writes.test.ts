@@ -149,7 +149,7 @@ describe('users move', () => {
 test('the ledger has since when nothing runs, and that something runs again', () => {
   const notes = (seen: FenceObservation, events: Events['events'] = []) =>
     stopWrites
-      .eventsToRecord?.({ oldRegionFence: seen, tables }, looking(150, events) as never)
+      .listEventsToRecord?.({ oldRegionFence: seen, tables }, looking(150, events) as never)
       .map(({ data }) => (data as { note: { kind: string } }).note.kind);
   expect(notes(SERVES)).toEqual([]);
   expect(notes(STILL)).toEqual(['writes-stopped']);
@@ -163,7 +163,7 @@ test.each([
 ])('a region that %s does not count as stopped, so the wait for the copy starts again', (_, failure) => {
   const unread = { ...STILL, services: STILL.services.map(() => ({ ok: false, failure }) as const) };
   const record = (events: Events['events']) =>
-    stopWrites.eventsToRecord?.({ oldRegionFence: unread, tables }, looking(150, events) as never);
+    stopWrites.listEventsToRecord?.({ oldRegionFence: unread, tables }, looking(150, events) as never);
   expect(record([stopped])).toEqual([]);
   expect(record([stopped, stillSince(140)])).toMatchObject([{ data: { note: { kind: 'writes-again' } } }]);
 });

@@ -15,7 +15,7 @@ export const FIRST_TRY: SwitchProgress = {
   wasSetAtLastPoll: false,
   wereUsersRoutedEarly: false,
   recordChangeAcceptedAgo_s: undefined,
-  secondsSinceChangeFrom: () => undefined,
+  getTimeSinceChangeFrom_s: () => undefined,
   haveUsersArrived: async () => false,
   recordRoute53Acceptance: async () => undefined,
 };

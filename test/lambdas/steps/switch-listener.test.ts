@@ -112,7 +112,7 @@ describe('the step', () => {
   test('sets it, with what was there before', () => {
     expect(changesOf(first)).toEqual([
       {
-        action: { arn: listener.arn, group },
+        action: { listenerArn: listener.arn, targetGroup: group },
         act: { kind: 'forward-listener', listener: listener.arn, targetGroup: active },
         change: {
           resource: { kind: 'listener', name: listener.arn },

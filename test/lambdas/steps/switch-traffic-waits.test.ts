@@ -174,7 +174,7 @@ describe('a change that Route 53 took', () => {
   ])('extends the time limit by the time since %s', (_, times, extension_s) => {
     const { operation, state } = promoteAt(700, [acted('switch-traffic', POINT, 100), accepted(500)]);
     const steps = new Map(state && [[state.step, { ...state, ...times }]]);
-    expect(switchTraffic.limit_s(app, { ...operation, steps })).toBe(900 + extension_s);
+    expect(switchTraffic.getTimeLimit_s(app, { ...operation, steps })).toBe(900 + extension_s);
   });
 });
 

@@ -139,7 +139,7 @@ describe('a silent Route 53', () => {
   test('leaves resolvers their time once it has taken the change', () => {
     const limit = (seconds: number, events: Parameters<typeof contextOf>[2]) => {
       const { app, operation } = contextOf('switch-traffic', seconds, events) as unknown as StepContext;
-      return switchTraffic.limit_s(app, operation);
+      return switchTraffic.getTimeLimit_s(app, operation);
     };
     const act: Act = { kind: 'point-names', names: [], target: 'standby' };
     const note = { kind: 'record-change-accepted', change: '/change/C1' } as const;

@@ -110,5 +110,5 @@ test('a worker service is started in the standby', async () => {
 });
 
 test('users wait for workers for two minutes at most', () => {
-  expect([switchWorkers.limit_s(SHOP, at(100).operation), switchWorkers.atLimit]).toEqual([120, 'go-on']);
+  expect([switchWorkers.getTimeLimit_s(SHOP, at(100).operation), switchWorkers.atLimit]).toEqual([120, 'go-on']);
 });

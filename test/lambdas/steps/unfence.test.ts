@@ -44,9 +44,9 @@ async function asked(votes: readonly Timed[], isDecided = true, since: readonly 
       { operation: ID, step: 'unfence' },
       {
         ...world,
-        now_ms: () => Date.parse(later(120)),
+        getNow_ms: () => Date.parse(later(120)),
         sleep: async () => undefined,
-        random: () => 0.5,
+        getRandom: () => 0.5,
         createNonce: () => 'n0nce',
       },
     );

@@ -46,7 +46,7 @@ afterEach(() => {
 });
 
 test('users wait for verify, which asks people after within_minutes. A long row of checks adds its time', () => {
-  expect([5, 60].map((every_s) => verify.limit_s(withChecks(3, every_s), BASE.operation))).toEqual([300, 420]);
+  expect([5, 60].map((every_s) => verify.getTimeLimit_s(withChecks(3, every_s), BASE.operation))).toEqual([300, 420]);
   expect([verify.atLimit, verify.delaysUsers?.(BASE.operation)]).toEqual(['pause', true]);
 });
 
@@ -73,7 +73,7 @@ describe('a row of three checks, a minute apart', () => {
     const observation = await verify.observe(context);
     return {
       decision: verify.decide(observation, context),
-      notes: verify.eventsToRecord?.(observation, context).map(({ data }) => 'note' in data && data.note.kind),
+      notes: verify.listEventsToRecord?.(observation, context).map(({ data }) => 'note' in data && data.note.kind),
       sent: net.sent.map(({ method }) => method).join(),
       calls: namesOf(calls),
     };

@@ -4,7 +4,7 @@ import { known, unknown } from '../../../core/base/observed.ts';
 import { classifyAddresses, findSideByHeader } from '../../../lambdas/aws/traffic.ts';
 import type { StepContext } from '../../../lambdas/engine/runner/step.ts';
 import type { GoalObservation } from '../../../lambdas/steps/goal-state.ts';
-import { decideVerification, type Verification, verify } from '../../../lambdas/steps/verify/step.ts';
+import { decideVerification, type VerifyObservation, verify } from '../../../lambdas/steps/verify/step.ts';
 import { setCapacity } from '../../core/acts.ts';
 import { config, database, HOME, STANDBY, service, shop, timed } from '../../core/fixture.ts';
 import { naming } from '../../core/naming.ts';
@@ -15,13 +15,13 @@ const web = (change: Partial<ServiceObserved> = {}) =>
 const orders = (change: Partial<ServiceObserved> = {}) =>
   known(service({ name: 'orders', min: 3, desired: 3, max: 12, running: 3, healthy: undefined, ...change }));
 const goal = (change: Partial<GoalObservation> = {}): GoalObservation => ({
-  capacity: [web(), orders()],
+  services: [web(), orders()],
   scaleInCauses: {},
   regressions: [],
-  unobservedNotes: [],
+  uncheckedParts: [],
   ...change,
 });
-const WELL: Verification = {
+const WELL: VerifyObservation = {
   fault: undefined,
   passedCheckCount: 3,
   silentResolvers: [],
@@ -29,7 +29,7 @@ const WELL: Verification = {
   alarms: { ok: true, value: { firing: [], missing: [] } },
   goal: goal(),
 };
-const decide = (change: Partial<Verification> = {}, more: object = {}) =>
+const decide = (change: Partial<VerifyObservation> = {}, more: object = {}) =>
   decideVerification({ ...WELL, ...change }, { ...contextOf('verify', 200), ...more } as unknown as StepContext);
 
 describe('a verification', () => {
@@ -64,25 +64,25 @@ describe('the goal, checked once more', () => {
   const takenBy = { orders: 'scheduled action name nightly-down was triggered' };
 
   test('capacity that was removed is set again, and the cause is named', () => {
-    const decision = decide({ goal: goal({ capacity: [web(), fallen], scaleInCauses: takenBy }) });
+    const decision = decide({ goal: goal({ services: [web(), fallen], scaleInCauses: takenBy }) });
     expect(actsIn(decision)).toEqual([
       { ...setCapacity('ecs orders', 'us-west-2', [3, 3, 12]), again: true, says: takenBy.orders },
     ]);
   });
   test('capacity that disappeared without a known cause is set again too', () => {
-    const [act] = actsIn(decide({ goal: goal({ capacity: [web(), fallen] }) }));
+    const [act] = actsIn(decide({ goal: goal({ services: [web(), fallen] }) }));
     expect(act).toMatchObject({ again: true, says: expect.any(String) });
   });
   test('suspended scaling is resumed', () => {
     const suspended = orders({ suspended: ['DynamicScalingOutSuspended'] });
-    expect(actsIn(decide({ goal: goal({ capacity: [web(), suspended] }) }))).toHaveLength(1);
+    expect(actsIn(decide({ goal: goal({ services: [web(), suspended] }) }))).toHaveLength(1);
   });
   test('it waits while too few targets are healthy, even if one is', () => {
-    const decision = decide({ goal: goal({ capacity: [web({ running: 6, healthy: 1 }), orders()] }) });
+    const decision = decide({ goal: goal({ services: [web({ running: 6, healthy: 1 }), orders()] }) });
     expect(decision).toEqual({ do: 'wait', why: naming('web', '6 of 6') });
   });
   test('enough healthy targets let users in, and the report names what is still starting', () => {
-    const decision = decide({ goal: goal({ capacity: [web({ running: 5, healthy: 5 }), orders()] }) });
+    const decision = decide({ goal: goal({ services: [web({ running: 5, healthy: 5 }), orders()] }) });
     expect(decision).toMatchObject({
       do: 'done',
       detail: naming('still starting: web'),
@@ -96,28 +96,28 @@ describe('the goal, checked once more', () => {
     });
   });
   test('an unanswered check delays no user, and is not claimed as passed', () => {
-    expect(decide({ goal: goal({ unobservedNotes: ['the writer (TimeoutError)'] }) })).toMatchObject({
+    expect(decide({ goal: goal({ uncheckedParts: ['the writer (TimeoutError)'] }) })).toMatchObject({
       do: 'done',
       detail: naming('the writer (TimeoutError)'),
       data: { unseen: ['the writer (TimeoutError)'] },
     });
   });
   test('unseen capacity is waited for, but not for long, and never counts as up', () => {
-    const silent = { goal: goal({ capacity: [web(), unknown('silent')] }) };
+    const silent = { goal: goal({ services: [web(), unknown('silent')] }) };
     expect(decide(silent, { elapsed_s: 59 })).toMatchObject({ do: 'wait', why: naming('orders', 'silent') });
     const unseen = ['the tasks of orders (silent)'];
     expect(decide(silent, { elapsed_s: 60 })).toMatchObject({ do: 'done', data: { unseen } });
   });
   test('unknown scaling bounds delay no user, and are reported', () => {
     const untold = web({ min: undefined, max: undefined, unreadParts: { bounds: 'no answer in 1.5 s' } });
-    expect(decide({ goal: goal({ capacity: [untold, orders()] }) })).toMatchObject({
+    expect(decide({ goal: goal({ services: [untold, orders()] }) })).toMatchObject({
       do: 'done',
       detail: naming('scaling bounds', 'web', 'no answer'),
       data: { bounds: ['web (no answer in 1.5 s)'] },
     });
   });
   test('bounds that were set in vain delay no user while a task runs, and are not set again', () => {
-    const capped = goal({ capacity: [web({ min: 1, max: 2, desired: 2, running: 2, healthy: 2 }), orders()] });
+    const capped = goal({ services: [web({ min: 1, max: 2, desired: 2, running: 2, healthy: 2 }), orders()] });
     const events = actsIn(decide({ goal: capped })).map((act) => acted('verify', act, 150));
     expect(decide({ goal: capped }, contextOf('verify', 200, { events }))).toMatchObject({
       do: 'done',
@@ -126,21 +126,21 @@ describe('the goal, checked once more', () => {
   });
   test('no one is blamed for bounds that scale-out could not set', () => {
     const events = [ended('scale-out', 90, 'done', { starting: [], bounds: ['orders (no answer)'] })];
-    const decision = decide({ goal: goal({ capacity: [web(), fallen] }) }, contextOf('verify', 200, { events }));
+    const decision = decide({ goal: goal({ services: [web(), fallen] }) }, contextOf('verify', 200, { events }));
     expect(actsIn(decision)).toEqual([setCapacity('ecs orders', 'us-west-2', [3, 3, 12])]);
   });
   test('a writer that is back at home is recorded, and then people are asked before any capacity is set', () => {
-    const back = { ...WELL, goal: goal({ database: known(database()), capacity: [web(), fallen] }) };
+    const back = { ...WELL, goal: goal({ database: known(database()), services: [web(), fallen] }) };
     const data = { step: 'promote-database', writer: STANDBY, movement: 'settled', says: '' } as const;
     const moved = [timed({ type: 'database-observed', by: 'muster', data }, 90)];
     const recorded =
-      verify.eventsToRecord?.(back, contextOf('verify', 150, { events: moved }) as unknown as StepContext) ?? [];
+      verify.listEventsToRecord?.(back, contextOf('verify', 150, { events: moved }) as unknown as StepContext) ?? [];
     expect(recorded).toMatchObject([{ type: 'database-observed', data: { writer: HOME } }]);
     const events = [...moved, ...recorded.map((event) => timed(event, 150))];
     expect(decide(back, contextOf('verify', 200, { events }))).toMatchObject({ do: 'pause', why: naming(HOME) });
   });
   test('capacity that this operation did not reach is not expected', () => {
-    expect(decide({ goal: goal({ capacity: [] }) })).toMatchObject({ do: 'done' });
+    expect(decide({ goal: goal({ services: [] }) })).toMatchObject({ do: 'done' });
   });
 });
 

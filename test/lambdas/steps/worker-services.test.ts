@@ -61,7 +61,7 @@ describe('a failback', () => {
     const silent = { ok: false, failure: { kind: 'silent', text: 'no answer' } } as const;
     expect(decideFenceStep({ ...seen, services: [silent] }, at('fence', 200))).toMatchObject({ do: 'wait' });
     const { operation } = at('fence', 100);
-    expect(fence.limit_s(working, operation)).toBe(900);
+    expect(fence.getTimeLimit_s(working, operation)).toBe(900);
     expect(fence.needsDecisionAtLimit?.(operation)).toBe(true);
     expect(fence.needsDecisionAtLimit?.(contextOf('fence', 100).operation)).toBe(false);
   });

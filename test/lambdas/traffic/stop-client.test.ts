@@ -1,6 +1,6 @@
 import { afterEach, describe, expect, test, vi } from 'vitest';
 import type { Change } from '../../../core/aws/changes.ts';
-import { flagUri } from '../../../core/base/resources.ts';
+import { formatFlagUri } from '../../../core/base/resources.ts';
 import type { SwitchProgress } from '../../../lambdas/traffic/client.ts';
 import { getSwitchCheck, getTrafficReader } from '../../../lambdas/traffic/kinds.ts';
 import { HOME, STANDBY, shop } from '../../core/fixture.ts';
@@ -16,7 +16,7 @@ if (traffic.strategy !== 'stop') throw new Error('the shop has another strategy'
 const [away, back] = [leaveHome(app), returnHome(app)];
 const FLAG = { Bucket: traffic.flag.bucket, Key: traffic.flag.key };
 const CHECK = { HealthCheckId: traffic.healthCheckId };
-const flagResource = { kind: 'flag', name: flagUri(traffic.flag) } as const;
+const flagResource = { kind: 'flag', name: formatFlagUri(traffic.flag) } as const;
 const checkResource = { kind: 'health-check', name: traffic.healthCheckId } as const;
 const MODES = {
   watching: { Disabled: false, Inverted: true },
@@ -35,7 +35,7 @@ const fakeSwitch = (hasFlag: boolean, mode: keyof typeof MODES = 'watching') =>
   });
 const changedFrom = (value: string, ago_s: number | undefined): SwitchProgress => ({
   ...FIRST_TRY,
-  secondsSinceChangeFrom: (previous) => (previous === value ? ago_s : undefined),
+  getTimeSinceChangeFrom_s: (previous) => (previous === value ? ago_s : undefined),
 });
 
 describe('away from home', () => {
@@ -143,9 +143,9 @@ test.each([
   [leaveHome, 'own-check', true],
   [leaveHome, undefined, false],
   [returnHome, 'own-check', false],
-])('only a check of home moves users by itself, and only away (%#)', async (go, homeCheckId, movesUsersByItself) => {
+])('only a check of home moves users by itself, and only away (%#)', async (go, homeCheckId, isFailoverAutomatic) => {
   const { client, move } = go({ ...app, traffic: { ...traffic, ...(homeCheckId && { homeCheckId }) } });
-  expect(await client.preview([], move)).toMatchObject({ movesUsersByItself });
+  expect(await client.preview([], move)).toMatchObject({ isFailoverAutomatic });
 });
 
 test.each([
@@ -155,7 +155,7 @@ test.each([
   ['failback', false, undefined, back],
 ])('after a %s, flag: %s. The opposite of the move is a reversal', async (_, hasFlag, reversal, { client, move }) => {
   const calls = fakeSwitch(hasFlag);
-  expect(await client.reversalDetector?.find(move)).toEqual(reversal);
+  expect(await client.reversalDetector?.findReversal(move)).toEqual(reversal);
   expect(namesOf(calls)).toEqual([`${STANDBY} HeadObject`]);
 });
 

@@ -70,7 +70,7 @@ export async function readAutoScalingGroup(
     region,
     input: { AutoScalingGroupNames: [service[side].group] },
     // For a missing group, AWS answers with an empty list and no error.
-    answer: firstItemSchema('AutoScalingGroups', v.optional(AutoScalingGroupSchema)),
+    schema: firstItemSchema('AutoScalingGroups', v.optional(AutoScalingGroupSchema)),
   });
   if (group === undefined) throw new ReadError('absent', id, `there is no ${label}`, formatServiceFix(service, side));
   return group;
@@ -79,7 +79,7 @@ export async function readAutoScalingGroup(
 export interface LaunchSettings {
   readonly imageId: string | undefined;
   /** In the group's order of preference. Empty if the group chooses types by their attributes. */
-  readonly instanceTypes: readonly { readonly name: string; readonly units: number }[];
+  readonly instanceTypes: readonly { readonly name: string; readonly weight: number }[];
   /** Returns how many of so many units are no Spot Instances. */
   countOnDemandUnits(units: number): number;
 }
@@ -93,27 +93,27 @@ export async function readLaunchSettings(
   const template = LaunchTemplate ?? mixedPolicy?.LaunchTemplate.LaunchTemplateSpecification;
   if (template === undefined) return undefined;
   const { service, side, region, label } = regionalGroup;
-  const { LaunchTemplateData: data } = await read({
+  const { LaunchTemplateData: templateData } = await read({
     action: 'ec2:DescribeLaunchTemplateVersions',
     region,
     input: { LaunchTemplateId: template.LaunchTemplateId, Versions: [template.Version] },
-    answer: firstItemSchema('LaunchTemplateVersions', TemplateVersion),
-    missing: {
+    schema: firstItemSchema('LaunchTemplateVersions', TemplateVersion),
+    ifMissing: {
       what: `version ${template.Version} of the launch template ${template.LaunchTemplateId} of ${label} does not exist`,
       fix: `aws autoscaling update-auto-scaling-group --region ${region} --auto-scaling-group-name ${service[side].group} --launch-template ...`,
     },
   });
   const overrides = mixedPolicy?.LaunchTemplate.Overrides ?? [];
-  const candidates: typeof overrides = overrides.length > 0 ? overrides : [data];
+  const candidates: typeof overrides = overrides.length > 0 ? overrides : [templateData];
   const { OnDemandBaseCapacity: onDemandBase = 0, OnDemandPercentageAboveBaseCapacity: onDemand_percent = 100 } =
     mixedPolicy?.InstancesDistribution ?? {};
   return {
-    imageId: data.ImageId,
+    imageId: templateData.ImageId,
     instanceTypes: candidates.flatMap(({ InstanceType: name, WeightedCapacity = 1 }) =>
-      name === undefined ? [] : [{ name, units: Number(WeightedCapacity) }],
+      name === undefined ? [] : [{ name, weight: Number(WeightedCapacity) }],
     ),
     countOnDemandUnits: (units) =>
-      data.InstanceMarketOptions?.MarketType === 'spot'
+      templateData.InstanceMarketOptions?.MarketType === 'spot'
         ? 0
         : Math.min(units, Math.ceil(onDemandBase + ((units - onDemandBase) * onDemand_percent) / 100)),
   };

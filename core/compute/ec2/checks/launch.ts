@@ -20,7 +20,7 @@ async function readAvailableTypes(read: ReadAws, region: string, { instanceTypes
     action: 'ec2:DescribeInstanceTypes',
     region,
     input,
-    answer: listSchema('InstanceTypes', InstanceTypeInfo),
+    schema: listSchema('InstanceTypes', InstanceTypeInfo),
   });
   return instanceTypes.flatMap((type) =>
     availableTypes
@@ -62,9 +62,9 @@ async function readImage(read: ReadAws, regionalGroup: RegionalAutoScalingGroup)
   if (id?.startsWith('ami-') !== true) return undefined;
   const input = { ImageIds: [id], IncludeDisabled: true };
   const images = await ignoreAbsent(
-    read({ action: 'ec2:DescribeImages', region: regionalGroup.region, input, answer: listSchema('Images', Image) }),
+    read({ action: 'ec2:DescribeImages', region: regionalGroup.region, input, schema: listSchema('Images', Image) }),
   );
-  return { id, state: images?.[0]?.State ?? 'missing', created_ms: Date.parse(images?.[0]?.CreationDate ?? '') };
+  return { id, state: images?.[0]?.State ?? 'missing', createdAt_ms: Date.parse(images?.[0]?.CreationDate ?? '') };
 }
 
 export const ec2ImagesCheck: ReadinessCheck = {
@@ -79,7 +79,7 @@ export const ec2ImagesCheck: ReadinessCheck = {
         return fail(`${image.state} ${image.id}`, `${imageLabel} is ${image.state}`, fix);
       // A copy is newer than its source.
       const homeImage = await readImage(read, toRegionalGroup(app, regionalGroup.service, 'home'));
-      const isOlderThanHome = homeImage !== undefined && homeImage.created_ms - image.created_ms > MAX_IMAGE_LAG_MS;
+      const isOlderThanHome = homeImage !== undefined && homeImage.createdAt_ms - image.createdAt_ms > MAX_IMAGE_LAG_MS;
       return isOlderThanHome
         ? warn(`older ${image.id}`, `${imageLabel} is older than home’s ${homeImage.id}`, fix)
         : PASS;
@@ -110,7 +110,7 @@ export const ec2QuotasCheck: ReadinessCheck = {
       const [type] = launch === undefined ? [] : await readAvailableTypes(context.read, regionalGroup.region, launch);
       if (launch === undefined || type === undefined) return [];
       const countVcpus = (units: number): number =>
-        Math.ceil(launch.countOnDemandUnits(units) / type.units) * type.vcpus;
+        Math.ceil(launch.countOnDemandUnits(units) / type.weight) * type.vcpus;
       const { desired, max } = regionalGroup.service.active;
       return [{ type: type.name, desired: countVcpus(desired), max: countVcpus(max) }];
     });

@@ -25,7 +25,7 @@ export const addressRangesCheck: ReadinessCheck = {
         action: 'ec2:DescribeVpcs',
         region: app[side],
         input: { VpcIds },
-        answer: listSchema('Vpcs', Vpc),
+        schema: listSchema('Vpcs', Vpc),
       });
     };
     const [homeVpcs, standbyVpcs] = await Promise.all([readVpcs('home'), readVpcs('standby')]);
@@ -51,7 +51,7 @@ const isOnTransitGateway = async (read: ReadAws, region: string, { VpcId }: Vpc)
     action: 'ec2:DescribeTransitGatewayVpcAttachments',
     region,
     input: { Filters: [{ Name: 'vpc-id', Values: [VpcId] }] },
-    answer: listSchema('TransitGatewayVpcAttachments', v.object({ State: v.string() })),
+    schema: listSchema('TransitGatewayVpcAttachments', v.object({ State: v.string() })),
   });
   return attachments.some(({ State }) => State === 'available' || State === 'modifying');
 };
@@ -61,15 +61,25 @@ function findOverlappingCidr(vpc: Vpc, otherVpc: Vpc): string | undefined {
   const listRanges = ({ CidrBlockAssociationSet }: Vpc) =>
     CidrBlockAssociationSet.map(({ CidrBlock }) => parseCidr(CidrBlock));
   const pairs = listRanges(vpc).flatMap((a) =>
-    listRanges(otherVpc).map((b) => (a.bits > b.bits ? ([a, b] as const) : ([b, a] as const))),
+    listRanges(otherVpc).map((b) => (a.prefixLength > b.prefixLength ? ([a, b] as const) : ([b, a] as const))),
   );
   return pairs.find(
-    ([small, large]) => small.start >= large.start && small.start < large.start + 2 ** (32 - large.bits),
+    ([small, large]) =>
+      small.firstAddress >= large.firstAddress &&
+      small.firstAddress < large.firstAddress + 2 ** (32 - large.prefixLength),
   )?.[0].cidr;
 }
 
 /** `10.1.0.0/16` -> where it begins, as a number. */
-function parseCidr(cidr: string): { readonly cidr: string; readonly start: number; readonly bits: number } {
+function parseCidr(cidr: string): {
+  readonly cidr: string;
+  readonly firstAddress: number;
+  readonly prefixLength: number;
+} {
   const [address = '', bits] = cidr.split('/');
-  return { cidr, start: address.split('.').reduce((sum, part) => sum * 256 + Number(part), 0), bits: Number(bits) };
+  return {
+    cidr,
+    firstAddress: address.split('.').reduce((sum, part) => sum * 256 + Number(part), 0),
+    prefixLength: Number(bits),
+  };
 }

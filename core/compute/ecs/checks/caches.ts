@@ -39,7 +39,7 @@ async function findReplicationGroup(
         action: 'elasticache:DescribeReplicationGroups',
         region,
         input: { ReplicationGroupId: id },
-        answer: firstItemSchema('ReplicationGroups', ReplicationGroup),
+        schema: firstItemSchema('ReplicationGroups', ReplicationGroup),
       }),
     );
     if (group !== undefined) return { ...group, id };
@@ -75,7 +75,7 @@ export const cachesCheck: ReadinessCheck = {
         action: 'elasticache:DescribeGlobalReplicationGroups',
         region: standby,
         input: { GlobalReplicationGroupId, ShowMemberInfo: true },
-        answer: firstItemSchema('GlobalReplicationGroups', GlobalDatastore),
+        schema: firstItemSchema('GlobalReplicationGroups', GlobalDatastore),
       });
       const member = Members.find(({ ReplicationGroupRegion }) => ReplicationGroupRegion === standby);
       const addCommand = `aws elasticache create-replication-group --region ${standby} --replication-group-id ${name} --replication-group-description ${name} --global-replication-group-id ${GlobalReplicationGroupId}`;

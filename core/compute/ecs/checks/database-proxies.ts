@@ -45,9 +45,7 @@ const formatCreateCommand = (name: string, region: string): string =>
 
 async function checkProxy(DBProxyName: string, region: string, read: ReadAws): Promise<CheckOutcome> {
   const schema = firstItemSchema('DBProxies', v.object({ Status: v.string() }));
-  const proxy = await ignoreAbsent(
-    read({ action: 'rds:DescribeDBProxies', region, input: { DBProxyName }, answer: schema }),
-  );
+  const proxy = await ignoreAbsent(read({ action: 'rds:DescribeDBProxies', region, input: { DBProxyName }, schema }));
   if (proxy === undefined)
     return fail(
       `absent ${DBProxyName}`,
@@ -67,7 +65,7 @@ async function checkProxy(DBProxyName: string, region: string, read: ReadAws): P
 async function checkProxyEndpoint(name: string, region: string, read: ReadAws): Promise<CheckOutcome> {
   const schema = firstItemSchema('DBProxyEndpoints', v.object({ Status: v.string(), DBProxyName: v.string() }));
   const input = { DBProxyEndpointName: name };
-  const endpoint = await ignoreAbsent(read({ action: 'rds:DescribeDBProxyEndpoints', region, input, answer: schema }));
+  const endpoint = await ignoreAbsent(read({ action: 'rds:DescribeDBProxyEndpoints', region, input, schema }));
   const endpointArguments = `--region ${region} --db-proxy-endpoint-name ${name}`;
   if (endpoint === undefined) {
     const createCommand = `aws rds create-db-proxy-endpoint ${endpointArguments} --db-proxy-name ... --vpc-subnet-ids ...`;

@@ -17,7 +17,7 @@ export interface EnvReference {
 export const checkEachEnvReference = (
   { app, read }: CheckContext,
   pattern: RegExp,
-  evaluate: (references: EnvReference) => Promise<CheckOutcome | readonly CheckOutcome[]>,
+  evaluate: (reference: EnvReference) => Promise<CheckOutcome | readonly CheckOutcome[]>,
 ): Promise<readonly CheckOutcome[]> =>
   checkEach(listEcsServicePairs(app), async ({ home, standby }) => {
     const references = (await readContainers(read, home)).flatMap(({ name: container, environment }) =>

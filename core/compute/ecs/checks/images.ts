@@ -16,7 +16,7 @@ async function readImageDigest(read: ReadAws, image: string): Promise<string | n
   const imageIds = [imageDigest === undefined ? { imageTag } : { imageDigest }];
   const input = { registryId, repositoryName, imageIds };
   const schema = firstItemSchema('imageDetails', v.object({ imageDigest: v.string() }));
-  return (await ignoreAbsent(read({ action: 'ecr:DescribeImages', region, input, answer: schema })))?.imageDigest;
+  return (await ignoreAbsent(read({ action: 'ecr:DescribeImages', region, input, schema })))?.imageDigest;
 }
 
 export const ecsImagesCheck: ReadinessCheck = {

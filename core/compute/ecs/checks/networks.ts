@@ -20,5 +20,5 @@ export async function readSubnets(read: ReadAws, regionalService: RegionalEcsSer
 
 export function readSubnetsById(read: ReadAws, region: string, ids: readonly string[]): Promise<readonly Subnet[]> {
   const input = { SubnetIds: ids.toSorted() };
-  return read({ action: 'ec2:DescribeSubnets', region, input, answer: listSchema('Subnets', Subnet) });
+  return read({ action: 'ec2:DescribeSubnets', region, input, schema: listSchema('Subnets', Subnet) });
 }

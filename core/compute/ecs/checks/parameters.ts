@@ -14,7 +14,7 @@ const readParameterMetadata = async (
 ): Promise<v.InferOutput<typeof Parameter> | undefined> => {
   const ParameterFilters = [{ Key: 'Name', Option: 'Equals', Values: [name] }];
   const schema = listSchema('Parameters', Parameter);
-  return (await read({ action: 'ssm:DescribeParameters', region, input: { ParameterFilters }, answer: schema }))[0];
+  return (await read({ action: 'ssm:DescribeParameters', region, input: { ParameterFilters }, schema }))[0];
 };
 
 /** An ARN or, in the service's own region, a name (ECS Developer Guide, "Pass Systems Manager parameters"). */

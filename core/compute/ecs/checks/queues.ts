@@ -38,7 +38,7 @@ async function checkStandbyQueue(
   const [, , QueueOwnerAWSAccountId, QueueName] = standbyMatch ?? match;
   const input = { QueueName, QueueOwnerAWSAccountId };
   const schema = v.object({ QueueUrl: v.string() });
-  const queue = await ignoreAbsent(read({ action: 'sqs:GetQueueUrl', region, input, answer: schema }));
+  const queue = await ignoreAbsent(read({ action: 'sqs:GetQueueUrl', region, input, schema }));
   const fix = `aws sqs create-queue --region ${region} --queue-name ${QueueName}`;
   return queue === undefined
     ? fail(`absent ${QueueName} ${variable}`, `there is no queue ${QueueName} in ${region} (${variable})`, fix)
@@ -53,7 +53,7 @@ async function checkHomeBacklog(
     action: 'sqs:GetQueueAttributes',
     region,
     input: { QueueUrl, AttributeNames: ['ApproximateNumberOfMessages'] },
-    answer: v.object({ Attributes: v.object({ ApproximateNumberOfMessages: v.string() }) }),
+    schema: v.object({ Attributes: v.object({ ApproximateNumberOfMessages: v.string() }) }),
   });
   const fix = `see why no consumer takes them: aws sqs get-queue-attributes --region ${region} --queue-url ${QueueUrl} --attribute-names All`;
   return Number(Attributes.ApproximateNumberOfMessages) > MAX_BACKLOG_MESSAGES

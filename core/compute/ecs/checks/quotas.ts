@@ -61,7 +61,7 @@ export const ECS_LOAD_READER: LoadReader = {
     const services = Object.entries(fleet).flatMap(([name, other]) =>
       (hasSameHomeAndAccount(app, other) ? listEcsServices(other, ['standby']) : []).map((regionalService) => {
         const { desired } = regionalService.config.active;
-        return { regional: regionalService, desired, growth: getCount(name, regionalService.config) - desired };
+        return { regionalService, desired, growth: getCount(name, regionalService.config) - desired };
       }),
     );
     if (services.every(({ growth }) => growth === 0)) return 1;
@@ -69,7 +69,7 @@ export const ECS_LOAD_READER: LoadReader = {
     if (requestedService !== undefined && (await ignoreAbsent(readVcpusPerTask(read, requestedService))) === 0)
       return 1;
     const vcpusPerTask = await Promise.all(
-      services.map(({ regional: regionalService }) => ignoreAbsent(readVcpusPerTask(read, regionalService))),
+      services.map(({ regionalService }) => ignoreAbsent(readVcpusPerTask(read, regionalService))),
     );
     const sumVcpus = (key: 'desired' | 'growth'): number =>
       services.reduce((total, service, index) => total + service[key] * (vcpusPerTask[index] ?? 0), 0);

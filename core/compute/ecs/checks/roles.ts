@@ -17,7 +17,7 @@ export const taskRolesCheck: ReadinessCheck = {
         const RoleName = arn.split('/').at(-1) ?? arn;
         // IAM is one for all regions, and answers in us-east-1.
         const role = await ignoreAbsent(
-          read({ action: 'iam:GetRole', region: 'us-east-1', input: { RoleName }, answer: RoleResponse }),
+          read({ action: 'iam:GetRole', region: 'us-east-1', input: { RoleName }, schema: RoleResponse }),
         );
         const createCommand = `aws iam create-role --role-name ${RoleName} --assume-role-policy-document file://..., with its policies`;
         if (role === undefined)

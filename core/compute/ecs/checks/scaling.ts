@@ -22,7 +22,7 @@ const readScalableTargets = (read: ReadAws, regionalService: RegionalEcsService)
     action: 'application-autoscaling:DescribeScalableTargets',
     region: regionalService.region,
     input: { ...DESIRED_COUNT_DIMENSION, ResourceIds: [formatResourceId(regionalService)] },
-    answer: listSchema('ScalableTargets', ScalableTarget),
+    schema: listSchema('ScalableTargets', ScalableTarget),
   });
 
 export const ecsScalingCheck: ReadinessCheck = {
@@ -38,11 +38,11 @@ export const ecsScalingCheck: ReadinessCheck = {
           action: 'application-autoscaling:DescribeScheduledActions',
           region,
           input: { ...DESIRED_COUNT_DIMENSION, ResourceId },
-          answer: listSchema('ScheduledActions', ScheduledAction),
+          schema: listSchema('ScheduledActions', ScheduledAction),
         }),
       ]);
       return checkScaling(config, context, {
-        suspended: listSuspendedFlags(target?.SuspendedState),
+        suspendedParts: listSuspendedFlags(target?.SuspendedState),
         schedules: actions.map((action) => parseEcsScheduledAction(config.name, action)),
         deleteCommand: `aws application-autoscaling delete-scheduled-action --region ${region} --service-namespace ecs --scalable-dimension ecs:service:DesiredCount --resource-id ${ResourceId}`,
       });

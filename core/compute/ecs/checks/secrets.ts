@@ -6,7 +6,7 @@ import { readContainers } from './tasks.ts';
 const SecretMetadata = v.object({ Name: v.string(), LastChangedDate: v.optional(v.date()) });
 
 const readSecretMetadata = (read: ReadAws, region: string, SecretId: string) =>
-  ignoreAbsent(read({ action: 'secretsmanager:DescribeSecret', region, input: { SecretId }, answer: SecretMetadata }));
+  ignoreAbsent(read({ action: 'secretsmanager:DescribeSecret', region, input: { SecretId }, schema: SecretMetadata }));
 
 /** Replication takes seconds. A person who changes a secret by hand in both regions takes some minutes. */
 const MAX_SYNC_DELAY_MS = 3600_000;

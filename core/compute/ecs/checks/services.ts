@@ -84,15 +84,15 @@ export async function readEcsService(
   { id, config, side, region, label }: RegionalEcsService,
 ): Promise<EcsService> {
   const { cluster, service } = config[side];
-  const missing = { what: `there is no active ${label}`, fix: formatServiceFix(config, side) };
+  const ifMissing = { what: `there is no active ${label}`, fix: formatServiceFix(config, side) };
   const describedService = await read({
     action: 'ecs:DescribeServices',
     region,
     input: { cluster, services: [service] },
     // For a missing service, ECS answers with an empty list and no error.
-    answer: firstItemSchema('services', v.optional(EcsServiceSchema)),
-    missing,
+    schema: firstItemSchema('services', v.optional(EcsServiceSchema)),
+    ifMissing,
   });
   if (describedService?.status === 'ACTIVE') return describedService;
-  throw new ReadError('absent', id, missing.what, missing.fix);
+  throw new ReadError('absent', id, ifMissing.what, ifMissing.fix);
 }

@@ -13,7 +13,7 @@ const Action = v.object({
 });
 const Rule = v.object({ RuleArn: v.string(), Actions: v.array(Action) });
 
-const getGroupName = (targetGroupArn: string): string => targetGroupArn.split('/')[1] ?? targetGroupArn;
+const parseTargetGroupName = (targetGroupArn: string): string => targetGroupArn.split('/')[1] ?? targetGroupArn;
 
 export const targetGroupsCheck: ReadinessCheck = {
   id: 'target-groups',
@@ -29,10 +29,14 @@ export const targetGroupsCheck: ReadinessCheck = {
         const groups = listBlueGreenGroups(service, config.standby.targetGroupArn ?? '');
         const targetCounts = await Promise.all(groups.map((group) => countRegisteredTargets(read, region, group)));
         const nonEmptyGroups = groups.filter((_, index) => (targetCounts[index] ?? 0) > 0);
-        const names = groups.map(getGroupName).join(', ');
+        const groupNamesText = groups.map(parseTargetGroupName).join(', ');
         if (nonEmptyGroups.length === 0) {
           const describeCommand = `aws ecs describe-services --region ${region} --cluster ${config.standby.cluster} --services ${config.standby.service} --query 'services[0].events[:5]'`;
-          return fail(`no-target ${id}`, `${label} runs tasks, and none of them is in ${names}`, describeCommand);
+          return fail(
+            `no-target ${id}`,
+            `${label} runs tasks, and none of them is in ${groupNamesText}`,
+            describeCommand,
+          );
         }
         const forwardingRules = (
           await Promise.all(groups.map((group) => readRulesForwardingTo(read, region, group)))
@@ -40,7 +44,7 @@ export const targetGroupsCheck: ReadinessCheck = {
         const rulesToEmptyGroups = forwardingRules.filter(({ group }) => !nonEmptyGroups.includes(group));
         if (forwardingRules.length === 0 || rulesToEmptyGroups.length < forwardingRules.length) return PASS;
         const [rule] = rulesToEmptyGroups;
-        const what = `users are led to ${getGroupName(rule?.group ?? '')}, which is empty: the tasks of ${label} are in ${nonEmptyGroups.map(getGroupName).join(', ')}`;
+        const what = `users are led to ${parseTargetGroupName(rule?.group ?? '')}, which is empty: the tasks of ${label} are in ${nonEmptyGroups.map(parseTargetGroupName).join(', ')}`;
         return fail(
           `empty-group ${id}`,
           what,
@@ -55,7 +59,7 @@ async function countRegisteredTargets(read: ReadAws, region: string, TargetGroup
     action: 'elasticloadbalancing:DescribeTargetHealth',
     region,
     input: { TargetGroupArn },
-    answer: listSchema('TargetHealthDescriptions', Target),
+    schema: listSchema('TargetHealthDescriptions', Target),
   });
   return targets.filter(({ TargetHealth }) => TargetHealth.State !== 'draining').length;
 }
@@ -69,7 +73,7 @@ async function readRulesForwardingTo(read: ReadAws, region: string, group: strin
         action: 'elasticloadbalancing:DescribeRules',
         region,
         input: { ListenerArn },
-        answer: listSchema('Rules', Rule),
+        schema: listSchema('Rules', Rule),
       }),
     ),
   );

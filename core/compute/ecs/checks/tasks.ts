@@ -38,7 +38,7 @@ export async function readTaskDefinition(
     action: 'ecs:DescribeTaskDefinition',
     region: regionalService.region,
     input: { taskDefinition },
-    answer: TaskDefinitionResponse,
+    schema: TaskDefinitionResponse,
   });
 }
 

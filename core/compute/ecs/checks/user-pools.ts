@@ -18,11 +18,11 @@ export const userPoolsCheck: ReadinessCheck = {
     const { app, read } = context;
     return checkEachEnvReference(context, buildPoolIdPattern(app.home), async ({ match: [UserPoolId] }) => {
       const request = { region: app.home, input: { UserPoolId } } as const;
-      const { UserPool } = await read({ ...request, action: 'cognito-idp:DescribeUserPool', answer: Pool });
+      const { UserPool } = await read({ ...request, action: 'cognito-idp:DescribeUserPool', schema: Pool });
       const schema = listSchema('UserPoolReplicas', Replica);
       // A pool that cannot be replicated refuses the question.
       const replicas =
-        (await ignoreAbsent(read({ ...request, action: 'cognito-idp:ListUserPoolReplicas', answer: schema }))) ?? [];
+        (await ignoreAbsent(read({ ...request, action: 'cognito-idp:ListUserPoolReplicas', schema }))) ?? [];
       const replica = replicas.find(({ RegionName }) => RegionName === app.standby);
       if (replica?.Status === 'ACTIVE') return PASS;
       const replicaArguments = `--region ${app.home} --user-pool-id ${UserPoolId} --region-name ${app.standby}`;
@@ -46,9 +46,9 @@ export const userPoolsCheck: ReadinessCheck = {
 };
 
 /** Only the first digit counts, so that a person more or less is no news. */
-function floorToFirstDigit(users: number): number {
-  const magnitude = 10 ** Math.max(0, String(users).length - 1);
-  return users < 10 ? 0 : Math.floor(users / magnitude) * magnitude;
+function floorToFirstDigit(userCount: number): number {
+  const magnitude = 10 ** Math.max(0, String(userCount).length - 1);
+  return userCount < 10 ? 0 : Math.floor(userCount / magnitude) * magnitude;
 }
 
 const formatUserCount = (userCount: number): string =>

@@ -26,8 +26,8 @@ function checkFreeAddresses(
   const freeAddressCount = subnets.reduce((sum, subnet) => sum + subnet.AvailableIpAddressCount, 0);
   const { active, idle } = config;
   const fix = `aws ec2 create-subnet --region ${region} --vpc-id ${subnets[0]?.VpcId} --cidr-block ... --availability-zone ..., then name it in the service`;
-  const formatShortage = (tasks: number): string =>
-    `the subnets of ${label} have no addresses for ${formatCount(tasks, 'task')}`;
+  const formatShortage = (taskCount: number): string =>
+    `the subnets of ${label} have no addresses for ${formatCount(taskCount, 'task')}`;
   if (freeAddressCount < active.desired - idle.desired)
     return fail(`addresses ${id} ${active.desired}`, formatShortage(active.desired), fix);
   return freeAddressCount < active.max - idle.desired
@@ -40,8 +40,8 @@ function checkZoneCount(
   standbySubnets: readonly Subnet[],
   homeSubnets: readonly Subnet[],
 ): CheckOutcome {
-  const listZones = (all: readonly Subnet[]): readonly string[] =>
-    [...new Set(all.map((subnet) => subnet.AvailabilityZone))].toSorted();
+  const listZones = (subnets: readonly Subnet[]): readonly string[] =>
+    [...new Set(subnets.map((subnet) => subnet.AvailabilityZone))].toSorted();
   const [standbyZones, homeZones] = [listZones(standbySubnets), listZones(homeSubnets)];
   const { cluster, service } = config.standby;
   const fix = `aws ecs update-service --region ${region} --cluster ${cluster} --service ${service} --network-configuration 'awsvpcConfiguration={subnets=[...],securityGroups=[...]}'`;

@@ -31,8 +31,8 @@ export const readGlobalCluster = (read: ReadAws, id: string, region: string) =>
     action: 'rds:DescribeGlobalClusters',
     region,
     input: { GlobalClusterIdentifier: id },
-    answer: firstItemSchema('GlobalClusters', GlobalCluster),
-    missing: {
+    schema: firstItemSchema('GlobalClusters', GlobalCluster),
+    ifMissing: {
       what: `there is no global cluster ${id} in ${region}`,
       fix: 'fix database.globalCluster in muster.yaml',
     },
@@ -50,8 +50,8 @@ export async function readAuroraCluster(
     action: 'rds:DescribeDBClusters',
     region: app[side],
     input: { DBClusterIdentifier: database[side] },
-    answer: firstItemSchema('DBClusters', Cluster),
-    missing: {
+    schema: firstItemSchema('DBClusters', Cluster),
+    ifMissing: {
       what: `there is no database cluster ${database[side]} in ${app[side]}`,
       fix: 'fix database in muster.yaml',
     },

@@ -19,10 +19,10 @@ export const engineVersionsCheck: ReadinessCheck = {
     // (Aurora User Guide, "Upgrading an Amazon Aurora global database", minor versions).
     const isHomeOlder = home.EngineVersion.localeCompare(standby.EngineVersion, 'en', { numeric: true }) < 0;
     const [older, newer, region] = isHomeOlder ? [home, standby, app.home] : [standby, home, app.standby];
-    const timing = (await isSecondaryIn(region, context))
+    const applyFlagOrNote = (await isSecondaryIn(region, context))
       ? '--apply-immediately'
       : '# the writer restarts in its next maintenance window';
-    const fix = `aws rds modify-db-cluster --region ${region} --db-cluster-identifier ${older.DBClusterIdentifier} --engine-version ${newer.EngineVersion} ${timing}`;
+    const fix = `aws rds modify-db-cluster --region ${region} --db-cluster-identifier ${older.DBClusterIdentifier} --engine-version ${newer.EngineVersion} ${applyFlagOrNote}`;
     const isSwitchoverRefused = compareEngineVersions(home.EngineVersion, standby.EngineVersion) === 'refused';
     return [(isSwitchoverRefused ? fail : warn)(`differ ${home.EngineVersion} ${standby.EngineVersion}`, what, fix)];
   },

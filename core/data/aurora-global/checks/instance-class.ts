@@ -42,7 +42,7 @@ export async function readLargestInstance(
     action: 'rds:DescribeDBInstances',
     region: app[side],
     input: { Filters: [{ Name: 'db-cluster-id', Values: [app.database[side]] }] },
-    answer: listSchema('DBInstances', Instance),
+    schema: listSchema('DBInstances', Instance),
   });
   const hasServerlessInstance = instances.some(({ DBInstanceClass }) => DBInstanceClass === SERVERLESS_CLASS);
   const serverlessRange = hasServerlessInstance
@@ -106,27 +106,32 @@ async function checkStandbyMemory(
   home: InstanceWithSize,
   isAddedInstance: boolean,
 ): Promise<CheckOutcome> {
-  const id = `${standby.id} ${standby.class} ${home.class}`;
+  const idSuffix = `${standby.id} ${standby.class} ${home.class}`;
   const name = isAddedInstance ? 'the class in database.addInstance' : standby.id;
   const what = `${name} has ${formatInstanceSize(standby)}, and home has ${formatInstanceSize(home)}`;
   const isStandbySmaller = hasLessMemory(standby, home);
   if (isStandbySmaller === undefined) {
     const unknownClass = findMemory_GiB(standby) === undefined ? standby.class : home.class;
     const fix = 'compare their memory yourself: Muster knows the families t, r and x2g, and serverless';
-    return { verdict: 'unknown', id: `memory ${id}`, what: `${what}: the memory of ${unknownClass} is not known`, fix };
+    return {
+      verdict: 'unknown',
+      id: `memory ${idSuffix}`,
+      what: `${what}: the memory of ${unknownClass} is not known`,
+      fix,
+    };
   }
   if (!isStandbySmaller) return PASS;
   const requiredClass = chooseProvisionedClass(standby, home);
   const fix = isAddedInstance
     ? `write "class: ${requiredClass}" under database.addInstance in muster.yaml, and deploy Muster`
     : `aws rds modify-db-instance --region ${context.app.standby} --db-instance-identifier ${standby.id} --db-instance-class ${requiredClass} --apply-immediately # ${await formatWhenToApply(context)}`;
-  return warn(`smaller ${id}`, what, fix);
+  return warn(`smaller ${idSuffix}`, what, fix);
 }
 
 /** A serverless instance is as large as its cluster's limits let it be. Returns undefined if they lack nothing. */
 async function checkServerlessLimits(
   context: CheckContext,
-  { DBClusterIdentifier: cluster, ServerlessV2ScalingConfiguration: standbyRange }: Cluster,
+  { DBClusterIdentifier: clusterId, ServerlessV2ScalingConfiguration: standbyRange }: Cluster,
   homeSize: InstanceSize | undefined,
 ): Promise<CheckOutcome | undefined> {
   const { app, read } = context;
@@ -135,17 +140,20 @@ async function checkServerlessLimits(
     ? (await readAuroraCluster(read, app, 'home'))?.ServerlessV2ScalingConfiguration
     : undefined;
   const requiredRange = homeRange ?? { MaxCapacity: ((homeSize && findMemory_GiB(homeSize)) ?? 0) / GIB_PER_ACU };
-  const command = formatRaiseAcuRangeCommand({ region: app.standby, cluster }, [standbyRange, requiredRange]);
+  const command = formatRaiseAcuRangeCommand({ region: app.standby, cluster: clusterId }, [
+    standbyRange,
+    requiredRange,
+  ]);
   const fix = `${command} # then reboot its instances, to raise max_connections; ${await formatWhenToApply(context)}`;
   if (standbyRange === undefined)
-    return fail(`no-limits ${cluster}`, `${cluster} has no range for serverless instances`, fix);
+    return fail(`no-limits ${clusterId}`, `${clusterId} has no range for serverless instances`, fix);
   const problem = findServerlessProblem(
     standbyRange,
     requiredRange,
     isHomeServerless || homeSize === undefined ? undefined : formatInstanceSize(homeSize),
   );
-  const id = `limits ${cluster} ${JSON.stringify([standbyRange, homeRange])}`;
-  return problem === undefined ? undefined : warn(id, `${cluster} ${problem}`, fix);
+  const id = `limits ${clusterId} ${JSON.stringify([standbyRange, homeRange])}`;
+  return problem === undefined ? undefined : warn(id, `${clusterId} ${problem}`, fix);
 }
 
 /** Otherwise people would learn in the outage that AWS cannot create it. */
@@ -154,13 +162,13 @@ async function checkAddedInstance(
   { Engine, EngineVersion }: Cluster,
   { class: DBInstanceClass, parameterGroup }: AddedInstance,
 ): Promise<CheckOutcome> {
-  const offers = await read({
+  const orderableOptions = await read({
     action: 'rds:DescribeOrderableDBInstanceOptions',
     region,
     input: { Engine, EngineVersion, DBInstanceClass },
-    answer: listSchema('OrderableDBInstanceOptions', v.unknown()),
+    schema: listSchema('OrderableDBInstanceOptions', v.unknown()),
   });
-  if (offers.length === 0) {
+  if (orderableOptions.length === 0) {
     const what = `${region} does not offer ${DBInstanceClass} for ${Engine} ${EngineVersion}`;
     return fail(`not-offered ${DBInstanceClass}`, what, 'choose another database.addInstance.class in muster.yaml');
   }
@@ -169,8 +177,8 @@ async function checkAddedInstance(
     action: 'rds:DescribeDBParameterGroups',
     region,
     input: { DBParameterGroupName: parameterGroup },
-    answer: v.unknown(),
-    missing: {
+    schema: v.unknown(),
+    ifMissing: {
       what: `there is no DB parameter group ${parameterGroup} in ${region}`,
       fix: 'create it, or fix database.addInstance.parameterGroup in muster.yaml',
     },

@@ -20,7 +20,7 @@ export const kmsKeysCheck: ReadinessCheck = {
     if (!cluster.StorageEncrypted || cluster.KmsKeyId === undefined) return [PASS];
     const { KmsKeyId: KeyId } = cluster;
     const region = app.standby;
-    const key = await ignoreAbsent(read({ action: 'kms:DescribeKey', region, input: { KeyId }, answer: KeyResponse }));
+    const key = await ignoreAbsent(read({ action: 'kms:DescribeKey', region, input: { KeyId }, schema: KeyResponse }));
     if (key === undefined) {
       const command = `aws rds describe-db-clusters --region ${region} --db-cluster-identifier ${cluster.DBClusterIdentifier}`;
       return [
@@ -31,14 +31,14 @@ export const kmsKeysCheck: ReadinessCheck = {
         ),
       ];
     }
-    if (!isKmsKeyUsable(key.KeyState)) return [failUnusableKey(KeyId, key.KeyState, region)];
+    if (!isKmsKeyUsable(key.KeyState)) return [createUnusableKeyFailure(KeyId, key.KeyState, region)];
     // The grants on AWS's own key are AWS's.
     if (key.KeyManager === 'AWS') return [PASS];
     const grants = await read({
       action: 'kms:ListGrants',
       region,
       input: { KeyId },
-      answer: listSchema('Grants', v.object({ GrantId: v.string() })),
+      schema: listSchema('Grants', v.object({ GrantId: v.string() })),
     });
     // Aurora works with a customer's key through grants (Aurora User Guide, "AWS KMS key management").
     const what = `the key ${KeyId} has no grant, and Aurora uses it through one`;
@@ -52,10 +52,10 @@ export const kmsKeysCheck: ReadinessCheck = {
 };
 
 /** KMS Developer Guide, "Key states of AWS KMS keys". */
-function failUnusableKey(keyId: string, state: string, region: string): CheckOutcome {
+function createUnusableKeyFailure(keyId: string, keyState: string, region: string): CheckOutcome {
   const keyArguments = `--region ${region} --key-id ${keyId}`;
   const enableCommand = `aws kms enable-key ${keyArguments}`;
   const fix =
-    state === 'PendingDeletion' ? `aws kms cancel-key-deletion ${keyArguments} && ${enableCommand}` : enableCommand;
-  return fail(`${state} ${keyId}`, `the standby database’s key ${keyId} is ${state}`, fix);
+    keyState === 'PendingDeletion' ? `aws kms cancel-key-deletion ${keyArguments} && ${enableCommand}` : enableCommand;
+  return fail(`${keyState} ${keyId}`, `the standby database’s key ${keyId} is ${keyState}`, fix);
 }

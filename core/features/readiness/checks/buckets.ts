@@ -41,7 +41,7 @@ const ReplicationRulesResponse = v.pipe(
 const EncryptionRule = v.object({
   ApplyServerSideEncryptionByDefault: v.optional(v.object({ SSEAlgorithm: v.string() })),
 });
-const UsesKmsResponse = v.pipe(
+const KmsUsageResponse = v.pipe(
   v.object({ ServerSideEncryptionConfiguration: v.object({ Rules: v.array(EncryptionRule) }) }),
   v.transform(({ ServerSideEncryptionConfiguration: { Rules: allRules } }) =>
     allRules.some((rule) => isKmsAlgorithm(rule.ApplyServerSideEncryptionByDefault?.SSEAlgorithm)),
@@ -69,30 +69,26 @@ async function checkReplication(
   pair: BucketReplicationPair,
   region: string,
   read: CheckContext['read'],
-  toMissingCopyOutcome: typeof fail,
+  failOrWarn: typeof fail,
 ): Promise<readonly CheckOutcome[]> {
   const { source, destination } = pair;
   const input = { Bucket: source };
   const allRules =
     (await ignoreAbsent(
-      read({ action: 's3:GetReplicationConfiguration', region, input, answer: ReplicationRulesResponse }),
+      read({ action: 's3:GetReplicationConfiguration', region, input, schema: ReplicationRulesResponse }),
     )) ?? [];
   const rules = listDecidingRules(allRules, pair);
   const fix = `aws s3api put-bucket-replication --region ${region} --bucket ${source} --replication-configuration file://...`;
   if (rules.length === 0) {
-    return [toMissingCopyOutcome(`not-replicated ${source}`, `${source} is not replicated to ${destination}`, fix)];
+    return [failOrWarn(`not-replicated ${source}`, `${source} is not replicated to ${destination}`, fix)];
   }
   const usesKms = await ignoreAbsent(
-    read({ action: 's3:GetEncryptionConfiguration', region, input, answer: UsesKmsResponse }),
+    read({ action: 's3:GetEncryptionConfiguration', region, input, schema: KmsUsageResponse }),
   );
   const problems = [
     ...findReplicationGaps(allRules, pair, usesKms === true).map((gap) =>
       causesMissingObjects(gap)
-        ? toMissingCopyOutcome(
-            `${gap.kind} ${source}`,
-            `replication of ${source}: ${gap.says}`,
-            FIX_BY_COPY_FAULT[gap.kind],
-          )
+        ? failOrWarn(`${gap.kind} ${source}`, `replication of ${source}: ${gap.says}`, FIX_BY_COPY_FAULT[gap.kind])
         : warn(`delete-markers ${source}`, `delete markers of ${source} are not replicated to ${destination}`, fix),
     ),
     ...(rules.every(hasReplicationMetrics)

@@ -35,7 +35,7 @@ export const certificatesCheck: ReadinessCheck = {
           action: 'acm:DescribeCertificate',
           region,
           input: { CertificateArn },
-          answer: CertificateResponse,
+          schema: CertificateResponse,
         });
         const describeCommand = `aws acm describe-certificate --region ${region} --certificate-arn ${CertificateArn}`;
         const remaining_ms = (certificate.NotAfter?.getTime() ?? Number.POSITIVE_INFINITY) - Date.parse(now);

@@ -22,7 +22,7 @@ const RouteTable = v.object({
   Routes: v.array(v.unknown()),
   Associations: v.optional(v.array(v.object({ Main: v.optional(v.boolean()), SubnetId: v.optional(v.string()) })), []),
 });
-const RouteTables = listSchema('RouteTables', RouteTable);
+const RouteTablesResponse = listSchema('RouteTables', RouteTable);
 
 export const isolationCheck: ReadinessCheck = {
   id: 'isolation',
@@ -47,14 +47,17 @@ const readServiceSubnets = (read: ReadAws, app: ApplicationConfig): Promise<stri
     ),
   ]);
 
-async function checkTaskSubnets({ app, name, read }: CheckContext, subnets: readonly string[]): Promise<CheckOutcome> {
+async function checkTaskSubnets(
+  { app, appName, read }: CheckContext,
+  subnets: readonly string[],
+): Promise<CheckOutcome> {
   const subnetsByService = await readServiceSubnets(read, app);
   const taskSubnets = [...new Set(subnetsByService.flat())];
   const subnetsWithoutTasks = subnets.filter((id) => !taskSubnets.includes(id)).join(', ');
   const unisolatedSubnets = taskSubnets.filter((id) => !subnets.includes(id)).join(', ');
   const fix = `name the subnets of the tasks in ${app.standby} in drill.isolate.subnets`;
   const areAllSubnetsKnown = subnetsByService.length > 0 && subnetsByService.every((ids) => ids.length > 0);
-  const what = `AWS shows no service of ${name} in ${subnetsWithoutTasks}, which a live drill cuts off`;
+  const what = `AWS shows no service of ${appName} in ${subnetsWithoutTasks}, which a live drill cuts off`;
   if (subnetsWithoutTasks !== '')
     return (areAllSubnetsKnown ? fail : warn)(`foreign ${subnetsWithoutTasks}`, what, fix);
   return unisolatedSubnets === ''
@@ -69,7 +72,7 @@ async function checkRoutesQuota(
 ): Promise<CheckOutcome> {
   const routeCounts = (await readSubnetsById(read, region, subnets)).map(async ({ SubnetId, VpcId }) => {
     const input = { Filters: [{ Name: 'vpc-id', Values: [VpcId] }] };
-    const tables = await read({ action: 'ec2:DescribeRouteTables', region, input, answer: RouteTables });
+    const tables = await read({ action: 'ec2:DescribeRouteTables', region, input, schema: RouteTablesResponse });
     const associatedTable = tables.find(({ Associations }) =>
       Associations.some((entry) => entry.SubnetId === SubnetId),
     );
@@ -77,30 +80,30 @@ async function checkRoutesQuota(
       (associatedTable ?? tables.find(({ Associations }) => Associations.some(({ Main }) => Main)))?.Routes.length ?? 0
     );
   });
-  const neededRoutes = Math.max(...(await Promise.all(routeCounts))) + (home === 'us-east-1' ? 350 : 250);
+  const neededRouteCount = Math.max(...(await Promise.all(routeCounts))) + (home === 'us-east-1' ? 350 : 250);
   const limit = await readQuota(read, region, ROUTES_PER_TABLE_QUOTA);
-  const fix = `aws service-quotas request-service-quota-increase --region ${region} --service-code vpc --quota-code ${ROUTES_PER_TABLE_QUOTA.QuotaCode} --desired-value ${neededRoutes}`;
-  return limit >= neededRoutes
+  const fix = `aws service-quotas request-service-quota-increase --region ${region} --service-code vpc --quota-code ${ROUTES_PER_TABLE_QUOTA.QuotaCode} --desired-value ${neededRouteCount}`;
+  return limit >= neededRouteCount
     ? PASS
     : warn(
         `routes ${limit}`,
-        `${region} allows ${limit} ${ROUTES_PER_TABLE_QUOTA.title}, and a live drill needs ${neededRoutes}`,
+        `${region} allows ${limit} ${ROUTES_PER_TABLE_QUOTA.title}, and a live drill needs ${neededRouteCount}`,
         fix,
       );
 }
 
 function checkSharedSubnets(
-  { app, name, fleet, read }: CheckContext,
+  { app, appName, fleet, read }: CheckContext,
   subnets: readonly string[],
 ): Promise<readonly CheckOutcome[]> {
   const neighbours = Object.entries(fleet).filter(
-    ([otherName, { account }]) => otherName !== name && account === undefined,
+    ([otherName, { account }]) => otherName !== appName && account === undefined,
   );
   return checkEach(neighbours, async ([otherName, otherApp]) => {
     const neighbourSubnets = (await ignoreAbsent(readServiceSubnets(read, otherApp)))?.flat() ?? [];
     const sharedSubnets = subnets.filter((id) => neighbourSubnets.includes(id)).join(', ');
-    const what = `a live drill of ${name} also cuts ${otherName} off from ${app.home}, in ${sharedSubnets}`;
-    const fix = `give ${name} subnets of its own, or add the alarms of ${otherName} to verify.alarms`;
+    const what = `a live drill of ${appName} also cuts ${otherName} off from ${app.home}, in ${sharedSubnets}`;
+    const fix = `give ${appName} subnets of its own, or add the alarms of ${otherName} to verify.alarms`;
     return sharedSubnets === '' ? PASS : warn(`shared ${otherName}`, what, fix);
   });
 }

@@ -9,7 +9,7 @@ const AccountLimitResponse = v.pipe(
   v.transform(({ AccountLimit }) => AccountLimit),
 );
 const readAccountLimits = (read: ReadAws, region: string) =>
-  read({ action: 'lambda:GetAccountSettings', region, input: {}, answer: AccountLimitResponse });
+  read({ action: 'lambda:GetAccountSettings', region, input: {}, schema: AccountLimitResponse });
 
 /**
  * The number of Muster's functions that share the account's unreserved concurrency. Each may run once at the same time.
@@ -33,8 +33,10 @@ export const lambdaConcurrencyCheck: ReadinessCheck = {
     if (isMusterAccount && standbyLimits.UnreservedConcurrentExecutions < UNRESERVED_FUNCTION_COUNT) {
       const what = `Lambda in ${app.standby} may run ${standbyLimits.UnreservedConcurrentExecutions} at once beside what is reserved, and Muster alone has ${UNRESERVED_FUNCTION_COUNT} functions`;
       // With `reserveConcurrency: false`, people have chosen to run Muster in a new account.
-      const toOutcome = deployment?.reserveConcurrency === false ? warn : fail;
-      return [toOutcome(`musters ${standbyLimits.UnreservedConcurrentExecutions}`, what, formatIncreaseCommand(1_000))];
+      const failOrWarn = deployment?.reserveConcurrency === false ? warn : fail;
+      return [
+        failOrWarn(`musters ${standbyLimits.UnreservedConcurrentExecutions}`, what, formatIncreaseCommand(1_000)),
+      ];
     }
     if (!hasLambdaWorkers) return [PASS];
     const homeLimits = await readAccountLimits(read, app.home);

@@ -19,7 +19,7 @@ export const ownStepsCheck: ReadinessCheck = {
     return checkEach(functions, async ({ point, region, name }) => {
       const input = { FunctionName: name };
       const concurrency = await ignoreAbsent(
-        read({ action: 'lambda:GetFunctionConcurrency', region, input, answer: ConcurrencyResponse }),
+        read({ action: 'lambda:GetFunctionConcurrency', region, input, schema: ConcurrencyResponse }),
       );
       const subject = `the function ${name} of steps.${point}`;
       if (concurrency === undefined) {

@@ -25,7 +25,7 @@ export const tablesCheck: ReadinessCheck = {
     const { home, standby } = app;
     return checkEach(listStoresOfKind(app, 'dynamodb-table'), async ({ name: TableName }) => {
       const response = await ignoreAbsent(
-        read({ action: 'dynamodb:DescribeTable', region: standby, input: { TableName }, answer: TableResponse }),
+        read({ action: 'dynamodb:DescribeTable', region: standby, input: { TableName }, schema: TableResponse }),
       );
       const createCommand = formatCreateReplicaCommand(TableName, { from: home, to: standby });
       if (response === undefined)

@@ -22,7 +22,7 @@ describe('a round', () => {
         why: null,
         isRenewal: false,
         nonce: NONCE,
-        pagedStage: 0,
+        lastPageStage: 0,
         votes: [],
       },
     ]);
@@ -50,7 +50,10 @@ describe('a round', () => {
   });
   test('has the newest token of its own wait', () => {
     const wait = (token: string) => timed({ type: 'approval-waiting', by: 'muster', data: { round: 2, token } }, 30);
-    expect(listRounds([ask(2, 20), wait('old'), wait('new')]).map(({ token }) => token)).toEqual([undefined, 'new']);
+    expect(listRounds([ask(2, 20), wait('old'), wait('new')]).map(({ taskToken: token }) => token)).toEqual([
+      undefined,
+      'new',
+    ]);
   });
   test.each([
     ['both were sent', [page(2, 1, 30), page(2, 2, 40)], [1, 2], undefined],
@@ -58,7 +61,7 @@ describe('a round', () => {
     ['the first failed', [page(2, 1, 30), failPage(2, 1, 31), page(2, 2, 40)], [2], undefined],
   ])('knows which of its pages went out: %s', (_, pages, sentPageStages, pageFailedAt) => {
     const [, second] = listRounds([page(1, 3, 10), ask(2, 20), ...pages]);
-    expect(second).toMatchObject({ pagedStage: 2, sentPageStages, pageFailedAt });
+    expect(second).toMatchObject({ lastPageStage: 2, sentPageStages, pageFailedAt });
   });
 });
 
@@ -84,7 +87,9 @@ describe('a vote', () => {
       vote('bo', 'approve', 31, PLAN, { round: 2 }),
       vote('chen', 'approve', 32, PLAN, { round: 2, accepted: false }),
     ];
-    expect(listRounds([ask(2, 20)], votes).map((round) => [round.votes.map((v) => v.identity), round.hold])).toEqual([
+    expect(
+      listRounds([ask(2, 20)], votes).map((round) => [round.votes.map((v) => v.identity), round.armedHold]),
+    ).toEqual([
       [[], undefined],
       [['bo'], undefined],
     ]);
@@ -95,6 +100,6 @@ describe('a vote', () => {
   });
   test('that Muster withholds is a hold with its reason, and no approval', () => {
     const [held] = listRounds([], [vote('Muster', 'armed', 70, PLAN, { accepted: false, reason: 'home answers' })]);
-    expect(held).toMatchObject({ votes: [], hold: { says: 'home answers', at: later(70) } });
+    expect(held).toMatchObject({ votes: [], armedHold: { says: 'home answers', at: later(70) } });
   });
 });

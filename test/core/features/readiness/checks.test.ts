@@ -15,7 +15,7 @@ async function asked(id: (typeof READINESS_CHECK_IDS)[number]): Promise<Readonly
     return answers(question);
   };
   const app = ready();
-  await getReadinessCheck(id).run({ name: 'shop', app, fleet: { shop: app }, read, now: NOW });
+  await getReadinessCheck(id).run({ appName: 'shop', app, fleet: { shop: app }, read, now: NOW });
   return actions;
 }
 
@@ -40,7 +40,9 @@ describe.each(
         const answers = answering(HEALTHY);
         const read: ReadAws = (question) =>
           question.action === action ? Promise.reject(new ReadError(why, action, why, 'wait')) : answers(question);
-        const all = await runCheckSafely(() => check.run({ name: 'shop', app, fleet: { shop: app }, read, now: NOW }));
+        const all = await runCheckSafely(() =>
+          check.run({ appName: 'shop', app, fleet: { shop: app }, read, now: NOW }),
+        );
         expect(
           all.map(({ verdict }) => verdict),
           `${action} ${why}`,

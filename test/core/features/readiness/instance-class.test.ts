@@ -11,7 +11,7 @@ type Size = string | number | undefined;
 
 const createReader =
   (home: Size, standby: Size, standbyMember: object | null = { IsWriter: false }): ReadAws =>
-  async ({ action, region, input, answer, missing }) => {
+  async ({ action, region, input, schema: answer, ifMissing: missing }) => {
     const size = region === 'us-east-1' ? home : standby;
     if (input['DBParameterGroupName'] === 'gone') throw new ReadError('absent', 'gone', `${missing?.what}`, '');
     const isServerless = typeof size === 'number';
@@ -40,7 +40,7 @@ const createReader =
 async function listFindings(home: Size, standby: Size, addInstance?: object) {
   const app = { ...shop(), database: { ...shop().database, addInstance } } as ApplicationConfig;
   const outcomes = await instanceClassCheck.run({
-    name: 'shop',
+    appName: 'shop',
     app,
     fleet: {},
     now: '',
@@ -102,7 +102,7 @@ test.each([
   ['detached', 'db.r6g.large', null],
 ])('without an intent, no one is told to resize a standby at once that is %s', async (_, size, member) => {
   const read = createReader('db.r6g.2xlarge', size, member);
-  expect(await instanceClassCheck.run({ name: 'shop', app: shop(), fleet: {}, now: '', read })).toMatchObject([
+  expect(await instanceClassCheck.run({ appName: 'shop', app: shop(), fleet: {}, now: '', read })).toMatchObject([
     { fix: expect.stringMatching(/if the standby is the writer, only after the failback: it interrupts users$/) },
   ]);
 });

@@ -5,16 +5,16 @@ import type { Operation } from '../../../../core/engine/operation.ts';
 import { EMPTY_READINESS, type Readiness, toReadinessNotice } from '../../../../core/engine/readiness.ts';
 import { findReadinessChanges, markChangesNotified } from '../../../../core/features/readiness/changes.ts';
 import { getReadinessCheck } from '../../../../core/features/readiness/checks.ts';
-import { listHeldServices } from '../../../../core/features/readiness/held-services.ts';
 import { renderReadinessChanges } from '../../../../core/features/readiness/readiness-message.ts';
 import { applyCheckResults } from '../../../../core/features/readiness/ready.ts';
+import { listSuspendedServices } from '../../../../core/features/readiness/suspended-services.ts';
 import { approvedOperation, config, HOME, planned, STANDBY, shop, timed } from '../../fixture.ts';
 import { HEALTHY } from './healthy.ts';
 import { type Answers, answering, inStandby, NOW } from './world.ts';
 
 const run = (id: Parameters<typeof getReadinessCheck>[0], answers: Answers, change: Partial<CheckContext> = {}) =>
   getReadinessCheck(id).run({
-    name: 'shop',
+    appName: 'shop',
     app: shop(),
     fleet: {},
     read: answering({ ...HEALTHY, ...answers }),
@@ -128,16 +128,16 @@ describe('scaling that Muster has suspended', () => {
 
   test('is held until the bake ends, and that of a worker until the next promote', () => {
     const services = app.services.map((service) => ({ ...service, worker: service.name === 'orders' }));
-    expect(listHeldServices(withStops(['web', 'orders']), app)).toEqual(['web', 'orders']);
-    expect(listHeldServices(withStops(['orders']), app)).toEqual(['orders']);
-    expect(listHeldServices(withStops(['web', 'orders'], {}), { ...app, services })).toEqual(['orders']);
-    expect(listHeldServices(withStops(['web', 'orders']), shop())).toEqual([]);
+    expect(listSuspendedServices(withStops(['web', 'orders']), app)).toEqual(['web', 'orders']);
+    expect(listSuspendedServices(withStops(['orders']), app)).toEqual(['orders']);
+    expect(listSuspendedServices(withStops(['web', 'orders'], {}), { ...app, services })).toEqual(['orders']);
+    expect(listSuspendedServices(withStops(['web', 'orders']), shop())).toEqual([]);
   });
 
   test('is no warning, and that of another service is', async () => {
     const ScalableTargets = [{ SuspendedState: { DynamicScalingOutSuspended: true } }];
     const answers = { 'application-autoscaling:DescribeScalableTargets': { ScalableTargets } };
-    const outcomes = await run('scaling', answers, { heldServices: ['orders'] });
+    const outcomes = await run('scaling', answers, { servicesSuspendedByMuster: ['orders'] });
     expect(outcomes.filter(({ verdict }) => verdict !== 'pass')).toMatchObject([
       { id: 'suspended web DynamicScalingOutSuspended' },
     ]);

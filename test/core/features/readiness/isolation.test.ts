@@ -39,7 +39,7 @@ const SOUND: Answers = {
 };
 
 async function find(answers: Answers, app: ApplicationConfig = isolated): Promise<readonly string[]> {
-  const context = { name: 'shop', app, fleet, read: answering({ ...SOUND, ...answers }), now: NOW };
+  const context = { appName: 'shop', app, fleet, read: answering({ ...SOUND, ...answers }), now: NOW };
   const outcomes = await runCheckSafely(() => getReadinessCheck('isolation').run(context));
   return outcomes.flatMap((outcome) => (outcome.verdict === 'pass' ? [] : [`${outcome.verdict}: ${outcome.id}`]));
 }
@@ -71,6 +71,6 @@ test('an Auto Scaling group has its subnets too', async () => {
 
 test('without the key it asks nothing', async () => {
   expect(
-    await getReadinessCheck('isolation').run({ name: 'shop', app: shop(), fleet, read: answering({}), now: NOW }),
+    await getReadinessCheck('isolation').run({ appName: 'shop', app: shop(), fleet, read: answering({}), now: NOW }),
   ).toEqual([]);
 });

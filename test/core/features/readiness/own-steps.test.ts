@@ -30,7 +30,7 @@ test.each([
     if (region === HOME && atHome instanceof Error) throw atHome;
     return region === HOME ? atHome : {};
   }) as ReadAws;
-  const outcomes = await ownStepsCheck.run({ name: 'shop', app, fleet: { shop: app }, read, now: NOW });
+  const outcomes = await ownStepsCheck.run({ appName: 'shop', app, fleet: { shop: app }, read, now: NOW });
   expect(asked).toEqual([`pods ${STANDBY}`, `pods ${HOME}`, `status ${STANDBY}`]);
   expect(outcomes).toMatchObject([{ verdict: 'pass' }, outcome, { verdict: 'pass' }]);
 });

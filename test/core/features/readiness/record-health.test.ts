@@ -21,7 +21,7 @@ const judge = async (host: string, ...sets: object[]) => {
     'route53:ListResourceRecordSets': { ResourceRecordSets: sets },
     'route53:GetHealthCheck': { HealthCheck: { HealthCheckConfig: { FullyQualifiedDomainName: host } } },
   });
-  const subject = { name: 'blog', app: blog, fleet: { blog, shop }, read, now: NOW };
+  const subject = { appName: 'blog', app: blog, fleet: { blog, shop }, read, now: NOW };
   const found = await checkRecordHealthChecks(subject, await readTrafficRecords(read, blog));
   return found.map((one) => (one.verdict === 'pass' ? one.verdict : `${one.verdict}: ${one.id}`));
 };
@@ -68,7 +68,7 @@ test('with a check of the team’s own, PRIMARY needs both to be healthy', async
       'route53:GetHealthCheck': { HealthCheck: { HealthCheckConfig: config } },
     });
     const found = await checkCalculatedHealthCheck(
-      { name: 'shop', app, fleet: { shop }, read, now: NOW },
+      { appName: 'shop', app, fleet: { shop }, read, now: NOW },
       app.traffic,
       await readTrafficRecords(read, app),
     );

@@ -38,7 +38,7 @@ export const answering =
     const found = answers[question.action];
     if (found === undefined) throw new Error(`the test answers nothing to ${question.action} in ${question.region}`);
     const answer = typeof found === 'function' ? found(question) : found;
-    const parsed = v.safeParse(question.answer, answer);
+    const parsed = v.safeParse(question.schema, answer);
     if (!parsed.success) throw new ReadError('nonsense', question.action, `nonsense of ${question.action}`, '');
     return parsed.output;
   };
@@ -61,7 +61,7 @@ export function judgedBy(
   answers: Answers,
   app: ApplicationConfig = ready(),
 ): Promise<readonly CheckOutcome[]> {
-  const context = { name: 'shop', app, fleet: { shop: app }, read: answering(answers), now: NOW };
+  const context = { appName: 'shop', app, fleet: { shop: app }, read: answering(answers), now: NOW };
   return runCheckSafely(() => check.run(context));
 }
 

@@ -19,7 +19,7 @@ const TODAY = '2026-12-18';
 const LONG = `${'&<>`*_~ 🚨 <!channel> '.repeat(40)}end`;
 const NOTHING = foldReminders([]);
 const INTERVAL = { every_days: 90, remind_days: [14, 3] };
-const PASSED = { id: 'drill-shop-1', on: '2026-09-25' };
+const PASSED = { id: 'drill-shop-1', day: '2026-09-25' };
 
 function told(change: Partial<ReminderContent> = {}): ReminderContent {
   const lastPassedDrill = 'lastPassedDrill' in change ? change.lastPassedDrill : PASSED;
@@ -102,7 +102,7 @@ test('each dialog is one that Slack takes, and says what stands now', () => {
   } as const;
   const rehearsal = getNextRehearsal(INTERVAL, PASSED, NOTHING, TODAY);
   const ids = { reminder: 'shop', after: PASSED.id };
-  const now = { ids, rehearsal, postponement, person: 'ana', nextPerson: 'chen', today: TODAY };
+  const now = { ids, rehearsal, postponement, currentPerson: 'ana', nextPerson: 'chen', today: TODAY };
   for (const view of [
     renderScheduleModal(config(), now),
     renderSnoozeModal(config(), now),

@@ -88,7 +88,7 @@ export class Play {
     const said = { after, slackUser: 'U0ANA', click: `${application.events.length}` };
     switch (what) {
       case 'rehearse':
-        application.lastPassedDrill = { id: `drill-${application.name}-${this.now_ms}`, on: this.today };
+        application.lastPassedDrill = { id: `drill-${application.name}-${this.now_ms}`, day: this.today };
         return;
       case 'snooze': {
         const until = addDays(this.today, random.next() < 0.5 ? 1 : 7);

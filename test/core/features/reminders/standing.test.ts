@@ -134,7 +134,7 @@ describe('the last drill that passed', () => {
   const [REHEARSAL, LIVE] = [{ kind: 'drill' }, { kind: 'promote', drill: {}, from: 'us-east-1', to: 'us-west-2' }];
 
   test('is a rehearsal or a live drill that succeeded, and no real promote', () => {
-    expect(find(of(REHEARSAL))).toEqual({ id: 'it', on: '2026-12-19' });
+    expect(find(of(REHEARSAL))).toEqual({ id: 'it', day: '2026-12-19' });
     expect(find(of(LIVE))).toMatchObject({ id: 'it' });
     expect(find(of(REHEARSAL, { ended: { ...ended, outcome: 'failed' } }), of({ kind: 'promote' }))).toBeUndefined();
   });
@@ -142,7 +142,7 @@ describe('the last drill that passed', () => {
   test('is not a pipeline’s rehearsal, also after the pipeline has left muster.yaml', () => {
     const later = { ended: { ...ended, at: '2027-02-01T09:00:00Z' }, id: 'weekly' };
     const weekly = ['github', 'removed'].map((id) => of(REHEARSAL, { ...later, request: by(id, GITHUB) }));
-    expect(find(...weekly, of(REHEARSAL))).toEqual({ id: 'it', on: '2026-12-19' });
+    expect(find(...weekly, of(REHEARSAL))).toEqual({ id: 'it', day: '2026-12-19' });
   });
 
   test('may be a person’s rehearsal from the command line, or a live drill that a pipeline asked for', () => {

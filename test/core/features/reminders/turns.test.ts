@@ -20,7 +20,7 @@ const turn = (
 ): TurnWithStatus => ({
   lastPassedDrillId: null,
   person,
-  since,
+  startedAt: since,
   isOpen,
   passedOnBy,
 });
@@ -62,7 +62,7 @@ describe('the person who is reminded', () => {
 
   test('is no one if all have left, and a person who passed it on if no other is left', () => {
     expect(resolveTurn(ROTA, new Set(ROTA), undefined, [])).toMatchObject({ person: null });
-    const passed: RotaTurn = { lastPassedDrillId: null, person: 'chen', since: '1', passedOnBy: ['ana', 'bo'] };
+    const passed: RotaTurn = { lastPassedDrillId: null, person: 'chen', startedAt: '1', passedOnBy: ['ana', 'bo'] };
     expect(resolveTurn(ROTA, new Set(['chen']), passed, [])).toMatchObject({ person: 'ana' });
   });
 });

@@ -62,7 +62,7 @@ function moving(at: Shared, aws: Answer): Step<null, string> {
   let isMoved = false;
   return {
     definition: promoteDatabase,
-    limit_s: () => 3600,
+    getTimeLimit_s: () => 3600,
     atLimit: 'pause',
     observe: async () => null,
     decide: (_, { state }): Decision<string> => {
@@ -84,7 +84,7 @@ function moving(at: Shared, aws: Answer): Step<null, string> {
 /** A step that is done at its first look. */
 const quick = (at: Shared, definition: typeof switchTraffic): Step<null, never> => ({
   definition,
-  limit_s: () => 900,
+  getTimeLimit_s: () => 900,
   atLimit: 'pause',
   observe: async () => at.effect(definition.id, () => null),
   decide: () => ({ do: 'done', outcome: 'done', detail: 'seen' }),
@@ -101,7 +101,7 @@ function machine(
     writes: ['op', 'abort'],
     mayDie,
     run: async (at) => {
-      const world = { config: CONFIG, environment: {}, ledger: at.ledger, now_ms: () => Date.parse(later(120)) };
+      const world = { config: CONFIG, environment: {}, ledger: at.ledger, getNow_ms: () => Date.parse(later(120)) };
       const of = (step: StepId): StepInput => ({ operation: ID, step });
       const called: [StepId, (input: StepInput) => Promise<StepResult>][] = steps(at).map((step) => [
         step.definition.id,
@@ -239,7 +239,7 @@ test('two people who abort at once are both accepted', async () => {
 test('a writer that others moved also has its place before or after the abort', async () => {
   const seen = (at: Shared): Step<null, string> => ({
     ...moving(at, 'takes'),
-    eventsToRecord: (_, { operation }) =>
+    listEventsToRecord: (_, { operation }) =>
       operation.database === undefined
         ? [
             {

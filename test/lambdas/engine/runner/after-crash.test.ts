@@ -27,15 +27,15 @@ async function crashed(
     read,
     readAll: (all) => Promise.all(all.map(read)),
     readNewest: async () => [],
-    isGenuine: async () => true,
+    hasValidMac: async () => true,
     append: async (stream, decide) => {
       const event = await decide(await ledger.read(stream));
       if (event !== undefined) written.push(event.type);
       return { records: [], appended: undefined };
     },
   };
-  const now_ms = (): number => Date.parse(later(seconds));
-  const world = { config: config(), ledger, now_ms, createNonce: () => 'n0nce' } as unknown as StepDependencies;
+  const getNow_ms = (): number => Date.parse(later(seconds));
+  const world = { config: config(), ledger, getNow_ms, createNonce: () => 'n0nce' } as unknown as StepDependencies;
   const error = { Error: 'Runtime.ExitError', Cause: 'signal: killed' };
   return { answer: await handleCrash({ operation: ID, step, error }, world), written };
 }

@@ -2,9 +2,9 @@ import { expect, test } from 'vitest';
 import type { NewEvent } from '../../../../core/engine/ledger.ts';
 import { hashPlan } from '../../../../core/plan/plan.ts';
 import { promoteDatabase } from '../../../../core/steps/promote-database/definition.ts';
-import { requireOperation } from '../../../../lambdas/engine/runner/entries.ts';
 import { runStep } from '../../../../lambdas/engine/runner/run.ts';
 import type { Step } from '../../../../lambdas/engine/runner/step.ts';
+import { requireOperation } from '../../../../lambdas/engine/runner/step-events.ts';
 import { digest, ID, later } from '../../../core/fixture.ts';
 import { CALL, from, STEP, world } from './races-world.ts';
 
@@ -27,7 +27,7 @@ test.each([
   const calls: string[] = [];
   const step: Step<null, string> = {
     definition: promoteDatabase,
-    limit_s: () => 3600,
+    getTimeLimit_s: () => 3600,
     atLimit: 'pause',
     observe: async () => {
       if (isApproved) await of.ledger.append(of.ledger.op(ID), () => approval);

@@ -1,8 +1,8 @@
 import { expect, test } from 'vitest';
 import { scaleOut as definition } from '../../../../core/steps/scale-out/definition.ts';
-import { requireOperation } from '../../../../lambdas/engine/runner/entries.ts';
 import { runStep } from '../../../../lambdas/engine/runner/run.ts';
 import type { Step } from '../../../../lambdas/engine/runner/step.ts';
+import { requireOperation } from '../../../../lambdas/engine/runner/step-events.ts';
 import { ID, later, timed } from '../../../core/fixture.ts';
 import { ended } from '../../steps/fixture.ts';
 import { ledgerWith } from './ledger-with.ts';
@@ -53,7 +53,7 @@ test.each([
   let hasObserved = false;
   const waiting: Step<null, never> = {
     definition,
-    limit_s: () => 86_400,
+    getTimeLimit_s: () => 86_400,
     atLimit: 'go-on',
     observe: async () => {
       hasObserved = true;

@@ -32,7 +32,7 @@ export function ledgerWith(
     ...createStreamNames('us-west-2'),
     read,
     readAll: (all) => Promise.all(all.map(read)),
-    isGenuine: async () => true,
+    hasValidMac: async () => true,
     readNewest: async (stream, count) => (await read(stream)).slice(-count),
     append: async (stream, decide) => {
       const event = await decide(await read(stream));
@@ -50,7 +50,13 @@ export function ledgerWith(
     stateMachineArnPrefix: '',
   };
   const now_ms = (): number => Date.parse(later(seconds));
-  const world = { config: config(), environment, ledger, now_ms, createNonce: () => 'n0nce' } as StepDependencies;
+  const world = {
+    config: config(),
+    environment,
+    ledger,
+    getNow_ms: now_ms,
+    createNonce: () => 'n0nce',
+  } as StepDependencies;
   const told = (): EventType[] =>
     (streams.get(`op#us-west-2#${ID}`) ?? []).slice(4 + more.length).map(({ event }) => event.type);
   const outcome = (): unknown => streams.get(`op#us-west-2#${ID}`)?.at(-1)?.event.data;

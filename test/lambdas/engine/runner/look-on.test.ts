@@ -42,7 +42,7 @@ function invocation(at: Readonly<Record<number, (append: (stream: string, event:
       reads += 1;
       return Promise.all(all.map(read));
     },
-    isGenuine: async () => true,
+    hasValidMac: async () => true,
     readNewest: async (stream, count) => (await read(stream)).slice(-count),
     append: async (stream, decide) => {
       const event = await decide(await read(stream));
@@ -54,7 +54,7 @@ function invocation(at: Readonly<Record<number, (append: (stream: string, event:
   const world = {
     config: config(),
     ledger,
-    now_ms: () => Date.parse(START) + second * 1000,
+    getNow_ms: () => Date.parse(START) + second * 1000,
     sleep: async (delay_ms: number) => {
       const before = second;
       second += delay_ms / 1000;
@@ -62,12 +62,12 @@ function invocation(at: Readonly<Record<number, (append: (stream: string, event:
         if (Number(when) > before && Number(when) <= second) act(put);
       }
     },
-    random: () => 0.5,
+    getRandom: () => 0.5,
     createNonce: () => 'n0nce',
   } as unknown as PollDependencies;
   const step = (doneAt_s: number, more: Partial<Step<null, string>> = {}): Step<null, string> => ({
     definition,
-    limit_s: () => 3_600,
+    getTimeLimit_s: () => 3_600,
     atLimit: 'pause',
     pollInterval_s: 1,
     observe: async () => {

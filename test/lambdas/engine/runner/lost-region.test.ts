@@ -1,9 +1,9 @@
 import { describe, expect, test } from 'vitest';
 import { listApprovalRecords } from '../../../../core/engine/evidence.ts';
 import { scaleOut as definition } from '../../../../core/steps/scale-out/definition.ts';
-import { requireOperation } from '../../../../lambdas/engine/runner/entries.ts';
 import { runStep } from '../../../../lambdas/engine/runner/run.ts';
 import type { RenewalResult, Step } from '../../../../lambdas/engine/runner/step.ts';
+import { requireOperation } from '../../../../lambdas/engine/runner/step-events.ts';
 import { FAILOVER } from '../../../core/acts.ts';
 import { chain, HOME, ID, later, opening, planned, STANDBY, timed, vote } from '../../../core/fixture.ts';
 import { acted, ended } from '../../steps/fixture.ts';
@@ -46,7 +46,7 @@ async function attempt(events: readonly Timed[], of = healthy, change: Partial<S
   let hasObserved = false;
   const step: Step<null, never> = {
     definition,
-    limit_s: () => 3_600,
+    getTimeLimit_s: () => 3_600,
     atLimit: 'pause',
     observe: async () => {
       hasObserved = true;
@@ -146,5 +146,5 @@ describe('when the region answers again', () => {
 
 test('the loss is part of the evidence of an approval, which would be withdrawn without it', () => {
   const events = chain(`op#us-west-2#${ID}`, [LOST, asked(120)]);
-  expect(listApprovalRecords({ events, votes: [] }, 2)).toEqual(events);
+  expect(listApprovalRecords({ opRecords: events, voteRecords: [] }, 2)).toEqual(events);
 });

@@ -1,7 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import type { Act } from '../../../../core/aws/acts.ts';
 import type { NewEvent } from '../../../../core/engine/ledger.ts';
-import { requireOperation } from '../../../../lambdas/engine/runner/entries.ts';
 import {
   tryPassNoReturn,
   tryRecordObservedWriterMove,
@@ -9,6 +8,7 @@ import {
   withdrawIneffectiveCall,
   withdrawRefusedCall,
 } from '../../../../lambdas/engine/runner/no-return.ts';
+import { requireOperation } from '../../../../lambdas/engine/runner/step-events.ts';
 import { DETACH, END } from '../../../core/acts.ts';
 import { HOME, ID, STANDBY } from '../../../core/fixture.ts';
 import { accepted, by, CALL, overNow, STEP, world } from './races-world.ts';

@@ -21,7 +21,7 @@ export function step(
 ): Step<null, string> {
   return {
     definition,
-    limit_s: () => 600,
+    getTimeLimit_s: () => 600,
     atLimit,
     observe: async () => null,
     // What was accepted is under way when it looks again.

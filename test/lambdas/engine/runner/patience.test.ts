@@ -23,7 +23,7 @@ async function attempt(events: typeof DOWN, seconds: number, change: Partial<Ste
   const { world, told } = ledgerWith(events, seconds);
   const step: Step<null, never> = {
     definition,
-    limit_s: () => 900,
+    getTimeLimit_s: () => 900,
     delaysUsers: () => true,
     atLimit: 'pause',
     observe: async () => null,

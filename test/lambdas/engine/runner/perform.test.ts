@@ -3,9 +3,9 @@ import { ok } from '../../../../core/base/result.ts';
 import type { LedgerEvent, NewEvent } from '../../../../core/engine/ledger.ts';
 import type { Operation } from '../../../../core/engine/operation.ts';
 import { promoteDatabase } from '../../../../core/steps/promote-database/definition.ts';
-import { ASK_RESULT, requireOperation } from '../../../../lambdas/engine/runner/entries.ts';
 import { performChanges } from '../../../../lambdas/engine/runner/perform.ts';
 import type { RefusalHandling, Step, StepChange, StepContext } from '../../../../lambdas/engine/runner/step.ts';
+import { ASK_RESULT, requireOperation } from '../../../../lambdas/engine/runner/step-events.ts';
 import { DETACH, FAILOVER, PUT_FLAG, resource } from '../../../core/acts.ts';
 import { ID, later, STANDBY, shop } from '../../../core/fixture.ts';
 import { fails, no, silence } from '../../aws.ts';
@@ -35,7 +35,7 @@ async function perform(changes: readonly Change[], { before, meanwhile, errors, 
   const { of, ledger, told, aborts } = world(undefined, before);
   const operation = await requireOperation(of, ID);
   const state = operation.steps.get(STEP);
-  const context = { ...of, app: APP, configuredApp: APP, operation, state, now_ms: of.now_ms(), elapsed_s: 0 };
+  const context = { ...of, app: APP, configuredApp: APP, operation, state, now_ms: of.getNow_ms(), elapsed_s: 0 };
   const observed = { ...context, token: undefined };
   const calls: string[] = [];
   const pauses: unknown[] = [];
@@ -44,7 +44,7 @@ async function perform(changes: readonly Change[], { before, meanwhile, errors, 
   const result = await performChanges<null, string, unknown>(
     {
       definition: promoteDatabase,
-      limit_s: () => 600,
+      getTimeLimit_s: () => 600,
       atLimit: 'pause',
       observe: async () => null,
       decide: () => ({ do: 'change', changes }),

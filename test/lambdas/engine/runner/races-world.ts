@@ -47,7 +47,7 @@ export function world(at: Point = () => undefined, more: readonly NewEvent[] = [
     config: CONFIG,
     environment: ENVIRONMENT,
     ledger,
-    now_ms: () => Date.parse(later(seconds)),
+    getNow_ms: () => Date.parse(later(seconds)),
     createNonce: () => 'n0nce',
   } satisfies StepDependencies;
   const types = (stream: 'op' | 'abort'): EventType[] =>

@@ -4,12 +4,12 @@ import type { EventType, NewEvent } from '../../../../core/engine/ledger.ts';
 import { hashPlan } from '../../../../core/plan/plan.ts';
 import { promoteDatabase } from '../../../../core/steps/promote-database/definition.ts';
 import type { StepDependencies } from '../../../../lambdas/engine/runner/dependencies.ts';
-import { finishStep, pauseStep, requireOperation } from '../../../../lambdas/engine/runner/entries.ts';
 import { tryPassNoReturn, withdrawRefusedCall } from '../../../../lambdas/engine/runner/no-return.ts';
 import { applyPauseVerdict } from '../../../../lambdas/engine/runner/paused.ts';
 import { recordRoundDecision } from '../../../../lambdas/engine/runner/round.ts';
 import { runStep } from '../../../../lambdas/engine/runner/run.ts';
 import type { Decision, Step } from '../../../../lambdas/engine/runner/step.ts';
+import { finishStep, pauseStep, requireOperation } from '../../../../lambdas/engine/runner/step-events.ts';
 import { move } from '../../../core/acts.ts';
 import { digest, ID, later, opening, vote } from '../../../core/fixture.ts';
 import { no } from '../../aws.ts';
@@ -26,7 +26,7 @@ function mover({ noReturn = true, ends }: { noReturn?: boolean; ends?: Error } =
   const called: string[] = [];
   const step: Step<null, string> = {
     definition: promoteDatabase,
-    limit_s: () => 3600,
+    getTimeLimit_s: () => 3600,
     atLimit: 'pause',
     observe: async () => null,
     decide: (): Decision<string> =>
@@ -102,7 +102,7 @@ describe('between the record of a call and the call', () => {
     expect([first.told(), first.aborts()]).toEqual([['step-acting'], ['no-return']]);
     const late = world(undefined, [by({ act: CALL }, 'step-acting')]);
     late.ledger.put(late.ledger.abort(ID), by({ act: CALL, how: 'called' }, 'no-return'));
-    await run({ ...step, limit_s: () => 0 }, late.of);
+    await run({ ...step, getTimeLimit_s: () => 0 }, late.of);
     expect([late.told(), late.aborts()]).toEqual([
       ['step-refused', 'step-paused'],
       ['no-return', 'no-return-withdrawn'],

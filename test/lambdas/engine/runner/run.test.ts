@@ -158,7 +158,7 @@ test('a new observation is in the ledger before the step acts on it', async () =
       data: { step: 'scale-out', note: { kind: 'health-check-pinned' } },
     } as const,
   ];
-  await run({ ...step(changes, undefined), eventsToRecord: news }, world);
+  await run({ ...step(changes, undefined), listEventsToRecord: news }, world);
   expect(told()).toEqual(['step-noted', 'step-acting', 'step-accepted', 'step-noted']);
 });
 

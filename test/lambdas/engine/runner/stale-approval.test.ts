@@ -15,7 +15,7 @@ describe('an approval that has grown too old', () => {
   const { plan, facts } = from;
   const renewing = (decision = changes, ends?: Error): Step<null, string> => ({
     ...step(decision, ends),
-    limit_s: () => 9_000,
+    getTimeLimit_s: () => 9_000,
     replan: async () => ({ ok: true, value: { plan, facts } }),
   });
   const asked = (more: object) => ({

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import type { LedgerRecord, NewEvent } from '../../../../core/engine/ledger.ts';
-import { requireOperation } from '../../../../lambdas/engine/runner/entries.ts';
+import { requireOperation } from '../../../../lambdas/engine/runner/step-events.ts';
 import { verifyApprovals } from '../../../../lambdas/engine/runner/verify-votes.ts';
 import { ID, later } from '../../../core/fixture.ts';
 import { no, silence } from '../../aws.ts';
@@ -10,12 +10,12 @@ const NOTED = by({ note: { kind: 'approvals-not-verified' } }, 'step-noted');
 
 /** `events` are from second 120. Without a status, the step may make its call. */
 async function verify(
-  isGenuine: (record: LedgerRecord) => Promise<boolean>,
+  hasValidMac: (record: LedgerRecord) => Promise<boolean>,
   events: readonly NewEvent[] = [],
   seconds = 120,
 ) {
   const { of, ledger, told } = world(undefined, events);
-  const deps = { ...of, ledger: { ...ledger, isGenuine } };
+  const deps = { ...of, ledger: { ...ledger, hasValidMac } };
   const result = await verifyApprovals(deps, await requireOperation(of, ID), STEP, Date.parse(later(seconds)));
   return [result?.status, told()];
 }
@@ -34,7 +34,7 @@ test('a record that approves nothing needs no confirmation', async () => {
 test('a step pauses if the signed records approve another plan than its own', async () => {
   const { of, told } = world();
   const operation = { ...(await requireOperation(of, ID)), planHash: 'other' };
-  expect([(await verifyApprovals(of, operation, STEP, of.now_ms()))?.status, told()]).toEqual([
+  expect([(await verifyApprovals(of, operation, STEP, of.getNow_ms()))?.status, told()]).toEqual([
     'again',
     ['step-paused'],
   ]);

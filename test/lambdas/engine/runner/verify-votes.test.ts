@@ -20,7 +20,7 @@ function mover(changes = CHANGES) {
   const called: string[] = [];
   const step: Step<null, string> = {
     definition,
-    limit_s: () => 3600,
+    getTimeLimit_s: () => 3600,
     atLimit: 'pause',
     observe: async () => null,
     decide: () => (called.length > 0 ? { do: 'wait', why: 'it moves' } : { do: 'change', changes }),
@@ -48,7 +48,7 @@ async function decided({ votes = [vote('bo', 'approve', 59, from.plan).event], i
     config: config(),
     environment: ENVIRONMENT,
     ledger,
-    now_ms: () => Date.parse(now()),
+    getNow_ms: () => Date.parse(now()),
     createNonce: () => 'n0nce',
   } satisfies StepDependencies;
   seconds = 60;

@@ -75,7 +75,7 @@ export function createWorld(now_s: number, events: readonly Timed[] = [], of = C
   put(ledger.ready(READINESS_RUNS_KEY), event('readiness-looked', { applications: 1, calls: 1, took_s: 1 }, -600));
   if (events.length > 0) start(ID, events);
   const read = (stream: Stream) => (ledger.streams.get(stream) ?? []).map((record) => record.event);
-  const deps = { config: of, environment: ENVIRONMENT, ledger, now_ms: () => Date.now(), createNonce: () => 'n' };
+  const deps = { config: of, environment: ENVIRONMENT, ledger, getNow_ms: () => Date.now(), createNonce: () => 'n' };
   return { ...deps, put, start, read };
 }
 export type World = ReturnType<typeof createWorld>;

@@ -72,7 +72,7 @@ export class Aws {
     const renewed = (operation: Operation) => ({ ...operation.facts, observedAt: this.#now() });
     return {
       definition: promoteDatabase,
-      limit_s: () => 3 * 3600,
+      getTimeLimit_s: () => 3 * 3600,
       atLimit: 'pause',
       pollsWhilePaused: true,
       observe: async () => null,

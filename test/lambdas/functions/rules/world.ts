@@ -6,8 +6,8 @@ import type { StepResult } from '../../../../core/engine/protocol.ts';
 import { PAGE_FORMATTERS } from '../../../../core/slack/messages/page.ts';
 import { loadOperation } from '../../../../lambdas/engine/ledger.ts';
 import type { PagingDependencies } from '../../../../lambdas/engine/page.ts';
-import { finishStep, requireOperation } from '../../../../lambdas/engine/runner/entries.ts';
 import { runStep } from '../../../../lambdas/engine/runner/run.ts';
+import { finishStep, requireOperation } from '../../../../lambdas/engine/runner/step-events.ts';
 import type { IncomingVote } from '../../../../lambdas/slack/approve/incoming.ts';
 import { recordVote } from '../../../../lambdas/slack/approve/vote.ts';
 import { createSlack } from '../../../../lambdas/slack/slack.ts';
@@ -257,7 +257,7 @@ export class RulesWorld {
       config: this.config,
       environment: ENVIRONMENT,
       ledger,
-      now_ms: () => this.now_ms,
+      getNow_ms: () => this.now_ms,
       pageFormatter: PAGE_FORMATTERS,
       createNonce: () => {
         this.#nonces += 1;

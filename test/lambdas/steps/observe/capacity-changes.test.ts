@@ -82,11 +82,11 @@ test('a schedule says what it would do: a desired capacity of its own is as good
           },
   });
   if (web === undefined) throw new Error('the example has two services');
-  expect(await client().listSchedules(web)).toEqual([
+  expect(await client().listScheduledActions(web)).toEqual([
     { service: 'web', name: 'evening', when: 'cron(0 22 * * ? *)', min: 0, max: 1 },
     { service: 'web', name: '', when: '', min: undefined, max: undefined },
   ]);
-  expect(await client().listSchedules(fleet)).toEqual([
+  expect(await client().listScheduledActions(fleet)).toEqual([
     { service: 'fleet', name: 'evening', when: '0 22 * * *', min: 0, max: 1 },
     { service: 'fleet', name: '', when: '1970-01-01T00:00:00.000Z', min: undefined, max: 2 },
   ]);

@@ -7,7 +7,7 @@ import {
   createAuroraRegionClient,
   getArnRegion,
   observeAuroraDatabase,
-} from '../../../../lambdas/data/aurora-global/database.ts';
+} from '../../../../lambdas/data/aurora-global/region-client.ts';
 import { hasHomeWrittenSince } from '../../../../lambdas/plan/home-writes.ts';
 import { HOME_CLUSTER, STANDBY_CLUSTER, shop } from '../../../core/fixture.ts';
 import { type Answer, fails, fakeAws, inputsOf, no, silence } from '../../aws.ts';

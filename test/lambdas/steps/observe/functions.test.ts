@@ -6,7 +6,7 @@ import {
   wakeExecution,
 } from '../../../../lambdas/aws/executions.ts';
 import { invokeRedraw } from '../../../../lambdas/aws/functions.ts';
-import { publishPagerMessage } from '../../../../lambdas/aws/pages.ts';
+import { publishPagerMessage } from '../../../../lambdas/aws/pager.ts';
 import { invokeApprove } from '../../../../lambdas/slack/functions.ts';
 import { ID } from '../../../core/fixture.ts';
 import { type Answer, fails, fakeAws, inputsOf, no, SILENT, silence } from '../../aws.ts';

@@ -71,9 +71,9 @@ describe('the goal, checked once more', () => {
   test('is all there', async () => {
     expect(await look()).toMatchObject({
       regressions: [],
-      unobservedNotes: [],
+      uncheckedParts: [],
       scaleInCauses: {},
-      capacity: [{ known: true }, { known: true }],
+      services: [{ known: true }, { known: true }],
     });
   });
   test.each<[string, Readonly<Record<string, Answer>>, RegExp]>([
@@ -103,7 +103,7 @@ describe('the goal, checked once more', () => {
     ['a worker', { DescribeRule: { State: 'DISABLED' } }, /nightly.*DISABLED/],
     ['the flag', { HeadObject: no('NotFound') }, /s3:\/\/muster-flag-usw2\/shop\/standby-is-active/],
   ])('%s that fell back is named, alone', async (_, answers, said) => {
-    const { regressions, unobservedNotes } = await look(answers);
+    const { regressions, uncheckedParts: unobservedNotes } = await look(answers);
     expect(regressions).toEqual([expect.stringMatching(said)]);
     expect(unobservedNotes).toEqual([]);
   });
@@ -119,12 +119,12 @@ describe('the goal, checked once more', () => {
     ['a worker', 'nightly', { DescribeRule: silence() }],
     ['the flag', 'flag', { HeadObject: silence() }],
   ])('%s that cannot be seen is not said to be there, nor to be gone', async (_, said, answers) => {
-    const { regressions, unobservedNotes } = await look(answers);
+    const { regressions, uncheckedParts: unobservedNotes } = await look(answers);
     expect([regressions, unobservedNotes]).toEqual([[], [expect.stringContaining(said)]]);
   });
   test('the names that no resolver tells are not said to be there', async () => {
     led(new Error('SERVFAIL'));
-    const { regressions, unobservedNotes } = await look();
+    const { regressions, uncheckedParts: unobservedNotes } = await look();
     expect([regressions, unobservedNotes]).toEqual([[], [expect.any(String)]]);
   });
   test('parts that the operation did not reach, or people skipped, are not checked', async () => {
@@ -133,10 +133,10 @@ describe('the goal, checked once more', () => {
     );
     for (const events of [[], skipped]) {
       expect(await look({}, events)).toEqual({
-        capacity: [],
+        services: [],
         scaleInCauses: {},
         regressions: [],
-        unobservedNotes: [],
+        uncheckedParts: [],
         calls: [],
       });
     }

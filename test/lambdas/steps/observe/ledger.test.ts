@@ -176,7 +176,7 @@ describe('a record is genuine', () => {
   const asked = (answer: Answer, mac = record?.mac ?? '') => {
     if (record === undefined) throw new Error('there are three');
     const calls = fakeAws({ VerifyMac: answer });
-    return { calls, says: ledger.isGenuine({ ...record, mac }) };
+    return { calls, says: ledger.hasValidMac({ ...record, mac }) };
   };
   test.each<[string, Answer, boolean]>([
     ['where KMS says so', { MacValid: true }, true],

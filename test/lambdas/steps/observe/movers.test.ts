@@ -324,7 +324,7 @@ describe('the writer, as promote-database observes it', () => {
     const { database } = await look(world({ GlobalClusterMembers: members(STANDBY_CLUSTER) }));
     const { context } = looking('promote-database', 110, { from: planned('lost') });
     const seen = { database, homeFence: undefined };
-    expect(promoteDatabase.eventsToRecord?.(seen, context)).toMatchObject([
+    expect(promoteDatabase.listEventsToRecord?.(seen, context)).toMatchObject([
       { type: 'database-observed', data: { writer: 'us-west-2', movement: 'settled' } },
     ]);
     const { database: plan } = context.operation.plan;

@@ -1,7 +1,7 @@
 import { afterEach, expect, test, vi } from 'vitest';
 import {
-  bestEffortRetry,
   cachePerRegion,
+  createBestEffortRetry,
   createClientConfig,
   type RetryPolicy,
   STANDARD_RETRY,
@@ -27,10 +27,10 @@ async function triesOf(
 
 /** Written out, not derived: how long and how often a call is tried, on which the minutes of a promote hang. */
 test('a needed call is tried four times, and a throttled one eight; a best-effort one once, and says that it is one', async () => {
-  expect(STANDARD_RETRY).toEqual({ timeout_ms: 10_000, attempts: 4, throttledAttempts: 8, bestEffort: false });
-  expect(bestEffortRetry(3_000)).toEqual({ timeout_ms: 3_000, attempts: 1, bestEffort: true });
+  expect(STANDARD_RETRY).toEqual({ timeout_ms: 10_000, attempts: 4, throttledAttempts: 8, isBestEffort: false });
+  expect(createBestEffortRetry(3_000)).toEqual({ timeout_ms: 3_000, attempts: 1, isBestEffort: true });
   setUserAgentTag('test');
-  const settings = createClientConfig('us-east-1', bestEffortRetry(1_000));
+  const settings = createClientConfig('us-east-1', createBestEffortRetry(1_000));
   expect(settings.requestHandler).not.toHaveProperty('connectionTimeout');
   expect(settings.customUserAgent).toEqual([
     ['muster', 'test'],
@@ -43,7 +43,7 @@ test('a needed call is tried four times, and a throttled one eight; a best-effor
   expect(needed.customUserAgent).toEqual([['muster', 'test']]);
   expect(await triesOf(needed)).toBe(4);
   expect(await triesOf(needed, 'THROTTLING')).toBe(8);
-  const short = createClientConfig('us-west-2', { timeout_ms: 1_700, attempts: 2, bestEffort: false });
+  const short = createClientConfig('us-west-2', { timeout_ms: 1_700, attempts: 2, isBestEffort: false });
   expect(await triesOf(short, 'THROTTLING')).toBe(2);
   expect(needed).not.toHaveProperty('credentials');
 });
@@ -72,5 +72,5 @@ test('a client is kept for its region, patience and account, and a best-effort o
   ];
   expect(new Set([make('a', STANDARD_RETRY), ...others]).size).toBe(6);
   expect(make('a', of('1'))).toBe(others[3]);
-  expect(make('a', bestEffortRetry(1_000))).not.toBe(make('a', bestEffortRetry(1_000)));
+  expect(make('a', createBestEffortRetry(1_000))).not.toBe(make('a', createBestEffortRetry(1_000)));
 });

@@ -300,8 +300,8 @@ describe('the tasks of a service', () => {
       controller: 'ECS',
       deployedAt_ms: at(-10).getTime(),
       tasks: [
-        { arn: 'a', running: true, startedAt_ms: at(-60).getTime() },
-        { arn: 'c', running: false, startedAt_ms: undefined },
+        { arn: 'a', isRunning: true, startedAt_ms: at(-60).getTime() },
+        { arn: 'c', isRunning: false, startedAt_ms: undefined },
       ],
     });
   });

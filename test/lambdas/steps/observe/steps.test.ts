@@ -138,13 +138,13 @@ describe('switch-workers', () => {
   test('sets home without waiting for its answer, and the standby only with one', async () => {
     const calls = fakeAws({ DisableRule: silence(), EnableRule: silence() });
     const { context } = looking('switch-workers', 101, { app });
-    await switchWorkers.perform({ worker: 'nightly', side: 'home', enabled: false }, context);
+    await switchWorkers.perform({ worker: 'nightly', side: 'home', shouldEnable: false }, context);
     await expect(
-      switchWorkers.perform({ worker: 'nightly', side: 'standby', enabled: true }, context),
+      switchWorkers.perform({ worker: 'nightly', side: 'standby', shouldEnable: true }, context),
     ).rejects.toMatchObject(SILENT);
-    await expect(switchWorkers.perform({ worker: 'gone', side: 'standby', enabled: true }, context)).rejects.toThrow(
-      'gone',
-    );
+    await expect(
+      switchWorkers.perform({ worker: 'gone', side: 'standby', shouldEnable: true }, context),
+    ).rejects.toThrow('gone');
     expect(namesOf(calls)).toEqual(['us-east-1 DisableRule', 'us-west-2 EnableRule']);
   });
 });
@@ -196,7 +196,7 @@ test('switch-listener checks the standby’s listener and forwards it', async ()
   const { context } = looking('switch-listener', 100, { app });
   const seen = await switchListener.observe(context);
   expect(seen?.listener.targetGroupArn).toBe('arn:maintenance');
-  await switchListener.perform({ arn: 'arn:l', group: { arn: 'arn:active', alternates: [] } }, context);
+  await switchListener.perform({ listenerArn: 'arn:l', targetGroup: { arn: 'arn:active', alternates: [] } }, context);
   expect(inputsOf(calls, 'ModifyListener')).toEqual([
     { ListenerArn: 'arn:l', DefaultActions: [{ Type: 'forward', TargetGroupArn: 'arn:active' }] },
   ]);

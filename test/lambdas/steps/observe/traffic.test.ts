@@ -1,10 +1,10 @@
 import { afterEach, describe, expect, test, vi } from 'vitest';
-import { getRoutingPolicy } from '../../../../core/aws/record-sets.ts';
+import { formatRoutingPolicy } from '../../../../core/aws/record-sets.ts';
 import { observeAlarms } from '../../../../lambdas/aws/alarms.ts';
 import { observeRecordSets, writeRecordSets } from '../../../../lambdas/aws/records.ts';
 import { getClientOptions } from '../../../../lambdas/base/client-options.ts';
 import { STANDARD_RETRY } from '../../../../lambdas/base/clients.ts';
-import { deleteFlag, flagExists, setFlag } from '../../../../lambdas/traffic/stop/flag.ts';
+import { deleteFlag, isFlagSet, setFlag } from '../../../../lambdas/traffic/stop/flag.ts';
 import { isHealthCheckPinned, pinHealthCheck } from '../../../../lambdas/traffic/stop/pin.ts';
 import { shop } from '../../../core/fixture.ts';
 import { type Answer, fails, fakeAws, no, silence } from '../../aws.ts';
@@ -89,7 +89,7 @@ describe('the flag', () => {
   const FLAG = { bucket: 'b', key: 'k' };
   const stands = (answer: Answer) => {
     fakeAws({ HeadObject: answer });
-    return flagExists({}, 'us-west-2', FLAG);
+    return isFlagSet({}, 'us-west-2', FLAG);
   };
   test('exists if S3 has it, and is missing only if S3 says so', async () => {
     expect(await stands({})).toBe(true);
@@ -180,7 +180,9 @@ describe('record sets', () => {
     [{ CidrRoutingConfig: {} }, 'IP-based'],
     [{ SetIdentifier: 'a' }, 'a routing policy that Muster does not know'],
   ])('%j is chosen among others: %s', (set, routing) => {
-    expect(getRoutingPolicy({ Name: 'n', Type: 'A', ...set } as Parameters<typeof getRoutingPolicy>[0])).toBe(routing);
+    expect(formatRoutingPolicy({ Name: 'n', Type: 'A', ...set } as Parameters<typeof formatRoutingPolicy>[0])).toBe(
+      routing,
+    );
   });
 
   test('are written in one batch, each whole', async () => {

@@ -41,7 +41,7 @@ export async function observeDnsAnswers(
   );
   // Finding the servers, their addresses and their answers takes three queries in a row, which share the time.
   const servers = await findNameServers(name, resolvers, timeout_ms / 3);
-  const remaining_ms = Math.max(100, waitBudget.remaining_ms());
+  const remaining_ms = Math.max(100, waitBudget.getRemaining_ms());
   return Promise.all([...resolverAnswers, ...servers.map((server) => queryServer(server, name, remaining_ms))]);
 }
 
@@ -49,10 +49,10 @@ export async function observeDnsAnswers(
 async function findNameServers(
   name: string,
   resolvers: readonly string[],
-  limit_ms: number,
+  timeout_ms: number,
 ): Promise<readonly DnsServer[]> {
   const queryAnyResolver = <T>(query: (dns: Resolver) => Promise<readonly T[]>): Promise<readonly T[]> =>
-    Promise.any(resolvers.map((address) => queryDns(address, limit_ms, query))).catch(() => []);
+    Promise.any(resolvers.map((address) => queryDns(address, timeout_ms, query))).catch(() => []);
   const labels = name.replace(/\.$/, '').split('.');
   const zones = labels.slice(0, -1).map((_, index) => labels.slice(index).join('.'));
   const nameServersByZone = await Promise.all(zones.map((zone) => queryAnyResolver((dns) => dns.resolveNs(zone))));

@@ -4,7 +4,7 @@ import type { Operation } from '../../../core/engine/operation.ts';
 import { getRegionPlacement, type Placement } from '../../../core/plan/placement.ts';
 import { listRegionProbes, summarizeUsers } from '../../../core/plan/users.ts';
 import { describeUsers } from '../../../core/slack/messages/users.ts';
-import { listPlacementEvents } from '../../../lambdas/reconciler/record-users.ts';
+import { listPlacementEvents } from '../../../lambdas/reconciler/record-placement.ts';
 import { approvedOperation, later, planned, shop, timed } from '../../core/fixture.ts';
 import { HOME, placementOf, type Scene, STANDBY } from '../../core/placements.ts';
 import { ended } from '../steps/fixture.ts';

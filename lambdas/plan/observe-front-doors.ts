@@ -7,10 +7,10 @@ import { createListenerClient } from '../aws/listener.ts';
 import { findSideByHeader } from '../aws/traffic.ts';
 import { resolveFirstAddress, sendHttpsRequest } from '../aws/web.ts';
 import { getClientOptions } from '../base/client-options.ts';
-import { bestEffortRetry, type ClientOptions } from '../base/clients.ts';
+import { type ClientOptions, createBestEffortRetry } from '../base/clients.ts';
 import { toObserved, tryCall } from '../base/errors.ts';
 import { FENCE_MARKER } from '../compute/block-rule.ts';
-import { observeActiveTargetGroup } from './active-group.ts';
+import { observeActiveTargetGroup } from './active-target-group.ts';
 
 /** Observes what answers under the users' name, and at the standby's load balancer. Never rejects. */
 export async function observeFrontDoors(
@@ -21,7 +21,8 @@ export async function observeFrontDoors(
   const [publicNameAnswer, standbyAnswer, showsPageResult] = await Promise.all([
     probeHealth(app, undefined, timeout_ms),
     probeHealth(app, 'standby', timeout_ms),
-    app.listener && tryCall(isShowingStaticPage(app, app.listener, getClientOptions(app, bestEffortRetry(timeout_ms)))),
+    app.listener &&
+      tryCall(isShowingStaticPage(app, app.listener, getClientOptions(app, createBestEffortRetry(timeout_ms)))),
   ]);
   return {
     users: { ...publicNameAnswer, at },
@@ -51,13 +52,14 @@ export async function probeHealth(
 ): Promise<Observed<HealthAnswer>> {
   const { healthUrl, resolvers, regionHeader } = app.verify;
   const hostname = side === undefined ? new URL(healthUrl).hostname : app.traffic[side].target;
-  const address = await tryCall(resolveFirstAddress(resolvers, hostname, timeout_ms));
-  if (!address.ok) return unknown(`none of the resolvers ${resolvers.join(', ')} answered`);
-  if (address.value === undefined) return known({ result: 'failing', detail: 'the name does not resolve' });
-  const answer = await tryCall(sendHttpsRequest('GET', healthUrl, address.value, timeout_ms));
-  if (!answer.ok) return known({ result: 'silent', detail: answer.failure.text.replace(/ from \S+ within .*/, '') });
-  const { status, body, headers } = answer.value;
-  const answeringSide = findSideByHeader(answer.value, app);
+  const addressResult = await tryCall(resolveFirstAddress(resolvers, hostname, timeout_ms));
+  if (!addressResult.ok) return unknown(`none of the resolvers ${resolvers.join(', ')} answered`);
+  if (addressResult.value === undefined) return known({ result: 'failing', detail: 'the name does not resolve' });
+  const probeResult = await tryCall(sendHttpsRequest('GET', healthUrl, addressResult.value, timeout_ms));
+  if (!probeResult.ok)
+    return known({ result: 'silent', detail: probeResult.failure.text.replace(/ from \S+ within .*/, '') });
+  const { status, body, headers } = probeResult.value;
+  const answeringSide = findSideByHeader(probeResult.value, app);
   // A CDN sends the request to the origin that it has chosen, and answers 502 or 504 itself if that one is silent.
   const isEdgeError = regionHeader !== undefined && answeringSide === undefined && (status === 502 || status === 504);
   if (side !== undefined && (isEdgeError || (answeringSide ?? side) !== side)) {

@@ -57,7 +57,7 @@ export async function getOrRenewCredentials(
   timeout_ms: number,
 ): Promise<Credentials> {
   const renew = (): Promise<Credentials> =>
-    refreshCredentials(entry, () => assumeAccountRole(account, caller, stsClientConfig));
+    renewCredentials(entry, () => assumeAccountRole(account, caller, stsClientConfig));
   const entry = getOrCreateCacheEntry(account.id);
   const now_ms = Date.now();
   const { credentials } = entry;
@@ -80,7 +80,7 @@ function getOrCreateCacheEntry(accountId: string): CredentialCacheEntry {
   return entry;
 }
 
-function refreshCredentials(entry: CredentialCacheEntry, assumeRole: () => Promise<Credentials>): Promise<Credentials> {
+function renewCredentials(entry: CredentialCacheEntry, assumeRole: () => Promise<Credentials>): Promise<Credentials> {
   entry.pendingRequest ??= assumeRole()
     .then(
       (credentials) => {

@@ -1,6 +1,6 @@
 import { toCanonicalJson } from '../../core/base/canonical.ts';
 import { getClientOptions } from '../base/client-options.ts';
-import { bestEffortRetry } from '../base/clients.ts';
+import { createBestEffortRetry } from '../base/clients.ts';
 import { getRebuildClient } from '../data/kinds.ts';
 import type { ApplicationHistory, ReconcilerDependencies } from '../engine/recent-operations.ts';
 import { isInFlight } from './in-flight.ts';
@@ -14,12 +14,12 @@ const HOME_TIMEOUT_MS = 3_000;
  * record. Best effort: if home does not answer, the reconciler tries again an hour later.
  */
 export async function recordDatabaseSetup(
-  { name, app, recent }: ApplicationHistory,
+  { name, app, operations }: ApplicationHistory,
   { ledger, now_ms }: ReconcilerDependencies,
 ): Promise<void> {
   const isDue = new Date(now_ms).getUTCMinutes() === DUE_MINUTE_OF_HOUR;
-  if (!isDue || isInFlight(recent[0])) return;
-  const client = getRebuildClient(app, getClientOptions(app, bestEffortRetry(HOME_TIMEOUT_MS)));
+  if (!isDue || isInFlight(operations[0])) return;
+  const client = getRebuildClient(app, getClientOptions(app, createBestEffortRetry(HOME_TIMEOUT_MS)));
   const cluster = await client?.observeHome().catch(() => undefined);
   // A cluster that is being created or deleted does not have home's normal setup.
   if (cluster?.status !== 'available' || cluster.instances.length === 0) return;

@@ -1,5 +1,5 @@
 import { APPLICATION_CHANGING_KINDS, OPERATION_KINDS } from '../../core/base/kinds.ts';
-import { functionName, leaseTableName, runbookBucketName } from '../../core/base/names.ts';
+import { getDeployedFunctionName, getLeaseTableName, getRunbookBucketName } from '../../core/base/names.ts';
 import type { SecretKind } from '../../core/base/secrets.ts';
 import type { StreamKind } from '../../core/base/streams.ts';
 import { hasArmedApplication } from '../../core/engine/armed.ts';
@@ -25,7 +25,7 @@ export interface MusterResourceArns {
   /** Encrypts the ledger's table. */
   readonly dataKeyArn: string;
   readonly streamArn: string;
-  readonly archiveArn: string;
+  readonly archiveBucketArn: string;
   readonly deadLetterQueueArn: string;
   /** Missing without a webhook. */
   readonly webhookSecretArn?: string;
@@ -37,7 +37,7 @@ export interface MusterResourceArns {
  * Rights to partitions of the ledger. `ForAllValues` alone is true of a request without a key, hence `Null`
  * (DynamoDB developer guide, "Using IAM policy conditions for fine-grained access control").
  */
-const partitionConditions = (
+const buildPartitionConditions = (
   deployment: DeploymentTarget,
   kinds: readonly StreamKind[],
 ): NonNullable<Grant['conditions']> => ({
@@ -69,7 +69,7 @@ export function allowLedger(
       sid: 'LedgerRead',
       actions: [...(canReadByKey ? ['dynamodb:BatchGetItem'] : []), 'dynamodb:Query'],
       resources: tableResources,
-      conditions: partitionConditions(deployment, readableStreams),
+      conditions: buildPartitionConditions(deployment, readableStreams),
     },
     {
       sid: 'LedgerKey',
@@ -83,7 +83,7 @@ export function allowLedger(
             sid: 'LedgerAppend',
             actions: ['dynamodb:PutItem'],
             resources: tableResources,
-            conditions: partitionConditions(deployment, appendableStreams),
+            conditions: buildPartitionConditions(deployment, appendableStreams),
           },
           {
             sid: 'LedgerSign',
@@ -100,9 +100,9 @@ export const allowLease = ({ prefix, region }: DeploymentTarget, name: string): 
   {
     sid: 'Lease',
     actions: ['dynamodb:PutItem'],
-    resources: [arn('dynamodb', region, `table/${leaseTableName(prefix)}`)],
+    resources: [arn('dynamodb', region, `table/${getLeaseTableName(prefix)}`)],
     conditions: {
-      'ForAllValues:StringEquals': { 'dynamodb:LeadingKeys': [functionName(prefix, name)] },
+      'ForAllValues:StringEquals': { 'dynamodb:LeadingKeys': [getDeployedFunctionName(prefix, name)] },
       Null: { 'dynamodb:LeadingKeys': 'false' },
     },
   },
@@ -137,11 +137,11 @@ export const allowInvoke = (deployment: DeploymentTarget, ...names: readonly str
 export const allowInvokeIfArmed = (deployment: DeploymentTarget, name: string): readonly Grant[] =>
   hasArmedApplication(deployment.scopedConfig) ? allowInvoke(deployment, name) : [];
 
-const machineArns = (deployment: DeploymentTarget): readonly string[] =>
+const listMachineArns = (deployment: DeploymentTarget): readonly string[] =>
   OPERATION_KINDS.map((kind) => machineArn(deployment, kind));
 
 export const allowStartExecutions = (deployment: DeploymentTarget): readonly Grant[] => [
-  { sid: 'Start', actions: ['states:StartExecution'], resources: machineArns(deployment) },
+  { sid: 'Start', actions: ['states:StartExecution'], resources: listMachineArns(deployment) },
 ];
 
 /** The right to list running executions, which a deployment would change while people use them. */
@@ -208,11 +208,11 @@ export const allowSendToDeadLetterQueue = (musterArns: MusterResourceArns): read
 
 /** It may not read what it wrote: names and ETags say enough. */
 export const allowWriteArchive = (musterArns: MusterResourceArns): readonly Grant[] => [
-  { sid: 'ArchiveNames', actions: ['s3:ListBucket'], resources: [musterArns.archiveArn] },
+  { sid: 'ArchiveNames', actions: ['s3:ListBucket'], resources: [musterArns.archiveBucketArn] },
   {
     sid: 'Archive',
     actions: ['s3:PutObject'],
-    resources: [`${musterArns.archiveArn}/*`],
+    resources: [`${musterArns.archiveBucketArn}/*`],
     wildcardReason: 'one object an event of the ledger',
   },
 ];
@@ -223,7 +223,7 @@ export const allowExportRunbooks = (deployment: DeploymentTarget): readonly Gran
     sid: 'Runbooks',
     actions: ['s3:PutObject'],
     resources: [...new Set([deployment.region, ...listHomeRegions(deployment)])].map((region) =>
-      globalArn('s3', `${runbookBucketName(deployment.prefix, ACCOUNT_ID, region)}/*`),
+      globalArn('s3', `${getRunbookBucketName(deployment.prefix, ACCOUNT_ID, region)}/*`),
     ),
     wildcardReason: 'a page and three scripts for each application',
   },

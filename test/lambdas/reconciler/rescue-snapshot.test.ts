@@ -1,7 +1,7 @@
 import { afterEach, expect, test, vi } from 'vitest';
 import type { NewEvent } from '../../../core/engine/ledger.ts';
 import { loadRecentOperations } from '../../../lambdas/engine/recent-operations.ts';
-import { preserveRescueSnapshot } from '../../../lambdas/reconciler/keep-rescue.ts';
+import { preserveRescueSnapshot } from '../../../lambdas/reconciler/rescue-snapshot.ts';
 import { HOME, STANDBY, timed } from '../../core/fixture.ts';
 import { fakeAws, inputsOf, no, silence } from '../aws.ts';
 import { ended } from '../steps/fixture.ts';

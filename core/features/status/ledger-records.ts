@@ -43,8 +43,8 @@ export function buildDrillsStatus(
   const openFindings = filterOpenFindings(foldFindings(records.drillEvents));
   return {
     today,
-    passed: lastPassedDrill === undefined ? null : { operation: lastPassedDrill.id, on: lastPassedDrill.on },
-    due: interval.every_days === 0 ? null : nextRehearsal.due,
+    passed: lastPassedDrill === undefined ? null : { operation: lastPassedDrill.id, on: lastPassedDrill.day },
+    due: interval.every_days === 0 ? null : nextRehearsal.dueOn,
     planned: findScheduledRehearsal(nextRehearsal, reminders, today)?.remindOn ?? null,
     findings: openFindings.length,
     overdue: openFindings.filter(({ due }) => due !== null && due < today).length,

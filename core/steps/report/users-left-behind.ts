@@ -2,7 +2,7 @@ import { getMoveRules } from '../../data/kinds.ts';
 import type { Operation } from '../../engine/operation.ts';
 import { getCurrentUsersObserved } from '../../engine/users.ts';
 import { isWriterBackInOldRegion } from '../../engine/writer-back.ts';
-import { getEarlyRoutingState } from '../early-traffic/early.ts';
+import { getEarlyTrafficState } from '../early-traffic/early.ts';
 
 /** Returns whether people skipped the move of the users, and nothing shows that all of them have moved anyway. */
 export function areUsersLeftBehind(operation: Operation): boolean {
@@ -10,14 +10,14 @@ export function areUsersLeftBehind(operation: Operation): boolean {
   if (steps.get('switch-traffic')?.outcome !== 'skipped' || steps.get('verify')?.outcome === 'done') return false;
   if (abort !== undefined || isWriterBackInOldRegion(operation)) return false;
   const { routedTo = [] } = getCurrentUsersObserved(operation) ?? {};
-  return routedTo.length === 0 ? getEarlyRoutingState(operation) !== 'away' : routedTo.join() !== plan.to;
+  return routedTo.length === 0 ? getEarlyTrafficState(operation) !== 'away' : routedTo.join() !== plan.to;
 }
 
 /** Returns why such an operation has failed. */
 export function formatUsersLeftBehind(operation: Operation): string {
   const { application, plan, steps } = operation;
   const wasChangeRequested =
-    (steps.get('switch-traffic')?.acts.length ?? 0) > 0 || getEarlyRoutingState(operation) === 'away';
+    (steps.get('switch-traffic')?.acts.length ?? 0) > 0 || getEarlyTrafficState(operation) === 'away';
   const result = wasChangeRequested ? 'were not all seen to move' : 'were not moved';
   return getMoveRules(plan).decidingStep === 'promote-database'
     ? `the writer of ${application} moved to ${plan.to}, but its users ${result}`

@@ -1,5 +1,5 @@
 import type { ApplicationConfig, ListenerConfig } from '../../core/base/config/schema.ts';
-import { findFullestTargetGroup, observeTargets } from '../aws/targets.ts';
+import { findFullestGroupArn, observeTargets } from '../aws/targets.ts';
 import type { ClientOptions } from '../base/clients.ts';
 import { getComputeClient } from '../compute/kinds.ts';
 
@@ -26,6 +26,6 @@ export async function observeActiveTargetGroup(
   if (!deployments) return { arn: configuredArn, alternates: [] };
   const { groups, needsAllInListener } = await deployments.findAlternateTargetGroups(configuredArn);
   if (groups.length === 1) return { arn: groups[0] ?? configuredArn, alternates: [] };
-  const arn = findFullestTargetGroup(await observeTargets(region, clientOptions, groups)) ?? configuredArn;
+  const arn = findFullestGroupArn(await observeTargets(region, clientOptions, groups)) ?? configuredArn;
   return { arn, alternates: needsAllInListener ? groups.filter((group) => group !== arn) : [] };
 }

@@ -15,12 +15,12 @@ import { findFenceHolder, isFenceLifted, isHomeNeededToServe, isReplacingOldWrit
 import { toEvents } from '../../core/engine/ledger.ts';
 import { foldOperation, type Operation } from '../../core/engine/operation.ts';
 import { getApprovedAppOr } from '../../core/engine/terms.ts';
-import { listStandingFenceActs } from '../../core/engine/undo.ts';
+import { listFenceActsInForce } from '../../core/engine/undo.ts';
 import { listUserRegions, type Placement } from '../../core/plan/placement.ts';
 import { type FenceVerdict, getLatestFenceVerdict } from '../../core/steps/fence/verdict.ts';
 import { type GuardRefusal, getWriterRegion, mayUsersHaveDrifted } from '../../core/steps/guard.ts';
 import { getClientOptions } from '../base/client-options.ts';
-import { bestEffortRetry } from '../base/clients.ts';
+import { createBestEffortRetry } from '../base/clients.ts';
 import { tryCall } from '../base/errors.ts';
 import { getDatabaseClient } from '../data/kinds.ts';
 import { loadOperation } from '../engine/ledger.ts';
@@ -48,8 +48,8 @@ export async function enforceFence(
   deps: ReconcilerDependencies,
   guard: Guard,
 ): Promise<void> {
-  const fenceHolder = findFenceHolder(history.recent);
-  const [newestOperation] = history.recent;
+  const fenceHolder = findFenceHolder(history.operations);
+  const [newestOperation] = history.operations;
   const doesNewestNeedHome =
     newestOperation !== undefined &&
     newestOperation.home.fenceLifted === undefined &&
@@ -72,10 +72,10 @@ export async function enforceFence(
   if (
     mayBeMovedBack &&
     decision.changes.length > 0 &&
-    (await isWriterDisputedWithUsersHome(app, await guard.observe()))
+    (await isWriterDisputedWithUsersHome(app, await guard.observePlacement()))
   )
     return;
-  const checkGuard = () => guard.check({ kind: 'fence', region: operation.plan.from, holder: fenceHolder });
+  const checkGuard = () => guard.check({ kind: 'fence', region: operation.plan.from, intentHolder: fenceHolder });
   const refusal = await applyFenceChanges(decision.changes, operation, scope, checkGuard, deps);
   if (refusal === undefined) await recordFenceState(operation, decision, deps);
   else if ('says' in refusal)
@@ -92,20 +92,20 @@ async function findFenceLift(
   // Muster cannot restore a home that does not answer, whatever resolvers say.
   if (fence === 'unreachable') return undefined;
   const { plan } = operation;
-  const placement = await guard.observe();
+  const placement = await guard.observePlacement();
   if (placement.writer === undefined) {
     const areUsersAtHome = (candidate: Placement): boolean =>
       listUserRegions(candidate).join() === plan.from && !mayUsersHaveDrifted(operation, app, candidate);
-    return areUsersAtHome(placement) && areUsersAtHome(await guard.observeAgain())
+    return areUsersAtHome(placement) && areUsersAtHome(await guard.waitAndObserve())
       ? createFenceLiftByTraffic(plan)
       : undefined;
   }
   const writerRegion = getWriterRegion(placement);
   if (writerRegion !== plan.from && !(writerRegion === plan.to && isStopped)) return undefined;
-  const writerRegionView = await tryCall(
-    getDatabaseClient(app).observeMembers(writerRegion, getClientOptions(app, bestEffortRetry(HOME_TIMEOUT_MS))),
+  const membersResult = await tryCall(
+    getDatabaseClient(app).observeMembers(writerRegion, getClientOptions(app, createBestEffortRetry(HOME_TIMEOUT_MS))),
   );
-  return findFenceLiftByWriter(plan, writerRegion, writerRegionView.ok ? writerRegionView.value : undefined, isStopped);
+  return findFenceLiftByWriter(plan, writerRegion, membersResult.ok ? membersResult.value : undefined, isStopped);
 }
 
 /**
@@ -123,23 +123,23 @@ async function recordLiftAndRestore(
   const { appended } = await ledger.append(ledger.op(operation.id), (records) => {
     // Votes and aborts are in streams of their own. A step does not act on a decision before it is in this stream.
     const events = toEvents(records);
-    const current = foldOperation(operation.id, events, [], []);
+    const currentOperation = foldOperation(operation.id, events, [], []);
     const isHomeNoLongerNeeded =
-      operation.ended === undefined && (current === undefined || !isHomeNeededToServe(current));
+      operation.ended === undefined && (currentOperation === undefined || !isHomeNeededToServe(currentOperation));
     return isHomeNoLongerNeeded || isFenceLifted(events, operation)
       ? undefined
       : { type: 'fence-lifted', by: 'muster:reconciler', data: { cause, why, restores } };
   });
   if (appended === undefined || !restores) return;
   const liftedOperation = await loadOperation(ledger, operation.id);
-  const recent = history.recent.map((candidate) =>
+  const operations = history.operations.map((candidate) =>
     candidate.id === operation.id && liftedOperation !== undefined ? liftedOperation : candidate,
   );
-  const current = { ...history, recent };
+  const updatedHistory = { ...history, operations };
   // People may have pressed Retry since the lift. Their step waits for the record of this restore.
   if (liftedOperation !== undefined && liftedOperation.ended === undefined)
-    await restoreHomeAfter(liftedOperation, current, deps, guard);
-  else await restoreHome(current, deps, guard);
+    await restoreHomeAfter(liftedOperation, updatedHistory, deps, guard);
+  else await restoreHome(updatedHistory, deps, guard);
 }
 
 /** Records each change and makes it, unless the guard refuses. Returns its refusal. */
@@ -154,7 +154,7 @@ export async function applyFenceChanges(
   if (changes.length === 0 || refusal !== undefined) return refusal;
   for (const { action: _, ...data } of changes) {
     // The act is recorded before the change, with the old state. A second try of the same change needs no second entry.
-    if (listStandingFenceActs(operation).some((entry) => isSameAct(entry.act, data.act))) continue;
+    if (listFenceActsInForce(operation).some((entry) => isSameAct(entry.act, data.act))) continue;
     await ledger.append(ledger.op(operation.id), () => ({ type: 'fence-acting', by: 'muster:reconciler', data }));
   }
   // A request may have taken the lock while that was written.

@@ -27,12 +27,12 @@ export const promptAtTerminal: Prompt = async (question, { isHidden } = { isHidd
 
 /** Asks until `accept` throws no UsageError, and returns its result. */
 export async function promptUntilValid<T>(
-  ask: () => Promise<string>,
-  accept: (text: string) => T | Promise<T>,
+  prompt: () => Promise<string>,
+  validate: (text: string) => T | Promise<T>,
 ): Promise<T> {
   for (;;) {
     try {
-      return await accept(await ask());
+      return await validate(await prompt());
     } catch (error) {
       if (!(error instanceof UsageError)) throw error;
       console.error(`  ${error.message}`);

@@ -4,7 +4,7 @@ import type { Operation } from '../../../core/engine/operation.ts';
 import { describeGuardRefusal } from '../../../core/reconciler/divergence.ts';
 import { listChannelNotices } from '../../../core/slack/messages/notices.ts';
 import { recordPlacement } from '../../../lambdas/engine/placement-history.ts';
-import { reconcileIntent } from '../../../lambdas/reconciler/keep-intent.ts';
+import { reconcileIntent } from '../../../lambdas/reconciler/reconcile-intent.ts';
 import { resource } from '../../core/acts.ts';
 import { HOME, later, planned, STANDBY, timed, vote } from '../../core/fixture.ts';
 import { AT_HOME, AWAY, placed, type Where, WORKING, withWorkers } from '../../core/placed.ts';
@@ -39,7 +39,7 @@ async function stage(events: readonly Timed[] = moved, seconds = 5_000) {
     });
     await of.runAgain(
       async (watch, world, guard) => {
-        await guard.observe();
+        await guard.observePlacement();
         await reconcileIntent(watch, world, guard);
       },
       { app },
@@ -150,7 +150,7 @@ describe('a move outside Muster', () => {
   test('is one message that mentions the people of the move', async () => {
     const { minute, ledger, watch, world } = await stage();
     await minute(AT_HOME);
-    const [operation] = watch.recent as [Operation];
+    const [operation] = watch.operations as [Operation];
     const events = toEvents(ledger.streams.get(ledger.op(operation.id)));
     const format = (afterSeq: number) => listChannelNotices(operation, events, afterSeq, world.config)[0]?.message.text;
     expect(format(events.length - 1)).toMatch(/<@U0BO> shop was moved .* Type `\/dr failback shop`/);

@@ -9,7 +9,7 @@ import { loadOperation } from '../ledger.ts';
 import type { StepDependencies } from './dependencies.ts';
 import type { PauseOptions } from './step.ts';
 
-export const repeatIn = (seconds: number): StepResult => ({ status: 'again', wait_s: seconds });
+export const repeatIn = (wait_s: number): StepResult => ({ status: 'again', wait_s });
 export const DONE_RESULT: StepResult = { status: 'done', wait_s: 1 };
 export const STOP_RESULT: StepResult = { status: 'stop', wait_s: 1 };
 /** People are asked before it goes on. */
@@ -108,4 +108,4 @@ export async function recordStepNote(
   });
 }
 
-export const toIsoTime = (ms: number): string => new Date(ms).toISOString();
+export const toIsoTime = (time_ms: number): string => new Date(time_ms).toISOString();

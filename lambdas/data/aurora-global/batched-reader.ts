@@ -15,7 +15,7 @@ import {
   readClusterLags,
   toClusterObservation,
   toGlobalClusterMembership,
-} from './database.ts';
+} from './region-client.ts';
 
 /** RDS lists at most 100 at once, and takes as many in a filter (RDS API reference, DescribeDBClusters, MaxRecords). */
 const MAX_CLUSTERS_PER_CALL = 100;
@@ -34,7 +34,7 @@ export function getBatchedAuroraReader(
 function createBatchedAuroraReader(region: string, clientOptions: ClientOptions): AuroraRegionReader {
   const rds = getRdsClient(region, clientOptions);
   const MaxRecords = MAX_CLUSTERS_PER_CALL;
-  const metrics = getMetricsClient(region, clientOptions);
+  const cloudWatch = getMetricsClient(region, clientOptions);
   const loadGlobalCluster = batchCalls(Number.POSITIVE_INFINITY, async (ids: readonly string[]) => {
     const pages = await readAllPages((cursor) =>
       rds.send(new DescribeGlobalClustersCommand({ MaxRecords, ...cursor })),
@@ -42,7 +42,7 @@ function createBatchedAuroraReader(region: string, clientOptions: ClientOptions)
     const globalClusters = pages.flatMap((page) => page.GlobalClusters ?? []);
     const found = ids.map((id) => globalClusters.find(({ GlobalClusterIdentifier: name }) => name === id));
     return found.map((globalCluster) => ({
-      seen: globalCluster === undefined ? undefined : toGlobalClusterMembership(globalCluster),
+      membership: globalCluster === undefined ? undefined : toGlobalClusterMembership(globalCluster),
     }));
   });
   const loadCluster = batchCalls(MAX_CLUSTERS_PER_CALL, async (ids: readonly string[]) => {
@@ -54,23 +54,23 @@ function createBatchedAuroraReader(region: string, clientOptions: ClientOptions)
     const clusters = clusterPages.flatMap((page) => page.DBClusters ?? []);
     const instances = instancePages.flatMap((page) => page.DBInstances ?? []);
     return ids.map((id) => {
-      const found = clusters.find(({ DBClusterIdentifier: name }) => name === id);
-      if (found === undefined) return new Error(`RDS in ${region} has no cluster ${id}`);
+      const cluster = clusters.find(({ DBClusterIdentifier: name }) => name === id);
+      if (cluster === undefined) return new Error(`RDS in ${region} has no cluster ${id}`);
       const clusterInstances = instances.filter(({ DBClusterIdentifier: name }) => name === id);
-      return toClusterObservation(region, id, found, clusterInstances);
+      return toClusterObservation(region, id, cluster, clusterInstances);
     });
   });
   const loadLag = batchCalls(
     MAX_LAGS_PER_CALL,
     (requests: readonly { readonly id: string; readonly now_ms: number }[]) =>
       readClusterLags(
-        metrics,
+        cloudWatch,
         requests.map(({ id }) => id),
         Math.max(...requests.map(({ now_ms }) => now_ms)),
       ),
   );
   return {
-    readGlobalCluster: async (id) => (await loadGlobalCluster(id)).seen,
+    readGlobalCluster: async (id) => (await loadGlobalCluster(id)).membership,
     readCluster: loadCluster,
     readLag: (id, now_ms) => loadLag({ id, now_ms }),
   };

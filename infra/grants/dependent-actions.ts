@@ -6,32 +6,32 @@
 export const DEPENDENT_ACTIONS = [
   {
     action: 'application-autoscaling:RegisterScalableTarget',
-    needs: ['ecs:DescribeServices', 'ecs:UpdateService'],
-    on: 'the ECS service whose count is scaled',
+    dependencies: ['ecs:DescribeServices', 'ecs:UpdateService'],
+    resource: 'the ECS service whose count is scaled',
     source:
       'https://docs.aws.amazon.com/autoscaling/application/userguide/security_iam_permission_validation.html: the caller’s rights to the target service are tried out before the request is carried out; for ECS, "Amazon ECS service auto scaling", IAM permissions',
   },
   {
     action: 'scheduler:UpdateSchedule',
-    needs: ['iam:PassRole'],
-    on: 'the role of the schedule',
+    dependencies: ['iam:PassRole'],
+    resource: 'the role of the schedule',
     source:
       'https://docs.aws.amazon.com/service-authorization/latest/reference/list_amazoneventbridgescheduler.html, dependent actions',
   },
   {
     action: 'elasticloadbalancing:ModifyListener',
-    needs: ['cognito-idp:DescribeUserPoolClient'],
-    on: 'the user pool of an authenticate-cognito action',
+    dependencies: ['cognito-idp:DescribeUserPoolClient'],
+    resource: 'the user pool of an authenticate-cognito action',
     source: 'https://docs.aws.amazon.com/elasticloadbalancing/latest/application/listener-authenticate-users.html',
   },
   ...['rds:CopyDBClusterSnapshot', 'rds:CreateDBCluster', 'rds:CreateDBInstanceReadReplica'].map((action) => ({
     action,
-    needs: ['kms:CreateGrant', 'kms:DescribeKey'],
-    on: 'the customer key of the database, through RDS',
+    dependencies: ['kms:CreateGrant', 'kms:DescribeKey'],
+    resource: 'the customer key of the database, through RDS',
     source: 'https://docs.aws.amazon.com/AmazonRDS/latest/AuroraUserGuide/Overview.Encryption.Keys.html',
   })),
 ] as const;
 
 /** Returns the other rights that an action needs, as far as they are known. */
 export const listDependentActions = (action: string): readonly string[] =>
-  DEPENDENT_ACTIONS.find((dependentAction) => dependentAction.action === action)?.needs ?? [];
+  DEPENDENT_ACTIONS.find((dependentAction) => dependentAction.action === action)?.dependencies ?? [];

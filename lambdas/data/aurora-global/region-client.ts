@@ -55,7 +55,7 @@ export function createAuroraRegionClient(
   responseCache = NO_CACHE,
 ): AuroraRegionClient {
   const rds = getRdsClient(region, clientOptions);
-  const metrics = getMetricsClient(region, clientOptions);
+  const cloudWatch = getMetricsClient(region, clientOptions);
   return {
     readGlobalCluster: async (id) => {
       const command = new DescribeGlobalClustersCommand({ GlobalClusterIdentifier: id });
@@ -67,7 +67,7 @@ export function createAuroraRegionClient(
     readCluster: async (id) =>
       toClusterObservation(region, id, ...(await describeClusterAndInstances(rds, id, responseCache))),
     readLag: async (clusterId, now_ms) =>
-      (await readClusterLags(metrics, [clusterId], now_ms))[0] ?? unknown('CloudWatch said nothing'),
+      (await readClusterLags(cloudWatch, [clusterId], now_ms))[0] ?? unknown('CloudWatch said nothing'),
     promote: (plan) => promoteCluster(rds, plan),
   };
 }
@@ -155,7 +155,7 @@ export const MAX_LAGS_PER_CALL = MAX_METRICS_PER_CALL / 2;
  * database"). So the larger one counts.
  */
 export async function readClusterLags(
-  metrics: CloudWatchClient,
+  cloudWatch: CloudWatchClient,
   clusterIds: readonly string[],
   now_ms: number,
 ): Promise<readonly Observed<LagPoint>[]> {
@@ -163,7 +163,7 @@ export async function readClusterLags(
     createLagSelector('AuroraGlobalDBReplicationLag', id),
     createLagSelector('AuroraGlobalDBRPOLag', id),
   ]);
-  const points = await readNewestMetricPoints(metrics, selectors, now_ms);
+  const points = await readNewestMetricPoints(cloudWatch, selectors, now_ms);
   return clusterIds.map((_, index) => {
     const [replication, rpo] = [points[2 * index], points[2 * index + 1]];
     if (replication === undefined) return unknown('no data point in the last 30 minutes');

@@ -28,7 +28,7 @@ export async function runAllToEnd<Entry, T>(
   entries: readonly Entry[],
   run: (entry: Entry) => Promise<T>,
 ): Promise<T[]> {
-  const runs = entries.map(run);
-  await Promise.allSettled(runs);
-  return Promise.all(runs);
+  const pendingRuns = entries.map(run);
+  await Promise.allSettled(pendingRuns);
+  return Promise.all(pendingRuns);
 }

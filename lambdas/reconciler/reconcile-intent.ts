@@ -4,7 +4,7 @@ import { decideFence, type FenceScope } from '../../core/engine/fence/decide.ts'
 import { findFenceHolder, findIntentHolder, getIntent, isMoveUnderWay } from '../../core/engine/intent.ts';
 import type { NewEvent } from '../../core/engine/ledger.ts';
 import type { Operation } from '../../core/engine/operation.ts';
-import { listStandingFenceActs, planWorkerRestart } from '../../core/engine/undo.ts';
+import { listFenceActsInForce, planWorkerRestart } from '../../core/engine/undo.ts';
 import { getRegionPlacement, listUserRegions, type Placement } from '../../core/plan/placement.ts';
 import { isMove } from '../../core/plan/plan.ts';
 import {
@@ -21,10 +21,10 @@ import { observeFence } from '../steps/fence/fence-home.ts';
 import type { Guard } from '../steps/guard.ts';
 import { applySettings } from '../steps/rollback.ts';
 import { isWriterDisputedWithUsersHome } from './disputed-writer.ts';
-import { applyFenceChanges } from './keep-fence.ts';
+import { applyFenceChanges } from './enforce-fence.ts';
 
 const CALL_TIMEOUT_MS = 3_000;
-const by = 'muster:reconciler';
+const ACTOR = 'muster:reconciler';
 
 /**
  * Compares where the application is with where it should be. It stops a worker that runs twice, and calls people once
@@ -36,15 +36,15 @@ export async function reconcileIntent(
   deps: ReconcilerDependencies,
   guard: Guard,
 ): Promise<void> {
-  const { app, name, recent } = history;
+  const { app, name, operations } = history;
   const { ledger } = deps;
-  const intentHolder = findIntentHolder(recent);
-  const otherRunningOperation = recent.find(({ ended }) => ended === undefined);
+  const intentHolder = findIntentHolder(operations);
+  const otherRunningOperation = operations.find(({ ended }) => ended === undefined);
   // The one whose thread gets the news.
   const operationToNotify =
     otherRunningOperation !== undefined && isMoveUnderWay(otherRunningOperation)
       ? otherRunningOperation
-      : (intentHolder ?? recent.find(({ plan }) => isMove(plan)));
+      : (intentHolder ?? operations.find(({ plan }) => isMove(plan)));
   if (operationToNotify === undefined) return;
   const lastPlacement = await (guard.peekPlacement() ??
     readCurrentPlacement(ledger, name).then((candidate) => candidate?.placement));
@@ -57,7 +57,7 @@ export async function reconcileIntent(
     findWorkersToStop(toGuardFacts(lastPlacement)) !== undefined ||
     findIntentEventToRecord(name, toGuardFacts(lastPlacement)) !== undefined
   ) {
-    const facts = toGuardFacts(await guard.observeAgain());
+    const facts = toGuardFacts(await guard.waitAndObserve());
     if (await isWriterDisputedWithUsersHome(app, facts.placement)) return;
     const stopOutcome = await stopMisplacedWorkers(facts, operationToNotify, history, deps, guard);
     if (
@@ -65,19 +65,22 @@ export async function reconcileIntent(
       !mayExternalMoveContinue(facts, await readCurrentPlacement(ledger, name), deps.now_ms)
     ) {
       const event = findIntentEventToRecord(name, facts, stopOutcome);
-      const isBack = event?.type === 'intent-met';
-      await recordEvent(operationToNotify, isBack ? await restartWorkers(operationToNotify, app, deps, guard) : event);
+      const isIntentMet = event?.type === 'intent-met';
+      await recordEvent(
+        operationToNotify,
+        isIntentMet ? await restartWorkers(operationToNotify, app, deps, guard) : event,
+      );
     }
   }
   // Only a duty that has just tried again knows that the guard still refuses.
-  const describeRefusal = (candidate: Operation) =>
+  const findGuardRefusal = (candidate: Operation) =>
     describeGuardRefusal(candidate, toGuardFacts(lastPlacement), deps.now_ms);
   const blockedOperation =
-    otherRunningOperation === undefined && guard.peekPlacement() ? recent.find(describeRefusal) : undefined;
+    otherRunningOperation === undefined && guard.peekPlacement() ? operations.find(findGuardRefusal) : undefined;
   const reloadedOperation = blockedOperation && (await loadOperation(ledger, blockedOperation.id));
-  const data = reloadedOperation && describeRefusal(reloadedOperation);
+  const data = reloadedOperation && findGuardRefusal(reloadedOperation);
   if (reloadedOperation !== undefined && data !== undefined)
-    await recordEvent(reloadedOperation, { type: 'intent-blocked', by, data });
+    await recordEvent(reloadedOperation, { type: 'intent-blocked', by: ACTOR, data });
 }
 
 /** People who have asked for an operation read in its plan where the application is. */
@@ -91,13 +94,13 @@ function findIntentEventToRecord(
   const { intentBlocked } = intentHolder.home;
   const data = describeExternalMove(name, facts, stoppedWorkers);
   if (data !== undefined)
-    return data.command === intentBlocked?.command ? undefined : { type: 'intent-blocked', by, data };
+    return data.command === intentBlocked?.command ? undefined : { type: 'intent-blocked', by: ACTOR, data };
   const { users, writer } = getIntent(intentHolder);
   const isIntentMet =
     listUserRegions(placement).join() === users && (writer === null || getWriterRegion(placement) === writer);
   // It may be back before people were told that it had left.
-  const hasLeft = intentBlocked?.cause === 'moved' || planWorkerRestart(intentHolder, app).length > 0;
-  return hasLeft && isIntentMet ? { type: 'intent-met', by, data: {} } : undefined;
+  const wasMovedAway = intentBlocked?.cause === 'moved' || planWorkerRestart(intentHolder, app).length > 0;
+  return wasMovedAway && isIntentMet ? { type: 'intent-met', by: ACTOR, data: {} } : undefined;
 }
 
 /** Gives an application that is back the workers that Muster stopped. Returns undefined while one still stops in the other region. */
@@ -108,14 +111,14 @@ async function restartWorkers(
   guard: Guard,
 ): Promise<NewEvent | undefined> {
   const settings = planWorkerRestart(intentHolder, app);
-  if (settings.length === 0) return { type: 'intent-met', by, data: {} };
-  const { services } = getRegionPlacement(await guard.observe(), getIntent(intentHolder).fenced.region);
+  if (settings.length === 0) return { type: 'intent-met', by: ACTOR, data: {} };
+  const { services } = getRegionPlacement(await guard.observePlacement(), getIntent(intentHolder).fenced.region);
   const isAnyStopping = settings.some((setting) => {
     const observed = setting.kind === 'service' ? services[setting.service.name] : undefined;
     return observed?.known === true && observed.value.desired === 0 && observed.value.running > 0;
   });
   if (isAnyStopping) return undefined;
-  return { type: 'intent-met', by, data: { workers: await applySettings(settings, app, guard, now_ms) } };
+  return { type: 'intent-met', by: ACTOR, data: { workers: await applySettings(settings, app, guard, now_ms) } };
 }
 
 type WorkersToStop = ReturnType<typeof findWorkersToStop>;
@@ -131,11 +134,11 @@ async function stopMisplacedWorkers(
   const workersToStop = findWorkersToStop(facts);
   if (workersToStop === undefined) return undefined;
   const { region, ...workers } = workersToStop;
-  const fenceHolder = findFenceHolder(history.recent);
+  const fenceHolder = findFenceHolder(history.operations);
   // A fence stops them itself.
   if (
     fenceHolder?.plan.from === region &&
-    checkGuardedChange({ kind: 'fence', region, holder: fenceHolder }, facts) === undefined
+    checkGuardedChange({ kind: 'fence', region, intentHolder: fenceHolder }, facts) === undefined
   )
     return undefined;
   const plan = { ...operation.plan, from: region };
@@ -143,11 +146,11 @@ async function stopMisplacedWorkers(
   const { changes } = decideFence(await observeFence(scope, deps.config, CALL_TIMEOUT_MS), scope);
   const stopChanges = changes.map((change) => ({ ...change, runsTwice: true }) as const);
   await applyFenceChanges(stopChanges, operation, scope, () => guard.check({ kind: 'stop-worker', region }), deps);
-  const stillRunningWorkers = findWorkersToStop({ ...facts, placement: await guard.observe() });
+  const stillRunningWorkers = findWorkersToStop({ ...facts, placement: await guard.observePlacement() });
   if (stillRunningWorkers === undefined) return workersToStop;
   // Lambda needs some seconds to disable a mapping.
   const isFirstTry = changes.some(
-    ({ act }) => !listStandingFenceActs(operation).some((fenceAct) => isSameAct(fenceAct.act, act)),
+    ({ act }) => !listFenceActsInForce(operation).some((fenceAct) => isSameAct(fenceAct.act, act)),
   );
   return isFirstTry && stillRunningWorkers.workers.some(({ kind }) => kind === 'event-source-mapping')
     ? 'stopping'

@@ -25,23 +25,23 @@ import { observePlacement } from '../plan/observe-placement.ts';
  * (lambdas/engine/runner/lost-region.ts). Muster runs in the standby, so it never observes that region's loss.
  */
 export async function recordPlacementChanges(
-  { app, recent }: ApplicationHistory,
+  { app, operations }: ApplicationHistory,
   { ledger }: ReconcilerDependencies,
 ): Promise<void> {
-  const [operation] = recent;
+  const [operation] = operations;
   if (operation === undefined || operation.ended !== undefined || !isMove(operation.plan)) return;
   const approvedApp = getApprovedAppOr(app, operation);
   const observe = async () =>
-    withEndpointVerified(await observePlacement(approvedApp), isDatabaseEndpointVerified(recent));
-  let changes = listPlacementEvents(operation, approvedApp, await observe());
+    withEndpointVerified(await observePlacement(approvedApp), isDatabaseEndpointVerified(operations));
+  let events = listPlacementEvents(operation, approvedApp, await observe());
   // A failure of some seconds is no news.
-  if (changes.some((change) => needsSecondObservation(change, operation))) {
+  if (events.some((event) => needsSecondObservation(event, operation))) {
     await sleep(HOME_SAMPLE_INTERVAL_S * 1000);
-    changes = listPlacementEvents(operation, approvedApp, await observe());
+    events = listPlacementEvents(operation, approvedApp, await observe());
   }
-  for (const change of changes) {
+  for (const event of events) {
     await ledger.append(ledger.op(operation.id), (records) =>
-      records.some((record) => record.event.type === 'operation-ended') ? undefined : change,
+      records.some((record) => record.event.type === 'operation-ended') ? undefined : event,
     );
   }
 }

@@ -20,7 +20,7 @@ export function addStreamMapping(
     readonly reader: keyof typeof STREAM_RETRY_LIMITS;
     readonly lambda: LambdaFunction;
     readonly streamArn: string;
-    readonly failureDestination: string;
+    readonly failureDestinationArn: string;
   },
 ): CfnEventSourceMapping {
   const mapping = new CfnEventSourceMapping(scope, id, {
@@ -29,7 +29,7 @@ export function addStreamMapping(
     startingPosition: 'TRIM_HORIZON',
     batchSize: 100,
     ...STREAM_RETRY_LIMITS[props.reader],
-    destinationConfig: { onFailure: { destination: props.failureDestination } },
+    destinationConfig: { onFailure: { destination: props.failureDestinationArn } },
   });
   // Lambda tries the role's rights when the mapping is made.
   mapping.node.addDependency(props.lambda);

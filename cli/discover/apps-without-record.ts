@@ -2,7 +2,7 @@ import { groupBy } from '../../core/base/group-by.ts';
 import {
   findBalancersForGroups,
   findCounterpartBalancer,
-  findSoleFrontBalancer,
+  findSoleUserFacingBalancer,
   findTargetGroupsByArn,
   listTargetGroupArnsBehind,
   suggestAllBalancers,
@@ -84,34 +84,34 @@ export function attachGatewayWorkloads(apps: readonly DiscoveredApp[], inventory
 }
 
 const listWorkloads = memoize(({ home, standby }: Inventory): readonly Workload[] => {
-  const titleOf = (name: string): string => toNameStem(name, [home.region, standby.region]) || name;
+  const toTitle = (name: string): string => toNameStem(name, [home.region, standby.region]) || name;
   const ecsWorkloads = [...new Set(home.services.items.map((service) => service.cluster))].map((cluster): Workload => {
     const clusterServices = findServicesByCluster(home.services.items, cluster);
     const balancers = findBalancersForGroups(
       clusterServices.flatMap((service) => service.targetGroupArns),
       home,
     );
-    return { title: titleOf(cluster), ecsClusterNames: [cluster], balancers };
+    return { title: toTitle(cluster), ecsClusterNames: [cluster], balancers };
   });
   const claimedBalancers = new Set(ecsWorkloads.flatMap((cluster) => cluster.balancers));
   const ec2WorkloadsByBalancer = new Map<string, Workload>();
   for (const group of home.scalingGroups.items) {
     const balancers = findBalancersForGroups(group.targetGroupArns, home);
-    const [first] = balancers;
+    const [firstBalancer] = balancers;
     if (
-      first === undefined ||
+      firstBalancer === undefined ||
       balancers.some((balancer) => claimedBalancers.has(balancer)) ||
-      ec2WorkloadsByBalancer.has(first.arn)
+      ec2WorkloadsByBalancer.has(firstBalancer.arn)
     )
       continue;
-    ec2WorkloadsByBalancer.set(first.arn, { title: titleOf(group.name), ecsClusterNames: [], balancers });
+    ec2WorkloadsByBalancer.set(firstBalancer.arn, { title: toTitle(group.name), ecsClusterNames: [], balancers });
   }
   return [...ecsWorkloads, ...ec2WorkloadsByBalancer.values()];
 });
 
 function createAppFromWorkload({ title, ecsClusterNames, balancers }: Workload, inventory: Inventory): DiscoveredApp {
   const { home, standby } = inventory;
-  const balancer = findSoleFrontBalancer(balancers);
+  const balancer = findSoleUserFacingBalancer(balancers);
   const targetGroupArns = balancer === undefined ? [] : listTargetGroupArnsBehind(balancer.arn, home);
   const hosts = findTargetGroupsByArn(home.targetGroups.items, targetGroupArns).flatMap((group) => group.hosts ?? []);
   const certificateName = findNameOnCertificate(balancer, hosts);
@@ -134,7 +134,7 @@ function createAppFromWorkload({ title, ecsClusterNames, balancers }: Workload, 
       standby: toDnsTargetResult(
         balancer === undefined ? suggestAllBalancers(standby) : findCounterpartBalancer(balancer, home, standby),
       ),
-      ipv6: false,
+      hasIpv6Alias: false,
       ttl_s: undefined,
       strategyDraft: { strategy: 'record' },
     },
@@ -154,9 +154,9 @@ function createAppFromWorkload({ title, ecsClusterNames, balancers }: Workload, 
  */
 function findNameOnCertificate(balancer: LoadBalancer | undefined, hosts: readonly string[]): SearchResult<string> {
   const names = (balancer?.certificates?.names ?? []).filter((name) => !name.startsWith('*.'));
-  const [first, ...others] = names.toSorted((a, b) => a.length - b.length);
-  return first !== undefined && others.every((each) => each === `www.${first}`)
-    ? toKnownResult(first)
+  const [shortestName, ...others] = names.toSorted((a, b) => a.length - b.length);
+  return shortestName !== undefined && others.every((each) => each === `www.${shortestName}`)
+    ? toKnownResult(shortestName)
     : toNotSeenResult([...new Set([...names, ...hosts])]);
 }
 
@@ -181,10 +181,10 @@ function withUniqueRecordNames(
   apps: readonly DiscoveredApp[],
   otherApps: readonly DiscoveredApp[],
 ): readonly DiscoveredApp[] {
-  const namesOf = ({ record, additionalNames }: TrafficDraft): readonly string[] =>
+  const listNames = ({ record, additionalNames }: TrafficDraft): readonly string[] =>
     record.kind === 'known' ? [record.value, ...additionalNames] : additionalNames;
   const usesByName = groupBy(
-    [...apps, ...otherApps].flatMap((app) => namesOf(app.traffic)),
+    [...apps, ...otherApps].flatMap((app) => listNames(app.traffic)),
     (name) => name,
   );
   return apps.map((app) => {

@@ -7,8 +7,8 @@ import { promoteDatabase } from '../../core/steps/promote-database/definition.ts
 import { isForcedMove } from '../../core/steps/promote-database/forced.ts';
 import { findLastTimeKnownAsWriter } from '../../core/steps/rescue-snapshot/last-writer.ts';
 import { getClientOptions } from '../base/client-options.ts';
-import { bestEffortRetry } from '../base/clients.ts';
-import { digest } from '../base/digest.ts';
+import { createBestEffortRetry } from '../base/clients.ts';
+import { hashText } from '../base/digest.ts';
 import { type AwsCallFailure, tryCall } from '../base/errors.ts';
 import { isRetryableRefusal } from '../base/retryable.ts';
 import { getRebuildClient } from '../data/kinds.ts';
@@ -18,7 +18,7 @@ import type { ApplicationHistory, ReconcilerDependencies } from '../engine/recen
 const POLL_INTERVAL_MINUTES = 10;
 const CALL_TIMEOUT_MS = 3_000;
 
-type RescueEvent = EventData['rescue-observed'];
+type RescueEventData = EventData['rescue-observed'];
 
 /**
  * After a forced failover, Aurora tries to save the old writer's unreplicated writes in a snapshot, as soon as that
@@ -26,15 +26,16 @@ type RescueEvent = EventData['rescue-observed'];
  * late, or never.
  */
 export async function preserveRescueSnapshot(
-  { app, recent }: ApplicationHistory,
+  { app, operations }: ApplicationHistory,
   deps: ReconcilerDependencies,
 ): Promise<void> {
-  const operation = findOperationToCheckForRescue(recent);
+  const operation = findOperationToCheckForRescue(operations);
   if (operation === undefined || !isPollDue(deps.now_ms)) return;
   const { from } = operation.plan;
-  const client = getRebuildClient(app, getClientOptions(app, bestEffortRetry(CALL_TIMEOUT_MS)))?.getRescueClient?.(
-    from === app.home ? 'home' : 'standby',
-  );
+  const client = getRebuildClient(
+    app,
+    getClientOptions(app, createBestEffortRetry(CALL_TIMEOUT_MS)),
+  )?.getRescueClient?.(from === app.home ? 'home' : 'standby');
   if (client === undefined) return;
   const { cluster, within_days } = client;
   const listResult = await tryCall(client.list());
@@ -46,26 +47,26 @@ export async function preserveRescueSnapshot(
       await recordRescue(deps, operation.id, { state: 'deleted', snapshot, says });
     return;
   }
-  const lastWriterAt = findLastTimeKnownAsWriter(recent.slice(recent.indexOf(operation)), from);
-  const rescue = getRescueSnapshotState(cluster, listResult.value, digest, lastWriterAt);
+  const lastWriterAt = findLastTimeKnownAsWriter(operations.slice(operations.indexOf(operation)), from);
+  const rescue = getRescueSnapshotState(cluster, listResult.value, hashText, lastWriterAt);
   // The next check shows the result. Muster starts the copy again until it exists.
   const copyResult =
     rescue.state === 'to-copy'
-      ? await tryCall(client.copySnapshot(rescue.id, getRescueCopyName(rescue.id, digest), operation.id))
+      ? await tryCall(client.copySnapshot(rescue.id, getRescueCopyName(rescue.id, hashText), operation.id))
       : undefined;
   const refusalText = copyResult !== undefined && !copyResult.ok ? findPermanentRefusal(copyResult.failure) : undefined;
   if (rescue.state === 'to-copy' && refusalText !== undefined) {
-    const says = `AWS refuses to copy Aurora’s snapshot ${rescue.id}, which expires: ${refusalText}. Remove the cause. Muster tries again every ${POLL_INTERVAL_MINUTES} minutes. Or: aws rds copy-db-cluster-snapshot --region ${from} --source-db-cluster-snapshot-identifier ${rescue.id} --target-db-cluster-snapshot-identifier ${getRescueCopyName(rescue.id, digest)}`;
+    const says = `AWS refuses to copy Aurora’s snapshot ${rescue.id}, which expires: ${refusalText}. Remove the cause. Muster tries again every ${POLL_INTERVAL_MINUTES} minutes. Or: aws rds copy-db-cluster-snapshot --region ${from} --source-db-cluster-snapshot-identifier ${rescue.id} --target-db-cluster-snapshot-identifier ${getRescueCopyName(rescue.id, hashText)}`;
     if (operation.home.rescue?.state !== 'refused')
       await recordRescue(deps, operation.id, { state: 'refused', snapshot: rescue.id, says });
     return;
   }
   if (copyResult !== undefined && !copyResult.ok) return;
-  const event = toRescueEvent(rescue, operation, { cluster, within_days, now_ms: deps.now_ms });
+  const event = toRescueEventData(rescue, operation, { cluster, within_days, now_ms: deps.now_ms });
   if (event !== undefined) await recordRescue(deps, operation.id, event);
 }
 
-const recordRescue = ({ ledger }: ReconcilerDependencies, operationId: string, data: RescueEvent) =>
+const recordRescue = ({ ledger }: ReconcilerDependencies, operationId: string, data: RescueEventData) =>
   ledger.append(ledger.op(operationId), () => ({ type: 'rescue-observed', by: 'muster:reconciler', data }));
 
 /** Returns why waiting does not help, or undefined if it may. */
@@ -79,8 +80,8 @@ const findPermanentRefusal = (failure: AwsCallFailure): string | undefined =>
 const isPollDue = (now_ms: number): boolean => Math.floor(now_ms / 60_000) % POLL_INTERVAL_MINUTES === 0;
 
 /** Returns the newest operation whose old writer may have unreplicated writes, until their copy is deleted or cannot come. Pure. */
-function findOperationToCheckForRescue(newestFirst: readonly Operation[]): Operation | undefined {
-  const operation = newestFirst.find((candidate) => {
+function findOperationToCheckForRescue(recent: readonly Operation[]): Operation | undefined {
+  const operation = recent.find((candidate) => {
     const promoteOutcome = candidate.steps.get('promote-database')?.outcome;
     return (
       candidate.ended !== undefined &&
@@ -96,11 +97,11 @@ function findOperationToCheckForRescue(newestFirst: readonly Operation[]): Opera
 }
 
 /** Returns what the ledger should know of the rescue, or undefined if there is no news. Pure. */
-function toRescueEvent(
+function toRescueEventData(
   rescue: RescueSnapshotState,
   operation: Operation,
   { cluster, within_days, now_ms }: { readonly cluster: string; readonly within_days: number; readonly now_ms: number },
-): RescueEvent | undefined {
+): RescueEventData | undefined {
   const { from } = operation.plan;
   switch (rescue.state) {
     case 'copied':
@@ -112,7 +113,7 @@ function toRescueEvent(
         ? { state: 'failed', snapshot: rescue.id, says: `the copy ${rescue.id} in ${from} failed: make one by hand` }
         : undefined;
     case 'to-copy': {
-      const says = `Aurora’s snapshot ${rescue.id} is copied to ${getRescueCopyName(rescue.id, digest)} in ${from}`;
+      const says = `Aurora’s snapshot ${rescue.id} is copied to ${getRescueCopyName(rescue.id, hashText)} in ${from}`;
       return operation.home.rescue?.state !== 'copying' ? { state: 'copying', snapshot: rescue.id, says } : undefined;
     }
     case 'unfinished':

@@ -1,5 +1,5 @@
 import { afterEach, expect, test, vi } from 'vitest';
-import { recordDatabaseSetup } from '../../../lambdas/reconciler/record-shape.ts';
+import { recordDatabaseSetup } from '../../../lambdas/reconciler/record-database-setup.ts';
 import { type Answer, fakeAws, silence } from '../aws.ts';
 import { found, type Timed } from './found.ts';
 import { end } from './operations.ts';

@@ -11,7 +11,7 @@ const choosePeriod_s = (age_ms: number): number => (age_ms <= 15 * DAY_MS ? 60 :
  * destination's region, and that region may have been lost for hours before.
  */
 export async function hadReplicationMetrics(
-  metrics: CloudWatchClient,
+  cloudWatch: CloudWatchClient,
   { source, destination }: BucketReplicationPair,
   ruleIds: readonly string[],
   { before_ms, now_ms }: { readonly before_ms: number; readonly now_ms: number },
@@ -20,7 +20,7 @@ export async function hadReplicationMetrics(
   const Period = choosePeriod_s(now_ms - start_ms);
   // A period that contains the instant may have a value from after it.
   const end_ms = Math.floor(before_ms / (Period * 1_000)) * Period * 1_000;
-  const results = await readMetricData(metrics, {
+  const results = await readMetricData(cloudWatch, {
     StartTime: new Date(start_ms),
     EndTime: new Date(end_ms),
     MetricDataQueries: ruleIds.map((rule, index) => ({

@@ -31,7 +31,7 @@ export class CliResponder implements Responder {
     this.#person = person;
   }
 
-  getResponse(answer: SubmissionResponse): CliResponse {
+  toCliResponse(answer: SubmissionResponse): CliResponse {
     return {
       said: this.#texts,
       answer,
@@ -45,7 +45,7 @@ export class CliResponder implements Responder {
     this.#texts.push(text);
   }
 
-  async viewsUpdate(_: string, view: ModalView): Promise<SlackResult<null>> {
+  async updateView(_: string, view: ModalView): Promise<SlackResult<null>> {
     this.#view = view;
     return OK;
   }
@@ -60,28 +60,28 @@ export class CliResponder implements Responder {
     return OK;
   }
 
-  async usersInfo(principal: string): ReturnType<Responder['usersInfo']> {
-    const asked = await Promise.all(
-      (this.#person?.slack ?? []).map((user) => withSlackTimeout(this.#slack.usersInfo(user))),
+  async readAccount(principal: string): ReturnType<Responder['readAccount']> {
+    const results = await Promise.all(
+      (this.#person?.slack ?? []).map((user) => withSlackTimeout(this.#slack.readAccount(user))),
     );
-    const accounts = asked.flatMap((result) => (result.ok ? [result.value] : []));
-    const mayBeAllowed =
-      accounts.length < asked.length || accounts.some((account) => !checkSlackAccount(this.#config, account));
-    const [first] = accounts;
-    const teams = [this.#config.slack.team_id];
-    const assumedAccount = { user: principal, teams, deleted: false, bot: false, guest: false };
-    return { ok: true, value: mayBeAllowed || first === undefined ? assumedAccount : first };
+    const accounts = results.flatMap((result) => (result.ok ? [result.value] : []));
+    const canBeAllowed =
+      accounts.length < results.length || accounts.some((account) => !checkSlackAccount(this.#config, account));
+    const [firstAccount] = accounts;
+    const teamIds = [this.#config.slack.team_id];
+    const assumedAccount = { userId: principal, teamIds, isDeactivated: false, isBot: false, isGuest: false };
+    return { ok: true, value: canBeAllowed || firstAccount === undefined ? assumedAccount : firstAccount };
   }
 
   /** Posts to the channel, because everyone must see the message, even if the request came from the command line. */
-  postMessage(...asked: Parameters<Responder['postMessage']>): ReturnType<Responder['postMessage']> {
-    return withSlackTimeout(this.#slack.postMessage(...asked));
+  postMessage(...args: Parameters<Responder['postMessage']>): ReturnType<Responder['postMessage']> {
+    return withSlackTimeout(this.#slack.postMessage(...args));
   }
 
-  async usergroupMembers(group: string, team: string): ReturnType<Responder['usergroupMembers']> {
-    const asked = await withSlackTimeout(this.#slack.usergroupMembers(group, team));
+  async listUserGroupMembers(group: string, team: string): ReturnType<Responder['listUserGroupMembers']> {
+    const result = await withSlackTimeout(this.#slack.listUserGroupMembers(group, team));
     const { slack = [], aws = [] } = this.#person ?? {};
-    const isMember = !asked.ok || slack.some((user) => asked.value.includes(user));
+    const isMember = !result.ok || slack.some((user) => result.value.includes(user));
     return { ok: true, value: isMember ? aws : [] };
   }
 }
