@@ -51,10 +51,9 @@ export async function readCallerIdentity(region: string): Promise<AwsIdentity> {
   const sentAt_ms = Date.now();
   try {
     const { Account = '?', Arn = '?' } = await sts.send(new GetCallerIdentityCommand({}));
-    const localMidpoint_ms = (sentAt_ms + Date.now()) / 2;
+    const midpoint_ms = (sentAt_ms + Date.now()) / 2;
     // The header has whole seconds: half of one is added, as the best estimate.
-    const clockSkew_ms =
-      dateHeader === undefined ? undefined : Math.round(Date.parse(dateHeader) + 500 - localMidpoint_ms);
+    const clockSkew_ms = dateHeader === undefined ? undefined : Math.round(Date.parse(dateHeader) + 500 - midpoint_ms);
     return { account: Account, arn: Arn, clockSkew_ms };
   } catch (error) {
     throw toEndpointError(error) ?? toCredentialsError(error) ?? error;
@@ -110,7 +109,7 @@ function toCredentialsError(error: unknown): NoCredentials | undefined {
   return undefined;
 }
 
-/** How a failed read is reported. `denied`: the caller lacks the permission; otherwise the service failed. */
+/** How a failed read is reported. `isDenied`: the caller lacks the permission; otherwise the service failed. */
 export function describeAwsError(error: unknown): { readonly isDenied: boolean; readonly text: string } {
   const failure = toCallFailure(error);
   if (failure.kind === 'refused') {

@@ -39,12 +39,10 @@ function readModels(folder: string): ReadonlyMap<string, Model> {
   const models = new Map<string, Model>();
   for (const service of readdirSync(folder, { withFileTypes: true })) {
     if (!service.isDirectory()) continue;
-    const newestVersion = readdirSync(join(folder, service.name)).sort().at(-1) ?? '';
-    const file = readdirSync(join(folder, service.name, newestVersion)).find((name) =>
-      name.startsWith('service-2.json'),
-    );
+    const version = readdirSync(join(folder, service.name)).sort().at(-1) ?? '';
+    const file = readdirSync(join(folder, service.name, version)).find((name) => name.startsWith('service-2.json'));
     if (file === undefined) continue;
-    const bytes = readFileSync(join(folder, service.name, newestVersion, file));
+    const bytes = readFileSync(join(folder, service.name, version, file));
     const model = JSON.parse((file.endsWith('.gz') ? gunzipSync(bytes) : bytes).toString()) as Model;
     models.set(model.metadata.serviceId.toLowerCase().replaceAll(' ', '-'), model);
   }

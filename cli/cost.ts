@@ -5,7 +5,7 @@ import {
   type CostFigureName,
   type CostFigures,
   findCostFigureProblems,
-} from '../core/base/config/figures.ts';
+} from '../core/base/config/cost-figures.ts';
 import { computeCostPerHour, computeOutageCost, computeStandbyBusinessCase } from '../core/features/cost/cost.ts';
 import { remoteCommand } from './remote.ts';
 import { runWithUsageErrors, UsageError } from './usage.ts';
@@ -52,9 +52,9 @@ export function costCommand(args: readonly string[]): Promise<number> {
         return typeof input === 'string' ? [[name, parseFigure(name, input)]] : [];
       }),
     );
-    const [firstProblem] = findCostFigureProblems(figures);
-    if (firstProblem !== undefined)
-      throw new UsageError(`--${toOptionName(firstProblem.name)} ${firstProblem.problem}`);
+    const [invalidFigure] = findCostFigureProblems(figures);
+    if (invalidFigure !== undefined)
+      throw new UsageError(`--${toOptionName(invalidFigure.name)} ${invalidFigure.problem}`);
     const isJsonOutput = values['json'] === true;
     console.log(
       isJsonOutput

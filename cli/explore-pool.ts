@@ -5,7 +5,8 @@ import type { Failure } from '../sandbox/explorer/rules/judge.ts';
 import type { Run } from '../sandbox/explorer/run.ts';
 import { loadScenarioDeployment } from './artifacts.ts';
 
-export const loadScenarioDirectly: LoadScenario = (base, scenario) => loadScenarioDeployment(base, scenario, 'direct');
+export const loadWithDirectTransport: LoadScenario = (base, scenario) =>
+  loadScenarioDeployment(base, scenario, 'direct');
 
 /** Plays one run at a time, and returns its broken rules. */
 export interface RunPlayer {
@@ -20,7 +21,7 @@ const createNotPlayedFailures = (detail: string): readonly Failure[] => [{ at_ms
 
 export const createInProcessPlayer = (target: Target): RunPlayer => ({
   play: (run) =>
-    playRun(target, run, loadScenarioDirectly).then(
+    playRun(target, run, loadWithDirectTransport).then(
       ({ failures }) => failures,
       (error: unknown) => createNotPlayedFailures(String(error)),
     ),

@@ -18,7 +18,7 @@ import {
   distributeToPlayers,
   forkPlayer,
   isForkedPlayer,
-  loadScenarioDirectly,
+  loadWithDirectTransport,
   NOT_PLAYED_RULE,
   playRunsForParent,
   type RunPlayer,
@@ -168,7 +168,7 @@ async function readText(file: string): Promise<string> {
 }
 
 async function playAndPrintRun(target: Target, run: Run): Promise<number> {
-  const playedRun = await playRun(target, run, loadScenarioDirectly);
+  const playedRun = await playRun(target, run, loadWithDirectTransport);
   const brokenRules = [...new Set(playedRun.failures.map(({ rule }) => rule))];
   const verdict = brokenRules.length === 0 ? 'Every rule held.' : `Broken: ${brokenRules.join(', ')}`;
   console.log(`${JSON.stringify(compactRun(run))}\n${formatTimeline(playedRun)}\n${verdict}`);
@@ -194,10 +194,10 @@ async function explore(players: readonly RunPlayer[], runs: readonly Run[], opti
   });
   const failedRuns = results.flat();
   // Shrinking plays about 20 runs, and failures of one rule often have one cause.
-  const firstFailurePerRule = failedRuns.filter(
+  const runsToShrink = failedRuns.filter(
     (failedRun) => options.shouldShrink && failedRuns.find(({ rule }) => rule === failedRun.rule) === failedRun,
   );
-  const smallestRuns = await distributeToPlayers(players, firstFailurePerRule, async (player, { run, rule }) => {
+  const smallestRuns = await distributeToPlayers(players, runsToShrink, async (player, { run, rule }) => {
     const isStillFailing = async (smaller: Run) =>
       (await player.play(smaller)).some((failure) => failure.rule === rule);
     const smallest = compactRun(await shrinkRun(run, isStillFailing));
@@ -206,7 +206,7 @@ async function explore(players: readonly RunPlayer[], runs: readonly Run[], opti
   });
   const failureReports = failedRuns.map((failedRun) => {
     const { run, ...details } = failedRun;
-    return { seed: run.seed, ...details, run: smallestRuns[firstFailurePerRule.indexOf(failedRun)] ?? compactRun(run) };
+    return { seed: run.seed, ...details, run: smallestRuns[runsToShrink.indexOf(failedRun)] ?? compactRun(run) };
   });
   if (options.isJson) console.log(JSON.stringify({ runs: runs.length, failed: failureReports }));
   print(`${failedRuns.length > 0 ? '\n' : ''}${runs.length - failedRuns.length} passed, ${failedRuns.length} failed`);

@@ -75,7 +75,7 @@ async function init(args: readonly string[]): Promise<number> {
 /** Without a terminal, `init` cannot ask questions. */
 export async function initWithTerminal(args: readonly string[], terminal: Interface | undefined): Promise<number> {
   try {
-    return await promptAndWrite(args, terminal);
+    return await promptAndWriteConfig(args, terminal);
   } catch (error) {
     if (!(error instanceof PromptCancelled)) throw error;
     console.error('\nNothing was written.');
@@ -83,7 +83,7 @@ export async function initWithTerminal(args: readonly string[], terminal: Interf
   }
 }
 
-async function promptAndWrite(args: readonly string[], terminal: Interface | undefined): Promise<number> {
+async function promptAndWriteConfig(args: readonly string[], terminal: Interface | undefined): Promise<number> {
   const values = parseInitArgs(args);
   if (values.help === true) {
     console.log(USAGE);
@@ -116,7 +116,7 @@ async function confirmOverwrite(outFile: string, terminal: Interface | undefined
   );
 }
 
-const { team_id, channel } = ConfigSchema.entries.slack.entries;
+const { team_id: TeamIdSchema, channel: ChannelIdSchema } = ConfigSchema.entries.slack.entries;
 const AppIdSchema = ConfigSchema.entries.slack.entries.app_id;
 const PersonSchema = ConfigSchema.entries.people.value;
 
@@ -147,23 +147,26 @@ async function promptForAnswers(
     (text) => {
       // https://app.slack.com/client/T.../C... names both.
       pastedChannelId = parsePastedId('channel', text);
-      return createValidator('--team', team_id)(parsePastedId('team', text) ?? (text || SLACK_ID_PLACEHOLDERS.team));
+      return createValidator(
+        '--team',
+        TeamIdSchema,
+      )(parsePastedId('team', text) ?? (text || SLACK_ID_PLACEHOLDERS.team));
     },
   );
-  const hasWorkspaceId = !isPlaceholderSlackId(slackTeamId);
+  const hasTeamId = !isPlaceholderSlackId(slackTeamId);
   const channelId = await prompt(
     '--channel',
-    getPresetAnswer(values.channel ?? pastedChannelId, hasWorkspaceId),
+    getPresetAnswer(values.channel ?? pastedChannelId, hasTeamId),
     'Slack channel id (C...) or link (empty: later)',
     async (text) =>
       createValidator(
         '--channel',
-        channel,
+        ChannelIdSchema,
       )((await resolveSlackId('channel', text, slackTeamId)) || SLACK_ID_PLACEHOLDERS.channel),
   );
   const slackAppId = await prompt(
     '--app',
-    getPresetAnswer(values.app, hasWorkspaceId),
+    getPresetAnswer(values.app, hasTeamId),
     'Slack app id (A...; empty: it does not exist yet)',
     (text) => createValidator('--app', AppIdSchema)(parsePastedId('app', text) ?? (text || SLACK_ID_PLACEHOLDERS.app)),
   );
@@ -173,7 +176,7 @@ async function promptForAnswers(
     '--me',
     getPresetAnswer(values.me, values.offline !== true),
     callerQuestion,
-    (text) => requireApproverKey(text, people),
+    (text) => requireApproverId(text, people),
   );
   return {
     pair,
@@ -182,7 +185,7 @@ async function promptForAnswers(
 }
 
 /** Returns the key of the approver whom the text names, or '' for an empty text. */
-function requireApproverKey(text: string, people: readonly ApproverAnswer[]): string {
+function requireApproverId(text: string, people: readonly ApproverAnswer[]): string {
   const nameMatches = people.filter(({ name }) => name.toLowerCase() === text.toLowerCase());
   const [firstMatch, secondMatch] =
     nameMatches.length > 0 ? nameMatches : people.filter(({ id }) => id === text.toLowerCase());
@@ -248,9 +251,9 @@ async function promptForApprovers(
   slackTeamId: string,
   terminal: Interface | undefined,
 ): Promise<ApproverAnswer[]> {
-  const claimedKeys = new Set<string>();
+  const takenIds = new Set<string>();
   const people: ApproverAnswer[] = [];
-  for (const text of flagValues ?? []) people.push(await resolveApprover(text, slackTeamId, claimedKeys));
+  for (const text of flagValues ?? []) people.push(await resolveApprover(text, slackTeamId, takenIds));
   if (flagValues === undefined && terminal !== undefined) {
     const prompt = createPromptUnlessFlag(terminal);
     for (let isDone = false; !isDone; ) {
@@ -258,7 +261,7 @@ async function promptForApprovers(
       const example = `the name in Slack, such as Ana Souza${stopHint}`;
       await prompt('--approver', undefined, `Approver ${people.length + 1} (${example})`, async (text) => {
         isDone = text === '' && people.length >= MIN_APPROVERS;
-        if (!isDone) people.push(await resolveApprover(text, slackTeamId, claimedKeys));
+        if (!isDone) people.push(await resolveApprover(text, slackTeamId, takenIds));
         return text;
       });
     }
@@ -273,13 +276,13 @@ async function promptForApprovers(
 }
 
 /** `Ana Souza:U024BE7LH,U0ANA2`. A name alone is looked up in Slack, or gets a placeholder without a token. */
-async function resolveApprover(text: string, slackTeamId: string, claimedKeys: Set<string>): Promise<ApproverAnswer> {
+async function resolveApprover(text: string, slackTeamId: string, takenIds: Set<string>): Promise<ApproverAnswer> {
   const colonIndex = text.indexOf(':');
   const name = (colonIndex < 0 ? text : text.slice(0, colonIndex)).trim();
   const formatHint = "write a name, ':' and Slack user ids, such as 'Ana Souza:U024BE7LH'";
   const needsPlaceholder =
     colonIndex < 0 && name !== '' && createSlackCallerFromEnv() === undefined && !isSlackId('person', name);
-  const slackIds = needsPlaceholder ? [formatPersonPlaceholder(claimedKeys.size + 1)] : [];
+  const slackIds = needsPlaceholder ? [formatPersonPlaceholder(takenIds.size + 1)] : [];
   for (const slackUser of needsPlaceholder ? [] : text.slice(colonIndex + 1).split(',')) {
     slackIds.push(
       await resolveSlackId('person', slackUser.trim(), slackTeamId).catch((error: unknown) => {
@@ -292,7 +295,7 @@ async function resolveApprover(text: string, slackTeamId: string, claimedKeys: S
   if (!parsed.success) throw new UsageError(`--approver '${text}': ${formatHint} (${parsed.issues[0].message})`);
   const id = claimUniqueName(
     toConfigKey((name.split(/\s+/)[0] ?? '').normalize('NFD').replaceAll(/\p{M}/gu, '')),
-    claimedKeys,
+    takenIds,
   );
   return { id, name, slackUserIds: slackIds };
 }

@@ -134,14 +134,16 @@ export function fitToTerminal(lines: readonly string[], columns: number, rows: n
 }
 
 /** https://no-color.org */
-const isColored = (process.env['NO_COLOR'] ?? '') === '' && process.env['TERM'] !== 'dumb';
-const COLORS: readonly (readonly [RegExp, string])[] = [
+const shouldUseColor = (process.env['NO_COLOR'] ?? '') === '' && process.env['TERM'] !== 'dumb';
+const ANSI_COLOR_RULES: readonly (readonly [RegExp, string])[] = [
   [/\b(NO ANSWER|DECISION NEEDED|FAILED|ABORTED|failed|not served)\b/g, '31'],
   [/\b(APPROVAL NEEDED( AGAIN)?|unconfirmed|running(?= ))\b/g, '33'],
   [/\b(DONE|WRITER|serves|done(?= ))\b/g, '32'],
 ];
 const colorize = (line: string): string =>
-  isColored ? COLORS.reduce((text, [pattern, color]) => text.replace(pattern, `\x1b[${color}m$&\x1b[0m`), line) : line;
+  shouldUseColor
+    ? ANSI_COLOR_RULES.reduce((text, [pattern, color]) => text.replace(pattern, `\x1b[${color}m$&\x1b[0m`), line)
+    : line;
 
 /** Returns the operation's message as people see it, down to the first divider, or undefined if there is none yet. */
 function renderOperationMessage(world: World): readonly string[] | undefined {

@@ -1,10 +1,10 @@
 import { parseArgs } from 'node:util';
 import { stringify } from 'yaml';
 import { CONFIG_TOO_LARGE_PROBLEM, decodeConfigFile } from '../core/base/config/decode.ts';
+import { getValueAt } from '../core/base/config/key-paths.ts';
 import { normalizeConfigInput } from '../core/base/config/normalize.ts';
 import { formatConfigProblem } from '../core/base/config/problem.ts';
 import { ConfigSchema } from '../core/base/config/schema.ts';
-import { getValueAt } from '../core/base/config/values-at.ts';
 import { parseYamlFile } from '../core/base/config/yaml-file.ts';
 import { FILE_LIMITS } from '../core/base/file-limits.ts';
 import { DEFAULT_SLASH_COMMAND } from '../core/base/slash-command.ts';
@@ -56,9 +56,8 @@ export function buildManifest({ url, command, name }: ManifestOptions): object {
   if (botName === '') throw new UsageError("--name is empty: write the app's name");
   const description = 'Moves an application out of a lost AWS region, and back, when two people approve.';
   const usage_hint = 'help | status [app] | promote [app] [reason] | failback [app] [reason] | abort <operation>';
-  const lengthLimitedTexts = { name: botName, description, command, botName, usageHint: usage_hint };
-  for (const [part, text] of Object.entries(lengthLimitedTexts))
-    requireMaxLength(part as keyof typeof MAX_LENGTHS, text);
+  const textsByPart = { name: botName, description, command, botName, usageHint: usage_hint };
+  for (const [part, text] of Object.entries(textsByPart)) requireMaxLength(part as keyof typeof MAX_LENGTHS, text);
   return {
     display_information: { name: botName, description, background_color: '#1d2b3a' },
     features: {
@@ -101,7 +100,7 @@ async function readConfiguredSlashCommand(configPath: string | undefined): Promi
     ? parseYamlFile(decodeResult.value)
     : { ok: false as const, failure: [decodeResult.failure] };
   if (!yamlResult.ok) {
-    const [problem] = yamlResult.failure.map((configProblem) => formatConfigProblem(configProblem, file));
+    const [problem] = yamlResult.failure.map((each) => formatConfigProblem(each, file));
     throw new UsageError(
       problem ?? `${file} cannot be read`,
       `Correct ${file}, or name the slash command with --command.`,

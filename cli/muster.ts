@@ -136,9 +136,9 @@ async function main(args: readonly string[]): Promise<number> {
   if (metaCommand !== undefined) return metaCommand(commandArgs);
   if (REMOTE_COMMANDS.some((row) => row.name === name))
     return (await import('./remote.ts')).remoteCommand(name, commandArgs);
-  const wantsHelp = commandArgs.length === 1 && commandArgs.every(isHelpWord);
+  const isHelpRequested = commandArgs.length === 1 && commandArgs.every(isHelpWord);
   if (Object.hasOwn(LOCAL_COMMANDS, name))
-    return LOCAL_COMMANDS[name as keyof typeof LOCAL_COMMANDS].run(wantsHelp ? ['--help'] : commandArgs);
+    return LOCAL_COMMANDS[name as keyof typeof LOCAL_COMMANDS].run(isHelpRequested ? ['--help'] : commandArgs);
   const { typedName, suggestions } = suggestCommands(listCommandNames(), args);
   const suggestion = suggestions.length === 0 ? undefined : suggestions.join("' or '");
   console.error(
@@ -149,7 +149,7 @@ async function main(args: readonly string[]): Promise<number> {
 }
 
 /** The SDK reads it from the environment, where a profile goes before keys. */
-function consumeProfileFlag(args: readonly string[]): readonly string[] {
+function moveProfileFlagToEnv(args: readonly string[]): readonly string[] {
   const index = args.findIndex((arg) => /^--profile(=|$)/.test(arg));
   if (index < 0) return args;
   const [, inlineValue] = (args[index] ?? '').split('=');
@@ -166,7 +166,7 @@ const isUnsupportedNode20 = (version: string): boolean => /^v20\.(\d|1[0-7])\./.
 async function runCli(): Promise<number> {
   shortenSdkWarning();
   try {
-    return await main(consumeProfileFlag(process.argv.slice(2)));
+    return await main(moveProfileFlagToEnv(process.argv.slice(2)));
   } catch (error) {
     const { message, stack } = error instanceof Error ? error : new Error(String(error));
     console.error(`muster: ${message}`);

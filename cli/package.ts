@@ -33,16 +33,16 @@ export function packageCommand(args: readonly string[]): Promise<number> {
       return 0;
     }
     const config = await readConfig(values.config);
-    const nonPackagePaths = listConflictingPaths(values.out);
-    if (nonPackagePaths.length > 0) {
+    const conflictingPaths = listConflictingPaths(values.out);
+    if (conflictingPaths.length > 0) {
       throw new UsageError(
-        `it would replace ${nonPackagePaths.join(', ')}, and that folder holds no earlier package`,
+        `it would replace ${conflictingPaths.join(', ')}, and that folder holds no earlier package`,
         'Nothing was changed. Name a new or empty folder with --out.',
       );
     }
     await ensureBuilt('wire');
-    const overriddenOperationId = values['deploy-during-operation'];
-    const cdkContext = overriddenOperationId === undefined ? {} : { deployDuringOperation: overriddenOperationId };
+    const runningOperationId = values['deploy-during-operation'];
+    const cdkContext = runningOperationId === undefined ? {} : { deployDuringOperation: runningOperationId };
     const stacks = writeDeploymentPackage(config, values.out, cdkContext);
     for (const { name, region, account, template } of stacks) {
       console.log(`${name} in ${region}${account === null ? '' : ` of ${account}`}: ${values.out}/${template}`);

@@ -25,7 +25,7 @@ export const promptAtTerminal: Prompt = async (question, { isHidden } = { isHidd
   }
 };
 
-/** Asks until `accept` throws no UsageError, and returns its result. */
+/** Asks until `validate` throws no UsageError, and returns its result. */
 export async function promptUntilValid<T>(
   prompt: () => Promise<string>,
   validate: (text: string) => T | Promise<T>,

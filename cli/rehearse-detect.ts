@@ -58,17 +58,15 @@ export const rehearseDetectCommand = (args: readonly string[]): Promise<number> 
     const application = chooseApplication(config, values.app);
     const options = { config, application, artifacts: await loadArtifacts(config, 'direct') };
     const detections = await playLosses(options, seeds);
-    const blipResults = await playBlips({ ...options, seed: '1' }, dayCount);
+    const blips = await playBlips({ ...options, seed: '1' }, dayCount);
     const report = {
       application,
       losses: [...new Set(detections.map(({ loss }) => loss))].map((loss) => summarizeDetections(loss, detections)),
       detections,
-      quiet: blipResults,
+      quiet: blips,
     };
     console.log(values.json ? JSON.stringify(report) : formatDetectionReport(report));
-    return detections.every(({ told_s }) => told_s !== null) && blipResults.falseAlarms.length + blipResults.moves === 0
-      ? 0
-      : 1;
+    return detections.every(({ told_s }) => told_s !== null) && blips.falseAlarms.length + blips.moves === 0 ? 0 : 1;
   });
 
 function parseCount(name: string, input: string, max: number): number {

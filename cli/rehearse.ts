@@ -83,13 +83,13 @@ export async function rehearseCommand(args: readonly string[]): Promise<number> 
     const { group } = values;
     if (group !== undefined && (isAll || values.app !== undefined || (positionals.join() || 'promote') !== 'promote'))
       throw new UsageError('--group goes with promote, and without --app and --all');
-    const availableScenarios =
+    const available =
       group === undefined
         ? listScenarios(config, positionals, values.app)
         : [createGroupScenario(config, requireGroup(config, group))];
     if (values.list === true) {
-      const width = Math.max(...availableScenarios.map((s) => s.name.length));
-      console.log(availableScenarios.map((s) => `${s.name.padEnd(width)}  ${s.says}`).join('\n'));
+      const width = Math.max(...available.map((s) => s.name.length));
+      console.log(available.map((s) => `${s.name.padEnd(width)}  ${s.says}`).join('\n'));
       return 0;
     }
     const isJson = values.json === true;
@@ -98,20 +98,20 @@ export async function rehearseCommand(args: readonly string[]): Promise<number> 
     const transport = values.wire === true ? 'wire' : 'direct';
     const selectedScenarios = isAll
       ? listScenarioPerApplication(config, positionals, values.scenario)
-      : [requireScenario(values.scenario, availableScenarios, positionals[0])];
+      : [requireScenario(values.scenario, available, positionals[0])];
     const scenarios = selectedScenarios.map((scenario) => withOwnStepAnswers(scenario, config, values));
     const seed = parseSeed(values.seed);
-    const failedApplications: string[] = [];
+    const failedNames: string[] = [];
     for (const scenario of scenarios)
       if ((await playScenario(config, scenario, seed, { transport, isJson, isPaced })) !== 0)
-        failedApplications.push(scenario.application);
-    const playedApplications = scenarios.map(({ application }) => application);
+        failedNames.push(scenario.application);
+    const playedNames = scenarios.map(({ application }) => application);
     // A scenario of the example chooses its own application.
     const isApplicationChosen =
       (values.app ?? group) !== undefined || (!isAll && values.scenario !== undefined && isExample(config));
     if (!isJson && !isApplicationChosen && Object.keys(config.applications).length > 1)
-      console.log(`\n${formatPlayedApplications(config, playedApplications, isAll ? failedApplications : undefined)}`);
-    return failedApplications.length === 0 ? 0 : 1;
+      console.log(`\n${formatPlayedApplications(config, playedNames, isAll ? failedNames : undefined)}`);
+    return failedNames.length === 0 ? 0 : 1;
   });
 }
 
@@ -121,34 +121,28 @@ function listScenarioPerApplication(
   positionals: readonly string[],
   requestedName: string | undefined,
 ): readonly Scenario[] {
-  const scenariosByApplication = Object.keys(config.applications).map((name) =>
-    listScenarios(config, positionals, name),
-  );
-  const { name } = requireScenario(requestedName, scenariosByApplication.flat(), positionals[0]);
-  return scenariosByApplication
-    .filter((availableScenarios) =>
-      requestedName === undefined
-        ? availableScenarios.length > 0
-        : availableScenarios.some((scenario) => scenario.name === name),
+  const scenarioLists = Object.keys(config.applications).map((name) => listScenarios(config, positionals, name));
+  const { name } = requireScenario(requestedName, scenarioLists.flat(), positionals[0]);
+  return scenarioLists
+    .filter((available) =>
+      requestedName === undefined ? available.length > 0 : available.some((scenario) => scenario.name === name),
     )
-    .map((availableScenarios) => requireScenario(requestedName, availableScenarios, positionals[0]));
+    .map((available) => requireScenario(requestedName, available, positionals[0]));
 }
 
-/** Says which applications were played, so that one run is not taken for a proof of all. `failedApplications` is given with --all. */
+/** Says which applications were played, so that one run is not taken for a proof of all. `failedNames` is given with --all. */
 function formatPlayedApplications(
   config: Config,
-  playedApplications: readonly string[],
-  failedApplications: readonly string[] | undefined,
+  playedNames: readonly string[],
+  failedNames: readonly string[] | undefined,
 ): string {
-  const unplayedApplications = Object.keys(config.applications).filter((name) => !playedApplications.includes(name));
-  if (failedApplications === undefined)
-    return `Only ${playedApplications.join(', ')} was played, not ${formatList(unplayedApplications, 5)}. --all plays each application, and --app NAME one.`;
+  const unplayedNames = Object.keys(config.applications).filter((name) => !playedNames.includes(name));
+  if (failedNames === undefined)
+    return `Only ${playedNames.join(', ')} was played, not ${formatList(unplayedNames, 5)}. --all plays each application, and --app NAME one.`;
   return [
-    `Played: ${playedApplications.join(', ')}.`,
-    failedApplications.length === 0 ? 'All succeeded.' : `DID NOT SUCCEED: ${failedApplications.join(', ')}.`,
-    ...(unplayedApplications.length === 0
-      ? []
-      : [`The scenario does not apply to ${unplayedApplications.join(', ')}.`]),
+    `Played: ${playedNames.join(', ')}.`,
+    failedNames.length === 0 ? 'All succeeded.' : `DID NOT SUCCEED: ${failedNames.join(', ')}.`,
+    ...(unplayedNames.length === 0 ? [] : [`The scenario does not apply to ${unplayedNames.join(', ')}.`]),
   ].join(' ');
 }
 
@@ -226,21 +220,19 @@ function listScenarios(
 
 function requireScenario(
   requestedName: string | undefined,
-  availableScenarios: readonly Scenario[],
+  available: readonly Scenario[],
   kind = 'promote',
 ): Scenario {
   const defaultName = isRehearsableKind(kind) ? SCENARIOS_BY_KIND[kind].defaultName : '';
   const name =
     requestedName ??
-    (availableScenarios.some((candidate) => candidate.name === defaultName)
-      ? defaultName
-      : availableScenarios[0]?.name) ??
+    (available.some((candidate) => candidate.name === defaultName) ? defaultName : available[0]?.name) ??
     '';
-  const scenario = availableScenarios.find((candidate) => candidate.name === (RENAMED_SCENARIOS.get(name) ?? name));
+  const scenario = available.find((candidate) => candidate.name === (RENAMED_SCENARIOS.get(name) ?? name));
   if (scenario !== undefined) return scenario;
   const suggestion = findNearestWord(
     name,
-    availableScenarios.map((candidate) => candidate.name),
+    available.map((candidate) => candidate.name),
   );
   throw new UsageError(
     `there is no scenario '${name}' here${suggestion === undefined ? '' : `; did you mean '${suggestion}'?`}; --list names them`,

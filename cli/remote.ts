@@ -50,11 +50,11 @@ export async function remoteCommand(name: string, args: readonly string[]): Prom
         help: { type: 'boolean', short: 'h' },
       },
     });
-    if (values.help === true || (await wantsHelp(positionals, values.config))) {
+    if (values.help === true || (await isHelpRequested(positionals, values.config))) {
       console.log(usage);
       return 0;
     }
-    const reportDocument = await chooseReportDocument(name, values);
+    const document = await chooseReportDocument(name, values);
     const terminal = openTerminal(name);
     try {
       const options = {
@@ -63,13 +63,13 @@ export async function remoteCommand(name: string, args: readonly string[]): Prom
         shouldWatch: values['no-watch'] !== true,
       };
       const connection = await connectToMuster(values);
-      return reportDocument === undefined
+      return document === undefined
         ? await runRemoteCommand(connection, terminal, options)
         : await runAndWriteDocument(
-            reportDocument,
+            document,
             terminal,
             (outputTerminal) =>
-              runRemoteCommand(connection, outputTerminal, { ...options, renderDocument: reportDocument.render }),
+              runRemoteCommand(connection, outputTerminal, { ...options, renderDocument: document.render }),
             values,
           );
     } catch (error) {
@@ -83,12 +83,10 @@ export async function remoteCommand(name: string, args: readonly string[]): Prom
 }
 
 /** Help needs no sign-in. The first word may be any application. Only muster.yaml knows whether one is called `help`. */
-async function wantsHelp(positionalArgs: readonly string[], file = 'muster.yaml'): Promise<boolean> {
-  if (positionalArgs.length > 2 || !isHelpWord(positionalArgs.at(-1) ?? '')) return false;
-  const applications = (await exists(file))
-    ? Object.keys((await readConfig(file)).applications)
-    : positionalArgs.slice(0, -1);
-  return isHelpRequest(positionalArgs, applications);
+async function isHelpRequested(words: readonly string[], file = 'muster.yaml'): Promise<boolean> {
+  if (words.length > 2 || !isHelpWord(words.at(-1) ?? '')) return false;
+  const applications = (await exists(file)) ? Object.keys((await readConfig(file)).applications) : words.slice(0, -1);
+  return isHelpRequest(words, applications);
 }
 
 /** Into the file that was named, if one was; nothing is written where there is no report. */

@@ -27,24 +27,23 @@ export async function runRepl(world: World): Promise<void> {
   const terminal = openTerminal('sandbox');
   const slackIdsByPerson = new Map(Object.entries(world.config.people).map(([id, { slack }]) => [id, slack[0] ?? '']));
   let [[personId, slackUserId] = ['', '']] = slackIdsByPerson;
-  const printedTextsByTs = new Map<string, string>();
+  const printedByTs = new Map<string, string>();
   let buttons: readonly Button[] = [];
   console.log(withSlashCommand(HELP, world.config.slack.command));
   for (;;) {
     const person = world.person(slackUserId);
-    buttons = printNewMessages(person, printedTextsByTs, buttons);
+    buttons = printNewMessages(person, printedByTs, buttons);
     const line = (await terminal.prompt(`\n${personId}> `))?.trim();
     if (line === undefined || line === 'quit') return terminal.close();
     const [commandWord = '', ...inputArgs] = line.split(' ');
-    const requestedSlackUserId = slackIdsByPerson.get(inputArgs[0] ?? '');
+    const requestedUserId = slackIdsByPerson.get(inputArgs[0] ?? '');
     try {
-      if (commandWord === 'as' && requestedSlackUserId !== undefined)
-        [personId, slackUserId] = [inputArgs[0] ?? '', requestedSlackUserId];
+      if (commandWord === 'as' && requestedUserId !== undefined)
+        [personId, slackUserId] = [inputArgs[0] ?? '', requestedUserId];
       else if (commandWord === 'as') console.log(`There are ${[...slackIdsByPerson.keys()].join(', ')}.`);
       else if (commandWord === 'lose') world.lose(inputArgs[0] ?? '');
       else if (commandWord === 'wake') world.wake(inputArgs[0] ?? '');
-      else if (line !== '')
-        await runInput(person, line, buttons, terminal, (message) => !printedTextsByTs.has(message.ts));
+      else if (line !== '') await runInput(person, line, buttons, terminal, (message) => !printedByTs.has(message.ts));
     } catch (error) {
       // The screen does not offer this action.
       console.log(error instanceof Error ? error.message : String(error));
@@ -108,15 +107,15 @@ async function answerModal(person: Person, view: View, terminal: Terminal): Prom
  */
 function printNewMessages(
   person: Person,
-  printedTextsByTs: Map<string, string>,
+  printedByTs: Map<string, string>,
   previousButtons: readonly Button[],
 ): readonly Button[] {
   const messages = person.messages();
   for (const message of messages) {
     const text = asSimulated(person.read(message));
-    const printedText = printedTextsByTs.get(message.ts);
+    const printedText = printedByTs.get(message.ts);
     if (printedText === text) continue;
-    printedTextsByTs.set(message.ts, text);
+    printedByTs.set(message.ts, text);
     const indent = message.thread_ts === undefined ? '' : '  ';
     const visibleText = printedText === undefined ? text : (text.split('\n----')[0] ?? text);
     console.log(`\n${indent}${visibleText.replaceAll('\n', `\n${indent}`)}`);

@@ -27,7 +27,7 @@ export function formatRehearsalReport(result: RehearsalResult, people: Config['p
   return [
     `${formatRehearsalHeadline(result)}: ${(result.verdict === 'incomplete' ? result.verdict : result.outcome).toUpperCase()}`,
     '',
-    ...formatBlockingConfigKeys(result),
+    ...formatBlockingKeys(result),
     ...(operationMessage === undefined
       ? []
       : ['What the channel says', `  ${replaceMentions(asSimulated(operationMessage.text), people)}`, '']),
@@ -39,7 +39,7 @@ export function formatRehearsalReport(result: RehearsalResult, people: Config['p
       : ['  not approved']),
     ...formatArmedDecision(result),
     '',
-    ...(result.steps.length === 0 ? [] : ['Steps (time from zero)', ...result.steps.map(formatStep), '']),
+    ...(result.steps.length === 0 ? [] : ['Steps (time from zero)', ...result.steps.map(formatStepLine), '']),
     'Measured',
     ...(result.measured === null ? [] : [`  Muster     ${result.measured.says}`]),
     ...(result.kind === 'promote' ? formatPromoteFigures(result) : []),
@@ -65,8 +65,8 @@ export function formatRehearsalReport(result: RehearsalResult, people: Config['p
 
 function formatArmedDecision({ armed }: RehearsalResult): readonly string[] {
   if (armed === undefined) return [];
-  const announcementText = armed.announced_s === null ? '' : `announced at ${formatElapsedClock(armed.announced_s)}, `;
-  return [`  armed: ${announcementText}Muster ${armed.does}s${armed.why === null ? '' : ` (${armed.why})`}`];
+  const announcedText = armed.announced_s === null ? '' : `announced at ${formatElapsedClock(armed.announced_s)}, `;
+  return [`  armed: ${announcedText}Muster ${armed.does}s${armed.why === null ? '' : ` (${armed.why})`}`];
 }
 
 function formatGroupFigures({ group, application }: RehearsalResult): readonly string[] {
@@ -75,24 +75,23 @@ function formatGroupFigures({ group, application }: RehearsalResult): readonly s
     ({ name, wave, outcome, servedAt_s }) =>
       `  wave ${wave}  ${name.padEnd(20)} ${outcome}${servedAt_s === null ? '' : `, serves from ${formatElapsedClock(servedAt_s)}`}`,
   );
-  const timesLine = `  people: ${formatMeasuredDuration(group.people_s)}; from the approval until all serve: ${formatMeasuredDuration(group.servedAfter_s)}`;
+  const timesLine = `  people: ${formatMeasurement(group.people_s)}; from the approval until all serve: ${formatMeasurement(group.servedAfter_s)}`;
   return [`Group ${group.name} (the rest of this report is about ${application})`, ...lines, timesLine, ''];
 }
 
-/** Returns the changes of `muster.yaml` that the next run needs. */
-function formatBlockingConfigKeys({ prevented = [] }: RehearsalResult): readonly string[] {
+function formatBlockingKeys({ prevented = [] }: RehearsalResult): readonly string[] {
   if (prevented.length === 0) return [];
   return ['Keys of muster.yaml that prevent a success', ...prevented.map(({ key, says }) => `  ${key}: ${says}`), ''];
 }
 
 const formatPromoteFigures = (result: RehearsalResult): readonly string[] => [
-  `  truth      ${formatMeasuredDuration(result.rto_s)} from the disaster or the command to the first write that the standby served; writes lost: ${formatMeasuredDuration(result.trueLoss_s)}`,
-  `  overhead   ${formatMeasuredDuration(result.overhead_s)} beyond ${formatMeasuredDuration(result.lowerBound_s)}, the least that this scenario allows after approval`,
+  `  truth      ${formatMeasurement(result.rto_s)} from the disaster or the command to the first write that the standby served; writes lost: ${formatMeasurement(result.trueLoss_s)}`,
+  `  overhead   ${formatMeasurement(result.overhead_s)} beyond ${formatMeasurement(result.lowerBound_s)}, the least that this scenario allows after approval`,
 ];
 
 /** A store: what Muster reports, and what it lacks in truth. */
 const formatStoreLossLine = (store: NonNullable<RehearsalResult['data']>[number]): string =>
-  `  ${formatStoreName(store)}: Muster says ${formatStoreLoss(store)} (${store.how}); missing in truth: ${formatCount(store.missing, 'write')}${formatIfMeasured(' of ', store.trueLoss_s)}`;
+  `  ${formatStoreName(store)}: Muster says ${formatStoreLoss(store)} (${store.how}); missing in truth: ${formatCount(store.missing, 'write')}${prefixIfMeasured(' of ', store.trueLoss_s)}`;
 
 /** The lines of a failback: the downtime for users, the duration, and the location of every row. */
 function formatFailbackFigures({ home, kind }: RehearsalResult): readonly string[] {
@@ -102,8 +101,8 @@ function formatFailbackFigures({ home, kind }: RehearsalResult): readonly string
     ...(kind === 'promote'
       ? []
       : [
-          `  downtime   ${formatMeasuredDuration(home.downtime_s)} without a served write${formatIfMeasured('; the switchover itself took ', home.switchover_s)}`,
-          `  overhead   ${formatMeasuredDuration(home.overhead_s)} beyond ${formatMeasuredDuration(home.imposed_s)} that AWS and people imposed, from the request on`,
+          `  downtime   ${formatMeasurement(home.downtime_s)} without a served write${prefixIfMeasured('; the switchover itself took ', home.switchover_s)}`,
+          `  overhead   ${formatMeasurement(home.overhead_s)} beyond ${formatMeasurement(home.imposed_s)} that AWS and people imposed, from the request on`,
         ]),
     ...(rows === null
       ? []
@@ -124,17 +123,17 @@ function formatViolations({ violations }: RehearsalResult): readonly string[] {
   ];
 }
 
-function formatStep(step: StepResultLine): string {
+function formatStepLine(step: StepResultLine): string {
   const durationText = step.endedAt_s === null ? '' : ` in ${formatDuration(step.endedAt_s - step.startedAt_s)}`;
   const outcomeLabel = OUTCOME_LABELS[step.outcome ?? ''] ?? `[${step.outcome ?? '?'}]`;
   const title = step.title.padEnd(34);
   return `  ${formatElapsedClock(step.startedAt_s)}  ${outcomeLabel.padEnd(13)} ${title} ${step.region}${durationText}${step.detail === '' ? '' : `: ${step.detail}`}`;
 }
 
-const formatMeasuredDuration = (value_s: number | null): string =>
+const formatMeasurement = (value_s: number | null): string =>
   value_s === null ? 'not measured' : formatDuration(value_s);
 
-const formatIfMeasured = (prefix: string, value_s: number | null): string =>
+const prefixIfMeasured = (prefix: string, value_s: number | null): string =>
   value_s === null ? '' : `${prefix}${formatDuration(value_s)}`;
 
 /** A terminal cannot look up the account in a mention. */
@@ -149,6 +148,6 @@ export function formatElapsedClock(elapsed_s: number): string {
   const rounded_s = Math.max(0, Math.round(elapsed_s));
   const padTwoDigits = (n: number): string => String(n).padStart(2, '0');
   const minutes = Math.floor(rounded_s / 60);
-  const hours = minutes < 60 ? '' : `${Math.floor(minutes / 60)}:`;
-  return `+${hours}${padTwoDigits(minutes % 60)}:${padTwoDigits(rounded_s % 60)}`;
+  const hoursPrefix = minutes < 60 ? '' : `${Math.floor(minutes / 60)}:`;
+  return `+${hoursPrefix}${padTwoDigits(minutes % 60)}:${padTwoDigits(rounded_s % 60)}`;
 }

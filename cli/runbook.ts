@@ -27,9 +27,9 @@ export function runbookCommand(args: readonly string[]): Promise<number> {
       return 0;
     }
     const config = await readConfig(values.config ?? 'muster.yaml');
-    const applicationNames = Object.keys(config.applications);
+    const allNames = Object.keys(config.applications);
     for (const name of positionals) requireApplication(config, name);
-    for (const name of positionals.length === 0 ? applicationNames : positionals) {
+    for (const name of positionals.length === 0 ? allNames : positionals) {
       const folder = join(values.out ?? 'runbook', name);
       await mkdir(folder, { recursive: true });
       for (const file of renderRunbook(config, name)) {

@@ -4,8 +4,8 @@ import type { World } from '../sandbox/world/world.ts';
 /** Returns the text for the terminal once the ports are open: each port with a command to try. */
 export function formatSandboxHelp(world: World, ports: PortNumbers, speed: number): string {
   const { config, slack } = world;
-  const [firstAppName = ''] = Object.keys(config.applications);
-  const app = config.applications[firstAppName];
+  const [appName = ''] = Object.keys(config.applications);
+  const app = config.applications[appName];
   const toLocalUrl = (port: number): string => `http://127.0.0.1:${port}`;
   const controlUrl = toLocalUrl(ports.control);
   return [
@@ -32,6 +32,6 @@ export function formatSandboxHelp(world: World, ports: PortNumbers, speed: numbe
     `By hand (curl ${controlUrl}/ lists all)`,
     `  curl ${controlUrl}/state`,
     `  curl ${controlUrl}/faults -d '{"lose": "${app?.home ?? ''}"}'`,
-    `  curl ${controlUrl}/people/${Object.values(config.people)[0]?.slack[0] ?? ''} -d '{"type": "/dr status ${firstAppName}"}'`,
+    `  curl ${controlUrl}/people/${Object.values(config.people)[0]?.slack[0] ?? ''} -d '{"type": "/dr status ${appName}"}'`,
   ].join('\n');
 }

@@ -45,17 +45,17 @@ export const runSandbox = (args: readonly string[]): Promise<number> =>
       console.log(USAGE);
       return 0;
     }
-    const { world, openedPorts } = await openSandbox(options).catch(exitIfPortTaken);
+    const { world, listeners } = await openSandbox(options).catch(exitIfPortTaken);
     const stopSignal = waitForStopSignal();
     process.on('uncaughtException', reportDefect);
     const { speed, isJson, isInteractive } = options;
     console.log(
       isJson
-        ? JSON.stringify(openedPorts.ports)
-        : withSlashCommand(formatSandboxHelp(world, openedPorts.ports, speed), world.config.slack.command),
+        ? JSON.stringify(listeners.ports)
+        : withSlashCommand(formatSandboxHelp(world, listeners.ports, speed), world.config.slack.command),
     );
     await (isInteractive ? Promise.race([stopSignal, runRepl(world)]) : stopSignal);
-    await openedPorts.close();
+    await listeners.close();
     if (!isJson) console.log('\nThe sandbox is closed.');
     // The world's own clock would keep the process alive.
     process.exit(0);
@@ -66,14 +66,14 @@ async function openSandbox({
   speed,
   portBase,
   seed,
-}: SandboxOptions): Promise<{ world: World; openedPorts: OpenPorts }> {
+}: SandboxOptions): Promise<{ world: World; listeners: OpenPorts }> {
   const config = await loadSimulatedConfig(file);
   const artifacts = await loadArtifacts(config);
   const openedAt_ms = Date.now();
   const clock = new LiveClock(openedAt_ms - WARM_UP_MS, speed);
   const world = createWorld({ config, artifacts, clock, seed: `sandbox/${seed}`, isWatched: true });
   await clock.goLive(openedAt_ms);
-  return { world, openedPorts: await openPorts({ world, speed, portBase }) };
+  return { world, listeners: await openPorts({ world, speed, portBase }) };
 }
 
 /** Reports a defect and goes on. A world with a defect is still more useful than none. */

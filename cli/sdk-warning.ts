@@ -4,11 +4,11 @@
  */
 export function shortenSdkWarning(): void {
   const emit = process.emitWarning as (...args: unknown[]) => void;
-  let isPrinted = false;
+  let wasPrinted = false;
   process.emitWarning = (...args: unknown[]): void => {
     const [, text] = /^NodeVersionSupportWarning: ([\s\S]*?)(\n\n|$)/.exec(String(args[0])) ?? [];
     if (text === undefined) emit.apply(process, args);
-    else if (!isPrinted) console.error(`muster: ${text.replaceAll('\n', ' ')}`);
-    isPrinted ||= text !== undefined;
+    else if (!wasPrinted) console.error(`muster: ${text.replaceAll('\n', ' ')}`);
+    wasPrinted ||= text !== undefined;
   };
 }

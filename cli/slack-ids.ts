@@ -31,19 +31,19 @@ export async function resolveSlackId(
   kind: 'channel' | 'person',
   text: string,
   teamId: string,
-  call: SlackCall | undefined = createSlackCallerFromEnv(),
+  callSlack: SlackCall | undefined = createSlackCallerFromEnv(),
 ): Promise<string> {
   const id = parsePastedId(kind, text) ?? text;
   if (isSlackId(kind, id) || text === '') return id;
-  if (call === undefined) {
-    const linkDescription =
+  if (callSlack === undefined) {
+    const linkHint =
       kind === 'channel' ? 'the channel\'s link (right-click it, "Copy link")' : 'the link to the profile';
     throw new UsageError(
-      `'${text}' is no id: paste ${linkDescription}. Names are looked up with SLACK_BOT_TOKEN set, or later by muster setup`,
+      `'${text}' is no id: paste ${linkHint}. Names are looked up with SLACK_BOT_TOKEN set, or later by muster setup`,
     );
   }
   const matches = findSlackEntries(
-    await (kind === 'channel' ? listSlackChannels : listActiveHumanMembers)(call, teamId),
+    await (kind === 'channel' ? listSlackChannels : listActiveHumanMembers)(callSlack, teamId),
     text,
   );
   const [entry, ...others] = matches;
@@ -60,12 +60,15 @@ export interface SlackDirectoryEntry {
   /** `#incident`, `@ana`. */
   readonly label: string;
   readonly names: readonly unknown[];
-  readonly data: SlackObject;
+  readonly rawItem: SlackObject;
 }
 type SlackObject = Readonly<Record<string, unknown>>;
 
 /** Returns those whom the text names: by a name in any case, by an id or link, or with '@' by the handle first. */
-export function findSlackEntries(list: readonly SlackDirectoryEntry[], text: string): readonly SlackDirectoryEntry[] {
+export function findSlackEntries(
+  entries: readonly SlackDirectoryEntry[],
+  text: string,
+): readonly SlackDirectoryEntry[] {
   const normalizeName = (name: unknown): string =>
     String(name ?? '')
       .normalize()
@@ -73,34 +76,42 @@ export function findSlackEntries(list: readonly SlackDirectoryEntry[], text: str
       .replace(/\s+/g, ' ')
       .trim();
   const id = parsePastedId('channel', text) ?? parsePastedId('person', text) ?? text;
-  const exactMatches = list.filter((entry) => entry.id === id || normalizeName(entry.label) === normalizeName(text));
+  const exactMatches = entries.filter((entry) => entry.id === id || normalizeName(entry.label) === normalizeName(text));
   const name = normalizeName(text.replace(/^[#@]/, ''));
   return exactMatches.length > 0 || name === ''
     ? exactMatches
-    : list.filter(({ names }) => names.map(normalizeName).includes(name));
+    : entries.filter(({ names }) => names.map(normalizeName).includes(name));
 }
 
-export async function listSlackChannels(call: SlackCall, teamId: string): Promise<readonly SlackDirectoryEntry[]> {
+export async function listSlackChannels(callSlack: SlackCall, teamId: string): Promise<readonly SlackDirectoryEntry[]> {
   const types = 'public_channel,private_channel';
-  const channels = await listAllSlackItems(call, 'conversations.list', 'channels', {
+  const channels = await listAllItems(callSlack, 'conversations.list', 'channels', {
     types,
     exclude_archived: 'true',
     ...toTeamArgument(teamId),
   });
-  return channels.map((data) => ({ id: String(data['id']), label: `#${data['name']}`, names: [data['name']], data }));
+  return channels.map((rawItem) => ({
+    id: String(rawItem['id']),
+    label: `#${rawItem['name']}`,
+    names: [rawItem['name']],
+    rawItem,
+  }));
 }
 
-export async function listActiveHumanMembers(call: SlackCall, teamId: string): Promise<readonly SlackDirectoryEntry[]> {
-  const members = await listAllSlackItems(call, 'users.list', 'members', toTeamArgument(teamId));
+export async function listActiveHumanMembers(
+  callSlack: SlackCall,
+  teamId: string,
+): Promise<readonly SlackDirectoryEntry[]> {
+  const members = await listAllItems(callSlack, 'users.list', 'members', toTeamArgument(teamId));
   return members
-    .filter((data) => data['deleted'] !== true && data['is_bot'] !== true)
-    .map((data) => {
-      const { real_name, display_name } = (data['profile'] ?? {}) as SlackObject;
+    .filter((rawItem) => rawItem['deleted'] !== true && rawItem['is_bot'] !== true)
+    .map((rawItem) => {
+      const { real_name, display_name } = (rawItem['profile'] ?? {}) as SlackObject;
       return {
-        id: String(data['id']),
-        label: `@${data['name']}`,
-        names: [data['name'], real_name, display_name],
-        data,
+        id: String(rawItem['id']),
+        label: `@${rawItem['name']}`,
+        names: [rawItem['name'], real_name, display_name],
+        rawItem,
       };
     });
 }
@@ -109,10 +120,10 @@ export async function listActiveHumanMembers(call: SlackCall, teamId: string): P
 const toTeamArgument = (teamId: string): Readonly<Record<string, string>> =>
   isPlaceholderSlackId(teamId) ? {} : { team_id: teamId };
 
-function listAllSlackItems(call: SlackCall, method: string, itemsKey: string, args: Readonly<Record<string, string>>) {
+function listAllItems(callSlack: SlackCall, method: string, itemsKey: string, args: Readonly<Record<string, string>>) {
   return readAllPages<SlackObject>(async (cursor) => {
     const input = { ...args, limit: '200', ...(cursor === undefined ? {} : { cursor }) };
-    const { ok, error, body } = await call(method, input).catch((cause: unknown) => {
+    const { ok, error, body } = await callSlack(method, input).catch((cause: unknown) => {
       throw cause instanceof SlackUnavailableError ? new UsageError(cause.message) : cause;
     });
     if (!ok) throw new UsageError(`Slack refuses ${method} to the bot token: ${error}`);

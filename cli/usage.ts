@@ -22,19 +22,19 @@ export async function runWithUsageErrors(command: string, usage: string, run: ()
   try {
     return await run();
   } catch (error) {
-    const problemText = describeUserError(error);
-    if (problemText === undefined) throw error;
-    return printUsageError(command, usage, problemText, error instanceof UsageError ? error.todo : undefined);
+    const problem = describeUserError(error);
+    if (problem === undefined) throw error;
+    return printUsageError(command, usage, problem, error instanceof UsageError ? error.todo : undefined);
   }
 }
 
 /** Prints what is wrong and what to do, one line each, so that a typing error needs no manual. Returns the exit status. */
-function printUsageError(command: string, usage: string, problemText: string, todo: string | undefined): number {
-  const [, unknownFlag] = /^Unknown option '(--[^']+)'/.exec(problemText) ?? [];
+function printUsageError(command: string, usage: string, problem: string, todo: string | undefined): number {
+  const [, unknownFlag] = /^Unknown option '(--[^']+)'/.exec(problem) ?? [];
   const suggestion = unknownFlag && findNearestWord(unknownFlag, [...new Set(usage.match(/--[a-z][a-z-]*/g))]);
   // Node adds how to write an argument that begins with '-', which no command takes.
-  const shortReason = problemText.replace(/(Unknown option '[^']+')\. To specify .*/s, '$1');
-  console.error(`muster ${command}: ${shortReason}${suggestion ? `; did you mean '${suggestion}'?` : ''}`);
+  const shortProblem = problem.replace(/(Unknown option '[^']+')\. To specify .*/s, '$1');
+  console.error(`muster ${command}: ${shortProblem}${suggestion ? `; did you mean '${suggestion}'?` : ''}`);
   console.error(todo ?? `'npx muster ${command} --help' shows its options.`);
   return 2;
 }
@@ -70,11 +70,11 @@ export interface RegionPair {
 export function requireRegionPair(
   home: string | undefined,
   standby: string | undefined,
-  allowsAnyRegion = false,
+  canBeUnknown = false,
 ): RegionPair {
   const pair = {
-    home: requireKnownRegion('home', home, allowsAnyRegion),
-    standby: requireKnownRegion('standby', standby, allowsAnyRegion),
+    home: requireKnownRegion('home', home, canBeUnknown),
+    standby: requireKnownRegion('standby', standby, canBeUnknown),
   };
   if (pair.home === pair.standby) {
     throw new UsageError(
@@ -90,16 +90,12 @@ export function requireRegionPair(
   return pair;
 }
 
-/** A region that exists; `allowsAnyRegion`: or may exist by now. Throws UsageError. */
-export function requireKnownRegion(
-  flag: 'home' | 'standby',
-  name: string | undefined,
-  allowsAnyRegion = false,
-): string {
+/** A region that exists; `canBeUnknown`: or may exist by now. Throws UsageError. */
+export function requireKnownRegion(flag: 'home' | 'standby', name: string | undefined, canBeUnknown = false): string {
   if (name === undefined || name === '')
     throw new UsageError(`--${flag} is missing: name a region, such as 'us-west-2'`);
   const isWellFormed = REGION_PATTERN.test(name);
-  if (REGIONS.includes(name) || (allowsAnyRegion && isWellFormed)) return name;
+  if (REGIONS.includes(name) || (canBeUnknown && isWellFormed)) return name;
   const suggestion = findNearestWord(name, REGIONS);
   const hint = suggestion === undefined ? '' : `; did you mean '${suggestion}'?`;
   const anyRegionHint = isWellFormed ? ' If AWS has it by now, add --any-region.' : '';

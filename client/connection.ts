@@ -51,11 +51,9 @@ export class RemoteCommandError extends Error {
 
 /** Sends a form (lambdas/slack/slack-forms.ts) and returns what Slack would show. Throws RemoteCommandError, in one sentence. */
 export async function sendForm(connection: MusterConnection, form: string): Promise<CliResponse> {
-  const firstResponse = await postSigned(connection, form);
+  const first = await postSigned(connection, form);
   const { status, text } =
-    firstResponse.status !== 200 && CLOCK_SKEW_PATTERN.test(firstResponse.text)
-      ? await postSigned(connection, form)
-      : firstResponse;
+    first.status !== 200 && CLOCK_SKEW_PATTERN.test(first.text) ? await postSigned(connection, form) : first;
   return parseResponse(status, text);
 }
 
@@ -82,9 +80,9 @@ async function postSigned(connection: MusterConnection, form: string): ReturnTyp
   try {
     return await connection.send({ method: 'POST', url, headers, body });
   } catch (error) {
-    const errorMessage = error instanceof Error ? error.message : String(error);
+    const reason = error instanceof Error ? error.message : String(error);
     throw new RemoteCommandError(
-      `Muster in ${region} did not answer (${errorMessage}): check your network`,
+      `Muster in ${region} did not answer (${reason}): check your network`,
       'unanswered',
       error,
     );
@@ -92,7 +90,7 @@ async function postSigned(connection: MusterConnection, form: string): ReturnTyp
 }
 
 /** The answer of the function, or AWS's own answer in place of it. */
-interface ErrorBody {
+interface ErrorResponseBody {
   readonly refusal?: Refusal;
   readonly error?: string;
   readonly Message?: string;
@@ -100,9 +98,9 @@ interface ErrorBody {
 }
 
 function parseResponse(status: number, text: string): CliResponse {
-  let body: ErrorBody = {};
+  let body: ErrorResponseBody = {};
   try {
-    body = JSON.parse(text) as ErrorBody;
+    body = JSON.parse(text) as ErrorResponseBody;
   } catch {
     // A proxy's page: the status says enough.
   }
@@ -111,11 +109,8 @@ function parseResponse(status: number, text: string): CliResponse {
     throw new RemoteCommandError(toTerminalText(formatRefusal(body.refusal), false), 'refused');
   const reason = body.error ?? body.Message ?? body.message ?? `status ${status}`;
   if (status === 403) throw createForbiddenError(reason);
-  const failureKind = status === 400 ? 'refused' : 'unanswered';
-  throw new RemoteCommandError(
-    `Muster failed (${reason}): look at \`npx muster status\` before you try again`,
-    failureKind,
-  );
+  const kind = status === 400 ? 'refused' : 'unanswered';
+  throw new RemoteCommandError(`Muster failed (${reason}): look at \`npx muster status\` before you try again`, kind);
 }
 
 function createForbiddenError(reason: string): RemoteCommandError {

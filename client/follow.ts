@@ -34,12 +34,12 @@ export async function followOperation(
     if (operation.outcome !== null) return operation.outcome === 'succeeded' ? 0 : 1;
     if (!shouldWatch) return 0;
     await connection.sleep(POLL_INTERVAL_MS);
-    progress = await pollWithRetry(connection, terminal, `watch ${operation.id} ${upTo}`);
+    progress = await fetchProgress(connection, terminal, `watch ${operation.id} ${upTo}`);
   }
 }
 
 /** Asks until there is an answer, and complains once. What is refused once would be refused again. */
-async function pollWithRetry(
+async function fetchProgress(
   connection: MusterConnection,
   terminal: Terminal,
   commandText: string,

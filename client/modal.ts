@@ -42,7 +42,7 @@ export async function promptForModal(
     if (block.type !== 'input' || block.block_id in values) continue;
     const { element } = block;
     const prefilledValue = element.type === 'plain_text_input' ? element.initial_value : undefined;
-    const answer = prefilledValue ?? (await promptForInput(block, element, prompter));
+    const answer = prefilledValue ?? (await promptForField(block, element, prompter));
     if (answer === undefined) return undefined;
     values[block.block_id] = answer;
     hasTypedText ||= prefilledValue === undefined && answer !== '' && element.type === 'plain_text_input';
@@ -52,7 +52,7 @@ export async function promptForModal(
   return /^y(es)?$/i.test(confirmation?.trim() ?? '') ? values : undefined;
 }
 
-async function promptForInput(
+async function promptForField(
   { label, hint }: InputBlock,
   element: InputBlock['element'],
   prompter: Prompter,

@@ -10,7 +10,6 @@ export interface Prompter {
 export interface Terminal extends Prompter {
   /** An answer: one or more whole lines. */
   print(text: string): void;
-  /** Prints an error in one line. */
   printError(text: string): void;
 }
 

@@ -13,8 +13,8 @@ export function readBuiltBundle(bundleName: string): string {
  * The bundle as it is deployed: it begins with the constant that lambdas/base/config.ts declares. A bundle that does not use
  * the configuration stays as it is, so that a change of muster.yaml does not deploy it again.
  */
-export function embedConfigInBundle(bundleSource: string, config: Config): string {
-  if (!bundleSource.includes('MUSTER_CONFIG')) return bundleSource;
+export function embedConfigInBundle(source: string, config: Config): string {
+  if (!source.includes('MUSTER_CONFIG')) return source;
   const declaration = `const MUSTER_CONFIG=${JSON.stringify(config)};`;
-  return bundleSource.replace(/^("use strict";)?/, (useStrictDirective) => useStrictDirective + declaration);
+  return source.replace(/^("use strict";)?/, (directive) => directive + declaration);
 }

@@ -32,39 +32,41 @@ export const scopeToAccount = (deployment: DeploymentTarget, account: string | u
   scopedConfig: filterConfigByAccount(deployment.scopedConfig, account),
 });
 
-export const functionName = (deployment: DeploymentTarget, name: string): string =>
+export const getFunctionName = (deployment: DeploymentTarget, name: string): string =>
   names.getDeployedFunctionName(deployment.prefix, name);
 /** Returns the name of a function's role, the same in every account. */
-export const functionRoleName = (deployment: DeploymentTarget, name: string): string =>
-  getFunctionRoleName(functionName(deployment, name), deployment.region);
+export const getRoleName = (deployment: DeploymentTarget, name: string): string =>
+  getFunctionRoleName(getFunctionName(deployment, name), deployment.region);
 /** The name contains the region, because IAM has none. */
-export const commandLinePolicyName = ({ prefix, region }: DeploymentTarget): string =>
+export const getCommandLinePolicyName = ({ prefix, region }: DeploymentTarget): string =>
   `${prefix}-command-line-${region}`;
-export const tableName = (deployment: DeploymentTarget): string => names.getLedgerTableName(deployment.prefix);
-export const machineName = (deployment: DeploymentTarget, kind: string): string =>
+export const getTableName = (deployment: DeploymentTarget): string => names.getLedgerTableName(deployment.prefix);
+export const getMachineName = (deployment: DeploymentTarget, kind: string): string =>
   names.getStateMachineName(deployment.prefix, kind);
-export const topicName = (deployment: DeploymentTarget): string => names.getPagingTopicName(deployment.prefix);
-export const logGroupName = (deployment: DeploymentTarget, name: string): string =>
+export const getTopicName = (deployment: DeploymentTarget): string => names.getPagingTopicName(deployment.prefix);
+export const getLogGroupName = (deployment: DeploymentTarget, name: string): string =>
   names.getLogGroupName(deployment.prefix, name);
 
 /** `arn:<partition>:<service>:<region>:<this account>:<rest>`. */
-export const arn = (service: string, region: string, resource: string): string =>
+export const buildArn = (service: string, region: string, resource: string): string =>
   `arn:${PARTITION}:${service}:${region}:${ACCOUNT_ID}:${resource}`;
 /** Global resources of Route 53 and objects in S3 have neither region nor account in their names. */
-export const globalArn = (service: string, resource: string): string => `arn:${PARTITION}:${service}:::${resource}`;
+export const buildGlobalArn = (service: string, resource: string): string =>
+  `arn:${PARTITION}:${service}:::${resource}`;
 
-export const functionArn = (deployment: DeploymentTarget, name: string): string =>
-  arn('lambda', deployment.region, `function:${functionName(deployment, name)}`);
-export const tableArn = (deployment: DeploymentTarget): string =>
-  arn('dynamodb', deployment.region, `table/${tableName(deployment)}`);
-export const machineArn = (deployment: DeploymentTarget, kind: string): string =>
-  arn('states', deployment.region, `stateMachine:${machineName(deployment, kind)}`);
+export const getFunctionArn = (deployment: DeploymentTarget, name: string): string =>
+  buildArn('lambda', deployment.region, `function:${getFunctionName(deployment, name)}`);
+export const getTableArn = (deployment: DeploymentTarget): string =>
+  buildArn('dynamodb', deployment.region, `table/${getTableName(deployment)}`);
+export const getMachineArn = (deployment: DeploymentTarget, kind: string): string =>
+  buildArn('states', deployment.region, `stateMachine:${getMachineName(deployment, kind)}`);
 /** Returns the common start of all state machines' ARNs. `-<kind>` follows. */
-export const machineArnPrefix = (deployment: DeploymentTarget): string =>
-  arn('states', deployment.region, `stateMachine:${deployment.prefix}`);
-export const topicArn = (deployment: DeploymentTarget): string => arn('sns', deployment.region, topicName(deployment));
+export const getMachineArnPrefix = (deployment: DeploymentTarget): string =>
+  buildArn('states', deployment.region, `stateMachine:${deployment.prefix}`);
+export const getTopicArn = (deployment: DeploymentTarget): string =>
+  buildArn('sns', deployment.region, getTopicName(deployment));
 export const getAuroraEventsTopicName = (deployment: DeploymentTarget): string =>
-  names.auroraEventsTopicName(deployment.prefix);
+  names.getAuroraTopicName(deployment.prefix);
 
 /** Every home region, each once, sorted. */
 export const listHomeRegions = (deployment: DeploymentTarget): readonly string[] =>

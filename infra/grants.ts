@@ -6,9 +6,9 @@ import { isStepId, type StepId } from '../core/engine/steps.ts';
 import { needsLease } from '../core/operations/concurrency.ts';
 import { AWAIT_HEALTH_CHECK_FUNCTION, type FunctionSpec, MAIN_FUNCTIONS } from '../core/operations/functions.ts';
 import { isMoveShownOnlyByRouting } from '../core/plan/promoted.ts';
-import { type DeploymentTarget, functionRoleName, PARTITION, scopeToAccount } from './deployment-target.ts';
+import { type DeploymentTarget, getRoleName, PARTITION, scopeToAccount } from './deployment-target.ts';
 import {
-  allowComputeChecks,
+  allowCheckCompute,
   allowReadCapacity,
   allowReadScheduledScaling,
   allowRestoreCapacity,
@@ -17,7 +17,7 @@ import {
 } from './grants/compute-kinds.ts';
 import { allowDatabaseAccess, allowReadDatabase, allowReadReplicationLag } from './grants/database-kinds.ts';
 import { type Grant, grantIfAnyResource } from './grants/grant.ts';
-import { allowIsolationCheck } from './grants/isolation.ts';
+import { allowCheckIsolation } from './grants/isolation.ts';
 import {
   allowDescribeExecutions,
   allowExportRunbooks,
@@ -46,7 +46,7 @@ import {
   needsVoteVerification,
 } from './grants/permissions.ts';
 import { allowReadNonDatabasePlacement, allowReadPlacement } from './grants/placement.ts';
-import { allowReadinessChecks } from './grants/readiness.ts';
+import { allowCheckReadiness } from './grants/readiness.ts';
 import { allowAwaitHealthChecks, allowReadFlag } from './grants/stop.ts';
 import { allowReadBucketReplication, allowReadStoreLags, allowReadTables } from './grants/stores.ts';
 import {
@@ -65,7 +65,7 @@ import { allowEnableWorkerRules, allowStopWorkers } from './grants/workers.ts';
  * The rights of each function. Only this table grants rights. Synth refuses a function of core/operations/functions.ts
  * without a line here. test/infra/privilege.slow.test.ts checks that each right is needed.
  */
-type GrantBuilder = (deployment: DeploymentTarget, musterArns: MusterResourceArns) => readonly Grant[];
+type GrantBuilder = (deployment: DeploymentTarget, arns: MusterResourceArns) => readonly Grant[];
 
 type ApplicationGrantBuilder = (deployment: DeploymentTarget) => readonly Grant[];
 /** The rights to check an application from outside, in both regions. */
@@ -85,7 +85,7 @@ const allowObserveApplications: ApplicationGrantBuilder = (deployment) => [
 /** An operation is computed from these. */
 const OPERATION_STREAMS: readonly StreamKind[] = ['op', 'vote', 'abort'];
 
-const listStreamsForArmedVote = ({ scopedConfig }: DeploymentTarget): readonly StreamKind[] =>
+const listArmedVoteStreams = ({ scopedConfig }: DeploymentTarget): readonly StreamKind[] =>
   hasArmedApplication(scopedConfig) ? ['lock', 'ready', 'placement'] : [];
 
 /**
@@ -94,10 +94,10 @@ const listStreamsForArmedVote = ({ scopedConfig }: DeploymentTarget): readonly S
  */
 const createStepGrantBuilder = (id: StepId): GrantBuilder => {
   const readableStreams = [...OPERATION_STREAMS, ...listStepExtraStreams(id)];
-  return (deployment, musterArns) => [
-    ...allowLedger(deployment, musterArns, readableStreams, ['op', 'abort']),
-    ...(needsVoteVerification(id) ? allowVerifyVotes(musterArns) : []),
-    ...getStepMusterResourceGrants(id, deployment, musterArns),
+  return (deployment, arns) => [
+    ...allowLedger(deployment, arns, readableStreams, ['op', 'abort']),
+    ...(needsVoteVerification(id) ? allowVerifyVotes(arns) : []),
+    ...getStepMusterResourceGrants(id, deployment, arns),
   ];
 };
 
@@ -118,13 +118,13 @@ const APPLICATION_GRANTS: Readonly<Record<string, ApplicationGrantBuilder>> = {
     ...allowReadBucketReplication(deployment, ['standby']),
   ],
   readiness: (deployment) => [
-    ...allowReadinessChecks(deployment),
+    ...allowCheckReadiness(deployment),
     ...allowDatabaseAccess('check')(deployment),
     ...allowCheckOwnStepFunctions(deployment),
-    ...allowIsolationCheck(deployment),
+    ...allowCheckIsolation(deployment),
     ...allowDatabaseAccess('checkInstance')(deployment),
     ...allowTrafficAccess(['check'])(deployment),
-    ...allowComputeChecks(deployment, SIDES),
+    ...allowCheckCompute(deployment, SIDES),
     ...allowReadStoreLags(deployment),
   ],
   reconciler: (deployment) => [
@@ -155,9 +155,9 @@ const APPLICATION_GRANTS: Readonly<Record<string, ApplicationGrantBuilder>> = {
 
 const FUNCTION_GRANTS: Readonly<Record<string, GrantBuilder>> = {
   // Open to the internet: it may hand a request over and read what proves that Slack sent it. Nothing else.
-  slack: (deployment, musterArns) => [
+  slack: (deployment, arns) => [
     ...allowInvoke(deployment, 'command', 'approve'),
-    ...allowReadSecrets(musterArns, 'signing', 'botToken', 'selfTest'),
+    ...allowReadSecrets(arns, 'signing', 'botToken', 'selfTest'),
   ],
   // Every principal with the right to call its URL reaches this function. It may only hand a request over.
   api: (deployment) => allowInvoke(deployment, 'command', 'approve'),
@@ -166,12 +166,12 @@ const FUNCTION_GRANTS: Readonly<Record<string, GrantBuilder>> = {
     ...allowInvoke(deployment, 'watch'),
     { sid: 'Secrets', actions: ['secretsmanager:GetSecretValue'], resources: [webhookSecretArn] },
   ],
-  command: (deployment, musterArns) => [
-    ...allowReadSecrets(musterArns, 'signing', 'botToken', 'selfTest'),
+  command: (deployment, arns) => [
+    ...allowReadSecrets(arns, 'signing', 'botToken', 'selfTest'),
     ...allowInvoke(deployment, 'approve'),
     ...allowLedger(
       deployment,
-      musterArns,
+      arns,
       ['app', 'drill', 'lock', 'ready', 'watch', 'placement', ...OPERATION_STREAMS, 'view'],
       ['app', 'drill', 'lock', 'op'],
     ),
@@ -179,62 +179,57 @@ const FUNCTION_GRANTS: Readonly<Record<string, GrantBuilder>> = {
     ...allowDescribeExecutions(deployment),
   ],
   // The only one that may write votes; beside them it may append an abort, before or after the point of no return.
-  approve: (deployment, musterArns) => [
-    ...allowReadSecrets(musterArns, 'signing', 'botToken', 'selfTest'),
+  approve: (deployment, arns) => [
+    ...allowReadSecrets(arns, 'signing', 'botToken', 'selfTest'),
     // The lock tells which operation `/dr abort <application>` means.
     ...allowLedger(
       deployment,
-      musterArns,
-      ['app', ...listStreamsForArmedVote(deployment), ...OPERATION_STREAMS],
+      arns,
+      ['app', ...listArmedVoteStreams(deployment), ...OPERATION_STREAMS],
       ['vote', 'abort'],
     ),
     ...allowSendTaskSuccess(),
   ],
   // It posts to Slack, and cannot pose as Slack: it may not read what proves that a request is Slack's.
-  notify: (deployment, musterArns) => [
-    ...allowReadSecrets(musterArns, 'botToken'),
+  notify: (deployment, arns) => [
+    ...allowReadSecrets(arns, 'botToken'),
     // A report compares with earlier runs, and has the findings; what a drill showed by itself is written down with it.
-    ...allowLedger(deployment, musterArns, ['app', 'drill', ...OPERATION_STREAMS, 'view'], ['view', 'drill']),
+    ...allowLedger(deployment, arns, ['app', 'drill', ...OPERATION_STREAMS, 'view'], ['view', 'drill']),
     ...(hasArmedApplication(deployment.scopedConfig) ? allowPagePeople(deployment) : []),
-    ...allowReadTableStream(musterArns),
+    ...allowReadTableStream(arns),
   ],
-  reminders: (deployment, musterArns) => [
-    ...allowReadSecrets(musterArns, 'botToken'),
-    ...allowLedger(deployment, musterArns, ['app', 'drill', 'lock', ...OPERATION_STREAMS], ['drill']),
+  reminders: (deployment, arns) => [
+    ...allowReadSecrets(arns, 'botToken'),
+    ...allowLedger(deployment, arns, ['app', 'drill', 'lock', ...OPERATION_STREAMS], ['drill']),
   ],
-  crashed: (deployment, musterArns) => allowLedger(deployment, musterArns, OPERATION_STREAMS, ['op']),
-  undelivered: (_, musterArns) => allowReadSecrets(musterArns, 'signing', 'botToken'),
+  crashed: (deployment, arns) => allowLedger(deployment, arns, OPERATION_STREAMS, ['op']),
+  undelivered: (_, arns) => allowReadSecrets(arns, 'signing', 'botToken'),
   // It plays a person at the front door, and may read in the ledger what becomes of the request.
-  'self-test': (deployment, musterArns) => [
-    ...allowReadSecrets(musterArns, 'selfTest'),
-    ...allowLedger(deployment, musterArns, OPERATION_STREAMS, []),
+  'self-test': (deployment, arns) => [
+    ...allowReadSecrets(arns, 'selfTest'),
+    ...allowLedger(deployment, arns, OPERATION_STREAMS, []),
   ],
   // The reconciler works without a request: on dead executions, an unfenced home, and pre-warmed capacity.
-  reconciler: (deployment, musterArns) => [
-    ...allowLedger(
-      deployment,
-      musterArns,
-      ['app', 'placement', 'shape', ...OPERATION_STREAMS, 'view'],
-      ['op', 'shape'],
-    ),
+  reconciler: (deployment, arns) => [
+    ...allowLedger(deployment, arns, ['app', 'placement', 'shape', ...OPERATION_STREAMS, 'view'], ['op', 'shape']),
     ...allowStartExecutions(deployment),
     ...allowDescribeExecutions(deployment),
     ...allowInvoke(deployment, 'notify', 'readiness'),
   ],
   // The watch checks applications from outside, records news and notifies people. It cannot vote. It may ask
   // `command` for a promote only if an application is armed.
-  watch: (deployment, musterArns) => [
-    ...allowReadSecrets(musterArns, 'botToken'),
+  watch: (deployment, arns) => [
+    ...allowReadSecrets(arns, 'botToken'),
     ...allowLedger(
       deployment,
-      musterArns,
+      arns,
       [
         ...new Set<StreamKind>([
           'app',
           'watch',
           'placement',
           ...OPERATION_STREAMS,
-          ...listStreamsForArmedVote(deployment),
+          ...listArmedVoteStreams(deployment),
         ]),
       ],
       ['watch', 'placement'],
@@ -243,22 +238,22 @@ const FUNCTION_GRANTS: Readonly<Record<string, GrantBuilder>> = {
     ...allowPagePeople(deployment),
   ],
   // Readiness checks everything that an application needs, records the result, and notifies people of changes.
-  readiness: (deployment, musterArns) => [
-    ...allowReadSecrets(musterArns, 'botToken'),
-    ...allowLedger(deployment, musterArns, ['app', 'ready', ...OPERATION_STREAMS], ['ready']),
+  readiness: (deployment, arns) => [
+    ...allowReadSecrets(arns, 'botToken'),
+    ...allowLedger(deployment, arns, ['app', 'ready', ...OPERATION_STREAMS], ['ready']),
     ...allowListExecutions(deployment),
   ],
-  released: (deployment, musterArns) => allowLedger(deployment, musterArns, ['app', ...OPERATION_STREAMS], ['op']),
+  released: (deployment, arns) => allowLedger(deployment, arns, ['app', ...OPERATION_STREAMS], ['op']),
   // It compares the ends of all streams with what it kept of them.
-  archive: (deployment, musterArns) => [
-    ...allowLedger(deployment, musterArns, STREAM_KINDS, [], { canReadByKey: false }),
-    ...allowReadTableStream(musterArns),
-    ...allowWriteArchive(musterArns),
+  archive: (deployment, arns) => [
+    ...allowLedger(deployment, arns, STREAM_KINDS, [], { canReadByKey: false }),
+    ...allowReadTableStream(arns),
+    ...allowWriteArchive(arns),
     ...allowExportRunbooks(deployment),
   ],
   // It sees what runs, and writes into its thread that it was overridden.
-  'deploy-guard': (deployment, musterArns) => [
-    ...allowLedger(deployment, musterArns, ['app', ...OPERATION_STREAMS], ['op']),
+  'deploy-guard': (deployment, arns) => [
+    ...allowLedger(deployment, arns, ['app', ...OPERATION_STREAMS], ['op']),
     ...allowListExecutions(deployment),
   ],
   relay: allowRelayAuroraEvents,
@@ -274,12 +269,12 @@ export const TABLE_STREAM_READERS = ['notify', 'archive'] as const;
 function allowFailureDestination(
   spec: FunctionSpec,
   deployment: DeploymentTarget,
-  musterArns: MusterResourceArns,
+  arns: MusterResourceArns,
 ): readonly Grant[] {
   if (spec.onFailureFunction !== undefined)
     return [{ ...requireSingleGrant(allowInvoke(deployment, spec.onFailureFunction)), sid: 'GivenUp' }];
   return isAsynchronous(spec) || TABLE_STREAM_READERS.some((name) => name === spec.name)
-    ? allowSendToDeadLetterQueue(musterArns)
+    ? allowSendToDeadLetterQueue(arns)
     : [];
 }
 
@@ -299,24 +294,24 @@ export const isAsynchronous = (spec: FunctionSpec): boolean =>
 export function getFunctionGrants(
   spec: FunctionSpec,
   deployment: DeploymentTarget,
-  musterArns: MusterResourceArns,
+  arns: MusterResourceArns,
 ): readonly Grant[] {
   const { name } = spec;
-  const stepId = parseStepIdFromFunctionName(name);
+  const stepId = parseStepId(name);
   const buildGrants = stepId !== undefined ? createStepGrantBuilder(stepId) : FUNCTION_GRANTS[name];
   if (buildGrants === undefined) throw new Error(`infra/grants.ts says nothing of the function ${name}`);
   return [
     ...allowWriteLogs(deployment, name),
-    ...buildGrants(deployment, musterArns),
+    ...buildGrants(deployment, arns),
     ...getApplicationGrants(name, scopeToAccount(deployment, undefined)),
     ...allowAssumeCrossAccountRoles(name, deployment),
-    ...allowFailureDestination(spec, deployment, musterArns),
+    ...allowFailureDestination(spec, deployment, arns),
     ...(needsLease(spec, deployment.scopedConfig) ? allowLease(deployment, name) : []),
   ];
 }
 
 function getApplicationGrants(name: string, deployment: DeploymentTarget): readonly Grant[] {
-  const stepId = parseStepIdFromFunctionName(name);
+  const stepId = parseStepId(name);
   const buildGrants = stepId !== undefined ? createStepAppGrantBuilder(stepId) : APPLICATION_GRANTS[name];
   return buildGrants?.(deployment) ?? [];
 }
@@ -336,7 +331,7 @@ function allowAssumeCrossAccountRoles(name: string, deployment: DeploymentTarget
   return grantIfAnyResource({
     sid: 'Accounts',
     actions: ['sts:AssumeRole'],
-    resources: accounts.map(({ id }) => formatRoleArn(PARTITION, id, functionRoleName(deployment, name))),
+    resources: accounts.map(({ id }) => formatRoleArn(PARTITION, id, getRoleName(deployment, name))),
   });
 }
 
@@ -346,18 +341,15 @@ function requireSingleGrant(grants: readonly Grant[]): Grant {
   return grant;
 }
 
-function parseStepIdFromFunctionName(name: string): StepId | undefined {
+function parseStepId(name: string): StepId | undefined {
   const id = /^step-(.+)$/.exec(name)?.[1];
   return id !== undefined && isStepId(id) ? id : undefined;
 }
 
 /** A state machine calls the functions that its definition names, and writes its log. */
-export function getMachineGrants(
-  deployment: DeploymentTarget,
-  invokedFunctionNames: readonly string[],
-): readonly Grant[] {
+export function getMachineGrants(deployment: DeploymentTarget, functionNames: readonly string[]): readonly Grant[] {
   return [
-    ...allowInvoke(deployment, ...invokedFunctionNames),
+    ...allowInvoke(deployment, ...functionNames),
     {
       sid: 'Logs',
       actions: [

@@ -56,10 +56,10 @@ function findExceededLimit(resources: Resources, template_bytes: number): string
   if (ids.length > MAX_RESOURCES) return `has ${ids.length} resources, and CloudFormation takes ${MAX_RESOURCES}`;
   if (template_bytes > MAX_TEMPLATE_BYTES)
     return `is ${template_bytes} bytes long, and CloudFormation takes ${MAX_TEMPLATE_BYTES}`;
-  const roleIdOverPolicyLimit = ids.find((id) => countManagedPolicies(resources, id) > MAX_MANAGED_POLICIES);
-  return roleIdOverPolicyLimit === undefined
+  const overfullRoleId = ids.find((id) => countManagedPolicies(resources, id) > MAX_MANAGED_POLICIES);
+  return overfullRoleId === undefined
     ? undefined
-    : `gives the role ${roleIdOverPolicyLimit} ${countManagedPolicies(resources, roleIdOverPolicyLimit)} managed policies, and IAM takes ${MAX_MANAGED_POLICIES}`;
+    : `gives the role ${overfullRoleId} ${countManagedPolicies(resources, overfullRoleId)} managed policies, and IAM takes ${MAX_MANAGED_POLICIES}`;
 }
 
 /**
@@ -71,12 +71,12 @@ export function shortenTemplateIfTooLong(template: object): object {
   if (Buffer.byteLength(text) <= MAX_TEMPLATE_BYTES) return template;
   return JSON.parse(text, (_, value) => {
     const [separator, parts] = value?.['Fn::Join'] ?? [];
-    const texts = separator === '' && Array.isArray(parts) ? parts.map(toSubstitution) : [undefined];
+    const texts = separator === '' && Array.isArray(parts) ? parts.map(toFnSubText) : [undefined];
     return texts.includes(undefined) ? value : { 'Fn::Sub': texts.join('') };
   });
 }
 
-function toSubstitution(part: string | { readonly Ref?: string }): string | undefined {
+function toFnSubText(part: string | { readonly Ref?: string }): string | undefined {
   if (typeof part === 'string') return part.includes('$') ? undefined : part;
   return part.Ref === 'AWS::Partition' || part.Ref === 'AWS::AccountId' ? `\${${part.Ref}}` : undefined;
 }

@@ -118,7 +118,7 @@ export const listMusterStacks = ({ muster, stop, homes, otherAccounts }: MusterS
   [
     muster,
     stop,
-    ...otherAccounts.map((otherAccount) => otherAccount.stop),
+    ...otherAccounts.map((account) => account.stop),
     ...homes,
     ...otherAccounts.map(({ access }) => access),
   ].filter((stack) => stack !== undefined);

@@ -37,11 +37,11 @@ export function compileStateMachine({
   const firstPart = flow[0];
   if (firstPart === undefined) throw new Error('a flow needs at least one part');
   const approvalPart = flow.find(hasApproval);
-  const stateAfterFlow = KIND_TRAITS[kind].changes === 'rolled-back' ? close.id : 'ended';
-  const exits = { done: stateAfterFlow, stop: close.id, ask: approvalPart && getEntryState(approvalPart) };
+  const stateAfterFlow = KIND_TRAITS[kind].changeOutcome === 'rolled-back' ? close.id : 'ended';
+  const exits = { done: stateAfterFlow, stop: close.id, ask: approvalPart && getEntryStateName(approvalPart) };
   return {
     Comment: comment,
-    StartAt: getEntryState(firstPart),
+    StartAt: getEntryStateName(firstPart),
     TimeoutSeconds: timeout_s,
     States: mergeStates([
       compileChain(flow, exits),
@@ -54,7 +54,7 @@ export function compileStateMachine({
 const hasApproval = (part: FlowNode): boolean =>
   part.kind === 'approval' || (part.kind === 'together' && part.branches.some((branch) => branch.some(hasApproval)));
 
-function getEntryState(part: FlowNode): string {
+function getEntryStateName(part: FlowNode): string {
   switch (part.kind) {
     case 'step':
       return part.step.id;
@@ -63,7 +63,7 @@ function getEntryState(part: FlowNode): string {
     case 'together':
       return part.name;
     case 'warm':
-      return WARM_STATE;
+      return WARM_STATE_NAME;
   }
 }
 
@@ -71,7 +71,7 @@ function compileChain(parts: readonly FlowNode[], exits: NextStates): States {
   return mergeStates(
     parts.map((part, index) => {
       const nextPart = parts[index + 1];
-      return compilePart(part, { ...exits, done: nextPart === undefined ? exits.done : getEntryState(nextPart) });
+      return compilePart(part, { ...exits, done: nextPart === undefined ? exits.done : getEntryStateName(nextPart) });
     }),
   );
 }
@@ -200,12 +200,12 @@ function compileParallel(part: Extract<FlowNode, { kind: 'together' }>, exits: N
   };
 }
 
-const WARM_STATE = 'warm';
+const WARM_STATE_NAME = 'warm';
 
 /** One call each, at once; a function that does not start is called again when its step is due. */
 function compileWarmUp({ steps }: Extract<FlowNode, { kind: 'warm' }>, exits: NextStates): States {
   return {
-    [WARM_STATE]: {
+    [WARM_STATE_NAME]: {
       Type: 'Parallel',
       Comment: 'Starts the functions of the coming steps while people read.',
       Branches: steps.map(({ id }) => ({
@@ -228,9 +228,9 @@ function compileWarmUp({ steps }: Extract<FlowNode, { kind: 'warm' }>, exits: Ne
 function compileBranch(parts: readonly FlowNode[]): { StartAt: string; States: States } {
   const firstPart = parts[0];
   if (firstPart === undefined) throw new Error('a branch needs at least one part');
-  const endStateName = `${getEntryState(firstPart)}-branch-ended`;
+  const endStateName = `${getEntryStateName(firstPart)}-branch-ended`;
   return {
-    StartAt: getEntryState(firstPart),
+    StartAt: getEntryStateName(firstPart),
     States: mergeStates([
       compileChain(parts, { done: endStateName, stop: endStateName, ask: endStateName }),
       { [endStateName]: { Type: 'Succeed', Comment: 'This branch is over; the next step reads the ledger.' } },
@@ -238,12 +238,12 @@ function compileBranch(parts: readonly FlowNode[]): { StartAt: string; States: S
   };
 }
 
-function createWaitState(name: string, next: string): State {
+function createWaitState(name: string, nextState: string): State {
   return {
     Type: 'Wait',
     Comment: `As long as the answer asked for, then ${name} again.`,
     SecondsPath: '$.result.answer.wait_s',
-    Next: next,
+    Next: nextState,
   };
 }
 
@@ -253,7 +253,7 @@ function createWaitState(name: string, next: string): State {
  */
 function createChoiceState(
   comment: string,
-  targets: NextStates & { readonly again: string; readonly unknown: string },
+  exits: NextStates & { readonly again: string; readonly unknown: string },
 ): State {
   const statusPath = '$.result.answer.status';
   const waitSecondsPath = '$.result.answer.wait_s';
@@ -261,8 +261,8 @@ function createChoiceState(
     Type: 'Choice',
     Comment: comment,
     Choices: [
-      { Not: { Variable: statusPath, IsPresent: true }, Next: targets.unknown },
-      { Variable: statusPath, StringEquals: 'done', Next: targets.done },
+      { Not: { Variable: statusPath, IsPresent: true }, Next: exits.unknown },
+      { Variable: statusPath, StringEquals: 'done', Next: exits.done },
       {
         And: [
           { Variable: statusPath, StringEquals: 'again' },
@@ -270,12 +270,12 @@ function createChoiceState(
           { Variable: waitSecondsPath, NumericGreaterThanEquals: 1 },
           { Variable: waitSecondsPath, NumericLessThanEquals: 3600 },
         ],
-        Next: targets.again,
+        Next: exits.again,
       },
-      ...(targets.ask === undefined ? [] : [{ Variable: statusPath, StringEquals: 'ask', Next: targets.ask }]),
-      { Variable: statusPath, StringEquals: 'stop', Next: targets.stop },
+      ...(exits.ask === undefined ? [] : [{ Variable: statusPath, StringEquals: 'ask', Next: exits.ask }]),
+      { Variable: statusPath, StringEquals: 'stop', Next: exits.stop },
     ],
-    Default: targets.unknown,
+    Default: exits.unknown,
   };
 }
 

@@ -116,19 +116,19 @@ function createTaskParameters(options: TaskOptions, extraPayload: Readonly<Recor
 }
 
 /** Calls a function only so that it starts; whatever comes of it, its branch ends. */
-export function createWarmUpTask(functionName: string, step: string, timeout_s: number, next: string): State {
+export function createWarmUpTask(functionName: string, stepId: string, timeout_s: number, nextState: string): State {
   return {
     Type: 'Task',
-    Comment: `Starts the function of ${step}.`,
+    Comment: `Starts the function of ${stepId}.`,
     Resource: 'arn:aws:states:::lambda:invoke',
     Parameters: {
       FunctionName: `\${Prefix}-${functionName}`,
-      Payload: { 'operation.$': '$$.Execution.Input.operation', step, warm: true },
+      Payload: { 'operation.$': '$$.Execution.Input.operation', step: stepId, warm: true },
     },
     ResultPath: null,
     TimeoutSeconds: timeout_s + TASK_TIMEOUT_MARGIN_S,
     Retry: [createTransientRetrier(1)],
-    Catch: [{ ErrorEquals: ['States.ALL'], ResultPath: null, Next: next }],
-    Next: next,
+    Catch: [{ ErrorEquals: ['States.ALL'], ResultPath: null, Next: nextState }],
+    Next: nextState,
   };
 }

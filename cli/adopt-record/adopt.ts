@@ -15,9 +15,9 @@ import { tryCall } from '../../lambdas/base/errors.ts';
 import {
   type AdoptDependencies,
   AdoptRecordError,
+  readPrimaryCheckId,
   requireHealthyFlagCheck,
-  requireHealthyIfReadable,
-  requirePrimaryCheckId,
+  tryVerifyHealthy,
 } from './checks.ts';
 
 /**
@@ -31,8 +31,8 @@ export async function adoptRecord(
 ): Promise<number> {
   const { terminal } = dependencies;
   const names = listRecordNames(traffic).join(', ');
-  const oldSets = await readSets(dependencies, traffic);
-  const pairSets = buildFailoverPairSets(traffic, await requirePrimaryCheckId(dependencies, traffic));
+  const oldSets = await readRecordSets(dependencies, traffic);
+  const pairSets = buildFailoverPairSets(traffic, await readPrimaryCheckId(dependencies, traffic));
   const changes = diffRecordSets(oldSets, pairSets);
   if (changes.length === 0) {
     terminal.print(`The failover pair of ${names} is there already. Nothing was changed.`);
@@ -40,16 +40,16 @@ export async function adoptRecord(
   }
   const blockers = listFailoverPairBlockers(oldSets, traffic);
   if (blockers.length > 0) throw new AdoptRecordError(blockers.join('.\n'));
-  await requireHealthyFlagCheck(dependencies, traffic, { shouldAwaitStableStatus: true });
-  const unreadCheckIds = await requireHealthyHomeChecks(dependencies, traffic, oldSets, pairSets);
+  await requireHealthyFlagCheck(dependencies, traffic, { shouldWait: true });
+  const unverifiedIds = await requireHealthyHomeChecks(dependencies, traffic, oldSets, pairSets);
   terminal.print(`One change batch for the hosted zone ${traffic.hostedZoneId}:\n${formatChanges(changes)}`);
-  for (const id of unreadCheckIds)
+  for (const id of unverifiedIds)
     terminal.print(`Route 53's API does not show whether ${id} is healthy: check it in the console.`);
   if (!isConfirmed) {
     const answer = await terminal.prompt('Send it? Type yes: ');
     if (answer?.trim().toLowerCase() !== 'yes') throw new AdoptRecordError('you did not answer yes');
     // The question may have been open for long.
-    await requireHealthyFlagCheck(dependencies, traffic, { shouldAwaitStableStatus: false });
+    await requireHealthyFlagCheck(dependencies, traffic, { shouldWait: false });
     await requireHealthyHomeChecks(dependencies, traffic, oldSets, pairSets);
   }
   // Printed first, because the answer to the change may be lost.
@@ -59,7 +59,7 @@ export async function adoptRecord(
   return sendChanges(dependencies, traffic, changes, pairSets);
 }
 
-async function readSets({ route53 }: AdoptDependencies, traffic: StopTraffic): Promise<readonly RecordSet[]> {
+async function readRecordSets({ route53 }: AdoptDependencies, traffic: StopTraffic): Promise<readonly RecordSet[]> {
   const sets: RecordSet[] = [];
   // One after the other, because all of an account's calls to Route 53 share one rate.
   for (const name of listRecordNames(traffic))
@@ -76,12 +76,12 @@ async function requireHealthyHomeChecks(
 ): Promise<readonly string[]> {
   const exemptCheckIds = [traffic.healthCheckId, ...pairSets.map(({ HealthCheckId }) => HealthCheckId)];
   const oldHomeCheckIds = oldSets.filter((set) => isHomeSet(set, traffic)).map(({ HealthCheckId }) => HealthCheckId);
-  const unreadCheckIds: string[] = [];
+  const unverifiedIds: string[] = [];
   for (const id of new Set([traffic.homeCheckId, ...oldHomeCheckIds])) {
-    if (id !== undefined && !exemptCheckIds.includes(id) && !(await requireHealthyIfReadable(dependencies, id)))
-      unreadCheckIds.push(id);
+    if (id !== undefined && !exemptCheckIds.includes(id) && !(await tryVerifyHealthy(dependencies, id)))
+      unverifiedIds.push(id);
   }
-  return unreadCheckIds;
+  return unverifiedIds;
 }
 
 async function sendChanges(
@@ -97,9 +97,9 @@ async function sendChanges(
   );
   if (!sendResult.ok) {
     // The SDK repeats a call whose answer was lost, and Route 53 then refuses it. So only the zone tells.
-    const currentSets = await tryCall(readSets(dependencies, traffic));
-    if (!currentSets.ok || diffRecordSets(currentSets.value, pairSets).length > 0) {
-      if (currentSets.ok && sendResult.failure.kind === 'refused') {
+    const readResult = await tryCall(readRecordSets(dependencies, traffic));
+    if (!readResult.ok || diffRecordSets(readResult.value, pairSets).length > 0) {
+      if (readResult.ok && sendResult.failure.kind === 'refused') {
         throw new AdoptRecordError(`Route 53 refused the batch (${sendResult.failure.text})`);
       }
       terminal.printError(`Route 53 did not confirm the change (${sendResult.failure.text}). Run this command again.`);
@@ -136,8 +136,8 @@ const formatChanges = (changes: readonly RecordChange[]): string =>
   changes
     .map(({ Action, ResourceRecordSet }) => {
       const set = summarizeRecordSet(ResourceRecordSet);
-      const healthCheckSuffix = set.healthCheckId === undefined ? '' : `, health check ${set.healthCheckId}`;
-      return `  ${Action} ${set.name} ${formatRecordSet(set)}${healthCheckSuffix}`;
+      const checkSuffix = set.healthCheckId === undefined ? '' : `, health check ${set.healthCheckId}`;
+      return `  ${Action} ${set.name} ${formatRecordSet(set)}${checkSuffix}`;
     })
     .join('\n');
 

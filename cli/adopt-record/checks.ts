@@ -3,17 +3,17 @@ import type { Terminal } from '../../client/terminal.ts';
 import { is404ForMostCheckers, isEndpointPassing } from '../../core/aws/checkers.ts';
 import type { StopTraffic } from '../../core/traffic/stop/pair.ts';
 import {
+  type Clock,
   HEALTH_CHECK_SETTLE_TIMEOUT_MINUTES,
   readCheckerReports,
   readHealthCheck,
-  type Timer,
   waitForSettledHealthCheck,
 } from '../../lambdas/aws/health-check.ts';
 import { isNotFoundError } from '../../lambdas/base/errors.ts';
 
 export interface AdoptDependencies {
   readonly route53: Route53Client;
-  readonly timer: Timer;
+  readonly timer: Clock;
   readonly terminal: Terminal;
 }
 
@@ -23,7 +23,7 @@ export class AdoptRecordError extends Error {
 }
 
 /** Returns undefined if there is no such health check. */
-const findHealthCheck = ({ route53 }: AdoptDependencies, id: string) =>
+const readHealthCheckIfExists = ({ route53 }: AdoptDependencies, id: string) =>
   readHealthCheck(route53, id).catch((error: unknown) => {
     if (isNotFoundError(error)) return undefined;
     throw error;
@@ -31,14 +31,14 @@ const findHealthCheck = ({ route53 }: AdoptDependencies, id: string) =>
 
 const FAILBACK_FIRST_HINT = 'The pair would send all users to the standby. After a promote, run `/dr failback` first';
 
-/** Returns once the flag's check is healthy, and throws AdoptRecordError if it will not be. `shouldAwaitStableStatus` waits for its first data. */
+/** Returns once the flag's check is healthy, and throws AdoptRecordError if it will not be. `shouldWait` waits for its first data. */
 export async function requireHealthyFlagCheck(
   dependencies: AdoptDependencies,
   { healthCheckId: id, flag }: StopTraffic,
-  { shouldAwaitStableStatus }: { readonly shouldAwaitStableStatus: boolean },
+  { shouldWait }: { readonly shouldWait: boolean },
 ): Promise<void> {
   const { route53, timer, terminal } = dependencies;
-  const config = await findHealthCheck(dependencies, id);
+  const config = await readHealthCheckIfExists(dependencies, id);
   if (config === undefined) {
     throw new AdoptRecordError(
       `there is no health check ${id}. Deploy the stack Stop, and write its output HealthCheckOf... into traffic.healthCheckId`,
@@ -48,9 +48,8 @@ export async function requireHealthyFlagCheck(
     throw new AdoptRecordError(`the health check ${id} is not inverted. Correct traffic.healthCheckId, or the check`);
   }
   if (config.Disabled === true) throw new AdoptRecordError(`the health check ${id} is pinned. ${FAILBACK_FIRST_HINT}`);
-  if (shouldAwaitStableStatus)
-    terminal.show(`Waiting until the health check ${id} is healthy. This takes a minute or more.`);
-  const reports = await (shouldAwaitStableStatus
+  if (shouldWait) terminal.show(`Waiting until the health check ${id} is healthy. This takes a minute or more.`);
+  const reports = await (shouldWait
     ? waitForSettledHealthCheck(route53, id, config, timer)
     : readCheckerReports(route53, id));
   if (reports === undefined || reports.length === 0) {
@@ -72,8 +71,8 @@ export async function requireHealthyFlagCheck(
 const CHECKER_TYPE_PATTERN = /^(HTTP|TCP)/;
 
 /** Throws AdoptRecordError if one of the team's own checks keeps users away from home. Returns false if no API tells. */
-export async function requireHealthyIfReadable(dependencies: AdoptDependencies, id: string): Promise<boolean> {
-  const config = await findHealthCheck(dependencies, id);
+export async function tryVerifyHealthy(dependencies: AdoptDependencies, id: string): Promise<boolean> {
+  const config = await readHealthCheckIfExists(dependencies, id);
   if (config === undefined || !CHECKER_TYPE_PATTERN.test(config.Type ?? '')) return false;
   const reports = config.Disabled === true ? undefined : await readCheckerReports(dependencies.route53, id);
   if (reports?.length === 0) return false;
@@ -84,7 +83,7 @@ export async function requireHealthyIfReadable(dependencies: AdoptDependencies, 
 }
 
 /** Returns the id of PRIMARY's check: the flag's, or with `homeCheckId` the one that needs both to be healthy. */
-export async function requirePrimaryCheckId({ route53 }: AdoptDependencies, traffic: StopTraffic): Promise<string> {
+export async function readPrimaryCheckId({ route53 }: AdoptDependencies, traffic: StopTraffic): Promise<string> {
   const { healthCheckId, homeCheckId } = traffic;
   if (homeCheckId === undefined) return healthCheckId;
   const childIdsKey = [healthCheckId, homeCheckId].toSorted().join();

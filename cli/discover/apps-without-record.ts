@@ -36,12 +36,12 @@ export function findAppsWithoutRecord(
     .filter(({ balancers }) => !balancers.some((balancer) => claimedBalancers.has(balancer.arn)))
     .map((workload) => createAppFromWorkload(workload, inventory));
   if (appsWithRecord.length > 0) {
-    const appsInBothRegions = apps.filter(
+    const twoRegionApps = apps.filter(
       ({ traffic: { home, standby } }) => home.kind === 'known' && standby.kind === 'known',
     );
-    return withUniqueRecordNames(appsInBothRegions, appsWithRecord);
+    return unsetSharedRecordNames(twoRegionApps, appsWithRecord);
   }
-  if (apps.length > 0) return withUniqueRecordNames(apps, []);
+  if (apps.length > 0) return unsetSharedRecordNames(apps, []);
   const title = inventory.globalClusters.items[0]?.id ?? 'app';
   return [createAppFromWorkload({ title, ecsClusterNames: [], balancers: [] }, inventory)];
 }
@@ -61,17 +61,16 @@ export function attachGatewayWorkloads(apps: readonly DiscoveredApp[], inventory
       balancers.length > 0 && balancers.every((balancer) => balancer.isInternal && !claimedBalancers.has(balancer.arn)),
   );
   const findByTitle = indexBy(internalWorkloads, (workload) => workload.title);
-  const isOnlyUnattachedGateway = apps.filter(isUnattachedGateway).length === 1;
+  const hasOneGateway = apps.filter(isUnattachedGateway).length === 1;
   return apps.map((app) => {
     const { record } = app.traffic;
     if (!isUnattachedGateway(app) || record.kind !== 'known') return app;
-    const workloadsNamedInRecord = findByTitle(listWordRuns(record.value));
-    const [workload, ...others] =
-      workloadsNamedInRecord.length === 0 && isOnlyUnattachedGateway ? internalWorkloads : workloadsNamedInRecord;
+    const namedWorkloads = findByTitle(listWordRuns(record.value));
+    const [workload, ...others] = namedWorkloads.length === 0 && hasOneGateway ? internalWorkloads : namedWorkloads;
     if (workload === undefined || others.length > 0) return app;
     return {
       ...app,
-      title: isOnlyUnattachedGateway ? workload.title : app.title,
+      title: hasOneGateway ? workload.title : app.title,
       ecsClusterNames: workload.ecsClusterNames,
       loadBalancerArn: workload.balancers[0]?.arn,
       targetGroupArns: workload.balancers.flatMap(({ arn }) => listTargetGroupArnsBehind(arn, inventory.home)),
@@ -168,8 +167,8 @@ function findHostedZone(balancer: LoadBalancer | undefined, zones: Listing<Zone>
   const matchingZones = publicZones.filter((zone) =>
     names.some((name) => name === zone.name || name.replace(/^\*/, '').endsWith(`.${zone.name}`)),
   );
-  const longestNameLength = Math.max(...matchingZones.map((zone) => zone.name.length));
-  const [bestZone, ...others] = matchingZones.filter((zone) => zone.name.length === longestNameLength);
+  const maxLength = Math.max(...matchingZones.map((zone) => zone.name.length));
+  const [bestZone, ...others] = matchingZones.filter((zone) => zone.name.length === maxLength);
   if (bestZone !== undefined && others.length === 0) return toKnownResult(bestZone.id);
   return toNotSeenResult(
     (matchingZones.length > 0 ? matchingZones : publicZones).map((zone) => `${zone.name} ${zone.id}`),
@@ -177,7 +176,7 @@ function findHostedZone(balancer: LoadBalancer | undefined, zones: Listing<Zone>
 }
 
 /** One name cannot be two applications': if a certificate is used for both, a person decides. */
-function withUniqueRecordNames(
+function unsetSharedRecordNames(
   apps: readonly DiscoveredApp[],
   otherApps: readonly DiscoveredApp[],
 ): readonly DiscoveredApp[] {

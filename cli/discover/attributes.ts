@@ -17,7 +17,7 @@ export const dedupeNonEmpty = (names: readonly string[]): readonly string[] => [
   ...new Set(names.filter((name) => name !== '')),
 ];
 
-export type AttributesByResourceType = (type: string) => readonly TerraformAttributes[];
+export type ListAttributesOfType = (type: string) => readonly TerraformAttributes[];
 
 /** `...:listener/app/shop/<balancer>/<listener>` -> `...:loadbalancer/app/shop/<balancer>` */
 export const getBalancerArn = (listenerArn: string): string =>

@@ -14,10 +14,10 @@ export async function addCertificateNames(
   records: readonly AliasOrCname[],
   reader: AccountReader,
 ): Promise<RegionInventory> {
-  const usedGroupArns = [...inventory.services.items, ...inventory.scalingGroups.items].flatMap(
+  const targetGroupArns = [...inventory.services.items, ...inventory.scalingGroups.items].flatMap(
     (each) => each.targetGroupArns,
   );
-  const balancersWithoutRecord = findBalancersForGroups(usedGroupArns, inventory).filter(
+  const balancersWithoutRecord = findBalancersForGroups(targetGroupArns, inventory).filter(
     ({ host }) => !records.some((record) => record.target === host),
   );
   const namesByBalancer = new Map<LoadBalancer, readonly string[]>();

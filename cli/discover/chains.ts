@@ -83,8 +83,8 @@ export const listRegionalNames = memoize((inventory: Inventory): ReadonlySet<str
     const end = findSingleRegionChainEnd(inventory, name);
     if (end === undefined) return false;
     if (hasRegionCode(name, inventory.standby.region)) return true;
-    const hasOtherName = (): boolean => listNamesLeadingTo(inventory, end.host).length > 1;
-    if (hasRegionCode(name, inventory.home.region) && hasOtherName()) return true;
+    const hasSeveralNames = (): boolean => listNamesLeadingTo(inventory, end.host).length > 1;
+    if (hasRegionCode(name, inventory.home.region) && hasSeveralNames()) return true;
     const otherSideNames = findSameBaseNames(removeLocationLabels(name)).filter(
       (otherName) => (findSideOfName(otherName) ?? end.side) !== end.side,
     );
@@ -92,16 +92,14 @@ export const listRegionalNames = memoize((inventory: Inventory): ReadonlySet<str
     const labelCount = name.split(/[.-]/).length;
     return otherSideNames.length > 0 && labelCount > removeLocationLabels(name).split(/[.-]/).filter(Boolean).length;
   };
-  const twoRegionEdgeOrigins = (inventory.edges ?? [])
+  const edgeOrigins = (inventory.edges ?? [])
     .filter((edge) => new Set(edge.origins.flatMap((host) => findSideOfName(host) ?? [])).size > 1)
     .flatMap((edge) => edge.origins);
-  const routingPolicyTargets = records
-    .filter((record) => record.setIdentifier !== undefined)
-    .map((record) => record.target);
+  const policyTargets = records.filter((record) => record.setIdentifier !== undefined).map((record) => record.target);
   const isSingleRegionName = (name: string): boolean =>
     findAnsweringRecordSets(inventory, name).length > 0 && findSideOfName(name) !== undefined;
   const regionalNames = new Set([
-    ...[...routingPolicyTargets, ...twoRegionEdgeOrigins].filter(isSingleRegionName),
+    ...[...policyTargets, ...edgeOrigins].filter(isSingleRegionName),
     ...names.filter(isNamedAfterRegion),
   ]);
   for (const name of regionalNames)
@@ -111,7 +109,7 @@ export const listRegionalNames = memoize((inventory: Inventory): ReadonlySet<str
 });
 
 /** Returns where a record set leads, if a move must change the set itself and no name behind it. */
-export function findChainEndDecidedBySet(inventory: Inventory, { target }: AliasOrCname): DnsChainEnd | undefined {
+export function findEndOfRegionalTarget(inventory: Inventory, { target }: AliasOrCname): DnsChainEnd | undefined {
   const isRegionalTarget = findSide(inventory, target) !== undefined || listRegionalNames(inventory).has(target);
   return isRegionalTarget ? findSingleRegionChainEnd(inventory, target) : undefined;
 }

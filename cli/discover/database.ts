@@ -33,9 +33,9 @@ export function findDatabase(
   inventory: Inventory,
   { nameStems, isOnlyApplication }: DatabaseHints,
 ): SearchResult<DatabaseDraft> {
-  const usableDatabases = listUsableDatabases(inventory);
+  const databases = listUsableDatabases(inventory);
   const nameMatches = findDatabasesNamedAfter(nameStems, inventory);
-  const [draft, ...others] = nameMatches.length === 0 && isOnlyApplication ? usableDatabases : nameMatches;
+  const [draft, ...others] = nameMatches.length === 0 && isOnlyApplication ? databases : nameMatches;
   if (draft !== undefined && others.length === 0) {
     const homeCluster = findCluster(draft.home, inventory.home);
     return toKnownResult(
@@ -125,12 +125,12 @@ const indexUsableDatabases = memoize((inventory: Inventory) => {
 
 /** Those whose names are, begin with, or have in them an application's words. Its own name comes first among the words. */
 export function findDatabasesNamedAfter(nameStems: readonly string[], inventory: Inventory): readonly DatabaseDraft[] {
-  const { findByStem, findByPrefix: byPrefix, findByWordRun: byWordRun } = indexUsableDatabases(inventory);
+  const { findByStem, findByPrefix, findByWordRun } = indexUsableDatabases(inventory);
   const [applicationName = ''] = nameStems;
   const nameMatches = findByStem(nameStems);
   if (nameMatches.length > 0) return nameMatches;
-  const prefixMatches = byPrefix(nameStems);
-  const wordRunMatches = byWordRun(toNameStem(applicationName, []));
+  const prefixMatches = findByPrefix(nameStems);
+  const wordRunMatches = findByWordRun(toNameStem(applicationName, []));
   return prefixMatches.length === 0 || (prefixMatches.length > 1 && wordRunMatches.length === 1)
     ? wordRunMatches
     : prefixMatches;
@@ -143,14 +143,13 @@ export function findDatabasesNamedAfter(nameStems: readonly string[], inventory:
 const listGlobalClusters = memoize(({ globalClusters, home, standby }: Inventory): Listing<GlobalCluster> => {
   const clusters = [...home.databaseClusters.items, ...standby.databaseClusters.items];
   const listedIds = new Set(globalClusters.items.map((item) => item.id));
-  const unlistedGlobalClusters = [
-    ...new Map(clusters.map((cluster) => [cluster.globalCluster, cluster])).values(),
-  ].flatMap(({ globalCluster: id, engine, version }) =>
-    id === undefined || listedIds.has(id)
-      ? []
-      : [{ id, engine, version, memberArns: toPartialListing([]), writerArn: undefined }],
+  const unlisted = [...new Map(clusters.map((cluster) => [cluster.globalCluster, cluster])).values()].flatMap(
+    ({ globalCluster: id, engine, version }) =>
+      id === undefined || listedIds.has(id)
+        ? []
+        : [{ id, engine, version, memberArns: toPartialListing([]), writerArn: undefined }],
   );
-  const items = [...globalClusters.items, ...unlistedGlobalClusters].map((globalCluster) => {
+  const items = [...globalClusters.items, ...unlisted].map((globalCluster) => {
     const memberArns = findClustersByGlobalId(clusters, globalCluster.id).map((cluster) => cluster.arn);
     return {
       ...globalCluster,
@@ -160,7 +159,7 @@ const listGlobalClusters = memoize(({ globalClusters, home, standby }: Inventory
       },
     };
   });
-  return { items, isComplete: globalClusters.isComplete && unlistedGlobalClusters.length === 0 };
+  return { items, isComplete: globalClusters.isComplete && unlisted.length === 0 };
 });
 
 /** DocumentDB and Neptune have global clusters too, which RDS lists with its own (API reference, DescribeGlobalClusters). */
@@ -191,19 +190,16 @@ const listNonGlobalClusterIds = memoize(
 const getArnRegion = (arn: string): string | undefined => arn.split(':')[3];
 const getArnResourceId = (arn: string): string => (arn.split(':')[6] ?? '').toLowerCase();
 
-export function listDatabaseNotes(
-  databaseSearch: SearchResult<DatabaseDraft>,
-  inventory: Inventory,
-): readonly string[] {
+export function listDatabaseNotes(database: SearchResult<DatabaseDraft>, inventory: Inventory): readonly string[] {
   const { home, globalClusters } = inventory;
-  if (databaseSearch.kind !== 'known' || databaseSearch.value.isReplica) return [];
-  const writerArn = findGlobalClustersById(globalClusters.items, databaseSearch.value.globalCluster)[0]?.writerArn;
+  if (database.kind !== 'known' || database.value.isReplica) return [];
+  const writerArn = findGlobalClustersById(globalClusters.items, database.value.globalCluster)[0]?.writerArn;
   return [
     ...(writerArn === undefined || getArnRegion(writerArn) === home.region
       ? []
-      : [`the writer of ${databaseSearch.value.globalCluster} is NOT in ${home.region} now: is that really home?`]),
-    ...listVersionNotes(databaseSearch.value, inventory),
-    ...listHeadlessNotes(databaseSearch.value, inventory),
+      : [`the writer of ${database.value.globalCluster} is NOT in ${home.region} now: is that really home?`]),
+    ...listVersionNotes(database.value, inventory),
+    ...listHeadlessNotes(database.value, inventory),
   ];
 }
 

@@ -59,7 +59,7 @@ export function discoverApps(inventory: Inventory): readonly DiscoveredApp[] {
 }
 
 const findZonesById = createLookup<Zone>((zone) => zone.id);
-const compareShortFirstWildcardLast = (a: string, b: string): number =>
+const compareHostNames = (a: string, b: string): number =>
   Number(isWildcardName(a)) - Number(isWildcardName(b)) || a.length - b.length;
 
 /** The shortest name of an application is its record. */
@@ -69,31 +69,31 @@ function createAppFromNames(
   notes: readonly string[],
   inventory: Inventory,
 ): DiscoveredApp {
-  const [mainName, ...others] = names.toSorted((a, b) => compareShortFirstWildcardLast(a.record, b.record));
+  const [mainName, ...others] = names.toSorted((a, b) => compareHostNames(a.record, b.record));
   if (mainName === undefined) throw new Error('a load balancer without a name');
   const { record, home, standby, strategyDraft } = mainName;
-  const sameNameInOtherZones = others.filter((name) => name.record === record);
+  const otherZoneCopies = others.filter((name) => name.record === record);
   const movedNames = others.filter(
     (name) =>
       name.zoneId === mainName.zoneId &&
       name.strategyKey === mainName.strategyKey &&
       (!name.hasSeveralSets || name.home.target === home.target),
   );
-  const unmovedNames = others.filter((name) => !movedNames.includes(name) && !sameNameInOtherZones.includes(name));
+  const unmovedNames = others.filter((name) => !movedNames.includes(name) && !otherZoneCopies.includes(name));
   // A name that only follows the record is what users type, unless it is a longer form of it, such as `www`.
   const dependentNames = listNamesLeadingTo(inventory, record).filter(
     (name) => !listRegionalNames(inventory).has(name),
   );
-  const [shortestDependentName = record] = dependentNames
+  const [shortestName = record] = dependentNames
     .filter((name) => !name.endsWith(`.${record}`) && !isWildcardName(name))
-    .toSorted(compareShortFirstWildcardLast);
+    .toSorted(compareHostNames);
   const userFacingHost =
-    dependentNames.length > 0 && (shortestDependentName.length <= record.length || dependentNames.length === 1)
-      ? shortestDependentName
+    dependentNames.length > 0 && (shortestName.length <= record.length || dependentNames.length === 1)
+      ? shortestName
       : record;
   const [siteHost = userFacingHost] = [mainName, ...movedNames]
     .flatMap((name) => listCloudFrontSiteNames(inventory, name.record))
-    .toSorted(compareShortFirstWildcardLast);
+    .toSorted(compareHostNames);
   const zoneName = findZonesById(inventory.zones.items, mainName.zoneId)[0]?.name;
   const titleHost = (siteHost === `www.${zoneName}` ? siteHost.slice(4) : siteHost).replace(/^\*\./, '');
   return {
@@ -109,9 +109,9 @@ function createAppFromNames(
       dependentNames,
       healthHost: isWildcardName(record) ? findHostUnderWildcard(record, inventory) : userFacingHost,
       zoneId:
-        sameNameInOtherZones.length === 0
+        otherZoneCopies.length === 0
           ? toKnownResult(mainName.zoneId)
-          : toNotSeenResult([mainName, ...sameNameInOtherZones].map((name) => name.zoneId)),
+          : toNotSeenResult([mainName, ...otherZoneCopies].map((name) => name.zoneId)),
       home: toKnownResult(home),
       standby,
       hasIpv6Alias: [mainName, ...movedNames].every((name) => name.hasIpv6Alias),

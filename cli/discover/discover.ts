@@ -86,7 +86,7 @@ export async function runDiscovery(scope: DiscoveryScope, answers: InitAnswers):
   const { pair, stateFiles, isOffline } = scope;
   if (isOffline && stateFiles.length === 0) throw new UsageError('--offline needs at least one --tfstate');
   const stateInventory = stateFiles.length === 0 ? undefined : await readTerraform(stateFiles, pair);
-  const identity = isOffline ? undefined : await identifyCaller(pair);
+  const identity = isOffline ? undefined : await readAndPrintCaller(pair);
   if (typeof identity === 'number') return identity;
   const reader = new AccountReader();
   const accountInventory =
@@ -99,14 +99,14 @@ export async function runDiscovery(scope: DiscoveryScope, answers: InitAnswers):
     account: accountInventory.account,
     callerArn,
     inventory,
-    failedReads: listDistinctFailedReads(reader),
+    failedReads: dedupeFailedReads(reader),
     stateFiles,
   });
   return { ...rendered, failedReadCount: reader.failedReads.length, callerArn };
 }
 
 /** Prints who reads the account. If STS does not tell, it prints why and returns the exit status. */
-async function identifyCaller({ home, standby }: RegionPair): Promise<AwsIdentity | number> {
+async function readAndPrintCaller({ home, standby }: RegionPair): Promise<AwsIdentity | number> {
   try {
     const identity = await readCallerIdentity(standby);
     console.error(`Reading account ${identity.account} as ${identity.arn}: ${home} and ${standby}.`);
@@ -120,7 +120,7 @@ async function identifyCaller({ home, standby }: RegionPair): Promise<AwsIdentit
 }
 
 /** One line an action and region, however many clusters it was asked about. */
-function listDistinctFailedReads({ failedReads }: AccountReader): AccountReader['failedReads'] {
+function dedupeFailedReads({ failedReads }: AccountReader): AccountReader['failedReads'] {
   return [...new Map(failedReads.map((read) => [`${read.action} ${read.region}`, read])).values()];
 }
 

@@ -37,13 +37,13 @@ export interface WorkerDraft extends WorkerPair {
 
 interface DraftContext {
   readonly regions: readonly string[];
-  readonly takenApplicationNames: Set<string>;
+  readonly takenAppNames: Set<string>;
   /** Home's services and workers that an application has already. */
   readonly claimedResources: Set<string>;
   readonly storesByApp: ReadonlyMap<DiscoveredApp | undefined, readonly StoreConfig[]>;
   readonly cachesByApp: ReadonlyMap<DiscoveredApp | undefined, readonly CacheConfig[]>;
   /** Returns the workers whose names begin with one of the words. */
-  readonly findWorkers: (nameStems: readonly string[]) => readonly WorkerPair[];
+  readonly findWorkersByPrefix: (nameStems: readonly string[]) => readonly WorkerPair[];
   readonly apps: readonly DiscoveredApp[];
   readonly isOnlyApplication: boolean;
 }
@@ -57,10 +57,10 @@ export function draftApplications(inventory: Inventory): readonly ApplicationDra
     regions,
     storesByApp: groupBy(inventory.stores.items, (each) => findOwner(getStoreName(each))),
     cachesByApp: groupBy(inventory.caches.items, (each) => findOwner(each.globalDatastore)),
-    findWorkers: indexBy(classifyWorkers(inventory).pairs, ({ home }) =>
+    findWorkersByPrefix: indexBy(classifyWorkers(inventory).pairs, ({ home }) =>
       listWordPrefixes(toNameStem(home.name, regions)),
     ),
-    takenApplicationNames: new Set(),
+    takenAppNames: new Set(),
     claimedResources: new Set(),
     apps,
     isOnlyApplication: apps.length === 1,
@@ -77,15 +77,15 @@ function draftApplication(
   inventory: Inventory,
   context: DraftContext,
 ): Omit<ApplicationDraft, 'unclaimedServices'> {
-  const ownServices = claimServices(app, inventory.home, context);
-  const { services, notes } = draftServices(app, ownServices, inventory);
-  const name = claimUniqueName(toConfigKey(app.title), context.takenApplicationNames);
-  const nameStems = [name, ...ownServices.map((service) => toNameStem(service.cluster, context.regions))];
+  const ecsServices = claimServices(app, inventory.home, context);
+  const { services, notes } = draftServices(app, ecsServices, inventory);
+  const name = claimUniqueName(toConfigKey(app.title), context.takenAppNames);
+  const nameStems = [name, ...ecsServices.map((service) => toNameStem(service.cluster, context.regions))];
   const database = findDatabase(inventory, { nameStems, isOnlyApplication: context.isOnlyApplication });
   const { targetGroups } = inventory.home;
   const targetGroupArns = services.items.flatMap((service) => service.resources.home.targetGroupArns);
-  const [frontTargetGroupArn = []] = sortTargetGroupsPublicFirst(targetGroupArns, inventory.home, app.targetGroupArns);
-  const healthPath = findTargetGroupsByArn(targetGroups.items, frontTargetGroupArn)[0]?.healthPath;
+  const [frontGroupArn = []] = sortTargetGroupsPublicFirst(targetGroupArns, inventory.home, app.targetGroupArns);
+  const healthPath = findTargetGroupsByArn(targetGroups.items, frontGroupArn)[0]?.healthPath;
   return {
     name,
     database,
@@ -107,7 +107,7 @@ function draftWorkers(
 ): readonly WorkerDraft[] {
   const takenWorkerNames = new Set<string>();
   const getClaimKey = ({ home }: WorkerPair): string => `${home.kind} ${formatWorker(home)}`;
-  return (context.isOnlyApplication ? classifyWorkers(inventory).pairs : context.findWorkers(nameStems))
+  return (context.isOnlyApplication ? classifyWorkers(inventory).pairs : context.findWorkersByPrefix(nameStems))
     .filter((pair) => !context.claimedResources.has(getClaimKey(pair)))
     .map((pair) => {
       context.claimedResources.add(getClaimKey(pair));

@@ -29,10 +29,10 @@ export const listEdgeNames = memoize(
     new Set(listEdges(inventory).flatMap((edge) => listNamesOfEdge(inventory, edge))),
 );
 
-const findByOrigin = createLookup<EdgeService>((edge) => edge.origins);
+const findEdgesByOrigin = createLookup<EdgeService>((edge) => edge.origins);
 
 export const listCloudFrontSiteNames = (inventory: Inventory, record: string): readonly string[] =>
-  findByOrigin(listEdges(inventory), [record, ...listNamesLeadingTo(inventory, record)]).flatMap((edge) =>
+  findEdgesByOrigin(listEdges(inventory), [record, ...listNamesLeadingTo(inventory, record)]).flatMap((edge) =>
     listNamesOfEdge(inventory, edge),
   );
 

@@ -253,33 +253,31 @@ export { normalizeHostName } from '../../core/aws/alias.ts';
 export const normalizeRdsId = (text: string | undefined): string => (text ?? '').toLowerCase();
 
 /** Merges both inventories. The account has priority, and Terraform adds only resources that could not be read. */
-export function mergeInventories(accountInventory: Inventory, stateInventory: Inventory): Inventory {
-  const isStateOfOtherAccount =
-    accountInventory.account !== undefined &&
-    stateInventory.account !== undefined &&
-    accountInventory.account !== stateInventory.account;
+export function mergeInventories(fromAws: Inventory, fromState: Inventory): Inventory {
+  const isOtherAccount =
+    fromAws.account !== undefined && fromState.account !== undefined && fromAws.account !== fromState.account;
   const merge: MergeListings = (first, second, getKey) =>
-    mergeListings(isStateOfOtherAccount ? toPartialListing(first.items) : first, second, getKey);
-  const foreignAccountNote = `the Terraform state is of account ${stateInventory.account}, the credentials are of ${accountInventory.account}: this file runs Muster in ${accountInventory.account}. To run it in ${stateInventory.account}, sign in there and write the file again`;
+    mergeListings(isOtherAccount ? toPartialListing(first.items) : first, second, getKey);
+  const otherAccountNote = `the Terraform state is of account ${fromState.account}, the credentials are of ${fromAws.account}: this file runs Muster in ${fromAws.account}. To run it in ${fromState.account}, sign in there and write the file again`;
   return {
-    account: accountInventory.account ?? stateInventory.account,
-    home: mergeRegions(accountInventory.home, stateInventory.home, merge),
-    standby: mergeRegions(accountInventory.standby, stateInventory.standby, merge),
-    globalClusters: merge(accountInventory.globalClusters, stateInventory.globalClusters, (cluster) => cluster.id),
-    zones: merge(accountInventory.zones, stateInventory.zones, (zone) => zone.id),
+    account: fromAws.account ?? fromState.account,
+    home: mergeRegions(fromAws.home, fromState.home, merge),
+    standby: mergeRegions(fromAws.standby, fromState.standby, merge),
+    globalClusters: merge(fromAws.globalClusters, fromState.globalClusters, (cluster) => cluster.id),
+    zones: merge(fromAws.zones, fromState.zones, (zone) => zone.id),
     records: merge(
-      accountInventory.records,
-      stateInventory.records,
+      fromAws.records,
+      fromState.records,
       (record) => `${record.zoneId} ${record.name} ${record.setIdentifier ?? ''}`,
     ),
-    healthChecks: merge(accountInventory.healthChecks, stateInventory.healthChecks, (check) => check.id),
-    arcClusters: merge(accountInventory.arcClusters, stateInventory.arcClusters, (cluster) => cluster.arn),
-    buckets: merge(accountInventory.buckets, stateInventory.buckets, (bucket) => bucket.name),
-    stores: merge(accountInventory.stores, stateInventory.stores, (each) => `${each.kind} ${getStoreName(each)}`),
-    caches: merge(accountInventory.caches, stateInventory.caches, (each) => each.globalDatastore),
-    edges: stateInventory.edges ?? [],
-    unmovedResources: stateInventory.unmovedResources ?? [],
-    notes: [...accountInventory.notes, ...stateInventory.notes, ...(isStateOfOtherAccount ? [foreignAccountNote] : [])],
+    healthChecks: merge(fromAws.healthChecks, fromState.healthChecks, (check) => check.id),
+    arcClusters: merge(fromAws.arcClusters, fromState.arcClusters, (cluster) => cluster.arn),
+    buckets: merge(fromAws.buckets, fromState.buckets, (bucket) => bucket.name),
+    stores: merge(fromAws.stores, fromState.stores, (each) => `${each.kind} ${getStoreName(each)}`),
+    caches: merge(fromAws.caches, fromState.caches, (each) => each.globalDatastore),
+    edges: fromState.edges ?? [],
+    unmovedResources: fromState.unmovedResources ?? [],
+    notes: [...fromAws.notes, ...fromState.notes, ...(isOtherAccount ? [otherAccountNote] : [])],
   };
 }
 
@@ -322,6 +320,6 @@ type MergeListings = <T>(first: Listing<T>, second: Listing<T>, getKey: (each: T
 /** A list that lacks what another source has was not whole after all. */
 const mergeListings: MergeListings = (first, second, getKey) => {
   const keys = new Set(first.items.map(getKey));
-  const additionalItems = second.items.filter((item) => !keys.has(getKey(item)));
-  return { items: [...first.items, ...additionalItems], isComplete: first.isComplete && additionalItems.length === 0 };
+  const newItems = second.items.filter((item) => !keys.has(getKey(item)));
+  return { items: [...first.items, ...newItems], isComplete: first.isComplete && newItems.length === 0 };
 };

@@ -67,7 +67,7 @@ export function findCounterpart<T>(
   getName: (each: T) => string,
   regions: readonly string[],
 ): T | undefined {
-  const { findByName, findByStem } = indexNames(others, regions)(getName as (each: unknown) => string);
+  const { findByName, findByStem } = getNameIndexer(others, regions)(getName as (each: unknown) => string);
   const [nameMatch] = findByName(getName(item));
   if (nameMatch !== undefined) return nameMatch as T;
   const stem = toNameStem(getName(item), regions);
@@ -76,7 +76,7 @@ export function findCounterpart<T>(
 }
 
 /** Callers pass the same list and the same `getName` each time, so that the index is built once. */
-const indexNames = memoize(
+const getNameIndexer = memoize(
   (items: readonly unknown[], regions: readonly string[]) =>
     memoize((getName: (each: unknown) => string) => ({
       findByName: indexBy(items, getName),
@@ -109,24 +109,20 @@ export function searchCounterpart<T>(
     findCounterpartOf as (each: unknown) => unknown,
   );
   const counterpart = findCounterpartOf(item);
-  const isCounterpartAmbiguous =
+  const isAmbiguous =
     counterpart !== undefined &&
     getName(counterpart) !== getName(item) &&
     (itemsByCounterpart.get(counterpart)?.length ?? 0) > 1;
-  if (counterpart !== undefined && !isCounterpartAmbiguous) return toSearchResult(counterpart, otherRegionItems);
+  if (counterpart !== undefined && !isAmbiguous) return toSearchResult(counterpart, otherRegionItems);
   const candidates = otherRegionItems.items.filter(
-    (item) => !itemsByCounterpart.has(item) || (isCounterpartAmbiguous && item === counterpart),
+    (item) => !itemsByCounterpart.has(item) || (isAmbiguous && item === counterpart),
   );
-  const getLastSegmentStem = (each: T): string => toNameStem(getName(each).split('/').at(-1) ?? '', regions);
+  const getStem = (each: T): string => toNameStem(getName(each).split('/').at(-1) ?? '', regions);
   // Among hundreds, ranking takes longer than it helps.
   const rankedCandidates =
     candidates.length > MAX_RANKED_CANDIDATES
       ? candidates
-      : candidates.toSorted(
-          (a, b) =>
-            Number(getLastSegmentStem(b) === getLastSegmentStem(item)) -
-            Number(getLastSegmentStem(a) === getLastSegmentStem(item)),
-        );
+      : candidates.toSorted((a, b) => Number(getStem(b) === getStem(item)) - Number(getStem(a) === getStem(item)));
   return toSearchResult<T>(undefined, otherRegionItems, rankedCandidates.map(formatCandidate));
 }
 

@@ -94,10 +94,10 @@ async function readGlobalClusters(rds: RDSClient, regions: readonly string[]): P
     return { items: page.GlobalClusters, next: page.Marker };
   });
   const isInRegionPair = (arn: string | undefined): boolean => regions.includes(arn?.split(':')[3] ?? '');
-  const clustersInRegionPair = globalClusters.filter(({ GlobalClusterMembers = [] }) =>
+  const clustersInPair = globalClusters.filter(({ GlobalClusterMembers = [] }) =>
     GlobalClusterMembers.some(({ DBClusterArn }) => isInRegionPair(DBClusterArn)),
   );
-  return clustersInRegionPair.map((cluster) => ({
+  return clustersInPair.map((cluster) => ({
     id: normalizeRdsId(cluster.GlobalClusterIdentifier),
     engine: cluster.Engine ?? '',
     version: cluster.EngineVersion ?? '',

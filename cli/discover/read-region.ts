@@ -26,6 +26,7 @@ import { SchedulerClient } from '@aws-sdk/client-scheduler';
 import { ListSecretsCommand, SecretsManagerClient } from '@aws-sdk/client-secrets-manager';
 import { listServiceTargetGroups } from '../../core/aws/target-groups.ts';
 import { createCliClientConfig } from '../aws-account.ts';
+import { getLastArnSegment } from './attributes.ts';
 import {
   type DatabaseCluster,
   type EcsService,
@@ -45,33 +46,31 @@ import { readSchedules } from './schedules.ts';
 import { type Listing, toPartialListing } from './search-result.ts';
 
 export async function readRegion(region: string, reader: AccountReader): Promise<RegionInventory> {
-  const clientConfig = createCliClientConfig(region);
-  const readListing = <T>(action: string, list: () => Promise<readonly T[]>): Promise<Listing<T>> =>
-    reader.list(region, action, list);
-  const schedules = readListing('scheduler:ListSchedules', () => readSchedules(new SchedulerClient(clientConfig)));
+  const config = createCliClientConfig(region);
+  const readListing = <T>(action: string, readItems: () => Promise<readonly T[]>): Promise<Listing<T>> =>
+    reader.list(region, action, readItems);
+  const schedules = readListing('scheduler:ListSchedules', () => readSchedules(new SchedulerClient(config)));
   const triggers = readTriggers(region, reader);
   const standaloneInstances = readListing('rds:DescribeDBInstances', () =>
-    readStandaloneDbInstances(new RDSClient(clientConfig)),
+    readStandaloneDbInstances(new RDSClient(config)),
   );
-  const scheduledScaling = readScheduledScaling(region, reader);
+  const scheduledActions = readScheduledScaling(region, reader);
   const [clusters, services, scalingTargets, scalingGroups, targetGroups, loadBalancers, tables, secrets] =
     await Promise.all([
-      readListing('rds:DescribeDBClusters', () => readDatabaseClusters(new RDSClient(clientConfig))),
-      readEcsServices(new ECSClient(clientConfig), region, reader),
+      readListing('rds:DescribeDBClusters', () => readDatabaseClusters(new RDSClient(config))),
+      readEcsServices(new ECSClient(config), region, reader),
       readListing('application-autoscaling:DescribeScalableTargets', () =>
-        readScalingTargets(new ApplicationAutoScalingClient(clientConfig)),
+        readScalingTargets(new ApplicationAutoScalingClient(config)),
       ),
-      readListing('autoscaling:DescribeAutoScalingGroups', () =>
-        readScalingGroups(new AutoScalingClient(clientConfig)),
-      ),
+      readListing('autoscaling:DescribeAutoScalingGroups', () => readScalingGroups(new AutoScalingClient(config))),
       readListing('elasticloadbalancing:DescribeTargetGroups', () =>
-        readTargetGroups(new ElasticLoadBalancingV2Client(clientConfig)),
+        readTargetGroups(new ElasticLoadBalancingV2Client(config)),
       ),
       readListing('elasticloadbalancing:DescribeLoadBalancers', () =>
-        readLoadBalancers(new ElasticLoadBalancingV2Client(clientConfig)),
+        readLoadBalancers(new ElasticLoadBalancingV2Client(config)),
       ),
-      readListing('dynamodb:ListTables', () => readTableNames(new DynamoDBClient(clientConfig))),
-      readListing('secretsmanager:ListSecrets', () => readSecretNames(new SecretsManagerClient(clientConfig))),
+      readListing('dynamodb:ListTables', () => readTableNames(new DynamoDBClient(config))),
+      readListing('secretsmanager:ListSecrets', () => readSecretNames(new SecretsManagerClient(config))),
     ]);
   const listings = {
     region,
@@ -86,7 +85,7 @@ export async function readRegion(region: string, reader: AccountReader): Promise
   };
   return {
     ...listings,
-    scheduledActions: await scheduledScaling,
+    scheduledActions: await scheduledActions,
     schedules: await schedules,
     triggers: await triggers,
     unmovedResources: await standaloneInstances,
@@ -146,21 +145,19 @@ async function readEcsServices(ecs: ECSClient, region: string, reader: AccountRe
     );
     isComplete &&= arns.isComplete;
     for (let start = 0; start < arns.items.length; start += MAX_SERVICES_PER_CALL) {
-      const serviceArnBatch = arns.items.slice(start, start + MAX_SERVICES_PER_CALL);
+      const batch = arns.items.slice(start, start + MAX_SERVICES_PER_CALL);
       const describedServices = await reader.list(region, 'ecs:DescribeServices', async () => {
-        const { services: list = [] } = await ecs.send(
-          new DescribeServicesCommand({ cluster, services: serviceArnBatch }),
-        );
+        const { services: list = [] } = await ecs.send(new DescribeServicesCommand({ cluster, services: batch }));
         return list.filter((service) => service.status === 'ACTIVE');
       });
       isComplete &&= describedServices.isComplete;
       ecsServices.push(
         ...describedServices.items.map((item) => ({
-          cluster: lastArnSegment(item.clusterArn ?? cluster),
+          cluster: getLastArnSegment(item.clusterArn ?? cluster),
           name: item.serviceName ?? '',
           desired: item.desiredCount ?? 0,
           isDaemon: item.schedulingStrategy === 'DAEMON',
-          ...getBalancerAttachment(item),
+          ...getTargetGroupFields(item),
         })),
       );
     }
@@ -168,16 +165,13 @@ async function readEcsServices(ecs: ECSClient, region: string, reader: AccountRe
   return { items: ecsServices, isComplete };
 }
 
-function getBalancerAttachment(service: Service) {
+function getTargetGroupFields(service: Service) {
   const targetGroupArns = listServiceTargetGroups(service);
   const hasAlternateGroup =
     service.loadBalancers?.some((balancer) => balancer.advancedConfiguration?.alternateTargetGroupArn) === true;
   const usesCodeDeploy = service.deploymentController?.type === 'CODE_DEPLOY';
   return { targetGroupArns, isBlueGreen: hasAlternateGroup || (usesCodeDeploy && targetGroupArns.length > 0) };
 }
-
-/** `arn:aws:ecs:...:cluster/shop` -> `shop`. */
-const lastArnSegment = (arn: string): string => arn.slice(arn.lastIndexOf('/') + 1);
 
 async function readScalingTargets(scaling: ApplicationAutoScalingClient): Promise<readonly ScalingTarget[]> {
   const scalableTargets = await readAllPages(async (marker) => {
@@ -190,8 +184,8 @@ async function readScalingTargets(scaling: ApplicationAutoScalingClient): Promis
     .filter((target) => target.ScalableDimension === 'ecs:service:DesiredCount')
     .map((target) => {
       const [, cluster = '', service = ''] = (target.ResourceId ?? '').split('/');
-      const suspendedProcesses = Object.entries(target.SuspendedState ?? {}).flatMap(([processName, isSuspended]) =>
-        isSuspended ? [processName] : [],
+      const suspendedProcesses = Object.entries(target.SuspendedState ?? {}).flatMap(([name, isSuspended]) =>
+        isSuspended ? [name] : [],
       );
       return {
         cluster,

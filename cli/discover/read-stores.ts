@@ -9,7 +9,7 @@ import type { Listing } from './search-result.ts';
 import { pairBuckets } from './terraform-stores.ts';
 
 /** A large account has hundreds of tables and buckets, and each is one call. */
-const PARALLEL_READS = 10;
+const MAX_PARALLEL_READS = 10;
 
 /** Returns the global tables of both regions, and the pairs of buckets that S3 replicates. */
 export async function readStores(
@@ -17,8 +17,8 @@ export async function readStores(
   reader: AccountReader,
 ): Promise<Listing<StoreConfig>> {
   const dynamodb = new DynamoDBClient(createCliClientConfig(home.region));
-  const tablesInBothRegions = home.tableNames.items.filter((name) => standby.tableNames.items.includes(name));
-  const globalTables = await flatMapInBatches(tablesInBothRegions, async (name) => {
+  const commonTables = home.tableNames.items.filter((name) => standby.tableNames.items.includes(name));
+  const globalTables = await flatMapInBatches(commonTables, async (name) => {
     const { items } = await reader.list(home.region, 'dynamodb:DescribeTable', async () => {
       const { Table } = await dynamodb.send(new DescribeTableCommand({ TableName: name }));
       return (Table?.Replicas ?? []).flatMap((replica) => replica.RegionName ?? []);
@@ -56,12 +56,12 @@ async function readReplicationDestinations(Bucket: string, region: string): Prom
   }
 }
 
-async function flatMapInBatches<T, Found>(
+async function flatMapInBatches<T, Output>(
   items: readonly T[],
-  read: (item: T) => Promise<readonly Found[]>,
-): Promise<Found[]> {
-  const found: Found[] = [];
-  for (let start = 0; start < items.length; start += PARALLEL_READS)
-    found.push(...(await Promise.all(items.slice(start, start + PARALLEL_READS).map(read))).flat());
-  return found;
+  read: (item: T) => Promise<readonly Output[]>,
+): Promise<Output[]> {
+  const results: Output[] = [];
+  for (let start = 0; start < items.length; start += MAX_PARALLEL_READS)
+    results.push(...(await Promise.all(items.slice(start, start + MAX_PARALLEL_READS).map(read))).flat());
+  return results;
 }

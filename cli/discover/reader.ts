@@ -13,7 +13,7 @@ export interface FailedRead {
 export class AccountReader {
   readonly failedReads: FailedRead[] = [];
 
-  /** `read`'s answer, a whole list; on failure an empty one that is not, and a line in `failedReads`. */
+  /** `readPage`'s answer, a whole list; on failure an empty one that is not, and a line in `failedReads`. */
   async list<T>(region: string, action: string, read: () => Promise<readonly T[]>): Promise<Listing<T>> {
     try {
       return toCompleteListing(await read());
@@ -28,7 +28,7 @@ export class AccountReader {
 /** A list longer than this is a defect of the service: no account has that many. */
 const MAX_PAGES = 200;
 
-/** All pages of a list: `read` gets the marker of the page before and gives items and the next marker. */
+/** All pages of a list: `readPage` gets the marker of the page before and gives items and the next marker. */
 export async function readAllPages<T>(
   readPage: (marker: string | undefined) => Promise<{ items: readonly T[] | undefined; next: string | undefined }>,
 ): Promise<readonly T[]> {

@@ -4,7 +4,7 @@ import { dispatchByKind, type HandlersByKind } from '../../core/base/by-kind.ts'
 import type { Side } from '../../core/base/side.ts';
 import { findBalancersByHost, findCounterpartBalancer, suggestAllBalancers } from './balancers.ts';
 import {
-  findChainEndDecidedBySet,
+  findEndOfRegionalTarget,
   findRecordSetsByExactName,
   findSingleRegionChainEnd,
   listNamesLeadingTo,
@@ -48,7 +48,7 @@ export function findRoutedName(records: readonly AliasOrCname[], inventory: Inve
   const getRank = ({ failoverRole, weight = 0 }: AliasOrCname): number => (failoverRole === 'SECONDARY' ? -1 : weight);
   const listSetsLeadingTo = (side: Side): readonly AliasOrCname[] =>
     records
-      .filter((record) => findChainEndDecidedBySet(inventory, record)?.side === side)
+      .filter((record) => findEndOfRegionalTarget(inventory, record)?.side === side)
       .toSorted((a, b) => getRank(b) - getRank(a));
   const [homeSet, ...otherHomeSets] = listSetsLeadingTo('home');
   const [standbySet] = listSetsLeadingTo('standby');
@@ -57,7 +57,7 @@ export function findRoutedName(records: readonly AliasOrCname[], inventory: Inve
   const home =
     homeSet === undefined
       ? findCounterpartTarget(mainSet, 'home', inventory)
-      : toKnownResult(getTarget(homeSet, inventory));
+      : toKnownResult(resolveDnsTarget(homeSet, inventory));
   if (home.kind !== 'known' || (homeSet === undefined && records.some((record) => record.setIdentifier !== undefined)))
     return undefined;
   const strategyDraft =
@@ -72,7 +72,7 @@ export function findRoutedName(records: readonly AliasOrCname[], inventory: Inve
     records.map((record) => ({
       routing: record.routingPolicy,
       isCname: record.ttl_s !== undefined,
-      isApplicationSet: findChainEndDecidedBySet(inventory, record) !== undefined,
+      isApplicationSet: findEndOfRegionalTarget(inventory, record) !== undefined,
     })),
   );
   const unmovedHomeSets = otherHomeSets.filter(({ target }) => !isTargetInSourceRegion(target, { home: home.value }));
@@ -84,7 +84,7 @@ export function findRoutedName(records: readonly AliasOrCname[], inventory: Inve
     standby:
       standbySet === undefined
         ? findCounterpartTarget(mainSet, 'standby', inventory)
-        : toKnownResult(getTarget(standbySet, inventory)),
+        : toKnownResult(resolveDnsTarget(standbySet, inventory)),
     hasIpv6Alias: mainSet.hasIpv6Alias,
     ttl_s: mainSet.ttl_s,
     strategyDraft,
@@ -123,7 +123,7 @@ function listRecordStrategyNotes(mainSet: AliasOrCname, { healthChecks, home }: 
 }
 
 /** A CNAME does not tell the zone of its target. */
-function getTarget({ target, targetZoneId, zoneId }: AliasOrCname, inventory: Inventory): DnsTarget {
+function resolveDnsTarget({ target, targetZoneId, zoneId }: AliasOrCname, inventory: Inventory): DnsTarget {
   const regionInventory = inventory[findSingleRegionChainEnd(inventory, target)?.side ?? 'home'];
   const [targetResource] = [
     ...findBalancersByHost(regionInventory, target),

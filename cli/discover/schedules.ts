@@ -26,14 +26,11 @@ interface SchedulePair {
 
 /** On at home and off in the standby: what works in one region only. What is on in both, or off, works otherwise. */
 function pairSchedules(home: RegionInventory, standby: RegionInventory): readonly SchedulePair[] {
-  const disabledInStandby = standby.schedules.items.filter((item) => !item.isEnabled);
+  const disabled = standby.schedules.items.filter((item) => !item.isEnabled);
   return home.schedules.items
     .filter((item) => item.isEnabled)
     .flatMap((item) => {
-      const counterpart = findCounterpart(item, disabledInStandby, getQualifiedScheduleName, [
-        home.region,
-        standby.region,
-      ]);
+      const counterpart = findCounterpart(item, disabled, getQualifiedScheduleName, [home.region, standby.region]);
       return counterpart === undefined ? [] : [{ home: item, standby: counterpart }];
     });
 }
@@ -62,13 +59,13 @@ export async function addPairedScheduleRoles(
 
 async function addScheduleRoles(
   inventory: RegionInventory,
-  pairedSchedules: readonly Schedule[],
+  schedulesToRead: readonly Schedule[],
   reader: AccountReader,
 ): Promise<RegionInventory> {
   const scheduler = new SchedulerClient(createCliClientConfig(inventory.region));
   const schedules = await Promise.all(
     inventory.schedules.items.map(async (item) => {
-      if (!pairedSchedules.includes(item)) return item;
+      if (!schedulesToRead.includes(item)) return item;
       const { items } = await reader.list(inventory.region, 'scheduler:GetSchedule', async () => {
         const command = new GetScheduleCommand({ Name: item.name, GroupName: item.group });
         return [parseRoleName((await scheduler.send(command)).Target?.RoleArn)];

@@ -28,7 +28,7 @@ export interface Capacity {
   /** There is surely no scaling target: the bounds are the desired count. */
   readonly isFixed?: boolean;
 }
-interface HomeAndCounterpart<T> {
+interface ResourcePair<T> {
   readonly home: T;
   readonly standby: SearchResult<T>;
 }
@@ -41,8 +41,8 @@ interface Capacities {
 }
 export type ServiceDraft = { readonly name: string } & Capacities &
   (
-    | { readonly kind: 'ecs'; readonly resources: HomeAndCounterpart<EcsService> }
-    | { readonly kind: 'ec2'; readonly resources: HomeAndCounterpart<ScalingGroup> }
+    | { readonly kind: 'ecs'; readonly resources: ResourcePair<EcsService> }
+    | { readonly kind: 'ec2'; readonly resources: ResourcePair<ScalingGroup> }
   );
 
 export interface ServicesDraft {
@@ -53,13 +53,13 @@ export interface ServicesDraft {
 /** The application's ECS services and, behind its load balancer, EC2 groups, each with its counterpart in the standby. */
 export function draftServices(
   app: DiscoveredApp,
-  ownServices: readonly EcsService[],
+  ecsServices: readonly EcsService[],
   inventory: Inventory,
 ): ServicesDraft {
   const { home, standby } = inventory;
   const regions = [home.region, standby.region];
   const takenServiceNames = new Set<string>();
-  const notes = ownServices.filter((service) => service.isDaemon).map(formatDaemonNote);
+  const notes = ecsServices.filter((service) => service.isDaemon).map(formatDaemonNote);
   const keepOrNoteHomeOnly = (resourceName: string, counterpart: SearchResult<unknown>): boolean => {
     if (counterpart.kind === 'absent') notes.push(`${resourceName} is in home only: it is not moved`);
     return counterpart.kind !== 'absent';
@@ -69,40 +69,40 @@ export function draftServices(
     standbyDnsTarget.kind === 'known'
       ? findSingleRegionChainEnd(inventory, standbyDnsTarget.value.target)?.host
       : undefined;
-  const standbyTargetGroupArns = findBalancersByHost(standby, standbyHost ?? '').flatMap(({ arn }) =>
+  const standbyGroupArns = findBalancersByHost(standby, standbyHost ?? '').flatMap(({ arn }) =>
     listTargetGroupArnsBehind(arn, standby),
   );
-  const toHomeAndCounterpart = <T extends EcsService | ScalingGroup>(
+  const toResourcePair = <T extends EcsService | ScalingGroup>(
     resource: T,
     counterpart: SearchResult<T>,
-  ): HomeAndCounterpart<T> => ({
+  ): ResourcePair<T> => ({
     home: withPublicTargetGroupFirst(resource, home, app.targetGroupArns),
     standby:
       counterpart.kind === 'known'
-        ? toKnownResult(withPublicTargetGroupFirst(counterpart.value, standby, standbyTargetGroupArns))
+        ? toKnownResult(withPublicTargetGroupFirst(counterpart.value, standby, standbyGroupArns))
         : counterpart,
   });
-  const services = ownServices.flatMap((service): ServiceDraft[] => {
+  const services = ecsServices.flatMap((service): ServiceDraft[] => {
     if (service.isDaemon) return [];
     const counterpart = searchCounterpart(service, listScalableServices(home).items, listScalableServices(standby), {
-      getName: qualifiedNameOf,
+      getName: getQualifiedName,
       regions,
     });
-    if (!keepOrNoteHomeOnly(qualifiedNameOf(service), counterpart)) return [];
-    notes.push(...listEcsScalingNotes(qualifiedNameOf(service), home));
-    if (counterpart.kind === 'known') notes.push(...listEcsScalingNotes(qualifiedNameOf(counterpart.value), standby));
+    if (!keepOrNoteHomeOnly(getQualifiedName(service), counterpart)) return [];
+    notes.push(...listEcsScalingNotes(getQualifiedName(service), home));
+    if (counterpart.kind === 'known') notes.push(...listEcsScalingNotes(getQualifiedName(counterpart.value), standby));
     return [
       {
         kind: 'ecs',
         name: claimUniqueName(toConfigKey(service.name), takenServiceNames),
-        resources: toHomeAndCounterpart(service, counterpart),
+        resources: toResourcePair(service, counterpart),
         ...draftCapacities(app, service, counterpart, (ecsService) =>
           findEcsCapacity(ecsService, ecsService === service ? home : standby),
         ),
       },
     ];
   });
-  const groups = listScalingGroups(app, home).flatMap((group): ServiceDraft[] => {
+  const groups = listAppScalingGroups(app, home).flatMap((group): ServiceDraft[] => {
     const counterpart = searchCounterpart(group, home.scalingGroups.items, standby.scalingGroups, { getName, regions });
     if (!keepOrNoteHomeOnly(`the Auto Scaling group ${group.name}`, counterpart)) return [];
     notes.push(...listScalingGroupNotes(group, home));
@@ -111,7 +111,7 @@ export function draftServices(
       {
         kind: 'ec2',
         name: claimUniqueName(toConfigKey(toNameStem(group.name, regions) || group.name), takenServiceNames),
-        resources: toHomeAndCounterpart(group, counterpart),
+        resources: toResourcePair(group, counterpart),
         ...draftCapacities(app, group, counterpart, (scalingGroup) => toKnownResult(pickCapacity(scalingGroup))),
       },
     ];
@@ -151,11 +151,11 @@ const findServicesByClusterKey = createLookup<EcsService>((service) => toConfigK
 const findServicesWithoutBalancer = createLookup<EcsService>((service) =>
   service.targetGroupArns.length === 0 ? service.cluster : [],
 );
-const qualifiedNameOf = getQualifiedServiceName;
+const getQualifiedName = getQualifiedServiceName;
 const pickCapacity = ({ min, desired, max }: Capacity): Capacity => ({ min, desired, max });
 
 const formatDaemonNote = (service: EcsService): string =>
-  `${qualifiedNameOf(service)} is a DAEMON service: ECS runs one task on every instance, so it cannot be scaled`;
+  `${getQualifiedName(service)} is a DAEMON service: ECS runs one task on every instance, so it cannot be scaled`;
 
 /** Bounds that are not those of every hour, or that do not act. */
 function listEcsScalingNotes(
@@ -186,9 +186,9 @@ const listSuspendedScalingNotes = (
 function listScheduledScalingNotes(
   resourceName: string,
   region: string,
-  scheduledScaling: RegionInventory['scheduledActions'],
+  actions: RegionInventory['scheduledActions'],
 ): readonly string[] {
-  const names = findScheduledActions(scheduledScaling.items, resourceName).map((scaling) => scaling.name);
+  const names = findScheduledActions(actions.items, resourceName).map((scaling) => scaling.name);
   if (names.length === 0) return [];
   return [
     `scheduled actions change the bounds of ${resourceName} in ${region} (${names.join(', ')}): those below are of now`,
@@ -214,15 +214,15 @@ function draftCapacities<T extends { readonly desired: number }>(
 /** Without a scaling target the bounds are the desired count; whether there is none only a whole list tells. */
 function findEcsCapacity(service: EcsService, { scalingTargets }: RegionInventory): SearchResult<Capacity> {
   const { desired } = service;
-  const [target] = findScalingTargets(scalingTargets.items, qualifiedNameOf(service));
+  const [target] = findScalingTargets(scalingTargets.items, getQualifiedName(service));
   const fixedCapacity = { min: desired, desired, max: desired, isFixed: true };
   // A count that was set by hand may lie outside the bounds.
-  const autoScaledCapacity = target && {
+  const scaledCapacity = target && {
     min: Math.min(target.min, desired),
     desired,
     max: Math.max(target.max, desired),
   };
-  const result = toSearchResult(autoScaledCapacity, scalingTargets);
+  const result = toSearchResult(scaledCapacity, scalingTargets);
   if (result.kind === 'absent') return toKnownResult(fixedCapacity);
   return result.kind === 'known'
     ? result
@@ -251,12 +251,9 @@ export function claimServices(
     app.targetGroupArns.length > 0 ? app.ecsClusterNames : clusters,
   );
   // A worker in a cluster that applications share is its application's by name.
-  const belongsToOtherApplication = (service: EcsService): boolean => {
-    const appsNamedInService = service.targetGroupArns.length === 0 ? findAppsNamedIn(apps, service.name) : [];
-    return (
-      !appsNamedInService.includes(app) &&
-      appsNamedInService.some((other) => isRunningInCluster(service.cluster, other, home))
-    );
+  const belongsToOtherApp = (service: EcsService): boolean => {
+    const namedApps = service.targetGroupArns.length === 0 ? findAppsNamedIn(apps, service.name) : [];
+    return !namedApps.includes(app) && namedApps.some((other) => isRunningInCluster(service.cluster, other, home));
   };
   const candidateServices = new Set([
     ...clusterServices,
@@ -264,9 +261,9 @@ export function claimServices(
     ...findServicesWithoutBalancer(homeServices, clusters),
   ]);
   const servicesToClaim = [...candidateServices].filter(
-    (service) => !claimedResources.has(qualifiedNameOf(service)) && !belongsToOtherApplication(service),
+    (service) => !claimedResources.has(getQualifiedName(service)) && !belongsToOtherApp(service),
   );
-  for (const service of servicesToClaim) claimedResources.add(qualifiedNameOf(service));
+  for (const service of servicesToClaim) claimedResources.add(getQualifiedName(service));
   return servicesToClaim.toSorted((a, b) => b.targetGroupArns.length - a.targetGroupArns.length);
 }
 
@@ -274,5 +271,5 @@ const isRunningInCluster = (cluster: string, app: DiscoveredApp, { services }: R
   findServicesBehind(services.items, app.targetGroupArns).some((service) => service.cluster === cluster);
 
 /** EC2 groups are known by their target groups alone: nothing else ties them to an application. */
-const listScalingGroups = ({ targetGroupArns }: DiscoveredApp, home: RegionInventory): readonly ScalingGroup[] =>
+const listAppScalingGroups = ({ targetGroupArns }: DiscoveredApp, home: RegionInventory): readonly ScalingGroup[] =>
   findScalingGroupsBehind(home.scalingGroups.items, targetGroupArns);

@@ -21,21 +21,17 @@ export function splitByApplication<T extends { readonly record: string }>(
 ): readonly DnsNameGroup<T>[] {
   const groupArns = balancerArn === undefined ? [] : listTargetGroupArnsBehind(balancerArn, inventory.home);
   const targetGroups = findTargetGroupsByArn(inventory.home.targetGroups.items, groupArns);
-  const parts = names.reduce<readonly DnsNameGroup<T>[]>((groupsSoFar, name) => {
-    const part = { names: [name], targetGroupArns: listTargetGroupsForHost(name.record, targetGroups) };
-    const overlappingGroups = groupsSoFar.filter((group) => hasOverlap(group.targetGroupArns, part.targetGroupArns));
-    return [
-      ...groupsSoFar.filter((group) => !overlappingGroups.includes(group)),
-      mergeGroups([...overlappingGroups, part]),
-    ];
+  const parts = names.reduce<readonly DnsNameGroup<T>[]>((groups, name) => {
+    const part = { names: [name], targetGroupArns: listGroupArnsForHost(name.record, targetGroups) };
+    const overlapping = groups.filter((group) => hasOverlap(group.targetGroupArns, part.targetGroupArns));
+    return [...groups.filter((group) => !overlapping.includes(group)), mergeGroups([...overlapping, part])];
   }, []);
   // Those with a database come first, so that the others can join them.
-  const partsDatabaseFirst = parts.toSorted(
-    (group, other) =>
-      Number(hasDatabaseNamedAfterHosts(other, inventory)) - Number(hasDatabaseNamedAfterHosts(group, inventory)),
+  const sortedParts = parts.toSorted(
+    (group, other) => Number(hasOwnDatabase(other, inventory)) - Number(hasOwnDatabase(group, inventory)),
   );
   const separateGroups: DnsNameGroup<T>[] = [];
-  for (const part of partsDatabaseFirst) {
+  for (const part of sortedParts) {
     const [group, ...others] = separateGroups.filter((group) => !areSeparateApplications(group, part, inventory));
     // What could belong to several is left to a person.
     if (group === undefined || others.length > 0) separateGroups.push(part);
@@ -45,7 +41,7 @@ export function splitByApplication<T extends { readonly record: string }>(
 }
 
 /** Returns the target groups that a host name leads to: those of its rules, or else those without a host name. */
-function listTargetGroupsForHost(host: string, targetGroups: readonly TargetGroup[]): readonly string[] {
+function listGroupArnsForHost(host: string, targetGroups: readonly TargetGroup[]): readonly string[] {
   const matchingGroups = targetGroups.filter((group) => group.hosts?.some((pattern) => matchesHost(pattern, host)));
   const groupsWithoutHost = targetGroups.filter((group) => (group.hosts ?? []).length === 0);
   return (matchingGroups.length > 0 ? matchingGroups : groupsWithoutHost).map((group) => group.arn);
@@ -62,17 +58,17 @@ function areSeparateApplications<T extends { readonly record: string }>(
   other: DnsNameGroup<T>,
   inventory: Inventory,
 ): boolean {
-  const [database, otherDatabase] = [group, other].map((group) => findDatabaseNamedAfterHosts(group, inventory));
+  const [database, otherDatabase] = [group, other].map((group) => findDatabaseByHosts(group, inventory));
   if (database !== undefined && otherDatabase !== undefined) return database !== otherDatabase;
   const [clusters = [], otherClusters = []] = [group, other].map((group) => listEcsClusters(group, inventory));
   return clusters.length > 0 && otherClusters.length > 0 && !hasOverlap(clusters, otherClusters);
 }
 
-const hasDatabaseNamedAfterHosts = (group: DnsNameGroup<{ readonly record: string }>, inventory: Inventory): boolean =>
-  findDatabaseNamedAfterHosts(group, inventory) !== undefined;
+const hasOwnDatabase = (group: DnsNameGroup<{ readonly record: string }>, inventory: Inventory): boolean =>
+  findDatabaseByHosts(group, inventory) !== undefined;
 
 /** Returns the only global cluster that has the name of these host names. */
-const findDatabaseNamedAfterHosts = memoize(
+const findDatabaseByHosts = memoize(
   ({ names }: DnsNameGroup<{ readonly record: string }>, inventory: Inventory): string | undefined => {
     const globalClusters = names.flatMap(({ record }) =>
       findDatabasesNamedAfter([toConfigKey(record.split('.')[0] ?? record)], inventory).map(

@@ -51,7 +51,7 @@ export interface TerraformState {
 /** Throws InvalidStateFileError if the file is no state of that format. */
 export async function readTerraformStateFile(file: string): Promise<TerraformState> {
   const { resources } = parseState(file === '-' ? await readStandardInput() : readBytes(file), file);
-  const regionByProvider = mapProviderRegions(resources);
+  const regionByProvider = inferProviderRegions(resources);
   const notes: string[] = [];
   const terraformResources = resources.flatMap(({ mode, type, name, provider, instances }): TerraformResource[] => {
     if (mode !== 'managed' && !ACCEPTED_DATA_SOURCE_TYPES.has(type)) return [];
@@ -106,7 +106,9 @@ const OWNER_ARN_KEYS = [
 ];
 
 /** A configured provider works in one region, which those of its resources tell that have an ARN. */
-function mapProviderRegions(resources: v.InferOutput<typeof TerraformState>['resources']): ReadonlyMap<string, string> {
+function inferProviderRegions(
+  resources: v.InferOutput<typeof TerraformState>['resources'],
+): ReadonlyMap<string, string> {
   const regionsByProvider = new Map<string, Set<string>>();
   for (const { provider, instances } of resources) {
     for (const { attributes } of instances) {
@@ -136,8 +138,8 @@ async function readStandardInput(): Promise<Buffer> {
   let length_bytes = 0;
   for await (const chunk of process.stdin as AsyncIterable<Buffer>) {
     length_bytes += chunk.length;
-    if (length_bytes > FILE_LIMITS.state_bytes)
-      throw new InvalidStateFileError('-', formatTooLarge(FILE_LIMITS.state_bytes), TOO_LARGE_FIX);
+    if (length_bytes > FILE_LIMITS.terraformState_bytes)
+      throw new InvalidStateFileError('-', formatTooLarge(FILE_LIMITS.terraformState_bytes), TOO_LARGE_FIX);
     chunks.push(chunk);
   }
   return Buffer.concat(chunks);
@@ -145,9 +147,9 @@ async function readStandardInput(): Promise<Buffer> {
 
 function readBytes(file: string): Buffer {
   try {
-    const bytes = readFileWithinLimit(file, FILE_LIMITS.state_bytes);
+    const bytes = readFileWithinLimit(file, FILE_LIMITS.terraformState_bytes);
     if (bytes !== undefined) return bytes;
-    throw new InvalidStateFileError(file, formatTooLarge(FILE_LIMITS.state_bytes), TOO_LARGE_FIX);
+    throw new InvalidStateFileError(file, formatTooLarge(FILE_LIMITS.terraformState_bytes), TOO_LARGE_FIX);
   } catch (error) {
     const { code } = error as { code?: unknown };
     if (code === 'ENOENT')

@@ -25,22 +25,22 @@ export function detectTrafficStrategy(
   standbySet: AliasOrCname | undefined,
   checks: Listing<HealthCheck>,
 ): StrategyDraft {
-  const homeControl = findRoutingControl(homeSet, checks);
+  const homeControl = findRoutingControlArn(homeSet, checks);
   if (homeControl !== undefined) {
-    const standbyControl = standbySet && findRoutingControl(standbySet, checks);
+    const standbyControl = standbySet && findRoutingControlArn(standbySet, checks);
     return {
       strategy: 'arc',
       controlArns: {
         home: toKnownResult(homeControl),
-        standby: findStandbyControl(standbyControl, homeControl, checks),
+        standby: findStandbyControlArn(standbyControl, homeControl, checks),
       },
     };
   }
   const isFailoverPair = homeSet.failoverRole === 'PRIMARY' && standbySet?.failoverRole === 'SECONDARY';
-  const decidingChecks = listDecidingChecks(homeSet, checks);
-  const [flagCheck, ...others] = decidingChecks.checks.filter(isFlagCheck);
+  const requiredChecks = findRequiredChecks(homeSet, checks);
+  const [flagCheck, ...others] = requiredChecks.checks.filter(isFlagCheck);
   if (!isFailoverPair || flagCheck === undefined || others.length > 0) return { strategy: 'record' };
-  const teamCheckIds = decidingChecks.ids.filter((id) => id !== flagCheck.id);
+  const teamCheckIds = requiredChecks.ids.filter((id) => id !== flagCheck.id);
   const [homeCheckId] = teamCheckIds;
   if (homeCheckId === undefined) return { strategy: 'stop', flagCheck };
   return {
@@ -69,7 +69,7 @@ export function findControlEndpoints(
 }
 
 /** The checks that must all be healthy for a record set. Of a CALCULATED check, these are its children. */
-function listDecidingChecks(
+function findRequiredChecks(
   { healthCheckId }: AliasOrCname,
   { items }: Listing<HealthCheck>,
 ): { readonly ids: readonly string[]; readonly checks: readonly HealthCheck[] } {
@@ -86,15 +86,15 @@ function listDecidingChecks(
 const isFlagCheck = ({ isInverted, routingControlArn, calculated }: HealthCheck): boolean =>
   isInverted && routingControlArn === undefined && calculated === undefined;
 
-function findRoutingControl(record: AliasOrCname, checks: Listing<HealthCheck>): string | undefined {
-  const [control, ...others] = listDecidingChecks(record, checks).checks.flatMap((check) =>
+function findRoutingControlArn(record: AliasOrCname, checks: Listing<HealthCheck>): string | undefined {
+  const [control, ...others] = findRequiredChecks(record, checks).checks.flatMap((check) =>
     check.isInverted ? [] : (check.routingControlArn ?? []),
   );
   return others.length === 0 ? control : undefined;
 }
 
 /** The standby's record set may have no check. Then the other controls of home's panel are the candidates. */
-function findStandbyControl(
+function findStandbyControlArn(
   standbyControl: string | undefined,
   homeControl: string,
   { items }: Listing<HealthCheck>,

@@ -1,5 +1,4 @@
 import {
-  type AttributesByResourceType,
   asBlocks,
   asNumber,
   asString,
@@ -7,6 +6,7 @@ import {
   dedupeNonEmpty,
   getBalancerArn,
   getResourceArn,
+  type ListAttributesOfType,
   type TerraformAttributes,
 } from './attributes.ts';
 import { type LoadBalancer, normalizeHostName, type TargetGroup } from './inventory.ts';
@@ -24,15 +24,15 @@ const listForwardedGroupArns = (actions: unknown): readonly string[] =>
  * Terraform creates a target group before its listener, so after a first apply only listeners and rules name its load
  * balancers. A Network Load Balancer that forwards to one of them counts too.
  */
-export function listTerraformTargetGroups(listByType: AttributesByResourceType): readonly TargetGroup[] {
+export function listTerraformTargetGroups(listByType: ListAttributesOfType): readonly TargetGroup[] {
   const findListeners = indexBy(listByType('aws_lb_listener'), (each) =>
     listForwardedGroupArns(each['default_action']),
   );
   const findListenersByArn = indexBy(listByType('aws_lb_listener'), getResourceArn);
   const findRules = indexBy(listByType('aws_lb_listener_rule'), (each) => listForwardedGroupArns(each['action']));
   const findAttachments = indexBy(listByType('aws_lb_target_group_attachment'), (each) => asString(each['target_id']));
-  const listBalancerArns = (arns: readonly string[]): readonly string[] =>
-    findListeners(arns).map((each) => asString(each['load_balancer_arn']));
+  const listBalancerArns = (targetGroupArns: readonly string[]): readonly string[] =>
+    findListeners(targetGroupArns).map((each) => asString(each['load_balancer_arn']));
   return listByType('aws_lb_target_group').map((attributes) => {
     const arn = getResourceArn(attributes);
     const rules = findRules(arn);
@@ -71,7 +71,7 @@ function listRuleHosts(rules: readonly TerraformAttributes[]): readonly string[]
 
 /** Each with the names on the certificates of its listeners, and the zone with the records that prove them. */
 export function listTerraformLoadBalancers(
-  listByType: AttributesByResourceType,
+  listByType: ListAttributesOfType,
   records: readonly TerraformAttributes[],
 ): readonly LoadBalancer[] {
   const findListeners = indexBy(listByType('aws_lb_listener'), (each) => asString(each['load_balancer_arn']));

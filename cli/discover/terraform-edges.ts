@@ -1,17 +1,17 @@
 import {
-  type AttributesByResourceType,
   asBlocks,
   asString,
   asStrings,
   dedupeNonEmpty,
   getBalancerArn,
   getResourceArn,
+  type ListAttributesOfType,
   type TerraformAttributes,
 } from './attributes.ts';
 import { type ApiGatewayDomain, type EdgeService, normalizeHostName } from './inventory.ts';
 import { indexBy } from './lookup.ts';
 
-export const listTerraformEdges = (listByType: AttributesByResourceType): readonly EdgeService[] => [
+export const listTerraformEdges = (listByType: ListAttributesOfType): readonly EdgeService[] => [
   ...listByType('aws_cloudfront_distribution').map((attributes) => ({
     kind: 'cloudfront' as const,
     host: normalizeHostName(asString(attributes['domain_name'])),
@@ -35,12 +35,12 @@ export const listTerraformEdges = (listByType: AttributesByResourceType): readon
 
 /**
  * Returns the regional custom domains of REST and HTTP APIs. Mappings and integrations have no ARN and may have no
- * region, so they come from `allByType`, which has all regions.
+ * region, so they come from `listAllByType`, which has all regions.
  */
 export function listTerraformGateways(
   region: string,
-  listRegionalByType: AttributesByResourceType,
-  listAllByType: AttributesByResourceType,
+  listRegionalByType: ListAttributesOfType,
+  listAllByType: ListAttributesOfType,
 ): readonly ApiGatewayDomain[] {
   const indexResources = (types: readonly string[], getKey: (attributes: TerraformAttributes) => string) =>
     indexBy(types.flatMap(listAllByType), getKey);

@@ -1,7 +1,6 @@
 import { groupBy } from '../../core/base/group-by.ts';
 import { parseRoleName } from '../../lambdas/aws/workers.ts';
 import {
-  type AttributesByResourceType,
   asBlocks,
   asNumber,
   asString,
@@ -9,6 +8,7 @@ import {
   dedupeNonEmpty,
   getLastArnSegment,
   getResourceArn,
+  type ListAttributesOfType,
   type TerraformAttributes,
 } from './attributes.ts';
 import {
@@ -32,16 +32,16 @@ export function toTerraformRegionInventory(region: string, resources: readonly T
   const findInstances = indexBy(listByType('aws_rds_cluster_instance'), (each) =>
     normalizeRdsId(asString(each['cluster_identifier'])),
   );
-  const listInstances = (cluster: TerraformAttributes): readonly string[] => {
-    const declaredInstanceIds = findInstances(normalizeRdsId(asString(cluster['cluster_identifier']))).map((each) =>
+  const listInstanceIds = (cluster: TerraformAttributes): readonly string[] => {
+    const declaredIds = findInstances(normalizeRdsId(asString(cluster['cluster_identifier']))).map((each) =>
       asString(each['identifier']),
     );
-    return declaredInstanceIds.length > 0 ? declaredInstanceIds : asStrings(cluster['cluster_members']);
+    return declaredIds.length > 0 ? declaredIds : asStrings(cluster['cluster_members']);
   };
   const findAttachments = indexBy(listByType('aws_autoscaling_attachment'), (each) =>
     asString(each['autoscaling_group_name']),
   );
-  const findForwards = indexBy(listForwardActions(listByType), (groups) =>
+  const findForwardActions = indexBy(listForwardActions(listByType), (groups) =>
     groups.map((group) => asString(group['arn'])),
   );
   /** Names of those here, and of those elsewhere that have a replica here. */
@@ -68,14 +68,14 @@ export function toTerraformRegionInventory(region: string, resources: readonly T
       engine: asString(attributes['engine']),
       version: asString(attributes['engine_version_actual']) || asString(attributes['engine_version']),
       globalCluster: normalizeRdsId(asString(attributes['global_cluster_identifier'])) || undefined,
-      instanceIds: listInstances(attributes),
+      instanceIds: listInstanceIds(attributes),
     })),
     services: toListing('aws_ecs_service', (attributes) => ({
       cluster: getLastArnSegment(asString(attributes['cluster'])) || 'default',
       name: asString(attributes['name']),
       desired: asNumber(attributes['desired_count']),
       isDaemon: asString(attributes['scheduling_strategy']) === 'DAEMON',
-      ...findServiceTargetGroups(attributes, findForwards),
+      ...getTargetGroupFields(attributes, findForwardActions),
     })),
     scalingTargets: toPartialListing(listByType('aws_appautoscaling_target').flatMap(toScalingTargets)),
     scheduledActions: toPartialListing([
@@ -110,7 +110,7 @@ export function toTerraformRegionInventory(region: string, resources: readonly T
 /** The target groups of one forward action, with their weights. */
 type WeightedTargetGroups = readonly TerraformAttributes[];
 
-const listForwardActions = (listByType: AttributesByResourceType): readonly WeightedTargetGroups[] =>
+const listForwardActions = (listByType: ListAttributesOfType): readonly WeightedTargetGroups[] =>
   [...listByType('aws_lb_listener'), ...listByType('aws_lb_listener_rule')]
     .flatMap((each) => [...asBlocks(each['default_action']), ...asBlocks(each['action'])])
     .flatMap((each) => asBlocks(each['forward']))
@@ -135,9 +135,9 @@ function toScalingTargets(attributes: TerraformAttributes): RegionInventory['sca
 }
 
 /** A deployment swaps blue and green behind Terraform's back: the listener's weights tell which one serves. */
-function findServiceTargetGroups(
+function getTargetGroupFields(
   attributes: TerraformAttributes,
-  findForwards: (arns: string | readonly string[]) => readonly WeightedTargetGroups[],
+  findForwardActions: (arns: string | readonly string[]) => readonly WeightedTargetGroups[],
 ): Pick<EcsService, 'targetGroupArns' | 'isBlueGreen'> {
   const balancers = asBlocks(attributes['load_balancer']);
   const alternateGroupArns = balancers
@@ -151,10 +151,10 @@ function findServiceTargetGroups(
     ...alternateGroupArns,
   ]);
   // A service of CodeDeploy names only the group that it was made with. The other one stands beside it in the listener.
-  const siblingGroups = isBlueGreen ? findForwards(declaredGroupArns).flat() : [];
+  const siblingGroups = isBlueGreen ? findForwardActions(declaredGroupArns).flat() : [];
   const arns = dedupeNonEmpty([...declaredGroupArns, ...siblingGroups.map((group) => asString(group['arn']))]);
   const hasZeroWeight = (arn: string): boolean => {
-    const forwardEntries = findForwards(arn)
+    const forwardEntries = findForwardActions(arn)
       .flat()
       .filter((each) => asString(each['arn']) === arn);
     return forwardEntries.length > 0 && forwardEntries.every((entry) => asNumber(entry['weight']) === 0);
@@ -189,7 +189,7 @@ function toScalingGroup(
   };
 }
 
-function listTriggers(listByType: AttributesByResourceType): readonly Trigger[] {
+function listTriggers(listByType: ListAttributesOfType): readonly Trigger[] {
   return [
     ...listByType('aws_cloudwatch_event_rule').map((attributes) => ({
       kind: 'eventbridge-rule' as const,
@@ -229,7 +229,7 @@ export const listUnmovedTerraformResources = (resources: readonly TerraformResou
       : [],
   );
 
-export function indexResourcesByType(resources: readonly TerraformResource[]): AttributesByResourceType {
+export function indexResourcesByType(resources: readonly TerraformResource[]): ListAttributesOfType {
   const byType = groupBy(resources, (resource) => resource.type);
   const attributesByType = new Map([...byType].map(([type, each]) => [type, each.map(({ attributes }) => attributes)]));
   return (type) => attributesByType.get(type) ?? [];

@@ -15,7 +15,7 @@ export const listTerraformStores = (
 
 /** A table of the same name in each region is no global table: only a replica makes it one. */
 function listGlobalTables(resources: readonly TerraformResource[], { home, standby }: RegionPair): readonly string[] {
-  const copies = resources.flatMap(({ type, attributes, region = '' }) => {
+  const tables = resources.flatMap(({ type, attributes, region = '' }) => {
     const replicaRegions = asBlocks(attributes['replica']).map((each) => asString(each['region_name']));
     if (type === 'aws_dynamodb_table' && replicaRegions.length > 0)
       return [{ name: asString(attributes['name']), regions: [region, ...replicaRegions] }];
@@ -24,9 +24,9 @@ function listGlobalTables(resources: readonly TerraformResource[], { home, stand
     if (type !== 'aws_dynamodb_table_replica') return [];
     return [{ name: getLastArnSegment(globalTableArn), regions: [globalTableArn.split(':')[3] ?? '', region] }];
   });
-  const findCopies = indexBy(copies, (each) => each.name);
-  const listRegions = (name: string) => findCopies(name).flatMap((each) => each.regions);
-  return dedupeNonEmpty(copies.map((copy) => copy.name)).filter((name) =>
+  const findTables = indexBy(tables, (each) => each.name);
+  const listRegions = (name: string) => findTables(name).flatMap((each) => each.regions);
+  return dedupeNonEmpty(tables.map((copy) => copy.name)).filter((name) =>
     [home, standby].every((region) => listRegions(name).includes(region)),
   );
 }

@@ -1,13 +1,13 @@
 import { getControlPanelArn } from '../../core/traffic/arc/safety-rules.ts';
 import { type RegionPair, UsageError } from '../usage.ts';
 import {
-  type AttributesByResourceType,
   asBlocks,
   asNumber,
   asString,
   asStrings,
   dedupeNonEmpty,
   getResourceArn,
+  type ListAttributesOfType,
   type TerraformAttributes,
 } from './attributes.ts';
 import { listTerraformCaches } from './caches.ts';
@@ -140,7 +140,7 @@ function toGlobalCluster(attributes: TerraformAttributes): Inventory['globalClus
 }
 
 /** Routing controls and control panels name their cluster, and only the cluster has the endpoints. */
-function listArcClusters(listByType: AttributesByResourceType): readonly ArcCluster[] {
+function listArcClusters(listByType: ListAttributesOfType): readonly ArcCluster[] {
   const panelsAndControls = [
     ...listByType('aws_route53recoverycontrolconfig_control_panel'),
     ...listByType('aws_route53recoverycontrolconfig_routing_control'),
@@ -172,11 +172,10 @@ function toAliasesAndCnames(
 ): Inventory['records']['items'] {
   const zoneNames = new Map(zones.map(({ id, name }) => [id, name]));
   const getFullName = (attributes: TerraformAttributes): string => {
-    const declaredName = normalizeHostName(asString(attributes['fqdn']) || asString(attributes['name']));
+    const name = normalizeHostName(asString(attributes['fqdn']) || asString(attributes['name']));
     const zoneName = zoneNames.get(asString(attributes['zone_id']));
-    if (zoneName === undefined || declaredName === zoneName || declaredName.endsWith(`.${zoneName}`))
-      return declaredName;
-    return declaredName === '' ? zoneName : `${declaredName}.${zoneName}`;
+    if (zoneName === undefined || name === zoneName || name.endsWith(`.${zoneName}`)) return name;
+    return name === '' ? zoneName : `${name}.${zoneName}`;
   };
   const getKey = (attributes: TerraformAttributes): string =>
     `${asString(attributes['zone_id'])} ${getFullName(attributes)}`;

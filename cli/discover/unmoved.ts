@@ -14,17 +14,17 @@ const listUnmovedResources = memoize((inventory: Inventory): readonly UnmovedRes
   const usableDatabases = listUsableDatabases(inventory);
   const listUnmovedIn = (side: 'home' | 'standby'): readonly UnmovedResource[] => {
     const { region, databaseClusters, unmovedResources }: RegionInventory = inventory[side];
-    const movableDatabaseIds = new Set(
+    const movableIds = new Set(
       usableDatabases.map((draft) => draft[side]).flatMap((id) => (id.kind === 'known' ? [id.value] : [])),
     );
     const cacheIds = new Set(inventory.caches.items.map((item) => item[side]));
     return [
       ...databaseClusters.items
-        .filter(({ id }) => !movableDatabaseIds.has(id))
+        .filter(({ id }) => !movableIds.has(id))
         .map(({ id, engine }) => ({ kind: getClusterKind(engine), name: id })),
       ...unmovedResources.items
         .filter(({ kind, name }) => kind !== 'aws_elasticache_replication_group' || !cacheIds.has(name))
-        .filter(({ kind, name }) => kind !== 'aws_db_instance' || !movableDatabaseIds.has(name.toLowerCase())),
+        .filter(({ kind, name }) => kind !== 'aws_db_instance' || !movableIds.has(name.toLowerCase())),
     ].map(({ kind, name }) => ({ kind, name: `${name} in ${region}` }));
   };
   const resources = [...listUnmovedIn('home'), ...listUnmovedIn('standby'), ...(inventory.unmovedResources ?? [])];

@@ -25,45 +25,41 @@ export const formatWorker = (worker: Worker): string => {
 /** Sorts what is on in home by its counterpart in the standby: one that is off makes a pair. */
 export const classifyWorkers = memoize(({ home, standby }: Inventory) => {
   const standbyWorkers = listTeamWorkers(standby);
-  const workersByKindAndState = new Map<string, Worker[]>(
+  const byKindAndState = new Map<string, Worker[]>(
     standbyWorkers.map(({ kind, isEnabled }) => [`${kind} ${isEnabled}`, []]),
   );
-  for (const worker of standbyWorkers) workersByKindAndState.get(`${worker.kind} ${worker.isEnabled}`)?.push(worker);
+  for (const worker of standbyWorkers) byKindAndState.get(`${worker.kind} ${worker.isEnabled}`)?.push(worker);
   const findStandbyWorker = (worker: Worker, isEnabled: boolean): Worker | undefined =>
-    findCounterpart(worker, workersByKindAndState.get(`${worker.kind} ${isEnabled}`) ?? [], formatWorker, [
+    findCounterpart(worker, byKindAndState.get(`${worker.kind} ${isEnabled}`) ?? [], formatWorker, [
       home.region,
       standby.region,
     ]);
-  const classifiedWorkers = { pairs: [] as WorkerPair[], enabledInBoth: [] as Worker[], homeOnly: [] as Worker[] };
+  const groups = { pairs: [] as WorkerPair[], enabledInBoth: [] as Worker[], homeOnly: [] as Worker[] };
   for (const worker of listTeamWorkers(home).filter((each) => each.isEnabled)) {
-    const disabledCounterpart = findStandbyWorker(worker, false);
-    if (disabledCounterpart !== undefined) classifiedWorkers.pairs.push({ home: worker, standby: disabledCounterpart });
-    else
-      (findStandbyWorker(worker, true) === undefined
-        ? classifiedWorkers.homeOnly
-        : classifiedWorkers.enabledInBoth
-      ).push(worker);
+    const counterpart = findStandbyWorker(worker, false);
+    if (counterpart !== undefined) groups.pairs.push({ home: worker, standby: counterpart });
+    else (findStandbyWorker(worker, true) === undefined ? groups.homeOnly : groups.enabledInBoth).push(worker);
   }
-  return classifiedWorkers;
+  return groups;
 });
 
 /** Returns notes on what is on in home and is no application's worker. */
 export function listWorkerNotes(inventory: Inventory, assignedWorkers: ReadonlySet<Worker>): readonly string[] {
-  const { pairs, enabledInBoth: enabledInBothRegions, homeOnly } = classifyWorkers(inventory);
-  const listNoteIfAny = (workers: readonly Worker[], reason: string): readonly string[] =>
+  const { pairs, enabledInBoth, homeOnly } = classifyWorkers(inventory);
+  const toNotes = (workers: readonly Worker[], reason: string): readonly string[] =>
     workers.length === 0
       ? []
       : [`${formatNameList(workers.map((worker) => `${worker.kind} ${formatWorker(worker)}`))}: ${reason}`];
   return [
-    ...listNoteIfAny(
+    ...toNotes(
       pairs.map((pair) => pair.home).filter((worker) => !assignedWorkers.has(worker)),
       'on in home and off in the standby, but named after no application. CHECK: add each to the workers of its own',
     ),
-    ...listNoteIfAny(
-      enabledInBothRegions,
+    ...toNotes(
+      enabledInBoth,
       'on in both regions, so not switched. CHECK: what must run once, turn off in the standby and add to workers',
     ),
-    ...listNoteIfAny(
+    ...toNotes(
       homeOnly,
       `not seen in ${inventory.standby.region}, so nothing takes over. CHECK: create it there, turned off, and add it to workers`,
     ),

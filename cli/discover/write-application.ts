@@ -48,8 +48,7 @@ export function renderServices({ services, unclaimedServices }: ApplicationDraft
 function renderService(service: ServiceDraft, pair: RegionPair): string[] {
   const formatLocation = (location: ServiceDraft['resources']['home']): string => {
     const { targetGroupArns } = location;
-    const targetGroupText =
-      targetGroupArns[0] === undefined ? '' : `, targetGroupArn: ${toYamlScalar(targetGroupArns[0])}`;
+    const groupField = targetGroupArns[0] === undefined ? '' : `, targetGroupArn: ${toYamlScalar(targetGroupArns[0])}`;
     const isBlueGreen = 'isBlueGreen' in location && location.isBlueGreen;
     const groupNote = isBlueGreen
       ? ' # blue/green: this one served when it was read'
@@ -60,16 +59,16 @@ function renderService(service: ServiceDraft, pair: RegionPair): string[] {
       'cluster' in location
         ? `cluster: ${toYamlScalar(location.cluster)}, service: ${toYamlScalar(location.name)}`
         : `group: ${toYamlScalar(location.name)}`;
-    return `{ ${identifiers}${targetGroupText} }${groupNote}`;
+    return `{ ${identifiers}${groupField} }${groupNote}`;
   };
-  const placeholderForm = service.kind === 'ecs' ? '{ cluster: ..., service: ... }' : '{ group: ... }';
+  const placeholder = service.kind === 'ecs' ? '{ cluster: ..., service: ... }' : '{ group: ... }';
   const standby: SearchResult<ServiceDraft['resources']['home']> = service.resources.standby;
   return [
     `      - kind: ${service.kind}`,
     `        name: ${toYamlScalar(service.name)}`,
     `        home: ${formatLocation(service.resources.home)}`,
     renderSearchResult('standby', standby, {
-      hint: `${placeholderForm}: none that was seen in ${pair.standby} has a name like home's; if it runs in home only, remove this service`,
+      hint: `${placeholder}: none that was seen in ${pair.standby} has a name like home's; if it runs in home only, remove this service`,
       indent: 8,
       formatValue: formatLocation,
     }),
@@ -92,17 +91,17 @@ function renderCapacities({ active, idle, activeSide }: ServiceDraft, pair: Regi
 /** A service whose scaling target discover did not see may have none. Then the desired count is the candidate. */
 function renderCapacity(key: string, capacity: SearchResult<Capacity>, sourceNote: string): string {
   const [fixedCandidate] = capacity.kind === 'not seen' ? capacity.candidates : [];
-  const scalingTargetHint =
+  const hint =
     fixedCandidate === undefined ? '' : `: its scaling target was not seen; ${fixedCandidate} if it has none`;
   if (capacity.kind !== 'known')
-    return renderFillIn(key, `{ min: ..., desired: ..., max: ... }, ${sourceNote}${scalingTargetHint}`, 8);
+    return renderFillIn(key, `{ min: ..., desired: ..., max: ... }, ${sourceNote}${hint}`, 8);
   const { min, desired, max, isFixed } = capacity.value;
   const checkNote = isFixed === true ? '; CHECK: there is no scaling target' : '';
   return `        ${key}: { min: ${min}, desired: ${desired}, max: ${max} } # ${sourceNote}${checkNote}`;
 }
 
 export function renderWorker({ name, ...location }: WorkerDraft, index: number): string[] {
-  const formatLocation = (side: 'home' | 'standby'): string[] => {
+  const renderSide = (side: 'home' | 'standby'): string[] => {
     const worker = location[side];
     if (worker.kind === 'eventbridge-rule')
       return [`        ${side}: { name: ${toYamlScalar(worker.name)}, bus: ${toYamlScalar(worker.bus)} }`];
@@ -126,55 +125,47 @@ export function renderWorker({ name, ...location }: WorkerDraft, index: number):
     ...(index > 0 ? [] : ['    workers: # CHECK: on in home and off in the standby, and paired by name']),
     `      - kind: ${location.home.kind}`,
     `        name: ${toYamlScalar(name)}`,
-    ...formatLocation('home'),
-    ...formatLocation('standby'),
+    ...renderSide('home'),
+    ...renderSide('standby'),
   ];
 }
 
 /** `none` is written only where nothing can have been missed, and offered only if no database was seen. */
-export function renderDatabase(
-  { database: databaseSearch }: ApplicationDraft,
-  pair: RegionPair,
-  unmovedDatabasesText = '',
-): string[] {
-  const unsupportedNote = `Muster cannot move ${unmovedDatabasesText}: read the NOTE above, and docs/configuration.md#what-is-not-supported`;
-  if (databaseSearch.kind === 'absent') {
-    if (unmovedDatabasesText !== '')
+export function renderDatabase({ database }: ApplicationDraft, pair: RegionPair, unmovedText = ''): string[] {
+  const unsupportedNote = `Muster cannot move ${unmovedText}: read the NOTE above, and docs/configuration.md#what-is-not-supported`;
+  if (database.kind === 'absent') {
+    if (unmovedText !== '')
       return [renderFillIn('database', `no Aurora global cluster has members in both regions. ${unsupportedNote}`, 4)];
     return ['    database: { kind: none } # no Aurora global cluster has members in both regions'];
   }
   const isReplica =
-    databaseSearch.kind === 'known'
-      ? databaseSearch.value.isReplica
-      : databaseSearch.candidates.length > 0 &&
-        databaseSearch.candidates.every((name) => name.endsWith(REPLICA_NAME_SUFFIX));
-  const renderDatabaseBlock = (lines: readonly string[], lossHint: string): string[] => [
+    database.kind === 'known'
+      ? database.value.isReplica
+      : database.candidates.length > 0 && database.candidates.every((name) => name.endsWith(REPLICA_NAME_SUFFIX));
+  const renderBlock = (lines: readonly string[], lossHint: string): string[] => [
     '    database:',
     `      kind: ${isReplica ? 'rds-replica' : 'aurora-global'}`,
     ...lines,
     `      maxLoss_s: 60 # CHECK: ${lossHint}`,
   ];
   const lossHint = 'the data loss in seconds that your business accepts';
-  if (databaseSearch.kind === 'not seen' && isReplica) {
+  if (database.kind === 'not seen' && isReplica) {
     const home = renderFillIn(
       'home',
-      `the identifier of its instance in ${pair.home}${formatCandidates(databaseSearch.candidates)}`,
+      `the identifier of its instance in ${pair.home}${formatCandidates(database.candidates)}`,
       6,
     );
-    return renderDatabaseBlock(
-      [home, renderFillIn('standby', `that of its read replica in ${pair.standby}`, 6)],
-      lossHint,
-    );
+    return renderBlock([home, renderFillIn('standby', `that of its read replica in ${pair.standby}`, 6)], lossHint);
   }
-  if (databaseSearch.kind === 'not seen') {
-    const noneHint = databaseSearch.candidates.length === 0 ? '; write database: { kind: none } if it has none' : '';
-    const hint = `the Aurora global cluster's identifier: which is its own was not seen${formatCandidates(databaseSearch.candidates)}${unmovedDatabasesText === '' ? noneHint : `. ${unsupportedNote}`}`;
+  if (database.kind === 'not seen') {
+    const noneHint = database.candidates.length === 0 ? '; write database: { kind: none } if it has none' : '';
+    const hint = `the Aurora global cluster's identifier: which is its own was not seen${formatCandidates(database.candidates)}${unmovedText === '' ? noneHint : `. ${unsupportedNote}`}`;
     const memberLines = (['home', 'standby'] as const).map((key) =>
       renderFillIn(key, `the identifier of its cluster in ${pair[key]}`, 6),
     );
-    return renderDatabaseBlock([renderFillIn('globalCluster', hint, 6), ...memberLines], lossHint);
+    return renderBlock([renderFillIn('globalCluster', hint, 6), ...memberLines], lossHint);
   }
-  const { globalCluster, home, standby } = databaseSearch.value;
+  const { globalCluster, home, standby } = database.value;
   const renderMember = (key: 'home' | 'standby', id: SearchResult<string>): string =>
     renderSearchResult(key, id, {
       hint: `the identifier of its cluster in ${pair[key]}, which was not seen`,
@@ -182,16 +173,16 @@ export function renderDatabase(
       formatValue: toYamlScalar,
     });
   const clusterIds = { home: home.kind === 'known' ? home.value : '' };
-  const unpermittedInstances = listUnpermittedInstances(clusterIds, databaseSearch.value.homeInstances ?? []);
-  return renderDatabaseBlock(
+  const extraInstances = listUnpermittedInstances(clusterIds, database.value.homeInstances ?? []);
+  return renderBlock(
     [
       ...(isReplica ? [] : [`      globalCluster: ${toYamlScalar(globalCluster)}`]),
       renderMember('home', home),
       renderMember('standby', standby),
-      ...(unpermittedInstances.length === 0
+      ...(extraInstances.length === 0
         ? []
         : [
-            `      ${formatHomeInstancesSetting(clusterIds, unpermittedInstances)} # home's instances that are not called after it`,
+            `      ${formatHomeInstancesSetting(clusterIds, extraInstances)} # home's instances that are not called after it`,
           ]),
     ],
     lossHint,

@@ -1,5 +1,5 @@
 import * as v from 'valibot';
-import { Principal } from '../../core/base/config/values.ts';
+import { PrincipalArnSchema } from '../../core/base/config/value-schemas.ts';
 import { DEFAULT_PREFIX, getPagingTopicName } from '../../core/base/names.ts';
 import { findUnprovenSessionRole } from '../../core/base/people.ts';
 import type { ApplicationDraft } from './draft.ts';
@@ -9,7 +9,7 @@ import { toYamlScalar } from './yaml.ts';
 /** Returns why the caller's ARN cannot stand for a person, or undefined if it can. */
 export function findIdentityProblem(arn: string | undefined): string | undefined {
   if (arn === undefined) return 'with --offline, AWS is not asked who you are';
-  if (!v.is(Principal, arn)) return `${arn} is neither an IAM user nor the session of a role`;
+  if (!v.is(PrincipalArnSchema, arn)) return `${arn} is neither an IAM user nor the session of a role`;
   const role = findUnprovenSessionRole({}, arn);
   const fix = 'Sign in through IAM Identity Center or as an IAM user, or read docs/configuration.md#breakglass';
   return (

@@ -91,7 +91,7 @@ const STRATEGY_LINE_RENDERERS: HandlersByKind<
   stop: (strategyDraft, _traffic, _pair, inventory) => ({
     first: ['      strategy: stop # the failover pair and the inverted health check are there'],
     afterNames: [],
-    last: renderFlag(strategyDraft, inventory),
+    last: renderStopSettings(strategyDraft, inventory),
   }),
   arc: (strategyDraft, _traffic, _pair, inventory) => ({
     first: ['      strategy: arc # a routing control decides about the record set of home'],
@@ -134,7 +134,7 @@ const findFlagBucket = memoize(({ buckets, standby }: Inventory): string | undef
   return flagBuckets.length === 1 ? flagBuckets[0]?.name : undefined;
 });
 
-function renderFlag(
+function renderStopSettings(
   { flagCheck, homeCheckId }: Extract<StrategyDraft, { strategy: 'stop' }>,
   inventory: Inventory,
 ): string[] {

@@ -35,7 +35,7 @@ export function listUnmovedAndUnclaimedNotes(
 }
 
 /** Returns home's load balancers, API domains and Auto Scaling groups that no application has. */
-function listUnclaimedResourceNames(
+function listUnclaimedNamesByLabel(
   drafts: readonly ApplicationDraft[],
   inventory: Inventory,
 ): readonly (readonly [string, readonly string[]])[] {
@@ -77,9 +77,9 @@ export function renderUnclaimedFooter(drafts: readonly ApplicationDraft[], inven
   const replicatedNames = new Set(inventory.stores.items.map(getStoreName));
   const isReplicated = (name: string): boolean => replicatedNames.has(name);
   const claimedStores = new Set(drafts.flatMap((draft) => draft.stores));
-  const unclaimedStoreNames = inventory.stores.items.filter((item) => !claimedStores.has(item)).map(getStoreName);
+  const storeNames = inventory.stores.items.filter((item) => !claimedStores.has(item)).map(getStoreName);
   const claimedCaches = new Set(drafts.flatMap((draft) => draft.caches));
-  const unclaimedCacheNames = inventory.caches.items
+  const cacheNames = inventory.caches.items
     .filter((item) => !claimedCaches.has(item))
     .map((item) => item.globalDatastore);
   const renderMissingInStandby = (
@@ -88,40 +88,38 @@ export function renderUnclaimedFooter(drafts: readonly ApplicationDraft[], inven
     standbyListing: Listing<string>,
   ): string[] => {
     const standbyNames = new Set(standbyListing.items);
-    const namesMissingInStandby = names.filter((name) => !standbyNames.has(name));
+    const missingNames = names.filter((name) => !standbyNames.has(name));
     const locationText = standbyListing.isComplete
       ? `in ${home.region} only`
       : `in ${home.region}, not seen in ${standby.region}`;
-    return namesMissingInStandby.length === 0
-      ? []
-      : [`#   ${label} ${locationText}: ${formatNameList(namesMissingInStandby)}`];
+    return missingNames.length === 0 ? [] : [`#   ${label} ${locationText}: ${formatNameList(missingNames)}`];
   };
-  const unreplicatedHomeBuckets = buckets.items
+  const bucketNames = buckets.items
     .filter((item) => item.region === home.region && !isReplicated(item.name))
     .map((item) => item.name);
   const standbyTableNames = new Set(standby.tableNames.items);
   const unreplicatedTables = home.tableNames.items.filter((name) => standbyTableNames.has(name) && !isReplicated(name));
   const unclaimedServices = drafts[0]?.unclaimedServices ?? [];
-  const unclaimedDatabaseNames = listUnclaimedDatabaseNames(drafts, inventory);
+  const databaseNames = listUnclaimedDatabaseNames(drafts, inventory);
   const lines = [
-    ...(unclaimedDatabaseNames.length === 0
+    ...(databaseNames.length === 0
       ? []
-      : [`#   Aurora global clusters that are in no application above: ${formatNameList(unclaimedDatabaseNames)}`]),
+      : [`#   Aurora global clusters that are in no application above: ${formatNameList(databaseNames)}`]),
     ...(unclaimedServices.length === 0
       ? []
       : [`#   ECS services that are in no application above: ${formatNameList(unclaimedServices)}`]),
-    ...listUnclaimedResourceNames(drafts, inventory).flatMap(([label, names]) =>
+    ...listUnclaimedNamesByLabel(drafts, inventory).flatMap(([label, names]) =>
       names.length === 0 ? [] : [`#   ${label} that are in no application above: ${formatNameList(names)}`],
     ),
     ...renderMissingInStandby('secrets', home.secretNames.items, standby.secretNames),
-    ...(unclaimedStoreNames.length === 0
+    ...(storeNames.length === 0
       ? []
       : [
-          `#   tables and buckets that AWS copies, and that are in no application above: ${formatNameList(unclaimedStoreNames)}`,
+          `#   tables and buckets that AWS copies, and that are in no application above: ${formatNameList(storeNames)}`,
         ]),
-    ...(unclaimedCacheNames.length === 0
+    ...(cacheNames.length === 0
       ? []
-      : [`#   ElastiCache Global Datastores that are in no application above: ${formatNameList(unclaimedCacheNames)}`]),
+      : [`#   ElastiCache Global Datastores that are in no application above: ${formatNameList(cacheNames)}`]),
     ...renderMissingInStandby(
       'DynamoDB tables',
       home.tableNames.items.filter((name) => !isReplicated(name)),
@@ -132,9 +130,7 @@ export function renderUnclaimedFooter(drafts: readonly ApplicationDraft[], inven
       : [
           `#   DynamoDB tables that have the same name in both regions, and no replica: ${formatNameList(unreplicatedTables)}`,
         ]),
-    ...(unreplicatedHomeBuckets.length === 0
-      ? []
-      : [`#   buckets in ${home.region}: ${formatNameList(unreplicatedHomeBuckets)}`]),
+    ...(bucketNames.length === 0 ? [] : [`#   buckets in ${home.region}: ${formatNameList(bucketNames)}`]),
   ];
   return lines.length === 0
     ? []
@@ -147,11 +143,9 @@ export function renderUnclaimedFooter(drafts: readonly ApplicationDraft[], inven
 /** Those that no application has, and none is offered as a candidate. */
 function listUnclaimedDatabaseNames(drafts: readonly ApplicationDraft[], inventory: Inventory): readonly string[] {
   // The candidates of any application are all of them.
-  if (drafts.some(({ database: databaseSearch }) => databaseSearch.kind === 'not seen')) return [];
+  if (drafts.some(({ database }) => database.kind === 'not seen')) return [];
   const claimedNames = new Set(
-    drafts.flatMap(({ database: databaseSearch }) =>
-      databaseSearch.kind === 'known' ? [formatDatabaseName(databaseSearch.value)] : [],
-    ),
+    drafts.flatMap(({ database }) => (database.kind === 'known' ? [formatDatabaseName(database.value)] : [])),
   );
   return listUsableDatabases(inventory)
     .map(formatDatabaseName)

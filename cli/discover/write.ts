@@ -130,8 +130,8 @@ function renderTopLevel(
   { slackTeamId, slackAppId, slackChannelId, people, init }: InitAnswers,
   { account, callerArn = '', inventory, pair }: DiscoverySources,
 ): string[] {
-  const formatAwsIdentity = (id: string): string =>
-    id === init?.callerPersonId && findIdentityProblem(callerArn) === undefined
+  const formatAwsIdentity = (personId: string): string =>
+    personId === init?.callerPersonId && findIdentityProblem(callerArn) === undefined
       ? `, aws: [${toYamlScalar(callerArn)}]`
       : '';
   return [

@@ -43,13 +43,13 @@ function startAlarmChecks(
     read: async () => {
       const missingInStandby = await listMissingAlarms(standby, names);
       // Only to say more: home may be lost.
-      const missingInBothRegions =
+      const missingInBoth =
         missingInStandby.length === 0
           ? []
           : await listMissingAlarms(home, missingInStandby).catch(() => missingInStandby);
       return {
         missingInStandby,
-        onlyAtHome: missingInStandby.filter((name) => !missingInBothRegions.includes(name)),
+        onlyAtHome: missingInStandby.filter((name) => !missingInBoth.includes(name)),
       };
     },
     evaluate: ({ missingInStandby, onlyAtHome }) => {

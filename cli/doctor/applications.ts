@@ -34,7 +34,7 @@ export async function checkApplications(
         : [
             (isBeforeDeploy ? skipped : unknown)(
               area,
-              describeOtherAccount(appName, appAccount, callerAccount, app.account !== undefined),
+              createOtherAccountProblem(appName, appAccount, callerAccount, app.account !== undefined),
             ),
           ]),
     );
@@ -53,7 +53,7 @@ export async function checkApplications(
 /** Whether Muster itself is in the account of these credentials; taken to be when `muster.yaml` names no account. */
 export const isMusterAccount = (config: Config, account: string): boolean => (config.account ?? account) === account;
 
-function describeOtherAccount(
+function createOtherAccountProblem(
   name: string,
   appAccount: string,
   callerAccount: string,
@@ -69,8 +69,8 @@ function describeOtherAccount(
 function runDoctorOnlyChecks(
   area: string,
   app: ApplicationConfig,
-  otherTargetGroupOwners: TargetGroupOwners,
+  groupOwners: TargetGroupOwners,
 ): Promise<readonly DoctorFinding[]> {
   const checkStarters = [startWorkerChecks, startListenerChecks, startFenceChecks, startVerificationAlarmChecks];
-  return collectFindings(checkStarters.flatMap((startChecks) => startChecks(area, app, otherTargetGroupOwners)));
+  return collectFindings(checkStarters.flatMap((startChecks) => startChecks(area, app, groupOwners)));
 }

@@ -44,21 +44,19 @@ export async function runReadinessChecks(
   const findings = results.flatMap(({ check, outcomes }) =>
     outcomes.flatMap((outcome) => toFinding(area, check, outcome)),
   );
-  const unskippedFindings = findings.filter(({ status }) => status !== 'skipped');
-  const sortedFindings = [...unskippedFindings, ...findings.filter((finding) => !unskippedFindings.includes(finding))];
-  const notPassedCheckIds = results
+  const unskipped = findings.filter(({ status }) => status !== 'skipped');
+  const sorted = [...unskipped, ...findings.filter((finding) => !unskipped.includes(finding))];
+  const notPassedIds = results
     .filter(({ outcomes }) => outcomes.some(({ verdict }) => verdict !== 'pass'))
     .map(({ check }) => check.id);
-  const passedCheckIds = new Set(
+  const passedIds = new Set(
     results.flatMap(({ check: { id }, outcomes }) =>
-      id === null || outcomes.length === 0 || notPassedCheckIds.includes(id) ? [] : id,
+      id === null || outcomes.length === 0 || notPassedIds.includes(id) ? [] : id,
     ),
   );
   return [
-    ...sortedFindings.filter(
-      (finding, index) => sortedFindings.findIndex(({ what }) => what === finding.what) === index,
-    ),
-    ...(passedCheckIds.size === 0 ? [] : [ok(area, `readiness checks that pass: ${[...passedCheckIds].join(', ')}`)]),
+    ...sorted.filter((finding, index) => sorted.findIndex(({ what }) => what === finding.what) === index),
+    ...(passedIds.size === 0 ? [] : [ok(area, `readiness checks that pass: ${[...passedIds].join(', ')}`)]),
     ...leaveOut.map(({ check, why }) =>
       skipped(area, {
         what: `skipped: the check ${check} (readiness.leaveOut)`,

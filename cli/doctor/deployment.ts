@@ -65,7 +65,7 @@ function checkFunctions(config: Config, { prefix, region }: DeploymentTarget): P
     region,
     action: 'lambda:ListFunctions',
     read: () => listDeployedFunctions(region, prefix),
-    evaluate: (deployedFunctions) => evaluateFunctions(config, prefix, region, deployedFunctions),
+    evaluate: (functions) => evaluateFunctions(config, prefix, region, functions),
     adviceIfAbsent: NOT_DEPLOYED_ADVICE,
   });
 }
@@ -74,9 +74,9 @@ export function evaluateFunctions(
   config: Config,
   prefix: string,
   region: string,
-  deployedFunctions: readonly FunctionConfiguration[],
+  functions: readonly FunctionConfiguration[],
 ): readonly DoctorFinding[] {
-  const deployedNames = new Set(deployedFunctions.map((configuration) => configuration.FunctionName));
+  const deployedNames = new Set(functions.map((fn) => fn.FunctionName));
   const expectedNames = MAIN_FUNCTIONS.map((spec) => getDeployedNames(prefix).getFunctionName(spec.name));
   const missingNames = expectedNames.filter((name) => !deployedNames.has(name));
   if (missingNames.length === expectedNames.length)
@@ -87,12 +87,10 @@ export function evaluateFunctions(
     const what = `${missingNames.length} of ${expectedNames.length} functions are missing in ${region}: ${missingNames.join(', ')}`;
     return [bad(AREA, { what, means: 'operations would stop at them', todo: DEPLOY_COMMAND })];
   }
-  const failedFunctions = deployedFunctions.filter(
-    (configuration) => configuration.State === 'Failed' || configuration.LastUpdateStatus === 'Failed',
-  );
-  const failureFindings = failedFunctions.map((configuration) =>
+  const failedFunctions = functions.filter((fn) => fn.State === 'Failed' || fn.LastUpdateStatus === 'Failed');
+  const failureFindings = failedFunctions.map((fn) =>
     bad(AREA, {
-      what: `the function ${configuration.FunctionName} is in state Failed`,
+      what: `the function ${fn.FunctionName} is in state Failed`,
       means: 'operations would stop at it',
       todo: DEPLOY_COMMAND,
     }),
@@ -100,7 +98,7 @@ export function evaluateFunctions(
   return [
     ok(AREA, `all ${expectedNames.length} functions are in ${region}`),
     ...failureFindings,
-    ...checkDeployedConfig(config, prefix, deployedFunctions),
+    ...checkDeployedConfig(config, prefix, functions),
   ];
 }
 
@@ -108,12 +106,11 @@ export function evaluateFunctions(
 function checkDeployedConfig(
   config: Config,
   prefix: string,
-  deployedFunctions: readonly FunctionConfiguration[],
+  functions: readonly FunctionConfiguration[],
 ): readonly DoctorFinding[] {
   const getVariables = (name: string): Readonly<Record<string, string>> =>
-    deployedFunctions.find(
-      (configuration) => configuration.FunctionName === getDeployedNames(prefix).getFunctionName(name),
-    )?.Environment?.Variables ?? {};
+    functions.find((fn) => fn.FunctionName === getDeployedNames(prefix).getFunctionName(name))?.Environment
+      ?.Variables ?? {};
   const receiverVariables = getVariables('slack');
   const mismatchedKeys = [
     ...(receiverVariables['MUSTER_SLACK_APP_ID'] === config.slack.app_id ? [] : ['slack.app_id']),
@@ -149,9 +146,9 @@ function checkNotDeployedAtHome({ prefix }: DeploymentTarget, home: string): Pro
     region: home,
     action: 'lambda:ListFunctions',
     read: () => listDeployedFunctions(home, prefix),
-    evaluate: (deployedFunctions) => {
+    evaluate: (functions) => {
       const musterNames = new Set(MAIN_FUNCTIONS.map((spec) => getDeployedNames(prefix).getFunctionName(spec.name)));
-      if (!deployedFunctions.some((configuration) => musterNames.has(configuration.FunctionName ?? ''))) return [];
+      if (!functions.some((fn) => musterNames.has(fn.FunctionName ?? ''))) return [];
       const what = `Muster's functions are in ${home}, which is home`;
       return [
         bad(AREA, {
@@ -166,7 +163,7 @@ function checkNotDeployedAtHome({ prefix }: DeploymentTarget, home: string): Pro
 }
 
 /** Returns the URL that Slack posts to, or undefined if doctor could not read it. */
-export async function findSlackRequestUrl({ prefix, region }: DeploymentTarget): Promise<string | undefined> {
+export async function readSlackRequestUrl({ prefix, region }: DeploymentTarget): Promise<string | undefined> {
   try {
     return (await readReceiverUrlConfig(prefix, region)).FunctionUrl;
   } catch {

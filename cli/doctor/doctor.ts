@@ -11,7 +11,7 @@ import { connectToMuster } from '../remote.ts';
 import { runWithUsageErrors } from '../usage.ts';
 import { checkApplications, isMusterAccount } from './applications.ts';
 import { checkBreakGlass, checkSessionRoles } from './break-glass.ts';
-import { checkBeforeFirstDeploy, checkDeployment, findSlackRequestUrl } from './deployment.ts';
+import { checkBeforeFirstDeploy, checkDeployment, readSlackRequestUrl } from './deployment.ts';
 import { type DeploymentTarget, isPossiblyDeployed } from './deployment-target.ts';
 import { bad, type DoctorFinding, ok, skipped, unknown, warn } from './finding.ts';
 import { createDoctorReport, type DoctorReport, formatDoctorReport } from './report.ts';
@@ -94,7 +94,7 @@ export async function runDoctor(
   const { config } = configResult.value;
   const deployment = toDeploymentTarget(config, prefix);
   const { account, findings } = await checkCredentials(deployment.region);
-  const initialFindings = [
+  const basicFindings = [
     ok('configuration', `${file}: ${Object.keys(config.applications).join(', ')}`),
     ...checkSingleApprover(config),
     ...checkPromoteAloneSetting(config),
@@ -104,25 +104,25 @@ export async function runDoctor(
   // They come last, because the deployment and the secrets are the earlier steps.
   const placeholderFindings = checkSlackIdPlaceholders(config);
   if (account === undefined || findings.some((finding) => finding.status === 'bad'))
-    return createDoctorReport([...initialFindings, ...placeholderFindings], '');
-  const findingsSoFar = [...initialFindings, ...(await checkApplications(config, account, isBeforeDeploy))];
+    return createDoctorReport([...basicFindings, ...placeholderFindings], '');
+  const findingsWithApps = [...basicFindings, ...(await checkApplications(config, account, isBeforeDeploy))];
   if (isBeforeDeploy) {
     const placeholderWarnings = placeholderFindings.map((placeholder) => ({ ...placeholder, status: 'warn' as const }));
     return createDoctorReport(
-      [...findingsSoFar, ...placeholderWarnings, DEPLOYMENT_SKIPPED_FINDING],
+      [...findingsWithApps, ...placeholderWarnings, DEPLOYMENT_SKIPPED_FINDING],
       'deploy, then run npx muster doctor',
     );
   }
-  const findingsBeforePlaceholders = [
-    ...findingsSoFar,
+  const allFindings = [
+    ...findingsWithApps,
     ...(isMusterAccount(config, account)
       ? await checkDeploymentAndSlack(config, account, deployment)
       : [createOtherAccountFinding(config, account)]),
   ];
   return createDoctorReport(
     [
-      ...findingsBeforePlaceholders,
-      ...placeholderFindings.filter(({ what }) => !findingsBeforePlaceholders.some((finding) => finding.what === what)),
+      ...allFindings,
+      ...placeholderFindings.filter(({ what }) => !allFindings.some((finding) => finding.what === what)),
     ],
     'type /dr status in Slack, then rehearse a promote with your team: npx muster rehearse. If another app answers, give Muster its own command: set slack.command in muster.yaml, deploy, and paste the new manifest (npx muster manifest) into the Slack app',
   );
@@ -163,12 +163,12 @@ const checkPromoteAloneSetting = ({ approvals: { promote } }: Config): readonly 
 /** Too few approvers are known by their AWS identity to approve a promote on the command line. */
 export function checkCommandLineQuorum({ people, approvals }: Config): readonly DoctorFinding[] {
   const approvers = Object.values(people).filter(({ approver }) => approver);
-  const approversWithAwsIdentity = approvers.filter(({ aws = [] }) => aws.length > 0);
+  const awsApprovers = approvers.filter(({ aws = [] }) => aws.length > 0);
   const quorum = approvals.promote.people;
-  if (approversWithAwsIdentity.length >= quorum) return [];
+  if (awsApprovers.length >= quorum) return [];
   return [
     warn('configuration', {
-      what: `${approversWithAwsIdentity.length} of ${approvers.length} approvers can approve without Slack, and a promote needs ${quorum}`,
+      what: `${awsApprovers.length} of ${approvers.length} approvers can approve without Slack, and a promote needs ${quorum}`,
       means: 'while Slack is down, no application can be moved with Muster',
       todo: 'add `aws` to each approver in muster.yaml, with the Arn that `aws sts get-caller-identity` prints for that person, and deploy',
     }),
@@ -246,7 +246,7 @@ function checkClock({ clockSkew_ms }: AwsIdentity): DoctorFinding {
 }
 
 async function checkSecretsAndSlack(config: Config, deployment: DeploymentTarget): Promise<readonly DoctorFinding[]> {
-  const { findings, token, isTokenReadDenied } = await checkSecrets(deployment, await findSlackRequestUrl(deployment));
+  const { findings, token, isTokenReadDenied } = await checkSecrets(deployment, await readSlackRequestUrl(deployment));
   if (token !== undefined) return [...findings, ...(await checkSlack(config, createSlackCaller(token)))];
   const means = 'token, scopes, channel and people could not be checked';
   if (isTokenReadDenied) {

@@ -10,11 +10,7 @@ import { createCliClientConfig } from '../aws-account.ts';
 import { bad, type DoctorFinding, ok, type PendingChecks, runAwsCheck, warn } from './finding.ts';
 
 /** Whether home's listeners can turn the application's users away when home is left. */
-export function startFenceChecks(
-  area: string,
-  app: ApplicationConfig,
-  otherTargetGroupOwners: TargetGroupOwners,
-): PendingChecks {
+export function startFenceChecks(area: string, app: ApplicationConfig, groupOwners: TargetGroupOwners): PendingChecks {
   const { fence, home } = app;
   const elb = new ElasticLoadBalancingV2Client(createCliClientConfig(home));
   return (fence?.listeners ?? []).map((arn) =>
@@ -24,7 +20,7 @@ export function startFenceChecks(
       region: home,
       action: 'elasticloadbalancing:DescribeRules',
       read: () => elb.send(new DescribeRulesCommand({ ListenerArn: arn })),
-      evaluate: ({ Rules = [] }) => [evaluateFenceRules(area, arn, Rules, app, otherTargetGroupOwners)],
+      evaluate: ({ Rules = [] }) => [evaluateFenceRules(area, arn, Rules, app, groupOwners)],
       adviceIfAbsent: {
         means: 'users of home cannot be turned away: the fence waits for its tasks to drain (300 s by default)',
         todo: 'fix fence.listeners in muster.yaml',
@@ -39,9 +35,9 @@ export function evaluateFenceRules(
   listenerArn: string,
   rules: readonly Rule[],
   app: ApplicationConfig,
-  otherTargetGroupOwners?: TargetGroupOwners,
+  groupOwners?: TargetGroupOwners,
 ): DoctorFinding {
-  const { missingRules, blocker } = planBlockRulesFromConfig(listenerArn, rules, app, app.home, otherTargetGroupOwners);
+  const { missingRules, blocker } = planBlockRulesFromConfig(listenerArn, rules, app, app.home, groupOwners);
   if (blocker !== undefined) {
     return bad(area, {
       what: `home's users cannot be turned away: ${blocker}`,

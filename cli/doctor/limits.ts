@@ -36,15 +36,15 @@ export const checkAccountLimits = (
   const flagEndpoints = listStopStrategyApplications(config)
     .filter(([name]) => config.applications[name]?.account === undefined)
     .map(([name]) => ({ ...FLAG_ENDPOINT_FUNCTION, name: `${FLAG_ENDPOINT_FUNCTION.name}-${name}` }));
-  const missingFunctions = listDeployedFunctions(region, prefix).then((deployedFunctions) => {
-    const deployedNames = new Set(deployedFunctions.map((configuration) => configuration.FunctionName));
-    const configuredFunctions = [
+  const missingFunctions = listDeployedFunctions(region, prefix).then((functions) => {
+    const deployedNames = new Set(functions.map((fn) => fn.FunctionName));
+    const neededFunctions = [
       ...MAIN_FUNCTIONS,
       ...flagEndpoints,
       ...(flagEndpoints.length === 0 ? [] : [AWAIT_HEALTH_CHECK_FUNCTION]),
       ...(config.deployment.webhooks ? [WEBHOOK_FUNCTION] : []),
     ];
-    return configuredFunctions.filter(({ name }) => !deployedNames.has(getDeployedNames(prefix).getFunctionName(name)));
+    return neededFunctions.filter(({ name }) => !deployedNames.has(getDeployedNames(prefix).getFunctionName(name)));
   });
   return collectFindings([
     checkConcurrency(config, region, missingFunctions),
@@ -70,17 +70,12 @@ function checkConcurrency(
       newFunctions: await missingFunctions,
     }),
     evaluate: ({ limits, newFunctions }) => {
-      const { ConcurrentExecutions: limit = 0, UnreservedConcurrentExecutions: unreservedConcurrency = 0 } =
-        limits ?? {};
-      const newReservedConcurrency = newFunctions.reduce(
-        (sum, { reservedConcurrency = 0 }) => sum + reservedConcurrency,
-        0,
-      );
+      const { ConcurrentExecutions: limit = 0, UnreservedConcurrentExecutions: unreservedCount = 0 } = limits ?? {};
+      const newReservedCount = newFunctions.reduce((sum, { reservedConcurrency = 0 }) => sum + reservedConcurrency, 0);
       // Provisioned concurrency counts like reserved concurrency, unless its function has some.
-      const warmConcurrency = deployment.warmReceiver && newFunctions.some(({ name }) => name === 'slack') ? 1 : 0;
-      const requiredConcurrency = deployment.reserveConcurrency ? newReservedConcurrency : warmConcurrency;
-      const shortfall =
-        requiredConcurrency === 0 ? 0 : requiredConcurrency + MIN_UNRESERVED_CONCURRENCY - unreservedConcurrency;
+      const warmCount = deployment.warmReceiver && newFunctions.some(({ name }) => name === 'slack') ? 1 : 0;
+      const requiredCount = deployment.reserveConcurrency ? newReservedCount : warmCount;
+      const shortfall = requiredCount === 0 ? 0 : requiredCount + MIN_UNRESERVED_CONCURRENCY - unreservedCount;
       const limitText = `Lambda in ${region} may run ${limit} functions at once`;
       const quotaCommand = `aws service-quotas request-service-quota-increase --region ${region} --service-code lambda --quota-code L-B99A9384 --desired-value ${Math.max(1_000, limit + shortfall)}`;
       if (shortfall > 0) {
@@ -90,7 +85,7 @@ function checkConcurrency(
         ];
         return [
           bad(AREA, {
-            what: `${limitText}; ${unreservedConcurrency} are not reserved, and Muster reserves ${requiredConcurrency} of those`,
+            what: `${limitText}; ${unreservedCount} are not reserved, and Muster reserves ${requiredCount} of those`,
             means: `the deployment fails: AWS keeps ${MIN_UNRESERVED_CONCURRENCY} for functions that reserve none`,
             todo: `set ${settingsToTurnOff.join(' and ')} in muster.yaml until AWS has raised the limit: ${quotaCommand}`,
           }),
@@ -103,7 +98,7 @@ function checkConcurrency(
           what: `${limitText}, and Muster reserves none of them`,
           means: 'in an outage, other functions can crowd out Muster, and Slack’s clicks are lost',
           todo:
-            unreservedConcurrency >= TOTAL_RESERVED_CONCURRENCY + MIN_UNRESERVED_CONCURRENCY
+            unreservedCount >= TOTAL_RESERVED_CONCURRENCY + MIN_UNRESERVED_CONCURRENCY
               ? enableHint
               : `raise the limit, then ${enableHint}: ${quotaCommand}`,
         }),

@@ -1,3 +1,4 @@
+import { capitalize } from '../../core/engine/format/text.ts';
 import type { DoctorFinding, FindingStatus } from './finding.ts';
 
 export interface DoctorReport {
@@ -17,14 +18,12 @@ const STATUS_SYMBOLS: Readonly<Record<FindingStatus, string>> = {
 
 /** Ready only if nothing is wrong and nothing was left unchecked: decisions fail closed. */
 export function createDoctorReport(findings: readonly DoctorFinding[], nextActionIfReady: string): DoctorReport {
-  const worstFinding =
+  const worst =
     findings.find((finding) => finding.status === 'bad') ?? findings.find((finding) => finding.status === 'unknown');
   // What to do may begin with a command, which has no capital letter.
   const next =
-    worstFinding === undefined
-      ? nextActionIfReady
-      : `${worstFinding.what.replace(/\.$/, '')}. What to do: ${worstFinding.todo ?? 'fix it'}`;
-  return { ready: worstFinding === undefined, next, findings };
+    worst === undefined ? nextActionIfReady : `${worst.what.replace(/\.$/, '')}. What to do: ${worst.todo ?? 'fix it'}`;
+  return { ready: worst === undefined, next, findings };
 }
 
 export function formatDoctorReport({ ready, next, findings }: DoctorReport): string {
@@ -48,5 +47,3 @@ function formatFinding({ status, what, means, todo }: DoctorFinding): string[] {
     ...(todo === undefined ? [] : [`      do:    ${todo}`]),
   ];
 }
-
-const capitalize = (text: string): string => text.charAt(0).toUpperCase() + text.slice(1);

@@ -19,7 +19,7 @@ export async function checkHomeRunbooks(
   const bucket = getRunbookBucketName(prefix, account, home);
   const applications = Object.entries(config.applications).flatMap(([name, app]) => (app.home === home ? [name] : []));
   const means = `if ${region} is lost after a promote, only your own copy of the runbooks leads home`;
-  const exportCommand = `aws lambda invoke --region ${region} --function-name ${getDeployedNames(prefix).getFunctionName('archive')} /dev/null`;
+  const copyCommand = `aws lambda invoke --region ${region} --function-name ${getDeployedNames(prefix).getFunctionName('archive')} /dev/null`;
   const findings = await runAwsCheck({
     area: AREA,
     resource: `bucket ${bucket} for the runbooks`,
@@ -32,7 +32,7 @@ export async function checkHomeRunbooks(
       );
       if (appsWithoutCopy.length === 0) return [ok(AREA, `${home} has a copy of the runbooks`)];
       const what = `${home} has no copy of the runbook of ${appsWithoutCopy.join(', ')}`;
-      return [warn(AREA, { what, means, todo: `wait for the daily copy, or run ${exportCommand}` })];
+      return [warn(AREA, { what, means, todo: `wait for the daily copy, or run ${copyCommand}` })];
     },
     adviceIfAbsent: {
       means,

@@ -14,8 +14,8 @@ export interface SecretsResult {
 }
 
 /** The secrets that a person enters after the first deployment. */
-export const SLACK_SECRETS = ['signing', 'botToken'] as const satisfies readonly SecretKind[];
-export type SlackSecret = (typeof SLACK_SECRETS)[number];
+export const SLACK_SECRET_KINDS = ['signing', 'botToken'] as const satisfies readonly SecretKind[];
+export type SlackSecretKind = (typeof SLACK_SECRET_KINDS)[number];
 
 /** The secrets are there, and what is in them came from Slack and not from the deployment. Nothing of it is ever printed. */
 export async function checkSecrets(
@@ -26,7 +26,7 @@ export async function checkSecrets(
     receiverUrl === undefined
       ? ''
       : `make the app from what this prints: npx muster manifest --url ${receiverUrl} ; then `;
-  const results = await Promise.all(SLACK_SECRETS.map((secret) => checkSecret(deployment, secret, createAppHint)));
+  const results = await Promise.all(SLACK_SECRET_KINDS.map((secret) => checkSecret(deployment, secret, createAppHint)));
   const [, botTokenResult] = results;
   const isTokenReadDenied = botTokenResult?.findings.some(({ status }) => status === 'skipped') === true;
   return {
@@ -36,37 +36,37 @@ export async function checkSecrets(
   };
 }
 
-export const readSecret = ({ prefix, region }: DeploymentTarget, secret: SlackSecret) =>
+export const readSecret = ({ prefix, region }: DeploymentTarget, kind: SlackSecretKind) =>
   new SecretsManagerClient(createCliClientConfig(region)).send(
-    new GetSecretValueCommand({ SecretId: getSecretName(prefix, secret) }),
+    new GetSecretValueCommand({ SecretId: getSecretName(prefix, kind) }),
   );
 
-async function checkSecret(deployment: DeploymentTarget, secret: SlackSecret, createAppHint: string) {
+async function checkSecret(deployment: DeploymentTarget, kind: SlackSecretKind, createAppHint: string) {
   const { prefix, region } = deployment;
-  const id = getSecretName(prefix, secret);
+  const id = getSecretName(prefix, kind);
   const storeCommand =
     `aws secretsmanager put-secret-value --region ${region} --secret-id ${id} ` +
-    `--secret-string file:///dev/stdin ; then paste ${PASTE_HINTS[secret]}, Enter, Ctrl-D`;
+    `--secret-string file:///dev/stdin ; then paste ${PASTE_HINTS[kind]}, Enter, Ctrl-D`;
   let validSecret: string | undefined;
   const findings = await runAwsCheck({
     area: AREA,
     resource: `secret ${id}`,
     region,
     action: 'secretsmanager:GetSecretValue',
-    read: () => readSecret(deployment, secret),
+    read: () => readSecret(deployment, kind),
     evaluate: ({ SecretString = '' }) => {
       const setupCommand = `npx muster setup${isPlaceholderSecret(SecretString.trim()) ? '' : ' --secrets'}`;
       const problem = findSecretProblem(
-        secret,
+        kind,
         SecretString,
         `run ${setupCommand}. By hand: ${createAppHint}${storeCommand}`,
       );
       if (problem !== undefined) return [bad(AREA, { ...problem, what: `the secret ${id} ${problem.what}` })];
       validSecret = SecretString.trim();
-      return [ok(AREA, `the secret ${id} holds ${SECRET_LABELS[secret]}`)];
+      return [ok(AREA, `the secret ${id} holds ${SECRET_LABELS[kind]}`)];
     },
-    adviceIfAbsent: { means: WRONG_SECRET_CONSEQUENCES[secret], todo: 'npx cdk deploy Muster, which makes it' },
-    adviceIfDenied: { means: `it is not known whether it holds ${SECRET_LABELS[secret]}`, todo: READ_DENIED_HINT },
+    adviceIfAbsent: { means: WRONG_SECRET_CONSEQUENCES[kind], todo: 'npx cdk deploy Muster, which makes it' },
+    adviceIfDenied: { means: `it is not known whether it holds ${SECRET_LABELS[kind]}`, todo: READ_DENIED_HINT },
   });
   return { findings, validSecret };
 }
@@ -85,12 +85,12 @@ const WRONG_SECRET_CONSEQUENCES = {
 const SECRET_PATTERNS = { signing: /^[0-9a-z]{32}$/, botToken: /^xoxb-.{8,}$/ } as const;
 export const isPlaceholderSecret = (value: string): boolean => /^[0-9A-Za-z]{40}$/.test(value);
 
-export function findSecretProblem(secret: SlackSecret, text: string, todo: string): DoctorProblem | undefined {
+export function findSecretProblem(kind: SlackSecretKind, text: string, todo: string): DoctorProblem | undefined {
   const value = text.trim();
-  const consequence = WRONG_SECRET_CONSEQUENCES[secret];
+  const consequence = WRONG_SECRET_CONSEQUENCES[kind];
   if (isPlaceholderSecret(value)) return { what: 'is still the placeholder', means: consequence, todo };
   if (!isBareSecret(value)) return { what: 'is not one bare word (no JSON, no quotes)', means: consequence, todo };
-  return SECRET_PATTERNS[secret].test(value)
+  return SECRET_PATTERNS[kind].test(value)
     ? undefined
-    : { what: `is not ${SECRET_LABELS[secret]} of Slack`, means: consequence, todo };
+    : { what: `is not ${SECRET_LABELS[kind]} of Slack`, means: consequence, todo };
 }

@@ -18,7 +18,7 @@ export function checkSelfTest(deployment: DeploymentTarget): Promise<readonly Do
     region,
     action: 'dynamodb:Query',
     read: () => loadRecentSelfTests(region, table),
-    evaluate: (recentSelfTests) => [evaluateSelfTests(recentSelfTests, Date.now(), formatRunHint(deployment))],
+    evaluate: (selfTests) => [evaluateSelfTests(selfTests, Date.now(), formatRunHint(deployment))],
     adviceIfAbsent: NOT_DEPLOYED_ADVICE,
     // Reading the ledger also needs kms:Decrypt on its key.
     adviceIfDenied: { means: 'the result of the self-test is not known', todo: 'nothing: an alarm rings if it fails' },
@@ -45,7 +45,7 @@ export async function loadRecentSelfTests(region: string, ledgerTableName: strin
   return tests.filter((test) => test !== undefined);
 }
 
-/** `recentSelfTests`: newest first. Pure. */
+/** `selfTests`: newest first. Pure. */
 export function evaluateSelfTests(recentSelfTests: readonly Operation[], now_ms: number, todo: string): DoctorFinding {
   const consequence = 'it is not known whether Muster works';
   const lastResult = recentSelfTests.find((operation) => operation.ended !== undefined)?.ended;
@@ -55,9 +55,9 @@ export function evaluateSelfTests(recentSelfTests: readonly Operation[], now_ms:
     const what = `the self-test of ${lastResult.at.slice(0, 16)} UTC failed: ${lastResult.why}`;
     return bad(AREA, { what, means: 'Muster may not work', todo: `fix that, then ${todo}` });
   }
-  const age_h = (now_ms - Date.parse(lastResult.at)) / 3_600_000;
-  if (age_h > SELF_TEST_OVERDUE_HOURS) {
-    return bad(AREA, { what: `no self-test has passed for ${Math.round(age_h)} hours`, means: consequence, todo });
+  const age_hours = (now_ms - Date.parse(lastResult.at)) / 3_600_000;
+  if (age_hours > SELF_TEST_OVERDUE_HOURS) {
+    return bad(AREA, { what: `no self-test has passed for ${Math.round(age_hours)} hours`, means: consequence, todo });
   }
   return ok(AREA, `the self-test of ${lastResult.at.slice(0, 16)} UTC passed`);
 }

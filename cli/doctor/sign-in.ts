@@ -41,7 +41,7 @@ function checkProfile(
   const { role_arn: role, source_profile: sourceProfile } = profile;
   if (role !== undefined) {
     const region = environment['AWS_REGION'] ?? profile['region'] ?? 'us-east-1';
-    const stsFinding = evaluateRegionDependency(
+    const stsFinding = evaluateRegion(
       `the profile ${profileName} assumes ${role} through STS in ${region}`,
       region,
       homeRegions,
@@ -62,7 +62,7 @@ function checkProfile(
     ssoSessionName === undefined ? profile['sso_region'] : profiles[`sso-session.${ssoSessionName}`]?.['sso_region'];
   if (ssoRegion !== undefined) {
     return [
-      evaluateRegionDependency(
+      evaluateRegion(
         `the profile ${profileName} signs in through IAM Identity Center in ${ssoRegion}`,
         ssoRegion,
         homeRegions,
@@ -78,13 +78,13 @@ function checkProfile(
   return [createUnknownSignInFinding(`the profile ${profileName} does not say how it gets its credentials`)];
 }
 
-const evaluateRegionDependency = (
+const evaluateRegion = (
   what: string,
   region: string,
   homeRegions: readonly string[],
-  consequence: { readonly means: string; readonly todo: string },
+  advice: { readonly means: string; readonly todo: string },
 ): DoctorFinding =>
-  homeRegions.includes(region) ? warn(AREA, { what: `${what}, which may be lost`, ...consequence }) : ok(AREA, what);
+  homeRegions.includes(region) ? warn(AREA, { what: `${what}, which may be lost`, ...advice }) : ok(AREA, what);
 
 const createUnknownSignInFinding = (what: string): DoctorFinding =>
   unknown(AREA, {
@@ -114,9 +114,8 @@ export function enforcesSessionName(trustPolicy: string): boolean {
     .filter((statement) => statement.Effect !== 'Deny' && allowsNamingSession(statement));
   return namingStatements.every(({ Condition = {} }) =>
     Object.entries(Condition).some(([operator, keys]) => {
-      const [, allowedSessionNames] =
-        Object.entries(keys).find(([key]) => key.toLowerCase() === 'sts:rolesessionname') ?? [];
-      const values = [allowedSessionNames ?? []].flat();
+      const [, sessionNames] = Object.entries(keys).find(([key]) => key.toLowerCase() === 'sts:rolesessionname') ?? [];
+      const values = [sessionNames ?? []].flat();
       return (
         /^String(Equals|Like)$/.test(operator) &&
         values.length > 0 &&

@@ -1,5 +1,5 @@
 import type { Config } from '../../core/base/config/schema.ts';
-import { findWhySlackUserIneligible, getOrganisationId, parseSlackAccount } from '../../core/base/slack-account.ts';
+import { findIneligibilityReason, getOrganisationId, parseSlackAccount } from '../../core/base/slack-account.ts';
 import { findChannelRefusal } from '../../core/slack/channel-state.ts';
 import { SLACK_BOT_SCOPES } from '../manifest.ts';
 import { findPlaceholderSlackIds, formatSlackIdKey, isPlaceholderSlackId } from '../placeholders.ts';
@@ -37,19 +37,19 @@ async function runSlackChecks(config: Config, call: SlackCall): Promise<readonly
     ];
   }
   const teamId = String(authTest.body['team_id']);
-  const { appId: tokenAppId, error } = await findAppId(call, authTest);
-  const resolvedConfig = isPlaceholderSlackId(config.slack.team_id)
+  const { appId: tokenAppId, error } = await readAppId(call, authTest);
+  const configWithTeam = isPlaceholderSlackId(config.slack.team_id)
     ? { ...config, slack: { ...config.slack, team_id: teamId } }
     : config;
   return [
-    checkTeam(resolvedConfig, authTest),
+    checkTeam(configWithTeam, authTest),
     checkScopes(authTest),
     ...(isPlaceholderSlackId(config.slack.app_id) ? [] : [checkAppId(config, tokenAppId, error)]),
     ...checkSlackIdPlaceholders(config, { 'slack.team_id': teamId, 'slack.app_id': tokenAppId }),
     ...(await checkChannels(config, call)),
-    ...(await checkApproverAccounts(resolvedConfig, call, getOrganisationId(authTest.body))),
-    ...(await checkApproverGroup(resolvedConfig, call)),
-    ...(await checkOnCall(resolvedConfig, call)),
+    ...(await checkApproverAccounts(configWithTeam, call, getOrganisationId(authTest.body))),
+    ...(await checkApproverGroup(configWithTeam, call)),
+    ...(await checkOnCall(configWithTeam, call)),
   ];
 }
 
@@ -92,7 +92,7 @@ function checkScopes(authTest: SlackApiResponse): DoctorFinding {
 }
 
 /** auth.test does not say which app it is; the bot's own record does. An organisation's token needs `team_id`. */
-export async function findAppId(
+export async function readAppId(
   call: SlackCall,
   authTest: SlackApiResponse,
 ): Promise<{ appId: string | undefined; error: string }> {
@@ -101,10 +101,10 @@ export async function findAppId(
   return { appId: (body['bot'] as { app_id?: string } | undefined)?.app_id, error };
 }
 
-function checkAppId({ slack }: Config, tokenAppId: string | undefined, error: string): DoctorFinding {
+function checkAppId({ slack }: Config, tokenAppId: string | undefined, botsInfoError: string): DoctorFinding {
   if (tokenAppId === undefined)
     return unknown(AREA, {
-      what: `bots.info does not say which app this is (${error})`,
+      what: `bots.info does not say which app this is (${botsInfoError})`,
       means: 'slack.app_id may be wrong',
       todo: REINSTALL_HINT,
     });
@@ -147,7 +147,7 @@ async function checkChannel(
   if (refusal !== undefined)
     return [
       bad(AREA, {
-        what: `${channelLabel} ${refusal.state}`,
+        what: `${channelLabel} ${refusal.stateText}`,
         means: consequence,
         todo: `name another in slack.${key}, then deploy`,
       }),
@@ -201,7 +201,7 @@ async function checkApproverGroup({ slack, people }: Config, call: SlackCall): P
   }
   const members: readonly unknown[] = Array.isArray(answer.body['users']) ? answer.body['users'] : [];
   const nonMembers = Object.values(people).filter(
-    (approver) => approver.approver && !approver.slack.some((id) => members.includes(id)),
+    (person) => person.approver && !person.slack.some((id) => members.includes(id)),
   );
   if (nonMembers.length === 0) return [ok(AREA, `all approvers are in the group ${usergroup}`)];
   const what = `not in the group ${usergroup}: ${nonMembers.map(({ name }) => name).join(', ')}`;
@@ -222,7 +222,7 @@ function findAccountProblem(
     answer.body['user'] as Readonly<Record<string, unknown>>,
     organisationId,
   );
-  const ineligibility = findWhySlackUserIneligible(account, config.slack.team_id);
+  const ineligibility = findIneligibilityReason(account, config.slack.team_id);
   if (ineligibility !== undefined) return { what: `is ${ineligibility}`, means: consequence };
   return account.userId === accountId ? undefined : { what: `is now ${account.userId} in Slack`, means: consequence };
 }

@@ -114,8 +114,8 @@ export function startListenerChecks(area: string, { listener, standby }: Applica
 
 export function startPagingChecks(config: Config): PendingChecks {
   const area = 'paging';
-  const topic = config.paging?.topicArn;
-  if (topic === undefined) {
+  const topicArn = config.paging?.topicArn;
+  if (topicArn === undefined) {
     const what = 'muster.yaml names no paging topic';
     const consequence = 'if no one answers a request in Slack, no one is paged';
     return [
@@ -124,15 +124,15 @@ export function startPagingChecks(config: Config): PendingChecks {
       ]),
     ];
   }
-  const region = topic.split(':')[3] ?? '';
+  const region = topicArn.split(':')[3] ?? '';
   const sns = new SNSClient(createCliClientConfig(region));
   return [
     runAwsCheck({
       area,
-      resource: `SNS topic ${topic}`,
+      resource: `SNS topic ${topicArn}`,
       region,
       action: 'sns:GetTopicAttributes',
-      read: () => sns.send(new GetTopicAttributesCommand({ TopicArn: topic })),
+      read: () => sns.send(new GetTopicAttributesCommand({ TopicArn: topicArn })),
       evaluate: ({ Attributes }) =>
         Number(Attributes?.['SubscriptionsConfirmed'] ?? 0) > 0
           ? [ok(area, `the paging topic has ${Attributes?.['SubscriptionsConfirmed']} subscribers`)]

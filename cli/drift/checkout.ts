@@ -24,10 +24,10 @@ export async function readCodeFiles(folder: string): Promise<readonly CodeFile[]
   const files = await listCodeFiles(resolve(folder));
   return files.flatMap((file) => {
     const path = relative(repositoryRoot, file).split(sep).join('/');
-    const text = readFileWithinLimit(file, FILE_LIMITS.code_bytes)?.toString('utf8');
+    const text = readFileWithinLimit(file, FILE_LIMITS.codeFile_bytes)?.toString('utf8');
     if (text !== undefined && !(file.endsWith('.json') && isJsonTooDeep(text))) return [{ path, text }];
     // One generated file must not keep people from the patch for the others.
-    const reason = text === undefined ? formatTooLarge(FILE_LIMITS.code_bytes) : TOO_DEEP_TEXT;
+    const reason = text === undefined ? formatTooLarge(FILE_LIMITS.codeFile_bytes) : TOO_DEEP_TEXT;
     console.error(`warning: ${path} ${reason}: check its variables yourself`);
     return [];
   });

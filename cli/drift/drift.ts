@@ -42,7 +42,12 @@ export function driftCommand(args: readonly string[]): Promise<number> {
     if (folder === undefined) throw new UsageError('name the folder with the infrastructure code');
     if (extraArgs.length > 0) throw new UsageError(`one folder at a time, and not '${extraArgs.join(' ')}' too`);
     const configFile = values.config ?? 'muster.yaml';
-    const variables = await listExpectedVariables(await readConfig(configFile), configFile, values.app, values.active);
+    const variables = await resolveExpectedVariables(
+      await readConfig(configFile),
+      configFile,
+      values.app,
+      values.active,
+    );
     const { patch, unexpectedValues, missingVariables } = findCodeDrift(await readCodeFiles(folder), variables);
     if (missingVariables.length > 0) {
       throw new UsageError(
@@ -57,20 +62,20 @@ export function driftCommand(args: readonly string[]): Promise<number> {
 }
 
 /** Returns the values that the code must have, for all applications or for one. */
-async function listExpectedVariables(
+async function resolveExpectedVariables(
   config: Config,
   configFile: string,
-  onlyApplication: string | undefined,
+  onlyAppName: string | undefined,
   activeRegion: string | undefined,
 ): Promise<readonly CodeVariable[]> {
   const { applications } = config;
-  if (onlyApplication !== undefined && !Object.hasOwn(applications, onlyApplication)) {
+  if (onlyAppName !== undefined && !Object.hasOwn(applications, onlyAppName)) {
     throw new UsageError(
-      `${configFile} has no application '${onlyApplication}': there is ${Object.keys(applications).join(', ')}`,
+      `${configFile} has no application '${onlyAppName}': there is ${Object.keys(applications).join(', ')}`,
     );
   }
   const selectedApps = Object.entries(applications).filter(
-    ([name, app]) => (onlyApplication ?? name) === name && listChangingCodeVariables(app, app.home).length > 0,
+    ([name, app]) => (onlyAppName ?? name) === name && listChangingCodeVariables(app, app.home).length > 0,
   );
   if (selectedApps.length === 0)
     throw new UsageError(
@@ -79,7 +84,7 @@ async function listExpectedVariables(
     );
   const variablesByName = new Map<string, CodeVariable>();
   for (const [name, app] of selectedApps) {
-    for (const variable of listChangingCodeVariables(app, await findActiveRegion(name, app, activeRegion))) {
+    for (const variable of listChangingCodeVariables(app, await resolveActiveRegion(name, app, activeRegion))) {
       const existing = variablesByName.get(variable.name);
       if (existing !== undefined && existing.newValue !== variable.newValue) {
         throw new UsageError(
@@ -92,7 +97,7 @@ async function listExpectedVariables(
   return [...variablesByName.values()];
 }
 
-async function findActiveRegion(
+async function resolveActiveRegion(
   name: string,
   app: ApplicationConfig,
   requestedRegion: string | undefined,
@@ -103,13 +108,12 @@ async function findActiveRegion(
       `${name} is never active in ${requestedRegion}: write --active ${app.home} or --active ${app.standby}`,
     );
   }
-  const createUnknownRegionError = (reason: string): UsageError =>
+  const createError = (reason: string): UsageError =>
     new UsageError(`it is unknown where ${name} is active (${reason}): name the region with --active REGION`);
-  if (isRoutedByLocation(app.traffic))
-    throw createUnknownRegionError('its records answer by location, so DNS may differ elsewhere');
+  if (isRoutedByLocation(app.traffic)) throw createError('its records answer by location, so DNS may differ elsewhere');
   const traffic = await observeTraffic(app);
   const answer = traffic.known ? traffic.value.answer : undefined;
   if (answer === 'home' || answer === 'standby') return app[answer];
   const reason = traffic.known ? `DNS leads to ${answer === 'mixed' ? 'both regions' : 'neither region'}` : traffic.why;
-  throw createUnknownRegionError(reason);
+  throw createError(reason);
 }

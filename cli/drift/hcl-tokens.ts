@@ -24,14 +24,14 @@ function findStringEnd(text: string, startOffset: number): number {
   pattern.lastIndex = startOffset + 1;
   let templateDepth = 0;
   for (let match = pattern.exec(text); match !== null; match = pattern.exec(text)) {
-    const [mark] = match;
-    if (mark === '${' || mark === '%{') templateDepth += 1;
+    const [delimiter] = match;
+    if (delimiter === '${' || delimiter === '%{') templateDepth += 1;
     else if (templateDepth === 0) {
-      if (mark === '"') return pattern.lastIndex;
-      if (mark === '\n') return match.index;
-    } else if (mark === '"') pattern.lastIndex = findStringEnd(text, match.index);
-    else if (mark === '{') templateDepth += 1;
-    else if (mark === '}') templateDepth -= 1;
+      if (delimiter === '"') return pattern.lastIndex;
+      if (delimiter === '\n') return match.index;
+    } else if (delimiter === '"') pattern.lastIndex = findStringEnd(text, match.index);
+    else if (delimiter === '{') templateDepth += 1;
+    else if (delimiter === '}') templateDepth -= 1;
   }
   return text.length;
 }

@@ -26,13 +26,11 @@ export function findCodeDrift(files: readonly CodeFile[], variables: readonly Co
     const kind = getCodeFileKind(posix.basename(file.path));
     return kind === undefined ? [] : [{ file, kind, assignments: findAssignments(file.text, kind, names) }];
   });
-  const effectiveFiles = allFiles.map((fileAssignments) => ({
-    ...fileAssignments,
-    assignments: fileAssignments.assignments.filter(
-      (assignment) => !isDefaultOverridden(assignment, fileAssignments, allFiles),
-    ),
+  const effectiveFiles = allFiles.map((entry) => ({
+    ...entry,
+    assignments: entry.assignments.filter((assignment) => !isDefaultOverridden(assignment, entry, allFiles)),
   }));
-  const unexpectedValueTexts: string[] = [];
+  const notes: string[] = [];
   const patches = effectiveFiles.map(({ file, kind, assignments }) => {
     let { text } = file;
     // From the end, so that offsets stay true.
@@ -44,19 +42,14 @@ export function findCodeDrift(files: readonly CodeFile[], variables: readonly Co
           text.slice(0, assignment.startOffset) +
           toCodeLiteral(variable.newValue, assignment, kind) +
           text.slice(assignment.endOffset);
-      else
-        unexpectedValueTexts.push(
-          `${file.path}: ${assignment.name} is ${assignment.value}, and must be ${variable.newValue}`,
-        );
+      else notes.push(`${file.path}: ${assignment.name} is ${assignment.value}, and must be ${variable.newValue}`);
     }
     return formatUnifiedDiff(file.path, file.text, text);
   });
-  const assignedNames = new Set(
-    effectiveFiles.flatMap((fileAssignments) => fileAssignments.assignments.map(({ name }) => name)),
-  );
+  const assignedNames = new Set(effectiveFiles.flatMap((entry) => entry.assignments.map(({ name }) => name)));
   return {
     patch: patches.join(''),
-    unexpectedValues: unexpectedValueTexts,
+    unexpectedValues: notes,
     missingVariables: names.filter((name) => !assignedNames.has(name)),
   };
 }

@@ -1,4 +1,4 @@
-const CONTEXT_LINES = 3;
+const CONTEXT_LINE_COUNT = 3;
 
 /** Returns a unified diff of two texts with equally many lines, as `git apply` takes it. Empty if the texts are equal. */
 export function formatUnifiedDiff(path: string, oldText: string, newText: string): string {
@@ -21,7 +21,7 @@ const splitLines = (text: string): readonly string[] => text.match(/[^\n]*\n|[^\
 function groupIntoHunks(changedIndexes: readonly number[], lineCount: number): readonly (readonly [number, number])[] {
   const hunks: [number, number][] = [];
   for (const index of changedIndexes) {
-    const [from, to] = [Math.max(0, index - CONTEXT_LINES), Math.min(lineCount, index + CONTEXT_LINES + 1)];
+    const [from, to] = [Math.max(0, index - CONTEXT_LINE_COUNT), Math.min(lineCount, index + CONTEXT_LINE_COUNT + 1)];
     const lastHunk = hunks.at(-1);
     if (lastHunk !== undefined && from <= lastHunk[1]) lastHunk[1] = to;
     else hunks.push([from, to]);

@@ -1,7 +1,7 @@
 import { parseArgs } from 'node:util';
 import { DEFAULT_PREFIX } from '../../core/base/names.ts';
 import { formatCount } from '../../core/base/units.ts';
-import { parseInstant } from '../../core/features/report/export.ts';
+import { parseToUtcIso } from '../../core/features/report/export.ts';
 import { describeAwsError, NoCredentials } from '../aws-account.ts';
 import { readConfig } from '../config-file.ts';
 import { type DeploymentTarget, getDeployedNames } from '../doctor/deployment-target.ts';
@@ -42,20 +42,20 @@ export function ledgerCommand(args: readonly string[]): Promise<number> {
       console.log(USAGE);
       return 0;
     }
-    const [command, operation, ...extraArgs] = positionals;
+    const [command, operationId, ...extraArgs] = positionals;
     const readLocation = async (): Promise<LedgerLocation> => ({
       prefix: values.prefix ?? DEFAULT_PREFIX,
       region: await readStandbyRegion(values.config ?? 'muster.yaml'),
     });
     if (command === 'export') {
-      if (operation !== undefined) throw new UsageError(`it exports all operations, and not '${operation}' alone`);
+      if (operationId !== undefined) throw new UsageError(`it exports all operations, and not '${operationId}' alone`);
       return exportAndReport(parseSince(values.since), readLocation);
     }
     if (command !== 'verify')
       throw new UsageError(command === undefined ? 'say what to do' : `there is no '${command}'`);
     if (values.since !== undefined) throw new UsageError('a ledger is verified from its beginning, without --since');
     if (extraArgs.length > 0) throw new UsageError(`one operation at a time, and not '${extraArgs.join(' ')}' too`);
-    return verifyCommand(await readLocation(), operation);
+    return verifyAndReport(await readLocation(), operationId);
   });
 }
 
@@ -72,7 +72,7 @@ async function readStandbyRegion(file: string): Promise<string> {
 const EPOCH = new Date(0).toISOString();
 
 function parseSince(input: string | undefined): string {
-  const at = input === undefined ? EPOCH : parseInstant(input);
+  const at = input === undefined ? EPOCH : parseToUtcIso(input);
   if (at === undefined) throw new UsageError(`'${input}' is no date: write it like 2026-12-01 or 2026-12-01T08:00Z`);
   return at;
 }
@@ -111,7 +111,7 @@ async function exportAndReport(sinceTime: string, readLocation: () => Promise<Le
   }
 }
 
-async function verifyCommand(location: LedgerLocation, operationId?: string): Promise<number> {
+async function verifyAndReport(location: LedgerLocation, operationId?: string): Promise<number> {
   const { table, macKeyAlias } = getDeployedNames(location.prefix);
   console.log(
     `The ledger ${table} in ${location.region}, key ${macKeyAlias}${operationId === undefined ? '' : `: ${operationId}`}`,

@@ -13,7 +13,7 @@ export interface LedgerReader {
   /** All items of a stream, in order; a consistent read. */
   readItems(stream: string): Promise<readonly LedgerItem[]>;
   /** All items since then (UTC, ISO 8601), a page at a time, those of one stream together and in order. */
-  readItemsSince(at: string): AsyncIterable<readonly LedgerItem[]>;
+  readItemsSince(sinceTime: string): AsyncIterable<readonly LedgerItem[]>;
   /** Asks KMS. Throws when it does not say. */
   hasValidMac(record: LedgerRecord): Promise<boolean>;
   /** Its connections would stay open for seconds after the last answer. */
@@ -41,11 +41,11 @@ export function createLedgerReader({ prefix, region }: Pick<DeploymentTarget, 'p
       );
       return items.map(toLedgerItem);
     },
-    readItemsSince: async function* (at) {
+    readItemsSince: async function* (sinceTime) {
       const sinceFilter = {
         FilterExpression: '#at >= :at',
         ExpressionAttributeNames: { '#at': 'at' },
-        ExpressionAttributeValues: { ':at': { S: at } },
+        ExpressionAttributeValues: { ':at': { S: sinceTime } },
       };
       let cursor: AttributeMap | undefined;
       do {

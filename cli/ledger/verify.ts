@@ -15,7 +15,7 @@ export interface VerificationResult {
 }
 
 /** KMS takes far more calls a second. The connections of a laptop are the limit. */
-const PARALLEL_MAC_CHECKS = 16;
+const MAC_BATCH_SIZE = 16;
 
 /**
  * Each stream is read after the streams that refer to it. Streams only grow, so an event that another one refers to is
@@ -32,14 +32,13 @@ export async function verifyOperation(
   region: string,
   id: string,
 ): Promise<VerificationResult | undefined> {
-  const operationAudit = await auditOperation(reader, region, id);
-  if (operationAudit.streams.length === 0) return undefined;
-  const firstEvent = operationAudit.streams.find(({ name }) => name === createStreamNames(region).op(id))?.records[0]
-    ?.event;
+  const audit = await auditOperation(reader, region, id);
+  if (audit.streams.length === 0) return undefined;
+  const firstEvent = audit.streams.find(({ name }) => name === createStreamNames(region).op(id))?.records[0]?.event;
   const application = firstEvent?.type === 'operation-drafted' ? firstEvent.data.application : undefined;
   const lockAudit =
     application === undefined ? EMPTY_AUDIT : await auditStream(reader, createStreamNames(region).app(application));
-  return verifyMacs(reader, [lockAudit, operationAudit], 0);
+  return verifyMacs(reader, [lockAudit, audit], 0);
 }
 
 /** All streams that this region writes. */
@@ -47,23 +46,22 @@ export async function verifyAllStreams(reader: LedgerReader, region: string): Pr
   const names = await reader.listStreams();
   const parsedStreams = names.map((name) => ({ name, stream: parseStream(name) }));
   const regionStreams = parsedStreams.filter(({ stream }) => stream?.region === region);
-  const unrecognizedStreams = parsedStreams.filter(({ stream }) => stream === undefined);
-  const nonOperationAudits: AuditResult[] = [];
+  const unknownStreams = parsedStreams.filter(({ stream }) => stream === undefined);
+  const otherAudits: AuditResult[] = [];
   for (const { name, stream } of regionStreams)
-    if (stream !== undefined && !isOperationStream(stream.kind))
-      nonOperationAudits.push(await auditStream(reader, name));
-  const startedOperationIds = nonOperationAudits.flatMap(({ streams }) =>
+    if (stream !== undefined && !isOperationStream(stream.kind)) otherAudits.push(await auditStream(reader, name));
+  const startedIds = otherAudits.flatMap(({ streams }) =>
     streams.flatMap(({ records }) => records.flatMap(listStartedOperationIds)),
   );
-  const operationIdsWithStream = regionStreams.flatMap(({ stream }) =>
+  const idsWithStream = regionStreams.flatMap(({ stream }) =>
     stream !== undefined && isOperationStream(stream.kind) ? [stream.name] : [],
   );
   const operationAudits: AuditResult[] = [];
-  for (const id of new Set([...startedOperationIds, ...operationIdsWithStream]))
+  for (const id of new Set([...startedIds, ...idsWithStream]))
     operationAudits.push(await auditOperation(reader, region, id));
-  const unknownStreamFaults = unrecognizedStreams.map(({ name }) => `${name}: no stream of Muster's is called that`);
-  const audits = [...nonOperationAudits, ...operationAudits, { streams: [], faults: unknownStreamFaults }];
-  return verifyMacs(reader, audits, parsedStreams.length - regionStreams.length - unrecognizedStreams.length);
+  const unknownStreamFaults = unknownStreams.map(({ name }) => `${name}: no stream of Muster's is called that`);
+  const audits = [...otherAudits, ...operationAudits, { streams: [], faults: unknownStreamFaults }];
+  return verifyMacs(reader, audits, parsedStreams.length - regionStreams.length - unknownStreams.length);
 }
 
 interface AuditResult {
@@ -112,8 +110,8 @@ async function verifyMacs(
   const records = streams.flatMap((stream) => stream.records);
   const signatureFaults: string[] = [];
   try {
-    for (let offset = 0; offset < records.length; offset += PARALLEL_MAC_CHECKS) {
-      const batch = records.slice(offset, offset + PARALLEL_MAC_CHECKS);
+    for (let offset = 0; offset < records.length; offset += MAC_BATCH_SIZE) {
+      const batch = records.slice(offset, offset + MAC_BATCH_SIZE);
       const macResults = await Promise.all(batch.map((record) => reader.hasValidMac(record)));
       for (const [index, { event }] of batch.entries()) {
         if (macResults[index] !== true)

@@ -7,21 +7,21 @@ import { isYes } from '../prompt.ts';
 import { RUN_AGAIN_HINT, requirePrompt, type SetupContext, SetupError } from './context.ts';
 import { SECRET_ENV_VARIABLES } from './secrets.ts';
 
-/** Shows the commands, asks, and runs them. `deploymentReason` is the reason for the deployment. Throws SetupError. */
+/** Shows the commands, asks, and runs them. Throws SetupError. */
 export async function confirmAndDeploy(
   context: SetupContext,
-  deploymentReason: string,
+  reason: string,
   { isFirstDeployment }: { isFirstDeployment: boolean },
 ): Promise<void> {
   const { configFile, account, target, flags } = context;
-  const { cwd, appArgs } = await findCdkApp(configFile);
+  const { cwd, appArgs } = await resolveCdkApp(configFile);
   const commands = [
     ...(isFirstDeployment ? [['bootstrap', `aws://${account}/${target.region}`, ...appArgs]] : []),
     // Otherwise CDK lists the changes of rights, and asks.
     ['deploy', 'Muster', ...appArgs, ...(flags.yes === true ? ['--require-approval', 'never'] : [])],
   ];
   const folderText = cwd === process.cwd() ? '' : `, from ${cwd}`;
-  console.log(`\n${deploymentReason}. To deploy it in account ${account}, region ${target.region}${folderText}:`);
+  console.log(`\n${reason}. To deploy it in account ${account}, region ${target.region}${folderText}:`);
   for (const args of commands) console.log(`  npx cdk ${args.map(quoteIfNeeded).join(' ')}`);
   if (isFirstDeployment && context.config.deployment.protected)
     console.log(
@@ -42,20 +42,18 @@ export async function confirmAndDeploy(
 const quoteIfNeeded = (arg: string): string => (/^[\w./:-]+$/.test(arg) ? arg : shellQuote(arg));
 
 /** The `cdk.json` beside a `muster.yaml` deploys it. Any other file is named to CDK. */
-async function findCdkApp(file: string): Promise<{ readonly cwd: string; readonly appArgs: readonly string[] }> {
+async function resolveCdkApp(file: string): Promise<{ readonly cwd: string; readonly appArgs: readonly string[] }> {
   const cwd = dirname(resolve(file));
   if (basename(file) === 'muster.yaml' && (await exists(join(cwd, 'cdk.json')))) return { cwd, appArgs: [] };
   return { cwd: process.cwd(), appArgs: ['--app', `npx --no-install muster app --config ${quoteIfNeeded(file)}`] };
 }
 
 async function runCdk(args: readonly string[], cwd: string, region: string): Promise<void> {
-  const secretVariableNames: readonly string[] = Object.values(SECRET_ENV_VARIABLES);
-  const envWithoutSecrets = Object.fromEntries(
-    Object.entries(process.env).filter(([name]) => !secretVariableNames.includes(name)),
-  );
+  const secretNames: readonly string[] = Object.values(SECRET_ENV_VARIABLES);
+  const safeEnv = Object.fromEntries(Object.entries(process.env).filter(([name]) => !secretNames.includes(name)));
   const PATH = [...listBinFolders(cwd), process.env['PATH']].join(delimiter);
   // Without a region, CDK asks STS in us-east-1.
-  const child = spawn('cdk', args, { cwd, env: { ...envWithoutSecrets, PATH, AWS_REGION: region }, stdio: 'inherit' });
+  const child = spawn('cdk', args, { cwd, env: { ...safeEnv, PATH, AWS_REGION: region }, stdio: 'inherit' });
   const [status] = await once(child, 'exit').catch((error: Error) => {
     throw new SetupError(
       `cdk cannot be started (${error.message}): npm install --save-dev aws-cdk@2, ${RUN_AGAIN_HINT}`,

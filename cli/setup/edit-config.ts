@@ -1,7 +1,7 @@
 import { isDeepStrictEqual } from 'node:util';
 import { isAlias, isMap, isNode, isScalar, parseDocument } from 'yaml';
 import { detectEncoding } from '../../core/base/config/decode.ts';
-import { getValueAt, isMapping } from '../../core/base/config/values-at.ts';
+import { getValueAt, isMapping } from '../../core/base/config/key-paths.ts';
 import { findEntryAt } from '../../core/base/config/yaml-file.ts';
 import { parseConfig } from '../../core/config/parse.ts';
 import { type ConfiguredSlackId, formatSlackIdKey, isPlaceholderSlackId } from '../placeholders.ts';
@@ -29,14 +29,12 @@ export function fillInIdsAndProtect(bytes: Uint8Array, ids: readonly ConfiguredS
     if (isDeepStrictEqual(oldResult.value.config, newResult.value.config)) return editedBytes;
   }
   const [problem] = newResult.ok ? [] : newResult.failure;
-  const why = problem === undefined ? 'other keys would change too' : `${problem.key}: ${problem.fix}`;
-  const manualEditsText = [
+  const reason = problem === undefined ? 'other keys would change too' : `${problem.key}: ${problem.fix}`;
+  const editsText = [
     ...ids.map((configId) => `${formatSlackIdKey(configId)}: ${configId.id}`),
     'deployment.protected: true',
   ].join(', ');
-  throw new SetupError(
-    `the file stays as it is (${why}): check and write ${manualEditsText} yourself, ${RUN_AGAIN_HINT}`,
-  );
+  throw new SetupError(`the file stays as it is (${reason}): check and write ${editsText} yourself, ${RUN_AGAIN_HINT}`);
 }
 
 /** The parser takes no lone carriage return for the end of a line. A line feed in its place moves no offset. */
@@ -64,20 +62,20 @@ function enableProtection(text: string): string {
   const parentMap = deployment ?? document.contents;
   if (!isMap(parentMap) || !parentMap.range) return text;
   // A file that is JSON stays JSON.
-  const formatYamlKey = (name: string): string => (/^\s*\{\s*"/.test(text) ? `"${name}"` : name);
+  const formatKey = (name: string): string => (/^\s*\{\s*"/.test(text) ? `"${name}"` : name);
   const entryText = deployment
-    ? `${formatYamlKey('protected')}: true`
-    : `${formatYamlKey('deployment')}: { ${formatYamlKey('protected')}: true }`;
+    ? `${formatKey('protected')}: true`
+    : `${formatKey('deployment')}: { ${formatKey('protected')}: true }`;
   const firstKey = parentMap.items[0]?.key;
   if (!isNode(firstKey) || !firstKey.range)
     return splice(text, parentMap.range[0] + 1, parentMap.range[0] + 1, entryText);
-  const [firstKeyOffset] = firstKey.range;
+  const [keyOffset] = firstKey.range;
   const [lineEnd = '\n'] = /\r\n?|\n/.exec(text) ?? [];
-  const indent = /[^\r\n]*$/.exec(text.slice(Math.max(0, firstKeyOffset - 200), firstKeyOffset))?.[0] ?? '';
+  const indent = /[^\r\n]*$/.exec(text.slice(Math.max(0, keyOffset - 200), keyOffset))?.[0] ?? '';
   return splice(
     text,
-    firstKeyOffset,
-    firstKeyOffset,
+    keyOffset,
+    keyOffset,
     `${entryText}${parentMap.flow ? ',' : ''}${indent.trim() === '' ? lineEnd + indent : ' '}`,
   );
 }

@@ -1,4 +1,4 @@
-import { findWhySlackUserIneligible, parseSlackAccount } from '../../core/base/slack-account.ts';
+import { findIneligibilityReason, parseSlackAccount } from '../../core/base/slack-account.ts';
 import {
   type ConfiguredSlackId,
   findPlaceholderSlackIds,
@@ -23,21 +23,21 @@ export async function resolvePlaceholderIds(
     );
   const teamId = slack.teamId ?? config.slack.team_id;
   const resolvedIds: ConfiguredSlackId[] = [];
-  let eligibleMembers: readonly SlackDirectoryEntry[] | undefined;
+  let members: readonly SlackDirectoryEntry[] | undefined;
   for (const placeholder of findPlaceholderSlackIds(config)) {
     const { keyPath } = placeholder;
     const key = formatSlackIdKey(placeholder);
     const person = keyPath[0] === 'people' ? config.people[String(keyPath[1])] : undefined;
     if (person !== undefined) {
-      eligibleMembers ??= (await listActiveHumanMembers(slack.callSlack, teamId)).filter(
-        ({ id, data }) =>
-          findWhySlackUserIneligible(parseSlackAccount(id, data, slack.organisationId), teamId) === undefined,
+      members ??= (await listActiveHumanMembers(slack.callSlack, teamId)).filter(
+        ({ id, rawItem }) =>
+          findIneligibilityReason(parseSlackAccount(id, rawItem, slack.organisationId), teamId) === undefined,
       );
       const takenIds = [
         ...person.slack,
         ...resolvedIds.filter((configId) => formatSlackIdKey(configId) === key).map(({ id }) => id),
       ];
-      const candidates = eligibleMembers.filter(({ id }) => !takenIds.includes(id) || id === placeholder.id);
+      const candidates = members.filter(({ id }) => !takenIds.includes(id) || id === placeholder.id);
       resolvedIds.push({ keyPath, id: await resolvePersonId(context, person.name, key, candidates) });
     } else if (key === 'slack.team_id' && slack.teamId !== undefined) resolvedIds.push({ keyPath, id: slack.teamId });
     else if (key === 'slack.app_id') resolvedIds.push({ keyPath, id: slack.appId });
@@ -52,7 +52,7 @@ async function resolveChannelId(
   { callSlack }: InstalledSlackApp,
   teamId: string,
 ): Promise<string> {
-  const matchAndConfirm = async (text: string): Promise<string> => {
+  const findAndConfirmId = async (text: string): Promise<string> => {
     // It may have been created, or Muster invited, since the last answer.
     const channels = await listSlackChannels(callSlack, teamId);
     const matches = findSlackEntries(channels, text);
@@ -60,9 +60,9 @@ async function resolveChannelId(
     if (matches.length === 0) throw new UsageError(`Slack shows Muster no channel '${text}': ${fix}`);
     return confirmMatch(context, 'the channel', matches, 'give its id to --channel');
   };
-  if (context.flags.channel !== undefined) return matchAndConfirm(context.flags.channel);
+  if (context.flags.channel !== undefined) return findAndConfirmId(context.flags.channel);
   const prompt = requirePrompt(context, 'name the channel with --channel NAME');
-  return promptUntilValid(() => prompt('Channel for operations (name or link): '), matchAndConfirm);
+  return promptUntilValid(() => prompt('Channel for operations (name or link): '), findAndConfirmId);
 }
 
 async function resolvePersonId(
@@ -74,17 +74,17 @@ async function resolvePersonId(
   const { prompt, flags, configFile } = context;
   const shouldPrompt = prompt !== undefined && flags.yes !== true;
   const fix = shouldPrompt ? 'name the right account' : `write the right id as ${configKey} into ${configFile}`;
-  const matchAndConfirm = (text: string): Promise<string> => {
+  const findAndConfirmId = (text: string): Promise<string> => {
     const matches = findSlackEntries(members, text);
     const notFoundText = `no full member of the workspace is called '${text}' (guests and deactivated accounts cannot approve)`;
     if (matches.length === 0) throw new UsageError(`${notFoundText}: ${fix}`);
     return confirmMatch(context, name, matches, fix);
   };
-  if (!shouldPrompt) return matchAndConfirm(name);
+  if (!shouldPrompt) return findAndConfirmId(name);
   const untriedNames = [name];
   return promptUntilValid(
     async () => untriedNames.pop() ?? prompt(`Handle, id or profile link of ${name}: `),
-    matchAndConfirm,
+    findAndConfirmId,
   );
 }
 
@@ -96,13 +96,13 @@ async function confirmMatch(
   fix: string,
 ): Promise<string> {
   const [first, second] = matches;
-  const labels = matches.map(({ id, label }) => `${label} (${id})`).join(', ');
-  if (first === undefined || second !== undefined) throw new UsageError(`${subject} could be ${labels}: ${fix}`);
-  if (context.flags.yes === true) console.log(`Found ${subject}: ${labels}.`);
+  const matchesText = matches.map(({ id, label }) => `${label} (${id})`).join(', ');
+  if (first === undefined || second !== undefined) throw new UsageError(`${subject} could be ${matchesText}: ${fix}`);
+  if (context.flags.yes === true) console.log(`Found ${subject}: ${matchesText}.`);
   else {
-    const prompt = requirePrompt(context, `add --yes to accept ${labels} as ${subject}`);
-    if (!isYes(await prompt(`Is ${subject} ${labels}? [y/N] `)))
-      throw new UsageError(`${labels} is not ${subject}: ${fix}`);
+    const prompt = requirePrompt(context, `add --yes to accept ${matchesText} as ${subject}`);
+    if (!isYes(await prompt(`Is ${subject} ${matchesText}? [y/N] `)))
+      throw new UsageError(`${matchesText} is not ${subject}: ${fix}`);
   }
   return first.id;
 }

@@ -3,16 +3,16 @@ import { getSecretName } from '../../core/base/secrets.ts';
 import { getOrganisationId } from '../../core/base/slack-account.ts';
 import { DEFAULT_SLASH_COMMAND } from '../../core/base/slash-command.ts';
 import { createCliClientConfig } from '../aws-account.ts';
-import { findSlackRequestUrl } from '../doctor/deployment.ts';
+import { readSlackRequestUrl } from '../doctor/deployment.ts';
 import {
   findSecretProblem,
   isPlaceholderSecret,
   readSecret,
   SECRET_LABELS,
-  SLACK_SECRETS,
-  type SlackSecret,
+  SLACK_SECRET_KINDS,
+  type SlackSecretKind,
 } from '../doctor/secret.ts';
-import { findAppId } from '../doctor/slack.ts';
+import { readAppId } from '../doctor/slack.ts';
 import { createSlackCaller, type SlackCall } from '../doctor/slack-api.ts';
 import { buildManifest, SLACK_BOT_SCOPES } from '../manifest.ts';
 import { isPlaceholderSlackId } from '../placeholders.ts';
@@ -21,7 +21,7 @@ import { UsageError } from '../usage.ts';
 import { RUN_AGAIN_HINT, requirePrompt, type SetupContext, SetupError } from './context.ts';
 
 export const SECRET_ENV_VARIABLES = { signing: 'SLACK_SIGNING_SECRET', botToken: 'SLACK_BOT_TOKEN' } as const;
-const WHERE_TO_FIND_SECRET = {
+const SECRET_LOCATIONS = {
   signing: 'the Signing Secret under "Basic Information"',
   botToken: 'the Bot User OAuth Token (xoxb-...) under "OAuth & Permissions"',
 } as const;
@@ -38,15 +38,16 @@ export interface InstalledSlackApp {
 /** Stores the secrets that are missing, once Slack has accepted the token. No message quotes a secret. */
 export async function ensureSlackSecrets(context: SetupContext): Promise<InstalledSlackApp> {
   const { target, flags } = context;
-  const readStoredSecret = async (secret: SlackSecret) => (await readSecret(target, secret)).SecretString?.trim() ?? '';
+  const readStoredSecret = async (secret: SlackSecretKind) =>
+    (await readSecret(target, secret)).SecretString?.trim() ?? '';
   const storedValues = { signing: await readStoredSecret('signing'), botToken: await readStoredSecret('botToken') };
   if (Object.values(storedValues).some(isPlaceholderSecret)) await printCreateAppLink(context);
   const newValues = { ...storedValues };
-  for (const secret of SLACK_SECRETS) {
+  for (const secret of SLACK_SECRET_KINDS) {
     const envValue = process.env[SECRET_ENV_VARIABLES[secret]]?.trim() || undefined;
     const name = getSecretName(target.prefix, secret);
     if (flags.secrets === true || isPlaceholderSecret(storedValues[secret]))
-      newValues[secret] = await readSecretFromEnvOrPrompt(context, secret, envValue);
+      newValues[secret] = await readNewSecret(context, secret, envValue);
     else if (findSecretProblem(secret, storedValues[secret], '') !== undefined)
       throw new SetupError(
         `${name} does not hold ${SECRET_LABELS[secret]}: replace it with npx muster setup --secrets`,
@@ -54,8 +55,8 @@ export async function ensureSlackSecrets(context: SetupContext): Promise<Install
     else if (envValue !== undefined && envValue !== storedValues[secret])
       console.log(`${SECRET_ENV_VARIABLES[secret]} differs from ${name}, which stays as it is: --secrets replaces it.`);
   }
-  const slack = await verifyToken(context, newValues.botToken);
-  const changedSecrets = SLACK_SECRETS.filter((secret) => newValues[secret] !== storedValues[secret]);
+  const slack = await verifyBotToken(context, newValues.botToken);
+  const changedSecrets = SLACK_SECRET_KINDS.filter((secret) => newValues[secret] !== storedValues[secret]);
   const secretsManager = new SecretsManagerClient(createCliClientConfig(target.region));
   for (const secret of changedSecrets) {
     const SecretId = getSecretName(target.prefix, secret);
@@ -67,44 +68,46 @@ export async function ensureSlackSecrets(context: SetupContext): Promise<Install
 }
 
 async function printCreateAppLink({ config, target }: SetupContext): Promise<void> {
-  const url = await findSlackRequestUrl(target);
+  const url = await readSlackRequestUrl(target);
   if (url === undefined) throw new SetupError("Slack's request URL cannot be read: npx muster doctor says why");
   const manifest = buildManifest({ url, command: config.slack.command ?? DEFAULT_SLASH_COMMAND, name: 'Muster' });
   console.log('\nOpen this link, create the Slack app, and press "Install to Workspace":\n');
   console.log(`https://api.slack.com/apps?new_app=1&manifest_json=${encodeURIComponent(JSON.stringify(manifest))}\n`);
-  console.log(`Then copy ${WHERE_TO_FIND_SECRET.signing}, and ${WHERE_TO_FIND_SECRET.botToken}.`);
+  console.log(`Then copy ${SECRET_LOCATIONS.signing}, and ${SECRET_LOCATIONS.botToken}.`);
 }
 
-async function readSecretFromEnvOrPrompt(
+async function readNewSecret(
   context: SetupContext,
-  secret: SlackSecret,
+  secret: SlackSecretKind,
   envValue: string | undefined,
 ): Promise<string> {
   if (envValue !== undefined) return requireSecretFormat(secret, envValue, SECRET_ENV_VARIABLES[secret]);
-  const prompt = requirePrompt(context, `set ${SECRET_ENV_VARIABLES[secret]} to ${WHERE_TO_FIND_SECRET[secret]}`);
-  const promptForSecret = () => prompt(`Paste ${WHERE_TO_FIND_SECRET[secret]}. It is not shown: `, { isHidden: true });
+  const prompt = requirePrompt(context, `set ${SECRET_ENV_VARIABLES[secret]} to ${SECRET_LOCATIONS[secret]}`);
+  const promptForSecret = () => prompt(`Paste ${SECRET_LOCATIONS[secret]}. It is not shown: `, { isHidden: true });
   return promptUntilValid(promptForSecret, (text) => requireSecretFormat(secret, text, 'this'));
 }
 
 /** Returns the text, or throws UsageError. `source` says where it came from. */
-function requireSecretFormat(secret: SlackSecret, text: string, source: string): string {
-  const matchingSecret = SLACK_SECRETS.find((slackSecret) => findSecretProblem(slackSecret, text, '') === undefined);
-  if (matchingSecret === secret) return text;
+function requireSecretFormat(secret: SlackSecretKind, text: string, source: string): string {
+  const detectedSecret = SLACK_SECRET_KINDS.find(
+    (slackSecret) => findSecretProblem(slackSecret, text, '') === undefined,
+  );
+  if (detectedSecret === secret) return text;
   const fallbackLabel = /^(xoxe\.)?xoxp-/.test(text)
     ? 'a user token, which acts as that person'
     : `not ${SECRET_LABELS[secret]}`;
   const givenLabel =
-    matchingSecret === undefined
+    detectedSecret === undefined
       ? fallbackLabel
-      : `${SECRET_LABELS[matchingSecret]}, so the two secrets may be swapped`;
-  throw new UsageError(`${source} is ${givenLabel}: give ${WHERE_TO_FIND_SECRET[secret]}`);
+      : `${SECRET_LABELS[detectedSecret]}, so the two secrets may be swapped`;
+  throw new UsageError(`${source} is ${givenLabel}: give ${SECRET_LOCATIONS[secret]}`);
 }
 
 /** Throws SetupError unless Slack accepts the token, for the workspace and the app that the file names. */
-async function verifyToken({ config, configFile }: SetupContext, token: string): Promise<InstalledSlackApp> {
+async function verifyBotToken({ config, configFile }: SetupContext, token: string): Promise<InstalledSlackApp> {
   const callSlack = createSlackCaller(token);
   const authTest = await callSlack('auth.test');
-  const replaceHint = `give ${WHERE_TO_FIND_SECRET.botToken} to npx muster setup --secrets`;
+  const replaceHint = `give ${SECRET_LOCATIONS.botToken} to npx muster setup --secrets`;
   if (!authTest.ok) throw new SetupError(`Slack refuses the bot token (${authTest.error}): ${replaceHint}`);
   const missingScopesText = SLACK_BOT_SCOPES.filter((scope) => !authTest.scopes.includes(scope)).join(', ');
   if (missingScopesText !== '')
@@ -112,7 +115,7 @@ async function verifyToken({ config, configFile }: SetupContext, token: string):
       `the app lacks the scopes ${missingScopesText}: add them under "OAuth & Permissions", reinstall it, ${RUN_AGAIN_HINT}`,
     );
   const teamId = authTest.body['is_enterprise_install'] === true ? undefined : String(authTest.body['team_id']);
-  const { appId, error } = await findAppId(callSlack, authTest);
+  const { appId, error } = await readAppId(callSlack, authTest);
   if (appId === undefined) throw new SetupError(`Slack does not name the token's app (${error}): ${replaceHint}`);
   for (const [key, noun, id] of [
     ['team_id', 'workspace', teamId],

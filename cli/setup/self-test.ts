@@ -2,7 +2,7 @@ import { InvokeCommand, LambdaClient } from '@aws-sdk/client-lambda';
 import { SELF_TEST } from '../../core/base/kinds.ts';
 import { createCliClientConfig } from '../aws-account.ts';
 import { getDeployedNames, listDeployedFunctions } from '../doctor/deployment-target.ts';
-import { readSecret, SLACK_SECRETS } from '../doctor/secret.ts';
+import { readSecret, SLACK_SECRET_KINDS } from '../doctor/secret.ts';
 import { evaluateSelfTests, loadRecentSelfTests } from '../doctor/self-test.ts';
 import { checkChannels, needsChannelInvitation } from '../doctor/slack.ts';
 import type { SlackCall } from '../doctor/slack-api.ts';
@@ -14,13 +14,13 @@ const INVITATION_TIMEOUT_MINUTES = 10;
 const START_TIMEOUT_MINUTES = 3;
 const RESULT_TIMEOUT_MINUTES = 15;
 
-export async function waitForChannelInvitation({ config, timer }: SetupContext, call: SlackCall): Promise<void> {
+export async function waitForChannelInvitation({ config, timer }: SetupContext, callSlack: SlackCall): Promise<void> {
   const deadline_ms = timer.now_ms() + INVITATION_TIMEOUT_MINUTES * 60_000;
   for (let lastPrintedText: string | undefined; ; await timer.sleep(POLL_INTERVAL_MS)) {
-    const failingFinding = (await checkChannels(config, call)).find(({ status }) => status !== 'ok');
-    if (failingFinding === undefined) return;
-    const text = `${failingFinding.what}: ${failingFinding.todo}`;
-    if (!needsChannelInvitation(failingFinding) || timer.now_ms() >= deadline_ms)
+    const problem = (await checkChannels(config, callSlack)).find(({ status }) => status !== 'ok');
+    if (problem === undefined) return;
+    const text = `${problem.what}: ${problem.todo}`;
+    if (!needsChannelInvitation(problem) || timer.now_ms() >= deadline_ms)
       throw new SetupError(`${text}, ${RUN_AGAIN_HINT}`);
     if (text !== lastPrintedText) console.log(`\nWaiting up to ${INVITATION_TIMEOUT_MINUTES} minutes, because ${text}`);
     lastPrintedText = text;
@@ -33,29 +33,29 @@ export async function ensureSelfTestPassed(context: SetupContext): Promise<void>
   const { prefix, region } = target;
   const FunctionName = getDeployedNames(prefix).getFunctionName(SELF_TEST);
   const logsHint = `read aws logs tail --region ${region} /aws/lambda/${FunctionName}`;
-  const waitForNewestTestToEnd = async (isAwaitedTest: (id: string | undefined) => boolean) => {
-    for (const waitStartedAt_ms = timer.now_ms(); ; await timer.sleep(POLL_INTERVAL_MS)) {
+  const waitForTestEnd = async (isAwaitedTest: (id: string | undefined) => boolean) => {
+    for (const startedAt_ms = timer.now_ms(); ; await timer.sleep(POLL_INTERVAL_MS)) {
       const [lastTest] = await loadRecentSelfTests(region, getDeployedNames(prefix).table);
       if (isAwaitedTest(lastTest?.id) && (lastTest === undefined || lastTest.ended !== undefined)) return lastTest;
-      const [verb, timeoutMinutes] = isAwaitedTest(lastTest?.id)
+      const [verb, timeout_min] = isAwaitedTest(lastTest?.id)
         ? ['end', RESULT_TIMEOUT_MINUTES]
         : ['begin', START_TIMEOUT_MINUTES];
-      if (timer.now_ms() - waitStartedAt_ms > timeoutMinutes * 60_000)
+      if (timer.now_ms() - startedAt_ms > timeout_min * 60_000)
         throw new SetupError(
-          `the self-test did not ${verb} within ${timeoutMinutes} minutes: ${logsHint}, ${RUN_AGAIN_HINT}`,
+          `the self-test did not ${verb} within ${timeout_min} minutes: ${logsHint}, ${RUN_AGAIN_HINT}`,
         );
     }
   };
   // A self-test that is under way refuses a second one.
   console.log('\nWaiting for the self-test.');
-  const previousTest = await waitForNewestTestToEnd(() => true);
-  const hasRunSinceLastChange =
+  const previousTest = await waitForTestEnd(() => true);
+  const isUpToDate =
     previousTest?.ended !== undefined && Date.parse(previousTest.ended.at) > (await readLastChangedAt_ms(context));
-  if (hasRunSinceLastChange && evaluateSelfTests([previousTest], timer.now_ms(), '').status === 'ok') return;
+  if (isUpToDate && evaluateSelfTests([previousTest], timer.now_ms(), '').status === 'ok') return;
   await new LambdaClient(createCliClientConfig(region)).send(
     new InvokeCommand({ FunctionName, InvocationType: 'Event' }),
   );
-  const testEnd = (await waitForNewestTestToEnd((id) => id !== previousTest?.id))?.ended;
+  const testEnd = (await waitForTestEnd((id) => id !== previousTest?.id))?.ended;
   if (testEnd?.outcome === 'succeeded') return;
   const fix = 'fix what npx muster doctor finds, or wait 5 minutes if a secret is new';
   throw new SetupError(`the self-test failed (${testEnd?.why}): ${fix}, ${RUN_AGAIN_HINT}`);
@@ -63,7 +63,7 @@ export async function ensureSelfTestPassed(context: SetupContext): Promise<void>
 
 async function readLastChangedAt_ms({ target }: SetupContext): Promise<number> {
   const functions = await listDeployedFunctions(target.region, target.prefix);
-  const secrets = await Promise.all(SLACK_SECRETS.map((secret) => readSecret(target, secret)));
+  const secrets = await Promise.all(SLACK_SECRET_KINDS.map((secret) => readSecret(target, secret)));
   return Math.max(
     ...functions.map(({ LastModified = '' }) => Date.parse(LastModified)),
     ...secrets.map(({ CreatedDate }) => Number(CreatedDate)),

@@ -61,7 +61,7 @@ export function setupCommand(
       const config = await readConfig(flags.config);
       const target = toDeploymentTarget(config, DEFAULT_PREFIX);
       const { account } = await readCallerIdentity(target.region);
-      await runStages({ ...deps, configFile: flags.config, config, target, account, flags });
+      await runSetupStages({ ...deps, configFile: flags.config, config, target, account, flags });
       return 0;
     } catch (error) {
       const failureText = formatFixableFailure(error);
@@ -77,7 +77,7 @@ export function setupCommand(
 }
 
 /** Keeps no state: each stage observes what is there, and changes nothing if it cannot finish. */
-async function runStages(initialContext: SetupContext): Promise<void> {
+async function runSetupStages(initialContext: SetupContext): Promise<void> {
   const { configFile, target, account } = initialContext;
   const isFirstDeployment = (await listDeployedFunctions(target.region, target.prefix)).length === 0;
   const expectedAccount = findExpectedAccount(initialContext.config, isFirstDeployment) ?? account;
@@ -88,15 +88,15 @@ async function runStages(initialContext: SetupContext): Promise<void> {
   if (isFirstDeployment)
     await confirmAndDeploy(initialContext, `Muster is not deployed in ${target.region}`, { isFirstDeployment });
   const slack = await ensureSlackSecrets(initialContext);
-  const context = { ...initialContext, config: await writeIdsAndProtect(initialContext, slack) };
+  const context = { ...initialContext, config: await completeConfigFile(initialContext, slack) };
   const difference = await findDeploymentDifference(context);
   if (difference !== undefined) {
     await confirmAndDeploy(context, `The deployment differs from ${configFile}: ${difference}`, {
       isFirstDeployment: false,
     });
-    const remainingDifference = await findDeploymentDifference(context);
-    if (remainingDifference !== undefined)
-      throw new SetupError(`cdk has run, and still ${remainingDifference}: check that cdk.json deploys ${configFile}`);
+    const remaining = await findDeploymentDifference(context);
+    if (remaining !== undefined)
+      throw new SetupError(`cdk has run, and still ${remaining}: check that cdk.json deploys ${configFile}`);
   }
   await waitForChannelInvitation(context, slack.callSlack);
   await ensureSelfTestPassed(context);
@@ -116,7 +116,7 @@ function findExpectedAccount({ account, applications }: Config, isFirstDeploymen
   return account ?? (isFirstDeployment ? targetGroupArns[0]?.split(':')[4] : undefined);
 }
 
-async function writeIdsAndProtect(context: SetupContext, slack: InstalledSlackApp): Promise<Config> {
+async function completeConfigFile(context: SetupContext, slack: InstalledSlackApp): Promise<Config> {
   const { configFile, config } = context;
   const ids = await resolvePlaceholderIds(context, slack);
   if (ids.length === 0 && config.deployment.protected) return config;

@@ -14,10 +14,10 @@ export const listUnpermittedInstances = (
   database: HomeInstanceNames,
   instances: readonly string[],
 ): readonly string[] => {
-  const permittedPatterns = listPermittedInstancePatterns(database);
+  const patterns = listPermittedInstancePatterns(database);
   const matchesPattern = (id: string, pattern: string): boolean =>
     pattern.endsWith('*') ? id.startsWith(pattern.slice(0, -1)) : id === pattern;
-  return instances.filter((id) => !permittedPatterns.some((pattern) => matchesPattern(id.toLowerCase(), pattern)));
+  return instances.filter((id) => !patterns.some((pattern) => matchesPattern(id.toLowerCase(), pattern)));
 };
 
 /** Replicas that Aurora's own scaling adds and removes (Aurora User Guide, "Amazon Aurora Auto Scaling with Aurora Replicas"). */
@@ -27,8 +27,8 @@ export const isAutoscaledReplica = (instance: string): boolean => instance.start
 /** Returns the line of muster.yaml that brings these instances into reach. */
 export const formatHomeInstancesSetting = (
   { homeInstances = [] }: HomeInstanceNames,
-  unpermittedInstances: readonly string[],
+  addedIds: readonly string[],
 ): string => {
-  const addedPatterns = unpermittedInstances.map((id) => (isAutoscaledReplica(id) ? `${AUTOSCALED_PREFIX}*` : id));
+  const addedPatterns = addedIds.map((id) => (isAutoscaledReplica(id) ? `${AUTOSCALED_PREFIX}*` : id));
   return `homeInstances: [${[...new Set([...homeInstances, ...addedPatterns])].map((name) => `'${name}'`).join(', ')}]`;
 };

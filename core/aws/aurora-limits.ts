@@ -26,7 +26,7 @@ export function findServerlessProblem(
 const MAX_ACU = 256;
 
 /** The command that gives the standby at least home's range, with a minimum that keeps it awake. */
-export function formatRaiseAcuRangeCommand(
+export function formatRaiseAcuCommand(
   { region, cluster }: { readonly region: string; readonly cluster: string },
   ranges: readonly (AcuRange | undefined)[],
 ): string {

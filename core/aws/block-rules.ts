@@ -43,56 +43,56 @@ const MAX_PRIORITY = 50_000;
 /**
  * Returns the rules that turn away the users of one application, and no others. A listener without other
  * applications gets one rule for all paths. Otherwise each rule that sends users to the application gets one with the
- * same conditions right before it. So no request for a neighbour matches it. `neighbourByTargetGroup` are the owners of the other
+ * same conditions right before it. So no request for a neighbour matches it. `neighbours` are the owners of the other
  * target groups, as far as muster.yaml names them. Pure.
  */
 export function planBlockRules(
   listenerArn: string,
   rules: readonly ListenerRule[],
   ownTargetGroups: readonly string[],
-  neighbourByTargetGroup: TargetGroupOwners = new Map(),
+  neighbours: TargetGroupOwners = new Map(),
 ): BlockRulePlan {
   const forwardingRules = rules.filter(({ targetGroups }) => targetGroups.length > 0);
   const allGroups = new Set(forwardingRules.flatMap(({ targetGroups }) => targetGroups));
-  const sharedGroup = ownTargetGroups.find((group) => allGroups.has(group) && neighbourByTargetGroup.has(group));
+  const sharedGroup = ownTargetGroups.find((group) => allGroups.has(group) && neighbours.has(group));
   if (sharedGroup !== undefined) {
-    const why = `target group ${sharedGroup} of listener ${listenerArn} also serves ${neighbourByTargetGroup.get(sharedGroup)}`;
-    return toPlanWithBlocker(`${why}: give each application its own`);
+    const why = `target group ${sharedGroup} of listener ${listenerArn} also serves ${neighbours.get(sharedGroup)}`;
+    return toBlockedPlan(`${why}: give each application its own`);
   }
   const otherGroups = [...allGroups].filter((group) => !ownTargetGroups.includes(group));
-  const hasSingleGroup = ownTargetGroups.length === 0 && allGroups.size === 1;
-  if (otherGroups.length === 0 || hasSingleGroup) return planCatchAllRule(listenerArn, rules);
+  const isSoleGroupAssumedOurs = ownTargetGroups.length === 0 && allGroups.size === 1;
+  if (otherGroups.length === 0 || isSoleGroupAssumedOurs) return planCatchAllRule(listenerArn, rules);
   const ownRules = forwardingRules.filter(({ targetGroups }) =>
     targetGroups.some((group) => ownTargetGroups.includes(group)),
   );
   if (ownRules.length === 0) {
-    const why = `listener ${listenerArn} leads to ${formatTargetGroupOwners(otherGroups, neighbourByTargetGroup)}, and none of its target groups is this one's`;
-    return toPlanWithBlocker(`${why}: name them in services[].home.targetGroupArn`);
+    const why = `listener ${listenerArn} leads to ${formatOwners(otherGroups, neighbours)}, and none of its target groups is this one's`;
+    return toBlockedPlan(`${why}: name them in services[].home.targetGroupArn`);
   }
   const mixedRule = ownRules.find(({ targetGroups }) => targetGroups.some((group) => !ownTargetGroups.includes(group)));
   if (mixedRule !== undefined) {
-    const ownersText = formatTargetGroupOwners(mixedRule.targetGroups, neighbourByTargetGroup);
-    return toPlanWithBlocker(
+    const ownersText = formatOwners(mixedRule.targetGroups, neighbours);
+    return toBlockedPlan(
       `rule ${mixedRule.priority ?? 'default'} of listener ${listenerArn} leads to ${ownersText} too: split it`,
     );
   }
   const missingRules: BlockRule[] = [];
   for (const rule of ownRules) {
-    const ruleResult = planRuleBefore(listenerArn, rule, {
+    const result = planBlockRuleBefore(listenerArn, rule, {
       rules,
       ownTargetGroups,
       reservedPriorities: missingRules.map(({ priority }) => priority),
     });
-    if (!ruleResult.ok) return toPlanWithBlocker(ruleResult.failure);
-    if (ruleResult.value !== undefined) missingRules.push(ruleResult.value);
+    if (!result.ok) return toBlockedPlan(result.failure);
+    if (result.value !== undefined) missingRules.push(result.value);
   }
   return { missingRules, blocker: undefined };
 }
 
-const formatTargetGroupOwners = (groups: readonly string[], neighbourByTargetGroup: TargetGroupOwners): string =>
-  [...new Set(groups.flatMap((group) => neighbourByTargetGroup.get(group) ?? []))].join(', ') || 'other applications';
+const formatOwners = (groups: readonly string[], neighbours: TargetGroupOwners): string =>
+  [...new Set(groups.flatMap((group) => neighbours.get(group) ?? []))].join(', ') || 'other applications';
 
-const toPlanWithBlocker = (why: string): BlockRulePlan => ({ missingRules: [], blocker: why });
+const toBlockedPlan = (why: string): BlockRulePlan => ({ missingRules: [], blocker: why });
 
 function planCatchAllRule(listenerArn: string, rules: readonly ListenerRule[]): BlockRulePlan {
   const priorityOneRule = rules.find(({ priority }) => priority === 1);
@@ -100,9 +100,7 @@ function planCatchAllRule(listenerArn: string, rules: readonly ListenerRule[]): 
     return { missingRules: [{ priority: 1, conditions: MATCH_ALL_CONDITIONS }], blocker: undefined };
   return priorityOneRule.isMusterBlockRule
     ? { missingRules: [], blocker: undefined }
-    : toPlanWithBlocker(
-        `priority 1 of listener ${listenerArn} is taken by another rule: give that rule a higher number`,
-      );
+    : toBlockedPlan(`priority 1 of listener ${listenerArn} is taken by another rule: give that rule a higher number`);
 }
 
 interface ListenerContext {
@@ -116,7 +114,7 @@ interface ListenerContext {
  * Returns the rule to create. Its place is after every rule of a neighbour that applies before `rule`. The value is
  * undefined if the rule exists. Fails if there is no free place.
  */
-function planRuleBefore(
+function planBlockRuleBefore(
   listenerArn: string,
   rule: ListenerRule,
   { rules, ownTargetGroups, reservedPriorities }: ListenerContext,
@@ -131,13 +129,11 @@ function planRuleBefore(
     JSON.stringify(other.conditions) === JSON.stringify(conditions);
   if (earlierRules.some((other) => other.isMusterBlockRule && hasSameConditions(other)))
     return { ok: true, value: undefined };
-  const isApplicationRule = ({ targetGroups }: ListenerRule): boolean =>
+  const isOwnRule = ({ targetGroups }: ListenerRule): boolean =>
     targetGroups.some((group) => ownTargetGroups.includes(group));
   const minPriority =
-    Math.max(
-      0,
-      ...earlierRules.filter((other) => !other.isMusterBlockRule && !isApplicationRule(other)).map(({ at }) => at),
-    ) + 1;
+    Math.max(0, ...earlierRules.filter((other) => !other.isMusterBlockRule && !isOwnRule(other)).map(({ at }) => at)) +
+    1;
   const usedPriorities = new Set([...earlierRules.map(({ at }) => at), ...reservedPriorities]);
   const nextPriority = Math.max(0, ...usedPriorities) + 1;
   const maxPriority = rule.priority === undefined ? Math.min(nextPriority, MAX_PRIORITY) : rule.priority - 1;

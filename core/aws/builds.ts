@@ -33,8 +33,8 @@ export const BUILD_PURPOSE_VARIABLE = 'MUSTER_PURPOSE';
  * Reads the exit status from CodeBuild's text about a phase: "Error while executing command: ... Reason: exit status
  * 2".
  */
-export function parseBuildExitStatus(failure: string | undefined): number | undefined {
-  const digits = /exit status (\d+)/.exec(failure ?? '')?.[1];
+export function parseBuildExitStatus(failureText: string | undefined): number | undefined {
+  const digits = /exit status (\d+)/.exec(failureText ?? '')?.[1];
   return digits === undefined ? undefined : Number(digits);
 }
 
@@ -49,7 +49,7 @@ const PLAN_HAS_CHANGES_PATTERN =
   /will perform the following actions|Plan: \d+ to add|Number of stacks with differences: [1-9]/;
 /** CodeBuild's own lines say nothing about the plan. */
 const CODEBUILD_LINE_PATTERN = /^\[Container\]/;
-const SHOWN_LOG_LINE_COUNT = 5;
+const LOG_TAIL_LINE_COUNT = 5;
 
 /**
  * Judges a build that plans. Only "no changes" passes. With changes, the build must fail, as `terraform plan
@@ -65,7 +65,7 @@ export function evaluateCodePlanBuild(
     (line) => line.trim() !== '' && !CODEBUILD_LINE_PATTERN.test(line),
   );
   const lastLines = lines
-    .slice(-SHOWN_LOG_LINE_COUNT)
+    .slice(-LOG_TAIL_LINE_COUNT)
     .map((line) => line.trim())
     .join(' | ');
   const logTailText = lastLines === '' ? '' : `: ${lastLines}`;

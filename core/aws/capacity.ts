@@ -23,17 +23,14 @@ export function planCapacityRaise(observed: ServiceObserved, wanted: CapacityCon
   if (observed.isDaemon === true) return undefined;
   const hasScalingTarget = observed.min !== undefined && observed.max !== undefined;
   const shouldResumeScaling = (observed.suspended ?? []).length > 0;
-  const raisedCapacity: Capacity = {
+  const raised: Capacity = {
     min: hasScalingTarget ? Math.max(observed.min, wanted.min) : undefined,
     desired: Math.max(observed.desired, wanted.desired),
     max: hasScalingTarget ? Math.max(observed.max, wanted.max) : undefined,
     ...(shouldResumeScaling ? { suspended: [] } : {}),
   };
-  const isUnchanged =
-    raisedCapacity.min === observed.min &&
-    raisedCapacity.desired === observed.desired &&
-    raisedCapacity.max === observed.max;
-  return isUnchanged && !shouldResumeScaling ? undefined : raisedCapacity;
+  const isUnchanged = raised.min === observed.min && raised.desired === observed.desired && raised.max === observed.max;
+  return isUnchanged && !shouldResumeScaling ? undefined : raised;
 }
 
 /** So long after `verify` the minimum stays at the count. By then a scaling policy measures the users' load. */
@@ -48,16 +45,14 @@ export const withMinimumAtDesired = (wanted: CapacityConfig): CapacityConfig => 
  */
 export function planCapacityReduction(observed: ServiceObserved, wanted: CapacityConfig): Capacity | undefined {
   if (observed.isDaemon === true) return undefined;
-  const loweredCapacity: Capacity = {
+  const lowered: Capacity = {
     min: observed.min === undefined ? undefined : Math.min(observed.min, wanted.min),
     desired: Math.min(observed.desired, wanted.desired),
     max: observed.max === undefined ? undefined : Math.min(observed.max, wanted.max),
   };
-  return loweredCapacity.min === observed.min &&
-    loweredCapacity.desired === observed.desired &&
-    loweredCapacity.max === observed.max
+  return lowered.min === observed.min && lowered.desired === observed.desired && lowered.max === observed.max
     ? undefined
-    : loweredCapacity;
+    : lowered;
 }
 
 /**
@@ -68,17 +63,15 @@ export function planCapacityReduction(observed: ServiceObserved, wanted: Capacit
 export function planServiceStop(observed: ServiceObserved, scalingToSuspend: readonly string[]): Capacity | undefined {
   if (observed.isDaemon === true) return undefined;
   const min = observed.min === undefined ? undefined : 0;
-  const stoppedCapacity = { min, desired: 0, max: observed.max };
+  const stopped = { min, desired: 0, max: observed.max };
   const isScaledToZero = observed.desired === 0 && observed.min === min;
   const { suspended } = observed;
   // Without a scaling target there is nothing to suspend.
-  if (suspended === undefined) return isScaledToZero ? undefined : stoppedCapacity;
-  const wantedSuspensions = [...new Set([...suspended, ...scalingToSuspend])]
-    .filter((name) => name !== 'Terminate')
-    .sort();
-  return isScaledToZero && wantedSuspensions.join() === [...suspended].sort().join()
+  if (suspended === undefined) return isScaledToZero ? undefined : stopped;
+  const toSuspend = [...new Set([...suspended, ...scalingToSuspend])].filter((name) => name !== 'Terminate').sort();
+  return isScaledToZero && toSuspend.join() === [...suspended].sort().join()
     ? undefined
-    : { ...stoppedCapacity, suspended: wantedSuspensions };
+    : { ...stopped, suspended: toSuspend };
 }
 
 /** Returns how many of `desired` must work before users are let in. At least one, and the rest starts meanwhile. */

@@ -10,8 +10,8 @@ const CHECKER_QUORUM_SHARE = 0.18;
 /** A health check asks from at least three regions. Fewer reports mean that it is still on its way to the checkers. */
 const MIN_CHECKER_COUNT = 3;
 
-const getMatchingShare = (reports: readonly CheckerReport[], predicate: (report: CheckerReport) => boolean): number =>
-  reports.length === 0 ? 0 : reports.filter(predicate).length / reports.length;
+const getMatchingShare = (reports: readonly CheckerReport[], isMatch: (report: CheckerReport) => boolean): number =>
+  reports.length === 0 ? 0 : reports.filter(isMatch).length / reports.length;
 
 export const isEndpointPassing = (reports: readonly CheckerReport[]): boolean =>
   getMatchingShare(reports, ({ status }) => status.startsWith('Success')) > CHECKER_QUORUM_SHARE;

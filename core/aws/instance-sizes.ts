@@ -15,7 +15,7 @@ const LARGE_GIB_BY_FAMILY = [
   [/^r\d/, 16],
   [/^x2g$/, 32],
 ] as const;
-const SIZE_FACTORS: Readonly<Record<string, number>> = { micro: 1 / 8, small: 1 / 4, medium: 1 / 2, large: 1 };
+const MULTIPLES_OF_LARGE: Readonly<Record<string, number>> = { micro: 1 / 8, small: 1 / 4, medium: 1 / 2, large: 1 };
 
 export const toInstanceSize = (instanceClass: string, maxAcu: number | undefined): InstanceSize =>
   instanceClass === SERVERLESS_CLASS ? { class: instanceClass, maxAcu } : { class: instanceClass };
@@ -26,7 +26,7 @@ export function findMemory_GiB(size: InstanceSize): number | undefined {
   const [, family = '', sizeName = ''] = size.class.split('.');
   const large_GiB = LARGE_GIB_BY_FAMILY.find(([pattern]) => pattern.test(family))?.[1];
   const xlargeMatch = /^(\d*)xlarge$/.exec(sizeName);
-  const factor = xlargeMatch === null ? SIZE_FACTORS[sizeName] : 2 * Number(xlargeMatch[1] || 1);
+  const factor = xlargeMatch === null ? MULTIPLES_OF_LARGE[sizeName] : 2 * Number(xlargeMatch[1] || 1);
   return large_GiB === undefined || typeof factor !== 'number' ? undefined : large_GiB * factor;
 }
 

@@ -1,26 +1,26 @@
 import * as v from 'valibot';
 import type { MetricPoint } from './stores.ts';
 
-const OptionalString = v.optional(v.string());
+const optionalString = v.optional(v.string());
 
 /** What Muster reads of a DB instance outside Aurora (RDS API reference, DBInstance). */
 export const RdsInstanceSchema = v.object({
-  DBInstanceArn: OptionalString,
-  DbiResourceId: OptionalString,
-  DBInstanceStatus: OptionalString,
-  DBInstanceClass: OptionalString,
-  Engine: OptionalString,
-  EngineVersion: OptionalString,
-  Endpoint: v.optional(v.object({ Address: OptionalString })),
-  KmsKeyId: OptionalString,
-  DBSubnetGroup: v.optional(v.object({ DBSubnetGroupName: OptionalString })),
-  VpcSecurityGroups: v.optional(v.array(v.object({ VpcSecurityGroupId: OptionalString }))),
-  DBClusterIdentifier: OptionalString,
-  ReadReplicaSourceDBClusterIdentifier: OptionalString,
-  ReadReplicaSourceDBInstanceIdentifier: OptionalString,
+  DBInstanceArn: optionalString,
+  DbiResourceId: optionalString,
+  DBInstanceStatus: optionalString,
+  DBInstanceClass: optionalString,
+  Engine: optionalString,
+  EngineVersion: optionalString,
+  Endpoint: v.optional(v.object({ Address: optionalString })),
+  KmsKeyId: optionalString,
+  DBSubnetGroup: v.optional(v.object({ DBSubnetGroupName: optionalString })),
+  VpcSecurityGroups: v.optional(v.array(v.object({ VpcSecurityGroupId: optionalString }))),
+  DBClusterIdentifier: optionalString,
+  ReadReplicaSourceDBClusterIdentifier: optionalString,
+  ReadReplicaSourceDBInstanceIdentifier: optionalString,
   ReadReplicaDBInstanceIdentifiers: v.optional(v.array(v.string())),
-  StatusInfos: v.optional(v.array(v.object({ StatusType: OptionalString, Status: OptionalString }))),
-  TagList: v.optional(v.array(v.object({ Key: OptionalString, Value: OptionalString }))),
+  StatusInfos: v.optional(v.array(v.object({ StatusType: optionalString, Status: optionalString }))),
+  TagList: v.optional(v.array(v.object({ Key: optionalString, Value: optionalString }))),
 });
 export type RdsInstance = v.InferOutput<typeof RdsInstanceSchema>;
 
@@ -32,5 +32,5 @@ export interface ReplicaObserved {
   /** `ReplicaLag` in seconds, newest first. It is -1 while the replication is broken. */
   readonly lagPoints: readonly MetricPoint[];
   /** The latest instant at which it had all writes of its source, in Unix milliseconds. 0 if nothing proves one. */
-  readonly completeAt_ms: number;
+  readonly replicatedUntil_ms: number;
 }

@@ -26,14 +26,13 @@ export interface RecordSetChange {
 export const planRecordMoves = (sets: readonly RecordSet[], traffic: RecordConfig): readonly RecordSetChange[] =>
   listRecordNames(traffic).flatMap((name) => {
     const setsOfName = filterByName(name, sets);
-    const movesOfExistingSets = setsOfName
+    const moves = setsOfName
       .filter(
         (set) =>
-          shouldMoveRecordSet(summarizeRecordSet(set), traffic) ||
-          wasMovedByHandWithHealthCheck(set, setsOfName, traffic),
+          shouldMoveRecordSet(summarizeRecordSet(set), traffic) || isHandMovedWithHealthCheck(set, setsOfName, traffic),
       )
       .map((before) => ({ before, after: withRecordTarget(withoutHealthCheck(before), traffic.standby, traffic) }));
-    return [...movesOfExistingSets, ...planMissingAddressSets(name, setsOfName, traffic)];
+    return [...moves, ...planMissingAddressSets(name, setsOfName, traffic)];
   });
 
 const withoutHealthCheck = ({ HealthCheckId: _id, ...set }: RecordSet): RecordSet => set;
@@ -42,11 +41,7 @@ const withoutHealthCheck = ({ HealthCheckId: _id, ...set }: RecordSet): RecordSe
  * Returns whether a person has pointed the set at the standby and left its health check. It is then the only set of the
  * application, and the others stand in for it when that check fails.
  */
-function wasMovedByHandWithHealthCheck(
-  set: RecordSet,
-  setsOfName: readonly RecordSet[],
-  traffic: RecordConfig,
-): boolean {
+function isHandMovedWithHealthCheck(set: RecordSet, setsOfName: readonly RecordSet[], traffic: RecordConfig): boolean {
   const isPreferred = set.Failover === 'PRIMARY' || (set.Weight ?? 0) > 0;
   if (!isPreferred || set.HealthCheckId === undefined || !leadsToDestination(set, traffic)) return false;
   const siblingSets = setsOfName.filter((other) => other !== set && other.Type === set.Type);
@@ -72,18 +67,18 @@ function planMissingAddressSets(
     .map((Type) => ({ after: withRecordTarget({ Name: name, Type }, traffic.standby, traffic) }));
 }
 
-/** Returns the set as it leads to `to`. The load balancer's own health then moves no user. */
+/** Returns the set as it leads to `destination`. The load balancer's own health then moves no user. */
 export function withRecordTarget(
   set: RecordSet,
   destination: RecordTarget,
   { ttl_s }: Pick<TrafficConfig, 'ttl_s'>,
 ): RecordSet {
-  const { AliasTarget: _alias, ResourceRecords: _records, TTL, ...preservedFields } = set;
+  const { AliasTarget: _alias, ResourceRecords: _records, TTL, ...keptFields } = set;
   if (set.Type === 'CNAME')
-    return { ...preservedFields, TTL: TTL ?? ttl_s, ResourceRecords: [{ Value: destination.target }] };
+    return { ...keptFields, TTL: TTL ?? ttl_s, ResourceRecords: [{ Value: destination.target }] };
   const DNSName = getAliasTargetName(destination.target, set.Type as AddressType);
   return {
-    ...preservedFields,
+    ...keptFields,
     AliasTarget: { HostedZoneId: destination.zoneId, DNSName, EvaluateTargetHealth: false },
   };
 }
@@ -95,9 +90,9 @@ export function rebaseMoveOnCurrentHome(
   traffic: RecordConfig,
 ): RecordSetChange {
   const { before } = move;
-  const hasHomeTargetChanged = normalizeHostName(oldHomeTarget.target) !== normalizeHostName(traffic.home.target);
+  const hasHomeChanged = normalizeHostName(oldHomeTarget.target) !== normalizeHostName(traffic.home.target);
   if (
-    !hasHomeTargetChanged ||
+    !hasHomeChanged ||
     before === undefined ||
     summarizeRecordSet(before).target !== normalizeHostName(oldHomeTarget.target)
   )
@@ -114,23 +109,23 @@ export interface RecordRestorePlan {
 }
 
 /**
- * Returns the record sets to write so that users are led as before the move. `ledgerMoves` is what the ledger has of
+ * Returns the record sets to write so that users are led as before the move. `recordedMoves` is what the ledger has of
  * it, and `traffic` faces the way home: its `home` is the region that is left. Muster writes only over what it has
  * written itself. Pure.
  */
 export function planRecordRestore(
   sets: readonly RecordSet[],
-  ledgerMoves: readonly RecordSetChange[],
+  recordedMoves: readonly RecordSetChange[],
   traffic: RecordConfig,
 ): RecordRestorePlan {
   const plans = listRecordNames(traffic).flatMap((name) => {
     const setsOfName = filterByName(name, sets);
-    const recordedMoves = ledgerMoves.filter(
+    const movesOfName = recordedMoves.filter(
       ({ after }) => normalizeHostName(after.Name ?? '') === normalizeHostName(name),
     );
-    return recordedMoves.length === 0
+    return movesOfName.length === 0
       ? [planRestoreWithoutLedger(name, setsOfName, traffic)]
-      : planRestoreFromLedger(setsOfName, recordedMoves, traffic);
+      : planRestoreFromLedger(setsOfName, movesOfName, traffic);
   });
   const faults = plans.flatMap(({ fault }) => fault ?? []);
   return { moves: plans.flatMap(({ moves }) => moves), ...(faults.length === 0 ? {} : { fault: faults.join('; ') }) };
@@ -139,13 +134,13 @@ export function planRecordRestore(
 const NO_MOVES: RecordRestorePlan = { moves: [] };
 
 /** Returns the old set. If there was none, or a person had moved it already, it is pointed home. */
-function getSetToRestore({ before, after }: RecordSetChange, traffic: RecordConfig): RecordSet {
+function buildSetToRestore({ before, after }: RecordSetChange, traffic: RecordConfig): RecordSet {
   const wasRoutedHome = before !== undefined && !isTargetInSourceRegion(summarizeRecordSet(before).target, traffic);
   return wasRoutedHome ? before : withRecordTarget(before ?? after, traffic.standby, traffic);
 }
 
 /** A set that was moved with weight 0 keeps the weight that people have given it since, so that users can come home. */
-function withCurrentWeightIfMovedAtZero(move: RecordSetChange, currentSet: RecordSet | undefined): RecordSetChange {
+function keepRaisedWeight(move: RecordSetChange, currentSet: RecordSet | undefined): RecordSetChange {
   const { before, after } = move;
   const Weight = currentSet?.Weight;
   return before?.Weight === 0 && Weight !== undefined
@@ -165,13 +160,11 @@ export function findZeroWeightFault(
   const restoredSets = sets.map((set) => moves.find(({ after }) => getSetKey(after) === getSetKey(set))?.after ?? set);
   const faults = restoredSets.flatMap((homeSet) => {
     if (homeSet.Weight !== 0 || !leadsToDestination(homeSet, traffic)) return [];
-    const positiveWeightSets = filterByName(homeSet.Name ?? '', restoredSets).filter(
+    const weightedSets = filterByName(homeSet.Name ?? '', restoredSets).filter(
       ({ Type, Weight = 0 }) => Type === homeSet.Type && Weight > 0,
     );
-    const standbySet = positiveWeightSets.find((set) =>
-      isTargetInSourceRegion(summarizeRecordSet(set).target, traffic),
-    );
-    if (standbySet === undefined || positiveWeightSets.some((set) => leadsToDestination(set, traffic))) return [];
+    const standbySet = weightedSets.find((set) => isTargetInSourceRegion(summarizeRecordSet(set).target, traffic));
+    if (standbySet === undefined || weightedSets.some((set) => leadsToDestination(set, traffic))) return [];
     const { name, type, setIdentifier } = summarizeRecordSet(homeSet);
     const advice = sets.includes(homeSet)
       ? 'It leads home already, so raise its weight only when the writer is at home'
@@ -187,30 +180,24 @@ function planRestoreFromLedger(
   traffic: RecordConfig,
 ): readonly RecordRestorePlan[] {
   return recordedMoves.map((recordedMove) => {
-    const currentSet = setsOfName.find((set) => getSetKey(set) === getSetKey(recordedMove.after));
-    const move = withCurrentWeightIfMovedAtZero(recordedMove, currentSet);
+    const current = setsOfName.find((set) => getSetKey(set) === getSetKey(recordedMove.after));
+    const move = keepRaisedWeight(recordedMove, current);
     const { after } = move;
-    const setToRestore = getSetToRestore(move, traffic);
+    const restored = buildSetToRestore(move, traffic);
     // `force-home.sh` has no ledger. It points a set home, and cannot give it its health check back.
     const isHomeButNotRestored =
-      currentSet !== undefined &&
-      isSameRecordSet(currentSet, withRecordTarget(after, traffic.standby, traffic)) &&
-      !isSameRecordSet(currentSet, setToRestore);
-    if (currentSet !== undefined && (isHomeButNotRestored || isSameRecordSet(currentSet, after)))
-      return { moves: [{ before: currentSet, after: setToRestore }] };
+      current !== undefined &&
+      isSameRecordSet(current, withRecordTarget(after, traffic.standby, traffic)) &&
+      !isSameRecordSet(current, restored);
+    if (current !== undefined && (isHomeButNotRestored || isSameRecordSet(current, after)))
+      return { moves: [{ before: current, after: restored }] };
     // A person has led it home, with this or another weight.
-    if (
-      currentSet !== undefined &&
-      (isSameRecordSet(currentSet, setToRestore) || leadsToDestination(currentSet, traffic))
-    )
+    if (current !== undefined && (isSameRecordSet(current, restored) || leadsToDestination(current, traffic)))
       return NO_MOVES;
     // Another set stands in its place, such as one alias for a pair.
-    if (
-      currentSet === undefined &&
-      setsOfName.some((set) => set.Type === after.Type && leadsToDestination(set, traffic))
-    )
+    if (current === undefined && setsOfName.some((set) => set.Type === after.Type && leadsToDestination(set, traffic)))
       return NO_MOVES;
-    return { moves: [], fault: formatManualChange(after, currentSet) };
+    return { moves: [], fault: formatManualChange(after, current) };
   });
 }
 
@@ -260,8 +247,8 @@ function formatManualChange(writtenSet: RecordSet, currentSet: RecordSet | undef
   const { name, type, setIdentifier } = summarizeRecordSet(writtenSet);
   const setLabel = `${name} ${type}${setIdentifier === undefined ? '' : ` '${setIdentifier}'`}`;
   if (currentSet === undefined)
-    return `${setLabel} was deleted by hand, it was ${formatSetSettings(writtenSet).join(', ')}`;
-  const [writtenParts, currentParts] = [formatSetSettings(writtenSet), formatSetSettings(currentSet)];
+    return `${setLabel} was deleted by hand, it was ${listSetSettings(writtenSet).join(', ')}`;
+  const [writtenParts, currentParts] = [listSetSettings(writtenSet), listSetSettings(currentSet)];
   const removedParts = writtenParts.filter((part) => !currentParts.includes(part));
   const addedParts = currentParts.filter((part) => !writtenParts.includes(part));
   if (removedParts.length + addedParts.length === 0) {
@@ -273,7 +260,7 @@ function formatManualChange(writtenSet: RecordSet, currentSet: RecordSet | undef
 }
 
 /** Everything that a person may have changed: policy, target, TTL, health check. */
-function formatSetSettings(set: RecordSet): readonly string[] {
+function listSetSettings(set: RecordSet): readonly string[] {
   const { routing, target, healthCheckId, evaluatesHealth } = summarizeRecordSet(set);
   return [
     ...(routing === undefined ? [] : [routing]),

@@ -2,7 +2,7 @@ import { parseLoadBalancerRegion } from '../base/config/regions.ts';
 import type { TrafficConfig } from '../base/config/schema.ts';
 import { listRecordNames, normalizeHostName } from './alias.ts';
 
-type TrafficNames = Pick<TrafficConfig, 'record' | 'names' | 'home' | 'standby'>;
+type TrafficNamesAndTargets = Pick<TrafficConfig, 'record' | 'names' | 'home' | 'standby'>;
 
 /** Route 53's API is in this region alone. Its DNS answers and health checks are everywhere. */
 export const ROUTE_53_REGION = 'us-east-1';
@@ -98,7 +98,7 @@ export const filterRecordSetsByName = (name: string, sets: readonly RecordSetSum
  * leads. Of several sets, those to other places stay: they may serve other countries. A set that leads to another name
  * of the application follows that name.
  */
-export function shouldMoveRecordSet({ target, routing }: RecordSetSummary, traffic: TrafficNames): boolean {
+export function shouldMoveRecordSet({ target, routing }: RecordSetSummary, traffic: TrafficNamesAndTargets): boolean {
   if (listRecordNames(traffic).some((name) => normalizeHostName(name) === target)) return false;
   return routing === undefined
     ? target !== normalizeHostName(traffic.standby.target)

@@ -10,18 +10,18 @@ export interface ReplicationRule {
   readonly Filter?:
     | (ObjectFilter & { readonly Tag?: object | undefined; readonly And?: ObjectFilter | undefined })
     | undefined;
-  readonly DeleteMarkerReplication?: StatusFlag | undefined;
-  readonly SourceSelectionCriteria?: { readonly SseKmsEncryptedObjects?: StatusFlag | undefined } | undefined;
+  readonly DeleteMarkerReplication?: EnabledStatus | undefined;
+  readonly SourceSelectionCriteria?: { readonly SseKmsEncryptedObjects?: EnabledStatus | undefined } | undefined;
   readonly Destination?:
     | {
         readonly Bucket?: string | undefined;
         readonly StorageClass?: string | undefined;
-        readonly Metrics?: StatusFlag | undefined;
+        readonly Metrics?: EnabledStatus | undefined;
       }
     | undefined;
 }
 
-interface StatusFlag {
+interface EnabledStatus {
   readonly Status?: string | undefined;
 }
 
@@ -54,7 +54,7 @@ export const copiesDeletions = ({ Filter, DeleteMarkerReplication }: Replication
  * Returns the same rules in the new format, because S3 refuses a configuration that has both formats. Each rule keeps
  * its meaning. Prefixes of the old format never overlap, so any order of priorities is right.
  */
-export function toFilterFormatRules(rules: readonly ReplicationRule[]): readonly ReplicationRule[] {
+export function upgradeLegacyRules(rules: readonly ReplicationRule[]): readonly ReplicationRule[] {
   let highestPriority = getHighestRulePriority(rules);
   return rules.map((rule) => {
     if (rule.Filter !== undefined) return rule;

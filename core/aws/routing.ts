@@ -13,9 +13,9 @@ export interface RoutedSet {
 export function inferRoutingSetting(sets: readonly RoutedSet[]): Routing | undefined {
   const [first] = sets;
   if (first?.routing === undefined) return first?.isCname === true ? 'cname' : 'simple';
-  const hasSeveralApplicationSets = sets.filter(({ isApplicationSet }) => isApplicationSet).length > 1;
+  const hasSeveralAppSets = sets.filter(({ isApplicationSet }) => isApplicationSet).length > 1;
   const [policy] = first.routing.split(' ');
-  if (policy === 'failover') return hasSeveralApplicationSets ? 'failover' : 'failover-page';
-  if (policy === 'weight') return hasSeveralApplicationSets ? 'weighted' : 'weighted-page';
+  if (policy === 'failover') return hasSeveralAppSets ? 'failover' : 'failover-page';
+  if (policy === 'weight') return hasSeveralAppSets ? 'weighted' : 'weighted-page';
   return policy === 'latency' || policy === 'geolocation' ? policy : undefined;
 }

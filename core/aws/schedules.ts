@@ -13,14 +13,13 @@ export function findConflictingSchedules(
   schedules: readonly ScheduledActionObserved[],
 ): readonly ConflictingSchedule[] {
   return schedules.flatMap(({ service, name, when, min, max }) => {
-    const plannedCapacity = plan.capacity.find((capacity) => capacity.service === service);
-    if (plannedCapacity === undefined) return [];
-    const isBelowPlannedCapacity =
-      (max ?? plannedCapacity.desired) < plannedCapacity.desired || (min ?? plannedCapacity.min) < plannedCapacity.min;
+    const planned = plan.capacity.find((capacity) => capacity.service === service);
+    if (planned === undefined) return [];
+    const isBelowPlan = (max ?? planned.desired) < planned.desired || (min ?? planned.min) < planned.min;
     const boundsText = [min === undefined ? [] : [`min ${min}`], max === undefined ? [] : [`max ${max}`]]
       .flat()
       .join(', ');
     const description = `A scheduled action will lower ${service} in ${plan.to} to ${boundsText}. This plan needs more (${name}, ${when}).`;
-    return isBelowPlannedCapacity ? [{ service, name, description }] : [];
+    return isBelowPlan ? [{ service, name, description }] : [];
   });
 }

@@ -77,11 +77,11 @@ export function findStaleSnapshotProblem(
 }
 
 /** Returns the name for the copy of a rescue snapshot. It is always the same, so a repeated copy has no effect. */
-export const getRescueCopyName = (rescueSnapshotId: string, digest: Digest): string =>
-  shortenSnapshotName(rescueSnapshotId.replace(RESCUE_SNAPSHOT_PREFIX, RESCUE_COPY_PREFIX), digest);
+export const getRescueCopyName = (rescueId: string, digest: Digest): string =>
+  shortenSnapshotName(rescueId.replace(RESCUE_SNAPSHOT_PREFIX, RESCUE_COPY_PREFIX), digest);
 
 /**
- * Returns the newest rescue snapshot of a cluster, and its copy if there is one. Those from before `since` belong to an
+ * Returns the newest rescue snapshot of a cluster, and its copy if there is one. Those from before `notBefore` belong to an
  * earlier failover. Pure.
  */
 export function findRescueSnapshots(
@@ -93,12 +93,11 @@ export function findRescueSnapshots(
   const findNewest = (list: readonly SnapshotObserved[]) =>
     list.toSorted((a, b) => ((a.createdAt ?? '') < (b.createdAt ?? '') ? 1 : -1))[0];
   // A copy has the time at which it was made, so it may look newer than its failover.
-  const earlierFailoverSnapshotIds = snapshots
+  const outdatedIds = snapshots
     .filter(({ createdAt }) => createdAt !== undefined && notBefore !== undefined && createdAt < notBefore)
     .flatMap(({ id }) => [id, getRescueCopyName(id, digest)]);
   const clusterSnapshots = snapshots.filter(
-    (snapshot) =>
-      snapshot.cluster.toLowerCase() === cluster.toLowerCase() && !earlierFailoverSnapshotIds.includes(snapshot.id),
+    (snapshot) => snapshot.cluster.toLowerCase() === cluster.toLowerCase() && !outdatedIds.includes(snapshot.id),
   );
   const rescue = findNewest(clusterSnapshots.filter(({ id }) => id.startsWith(RESCUE_SNAPSHOT_PREFIX)));
   // The rescue snapshot may have expired since, so its copy counts.

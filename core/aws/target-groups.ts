@@ -14,16 +14,14 @@ interface TaskSet {
   readonly loadBalancers?: readonly EcsLoadBalancer[] | undefined;
 }
 
-const listBalancerGroups = ({ targetGroupArn, advancedConfiguration }: EcsLoadBalancer): readonly string[] =>
+const listTargetGroupPair = ({ targetGroupArn, advancedConfiguration }: EcsLoadBalancer): readonly string[] =>
   [targetGroupArn, advancedConfiguration?.alternateTargetGroupArn].filter((arn) => arn !== undefined);
 
 /** Returns every target group in which a service may have tasks. CodeDeploy's present one comes first. */
 export function listServiceTargetGroups({ loadBalancers = [], taskSets = [] }: EcsLoadBalancing): readonly string[] {
-  const taskSetsPrimaryFirst = taskSets.toSorted(
-    (a, b) => Number(b.status === 'PRIMARY') - Number(a.status === 'PRIMARY'),
-  );
-  const taskSetBalancers = taskSetsPrimaryFirst.flatMap((taskSet) => taskSet.loadBalancers ?? []);
-  return [...new Set([...taskSetBalancers, ...loadBalancers].flatMap(listBalancerGroups))];
+  const sortedSets = taskSets.toSorted((a, b) => Number(b.status === 'PRIMARY') - Number(a.status === 'PRIMARY'));
+  const taskSetBalancers = sortedSets.flatMap((taskSet) => taskSet.loadBalancers ?? []);
+  return [...new Set([...taskSetBalancers, ...loadBalancers].flatMap(listTargetGroupPair))];
 }
 
 /**
@@ -36,6 +34,6 @@ export function listBlueGreenGroups(service: EcsLoadBalancing, configuredGroup: 
   // CodeDeploy takes one load balancer for each service.
   if ((service.taskSets ?? []).length > 0) return allGroups;
   return (
-    (service.loadBalancers ?? []).map(listBalancerGroups).find((pair) => pair.includes(configuredGroup)) ?? allGroups
+    (service.loadBalancers ?? []).map(listTargetGroupPair).find((pair) => pair.includes(configuredGroup)) ?? allGroups
   );
 }

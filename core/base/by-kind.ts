@@ -17,6 +17,6 @@ export function dispatchByKind<Config, Key extends keyof Config, Output, ExtraAr
   ...extraArgs: ExtraArgs
 ): Output {
   // The compiler does not see that a row and a configuration with the same key belong together.
-  const kindHandler = handlers[config[key] as Config[Key] & string] as (config: Config, ...rest: ExtraArgs) => Output;
-  return kindHandler(config, ...extraArgs);
+  const handle = handlers[config[key] as Config[Key] & string] as (config: Config, ...rest: ExtraArgs) => Output;
+  return handle(config, ...extraArgs);
 }

@@ -13,12 +13,12 @@ export interface LocalTime {
 }
 
 const DAY_MS = 86_400_000;
-const dateFormatsByTimeZone = new Map<string, Intl.DateTimeFormat>();
+const formatCache = new Map<string, Intl.DateTimeFormat>();
 
 /** Returns the date and time on a clock in that zone. Throws for an unknown zone (`isTimeZone`). */
 export function toLocalTime(at_ms: number, timeZone: string): LocalTime {
-  const format = dateFormatsByTimeZone.get(timeZone) ?? createDateFormat(timeZone);
-  dateFormatsByTimeZone.set(timeZone, format);
+  const format = formatCache.get(timeZone) ?? createDateFormat(timeZone);
+  formatCache.set(timeZone, format);
   const parts = Object.fromEntries(format.formatToParts(at_ms).map(({ type, value }) => [type, value]));
   const { year, month, day, hour, minute } = parts;
   return { day: `${year}-${month}-${day}`, time: `${hour}:${minute}` };
@@ -48,8 +48,8 @@ export function isTimeZone(name: string): boolean {
 
 const toUtcNoon_ms = (day: Day): number => Date.parse(`${day}T12:00:00Z`);
 
-export const addDays = (day: Day, days: number): Day =>
-  new Date(toUtcNoon_ms(day) + days * DAY_MS).toISOString().slice(0, 10);
+export const addDays = (day: Day, dayCount: number): Day =>
+  new Date(toUtcNoon_ms(day) + dayCount * DAY_MS).toISOString().slice(0, 10);
 
 /** From one to the other; negative: the other came before. */
 export const countDaysBetween = (from: Day, to: Day): number =>

@@ -17,11 +17,11 @@ export function toCanonicalJson(value: unknown): string {
 }
 
 /** Each read of the ledger writes all its events again, and they use few names. So their quoted forms are kept. */
-const quotedKeys = new Map<string, string>();
+const quotedKeyCache = new Map<string, string>();
 
 function quoteKey(name: string): string {
-  const text = quotedKeys.get(name) ?? JSON.stringify(name);
-  quotedKeys.set(name, text);
+  const text = quotedKeyCache.get(name) ?? JSON.stringify(name);
+  quotedKeyCache.set(name, text);
   return text;
 }
 

@@ -55,12 +55,10 @@ const createCheck = (
  */
 export function formatStepChecks(checks: readonly StepCheck[], style?: 'brief'): string {
   const formatGroup = (label: string, result: StepCheckResult): readonly string[] => {
-    const matchingChecks = checks.filter((entry) => entry.result === result);
-    if (matchingChecks.length === 0) return [];
-    if (result === 'pass' && style === 'brief') return [`${matchingChecks.length} of ${checks.length} passed`];
-    return [
-      `${matchingChecks.length} ${label}: ${matchingChecks.map(({ name, says }) => `${name} (${says})`).join('; ')}`,
-    ];
+    const group = checks.filter((entry) => entry.result === result);
+    if (group.length === 0) return [];
+    if (result === 'pass' && style === 'brief') return [`${group.length} of ${checks.length} passed`];
+    return [`${group.length} ${label}: ${group.map(({ name, says }) => `${name} (${says})`).join('; ')}`];
   };
   return [
     ...formatGroup('FAILED', 'fail'),

@@ -5,9 +5,9 @@ export const FILE_LIMITS = {
   config_bytes: 2 * MB,
   /** Keys and values of `muster.yaml`. An application has about 200. */
   valueCount: 200_000,
-  state_bytes: 256 * MB,
+  terraformState_bytes: 256 * MB,
   /** One file of infrastructure code, for `muster drift`. */
-  code_bytes: 2 * MB,
+  codeFile_bytes: 2 * MB,
   /** Mappings and lists within each other. */
   nestingDepth: 100,
 } as const;

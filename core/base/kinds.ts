@@ -10,7 +10,7 @@ export interface KindTraits {
   /** The sides of its plan. The permissions of its steps depend on them. */
   readonly sides: { readonly from: Side; readonly to: Side };
   /** What becomes of its changes. One that always rolls them back yields its lock to every other kind. */
-  readonly changes: 'kept' | 'rolled-back' | 'none';
+  readonly changeOutcome: 'kept' | 'rolled-back' | 'none';
   /** It may take the lock from a paused operation of this kind that cannot be aborted any more. */
   readonly takesLockFrom: OperationKind | null;
   /** People have no command for it, cannot vote on it and are not paged. Its message is one line, without a thread. */
@@ -24,7 +24,7 @@ export interface KindTraits {
   /** It may delete a stale database, under the rule `approvals.delete`. */
   readonly mayDeleteStaleDatabase: boolean;
   /** The region that it leaves must be seen stopped before workers start, or it ends an earlier fence. */
-  readonly fence: 'best-effort' | 'awaited' | 'ended' | null;
+  readonly fenceMode: 'best-effort' | 'awaited' | 'ended' | null;
   /** Its result is the verdict of its checks. */
   readonly hasVerdict: boolean;
   /** As in "REAL promote of shop from ... to ...". It keeps people from mistaking a drill for the real thing. */
@@ -37,14 +37,14 @@ export interface KindTraits {
 }
 
 const DEFAULT_TRAITS = {
-  changes: 'kept',
+  changeOutcome: 'kept',
   takesLockFrom: null,
   isInternal: false,
   needsApproval: true,
   needsSecondRound: false,
   mayApproveAlone: false,
   mayDeleteStaleDatabase: false,
-  fence: null,
+  fenceMode: null,
   hasVerdict: false,
   liveDrillTitle: null,
   formatQuestion: null,
@@ -56,7 +56,7 @@ export const KIND_TRAITS: Readonly<Record<OperationKind, KindTraits>> = {
     sides: { from: 'home', to: 'standby' },
     takesLockFrom: 'failback',
     mayApproveAlone: true,
-    fence: 'best-effort',
+    fenceMode: 'best-effort',
     title: 'REAL promote',
     liveDrillTitle: 'LIVE DRILL promote',
     dialogTitle: 'Promote',
@@ -68,7 +68,7 @@ export const KIND_TRAITS: Readonly<Record<OperationKind, KindTraits>> = {
     needsSecondRound: true,
     mayDeleteStaleDatabase: true,
     // Both regions answer, and users are served until the writer moves. So there is time to be sure.
-    fence: 'awaited',
+    fenceMode: 'awaited',
     title: 'REAL failback',
     liveDrillTitle: 'LIVE DRILL failback',
     dialogTitle: 'Failback',
@@ -76,7 +76,7 @@ export const KIND_TRAITS: Readonly<Record<OperationKind, KindTraits>> = {
   'self-test': {
     ...DEFAULT_TRAITS,
     sides: { from: 'home', to: 'standby' },
-    changes: 'none',
+    changeOutcome: 'none',
     isInternal: true,
     title: 'self-test',
     dialogTitle: 'Self-test',
@@ -84,7 +84,7 @@ export const KIND_TRAITS: Readonly<Record<OperationKind, KindTraits>> = {
   unfence: {
     ...DEFAULT_TRAITS,
     sides: { from: 'home', to: 'home' },
-    fence: 'ended',
+    fenceMode: 'ended',
     title: 'REAL end of the fence',
     dialogTitle: 'End the fence',
     formatQuestion: (application, region) => `End the fence of ${application} in ${region}? This is REAL.`,
@@ -93,7 +93,7 @@ export const KIND_TRAITS: Readonly<Record<OperationKind, KindTraits>> = {
   drill: {
     ...DEFAULT_TRAITS,
     sides: { from: 'standby', to: 'standby' },
-    changes: 'rolled-back',
+    changeOutcome: 'rolled-back',
     needsApproval: false,
     hasVerdict: true,
     title: 'REHEARSAL (no users are moved)',
@@ -104,7 +104,7 @@ export const KIND_TRAITS: Readonly<Record<OperationKind, KindTraits>> = {
 
 /** The kinds that change an application. A deployment waits for them. */
 export const APPLICATION_CHANGING_KINDS: readonly OperationKind[] = OPERATION_KINDS.filter(
-  (kind) => KIND_TRAITS[kind].changes !== 'none',
+  (kind) => KIND_TRAITS[kind].changeOutcome !== 'none',
 );
 
 /** Returns undefined if no operation of Muster has such an id. */

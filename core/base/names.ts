@@ -9,7 +9,7 @@ export const getLedgerTableName = (prefix: string): string => `${prefix}-ledger`
 export const getLeaseTableName = (prefix: string): string => `${prefix}-leases`;
 export const getPagingTopicName = (prefix: string): string => `${prefix}-pages`;
 /** The topic for Aurora's events at home. A topic can also deliver to functions in other regions. */
-export const auroraEventsTopicName = (prefix: string): string => `${prefix}-aurora`;
+export const getAuroraTopicName = (prefix: string): string => `${prefix}-aurora`;
 /** Bucket names are global, so they contain the account. */
 export const getRunbookBucketName = (prefix: string, account: string, region: string): string =>
   `${prefix}-runbooks-${account}-${region}`;

@@ -1,7 +1,7 @@
 import type { Config } from './config/schema.ts';
 import { type Refusal, refuse } from './refusals.ts';
 import { err, ok, type Result } from './result.ts';
-import { findWhySlackUserIneligible, OTHER_WORKSPACE_REASON, type SlackAccount } from './slack-account.ts';
+import { findIneligibilityReason, OTHER_WORKSPACE_REASON, type SlackAccount } from './slack-account.ts';
 
 /** A person as the configuration knows them. */
 export interface Identity {
@@ -25,7 +25,7 @@ export function findIdentity(config: Config, account: string): Identity | undefi
  * Returns the accounts of all people for the receiver, which handles no others. A function's environment has 4 KB
  * (Lambda quotas). A longer list is left out, and then only the functions behind the receiver refuse.
  */
-export function joinSlackUserIdsForReceiver(config: Config): string {
+export function formatReceiverUserIds(config: Config): string {
   const slackUserIds = listIdentities(config)
     .flatMap((person) => person.slack)
     .join(' ');
@@ -41,11 +41,9 @@ export function checkRole(
   role: Exclude<RequiredRole, 'anyone'>,
   person: Identity | undefined,
 ): Result<Identity, Refusal> {
-  const approverNames = formatApproverNames(config);
-  if (person === undefined) return err(refuse('not-listed', { approvers: approverNames }));
-  return role === 'listed' || person.approver
-    ? ok(person)
-    : err(refuse('not-an-approver', { approvers: approverNames }));
+  const approvers = formatApproverNames(config);
+  if (person === undefined) return err(refuse('not-listed', { approvers }));
+  return role === 'listed' || person.approver ? ok(person) : err(refuse('not-an-approver', { approvers }));
 }
 
 export const formatApproverNames = (config: Config): string =>
@@ -56,7 +54,7 @@ export const formatApproverNames = (config: Config): string =>
 
 /** Returns why this account may do nothing at all, or undefined if it may. Fails closed. */
 export function checkSlackAccount(config: Config, account: SlackAccount): Refusal | undefined {
-  const why = findWhySlackUserIneligible(account, config.slack.team_id);
+  const why = findIneligibilityReason(account, config.slack.team_id);
   if (why === undefined) return undefined;
   return why === OTHER_WORKSPACE_REASON
     ? refuse('wrong-team')
@@ -83,7 +81,7 @@ export const listPersonAccounts = ({
  * IAM Identity Center names the sessions of its roles after their user (IAM Identity Center user guide, "Permission
  * sets").
  */
-const IDENTITY_CENTER_ROLE = /^AWSReservedSSO_/;
+const SSO_ROLE_PATTERN = /^AWSReservedSSO_/;
 
 /**
  * Returns the role of a session whose name the caller could choose (STS API reference, AssumeRole, `RoleSessionName`).
@@ -95,6 +93,6 @@ export function findUnprovenSessionRole(
   principal: string,
 ): string | undefined {
   const role = /^arn:aws[\w-]*:sts::\d{12}:assumed-role\/([^/]+)\//.exec(principal)?.[1];
-  if (role === undefined || IDENTITY_CENTER_ROLE.test(role)) return undefined;
+  if (role === undefined || SSO_ROLE_PATTERN.test(role)) return undefined;
   return breakGlass?.rolesWithNamedSessions.includes(role) === true ? undefined : role;
 }

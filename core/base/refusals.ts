@@ -313,7 +313,7 @@ export function refuse(code: RefusalCode, values: Readonly<Record<string, string
 }
 
 /** With the places `{...}` that are filled in. */
-export const getRefusalSentenceTemplate = (code: RefusalCode): string => REFUSALS[code][0];
+export const getRefusalTemplate = (code: RefusalCode): string => REFUSALS[code][0];
 
 export const formatRefusal = (refusal: Refusal): string => `${refusal.sentence} ${refusal.next}`;
 

@@ -1,3 +1,5 @@
+import { isObject } from './json.ts';
+
 /**
  * Returns whether two events, or parts of them, say the same. Fields called `says` contain words for people. They are
  * shown, and no decision compares them.
@@ -8,6 +10,3 @@ export function isSameIgnoringWording(left: unknown, right: unknown): boolean {
   keys.delete('says');
   return [...keys].every((key) => isSameIgnoringWording(left[key], right[key]));
 }
-
-const isObject = (value: unknown): value is Readonly<Record<string, unknown>> =>
-  typeof value === 'object' && value !== null;

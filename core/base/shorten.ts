@@ -17,14 +17,14 @@ export const simplifyAccessDenied = (text: string): string =>
 /** AWS's sentence follows the code of an error. */
 const ERROR_CODE_PATTERN = /\b[A-Z]\w*(?:Exception|Fault|Error|Denied|Failure)\b/;
 
-/** At most `limit` UTF-16 units of a text that others wrote. Of what AWS said the cause is kept, which stands at the end. */
+/** At most `maxLength` UTF-16 units of a text that others wrote. Of what AWS said the cause is kept, which stands at the end. */
 export function shortenKeepingCause(text: string, maxLength: number, truncate = truncateAtWord): string {
   if (text.length <= maxLength) return text;
   const simplified = replaceArnsWithNames(simplifyAccessDenied(text));
   if (simplified.length <= maxLength || !ERROR_CODE_PATTERN.test(text)) return truncate(simplified, maxLength);
   // From a whole word on, unless there is only one.
-  const keptEnding = simplified.slice(-Math.floor(maxLength * 0.6)).replace(/^\S* (?=.)|^[\uDC00-\uDFFF]/, '');
-  return `${truncate(simplified, maxLength - keptEnding.length - 1)} ${keptEnding}`;
+  const ending = simplified.slice(-Math.floor(maxLength * 0.6)).replace(/^\S* (?=.)|^[\uDC00-\uDFFF]/, '');
+  return `${truncate(simplified, maxLength - ending.length - 1)} ${ending}`;
 }
 
 /** Returns the same, but ends with a whole clause if nothing that AWS said is lost by it. */
@@ -41,7 +41,7 @@ export function shortenToClause(text: string, maxLength: number): string {
 const MIN_CLAUSE_LENGTH = 30;
 
 /**
- * Cuts text without markup to `limit` UTF-16 units, and never within a character. A `<` or `&` in it has no special
+ * Cuts text without markup to `maxLength` UTF-16 units, and never within a character. A `<` or `&` in it has no special
  * meaning.
  */
 export function truncateText(text: string, maxLength: number): string {

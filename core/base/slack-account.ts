@@ -1,3 +1,5 @@
+import { asObjectOrEmpty, asString, type JsonObject } from './json.ts';
+
 /** Slack's data on a person's account. Muster reads it again for every action. */
 export interface SlackAccount {
   readonly userId: string;
@@ -10,20 +12,18 @@ export interface SlackAccount {
   readonly isGuest: boolean;
 }
 
-type JsonObject = Readonly<Record<string, unknown>>;
-
 /**
  * Reads the answer of users.info (https://docs.slack.dev/reference/objects/user-object). `requestedId` is the id in the
  * request. `appOrganisationId` is that of the app's own workspace, if it has one. Slack leaves out fields that are false.
  */
 export function parseSlackAccount(requestedId: string, user: JsonObject, appOrganisationId?: string): SlackAccount {
   const id = asString(user['id']);
-  const enterpriseUser = asObject(user['enterprise_user']);
+  const enterpriseUser = asObjectOrEmpty(user['enterprise_user']);
   // When a workspace joins an organisation, its people get new ids. Slack answers a request for an old id with the new
   // one.
   const isRequestedUser = id === requestedId || (id !== '' && id === enterpriseUser['id']);
   const isStranger = user['is_stranger'] === true || !isRequestedUser;
-  const userTeamId = asString(user['team_id']) || asString(asObject(user['profile'])['team']);
+  const userTeamId = asString(user['team_id']) || asString(asObjectOrEmpty(user['profile'])['team']);
   return {
     userId: id,
     teamIds: isStranger ? [] : [userTeamId, ...asStrings(enterpriseUser['teams']), ...asStrings(user['teams'])],
@@ -37,8 +37,8 @@ export function parseSlackAccount(requestedId: string, user: JsonObject, appOrga
 
 export const OTHER_WORKSPACE_REASON = 'of another workspace';
 
-/** Returns why an account may do nothing in the workspace `team`, in words that follow "is". Undefined if it may. */
-export function findWhySlackUserIneligible(
+/** Returns why an account may do nothing in the workspace `teamId`, in words that follow "is". Undefined if it may. */
+export function findIneligibilityReason(
   { teamIds, isInSameOrganisation, isDeactivated, isBot, isGuest }: SlackAccount,
   teamId: string,
 ): string | undefined {
@@ -50,9 +50,6 @@ export function findWhySlackUserIneligible(
  * Returns the organisation of a person, or of the app's own token (auth.test). Undefined if the workspace is in none.
  */
 export const getOrganisationId = (data: JsonObject): string | undefined =>
-  asString(asObject(data['enterprise_user'])['enterprise_id']) || asString(data['enterprise_id']) || undefined;
+  asString(asObjectOrEmpty(data['enterprise_user'])['enterprise_id']) || asString(data['enterprise_id']) || undefined;
 
-const asString = (value: unknown): string => (typeof value === 'string' ? value : '');
 const asStrings = (value: unknown): readonly string[] => (Array.isArray(value) ? value.map(asString) : []);
-const asObject = (value: unknown): JsonObject =>
-  typeof value === 'object' && value !== null ? (value as JsonObject) : {};

@@ -10,11 +10,11 @@ export function withSlashCommand<T>(content: T, command: string | undefined): T 
 }
 
 /** The first command of a line, in code, where nothing says yet where it is typed. */
-const FIRST_COMMAND_IN_LINE = /^(.*?`\/dr(?![\w/-])[^`\n]*`)(?! in the channel)/gm;
+const FIRST_COMMAND_PATTERN = /^(.*?`\/dr(?![\w/-])[^`\n]*`)(?! in the channel)/gm;
 
 /** Adds where to type a command, because Slack accepts no slash command in a thread. */
 export const addChannelHint = <T>(content: T): T =>
-  mapStrings(content, (text) => text.replace(FIRST_COMMAND_IN_LINE, '$1 in the channel'));
+  mapStrings(content, (text) => text.replace(FIRST_COMMAND_PATTERN, '$1 in the channel'));
 
 function mapStrings<T>(content: T, transform: (text: string) => string): T {
   const visit = (value: unknown): unknown => {

@@ -53,7 +53,7 @@ export const SCALING_GROUP_READ_ACTIONS = [
 ] as const;
 
 /** Only with the keys that need them (infra/grants/own-steps.ts, infra/grants/isolation.ts, infra/grants/database-kinds.ts). */
-type OptionalAction = 'lambda:GetFunctionConcurrency' | 'ec2:DescribeRouteTables' | 'cloudwatch:GetMetricData';
+type ConfigDependentAction = 'lambda:GetFunctionConcurrency' | 'ec2:DescribeRouteTables' | 'cloudwatch:GetMetricData';
 
 /** Only a deployment with `database.addInstance` may make these (infra/grants/aurora-global-instance.ts). */
 type AddedInstanceAction = 'rds:DescribeDBParameterGroups' | 'rds:DescribeOrderableDBInstanceOptions';
@@ -63,6 +63,6 @@ type DoctorAction = 'rds:DescribeGlobalClusters' | 's3:GetBucketVersioning' | 's
 
 export type ReadAction =
   | (typeof READINESS_READ_ACTIONS | typeof SCALING_GROUP_READ_ACTIONS)[number]
-  | OptionalAction
+  | ConfigDependentAction
   | AddedInstanceAction
   | DoctorAction;

@@ -95,7 +95,7 @@ export const fail = (id: string, what: string, fix: string): CheckOutcome => ({ 
 
 /** Begins the id of a failure that holds only an armed promote. A promote that people approve works in spite of it. */
 export const ARMING_ID_PREFIX = 'armed ';
-export const isAboutArming = ({ id }: { readonly id: string }): boolean => id.startsWith(ARMING_ID_PREFIX);
+export const isArmingFinding = ({ id }: { readonly id: string }): boolean => id.startsWith(ARMING_ID_PREFIX);
 
 /** Judges several resources separately. If one cannot be read, the others are still judged. */
 export async function checkEach<T>(

@@ -37,20 +37,20 @@ export const SCALING_CHECK = {
   why: 'Scheduled actions go on after a promote: one that sets less than users need takes away what was scaled out.',
 } as const;
 
-export const formatServiceFix = ({ name }: ServiceConfig, side: Side): string =>
+export const formatMissingServiceFix = ({ name }: ServiceConfig, side: Side): string =>
   `fix the service ${name}, ${side}, in muster.yaml, or create it`;
 
 interface ScalingState {
   readonly suspendedParts: readonly string[];
   readonly schedules: readonly ScheduledActionObserved[];
-  readonly deleteCommand: string;
+  readonly deleteScheduleCommand: string;
 }
 
 /** A promote resumes suspended scaling, and suspends it again if the operation ends without a move. */
 export function checkScaling(
   service: ServiceConfig,
   { app: { standby: region }, servicesSuspendedByMuster = [] }: CheckContext,
-  { suspendedParts, schedules, deleteCommand }: ScalingState,
+  { suspendedParts, schedules, deleteScheduleCommand }: ScalingState,
 ): readonly CheckOutcome[] {
   const { name, active } = service;
   const what = `scaling of ${name} in ${region} is suspended: ${suspendedParts.join(', ')}`;
@@ -66,7 +66,7 @@ export function checkScaling(
     warn(
       `undone ${name} ${schedule.name}`,
       schedule.description.replace(/\.$/, ''),
-      `${deleteCommand} --scheduled-action-name ...`,
+      `${deleteScheduleCommand} --scheduled-action-name ...`,
     ),
   );
   const suspensionOutcome = servicesSuspendedByMuster.includes(name) ? skip(`suspended ${name} `) : suspendedWarning;
@@ -84,12 +84,12 @@ export const listAppsSharingQuotas = ({ app, fleet }: CheckContext): readonly Ap
 export interface LoadReader {
   /** Returns the larger desired count of both regions. Rejects if one of them does not answer. */
   readDesiredCount(read: ReadAws, app: ApplicationConfig, service: string): Promise<number>;
-  /** Returns the share of a service's growth to `getCount` that fits the standby's quota. Null if no quota caps the kind. */
+  /** Returns the share of a service's growth to `getWantedCount` that fits the standby's quota. Null if no quota caps the kind. */
   readonly readGrowthShareInQuota:
     | ((
         context: Pick<CheckContext, 'app' | 'fleet' | 'read'>,
         serviceName: string,
-        getCount: (application: string, service: ServiceConfig) => number,
+        getWantedCount: (application: string, service: ServiceConfig) => number,
       ) => Promise<number>)
     | null;
 }
@@ -106,8 +106,8 @@ export async function readQuota(read: ReadAws, region: string, { ServiceCode, Qu
   const [input, schema] = [{ ServiceCode, QuotaCode }, v.object({ Quota: v.object({ Value: v.number() }) })];
   const readValue = async (action: ReadAction) => (await read({ action, region, input, schema })).Quota.Value;
   // If no value was ever applied, AWS answers that there is no such quota (API reference, GetServiceQuota).
-  const appliedQuota = await ignoreAbsent(readValue('servicequotas:GetServiceQuota'));
-  return appliedQuota ?? readValue('servicequotas:GetAWSDefaultServiceQuota');
+  const applied = await ignoreAbsent(readValue('servicequotas:GetServiceQuota'));
+  return applied ?? readValue('servicequotas:GetAWSDefaultServiceQuota');
 }
 
 /** `vcpuNeeds` has the vCPUs of each service at its desired count and at its maximum. */

@@ -17,7 +17,7 @@ export interface ComputeRules {
   /** What its count counts, in the singular. */
   readonly countNoun: string;
   /** The AWS calls that a plan lists. `restart` is empty if Muster cannot replace what runs. */
-  readonly calls: Readonly<Record<'scale' | 'suspend' | 'restart', readonly string[]>>;
+  readonly callsByPurpose: Readonly<Record<'scale' | 'suspend' | 'restart', readonly string[]>>;
   /** The parts of its scaling that could start it again. A fence suspends them. */
   readonly scalingPartsToSuspend: readonly string[];
   /** Whether another API keeps min and max. The count can then be set while the bounds cannot. */

@@ -26,12 +26,12 @@ export function checkAccounts(config: Config): KeyProblem[] {
       const fix = "leave 'account' out: the application lives in Muster's own account";
       problems.push({ path: [...appPath, 'account', 'id'], value: account.id, fix });
     }
-    const firstAppInAccount = firstAppByAccount.get(account.id);
-    if (firstAppInAccount !== undefined && firstAppInAccount.externalId !== account.externalId) {
-      const fix = `make it the same as applications.${firstAppInAccount.name}.account.externalId: both are reached through the same roles`;
+    const first = firstAppByAccount.get(account.id);
+    if (first !== undefined && first.externalId !== account.externalId) {
+      const fix = `make it the same as applications.${first.name}.account.externalId: both are reached through the same roles`;
       problems.push({ path: [...appPath, 'account', 'externalId'], value: account.externalId, fix });
     }
-    if (firstAppInAccount === undefined) firstAppByAccount.set(account.id, { name, externalId: account.externalId });
+    if (first === undefined) firstAppByAccount.set(account.id, { name, externalId: account.externalId });
   }
   return [...problems, ...checkCrossAccountSharing(entries)];
 }
@@ -79,7 +79,7 @@ function checkArnAccounts(app: ApplicationConfig, account: string | undefined): 
 }
 
 /** A listener in another account is no error: released versions accept it, and a forced move goes on without a fence. */
-export function warnOfFenceInAnotherAccount(app: ApplicationConfig, config: Config): KeyProblem[] {
+export function findFenceAccountWarnings(app: ApplicationConfig, config: Config): KeyProblem[] {
   const account = app.account?.id ?? config.account;
   if (account === undefined) return [];
   const fix = `Muster cannot close a listener of another account. Name one in account ${account}, where the application lives`;

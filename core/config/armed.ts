@@ -1,12 +1,12 @@
 import type { Config, KeyProblem } from '../base/config/schema.ts';
 import { getTrafficRules } from '../traffic/kinds.ts';
-import { findGroupWithEarlierWave } from './groups.ts';
+import { findGroupWhereAppWaits } from './groups.ts';
 
 /** An armed application needs the watch, Route 53 as a second witness, and a way to wake people. */
 export const checkArmedPrerequisites = (config: Config): KeyProblem[] =>
   Object.entries(config.applications).flatMap(([name, { armed, traffic, watch }]) => {
     if (armed === undefined) return [];
-    const group = findGroupWithEarlierWave(config, name);
+    const group = findGroupWhereAppWaits(config, name);
     const fixes = [
       group !== undefined &&
         `remove it, or put ${name} into the first wave of the group ${group}: Muster would move it before the applications that it needs`,

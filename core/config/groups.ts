@@ -22,7 +22,7 @@ export function listGroupMembers(config: Config, nameOrId: string) {
 }
 
 /** Returns the first group in which the application waits for an earlier wave, or undefined if it waits in none. */
-export const findGroupWithEarlierWave = ({ groups = {} }: Config, application: string): string | undefined =>
+export const findGroupWhereAppWaits = ({ groups = {} }: Config, application: string): string | undefined =>
   Object.entries(groups).find(([, waves]) => waves.slice(1).flat().includes(application))?.[0];
 
 /** Returns the largest group that has the application, or undefined if none has it together with another. */
@@ -35,7 +35,7 @@ export const findLargestGroup = ({ groups = {} }: Config, application: string) =
 
 /** Commands take a group where they take an application, so both have one namespace. */
 export function checkGroups({ groups = {}, applications }: Config): KeyProblem[] {
-  const applicationNames = Object.keys(applications);
+  const appNames = Object.keys(applications);
   return Object.entries(groups).flatMap(([group, waves]) => {
     const entries = waves.flatMap((wave, waveIndex) =>
       wave.map((value, indexInWave) => ({ path: ['groups', group, waveIndex, indexInWave], value })),
@@ -43,16 +43,16 @@ export function checkGroups({ groups = {}, applications }: Config): KeyProblem[]
     const problems = entries.flatMap((entry, index) => {
       const firstIndex = entries.findIndex(({ value }) => value === entry.value);
       if (firstIndex < index) return [{ ...entry, fix: 'remove it here: a group names each application once' }];
-      if (applicationNames.includes(entry.value)) return [];
+      if (appNames.includes(entry.value)) return [];
       if (Object.hasOwn(groups, entry.value)) return [{ ...entry, fix: 'this is a group: name its applications' }];
-      const nearestName = findNearestWord(entry.value, applicationNames);
+      const suggestion = findNearestWord(entry.value, appNames);
       const fix =
-        nearestName === undefined
-          ? `write one of the applications: ${applicationNames.join(', ')}`
-          : `did you mean '${nearestName}'?`;
+        suggestion === undefined
+          ? `write one of the applications: ${appNames.join(', ')}`
+          : `did you mean '${suggestion}'?`;
       return [{ ...entry, fix }];
     });
     const fix = 'choose another name for the group: an application has this one';
-    return applicationNames.includes(group) ? [{ path: ['groups', group], value: waves, fix }, ...problems] : problems;
+    return appNames.includes(group) ? [{ path: ['groups', group], value: waves, fix }, ...problems] : problems;
   });
 }

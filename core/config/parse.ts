@@ -1,10 +1,10 @@
 import * as v from 'valibot';
 import { decodeConfigFile } from '../base/config/decode.ts';
+import type { KeyPath } from '../base/config/key-paths.ts';
 import { normalizeConfigInput } from '../base/config/normalize.ts';
 import type { ConfigProblem } from '../base/config/problem.ts';
 import { type Config, ConfigSchema, type KeyProblem } from '../base/config/schema.ts';
-import type { KeyPath } from '../base/config/values-at.ts';
-import { suggestValueFix } from '../base/config/wrong-value.ts';
+import { suggestValueFix } from '../base/config/value-fixes.ts';
 import { parseYamlFile, type YamlFile } from '../base/config/yaml-file.ts';
 import { groupBy } from '../base/group-by.ts';
 import { err, ok, type Result } from '../base/result.ts';
@@ -25,25 +25,25 @@ const MAX_PROBLEMS = 1_000;
  */
 export function parseConfig(file: string | Uint8Array): ConfigResult {
   const decodeResult = decodeConfigFile(file);
-  if (!decodeResult.ok) return toFailure([decodeResult.failure]);
+  if (!decodeResult.ok) return toSortedFailure([decodeResult.failure]);
   const yamlResult = parseYamlFile(decodeResult.value);
-  if (!yamlResult.ok) return toFailure(yamlResult.failure);
+  if (!yamlResult.ok) return toSortedFailure(yamlResult.failure);
   const yaml = yamlResult.value;
   const normalized = normalizeConfigInput(ConfigSchema, yaml.value);
   const toProblem = ({ path, value, fix }: KeyProblem): ConfigProblem =>
-    locateProblem(yaml, normalized.toOriginalPath(path), value, fix);
+    toConfigProblem(yaml, normalized.toOriginalPath(path), value, fix);
   const parsed = v.safeParse(ConfigSchema, normalized.value);
   const schemaProblems = parsed.success ? [] : parsed.issues.map(issueToKeyProblem);
   const valueProblems = keepFirstPerPath([...normalized.problems, ...schemaProblems]);
   const problems = [...yaml.problems.slice(0, MAX_PROBLEMS), ...valueProblems.slice(0, MAX_PROBLEMS).map(toProblem)];
-  if (!parsed.success || problems.length > 0) return toFailure(problems);
+  if (!parsed.success || problems.length > 0) return toSortedFailure(problems);
   const config = parsed.output;
-  const ruleProblems = findConfigContradictions(config).map(toProblem);
-  if (ruleProblems.length > 0) return toFailure(ruleProblems);
+  const contradictions = findConfigContradictions(config).map(toProblem);
+  if (contradictions.length > 0) return toSortedFailure(contradictions);
   return ok({ config, warnings: [...normalized.warnings, ...findConfigWarnings(config)].map(toProblem) });
 }
 
-const toFailure = (problems: readonly ConfigProblem[]): ConfigResult =>
+const toSortedFailure = (problems: readonly ConfigProblem[]): ConfigResult =>
   err(problems.toSorted((a, b) => (a.line ?? 0) - (b.line ?? 0)));
 
 function issueToKeyProblem(issue: v.BaseIssue<unknown>): KeyProblem {
@@ -52,11 +52,11 @@ function issueToKeyProblem(issue: v.BaseIssue<unknown>): KeyProblem {
 }
 
 /** The first problem of each path names the cause, because the typed values are read before they are checked. */
-const keepFirstPerPath = (valueProblems: readonly KeyProblem[]): readonly KeyProblem[] =>
-  [...groupBy(valueProblems, ({ path }) => path.join('.')).values()].flatMap((samePath) => samePath.slice(0, 1));
+const keepFirstPerPath = (problems: readonly KeyProblem[]): readonly KeyProblem[] =>
+  [...groupBy(problems, ({ path }) => path.join('.')).values()].flatMap((samePath) => samePath.slice(0, 1));
 
 /** Shows the value as people typed it if YAML reads a different one. */
-function locateProblem(yaml: YamlFile, path: KeyPath, value: unknown, fix: string): ConfigProblem {
+function toConfigProblem(yaml: YamlFile, path: KeyPath, value: unknown, fix: string): ConfigProblem {
   const location = { key: path.map(String).join('.'), line: yaml.findLine(path) };
   const fillInHint = yaml.getFillInHint(path);
   if (fillInHint !== undefined) return { ...location, value: 'still to fill in', fix: fillInHint };

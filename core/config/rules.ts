@@ -32,7 +32,7 @@ export function findConfigContradictions(config: Config): readonly KeyProblem[] 
     ...Object.entries(config.applications).flatMap(([name, app]) =>
       [
         ...checkSidesDiffer(app),
-        ...checkHostNames(app),
+        ...checkRecordNames(app),
         ...checkDataStores(app),
         ...checkServices(app),
         ...checkWorkerNames(app),
@@ -71,16 +71,16 @@ function checkSoloApproval({ approvals: { promote }, paging }: Config): KeyProbl
   const { alone_after_minutes: value, expires_minutes } = promote;
   if (value === undefined) return [];
   const path = ['approvals', 'promote', 'alone_after_minutes'];
-  const requestWindow_minutes = 2 * expires_minutes;
+  const window_minutes = 2 * expires_minutes;
   return [
     ...(paging === undefined ? [{ path, value, fix: 'configure paging as well: everybody is paged first' }] : []),
-    ...(value < requestWindow_minutes
+    ...(value < window_minutes
       ? []
       : [
           {
             path,
             value,
-            fix: `write less than ${requestWindow_minutes}: people are asked twice for ${formatCount(expires_minutes, 'minute')}`,
+            fix: `write less than ${window_minutes}: people are asked twice for ${formatCount(expires_minutes, 'minute')}`,
           },
         ]),
   ];
@@ -111,9 +111,8 @@ function checkPersonAccounts(config: Config): KeyProblem[] {
         const fix = ownerId === id ? 'remove it: it is there twice' : `this account is already ${ownerId}'s`;
         if (ownerId !== undefined) problems.push({ path, value: account, fix });
         owners.set(account, id);
-        const unprovenSessionRole = findUnprovenSessionRole(config, account);
-        if (unprovenSessionRole !== undefined)
-          problems.push({ path, value: account, fix: formatUnprovenSessionFix(unprovenSessionRole) });
+        const role = findUnprovenSessionRole(config, account);
+        if (role !== undefined) problems.push({ path, value: account, fix: formatUnprovenSessionFix(role) });
       });
     }
   }
@@ -148,8 +147,8 @@ function checkDrillSchedule({ drills, people }: Config): KeyProblem[] {
         : undefined;
     return fix === undefined ? [] : [{ path: ['drills', 'rota', index], value: id, fix }];
   });
-  const reminderWindow_minutes = (toMinuteOfDay(quietHours.from) - toMinuteOfDay(quietHours.to) + 1_440) % 1_440;
-  if (reminderWindow_minutes === 0 || reminderWindow_minutes >= MIN_REMINDER_WINDOW_MINUTES) return rotaProblems;
+  const window_minutes = (toMinuteOfDay(quietHours.from) - toMinuteOfDay(quietHours.to) + 1_440) % 1_440;
+  if (window_minutes === 0 || window_minutes >= MIN_REMINDER_WINDOW_MINUTES) return rotaProblems;
   const fix = 'leave at least two hours of the day in which people may be reminded';
   return [...rotaProblems, { path: ['drills', 'quietHours'], value: quietHours, fix }];
 }
@@ -308,13 +307,13 @@ function checkDrillSettings({ drill, traffic }: ApplicationConfig): KeyProblem[]
 }
 
 function checkUniqueName(
-  list: readonly { readonly name: string }[],
+  items: readonly { readonly name: string }[],
   index: number,
   path: readonly PropertyKey[],
   pluralNoun: string,
 ): KeyProblem[] {
-  const name = list[index]?.name;
-  return list.findIndex((item) => item.name === name) === index
+  const name = items[index]?.name;
+  return items.findIndex((item) => item.name === name) === index
     ? []
     : [{ path: [...path, 'name'], value: name, fix: `give it another name: two ${pluralNoun} share it` }];
 }
@@ -323,9 +322,9 @@ function checkUniqueName(
 const parseArnRegion = (arn: string): string => arn.split(':')[3] ?? '';
 
 /** A region's own name never moves, and a wildcard is verified through a host that it covers. */
-function checkHostNames({ traffic, standby, verify }: ApplicationConfig): KeyProblem[] {
+function checkRecordNames({ traffic, standby, verify }: ApplicationConfig): KeyProblem[] {
   const targets = [traffic.home.target, traffic.standby.target].map(normalizeHostName);
-  const regionalNameProblems = [traffic.record, ...traffic.names].flatMap((name, index) => {
+  const nameProblems = [traffic.record, ...traffic.names].flatMap((name, index) => {
     const path = index === 0 ? ['traffic', 'record'] : ['traffic', 'names', index - 1];
     const regionText = hasRegionCode(name, standby)
       ? standby
@@ -336,7 +335,7 @@ function checkHostNames({ traffic, standby, verify }: ApplicationConfig): KeyPro
     return regionText === undefined ? [] : [{ path, value: name, fix }];
   });
   if (!isWildcardName(traffic.record) || coversHost(traffic.record, new URL(verify.healthUrl).hostname))
-    return regionalNameProblems;
+    return nameProblems;
   const fix = `write an address whose host ${traffic.record} covers: Muster verifies the wildcard through it`;
-  return [...regionalNameProblems, { path: ['verify', 'healthUrl'], value: verify.healthUrl, fix }];
+  return [...nameProblems, { path: ['verify', 'healthUrl'], value: verify.healthUrl, fix }];
 }

@@ -1,6 +1,6 @@
 import type { ApplicationConfig, Config, KeyProblem } from '../base/config/schema.ts';
 import { getTrafficRules } from '../traffic/kinds.ts';
-import { findSharedResources, type SharedResource, type SharedResourceKind } from './shared.ts';
+import { findSharedResources, type SharedResource, type SharedResourceKind } from './shared-resources.ts';
 
 /**
  * What happens if only one of the sharing applications moves, and the fix. Left out if Muster keeps them apart by
@@ -25,9 +25,9 @@ const SHARING_RISKS: Readonly<Partial<Record<SharedResourceKind, string>>> = {
 export function findSharingWarnings(config: Config): readonly KeyProblem[] {
   const sharedResources = findSharedResources(config);
   return [
-    ...sharedResources.flatMap(warnOfSharedResource),
-    ...Object.keys(config.applications).flatMap((name) => warnOfUnfenceableHome(name, config, sharedResources)),
-    ...warnOfCrossedRoutingControls(config),
+    ...sharedResources.flatMap(toSharingWarnings),
+    ...Object.keys(config.applications).flatMap((name) => findSharedFenceWarnings(name, config, sharedResources)),
+    ...findCrossedControlWarnings(config),
   ];
 }
 
@@ -35,7 +35,7 @@ export function findSharingWarnings(config: Config): readonly KeyProblem[] {
  * One application's standby has the routing control of another's home. Released versions accept that, and a promote of
  * one of them works, so it is no error. The same control for the same side is one (overlaps.ts).
  */
-function warnOfCrossedRoutingControls({ applications }: Config): KeyProblem[] {
+function findCrossedControlWarnings({ applications }: Config): KeyProblem[] {
   const controls = Object.entries(applications).flatMap(([name, { traffic }]) =>
     getTrafficRules(traffic)
       .exclusiveResources.filter(({ path }) => path[0] === 'controls')
@@ -49,7 +49,7 @@ function warnOfCrossedRoutingControls({ applications }: Config): KeyProblem[] {
   });
 }
 
-function warnOfSharedResource({ kind, name, usedBy: [firstUsage, ...otherUsages] }: SharedResource): KeyProblem[] {
+function toSharingWarnings({ kind, name, usedBy: [firstUsage, ...otherUsages] }: SharedResource): KeyProblem[] {
   const risk = SHARING_RISKS[kind];
   if (risk === undefined) return [];
   return otherUsages.map(({ path }) => ({
@@ -60,24 +60,22 @@ function warnOfSharedResource({ kind, name, usedBy: [firstUsage, ...otherUsages]
 }
 
 /** Behind a shared load balancer the fence turns away one application's users, whom it knows by the target groups. */
-function warnOfUnfenceableHome(
+function findSharedFenceWarnings(
   name: string,
   { applications }: Config,
   sharedResources: readonly SharedResource[],
 ): KeyProblem[] {
   const app = applications[name];
   if (app === undefined || !hasFenceWithoutTargetGroups(app)) return [];
-  const sharedEntryPoints = sharedResources.filter(
+  const entryPoints = sharedResources.filter(
     ({ kind, region }) => region === app.home && SHARING_RISKS[kind] === undefined,
   );
-  const [entryPoint] = sharedEntryPoints.filter(({ usedBy }) =>
-    usedBy.some((reference) => reference.application === name),
-  );
-  const thisAppReference = entryPoint?.usedBy.find((reference) => reference.application === name);
-  const otherAppReference = entryPoint?.usedBy.find((reference) => reference.application !== name);
-  if (entryPoint === undefined || thisAppReference === undefined || otherAppReference === undefined) return [];
-  const fix = `${otherAppReference.path.join('.')} names it too. If Muster cannot tell the users of ${name} from those of ${otherAppReference.application}, it does not fence ${app.home}. Name the target groups of ${name} in services[].home.targetGroupArn`;
-  return [{ path: thisAppReference.path, value: entryPoint.name, fix }];
+  const [entryPoint] = entryPoints.filter(({ usedBy }) => usedBy.some((reference) => reference.application === name));
+  const ownUsage = entryPoint?.usedBy.find((reference) => reference.application === name);
+  const otherUsage = entryPoint?.usedBy.find((reference) => reference.application !== name);
+  if (entryPoint === undefined || ownUsage === undefined || otherUsage === undefined) return [];
+  const fix = `${otherUsage.path.join('.')} names it too. If Muster cannot tell the users of ${name} from those of ${otherUsage.application}, it does not fence ${app.home}. Name the target groups of ${name} in services[].home.targetGroupArn`;
+  return [{ path: ownUsage.path, value: entryPoint.name, fix }];
 }
 
 const hasFenceWithoutTargetGroups = ({ fence, services }: ApplicationConfig): boolean =>

@@ -1,12 +1,12 @@
 import type { ApplicationConfig, Config, KeyProblem } from '../base/config/schema.ts';
 import { getDatabaseRules } from '../data/kinds.ts';
-import { warnOfFenceInAnotherAccount } from './accounts.ts';
+import { findFenceAccountWarnings } from './accounts.ts';
 import { findSharingWarnings } from './shared-warnings.ts';
 
 /** Settings that are valid but surprise people during a move. Every command that reads `muster.yaml` shows them. */
 export const findConfigWarnings = (config: Config): readonly KeyProblem[] => [
   ...Object.entries(config.applications).flatMap(([name, app]) =>
-    [...warnOfZeroCapacity(app), ...warnOfIneffectiveArming(app), ...warnOfFenceInAnotherAccount(app, config)].map(
+    [...findCapacityWarnings(app), ...findArmingWarnings(app), ...findFenceAccountWarnings(app, config)].map(
       (warning) => ({
         ...warning,
         path: ['applications', name, ...warning.path],
@@ -14,11 +14,11 @@ export const findConfigWarnings = (config: Config): readonly KeyProblem[] => [
     ),
   ),
   ...findSharingWarnings(config),
-  ...warnOfDeletionQuorum(config),
+  ...findDeleteQuorumWarnings(config),
 ];
 
 /** Two approvers are enough for a promote, and too few for a deletion that one of them asks for. */
-function warnOfDeletionQuorum({ people, approvals, applications }: Config): KeyProblem[] {
+function findDeleteQuorumWarnings({ people, approvals, applications }: Config): KeyProblem[] {
   const rule = approvals.delete;
   const approverCount = Object.values(people).filter(({ approver }) => approver).length;
   const canFailbackDelete = Object.values(applications).some((app) => getDatabaseRules(app).recreate !== null);
@@ -28,14 +28,14 @@ function warnOfDeletionQuorum({ people, approvals, applications }: Config): KeyP
 }
 
 /** Muster never makes a move by itself that leaves the old writer running. */
-function warnOfIneffectiveArming(app: ApplicationConfig): KeyProblem[] {
+function findArmingWarnings(app: ApplicationConfig): KeyProblem[] {
   if (app.armed === undefined || getDatabaseRules(app).plannedFenceScope !== 'everything') return [];
   const fix = "it has no effect: AWS leaves home's database writable, so every promote waits for people. Remove it";
   return [{ path: ['armed'], value: app.armed, fix }];
 }
 
 /** A promote sets the active capacity, so it would stop the tasks that the standby has. */
-const warnOfZeroCapacity = ({ services }: ApplicationConfig): KeyProblem[] =>
+const findCapacityWarnings = ({ services }: ApplicationConfig): KeyProblem[] =>
   services.flatMap(({ active, idle }, index) =>
     active.desired === 0 && idle.desired > 0
       ? [

@@ -36,14 +36,14 @@ export interface DatabasePlan {
   readonly standbyCommands?: readonly string[];
 }
 
-export type PlannedDatabase =
+export type DatabasePlanOrNone =
   | DatabasePlan
   | ({ readonly method: 'none' } & Partial<Record<Exclude<keyof DatabasePlan, 'method'>, undefined>>);
 
 /** What a kind gets of the observation for a plan (core/plan/topology.ts). */
 interface DatabasePlanningFacts {
   readonly application: string;
-  readonly isBegun?: true;
+  readonly isReplanning?: true;
   readonly home: { readonly verdict: 'healthy' | 'impaired' | 'lost' };
   readonly database: Observed<DatabaseObserved> | undefined;
   readonly traffic: Observed<TrafficObserved>;
@@ -68,7 +68,7 @@ export interface FailbackFacts extends DatabasePlanningFacts {
 export type Proposal = 'switchover' | 'failover' | 'stay';
 
 export interface DatabaseDecision {
-  readonly plan: PlannedDatabase;
+  readonly plan: DatabasePlanOrNone;
   readonly why: string;
   /** Data may be lost, or already is. */
   readonly forced: boolean;

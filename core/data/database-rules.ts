@@ -22,7 +22,7 @@ export interface DatabasePart {
 /** `keep` is a failback that rebuilds nothing, and `clean-up` one that finds no old database to delete. */
 export type DatabaseTask = 'check' | 'rescue' | 'sync' | 'keep' | 'snapshot' | 'clean-up' | 'delete' | 'create';
 /** The calls of a step, as people read them in the plan, or why it has nothing to do. */
-export type TaskWork = { readonly calls: readonly string[]; readonly note: string } | string;
+export type TaskDescription = { readonly calls: readonly string[]; readonly note: string } | string;
 
 /** The rules of a kind for one application of muster.yaml. Pure. */
 export interface DatabaseRules {
@@ -54,10 +54,10 @@ export interface DatabaseRules {
   /** Returns a refusal if AWS contradicts the names in muster.yaml. */
   findNameMismatch(application: string, observed: DatabaseObserved): Refusal | undefined;
   planFailback(facts: Planning.FailbackFacts): Result<Planning.FailbackDecision, Refusal>;
-  describeTask(task: DatabaseTask): TaskWork;
+  describeTask(task: DatabaseTask): TaskDescription;
   /** Returns why users must not move before the writer, if no page stands between them and the database. */
   findEarlyTrafficObstacle(isForced: boolean): string | undefined;
-  /** Returns what would let users move before the writer. `staticPageAdvice` advises a page, and `hasListener` hinders them. */
+  /** Returns what would let users move before the writer. `staticPageAdvice` advises a page, and `mustSwitchListener` hinders them. */
   findEarlyTrafficRemedy(staticPageAdvice: string, mustSwitchListener: boolean): string | undefined;
   /** The checks of a rehearsal. */
   checkStandby(observed: DatabaseObserved): readonly StepCheck[];
@@ -118,14 +118,14 @@ export interface MoveRules {
   /** Returns a call that a writer needs before it is adopted, or undefined. */
   readonly findAdoptionAct?: (observed: DatabaseObserved) => Act | undefined;
   /** Returns until when a forced move fences `from`, why a planned one may stop nothing, and what it does stop. */
-  describeFence(from: string): Readonly<Record<'until' | 'whyOpen' | 'planned', string>>;
+  describeFence(from: string): Readonly<Record<'until' | 'noFenceReason' | 'planned', string>>;
   /** Returns all that AWS said, in one line. */
   formatState(observed: DatabaseObserved): string;
   /** Returns how to restore a snapshot of the old database beside the live one. */
   formatRestoreCommand(snapshot: string, region: string, engine: string): string;
 }
 
-/** With `isLasting`, waiting does not help, and people are asked about the fallback. */
+/** With `isPermanent`, waiting does not help, and people are asked about the fallback. */
 export interface CallObstacle {
   readonly why: string;
   readonly isPermanent: boolean;
@@ -152,7 +152,7 @@ export interface DatabaseRunbook {
   /** Lines of bash that give tasks new connections after a move. */
   readonly reconnectBash: readonly string[];
   /** Returns the move as the page describes it. The commands themselves look up what exists. */
-  planMove(isForced: boolean): Planning.PlannedDatabase;
+  planMove(isForced: boolean): Planning.DatabasePlanOrNone;
   /** Returns the commands that move the writer, what AWS answers, and what to do if the answer differs. */
   buildMoveInstructions(isForced: boolean): {
     readonly commands: readonly string[];

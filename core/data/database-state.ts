@@ -109,12 +109,12 @@ export function findWriterRegion(database: DatabaseObserved, targetRegion: strin
 }
 
 /** `2 instances`, or what those are at that are not simply available. */
-export function formatInstances(instances: readonly InstanceObserved[]): string {
+export function formatInstanceSummary(instances: readonly InstanceObserved[]): string {
   const countText = formatCount(instances.length, 'instance');
-  const unavailableInstances = instances.filter(({ status }) => status !== 'available');
-  return unavailableInstances.length === 0
+  const unavailable = instances.filter(({ status }) => status !== 'available');
+  return unavailable.length === 0
     ? countText
-    : `${countText} (${unavailableInstances.map(({ id, status }) => `${id} ${status}`).join(', ')})`;
+    : `${countText} (${unavailable.map(({ id, status }) => `${id} ${status}`).join(', ')})`;
 }
 
 export const formatLag = (lag: DatabaseObserved['lag']): string =>

@@ -7,14 +7,14 @@ import * as table from './dynamodb-table/table.ts';
 import * as bucket from './s3-bucket/bucket.ts';
 import {
   type CopyFault,
+  createUnboundedLoss,
+  createUnmeasuredLoss,
   findStoreCopyFaults,
   type ReplicationDirection,
   type ReplicationVerdict,
   type StoreCopyFaults,
   type StoreLoss,
   type StoreMove,
-  unboundedLoss,
-  unmeasuredLoss,
 } from './store.ts';
 
 /** With `mustBeComplete`, the region that follows must have everything, not only keep up. */
@@ -50,7 +50,9 @@ export const estimateStoreLosses = (
     if (observed?.known === true) return { ...storeKey, ...estimateStoreLoss(observed.value, move, faults) };
     return {
       ...storeKey,
-      ...(faults.length > 0 ? unboundedLoss(faults) : unmeasuredLoss(observed?.why ?? 'Muster did not read it')),
+      ...(faults.length > 0
+        ? createUnboundedLoss(faults)
+        : createUnmeasuredLoss(observed?.why ?? 'Muster did not read it')),
     };
   });
 

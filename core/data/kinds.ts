@@ -3,7 +3,7 @@ import type { ApplicationConfig, DatabaseConfig } from '../base/config/schema.ts
 import { createAuroraMoveRules } from './aurora-global/moves.ts';
 import { createAuroraRules } from './aurora-global/rules.ts';
 import { createAuroraRunbook } from './aurora-global/runbook.ts';
-import type { DatabasePlan, PlannedDatabase } from './database-plan.ts';
+import type { DatabasePlan, DatabasePlanOrNone } from './database-plan.ts';
 import type { AppRegions, DatabaseRules, DatabaseRunbook, MoveRules } from './database-rules.ts';
 import { NO_DATABASE_RULES, NO_MOVE_RULES } from './none/rules.ts';
 import { createNoDatabaseRunbook } from './none/runbook.ts';
@@ -36,11 +36,11 @@ export const getDatabaseRules = (app: AppWithDatabase): DatabaseRules =>
   dispatchByKind(DATABASE_RULES, 'kind', app.database, app);
 
 /** A rehearsal and an unfence move no database, whatever its kind. */
-export const getMoveRules = ({ database }: { readonly database: PlannedDatabase }): MoveRules =>
+export const getMoveRules = ({ database }: { readonly database: DatabasePlanOrNone }): MoveRules =>
   database.method === 'none' ? NO_MOVE_RULES : MOVE_RULES[database.kind ?? 'aurora-global'](database);
 
 /** Returns whether AWS leaves the old writer running, so that a planned move stops all that writes there first. */
-export const needsWritesStopped = (plan: { readonly database: PlannedDatabase }): boolean =>
+export const needsWritesStopped = (plan: { readonly database: DatabasePlanOrNone }): boolean =>
   plan.database.method === 'switchover' && getMoveRules(plan).findCallObstacle !== null;
 
 export const getDatabaseRunbook = (app: AppWithDatabase): DatabaseRunbook =>

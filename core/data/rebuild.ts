@@ -39,10 +39,10 @@ export const getDatabaseDeletion = (plan: PlanWithRebuild): DatabaseDeletion | u
 
 /** Returns the name of the database whose deletion this plan approves, or undefined if it approves none. */
 export const findDatabaseToDelete = (plan: PlanWithRebuild): string | undefined =>
-  getDatabaseDeletion(plan) && parseClusterName(plan.database.targetArn ?? '');
+  getDatabaseDeletion(plan) && parseRdsResourceName(plan.database.targetArn ?? '');
 
 /** `arn:aws:rds:us-east-1:111122223333:cluster:shop-use1` -> `shop-use1`. */
-export const parseClusterName = (arn: string): string => arn.split(':')[6] ?? '';
+export const parseRdsResourceName = (arn: string): string => arn.split(':')[6] ?? '';
 
 /**
  * Returns the ARN that a cluster has or will have. Its account is that of `siblingArn`, and RDS converts names to lower

@@ -6,12 +6,12 @@ export interface RegionCapabilities {
   readonly parameterGroupFamily: string | undefined;
   /** The required instance classes that the region has for this version. */
   readonly offeredClasses: readonly string[];
-  readonly existingGroups: readonly DatabaseGroup[];
+  readonly existingGroups: readonly SubnetOrParameterGroup[];
   /** The state of the encryption key. Undefined if the database is not encrypted. */
   readonly kmsKeyState: string | undefined;
 }
 
-export interface DatabaseGroup {
+export interface SubnetOrParameterGroup {
   readonly kind: 'subnet' | 'cluster' | 'instance';
   readonly name: string;
   /** The family, for a parameter group. */
@@ -20,8 +20,8 @@ export interface DatabaseGroup {
 
 const listIfString = (value: unknown): readonly string[] => (typeof value === 'string' ? [value] : []);
 
-export function listRequiredGroups({ cluster, instances }: DatabaseShape): readonly DatabaseGroup[] {
-  const groups: readonly DatabaseGroup[] = [
+export function listRequiredGroups({ cluster, instances }: DatabaseShape): readonly SubnetOrParameterGroup[] {
+  const groups: readonly SubnetOrParameterGroup[] = [
     ...listIfString(cluster['DBSubnetGroupName']).map((name) => ({ kind: 'subnet', name }) as const),
     ...listIfString(omitDefaultGroups(cluster)['DBClusterParameterGroupName']).map(
       (name) => ({ kind: 'cluster', name }) as const,
@@ -48,21 +48,21 @@ export function findRecreateBlocker(
   region: string,
   capabilities: RegionCapabilities,
 ): string | undefined {
-  const engineAndVersion = `${shape.cluster['Engine']} ${version}`;
+  const engineText = `${shape.cluster['Engine']} ${version}`;
   if (capabilities.parameterGroupFamily === undefined)
-    return `${region} does not have ${engineAndVersion}. Upgrade the active database`;
+    return `${region} does not have ${engineText}. Upgrade the active database`;
   const missingClasses = listInstanceClasses(shape).filter(
     (instanceClass) => !capabilities.offeredClasses.includes(instanceClass),
   );
   if (missingClasses.length > 0) {
-    return `${region} does not have the instance class ${missingClasses.join(', ')} for ${engineAndVersion}. Change the class of its instances`;
+    return `${region} does not have the instance class ${missingClasses.join(', ')} for ${engineText}. Change the class of its instances`;
   }
   for (const { kind, name } of listRequiredGroups(shape)) {
     const existingGroup = capabilities.existingGroups.find((group) => group.kind === kind && group.name === name);
     const label = `${kind === 'subnet' ? 'subnet' : 'parameter'} group ${name}`;
     if (existingGroup === undefined) return `the ${label} does not exist in ${region}. Create it`;
     if (existingGroup.family !== undefined && existingGroup.family !== capabilities.parameterGroupFamily) {
-      return `the ${label} is for ${existingGroup.family}, and ${engineAndVersion} needs ${capabilities.parameterGroupFamily}. Give the database another group`;
+      return `the ${label} is for ${existingGroup.family}, and ${engineText} needs ${capabilities.parameterGroupFamily}. Give the database another group`;
     }
   }
   const kmsKeyId = shape.cluster['KmsKeyId'];

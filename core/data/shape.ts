@@ -23,24 +23,22 @@ export const omitDefaultGroups = (settings: Readonly<Record<string, unknown>>): 
  * Returns the present shape, with the protection and the instances that an unfinished deletion took. What people have
  * changed since stays. If they have created instances, those replace the deleted ones.
  */
-export function withDeletedParts(currentShape: DatabaseShape, earlierShape: DatabaseShape): DatabaseShape {
+export function withDeletedPartsRestored(current: DatabaseShape, earlier: DatabaseShape): DatabaseShape {
   type Settings = DatabaseShape['cluster'];
   const findSameInstance = ({ instances }: DatabaseShape, instance: Settings): Settings | undefined =>
     instances.find((other) => other['DBInstanceIdentifier'] === instance['DBInstanceIdentifier']);
-  const withProtection = (settings: Settings, earlierSettings: Settings | undefined): Settings =>
-    earlierSettings?.['DeletionProtection'] === true ? { ...settings, DeletionProtection: true } : settings;
-  const hasNewInstance = currentShape.instances.some(
-    (instance) => findSameInstance(earlierShape, instance) === undefined,
-  );
+  const withEarlierProtection = (settings: Settings, oldSettings: Settings | undefined): Settings =>
+    oldSettings?.['DeletionProtection'] === true ? { ...settings, DeletionProtection: true } : settings;
+  const hasNewInstance = current.instances.some((instance) => findSameInstance(earlier, instance) === undefined);
   return {
-    cluster: withProtection(currentShape.cluster, earlierShape.cluster),
+    cluster: withEarlierProtection(current.cluster, earlier.cluster),
     instances: [
-      ...currentShape.instances.map((instance) => withProtection(instance, findSameInstance(earlierShape, instance))),
+      ...current.instances.map((instance) => withEarlierProtection(instance, findSameInstance(earlier, instance))),
       ...(hasNewInstance
         ? []
-        : earlierShape.instances.filter((instance) => findSameInstance(currentShape, instance) === undefined)),
+        : earlier.instances.filter((instance) => findSameInstance(current, instance) === undefined)),
     ],
-    left: [...new Set([...currentShape.left, ...earlierShape.left])],
+    left: [...new Set([...current.left, ...earlier.left])],
   };
 }
 

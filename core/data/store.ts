@@ -21,17 +21,17 @@ export type ReplicationVerdict =
 export const METRIC_DELAY_S = 180;
 
 /** A store's metrics are read for 30 minutes, and may soon have no point from before an older outage. */
-const MAX_RECENT_OUTAGE_MS = 25 * 60_000;
+const METRIC_WINDOW_MS = 25 * 60_000;
 
 /** Returns whether a store's metrics reach back to an instant (UTC, ISO 8601). */
 export const isWithinMetricWindow = (at: string, now_ms: number): boolean =>
-  now_ms - Date.parse(at) <= MAX_RECENT_OUTAGE_MS;
+  now_ms - Date.parse(at) <= METRIC_WINDOW_MS;
 
 /** A move that leaves a region on purpose, or because it is lost. */
 export interface StoreMove extends ReplicationDirection {
   readonly isForced: boolean;
   /** The source may have been lost before the oldest data point. */
-  readonly mayBeLongLost?: boolean;
+  readonly mayOutagePredateMetrics?: boolean;
 }
 
 /** A reason why a copy lacks writes that AWS does not deliver later either. */
@@ -62,20 +62,26 @@ export interface StoreLoss {
   readonly faults?: readonly CopyFault[];
 }
 
-export type Loss = Omit<StoreLoss, 'kind' | 'name'>;
-export const noLoss = (how: string): Loss => ({ loss: 'none', rpo_s: 0, how });
-export const boundedLoss = (max_s: number, how: string): Loss => ({ loss: 'up-to', rpo_s: Math.ceil(max_s), how });
-export const unmeasuredLoss = (how: string): Loss => ({ loss: 'not-measured', rpo_s: null, how });
+export type LossEstimate = Omit<StoreLoss, 'kind' | 'name'>;
+export const createNoLoss = (how: string): LossEstimate => ({ loss: 'none', rpo_s: 0, how });
+export const createBoundedLoss = (max_s: number, how: string): LossEstimate => ({
+  loss: 'up-to',
+  rpo_s: Math.ceil(max_s),
+  how,
+});
+export const createUnmeasuredLoss = (how: string): LossEstimate => ({ loss: 'not-measured', rpo_s: null, how });
 
 export const formatCopyFaults = (faults: readonly CopyFault[]): string => faults.map(({ says }) => says).join('; ');
 /** No lag limits a loss with these causes. */
-export const unboundedLoss = (faults: readonly CopyFault[]): Loss => ({
-  ...unmeasuredLoss(formatCopyFaults(faults)),
+export const createUnboundedLoss = (faults: readonly CopyFault[]): LossEstimate => ({
+  ...createUnmeasuredLoss(formatCopyFaults(faults)),
   faults,
 });
 
 /** Returns the loss of a planned move, which loses nothing if the region that takes over has everything. */
-export function toPlannedMoveLoss(verdict: ReplicationVerdict): Loss {
-  if (verdict.follows === 'yes') return noLoss(verdict.says);
-  return verdict.maxLoss_s === undefined ? unmeasuredLoss(verdict.says) : boundedLoss(verdict.maxLoss_s, verdict.says);
+export function toPlannedMoveLoss(verdict: ReplicationVerdict): LossEstimate {
+  if (verdict.follows === 'yes') return createNoLoss(verdict.says);
+  return verdict.maxLoss_s === undefined
+    ? createUnmeasuredLoss(verdict.says)
+    : createBoundedLoss(verdict.maxLoss_s, verdict.says);
 }

@@ -28,7 +28,7 @@ export const listStoresOfKind = <Kind extends StoreConfig['kind']>(
   listStores(app).filter((store): store is Extract<StoreConfig, { kind: Kind }> => store.kind === kind);
 
 /** Returns the tables that only one region may write to at a time. A planned move stops the old region first. */
-export const listOneRegionTables = ({ data = [] }: Pick<ApplicationConfig, 'data'>): readonly string[] =>
+export const listSingleWriterTables = ({ data = [] }: Pick<ApplicationConfig, 'data'>): readonly string[] =>
   data.flatMap((store) => (store.kind === 'dynamodb-table' && store.writes === 'one-region' ? [store.name] : []));
 
 const isSameStore = (a: StoreConfig, b: StoreConfig): boolean =>

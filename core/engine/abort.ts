@@ -34,12 +34,11 @@ export interface AbortState {
 
 /** Returns how many places a call has taken since it was last withdrawn. More than one means several tries. */
 export function countNoReturnEntries(events: readonly LedgerEvent[], act: Act): number {
-  const lastWithdrawalIndex = events.findLastIndex(
+  const withdrawalIndex = events.findLastIndex(
     ({ type, data }) => type === 'no-return-withdrawn' && isSameAct(data.act, act),
   );
-  return events
-    .slice(lastWithdrawalIndex + 1)
-    .filter(({ type, data }) => type === 'no-return' && isSameAct(data.act, act)).length;
+  return events.slice(withdrawalIndex + 1).filter(({ type, data }) => type === 'no-return' && isSameAct(data.act, act))
+    .length;
 }
 
 /**

@@ -19,12 +19,12 @@ import { findArmedVote } from './armed.ts';
 import { countExtensions, EXTENSION_MINUTES, MAX_EXTENSIONS } from './extension.ts';
 import { type ApprovalRound, isApproval, type Vote } from './folds/rounds.ts';
 import { findNoSkipReason, getRetryLabel, type StepState } from './folds/steps.ts';
-import { formatNoReturn } from './format/acts.ts';
+import { formatNoReturnCause } from './format/acts.ts';
 import { getStepTitle } from './format/text.ts';
 import type { VoteChoice } from './ledger.ts';
 import { findApprovedRound, getCurrentRound, type Operation } from './operation.ts';
 import { getDeclineEffect } from './rounds.ts';
-import { findSoloVote, getSoloApprovalTime, haveAllPagesFailed } from './solo-approval.ts';
+import { findSoloVote, getSoloApprovalAllowedAt, haveAllPagesFailed } from './solo-approval.ts';
 import { getStepRules, type StepId } from './steps.ts';
 import type { HasTerms } from './terms.ts';
 
@@ -46,14 +46,14 @@ export function getApprovalRule(
 }
 
 /** An operation with the rule and the configuration by which votes count. */
-export interface Ballot {
+export interface VotingContext {
   readonly config: Config;
   readonly rule: ApprovalConfig;
   readonly operation: Operation;
 }
 
 /** The rule is that of the given round, by default of the newest. */
-export const createBallot = (config: Config, operation: Operation, round?: ApprovalRound): Ballot => ({
+export const createVotingContext = (config: Config, operation: Operation, round?: ApprovalRound): VotingContext => ({
   config,
   rule: getApprovalRule(operation, round),
   operation,
@@ -76,8 +76,8 @@ function isEligibleVoter(
   { identity, slackUser }: { readonly identity: string; readonly slackUser: string },
   isRoundApproved = false,
 ): boolean {
-  const configuredPerson = config.people[identity];
-  const isApproverNow = configuredPerson?.approver === true && listPersonAccounts(configuredPerson).includes(slackUser);
+  const person = config.people[identity];
+  const isApproverNow = person?.approver === true && listPersonAccounts(person).includes(slackUser);
   const wasApprover = terms.approvers.some(
     (approver) => approver.id === identity && listPersonAccounts(approver).includes(slackUser),
   );
@@ -100,9 +100,10 @@ export const listEligibleApprovers = (
  * starts early.
  */
 export const isRequesterEligible = (config: Config, operation: Operation): boolean =>
-  operation.request.notCountedReason === undefined && isEligibleVoter(config, operation, getRequester(operation));
+  operation.request.notCountedReason === undefined &&
+  isEligibleVoter(config, operation, getRequesterAsVoter(operation));
 
-const getRequester = ({ request: { requester, requesterSlack } }: Operation) => ({
+const getRequesterAsVoter = ({ request: { requester, requesterSlack } }: Operation) => ({
   identity: requester,
   slackUser: requesterSlack,
 });
@@ -118,7 +119,7 @@ export type QuorumState =
  * Returns the state of a round. It counts each identity once, and only people whose vote takes the operation further.
  * The requester's own approval counts only for the requested plan. Pure.
  */
-export function evaluateQuorum(ballot: Ballot, round: ApprovalRound, now: string): QuorumState {
+export function evaluateQuorum(ballot: VotingContext, round: ApprovalRound, now: string): QuorumState {
   const { config, rule, operation } = ballot;
   const isRoundApproved = round.decision?.outcome === 'approved';
   const isEligible = (voter: { readonly identity: string; readonly slackUser: string }): boolean =>
@@ -134,13 +135,13 @@ export function evaluateQuorum(ballot: Ballot, round: ApprovalRound, now: string
   const armedVote = findArmedVote(operation, round);
   if (armedVote !== undefined) return { state: 'approved', by: [armedVote.identity], at: armedVote.at };
   const approverIds = new Set<string>();
-  if (isRequestCountedAsVote(ballot, round) && isEligible(getRequester(operation)))
+  if (isRequestCountedAsVote(ballot, round) && isEligible(getRequesterAsVoter(operation)))
     approverIds.add(operation.request.requester);
   if (approverIds.size >= rule.people) return { state: 'approved', by: [...approverIds], at: round.askedAt };
   for (const vote of round.votes) {
     if (!isApproval(vote.choice) || !isEligible(vote)) continue;
     if (vote.choice === 'approve-alone') {
-      if (vote.at < (getSoloApprovalTime(rule, operation, round) ?? '~')) continue;
+      if (vote.at < (getSoloApprovalAllowedAt(rule, operation, round) ?? '~')) continue;
       return { state: 'approved', by: [vote.identity], at: vote.at };
     }
     if (!rule.requesterCounts && vote.identity === operation.request.requester) continue;
@@ -157,11 +158,11 @@ export function evaluateQuorum(ballot: Ballot, round: ApprovalRound, now: string
  * asks the requester again.
  */
 export function isRequestCountedAsVote(
-  { rule, operation }: Pick<Ballot, 'rule' | 'operation'>,
+  { rule, operation }: Pick<VotingContext, 'rule' | 'operation'>,
   round: ApprovalRound,
 ): boolean {
   const hasEarlierApproval = operation.rounds.some(
-    (approvalRound) => approvalRound.round < round.round && approvalRound.decision?.outcome === 'approved',
+    (other) => other.round < round.round && other.decision?.outcome === 'approved',
   );
   if (operation.request.notCountedReason !== undefined || hasEarlierApproval) return false;
   return rule.requesterCounts && round.planHash === operation.rounds[0]?.planHash;
@@ -185,24 +186,24 @@ export type VoteEvaluation =
   | { readonly accepted: false; readonly identity: Identity | undefined; readonly refusal: Refusal };
 
 /** Judges whether this vote counts now. Every refusal is from the closed list. Pure. */
-export function evaluateVote(ballot: Ballot, request: VoteRequest, now: string): VoteEvaluation {
+export function evaluateVote(ballot: VotingContext, request: VoteRequest, now: string): VoteEvaluation {
   const { config, operation } = ballot;
   const identity = findIdentity(config, request.slackUser);
   const rejectVote = (refusal: Refusal): VoteEvaluation => ({ accepted: false, identity, refusal });
-  const eligibilityResult = isStopChoice(request.choice)
+  const voterResult = isStopChoice(request.choice)
     ? // The requester may always withdraw the request.
       checkRole(config, identity?.id === operation.request.requester ? 'listed' : 'approver', identity)
     : requireEligibleApprover(config, operation, identity, request.slackUser);
-  if (!eligibilityResult.ok) return rejectVote(eligibilityResult.failure);
+  if (!voterResult.ok) return rejectVote(voterResult.failure);
   const endedRefusal = checkNotEnded(operation);
   if (endedRefusal !== undefined) return rejectVote(endedRefusal);
   const refusal =
     request.choice === 'abort'
       ? checkAbort(operation)
       : request.choice === 'retry' || request.choice === 'skip'
-        ? checkPauseDecision(ballot, eligibilityResult.value, request)
-        : checkRoundVote(ballot, eligibilityResult.value, request, now);
-  return refusal === undefined ? { accepted: true, identity: eligibilityResult.value } : rejectVote(refusal);
+        ? checkPauseDecision(ballot, voterResult.value, request)
+        : checkRoundVote(ballot, voterResult.value, request, now);
+  return refusal === undefined ? { accepted: true, identity: voterResult.value } : rejectVote(refusal);
 }
 
 function requireEligibleApprover(
@@ -234,7 +235,7 @@ function checkAbort(operation: Operation): Refusal | undefined {
   const { noReturn } = operation;
   return noReturn === undefined
     ? undefined
-    : refuse('past-no-return', { operation: operation.id, what: formatNoReturn(noReturn) });
+    : refuse('past-no-return', { operation: operation.id, what: formatNoReturnCause(noReturn) });
 }
 
 /** Returns the vote that ends a step's pause, or undefined if there is none yet. The first one counts. Pure. */
@@ -250,7 +251,7 @@ export function findPauseDecision(config: Config, operation: Operation, { step, 
 }
 
 function checkPauseDecision(
-  { config, rule, operation }: Ballot,
+  { config, rule, operation }: VotingContext,
   person: Identity,
   request: VoteRequest,
 ): Refusal | undefined {
@@ -285,11 +286,16 @@ function checkPauseDecision(
   });
 }
 
-function checkRoundVote(ballot: Ballot, identity: Identity, request: VoteRequest, now: string): Refusal | undefined {
+function checkRoundVote(
+  ballot: VotingContext,
+  identity: Identity,
+  request: VoteRequest,
+  now: string,
+): Refusal | undefined {
   const { config, rule, operation } = ballot;
   const round = getCurrentRound(operation);
   if (round === undefined || request.round !== round.round) {
-    const votedRound = operation.rounds.find((approvalRound) => approvalRound.round === request.round);
+    const votedRound = operation.rounds.find((other) => other.round === request.round);
     return votedRound?.decision?.outcome === 'expired'
       ? refuse('request-renewed', { at: votedRound.deadline })
       : refuse('request-outdated');
@@ -297,12 +303,11 @@ function checkRoundVote(ballot: Ballot, identity: Identity, request: VoteRequest
   // A command that starts operations of a kind is called like the kind (core/slack/commands.ts).
   const repeatCommand = getRepeatCommandParts(operation.plan);
   const quorum = evaluateQuorum(ballot, round, now);
-  const roundDecision = round.decision;
-  if (roundDecision?.outcome === 'not-needed')
-    return refuse('request-not-needed', { application: operation.application });
-  if (quorum.state === 'approved' || roundDecision?.outcome === 'approved') {
-    const by = quorum.state === 'approved' ? quorum.by : (roundDecision?.by ?? []);
-    const at = quorum.state === 'approved' ? quorum.at : (roundDecision?.at ?? now);
+  const decision = round.decision;
+  if (decision?.outcome === 'not-needed') return refuse('request-not-needed', { application: operation.application });
+  if (quorum.state === 'approved' || decision?.outcome === 'approved') {
+    const by = quorum.state === 'approved' ? quorum.by : (decision?.by ?? []);
+    const at = quorum.state === 'approved' ? quorum.at : (decision?.at ?? now);
     if (request.choice === 'decline') {
       const { application } = operation;
       return checkAbort(operation) ?? refuse('declined-too-late', { by: formatNamesById(config, by), at, application });
@@ -312,7 +317,7 @@ function checkRoundVote(ballot: Ballot, identity: Identity, request: VoteRequest
   if (quorum.state === 'declined' || quorum.state === 'aborted') {
     return refuse('already-decided', { decision: quorum.state, by: formatNamesById(config, quorum.by), at: now });
   }
-  if (quorum.state === 'expired' || roundDecision?.outcome === 'expired') {
+  if (quorum.state === 'expired' || decision?.outcome === 'expired') {
     return refuse('request-expired', { at: round.deadline, ...repeatCommand });
   }
   if (request.choice === 'extend' && countExtensions(round) >= MAX_EXTENSIONS) {
@@ -320,32 +325,30 @@ function checkRoundVote(ballot: Ballot, identity: Identity, request: VoteRequest
     return refuse('extended-enough', { minutes, at: round.deadline, command: repeatCommand.command });
   }
   if (!isApproval(request.choice)) return undefined;
-  const otherApproverNames = formatRemainingApprovers(ballot, round);
+  const others = formatRemainingApprovers(ballot, round);
   // An approval counts only from Muster's own question about this very round.
   const isNonceOutdated = request.nonce !== round.nonce;
   if (request.choice === 'approve-alone') {
-    const soloAllowedAt = getSoloApprovalTime(rule, operation, round);
+    const soloAllowedAt = getSoloApprovalAllowedAt(rule, operation, round);
     // Once preflight is done, no page goes to people who could still decline. So one person cannot decide alone.
-    if (soloAllowedAt === undefined || getDeclineEffect(operation) !== 'ends')
-      return refuse('never-alone', { others: otherApproverNames });
+    if (soloAllowedAt === undefined || getDeclineEffect(operation) !== 'ends') return refuse('never-alone', { others });
     if (now < soloAllowedAt)
       return refuse('alone-too-early', {
         at: soloAllowedAt,
-        others: otherApproverNames,
+        others,
         application: operation.application,
       });
     if (haveAllPagesFailed([operation]))
-      return refuse('alone-not-paged', { others: otherApproverNames, application: operation.application });
+      return refuse('alone-not-paged', { others, application: operation.application });
     return isNonceOutdated ? refuse('request-outdated') : undefined;
   }
   const earlierApproval = round.votes.find((vote) => vote.choice === 'approve' && vote.identity === identity.id);
-  if (earlierApproval !== undefined)
-    return refuse('already-voted', { at: earlierApproval.at, others: otherApproverNames });
+  if (earlierApproval !== undefined) return refuse('already-voted', { at: earlierApproval.at, others });
   if (identity.id === operation.request.requester && (!rule.requesterCounts || isRequestCountedAsVote(ballot, round))) {
     const explanation = rule.requesterCounts
       ? 'Your request already counts as your approval'
       : 'Your approval does not count, because you requested this';
-    return refuse('requester-does-not-count', { counted: explanation, others: otherApproverNames });
+    return refuse('requester-does-not-count', { counted: explanation, others });
   }
   return isNonceOutdated ? refuse('request-outdated') : undefined;
 }
@@ -354,14 +357,14 @@ function checkRoundVote(ballot: Ballot, identity: Identity, request: VoteRequest
  * Returns the people who can still approve. They have not approved yet, and their request does not count as an
  * approval.
  */
-export function listRemainingApprovers(ballot: Ballot, round: ApprovalRound): readonly Identity[] {
+export function listRemainingApprovers(ballot: VotingContext, round: ApprovalRound): readonly Identity[] {
   const { config, rule, operation } = ballot;
   const excludedIds = new Set(round.votes.filter((vote) => vote.choice === 'approve').map((vote) => vote.identity));
   if (!rule.requesterCounts || isRequestCountedAsVote(ballot, round)) excludedIds.add(operation.request.requester);
   return listEligibleApprovers(config, operation).filter((person) => !excludedIds.has(person.id));
 }
 
-export const formatRemainingApprovers = (ballot: Ballot, round: ApprovalRound): string =>
+export const formatRemainingApprovers = (ballot: VotingContext, round: ApprovalRound): string =>
   formatPeopleNames(listRemainingApprovers(ballot, round));
 
 /**

@@ -1,7 +1,7 @@
 import type { Config } from '../base/config/schema.ts';
 import { getMoveRules } from '../data/kinds.ts';
 import { addSeconds } from '../plan/loss.ts';
-import { leavesHome, type Plan } from '../plan/plan.ts';
+import { isMoveFromHome, type Plan } from '../plan/plan.ts';
 import type { ApprovalRound, Vote } from './folds/rounds.ts';
 import type { Operation } from './operation.ts';
 
@@ -16,7 +16,7 @@ export const isArmedRequest = ({ request }: Pick<Operation, 'request'>): boolean
 
 /** Returns whether the plan is a managed failover, or has no database. A detach leaves two writers, so people decide it. */
 export function canRunUnattended(plan: Plan): boolean {
-  if (!leavesHome(plan) || !plan.forced || plan.without !== undefined) return false;
+  if (!isMoveFromHome(plan) || !plan.forced || plan.without !== undefined) return false;
   const { call, oldDatabaseAfterMove } = getMoveRules(plan);
   return oldDatabaseAfterMove === 'unchanged' || (call !== null && oldDatabaseAfterMove === 'follows');
 }
@@ -28,8 +28,8 @@ const ANNOUNCEMENT_MARGIN_S = 4;
 export function getVetoWindowEnd({ request }: Pick<Operation, 'request'>, round: ApprovalRound): string | undefined {
   const armed = request.terms.app?.armed;
   if (armed === undefined || !isArmedRequest({ request }) || round.round !== 1) return undefined;
-  const [plannedAnnouncementAt, { announcedAt = '' }] = [addSeconds(round.askedAt, ANNOUNCEMENT_MARGIN_S), round];
-  return addSeconds(announcedAt > plannedAnnouncementAt ? announcedAt : plannedAnnouncementAt, armed.veto_s);
+  const [plannedAt, { announcedAt = '' }] = [addSeconds(round.askedAt, ANNOUNCEMENT_MARGIN_S), round];
+  return addSeconds(announcedAt > plannedAt ? announcedAt : plannedAt, armed.veto_s);
 }
 
 /** Returns the vote `armed` if it approves the round: after an announcement, and after the whole veto window. */

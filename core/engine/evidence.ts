@@ -52,17 +52,12 @@ export function findEvidenceFault({ opRecords, voteRecords }: ApprovalEvidence):
  * Do these records alone, without any other, make the approval of what is to be done? The same rules as at every step's
  * gate, on nothing but what was found genuine.
  */
-export function isApprovalProven(config: Config, operation: Operation, verifiedEvidence: ApprovalEvidence): boolean {
-  const provenOperation = foldOperation(
-    operation.id,
-    toEvents(verifiedEvidence.opRecords),
-    toEvents(verifiedEvidence.voteRecords),
-    [],
-  );
-  if (provenOperation === undefined || !hasQuorum(config, provenOperation)) return false;
+export function isApprovalProven(config: Config, operation: Operation, evidence: ApprovalEvidence): boolean {
+  const proven = foldOperation(operation.id, toEvents(evidence.opRecords), toEvents(evidence.voteRecords), []);
+  if (proven === undefined || !hasQuorum(config, proven)) return false;
   return (
-    provenOperation.application === operation.application &&
-    provenOperation.planHash === operation.planHash &&
-    findApprovedRound(provenOperation)?.round === findApprovedRound(operation)?.round
+    proven.application === operation.application &&
+    proven.planHash === operation.planHash &&
+    findApprovedRound(proven)?.round === findApprovedRound(operation)?.round
   );
 }

@@ -14,17 +14,21 @@ export function findStaleApprovalReason(
   if (findApprovedRound(operation) === undefined) return undefined;
   // The wait for an instance gives a lost home minutes to take writes again, which the approved loss does not cover.
   const { facts, home, plan } = operation;
-  const hasHomeAnswered = facts.verdict === 'lost' && (home.answeredAt ?? '') > getLastCheckTime(operation);
+  const hasHomeAnswered = facts.verdict === 'lost' && (home.answeredAt ?? '') > getFactsObservedAt(operation);
   if (findPlannedInstance(plan, 'before-move') && hasHomeAnswered)
     return `${plan.from} has answered while the standby’s instance started`;
-  return findApprovalExpiry(operation, valid_minutes, now_ms);
+  return findApprovalTooOldReason(operation, valid_minutes, now_ms);
 }
 
 /** Judges the age alone. The older of two times counts: the approval, and the last check of the facts behind it. Pure. */
-export function findApprovalExpiry(operation: Operation, valid_minutes: number, now_ms: number): string | undefined {
+export function findApprovalTooOldReason(
+  operation: Operation,
+  valid_minutes: number,
+  now_ms: number,
+): string | undefined {
   const approvedAt = findApprovedRound(operation)?.decision?.at;
   if (approvedAt === undefined) return undefined;
-  const observedAt = getLastCheckTime(operation);
+  const observedAt = getFactsObservedAt(operation);
   const [oldestAt, eventText] =
     observedAt < approvedAt ? [observedAt, 'what was approved was seen'] : [approvedAt, 'it was approved'];
   const age_minutes = Math.floor((now_ms - Date.parse(oldestAt)) / 60_000);
@@ -34,7 +38,7 @@ export function findApprovalExpiry(operation: Operation, valid_minutes: number, 
 }
 
 /** The check that people saw, or `preflight`'s later one. */
-function getLastCheckTime({ steps, facts }: Operation): string {
+function getFactsObservedAt({ steps, facts }: Operation): string {
   const preflightEndedAt = steps.get('preflight')?.endedAt ?? '';
   return preflightEndedAt > facts.observedAt ? preflightEndedAt : facts.observedAt;
 }

@@ -1,5 +1,5 @@
 import type { Config } from '../base/config/schema.ts';
-import { createBallot, evaluateQuorum, findPauseDecision } from './approvals.ts';
+import { createVotingContext, evaluateQuorum, findPauseDecision } from './approvals.ts';
 import type { Vote } from './folds/rounds.ts';
 import type { StepState } from './folds/steps.ts';
 import { findApprovedRound, type Operation } from './operation.ts';
@@ -52,7 +52,11 @@ export function evaluateGate(config: Config, operation: Operation, stepId: StepI
 export function hasQuorum(config: Config, operation: Operation): boolean {
   const round = findApprovedRound(operation);
   if (round === undefined || round.planHash !== operation.planHash) return false;
-  const quorum = evaluateQuorum(createBallot(config, { ...operation, abort: undefined }, round), round, round.askedAt);
+  const quorum = evaluateQuorum(
+    createVotingContext(config, { ...operation, abort: undefined }, round),
+    round,
+    round.askedAt,
+  );
   return quorum.state === 'approved';
 }
 
@@ -61,8 +65,8 @@ function evaluatePausedGate(config: Config, operation: Operation, stepState: Ste
   if (pause === undefined) return { do: 'run' };
   const vote = findPauseDecision(config, operation, stepState);
   if (vote !== undefined) return { do: 'resume', choice: vote.choice === 'skip' ? 'skip' : 'retry', vote };
-  const pauseDeadline = getPauseDeadline(operation, stepState);
-  return pauseDeadline !== undefined && now > pauseDeadline ? { do: 'give-up' } : { do: 'wait' };
+  const deadline = getPauseDeadline(operation, stepState);
+  return deadline !== undefined && now > deadline ? { do: 'give-up' } : { do: 'wait' };
 }
 
 /**

@@ -1,4 +1,4 @@
-import { leavesHome } from '../plan/plan.ts';
+import { isMoveFromHome } from '../plan/plan.ts';
 import type { ApprovalRound } from './folds/rounds.ts';
 import { getCurrentRound, type Operation } from './operation.ts';
 
@@ -19,7 +19,7 @@ export const isPausedForWave = (operation: Operation): boolean =>
 
 /** Returns whether Muster has observed that the promote's target serves users. */
 export const hasTargetServedUsers = ({ plan, steps }: Operation): boolean =>
-  leavesHome(plan) && steps.get('verify')?.outcome === 'done';
+  isMoveFromHome(plan) && steps.get('verify')?.outcome === 'done';
 
 /**
  * Returns whether people answer this round for the whole group: the request, a renewal, and the repetition of either.

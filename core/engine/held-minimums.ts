@@ -5,7 +5,7 @@ import type { Operation } from './operation.ts';
 import { getApprovedApp } from './terms.ts';
 import { getPreviousCapacity } from './undo.ts';
 
-/** A service whose minimum Muster has raised to `heldMin`. `min` is what it gets back. */
+/** A service whose minimum Muster has raised to `heldMin`. `minToRestore` is what it gets back. */
 export interface HeldMinimum {
   readonly service: string;
   readonly heldMin: number;
@@ -18,41 +18,39 @@ const listChanges = (operations: readonly Operation[]) =>
   );
 
 /** Returns whether a minimum that followed the load would show as a change in the infrastructure code's plan. */
-const wouldDriftFromCode = (intentHolder: Operation): boolean =>
-  (getApprovedApp(intentHolder)?.infrastructureCode?.plans.length ?? 0) > 0 &&
-  (intentHolder.facts.load?.grown.length ?? 0) > 0;
+const wouldDriftFromCode = (holder: Operation): boolean =>
+  (getApprovedApp(holder)?.infrastructureCode?.plans.length ?? 0) > 0 && (holder.facts.load?.grown.length ?? 0) > 0;
 
 /** Returns the minimums to give back now. An expired request may have raised them, before the one that moved. Pure. */
 export function listMinimumsToRelease(
-  intentHolder: Operation,
+  holder: Operation,
   operationsNewestFirst: readonly Operation[],
   now_ms: number,
   /** That step asks before its start is recorded. */
-  hasCodePlanStarted = intentHolder.steps.has('restore-infrastructure-code'),
+  hasCodePlanStarted = holder.steps.has('restore-infrastructure-code'),
 ): readonly HeldMinimum[] {
-  const heldSince = intentHolder.steps.get('verify')?.endedAt ?? intentHolder.ended?.at;
-  if (heldSince === undefined || intentHolder.notes.some(({ note }) => note.kind === 'minimum-released')) return [];
-  const holdDuration_ms =
-    hasCodePlanStarted && wouldDriftFromCode(intentHolder) ? 0 : HOLD_MIN_CAPACITY_MINUTES * 60_000;
-  if (!isAdjustmentDue(Date.parse(heldSince) + holdDuration_ms, undefined, now_ms)) return [];
-  const { region, services } = getIntent(intentHolder).capacity;
-  const olderOperations = operationsNewestFirst.slice(operationsNewestFirst.indexOf(intentHolder) + 1);
+  const heldSince = holder.steps.get('verify')?.endedAt ?? holder.ended?.at;
+  if (heldSince === undefined || holder.notes.some(({ note }) => note.kind === 'minimum-released')) return [];
+  const hold_ms = hasCodePlanStarted && wouldDriftFromCode(holder) ? 0 : HOLD_MIN_CAPACITY_MINUTES * 60_000;
+  if (!isAdjustmentDue(Date.parse(heldSince) + hold_ms, undefined, now_ms)) return [];
+  const { region, services } = getIntent(holder).capacity;
+  const olderOperations = operationsNewestFirst.slice(operationsNewestFirst.indexOf(holder) + 1);
   const previousHolder = findIntentHolder(olderOperations);
   // Their pre-warm was still there, and the load may have given them another count.
   const expiredRequests = olderOperations
     .slice(0, previousHolder && olderOperations.indexOf(previousHolder))
     .filter(({ ended, rollback }) => ended?.outcome === 'expired' && rollback === undefined);
   return services.flatMap(({ service, min: plannedMin, desired }) => {
-    const listMinimumChanges = (operations: readonly Operation[]) =>
+    const listMinChanges = (operations: readonly Operation[]) =>
       listChanges(operations)
         .filter((change) => change.region === region && change.resource.name === service)
         .map((change) => ({ from: getPreviousCapacity(change).min ?? 0, to: (change.after as Capacity).min ?? 0 }))
         .filter(({ from, to }) => from !== to);
-    const leftoverRaises = listMinimumChanges(expiredRequests);
+    const leftoverRaises = listMinChanges(expiredRequests);
     const heldMin = Math.max(desired, ...leftoverRaises.map(({ to }) => to));
-    const minBeforeRaise = listMinimumChanges(operationsNewestFirst).find(({ to }) => to === heldMin)?.from ?? heldMin;
+    const minBeforeRaise = listMinChanges(operationsNewestFirst).find(({ to }) => to === heldMin)?.from ?? heldMin;
     const originalMin = leftoverRaises.reduce((min, { from, to }) => (to === min ? from : min), minBeforeRaise);
-    const configuredMin = getApprovedApp(intentHolder)?.services.find(({ name }) => name === service)?.active.min;
+    const configuredMin = getApprovedApp(holder)?.services.find(({ name }) => name === service)?.active.min;
     // A higher minimum that people had set stays.
     const minToRestore = Math.max(Math.min(plannedMin, configuredMin ?? plannedMin), originalMin);
     return minToRestore < heldMin ? [{ service, heldMin, minToRestore }] : [];

@@ -44,8 +44,8 @@ export const findIntentHolder = (operationsNewestFirst: readonly Operation[]): O
 
 /** Returns where the intent in force has the users, or undefined if the application was never moved. Pure. */
 export function findIntendedRegion(operationsNewestFirst: readonly Operation[]): string | undefined {
-  const intentHolder = findIntentHolder(operationsNewestFirst);
-  return intentHolder && getIntent(intentHolder).users;
+  const holder = findIntentHolder(operationsNewestFirst);
+  return holder && getIntent(holder).users;
 }
 
 /** Returns whether home was observed to serve again since this promote. `/dr unfence` restores it too, but moves nothing. */
@@ -96,15 +96,13 @@ export function isFencing(operation: Operation): boolean {
  * application. Pure.
  */
 export function findFenceHolder(operationsNewestFirst: readonly Operation[]): Operation | undefined {
-  const [newestOperation] = operationsNewestFirst;
+  const [newest] = operationsNewestFirst;
   for (const operation of operationsNewestFirst) {
     if (isFencing(operation)) {
       // A move back into that region decides what runs there, as soon as it starts its tasks. Until then, which may be
       // hours of copying, the region stays fenced.
       const isMovingBack =
-        newestOperation?.ended === undefined &&
-        newestOperation?.plan.to === operation.plan.from &&
-        newestOperation.steps.has('scale-out');
+        newest?.ended === undefined && newest?.plan.to === operation.plan.from && newest.steps.has('scale-out');
       return isMovingBack ? undefined : operation;
     }
     // Home has served again since then, which ended the fences of older operations.
@@ -128,7 +126,7 @@ export function isHomeNeededToServe(operation: Operation): boolean {
   return isStillAtHome && (movingStep.status === 'paused' || getCurrentRound(operation)?.decision === undefined);
 }
 
-const OLD_WRITER_MAX_AGE_S = 30 * 60;
+const OLD_WRITER_WINDOW_S = 30 * 60;
 
 /**
  * Returns whether a writer in the region that is left can only be the old one, which this move is about to replace. After
@@ -137,7 +135,7 @@ const OLD_WRITER_MAX_AGE_S = 30 * 60;
 export function isReplacingOldWriter(operation: Operation, now: string): boolean {
   if (operation.ended !== undefined || isHomeNeededToServe(operation)) return false;
   const sinceMove_s = secondsSince(operation.steps.get('promote-database')?.endedAt, Date.parse(now));
-  return sinceMove_s < OLD_WRITER_MAX_AGE_S && findUnsettledInterruption(operation, now) === undefined;
+  return sinceMove_s < OLD_WRITER_WINDOW_S && findUnsettledInterruption(operation, now) === undefined;
 }
 
 /** Returns whether the fence that stands since the newest try of the move was already lifted. Pure. */

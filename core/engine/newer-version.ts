@@ -6,10 +6,10 @@ type Events = readonly LedgerEvent[];
 
 /** Returns what to tell people if a newer Muster wrote an event before it was rolled back. */
 export const findNewerVersionProblem = (events: Events): string | undefined => {
-  const newerVersionEvent = events.find(({ v }) => v > EVENT_VERSION);
+  const newerEvent = events.find(({ v }) => v > EVENT_VERSION);
   return (
-    newerVersionEvent &&
-    `the ledger stream ${newerVersionEvent.stream} holds an event of version ${newerVersionEvent.v}, and this Muster knows ${EVENT_VERSION}: deploy the newer Muster again`
+    newerEvent &&
+    `the ledger stream ${newerEvent.stream} holds an event of version ${newerEvent.v}, and this Muster knows ${EVENT_VERSION}: deploy the newer Muster again`
   );
 };
 
@@ -23,11 +23,10 @@ export function foldOperationIfSupported(
   votes: Events,
   aborts: Events,
 ): Operation | undefined | Error {
-  const versionProblem = findNewerVersionProblem([...events, ...votes, ...aborts]);
-  if (versionProblem === undefined || events[0]?.type !== 'operation-drafted')
-    return foldOperation(id, events, votes, aborts);
+  const problem = findNewerVersionProblem([...events, ...votes, ...aborts]);
+  if (problem === undefined || events[0]?.type !== 'operation-drafted') return foldOperation(id, events, votes, aborts);
   const endEvent = events.find((event) => event.type === 'operation-ended');
-  if (endEvent === undefined || mayHaveMoved(id, events, aborts)) return new Error(versionProblem);
+  if (endEvent === undefined || mayHaveMoved(id, events, aborts)) return new Error(problem);
   try {
     return foldOperation(id, events, votes, aborts);
   } catch {
@@ -37,7 +36,7 @@ export function foldOperationIfSupported(
 
 function mayHaveMoved(id: string, events: Events, aborts: Events): boolean {
   return (
-    (findKindTraits(id)?.changes ?? 'kept') === 'kept' &&
+    (findKindTraits(id)?.changeOutcome ?? 'kept') === 'kept' &&
     (aborts.some(({ type }) => type === 'no-return') ||
       events.some(
         (event) =>

@@ -176,11 +176,11 @@ function applyEvent(state: FoldState, event: LedgerEvent): void {
   }
 }
 
-function setCurrentPlan(state: FoldState, source: CurrentPlan | undefined): void {
-  if (source === undefined) return;
-  state.plan = source.plan;
-  state.planHash = source.planHash;
-  state.facts = source.facts;
+function setCurrentPlan(state: FoldState, newPlan: CurrentPlan | undefined): void {
+  if (newPlan === undefined) return;
+  state.plan = newPlan.plan;
+  state.planHash = newPlan.planHash;
+  state.facts = newPlan.facts;
 }
 
 export const findApprovedRound = (operation: Operation): ApprovalRound | undefined =>

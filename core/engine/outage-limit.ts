@@ -1,7 +1,7 @@
 import { isOutage } from '../plan/users.ts';
 import type { StepState } from './folds/steps.ts';
 import type { Operation } from './operation.ts';
-import { listUsersObserved } from './users.ts';
+import { listUserObservations } from './users.ts';
 import { secondsSince } from './waiting.ts';
 
 /** The limits of the steps add up, so an outage has a limit of its own. */
@@ -14,9 +14,9 @@ const MIN_STEP_TIME_S = 120;
  * decision, or from the end of a wait without a limit.
  */
 export function isOutageLimitExceeded(operation: Operation, step: StepState | undefined, now_ms: number): boolean {
-  const userObservations = listUsersObserved(operation);
-  const outage = userObservations
-    .slice(userObservations.findLastIndex(({ canWrite }) => canWrite === 'all') + 1)
+  const observations = listUserObservations(operation);
+  const outage = observations
+    .slice(observations.findLastIndex(({ canWrite }) => canWrite === 'all') + 1)
     .find(isOutage);
   const decidedAt = operation.rounds.at(-1)?.decision?.at;
   if (outage === undefined || decidedAt === undefined || step === undefined) return false;

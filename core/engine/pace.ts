@@ -18,15 +18,15 @@ const MAX_POLL_INTERVAL_S = 40;
 /**
  * Returns the least seconds between two checks of a step. `callsPerPoll` is the most calls that one check makes to one API.
  */
-export const getMinPollInterval_s = (inFlight: number, callsPerPoll = 1): number =>
-  Math.min(MAX_POLL_INTERVAL_S, Math.max(1, (inFlight * callsPerPoll) / MAX_CALLS_PER_S));
+export const getMinPollInterval_s = (inFlightCount: number, callsPerPoll = 1): number =>
+  Math.min(MAX_POLL_INTERVAL_S, Math.max(1, (inFlightCount * callsPerPoll) / MAX_CALLS_PER_S));
 
 /**
  * Returns the seconds until a throttled check is repeated. They double each time in a row, up to 20 s. The SDK's own
  * retries have already waited before. Where users wait for the step (`areUsersWaiting`), at most 5 s. `jitter`, from 0 to 1, spreads operations that were throttled in the same second.
  */
-export const getThrottleBackoff_s = (consecutiveThrottles: number, jitter: number, areUsersWaiting = false): number =>
-  Math.min(areUsersWaiting ? 5 : 20, 1.25 * 2 ** consecutiveThrottles) * (0.5 + jitter / 2);
+export const getThrottleBackoff_s = (throttleCount: number, jitter: number, areUsersWaiting = false): number =>
+  Math.min(areUsersWaiting ? 5 : 20, 1.25 * 2 ** throttleCount) * (0.5 + jitter / 2);
 
 /**
  * Returns for how many seconds a step may use what it read of the ledger. It obeys an abort, a vote or another step's
@@ -40,13 +40,13 @@ export const getLedgerCacheTtl_s = ({ openNoReturns }: { readonly openNoReturns:
  * Returns how often, in seconds, a waiting step records what it sees. This shows people that it works, and redraws the
  * message. It is rarer in a wait of hours, and when many operations share Slack's and the ledger's rates.
  */
-export const getProgressInterval_s = (inFlight: number, waited_s: number): number =>
-  Math.max(30, 5 * inFlight, waited_s / 60);
+export const getProgressInterval_s = (inFlightCount: number, waited_s: number): number =>
+  Math.max(30, 5 * inFlightCount, waited_s / 60);
 
-export const roundUpToPowerOfTwo = (inFlight: number): number => 2 ** Math.ceil(Math.log2(Math.max(1, inFlight)));
+export const roundUpToPowerOfTwo = (count: number): number => 2 ** Math.ceil(Math.log2(Math.max(1, count)));
 
 /** Returns the new count, or undefined if the operation's present one is close enough. */
-export function findInFlightCountToRecord(recordedInFlight: number, inFlight: number): number | undefined {
-  const roundedInFlight = roundUpToPowerOfTwo(inFlight);
-  return roundedInFlight > recordedInFlight || roundedInFlight * 2 < recordedInFlight ? roundedInFlight : undefined;
+export function findInFlightCountToRecord(recordedCount: number, currentCount: number): number | undefined {
+  const roundedCount = roundUpToPowerOfTwo(currentCount);
+  return roundedCount > recordedCount || roundedCount * 2 < recordedCount ? roundedCount : undefined;
 }

@@ -26,7 +26,7 @@ declare module './ledger.ts' {
 }
 
 /** An unchanged placement is recorded so often, which shows that the watch runs. */
-const HEARTBEAT_MS = 900_000;
+const HEARTBEAT_INTERVAL_MS = 900_000;
 /** The watch runs every minute, and one run may be late or missing. */
 const MAX_WATCH_GAP_MS = 150_000;
 
@@ -34,7 +34,8 @@ export const listRecordedPlacements = (events: readonly LedgerEvent[]): readonly
   events.flatMap((event) => (event.type === 'placement-observed' ? [event.data] : []));
 
 /** During an outage every observation is recorded, because a bound of the loss relies on an unbroken row of them. */
-const getRecordingInterval_ms = ({ outage }: RecordedPlacement): number => (outage === undefined ? HEARTBEAT_MS : 0);
+const getRecordingInterval_ms = ({ outage }: RecordedPlacement): number =>
+  outage === undefined ? HEARTBEAT_INTERVAL_MS : 0;
 
 /** Returns whether the record still stands for that instant: the watch would have replaced it by then. */
 export const isPlacementCurrent = (recorded: RecordedPlacement, at: string): boolean =>
@@ -57,13 +58,14 @@ export function createNextPlacementRecord(
   // An observation that tells nothing neither begins an outage nor ends one.
   if (!access.known) return { placement, lostSince, ...(lastIfCurrent?.outage && { outage: lastIfCurrent.outage }) };
   if (access.value.canWrite === 'all') return { placement, lostSince };
-  const hasNoGap = [lastRecord?.placement.at ?? '', lastObservedAt].some(
+  const isWatchContinuous = [lastRecord?.placement.at ?? '', lastObservedAt].some(
     (earlierAt) => Date.parse(at) - Date.parse(earlierAt) <= MAX_WATCH_GAP_MS,
   );
-  const wasAccessKnownBefore = lastIfCurrent !== undefined && hasNoGap && getUserAccess(lastIfCurrent.placement).known;
+  const wasAccessKnown =
+    lastIfCurrent !== undefined && isWatchContinuous && getUserAccess(lastIfCurrent.placement).known;
   const outage = lastIfCurrent?.outage ?? {
     since: at,
-    ...(wasAccessKnownBefore ? {} : { isUnobservedBefore: true as const }),
+    ...(wasAccessKnown ? {} : { isUnobservedBefore: true as const }),
   };
   return { placement, lostSince, outage };
 }

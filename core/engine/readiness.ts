@@ -2,7 +2,7 @@ import type { InstanceSize } from '../aws/instance-sizes.ts';
 import type { ApplicationLoad } from '../aws/load.ts';
 import type { ReadinessCheckId } from '../base/readiness-ids.ts';
 import type { ReadinessVerdict } from '../base/verdicts.ts';
-import { isAboutArming } from '../checks/check.ts';
+import { isArmingFinding } from '../checks/check.ts';
 
 /** Something that does not pass, of one application. */
 export interface ReadinessFinding {
@@ -74,14 +74,13 @@ export interface ReadinessNotice {
 const MAX_LISTED_FAILURES = 5;
 
 export const countFindingsByVerdict = ({ findings }: Readiness): ReadinessNotice['counts'] => {
-  const countWithVerdict = (verdict: string): number =>
-    findings.filter((finding) => finding.verdict === verdict).length;
-  return { fail: countWithVerdict('fail'), unknown: countWithVerdict('unknown'), warn: countWithVerdict('warn') };
+  const count = (verdict: string): number => findings.filter((finding) => finding.verdict === verdict).length;
+  return { fail: count('fail'), unknown: count('unknown'), warn: count('warn') };
 };
 
 /** What concerns only arming is no reason to doubt the standby, so it counts as a warning here. */
 export const listStandbyFindings = ({ findings }: Readiness): readonly ReadinessFinding[] =>
-  findings.map((finding) => (isAboutArming(finding) ? { ...finding, verdict: 'warn' } : finding));
+  findings.map((finding) => (isArmingFinding(finding) ? { ...finding, verdict: 'warn' } : finding));
 
 export function toReadinessNotice(state: Readiness, lookedAt: string | null): ReadinessNotice {
   const findings = listStandbyFindings(state);

@@ -14,20 +14,18 @@ export type RecordedAct = EventData['step-acting'] & {
  * been refused for minutes.
  */
 export function markActAccepted(
-  recordedAct: RecordedAct,
+  recorded: RecordedAct,
   { at, data }: Extract<LedgerEvent, { type: 'step-accepted' }>,
 ): RecordedAct {
-  if (!isSameAct(recordedAct.act, data.act)) return recordedAct;
-  const { change } = recordedAct;
+  if (!isSameAct(recorded.act, data.act)) return recorded;
+  const { change } = recorded;
   const changeUpdate =
     change === undefined || data.before === undefined ? {} : { change: { ...change, before: data.before } };
-  return { ...recordedAct, ...changeUpdate, acceptedAt: at };
+  return { ...recorded, ...changeUpdate, acceptedAt: at };
 }
 
 export const markActRefused = (
   acts: readonly RecordedAct[],
   { at, data }: Extract<LedgerEvent, { type: 'step-noted' }>,
 ): readonly RecordedAct[] =>
-  acts.map((recordedAct) =>
-    isSameAct(recordedAct.act, data.refused) ? { ...recordedAct, refusedAt: at } : recordedAct,
-  );
+  acts.map((recorded) => (isSameAct(recorded.act, data.refused) ? { ...recorded, refusedAt: at } : recorded));

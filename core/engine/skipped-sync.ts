@@ -1,5 +1,5 @@
 import { type Observed, unknown } from '../base/observed.ts';
-import { type StoreLoss, unmeasuredLoss } from '../data/store.ts';
+import { createUnmeasuredLoss, type StoreLoss } from '../data/store.ts';
 import { getLargestLoss_s } from '../data/stores.ts';
 import type { Plan, PlanFacts } from '../plan/plan.ts';
 import type { Operation } from './operation.ts';
@@ -12,7 +12,7 @@ export function correctLossesForSkippedSync(
   losses: readonly StoreLoss[],
 ): readonly StoreLoss[] {
   if (!wasSyncSkipped(operation)) return losses;
-  const skippedSyncLoss = unmeasuredLoss('people did not wait until its objects were copied');
+  const skippedSyncLoss = createUnmeasuredLoss('people did not wait until its objects were copied');
   return losses.map((loss) =>
     loss.kind === 's3-bucket' && loss.loss !== 'not-measured' ? { ...loss, ...skippedSyncLoss } : loss,
   );

@@ -12,15 +12,15 @@ import type { Operation } from './operation.ts';
  * possible only for a real promote, and only if muster.yaml allows it. The wait begins with the first unanswered
  * request. Pure. It depends on the ledger alone, so a later count of the votes has the same result.
  */
-export function getSoloApprovalTime(
+export function getSoloApprovalAllowedAt(
   rule: ApprovalConfig,
   { rounds }: Pick<Operation, 'rounds'>,
   round: ApprovalRound,
 ): string | undefined {
-  const { alone_after_minutes: soloAfter_minutes } = rule;
+  const { alone_after_minutes: delay_minutes } = rule;
   const isAllowed = KIND_TRAITS[round.plan.kind].mayApproveAlone && !getRunModeRules(round.plan).isPractice;
-  if (soloAfter_minutes === undefined || !isAllowed) return undefined;
-  return addSeconds(listUnansweredRounds(rounds, round)[0]?.askedAt ?? round.askedAt, 60 * soloAfter_minutes);
+  if (delay_minutes === undefined || !isAllowed) return undefined;
+  return addSeconds(listUnansweredRounds(rounds, round)[0]?.askedAt ?? round.askedAt, 60 * delay_minutes);
 }
 
 /** Returns the unanswered requests up to this round. After a declined or approved request, the wait begins again. */
@@ -28,7 +28,7 @@ export function listUnansweredRounds(
   rounds: readonly ApprovalRound[],
   round: ApprovalRound | undefined,
 ): readonly ApprovalRound[] {
-  const roundsSoFar = rounds.filter((candidate) => candidate.round <= (round?.round ?? 0));
+  const roundsSoFar = rounds.filter((other) => other.round <= (round?.round ?? 0));
   const lastAnsweredIndex = roundsSoFar
     .slice(0, -1)
     .findLastIndex(({ decision }) => decision !== undefined && decision.outcome !== 'expired');

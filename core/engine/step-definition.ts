@@ -2,7 +2,7 @@ import type { GenericSchema } from 'valibot';
 import { StepCheckData } from '../base/check-results.ts';
 import type { OwnStepPoint } from '../base/config/own-steps.ts';
 import type { ApplicationConfig } from '../base/config/schema.ts';
-import type { SharedResourceKind } from '../config/shared.ts';
+import type { SharedResourceKind } from '../config/shared-resources.ts';
 import type { DatabaseTask } from '../data/database-rules.ts';
 import { getDatabaseRules } from '../data/kinds.ts';
 import type { Plan, PlanFacts } from '../plan/plan.ts';
@@ -151,10 +151,10 @@ export const describeReversibleStep = (region: string, calls: readonly string[],
   isIrreversible: false,
 });
 
-export const notApplicable = (why: string): StepDescription => ({ applies: false, why });
+export const describeUnneededStep = (why: string): StepDescription => ({ applies: false, why });
 
 /** Describes a step whose work depends on the kind of database. */
 export function describeDatabaseTask(task: DatabaseTask, { to }: Plan, app: ApplicationConfig): StepDescription {
   const work = getDatabaseRules(app).describeTask(task);
-  return typeof work === 'string' ? notApplicable(work) : describeReversibleStep(to, work.calls, work.note);
+  return typeof work === 'string' ? describeUnneededStep(work) : describeReversibleStep(to, work.calls, work.note);
 }

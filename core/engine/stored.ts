@@ -5,9 +5,9 @@ import { type StoredEvent, upgradeFromVersion2 } from './version-2.ts';
 
 /** The event of a stored text, in the form of today's version. Throws where the text is no JSON. */
 export function parseStoredEvent(body: string): LedgerEvent {
-  const storedEvent = JSON.parse(body) as StoredEvent;
+  const event = JSON.parse(body) as StoredEvent;
   // Version 4 only adds events and optional fields to version 3.
-  return storedEvent.v < 3 ? upgradeFromVersion2(storedEvent) : (storedEvent as unknown as LedgerEvent);
+  return event.v < 3 ? upgradeFromVersion2(event) : (event as unknown as LedgerEvent);
 }
 
 export interface ChainFault {

@@ -62,15 +62,15 @@ export function createTerms(config: Config, kind: OperationKind, application: st
 export const hashTerms = (terms: Terms, digest: Digest): string => digest(toCanonicalJson(terms));
 
 /** Returns whether both are equal, whatever the order of their keys. */
-export const isSameTerms = (left: Terms, right: Terms): boolean => toCanonicalJson(left) === toCanonicalJson(right);
+export const areSameTerms = (left: Terms, right: Terms): boolean => toCanonicalJson(left) === toCanonicalJson(right);
 
 export interface HasTerms {
   readonly request: { readonly terms: Terms };
 }
 
 /** Returns the application as an ended operation knew it. Muster finds and restores its changes by that. */
-export const getApprovedAppOr = (app: ApplicationConfig, { request }: HasTerms): ApplicationConfig =>
-  request.terms.app ?? app;
+export const getApprovedAppOr = (fallbackApp: ApplicationConfig, { request }: HasTerms): ApplicationConfig =>
+  request.terms.app ?? fallbackApp;
 
 /** Returns the application as it was approved. Undefined for the self-test, which has none. */
 export const getApprovedApp = ({ request }: HasTerms): ApplicationConfig | undefined => request.terms.app;

@@ -1,6 +1,7 @@
 import type { Capacity } from '../aws/capacity.ts';
 import type { Change, OwnStepEvent } from '../aws/changes.ts';
 import type { ApplicationConfig, ServiceConfig, WorkerConfig } from '../base/config/schema.ts';
+import { isObject } from '../base/json.ts';
 import { compareByTime } from '../base/order.ts';
 import { getResourceKey } from '../base/resources.ts';
 import { getSide, type Side } from '../base/side.ts';
@@ -43,15 +44,15 @@ type ActWithOptionalChange = { readonly at: string; readonly step?: string; read
  */
 export function planRollback(operation: Operation, app: ApplicationConfig): readonly DesiredSetting[] {
   if (mayHaveMovedApplication(operation)) return [];
-  const changesToUndo = listAllActs(operation).filter(
-    (recordedChange) =>
-      isOldRegionChange(recordedChange, operation) ||
-      recordedChange.change?.resource.kind === 'db-instance' ||
-      (recordedChange.step !== undefined && getStepRules(recordedChange.step as StepId).isRolledBack),
+  const actsToUndo = listAllActs(operation).filter(
+    (act) =>
+      isOldRegionChange(act, operation) ||
+      act.change?.resource.kind === 'db-instance' ||
+      (act.step !== undefined && getStepRules(act.step as StepId).isRolledBack),
   );
   // Home got these back when its fence was lifted, and people use them again.
-  const restoredKeys = operation.home.restored?.done.map(getResourceKey) ?? [];
-  return toOriginalSettings(changesToUndo, app, operation).filter(
+  const restoredKeys = operation.home.restoration?.done.map(getResourceKey) ?? [];
+  return toOriginalSettings(actsToUndo, app, operation).filter(
     ({ change }) => !restoredKeys.includes(getResourceKey(change)),
   );
 }
@@ -65,22 +66,22 @@ export function planHomeRestore(
   operationsNewestFirst: readonly Operation[],
   app: ApplicationConfig,
 ): readonly DesiredSetting[] {
-  const [liftedOperation, ...olderOperations] = operationsNewestFirst;
-  if (liftedOperation === undefined) return [];
+  const [fenceHolder, ...olderOperations] = operationsNewestFirst;
+  if (fenceHolder === undefined) return [];
   const lastNormalIndex = olderOperations.findIndex(isHomeBackToNormal);
   const operationsSinceNormal = [
-    liftedOperation,
+    fenceHolder,
     ...(lastNormalIndex < 0 ? olderOperations : olderOperations.slice(0, lastNormalIndex)),
   ]
     // A failback that did not finish took its things from the other region.
-    .filter(({ plan }) => plan.from === liftedOperation.plan.from)
-    .filter((operation) => operation === liftedOperation || operation.rollback?.left.length !== 0);
+    .filter(({ plan }) => plan.from === fenceHolder.plan.from)
+    .filter((operation) => operation === fenceHolder || operation.rollback?.left.length !== 0);
   return toOriginalSettings(
     operationsSinceNormal.flatMap((operation) =>
-      listAllActs(operation).filter((change) => isOldRegionChange(change, operation)),
+      listAllActs(operation).filter((act) => isOldRegionChange(act, operation)),
     ),
     app,
-    liftedOperation,
+    fenceHolder,
   );
 }
 
@@ -115,22 +116,22 @@ const isOldRegionChange = ({ step, change }: ActWithOptionalChange, { plan, step
   (isMove(plan) && change?.region === plan.from) || (step === 'early-traffic' && !steps.has('switch-traffic'));
 
 function toOriginalSettings(
-  changes: readonly ActWithOptionalChange[],
+  acts: readonly ActWithOptionalChange[],
   app: ApplicationConfig,
   { plan }: Operation,
 ): readonly DesiredSetting[] {
   const targetsByResource = new Map<string, RestoreTarget>();
-  for (const { step, change } of changes.toSorted(compareByTime)) {
+  for (const { step, change } of acts.toSorted(compareByTime)) {
     if (change === undefined) continue;
     const key = getResourceKey(change);
     const earlierTarget = targetsByResource.get(key);
-    const restoreTarget =
+    const target =
       step === 'early-traffic'
         ? toTrafficTarget(change)
         : (findRestoreTarget(change, app) ?? findListenerPageTarget(change));
     if (earlierTarget !== undefined)
       targetsByResource.set(key, { ...earlierTarget, change: fillMissingValues(earlierTarget.change, change) });
-    else if (restoreTarget !== undefined) targetsByResource.set(key, restoreTarget);
+    else if (target !== undefined) targetsByResource.set(key, target);
   }
   // The last change is restored first: users move home, then the standby stops, then home starts.
   return [...targetsByResource.values()]
@@ -158,21 +159,19 @@ export function fillMissingValues(oldestChange: Change, { before }: Change): Cha
   return { ...oldestChange, before: { ...before, ...Object.fromEntries(definedEntries) } };
 }
 
-const isObject = (value: unknown): value is object => typeof value === 'object' && value !== null;
-
 /** Returns the configured resource that a change is about, or undefined if Muster does not restore it. */
 export function findRestoreTarget(change: Change, app: ApplicationConfig): RestoreTarget | undefined {
   const { kind, name } = change.resource;
   if (kind === 'test-record') return { kind: 'record', side: 'standby', change, record: name };
   if (kind === 'db-instance') return { kind: 'instance', side: 'standby', change };
-  const base = { change, side: getSide(app, change.region) } as const;
-  if (change.call !== undefined) return { ...base, kind: 'function', call: change.call };
+  const commonFields = { change, side: getSide(app, change.region) } as const;
+  if (change.call !== undefined) return { ...commonFields, kind: 'function', call: change.call };
   const service = app.services.find((candidate) => candidate.kind === kind && candidate.name === name);
-  if (service !== undefined) return { ...base, kind: 'service', service };
+  if (service !== undefined) return { ...commonFields, kind: 'service', service };
   const worker = app.workers.find((candidate) => candidate.kind === kind && candidate.name === name);
-  if (worker !== undefined) return { ...base, kind: 'worker', worker };
+  if (worker !== undefined) return { ...commonFields, kind: 'worker', worker };
   const listener = app.fence?.listeners.find((arn) => kind === 'listener' && arn === name);
-  return listener === undefined ? undefined : { ...base, kind: 'users', listener };
+  return listener === undefined ? undefined : { ...commonFields, kind: 'users', listener };
 }
 
 export const getPreviousCapacity = ({ before }: Change): Capacity => {

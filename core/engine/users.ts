@@ -12,7 +12,7 @@ import { getApprovedApp } from './terms.ts';
  * Returns what was observed of the users during an operation, oldest first: for each plan, and by the reconciler every
  * minute. Empty in ledgers of versions 2 and 3.
  */
-export const listUsersObserved = ({ request, rounds, users }: Operation): readonly UsersObserved[] =>
+export const listUserObservations = ({ request, rounds, users }: Operation): readonly UsersObserved[] =>
   [request.choices[0]?.facts.users, ...rounds.map(({ facts }) => facts.users), ...users]
     .filter((observation) => observation !== undefined)
     .toSorted(compareByTime);
@@ -45,7 +45,7 @@ const listStepsThatStopUsers = (operation: Operation): readonly StepId[] => [
 ];
 
 /** Returns Muster's first call that stops users. A later observation cannot tell whether they had failed before it. */
-export const findFirstStoppingCall = (operation: Operation): RecordedAct | undefined =>
+export const findFirstUserStoppingAct = (operation: Operation): RecordedAct | undefined =>
   listStepsThatStopUsers(operation)
     .flatMap((step) => operation.steps.get(step)?.acts ?? [])
     .filter(({ act }) => act.kind !== 'create-instance')
@@ -53,14 +53,14 @@ export const findFirstStoppingCall = (operation: Operation): RecordedAct | undef
 
 /** Returns whether the step's next call is the first that stops users. Users who are known to fail wait for no check. */
 export function shouldCheckUsersBefore(operation: Operation, step: StepId): boolean {
-  const newest = listUsersObserved(operation).at(-1);
+  const newest = listUserObservations(operation).at(-1);
   if (newest === undefined || isOutage(newest) || operation.facts.verdict === 'lost') return false;
-  return listStepsThatStopUsers(operation).includes(step) && findFirstStoppingCall(operation) === undefined;
+  return listStepsThatStopUsers(operation).includes(step) && findFirstUserStoppingAct(operation) === undefined;
 }
 
 /** Returns the newest observation, unless Muster has changed something since that users notice. */
-export function getCurrentUsersObserved(operation: Operation): UsersObserved | undefined {
-  const newest = listUsersObserved(operation).at(-1);
+export function getCurrentUserObservation(operation: Operation): UsersObserved | undefined {
+  const newest = listUserObservations(operation).at(-1);
   if (newest === undefined || wasFencedSince(operation, newest)) return undefined;
   return newest.at >= (listUserImpactTimes(operation).at(-1) ?? '') ? newest : undefined;
 }
@@ -73,8 +73,8 @@ function wasFencedSince(operation: Operation, users: UsersObserved): boolean {
   const { ended, home, plan, steps } = operation;
   if (!users.regions.includes(plan.from) || !isFenceNoticedByUsers(operation, plan)) return false;
   const confirmations = home.fence !== undefined && isFenceConfirmed(home.fence.fence) ? [home.fence] : [];
-  const changes = [...(steps.get('fence')?.acts ?? []), ...home.fenceActs, ...confirmations];
-  return changes.some(({ at }) => at > users.at && at <= (ended?.at ?? at));
+  const fenceEvents = [...(steps.get('fence')?.acts ?? []), ...home.fenceActs, ...confirmations];
+  return fenceEvents.some(({ at }) => at > users.at && at <= (ended?.at ?? at));
 }
 
 /** Returns whether the move takes the writer from these users, or stops their region. A change of DNS interrupts no one. */
@@ -90,4 +90,4 @@ export const isWritingToOldDatabase = ({ plan }: Operation, { regions, writer }:
   getMoveRules(plan).oldDatabaseAfterMove === 'stale' && writer === plan.to && regions.includes(plan.from);
 
 export const wasOldDatabaseWritten = (operation: Operation): boolean =>
-  listUsersObserved(operation).some((users) => isWritingToOldDatabase(operation, users));
+  listUserObservations(operation).some((users) => isWritingToOldDatabase(operation, users));

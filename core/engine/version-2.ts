@@ -71,10 +71,10 @@ function upgradeActEvent({ action, change }: UntypedFields): UntypedFields {
 /** The first sentence that fits gives the kind, and its named groups the parameters. */
 function matchSentence<Kind extends string>(
   patterns: Readonly<Record<Kind, RegExp>>,
-  sentenceText: string,
+  sentence: string,
 ): (UntypedFields & { readonly kind: Kind }) | undefined {
   for (const [kind, pattern] of Object.entries(patterns) as [Kind, RegExp][]) {
-    const match = pattern.exec(sentenceText);
+    const match = pattern.exec(sentence);
     if (match !== null) return { kind, ...match.groups };
   }
   return undefined;
@@ -124,34 +124,34 @@ const ACT_PATTERNS = {
   >
 >;
 
-function parseAct(sentenceText: string): Act {
-  const match = matchSentence(ACT_PATTERNS, sentenceText);
-  if (match === undefined) return { kind: 'unknown', words: sentenceText };
-  const { service, worker, capacity, names, attempt, says, ...rest } = match as UntypedFields;
+function parseAct(sentence: string): Act {
+  const match = matchSentence(ACT_PATTERNS, sentence);
+  if (match === undefined) return { kind: 'unknown', words: sentence };
+  const { service, worker, capacity, names, attempt, says, ...otherFields } = match as UntypedFields;
   return {
-    ...rest,
+    ...otherFields,
     ...(service === undefined ? {} : { service: match.kind === 'set-capacity' ? parseResource(service) : service }),
     ...(worker === undefined ? {} : { worker: parseResource(worker) }),
     ...(capacity === undefined ? {} : { capacity: parseCapacity(String(capacity)) }),
-    ...(names === undefined ? {} : { names: parseNames(String(names)) }),
+    ...(names === undefined ? {} : { names: parseDnsNames(String(names)) }),
     ...(attempt === undefined ? {} : { attempt: Number(attempt) }),
     ...(says === undefined ? {} : { again: true, says }),
   } as unknown as Act;
 }
 
 /** `min 4, desired 6, max 24, scaling suspended` */
-function parseCapacity(sentenceText: string): UntypedFields {
+function parseCapacity(text: string): UntypedFields {
   const readNumber = (name: string): number | undefined => {
-    const digits = new RegExp(`${name} (\\d+)`).exec(sentenceText)?.[1];
+    const digits = new RegExp(`${name} (\\d+)`).exec(text)?.[1];
     return digits === undefined ? undefined : Number(digits);
   };
-  const suspendedField = sentenceText.endsWith('suspended') ? { isSuspended: true } : {};
+  const suspendedField = text.endsWith('suspended') ? { isSuspended: true } : {};
   return { min: readNumber('min'), desired: readNumber('desired'), max: readNumber('max'), ...suspendedField };
 }
 
 /** `shop.example.com (A, AAAA), www.example.com (A)` */
-const parseNames = (sentenceText: string): readonly DnsNameAndTypes[] =>
-  [...sentenceText.matchAll(/(\S+) \(([A, ]+)\)/g)].map(([, name = '', types = '']) => ({
+const parseDnsNames = (text: string): readonly DnsNameAndTypes[] =>
+  [...text.matchAll(/(\S+) \(([A, ]+)\)/g)].map(([, name = '', types = '']) => ({
     name,
     types: types.split(', '),
   }));
@@ -195,14 +195,14 @@ const NOTE_PATTERNS = {
   'prewarm-kept': /^the standby stays pre-warmed until (?<until>[^,]+),/,
 } as const satisfies Readonly<Record<Exclude<Note['kind'], NoteKindAfterVersion2>, RegExp>>;
 
-function parseNote(sentenceText: string): Note {
-  const match = matchSentence(NOTE_PATTERNS, sentenceText);
-  if (match === undefined) return { kind: 'unknown', words: sentenceText };
-  const { minutes, ...rest } = match as UntypedFields;
+function parseNote(sentence: string): Note {
+  const match = matchSentence(NOTE_PATTERNS, sentence);
+  if (match === undefined) return { kind: 'unknown', words: sentence };
+  const { minutes, ...otherFields } = match as UntypedFields;
   return {
-    ...rest,
+    ...otherFields,
     ...(minutes === undefined ? {} : { minutes: Number(minutes) }),
-    ...(match.kind === 'move-refused' || match.kind === 'fence-refused' ? parseCause(String(rest['says'])) : {}),
+    ...(match.kind === 'move-refused' || match.kind === 'fence-refused' ? parseCause(String(otherFields['says'])) : {}),
   } as unknown as Note;
 }
 
@@ -220,16 +220,16 @@ const RESOURCE_PREFIXES: readonly (readonly [words: string, kind: ResourceKind])
   ['Global Datastore ', 'global-datastore'],
 ];
 
-function parseResource(sentenceText: unknown): Resource {
-  const text = String(sentenceText);
+function parseResource(value: unknown): Resource {
+  const text = String(value);
   for (const [prefix, kind] of RESOURCE_PREFIXES)
     if (text.startsWith(prefix)) return { kind, name: text.slice(prefix.length) };
   const [kind = '', ...nameWords] = text.split(' ');
   return { kind: kind as ResourceKind, name: nameWords.join('') };
 }
 
-const upgradeChange = ({ resource, before, after, ...rest }: UntypedFields): UntypedFields => ({
-  ...rest,
+const upgradeChange = ({ resource, before, after, ...otherFields }: UntypedFields): UntypedFields => ({
+  ...otherFields,
   resource: parseResource(resource),
   before: upgradeValue(before),
   after: upgradeValue(after),
@@ -251,20 +251,20 @@ function upgradeAdjustments({ done, left }: UntypedFields): UntypedFields {
 }
 
 /** `ecs web in us-west-2, which was min 1, desired 1, max 2`, or `... to min 0, desired 0, max 2` */
-function parseAdjustment(sentenceText: string): Adjustment {
-  const [, resource = sentenceText, region = '', value = ''] =
-    /^(.+?) in (\S+?)(?:, which was| to) (.*)$/s.exec(sentenceText) ?? [];
+function parseAdjustment(sentence: string): Adjustment {
+  const [, resource = sentence, region = '', value = ''] =
+    /^(.+?) in (\S+?)(?:, which was| to) (.*)$/s.exec(sentence) ?? [];
   return { resource: parseResource(resource), region, value: upgradeValue(value) };
 }
 
 /** Reads the same with a reason in brackets. */
-function parseFailedAdjustment(sentenceText: string): FailedAdjustment {
-  const inUseMatch = /^(.+) in (\S+): (\S+) uses it now$/.exec(sentenceText);
+function parseFailedAdjustment(sentence: string): FailedAdjustment {
+  const inUseMatch = /^(.+) in (\S+): (\S+) uses it now$/.exec(sentence);
   if (inUseMatch !== null) {
     const [, resource, region = '', operation = ''] = inUseMatch;
     return { resource: parseResource(resource), region, why: { code: 'in-use', operation } };
   }
-  const [, adjustmentText = sentenceText, says = ''] = /^(.*?) \((.*)\)$/s.exec(sentenceText) ?? [];
+  const [, adjustmentText = sentence, says = ''] = /^(.*?) \((.*)\)$/s.exec(sentence) ?? [];
   const unobservedMatch = /^(\S+) in (\S+) cannot be seen$/.exec(adjustmentText);
   if (unobservedMatch !== null) {
     const [, name = '', region = ''] = unobservedMatch;

@@ -25,17 +25,17 @@ export function getAgeAndRetries(operation: Operation, now_ms: number): AgeAndRe
   );
   const retryCount = [...operation.steps.values()].reduce((sum, step) => sum + step.retryCount, 0);
   const age_s = secondsSince(approvalTimes[0] ?? operation.request.requestedAt, now_ms);
-  const sinceSecondApproval_s = secondsSince(findSecondApprovalTime(operation, approvalTimes), now_ms);
+  const approvalAge_s = secondsSince(findSecondApprovalTime(operation, approvalTimes), now_ms);
   return {
-    age_s: sinceSecondApproval_s > 0 && sinceSecondApproval_s < HOUR_S ? sinceSecondApproval_s : age_s,
+    age_s: approvalAge_s > 0 && approvalAge_s < HOUR_S ? approvalAge_s : age_s,
     retryCount,
   };
 }
 
 /** Returns when people approved that users may notice the operation, after a wait of hours. */
 function findSecondApprovalTime({ plan, steps }: Operation, approvalTimes: readonly string[]): string | undefined {
-  const preflightStartedAt = KIND_TRAITS[plan.kind].needsSecondRound ? steps.get('preflight')?.startedAt : undefined;
-  return preflightStartedAt === undefined ? undefined : approvalTimes.find((at) => at > preflightStartedAt);
+  const preflightAt = KIND_TRAITS[plan.kind].needsSecondRound ? steps.get('preflight')?.startedAt : undefined;
+  return preflightAt === undefined ? undefined : approvalTimes.find((at) => at > preflightAt);
 }
 
 /**
@@ -94,8 +94,8 @@ function pickByAge(age_s: number, [inFirstHour, upTo4Hours, upTo8Hours, upToOneD
  */
 export function getStepElapsed_s(operation: Operation, sinceStepStart_s: number, now_ms: number): number {
   const decidedAt = findApprovedRound(operation)?.decision?.at;
-  const clockRestartTimes = [decidedAt, operation.activity?.settledAt].filter((at) => at !== undefined);
-  return Math.min(sinceStepStart_s, ...clockRestartTimes.map((at) => secondsSince(at, now_ms)));
+  const restartTimes = [decidedAt, operation.activity?.settledAt].filter((at) => at !== undefined);
+  return Math.min(sinceStepStart_s, ...restartTimes.map((at) => secondsSince(at, now_ms)));
 }
 
 const HOUR_S = 3_600;

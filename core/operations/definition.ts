@@ -15,6 +15,6 @@ export interface OperationDefinition<Id extends string = string> {
 }
 
 /** Keeps the ids of its steps as a type, so that every table over steps is known to be whole. */
-export const defineOperation = <Id extends string, Close extends string>(
-  definition: Omit<OperationDefinition<Id>, 'close'> & { readonly close: StepDefinition<Close> },
-): OperationDefinition<Id | Close> => definition;
+export const defineOperation = <Id extends string, CloseId extends string>(
+  definition: Omit<OperationDefinition<Id>, 'close'> & { readonly close: StepDefinition<CloseId> },
+): OperationDefinition<Id | CloseId> => definition;

@@ -1,7 +1,7 @@
 import type { ApplicationConfig } from '../base/config/schema.ts';
 import type { OperationKind } from '../base/kinds.ts';
 import type { Operation } from '../engine/operation.ts';
-import { notApplicable, type StepDefinition, type StepDescription } from '../engine/step-definition.ts';
+import { describeUnneededStep, type StepDefinition, type StepDescription } from '../engine/step-definition.ts';
 import type { StepId } from '../engine/steps.ts';
 import { findOwnStep } from '../plan/own-steps.ts';
 import type { Plan, PlanFacts } from '../plan/plan.ts';
@@ -39,7 +39,9 @@ export function describeSteps(
     return {
       step,
       description:
-        firstObstacle === undefined || obstacles.includes(undefined) ? description : notApplicable(firstObstacle),
+        firstObstacle === undefined || obstacles.includes(undefined)
+          ? description
+          : describeUnneededStep(firstObstacle),
     };
   });
 }

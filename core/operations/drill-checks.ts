@@ -4,7 +4,7 @@ import type { StepState } from '../engine/folds/steps.ts';
 import { formatAct } from '../engine/format/acts.ts';
 import { formatFailedAdjustment } from '../engine/format/resources.ts';
 import type { Operation } from '../engine/operation.ts';
-import { getStepData } from '../engine/step-result.ts';
+import { getStepData } from '../engine/step-data.ts';
 import type { StepId } from '../engine/steps.ts';
 import { listVisibleSteps } from './describe.ts';
 
@@ -24,11 +24,11 @@ export function listDrillChecks(operation: Operation): readonly DrillCheck[] {
     if (state?.outcome === 'not-needed') return [];
     const stepData = getStepData(operation, step) as { readonly checks: readonly StepCheck[] } | undefined;
     if (stepData !== undefined) return stepData.checks.map((check) => ({ ...check, step: step.id }));
-    return [{ step: step.id, name: step.title, result: 'not-measured', says: explainUnmeasured(state) }];
+    return [{ step: step.id, name: step.title, result: 'not-measured', says: formatWhyUnmeasured(state) }];
   });
 }
 
-const explainUnmeasured = (state: StepState | undefined): string =>
+const formatWhyUnmeasured = (state: StepState | undefined): string =>
   state === undefined ? 'it was not reached' : state.detail || 'it did not end';
 
 export function evaluateDrill(checks: readonly StepCheck[]): DrillVerdict {
@@ -55,16 +55,14 @@ export function getDrillOutcome(operation: Operation): {
  */
 export const listAllDrillLeftovers = (recentOperations: readonly Operation[]): readonly string[] =>
   recentOperations.flatMap((operation) =>
-    listDrillLeftovers(operation).map((description) => `${description} (left by ${operation.id})`),
+    listDrillLeftovers(operation).map((leftover) => `${leftover} (left by ${operation.id})`),
   );
 
 /** Returns what a rehearsal changed and Muster has not seen restored. Empty while the rehearsal runs. */
 export function listDrillLeftovers({ plan, ended, steps, rollback }: Operation): readonly string[] {
-  if (KIND_TRAITS[plan.kind].changes !== 'rolled-back' || ended === undefined) return [];
+  if (KIND_TRAITS[plan.kind].changeOutcome !== 'rolled-back' || ended === undefined) return [];
   const actTexts = [...steps.values()].flatMap(({ acts }) => acts.map(({ act }) => formatAct(act)));
-  return (
-    rollback?.left.map(formatFailedAdjustment) ?? actTexts.map((description) => `not taken back yet: ${description}`)
-  );
+  return rollback?.left.map(formatFailedAdjustment) ?? actTexts.map((actText) => `not taken back yet: ${actText}`);
 }
 
 const VERDICT_TEXTS = {

@@ -21,10 +21,10 @@ export function step<Id extends string>(definition: StepDefinition<Id>): FlowNod
 }
 
 /** `request` posts the request and waits for its task token. Only `read` decides, from the ledger. */
-export function approval<Request extends string, Read extends string>(
-  request: StepDefinition<Request>,
-  read: StepDefinition<Read>,
-): FlowNode<Request | Read> {
+export function approval<RequestId extends string, ReadId extends string>(
+  request: StepDefinition<RequestId>,
+  read: StepDefinition<ReadId>,
+): FlowNode<RequestId | ReadId> {
   return { kind: 'approval', request, read };
 }
 

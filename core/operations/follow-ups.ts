@@ -4,7 +4,7 @@ import { findFenceHolder, findIntentHolder, isBackHomeWithoutFailback } from '..
 import type { LedgerEvent } from '../engine/ledger.ts';
 import type { Operation } from '../engine/operation.ts';
 import type { RescueSnapshot } from '../engine/report.ts';
-import { findStopTimeBeforeSilence, lacksConfirmedFence } from '../steps/fence/verdict.ts';
+import { findFencedTimeBeforeUnreachable, lacksConfirmedFence } from '../steps/fence/verdict.ts';
 import { hasNoStandby } from '../steps/report/failback-summary.ts';
 import { findRescueSnapshot } from '../steps/report/rescue.ts';
 import { lacksConfirmedPin } from '../steps/switch-traffic/moved.ts';
@@ -41,7 +41,7 @@ export function listFollowUps(
 ): readonly FollowUp[] {
   const endedOperations = newestFirst.filter((operation) => operation.ended !== undefined);
   const [intentHolder, fenceHolder] = [findIntentHolder(endedOperations), findFenceHolder(newestFirst)];
-  const listIfOpen = (
+  const listFollowUpIfOpen = (
     kind: Exclude<FollowUp['kind'], 'snapshot'>,
     operation: Operation | undefined,
     isOpen: (operation: Operation) => boolean,
@@ -50,20 +50,20 @@ export function listFollowUps(
       ? [{ kind, operation: operation.id, region: operation.plan.from }]
       : [];
   const standbyCommands = intentHolder === undefined ? [] : getMoveRules(intentHolder.plan).standbyCommands;
-  const stoppedAt = fenceHolder && findStopTimeBeforeSilence(fenceHolder);
+  const stoppedAt = fenceHolder && findFencedTimeBeforeUnreachable(fenceHolder);
   const followUps: readonly FollowUp[] = [
-    ...listIfOpen('fence', fenceHolder, lacksConfirmedFence).map((entry) => ({
+    ...listFollowUpIfOpen('fence', fenceHolder, lacksConfirmedFence).map((entry) => ({
       ...entry,
       ...(stoppedAt !== undefined && { stoppedAt }),
     })),
-    ...listIfOpen('code', intentHolder, isInfrastructureCodeOutdated),
+    ...listFollowUpIfOpen('code', intentHolder, isInfrastructureCodeOutdated),
     ...listSnapshotFollowUps(endedOperations),
-    ...listIfOpen(
+    ...listFollowUpIfOpen(
       'pin',
       intentHolder,
       (operation) => getTrafficMove(operation.plan)?.needsPin === true && lacksConfirmedPin(operation),
     ),
-    ...listIfOpen('standby', intentHolder, hasNoStandby).map((entry) => ({
+    ...listFollowUpIfOpen('standby', intentHolder, hasNoStandby).map((entry) => ({
       ...entry,
       ...(standbyCommands.length > 0 && { commands: standbyCommands }),
     })),
@@ -82,13 +82,15 @@ const isInfrastructureCodeOutdated = (operation: Operation): boolean =>
 
 /** A failback's report carries the entry of the promote before it, which may be many operations ago by then. */
 function listSnapshotFollowUps(newestFirst: readonly Operation[]): readonly FollowUp[] {
-  const snapshotsInReports = newestFirst.flatMap(({ ended }) => ended?.report?.rescue ?? []);
+  const reportedSnapshots = newestFirst.flatMap(({ ended }) => ended?.report?.rescue ?? []);
   const recentSnapshots = newestFirst.flatMap(
-    (entry) =>
-      findRescueSnapshot(entry, snapshotsInReports.find(({ operation }) => operation === entry.id)?.snapshot ?? null) ??
-      [],
+    (recentOperation) =>
+      findRescueSnapshot(
+        recentOperation,
+        reportedSnapshots.find(({ operation }) => operation === recentOperation.id)?.snapshot ?? null,
+      ) ?? [],
   );
-  const olderSnapshots = snapshotsInReports.filter(({ operation }) => newestFirst.every(({ id }) => id !== operation));
+  const olderSnapshots = reportedSnapshots.filter(({ operation }) => newestFirst.every(({ id }) => id !== operation));
   return [...recentSnapshots, ...olderSnapshots].map((rescue) => ({ kind: 'snapshot', ...rescue }));
 }
 

@@ -6,7 +6,7 @@ import { findDatabaseToDelete, getDatabaseDeletion } from '../data/rebuild.ts';
 import { computeCurrentLossBound_s, type HomeResponse } from './loss.ts';
 import type { Plan, PlanFacts } from './plan.ts';
 import type { Topology } from './topology.ts';
-import { findReasonForMoreApprovals, risksTwoWriters } from './two-writers.ts';
+import { canLeaveTwoWriters, findReasonForMoreApprovals } from './two-writers.ts';
 
 /**
  * Returns whether the plan gives up data that the standby does not have yet. Then the requester and the approvers type
@@ -42,7 +42,7 @@ export function getTypedConfirmation(plan: Plan): TypedConfirmation | undefined 
       label: `the name of the ${plan.database.targetArn?.includes(':db:') ? 'instance' : 'cluster'} that is deleted`,
       expectedText: databaseToDelete,
     };
-  return canLoseData(plan) || plan.losing !== undefined || risksTwoWriters(plan)
+  return canLoseData(plan) || plan.losing !== undefined || canLeaveTwoWriters(plan)
     ? buildTargetRegionConfirmation(plan)
     : undefined;
 }
@@ -57,7 +57,11 @@ export const needsApproverReason = (plan: Plan): boolean => getDatabaseDeletion(
 export function findApprovalInvalidation(
   plan: Plan,
   facts: PlanFacts,
-  { database, at, home }: { readonly database: Topology['database']; readonly at: string; readonly home: HomeResponse },
+  {
+    database,
+    at,
+    homeResponse,
+  }: { readonly database: Topology['database']; readonly at: string; readonly homeResponse: HomeResponse },
 ): string | undefined {
   if (plan.database.method === 'none') return findReasonForMoreApprovals(plan, database);
   const targetChange = database?.known === true ? findWriterOrTargetChange(plan.database, database.value) : undefined;
@@ -66,9 +70,9 @@ export function findApprovalInvalidation(
   if ((method !== 'failover' && method !== 'detach') || plan.maxLoss_s === null) return undefined;
   // A home that writes makes the loss grow whether or not the database can be seen.
   const lag = database?.known === true ? database.value.lag : unknown('the database was not seen');
-  const lossBound_s = computeCurrentLossBound_s(facts, { at, lag, home });
-  return lossBound_s.known && lossBound_s.value > plan.maxLoss_s
-    ? `up to ${Math.ceil(lossBound_s.value)} s of writes may be lost now, more than the ${plan.maxLoss_s} s that was approved`
+  const bound_s = computeCurrentLossBound_s(facts, { at, lag, home: homeResponse });
+  return bound_s.known && bound_s.value > plan.maxLoss_s
+    ? `up to ${Math.ceil(bound_s.value)} s of writes may be lost now, more than the ${plan.maxLoss_s} s that was approved`
     : undefined;
 }
 

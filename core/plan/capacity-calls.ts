@@ -12,8 +12,8 @@ export const isWorkerService = (service: ServiceConfig): boolean => 'worker' in 
  * Returns whether all services behind home's load balancer are workers. Then home serves users only after the fence.
  */
 export function isServedOnlyByWorkers({ services }: Pick<ApplicationConfig, 'services'>): boolean {
-  const loadBalanced = services.filter(({ home }) => home.targetGroupArn !== undefined);
-  return loadBalanced.length > 0 && loadBalanced.every(isWorkerService);
+  const balancedServices = services.filter(({ home }) => home.targetGroupArn !== undefined);
+  return balancedServices.length > 0 && balancedServices.every(isWorkerService);
 }
 
 /**
@@ -34,7 +34,8 @@ export function findServiceStartStep(
   if (excludedServices.includes(service.name)) return undefined;
   // Such a database's fence waits for the scale-out.
   const isFenceAfterScaleOut = getMoveRules({ database }).findCallObstacle !== null;
-  const mustAwaitFence = KIND_TRAITS[kind].fence === 'awaited' || oneRegionTables !== undefined || isFenceAfterScaleOut;
+  const mustAwaitFence =
+    KIND_TRAITS[kind].fenceMode === 'awaited' || oneRegionTables !== undefined || isFenceAfterScaleOut;
   return isWorkerService(service) && mustAwaitFence ? 'switch-workers' : 'scale-out';
 }
 
@@ -53,11 +54,11 @@ export const listServicesToFence = (
 /** Returns each call once. A plan's hash covers the order, which is that of the kinds and not that of muster.yaml. */
 export function listComputeCalls(
   services: readonly ServiceConfig[],
-  purpose: keyof ComputeRules['calls'],
+  purpose: keyof ComputeRules['callsByPurpose'],
 ): readonly string[] {
   const kinds = Object.keys(COMPUTE_RULES);
   const sorted = services.toSorted((a, b) => kinds.indexOf(a.kind) - kinds.indexOf(b.kind));
-  return [...new Set(sorted.flatMap((service) => getComputeRules(service).calls[purpose]))];
+  return [...new Set(sorted.flatMap((service) => getComputeRules(service).callsByPurpose[purpose]))];
 }
 
 /** Returns the AWS calls that set min, max and desired of these services. */

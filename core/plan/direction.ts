@@ -17,9 +17,9 @@ export function orientAppForMove(
 ): ApplicationConfig {
   // A rehearsal moves nothing, and works in the standby.
   if (from !== app.standby || to === app.standby) return app;
-  const { listener: _listener, fence: _fence, ...rest } = app;
+  const { listener: _listener, fence: _fence, ...sharedSettings } = app;
   return {
-    ...rest,
+    ...sharedSettings,
     home: app.standby,
     standby: app.home,
     services: app.services.map(swapSides),

@@ -15,7 +15,7 @@ import type { Topology } from './topology.ts';
  * rehearse, and the rehearsal's changes would affect users. Pure.
  */
 export function planDrill(
-  name: string,
+  appName: string,
   app: ApplicationConfig,
   topology: Topology,
   /** The hash that it carries (core/engine/terms.ts). */
@@ -23,14 +23,14 @@ export function planDrill(
 ): PlanResult {
   const { home, standby } = app;
   const isStandbyShared = isSharedByLocation(app, topology);
-  const standbyActivity = findStandbyActivity(name, standby, topology, isStandbyShared);
-  if (standbyActivity !== undefined) {
-    return err(refuse('no-standby-to-rehearse', standbyActivity));
+  const activity = findStandbyActivity(appName, standby, topology, isStandbyShared);
+  if (activity !== undefined) {
+    return err(refuse('no-standby-to-rehearse', activity));
   }
   const plan: Plan = {
     version: 1,
     kind: 'drill',
-    application: name,
+    application: appName,
     from: standby,
     to: standby,
     database: { method: 'none' },
@@ -47,14 +47,14 @@ export function planDrill(
       observedAt: topology.at,
       verdict: topology.home.verdict,
       home: toHomeFacts(topology.home),
-      why: `Checks whether ${name} could move to ${standby} now. Users stay ${isStandbyShared ? 'where they are' : `in ${home}`}.`,
+      why: `Checks whether ${appName} could move to ${standby} now. Users stay ${isStandbyShared ? 'where they are' : `in ${home}`}.`,
       lag: unknown('nothing is moved'),
       expectedLoss_s: known(0),
       writesAcross: null,
       expectedDowntime_s: [0, 0],
       notices: [
         'Muster removes everything that the rehearsal creates. Its message says when that is done.',
-        `A promote does not wait for it: \`/dr promote ${name}\` ends the rehearsal and begins at once.`,
+        `A promote does not wait for it: \`/dr promote ${appName}\` ends the rehearsal and begins at once.`,
       ],
     },
   });
@@ -85,15 +85,15 @@ function findStandbyActivity(
   isStandbyShared: boolean,
 ): { readonly why: string; readonly advice: string } | undefined {
   const { database, intendedRegion, traffic } = topology;
-  const adviseFailback = (evidence: string) => ({
+  const buildFailbackAdvice = (evidence: string) => ({
     why: `${name} runs in ${standby} (${evidence})`,
     advice: `Move it home first: \`/dr failback ${name}\`.`,
   });
   const observed = database?.known === true ? database.value : undefined;
   if (observed !== undefined && (findWriter(observed)?.region === standby || isStandalone(observed)))
-    return adviseFailback('the writer is there');
+    return buildFailbackAdvice('the writer is there');
   if (!traffic.known || !isStandbyInDnsAnswer(topology) || isStandbyShared) return undefined;
-  if (intendedRegion === standby) return adviseFailback('users are led there');
+  if (intendedRegion === standby) return buildFailbackAdvice('users are led there');
   return {
     why: `DNS sends ${traffic.value.answer === 'mixed' ? 'some' : 'the'} users of ${name} to ${standby}`,
     advice: `\`/dr status ${name}\` shows whether home works. If it is down, type \`/dr promote ${name}\`.`,

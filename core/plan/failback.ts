@@ -22,18 +22,18 @@ import { summarizeUsers } from './users.ts';
  * data. A stale cluster at home needs an approval of its own before its deletion (core/data/rebuild.ts). Pure.
  */
 export function planFailback(
-  name: string,
+  appName: string,
   app: ApplicationConfig,
   topology: Topology,
   /** The hash that it carries (core/engine/terms.ts). */
   termsHash?: string,
 ): PlanResult {
-  const refusal = findFailbackRefusal(name, app, topology);
+  const refusal = findFailbackRefusal(appName, app, topology);
   if (refusal !== undefined) return err(refusal);
-  const databaseDecision = getDatabaseRules(app).planFailback({ ...topology, application: name });
-  if (!databaseDecision.ok) return databaseDecision;
-  if (!topology.isBegun && isEverythingHome(app, topology, databaseDecision.value)) {
-    return err(refuse('already-home', { application: name, region: app.home }));
+  const decisionResult = getDatabaseRules(app).planFailback({ ...topology, application: appName });
+  if (!decisionResult.ok) return decisionResult;
+  if (!topology.isReplanning && isEverythingHome(app, topology, decisionResult.value)) {
+    return err(refuse('already-home', { application: appName, region: app.home }));
   }
   const load =
     topology.draftLoad ??
@@ -41,10 +41,10 @@ export function planFailback(
   const plan: Plan = {
     version: 1,
     kind: 'failback',
-    application: name,
+    application: appName,
     from: app.standby,
     to: app.home,
-    database: databaseDecision.value.plan,
+    database: decisionResult.value.plan,
     forced: false,
     capacity: app.services.map((service) => ({ service: service.name, ...getPlannedCapacity(service, load) })),
     traffic: planTrafficHome(app),
@@ -52,7 +52,7 @@ export function planFailback(
     ...planOneRegionTables(app),
     ...(termsHash === undefined ? {} : { terms: termsHash }),
   };
-  return ok({ plan, facts: buildFailbackFacts(app, topology, databaseDecision.value, plan, load) });
+  return ok({ plan, facts: buildFailbackFacts(app, topology, decisionResult.value, plan, load) });
 }
 
 /** Returns a refusal if home does not answer, or differs from muster.yaml. */
@@ -73,8 +73,8 @@ function findFailbackRefusal(name: string, app: ApplicationConfig, topology: Top
 }
 
 /** Returns whether writer, users and capacity are home, so that nothing is left to move. */
-function isEverythingHome(app: ApplicationConfig, topology: Topology, databaseDecision: FailbackDecision): boolean {
-  if (!databaseDecision.isWriterHome) return false;
+function isEverythingHome(app: ApplicationConfig, topology: Topology, decision: FailbackDecision): boolean {
+  if (!decision.isWriterHome) return false;
   // People have moved it home by hand. A failback moves the rest, and records that it belongs there again.
   if (topology.intendedRegion === app.standby) return false;
   const isRoutedHome = topology.traffic.known && topology.traffic.value.answer === 'home';
@@ -94,14 +94,14 @@ function planTrafficHome({ traffic }: ApplicationConfig): Plan['traffic'] {
     record,
     ...(names.length === 0 ? {} : { names }),
     target: traffic.home.target,
-    ...getTrafficRules(traffic).failbackExtras.fields,
+    ...getTrafficRules(traffic).failbackExtras.planFields,
   };
 }
 
 function buildFailbackFacts(
   app: ApplicationConfig,
   topology: Topology,
-  databaseDecision: FailbackDecision,
+  decision: FailbackDecision,
   plan: Plan,
   load: PlannedLoad,
 ): PlanFacts {
@@ -109,25 +109,21 @@ function buildFailbackFacts(
   const storeLosses =
     stores && estimateStoreLosses(stores, topology.homeStores, { from: plan.from, to: plan.to, isForced: false });
   const loadNotices = listLoadNotices(load);
-  const warnings = [...listWriteStopNotices(plan, app), ...databaseDecision.warnings, ...loadNotices.warnings];
+  const warnings = [...listWriteStopNotices(plan, app), ...decision.warnings, ...loadNotices.warnings];
   return {
     observedAt: topology.at,
     verdict: topology.home.verdict,
     home: toHomeFacts(topology.home),
     users: summarizeUsers(toPlacement(topology, app)),
-    why: databaseDecision.why,
+    why: decision.why,
     lag: getReplicationLag(topology.homeDatabase),
-    expectedLoss_s: databaseDecision.loss_s ?? getLargestLoss_s(undefined, storeLosses),
+    expectedLoss_s: decision.loss_s ?? getLargestLoss_s(undefined, storeLosses),
     ...(storeLosses === undefined ? {} : { data: storeLosses }),
     ...toLoadFacts(load),
     writesAcross: null,
-    ...estimateDowntime(
-      app,
-      plan,
-      (databaseDecision.isWriterHome ? NO_MOVE_RULES : getMoveRules(plan)).durationRange_s,
-    ),
+    ...estimateDowntime(app, plan, (decision.isWriterHome ? NO_MOVE_RULES : getMoveRules(plan)).durationRange_s),
     notices: [
-      ...databaseDecision.notices,
+      ...decision.notices,
       ...warnings,
       ...getTrafficRules(app.traffic).failbackExtras.notices,
       ...loadNotices.notices,

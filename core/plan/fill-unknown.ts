@@ -1,9 +1,7 @@
 import type { DatabaseObserved } from '../aws/topology.ts';
+import { isObject } from '../base/json.ts';
 import { known, type Observed } from '../base/observed.ts';
 import type { Topology } from './topology.ts';
-
-const isObject = (value: unknown): value is Readonly<Record<string, unknown>> =>
-  typeof value === 'object' && value !== null;
 
 /** An unknown value, or a service of which an API left a part untold. */
 const isUnknownOrPartial = (value: unknown): boolean =>
@@ -13,8 +11,8 @@ const containsUnknownValue = (value: unknown): boolean =>
   isUnknownOrPartial(value) || (isObject(value) && Object.values(value).some(containsUnknownValue));
 
 /** Returns whether the request under the users' name got no answer. */
-export const areUsersUnanswered = ({ fronts }: Pick<Topology, 'fronts'>): boolean =>
-  fronts?.users.known === true && fronts.users.value.result === 'silent';
+export const areUsersUnanswered = ({ frontDoors }: Pick<Topology, 'frontDoors'>): boolean =>
+  frontDoors?.users.known === true && frontDoors.users.value.result === 'silent';
 
 /** Returns whether any fact of an observation is unknown. It searches all fields, so a new fact needs no line here. */
 export const hasUnknownFacts = (topology: Topology): boolean =>
@@ -27,12 +25,12 @@ export function fillUnknownFacts(earlier: Topology, later: Topology): Topology {
   const homeDatabase = rebaseLagAge(later.homeDatabase, later.at, earlier.at);
   const filledFacts = fillUnknownValues(facts, { ...later, database, homeDatabase }) as typeof facts;
   // These carry their own time, so the newer ones are the better ones.
-  if (later.fronts === undefined) return { ...filledFacts, home: earlier.home };
+  if (later.frontDoors === undefined) return { ...filledFacts, home: earlier.home };
   // Who answers users follows from where DNS leads at that time.
   return {
     ...filledFacts,
     home: earlier.home,
-    fronts: later.fronts,
+    frontDoors: later.frontDoors,
     ...(later.traffic.known && { traffic: later.traffic }),
   };
 }

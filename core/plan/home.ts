@@ -88,7 +88,7 @@ export function evaluateHomeSamples(samples: readonly HomeSample[]): HomeObserva
   const evaluatePart = (part: HomePart): HomePartVerdict => {
     const verdicts = recentSamples
       .map(({ probes }) => evaluateHomePart(part, probes))
-      .filter((value) => value !== 'unknown');
+      .filter((verdict) => verdict !== 'unknown');
     return findConsensus(verdicts) ?? 'unknown';
   };
   return {
@@ -107,7 +107,7 @@ export function evaluateHomeSamples(samples: readonly HomeSample[]): HomeObserva
 /** Returns what all of them say, or `impaired` if they disagree. */
 function findConsensus<Verdict extends string>(verdicts: readonly Verdict[]): Verdict | 'impaired' | undefined {
   const [first] = verdicts;
-  return verdicts.every((value) => value === first) ? first : 'impaired';
+  return verdicts.every((verdict) => verdict === first) ? first : 'impaired';
 }
 
 export function doLastTwoSamplesAgree({ samples }: HomeObservation): boolean {
@@ -159,7 +159,7 @@ export const toHomeFacts = (home: HomeObservation): HomeFacts => ({
  * Returns the first part whose verdict is no longer what people were told, or undefined if there is none. A part
  * without a verdict at either time does not count.
  */
-export function describeHomePartChange(
+export function findHomePartChangeText(
   previousFacts: HomeFacts | undefined,
   { parts }: Pick<HomeObservation, 'parts'>,
 ): string | undefined {
@@ -182,19 +182,19 @@ function toPartObservation(part: HomePart, { parts, samples }: HomeObservation):
   const verdict = parts[part];
   const isUnhealthySample = ({ probes }: HomeSample): boolean =>
     !['healthy', 'unknown'].includes(evaluateHomePart(part, probes));
-  const lastFaultlessIndex = samples.findLastIndex((sample) => !isUnhealthySample(sample));
+  const lastGoodIndex = samples.findLastIndex((sample) => !isUnhealthySample(sample));
   // Where the newest look found it well again, the last one that did not is what there is to tell.
-  const faultStartSample =
-    lastFaultlessIndex === samples.length - 1 ? samples.findLast(isUnhealthySample) : samples[lastFaultlessIndex + 1];
+  const faultStart =
+    lastGoodIndex === samples.length - 1 ? samples.findLast(isUnhealthySample) : samples[lastGoodIndex + 1];
   const isPartUnhealthy = verdict === 'impaired' || verdict === 'lost';
   const newestProbes = (samples.at(-1)?.probes ?? []).filter((probe) => probe.part === part);
   const isFenced = newestProbes.length > 0 && newestProbes.every(({ result }) => result === 'fenced');
   return {
     part,
     verdict,
-    says: formatPart(part, samples),
+    says: formatPartProbes(part, samples),
     ...(isFenced ? { isFenced } : {}),
-    since: isPartUnhealthy ? (faultStartSample?.at ?? null) : null,
+    since: isPartUnhealthy ? (faultStart?.at ?? null) : null,
   };
 }
 
@@ -202,7 +202,7 @@ function toPartObservation(part: HomePart, { parts, samples }: HomeObservation):
  * Returns what the newest check saw: the unhealthy probes, or else all. It also says if the check before saw something
  * different.
  */
-function formatPart(part: HomePart, samples: readonly HomeSample[]): string {
+function formatPartProbes(part: HomePart, samples: readonly HomeSample[]): string {
   const [newest, previous] = samples.toReversed();
   const probes = (newest?.probes ?? []).filter((probe) => probe.part === part);
   const unhealthyProbes = probes.filter((probe) => !isHealthyProbe(probe));

@@ -12,7 +12,7 @@ export type RunMode = 'real' | 'live drill' | 'rehearsal';
 
 /** A forced move gives up data. So it is real, even if it began as a drill. */
 export function getRunMode({ kind, drill, forced }: Pick<Plan, 'kind' | 'drill' | 'forced'>): RunMode {
-  if (KIND_TRAITS[kind].changes === 'rolled-back') return 'rehearsal';
+  if (KIND_TRAITS[kind].changeOutcome === 'rolled-back') return 'rehearsal';
   return drill !== undefined && !forced ? 'live drill' : 'real';
 }
 
@@ -30,7 +30,7 @@ export const getRunModeRules = (plan: Plan): (typeof RUN_MODE_RULES)[RunMode] =>
  * people approve. Only a planned move between healthy regions can be a drill. Any other move is an emergency, and is
  * called one. Pure.
  */
-export function asLiveDrill(result: PlanResult): PlanResult {
+export function markAsLiveDrill(result: PlanResult): PlanResult {
   if (!result.ok) return result;
   const { plan, facts } = result.value;
   if (facts.verdict === 'healthy' && !plan.forced && getMoveRules(plan).isLossless) {

@@ -41,7 +41,7 @@ interface SourceRegion {
 /** Returns how far a service has grown, by its samples and by the count that runs now. Pure. */
 export function findServiceGrowth(
   service: ServiceConfig,
-  { counts: sampledCounts = [], share: growthShareInQuota }: Partial<ServiceLoad> = {},
+  { counts: sampledCounts = [], share: quotaShare }: Partial<ServiceLoad> = {},
   liveService?: Pick<ServiceObserved, 'region' | 'desired'>,
 ): ServiceGrowth | undefined {
   const { desired, max } = service.active;
@@ -49,11 +49,9 @@ export function findServiceGrowth(
   const peak = Math.max(sampledPeak, liveService?.desired ?? 0);
   if (peak === desired) return undefined;
   // The share is of the sampled growth. What grew since then has no room in a quota that is full.
-  const maxAllowedCount =
-    growthShareInQuota === undefined
-      ? max
-      : desired + Math.floor((Math.min(sampledPeak, max) - desired) * growthShareInQuota + 1e-9);
-  const count = Math.min(peak, maxAllowedCount);
+  const allowedCount =
+    quotaShare === undefined ? max : desired + Math.floor((Math.min(sampledPeak, max) - desired) * quotaShare + 1e-9);
+  const count = Math.min(peak, allowedCount);
   return {
     service: service.name,
     unit: getComputeRules(service).countNoun,
@@ -73,7 +71,7 @@ export function planLoad(
 ): PlannedLoad {
   if (!app.followLoad || app.services.length === 0) return NO_GROWTH;
   const sampledLoads = samples?.known === true ? samples.value : [];
-  const grownServices = app.services.flatMap((service, index) => {
+  const growths = app.services.flatMap((service, index) => {
     const observed = services[index];
     // A daemon takes no count.
     const liveService = observed?.known === true && observed.value.isDaemon !== true ? observed.value : undefined;
@@ -82,16 +80,13 @@ export function planLoad(
     const load = share === undefined || region !== app.home ? { counts } : { counts, share };
     return findServiceGrowth(service, load, liveService && { region, desired: liveService.desired }) ?? [];
   });
-  if (samples === undefined || sampledLoads.length > 0) return { grown: grownServices };
-  return { grown: grownServices, lacks: samples.known ? 'no-sample' : 'ledger-silent' };
+  if (samples === undefined || sampledLoads.length > 0) return { grown: growths };
+  return { grown: growths, lacks: samples.known ? 'no-sample' : 'ledger-silent' };
 }
 
 /** The minimum follows a count that has grown. Otherwise a scaling policy would remove the tasks before users come. */
-export function getPlannedCapacity(
-  { name, active }: ServiceConfig,
-  { grown: grownServices }: PlannedLoad,
-): CapacityConfig {
-  const count = grownServices.find(({ service }) => service === name)?.count ?? 0;
+export function getPlannedCapacity({ name, active }: ServiceConfig, { grown: growths }: PlannedLoad): CapacityConfig {
+  const count = growths.find(({ service }) => service === name)?.count ?? 0;
   return count > active.desired ? { min: count, desired: count, max: active.max } : active;
 }
 
@@ -103,8 +98,8 @@ const CAP_LABELS = { 'active.max': 'active.max', quota: 'the Fargate quota' } as
 
 /** `web: 20 tasks, the peak of 24 hours (muster.yaml: 6)` */
 export function formatServiceGrowth({ service, unit, configured, peak, region, count, cap }: ServiceGrowth): string {
-  const source = region === undefined ? 'the peak of 24 hours' : `the count in ${region}`;
-  const why = cap === undefined ? source : `capped by ${CAP_LABELS[cap]}; ${source} is ${peak}`;
+  const peakSourceText = region === undefined ? 'the peak of 24 hours' : `the count in ${region}`;
+  const why = cap === undefined ? peakSourceText : `capped by ${CAP_LABELS[cap]}; ${peakSourceText} is ${peak}`;
   return `${service}: ${formatCount(count, unit)}, ${why} (muster.yaml: ${configured})`;
 }
 
@@ -118,19 +113,19 @@ const MAX_LISTED_SERVICES = 5;
 
 /** Returns what people read of the counts. Each cap is one warning, however many services it holds down. */
 export function listLoadNotices({
-  grown: grownServices,
+  grown: growths,
   lacks: whyNoSamples,
 }: PlannedLoad): Record<'warnings' | 'notices', readonly string[]> {
   const warnings = (['active.max', 'quota'] as const).flatMap((cap) => {
-    const [firstCapped, ...otherCapped] = grownServices.filter((growth) => growth.cap === cap);
+    const [firstCapped, ...otherCapped] = growths.filter((growth) => growth.cap === cap);
     if (firstCapped === undefined) return [];
     const { service, count, peak, unit } = firstCapped;
     const overflowNote = otherCapped.length === 0 ? '' : `, like ${formatCount(otherCapped.length, 'more service')}`;
     return [`${service} gets ${count} of ${formatCount(peak, unit)}, capped by ${CAP_LABELS[cap]}${overflowNote}.`];
   });
-  const unlistedCount = grownServices.length - MAX_LISTED_SERVICES;
+  const unlistedCount = growths.length - MAX_LISTED_SERVICES;
   const notices = [
-    ...grownServices.slice(0, MAX_LISTED_SERVICES).map((growth) => `${formatServiceGrowth(growth)}.`),
+    ...growths.slice(0, MAX_LISTED_SERVICES).map((growth) => `${formatServiceGrowth(growth)}.`),
     ...(unlistedCount > 0
       ? [`${formatCount(unlistedCount, 'more service')} grew too. The report lists all counts.`]
       : []),

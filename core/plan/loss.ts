@@ -59,14 +59,14 @@ const canMetricOutliveSource = (lag: Observed<LagPoint>): boolean => lag.known &
 
 /** Returns until when the standby has everything by a later check than the plan's, or else by the plan's own. */
 export function getLatestReplicatedUntil(
-  planObservation: PlanObservation,
+  atPlan: PlanObservation,
   lag: Observed<LagPoint>,
   at: string,
 ): Observed<string> {
-  const replicatedUntilAtPlan = getReplicatedUntil(planObservation.lag, planObservation.observedAt);
-  return planObservation.verdict === 'lost' && canMetricOutliveSource(lag)
-    ? replicatedUntilAtPlan
-    : pickLatestReplicatedUntil(replicatedUntilAtPlan, getReplicatedUntil(lag, at));
+  const untilAtPlan = getReplicatedUntil(atPlan.lag, atPlan.observedAt);
+  return atPlan.verdict === 'lost' && canMetricOutliveSource(lag)
+    ? untilAtPlan
+    : pickLatestReplicatedUntil(untilAtPlan, getReplicatedUntil(lag, at));
 }
 
 /** Returns the latest of several checks, because copied data stays copied. */
@@ -124,24 +124,18 @@ export interface PreflightObservation {
  * Returns since when home was silent in both checks. Undefined if it was not, or if it still wrote data. Users who
  * reach a home that Muster cannot see may still be served by it.
  */
-export function findHomeSilentSince(
-  planObservation: PlanObservation,
-  preflight: PreflightObservation,
-): string | undefined {
-  if (planObservation.verdict !== 'lost' || preflight.home !== 'silent') return undefined;
-  const checkEndTimes = [planObservation.lostSince ?? planObservation.observedAt, planObservation.observedAt].map(
-    (at) => addSeconds(at, PROBE_TIMEOUT_S),
+export function findHomeSilentSince(atPlan: PlanObservation, preflight: PreflightObservation): string | undefined {
+  if (atPlan.verdict !== 'lost' || preflight.home !== 'silent') return undefined;
+  const checkEndTimes = [atPlan.lostSince ?? atPlan.observedAt, atPlan.observedAt].map((at) =>
+    addSeconds(at, PROBE_TIMEOUT_S),
   );
-  return checkEndTimes.find((end) => !hasReplicatedWriteAfter(end, preflight.lag, preflight.at));
+  return checkEndTimes.find((endedAt) => !hasReplicatedWriteAfter(endedAt, preflight.lag, preflight.at));
 }
 
 /** Returns what may be lost if the move is called now. The standby keeps what it had at the first check. */
-export function computeCurrentLossBound_s(
-  planObservation: PlanObservation,
-  preflight: PreflightObservation,
-): Observed<number> {
-  const replicatedUntil = getLatestReplicatedUntil(planObservation, preflight.lag, preflight.at);
-  return computeLossBound_s(replicatedUntil, findHomeSilentSince(planObservation, preflight) ?? preflight.at);
+export function computeCurrentLossBound_s(atPlan: PlanObservation, preflight: PreflightObservation): Observed<number> {
+  const replicatedUntil = getLatestReplicatedUntil(atPlan, preflight.lag, preflight.at);
+  return computeLossBound_s(replicatedUntil, findHomeSilentSince(atPlan, preflight) ?? preflight.at);
 }
 
 /** What is known at the end of a forced move. */

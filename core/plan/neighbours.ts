@@ -1,6 +1,6 @@
 import type { TargetGroupOwners } from '../aws/block-rules.ts';
 import type { Config } from '../base/config/schema.ts';
-import { findSharedResources, type SharedResourceKind } from '../config/shared.ts';
+import { findSharedResources, type SharedResourceKind } from '../config/shared-resources.ts';
 
 /** Another application that uses a part of AWS that this one uses. */
 export interface ResourceNeighbour {
@@ -14,11 +14,11 @@ export interface ResourceNeighbour {
 
 export const listResourceNeighbours = (config: Config, application: string): readonly ResourceNeighbour[] =>
   findSharedResources(config).flatMap(({ kind, name, region, usedBy }) =>
-    usedBy.some((user) => user.application === application)
-      ? usedBy.flatMap((user) =>
-          user.application === application
+    usedBy.some((usage) => usage.application === application)
+      ? usedBy.flatMap((usage) =>
+          usage.application === application
             ? []
-            : [{ application: user.application, kind, name, ...(region === undefined ? {} : { region }) }],
+            : [{ application: usage.application, kind, name, ...(region === undefined ? {} : { region }) }],
         )
       : [],
   );

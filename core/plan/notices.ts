@@ -31,7 +31,7 @@ export const listPlanWarnings = (
   ...databaseNotices,
   ...listScalingNotices(plan, topology),
   ...(plan.forced ? listDaemonNotices(topology.homeServices) : []),
-  ...getTrafficRules(app.traffic).listNotices(plan.from, plan.to, topology).warnings,
+  ...getTrafficRules(app.traffic).buildNotices(plan.from, plan.to, topology).warnings,
   ...listUnboundedLossNotices(plan, topology.home.verdict, whyCrossRegionWrites),
 ];
 
@@ -57,11 +57,11 @@ function listScalingNotices(plan: NoticeInput, { standbyServices, standbySchedul
   const suspendedServices = standbyServices.flatMap((service) =>
     service.known && service.value.suspended?.length ? [service.value] : [],
   );
-  const names = suspendedServices.map(({ name }) => name).join(', ');
-  const processes = [...new Set(suspendedServices.flatMap((service) => service.suspended ?? []))].join(', ');
+  const namesText = suspendedServices.map(({ name }) => name).join(', ');
+  const processesText = [...new Set(suspendedServices.flatMap((service) => service.suspended ?? []))].join(', ');
   // One warning for all: each has its first sentence above the buttons.
-  const subject = suspendedServices.length > 1 ? `${suspendedServices.length} services` : names;
-  const details = suspendedServices.length > 1 ? `${names}: ${processes}` : processes;
+  const subject = suspendedServices.length > 1 ? `${suspendedServices.length} services` : namesText;
+  const details = suspendedServices.length > 1 ? `${namesText}: ${processesText}` : processesText;
   const suspensionNotices =
     suspendedServices.length === 0
       ? []

@@ -1,5 +1,5 @@
 import type { ApplicationConfig } from '../base/config/schema.ts';
-import { listOneRegionTables } from '../data/stores.ts';
+import { listSingleWriterTables } from '../data/stores.ts';
 
 /** Tables that only one region may write to at a time, in the plan of a planned move. Left out if there are none. */
 interface OneRegionTablesPlan {
@@ -11,7 +11,7 @@ interface OneRegionTablesPlan {
  * names nothing that Muster could stop.
  */
 export function planOneRegionTables(app: ApplicationConfig): OneRegionTablesPlan {
-  const oneRegionTables = listOneRegionTables(app);
+  const oneRegionTables = listSingleWriterTables(app);
   return oneRegionTables.length === 0 || !hasServicesOrWorkers(app) ? {} : { oneRegion: oneRegionTables };
 }
 
@@ -27,7 +27,7 @@ export function listWriteStopNotices(
   app: ApplicationConfig,
   hasDnsFailover = false,
 ): readonly string[] {
-  const tables = listOneRegionTables(app).join(', ');
+  const tables = listSingleWriterTables(app).join(', ');
   if (forced || tables === '') return [];
   if (hasDnsFailover && app.listener === undefined && hasServicesOrWorkers(app)) {
     return [

@@ -14,13 +14,14 @@ export function findOwnStep(
 }
 
 /** Returns the regions in which a step runs: those that take over in its operations. */
-export const listOwnStepRegions = ({ on }: OwnStepConfig, app: ApplicationConfig): readonly string[] => [
-  ...new Set(on.map((kind) => app[KIND_TRAITS[kind].sides.to])),
-];
+export const listOwnStepRegions = (
+  { on: operationKinds }: OwnStepConfig,
+  app: ApplicationConfig,
+): readonly string[] => [...new Set(operationKinds.map((kind) => app[KIND_TRAITS[kind].sides.to]))];
 
 /** Returns the event that the team's function gets. Teams rely on it: a changed meaning needs a new version. */
 export const buildOwnStepEvent = (
-  operation: string,
+  operationId: string,
   point: OwnStepPoint,
   {
     application,
@@ -33,7 +34,7 @@ export const buildOwnStepEvent = (
 ): OwnStepEvent => ({
   version: 1,
   do: 'run',
-  operation,
+  operation: operationId,
   application,
   point,
   kind,

@@ -107,8 +107,8 @@ function isServing(placement: Placement, region: string): Observed<boolean> {
   const { dns, users: publicHealth } = placement;
   if (isListenerDiverted?.known === true && isListenerDiverted.value) return known(false);
   // One of the two ways is enough. A CDN may serve users although Muster cannot reach the load balancer.
-  const isOnlyTarget = dns.known && dns.value.length === 1 && dns.value[0] === region;
-  const answers = [frontDoor, ...(isOnlyTarget ? [publicHealth] : [])];
+  const isOnlyDnsTarget = dns.known && dns.value.length === 1 && dns.value[0] === region;
+  const answers = [frontDoor, ...(isOnlyDnsTarget ? [publicHealth] : [])];
   if (answers.some((observed) => observed.known && observed.value.result === 'ok')) {
     // A page may answer 200 too.
     return isListenerDiverted === undefined || isListenerDiverted.known ? known(true) : isListenerDiverted;
@@ -150,7 +150,7 @@ export function canWriteIfRoutedTo(placement: Placement, region: string): Observ
 }
 
 /** Returns the regions that users may be routed to. Unless DNS rules one out, that is both. */
-export const listUserRegions = ({ dns, regions }: Placement): readonly string[] =>
+export const listPossibleUserRegions = ({ dns, regions }: Placement): readonly string[] =>
   dns.known && dns.value.length > 0 ? dns.value : Object.keys(regions);
 
 /** How many of the users can write, and in which regions. */
@@ -170,7 +170,7 @@ function withOldWriterAsWriter(placement: Placement, region: string): Placement 
 export const hasUnverifiedEndpoint = ({ writer }: Placement): boolean =>
   writer?.known === true && writer.value.isEndpointUnverified === true;
 
-/** AWS does not show which endpoint tasks use. `isVerified` comes from the ledger (core/steps/verify/endpoint.ts). */
+/** AWS does not show which endpoint tasks use. `isVerified` comes from the ledger (core/steps/verify/detached-database.ts). */
 export function withEndpointVerified(placement: Placement, isVerified: boolean): Placement {
   const { writer } = placement;
   if (!isVerified || writer?.known !== true) return placement;
@@ -205,19 +205,18 @@ function canCurrentUsersWriteIn(placement: Placement, region: string): Observed<
 export function getUserAccess(placement: Placement): Observed<UserAccess> {
   const { dns, users: publicHealth } = placement;
   if (!dns.known) return unknown(dns.why);
-  const writeAccessByRegion = listUserRegions(placement).map((region) => ({
+  const regionAccesses = listPossibleUserRegions(placement).map((region) => ({
     region,
     writeAccess: canCurrentUsersWriteIn(placement, region),
   }));
-  const writableRegions = writeAccessByRegion.flatMap(({ region, writeAccess }) =>
+  const writableRegions = regionAccesses.flatMap(({ region, writeAccess }) =>
     writeAccess.known && writeAccess.value ? [region] : [],
   );
-  const unknownAccess = writeAccessByRegion.map(({ writeAccess: access }) => access).find((access) => !access.known);
+  const unknownAccess = regionAccesses.map(({ writeAccess: access }) => access).find((access) => !access.known);
   if (dns.value.length > 0) {
     if (unknownAccess?.known === false) return unknown(unknownAccess.why);
     return known({
-      canWrite:
-        writableRegions.length === 0 ? 'none' : writableRegions.length < writeAccessByRegion.length ? 'some' : 'all',
+      canWrite: writableRegions.length === 0 ? 'none' : writableRegions.length < regionAccesses.length ? 'some' : 'all',
       regions: writableRegions,
     });
   }
@@ -225,8 +224,8 @@ export function getUserAccess(placement: Placement): Observed<UserAccess> {
   if (publicHealth.value.result !== 'ok') return known({ canWrite: 'none', regions: [] });
   // Something answers users. A region that serves may be its origin, unless its own answer is of another kind.
   const servingRegions = Object.keys(placement.regions).filter((region) => {
-    const isRegionServing = isServing(placement, region);
-    return isRegionServing.known && isRegionServing.value;
+    const serving = isServing(placement, region);
+    return serving.known && serving.value;
   });
   const possibleOrigins = writableRegions.filter((region) => {
     const { frontDoor } = getRegionPlacement(placement, region);

@@ -8,7 +8,7 @@ import { KIND_TRAITS } from '../base/kinds.ts';
 import { known, type Observed, unknown } from '../base/observed.ts';
 import { type Refusal, refuse } from '../base/refusals.ts';
 import { err, ok, type Result } from '../base/result.ts';
-import type { DatabaseDecision, MethodChoice, PlannedDatabase } from '../data/database-plan.ts';
+import type { DatabaseDecision, DatabasePlanOrNone, MethodChoice } from '../data/database-plan.ts';
 import { estimateStoreLosses } from '../data/evaluate.ts';
 import { getDatabaseRules, getMoveRules, needsWritesStopped } from '../data/kinds.ts';
 import type { StoreLoss } from '../data/store.ts';
@@ -40,7 +40,7 @@ export interface Plan {
   readonly from: string;
   /** The region that takes over. */
   readonly to: string;
-  readonly database: PlannedDatabase;
+  readonly database: DatabasePlanOrNone;
   /** Forced: home is not asked and may be dead; data may be lost. */
   readonly forced: boolean;
   readonly capacity: readonly ({ readonly service: string } & CapacityConfig)[];
@@ -118,9 +118,9 @@ export type PlanResult = Result<PlanWithFacts, Refusal>;
 /** Returns whether the plan moves an application. The self-test and an unfence do not decide where it runs. */
 export const isMove = ({ from, to }: Pick<Plan, 'from' | 'to'>): boolean => from !== to;
 
-export const leavesHome = (plan: Plan): boolean => isMove(plan) && KIND_TRAITS[plan.kind].sides.from === 'home';
+export const isMoveFromHome = (plan: Plan): boolean => isMove(plan) && KIND_TRAITS[plan.kind].sides.from === 'home';
 
-export const hashPlan = (plan: Plan, digest: Digest): string => digest(toCanonicalJson(plan));
+export const hashPlan = (plan: Plan, computeDigest: Digest): string => computeDigest(toCanonicalJson(plan));
 
 /**
  * Plans a promote from (configuration, topology, choice), or returns why none is possible. `termsHash` is the hash that
@@ -157,8 +157,9 @@ export function planPromote(
   const outageSince = users.canWrite === 'all' ? undefined : topology.since?.outage;
   const lostSince = findLostSince(topology, lag);
   const stores = findDeclaredStores(app);
-  const mayBeLongLost = topology.home.verdict !== 'healthy' && topology.since?.isRecent !== true;
-  const move = { from: app.home, to: app.standby, isForced: databaseDecision.forced, mayBeLongLost };
+  const mayOutagePredateMetrics =
+    topology.home.verdict !== 'healthy' && topology.since?.wasHomeServingRecently !== true;
+  const move = { from: app.home, to: app.standby, isForced: databaseDecision.forced, mayOutagePredateMetrics };
   const storeLosses = stores && estimateStoreLosses(stores, topology.stores, move, topology.knownFaults);
   const expectedLoss_s =
     databaseDecision.loss === 'no-database'
@@ -168,7 +169,7 @@ export function planPromote(
   const lossyStores = databaseDecision.forced
     ? (storeLosses ?? []).flatMap(({ loss, name }) => (loss === 'none' ? [] : [name]))
     : [];
-  const crossRegionWriteRisk = rules.findCrossRegionWriteRisk(topology.database);
+  const whyCrossRegionWrites = rules.findCrossRegionWriteRisk(topology.database);
   const reasonToStay = findReasonToStay(topology, app.home);
   const plannedLoad =
     topology.draftLoad ?? planLoad(app, topology.loadSamples, { region: app.home, services: topology.homeServices });
@@ -193,11 +194,11 @@ export function planPromote(
     ...(termsHash === undefined ? {} : { terms: termsHash }),
   };
   const trafficRules = getTrafficRules(app.traffic);
-  const trafficNotices = trafficRules.listNotices(plan.from, plan.to, topology);
+  const trafficNotices = trafficRules.buildNotices(plan.from, plan.to, topology);
   const recordSets = topology.recordSets?.known ? topology.recordSets.value : [];
   const warnings = [
     ...listWriteStopNotices(plan, app, trafficRules.canFailOverWhenHomeStops(recordSets)),
-    ...listPlanWarnings(app, topology, plan, databaseDecision.notices, crossRegionWriteRisk),
+    ...listPlanWarnings(app, topology, plan, databaseDecision.notices, whyCrossRegionWrites),
     ...loadNotices.warnings,
   ];
   return ok({
@@ -216,7 +217,7 @@ export function planPromote(
       ...(storeLosses === undefined ? {} : { data: storeLosses }),
       ...toLoadFacts(load),
       ...(homeInstance === undefined ? {} : { homeInstance }),
-      writesAcross: crossRegionWriteRisk,
+      writesAcross: whyCrossRegionWrites,
       ...estimateDowntime(app, plan, getMoveRules(plan).durationRange_s),
       ...(trafficNotices.isDowntimeOpen ? { isDowntimeOpen: true } : {}),
       notices: [...warnings, ...trafficNotices.notices, ...loadNotices.notices, ...listStandardNotices(plan)],
@@ -243,7 +244,7 @@ function findPromoteRefusal(
     ? getTrafficRules(app.traffic).findMoveBlocker(topology.recordSets.value)
     : undefined;
   if (moveBlocker !== undefined) return refuse('record-not-movable', { why: moveBlocker });
-  if (!topology.isBegun && isPromoteComplete(app, topology))
+  if (!topology.isReplanning && isPromoteComplete(app, topology))
     return refuse('already-promoted', { application, region: app.standby });
   return missingServices.length > 0 && missingServices.length === app.services.length
     ? refuse('nothing-to-run', { services: missingServices.join(', '), region: app.standby })
@@ -282,7 +283,7 @@ function planTraffic({ traffic }: ApplicationConfig): Plan['traffic'] {
 export const formatTrafficNames = ({ record, names = [] }: Plan['traffic']): string => [record, ...names].join(', ');
 
 /** Returns the control planes in the left region that this plan needs, or undefined if there are none. */
-export function formatSourceDependencies(plan: Plan): string | undefined {
+export function formatSourceRegionDependencies(plan: Plan): string | undefined {
   const dependencies: string[] = [];
   if (plan.database.method === 'switchover' && plan.database.callRegion === plan.from) {
     dependencies.push("RDS (a switchover is called in the primary's region)");

@@ -19,7 +19,7 @@ export function isPromoteComplete(app: ApplicationConfig, topology: Topology): b
  */
 export function areUsersInStandby(
   app: ApplicationConfig,
-  { intendedRegion, isBegun, recordSets, traffic }: Topology,
+  { intendedRegion, isReplanning, recordSets, traffic }: Topology,
 ): boolean {
   if (!traffic.known || traffic.value.answer !== 'standby') return false;
   const maySomeUsersReachHome = recordSets?.known
@@ -27,7 +27,7 @@ export function areUsersInStandby(
         ({ routing, target }) => isLocationRouting(routing) && isTargetInSourceRegion(target, app.traffic),
       )
     : isRoutedByLocation(app.traffic);
-  return !maySomeUsersReachHome || isBegun === true || intendedRegion === app.standby;
+  return !maySomeUsersReachHome || isReplanning === true || intendedRegion === app.standby;
 }
 
 /**

@@ -40,7 +40,10 @@ const isReplicationStalled = (database: NonNullable<Topology['database']>): bool
 const hasStaleLag = ({ lag }: DatabaseObserved): boolean => lag.known && lag.value.age_s > MAX_METRIC_AGE_S;
 
 /** Returns why Muster does not propose a move, or undefined if it does. Pure. */
-export function findReasonToStay(topology: Pick<Topology, 'home' | 'database'>, home: string): string | undefined {
+export function findReasonToStay(
+  topology: Pick<Topology, 'home' | 'database'>,
+  homeRegion: string,
+): string | undefined {
   if (proposeMethodForTopology(topology) !== 'stay') return undefined;
-  return `Users are served from ${home}; what fails there are AWS APIs. That stops changes, not users, and a move would cut users off`;
+  return `Users are served from ${homeRegion}; what fails there are AWS APIs. That stops changes, not users, and a move would cut users off`;
 }

@@ -12,7 +12,7 @@ export function applyPlanToApp(plan: Plan, configuredApp: ApplicationConfig): Ap
   const app = orientAppForMove(configuredApp, plan);
   return {
     ...app,
-    services: app.services.map((entry) => withPlannedCapacity(entry, plan)),
+    services: app.services.map((service) => withPlannedCapacity(service, plan)),
     traffic: withPlannedNames(app.traffic, plan),
   };
 }

@@ -27,11 +27,13 @@ import {
 } from './placement.ts';
 import type { Topology } from './topology.ts';
 
-export const mapKnownValue = <T, U>(observation: TimedObservation<T>, map: (value: T) => U): TimedObservation<U> =>
-  observation.known ? { ...observation, value: map(observation.value) } : observation;
+export const mapKnownValue = <T, U>(
+  observation: TimedObservation<T>,
+  mapValue: (value: T) => U,
+): TimedObservation<U> => (observation.known ? { ...observation, value: mapValue(observation.value) } : observation);
 
 /** Returns where users are sent, and what they get there. One request, `publicHealth`, does not speak for resolvers that differ. */
-export function toRouting(
+export function toRoutingPlacement(
   traffic: TimedObservation<TrafficObserved>,
   publicHealth: Placement['users'],
   app: ApplicationConfig,
@@ -45,12 +47,12 @@ export function toRouting(
     ...(hasSilentResolver && { hasSilentResolver }),
     dns: isIncomplete
       ? toUnknown('a resolver is silent, and Route 53 may send its users elsewhere')
-      : mapKnownValue(traffic, (observed) => toRegions(observed, app)),
+      : mapKnownValue(traffic, (observed) => toRoutedRegions(observed, app)),
     users: areOnlySomeUsersServed ? toUnknown('DNS sends some users to neither region') : publicHealth,
   };
 }
 
-const toRegions = (
+const toRoutedRegions = (
   { answer, isPartlyElsewhere }: TrafficObserved,
   { home, standby }: ApplicationConfig,
 ): readonly string[] =>
@@ -103,9 +105,9 @@ export function toClusterPlacement({ status, instances, memberOf, source }: Clus
  * workers.
  */
 export function toPlacement(topology: Topology, app: ApplicationConfig): Placement {
-  const { at, database, home, traffic, fronts } = topology;
+  const { at, database, home, traffic, frontDoors } = topology;
   const notObserved = { ...unknown('not asked'), at };
-  const toServices = (observations: readonly Observed<ServiceObserved>[]): RegionPlacement['services'] =>
+  const toServicePlacements = (observations: readonly Observed<ServiceObserved>[]): RegionPlacement['services'] =>
     Object.fromEntries(
       app.services.flatMap(({ name }, index) => {
         const observed = observations[index];
@@ -118,21 +120,21 @@ export function toPlacement(topology: Topology, app: ApplicationConfig): Placeme
   const placement: Placement = {
     at,
     ...(database && { writer: mapKnownValue({ ...database, at }, (observed) => toWriterPlacement(observed, app)) }),
-    ...toRouting({ ...traffic, at }, fronts?.users ?? notObserved, app),
+    ...toRoutingPlacement({ ...traffic, at }, frontDoors?.users ?? notObserved, app),
     regions: {
       [app.home]: {
-        frontDoor: { ...toHealthAnswer(home), at },
-        ...(database && { cluster: { ...toClusterStatus(home.probes), at } }),
-        services: toServices(topology.homeServices),
+        frontDoor: { ...toHomeHealthAnswer(home), at },
+        ...(database && { cluster: { ...toHomeClusterPlacement(home.probes), at } }),
+        services: toServicePlacements(topology.homeServices),
         workers: {},
       },
       [app.standby]: {
         frontDoor: notObserved,
-        ...fronts?.standby,
+        ...frontDoors?.standby,
         ...(standbyCluster && {
           cluster: mapKnownValue({ ...standbyCluster, at }, toClusterPlacement),
         }),
-        services: toServices(topology.standbyServices),
+        services: toServicePlacements(topology.standbyServices),
         workers: {},
       },
     },
@@ -140,13 +142,15 @@ export function toPlacement(topology: Topology, app: ApplicationConfig): Placeme
   return withEndpointVerified(placement, topology.isEndpointVerified === true);
 }
 
-function toHealthAnswer({ probes }: HomeObservation): Observed<HealthAnswer> {
+function toHomeHealthAnswer({ probes }: HomeObservation): Observed<HealthAnswer> {
   const { result = 'untold', detail = 'not asked' } = probes.find(({ part }) => part === 'frontDoor') ?? {};
   const isAnswer = result === 'ok' || result === 'failing' || result === 'fenced' || result === 'silent';
   return isAnswer ? known({ result, detail }) : unknown(detail);
 }
 
-function toClusterStatus(probes: readonly Probe[]): Observed<{ readonly status: string; readonly isDown: boolean }> {
+function toHomeClusterPlacement(
+  probes: readonly Probe[],
+): Observed<{ readonly status: string; readonly isDown: boolean }> {
   const { result = 'untold', detail = 'not asked' } = probes.find(({ part }) => part === 'database') ?? {};
   if (result === 'ok' || result === 'stopped') return known({ status: detail, isDown: result === 'stopped' });
   const isControlPlaneSilent = probes.every((probe) => probe.part !== 'controlPlane' || probe.result === 'silent');

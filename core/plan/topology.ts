@@ -17,7 +17,7 @@ export interface Topology {
   /** Why Muster could not access the application's account. Absent if it could, or if it is Muster's own account. */
   readonly accessError?: string;
   /** An approved operation plans again. It finishes its steps even if the writer and the users have arrived. */
-  readonly isBegun?: true;
+  readonly isReplanning?: true;
   readonly home: HomeObservation;
   /** `undefined`: the application has no database. */
   readonly database: Observed<DatabaseObserved> | undefined;
@@ -44,7 +44,7 @@ export interface Topology {
   readonly standbySchedules?: Observed<readonly ScheduledActionObserved[]>;
   readonly traffic: Observed<TrafficObserved>;
   /** What answers under the users' name, and in the standby. Absent if Muster did not ask. */
-  readonly fronts?: {
+  readonly frontDoors?: {
     readonly users: Placement['users'];
     readonly standby: Pick<RegionPlacement, 'frontDoor' | 'showsPage'>;
   };
@@ -54,7 +54,7 @@ export interface Topology {
         readonly outage?: string | undefined;
         readonly homeLost?: string | undefined;
         /** The watch saw home serve so lately that a store's metrics reach back to then. */
-        readonly isRecent?: true;
+        readonly wasHomeServingRecently?: true;
       }
     | undefined;
   /** The record sets of the application's name. Absent if its traffic is not moved by them. */

@@ -13,24 +13,27 @@ interface AcceptedRisk {
 
 /** Returns whether home was the only writer when people were asked. Then one approval is enough. */
 export const isSafeUnfence = ({ kind, maxLoss_s }: Omit<AcceptedRisk, 'to'>): boolean =>
-  KIND_TRAITS[kind].fence === 'ended' && maxLoss_s === 0;
+  KIND_TRAITS[kind].fenceMode === 'ended' && maxLoss_s === 0;
 
 /** Returns whether two regions may write after it. Then the approvers type the region. */
-export const risksTwoWriters = ({ kind, maxLoss_s }: Omit<AcceptedRisk, 'to'>): boolean =>
-  KIND_TRAITS[kind].fence === 'ended' && maxLoss_s === null;
+export const canLeaveTwoWriters = ({ kind, maxLoss_s }: Omit<AcceptedRisk, 'to'>): boolean =>
+  KIND_TRAITS[kind].fenceMode === 'ended' && maxLoss_s === null;
 
 /**
  * Returns why a region other than home may take writes as well. Undefined if home holds the only writer, or if there is
  * no database.
  */
-export function findTwoWriterRisk(home: string, database: Topology['database']): string | undefined {
+export function findTwoWriterRisk(homeRegion: string, database: Topology['database']): string | undefined {
   if (database === undefined) return undefined;
   if (!database.known) return `the writer cannot be seen (${database.why})`;
   const { members, status } = database.value;
   const writerRegion = findWriter(database.value)?.region;
-  if (writerRegion != null && writerRegion !== home) return `the writer is in ${writerRegion}`;
-  if (isStandalone(database.value) || (writerRegion === home && members.every(({ region }) => region === home))) {
-    return `the standby has a database of its own, which does not follow ${home}`;
+  if (writerRegion != null && writerRegion !== homeRegion) return `the writer is in ${writerRegion}`;
+  if (
+    isStandalone(database.value) ||
+    (writerRegion === homeRegion && members.every(({ region }) => region === homeRegion))
+  ) {
+    return `the standby has a database of its own, which does not follow ${homeRegion}`;
   }
   if (writerRegion == null) return 'RDS names no writer';
   return status === 'available' ? undefined : `the database is ${status}`;

@@ -34,21 +34,21 @@ export function planUnfence(
   return ok({ plan, facts: buildUnfenceFacts(home, topology, twoWriterRisk) });
 }
 
-function buildUnfenceFacts(home: string, topology: Topology, twoWriterRisk: string | undefined): PlanFacts {
+function buildUnfenceFacts(homeRegion: string, topology: Topology, twoWriterRisk: string | undefined): PlanFacts {
   return {
     observedAt: topology.at,
     verdict: topology.home.verdict,
     home: toHomeFacts(topology.home),
     why:
       twoWriterRisk === undefined
-        ? `No other region than ${home} can write: one approver is enough.`
-        : `TWO REGIONS MAY WRITE: ${twoWriterRisk}. Writes in ${home} are lost when it follows the writer again.`,
+        ? `No other region than ${homeRegion} can write: one approver is enough.`
+        : `TWO REGIONS MAY WRITE: ${twoWriterRisk}. Writes in ${homeRegion} are lost when it follows the writer again.`,
     lag: unknown('nothing is moved'),
     expectedLoss_s: twoWriterRisk === undefined ? known(0) : unknown(twoWriterRisk),
     writesAcross: null,
     expectedDowntime_s: [0, 0],
     notices: [
-      `Within a minute Muster starts again what it stopped in ${home}, and opens its load balancer; crons and consumers only where the standby’s were not started.`,
+      `Within a minute Muster starts again what it stopped in ${homeRegion}, and opens its load balancer; crons and consumers only where the standby’s were not started.`,
       'Only another forced move fences it again.',
     ],
   };

@@ -1,12 +1,12 @@
 import type { ApplicationConfig } from '../base/config/schema.ts';
-import { getPropagationTime_s } from '../engine/fence/lift.ts';
+import { getDnsPropagationTime_s } from '../engine/fence/lift.ts';
 import { formatResource } from '../engine/format/resources.ts';
 import { getIntent, isMoveUnderWay, isSuccessfulMove } from '../engine/intent.ts';
 import type { EventData } from '../engine/ledger.ts';
 import type { Operation } from '../engine/operation.ts';
 import type { RecordedPlacement } from '../engine/placement-history.ts';
 import { isWorkerService } from '../plan/capacity-calls.ts';
-import { getRegionPlacement, isRegionLost, listUserRegions, type Placement } from '../plan/placement.ts';
+import { getRegionPlacement, isRegionLost, listPossibleUserRegions, type Placement } from '../plan/placement.ts';
 import { formatRequestCommand } from '../plan/requests.ts';
 import {
   EXTERNAL_MOVE_GRACE_S,
@@ -42,11 +42,10 @@ const countWorkers = ({ services, workers }: Workers): number => services.length
 /** Returns the workers that run in both regions and where to stop them, or undefined if there is nothing to stop. Pure. */
 function findDuplicateWorkers(facts: GuardFacts): (Workers & { readonly region: string }) | undefined {
   const { app, placement } = facts;
-  const workersInBothRegions = listActiveWorkers(placement, app.home, listActiveWorkers(placement, app.standby, app));
+  const duplicates = listActiveWorkers(placement, app.home, listActiveWorkers(placement, app.standby, app));
   const workersRegion = chooseWorkersRegion(facts);
-  if (countWorkers(workersInBothRegions) === 0 || (workersRegion !== app.home && workersRegion !== app.standby))
-    return undefined;
-  return { ...workersInBothRegions, region: workersRegion === app.home ? app.standby : app.home };
+  if (countWorkers(duplicates) === 0 || (workersRegion !== app.home && workersRegion !== app.standby)) return undefined;
+  return { ...duplicates, region: workersRegion === app.home ? app.standby : app.home };
 }
 
 /**
@@ -64,8 +63,8 @@ export function findWorkersToStop(facts: GuardFacts): ReturnType<typeof findDupl
   )
     return findDuplicateWorkers(facts);
   const { workers: region } = getIntent(intentHolder);
-  const workersLeftBehind = listActiveWorkers(placement, region, app);
-  return countWorkers(workersLeftBehind) === 0 ? undefined : { ...workersLeftBehind, region };
+  const leftBehind = listActiveWorkers(placement, region, app);
+  return countWorkers(leftBehind) === 0 ? undefined : { ...leftBehind, region };
 }
 
 /** Returns whether people have moved the users, and the writer if there is one. */
@@ -75,15 +74,13 @@ const isExternalMoveComplete = (facts: GuardFacts): boolean =>
 /** Returns whether a move outside Muster is half done, and the watch has not seen it so for long. Pure. */
 export function mayExternalMoveContinue(
   facts: GuardFacts,
-  recordedPlacement: RecordedPlacement | undefined,
+  lastRecord: RecordedPlacement | undefined,
   now_ms: number,
 ): boolean {
-  if (recordedPlacement === undefined || findExternalMove(facts) === undefined || isExternalMoveComplete(facts))
-    return false;
+  if (lastRecord === undefined || findExternalMove(facts) === undefined || isExternalMoveComplete(facts)) return false;
   return (
-    now_ms - Date.parse(recordedPlacement.outage?.since ?? recordedPlacement.placement.at) <
-      EXTERNAL_MOVE_GRACE_S * 1000 ||
-    findExternalMove({ ...facts, placement: recordedPlacement.placement }) === undefined
+    now_ms - Date.parse(lastRecord.outage?.since ?? lastRecord.placement.at) < EXTERNAL_MOVE_GRACE_S * 1000 ||
+    findExternalMove({ ...facts, placement: lastRecord.placement }) === undefined
   );
 }
 
@@ -93,16 +90,16 @@ function chooseWorkersRegion({
   placement,
   otherRunningOperation,
 }: GuardFacts): string | null | undefined {
-  const runningMove =
+  const moveUnderWay =
     otherRunningOperation !== undefined && isMoveUnderWay(otherRunningOperation) ? otherRunningOperation : undefined;
-  const decidingOperation = runningMove ?? intentHolder;
+  const decidingOperation = moveUnderWay ?? intentHolder;
   const interruption = decidingOperation && findInterruption(decidingOperation, placement.at);
-  if (runningMove !== undefined && interruption === undefined)
-    return runningMove.abort === undefined ? getIntent(runningMove).workers : null;
+  if (moveUnderWay !== undefined && interruption === undefined)
+    return moveUnderWay.abort === undefined ? getIntent(moveUnderWay).workers : null;
   const writerRegion = getWriterRegion(placement);
-  const [usersRegion, ...otherRegions] = listUserRegions(placement);
+  const [usersRegion, ...otherRegions] = listPossibleUserRegions(placement);
   if (interruption !== undefined) {
-    if (runningMove !== undefined && interruption.backHomeEvidence === undefined) return null;
+    if (moveUnderWay !== undefined && interruption.backHomeEvidence === undefined) return null;
     return writerRegion === undefined && otherRegions.length === 0 ? usersRegion : writerRegion;
   }
   if (writerRegion !== undefined) return writerRegion;
@@ -111,8 +108,8 @@ function chooseWorkersRegion({
   return isRoutingUnsettled ? intentHolder && getIntent(intentHolder).workers : usersRegion;
 }
 
-const formatMoveCommand = (region: string, application: string, { home }: ApplicationConfig): string =>
-  formatRequestCommand(region === home ? 'failback' : 'promote', application);
+const formatMoveCommand = (destination: string, application: string, { home }: ApplicationConfig): string =>
+  formatRequestCommand(destination === home ? 'failback' : 'promote', application);
 
 /**
  * Returns the message about a move outside Muster, or undefined if there is none. Its command makes users follow the
@@ -136,7 +133,7 @@ export function describeExternalMove(
       : `Users of ${application} were`;
   const { workers: intendedRegion } = getIntent(intentHolder);
   const activeWorkers = listActiveWorkers(placement, intendedRegion, app);
-  const workersStateText =
+  const stateText =
     countWorkers(activeWorkers) <= (stoppedWorkers === undefined ? 0 : countWorkers(stoppedWorkers))
       ? 'are stopped'
       : 'still run';
@@ -145,13 +142,13 @@ export function describeExternalMove(
   );
   const hasWorkers = wereWorkersStopped || countWorkers(activeWorkers) > 0;
   const isAnyWorkerIdle =
-    workersStateText === 'are stopped' &&
+    stateText === 'are stopped' &&
     countWorkers(listActiveWorkers(placement, move.to, app)) <
       countWorkers({ services: app.services.filter(isWorkerService), workers: app.workers });
   const idleText = isAnyWorkerIdle ? `, and not all run in ${move.to}` : '';
   const workersSentence =
     hasWorkers && (writerRegion ?? move.to) === move.to
-      ? ` Its workers in ${intendedRegion} ${workersStateText}${idleText}.`
+      ? ` Its workers in ${intendedRegion} ${stateText}${idleText}.`
       : '';
   const command = formatMoveCommand(writerRegion ?? move.to, application, app);
   return { cause: 'moved', command, says: `${subject} moved to ${move.to} outside Muster.${workersSentence}` };
@@ -170,15 +167,14 @@ export function describeGuardRefusal(
   const { application, home, request, rollback } = operation;
   // A later move has decided what runs where, and nothing before it is rolled back.
   if (intentHolder !== undefined && intentHolder.request.draftedAt > request.draftedAt) return undefined;
-  const refusedAdjustments = [rollback, home.restored, home.scaledIn].flatMap((adjustments) => {
+  const refusals = [rollback, home.restoration, home.scaledIn].flatMap((adjustments) => {
     const age_s = adjustments === undefined ? 0 : (now_ms - Date.parse(adjustments.at)) / 1000;
-    return age_s > getPropagationTime_s(app) ? (adjustments?.left.filter(isRefusedByGuard) ?? []) : [];
+    return age_s > getDnsPropagationTime_s(app) ? (adjustments?.left.filter(isRefusedByGuard) ?? []) : [];
   });
-  const refusedAdjustment = refusedAdjustments.find(({ why }) => why.code !== 'deferred');
-  if (refusedAdjustment === undefined || home.intentBlocked !== undefined || !('says' in refusedAdjustment.why))
-    return undefined;
-  const { region, why } = refusedAdjustment;
-  const resourceNames = refusedAdjustments
+  const firstRefusal = refusals.find(({ why }) => why.code !== 'deferred');
+  if (firstRefusal === undefined || home.intentBlocked !== undefined || !('says' in firstRefusal.why)) return undefined;
+  const { region, why } = firstRefusal;
+  const resourceNames = refusals
     .flatMap((adjustment) => (adjustment.region === region ? [formatResource(adjustment.resource)] : []))
     .join(', ');
   // The move has a message of its own.
@@ -214,5 +210,5 @@ function chooseDestination(region: string, { intentHolder, placement }: GuardFac
   if (intentHolder !== undefined && !isSuccessfulMove(intentHolder) && getIntent(intentHolder).writer === writerRegion)
     return writerRegion ?? undefined;
   // Latency and geolocation records send users to both regions every day.
-  return listUserRegions(placement).length > 1 ? undefined : region;
+  return listPossibleUserRegions(placement).length > 1 ? undefined : region;
 }

@@ -3,7 +3,7 @@ import { KIND_TRAITS } from '../base/kinds.ts';
 import { isAdjustmentDue } from '../engine/adjustment-due.ts';
 import { findIntentHolder, isHomeNeededToServe, isSuccessfulMove, mayHaveMovedApplication } from '../engine/intent.ts';
 import type { Operation } from '../engine/operation.ts';
-import { getStepData } from '../engine/step-result.ts';
+import { getStepData } from '../engine/step-data.ts';
 import { getApprovedAppOr } from '../engine/terms.ts';
 import { planRollback } from '../engine/undo.ts';
 import { hasBegunUserMove } from '../engine/writer-back.ts';
@@ -25,13 +25,13 @@ export function findDueRollback(
     if (isSuccessfulMove(operation) || mayHaveMovedApplication(operation)) return undefined;
     const { ended, plan, rollback } = operation;
     const approvedApp = getApprovedAppOr(app, operation);
-    const rollbackSettings = planRollback(operation, approvedApp);
-    if (ended === undefined || rollbackSettings.length === 0 || rollback?.left.length === 0) continue;
+    const settings = planRollback(operation, approvedApp);
+    if (ended === undefined || settings.length === 0 || rollback?.left.length === 0) continue;
     // Another duty cleans up rehearsals. The older state has to wait for that.
-    if (KIND_TRAITS[plan.kind].changes === 'rolled-back') return undefined;
-    const keepsPrewarm =
-      ended.outcome === 'expired' && rollback === undefined && rollbackSettings.every(({ side }) => side === 'standby');
-    const dueAt_ms = Date.parse(ended.at) + (keepsPrewarm ? approvedApp.prewarmKept_minutes * 60_000 : 0);
+    if (KIND_TRAITS[plan.kind].changeOutcome === 'rolled-back') return undefined;
+    const shouldKeepPrewarm =
+      ended.outcome === 'expired' && rollback === undefined && settings.every(({ side }) => side === 'standby');
+    const dueAt_ms = Date.parse(ended.at) + (shouldKeepPrewarm ? approvedApp.prewarmKept_minutes * 60_000 : 0);
     if (now_ms < dueAt_ms) return undefined;
     if (isAdjustmentDue(dueAt_ms, rollback, now_ms)) return operation;
   }
@@ -49,7 +49,7 @@ export function findDueHomeRestore(newestFirst: readonly Operation[], now_ms: nu
   if (operation === undefined || fenceLift?.restores !== true) return undefined;
   // People have said meanwhile how it goes on.
   if (operation.ended === undefined && !isHomeNeededToServe(operation)) return undefined;
-  return isAdjustmentDue(Date.parse(fenceLift.at), operation.home.restored, now_ms) ? operation : undefined;
+  return isAdjustmentDue(Date.parse(fenceLift.at), operation.home.restoration, now_ms) ? operation : undefined;
 }
 
 export function findDueScaleIn(
@@ -58,14 +58,16 @@ export function findDueScaleIn(
   now_ms: number,
 ): Operation | undefined {
   const bake = findBake(newestFirst, app);
-  if (bake === undefined || !isAdjustmentDue(Date.parse(bake.until), bake.operation.home.scaledIn, now_ms))
+  if (bake === undefined || !isAdjustmentDue(Date.parse(bake.endsAt), bake.operation.home.scaledIn, now_ms))
     return undefined;
   // A newer request may keep its pre-warm there. Its rollback comes first, because it restores the capacity of the bake.
-  return hasLaterRollbackIn(bake.operation.plan.from, bake.operation, newestFirst, app) ? undefined : bake.operation;
+  return hasLaterPendingRollback(bake.operation.plan.from, bake.operation, newestFirst, app)
+    ? undefined
+    : bake.operation;
 }
 
 /** Returns whether an operation after this move has yet to roll something back in the region. Pure. */
-export function hasLaterRollbackIn(
+export function hasLaterPendingRollback(
   region: string,
   move: Operation,
   newestFirst: readonly Operation[],
@@ -82,7 +84,7 @@ export function hasLaterRollbackIn(
 const WORKER_RETRY_DELAY_MS = 3 * 60_000;
 
 /** Returns whether a move went on without one of its workers, and no one has seen it start since. Pure. */
-export function hasUnstartedWorkers(intentHolder: Operation, now_ms: number): boolean {
+export function isLateWorkerStartDue(intentHolder: Operation, now_ms: number): boolean {
   const { ended, home, steps } = intentHolder;
   const { outcome, endedAt = '' } = steps.get('switch-workers') ?? {};
   if (outcome !== 'unconfirmed' || (ended === undefined && mayMoveBeAborted(intentHolder, now_ms))) return false;

@@ -1,6 +1,6 @@
 import { hasReachedGoal } from '../engine/goal-state.ts';
 import type { Operation } from '../engine/operation.ts';
-import { getRegionPlacement, isRegionLost, listUserRegions, type Placement } from '../plan/placement.ts';
+import { getRegionPlacement, isRegionLost, listPossibleUserRegions, type Placement } from '../plan/placement.ts';
 import { getWriterRegion } from '../steps/guard.ts';
 
 /**
@@ -17,9 +17,9 @@ export function findSignOfAppAtHome(
   if (isRegionLost(placement, from)) return null;
   const writerRegion = getWriterRegion(placement);
   if (writerRegion === undefined) {
-    if (listUserRegions(placement).join() === from) return `DNS sends users to ${from}`;
+    if (listPossibleUserRegions(placement).join() === from) return `DNS sends users to ${from}`;
     if (!hasReachedGoal(operation, 'switch-traffic')) return `${from} answers`;
-    return listUserRegions(placement).includes(from) ? undefined : null;
+    return listPossibleUserRegions(placement).includes(from) ? undefined : null;
   }
   if (writerRegion === from) return `the writer is in ${from}`;
   if (isWriterDisputed) return `${from} names itself as the writer`;

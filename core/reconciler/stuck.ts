@@ -14,19 +14,23 @@ const SLACK_POST_TIMEOUT_MINUTES = 1;
 
 /**
  * Returns why a running operation needs attention, or undefined if it does not. Slack shows nothing that has happened
- * since `unpostedSince_ms`. Pure.
+ * since `slackStaleSince_ms`. Pure.
  */
-export function findStuckReason(operation: Operation, now_ms: number, unpostedSince_ms = Infinity): string | undefined {
+export function findStuckReason(
+  operation: Operation,
+  now_ms: number,
+  slackStaleSince_ms = Infinity,
+): string | undefined {
   if (operation.ended !== undefined || operation.request.requestedAt === undefined) return undefined;
   const countMinutesSince = (at: string): number => (now_ms - Date.parse(at)) / 60_000;
   const round = getCurrentRound(operation);
   if (round === undefined && countMinutesSince(operation.request.requestedAt) > APPROVAL_ASK_TIMEOUT_MINUTES) {
     return 'no one was asked for an approval';
   }
-  const decisionTimeout_minutes = getApprovalRule(operation).page_minutes[0] ?? DECISION_TIMEOUT_MINUTES;
+  const timeout_minutes = getApprovalRule(operation).page_minutes[0] ?? DECISION_TIMEOUT_MINUTES;
   const isDecisionOverdue = (at: string): boolean =>
-    countMinutesSince(at) > decisionTimeout_minutes ||
-    (Date.parse(at) >= unpostedSince_ms && countMinutesSince(at) > SLACK_POST_TIMEOUT_MINUTES);
+    countMinutesSince(at) > timeout_minutes ||
+    (Date.parse(at) >= slackStaleSince_ms && countMinutesSince(at) > SLACK_POST_TIMEOUT_MINUTES);
   const isRoundOpen = round !== undefined && round.decision === undefined;
   if (isRoundOpen && !STEPS_THAT_PAGE.includes(round.askedBy) && isDecisionOverdue(round.askedAt)) {
     return 'people were asked again, and have not decided';

@@ -16,7 +16,7 @@ import { isWorkerService } from '../plan/capacity-calls.ts';
 export interface Bake {
   readonly operation: Operation;
   /** UTC, ISO 8601. */
-  readonly until: string;
+  readonly endsAt: string;
 }
 
 /**
@@ -31,10 +31,10 @@ export function findBake(newestFirst: readonly Operation[], app: ApplicationConf
   // A stale side stays fenced. It gets its idle capacity when it has a database that follows.
   if (getMoveRules(operation.plan).oldDatabaseAfterMove === 'stale') {
     const fenceLift = operation.home.fenceLifted;
-    return fenceLift?.cause === 'rejoined' ? { operation, until: fenceLift.at } : undefined;
+    return fenceLift?.cause === 'rejoined' ? { operation, endsAt: fenceLift.at } : undefined;
   }
-  const until_ms = Date.parse(operation.ended.at) + app.bake_minutes * 60_000;
-  return { operation, until: new Date(until_ms).toISOString() };
+  const endsAt_ms = Date.parse(operation.ended.at) + app.bake_minutes * 60_000;
+  return { operation, endsAt: new Date(endsAt_ms).toISOString() };
 }
 
 /**
@@ -47,15 +47,14 @@ export function planIdleCapacity(
   observedServices: readonly Observed<ServiceObserved>[],
 ): readonly DesiredSetting[] {
   return app.services.flatMap((service, index): DesiredSetting[] => {
-    const observedService = observedServices[index];
-    const nextCapacity = observedService?.known
-      ? (getRestartCapacity(operation, service, observedService.value) ??
-        planCapacityReduction(observedService.value, service.idle))
+    const observed = observedServices[index];
+    const nextCapacity = observed?.known
+      ? (getRestartCapacity(operation, service, observed.value) ?? planCapacityReduction(observed.value, service.idle))
       : undefined;
-    if (!observedService?.known || nextCapacity === undefined) return [];
+    if (!observed?.known || nextCapacity === undefined) return [];
     const region = operation.plan.from;
     const resource = { kind: service.kind, name: service.name };
-    const change = { resource, region, before: nextCapacity, after: toCapacity(observedService.value) };
+    const change = { resource, region, before: nextCapacity, after: toCapacity(observed.value) };
     return [{ kind: 'service', role: 'idle', side: getSide(app, region), service, change }];
   });
 }

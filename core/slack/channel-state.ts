@@ -1,14 +1,18 @@
 /** Flags of https://docs.slack.dev/reference/objects/conversation-object, and the error that a message then gets. */
 const POST_BLOCKING_FLAGS = [
-  { flag: 'is_archived', code: 'is_archived', state: 'is archived' },
-  { flag: 'is_frozen', code: 'is_inactive', state: 'is frozen' },
-  { flag: 'is_read_only', code: 'restricted_action_read_only_channel', state: 'is read-only' },
-  { flag: 'is_thread_only', code: 'restricted_action_thread_only_channel', state: 'takes only replies' },
-  { flag: 'is_non_threadable', code: 'restricted_action_non_threadable_channel', state: 'takes no replies in threads' },
+  { flag: 'is_archived', code: 'is_archived', stateText: 'is archived' },
+  { flag: 'is_frozen', code: 'is_inactive', stateText: 'is frozen' },
+  { flag: 'is_read_only', code: 'restricted_action_read_only_channel', stateText: 'is read-only' },
+  { flag: 'is_thread_only', code: 'restricted_action_thread_only_channel', stateText: 'takes only replies' },
+  {
+    flag: 'is_non_threadable',
+    code: 'restricted_action_non_threadable_channel',
+    stateText: 'takes no replies in threads',
+  },
 ] as const;
 
 /** Returns the state of a channel in which Slack refuses Muster's messages, or undefined if it shows none. */
 export const findChannelRefusal = (
   channel: Readonly<Record<string, unknown>>,
-): { readonly code: string; readonly state: string } | undefined =>
+): { readonly code: string; readonly stateText: string } | undefined =>
   POST_BLOCKING_FLAGS.find(({ flag }) => channel[flag] === true);

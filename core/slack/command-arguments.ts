@@ -30,10 +30,10 @@ export const parseOptionalApplication: ArgumentParser<{ readonly application: st
   const [application, extraWord] = input.words;
   if (extraWord !== undefined) return reject(refuseExtraArgument(input.command, extraWord));
   if (application === undefined) return accept({ application });
-  const matchedApplication = matchTypedName(application, input.applications);
-  return matchedApplication === undefined
+  const match = matchTypedName(application, input.applications);
+  return match === undefined
     ? reject(refuseUnknownApplication(application, input.applications))
-    : accept({ application: matchedApplication });
+    : accept({ application: match });
 };
 
 /** One application. Its name may be left out if there is only one. */
@@ -41,10 +41,10 @@ export const parseOneApplication: ArgumentParser<{ readonly application: string 
   const result = parseOptionalApplication(input);
   if (!result.ok) return result;
   const { command, applications } = input;
-  const [soleApplication = '', ...otherApplications] = applications;
+  const [firstApp = '', ...otherApps] = applications;
   if (result.value.application !== undefined) return accept({ application: result.value.application });
-  return otherApplications.length === 0
-    ? accept({ application: soleApplication })
+  return otherApps.length === 0
+    ? accept({ application: firstApp })
     : reject(refuse('application-missing', { command, known: applications.join(', ') }));
 };
 
@@ -61,8 +61,8 @@ export const parseApplicationOrPage: ArgumentParser<{
   const [firstWord = '', ...extraWords] = words;
   const page = normalizeTypedName(firstWord);
   if (/^\d{1,4}$/.test(page) && extraWords.length === 0) return accept({ application: undefined, page: Number(page) });
-  const pagedApplication = /^\d{1,4}$/.test(extraWords.join(' ')) ? matchTypedName(firstWord, applications) : undefined;
-  if (pagedApplication !== undefined) return accept({ application: pagedApplication, page: Number(extraWords[0]) });
+  const pagedApp = /^\d{1,4}$/.test(extraWords.join(' ')) ? matchTypedName(firstWord, applications) : undefined;
+  if (pagedApp !== undefined) return accept({ application: pagedApp, page: Number(extraWords[0]) });
   const wantsDetails =
     normalizeTypedName(words.at(-1) ?? '') === 'details' && matchTypedName('details', applications) === undefined;
   const result = parseOptionalApplication(wantsDetails ? { ...input, words: words.slice(0, -1) } : input);
@@ -79,8 +79,8 @@ export const parseApplicationAndPage: ArgumentParser<{
   const isPage = /^[1-9]\d{0,5}$/.test(lastWord);
   const result = parseOptionalApplication({ ...input, words: isPage ? words.slice(0, -1) : words });
   if (!result.ok) return result;
-  const [soleApplication, ...otherApplications] = applications;
-  const application = result.value.application ?? (otherApplications.length === 0 ? soleApplication : undefined);
+  const [firstApp, ...otherApps] = applications;
+  const application = result.value.application ?? (otherApps.length === 0 ? firstApp : undefined);
   if (application !== undefined) return accept({ application, page: isPage ? Number(lastWord) : 1 });
   return isPage
     ? reject(refuse('application-missing', { command, known: applications.join(', ') }))
@@ -93,19 +93,16 @@ export const parseApplicationAndReason: ArgumentParser<{ readonly application: s
 ) => {
   const { command, words, applications } = input;
   const [firstWord, ...otherWords] = words;
-  const soleApplication = applications.length === 1 ? applications[0] : undefined;
+  const soleApp = applications.length === 1 ? applications[0] : undefined;
   if (firstWord === undefined) {
-    return soleApplication === undefined
+    return soleApp === undefined
       ? reject(refuse('application-missing', { command, known: applications.join(', ') }))
-      : accept({ application: soleApplication, reason: '' });
+      : accept({ application: soleApp, reason: '' });
   }
-  const matchedApplication = matchTypedName(firstWord, applications);
-  if (matchedApplication !== undefined)
-    return accept({ application: matchedApplication, reason: otherWords.join(' ') });
-  return soleApplication !== undefined &&
-    otherWords.length > 0 &&
-    findNearestWord(firstWord, [soleApplication]) === undefined
-    ? accept({ application: soleApplication, reason: words.join(' ') })
+  const match = matchTypedName(firstWord, applications);
+  if (match !== undefined) return accept({ application: match, reason: otherWords.join(' ') });
+  return soleApp !== undefined && otherWords.length > 0 && findNearestWord(firstWord, [soleApp]) === undefined
+    ? accept({ application: soleApp, reason: words.join(' ') })
     : reject(refuseUnknownApplication(firstWord, applications));
 };
 
@@ -119,13 +116,13 @@ export const parseDrillArguments: ArgumentParser<{
   readonly reason: string;
 }> = (input) => {
   const [firstWord = '', ...otherWords] = input.words;
-  const impliedWords = input.applications.length === 1 ? input.applications : [];
-  const isFirstWordDrillMode =
+  const impliedApplication = input.applications.length === 1 ? input.applications : [];
+  const startsWithMode =
     matchDrillMode(firstWord) !== undefined ||
     (otherWords.length === 0 && findNearestWord(normalizeTypedName(firstWord), DRILL_MODES) !== undefined);
-  const omitsApplication = matchTypedName(firstWord, input.applications) === undefined && isFirstWordDrillMode;
+  const omitsApplication = matchTypedName(firstWord, input.applications) === undefined && startsWithMode;
   const parsed = parseApplicationAndReason(
-    omitsApplication ? { ...input, words: [...impliedWords, firstWord, ...otherWords] } : input,
+    omitsApplication ? { ...input, words: [...impliedApplication, firstWord, ...otherWords] } : input,
   );
   if (!parsed.ok) return parsed;
   const { application, reason } = parsed.value;
@@ -160,22 +157,19 @@ export const parseApplicationAndPerson: ArgumentParser<{
   readonly personName: string;
 }> = (input) => {
   const [firstWord = '', ...otherWords] = input.words;
-  const [soleApplication, ...otherApplications] = input.applications;
-  if (
-    soleApplication !== undefined &&
-    otherApplications.length === 0 &&
-    matchTypedName(firstWord, [soleApplication]) === undefined
-  )
-    return accept({ application: soleApplication, personName: input.words.join(' ') });
+  const [firstApp, ...otherApps] = input.applications;
+  if (firstApp !== undefined && otherApps.length === 0 && matchTypedName(firstWord, [firstApp]) === undefined)
+    return accept({ application: firstApp, personName: input.words.join(' ') });
   const result = parseApplicationAndReason(input);
   return result.ok ? accept({ application: result.value.application, personName: otherWords.join(' ') }) : result;
 };
 
-export const parseApplicationAndFollowUp: ArgumentParser<{ readonly application: string; readonly entry: string }> = (
-  input,
-) => {
+export const parseApplicationAndFollowUp: ArgumentParser<{
+  readonly application: string;
+  readonly followUpKind: string;
+}> = (input) => {
   const result = parseApplicationAndPerson(input);
-  return result.ok ? accept({ application: result.value.application, entry: result.value.personName }) : result;
+  return result.ok ? accept({ application: result.value.application, followUpKind: result.value.personName }) : result;
 };
 
 export interface OperationAndReason {
@@ -198,9 +192,8 @@ export const parseOperationAndReason: ArgumentParser<OperationAndReason> = (inpu
   if (namedApplication !== undefined) return accept({ running: namedApplication, reason });
   const operation = normalizeTypedName(firstWord);
   if (canBeOperationId(operation) && parseOperationKind(operation) !== undefined) return accept({ operation, reason });
-  const [soleApplication, ...otherApplications] = applications;
-  if (soleApplication !== undefined && otherApplications.length === 0)
-    return accept({ running: soleApplication, reason: words.join(' ') });
+  const [firstApp, ...otherApps] = applications;
+  if (firstApp !== undefined && otherApps.length === 0) return accept({ running: firstApp, reason: words.join(' ') });
   return firstWord === '' ? accept({ reason }) : reject(refuseUnknownApplication(firstWord, applications));
 };
 
@@ -211,12 +204,10 @@ export const parseOperationSelector: ArgumentParser<OperationSelector> = (input)
   if (extraWord !== undefined) return reject(refuseExtraArgument(command, extraWord));
   const operation = normalizeTypedName(firstWord ?? '');
   if (canBeOperationId(operation) && parseOperationKind(operation) !== undefined) return accept({ operation });
-  const [soleApplication, ...otherApplications] = applications;
-  const newestOf =
-    firstWord === undefined && otherApplications.length === 0
-      ? soleApplication
-      : matchTypedName(firstWord ?? '', applications);
-  if (newestOf !== undefined) return accept({ newestOf });
+  const [firstApp, ...otherApps] = applications;
+  const newestOfApp =
+    firstWord === undefined && otherApps.length === 0 ? firstApp : matchTypedName(firstWord ?? '', applications);
+  if (newestOfApp !== undefined) return accept({ newestOfApp });
   return firstWord === undefined
     ? reject(refuse('application-missing', { command, known: applications.join(', ') }))
     : reject(refuseUnknownApplication(firstWord, applications));
@@ -224,7 +215,7 @@ export const parseOperationSelector: ArgumentParser<OperationSelector> = (input)
 
 interface OperationSelector {
   readonly operation?: string;
-  readonly newestOf?: string;
+  readonly newestOfApp?: string;
 }
 
 /**

@@ -25,16 +25,14 @@ export function suggestCommands(
   commands: readonly string[],
   [name = '', nextWord]: readonly string[],
 ): { readonly typedName: string; readonly suggestions: readonly string[] } {
-  const commandsBySpelling = new Map<string, readonly string[]>([
+  const bySpelling = new Map<string, readonly string[]>([
     ...commands.map((command) => [normalizeSpelling(command), [command]] as const),
     ...Object.entries(COMMAND_SYNONYMS),
   ]);
-  const twoWordMatch =
-    nextWord === undefined ? undefined : commandsBySpelling.get(normalizeSpelling(`${name}${nextWord}`));
+  const twoWordMatch = nextWord === undefined ? undefined : bySpelling.get(normalizeSpelling(`${name}${nextWord}`));
   if (twoWordMatch !== undefined) return { typedName: `${name} ${nextWord}`, suggestions: twoWordMatch };
   return {
     typedName: name,
-    suggestions:
-      commandsBySpelling.get(findNearestWord(normalizeSpelling(name), [...commandsBySpelling.keys()]) ?? '') ?? [],
+    suggestions: bySpelling.get(findNearestWord(normalizeSpelling(name), [...bySpelling.keys()]) ?? '') ?? [],
   };
 }

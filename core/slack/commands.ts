@@ -43,12 +43,12 @@ export interface CommandSpec<Name extends string = string, Args extends object =
    * The help explains this command in a sentence, because people need it most in an outage or on a quiet day. It only
    * names the others.
    */
-  readonly menu?: { readonly section: keyof typeof HELP_SECTION_TITLES; readonly description: string };
+  readonly helpEntry?: { readonly section: keyof typeof HELP_SECTION_TITLES; readonly description: string };
   /**
    * The kind of operation whose plan the command shows in a dialog. Both have the same name. The command asks for a
    * change, so Slack must confirm the account as well.
    */
-  readonly dialog?: OperationKind;
+  readonly operationKind?: OperationKind;
   /** It changes something without a dialog, so Slack must confirm the account as well. */
   readonly changesState?: true;
   /**
@@ -78,7 +78,7 @@ export const COMMANDS = [
     description:
       'shows where an application runs and whether it can move; `details` shows all facts; without a name it lists all applications',
     // Guests and strangers can type commands too, and where things run is not for them.
-    menu: { section: 'outage', description: 'Who serves users, and can it move?' },
+    helpEntry: { section: 'outage', description: 'Who serves users, and can it move?' },
     role: 'listed',
     takesGroup: true,
     parse: parseApplicationOrPage,
@@ -95,7 +95,7 @@ export const COMMANDS = [
     name: 'readiness',
     usage: '/dr readiness [application]',
     description: 'lists what would stop a promote, worst first, and the command that fixes it',
-    menu: { section: 'quiet', description: 'What would stop a promote, and how to fix it.' },
+    helpEntry: { section: 'quiet', description: 'What would stop a promote, and how to fix it.' },
     role: 'listed',
     parse: parseOptionalApplication,
   }),
@@ -104,9 +104,9 @@ export const COMMANDS = [
     usage: '/dr promote [application] [reason]',
     description:
       'moves an application, or a group of them, to its standby region; shows the plan and asks for approval first',
-    menu: { section: 'outage', description: 'Move to the standby region. People approve first.' },
+    helpEntry: { section: 'outage', description: 'Move to the standby region. People approve first.' },
     role: 'listed',
-    dialog: 'promote',
+    operationKind: 'promote',
     takesGroup: true,
     parse: parseApplicationAndReason,
   }),
@@ -114,9 +114,9 @@ export const COMMANDS = [
     name: 'failback',
     usage: '/dr failback [application] [reason]',
     description: 'moves an application back to its home region; asks for approval first, and again before users notice',
-    menu: { section: 'outage', description: 'Move home again.' },
+    helpEntry: { section: 'outage', description: 'Move home again.' },
     role: 'listed',
-    dialog: 'failback',
+    operationKind: 'failback',
     parse: parseApplicationAndReason,
   }),
   defineCommand({
@@ -173,7 +173,7 @@ export const COMMANDS = [
     usage: '/dr abort [application or operation] [reason]',
     description:
       'stops an operation, or those of a group, before its point of no return; the requester and every approver can do this',
-    menu: { section: 'outage', description: 'Stop a move before the point of no return.' },
+    helpEntry: { section: 'outage', description: 'Stop a move before the point of no return.' },
     role: 'approver',
     vote: 'abort',
     parse: parseOperationAndReason,
@@ -184,16 +184,16 @@ export const COMMANDS = [
     description:
       'ends the fence of the home region and restores what Muster stopped there; shows the risk, and asks for approval if another region may write',
     role: 'approver',
-    dialog: 'unfence',
+    operationKind: 'unfence',
     parse: parseApplicationAndReason,
   }),
   defineCommand({
     name: 'drill',
     usage: '/dr drill [application] [rehearsal|live] [reason]',
     description: 'tests the standby without moving users; `live` moves them for practice, and then home again',
-    menu: { section: 'quiet', description: 'Test the standby. Users are not moved.' },
+    helpEntry: { section: 'quiet', description: 'Test the standby. Users are not moved.' },
     role: 'listed',
-    dialog: 'drill',
+    operationKind: 'drill',
     parse: parseDrillArguments,
   }),
   defineCommand({
@@ -223,7 +223,7 @@ export const COMMANDS = [
     usage: '/dr lock [application] <reason>',
     description:
       'announces a deploy freeze or maintenance; pipelines wait, and a person who starts a move must give a reason',
-    menu: { section: 'quiet', description: 'Announce a deploy freeze or maintenance.' },
+    helpEntry: { section: 'quiet', description: 'Announce a deploy freeze or maintenance.' },
     role: 'listed',
     changesState: true,
     parse: parseApplicationAndReason,
@@ -274,7 +274,7 @@ export const findCommand = (name: string): CommandDefinition | undefined =>
   COMMANDS.find((command) => command.name === normalizeTypedName(name));
 
 export const findCommandByModal = (name: string): CommandDefinition | undefined =>
-  COMMANDS.find((command) => command.dialog === name);
+  COMMANDS.find((command) => command.operationKind === name);
 
 /** Returns the kind of operation if the text after `/dr` asks for its plan and has no word that could be a name. */
 export function findKindIfApplicationOmitted(input: string): OperationKind | undefined {
@@ -282,11 +282,11 @@ export function findKindIfApplicationOmitted(input: string): OperationKind | und
   const spec: CommandSpec | undefined = findCommand(name);
   const omitsApplication =
     firstArgument === undefined || (spec?.parse === parseDrillArguments && matchDrillMode(firstArgument) !== undefined);
-  return omitsApplication ? spec?.dialog : undefined;
+  return omitsApplication ? spec?.operationKind : undefined;
 }
 
-const hasModal = ({ dialog, vote }: CommandSpec): boolean =>
-  dialog !== undefined || (vote !== undefined && needsConfirmationModal(vote));
+const hasModal = ({ operationKind, vote }: CommandSpec): boolean =>
+  operationKind !== undefined || (vote !== undefined && needsConfirmationModal(vote));
 
 /** Returns whether the text after `/dr` opens a dialog. The dialog then also shows its help, or what is wrong with it. */
 export function opensCommandModal(input: string): boolean {
@@ -314,15 +314,13 @@ export function parseCommand(text: string, applications: readonly string[], grou
   const input = { command: spec.name, words, applications };
   const dryRunRefusal = checkNoDryRun({ ...input, applications: knownNames });
   if (dryRunRefusal !== undefined) return { ok: false, failure: dryRunRefusal };
-  const parsedArguments = spec.read(words, knownNames);
-  if (!parsedArguments.ok) return parsedArguments;
-  const refusal = checkFreeText(input, spec, parsedArguments.value);
-  return refusal === undefined
-    ? { ok: true, value: { command: parsedArguments.value, spec } }
-    : { ok: false, failure: refusal };
+  const parsed = spec.read(words, knownNames);
+  if (!parsed.ok) return parsed;
+  const refusal = checkReason(input, spec, parsed.value);
+  return refusal === undefined ? { ok: true, value: { command: parsed.value, spec } } : { ok: false, failure: refusal };
 }
 
-function checkFreeText(input: CommandInput, spec: CommandSpec, command: Command): Refusal | undefined {
+function checkReason(input: CommandInput, spec: CommandSpec, command: Command): Refusal | undefined {
   if (!('reason' in command)) return undefined;
   const { reason: text } = command;
   const subject = 'application' in command ? command.application : (command.operation ?? command.running);
@@ -336,7 +334,7 @@ function refuseUnknownCommand(name: string, words: readonly string[]): Refusal {
   const choices = suggestions.map((suggestion) => {
     const spec: CommandSpec | undefined = findCommand(suggestion);
     return suggestions.length > 1
-      ? `\`/dr ${suggestion}\` (${spec?.menu?.description.replace(/\.$/, '').toLowerCase()})`
+      ? `\`/dr ${suggestion}\` (${spec?.helpEntry?.description.replace(/\.$/, '').toLowerCase()})`
       : `\`/dr ${suggestion}\``;
   });
   return refuse('unknown-command', {
@@ -350,26 +348,23 @@ function refuseUnknownCommand(name: string, words: readonly string[]): Refusal {
  * `application` is used in the examples.
  */
 export function formatHelp(topic: string | undefined, application = 'shop'): string {
-  const suggestedCommands =
+  const matches =
     topic === undefined
       ? []
       : suggestCommands(COMMAND_NAMES, [topic]).suggestions.flatMap((name) => findCommand(name) ?? []);
-  if (suggestedCommands.length > 0)
-    return suggestedCommands.map(({ usage, description }) => `\`${usage}\`: ${description}.`).join('\n');
-  const commandSpecs: readonly CommandSpec[] = COMMANDS;
-  const menuLines = Object.entries(HELP_SECTION_TITLES).flatMap(([helpSection, title]) => [
+  if (matches.length > 0) return matches.map(({ usage, description }) => `\`${usage}\`: ${description}.`).join('\n');
+  const specs: readonly CommandSpec[] = COMMANDS;
+  const menuLines = Object.entries(HELP_SECTION_TITLES).flatMap(([sectionId, title]) => [
     `*${title}*`,
-    ...commandSpecs.flatMap(({ name, usage, menu }) => {
-      const requiredArgument = /<.*>/.exec(usage)?.[0];
-      return menu?.section === helpSection
-        ? [
-            `\`/dr ${name} ${application}${requiredArgument === undefined ? '' : ` ${requiredArgument}`}\` ${menu.description}`,
-          ]
+    ...specs.flatMap(({ name, usage, helpEntry }) => {
+      const argument = /<.*>/.exec(usage)?.[0];
+      return helpEntry?.section === sectionId
+        ? [`\`/dr ${name} ${application}${argument === undefined ? '' : ` ${argument}`}\` ${helpEntry.description}`]
         : [];
     }),
   ]);
-  const otherCommands = commandSpecs
-    .filter(({ menu, name }) => menu === undefined && name !== 'help')
+  const otherCommands = specs
+    .filter(({ helpEntry, name }) => helpEntry === undefined && name !== 'help')
     .map(({ name }) => name);
   return [
     ...menuLines,

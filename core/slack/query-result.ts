@@ -9,7 +9,7 @@ export interface QueryResult<Data extends object = object> {
 }
 
 /** The data of a question. The command line also returns the answer as its exit status, for pipelines. */
-export interface YesOrNo {
+export interface YesOrNoData {
   readonly answer: 'yes' | 'no';
 }
 

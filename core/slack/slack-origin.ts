@@ -1,3 +1,5 @@
+import { asObjectOrEmpty, asString, type JsonObject } from '../base/json.ts';
+
 /** Which app and which workspace a signed request of Slack's is for. */
 export interface RequestOrigin {
   readonly appId: string;
@@ -8,8 +10,6 @@ export interface RequestOrigin {
   readonly isOrganisationWide: boolean;
 }
 
-type JsonObject = Readonly<Record<string, unknown>>;
-
 /**
  * Reads the origin from the fields of a command or of an interaction. In an organisation, the clicking person's team
  * does not identify the workspace. It is the organisation's id, or another workspace of that person. Elsewhere it
@@ -17,10 +17,10 @@ type JsonObject = Readonly<Record<string, unknown>>;
  * the view names the workspace that has the app (bolt-js issue 1614).
  */
 export function parseRequestOrigin(data: JsonObject): RequestOrigin {
-  const userTeam = asString(asObject(data['user'])['team_id']);
-  const team = asString(data['team_id']) || asString(asObject(data['team'])['id']);
-  const installedTeam = asString(asObject(data['view'])['app_installed_team_id']);
-  const organisation = asString(data['enterprise_id']) || asString(asObject(data['enterprise'])['id']);
+  const userTeam = asString(asObjectOrEmpty(data['user'])['team_id']);
+  const team = asString(data['team_id']) || asString(asObjectOrEmpty(data['team'])['id']);
+  const installedTeam = asString(asObjectOrEmpty(data['view'])['app_installed_team_id']);
+  const organisation = asString(data['enterprise_id']) || asString(asObjectOrEmpty(data['enterprise'])['id']);
   const isInOrganisation = organisation !== '';
   const isEnterpriseInstall = data['is_enterprise_install'] === true || data['is_enterprise_install'] === 'true';
   return {
@@ -35,7 +35,3 @@ export const matchesConfiguredApp = (
   { appId, team, isOrganisationWide }: RequestOrigin,
   slackConfig: { readonly app_id: string; readonly team_id: string },
 ): boolean => appId === slackConfig.app_id && (isOrganisationWide || team === slackConfig.team_id);
-
-const asString = (value: unknown): string => (typeof value === 'string' ? value : '');
-const asObject = (value: unknown): JsonObject =>
-  typeof value === 'object' && value !== null ? (value as JsonObject) : {};

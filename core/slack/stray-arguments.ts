@@ -21,21 +21,20 @@ export function isHelpRequest(words: readonly string[], applications: readonly s
     matchTypedName(word, applications) !== undefined ||
     parseOperationKind(normalizeTypedName(word)) !== undefined ||
     DRILL_MODES.some((drill) => drill === normalizeTypedName(word));
-  const nonSubjectWords = words.filter((word) => !isSubject(word));
-  return nonSubjectWords.length > 0 && nonSubjectWords.every(isHelpWord);
+  const otherWords = words.filter((word) => !isSubject(word));
+  return otherWords.length > 0 && otherWords.every(isHelpWord);
 }
 
 /** Refuses `--dry-run` wherever it stands: the person expects that nothing happens. */
 export function checkNoDryRun({ command, words, applications }: CommandInput): Refusal | undefined {
-  const nonApplicationWords = words.filter((word) => matchTypedName(word, applications) === undefined);
-  const word = nonApplicationWords.find(
-    (candidate) =>
-      /^dry-?run\b/.test(normalizeTypedName(candidate)) && (isFlag(candidate) || nonApplicationWords.length === 1),
+  const otherWords = words.filter((word) => matchTypedName(word, applications) === undefined);
+  const dryRunWord = otherWords.find(
+    (candidate) => /^dry-?run\b/.test(normalizeTypedName(candidate)) && (isFlag(candidate) || otherWords.length === 1),
   );
-  if (word === undefined) return undefined;
+  if (dryRunWord === undefined) return undefined;
   const [namedApplication] = words.flatMap((candidate) => matchTypedName(candidate, applications) ?? []);
   const application = namedApplication ?? (applications.length === 1 ? applications[0] : undefined) ?? '<application>';
-  return refuse('no-dry-run', { command, word: sanitizeWord(word), application });
+  return refuse('no-dry-run', { command, word: sanitizeWord(dryRunWord), application });
 }
 
 /** Free text after a command, and how the command was understood. */
@@ -62,10 +61,9 @@ export function checkReasonIsNotArgument(
     word: sanitizeWord(firstWord),
   };
   if (isFlag(firstWord)) return refuse('reason-is-flag', refusalValues);
-  const otherApplications = applications.filter((name) => name !== subject && !isOperationOf(subject ?? '', name));
-  const otherApplication = matchTypedName(firstWord, otherApplications);
-  if (otherApplication !== undefined)
-    return refuse('reason-is-application', { ...refusalValues, other: otherApplication });
+  const otherApps = applications.filter((name) => name !== subject && !isOperationOf(subject ?? '', name));
+  const otherApp = matchTypedName(firstWord, otherApps);
+  if (otherApp !== undefined) return refuse('reason-is-application', { ...refusalValues, other: otherApp });
   if (!actsAtOnce || words.length > 1) return undefined;
   const word = normalizeTypedName(firstWord);
   // Also `shop-prod`, and an operation's id whose kind is mistyped.

@@ -11,7 +11,7 @@ import {
   getRegionPlacement,
   getUserAccess,
   isRegionLost,
-  listUserRegions,
+  listPossibleUserRegions,
   type Placement,
 } from '../plan/placement.ts';
 import { getTrafficRules } from '../traffic/kinds.ts';
@@ -87,20 +87,14 @@ export function checkGuardedChange(change: GuardedChange, facts: GuardFacts): Gu
 }
 
 /** An operation that waits for people holds up only what would take its capacity away. */
-function conflictsWithOperation(
-  { kind, region }: GuardedChange,
-  runningOperation: Operation,
-  { at }: Placement,
-): boolean {
-  const isTargetRegion = runningOperation.plan.to === region;
+function conflictsWithOperation({ kind, region }: GuardedChange, operation: Operation, { at }: Placement): boolean {
+  const isTargetRegion = operation.plan.to === region;
   if (kind === 'stop-worker')
     return (
-      isTargetRegion &&
-      isMoveUnderWay(runningOperation) &&
-      findInterruption(runningOperation, at)?.backHomeEvidence === undefined
+      isTargetRegion && isMoveUnderWay(operation) && findInterruption(operation, at)?.backHomeEvidence === undefined
     );
-  if (kind === 'fence') return isTargetRegion && runningOperation.steps.has('scale-out');
-  return isMoveUnderWay(runningOperation) || (isTargetRegion && kind === 'lower-capacity');
+  if (kind === 'fence') return isTargetRegion && operation.steps.has('scale-out');
+  return isMoveUnderWay(operation) || (isTargetRegion && kind === 'lower-capacity');
 }
 
 const WRITER_UNKNOWN_REFUSAL = refuse('unobserved', 'Muster cannot see where the writer is');
@@ -113,7 +107,7 @@ function checkRegionUnused(region: string, placement: Placement): GuardRefusal |
   const { dns } = placement;
   const writerRegion = getWriterRegion(placement);
   if (writerRegion === region) return refuse('writer-there', `the writer is in ${region}`);
-  if (listUserRegions(placement).includes(region)) {
+  if (listPossibleUserRegions(placement).includes(region)) {
     return dns.known && dns.value.includes(region)
       ? refuse('users-there', `DNS sends users to ${region}`)
       : refuse('unobserved', 'Muster cannot see where DNS sends users');
@@ -135,9 +129,9 @@ function checkRoute(region: string, placement: Placement): GuardRefusal | undefi
   if (writerRegion !== undefined && writerRegion !== region)
     return refuse('cannot-write', `the writer is in ${writerRegion}`);
   const [canWriteThere, access] = [canWriteIfRoutedTo(placement, region), getUserAccess(placement)];
-  const areAllUsersUnableToWrite = access.known && access.value.canWrite === 'none';
-  const areUsersThere = listUserRegions(placement).join() === region;
-  return (canWriteThere.known && canWriteThere.value) || areUsersThere || areAllUsersUnableToWrite
+  const canNoOneWrite = access.known && access.value.canWrite === 'none';
+  const areUsersThere = listPossibleUserRegions(placement).join() === region;
+  return (canWriteThere.known && canWriteThere.value) || areUsersThere || canNoOneWrite
     ? undefined
     : refuse('cannot-write', `${region} is not seen to serve users`);
 }
@@ -154,13 +148,11 @@ function checkStoppedInOtherRegion(
     return isWorkerOff ? undefined : refuse('runs-elsewhere', `it still runs in ${otherRegion}`);
   }
   // The reconciler stops the worker there as soon as that region answers.
-  const isOtherRegionFencedAndLost =
+  const isFencedAndLost =
     intentHolder !== undefined &&
     getIntent(intentHolder).fenced.region === otherRegion &&
     isRegionLost(placement, otherRegion);
-  return isOtherRegionFencedAndLost
-    ? undefined
-    : refuse('unobserved', `Muster cannot see whether it runs in ${otherRegion}`);
+  return isFencedAndLost ? undefined : refuse('unobserved', `Muster cannot see whether it runs in ${otherRegion}`);
 }
 
 /**
@@ -191,7 +183,8 @@ function checkFence(intentHolder: Operation, region: string, facts: GuardFacts):
 /** The standby's database and application may fail while Muster runs. Users who are back then may have the writer with them. */
 function mayWriterHaveBeenForcedBack(intentHolder: Operation, region: string, placement: Placement): boolean {
   const { frontDoor } = getRegionPlacement(placement, intentHolder.plan.to);
-  const areUsersBack = hasReachedGoal(intentHolder, 'switch-traffic') && listUserRegions(placement).join() === region;
+  const areUsersBack =
+    hasReachedGoal(intentHolder, 'switch-traffic') && listPossibleUserRegions(placement).join() === region;
   return areUsersBack && frontDoor.known && frontDoor.value.result !== 'ok';
 }
 
@@ -206,13 +199,13 @@ function checkFenceWithoutDatabase(
 ): GuardRefusal | undefined {
   if (intentHolder.ended === undefined && !hasReachedGoal(intentHolder, 'switch-traffic')) return undefined;
   const refusal = mayUsersHaveDrifted(intentHolder, app, placement) ? undefined : checkRegionUnused(region, placement);
-  const latestVerdict = getLatestFenceVerdict(intentHolder);
-  if (refusal !== undefined || latestVerdict?.isFromReconciler !== true) return refusal;
+  const verdict = getLatestFenceVerdict(intentHolder);
+  if (refusal !== undefined || verdict?.isFromReconciler !== true) return refusal;
   // The reconciler records this refusal as its verdict, which starts the time.
-  const isInExternalMoveGrace =
-    latestVerdict.atWork?.includes('moved') === true &&
-    secondsSince(latestVerdict.at, Date.parse(placement.at)) < EXTERNAL_MOVE_GRACE_S;
-  return isFenceConfirmed(latestVerdict.fence) || isInExternalMoveGrace
+  const isInGracePeriod =
+    verdict.atWork?.includes('moved') === true &&
+    secondsSince(verdict.at, Date.parse(placement.at)) < EXTERNAL_MOVE_GRACE_S;
+  return isFenceConfirmed(verdict.fence) || isInGracePeriod
     ? refuse('moved', `${region} is open again, and users may be on their way`)
     : undefined;
 }
@@ -233,7 +226,7 @@ export function findExternalMove({
   const to = getIntent(intentHolder).fenced.region;
   const haveUsersMoved =
     hasReachedGoal(intentHolder, 'switch-traffic') &&
-    listUserRegions(placement).join() === to &&
+    listPossibleUserRegions(placement).join() === to &&
     !mayUsersHaveDrifted(intentHolder, app, placement);
   const movedParts = [
     ...(getWriterRegion(placement) === to ? (['writer'] as const) : []),

@@ -25,14 +25,15 @@ const TRAFFIC_KINDS: { readonly [Strategy in TrafficConfig['strategy']]: Traffic
 };
 
 /** A table of its own, so that only the bundles that export runbooks carry the scripts. */
-const RUNBOOKS: HandlersByKind<TrafficConfig, 'strategy', TrafficRunbook, [app: ApplicationConfig, to: Side]> = {
-  stop: createStopRunbook,
-  record: createRecordRunbook,
-  arc: createArcRunbook,
-};
+const RUNBOOK_FACTORIES: HandlersByKind<TrafficConfig, 'strategy', TrafficRunbook, [app: ApplicationConfig, to: Side]> =
+  {
+    stop: createStopRunbook,
+    record: createRecordRunbook,
+    arc: createArcRunbook,
+  };
 
 export const getTrafficRunbook = (app: ApplicationConfig, to: Side): TrafficRunbook =>
-  dispatchByKind(RUNBOOKS, 'strategy', app.traffic, app, to);
+  dispatchByKind(RUNBOOK_FACTORIES, 'strategy', app.traffic, app, to);
 
 const findTrafficKind = ({ strategy }: Pick<TrafficPlan, 'strategy'>): TrafficKind<never> | undefined =>
   strategy === 'none' ? undefined : TRAFFIC_KINDS[strategy];

@@ -67,8 +67,8 @@ async function checkProbedHost(
   });
   const { FullyQualifiedDomainName: host, IPAddress } = await readHealthCheck(read, id, ProbedHostSchema);
   // Beside an address, the name is only a header of the request.
-  const wrongLoadBalancerWarnings = IPAddress ? [] : checkProbedLoadBalancer(app, id, normalizeHostName(host), sets);
-  if (wrongLoadBalancerWarnings.length > 0) return wrongLoadBalancerWarnings;
+  const warnings = IPAddress ? [] : checkProbedLoadBalancer(app, id, normalizeHostName(host), sets);
+  if (warnings.length > 0) return warnings;
   if (!listRecordNames(app.traffic).some((name) => normalizeHostName(name) === normalizeHostName(host))) return [];
   const what = `the health check ${id} asks ${host}, the name that it decides about: users would change region every 1 to 3 minutes`;
   return [warn(`asks-own-name ${id}`, what, `let it ask ${app.traffic.home.target}`)];
@@ -96,11 +96,11 @@ async function checkSharedHealthChecks(
   { appName, app, fleet, read }: CheckContext,
   ids: readonly string[],
 ): Promise<readonly CheckOutcome[]> {
-  const otherApplications = Object.entries(fleet).filter(
+  const otherApps = Object.entries(fleet).filter(
     ([otherName, { account }]) => otherName !== appName && account?.id === app.account?.id,
   );
   const warnings = await Promise.all(
-    otherApplications.map(async ([otherName, otherApp]) => {
+    otherApps.map(async ([otherName, otherApp]) => {
       const usedCheckIds = listHealthCheckIds(await readTrafficRecords(read, otherApp));
       return ids
         .filter((id) => usedCheckIds.includes(id))

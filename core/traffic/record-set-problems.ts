@@ -26,10 +26,10 @@ export function findRecordSetBlocker<Traffic extends TrafficConfig>(
   const problems = listRecordNames(traffic).flatMap((name) =>
     listAddressTypes(traffic).flatMap((type) => {
       const setsOfType = filterRecordSetsByName(name, sets).filter((set) => set.type === type);
-      const blockingProblems = listProblems(traffic, setsOfType).filter(({ isBlocking }) => isBlocking === true);
-      return blockingProblems.length === 0
+      const blockers = listProblems(traffic, setsOfType).filter(({ isBlocking }) => isBlocking === true);
+      return blockers.length === 0
         ? []
-        : [`${name} (${type}): ${blockingProblems.map(({ description }) => description).join('; ')}`];
+        : [`${name} (${type}): ${blockers.map(({ description }) => description).join('; ')}`];
     }),
   );
   return findMissingRecordProblem(traffic, sets) ?? (problems.length === 0 ? undefined : problems.join('; '));

@@ -23,7 +23,7 @@ interface StrategyHooks {
   /** Gets the sets of one name and type. */
   readonly listSetProblems?: (sets: readonly RecordSetSummary[]) => readonly RecordSetProblem[];
   /** What makes the sets that the strategy needs. */
-  readonly fix?: string;
+  readonly setupHint?: string;
   /** Runs only if the sets have no fault. */
   readonly runStrategyChecks?: (sets: readonly RecordSetSummary[]) => Promise<readonly CheckOutcome[]>;
 }
@@ -47,7 +47,7 @@ export async function checkRecordSets(context: CheckContext, hooks: StrategyHook
     listNameProblems(name, filterRecordSetsByName(name, sets), traffic, hooks),
   );
   if (problems.length === 0 && blocker !== undefined) return [fail('not-movable', blocker, listCommand)];
-  const foreignSetOutcomes = rules.listForeignSets(sets).map((set) => {
+  const foreignOutcomes = rules.listForeignSets(sets).map((set) => {
     const id = `elsewhere ${set.name} ${set.type} ${set.target}`;
     return shouldMoveRecordSet(set, traffic)
       ? fail(
@@ -59,14 +59,14 @@ export async function checkRecordSets(context: CheckContext, hooks: StrategyHook
   });
   if (problems.length > 0) {
     const what = problems.join('; ');
-    const fix = hooks.fix === undefined ? listCommand : `${hooks.fix}; ${listCommand}`;
-    return [fail(blocker === undefined ? `differs ${what}` : 'not-movable', what, fix), ...foreignSetOutcomes];
+    const fix = hooks.setupHint === undefined ? listCommand : `${hooks.setupHint}; ${listCommand}`;
+    return [fail(blocker === undefined ? `differs ${what}` : 'not-movable', what, fix), ...foreignOutcomes];
   }
-  const extraOutcomeLists = await Promise.all([
+  const extraOutcomes = await Promise.all([
     checkRecordHealthChecks(context, sets),
     hooks.runStrategyChecks?.(sets) ?? [],
   ]);
-  const outcomes = [...foreignSetOutcomes, ...extraOutcomeLists.flat()];
+  const outcomes = [...foreignOutcomes, ...extraOutcomes.flat()];
   const formatPass = (name: string): string => `${name} has record sets as the strategy ${traffic.strategy} needs them`;
   return outcomes.length === 0 ? listRecordNames(traffic).map((name) => pass(formatPass(name))) : outcomes;
 }

@@ -28,7 +28,7 @@ export interface TrafficMove {
   readonly region: string;
   readonly calls: readonly string[];
   /** What the calls change, for people. */
-  readonly subject: string;
+  readonly changeText: string;
   /** The move is complete only once a pin holds it. */
   readonly needsPin: boolean;
   readonly adviceBeforeRetry: readonly string[];
@@ -71,7 +71,7 @@ export interface TrafficRules {
   /** Its record sets may answer by a resolver's place. */
   readonly canRouteByLocation: boolean;
   /** What the plan of a failback stores and says beyond that of any strategy. */
-  readonly failbackExtras: { readonly fields: Pick<TrafficPlan, 'flag'>; readonly notices: readonly string[] };
+  readonly failbackExtras: { readonly planFields: Pick<TrafficPlan, 'flag'>; readonly notices: readonly string[] };
   /** Returns whether the switch still leads home. Null if the record sets do not show that. */
   readonly isRoutedHome: ((sets: readonly RecordSetSummary[]) => boolean) | null;
   reverseSides(): TrafficConfig;
@@ -82,7 +82,7 @@ export interface TrafficRules {
   /** Returns the sets that lead to no load balancer of muster.yaml, although they are no fault. */
   listForeignSets(sets: readonly RecordSetSummary[]): readonly RecordSetSummary[];
   /** Returns what the plan of a promote tells approvers. */
-  listNotices(from: string, to: string, facts: TrafficFacts): TrafficNotices;
+  buildNotices(from: string, to: string, facts: TrafficFacts): TrafficNotices;
 }
 
 /** How people move users to one side without Muster. */
@@ -98,14 +98,13 @@ export interface TrafficRunbook {
   readonly script: string;
   readonly variables: Readonly<Record<string, string>>;
   /** Each becomes a function that calls its argument with the variables of each entry. */
-  readonly loops: Readonly<Record<string, readonly Readonly<Record<string, string>>[]>>;
+  readonly bashLoops: Readonly<Record<string, readonly Readonly<Record<string, string>>[]>>;
 }
 
 /** A row of the table in kinds.ts. */
 export interface TrafficKind<Config> {
   /** The one region whose API can move users away. Null if they can leave any lost region. */
   readonly apiRegion: string | null;
-  /** `namesText` are the names that move, in words. */
-  describeMove(plan: TrafficMoveInput, namesText: string): TrafficMove;
+  describeMove(plan: TrafficMoveInput, recordNamesText: string): TrafficMove;
   createRules(traffic: Config): TrafficRules;
 }

@@ -3,7 +3,7 @@ import { Alarm, ComparisonOperator, type IMetric, Metric, TreatMissingData } fro
 import { SnsAction } from 'aws-cdk-lib/aws-cloudwatch-actions';
 import { type ITopic, Topic } from 'aws-cdk-lib/aws-sns';
 import { Construct } from 'constructs';
-import { type DeploymentTarget, topicName } from '../deployment-target.ts';
+import { type DeploymentTarget, getTopicName } from '../deployment-target.ts';
 
 /** Every kind of alarm, and its heading in docs/operate.md; a test compares the two. */
 export const ALARM_DOC_HEADINGS = {
@@ -81,9 +81,10 @@ export class Alarms extends Construct {
   #importPagingTopics(alarmName: string): readonly ITopic[] {
     const { scopedConfig, region } = this.#deployment;
     const arn = scopedConfig.paging?.topicArn ?? '';
-    const [, , , topicRegion, account, topic] = arn.split(':');
+    const [, , , topicRegion, account, pagingTopicName] = arn.split(':');
     // The template fits any account, so Muster's topic is known by its name unless muster.yaml names the account.
-    const isMusterTopic = topic === topicName(this.#deployment) && account === (scopedConfig.account ?? account);
+    const isMusterTopic =
+      pagingTopicName === getTopicName(this.#deployment) && account === (scopedConfig.account ?? account);
     return topicRegion !== region || isMusterTopic ? [] : [Topic.fromTopicArn(this, `${alarmName}-pager`, arn)];
   }
 }

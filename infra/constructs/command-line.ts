@@ -1,7 +1,7 @@
 import { CfnOutput } from 'aws-cdk-lib';
 import { CfnUrl, type Function as LambdaFunction } from 'aws-cdk-lib/aws-lambda';
 import type { Construct } from 'constructs';
-import { commandLinePolicyName, type DeploymentTarget } from '../deployment-target.ts';
+import { type DeploymentTarget, getCommandLinePolicyName } from '../deployment-target.ts';
 import { allowUseCommandLine } from '../grants/command-line.ts';
 import { createManagedPolicy } from './policy.ts';
 
@@ -20,7 +20,7 @@ export function addCommandLineUrl(scope: Construct, deployment: DeploymentTarget
   const policy = createManagedPolicy(
     scope,
     'CommandLinePolicy',
-    commandLinePolicyName(deployment),
+    getCommandLinePolicyName(deployment),
     allowUseCommandLine(deployment),
   );
   new CfnOutput(scope, 'CommandLinePolicyArn', {

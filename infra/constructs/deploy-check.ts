@@ -17,17 +17,17 @@ export function addDeployCheck(
   stack: Stack,
   checkFunction: LambdaFunction,
   checkDependencies: readonly IConstruct[],
-  deployDuringOperation: string | undefined,
+  override: string | undefined,
 ): void {
-  if (deployDuringOperation !== undefined)
-    Annotations.of(stack).addWarningV2('muster:deployDuringOperation', formatOverrideWarning(deployDuringOperation));
-  if (deployDuringOperation === SKIP_DEPLOY_CHECK) return;
+  if (override !== undefined)
+    Annotations.of(stack).addWarningV2('muster:deployDuringOperation', formatOverrideWarning(override));
+  if (override === SKIP_DEPLOY_CHECK) return;
   const check = new CfnResource(stack, 'DeployCheck', {
     type: 'Custom::MusterDeployCheck',
     properties: {
       ServiceToken: checkFunction.functionArn,
       ServiceTimeout: String(DEPLOY_CHECK_TIMEOUT_S),
-      ...(deployDuringOperation === undefined ? {} : { DeployDuringOperation: deployDuringOperation }),
+      ...(override === undefined ? {} : { DeployDuringOperation: override }),
     },
   });
   const exemptConstructs = new Set(
@@ -35,10 +35,8 @@ export function addDeployCheck(
       (dependency) => dependency?.node.findAll() ?? [],
     ),
   );
-  const dependentResources = listResources(stack).filter(
-    (resource) => resource !== check && !exemptConstructs.has(resource),
-  );
-  for (const resource of dependentResources) resource.addResourceDependency(check);
+  const dependents = listResources(stack).filter((resource) => resource !== check && !exemptConstructs.has(resource));
+  for (const resource of dependents) resource.addResourceDependency(check);
   check.overrideLogicalId(Lazy.uncachedString({ produce: createLogicalIdProducer(stack, check) }));
 }
 
@@ -61,7 +59,7 @@ function createLogicalIdProducer(stack: Stack, check: CfnResource): () => string
   };
 }
 
-const formatOverrideWarning = (deployDuringOperation: string): string =>
-  deployDuringOperation === SKIP_DEPLOY_CHECK
+const formatOverrideWarning = (override: string): string =>
+  override === SKIP_DEPLOY_CHECK
     ? 'THIS DEPLOYMENT IS NOT CHECKED: it changes functions and rights even under an operation that is running.'
-    : `THIS DEPLOYMENT GOES ON WHILE ${deployDuringOperation} IS RUNNING: its functions and rights change in the middle. Its thread says so.`;
+    : `THIS DEPLOYMENT GOES ON WHILE ${override} IS RUNNING: its functions and rights change in the middle. Its thread says so.`;

@@ -1,7 +1,7 @@
 import { CfnExperimentTemplate } from 'aws-cdk-lib/aws-fis';
 import { ServicePrincipal } from 'aws-cdk-lib/aws-iam';
 import { Construct } from 'constructs';
-import { ACCOUNT_ID, arn, type DeploymentTarget } from '../deployment-target.ts';
+import { ACCOUNT_ID, buildArn, type DeploymentTarget } from '../deployment-target.ts';
 import { unique } from '../grants/grant.ts';
 import { getExperimentGrants } from '../grants/isolation.ts';
 import { createRole } from './policy.ts';
@@ -16,11 +16,11 @@ export function addExperimentTemplates(stack: Construct, deployment: DeploymentT
   const scope = new Construct(stack, 'Isolation');
   const fisPrincipal = new ServicePrincipal('fis.amazonaws.com').withConditions({
     StringEquals: { 'aws:SourceAccount': ACCOUNT_ID },
-    ArnLike: { 'aws:SourceArn': arn('fis', region, 'experiment/*') },
+    ArnLike: { 'aws:SourceArn': buildArn('fis', region, 'experiment/*') },
   });
   const { roleArn } = createRole(scope, 'Role', fisPrincipal, getExperimentGrants(deployment));
   return appsToIsolate.map(({ name, home, alarms, subnets, for_minutes }) => {
-    const resourceArns = subnets.map((id) => arn('ec2', region, `subnet/${id}`));
+    const resourceArns = subnets.map((id) => buildArn('ec2', region, `subnet/${id}`));
     const template = new CfnExperimentTemplate(scope, name, {
       description: `Cuts ${name} in ${region} off from ${home} during a live drill`,
       roleArn,
@@ -35,7 +35,7 @@ export function addExperimentTemplates(stack: Construct, deployment: DeploymentT
       },
       stopConditions: alarms.map((alarm) => ({
         source: 'aws:cloudwatch:alarm',
-        value: arn('cloudwatch', region, `alarm:${alarm}`),
+        value: buildArn('cloudwatch', region, `alarm:${alarm}`),
       })),
     });
     return [name, template.ref];

@@ -5,7 +5,7 @@ import { Key, KeySpec, KeyUsage } from 'aws-cdk-lib/aws-kms';
 import { BlockPublicAccess, Bucket, BucketEncryption, ObjectLockRetention } from 'aws-cdk-lib/aws-s3';
 import { Construct } from 'constructs';
 import { getMacKeyAlias } from '../../core/base/names.ts';
-import { ACCOUNT_ID, type DeploymentTarget, PARTITION, tableArn, tableName } from '../deployment-target.ts';
+import { ACCOUNT_ID, type DeploymentTarget, getTableArn, getTableName, PARTITION } from '../deployment-target.ts';
 import { acknowledgeNag } from './acknowledge.ts';
 
 /** Kept when the stack is deleted; removed when its creation fails, so that the next attempt finds the name free. */
@@ -42,7 +42,7 @@ export class LedgerStore extends Construct {
       removalPolicy: RETAIN_UNLESS_CREATE_FAILS,
     });
     this.table = new Table(this, 'Table', {
-      tableName: tableName(deployment),
+      tableName: getTableName(deployment),
       partitionKey: { name: 'stream', type: AttributeType.STRING },
       sortKey: { name: 'seq', type: AttributeType.NUMBER },
       billingMode: BillingMode.PAY_PER_REQUEST,
@@ -98,7 +98,7 @@ function createAppendOnlyPolicy(deployment: DeploymentTarget): PolicyDocument {
           'dynamodb:PartiQLDelete',
           'dynamodb:PartiQLInsert',
         ],
-        resources: [tableArn(deployment)],
+        resources: [getTableArn(deployment)],
         conditions: { ArnNotLike: { 'aws:PrincipalArn': REPLICATION_ROLE_ARN } },
       }),
     ],

@@ -6,7 +6,7 @@ import { Asset } from 'aws-cdk-lib/aws-s3-assets';
 import { CfnStateMachine } from 'aws-cdk-lib/aws-stepfunctions';
 import { Construct } from 'constructs';
 import type { OperationKind } from '../../core/base/kinds.ts';
-import { type DeploymentTarget, machineName } from '../deployment-target.ts';
+import { type DeploymentTarget, getMachineName } from '../deployment-target.ts';
 import { getMachineGrants } from '../grants.ts';
 import { resolvePackagePath } from '../package-path.ts';
 import { acknowledgeNag } from './acknowledge.ts';
@@ -25,7 +25,7 @@ export class MusterStateMachine extends Construct {
     const definition = new Asset(this, 'Definition', { path });
     const logGroup = new LogGroup(this, 'Logs', {
       // Names that begin so need no resource policy of their own, whose size is limited (Step Functions, "Logging").
-      logGroupName: `/aws/vendedlogs/states/${machineName(deployment, kind)}`,
+      logGroupName: `/aws/vendedlogs/states/${getMachineName(deployment, kind)}`,
       retention: RetentionDays.THREE_MONTHS,
       removalPolicy: RemovalPolicy.DESTROY,
     });
@@ -36,7 +36,7 @@ export class MusterStateMachine extends Construct {
       getMachineGrants(deployment, listInvokedFunctions(JSON.stringify(JSON.parse(readFileSync(path, 'utf8'))))),
     );
     this.machine = new CfnStateMachine(this, 'Machine', {
-      stateMachineName: machineName(deployment, kind),
+      stateMachineName: getMachineName(deployment, kind),
       stateMachineType: 'STANDARD',
       roleArn: role.roleArn,
       definitionS3Location: { bucket: definition.s3BucketName, key: definition.s3ObjectKey },

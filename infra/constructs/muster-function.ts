@@ -12,7 +12,7 @@ import { LogGroup, RetentionDays } from 'aws-cdk-lib/aws-logs';
 import { Construct } from 'constructs';
 import { applyConcurrencySetting } from '../../core/operations/concurrency.ts';
 import type { FunctionSpec } from '../../core/operations/functions.ts';
-import { type DeploymentTarget, functionName, logGroupName } from '../deployment-target.ts';
+import { type DeploymentTarget, getFunctionName, getLogGroupName } from '../deployment-target.ts';
 import type { Grant } from '../grants/grant.ts';
 import { writeFunctionAsset } from './function-asset.ts';
 import { createRole } from './policy.ts';
@@ -41,13 +41,13 @@ export class MusterFunction extends Construct {
     const { deployment } = props;
     const spec = applyConcurrencySetting(props.spec, deployment.scopedConfig, deployment.prefix);
     const logGroup = new LogGroup(this, 'Logs', {
-      logGroupName: logGroupName(deployment, spec.name),
+      logGroupName: getLogGroupName(deployment, spec.name),
       // Long enough for the review after an incident; the ledger and its archive keep what matters for longer.
       retention: RetentionDays.THREE_MONTHS,
       removalPolicy: RemovalPolicy.DESTROY,
     });
     this.lambda = new LambdaFunction(this, 'Function', {
-      functionName: functionName(deployment, spec.name),
+      functionName: getFunctionName(deployment, spec.name),
       runtime: Runtime.NODEJS_24_X,
       architecture: Architecture.ARM_64,
       handler: 'index.handler',

@@ -27,19 +27,19 @@ export function createRole(
     }
   }
   const stack = Stack.of(scope);
-  const measureGrant = (grant: Grant): number => {
+  const measureLength = (grant: Grant): number => {
     const resources = grant.resources.map((resource) => flattenIntrinsic(stack.resolve(resource)));
     return JSON.stringify({ ...grant, wildcardReason: undefined, effect: 'Allow', resources }).length;
   };
-  const sizedGrants = mergeGrants(grants).flatMap((grant) => splitGrant(grant, measureGrant));
-  const [inlineGrants = [], ...grantsPerManagedPolicy] = packGrantsIntoPolicies(sizedGrants, measureGrant);
+  const splitGrants = mergeGrants(grants).flatMap((grant) => splitGrant(grant, measureLength));
+  const [inlineGrants = [], ...managedGrantLists] = packIntoPolicies(splitGrants, measureLength);
   const role = new Role(scope, id, {
     assumedBy,
     ...(roleName === undefined ? {} : { roleName }),
     inlinePolicies: { grants: new PolicyDocument({ statements: inlineGrants.map(toStatement) }) },
   });
   acknowledgeWildcards(role, grants);
-  for (const [index, policyGrants] of grantsPerManagedPolicy.entries()) {
+  for (const [index, policyGrants] of managedGrantLists.entries()) {
     const statements = policyGrants.map(toStatement);
     const policy = new ManagedPolicy(scope, `${id}More${index + 1}`, { statements, roles: [role] });
     acknowledgeWildcards(policy, policyGrants);
@@ -58,9 +58,9 @@ function mergeGrants(grants: readonly Grant[]): readonly Grant[] {
 }
 
 /** One that is too long for any policy, as several of which each names a part of its resources. */
-function splitGrant(grant: Grant, measureGrant: (grant: Grant) => number): readonly Grant[] {
-  const partCount = Math.ceil(measureGrant(grant) / (MAX_MANAGED_POLICY_LENGTH / 2));
-  if (measureGrant(grant) < MAX_MANAGED_POLICY_LENGTH || grant.resources.length < partCount) return [grant];
+function splitGrant(grant: Grant, measureLength: (grant: Grant) => number): readonly Grant[] {
+  const partCount = Math.ceil(measureLength(grant) / (MAX_MANAGED_POLICY_LENGTH / 2));
+  if (measureLength(grant) < MAX_MANAGED_POLICY_LENGTH || grant.resources.length < partCount) return [grant];
   const resourcesPerPart = Math.ceil(grant.resources.length / partCount);
   return Array.from({ length: Math.ceil(grant.resources.length / resourcesPerPart) }, (_, partIndex) => ({
     ...grant,
@@ -70,14 +70,14 @@ function splitGrant(grant: Grant, measureGrant: (grant: Grant) => number): reado
 }
 
 /** In order: first what fits inline, then policy by policy. */
-function packGrantsIntoPolicies(
+function packIntoPolicies(
   grants: readonly Grant[],
-  measureGrant: (grant: Grant) => number,
+  measureLength: (grant: Grant) => number,
 ): readonly (readonly Grant[])[] {
   const policies: Grant[][] = [[]];
   let remainingLength = MAX_INLINE_POLICY_LENGTH;
   for (const grant of grants) {
-    const length = measureGrant(grant) + 1;
+    const length = measureLength(grant) + 1;
     if (length > remainingLength) {
       policies.push([]);
       remainingLength = MAX_MANAGED_POLICY_LENGTH;

@@ -23,16 +23,16 @@ export function addPublicUrl(scope: Construct, id: string, lambda: LambdaFunctio
     ...(alias === undefined ? {} : { qualifier: alias.aliasName }),
   });
   if (alias !== undefined) url.node.addDependency(alias);
-  const target = alias?.functionArn ?? lambda.functionArn;
+  const targetArn = alias?.functionArn ?? lambda.functionArn;
   new CfnPermission(scope, `${id}UrlPermission`, {
     action: 'lambda:InvokeFunctionUrl',
-    functionName: target,
+    functionName: targetArn,
     principal: '*',
     functionUrlAuthType: 'NONE',
   });
   new CfnPermission(scope, `${id}InvokePermission`, {
     action: 'lambda:InvokeFunction',
-    functionName: target,
+    functionName: targetArn,
     principal: '*',
     // Without this condition, any AWS account could invoke the function without its URL.
     invokedViaFunctionUrl: true,

@@ -49,7 +49,7 @@ export function createFlagBucket(scope: Construct, id: string, bucketName: strin
  */
 export class StopSwitch extends Construct {
   readonly healthCheckId: string;
-  readonly flagEndpointName: string;
+  readonly endpointFunctionName: string;
 
   constructor(scope: Construct, id: string, props: StopSwitchProps) {
     super(scope, id);
@@ -63,7 +63,7 @@ export class StopSwitch extends Construct {
       environment: { FLAG_BUCKET: traffic.flag.bucket, FLAG_KEY: traffic.flag.key },
     });
     lambda.node.addDependency(props.flagBucket);
-    this.flagEndpointName = spec.name;
+    this.endpointFunctionName = spec.name;
     // https://<id>.lambda-url.<region>.on.aws/
     const host = Fn.select(2, Fn.split('/', addPublicUrl(this, 'Flag', lambda)));
     const flagCheck = new CfnHealthCheck(this, 'Check', {
@@ -82,7 +82,7 @@ export class StopSwitch extends Construct {
     });
     this.healthCheckId = flagCheck.attrHealthCheckId;
     // A new inverted check is unhealthy until it has data. A change of its interval also makes a new one.
-    const awaitDataResource = new CfnResource(this, 'CheckHasData', {
+    const healthCheckWaiter = new CfnResource(this, 'CheckHasData', {
       type: 'Custom::MusterAwaitCheck',
       properties: {
         ServiceToken: props.awaitHealthCheckFunction.functionArn,
@@ -104,7 +104,7 @@ export class StopSwitch extends Construct {
               { key: 'Name', value: `${deployment.prefix} ${application}: home is healthy and to be served` },
             ],
           });
-    if (primaryCheck !== flagCheck) primaryCheck.addResourceDependency(awaitDataResource);
+    if (primaryCheck !== flagCheck) primaryCheck.addResourceDependency(healthCheckWaiter);
     // Records outlive the stack, or were never in it. Without its pinned check, PRIMARY would send users home.
     for (const check of [flagCheck, primaryCheck]) check.applyRemovalPolicy(RemovalPolicy.RETAIN_ON_UPDATE_OR_DELETE);
     if (traffic.recordsInStack === false) return;
@@ -112,7 +112,7 @@ export class StopSwitch extends Construct {
     const addRecords = (failoverRole: string) =>
       recordSets.filter(({ Failover }) => Failover === failoverRole).map((set) => this.#addRecord(set, traffic));
     const primaries = addRecords('PRIMARY');
-    for (const primary of primaries) primary.addResourceDependency(awaitDataResource);
+    for (const primary of primaries) primary.addResourceDependency(healthCheckWaiter);
     // A SECONDARY without its PRIMARY gets all users.
     for (const secondary of addRecords('SECONDARY')) {
       for (const primary of primaries) if (primary.name === secondary.name) secondary.addResourceDependency(primary);

@@ -7,11 +7,11 @@ const READ_CONTROL_ACTION = 'route53-recovery-cluster:GetRoutingControlState';
 
 const allowOnControls =
   (sid: string, actions: readonly string[]) =>
-  (trafficConfigs: readonly ArcTraffic[]): readonly Grant[] =>
+  (configs: readonly ArcTraffic[]): readonly Grant[] =>
     grantIfAnyResource({
       sid,
       actions,
-      resources: unique(trafficConfigs.flatMap(({ controls }) => [controls.home, controls.standby])),
+      resources: unique(configs.flatMap(({ controls }) => [controls.home, controls.standby])),
     });
 
 /** No right overrides a safety rule, because none is asked for. */
@@ -20,20 +20,20 @@ const allowSetControls = allowOnControls('RoutingControls', [
   'route53-recovery-cluster:UpdateRoutingControlStates',
 ]);
 
-function allowReadSafetyRules(trafficConfigs: readonly ArcTraffic[]): readonly Grant[] {
-  const panels = unique(
-    trafficConfigs.flatMap(({ controls }) => [controls.home, controls.standby].map(getControlPanelArn)),
+function allowReadSafetyRules(configs: readonly ArcTraffic[]): readonly Grant[] {
+  const panelArns = unique(
+    configs.flatMap(({ controls }) => [controls.home, controls.standby].map(getControlPanelArn)),
   );
   return [
     ...grantIfAnyResource({
       sid: 'SeeSafetyRules',
       actions: ['route53-recovery-control-config:ListSafetyRules'],
-      resources: panels,
+      resources: panelArns,
     }),
     ...grantIfAnyResource({
       sid: 'SeePanelControls',
       actions: [READ_CONTROL_ACTION],
-      resources: panels.map((panel) => `${panel}/routingcontrol/*`),
+      resources: panelArns.map((panel) => `${panel}/routingcontrol/*`),
       wildcardReason: 'a safety rule may depend on any control of its panel',
     }),
   ];

@@ -1,7 +1,7 @@
 import { listPermittedInstancePatterns } from '../../core/aws/aurora-instances.ts';
 import { getSnapshotNamePattern, STALE_SNAPSHOT_PREFIX } from '../../core/aws/snapshots.ts';
 import type { AuroraApp, AuroraConfig } from '../../core/data/aurora-global/config.ts';
-import { arn } from '../deployment-target.ts';
+import { buildArn } from '../deployment-target.ts';
 import { listClusterArns, listGlobalClusterArns } from './aurora-global.ts';
 import { allowRunBuilds } from './builds.ts';
 import { allowUseDatabaseKmsKeys } from './database-keys.ts';
@@ -18,7 +18,9 @@ const listHomeRegionArns = (
   listResources: (database: AuroraConfig) => readonly string[],
   service = 'rds',
 ): readonly string[] =>
-  unique(apps.flatMap(({ home, database }) => listResources(database).map((resource) => arn(service, home, resource))));
+  unique(
+    apps.flatMap(({ home, database }) => listResources(database).map((resource) => buildArn(service, home, resource))),
+  );
 
 const listHomeClusterArns = (apps: Apps) => unique(listClusterArns(apps, ['home']));
 const listUniqueGlobalArns = (apps: Apps) => unique(listGlobalClusterArns(apps));

@@ -1,6 +1,6 @@
 import type { AuroraApp } from '../../core/data/aurora-global/config.ts';
 import { getInstanceToAdd } from '../../core/data/aurora-global/instances.ts';
-import { arn } from '../deployment-target.ts';
+import { buildArn } from '../deployment-target.ts';
 import { allowReadClusters } from './aurora-global.ts';
 import { type Grant, grantIfAnyResource, unique } from './grant.ts';
 
@@ -10,9 +10,11 @@ type Apps = readonly AuroraApp[];
 const listAddedInstanceArns = (apps: Apps, ...types: readonly ('db' | 'cluster' | 'pg')[]): readonly string[] =>
   unique(
     apps.flatMap(({ database, standby }) => {
-      const addedInstance = getInstanceToAdd(database);
-      const names = { db: addedInstance?.id, cluster: addedInstance?.cluster, pg: addedInstance?.parameterGroup };
-      return types.flatMap((type) => (names[type] === undefined ? [] : arn('rds', standby, `${type}:${names[type]}`)));
+      const instance = getInstanceToAdd(database);
+      const names = { db: instance?.id, cluster: instance?.cluster, pg: instance?.parameterGroup };
+      return types.flatMap((type) =>
+        names[type] === undefined ? [] : buildArn('rds', standby, `${type}:${names[type]}`),
+      );
     }),
   );
 
@@ -32,7 +34,7 @@ export const allowCreateInstance = (apps: Apps): readonly Grant[] => [
       ...listAddedInstanceArns(apps, 'db', 'cluster', 'pg'),
       ...unique(
         listAppsAddingInstance(apps).flatMap(({ standby }) =>
-          IMPLIED_DB_GROUP_PATTERNS.map((group) => arn('rds', standby, group)),
+          IMPLIED_DB_GROUP_PATTERNS.map((group) => buildArn('rds', standby, group)),
         ),
       ),
     ],

@@ -1,7 +1,7 @@
 import { getSnapshotNamePattern, RESCUE_COPY_PREFIX, RESCUE_SNAPSHOT_PREFIX } from '../../core/aws/snapshots.ts';
 import { SIDES, type Side } from '../../core/base/side.ts';
 import type { AuroraApp } from '../../core/data/aurora-global/config.ts';
-import { arn } from '../deployment-target.ts';
+import { buildArn } from '../deployment-target.ts';
 import { allowUseDatabaseKmsKeys } from './database-keys.ts';
 import { type Grant, grantIfAnyResource, unique } from './grant.ts';
 
@@ -11,11 +11,11 @@ const mapClusters = (apps: Apps, sides: readonly Side[], toValue: (region: strin
   apps.flatMap((app) => sides.map((side) => toValue(app[side], app.database[side])));
 /** Global clusters belong to no region. */
 export const listGlobalClusterArns = (apps: Apps): readonly string[] =>
-  apps.map(({ database }) => arn('rds', '', `global-cluster:${database.globalCluster}`));
+  apps.map(({ database }) => buildArn('rds', '', `global-cluster:${database.globalCluster}`));
 export const listClusterArns = (apps: Apps, sides: readonly Side[]): readonly string[] =>
-  mapClusters(apps, sides, (region, cluster) => arn('rds', region, `cluster:${cluster}`));
+  mapClusters(apps, sides, (region, cluster) => buildArn('rds', region, `cluster:${cluster}`));
 const listWildcardArns = (apps: Apps, sides: readonly Side[], type: string): readonly string[] =>
-  unique(mapClusters(apps, sides, (region) => arn('rds', region, `${type}:*`)));
+  unique(mapClusters(apps, sides, (region) => buildArn('rds', region, `${type}:*`)));
 
 export const allowReadGlobalClusters = (apps: Apps): readonly Grant[] =>
   grantIfAnyResource({
@@ -48,7 +48,7 @@ export const allowReadInstances = (apps: Apps, sides: readonly Side[]): readonly
 export function allowCopyRescueSnapshots(apps: Apps, sides: readonly Side[]): readonly Grant[] {
   const listSnapshotArns = (prefix: string) =>
     mapClusters(apps, sides, (region, cluster) =>
-      arn('rds', region, `cluster-snapshot:${getSnapshotNamePattern(`${prefix}${cluster}-`)}`),
+      buildArn('rds', region, `cluster-snapshot:${getSnapshotNamePattern(`${prefix}${cluster}-`)}`),
     );
   return [
     ...grantIfAnyResource({
@@ -73,7 +73,7 @@ export function allowListClusters(apps: Apps): readonly Grant[] {
     {
       sid: 'ListGlobal',
       actions: ['rds:DescribeGlobalClusters'],
-      resources: [arn('rds', '', 'global-cluster:*')],
+      resources: [buildArn('rds', '', 'global-cluster:*')],
       wildcardReason,
     },
     {

@@ -1,4 +1,4 @@
-import { arn, type DeploymentTarget } from '../deployment-target.ts';
+import { buildArn, type DeploymentTarget } from '../deployment-target.ts';
 import { type Grant, grantIfAnyResource, listApplications, unique } from './grant.ts';
 
 interface CodeBuildProject {
@@ -9,7 +9,7 @@ interface CodeBuildProject {
 /** Starts builds of these projects, finds them again, and reads how they ended. What a build may do is its project's role. */
 export function allowRunBuilds(projects: readonly CodeBuildProject[]): readonly Grant[] {
   const toArns = (service: string, toResource: (project: string) => string): readonly string[] =>
-    unique(projects.map(({ project, region }) => arn(service, region, toResource(project))));
+    unique(projects.map(({ project, region }) => buildArn(service, region, toResource(project))));
   return [
     ...grantIfAnyResource({
       sid: 'Builds',

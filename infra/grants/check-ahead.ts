@@ -1,6 +1,6 @@
 import type { Side } from '../../core/base/side.ts';
 import { listStoresOfKind } from '../../core/data/stores.ts';
-import { type DeploymentTarget, globalArn } from '../deployment-target.ts';
+import { buildGlobalArn, type DeploymentTarget } from '../deployment-target.ts';
 import { type Grant, grantIfAnyResource, grantOnAllResources, listApplications } from './grant.ts';
 import { allowTrafficAccess } from './traffic-kinds.ts';
 
@@ -9,7 +9,7 @@ export const allowReadStepBlockers = (deployment: DeploymentTarget, sides: reado
   ...grantIfAnyResource({
     sid: 'SeeRecordChecks',
     actions: ['route53:GetHealthCheck'],
-    resources: listApplications(deployment).length > 0 ? [globalArn('route53', 'healthcheck/*')] : [],
+    resources: listApplications(deployment).length > 0 ? [buildGlobalArn('route53', 'healthcheck/*')] : [],
     wildcardReason: 'muster.yaml does not name the health checks of record sets',
   }),
   ...allowTrafficAccess(['checkAhead'])(deployment),

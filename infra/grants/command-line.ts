@@ -1,4 +1,4 @@
-import { type DeploymentTarget, functionArn } from '../deployment-target.ts';
+import { type DeploymentTarget, getFunctionArn } from '../deployment-target.ts';
 import type { Grant } from './grant.ts';
 
 /**
@@ -6,7 +6,7 @@ import type { Grant } from './grant.ts';
  * of the function that bypasses its URL (Lambda developer guide, "Control access to Lambda function URLs").
  */
 export function allowUseCommandLine(deployment: DeploymentTarget): readonly Grant[] {
-  const resources = [functionArn(deployment, 'api')];
+  const resources = [getFunctionArn(deployment, 'api')];
   return [
     { sid: 'FindUrl', actions: ['lambda:GetFunctionUrlConfig'], resources },
     {

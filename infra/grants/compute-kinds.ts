@@ -14,13 +14,13 @@ const allowComputeAccess =
     );
 
 const withTargetHealth =
-  (allow: ComputeGrantBuilder): ComputeGrantBuilder =>
+  (buildGrants: ComputeGrantBuilder): ComputeGrantBuilder =>
   (deployment, sides) => {
     const services = listApplications(deployment).flatMap((app) => app.services);
     const hasTargets = services.some((service) => sides.some((side) => service[side].targetGroupArn !== undefined));
     const wildcardReason = 'the Describe actions of Elastic Load Balancing have no resource-level permissions';
     return [
-      ...allow(deployment, sides),
+      ...buildGrants(deployment, sides),
       ...grantOnAllResources('SeeTargets', ['elasticloadbalancing:DescribeTargetHealth'], hasTargets, wildcardReason),
     ];
   };
@@ -35,7 +35,7 @@ export const allowReadScalingActivities = allowComputeAccess('readActivities');
 export const allowReadScheduledScaling = allowComputeAccess('readScheduledActions');
 export const allowSetCapacity = allowComputeAccess('setCapacity');
 /** Sets capacity back without reading it first. */
-export const allowRestoreCapacity = allowComputeAccess('setCapacity', 'setWithoutRead');
+export const allowRestoreCapacity = allowComputeAccess('setCapacity', 'setCapacityDependencies');
 export const allowSuspendScaling = allowComputeAccess('suspendScaling');
 export const allowReplaceTasks = allowComputeAccess('replaceTasks');
-export const allowComputeChecks = allowComputeAccess('check');
+export const allowCheckCompute = allowComputeAccess('check');

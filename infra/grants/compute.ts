@@ -4,7 +4,7 @@ import { type Grant, grantOnAllResources } from './grant.ts';
 
 export type ComputeGrantBuilder = (deployment: DeploymentTarget, sides: readonly Side[]) => readonly Grant[];
 
-/** The grants for all services of one kind. Null: the kind needs none, or none beyond `readCounts` and `set`. */
+/** The grants for all services of one kind. Null: the kind needs none, or none beyond `readCounts` and `setCapacity`. */
 export interface ComputeGrants {
   /** The target groups between which deployments move a service. */
   readonly readTargetGroups: ComputeGrantBuilder | null;
@@ -14,8 +14,8 @@ export interface ComputeGrants {
   readonly readScheduledActions: ComputeGrantBuilder | null;
   /** Min, max and desired. */
   readonly setCapacity: ComputeGrantBuilder;
-  /** What AWS demands of a caller of `set` that has no `readCounts`. */
-  readonly setWithoutRead: ComputeGrantBuilder | null;
+  /** What AWS demands of a caller of `setCapacity` that has no `readCounts`. */
+  readonly setCapacityDependencies: ComputeGrantBuilder | null;
   readonly suspendScaling: ComputeGrantBuilder | null;
   readonly replaceTasks: ComputeGrantBuilder | null;
   /** What the kind's checks read beyond infra/grants/readiness.ts. */
@@ -23,7 +23,7 @@ export interface ComputeGrants {
 }
 
 /** Grants an action that has no resource type, if `listServices` finds a service. */
-export const allowOnAllResourcesIfServices =
+export const allowOnAllIfAnyService =
   (
     sid: string,
     action: string,

@@ -1,6 +1,6 @@
 import type { Side } from '../../core/base/side.ts';
 import type { AppRegions } from '../../core/data/database-rules.ts';
-import { arn } from '../deployment-target.ts';
+import { buildArn } from '../deployment-target.ts';
 import { type Grant, grantIfAnyResource, unique } from './grant.ts';
 
 /**
@@ -12,7 +12,7 @@ export function allowUseDatabaseKmsKeys(apps: readonly AppRegions[], sides: read
   return grantIfAnyResource({
     sid: 'UseKeys',
     actions: ['kms:CreateGrant', 'kms:DescribeKey'],
-    resources: regions.map((region) => arn('kms', region, 'key/*')),
+    resources: regions.map((region) => buildArn('kms', region, 'key/*')),
     conditions: { StringEquals: { 'kms:ViaService': regions.map((region) => `rds.${region}.amazonaws.com`) } },
     wildcardReason: 'muster.yaml does not name the database’s key; it is used through RDS alone',
   });

@@ -34,4 +34,4 @@ export const DEPENDENT_ACTIONS = [
 
 /** Returns the other rights that an action needs, as far as they are known. */
 export const listDependentActions = (action: string): readonly string[] =>
-  DEPENDENT_ACTIONS.find((dependentAction) => dependentAction.action === action)?.dependencies ?? [];
+  DEPENDENT_ACTIONS.find((entry) => entry.action === action)?.dependencies ?? [];

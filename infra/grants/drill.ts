@@ -1,4 +1,4 @@
-import { arn, type DeploymentTarget } from '../deployment-target.ts';
+import { buildArn, type DeploymentTarget } from '../deployment-target.ts';
 import { collectFromSides, type Grant, grantIfAnyResource } from './grant.ts';
 
 /** The rights that a rehearsal needs besides those of a promote. `drill` of muster.yaml names each resource. */
@@ -10,7 +10,7 @@ export const allowRunSmokeTests = (deployment: DeploymentTarget): readonly Grant
     actions: ['lambda:InvokeFunction'],
     resources: collectFromSides(deployment, ['standby'], ({ drill, standby }) =>
       (drill?.smokeTests ?? []).flatMap((test) =>
-        test.kind === 'lambda' ? [arn('lambda', standby, `function:${test.function}`)] : [],
+        test.kind === 'lambda' ? [buildArn('lambda', standby, `function:${test.function}`)] : [],
       ),
     ),
   });

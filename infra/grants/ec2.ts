@@ -1,54 +1,43 @@
 import type { Side } from '../../core/base/side.ts';
 import { SCALING_GROUP_READ_ACTIONS } from '../../core/checks/actions.ts';
 import { listServicesOfKind } from '../../core/compute/rules.ts';
-import { arn, type DeploymentTarget } from '../deployment-target.ts';
-import { allowOnAllResourcesIfServices, type ComputeGrants } from './compute.ts';
+import { buildArn, type DeploymentTarget } from '../deployment-target.ts';
+import { allowOnAllIfAnyService, type ComputeGrants } from './compute.ts';
 import { collectFromSides, grantIfAnyResource } from './grant.ts';
 
-const listAutoScalingGroupArns = (deployment: DeploymentTarget, sides: readonly Side[]): readonly string[] =>
+const listGroupArns = (deployment: DeploymentTarget, sides: readonly Side[]): readonly string[] =>
   collectFromSides(deployment, sides, (app, side) =>
     listServicesOfKind(app, 'ec2').map((service) =>
-      arn('autoscaling', app[side], `autoScalingGroup:*:autoScalingGroupName/${service[side].group}`),
+      buildArn('autoscaling', app[side], `autoScalingGroup:*:autoScalingGroupName/${service[side].group}`),
     ),
   );
 
-const allowOnScalingGroups =
+const allowOnGroups =
   (sid: string, actions: readonly string[]) => (deployment: DeploymentTarget, sides: readonly Side[]) =>
     grantIfAnyResource({
       sid,
       actions,
-      resources: listAutoScalingGroupArns(deployment, sides),
+      resources: listGroupArns(deployment, sides),
       wildcardReason: 'a group’s ARN holds an id that AWS makes up beside its name',
     });
 
 export const EC2_GRANTS: ComputeGrants = {
   readTargetGroups: null,
-  readCounts: allowOnAllResourcesIfServices(
-    'SeeGroups',
-    'autoscaling:DescribeAutoScalingGroups',
-    listAutoScalingGroupArns,
-  ),
+  readCounts: allowOnAllIfAnyService('SeeGroups', 'autoscaling:DescribeAutoScalingGroups', listGroupArns),
   readBounds: null,
-  readActivities: allowOnAllResourcesIfServices(
-    'SeeGroupActivities',
-    'autoscaling:DescribeScalingActivities',
-    listAutoScalingGroupArns,
-  ),
-  readScheduledActions: allowOnAllResourcesIfServices(
+  readActivities: allowOnAllIfAnyService('SeeGroupActivities', 'autoscaling:DescribeScalingActivities', listGroupArns),
+  readScheduledActions: allowOnAllIfAnyService(
     'SeeGroupSchedules',
     'autoscaling:DescribeScheduledActions',
-    listAutoScalingGroupArns,
+    listGroupArns,
   ),
-  setCapacity: allowOnScalingGroups('SetGroups', ['autoscaling:UpdateAutoScalingGroup']),
-  setWithoutRead: null,
-  suspendScaling: allowOnScalingGroups('SuspendGroups', [
-    'autoscaling:SuspendProcesses',
-    'autoscaling:ResumeProcesses',
-  ]),
+  setCapacity: allowOnGroups('SetGroups', ['autoscaling:UpdateAutoScalingGroup']),
+  setCapacityDependencies: null,
+  suspendScaling: allowOnGroups('SuspendGroups', ['autoscaling:SuspendProcesses', 'autoscaling:ResumeProcesses']),
   replaceTasks: null,
   check: (deployment, sides) => {
-    if (listAutoScalingGroupArns(deployment, sides).length === 0) return [];
-    const quotasArn = arn('servicequotas', deployment.region, 'ec2/*');
+    if (listGroupArns(deployment, sides).length === 0) return [];
+    const quotasArn = buildArn('servicequotas', deployment.region, 'ec2/*');
     return [
       {
         sid: 'ReadLaunches',

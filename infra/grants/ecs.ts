@@ -1,15 +1,15 @@
 import type { ApplicationConfig } from '../../core/base/config/schema.ts';
 import type { Side } from '../../core/base/side.ts';
 import { listServicesOfKind, type ServiceOfKind } from '../../core/compute/rules.ts';
-import { arn, type DeploymentTarget } from '../deployment-target.ts';
-import { allowOnAllResourcesIfServices, type ComputeGrantBuilder, type ComputeGrants } from './compute.ts';
+import { buildArn, type DeploymentTarget } from '../deployment-target.ts';
+import { allowOnAllIfAnyService, type ComputeGrantBuilder, type ComputeGrants } from './compute.ts';
 import { listDependentActions } from './dependent-actions.ts';
 import { collectFromSides, type Grant, grantIfAnyResource, grantOnAllResources } from './grant.ts';
 
 const listServiceArns = (deployment: DeploymentTarget, sides: readonly Side[]): readonly string[] =>
   collectFromSides(deployment, sides, (app, side) =>
-    listServicesOfKind(app, 'ecs').map((ecsService) =>
-      arn('ecs', app[side], `service/${ecsService[side].cluster}/${ecsService[side].service}`),
+    listServicesOfKind(app, 'ecs').map((service) =>
+      buildArn('ecs', app[side], `service/${service[side].cluster}/${service[side].service}`),
     ),
   );
 
@@ -23,17 +23,13 @@ const allowDescribeServices: ComputeGrantBuilder = (deployment, sides) =>
 export const ECS_GRANTS: ComputeGrants = {
   readTargetGroups: allowDescribeServices,
   readCounts: allowDescribeServices,
-  readBounds: allowOnAllResourcesIfServices(
-    'SeeScaling',
-    'application-autoscaling:DescribeScalableTargets',
-    listServiceArns,
-  ),
-  readActivities: allowOnAllResourcesIfServices(
+  readBounds: allowOnAllIfAnyService('SeeScaling', 'application-autoscaling:DescribeScalableTargets', listServiceArns),
+  readActivities: allowOnAllIfAnyService(
     'SeeActivities',
     'application-autoscaling:DescribeScalingActivities',
     listServiceArns,
   ),
-  readScheduledActions: allowOnAllResourcesIfServices(
+  readScheduledActions: allowOnAllIfAnyService(
     'SeeSchedules',
     'application-autoscaling:DescribeScheduledActions',
     listServiceArns,
@@ -50,7 +46,7 @@ export const ECS_GRANTS: ComputeGrants = {
       resources: collectFromSides(deployment, sides, (app, side) =>
         listServicesOfKind(app, 'ecs').length === 0
           ? []
-          : [arn('application-autoscaling', app[side], 'scalable-target/*')],
+          : [buildArn('application-autoscaling', app[side], 'scalable-target/*')],
       ),
       conditions: {
         StringEquals: {
@@ -61,7 +57,7 @@ export const ECS_GRANTS: ComputeGrants = {
       wildcardReason: 'a scalable target’s ARN holds an id that AWS makes up',
     }),
   ],
-  setWithoutRead: (deployment, sides) =>
+  setCapacityDependencies: (deployment, sides) =>
     grantIfAnyResource({
       sid: 'SetScalingNeeds',
       actions: listDependentActions('application-autoscaling:RegisterScalableTarget').filter(
@@ -70,23 +66,23 @@ export const ECS_GRANTS: ComputeGrants = {
       resources: listServiceArns(deployment, sides),
     }),
   suspendScaling: null,
-  replaceTasks: allowRestart,
+  replaceTasks: allowRestartTasks,
   check: null,
 };
 
 /** Replaces tasks that may hold connections to a writer that is gone, where `restartTasks` says so. */
-function allowRestart(deployment: DeploymentTarget, sides: readonly Side[]): readonly Grant[] {
+function allowRestartTasks(deployment: DeploymentTarget, sides: readonly Side[]): readonly Grant[] {
   const collectArns = (
     toArn: (app: ApplicationConfig, service: ServiceOfKind<'ecs'>, side: Side) => string,
   ): readonly string[] =>
     collectFromSides(deployment, sides, (app, side) =>
-      app.restartTasks ? listServicesOfKind(app, 'ecs').map((ecsService) => toArn(app, ecsService, side)) : [],
+      app.restartTasks ? listServicesOfKind(app, 'ecs').map((service) => toArn(app, service, side)) : [],
     );
-  const serviceArns = collectArns((app, ecsService, side) =>
-    arn('ecs', app[side], `service/${ecsService[side].cluster}/${ecsService[side].service}`),
+  const serviceArns = collectArns((app, service, side) =>
+    buildArn('ecs', app[side], `service/${service[side].cluster}/${service[side].service}`),
   );
-  const clusterArns = collectArns((app, ecsService, side) =>
-    arn('ecs', app[side], `cluster/${ecsService[side].cluster}`),
+  const clusterArns = collectArns((app, service, side) =>
+    buildArn('ecs', app[side], `cluster/${service[side].cluster}`),
   );
   return [
     ...grantIfAnyResource({
@@ -103,7 +99,7 @@ function allowRestart(deployment: DeploymentTarget, sides: readonly Side[]): rea
     ...grantIfAnyResource({
       sid: 'ReplaceTasks',
       actions: ['ecs:DescribeTasks', 'ecs:StopTask'],
-      resources: collectArns((app, ecsService, side) => arn('ecs', app[side], `task/${ecsService[side].cluster}/*`)),
+      resources: collectArns((app, service, side) => buildArn('ecs', app[side], `task/${service[side].cluster}/*`)),
       wildcardReason: 'tasks get their ids when they start',
     }),
   ];

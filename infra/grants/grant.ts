@@ -29,12 +29,12 @@ export const grantIfAnyResource = (grant: Grant): readonly Grant[] => (grant.res
 export const listApplications = (deployment: DeploymentTarget): readonly ApplicationConfig[] =>
   Object.values(deployment.scopedConfig.applications);
 export const unique = (list: readonly string[]): readonly string[] => [...new Set(list)];
-/** Returns what `find` finds on these sides of all applications, each once. */
+/** Returns what `listValues` finds on these sides of all applications, each once. */
 export const collectFromSides = (
   deployment: DeploymentTarget,
   sides: readonly Side[],
-  find: (app: ApplicationConfig, side: Side) => readonly string[],
-) => unique(listApplications(deployment).flatMap((app) => sides.flatMap((side) => find(app, side))));
+  listValues: (app: ApplicationConfig, side: Side) => readonly string[],
+) => unique(listApplications(deployment).flatMap((app) => sides.flatMap((side) => listValues(app, side))));
 
 /** Returns a grant on `*`, where AWS offers nothing finer. It is none if the configuration has no such thing. */
 export const grantOnAllResources = (

@@ -1,5 +1,5 @@
 import { ROUTES_PER_TABLE_QUOTA } from '../../core/features/readiness/checks/isolation.ts';
-import { arn, type DeploymentTarget } from '../deployment-target.ts';
+import { buildArn, type DeploymentTarget } from '../deployment-target.ts';
 import { type Grant, listApplications, unique } from './grant.ts';
 import type { MusterResourceArns } from './muster-resources.ts';
 import { allowReadAlarms } from './traffic.ts';
@@ -8,15 +8,15 @@ const listIsolatedSubnets = (deployment: DeploymentTarget): readonly string[] =>
   unique(listApplications(deployment).flatMap(({ drill }) => drill?.isolate?.subnets ?? []));
 
 /** The step `isolate` may run the stack's experiments. No function may create or change a template. */
-export function allowRunExperiments(deployment: DeploymentTarget, musterArns: MusterResourceArns): readonly Grant[] {
-  if (musterArns.experimentTemplateArns === undefined) return [];
-  const experimentsArn = arn('fis', deployment.region, 'experiment/*');
+export function allowRunExperiments(deployment: DeploymentTarget, arns: MusterResourceArns): readonly Grant[] {
+  if (arns.experimentTemplateArns === undefined) return [];
+  const experimentsArn = buildArn('fis', deployment.region, 'experiment/*');
   const wildcardReason = 'FIS names an experiment when it starts';
   return [
     {
       sid: 'StartExperiments',
       actions: ['fis:StartExperiment'],
-      resources: [...musterArns.experimentTemplateArns, experimentsArn],
+      resources: [...arns.experimentTemplateArns, experimentsArn],
       wildcardReason,
     },
     {
@@ -28,16 +28,16 @@ export function allowRunExperiments(deployment: DeploymentTarget, musterArns: Mu
     {
       sid: 'FisServiceRole',
       actions: ['iam:CreateServiceLinkedRole'],
-      resources: [arn('iam', '', 'role/aws-service-role/fis.amazonaws.com/AWSServiceRoleForFIS')],
+      resources: [buildArn('iam', '', 'role/aws-service-role/fis.amazonaws.com/AWSServiceRoleForFIS')],
       conditions: { StringEquals: { 'iam:AWSServiceName': 'fis.amazonaws.com' } },
     },
     ...allowReadAlarms(deployment),
   ];
 }
 
-export function allowIsolationCheck(deployment: DeploymentTarget): readonly Grant[] {
+export function allowCheckIsolation(deployment: DeploymentTarget): readonly Grant[] {
   if (listIsolatedSubnets(deployment).length === 0) return [];
-  const quotaArn = arn('servicequotas', deployment.region, `vpc/${ROUTES_PER_TABLE_QUOTA.QuotaCode}`);
+  const quotaArn = buildArn('servicequotas', deployment.region, `vpc/${ROUTES_PER_TABLE_QUOTA.QuotaCode}`);
   return [
     {
       sid: 'SeeRouteTables',
@@ -64,7 +64,7 @@ export function getExperimentGrants(deployment: DeploymentTarget): readonly Gran
     actions: actions.split(' ').map((action) => `ec2:${action}`),
     resources: resourcePatterns
       .split(' ')
-      .map((pattern) => (pattern === '*' ? pattern : arn('ec2', deployment.region, pattern))),
+      .map((pattern) => (pattern === '*' ? pattern : buildArn('ec2', deployment.region, pattern))),
     ...(StringEquals && { conditions: { StringEquals } }),
     ...(resourcePatterns.includes('*') && { wildcardReason: 'FIS finds or creates these when the experiment starts' }),
   });

@@ -5,15 +5,15 @@ import type { StreamKind } from '../../core/base/streams.ts';
 import { hasArmedApplication } from '../../core/engine/armed.ts';
 import {
   ACCOUNT_ID,
-  arn,
+  buildArn,
+  buildGlobalArn,
   type DeploymentTarget,
-  functionArn,
-  globalArn,
+  getFunctionArn,
+  getLogGroupName,
+  getMachineArn,
+  getTableArn,
+  getTopicArn,
   listHomeRegions,
-  logGroupName,
-  machineArn,
-  tableArn,
-  topicArn,
 } from '../deployment-target.ts';
 import { type Grant, grantIfAnyResource } from './grant.ts';
 
@@ -55,15 +55,15 @@ const KMS_WRITE_ACTIONS = ['kms:Encrypt', 'kms:GenerateDataKey', 'kms:ReEncryptF
  */
 export function allowLedger(
   deployment: DeploymentTarget,
-  musterArns: MusterResourceArns,
+  arns: MusterResourceArns,
   readableStreams: readonly StreamKind[],
   appendableStreams: readonly StreamKind[],
   /** With `canReadByKey` the function may read the later events of a stream by their keys. */
   { canReadByKey = true }: { readonly canReadByKey?: boolean } = {},
 ): readonly Grant[] {
-  const tableResources = [tableArn(deployment)];
+  const tableResources = [getTableArn(deployment)];
   const viaService = { 'kms:ViaService': `dynamodb.${deployment.region}.amazonaws.com` };
-  const dataKeyScope = { resources: [musterArns.dataKeyArn], conditions: { StringEquals: viaService } };
+  const dataKeyScope = { resources: [arns.dataKeyArn], conditions: { StringEquals: viaService } };
   return [
     {
       sid: 'LedgerRead',
@@ -88,7 +88,7 @@ export function allowLedger(
           {
             sid: 'LedgerSign',
             actions: ['kms:GenerateMac'],
-            resources: [musterArns.macKeyArn],
+            resources: [arns.macKeyArn],
             conditions: { StringEquals: { 'kms:MacAlgorithm': 'HMAC_SHA_256' } },
           },
         ]),
@@ -100,7 +100,7 @@ export const allowLease = ({ prefix, region }: DeploymentTarget, name: string): 
   {
     sid: 'Lease',
     actions: ['dynamodb:PutItem'],
-    resources: [arn('dynamodb', region, `table/${getLeaseTableName(prefix)}`)],
+    resources: [buildArn('dynamodb', region, `table/${getLeaseTableName(prefix)}`)],
     conditions: {
       'ForAllValues:StringEquals': { 'dynamodb:LeadingKeys': [getDeployedFunctionName(prefix, name)] },
       Null: { 'dynamodb:LeadingKeys': 'false' },
@@ -109,28 +109,29 @@ export const allowLease = ({ prefix, region }: DeploymentTarget, name: string): 
 ];
 
 /** Before a call that nothing brings back: were the votes signed with the ledger's key? */
-export const allowVerifyVotes = (musterArns: MusterResourceArns): readonly Grant[] => [
+export const allowVerifyVotes = (arns: MusterResourceArns): readonly Grant[] => [
   {
     sid: 'LedgerVerify',
     actions: ['kms:VerifyMac'],
-    resources: [musterArns.macKeyArn],
+    resources: [arns.macKeyArn],
     conditions: { StringEquals: { 'kms:MacAlgorithm': 'HMAC_SHA_256' } },
   },
 ];
 
-export const allowReadSecrets = (
-  musterArns: MusterResourceArns,
-  ...secrets: readonly SecretKind[]
-): readonly Grant[] => [
+export const allowReadSecrets = (arns: MusterResourceArns, ...kinds: readonly SecretKind[]): readonly Grant[] => [
   {
     sid: 'Secrets',
     actions: ['secretsmanager:GetSecretValue'],
-    resources: secrets.map((secret) => musterArns.secretArns[secret]),
+    resources: kinds.map((kind) => arns.secretArns[kind]),
   },
 ];
 
 export const allowInvoke = (deployment: DeploymentTarget, ...names: readonly string[]): readonly Grant[] => [
-  { sid: 'Invoke', actions: ['lambda:InvokeFunction'], resources: names.map((name) => functionArn(deployment, name)) },
+  {
+    sid: 'Invoke',
+    actions: ['lambda:InvokeFunction'],
+    resources: names.map((name) => getFunctionArn(deployment, name)),
+  },
 ];
 
 /** The call carries only a name. The function that gets it reads every fact from the ledger. */
@@ -138,7 +139,7 @@ export const allowInvokeIfArmed = (deployment: DeploymentTarget, name: string): 
   hasArmedApplication(deployment.scopedConfig) ? allowInvoke(deployment, name) : [];
 
 const listMachineArns = (deployment: DeploymentTarget): readonly string[] =>
-  OPERATION_KINDS.map((kind) => machineArn(deployment, kind));
+  OPERATION_KINDS.map((kind) => getMachineArn(deployment, kind));
 
 export const allowStartExecutions = (deployment: DeploymentTarget): readonly Grant[] => [
   { sid: 'Start', actions: ['states:StartExecution'], resources: listMachineArns(deployment) },
@@ -149,7 +150,7 @@ export const allowListExecutions = (deployment: DeploymentTarget): readonly Gran
   {
     sid: 'Running',
     actions: ['states:ListExecutions'],
-    resources: APPLICATION_CHANGING_KINDS.map((kind) => machineArn(deployment, kind)),
+    resources: APPLICATION_CHANGING_KINDS.map((kind) => getMachineArn(deployment, kind)),
   },
 ];
 
@@ -158,7 +159,7 @@ export const allowDescribeExecutions = (deployment: DeploymentTarget): readonly 
     sid: 'Executions',
     actions: ['states:DescribeExecution'],
     resources: OPERATION_KINDS.map((kind) =>
-      arn('states', deployment.region, `execution:${deployment.prefix}-${kind}:*`),
+      buildArn('states', deployment.region, `execution:${deployment.prefix}-${kind}:*`),
     ),
     wildcardReason: 'an execution is named after its operation, which does not exist yet',
   },
@@ -185,14 +186,14 @@ export const allowPagePeople = (deployment: DeploymentTarget): readonly Grant[] 
 };
 
 /** A stream mapping reads on the function's behalf (Lambda developer guide, "Using Lambda with DynamoDB"). */
-export const allowReadTableStream = (musterArns: MusterResourceArns): readonly Grant[] => [
+export const allowReadTableStream = (arns: MusterResourceArns): readonly Grant[] => [
   {
     sid: 'Stream',
     actions: ['dynamodb:DescribeStream', 'dynamodb:GetRecords', 'dynamodb:GetShardIterator'],
-    resources: [musterArns.streamArn],
+    resources: [arns.streamArn],
   },
   // No condition here: which service's name the stream's own reads carry is not documented.
-  { sid: 'StreamKey', actions: ['kms:Decrypt'], resources: [musterArns.dataKeyArn] },
+  { sid: 'StreamKey', actions: ['kms:Decrypt'], resources: [arns.dataKeyArn] },
   {
     sid: 'Streams',
     actions: ['dynamodb:ListStreams'],
@@ -202,17 +203,17 @@ export const allowReadTableStream = (musterArns: MusterResourceArns): readonly G
 ];
 
 /** Events that Lambda gave up on are kept by Lambda with the function's role. */
-export const allowSendToDeadLetterQueue = (musterArns: MusterResourceArns): readonly Grant[] => [
-  { sid: 'Dropped', actions: ['sqs:SendMessage'], resources: [musterArns.deadLetterQueueArn] },
+export const allowSendToDeadLetterQueue = (arns: MusterResourceArns): readonly Grant[] => [
+  { sid: 'Dropped', actions: ['sqs:SendMessage'], resources: [arns.deadLetterQueueArn] },
 ];
 
 /** It may not read what it wrote: names and ETags say enough. */
-export const allowWriteArchive = (musterArns: MusterResourceArns): readonly Grant[] => [
-  { sid: 'ArchiveNames', actions: ['s3:ListBucket'], resources: [musterArns.archiveBucketArn] },
+export const allowWriteArchive = (arns: MusterResourceArns): readonly Grant[] => [
+  { sid: 'ArchiveNames', actions: ['s3:ListBucket'], resources: [arns.archiveBucketArn] },
   {
     sid: 'Archive',
     actions: ['s3:PutObject'],
-    resources: [`${musterArns.archiveBucketArn}/*`],
+    resources: [`${arns.archiveBucketArn}/*`],
     wildcardReason: 'one object an event of the ledger',
   },
 ];
@@ -223,7 +224,7 @@ export const allowExportRunbooks = (deployment: DeploymentTarget): readonly Gran
     sid: 'Runbooks',
     actions: ['s3:PutObject'],
     resources: [...new Set([deployment.region, ...listHomeRegions(deployment)])].map((region) =>
-      globalArn('s3', `${getRunbookBucketName(deployment.prefix, ACCOUNT_ID, region)}/*`),
+      buildGlobalArn('s3', `${getRunbookBucketName(deployment.prefix, ACCOUNT_ID, region)}/*`),
     ),
     wildcardReason: 'a page and three scripts for each application',
   },
@@ -234,12 +235,12 @@ export const allowWriteLogs = (deployment: DeploymentTarget, name: string): read
   {
     sid: 'Logs',
     actions: ['logs:CreateLogStream', 'logs:PutLogEvents'],
-    resources: [arn('logs', deployment.region, `log-group:${logGroupName(deployment, name)}:*`)],
+    resources: [buildArn('logs', deployment.region, `log-group:${getLogGroupName(deployment, name)}:*`)],
     wildcardReason: 'Lambda names the log streams of a log group itself',
   },
 ];
 
 /** The events of home's Aurora go to the stack's own topic. */
 export const allowRelayAuroraEvents = (deployment: DeploymentTarget): readonly Grant[] => [
-  { sid: 'Relay', actions: ['sns:Publish'], resources: [topicArn(deployment)] },
+  { sid: 'Relay', actions: ['sns:Publish'], resources: [getTopicArn(deployment)] },
 ];

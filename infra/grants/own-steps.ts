@@ -1,14 +1,14 @@
 import { OWN_STEP_POINTS, type OwnStepPoint } from '../../core/base/config/own-steps.ts';
 import type { ApplicationConfig } from '../../core/base/config/schema.ts';
 import { listOwnStepRegions } from '../../core/plan/own-steps.ts';
-import { arn, type DeploymentTarget } from '../deployment-target.ts';
+import { buildArn, type DeploymentTarget } from '../deployment-target.ts';
 import { type Grant, grantIfAnyResource, listApplications, unique } from './grant.ts';
 
 /** Returns the team's function at a point, in each region in which it runs. */
 function listOwnStepFunctionArns(app: ApplicationConfig, point: OwnStepPoint): readonly string[] {
   const step = app.steps?.[point];
   if (step?.function === undefined) return [];
-  return listOwnStepRegions(step, app).map((region) => arn('lambda', region, `function:${step.function}`));
+  return listOwnStepRegions(step, app).map((region) => buildArn('lambda', region, `function:${step.function}`));
 }
 
 const allowInvokeOwnStepFunctions = (

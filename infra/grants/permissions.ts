@@ -50,10 +50,10 @@ import {
 import { allowTrafficAccess } from './traffic-kinds.ts';
 import {
   allowEnableWorkerRules,
-  allowFenceToStopWorkers,
   allowReadWorkers,
   allowStartWorkers,
   allowStopWorkers,
+  allowStopWorkersInFence,
 } from './workers.ts';
 
 /** Rights to the applications of one account: by the function's own role in Muster's, by a role there in another. */
@@ -113,7 +113,7 @@ const GRANTS_BY_PERMISSION: Readonly<
   'read-instance-cluster': allowDatabaseAccess('readInstanceCluster'),
   'add-instance': allowDatabaseAccess('addInstance'),
   'stop-workers': allowStopWorkers,
-  'stop-writers': allowFenceToStopWorkers,
+  'stop-writers': allowStopWorkersInFence,
   'start-workers': allowStartWorkers,
   'keep-snapshots': allowDatabaseAccess('rescue'),
   'snapshot-home': allowDatabaseAccess('snapshot'),
@@ -141,19 +141,20 @@ const GRANTS_BY_PERMISSION: Readonly<
 };
 
 /** Returns the sides of the plans that a step may work for: those of every operation that contains it. */
-function listStepSides(id: StepId, side: 'from' | 'to'): readonly Side[] {
+function listStepSides(id: StepId, direction: 'from' | 'to'): readonly Side[] {
   const kinds = OPERATION_KINDS.filter((kind) => listSteps(kind).some((step) => step.id === id));
-  return [...new Set(kinds.map((kind): Side => KIND_TRAITS[kind].sides[side]))];
+  return [...new Set(kinds.map((kind): Side => KIND_TRAITS[kind].sides[direction]))];
 }
 
 /** The rights of a step to the applications, each with the sides that it names. */
 export function createStepAppGrantBuilder(id: StepId): (deployment: DeploymentTarget) => readonly Grant[] {
   const sidesByPermission = new Map<keyof typeof GRANTS_BY_PERMISSION, Set<Side>>();
   for (const permission of getStepDefinition(id).permissions) {
-    const [name = '', side] = permission.split(':');
+    const [name = '', direction] = permission.split(':');
     if (!(name in GRANTS_BY_PERMISSION)) continue;
     const grantedSides = sidesByPermission.get(name as keyof typeof GRANTS_BY_PERMISSION) ?? new Set<Side>();
-    if (side === 'from' || side === 'to') for (const stepSide of listStepSides(id, side)) grantedSides.add(stepSide);
+    if (direction === 'from' || direction === 'to')
+      for (const side of listStepSides(id, direction)) grantedSides.add(side);
     sidesByPermission.set(name as keyof typeof GRANTS_BY_PERMISSION, grantedSides);
   }
   return (deployment) =>
@@ -169,11 +170,11 @@ export function createStepAppGrantBuilder(id: StepId): (deployment: DeploymentTa
 export const getStepMusterResourceGrants = (
   id: StepId,
   deployment: DeploymentTarget,
-  musterArns: MusterResourceArns,
+  arns: MusterResourceArns,
 ): readonly Grant[] =>
   getStepDefinition(id).permissions.flatMap((permission) =>
     permission in MUSTER_RESOURCE_GRANTS
-      ? MUSTER_RESOURCE_GRANTS[permission as keyof typeof MUSTER_RESOURCE_GRANTS](deployment, musterArns)
+      ? MUSTER_RESOURCE_GRANTS[permission as keyof typeof MUSTER_RESOURCE_GRANTS](deployment, arns)
       : [],
   );
 

@@ -2,7 +2,7 @@ import { getSnapshotNamePattern, STALE_SNAPSHOT_PREFIX } from '../../core/aws/sn
 import { SIDES, type Side } from '../../core/base/side.ts';
 import type { ReplicaApp } from '../../core/data/rds-replica/config.ts';
 import { SUCCESSOR_TAG } from '../../core/data/rds-replica/instance.ts';
-import { arn } from '../deployment-target.ts';
+import { buildArn } from '../deployment-target.ts';
 import { allowRunBuilds } from './builds.ts';
 import { allowUseDatabaseKmsKeys } from './database-keys.ts';
 import { type Grant, unique } from './grant.ts';
@@ -10,12 +10,18 @@ import { type Grant, unique } from './grant.ts';
 type Apps = readonly ReplicaApp[];
 
 const listInstanceArns = (apps: Apps, sides: readonly Side[]): readonly string[] =>
-  unique(apps.flatMap((app) => sides.map((side) => arn('rds', app[side], `db:${app.database[side].toLowerCase()}`))));
+  unique(
+    apps.flatMap((app) => sides.map((side) => buildArn('rds', app[side], `db:${app.database[side].toLowerCase()}`))),
+  );
 const listHomeRegionArns = (apps: Apps, resources: readonly string[], service = 'rds'): readonly string[] =>
-  unique(apps.flatMap(({ home }) => resources.map((resource) => arn(service, home, resource))));
+  unique(apps.flatMap(({ home }) => resources.map((resource) => buildArn(service, home, resource))));
 const listSnapshotArns = (apps: Apps): readonly string[] =>
   apps.map(({ home, database }) =>
-    arn('rds', home, `snapshot:${getSnapshotNamePattern(`${STALE_SNAPSHOT_PREFIX}${database.home.toLowerCase()}-`)}`),
+    buildArn(
+      'rds',
+      home,
+      `snapshot:${getSnapshotNamePattern(`${STALE_SNAPSHOT_PREFIX}${database.home.toLowerCase()}-`)}`,
+    ),
   );
 
 const GROUPS_WILDCARD_REASON = 'muster.yaml does not name the database’s subnet, parameter and option groups';

@@ -4,8 +4,8 @@ import { type Grant, grantIfAnyResource, unique } from './grant.ts';
 import { allowReadZones, getZoneArn, type TrafficGrants } from './traffic.ts';
 
 /** The application's own records that lead users, UPSERT only. */
-function allowChangeRecords(recordConfigs: readonly RecordTraffic[]): readonly Grant[] {
-  const zoneArns = unique(recordConfigs.map(getZoneArn));
+function allowChangeRecords(configs: readonly RecordTraffic[]): readonly Grant[] {
+  const zoneArns = unique(configs.map(getZoneArn));
   return [
     ...allowReadZones(zoneArns),
     ...grantIfAnyResource({
@@ -14,7 +14,7 @@ function allowChangeRecords(recordConfigs: readonly RecordTraffic[]): readonly G
       resources: zoneArns,
       conditions: {
         'ForAllValues:StringEquals': {
-          'route53:ChangeResourceRecordSetsNormalizedRecordNames': recordConfigs.flatMap((traffic) =>
+          'route53:ChangeResourceRecordSetsNormalizedRecordNames': configs.flatMap((traffic) =>
             listRecordNames(traffic).map(escapeRecordName),
           ),
           'route53:ChangeResourceRecordSetsRecordTypes': ['A', 'AAAA', 'CNAME'],

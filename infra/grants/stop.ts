@@ -1,47 +1,47 @@
 import type { StopTraffic } from '../../core/traffic/stop/pair.ts';
-import { globalArn } from '../deployment-target.ts';
+import { buildGlobalArn } from '../deployment-target.ts';
 import { type Grant, grantIfAnyResource, unique } from './grant.ts';
 import type { TrafficGrants } from './traffic.ts';
 
 type StopConfigs = readonly StopTraffic[];
 
-const allowOnFlags = (stopConfigs: StopConfigs, sid: string, actions: readonly string[]): readonly Grant[] =>
+const allowOnFlags = (configs: StopConfigs, sid: string, actions: readonly string[]): readonly Grant[] =>
   grantIfAnyResource({
     sid,
     actions,
-    resources: stopConfigs.map(({ flag }) => globalArn('s3', `${flag.bucket}/${flag.key}`)),
+    resources: configs.map(({ flag }) => buildGlobalArn('s3', `${flag.bucket}/${flag.key}`)),
   });
 
 /** Without it a flag that is not there answers 403 instead of 404 (S3 API reference, HeadObject). */
-const allowListFlagBuckets = (stopConfigs: StopConfigs, sid: string): readonly Grant[] =>
+const allowListFlagBuckets = (configs: StopConfigs, sid: string): readonly Grant[] =>
   grantIfAnyResource({
     sid,
     actions: ['s3:ListBucket'],
-    resources: unique(stopConfigs.map(({ flag }) => globalArn('s3', flag.bucket))),
+    resources: unique(configs.map(({ flag }) => buildGlobalArn('s3', flag.bucket))),
   });
 
-const allowOnHealthChecks = (stopConfigs: StopConfigs, sid: string, action: string): readonly Grant[] =>
+const allowOnHealthChecks = (configs: StopConfigs, sid: string, action: string): readonly Grant[] =>
   grantIfAnyResource({
     sid,
     actions: [action],
-    resources: stopConfigs.map((traffic) => globalArn('route53', `healthcheck/${traffic.healthCheckId}`)),
+    resources: configs.map((traffic) => buildGlobalArn('route53', `healthcheck/${traffic.healthCheckId}`)),
   });
 
 export const STOP_GRANTS: TrafficGrants<StopTraffic> = {
-  readSwitch: (stopConfigs) => [
-    ...allowOnFlags(stopConfigs, 'SeeFlags', ['s3:GetObject']),
-    ...allowListFlagBuckets(stopConfigs, 'SeeFlagsAbsent'),
+  readSwitch: (configs) => [
+    ...allowOnFlags(configs, 'SeeFlags', ['s3:GetObject']),
+    ...allowListFlagBuckets(configs, 'SeeFlagsAbsent'),
   ],
-  readPin: (stopConfigs) => allowOnHealthChecks(stopConfigs, 'SeeHealthChecks', 'route53:GetHealthCheck'),
-  readStatus: (stopConfigs) => allowOnHealthChecks(stopConfigs, 'SeeCheckers', 'route53:GetHealthCheckStatus'),
+  readPin: (configs) => allowOnHealthChecks(configs, 'SeeHealthChecks', 'route53:GetHealthCheck'),
+  readStatus: (configs) => allowOnHealthChecks(configs, 'SeeCheckers', 'route53:GetHealthCheckStatus'),
   check: null,
-  checkAhead: (stopConfigs) => allowListFlagBuckets(stopConfigs, 'SeeFlagBuckets'),
-  routeAway: (stopConfigs) => [
-    ...allowOnFlags(stopConfigs, 'Flags', ['s3:GetObject', 's3:PutObject']),
-    ...allowListFlagBuckets(stopConfigs, 'FlagsAbsent'),
+  checkAhead: (configs) => allowListFlagBuckets(configs, 'SeeFlagBuckets'),
+  routeAway: (configs) => [
+    ...allowOnFlags(configs, 'Flags', ['s3:GetObject', 's3:PutObject']),
+    ...allowListFlagBuckets(configs, 'FlagsAbsent'),
   ],
-  routeHome: (stopConfigs) => allowOnFlags(stopConfigs, 'LiftFlags', ['s3:DeleteObject']),
-  pin: (stopConfigs) => allowOnHealthChecks(stopConfigs, 'PinHealthChecks', 'route53:UpdateHealthCheck'),
+  routeHome: (configs) => allowOnFlags(configs, 'LiftFlags', ['s3:DeleteObject']),
+  pin: (configs) => allowOnHealthChecks(configs, 'PinHealthChecks', 'route53:UpdateHealthCheck'),
 };
 
 /**
@@ -49,16 +49,15 @@ export const STOP_GRANTS: TrafficGrants<StopTraffic> = {
  * missing only to a caller that may list the bucket.
  */
 export const allowReadFlag = ({ bucket, key }: { readonly bucket: string; readonly key: string }): readonly Grant[] => [
-  { sid: 'Flag', actions: ['s3:GetObject'], resources: [globalArn('s3', `${bucket}/${key}`)] },
-  { sid: 'FlagAbsent', actions: ['s3:ListBucket'], resources: [globalArn('s3', bucket)] },
+  { sid: 'Flag', actions: ['s3:GetObject'], resources: [buildGlobalArn('s3', `${bucket}/${key}`)] },
+  { sid: 'FlagAbsent', actions: ['s3:ListBucket'], resources: [buildGlobalArn('s3', bucket)] },
 ];
 
-/** The rights to wait until a new health check has data. */
 export const allowAwaitHealthChecks = (): readonly Grant[] => [
   {
     sid: 'AwaitHealthChecks',
     actions: ['route53:GetHealthCheck', 'route53:GetHealthCheckStatus'],
-    resources: [globalArn('route53', 'healthcheck/*')],
+    resources: [buildGlobalArn('route53', 'healthcheck/*')],
     wildcardReason: 'the same deployment creates the health check, and a change of the role would take effect too late',
   },
 ];

@@ -1,30 +1,32 @@
 import type { Side } from '../../core/base/side.ts';
 import { listStores, listStoresOfKind } from '../../core/data/stores.ts';
-import { arn, type DeploymentTarget, globalArn } from '../deployment-target.ts';
+import { buildArn, buildGlobalArn, type DeploymentTarget } from '../deployment-target.ts';
 import { collectFromSides, type Grant, grantIfAnyResource, grantOnAllResources, listApplications } from './grant.ts';
 
 /**
- * The rights to see whether a side follows the other one in each store. No item or object is read or written. `sides`
+ * The rights to see whether a side follows the other one in each store. No item or object is read or written. `replicaSides`
  * are those that follow.
  */
 
-const listTableArns = (deployment: DeploymentTarget, sides: readonly Side[]): readonly string[] =>
-  collectFromSides(deployment, sides, (app, side) =>
-    listStoresOfKind(app, 'dynamodb-table').map(({ name }) => arn('dynamodb', app[side], `table/${name}`)),
+const listTableArns = (deployment: DeploymentTarget, replicaSides: readonly Side[]): readonly string[] =>
+  collectFromSides(deployment, replicaSides, (app, side) =>
+    listStoresOfKind(app, 'dynamodb-table').map(({ name }) => buildArn('dynamodb', app[side], `table/${name}`)),
   );
 
 /** The table in the region that follows. */
-export const allowReadTables = (deployment: DeploymentTarget, sides: readonly Side[]): readonly Grant[] =>
+export const allowReadTables = (deployment: DeploymentTarget, replicaSides: readonly Side[]): readonly Grant[] =>
   grantIfAnyResource({
     sid: 'SeeTables',
     actions: ['dynamodb:DescribeTable'],
-    resources: listTableArns(deployment, sides),
+    resources: listTableArns(deployment, replicaSides),
   });
 
 /** The buckets that are copied are on the other side. */
 const listSourceBucketArns = (deployment: DeploymentTarget, replicaSides: readonly Side[]): readonly string[] =>
   collectFromSides(deployment, replicaSides, (app, side) =>
-    listStoresOfKind(app, 's3-bucket').map((bucket) => globalArn('s3', bucket[side === 'home' ? 'standby' : 'home'])),
+    listStoresOfKind(app, 's3-bucket').map((bucket) =>
+      buildGlobalArn('s3', bucket[side === 'home' ? 'standby' : 'home']),
+    ),
   );
 
 /** The replication rules and the encryption of the buckets, and the jobs that copy what the rules did not. */
@@ -51,7 +53,7 @@ export const allowReadBucketEncryption = (deployment: DeploymentTarget, sides: r
     sid: 'SeeBucketKeys',
     actions: ['s3:GetEncryptionConfiguration'],
     resources: collectFromSides(deployment, sides, (app, side) =>
-      listStoresOfKind(app, 's3-bucket').map((bucket) => globalArn('s3', bucket[side])),
+      listStoresOfKind(app, 's3-bucket').map((bucket) => buildGlobalArn('s3', bucket[side])),
     ),
   });
 
@@ -70,6 +72,6 @@ export const allowPromoteCaches = (deployment: DeploymentTarget): readonly Grant
     sid: 'PromoteCaches',
     actions: ['elasticache:DescribeGlobalReplicationGroups', 'elasticache:FailoverGlobalReplicationGroup'],
     resources: collectFromSides(deployment, ['standby'], ({ caches = [] }) =>
-      caches.map(({ globalDatastore }) => arn('elasticache', '', `globalreplicationgroup:${globalDatastore}`)),
+      caches.map(({ globalDatastore }) => buildArn('elasticache', '', `globalreplicationgroup:${globalDatastore}`)),
     ),
   });

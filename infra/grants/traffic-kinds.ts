@@ -19,13 +19,10 @@ export const allowTrafficAccess =
   (accesses: readonly (keyof TrafficGrants<never>)[], shouldIncludeApp = (_: ApplicationConfig): boolean => true) =>
   (deployment: DeploymentTarget): readonly Grant[] => {
     const configs = listApplications(deployment).flatMap((app) => (shouldIncludeApp(app) ? [app.traffic] : []));
-    const configsByStrategy: ReadonlyMap<string, readonly TrafficConfig[]> = groupBy(
-      configs,
-      ({ strategy }) => strategy,
-    );
+    const byStrategy: ReadonlyMap<string, readonly TrafficConfig[]> = groupBy(configs, ({ strategy }) => strategy);
     return Object.entries(TRAFFIC_GRANTS).flatMap(([strategy, strategyGrants]) => {
       // One function may serve both directions.
       const grantBuilders = new Set(accesses.map((access) => (strategyGrants as TrafficGrants<TrafficConfig>)[access]));
-      return [...grantBuilders].flatMap((allow) => allow?.(configsByStrategy.get(strategy) ?? []) ?? []);
+      return [...grantBuilders].flatMap((buildGrants) => buildGrants?.(byStrategy.get(strategy) ?? []) ?? []);
     });
   };

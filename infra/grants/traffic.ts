@@ -1,6 +1,6 @@
 import type { ApplicationConfig } from '../../core/base/config/schema.ts';
 import { SIDES, type Side } from '../../core/base/side.ts';
-import { arn, type DeploymentTarget, globalArn } from '../deployment-target.ts';
+import { buildArn, buildGlobalArn, type DeploymentTarget } from '../deployment-target.ts';
 import { allowReadTargetHealth } from './compute-kinds.ts';
 import {
   collectFromSides,
@@ -53,7 +53,7 @@ export const allowReadRecords = (deployment: DeploymentTarget): readonly Grant[]
   allowReadZones(unique(listApplications(deployment).map(({ traffic }) => getZoneArn(traffic))));
 
 export const getZoneArn = ({ hostedZoneId }: ApplicationConfig['traffic']): string =>
-  globalArn('route53', `hostedzone/${hostedZoneId}`);
+  buildGlobalArn('route53', `hostedzone/${hostedZoneId}`);
 export const allowReadZones = (zoneArns: readonly string[]): readonly Grant[] =>
   grantIfAnyResource({ sid: 'SeeRecords', actions: ['route53:ListResourceRecordSets'], resources: zoneArns });
 
@@ -61,14 +61,14 @@ export const allowReadZones = (zoneArns: readonly string[]): readonly Grant[] =>
 const createTestRecordGrantBuilder =
   (sid: string, action: 'CREATE' | 'DELETE') =>
   (deployment: DeploymentTarget): readonly Grant[] => {
-    const appsWithTestRecord = listApplications(deployment).filter(({ drill }) => drill?.record !== undefined);
+    const apps = listApplications(deployment).filter(({ drill }) => drill?.record !== undefined);
     return grantIfAnyResource({
       sid,
       actions: ['route53:ChangeResourceRecordSets'],
-      resources: unique(appsWithTestRecord.map(({ traffic }) => getZoneArn(traffic))),
+      resources: unique(apps.map(({ traffic }) => getZoneArn(traffic))),
       conditions: {
         'ForAllValues:StringEquals': {
-          'route53:ChangeResourceRecordSetsNormalizedRecordNames': appsWithTestRecord.map(({ drill }) =>
+          'route53:ChangeResourceRecordSetsNormalizedRecordNames': apps.map(({ drill }) =>
             (drill?.record ?? '').toLowerCase(),
           ),
           'route53:ChangeResourceRecordSetsRecordTypes': ['A'],
@@ -83,9 +83,7 @@ export const allowRemoveTestRecords = createTestRecordGrantBuilder('RemoveTestRe
 /** Default actions of the configured listeners. */
 export const allowSwitchListeners = (deployment: DeploymentTarget): readonly Grant[] => [
   ...allowReadListeners(deployment),
-  ...allowReadTargetHealth({ ...deployment, scopedConfig: keepOnlyServicesBehindListener(deployment.scopedConfig) }, [
-    'standby',
-  ]),
+  ...allowReadTargetHealth({ ...deployment, scopedConfig: keepListenerServices(deployment.scopedConfig) }, ['standby']),
   ...grantIfAnyResource({
     sid: 'SetListeners',
     actions: ['elasticloadbalancing:ModifyListener'],
@@ -96,16 +94,14 @@ export const allowSwitchListeners = (deployment: DeploymentTarget): readonly Gra
     sid: 'SignInClients',
     actions: ['cognito-idp:DescribeUserPoolClient'],
     resources: collectFromSides(deployment, SIDES, (app, side) =>
-      app.listener === undefined ? [] : [arn('cognito-idp', app[side], 'userpool/*')],
+      app.listener === undefined ? [] : [buildArn('cognito-idp', app[side], 'userpool/*')],
     ),
     wildcardReason: 'muster.yaml does not name the user pool of a listener’s sign-in',
   }),
 ];
 
 /** Blue/green deployments move the tasks: which target group has them is asked when the listener is switched. */
-const keepOnlyServicesBehindListener = (
-  config: DeploymentTarget['scopedConfig'],
-): DeploymentTarget['scopedConfig'] => ({
+const keepListenerServices = (config: DeploymentTarget['scopedConfig']): DeploymentTarget['scopedConfig'] => ({
   ...config,
   applications: Object.fromEntries(
     Object.entries(config.applications).flatMap(([name, app]) => {
@@ -154,7 +150,7 @@ export const allowDeleteBlockRules = (deployment: DeploymentTarget, sides: reado
     sid: 'OpenListeners',
     actions: ['elasticloadbalancing:DeleteRule'],
     resources: listFenceListenerArns(deployment, sides).map(
-      (listener) => `${listener.replace(':listener/', ':listener-rule/')}/*`,
+      (listenerArn) => `${listenerArn.replace(':listener/', ':listener-rule/')}/*`,
     ),
     wildcardReason: 'a rule’s ARN holds an id that AWS makes up behind its listener’s',
   });

@@ -1,16 +1,16 @@
 import type { ApplicationConfig } from '../../core/base/config/schema.ts';
 import { SIDES, type Side } from '../../core/base/side.ts';
 import { getDatabaseRules } from '../../core/data/kinds.ts';
-import { listOneRegionTables } from '../../core/data/stores.ts';
+import { listSingleWriterTables } from '../../core/data/stores.ts';
 import { isWorkerService } from '../../core/plan/capacity-calls.ts';
-import { arn, type DeploymentTarget } from '../deployment-target.ts';
+import { buildArn, type DeploymentTarget } from '../deployment-target.ts';
 import { allowReadCapacity, allowSetCapacity } from './compute-kinds.ts';
 import { collectFromSides, type Grant, grantIfAnyResource } from './grant.ts';
 
 const listScheduleRoleArns = (deployment: DeploymentTarget, sides: readonly Side[]): readonly string[] =>
   collectFromSides(deployment, sides, (app, side) =>
     app.workers.flatMap((worker) =>
-      worker.kind === 'schedule' ? [arn('iam', '', `role/${worker[side].roleName}`)] : [],
+      worker.kind === 'schedule' ? [buildArn('iam', '', `role/${worker[side].roleName}`)] : [],
     ),
   );
 
@@ -20,7 +20,6 @@ const listWorkerArns = (deployment: DeploymentTarget, sides: readonly Side[], ki
     app.workers.flatMap((worker) => (worker.kind === kind ? [getWorkerArn(app[side], worker, side)] : [])),
   );
 
-/** Whether they work. */
 export function allowReadWorkers(deployment: DeploymentTarget, sides: readonly Side[]): readonly Grant[] {
   const listArns = (kind: WorkerKind): readonly string[] => listWorkerArns(deployment, sides, kind);
   return [
@@ -74,18 +73,18 @@ const allowSwitchWorkers = (
 export const allowStopWorkers = (deployment: DeploymentTarget, sides: readonly Side[]): readonly Grant[] =>
   allowSwitchWorkers(deployment, sides, 'Off');
 
-/** Returns the deployment with each application as `select` returns it, and without those for which it returns undefined. */
+/** Returns the deployment with each application as `mapApp` returns it, and without those for which it returns undefined. */
 function mapApplications(
   deployment: DeploymentTarget,
   mapApp: (app: ApplicationConfig) => ApplicationConfig | undefined,
 ): DeploymentTarget {
-  const selectedEntries = Object.entries(deployment.scopedConfig.applications).flatMap(([name, app]) => {
-    const selectedApp = mapApp(app);
-    return selectedApp === undefined ? [] : [[name, selectedApp] as const];
+  const entries = Object.entries(deployment.scopedConfig.applications).flatMap(([name, app]) => {
+    const mappedApp = mapApp(app);
+    return mappedApp === undefined ? [] : [[name, mappedApp] as const];
   });
   return {
     ...deployment,
-    scopedConfig: { ...deployment.scopedConfig, applications: Object.fromEntries(selectedEntries) },
+    scopedConfig: { ...deployment.scopedConfig, applications: Object.fromEntries(entries) },
   };
 }
 
@@ -93,7 +92,7 @@ const keepIfFenceStopsEverything = (app: ApplicationConfig) =>
   getDatabaseRules(app).plannedFenceScope === 'everything' ? app : undefined;
 
 /** The fence stops crons and consumers itself only where the database does not stop its old writer. */
-export const allowFenceToStopWorkers = (deployment: DeploymentTarget, sides: readonly Side[]): readonly Grant[] =>
+export const allowStopWorkersInFence = (deployment: DeploymentTarget, sides: readonly Side[]): readonly Grant[] =>
   allowStopWorkers(mapApplications(deployment, keepIfFenceStopsEverything), sides);
 
 /**
@@ -106,7 +105,7 @@ export function allowStartWorkers(deployment: DeploymentTarget, sides: readonly 
     services: app.services.filter(isWorkerService),
   }));
   const postFenceDeployment = mapApplications(workersDeployment, (app) =>
-    listOneRegionTables(app).length > 0 ? app : keepIfFenceStopsEverything(app),
+    listSingleWriterTables(app).length > 0 ? app : keepIfFenceStopsEverything(app),
   );
   return [
     ...allowSwitchWorkers(deployment, sides, 'On'),
@@ -129,11 +128,11 @@ function getWorkerArn(region: string, worker: ApplicationConfig['workers'][numbe
   switch (worker.kind) {
     case 'eventbridge-rule': {
       const { name, bus } = worker[side];
-      return arn('events', region, bus === 'default' ? `rule/${name}` : `rule/${bus}/${name}`);
+      return buildArn('events', region, bus === 'default' ? `rule/${name}` : `rule/${bus}/${name}`);
     }
     case 'schedule':
-      return arn('scheduler', region, `schedule/${worker[side].group}/${worker[side].name}`);
+      return buildArn('scheduler', region, `schedule/${worker[side].group}/${worker[side].name}`);
     case 'event-source-mapping':
-      return arn('lambda', region, `event-source-mapping:${worker[side].uuid}`);
+      return buildArn('lambda', region, `event-source-mapping:${worker[side].uuid}`);
   }
 }

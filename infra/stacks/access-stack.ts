@@ -4,7 +4,7 @@ import type { Construct } from 'constructs';
 import { type AccountConfig, formatRoleArn } from '../../core/base/access.ts';
 import { MAIN_FUNCTIONS } from '../../core/operations/functions.ts';
 import { createRole } from '../constructs/policy.ts';
-import { type DeploymentTarget, functionRoleName, PARTITION } from '../deployment-target.ts';
+import { type DeploymentTarget, getRoleName, PARTITION } from '../deployment-target.ts';
 import { getCrossAccountGrants } from '../grants.ts';
 import { MusterBaseStack } from './base-stack.ts';
 
@@ -32,7 +32,7 @@ export class AccessStack extends MusterBaseStack {
           name,
           createTrustPrincipal(deployment, name, musterAccountId, account),
           grants,
-          functionRoleName(deployment, name),
+          getRoleName(deployment, name),
         );
     }
   }
@@ -52,7 +52,7 @@ function createTrustPrincipal(
 ): PrincipalWithConditions {
   return new PrincipalWithConditions(new AccountPrincipal(musterAccountId), {
     ArnEquals: {
-      'aws:PrincipalArn': formatRoleArn(PARTITION, musterAccountId, functionRoleName(deployment, functionName)),
+      'aws:PrincipalArn': formatRoleArn(PARTITION, musterAccountId, getRoleName(deployment, functionName)),
     },
     StringEquals: { 'sts:ExternalId': account.externalId },
   });

@@ -3,7 +3,7 @@ import { CfnSubscription } from 'aws-cdk-lib/aws-sns';
 import type { Construct } from 'constructs';
 import { RunbookBucket } from '../constructs/runbook-bucket.ts';
 import { AlarmTopic, listAuroraClustersIn, subscribeToAuroraEvents } from '../constructs/topic.ts';
-import { type DeploymentTarget, functionArn, getAuroraEventsTopicName } from '../deployment-target.ts';
+import { type DeploymentTarget, getAuroraEventsTopicName, getFunctionArn } from '../deployment-target.ts';
 import { MusterBaseStack } from './base-stack.ts';
 
 /**
@@ -25,7 +25,7 @@ export class HomeStack extends MusterBaseStack {
     new CfnSubscription(this, 'Relay', {
       topicArn: topic.topicArn,
       protocol: 'lambda',
-      endpoint: functionArn(props.deployment, 'relay'),
+      endpoint: getFunctionArn(props.deployment, 'relay'),
     });
   }
 }

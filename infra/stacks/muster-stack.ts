@@ -12,7 +12,7 @@ import { isOptInRegion } from '../../core/base/config/regions.ts';
 import { computeConfigStamp } from '../../core/base/config/stamp.ts';
 import { OPERATION_KINDS, type OperationKind, SELF_TEST } from '../../core/base/kinds.ts';
 import { getLeaseTableName } from '../../core/base/names.ts';
-import { joinSlackUserIdsForReceiver } from '../../core/base/people.ts';
+import { formatReceiverUserIds } from '../../core/base/people.ts';
 import { getSecretName, type SecretKind } from '../../core/base/secrets.ts';
 import { needsLease } from '../../core/operations/concurrency.ts';
 import { type FunctionSpec, MAIN_FUNCTIONS } from '../../core/operations/functions.ts';
@@ -32,17 +32,17 @@ import { addStreamMapping } from '../constructs/stream-mapping.ts';
 import { AlarmTopic, subscribeToAuroraEvents } from '../constructs/topic.ts';
 import {
   ACCOUNT_ID,
-  arn,
+  buildArn,
   type DeploymentTarget,
-  functionArn,
-  functionName,
-  functionRoleName,
   getAuroraEventsTopicName,
+  getFunctionArn,
+  getFunctionName,
+  getMachineArnPrefix,
+  getRoleName,
+  getTableName,
+  getTopicName,
   listHomeRegions,
-  machineArnPrefix,
   scopeToAccount,
-  tableName,
-  topicName,
 } from '../deployment-target.ts';
 import type { MusterResourceArns } from '../grants/muster-resources.ts';
 import { getFunctionGrants, getSchedulerGrants, isAsynchronous, TABLE_STREAM_READERS } from '../grants.ts';
@@ -80,9 +80,9 @@ export class MusterStack extends MusterBaseStack {
     );
     const streamArn = ledgerStore.table.tableStreamArn;
     if (streamArn === undefined) throw new Error('the ledger’s table has no stream');
-    const templateIdsByApplication = addExperimentTemplates(this, deployment);
-    const experimentTemplateArns = templateIdsByApplication.map(([, id]) =>
-      arn('fis', deployment.region, `experiment-template/${id}`),
+    const templateIdEntries = addExperimentTemplates(this, deployment);
+    const experimentTemplateArns = templateIdEntries.map(([, id]) =>
+      buildArn('fis', deployment.region, `experiment-template/${id}`),
     );
     const musterArns: MusterResourceArns = {
       secretArns,
@@ -91,22 +91,22 @@ export class MusterStack extends MusterBaseStack {
       streamArn,
       archiveBucketArn: ledgerStore.archiveBucket.bucketArn,
       deadLetterQueueArn: deadLetterQueue.queueArn,
-      ...(templateIdsByApplication.length > 0 && { experimentTemplateArns }),
+      ...(templateIdEntries.length > 0 && { experimentTemplateArns }),
     };
-    const { topic } = new AlarmTopic(this, 'Pages', topicName(deployment));
+    const { topic } = new AlarmTopic(this, 'Pages', getTopicName(deployment));
     const commonVariables = getCommonVariables(deployment, ledgerStore);
     const variablesByFunction: Readonly<Record<string, Readonly<Record<string, string>>>> = {
       'deploy-guard': { MUSTER_CONFIGURATION: computeConfigStamp(deployment.scopedConfig) },
       archive: { MUSTER_ARCHIVE_BUCKET: ledgerStore.archiveBucket.bucketName, MUSTER_ACCOUNT: ACCOUNT_ID },
-      slack: { MUSTER_SLACK_LISTED: joinSlackUserIdsForReceiver(deployment.scopedConfig) },
+      slack: { MUSTER_SLACK_LISTED: formatReceiverUserIds(deployment.scopedConfig) },
       relay: { MUSTER_PAGES_TOPIC_ARN: topic.topicArn },
-      'step-isolate': { MUSTER_EXPERIMENT_TEMPLATES: this.toJsonString(Object.fromEntries(templateIdsByApplication)) },
+      'step-isolate': { MUSTER_EXPERIMENT_TEMPLATES: this.toJsonString(Object.fromEntries(templateIdEntries)) },
     };
     const functions = new Map<string, LambdaFunction>();
     const getFunction = (name: string): LambdaFunction => {
-      const lambdaFunction = functions.get(name);
-      if (lambdaFunction === undefined) throw new Error(`core/operations/functions.ts has no function ${name}`);
-      return lambdaFunction;
+      const lambda = functions.get(name);
+      if (lambda === undefined) throw new Error(`core/operations/functions.ts has no function ${name}`);
+      return lambda;
     };
     const onFailureDependencies: [CfnEventInvokeConfig, string][] = [];
     for (const spec of MAIN_FUNCTIONS) {
@@ -115,7 +115,7 @@ export class MusterStack extends MusterBaseStack {
         deployment,
         spec,
         grants: getFunctionGrants(spec, deployment, musterArns),
-        roleName: functionRoleName(deployment, spec.name),
+        roleName: getRoleName(deployment, spec.name),
         environment: { ...commonVariables, ...functionVariables },
         ...(isAsynchronous(spec)
           ? { failureDestinationArn: getFailureDestinationArn(deployment, spec, deadLetterQueue) }
@@ -185,14 +185,14 @@ function createDeadLetterQueue(scope: Construct, { prefix }: DeploymentTarget): 
 /** The variables that every function has: the same as in the sandbox's deployment. A test compares the two. */
 const getCommonVariables = (deployment: DeploymentTarget, { macKey }: LedgerStore) => ({
   MUSTER_PREFIX: deployment.prefix,
-  MUSTER_TABLE: tableName(deployment),
+  MUSTER_TABLE: getTableName(deployment),
   MUSTER_MAC_KEY_ID: macKey.keyArn,
   MUSTER_SIGNING_SECRET_ID: getSecretName(deployment.prefix, 'signing'),
   MUSTER_BOT_TOKEN_ID: getSecretName(deployment.prefix, 'botToken'),
   MUSTER_SELF_TEST_KEY_ID: getSecretName(deployment.prefix, 'selfTest'),
   MUSTER_SLACK_APP_ID: deployment.scopedConfig.slack.app_id,
   MUSTER_SLACK_TEAM_ID: deployment.scopedConfig.slack.team_id,
-  MUSTER_MACHINES: machineArnPrefix(deployment),
+  MUSTER_MACHINES: getMachineArnPrefix(deployment),
 });
 
 /**
@@ -211,19 +211,19 @@ const MACHINE_CONSTRUCT_IDS: Readonly<Record<OperationKind, string>> = {
  * they are random, so that nothing is accepted; the self-test's key stays random, and no person ever needs it.
  */
 function createSecrets(scope: Construct, deployment: DeploymentTarget): Readonly<Record<SecretKind, string>> {
-  const createSecret = (secretKind: SecretKind, description: string, noRotationReason: string): string => {
-    const resource = new CfnSecret(scope, `Secret${secretKind}`, {
-      name: getSecretName(deployment.prefix, secretKind),
+  const createSecret = (kind: SecretKind, description: string, noRotationReason: string): string => {
+    const resource = new CfnSecret(scope, `Secret${kind}`, {
+      name: getSecretName(deployment.prefix, kind),
       description,
       generateSecretString: { passwordLength: 40, excludePunctuation: true },
     });
     acknowledgeNag(resource, 'AwsSolutions-SMG4', noRotationReason);
     return resource.ref;
   };
-  const slackNoRotationReason = 'Slack has no API that rotates it without people.';
+  const slackReason = 'Slack has no API that rotates it without people.';
   return {
-    signing: createSecret('signing', 'The signing secret of the Slack app: 32 characters', slackNoRotationReason),
-    botToken: createSecret('botToken', 'The bot token of the Slack app: xoxb-...', slackNoRotationReason),
+    signing: createSecret('signing', 'The signing secret of the Slack app: 32 characters', slackReason),
+    botToken: createSecret('botToken', 'The bot token of the Slack app: xoxb-...', slackReason),
     selfTest: createSecret(
       'selfTest',
       'Signs the daily self-test',
@@ -234,7 +234,7 @@ function createSecrets(scope: Construct, deployment: DeploymentTarget): Readonly
 
 /** A function that informs people, or the queue that an alarm watches. */
 const getFailureDestinationArn = (deployment: DeploymentTarget, spec: FunctionSpec, deadLetterQueue: Queue): string =>
-  spec.onFailureFunction === undefined ? deadLetterQueue.queueArn : functionArn(deployment, spec.onFailureFunction);
+  spec.onFailureFunction === undefined ? deadLetterQueue.queueArn : getFunctionArn(deployment, spec.onFailureFunction);
 
 /** EventBridge Scheduler: a minute that is missed is not made up for. */
 function addSchedule(
@@ -252,7 +252,7 @@ function addSchedule(
     getSchedulerGrants(deployment, spec.name),
   );
   new CfnSchedule(scope, `${id}Schedule`, {
-    name: functionName(deployment, spec.name),
+    name: getFunctionName(deployment, spec.name),
     scheduleExpression: expression,
     flexibleTimeWindow: { mode: 'OFF' },
     target: {
@@ -294,7 +294,7 @@ function addRelayPermissions(scope: Construct, deployment: DeploymentTarget, rel
     const permission = {
       action: 'lambda:InvokeFunction',
       functionName: relay.functionName,
-      sourceArn: arn('sns', region, getAuroraEventsTopicName(deployment)),
+      sourceArn: buildArn('sns', region, getAuroraEventsTopicName(deployment)),
     };
     new CfnPermission(scope, `Relay-${region}`, { ...permission, principal: 'sns.amazonaws.com' });
     // SNS developer guide, "Prerequisites for integrating Amazon SNS with Lambda functions across regions".
@@ -304,7 +304,7 @@ function addRelayPermissions(scope: Construct, deployment: DeploymentTarget, rel
   }
 }
 
-/** `step-fence` -> `StepFenceHome`: the construct's id. */
+/** `step-fence` -> `StepFence`: the construct's id. */
 const toPascalCase = (name: string): string =>
   name.replace(/(?:^|-)([a-z])/g, (_, letter: string) => letter.toUpperCase());
 

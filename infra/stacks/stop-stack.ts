@@ -9,7 +9,7 @@ import { Alarms, createLambdaMetric } from '../constructs/alarms.ts';
 import { MusterFunction } from '../constructs/muster-function.ts';
 import { createFlagBucket, StopSwitch } from '../constructs/stop-switch.ts';
 import { AlarmTopic } from '../constructs/topic.ts';
-import { type DeploymentTarget, topicArn, topicName } from '../deployment-target.ts';
+import { type DeploymentTarget, getTopicArn, getTopicName } from '../deployment-target.ts';
 import { getAwaitHealthCheckGrants } from '../grants.ts';
 import { MusterBaseStack } from './base-stack.ts';
 
@@ -30,21 +30,19 @@ export class StopStack extends MusterBaseStack {
     super(scope, id, props);
     const { deployment } = props;
     const topic = props.shouldCreateAlarmTopic
-      ? new AlarmTopic(this, 'Pages', topicName(deployment)).topic
-      : Topic.fromTopicArn(this, 'Pages', topicArn(deployment));
+      ? new AlarmTopic(this, 'Pages', getTopicName(deployment)).topic
+      : Topic.fromTopicArn(this, 'Pages', getTopicArn(deployment));
     const alarms = new Alarms(this, 'Alarms', { deployment, topic, runbookUrl: props.runbookUrl });
-    const applications = listStopStrategyApplications(deployment.scopedConfig);
-    const bucketNames = [...new Set(applications.map(([, traffic]) => traffic.flag.bucket))];
-    const buckets = new Map(
-      bucketNames.map((bucket, index) => [bucket, createFlagBucket(this, `Flags${index}`, bucket)]),
-    );
+    const stopApps = listStopStrategyApplications(deployment.scopedConfig);
+    const bucketNames = [...new Set(stopApps.map(([, traffic]) => traffic.flag.bucket))];
+    const buckets = new Map(bucketNames.map((name, index) => [name, createFlagBucket(this, `Flags${index}`, name)]));
     const { lambda: awaitHealthCheckFunction } = new MusterFunction(this, 'AwaitCheck', {
       deployment,
       spec: AWAIT_HEALTH_CHECK_FUNCTION,
       grants: getAwaitHealthCheckGrants(deployment),
       environment: {},
     });
-    for (const [application, traffic] of applications) {
+    for (const [application, traffic] of stopApps) {
       const bucket = buckets.get(traffic.flag.bucket);
       if (bucket === undefined) throw new Error(`the flag bucket of ${application} is not in the stack`);
       const stopSwitch = new StopSwitch(this, `Stop-${application}`, {
@@ -58,7 +56,7 @@ export class StopStack extends MusterBaseStack {
         kind: 'flag',
         subject: application,
         description: `The endpoint that the health check of ${application} asks fails, is throttled, or is not asked.`,
-        metric: createEndpointErrorMetric(deployment, stopSwitch.flagEndpointName),
+        metric: createEndpointErrorMetric(deployment, stopSwitch.endpointFunctionName),
         threshold: 1,
         isMissingDataBreaching: true,
       });
@@ -78,8 +76,8 @@ export class StopStack extends MusterBaseStack {
  * endpoint (Lambda developer guide, "Monitoring Lambda function URLs"; a throttled request reaches no function, and is
  * a 429).
  */
-function createEndpointErrorMetric(deployment: DeploymentTarget, flagEndpointName: string): MathExpression {
-  const createMetric = (metricName: string): Metric => createLambdaMetric(deployment, flagEndpointName, metricName);
+function createEndpointErrorMetric(deployment: DeploymentTarget, functionName: string): MathExpression {
+  const createMetric = (metricName: string): Metric => createLambdaMetric(deployment, functionName, metricName);
   return new MathExpression({
     expression: 'IF(asked > 0, FILL(failed, 0) + FILL(throttled, 0), 1)',
     usingMetrics: {

@@ -42,24 +42,20 @@ export function listConflictingPaths(packageFolder: string): readonly string[] {
 export function writeDeploymentPackage(
   config: Config,
   packageFolder: string,
-  context: Readonly<Record<string, string>> = {},
+  cdkContext: Readonly<Record<string, string>> = {},
 ): readonly PackagedStack[] {
   const synthFolder = mkdtempSync(join(tmpdir(), 'muster-package-'));
   try {
     const musterApp = createMusterApp(config, {
       outdir: synthFolder,
-      context: { ...NO_RESOURCE_LIMIT_CONTEXT, ...context },
+      context: { ...NO_RESOURCE_LIMIT_CONTEXT, ...cdkContext },
       defaultStackSynthesizer: new DefaultStackSynthesizer({
         fileAssetsBucketName: `\${${BUCKET_PARAMETER}}`,
         generateBootstrapVersionRule: false,
       }) as IReusableStackSynthesizer,
     });
     const { muster, stop, otherAccounts } = musterApp;
-    const stacksWithCode = new Set<Stack | undefined>([
-      muster,
-      stop,
-      ...otherAccounts.map((otherAccount) => otherAccount.stop),
-    ]);
+    const stacksWithCode = new Set<Stack | undefined>([muster, stop, ...otherAccounts.map((account) => account.stop)]);
     const stacks = listMusterStacks(musterApp);
     for (const stack of stacks.filter((candidate) => stacksWithCode.has(candidate)))
       new CfnParameter(stack, BUCKET_PARAMETER, { type: 'String', description: 'Has the archives of the folder code' });

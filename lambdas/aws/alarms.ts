@@ -3,14 +3,14 @@ import type { ClientOptions } from '../base/clients.ts';
 import { getMetricsClient } from './metric-data.ts';
 
 export interface AlarmsObservation {
-  readonly firing: readonly string[];
+  readonly firingNames: readonly string[];
   /** Alarms in the configuration that do not exist. Muster does not check what they should watch. */
-  readonly missing: readonly string[];
+  readonly missingNames: readonly string[];
 }
 
 /** A call takes at most 100 names (API reference, DescribeAlarms). */
-export async function readAlarms(region: string, clientOptions: ClientOptions, names: readonly string[]) {
-  const answer = await getMetricsClient(region, clientOptions).send(
+export async function readAlarms(region: string, options: ClientOptions, names: readonly string[]) {
+  const answer = await getMetricsClient(region, options).send(
     new DescribeAlarmsCommand({
       AlarmNames: [...names],
       AlarmTypes: ['MetricAlarm', 'CompositeAlarm'],
@@ -23,12 +23,12 @@ export async function readAlarms(region: string, clientOptions: ClientOptions, n
 /** INSUFFICIENT_DATA does not count as an alarm, because the standby has only just started to work. */
 export async function observeAlarms(
   region: string,
-  clientOptions: ClientOptions,
+  options: ClientOptions,
   names: readonly string[],
 ): Promise<AlarmsObservation> {
-  const alarms = names.length === 0 ? [] : await readAlarms(region, clientOptions, names);
+  const alarms = names.length === 0 ? [] : await readAlarms(region, options, names);
   return {
-    firing: alarms.flatMap((alarm) => (alarm.StateValue === 'ALARM' ? [alarm.AlarmName ?? ''] : [])),
-    missing: names.filter((name) => !alarms.some((alarm) => alarm.AlarmName === name)),
+    firingNames: alarms.flatMap((alarm) => (alarm.StateValue === 'ALARM' ? [alarm.AlarmName ?? ''] : [])),
+    missingNames: names.filter((name) => !alarms.some((alarm) => alarm.AlarmName === name)),
   };
 }

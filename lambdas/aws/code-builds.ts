@@ -28,7 +28,7 @@ export interface BuildClient {
   /** Returns the builds, newest first. Known and empty if none was started so far. */
   list(key: BuildKey): Promise<Observed<readonly BuildObserved[]>>;
   /**
-   * Starts a build, with more variables for its buildspec. `attempt` counts from 1. The same attempt within 5 minutes
+   * Starts a build, with more variables for its buildspec. `attemptNumber` counts from 1. The same attempt within 5 minutes
    * is the same build (CodeBuild API reference, StartBuild, `idempotencyToken`). After that, `list` finds it.
    */
   start(key: BuildKey, attemptNumber: number, variables?: Readonly<Record<string, string>>): Promise<void>;
@@ -37,14 +37,14 @@ export interface BuildClient {
 }
 
 const getCodeBuildClient = cachePerRegion(
-  (region, clientOptions: ClientOptions) => new CodeBuildClient(createClientConfig(region, clientOptions)),
+  (region, options: ClientOptions) => new CodeBuildClient(createClientConfig(region, options)),
 );
 const getLogsClient = cachePerRegion(
-  (region, clientOptions: ClientOptions) => new CloudWatchLogsClient(createClientConfig(region, clientOptions)),
+  (region, options: ClientOptions) => new CloudWatchLogsClient(createClientConfig(region, options)),
 );
 
-export function createBuildClient(region: string, clientOptions: ClientOptions): BuildClient {
-  const codeBuild = getCodeBuildClient(region, clientOptions);
+export function createBuildClient(region: string, options: ClientOptions): BuildClient {
+  const codeBuild = getCodeBuildClient(region, options);
   const listBuilds = async ({ project, operation, purpose }: BuildKey): Promise<readonly BuildObserved[]> => {
     // The newest 100: an operation's own builds are among them.
     const { ids = [] } = await codeBuild.send(
@@ -84,9 +84,7 @@ export function createBuildClient(region: string, clientOptions: ClientOptions):
       if (logLocation === undefined) return known([]);
       const { group: logGroupName, stream: logStreamName } = logLocation;
       const result = await tryCall(
-        getLogsClient(region, clientOptions).send(
-          new GetLogEventsCommand({ logGroupName, logStreamName, limit: lineCount }),
-        ),
+        getLogsClient(region, options).send(new GetLogEventsCommand({ logGroupName, logStreamName, limit: lineCount })),
       );
       if (result.ok) return known((result.value.events ?? []).map(({ message = '' }) => message.trimEnd()));
       // The group and the stream come into being with the first line.

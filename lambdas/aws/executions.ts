@@ -37,7 +37,7 @@ export interface ExecutionObservation {
 const ENDED_STATUSES = ['SUCCEEDED', 'FAILED', 'TIMED_OUT', 'ABORTED'] as const;
 
 /** Returns the execution of an operation. DescribeExecution is eventually consistent, so it may still say RUNNING. */
-export async function describeExecution(environment: Environment, operation: string): Promise<ExecutionObservation> {
+export async function observeExecution(environment: Environment, operation: string): Promise<ExecutionObservation> {
   try {
     const execution = await createSfnClient(environment).send(
       new DescribeExecutionCommand({ executionArn: getExecutionArn(environment, operation) }),
@@ -63,14 +63,14 @@ export async function listRunningOperations(environment: Environment): Promise<r
 
 /** None where its state machine is not deployed yet. */
 async function listRunningExecutions(environment: Environment, kind: OperationKind): Promise<readonly string[]> {
-  const executionNames: string[] = [];
+  const names: string[] = [];
   try {
     const pages = paginateListExecutions(
       { client: createSfnClient(environment) },
       { stateMachineArn: `${environment.stateMachineArnPrefix}-${kind}`, statusFilter: 'RUNNING' },
     );
-    for await (const { executions = [] } of pages) executionNames.push(...executions.flatMap(({ name }) => name ?? []));
-    return executionNames;
+    for await (const { executions = [] } of pages) names.push(...executions.flatMap(({ name }) => name ?? []));
+    return names;
   } catch (error) {
     const failure = toCallFailure(error);
     if (failure.kind === 'refused' && failure.code === 'StateMachineDoesNotExist') return [];
@@ -109,9 +109,9 @@ export async function startExecution(
   } catch (error) {
     const failure = toCallFailure(error);
     if (failure.kind !== 'refused' || failure.code !== 'ExecutionAlreadyExists') throw error;
-    const existingExecution = await sfn.send(
+    const existing = await sfn.send(
       new DescribeExecutionCommand({ executionArn: getExecutionArn(environment, operation) }),
     );
-    return existingExecution.status === 'RUNNING' ? 'running' : 'closed';
+    return existing.status === 'RUNNING' ? 'running' : 'closed';
   }
 }

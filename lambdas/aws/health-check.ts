@@ -37,7 +37,7 @@ const POLL_INTERVAL_MS = 5_000;
 /** The slowest check settles in 5 minutes: 10 results, 30 s apart. */
 export const HEALTH_CHECK_SETTLE_TIMEOUT_MINUTES = 12;
 
-export interface Timer {
+export interface Clock {
   getNow_ms(): number;
   sleep(delay_ms: number): Promise<void>;
 }
@@ -50,11 +50,11 @@ export async function waitForSettledHealthCheck(
   route53: Route53Api,
   id: string,
   { RequestInterval = 30, FailureThreshold = 3 }: HealthCheckConfig,
-  timer: Timer,
+  clock: Clock,
 ): Promise<readonly CheckerReport[] | undefined> {
-  const deadline_ms = timer.getNow_ms() + HEALTH_CHECK_SETTLE_TIMEOUT_MINUTES * 60_000;
+  const deadline_ms = clock.getNow_ms() + HEALTH_CHECK_SETTLE_TIMEOUT_MINUTES * 60_000;
   let streak: CheckerStreak | undefined;
-  while (timer.getNow_ms() < deadline_ms) {
+  while (clock.getNow_ms() < deadline_ms) {
     try {
       const reports = await readCheckerReports(route53, id);
       streak = updateCheckerStreak(streak, reports);
@@ -63,7 +63,7 @@ export async function waitForSettledHealthCheck(
     } catch (error) {
       if (toCallFailure(error).kind === 'refused') throw error;
     }
-    await timer.sleep(POLL_INTERVAL_MS);
+    await clock.sleep(POLL_INTERVAL_MS);
   }
   return undefined;
 }

@@ -36,8 +36,8 @@ export function createListenerClient(region: string, clientOptions: ClientOption
   };
   return {
     observe: async (arn) => {
-      const currentActions = await readDefaultActions(arn);
-      return { ...toListenerObservation(currentActions), action: sortActions(currentActions).at(-1) };
+      const actions = await readDefaultActions(arn);
+      return { ...toListenerObservation(actions), action: sortActions(actions).at(-1) };
     },
     restore: async (arn, { Order: _, ...action }) => {
       const DefaultActions = replaceLastAction(await readDefaultActions(arn), action);
@@ -75,13 +75,13 @@ export function toListenerObservation(defaultActions: readonly Action[]): Listen
 
 function toForwardObservation(action: Action): ListenerObserved {
   const groups = action.ForwardConfig?.TargetGroups ?? [{ TargetGroupArn: action.TargetGroupArn, Weight: 1 }];
-  const groupsWithTraffic = groups.filter((group) => (group.Weight ?? 1) > 0);
+  const activeGroups = groups.filter((group) => (group.Weight ?? 1) > 0);
   const groupsText = groups.map((group) => `${group.TargetGroupArn ?? '?'} (weight ${group.Weight ?? 1})`).join(', ');
   return {
     destinationText:
       groups.length === 1 ? `forward to ${groups[0]?.TargetGroupArn ?? '?'}` : `forward to ${groupsText}`,
-    targetGroupArn: groupsWithTraffic.length === 1 ? groupsWithTraffic[0]?.TargetGroupArn : undefined,
-    targetGroups: groupsWithTraffic.flatMap((group) => group.TargetGroupArn ?? []),
+    targetGroupArn: activeGroups.length === 1 ? activeGroups[0]?.TargetGroupArn : undefined,
+    targetGroups: activeGroups.flatMap((group) => group.TargetGroupArn ?? []),
   };
 }
 

@@ -7,7 +7,7 @@ import {
 import { type ClientOptions, cachePerRegion, createClientConfig } from '../base/clients.ts';
 
 export const getMetricsClient = cachePerRegion(
-  (region, clientOptions: ClientOptions) => new CloudWatchClient(createClientConfig(region, clientOptions)),
+  (region, options: ClientOptions) => new CloudWatchClient(createClientConfig(region, options)),
 );
 
 /** A page has 100,800 data points, and Muster asks for far fewer. */

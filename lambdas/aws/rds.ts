@@ -3,7 +3,7 @@ import { type ClientOptions, cachePerRegion, createClientConfig } from '../base/
 import { toCallFailure } from '../base/errors.ts';
 
 export const getRdsClient = cachePerRegion(
-  (region, clientOptions: ClientOptions) => new RDSClient(createClientConfig(region, clientOptions)),
+  (region, options: ClientOptions) => new RDSClient(createClientConfig(region, options)),
 );
 
 /** Returns undefined if RDS refuses the call because there is no such resource. Any other failure is thrown. */

@@ -37,9 +37,9 @@ export async function readMetricSeries(
         StartTime: new Date(start_ms),
         EndTime: new Date(now_ms),
         ScanBy: 'TimestampDescending',
-        MetricDataQueries: selectors.flatMap((selector, queryIndex) =>
+        MetricDataQueries: selectors.flatMap((selector, index) =>
           (selector.since_ms ?? now_ms - DEFAULT_WINDOW_MS) === start_ms
-            ? [buildQuery(selector, queryIndex, now_ms - start_ms)]
+            ? [buildQuery(selector, index, now_ms - start_ms)]
             : [],
         ),
       }),
@@ -66,10 +66,10 @@ export async function readMetricSeriesGroups(
   now_ms: number,
 ): Promise<readonly (readonly MetricSeriesList[])[]> {
   const allSeries = await readMetricSeries(cloudWatch, selectorGroups.flat(), now_ms);
-  let groupEndIndex = 0;
+  let endIndex = 0;
   return selectorGroups.map(({ length }) => {
-    groupEndIndex += length;
-    return allSeries.slice(groupEndIndex - length, groupEndIndex);
+    endIndex += length;
+    return allSeries.slice(endIndex - length, endIndex);
   });
 }
 

@@ -19,17 +19,17 @@ export interface TargetsObserved {
 }
 
 const getElbClient = cachePerRegion(
-  (region, clientOptions: ClientOptions) => new ElasticLoadBalancingV2Client(createClientConfig(region, clientOptions)),
+  (region, options: ClientOptions) => new ElasticLoadBalancingV2Client(createClientConfig(region, options)),
 );
 
 export const observeTargets = (
   region: string,
-  clientOptions: ClientOptions,
+  options: ClientOptions,
   groupArns: readonly string[],
 ): Promise<readonly TargetsObserved[]> =>
   Promise.all(
     groupArns.map(async (groupArn) => {
-      const answer = await getElbClient(region, clientOptions).send(
+      const answer = await getElbClient(region, options).send(
         new DescribeTargetHealthCommand({ TargetGroupArn: groupArn }),
       );
       const targets = (answer.TargetHealthDescriptions ?? []).map(({ Target, TargetHealth }, index) => ({
@@ -48,10 +48,10 @@ export const observeTargets = (
 /** Returns for how long a target of the group keeps running after it was told to stop. */
 export async function readDeregistrationDelay_s(
   region: string,
-  clientOptions: ClientOptions,
+  options: ClientOptions,
   groupArn: string,
 ): Promise<number> {
-  const { Attributes = [] } = await getElbClient(region, clientOptions).send(
+  const { Attributes = [] } = await getElbClient(region, options).send(
     new DescribeTargetGroupAttributesCommand({ TargetGroupArn: groupArn }),
   );
   return Number(Attributes.find(({ Key }) => Key === 'deregistration_delay.timeout_seconds')?.Value ?? 0);

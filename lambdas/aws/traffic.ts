@@ -12,18 +12,18 @@ type TrafficSide = TrafficObserved['answer'];
 /** Returns where the application's names lead now, according to every configured resolver that answers. */
 export async function observeTraffic(app: ApplicationConfig): Promise<Observed<TrafficObserved>> {
   const { verify } = app;
-  const viewsPerResolver = await Promise.all(verify.resolvers.map((resolver) => observeResolver(resolver, app)));
-  const answeredViews = viewsPerResolver.filter((answer) => answer !== undefined);
+  const views = await Promise.all(verify.resolvers.map((resolver) => observeResolver(resolver, app)));
+  const answeredViews = views.filter((view) => view !== undefined);
   if (answeredViews.length === 0) return unknown(`none of the resolvers ${verify.resolvers.join(', ')} answered`);
   const mergedView = mergeViews(answeredViews);
-  const distinctSides = new Set(mergedView.sides);
-  const [soleSide] = distinctSides;
-  const hasSilentResolver = answeredViews.length < viewsPerResolver.length;
+  const sides = new Set(mergedView.sides);
+  const [soleSide] = sides;
+  const hasSilentResolver = answeredViews.length < views.length;
   const isIncomplete = hasSilentResolver && isRoutedByLocation(app.traffic);
   return known({
-    answer: distinctSides.size === 1 && soleSide !== undefined ? soleSide : 'mixed',
+    answer: sides.size === 1 && soleSide !== undefined ? soleSide : 'mixed',
     addresses: [...new Set(mergedView.addresses)].sort(),
-    ...(distinctSides.size > 1 && distinctSides.has('neither') && { isPartlyElsewhere: true }),
+    ...(sides.size > 1 && sides.has('neither') && { isPartlyElsewhere: true }),
     ...(isIncomplete && { isIncomplete }),
     ...(hasSilentResolver && { hasSilentResolver }),
   });
@@ -55,7 +55,7 @@ async function observeRecordName(
   const { traffic } = app;
   const tryResolve = (host: string, type: 'A' | 'AAAA'): Promise<readonly string[] | undefined> =>
     resolveAddresses(resolver, host, RESOLVE_TIMEOUT_MS, type).catch(() => undefined);
-  const viewsPerAddressType = await Promise.all(
+  const views = await Promise.all(
     listAddressTypes(traffic).map(async (type) => {
       const [addresses, homeAddresses = [], standbyAddresses = []] = await Promise.all([
         tryResolve(getHostToResolve(app, name), type),
@@ -71,8 +71,8 @@ async function observeRecordName(
       };
     }),
   );
-  const answeredViews = viewsPerAddressType.filter((view) => view !== undefined);
-  if (answeredViews.length < viewsPerAddressType.length) return undefined;
+  const answeredViews = views.filter((view) => view !== undefined);
+  if (answeredViews.length < views.length) return undefined;
   const viewsWithAddresses = answeredViews.filter((view) => view.addresses.length > 0);
   return viewsWithAddresses.length === 0 ? { sides: ['neither'], addresses: [] } : mergeViews(viewsWithAddresses);
 }

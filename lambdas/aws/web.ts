@@ -3,9 +3,9 @@ import type { IncomingHttpHeaders } from 'node:http';
 import https from 'node:https';
 import type { AddressType } from '../../core/aws/alias.ts';
 import { formatMilliseconds } from '../../core/base/units.ts';
-import { startWaitBudget } from '../base/deadline.ts';
 import { createTimeoutError } from '../base/errors.ts';
 import { MAX_CPU_MS } from '../base/stopwatch.ts';
+import { startWaitBudget } from '../base/wait-budget.ts';
 
 export interface ProbeResponse {
   readonly status: number;
@@ -17,11 +17,6 @@ export interface ProbeResponse {
   /** Counted from the first packet. */
   readonly took_ms: number;
 }
-
-export const sleep = (delay_ms: number): Promise<void> =>
-  new Promise((resolve) => {
-    setTimeout(resolve, delay_ms);
-  });
 
 const normalizeHeaders = (headers: IncomingHttpHeaders): Readonly<Record<string, string>> =>
   Object.fromEntries(Object.entries(headers).map(([name, value]) => [name.toLowerCase(), [value].flat().join(', ')]));

@@ -38,8 +38,8 @@ export function createWorkerClient(region: string, side: Side, clientOptions: Cl
   const lambda = new LambdaClient(clientConfig);
 
   const fetchSchedule = async (ref: ScheduleRef): Promise<FetchedSchedule> => {
-    const definition = await scheduler.send(new GetScheduleCommand({ Name: ref.name, GroupName: ref.group }));
-    return { schedule: definition, blocker: findScheduleRoleMismatch(ref, definition, side) };
+    const schedule = await scheduler.send(new GetScheduleCommand({ Name: ref.name, GroupName: ref.group }));
+    return { schedule, blocker: findScheduleRoleMismatch(ref, schedule, side) };
   };
 
   return {
@@ -62,16 +62,16 @@ export function createWorkerClient(region: string, side: Side, clientOptions: Cl
     setEnabled: async (worker, shouldEnable, now_ms) => {
       switch (worker.kind) {
         case 'eventbridge-rule': {
-          const ref = { Name: worker[side].name, EventBusName: worker[side].bus };
+          const ruleInput = { Name: worker[side].name, EventBusName: worker[side].bus };
           await (shouldEnable
-            ? eventBridge.send(new EnableRuleCommand(ref))
-            : eventBridge.send(new DisableRuleCommand(ref)));
+            ? eventBridge.send(new EnableRuleCommand(ruleInput))
+            : eventBridge.send(new DisableRuleCommand(ruleInput)));
           return;
         }
         case 'schedule': {
-          const { schedule: currentSchedule, blocker } = await fetchSchedule(worker[side]);
+          const { schedule, blocker } = await fetchSchedule(worker[side]);
           if (blocker !== undefined) throw new Error(blocker);
-          await scheduler.send(new UpdateScheduleCommand(toUpdateScheduleInput(currentSchedule, shouldEnable, now_ms)));
+          await scheduler.send(new UpdateScheduleCommand(toUpdateScheduleInput(schedule, shouldEnable, now_ms)));
           return;
         }
         case 'event-source-mapping':
@@ -100,10 +100,10 @@ const toScheduleObservation = ({ schedule, blocker }: FetchedSchedule): WorkerOb
  */
 export function findScheduleRoleMismatch(
   ref: ScheduleRef,
-  definition: GetScheduleOutput,
+  schedule: GetScheduleOutput,
   side: Side,
 ): string | undefined {
-  const actualRole = parseRoleName(definition.Target?.RoleArn);
+  const actualRole = parseRoleName(schedule.Target?.RoleArn);
   if (actualRole === ref.roleName) return undefined;
   const scheduleLabel = `${ref.group}/${ref.name}`;
   return (
@@ -131,11 +131,11 @@ export function toWorkerObservation(reportedState: string | undefined): WorkerOb
  * minutes ago, and a schedule without one starts at once, which is what a passed start means.
  */
 export function toUpdateScheduleInput(
-  definition: GetScheduleOutput,
+  schedule: GetScheduleOutput,
   shouldEnable: boolean,
   now_ms: number,
 ): UpdateScheduleInput {
-  const { Name, ScheduleExpression, Target, FlexibleTimeWindow } = definition;
+  const { Name, ScheduleExpression, Target, FlexibleTimeWindow } = schedule;
   if (
     Name === undefined ||
     ScheduleExpression === undefined ||
@@ -151,7 +151,7 @@ export function toUpdateScheduleInput(
     LastModificationDate: _modified,
     StartDate,
     ...otherFields
-  } = definition as GetScheduleOutput & { $metadata?: unknown };
+  } = schedule as GetScheduleOutput & { $metadata?: unknown };
   return {
     ...otherFields,
     Name,

@@ -1,7 +1,7 @@
 import { fromTemporaryCredentials } from '@aws-sdk/credential-providers';
 import { type AccountConfig, formatRoleArn, getAccessStackName, getFunctionRoleName } from '../../core/base/access.ts';
-import { startWaitBudget } from './deadline.ts';
 import { createTimeoutError } from './errors.ts';
+import { startWaitBudget } from './wait-budget.ts';
 
 export interface Credentials {
   readonly accessKeyId: string;
@@ -53,11 +53,11 @@ type StsClientConfig = NonNullable<Parameters<typeof fromTemporaryCredentials>[0
 export async function getOrRenewCredentials(
   account: AccountConfig,
   caller: CallingFunction,
-  stsClientConfig: StsClientConfig,
+  stsConfig: StsClientConfig,
   timeout_ms: number,
 ): Promise<Credentials> {
   const renew = (): Promise<Credentials> =>
-    renewCredentials(entry, () => assumeAccountRole(account, caller, stsClientConfig));
+    renewCredentials(entry, () => assumeAccountRole(account, caller, stsConfig));
   const entry = getOrCreateCacheEntry(account.id);
   const now_ms = Date.now();
   const { credentials } = entry;
@@ -105,14 +105,14 @@ function renewCredentials(entry: CredentialCacheEntry, assumeRole: () => Promise
 async function assumeAccountRole(
   account: AccountConfig,
   { functionName, region, partition }: CallingFunction,
-  stsClientConfig: StsClientConfig,
+  stsConfig: StsClientConfig,
 ): Promise<Credentials> {
   const arn = formatRoleArn(partition, account.id, getFunctionRoleName(functionName, region));
   try {
     return await fromTemporaryCredentials({
       params: { RoleArn: arn, RoleSessionName: functionName, ExternalId: account.externalId },
       // Without a region it would be us-east-1's.
-      clientConfig: { ...stsClientConfig, region },
+      clientConfig: { ...stsConfig, region },
     })();
   } catch (error) {
     const { name = '', $metadata } = error as { name?: string; $metadata?: object };
@@ -135,14 +135,14 @@ export const findAssumeRoleRefusal = (account: AccountConfig | undefined): strin
  * than for its answer.
  */
 async function withCredentialTimeout<T>(timeout_ms: number, promise: Promise<T>, account: AccountConfig): Promise<T> {
-  let cancel = (): void => undefined;
+  let cancelTimeout = (): void => undefined;
   const timeout = new Promise<never>((_, reject) => {
     const error = createTimeoutError(`no credentials for account ${account.id} in ${timeout_ms / 1000} s`);
-    cancel = startWaitBudget(timeout_ms).onExpiry(() => reject(error));
+    cancelTimeout = startWaitBudget(timeout_ms).onExpiry(() => reject(error));
   });
   try {
     return await Promise.race([promise, timeout]);
   } finally {
-    cancel();
+    cancelTimeout();
   }
 }

@@ -9,13 +9,13 @@ export function batchCalls<Input, Output>(
 ): (input: Input) => Promise<Output> {
   let queue: { readonly input: Input; readonly resolve: (result: Output | PromiseLike<Output>) => void }[] = [];
   const flushQueue = (): void => {
-    const queuedCalls = queue;
+    const calls = queue;
     queue = [];
-    for (let offset = 0; offset < queuedCalls.length; offset += maxBatchSize) {
-      const batch = queuedCalls.slice(offset, offset + maxBatchSize);
+    for (let offset = 0; offset < calls.length; offset += maxBatchSize) {
+      const batch = calls.slice(offset, offset + maxBatchSize);
       const outputs = callBatch(batch.map(({ input }) => input));
-      for (const [index, queuedCall] of batch.entries())
-        queuedCall.resolve(outputs.then((result) => unwrapResult(result[index])));
+      for (const [index, call] of batch.entries())
+        call.resolve(outputs.then((results) => unwrapResult(results[index])));
     }
   };
   return (input) =>

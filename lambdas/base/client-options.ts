@@ -33,8 +33,8 @@ function getAccountCredentials(
   { isBestEffort, timeout_ms }: RetryPolicy,
 ): Promise<Credentials> {
   const caller = getCallingFunction();
-  const credentialsTimeout_ms = isBestEffort ? timeout_ms : STS_RETRY.timeout_ms * STS_RETRY.attempts + 3_000;
-  return getOrRenewCredentials(account, caller, createClientConfig(caller.region, STS_RETRY), credentialsTimeout_ms);
+  const limit_ms = isBestEffort ? timeout_ms : STS_RETRY.timeout_ms * STS_RETRY.attempts + 3_000;
+  return getOrRenewCredentials(account, caller, createClientConfig(caller.region, STS_RETRY), limit_ms);
 }
 
 /**

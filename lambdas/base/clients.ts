@@ -80,8 +80,8 @@ const findAssumedAccount = (options: RetryPolicy | ClientOptions): AssumedAccoun
 
 /** Part of the user agent of every call, as soon as a step has set it. */
 let userAgentTag = 'muster';
-export function setUserAgentTag(text: string): void {
-  userAgentTag = text;
+export function setUserAgentTag(tag: string): void {
+  userAgentTag = tag;
 }
 
 /**
@@ -89,7 +89,8 @@ export function setUserAgentTag(text: string): void {
  * during an outage, when AWS throttles many customers. So it never pauses for more than 2 s, with full jitter.
  */
 const MAX_BACKOFF_MS = 2_000;
-const pickBackoff_ms = (tries: number): number => Math.random() * Math.min(MAX_BACKOFF_MS, 200 * 2 ** tries);
+const pickBackoff_ms = (attemptCount: number): number =>
+  Math.random() * Math.min(MAX_BACKOFF_MS, 200 * 2 ** attemptCount);
 
 /**
  * All calls of an SDK client share one budget of retries. An API that throttles most calls uses it up within minutes, and then each

@@ -1,7 +1,7 @@
 import http, { type ClientRequest } from 'node:http';
 import https from 'node:https';
 import { formatMilliseconds } from '../../core/base/units.ts';
-import { startWaitBudget } from './deadline.ts';
+import { startWaitBudget } from './wait-budget.ts';
 
 /**
  * All connections of a function. They last for one invocation. Lambda freezes a function between invocations, and the other
@@ -29,7 +29,7 @@ interface AgentInternals {
 }
 
 /**
- * Returns the agents for requests that wait at most `limit_ms` for the start of their answer. The SDK's `requestTimeout`
+ * Returns the agents for requests that wait at most `timeout_ms` for the start of their answer. The SDK's `requestTimeout`
  * would also count the time in which the function prepares its other requests.
  */
 export const createAgentsWithTimeout = (timeout_ms: number): typeof agents => ({

@@ -18,7 +18,7 @@ export interface Environment {
   /** The common prefix of the ARNs of all state machines: `arn:aws:states:...:stateMachine:muster`, then `-promote`. */
   readonly stateMachineArnPrefix: string;
   /** The ids of the FIS templates, by application. Only the step `isolate` has them. */
-  readonly experimentTemplates?: Readonly<Record<string, string>>;
+  readonly experimentTemplateIds?: Readonly<Record<string, string>>;
 }
 
 export function readEnvironment(): Environment {
@@ -33,7 +33,7 @@ export function readEnvironment(): Environment {
       selfTest: requireEnvVariable('MUSTER_SELF_TEST_KEY_ID'),
     },
     stateMachineArnPrefix: requireEnvVariable('MUSTER_MACHINES'),
-    experimentTemplates: JSON.parse(process.env['MUSTER_EXPERIMENT_TEMPLATES'] ?? '{}') as Record<string, string>,
+    experimentTemplateIds: JSON.parse(process.env['MUSTER_EXPERIMENT_TEMPLATES'] ?? '{}') as Record<string, string>,
   };
 }
 

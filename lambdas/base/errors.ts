@@ -21,7 +21,6 @@ export const toFailureCause = (failure: AwsCallFailure): FailureCause => ({
   says: failure.text,
 });
 
-/** Returns what a call observed, or why it failed. */
 export const toObserved = <T>(result: Result<T, AwsCallFailure>): Observed<T> =>
   result.ok ? known(result.value) : unknown(result.failure.text, toFailureCause(result.failure).code);
 

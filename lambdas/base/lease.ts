@@ -4,6 +4,7 @@ import type { Context } from 'aws-lambda';
 import { cachePerRegion, createClientConfig, STANDARD_RETRY } from './clients.ts';
 import { tryCall } from './errors.ts';
 import { logInfo } from './log.ts';
+import { sleep } from './wait-budget.ts';
 
 type Invocation = Pick<Context, 'functionName' | 'getRemainingTimeInMillis'>;
 
@@ -27,34 +28,30 @@ export function withLease<Event>(
   run: (event: Event) => Promise<void>,
   { whenBusy, clearCaches }: { readonly whenBusy: 'skip' | 'fail'; readonly clearCaches?: () => void },
 ): (event?: Event, context?: Invocation) => Promise<void> {
-  let lastHolderIdUsedHere: string | undefined;
+  let lastOwnHolderId: string | undefined;
   return async (event, context) => {
-    const {
-      MUSTER_LEASE_TABLE: leaseTableName,
-      MUSTER_LEASE_WAIT_S: wait_s = '0',
-      AWS_REGION: region = '',
-    } = process.env;
-    if (leaseTableName === undefined || context === undefined) return run(event as Event);
-    const lease = createLease(getDynamoClient(region, STANDARD_RETRY), leaseTableName, context.functionName);
+    const { MUSTER_LEASE_TABLE: tableName, MUSTER_LEASE_WAIT_S: wait_s = '0', AWS_REGION: region = '' } = process.env;
+    if (tableName === undefined || context === undefined) return run(event as Event);
+    const lease = createLease(getDynamoClient(region, STANDARD_RETRY), tableName, context.functionName);
     const leaseEnd_ms = Date.now() + context.getRemainingTimeInMillis() + CLOCK_MARGIN_MS;
     const giveUpAt_ms = Date.now() + Number(wait_s) * 1000;
-    let acquisition = await lease.holdUntil(leaseEnd_ms);
+    let acquisition = await lease.tryHoldUntil(leaseEnd_ms);
     while (acquisition === undefined) {
       if (Date.now() >= giveUpAt_ms) {
         const text = `another ${context.functionName} still runs after ${wait_s} s`;
         if (whenBusy === 'fail') throw new Error(text);
         return logInfo(`${text}: this run is left out`);
       }
-      await new Promise((resolve) => setTimeout(resolve, POLL_INTERVAL_MS));
-      acquisition = await lease.holdUntil(leaseEnd_ms);
+      await sleep(POLL_INTERVAL_MS);
+      acquisition = await lease.tryHoldUntil(leaseEnd_ms);
     }
-    if (acquisition.previousHolder !== lastHolderIdUsedHere) clearCaches?.();
-    lastHolderIdUsedHere = lease.holder;
+    if (acquisition.previousHolderId !== lastOwnHolderId) clearCaches?.();
+    lastOwnHolderId = lease.holderId;
     try {
       await run(event as Event);
     } finally {
       // If this fails, the lease expires.
-      await tryCall(lease.holdUntil(0));
+      await tryCall(lease.tryHoldUntil(0));
     }
   };
 }
@@ -62,9 +59,9 @@ export function withLease<Event>(
 function createLease(dynamo: DynamoDBClient, TableName: string, functionName: string) {
   const holder = { S: randomUUID() };
   return {
-    holder: holder.S,
+    holderId: holder.S,
     /** Returns undefined if another invocation holds the lease. The SDK may repeat the call, so the holder itself passes. */
-    holdUntil: async (until_ms: number): Promise<{ readonly previousHolder: string | undefined } | undefined> => {
+    tryHoldUntil: async (until_ms: number): Promise<{ readonly previousHolderId: string | undefined } | undefined> => {
       const command = new PutItemCommand({
         TableName,
         Item: { name: { S: functionName }, holder, until_ms: { N: String(Math.ceil(until_ms)) } },
@@ -73,7 +70,7 @@ function createLease(dynamo: DynamoDBClient, TableName: string, functionName: st
         ExpressionAttributeValues: { ':holder': holder, ':now': { N: String(Date.now()) } },
       });
       try {
-        return { previousHolder: (await dynamo.send(command)).Attributes?.['holder']?.S };
+        return { previousHolderId: (await dynamo.send(command)).Attributes?.['holder']?.S };
       } catch (error) {
         if ((error as Error).name === 'ConditionalCheckFailedException') return undefined;
         throw error;

@@ -5,7 +5,7 @@
 let currentOperation: string | undefined;
 
 /** Sets the operation that this invocation works on. Undefined if it is no single one. */
-export function setLogContext(operation: string | undefined): void {
+export function setLogOperation(operation: string | undefined): void {
   currentOperation = operation;
 }
 

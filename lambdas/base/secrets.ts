@@ -16,7 +16,7 @@ export const readSelfTestKey = ({ region, secretIds }: Environment): Promise<str
   readCachedSecret(region, secretIds.selfTest);
 
 /** Every tool that calls the webhook has a secret of its own. */
-export async function readWebhookKeys({ region, prefix }: Environment): Promise<readonly string[]> {
+export async function readWebhookSecrets({ region, prefix }: Environment): Promise<readonly string[]> {
   const areBareSecrets = (text: string): boolean => text.split(/\s+/).every(isBareSecret);
   return (await readCachedSecret(region, getWebhookSecretName(prefix), areBareSecrets)).split(/\s+/);
 }

@@ -8,6 +8,7 @@ import {
   isNotFoundError,
   toCallFailure,
 } from '../base/errors.ts';
+import { sleep } from '../base/wait-budget.ts';
 import type { SdkReader } from './sdk-reader.ts';
 
 /**
@@ -29,12 +30,12 @@ export class RateLimiter {
   readonly #nextCallAt_ms = new Map<string, number>();
 
   /** Waits for its turn at a service of a region. */
-  async acquire(service: string, region: string): Promise<void> {
+  async waitForTurn(service: string, region: string): Promise<void> {
     const key = `${service} ${region}`;
     const now_ms = Date.now();
     const callAt_ms = Math.max(now_ms, this.#nextCallAt_ms.get(key) ?? 0);
     this.#nextCallAt_ms.set(key, callAt_ms + 1_000 / (CALLS_PER_S[service] ?? DEFAULT_CALLS_PER_S));
-    if (callAt_ms > now_ms) await new Promise((resolve) => setTimeout(resolve, callAt_ms - now_ms));
+    if (callAt_ms > now_ms) await sleep(callAt_ms - now_ms);
   }
 }
 
@@ -62,26 +63,26 @@ export function createCachedReader({
   suggestRetry,
 }: ReaderOptions): CachedReader {
   const cache = new Map<string, Promise<unknown>>();
-  const consecutiveFailuresByService = new Map<string, number>();
+  const failureStreaks = new Map<string, number>();
   let callCount = 0;
 
   const sendUncached = async (request: ReadRequest<unknown>): Promise<unknown> => {
     const { action, region, endpoint, input } = request;
     const [service = ''] = action.split(':');
     const key = `${service} ${endpoint ?? region}`;
-    await rateLimiter?.acquire(service, region);
+    await rateLimiter?.waitForTurn(service, region);
     if (Date.now() > deadline_ms) throw createOutOfTimeError();
-    if ((consecutiveFailuresByService.get(key) ?? 0) >= MAX_CONSECUTIVE_FAILURES)
+    if ((failureStreaks.get(key) ?? 0) >= MAX_CONSECUTIVE_FAILURES)
       throw createNoAnswerError(service, region, suggestRetry(region));
     callCount += 1;
     try {
       const answer = await send(request);
-      consecutiveFailuresByService.delete(key);
+      failureStreaks.delete(key);
       return answer;
     } catch (error) {
       const failure = toCallFailure(error);
-      if (failure.kind === 'refused') consecutiveFailuresByService.delete(key);
-      else consecutiveFailuresByService.set(key, (consecutiveFailuresByService.get(key) ?? 0) + 1);
+      if (failure.kind === 'refused') failureStreaks.delete(key);
+      else failureStreaks.set(key, (failureStreaks.get(key) ?? 0) + 1);
       throw toReadError(error, failure, {
         action,
         region,
@@ -94,9 +95,9 @@ export function createCachedReader({
   const read = async <T>(request: ReadRequest<T>): Promise<T> => {
     const { action, region, endpoint, input, schema, ifMissing } = request;
     const key = JSON.stringify([action, endpoint ?? region, input]);
-    const pendingResponse = cache.get(key) ?? sendUncached(request);
-    cache.set(key, pendingResponse);
-    const response = await pendingResponse.catch((error: ReadError) => {
+    const pending = cache.get(key) ?? sendUncached(request);
+    cache.set(key, pending);
+    const response = await pending.catch((error: ReadError) => {
       throw error.why === 'absent' && ifMissing !== undefined
         ? new ReadError('absent', error.id, ifMissing.what, ifMissing.fix)
         : error;
@@ -132,13 +133,13 @@ function toReadError(error: unknown, failure: AwsCallFailure, { action, region, 
   }
   if (isAccessDenied(error)) return new ReadError('denied', errorId, `no permission for ${action} in ${region}`, fix);
   if (isNotFoundError(error)) {
-    const resourceName = Object.values(input)
+    const name = Object.values(input)
       .flat()
       .find((value) => typeof value === 'string');
     return new ReadError(
       'absent',
-      `${errorId} ${String(resourceName)}`,
-      `there is no ${String(resourceName)} in ${region} (${action})`,
+      `${errorId} ${String(name)}`,
+      `there is no ${String(name)} in ${region} (${action})`,
       'correct its name in muster.yaml, or create it',
     );
   }

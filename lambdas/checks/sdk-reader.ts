@@ -176,5 +176,5 @@ export function createSdkReader(getClientConfig: (region: string) => SdkClientCo
 }
 
 /** A question without the shape of its answer. */
-type ReadCall = Omit<ReadRequest<unknown>, 'answer'>;
+type ReadCall = Omit<ReadRequest<unknown>, 'schema'>;
 export type SdkReader = ReturnType<typeof createSdkReader>;

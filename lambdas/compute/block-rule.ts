@@ -36,8 +36,8 @@ export interface BlockRuleClient {
  * this answer too.
  */
 export const FENCE_MARKER = 'muster-fence';
-const formatBlockBody = (applicationHost: string): string =>
-  `This region is closed while the service moves to another. Please try again in a few minutes. (${FENCE_MARKER} ${applicationHost})`;
+const formatBlockBody = (appHost: string): string =>
+  `This region is closed while the service moves to another. Please try again in a few minutes. (${FENCE_MARKER} ${appHost})`;
 
 /** `otherAppsTargetGroups` is required to create rules, so that their users are not turned away. */
 export function createBlockRuleClient(
@@ -47,7 +47,7 @@ export function createBlockRuleClient(
   otherAppsTargetGroups?: TargetGroupOwners,
 ): BlockRuleClient {
   const elb = new ElasticLoadBalancingV2Client(createClientConfig(region, clientOptions));
-  const applicationHost = getHostToResolve(app);
+  const appHost = getHostToResolve(app);
   const listRules = async (listenerArn: string): Promise<readonly Rule[]> => {
     const rules: Rule[] = [];
     let Marker: string | undefined;
@@ -61,15 +61,15 @@ export function createBlockRuleClient(
     return rules;
   };
   const listMusterRules = async (listenerArn: string): Promise<readonly Rule[]> =>
-    (await listRules(listenerArn)).filter((rule) => isMusterBlockRule(rule, applicationHost));
+    (await listRules(listenerArn)).filter((rule) => isMusterBlockRule(rule, appHost));
   const planRules = async (listenerArn: string): Promise<BlockRulePlan> => {
-    const rules = (await listRules(listenerArn)).map((rule) => toListenerRule(rule, applicationHost));
+    const rules = (await listRules(listenerArn)).map((rule) => toListenerRule(rule, appHost));
     const configuredGroups = listConfiguredGroups(app, region);
-    const areAllGroupsConfigured = rules.every(({ targetGroups }) =>
+    const areAllConfigured = rules.every(({ targetGroups }) =>
       targetGroups.every((group) => configuredGroups.includes(group)),
     );
     // Blue/green deployments lead users to groups that muster.yaml does not name.
-    const ownTargetGroups = areAllGroupsConfigured
+    const ownTargetGroups = areAllConfigured
       ? configuredGroups
       : [...configuredGroups, ...(await listDeployedGroups(app, region, clientOptions))];
     return planBlockRules(listenerArn, rules, ownTargetGroups, otherAppsTargetGroups);
@@ -84,7 +84,7 @@ export function createBlockRuleClient(
         const fixedResponse = {
           StatusCode: '503',
           ContentType: 'text/plain',
-          MessageBody: formatBlockBody(applicationHost),
+          MessageBody: formatBlockBody(appHost),
         };
         await elb.send(
           new CreateRuleCommand({
@@ -120,20 +120,20 @@ export const planBlockRulesFromConfig = (
   );
 
 /** Rules of earlier versions name no application. They exist only on listeners with a single application. */
-const isMusterBlockRule = (rule: Rule, applicationHost: string): boolean =>
+const isMusterBlockRule = (rule: Rule, appHost: string): boolean =>
   rule.Actions?.some(({ FixedResponseConfig: fixedResponse }) => {
     const [, ownerHost] = new RegExp(`${FENCE_MARKER}(?: ([^)]+))?`).exec(fixedResponse?.MessageBody ?? '') ?? [
       undefined,
       null,
     ];
-    return ownerHost === undefined || ownerHost === applicationHost;
+    return ownerHost === undefined || ownerHost === appHost;
   }) === true;
 
-const toListenerRule = (rule: Rule, applicationHost: string): ListenerRule => ({
+const toListenerRule = (rule: Rule, appHost: string): ListenerRule => ({
   priority: rule.IsDefault === true || rule.Priority === 'default' ? undefined : Number(rule.Priority),
   conditions: (rule.Conditions ?? []).map(toWritableCondition),
   targetGroups: (rule.Actions ?? []).flatMap(listActionTargetGroups),
-  isMusterBlockRule: isMusterBlockRule(rule, applicationHost),
+  isMusterBlockRule: isMusterBlockRule(rule, appHost),
 });
 
 /** AWS answers the values twice, and refuses them twice. */

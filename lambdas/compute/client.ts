@@ -20,7 +20,7 @@ export interface ComputeClient {
     /** Returns the groups between which deployments move it, and whether they need each of them in the listener. */
     findAlternateTargetGroups(
       configuredArn: string,
-    ): Promise<{ readonly groups: readonly string[]; readonly needsAllInListener: boolean }>;
+    ): Promise<{ readonly groupArns: readonly string[]; readonly needsAllInListener: boolean }>;
   } | null;
 }
 
@@ -71,7 +71,7 @@ export function createServicePartReader(scope: ObservationScope) {
       failuresByPart[part] = result.failure.text;
       return undefined;
     },
-    getUnreadParts: () =>
+    getUnreadPartsField: () =>
       scope === 'count' && Object.keys(failuresByPart).length > 0 ? { unreadParts: failuresByPart } : {},
   };
 }

@@ -20,8 +20,8 @@ const TASK_CLIENTS: HandlersByKind<ServiceConfig, 'kind', TaskClient | null, Cli
   ec2: () => null,
 };
 
-export const getComputeClient = (service: ServiceConfig, ...clientArguments: ClientArguments): ComputeClient =>
-  dispatchByKind(COMPUTE_CLIENTS, 'kind', service, ...clientArguments);
+export const getComputeClient = (service: ServiceConfig, ...args: ClientArguments): ComputeClient =>
+  dispatchByKind(COMPUTE_CLIENTS, 'kind', service, ...args);
 
-export const getTaskClient = (service: ServiceConfig, ...clientArguments: ClientArguments): TaskClient | null =>
-  dispatchByKind(TASK_CLIENTS, 'kind', service, ...clientArguments);
+export const getTaskClient = (service: ServiceConfig, ...args: ClientArguments): TaskClient | null =>
+  dispatchByKind(TASK_CLIENTS, 'kind', service, ...args);

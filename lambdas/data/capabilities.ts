@@ -7,10 +7,10 @@ import {
   type RDSClient,
 } from '@aws-sdk/client-rds';
 import {
-  type DatabaseGroup,
   listInstanceClasses,
   listRequiredGroups,
   type RegionCapabilities,
+  type SubnetOrParameterGroup,
 } from '../../core/data/region-capabilities.ts';
 import type { DatabaseShape } from '../../core/data/shape.ts';
 import { readKmsKeyState } from '../aws/key-state.ts';
@@ -35,7 +35,7 @@ export async function readRegionCapabilities(
         listClassIfOrderable(rds, Engine, engineVersion, instanceClass),
       ),
     ),
-    Promise.all(listRequiredGroups(shape).map((group) => emptyIfNotFound(describeGroup(rds, group)))),
+    Promise.all(listRequiredGroups(shape).map((group) => defaultToEmptyIfNotFound(describeGroup(rds, group)))),
     typeof kmsKeyId === 'string' ? readKmsKeyState(region, clientOptions, kmsKeyId) : undefined,
   ]);
   return {
@@ -54,7 +54,10 @@ async function listClassIfOrderable(rds: RDSClient, Engine: string, EngineVersio
   return orderable.length > 0 ? [DBInstanceClass] : [];
 }
 
-async function describeGroup(rds: RDSClient, { kind, name }: DatabaseGroup): Promise<readonly DatabaseGroup[]> {
+async function describeGroup(
+  rds: RDSClient,
+  { kind, name }: SubnetOrParameterGroup,
+): Promise<readonly SubnetOrParameterGroup[]> {
   switch (kind) {
     case 'subnet':
       await rds.send(new DescribeDBSubnetGroupsCommand({ DBSubnetGroupName: name }));
@@ -70,7 +73,7 @@ async function describeGroup(rds: RDSClient, { kind, name }: DatabaseGroup): Pro
   }
 }
 
-const emptyIfNotFound = async <T>(call: Promise<readonly T[]>): Promise<readonly T[]> => {
+const defaultToEmptyIfNotFound = async <T>(call: Promise<readonly T[]>): Promise<readonly T[]> => {
   try {
     return await call;
   } catch (error) {

@@ -37,7 +37,7 @@ export interface DatabaseObserveOptions {
 }
 
 /** Why the standby does not follow, and the next action. */
-interface ReplicationFinding {
+interface ReplicationFault {
   readonly says: string;
   readonly fix: string;
   /** It has caught up since the watch's read before, and fell behind again. */
@@ -69,13 +69,13 @@ export interface DatabaseClient {
   /** Reads a change's present value in the form in which it was recorded. Undefined if it is not the database's. */
   readBack(change: Change, clientOptions: ClientOptions): Promise<unknown> | undefined;
   /** For the watch: whether the standby has stopped following, and its metrics, which are read with the stores'. */
-  findReplicationFault(clientOptions: ClientOptions): Promise<ReplicationFinding | undefined>;
+  findReplicationFault(clientOptions: ClientOptions): Promise<ReplicationFault | undefined>;
   readonly lagMetrics: readonly {
     readonly selectors: readonly SeriesSelector[];
     evaluate(
       metricSeries: readonly MetricSeriesList[],
       clientOptions: ClientOptions,
-    ): ReplicationFinding | undefined | Promise<ReplicationFinding | undefined>;
+    ): ReplicationFault | undefined | Promise<ReplicationFault | undefined>;
   }[];
 }
 
@@ -84,7 +84,7 @@ export interface AddedInstanceClient {
   /** The standby's. */
   observeCluster(): Promise<ClusterObserved>;
   /** Returns false if an instance of the region has that name already. */
-  create(instance: AddedInstance, cluster: ClusterObserved, operation: string): Promise<boolean>;
+  tryCreate(instance: AddedInstance, cluster: ClusterObserved, operation: string): Promise<boolean>;
   delete(id: string): Promise<void>;
 }
 
@@ -161,7 +161,7 @@ export interface RebuildClient {
 
 export interface RescueSnapshotClient {
   readonly cluster: string;
-  readonly within_days: number;
+  readonly searchWindow_days: number;
   list(): Promise<readonly SnapshotObserved[]>;
   /** Copies a snapshot to one that does not expire, tagged with the operation. */
   copySnapshot(id: string, copyName: string, operation: string): Promise<void>;

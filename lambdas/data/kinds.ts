@@ -47,7 +47,5 @@ export const getRebuildClient = (app: ApplicationConfig, clientOptions: ClientOp
   dispatchByKind(REBUILD_CLIENTS, 'kind', app.database, app, clientOptions);
 
 /** `app` is as in muster.yaml, never with its sides exchanged. */
-export const getAddedInstanceClient = (
-  app: ApplicationConfig,
-  clientOptions: ClientOptions,
-): AddedInstanceClient | null => dispatchByKind(ADDED_INSTANCE_CLIENTS, 'kind', app.database, app, clientOptions);
+export const getAddedInstanceClient = (app: ApplicationConfig, options: ClientOptions): AddedInstanceClient | null =>
+  dispatchByKind(ADDED_INSTANCE_CLIENTS, 'kind', app.database, app, options);

@@ -7,8 +7,8 @@ import { getMetricsClient } from '../aws/metric-data.ts';
 import { readMetricSeriesGroups, type SeriesSelector } from '../aws/series.ts';
 import { getClientOptions } from '../base/client-options.ts';
 import { createBestEffortRetry, type RetryPolicy } from '../base/clients.ts';
-import { startWaitBudget, withWaitBudget } from '../base/deadline.ts';
 import { formatNoAnswer, toObserved, tryCall } from '../base/errors.ts';
+import { startWaitBudget, withWaitBudget } from '../base/wait-budget.ts';
 import { listTableSeriesSelectors, observeTable } from './dynamodb-table/table.ts';
 import {
   getReplicationPair,
@@ -64,8 +64,8 @@ export async function observeStores(
   const observeBucket = async (store: BucketConfig, index: number): Promise<StoreObserved> => {
     const pair = getReplicationPair(store, app, from);
     const sourceContext = { app, region: from, clientOptions: clientOptions.from, now_ms };
-    const pendingFailedCopies = getFailedCopyMetrics(index).then((observedSeries) =>
-      countFailedCopies(pair.source, createFailureSelector(store), observedSeries, sourceContext),
+    const pendingFailedCopies = getFailedCopyMetrics(index).then((series) =>
+      countFailedCopies(pair.source, createFailureSelector(store), series, sourceContext),
     );
     const [source, lags] = await Promise.all([
       observeSourceBucket(pair, from, clientOptions.from, pendingFailedCopies),

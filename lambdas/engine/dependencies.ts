@@ -15,5 +15,5 @@ export interface Dependencies {
 export interface Observer {
   observePlacement(app: ApplicationConfig): Promise<Placement>;
   getNow_ms(): number;
-  sleep(time_ms: number): Promise<void>;
+  sleep(delay_ms: number): Promise<void>;
 }

@@ -83,8 +83,8 @@ export function createLedgerTable({
       const { Responses, UnprocessedKeys } = await dynamo.send(
         new BatchGetItemCommand({ RequestItems: { [TableName]: { Keys, ConsistentRead: true } } }),
       );
-      const unprocessedStreams = (UnprocessedKeys?.[TableName]?.Keys ?? []).map((key) => key['stream']?.S ?? '');
-      return { items: Responses?.[TableName] ?? [], unreadStreams: new Set(unprocessedStreams) };
+      const unreadStreams = (UnprocessedKeys?.[TableName]?.Keys ?? []).map((key) => key['stream']?.S ?? '');
+      return { items: Responses?.[TableName] ?? [], unreadStreams: new Set(unreadStreams) };
     },
     putOrGetConflict: async ({ event, body, mac }) => {
       try {

@@ -7,6 +7,7 @@ import { findNewerVersionProblem, foldOperationIfSupported } from '../../core/en
 import { foldOperation, type Operation } from '../../core/engine/operation.ts';
 import { cachePerRegion, createClientConfig, STANDARD_RETRY } from '../base/clients.ts';
 import type { Environment } from '../base/environment.ts';
+import { sleep } from '../base/wait-budget.ts';
 import { createLedgerTable, parseLedgerRecord } from './ledger-table.ts';
 import { signEventBody, verifyMac } from './macs.ts';
 import { createStreamReader, type StreamCache } from './stream-cache.ts';
@@ -112,8 +113,6 @@ export function createLedger(environment: Environment, cache: StreamCache = new 
   };
 }
 
-const sleep = (delay_ms: number): Promise<void> => new Promise((resolve) => setTimeout(resolve, delay_ms));
-
 /** A fold that leaves out what it does not know would be a wrong state. */
 function requireSupportedVersion(records: readonly LedgerRecord[]): readonly LedgerRecord[] {
   const versionProblem = findNewerVersionProblem(toEvents(records));
@@ -131,9 +130,9 @@ export async function loadOperations(
   ledger: Ledger,
   ids: readonly string[],
 ): Promise<readonly (Operation | undefined)[]> {
-  return (await tryLoadOperations(ledger, ids)).map((operationOrError) => {
-    if (operationOrError instanceof Error) throw operationOrError;
-    return operationOrError;
+  return (await tryLoadOperations(ledger, ids)).map((result) => {
+    if (result instanceof Error) throw result;
+    return result;
   });
 }
 

@@ -1,4 +1,4 @@
-import { sleep } from '../aws/web.ts';
+import { sleep } from '../base/wait-budget.ts';
 import { observePlacement } from '../plan/observe-placement.ts';
 import type { Observer } from './dependencies.ts';
 

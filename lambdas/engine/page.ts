@@ -51,16 +51,15 @@ const PAGE_RETRY_INTERVAL_MS = 60_000;
  */
 export function findDuePage(
   operation: Operation,
-  approvalRule: ApprovalConfig,
+  rule: ApprovalConfig,
   now_ms: number,
   postingProblem?: string,
 ): DuePage | undefined {
   const round = getCurrentRound(operation);
   if (round === undefined || round.decision !== undefined || operation.ended !== undefined) return undefined;
   const isUrgent = postingProblem !== undefined || shouldPageAtOnce(operation, round);
-  const armedPages = planArmedPages(operation, round, approvalRule);
-  const stageMinutes =
-    armedPages?.stageMinutes ?? (isUrgent ? [0, ...approvalRule.page_minutes] : approvalRule.page_minutes);
+  const armedPages = planArmedPages(operation, round, rule);
+  const stageMinutes = armedPages?.stageMinutes ?? (isUrgent ? [0, ...rule.page_minutes] : rule.page_minutes);
   const elapsed_minutes = (now_ms - Date.parse(round.askedAt)) / 60_000;
   const stage = stageMinutes.filter((after_minutes) => elapsed_minutes >= after_minutes).length;
   const isRetryDue =
@@ -78,12 +77,12 @@ export function findDuePage(
 }
 
 /** Muster pages for its own request at once. If it then holds, it pages again, and the usual stages begin. */
-function planArmedPages(operation: Operation, round: ApprovalRound, approvalRule: ApprovalConfig) {
+function planArmedPages(operation: Operation, round: ApprovalRound, rule: ApprovalConfig) {
   const vetoEndsAt = getVetoWindowEnd(operation, round);
   if (vetoEndsAt === undefined) return undefined;
   const { armedHold, askedAt } = round;
   const windowEnd_minutes = (Date.parse(armedHold?.at ?? vetoEndsAt) - Date.parse(askedAt)) / 60_000;
-  const laterStageMinutes = [...(armedHold ? [0] : []), ...approvalRule.page_minutes].map(
+  const laterStageMinutes = [...(armedHold ? [0] : []), ...rule.page_minutes].map(
     (minutes) => windowEnd_minutes + minutes,
   );
   return {
@@ -107,7 +106,7 @@ export async function recordArmedAnnouncement(
 
 const shouldPageAtOnce = (operation: Operation, round: ApprovalRound): boolean =>
   isApprovedByMuster(operation) ||
-  operation.rounds.find((approvalRound) => approvalRound.round === round.round - 1)?.decision?.outcome === 'expired';
+  operation.rounds.find((earlier) => earlier.round === round.round - 1)?.decision?.outcome === 'expired';
 
 /** A request is in the channel within seconds. */
 const POST_GRACE_MS = 20_000;

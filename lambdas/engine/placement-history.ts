@@ -31,19 +31,23 @@ export async function readCurrentPlacement(
 }
 
 /** Returns what the watch knows of the start of an outage, for a plan. A plan does without it if the ledger fails. */
-export async function readOutageStarts(ledger: Ledger, application: string, home: string): Promise<Topology['since']> {
+export async function readOutageStartTimes(
+  ledger: Ledger,
+  application: string,
+  home: string,
+): Promise<Topology['since']> {
   const result = await tryCall(readCurrentPlacement(ledger, application));
   const recorded = result.ok ? result.value : undefined;
   if (recorded === undefined) return undefined;
   const { outage } = recorded;
-  const homeLost = recorded.lostSince[home];
+  const homeLostAt = recorded.lostSince[home];
   // Without an outage the watch records only changes, so a gap in its observations would not show. But a current record
   // of a home that answered is within the metrics' window.
-  if (outage === undefined) return homeLost === undefined ? { isRecent: true } : undefined;
-  const isRecent =
+  if (outage === undefined) return homeLostAt === undefined ? { wasHomeServingRecently: true } : undefined;
+  const wasHomeServingRecently =
     outage.isUnobservedBefore !== true &&
-    [outage.since, homeLost ?? outage.since].every((at) => isWithinMetricWindow(at, Date.now()));
-  return { outage: outage.since, homeLost, ...(isRecent && { isRecent }) };
+    [outage.since, homeLostAt ?? outage.since].every((at) => isWithinMetricWindow(at, Date.now()));
+  return { outage: outage.since, homeLost: homeLostAt, ...(wasHomeServingRecently && { wasHomeServingRecently }) };
 }
 
 /**
@@ -62,22 +66,21 @@ export async function recordPlacement(
   placement: Placement,
   isArmed = false,
 ): Promise<RecordedPlacement> {
-  let recordedPlacement = createNextPlacementRecord(undefined, placement);
+  let recorded = createNextPlacementRecord(undefined, placement);
   await ledger.append(
     ledger.placement(application),
     (records) => {
       const previous = listRecordedPlacements(toEvents(records)).at(-1);
-      recordedPlacement = createNextPlacementRecord(previous, placement, lastObservedAtByApp.get(application));
-      if (isArmed)
-        recordedPlacement = { ...recordedPlacement, routedWhileUp: listRegionsRoutedWhileUp(previous, placement) };
-      const isArmedAndRegionLost =
-        isArmed && Object.keys(recordedPlacement.lostSince).length > 0 && placement.at > (previous?.placement.at ?? '');
-      return isArmedAndRegionLost || shouldRecordPlacement(previous, placement)
-        ? { type: 'placement-observed', by: 'muster', data: recordedPlacement }
+      recorded = createNextPlacementRecord(previous, placement, lastObservedAtByApp.get(application));
+      if (isArmed) recorded = { ...recorded, routedWhileUp: listRegionsRoutedWhileUp(previous, placement) };
+      const isArmedAndLost =
+        isArmed && Object.keys(recorded.lostSince).length > 0 && placement.at > (previous?.placement.at ?? '');
+      return isArmedAndLost || shouldRecordPlacement(previous, placement)
+        ? { type: 'placement-observed', by: 'muster', data: recorded }
         : undefined;
     },
     'newest-only',
   );
   lastObservedAtByApp.set(application, placement.at);
-  return recordedPlacement;
+  return recorded;
 }

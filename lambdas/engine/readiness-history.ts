@@ -37,7 +37,7 @@ export async function readLastReadinessRun(ledger: Ledger, application: string) 
   return {
     at: lastRecord?.event.at,
     tables: (data?.tables ?? []).filter((table) => table.application === application),
-    samples: data?.load?.find((load) => load.application === application)?.services ?? [],
+    loadSamples: data?.load?.find((load) => load.application === application)?.services ?? [],
     homeInstance: data?.homeInstances?.[application],
   };
 }

@@ -84,17 +84,17 @@ const LOCK_ENTRIES_PER_READ = 500;
 const OPERATIONS_PER_READ = 20;
 
 /** Rehearsals decide nothing, and there are more of them than of all else. */
-const isNotRehearsal = (id: string): boolean => findKindTraits(id)?.changes !== 'rolled-back';
+const isNotRehearsal = (id: string): boolean => findKindTraits(id)?.changeOutcome !== 'rolled-back';
 
 /**
- * Returns the newest operations, back to the one for which `isOldestNeeded` returns true. The operation that decided where the
+ * Returns the newest operations, back to the one for which `isFarEnoughBack` returns true. The operation that decided where the
  * application runs, and whose fence stands, may be long ago, with many failed requests since. After the first `initialCount`
  * operations, it includes only those that `isRelevant` selects by their id.
  */
 export async function loadOperationsBackTo(
   ledger: Ledger,
   application: string,
-  isOldestNeeded: (operation: Operation) => boolean = hasDecidedPlacement,
+  isFarEnoughBack: (operation: Operation) => boolean = hasDecidedPlacement,
   {
     initialCount = RECENT_OPERATION_COUNT,
     isRelevant = isNotRehearsal,
@@ -103,18 +103,12 @@ export async function loadOperationsBackTo(
   const newestEntries = await readLockEntries(ledger, application, initialCount);
   const operations = [...(await loadStartedOperations(ledger, newestEntries))];
   let oldestSeq = newestEntries.at(-1)?.seq ?? 1;
-  while (oldestSeq > 1 && !operations.some(isOldestNeeded)) {
+  while (oldestSeq > 1 && !operations.some(isFarEnoughBack)) {
     const olderEntries = await readLockEntries(ledger, application, LOCK_ENTRIES_PER_READ, oldestSeq);
     oldestSeq = olderEntries.at(-1)?.seq ?? 1;
-    const relevantEntries = olderEntries.filter(({ id }) => isRelevant(id));
-    for (
-      let offset = 0;
-      offset < relevantEntries.length && !operations.some(isOldestNeeded);
-      offset += OPERATIONS_PER_READ
-    )
-      operations.push(
-        ...(await loadStartedOperations(ledger, relevantEntries.slice(offset, offset + OPERATIONS_PER_READ))),
-      );
+    const entries = olderEntries.filter(({ id }) => isRelevant(id));
+    for (let offset = 0; offset < entries.length && !operations.some(isFarEnoughBack); offset += OPERATIONS_PER_READ)
+      operations.push(...(await loadStartedOperations(ledger, entries.slice(offset, offset + OPERATIONS_PER_READ))));
   }
   return { operations, lockedAt: newestEntries[0]?.at };
 }

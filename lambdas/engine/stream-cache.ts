@@ -14,7 +14,7 @@ type StreamRecords = readonly LedgerRecord[];
  * Number of next places to read at once, which covers the events of some seconds. Each place costs a read, and one call
  * takes 100 (https://docs.aws.amazon.com/amazondynamodb/latest/APIReference/API_BatchGetItem.html).
  */
-const READ_AHEAD_RECORDS = 2;
+const READ_AHEAD_COUNT = 2;
 const MAX_BATCH_KEYS = 100;
 
 /** Reads streams from the table, and from what is known of them. */
@@ -28,15 +28,15 @@ export interface StreamReader {
 
 export function createStreamReader(table: LedgerTable, cache: StreamCache): StreamReader {
   const remember = (stream: Stream, records: StreamRecords): StreamRecords => {
-    const cachedRecords = cache.get(stream);
-    if (cachedRecords !== undefined && cachedRecords.length >= records.length) return cachedRecords;
+    const cached = cache.get(stream);
+    if (cached !== undefined && cached.length >= records.length) return cached;
     cache.set(stream, records);
     return records;
   };
 
   const read = async (stream: Stream): Promise<StreamRecords> => {
-    const cachedRecords = cache.get(stream) ?? [];
-    return remember(stream, [...cachedRecords, ...(await table.readFrom({ stream, seq: getNextSeq(cachedRecords) }))]);
+    const cached = cache.get(stream) ?? [];
+    return remember(stream, [...cached, ...(await table.readFrom({ stream, seq: getNextSeq(cached) }))]);
   };
 
   /** Returns the known streams with their new records. Leaves out a stream if DynamoDB did not return all of it. */
@@ -45,7 +45,7 @@ export function createStreamReader(table: LedgerTable, cache: StreamCache): Stre
     const cacheBeforeRead = new Map(streams.map((stream) => [stream, cache.get(stream) ?? []]));
     const positions = [...cacheBeforeRead].flatMap(([stream, records]) => {
       const firstUnreadSeq = getNextSeq(records);
-      return Array.from({ length: READ_AHEAD_RECORDS }, (_, offset) => ({ stream, seq: firstUnreadSeq + offset }));
+      return Array.from({ length: READ_AHEAD_COUNT }, (_, offset) => ({ stream, seq: firstUnreadSeq + offset }));
     });
     const { items, unreadStreams } = await table.readAt(positions);
     const completeStreams = new Map<Stream, StreamRecords>();
@@ -58,14 +58,14 @@ export function createStreamReader(table: LedgerTable, cache: StreamCache): Stre
         if (Number(item['seq']?.N) === getNextSeq(records)) records.push(parseLedgerRecord(stream, item));
       }
       const longestRecords = remember(stream, records);
-      if (records.length < knownRecords.length + READ_AHEAD_RECORDS && !unreadStreams.has(stream))
+      if (records.length < knownRecords.length + READ_AHEAD_COUNT && !unreadStreams.has(stream))
         completeStreams.set(stream, longestRecords);
     }
     return completeStreams;
   };
 
   const readAll = async (streams: readonly Stream[]): Promise<readonly StreamRecords[]> => {
-    const cachedStreams = streams.filter((stream) => cache.has(stream)).slice(0, MAX_BATCH_KEYS / READ_AHEAD_RECORDS);
+    const cachedStreams = streams.filter((stream) => cache.has(stream)).slice(0, MAX_BATCH_KEYS / READ_AHEAD_COUNT);
     const pendingTails = cachedStreams.length < 2 ? undefined : readTails(cachedStreams);
     return Promise.all(
       streams.map(async (stream) =>

@@ -24,7 +24,7 @@ import { readEnvironment } from '../base/environment.ts';
 import { logError } from '../base/log.ts';
 import { createLedger, loadOperation } from '../engine/ledger.ts';
 import { settleVetoWindow } from '../features/armed/vote.ts';
-import { recordGroupVote, renderGroupVoteModal } from '../features/groups/vote.ts';
+import { loadGroupVoteModal, recordGroupVote } from '../features/groups/vote.ts';
 import { showConfirmation } from '../slack/approve/confirmation.ts';
 import { type IncomingVote, parseVote } from '../slack/approve/incoming.ts';
 import { recordVote, type VerifyVoter } from '../slack/approve/vote.ts';
@@ -48,9 +48,9 @@ export async function handler(inbound: InboundRequest | VetoPoll): Promise<Submi
     await settleVetoWindow({ config, environment, ledger: createLedger(environment) }, inbound);
     return null;
   }
-  const verifiedRequest = await verifyRequest(config, environment, inbound.signed, Date.now());
-  const response = await dispatch(verifiedRequest, inbound);
-  return withSlashCommand(verifiedRequest.context.terminal?.toCliResponse(response) ?? response, config.slack.command);
+  const verified = await verifyRequest(config, environment, inbound.signed, Date.now());
+  const response = await dispatch(verified, inbound);
+  return withSlashCommand(verified.context.terminal?.toCliResponse(response) ?? response, config.slack.command);
 }
 
 async function dispatch(
@@ -58,52 +58,42 @@ async function dispatch(
   inbound: InboundRequest,
 ): Promise<SubmissionResponse> {
   const viewId = inbound.kind === 'submission' ? undefined : inbound.viewId;
-  const reject = (refusal: Refusal): Promise<SubmissionResponse> =>
+  const sendRefusal = (refusal: Refusal): Promise<SubmissionResponse> =>
     respondWithRefusal(context, payload, refusal, viewId);
   // Check the identity first. Requests from people who are not listed then cost no Slack call and no event.
   if (selfTest === undefined && findIdentity(context.config, payload.user) === undefined) {
-    return reject(refuse('not-listed', { approvers: formatApproverNames(context.config) }));
+    return sendRefusal(refuse('not-listed', { approvers: formatApproverNames(context.config) }));
   }
   const overlongField = payload.kind === 'submission' ? findOverlongField(payload.values) : undefined;
   if (overlongField !== undefined) return toFieldError(overlongField.blockId, overlongField.refusal);
   const parsed = payload.kind === 'command' ? await parseVoteCommand(context, payload) : ok(payload);
-  if (!parsed.ok) return reject(parsed.failure);
+  if (!parsed.ok) return sendRefusal(parsed.failure);
   const request = parsed.value;
   if ('actionId' in request && needsConfirmationModal(request.actionId)) {
     const isGroup = findGroupName(config, request.ids?.operation) !== undefined;
-    await showConfirmation(context, request, viewId, isGroup ? renderGroupVoteModal : undefined);
+    await showConfirmation(context, request, viewId, isGroup ? loadGroupVoteModal : undefined);
     return null;
   }
-  const incomingVote = 'kind' in request ? parseVote(request) : 'actionId' in request ? undefined : request;
-  if (
-    incomingVote !== undefined &&
-    selfTest === undefined &&
-    findGroupName(config, incomingVote.operation) !== undefined
-  ) {
-    const result = await recordGroupVote(context, incomingVote, verifyAccount);
-    return result.ok ? sendGroupVoteReceipt(context, payload, result.value) : reject(result.failure);
+  const vote = 'kind' in request ? parseVote(request) : 'actionId' in request ? undefined : request;
+  if (vote !== undefined && selfTest === undefined && findGroupName(config, vote.operation) !== undefined) {
+    const result = await recordGroupVote(context, vote, verifyAccount);
+    return result.ok ? sendGroupVoteReceipt(context, payload, result.value) : sendRefusal(result.failure);
   }
-  const refusal =
-    incomingVote === undefined ? refuse('button-unknown') : await castVote(context, incomingVote, selfTest);
-  if (refusal === undefined && incomingVote !== undefined) {
+  const refusal = vote === undefined ? refuse('button-unknown') : await castVote(context, vote, selfTest);
+  if (refusal === undefined && vote !== undefined) {
     // A click closes the dialog and redraws the message. A person who typed a command sees neither.
-    if (payload.kind === 'command' || context.terminal !== undefined)
-      await sendVoteReceipt(context, payload, incomingVote);
+    if (payload.kind === 'command' || context.terminal !== undefined) await sendVoteReceipt(context, payload, vote);
     return null;
   }
-  if (selfTest === undefined) return refusal === undefined ? null : reject(refusal);
+  if (selfTest === undefined) return refusal === undefined ? null : sendRefusal(refusal);
   logError(`the self-test's vote was refused: ${refusal?.sentence}`);
   return null;
 }
 
-async function sendVoteReceipt(
-  context: RequestContext,
-  payload: SlackPayload,
-  incomingVote: IncomingVote,
-): Promise<void> {
+async function sendVoteReceipt(context: RequestContext, payload: SlackPayload, vote: IncomingVote): Promise<void> {
   const responseUrl = payload.kind === 'submission' ? undefined : payload.responseUrl;
-  const operation = await loadOperation(context.ledger, incomingVote.operation);
-  const text = formatVoteReceipt(incomingVote);
+  const operation = await loadOperation(context.ledger, vote.operation);
+  const text = formatVoteReceipt(vote);
   await context.slack.respond(responseUrl ?? '', operation === undefined ? text : prefixIfDrill(operation.plan, text));
 }
 
@@ -131,13 +121,13 @@ async function sendGroupVoteReceipt(
 /** Returns why the vote does not count, or undefined if it does. */
 async function castVote(
   context: RequestContext,
-  incomingVote: IncomingVote,
+  vote: IncomingVote,
   selfTest: SelfTestRequest | undefined,
 ): Promise<Refusal | undefined> {
-  const { operation: operationId } = incomingVote;
+  const { operation: operationId } = vote;
   if (isPersonVotingOnSelfTest(operationId, selfTest))
     return refuse('unknown-operation', { word: operationId.slice(0, 60) });
-  return recordVote(context, incomingVote, selfTest === undefined ? verifyAccount : verifySlackLookupWorks);
+  return recordVote(context, vote, selfTest === undefined ? verifyAccount : checkSlackLookup);
 }
 
 /** People cannot vote on a self-test, so Muster tells them that it does not exist. */
@@ -148,7 +138,7 @@ const verifyAccount: VerifyVoter = async (context, { slackUser }) =>
   (await checkAccountWithSlack(context, slackUser)) ?? checkApproverGroup(context, slackUser);
 
 /** Slack does not know the self-test's user. So Muster looks up an approver instead, which also tests lookups. */
-const verifySlackLookupWorks: VerifyVoter = async (context) => {
+const checkSlackLookup: VerifyVoter = async (context) => {
   const approver = Object.values(context.config.people).find((person) => person.approver);
   const account = await context.slack.readAccount(approver?.slack[0] ?? '');
   return account.ok ? undefined : refuseFailedLookup(account.failure);

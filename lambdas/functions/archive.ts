@@ -12,7 +12,7 @@ import {
   getArchiveFolder,
   listAllTruncations,
   listOperationTruncations,
-  padSequence,
+  padSeq,
 } from '../features/archive/truncation.ts';
 
 /** EventBridge Scheduler's event has no records. */
@@ -43,8 +43,8 @@ export async function handler(event: ArchiveEvent): Promise<void> {
   const conflicts = await Promise.all(recordsToArchive.map((record) => archiveRecord(deps, record)));
   reportTampering(conflicts.flatMap((conflict) => conflict ?? []));
   // At each decision and at the end of an operation: search for events that are missing by now.
-  const operationsToAudit = new Set(recordsToArchive.flatMap((record) => findOperationToAudit(record) ?? []));
-  for (const operation of operationsToAudit) reportTampering(await listOperationTruncations(deps, operation));
+  const idsToAudit = new Set(recordsToArchive.flatMap((record) => findOperationIdToAudit(record) ?? []));
+  for (const id of idsToAudit) reportTampering(await listOperationTruncations(deps, id));
 }
 
 /**
@@ -56,7 +56,7 @@ function shouldArchive({ eventName, dynamodb }: DynamoDBRecord, region: string):
   return eventName !== 'INSERT' || stream === undefined || stream.region === region;
 }
 
-function findOperationToAudit({ eventName, dynamodb }: DynamoDBRecord): string | undefined {
+function findOperationIdToAudit({ eventName, dynamodb }: DynamoDBRecord): string | undefined {
   const type = dynamodb?.NewImage?.['type']?.S;
   const stream = parseStream(dynamodb?.Keys?.['stream']?.S ?? '');
   const isDecisionOrEnd = type === 'approval-decided' || type === 'operation-ended';
@@ -70,7 +70,7 @@ function findOperationToAudit({ eventName, dynamodb }: DynamoDBRecord): string |
 export function toArchiveObject(record: DynamoDBRecord): { readonly key: string; readonly body: string } {
   const { Keys, NewImage, OldImage } = record.dynamodb ?? {};
   const stream = Keys?.['stream']?.S ?? 'unknown';
-  const seq = padSequence(Keys?.['seq']?.N ?? '0');
+  const seq = padSeq(Keys?.['seq']?.N ?? '0');
   const changeType = (record.eventName ?? 'unknown').toLowerCase();
   const idSuffix = changeType === 'insert' ? '' : `-${record.eventID ?? ''}`;
   return {

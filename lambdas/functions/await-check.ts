@@ -9,6 +9,7 @@ import {
 } from '../aws/health-check.ts';
 import { createClientConfig, STANDARD_RETRY, setUserAgentTag } from '../base/clients.ts';
 import { tryCall } from '../base/errors.ts';
+import { sleep } from '../base/wait-budget.ts';
 
 /**
  * Holds back the records of the stack Stop until their health check has data. Before that an inverted check is
@@ -22,7 +23,7 @@ export async function handler(event: CloudFormationCustomResourceEvent): Promise
     RequestType === 'Delete' ? Promise.resolve(true) : waitForHealthCheckData(healthCheckId),
   );
   const isReady = result.ok && result.value;
-  const notReadyReason = result.ok
+  const why = result.ok
     ? `Route 53's checkers gave no steady result within ${HEALTH_CHECK_SETTLE_TIMEOUT_MINUTES} minutes`
     : result.failure.text.slice(0, 500);
   await respondToCloudFormation(event.ResponseURL, {
@@ -30,7 +31,7 @@ export async function handler(event: CloudFormationCustomResourceEvent): Promise
     ...(isReady
       ? {}
       : {
-          Reason: `The health check ${healthCheckId} is not ready, so no record uses it yet: ${notReadyReason}. Deploy again.`,
+          Reason: `The health check ${healthCheckId} is not ready, so no record uses it yet: ${why}. Deploy again.`,
         }),
     PhysicalResourceId: 'PhysicalResourceId' in event ? event.PhysicalResourceId : LogicalResourceId,
     RequestId,
@@ -44,7 +45,6 @@ async function waitForHealthCheckData(id: string): Promise<boolean> {
   const healthCheck = await readHealthCheck(route53, id);
   // A promote has pinned it. It is not new, and its checkers ask nothing.
   if (healthCheck.Disabled === true) return true;
-  const sleep = (delay_ms: number) => new Promise<void>((resolve) => setTimeout(resolve, delay_ms));
   return (
     (await waitForSettledHealthCheck(route53, id, healthCheck, { getNow_ms: () => Date.now(), sleep })) !== undefined
   );

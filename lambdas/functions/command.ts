@@ -53,9 +53,9 @@ export async function handler(
   if ('armed' in inbound)
     return requestArmedPromote({ config, environment, ledger: createLedger(environment) }, inbound.armed);
   const now_ms = Date.now();
-  const verifiedRequest = await verifyRequest(config, environment, inbound.signed, now_ms);
-  const response = await dispatch(verifiedRequest, inbound, now_ms);
-  return withSlashCommand(verifiedRequest.context.terminal?.toCliResponse(response) ?? response, config.slack.command);
+  const verified = await verifyRequest(config, environment, inbound.signed, now_ms);
+  const response = await dispatch(verified, inbound, now_ms);
+  return withSlashCommand(verified.context.terminal?.toCliResponse(response) ?? response, config.slack.command);
 }
 
 async function dispatch(
@@ -118,7 +118,7 @@ async function authorizeCommand(
   user: string,
 ): Promise<Result<Identity | undefined, Refusal>> {
   if (spec.role === 'anyone' || spec.vote !== undefined) return ok(undefined);
-  return spec.dialog === undefined && spec.changesState === undefined
+  return spec.operationKind === undefined && spec.changesState === undefined
     ? checkRole(context.config, spec.role, findIdentity(context.config, user))
     : identifyPerson(context, user, spec.role);
 }
@@ -191,9 +191,9 @@ async function handleAction(context: RequestContext, payload: ActionPayload, inb
   const { actionId, ids } = payload;
   if (actionId === 'modal:move-back' && ids !== undefined)
     return handleMoveBack(context, payload, ids.operation, inbound);
-  const kindToRequest = (['promote', 'failback'] as const).find((candidate) => actionId === `modal:open-${candidate}`);
-  if (kindToRequest !== undefined && payload.application !== undefined)
-    return runAsCommand(context, payload, formatRequestCommand(kindToRequest, payload.application), inbound);
+  const kind = (['promote', 'failback'] as const).find((candidate) => actionId === `modal:open-${candidate}`);
+  if (kind !== undefined && payload.application !== undefined)
+    return runAsCommand(context, payload, formatRequestCommand(kind, payload.application), inbound);
   const modalOrCommand = await findFeatureModal(actionId)?.open(context, payload, Date.now());
   if (typeof modalOrCommand === 'string') return runAsCommand(context, payload, modalOrCommand, inbound);
   if (modalOrCommand !== undefined)
@@ -201,8 +201,8 @@ async function handleAction(context: RequestContext, payload: ActionPayload, inb
   const modalKind = opensInputModal(actionId) ? actionId.slice('modal:'.length) : '';
   const group = findGroupName(context.config, ids?.operation);
   if (ids !== undefined && group !== undefined && isReasonModalKind(modalKind)) {
-    const notOpenedRefusal = refuse('confirmation-not-opened', { application: group });
-    return showModal(context, payload, viewId, renderGroupStopModal(modalKind, ids.operation, group), notOpenedRefusal);
+    const refusal = refuse('confirmation-not-opened', { application: group });
+    return showModal(context, payload, viewId, renderGroupStopModal(modalKind, ids.operation, group), refusal);
   }
   const operation = ids === undefined ? undefined : await loadOperation(context.ledger, ids.operation);
   const view =
@@ -210,16 +210,16 @@ async function handleAction(context: RequestContext, payload: ActionPayload, inb
       ? renderRefusalModal(refuse('button-unknown'))
       : renderStopModal(modalKind, operation, ids?.round ?? 0);
   // To stop no dialog is needed.
-  const notOpenedRefusal = refuse('confirmation-not-opened', {
+  const refusal = refuse('confirmation-not-opened', {
     application: operation?.application ?? '<application>',
   });
   await Promise.all([
-    showModal(context, payload, viewId, view, notOpenedRefusal),
+    showModal(context, payload, viewId, view, refusal),
     operation && isReasonModalKind(modalKind) && vetoIfArmed(context, operation, payload.user),
   ]);
 }
 
-/** Shows a dialog in place of the loading view. If Slack does not show it, `notOpenedRefusal` appears below the message. */
+/** Shows a dialog in place of the loading view. If Slack does not show it, `refusal` appears below the message. */
 async function showModal(
   { slack }: RequestContext,
   { responseUrl }: ActionPayload,

@@ -60,11 +60,9 @@ export function runCommandHandler<Name extends CommandName>(
   command: CommandOf<Name>,
   request: CommandRequest,
 ): Promise<void> {
-  const commandTargets: { name: string; application?: string | undefined; operation?: string; newestOf?: string } =
-    command;
+  const target: { name: string; application?: string | undefined; operation?: string; newestOfApp?: string } = command;
   const isGroup =
-    findGroupName(context.config, commandTargets.application ?? commandTargets.operation ?? commandTargets.newestOf) !==
-    undefined;
+    findGroupName(context.config, target.application ?? target.operation ?? target.newestOfApp) !== undefined;
   const groupHandler = isGroup ? GROUP_HANDLERS[command.name] : undefined;
   return (groupHandler ?? COMMAND_HANDLERS[command.name])(context, command, request);
 }

@@ -5,6 +5,7 @@ import { config } from '../base/config.ts';
 import { readEnvironment } from '../base/environment.ts';
 import { withLease } from '../base/lease.ts';
 import { readBotToken } from '../base/secrets.ts';
+import { sleep } from '../base/wait-budget.ts';
 import { createLedger } from '../engine/ledger.ts';
 import type { StreamCache } from '../engine/stream-cache.ts';
 import { pageIfArmedPromoteWaits } from '../features/armed/page.ts';
@@ -14,7 +15,7 @@ import { isUpdatePublished, publishOperation } from '../slack/notify/publish.ts'
 import type { PublishedState } from '../slack/notify/publish-context.ts';
 import { listOperationUpdates, type RedrawRequest } from '../slack/notify/stream-updates.ts';
 import { createSlack } from '../slack/slack.ts';
-import { FEATURE_MESSAGE_HOOKS } from './message-parts.ts';
+import { FEATURE_MESSAGE_HOOKS } from './message-hooks.ts';
 
 /** What was drawn when. It lives as long as the execution environment. Losing it costs one needless update. */
 const publishedCache = new Map<string, PublishedState>();
@@ -40,7 +41,7 @@ async function publishUpdates(event: DynamoDBStreamEvent | RedrawRequest): Promi
     slack: createSlack(await readBotToken(env), config.slack.command, { retries: 0 }),
     config,
     getNow_ms: () => Date.now(),
-    sleep: (delay_ms: number) => new Promise<void>((resolve) => setTimeout(resolve, delay_ms)),
+    sleep,
     publishedCache,
     featureHooks: FEATURE_MESSAGE_HOOKS,
     groupsToRedraw: new Map<string, GroupRequest>(),
@@ -61,8 +62,8 @@ async function publishUpdates(event: DynamoDBStreamEvent | RedrawRequest): Promi
       failures.push(error);
       // Otherwise the repeated batch would pass over a member with a message of its own, and so over its group.
       for (const { operation } of group.members) {
-        const publishedState = publishedCache.get(operation);
-        if (publishedState !== undefined) publishedCache.set(operation, { ...publishedState, opSeq: 0 });
+        const state = publishedCache.get(operation);
+        if (state !== undefined) publishedCache.set(operation, { ...state, opSeq: 0 });
       }
     });
   }

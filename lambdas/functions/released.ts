@@ -3,7 +3,7 @@ import { parseOperationKind } from '../../core/base/kinds.ts';
 import { setUserAgentTag } from '../base/clients.ts';
 import { config } from '../base/config.ts';
 import { readEnvironment } from '../base/environment.ts';
-import { setLogContext } from '../base/log.ts';
+import { setLogOperation } from '../base/log.ts';
 import { createLedger, loadOperation } from '../engine/ledger.ts';
 import { loadOperationsBackTo } from '../engine/recent-operations.ts';
 import { rollBackEndedOperation } from '../reconciler/adjust.ts';
@@ -29,7 +29,7 @@ export async function handler(
   const isMusterExecution = stateMachineArn === `${env.stateMachineArnPrefix}-${parseOperationKind(operationId)}`;
   if (!isMusterExecution || !['FAILED', 'TIMED_OUT', 'ABORTED'].includes(status)) return;
   const deps = { config, environment: env, ledger: createLedger(env), now_ms: Date.now() };
-  setLogContext(operationId);
+  setLogOperation(operationId);
   const operation = await loadOperation(deps.ledger, operationId);
   if (operation === undefined) return;
   const why = [error, cause].filter((part) => part !== null && part !== '').join(': ');

@@ -23,10 +23,10 @@ export async function handler(): Promise<void> {
   const env = readEnvironment();
   const ledger = createLedger(env);
   const names = Object.keys(config.applications);
-  const { values: rehearsalHistories, failures } = await settleAll(
+  const { values: histories, failures } = await settleAll(
     names.map((name) => loadRehearsalHistory({ config, ledger }, name, today)),
   );
-  const dueReminders = rehearsalHistories.flatMap((history) => findDueReminder(config, history, today) ?? []);
+  const dueReminders = histories.flatMap((history) => findDueReminder(config, history, today) ?? []);
   if (dueReminders.length > 0) {
     const slack = createSlack(await readBotToken(env), config.slack.command, { retries: 0 });
     const deps: ReminderDependencies = { config, ledger, slack, today };
@@ -34,31 +34,29 @@ export async function handler(): Promise<void> {
     const assignments = await assignRemindersToActivePeople(
       deps,
       takeMostUrgentReminders(dueReminders, MAX_REMINDERS_PER_MESSAGE),
-      rehearsalHistories,
+      histories,
       now,
     );
-    const reservationResults = await settleAll(
+    const reservations = await settleAll(
       assignments.flatMap((assignment) => {
-        const history = rehearsalHistories.find(({ application }) => application === assignment.application);
+        const history = histories.find(({ application }) => application === assignment.application);
         return history === undefined ? [] : [reserveReminder(deps, history, toReminderContent(assignment, history))];
       }),
     );
-    const reservedReminders = reservationResults.values.filter((reminder) => reminder !== undefined);
+    const reminders = reservations.values.filter((reminder) => reminder !== undefined);
     const sendResults = await settleAll(
-      reservedReminders.length === 0
-        ? []
-        : [sendReminders(deps, reservedReminders, dueReminders.length - assignments.length)],
+      reminders.length === 0 ? [] : [sendReminders(deps, reminders, dueReminders.length - assignments.length)],
     );
-    failures.push(...reservationResults.failures, ...sendResults.failures);
+    failures.push(...reservations.failures, ...sendResults.failures);
   }
   if (failures.length > 0) throw new AggregateError(failures, failures.map(String).join('; '));
 }
 
 const toReminderContent = (
   assignment: Omit<ReminderContent, 'lastPassedDrill' | 'lastRecoveryText' | 'openFindingCount'>,
-  rehearsalHistory: RehearsalHistory,
+  history: RehearsalHistory,
 ): ReminderContent => {
-  const { lastPassedDrill, lastRecoveryText, openFindingCount } = rehearsalHistory;
+  const { lastPassedDrill, lastRecoveryText, openFindingCount } = history;
   return { ...assignment, lastPassedDrill, lastRecoveryText, openFindingCount };
 };
 

@@ -6,6 +6,7 @@ import { config } from '../base/config.ts';
 import { readEnvironment, requireEnvVariable } from '../base/environment.ts';
 import { emitMetric } from '../base/metric.ts';
 import { readSelfTestKey } from '../base/secrets.ts';
+import { sleep } from '../base/wait-budget.ts';
 import { createLedger, type Ledger, loadOperation } from '../engine/ledger.ts';
 import { createOperationId } from '../engine/operation-id.ts';
 import {
@@ -34,14 +35,14 @@ export async function handler(): Promise<void> {
   const requestedAt_s = Math.floor(startedAt_ms / 1000);
   const triggerId = randomUUID();
   const operationId = createOperationId(SELF_TEST, requestedAt_s, triggerId);
-  let failureReason: string | undefined;
+  let failure: string | undefined;
   try {
     const receiver = {
       url: requireEnvVariable('MUSTER_RECEIVER_URL'),
       signingKey: await readSelfTestKey(env),
       slack: config.slack,
     };
-    failureReason = await runSelfTest({
+    failure = await runSelfTest({
       receiver,
       ledger: createLedger(env),
       startedAt_ms,
@@ -50,13 +51,13 @@ export async function handler(): Promise<void> {
       operationId,
     });
   } catch (error) {
-    failureReason = String(error);
+    failure = String(error);
   }
   const took_s = (Date.now() - startedAt_ms) / 1000;
-  emitMetric(env.prefix, 'SelfTestPassed', failureReason === undefined ? 1 : 0, {
+  emitMetric(env.prefix, 'SelfTestPassed', failure === undefined ? 1 : 0, {
     operation: operationId,
     took_s,
-    ...(failureReason && { why: failureReason }),
+    ...(failure && { why: failure }),
   });
 }
 
@@ -95,7 +96,7 @@ async function runSelfTest(run: SelfTestRun): Promise<string | undefined> {
       const viewId = `${run.triggerId}-${now_s}`;
       await submitSelfTestApproval(run.receiver, now_s, { operation: run.operationId, round, nonce, viewId });
     }
-    await new Promise<void>((resolve) => setTimeout(resolve, POLL_INTERVAL_MS));
+    await sleep(POLL_INTERVAL_MS);
   }
 }
 

@@ -8,7 +8,8 @@ import { ownCapacity, ownReady, ownServed } from '../../core/steps/own/definitio
 import { setUserAgentTag } from '../base/clients.ts';
 import { config } from '../base/config.ts';
 import { readEnvironment } from '../base/environment.ts';
-import { logInfo, setLogContext } from '../base/log.ts';
+import { logInfo, setLogOperation } from '../base/log.ts';
+import { sleep } from '../base/wait-budget.ts';
 import { createLedger } from '../engine/ledger.ts';
 import type { PagingDependencies } from '../engine/page.ts';
 import type { PollDependencies } from '../engine/runner/dependencies.ts';
@@ -111,14 +112,14 @@ export async function handler(input: StepInput): Promise<StepResult> {
     throw new Error(`this function is the step ${deployedStepId}; it was asked for ${input.step}`);
   if (input.warm === true) return DONE_RESULT;
   setUserAgentTag(input.step);
-  setLogContext(input.operation);
+  setLogOperation(input.operation);
   const env = readEnvironment();
   const result = await STEP_RUNNERS[input.step](input, {
     config: getOperationConfig(config, input.operation),
     environment: env,
     ledger: createLedger(env),
     getNow_ms: () => Date.now(),
-    sleep: (delay_ms) => new Promise((resolve) => setTimeout(resolve, delay_ms)),
+    sleep,
     getRandom: Math.random,
     createNonce: randomUUID,
     pageFormatter: GROUP_PAGE_FORMATTERS,

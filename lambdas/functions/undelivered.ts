@@ -30,19 +30,19 @@ export async function handler(record: FailureRecord): Promise<void> {
   setUserAgentTag('undelivered');
   const inbound = record.requestPayload;
   const env = readEnvironment();
-  const undeliveredRequest = parseUndelivered(record, await readSigningSecret(env));
-  if (undeliveredRequest === undefined) {
+  const request = parseUndelivered(record, await readSigningSecret(env));
+  if (request === undefined) {
     logInfo('not reported: it is not a recent request of our Slack app');
     return;
   }
   const slack = createSlack(await readBotToken(env), config.slack.command);
   if (inbound.kind !== 'submission' && inbound.viewId !== undefined) {
-    const why = undeliveredRequest.wasHandlerStarted ? 'Muster failed while it worked on it' : 'it waited too long';
+    const why = request.wasHandlerStarted ? 'Muster failed while it worked on it' : 'it waited too long';
     const view = renderRefusalModal(refuse('not-delivered', { why }));
     // The dialog may be closed by now, so the message in the channel is the one that counts.
     await slack.updateView(inbound.viewId, view);
   }
-  const postResult = await slack.postMessage(config.slack.channel, renderUndeliveredMessage(undeliveredRequest));
+  const postResult = await slack.postMessage(config.slack.channel, renderUndeliveredMessage(request));
   if (!postResult.ok) throw new Error(`Slack did not take the message: ${JSON.stringify(postResult.failure)}`);
 }
 

@@ -3,7 +3,7 @@ import { invokeAsync } from '../aws/functions.ts';
 import { setUserAgentTag } from '../base/clients.ts';
 import { config } from '../base/config.ts';
 import { readEnvironment } from '../base/environment.ts';
-import { readWebhookKeys } from '../base/secrets.ts';
+import { readWebhookSecrets } from '../base/secrets.ts';
 import { type GetHeader, hasValidSignature, WEBHOOK_SENDERS } from '../features/webhook/senders.ts';
 import {
   createTextResponse,
@@ -27,16 +27,16 @@ export async function handler(event: FunctionUrlEvent & { readonly rawPath?: str
   setUserAgentTag('webhook');
   if (event.requestContext?.http?.method !== 'POST') return createTextResponse(405, 'Only POST.', { allow: 'POST' });
   const getRequestHeader: GetHeader = (name) => getHeader(event, name);
-  const sender = WEBHOOK_SENDERS.find((webhookSender) => getRequestHeader(webhookSender.signatureHeader) !== '');
+  const sender = WEBHOOK_SENDERS.find((candidate) => getRequestHeader(candidate.signatureHeader) !== '');
   if (sender === undefined)
     return createTextResponse(
       401,
-      `Not signed: send one of ${WEBHOOK_SENDERS.map((webhookSender) => webhookSender.signatureHeader).join(', ')}.`,
+      `Not signed: send one of ${WEBHOOK_SENDERS.map((entry) => entry.signatureHeader).join(', ')}.`,
     );
   const body = Buffer.from(event.body ?? '', event.isBase64Encoded === true ? 'base64' : 'utf8');
   if (body.length > MAX_BODY_BYTES) return createTextResponse(413, 'The request is too large.');
   const env = readEnvironment();
-  if (!hasValidSignature(sender, getRequestHeader, body, await readWebhookKeys(env)))
+  if (!hasValidSignature(sender, getRequestHeader, body, await readWebhookSecrets(env)))
     return createTextResponse(401, 'The signature does not match.');
 
   let incident: ReturnType<typeof sender.parse>;

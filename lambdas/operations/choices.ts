@@ -6,7 +6,7 @@ import type { MethodChoice } from '../../core/data/database-plan.ts';
 import { getMoveRules } from '../../core/data/kinds.ts';
 import type { PlanChoice } from '../../core/engine/ledger.ts';
 import { hashTerms, type Terms } from '../../core/engine/terms.ts';
-import { asLiveDrill } from '../../core/plan/live-drill.ts';
+import { markAsLiveDrill } from '../../core/plan/live-drill.ts';
 import { hashPlan, type PlanResult } from '../../core/plan/plan.ts';
 import type { Topology } from '../../core/plan/topology.ts';
 import { hashText } from '../base/digest.ts';
@@ -26,7 +26,7 @@ export function planChoices(
 ): Result<PlanChoices, Refusal> {
   const planWithMethod = (choice: MethodChoice): Result<PlanChoice, Refusal> => {
     const planResult = getPlanner(kind).plan(application, app, topology, choice, hashTerms(terms, hashText));
-    return toPlanChoice(choice, isLiveDrill ? asLiveDrill(planResult) : planResult);
+    return toPlanChoice(choice, isLiveDrill ? markAsLiveDrill(planResult) : planResult);
   };
   const proposal = planWithMethod('proposed');
   if (!proposal.ok) return proposal;

@@ -70,7 +70,8 @@ async function planDraft(
 ): Promise<Result<RecheckableDraft, Refusal>> {
   const { id, kind, application, isLiveDrill } = input;
   // Runs in parallel with the observation of both regions, which takes longer, so the dialog waits no longer.
-  const pendingReadiness = KIND_TRAITS[kind].sides.to === 'standby' ? readReadiness(deps, application) : undefined;
+  const pendingReadiness =
+    KIND_TRAITS[kind].sides.to === 'standby' ? readReadinessNotice(deps, application) : undefined;
   const lockHolder = await findLockHolder(deps, application);
   if (lockHolder !== undefined && !shouldYieldLock(lockHolder, kind)) {
     await Promise.all([ensureLockHolderExecution(deps, lockHolder), pendingReadiness]);
@@ -83,9 +84,9 @@ async function planDraft(
     readPlanningHistory(deps.ledger, application, app, kind),
     pendingReadiness,
   ]);
-  const planFrom = (observedTopology: Topology): Result<PlanChoices, Refusal> =>
+  const planFrom = (observed: Topology): Result<PlanChoices, Refusal> =>
     withLockHolderWarning(
-      planChoices(kind, application, app, { ...observedTopology, ...history }, terms, isLiveDrill),
+      planChoices(kind, application, app, { ...observed, ...history }, terms, isLiveDrill),
       lockHolder,
     );
   const firstChoices = planFrom(topology);
@@ -93,19 +94,18 @@ async function planDraft(
   const shouldResampleHome =
     !firstChoices.ok && firstChoices.failure.code === 'home-unreachable' && topology.accessError === undefined;
   if (shouldResampleHome)
-    for await (const resampledTopology of resampleHome(application, app, topology, observe))
-      topology = resampledTopology;
+    for await (const sample of resampleHome(application, app, topology, observe)) topology = sample;
   const choices = shouldResampleHome ? planFrom(topology) : firstChoices;
   if (!choices.ok) return choices;
   const recheck: RecheckableDraft['recheck'] = async (onChange) => {
     let [lastValidChoice] = choices.value;
     let newestChoices: Result<PlanChoices, Refusal> = choices;
-    for await (const observedTopology of resampleHome(application, app, topology, observe)) {
-      newestChoices = planFrom({ ...observedTopology, draftLoad: choices.value[0].facts.load ?? NO_GROWTH });
-      const recheckOutcome = await recordRecheck(deps, id, newestChoices);
-      if (recheckOutcome === 'over') return undefined;
+    for await (const sample of resampleHome(application, app, topology, observe)) {
+      newestChoices = planFrom({ ...sample, draftLoad: choices.value[0].facts.load ?? NO_GROWTH });
+      const outcome = await recordRecheck(deps, id, newestChoices);
+      if (outcome === 'over') return undefined;
       if (newestChoices.ok) [lastValidChoice] = newestChoices.value;
-      if (recheckOutcome === 'news') await onChange();
+      if (outcome === 'news') await onChange();
     }
     return !newestChoices.ok && isAwaitingRecheck(lastValidChoice) ? newestChoices.failure : undefined;
   };
@@ -136,7 +136,10 @@ export async function recordDraft(
  * Returns what the hourly check found, or undefined if the ledger did not answer. The dialog then shows the plan
  * without it.
  */
-async function readReadiness({ ledger }: Dependencies, application: string): Promise<ReadinessNotice | undefined> {
+async function readReadinessNotice(
+  { ledger }: Dependencies,
+  application: string,
+): Promise<ReadinessNotice | undefined> {
   const readResult = await tryCall(
     Promise.all([readReadinessHistory(ledger, application, 1), readLastReadinessRun(ledger, application)]),
   );
@@ -166,14 +169,10 @@ async function recordRecheck(
     if (draftChoices === undefined || records.some(({ event }) => DRAFT_CLOSING_EVENTS.has(event.type)))
       return undefined;
     // A plan that takes the place of the waiting dialog replaces nothing that the requester has read.
-    const [wasAwaitingRecheck, isNowAwaitingRecheck] = [
-      isAwaitingRecheck(draftChoices[0]),
-      isAwaitingRecheck(choices.value[0]),
-    ];
+    const [wasAwaiting, isAwaiting] = [isAwaitingRecheck(draftChoices[0]), isAwaitingRecheck(choices.value[0])];
     const hasShownPlanChanged =
-      !wasAwaitingRecheck &&
-      (isNowAwaitingRecheck || fingerprintChoices(choices.value) !== fingerprintChoices(draftChoices));
-    result = hasShownPlanChanged || wasAwaitingRecheck !== isNowAwaitingRecheck ? 'news' : 'same';
+      !wasAwaiting && (isAwaiting || fingerprintChoices(choices.value) !== fingerprintChoices(draftChoices));
+    result = hasShownPlanChanged || wasAwaiting !== isAwaiting ? 'news' : 'same';
     return { type: 'draft-seen-again', by: 'muster', data: { choices: choices.value, isNews: hasShownPlanChanged } };
   });
   return result;

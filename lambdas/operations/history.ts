@@ -4,12 +4,12 @@ import { known } from '../../core/base/observed.ts';
 import { findIntendedRegion } from '../../core/engine/intent.ts';
 import type { Topology } from '../../core/plan/topology.ts';
 import { findLastMove } from '../../core/steps/switch-traffic/moved.ts';
-import { isDatabaseEndpointVerified } from '../../core/steps/verify/endpoint.ts';
+import { isDatabaseEndpointVerified } from '../../core/steps/verify/detached-database.ts';
 import { getTrafficRules } from '../../core/traffic/kinds.ts';
 import { toObserved, tryCall } from '../base/errors.ts';
 import { readBucketCopyFaults } from '../engine/bucket-copy-faults.ts';
 import type { Ledger } from '../engine/ledger.ts';
-import { readOutageStarts } from '../engine/placement-history.ts';
+import { readOutageStartTimes } from '../engine/placement-history.ts';
 import { readLastReadinessRun } from '../engine/readiness-history.ts';
 import { loadOperationsBackTo } from '../engine/recent-operations.ts';
 import { observeFlag } from '../plan/observe-flag.ts';
@@ -21,20 +21,20 @@ export async function readPlanningHistory(
   app: ApplicationConfig,
   kind: OperationKind,
 ) {
-  const [priorMoveFacts, outageStarts, bucketCopyFaults, lastReadinessRun] = await Promise.all([
+  const [priorMoveFacts, outageStarts, bucketCopyFaults, lastRun] = await Promise.all([
     readPriorMoveFacts(ledger, application, app, kind),
-    readOutageStarts(ledger, application, app.home),
+    readOutageStartTimes(ledger, application, app.home),
     readBucketCopyFaults(ledger, application, app),
     // A plan does not fail for its samples: it takes what it has, and says so.
     tryCall(readLastReadinessRun(ledger, application)).then(toObserved),
   ]);
-  const loadSamples = lastReadinessRun.known ? known(lastReadinessRun.value.samples) : lastReadinessRun;
+  const loadSamples = lastRun.known ? known(lastRun.value.loadSamples) : lastRun;
   return {
     ...priorMoveFacts,
     since: outageStarts,
     knownFaults: bucketCopyFaults,
     loadSamples,
-    homeInstance: lastReadinessRun.known ? lastReadinessRun.value.homeInstance : undefined,
+    homeInstance: lastRun.known ? lastRun.value.homeInstance : undefined,
   };
 }
 
@@ -51,8 +51,8 @@ async function readPriorMoveFacts(
   if (app.database.kind !== 'none' && KIND_TRAITS[kind].sides.to !== 'home') {
     if (!getTrafficRules(app.traffic).canRouteByLocation) return {};
     // An unreadable ledger entry must not prevent a promote.
-    const operations = await tryCall(loadOperationsBackTo(ledger, application));
-    return operations.ok ? { intendedRegion: findIntendedRegion(operations.value.operations) } : {};
+    const result = await tryCall(loadOperationsBackTo(ledger, application));
+    return result.ok ? { intendedRegion: findIntendedRegion(result.value.operations) } : {};
   }
   const [{ operations }, flag] = await Promise.all([loadOperationsBackTo(ledger, application), observeFlag(app)]);
   return {

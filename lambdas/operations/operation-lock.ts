@@ -27,7 +27,7 @@ export async function findLockHolder(
  * that is paused and can no longer be aborted ends for the opposite move, which may be the only way to serve users.
  */
 export function shouldYieldLock({ noReturn, plan, steps }: Operation, newKind: OperationKind | undefined): boolean {
-  if (KIND_TRAITS[plan.kind].changes === 'rolled-back') return newKind !== plan.kind;
+  if (KIND_TRAITS[plan.kind].changeOutcome === 'rolled-back') return newKind !== plan.kind;
   const isPaused = [...steps.values()].some(({ status }) => status === 'paused');
   return (
     isPaused && noReturn !== undefined && newKind !== undefined && KIND_TRAITS[newKind].takesLockFrom === plan.kind
@@ -37,7 +37,7 @@ export function shouldYieldLock({ noReturn, plan, steps }: Operation, newKind: O
 /** Ends the operation for its steps. A rehearsal's clean-up follows (lambdas/steps/close/step.ts). */
 async function endLockHolder(deps: Dependencies, holder: Operation, newOperationId: string, by: string): Promise<void> {
   const data =
-    KIND_TRAITS[holder.plan.kind].changes === 'rolled-back'
+    KIND_TRAITS[holder.plan.kind].changeOutcome === 'rolled-back'
       ? ({
           outcome: 'aborted',
           why: `The rehearsal was ended for ${newOperationId}, which does not wait for it`,
@@ -53,7 +53,7 @@ async function endLockHolder(deps: Dependencies, holder: Operation, newOperation
 }
 
 /** Takes the lock for `operationId`, or returns the operation that holds it. A repeated call has the same result. */
-export async function acquireOperationLock(
+export async function acquireLockOrFindHolder(
   deps: Dependencies,
   application: string,
   operationId: string,

@@ -9,13 +9,13 @@ import type { GroupRequest } from '../../core/engine/group-request.ts';
 import { type EventData, type PersonLock, toEvents } from '../../core/engine/ledger.ts';
 import type { Operation } from '../../core/engine/operation.ts';
 import { getOperationConfig } from '../../core/engine/self-test.ts';
-import { createTerms, isSameTerms } from '../../core/engine/terms.ts';
+import { areSameTerms, createTerms } from '../../core/engine/terms.ts';
 import { buildTargetRegionConfirmation, canLoseData } from '../../core/plan/approval.ts';
 import { MAX_HOME_SAMPLES } from '../../core/plan/home.ts';
 import { getRepeatCommandParts } from '../../core/plan/live-drill.ts';
 import { startExecution } from '../aws/executions.ts';
 import type { Dependencies } from '../engine/dependencies.ts';
-import { acquireOperationLock, refuseAlreadyRunning } from './operation-lock.ts';
+import { acquireLockOrFindHolder, refuseAlreadyRunning } from './operation-lock.ts';
 import { type LockOverrideInput, loadActiveLocks, passPersonLocks } from './person-locks.ts';
 
 /** A plan older than this no longer shows the present state. */
@@ -39,7 +39,7 @@ export interface RequestInput {
   readonly choice?: string | undefined;
   readonly override?: LockOverrideInput | undefined;
   /** Why the request is not the requester's own vote. */
-  readonly notCounted?: string | undefined;
+  readonly notCountedReason?: string | undefined;
   readonly group?: GroupRequest;
 }
 
@@ -78,7 +78,7 @@ export async function requestOperation(
 ): Promise<RequestResult> {
   const { ledger } = deps;
   const { id, application, plan, request } = operation;
-  const { requester: by, notCounted } = input;
+  const { requester: by, notCountedReason } = input;
   const draftAge_s = (now_ms - Date.parse(request.draftedAt)) / 1000;
   const draftRefusal = checkDraft(deps.config, operation, input, draftAge_s);
   if (draftRefusal !== undefined) return draftRefusal;
@@ -88,21 +88,21 @@ export async function requestOperation(
   const checkedInput = checkInput(operation, input, draftAge_s);
   if (!checkedInput.ok) return checkedInput.failure;
   const lockPass =
-    KIND_TRAITS[plan.kind].changes === 'none'
+    KIND_TRAITS[plan.kind].changeOutcome === 'none'
       ? undefined
       : await passPersonLocks(ledger, operation, by, input.override);
   if (lockPass?.kind === 'unread') return lockPass;
   if (lockPass?.kind === 'no-reason') return toRefusedRequest(refuse('reason-missing'), 'override');
-  const holder = await acquireOperationLock(deps, application, id, by);
+  const holder = await acquireLockOrFindHolder(deps, application, id, by);
   if (holder !== undefined) return { ...toRefusedRequest(refuseAlreadyRunning(deps, holder)), lockHolderId: holder.id };
   const data = {
     ...checkedInput.value,
     ...(lockPass?.override && { override: lockPass.override }),
-    ...(notCounted && { notCounted }),
+    ...(notCountedReason && { notCounted: notCountedReason }),
     ...(input.group && { group: input.group }),
   };
-  const { records } = await ledger.append(ledger.op(id), (currentRecords) => {
-    const events = toEvents(currentRecords);
+  const { records } = await ledger.append(ledger.op(id), (existing) => {
+    const events = toEvents(existing);
     if (events.some(({ type }) => type === 'operation-requested' || type === 'operation-ended')) return undefined;
     // A check of home may have replaced the plan since it was loaded. The draft holds the lock by now, and only its end
     // releases that.
@@ -144,7 +144,7 @@ function checkDraft(
     // Reading a plan takes no lock, so a deploy may have come in between. People approve the present configuration.
     if (
       request.terms !== undefined &&
-      !isSameTerms(request.terms, createTerms(getOperationConfig(config, id), plan.kind, application))
+      !areSameTerms(request.terms, createTerms(getOperationConfig(config, id), plan.kind, application))
     ) {
       return refuseStaleDraft(operation, 'muster.yaml was changed and deployed since its plan was made');
     }
@@ -172,13 +172,12 @@ function checkInput(
   if (reason === '') return err(toRefusedRequest(refuse('reason-missing'), 'reason'));
   const choiceId = input.choice || (facts.stay === undefined ? 'proposed' : STAY_CHOICE);
   if (choiceId === STAY_CHOICE) return err(toRefusedRequest(refuse('stays'), 'choice'));
-  const chosenOption = request.choices.find(({ choice }) => choice === choiceId);
-  if (chosenOption === undefined) return err(refuseStaleDraft(operation, 'it offers another method now'));
+  const chosen = request.choices.find(({ choice }) => choice === choiceId);
+  if (chosen === undefined) return err(refuseStaleDraft(operation, 'it offers another method now'));
   // A method that gives up data needs a second check of home, which runs while the requester reads. So a fast requester
   // has to submit again. If that check never comes because its function died, the request passes later.
   const isSecondSamplePending =
-    (chosenOption.facts.home?.lookedAt.length ?? MAX_HOME_SAMPLES) <= 1 && draftAge_s <= SECOND_SAMPLE_WITHIN_S;
-  const needsSecondSample =
-    isSecondSamplePending && request.requestedAt === undefined && canLoseData(chosenOption.plan);
-  return needsSecondSample ? err(toRefusedRequest(refuse('seen-once'))) : ok({ reason, choice: chosenOption.choice });
+    (chosen.facts.home?.lookedAt.length ?? MAX_HOME_SAMPLES) <= 1 && draftAge_s <= SECOND_SAMPLE_WITHIN_S;
+  const needsSecondSample = isSecondSamplePending && request.requestedAt === undefined && canLoseData(chosen.plan);
+  return needsSecondSample ? err(toRefusedRequest(refuse('seen-once'))) : ok({ reason, choice: chosen.choice });
 }

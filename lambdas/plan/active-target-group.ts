@@ -8,7 +8,7 @@ export interface ActiveTargetGroup {
   /** The target group that holds the tasks. */
   readonly arn: string;
   /** The other groups that ECS's next blue/green deployment needs in the listener, with the weight 0. */
-  readonly alternates: readonly string[];
+  readonly alternateArns: readonly string[];
 }
 
 /**
@@ -23,9 +23,9 @@ export async function observeActiveTargetGroup(
 ): Promise<ActiveTargetGroup> {
   const service = services.find((candidate) => candidate.standby.targetGroupArn === configuredArn);
   const deployments = service && getComputeClient(service, region, 'standby', clientOptions).deployments;
-  if (!deployments) return { arn: configuredArn, alternates: [] };
-  const { groups, needsAllInListener } = await deployments.findAlternateTargetGroups(configuredArn);
-  if (groups.length === 1) return { arn: groups[0] ?? configuredArn, alternates: [] };
-  const arn = findFullestGroupArn(await observeTargets(region, clientOptions, groups)) ?? configuredArn;
-  return { arn, alternates: needsAllInListener ? groups.filter((group) => group !== arn) : [] };
+  if (!deployments) return { arn: configuredArn, alternateArns: [] };
+  const { groupArns, needsAllInListener } = await deployments.findAlternateTargetGroups(configuredArn);
+  if (groupArns.length === 1) return { arn: groupArns[0] ?? configuredArn, alternateArns: [] };
+  const arn = findFullestGroupArn(await observeTargets(region, clientOptions, groupArns)) ?? configuredArn;
+  return { arn, alternateArns: needsAllInListener ? groupArns.filter((group) => group !== arn) : [] };
 }

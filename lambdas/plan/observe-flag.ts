@@ -1,8 +1,8 @@
 import type { ApplicationConfig } from '../../core/base/config/schema.ts';
 import { isMoveShownOnlyByRouting } from '../../core/plan/promoted.ts';
 import type { Topology } from '../../core/plan/topology.ts';
-import { tryCallWithin } from '../base/deadline.ts';
 import { toObserved } from '../base/errors.ts';
+import { tryCallWithin } from '../base/wait-budget.ts';
 import { getTrafficReader } from '../traffic/kinds.ts';
 import { STATUS_LIMITS } from './limits.ts';
 

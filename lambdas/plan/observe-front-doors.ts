@@ -16,7 +16,7 @@ import { observeActiveTargetGroup } from './active-target-group.ts';
 export async function observeFrontDoors(
   app: ApplicationConfig,
   timeout_ms: number,
-): Promise<NonNullable<Topology['fronts']>> {
+): Promise<NonNullable<Topology['frontDoors']>> {
   const at = new Date().toISOString();
   const [publicNameAnswer, standbyAnswer, showsPageResult] = await Promise.all([
     probeHealth(app, undefined, timeout_ms),
@@ -66,10 +66,10 @@ export async function probeHealth(
     return unknown(`what stands in front of ${app[side]} answered in its place`);
   }
   if (body.includes(FENCE_MARKER)) return known({ result: 'fenced', detail: 'the fence of an earlier move' });
-  const headerFingerprint = `${headers['content-type'] ?? ''} ${headers['server'] ?? ''}`.trim().slice(0, 100);
+  const signature = `${headers['content-type'] ?? ''} ${headers['server'] ?? ''}`.trim().slice(0, 100);
   return known({
     result: status >= 200 && status < 400 ? 'ok' : 'failing',
     detail: `HTTP ${status}`,
-    signature: headerFingerprint,
+    signature,
   });
 }

@@ -5,7 +5,12 @@ import { SIDES, type Side } from '../../core/base/side.ts';
 import { NO_GLOBAL_CLUSTER_STATUS } from '../../core/data/database-state.ts';
 import { getDatabaseRules } from '../../core/data/kinds.ts';
 import type { Placement, RegionPlacement, TimedObservation, WriterPlacement } from '../../core/plan/placement.ts';
-import { mapKnownValue, toClusterPlacement, toRouting, toWriterPlacement } from '../../core/plan/to-placement.ts';
+import {
+  mapKnownValue,
+  toClusterPlacement,
+  toRoutingPlacement,
+  toWriterPlacement,
+} from '../../core/plan/to-placement.ts';
 import { observeTraffic } from '../aws/traffic.ts';
 import { createWorkerClient } from '../aws/workers.ts';
 import { getClientOptions, preloadAccountCredentials } from '../base/client-options.ts';
@@ -33,10 +38,10 @@ export async function observePlacement(
   clients: ObservationClients = { ...createFleetClients(), getDatabaseClient },
 ): Promise<Placement> {
   // Late or missing credentials say nothing about a region.
-  const assumeResult = await tryCall(preloadAccountCredentials(app));
+  const credentialsResult = await tryCall(preloadAccountCredentials(app));
   const at = new Date().toISOString();
   const read: PlacementReader['read'] = async (call) => {
-    if (!assumeResult.ok) return { ...unknown(assumeResult.failure.text, NO_CREDENTIALS_CODE), at };
+    if (!credentialsResult.ok) return { ...unknown(credentialsResult.failure.text, NO_CREDENTIALS_CODE), at };
     const result = await tryCall(call());
     return {
       ...toObserved(result),
@@ -57,7 +62,7 @@ export async function observePlacement(
   return {
     at,
     ...(writer && { writer }),
-    ...toRouting({ ...traffic, at }, frontDoorProbes.users, app),
+    ...toRoutingPlacement({ ...traffic, at }, frontDoorProbes.users, app),
     regions: {
       [app.home]: { frontDoor: { ...homeLoadBalancer, at }, ...home },
       [app.standby]: { ...frontDoorProbes.standby, ...standby },

@@ -4,9 +4,9 @@ import { getDatabaseRules } from '../../core/data/kinds.ts';
 import { listStores } from '../../core/data/stores.ts';
 import { fillUnknownFacts, hasUnknownFacts, rebaseLagAge, withEarlierLag } from '../../core/plan/fill-unknown.ts';
 import {
-  describeHomePartChange,
   doLastTwoSamplesAgree,
   evaluateHomeSamples,
+  findHomePartChangeText,
   HOME_SAMPLE_INTERVAL_S,
   type HomeObservation,
   MAX_HOME_SAMPLES,
@@ -20,9 +20,9 @@ import { observeRecordSets } from '../aws/records.ts';
 import { observeTraffic } from '../aws/traffic.ts';
 import { getClientOptions, preloadAccountCredentials } from '../base/client-options.ts';
 import { createBestEffortRetry, STANDARD_RETRY } from '../base/clients.ts';
-import { startWaitBudget, withWaitBudget } from '../base/deadline.ts';
 import { formatNoAnswer, toObserved, tryCall } from '../base/errors.ts';
 import { startStopwatch } from '../base/stopwatch.ts';
+import { sleep, startWaitBudget, withWaitBudget } from '../base/wait-budget.ts';
 import type { CapacityClient } from '../compute/capacity.ts';
 import { observeStores } from '../data/stores.ts';
 import { type ObservationLimits, PLAN_LIMITS, RECHECK_LIMITS, UNBATCHED_CLIENTS } from './limits.ts';
@@ -46,9 +46,9 @@ export async function sampleHome(
   routing?: Topology['traffic'],
 ): Promise<HomeObservation & Pick<Topology, 'accessError'>> {
   const at = new Date().toISOString();
-  const assumeResult = needsAwsAccess(app) ? await tryCall(preloadAccountCredentials(app)) : undefined;
-  if (assumeResult?.ok === false) {
-    const accessError = assumeResult.failure.text;
+  const credentialsResult = needsAwsAccess(app) ? await tryCall(preloadAccountCredentials(app)) : undefined;
+  if (credentialsResult?.ok === false) {
+    const accessError = credentialsResult.failure.text;
     return { ...evaluateHomeSamples([{ at, probes: createNoAccessProbes(app, accessError) }]), accessError };
   }
   const homeClient = (limits.clients ?? UNBATCHED_CLIENTS).getCapacityClient(
@@ -77,29 +77,29 @@ export async function* resampleHome(
   observeAll: ObserveTopology = observeTopology,
   limits: ObservationLimits = RECHECK_LIMITS,
 ): AsyncGenerator<Topology> {
-  let mergedTopology = topology;
-  while (mergedTopology.home.samples.length < MAX_HOME_SAMPLES && !doLastTwoSamplesAgree(mergedTopology.home)) {
-    await new Promise((resolve) => setTimeout(resolve, HOME_SAMPLE_INTERVAL_S * 1000));
-    if (mergedTopology.home.samples.length > 1) {
+  let merged = topology;
+  while (merged.home.samples.length < MAX_HOME_SAMPLES && !doLastTwoSamplesAgree(merged.home)) {
+    await sleep(HOME_SAMPLE_INTERVAL_S * 1000);
+    if (merged.home.samples.length > 1) {
       // From the third check on, home differs from the first one, so everything else is observed again too.
-      const laterTopology = await observeAll(name, app, { ...limits, total_ms: PLAN_LIMITS.total_ms });
-      mergedTopology = {
-        ...withEarlierLag(mergedTopology, laterTopology),
-        home: mergeHomeSamples(mergedTopology, laterTopology.home),
+      const later = await observeAll(name, app, { ...limits, total_ms: PLAN_LIMITS.total_ms });
+      merged = {
+        ...withEarlierLag(merged, later),
+        home: mergeHomeSamples(merged, later.home),
       };
-    } else if (hasUnknownFacts(mergedTopology)) {
-      const laterTopology = await observeAll(name, app, limits);
-      mergedTopology = {
-        ...fillUnknownFacts(mergedTopology, laterTopology),
-        home: mergeHomeSamples(mergedTopology, laterTopology.home),
+    } else if (hasUnknownFacts(merged)) {
+      const later = await observeAll(name, app, limits);
+      merged = {
+        ...fillUnknownFacts(merged, later),
+        home: mergeHomeSamples(merged, later.home),
       };
     } else {
-      mergedTopology = {
-        ...mergedTopology,
-        home: mergeHomeSamples(mergedTopology, await sampleHome(app, limits, mergedTopology.traffic)),
+      merged = {
+        ...merged,
+        home: mergeHomeSamples(merged, await sampleHome(app, limits, merged.traffic)),
       };
     }
-    yield mergedTopology;
+    yield merged;
   }
 }
 
@@ -121,13 +121,13 @@ export async function observeForNewRound(
   let topology = await observeAll(name, app);
   const { home, accessError } = topology;
   const isHomeUnchanged =
-    home.verdict === previousFacts.verdict && describeHomePartChange(previousFacts.home, home) === undefined;
+    home.verdict === previousFacts.verdict && findHomePartChangeText(previousFacts.home, home) === undefined;
   if (accessError !== undefined) return topology;
   if (isHomeUnchanged) {
     const isLagUnanswered = topology.database?.known === true && isUnanswered(getReplicationLag(topology.database));
     return isLagUnanswered ? fillUnknownFacts(topology, await observeAll(name, app, RECHECK_LIMITS)) : topology;
   }
-  for await (const laterTopology of resampleHome(name, app, topology, observeAll)) topology = laterTopology;
+  for await (const later of resampleHome(name, app, topology, observeAll)) topology = later;
   return topology;
 }
 
@@ -139,11 +139,11 @@ export async function observeTopology(
 ): Promise<Topology> {
   const waitBudget = startWaitBudget(limits.total_ms);
   const timeoutText = formatNoAnswer(limits.total_ms);
-  const withinWaitBudget = <T>(promise: Promise<T>, fallback: T): Promise<T> =>
+  const withinBudget = <T>(promise: Promise<T>, fallback: T): Promise<T> =>
     withWaitBudget(waitBudget, promise, fallback);
   // Gets the credentials before home's time limit starts, because late credentials must not look like a silent home.
-  const assumeResult = needsAwsAccess(app)
-    ? await withinWaitBudget(tryCall(preloadAccountCredentials(app)), {
+  const credentialsResult = needsAwsAccess(app)
+    ? await withinBudget(tryCall(preloadAccountCredentials(app)), {
         ok: false,
         failure: { kind: 'silent', text: timeoutText },
       })
@@ -151,9 +151,12 @@ export async function observeTopology(
   const now_ms = Date.now();
   const stopwatch = startStopwatch();
   const observeRouting = (): Promise<Topology['traffic']> =>
-    withinWaitBudget(observeTraffic(app), unknown(`the resolvers gave ${timeoutText}`));
-  if (assumeResult?.ok === false)
-    return { ...createNoAccessTopology(name, app, assumeResult.failure.text, now_ms), traffic: await observeRouting() };
+    withinBudget(observeTraffic(app), unknown(`the resolvers gave ${timeoutText}`));
+  if (credentialsResult?.ok === false)
+    return {
+      ...createNoAccessTopology(name, app, credentialsResult.failure.text, now_ms),
+      traffic: await observeRouting(),
+    };
   const { getCapacityClient } = limits.clients ?? UNBATCHED_CLIENTS;
   const homeClient = getCapacityClient(app.home, 'home', getClientOptions(app, createBestEffortRetry(limits.home_ms)));
   const standbyClient = getCapacityClient(app.standby, 'standby', getClientOptions(app, limits.standbyRetry));
@@ -161,13 +164,13 @@ export async function observeTopology(
   const observeServicesWith = (observe: CapacityClient['observe']): Promise<readonly ServiceReadResult[]> =>
     Promise.all(
       app.services.map(async (service) =>
-        toServiceReadResult(await withinWaitBudget(tryCall(observe(service)), timeoutResult)),
+        toServiceReadResult(await withinBudget(tryCall(observe(service)), timeoutResult)),
       ),
     );
   const [probes, database, stores, standbyServices, homeServices, routing, frontDoors, schedules, recordSets] =
     await Promise.all([
       probeHomeAppAndDatabase(app, limits),
-      withinWaitBudget(observeAppDatabase(app, now_ms, limits), unknown(`RDS in ${app.standby} gave ${timeoutText}`)),
+      withinBudget(observeAppDatabase(app, now_ms, limits), unknown(`RDS in ${app.standby} gave ${timeoutText}`)),
       observeStores(listStores(app), app, { from: app.home, to: app.standby }, now_ms, {
         sourceTimeout_ms: limits.home_ms,
         targetRetry: limits.standbyRetry,
@@ -176,14 +179,14 @@ export async function observeTopology(
       observeServicesWith(standbyClient.observeCount),
       observeServicesWith(homeClient.observe),
       observeRouting(),
-      withinWaitBudget(observeFrontDoors(app, limits.home_ms), undefined),
-      withinWaitBudget(
+      withinBudget(observeFrontDoors(app, limits.home_ms), undefined),
+      withinBudget(
         tryCall(Promise.all(app.services.map((service) => standbyClient.listScheduledActions(service)))),
         timeoutResult,
       ),
       limits.dnsRecordScope === 'every' ||
       (limits.dnsRecordScope === 'moved' && getTrafficRules(app.traffic).isRoutedHome !== null)
-        ? withinWaitBudget(tryCall(observeRecordSets(app, createBestEffortRetry(limits.home_ms))), timeoutResult)
+        ? withinBudget(tryCall(observeRecordSets(app, createBestEffortRetry(limits.home_ms))), timeoutResult)
         : undefined,
     ]);
   const homeProbes = [...markIdleHomeFenced(probes, homeServices, routing), ...toServiceProbes(app, homeServices)];
@@ -198,7 +201,7 @@ export async function observeTopology(
     standbyServices: standbyServices.map(withoutFailure),
     homeServices: homeServices.map(withoutFailure),
     traffic: routing,
-    ...(frontDoors && { fronts: frontDoors }),
+    ...(frontDoors && { frontDoors }),
     standbySchedules: schedules.ok ? known(schedules.value.flat()) : unknown(schedules.failure.text),
     ...(recordSets === undefined ? {} : { recordSets: toObserved(recordSets) }),
   };

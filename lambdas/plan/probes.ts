@@ -13,9 +13,9 @@ import { findSideByHeader } from '../aws/traffic.ts';
 import { type ProbeResponse, resolveFirstAddress, sendHttpsRequest } from '../aws/web.ts';
 import { getClientOptions } from '../base/client-options.ts';
 import { createBestEffortRetry } from '../base/clients.ts';
-import { startWaitBudget, withWaitBudget } from '../base/deadline.ts';
 import { type AwsCallFailure, formatNoAnswer, toObserved, tryCall } from '../base/errors.ts';
 import { startStopwatch } from '../base/stopwatch.ts';
+import { startWaitBudget, withWaitBudget } from '../base/wait-budget.ts';
 import { FENCE_MARKER } from '../compute/block-rule.ts';
 import { type ObservationLimits, UNBATCHED_CLIENTS } from './limits.ts';
 
@@ -105,7 +105,7 @@ async function retryServerErrors<T>(
     ok: false,
     failure: { kind: 'silent', text: formatNoAnswer(timeout_ms) },
   };
-  for (let attemptNumber = 1; attemptNumber <= MAX_ATTEMPTS; attemptNumber += 1) {
+  for (let attempt = 1; attempt <= MAX_ATTEMPTS; attempt += 1) {
     // A failure with an answer says more than a later try without one.
     lastResult = await withWaitBudget(waitBudget, call(), lastResult);
     if (lastResult.ok || lastResult.failure.kind !== 'failing' || waitBudget.getRemaining_ms() === 0) break;
@@ -120,25 +120,22 @@ async function probeDatabase(app: ApplicationConfig, part: DatabasePart, limits:
   const result = await retryServerErrors(home_ms, () =>
     tryCall(clients.getDatabaseClient(app).observePart(part, clientOptions)),
   );
-  const apiProbeSubject = { part: 'controlPlane', what: `RDS in ${app.home}` } as const;
-  const databaseProbeSubject = { part: 'database', what: `database ${part.name}` } as const;
+  const apiSubject = { part: 'controlPlane', what: `RDS in ${app.home}` } as const;
+  const databaseSubject = { part: 'database', what: `database ${part.name}` } as const;
   if (result.ok) {
     const { status } = result.value;
     return [
-      { ...apiProbeSubject, result: 'ok', detail: 'answers' },
+      { ...apiSubject, result: 'ok', detail: 'answers' },
       // Many statuses can serve. Only a status that certainly cannot counts against home.
-      { ...databaseProbeSubject, result: isUnpromotable(status) ? 'stopped' : 'ok', detail: status },
+      { ...databaseSubject, result: isUnpromotable(status) ? 'stopped' : 'ok', detail: status },
     ];
   }
   const { kind, text } = result.failure;
-  const apiProbe: Probe = { ...apiProbeSubject, result: kind, detail: text };
+  const apiProbe: Probe = { ...apiSubject, result: kind, detail: text };
   // If RDS throttles, it still accepts calls, such as a switchover.
   return kind === 'throttled'
-    ? [apiProbe, { ...databaseProbeSubject, result: 'throttled', detail: 'RDS was too busy to say' }]
-    : [
-        apiProbe,
-        { ...databaseProbeSubject, result: 'untold', detail: 'only RDS there knows its status, and did not say' },
-      ];
+    ? [apiProbe, { ...databaseSubject, result: 'throttled', detail: 'RDS was too busy to say' }]
+    : [apiProbe, { ...databaseSubject, result: 'untold', detail: 'only RDS there knows its status, and did not say' }];
 }
 
 export async function probeHomeFrontDoor(app: ApplicationConfig, timeout_ms: number): Promise<Probe> {

@@ -35,9 +35,9 @@ export async function addInstanceAfterMove(
   guard: Guard,
 ): Promise<void> {
   const operation = findIntentHolder(history.operations);
-  const plannedInstance = operation && findPlannedInstance(operation.plan, 'after-move');
+  const planned = operation && findPlannedInstance(operation.plan, 'after-move');
   const verifiedAt = operation?.steps.get('verify')?.endedAt;
-  if (operation === undefined || plannedInstance === undefined || verifiedAt === undefined) return;
+  if (operation === undefined || planned === undefined || verifiedAt === undefined) return;
   const hasNote = (kind: Note['kind']): boolean => operation.notes.some(({ note }) => note.kind === kind);
   if (
     hasNote('instance-ready') ||
@@ -48,30 +48,28 @@ export async function addInstanceAfterMove(
   const client = getInstanceClient(getApprovedAppOr(history.app, operation));
   const clusterResult = client && (await tryCall(client.observeCluster()));
   if (client === null || clusterResult?.ok !== true) return;
-  const { id } = plannedInstance;
+  const { id } = planned;
   const region = operation.plan.to;
   const recordNote = (note: Note): Promise<void> => recordNoteOnce(ledger, operation.id, 'promote-database', note);
-  const observedInstance = findInstance(clusterResult.value, id);
-  if (observedInstance !== undefined && isInstanceServing(observedInstance)) {
-    const commands = observedInstance.isWriter === true ? [] : [formatClusterFailoverCommand(region, plannedInstance)];
+  const instance = findInstance(clusterResult.value, id);
+  if (instance !== undefined && isInstanceServing(instance)) {
+    const commands = instance.isWriter === true ? [] : [formatClusterFailoverCommand(region, planned)];
     return recordNote({ kind: 'instance-ready', instance: id, commands });
   }
-  if (observedInstance !== undefined) {
+  if (instance !== undefined) {
     // It failed, or people delete it. Muster does not create it again.
-    const isInstanceLost = !isInstanceStarting(observedInstance.status) && hasNote('instance-requested');
-    return isInstanceLost
-      ? recordNote({ kind: 'instance-lost', instance: id, status: observedInstance.status })
-      : undefined;
+    const isLost = !isInstanceStarting(instance.status) && hasNote('instance-requested');
+    return isLost ? recordNote({ kind: 'instance-lost', instance: id, status: instance.status }) : undefined;
   }
   if ((await guard.check({ kind: 'keep-capacity', region })) !== undefined) return;
-  await recordNote({ kind: 'instance-requested', instance: id, class: plannedInstance.class });
-  const createResult = await tryCall(client.create(plannedInstance, clusterResult.value, operation.id));
+  await recordNote({ kind: 'instance-requested', instance: id, class: planned.class });
+  const createResult = await tryCall(client.tryCreate(planned, clusterResult.value, operation.id));
   if (createResult.ok && createResult.value) return;
   const isPermanentRefusal =
     !createResult.ok && createResult.failure.kind === 'refused' && !isRetryableRefusal(createResult.failure);
-  const isInstanceOverdue = secondsSince(verifiedAt, now_ms) >= INSTANCE_OVERDUE_AFTER_S;
+  const isOverdue = secondsSince(verifiedAt, now_ms) >= INSTANCE_OVERDUE_AFTER_S;
   const cause = createResult.ok ? NAME_TAKEN_CAUSE : toFailureCause(createResult.failure);
-  if (isPermanentRefusal || (isInstanceOverdue && !hasNote('instance-refused')))
+  if (isPermanentRefusal || (isOverdue && !hasNote('instance-refused')))
     await recordNote({ kind: 'instance-refused', instance: id, ...cause });
 }
 
@@ -81,11 +79,11 @@ export async function deleteAddedInstance(
   id: string,
 ): Promise<FailedAdjustment['why'] | undefined> {
   const client = getInstanceClient(app);
-  const observedInstance = client === null ? undefined : findInstance(await client.observeCluster(), id);
-  if (observedInstance === undefined || observedInstance.status === 'deleting') return undefined;
-  if (observedInstance.createdBy === undefined) return { code: 'failing', says: 'Muster did not create it' };
+  const instance = client === null ? undefined : findInstance(await client.observeCluster(), id);
+  if (instance === undefined || instance.status === 'deleting') return undefined;
+  if (instance.createdBy === undefined) return { code: 'failing', says: 'Muster did not create it' };
   // RDS may refuse to delete it until then.
-  if (observedInstance.status === 'creating') return INSTANCE_DELETION_DEFERRED;
+  if (instance.status === 'creating') return INSTANCE_DELETION_DEFERRED;
   await client?.delete(id);
   return undefined;
 }

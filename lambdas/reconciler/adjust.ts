@@ -68,7 +68,7 @@ export async function restoreHomeAfter(
     entry.request.draftedAt < operation.request.draftedAt && isHomeBackToNormal(entry);
   const { operations } = await loadOperationsBackTo(ledger, history.name, isEarlierWithHomeNormal);
   const operationAndEarlier = operations.slice(operations.findIndex(({ id }) => id === operation.id));
-  const { restored: recordedRestore } = operation.home;
+  const { restoration: recordedRestore } = operation.home;
   const { done, left } = await applySettings(
     listPendingSettings(planHomeRestore(operationAndEarlier, app), recordedRestore),
     app,
@@ -145,22 +145,16 @@ async function listStaticPageSettings(
 /** What was set once is not set again, because people may have changed it since. */
 const listPendingSettings = (
   settings: readonly DesiredSetting[],
-  recordedAdjustments: Adjustments | undefined,
-): readonly DesiredSetting[] => settings.filter(({ change }) => !wasSet(change, recordedAdjustments));
+  recorded: Adjustments | undefined,
+): readonly DesiredSetting[] => settings.filter(({ change }) => !wasSet(change, recorded));
 
-const wasSet = (
-  target: Pick<FailedAdjustment, 'resource' | 'region'>,
-  recordedAdjustments: Adjustments | undefined,
-): boolean =>
-  recordedAdjustments?.done.some((adjustment) => getResourceKey(adjustment) === getResourceKey(target)) === true;
+const wasSet = (target: Pick<FailedAdjustment, 'resource' | 'region'>, recorded: Adjustments | undefined): boolean =>
+  recorded?.done.some((adjustment) => getResourceKey(adjustment) === getResourceKey(target)) === true;
 
 /** A refusal of the guard stands while Muster cannot observe the resource. */
-function preserveGuardRefusal(
-  newFailure: FailedAdjustment,
-  recordedAdjustments: Adjustments | undefined,
-): FailedAdjustment {
+function preserveGuardRefusal(newFailure: FailedAdjustment, recorded: Adjustments | undefined): FailedAdjustment {
   const isUnobserved = newFailure.value === undefined || newFailure.why.code === 'unobserved';
-  const earlierRefusal = recordedAdjustments?.left.find(
+  const earlierRefusal = recorded?.left.find(
     (entry) => getResourceKey(entry) === getResourceKey(newFailure) && isRefusedByGuard(entry),
   );
   return isUnobserved && earlierRefusal !== undefined ? earlierRefusal : newFailure;
@@ -168,16 +162,14 @@ function preserveGuardRefusal(
 
 /** Returns all that is done and left, or undefined if that is no news. To wait for a newer operation is none. */
 function mergeProgress(
-  recordedAdjustments: Adjustments | undefined,
+  recorded: Adjustments | undefined,
   { done, left: newFailures }: Adjustments,
 ): Adjustments | undefined {
-  const failures = newFailures.map((entry) => preserveGuardRefusal(entry, recordedAdjustments));
+  const failures = newFailures.map((entry) => preserveGuardRefusal(entry, recorded));
   const isWaitingForNewerOperation = failures.some(({ why }) => why.code === 'in-use');
   const areFailuresUnchanged =
-    recordedAdjustments?.left.length === failures.length &&
-    failures.every((entry) =>
-      recordedAdjustments.left.some((recordedFailure) => areFailuresRecorded([recordedFailure], [entry])),
-    );
+    recorded?.left.length === failures.length &&
+    failures.every((entry) => recorded.left.some((earlier) => areFailuresRecorded([earlier], [entry])));
   if (done.length === 0 && (isWaitingForNewerOperation || areFailuresUnchanged)) return undefined;
-  return { done: [...(recordedAdjustments?.done ?? []), ...done], left: failures };
+  return { done: [...(recorded?.done ?? []), ...done], left: failures };
 }

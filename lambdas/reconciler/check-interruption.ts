@@ -44,8 +44,7 @@ async function observeAfterInterruption(
   const findSign = async (placement: Placement) =>
     findSignOfAppAtHome(operation, placement, await doBothRegionsClaimWriter(app, placement));
   const firstPlacement = await guard.observePlacement();
-  const returnHomeSign = await findSign(firstPlacement);
-  if (returnHomeSign === undefined || returnHomeSign !== (await findSign(await guard.waitAndObserve())))
-    return undefined;
-  return { type: 'interruption-checked', by: ACTOR, data: { observedAt: firstPlacement.at, sign: returnHomeSign } };
+  const sign = await findSign(firstPlacement);
+  if (sign === undefined || sign !== (await findSign(await guard.waitAndObserve()))) return undefined;
+  return { type: 'interruption-checked', by: ACTOR, data: { observedAt: firstPlacement.at, sign } };
 }

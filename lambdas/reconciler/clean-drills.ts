@@ -17,7 +17,7 @@ export async function cleanUpDrills(
   guard: Guard,
 ): Promise<void> {
   for (const [index, drill] of history.operations.entries()) {
-    if (KIND_TRAITS[drill.plan.kind].changes !== 'rolled-back') continue;
+    if (KIND_TRAITS[drill.plan.kind].changeOutcome !== 'rolled-back') continue;
     if (drill.ended === undefined || drill.rollback?.left.length === 0) continue;
     // The rehearsal's own clean-up comes first.
     if (deps.now_ms - Date.parse(drill.ended.at) < 60_000) continue;

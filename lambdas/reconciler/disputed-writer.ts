@@ -1,5 +1,5 @@
 import type { ApplicationConfig } from '../../core/base/config/schema.ts';
-import { listUserRegions, type Placement } from '../../core/plan/placement.ts';
+import { listPossibleUserRegions, type Placement } from '../../core/plan/placement.ts';
 import { getWriterRegion } from '../../core/steps/guard.ts';
 import { getClientOptions } from '../base/client-options.ts';
 import { createBestEffortRetry } from '../base/clients.ts';
@@ -10,7 +10,7 @@ const CALL_TIMEOUT_MS = 3_000;
 
 /** Returns whether users are home, and each region names itself as the writer. */
 export const isWriterDisputedWithUsersHome = async (app: ApplicationConfig, placement: Placement): Promise<boolean> =>
-  listUserRegions(placement).join() === app.home && doBothRegionsClaimWriter(app, placement);
+  listPossibleUserRegions(placement).join() === app.home && doBothRegionsClaimWriter(app, placement);
 
 /**
  * Returns whether each region names itself as the writer. A standby that wakes up after `force-home.sh` may do so for a

@@ -16,7 +16,7 @@ import { toEvents } from '../../core/engine/ledger.ts';
 import { foldOperation, type Operation } from '../../core/engine/operation.ts';
 import { getApprovedAppOr } from '../../core/engine/terms.ts';
 import { listFenceActsInForce } from '../../core/engine/undo.ts';
-import { listUserRegions, type Placement } from '../../core/plan/placement.ts';
+import { listPossibleUserRegions, type Placement } from '../../core/plan/placement.ts';
 import { type FenceVerdict, getLatestFenceVerdict } from '../../core/steps/fence/verdict.ts';
 import { type GuardRefusal, getWriterRegion, mayUsersHaveDrifted } from '../../core/steps/guard.ts';
 import { getClientOptions } from '../base/client-options.ts';
@@ -49,12 +49,10 @@ export async function enforceFence(
   guard: Guard,
 ): Promise<void> {
   const fenceHolder = findFenceHolder(history.operations);
-  const [newestOperation] = history.operations;
+  const [newest] = history.operations;
   const doesNewestNeedHome =
-    newestOperation !== undefined &&
-    newestOperation.home.fenceLifted === undefined &&
-    isHomeNeededToServe(newestOperation);
-  const operation = doesNewestNeedHome ? newestOperation : fenceHolder;
+    newest !== undefined && newest.home.fenceLifted === undefined && isHomeNeededToServe(newest);
+  const operation = doesNewestNeedHome ? newest : fenceHolder;
   if (operation === undefined) return;
   // After the operation has ended, today's muster.yaml describes what runs at home.
   const app = operation.ended === undefined ? getApprovedAppOr(history.app, operation) : history.app;
@@ -95,7 +93,7 @@ async function findFenceLift(
   const placement = await guard.observePlacement();
   if (placement.writer === undefined) {
     const areUsersAtHome = (candidate: Placement): boolean =>
-      listUserRegions(candidate).join() === plan.from && !mayUsersHaveDrifted(operation, app, candidate);
+      listPossibleUserRegions(candidate).join() === plan.from && !mayUsersHaveDrifted(operation, app, candidate);
     return areUsersAtHome(placement) && areUsersAtHome(await guard.waitAndObserve())
       ? createFenceLiftByTraffic(plan)
       : undefined;
@@ -123,22 +121,22 @@ async function recordLiftAndRestore(
   const { appended } = await ledger.append(ledger.op(operation.id), (records) => {
     // Votes and aborts are in streams of their own. A step does not act on a decision before it is in this stream.
     const events = toEvents(records);
-    const currentOperation = foldOperation(operation.id, events, [], []);
+    const current = foldOperation(operation.id, events, [], []);
     const isHomeNoLongerNeeded =
-      operation.ended === undefined && (currentOperation === undefined || !isHomeNeededToServe(currentOperation));
+      operation.ended === undefined && (current === undefined || !isHomeNeededToServe(current));
     return isHomeNoLongerNeeded || isFenceLifted(events, operation)
       ? undefined
       : { type: 'fence-lifted', by: 'muster:reconciler', data: { cause, why, restores } };
   });
   if (appended === undefined || !restores) return;
-  const liftedOperation = await loadOperation(ledger, operation.id);
+  const reloaded = await loadOperation(ledger, operation.id);
   const operations = history.operations.map((candidate) =>
-    candidate.id === operation.id && liftedOperation !== undefined ? liftedOperation : candidate,
+    candidate.id === operation.id && reloaded !== undefined ? reloaded : candidate,
   );
   const updatedHistory = { ...history, operations };
   // People may have pressed Retry since the lift. Their step waits for the record of this restore.
-  if (liftedOperation !== undefined && liftedOperation.ended === undefined)
-    await restoreHomeAfter(liftedOperation, updatedHistory, deps, guard);
+  if (reloaded !== undefined && reloaded.ended === undefined)
+    await restoreHomeAfter(reloaded, updatedHistory, deps, guard);
   else await restoreHome(updatedHistory, deps, guard);
 }
 
@@ -181,13 +179,11 @@ async function recordFenceState(
 }
 
 function isFenceStateRecorded(
-  recordedVerdict: FenceVerdict | undefined,
+  recorded: FenceVerdict | undefined,
   fence: FenceState,
   stillRunning: readonly string[],
 ): boolean {
   // The reported loss relies on this verdict, so a result of a step does not count as a check by the reconciler.
-  if (recordedVerdict?.fence !== fence || !recordedVerdict.isFromReconciler) return false;
-  return (
-    fence === 'fenced' || fence === 'unreachable' || isSameIgnoringWording(recordedVerdict.atWork ?? [], stillRunning)
-  );
+  if (recorded?.fence !== fence || !recorded.isFromReconciler) return false;
+  return fence === 'fenced' || fence === 'unreachable' || isSameIgnoringWording(recorded.atWork ?? [], stillRunning);
 }

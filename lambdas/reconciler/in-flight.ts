@@ -14,11 +14,11 @@ export async function recordInFlightCount(
   { operations }: RecentOperations,
   { ledger, inFlightCount }: MinutelyRunDependencies,
 ): Promise<void> {
-  const [newestOperation] = operations;
-  if (!isInFlight(newestOperation)) return;
-  const count = findInFlightCountToRecord(newestOperation.inFlight, inFlightCount);
+  const [newest] = operations;
+  if (!isInFlight(newest)) return;
+  const count = findInFlightCountToRecord(newest.inFlight, inFlightCount);
   if (count === undefined) return;
-  await ledger.append(ledger.op(newestOperation.id), (records) =>
+  await ledger.append(ledger.op(newest.id), (records) =>
     records.some((record) => record.event.type === 'operation-ended')
       ? undefined
       : { type: 'operations-counted', by: 'muster:reconciler', data: { inFlight: count } },

@@ -1,10 +1,10 @@
 import { assertNever } from '../../core/base/refusals.ts';
 import { shortenKeepingCause } from '../../core/base/shorten.ts';
-import { formatNoReturn } from '../../core/engine/format/acts.ts';
+import { formatNoReturnCause } from '../../core/engine/format/acts.ts';
 import type { NewEvent } from '../../core/engine/ledger.ts';
 import type { Operation } from '../../core/engine/operation.ts';
 import { formatRepeatCommand } from '../../core/plan/requests.ts';
-import { describeExecution, type ExecutionObservation, startExecution } from '../aws/executions.ts';
+import { type ExecutionObservation, observeExecution, startExecution } from '../aws/executions.ts';
 import { emitMetric } from '../base/metric.ts';
 import type { RecentOperations, ReconcilerDependencies } from '../engine/recent-operations.ts';
 
@@ -29,28 +29,27 @@ const NO_ACTION: LockDecision = { do: 'nothing' };
  * delivery"), so every minute the lock is compared with the execution behind it.
  */
 export async function reconcileLock(history: RecentOperations, deps: ReconcilerDependencies): Promise<void> {
-  const [lockHolder] = history.operations;
-  if (lockHolder === undefined || lockHolder.ended !== undefined) return;
+  const [holder] = history.operations;
+  if (holder === undefined || holder.ended !== undefined) return;
   const requestAge_s =
-    (deps.now_ms - Date.parse(lockHolder.request.requestedAt ?? history.lockedAt ?? lockHolder.request.draftedAt)) /
-    1000;
+    (deps.now_ms - Date.parse(holder.request.requestedAt ?? history.lockedAt ?? holder.request.draftedAt)) / 1000;
   if (requestAge_s <= EXECUTION_START_GRACE_S) return;
   const execution =
-    lockHolder.request.requestedAt === undefined ? undefined : await describeExecution(deps.environment, lockHolder.id);
-  const decision = decideLockAction(lockHolder, execution, requestAge_s);
+    holder.request.requestedAt === undefined ? undefined : await observeExecution(deps.environment, holder.id);
+  const decision = decideLockAction(holder, execution, requestAge_s);
   switch (decision.do) {
     case 'nothing':
       return;
     case 'revive':
-      await startExecution(deps.environment, lockHolder.id);
-      await recordEvent(deps, lockHolder, {
+      await startExecution(deps.environment, holder.id);
+      await recordEvent(deps, holder, {
         type: 'operation-revived',
         by: 'muster:reconciler',
         data: { why: 'no execution was behind it' },
       });
       return;
     case 'end':
-      await endOperationAsFailed(deps, lockHolder.id, decision.why);
+      await endOperationAsFailed(deps, holder.id, decision.why);
       return;
     default:
       assertNever(decision);
@@ -86,7 +85,7 @@ export function formatDeadExecution(operation: Operation, status: string, cause:
   const consequence =
     operation.noReturn === undefined
       ? 'Muster restores the capacity that it changed'
-      : `Nothing is rolled back, because it is past the point of no return (${formatNoReturn(operation.noReturn)})`;
+      : `Nothing is rolled back, because it is past the point of no return (${formatNoReturnCause(operation.noReturn)})`;
   return `${endText}. ${consequence}. \`${formatRepeatCommand(operation.plan)}\` continues with the steps that are not done`;
 }
 

@@ -1,5 +1,5 @@
 import { findIntentHolder, getIntent } from '../../core/engine/intent.ts';
-import { listUserRegions } from '../../core/plan/placement.ts';
+import { listPossibleUserRegions } from '../../core/plan/placement.ts';
 import {
   HEALTH_CHECK_PINNED_NOTE,
   lacksConfirmedPin,
@@ -22,7 +22,8 @@ export async function retryPin(history: ApplicationHistory, deps: ReconcilerDepe
   if (operation === undefined || pin === null || !lacksConfirmedPin(operation)) return;
   const region = getIntent(operation).users;
   // The step did not see users arrive. In that case the pin itself would move them.
-  if (!wasTrafficSwitched(operation) && listUserRegions(await guard.observePlacement()).join() !== region) return;
+  if (!wasTrafficSwitched(operation) && listPossibleUserRegions(await guard.observePlacement()).join() !== region)
+    return;
   const isSetResult = await tryCall(pin.isSet());
   if (!isSetResult.ok) return;
   if (!isSetResult.value) {

@@ -6,11 +6,11 @@ import { type HeldMinimum, listMinimumsToRelease } from '../../core/engine/held-
 import { findIntentHolder, getIntent } from '../../core/engine/intent.ts';
 import type { Note } from '../../core/engine/notes.ts';
 import type { Operation } from '../../core/engine/operation.ts';
-import { getStepData } from '../../core/engine/step-result.ts';
+import { getStepData } from '../../core/engine/step-data.ts';
 import { getApprovedAppOr } from '../../core/engine/terms.ts';
 import { isWorkerService } from '../../core/plan/capacity-calls.ts';
 import { applyPlanToApp } from '../../core/plan/targets.ts';
-import { findDueRollback, hasLaterRollbackIn } from '../../core/reconciler/due.ts';
+import { findDueRollback, hasLaterPendingRollback } from '../../core/reconciler/due.ts';
 import { scaleOut } from '../../core/steps/scale-out/definition.ts';
 import { verify } from '../../core/steps/verify/definition.ts';
 import { getClientOptions } from '../base/client-options.ts';
@@ -90,7 +90,7 @@ export async function releaseHeldMinimums(
   const { region } = getIntent(operation).capacity;
   // The rollback of a later operation would bring back the minimum that it found there.
   const isRollbackDue = findDueRollback(history.operations, app, deps.now_ms) !== undefined;
-  if (isRollbackDue && hasLaterRollbackIn(region, operation, history.operations, app)) return;
+  if (isRollbackDue && hasLaterPendingRollback(region, operation, history.operations, app)) return;
   if ((await guard.check({ kind: 'keep-capacity', region })) !== undefined) return;
   const client = createCapacityClient(
     region,

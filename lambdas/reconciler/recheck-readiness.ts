@@ -12,13 +12,10 @@ export async function recheckReadiness(
   { operations }: ApplicationHistory,
   { environment, now_ms }: ReconcilerDependencies,
 ): Promise<void> {
-  const approvedOperation = operations.find(findApprovedRound);
+  const operation = operations.find(findApprovedRound);
   const isInPreviousMinute = (at: string | undefined): boolean =>
     at !== undefined && Math.floor(Date.parse(at) / MINUTE_MS) + 1 === Math.floor(now_ms / MINUTE_MS);
-  if (
-    approvedOperation?.ended !== undefined &&
-    [approvedOperation.ended.at, approvedOperation.home.fenceLifted?.at].some(isInPreviousMinute)
-  ) {
+  if (operation?.ended !== undefined && [operation.ended.at, operation.home.fenceLifted?.at].some(isInPreviousMinute)) {
     await invokeAsync(environment, 'readiness', {});
   }
 }

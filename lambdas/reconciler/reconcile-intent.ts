@@ -5,7 +5,7 @@ import { findFenceHolder, findIntentHolder, getIntent, isMoveUnderWay } from '..
 import type { NewEvent } from '../../core/engine/ledger.ts';
 import type { Operation } from '../../core/engine/operation.ts';
 import { listFenceActsInForce, planWorkerRestart } from '../../core/engine/undo.ts';
-import { getRegionPlacement, listUserRegions, type Placement } from '../../core/plan/placement.ts';
+import { getRegionPlacement, listPossibleUserRegions, type Placement } from '../../core/plan/placement.ts';
 import { isMove } from '../../core/plan/plan.ts';
 import {
   describeExternalMove,
@@ -47,7 +47,7 @@ export async function reconcileIntent(
       : (intentHolder ?? operations.find(({ plan }) => isMove(plan)));
   if (operationToNotify === undefined) return;
   const lastPlacement = await (guard.peekPlacement() ??
-    readCurrentPlacement(ledger, name).then((candidate) => candidate?.placement));
+    readCurrentPlacement(ledger, name).then((recorded) => recorded?.placement));
   if (lastPlacement === undefined) return;
   const recordEvent = async ({ id }: Operation, event: NewEvent | undefined): Promise<void> => {
     if (event !== undefined) await ledger.append(ledger.op(id), () => event);
@@ -77,10 +77,10 @@ export async function reconcileIntent(
     describeGuardRefusal(candidate, toGuardFacts(lastPlacement), deps.now_ms);
   const blockedOperation =
     otherRunningOperation === undefined && guard.peekPlacement() ? operations.find(findGuardRefusal) : undefined;
-  const reloadedOperation = blockedOperation && (await loadOperation(ledger, blockedOperation.id));
-  const data = reloadedOperation && findGuardRefusal(reloadedOperation);
-  if (reloadedOperation !== undefined && data !== undefined)
-    await recordEvent(reloadedOperation, { type: 'intent-blocked', by: ACTOR, data });
+  const reloaded = blockedOperation && (await loadOperation(ledger, blockedOperation.id));
+  const data = reloaded && findGuardRefusal(reloaded);
+  if (reloaded !== undefined && data !== undefined)
+    await recordEvent(reloaded, { type: 'intent-blocked', by: ACTOR, data });
 }
 
 /** People who have asked for an operation read in its plan where the application is. */
@@ -97,7 +97,7 @@ function findIntentEventToRecord(
     return data.command === intentBlocked?.command ? undefined : { type: 'intent-blocked', by: ACTOR, data };
   const { users, writer } = getIntent(intentHolder);
   const isIntentMet =
-    listUserRegions(placement).join() === users && (writer === null || getWriterRegion(placement) === writer);
+    listPossibleUserRegions(placement).join() === users && (writer === null || getWriterRegion(placement) === writer);
   // It may be back before people were told that it had left.
   const wasMovedAway = intentBlocked?.cause === 'moved' || planWorkerRestart(intentHolder, app).length > 0;
   return wasMovedAway && isIntentMet ? { type: 'intent-met', by: ACTOR, data: {} } : undefined;
@@ -146,13 +146,13 @@ async function stopMisplacedWorkers(
   const { changes } = decideFence(await observeFence(scope, deps.config, CALL_TIMEOUT_MS), scope);
   const stopChanges = changes.map((change) => ({ ...change, runsTwice: true }) as const);
   await applyFenceChanges(stopChanges, operation, scope, () => guard.check({ kind: 'stop-worker', region }), deps);
-  const stillRunningWorkers = findWorkersToStop({ ...facts, placement: await guard.observePlacement() });
-  if (stillRunningWorkers === undefined) return workersToStop;
+  const stillRunning = findWorkersToStop({ ...facts, placement: await guard.observePlacement() });
+  if (stillRunning === undefined) return workersToStop;
   // Lambda needs some seconds to disable a mapping.
   const isFirstTry = changes.some(
     ({ act }) => !listFenceActsInForce(operation).some((fenceAct) => isSameAct(fenceAct.act, act)),
   );
-  return isFirstTry && stillRunningWorkers.workers.some(({ kind }) => kind === 'event-source-mapping')
+  return isFirstTry && stillRunning.workers.some(({ kind }) => kind === 'event-source-mapping')
     ? 'stopping'
     : undefined;
 }

@@ -4,7 +4,7 @@ import { hasReachedGoal } from '../../core/engine/goal-state.ts';
 import type { NewEvent } from '../../core/engine/ledger.ts';
 import type { Operation } from '../../core/engine/operation.ts';
 import { getApprovedAppOr } from '../../core/engine/terms.ts';
-import { getCurrentUsersObserved } from '../../core/engine/users.ts';
+import { getCurrentUserObservation } from '../../core/engine/users.ts';
 import { secondsSince } from '../../core/engine/waiting.ts';
 import { isVerifying, isWriterBackInOldRegion, WRITER_BACK_CERTAIN_AFTER_S } from '../../core/engine/writer-back.ts';
 import { evaluateHomeProbes, HOME_SAMPLE_INTERVAL_S } from '../../core/plan/home.ts';
@@ -12,9 +12,9 @@ import { isRegionLost, type Placement, wereApisAsked, withEndpointVerified } fro
 import { isMove } from '../../core/plan/plan.ts';
 import { isOutage, listRegionProbes, summarizeUsers, type UsersObserved } from '../../core/plan/users.ts';
 import { getLastHomeVerdict } from '../../core/steps/preflight/silence.ts';
-import { canOldDatabaseFollow, isDatabaseEndpointVerified } from '../../core/steps/verify/endpoint.ts';
+import { canOldDatabaseFollow, isDatabaseEndpointVerified } from '../../core/steps/verify/detached-database.ts';
 import { getVerifiedAt } from '../../core/steps/verify/verified-at.ts';
-import { sleep } from '../aws/web.ts';
+import { sleep } from '../base/wait-budget.ts';
 import type { ApplicationHistory, ReconcilerDependencies } from '../engine/recent-operations.ts';
 import { observePlacement } from '../plan/observe-placement.ts';
 
@@ -48,7 +48,7 @@ export async function recordPlacementChanges(
 
 /** An outage that was recorded before the move's own checks passed is over, and one that looks the same is another. */
 function areUsersBelievedServed(operation: Operation): boolean {
-  const users = getCurrentUsersObserved(operation);
+  const users = getCurrentUserObservation(operation);
   return users?.canWrite === 'all' || (users !== undefined && users.at < (getVerifiedAt(operation) ?? ''));
 }
 
@@ -81,7 +81,8 @@ export function listPlacementEvents(
   const isNewOutage = isOutage(usersSummary) && areUsersBelievedServed(operation) && !isWriterShownMoving;
   const areUsersUnchanged =
     !isNewOutage &&
-    toCanonicalJson({ ...getCurrentUsersObserved(operation), at: '' }) === toCanonicalJson({ ...usersSummary, at: '' });
+    toCanonicalJson({ ...getCurrentUserObservation(operation), at: '' }) ===
+      toCanonicalJson({ ...usersSummary, at: '' });
   const partialVerdict = hasHomeAnswered && lastVerdict === 'lost' ? 'impaired' : lastVerdict;
   const observedVerdict = isHomeFullyObserved ? evaluateHomeProbes(probes) : partialVerdict;
   const verdict = operation.plan.forced && probes.length > 0 ? observedVerdict : lastVerdict;
@@ -95,7 +96,7 @@ export function listPlacementEvents(
     ...(isRegionLossUpToDate ? [] : [{ type: 'region-observed', by, data: homeLoss } as const]),
     ...(verdict === lastVerdict ? [] : [{ type: 'home-observed', by, data: { verdict, says: summary } } as const]),
     ...(areUsersUnchanged ? [] : [{ type: 'users-observed', by, data: usersSummary } as const]),
-    ...listWriterEvents(operation, usersSummary),
+    ...listWriterMoveEvents(operation, usersSummary),
   ];
 }
 
@@ -114,7 +115,7 @@ function summarizeUsersDuringMove(operation: Operation, app: ApplicationConfig, 
  * Returns the event that others have moved the writer back, or forth again. After `promote-database`, only
  * `verify` observes it (lambdas/engine/runner/writer-back.ts).
  */
-function listWriterEvents(operation: Operation, { writer, at }: UsersObserved): readonly NewEvent[] {
+function listWriterMoveEvents(operation: Operation, { writer, at }: UsersObserved): readonly NewEvent[] {
   const { plan, steps } = operation;
   const isCertain = secondsSince(steps.get('promote-database')?.endedAt, Date.parse(at)) >= WRITER_BACK_CERTAIN_AFTER_S;
   if (!hasReachedGoal(operation, 'promote-database') || !isCertain || isVerifying(operation)) return [];

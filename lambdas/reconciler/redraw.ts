@@ -18,14 +18,14 @@ export async function redrawStaleMessages(history: RecentOperations, deps: Recon
     if (operation.request.requestedAt === undefined || isTooOldToRedraw(operation, deps.now_ms)) continue;
     const { ledger } = deps;
     const { id } = operation;
-    const [operationRecords = [], votes = [], viewRecords = []] = await ledger.readAll([
+    const [opRecords = [], votes = [], viewRecords = []] = await ledger.readAll([
       ledger.op(id),
       ledger.vote(id),
       ledger.view(id),
     ]);
     if (
       isFirstPostOverdue(operation, viewRecords, deps.now_ms) ||
-      isMessageStale(operationRecords, votes, viewRecords, deps.now_ms) ||
+      isMessageStale(opRecords, votes, viewRecords, deps.now_ms) ||
       areReportFilesOverdue(operation, viewRecords, deps.now_ms)
     )
       await invokeRedraw(deps.environment, operation.id);
@@ -60,7 +60,7 @@ const areReportFilesOverdue = (operation: Operation, viewRecords: readonly Ledge
 
 /** Returns whether the ledger has had news for people for a while that the channel does not show. Pure. */
 export function isMessageStale(
-  operationRecords: readonly LedgerRecord[],
+  opRecords: readonly LedgerRecord[],
   votes: readonly LedgerRecord[],
   viewRecords: readonly LedgerRecord[],
   now_ms: number,
@@ -68,7 +68,7 @@ export function isMessageStale(
   const cursorEvent = viewRecords.findLast((record) => record.event.type === 'thread-told')?.event;
   const { opSeq, voteSeq } = cursorEvent?.type === 'thread-told' ? cursorEvent.data : { opSeq: 0, voteSeq: 0 };
   const unpostedRecords = [
-    ...operationRecords.filter((record) => record.event.seq > opSeq),
+    ...opRecords.filter((record) => record.event.seq > opSeq),
     ...votes.filter((record) => record.event.seq > voteSeq),
   ];
   const oldestUnpostedAt_ms = Math.min(...unpostedRecords.map((record) => Date.parse(record.event.at)));

@@ -2,7 +2,7 @@ import { getRescueCopyName, getRescueSnapshotState, type RescueSnapshotState } f
 import { formatCount } from '../../core/base/units.ts';
 import type { EventData } from '../../core/engine/ledger.ts';
 import type { Operation } from '../../core/engine/operation.ts';
-import { getStepData } from '../../core/engine/step-result.ts';
+import { getStepData } from '../../core/engine/step-data.ts';
 import { promoteDatabase } from '../../core/steps/promote-database/definition.ts';
 import { isForcedMove } from '../../core/steps/promote-database/forced.ts';
 import { findLastTimeKnownAsWriter } from '../../core/steps/rescue-snapshot/last-writer.ts';
@@ -37,7 +37,7 @@ export async function preserveRescueSnapshot(
     getClientOptions(app, createBestEffortRetry(CALL_TIMEOUT_MS)),
   )?.getRescueClient?.(from === app.home ? 'home' : 'standby');
   if (client === undefined) return;
-  const { cluster, within_days } = client;
+  const { cluster, searchWindow_days } = client;
   const listResult = await tryCall(client.list());
   if (!listResult.ok) return;
   const { state, snapshot = null } = operation.home.rescue ?? {};
@@ -62,8 +62,8 @@ export async function preserveRescueSnapshot(
     return;
   }
   if (copyResult !== undefined && !copyResult.ok) return;
-  const event = toRescueEventData(rescue, operation, { cluster, within_days, now_ms: deps.now_ms });
-  if (event !== undefined) await recordRescue(deps, operation.id, event);
+  const data = toRescueEventData(rescue, operation, { cluster, searchWindow_days, now_ms: deps.now_ms });
+  if (data !== undefined) await recordRescue(deps, operation.id, data);
 }
 
 const recordRescue = ({ ledger }: ReconcilerDependencies, operationId: string, data: RescueEventData) =>
@@ -80,8 +80,8 @@ const findPermanentRefusal = (failure: AwsCallFailure): string | undefined =>
 const isPollDue = (now_ms: number): boolean => Math.floor(now_ms / 60_000) % POLL_INTERVAL_MINUTES === 0;
 
 /** Returns the newest operation whose old writer may have unreplicated writes, until their copy is deleted or cannot come. Pure. */
-function findOperationToCheckForRescue(recent: readonly Operation[]): Operation | undefined {
-  const operation = recent.find((candidate) => {
+function findOperationToCheckForRescue(operations: readonly Operation[]): Operation | undefined {
+  const operation = operations.find((candidate) => {
     const promoteOutcome = candidate.steps.get('promote-database')?.outcome;
     return (
       candidate.ended !== undefined &&
@@ -100,7 +100,11 @@ function findOperationToCheckForRescue(recent: readonly Operation[]): Operation 
 function toRescueEventData(
   rescue: RescueSnapshotState,
   operation: Operation,
-  { cluster, within_days, now_ms }: { readonly cluster: string; readonly within_days: number; readonly now_ms: number },
+  {
+    cluster,
+    searchWindow_days,
+    now_ms,
+  }: { readonly cluster: string; readonly searchWindow_days: number; readonly now_ms: number },
 ): RescueEventData | undefined {
   const { from } = operation.plan;
   switch (rescue.state) {
@@ -118,12 +122,12 @@ function toRescueEventData(
     }
     case 'unfinished':
     case 'none': {
-      const homeReachableSince_ms = getHomeReachableSince_ms(operation);
-      if (homeReachableSince_ms === undefined || now_ms - homeReachableSince_ms < within_days * 24 * 3_600_000)
+      const reachableSince_ms = getHomeReachableSince_ms(operation);
+      if (reachableSince_ms === undefined || now_ms - reachableSince_ms < searchWindow_days * 24 * 3_600_000)
         return undefined;
       const outcomeText =
         rescue.state === 'none' ? 'has taken no snapshot' : `left the snapshot ${rescue.id} ${rescue.status}`;
-      const says = `Aurora ${outcomeText} of ${cluster} in ${formatCount(within_days, 'day')}, and Muster no longer looks for one`;
+      const says = `Aurora ${outcomeText} of ${cluster} in ${formatCount(searchWindow_days, 'day')}, and Muster no longer looks for one`;
       return { state: 'never-came', snapshot: null, says };
     }
   }
@@ -133,10 +137,7 @@ function toRescueEventData(
  * Returns since when home answers, in Unix milliseconds, but no earlier than the end of the move. Undefined if it does
  * not answer.
  */
-function getHomeReachableSince_ms({
-  ended,
-  home: { fence, fenceLifted, answeredAt: homeAnsweredAt },
-}: Operation): number | undefined {
+function getHomeReachableSince_ms({ ended, home: { fence, fenceLifted, answeredAt } }: Operation): number | undefined {
   if (ended === undefined || (fence?.fence === 'unreachable' && fenceLifted === undefined)) return undefined;
-  return Math.max(Date.parse(ended.at), Date.parse(homeAnsweredAt ?? ended.at));
+  return Math.max(Date.parse(ended.at), Date.parse(answeredAt ?? ended.at));
 }

@@ -3,13 +3,13 @@ import type { ApplicationConfig } from '../../core/base/config/schema.ts';
 import { getSide } from '../../core/base/side.ts';
 import { findIntentHolder, getIntent } from '../../core/engine/intent.ts';
 import type { Operation } from '../../core/engine/operation.ts';
-import { getStepData } from '../../core/engine/step-result.ts';
+import { getStepData } from '../../core/engine/step-data.ts';
 import { isWorkerService } from '../../core/plan/capacity-calls.ts';
 import { getRegionPlacement } from '../../core/plan/placement.ts';
-import { hasUnstartedWorkers } from '../../core/reconciler/due.ts';
+import { isLateWorkerStartDue } from '../../core/reconciler/due.ts';
 import { getWriterRegion } from '../../core/steps/guard.ts';
 import { switchWorkers } from '../../core/steps/switch-workers/definition.ts';
-import { wasWorkerSeenStarted } from '../../core/steps/switch-workers/started-later.ts';
+import { wasLateWorkerStarted } from '../../core/steps/switch-workers/started-later.ts';
 import { createWorkerClient } from '../aws/workers.ts';
 import { getClientOptions } from '../base/client-options.ts';
 import { createBestEffortRetry } from '../base/clients.ts';
@@ -32,7 +32,7 @@ export async function retryWorkerStart(
 ): Promise<void> {
   const { app, operations } = history;
   const operation = findIntentHolder(operations);
-  if (operation === undefined || !hasUnstartedWorkers(operation, deps.now_ms)) return;
+  if (operation === undefined || !isLateWorkerStartDue(operation, deps.now_ms)) return;
   const { workers: region, writer } = getIntent(operation);
   const isRunning = operation.ended === undefined;
   // The start is part of that move, so its lock is no obstacle.
@@ -41,27 +41,27 @@ export async function retryWorkerStart(
   // The guard notices a writer that people have moved back only after a successful move.
   if (isRunning && writer !== null && getWriterRegion(placement) !== writer) return;
   const regionPlacement = getRegionPlacement(placement, region);
-  const clientArguments = [
+  const clientArgs = [
     region,
     getSide(app, region),
     getClientOptions(app, createBestEffortRetry(CALL_TIMEOUT_MS)),
   ] as const;
-  const pendingWorkers = listPendingWorkers(operation, app);
-  const unstartedWorkers = pendingWorkers.workers.filter(({ name }) => {
+  const pending = listPendingWorkers(operation, app);
+  const unstartedWorkers = pending.workers.filter(({ name }) => {
     const observation = regionPlacement.workers[name];
     return observation?.known !== true || !observation.value.isEnabled;
   });
-  const unstartedServices = pendingWorkers.services.filter(({ name }) => {
+  const unstartedServices = pending.services.filter(({ name }) => {
     const observation = regionPlacement.services[name];
     return observation?.known !== true || observation.value.desired === 0;
   });
   if (unstartedWorkers.length + unstartedServices.length === 0) {
     return recordNoteOnce(deps.ledger, operation.id, 'switch-workers', { kind: 'workers-started' });
   }
-  const startedWorkerNames = pendingWorkers.workers
+  const startedWorkerNames = pending.workers
     .filter((worker) => !unstartedWorkers.includes(worker))
     .map(({ name }) => name);
-  const startedServiceNames = pendingWorkers.services
+  const startedServiceNames = pending.services
     .filter((service) => !unstartedServices.includes(service))
     .map(({ name }) => name);
   if (startedWorkerNames.length + startedServiceNames.length > 0)
@@ -74,10 +74,10 @@ export async function retryWorkerStart(
     (await guard.check({ kind: 'start-worker', region, section, name })) === undefined;
   for (const worker of unstartedWorkers) {
     if (await canStartWorker('workers', worker.name))
-      await tryCall(createWorkerClient(...clientArguments).setEnabled(worker, true, deps.now_ms));
+      await tryCall(createWorkerClient(...clientArgs).setEnabled(worker, true, deps.now_ms));
   }
   for (const service of unstartedServices) {
-    const countResult = await tryCall(createCapacityClient(...clientArguments).observeCount(service));
+    const countResult = await tryCall(createCapacityClient(...clientArgs).observeCount(service));
     // The count may have followed the load. No one would give back a minimum that is raised now.
     const intendedCount =
       getIntent(operation).capacity.services.find((entry) => entry.service === service.name)?.desired ?? 0;
@@ -87,7 +87,7 @@ export async function retryWorkerStart(
     };
     const capacity = countResult.ok ? planCapacityRaise(countResult.value, targetCapacity) : undefined;
     if (capacity !== undefined && (await canStartWorker('services', service.name)))
-      await tryCall(createCapacityClient(...clientArguments).set(service, capacity));
+      await tryCall(createCapacityClient(...clientArgs).set(service, capacity));
   }
 }
 
@@ -96,16 +96,16 @@ function listPendingWorkers(
   operation: Operation,
   app: ApplicationConfig,
 ): Pick<ApplicationConfig, 'services' | 'workers'> {
-  const unstartedWorkerNames = getStepData(operation, switchWorkers)?.idle.map(({ worker }) => worker);
+  const unstartedNames = getStepData(operation, switchWorkers)?.idle.map(({ worker }) => worker);
   return {
     workers: app.workers.filter(
-      ({ name }) => (unstartedWorkerNames?.includes(name) ?? true) && !wasWorkerSeenStarted(operation, 'workers', name),
+      ({ name }) => (unstartedNames?.includes(name) ?? true) && !wasLateWorkerStarted(operation, 'workers', name),
     ),
     services: app.services.filter(
       (service) =>
-        unstartedWorkerNames === undefined &&
+        unstartedNames === undefined &&
         isWorkerService(service) &&
-        !wasWorkerSeenStarted(operation, 'services', service.name),
+        !wasLateWorkerStarted(operation, 'services', service.name),
     ),
   };
 }

@@ -7,21 +7,20 @@ export async function emitStuckOperationMetric(
   { operations }: RecentOperations,
   deps: ReconcilerDependencies,
 ): Promise<void> {
-  const [newestOperation] = operations;
+  const [newest] = operations;
   // The ledger is read again only if it matters what Slack shows.
-  if (newestOperation === undefined || findStuckReason(newestOperation, deps.now_ms, 0) === undefined) return;
+  if (newest === undefined || findStuckReason(newest, deps.now_ms, 0) === undefined) return;
   const why =
-    findStuckReason(newestOperation, deps.now_ms) ??
-    findStuckReason(newestOperation, deps.now_ms, await readOldestUnpostedAt_ms(newestOperation.id, deps));
-  if (why !== undefined)
-    emitMetric(deps.environment.prefix, 'OperationStuck', 1, { operation: newestOperation.id, why });
+    findStuckReason(newest, deps.now_ms) ??
+    findStuckReason(newest, deps.now_ms, await readOldestUnpostedAt_ms(newest.id, deps));
+  if (why !== undefined) emitMetric(deps.environment.prefix, 'OperationStuck', 1, { operation: newest.id, why });
 }
 
 /** Returns the time of the oldest event that Slack does not show, or undefined if it shows all. */
 async function readOldestUnpostedAt_ms(id: string, { ledger }: ReconcilerDependencies): Promise<number | undefined> {
-  const [operationRecords = [], viewRecords = []] = await ledger.readAll([ledger.op(id), ledger.view(id)]);
+  const [opRecords = [], viewRecords = []] = await ledger.readAll([ledger.op(id), ledger.view(id)]);
   const cursorEvent = viewRecords.findLast(({ event }) => event.type === 'thread-told')?.event;
   const opSeq = cursorEvent?.type === 'thread-told' ? cursorEvent.data.opSeq : 0;
-  const oldestUnpostedRecord = operationRecords.find(({ event }) => event.seq > opSeq);
-  return oldestUnpostedRecord && Date.parse(oldestUnpostedRecord.event.at);
+  const oldest = opRecords.find(({ event }) => event.seq > opSeq);
+  return oldest && Date.parse(oldest.event.at);
 }

@@ -4,13 +4,13 @@ import { formatMilliseconds } from '../../core/base/units.ts';
 import type { ModalView } from '../../core/engine/format/block-kit.ts';
 import type { CliResponse, SubmissionResponse } from '../../core/slack/inbound.ts';
 import type { QueryResult } from '../../core/slack/query-result.ts';
-import { startWaitBudget, withWaitBudget } from '../base/deadline.ts';
+import { startWaitBudget, withWaitBudget } from '../base/wait-budget.ts';
 import type { Responder, SlackFailure, SlackResult } from './slack.ts';
 
 /** Slack may hang, and AWS has said already who it is. */
 const SLACK_TIMEOUT_MS = 2_500;
 
-const OK: SlackResult<null> = { ok: true, value: null };
+const OK_RESULT: SlackResult<null> = { ok: true, value: null };
 
 /**
  * Takes Slack's place for a request from the command line. It collects what Slack would show, and returns it in the
@@ -47,17 +47,17 @@ export class CliResponder implements Responder {
 
   async updateView(_: string, view: ModalView): Promise<SlackResult<null>> {
     this.#view = view;
-    return OK;
+    return OK_RESULT;
   }
 
   async respond(_: string, text: string): Promise<SlackResult<null>> {
     this.#texts.push(text);
-    return OK;
+    return OK_RESULT;
   }
 
   async postEphemeral(_channel: string, _user: string, text: string): Promise<SlackResult<null>> {
     this.#texts.push(text);
-    return OK;
+    return OK_RESULT;
   }
 
   async readAccount(principal: string): ReturnType<Responder['readAccount']> {

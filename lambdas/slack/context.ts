@@ -159,16 +159,15 @@ export const refuseFailedLookup = (failure: SlackFailure): Refusal =>
  * group can only restrict the approvers. If the lookup fails, the vote is refused, with what to fix.
  */
 export async function checkApproverGroup(context: RequestContext, user: string): Promise<Refusal | undefined> {
-  const userGroupId = context.config.slack.approverGroup;
-  if (userGroupId === undefined) return undefined;
-  const cachedMembers = groupMembersCache.get(userGroupId);
+  const groupId = context.config.slack.approverGroup;
+  if (groupId === undefined) return undefined;
+  const cached = groupMembersCache.get(groupId);
   // Only membership is cached, so that a new member need not wait.
-  if (cachedMembers !== undefined && cachedMembers.expiresAt_ms > Date.now() && cachedMembers.users.includes(user))
-    return undefined;
-  const result = await context.slack.listUserGroupMembers(userGroupId, context.config.slack.team_id);
-  if (!result.ok) return refuse('person-unverified', { why: formatGroupFailure(userGroupId, result.failure) });
-  groupMembersCache.set(userGroupId, { users: result.value, expiresAt_ms: Date.now() + CACHE_TTL_MS });
-  return result.value.includes(user) ? undefined : refuse('not-in-group', { group: userGroupId });
+  if (cached !== undefined && cached.expiresAt_ms > Date.now() && cached.users.includes(user)) return undefined;
+  const result = await context.slack.listUserGroupMembers(groupId, context.config.slack.team_id);
+  if (!result.ok) return refuse('person-unverified', { why: formatGroupFailure(groupId, result.failure) });
+  groupMembersCache.set(groupId, { users: result.value, expiresAt_ms: Date.now() + CACHE_TTL_MS });
+  return result.value.includes(user) ? undefined : refuse('not-in-group', { group: groupId });
 }
 
 /** https://docs.slack.dev/reference/methods/usergroups.users.list#errors */

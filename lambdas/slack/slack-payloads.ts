@@ -1,3 +1,4 @@
+import { asObject, asString, type JsonObject } from '../../core/base/json.ts';
 import { isStepId, type StepId } from '../../core/engine/steps.ts';
 import { canBeOperationId } from '../../core/slack/command-arguments.ts';
 import { PICKER_MODAL, type ReminderIds } from '../../core/slack/inbound.ts';
@@ -71,8 +72,6 @@ export interface PayloadIds {
   readonly isChecking?: true;
 }
 
-type JsonObject = Readonly<Record<string, unknown>>;
-
 /** Reads a verified body. Returns undefined if Muster does not know its format. Never throws. */
 export function parsePayload(body: string): SlackPayload | undefined {
   const form = new URLSearchParams(body);
@@ -145,9 +144,8 @@ function parseSubmissionPayload(data: JsonObject): SubmissionPayload | undefined
 function getInputValue(actions: unknown): string {
   const [first] = Object.values(asObject(actions) ?? {});
   const element = asObject(first);
-  const selectedValue =
-    asString(asObject(element?.['selected_option'])?.['value']) || asString(element?.['selected_date']);
-  return asString(element?.['value']) || selectedValue;
+  const selected = asString(asObject(element?.['selected_option'])?.['value']) || asString(element?.['selected_date']);
+  return asString(element?.['value']) || selected;
 }
 
 const parseSender = (data: JsonObject): Sender => ({
@@ -203,10 +201,9 @@ function parseApplication(json: string): string | undefined {
 function parseReminderIds(json: string): ReminderIds | undefined {
   const data = parseJsonObject(json);
   const application = asString(data?.['reminder']);
-  const lastPassedDrillId = data?.['after'] ?? null;
-  if (!canBeOperationId(application) || !(lastPassedDrillId === null || canBeOperationId(asString(lastPassedDrillId))))
-    return undefined;
-  return { reminder: application, after: lastPassedDrillId === null ? null : asString(lastPassedDrillId) };
+  const drillId = data?.['after'] ?? null;
+  if (!canBeOperationId(application) || !(drillId === null || canBeOperationId(asString(drillId)))) return undefined;
+  return { reminder: application, after: drillId === null ? null : asString(drillId) };
 }
 
 /**
@@ -237,9 +234,3 @@ function parseJsonObject(json: string): JsonObject | undefined {
     return undefined;
   }
 }
-
-function asObject(value: unknown): JsonObject | undefined {
-  return typeof value === 'object' && value !== null && !Array.isArray(value) ? (value as JsonObject) : undefined;
-}
-
-const asString = (value: unknown): string => (typeof value === 'string' ? value : '');

@@ -1,5 +1,6 @@
 import { createHash, createHmac, randomUUID, timingSafeEqual } from 'node:crypto';
 import { LogLevel, WebClient } from '@slack/web-api';
+import { asObjectOrEmpty, asString, type JsonObject } from '../../core/base/json.ts';
 import type { Result } from '../../core/base/result.ts';
 import { getOrganisationId, parseSlackAccount, type SlackAccount } from '../../core/base/slack-account.ts';
 import { addChannelHint, withSlashCommand } from '../../core/base/slash-command.ts';
@@ -120,24 +121,24 @@ export function createSlack(
       discardValue(await call('chat.postEphemeral', { channel, user, text })),
     openView: async (triggerId, view) =>
       mapResult(await call('views.open', { trigger_id: triggerId, view }), (data) => ({
-        viewId: asString(asObject(data['view'])['id']),
+        viewId: asString(asObjectOrEmpty(data['view'])['id']),
       })),
     updateView: async (viewId, view) => discardValue(await call('views.update', { view_id: viewId, view })),
     readAccount: async (user) => {
       const userResult = await call('users.info', { user });
-      const userJson = userResult.ok ? asObject(userResult.value['user']) : {};
-      const authTest = getOrganisationId(userJson) === undefined ? undefined : await call('auth.test', {});
-      if (authTest !== undefined && !authTest.ok) return authTest;
+      const userJson = userResult.ok ? asObjectOrEmpty(userResult.value['user']) : {};
+      const authResult = getOrganisationId(userJson) === undefined ? undefined : await call('auth.test', {});
+      if (authResult !== undefined && !authResult.ok) return authResult;
       return mapResult(userResult, () =>
-        parseSlackAccount(user, userJson, authTest && getOrganisationId(authTest.value)),
+        parseSlackAccount(user, userJson, authResult && getOrganisationId(authResult.value)),
       );
     },
     checkChannelAccess: async (channel) => {
       const channelResult = await call('conversations.info', { channel });
       if (!channelResult.ok) return channelResult;
-      const channelJson = asObject(channelResult.value['channel']);
+      const channelJson = asObjectOrEmpty(channelResult.value['channel']);
       const refusal = findChannelRefusal(channelJson);
-      if (refusal !== undefined) return createRejection(refusal.code, `the channel ${refusal.state}`);
+      if (refusal !== undefined) return createRejection(refusal.code, `the channel ${refusal.stateText}`);
       return channelJson['is_member'] === false
         ? createRejection('not_in_channel', 'Muster is not in the channel')
         : discardValue(channelResult);
@@ -205,11 +206,6 @@ const toMessageBody = (message: Message): Readonly<Record<string, unknown>> => (
   ...(message.blocks.length === 0 ? {} : { blocks: message.blocks }),
 });
 
-type JsonObject = Readonly<Record<string, unknown>>;
-
-const asString = (value: unknown): string => (typeof value === 'string' ? value : '');
-const asObject = (value: unknown): JsonObject =>
-  typeof value === 'object' && value !== null ? (value as JsonObject) : {};
 const discardValue = (result: SlackResult<JsonObject>): SlackResult<null> => mapResult(result, () => null);
 
 function mapResult<T>(result: SlackResult<JsonObject>, map: (data: JsonObject) => T): SlackResult<T> {
@@ -218,7 +214,7 @@ function mapResult<T>(result: SlackResult<JsonObject>, map: (data: JsonObject) =
 
 async function toSlackResult(apiCall: Promise<unknown>): Promise<SlackResult<JsonObject>> {
   try {
-    return { ok: true, value: asObject(await apiCall) };
+    return { ok: true, value: asObjectOrEmpty(await apiCall) };
   } catch (error) {
     return { ok: false, failure: toSlackFailure(error) };
   }
@@ -226,14 +222,14 @@ async function toSlackResult(apiCall: Promise<unknown>): Promise<SlackResult<Jso
 
 /** Reads an error of @slack/web-api by its `code`, because bundles and contexts make `instanceof` unreliable. */
 export function toSlackFailure(error: unknown): SlackFailure {
-  const { code, retryAfter, statusCode, data, message } = asObject(error);
+  const { code, retryAfter, statusCode, data, message } = asObjectOrEmpty(error);
   if (code === 'slack_webapi_rate_limited_error') return createRateLimitFailure(retryAfter);
   const why = asString(message) || String(error);
   // 503 means that the server does not handle the request now (RFC 9110, 15.6.4).
   if (code === 'slack_webapi_http_error' && statusCode === 503) return { kind: 'slack-down', why, hadNoEffect: true };
   if (code !== 'slack_webapi_platform_error') return { kind: 'slack-down', why };
-  const responseBody = asObject(data);
-  const metadata = asObject(responseBody['response_metadata']);
+  const responseBody = asObjectOrEmpty(data);
+  const metadata = asObjectOrEmpty(responseBody['response_metadata']);
   const errorCode = asString(responseBody['error']) || 'unknown_error';
   if (errorCode === 'ratelimited' || errorCode === 'rate_limited')
     return createRateLimitFailure(metadata['retryAfter']);

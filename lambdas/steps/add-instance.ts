@@ -24,5 +24,5 @@ export const getInstanceClient = ({ configuredApp }: Pick<StepContext, 'configur
   getAddedInstanceClient(configuredApp, getClientOptions(configuredApp, STANDARD_RETRY));
 
 export async function createInstance({ instance, cluster }: CreateInstanceAction, context: StepContext): Promise<void> {
-  await getInstanceClient(context)?.create(instance, cluster, context.operation.id);
+  await getInstanceClient(context)?.tryCreate(instance, cluster, context.operation.id);
 }

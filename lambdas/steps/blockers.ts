@@ -26,7 +26,7 @@ export interface MoveBlocker {
 
 const CALL_TIMEOUT_MS = 3_000;
 /** Below the limit of `preflight`. */
-const TRANSIENT_WAIT_S = 180;
+const MAX_TRANSIENT_WAIT_S = 180;
 
 /**
  * Returns what would stop a planned move after its point of no return, as far as AWS tells it beforehand. Users are still
@@ -52,11 +52,11 @@ export async function findPlannedMoveBlocker(context: StepContext): Promise<Move
 
 /** One Skip accepts all of them, so people must read all. Those that only people can end come first. */
 function mergeBlockers(blockers: readonly MoveBlocker[]): MoveBlocker | undefined {
-  const [first, ...otherBlockers] = blockers.toSorted(
+  const [first, ...others] = blockers.toSorted(
     (a, b) => Number(a.isTransient ?? false) - Number(b.isTransient ?? false),
   );
   if (first === undefined) return undefined;
-  const why = otherBlockers.reduce((text, other) => `${withFullStop(text)} Also: ${other.why}`, first.why);
+  const why = others.reduce((text, other) => `${withFullStop(text)} Also: ${other.why}`, first.why);
   return { ...first, why };
 }
 
@@ -115,7 +115,7 @@ export const decideOnMoveBlocker = (
   elapsed_s: number,
   options: PauseOptions = {},
 ): Decision<never, never> =>
-  isTransient === true && elapsed_s < TRANSIENT_WAIT_S ? { do: 'wait', why } : { do: 'pause', why, options };
+  isTransient === true && elapsed_s < MAX_TRANSIENT_WAIT_S ? { do: 'wait', why } : { do: 'pause', why, options };
 
 async function findRecordSetBlocker(context: StepContext): Promise<MoveBlocker | undefined> {
   const { app, operation } = context;

@@ -17,7 +17,6 @@ export interface CapacityAction {
   readonly capacity: Capacity;
 }
 
-/** What a service still needs. */
 export interface CapacityGap {
   readonly change?: StepChange<CapacityAction>;
   /** Why its scaling bounds are not set. Left out if they are. No user waits for them. */
@@ -48,11 +47,11 @@ export function findCapacityGap(
     raisedCapacity.max !== observation.max ||
     raisedCapacity.suspended !== undefined;
   if (boundsProblem === undefined && !areBoundsPending) return { change };
-  const boundsProblemText = `${service.name} (${boundsProblem ?? 'AWS has not taken them'})`;
+  const problemText = `${service.name} (${boundsProblem ?? 'AWS has not taken them'})`;
   const isDesiredCountSet = raisedCapacity.desired === observation.desired;
   return {
     ...(isDesiredCountSet ? {} : { change }),
-    boundsProblem: boundsProblemText,
+    boundsProblem: problemText,
     ...(isServiceUp(observation, 1) ? { canBeCappedByBounds: true } : {}),
   };
 }

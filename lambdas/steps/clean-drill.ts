@@ -26,7 +26,7 @@ export async function rollBackDrill(
     now_ms,
   );
   if (blockingOperationId === undefined) return adjustments;
-  const deferredAdjustments = settings
+  const deferred = settings
     .filter(({ kind }) => !canRollBack(kind))
     .map(({ change: { resource, region, before } }) => ({
       resource,
@@ -34,5 +34,5 @@ export async function rollBackDrill(
       value: before,
       why: { code: 'in-use', operation: blockingOperationId } as const,
     }));
-  return { done: adjustments.done, left: [...adjustments.left, ...deferredAdjustments] };
+  return { done: adjustments.done, left: [...adjustments.left, ...deferred] };
 }

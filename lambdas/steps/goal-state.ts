@@ -3,7 +3,7 @@ import { planCapacityRaise, withMinimumAtDesired } from '../../core/aws/capacity
 import type { DatabaseObserved, ServiceObserved } from '../../core/aws/topology.ts';
 import type { Observed } from '../../core/base/observed.ts';
 import { findWriterMismatch, hasReachedGoal } from '../../core/engine/goal-state.ts';
-import { getStepData } from '../../core/engine/step-result.ts';
+import { getStepData } from '../../core/engine/step-data.ts';
 import { findServiceStartStep } from '../../core/plan/capacity-calls.ts';
 import { switchTraffic } from '../../core/steps/switch-traffic/definition.ts';
 import { switchWorkers } from '../../core/steps/switch-workers/definition.ts';
@@ -156,15 +156,15 @@ function startTrafficSwitchChecks(context: StepContext): readonly (readonly [str
 function startDnsNameChecks({ app, operation }: StepContext): readonly (readonly [string, GoalCheck])[] {
   if (app.traffic.names.length === 0 || !hasReachedGoal(operation, 'switch-traffic')) return [];
   if (getStepData(operation, switchTraffic)?.isShared === true) return [];
-  const recordNamesText = listRecordNames(app.traffic).join(', ');
+  const namesText = listRecordNames(app.traffic).join(', ');
   const check = observeUserRouting({ app, operation }).then((observation) => {
     if (!observation.known) throw new Error(observation.why);
     const { answer, addresses } = observation.value;
     return answer === 'standby'
       ? undefined
-      : `${recordNamesText} answer ${answer} (${addresses.join(', ')}), not the standby`;
+      : `${namesText} answer ${answer} (${addresses.join(', ')}), not the standby`;
   });
-  return [[`the names ${recordNamesText}`, check]];
+  return [[`the names ${namesText}`, check]];
 }
 
 export const EMPTY_GOAL_OBSERVATION: GoalObservation = {

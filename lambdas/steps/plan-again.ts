@@ -6,8 +6,8 @@ import type { Operation } from '../../core/engine/operation.ts';
 import { correctFactsForSkippedSync } from '../../core/engine/skipped-sync.ts';
 import { findApprovalInvalidation } from '../../core/plan/approval.ts';
 import { getDatabaseSeenFromTarget } from '../../core/plan/direction.ts';
-import { describeHomePartChange } from '../../core/plan/home.ts';
-import { asLiveDrill, getRunMode } from '../../core/plan/live-drill.ts';
+import { findHomePartChangeText } from '../../core/plan/home.ts';
+import { getRunMode, markAsLiveDrill } from '../../core/plan/live-drill.ts';
 import { NO_GROWTH } from '../../core/plan/load.ts';
 import type { HomeResponse } from '../../core/plan/loss.ts';
 import { hashPlan, type Plan, type PlanFacts, type PlanResult } from '../../core/plan/plan.ts';
@@ -37,13 +37,13 @@ export function planAgain(
   // The approved configuration stays in force in every later round.
   const { application, plan } = operation;
   const planner = getPlanner(plan.kind);
-  const chosenMethodResult = planner.plan(application, app, topology, choice, plan.terms);
+  const chosenResult = planner.plan(application, app, topology, choice, plan.terms);
   const replanResult =
-    chosenMethodResult.ok || choice === 'proposed'
-      ? chosenMethodResult
+    chosenResult.ok || choice === 'proposed'
+      ? chosenResult
       : planner.plan(application, app, topology, 'proposed', plan.terms);
   // A plan that can no longer be a drill is a real move, and people decide on it as one.
-  const liveDrillResult = getRunMode(plan) === 'live drill' ? asLiveDrill(replanResult) : replanResult;
+  const liveDrillResult = getRunMode(plan) === 'live drill' ? markAsLiveDrill(replanResult) : replanResult;
   const result = liveDrillResult.ok ? liveDrillResult : replanResult;
   if (!result.ok) return result;
   return ok({ ...result.value, facts: correctFactsForSkippedSync(operation, result.value.plan, result.value.facts) });
@@ -99,9 +99,9 @@ function describeChangeSinceRound(
   const invalidation = findApprovalInvalidation(plan, facts, {
     database: getDatabaseSeenFromTarget(topology, app, plan),
     at,
-    home: relevantResponse,
+    homeResponse: relevantResponse,
   });
   if (invalidation !== undefined) return invalidation;
   if (home.verdict !== facts.verdict) return `home was ${facts.verdict} and is ${home.verdict} now`;
-  return describeHomePartChange(facts.home, home);
+  return findHomePartChangeText(facts.home, home);
 }

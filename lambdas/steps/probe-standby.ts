@@ -1,6 +1,6 @@
 import type { ApplicationConfig } from '../../core/base/config/schema.ts';
 import { known, type Observed, unknown } from '../../core/base/observed.ts';
-import { getStepData } from '../../core/engine/step-result.ts';
+import { getStepData } from '../../core/engine/step-data.ts';
 import { isStandbyEmpty, listBalancedServicesIdleAtZero } from '../../core/plan/idle-services.ts';
 import { testRecord } from '../../core/steps/test-record/definition.ts';
 import { type ProbeResponse, resolveFirstAddress, sendHttpsRequest } from '../aws/web.ts';

@@ -66,16 +66,15 @@ async function applyGuardedSetting(
   let target: Exclude<RestoreTarget, { kind: 'instance' }> = setting;
   if (setting.kind === 'service' && setting.role === 'active') {
     // People or scaling may have started more than Muster had stopped.
-    const observedCount = getRegionPlacement(await guard.observePlacement(), setting.change.region).services[
+    const count = getRegionPlacement(await guard.observePlacement(), setting.change.region).services[
       setting.service.name
     ];
-    if (observedCount?.known === false)
-      return { code: observedCount.code ?? 'failing', says: 'its count cannot be read' };
+    if (count?.known === false) return { code: count.code ?? 'failing', says: 'its count cannot be read' };
     target = {
       ...setting,
       change: {
         ...setting.change,
-        before: withDesiredAtLeast(getPreviousCapacity(setting.change), observedCount?.value.desired ?? 0),
+        before: withDesiredAtLeast(getPreviousCapacity(setting.change), count?.value.desired ?? 0),
       },
     };
   }
@@ -95,8 +94,8 @@ function toGuardedChange(setting: DesiredSetting, { home }: ApplicationConfig): 
   switch (setting.kind) {
     case 'service': {
       // A stopped worker only gets its bounds, which takes nothing from users who are there.
-      const counts = [getPreviousCapacity(setting.change).desired, (setting.change.after as Capacity).desired];
-      if (setting.role === 'idle' && isWorkerService(setting.service) && counts.every((count) => count === 0))
+      const desiredCounts = [getPreviousCapacity(setting.change).desired, (setting.change.after as Capacity).desired];
+      if (setting.role === 'idle' && isWorkerService(setting.service) && desiredCounts.every((count) => count === 0))
         return { kind: 'keep-capacity', region };
       if (setting.role !== 'active') return { kind: setting.role === 'off' ? 'stop-worker' : 'lower-capacity', region };
       const isStartingWorker = isWorkerService(setting.service) && getPreviousCapacity(setting.change).desired > 0;

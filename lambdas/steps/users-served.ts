@@ -1,4 +1,4 @@
-import { tryCallWithin } from '../base/deadline.ts';
+import { tryCallWithin } from '../base/wait-budget.ts';
 import type { StepContext } from '../engine/runner/step.ts';
 import { probeHealth } from '../plan/observe-front-doors.ts';
 

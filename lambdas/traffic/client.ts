@@ -52,7 +52,7 @@ export interface SwitchState {
   readonly apiProblem?: string;
 }
 
-export const SETTLED_SWITCH_STATE: SwitchState = { isSet: true, changes: [], detailSuffix: '' };
+export const DONE_SWITCH_STATE: SwitchState = { isSet: true, changes: [], detailSuffix: '' };
 export const createPendingSwitchState = (change: SwitchChange): SwitchState => ({
   isSet: false,
   changes: [change],

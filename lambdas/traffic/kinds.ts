@@ -7,7 +7,7 @@ import { createRecordClient } from './record/client.ts';
 import { createStopCheck } from './stop/check-ahead.ts';
 import { createStopClient, createStopReader } from './stop/client.ts';
 
-type ByStrategy<Row> = HandlersByKind<TrafficConfig, 'strategy', Row, [app: ApplicationConfig]>;
+type ByStrategy<Handler> = HandlersByKind<TrafficConfig, 'strategy', Handler, [app: ApplicationConfig]>;
 
 const CLIENTS: ByStrategy<TrafficClient> = { stop: createStopClient, record: createRecordClient, arc: createArcClient };
 

@@ -1,4 +1,4 @@
-import { getRefusalSentenceTemplate, type RefusalCode } from '../../core/base/refusals.ts';
+import { getRefusalTemplate, type RefusalCode } from '../../core/base/refusals.ts';
 
 const LITERAL = /[\\^$.*+?()[\]{}|/]/g;
 const literal = (text: string): string => text.replaceAll(LITERAL, '\\$&').replaceAll('`', '`?');
@@ -8,7 +8,7 @@ const literal = (text: string): string => text.replaceAll(LITERAL, '\\$&').repla
  * be filled in; all else may be anything.
  */
 export function refusalOf(code: RefusalCode, words: Readonly<Record<string, string>> = {}): RegExp {
-  const parts = getRefusalSentenceTemplate(code).split(/\{(\w+)\}/);
+  const parts = getRefusalTemplate(code).split(/\{(\w+)\}/);
   const filled = parts.map((part, index) => (index % 2 === 0 ? literal(part) : literal(words[part] ?? '') || '.*'));
   return new RegExp(filled.join(''), 's');
 }

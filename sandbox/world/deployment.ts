@@ -3,7 +3,7 @@ import { computeConfigStamp } from '../../core/base/config/stamp.ts';
 import { OPERATION_KINDS, SELF_TEST } from '../../core/base/kinds.ts';
 import * as names from '../../core/base/names.ts';
 import { DEFAULT_PREFIX } from '../../core/base/names.ts';
-import { joinSlackUserIdsForReceiver } from '../../core/base/people.ts';
+import { formatReceiverUserIds } from '../../core/base/people.ts';
 import { getSecretName, getWebhookSecretName, type SecretKind } from '../../core/base/secrets.ts';
 import { listWatchedAlarms } from '../../core/features/watch/alerts.ts';
 import { applyConcurrencySetting } from '../../core/operations/concurrency.ts';
@@ -128,7 +128,7 @@ export function deployMuster(
   const special: Readonly<Record<string, (config: Config) => Record<string, string>>> = {
     'deploy-guard': (of) => ({ MUSTER_CONFIGURATION: computeConfigStamp(of) }),
     archive: () => ({ MUSTER_ARCHIVE_BUCKET: ARCHIVE, MUSTER_ACCOUNT: accountId }),
-    slack: (of) => ({ MUSTER_SLACK_LISTED: joinSlackUserIdsForReceiver(of) }),
+    slack: (of) => ({ MUSTER_SLACK_LISTED: formatReceiverUserIds(of) }),
     relay: () => ({
       MUSTER_PAGES_TOPIC_ARN: `arn:aws:sns:${region}:${accountId}:${names.getPagingTopicName(DEFAULT_PREFIX)}`,
     }),

@@ -53,19 +53,19 @@ describe.each(rows)('/dr $name', (row) => {
 
   test('opens its dialog, and no other', () => {
     expect([opensCommandModal(name), opensCommandModal(`  ${name.toUpperCase()} shop`)]).toEqual(
-      row.dialog === undefined && !(row.vote !== undefined && needsConfirmationModal(row.vote))
+      row.operationKind === undefined && !(row.vote !== undefined && needsConfirmationModal(row.vote))
         ? [false, false]
         : [true, true],
     );
-    if (row.dialog === undefined) return;
-    expect(findCommandByModal(row.dialog)).toBe(row);
+    if (row.operationKind === undefined) return;
+    expect(findCommandByModal(row.operationKind)).toBe(row);
     // Refusals name the command that starts a kind of operation by the kind (core/engine/approvals.ts).
-    expect([row.dialog, OPERATION_KINDS]).toEqual([name, expect.arrayContaining([name])]);
+    expect([row.operationKind, OPERATION_KINDS]).toEqual([name, expect.arrayContaining([name])]);
     expect(row.role).not.toBe('anyone');
   });
 
   test('is a vote for approvers alone, and then shows no plan of its own', () => {
-    if (row.vote !== undefined) expect([row.role, row.dialog]).toEqual(['approver', undefined]);
+    if (row.vote !== undefined) expect([row.role, row.operationKind]).toEqual(['approver', undefined]);
   });
 });
 

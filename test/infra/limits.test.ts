@@ -4,7 +4,7 @@ import { ServicePrincipal } from 'aws-cdk-lib/aws-iam';
 import { describe, expect, onTestFinished, test, vi } from 'vitest';
 import { runWithUsageErrors } from '../../cli/usage.ts';
 import { createRole } from '../../infra/constructs/policy.ts';
-import { arn } from '../../infra/deployment-target.ts';
+import { buildArn } from '../../infra/deployment-target.ts';
 import type { Grant } from '../../infra/grants/grant.ts';
 import {
   findTemplateLimitProblem,
@@ -52,7 +52,7 @@ describe('a role of many applications keeps to the lengths of policies', () => {
       sid,
       actions: ['ecs:DescribeServices'],
       resources: Array.from({ length: applications }, (_, n) =>
-        arn('ecs', 'us-east-1', `service/application-${n}/service-of-application-${n}`),
+        buildArn('ecs', 'us-east-1', `service/application-${n}/service-of-application-${n}`),
       ),
     }));
   interface Document {

@@ -5,7 +5,7 @@ import type { EventData, LedgerRecord } from '../../core/engine/ledger.ts';
 import type { Ledger } from '../../lambdas/engine/ledger.ts';
 import { redrawFindings } from '../../lambdas/features/findings/publish.ts';
 import { publishGroup } from '../../lambdas/features/groups/publish.ts';
-import { FEATURE_MESSAGE_HOOKS } from '../../lambdas/functions/message-parts.ts';
+import { FEATURE_MESSAGE_HOOKS } from '../../lambdas/functions/message-hooks.ts';
 import { publishOperation } from '../../lambdas/slack/notify/publish.ts';
 import type { PublishDependencies, PublishedState } from '../../lambdas/slack/notify/publish-context.ts';
 import type { OperationUpdate } from '../../lambdas/slack/notify/stream-updates.ts';

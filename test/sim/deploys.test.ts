@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { loadConfigOrExample, loadScenarioDeployment } from '../../cli/artifacts.ts';
-import { formatNoReturn } from '../../core/engine/format/acts.ts';
+import { formatNoReturnCause } from '../../core/engine/format/acts.ts';
 import { ANA, HOME, STANDBY } from '../../sandbox/rehearsal/actions.ts';
 import { refusalOf } from '../../sandbox/rehearsal/refused.ts';
 import type { Scenario } from '../../sandbox/rehearsal/scenario.ts';
@@ -21,7 +21,7 @@ const MORE: Readonly<Record<string, (run: Run) => void>> = {
     const { noReturn, rounds } = operationIn(run);
     expect(rounds.map(({ decision }) => decision?.by)).toEqual([['ana', 'bo']]);
     expect(run.world.updates.deployed[0]).toMatchObject({
-      why: expect.stringContaining(noReturn === undefined ? 'none' : formatNoReturn(noReturn)),
+      why: expect.stringContaining(noReturn === undefined ? 'none' : formatNoReturnCause(noReturn)),
     });
   },
   'deploy-after-approval': (run) => {

@@ -126,7 +126,7 @@ const MORE: Readonly<Record<string, (run: Run) => Promise<void> | void>> = {
   },
   'cancelled-failover-restores-home': (run) => {
     const {
-      home: { fenceLifted, restored: homeRestored },
+      home: { fenceLifted, restoration: homeRestored },
     } = operationOf(run);
     expect(fenceLifted).toMatchObject({ cause: 'home-writes', restores: true });
     expect(homeRestored?.left).toEqual([]);

@@ -36,7 +36,7 @@ const MORE: Readonly<Record<string, (run: Run) => void>> = {
     const { world, result } = run;
     const operation = world.operation(result.operation ?? '');
     // Nothing waited for the half hour in which Application Auto Scaling was silent.
-    expect(operation?.steps.get('scale-out')).toMatchObject({ outcome: 'done', retries: 0 });
+    expect(operation?.steps.get('scale-out')).toMatchObject({ outcome: 'done', retryCount: 0 });
     expect(result.rto_s).toBeLessThan(10 * 60);
     expect(operation?.steps.get('verify')?.data).toMatchObject({
       bounds: [expect.stringMatching(/^web/), expect.stringMatching(/^orders/)],

@@ -92,11 +92,11 @@ const REAL = {
   'switch-traffic': switchTraffic,
   verify,
   // With the longest `within_minutes`.
-  'own-capacity': { ...createOwnStep(ownCapacity), limit_s: () => 3_600 },
-  'own-ready': { ...createOwnStep(ownReady), limit_s: () => 3_600 },
-  'own-served': { ...createOwnStep(ownServed), limit_s: () => 3_600 },
+  'own-capacity': { ...createOwnStep(ownCapacity), getTimeLimit_s: () => 3_600 },
+  'own-ready': { ...createOwnStep(ownReady), getTimeLimit_s: () => 3_600 },
+  'own-served': { ...createOwnStep(ownServed), getTimeLimit_s: () => 3_600 },
   // With the longest experiment, which has started.
-  isolate: { ...isolate, limit_s: () => 2_820, atLimit: 'pause' },
+  isolate: { ...isolate, getTimeLimit_s: () => 2_820, atLimit: 'pause' },
 } as const;
 type RealId = keyof typeof REAL;
 const isReal = (id: StepId): id is RealId => id in REAL;

@@ -1,5 +1,5 @@
 import * as v from 'valibot';
-import { integerSchema } from './values.ts';
+import { integerSchema } from './value-schemas.ts';
 
 /** Lets Muster promote without waiting for people, unless one of them declines in time (core/features/armed/). */
 export const ArmedSchema = v.strictObject({

@@ -5,8 +5,8 @@ import {
   type ParsedArn,
   parseArnOfKind,
 } from './aws-names.ts';
+import { getValueAt, isMapping, type KeyPath, type Mapping } from './key-paths.ts';
 import { isRegion } from './regions.ts';
-import { getValueAt, isMapping, type KeyPath, type Mapping } from './values-at.ts';
 
 export interface ResolvedAwsName {
   readonly value: string;
@@ -35,13 +35,8 @@ function getMappingAt(rawConfig: Mapping, path: KeyPath): Mapping {
   return isMapping(value) ? value : {};
 }
 
-function listAllowedRegions(
-  kind: AwsNameKind,
-  pathInApplication: KeyPath,
-  parent: Mapping,
-  app: Mapping,
-): readonly unknown[] {
-  const side = pathInApplication.find((key) => key === 'home' || key === 'standby');
+function listAllowedRegions(kind: AwsNameKind, pathInApp: KeyPath, parent: Mapping, app: Mapping): readonly unknown[] {
+  const side = pathInApp.find((key) => key === 'home' || key === 'standby');
   if (side !== undefined) return [app[String(side)]];
   if (parent['region'] !== undefined) return [parent['region']];
   return isStandbyOnlyNameKind(kind) ? [app['standby']] : [app['home'], app['standby']];

@@ -1,10 +1,10 @@
 import * as v from 'valibot';
-import { COST_FIGURES, type CostFigureName, findCostFigureProblems } from './figures.ts';
+import { COST_FIGURES, type CostFigureName, findCostFigureProblems } from './cost-figures.ts';
 
 const figureSchema = (name: CostFigureName) =>
   v.optional(v.number(`write a number (${COST_FIGURES[name].description})`));
 
-/** The figures for the cost of an outage and of the standby. figures.ts checks them. */
+/** The figures for the cost of an outage and of the standby. cost-figures.ts checks them. */
 export const CostSchema = v.strictObject({
   annualRevenue: figureSchema('annualRevenue'),
   incidentHours: figureSchema('incidentHours'),

@@ -1,6 +1,6 @@
 import * as v from 'valibot';
 import { awsNameSchema } from './aws-names.ts';
-import { integerSchema, patternSchema, Region } from './values.ts';
+import { integerSchema, patternSchema, RegionSchema } from './value-schemas.ts';
 
 /**
  * Who recreates home's database if it is stale or gone: Muster, from its recorded setup, a CodeBuild project that
@@ -13,7 +13,7 @@ const RecreateSchema = v.optional(
       v.strictObject({
         terraform: v.strictObject({
           project: awsNameSchema('project'),
-          region: Region,
+          region: RegionSchema,
         }),
       }),
     ],

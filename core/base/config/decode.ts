@@ -23,17 +23,17 @@ export function decodeConfigFile(content: string | Uint8Array): Result<string, C
   }
 }
 
-/** `fix`: what to do about a character that cannot be read. */
-function normalizeAndCheckText(text: string, unreadableCharFix: string): Result<string, ConfigProblem> {
+/** `unreadableCharFix`: what to do about a character that cannot be read. */
+function normalizeAndCheckText(text: string, badCharFix: string): Result<string, ConfigProblem> {
   const normalized = text.replace(/^\ufeff/, '').replace(/\r\n?/g, '\n');
-  const unreadableCharIndex = normalized.search(/[\ufffd\0]/);
-  if (unreadableCharIndex < 0) return { ok: true, value: normalized };
-  const linesUpToChar = normalized.slice(0, unreadableCharIndex).split('\n');
-  const excerpt = `${linesUpToChar.at(-1)}${normalized.slice(unreadableCharIndex).split('\n')[0]}`
+  const badCharIndex = normalized.search(/[\ufffd\0]/);
+  if (badCharIndex < 0) return { ok: true, value: normalized };
+  const linesUpToChar = normalized.slice(0, badCharIndex).split('\n');
+  const excerpt = `${linesUpToChar.at(-1)}${normalized.slice(badCharIndex).split('\n')[0]}`
     .replaceAll('\0', '\ufffd')
     .trim()
     .slice(0, 60);
-  const message = `'${excerpt}' has a character that cannot be read: ${unreadableCharFix}`;
+  const message = `'${excerpt}' has a character that cannot be read: ${badCharFix}`;
   return { ok: false, failure: { key: '(the file)', value: '', line: linesUpToChar.length, fix: message } };
 }
 

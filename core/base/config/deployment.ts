@@ -1,15 +1,15 @@
 import * as v from 'valibot';
-import { booleanSchema, HttpsUrl, patternSchema, textSchema } from './values.ts';
+import { booleanSchema, HttpsUrlSchema, patternSchema, textSchema } from './value-schemas.ts';
 
 /**
  * Tags in the form that the stack's services accept (CloudFormation user guide, "Resource tag"): no `aws:`, and 50 in
  * all, of which two are Muster's own.
  */
-const TagKey = patternSchema(
+const TagKeySchema = patternSchema(
   /^(?![aA][wW][sS]:)[\w .:/=+@-]{1,128}$/,
   "a tag's key, such as 'cost-center', without 'aws:'",
 );
-const TagValue = v.pipe(
+const TagValueSchema = v.pipe(
   v.string("write the tag's value as text, in quotation marks"),
   v.regex(/^[\w .:/=+@-]{0,256}$/, "write up to 256 letters, digits, spaces or any of '_.:/=+@-'"),
 );
@@ -26,7 +26,7 @@ export const DeploymentSchema = v.strictObject({
     v.pipe(textSchema('an e-mail address'), v.email("write an e-mail address, such as 'ops@example.com'")),
   ),
   /** The address of docs/operate.md for people who get an alarm. */
-  runbookUrl: v.optional(HttpsUrl),
+  runbookUrl: v.optional(HttpsUrlSchema),
   /** Creates a CloudWatch dashboard that shows whether Muster works. */
   dashboard: v.optional(booleanSchema, true),
   /** Keeps one receiver warm, at about the price of a small machine (docs/costs.md). Changing it changes the request URL. */
@@ -40,7 +40,7 @@ export const DeploymentSchema = v.strictObject({
   /** On every resource that can have them. */
   tags: v.optional(
     v.pipe(
-      v.record(TagKey, TagValue),
+      v.record(TagKeySchema, TagValueSchema),
       v.check((tags) => Object.keys(tags).length <= 48, 'name at most 48 tags'),
     ),
     {},

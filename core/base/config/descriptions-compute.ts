@@ -1,4 +1,4 @@
-export const PER_REGION_LABEL = 'in each region';
+export const IN_EACH_REGION = 'in each region';
 
 /** The sections of descriptions.ts about what runs in a region. */
 export const COMPUTE_DESCRIPTIONS = {
@@ -7,9 +7,9 @@ export const COMPUTE_DESCRIPTIONS = {
     keys: {
       kind: '`ecs` or `ec2`.',
       name: 'Its name in messages and in the ledger. Unique in the application.',
-      '{home,standby}.cluster': `The ECS cluster ${PER_REGION_LABEL}.`,
-      '{home,standby}.service': `The ECS service ${PER_REGION_LABEL}.`,
-      '{home,standby}.group': `The Auto Scaling group ${PER_REGION_LABEL}.`,
+      '{home,standby}.cluster': `The ECS cluster ${IN_EACH_REGION}.`,
+      '{home,standby}.service': `The ECS service ${IN_EACH_REGION}.`,
+      '{home,standby}.group': `The Auto Scaling group ${IN_EACH_REGION}.`,
       '{home,standby}.targetGroupArn':
         "The load balancer's target group. With it, Muster waits for tasks that are healthy behind the load balancer; without it, for running tasks.",
       'active.{min,desired,max}': 'Capacity of the region that serves users. People approve it with the plan.',
@@ -28,7 +28,7 @@ export const COMPUTE_DESCRIPTIONS = {
     keys: {
       kind: '`eventbridge-rule`, `schedule` (EventBridge Scheduler) or `event-source-mapping` (Lambda).',
       name: 'Its name in messages and in the ledger. Unique in the application.',
-      '{home,standby}.name': `Its name in AWS ${PER_REGION_LABEL}.`,
+      '{home,standby}.name': `Its name in AWS ${IN_EACH_REGION}.`,
       '{home,standby}.bus': "The rule's event bus.",
       '{home,standby}.group': 'The schedule group.',
       '{home,standby}.roleName':
@@ -44,7 +44,7 @@ export const COMPUTE_DESCRIPTIONS = {
       'ElastiCache Global Datastores. The cache in the new region becomes the primary after the database has moved. At most 20.',
     keys: {
       globalDatastore: 'Its id, with the prefix that ElastiCache added, such as `ldgnf-sessions`.',
-      '{home,standby}': `The replication group's id ${PER_REGION_LABEL}.`,
+      '{home,standby}': `The replication group's id ${IN_EACH_REGION}.`,
     },
   },
 };

@@ -1,7 +1,7 @@
 import { ARMED_DESCRIPTIONS } from './armed.ts';
-import { COMPUTE_DESCRIPTIONS, PER_REGION_LABEL } from './descriptions-compute.ts';
+import { COST_FIGURES } from './cost-figures.ts';
+import { COMPUTE_DESCRIPTIONS, IN_EACH_REGION } from './descriptions-compute.ts';
 import { REMINDER_DESCRIPTIONS } from './descriptions-reminders.ts';
-import { COST_FIGURES } from './figures.ts';
 
 /** A mapping of `muster.yaml`. `{home,standby}` in a key stands for both. */
 interface SectionDescriptions {
@@ -197,7 +197,7 @@ export const CONFIG_DESCRIPTIONS: Readonly<Record<string, SectionDescriptions>> 
       name: "The table's name, which is the same in both regions.",
       writes:
         'Which regions may write at once: `any-region`, or `one-region`. With `one-region`, a planned move first stops all tasks in the old region, and waits until DynamoDB has copied the last writes. Users get errors for that time, usually 1 to 2 minutes. Use it if two writes to one item must not cross.',
-      '{home,standby}': `The bucket ${PER_REGION_LABEL}.`,
+      '{home,standby}': `The bucket ${IN_EACH_REGION}.`,
       prefix:
         'Only the objects whose keys begin with this text matter, such as `orders/`. Muster then asks no replication rule to copy the others, and its statements of loss leave them out. Left out: the whole bucket.',
     },

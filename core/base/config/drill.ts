@@ -1,21 +1,28 @@
 import * as v from 'valibot';
 import { awsNameSchema } from './aws-names.ts';
-import { Hostname, HttpsUrl, integerSchema, patternSchema, ShortName, textSchema } from './values.ts';
+import {
+  HostnameSchema,
+  HttpsUrlSchema,
+  integerSchema,
+  patternSchema,
+  ShortNameSchema,
+  textSchema,
+} from './value-schemas.ts';
 
 const SmokeTestSchema = v.variant(
   'kind',
   [
     v.strictObject({
       kind: v.literal('http'),
-      name: ShortName,
-      url: HttpsUrl,
+      name: ShortNameSchema,
+      url: HttpsUrlSchema,
       status: v.optional(integerSchema(100, 599), 200),
       contains: v.optional(textSchema('words that the answer must contain')),
       within_ms: v.optional(integerSchema(1, 30_000), 5_000),
     }),
     v.strictObject({
       kind: v.literal('lambda'),
-      name: ShortName,
+      name: ShortNameSchema,
       /**
        * A function in the standby region. Muster calls it with `{ "drill": "<operation>" }`. The test fails if the
        * function throws.
@@ -41,12 +48,12 @@ const IsolateSchema = v.strictObject({
 /** What a rehearsal checks in addition to the database (core/operations/drill.ts). */
 export const DrillSchema = v.strictObject({
   /** A name in the application's hosted zone that only Muster uses. It points to the standby while a rehearsal runs. */
-  record: v.optional(Hostname),
+  record: v.optional(HostnameSchema),
   /**
    * The name in requests to the standby's load balancer (SNI and Host header), if it differs from the users' name. A
    * listener with a maintenance page needs a rule that sends this name to the application.
    */
-  host: v.optional(Hostname),
+  host: v.optional(HostnameSchema),
   smokeTests: v.optional(v.pipe(v.array(SmokeTestSchema), v.maxLength(20, 'name at most 20 smoke tests')), []),
   /** DynamoDB global tables, by name. */
   tables: v.optional(v.pipe(v.array(awsNameSchema('table')), v.maxLength(50, 'name at most 50 tables')), []),

@@ -1,11 +1,11 @@
-import { type InspectableSchema, isRequiredSchema, type SchemaEntries } from './schema-parts.ts';
+import { type InspectableSchema, isRequiredSchema, type SchemaEntries } from './inspectable-schema.ts';
 
 const ELB_ARN_PREFIX = 'arn:aws:elasticloadbalancing';
 const ROUTING_CONTROL_ARN_PREFIX =
   'arn:aws:route53-recovery-control::111122223333:controlpanel/0123abcd/routingcontrol';
 
 /** A value for each required key, by the end of its path. The longer end wins. Mappings are made from their keys. */
-const EXAMPLES: Readonly<Record<string, string>> = {
+const EXAMPLE_BY_KEY: Readonly<Record<string, string>> = {
   team_id: 'T024BE7LD',
   app_id: 'A024BE7LF',
   channel: 'C024BE7LR',
@@ -74,15 +74,13 @@ export function formatConfigExample(schema: InspectableSchema, path: readonly st
   if (literal !== undefined) return String(literal);
   if (schema.type === 'variant' && options?.[0] !== undefined) return formatConfigExample(options[0], path);
   if (item?.type === 'variant') return `[${formatConfigExample(item, path)}]`;
-  if (entries === undefined) return EXAMPLES[path.slice(-2).join('.')] ?? EXAMPLES[path.at(-1) ?? ''];
-  const requiredEntries = Object.entries(entries).filter(([, entry]) => isRequiredSchema(entry));
-  if (requiredEntries.length === 0) return formatFirstDefault(entries);
-  return `{ ${requiredEntries.map(([key, entry]) => `${key}: ${formatConfigExample(entry, [...path, key]) ?? '...'}`).join(', ')} }`;
+  if (entries === undefined) return EXAMPLE_BY_KEY[path.slice(-2).join('.')] ?? EXAMPLE_BY_KEY[path.at(-1) ?? ''];
+  const required = Object.entries(entries).filter(([, entry]) => isRequiredSchema(entry));
+  if (required.length === 0) return formatFirstDefault(entries);
+  return `{ ${required.map(([key, entry]) => `${key}: ${formatConfigExample(entry, [...path, key]) ?? '...'}`).join(', ')} }`;
 }
 
 function formatFirstDefault(entries: SchemaEntries): string | undefined {
-  const entryWithDefault = Object.entries(entries).find(([, entry]) =>
-    ['number', 'boolean'].includes(typeof entry.default),
-  );
-  return entryWithDefault && `{ ${entryWithDefault[0]}: ${entryWithDefault[1].default} }`;
+  const first = Object.entries(entries).find(([, entry]) => ['number', 'boolean'].includes(typeof entry.default));
+  return first && `{ ${first[0]}: ${first[1].default} }`;
 }

@@ -1,5 +1,5 @@
 import * as v from 'valibot';
-import { booleanSchema, patternSchema, TargetGroupArnSchema } from './values.ts';
+import { booleanSchema, patternSchema, TargetGroupArnSchema } from './value-schemas.ts';
 
 /**
  * A listener in the standby region that points elsewhere while the region stands by, such as to a maintenance page. Its
@@ -17,7 +17,7 @@ export const StandbyListenerSchema = v.strictObject({
   page: v.optional(booleanSchema),
 });
 
-const ALB_LISTENER_ARN = /^arn:aws[\w-]*:elasticloadbalancing:[a-z0-9-]+:\d{12}:listener\/app\//;
+const ALB_LISTENER_ARN_PATTERN = /^arn:aws[\w-]*:elasticloadbalancing:[a-z0-9-]+:\d{12}:listener\/app\//;
 
 /**
  * Listeners of the application in the home region. In a forced move, each gets a rule of priority 1 that answers 503,
@@ -25,7 +25,7 @@ const ALB_LISTENER_ARN = /^arn:aws[\w-]*:elasticloadbalancing:[a-z0-9-]+:\d{12}:
  */
 export const FenceAtHomeSchema = v.strictObject({
   listeners: v.pipe(
-    v.array(patternSchema(ALB_LISTENER_ARN, "an Application Load Balancer listener's ARN")),
+    v.array(patternSchema(ALB_LISTENER_ARN_PATTERN, "an Application Load Balancer listener's ARN")),
     v.minLength(1, 'name at least one listener'),
     v.maxLength(10, 'name at most 10 listeners'),
   ),

@@ -2,12 +2,12 @@ import { findNearestWord } from '../nearest.ts';
 import { resolveAwsName } from './arns.ts';
 import type { AwsNameKind } from './aws-names.ts';
 import { formatConfigExample } from './examples.ts';
+import { type InspectableSchema, isRequiredSchema, type SchemaEntries } from './inspectable-schema.ts';
+import { isMapping, type KeyPath, type Mapping } from './key-paths.ts';
 import { suggestRegionFix } from './regions.ts';
 import type { KeyProblem } from './schema.ts';
-import { type InspectableSchema, isRequiredSchema, type SchemaEntries } from './schema-parts.ts';
-import { isMapping, type KeyPath, type Mapping } from './values-at.ts';
-import { TYPOGRAPHICALLY_QUOTED_PATTERN } from './wrong-value.ts';
-import { RETYPE_SPACES_FIX, UNICODE_SPACE } from './yaml-errors.ts';
+import { SMART_QUOTED_PATTERN } from './value-fixes.ts';
+import { RETYPE_SPACES_FIX, UNICODE_SPACE_PATTERN } from './yaml-errors.ts';
 
 export interface NormalizedConfigInput {
   /** The value that the schema expects, if the typed one has a single meaning. */
@@ -29,48 +29,46 @@ export function normalizeConfigInput(schema: object, raw: unknown): NormalizedCo
   const root = isMapping(raw) ? raw : {};
   const problems: KeyProblem[] = [];
   const warnings: KeyProblem[] = [];
-  const typedKeyByPath = new Map<string, string>();
+  const originalKeyByPath = new Map<string, string>();
 
-  /** `fixedKeyPath` is the part of `path` that the schema names. */
+  /** `schemaPath` is the part of `path` that the schema names. */
   const normalizeValue = (
-    nodeSchema: InspectableSchema,
+    node: InspectableSchema,
     value: unknown,
     path: KeyPath,
-    fixedKeyPath: readonly string[],
+    schemaPath: readonly string[],
   ): unknown => {
-    if (nodeSchema.wrapped?.type === 'strict_object' && value === false)
+    if (node.wrapped?.type === 'strict_object' && value === false)
       problems.push({ path, value, fix: 'remove this key: it takes a mapping of keys, and may be left out' });
-    if (nodeSchema.wrapped !== undefined) return normalizeValue(nodeSchema.wrapped, value, path, fixedKeyPath);
+    if (node.wrapped !== undefined) return normalizeValue(node.wrapped, value, path, schemaPath);
     // `database: none` is short for `database: { kind: none }`.
     if (
       typeof value === 'string' &&
-      typeof nodeSchema.key === 'string' &&
-      findMatchingVariant(nodeSchema, { [nodeSchema.key]: value }) !== undefined
+      typeof node.key === 'string' &&
+      findMatchingVariant(node, { [node.key]: value }) !== undefined
     )
-      return normalizeValue(nodeSchema, { [nodeSchema.key]: value }, path, fixedKeyPath);
-    const { item, value: valueSchema } = nodeSchema;
+      return normalizeValue(node, { [node.key]: value }, path, schemaPath);
+    const { item, value: valueSchema } = node;
     if (Array.isArray(value)) {
       return item === undefined
         ? value
-        : value.map((child, index) => normalizeValue(item, child, [...path, index], fixedKeyPath));
+        : value.map((child, index) => normalizeValue(item, child, [...path, index], schemaPath));
     }
     if (isMapping(value)) {
-      if (nodeSchema.type === 'record' && valueSchema !== undefined) {
+      if (node.type === 'record' && valueSchema !== undefined) {
         for (const name of RESERVED_NAMES.filter((key) => Object.hasOwn(value, key)))
           problems.push({
             path: [...path, name],
             value: value[name],
             fix: 'choose another name: this one is reserved',
           });
-        return mapValues(value, (child, key) => normalizeValue(valueSchema, child, [...path, key], fixedKeyPath));
+        return mapValues(value, (child, key) => normalizeValue(valueSchema, child, [...path, key], schemaPath));
       }
-      const correctedMapping = correctKeys(nodeSchema, value, path);
-      const entries = findMatchingVariant(nodeSchema, correctedMapping)?.entries ?? {};
+      const corrected = correctKeys(node, value, path);
+      const entries = findMatchingVariant(node, corrected)?.entries ?? {};
       for (const [key, entry] of Object.entries(entries)) {
         const example =
-          isRequiredSchema(entry) &&
-          !Object.hasOwn(correctedMapping, key) &&
-          formatConfigExample(entry, [...fixedKeyPath, key]);
+          isRequiredSchema(entry) && !Object.hasOwn(corrected, key) && formatConfigExample(entry, [...schemaPath, key]);
         if (example)
           problems.push({
             path: [...path, key],
@@ -78,18 +76,16 @@ export function normalizeConfigInput(schema: object, raw: unknown): NormalizedCo
             fix: `add this key, such as \`${key}: ${example}\``,
           });
       }
-      return mapValues(correctedMapping, (child, key) =>
-        entries[key] === undefined
-          ? child
-          : normalizeValue(entries[key], child, [...path, key], [...fixedKeyPath, key]),
+      return mapValues(corrected, (child, key) =>
+        entries[key] === undefined ? child : normalizeValue(entries[key], child, [...path, key], [...schemaPath, key]),
       );
     }
-    const example = nodeSchema.type === 'strict_object' && formatConfigExample(nodeSchema, fixedKeyPath);
+    const example = node.type === 'strict_object' && formatConfigExample(node, schemaPath);
     if (example) problems.push({ path, value, fix: `write a mapping of keys, such as \`${example}\`` });
     if (typeof value !== 'string') return value;
-    if (TYPOGRAPHICALLY_QUOTED_PATTERN.test(value))
+    if (SMART_QUOTED_PATTERN.test(value))
       warnings.push({ path, value, fix: "the quotation marks are part of it: type straight ones (')" });
-    const kind = getNameKind(nodeSchema);
+    const kind = getNameKind(node);
     if (kind === undefined) return value;
     const resolvedName =
       kind === 'region'
@@ -100,24 +96,21 @@ export function normalizeConfigInput(schema: object, raw: unknown): NormalizedCo
   };
 
   /** With every misspelt key as it should be, and without those that Muster does not know. */
-  const correctKeys = (nodeSchema: InspectableSchema, value: Mapping, path: KeyPath): Mapping => {
-    const variant = findMatchingVariant(nodeSchema, value);
+  const correctKeys = (node: InspectableSchema, value: Mapping, path: KeyPath): Mapping => {
+    const variant = findMatchingVariant(node, value);
     // `kind: ECS`: which keys belong there is not known.
-    if (variant === undefined && typeof nodeSchema.key === 'string' && Object.hasOwn(value, nodeSchema.key))
-      return value;
-    const { entries = getAllEntries(nodeSchema) } = variant ?? {};
+    if (variant === undefined && typeof node.key === 'string' && Object.hasOwn(value, node.key)) return value;
+    const { entries = getAllEntries(node) } = variant ?? {};
     const missingKeys = Object.keys(entries).filter((key) => !Object.hasOwn(value, key));
     return Object.fromEntries(
       Object.entries(value).flatMap(([key, child]) => {
         if (Object.hasOwn(entries, key)) return [[key, child]];
         const intendedKey = findNearestKey(key, missingKeys);
         const fix =
-          intendedKey === undefined
-            ? explainUnknownKey(key, child, entries, nodeSchema)
-            : `did you mean '${intendedKey}'?`;
+          intendedKey === undefined ? explainUnknownKey(key, child, entries, node) : `did you mean '${intendedKey}'?`;
         problems.push({ path: [...path, key], value: child, fix });
         if (intendedKey === undefined) return [];
-        typedKeyByPath.set(toPathKey([...path, intendedKey]), key);
+        originalKeyByPath.set(toPathKey([...path, intendedKey]), key);
         return [[intendedKey, child]];
       }),
     );
@@ -125,7 +118,7 @@ export function normalizeConfigInput(schema: object, raw: unknown): NormalizedCo
 
   const value = normalizeValue(schema as InspectableSchema, raw, [], []);
   const toOriginalPath = (path: KeyPath): KeyPath =>
-    path.map((key, index) => typedKeyByPath.get(toPathKey(path.slice(0, index + 1))) ?? key);
+    path.map((key, index) => originalKeyByPath.get(toPathKey(path.slice(0, index + 1))) ?? key);
   return { value, problems, warnings, toOriginalPath };
 }
 
@@ -156,23 +149,23 @@ const getAllEntries = ({ wrapped, entries, options = [] }: InspectableSchema): S
     : getAllEntries(wrapped);
 
 /** Finds a key with the same letters, or with a missing unit: `healthURL` is `healthUrl`, and `ttl` is `ttl_s`. */
-function findNearestKey(typedKey: string, missingKeys: readonly string[]): string | undefined {
+function findNearestKey(input: string, missingKeys: readonly string[]): string | undefined {
   const toLetters = (key: string): string => key.toLowerCase().replace(/[^a-z]/g, '');
   const getStem = (key: string): string => key.split('_')[0] ?? '';
   return (
-    missingKeys.find((key) => toLetters(key) === toLetters(typedKey)) ??
-    missingKeys.find((key) => getStem(key) === getStem(typedKey)) ??
-    findNearestWord(typedKey, missingKeys)
+    missingKeys.find((key) => toLetters(key) === toLetters(input)) ??
+    missingKeys.find((key) => getStem(key) === getStem(input)) ??
+    findNearestWord(input, missingKeys)
   );
 }
 
-function explainUnknownKey(key: string, value: unknown, entries: SchemaEntries, nodeSchema: InspectableSchema): string {
-  if (UNICODE_SPACE.test(key)) return RETYPE_SPACES_FIX;
+function explainUnknownKey(key: string, value: unknown, entries: SchemaEntries, node: InspectableSchema): string {
+  if (UNICODE_SPACE_PATTERN.test(key)) return RETYPE_SPACES_FIX;
   if (/^\d+$/.test(key) && value === null) return 'write numbers without commas: 12000000, and 0.25 with a point';
-  const { key: kindKey, options = [] } = nodeSchema.wrapped ?? nodeSchema;
-  const variantWithKey = options.find((option) => Object.hasOwn(option.entries ?? {}, key));
-  if (typeof kindKey === 'string' && variantWithKey !== undefined)
-    return `remove this key: \`${kindKey}: ${entries[kindKey]?.literal}\` does not have it, \`${kindKey}: ${variantWithKey.entries?.[kindKey]?.literal}\` does`;
+  const { key: kindKey, options = [] } = node.wrapped ?? node;
+  const otherVariant = options.find((option) => Object.hasOwn(option.entries ?? {}, key));
+  if (typeof kindKey === 'string' && otherVariant !== undefined)
+    return `remove this key: \`${kindKey}: ${entries[kindKey]?.literal}\` does not have it, \`${kindKey}: ${otherVariant.entries?.[kindKey]?.literal}\` does`;
   // The line may have too few spaces at its beginning.
   const parentKey = Object.entries(entries).find(([, schema]) => Object.hasOwn(getAllEntries(schema), key))?.[0];
   return `remove this key: Muster does not know it${parentKey === undefined ? '' : ` here. It belongs to '${parentKey}'`}`;

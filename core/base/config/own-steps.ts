@@ -1,6 +1,6 @@
 import * as v from 'valibot';
 import { awsNameSchema } from './aws-names.ts';
-import { booleanSchema, integerSchema, textSchema } from './values.ts';
+import { booleanSchema, integerSchema, textSchema } from './value-schemas.ts';
 
 /** The points of a move at which a team may add a step, in their order. */
 export const OWN_STEP_POINTS = ['capacity', 'ready', 'served'] as const;

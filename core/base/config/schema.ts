@@ -9,7 +9,7 @@ import { DataStoresSchema } from './data.ts';
 import { DatabaseSchema } from './database.ts';
 import { DeploymentSchema } from './deployment.ts';
 import { DrillSchema } from './drill.ts';
-import { DrillIntervalDaysSchema, DrillRemindersSchema } from './drills.ts';
+import { DrillIntervalDaysSchema, DrillRemindersSchema } from './drill-reminders.ts';
 import { FenceAtHomeSchema, StandbyListenerSchema } from './listeners.ts';
 import { OwnStepsSchema } from './own-steps.ts';
 import { REGION_PATTERN } from './regions.ts';
@@ -17,28 +17,28 @@ import { ServiceSchema } from './services.ts';
 import { TrafficSchema } from './traffic.ts';
 import {
   booleanSchema,
-  HttpsUrl,
+  entriesPerSide,
+  HttpsUrlSchema,
   integerSchema,
-  Principal,
+  PrincipalArnSchema,
   patternSchema,
-  perSide,
-  Region,
-  ResolverAddress,
-  ShortName,
-  SlackUser,
+  RegionSchema,
+  ResolverIpSchema,
+  ShortNameSchema,
+  SlackUserIdSchema,
   textSchema,
-} from './values.ts';
+} from './value-schemas.ts';
 import { WorkerSchema } from './workers.ts';
 
 const VerifySchema = v.strictObject({
-  healthUrl: HttpsUrl,
-  writeUrl: v.optional(HttpsUrl),
+  healthUrl: HttpsUrlSchema,
+  writeUrl: v.optional(HttpsUrlSchema),
   /**
    * The header in which the application names the region that serves. It shows where users are, whatever addresses a
    * load balancer or a CDN has at the moment.
    */
   regionHeader: v.optional(patternSchema(/^[A-Za-z0-9-]+$/, "an HTTP header's name, such as 'x-region'")),
-  resolvers: v.pipe(v.array(ResolverAddress), v.minLength(1, 'name at least one resolver')),
+  resolvers: v.pipe(v.array(ResolverIpSchema), v.minLength(1, 'name at least one resolver')),
   inARow: v.optional(integerSchema(1, 20), 3),
   every_s: v.optional(integerSchema(1, 60), 2),
   /** If the verification has not passed after this time, people are asked. */
@@ -55,7 +55,7 @@ const InfrastructureCodeSchema = v.strictObject({
   variables: v.optional(
     v.record(
       patternSchema(/^[A-Za-z_][\w:./-]*$/, "a variable's name, such as 'active_region'"),
-      v.strictObject(perSide(textSchema("the variable's value as text, in quotation marks"))),
+      v.strictObject(entriesPerSide(textSchema("the variable's value as text, in quotation marks"))),
     ),
     {},
   ),
@@ -64,7 +64,7 @@ const InfrastructureCodeSchema = v.strictObject({
       v.array(
         v.strictObject({
           project: awsNameSchema('project'),
-          region: Region,
+          region: RegionSchema,
         }),
       ),
       v.maxLength(20, 'name at most 20 plans'),
@@ -73,9 +73,9 @@ const InfrastructureCodeSchema = v.strictObject({
   ),
 });
 
-const AccountId = patternSchema(/^\d{12}$/, "an AWS account's id: 12 digits, in quotation marks");
+const AccountIdSchema = patternSchema(/^\d{12}$/, "an AWS account's id: 12 digits, in quotation marks");
 /** The external ids that STS accepts (STS API reference, AssumeRole). */
-const ExternalId = patternSchema(/^[\w+=,.@:/-]{2,1224}$/, "2 to 1224 letters, digits or any of '_+=,.@:/-'");
+const ExternalIdSchema = patternSchema(/^[\w+=,.@:/-]{2,1224}$/, "2 to 1224 letters, digits or any of '_+=,.@:/-'");
 
 /** What the hourly check of the standby cannot find out by itself (core/features/readiness/). */
 const ReadinessSchema = v.strictObject({
@@ -92,13 +92,13 @@ const ReadinessSchema = v.strictObject({
 });
 
 const ApplicationSchema = v.strictObject({
-  home: Region,
-  standby: Region,
+  home: RegionSchema,
+  standby: RegionSchema,
   /**
    * The account where the application lives, if it is not Muster's own. Muster reaches it through roles that the stack
    * `Access-<id>` creates there.
    */
-  account: v.optional(v.strictObject({ id: AccountId, externalId: ExternalId })),
+  account: v.optional(v.strictObject({ id: AccountIdSchema, externalId: ExternalIdSchema })),
   database: DatabaseSchema,
   data: v.optional(DataStoresSchema),
   services: v.pipe(v.array(ServiceSchema), v.maxLength(50, 'name at most 50 services')),
@@ -152,9 +152,9 @@ const PersonSchema = v.strictObject({
   /**
    * Every Slack account of this person. Two accounts are one vote. Left out for a pipeline, which has an AWS identity.
    */
-  slack: v.optional(v.array(SlackUser), []),
+  slack: v.optional(v.array(SlackUserIdSchema), []),
   /** The person's AWS identities, for the command line. All accounts of a person together have one vote. */
-  aws: v.optional(v.pipe(v.array(Principal), v.maxLength(20, 'name at most 20 identities'))),
+  aws: v.optional(v.pipe(v.array(PrincipalArnSchema), v.maxLength(20, 'name at most 20 identities'))),
   approver: v.optional(booleanSchema, false),
 });
 
@@ -188,12 +188,12 @@ const PromoteApprovalSchema = v.strictObject({
 });
 
 const WAVES_EXAMPLE = '[[identity], [shop, blog]]';
-const Wave = v.pipe(
-  v.array(ShortName, `write each wave as a list of applications, such as ${WAVES_EXAMPLE}`),
+const WaveSchema = v.pipe(
+  v.array(ShortNameSchema, `write each wave as a list of applications, such as ${WAVES_EXAMPLE}`),
   v.minLength(1, 'name an application in this wave, or remove the wave'),
 );
-const Waves = v.pipe(
-  v.array(Wave, `write a list of waves, such as ${WAVES_EXAMPLE}`),
+const WavesSchema = v.pipe(
+  v.array(WaveSchema, `write a list of waves, such as ${WAVES_EXAMPLE}`),
   v.minLength(1, `write at least one wave, such as ${WAVES_EXAMPLE}`),
 );
 
@@ -216,7 +216,7 @@ export const ConfigSchema = v.strictObject({
   /** Regions that AWS has opened since this version of Muster. core/base/config/regions.ts has the others. */
   newRegions: v.optional(v.array(patternSchema(REGION_PATTERN, "an AWS region, such as 'us-west-2'"))),
   /** Muster's own account. Required if an application lives in another one. */
-  account: v.optional(AccountId),
+  account: v.optional(AccountIdSchema),
   slack: v.strictObject({
     /**
      * The workspace's id. Requests contain it, even those from an Enterprise organisation (`E...`). Muster is not
@@ -235,7 +235,7 @@ export const ConfigSchema = v.strictObject({
     approverGroup: v.optional(patternSchema(/^S[A-Z0-9]{2,}$/, "a Slack user group's id, such as 'S024BE7LH'")),
     onCallGroup: v.optional(patternSchema(/^S[A-Z0-9]{2,}$/, "a Slack user group's id, such as 'S024BE7LH'")),
   }),
-  people: v.record(ShortName, PersonSchema),
+  people: v.record(ShortNameSchema, PersonSchema),
   /** The command line, for when Slack does not answer. */
   breakGlass: v.optional(BreakGlassSchema),
   /** Where Muster pages approvers who do not answer in Slack. */
@@ -253,9 +253,9 @@ export const ConfigSchema = v.strictObject({
   ),
   /** When Muster reminds people to rehearse. */
   drills: v.optional(DrillRemindersSchema, {}),
-  applications: v.record(ShortName, ApplicationSchema),
+  applications: v.record(ShortNameSchema, ApplicationSchema),
   /** Applications that move by one decision, in waves. */
-  groups: v.optional(v.record(ShortName, Waves)),
+  groups: v.optional(v.record(ShortNameSchema, WavesSchema)),
 });
 
 type ParsedConfig = v.InferOutput<typeof ConfigSchema>;

@@ -1,18 +1,18 @@
 import * as v from 'valibot';
 import { awsNameSchema } from './aws-names.ts';
-import { booleanSchema, integerSchema, ShortName, TargetGroupArnSchema } from './values.ts';
+import { booleanSchema, integerSchema, ShortNameSchema, TargetGroupArnSchema } from './value-schemas.ts';
 
 const CapacitySchema = v.pipe(
   v.strictObject({ min: integerSchema(0, 10_000), desired: integerSchema(0, 10_000), max: integerSchema(0, 10_000) }),
   v.check((c) => c.min <= c.desired && c.desired <= c.max, "make it 'min <= desired <= max'"),
 );
 
-const EcsTarget = v.strictObject({
+const EcsTargetSchema = v.strictObject({
   cluster: awsNameSchema('ecsCluster'),
   service: awsNameSchema('ecsService'),
   targetGroupArn: v.optional(TargetGroupArnSchema),
 });
-const AutoScalingGroupTarget = v.strictObject({
+const AsgTargetSchema = v.strictObject({
   group: awsNameSchema('autoScalingGroup'),
   targetGroupArn: v.optional(TargetGroupArnSchema),
 });
@@ -28,9 +28,9 @@ export const ServiceSchema = v.variant(
   [
     v.strictObject({
       kind: v.literal('ecs'),
-      name: ShortName,
-      home: EcsTarget,
-      standby: EcsTarget,
+      name: ShortNameSchema,
+      home: EcsTargetSchema,
+      standby: EcsTargetSchema,
       ...capacityEntries,
       /**
        * The service works by itself and must run in one region only. It is never pre-warmed, and home's is stopped
@@ -40,9 +40,9 @@ export const ServiceSchema = v.variant(
     }),
     v.strictObject({
       kind: v.literal('ec2'),
-      name: ShortName,
-      home: AutoScalingGroupTarget,
-      standby: AutoScalingGroupTarget,
+      name: ShortNameSchema,
+      home: AsgTargetSchema,
+      standby: AsgTargetSchema,
       ...capacityEntries,
     }),
   ],

@@ -10,14 +10,14 @@ const MAX_STAMP_LENGTH = 2_500;
  */
 export function computeConfigStamp(config: Config): string {
   const { applications, ...topLevelSections } = config;
-  const topLevelStamp = stampSections(Object.entries(topLevelSections));
-  const applicationsStamp = stampSections(
+  const topLevelStamp = formatChecksums(Object.entries(topLevelSections));
+  const applicationsStamp = formatChecksums(
     Object.entries(applications).map(([name, app]) => [`applications.${name}`, app]),
   );
   const stamp = `${topLevelStamp} ${applicationsStamp}`;
   return stamp.length <= MAX_STAMP_LENGTH
     ? stamp
-    : `${topLevelStamp} ${stampSections([['applications', applications]])}`;
+    : `${topLevelStamp} ${formatChecksums([['applications', applications]])}`;
 }
 
 /** Returns the parts that have changed since the deployment, sorted. Undefined if the deployment does not say. */
@@ -30,13 +30,13 @@ export function listChangedSections(deployedStamp: string | undefined, config: C
   return [...names].filter((name) => deployedSums?.get(name) !== currentSums?.get(name)).sort();
 }
 
-const stampSections = (sections: readonly (readonly [string, unknown])[]): string =>
+const formatChecksums = (sections: readonly (readonly [string, unknown])[]): string =>
   sections
     .flatMap(([name, value]) => (value === undefined ? [] : [`${name}:${hashFnv1a(toCanonicalJson(value))}`]))
     .join(' ');
 
 function hashFnv1a(text: string): string {
-  let sum = 0x811c9dc5;
-  for (let index = 0; index < text.length; index += 1) sum = Math.imul(sum ^ text.charCodeAt(index), 0x01000193);
-  return (sum >>> 0).toString(16).padStart(8, '0');
+  let hash = 0x811c9dc5;
+  for (let index = 0; index < text.length; index += 1) hash = Math.imul(hash ^ text.charCodeAt(index), 0x01000193);
+  return (hash >>> 0).toString(16).padStart(8, '0');
 }

@@ -1,15 +1,22 @@
 import * as v from 'valibot';
 import { awsNameSchema } from './aws-names.ts';
-import { booleanSchema, Hostname, integerSchema, patternSchema, perSide, textSchema } from './values.ts';
+import {
+  booleanSchema,
+  entriesPerSide,
+  HostnameSchema,
+  integerSchema,
+  patternSchema,
+  textSchema,
+} from './value-schemas.ts';
 
 /** Route 53's console puts `dualstack.` before the name, which leads to the same load balancer. */
-const TargetHostname = v.pipe(
-  Hostname,
+const TargetHostnameSchema = v.pipe(
+  HostnameSchema,
   v.transform((name) => name.replace(/^dualstack\.(?=.+\.elb\.)/i, '')),
 );
 
 /** A name of a record, which may be a wildcard. */
-const RecordName = v.pipe(
+const RecordNameSchema = v.pipe(
   patternSchema(/^(?=.{4,254}$)(\*\.)?([A-Za-z0-9_-]+\.)+[A-Za-z]{2,}\.?$/, "a host name, such as 'shop.example.com'"),
   v.transform((name) => name.replace(/\.$/, '')),
 );
@@ -28,14 +35,14 @@ export type Routing = (typeof ROUTINGS)[number];
 
 const sharedTrafficEntries = {
   /** The name that users resolve. */
-  record: RecordName,
+  record: RecordNameSchema,
   /** Further names, such as `www`, in the same hosted zone. Muster moves all of them together. */
-  names: v.optional(v.pipe(v.array(RecordName), v.maxLength(20, 'name at most 20 names')), []),
+  names: v.optional(v.pipe(v.array(RecordNameSchema), v.maxLength(20, 'name at most 20 names')), []),
   hostedZoneId: awsNameSchema('hostedZone'),
   ttl_s: integerSchema(1, 300),
   /** The target of the record in each region: the load balancer's own host name. */
-  home: v.strictObject({ target: TargetHostname, zoneId: awsNameSchema('balancerZone') }),
-  standby: v.strictObject({ target: TargetHostname, zoneId: awsNameSchema('balancerZone') }),
+  home: v.strictObject({ target: TargetHostnameSchema, zoneId: awsNameSchema('balancerZone') }),
+  standby: v.strictObject({ target: TargetHostnameSchema, zoneId: awsNameSchema('balancerZone') }),
   /**
    * Moves users to the standby while Aurora still works, and back if it gives up. This applies to a forced move of a
    * silent home, and to a planned move. It hides the time that DNS needs (docs/architecture.md, "Planning and
@@ -45,11 +52,11 @@ const sharedTrafficEntries = {
   /** The name also has IPv6 addresses: AAAA records beside the A records, and dual-stack load balancers. */
   ipv6: v.optional(booleanSchema, false),
 };
-const RoutingControlArn = patternSchema(
+const RoutingControlArnSchema = patternSchema(
   /^arn:aws[\w-]*:route53-recovery-control::\d{12}:controlpanel\/\w+\/routingcontrol\/\w+$/,
   "a routing control's ARN",
 );
-const ClusterEndpoint = patternSchema(
+const ArcEndpointSchema = patternSchema(
   /^https:\/\/[\w-]+\.route53-recovery-cluster\.[a-z0-9-]+\.amazonaws\.com(\/v1)?\/?$/,
   "an endpoint of the cluster, such as 'https://0123abcd.route53-recovery-cluster.us-west-2.amazonaws.com/v1'",
 );
@@ -80,9 +87,9 @@ export const TrafficSchema = v.variant(
       strategy: v.literal('arc'),
       ...sharedTrafficEntries,
       /** The routing control that lets users into each region. */
-      controls: v.strictObject(perSide(RoutingControlArn)),
+      controls: v.strictObject(entriesPerSide(RoutingControlArnSchema)),
       endpoints: v.pipe(
-        v.array(ClusterEndpoint, FIVE_ENDPOINTS_MESSAGE),
+        v.array(ArcEndpointSchema, FIVE_ENDPOINTS_MESSAGE),
         v.length(5, FIVE_ENDPOINTS_MESSAGE),
         v.check((list) => new Set(list).size === list.length, FIVE_ENDPOINTS_MESSAGE),
       ),

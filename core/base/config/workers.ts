@@ -1,6 +1,6 @@
 import * as v from 'valibot';
 import { awsNameSchema } from './aws-names.ts';
-import { perSide, ShortName } from './values.ts';
+import { entriesPerSide, ShortNameSchema } from './value-schemas.ts';
 
 /** A resource that works by itself and must be enabled in one region only. */
 export const WorkerSchema = v.variant(
@@ -8,15 +8,15 @@ export const WorkerSchema = v.variant(
   [
     v.strictObject({
       kind: v.literal('eventbridge-rule'),
-      name: ShortName,
-      ...perSide(
+      name: ShortNameSchema,
+      ...entriesPerSide(
         v.strictObject({ name: awsNameSchema('rule'), bus: v.optional(awsNameSchema('eventBus'), 'default') }),
       ),
     }),
     v.strictObject({
       kind: v.literal('schedule'),
-      name: ShortName,
-      ...perSide(
+      name: ShortNameSchema,
+      ...entriesPerSide(
         v.strictObject({
           name: awsNameSchema('schedule'),
           group: v.optional(awsNameSchema('scheduleGroup'), 'default'),
@@ -30,8 +30,8 @@ export const WorkerSchema = v.variant(
     }),
     v.strictObject({
       kind: v.literal('event-source-mapping'),
-      name: ShortName,
-      ...perSide(v.strictObject({ uuid: awsNameSchema('eventSourceMapping') })),
+      name: ShortNameSchema,
+      ...entriesPerSide(v.strictObject({ uuid: awsNameSchema('eventSourceMapping') })),
     }),
   ],
   "write 'eventbridge-rule', 'schedule' or 'event-source-mapping'",

@@ -1,7 +1,7 @@
 import type { YAMLError } from 'yaml';
 
 /** Spaces that only look like one. */
-export const UNICODE_SPACE = /[\u00a0\u1680\u2000-\u200b\u202f\u205f\u3000\ufeff]/;
+export const UNICODE_SPACE_PATTERN = /[\u00a0\u1680\u2000-\u200b\u202f\u205f\u3000\ufeff]/;
 export const RETYPE_SPACES_FIX =
   'type its spaces again: one of them is a no-break space, as web pages and chats have them';
 
@@ -20,7 +20,7 @@ const STRAY_LINE_HINTS: readonly SyntaxHint[] = [
 /** Common mistakes that are not valid YAML. The first row that matches the line says what to do. */
 const SYNTAX_HINTS: readonly SyntaxHint[] = [
   { linePattern: /^[ -]*\t/, fix: 'indent this line with spaces, not with tabs' },
-  { linePattern: UNICODE_SPACE, fix: RETYPE_SPACES_FIX },
+  { linePattern: UNICODE_SPACE_PATTERN, fix: RETYPE_SPACES_FIX },
   { linePattern: /^---/, code: 'MULTIPLE_DOCS', fix: 'remove this line: a second document begins here' },
   { linePattern: /^\s*(- )?[\w-]+:[^\s]/, fix: 'write a space after the colon' },
   { linePattern: /: .*:(\s|$)/, fix: 'put the text into quotation marks: it has a colon' },

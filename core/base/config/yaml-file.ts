@@ -14,8 +14,8 @@ import {
 import { groupBy } from '../group-by.ts';
 import { findNearestWord } from '../nearest.ts';
 import type { Result } from '../result.ts';
+import { isMapping, type KeyPath } from './key-paths.ts';
 import type { ConfigProblem } from './problem.ts';
-import { isMapping, type KeyPath } from './values-at.ts';
 import { explainYamlError } from './yaml-errors.ts';
 import { findExceededYamlLimit, isNestedTooDeep, TOO_DEEP_FIX } from './yaml-limits.ts';
 
@@ -51,7 +51,7 @@ export function parseYamlFile(text: string): Result<YamlFile, readonly ConfigPro
     const { line, fix } = explainYamlError(error, text);
     return toFailure(line, `this is not YAML: ${fix}`);
   }
-  const aliasProblems = listUndefinedAliasProblems(document, findNodeLine);
+  const aliasProblems = checkAliases(document, findNodeLine);
   if (aliasProblems.length > 0) return { ok: false, failure: aliasProblems };
   try {
     const value: unknown = document.toJS({ maxAliasCount: MAX_ALIASES });
@@ -60,7 +60,7 @@ export function parseYamlFile(text: string): Result<YamlFile, readonly ConfigPro
     if (isNestedTooDeep(value)) return toFailure(undefined, TOO_DEEP_FIX);
     const file: YamlFile = {
       value,
-      problems: listDuplicateKeyProblems(document.contents, findNodeLine),
+      problems: checkDuplicateKeys(document.contents, findNodeLine),
       findLine: (path) => {
         for (let length = path.length; length > 0; length -= 1) {
           const line = findNodeLine(findEntryAt(document, path.slice(0, length))?.key);
@@ -100,7 +100,7 @@ const toFailure = (line: number | undefined, fix: string): Result<never, readonl
 });
 
 /** Aliases (`*name`) without an anchor (`&name`) before them. */
-function listUndefinedAliasProblems(
+function checkAliases(
   document: Document,
   findNodeLine: (node: unknown) => number | undefined,
 ): readonly ConfigProblem[] {
@@ -131,25 +131,24 @@ function listUndefinedAliasProblems(
 }
 
 /** YAML takes the last one, people may read the first. */
-function listDuplicateKeyProblems(
+function checkDuplicateKeys(
   node: unknown,
   findNodeLine: (node: unknown) => number | undefined,
   path: KeyPath = [],
 ): ConfigProblem[] {
-  if (isSeq(node))
-    return node.items.flatMap((item, index) => listDuplicateKeyProblems(item, findNodeLine, [...path, index]));
+  if (isSeq(node)) return node.items.flatMap((item, index) => checkDuplicateKeys(item, findNodeLine, [...path, index]));
   if (!isMap(node)) return [];
   return node.items.flatMap((pair) => {
     const { key, value } = pair;
     const keyPath = [...path, getKeyName(key)];
-    const [firstPairWithKey] = indexByKey(node).get(getKeyName(key)) ?? [];
-    const nestedProblems = listDuplicateKeyProblems(value, findNodeLine, keyPath);
+    const [firstPair] = indexByKey(node).get(getKeyName(key)) ?? [];
+    const nestedProblems = checkDuplicateKeys(value, findNodeLine, keyPath);
     // `{ revenue: 12,000,000 }` has two keys `000` without a value. Another check refuses them as keys.
-    if (firstPairWithKey === pair || getKeyName(key) === MERGE_KEY || value === null) return nestedProblems;
-    const lines = [firstPairWithKey?.key, key].map(findNodeLine).join(' and ');
+    if (firstPair === pair || getKeyName(key) === MERGE_KEY || value === null) return nestedProblems;
+    const linesText = [firstPair?.key, key].map(findNodeLine).join(' and ');
     return [
       ...nestedProblems,
-      createFileProblem(findNodeLine(key), `${keyPath.join('.')} is there twice, in lines ${lines}: remove one`),
+      createFileProblem(findNodeLine(key), `${keyPath.join('.')} is there twice, in lines ${linesText}: remove one`),
     ];
   });
 }

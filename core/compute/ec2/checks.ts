@@ -13,15 +13,15 @@ const autoScalingGroupsCheck: ReadinessCheck = {
   run: ({ app, read }) =>
     checkEach(
       SIDES.flatMap((side) => listAutoScalingGroups(app, side)),
-      async (regionalGroup) => {
-        const { Instances, DesiredCapacity } = await readAutoScalingGroup(read, regionalGroup);
-        return pass(`${regionalGroup.label}: ${Instances.length} of ${formatCount(DesiredCapacity, 'instance')}`);
+      async (group) => {
+        const { Instances, DesiredCapacity } = await readAutoScalingGroup(read, group);
+        return pass(`${group.label}: ${Instances.length} of ${formatCount(DesiredCapacity, 'instance')}`);
       },
     ),
 };
 
 const optionalNumber = v.optional(v.number());
-const ScheduledAction = v.object({
+const ScheduledActionSchema = v.object({
   ScheduledActionName: v.string(),
   Recurrence: v.optional(v.string()),
   StartTime: v.optional(v.date()),
@@ -33,21 +33,21 @@ const ScheduledAction = v.object({
 const ec2ScalingCheck: ReadinessCheck = {
   ...SCALING_CHECK,
   run: (context) =>
-    checkEach(listAutoScalingGroups(context.app, 'standby'), async (regionalGroup) => {
+    checkEach(listAutoScalingGroups(context.app, 'standby'), async (asg) => {
       const { read } = context;
-      const { service, region } = regionalGroup;
+      const { service, region } = asg;
       const { group } = service.standby;
-      const { SuspendedProcesses } = await readAutoScalingGroup(read, regionalGroup);
+      const { SuspendedProcesses } = await readAutoScalingGroup(read, asg);
       const actions = await read({
         action: 'autoscaling:DescribeScheduledActions',
         region,
         input: { AutoScalingGroupName: group },
-        schema: listSchema('ScheduledUpdateGroupActions', ScheduledAction),
+        schema: listSchema('ScheduledUpdateGroupActions', ScheduledActionSchema),
       });
       return checkScaling(service, context, {
         suspendedParts: listSuspendedProcesses(SuspendedProcesses),
         schedules: actions.map((action) => parseAsgScheduledAction(service.name, action)),
-        deleteCommand: `aws autoscaling delete-scheduled-action --region ${region} --auto-scaling-group-name ${group}`,
+        deleteScheduleCommand: `aws autoscaling delete-scheduled-action --region ${region} --auto-scaling-group-name ${group}`,
       });
     }),
 };
@@ -62,13 +62,11 @@ export const EC2_CHECKS: readonly ReadinessCheck[] = [
 
 export const EC2_LOAD_READER: LoadReader = {
   readDesiredCount: async (read, app, name) => {
-    const regionalGroups = SIDES.flatMap((side) => listAutoScalingGroups(app, side)).filter(
+    const groups = SIDES.flatMap((side) => listAutoScalingGroups(app, side)).filter(
       ({ service }) => service.name === name,
     );
-    const describedGroups = await Promise.all(
-      regionalGroups.map((regionalGroup) => ignoreAbsent(readAutoScalingGroup(read, regionalGroup))),
-    );
-    return Math.max(...describedGroups.map((group) => group?.DesiredCapacity ?? 0));
+    const described = await Promise.all(groups.map((group) => ignoreAbsent(readAutoScalingGroup(read, group))));
+    return Math.max(...described.map((group) => group?.DesiredCapacity ?? 0));
   },
   readGrowthShareInQuota: null,
 };

@@ -6,7 +6,11 @@ import { EC2_SCRIPT } from './script.ts';
 export const createEc2Rules = (service: ServiceOfKind<'ec2'>): ComputeRules => ({
   title: 'EC2 Auto Scaling',
   countNoun: 'instance',
-  calls: { scale: ['autoscaling:UpdateAutoScalingGroup'], suspend: ['autoscaling:SuspendProcesses'], restart: [] },
+  callsByPurpose: {
+    scale: ['autoscaling:UpdateAutoScalingGroup'],
+    suspend: ['autoscaling:SuspendProcesses'],
+    restart: [],
+  },
   scalingPartsToSuspend: INSTANCE_STARTING_PROCESSES,
   hasSeparateBoundsApi: false,
   listScaleCommands: (side, region, { min, desired, max }) => {

@@ -21,12 +21,12 @@ import { subnetZonesCheck } from './checks/zones.ts';
 const ecsServicesCheck: ReadinessCheck = {
   ...SERVICES_CHECK,
   run: ({ app, read }) =>
-    checkEach(listEcsServices(app), async (regionalService) => {
-      const { runningCount, desiredCount, schedulingStrategy } = await readEcsService(read, regionalService);
-      const countOutcome = pass(`${regionalService.label}: ${runningCount} of ${desiredCount} running`);
-      if (schedulingStrategy !== 'DAEMON' || regionalService.side !== 'home') return countOutcome;
+    checkEach(listEcsServices(app), async (service) => {
+      const { runningCount, desiredCount, schedulingStrategy } = await readEcsService(read, service);
+      const countOutcome = pass(`${service.label}: ${runningCount} of ${desiredCount} running`);
+      if (schedulingStrategy !== 'DAEMON' || service.side !== 'home') return countOutcome;
       const fix = 'a forced promote cannot fence it: be ready to stop it by hand, or make it a REPLICA service';
-      return [countOutcome, warn(`daemon ${regionalService.id}`, `${regionalService.label} is a DAEMON service`, fix)];
+      return [countOutcome, warn(`daemon ${service.id}`, `${service.label} is a DAEMON service`, fix)];
     }),
 };
 

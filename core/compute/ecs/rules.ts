@@ -6,7 +6,7 @@ import { ECS_SCRIPT } from './script.ts';
 export const createEcsRules = (service: ServiceOfKind<'ecs'>): ComputeRules => ({
   title: 'ECS',
   countNoun: 'task',
-  calls: {
+  callsByPurpose: {
     scale: ['application-autoscaling:RegisterScalableTarget', 'ecs:UpdateService'],
     // RegisterScalableTarget suspends scaling too.
     suspend: [],

@@ -29,14 +29,11 @@ const globalClusterCheck: ReadinessCheck = {
         ),
       ];
     const writerRegion = members.find(({ IsWriter }) => IsWriter)?.DBClusterArn.split(':')[3];
-    const passOutcome = pass(
+    const summary = pass(
       `${label}: ${Status}, ${writerRegion === undefined ? 'no writer' : `writer in ${writerRegion}`}, ${formatCount(members.length, 'member')}`,
     );
-    const writerWarning =
-      writerRegion === undefined ? `${label} has no writer` : `the writer of ${label} is in ${writerRegion}`;
-    return writerRegion === app.home
-      ? [passOutcome]
-      : [passOutcome, warn('away', writerWarning, 'nothing, if it was moved on purpose')];
+    const what = writerRegion === undefined ? `${label} has no writer` : `the writer of ${label} is in ${writerRegion}`;
+    return writerRegion === app.home ? [summary] : [summary, warn('away', what, 'nothing, if it was moved on purpose')];
   },
 };
 
@@ -65,17 +62,17 @@ const homeInstanceNamesCheck: ReadinessCheck = {
     const { database } = app;
     if (database.kind !== 'aurora-global') return [];
     const instances = (await readAuroraCluster(read, app, 'home'))?.DBClusterMembers ?? [];
-    const unpermittedInstanceIds = listUnpermittedInstances(
+    const unpermittedIds = listUnpermittedInstances(
       database,
       instances.map((instance) => instance.DBInstanceIdentifier),
     );
-    if (unpermittedInstanceIds.length === 0) return [];
-    const what = `instances of ${database.home} have names that do not begin with ${database.home}-: ${unpermittedInstanceIds.join(', ')}`;
+    if (unpermittedIds.length === 0) return [];
+    const what = `instances of ${database.home} have names that do not begin with ${database.home}-: ${unpermittedIds.join(', ')}`;
     return [
       warn(
         'out-of-reach',
         what,
-        `write "${formatHomeInstancesSetting(database, unpermittedInstanceIds)}" under database in muster.yaml, and deploy Muster`,
+        `write "${formatHomeInstancesSetting(database, unpermittedIds)}" under database in muster.yaml, and deploy Muster`,
       ),
     ];
   },

@@ -1,7 +1,7 @@
 import type { DatabaseObserved } from '../../aws/topology.ts';
 import { type Refusal, refuse } from '../../base/refusals.ts';
 import type { Side } from '../../base/side.ts';
-import { parseClusterName } from '../rebuild.ts';
+import { parseRdsResourceName } from '../rebuild.ts';
 import type { AuroraApp } from './config.ts';
 
 /**
@@ -17,13 +17,12 @@ export function checkClusterNames(
 ): Refusal | undefined {
   for (const side of sides) {
     const region = { home, standby }[side];
-    const regionMember = observed.members.find((member) => member.region === region);
-    if (regionMember === undefined || parseClusterName(regionMember.clusterArn) === database[side].toLowerCase())
-      continue;
+    const member = observed.members.find((member) => member.region === region);
+    if (member === undefined || parseRdsResourceName(member.clusterArn) === database[side].toLowerCase()) continue;
     const mismatch = {
       key: `database.${side}`,
       named: database[side],
-      found: parseClusterName(regionMember.clusterArn),
+      found: parseRdsResourceName(member.clusterArn),
     };
     return refuse('cluster-misnamed', { application, global: observed.globalCluster, region, ...mismatch });
   }

@@ -10,7 +10,7 @@ import { checkNoMoveElsewhere } from './plan.ts';
 
 export function planAuroraFailback(app: AuroraApp, facts: FailbackFacts): Result<FailbackDecision, Refusal> {
   const homeState = evaluateHomeDatabase(app, facts);
-  const planResult = planFromState(app, facts, homeState);
+  const planResult = planForHomeState(app, facts, homeState);
   if (!planResult.ok) return planResult;
   return ok({
     plan: planResult.value,
@@ -32,32 +32,32 @@ export function planAuroraFailback(app: AuroraApp, facts: FailbackFacts): Result
   });
 }
 
-function planFromState(
+function planForHomeState(
   app: AuroraApp,
   facts: FailbackFacts,
   homeState: HomeDatabaseState,
 ): Result<DatabasePlan, Refusal> {
-  const { application: applicationName } = facts;
+  const { application } = facts;
   const region = app.home;
   switch (homeState.state) {
     case 'unreachable':
-      return err(refuse('home-unreachable', { application: applicationName, region, why: homeState.why }));
+      return err(refuse('home-unreachable', { application, region, why: homeState.why }));
     case 'two-writers':
-      return err(refuse('two-writers', { application: applicationName, region, why: homeState.why }));
+      return err(refuse('two-writers', { application, region, why: homeState.why }));
     case 'stale':
       return planRebuild(app, facts, { stale: { arn: homeState.home.arn, id: homeState.home.id ?? '' } });
     case 'gone':
     case 'unfinished':
       return planRebuild(app, facts, { stale: null });
     case 'elsewhere':
-      return err(refuse('writer-elsewhere', { application: applicationName, why: homeState.why }));
+      return err(refuse('writer-elsewhere', { application, why: homeState.why }));
     case 'rejoined':
     case 'resynchronising':
     case 'home-writes': {
       const observed = facts.database?.known === true ? facts.database.value : undefined;
       if (observed === undefined)
         return err(refuse('database-unobservable', { region: app.standby, why: 'it was not seen' }));
-      const targetRefusal = checkNoMoveElsewhere(applicationName, observed, homeState.home.arn);
+      const targetRefusal = checkNoMoveElsewhere(application, observed, homeState.home.arn);
       if (targetRefusal !== undefined) return err(targetRefusal);
       const isWriterHome = homeState.state === 'home-writes';
       return ok({
@@ -83,9 +83,9 @@ function planRebuild(
   rebuild: Rebuild,
 ): Result<DatabasePlan, Refusal> {
   const observedCluster = facts.database?.known === true ? facts.database.value.standbyCluster : undefined;
-  const activeCluster = observedCluster ?? unknown('it was not seen');
-  if (!activeCluster.known) return err(refuse('database-unobservable', { region: standby, why: activeCluster.why }));
-  const writerArn = activeCluster.value.arn;
+  const writerCluster = observedCluster ?? unknown('it was not seen');
+  if (!writerCluster.known) return err(refuse('database-unobservable', { region: standby, why: writerCluster.why }));
+  const writerArn = writerCluster.value.arn;
   return ok({
     method: 'switchover',
     fallback: null,

@@ -24,45 +24,42 @@ export type HomeDatabaseState =
 
 export function evaluateHomeDatabase(app: AuroraApp, facts: FailbackFacts): HomeDatabaseState {
   const { database } = app;
-  const observedFromStandby = facts.database?.known === true ? facts.database.value : undefined;
+  const standbyView = facts.database?.known === true ? facts.database.value : undefined;
   const { homeDatabase } = facts;
   if (homeDatabase?.known !== true) {
     return { state: 'unreachable', why: homeDatabase?.why ?? `RDS in ${app.home} was not asked` };
   }
-  const observedHomeCluster = homeDatabase.value.standbyCluster;
-  if (!observedHomeCluster.known && !isNotFound(observedHomeCluster))
-    return { state: 'unreachable', why: observedHomeCluster.why };
-  const homeCluster = observedHomeCluster.known ? observedHomeCluster.value : undefined;
+  const observedHome = homeDatabase.value.standbyCluster;
+  if (!observedHome.known && !isNotFound(observedHome)) return { state: 'unreachable', why: observedHome.why };
+  const homeCluster = observedHome.known ? observedHome.value : undefined;
   const goneState: HomeDatabaseState = { state: 'gone', why: `RDS in ${app.home} has no cluster ${database.home}` };
-  if (observedFromStandby === undefined) {
+  if (standbyView === undefined) {
     return { state: 'unreachable', why: `the database cannot be seen from ${app.standby}` };
   }
   // The old global cluster names home as its writer then, and that is not the one that counts.
-  if (isStandalone(observedFromStandby))
+  if (isStandalone(standbyView))
     return homeCluster === undefined ? goneState : evaluateDetachedHome(app, facts, homeCluster);
   // Both regions' control planes must say so, because one alone may show an old state.
   if (
     homeCluster !== undefined &&
     getWriterKind(homeDatabase.value, homeCluster.arn) !== undefined &&
-    findWriter(observedFromStandby)?.region === app.home
+    findWriter(standbyView)?.region === app.home
   ) {
     return { state: 'home-writes', home: homeCluster, why: `the writer is ${homeCluster.arn}` };
   }
-  const standbyCluster = observedFromStandby.standbyCluster.known
-    ? observedFromStandby.standbyCluster.value
-    : undefined;
-  if (standbyCluster === undefined || getWriterKind(observedFromStandby, standbyCluster.arn) === undefined) {
-    const writerName = findWriter(observedFromStandby)?.clusterArn ?? 'no cluster that AWS names';
-    return { state: 'elsewhere', why: `the writer is ${writerName}, not ${database.standby} in ${app.standby}` };
+  const standbyCluster = standbyView.standbyCluster.known ? standbyView.standbyCluster.value : undefined;
+  if (standbyCluster === undefined || getWriterKind(standbyView, standbyCluster.arn) === undefined) {
+    const writerText = findWriter(standbyView)?.clusterArn ?? 'no cluster that AWS names';
+    return { state: 'elsewhere', why: `the writer is ${writerText}, not ${database.standby} in ${app.standby}` };
   }
   if (homeCluster === undefined) return goneState;
-  const member = findMember(observedFromStandby, homeCluster.arn);
+  const member = findMember(standbyView, homeCluster.arn);
   if (member === undefined) return evaluateDetachedHome(app, facts, homeCluster);
   if (isHeadless(homeCluster)) {
     return {
       state: 'unfinished',
       home: homeCluster,
-      why: `${homeCluster.arn} is a member of ${observedFromStandby.globalCluster} without an instance`,
+      why: `${homeCluster.arn} is a member of ${standbyView.globalCluster} without an instance`,
     };
   }
   return evaluateReplication(homeCluster, member.synchronization, homeDatabase.value);
@@ -80,9 +77,9 @@ function evaluateDetachedHome(app: AuroraApp, facts: FailbackFacts, homeCluster:
 function evaluateReplication(
   homeCluster: ClusterObserved,
   synchronization: string | undefined,
-  observedFromHome: DatabaseObserved,
+  homeView: DatabaseObserved,
 ): HomeDatabaseState {
-  const { lag } = observedFromHome;
+  const { lag } = homeView;
   if (
     synchronization === 'connected' &&
     lag.known &&

@@ -53,7 +53,7 @@ export function formatFirstInstanceCommand(
 
 interface InstanceDecision {
   /** The field of the database's plan. */
-  readonly plan: { readonly addInstance?: PlannedInstance };
+  readonly planFields: { readonly addInstance?: PlannedInstance };
   readonly notices: readonly string[];
 }
 
@@ -67,29 +67,29 @@ export function planAddedInstance(
   homeSize: InstanceSize | undefined,
   hasWriterMoved: boolean,
 ): InstanceDecision {
-  const addedInstance = getInstanceToAdd(database);
-  const teamInstances = target.instances.filter(({ id, status }) => id !== addedInstance?.id && status !== 'deleting');
-  const largestTeamSize = findLargestInstanceSize(teamInstances.map(({ size }) => size));
-  if (addedInstance === null) return { plan: {}, notices: listUndersizeNotices(largestTeamSize, homeSize) };
-  const addedSize = toInstanceSize(addedInstance.class, target.maxAcu);
+  const toAdd = getInstanceToAdd(database);
+  const teamInstances = target.instances.filter(({ id, status }) => id !== toAdd?.id && status !== 'deleting');
+  const teamSize = findLargestInstanceSize(teamInstances.map(({ size }) => size));
+  if (toAdd === null) return { planFields: {}, notices: listUndersizeNotices(teamSize, homeSize) };
+  const addedSize = toInstanceSize(toAdd.class, target.maxAcu);
   if (teamInstances.length === 0 && !hasWriterMoved) {
-    const existingInstance = findInstance(target, addedInstance.id);
+    const existingInstance = findInstance(target, toAdd.id);
     const isPresent = existingInstance !== undefined && isInstanceServing(existingInstance);
-    const minutesRangeText = INSTANCE_CREATION_RANGE_S.map((seconds) => seconds / 60).join(' to ');
-    const notice = `The standby first needs a database instance, which adds ${minutesRangeText} minutes. That is a guess. Muster creates ${addedInstance.id} (${addedInstance.class}).`;
+    const minutesText = INSTANCE_CREATION_RANGE_S.map((seconds) => seconds / 60).join(' to ');
+    const notice = `The standby first needs a database instance, which adds ${minutesText} minutes. That is a guess. Muster creates ${toAdd.id} (${toAdd.class}).`;
     return {
-      plan: { addInstance: { ...addedInstance, when: 'before-move', ...(isPresent && { isPresent }) } },
+      planFields: { addInstance: { ...toAdd, when: 'before-move', ...(isPresent && { isPresent }) } },
       notices: [...(isPresent ? [] : [notice]), ...listUndersizeNotices(addedSize, homeSize)],
     };
   }
-  const isTeamSizeEnoughOrUnknown =
-    largestTeamSize === undefined || (homeSize !== undefined && hasLessMemory(largestTeamSize, homeSize) === false);
-  if (isTeamSizeEnoughOrUnknown || hasLessMemory(largestTeamSize, addedSize) === false)
-    return { plan: {}, notices: listUndersizeNotices(largestTeamSize, homeSize) };
-  const notice = `Users move onto a small database first, with ${formatInstanceSize(largestTeamSize)}. Then Muster adds ${addedInstance.id} (${addedInstance.class}) as a reader, and you choose when it becomes the writer.`;
+  const mayBeLargeEnough =
+    teamSize === undefined || (homeSize !== undefined && hasLessMemory(teamSize, homeSize) === false);
+  if (mayBeLargeEnough || hasLessMemory(teamSize, addedSize) === false)
+    return { planFields: {}, notices: listUndersizeNotices(teamSize, homeSize) };
+  const notice = `Users move onto a small database first, with ${formatInstanceSize(teamSize)}. Then Muster adds ${toAdd.id} (${toAdd.class}) as a reader, and you choose when it becomes the writer.`;
   const unknownSizeNote = homeSize === undefined ? ' Home’s size is not known.' : '';
   return {
-    plan: { addInstance: { ...addedInstance, when: 'after-move' } },
+    planFields: { addInstance: { ...toAdd, when: 'after-move' } },
     notices: [`${notice}${unknownSizeNote}`, ...listUndersizeNotices(addedSize, homeSize)],
   };
 }

@@ -14,7 +14,7 @@ export interface MethodInput {
   readonly target: ClusterObserved;
 }
 
-export interface ChosenMethod {
+export interface MethodDecision {
   readonly method: 'switchover' | 'failover' | 'detach';
   readonly why: string;
   readonly notices: readonly string[];
@@ -23,8 +23,8 @@ export interface ChosenMethod {
 /** Chooses how the writer moves. It does not propose what AWS documents as refused, and rules out nothing else. */
 export function chooseAuroraMethod(
   input: MethodInput,
-  choice: 'proposed' | ChosenMethod['method'],
-): Result<ChosenMethod, Refusal> {
+  choice: 'proposed' | MethodDecision['method'],
+): Result<MethodDecision, Refusal> {
   const mismatch = assessVersionMismatch(input);
   if (mismatch.isCertain) return chooseForVersionMismatch(input, choice, mismatch.description);
   // Home did not report its version. A guess may change the proposal, but never forbid a method. It never leads to a
@@ -36,10 +36,10 @@ export function chooseAuroraMethod(
       notices: [],
     });
   }
-  const methodResult = choice === 'proposed' ? chooseProposedMethod(input) : chooseRequestedMethod(input, choice);
-  if (!methodResult.ok || methodResult.value.method === 'detach' || !mismatch.isGuessed) return methodResult;
-  const notice = `AWS may refuse the ${methodResult.value.method}. The engine versions seem to differ (${mismatch.description}).`;
-  return ok({ ...methodResult.value, notices: [...methodResult.value.notices, notice] });
+  const result = choice === 'proposed' ? chooseProposedMethod(input) : chooseRequestedMethod(input, choice);
+  if (!result.ok || result.value.method === 'detach' || !mismatch.isGuessed) return result;
+  const notice = `AWS may refuse the ${result.value.method}. The engine versions seem to differ (${mismatch.description}).`;
+  return ok({ ...result.value, notices: [...result.value.notices, notice] });
 }
 
 interface VersionMismatch {
@@ -65,9 +65,9 @@ function assessVersionMismatch({ observed, target }: MethodInput): VersionMismat
 /** AWS refuses both a switchover and a failover. If home's database works, people have to patch it before a move. */
 function chooseForVersionMismatch(
   { application, homeVerdict, proposal }: MethodInput,
-  choice: 'proposed' | ChosenMethod['method'],
+  choice: 'proposed' | MethodDecision['method'],
   versionsText: string,
-): Result<ChosenMethod, Refusal> {
+): Result<MethodDecision, Refusal> {
   const isForced = choice === 'proposed' ? proposal === 'failover' : homeVerdict !== 'healthy';
   if (!isForced) return err(refuse('patch-first', { versions: versionsText, application }));
   if (choice === 'switchover' || choice === 'failover') {
@@ -80,7 +80,7 @@ function chooseForVersionMismatch(
   });
 }
 
-function chooseProposedMethod(input: MethodInput): Result<ChosenMethod, Refusal> {
+function chooseProposedMethod(input: MethodInput): Result<MethodDecision, Refusal> {
   const { homeVerdict, proposal, observed, homeRegion } = input;
   const writer = findWriter(observed);
   if (writer !== undefined && writer.region !== homeRegion) {
@@ -92,15 +92,15 @@ function chooseProposedMethod(input: MethodInput): Result<ChosenMethod, Refusal>
   }
   if (proposal === 'switchover') {
     // People may have to leave an impaired home, so they get a plan in any case.
-    const switchoverBlocker = findSwitchoverBlocker(input);
-    return switchoverBlocker === undefined
+    const blocker = findSwitchoverBlocker(input);
+    return blocker === undefined
       ? chooseSwitchover(input, 'Home is not well, but its database answers: it moves by switchover and loses nothing.')
-      : ok(createFailoverChoice(`Home is not well, and a switchover is not possible: ${switchoverBlocker}.`));
+      : ok(createFailoverDecision(`Home is not well, and a switchover is not possible: ${blocker}.`));
   }
   if (homeVerdict === 'lost')
-    return ok(createFailoverChoice('Home does not answer, so the standby is promoted by force.'));
+    return ok(createFailoverDecision('Home does not answer, so the standby is promoted by force.'));
   return ok(
-    createFailoverChoice(
+    createFailoverDecision(
       proposal === 'stay'
         ? 'A switchover needs RDS in home and a database that copies: only a promotion by force is possible.'
         : 'Home’s database gives no sign of life, so the standby is promoted by force.',
@@ -108,13 +108,13 @@ function chooseProposedMethod(input: MethodInput): Result<ChosenMethod, Refusal>
   );
 }
 
-const createFailoverChoice = (why: string): ChosenMethod => ({
+const createFailoverDecision = (why: string): MethodDecision => ({
   method: 'failover',
   why: `${why} What was not yet copied is lost.`,
   notices: [],
 });
 
-function chooseRequestedMethod(input: MethodInput, choice: ChosenMethod['method']): Result<ChosenMethod, Refusal> {
+function chooseRequestedMethod(input: MethodInput, choice: MethodDecision['method']): Result<MethodDecision, Refusal> {
   const { homeVerdict, observed, homeRegion } = input;
   const why = `A person chose ${choice}; home is ${homeVerdict}.`;
   if (choice !== 'switchover') return ok({ method: choice, why, notices: [] });
@@ -131,7 +131,7 @@ function chooseRequestedMethod(input: MethodInput, choice: ChosenMethod['method'
 }
 
 /** A switchover waits until all data has arrived. It needs a primary that answers and a standby that follows. */
-function chooseSwitchover(input: MethodInput, why: string): Result<ChosenMethod, Refusal> {
+function chooseSwitchover(input: MethodInput, why: string): Result<MethodDecision, Refusal> {
   const writer = findWriter(input.observed);
   const blocker = findSwitchoverBlocker(input);
   if (writer === undefined || blocker !== undefined) {

@@ -4,10 +4,10 @@ import { INSTANCE_CREATION_RANGE_S } from '../added-instance.ts';
 import type { DatabaseFallback, DatabasePlan } from '../database-plan.ts';
 import { FENCE_ONLY_WORKERS_NOTE } from '../database-plan.ts';
 import type { MoveRules } from '../database-rules.ts';
-import { formatInstances, getWriterMovement, isStandalone } from '../database-state.ts';
+import { formatInstanceSummary, getWriterMovement, isStandalone } from '../database-state.ts';
 
 /** AWS documents "within a few minutes" for a failover, and about one for a switchover. */
-const DURATION_RANGE_BY_METHOD_S = {
+const DURATION_RANGES_S = {
   switchover: [60, 180],
   failover: [120, 600],
   detach: [60, 300],
@@ -40,7 +40,7 @@ export const createAuroraMoveRules = (plan: DatabasePlan): MoveRules => ({
   findCallObstacle: null,
   describeFence: (from) => ({
     until: `${from} follows the new writer`,
-    whyOpen: 'a switchover fences the old writer by itself',
+    noFenceReason: 'a switchover fences the old writer by itself',
     planned: FENCE_ONLY_WORKERS_NOTE,
   }),
   formatState: formatGlobalClusterState,
@@ -49,7 +49,7 @@ export const createAuroraMoveRules = (plan: DatabasePlan): MoveRules => ({
 });
 
 function estimateDurationRange_s({ method, addInstance }: DatabasePlan): readonly [number, number] {
-  const [low_s, high_s] = DURATION_RANGE_BY_METHOD_S[method];
+  const [low_s, high_s] = DURATION_RANGES_S[method];
   const needsNewInstance = addInstance?.when === 'before-move' && addInstance.isPresent !== true;
   return needsNewInstance
     ? [low_s + INSTANCE_CREATION_RANGE_S[0], high_s + INSTANCE_CREATION_RANGE_S[1]]
@@ -58,10 +58,10 @@ function estimateDurationRange_s({ method, addInstance }: DatabasePlan): readonl
 
 function buildCallRule({ method, fallback, globalCluster, targetArn: target }: DatabasePlan): MoveRules['call'] {
   if (method === 'adopt') return null;
-  const escalationNote = `people are asked about a ${fallback ?? 'retry'}`;
+  const fallbackNote = `people are asked about a ${fallback ?? 'retry'}`;
   const calls = {
-    switchover: ['SwitchoverGlobalCluster', `called in the primary's region; if it is stuck, ${escalationNote}`],
-    failover: ['FailoverGlobalCluster', `with AllowDataLoss; if it is stuck or refused, ${escalationNote}`],
+    switchover: ['SwitchoverGlobalCluster', `called in the primary's region; if it is stuck, ${fallbackNote}`],
+    failover: ['FailoverGlobalCluster', `with AllowDataLoss; if it is stuck or refused, ${fallbackNote}`],
     detach: ['RemoveFromGlobalCluster', 'the database endpoint changes; home stays a writer of its own, unfenced'],
   } as const;
   const [action, note] = calls[method];
@@ -86,7 +86,7 @@ function formatGlobalClusterState(observed: DatabaseObserved): string {
   const region = findWriter(observed)?.region;
   const writerText = region === undefined ? 'no writer' : `writer in ${region}`;
   const standbyText = cluster.known
-    ? `, standby cluster ${cluster.value.status}, ${formatInstances(cluster.value.instances)}`
+    ? `, standby cluster ${cluster.value.status}, ${formatInstanceSummary(cluster.value.instances)}`
     : // While the writer moves, only the global cluster is asked.
       getWriterMovement(observed) === 'settled'
       ? `, standby cluster unknown (${cluster.why})`

@@ -5,7 +5,7 @@ import { formatDuration } from '../../base/units.ts';
 import type { DatabaseDecision, DatabasePlan, MethodChoice, PromoteFacts } from '../database-plan.ts';
 import {
   findMember,
-  formatInstances,
+  formatInstanceSummary,
   getWriterKind,
   getWriterMovement,
   isHeadless,
@@ -13,7 +13,7 @@ import {
   isUnpromotable,
   NO_GLOBAL_CLUSTER_STATUS,
 } from '../database-state.ts';
-import { parseClusterName } from '../rebuild.ts';
+import { parseRdsResourceName } from '../rebuild.ts';
 import { checkClusterNames } from './cluster-names.ts';
 import type { AuroraApp, AuroraConfig } from './config.ts';
 import { formatFirstInstanceCommand, planAddedInstance } from './instances.ts';
@@ -48,7 +48,7 @@ export function planAuroraPromote(
   const writerArn = findWriter(observed)?.clusterArn ?? null;
   const basePlan = { globalCluster: observed.globalCluster, targetArn: target.arn, writerArn };
   const context: PlanningContext = { app, database: app.database, facts, observed, target, basePlan };
-  const decisionResult = planAdoption(context) ?? planWriterMove(context, choice);
+  const decisionResult = planAdoptionIfMoved(context) ?? planWriterMove(context, choice);
   if (!decisionResult.ok) return decisionResult;
   const decision = decisionResult.value;
   if (decision.plan.method === 'none') return decisionResult;
@@ -56,23 +56,23 @@ export function planAuroraPromote(
   // writing to home's.
   const instanceRefusal = decision.plan.method === 'adopt' ? checkHasInstance(context) : undefined;
   if (instanceRefusal !== undefined) return err(instanceRefusal);
-  const { plan, notices } = planAddedInstance(
+  const { planFields, notices } = planAddedInstance(
     app.database,
     target,
     facts.homeInstance,
     decision.plan.method === 'adopt',
   );
-  return ok({ ...decision, plan: { ...decision.plan, ...plan }, notices: [...decision.notices, ...notices] });
+  return ok({ ...decision, plan: { ...decision.plan, ...planFields }, notices: [...decision.notices, ...notices] });
 }
 
 /**
  * Returns the decision if the writer is in the standby, or on its way there. Returns a refusal if it is on its way
  * elsewhere, or if the standby is an unrelated database.
  */
-function planAdoption(context: PlanningContext): Result<DatabaseDecision, Refusal> | undefined {
+function planAdoptionIfMoved(context: PlanningContext): Result<DatabaseDecision, Refusal> | undefined {
   const { app, observed, target, basePlan } = context;
   const { standby } = app;
-  const buildAdoptDecision = (
+  const buildAdoption = (
     isForced: boolean,
     why: string,
     unknownLossReason: string,
@@ -86,14 +86,14 @@ function planAdoption(context: PlanningContext): Result<DatabaseDecision, Refusa
     notices: [...notices, ...listDatabaseNotices(context)],
   });
   const alreadyMovedReason = 'the database was moved before this operation';
-  const { application, home, isBegun } = context.facts;
-  const targetRefusal = checkNoMoveElsewhere(application, observed, target.arn);
+  const { application, home, isReplanning } = context.facts;
+  const moveElsewhereRefusal = checkNoMoveElsewhere(application, observed, target.arn);
   switch (getWriterKind(observed, target.arn)) {
     case 'global-writer':
       // Users of a lost home cannot wait for a move that may never end.
-      if (targetRefusal !== undefined && home.verdict !== 'lost') return err(targetRefusal);
+      if (moveElsewhereRefusal !== undefined && home.verdict !== 'lost') return err(moveElsewhereRefusal);
       return ok(
-        buildAdoptDecision(
+        buildAdoption(
           mayHaveMovedByForce(context),
           `The database’s writer is already in ${standby}: only what remains is done.`,
           alreadyMovedReason,
@@ -102,12 +102,12 @@ function planAdoption(context: PlanningContext): Result<DatabaseDecision, Refusa
     case 'standalone': {
       const refusal = checkDetachedStandby(context);
       if (refusal !== undefined) return err(refusal);
-      const decision = buildAdoptDecision(
+      const decision = buildAdoption(
         true,
         `The standby cluster was detached and is a writer of its own in ${standby}: only what remains is done.`,
         'the standby was detached before this operation: what home wrote since is not in it',
         [
-          `The application needs the endpoint of the standby cluster: ${target.endpoint ?? 'see the RDS console'}. ${target.arn} is in no global cluster: ${formatDetachedSince(context)}.`,
+          `The application needs the endpoint of the standby cluster: ${target.endpoint ?? 'see the RDS console'}. ${target.arn} is in no global cluster: ${formatTimeSinceDetach(context)}.`,
         ],
       );
       // The plan uses this writer, whatever the old global cluster names.
@@ -123,11 +123,11 @@ function planAdoption(context: PlanningContext): Result<DatabaseDecision, Refusa
   const { failover } = observed;
   const isForced = failover?.dataLossAllowed ?? observed.status !== 'switching-over';
   // A switchover from or to a lost home cannot end, so a failover replaces it.
-  const isTowardHome = failover?.toArn !== undefined && parseClusterName(failover.toArn) === context.database.home;
-  if (!isForced && home.verdict === 'lost' && (isBegun || isTowardHome)) return undefined;
-  if (targetRefusal !== undefined) return err(targetRefusal);
+  const isTowardHome = failover?.toArn !== undefined && parseRdsResourceName(failover.toArn) === context.database.home;
+  if (!isForced && home.verdict === 'lost' && (isReplanning || isTowardHome)) return undefined;
+  if (moveElsewhereRefusal !== undefined) return err(moveElsewhereRefusal);
   return ok(
-    buildAdoptDecision(
+    buildAdoption(
       isForced,
       `The writer is already being moved (${failover?.status ?? observed.status}): Muster waits for it and does what remains.`,
       alreadyMovedReason,
@@ -175,12 +175,12 @@ function checkDetachedStandby(context: PlanningContext): Refusal | undefined {
   if (verdict === 'lost' || (verdict === 'impaired' && context.observed.lag.known)) return undefined;
   return refuseNonMember(
     context,
-    `it is a database of its own, ${formatDetachedSince(context)}, and home is ${verdict}`,
+    `it is a database of its own, ${formatTimeSinceDetach(context)}, and home is ${verdict}`,
   );
 }
 
 /** The lag is measured only while a secondary follows. Its last data point shows when that ended. */
-const formatDetachedSince = ({ observed }: PlanningContext): string =>
+const formatTimeSinceDetach = ({ observed }: PlanningContext): string =>
   observed.lag.known
     ? `its last replication data point is ${formatDuration(Math.round(observed.lag.value.age_s))} old`
     : `since when is not known (replication lag: ${observed.lag.why})`;
@@ -268,7 +268,7 @@ function listDatabaseNotices({ app, database, observed, target }: PlanningContex
     notices.push(`The standby does not have all data yet. AWS may refuse the move (pending-resync).`);
   }
   if (writer !== undefined && writer.clusterArn !== target.arn && !isStandalone(observed)) {
-    const isExpectedWriter = writer.region === app.home && parseClusterName(writer.clusterArn) === database.home;
+    const isExpectedWriter = writer.region === app.home && parseRdsResourceName(writer.clusterArn) === database.home;
     if (!isExpectedWriter)
       notices.push(`The writer is ${writer.clusterArn}, not ${database.home} in ${app.home} as muster.yaml says.`);
   }
@@ -278,7 +278,7 @@ function listDatabaseNotices({ app, database, observed, target }: PlanningContex
     ...(target.status === 'available' ? [] : [`standby cluster: ${target.status}`]),
     ...(target.instances.every(({ status }) => status === 'available')
       ? []
-      : [`standby: ${formatInstances(target.instances)}`]),
+      : [`standby: ${formatInstanceSummary(target.instances)}`]),
   ];
   if (unusualStates.length > 0)
     notices.push(`AWS may refuse the move at first. RDS reports ${unusualStates.join('; ')}.`);

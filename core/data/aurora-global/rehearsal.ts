@@ -7,7 +7,7 @@ import {
   type StepCheck,
 } from '../../base/check-results.ts';
 import { formatDuration, formatMilliseconds } from '../../base/units.ts';
-import { findMember, formatInstances, isHeadless, isInstanceServing, isUnpromotable } from '../database-state.ts';
+import { findMember, formatInstanceSummary, isHeadless, isInstanceServing, isUnpromotable } from '../database-state.ts';
 import type { AuroraConfig } from './config.ts';
 import { getInstanceToAdd } from './instances.ts';
 
@@ -19,12 +19,12 @@ function checkCluster(database: AuroraConfig, { standbyCluster }: DatabaseObserv
   const name = `cluster ${database.standby}`;
   if (!standbyCluster.known) return createUnmeasuredCheck(name, standbyCluster.why);
   const { value: cluster } = standbyCluster;
-  const says = `${cluster.status}, ${formatInstances(cluster.instances)}, ${cluster.engineVersion}`;
-  const addedInstance = getInstanceToAdd(database);
-  if (isHeadless(cluster) && addedInstance !== null && !isUnpromotable(cluster.status))
+  const says = `${cluster.status}, ${formatInstanceSummary(cluster.instances)}, ${cluster.engineVersion}`;
+  const instanceToAdd = getInstanceToAdd(database);
+  if (isHeadless(cluster) && instanceToAdd !== null && !isUnpromotable(cluster.status))
     return createWarningCheck(
       name,
-      `${says}: a promote creates ${addedInstance.id} first, and a rehearsal creates none`,
+      `${says}: a promote creates ${instanceToAdd.id} first, and a rehearsal creates none`,
     );
   if (isHeadless(cluster)) return createFailedCheck(name, `${says}: Aurora promotes no cluster without an instance`);
   if (isUnpromotable(cluster.status) || !hasServingInstance(cluster)) return createFailedCheck(name, says);

@@ -2,7 +2,7 @@ import type { DatabaseObserved } from '../../aws/topology.ts';
 import type { Observed } from '../../base/observed.ts';
 import { SIDES, swapSides } from '../../base/side.ts';
 import { formatCount, formatDuration, formatMilliseconds } from '../../base/units.ts';
-import type { AppRegions, DatabaseRules, DatabaseTask, SyncRules, TaskWork } from '../database-rules.ts';
+import type { AppRegions, DatabaseRules, DatabaseTask, SyncRules, TaskDescription } from '../database-rules.ts';
 import { findMember, formatLag, SERVED_ANYWHERE_REASON } from '../database-state.ts';
 import { checkClusterNames } from './cluster-names.ts';
 import type { AuroraConfig } from './config.ts';
@@ -46,9 +46,9 @@ export function createAuroraRules(database: AuroraConfig, { home, standby }: App
     describeTask: (task) => describeTasks(database)[task],
     // In a planned move of tasks that write to the writer in any region, it gains nothing (`npm run -s bench -- orders`).
     findEarlyTrafficObstacle: (isForced) => (!isForced && hasGlobalEndpoint ? SERVED_ANYWHERE_REASON : undefined),
-    findEarlyTrafficRemedy: (staticPageAdvice, hasListener) => {
+    findEarlyTrafficRemedy: (staticPageAdvice, mustSwitchListener) => {
       const ownClusterRemedy = 'let each region’s tasks write to their own cluster (database.writesThrough: cluster)';
-      return hasListener
+      return mustSwitchListener
         ? staticPageAdvice
         : hasGlobalEndpoint
           ? `${staticPageAdvice}, or ${ownClusterRemedy}`
@@ -100,15 +100,15 @@ const createSyncRules = (
   },
 });
 
-const createTaskWork = (note: string, ...calls: readonly string[]): TaskWork => ({ calls, note });
+const describeWork = (note: string, ...calls: readonly string[]): TaskDescription => ({ calls, note });
 
 function describeTasks({
   recreate,
   syncedBelow_ms,
   syncedFor_minutes,
-}: AuroraConfig): Readonly<Record<DatabaseTask, TaskWork>> {
+}: AuroraConfig): Readonly<Record<DatabaseTask, TaskDescription>> {
   const createGlobalCall = 'rds:CreateGlobalCluster';
-  const syncConditionText = `less than ${formatMilliseconds(syncedBelow_ms)} behind for ${formatCount(syncedFor_minutes, 'minute')}`;
+  const syncGoalText = `less than ${formatMilliseconds(syncedBelow_ms)} behind for ${formatCount(syncedFor_minutes, 'minute')}`;
   const deleteCalls = [
     'rds:RemoveFromGlobalCluster',
     'rds:DeleteDBInstance',
@@ -116,26 +116,26 @@ function describeTasks({
     'rds:DeleteGlobalCluster',
   ];
   return {
-    check: createTaskWork('the state of the standby’s cluster, and its lag'),
-    rescue: createTaskWork(
+    check: describeWork('the state of the standby’s cluster, and its lag'),
+    rescue: describeWork(
       "Aurora's snapshot of the old writer, if there is one; it would expire with the cluster's retention",
       'rds:CopyDBClusterSnapshot',
     ),
-    sync: createTaskWork(`connected, and ${syncConditionText}`),
+    sync: describeWork(`connected, and ${syncGoalText}`),
     keep: 'home’s database is there',
-    snapshot: createTaskWork('a manual one, which stays until people delete it', 'rds:CreateDBClusterSnapshot'),
-    'clean-up': createTaskWork('the old global cluster, where it is empty', 'rds:DeleteGlobalCluster'),
-    delete: createTaskWork('for good; people are asked about it once more, when the snapshot is there', ...deleteCalls),
+    snapshot: describeWork('a manual one, which stays until people delete it', 'rds:CreateDBClusterSnapshot'),
+    'clean-up': describeWork('the old global cluster, where it is empty', 'rds:DeleteGlobalCluster'),
+    delete: describeWork('for good; people are asked about it once more, when the snapshot is there', ...deleteCalls),
     create:
       typeof recreate === 'object'
-        ? createTaskWork(
+        ? describeWork(
             `${recreate.terraform.project} applies the infrastructure code`,
             createGlobalCall,
             'codebuild:StartBuild',
           )
         : recreate === 'by-hand'
-          ? createTaskWork('asks people to make home’s cluster', createGlobalCall)
-          : createTaskWork(
+          ? describeWork('asks people to make home’s cluster', createGlobalCall)
+          : describeWork(
               'under the same names, as it was set up before',
               createGlobalCall,
               'rds:CreateDBCluster',

@@ -1,7 +1,7 @@
 import { formatShellAssignments, shellQuote } from '../../base/shell.ts';
 import type { AppRegions, DatabaseRunbook } from '../database-rules.ts';
 import { renderDatabaseCallsBash } from './bash.ts';
-import { renderChooseMethodBash, renderFailbackBash, renderForceHomeBash } from './bash-choice.ts';
+import { renderChooseMethodBash, renderFailbackBash, renderForceHomeBash } from './bash-prepare-move.ts';
 import type { AuroraConfig } from './config.ts';
 
 export const createAuroraRunbook = (database: AuroraConfig, app: AppRegions): DatabaseRunbook => ({
@@ -40,7 +40,7 @@ export const createAuroraRunbook = (database: AuroraConfig, app: AppRegions): Da
     const moveCommand = isForced
       ? `aws rds failover-global-cluster --region ${app.standby} --allow-data-loss`
       : `aws rds switchover-global-cluster --region ${app.home}`;
-    const targetArgument = `--target-db-cluster-identifier ${formatArnSubstitution(app.standby, database.standby)}`;
+    const targetArgument = `--target-db-cluster-identifier ${formatArnLookupBash(app.standby, database.standby)}`;
     return {
       commands: [describeCommand, `${moveCommand} ${globalArgument} ${targetArgument}`, describeCommand],
       expectedResult: `after a few minutes \`IsWriter\` is true for the cluster in ${app.standby}. Call it once; then only look.`,
@@ -50,7 +50,7 @@ export const createAuroraRunbook = (database: AuroraConfig, app: AppRegions): Da
   formatRebuildSection: (application) => formatRebuildSection(application, database, app),
 });
 
-const formatArnSubstitution = (region: string, cluster: string): string =>
+const formatArnLookupBash = (region: string, cluster: string): string =>
   `"$(aws rds describe-db-clusters --region ${region} --db-cluster-identifier ${shellQuote(cluster)} --query 'DBClusters[0].DBClusterArn' --output text)"`;
 
 /**
@@ -77,9 +77,9 @@ function formatRebuildSection(
       '# 2. How it was set up: write it down, step 4 needs it',
       `aws rds describe-db-clusters --region ${home} --db-cluster-identifier ${homeCluster} --query 'DBClusters[0].[Engine,DBSubnetGroup,VpcSecurityGroups[].VpcSecurityGroupId,KmsKeyId,DBClusterMembers[].DBInstanceIdentifier]'`,
       '# 3. Take it out, then delete it in the RDS console: its instances, then the cluster, then the empty global cluster',
-      `aws rds remove-from-global-cluster --region ${home} --global-cluster-identifier ${globalCluster} --db-cluster-identifier ${formatArnSubstitution(home, database.home)}`,
+      `aws rds remove-from-global-cluster --region ${home} --global-cluster-identifier ${globalCluster} --db-cluster-identifier ${formatArnLookupBash(home, database.home)}`,
       '# 4. Make the global cluster again from the database that users write to, and in the console add a region to it, with the old name',
-      `aws rds create-global-cluster --region ${standby} --global-cluster-identifier ${globalCluster} --source-db-cluster-identifier ${formatArnSubstitution(standby, database.standby)}`,
+      `aws rds create-global-cluster --region ${standby} --global-cluster-identifier ${globalCluster} --source-db-cluster-identifier ${formatArnLookupBash(standby, database.standby)}`,
       '```',
     ].join('\n'),
     'Then `bash failback.sh`: it waits until home has everything.',

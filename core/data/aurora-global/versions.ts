@@ -8,10 +8,10 @@
 export type VersionCompatibility = 'refused' | 'says nothing';
 
 export function compareEngineVersions(left: string, right: string): VersionCompatibility {
-  const [parsedLeft, parsedRight] = [parseEngineVersion(left), parseEngineVersion(right)];
-  if (parsedLeft === undefined || parsedRight === undefined || parsedLeft.engine !== parsedRight.engine)
+  const [leftVersion, rightVersion] = [parseEngineVersion(left), parseEngineVersion(right)];
+  if (leftVersion === undefined || rightVersion === undefined || leftVersion.engine !== rightVersion.engine)
     return 'says nothing';
-  return parsedLeft.version === parsedRight.version ? 'says nothing' : 'refused';
+  return leftVersion.version === rightVersion.version ? 'says nothing' : 'refused';
 }
 
 /** Reads a version. `8.0.mysql_aurora.3.04.1` is MySQL 8.0, Aurora 3.04.1. `16.4` is PostgreSQL 16, minor version 4. */

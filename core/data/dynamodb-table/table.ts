@@ -2,14 +2,14 @@ import type { TableObserved } from '../../aws/stores.ts';
 import { isNotFound } from '../../base/observed.ts';
 import { formatDuration, formatMilliseconds } from '../../base/units.ts';
 import {
-  type Loss,
+  createNoLoss,
+  createUnmeasuredLoss,
+  type LossEstimate,
   METRIC_DELAY_S,
-  noLoss,
   type ReplicationDirection,
   type ReplicationVerdict,
   type StoreMove,
   toPlannedMoveLoss,
-  unmeasuredLoss,
 } from '../store.ts';
 
 /**
@@ -68,30 +68,27 @@ export function evaluateTableReplication(table: TableObserved, direction: Replic
   const { metrics } = table;
   if (!metrics.known)
     return { follows: 'unknown', says: `CloudWatch in ${from} gave no latency (${metrics.why})`, fix };
-  const [newestLatency] = metrics.value.latency;
+  const [latency] = metrics.value.latency;
   const lastWrite = metrics.value.writes.find(({ value }) => value > 0);
-  if (lastWrite === undefined && newestLatency === undefined) {
+  if (lastWrite === undefined && latency === undefined) {
     return { follows: 'yes', says: `nothing was written in ${from} in the last 30 minutes` };
   }
-  if (
-    newestLatency === undefined ||
-    (lastWrite !== undefined && newestLatency.age_s > lastWrite.age_s + METRIC_DELAY_S)
-  ) {
+  if (latency === undefined || (lastWrite !== undefined && latency.age_s > lastWrite.age_s + METRIC_DELAY_S)) {
     return { follows: 'no', says: `${from} writes, and DynamoDB measures no replication to ${to}`, fix };
   }
-  const says = `${formatMilliseconds(newestLatency.value)} behind, measured ${formatDuration(Math.round(newestLatency.age_s))} before`;
-  return newestLatency.value < MAX_TABLE_LAG_MS
+  const says = `${formatMilliseconds(latency.value)} behind, measured ${formatDuration(Math.round(latency.age_s))} before`;
+  return latency.value < MAX_TABLE_LAG_MS
     ? { follows: 'yes', says }
-    : { follows: 'no', says, fix, maxLoss_s: newestLatency.value / 1000 + newestLatency.age_s };
+    : { follows: 'no', says, fix, maxLoss_s: latency.value / 1000 + latency.age_s };
 }
 
 /** Returns what a move loses. Without the region that wrote, only strong consistency proves anything. */
-export function estimateTableLoss(table: TableObserved, move: StoreMove): Loss {
+export function estimateTableLoss(table: TableObserved, move: StoreMove): LossEstimate {
   if (!move.isForced) return toPlannedMoveLoss(evaluateTableReplication(table, move));
   const problem = findReplicaProblem(table, move);
-  if (problem !== undefined) return unmeasuredLoss(problem.says);
+  if (problem !== undefined) return createUnmeasuredLoss(problem.says);
   // DynamoDB Developer Guide, "Multi-Region strong consistency (MRSC)": the recovery point objective is zero.
   return table.description.known && table.description.value.isStronglyConsistent
-    ? noLoss('it is strongly consistent: its recovery point is zero')
-    : unmeasuredLoss(`DynamoDB publishes the lag in ${move.from} only`);
+    ? createNoLoss('it is strongly consistent: its recovery point is zero')
+    : createUnmeasuredLoss(`DynamoDB publishes the lag in ${move.from} only`);
 }

@@ -2,7 +2,6 @@ import { ok } from '../../base/result.ts';
 import { FENCE_ONLY_WORKERS_NOTE } from '../database-plan.ts';
 import type { DatabaseRules, MoveRules } from '../database-rules.ts';
 
-/** Why the steps of a database do nothing. */
 export const NO_DATABASE_REASON = 'the application has no database';
 
 const EMPTY_DECISION = { plan: { method: 'none' }, why: 'The application has no database.', notices: [] } as const;
@@ -52,7 +51,7 @@ export const NO_MOVE_RULES: MoveRules = {
   findCallObstacle: null,
   describeFence: (from) => ({
     until: 'users have moved back',
-    whyOpen: `users are served in ${from} until they move`,
+    noFenceReason: `users are served in ${from} until they move`,
     planned: FENCE_ONLY_WORKERS_NOTE,
   }),
   formatState: () => NO_DATABASE_REASON,

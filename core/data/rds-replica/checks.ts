@@ -36,7 +36,7 @@ const readInstance = ({ read }: CheckContext, app: ReplicaApp, side: Side) =>
     },
   });
 
-const LagResult = v.object({
+const LagResultSchema = v.object({
   Values: v.optional(v.array(v.number()), []),
   Timestamps: v.optional(v.array(v.date()), []),
 });
@@ -53,7 +53,7 @@ async function readLagPoints(
     Period: 60,
     Stat: 'Maximum',
   };
-  const timeRangeInput = {
+  const timeRange = {
     StartTime: new Date(now_ms - 600_000),
     EndTime: new Date(now_ms),
     ScanBy: 'TimestampDescending',
@@ -61,8 +61,8 @@ async function readLagPoints(
   const { Values, Timestamps } = await read({
     action: 'cloudwatch:GetMetricData',
     region: app[side],
-    input: { ...timeRangeInput, MetricDataQueries: [{ Id: 'lag', MetricStat }] },
-    schema: firstItemSchema('MetricDataResults', LagResult),
+    input: { ...timeRange, MetricDataQueries: [{ Id: 'lag', MetricStat }] },
+    schema: firstItemSchema('MetricDataResults', LagResultSchema),
   });
   return Values.map((value, index) => ({ value, age_s: (now_ms - (Timestamps[index]?.getTime() ?? 0)) / 1000 }));
 }
@@ -87,16 +87,20 @@ function checkWritableStandby(
 ): CheckOutcome {
   const { home, standby } = app.database;
   if (isIntendedInStandby) return pass(`${standby} is the writer`);
-  const writerArn =
+  const homeUpstreamArn =
     homeInstance && (findReplicationSourceArn(homeInstance) ?? findSuccessorArn(reverseReplicaApp(app), homeInstance));
-  if (isIntendedInStandby === undefined && writerArn !== undefined && isInstanceArnOfSide(app, 'standby', writerArn))
+  if (
+    isIntendedInStandby === undefined &&
+    homeUpstreamArn !== undefined &&
+    isInstanceArnOfSide(app, 'standby', homeUpstreamArn)
+  )
     return warn('away', `the writer is ${standby} in ${app.standby}`, 'nothing, if it was moved on purpose');
   const cause = 'it is no read replica';
   const fix = `see /dr status first: after a promote it is the writer, and must stay. Only if users write in ${app.home}, replace it: docs/operate.md, section "A stale standby"`;
   return fail(cause, `${standby} does not follow ${home}: ${cause}`, fix);
 }
 
-const readReplicaCheck: ReadinessCheck = {
+const READ_REPLICA_CHECK: ReadinessCheck = {
   id: 'read-replica',
   title: 'The read replica',
   why: 'A promote loses every write that the replica lacks, and the replica gets all of production’s queries.',
@@ -104,34 +108,28 @@ const readReplicaCheck: ReadinessCheck = {
     const { database } = context.app;
     if (database.kind !== 'rds-replica') return [];
     const app = { ...context.app, database };
-    const [standbyInstance, homeInstance] = await Promise.all([
+    const [standby, home] = await Promise.all([
       readInstance(context, app, 'standby'),
       context.isIntendedInStandby
         ? ignoreAbsent(readInstance(context, app, 'home'))
         : readInstance(context, app, 'home'),
     ]);
-    const fault = findUnsupportedReplicaSetup(app, standbyInstance, homeInstance);
-    if (fault !== undefined) return [fail('unsupported', fault.why, fault.next)];
+    const unsupported = findUnsupportedReplicaSetup(app, standby, home);
+    if (unsupported !== undefined) return [fail('unsupported', unsupported.why, unsupported.next)];
     const tagWarnings = [
-      ...checkSuccessorTag(app, standbyInstance, homeInstance),
-      ...checkSuccessorTag(reverseReplicaApp(app), homeInstance, standbyInstance),
+      ...checkSuccessorTag(app, standby, home),
+      ...checkSuccessorTag(reverseReplicaApp(app), home, standby),
     ];
-    if (findReplicationSourceArn(standbyInstance) === undefined)
-      return [checkWritableStandby(app, context, homeInstance), skip('smaller '), ...tagWarnings];
-    const problem = findReplicationProblem(
-      standbyInstance,
-      await readLagPoints(context, app, 'standby'),
-      database.maxLoss_s,
-    );
-    const instanceArguments = `--region ${app.standby} --db-instance-identifier ${database.standby}`;
-    const fix = `see why with aws rds describe-db-instances ${instanceArguments}. To replace it: docs/operate.md, section "A stale standby"`;
-    const [homeClass = '', standbyClass = ''] = [homeInstance?.DBInstanceClass, standbyInstance.DBInstanceClass];
-    const resizeCommand = `aws rds modify-db-instance ${instanceArguments} --db-instance-class ${homeClass}`;
+    if (findReplicationSourceArn(standby) === undefined)
+      return [checkWritableStandby(app, context, home), skip('smaller '), ...tagWarnings];
+    const problem = findReplicationProblem(standby, await readLagPoints(context, app, 'standby'), database.maxLoss_s);
+    const instanceArgs = `--region ${app.standby} --db-instance-identifier ${database.standby}`;
+    const fix = `see why with aws rds describe-db-instances ${instanceArgs}. To replace it: docs/operate.md, section "A stale standby"`;
+    const [homeClass = '', standbyClass = ''] = [home?.DBInstanceClass, standby.DBInstanceClass];
+    const resizeCommand = `aws rds modify-db-instance ${instanceArgs} --db-instance-class ${homeClass}`;
     return [
       problem === undefined
-        ? pass(
-            `${database.standby} follows ${database.home}: ${standbyInstance.Engine} ${standbyInstance.EngineVersion}`,
-          )
+        ? pass(`${database.standby} follows ${database.home}: ${standby.Engine} ${standby.EngineVersion}`)
         : fail(problem.cause, `${database.standby} does not follow ${database.home}: ${problem.cause}`, fix),
       ...(hasLessMemory({ class: standbyClass }, { class: homeClass }) !== true
         ? []
@@ -147,4 +145,4 @@ const readReplicaCheck: ReadinessCheck = {
   },
 };
 
-export const REPLICA_CHECKS: readonly ReadinessCheck[] = [readReplicaCheck];
+export const REPLICA_CHECKS: readonly ReadinessCheck[] = [READ_REPLICA_CHECK];

@@ -14,17 +14,17 @@ const FINAL_STEPS_TEXT = 'waits until it follows, asks once more, stops the task
 export function planReplicaFailback(app: ReplicaApp, facts: FailbackFacts): Result<FailbackDecision, Refusal> {
   const { application, database: observed, homeDatabase } = facts;
   const { database, home: region } = app;
-  const activeDatabase = observed?.known === true ? observed.value : undefined;
-  if (activeDatabase?.replica === undefined)
+  const standbyDatabase = observed?.known === true ? observed.value : undefined;
+  if (standbyDatabase?.replica === undefined)
     return err(refuse('database-unobservable', { region: app.standby, why: 'it was not seen' }));
   if (homeDatabase?.known !== true)
     return err(refuse('home-unreachable', { application, region, why: homeDatabase?.why ?? 'RDS was not asked' }));
-  const { instance: standbyInstance } = activeDatabase.replica;
+  const { instance: standbyInstance } = standbyDatabase.replica;
   const homeInstance = homeDatabase.value.replica?.instance;
   const writerArn = standbyInstance.DBInstanceArn ?? '';
   const targetArn = toInstanceArn(writerArn, region, database.home);
   const homeSourceArn = homeInstance && findReplicationSourceArn(homeInstance);
-  const isWriterHome = findWriter(activeDatabase)?.clusterArn === targetArn;
+  const isWriterHome = findWriter(standbyDatabase)?.clusterArn === targetArn;
   if (
     isWriterHome
       ? homeInstance === undefined || homeSourceArn !== undefined
@@ -43,7 +43,7 @@ export function planReplicaFailback(app: ReplicaApp, facts: FailbackFacts): Resu
     kind: database.kind,
     method: isWriterHome ? 'adopt' : 'switchover',
     fallback: null,
-    globalCluster: activeDatabase.globalCluster,
+    globalCluster: standbyDatabase.globalCluster,
     targetArn,
     writerArn: isWriterHome ? targetArn : writerArn,
     callRegion: region,
@@ -75,7 +75,7 @@ function decideRebuild(homeInstance: RdsInstance | undefined): Rebuild | undefin
 
 function explainFailback(rebuild: Rebuild | undefined): string {
   if (rebuild === undefined) return `Home has a replica of the writer: Muster ${FINAL_STEPS_TEXT}`;
-  const staleDatabaseClause =
+  const staleClause =
     rebuild.stale === null ? '' : 'keeps home’s stale database in a snapshot, asks before it deletes it, ';
-  return `The copy can take hours. Muster ${staleDatabaseClause}creates a replica at home, ${FINAL_STEPS_TEXT}`;
+  return `The copy can take hours. Muster ${staleClause}creates a replica at home, ${FINAL_STEPS_TEXT}`;
 }

@@ -1,6 +1,6 @@
 import type { RdsInstance } from '../../aws/rds-instance.ts';
 import type { ClusterObserved, GlobalClusterMembership, GlobalMember } from '../../aws/topology.ts';
-import { parseClusterName } from '../rebuild.ts';
+import { parseRdsResourceName } from '../rebuild.ts';
 import { isInstanceArnOfSide, type ReplicaApp, toInstanceArn } from './config.ts';
 
 export const SUPPORTED_REPLICA_ENGINES = ['postgres', 'mysql', 'mariadb'];
@@ -73,7 +73,7 @@ export function toClusterObserved(app: ReplicaApp, instance: RdsInstance): Clust
     status,
     engineVersion: instance.EngineVersion ?? 'unknown',
     endpoint: instance.Endpoint?.Address ?? '',
-    instances: [{ id: parseClusterName(arn), status }],
+    instances: [{ id: parseRdsResourceName(arn), status }],
     source: findReplicationSourceArn(instance),
     memberOf: findSuccessorArn(app, instance),
   };
@@ -84,7 +84,7 @@ export interface UnsupportedReplicaSetup {
   readonly next: string;
 }
 
-/** Returns why Muster cannot move these instances, or undefined. `home` is undefined if its region did not answer. */
+/** Returns why Muster cannot move these instances, or undefined. `homeInstance` is undefined if its region did not answer. */
 export function findUnsupportedReplicaSetup(
   app: ReplicaApp,
   standbyInstance: RdsInstance,

@@ -3,7 +3,7 @@ import type { MetricPoint } from '../../aws/stores.ts';
 import type { LagPoint } from '../../aws/topology.ts';
 import { known, type Observed, unknown } from '../../base/observed.ts';
 import { formatDuration } from '../../base/units.ts';
-import { hasCaughtUpLately } from '../recent-lag.ts';
+import { wasLagRecentlyWithin } from '../recent-lag.ts';
 import { findReplicationSourceArn, getReplicationStatus } from './instance.ts';
 
 const LAG_WINDOW_S = 30 * 60;
@@ -28,17 +28,17 @@ export function toLossBoundingLag(points: readonly MetricPoint[], homeSilentFor_
   return known({ lag_ms: Math.max(...values) * 1000, age_s: newest.age_s, newest_ms: newest.value * 1000 });
 }
 
-/** Returns `ReplicaObserved.completeAt_ms`. `slotLags` is the source's `OldestReplicationSlotLag`. */
+/** Returns `ReplicaObserved.replicatedUntil_ms`. `slotLagPoints` is the source's `OldestReplicationSlotLag`. */
 export function findReplicatedUntil_ms(
   { Engine }: RdsInstance,
-  lags: readonly MetricPoint[],
-  slotLags: readonly MetricPoint[],
+  lagPoints: readonly MetricPoint[],
+  slotLagPoints: readonly MetricPoint[],
   now_ms: number,
 ): number {
   const isPostgres = Engine === 'postgres';
   const ages_s = [
-    ...lags.flatMap(({ value, age_s }) => (value === 0 || (isPostgres && value > 0) ? [age_s + value] : [])),
-    ...slotLags.flatMap(({ value, age_s }) => (isPostgres && value === 0 ? [age_s] : [])),
+    ...lagPoints.flatMap(({ value, age_s }) => (value === 0 || (isPostgres && value > 0) ? [age_s + value] : [])),
+    ...slotLagPoints.flatMap(({ value, age_s }) => (isPostgres && value === 0 ? [age_s] : [])),
   ];
   return Math.max(0, now_ms - Math.min(...ages_s) * 1000);
 }
@@ -49,23 +49,20 @@ export function findReplicationProblem(
   points: readonly MetricPoint[],
   acceptedLag_s: number,
 ): { readonly cause: string; readonly says: string; readonly isNew?: true } | undefined {
-  const [newest, previousPoint] = points;
-  const replicationStatus = getReplicationStatus(instance);
+  const [newest, previous] = points;
+  const status = getReplicationStatus(instance);
   const toProblem = (cause: string, says = cause) => ({ cause, says });
   if (findReplicationSourceArn(instance) === undefined) return toProblem('it is no read replica');
   if (instance.DBInstanceStatus === 'creating') return toProblem('RDS is still creating it');
-  if (replicationStatus !== 'replicating') return toProblem(`RDS reports its replication as "${replicationStatus}"`);
+  if (status !== 'replicating') return toProblem(`RDS reports its replication as "${status}"`);
   if (newest === undefined || newest.age_s > MAX_METRIC_AGE_S) return toProblem('ReplicaLag has no recent data point');
   if (newest.value < 0) return toProblem('ReplicaLag is -1, so its replication is broken');
   // One high data point is a peak.
-  const lag_s = Math.min(
-    newest.value,
-    previousPoint !== undefined && previousPoint.value >= 0 ? previousPoint.value : newest.value,
-  );
+  const lag_s = Math.min(newest.value, previous !== undefined && previous.value >= 0 ? previous.value : newest.value);
   const limit_s = acceptedLag_s + getIdleLag_s(instance);
   if (lag_s <= limit_s) return undefined;
   return {
     ...toProblem(`it is more than ${formatDuration(acceptedLag_s)} behind`, `it is ${formatDuration(lag_s)} behind`),
-    ...(hasCaughtUpLately(points, limit_s) && { isNew: true }),
+    ...(wasLagRecentlyWithin(points, limit_s) && { isNew: true }),
   };
 }

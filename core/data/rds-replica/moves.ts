@@ -2,14 +2,14 @@ import type { RdsInstance } from '../../aws/rds-instance.ts';
 import type { DatabaseObserved } from '../../aws/topology.ts';
 import type { DatabaseFallback, DatabasePlan } from '../database-plan.ts';
 import type { CallObstacle, MoveRules } from '../database-rules.ts';
-import { parseClusterName } from '../rebuild.ts';
+import { parseRdsResourceName } from '../rebuild.ts';
 import { findReplicationSourceArn, getReplicationStatus, SUCCESSOR_TAG } from './instance.ts';
 
 /**
  * AWS needs "several minutes or longer" (RDS User Guide, "Promoting a read replica"). A planned move first waits until
  * the tasks have drained, which takes up to 5 minutes by default, and for a data point of the lag.
  */
-const DURATION_RANGE_BY_METHOD_S = {
+const DURATION_RANGES_S = {
   switchover: [240, 1_080],
   failover: [120, 600],
   detach: [120, 600],
@@ -30,7 +30,7 @@ export const createReplicaMoveRules = (plan: DatabasePlan): MoveRules => ({
   call: buildCallRule(plan),
   // A backup, during which AWS refuses the call, takes minutes.
   refusalRetryWindow_s: 600,
-  durationRange_s: DURATION_RANGE_BY_METHOD_S[plan.method],
+  durationRange_s: DURATION_RANGES_S[plan.method],
   isLossless: plan.method === 'switchover',
   losslessReason: 'Muster stops the tasks and waits',
   decidingStep: 'promote-database',
@@ -44,11 +44,11 @@ export const createReplicaMoveRules = (plan: DatabasePlan): MoveRules => ({
   // A failback tags the standby before it promotes home's replica. If home is lost meanwhile, the standby is still the writer.
   findAdoptionAct: ({ replica }) =>
     plan.method === 'adopt' && replica?.instance.TagList?.some(({ Key }) => Key === SUCCESSOR_TAG)
-      ? { kind: 'unmark-stale', instance: parseClusterName(replica.instance.DBInstanceArn ?? '') }
+      ? { kind: 'unmark-stale', instance: parseRdsResourceName(replica.instance.DBInstanceArn ?? '') }
       : undefined,
   describeFence: (from) => ({
     until: `${from} has a new replica`,
-    whyOpen: 'muster.yaml names no service that Muster could stop',
+    noFenceReason: 'muster.yaml names no service that Muster could stop',
     planned: `stops all tasks and workers in ${from}: users cannot write from here on`,
   }),
   formatState: formatReplicaState,
@@ -80,17 +80,17 @@ function findPromotionObstacle(
 ): CallObstacle | undefined {
   if (fencedAt === undefined) return { why: 'Muster did not see every task stop', isPermanent: true };
   if (replica === undefined) return { why: 'the replica is gone', isPermanent: false, isKnownBeforeStop: true };
-  const replicationStatus = getReplicationStatus(replica.instance);
-  if (replicationStatus !== 'replicating')
+  const status = getReplicationStatus(replica.instance);
+  if (status !== 'replicating')
     return {
-      why: `RDS reports the replication as "${replicationStatus}"`,
+      why: `RDS reports the replication as "${status}"`,
       isPermanent: false,
       isKnownBeforeStop: true,
     };
   // AWS refuses to promote it then.
   if (instanceStatus === 'backing-up')
     return { why: 'RDS is backing up the replica', isPermanent: false, isKnownBeforeStop: true };
-  return replica.completeAt_ms > Date.parse(fencedAt)
+  return replica.replicatedUntil_ms > Date.parse(fencedAt)
     ? undefined
     : { why: 'CloudWatch does not show yet that the replica has the last writes', isPermanent: false };
 }
@@ -101,28 +101,28 @@ function formatReplicaState({ replica, status }: DatabaseObserved): string {
   const role =
     sourceArn === undefined
       ? 'no replica any more'
-      : `a replica of ${parseClusterName(sourceArn)} (${getReplicationStatus(replica.instance)})`;
-  return `${parseClusterName(replica.instance.DBInstanceArn ?? '')} is ${status}, ${role}`;
+      : `a replica of ${parseRdsResourceName(sourceArn)} (${getReplicationStatus(replica.instance)})`;
+  return `${parseRdsResourceName(replica.instance.DBInstanceArn ?? '')} is ${status}, ${role}`;
 }
 
 /** Returns the commands that keep a stale instance in a snapshot, delete it, and create it as a replica of the writer. */
-export function listReplaceStandbyCommands(staleInstance: RdsInstance, writerArn: string): readonly string[] {
-  const { DBInstanceArn: arn = '', DbiResourceId: id = '' } = staleInstance;
-  const name = parseClusterName(arn);
-  const instanceArguments = `--region ${arn.split(':')[3]} --db-instance-identifier ${name}`;
-  const snapshotArgument = `--db-snapshot-identifier stale-${id.toLowerCase()}`;
-  const settingArguments = Object.entries({
-    'db-instance-class': staleInstance.DBInstanceClass,
-    'db-subnet-group-name': staleInstance.DBSubnetGroup?.DBSubnetGroupName,
-    'vpc-security-group-ids': staleInstance.VpcSecurityGroups?.map((group) => group.VpcSecurityGroupId).join(' '),
-    'kms-key-id': staleInstance.KmsKeyId,
+export function listReplaceStandbyCommands(instance: RdsInstance, writerArn: string): readonly string[] {
+  const { DBInstanceArn: arn = '', DbiResourceId: id = '' } = instance;
+  const name = parseRdsResourceName(arn);
+  const instanceArgs = `--region ${arn.split(':')[3]} --db-instance-identifier ${name}`;
+  const snapshotArg = `--db-snapshot-identifier stale-${id.toLowerCase()}`;
+  const settingArgs = Object.entries({
+    'db-instance-class': instance.DBInstanceClass,
+    'db-subnet-group-name': instance.DBSubnetGroup?.DBSubnetGroupName,
+    'vpc-security-group-ids': instance.VpcSecurityGroups?.map((group) => group.VpcSecurityGroupId).join(' '),
+    'kms-key-id': instance.KmsKeyId,
   }).flatMap(([option, value]) => (value ? [`--${option} ${value}`] : []));
   return [
-    `aws rds create-db-snapshot ${instanceArguments} ${snapshotArgument}`,
-    `aws rds wait db-snapshot-available --region ${arn.split(':')[3]} ${snapshotArgument} && aws rds delete-db-instance ${instanceArguments} --skip-final-snapshot --no-delete-automated-backups`,
+    `aws rds create-db-snapshot ${instanceArgs} ${snapshotArg}`,
+    `aws rds wait db-snapshot-available --region ${arn.split(':')[3]} ${snapshotArg} && aws rds delete-db-instance ${instanceArgs} --skip-final-snapshot --no-delete-automated-backups`,
     [
-      `aws rds wait db-instance-deleted ${instanceArguments} && aws rds create-db-instance-read-replica ${instanceArguments} --source-db-instance-identifier ${writerArn}`,
-      ...settingArguments,
+      `aws rds wait db-instance-deleted ${instanceArgs} && aws rds create-db-instance-read-replica ${instanceArgs} --source-db-instance-identifier ${writerArn}`,
+      ...settingArgs,
     ].join(' '),
   ];
 }

@@ -20,14 +20,14 @@ const STALE_STANDBY_DOC = 'docs/operate.md, section "A stale standby"';
 
 /** Returns a refusal if the standby's instance is missing, or is not what Muster can move. */
 export function checkReplicaInstances(app: ReplicaApp, { replica }: DatabaseObserved): Refusal | undefined {
-  const fault =
+  const unsupported =
     replica === undefined
       ? {
           why: `RDS in ${app.standby} has no DB instance ${app.database.standby}`,
           next: `Correct database.standby in muster.yaml, or create the replica: ${STALE_STANDBY_DOC}. A Multi-AZ DB cluster is not supported.`,
         }
       : findUnsupportedReplicaSetup(app, replica.instance, replica.homeInstance);
-  return fault && refuse('database-not-ready', { ...fault });
+  return unsupported && refuse('database-not-ready', { ...unsupported });
 }
 
 export function planReplicaPromote(
@@ -55,7 +55,7 @@ export function planReplicaPromote(
     const next = `Wait until it is available (/dr status ${facts.application} shows it), or see ${STALE_STANDBY_DOC}.`;
     return err(refuse('database-not-ready', { why: `the replica ${database.standby} is ${status}`, next }));
   }
-  const isPlannedResult = decideIfPlanned(app, facts, choice, replica);
+  const isPlannedResult = decideIfMoveIsPlanned(app, facts, choice, replica);
   if (!isPlannedResult.ok) return isPlannedResult;
   const isPlanned = isPlannedResult.value;
   const writerArn = findWriter(observed)?.clusterArn ?? null;
@@ -93,7 +93,7 @@ const refuseWhileHomeIsPromoted = ({ database }: ReplicaApp, { application }: Pr
   });
 
 /** A planned move needs home's APIs for its fence, and a replica that follows. */
-function decideIfPlanned(
+function decideIfMoveIsPlanned(
   { database }: ReplicaApp,
   { application, home: { verdict }, proposal }: PromoteFacts,
   choice: MethodChoice,
@@ -119,12 +119,12 @@ const MAX_UNREPLICATED_BEFORE_OUTAGE_S = 30 * 60;
  * it, or if it was a replica until home failed. Any other data may be old.
  */
 function hasNewestData(
-  { areUsersInStandby, at, home, isBegun, since }: PromoteFacts,
+  { areUsersInStandby, at, home, isReplanning, since }: PromoteFacts,
   { members }: DatabaseObserved,
   { lagPoints: [newest] }: ReplicaObserved,
 ): boolean {
   // An operation that has begun saw it as a replica, or has adopted it.
-  if (isBegun || members.length > 0 || areUsersInStandby) return true;
+  if (isReplanning || members.length > 0 || areUsersInStandby) return true;
   const lostFor_s = (Date.parse(at) - Date.parse(since?.homeLost ?? at)) / 1000;
   const wasReplicaUntilOutage = newest !== undefined && newest.age_s - lostFor_s <= MAX_UNREPLICATED_BEFORE_OUTAGE_S;
   return wasReplicaUntilOutage && home.verdict !== 'healthy';

@@ -2,7 +2,7 @@ import type { DatabaseObserved } from '../../aws/topology.ts';
 import { createFailedCheck, createPassedCheck, createWarningCheck, type StepCheck } from '../../base/check-results.ts';
 import { SIDES, swapSides } from '../../base/side.ts';
 import { formatCount, formatDuration } from '../../base/units.ts';
-import type { AppRegions, DatabaseRules, DatabaseTask, SyncRules, TaskWork } from '../database-rules.ts';
+import type { AppRegions, DatabaseRules, DatabaseTask, SyncRules, TaskDescription } from '../database-rules.ts';
 import { formatLag, isUnpromotable } from '../database-state.ts';
 import type { ReplicaApp, ReplicaConfig } from './config.ts';
 import { planReplicaFailback } from './failback.ts';
@@ -61,41 +61,44 @@ const createSyncRules = ({ syncedFor_minutes }: ReplicaConfig): SyncRules => ({
 
 function checkStandby(app: ReplicaApp, { lag, replica, status }: DatabaseObserved): readonly StepCheck[] {
   const { standby, maxLoss_s } = app.database;
-  const [instanceCheckName, replicationCheckName] = [`instance ${standby}`, `replication of ${standby}`];
-  const fault = replica && findUnsupportedReplicaSetup(app, replica.instance, undefined);
-  if (replica === undefined || fault !== undefined)
-    return [createFailedCheck(instanceCheckName, fault?.why ?? 'it does not exist')];
+  const [instanceLabel, replicationLabel] = [`instance ${standby}`, `replication of ${standby}`];
+  const unsupported = replica && findUnsupportedReplicaSetup(app, replica.instance, undefined);
+  if (replica === undefined || unsupported !== undefined)
+    return [createFailedCheck(instanceLabel, unsupported?.why ?? 'it does not exist')];
   const problem = findReplicationProblem(replica.instance, replica.lagPoints, maxLoss_s);
   const lagText = `${formatLag(lag)}; at most ${formatDuration(maxLoss_s)} of writes may be lost`;
   return [
     (isUnpromotable(status) ? createFailedCheck : status === 'available' ? createPassedCheck : createWarningCheck)(
-      instanceCheckName,
+      instanceLabel,
       status,
     ),
     problem === undefined
-      ? createPassedCheck(replicationCheckName, lagText)
-      : createFailedCheck(replicationCheckName, problem.says),
+      ? createPassedCheck(replicationLabel, lagText)
+      : createFailedCheck(replicationLabel, problem.says),
   ];
 }
 
-function describeTasks({ recreate, syncedFor_minutes }: ReplicaConfig): Readonly<Record<DatabaseTask, TaskWork>> {
-  const createTaskWork = (note: string, ...calls: readonly string[]): TaskWork => ({ calls, note });
+function describeTasks({
+  recreate,
+  syncedFor_minutes,
+}: ReplicaConfig): Readonly<Record<DatabaseTask, TaskDescription>> {
+  const describeWork = (note: string, ...calls: readonly string[]): TaskDescription => ({ calls, note });
   return {
-    check: createTaskWork('the state of the replica, and its lag'),
+    check: describeWork('the state of the replica, and its lag'),
     rescue: 'RDS takes no snapshot of the old writer',
-    sync: createTaskWork(`replicating, with a small lag for ${formatCount(syncedFor_minutes, 'minute')}`),
+    sync: describeWork(`replicating, with a small lag for ${formatCount(syncedFor_minutes, 'minute')}`),
     keep: 'home’s database is there',
-    snapshot: createTaskWork('a manual one, which stays until people delete it', 'rds:CreateDBSnapshot'),
+    snapshot: describeWork('a manual one, which stays until people delete it', 'rds:CreateDBSnapshot'),
     'clean-up': 'home has no old instance',
-    delete: createTaskWork(
+    delete: describeWork(
       'for good; people are asked about it once more, when the snapshot is there',
       'rds:DeleteDBInstance',
     ),
     create:
       typeof recreate === 'object'
-        ? createTaskWork(`${recreate.terraform.project} applies the infrastructure code`, 'codebuild:StartBuild')
+        ? describeWork(`${recreate.terraform.project} applies the infrastructure code`, 'codebuild:StartBuild')
         : recreate === 'by-hand'
-          ? createTaskWork('asks people to create home’s replica')
-          : createTaskWork('under the same name, as it was set up before', 'rds:CreateDBInstanceReadReplica'),
+          ? describeWork('asks people to create home’s replica')
+          : describeWork('under the same name, as it was set up before', 'rds:CreateDBInstanceReadReplica'),
   };
 }

@@ -51,10 +51,10 @@ const renderRefusingScript = (refusalText: string): readonly string[] => [
   `prepare_move() { die "${refusalText}"; }\nstart_database_move() { prepare_move; }\nawait_database_move() { prepare_move; }`,
 ];
 
-const formatInstanceArguments = (app: ReplicaApp, side: Side): string =>
+const formatInstanceArgs = (app: ReplicaApp, side: Side): string =>
   `--region ${app[side]} --db-instance-identifier ${shellQuote(app.database[side])}`;
 const formatDescribeCommand = (app: ReplicaApp, side: Side, query: string): string =>
-  `aws rds describe-db-instances ${formatInstanceArguments(app, side)} --query 'DBInstances[0].${query}' --output text`;
+  `aws rds describe-db-instances ${formatInstanceArgs(app, side)} --query 'DBInstances[0].${query}' --output text`;
 
 const listLagCheckCommands = (app: ReplicaApp, to: Side): readonly string[] => [
   '# Go on only when a point from after the last task stopped is 0. PostgreSQL: when its time minus its value is after the stop.',
@@ -62,30 +62,27 @@ const listLagCheckCommands = (app: ReplicaApp, to: Side): readonly string[] => [
 ];
 
 const listPromoteCommands = (app: ReplicaApp, to: Side): readonly string[] => [
-  `aws rds promote-read-replica ${formatInstanceArguments(app, to)} --backup-retention-period 7`,
+  `aws rds promote-read-replica ${formatInstanceArgs(app, to)} --backup-retention-period 7`,
   formatDescribeCommand(app, to, '[DBInstanceStatus,ReadReplicaSourceDBInstanceIdentifier]'),
 ];
 
 /** In the order of Muster's own failback. Only people know the subnets and keys, so there is no script for it. */
 function formatFailbackSection(application: string, app: ReplicaApp): readonly string[] {
-  const [homeArguments, snapshotArgument] = [
-    formatInstanceArguments(app, 'home'),
-    '--db-snapshot-identifier "$SNAPSHOT"',
-  ];
-  const formatArnSubstitution = (side: Side): string => `$(${formatDescribeCommand(app, side, 'DBInstanceArn')})`;
+  const [homeArgs, snapshotArg] = [formatInstanceArgs(app, 'home'), '--db-snapshot-identifier "$SNAPSHOT"'];
+  const formatArnLookupBash = (side: Side): string => `$(${formatDescribeCommand(app, side, 'DBInstanceArn')})`;
   const commands = [
     '# 1. Keep what only home has, and write down how it was set up',
     `SNAPSHOT=${shellQuote(`${application}-home-diverged`)}-$(date -u +%Y%m%d%H%M%S)`,
-    `aws rds create-db-snapshot ${homeArguments} ${snapshotArgument}`,
+    `aws rds create-db-snapshot ${homeArgs} ${snapshotArg}`,
     formatDescribeCommand(app, 'home', '[DBInstanceClass,DBSubnetGroup.DBSubnetGroupName,KmsKeyId,VpcSecurityGroups]'),
     '# 2. Delete it when its snapshot is available, and create it as a replica. The copy can take hours',
-    `aws rds modify-db-instance ${homeArguments} --no-deletion-protection --query DBInstance.DBInstanceIdentifier`,
-    `aws rds wait db-snapshot-available --region ${app.home} ${snapshotArgument} &&\n  aws rds delete-db-instance ${homeArguments} --skip-final-snapshot --no-delete-automated-backups`,
-    `aws rds wait db-instance-deleted ${homeArguments} &&\n  aws rds create-db-instance-read-replica ${homeArguments} --source-db-instance-identifier "${formatArnSubstitution('standby')}" --db-subnet-group-name SUBNETS --vpc-security-group-ids GROUPS --kms-key-id KEY`,
+    `aws rds modify-db-instance ${homeArgs} --no-deletion-protection --query DBInstance.DBInstanceIdentifier`,
+    `aws rds wait db-snapshot-available --region ${app.home} ${snapshotArg} &&\n  aws rds delete-db-instance ${homeArgs} --skip-final-snapshot --no-delete-automated-backups`,
+    `aws rds wait db-instance-deleted ${homeArgs} &&\n  aws rds create-db-instance-read-replica ${homeArgs} --source-db-instance-identifier "${formatArnLookupBash('standby')}" --db-subnet-group-name SUBNETS --vpc-security-group-ids GROUPS --kms-key-id KEY`,
     `# 3. Follow "By hand, planned" with the regions exchanged, and these commands for the database`,
     ...listLagCheckCommands(app, 'home'),
     '# The tag tells Muster which of the two databases is stale. If you give up before the promotion, remove it (aws rds remove-tags-from-resource)',
-    `aws rds add-tags-to-resource --region ${app.standby} --resource-name "${formatArnSubstitution('standby')}" --tags "Key=${SUCCESSOR_TAG},Value=${formatArnSubstitution('home')}"`,
+    `aws rds add-tags-to-resource --region ${app.standby} --resource-name "${formatArnLookupBash('standby')}" --tags "Key=${SUCCESSOR_TAG},Value=${formatArnLookupBash('home')}"`,
     ...listPromoteCommands(app, 'home'),
   ];
   return [

@@ -2,16 +2,16 @@ import { copiesKmsObjects, hasReplicationMetrics } from '../../aws/replication-r
 import type { BucketObserved, BucketReplicationPair, MetricPoint, ReplicationRuleMetrics } from '../../aws/stores.ts';
 import { formatDuration } from '../../base/units.ts';
 import {
-  boundedLoss,
   type CopyFault,
+  createBoundedLoss,
+  createUnboundedLoss,
+  createUnmeasuredLoss,
   formatCopyFaults,
-  type Loss,
+  type LossEstimate,
   type ReplicationDirection,
   type ReplicationVerdict,
   type StoreMove,
   toPlannedMoveLoss,
-  unboundedLoss,
-  unmeasuredLoss,
 } from '../store.ts';
 import {
   causesMissingObjects,
@@ -68,14 +68,14 @@ export function evaluateBucketReplication(
   const verdict = mustBeComplete
     ? evaluatePendingObjects(bucket, metrics.value)
     : evaluateBucketLag(bucket, metrics.value);
-  const unreadSourceReason = findUnreadSourceReason(bucket);
-  return verdict.follows === 'yes' && unreadSourceReason !== undefined
-    ? { follows: 'unknown', says: unreadSourceReason, fix: 'try again' }
+  const unreadReason = findUnreadSourceReason(bucket);
+  return verdict.follows === 'yes' && unreadReason !== undefined
+    ? { follows: 'unknown', says: unreadReason, fix: 'try again' }
     : verdict;
 }
 
 /** Returns whether a rule's metric has stopped. CloudWatch also keeps the series of a rule that was removed. */
-function hasStoppedSeries(bucket: BucketObserved, series: readonly (readonly MetricPoint[])[]): boolean {
+function hasStaleMetricSeries(bucket: BucketObserved, series: readonly (readonly MetricPoint[])[]): boolean {
   const recentCount = series.filter((points) => points.some(({ age_s }) => age_s <= MAX_METRIC_AGE_S)).length;
   const ruleCount = bucket.rules.known ? listDecidingRules(bucket.rules.value, bucket).length : series.length;
   return recentCount < Math.min(series.length, Math.max(ruleCount, 1));
@@ -87,15 +87,15 @@ function evaluatePendingObjects(
 ): ReplicationVerdict {
   const { destination } = bucket;
   const newestPoints = ruleMetrics.map(({ pendingObjects }) => pendingObjects.slice(0, 2));
-  if (newestPoints.some((points) => points.length < 2) || hasStoppedSeries(bucket, newestPoints)) {
+  if (newestPoints.some((points) => points.length < 2) || hasStaleMetricSeries(bucket, newestPoints)) {
     return { follows: 'unknown', says: 'S3 has not published two recent data points yet', fix: 'wait some minutes' };
   }
-  const pendingObjectCount = Math.max(...newestPoints.flat().map(({ value }) => value));
-  return pendingObjectCount === 0
+  const pendingCount = Math.max(...newestPoints.flat().map(({ value }) => value));
+  return pendingCount === 0
     ? { follows: 'yes', says: `no object waits for its copy in ${destination}` }
     : {
         follows: 'no',
-        says: `${formatObjectCount(pendingObjectCount)} not copied to ${destination} yet`,
+        says: `${formatObjectCount(pendingCount)} not copied to ${destination} yet`,
         fix: 'wait until S3 has copied them',
       };
 }
@@ -106,13 +106,13 @@ export function evaluateBucketLag(
 ): ReplicationVerdict {
   const fix = `look for failed copies: aws s3api head-object --bucket ${source} --key KEY --query ReplicationStatus`;
   const newestPoints = ruleMetrics.flatMap(({ latency_s }) => latency_s[0] ?? []);
-  const largestLagPoint = newestPoints.toSorted((a, b) => b.value - a.value)[0];
-  if (largestLagPoint === undefined)
+  const worstLag = newestPoints.toSorted((a, b) => b.value - a.value)[0];
+  if (worstLag === undefined)
     return { follows: 'unknown', says: `S3 published no lag of ${destination} in 30 minutes`, fix };
-  const says = `${formatDuration(Math.round(largestLagPoint.value))} behind, measured ${formatDuration(Math.round(largestLagPoint.age_s))} before`;
-  return largestLagPoint.value <= MAX_BUCKET_LAG_S
+  const says = `${formatDuration(Math.round(worstLag.value))} behind, measured ${formatDuration(Math.round(worstLag.age_s))} before`;
+  return worstLag.value <= MAX_BUCKET_LAG_S
     ? { follows: 'yes', says }
-    : { follows: 'no', says, fix, maxLoss_s: largestLagPoint.value + largestLagPoint.age_s };
+    : { follows: 'no', says, fix, maxLoss_s: worstLag.value + worstLag.age_s };
 }
 
 /** Returns what a move loses. `earlierFaults` is what was known of the bucket before. */
@@ -120,36 +120,39 @@ export function estimateBucketLoss(
   bucket: BucketObserved,
   move: StoreMove,
   earlierFaults: readonly CopyFault[] = [],
-): Loss {
+): LossEstimate {
   const faults = listCopyFaults(bucket, earlierFaults);
-  if (faults.some(causesMissingObjects)) return unboundedLoss(faults);
+  if (faults.some(causesMissingObjects)) return createUnboundedLoss(faults);
   const objectLoss = move.isForced
     ? estimateForcedLoss(bucket, move)
     : toPlannedMoveLoss(evaluateBucketReplication(bucket, move));
   if (faults.length === 0) return objectLoss;
   // A deletion is a write too.
   const boundText = objectLoss.loss === 'up-to' ? `at most ${objectLoss.rpo_s} s are missing` : objectLoss.how;
-  return { ...unboundedLoss(faults), how: `${formatCopyFaults(faults)}. New objects: ${boundText}` };
+  return { ...createUnboundedLoss(faults), how: `${formatCopyFaults(faults)}. New objects: ${boundText}` };
 }
 
 /**
  * If the source is lost, the loss is at most the age of the newest data point and the largest lag of the 30 minutes
  * before. The metric may stop or show 0 then, so the newest value alone proves nothing.
  */
-function estimateForcedLoss(bucket: BucketObserved, move: StoreMove): Loss {
+function estimateForcedLoss(bucket: BucketObserved, move: StoreMove): LossEstimate {
   const { metrics } = bucket;
-  if (!metrics.known) return unmeasuredLoss(metrics.why);
+  if (!metrics.known) return createUnmeasuredLoss(metrics.why);
   const bounds_s = metrics.value.flatMap(({ latency_s }) =>
     latency_s.length === 0
       ? []
       : [Math.min(...latency_s.map(({ age_s }) => age_s)) + Math.max(...latency_s.map(({ value }) => value))],
   );
   if (bounds_s.length === 0 || hasUnmeasuredRule(bucket))
-    return unmeasuredLoss(`${NO_METRICS_REASON}. To turn them on, ${formatMetricsFix(bucket, move)}`);
-  if (move.mayBeLongLost && metrics.value.every(({ latency_s }) => latency_s.every(({ value }) => value === 0)))
-    return unmeasuredLoss(`S3 shows no lag for 30 minutes, but ${move.from} may have been lost for longer`);
+    return createUnmeasuredLoss(`${NO_METRICS_REASON}. To turn them on, ${formatMetricsFix(bucket, move)}`);
+  if (
+    move.mayOutagePredateMetrics &&
+    metrics.value.every(({ latency_s }) => latency_s.every(({ value }) => value === 0))
+  )
+    return createUnmeasuredLoss(`S3 shows no lag for 30 minutes, but ${move.from} may have been lost for longer`);
   const unreadNote = bucket.failedCopies.known ? '' : `; only ${move.from} knows whether copies failed lately`;
-  return boundedLoss(
+  return createBoundedLoss(
     Math.max(...bounds_s),
     `the age of the newest replication metric, and the largest lag in 30 minutes${unreadNote}`,
   );

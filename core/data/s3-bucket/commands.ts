@@ -1,4 +1,4 @@
-import { getHighestRulePriority, toFilterFormatRules } from '../../aws/replication-rules.ts';
+import { getHighestRulePriority, upgradeLegacyRules } from '../../aws/replication-rules.ts';
 import type { SourceBucketObserved } from '../../aws/stores.ts';
 
 /** One argument of a shell. A prefix may contain a quote. */
@@ -13,7 +13,7 @@ export function formatReplicationRuleCommand(
   const { source, destination, prefix = '', role: Role = 'REPLICATION_ROLE_ARN' } = bucket;
   // Each rule has an ID and a priority of its own, or S3 refuses all of them. A rule that was switched off is replaced.
   const allRules = bucket.rules.known ? bucket.rules.value : [];
-  const otherRules = toFilterFormatRules(
+  const otherRules = upgradeLegacyRules(
     allRules.filter(({ ID, Status }) => ID !== `to-${destination}` || Status === 'Enabled'),
   );
   const Priority = getHighestRulePriority(otherRules) + 1;

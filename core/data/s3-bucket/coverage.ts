@@ -49,10 +49,10 @@ export function findReplicationGaps(
     return [{ kind: 'unselected', says: `no enabled rule copies ${formatSourcePath(pair)} to ${destination}` }];
   const gaps: CopyFault[] = [];
   if (!rules.some((rule) => selectsAllUnderPrefix(rule, prefix))) {
-    const selectionTexts = [...new Set(rules.map(formatSelection))];
+    const selections = [...new Set(rules.map(formatRuleFilter))];
     const shownSelections = [
-      ...selectionTexts.slice(0, 3),
-      ...(selectionTexts.length > 3 ? [`in ${selectionTexts.length - 3} more parts`] : []),
+      ...selections.slice(0, 3),
+      ...(selections.length > 3 ? [`in ${selections.length - 3} more parts`] : []),
     ];
     gaps.push({
       kind: 'unselected',
@@ -77,7 +77,7 @@ export function findReplicationGaps(
 const formatSourcePath = ({ source, prefix }: BucketReplicationPair): string =>
   prefix === undefined ? source : `${source}/${prefix}`;
 
-const formatSelection = (rule: ReplicationRule): string =>
+const formatRuleFilter = (rule: ReplicationRule): string =>
   [getRulePrefix(rule) === '' ? [] : `under ${getRulePrefix(rule)}`, hasTagFilter(rule) ? 'with certain tags' : []]
     .flat()
     .join(' ');

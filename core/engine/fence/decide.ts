@@ -134,7 +134,7 @@ function evaluateFence(observation: FenceObservation, scope: FenceScope, changeC
   const results: readonly CallResult<unknown>[] = [
     ...observation.listeners,
     ...observation.services,
-    ...observation.workers.map((result) => result.result),
+    ...observation.workers.map((worker) => worker.result),
   ];
   // An empty list of checks proves nothing.
   if (
@@ -148,9 +148,9 @@ function evaluateFence(observation: FenceObservation, scope: FenceScope, changeC
   const servicesState = evaluateServicesFence(observation.services);
   if (servicesState === 'fenced') {
     // Without services that were seen to stop, only the listeners keep users away.
-    const decidingListeners = observation.services.length === 0 ? observation.listeners : [];
-    if (areWorkersDisabled && decidingListeners.every(isListenerClosed)) return 'fenced';
-    const decidingResults = [...decidingListeners, ...observation.workers.map(({ result }) => result)];
+    const listeners = observation.services.length === 0 ? observation.listeners : [];
+    if (areWorkersDisabled && listeners.every(isListenerClosed)) return 'fenced';
+    const decidingResults = [...listeners, ...observation.workers.map(({ result }) => result)];
     return decidingResults.every((result) => result.ok) ? 'draining' : 'unknown';
   }
   return areWorkersDisabled && areListenersClosed(observation) && areOnlyUserTasksDraining(observation, scope)
@@ -210,15 +210,15 @@ function formatFenceDetail(fence: FenceState, observation: FenceObservation, { p
     if (result.value.state === 'disabled') return [];
     return [result.value.blocker === undefined ? worker.name : `${worker.name} (${result.value.blocker})`];
   });
-  const stillRunningText = [...runningServices, ...activeWorkers].join(', ');
+  const runningText = [...runningServices, ...activeWorkers].join(', ');
   const listenerDetail = formatListenerDetail(observation);
   switch (fence) {
     case 'fenced':
       return `${forced || needsWritesStopped(plan) ? 'nothing' : 'no worker'} runs in ${from} any more${listenerDetail}`;
     case 'closed':
-      return `users of ${from} get a 503 (confirmed), and its tasks were told to stop; still draining: ${stillRunningText}`;
+      return `users of ${from} get a 503 (confirmed), and its tasks were told to stop; still draining: ${runningText}`;
     case 'draining':
-      return `${from} answers and is being stopped${stillRunningText === '' ? '' : `; still at work: ${stillRunningText}`}${listenerDetail}`;
+      return `${from} answers and is being stopped${runningText === '' ? '' : `; still at work: ${runningText}`}${listenerDetail}`;
     case 'unreachable':
       return observation.listeners.some((result) => result.ok)
         ? `the services of ${from} do not answer, and their tasks may still run${listenerDetail}`

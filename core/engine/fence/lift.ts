@@ -12,21 +12,21 @@ export interface FenceLift {
 
 /**
  * Returns why the fence of an application with a database ends, or undefined if it stands. `writerRegion` is the standby's
- * answer, and `writerRegionView` that of the region which it names: one answer alone may be stale. Pure.
+ * answer, and `membership` that of the region which it names: one answer alone may be stale. Pure.
  */
 export function findFenceLiftByWriter(
   { from, to }: Operation['plan'],
   writerRegion: string,
-  membershipInWriterRegion: GlobalClusterMembership | undefined,
+  membership: GlobalClusterMembership | undefined,
   isOldRegionStopped: boolean,
 ): FenceLift | undefined {
-  const findMember = (region: string) => membershipInWriterRegion?.members.find((member) => member.region === region);
+  const findMember = (region: string) => membership?.members.find((member) => member.region === region);
   if (findMember(writerRegion)?.isWriter !== true) return undefined;
   if (writerRegion === to && isOldRegionStopped && findMember(from)?.synchronization === 'connected') {
     return { cause: 'rejoined', why: `${from} follows the writer in ${to} again`, restores: false };
   }
   const why = `${from} is the only writer: the move of the database failed, or it was moved back`;
-  return writerRegion === from && membershipInWriterRegion?.status === 'available'
+  return writerRegion === from && membership?.status === 'available'
     ? { cause: 'home-writes', why, restores: true }
     : undefined;
 }
@@ -42,7 +42,7 @@ export const createFenceLiftByTraffic = ({ from }: Operation['plan']): FenceLift
  * Seconds until resolvers return the new region after a change. All of Route 53's name servers have it after 60 s
  * (Developer Guide, "How Amazon Route 53 checks"). The health check and the record's TTL need more time.
  */
-export const getPropagationTime_s = ({ traffic }: Pick<ApplicationConfig, 'traffic'>): number => traffic.ttl_s + 180;
+export const getDnsPropagationTime_s = ({ traffic }: Pick<ApplicationConfig, 'traffic'>): number => traffic.ttl_s + 180;
 
 /** Returns whether Muster's last change of the traffic has reached the users. Pure. */
 export function hasTrafficPropagated(
@@ -52,5 +52,5 @@ export function hasTrafficPropagated(
 ) {
   const changedAt =
     notes.find(({ note }) => note.kind === 'records-moved')?.at ?? steps.get('switch-traffic')?.acts.at(-1)?.at;
-  return changedAt === undefined || now_ms - Date.parse(changedAt) > getPropagationTime_s(app) * 1000;
+  return changedAt === undefined || now_ms - Date.parse(changedAt) > getDnsPropagationTime_s(app) * 1000;
 }

@@ -31,7 +31,7 @@ export interface HomeHistory {
   /** When home was last allowed to work again. Earlier observations of home prove nothing any more. */
   readonly openedAt: string | undefined;
   /** Undefined if nothing at home was restored yet. */
-  readonly restored: TimestampedEventData<'home-restored'> | undefined;
+  readonly restoration: TimestampedEventData<'home-restored'> | undefined;
   /** What people were told to do. Undefined if nothing blocks the intent. */
   readonly intentBlocked: TimestampedEventData<'intent-blocked'> | undefined;
   /** When what was moved outside Muster was last back. */
@@ -53,7 +53,7 @@ export const EMPTY_HOME_HISTORY: HomeHistory = {
   states: [],
   answeredAt: undefined,
   openedAt: undefined,
-  restored: undefined,
+  restoration: undefined,
   intentBlocked: undefined,
   intentMetAt: undefined,
   scaledIn: undefined,
@@ -87,10 +87,10 @@ export function foldHome(event: LedgerEvent, home: HomeHistory): HomeHistory {
       // The newest: a call since an earlier one fenced home again.
       const fenceLifted = { ...event.data, by: event.by, at };
       const openedFields = event.data.restores ? { openedAt: at, ...appendState('open') } : {};
-      return { ...home, fenceLifted, restored: undefined, ...openedFields };
+      return { ...home, fenceLifted, restoration: undefined, ...openedFields };
     }
     case 'home-restored':
-      return { ...home, restored: { ...event.data, at } };
+      return { ...home, restoration: { ...event.data, at } };
     case 'intent-blocked':
       return { ...home, intentBlocked: { ...event.data, at } };
     case 'intent-met':
@@ -108,6 +108,6 @@ export function foldHome(event: LedgerEvent, home: HomeHistory): HomeHistory {
 export function withFenceRenewed(home: HomeHistory, moveAttemptTimes: readonly (string | undefined)[]): HomeHistory {
   const fencedSince = moveAttemptTimes.reduce<string>((latest, at = '') => (at > latest ? at : latest), '');
   return fencedSince > (home.fenceLifted?.at ?? '~')
-    ? { ...home, fencedSince, fenceLifted: undefined, restored: undefined }
+    ? { ...home, fencedSince, fenceLifted: undefined, restoration: undefined }
     : home;
 }

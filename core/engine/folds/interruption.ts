@@ -62,22 +62,19 @@ export function findUnsettledInterruption(state: ActivityFoldState, now: string)
 /** `state` is the operation before the event. Once the application may be home, only Retry on that pause settles it. */
 export function foldActivity(event: LedgerEvent, state: ActivityFoldState): OperationActivity {
   const { at } = event;
-  const unsettledInterruption = findUnsettledInterruption(state, at);
-  const updatedActivity = { ...state.activity, lastEventAt: at };
-  if (unsettledInterruption === undefined) return updatedActivity;
+  const unsettled = findUnsettledInterruption(state, at);
+  const activity = { ...state.activity, lastEventAt: at };
+  if (unsettled === undefined) return activity;
   const settledActivity = { lastEventAt: at, settledAt: at };
   if (event.type === 'step-resumed' && state.steps.get(event.data.step)?.pause?.isAfterInterruption)
     return settledActivity;
-  const interruption = { endedAt: at, ...unsettledInterruption };
+  const interruption = { endedAt: at, ...unsettled };
   // A function that was frozen with its region may record what it saw before.
   const isFreshCheck =
     event.type === 'interruption-checked' && getSecondsBetween(event.data.observedAt, at) < RECONCILER_GRACE_S;
-  if (!isFreshCheck || unsettledInterruption.backHomeEvidence !== undefined)
-    return { ...updatedActivity, interruption };
+  if (!isFreshCheck || unsettled.backHomeEvidence !== undefined) return { ...activity, interruption };
   const { sign } = event.data;
-  return sign === null
-    ? settledActivity
-    : { ...updatedActivity, interruption: { ...interruption, backHomeEvidence: sign } };
+  return sign === null ? settledActivity : { ...activity, interruption: { ...interruption, backHomeEvidence: sign } };
 }
 
 /** Ends the pauses that an interruption caused, once it is settled. One Retry so continues parallel steps too. */

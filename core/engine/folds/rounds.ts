@@ -66,14 +66,10 @@ export const isVoteTooLate = (choice: VoteChoice, at: string, { deadline }: Pick
   (isApproval(choice) || choice === 'extend') && at > deadline;
 
 /** A question without a plan of its own is about the plan in force. */
-export function foldRounds(
-  event: LedgerEvent,
-  rounds: Rounds,
-  currentPlan: Pick<ApprovalRound, 'plan' | 'facts'>,
-): Rounds {
+export function foldRounds(event: LedgerEvent, rounds: Rounds, current: Pick<ApprovalRound, 'plan' | 'facts'>): Rounds {
   switch (event.type) {
     case 'approval-asked': {
-      const { round, planHash, deadline, why, nonce, isRenewal = false, plan = currentPlan.plan } = event.data;
+      const { round, planHash, deadline, why, nonce, isRenewal = false, plan = current.plan } = event.data;
       const askedRound = {
         round,
         planHash,
@@ -85,7 +81,7 @@ export function foldRounds(
         plan,
         nonce,
       };
-      const facts = event.data.facts ?? currentPlan.facts;
+      const facts = event.data.facts ?? current.facts;
       const lostRegionField = event.data.lostRegion === undefined ? {} : { lostRegion: event.data.lostRegion };
       return [
         ...rounds,
@@ -105,7 +101,7 @@ export function foldRounds(
     case 'approval-paged':
     case 'approval-page-failed': {
       const { round, stage } = event.data;
-      const { sentPageStages = [] } = rounds.find((candidate) => candidate.round === round) ?? {};
+      const { sentPageStages = [] } = rounds.find((other) => other.round === round) ?? {};
       const otherStages = sentPageStages.filter((sentStage) => sentStage !== stage);
       const isSent = event.type === 'approval-paged';
       return updateRound(rounds, round, {
@@ -119,16 +115,16 @@ export function foldRounds(
     case 'approval-decided': {
       const { round, decision: outcome, by, intent } = event.data;
       const decision = { outcome, by, at: event.at, ...(intent && { intent }) };
-      return rounds.map((candidate) =>
-        candidate.round === round && candidate.decision === undefined ? { ...candidate, decision } : candidate,
+      return rounds.map((other) =>
+        other.round === round && other.decision === undefined ? { ...other, decision } : other,
       );
     }
     case 'step-done': {
       const stepAuthor = `step:${event.data.step}`;
-      return rounds.map((candidate) =>
-        candidate.askedBy === stepAuthor && candidate.decision === undefined
-          ? { ...candidate, decision: { outcome: 'not-needed', by: [], at: event.at } }
-          : candidate,
+      return rounds.map((other) =>
+        other.askedBy === stepAuthor && other.decision === undefined
+          ? { ...other, decision: { outcome: 'not-needed', by: [], at: event.at } }
+          : other,
       );
     }
     default:
@@ -154,5 +150,5 @@ export function foldVote(event: LedgerEvent, rounds: Rounds): Rounds {
   return updateRound(rounds, round, { deadline, votes: [...askedRound.votes, vote] });
 }
 
-const updateRound = (rounds: Rounds, round: number, change: Partial<ApprovalRound>): Rounds =>
-  rounds.map((other) => (other.round === round ? { ...other, ...change } : other));
+const updateRound = (rounds: Rounds, roundNumber: number, update: Partial<ApprovalRound>): Rounds =>
+  rounds.map((other) => (other.round === roundNumber ? { ...other, ...update } : other));

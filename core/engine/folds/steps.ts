@@ -19,7 +19,7 @@ export interface StepState {
     | undefined;
   readonly pause: (Omit<EventData['step-paused'], 'step'> & { readonly at: string }) | undefined;
   /** Why it was paused when people skipped it. */
-  readonly skippedPauseWhy?: string | undefined;
+  readonly skippedPauseReason?: string | undefined;
   /** What it last reported while it waited. Undefined if it did not wait for long. */
   readonly progress: (Omit<EventData['step-looked'], 'step'> & { readonly at: string }) | undefined;
   /** When its last wait without a limit ended. Its limits count from then. */
@@ -66,8 +66,8 @@ export function foldStep(event: LedgerEvent, steps: Map<StepId, StepState>, defa
     resumedAt: undefined,
     retryCount: 0,
   };
-  const change = getStepUpdate(event, stepState);
-  if (change !== undefined) steps.set(step, { ...stepState, ...change });
+  const update = getStepUpdate(event, stepState);
+  if (update !== undefined) steps.set(step, { ...stepState, ...update });
 }
 
 function getStepUpdate(
@@ -83,12 +83,12 @@ function getStepUpdate(
     case 'step-acting':
       return { acts: [...acts, { ...event.data, at }] };
     case 'step-accepted':
-      return { acts: acts.map((recordedAct) => markActAccepted(recordedAct, event)) };
+      return { acts: acts.map((recorded) => markActAccepted(recorded, event)) };
     case 'step-refused':
-      return { acts: acts.filter((recordedAct) => !isSameAct(recordedAct.act, event.data.act)) };
+      return { acts: acts.filter((recorded) => !isSameAct(recorded.act, event.data.act)) };
     case 'step-cancelled':
       return {
-        acts: acts.filter((recordedAct) => !isSameAct(recordedAct.act, event.data.act)),
+        acts: acts.filter((recorded) => !isSameAct(recorded.act, event.data.act)),
         lastCancellation: {
           ...event.data,
           at,
@@ -103,7 +103,7 @@ function getStepUpdate(
     }
     case 'step-done': {
       const { outcome, detail, data } = event.data;
-      const skippedField = outcome === 'skipped' && { skippedPauseWhy: openPause?.why };
+      const skippedField = outcome === 'skipped' && { skippedPauseReason: openPause?.why };
       return { status: 'done', endedAt: at, outcome, detail, data, pause: undefined, ...skippedField };
     }
     case 'step-paused': {

@@ -28,9 +28,9 @@ export function formatAct(act: Act): string {
       return `point ${act.names.map(({ name, types }) => `${name} (${types.join(', ')})`).join(', ')} at ${act.target}`;
     case 'enable-worker':
     case 'disable-worker': {
-      const place = act.place === undefined ? '' : ` (${act.place})`;
+      const placeText = act.place === undefined ? '' : ` (${act.place})`;
       const verb = act.kind === 'enable-worker' ? 'enable' : 'disable';
-      return `${verb} ${formatResource(act.worker)}${place} in ${act.region}`;
+      return `${verb} ${formatResource(act.worker)}${placeText} in ${act.region}`;
     }
     case 'replace-tasks':
       return `replace the tasks of ecs ${act.service} in ${act.region} that started before ${act.startedBefore}`;
@@ -92,7 +92,7 @@ export function formatAct(act: Act): string {
 }
 
 /** Returns why an operation cannot be rolled back, as the end of a sentence. */
-export const formatNoReturn = ({ how, act, at }: NoReturn): string =>
+export const formatNoReturnCause = ({ how, act, at }: NoReturn): string =>
   how === 'called'
     ? `${replaceArnsWithNames(formatAct(act))} was called at ${at}`
     : `${replaceArnsWithNames(formatAct(act))}, as seen at ${at}`;

@@ -22,14 +22,14 @@ type RadioButtons = Override<Slack.RadioButtons, HasActionId & { options: Option
 /** Slack answers with the day as `YYYY-MM-DD`. https://docs.slack.dev/reference/block-kit/block-elements/date-picker-element */
 type DatePicker = Override<Slack.Datepicker, HasActionId>;
 type Select = Override<Slack.StaticSelect, HasActionId & { options: Option[]; initial_option?: Option }>;
-type Input = TextInput | RadioButtons | DatePicker | Select;
+type InputElement = TextInput | RadioButtons | DatePicker | Select;
 export type Block =
   | DeepReadonly<Slack.HeaderBlock>
   | Override<Slack.SectionBlock, { text: Slack.MrkdwnElement }>
   | Override<Slack.ContextBlock, { elements: Slack.MrkdwnElement[] }>
   | DeepReadonly<Slack.DividerBlock>
   | Override<Slack.ActionsBlock, { elements: Button[] }>
-  | Override<Slack.InputBlock, { block_id: string; element: Input }>;
+  | Override<Slack.InputBlock, { block_id: string; element: InputElement }>;
 
 /** A message. A notification shows only `text`, so it must be clear without the blocks. */
 export interface Message {
@@ -47,9 +47,6 @@ export const SLACK_LIMITS = {
   modalBlocks: 100,
   section: 3_000,
   header: 150,
-  confirmTitle: 100,
-  confirmText: 300,
-  confirmButton: 30,
   modalTitle: 24,
   label: 2_000,
   option: 75,
@@ -72,10 +69,8 @@ export function truncateMrkdwn(input: string, limit: number): string {
 }
 
 function findDanglingEntityIndex(text: string): number {
-  const ampersandIndex = text.lastIndexOf('&');
-  return ampersandIndex >= 0 && ampersandIndex > text.length - 6 && !text.slice(ampersandIndex).includes(';')
-    ? ampersandIndex
-    : -1;
+  const index = text.lastIndexOf('&');
+  return index >= 0 && index > text.length - 6 && !text.slice(index).includes(';') ? index : -1;
 }
 
 /**
@@ -163,10 +158,10 @@ export const plainText = (text: string, limit: number): PlainText => ({
   text: truncateText(text, limit),
 });
 /** A quote that was cut ends with dots, and the sentence around it adds its full stop. */
-const ELLIPSIS_WITH_FULL_STOP_PATTERN = /(?<!\.)\.{4}(?=[\s*]|$)/g;
+const FOUR_DOTS_PATTERN = /(?<!\.)\.{4}(?=[\s*]|$)/g;
 const mrkdwn = (text: string): Mrkdwn => ({
   type: 'mrkdwn',
-  text: truncateMrkdwn(text.replace(ELLIPSIS_WITH_FULL_STOP_PATTERN, '...'), SLACK_LIMITS.section),
+  text: truncateMrkdwn(text.replace(FOUR_DOTS_PATTERN, '...'), SLACK_LIMITS.section),
 });
 
 export const header = (text: string): Block => ({ type: 'header', text: plainText(text, SLACK_LIMITS.header) });
@@ -186,10 +181,10 @@ export function packSections(heading: string, lines: readonly string[], maxSecti
     SLACK_LIMITS.section - 60,
   );
   const shownTexts = texts.slice(0, maxSections);
-  const omittedLineCount = texts.slice(maxSections).reduce((sum, text) => sum + text.split('\n').length, 0);
+  const omittedCount = texts.slice(maxSections).reduce((sum, text) => sum + text.split('\n').length, 0);
   const lastText = shownTexts.at(-1);
-  if (omittedLineCount > 0 && lastText !== undefined)
-    shownTexts[shownTexts.length - 1] = `${lastText}\n... and ${omittedLineCount} more`;
+  if (omittedCount > 0 && lastText !== undefined)
+    shownTexts[shownTexts.length - 1] = `${lastText}\n... and ${omittedCount} more`;
   return shownTexts.map(section);
 }
 
@@ -216,7 +211,7 @@ export function formatList(items: readonly string[], maxItems: number): string {
  * Returns the same text as plain sections, for when Slack refuses the blocks. The buttons stay, because people need
  * them to decide in Slack.
  */
-export function toPlainMessage(message: Message): Message {
+export function toFallbackMessage(message: Message): Message {
   const textSections = packLines([message.text], SLACK_LIMITS.section).map(section);
   return {
     text: message.text,

@@ -8,23 +8,23 @@ import { formatDuration, formatSlackDateTime } from './text.ts';
 
 /**
  * Returns what may be lost, in words. An unknown loss is never shown as zero. `plannedAt` is when the facts were
- * observed. `isRounded` rounds up, as messages do. Stored reports keep their exact words, because their hash covers
+ * observed. `shouldRoundUp` rounds up, as messages do. Stored reports keep their exact words, because their hash covers
  * them.
  */
-export function formatLoss(plan: Plan, facts: PlanFacts, plannedAt: string, isRounded = false): string {
+export function formatLoss(plan: Plan, facts: PlanFacts, plannedAt: string, shouldRoundUp = false): string {
   const storesText = formatStoreLosses(facts.data, true);
-  const lateDeliveryNote =
+  const deliveryNote =
     plan.forced && storesText !== '' ? `. ${formatLateDeliveryNotice(plan.from, facts.data)}`.replace(/\.$/, '') : '';
   if (plan.database.method !== 'none') {
-    const databaseText = formatDatabaseLoss(plan, facts, plannedAt, isRounded);
-    return storesText === '' ? databaseText : `${databaseText}. Beside the database: ${storesText}${lateDeliveryNote}`;
+    const databaseText = formatDatabaseLoss(plan, facts, plannedAt, shouldRoundUp);
+    return storesText === '' ? databaseText : `${databaseText}. Beside the database: ${storesText}${deliveryNote}`;
   }
   if (facts.data === undefined) return `*not measured*: ${NO_STORE_REASON}`;
-  if (storesText !== '') return `${storesText}${lateDeliveryNote}`;
+  if (storesText !== '') return `${storesText}${deliveryNote}`;
   return facts.data.length === 0 ? 'none: the application stores no data' : `none: ${plan.to} has all data`;
 }
 
-function formatDatabaseLoss(plan: Plan, facts: PlanFacts, plannedAt: string, isRounded: boolean): string {
+function formatDatabaseLoss(plan: Plan, facts: PlanFacts, plannedAt: string, shouldRoundUp: boolean): string {
   const { method } = plan.database;
   if (method === 'switchover') return `none: ${getMoveRules(plan).losslessReason} until ${plan.to} has everything`;
   const { expectedLoss_s, lag } = facts;
@@ -39,17 +39,17 @@ function formatDatabaseLoss(plan: Plan, facts: PlanFacts, plannedAt: string, isR
     facts.lossIfStillDown_s === undefined
       ? ''
       : `, and ${formatDuration(Math.ceil(facts.lossIfStillDown_s))} if ${plan.from} stays down`;
-  return `${isRounded ? `at most *${formatDuration(Math.ceil(expectedLoss_s.value))}*` : `up to *${formatDuration(expectedLoss_s.value)}*`} of writes (${basisText})${stillDownText}`;
+  return `${shouldRoundUp ? `at most *${formatDuration(Math.ceil(expectedLoss_s.value))}*` : `up to *${formatDuration(expectedLoss_s.value)}*`} of writes (${basisText})${stillDownText}`;
 }
 
 /** Returns the same for a notification or a dialog's plain text. */
 export function formatLossShort(
   plan: { readonly database: Pick<Plan['database'], 'method'> },
-  { expectedLoss_s: loss, data = [] }: Pick<PlanFacts, 'expectedLoss_s' | 'data'>,
+  { expectedLoss_s: databaseLoss_s, data = [] }: Pick<PlanFacts, 'expectedLoss_s' | 'data'>,
 ): string {
   const { method } = plan.database;
   const unmeasuredCount = data.filter(({ loss }) => loss === 'not-measured').length;
-  const maxLoss_s = getLargestLoss_s(method === 'switchover' ? known(0) : loss, data);
+  const maxLoss_s = getLargestLoss_s(method === 'switchover' ? known(0) : databaseLoss_s, data);
   if (method === 'adopt') return 'data loss unknown: the database was moved before';
   if (!maxLoss_s.known)
     return method === 'none' || method === 'switchover'

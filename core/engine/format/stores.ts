@@ -19,7 +19,7 @@ export const formatStoreLoss = ({ loss, rpo_s }: StoreLoss): string =>
 
 /**
  * Returns the stores that may lack writes after the move: `bucket shop-use1: at most 1 min 30 s`. Empty if none does.
- * `withEvidence` adds how Muster knows that.
+ * `includesEvidence` adds how Muster knows that.
  */
 export function formatStoreLosses(stores: readonly StoreLoss[] = [], includesEvidence = false): string {
   const lossyStores = stores.filter(({ loss }) => loss !== 'none');
@@ -30,7 +30,7 @@ export function formatStoreLosses(stores: readonly StoreLoss[] = [], includesEvi
   return formatList(items, MAX_NAMED_STORES);
 }
 
-/** Returns the same for a line that must stay short: of more than `maxNamed` stores only their number. */
+/** Returns the same for a line that must stay short: of more than `maxNamedCount` stores only their number. */
 export function formatStoreLossesShort(stores: readonly StoreLoss[] = [], maxNamedCount = 2): string {
   const lossyStores = stores.filter(({ loss }) => loss !== 'none');
   if (lossyStores.length <= maxNamedCount) return formatStoreLosses(lossyStores);

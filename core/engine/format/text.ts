@@ -42,7 +42,7 @@ export const formatSlackTimeWithSeconds = (at: string): string =>
   `<!date^${Math.floor(Date.parse(at) / 1000)}^{time_secs}|${formatUtc(at).slice(11)}>`;
 
 /** For a notification and for a terminal, which render no dates. */
-export const replaceSlackDates = (text: string): string => text.replace(/<!date\^[^|>]*\|([^>]*)>/g, '$1');
+export const replaceSlackDatesWithUtc = (text: string): string => text.replace(/<!date\^[^|>]*\|([^>]*)>/g, '$1');
 
 /** `2026-11-20 23:14:05 UTC`: for the record. */
 export function formatUtc(at: string): string {
@@ -76,7 +76,7 @@ export const getOperationKindTitle = (plan: Plan): string => {
 };
 
 /** Marks words that stand alone as part of a drill, such as a button, a dialog's title or a line of the thread. */
-export const prefixIfDrill = (plan: Plan, content: string): string => `${getRunModeRules(plan).textPrefix}${content}`;
+export const prefixIfDrill = (plan: Plan, text: string): string => `${getRunModeRules(plan).textPrefix}${text}`;
 
 /** Returns the kind, the application and the regions: `REAL promote of shop from us-east-1 to us-west-2`. */
 export const formatPlanTitle = (plan: Plan): string =>
@@ -127,7 +127,7 @@ export function quoteFirstSentence(text: string, limit: number): string {
 }
 
 /** Returns the words with a full stop, unless they were cut and end with dots. */
-export const withFullStop = (content: string): string => (content.endsWith('.') ? content : `${content}.`);
+export const withFullStop = (text: string): string => (text.endsWith('.') ? text : `${text}.`);
 
 /** Returns the whole sentences that fit, without the last full stop. A longer first sentence is shortened. */
 export function shortenToSentences(text: string, limit: number): string {
@@ -140,7 +140,7 @@ export function shortenToSentences(text: string, limit: number): string {
   return shortenToClause(fittedText.replace(/(?<!\.)\.$/, ''), limit);
 }
 
-export const capitalize = (content: string): string => content.charAt(0).toUpperCase() + content.slice(1);
+export const capitalize = (text: string): string => text.charAt(0).toUpperCase() + text.slice(1);
 
 /** Returns how long an approver can still abort, in one sentence. Undefined if the writer was moved before. */
 export function formatNoAbortNotice(plan: Plan): string | undefined {
@@ -151,7 +151,7 @@ export function formatNoAbortNotice(plan: Plan): string | undefined {
     : undefined;
 }
 
-export function formatPointOfNoReturn(plan: Plan): string {
+export function formatPlannedNoReturn(plan: Plan): string {
   const awsAction = getMoveRules(plan).call?.action;
   if (awsAction !== undefined)
     return `once AWS has accepted \`${awsAction}\`, it cannot be aborted; the way back is another move`;

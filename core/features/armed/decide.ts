@@ -9,7 +9,7 @@ import type { Operation } from '../../engine/operation.ts';
 import type { RecordedPlacement } from '../../engine/placement-history.ts';
 import type { Readiness } from '../../engine/readiness.ts';
 import { getRegionPlacement, isRegionLost, type Placement } from '../../plan/placement.ts';
-import { leavesHome } from '../../plan/plan.ts';
+import { isMoveFromHome } from '../../plan/plan.ts';
 import { MAX_WATCH_SAMPLES, WATCH_SAMPLE_INTERVAL_S } from '../watch/availability.ts';
 
 /** In the order in which Muster checks them. */
@@ -30,7 +30,7 @@ export interface ArmedHold {
   readonly does: 'hold';
   /** The first condition that fails. */
   readonly why: (typeof HOLD_REASONS)[number];
-  /** May name a later condition, if that one lasts (`preferLastingHold`). */
+  /** May name a later condition, if that one lasts (`withLastingHoldText`). */
   readonly says: string;
 }
 export type ArmedDecision = { readonly does: 'move' } | ArmedHold;
@@ -70,7 +70,7 @@ export const isTransientHold = (decision: ArmedDecision): decision is ArmedHold 
   decision.does === 'hold' && TRANSIENT_HOLD_REASONS.includes(decision.why);
 
 /** Returns the hold in the words of a reason that will outlast it, if there is one. So no one waits for Muster in vain. Pure. */
-export function preferLastingHold(hold: ArmedHold, facts: ArmedFacts): ArmedHold {
+export function withLastingHoldText(hold: ArmedHold, facts: ArmedFacts): ArmedHold {
   const { app, placements } = facts;
   // Some reasons depend on when home fell silent.
   if (placements.at(-1)?.lostSince[app.home] === undefined) return hold;
@@ -89,17 +89,17 @@ const isRegionProvenSilent = (placement: Placement, region: string): boolean =>
 /** Returns why the two witnesses, the watch and Route 53's checkers, do not both say that home is lost. */
 export function findHomeNotLostHold(facts: Pick<ArmedFacts, 'app' | 'now' | 'placements'>): ArmedHold | undefined {
   const { home, standby } = facts.app;
-  const recentPlacements = facts.placements.slice(-MAX_WATCH_SAMPLES);
-  const [oldest, newest] = [recentPlacements[0], recentPlacements.at(-1)];
-  const isHomeSilentThroughout = recentPlacements.every(({ placement }, index) => {
-    const gap_s = getElapsed_s(placement.at, recentPlacements[index + 1]?.placement.at ?? facts.now);
+  const samples = facts.placements.slice(-MAX_WATCH_SAMPLES);
+  const [oldest, newest] = [samples[0], samples.at(-1)];
+  const isAlwaysSilent = samples.every(({ placement }, index) => {
+    const gap_s = getElapsed_s(placement.at, samples[index + 1]?.placement.at ?? facts.now);
     return isRegionProvenSilent(placement, home) && gap_s <= MAX_CHECK_GAP_S;
   });
   const span_s = oldest && newest ? getElapsed_s(oldest.placement.at, newest.placement.at) : 0;
   if (
     !newest ||
-    !isHomeSilentThroughout ||
-    recentPlacements.length < MAX_WATCH_SAMPLES ||
+    !isAlwaysSilent ||
+    samples.length < MAX_WATCH_SAMPLES ||
     span_s < (MAX_WATCH_SAMPLES - 2) * WATCH_SAMPLE_INTERVAL_S
   )
     return createArmedHold('home-answers', `${home} was not silent in all of the last ${MAX_WATCH_SAMPLES} checks`);
@@ -117,8 +117,8 @@ export function findHomeNotLostHold(facts: Pick<ArmedFacts, 'app' | 'now' | 'pla
 }
 
 function findBusyHold({ operations }: ArmedFacts): ArmedHold | undefined {
-  const runningOperation = operations.find(({ ended }) => ended === undefined);
-  return runningOperation && createArmedHold('busy', `a ${runningOperation.plan.kind} is under way`);
+  const running = operations.find(({ ended }) => ended === undefined);
+  return running && createArmedHold('busy', `a ${running.plan.kind} is under way`);
 }
 
 const MAX_READINESS_AGE_S = 2 * 3_600;
@@ -142,11 +142,11 @@ function findLedgerHold(facts: ArmedFacts): ArmedHold | undefined {
     )
   )
     return createArmedHold('used', 'it has already requested a promote in the last 24 hours');
-  const wasPromoteStoppedInOutage = operations.some(
+  const wasPromoteStopped = operations.some(
     ({ plan, ended }) =>
-      leavesHome(plan) && (ended?.outcome === 'declined' || ended?.outcome === 'aborted') && ended.at > lostSince,
+      isMoveFromHome(plan) && (ended?.outcome === 'declined' || ended?.outcome === 'aborted') && ended.at > lostSince,
   );
-  return wasPromoteStoppedInOutage
+  return wasPromoteStopped
     ? createArmedHold('needs-people', 'people have stopped a promote during this outage')
     : undefined;
 }
@@ -167,15 +167,15 @@ function findPlanHold(
     ...(isLossless ? [] : [{ name: 'the database', loss_s: expectedLoss_s.known ? expectedLoss_s.value : null }]),
     ...data.map((store) => ({ name: formatStoreName(store), loss_s: store.rpo_s })),
   ];
-  const unmeasuredLoss = losses.find(({ loss_s }) => loss_s === null);
-  if (unmeasuredLoss !== undefined)
-    return createArmedHold('loss-unknown', `the loss of ${unmeasuredLoss.name} is not measured`);
-  const excessiveLoss = losses.find(({ loss_s }) => (loss_s ?? 0) > armed.maxLoss_s);
+  const unmeasured = losses.find(({ loss_s }) => loss_s === null);
+  if (unmeasured !== undefined)
+    return createArmedHold('loss-unknown', `the loss of ${unmeasured.name} is not measured`);
+  const excessive = losses.find(({ loss_s }) => (loss_s ?? 0) > armed.maxLoss_s);
   return (
-    excessiveLoss &&
+    excessive &&
     createArmedHold(
       'loss-too-high',
-      `${excessiveLoss.name} may lose more than ${formatDuration(armed.maxLoss_s)} of writes`,
+      `${excessive.name} may lose more than ${formatDuration(armed.maxLoss_s)} of writes`,
     )
   );
 }

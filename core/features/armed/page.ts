@@ -17,11 +17,11 @@ declare module '../../engine/ledger.ts' {
 export function listUnattendedWaitKeys(operation: Operation): readonly string[] {
   if (!isApprovedByMuster(operation) || (operation.ended ?? operation.abort)) return [];
   const round = getCurrentRound(operation);
-  const isRoundOpenAndUnpaged =
+  const needsRoundPage =
     round !== undefined && round.decision === undefined && !STEPS_THAT_PAGE.includes(round.askedBy);
   return [
     ...listPausedSteps(operation).map(({ step, pause }) => `${step}/${pause?.at}`),
-    ...(isRoundOpenAndUnpaged ? [`round/${round.round}`] : []),
+    ...(needsRoundPage ? [`round/${round.round}`] : []),
   ];
 }
 

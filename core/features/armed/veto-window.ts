@@ -11,7 +11,7 @@ import {
 } from './decide.ts';
 
 /** The time for Slack or the paging topic to accept the announcement. */
-const ANNOUNCE_WITHIN_S = 60;
+const ANNOUNCEMENT_TIMEOUT_S = 60;
 /** A check of the watch may be late. Later than this, people no longer expect the move. */
 const MAX_DELAY_AFTER_WINDOW_S = 60;
 
@@ -43,13 +43,13 @@ export function decideVetoWindow(
   if (round.votes.some(({ choice }) => choice === 'extend'))
     return createArmedHold('needs-people', 'an approver has asked for more time');
   if (round.announcedAt === undefined) {
-    return getElapsed_s(round.askedAt, now) < ANNOUNCE_WITHIN_S
+    return getElapsed_s(round.askedAt, now) < ANNOUNCEMENT_TIMEOUT_S
       ? { does: 'wait' }
       : createArmedHold('not-announced', 'neither Slack nor the paging topic took the announcement');
   }
   if (now < endsAt) return { does: 'wait' };
-  const homeNotLostHold = findHomeNotLostHold(facts);
+  const hold = findHomeNotLostHold(facts);
   if (getElapsed_s(endsAt, now) > MAX_DELAY_AFTER_WINDOW_S)
-    return homeNotLostHold ?? createArmedHold('not-announced', 'the time that it announced has passed');
-  return homeNotLostHold === undefined ? decideArmedPromote(facts, round) : { does: 'wait' };
+    return hold ?? createArmedHold('not-announced', 'the time that it announced has passed');
+  return hold === undefined ? decideArmedPromote(facts, round) : { does: 'wait' };
 }

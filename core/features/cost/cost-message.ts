@@ -1,4 +1,4 @@
-import type { CostFigures } from '../../base/config/figures.ts';
+import type { CostFigures } from '../../base/config/cost-figures.ts';
 import { SLACK_LIMITS, truncateMrkdwn } from '../../engine/format/block-kit.ts';
 import { formatDuration, formatSlackDateTime, getElapsed_s } from '../../engine/format/text.ts';
 import {
@@ -29,30 +29,33 @@ export interface ApplicationCost {
 }
 
 /**
- * `since` is the time since when users are not served, or undefined if no outage is known. `moves_s` are the
+ * `outageSince` is the time since when users are not served, or undefined if no outage is known. `moveDurations_s` are the
  * durations of earlier moves. Pure.
  */
 export function computeApplicationCost(
   application: string,
   figures: CostFigures | undefined,
-  { since, moves_s }: { readonly since: string | undefined; readonly moves_s: readonly number[] },
+  {
+    outageSince,
+    moveDurations_s,
+  }: { readonly outageSince: string | undefined; readonly moveDurations_s: readonly number[] },
   now: string,
 ): ApplicationCost {
   if (figures === undefined) return { application, outage: null, perHour: null, now: null, standby: null };
   const perHour = computeCostPerHour(figures) ?? 0;
-  const sortedDurations_s = moves_s.toSorted((a, b) => a - b);
+  const sorted_s = moveDurations_s.toSorted((a, b) => a - b);
   const computeCostAfter = (hours: number): number => Math.round(perHour * hours * 100) / 100;
   return {
     application,
     outage: computeOutageCost(figures),
     perHour,
     now:
-      since === undefined
+      outageSince === undefined
         ? null
         : {
-            since,
-            soFar: computeCostAfter(getElapsed_s(since, now) / 3600),
-            move_s: sortedDurations_s[Math.floor((sortedDurations_s.length - 1) / 2)] ?? null,
+            since: outageSince,
+            soFar: computeCostAfter(getElapsed_s(outageSince, now) / 3600),
+            move_s: sorted_s[Math.floor((sorted_s.length - 1) / 2)] ?? null,
           },
     standby: computeStandbyBusinessCase(figures) ?? null,
   };
@@ -74,7 +77,7 @@ function formatApplicationCost(
     return `${lostSoFarText} ${formatPromoteOrWaitAdvice(ongoingOutage.move_s, perHour)}`;
   }
   const summary = `*${application}:* Muster knows of no outage. One costs about ${formatMoney(outage.total)}, ${formatMoney(perHour)} an hour.`;
-  return standby === null ? summary : `${summary} ${formatStandbyCase(standby)}`;
+  return standby === null ? summary : `${summary} ${formatStandbyBusinessCase(standby)}`;
 }
 
 /** Waiting wins only where home is back sooner than a move takes. */
@@ -85,7 +88,12 @@ function formatPromoteOrWaitAdvice(move_s: number | null, perHour: number): stri
   return `Promote now, unless you know that home is back within ${formatDuration(move_s)}: so long takes a move, and users cost ${moveCostText} meanwhile.`;
 }
 
-function formatStandbyCase({ net, avoidedCost, extraInfrastructure, recommendation }: StandbyBusinessCase): string {
+function formatStandbyBusinessCase({
+  net,
+  avoidedCost,
+  extraInfrastructure,
+  recommendation,
+}: StandbyBusinessCase): string {
   const verdict = recommendation === 'invest' ? 'The standby pays off' : 'The standby does not pay off';
   return `${verdict}: ${formatMoney(avoidedCost)} of outages avoided, less ${formatMoney(extraInfrastructure)} for it, is ${formatMoney(net)}.`;
 }

@@ -1,4 +1,4 @@
-import type { CostFigureName, CostFigures } from '../../base/config/figures.ts';
+import type { CostFigureName, CostFigures } from '../../base/config/cost-figures.ts';
 
 /**
  * Calculates the cost of an outage, and whether a standby is worth its price. It is plain arithmetic with people's

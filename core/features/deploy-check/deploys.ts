@@ -1,11 +1,11 @@
-import { formatNoReturn } from '../../engine/format/acts.ts';
+import { formatNoReturnCause } from '../../engine/format/acts.ts';
 import type { Operation } from '../../engine/operation.ts';
 
 /** The value of `-c deployDuringOperation=` that leaves out the check (infra/constructs/deploy-check.ts). */
 export const SKIP_DEPLOY_CHECK = 'unchecked';
 
 export type DeployDecision =
-  /** `overridden` are running operations that a person named, so that the deploy may go on. */
+  /** `overriddenOperations` are running operations that a person named, so that the deploy may go on. */
   | { readonly isAllowed: true; readonly overriddenOperations: readonly Operation[] }
   | { readonly isAllowed: false; readonly why: string };
 
@@ -14,24 +14,24 @@ export type DeployDecision =
  * configuration. A person who must deploy names each running operation. This does not include operations that have
  * started since. Pure.
  */
-export function decideDeploy(runningOperations: readonly Operation[], overriddenIdsText: string): DeployDecision {
+export function decideDeploy(running: readonly Operation[], overriddenIdsText: string): DeployDecision {
   const overriddenIds = overriddenIdsText.split(',').map((word) => word.trim());
-  const blockingOperations = runningOperations.filter(({ id }) => !overriddenIds.includes(id));
-  return blockingOperations.length === 0
-    ? { isAllowed: true, overriddenOperations: runningOperations }
-    : { isAllowed: false, why: formatDeployBlocked(runningOperations) };
+  const blocking = running.filter(({ id }) => !overriddenIds.includes(id));
+  return blocking.length === 0
+    ? { isAllowed: true, overriddenOperations: running }
+    : { isAllowed: false, why: formatDeployBlocked(running) };
 }
 
-function formatDeployBlocked(runningOperations: readonly Operation[]): string {
-  const [firstOperation] = runningOperations;
-  const runningText = runningOperations.map(formatRunningOperation).join('; ');
-  const ids = runningOperations.map(({ id }) => id).join(',');
+function formatDeployBlocked(running: readonly Operation[]): string {
+  const [firstOperation] = running;
+  const runningText = running.map(formatRunningOperation).join('; ');
+  const ids = running.map(({ id }) => id).join(',');
   return `Nothing was deployed: ${runningText}. A deployment would change functions and rights under it. Wait until it has ended (/dr status ${firstOperation?.application}), then deploy again. In an emergency: cdk deploy -c deployDuringOperation=${ids}`;
 }
 
 /** Returns an operation in words: since when it runs, and whether it can still be stopped. */
 export function formatRunningOperation({ id, request: { requestedAt, draftedAt }, noReturn }: Operation): string {
-  const noReturnNote = noReturn === undefined ? '' : `, past the point of no return (${formatNoReturn(noReturn)})`;
+  const noReturnNote = noReturn === undefined ? '' : `, past the point of no return (${formatNoReturnCause(noReturn)})`;
   return `${id} is running since ${(requestedAt ?? draftedAt).slice(11, 16)} UTC${noReturnNote}`;
 }
 

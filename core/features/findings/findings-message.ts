@@ -35,11 +35,11 @@ export function renderFindingsMessage(operation: Operation, findings: readonly F
   const openFindings = filterOpenFindings(findings);
   const findingBlocks = openFindings
     .slice(0, MAX_SHOWN_FINDINGS)
-    .flatMap((item): readonly Block[] => [
-      section(`*${quoteText(item.what, 600)}*\n${formatOwner(item, config)}`),
+    .flatMap((finding): readonly Block[] => [
+      section(`*${quoteText(finding.what, 600)}*\n${formatOwner(finding, config)}`),
       ...actions([
-        renderFindingButton(operation, 'assign', 'Owner and date ...', item.id),
-        renderFindingButton(operation, 'close', 'Close ...', item.id),
+        renderFindingButton(operation, 'assign', 'Owner and date ...', finding.id),
+        renderFindingButton(operation, 'close', 'Close ...', finding.id),
       ]),
     ]);
   const closedLines = findings.flatMap(({ what, closed: closedLines }) =>

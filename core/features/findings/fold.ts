@@ -13,17 +13,17 @@ export interface Finding {
 
 /** Returns the findings of one application from its stream drill#, oldest first. Ignores all other events in it. */
 export function foldFindings(events: readonly LedgerEvent[]): readonly Finding[] {
-  const byId = new Map<string, Finding>();
+  const findingsById = new Map<string, Finding>();
   const updateIfOpen = (id: string, update: Partial<Finding>): void => {
-    const finding = byId.get(id);
-    if (finding !== undefined && finding.closed === null) byId.set(id, { ...finding, ...update });
+    const finding = findingsById.get(id);
+    if (finding !== undefined && finding.closed === null) findingsById.set(id, { ...finding, ...update });
   };
   for (const { type, data, at, by } of events) {
     switch (type) {
       case 'finding-opened': {
         const { finding: id, operation, what } = data;
         const newFinding = { id, operation, what, openedAt: at, owner: null, due: null, closed: null };
-        if (!byId.has(id)) byId.set(id, newFinding);
+        if (!findingsById.has(id)) findingsById.set(id, newFinding);
         break;
       }
       case 'finding-assigned':
@@ -34,7 +34,7 @@ export function foldFindings(events: readonly LedgerEvent[]): readonly Finding[]
         break;
     }
   }
-  return [...byId.values()];
+  return [...findingsById.values()];
 }
 
 export const filterOpenFindings = (findings: readonly Finding[]): readonly Finding[] =>

@@ -4,12 +4,12 @@ import { formatCount } from '../../base/units.ts';
 import { countExtensions, EXTENSION_MINUTES, MAX_EXTENSIONS } from '../../engine/extension.ts';
 import * as kit from '../../engine/format/block-kit.ts';
 import { formatLossShort } from '../../engine/format/loss.ts';
-import { formatSlackTime, quoteFirstSentence, replaceSlackDates } from '../../engine/format/text.ts';
+import { formatSlackTime, quoteFirstSentence, replaceSlackDatesWithUtc } from '../../engine/format/text.ts';
 import type { GroupRequest } from '../../engine/group-request.ts';
 import type { Operation } from '../../engine/operation.ts';
 import { formatHomeOutage, isSingleApproverRule } from '../../slack/messages/decision.ts';
 import { formatSoloOrArmedWarning } from '../../slack/messages/root-top.ts';
-import { countButtonRows, countScreenRows, fitByCuts, fitsFirstScreen } from '../../slack/messages/rows.ts';
+import { countButtonRows, countScreenRows, fitsFirstScreen, shortenUntilFits } from '../../slack/messages/rows.ts';
 import {
   findOpenApproval,
   formatMentionPrefix,
@@ -45,7 +45,7 @@ interface GroupStatus {
 
 export function getGroupStatus(view: GroupView): GroupStatus {
   const { group, members, config, now } = view;
-  const listPeopleToNotifyFor = (operations: readonly Operation[]): readonly Identity[] => {
+  const listRecipients = (operations: readonly Operation[]): readonly Identity[] => {
     const peopleToNotify = operations.flatMap((member) =>
       listPeopleToNotify(member, config, getPhase(member, config, now)),
     );
@@ -56,46 +56,42 @@ export function getGroupStatus(view: GroupView): GroupStatus {
   if (membersToApprove.length > 0)
     return {
       ...getApprovalStatus(view, membersToApprove),
-      peopleToNotify: listPeopleToNotifyFor(membersToApprove),
+      peopleToNotify: listRecipients(membersToApprove),
       notificationKeys: roundKeys,
     };
-  const membersPausedForWave = listMembersPausedForWave(members, config);
-  const pause = membersPausedForWave[0]?.steps.get('preflight')?.pause;
+  const pausedMembers = listMembersPausedForWave(members, config);
+  const pause = pausedMembers[0]?.steps.get('preflight')?.pause;
   if (pause !== undefined) {
     const lines = [
-      `${formatCount(membersPausedForWave.length, 'application waits', 'applications wait')} since ${formatSlackTime(pause.at)}. ${kit.quoteText(pause.why)}.`,
+      `${formatCount(pausedMembers.length, 'application waits', 'applications wait')} since ${formatSlackTime(pause.at)}. ${kit.quoteText(pause.why)}.`,
       '• *Retry* waits longer. They also move by themselves once it serves.',
       '• *Skip* moves them now, without it.',
     ];
     const buttons = [['retry', 'Retry ...'] as const, ['skip', 'Skip ...'] as const];
-    const pauseKeys = membersPausedForWave.map(({ id, steps }) => `${id}/${steps.get('preflight')?.pause?.at}`);
+    const pauseKeys = pausedMembers.map(({ id, steps }) => `${id}/${steps.get('preflight')?.pause?.at}`);
     return {
       headline: 'DECISION NEEDED',
       lines,
       buttons,
-      peopleToNotify: listPeopleToNotifyFor(membersPausedForWave),
+      peopleToNotify: listRecipients(pausedMembers),
       notificationKeys: pauseKeys,
     };
   }
-  const leftOutApplications = group.leftOut.flatMap(({ application, isInStandby }) =>
-    isInStandby ? [] : [application],
-  );
-  const applicationsInStandby = group.leftOut.flatMap(({ application, isInStandby }) =>
-    isInStandby ? [application] : [],
-  );
+  const leftOutNames = group.leftOut.flatMap(({ application, isInStandby }) => (isInStandby ? [] : [application]));
+  const inStandbyNames = group.leftOut.flatMap(({ application, isInStandby }) => (isInStandby ? [application] : []));
   const formatCountLine = (label: string, names: readonly string[]): readonly string[] =>
     names.length === 0 ? [] : [`• *${label}: ${names.length}* (${kit.formatList(names, 3)})`];
   const lines = [
     ...new Set(members.flatMap((member) => formatSoloOrArmedWarning(member, config))),
     ...formatMemberStateLines(members, config, now),
-    ...formatCountLine(`Already in ${members[0]?.plan.to}`, applicationsInStandby),
-    ...formatCountLine('Left out', leftOutApplications),
+    ...formatCountLine(`Already in ${members[0]?.plan.to}`, inStandbyNames),
+    ...formatCountLine('Left out', leftOutNames),
   ];
   const outcome = findGroupOutcome(members);
   if (outcome === undefined)
     return { headline: 'IN PROGRESS', lines, buttons: [], peopleToNotify: [], notificationKeys: [] };
   const movedCount = members.filter(hasMemberMoved).length;
-  const applicationCount = members.length + leftOutApplications.length;
+  const applicationCount = members.length + leftOutNames.length;
   const allMovedHeadline = outcome === 'succeeded' ? 'DONE' : 'MOVED WITH FAILURES';
   const headline =
     movedCount === applicationCount ? allMovedHeadline : movedCount === 0 ? outcome.toUpperCase() : 'PARTLY MOVED';
@@ -105,23 +101,21 @@ export function getGroupStatus(view: GroupView): GroupStatus {
     headline,
     lines: [firstLine, ...lines, lastLine],
     buttons: [],
-    peopleToNotify: listPeopleToNotifyFor(members),
+    peopleToNotify: listRecipients(members),
     notificationKeys: ['end'],
   };
 }
 
 function getApprovalStatus({ group, members, config, now }: GroupView, membersToApprove: readonly Operation[]) {
   const openApprovals = membersToApprove.flatMap((member) => findOpenApproval(getPhase(member, config, now)) ?? []);
-  const missingApprovalCount = Math.max(...openApprovals.map((phase) => phase.missingCount));
+  const missingCount = Math.max(...openApprovals.map((phase) => phase.missingCount));
   const deadlineText = formatSlackTime(openApprovals.map(({ round }) => round.deadline).toSorted()[0] ?? now);
-  const neededText = missingApprovalCount === 1 ? 'One approval is' : `${missingApprovalCount} approvals are`;
+  const neededText = missingCount === 1 ? 'One approval is' : `${missingCount} approvals are`;
   const plans = membersToApprove.map((member) => toMemberPlan(member, config));
-  const unstartedApplications = members
-    .filter(({ request }) => !request.requestedAt)
-    .map(({ application }) => application);
+  const unstartedNames = members.filter(({ request }) => !request.requestedAt).map(({ application }) => application);
   const whyAskedAgain = openApprovals[0]?.round.why;
   const outageText = membersToApprove.map(formatHomeOutage).find((text) => text !== undefined);
-  const reason = `${kit.quoteText(membersToApprove[0]?.request.reason ?? '', 60)}.`;
+  const reasonText = `${kit.quoteText(membersToApprove[0]?.request.reason ?? '', 60)}.`;
   const canExtend = openApprovals.some(({ round }) => countExtensions(round) < MAX_EXTENSIONS);
   return {
     headline: 'APPROVAL NEEDED',
@@ -129,11 +123,9 @@ function getApprovalStatus({ group, members, config, now }: GroupView, membersTo
       membersToApprove.some(isSingleApproverRule)
         ? `:warning: *ONE PERSON DECIDES ALONE* by ${deadlineText}.`
         : `${neededText} needed by ${deadlineText}.`,
-      `*Why:* ${whyAskedAgain ? `${quoteFirstSentence(whyAskedAgain.replace(/, and .*/, ''), 70)}.` : (outageText ?? reason)}`,
+      `*Why:* ${whyAskedAgain ? `${quoteFirstSentence(whyAskedAgain.replace(/, and .*/, ''), 70)}.` : (outageText ?? reasonText)}`,
       ...formatGroupSummary(group, plans),
-      ...(unstartedApplications.length === 0
-        ? []
-        : [`:warning: *Not started:* ${kit.formatList(unstartedApplications, 3)}.`]),
+      ...(unstartedNames.length === 0 ? [] : [`:warning: *Not started:* ${kit.formatList(unstartedNames, 3)}.`]),
       ...sortByWorstLoss(plans)
         .slice(0, 3)
         .map(({ plan, facts }) => `• ${plan.application}: ${formatLossShort(plan, facts)}`),
@@ -160,7 +152,7 @@ function fitGroupLines(
   lines: readonly string[],
   reservedRowCount: number,
 ): readonly string[] {
-  return fitByCuts(
+  return shortenUntilFits(
     lines.filter((line) => line.startsWith('• ') || line.startsWith('*Why:*')).toReversed(),
     (cutLines) => [lines.filter((line) => !cutLines.includes(line))],
     (keptLines) => fitsFirstScreen(title, [`${mentions}${keptLines.join('\n')}`], reservedRowCount),
@@ -191,7 +183,7 @@ export function renderGroupMessage(view: GroupView, status = getGroupStatus(view
     status.buttons.length === 0 ? status.lines : fitGroupLines(title, mentions, status.lines, reservedRowCount);
   const body = `${mentions}${status.lines.join('\n')}`;
   return {
-    text: replaceSlackDates(`${title}. ${body}`).replaceAll(/:[a-z_]+: |[*`]/g, ''),
+    text: replaceSlackDatesWithUtc(`${title}. ${body}`).replaceAll(/:[a-z_]+: |[*`]/g, ''),
     blocks: [
       kit.header(title),
       kit.section(`${mentions}${shownLines.join('\n')}`),

@@ -32,7 +32,7 @@ export interface GroupDraft {
   readonly fingerprint: string;
 }
 
-const formatQuestion = (groupName: string): string => `*Move the group ${groupName}? This is a REAL promote.*`;
+const formatPromoteQuestion = (groupName: string): string => `*Move the group ${groupName}? This is a REAL promote.*`;
 
 /** Returns the dialog's fields while Muster plans. Slack keeps what is typed into them. */
 export function renderGroupCheckingModal(
@@ -43,7 +43,7 @@ export function renderGroupCheckingModal(
 ): ModalView {
   const blocks = [
     section(
-      `${formatQuestion(groupName)} Nothing has started.\n⏳ Muster checks each application. Press Ask after that.`,
+      `${formatPromoteQuestion(groupName)} Nothing has started.\n⏳ Muster checks each application. Press Ask after that.`,
     ),
     renderConfirmationInput(buildTargetRegionConfirmation({ to: targetRegion })),
     renderReasonInput(reason),
@@ -59,7 +59,7 @@ export function renderGroupModal(draft: GroupDraft, config: Config, reason: stri
   );
   const overrideInput = renderMultilineInput(OVERRIDE_FIELD, 'Why move what is locked? Approvers read your answer.');
   const summaryLines = [
-    `${formatQuestion(group.name)} Nothing has started.`,
+    `${formatPromoteQuestion(group.name)} Nothing has started.`,
     ...(members.some(isSingleApproverRule) ? [':warning: *ONE PERSON DECIDES ALONE.*'] : []),
     ...formatGroupSummary(group, plans),
   ];
@@ -76,13 +76,13 @@ export function renderGroupModal(draft: GroupDraft, config: Config, reason: stri
   return renderModalView(GROUP_MODAL, { operation: group.id, nonce: fingerprint }, 'Promote', blocks, 'Ask');
 }
 
-/** Returns the confirmation of a vote on the view's members. `proof` binds the vote to what is shown. */
+/** Returns the confirmation of a vote on the view's members. `voteBinding` binds the vote to what is shown. */
 export function renderGroupConfirmation(
   { group, members, config, now }: GroupView,
   choice: ChoiceNeedingConfirmation,
-  { hash, ...proof }: { readonly hash: string; readonly nonce: string; readonly rounds: readonly number[] },
+  { hash, ...voteBinding }: { readonly hash: string; readonly nonce: string; readonly rounds: readonly number[] },
 ): ModalView {
-  const privateMetadata = { operation: group.id, kind: choice, ...proof };
+  const privateMetadata = { operation: group.id, kind: choice, ...voteBinding };
   const [firstMember] = members;
   if (isStepChoice(choice)) {
     const countText = formatCount(members.length, 'application');
@@ -103,7 +103,7 @@ export function renderGroupConfirmation(
   const confirmations = plans.flatMap(({ plan }) => getRequiredConfirmation(choice, plan) ?? []);
   const requestText = `${formatPersonName(config, firstMember?.request.requester ?? '')}: ${quoteText(firstMember?.request.reason ?? '', 200)}`;
   const blocks = [
-    section([formatQuestion(group.name), note, ...formatGroupSummary(group, plans)].join('\n')),
+    section([formatPromoteQuestion(group.name), note, ...formatGroupSummary(group, plans)].join('\n')),
     ...confirmations.slice(0, 1).map(renderConfirmationInput),
     ...(isSoloApproval ? [renderReasonInput()] : []),
     ...packSections('', formatMemberLines(group, plans), MAX_SECTIONS),

@@ -18,11 +18,11 @@ import { formatPlainSummary } from '../../slack/messages/root.ts';
 export type MemberPlan = Pick<PlanChoice, 'plan' | 'facts'> & { readonly warnings: readonly string[] };
 
 export function toMemberPlan(operation: Operation, config: Config): MemberPlan {
-  const operationWithPendingPlan = withPendingPlan(operation);
+  const pending = withPendingPlan(operation);
   return {
-    plan: operationWithPendingPlan.plan,
-    facts: operationWithPendingPlan.facts,
-    warnings: formatDecisionWarnings(operationWithPendingPlan, config, 0),
+    plan: pending.plan,
+    facts: pending.facts,
+    warnings: formatDecisionWarnings(pending, config, 0),
   };
 }
 
@@ -52,25 +52,25 @@ export function formatGroupSummary(
   { members, leftOut }: GroupRequest,
   plans: readonly MemberPlan[],
 ): readonly string[] {
-  const [worstLossPlan] = sortByWorstLoss(plans);
-  if (worstLossPlan === undefined) return ['*No application can move.*'];
-  const membersWithPlan = members.filter(({ application }) =>
+  const [worst] = sortByWorstLoss(plans);
+  if (worst === undefined) return ['*No application can move.*'];
+  const plannedMembers = members.filter(({ application }) =>
     plans.some(({ plan }) => plan.application === application),
   );
-  const waveCount = new Set(membersWithPlan.map(({ wave }) => wave)).size;
+  const waveCount = new Set(plannedMembers.map(({ wave }) => wave)).size;
   const forcedCount = plans.filter(({ plan }) => plan.forced).length;
   const warnedCount = plans.filter(({ warnings }) => warnings.length > 0).length;
   const countTexts = [
-    `*${formatCount(plans.length, 'application')}* to ${worstLossPlan.plan.to}${waveCount > 1 ? ` in ${waveCount} waves` : ''}`,
+    `*${formatCount(plans.length, 'application')}* to ${worst.plan.to}${waveCount > 1 ? ` in ${waveCount} waves` : ''}`,
     ...(forcedCount === 0 ? [] : [`*${forcedCount === plans.length ? '' : `${forcedCount} `}by force*`]),
     ...(warnedCount === 0 ? [] : [`${warnedCount} with warnings`]),
     ...(leftOut.length === 0 ? [] : [`*${leftOut.length} left out*`]),
   ];
   // A store that is not measured may lose more than the worst measured one, whichever application has it.
   const storeLosses = plans.flatMap(({ facts }) =>
-    (facts.data ?? []).filter(({ loss }) => facts === worstLossPlan.facts || loss === 'not-measured'),
+    (facts.data ?? []).filter(({ loss }) => facts === worst.facts || loss === 'not-measured'),
   );
-  const worstLossText = formatLossShort(worstLossPlan.plan, { ...worstLossPlan.facts, data: storeLosses });
+  const worstLossText = formatLossShort(worst.plan, { ...worst.facts, data: storeLosses });
   return [`${countTexts.join(', ')}.`, `*Worst loss:* ${worstLossText}.`];
 }
 
@@ -97,5 +97,8 @@ export function formatMemberLines({ members, leftOut }: GroupRequest, plans: rea
 }
 
 /** Returns what the message of each operation would say at its end. */
-export const formatMemberEndLines = (members: readonly Operation[], config: Config, now: string): readonly string[] =>
-  members.map((member) => `• ${quoteText(formatPlainSummary(member, config, now), 1_200)}`);
+export const formatMemberSummaryLines = (
+  members: readonly Operation[],
+  config: Config,
+  now: string,
+): readonly string[] => members.map((member) => `• ${quoteText(formatPlainSummary(member, config, now), 1_200)}`);

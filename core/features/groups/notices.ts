@@ -33,9 +33,9 @@ export function listGroupNotices(
 ): readonly GroupNotice[] {
   const actions = members.flatMap(({ operation, op: events }) => {
     const wave = group.members.find((member) => member.operation === operation.id)?.wave;
-    return listNextActions(operation).map(({ kind, statusSentence, triggersNotice }) => {
+    return listNextActions(operation).map(({ kind, statusSentence, shouldNotifyOn }) => {
       const keys = { waveKey: `${kind}/wave-${wave}`, memberKey: `${kind}/${operation.id}` };
-      return { operation, kind, sentence: statusSentence, isDue: events.some(triggersNotice), ...keys };
+      return { operation, kind, sentence: statusSentence, isDue: events.some(shouldNotifyOn), ...keys };
     });
   });
   const addressActions = actions.filter(
@@ -54,10 +54,10 @@ export function listGroupNotices(
       operations.map(({ application }) => application),
       3,
     );
-    const nameToAbort = operations.some(({ noReturn }) => noReturn === undefined) ? group.name : undefined;
+    const abortableGroupName = operations.some(({ noReturn }) => noReturn === undefined) ? group.name : undefined;
     const { plan } = dueAction.operation;
     const text = {
-      'route53-wait': formatRoute53WaitNotice(names, plan.to, nameToAbort),
+      'route53-wait': formatRoute53WaitNotice(names, plan.to, abortableGroupName),
       'no-credentials': formatMissingCredentialsNotice(names, getHomeRegion(plan)),
       'new-address': `*Group ${group.name}: give ${names} a new database address now.* This thread has each address. Others of the group may follow there, without a mention. Muster continues meanwhile.`,
     }[dueAction.kind];

@@ -19,8 +19,8 @@ export function buildRefusedVotesNotice(
       return text === undefined ? [] : [{ key, text, application: operation.application }];
     }),
   );
-  const lines = [...groupBy(refusedVotes, ({ text }) => text)].map(([text, votesWithText]) => {
-    const names = [...new Set(votesWithText.map(({ application }) => application))];
+  const lines = [...groupBy(refusedVotes, ({ text }) => text)].map(([text, sameVotes]) => {
+    const names = [...new Set(sameVotes.map(({ application }) => application))];
     return `${names.length === members.length ? 'All applications' : formatList(names, 30)} · ${text}`;
   });
   return { lines, keys: refusedVotes.map(({ key }) => key) };

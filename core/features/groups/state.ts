@@ -23,9 +23,11 @@ export const listMembersAwaitingApproval = (
 
 export const listMembersPausedForWave = (members: readonly Operation[], config: Config): readonly Operation[] =>
   members.filter((member) => {
-    const state = member.steps.get('preflight');
+    const preflight = member.steps.get('preflight');
     return (
-      state && isPausedForWave(member) && !(member.ended ?? member.abort ?? findPauseDecision(config, member, state))
+      preflight &&
+      isPausedForWave(member) &&
+      !(member.ended ?? member.abort ?? findPauseDecision(config, member, preflight))
     );
   });
 
@@ -46,13 +48,13 @@ export function hasMemberMoved(member: Operation): boolean {
   return hasWriterMoved && hasReachedGoal(member, 'switch-traffic') && member.abort === undefined;
 }
 
-const NEXT_ACTION_STATES: Readonly<Record<NextAction['kind'], string>> = {
+const STATE_TEXT_BY_NEXT_ACTION: Readonly<Record<NextAction['kind'], string>> = {
   'new-address': 'Moving, with a new database address',
   'route53-wait': 'Waiting for Route 53’s API',
   'no-credentials': 'Not observed, without credentials',
 };
 
-function describeMemberState(member: Operation, config: Config, now: string): string {
+function formatMemberState(member: Operation, config: Config, now: string): string {
   if (member.request.requestedAt === undefined) return 'Not started';
   const phase = getPhase(member, config, now);
   if (phase.phase === 'ended' && phase.ended.outcome !== 'succeeded') return phase.ended.outcome.toUpperCase();
@@ -62,13 +64,13 @@ function describeMemberState(member: Operation, config: Config, now: string): st
   if (hasTargetServedUsers(member)) return 'Moved and verified';
   if (phase.phase === 'ended') return 'Moved, NOT verified';
   const [nextAction] = listNextActions(member);
-  if (nextAction !== undefined) return NEXT_ACTION_STATES[nextAction.kind];
+  if (nextAction !== undefined) return STATE_TEXT_BY_NEXT_ACTION[nextAction.kind];
   return isAwaitingWave(member) ? 'Waiting for an earlier wave' : 'Moving';
 }
 
 /** Returns a line for each state, with its count and its first applications. */
 export const formatMemberStateLines = (members: readonly Operation[], config: Config, now: string): readonly string[] =>
-  [...groupBy(members, (member) => describeMemberState(member, config, now))].map(([state, membersInState]) => {
+  [...groupBy(members, (member) => formatMemberState(member, config, now))].map(([state, membersInState]) => {
     const names = membersInState.map(({ application }) => application);
     return `• *${state}: ${membersInState.length}* (${formatList(names, 3)})`;
   });

@@ -52,36 +52,32 @@ export const formatLockedReply = (application: string, runningOperations: readon
 export function renderUnlockedMessage(
   config: Config,
   application: string,
-  removedLock: PersonLock,
-  unlockedBy: string,
+  lock: PersonLock,
+  unlockerId: string,
   remainingLocks: readonly PersonLock[],
 ) {
-  const ownerSlackId = unlockedBy === removedLock.by ? undefined : config.people[removedLock.by]?.slack[0];
-  const lockText =
-    unlockedBy === removedLock.by ? 'their lock' : `the lock of ${formatPersonName(config, removedLock.by)}`;
-  const text = `:unlock: ${ownerSlackId === undefined ? '' : `<@${ownerSlackId}> `}*${formatPersonName(config, unlockedBy)} removed ${lockText}* on ${application} (${quoteText(removedLock.reason)}). ${formatRemainingLocks(config, application, remainingLocks)}`;
+  const ownerSlackId = unlockerId === lock.by ? undefined : config.people[lock.by]?.slack[0];
+  const lockText = unlockerId === lock.by ? 'their lock' : `the lock of ${formatPersonName(config, lock.by)}`;
+  const text = `:unlock: ${ownerSlackId === undefined ? '' : `<@${ownerSlackId}> `}*${formatPersonName(config, unlockerId)} removed ${lockText}* on ${application} (${quoteText(lock.reason)}). ${formatRemainingLocks(config, application, remainingLocks)}`;
   return { text, blocks: [] };
 }
 
-export const formatUnlockedReply = (
-  config: Config,
-  application: string,
-  remainingLocks: readonly PersonLock[],
-): string => `Unlocked. ${formatRemainingLocks(config, application, remainingLocks)}`;
+export const formatUnlockedReply = (config: Config, application: string, locks: readonly PersonLock[]): string =>
+  `Unlocked. ${formatRemainingLocks(config, application, locks)}`;
 
-const formatRemainingLocks = (config: Config, application: string, remainingLocks: readonly PersonLock[]): string =>
-  remainingLocks.length === 0
+const formatRemainingLocks = (config: Config, application: string, locks: readonly PersonLock[]): string =>
+  locks.length === 0
     ? `${application} is no longer locked.`
-    : `*${application} is still locked:*\n${formatLockLines(config, remainingLocks).join('\n')}`;
+    : `*${application} is still locked:*\n${formatLockLines(config, locks).join('\n')}`;
 
 /** Returns why no lock was removed, if only other people have locked the application. */
 export function toNoLockRefusalDetails(
   config: Config,
   application: string,
   locks: readonly PersonLock[],
-  ownerName: string,
+  requestedOwner: string,
 ) {
   const owners = locks.map(({ by }) => `${formatNamesById(config, [by])} (${by})`);
-  const whoHasNone = ownerName === '' ? 'You have no lock' : `\`${sanitizeWord(ownerName)}\` has no lock`;
-  return { application, whose: whoHasNone, who: formatList(owners, 6), first: locks[0]?.by ?? '' };
+  const noLockText = requestedOwner === '' ? 'You have no lock' : `\`${sanitizeWord(requestedOwner)}\` has no lock`;
+  return { application, whose: noLockText, who: formatList(owners, 6), first: locks[0]?.by ?? '' };
 }

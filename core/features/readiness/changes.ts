@@ -33,8 +33,8 @@ export function findReadinessChanges(
 ): ReadinessChanges {
   const notifiedKeys = new Set(state.told.map(getFindingKey));
   const currentKeys = new Set(state.findings.map(getFindingKey));
-  const isConfirmed = (candidate: ReadinessFinding): boolean =>
-    candidate.verdict !== 'unknown' || Date.parse(now) - Date.parse(candidate.since) >= MIN_UNKNOWN_AGE_MS;
+  const isConfirmed = (finding: ReadinessFinding): boolean =>
+    finding.verdict !== 'unknown' || Date.parse(now) - Date.parse(finding.since) >= MIN_UNKNOWN_AGE_MS;
   const isStable = (key: string): boolean => !isFindingFlapping(key, [...earlierSnapshots, { at: now, state }], now);
   return {
     added: state.findings.filter(
@@ -47,12 +47,17 @@ export function findReadinessChanges(
   };
 }
 
-function countFlips(findingKey: string, snapshots: readonly ReadinessSnapshot[], now: string, hours: number): number {
+function countFlips(
+  findingKey: string,
+  snapshots: readonly ReadinessSnapshot[],
+  now: string,
+  window_hours: number,
+): number {
   let count = 0;
   let wasPresent: boolean | undefined;
   for (const { at, state } of snapshots) {
     const isPresent = state.findings.some((finding) => getFindingKey(finding) === findingKey);
-    const isRecent = Date.parse(now) - Date.parse(at) < hours * 3600_000;
+    const isRecent = Date.parse(now) - Date.parse(at) < window_hours * 3600_000;
     if (wasPresent !== undefined && isPresent !== wasPresent && isRecent) count += 1;
     wasPresent = isPresent;
   }
@@ -63,6 +68,6 @@ export const hasReadinessChanges = ({ added, resolved }: ReadinessChanges): bool
   added.length + resolved.length > 0;
 
 export function markChangesNotified(state: Readiness, { added, resolved }: ReadinessChanges): Readiness {
-  const unresolvedFindings = state.told.filter((finding) => !resolved.includes(finding));
-  return { ...state, told: [...unresolvedFindings, ...added.map(({ verdict, id, what }) => ({ verdict, id, what }))] };
+  const unresolved = state.told.filter((finding) => !resolved.includes(finding));
+  return { ...state, told: [...unresolved, ...added.map(({ verdict, id, what }) => ({ verdict, id, what }))] };
 }

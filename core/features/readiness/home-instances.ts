@@ -11,7 +11,7 @@ const INSTANCE_SIZE_READERS: Readonly<Partial<Record<DatabaseConfig['kind'], Ins
 };
 
 /** Returns home's largest instance by application. A home that does not tell keeps its last size. Never rejects. */
-export async function sampleHomeInstances(
+export async function sampleHomeInstanceSizes(
   fleet: Config['applications'],
   previousSizes: Readonly<Record<string, InstanceSize>>,
   getReader: (app: ApplicationConfig) => Promise<ReadAws>,

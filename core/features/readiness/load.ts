@@ -21,7 +21,7 @@ export async function sampleFleetLoad(
   getReader: GetAwsReader,
   now: string,
 ): Promise<readonly ApplicationLoad[]> {
-  const loadsPerApplication = await Promise.all(
+  const loadLists = await Promise.all(
     Object.entries(fleet).map(async ([application, app]): Promise<readonly ApplicationLoad[]> => {
       if (!app.followLoad || app.services.length === 0) return [];
       const previousLoad = previousLoads.find((load) => load.application === application);
@@ -35,24 +35,24 @@ export async function sampleFleetLoad(
       // Readiness also runs after a change. The runs of one hour make one sample, so that 24 of them cover a day.
       const isSameHour = previousLoad?.at.slice(0, 13) === now.slice(0, 13);
       const services = app.services.map(({ name }, index): ServiceLoad => {
-        const previousServiceLoad = previousLoad?.services.find(({ service }) => service === name);
-        const samples = [...(previousServiceLoad?.counts ?? [])];
+        const previous = previousLoad?.services.find(({ service }) => service === name);
+        const samples = [...(previous?.counts ?? [])];
         samples.push(Math.max(counts[index] ?? 0, (isSameHour ? samples.pop() : 0) ?? 0));
-        return { ...previousServiceLoad, service: name, counts: samples.slice(-MAX_SAMPLES) };
+        return { ...previous, service: name, counts: samples.slice(-MAX_SAMPLES) };
       });
       return [{ application, at: now, services }];
     }),
   );
-  const loads = loadsPerApplication.flat();
+  const loads = loadLists.flat();
   return Promise.all(loads.map((load) => addQuotaShares(load, fleet, loads, getReader)));
 }
 
 const findServiceLoad = (
   loads: readonly ApplicationLoad[],
-  applicationName: string,
+  appName: string,
   service: string,
 ): ServiceLoad | undefined =>
-  loads.find(({ application }) => application === applicationName)?.services.find((load) => load.service === service);
+  loads.find(({ application }) => application === appName)?.services.find((load) => load.service === service);
 
 /** All services that leave one home and use one quota get the same share, so that the growth of one cannot starve another. */
 async function addQuotaShares(
@@ -63,23 +63,25 @@ async function addQuotaShares(
 ): Promise<ApplicationLoad> {
   const app = fleet[load.application];
   if (app === undefined) return load;
-  const getWantedCount = (name: string, service: ServiceConfig): number =>
-    findServiceGrowth(service, { counts: findServiceLoad(loads, name, service.name)?.counts ?? [] })?.count ??
+  const getWantedCount = (appName: string, service: ServiceConfig): number =>
+    findServiceGrowth(service, { counts: findServiceLoad(loads, appName, service.name)?.counts ?? [] })?.count ??
     service.active.desired;
   const context = { app, fleet, read: await getReader(app) };
-  const services = load.services.map(async ({ share: previousShare = 1, ...serviceLoad }): Promise<ServiceLoad> => {
-    const kind = app.services.find(({ name }) => name === serviceLoad.service)?.kind;
-    const sharePromise =
-      kind &&
-      (LOAD_READERS[kind]
-        .readGrowthShareInQuota?.(context, serviceLoad.service, getWantedCount)
-        .catch(() => undefined) ??
-        1);
-    // If the quota cannot be read, the last share stays.
-    const share = (await sharePromise) ?? previousShare;
-    return share < 1 ? { ...serviceLoad, share } : serviceLoad;
-  });
-  return { ...load, services: await Promise.all(services) };
+  const servicePromises = load.services.map(
+    async ({ share: previousShare = 1, ...serviceLoad }): Promise<ServiceLoad> => {
+      const kind = app.services.find(({ name }) => name === serviceLoad.service)?.kind;
+      const sharePromise =
+        kind &&
+        (LOAD_READERS[kind]
+          .readGrowthShareInQuota?.(context, serviceLoad.service, getWantedCount)
+          .catch(() => undefined) ??
+          1);
+      // If the quota cannot be read, the last share stays.
+      const share = (await sharePromise) ?? previousShare;
+      return share < 1 ? { ...serviceLoad, share } : serviceLoad;
+    },
+  );
+  return { ...load, services: await Promise.all(servicePromises) };
 }
 
 const createGrowthCapCheck =

@@ -1,6 +1,6 @@
 import type { ApplicationConfig } from '../../base/config/schema.ts';
 import { formatCount } from '../../base/units.ts';
-import { isAboutArming } from '../../checks/check.ts';
+import { isArmingFinding } from '../../checks/check.ts';
 import { escapeInline, type Message, packSections, quoteText, SLACK_LIMITS } from '../../engine/format/block-kit.ts';
 import { formatDuration, formatSlackDateTime, getElapsed_s, withFullStop } from '../../engine/format/text.ts';
 import {
@@ -24,7 +24,7 @@ export interface ApplicationReadiness {
 const VERDICT_EMOJI = { fail: ':x:', unknown: ':grey_question:', warn: ':warning:' } as const;
 
 /** Checks run every hour. If two are missing, there is a fault, or an operation is under way. */
-const OVERDUE_AFTER_S = 2 * 3600 + 600;
+const CHECK_OVERDUE_AFTER_S = 2 * 3600 + 600;
 
 /** Returns the text of `/dr readiness`: the answer first, then the findings with their fixes, worst first. */
 export function formatReadiness(
@@ -33,16 +33,14 @@ export function formatReadiness(
   now: string,
 ): string {
   const sorted = applications.toSorted((a, b) => getSeverity(b.state) - getSeverity(a.state));
-  const [soleApplication] = sorted;
+  const [first] = sorted;
   const lines =
-    sorted.length === 1 && soleApplication !== undefined
-      ? formatDetailedLines(soleApplication, now)
-      : sorted.flatMap(formatShortLines);
-  return fitLines(lines, formatLastChecked(checkedAt, now));
+    sorted.length === 1 && first !== undefined ? formatDetailedLines(first, now) : sorted.flatMap(formatShortLines);
+  return joinLinesThatFit(lines, formatLastChecked(checkedAt, now));
 }
 
 /** Returns the lines that fit, worst first. It counts the lines that do not, and never drops them silently. */
-function fitLines(lines: readonly string[], footer: string): string {
+function joinLinesThatFit(lines: readonly string[], footer: string): string {
   const fullText = [...lines, footer].join('\n');
   if (fullText.length <= SLACK_LIMITS.text) return fullText;
   const formatOverflowLine = (count: number): string =>
@@ -60,39 +58,41 @@ function getSeverity(state: Readiness): number {
 export function formatReadinessVerdict(state: Readiness): string {
   const { fail, unknown, warn } = countFindingsByVerdict(state);
   if (state.passed.length + state.findings.length === 0) return 'not checked yet';
-  const otherCountTexts = [
+  const lesserCountTexts = [
     ...(unknown === 0 ? [] : [`${unknown} unknown`]),
     ...(warn === 0 ? [] : [`${warn} warning${warn === 1 ? '' : 's'}`]),
   ];
-  if (fail > 0) return [`NOT READY, ${fail} problem${fail === 1 ? '' : 's'}`, ...otherCountTexts].join(', ');
-  if (unknown > 0) return ['UNKNOWN', ...otherCountTexts].join(', ');
-  return ['ready', ...otherCountTexts].join(', ');
+  if (fail > 0) return [`NOT READY, ${fail} problem${fail === 1 ? '' : 's'}`, ...lesserCountTexts].join(', ');
+  if (unknown > 0) return ['UNKNOWN', ...lesserCountTexts].join(', ');
+  return ['ready', ...lesserCountTexts].join(', ');
 }
 
 function formatDetailedLines({ name, app, state, history }: ApplicationReadiness, now: string): readonly string[] {
-  const excludedCheckTexts = (app.readiness?.leaveOut ?? []).map(({ check, why }) => `${check} (${escapeInline(why)})`);
+  const leftOutTexts = (app.readiness?.leaveOut ?? []).map(({ check, why }) => `${check} (${escapeInline(why)})`);
   return [
     `*${name}: ${formatReadinessVerdict(state)}*`,
     ...state.findings.map((finding) => formatFinding(finding, history, now)),
-    ...(state.passed.length === 0 ? [] : [`:white_check_mark: ${formatPlural(state.passed.length, 'check')} passed.`]),
-    ...(excludedCheckTexts.length === 0 ? [] : [`• *Left out in muster.yaml:* ${excludedCheckTexts.join(', ')}.`]),
-    ...formatTrend(history, now),
+    ...(state.passed.length === 0 ? [] : [`:white_check_mark: ${formatCount(state.passed.length, 'check')} passed.`]),
+    ...(leftOutTexts.length === 0 ? [] : [`• *Left out in muster.yaml:* ${leftOutTexts.join(', ')}.`]),
+    ...formatTrendLines(history, now),
   ];
 }
 
-const ARMING_EFFECT = 'Muster does not promote by itself. People can promote as usual.';
+const ARMING_FAILURE_TEXT = 'Muster does not promote by itself. People can promote as usual.';
 
 function formatFinding(finding: ReadinessFinding, history: readonly ReadinessSnapshot[], now: string): string {
-  const { verdict, what, checks, since, seen, fix } = finding;
-  const [id] = checks;
+  const { verdict, what, checks, since: firstSeenAt, seen: lastSeenAt, fix } = finding;
+  const [checkId] = checks;
   const why =
-    verdict === 'unknown' || id === undefined
+    verdict === 'unknown' || checkId === undefined
       ? `Muster could not check this: ${checks.join(', ')}.`
-      : `${isAboutArming(finding) ? ARMING_EFFECT : getReadinessCheck(id).why} (Check: ${id}.)`;
+      : `${isArmingFinding(finding) ? ARMING_FAILURE_TEXT : getReadinessCheck(checkId).why} (Check: ${checkId}.)`;
   const lastSeenNote =
-    seen === undefined ? '' : ` Last seen ${formatSlackDateTime(seen)}. Muster could not check it since then.`;
+    lastSeenAt === undefined
+      ? ''
+      : ` Last seen ${formatSlackDateTime(lastSeenAt)}. Muster could not check it since then.`;
   const flappingNote = isFindingFlapping(getFindingKey(finding), history, now) ? ' It comes and goes.' : '';
-  return `${VERDICT_EMOJI[verdict]} *${quoteText(what, 400)}*, since ${formatSlackDateTime(since)}.${lastSeenNote}${flappingNote} ${why}\n      ${formatFix(fix)}`;
+  return `${VERDICT_EMOJI[verdict]} *${quoteText(what, 400)}*, since ${formatSlackDateTime(firstSeenAt)}.${lastSeenNote}${flappingNote} ${why}\n      ${formatFix(fix)}`;
 }
 
 const formatFix = (fix: string): string =>
@@ -113,15 +113,15 @@ function formatShortLines({ name, state }: ApplicationReadiness): readonly strin
 const TREND_DAYS = [7, 30] as const;
 
 /** Returns how many findings there were some days ago. */
-function formatTrend(history: readonly ReadinessSnapshot[], now: string): readonly string[] {
+function formatTrendLines(history: readonly ReadinessSnapshot[], now: string): readonly string[] {
   const pastCountTexts = TREND_DAYS.flatMap((days) => {
-    const pastSnapshot = history.findLast(({ at }) => getElapsed_s(at, now) >= days * 86_400);
-    return pastSnapshot === undefined ? [] : [`${pastSnapshot.state.findings.length} ${formatCount(days, 'day')} ago`];
+    const snapshot = history.findLast(({ at }) => getElapsed_s(at, now) >= days * 86_400);
+    return snapshot === undefined ? [] : [`${snapshot.state.findings.length} ${formatCount(days, 'day')} ago`];
   });
-  const [latestSnapshot] = history.slice(-1);
-  return latestSnapshot === undefined || pastCountTexts.length === 0
+  const [latest] = history.slice(-1);
+  return latest === undefined || pastCountTexts.length === 0
     ? []
-    : [`• *Trend:* ${latestSnapshot.state.findings.length} findings now, ${pastCountTexts.join(', ')}.`];
+    : [`• *Trend:* ${latest.state.findings.length} findings now, ${pastCountTexts.join(', ')}.`];
 }
 
 function formatLastChecked(checkedAt: string | undefined, now: string): string {
@@ -129,7 +129,7 @@ function formatLastChecked(checkedAt: string | undefined, now: string): string {
   const age_s = getElapsed_s(checkedAt, now);
   const overdueNote =
     ' *That is too long ago:* Muster checks every hour, except while an operation runs. See the log of the function readiness.';
-  return `Checked ${formatDuration(age_s < 60 ? age_s : age_s - (age_s % 60))} ago.${age_s > OVERDUE_AFTER_S ? overdueNote : ''}`;
+  return `Checked ${formatDuration(age_s < 60 ? age_s : age_s - (age_s % 60))} ago.${age_s > CHECK_OVERDUE_AFTER_S ? overdueNote : ''}`;
 }
 
 /** Returns one message for everything that has changed since the last one. */
@@ -145,17 +145,13 @@ export function renderReadinessChanges(changes: ReadonlyMap<string, ReadinessCha
       `${VERDICT_EMOJI[verdict]} *${name}:* ${withFullStop(quoteText(what, 300))} ${formatFix(fix)}`,
   );
   const failures = addedFindings.filter(({ verdict }) => verdict === 'fail');
-  const armingFailureCount = failures.filter(isAboutArming).length;
-  const promoteFailureCount = failures.length - armingFailureCount;
+  const armingCount = failures.filter(isArmingFinding).length;
+  const promoteCount = failures.length - armingCount;
   const warningCount = addedFindings.length - failures.length;
   const title = `Readiness: ${[
-    ...(promoteFailureCount === 0
-      ? []
-      : [`${formatPlural(promoteFailureCount, 'new problem')} would stop a promote or make it fail`]),
-    ...(armingFailureCount === 0
-      ? []
-      : [`${formatPlural(armingFailureCount, 'new problem')} would stop only an armed promote`]),
-    ...(warningCount === 0 ? [] : [formatPlural(warningCount, 'new warning')]),
+    ...(promoteCount === 0 ? [] : [`${formatCount(promoteCount, 'new problem')} would stop a promote or make it fail`]),
+    ...(armingCount === 0 ? [] : [`${formatCount(armingCount, 'new problem')} would stop only an armed promote`]),
+    ...(warningCount === 0 ? [] : [formatCount(warningCount, 'new warning')]),
     ...(resolvedLines.length === 0 ? [] : [`${resolvedLines.length} solved`]),
   ].join(', ')}.`;
   const allLines = [...addedLines, ...resolvedLines];
@@ -170,5 +166,3 @@ export function renderReadinessChanges(changes: ReadonlyMap<string, ReadinessCha
 
 /** Each may take two lines on the screen. The worst come first. */
 const MAX_CHANGE_LINES = 5;
-
-const formatPlural = (count: number, what: string): string => `${count} ${what}${count === 1 ? '' : 's'}`;

@@ -1,6 +1,6 @@
 import { READINESS_CHECK_IDS, type ReadinessCheckId } from '../../base/readiness-ids.ts';
 import type { ReadinessVerdict } from '../../base/verdicts.ts';
-import { type CheckContext, type CheckOutcome, isAboutArming, runCheckSafely } from '../../checks/check.ts';
+import { type CheckContext, type CheckOutcome, isArmingFinding, runCheckSafely } from '../../checks/check.ts';
 import type { Readiness, ReadinessFinding } from '../../engine/readiness.ts';
 import { getReadinessCheck } from './checks.ts';
 
@@ -21,7 +21,7 @@ const VERDICT_ORDER: readonly ReadinessVerdict[] = ['fail', 'unknown', 'warn'];
 
 export const compareWorstFirst = (a: ReadinessFinding, b: ReadinessFinding): number =>
   VERDICT_ORDER.indexOf(a.verdict) - VERDICT_ORDER.indexOf(b.verdict) ||
-  Number(isAboutArming(a)) - Number(isAboutArming(b));
+  Number(isArmingFinding(a)) - Number(isArmingFinding(b));
 
 /** Returns the key by which the next run recognises the same finding. */
 export const getFindingKey = ({ verdict, id }: Pick<ReadinessFinding, 'verdict' | 'id'>): string => `${verdict} ${id}`;
@@ -37,17 +37,21 @@ export function applyCheckResults(
   previousRunAt: string,
 ): Readiness {
   const findingsByKey = new Map<string, ReadinessFinding>();
-  const passed: ReadinessCheckId[] = [];
+  const passedIds: ReadinessCheckId[] = [];
   const inconclusiveChecks = new Set<ReadinessCheckId>();
   for (const [id, outcomes] of results) {
     const problems = outcomes.flatMap((outcome) => (outcome.verdict === 'pass' ? [] : [outcome]));
-    if (outcomes.length > 0 && problems.length === 0) passed.push(id);
+    if (outcomes.length > 0 && problems.length === 0) passedIds.push(id);
     if (problems.some(({ verdict }) => verdict === 'unknown')) inconclusiveChecks.add(id);
     for (const problem of problems) {
       const key = getFindingKey(problem);
       const { checks = [] } = findingsByKey.get(key) ?? {};
-      const since = previousState.findings.find((earlier) => getFindingKey(earlier) === key)?.since ?? now;
-      findingsByKey.set(key, { ...problem, checks: checks.includes(id) ? checks : [...checks, id], since });
+      const firstSeenAt = previousState.findings.find((earlier) => getFindingKey(earlier) === key)?.since ?? now;
+      findingsByKey.set(key, {
+        ...problem,
+        checks: checks.includes(id) ? checks : [...checks, id],
+        since: firstSeenAt,
+      });
     }
   }
   const isSkipped = (finding: ReadinessFinding, id: ReadinessCheckId): boolean =>
@@ -57,7 +61,7 @@ export function applyCheckResults(
         outcome.skippedIdPrefix !== undefined &&
         finding.id.startsWith(outcome.skippedIdPrefix),
     );
-  const carriedOverFindings = previousState.findings.filter(
+  const carriedOver = previousState.findings.filter(
     (finding) =>
       finding.verdict !== 'unknown' &&
       !findingsByKey.has(getFindingKey(finding)) &&
@@ -65,13 +69,13 @@ export function applyCheckResults(
   );
   const findings = [
     ...findingsByKey.values(),
-    ...carriedOverFindings.map((finding) => ({ seen: previousRunAt, ...finding })),
+    ...carriedOver.map((finding) => ({ seen: previousRunAt, ...finding })),
   ].toSorted(compareWorstFirst);
   const leftOutKeys = previousState.findings
     .filter((finding) => finding.checks.every((id) => !results.has(id)) && !findingsByKey.has(getFindingKey(finding)))
     .map(getFindingKey);
   return {
-    passed: passed.filter((id) => carriedOverFindings.every(({ checks }) => !checks.includes(id))),
+    passed: passedIds.filter((id) => carriedOver.every(({ checks }) => !checks.includes(id))),
     findings,
     told: previousState.told.filter((finding) => !leftOutKeys.includes(getFindingKey(finding))),
   };

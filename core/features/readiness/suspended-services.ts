@@ -9,7 +9,10 @@ import { findBake } from '../../slack/bake.ts';
  * Returns the services in the standby that the last move has stopped, and whose scaling Muster will resume: that of
  * workers with the next promote, that of the others when the fence or the bake ends. Pure.
  */
-export function listSuspendedServices(newestFirst: readonly Operation[], app: ApplicationConfig): readonly string[] {
+export function listServicesSuspendedByMuster(
+  newestFirst: readonly Operation[],
+  app: ApplicationConfig,
+): readonly string[] {
   const move = findIntentHolder(newestFirst);
   if (move?.plan.from !== app.standby) return [];
   const isRestartPending =

@@ -42,17 +42,17 @@ export function getNextRehearsal(
 ): NextRehearsal {
   const lastPassedDrillId = lastPassedDrill?.id ?? null;
   const id = getRehearsalTopicId(lastPassedDrillId);
-  const firstReminderDay = reminders.sentReminders.find(({ topicIds }) => topicIds.includes(id))?.sentOn ?? today;
+  const firstSentOn = reminders.sentReminders.find(({ topicIds }) => topicIds.includes(id))?.sentOn ?? today;
   const dueOn =
     lastPassedDrill === undefined
-      ? addDays(firstReminderDay, Math.max(FIRST_REHEARSAL_LEAD_DAYS, ...remind_days))
+      ? addDays(firstSentOn, Math.max(FIRST_REHEARSAL_LEAD_DAYS, ...remind_days))
       : addDays(lastPassedDrill.day, every_days);
-  const advanceReminderDays = remind_days
+  const advanceDays = remind_days
     .map((days) => addDays(dueOn, -days))
     .filter((day) => day > (lastPassedDrill?.day ?? ''))
     .sort();
   const [earliestDay = dueOn, ...laterDays] =
-    lastPassedDrill === undefined ? [firstReminderDay, ...advanceReminderDays] : advanceReminderDays;
+    lastPassedDrill === undefined ? [firstSentOn, ...advanceDays] : advanceDays;
   return { id, lastPassedDrillId, dueOn, reminderDays: [earliestDay, ...laterDays, dueOn] };
 }
 
@@ -82,11 +82,11 @@ export function getNextReminderDay(topic: ReminderTopic, { sentReminders, postpo
 const isTopicPostponedBy = (postponement: Postponement, topic: ReminderTopic): boolean =>
   postponement.kind === 'snoozed' || topic.id === getRehearsalTopicId(postponement.lastPassedDrillId);
 
-export const filterDueTopics = <M extends ReminderTopic>(
-  topics: readonly M[],
+export const filterDueTopics = <Topic extends ReminderTopic>(
+  topics: readonly Topic[],
   reminders: ReminderState,
   today: Day,
-): readonly M[] => topics.filter((topic) => getNextReminderDay(topic, reminders) <= today);
+): readonly Topic[] => topics.filter((topic) => getNextReminderDay(topic, reminders) <= today);
 
 /** The date that was set for this rehearsal, if it still holds. */
 export const findScheduledRehearsal = (
@@ -101,8 +101,8 @@ export const findScheduledRehearsal = (
     : undefined;
 
 /** `in 14 days`, `today`, `3 days overdue`. */
-export function formatDueIn(due: Day, today: Day): string {
-  const days = countDaysBetween(today, due);
+export function formatDueIn(dueOn: Day, today: Day): string {
+  const days = countDaysBetween(today, dueOn);
   const daysText = formatCount(Math.abs(days), 'day');
   if (days === 0) return 'today';
   return days > 0 ? `in ${daysText}` : `${daysText} overdue`;

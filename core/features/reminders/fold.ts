@@ -43,16 +43,23 @@ export interface ReminderState {
 
 /** The stream drill# of one application, events of others in it left out. */
 export function foldReminders(events: readonly LedgerEvent[]): ReminderState {
-  const sent = new Map<string, SentReminder>();
-  const turns = new Map<string | null, RotaTurn>();
+  const sentById = new Map<string, SentReminder>();
+  const turnsByDrillId = new Map<string | null, RotaTurn>();
   let postponement: Postponement | undefined;
   for (const { type, data, id, seq, at, by } of events) {
     switch (type) {
       case 'reminder-begun': {
-        sent.set(id, { id, seq, sentOn: data.on, topicIds: data.about, isDeliveryUnknown: true, message: undefined });
-        const turn = turns.get(data.after);
+        sentById.set(id, {
+          id,
+          seq,
+          sentOn: data.on,
+          topicIds: data.about,
+          isDeliveryUnknown: true,
+          message: undefined,
+        });
+        const turn = turnsByDrillId.get(data.after);
         if (turn?.person !== data.person) {
-          turns.set(data.after, {
+          turnsByDrillId.set(data.after, {
             passedOnBy: [],
             ...turn,
             lastPassedDrillId: data.after,
@@ -63,14 +70,13 @@ export function foldReminders(events: readonly LedgerEvent[]): ReminderState {
         break;
       }
       case 'reminder-posted': {
-        const pendingReminder = sent.get(data.reminder);
+        const reminder = sentById.get(data.reminder);
         const message = { channel: data.channel, ts: data.ts };
-        if (pendingReminder !== undefined)
-          sent.set(pendingReminder.id, { ...pendingReminder, isDeliveryUnknown: false, message });
+        if (reminder !== undefined) sentById.set(reminder.id, { ...reminder, isDeliveryUnknown: false, message });
         break;
       }
       case 'reminder-refused':
-        sent.delete(data.reminder);
+        sentById.delete(data.reminder);
         break;
       case 'reminder-snoozed':
         postponement = {
@@ -87,11 +93,11 @@ export function foldReminders(events: readonly LedgerEvent[]): ReminderState {
         break;
       case 'turn-passed': {
         const { after, from, to } = data;
-        const passedOnBy = [...(turns.get(after)?.passedOnBy ?? []), ...(from === null ? [] : [from])];
-        turns.set(after, { lastPassedDrillId: after, person: to, startedAt: at, passedOnBy });
+        const passedOnBy = [...(turnsByDrillId.get(after)?.passedOnBy ?? []), ...(from === null ? [] : [from])];
+        turnsByDrillId.set(after, { lastPassedDrillId: after, person: to, startedAt: at, passedOnBy });
         break;
       }
     }
   }
-  return { sentReminders: [...sent.values()], postponement, turns: [...turns.values()] };
+  return { sentReminders: [...sentById.values()], postponement, turns: [...turnsByDrillId.values()] };
 }

@@ -54,11 +54,11 @@ export function formatLastRecovery(
   timeZone: string,
   today: Day,
 ): string | undefined {
-  const [run] = recentOperations
+  const [lastRun] = recentOperations
     .map((operation) => toPastRunMetrics(operation, app))
     .filter((pastRun) => pastRun?.recovery_s != null);
-  if (run?.recovery_s == null) return undefined;
-  return `The last recovery took ${formatDuration(run.recovery_s)}, on ${formatDay(toLocalDay(run.at, timeZone), today)}.`;
+  if (lastRun?.recovery_s == null) return undefined;
+  return `The last recovery took ${formatDuration(lastRun.recovery_s)}, on ${formatDay(toLocalDay(lastRun.at, timeZone), today)}.`;
 }
 
 /**
@@ -121,23 +121,21 @@ export function listFindingIssues(config: Config, events: readonly LedgerEvent[]
 function listUnownedFindingIssues(
   { drills }: Config,
   events: readonly LedgerEvent[],
-  operation: string,
+  operationId: string,
   [firstFinding, ...otherFindings]: readonly Finding[],
 ): readonly OpenIssue[] {
   if (firstFinding === undefined) return [];
   const subjectText = otherFindings.length === 0 ? 'A finding has' : `${otherFindings.length + 1} findings have`;
-  const text = `${subjectText} no owner yet, such as: ${quoteText(firstFinding.what, 200)} (${formatThreadLink(events, operation)})`;
+  const text = `${subjectText} no owner yet, such as: ${quoteText(firstFinding.what, 200)} (${formatThreadLink(events, operationId)})`;
   const reminderDays = [
     addDays(toLocalDay(firstFinding.openedAt, drills.timeZone), UNOWNED_FINDING_GRACE_DAYS),
   ] as const;
-  return [{ id: `findings:${operation}`, reminderDays, text }];
+  return [{ id: `findings:${operationId}`, reminderDays, text }];
 }
 
-function formatThreadLink(events: readonly LedgerEvent[], operation: string): string {
-  const findingsMessage = findFindingsMessage(events, operation);
-  return findingsMessage === undefined
-    ? `of \`${operation}\``
-    : `<${formatMessageUrl(findingsMessage)}|open its thread>`;
+function formatThreadLink(events: readonly LedgerEvent[], operationId: string): string {
+  const message = findFindingsMessage(events, operationId);
+  return message === undefined ? `of \`${operationId}\`` : `<${formatMessageUrl(message)}|open its thread>`;
 }
 
 export const listLockIssues = (

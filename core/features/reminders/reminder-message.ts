@@ -93,14 +93,14 @@ function formatLastRehearsal(
   { lastPassedDrill, lastRecoveryText, openFindingCount }: ReminderContent,
   today: Day,
 ): string {
-  const daysSinceRehearsal = lastPassedDrill === undefined ? 0 : countDaysBetween(lastPassedDrill.day, today);
-  const lastRehearsalText =
+  const age_days = lastPassedDrill === undefined ? 0 : countDaysBetween(lastPassedDrill.day, today);
+  const passedText =
     lastPassedDrill === undefined
       ? 'It was never rehearsed.'
-      : `The last rehearsal passed ${daysSinceRehearsal === 1 ? 'yesterday' : `${formatCount(daysSinceRehearsal, 'day')} ago`}, on ${formatDay(lastPassedDrill.day, today)}.`;
+      : `The last rehearsal passed ${age_days === 1 ? 'yesterday' : `${formatCount(age_days, 'day')} ago`}, on ${formatDay(lastPassedDrill.day, today)}.`;
   const findingsText =
     openFindingCount === 0 ? '' : ` ${openFindingCount} finding${openFindingCount === 1 ? ' is' : 's are'} open.`;
-  return `${lastRehearsalText}${lastRecoveryText === undefined ? '' : ` ${lastRecoveryText}`}${findingsText}`;
+  return `${passedText}${lastRecoveryText === undefined ? '' : ` ${lastRecoveryText}`}${findingsText}`;
 }
 
 const formatPassedOver = (config: Config, { person, why }: PassedOverPerson): string =>

@@ -17,14 +17,14 @@ export interface ReminderModalState {
   readonly today: Day;
 }
 
-const formatName = ({ people }: Config, id: string): string => quoteText(people[id]?.name ?? id, 80);
+const formatName = ({ people }: Config, personId: string): string => quoteText(people[personId]?.name ?? personId, 80);
 
 function formatCurrentSchedule(config: Config, { ids, rehearsal, postponement, today }: ReminderModalState): string {
   const dueText = `The rehearsal of *${ids.reminder}* is due ${formatDay(rehearsal.dueOn, today)}.`;
   if (postponement === undefined || postponement.remindOn <= today) return dueText;
   const verb = postponement.kind === 'planned' ? 'planned it for' : 'snoozed its reminders until';
-  const why = postponement.reason === '' ? '' : ` (${quoteText(postponement.reason)})`;
-  return `${dueText} ${formatName(config, postponement.by)} ${verb} ${formatDay(postponement.remindOn, today)}${why}. What you choose here replaces that.`;
+  const reasonText = postponement.reason === '' ? '' : ` (${quoteText(postponement.reason)})`;
+  return `${dueText} ${formatName(config, postponement.by)} ${verb} ${formatDay(postponement.remindOn, today)}${reasonText}. What you choose here replaces that.`;
 }
 
 /**

@@ -74,12 +74,12 @@ export const listDueTopicIds = ({ rehearsal, isRehearsalDue, openIssues }: DueRe
 ];
 
 /** The others stay due, and come with the next run. */
-export const takeMostUrgentReminders = (entries: readonly DueReminder[], maxCount: number): readonly DueReminder[] =>
-  entries.toSorted((a, b) => compareStrings(a.rehearsal.dueOn, b.rehearsal.dueOn)).slice(0, maxCount);
+export const takeMostUrgentReminders = (reminders: readonly DueReminder[], maxCount: number): readonly DueReminder[] =>
+  reminders.toSorted((a, b) => compareStrings(a.rehearsal.dueOn, b.rehearsal.dueOn)).slice(0, maxCount);
 
 /** Assigns each entry to a person, in their order. `allApplications` serves for a fair share. */
 export function assignReminders(
-  entries: readonly DueReminder[],
+  dueReminders: readonly DueReminder[],
   allApplications: readonly ApplicationReminders[],
   rota: readonly string[],
   deactivatedPeople: ReadonlySet<string>,
@@ -88,7 +88,7 @@ export function assignReminders(
   const turns: TurnWithStatus[] = allApplications.flatMap(({ reminders, lastPassedDrill }) =>
     listTurns(reminders, lastPassedDrill?.id ?? null),
   );
-  return entries.map((entry) => {
+  return dueReminders.map((entry) => {
     const { lastPassedDrillId } = entry.rehearsal;
     const currentTurn = findCurrentTurn(entry.reminders, lastPassedDrillId);
     const { person, passedOver } = resolveTurn(rota, deactivatedPeople, currentTurn, turns);

@@ -27,16 +27,17 @@ export function pickNextPerson(
   turns: readonly TurnWithStatus[],
   excludedPeople: readonly string[] = [],
 ): string | undefined {
-  const ranking = rota
+  const candidates = rota
     .filter((person) => !excludedPeople.includes(person))
-    .map((person, order) => {
+    .map((person, rotaIndex) => {
       const personTurns = turns.filter((turn) => turn.person === person);
       const openTurnCount = personTurns.filter(({ isOpen }) => isOpen).length;
       const lastTurnAt = personTurns.reduce((latest, { startedAt }) => (startedAt > latest ? startedAt : latest), '');
-      return { person, openTurnCount, lastTurnAt, order };
+      return { person, openTurnCount, lastTurnAt, rotaIndex };
     });
-  return ranking.sort(
-    (a, b) => a.openTurnCount - b.openTurnCount || compareStrings(a.lastTurnAt, b.lastTurnAt) || a.order - b.order,
+  return candidates.sort(
+    (a, b) =>
+      a.openTurnCount - b.openTurnCount || compareStrings(a.lastTurnAt, b.lastTurnAt) || a.rotaIndex - b.rotaIndex,
   )[0]?.person;
 }
 
@@ -47,12 +48,12 @@ export function pickNextPerson(
 export function pickSuccessor(
   rota: readonly string[],
   turn: RotaTurn | undefined,
-  turns: readonly TurnWithStatus[],
+  allTurns: readonly TurnWithStatus[],
 ): string | undefined {
   const currentHolders = turn?.person == null ? [] : [turn.person];
   return (
-    pickNextPerson(rota, turns, [...currentHolders, ...(turn?.passedOnBy ?? [])]) ??
-    pickNextPerson(rota, turns, currentHolders)
+    pickNextPerson(rota, allTurns, [...currentHolders, ...(turn?.passedOnBy ?? [])]) ??
+    pickNextPerson(rota, allTurns, currentHolders)
   );
 }
 
@@ -64,7 +65,7 @@ export function resolveTurn(
   rota: readonly string[],
   deactivatedPeople: ReadonlySet<string>,
   turn: RotaTurn | undefined,
-  turns: readonly TurnWithStatus[],
+  allTurns: readonly TurnWithStatus[],
 ): { readonly person: string | null; readonly passedOver: readonly PassedOverPerson[] } {
   const passedOver: PassedOverPerson[] = [];
   const holder = turn?.person ?? undefined;
@@ -72,12 +73,13 @@ export function resolveTurn(
     if (rota.includes(holder) && !deactivatedPeople.has(holder)) return { person: holder, passedOver };
     passedOver.push({ person: holder, why: rota.includes(holder) ? 'left Slack' : 'left the rota' });
   }
-  const excluded = [...passedOver.map(({ person }) => person), ...(turn?.passedOnBy ?? [])];
+  const excludedPeople = [...passedOver.map(({ person }) => person), ...(turn?.passedOnBy ?? [])];
   for (;;) {
-    const person = pickNextPerson(rota, turns, excluded) ?? pickNextPerson(rota, turns, [...deactivatedPeople]);
+    const person =
+      pickNextPerson(rota, allTurns, excludedPeople) ?? pickNextPerson(rota, allTurns, [...deactivatedPeople]);
     if (person === undefined) return { person: null, passedOver };
     if (!deactivatedPeople.has(person)) return { person, passedOver };
     passedOver.push({ person, why: 'left Slack' });
-    excluded.push(person);
+    excludedPeople.push(person);
   }
 }

@@ -75,12 +75,12 @@ export function evaluateCriteria(operation: Operation, app: ApplicationConfig | 
 
 function listIsolationCriteria(operation: Operation): readonly ReportCriterion[] {
   const { result, detail: how = '' } = findIsolationResult(operation) ?? {};
-  const [passed, stopped] = [
+  const [metFields, missedFields] = [
     { measured: 'yes', verdict: 'met' },
     { measured: `no (${how})`, verdict: 'missed' },
   ] as const;
-  const verdictByResult = { passed, stopped, 'not-measured': NOT_MEASURED };
-  return result === undefined ? [] : [{ name: 'Served without home', target: 'yes', how, ...verdictByResult[result] }];
+  const fieldsByResult = { passed: metFields, stopped: missedFields, 'not-measured': NOT_MEASURED };
+  return result === undefined ? [] : [{ name: 'Served without home', target: 'yes', how, ...fieldsByResult[result] }];
 }
 
 /** A store that was not measured may have lost more than the target allows. */

@@ -20,7 +20,7 @@ const ISO_INSTANT_PATTERN = /^(\d{4}-\d\d-\d\d)T([01]\d|2[0-3]):[0-5]\d(:[0-5]\d
  * Converts `2026-12-01` (its beginning, UTC) or `2026-12-01T08:00Z` to the ledger's UTC format. Undefined if there is
  * no such time.
  */
-export function parseInstant(input: string): string | undefined {
+export function parseToUtcIso(input: string): string | undefined {
   if (isDay(input)) return `${input}T00:00:00.000Z`;
   const day = ISO_INSTANT_PATTERN.exec(input)?.[1];
   const at_ms = Date.parse(input);

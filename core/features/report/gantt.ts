@@ -46,7 +46,8 @@ function renderBar(span: TimelineSpan, y: number, toPercent: (at: string) => num
 function listTicks(from_ms: number, span_ms: number): readonly { readonly at_ms: number; readonly label: string }[] {
   const interval_ms =
     1_000 *
-    (TICK_INTERVALS_S.find((step) => span_ms / 1_000 / step <= MAX_TICKS) ?? Math.ceil(span_ms / 1_000 / MAX_TICKS));
+    (TICK_INTERVALS_S.find((interval_s) => span_ms / 1_000 / interval_s <= MAX_TICKS) ??
+      Math.ceil(span_ms / 1_000 / MAX_TICKS));
   const first_ms = Math.ceil(from_ms / interval_ms) * interval_ms;
   const count = Math.max(0, Math.floor((from_ms + span_ms - first_ms) / interval_ms) + 1);
   return Array.from({ length: count }, (_, index) => {

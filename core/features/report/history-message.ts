@@ -15,16 +15,16 @@ export function formatHistory(history: HistoryData): string {
   }
   const lines = [
     `*${scope}: ${formatCount(total, 'operation')}, newest first${formatPageNumber(history)}*`,
-    ...formatUnreadableOperations(history),
+    ...formatUnreadableLines(history),
     ...operations.map((operation) => formatOperation(operation, application === null)),
-    ...(application === null ? [] : formatTrend(operations)),
+    ...(application === null ? [] : formatTrendLines(operations)),
   ];
   // The way on is never what is cut off.
   const footer = formatFollowUpHints(history);
   return `${truncateMrkdwn(lines.join('\n'), SLACK_LIMITS.text - footer.length - 1)}\n${footer}`;
 }
 
-function formatUnreadableOperations({ unreadable = [] }: HistoryData): readonly string[] {
+function formatUnreadableLines({ unreadable = [] }: HistoryData): readonly string[] {
   if (unreadable.length === 0) return [];
   const ids = unreadable.map((id) => `\`${escapeInline(id)}\``).join(', ');
   return [
@@ -44,12 +44,12 @@ function formatFollowUpHints({ application, page, pages, operations: [first] }: 
   return page < pages ? `${reportHint}\`/dr history ${application} ${page + 1}\` shows older ones.` : reportHint.trim();
 }
 
-function formatOperation(operation: PastOperation, shouldShowApplication: boolean): string {
+function formatOperation(operation: PastOperation, shouldNameApp: boolean): string {
   const { id, application, title, requestedAt, requester, reason, refused } = operation;
   const requestText = `asked by ${quoteText(requester, 80)}${reason === '' ? '' : ` (${quoteText(reason, 60)})`}`;
   const parts = [formatOutcome(operation), requestText, ...formatApproval(operation), ...formatMeasurements(operation)];
-  const refusedVoteNotes = refused.length === 0 ? [] : [`${formatCount(refused.length, 'vote')} refused`];
-  return `• ${formatSlackDateTime(requestedAt)} *${title}${shouldShowApplication ? ` of ${application}` : ''}* ${[...parts, ...refusedVoteNotes].join('; ')}. \`${id}\``;
+  const refusalNotes = refused.length === 0 ? [] : [`${formatCount(refused.length, 'vote')} refused`];
+  return `• ${formatSlackDateTime(requestedAt)} *${title}${shouldNameApp ? ` of ${application}` : ''}* ${[...parts, ...refusalNotes].join('; ')}. \`${id}\``;
 }
 
 function formatOutcome({ outcome, took_s, why }: PastOperation): string {
@@ -68,7 +68,7 @@ const formatMeasurements = ({ says }: PastOperation): readonly string[] =>
   says === undefined ? [] : [`downtime ${quoteText(says.downtime)}, writes lost: ${quoteText(says.loss, 120)}`];
 
 /** Returns the recovery times of the runs on this page, oldest first, which shows whether they improve. */
-function formatTrend(newestFirst: readonly PastOperation[]): readonly string[] {
+function formatTrendLines(newestFirst: readonly PastOperation[]): readonly string[] {
   const runs = newestFirst.toReversed().filter(({ recovery_s, says }) => recovery_s !== null && says !== undefined);
   if (runs.length < 2) return [];
   const downtimeTexts = runs.map(

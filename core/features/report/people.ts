@@ -39,8 +39,8 @@ export const listRoundDecisions = ({ rounds }: Operation, config: Config): reado
     at: decision?.at ?? null,
   }));
 
-const formatVoter = (identity: string | null, slackUser: string, config: Config): string =>
-  identity === null ? `Slack account ${slackUser}` : formatNamesById(config, [identity]);
+const formatVoter = (personId: string | null, slackUser: string, config: Config): string =>
+  personId === null ? `Slack account ${slackUser}` : formatNamesById(config, [personId]);
 
 export const listReportedVotes = (votes: readonly LedgerEvent[], config: Config): readonly ReportedVote[] =>
   votes.flatMap((event) => {
@@ -68,7 +68,7 @@ export function listParticipants(
     const { identity, slackUser, choice } = event.data;
     addRole(formatVoter(identity, slackUser, config), ROLE_BY_CHOICE[choice]);
   }
-  return [...rolesByName].map(([name, personRoles]) => ({ name, roles: [...personRoles] }));
+  return [...rolesByName].map(([name, roles]) => ({ name, roles: [...roles] }));
 }
 
 const ROLE_BY_CHOICE = {

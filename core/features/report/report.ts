@@ -20,7 +20,7 @@ import { getApprovedApp } from '../../engine/terms.ts';
 import { listDrillChecks, listDrillLeftovers } from '../../operations/drill-checks.ts';
 import { getRunMode, hasDrillBecomeReal, type RunMode } from '../../plan/live-drill.ts';
 import { formatServiceGrowth } from '../../plan/load.ts';
-import { formatTrafficNames, leavesHome } from '../../plan/plan.ts';
+import { formatTrafficNames, isMoveFromHome } from '../../plan/plan.ts';
 import { formatFenceVerdict, formatStandbyState } from '../../slack/messages/root-ended.ts';
 import { formatLocations, getPlannedAt } from '../../slack/messages/state.ts';
 import { getAwayFromHomeSince } from '../../steps/report/failback-summary.ts';
@@ -237,9 +237,9 @@ export function listDeviations(operation: Operation): readonly string[] {
   const reapprovalNotes = rounds.flatMap(({ why, round }) =>
     why === null ? [] : [`approval was asked for again (round ${round}): ${why}`],
   );
-  const wasLiveDrill = hasDrillBecomeReal(operation);
+  const hasBecomeReal = hasDrillBecomeReal(operation);
   return [
-    ...(wasLiveDrill ? [`it began as a live drill and became a ${getOperationKindTitle(plan)}`] : []),
+    ...(hasBecomeReal ? [`it began as a live drill and became a ${getOperationKindTitle(plan)}`] : []),
     ...formatLockOverrideLines(operation),
     ...abnormalEndNotes,
     ...retryNotes,
@@ -251,7 +251,7 @@ export function listDeviations(operation: Operation): readonly string[] {
 function listFailbackNotes(operation: Operation): readonly string[] {
   const { application, plan, ended } = operation;
   if (ended?.report?.failback !== undefined) return ended.report.failback;
-  return ended?.outcome === 'succeeded' && leavesHome(plan)
+  return ended?.outcome === 'succeeded' && isMoveFromHome(plan)
     ? [
         `${application} is not home since ${formatUtc(getAwayFromHomeSince(operation))}: its way back is an operation of its own`,
       ]

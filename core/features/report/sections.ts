@@ -231,5 +231,5 @@ const buildPastRunsSection = (pastRuns: readonly PastRunMetrics[]): ReportSectio
     '',
   );
 
-const formatMeasuredDuration = (span_s: number | null): string =>
-  span_s === null ? NOT_MEASURED : formatDuration(span_s);
+const formatMeasuredDuration = (duration_s: number | null): string =>
+  duration_s === null ? NOT_MEASURED : formatDuration(duration_s);

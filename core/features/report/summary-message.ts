@@ -45,7 +45,7 @@ function formatRequestAndApprovers({ participants, scenario }: OperationReport):
   const formatPeopleInRole = (role: string): string =>
     quoteText(
       formatList(
-        participants.flatMap(({ name, roles }) => (roles.some((ownRole) => ownRole === role) ? [name] : [])),
+        participants.flatMap(({ name, roles }) => (roles.some((candidate) => candidate === role) ? [name] : [])),
         4,
       ),
     );
@@ -55,10 +55,10 @@ function formatRequestAndApprovers({ participants, scenario }: OperationReport):
 }
 
 function formatCheckLines({ checks }: OperationReport): readonly string[] {
-  const checksNotPassed = checks.filter(({ outcome }) => outcome !== 'pass');
+  const notPassed = checks.filter(({ outcome }) => outcome !== 'pass');
   return [
-    `*Checks:* ${checks.length - checksNotPassed.length} of ${formatCount(checks.length, 'check')} passed.`,
-    ...checksNotPassed
+    `*Checks:* ${checks.length - notPassed.length} of ${formatCount(checks.length, 'check')} passed.`,
+    ...notPassed
       .slice(0, 3)
       .map(({ what, outcome, detail }) => `• ${capitalize(outcome)}: ${quoteText(what)}: ${quoteShortened(detail)}.`),
   ];

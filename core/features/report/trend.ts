@@ -34,14 +34,14 @@ function renderTrend(title: string, points: readonly TrendPoint[]): Markup {
   const slotWidth = 100 / points.length;
   const hasTarget = points.some(({ target_s }) => target_s !== null);
   return html`<figure><figcaption>${title}</figcaption>
-<svg class="trend" width="100%" height="${PLOT_TOP + PLOT_HEIGHT + 36}" role="img" aria-label="${title}: ${points.map(describePoint).join('; ')}">
+<svg class="trend" width="100%" height="${PLOT_TOP + PLOT_HEIGHT + 36}" role="img" aria-label="${title}: ${points.map(formatPoint).join('; ')}">
 <line class="grid" x1="0" x2="100%" y1="${PLOT_TOP + PLOT_HEIGHT}" y2="${PLOT_TOP + PLOT_HEIGHT}"/>
 ${points.map((point, index) => renderColumn(point, index * slotWidth, slotWidth, max_s))}
 </svg>
 <p class="legend">${hasTarget ? 'The line is the target; ▲ is over it.' : 'No target is configured.'}</p></figure>`;
 }
 
-const describePoint = ({ run, value_s, target_s }: TrendPoint): string =>
+const formatPoint = ({ run, value_s, target_s }: TrendPoint): string =>
   `${formatUtc(run.at).slice(0, 10)} ${run.nature} ${value_s === null ? 'not measured' : formatDuration(value_s)}${target_s === null ? '' : ` of ${formatDuration(target_s)}`}`;
 
 function renderColumn({ run, value_s, target_s }: TrendPoint, x: number, slotWidth: number, max_s: number): Markup {

@@ -4,7 +4,7 @@ import type { ApplicationConfig, ServiceConfig, WorkerConfig } from '../../base/
 import { shellQuote } from '../../base/shell.ts';
 import { getComputeRules } from '../../compute/kinds.ts';
 import { getDatabaseRules, getDatabaseRunbook } from '../../data/kinds.ts';
-import { listOneRegionTables } from '../../data/stores.ts';
+import { listSingleWriterTables } from '../../data/stores.ts';
 import type { StepId } from '../../engine/steps.ts';
 import { isWorkerService, listServicesToFence } from '../../plan/capacity-calls.ts';
 import { hasServicesOrWorkers } from '../../plan/one-region.ts';
@@ -66,7 +66,7 @@ const MANUAL_STEPS: Partial<Record<StepId, BuildManualStep>> = {
       ...(hasServicesOrWorkers(app)
         ? []
         : [
-            `# Stop everything that writes to ${listOneRegionTables(app).join(', ')} in ${app.home}. muster.yaml does not name it.`,
+            `# Stop everything that writes to ${listSingleWriterTables(app).join(', ')} in ${app.home}. muster.yaml does not name it.`,
           ]),
     ],
     expectedResult: hasServicesOrWorkers(app)

@@ -13,13 +13,11 @@ const EXPECTED_INVOKE_RESULT = 'the status "done". Type it again while the statu
 export function buildManualOwnStep(point: OwnStepPoint, app: ApplicationConfig, move: Move) {
   const step = findOwnStep(point, app, move);
   if (step === undefined) return undefined;
-  if (step.function === undefined) return { title: step.title, line: `# ${step.ask}`, expectedResult: 'yes.' };
-  const eventJsonTemplate = JSON.stringify(
-    buildOwnStepEvent(`${move.kind}-${move.application}-by-hand-%s`, point, move),
-  );
-  const payload = `fileb://<(printf ${shellQuote(eventJsonTemplate)} "$(date -u +%Y%m%d-%H)")`;
-  const line = `aws lambda invoke --region ${move.to} --function-name ${step.function} --payload ${payload} /dev/stdout`;
-  return { title: step.title, line, expectedResult: EXPECTED_INVOKE_RESULT };
+  if (step.function === undefined) return { title: step.title, shellLine: `# ${step.ask}`, expectedResult: 'yes.' };
+  const eventTemplate = JSON.stringify(buildOwnStepEvent(`${move.kind}-${move.application}-by-hand-%s`, point, move));
+  const payload = `fileb://<(printf ${shellQuote(eventTemplate)} "$(date -u +%Y%m%d-%H)")`;
+  const shellLine = `aws lambda invoke --region ${move.to} --function-name ${step.function} --payload ${payload} /dev/stdout`;
+  return { title: step.title, shellLine, expectedResult: EXPECTED_INVOKE_RESULT };
 }
 
 /** Returns the functions `run_own_capacity`, `run_own_ready` and `run_own_served` of a script. They print, and people act. */
@@ -35,8 +33,8 @@ export function renderOwnStepsBash(application: string, app: ApplicationConfig, 
     if (plannedStep === undefined || forcedStep === undefined) return [`run_own_${point}() { :; }`];
     return [
       `run_own_${point}() {`,
-      `  local line=${shellQuote(plannedStep.line)}`,
-      `  [ "$METHOD" = switchover ] || line=${shellQuote(forcedStep.line)}`,
+      `  local line=${shellQuote(plannedStep.shellLine)}`,
+      `  [ "$METHOD" = switchover ] || line=${shellQuote(forcedStep.shellLine)}`,
       `  print_heading ${shellQuote(plannedStep.title)}`,
       `  printf '%s\\n' "$line"`,
       `  confirm ${shellQuote(`This step is yours. Expect: ${plannedStep.expectedResult}`)} yes`,

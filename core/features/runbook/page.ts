@@ -1,7 +1,7 @@
 import type { OwnStepPoint } from '../../base/config/own-steps.ts';
 import type { ApplicationConfig } from '../../base/config/schema.ts';
 import { getDatabaseRunbook } from '../../data/kinds.ts';
-import { listOneRegionTables } from '../../data/stores.ts';
+import { listSingleWriterTables } from '../../data/stores.ts';
 import { listSteps } from '../../operations/registry.ts';
 import type { Plan } from '../../plan/plan.ts';
 import { getManualStep, listServicesStartedByStep, type ManualStep, type MoveMode } from './commands.ts';
@@ -12,7 +12,7 @@ import { FAILBACK_SCRIPT_NAME, FORCE_HOME_SCRIPT_NAME, PROMOTE_SCRIPT_NAME } fro
  * Returns the page for moving an application when neither Slack nor Muster answers. It contains the real names, so
  * people need not fill in anything.
  */
-export function renderRunbookPage(name: string, app: ApplicationConfig): string {
+export function renderRunbookPage(appName: string, app: ApplicationConfig): string {
   const { home, standby } = app;
   const { manualFailbackSection } = getDatabaseRunbook(app);
   const [plannedMoveText, failbackText] =
@@ -20,9 +20,9 @@ export function renderRunbookPage(name: string, app: ApplicationConfig): string 
       ? [`\`bash ${PROMOTE_SCRIPT_NAME} switchover\``, `\`bash ${FAILBACK_SCRIPT_NAME}\``]
       : ['no script: "By hand, planned" below', `no script: "${manualFailbackSection}" below`];
   return `${[
-    `# ${name}: moving it without Muster`,
+    `# ${appName}: moving it without Muster`,
     `From ${home} to ${standby}, and back. For when Muster does not answer: bash and the AWS command line are enough.
-Does Muster answer? Then use it: \`/dr promote ${name}\`, or \`npx muster promote ${name}\`.`,
+Does Muster answer? Then use it: \`/dr promote ${appName}\`, or \`npx muster promote ${appName}\`.`,
     '## Act',
     `1. **Two people.** One reads aloud, one types. Say in the call that you work by hand.
 2. **Whose credentials are these?** ${app.account === undefined ? 'You need those of the account that the application lives in.' : `You need those of the account ${app.account.id}.`}`,
@@ -33,13 +33,13 @@ Does Muster answer? Then use it: \`/dr promote ${name}\`, or \`npx muster promot
 | ${home} is gone, or its database is | \`bash ${PROMOTE_SCRIPT_NAME}\` |
 | ${home} works, and you want to leave it | ${plannedMoveText} |
 | users are served, and only AWS's consoles and APIs fail | nothing: a move would cut users off |
-| ${home} is back, and ${name} runs in ${standby} | ${failbackText} |
-| ${name} runs in ${standby}, and ${standby} is gone | \`bash ${FORCE_HOME_SCRIPT_NAME}\` |`,
+| ${home} is back, and ${appName} runs in ${standby} | ${failbackText} |
+| ${appName} runs in ${standby}, and ${standby} is gone | \`bash ${FORCE_HOME_SCRIPT_NAME}\` |`,
     `It stopped? Its last lines say why and what to do. Run it again at any time: it does only what remains. When ${home} wakes up
 after a forced move it must stay quiet: \`bash ${PROMOTE_SCRIPT_NAME} fence\`.`,
-    ...renderManualSteps(name, app, 'forced'),
-    ...renderManualSteps(name, app, 'planned'),
-    ...getDatabaseRunbook(app).formatRebuildSection(name),
+    ...renderManualSteps(appName, app, 'forced'),
+    ...renderManualSteps(appName, app, 'planned'),
+    ...getDatabaseRunbook(app).formatRebuildSection(appName),
   ].join('\n\n')}\n`;
 }
 
@@ -66,7 +66,7 @@ function listManualOwnSteps(
       title: step.title,
       manualStep: {
         plannedOrder: PLANNED_ORDER_BY_OWN_POINT[point],
-        commands: [step.line],
+        commands: [step.shellLine],
         expectedResult: step.expectedResult,
         troubleshooting,
       },
@@ -75,8 +75,8 @@ function listManualOwnSteps(
 }
 
 /** Returns Muster's steps as commands by hand, in order, as far as they apply to this application. */
-function renderManualSteps(name: string, app: ApplicationConfig, mode: MoveMode): readonly string[] {
-  const plan = buildRunbookPlan(name, app, mode);
+function renderManualSteps(appName: string, app: ApplicationConfig, mode: MoveMode): readonly string[] {
+  const plan = buildRunbookPlan(appName, app, mode);
   const steps = listSteps('promote').flatMap((step) => {
     if (step.ownStepPoint !== undefined) return listManualOwnSteps(step.ownStepPoint, app, plan);
     const isApplicable = step.describe(plan, app).applies || listServicesStartedByStep(step.id, app, mode).length > 0;
@@ -97,15 +97,15 @@ const formatStep = (title: string, { commands, expectedResult, troubleshooting }
   `**${title}**\n${formatShellBlock(commands)}\nExpect: ${expectedResult} Otherwise: ${troubleshooting}`;
 
 /** Returns a plan like that of core/plan/plan.ts. The commands themselves look up which clusters exist. */
-function buildRunbookPlan(name: string, app: ApplicationConfig, mode: MoveMode): Plan {
+function buildRunbookPlan(appName: string, app: ApplicationConfig, mode: MoveMode): Plan {
   const { traffic } = app;
   const isForced = mode === 'forced';
   // Muster's own plan leaves them out if it can stop nothing. People can.
-  const oneRegionTables = isForced ? [] : listOneRegionTables(app);
+  const oneRegionTables = isForced ? [] : listSingleWriterTables(app);
   return {
     version: 1,
     kind: 'promote',
-    application: name,
+    application: appName,
     from: app.home,
     to: app.standby,
     database: getDatabaseRunbook(app).planMove(isForced),

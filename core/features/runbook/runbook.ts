@@ -10,8 +10,8 @@ export interface RunbookFile {
 /**
  * Returns everything that people need to move an application without Muster. The scripts themselves check AWS. Pure.
  */
-export function renderRunbook(config: Config, name: string): readonly RunbookFile[] {
-  const app = config.applications[name];
-  if (app === undefined) throw new Error(`muster.yaml has no application ${name}`);
-  return [{ name: 'runbook.md', text: renderRunbookPage(name, app) }, ...renderRunbookScripts(config, name, app)];
+export function renderRunbook(config: Config, appName: string): readonly RunbookFile[] {
+  const app = config.applications[appName];
+  if (app === undefined) throw new Error(`muster.yaml has no application ${appName}`);
+  return [{ name: 'runbook.md', text: renderRunbookPage(appName, app) }, ...renderRunbookScripts(config, appName, app)];
 }

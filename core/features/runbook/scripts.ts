@@ -3,7 +3,7 @@ import { shellQuote } from '../../base/shell.ts';
 import { getOtherSide, type Side } from '../../base/side.ts';
 import { getComputeRules } from '../../compute/kinds.ts';
 import { getDatabaseRunbook } from '../../data/kinds.ts';
-import { listOneRegionTables } from '../../data/stores.ts';
+import { listSingleWriterTables } from '../../data/stores.ts';
 import { hasServicesOrWorkers } from '../../plan/one-region.ts';
 import { getTrafficRunbook } from '../../traffic/kinds.ts';
 import { CAPACITY_BASH } from './bash/capacity.ts';
@@ -23,10 +23,10 @@ export const FORCE_HOME_SCRIPT_NAME = 'force-home.sh';
 
 type UsageRows = readonly (readonly [argument: string, help: string])[];
 
-const FENCE_ARGUMENT = ['fence', 'stops what runs in the region that was left, when it wakes up'] as const;
-const IDLE_ARGUMENT = ['idle', 'later: gives the region that was left its idle capacity'] as const;
+const FENCE_USAGE_ROW = ['fence', 'stops what runs in the region that was left, when it wakes up'] as const;
+const IDLE_USAGE_ROW = ['idle', 'later: gives the region that was left its idle capacity'] as const;
 
-export function renderRunbookScripts(config: Config, name: string, app: ApplicationConfig) {
+export function renderRunbookScripts(config: Config, appName: string, app: ApplicationConfig) {
   const { home, standby } = app;
   const databaseRunbook = getDatabaseRunbook(app);
   const toPlannedMoveHelp = (help: string): string =>
@@ -41,43 +41,43 @@ export function renderRunbookScripts(config: Config, name: string, app: Applicat
     to: Side,
     purpose: string,
     usage: UsageRows,
-    scriptSpecificParts: readonly string[],
+    mainBashParts: readonly string[],
   ) => ({
     name: fileName,
     text: `${[
       renderHeader(fileName, purpose, usage),
-      renderScriptSettings({ config, name, app, from: getOtherSide(to), to }),
+      renderScriptSettings({ config, appName, app, from: getOtherSide(to), to }),
       ...listSharedBashParts(app, to),
-      renderOwnStepsBash(name, app, to),
-      ...scriptSpecificParts,
+      renderOwnStepsBash(appName, app, to),
+      ...mainBashParts,
     ].join('\n\n')}\n`,
   });
   return [
     renderScript(
       PROMOTE_SCRIPT_NAME,
       'standby',
-      `Moves ${name} from ${home} to ${standby}`,
-      [...promoteUsage, ...databaseRunbook.extraMethods, FENCE_ARGUMENT, IDLE_ARGUMENT],
+      `Moves ${appName} from ${home} to ${standby}`,
+      [...promoteUsage, ...databaseRunbook.extraMethods, FENCE_USAGE_ROW, IDLE_USAGE_ROW],
       [...databaseRunbook.promoteBash, PROMOTE_MAIN_BASH],
     ),
     renderScript(
       FAILBACK_SCRIPT_NAME,
       'home',
-      `Brings ${name} from ${standby} home to ${home}`,
+      `Brings ${appName} from ${standby} home to ${home}`,
       [
         ['', toPlannedMoveHelp('waits until home has everything, asks, and brings writer and users home')],
-        IDLE_ARGUMENT,
+        IDLE_USAGE_ROW,
       ],
       [...databaseRunbook.failbackBash, FAILBACK_MAIN_BASH],
     ),
     renderScript(
       FORCE_HOME_SCRIPT_NAME,
       'home',
-      `Brings ${name} home to ${home} by force when ${standby} is lost`,
+      `Brings ${appName} home to ${home} by force when ${standby} is lost`,
       [
         ['', 'checks that the standby is lost, shows the lag, and asks'],
         ['failover', 'also if the standby answers'],
-        FENCE_ARGUMENT,
+        FENCE_USAGE_ROW,
       ],
       [...databaseRunbook.forceHomeBash, FORCE_HOME_MAIN_BASH],
     ),
@@ -100,7 +100,7 @@ function listSharedBashParts(app: ApplicationConfig, to: Side): readonly string[
     FENCE_BASH,
     WORKERS_BASH,
     VERIFY_TRAFFIC_BASH,
-    ...(listOneRegionTables(app).length === 0
+    ...(listSingleWriterTables(app).length === 0
       ? ['stop_writes() { :; }']
       : [AWAIT_LAST_WRITES_BASH, hasServicesOrWorkers(app) ? STOP_WRITES_BASH : MANUAL_STOP_WRITES_BASH]),
     getTrafficRunbook(app, to).script,

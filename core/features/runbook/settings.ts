@@ -5,7 +5,7 @@ import { DEFAULT_PREFIX } from '../../base/names.ts';
 import { formatShellAssignments, shellQuote } from '../../base/shell.ts';
 import { getComputeRules } from '../../compute/kinds.ts';
 import { getDatabaseRunbook } from '../../data/kinds.ts';
-import { listOneRegionTables } from '../../data/stores.ts';
+import { listSingleWriterTables } from '../../data/stores.ts';
 import { isWorkerService } from '../../plan/capacity-calls.ts';
 import { getTrafficRunbook } from '../../traffic/kinds.ts';
 
@@ -14,17 +14,17 @@ type Side = 'home' | 'standby';
 /** One direction of one application. */
 export interface RunbookScriptContext {
   readonly config: Config;
-  readonly name: string;
+  readonly appName: string;
   readonly app: ApplicationConfig;
   readonly from: Side;
   readonly to: Side;
 }
 
 /** Returns everything that a script knows of an application. Values of muster.yaml appear in a script only here. */
-export function renderScriptSettings({ config, name, app, from, to }: RunbookScriptContext): string {
+export function renderScriptSettings({ config, appName, app, from, to }: RunbookScriptContext): string {
   const { traffic, verify } = app;
   const lines = [
-    formatShellAssignments({ APP: name, FROM: app[from], TO: app[to], HOME_REGION: app.home, STANDBY: app.standby }),
+    formatShellAssignments({ APP: appName, FROM: app[from], TO: app[to], HOME_REGION: app.home, STANDBY: app.standby }),
     // The account whose credentials are needed, if muster.yaml names it, and Muster's own account.
     formatShellAssignments({
       APP_ACCOUNT: app.account?.id ?? config.account ?? '',
@@ -49,9 +49,9 @@ export function renderScriptSettings({ config, name, app, from, to }: RunbookScr
       IN_A_ROW: verify.inARow,
       VERIFY_TIMEOUT_S: verify.within_minutes * 60,
     }),
-    ...(listOneRegionTables(app).length === 0
+    ...(listSingleWriterTables(app).length === 0
       ? []
-      : [formatShellAssignments({ ONE_REGION_TABLES: listOneRegionTables(app).join(' ') })]),
+      : [formatShellAssignments({ ONE_REGION_TABLES: listSingleWriterTables(app).join(' ') })]),
     ...(app.listener === undefined
       ? []
       : [
@@ -61,7 +61,7 @@ export function renderScriptSettings({ config, name, app, from, to }: RunbookScr
           }),
         ]),
   ];
-  return [...lines, '', ...renderForEachFunctions({ config, name, app, from, to })].join('\n');
+  return [...lines, '', ...renderForEachFunctions({ config, appName, app, from, to })].join('\n');
 }
 
 function renderForEachFunctions({ app, from, to }: RunbookScriptContext): readonly string[] {
@@ -86,7 +86,7 @@ function renderForEachFunctions({ app, from, to }: RunbookScriptContext): readon
       'each_home_listener',
       (app.fence?.listeners ?? []).map((arn) => ({ extraArguments: shellQuote(arn) })),
     ),
-    ...Object.entries(getTrafficRunbook(app, to).loops).map(([functionName, items]) =>
+    ...Object.entries(getTrafficRunbook(app, to).bashLoops).map(([functionName, items]) =>
       renderForEachFunction(
         functionName,
         items.map((variables) => ({ variables })),
@@ -132,13 +132,13 @@ function toServiceItem(service: ServiceConfig, side: Side, enough_percent: numbe
 }
 
 function toWorkerItem(worker: WorkerConfig, side: Side): ForEachItem {
-  const values = { NAME: worker.name, KIND: worker.kind };
+  const commonVariables = { NAME: worker.name, KIND: worker.kind };
   switch (worker.kind) {
     case 'eventbridge-rule':
-      return { variables: { ...values, ID: worker[side].name, GROUP: worker[side].bus } };
+      return { variables: { ...commonVariables, ID: worker[side].name, GROUP: worker[side].bus } };
     case 'schedule':
-      return { variables: { ...values, ID: worker[side].name, GROUP: worker[side].group } };
+      return { variables: { ...commonVariables, ID: worker[side].name, GROUP: worker[side].group } };
     case 'event-source-mapping':
-      return { variables: { ...values, ID: worker[side].uuid, GROUP: '' } };
+      return { variables: { ...commonVariables, ID: worker[side].uuid, GROUP: '' } };
   }
 }

@@ -32,10 +32,10 @@ function formatResult({ ended, request: { draftedAt } }: Operation): string {
 /** One line of `/dr status`. */
 export function formatSelfTestLine(status: SelfTestStatus): string {
   const { commandAt } = status;
-  return `${formatState(status)}${commandAt === null ? '' : ` Slack delivered the last command ${formatSlackDateTime(commandAt)}.`}`;
+  return `${formatSelfTestState(status)}${commandAt === null ? '' : ` Slack delivered the last command ${formatSlackDateTime(commandAt)}.`}`;
 }
 
-function formatState({ state, at, passedAt, why }: SelfTestStatus): string {
+function formatSelfTestState({ state, at, passedAt, why }: SelfTestStatus): string {
   switch (state) {
     case 'unknown':
       return `• *Self-test:* unknown: ${quoteText(why ?? '')}.`;

@@ -18,7 +18,7 @@ import { getPhase } from '../../slack/messages/state.ts';
 import { getLatestFenceVerdict, lacksConfirmedFence } from '../../steps/fence/verdict.ts';
 import { getAwayFromHomeSince } from '../../steps/report/failback-summary.ts';
 import { findLastMove } from '../../steps/switch-traffic/moved.ts';
-import { isDatabaseEndpointVerified } from '../../steps/verify/endpoint.ts';
+import { isDatabaseEndpointVerified } from '../../steps/verify/detached-database.ts';
 import type {
   ApplicationState,
   ApplicationStatus,
@@ -81,9 +81,9 @@ export function buildApplicationStatus(
     isEndpointVerified: isDatabaseEndpointVerified(recentOperations),
   };
   const { canWrite, regions } = summarizeUsers(toPlacement(topology, app));
-  const isOnlyHomeNeeded = topology.home.verdict === 'healthy' && !regions.includes(app.standby);
+  const isHealthyAtHome = topology.home.verdict === 'healthy' && !regions.includes(app.standby);
   const runningOperation = recentOperations[0]?.ended === undefined ? recentOperations[0] : undefined;
-  const statusWithoutState: Omit<ApplicationStatus, 'says' | 'state'> = {
+  const partialStatus: Omit<ApplicationStatus, 'says' | 'state'> = {
     application: topology.application,
     at: topology.at,
     home: buildHomeStatus(topology, app),
@@ -117,7 +117,7 @@ export function buildApplicationStatus(
     // Only an operation's own end records that a stale standby is missing. That it follows again is observed here.
     followUps: (input.followUps ?? listFollowUps(recentOperations))
       .filter(({ kind }) => kind !== 'standby' || isReplicating(topology, app) !== true)
-      .map((followUp) => (isOnlyHomeNeeded ? followUp : withoutStandbyCommands(followUp))),
+      .map((followUp) => (isHealthyAtHome ? followUp : withoutStandbyCommands(followUp))),
     leftovers: listAllDrillLeftovers(recentOperations),
     unread: input.ledgerError ?? null,
     drills: records === undefined ? null : buildDrillsStatus(topology.application, config, records, input.now),
@@ -127,8 +127,8 @@ export function buildApplicationStatus(
     ...(app.armed && { armed: app.armed }),
     measured: summarizeMoveDurations(recentOperations, app.standby),
   };
-  const state = getState(statusWithoutState);
-  return { ...statusWithoutState, state, says: formatStatusSentence({ ...statusWithoutState, state }) };
+  const state = getState(partialStatus);
+  return { ...partialStatus, state, says: formatStatusSentence({ ...partialStatus, state }) };
 }
 
 /** Returns whether only this check, and not the watch, has found users without an answer. */
@@ -217,10 +217,10 @@ function buildOperationStatus(
 }
 
 function buildPromoteStatus(topology: Topology, app: ApplicationConfig): PromoteStatus {
-  const planResult = planPromote(topology.application, app, topology);
-  return planResult.ok
-    ? { ready: true, ...toMoveEstimate(planResult.value.plan, planResult.value.facts) }
-    : { ready: false, ...toRefusalData(planResult.failure) };
+  const result = planPromote(topology.application, app, topology);
+  return result.ok
+    ? { ready: true, ...toMoveEstimate(result.value.plan, result.value.facts) }
+    : { ready: false, ...toRefusalData(result.failure) };
 }
 
 function listServiceStatuses(
@@ -269,11 +269,9 @@ function buildFenceStatus(fenceHolder: Operation | undefined): FenceStatus | nul
 }
 
 /** Returns how long moves into a region took, from the last approval until they were verified. Pure. */
-function summarizeMoveDurations(operations: readonly Operation[], targetRegion: string): ApplicationStatus['measured'] {
+function summarizeMoveDurations(operations: readonly Operation[], region: string): ApplicationStatus['measured'] {
   const durations_s = operations
-    .filter(
-      ({ plan, ended }) => plan.to === targetRegion && plan.from !== targetRegion && ended?.outcome === 'succeeded',
-    )
+    .filter(({ plan, ended }) => plan.to === region && plan.from !== region && ended?.outcome === 'succeeded')
     .flatMap((operation) => getMoveDuration_s(operation) ?? [])
     .toSorted((a, b) => a - b);
   return { runs: durations_s.length, p50_s: getPercentile(durations_s, 50), p95_s: getPercentile(durations_s, 95) };

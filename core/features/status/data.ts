@@ -43,7 +43,7 @@ export const APPLICATION_STATES = [
 export type ApplicationState = (typeof APPLICATION_STATES)[number];
 
 /** Where users are sent: a region, both, or neither. Null if no resolver answered. */
-type RoutedTo = { readonly to: string | 'both' | 'neither' | null; readonly why: string | null };
+type TrafficDestination = { readonly to: string | 'both' | 'neither' | null; readonly why: string | null };
 
 export interface ApplicationStatus {
   readonly application: string;
@@ -121,7 +121,7 @@ export interface HomeStatus {
 
 export interface TrafficStatus {
   readonly names: readonly string[];
-  readonly led: RoutedTo;
+  readonly led: TrafficDestination;
   readonly addresses: readonly string[];
   /** The answers of each resolver and name server for the first name. */
   readonly answers: readonly DnsAnswer[];

@@ -4,7 +4,7 @@ import { type Observed, unknown } from '../../base/observed.ts';
 import {
   findMember,
   findWriterRegion,
-  formatInstances,
+  formatInstanceSummary,
   getWriterKind,
   isStandalone,
 } from '../../data/database-state.ts';
@@ -40,7 +40,7 @@ function formatStandbyCluster(
   { status, instances, source }: Extract<DatabaseObserved['standbyCluster'], { known: true }>['value'],
 ): string {
   if (state.replica !== undefined) return `${status}, ${source === undefined ? 'no replica' : 'a read replica'}`;
-  return `${status}, ${formatInstances(instances)}${isStandalone(state) ? ', in no global cluster' : ''}`;
+  return `${status}, ${formatInstanceSummary(instances)}${isStandalone(state) ? ', in no global cluster' : ''}`;
 }
 
 /** Returns the lag of the cluster that follows now. The writer's own metric is from before it was promoted. */

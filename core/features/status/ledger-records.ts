@@ -1,6 +1,6 @@
 import { toLocalTime } from '../../base/calendar.ts';
 import type { Config } from '../../base/config/schema.ts';
-import { isAboutArming } from '../../checks/check.ts';
+import { isArmingFinding } from '../../checks/check.ts';
 import type { LedgerEvent } from '../../engine/ledger.ts';
 import type { Operation } from '../../engine/operation.ts';
 import { listStandbyFindings, type Readiness } from '../../engine/readiness.ts';
@@ -52,33 +52,27 @@ export function buildDrillsStatus(
 }
 
 export function buildReadinessStatus(
-  { readiness, readinessCheckedAt }: StatusLedgerRecords,
-  lastOperationEndedAt?: string,
+  { readiness, readinessCheckedAt: checkedAt }: StatusLedgerRecords,
+  lastEndedAt?: string,
 ): ReadinessStatus {
   const findings = listStandbyFindings(readiness);
-  const worstFinding = findings.find(({ verdict }) => verdict !== 'warn') ?? findings[0];
-  const armingFailure = readiness.findings.find((finding) => finding.verdict === 'fail' && isAboutArming(finding));
+  const worst = findings.find(({ verdict }) => verdict !== 'warn') ?? findings[0];
+  const armingFailure = readiness.findings.find((finding) => finding.verdict === 'fail' && isArmingFinding(finding));
   return {
-    isOutdated:
-      readinessCheckedAt !== undefined &&
-      lastOperationEndedAt !== undefined &&
-      readinessCheckedAt < lastOperationEndedAt,
-    lookedAt: readinessCheckedAt ?? null,
+    isOutdated: checkedAt !== undefined && lastEndedAt !== undefined && checkedAt < lastEndedAt,
+    lookedAt: checkedAt ?? null,
     passed: readiness.passed.length,
     findings: readiness.findings.length,
-    worst:
-      worstFinding === undefined
-        ? null
-        : { verdict: worstFinding.verdict, what: worstFinding.what, fix: worstFinding.fix },
+    worst: worst === undefined ? null : { verdict: worst.verdict, what: worst.what, fix: worst.fix },
     ...(armingFailure && { armingFailure: armingFailure.what }),
   };
 }
 
-export const buildWatchStatus = ({ lastAvailabilityChange }: StatusLedgerRecords): WatchStatus | null =>
-  lastAvailabilityChange === undefined
+export const buildWatchStatus = ({ lastAvailabilityChange: change }: StatusLedgerRecords): WatchStatus | null =>
+  change === undefined
     ? null
     : {
-        service: lastAvailabilityChange.service,
-        since: lastAvailabilityChange.since,
-        fails: lastAvailabilityChange.fails,
+        service: change.service,
+        since: change.since,
+        fails: change.fails,
       };

@@ -6,14 +6,14 @@ import type { MoveEstimate, RefusalData } from './data.ts';
 
 export const toMoveEstimate = (plan: Plan, facts: PlanFacts): MoveEstimate => {
   const { data, expectedDowntime_s, isDowntimeOpen, notices, stay: whyNotToMove = null, why } = facts;
-  const loss = getLargestLoss_s(facts.expectedLoss_s, data);
+  const loss_s = getLargestLoss_s(facts.expectedLoss_s, data);
   return {
     method: plan.database.method,
     methodTitle: formatMethodTitle(plan),
     methodWhy: why,
     stay: whyNotToMove,
-    loss_s: loss.known ? loss.value : null,
-    lossWhy: loss.known ? null : loss.why,
+    loss_s: loss_s.known ? loss_s.value : null,
+    lossWhy: loss_s.known ? null : loss_s.why,
     data: data ?? null,
     downtime_s: expectedDowntime_s,
     ...(isDowntimeOpen === undefined ? {} : { isDowntimeOpen }),

@@ -29,7 +29,7 @@ export function formatStatusSentence(status: StatusFacts, formatters: TextFormat
     : `home ${home.region} is ${home.verdict?.toUpperCase()}${checkedOnceNote}`;
   const homeWarning = isHomeFailing ? homeVerdictText : undefined;
   const mainClause =
-    operation === null ? formatReadyOrAway(status, formatters) : formatOperation(status, operation, formatters);
+    operation === null ? formatReadyOrAway(status, formatters) : formatOperationClause(status, operation, formatters);
   const stayAdvice =
     promote.ready && promote.stay !== null && operation === null && !home.isUnconfirmed
       ? 'users are served, so do not move'
@@ -69,7 +69,7 @@ export function formatOutageClause(
 export const isAwayFromHome = ({ operation, promote }: StatusFacts): boolean =>
   operation === null && !promote.ready && promote.code === 'already-promoted';
 
-const formatOperation = (
+const formatOperationClause = (
   { at }: StatusFacts,
   { kind, requester, requestedAt, now: phaseText }: NonNullable<StatusFacts['operation']>,
   { escapeText }: TextFormatters,

@@ -33,10 +33,10 @@ const VERDICT_PREFIXES = { fail: ':x: NOT READY:', unknown: 'unknown:', warn: 'r
 
 function formatReadinessLine(
   application: string,
-  { findings: findingCount, isOutdated, lookedAt, passed: passedCheckCount, worst: worstFinding }: ReadinessStatus,
+  { findings: findingCount, isOutdated, lookedAt, passed: passedCount, worst: worstFinding }: ReadinessStatus,
   hasFollower: boolean | null,
 ): string {
-  if (lookedAt === null || findingCount + passedCheckCount === 0) return '• *Standby:* not checked yet.';
+  if (lookedAt === null || findingCount + passedCount === 0) return '• *Standby:* not checked yet.';
   if (isOutdated) return '• *Standby:* not checked since the last move. The next check begins within the hour.';
   if (hasFollower === false && worstFinding?.verdict !== 'fail')
     return '• *Standby:* there is none, because no database follows the writer.';
@@ -52,26 +52,20 @@ function formatDrills(
   application: string,
   {
     due: dueDay,
-    findings: openFindingCount,
-    overdue: overdueFindingCount,
-    passed: lastPassedDrill,
+    findings: openCount,
+    overdue: overdueCount,
+    passed: lastDrill,
     planned: plannedDay,
     today,
   }: DrillsStatus,
 ): string {
   const lastText =
-    lastPassedDrill === null
-      ? 'none is known to have passed'
-      : `the last passed on ${formatDay(lastPassedDrill.on, today)}`;
+    lastDrill === null ? 'none is known to have passed' : `the last passed on ${formatDay(lastDrill.on, today)}`;
   const nextText =
     dueDay === null ? 'none is wanted' : `the next is due ${formatDay(dueDay, today)} (${formatDueIn(dueDay, today)})`;
   const plannedText = plannedDay === null ? '' : `, planned for ${formatDay(plannedDay, today)}`;
-  const overdueText = overdueFindingCount === 0 ? '' : `, ${overdueFindingCount} overdue`;
-  const findingsText =
-    openFindingCount === 0
-      ? ''
-      : `; ${openFindingCount} finding${openFindingCount === 1 ? '' : 's'} open${overdueText}`;
-  const nextCommand =
-    lastPassedDrill === null ? `/dr drill ${application} rehearsal` : `/dr report ${lastPassedDrill.operation}`;
+  const overdueText = overdueCount === 0 ? '' : `, ${overdueCount} overdue`;
+  const findingsText = openCount === 0 ? '' : `; ${openCount} finding${openCount === 1 ? '' : 's'} open${overdueText}`;
+  const nextCommand = lastDrill === null ? `/dr drill ${application} rehearsal` : `/dr report ${lastDrill.operation}`;
   return `• *Drills:* ${lastText}; ${nextText}${plannedText}${findingsText}. \`${nextCommand}\``;
 }

@@ -59,18 +59,18 @@ function paginate(lines: readonly string[]): readonly (readonly string[])[] {
   // All pages get the same number of lines, so that the last one does not have a single line.
   const linesPerPage = Math.ceil(lines.length / minPageCount);
   const pages: string[][] = [[]];
-  let pageLength = 0;
+  let pageCharCount = 0;
   for (const line of lines) {
     const lastPage = pages.at(-1) ?? [];
     if (
       lastPage.length > 0 &&
-      (lastPage.length >= linesPerPage || pageLength + line.length > SLACK_LIMITS.text - RESERVED_CHARACTERS)
+      (lastPage.length >= linesPerPage || pageCharCount + line.length > SLACK_LIMITS.text - RESERVED_CHARACTERS)
     ) {
       pages.push([line]);
-      pageLength = line.length + 1;
+      pageCharCount = line.length + 1;
     } else {
       lastPage.push(line);
-      pageLength += line.length + 1;
+      pageCharCount += line.length + 1;
     }
   }
   return pages;

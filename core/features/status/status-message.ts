@@ -21,7 +21,7 @@ export function formatStatusDetails(status: ApplicationStatus, runbookUrl?: stri
           `• ${formatArmedStatus(status)} Veto window: ${formatDuration(status.armed.veto_s)}. Loss: at most ${formatDuration(status.armed.maxLoss_s)}.`,
         ]
       : []),
-    ...formatPromoteEstimate(status),
+    ...formatPromoteLines(status),
     ...formatHome(status),
     // If Muster could not access the account, everything is unknown, and an earlier line already says why.
     ...(status.home.verdict === null ? [] : [...formatDatabase(status), ...formatServices(status)]),
@@ -36,14 +36,14 @@ export function formatStatusDetails(status: ApplicationStatus, runbookUrl?: stri
 export const formatRecheckedDetails = (status: ApplicationStatus): string =>
   truncateMrkdwn(
     [
-      `*${status.application}, looked at again: ${formatSentence(status)}*`,
+      `*${status.application}, looked at again: ${formatSlackSentence(status)}*`,
       ...formatHome(status),
-      ...formatPromoteEstimate(status),
+      ...formatPromoteLines(status),
     ].join('\n'),
     SLACK_LIMITS.text,
   );
 
-const formatSentence = (status: ApplicationStatus): string =>
+const formatSlackSentence = (status: ApplicationStatus): string =>
   formatStatusSentence(status, { formatTime: formatSlackDateTime, escapeText: escapeEntities });
 
 function formatSummaryLines(status: ApplicationStatus): readonly string[] {
@@ -51,7 +51,7 @@ function formatSummaryLines(status: ApplicationStatus): readonly string[] {
   const link = operation?.url == null ? '' : ` <${operation.url}|Open its message>`;
   const nextActions = promote.ready || operation !== null || promote.code === 'already-promoted' ? [] : [promote.next];
   return [
-    `*${application}: ${formatSentence(status)}*${link}`,
+    `*${application}: ${formatSlackSentence(status)}*${link}`,
     ...nextActions.map((action) => `• *Next:* ${escapeEntities(action)}`),
     ...(fence === null ? [] : [formatFence(fence, status)]),
     ...leftovers.map(
@@ -68,15 +68,15 @@ function formatFence(fence: FenceStatus, { application, home }: ApplicationStatu
   const lastCheckText =
     fenceState === null || seenAt === null ? 'not checked yet' : `${checkedLabel} ${formatSlackDateTime(seenAt)}`;
   const checkText = `${lastCheckText}${detail === '' ? '' : `: ${quoteText(detail)}`}`;
-  const homeHint = canEnd ? ` Is home yours again? \`/dr unfence ${application} <reason>\`` : '';
+  const unfenceHint = canEnd ? ` Is home yours again? \`/dr unfence ${application} <reason>\`` : '';
   const [side, fenceEndHint] =
-    region === home.region ? ['Home', homeHint] : ['Standby', ' The fence ends when its database follows again.'];
+    region === home.region ? ['Home', unfenceHint] : ['Standby', ' The fence ends when its database follows again.'];
   return isConfirmed
     ? `• *${side} ${region} is fenced:* ${checkText}. Muster checks it every minute.${fenceEndHint}`
     : `• *${side} ${region} is not fenced:* ${checkText}. Its tasks, crons and consumers may start again when the region comes back. Muster tries every minute to stop them.${fenceEndHint}`;
 }
 
-function formatPromoteEstimate({
+function formatPromoteLines({
   home,
   measured: measuredMoves,
   operation,
@@ -138,10 +138,7 @@ function formatRegionServices(
     });
   const suspensionNotes = regionServices
     .filter((status) => status.suspended.length > 0)
-    .map(
-      ({ name, suspended: suspendedProcesses }) =>
-        `scaling of ${name} is SUSPENDED (${formatList(suspendedProcesses, 5)})`,
-    );
+    .map(({ name, suspended: processes }) => `scaling of ${name} is SUSPENDED (${formatList(processes, 5)})`);
   // If no service can be read, the lines about the services already say so.
   const unobservedSchedules = schedulesUnseen.filter(
     (entry) => entry.region === region && regionServices.some(({ why }) => why === null),

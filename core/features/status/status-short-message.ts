@@ -25,7 +25,7 @@ export function formatShortStatus(status: ApplicationStatus, config: Config, sel
   const { home, standby } = status;
   const lines = [
     `${formatHeadline(status)}${formatLocks(config, status.locks)}${status.armed ? ` ${formatArmedStatus(status)}` : ''}`,
-    ...formatPromoteEstimate(status),
+    ...formatPromoteLines(status),
     // If Muster could not access the account, everything is unknown, and the first line already says why.
     ...(home.verdict === null ? [] : [formatRegionLine(status, home.region), formatRegionLine(status, standby.region)]),
     formatFooter(status, config, selfTest),
@@ -36,7 +36,7 @@ export function formatShortStatus(status: ApplicationStatus, config: Config, sel
 /** Returns the second answer, after further checks of home. */
 export const formatRecheckedStatus = (status: ApplicationStatus): string =>
   truncateMrkdwn(
-    [`Checked again. ${formatHeadline(status)}`, ...formatPromoteEstimate(status)].join('\n'),
+    [`Checked again. ${formatHeadline(status)}`, ...formatPromoteLines(status)].join('\n'),
     SLACK_LIMITS.text,
   );
 
@@ -90,7 +90,7 @@ function formatOperationHeadline(
   return `*${application}: ${kind} under way,* ${escapeEntities(phaseText)}. ${requestedText} ${routingSentence}${outageNote}${link}`;
 }
 
-function formatPromoteEstimate({ home, operation, promote }: ApplicationStatus): readonly string[] {
+function formatPromoteLines({ home, operation, promote }: ApplicationStatus): readonly string[] {
   // The method, and with it the cost, follows from the verdict.
   if (operation !== null || (promote.ready && home.isUnconfirmed)) return [];
   if (!promote.ready) return promote.code === 'already-promoted' ? [] : [`*Next:* ${escapeEntities(promote.next)}`];
@@ -150,12 +150,12 @@ function formatFooter(status: ApplicationStatus, config: Config, selfTest: SelfT
 function listToDos(status: ApplicationStatus, config: Config, selfTest: SelfTestStatus): readonly string[] {
   const { application, drills, followUps, leftovers, readiness, standby } = status;
   const worstFinding = readiness?.isOutdated ? undefined : readiness?.worst;
-  const formatFollowUpsOfKinds = (...kinds: readonly string[]): readonly string[] =>
+  const formatFollowUps = (...kinds: readonly string[]): readonly string[] =>
     followUps
       .filter(({ kind }) => kinds.includes(kind))
       .map((followUp) => formatFollowUp(followUp, config.deployment.runbookUrl).replace(/\.$/, ''));
   return [
-    ...formatFollowUpsOfKinds('fence'),
+    ...formatFollowUps('fence'),
     ...(isAwayFromHome(status)
       ? [
           `${standby.follows === false ? 'there is no standby now. Run' : 'run'} \`/dr failback ${application}\` when ${status.home.region} is healthy`,
@@ -163,7 +163,7 @@ function listToDos(status: ApplicationStatus, config: Config, selfTest: SelfTest
       : status.operation === null && standby.follows === false
         ? [`the database in ${standby.region} does not follow. Run \`/dr readiness ${application}\``]
         : []),
-    ...formatFollowUpsOfKinds('code', 'snapshot', 'pin'),
+    ...formatFollowUps('code', 'snapshot', 'pin'),
     ...(worstFinding?.verdict === 'fail'
       ? [
           `the standby is NOT ready: ${quoteFirstSentence(worstFinding.what, 120)}. Run \`/dr readiness ${application}\``,

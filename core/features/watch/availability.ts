@@ -51,21 +51,19 @@ export function evaluateSamples(
   samples: readonly RecordedPlacement[],
   app: ApplicationConfig,
   intendedRegion: string,
-  believedAvailability: Availability,
+  believed: Availability,
 ): readonly Availability[] {
   const availabilities = samples.map(({ placement }) => evaluateAvailability(placement, app, intendedRegion));
   const [firstSample] = samples;
   const outageAge_s =
     firstSample?.outage === undefined ? 0 : getElapsed_s(firstSample.outage.since, firstSample.placement.at);
-  const isUnconfirmed = believedAvailability !== 'not-served' && outageAge_s >= UNCONFIRMED_OUTAGE_AGE_S.min;
-  const canTakeSample = samples.length < MAX_WATCH_SAMPLES && outageAge_s <= UNCONFIRMED_OUTAGE_AGE_S.max;
-  if (isUnconfirmed && canTakeSample && availabilities.every((availability) => availability === undefined)) return [];
+  const isUnconfirmed = believed !== 'not-served' && outageAge_s >= UNCONFIRMED_OUTAGE_AGE_S.min;
+  const canSampleAgain = samples.length < MAX_WATCH_SAMPLES && outageAge_s <= UNCONFIRMED_OUTAGE_AGE_S.max;
+  if (isUnconfirmed && canSampleAgain && availabilities.every((availability) => availability === undefined)) return [];
   const confirmingSamples = isUnconfirmed ? samples.filter((_, index) => availabilities[index] === 'not-served') : [];
   const isSameOutage = ({ placement, outage }: RecordedPlacement): boolean =>
     outage !== undefined && confirmingSamples.some((sample) => isSameForUsers(sample.placement, placement));
-  return samples.map(
-    (sample, index) => availabilities[index] ?? (isSameOutage(sample) ? 'not-served' : believedAvailability),
-  );
+  return samples.map((sample, index) => availabilities[index] ?? (isSameOutage(sample) ? 'not-served' : believed));
 }
 
 /** Returns whether users were seen to be sent to the same regions, and to get the same answer there. */
@@ -82,24 +80,22 @@ function listAvailabilityProbes(
   intendedRegion: string,
 ): readonly Probe[] {
   const { routedTo, writer: writerRegion } = summarizeUsers(placement);
-  const regionsUnableToWrite = routedTo.filter((probedRegion) => {
-    const reachesWriter = canReachWriter(placement, probedRegion);
-    return reachesWriter.known && !reachesWriter.value && probedRegion !== writerRegion;
+  const cutOffRegions = routedTo.filter((region) => {
+    const reachesWriter = canReachWriter(placement, region);
+    return reachesWriter.known && !reachesWriter.value && region !== writerRegion;
   });
   const regions = [...new Set([intendedRegion, ...routedTo])];
   return [
-    ...regionsUnableToWrite.map((probedRegion) => buildWriterProbe(placement, probedRegion, writerRegion)),
+    ...cutOffRegions.map((region) => buildFailedWriteProbe(placement, region, writerRegion)),
     toFrontDoorProbe(`users at ${new URL(app.verify.healthUrl).hostname}`, placement.users),
-    ...regions.flatMap((probedRegion) =>
-      listRegionProbes(placement, app, probedRegion).map((probe) =>
-        regions.length > 1 ? withRegion(probe, probedRegion) : probe,
-      ),
+    ...regions.flatMap((region) =>
+      listRegionProbes(placement, app, region).map((probe) => (regions.length > 1 ? withRegion(probe, region) : probe)),
     ),
   ].filter(({ result }) => result !== 'untold');
 }
 
 /** Returns why a region's tasks do not reach the writer. After a detach their writes succeed, but stay where they are. */
-function buildWriterProbe({ writer }: Placement, region: string, writerRegion: string | null): Probe {
+function buildFailedWriteProbe({ writer }: Placement, region: string, writerRegion: string | null): Probe {
   const failure = { part: 'database', result: 'failing' } as const;
   if (writer?.known === true && writer.value.oldRegion === region) {
     const detail = `the database in ${writerRegion} is detached and gets none of the writes`;
@@ -118,49 +114,40 @@ const withRegion = (probe: Probe, region: string): Probe =>
  * better needs all 5. People are told the mildest state on which enough checks agree, and never a worse one than the
  * last check found. Pure.
  */
-export function debounceAvailability(
-  lastReportedAvailability: Availability,
-  samples: readonly Availability[],
-): Availability | 'again' {
+export function debounceAvailability(reported: Availability, samples: readonly Availability[]): Availability | 'again' {
   const [firstSample] = samples;
   if (firstSample === undefined) return 'again';
-  const isWorse = getSeverity(firstSample) > getSeverity(lastReportedAvailability);
-  const maxDissentingSamples = isWorse ? MAX_WATCH_SAMPLES - MIN_AGREEING_SAMPLES : 0;
+  const isWorse = getSeverity(firstSample) > getSeverity(reported);
+  const maxDissentCount = isWorse ? MAX_WATCH_SAMPLES - MIN_AGREEING_SAMPLES : 0;
   const agreeingSamples = samples.filter((sample) =>
-    isWorse
-      ? getSeverity(sample) > getSeverity(lastReportedAvailability)
-      : getSeverity(sample) < getSeverity(lastReportedAvailability),
+    isWorse ? getSeverity(sample) > getSeverity(reported) : getSeverity(sample) < getSeverity(reported),
   );
-  if (samples.length - agreeingSamples.length > maxDissentingSamples) return lastReportedAvailability;
+  if (samples.length - agreeingSamples.length > maxDissentCount) return reported;
   if (samples.length < MAX_WATCH_SAMPLES) return 'again';
-  const lastSeverity = getSeverity(samples.at(-1) ?? lastReportedAvailability);
+  const lastSeverity = getSeverity(samples.at(-1) ?? reported);
   const severities = agreeingSamples.map(getSeverity).sort((a, b) => a - b);
   const agreedSeverity = isWorse
     ? Math.min(severities.at(-MIN_AGREEING_SAMPLES) ?? 0, lastSeverity)
     : (severities.at(-1) ?? 0);
-  return (
-    isWorse
-      ? agreedSeverity > getSeverity(lastReportedAvailability)
-      : agreedSeverity < getSeverity(lastReportedAvailability)
-  )
-    ? (AVAILABILITIES[agreedSeverity] ?? lastReportedAvailability)
-    : lastReportedAvailability;
+  return (isWorse ? agreedSeverity > getSeverity(reported) : agreedSeverity < getSeverity(reported))
+    ? (AVAILABILITIES[agreedSeverity] ?? reported)
+    : reported;
 }
 
 /** Returns a change as people are told of it. The evidence comes from the newest sample with the reported state. */
 export function buildAvailabilityChange(
   app: ApplicationConfig,
   intendedRegion: string,
-  { was: previousAvailability, service: availability }: { readonly was: Availability; readonly service: Availability },
+  { was: previous, service: availability }: { readonly was: Availability; readonly service: Availability },
   samples: readonly RecordedPlacement[],
 ): WatchEvents['service-changed'] {
   const getAvailability = ({ placement }: RecordedPlacement): Availability =>
-    evaluateAvailability(placement, app, intendedRegion) ?? previousAvailability;
-  const changedSamples = samples.filter((sample) => getAvailability(sample) !== previousAvailability);
+    evaluateAvailability(placement, app, intendedRegion) ?? previous;
+  const changedSamples = samples.filter((sample) => getAvailability(sample) !== previous);
   const evidenceSample =
     changedSamples.findLast((entry) => getAvailability(entry) === availability) ?? changedSamples.at(-1);
-  const [firstChangedSample] = changedSamples;
-  if (firstChangedSample === undefined || evidenceSample === undefined)
+  const [firstChanged] = changedSamples;
+  if (firstChanged === undefined || evidenceSample === undefined)
     throw new Error('no sample says that anything changed');
   const users = summarizeUsers(evidenceSample.placement);
   // A single failure does not count, because a resolver or the network from here may have caused it.
@@ -170,15 +157,11 @@ export function buildAvailabilityChange(
   const isPartial =
     users.canWrite === 'some' ||
     (availability === 'at-risk' && failedProbeCount > 1 && failedProbeCount < samples.length);
-  const span_s = getElapsed_s(
-    firstChangedSample.placement.at,
-    samples.at(-1)?.placement.at ?? firstChangedSample.placement.at,
-  );
+  const span_s = getElapsed_s(firstChanged.placement.at, samples.at(-1)?.placement.at ?? firstChanged.placement.at);
   return {
     service: availability,
-    was: previousAvailability,
-    since:
-      (availability === 'not-served' ? firstChangedSample.outage?.since : undefined) ?? firstChangedSample.placement.at,
+    was: previous,
+    since: (availability === 'not-served' ? firstChanged.outage?.since : undefined) ?? firstChanged.placement.at,
     ...(isPartial && { isPartial }),
     users,
     ...collectWatchEvidence(evidenceSample.placement, app, intendedRegion),

@@ -36,19 +36,15 @@ export function findUnpostedWatchEvent(
 }
 
 /**
- * Returns the state to compare `observedAvailability` with. If the message of a move that ended since the watch's last change says
+ * Returns the state to compare `observed` with. If the message of a move that ended since the watch's last change says
  * the opposite of what is observed now, people believe that message. Pure.
  */
 export function getBelievedAvailability(
   history: readonly LedgerEvent[],
   recentMove: { readonly isDown: boolean } | undefined,
-  observedAvailability: Availability | undefined,
+  observed: Availability | undefined,
 ): Availability {
-  if (
-    recentMove === undefined ||
-    observedAvailability === undefined ||
-    recentMove.isDown === (observedAvailability === 'not-served')
-  )
+  if (recentMove === undefined || observed === undefined || recentMove.isDown === (observed === 'not-served'))
     return getReportedAvailability(history);
   return recentMove.isDown ? 'not-served' : 'served';
 }
@@ -84,16 +80,13 @@ export function chooseWatchMessageDestination(
 ): 'channel' | PostedMessage {
   if (!('service' in update) || update.isAfterMove === true || update.isLasting === true) return 'channel';
   const { service } = update;
-  const sameOutageEvents = earlierEvents.filter(({ at }) => now_ms - Date.parse(at) < SAME_OUTAGE_WINDOW_MS);
-  const lastMessage = sameOutageEvents.findLast((event) => event.type === 'watch-told');
+  const outageEvents = earlierEvents.filter(({ at }) => now_ms - Date.parse(at) < SAME_OUTAGE_WINDOW_MS);
+  const lastMessage = outageEvents.findLast((event) => event.type === 'watch-told');
   // A move has ended that outage, so this is another one.
-  if (
-    lastMessage?.type !== 'watch-told' ||
-    listAvailabilityChanges(sameOutageEvents).at(-1)?.data.movedTo !== undefined
-  )
+  if (lastMessage?.type !== 'watch-told' || listAvailabilityChanges(outageEvents).at(-1)?.data.movedTo !== undefined)
     return 'channel';
   const worstSeverity = Math.max(
-    ...listAvailabilityChanges(sameOutageEvents).map(({ data }) => AVAILABILITIES.indexOf(data.service)),
+    ...listAvailabilityChanges(outageEvents).map(({ data }) => AVAILABILITIES.indexOf(data.service)),
   );
   return AVAILABILITIES.indexOf(service) > worstSeverity ? 'channel' : lastMessage.data;
 }

@@ -17,13 +17,13 @@ const MAX_LISTED_REPLICAS = 6;
 export function renderReplicationMessage(
   name: string,
   { home, standby }: ApplicationConfig,
-  laggingReplicas: readonly LaggingReplica[],
+  replicas: readonly LaggingReplica[],
 ): Message {
-  const isRecovered = laggingReplicas.length === 0;
+  const isRecovered = replicas.length === 0;
   const headline = isRecovered
     ? `*The standby of ${name} follows again.* ${standby} has the data of ${home}.`
     : `*The standby of ${name} does not follow.* If you promote now, ${standby} lacks writes.`;
-  return renderLaggingReplicas(headline, laggingReplicas, standby);
+  return renderLaggingReplicas(headline, replicas, standby);
 }
 
 /** Returns the message about failed copies from the standby to home, or that a job has copied them. */
@@ -39,19 +39,19 @@ export function renderCopiesToHomeMessage(
   return renderLaggingReplicas(headline, failedCopies, standby);
 }
 
-function renderLaggingReplicas(headline: string, laggingReplicas: readonly LaggingReplica[], standby: string): Message {
-  const lines = laggingReplicas
+function renderLaggingReplicas(headline: string, replicas: readonly LaggingReplica[], standby: string): Message {
+  const lines = replicas
     .slice(0, MAX_LISTED_REPLICAS)
     .map(
       ({ what, says, fix }) => `• *${quoteText(what, 80)}:* ${quoteText(says, 200)}. To fix it: ${quoteText(fix, 300)}`,
     );
   const overflowLines =
-    laggingReplicas.length > MAX_LISTED_REPLICAS ? [`• and ${laggingReplicas.length - MAX_LISTED_REPLICAS} more`] : [];
+    replicas.length > MAX_LISTED_REPLICAS ? [`• and ${replicas.length - MAX_LISTED_REPLICAS} more`] : [];
   return {
     text: truncateMrkdwn(headline.replaceAll('*', ''), SLACK_LIMITS.text),
     blocks: [
       section(truncateMrkdwn([headline, ...lines, ...overflowLines].join('\n'), SLACK_LIMITS.section)),
-      ...laggingReplicas
+      ...replicas
         .slice(0, MAX_LISTED_REPLICAS)
         .flatMap(({ command }) => (command === undefined ? [] : [section(`\`\`\`${escapeEntities(command)}\`\`\``)])),
       context(`Checked from ${standby} every 5 minutes`),

@@ -10,7 +10,7 @@ import type { AvailabilityChange } from './notifications.ts';
  * Returns the news that no user can write, if the channel last heard that only some cannot. Every check of a run must
  * agree, so it returns `again` until there are enough. Pure.
  */
-export function findSpreadOutage(
+export function findOutageSpreadToAllUsers(
   history: readonly LedgerEvent[],
   samples: readonly RecordedPlacement[],
   app: ApplicationConfig,

@@ -24,6 +24,6 @@ export function getWatchContext(newestFirst: readonly Operation[], app: Applicat
   if (ended === undefined)
     return { intendedRegion, isMoveAffectingUsers: plan.forced || steps.get('preflight')?.status === 'done' };
   const isDown = (describeUsers(move)?.claims.users?.canWrite ?? 'all') !== 'all';
-  const movedField = ended.outcome === 'succeeded' ? { movedAt: getAwayFromHomeSince(move) } : {};
-  return { intendedRegion, isMoveAffectingUsers: false, lastMove: { endedAt: ended.at, isDown, ...movedField } };
+  const movedAtField = ended.outcome === 'succeeded' ? { movedAt: getAwayFromHomeSince(move) } : {};
+  return { intendedRegion, isMoveAffectingUsers: false, lastMove: { endedAt: ended.at, isDown, ...movedAtField } };
 }

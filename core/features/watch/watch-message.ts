@@ -37,33 +37,33 @@ const listApproverMentions = (config: Config): readonly string[] =>
  */
 export function renderWatchMessage(
   config: Config,
-  name: string,
+  appName: string,
   app: ApplicationConfig,
   event: AvailabilityChange | ReceivedAlert,
   worstChange?: AvailabilityChange,
   armedLine?: string,
 ): Message {
-  const isAvailabilityChange = 'service' in event;
-  const headline = isAvailabilityChange
-    ? formatHeadline(name, app, event)
-    : `*${name}:* ${quoteText(event.by, 100)} reports since ${formatSlackTime(event.sentAt)}: ${quoteText(event.says)}`;
+  const isChange = 'service' in event;
+  const headline = isChange
+    ? formatHeadline(appName, app, event)
+    : `*${appName}:* ${quoteText(event.by, 100)} reports since ${formatSlackTime(event.sentAt)}: ${quoteText(event.says)}`;
   // The tool that sent an alert pages people by itself.
   const mentions =
-    isAvailabilityChange && areUsersAffected(event)
+    isChange && areUsersAffected(event)
       ? `${formatOnCallMention(config)}${listApproverMentions(config).join(' ')} `
       : '';
-  const isRecovered = isAvailabilityChange && event.service === 'served';
-  const largestGroup = isAvailabilityChange && areUsersAffected(event) ? findLargestGroup(config, name) : undefined;
-  const { move, to } = chooseHelpfulMove(event, app);
-  const statusAdvice = `\`/dr status ${name}\` shows both regions.`;
-  const nextAction = {
-    promote: `To move ${name} to ${to}, open the plan. ${formatWhoDecides(app, event)}`,
-    failback: `${statusAdvice} \`/dr failback ${name}\` moves it to ${to}.`,
-    dns: `${formatRoutingAdvice(to)} ${statusAdvice}`,
-    none: `${formatSilentTargetAdvice(name, to)} ${statusAdvice}`,
+  const isRecovered = isChange && event.service === 'served';
+  const largestGroup = isChange && areUsersAffected(event) ? findLargestGroup(config, appName) : undefined;
+  const { move, to: targetRegion } = chooseHelpfulMove(event, app);
+  const statusAdvice = `\`/dr status ${appName}\` shows both regions.`;
+  const nextActionText = {
+    promote: `To move ${appName} to ${targetRegion}, open the plan. ${formatWhoDecides(app, event)}`,
+    failback: `${statusAdvice} \`/dr failback ${appName}\` moves it to ${targetRegion}.`,
+    dns: `${formatRoutingAdvice(targetRegion)} ${statusAdvice}`,
+    none: `${formatSilentTargetAdvice(appName, targetRegion)} ${statusAdvice}`,
   }[move];
   const isBetterThanWorst =
-    isAvailabilityChange &&
+    isChange &&
     worstChange !== undefined &&
     AVAILABILITIES.indexOf(event.service) < AVAILABILITIES.indexOf(worstChange.service);
   const shouldShowRegions = hasProbeOfOtherRegion(event, app);
@@ -74,19 +74,19 @@ export function renderWatchMessage(
       : [`*Failed:* ${formatProbes(event.fails, formatFailuresByReason, shouldShowRegions)}`]),
     ...(event.works.length === 0 ? [] : [`*Works:* ${formatProbes(event.works, formatProbeNames, shouldShowRegions)}`]),
     ...(isBetterThanWorst
-      ? [formatEarlierOutage(name, worstChange, shouldShowRegions || hasProbeOfOtherRegion(worstChange, app))]
+      ? [formatEarlierOutage(appName, worstChange, shouldShowRegions || hasProbeOfOtherRegion(worstChange, app))]
       : []),
-    ...(isRecovered ? [] : [nextAction]),
+    ...(isRecovered ? [] : [nextActionText]),
     ...(armedLine === undefined ? [] : [armedLine]),
   ];
   const blocks: readonly Block[] = [
     withClaims(
       section(truncateMrkdwn(lines.join('\n'), SLACK_LIMITS.section)),
-      isAvailabilityChange && event.users && !event.isPartial ? toUserClaims(event.users) : {},
+      isChange && event.users && !event.isPartial ? toUserClaims(event.users) : {},
     ),
     ...(isRecovered || move !== 'promote'
       ? []
-      : actions([renderPromoteButton(name), ...(largestGroup ? [renderGroupPromoteButton(largestGroup)] : [])])),
+      : actions([renderPromoteButton(appName), ...(largestGroup ? [renderGroupPromoteButton(largestGroup)] : [])])),
     ...(event.looked === '' ? [] : [context(`${event.looked}, from ${app.standby}`)]),
   ];
   const text = `${mentions}${headline} ${quoteText(event.fails[0] ?? '')}`.replaceAll('*', '').trimEnd();
@@ -116,11 +116,11 @@ function chooseHelpfulMove(
 }
 
 const hasFailingPartIn = ({ fails }: WatchEvidence, region: string): boolean =>
-  fails.some((description) => findProbeRegion(description) === region);
+  fails.some((probeText) => findProbeRegion(probeText) === region);
 
-const isUsersProbe = (description: string): boolean => description.startsWith('users at ');
+const isUsersProbe = (probeText: string): boolean => probeText.startsWith('users at ');
 
-const isFrontDoorProbe = (description: string): boolean => description.startsWith('application at ');
+const isFrontDoorProbe = (probeText: string): boolean => probeText.startsWith('application at ');
 
 const formatRoutingAdvice = (region: string): string =>
   `${region} works, and users do not reach it. Check the records, and what stands before the load balancer.`;
@@ -134,33 +134,33 @@ const formatWhoDecides = ({ armed }: Pick<ApplicationConfig, 'armed'>, { isAway 
     : 'It is armed: Muster checks every minute whether it may promote by itself.';
 
 /** Returns the region that the name of a check ends with. The users' own path has none. */
-const findProbeRegion = (description: string): string | undefined =>
-  / in (\S+)$/.exec(description.replace(/: .*$/s, ''))?.[1];
+const findProbeRegion = (probeText: string): string | undefined =>
+  / in (\S+)$/.exec(probeText.replace(/: .*$/s, ''))?.[1];
 
 /** Returns whether a check is of another region than the one where the application should run. */
 const hasProbeOfOtherRegion = (
   { fails, works, isAway }: WatchEvidence,
   { home, standby }: ApplicationConfig,
-): boolean => [...fails, ...works].some((description) => findProbeRegion(description) === (isAway ? home : standby));
+): boolean => [...fails, ...works].some((probeText) => findProbeRegion(probeText) === (isAway ? home : standby));
 
 /** Returns checks as one list, or as one for each region: `users; in us-east-1: application, RDS`. */
 function formatProbes(
-  descriptions: readonly string[],
-  format: (descriptions: readonly string[]) => string,
+  probeTexts: readonly string[],
+  format: (probeTexts: readonly string[]) => string,
   shouldShowRegions: boolean,
 ): string {
-  if (!shouldShowRegions) return format(descriptions);
-  return [...groupBy(descriptions, (description) => findProbeRegion(description) ?? '')]
+  if (!shouldShowRegions) return format(probeTexts);
+  return [...groupBy(probeTexts, (probeText) => findProbeRegion(probeText) ?? '')]
     .toSorted(([a], [b]) => a.localeCompare(b))
     .map(([region, regionProbes]) => `${region === '' ? '' : `in ${region}: `}${format(regionProbes)}`)
     .join('; ');
 }
 
-const formatProbeNames = (descriptions: readonly string[]): string => formatList(descriptions.map(formatProbeName), 8);
+const formatProbeNames = (probeTexts: readonly string[]): string => formatList(probeTexts.map(formatProbeName), 8);
 
 /** Returns the name of a check without its address and region. Its result follows the colon. */
-const formatProbeName = (description: string): string =>
-  quoteText(description.replace(/: .*$/s, '').replace(/( (at|in) \S+)+$/, ''), 100);
+const formatProbeName = (probeText: string): string =>
+  quoteText(probeText.replace(/: .*$/s, '').replace(/( (at|in) \S+)+$/, ''), 100);
 
 /**
  * Returns failed checks, with a shared result only once: `users at shop.example.com, RDS in us-east-1 (no answer in 3
@@ -182,7 +182,7 @@ function formatEarlierOutage(name: string, change: AvailabilityChange, shouldSho
 }
 
 function formatHeadline(name: string, app: ApplicationConfig, change: AvailabilityChange): string {
-  const { service: availability, was: previousAvailability, since, isPartial, movedTo, users, isAway } = change;
+  const { service: availability, was: previous, since, isPartial, movedTo, users, isAway } = change;
   const sinceText = formatSlackTime(since);
   if (movedTo !== undefined) return `*${name} runs in ${movedTo} now.* It was moved there at ${sinceText}.`;
   const intendedRegion = isAway ? app.standby : app.home;
@@ -195,7 +195,7 @@ function formatHeadline(name: string, app: ApplicationConfig, change: Availabili
         ? `*${name} is down.* ${intendedRegion} has not served users since ${sinceText}.`
         : `*${name} is down* since ${sinceText}. Users are sent to ${routedRegions}, and cannot write there.`;
     case 'at-risk':
-      return previousAvailability === 'served'
+      return previous === 'served'
         ? `*${name} serves users, but part of ${intendedRegion} fails* since ${sinceText}.${routingNote}`
         : `*${name} serves users again* since ${sinceText}. Part of ${intendedRegion} still fails.${routingNote}`;
     case 'served':
@@ -207,10 +207,10 @@ function formatHeadline(name: string, app: ApplicationConfig, change: Availabili
 export function renderReplacedAlert(
   name: string,
   { service, was }: AvailabilityChange,
-  newAlert: Parameters<typeof formatMessageUrl>[0],
+  newerMessage: Parameters<typeof formatMessageUrl>[0],
 ): Message {
   const outageText = service === was ? 'failed for some users, and then for all' : 'recovered, and then failed again';
-  const text = `${name} ${outageText}. <${formatMessageUrl(newAlert)}|Open the newer alert>.`;
+  const text = `${name} ${outageText}. <${formatMessageUrl(newerMessage)}|Open the newer alert>.`;
   return { text, blocks: [section(text)] };
 }
 

@@ -32,9 +32,9 @@ export function formatWorkerRestart({ left }: Adjustments): string {
 const formatDoneAdjustments = (done: Adjustments['done']): string =>
   done.map((adjustment) => quoteText(formatAdjustment(adjustment), 300)).join('; ');
 
-function formatFailedAdjustments(left: Adjustments['left'], failedLabel: string): string {
+function formatFailedAdjustments(failed: Adjustments['left'], failedLabel: string): string {
   const formatGroup = (label: string, isInGroup: (adjustment: FailedAdjustment) => boolean): string => {
-    const texts = left.filter(isInGroup).map((adjustment) => quoteText(formatFailedAdjustment(adjustment), 300));
+    const texts = failed.filter(isInGroup).map((adjustment) => quoteText(formatFailedAdjustment(adjustment), 300));
     return texts.length === 0 ? '' : ` ${label} ${texts.join('; ')}.`;
   };
   return [

@@ -1,5 +1,5 @@
 import type { Config } from '../../base/config/schema.ts';
-import { createBallot, evaluateQuorum } from '../../engine/approvals.ts';
+import { createVotingContext, evaluateQuorum } from '../../engine/approvals.ts';
 import { getRetryLabel, type StepState } from '../../engine/folds/steps.ts';
 import { type Block, context, type ModalView, quoteText, section } from '../../engine/format/block-kit.ts';
 import {
@@ -33,18 +33,18 @@ export function renderApprovalModal(
   now: string,
   isApprovingAlone = false,
 ): ModalView {
-  const pendingOperation = withPendingPlan(operation);
-  const { plan } = pendingOperation;
+  const pending = withPendingPlan(operation);
+  const { plan } = pending;
   const choice = isApprovingAlone ? 'approve-alone' : 'approve';
   const confirmation = getRequiredConfirmation(choice, plan);
   const round = getCurrentRound(operation);
-  const ids = { operation: operation.id, kind: choice, round: round?.round ?? 0, nonce: round?.nonce ?? '' };
-  const decisionLines = [...formatDecisionLines(pendingOperation, config), formatNoAbortNotice(plan)].filter(
+  const metadata = { operation: operation.id, kind: choice, round: round?.round ?? 0, nonce: round?.nonce ?? '' };
+  const decisionLines = [...formatDecisionLines(pending, config), formatNoAbortNotice(plan)].filter(
     (line) => line !== undefined,
   );
   const topLines = [
     `*${formatPlanQuestion(plan)}*`,
-    isApprovingAlone ? APPROVE_ALONE_WARNING : formatQuorumNote(pendingOperation, config, now),
+    isApprovingAlone ? APPROVE_ALONE_WARNING : formatQuorumNote(pending, config, now),
   ];
   const blocks: readonly Block[] = [
     section(topLines.join('\n')),
@@ -55,14 +55,14 @@ export function renderApprovalModal(
     context(
       [
         `Requested by ${formatPersonName(config, operation.request.requester)}: ${quoteText(operation.request.reason, 200) || 'no reason given'}.`,
-        ...(formatHomeOutage(pendingOperation) === undefined ? [] : [formatHomeOutage(pendingOperation)]),
+        ...(formatHomeOutage(pending) === undefined ? [] : [formatHomeOutage(pending)]),
         'The checks, the steps and their AWS calls are in the thread.',
-        `Your approval counts for this plan only: \`${pendingOperation.planHash.slice(0, 12)}\`, round ${ids.round}${formatMethodClause(plan, ', ')}.`,
+        `Your approval counts for this plan only: \`${pending.planHash.slice(0, 12)}\`, round ${metadata.round}${formatMethodClause(plan, ', ')}.`,
       ].join(' '),
     ),
   ];
   const title = isApprovingAlone ? 'Approve alone' : 'Approve';
-  return renderModalView(CONFIRM_MODAL, ids, prefixIfDrill(plan, title), blocks, title);
+  return renderModalView(CONFIRM_MODAL, metadata, prefixIfDrill(plan, title), blocks, title);
 }
 
 export const APPROVE_ALONE_WARNING =
@@ -80,7 +80,7 @@ export function renderPauseDecisionModal(
 ): ModalView {
   const { application, id, plan } = withPendingPlan(operation);
   const round = getCurrentRound(operation)?.round ?? 0;
-  const ids = { operation: id, kind: choice, round, step, nonce: pause?.nonce ?? '' };
+  const metadata = { operation: id, kind: choice, round, step, nonce: pause?.nonce ?? '' };
   const title = choice === 'retry' ? getRetryLabel({ pause }) : 'Skip';
   const blocks: readonly Block[] = [
     section(
@@ -99,22 +99,22 @@ export function renderPauseDecisionModal(
     ),
     context(`\`${id}\`, plan \`${operation.planHash.slice(0, 12)}\`. Shown ${formatSlackDateTime(now)}.`),
   ];
-  return renderModalView(CONFIRM_MODAL, ids, prefixIfDrill(plan, title), blocks, title);
+  return renderModalView(CONFIRM_MODAL, metadata, prefixIfDrill(plan, title), blocks, title);
 }
 
 /** Returns whether this approval is the last one, in words. */
 export function formatQuorumNote(operation: Operation, config: Config, now: string): string {
   const round = getCurrentRound(operation);
   if (round === undefined) return '';
-  const quorum = evaluateQuorum(createBallot(config, operation), round, now);
+  const quorum = evaluateQuorum(createVotingContext(config, operation), round, now);
   if (quorum.state !== 'pending') return '';
-  const stillMissingCount = quorum.missingCount - 1;
-  if (stillMissingCount > 0)
-    return `After yours, ${stillMissingCount} more approval${stillMissingCount === 1 ? ' is' : 's are'} needed.`;
+  const remainingCount = quorum.missingCount - 1;
+  if (remainingCount > 0)
+    return `After yours, ${remainingCount} more approval${remainingCount === 1 ? ' is' : 's are'} needed.`;
   const isPreflightDone = operation.steps.get('preflight')?.status === 'done';
-  const singleApproverWarning = isSingleApproverRule(operation) ? ':warning: *YOU DECIDE ALONE.*' : undefined;
+  const aloneWarning = isSingleApproverRule(operation) ? ':warning: *YOU DECIDE ALONE.*' : undefined;
   if (getApprovalStage(operation)?.isLast === false)
-    return `${singleApproverWarning ?? 'Yours completes this approval.'} Muster asks again before it moves users.`;
-  const lastApprovalText = singleApproverWarning ?? 'Yours is the last approval.';
+    return `${aloneWarning ?? 'Yours completes this approval.'} Muster asks again before it moves users.`;
+  const lastApprovalText = aloneWarning ?? 'Yours is the last approval.';
   return `${lastApprovalText} Muster ${isPreflightDone ? 'continues' : 'starts'} when you press Approve.`;
 }

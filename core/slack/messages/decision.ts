@@ -20,7 +20,7 @@ import { getCurrentRound, type Operation } from '../../engine/operation.ts';
 import { getDeclineEffect } from '../../engine/rounds.ts';
 import { getApprovedApp } from '../../engine/terms.ts';
 import { hasDrillBecomeReal } from '../../plan/live-drill.ts';
-import { formatSourceDependencies, isMove, type Plan, type PlanFacts } from '../../plan/plan.ts';
+import { formatSourceRegionDependencies, isMove, type Plan, type PlanFacts } from '../../plan/plan.ts';
 import { isSafeUnfence } from '../../plan/two-writers.ts';
 import { formatIsolationPlan } from '../../steps/isolate/definition.ts';
 import { getHomeVerdictSincePlan } from './progress.ts';
@@ -104,43 +104,37 @@ export function formatDecisionWarnings(
 ): readonly string[] {
   const { plan, facts } = operation;
   const { lockOverride, locksSinceRequest, readiness } = operation.request;
-  const sourceDependencies =
-    facts.verdict === 'healthy' || getHomeRegion(plan) !== plan.from ? undefined : formatSourceDependencies(plan);
-  const readinessFailures = readiness?.fails ?? [];
+  const dependenciesText =
+    facts.verdict === 'healthy' || getHomeRegion(plan) !== plan.from ? undefined : formatSourceRegionDependencies(plan);
+  const failures = readiness?.fails ?? [];
   const warnings = isMove(plan) ? (facts.warnings ?? facts.notices) : [];
-  const hiddenPlanWarningCount = Math.min(warnings.length, Math.max(0, shortenLevel - 1));
-  const hidesDependencies = sourceDependencies !== undefined && shortenLevel > warnings.length + 1;
-  const hidesReadiness = readinessFailures.length > 0 && shortenLevel > warnings.length + 2;
+  const cutWarningCount = Math.min(warnings.length, Math.max(0, shortenLevel - 1));
+  const hidesDependencies = dependenciesText !== undefined && shortenLevel > warnings.length + 1;
+  const hidesReadiness = failures.length > 0 && shortenLevel > warnings.length + 2;
   const showsLockReasons = !cuts.includes('lock-reasons');
   const lockLines = [
     ...formatLockWarning(config, lockOverride?.locks ?? [], showsLockReasons, lockOverride?.reason),
     ...formatLockWarning(config, locksSinceRequest, showsLockReasons),
   ];
-  const adviceLines = [...formatRefusalWarning(operation), ...formatStayAdvice(operation)];
+  const adviceLines = [...formatRefusalWarning(operation), ...formatStayOrRecoveryLine(operation)];
   const hiddenLines = [...(cuts.includes('locks') ? lockLines : []), ...(cuts.includes('advice') ? adviceLines : [])];
   const hidesIsolation =
     cuts.includes('isolation') && formatIsolationPlan(plan, getApprovedApp(operation)) !== undefined;
-  const hiddenWarningCount =
-    hiddenPlanWarningCount +
-    hiddenLines.length +
-    [hidesDependencies, hidesReadiness, hidesIsolation].filter(Boolean).length;
+  const hiddenCount =
+    cutWarningCount + hiddenLines.length + [hidesDependencies, hidesReadiness, hidesIsolation].filter(Boolean).length;
   const notReadyDetail =
     shortenLevel > 0
       ? ''
-      : `: ${quoteFirstSentence(readinessFailures[0] ?? '', 80)}${formatAndMoreSuffix(readiness?.counts.fail ?? 1)}`;
+      : `: ${quoteFirstSentence(failures[0] ?? '', 80)}${formatAndMoreSuffix(readiness?.counts.fail ?? 1)}`;
   const warningTexts = [
     ...warnings
-      .slice(0, warnings.length - hiddenPlanWarningCount)
+      .slice(0, warnings.length - cutWarningCount)
       .map((warning) => withFullStop(quoteFirstSentence(warning, 110))),
-    ...(sourceDependencies === undefined || hidesDependencies
+    ...(dependenciesText === undefined || hidesDependencies
       ? []
-      : [withFullStop(`The move needs ${plan.from}: ${quoteFirstSentence(sourceDependencies, 60)}`)]),
-    ...(readinessFailures.length === 0 || hidesReadiness
-      ? []
-      : [withFullStop(`The standby is NOT ready${notReadyDetail}`)]),
-    ...(hiddenWarningCount === 0
-      ? []
-      : [`Approve shows ${hiddenWarningCount} more warning${hiddenWarningCount === 1 ? '' : 's'}.`]),
+      : [withFullStop(`The move needs ${plan.from}: ${quoteFirstSentence(dependenciesText, 60)}`)]),
+    ...(failures.length === 0 || hidesReadiness ? [] : [withFullStop(`The standby is NOT ready${notReadyDetail}`)]),
+    ...(hiddenCount === 0 ? [] : [`Approve shows ${hiddenCount} more warning${hiddenCount === 1 ? '' : 's'}.`]),
   ];
   return [
     ...(hasDrillBecomeReal(operation)
@@ -160,7 +154,7 @@ function formatRefusalWarning(operation: Operation): readonly string[] {
 }
 
 /** Returns what speaks for not moving, in one line. */
-function formatStayAdvice(operation: Operation): readonly string[] {
+function formatStayOrRecoveryLine(operation: Operation): readonly string[] {
   const { plan, facts } = operation;
   const hasRecovered = plan.forced && facts.verdict !== 'healthy' && getHomeVerdictSincePlan(operation) === 'healthy';
   const recoveryText = `*${plan.from} is healthy again.*`;
@@ -216,7 +210,7 @@ function formatLossAndDowntimeLines(
     getDatabaseDeletion(plan) === undefined && (stage?.isLast !== true || stage.isRepeated)
       ? describePlanChange(operation, !cuts.includes('why'))
       : undefined;
-  const lossAndDowntimeLines = [
+  const figureLines = [
     ...(planChange?.includesLossFigure === true
       ? []
       : [
@@ -225,15 +219,11 @@ function formatLossAndDowntimeLines(
     ...(cuts.includes('downtime') ? [] : [`*Downtime${stage?.isLast === false ? ' later' : ''}:* ${downtime}.`]),
   ];
   // Beside warnings every line counts. An approval that moves no users costs nothing yet, and the last one has the figures.
-  const firstApprovalLossLines = isShort ? [] : [lossAndDowntimeLines.join(' ')];
+  const earlyStageLines = isShort ? [] : [figureLines.join(' ')];
   return [
     ...(stage === undefined ? [] : [isShort ? stage.shortLine : stage.line]),
     ...(planChange === undefined ? [] : [`${PLAN_CHANGE_LABEL} ${withFullStop(planChange.text)}`]),
-    ...(stage?.isLast === false
-      ? firstApprovalLossLines
-      : isShort
-        ? [lossAndDowntimeLines.join(' ')]
-        : lossAndDowntimeLines),
+    ...(stage?.isLast === false ? earlyStageLines : isShort ? [figureLines.join(' ')] : figureLines),
   ].filter((line) => line !== '');
 }
 
@@ -259,18 +249,18 @@ function describePlanChange(
 ): { text: string; includesLossFigure: boolean } | undefined {
   const [round, previousRound] = operation.rounds.toReversed();
   if (round?.why == null) return undefined;
-  const [currentLoss, previousLoss] = [round, previousRound].map(
+  const [currentLoss_s, previousLoss_s] = [round, previousRound].map(
     (approvalRound) => approvalRound?.facts.expectedLoss_s,
   );
   const acceptedLoss_s = previousRound?.decision?.outcome === 'approved' ? previousRound.plan.maxLoss_s : null;
   const hasLossGrown =
-    currentLoss?.known === true &&
-    previousLoss?.known === true &&
+    currentLoss_s?.known === true &&
+    previousLoss_s?.known === true &&
     acceptedLoss_s !== null &&
-    currentLoss.value > acceptedLoss_s &&
+    currentLoss_s.value > acceptedLoss_s &&
     round.plan.database.method === previousRound?.plan.database.method;
-  const [maxLossText, approvedLossText] = [currentLoss, previousLoss].map((observedLoss) =>
-    observedLoss?.known === true ? formatDuration(Math.ceil(observedLoss.value)) : '',
+  const [maxLossText, approvedLossText] = [currentLoss_s, previousLoss_s].map((loss) =>
+    loss?.known === true ? formatDuration(Math.ceil(loss.value)) : '',
   );
   const fallbackEffects = formatFallbackEffects(operation, previousRound?.plan);
   if (!hasLossGrown && !showsReason)
@@ -305,20 +295,20 @@ function formatFallbackEffects(operation: Operation, previousPlan: Plan | undefi
 /** Unknown is never zero. */
 function formatLossLine(plan: Plan, allFacts: PlanFacts, isShort: boolean, showsReason: boolean): string {
   // The second figure must not take the place of a warning. The thread has it.
-  const shownFacts = showsReason ? allFacts : { ...allFacts, lossIfStillDown_s: undefined };
+  const facts = showsReason ? allFacts : { ...allFacts, lossIfStillDown_s: undefined };
   if (plan.database.method === 'none') {
-    if (shownFacts.data === undefined) return `not measured. ${NO_STORE_REASON}.`;
-    const storesText = formatStoreLossesShort(shownFacts.data, isShort ? 1 : 2);
+    if (facts.data === undefined) return `not measured. ${NO_STORE_REASON}.`;
+    const storesText = formatStoreLossesShort(facts.data, isShort ? 1 : 2);
     if (storesText === '') return 'none.';
-    return isShort || !plan.forced || hasCopyFaults(shownFacts.data)
+    return isShort || !plan.forced || hasCopyFaults(facts.data)
       ? `${storesText}.`
       : `${storesText}. AWS delivers missing writes when ${plan.from} recovers.`;
   }
   // The thread names each store.
-  const storesText = formatStoreLossesShort(shownFacts.data, isShort ? 0 : 2);
-  if (!showsReason && !shownFacts.expectedLoss_s.known && plan.database.method !== 'switchover') return '*UNKNOWN.*';
-  if (storesText === '') return formatDatabaseLossLine(plan, shownFacts, isShort);
-  const databaseText = formatDatabaseLossLine(plan, shownFacts, true, isShort ? '' : ' of writes');
+  const storesText = formatStoreLossesShort(facts.data, isShort ? 0 : 2);
+  if (!showsReason && !facts.expectedLoss_s.known && plan.database.method !== 'switchover') return '*UNKNOWN.*';
+  if (storesText === '') return formatDatabaseLossLine(plan, facts, isShort);
+  const databaseText = formatDatabaseLossLine(plan, facts, true, isShort ? '' : ' of writes');
   return `${databaseText === 'none.' ? 'none in the database.' : databaseText} ${capitalize(storesText)}.`;
 }
 
@@ -355,12 +345,12 @@ export function formatHomeOutage(operation: Pick<Operation, 'plan' | 'facts' | '
   const [worstPart] = failedParts;
   if (worstPart === undefined || (worstPart.verdict !== 'lost' && worstPart.verdict !== 'impaired')) return undefined;
   const watchedSince = facts.verdict === 'lost' ? facts.lostSince : facts.outageSince;
-  const since = watchedSince ?? failedParts.flatMap((observation) => observation.since ?? []).toSorted()[0];
+  const failingSince = watchedSince ?? failedParts.flatMap((observation) => observation.since ?? []).toSorted()[0];
   if (facts.verdict === 'lost') {
     const currentVerdict = getHomeVerdictSincePlan(operation);
     return currentVerdict === undefined || currentVerdict === 'lost'
-      ? `${region} has not answered${since === undefined ? '' : ` since ${formatSlackTime(since)}`}.`
-      : `${region} did not answer${since === undefined ? '' : ` at ${formatSlackTime(since)}`}.`;
+      ? `${region} has not answered${failingSince === undefined ? '' : ` since ${formatSlackTime(failingSince)}`}.`
+      : `${region} did not answer${failingSince === undefined ? '' : ` at ${formatSlackTime(failingSince)}`}.`;
   }
-  return `${FAILURE_TEXTS[worstPart.part][worstPart.verdict]} in ${region}${since === undefined ? '' : ` (since ${formatSlackTime(since)})`}.`;
+  return `${FAILURE_TEXTS[worstPart.part][worstPart.verdict]} in ${region}${failingSince === undefined ? '' : ` (since ${formatSlackTime(failingSince)})`}.`;
 }

@@ -35,12 +35,12 @@ function isRepeatedFlap({ seq, at }: FenceEvent, events: readonly LedgerEvent[])
       : [],
   );
   const inactiveStates = observations
-    .slice(observations.findLastIndex((observation) => !showsNoActivity(observation)) + 1)
+    .slice(observations.findLastIndex((observation) => !hasNoActivity(observation)) + 1)
     .map(({ fence }) => fence);
   return (
     inactiveStates.filter((state, index) => state === 'unknown' && inactiveStates[index - 1] === 'fenced').length > 1
   );
 }
 
-const showsNoActivity = ({ fence, atWork }: FenceEvent['data']): boolean =>
+const hasNoActivity = ({ fence, atWork }: FenceEvent['data']): boolean =>
   fence === 'fenced' || (fence === 'unknown' && atWork?.length === 0);

@@ -33,10 +33,10 @@ export function formatHomeLines(
   isAwaitingRecheck = false,
 ): readonly string[] {
   if (home === undefined) return [];
-  const listPartsWithVerdict = (verdict: HomePartObservation['verdict']): readonly HomePartObservation[] =>
+  const listParts = (verdict: HomePartObservation['verdict']): readonly HomePartObservation[] =>
     home.parts.filter((part) => part.verdict === verdict);
   const failureLines = (['lost', 'impaired'] as const).flatMap((verdict) =>
-    listPartsWithVerdict(verdict).map(({ part, says, since }) => {
+    listParts(verdict).map(({ part, says, since }) => {
       if (isAwaitingRecheck) return `• *Not confirmed in ${region}:* ${quoteText(says, 300)}.`;
       const sinceText = since === null ? '' : `, since ${formatSlackDateTime(since)} at the latest`;
       const failureText = (
@@ -45,13 +45,13 @@ export function formatHomeLines(
       return `• *Failed in ${region}:* ${failureText}${sinceText}. ${quoteText(says, 300)}.`;
     }),
   );
-  const workingPartTexts = listPartsWithVerdict('healthy').map(
+  const workingTexts = listParts('healthy').map(
     ({ part, says }) =>
       `${areUsersElsewhere && part === 'frontDoor' ? 'application' : PART_LABELS[part]} (${quoteText(says, 120)})`,
   );
-  const fencedPartTexts = home.parts.filter(({ isFenced }) => isFenced).map(({ says }) => quoteText(says, 200));
+  const fencedTexts = home.parts.filter(({ isFenced }) => isFenced).map(({ says }) => quoteText(says, 200));
   // Leave out a part that the application does not have. Show a part that Muster could not check.
-  const unknownPartTexts = listPartsWithVerdict('unknown').flatMap(({ part, says, isFenced }) => {
+  const unknownTexts = listParts('unknown').flatMap(({ part, says, isFenced }) => {
     if (says === '' || isFenced) return [];
     const lagNote =
       part === 'database' && lag.known ? `; newest replication data point: ${formatDuration(lag.value.age_s)} old` : '';
@@ -59,9 +59,9 @@ export function formatHomeLines(
   });
   return [
     ...failureLines,
-    `• *${failureLines.length === 0 ? 'Works' : 'Still works'} in ${region}:* ${workingPartTexts.join('; ') || 'nothing that Muster checked'}.`,
-    ...(fencedPartTexts.length === 0 ? [] : [`• *Stopped on purpose in ${region}:* ${fencedPartTexts.join('; ')}.`]),
-    ...(unknownPartTexts.length === 0 ? [] : [`• *Unknown in ${region}:* ${unknownPartTexts.join('; ')}.`]),
+    `• *${failureLines.length === 0 ? 'Works' : 'Still works'} in ${region}:* ${workingTexts.join('; ') || 'nothing that Muster checked'}.`,
+    ...(fencedTexts.length === 0 ? [] : [`• *Stopped on purpose in ${region}:* ${fencedTexts.join('; ')}.`]),
+    ...(unknownTexts.length === 0 ? [] : [`• *Unknown in ${region}:* ${unknownTexts.join('; ')}.`]),
     `• *Checked ${formatCheckTimes(home.lookedAt)}.*`,
   ];
 }

@@ -27,13 +27,13 @@ export function renderLockOverride(
   if (newestSeq === 0) return [];
   const label = 'Why move it although it is locked? Approvers read your answer.';
   const lines = formatLockLines(config, locks);
-  const linesAboveCount = Math.max(1, countLinesAboveField(topLines, lines));
-  const renderLines = (part: readonly string[]): readonly Block[] =>
-    part.length === 0 ? [] : packSections('', part, 1);
+  const aboveCount = Math.max(1, countLinesAboveField(topLines, lines));
+  const renderLines = (shownLines: readonly string[]): readonly Block[] =>
+    shownLines.length === 0 ? [] : packSections('', shownLines, 1);
   return [
-    ...renderLines(lines.slice(0, linesAboveCount)),
+    ...renderLines(lines.slice(0, aboveCount)),
     renderMultilineInput(`override-${newestSeq}`, label),
-    ...renderLines(lines.slice(linesAboveCount)),
+    ...renderLines(lines.slice(aboveCount)),
   ];
 }
 

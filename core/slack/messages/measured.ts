@@ -34,8 +34,8 @@ export function formatMeasuredDowntime({ ended }: Pick<Operation, 'ended'>): str
  */
 export function formatMeasuredLoss(operation: MeasuredOperation): string {
   const storesText = formatStoreLosses(operation.ended?.report?.data);
-  if (storesText === '') return formatLossBound(operation);
-  return isLossOnlyInStores(operation) ? storesText : `${formatLossBound(operation)}. ${capitalize(storesText)}`;
+  if (storesText === '') return formatDatabaseLoss(operation);
+  return isLossOnlyInStores(operation) ? storesText : `${formatDatabaseLoss(operation)}. ${capitalize(storesText)}`;
 }
 
 type MeasuredOperation = Pick<Operation, 'ended' | 'plan'>;
@@ -56,7 +56,7 @@ const getDatabaseRpo_s = ({ ended, plan }: MeasuredOperation): number | null =>
 const formatLossScopeSuffix = ({ ended }: Pick<Operation, 'ended'>): string =>
   ended?.report?.databaseRpo_s === undefined ? '' : ' in the database';
 
-function formatLossBound({ ended, plan }: MeasuredOperation): string {
+function formatDatabaseLoss({ ended, plan }: MeasuredOperation): string {
   const { rpoHow = '', rpoParts, lag } = ended?.report ?? {};
   const rpo_s = getDatabaseRpo_s({ ended, plan });
   if (rpo_s === 0) return `none${formatLossScopeSuffix({ ended })}`;
@@ -100,13 +100,13 @@ export function formatOutageSentence({ ended }: Pick<Operation, 'ended'>): strin
 /** Returns, for example, `Writes lost: probably under 1 s (lag 200 ms at 02:59:02 UTC); at most 3 min 36 s`. */
 export function formatLossSentence(operation: MeasuredOperation): string {
   const storesText = formatStoreLosses(operation.ended?.report?.data);
-  if (storesText === '') return formatLossBoundSentence(operation);
+  if (storesText === '') return formatDatabaseLossSentence(operation);
   return isLossOnlyInStores(operation)
     ? `Writes lost: ${storesText}`
-    : `${formatLossBoundSentence(operation)}. ${capitalize(storesText)}`;
+    : `${formatDatabaseLossSentence(operation)}. ${capitalize(storesText)}`;
 }
 
-function formatLossBoundSentence({ ended, plan }: MeasuredOperation): string {
+function formatDatabaseLossSentence({ ended, plan }: MeasuredOperation): string {
   const { isUnbounded, rpoParts, lag } = ended?.report ?? {};
   const rpo_s = getDatabaseRpo_s({ ended, plan });
   if (rpo_s === 0) return `No write was lost${formatLossScopeSuffix({ ended })}`;

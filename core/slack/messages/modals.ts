@@ -28,13 +28,13 @@ import { getDeclineEffect, withPendingPlan } from '../../engine/rounds.ts';
 import { getStepRules } from '../../engine/steps.ts';
 import { getApprovedApp } from '../../engine/terms.ts';
 import { buildTargetRegionConfirmation } from '../../plan/approval.ts';
-import { formatSourceDependencies, isMove, isRoute53InSourceRegion, type Plan } from '../../plan/plan.ts';
+import { formatSourceRegionDependencies, isMove, isRoute53InSourceRegion, type Plan } from '../../plan/plan.ts';
 import { prewarm } from '../../steps/prewarm/definition.ts';
 import { REASON_MODAL } from '../inbound.ts';
 import { formatDecisionLines, isSingleApproverRule } from './decision.ts';
 import { renderConfirmationInput, renderReasonInput } from './inputs.ts';
 import { renderLockOverride } from './locks.ts';
-import { formatNextRequestCommand } from './next-command.ts';
+import { formatRequestAgainCommand } from './next-command.ts';
 import { renderPlanSections } from './plan-lines.ts';
 import { countLinesAboveField } from './rows.ts';
 import { renderModalView } from './view.ts';
@@ -73,11 +73,17 @@ export function renderPlanModal(
     ...renderAlternatives(operation, '*Other methods*'),
     context(`Plan made ${formatSlackDateTime(operation.request.draftedAt)}, shown ${formatSlackDateTime(now)}.`),
   ];
-  const ids = {
+  const metadata = {
     operation: operation.id,
     ...(operation.request.revision === 0 ? {} : { shown: operation.request.revision }),
   };
-  return renderModalView(plan.kind, ids, prefixIfDrill(plan, dialogTitle), blocks, needsApproval ? 'Ask' : 'Start');
+  return renderModalView(
+    plan.kind,
+    metadata,
+    prefixIfDrill(plan, dialogTitle),
+    blocks,
+    needsApproval ? 'Ask' : 'Start',
+  );
 }
 
 /** Returns a dialog's facts with its fields. Facts that would push the first field out of sight come after the fields. */
@@ -87,10 +93,10 @@ export function renderFactsAndFields(
   fields: readonly Block[],
 ): readonly Block[] {
   const bullets = facts.map((fact) => `• ${fact}`);
-  const linesAboveCount = fields.length === 0 ? bullets.length : countLinesAboveField(topLines, bullets);
+  const aboveCount = fields.length === 0 ? bullets.length : countLinesAboveField(topLines, bullets);
   const renderLines = (lines: readonly string[]): readonly Block[] =>
     lines.length === 0 ? [] : [section(lines.join('\n'))];
-  return [...renderLines(bullets.slice(0, linesAboveCount)), ...fields, ...renderLines(bullets.slice(linesAboveCount))];
+  return [...renderLines(bullets.slice(0, aboveCount)), ...fields, ...renderLines(bullets.slice(aboveCount))];
 }
 
 /** Returns the question of a dialog: `Move shop from us-east-1 to us-west-2? This is a REAL promote.` */
@@ -140,7 +146,7 @@ export function renderAlternatives({ request: { choices }, facts }: Operation, t
 }
 
 function formatChoiceImpact({ plan, facts }: PlanChoice): string {
-  const sourceDependencies = formatSourceDependencies(plan);
+  const sourceDependencies = formatSourceRegionDependencies(plan);
   const dependencyNote =
     sourceDependencies !== undefined
       ? `; needs ${plan.from}: ${sourceDependencies}`
@@ -190,12 +196,12 @@ export const isReasonModalKind = (kind: string): kind is ReasonModalKind => Obje
 
 /** Asks for the reason of a decision that stops an operation, and says what it stops. */
 export function renderReasonModal(kind: ReasonModalKind, operation: Operation, round: number): ModalView {
-  const ids = { operation: operation.id, kind, round };
+  const metadata = { operation: operation.id, kind, round };
   const title = REASON_MODAL_TITLES[kind];
   const effectText = kind === 'decline' ? formatDeclineEffect(operation) : formatAbortEffect(operation);
   return renderModalView(
     REASON_MODAL,
-    ids,
+    metadata,
     prefixIfDrill(withPendingPlan(operation).plan, title),
     [section(effectText), renderReasonInput()],
     title,
@@ -212,7 +218,7 @@ function formatDeclineEffect(operation: Operation): string {
   const effect = getDeclineEffect(operation);
   switch (effect) {
     case 'ends':
-      return `*Decline ends \`${id}\`.* ${isMove(plan) ? `${application} stays in ${plan.from}` : `${plan.to} stays fenced`}${formatRollbackNote(operation)}. To ask again: \`${formatNextRequestCommand(operation)}\`.`;
+      return `*Decline ends \`${id}\`.* ${isMove(plan) ? `${application} stays in ${plan.from}` : `${plan.to} stays fenced`}${formatRollbackNote(operation)}. To ask again: \`${formatRequestAgainCommand(operation)}\`.`;
     case 'waits':
       return `*Decline does not end \`${id}\`.* Muster waits for the ${plan.database.method === 'adopt' ? 'move that had begun before' : plan.database.method} that you approved. It asks again if that does not finish. ${abortHint}`;
     case 'pauses':

@@ -5,11 +5,11 @@ import { quoteText } from '../../engine/format/block-kit.ts';
 import { getElapsed_s, getHomeRegion } from '../../engine/format/text.ts';
 import type { LedgerEvent } from '../../engine/ledger.ts';
 import type { Operation } from '../../engine/operation.ts';
-import { getStepData } from '../../engine/step-result.ts';
-import { listUsersObserved } from '../../engine/users.ts';
+import { getStepData } from '../../engine/step-data.ts';
+import { listUserObservations } from '../../engine/users.ts';
 import { isOutage } from '../../plan/users.ts';
 import { promoteDatabase } from '../../steps/promote-database/definition.ts';
-import { listManualMoveRequests } from './step-to-dos.ts';
+import { listManualMoveInstructions } from './step-to-dos.ts';
 
 /** What people must do or know while an operation runs and asks for no decision. */
 export interface NextAction {
@@ -19,11 +19,11 @@ export interface NextAction {
   /** For the one message that notifies people. */
   readonly noticeText: string;
   /** Returns whether this event is a reason for that message. The first such event sends it. */
-  readonly triggersNotice: (event: LedgerEvent, index: number, events: readonly LedgerEvent[]) => boolean;
+  readonly shouldNotifyOn: (event: LedgerEvent, index: number, events: readonly LedgerEvent[]) => boolean;
 }
 
 /** A shorter silence is not worth a ringing phone. */
-const NOTIFY_OF_ROUTE_53_WAIT_AFTER_S = 180;
+const ROUTE_53_NOTICE_DELAY_S = 180;
 const ROUTE_53_WAIT_TEXT = `waits for Route 53’s API in ${ROUTE_53_REGION}`;
 const ROUTE_53_RETRY_TEXT = 'It asks every minute, and continues by itself.';
 
@@ -36,12 +36,12 @@ export function listNextActions(operation: Operation): readonly NextAction[] {
 
 /** It gets no message of its own: people have just chosen Skip, and `verify` calls them if users do not arrive. */
 export const formatManualMoveLines = (operation: Operation): readonly string[] =>
-  listManualMoveRequests(operation).map((request) => `${request} See docs/steps.md, section "switch-traffic".`);
+  listManualMoveInstructions(operation).map((request) => `${request} See docs/steps.md, section "switch-traffic".`);
 
 /** A failback prepares home for minutes or hours. It needs no message of its own: the watch alerts until users move. */
 function formatOutageWhilePreparing(operation: Operation): readonly string[] {
   const { application, plan, steps } = operation;
-  const users = listUsersObserved(operation).at(-1);
+  const users = listUserObservations(operation).at(-1);
   const isPreparing = KIND_TRAITS[plan.kind].needsSecondRound && !plan.forced && !steps.has('preflight');
   return isPreparing && users !== undefined && isOutage(users)
     ? [`*Do not wait for this move:* it still prepares ${plan.to}. \`/dr status ${application}\` shows what fails.`]
@@ -71,25 +71,25 @@ function findNewAddressAction(operation: Operation): NextAction | undefined {
     kind: 'new-address',
     statusSentence,
     noticeText: `${statusSentence} The global writer endpoint still leads to ${plan.from}. Muster continues meanwhile.`,
-    triggersNotice: ({ type, data }) => type === 'step-done' && data.step === 'promote-database',
+    shouldNotifyOn: ({ type, data }) => type === 'step-done' && data.step === 'promote-database',
   };
 }
 
 /** Without credentials no step learns that home is lost, so none asks people. */
 function findNoCredentialsAction(operation: Operation): NextAction | undefined {
   const { application, plan } = operation;
-  if (plan.forced || listUsersObserved(operation).at(-1)?.isHomeUnchecked !== true) return undefined;
+  if (plan.forced || listUserObservations(operation).at(-1)?.isHomeUnchecked !== true) return undefined;
   return {
     kind: 'no-credentials',
     statusSentence: `*Muster cannot observe ${application}:* STS gives no credentials. Check ${getHomeRegion(plan)} yourself.`,
     noticeText: formatMissingCredentialsNotice(application, getHomeRegion(plan)),
-    triggersNotice: ({ type, data }) => type === 'users-observed' && data.isHomeUnchecked === true,
+    shouldNotifyOn: ({ type, data }) => type === 'users-observed' && data.isHomeUnchecked === true,
   };
 }
 
-export const formatMissingCredentialsNotice = (applications: string, home: string): string =>
+export const formatMissingCredentialsNotice = (applicationsText: string, home: string): string =>
   [
-    `*Muster cannot observe ${applications}: STS gives it no credentials.*`,
+    `*Muster cannot observe ${applicationsText}: STS gives it no credentials.*`,
     `It has no answer from the application in ${home} either, so that region may be lost.`,
     'Muster tries every minute. Check whether users are served. If they are not, docs/steps.md has each step by hand.',
   ].join(' ');
@@ -104,18 +104,22 @@ function findRoute53WaitAction(operation: Operation): NextAction | undefined {
     kind: 'route53-wait',
     statusSentence: `*Muster ${ROUTE_53_WAIT_TEXT}.* ${ROUTE_53_RETRY_TEXT}`,
     noticeText: formatRoute53WaitNotice(application, plan.to, noReturn === undefined ? application : undefined),
-    triggersNotice: ({ type, data, at }, index, events) =>
+    shouldNotifyOn: ({ type, data, at }, index, events) =>
       type === 'step-looked' &&
       data.waitsFor === 'route53-api' &&
-      getElapsed_s(state.startedAt, at) >= NOTIFY_OF_ROUTE_53_WAIT_AFTER_S &&
+      getElapsed_s(state.startedAt, at) >= ROUTE_53_NOTICE_DELAY_S &&
       !wereUsersServed({ ...operation, users: extractUsersObserved(events.slice(0, index)) }),
   };
 }
 
 /** `nameToAbort` is that of an application or a group, and undefined past the point of no return. */
-export const formatRoute53WaitNotice = (applications: string, to: string, nameToAbort: string | undefined): string =>
+export const formatRoute53WaitNotice = (
+  applicationsText: string,
+  to: string,
+  nameToAbort: string | undefined,
+): string =>
   [
-    `*Muster cannot move the users of ${applications} to ${to}: it ${ROUTE_53_WAIT_TEXT}.* ${ROUTE_53_RETRY_TEXT}`,
+    `*Muster cannot move the users of ${applicationsText} to ${to}: it ${ROUTE_53_WAIT_TEXT}.* ${ROUTE_53_RETRY_TEXT}`,
     'If the hosted zone has accelerated recovery, that takes about 60 minutes. Otherwise it lasts until AWS repairs the API.',
     'A change by hand needs the same API, and only a health check that your records have already moves users without it.',
     nameToAbort === undefined
@@ -126,7 +130,7 @@ export const formatRoute53WaitNotice = (applications: string, to: string, nameTo
 export const hasRoute53AcceptedChange = ({ notes }: Pick<Operation, 'notes'>): boolean =>
   notes.some(({ note }) => note.kind === 'record-change-accepted');
 
-const wereUsersServed = (operation: Operation): boolean => listUsersObserved(operation).at(-1)?.canWrite === 'all';
+const wereUsersServed = (operation: Operation): boolean => listUserObservations(operation).at(-1)?.canWrite === 'all';
 
 const extractUsersObserved = (events: readonly LedgerEvent[]): Operation['users'] =>
   events.flatMap(({ type, data }) => (type === 'users-observed' ? [data] : []));

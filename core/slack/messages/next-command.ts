@@ -17,13 +17,13 @@ function hasHomeFailedDuringDrill(operation: Operation): boolean {
 }
 
 /** Returns the command that requests this operation's move again. */
-export const formatNextRequestCommand = (operation: Operation): string =>
+export const formatRequestAgainCommand = (operation: Operation): string =>
   formatRepeatCommand(hasHomeFailedDuringDrill(operation) ? withoutDrill(operation.plan) : operation.plan);
 
 /** Returns the next command to type. It names only commands that exist. */
 export function formatNextActionAdvice(operation: Operation): string {
   const { application, ended, lostRegion, noReturn, plan } = operation;
-  const repeatCommand = `\`${formatNextRequestCommand(operation)}\``;
+  const repeatCommand = `\`${formatRequestAgainCommand(operation)}\``;
   const statusCommand = `\`/dr status ${application}\``;
   if (ended === undefined) return statusCommand;
   if (ended.replacedBy !== undefined) return `Decide on the newer request. ${statusCommand} shows it.`;

@@ -5,7 +5,7 @@ import { actions, type Message, plainText, quoteText, section } from '../../engi
 import { prefixIfDrill } from '../../engine/format/text.ts';
 import type { LedgerEvent } from '../../engine/ledger.ts';
 import type { Operation } from '../../engine/operation.ts';
-import { canOldDatabaseFollow, isStandbyDetachedBy } from '../../steps/verify/endpoint.ts';
+import { canOldDatabaseFollow, isStandbyDetachedBy } from '../../steps/verify/detached-database.ts';
 import { listNextActions } from './next-action.ts';
 import { formatMentionPrefix, listPeopleToNotify } from './state.ts';
 
@@ -56,8 +56,8 @@ function listActionNotices(
   events: readonly LedgerEvent[],
   config: Config,
 ): readonly ChannelNotice[] {
-  return listNextActions(operation).flatMap(({ noticeText, triggersNotice }) => {
-    const seq = events.find(triggersNotice)?.seq;
+  return listNextActions(operation).flatMap(({ noticeText, shouldNotifyOn }) => {
+    const seq = events.find(shouldNotifyOn)?.seq;
     const text = `${formatMentionPrefix(listEligibleApprovers(config, operation), 8)}${noticeText}`;
     return seq === undefined ? [] : [{ seq, message: { text: prefixIfDrill(operation.plan, text), blocks: [] } }];
   });
@@ -71,11 +71,11 @@ export function findHomeBackEvent(operation: Operation, events: readonly LedgerE
   if (canOldDatabaseFollow(operation)) return rejoinedEvent;
   const fenceEvents = events.flatMap((event) => (event.type === 'fence-observed' ? [event] : []));
   const homeUnreachableAt = fenceEvents.find(({ data }) => data.fence === 'unreachable')?.at;
-  const showsHomeIsBack = ({ at, data }: (typeof fenceEvents)[number]): boolean =>
+  const isConfirmedAfterEnd = ({ at, data }: (typeof fenceEvents)[number]): boolean =>
     at > ended.at && isFenceConfirmed(data.fence);
   return homeUnreachableAt === undefined
     ? undefined
-    : fenceEvents.find((fence) => fence.at > homeUnreachableAt && showsHomeIsBack(fence));
+    : fenceEvents.find((fence) => fence.at > homeUnreachableAt && isConfirmedAfterEnd(fence));
 }
 
 function renderHomeBack(operation: Operation, { type }: LedgerEvent, mentions: string): Message {

@@ -1,7 +1,7 @@
 import type { Config } from '../../base/config/schema.ts';
 import { formatNamesById } from '../../base/people.ts';
 import type { Vote } from '../../engine/folds/rounds.ts';
-import { formatUtcTime, prefixIfDrill, replaceSlackDates } from '../../engine/format/text.ts';
+import { formatUtcTime, prefixIfDrill, replaceSlackDatesWithUtc } from '../../engine/format/text.ts';
 import { getCurrentRound, type Operation } from '../../engine/operation.ts';
 import { withPendingPlan } from '../../engine/rounds.ts';
 import { formatArmedMoveAnnouncement } from './armed.ts';
@@ -22,15 +22,15 @@ export function formatApprovalPage(
   whyPaged: string,
 ): { readonly subject: string; readonly text: string } {
   const round = getCurrentRound(operation);
-  const pendingApproverNames =
+  const approverNames =
     round === undefined ? [] : listPendingApprovers(operation, config, round).map((person) => person.name);
   const channelUrl = formatChannelUrl(config);
   const announcement = formatArmedMoveAnnouncement(operation);
   if (announcement !== undefined) {
-    const howToPreventText = `To prevent it, press Decline in Slack: ${channelUrl}\nWithout Slack, in a terminal: npx muster abort ${operation.id}`;
+    const vetoText = `To prevent it, press Decline in Slack: ${channelUrl}\nWithout Slack, in a terminal: npx muster abort ${operation.id}`;
     return {
-      subject: replaceSlackDates(announcement),
-      text: `${summary}\n${howToPreventText}\nWithout an answer, Muster moves it.`,
+      subject: replaceSlackDatesWithUtc(announcement),
+      text: `${summary}\n${vetoText}\nWithout an answer, Muster moves it.`,
     };
   }
   return {
@@ -39,7 +39,7 @@ export function formatApprovalPage(
       summary,
       `To answer in Slack: ${channelUrl}`,
       `Without Slack, in a terminal: npx muster approve ${operation.id} (docs/operate.md, section "Slack is down")`,
-      `You are paged because ${whyPaged}. Can approve: ${pendingApproverNames.join(', ') || 'no one else is configured'}.`,
+      `You are paged because ${whyPaged}. Can approve: ${approverNames.join(', ') || 'no one else is configured'}.`,
       ...(round === undefined ? [] : formatApproveAloneHint(operation, round).map((line) => line.replaceAll('`', ''))),
       'Without an answer, nothing moves.',
     ].join('\n'),
@@ -82,7 +82,6 @@ function formatResolvedPage(operation: Operation, config: Config): { readonly su
   };
 }
 
-/** The pages of a request for approval. */
 export const PAGE_FORMATTERS = {
   formatDuePage: (operation: Operation, config: Config, now: string, whyPaged: string) =>
     formatApprovalPage(operation, config, formatPlainSummary(operation, config, now), whyPaged),

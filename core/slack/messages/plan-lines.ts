@@ -7,7 +7,7 @@ import {
   formatDuration,
   formatExpectedDowntime,
   formatMethodClause,
-  formatPointOfNoReturn,
+  formatPlannedNoReturn,
   formatSlackDateTime,
   getHomeRegion,
 } from '../../engine/format/text.ts';
@@ -16,7 +16,7 @@ import type { ReadinessNotice } from '../../engine/readiness.ts';
 import type { StepDefinition } from '../../engine/step-definition.ts';
 import { getApprovedApp } from '../../engine/terms.ts';
 import { describeSteps, listPlanFacts } from '../../operations/describe.ts';
-import { formatSourceDependencies, isMove, isRoute53InSourceRegion, type PlanFacts } from '../../plan/plan.ts';
+import { formatSourceRegionDependencies, isMove, isRoute53InSourceRegion, type PlanFacts } from '../../plan/plan.ts';
 import { willWaitForStores } from './decision.ts';
 import { formatHomeLines, formatStayAdvice } from './home.ts';
 import { getPlannedAt } from './state.ts';
@@ -42,7 +42,7 @@ const formatNonMoveLines = ({ why, notices }: PlanFacts): readonly string[] =>
 function formatFactLines(operation: Operation): readonly string[] {
   const { plan, facts } = operation;
   if (!isMove(plan)) return formatNonMoveLines(facts);
-  const sourceDependencies = formatSourceDependencies(plan);
+  const sourceDependencies = formatSourceRegionDependencies(plan);
   const lossLimitNote =
     plan.maxLoss_s === null || plan.maxLoss_s === 0
       ? ''
@@ -56,7 +56,7 @@ function formatFactLines(operation: Operation): readonly string[] {
       : `• *Data loss:* ${formatLoss(plan, facts, getPlannedAt(operation), true)}.${lossLimitNote}`,
     ...formatTableLags(operation),
     `• *Downtime:* ${formatExpectedDowntime(facts)}, from the approval to the first served write.`,
-    `• *Point of no return:* ${formatPointOfNoReturn(plan)}.`,
+    `• *Point of no return:* ${formatPlannedNoReturn(plan)}.`,
     ...(sourceDependencies !== undefined
       ? [`• *NEEDS ${plan.from}, the region being left:* ${sourceDependencies}.`]
       : isRoute53InSourceRegion(plan)
@@ -86,19 +86,19 @@ function formatReadinessNotice(notice: ReadinessNotice | undefined, application:
   const { fails, counts, lookedAt } = notice;
   const command = `\`/dr readiness ${application}\``;
   if (lookedAt === null) return ['• *Readiness:* the standby was not checked yet.'];
-  const otherFindingsText = [
+  const othersText = [
     ...(counts.fail > fails.length ? [`${counts.fail - fails.length} more problems`] : []),
     ...(counts.unknown === 0 ? [] : [`${counts.unknown} could not be told`]),
     ...(counts.warn === 0 ? [] : [`${counts.warn} warning${counts.warn === 1 ? '' : 's'}`]),
   ].join(', ');
   if (fails.length === 0) {
     return [
-      `• *Readiness, checked ${formatSlackDateTime(lookedAt)}:* no problem${otherFindingsText === '' ? '' : `; ${otherFindingsText}: ${command}`}.`,
+      `• *Readiness, checked ${formatSlackDateTime(lookedAt)}:* no problem${othersText === '' ? '' : `; ${othersText}: ${command}`}.`,
     ];
   }
   return [
     ...fails.map((what) => `• :x: *Not ready:* ${quoteText(what, 300)}.`),
-    `• *Readiness, checked ${formatSlackDateTime(lookedAt)}:* ${otherFindingsText === '' ? '' : `${otherFindingsText}; `}what fixes it: ${command}.`,
+    `• *Readiness, checked ${formatSlackDateTime(lookedAt)}:* ${othersText === '' ? '' : `${othersText}; `}what fixes it: ${command}.`,
   ];
 }
 
@@ -120,14 +120,14 @@ function formatStepLines(operation: Operation): readonly string[] {
         description.calls.length === 0 ? '' : formatSharedWithNote(step, description.region, operation);
       return `${index + 1}. *${quoteText(step.title)}*, ${description.region}: ${calls}${note}${noReturnNote}${sharedWithNote}`;
     });
-  const inapplicableStepTexts = steps.flatMap(({ step, description }) =>
+  const omittedTexts = steps.flatMap(({ step, description }) =>
     description.applies ? [] : [`${step.title} (${description.why})`],
   );
-  const inapplicableLines =
-    KIND_TRAITS[plan.kind].needsApproval || inapplicableStepTexts.length === 0
+  const omittedLines =
+    KIND_TRAITS[plan.kind].needsApproval || omittedTexts.length === 0
       ? []
-      : [`*Not part of it:* ${inapplicableStepTexts.join('; ')}`];
-  return ['*Steps and their AWS calls*', ...lines, ...inapplicableLines];
+      : [`*Not part of it:* ${omittedTexts.join('; ')}`];
+  return ['*Steps and their AWS calls*', ...lines, ...omittedLines];
 }
 
 /** The applications that use what a step changes too, and what it means for them. */
@@ -137,9 +137,9 @@ function formatSharedWithNote(
   { request: { terms } }: Operation,
 ): string {
   if (sharedResources === undefined) return '';
-  const affectedNeighbours = (terms.neighbours ?? []).filter(
+  const neighbours = (terms.neighbours ?? []).filter(
     (neighbour) => sharedResources.kinds.includes(neighbour.kind) && (neighbour.region ?? region) === region,
   );
-  const names = [...new Set(affectedNeighbours.map(({ application }) => application))];
+  const names = [...new Set(neighbours.map(({ application }) => application))];
   return names.map((name) => ` *Shared with ${name}:* ${sharedResources.effect}.`).join('');
 }

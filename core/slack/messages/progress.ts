@@ -30,11 +30,11 @@ export function formatProgressLines(operation: Operation, steps: readonly StepSt
   const shownSteps = applicableSteps.flatMap((id) => steps.filter(({ step }) => step === id));
   if (shownSteps.length > 0) {
     return shownSteps.map(({ step, startedAt, progress }) => {
-      const lastProgressText =
+      const progressText =
         progress === undefined
           ? ''
           : ` At ${formatSlackTime(progress.at)}: ${withFullStop(quoteText(shortenToSentences(progress.says, 100)))}`;
-      return `*${formatPosition(step)}: ${quoteStepTitle(step, operation)}*${formatTypicalDuration(operation, step)}, since ${formatSlackTime(startedAt)}.${lastProgressText}`;
+      return `*${formatPosition(step)}: ${quoteStepTitle(step, operation)}*${formatTypicalDuration(operation, step)}, since ${formatSlackTime(startedAt)}.${progressText}`;
     });
   }
   const nextStep = findNextStep(operation, applicableSteps);

@@ -63,7 +63,7 @@ const renderAbortButton = (operation: Operation): Button => ({
 export function renderMoveBackButton(operation: Operation, now: string): readonly Block[] {
   const app = getApprovedApp(operation);
   const bake = app === undefined ? undefined : findBake([operation], app);
-  const isBaking = bake !== undefined && operation.home.scaledIn === undefined && now < bake.until;
+  const isBaking = bake !== undefined && operation.home.scaledIn === undefined && now < bake.endsAt;
   if (!isBaking) return [];
   return actions([renderButton(operation, 'modal:move-back', 'Move back ...')]);
 }
@@ -75,9 +75,9 @@ export const renderPauseButtons = (operation: Operation, phase: Phase): readonly
 /** Returns the line that names the paused steps whose buttons come after the present decision. */
 export function formatNextDecisions(operation: Operation, phase: Phase): readonly string[] {
   if (phase.phase !== 'paused' && phase.phase !== 'asking') return [];
-  const laterPausedSteps = listPausedSteps(operation).slice(phase.phase === 'paused' ? 1 : 0);
-  const titles = laterPausedSteps.map(({ step }) => `"${quoteStepTitle(step, operation)}"`).join(', ');
-  return laterPausedSteps.length === 0 ? [] : [`Next to decide: ${titles}.`];
+  const laterSteps = listPausedSteps(operation).slice(phase.phase === 'paused' ? 1 : 0);
+  const titles = laterSteps.map(({ step }) => `"${quoteStepTitle(step, operation)}"`).join(', ');
+  return laterSteps.length === 0 ? [] : [`Next to decide: ${titles}.`];
 }
 
 function renderPauseRow(operation: Operation, { step, pause }: StepState): readonly Block[] {

@@ -10,11 +10,10 @@ export function getRootMessageClaims(operation: Operation, phase: Phase): Messag
   const { ended, facts, plan } = operation;
   if (!isMove(plan) || phase.phase === 'starting' || phase.phase === 'aborting') return {};
   if (ended !== undefined) {
-    const usersStatement =
-      ended.outcome === 'succeeded' ? describeUsers(operation) : describeRemainingOutage(operation);
+    const statement = ended.outcome === 'succeeded' ? describeUsers(operation) : describeRemainingOutage(operation);
     const { outage, rpo_s } = ended.report ?? {};
     return {
-      ...usersStatement?.claims,
+      ...statement?.claims,
       ...(rpo_s === undefined ? {} : { loss_s: rpo_s === null ? null : Math.ceil(rpo_s) }),
       ...(outage == null ? {} : { downtime: { bound: outage.bound, seconds: getTotalOutage_s(outage) } }),
     };

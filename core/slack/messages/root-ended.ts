@@ -116,8 +116,8 @@ function formatKeptCapacityNote(operation: Operation): string {
 
 /** Returns that users wait for tasks that Muster had stopped, or nothing if it had stopped none. */
 function formatRestartNote({ home, plan, rollback }: Operation): string {
-  const restoredSettings = [...(rollback?.done ?? []), ...(home.restored?.done ?? [])];
-  const areTasksRestarted = restoredSettings.some(({ region, value }) => region === plan.from && isCapacity(value));
+  const restored = [...(rollback?.done ?? []), ...(home.restoration?.done ?? [])];
+  const areTasksRestarted = restored.some(({ region, value }) => region === plan.from && isCapacity(value));
   return areTasksRestarted ? ` Muster had stopped tasks in ${plan.from}. They are starting again.` : '';
 }
 
@@ -143,9 +143,8 @@ function isFenceRolledBack(operation: Operation): boolean {
 /** Returns that the rollback of the fence is still to come. What has failed of it is in the list of things to do. */
 function formatFenceRollbackNote(operation: Operation): string {
   const { plan, rollback } = operation;
-  const failedRollbacks = rollback?.left.filter(({ region }) => region === plan.from);
-  const isPending =
-    failedRollbacks === undefined || (failedRollbacks.length > 0 && !failedRollbacks.some(needsRepairByHand));
+  const failures = rollback?.left.filter(({ region }) => region === plan.from);
+  const isPending = failures === undefined || (failures.length > 0 && !failures.some(needsRepairByHand));
   return isPending && wasLastObservedFenced(operation) && isFenceRolledBack(operation)
     ? ` ${plan.from} is still fenced. Muster opens it by itself, as soon as that is safe.`
     : '';
@@ -175,13 +174,13 @@ function listToDos(operation: Operation, { at, report }: OperationEnd, { deploym
   const followUps = listFollowUps([operation]).map((followUp) =>
     isServedAfterMove(operation) ? followUp : withoutStandbyCommands(followUp),
   );
-  const formatFollowUpsOfKind = (...kinds: readonly string[]): readonly string[] =>
+  const formatFollowUps = (...kinds: readonly string[]): readonly string[] =>
     followUps
       .filter(({ kind }) => kinds.includes(kind))
       .map((followUp) => formatFollowUp(followUp, deployment.runbookUrl));
   const toDos = [
     ...listSkippedTrafficToDos(operation),
-    ...formatFollowUpsOfKind('fence'),
+    ...formatFollowUps('fence'),
     ...(wasLastObservedFenced(operation) && !isFenceRolledBack(operation)
       ? [`*${plan.from} is still fenced* and serves no users. To end that: \`/dr unfence ${operation.application}\`.`]
       : []),
@@ -200,9 +199,9 @@ function listToDos(operation: Operation, { at, report }: OperationEnd, { deploym
           `Read ${reportToDos.length - 2} more under \`toDo\` in the output of \`npx muster ledger export --since ${at.slice(0, 10)}\`.`,
         ]
       : []),
-    ...formatFollowUpsOfKind('code', 'snapshot', 'pin'),
+    ...formatFollowUps('code', 'snapshot', 'pin'),
   ];
-  const [noStandbyText] = formatFollowUpsOfKind('standby');
+  const [noStandbyText] = formatFollowUps('standby');
   if (noStandbyText !== undefined)
     return [
       ...toDos,
@@ -224,12 +223,12 @@ const needsNoNextCommand = ({ ended, plan }: Operation): boolean =>
 /** A failed check comes first, with a cross. */
 function formatDrillLines(operation: Operation): readonly string[] {
   const checks = listDrillChecks(operation);
-  const listChecksWithResult = (result: StepCheckResult) => checks.filter((check) => check.result === result);
+  const listChecks = (result: StepCheckResult) => checks.filter((check) => check.result === result);
   const [failedChecks, unmeasuredChecks, warnedChecks, passedChecks] = [
-    listChecksWithResult('fail'),
-    listChecksWithResult('not-measured'),
-    listChecksWithResult('warn'),
-    listChecksWithResult('pass'),
+    listChecks('fail'),
+    listChecks('not-measured'),
+    listChecks('warn'),
+    listChecks('pass'),
   ];
   const createLineFormatter = (sign: string) => (check: { readonly name: string; readonly says: string }) =>
     `${sign} *${quoteText(check.name)}:* ${quoteText(shortenToSentences(check.says, 400), 400)}`;

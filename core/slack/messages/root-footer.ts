@@ -20,17 +20,17 @@ export function formatFooter(
 ): string {
   const { ended, rounds } = operation;
   const openApproval = findOpenApproval(phase);
-  const participantSentences =
+  const peopleSentences =
     openApproval === undefined || isShort
       ? []
       : [...formatParticipants(operation, config, phase), ...formatApproveAloneHint(operation, openApproval.round)];
   const timeText = ended === undefined ? `updated ${formatSlackTime(now)}` : `ended ${formatSlackTime(ended.at)}`;
   const identifiers = `${formatPlanIds(operation)} · ${timeText}`;
-  if (participantSentences.length === 0) return `${identifiers} · details in the thread`;
+  if (peopleSentences.length === 0) return `${identifiers} · details in the thread`;
   // When people are asked again, the last line is the longest anyway, and each line above it counts.
   return rounds.length > 1
-    ? `${participantSentences.join(' ')}\n${identifiers} · details in the thread`
-    : `${participantSentences.join(' ')} ${DETAILS_HINT}\n${identifiers}`;
+    ? `${peopleSentences.join(' ')}\n${identifiers} · details in the thread`
+    : `${peopleSentences.join(' ')} ${DETAILS_HINT}\n${identifiers}`;
 }
 
 export const formatPlanIds = ({ id, planHash, rounds }: Operation): string =>

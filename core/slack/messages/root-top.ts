@@ -21,8 +21,8 @@ import {
 import { formatActionLines, formatManualMoveLines } from './next-action.ts';
 import { formatProgressLines } from './progress.ts';
 import { formatEndedLines } from './root-ended.ts';
-import { createFirstScreenTest } from './root-frame.ts';
-import { countScreenRows, fitByCuts } from './rows.ts';
+import { createFirstScreenPredicate } from './root-frame.ts';
+import { countScreenRows, shortenUntilFits } from './rows.ts';
 import {
   type findOpenApproval,
   formatMentionPrefix,
@@ -31,7 +31,7 @@ import {
   listPeopleToNotify,
   type Phase,
 } from './state.ts';
-import { listManualMoveRequests } from './step-to-dos.ts';
+import { listManualMoveInstructions } from './step-to-dos.ts';
 import { describeUsers } from './users.ts';
 
 type ApprovalPhase = NonNullable<ReturnType<typeof findOpenApproval>>;
@@ -72,7 +72,7 @@ const PHONE_DECISION_ROWS = 8;
 function formatApprovalLines(operation: Operation, config: Config, phase: ApprovalPhase): readonly string[] {
   const { missingCount, round } = phase;
   const deadlineText = formatSlackTime(round.deadline);
-  const missingApprovalsText = missingCount === 1 ? 'One approval is' : `${missingCount} approvals are`;
+  const missingText = missingCount === 1 ? 'One approval is' : `${missingCount} approvals are`;
   const forceNote = operation.plan.forced ? ' *By force.*' : '';
   const whyLines = round.armedHold
     ? [`${formatArmedHold(quoteText(round.armedHold.says, 80))}.`]
@@ -80,13 +80,13 @@ function formatApprovalLines(operation: Operation, config: Config, phase: Approv
   const announcement = formatArmedMoveAnnouncement(operation);
   const firstLine =
     announcement === undefined
-      ? `${isSingleApproverRule(operation) ? `:warning: *ONE PERSON DECIDES ALONE* by ${deadlineText}.` : `${missingApprovalsText} needed by ${deadlineText}.`}${forceNote}`
+      ? `${isSingleApproverRule(operation) ? `:warning: *ONE PERSON DECIDES ALONE* by ${deadlineText}.` : `${missingText} needed by ${deadlineText}.`}${forceNote}`
       : `*${announcement}. Press Decline to prevent it.*`;
   const availableRows = PHONE_DECISION_ROWS - (announcement === undefined ? 0 : 1) - countScreenRows(whyLines, 'phone');
   const uncutLines = [firstLine, ...whyLines, ...fitDecisionLines(operation, config, availableRows)];
-  const fitsScreen = createFirstScreenTest(operation, config, phase);
+  const fitsScreen = createFirstScreenPredicate(operation, config, phase);
   if (fitsScreen(uncutLines)) return uncutLines;
-  return fitByCuts(
+  return shortenUntilFits(
     REQUEST_CUTS,
     (cuts) =>
       listDecisionVariants(operation, config, cuts).map((lines) => [
@@ -149,7 +149,7 @@ function formatPauseDeadline(operation: Operation, state: StepState): string {
 /** Twelve rows, less two for the title. */
 const PHONE_PAUSE_ROWS = 10;
 /** In characters, longest first. The thread has the whole reason. */
-const PAUSE_REASON_LIMITS = [110, 70, 40] as const;
+const PAUSE_REASON_MAX_LENGTHS = [110, 70, 40] as const;
 
 /**
  * What gives way in a pause that is too long with the shortest reason, the least important first. Each button's dialog
@@ -173,8 +173,10 @@ function fitPausedLines(
   usersSentence: string | undefined,
 ): readonly string[] {
   const listVariants = (cuts: readonly PauseCut[]): readonly (readonly string[])[] =>
-    PAUSE_REASON_LIMITS.map((limit) => [
-      ...phase.steps.slice(0, 1).flatMap((state) => formatPausedLines(operation, state, usersSentence, limit, cuts)),
+    PAUSE_REASON_MAX_LENGTHS.map((maxLength) => [
+      ...phase.steps
+        .slice(0, 1)
+        .flatMap((state) => formatPausedLines(operation, state, usersSentence, maxLength, cuts)),
       ...(cuts.includes('past-approval') && operation.noReturn !== undefined
         ? []
         : formatSoloOrArmedWarning(operation, config, !cuts.includes('approval-reason'))),
@@ -184,8 +186,8 @@ function fitPausedLines(
   const countRows = (lines: readonly string[]): number => countScreenRows([`${mentions}${lines.join('\n')}`], 'phone');
   const maxRows = Math.max(PHONE_PAUSE_ROWS, Math.min(...variants.map(countRows)));
   const uncutLines = variants.find((lines) => countRows(lines) <= maxRows) ?? [];
-  const fitsScreen = createFirstScreenTest(operation, config, phase);
-  return fitsScreen(uncutLines) ? uncutLines : fitByCuts(PAUSE_CUTS, listVariants, fitsScreen);
+  const fitsScreen = createFirstScreenPredicate(operation, config, phase);
+  return fitsScreen(uncutLines) ? uncutLines : shortenUntilFits(PAUSE_CUTS, listVariants, fitsScreen);
 }
 
 /** Users first, then the cause, then the choice. */
@@ -193,7 +195,7 @@ function formatPausedLines(
   operation: Operation,
   state: StepState,
   usersSentence: string | undefined,
-  maxReasonLength: number,
+  maxLength: number,
   cuts: readonly PauseCut[],
 ): readonly string[] {
   const { plan } = operation;
@@ -201,16 +203,16 @@ function formatPausedLines(
   const usersPrefix = usersSentence === undefined ? '' : `*${usersSentence}* `;
   // The sentence of AWS says more than its code.
   const fullReason = (pause?.why ?? 'it waits').replace(/\b\w+(?:Exception|Fault): /g, '').replace(/\.(\)?)\.?$/, '$1');
-  const shortReason = shortenToSentences(fullReason, maxReasonLength);
+  const shortReason = shortenToSentences(fullReason, maxLength);
   const skipEffect = formatSkipEffect(state, plan);
   const skipLines = skipEffect === undefined || cuts.includes('skip-effect') ? [] : [`• *Skip* ${skipEffect}`];
   const manualMoveLines = cuts.includes('docs-hint')
-    ? listManualMoveRequests(operation)
+    ? listManualMoveInstructions(operation)
     : formatManualMoveLines(operation);
   if (pause?.isQuestion) {
-    const isQuestionCut = cuts.includes('question') && pause.why.length > maxReasonLength;
+    const isQuestionCut = cuts.includes('question') && pause.why.length > maxLength;
     return [
-      `${usersPrefix}"${quoteStepTitle(step, operation)}" asks: *${quoteText(pause.why, isQuestionCut ? maxReasonLength : undefined)}*${formatPauseDeadline(operation, state)}`,
+      `${usersPrefix}"${quoteStepTitle(step, operation)}" asks: *${quoteText(pause.why, isQuestionCut ? maxLength : undefined)}*${formatPauseDeadline(operation, state)}`,
       ...manualMoveLines,
       ...(cuts.includes('retry-effect') ? [] : [`• *Confirm* ${CONFIRM_EFFECT_TEXT}`]),
       ...(isQuestionCut ? ['Confirm shows the whole question first.'] : []),

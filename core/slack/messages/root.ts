@@ -10,7 +10,7 @@ import {
   truncateMrkdwn,
   unescapeMrkdwn,
 } from '../../engine/format/block-kit.ts';
-import { quoteStepTitle, replaceSlackDates } from '../../engine/format/text.ts';
+import { quoteStepTitle, replaceSlackDatesWithUtc } from '../../engine/format/text.ts';
 import { hasReport } from '../../engine/has-report.ts';
 import type { Operation } from '../../engine/operation.ts';
 import { withPendingPlan } from '../../engine/rounds.ts';
@@ -28,7 +28,7 @@ import { formatFooter, formatPlanIds, formatRequestSummary } from './root-footer
 import { formatRootMentionPrefix } from './root-frame.ts';
 import { formatHeadline, formatShortTitle } from './root-headline.ts';
 import { formatTopLines } from './root-top.ts';
-import { countButtonRows, countScreenRows, fitsFirstScreen, MAX_ROWS } from './rows.ts';
+import { countButtonRows, countScreenRows, fitsFirstScreen, MAX_SCREEN_ROWS } from './rows.ts';
 import { getPhase, type Phase } from './state.ts';
 
 /**
@@ -42,7 +42,7 @@ export function renderRootMessage(storedOperation: Operation, config: Config, no
   const title = `${formatHeadline(operation, phase)} · ${formatShortTitle(operation.plan, phase.phase === 'ended')}`;
   const topLines = prependMentions(mentions, formatTopLines(operation, config, phase));
   const buttons = [...renderPauseButtons(operation, phase), ...renderDecisionButtons(operation, phase)];
-  const spareRows = MAX_ROWS - countScreenRows([title, ...topLines], 'desktop') - countButtonRows(buttons);
+  const spareRows = MAX_SCREEN_ROWS - countScreenRows([title, ...topLines], 'desktop') - countButtonRows(buttons);
   const { nextDecisionLines, footer } = fitBelowButtons(operation, config, phase, now, spareRows);
   const blocks: readonly Block[] = [
     { ...header(title), block_id: encodeMessageState(operation, phase, now) },
@@ -50,7 +50,7 @@ export function renderRootMessage(storedOperation: Operation, config: Config, no
     ...buttons,
     ...nextDecisionLines.map((line) => context(line)),
     ...(phase.phase === 'ended' ? renderMoveBackButton(operation, now) : []),
-    ...renderStepStrip(operation, phase),
+    ...renderStepOverview(operation, phase),
     context(footer),
   ];
   return {
@@ -129,8 +129,8 @@ export function renderApprovalReply(storedOperation: Operation, config: Config, 
   const lines = [title, ...prependMentions(mentions, formatTopLines(operation, config, phase))];
   const buttons = renderDecisionButtons(operation, phase);
   const footer = formatFooter(operation, config, phase, now, true);
-  const rowsBelow = countButtonRows(buttons) + countScreenRows([footer], 'desktop');
-  const hasRowsForFooter = fitsFirstScreen(title.slice(1, -1), lines.slice(1), rowsBelow);
+  const rowCountBelow = countButtonRows(buttons) + countScreenRows([footer], 'desktop');
+  const hasRowsForFooter = fitsFirstScreen(title.slice(1, -1), lines.slice(1), rowCountBelow);
   return {
     text: truncateMrkdwn(formatNotificationText(operation, config, phase, mentions), SLACK_LIMITS.text),
     blocks: [section(lines.join('\n')), ...buttons, context(hasRowsForFooter ? footer : formatPlanIds(operation))],
@@ -160,7 +160,7 @@ function formatNotificationText(
     ...lines,
     ...formatRequestSummary(operation, config, phase),
   ];
-  return replaceSlackDates(parts.join(' '))
+  return replaceSlackDatesWithUtc(parts.join(' '))
     .replaceAll(/:[a-z_]+: /g, '')
     .replaceAll(/[*`]/g, '');
 }
@@ -169,7 +169,7 @@ function formatNotificationText(
  * Returns all steps in one paragraph while the operation runs, each with its sign. The thread says what each of them
  * did.
  */
-function renderStepStrip(operation: Operation, phase: Phase): readonly Block[] {
+function renderStepOverview(operation: Operation, phase: Phase): readonly Block[] {
   if (phase.phase !== 'running') return [];
   const stepLabels = listApplicableSteps(operation).map(
     (id) => `${STEP_ICONS[getStepIndicator(operation, id)]} ${quoteStepTitle(id, operation)}`,

@@ -1,5 +1,5 @@
 import type { Block } from '../../engine/format/block-kit.ts';
-import { replaceSlackDates } from '../../engine/format/text.ts';
+import { replaceSlackDatesWithUtc } from '../../engine/format/text.ts';
 
 /** The characters of a row on a phone, and in Slack's desktop client at its usual width. */
 const CHARACTERS_PER_ROW = { phone: 48, desktop: 80 } as const;
@@ -7,27 +7,27 @@ const CHARACTERS_PER_ROW = { phone: 48, desktop: 80 } as const;
 /** Returns how many rows these lines take. Each may hold several. */
 export const countScreenRows = (lines: readonly string[], screen: keyof typeof CHARACTERS_PER_ROW): number =>
   lines
-    .flatMap((line) => replaceSlackDates(line).split('\n'))
+    .flatMap((line) => replaceSlackDatesWithUtc(line).split('\n'))
     .reduce((sum, line) => sum + Math.ceil(line.length / CHARACTERS_PER_ROW[screen]), 0);
 
 /** What fits above the buttons on a phone, and into a whole request on a desktop. */
-export const MAX_ROWS = 12;
-const MAX_WORDS = 100;
+export const MAX_SCREEN_ROWS = 12;
+const MAX_SCREEN_WORDS = 100;
 
 /** Returns mrkdwn without the characters that Slack does not show. */
 const toShownText = (text: string): string =>
-  replaceSlackDates(text)
+  replaceSlackDatesWithUtc(text)
     .replace(/<(?:!subteam\^|@)(\w+)>/g, '@$1')
     .replace(/&(?:lt|gt|amp);/g, '&')
     .replaceAll('\ufeff', '');
 
-/** Returns whether people see the buttons at once. `rowsBelow` is what the buttons and the foot take on a desktop. */
-export function fitsFirstScreen(title: string, lines: readonly string[], rowsBelow: number): boolean {
+/** Returns whether people see the buttons at once. `rowCountBelow` is what the buttons and the foot take on a desktop. */
+export function fitsFirstScreen(title: string, lines: readonly string[], rowCountBelow: number): boolean {
   const text = [`# ${title}`, ...lines].map(toShownText).join('\n');
   return (
-    countScreenRows([text], 'phone') <= MAX_ROWS &&
-    countScreenRows([text], 'desktop') + rowsBelow <= MAX_ROWS &&
-    text.split(/\s+/).length <= MAX_WORDS
+    countScreenRows([text], 'phone') <= MAX_SCREEN_ROWS &&
+    countScreenRows([text], 'desktop') + rowCountBelow <= MAX_SCREEN_ROWS &&
+    text.split(/\s+/).length <= MAX_SCREEN_WORDS
   );
 }
 
@@ -41,12 +41,12 @@ export const countButtonRows = (blocks: readonly Block[]): number =>
   );
 
 /**
- * Returns the first layout that fits. Each round makes one more of the `cuts`, and tries the layouts that `format`
+ * Returns the first layout that fits. Each round makes one more of the `cuts`, and tries the layouts that `listLayouts`
  * returns for them. If none fits, the last one becomes a single paragraph, which wastes no end of a row.
  */
-export function fitByCuts<Cut>(
+export function shortenUntilFits<Cut>(
   cuts: readonly Cut[],
-  listLayouts: (madeCuts: readonly Cut[]) => readonly (readonly string[])[],
+  listLayouts: (appliedCuts: readonly Cut[]) => readonly (readonly string[])[],
   fits: (lines: readonly string[]) => boolean,
 ): readonly string[] {
   for (let cutCount = 0; cutCount <= cuts.length; cutCount += 1) {

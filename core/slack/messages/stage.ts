@@ -4,7 +4,7 @@ import { quoteText } from '../../engine/format/block-kit.ts';
 import { capitalize, withFullStop } from '../../engine/format/text.ts';
 import type { Operation } from '../../engine/operation.ts';
 import { getApprovedApp } from '../../engine/terms.ts';
-import { listHomeDoubts } from '../../steps/preflight/doubts.ts';
+import { listHomeReadinessDoubts } from '../../steps/preflight/doubts.ts';
 
 /** Which of a failback's approvals is asked for. */
 export interface ApprovalStage {
@@ -40,7 +40,7 @@ export function getApprovalStage(operation: Operation): ApprovalStage | undefine
     return undefined;
   const title = `*Approval ${approvalCount} of ${approvalCount}: moves users.*`;
   const stage = { isLast: true, isRepeated: earlierRounds.length > 0 };
-  const doubts = listHomeDoubts(operation, getApprovedApp(operation));
+  const doubts = listHomeReadinessDoubts(operation, getApprovedApp(operation));
   if (doubts.length === 0)
     return { ...stage, line: stage.isRepeated ? title : `${title} ${plan.to} is ready.`, shortLine: title };
   return {

@@ -2,7 +2,7 @@ import type { Config } from '../../base/config/schema.ts';
 import { KIND_TRAITS } from '../../base/kinds.ts';
 import { formatNamesById, type Identity, listIdentities } from '../../base/people.ts';
 import {
-  createBallot,
+  createVotingContext,
   evaluateQuorum,
   getApprovalRule,
   listEligibleApprovers,
@@ -16,9 +16,9 @@ import { quoteText } from '../../engine/format/block-kit.ts';
 import { formatUtcTime } from '../../engine/format/text.ts';
 import { getCurrentRound, type Operation } from '../../engine/operation.ts';
 import { getDeclineEffect } from '../../engine/rounds.ts';
-import { getSoloApprovalTime } from '../../engine/solo-approval.ts';
+import { getSoloApprovalAllowedAt } from '../../engine/solo-approval.ts';
 import { getStepRules } from '../../engine/steps.ts';
-import { getCurrentUsersObserved } from '../../engine/users.ts';
+import { getCurrentUserObservation } from '../../engine/users.ts';
 import { formatTrafficLocation, formatWriterLocation } from './locations-by-steps.ts';
 
 interface ApprovalPhase {
@@ -56,7 +56,7 @@ export function getPhase(operation: Operation, config: Config, now: string): Pha
   const quorumPhase =
     round === undefined || decision !== undefined
       ? undefined
-      : quorumToPhase(evaluateQuorum(createBallot(config, operation), round, now), round);
+      : quorumToPhase(evaluateQuorum(createVotingContext(config, operation), round, now), round);
   // People decide one thing at a time. An approval expires, so it comes before a pause in a parallel branch.
   if (quorumPhase?.phase === 'asking') return quorumPhase;
   const answer = decision ?? (quorumPhase?.phase === 'decided' ? quorumPhase : undefined);
@@ -101,7 +101,7 @@ function quorumToPhase(state: QuorumState, round: ApprovalRound): Phase {
 }
 
 export const listPendingApprovers = (operation: Operation, config: Config, round: ApprovalRound): readonly Identity[] =>
-  listRemainingApprovers(createBallot(config, operation), round);
+  listRemainingApprovers(createVotingContext(config, operation), round);
 
 type MentionablePeople = readonly { readonly slack: readonly string[]; readonly name: string }[];
 
@@ -148,7 +148,7 @@ export const formatPersonNames = (config: Config, ids: readonly string[]): strin
 
 /** Returns when and how one person may decide alone, if muster.yaml allows it. */
 export function formatApproveAloneHint(operation: Operation, round: ApprovalRound): readonly string[] {
-  const soloAllowedAt = getSoloApprovalTime(getApprovalRule(operation), operation, round);
+  const soloAllowedAt = getSoloApprovalAllowedAt(getApprovalRule(operation), operation, round);
   return soloAllowedAt === undefined || getDeclineEffect(operation) !== 'ends'
     ? []
     : [
@@ -161,17 +161,14 @@ export const getPlannedAt = ({ facts, request: { draftedAt } }: Operation): stri
 /** Returns where the writer and the users were last observed: by the reconciler, or by a step since then. */
 export function formatLocations(operation: Operation): { readonly writer: string; readonly traffic: string } {
   const { database, steps } = operation;
-  const { at = '', writer = null, routedTo = [] } = getCurrentUsersObserved(operation) ?? {};
-  const isObservedAfterSteps = (stepAt = ''): boolean => at > stepAt && (steps.get('verify')?.endedAt ?? '') < at;
-  const formatObservedPlace = (place: string): string => `${place}, as observed at ${formatUtcTime(at)}`;
+  const { at = '', writer = null, routedTo = [] } = getCurrentUserObservation(operation) ?? {};
+  const isObservedAfter = (stepAt = ''): boolean => at > stepAt && (steps.get('verify')?.endedAt ?? '') < at;
+  const formatObserved = (place: string): string => `${place}, as observed at ${formatUtcTime(at)}`;
   return {
-    writer:
-      writer !== null && isObservedAfterSteps(database?.at)
-        ? formatObservedPlace(writer)
-        : formatWriterLocation(operation),
+    writer: writer !== null && isObservedAfter(database?.at) ? formatObserved(writer) : formatWriterLocation(operation),
     traffic:
-      routedTo.length > 0 && isObservedAfterSteps(steps.get('switch-traffic')?.endedAt)
-        ? formatObservedPlace(routedTo.join(' and '))
+      routedTo.length > 0 && isObservedAfter(steps.get('switch-traffic')?.endedAt)
+        ? formatObserved(routedTo.join(' and '))
         : formatTrafficLocation(operation),
   };
 }

@@ -2,7 +2,7 @@ import { formatList, quoteText } from '../../engine/format/block-kit.ts';
 import { quoteFirstSentence, withFullStop } from '../../engine/format/text.ts';
 import { mayHaveMovedApplication } from '../../engine/intent.ts';
 import type { Operation } from '../../engine/operation.ts';
-import { getStepData } from '../../engine/step-result.ts';
+import { getStepData } from '../../engine/step-data.ts';
 import type { StepId } from '../../engine/steps.ts';
 import { getLatestVerifiedSnapshot } from '../../steps/delete-stale/kept-snapshot.ts';
 import { recreateHome } from '../../steps/recreate-home/definition.ts';
@@ -11,13 +11,13 @@ import { rescueSnapshot } from '../../steps/rescue-snapshot/definition.ts';
 
 /** Returns why the step was paused when people skipped it, and where the docs say how to do it by hand. */
 function formatSkippedStep({ steps }: Operation, step: StepId): string {
-  const pauseReason = steps.get(step)?.skippedPauseWhy;
+  const pauseReason = steps.get(step)?.skippedPauseReason;
   const reasonSuffix = pauseReason === undefined ? '' : `: ${quoteFirstSentence(pauseReason, 160)}`;
   return `${withFullStop(`The step was skipped${reasonSuffix}`)} See docs/steps.md, section "${step}".`;
 }
 
 /** Returns the request to move the users that a skipped step has left behind. Empty if there are none. */
-export function listManualMoveRequests(operation: Operation): readonly string[] {
+export function listManualMoveInstructions(operation: Operation): readonly string[] {
   if (!areUsersLeftBehind(operation)) return [];
   const { lostRegion, plan } = operation;
   const condition = lostRegion?.region === plan.to ? ' when it answers again' : '';
@@ -25,7 +25,9 @@ export function listManualMoveRequests(operation: Operation): readonly string[] 
 }
 
 export const listSkippedTrafficToDos = (operation: Operation): readonly string[] =>
-  listManualMoveRequests(operation).map((request) => `${request} ${formatSkippedStep(operation, 'switch-traffic')}`);
+  listManualMoveInstructions(operation).map(
+    (instruction) => `${instruction} ${formatSkippedStep(operation, 'switch-traffic')}`,
+  );
 
 export function listSkippedSyncToDos(operation: Operation): readonly string[] {
   const { plan, steps } = operation;

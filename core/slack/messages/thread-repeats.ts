@@ -18,12 +18,12 @@ const STATE_EVENT_TYPES: readonly EventType[] = [
  */
 export function isRepeatedLine(
   event: LedgerEvent,
-  stream: readonly LedgerEvent[],
+  streamEvents: readonly LedgerEvent[],
   formatLine: (event: LedgerEvent) => string | undefined,
 ): boolean {
-  for (const earlierEvent of stream.filter(({ seq }) => seq < event.seq).reverse()) {
-    if (allowsRepeatedLine(earlierEvent, event)) return false;
-    const earlierLine = earlierEvent.type === event.type ? formatLine(earlierEvent) : undefined;
+  for (const earlier of streamEvents.filter(({ seq }) => seq < event.seq).reverse()) {
+    if (allowsRepeatedLine(earlier, event)) return false;
+    const earlierLine = earlier.type === event.type ? formatLine(earlier) : undefined;
     if (earlierLine === undefined) continue;
     if (earlierLine === formatLine(event)) return true;
     if (STATE_EVENT_TYPES.includes(event.type)) return false;
@@ -31,12 +31,11 @@ export function isRepeatedLine(
   return false;
 }
 
-/** Returns whether the line of `event` is news after `earlier`, whatever the thread said until then. */
-function allowsRepeatedLine(earlierEvent: LedgerEvent, event: LedgerEvent): boolean {
+/** Returns whether the line of `event` is news after `earlierEvent`, whatever the thread said until then. */
+function allowsRepeatedLine(earlier: LedgerEvent, event: LedgerEvent): boolean {
   const isEarlierOneOf = (...types: readonly EventType[]): boolean =>
-    types.includes(earlierEvent.type) &&
-    (getStep(earlierEvent) === undefined || getStep(earlierEvent) === getStep(event));
-  const isInDifferentSecond = toUnix_s(earlierEvent) !== toUnix_s(event);
+    types.includes(earlier.type) && (getStepId(earlier) === undefined || getStepId(earlier) === getStepId(event));
+  const isInDifferentSecond = toUnix_s(earlier) !== toUnix_s(event);
   switch (event.type) {
     case 'step-acting':
       return isEarlierOneOf('step-refused', 'step-cancelled', 'fence-lifted', ...RETRY_EVENT_TYPES);
@@ -71,5 +70,5 @@ function allowsRepeatedLine(earlierEvent: LedgerEvent, event: LedgerEvent): bool
 /** After these, a step tries again what has not worked. */
 const RETRY_EVENT_TYPES: readonly EventType[] = ['step-paused', 'step-resumed', 'approval-decided'];
 
-const getStep = ({ data }: LedgerEvent): string | undefined => ('step' in data ? data.step : undefined);
+const getStepId = ({ data }: LedgerEvent): string | undefined => ('step' in data ? data.step : undefined);
 const toUnix_s = ({ at }: LedgerEvent): number => Math.floor(Date.parse(at) / 1000);

@@ -14,10 +14,10 @@ import { formatMentions, formatPersonName } from './state.ts';
 /** Converts the ledger's words for people: `not-needed`, `already-decided`. */
 export const humanizeCode = (code: string): string => quoteText(code.replaceAll('-', ' '), 200);
 
-function describeVote(data: EventData['vote'], operation: Operation, config: Config) {
+function getVoteLineParts(data: EventData['vote'], operation: Operation, config: Config) {
   const voter = data.identity === null ? `<@${data.slackUser}>` : formatPersonName(config, data.identity);
-  const confirmsOwnQuestion = data.choice === 'retry' && data.step !== undefined && isOwnQuestion(operation, data.step);
-  const choiceText = `${confirmsOwnQuestion ? 'confirm' : data.choice}${data.step === undefined ? '' : ` "${quoteStepTitle(data.step, operation)}"`}`;
+  const isConfirmation = data.choice === 'retry' && data.step !== undefined && isOwnQuestion(operation, data.step);
+  const choiceText = `${isConfirmation ? 'confirm' : data.choice}${data.step === undefined ? '' : ` "${quoteStepTitle(data.step, operation)}"`}`;
   const reasonSuffix = data.reason === undefined || data.reason === '' ? '' : `: ${quoteText(data.reason, 400)}`;
   return { voter, choiceText, reasonSuffix, round: operation.rounds.find((r) => r.round === data.round) };
 }
@@ -29,7 +29,7 @@ export function formatUncountedVote(
   operation: Operation,
   config: Config,
 ): string | undefined {
-  const { voter, choiceText, reasonSuffix, round } = describeVote(data, operation, config);
+  const { voter, choiceText, reasonSuffix, round } = getVoteLineParts(data, operation, config);
   const roundText = data.round > 1 ? ` in round ${data.round}` : '';
   if (data.accepted && round !== undefined && isVoteTooLate(data.choice, at, round))
     return `${voter}: ${choiceText}${roundText} was not counted: it came too late`;
@@ -42,13 +42,13 @@ export function formatUncountedVote(
 }
 
 export function formatVote(data: EventData['vote'], at: string, operation: Operation, config: Config): string {
-  const { voter, choiceText, reasonSuffix, round } = describeVote(data, operation, config);
+  const { voter, choiceText, reasonSuffix, round } = getVoteLineParts(data, operation, config);
   if (data.choice === 'armed') {
     const heldBackText = `*${formatArmedHold(quoteText(data.reason ?? '', 200))}.* The request now needs approvals`;
     return `${formatMentions(listEligibleApprovers(config, operation))} ${data.accepted ? '*Muster approved it by itself*, because no one declined' : heldBackText}`;
   }
   if (data.choice === 'extend') {
-    return `${voter} *extended* round ${data.round} by ${EXTENSION_MINUTES} minutes; its deadline is now ${formatSlackDateTime(round === undefined ? '' : getDeadlineAt(round, at))}`;
+    return `${voter} *extended* round ${data.round} by ${EXTENSION_MINUTES} minutes; its deadline is now ${formatSlackDateTime(round === undefined ? '' : getDeadlineAsOf(round, at))}`;
   }
   if (data.choice === 'approve-alone') {
     return `${formatMentions(listEligibleApprovers(config, operation))} *${voter} DECIDED ALONE*, because no one else answered (round ${data.round})${reasonSuffix}. Until the point of no return \`/dr abort ${operation.application}\` stops it`;
@@ -57,7 +57,7 @@ export function formatVote(data: EventData['vote'], at: string, operation: Opera
 }
 
 /** Returns the round's deadline as it was at that time, so that a line is the same whenever it is posted. */
-function getDeadlineAt({ deadline, votes }: ApprovalRound, at: string): string {
+function getDeadlineAsOf({ deadline, votes }: ApprovalRound, at: string): string {
   const extensions = votes.filter(({ choice }) => choice === 'extend').slice(0, MAX_EXTENSIONS);
   return addSeconds(deadline, -60 * EXTENSION_MINUTES * extensions.filter((vote) => vote.at > at).length);
 }

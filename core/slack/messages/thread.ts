@@ -50,16 +50,16 @@ export interface ThreadUpdate {
 }
 
 /**
- * Returns what is new since `cursor`, oldest first. `rootMessageState` is the message above the thread as people see it
+ * Returns what is new since `cursor`, oldest first. `rootMessage` is the message above the thread as people see it
  * now, and when it was posted (Unix milliseconds). That post notified people of everything before it. If
- * `rootMessageState` is left out, people are not notified.
+ * `rootMessage` is left out, people are not notified.
  */
 export function buildThreadUpdate(
   operation: Operation,
   history: OperationHistory,
   cursor: ThreadCursor,
   config: Config,
-  rootMessageState?: { readonly phase: Phase; readonly postedAt_ms: number },
+  rootMessage?: { readonly phase: Phase; readonly postedAt_ms: number },
 ): ThreadUpdate {
   const events = history.events.filter((event) => event.seq > cursor.opSeq);
   const votes = history.votes.filter((event) => event.seq > cursor.voteSeq);
@@ -70,8 +70,8 @@ export function buildThreadUpdate(
   };
   const lines = sortByTime([...events, ...votes]).flatMap((event) => {
     const line = formatLine(event);
-    const stream = event.type === 'vote' ? history.votes : history.events;
-    return line === undefined || isRepeatedLine(event, stream, formatLine)
+    const streamEvents = event.type === 'vote' ? history.votes : history.events;
+    return line === undefined || isRepeatedLine(event, streamEvents, formatLine)
       ? []
       : `${formatSlackDateTime(event.at)} ${line}`.split('\n');
   });
@@ -81,17 +81,16 @@ export function buildThreadUpdate(
   };
   if (KIND_TRAITS[operation.plan.kind].isInternal) return { lines: [], notification: undefined, cursor: nextCursor };
   const shouldNotify = ({ at }: LedgerEvent): boolean =>
-    rootMessageState !== undefined && Date.parse(at) > rootMessageState.postedAt_ms;
+    rootMessage !== undefined && Date.parse(at) > rootMessage.postedAt_ms;
   // A member of a group may get its own message long after its end, which the group's thread has told.
   const isUnannouncedEnd = (event: LedgerEvent): boolean =>
     event.type === 'operation-ended' && (operation.request.group === undefined || event === history.events.at(-1));
-  const pauseShownSeq =
-    rootMessageState?.phase.phase === 'paused' ? findPauseShownSeq(operation.id, history) : undefined;
+  const pauseShownSeq = rootMessage?.phase.phase === 'paused' ? findPauseShownSeq(operation.id, history) : undefined;
   const notifyingEvent =
-    rootMessageState &&
+    rootMessage &&
     events.findLast(
       (event) =>
-        (event.seq === pauseShownSeq || needsAttention(event, rootMessageState.phase)) &&
+        (event.seq === pauseShownSeq || needsAttention(event, rootMessage.phase)) &&
         (shouldNotify(event) || isUnannouncedEnd(event)),
     );
   return {
@@ -105,15 +104,15 @@ export function buildThreadUpdate(
  * Returns the event since which the message shows its present pause. People decide one thing at a time, so a pause
  * behind another, or behind an approval, calls for them when that one is over. Either may also end by an observation.
  */
-function findPauseShownSeq(id: string, { events }: OperationHistory): number | undefined {
+function findPauseShownSeq(operationId: string, { events }: OperationHistory): number | undefined {
   let shownPause:
-    | { readonly pause: StepState['pause']; readonly decidedRoundCount: number; readonly seq: number }
+    | { readonly pause: StepState['pause']; readonly decisionCount: number; readonly seq: number }
     | undefined;
-  foldOperation(id, events, [], [], ({ seq }, state) => {
+  foldOperation(operationId, events, [], [], ({ seq }, state) => {
     const pause = listPausedSteps(state)[0]?.pause;
-    const decidedRoundCount = state.rounds.filter(({ decision }) => decision !== undefined).length;
-    if (pause !== shownPause?.pause || decidedRoundCount !== shownPause?.decidedRoundCount)
-      shownPause = { pause, decidedRoundCount, seq };
+    const decisionCount = state.rounds.filter(({ decision }) => decision !== undefined).length;
+    if (pause !== shownPause?.pause || decisionCount !== shownPause?.decisionCount)
+      shownPause = { pause, decisionCount, seq };
   });
   return shownPause?.seq;
 }
@@ -194,11 +193,11 @@ function formatEvent(
         return undefined;
       return `*${quoteStepTitle(event.data.step, operation)}, ${humanizeCode(event.data.outcome)}:* ${quoteText(event.data.detail, 2_000)}${formatApprovalClosedNote(event, operation)}`;
     case 'step-paused': {
-      const pauseDeadline = getPauseDeadline(operation, {
+      const deadline = getPauseDeadline(operation, {
         step: event.data.step,
         pause: { ...event.data, at: event.at },
       });
-      const deadlineText = pauseDeadline === undefined ? '' : ` by ${formatSlackDateTime(pauseDeadline)}`;
+      const deadlineText = deadline === undefined ? '' : ` by ${formatSlackDateTime(deadline)}`;
       if (event.data.isQuestion)
         return `*${quoteStepTitle(event.data.step, operation)} needs a confirmation*${deadlineText}: ${quoteText(event.data.why, 500)}`;
       return `*${quoteStepTitle(event.data.step, operation)} is paused and needs a decision*${deadlineText}: ${quoteText(event.data.why, 500)}.${formatCodeBlock(event.data.commands)}`;
@@ -240,7 +239,7 @@ function formatEvent(
       if (event.data.done.length === 0 && event.data.left.some(({ why }) => why.code === 'moved')) return undefined;
       return formatBakeEnd(event.data);
     case 'rescue-observed':
-      return `${SNAPSHOT_STATES_NEEDING_PEOPLE.includes(event.data.state) ? formatMentionsIfEnded(operation, config) : ''}*${LOST_WRITES_SNAPSHOT_TEXTS[event.data.state]}*: ${quoteText(event.data.says, 1_000)}`;
+      return `${SNAPSHOT_STATES_NEEDING_PEOPLE.includes(event.data.state) ? formatMentionsIfEnded(operation, config) : ''}*${RESCUE_SNAPSHOT_TEXTS[event.data.state]}*: ${quoteText(event.data.says, 1_000)}`;
     case 'intent-met': {
       const { workers } = event.data;
       const mentions = workers?.left.length ? formatMentionsIfEnded(operation, config) : '';
@@ -280,7 +279,7 @@ const formatMentionsIfEnded = (operation: Operation, config: Config): string =>
     ? ''
     : formatMentionPrefix(listPeopleToNotify(operation, config, { phase: 'ended', ended: operation.ended }));
 
-const LOST_WRITES_SNAPSHOT_TEXTS = {
+const RESCUE_SNAPSHOT_TEXTS = {
   copying: 'Muster is copying the snapshot of the writes that were not replicated',
   refused: 'The writes that were not replicated are NOT kept yet',
   kept: 'A snapshot keeps the writes that were not replicated',
@@ -307,19 +306,19 @@ function formatPlanOrDiff(operation: Operation, askedRound: number): readonly st
     operation.rounds.find(({ round }) => round === roundNumber),
   );
   if (round === undefined) return [];
-  const formatRoundPlanLines = ({ plan, facts }: Pick<Operation, 'plan' | 'facts'>): readonly string[] =>
+  const formatLines = ({ plan, facts }: Pick<Operation, 'plan' | 'facts'>): readonly string[] =>
     formatPlanLines({ ...operation, plan, facts });
-  if (previousRound === undefined) return formatRoundPlanLines(round);
-  const previousLines = new Set(formatRoundPlanLines(previousRound));
-  const changedLines = formatRoundPlanLines(round).filter((line) => !previousLines.has(line));
+  if (previousRound === undefined) return formatLines(round);
+  const previousLines = new Set(formatLines(previousRound));
+  const changedLines = formatLines(round).filter((line) => !previousLines.has(line));
   return changedLines.length === 0 ? [] : [`*Changed in the plan since round ${askedRound - 1}:*`, ...changedLines];
 }
 
 /** Returns whether Muster itself had stopped home by then. Its own fence is no news of a failure. */
-const hasMusterStoppedHome = ({ home, plan, steps }: Operation, byTime: string): boolean =>
+const hasMusterStoppedHome = ({ home, plan, steps }: Operation, asOf: string): boolean =>
   [...home.fenceActs, ...[...steps.values()].flatMap(({ acts }) => acts)].some(
     ({ act, at }) =>
-      at <= byTime && act.kind === 'set-capacity' && act.region === plan.from && act.capacity.desired === 0,
+      at <= asOf && act.kind === 'set-capacity' && act.region === plan.from && act.capacity.desired === 0,
   );
 
 /**

@@ -2,18 +2,18 @@ import { getMoveRules, needsWritesStopped } from '../../data/kinds.ts';
 import { type MessageClaims, toUserClaims } from '../../engine/claims.ts';
 import { formatSlackTime } from '../../engine/format/text.ts';
 import type { Operation } from '../../engine/operation.ts';
-import { getStepData } from '../../engine/step-result.ts';
+import { getStepData } from '../../engine/step-data.ts';
 import {
-  getCurrentUsersObserved,
+  getCurrentUserObservation,
   isInterruptedByMove,
   isWritingToOldDatabase,
-  listUsersObserved,
+  listUserObservations,
 } from '../../engine/users.ts';
 import { isMove } from '../../plan/plan.ts';
 import { isOutage, type UsersObserved } from '../../plan/users.ts';
 import { getLatestFenceVerdict } from '../../steps/fence/verdict.ts';
 import { switchTraffic } from '../../steps/switch-traffic/definition.ts';
-import { isStandbyDetachedBy } from '../../steps/verify/endpoint.ts';
+import { isStandbyDetachedBy } from '../../steps/verify/detached-database.ts';
 import { getVerifiedAt } from '../../steps/verify/verified-at.ts';
 
 /** A sentence about users, and the same as data. */
@@ -38,7 +38,7 @@ const toStatement = (users: Pick<UsersObserved, 'at' | 'canWrite' | 'regions'>):
 
 /** They can write, and that is bad news. */
 function describeOldDatabaseWrites(operation: Operation, users: UsersObserved): UsersStatement {
-  const isCurrent = getCurrentUsersObserved(operation) !== undefined;
+  const isCurrent = getCurrentUserObservation(operation) !== undefined;
   const subject = users.canWrite === 'all' && users.regions.length === 1 ? 'Users' : 'Some users';
   const target = `the old database in ${operation.plan.from}`;
   const verbPhrase =
@@ -71,8 +71,8 @@ function isObservationInconclusive(
     return changesEndpoint && isStandbyDetachedBy(operation) && steps.get('verify')?.outcome !== 'done';
   }
   // Tasks that were given their cluster's own address after a detach do not follow the writer home.
-  const wasHomeDatabaseRebuilt = ['done', 'adopted'].includes(steps.get('recreate-home')?.outcome ?? '');
-  if (wasHomeDatabaseRebuilt && writer === plan.to && regions.includes(plan.from)) return true;
+  const wasHomeRebuilt = ['done', 'adopted'].includes(steps.get('recreate-home')?.outcome ?? '');
+  if (wasHomeRebuilt && writer === plan.to && regions.includes(plan.from)) return true;
   // A home whose APIs are silent cannot be fenced, and goes on writing to the database that was left behind.
   const mayWriteToStaleDatabase =
     oldDatabaseAfterMove === 'stale' &&
@@ -114,14 +114,12 @@ function contradictsVerify({ plan, lostRegion }: Operation, users: UsersObserved
 export function describeUsers(operation: Operation): UsersStatement | undefined {
   const { ended, plan, steps } = operation;
   if (!isMove(plan)) return undefined;
-  const newestObservation = listUsersObserved(operation).at(-1);
+  const latest = listUserObservations(operation).at(-1);
   const verifiedAt = getVerifiedAt(operation);
   // A failback goes on after `verify`, and its users may fail or be sent elsewhere meanwhile.
   if (
     verifiedAt !== undefined &&
-    (newestObservation === undefined ||
-      newestObservation.at < verifiedAt ||
-      !contradictsVerify(operation, newestObservation))
+    (latest === undefined || latest.at < verifiedAt || !contradictsVerify(operation, latest))
   ) {
     // Records that route by location may have led `verify` to either region.
     const isShared = getStepData(operation, switchTraffic)?.isShared === true;
@@ -130,17 +128,15 @@ export function describeUsers(operation: Operation): UsersStatement | undefined 
   // `switch-traffic` asks the resolvers every few seconds, and `verify` follows at once.
   const trafficStep = steps.get('switch-traffic');
   const areUsersRouted = (trafficStep?.outcome === 'done' || trafficStep?.outcome === 'adopted') && ended === undefined;
-  if (areUsersRouted && (trafficStep.endedAt ?? '') > (newestObservation?.at ?? '')) {
+  if (areUsersRouted && (trafficStep.endedAt ?? '') > (latest?.at ?? '')) {
     return { sentence: `Users are sent to ${plan.to}. Muster checks whether they are served.`, claims: {} };
   }
-  if (newestObservation === undefined) return undefined;
-  if (isEarlyInSwitchover(operation, newestObservation)) return SWITCHOVER_STATEMENT;
-  if (isObservationInconclusive(operation, newestObservation)) return UNCERTAIN_STATEMENT;
-  if (isWritingToOldDatabase(operation, newestObservation))
-    return describeOldDatabaseWrites(operation, newestObservation);
-  if (newestObservation.canWrite !== 'all' || getCurrentUsersObserved(operation) !== undefined)
-    return toStatement(newestObservation);
-  return { sentence: formatOutdatedSentence(operation, newestObservation), claims: {} };
+  if (latest === undefined) return undefined;
+  if (isEarlyInSwitchover(operation, latest)) return SWITCHOVER_STATEMENT;
+  if (isObservationInconclusive(operation, latest)) return UNCERTAIN_STATEMENT;
+  if (isWritingToOldDatabase(operation, latest)) return describeOldDatabaseWrites(operation, latest);
+  if (latest.canWrite !== 'all' || getCurrentUserObservation(operation) !== undefined) return toStatement(latest);
+  return { sentence: formatOutdatedSentence(operation, latest), claims: {} };
 }
 
 /** They were served, and Muster has changed something since. */
@@ -152,9 +148,9 @@ function formatOutdatedSentence(operation: Operation, users: UsersObserved): str
 
 /** Returns how users are left by an operation that ends without success. Undefined if they were served throughout. */
 export function describeRemainingOutage(operation: Operation): UsersStatement | undefined {
-  const observations = listUsersObserved(operation);
+  const observations = listUserObservations(operation);
   const statement = describeUsers(operation);
   if (statement?.claims.users !== undefined) return observations.some(isOutage) ? statement : undefined;
-  const mayWritesBeInterrupted = statement !== undefined && getCurrentUsersObserved(operation) === undefined;
-  return mayWritesBeInterrupted || statement === UNCERTAIN_STATEMENT ? UNCERTAIN_STATEMENT : undefined;
+  const mayBeInterrupted = statement !== undefined && getCurrentUserObservation(operation) === undefined;
+  return mayBeInterrupted || statement === UNCERTAIN_STATEMENT ? UNCERTAIN_STATEMENT : undefined;
 }

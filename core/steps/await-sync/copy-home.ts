@@ -19,7 +19,7 @@ interface CopyContext {
   readonly from: string;
   readonly to: string;
   /** Since when users may have written there, UTC, ISO 8601. Undefined if that is not known. */
-  readonly writesSince: string | undefined;
+  readonly earliestWriteAt: string | undefined;
   readonly operationId: string;
   readonly accountId: string;
 }
@@ -36,35 +36,33 @@ interface CopyGap {
  */
 export function findCopyGap(
   bucket: BucketObserved,
-  backfillEvidence: BackfillEvidence | undefined,
+  evidence: BackfillEvidence | undefined,
   context: CopyContext,
 ): CopyGap | undefined {
   const { source, destination, rules } = bucket;
   if (!rules.known) return { why: rules.why };
-  const { from, to, accountId, operationId, writesSince } = context;
+  const { from, to, accountId, operationId, earliestWriteAt } = context;
   const createJobCommand = formatBatchJobCommand(source, {
     region: from,
     account: accountId,
     owner: operationId,
-    createdAfter: writesSince,
+    createdAfter: earliestWriteAt,
   });
-  const missingObjectFaults = listCopyFaults(bucket).filter(
-    (fault) => causesMissingObjects(fault) && fault.kind !== 'failed',
-  );
-  if (missingObjectFaults.length > 0) {
-    const restoreHint = missingObjectFaults.some(({ kind }) => kind === 'archive')
+  const faults = listCopyFaults(bucket).filter((fault) => causesMissingObjects(fault) && fault.kind !== 'failed');
+  if (faults.length > 0) {
+    const restoreHint = faults.some(({ kind }) => kind === 'archive')
       ? ' No job replaces archived copies: restore them.'
       : '';
     return {
-      why: `${formatCopyFaults(missingObjectFaults)}, so ${to} lacks new objects.${restoreHint} Run the first command in the thread: it adds a rule, whose role must be allowed to use the KMS keys of both buckets. Wait 5 minutes until S3 applies it, run the second command, then press Retry`,
+      why: `${formatCopyFaults(faults)}, so ${to} lacks new objects.${restoreHint} Run the first command in the thread: it adds a rule, whose role must be allowed to use the KMS keys of both buckets. Wait 5 minutes until S3 applies it, run the second command, then press Retry`,
       commands: [
-        formatReplicationRuleCommand(bucket, from, backfillEvidence?.replicaKeyArn ?? 'REPLICA_KEY_ARN'),
+        formatReplicationRuleCommand(bucket, from, evidence?.replicaKeyArn ?? 'REPLICA_KEY_ARN'),
         createJobCommand,
       ],
     };
   }
-  if (backfillEvidence === undefined) return { why: `Muster does not know whether ${source} was copied before` };
-  const { doRulesPredateMove, job } = backfillEvidence;
+  if (evidence === undefined) return { why: `Muster does not know whether ${source} was copied before` };
+  const { doRulesPredateMove, job } = evidence;
   const failedCopyCount = bucket.failedCopies.known ? bucket.failedCopies.value.count : 0;
   const failedCopiesGap = {
     why: `S3 could not copy ${formatObjectCount(failedCopyCount)} from ${source} to ${destination}. Remove the cause, run the command in the thread, then press Retry`,

@@ -2,7 +2,7 @@ import { getDatabaseRules } from '../../data/kinds.ts';
 import { listStores } from '../../data/stores.ts';
 import {
   describeReadOnlyStep,
-  notApplicable,
+  describeUnneededStep,
   STEP_DEFAULTS,
   type StepDefinition,
 } from '../../engine/step-definition.ts';
@@ -23,7 +23,9 @@ export const awaitSync: StepDefinition<'await-sync'> = {
     const databaseTask =
       database.method === 'adopt' ? 'the writer is there already' : getDatabaseRules(app).describeTask('sync');
     if (typeof databaseTask === 'string')
-      return storesNote === '' ? notApplicable(databaseTask) : describeReadOnlyStep(to, `only looks, ${storesNote}`);
+      return storesNote === ''
+        ? describeUnneededStep(databaseTask)
+        : describeReadOnlyStep(to, `only looks, ${storesNote}`);
     return describeReadOnlyStep(
       to,
       `only looks, for hours if need be: ${databaseTask.note}${storesNote === '' ? '' : `, and ${storesNote}`}`,

@@ -3,7 +3,7 @@ import { listStoresOfKind } from '../../data/stores.ts';
 import {
   DRILL_CHECK_DEFAULTS,
   describeReadOnlyStep,
-  notApplicable,
+  describeUnneededStep,
   type StepDefinition,
 } from '../../engine/step-definition.ts';
 import { STEP_RULES } from '../../engine/steps.ts';
@@ -15,9 +15,9 @@ export const checkBuckets: StepDefinition<'check-buckets', StepCheckData> = {
   comment: 'Looks whether each bucket is copied to the standby, and how far the copy is behind.',
   permissions: ['read-replication:to', 'read-store-lag'],
   describe: (plan, app) => {
-    const bucketPairTexts = listStoresOfKind(app, 's3-bucket').map(({ home, standby }) => `${home} to ${standby}`);
-    return bucketPairTexts.length === 0
-      ? notApplicable('no replicated bucket is named in muster.yaml')
-      : describeReadOnlyStep(plan.to, bucketPairTexts.join(', '));
+    const pairTexts = listStoresOfKind(app, 's3-bucket').map(({ home, standby }) => `${home} to ${standby}`);
+    return pairTexts.length === 0
+      ? describeUnneededStep('no replicated bucket is named in muster.yaml')
+      : describeReadOnlyStep(plan.to, pairTexts.join(', '));
   },
 };

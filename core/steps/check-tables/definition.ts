@@ -3,7 +3,7 @@ import { listStoresOfKind } from '../../data/stores.ts';
 import {
   DRILL_CHECK_DEFAULTS,
   describeReadOnlyStep,
-  notApplicable,
+  describeUnneededStep,
   type StepDefinition,
 } from '../../engine/step-definition.ts';
 import { STEP_RULES } from '../../engine/steps.ts';
@@ -17,7 +17,7 @@ export const checkTables: StepDefinition<'check-tables', StepCheckData> = {
   describe: (plan, app) => {
     const tables = listStoresOfKind(app, 'dynamodb-table').map(({ name }) => name);
     return tables.length === 0
-      ? notApplicable('no global table is named in muster.yaml')
+      ? describeUnneededStep('no global table is named in muster.yaml')
       : describeReadOnlyStep(plan.to, tables.join(', '));
   },
 };

@@ -1,7 +1,7 @@
 import { getDatabaseDeletion } from '../../data/rebuild.ts';
 import type { ConnectionSamples } from '../../data/shape.ts';
 import type { Operation } from '../../engine/operation.ts';
-import { getStepData } from '../../engine/step-result.ts';
+import { getStepData } from '../../engine/step-data.ts';
 import { type StaleSnapshotData, snapshotStale } from '../snapshot-stale/definition.ts';
 
 export interface RetakenSnapshot {
@@ -20,8 +20,8 @@ export const listRetakenSnapshots = ({ steps }: Operation): readonly RetakenSnap
 export function getLatestVerifiedSnapshot(operation: Operation): StaleSnapshotData | undefined {
   const firstSnapshot = getStepData(operation, snapshotStale);
   const deletion = operation.rounds.flatMap(({ plan }) => getDatabaseDeletion(plan) ?? []).at(-1);
-  const retakenSnapshot = listRetakenSnapshots(operation).findLast(({ snapshot }) => snapshot === deletion?.snapshot);
-  return firstSnapshot && { ...firstSnapshot, ...retakenSnapshot };
+  const retaken = listRetakenSnapshots(operation).findLast(({ snapshot }) => snapshot === deletion?.snapshot);
+  return firstSnapshot && { ...firstSnapshot, ...retaken };
 }
 
 /** Returns whether people approved a deletion with this snapshot although clients may have written after it. */
@@ -37,7 +37,5 @@ export const wasDeletedDespiteClients = ({ rounds }: Operation, snapshot: string
  */
 export const CONNECTION_SAMPLE_SPAN_MS = 120_000;
 
-export const wasClientConnectedSince = (at: string, connectionSamples: ConnectionSamples, now_ms: number): boolean =>
-  connectionSamples.some(
-    ({ count, age_s }) => count > 0 && now_ms - age_s * 1000 + CONNECTION_SAMPLE_SPAN_MS > Date.parse(at),
-  );
+export const wasClientConnectedSince = (at: string, samples: ConnectionSamples, now_ms: number): boolean =>
+  samples.some(({ count, age_s }) => count > 0 && now_ms - age_s * 1000 + CONNECTION_SAMPLE_SPAN_MS > Date.parse(at));

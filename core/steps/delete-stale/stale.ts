@@ -3,7 +3,7 @@ import type { DatabaseObserved } from '../../aws/topology.ts';
 import type { Observed } from '../../base/observed.ts';
 import { getWriterKind, isHeadless, isUnpromotable } from '../../data/database-state.ts';
 import { getMoveRules } from '../../data/kinds.ts';
-import { type DatabaseDeletion, getRebuild, parseClusterName } from '../../data/rebuild.ts';
+import { type DatabaseDeletion, getRebuild, parseRdsResourceName } from '../../data/rebuild.ts';
 import type { ConnectionSamples } from '../../data/shape.ts';
 import { formatDuration } from '../../engine/format/text.ts';
 import type { Operation } from '../../engine/operation.ts';
@@ -20,14 +20,14 @@ const METRIC_DELAY_MINUTES = 2;
  * Returns who may still use the cluster, in words. Undefined if no client has been connected for a while. A missing
  * data point does not count as zero. Pure.
  */
-export function findReasonClusterNotIdle(connectionSamples: ConnectionSamples): string | undefined {
-  const recentSamples = connectionSamples.filter(
+export function findReasonClusterNotIdle(samples: ConnectionSamples): string | undefined {
+  const recentSamples = samples.filter(
     ({ age_s }) => age_s <= (IDLE_BEFORE_DELETE_MINUTES + METRIC_DELAY_MINUTES) * 60,
   );
-  const peakClientCount = Math.max(0, ...recentSamples.map(({ count }) => count));
-  const lastSampleWithClients = recentSamples.find(({ count }) => count > 0);
-  if (lastSampleWithClients !== undefined) {
-    return `up to ${peakClientCount} client${peakClientCount === 1 ? ' was' : 's were'} connected in the last ${IDLE_BEFORE_DELETE_MINUTES} minutes, the last ${formatDuration(Math.max(60, Math.round(lastSampleWithClients.age_s / 60) * 60))} ago`;
+  const peakCount = Math.max(0, ...recentSamples.map(({ count }) => count));
+  const lastBusySample = recentSamples.find(({ count }) => count > 0);
+  if (lastBusySample !== undefined) {
+    return `up to ${peakCount} client${peakCount === 1 ? ' was' : 's were'} connected in the last ${IDLE_BEFORE_DELETE_MINUTES} minutes, the last ${formatDuration(Math.max(60, Math.round(lastBusySample.age_s / 60) * 60))} ago`;
   }
   return recentSamples.length >= IDLE_BEFORE_DELETE_MINUTES - METRIC_DELAY_MINUTES
     ? undefined
@@ -45,15 +45,15 @@ export function withDeletion(plan: Plan, deletion: DatabaseDeletion): Plan {
  * one. Pure.
  */
 export function formatSnapshotNotes(
-  snapshotData: StaleSnapshotData | undefined,
+  data: StaleSnapshotData | undefined,
   plan: Pick<Plan, 'to' | 'database'>,
 ): readonly string[] {
   const { to } = plan;
-  if (snapshotData?.snapshot == null) return [];
-  const sinceText = snapshotData.since === null ? 'since the standby took over' : `from ${snapshotData.since}`;
-  const engine = String(snapshotData.shape?.cluster['Engine'] ?? 'ENGINE');
+  if (data?.snapshot == null) return [];
+  const sinceText = data.since === null ? 'since the standby took over' : `from ${data.since}`;
+  const engine = String(data.shape?.cluster['Engine'] ?? 'ENGINE');
   return [
-    `keep the snapshot ${snapshotData.snapshot} in ${to} while you need the writes that only home's old database had. It took them ${sinceText} until ${snapshotData.at ?? 'its deletion'}. To compare, restore it beside the live one: ${getMoveRules(plan).formatRestoreCommand(snapshotData.snapshot, to, engine)}. Delete the snapshot when you no longer need its rows`,
+    `keep the snapshot ${data.snapshot} in ${to} while you need the writes that only home's old database had. It took them ${sinceText} until ${data.at ?? 'its deletion'}. To compare, restore it beside the live one: ${getMoveRules(plan).formatRestoreCommand(data.snapshot, to, engine)}. Delete the snapshot when you no longer need its rows`,
   ];
 }
 
@@ -99,7 +99,7 @@ function findActiveClusterProblem(
   if (arn !== writerArn) return `the active database was ${writerArn ?? 'unknown'} and is now ${arn}`;
   if (getWriterKind(activeDatabase.value, arn) === undefined) return `${arn} is not the writer`;
   if (isUnpromotable(status) || isHeadless(cluster.value))
-    return `the active database ${parseClusterName(arn)} is not well`;
+    return `the active database ${parseRdsResourceName(arn)} is not well`;
   return undefined;
 }
 

@@ -4,7 +4,7 @@ import { SERVED_ANYWHERE_REASON } from '../../data/database-state.ts';
 import { getDatabaseRules, getMoveRules } from '../../data/kinds.ts';
 import {
   describeReversibleStep,
-  notApplicable,
+  describeUnneededStep,
   STEP_DEFAULTS,
   type StepDefinition,
 } from '../../engine/step-definition.ts';
@@ -34,8 +34,8 @@ export const earlyTraffic: StepDefinition<'early-traffic', EarlyTrafficData> = {
   describe: (plan, app) => {
     const trafficMove = getTrafficMove(plan);
     const configObstacle = findConfigObstacle(plan, app);
-    if (trafficMove === undefined) return notApplicable('no traffic is moved');
-    if (configObstacle !== undefined) return notApplicable(configObstacle);
+    if (trafficMove === undefined) return describeUnneededStep('no traffic is moved');
+    if (configObstacle !== undefined) return describeUnneededStep(configObstacle);
     const { awsServiceName } = getMoveRules(plan);
     const condition = `once ${awsServiceName} is seen ${plan.forced ? 'failing over and home was silent in two looks' : 'switching over: home takes no writes then'}`;
     return describeReversibleStep(

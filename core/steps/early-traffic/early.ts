@@ -70,14 +70,13 @@ export function findUnmetEarlyTrafficCondition(
 export function getEarlyTrafficState({
   steps,
   rollback,
-  home: { restored: homeRestored },
+  home: { restoration: homeRestored },
 }: Operation): 'away' | 'home-again' | undefined {
   const routingActs = steps.get('early-traffic')?.acts ?? [];
   if (routingActs.length === 0 || steps.has('switch-traffic')) return undefined;
-  const restoredResources = [...(rollback?.done ?? []), ...(homeRestored?.done ?? [])];
+  const restored = [...(rollback?.done ?? []), ...(homeRestored?.done ?? [])];
   const areUsersBackHome = routingActs.every(
-    ({ change }) =>
-      change !== undefined && restoredResources.some(({ resource }) => isSameResource(resource, change.resource)),
+    ({ change }) => change !== undefined && restored.some(({ resource }) => isSameResource(resource, change.resource)),
   );
   return areUsersBackHome ? 'home-again' : 'away';
 }

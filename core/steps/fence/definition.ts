@@ -4,7 +4,7 @@ import { getMoveRules } from '../../data/kinds.ts';
 import { type FenceState, FenceStateSchema } from '../../engine/fence/observation.ts';
 import {
   describeReversibleStep,
-  notApplicable,
+  describeUnneededStep,
   type Permission,
   STEP_DEFAULTS,
   type StepDefinition,
@@ -38,9 +38,9 @@ export const fence: StepDefinition<'fence', FenceData> = {
   describe: (plan, app) => {
     const services = listServicesToFence(plan, app);
     const listeners = listListenersToClose(plan, app);
-    const { until, whyOpen, planned } = getMoveRules(plan).describeFence(plan.from);
+    const { until, noFenceReason, planned } = getMoveRules(plan).describeFence(plan.from);
     if (services.length === 0 && listeners.length === 0)
-      return notApplicable(plan.forced ? NO_SERVICES_REASON : whyOpen);
+      return describeUnneededStep(plan.forced ? NO_SERVICES_REASON : noFenceReason);
     const listenerNote = listeners.length === 0 ? '' : 'answers users with 503, then ';
     const note = plan.forced
       ? `${listenerNote}sets ${plan.from} to 0, best effort: what does not answer is not fenced; it is tried again every minute until ${until}`

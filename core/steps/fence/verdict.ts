@@ -1,7 +1,7 @@
 import { type FenceState, isFenceConfirmed } from '../../engine/fence/observation.ts';
 import { isFencing } from '../../engine/intent.ts';
 import type { Operation } from '../../engine/operation.ts';
-import { getStepData } from '../../engine/step-result.ts';
+import { getStepData } from '../../engine/step-data.ts';
 import { switchWorkers } from '../switch-workers/definition.ts';
 import { fence } from './definition.ts';
 
@@ -44,7 +44,7 @@ export function getLatestFenceVerdict(operation: Operation): FenceVerdict | unde
 }
 
 /** Returns when home was seen stopped, if it has fallen silent since. Muster cannot tell whether it still is. */
-export function findStopTimeBeforeSilence(operation: Operation): string | undefined {
+export function findFencedTimeBeforeUnreachable(operation: Operation): string | undefined {
   const verdict = getLatestFenceVerdict(operation);
   if (verdict?.fence !== 'unreachable' || !verdict.isFromReconciler) return undefined;
   const { home } = operation;
@@ -56,8 +56,8 @@ export function findStopTimeBeforeSilence(operation: Operation): string | undefi
 function mayWorkersRunAtHome(operation: Operation): boolean {
   const step = operation.steps.get('switch-workers');
   if (step?.endedAt === undefined || step.outcome !== 'unconfirmed') return false;
-  const switchWorkersData = getStepData(operation, switchWorkers);
-  return switchWorkersData === undefined || switchWorkersData.stranded.length > 0;
+  const data = getStepData(operation, switchWorkers);
+  return data === undefined || data.stranded.length > 0;
 }
 
 function getFenceStepVerdict(operation: Operation): FenceVerdict | undefined {
@@ -84,10 +84,10 @@ export function findFenceGap({ home: { openedAt: homeOpenedAt }, plan, rounds, s
   const step = steps.get('fence');
   if (!plan.forced || step === undefined) return undefined;
   if (homeOpenedAt !== undefined) return `${plan.from} was set back while people were asked`;
-  const roundApprovedBeforeStep = rounds.findLast(
+  const priorRound = rounds.findLast(
     ({ decision }) => decision?.outcome === 'approved' && decision.at <= step.startedAt,
   );
-  return (roundApprovedBeforeStep ?? rounds[0])?.plan.forced === false
+  return (priorRound ?? rounds[0])?.plan.forced === false
     ? `the move was forced after a planned start: ${plan.from} was not fenced`
     : undefined;
 }

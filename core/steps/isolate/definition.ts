@@ -3,13 +3,13 @@ import type { ApplicationConfig } from '../../base/config/schema.ts';
 import { formatCount } from '../../base/units.ts';
 import {
   describeReversibleStep,
-  notApplicable,
+  describeUnneededStep,
   STEP_DEFAULTS,
   type StepDefinition,
 } from '../../engine/step-definition.ts';
 import { STEP_RULES } from '../../engine/steps.ts';
 import { getRunMode } from '../../plan/live-drill.ts';
-import { leavesHome, type Plan } from '../../plan/plan.ts';
+import { isMoveFromHome, type Plan } from '../../plan/plan.ts';
 
 /** Recorded only when FIS has reported the end of the experiment, and users are served. */
 const IsolateData = v.object({ result: v.picklist(['passed', 'stopped', 'not-measured']) });
@@ -18,7 +18,7 @@ export type IsolateData = v.InferOutput<typeof IsolateData>;
 /** Returns what people approve, or undefined if this plan cuts nothing off. */
 export function formatIsolationPlan(plan: Plan, app: ApplicationConfig | undefined): string | undefined {
   const minutes = app?.drill?.isolate?.for_minutes;
-  if (minutes === undefined || getRunMode(plan) !== 'live drill' || !leavesHome(plan)) return undefined;
+  if (minutes === undefined || getRunMode(plan) !== 'live drill' || !isMoveFromHome(plan)) return undefined;
   return `${plan.to} is cut off from ${plan.from} for ${formatCount(minutes, 'minute')}`;
 }
 
@@ -33,7 +33,7 @@ export const isolate: StepDefinition<'isolate', IsolateData> = {
   describe: (plan, app) => {
     const effect = formatIsolationPlan(plan, app);
     return effect === undefined
-      ? notApplicable(
+      ? describeUnneededStep(
           app.drill?.isolate ? 'only a live drill cuts the standby off' : 'muster.yaml has no drill.isolate',
         )
       : describeReversibleStep(

@@ -1,5 +1,5 @@
 import type { Operation } from '../../engine/operation.ts';
-import { getStepData } from '../../engine/step-result.ts';
+import { getStepData } from '../../engine/step-data.ts';
 import { getApprovedApp } from '../../engine/terms.ts';
 import { formatIsolationPlan, type IsolateData, isolate } from './definition.ts';
 

@@ -1,7 +1,7 @@
 import type { ApplicationConfig } from '../../base/config/schema.ts';
 import {
   describeReversibleStep,
-  notApplicable,
+  describeUnneededStep,
   STEP_DEFAULTS,
   type StepDefinition,
 } from '../../engine/step-definition.ts';
@@ -21,7 +21,7 @@ export const liftFence: StepDefinition<'lift-fence'> = {
   describe: ({ to }, app) => {
     const listeners = listListenersToOpen(to, app);
     return listeners.length === 0
-      ? notApplicable('no listener is configured for the fence')
+      ? describeUnneededStep('no listener is configured for the fence')
       : describeReversibleStep(
           to,
           ['elasticloadbalancing:DeleteRule'],

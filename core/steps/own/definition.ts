@@ -2,7 +2,7 @@ import type { OwnStepPoint } from '../../base/config/own-steps.ts';
 import {
   describeReadOnlyStep,
   describeReversibleStep,
-  notApplicable,
+  describeUnneededStep,
   STEP_DEFAULTS,
   type StepDefinition,
 } from '../../engine/step-definition.ts';
@@ -33,7 +33,7 @@ const defineOwnStep = <Point extends OwnStepPoint>(
   overdueAfter_minutes: 65,
   describe: (plan, app) => {
     const step = findOwnStep(ownStepPoint, app, plan);
-    if (step === undefined) return notApplicable(`muster.yaml has no steps.${ownStepPoint} for a ${plan.kind}`);
+    if (step === undefined) return describeUnneededStep(`muster.yaml has no steps.${ownStepPoint} for a ${plan.kind}`);
     const noteSuffix = `${step.undo ? '; undone if nothing moves' : ''}${effectNote === undefined ? '' : `; ${effectNote}`}`;
     return step.function === undefined
       ? describeReadOnlyStep(plan.to, `asks people "${step.ask}"${noteSuffix}`)

@@ -6,7 +6,7 @@ import { isServedOnlyByWorkers } from '../../plan/capacity-calls.ts';
 const STEPS_THAT_MAKE_HOME_READY = ['await-sync', 'scale-out', 'own-capacity'] as const;
 
 /** Returns why a failback cannot call home ready before it moves users. Empty if it can. Pure. */
-export function listHomeDoubts(operation: Operation, app: ApplicationConfig | undefined): readonly string[] {
+export function listHomeReadinessDoubts(operation: Operation, app: ApplicationConfig | undefined): readonly string[] {
   const skippedTitles = STEPS_THAT_MAKE_HOME_READY.filter(
     (step) => operation.steps.get(step)?.outcome === 'skipped',
   ).map((step) => `"${getStepTitle(step, operation)}"`);

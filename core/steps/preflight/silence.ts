@@ -1,5 +1,5 @@
 import type { Operation } from '../../engine/operation.ts';
-import { getStepData } from '../../engine/step-result.ts';
+import { getStepData } from '../../engine/step-data.ts';
 import type { HomeVerdict } from '../../plan/home.ts';
 import { findHomeSilentSince } from '../../plan/loss.ts';
 import { preflight } from './definition.ts';

@@ -16,37 +16,36 @@ export function decideWave(
   now_ms: number,
 ): WaveDecision {
   const servingOperations = earlierWaveOperations.filter(hasTargetServedUsers);
-  const awaitedApplications = listEarlierWaveApplications(operation).filter(
+  const awaitedApps = listEarlierWaveApplications(operation).filter(
     (name) => !servingOperations.some(({ application }) => application === name),
   );
-  if (awaitedApplications.length === 0) return { do: 'release' };
+  if (awaitedApps.length === 0) return { do: 'release' };
   const preflightState = operation.steps.get('preflight');
-  const stoppedApplications = earlierWaveOperations
-    .filter((earlierOperation) => !hasTargetServedUsers(earlierOperation) && hasEndedOrPaused(earlierOperation))
+  const stoppedApps = earlierWaveOperations
+    .filter((earlier) => !hasTargetServedUsers(earlier) && hasEndedOrPaused(earlier))
     .map(({ application }) => application);
   const progressTimes = [
     getLastDecisionTime(operation, preflightState),
     ...servingOperations.map(({ steps }) => steps.get('verify')?.endedAt),
   ];
-  const isEarlierWaveOverdue =
-    secondsSince(progressTimes.toSorted().findLast(Boolean), now_ms) >= 60 * MAX_WAVE_WAIT_MINUTES;
+  const isOverdue = secondsSince(progressTimes.toSorted().findLast(Boolean), now_ms) >= 60 * MAX_WAVE_WAIT_MINUTES;
   // Retry means that people expect it to recover.
-  const shouldPauseForStoppedMove = stoppedApplications.length > 0 && preflightState?.resumedAt === undefined;
+  const shouldPause = stoppedApps.length > 0 && preflightState?.resumedAt === undefined;
   const reasonPrefix = `An earlier wave does not serve users in ${operation.plan.to}`;
-  if (shouldPauseForStoppedMove)
-    return { do: 'pause', why: `${reasonPrefix}: the move of ${formatList(stoppedApplications, 2)} has stopped` };
-  const waitReason = `${reasonPrefix} yet: ${formatList(awaitedApplications, 2)}`;
-  if (!isEarlierWaveOverdue) return { do: 'wait', why: waitReason };
+  if (shouldPause)
+    return { do: 'pause', why: `${reasonPrefix}: the move of ${formatList(stoppedApps, 2)} has stopped` };
+  const waitReason = `${reasonPrefix} yet: ${formatList(awaitedApps, 2)}`;
+  if (!isOverdue) return { do: 'wait', why: waitReason };
   const [causeSentence = ''] = earlierWaveOperations.flatMap(listWaitCauseSentences);
   return { do: 'pause', why: `${waitReason}${causeSentence}` };
 }
 
 /** Returns what the running steps of an awaited move last said that they wait for, each as a further sentence. */
-function listWaitCauseSentences(awaitedMove: Operation): readonly string[] {
-  if (hasTargetServedUsers(awaitedMove) || hasEndedOrPaused(awaitedMove) || isAwaitingWave(awaitedMove)) return [];
-  return [...awaitedMove.steps.values()].flatMap(({ status, progress, resumedAt = '' }) =>
+function listWaitCauseSentences(move: Operation): readonly string[] {
+  if (hasTargetServedUsers(move) || hasEndedOrPaused(move) || isAwaitingWave(move)) return [];
+  return [...move.steps.values()].flatMap(({ status, progress, resumedAt = '' }) =>
     status === 'running' && progress !== undefined && progress.at >= resumedAt
-      ? [`. The move of ${awaitedMove.application} says: "${shortenToSentences(progress.says, 100)}"`]
+      ? [`. The move of ${move.application} says: "${shortenToSentences(progress.says, 100)}"`]
       : [],
   );
 }

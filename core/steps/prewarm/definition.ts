@@ -2,7 +2,7 @@ import { findPlannedInstance } from '../../data/added-instance.ts';
 import { getMoveRules } from '../../data/kinds.ts';
 import {
   describeReversibleStep,
-  notApplicable,
+  describeUnneededStep,
   STEP_DEFAULTS,
   type StepDefinition,
 } from '../../engine/step-definition.ts';
@@ -17,15 +17,18 @@ export const prewarm: StepDefinition<'prewarm'> = {
   side: 'to',
   permissions: ['read-capacity:to', 'set-capacity:to', 'suspend-scaling:to', 'read-instance-cluster', 'add-instance'],
   describe: (plan, app) => {
-    if (!app.prewarm) return notApplicable('switched off in muster.yaml');
+    if (!app.prewarm) return describeUnneededStep('switched off in muster.yaml');
     // A failback may have stopped its tasks for a promotion in the other region. They would write beside that one.
     if (plan.database.method === 'adopt' && getMoveRules(plan).oldDatabaseAfterMove === 'stale')
-      return notApplicable(`the database in ${plan.to} takes writes already, so its tasks start after the approval`);
+      return describeUnneededStep(
+        `the database in ${plan.to} takes writes already, so its tasks start after the approval`,
+      );
     const instanceCalls = findPlannedInstance(plan, 'before-move') === undefined ? [] : ['rds:CreateDBInstance'];
-    if (app.services.length + instanceCalls.length === 0) return notApplicable(NO_SERVICES_REASON);
+    if (app.services.length + instanceCalls.length === 0) return describeUnneededStep(NO_SERVICES_REASON);
     // A second worker while the other region's still works is not harmless.
     const calls = [...listCapacityCalls(app.services.filter((service) => !isWorkerService(service))), ...instanceCalls];
-    if (calls.length === 0) return notApplicable('the application has only workers, which run in one region at a time');
+    if (calls.length === 0)
+      return describeUnneededStep('the application has only workers, which run in one region at a time');
     return describeReversibleStep(plan.to, calls, 'before approval; undone when the operation ends without one');
   },
 };

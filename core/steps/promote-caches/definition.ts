@@ -1,7 +1,7 @@
 import { getMoveRules } from '../../data/kinds.ts';
 import {
   describeReversibleStep,
-  notApplicable,
+  describeUnneededStep,
   STEP_DEFAULTS,
   type StepDefinition,
 } from '../../engine/step-definition.ts';
@@ -21,7 +21,7 @@ export const promoteCaches: StepDefinition<'promote-caches'> = {
     effect: 'the cache stays where it takes that application’s writes, unless the region is lost',
   },
   describe: (plan, { caches = [] }) => {
-    if (caches.length === 0) return notApplicable('no cache of a Global Datastore is configured');
+    if (caches.length === 0) return describeUnneededStep('no cache of a Global Datastore is configured');
     const description = describeReversibleStep(
       plan.to,
       ['elasticache:FailoverGlobalReplicationGroup'],

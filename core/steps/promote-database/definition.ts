@@ -4,7 +4,7 @@ import { getMoveRules } from '../../data/kinds.ts';
 import { NO_DATABASE_REASON } from '../../data/none/rules.ts';
 import {
   describeReadOnlyStep,
-  notApplicable,
+  describeUnneededStep,
   STEP_DEFAULTS,
   type StepDefinition,
 } from '../../engine/step-definition.ts';
@@ -54,7 +54,7 @@ export const promoteDatabase: StepDefinition<'promote-database', PromoteDatabase
   }),
   describe: (plan) => {
     const { callRegion: region } = plan.database;
-    if (region === undefined) return notApplicable(NO_DATABASE_REASON);
+    if (region === undefined) return describeUnneededStep(NO_DATABASE_REASON);
     const { call } = getMoveRules(plan);
     if (call === null) return describeReadOnlyStep(region, 'no call: waits for the move that has already started');
     const instance = findPlannedInstance(plan, 'before-move');

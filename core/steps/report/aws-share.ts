@@ -14,14 +14,14 @@ export function getAwsWait_s({ request, rounds, steps }: Operation, { since, unt
     ),
   ];
   const until_ms = Date.parse(until);
-  let cursor_ms = Math.max(Date.parse(since), Date.parse(request.requestedAt ?? since));
+  let countedUntil_ms = Math.max(Date.parse(since), Date.parse(request.requestedAt ?? since));
   let musterWork_ms = 0;
   for (const [from, to = until] of [
     ...waitIntervals.toSorted(([a], [b]) => a.localeCompare(b)),
     [until, until] as const,
   ]) {
-    musterWork_ms += Math.max(0, Math.min(Date.parse(from), until_ms) - cursor_ms);
-    cursor_ms = Math.max(cursor_ms, Date.parse(to));
+    musterWork_ms += Math.max(0, Math.min(Date.parse(from), until_ms) - countedUntil_ms);
+    countedUntil_ms = Math.max(countedUntil_ms, Date.parse(to));
   }
   return Math.max(0, muster_s - Math.round(musterWork_ms / 1000));
 }

@@ -11,12 +11,10 @@ export interface DetectedOutage {
 
 /** Returns the outage that lasted at that time, from events of watch#. Undefined if people were not told of one. */
 export function findDetectedOutage(history: readonly LedgerEvent[], at: string): DetectedOutage | undefined {
-  const availabilityChanges = listAvailabilityChanges(history).filter(({ data }) => data.since <= at);
-  const lastServedIndex = availabilityChanges.findLastIndex(({ data }) => data.service !== 'not-served');
-  const firstOutageEvent = availabilityChanges[lastServedIndex + 1];
-  return firstOutageEvent === undefined
-    ? undefined
-    : { since: firstOutageEvent.data.since, notifiedAt: firstOutageEvent.at };
+  const changes = listAvailabilityChanges(history).filter(({ data }) => data.since <= at);
+  const lastServedIndex = changes.findLastIndex(({ data }) => data.service !== 'not-served');
+  const outageEvent = changes[lastServedIndex + 1];
+  return outageEvent === undefined ? undefined : { since: outageEvent.data.since, notifiedAt: outageEvent.at };
 }
 
 export const listAvailabilityChanges = (history: readonly LedgerEvent[]) =>

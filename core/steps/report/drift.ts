@@ -33,12 +33,12 @@ export function computeDrift(changes: readonly Change[], currentValues: Readonly
   });
 }
 
-export function isSameResourceValue(before: unknown, currentValue: unknown): boolean {
-  if (isCapacity(before) && isCapacity(currentValue)) return isSameCapacity(before, currentValue);
-  const [writerBefore, writerNow] = [getWriter(before), getWriter(currentValue)];
+export function isSameResourceValue(previousValue: unknown, currentValue: unknown): boolean {
+  if (isCapacity(previousValue) && isCapacity(currentValue)) return isSameCapacity(previousValue, currentValue);
+  const [writerBefore, writerNow] = [getWriter(previousValue), getWriter(currentValue)];
   return writerBefore !== undefined || writerNow !== undefined
     ? writerBefore === writerNow
-    : normalizeState(before) === normalizeState(currentValue);
+    : normalizeState(previousValue) === normalizeState(currentValue);
 }
 
 const isCapacity = (value: unknown): value is Capacity =>

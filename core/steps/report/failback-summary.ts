@@ -5,7 +5,7 @@ import { formatStoreLosses } from '../../engine/format/stores.ts';
 import { formatDuration, formatUtc, getElapsed_s } from '../../engine/format/text.ts';
 import { mayHaveMovedApplication } from '../../engine/intent.ts';
 import type { Operation } from '../../engine/operation.ts';
-import { getStepData } from '../../engine/step-result.ts';
+import { getStepData } from '../../engine/step-data.ts';
 import { getLatestVerifiedSnapshot, wasDeletedDespiteClients } from '../delete-stale/kept-snapshot.ts';
 import { promoteDatabase } from '../promote-database/definition.ts';
 import { isForcedMove } from '../promote-database/forced.ts';
@@ -50,14 +50,14 @@ export function summarizeFailback(
   if (moveAway === undefined) return [];
   const noStandbySince = report?.noStandbySince ?? undefined;
   const resyncedAt = findResyncTime(operation, moveAway);
-  const staleSnapshotText = formatStaleSnapshot(operation, moveAway, operationsSinceMove);
+  const snapshotText = formatStaleSnapshot(operation, moveAway, operationsSinceMove);
   return [
     noStandbySince === undefined || resyncedAt === undefined
       ? 'No time without a standby is known'
       : `Without a standby for ${formatDuration(Math.max(0, getElapsed_s(noStandbySince, resyncedAt)))}: ${formatUtc(noStandbySince)} until ${formatUtc(resyncedAt)}`,
-    `Lost on the way home: ${formatFailbackLoss(operation, storeLosses)}. Lost when ${moveAway.plan.from} was left (\`${moveAway.id}\`): ${formatPromoteLoss(moveAway)}`,
-    ...(staleSnapshotText === undefined ? [] : [staleSnapshotText]),
-    ...(staleSnapshotText === undefined || findRescueSnapshot(moveAway, null)
+    `Lost on the way home: ${formatFailbackLoss(operation, storeLosses)}. Lost when ${moveAway.plan.from} was left (\`${moveAway.id}\`): ${formatMoveAwayLoss(moveAway)}`,
+    ...(snapshotText === undefined ? [] : [snapshotText]),
+    ...(snapshotText === undefined || findRescueSnapshot(moveAway, null)
       ? [formatRescueSnapshotSentence(operation, moveAway)]
       : []),
   ];
@@ -89,7 +89,7 @@ function formatFailbackLoss(operation: Operation, storeLosses: readonly StoreLos
   return storeLosses === undefined ? `not measured, ${NO_STORE_REASON}` : 'nothing';
 }
 
-function formatPromoteLoss(moveAway: Operation): string {
+function formatMoveAwayLoss(moveAway: Operation): string {
   const { plan, ended } = moveAway;
   const report = ended?.report;
   const storesText = formatStoreLosses(report?.data);

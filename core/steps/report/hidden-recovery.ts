@@ -30,21 +30,21 @@ export function listHiddenRecoverySpans(operation: Operation, evidence: Recovery
   const wasLost = states.findLast(({ at }) => at <= firstImpactAt)?.state === 'lost';
   return [
     ...(wasLost ? [] : listSpansAroundFirstChange(userObservations, firstImpactAt)),
-    ...listAwakeSpans(states, firstImpactAt),
+    ...listRecoveredHomeSpans(states, firstImpactAt),
   ].filter((span) => !hadUsersLeft(operation, userObservations, span));
 }
 
 /** A region that failed its users may have recovered just before Muster stopped it. */
-function listSpansAroundFirstChange(userObservations: readonly UsersObserved[], firstImpactAt: string): TimeSpan[] {
-  const observationBefore = userObservations.findLast(({ at }) => at <= firstImpactAt);
-  const observationAfter = userObservations.find(({ at }) => at > firstImpactAt);
+function listSpansAroundFirstChange(observations: readonly UsersObserved[], firstImpactAt: string): TimeSpan[] {
+  const observationBefore = observations.findLast(({ at }) => at <= firstImpactAt);
+  const observationAfter = observations.find(({ at }) => at > firstImpactAt);
   if (observationBefore === undefined) return [];
   const to_ms = Date.parse(observationAfter?.at ?? firstImpactAt);
   return [{ from_ms: getLastObservedTime_ms(observationBefore.at, firstImpactAt), to_ms }];
 }
 
 /** A lost home wakes with its old writer. That takes writes, whatever RDS shows, until home is fenced or lost again. */
-function listAwakeSpans(states: readonly OldRegionState[], firstImpactAt: string): TimeSpan[] {
+function listRecoveredHomeSpans(states: readonly OldRegionState[], firstImpactAt: string): TimeSpan[] {
   return states.flatMap(({ at, state }, index) => {
     const previous = states[index - 1];
     if (previous?.state !== 'lost' || state === 'lost' || at <= firstImpactAt) return [];
@@ -59,9 +59,9 @@ const getLastObservedTime_ms = (recordedAt: string, changedAt: string): number =
   Math.max(Date.parse(recordedAt), Date.parse(getEarliestChangeTime(changedAt)));
 
 /** Users reach neither the old region nor its writer once DNS and the database have both moved. */
-function hadUsersLeft({ plan }: Operation, userObservations: readonly UsersObserved[], { from_ms }: TimeSpan): boolean {
-  const newestObservation = userObservations.findLast(({ at }) => Date.parse(at) <= from_ms);
-  return newestObservation?.routedTo.join() === plan.to && newestObservation.writer === plan.to;
+function hadUsersLeft({ plan }: Operation, observations: readonly UsersObserved[], { from_ms }: TimeSpan): boolean {
+  const latest = observations.findLast(({ at }) => Date.parse(at) <= from_ms);
+  return latest?.routedTo.join() === plan.to && latest.writer === plan.to;
 }
 
 /** Returns what the plan, the watch, the reconciler and the report saw of the region that is left, oldest first. */

@@ -2,15 +2,15 @@ import { compareByTime } from '../../base/order.ts';
 import type { Operation } from '../../engine/operation.ts';
 import type { RecordedPlacement } from '../../engine/placement-history.ts';
 import type { Outage } from '../../engine/report.ts';
-import { getStepData } from '../../engine/step-result.ts';
-import { listUserImpactTimes, listUsersObserved } from '../../engine/users.ts';
+import { getStepData } from '../../engine/step-data.ts';
+import { listUserImpactTimes, listUserObservations } from '../../engine/users.ts';
 import { isOutage, summarizeUsers, type UsersObserved } from '../../plan/users.ts';
 import { verify } from '../verify/definition.ts';
 import { getAwsWait_s } from './aws-share.ts';
 import { listHiddenRecoverySpans } from './hidden-recovery.ts';
+import { listRecoveredOldWriterObservations } from './recovered-old-writer.ts';
 import { getEarliestChangeTime, mergeSpans, OBSERVATION_INTERVAL_MS, type TimeSpan } from './time-span.ts';
 import { getUpperBoundStart, listCertainlyServedSpans } from './upper-bound.ts';
-import { listWokenWriterObservations } from './woken-writer.ts';
 
 /** What the watch adds to an operation's own observations. */
 export interface WatchRecords {
@@ -36,30 +36,32 @@ export function measureOutage(
   homeAnsweredAt?: string,
 ): Outage | null {
   const verifiedWriteAt = getStepData(operation, verify)?.writtenAt;
-  const userObservations = mergeUserObservations(operation, watchRecords).filter(
+  const observations = mergeUserObservations(operation, watchRecords).filter(
     ({ at }) => verifiedWriteAt != null && at < verifiedWriteAt,
   );
-  const observedStart = findOutageStart(operation, userObservations, watchRecords.placements);
+  const observedStart = findOutageStart(operation, observations, watchRecords.placements);
   if (verifiedWriteAt == null || observedStart === undefined || verifiedWriteAt < observedStart.since) return null;
-  const isEndObserved = !wereUsersUnobservedAtEnd(operation, userObservations);
+  const isEndObserved = !wereUsersUnobservedAtEnd(operation, observations);
   const { placements } = watchRecords;
-  const unobservedRecoveries = listUnobservedRecoveries(operation, userObservations, placements);
+  const unobservedRecoveries = listUnobservedRecoveries(operation, observations, placements);
   const hasUnobservedRecovery = unobservedRecoveries.some(({ at }) => at > observedStart.since);
   const outageStart: OutageStart = !isEndObserved
     ? toUpperBound(observedStart)
     : { ...observedStart, ...(hasUnobservedRecovery && observedStart.bound === 'seen' && { bound: 'at-least' }) };
   const { since, bound } = outageStart;
   const isUpperBound = bound === 'at-most';
-  const observationsInOutage = userObservations.filter(({ at }) => at >= since);
+  const duringOutage = observations.filter(({ at }) => at >= since);
   const lastUnservedAt = isUpperBound
     ? verifiedWriteAt
-    : getLastUnservedAt(operation, observationsInOutage, outageStart, verifiedWriteAt, isEndObserved);
+    : getLastUnservedAt(operation, duringOutage, outageStart, verifiedWriteAt, isEndObserved);
   const hiddenSpans =
-    bound === 'at-least' ? listHiddenRecoverySpans(operation, { userObservations, placements, homeAnsweredAt }) : [];
+    bound === 'at-least'
+      ? listHiddenRecoverySpans(operation, { userObservations: observations, placements, homeAnsweredAt })
+      : [];
   const servedSpans = isUpperBound
-    ? listCertainlyServedSpans(operation, observationsInOutage, placements)
+    ? listCertainlyServedSpans(operation, duringOutage, placements)
     : mergeSpans([
-        ...listServedSpans(operation, observationsInOutage, {
+        ...listServedSpans(operation, duringOutage, {
           ...outageStart,
           until: lastUnservedAt,
           unobservedRecoveries,
@@ -71,7 +73,7 @@ export function measureOutage(
   const outage = {
     ...outageStart,
     until: verifiedWriteAt,
-    ...splitOutage(
+    ...splitOutageIntoPhases(
       operation,
       { since, until: lastUnservedAt, servedSpans },
       wasNotifiedInOutage ? watchRecords.notifiedAt : undefined,
@@ -84,17 +86,17 @@ export const getTotalOutage_s = ({ noticing_s = 0, deciding_s, approval_s, muste
   noticing_s + deciding_s + approval_s + muster_s;
 
 function mergeUserObservations(operation: Operation, { placements }: WatchRecords): readonly UsersObserved[] {
-  const wokenWriterObservations = listWokenWriterObservations(operation, placements);
+  const oldWriterObservations = listRecoveredOldWriterObservations(operation, placements);
   // The reconciler keeps too little of what it observed to tell a woken writer from none.
-  const isSupersededByWokenWriter = ({ at, writer }: UsersObserved): boolean =>
-    writer === null && wokenWriterObservations.some((observation) => isWithinObservationInterval(observation.at, at));
+  const isSuperseded = ({ at, writer }: UsersObserved): boolean =>
+    writer === null && oldWriterObservations.some((observation) => isWithinObservationInterval(observation.at, at));
   const watchObservations = placements
-    .filter(({ placement }) => !wokenWriterObservations.some(({ at }) => at === placement.at))
+    .filter(({ placement }) => !oldWriterObservations.some(({ at }) => at === placement.at))
     .map(({ placement }) => summarizeUsers(placement));
   return [
     ...watchObservations,
-    ...wokenWriterObservations,
-    ...listUsersObserved(operation).filter((observation) => !isSupersededByWokenWriter(observation)),
+    ...oldWriterObservations,
+    ...listUserObservations(operation).filter((observation) => !isSuperseded(observation)),
   ]
     .filter(({ canWrite }) => canWrite !== 'unknown')
     .toSorted(compareByTime);
@@ -106,52 +108,48 @@ const isWithinObservationInterval = (from: string, at: string): boolean =>
 /** Returns when the outage began that this move ends. Undefined if it is not known, or if there is none yet. */
 export function findOutageStart(
   operation: Operation,
-  userObservations: readonly UsersObserved[] = mergeUserObservations(operation, { placements: [] }),
+  observations: readonly UsersObserved[] = mergeUserObservations(operation, { placements: [] }),
   placements: readonly RecordedPlacement[] = [],
 ): OutageStart | undefined {
   const { plan, request } = operation;
   const [firstImpactAt] = listUserImpactTimes(operation);
-  const findLastIndexAtOrBefore = (at: string | undefined): number =>
-    userObservations.findLastIndex((observation) => at === undefined || observation.at <= at);
-  const draftIndex = findLastIndexAtOrBefore(request.choices[0]?.facts.observedAt);
+  const findIndexAsOf = (at: string | undefined): number =>
+    observations.findLastIndex((observation) => at === undefined || observation.at <= at);
+  const draftIndex = findIndexAsOf(request.choices[0]?.facts.observedAt);
   // Route 53 may have ended the outage before people asked. Muster's own changes interrupt no one then.
-  const wereUsersMovedAlready = plan.forced && userObservations[draftIndex]?.regions.join() === plan.to;
+  const wereUsersMovedAlready = plan.forced && observations[draftIndex]?.regions.join() === plan.to;
   const candidateIndexes = wereUsersMovedAlready
-    ? [
-        userObservations.findLastIndex(
-          (observation, index) => index < draftIndex && observation.regions.join() !== plan.to,
-        ),
-      ]
-    : [draftIndex, findLastIndexAtOrBefore(firstImpactAt)];
+    ? [observations.findLastIndex((observation, index) => index < draftIndex && observation.regions.join() !== plan.to)]
+    : [draftIndex, findIndexAsOf(firstImpactAt)];
   const outageIndex = candidateIndexes.find(
-    (index) => userObservations[index] !== undefined && isOutage(userObservations[index]),
+    (index) => observations[index] !== undefined && isOutage(observations[index]),
   );
   if (outageIndex === undefined) {
     if (wereUsersMovedAlready || firstImpactAt === undefined) return undefined;
     // A region that was lost meanwhile may have failed its users before Muster's first change.
     const wasRegionLostMeanwhile = plan.forced && !request.choices.some((choice) => choice.plan.forced);
-    const wasLostWithUsersUnobserved =
+    const wasLostUnobserved =
       operation.facts.verdict === 'lost' &&
-      listUsersObserved(operation).length > 0 &&
-      findLastIndexAtOrBefore(firstImpactAt) < 0;
-    if (wasRegionLostMeanwhile || wasLostWithUsersUnobserved) return { since: firstImpactAt, bound: 'seen' };
-    const draftAt = userObservations[draftIndex]?.at ?? '';
+      listUserObservations(operation).length > 0 &&
+      findIndexAsOf(firstImpactAt) < 0;
+    if (wasRegionLostMeanwhile || wasLostUnobserved) return { since: firstImpactAt, bound: 'seen' };
+    const draftAt = observations[draftIndex]?.at ?? '';
     return {
-      since: getUpperBoundStart(operation, userObservations, placements, { draftAt, firstImpactAt }),
+      since: getUpperBoundStart(operation, observations, placements, { draftAt, firstImpactAt }),
       bound: 'at-most',
     };
   }
-  const lastServedIndex = userObservations.findLastIndex(
+  const lastServedIndex = observations.findLastIndex(
     (observation, index) => index < outageIndex && !isOutage(observation),
   );
-  const since = userObservations[lastServedIndex + 1]?.at ?? '';
+  const since = observations[lastServedIndex + 1]?.at ?? '';
   const lastBeforeGap = placements.findLast(
     (record, index) =>
       record.placement.at >= since &&
-      record.placement.at < (userObservations[outageIndex]?.at ?? '') &&
+      record.placement.at < (observations[outageIndex]?.at ?? '') &&
       isNewOutageAfterGap(record, placements[index + 1]),
   );
-  const firstAfterGap = lastBeforeGap && userObservations.find(({ at }) => at > lastBeforeGap.placement.at);
+  const firstAfterGap = lastBeforeGap && observations.find(({ at }) => at > lastBeforeGap.placement.at);
   if (firstAfterGap !== undefined) return { since: firstAfterGap.at, bound: 'at-least' };
   // A record knows the start of its outage, however long ago that was. The oldest one may be younger than the plan.
   const coveringOutage = placements.find(({ placement: { at } }) =>
@@ -172,32 +170,29 @@ const isNewOutageAfterGap = (before: RecordedPlacement, after: RecordedPlacement
   !Object.keys(before.lostSince).some((region) => region in after.lostSince);
 
 /** Returns whether Muster could not see the users for a time before they were found in the new region. */
-function wereUsersUnobservedAtEnd(operation: Operation, userObservations: readonly UsersObserved[]): boolean {
+function wereUsersUnobservedAtEnd(operation: Operation, observations: readonly UsersObserved[]): boolean {
   const routedAt = operation.steps.get('switch-traffic')?.endedAt;
-  const lastBeforeRouting = userObservations.findLast(({ at }) => routedAt !== undefined && at < routedAt);
+  const lastBeforeRouting = observations.findLast(({ at }) => routedAt !== undefined && at < routedAt);
   if (routedAt === undefined || lastBeforeRouting === undefined || !isOutage(lastBeforeRouting)) return false;
-  const firstUnknownObservation = listUsersObserved(operation).find(
+  const firstUnknown = listUserObservations(operation).find(
     ({ at, canWrite }) => at > lastBeforeRouting.at && canWrite === 'unknown',
   );
-  return (
-    firstUnknownObservation !== undefined &&
-    Date.parse(routedAt) - Date.parse(firstUnknownObservation.at) > OBSERVATION_INTERVAL_MS
-  );
+  return firstUnknown !== undefined && Date.parse(routedAt) - Date.parse(firstUnknown.at) > OBSERVATION_INTERVAL_MS;
 }
 
 /** Returns the observations that found users served after a time in which Muster did not see them. */
 function listUnobservedRecoveries(
   operation: Operation,
-  userObservations: readonly UsersObserved[],
+  observations: readonly UsersObserved[],
   placements: readonly RecordedPlacement[],
 ): readonly UsersObserved[] {
-  return userObservations.filter((observation, index) => {
-    const previous = userObservations[index - 1];
+  return observations.filter((observation, index) => {
+    const previous = observations[index - 1];
     if (previous === undefined || !isOutage(previous) || isOutage(observation)) return false;
     // A watch that runs records every minute of an outage.
     const hadWatchGap = placements.length > 0 && !isWithinObservationInterval(previous.at, observation.at);
     if (hadWatchGap && isSpontaneousRecovery(operation, observation)) return true;
-    return listUsersObserved(operation).some(
+    return listUserObservations(operation).some(
       ({ at, canWrite }) =>
         canWrite === 'unknown' &&
         at > previous.at &&
@@ -220,20 +215,19 @@ const toUpperBound = (start: OutageStart): OutageStart =>
 /** Returns the last instant at which users could not write. They write some time before `verify` does. */
 function getLastUnservedAt(
   { plan, steps }: Operation,
-  userObservations: readonly UsersObserved[],
+  observations: readonly UsersObserved[],
   { since, bound }: OutageStart,
   until: string,
   isEndObserved: boolean,
 ): string {
-  const newestObservation = userObservations.at(-1);
+  const latest = observations.at(-1);
   const trafficStep = steps.get('switch-traffic');
   // Users who were there before the step looked could write as soon as everything else was ready.
-  const wereUsersRoutedEarlier =
-    newestObservation?.routedTo.includes(plan.to) === true || trafficStep?.outcome !== 'done';
+  const wereUsersRoutedEarlier = latest?.routedTo.includes(plan.to) === true || trafficStep?.outcome !== 'done';
   const routedAt_ms = Date.parse(trafficStep?.endedAt ?? until) - ROUTING_DETECTION_DELAY_MS;
   const writableAt_ms = Date.parse(steps.get('promote-database')?.endedAt ?? since) - ROUTING_DETECTION_DELAY_MS;
   const lowerBounds_ms = [
-    Date.parse(userObservations.findLast(isOutage)?.at ?? since),
+    Date.parse(observations.findLast(isOutage)?.at ?? since),
     // An estimate takes the likely end, and a lower bound the earliest.
     ...(isEndObserved
       ? [wereUsersRoutedEarlier && bound === 'at-least' ? routedAt_ms - OBSERVATION_INTERVAL_MS : routedAt_ms]
@@ -254,22 +248,22 @@ interface OutageExtent extends OutageStart {
  */
 function listServedSpans(
   operation: Operation,
-  userObservations: readonly UsersObserved[],
+  observations: readonly UsersObserved[],
   { since, bound, until, unobservedRecoveries }: OutageExtent,
 ): readonly TimeSpan[] {
   const [firstImpactAt = until] = listUserImpactTimes(operation);
   const spans: TimeSpan[] = [];
   let lastUnservedAt_ms = Date.parse(since);
   let servedFrom_ms: number | undefined;
-  const estimateRecovery_ms = (observation: UsersObserved): number => {
+  const estimateRecoveryAt_ms = (observation: UsersObserved): number => {
     const at_ms = Date.parse(observation.at);
     if (unobservedRecoveries.includes(observation)) return lastUnservedAt_ms;
     if (bound === 'at-least') return Math.max(lastUnservedAt_ms, at_ms - OBSERVATION_INTERVAL_MS);
     return observation.at < firstImpactAt ? (lastUnservedAt_ms + at_ms) / 2 : at_ms;
   };
-  for (const observation of userObservations) {
+  for (const observation of observations) {
     if (!isOutage(observation)) {
-      servedFrom_ms ??= estimateRecovery_ms(observation);
+      servedFrom_ms ??= estimateRecoveryAt_ms(observation);
       continue;
     }
     const at_ms = Date.parse(observation.at);
@@ -283,7 +277,7 @@ function listServedSpans(
  * Returns the parts in whole seconds that add up to the whole. Later questions to people count as approval too. The
  * rest is Muster's and AWS's.
  */
-function splitOutage(
+function splitOutageIntoPhases(
   { request: { requestedAt }, rounds }: Operation,
   {
     since,
@@ -300,9 +294,9 @@ function splitOutage(
     );
     return Math.round((at_ms - Date.parse(since) - served_ms) / 1000);
   };
-  const downtimeUntilRequest_s = getDowntimeUntil_s(requestedAt ?? since);
+  const untilRequest_s = getDowntimeUntil_s(requestedAt ?? since);
   // A requester who was faster than the watch had noticed the outage already.
-  const noticing_s = notifiedAt === undefined ? 0 : Math.min(getDowntimeUntil_s(notifiedAt), downtimeUntilRequest_s);
+  const noticing_s = notifiedAt === undefined ? 0 : Math.min(getDowntimeUntil_s(notifiedAt), untilRequest_s);
   const approval_s = rounds.reduce((sum_s, { round, askedAt, decision }) => {
     // If an approval of a fallback was not given, the question cost no time, because AWS went on meanwhile.
     if (round > 1 && decision?.outcome !== 'approved') return sum_s;
@@ -311,9 +305,9 @@ function splitOutage(
   }, 0);
   return {
     ...(notifiedAt === undefined ? {} : { noticing_s }),
-    deciding_s: downtimeUntilRequest_s - noticing_s,
+    deciding_s: untilRequest_s - noticing_s,
     approval_s,
-    muster_s: getDowntimeUntil_s(until) - downtimeUntilRequest_s - approval_s,
+    muster_s: getDowntimeUntil_s(until) - untilRequest_s - approval_s,
   };
 }
 

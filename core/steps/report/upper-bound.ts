@@ -1,7 +1,7 @@
 import { needsWritesStopped } from '../../data/kinds.ts';
 import type { Operation } from '../../engine/operation.ts';
 import type { RecordedPlacement } from '../../engine/placement-history.ts';
-import { findFirstStoppingCall, listUserImpactTimes } from '../../engine/users.ts';
+import { findFirstUserStoppingAct, listUserImpactTimes } from '../../engine/users.ts';
 import { addSeconds } from '../../plan/loss.ts';
 import { isOutage, type UsersObserved } from '../../plan/users.ts';
 import { getEarliestChangeTime, type TimeSpan } from './time-span.ts';
@@ -9,19 +9,19 @@ import { getEarliestChangeTime, type TimeSpan } from './time-span.ts';
 /** Returns the earliest start of the downtime of a move whose users were last seen served. Pure. */
 export function getUpperBoundStart(
   operation: Operation,
-  userObservations: readonly UsersObserved[],
+  observations: readonly UsersObserved[],
   placements: readonly RecordedPlacement[],
   { draftAt, firstImpactAt }: { readonly draftAt: string; readonly firstImpactAt: string },
 ): string {
   // An outage between the plan and the first change counts too, from the observation before it.
-  const earlierOutageObservation = userObservations.find(
+  const earlierOutage = observations.find(
     (observation) => observation.at > draftAt && observation.at < firstImpactAt && isOutage(observation),
   );
   const possibleStarts = [
-    earlierOutageObservation && getEarliestStartSinceServed(earlierOutageObservation.at, userObservations),
-    getLastCertainlyServedAt(operation, userObservations, placements, firstImpactAt),
+    earlierOutage && getEarliestStartSinceServed(earlierOutage.at, observations),
+    getLastCertainlyServedAt(operation, observations, placements, firstImpactAt),
     operation.steps.get('promote-database')?.lastCancellation?.firstCalledAt,
-    operation.plan.forced ? findUnobservedSince(userObservations, placements, firstImpactAt) : undefined,
+    operation.plan.forced ? findUnobservedSince(observations, placements, firstImpactAt) : undefined,
   ];
   return getEarliestTime(firstImpactAt, possibleStarts);
 }
@@ -29,64 +29,59 @@ export function getUpperBoundStart(
 /** Returns the time between the end of an earlier outage and Muster's first change, which an upper bound leaves out. */
 export function listCertainlyServedSpans(
   operation: Operation,
-  userObservations: readonly UsersObserved[],
+  observations: readonly UsersObserved[],
   placements: readonly RecordedPlacement[],
 ): readonly TimeSpan[] {
   const [firstImpactAt = ''] = listUserImpactTimes(operation);
   const cancelledAt = operation.steps.get('promote-database')?.lastCancellation?.at ?? '';
-  const observationsBeforeImpact = userObservations.filter(({ at }) => at > cancelledAt && at < firstImpactAt);
-  const recovery = observationsBeforeImpact[observationsBeforeImpact.findLastIndex(isOutage) + 1];
+  const beforeImpact = observations.filter(({ at }) => at > cancelledAt && at < firstImpactAt);
+  const recovery = beforeImpact[beforeImpact.findLastIndex(isOutage) + 1];
   if (recovery === undefined) return [];
-  const servedAt = getLastCertainlyServedAt(operation, userObservations, placements, firstImpactAt);
+  const servedAt = getLastCertainlyServedAt(operation, observations, placements, firstImpactAt);
   return [{ from_ms: Date.parse(recovery.at), to_ms: Date.parse(servedAt) }];
 }
 
 /** Returns from when users may have failed unseen, if the watch could not tell after it had last seen them served. */
 function findUnobservedSince(
-  userObservations: readonly UsersObserved[],
+  observations: readonly UsersObserved[],
   placements: readonly RecordedPlacement[],
   firstImpactAt: string,
 ): string | undefined {
-  const servedAt = userObservations.findLast(({ at }) => at <= firstImpactAt)?.at ?? '';
+  const servedAt = observations.findLast(({ at }) => at <= firstImpactAt)?.at ?? '';
   // The observations have every placement that tells.
   const nextPlacement = placements.find(({ placement: { at } }) => at > servedAt && at < firstImpactAt)?.placement;
-  return nextPlacement && getEarliestStartSinceServed(nextPlacement.at, userObservations);
+  return nextPlacement && getEarliestStartSinceServed(nextPlacement.at, observations);
 }
 
 /** Returns the earliest start of an outage that was found at this time. It is after users were last seen served. */
-function getEarliestStartSinceServed(foundAt: string, userObservations: readonly UsersObserved[]): string {
+function getEarliestStartSinceServed(foundAt: string, observations: readonly UsersObserved[]): string {
   const earliestStart = getEarliestChangeTime(foundAt);
-  const lastServedObservation = userObservations.findLast(
-    (observation) => observation.at < foundAt && !isOutage(observation),
-  );
-  return lastServedObservation === undefined || lastServedObservation.at < earliestStart
-    ? earliestStart
-    : addSeconds(lastServedObservation.at, 0.001);
+  const lastServed = observations.findLast((observation) => observation.at < foundAt && !isOutage(observation));
+  return lastServed === undefined || lastServed.at < earliestStart ? earliestStart : addSeconds(lastServed.at, 0.001);
 }
 
-const getEarliestTime = (latest: string, times: readonly (string | undefined)[]): string =>
-  times.reduce<string>((earliest, at) => (at && at < earliest ? at : earliest), latest);
+const getEarliestTime = (upperLimit: string, times: readonly (string | undefined)[]): string =>
+  times.reduce<string>((earliest, at) => (at && at < earliest ? at : earliest), upperLimit);
 
 /** Returns the time of Muster's first change, or an earlier one if users may have failed already then. */
 function getLastCertainlyServedAt(
   operation: Operation,
-  userObservations: readonly UsersObserved[],
+  observations: readonly UsersObserved[],
   placements: readonly RecordedPlacement[],
   firstImpactAt: string,
 ): string {
-  const stoppingCall = findFirstStoppingCall(operation);
+  const stoppingCall = findFirstUserStoppingAct(operation);
   const failureTimes = [
     stoppingCall?.wereUsersServed === false ? stoppingCall.at : undefined,
     // A fence may wait for minutes before its first call.
-    userObservations.find(
-      (users) => users.at >= firstImpactAt && users.at < (stoppingCall?.at ?? '') && isOutage(users),
-    )?.at,
-    findUnrelatedOutageTime(operation, userObservations, firstImpactAt),
+    observations.find((users) => users.at >= firstImpactAt && users.at < (stoppingCall?.at ?? '') && isOutage(users))
+      ?.at,
+    findUnrelatedOutageTime(operation, observations, firstImpactAt),
     findFailureTimeBeforeStop(operation, placements, firstImpactAt),
   ];
   return getEarliestTime(
     firstImpactAt,
-    failureTimes.map((at) => at && getEarliestStartSinceServed(at, userObservations)),
+    failureTimes.map((at) => at && getEarliestStartSinceServed(at, observations)),
   );
 }
 
@@ -96,18 +91,13 @@ function getLastCertainlyServedAt(
  */
 function findUnrelatedOutageTime(
   { plan, steps }: Operation,
-  userObservations: readonly UsersObserved[],
+  observations: readonly UsersObserved[],
   firstImpactAt: string,
 ): string | undefined {
-  const nextObservation = userObservations.find(({ at }) => at >= firstImpactAt);
-  if (
-    nextObservation === undefined ||
-    !nextObservation.routedTo.includes(plan.from) ||
-    nextObservation.regions.includes(plan.from)
-  )
-    return undefined;
+  const next = observations.find(({ at }) => at >= firstImpactAt);
+  if (next === undefined || !next.routedTo.includes(plan.from) || next.regions.includes(plan.from)) return undefined;
   const isOnlyDnsChanged = steps.get('switch-traffic')?.acts[0]?.at === firstImpactAt;
-  return isOnlyDnsChanged && isOutage(nextObservation) ? nextObservation.at : undefined;
+  return isOnlyDnsChanged && isOutage(next) ? next.at : undefined;
 }
 
 /**

@@ -1,6 +1,6 @@
 import { getMoveRules } from '../../data/kinds.ts';
 import type { Operation } from '../../engine/operation.ts';
-import { getCurrentUsersObserved } from '../../engine/users.ts';
+import { getCurrentUserObservation } from '../../engine/users.ts';
 import { isWriterBackInOldRegion } from '../../engine/writer-back.ts';
 import { getEarlyTrafficState } from '../early-traffic/early.ts';
 
@@ -9,7 +9,7 @@ export function areUsersLeftBehind(operation: Operation): boolean {
   const { abort, plan, steps } = operation;
   if (steps.get('switch-traffic')?.outcome !== 'skipped' || steps.get('verify')?.outcome === 'done') return false;
   if (abort !== undefined || isWriterBackInOldRegion(operation)) return false;
-  const { routedTo = [] } = getCurrentUsersObserved(operation) ?? {};
+  const { routedTo = [] } = getCurrentUserObservation(operation) ?? {};
   return routedTo.length === 0 ? getEarlyTrafficState(operation) !== 'away' : routedTo.join() !== plan.to;
 }
 

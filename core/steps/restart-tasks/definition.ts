@@ -2,7 +2,7 @@ import { getMoveRules } from '../../data/kinds.ts';
 import { NO_DATABASE_REASON } from '../../data/none/rules.ts';
 import {
   describeReversibleStep,
-  notApplicable,
+  describeUnneededStep,
   STEP_DEFAULTS,
   type StepDefinition,
 } from '../../engine/step-definition.ts';
@@ -17,10 +17,10 @@ export const restartTasks: StepDefinition<'restart-tasks'> = {
   side: 'to',
   permissions: ['replace-tasks:to'],
   describe: (plan, app) => {
-    if (!app.restartTasks) return notApplicable('switched off in muster.yaml (restartTasks)');
-    if (getMoveRules(plan).oldDatabaseAfterMove === 'unchanged') return notApplicable(NO_DATABASE_REASON);
+    if (!app.restartTasks) return describeUnneededStep('switched off in muster.yaml (restartTasks)');
+    if (getMoveRules(plan).oldDatabaseAfterMove === 'unchanged') return describeUnneededStep(NO_DATABASE_REASON);
     const calls = listComputeCalls(app.services, 'restart');
-    if (calls.length === 0) return notApplicable('the application has no ECS services');
+    if (calls.length === 0) return describeUnneededStep('the application has no ECS services');
     return describeReversibleStep(plan.to, calls, 'only tasks older than the promotion');
   },
 };

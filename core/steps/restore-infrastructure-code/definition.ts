@@ -2,7 +2,7 @@ import { formatCount } from '../../base/units.ts';
 import {
   describeReadOnlyStep,
   describeReversibleStep,
-  notApplicable,
+  describeUnneededStep,
   STEP_DEFAULTS,
   type StepDefinition,
 } from '../../engine/step-definition.ts';
@@ -27,7 +27,7 @@ export const restoreInfrastructureCode: StepDefinition<'restore-infrastructure-c
       );
     }
     return variableCount === 0
-      ? notApplicable('no infrastructure code is configured (infrastructureCode)')
+      ? describeUnneededStep('no infrastructure code is configured (infrastructureCode)')
       : describeReadOnlyStep(to, `asks people to set ${variableCount} variables of the infrastructure code`);
   },
 };

@@ -2,7 +2,7 @@ import * as v from 'valibot';
 import { HOLD_MIN_CAPACITY_MINUTES } from '../../aws/capacity.ts';
 import {
   describeReversibleStep,
-  notApplicable,
+  describeUnneededStep,
   STEP_DEFAULTS,
   type StepDefinition,
 } from '../../engine/step-definition.ts';
@@ -31,10 +31,10 @@ export const scaleOut: StepDefinition<'scale-out', ScaleOutData> = {
   getTypicalDuration_s: () => [20, 300],
   dataSchema: v.object({ bounds: v.array(v.string()) }),
   describe: (plan, app) => {
-    if (app.services.length === 0) return notApplicable(NO_SERVICES_REASON);
+    if (app.services.length === 0) return describeUnneededStep(NO_SERVICES_REASON);
     const services = app.services.filter((service) => findServiceStartStep(service, plan) === 'scale-out');
     return services.length === 0
-      ? notApplicable('the application has only workers, which start after the fence')
+      ? describeUnneededStep('the application has only workers, which start after the fence')
       : describeReversibleStep(
           plan.to,
           listCapacityCalls(services),

@@ -2,7 +2,7 @@ import type { StepCheckData } from '../../base/check-results.ts';
 import {
   DRILL_CHECK_DEFAULTS,
   describeReversibleStep,
-  notApplicable,
+  describeUnneededStep,
   type StepDefinition,
 } from '../../engine/step-definition.ts';
 import { STEP_RULES } from '../../engine/steps.ts';
@@ -15,13 +15,14 @@ export const scaleTest: StepDefinition<'scale-test', StepCheckData> = {
   comment: 'Starts a share of the active capacity in the standby, and waits until it is healthy.',
   permissions: ['read-capacity:to', 'set-capacity:to', 'suspend-scaling:to'],
   describe: (plan, { drill, services }) => {
-    if (drill?.scaleOut_percent === undefined) return notApplicable('drill.scaleOut_percent is not set in muster.yaml');
+    if (drill?.scaleOut_percent === undefined)
+      return describeUnneededStep('drill.scaleOut_percent is not set in muster.yaml');
     // The guard lowers no capacity under users, so the share would stay.
     if (plan.isStandbyShared)
-      return notApplicable(`DNS sends users to ${plan.to}, so Muster could not remove it again`);
+      return describeUnneededStep(`DNS sends users to ${plan.to}, so Muster could not remove it again`);
     const calls = listCapacityCalls(services.filter((service) => !isWorkerService(service)));
     return calls.length === 0
-      ? notApplicable('the application has no service that may run in both regions')
+      ? describeUnneededStep('the application has no service that may run in both regions')
       : describeReversibleStep(plan.to, calls, `${drill.scaleOut_percent} % of the active capacity, and back again`);
   },
 };

@@ -1,6 +1,6 @@
 import {
   describeReversibleStep,
-  notApplicable,
+  describeUnneededStep,
   STEP_DEFAULTS,
   type StepDefinition,
 } from '../../engine/step-definition.ts';
@@ -24,7 +24,9 @@ export const stopWrites: StepDefinition<'stop-writes'> = {
   ],
   describe: ({ forced, from, oneRegion }, app) =>
     oneRegion === undefined || forced
-      ? notApplicable(oneRegion ? `a forced move does not wait for ${from}` : 'both regions may write to every store')
+      ? describeUnneededStep(
+          oneRegion ? `a forced move does not wait for ${from}` : 'both regions may write to every store',
+        )
       : describeReversibleStep(
           from,
           listFenceCalls(app.services),

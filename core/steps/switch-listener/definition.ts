@@ -1,6 +1,6 @@
 import {
   describeReversibleStep,
-  notApplicable,
+  describeUnneededStep,
   STEP_DEFAULTS,
   type StepDefinition,
 } from '../../engine/step-definition.ts';
@@ -19,6 +19,6 @@ export const switchListener: StepDefinition<'switch-listener'> = {
   },
   describe: (plan, app) =>
     app.listener === undefined
-      ? notApplicable('no listener is configured')
+      ? describeUnneededStep('no listener is configured')
       : describeReversibleStep(plan.to, ['elasticloadbalancing:ModifyListener'], 'forwards to the active target group'),
 };

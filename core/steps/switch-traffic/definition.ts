@@ -2,7 +2,7 @@ import * as v from 'valibot';
 import { getMoveRules } from '../../data/kinds.ts';
 import {
   describeReversibleStep,
-  notApplicable,
+  describeUnneededStep,
   STEP_DEFAULTS,
   type StepDefinition,
 } from '../../engine/step-definition.ts';
@@ -34,8 +34,8 @@ export const switchTraffic: StepDefinition<'switch-traffic', TrafficData> = {
     const trafficMove = getTrafficMove(plan);
     const description =
       trafficMove === undefined
-        ? notApplicable('no traffic is moved')
-        : describeReversibleStep(trafficMove.region, trafficMove.calls, trafficMove.subject);
+        ? describeUnneededStep('no traffic is moved')
+        : describeReversibleStep(trafficMove.region, trafficMove.calls, trafficMove.changeText);
     // Without a database, this change decides which region serves.
     return description.applies
       ? { ...description, isIrreversible: getMoveRules(plan).decidingStep === 'switch-traffic' }

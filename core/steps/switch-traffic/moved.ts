@@ -2,7 +2,7 @@ import { isSameIgnoringWording } from '../../base/same.ts';
 import { findDecidingOperation, isBackHomeWithoutFailback } from '../../engine/intent.ts';
 import type { Note } from '../../engine/notes.ts';
 import type { Operation } from '../../engine/operation.ts';
-import { getStepData } from '../../engine/step-result.ts';
+import { getStepData } from '../../engine/step-data.ts';
 import { isMove } from '../../plan/plan.ts';
 import type { Topology } from '../../plan/topology.ts';
 import { switchTraffic } from './definition.ts';

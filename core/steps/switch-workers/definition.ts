@@ -3,7 +3,7 @@ import type { WorkerConfig } from '../../base/config/schema.ts';
 import { assertNever } from '../../base/refusals.ts';
 import {
   describeReversibleStep,
-  notApplicable,
+  describeUnneededStep,
   STEP_DEFAULTS,
   type StepDefinition,
 } from '../../engine/step-definition.ts';
@@ -39,7 +39,7 @@ export const switchWorkers: StepDefinition<'switch-workers', WorkersData> = {
       ...(services.length === 0 ? [] : [`starts ${services.map(({ name }) => name).join(', ')}`]),
     ];
     return notes.length === 0
-      ? notApplicable('the application has no workers')
+      ? describeUnneededStep('the application has no workers')
       : describeReversibleStep(plan.to, [...calls, ...listCapacityCalls(services)], notes.join('; '));
   },
 };

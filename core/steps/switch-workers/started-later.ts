@@ -5,5 +5,5 @@ export const wereLateWorkersStarted = ({ notes }: Operation): boolean =>
   notes.some(({ note }) => note.kind === 'workers-started');
 
 /** Returns whether it saw this one switched on while others were not. */
-export const wasWorkerSeenStarted = ({ notes }: Operation, section: 'services' | 'workers', name: string): boolean =>
+export const wasLateWorkerStarted = ({ notes }: Operation, section: 'services' | 'workers', name: string): boolean =>
   notes.some(({ note }) => note.kind === 'some-workers-started' && note[section].includes(name));

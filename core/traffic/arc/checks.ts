@@ -28,7 +28,7 @@ import { listArcRecordSetProblems } from './rules.ts';
  */
 const MAX_ENDPOINTS_IN_MAINTENANCE = 2;
 
-const ControlStateResponse = v.pipe(
+const ControlStateSchema = v.pipe(
   v.object({ RoutingControlState: v.string() }),
   v.transform(({ RoutingControlState }) => RoutingControlState),
 );
@@ -51,7 +51,7 @@ const routingControlsCheck: ReadinessCheck = {
     }
     const problems = listArcEndpointProblems(endpoints, responsesBySide);
     const silentEndpoints = problems.filter(({ isRefusal }) => !isRefusal).map(({ endpoint }) => endpoint);
-    const silentEndpointsText = `${silentEndpoints.length} of ${endpoints.length} endpoints of the routing controls do not answer: ${silentEndpoints.join(', ')}`;
+    const silentText = `${silentEndpoints.length} of ${endpoints.length} endpoints of the routing controls do not answer: ${silentEndpoints.join(', ')}`;
     return [
       ...(await checkEach([...SIDES.entries()], async ([index, side]) => {
         const bestResponse = pickBestArcResponse(responsesBySide[index] ?? []);
@@ -70,7 +70,7 @@ const routingControlsCheck: ReadinessCheck = {
           : [],
       ),
       ...(silentEndpoints.length > MAX_ENDPOINTS_IN_MAINTENANCE
-        ? [warn('few-endpoints', silentEndpointsText, COMPARE_ARC_ENDPOINTS_FIX)]
+        ? [warn('few-endpoints', silentText, COMPARE_ARC_ENDPOINTS_FIX)]
         : []),
     ];
   },
@@ -88,7 +88,7 @@ async function readControlState(
       region: parseArcEndpointRegion(endpoint),
       endpoint,
       input: { RoutingControlArn },
-      schema: ControlStateResponse,
+      schema: ControlStateSchema,
       ifMissing: {
         what: `there is no routing control ${RoutingControlArn}`,
         fix: `fix traffic.controls.${side} or traffic.endpoints in muster.yaml`,

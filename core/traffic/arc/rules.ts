@@ -13,7 +13,7 @@ export const ARC_STRATEGY: TrafficKind<ArcTraffic> = {
   describeMove: ({ from, to }, namesText) => ({
     region: to,
     calls: ['route53-recovery-cluster:UpdateRoutingControlStates'],
-    subject: `${namesText}: the routing control of ${to} On, that of ${from} Off; any endpoint of the cluster can do it`,
+    changeText: `${namesText}: the routing control of ${to} On, that of ${from} Off; any endpoint of the cluster can do it`,
     needsPin: false,
     adviceBeforeRetry: ['Change a safety rule that refuses it first.'],
   }),
@@ -32,13 +32,13 @@ export const ARC_STRATEGY: TrafficKind<ArcTraffic> = {
       propagation_s: 60,
       canFailOverWithoutMuster: false,
       canRouteByLocation: true,
-      failbackExtras: { fields: {}, notices: [] },
+      failbackExtras: { planFields: {}, notices: [] },
       isRoutedHome: null,
       reverseSides: () => reverseArcTraffic(traffic),
       findMoveBlocker: (sets) => findRecordSetBlocker(traffic, sets, listArcRecordSetProblems),
       canFailOverWhenHomeStops: (sets) => canFailOverByHealth(traffic, sets),
       listForeignSets: () => [],
-      listNotices: () => NO_NOTICES,
+      buildNotices: () => NO_NOTICES,
     };
   },
 };

@@ -16,16 +16,16 @@ export function createArcRunbook(
     Number(parseArcEndpointRegion(endpoint) === app[from]) - Number(parseArcEndpointRegion(endpoint) === app[to]);
   // The region that is left may be lost, so its endpoint comes last.
   const orderedEndpoints = endpoints.toSorted((a, b) => getEndpointRank(a) - getEndpointRank(b));
-  const [firstEndpointArgs, ...otherEndpointArgs] = orderedEndpoints.map(
+  const [firstArgs, ...otherArgs] = orderedEndpoints.map(
     (endpoint) => `--region ${parseArcEndpointRegion(endpoint)} --endpoint-url ${shellQuote(endpoint)}`,
   );
   return {
     commands: [
-      `aws route53-recovery-cluster update-routing-control-states ${firstEndpointArgs} --update-routing-control-state-entries RoutingControlArn=${controls[to]},RoutingControlState=On RoutingControlArn=${controls[from]},RoutingControlState=Off`,
+      `aws route53-recovery-cluster update-routing-control-states ${firstArgs} --update-routing-control-state-entries RoutingControlArn=${controls[to]},RoutingControlState=On RoutingControlArn=${controls[from]},RoutingControlState=Off`,
     ],
-    troubleshooting: `if a safety rule refuses it, change that rule. Without an answer, use another endpoint: ${otherEndpointArgs.map((endpointArgs) => `\`${endpointArgs}\``).join(', ')}.`,
+    troubleshooting: `if a safety rule refuses it, change that rule. Without an answer, use another endpoint: ${otherArgs.map((args) => `\`${args}\``).join(', ')}.`,
     variables: { ON: controls[to], OFF: controls[from], ENDPOINTS: orderedEndpoints.join(' ') },
-    loops: {},
+    bashLoops: {},
     script: bash`
 check_traffic() { :; }
 set_controls() {

@@ -5,7 +5,7 @@ export interface SafetyRule {
   readonly name: string;
   readonly evaluatedControls: readonly string[];
   /** The controls that a gating rule guards. An assertion rule has none: it guards those that it evaluates. */
-  readonly targets?: readonly string[];
+  readonly targetControls?: readonly string[];
   readonly minControlsOn: number;
   readonly isInverted: boolean;
 }
@@ -15,7 +15,8 @@ export const getControlPanelArn = (controlArn: string): string => controlArn.rep
 /** Returns the rules that a change of these two controls has to pass. */
 export const listSafetyRulesOfMove = (rules: readonly SafetyRule[], { home, standby }: ArcTraffic['controls']) =>
   rules.filter(
-    ({ evaluatedControls, targets = evaluatedControls }) => targets.includes(home) || targets.includes(standby),
+    ({ evaluatedControls, targetControls = evaluatedControls }) =>
+      targetControls.includes(home) || targetControls.includes(standby),
   );
 
 /**
@@ -24,16 +25,15 @@ export const listSafetyRulesOfMove = (rules: readonly SafetyRule[], { home, stan
  */
 export function findRefusingSafetyRule(
   rules: readonly SafetyRule[],
-  movedControls: ArcTraffic['controls'],
+  controls: ArcTraffic['controls'],
   isOnByControl: ReadonlyMap<string, boolean>,
 ): SafetyRule | undefined {
-  if (isOnByControl.get(movedControls.home) === false && isOnByControl.get(movedControls.standby) === true)
-    return undefined;
-  const isOnAfterMove = new Map([...isOnByControl, [movedControls.home, false], [movedControls.standby, true]]);
-  return listSafetyRulesOfMove(rules, movedControls).find(
-    ({ evaluatedControls, targets, minControlsOn, isInverted }) => {
+  if (isOnByControl.get(controls.home) === false && isOnByControl.get(controls.standby) === true) return undefined;
+  const isOnAfterMove = new Map([...isOnByControl, [controls.home, false], [controls.standby, true]]);
+  return listSafetyRulesOfMove(rules, controls).find(
+    ({ evaluatedControls, targetControls, minControlsOn, isInverted }) => {
       const states = evaluatedControls.map((control) =>
-        (targets === undefined ? isOnAfterMove : isOnByControl).get(control),
+        (targetControls === undefined ? isOnAfterMove : isOnByControl).get(control),
       );
       return isInverted
         ? states.filter((isOn) => isOn === true).length >= minControlsOn

@@ -19,7 +19,7 @@ export const RECORD_STRATEGY: TrafficKind<RecordTraffic> = {
   describeMove: (_, namesText) => ({
     region: ROUTE_53_REGION,
     calls: ['route53:ChangeResourceRecordSets'],
-    subject: `${namesText}; this control plane is in us-east-1`,
+    changeText: `${namesText}; this control plane is in us-east-1`,
     needsPin: false,
     adviceBeforeRetry: [],
   }),
@@ -30,7 +30,7 @@ export const RECORD_STRATEGY: TrafficKind<RecordTraffic> = {
     propagation_s: 60,
     canFailOverWithoutMuster: true,
     canRouteByLocation: true,
-    failbackExtras: { fields: {}, notices: [] },
+    failbackExtras: { planFields: {}, notices: [] },
     isRoutedHome: (sets) => sets.some(({ target }) => isTargetInSourceRegion(target, traffic)),
     reverseSides: () => swapSides(traffic),
     findMoveBlocker: (sets) =>
@@ -40,7 +40,7 @@ export const RECORD_STRATEGY: TrafficKind<RecordTraffic> = {
     canFailOverWhenHomeStops: (sets) =>
       canFailOverByHealth(traffic, sets, (set) => set.evaluatesHealth === true || set.healthCheckId !== undefined),
     listForeignSets: (sets) => listForeignSets(traffic, sets),
-    listNotices: (from, to, { recordSets, traffic: observedTraffic }) => {
+    buildNotices: (from, to, { recordSets, traffic: observedTraffic }) => {
       if (recordSets?.known === false)
         return buildUnreachableApiNotices(traffic, from, to, observedTraffic, recordSets.why);
       const warnings = listForeignSetWarnings(traffic, to, recordSets?.value ?? []);
@@ -57,15 +57,15 @@ function listForeignSetWarnings(
   to: string,
   sets: readonly RecordSetSummary[],
 ): readonly string[] {
-  const describeEffect = (set: RecordSetSummary): string => {
+  const formatEffect = (set: RecordSetSummary): string => {
     if (shouldMoveRecordSet(set, traffic)) return 'This plan takes users away from';
     return isFallbackSet(traffic, set, sets)
       ? `This plan keeps the fallback, and moves its users to ${to} from`
       : 'This plan does not move users who are sent to';
   };
   const foreignSets = listForeignSets(traffic, sets);
-  return [...new Set(foreignSets.map(describeEffect))].map((effect) => {
-    const affectedSets = foreignSets.filter((set) => describeEffect(set) === effect);
+  return [...new Set(foreignSets.map(formatEffect))].map((effect) => {
+    const affectedSets = foreignSets.filter((set) => formatEffect(set) === effect);
     const [target, ...otherTargets] = new Set(affectedSets.map((set) => set.target));
     const targetsText =
       otherTargets.length === 0 ? target : `${target} and ${formatCount(otherTargets.length, 'more target')}`;
@@ -84,7 +84,7 @@ function buildUnreachableApiNotices(
   const { answer, isPartlyElsewhere } = observedTraffic.known ? observedTraffic.value : { answer: 'neither' };
   // The sets cannot be read, so only muster.yaml tells whether Route 53 has others to choose from.
   const hasSingleSet = routing === 'simple' || routing === 'cname';
-  const stuckText = hasSingleSet ? 'Users cannot move' : 'Only a health check can move users';
+  const cannotMoveText = hasSingleSet ? 'Users cannot move' : 'Only a health check can move users';
   const healthCheckNote = hasSingleSet ? ' Before that, only a health check on your records moves users.' : '';
   const retryText = `Muster tries every minute, for about an hour if the hosted zone has accelerated recovery (${why}).`;
   // A failover pair moves all users at once, so its resolvers differ only until their caches expire.
@@ -94,7 +94,7 @@ function buildUnreachableApiNotices(
   const waitWarning =
     answer === 'mixed' && isPartlyElsewhere !== true
       ? `Some users are still sent to ${from}, and only a health check moves them until Route 53’s API answers. ${retryText} The others reach ${to} already.`
-      : `${stuckText} until Route 53’s API in ${ROUTE_53_REGION} answers. ${retryText}${healthCheckNote}`;
+      : `${cannotMoveText} until Route 53’s API in ${ROUTE_53_REGION} answers. ${retryText}${healthCheckNote}`;
   const holdWarning = `Route 53 already routes users to ${to}, but Muster cannot hold them there yet. That needs the Route 53 API in ${ROUTE_53_REGION}. If ${from} recovers first, users may return to it for up to 3 minutes.${cacheNote}`;
   return { warnings: [areAllUsersRouted ? holdWarning : waitWarning], notices: [], isDowntimeOpen: !areAllUsersRouted };
 }

@@ -37,7 +37,7 @@ export function createRecordRunbook(traffic: RecordTraffic, _: ApplicationConfig
       NAMES: listRecordNames(traffic).map(escapeRecordName).join(' '),
       SETS_QUERY: buildRowsQuery(traffic),
     },
-    loops: { each_name: listRecordNames(traffic).map((name) => ({ NAME: escapeRecordName(name) })) },
+    bashLoops: { each_name: listRecordNames(traffic).map((name) => ({ NAME: escapeRecordName(name) })) },
     script: RECORD_SETS_BASH,
   };
 }
@@ -70,7 +70,7 @@ function buildMovingSetsQuery(traffic: RecordTraffic, from: Side): string {
   const targetMarkers = region === undefined ? [sourceTarget] : [`.${region}.elb.`, `.elb.${region}.`];
   const moveConditions = [
     `!SetIdentifier&&!contains(${toJmesPathLiteral([...names, ...absoluteNames])},${TARGET_EXPRESSION})`,
-    ...targetMarkers.map((mark) => `contains(${TARGET_EXPRESSION},${toJmesPathLiteral(mark)})`),
+    ...targetMarkers.map((marker) => `contains(${TARGET_EXPRESSION},${toJmesPathLiteral(marker)})`),
   ];
   return `ResourceRecordSets[?${buildAppSetsFilter(traffic)}&&(${moveConditions.join('||')})]`;
 }

@@ -34,9 +34,9 @@ function findPolicyProblem(
   const policySets = sets.filter(({ routing }) => routing !== undefined);
   if (policySets.length === 0) return undefined;
   const setsText = policySets.map(formatRecordSet).join(', ');
-  const unsupportedPolicy = policySets.find(({ routing = '' }) => routing in UNSUPPORTED_POLICY_REASONS)?.routing;
-  if (unsupportedPolicy !== undefined)
-    return `the record sets of ${name} are of the kind ${unsupportedPolicy}, and ${UNSUPPORTED_POLICY_REASONS[unsupportedPolicy]} (${setsText})`;
+  const unsupported = policySets.find(({ routing = '' }) => routing in UNSUPPORTED_POLICY_REASONS)?.routing;
+  if (unsupported !== undefined)
+    return `the record sets of ${name} are of the kind ${unsupported}, and ${UNSUPPORTED_POLICY_REASONS[unsupported]} (${setsText})`;
   const hasKnownTarget = policySets.some(
     ({ target }) => target === normalizeHostName(traffic.standby.target) || isTargetInSourceRegion(target, traffic),
   );

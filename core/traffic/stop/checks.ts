@@ -12,7 +12,7 @@ const HealthCheckConfig = v.object({
   FailureThreshold: v.optional(v.number()),
 });
 
-const flagHealthReadinessCheck: ReadinessCheck = {
+const invertedFlagCheck: ReadinessCheck = {
   id: 'health-check',
   title: 'The inverted health check of the strategy `stop`',
   why: 'It is what moves the users once the flag is written: not inverted or switched off, it leaves them in the lost region.',
@@ -77,7 +77,7 @@ const recordSetsCheck: ReadinessCheck = {
     if (traffic.strategy !== 'stop') return [];
     return checkRecordSets(context, {
       listSetProblems: (sets) => listFailoverPairProblems(traffic, sets),
-      fix: `npx muster adopt-record ${context.appName}, which makes the failover pair`,
+      setupHint: `npx muster adopt-record ${context.appName}, which makes the failover pair`,
       runStrategyChecks: (sets) => checkCalculatedHealthCheck(context, traffic, sets),
     });
   },
@@ -97,7 +97,7 @@ export async function checkCalculatedHealthCheck(
 ): Promise<readonly CheckOutcome[]> {
   if (homeCheckId === undefined) return [];
   const requiredChildren = [healthCheckId, homeCheckId];
-  const pendingOutcomes = listHealthCheckIds(sets.filter(({ routing }) => routing === 'failover PRIMARY')).map(
+  const outcomePromises = listHealthCheckIds(sets.filter(({ routing }) => routing === 'failover PRIMARY')).map(
     async (id) => {
       const { Type, HealthThreshold, ChildHealthChecks } = await readHealthCheck(
         context.read,
@@ -111,7 +111,7 @@ export async function checkCalculatedHealthCheck(
       return [fail(`not-calculated ${id}`, what, fix)];
     },
   );
-  return (await Promise.all([checkRoutingHealthChecks(context, [homeCheckId], sets), ...pendingOutcomes])).flat();
+  return (await Promise.all([checkRoutingHealthChecks(context, [homeCheckId], sets), ...outcomePromises])).flat();
 }
 
 const flagBucketCheck: ReadinessCheck = {
@@ -136,4 +136,4 @@ const flagBucketCheck: ReadinessCheck = {
   },
 };
 
-export const STOP_CHECKS: readonly ReadinessCheck[] = [recordSetsCheck, flagHealthReadinessCheck, flagBucketCheck];
+export const STOP_CHECKS: readonly ReadinessCheck[] = [recordSetsCheck, invertedFlagCheck, flagBucketCheck];

@@ -32,7 +32,7 @@ export interface RecordChange {
  * without an answer. It deletes only an exact match, so the batch fails if a person has changed a set meanwhile.
  */
 export function diffRecordSets(from: readonly RecordSet[], to: readonly RecordSet[]): readonly RecordChange[] {
-  const listChangesOnlyIn = (
+  const listUnmatchedChanges = (
     sets: readonly RecordSet[],
     others: readonly RecordSet[],
     Action: RecordChange['Action'],
@@ -40,7 +40,7 @@ export function diffRecordSets(from: readonly RecordSet[], to: readonly RecordSe
     sets
       .filter((set) => !others.some((other) => isSameRecordSet(set, other)))
       .map((ResourceRecordSet) => ({ Action, ResourceRecordSet }));
-  return [...listChangesOnlyIn(from, to, 'DELETE'), ...listChangesOnlyIn(to, from, 'CREATE')];
+  return [...listUnmatchedChanges(from, to, 'DELETE'), ...listUnmatchedChanges(to, from, 'CREATE')];
 }
 
 /** Returns why the pair would send users elsewhere than today's sets do, each reason with its fix. */
@@ -77,8 +77,8 @@ function findPairBlocker(sets: readonly RecordSet[], traffic: StopTraffic): stri
   if (foreignSets.length > 0) {
     return `the pair would replace ${formatSets(foreignSets)}, which is no load balancer of muster.yaml. Correct traffic.home.target, change that set first, or use the strategy record`;
   }
-  const isLastResort = ({ Failover, Weight }: RecordSet): boolean => Failover === 'SECONDARY' || Weight === 0;
-  return nonHomeSets.length > 0 && homeSets.every(isLastResort)
+  const isFallbackSet = ({ Failover, Weight }: RecordSet): boolean => Failover === 'SECONDARY' || Weight === 0;
+  return nonHomeSets.length > 0 && homeSets.every(isFallbackSet)
     ? `users are in the standby (${formatSets(nonHomeSets)}), and the pair would send them home. Run \`/dr failback\` first`
     : undefined;
 }

@@ -12,14 +12,14 @@ export const STOP_STRATEGY: TrafficKind<StopTraffic> = {
       ? {
           region: from,
           calls: ['s3:DeleteObject', 'route53:UpdateHealthCheck'],
-          subject: `the flag that holds ${namesText} in ${from}; the health check watches it again, and that control plane is in us-east-1`,
+          changeText: `the flag that holds ${namesText} in ${from}; the health check watches it again, and that control plane is in us-east-1`,
           needsPin: false,
           adviceBeforeRetry: [],
         }
       : {
           region: to,
           calls: ['s3:PutObject'],
-          subject: `the flag that moves ${namesText}: data plane only; then route53:UpdateHealthCheck pins it, best effort`,
+          changeText: `the flag that moves ${namesText}: data plane only; then route53:UpdateHealthCheck pins it, best effort`,
           needsPin: true,
           adviceBeforeRetry: [],
         },
@@ -36,13 +36,13 @@ export const STOP_STRATEGY: TrafficKind<StopTraffic> = {
       propagation_s: traffic.interval_s * traffic.threshold,
       canFailOverWithoutMuster: homeCheckId !== undefined,
       canRouteByLocation: false,
-      failbackExtras: { fields: { flag: 'lifted' }, notices: [UNPIN_NOTICE] },
+      failbackExtras: { planFields: { flag: 'lifted' }, notices: [UNPIN_NOTICE] },
       isRoutedHome: null,
       reverseSides: () => swapSides(traffic),
       findMoveBlocker: (sets) => findRecordSetBlocker(traffic, sets, listFailoverPairProblems),
       canFailOverWhenHomeStops: (sets) => homeCheckId !== undefined || canFailOverByHealth(traffic, sets),
       listForeignSets: () => [],
-      listNotices: () => NO_NOTICES,
+      buildNotices: () => NO_NOTICES,
     };
   },
 };

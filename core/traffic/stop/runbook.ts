@@ -23,7 +23,7 @@ export function createStopRunbook(traffic: StopTraffic, app: ApplicationConfig, 
       HEALTH_CHECK: healthCheckId,
       SETTLE_S: String(getHealthCheckSettleTime_s(traffic)),
     },
-    loops: {},
+    bashLoops: {},
     script: bash`
 check_traffic() { :; }
 route_to_standby() {

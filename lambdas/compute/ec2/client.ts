@@ -21,7 +21,7 @@ import { createNotFoundError } from '../../base/errors.ts';
 import { type ComputeClient, createServicePartReader, observeServiceTargets } from '../client.ts';
 
 const getAutoScalingClient = cachePerRegion(
-  (region, clientOptions: ClientOptions) => new AutoScalingClient(createClientConfig(region, clientOptions)),
+  (region, options: ClientOptions) => new AutoScalingClient(createClientConfig(region, options)),
 );
 
 export function createEc2Client(
@@ -34,7 +34,7 @@ export function createEc2Client(
   const { group: AutoScalingGroupName, targetGroupArn } = service[side];
 
   const observe: ComputeClient['observe'] = async (scope) => {
-    const { readPart, getUnreadParts } = createServicePartReader(scope);
+    const { readPart, getUnreadPartsField } = createServicePartReader(scope);
     const [answer, targets] = await Promise.all([
       autoScaling.send(new DescribeAutoScalingGroupsCommand({ AutoScalingGroupNames: [AutoScalingGroupName] })),
       scope === 'left' || targetGroupArn === undefined
@@ -62,20 +62,18 @@ export function createEc2Client(
         countCapacityUnits(
           listHealthyTargetIds(targets).map((id) => instances.find((instance) => instance.InstanceId === id)),
         ),
-      ...getUnreadParts(),
+      ...getUnreadPartsField(),
     };
   };
 
   const set: ComputeClient['set'] = async (capacity) => {
     const { suspended } = capacity;
-    const processesToSuspend = AUTO_SCALING_PROCESSES.filter((name) => suspended?.includes(name) === true);
-    const processesToResume = AUTO_SCALING_PROCESSES.filter((name) => suspended?.includes(name) === false);
+    const toSuspend = AUTO_SCALING_PROCESSES.filter((name) => suspended?.includes(name) === true);
+    const toResume = AUTO_SCALING_PROCESSES.filter((name) => suspended?.includes(name) === false);
     // Name the processes in both calls, because an empty list means all of them. Suspend what would undo the change
     // before it, and resume the rest afterwards.
-    if (processesToSuspend.length > 0)
-      await autoScaling.send(
-        new SuspendProcessesCommand({ AutoScalingGroupName, ScalingProcesses: processesToSuspend }),
-      );
+    if (toSuspend.length > 0)
+      await autoScaling.send(new SuspendProcessesCommand({ AutoScalingGroupName, ScalingProcesses: toSuspend }));
     await autoScaling.send(
       new UpdateAutoScalingGroupCommand({
         AutoScalingGroupName,
@@ -84,8 +82,8 @@ export function createEc2Client(
         DesiredCapacity: capacity.desired,
       }),
     );
-    if (processesToResume.length > 0)
-      await autoScaling.send(new ResumeProcessesCommand({ AutoScalingGroupName, ScalingProcesses: processesToResume }));
+    if (toResume.length > 0)
+      await autoScaling.send(new ResumeProcessesCommand({ AutoScalingGroupName, ScalingProcesses: toResume }));
   };
 
   return {

@@ -12,7 +12,7 @@ import { type ComputeClient, createServicePartReader, observeServiceTargets } fr
 import { createEcsScalingClient, type EcsServiceRef } from './scaling.ts';
 
 export const getEcsClient = cachePerRegion(
-  (region, clientOptions: ClientOptions) => new ECSClient(createClientConfig(region, clientOptions)),
+  (region, options: ClientOptions) => new ECSClient(createClientConfig(region, options)),
 );
 
 /** https://docs.aws.amazon.com/AmazonECS/latest/APIReference/API_DescribeServices.html */
@@ -26,21 +26,20 @@ export function createEcsClient(
 ): ComputeClient {
   const ecs = getEcsClient(region, clientOptions);
   const scaling = createEcsScalingClient(region, clientOptions);
-  const serviceRef = service[side];
+  const ref = service[side];
   const describeServices = async (services: readonly string[]): Promise<readonly Service[]> =>
-    (await ecs.send(new DescribeServicesCommand({ cluster: serviceRef.cluster, services: [...services] }))).services ??
-    [];
+    (await ecs.send(new DescribeServicesCommand({ cluster: ref.cluster, services: [...services] }))).services ?? [];
 
   const observe: ComputeClient['observe'] = async (scope, previous) => {
-    const { readPart, getUnreadParts } = createServicePartReader(scope);
+    const { readPart, getUnreadPartsField } = createServicePartReader(scope);
     const [services, scalableTarget] = await Promise.all([
-      describeServices([serviceRef.service]),
+      describeServices([ref.service]),
       previous === undefined || previous.unreadParts?.bounds !== undefined
-        ? readPart('bounds', scaling.describeTarget(serviceRef))
+        ? readPart('bounds', scaling.describeTarget(ref))
         : undefined,
     ]);
-    const ecsService = requireActiveService(services[0], serviceRef, region);
-    const { targetGroupArn } = serviceRef;
+    const ecsService = requireActiveService(services[0], ref, region);
+    const { targetGroupArn } = ref;
     const targets =
       scope === 'left' || targetGroupArn === undefined
         ? undefined
@@ -55,7 +54,7 @@ export function createEcsClient(
     };
     if (previous !== undefined && previous.unreadParts?.bounds === undefined) {
       const { unreadParts: _, ...previousFields } = previous;
-      return { ...previousFields, ...counts, ...getUnreadParts() };
+      return { ...previousFields, ...counts, ...getUnreadPartsField() };
     }
     return {
       name: service.name,
@@ -65,18 +64,18 @@ export function createEcsClient(
       ...counts,
       ...(ecsService.schedulingStrategy === 'DAEMON' ? { isDaemon: true } : {}),
       ...(scalableTarget === undefined ? {} : { suspended: listSuspendedFlags(scalableTarget.SuspendedState) }),
-      ...getUnreadParts(),
+      ...getUnreadPartsField(),
     };
   };
 
   const set: ComputeClient['set'] = async (capacity) => {
     // Set the bounds first, in both directions. Scaling undoes a desired count outside them.
-    const [boundsResult] = await Promise.allSettled([scaling.setBounds(serviceRef, capacity)]);
+    const [boundsResult] = await Promise.allSettled([scaling.setBounds(ref, capacity)]);
     // Tasks start and stop without them, and the next look shows that they are missing.
     await ecs.send(
       new UpdateServiceCommand({
-        cluster: serviceRef.cluster,
-        service: serviceRef.service,
+        cluster: ref.cluster,
+        service: ref.service,
         desiredCount: capacity.desired,
       }),
     );
@@ -89,7 +88,7 @@ export function createEcsClient(
     return names.map((name) => {
       const ecsService = ecsServices.find(({ serviceName }) => serviceName === name);
       if (ecsService?.status !== 'ACTIVE')
-        return createInactiveServiceError(ecsService, { ...serviceRef, service: name }, region);
+        return createInactiveServiceError(ecsService, { ...ref, service: name }, region);
       const { desiredCount: desired = 0, runningCount: running = 0 } = ecsService;
       return { name, region, min: undefined, max: undefined, desired, running, healthy: undefined };
     });
@@ -98,41 +97,35 @@ export function createEcsClient(
   return {
     observe,
     observeInBatch: async (batches) => {
-      const key = `ecs ${serviceRef.cluster}`;
+      const key = `ecs ${ref.cluster}`;
       const observeBatched = batches.get(key) ?? batchCalls(MAX_SERVICES_PER_CALL, observeCounts);
       batches.set(key, observeBatched);
-      return { ...(await observeBatched(serviceRef.service)), name: service.name };
+      return { ...(await observeBatched(ref.service)), name: service.name };
     },
     deployments: {
-      listTargetGroups: async () => (await describeServices([serviceRef.service])).flatMap(listServiceTargetGroups),
+      listTargetGroups: async () => (await describeServices([ref.service])).flatMap(listServiceTargetGroups),
       findAlternateTargetGroups: async (configuredArn) => {
-        const ecsService = requireActiveService((await describeServices([serviceRef.service]))[0], serviceRef, region);
+        const ecsService = requireActiveService((await describeServices([ref.service]))[0], ref, region);
         // CodeDeploy, which has task sets, rewrites the listener itself.
         return {
-          groups: listBlueGreenGroups(ecsService, configuredArn),
+          groupArns: listBlueGreenGroups(ecsService, configuredArn),
           needsAllInListener: (ecsService.taskSets ?? []).length === 0,
         };
       },
     },
     set,
-    setBounds: (bounds) => scaling.setBounds(serviceRef, bounds),
+    setBounds: (bounds) => scaling.setBounds(ref, bounds),
     listScheduledActions: async () =>
-      (await scaling.listScheduledActions(serviceRef)).map((action) => parseEcsScheduledAction(service.name, action)),
-    listActivities: (max) => scaling.listActivities(serviceRef, max),
+      (await scaling.listScheduledActions(ref)).map((action) => parseEcsScheduledAction(service.name, action)),
+    listActivities: (maxCount) => scaling.listActivities(ref, maxCount),
   };
 }
 
 /** Throws if the service no longer exists. A service that is being deleted (`DRAINING`) starts no tasks. */
-function requireActiveService(ecsService: Service | undefined, serviceRef: EcsServiceRef, region: string): Service {
+function requireActiveService(ecsService: Service | undefined, ref: EcsServiceRef, region: string): Service {
   if (ecsService?.status === 'ACTIVE') return ecsService;
-  throw createInactiveServiceError(ecsService, serviceRef, region);
+  throw createInactiveServiceError(ecsService, ref, region);
 }
 
-const createInactiveServiceError = (
-  ecsService: Service | undefined,
-  serviceRef: EcsServiceRef,
-  region: string,
-): Error =>
-  createNotFoundError(
-    `ECS service ${serviceRef.cluster}/${serviceRef.service} in ${region} is ${ecsService?.status ?? 'missing'}`,
-  );
+const createInactiveServiceError = (ecsService: Service | undefined, ref: EcsServiceRef, region: string): Error =>
+  createNotFoundError(`ECS service ${ref.cluster}/${ref.service} in ${region} is ${ecsService?.status ?? 'missing'}`);

@@ -30,39 +30,39 @@ export interface EcsScalingClient {
 }
 
 const getAppAutoScalingClient = cachePerRegion(
-  (region, clientOptions: ClientOptions) => new ApplicationAutoScalingClient(createClientConfig(region, clientOptions)),
+  (region, options: ClientOptions) => new ApplicationAutoScalingClient(createClientConfig(region, options)),
 );
 
 export function createEcsScalingClient(region: string, clientOptions: ClientOptions): EcsScalingClient {
   const scaling = getAppAutoScalingClient(region, withShortTimeout(clientOptions));
   return {
-    describeTarget: async (serviceRef) => {
-      const { ResourceId, ...dimension } = toScalableDimension(serviceRef);
+    describeTarget: async (ref) => {
+      const { ResourceId, ...dimension } = toScalableTargetKey(ref);
       const answer = await scaling.send(
         new DescribeScalableTargetsCommand({ ...dimension, ResourceIds: [ResourceId] }),
       );
       return answer.ScalableTargets?.[0];
     },
-    setBounds: async (serviceRef, { min, max, suspended }) => {
+    setBounds: async (ref, { min, max, suspended }) => {
       if (min === undefined || max === undefined) return;
       await scaling.send(
         new RegisterScalableTargetCommand({
-          ...toScalableDimension(serviceRef),
+          ...toScalableTargetKey(ref),
           MinCapacity: min,
           MaxCapacity: max,
           ...(suspended === undefined ? {} : { SuspendedState: toSuspendedState(suspended) }),
         }),
       );
     },
-    listScheduledActions: async (serviceRef) =>
-      (await scaling.send(new DescribeScheduledActionsCommand(toScalableDimension(serviceRef)))).ScheduledActions ?? [],
-    listActivities: async (serviceRef, MaxResults) =>
-      (await scaling.send(new DescribeScalingActivitiesCommand({ ...toScalableDimension(serviceRef), MaxResults })))
+    listScheduledActions: async (ref) =>
+      (await scaling.send(new DescribeScheduledActionsCommand(toScalableTargetKey(ref)))).ScheduledActions ?? [],
+    listActivities: async (ref, MaxResults) =>
+      (await scaling.send(new DescribeScalingActivitiesCommand({ ...toScalableTargetKey(ref), MaxResults })))
         .ScalingActivities ?? [],
   };
 }
 
-const toScalableDimension = ({ cluster, service }: EcsServiceRef) =>
+const toScalableTargetKey = ({ cluster, service }: EcsServiceRef) =>
   ({
     ServiceNamespace: 'ecs',
     ResourceId: `service/${cluster}/${service}`,

@@ -41,11 +41,11 @@ export function createEcsTaskClient(
 
   return {
     observe: async () => {
-      const [services, tasks] = await Promise.all([
+      const [answer, tasks] = await Promise.all([
         ecs.send(new DescribeServicesCommand({ cluster, services: [service] })),
         listTasks(),
       ]);
-      const ecsService = services.services?.[0];
+      const ecsService = answer.services?.[0];
       if (ecsService?.status !== 'ACTIVE') {
         throw new Error(`ECS service ${cluster}/${service} in ${region} is ${ecsService?.status ?? 'missing'}`);
       }

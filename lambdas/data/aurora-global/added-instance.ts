@@ -11,12 +11,12 @@ import { createAuroraRegionClient } from './region-client.ts';
 export function createAddedInstanceClient(
   database: AuroraConfig,
   { standby }: AppRegions,
-  clientOptions: ClientOptions,
+  options: ClientOptions,
 ): AddedInstanceClient {
-  const rds = getRdsClient(standby, clientOptions);
+  const rds = getRdsClient(standby, options);
   return {
-    observeCluster: () => createAuroraRegionClient(standby, clientOptions).readCluster(database.standby),
-    create: async (instance, { engine }, operation) => {
+    observeCluster: () => createAuroraRegionClient(standby, options).readCluster(database.standby),
+    tryCreate: async (instance, { engine }, operation) => {
       const command = new CreateDBInstanceCommand({
         DBInstanceIdentifier: instance.id,
         DBClusterIdentifier: instance.cluster,

@@ -4,7 +4,7 @@ import { formatDuration } from '../../../core/base/units.ts';
 import type { AuroraConfig } from '../../../core/data/aurora-global/config.ts';
 import type { AppRegions } from '../../../core/data/database-rules.ts';
 import { findWriterRegion, getWriterMovement, isInstanceServing } from '../../../core/data/database-state.ts';
-import { hasCaughtUpLately } from '../../../core/data/recent-lag.ts';
+import { wasLagRecentlyWithin } from '../../../core/data/recent-lag.ts';
 import type { SeriesSelector } from '../../aws/series.ts';
 import type { ClientOptions } from '../../base/clients.ts';
 import { tryCall } from '../../base/errors.ts';
@@ -35,9 +35,9 @@ export function createAuroraClient(
       ),
     pollMove: async (clientOptions, responseCache) => {
       const client = createAuroraRegionClient(standby, clientOptions, responseCache);
-      const membership = await tryCall(client.readGlobalCluster(globalCluster));
-      if (!membership.ok) return unknown(membership.failure.text);
-      const observation = membership.value && { globalCluster, ...membership.value, ...NOT_OBSERVED_DURING_MOVE };
+      const result = await tryCall(client.readGlobalCluster(globalCluster));
+      if (!result.ok) return unknown(result.failure.text);
+      const observation = result.value && { globalCluster, ...result.value, ...NOT_OBSERVED_DURING_MOVE };
       // While the writer moves, the other calls have no news. So Muster makes one call a second instead of three.
       if (
         observation &&
@@ -46,7 +46,7 @@ export function createAuroraClient(
       )
         return known(observation);
       return observeAuroraDatabase(
-        { ...client, readGlobalCluster: async () => membership.value },
+        { ...client, readGlobalCluster: async () => result.value },
         undefined,
         database,
         undefined,
@@ -58,8 +58,8 @@ export function createAuroraClient(
     promote: (plan, clientOptions) => createAuroraRegionClient(plan.callRegion, clientOptions).promote(plan),
     readBack: ({ resource, region }, clientOptions) =>
       isSameResource(resource, { kind: 'global-cluster', name: globalCluster })
-        ? observeMembers(region, clientOptions).then((global) => ({
-            writer: global?.members.find(({ isWriter }) => isWriter)?.clusterArn ?? null,
+        ? observeMembers(region, clientOptions).then((membership) => ({
+            writer: membership?.members.find(({ isWriter }) => isWriter)?.clusterArn ?? null,
           }))
         : undefined,
     findReplicationFault: async (clientOptions) => {
@@ -118,7 +118,7 @@ function createLagMetric(
       const lag_s = Math.min(newest.value, previous?.value ?? newest.value) / 1000;
       const says = `${formatDuration(lag_s)} of writes are not in ${region}. muster.yaml accepts ${formatDuration(maxLoss_s)}`;
       if (lag_s <= maxLoss_s) return undefined;
-      return { says, fix, ...(hasCaughtUpLately(points, maxLoss_s * 1000) && { isNew: true }) };
+      return { says, fix, ...(wasLagRecentlyWithin(points, maxLoss_s * 1000) && { isNew: true }) };
     },
   };
 }

@@ -13,12 +13,9 @@ export async function describeClusterDetails(
   options: ClientOptions,
   name: string,
 ): Promise<ClusterDetails | undefined> {
-  const clusterAndInstances = await ignoreRdsNotFound(
-    'DBCluster',
-    describeClusterAndInstances(getRdsClient(region, options), name),
-  );
-  if (clusterAndInstances === undefined) return undefined;
-  const [cluster = {}, dbInstances] = clusterAndInstances;
+  const answer = await ignoreRdsNotFound('DBCluster', describeClusterAndInstances(getRdsClient(region, options), name));
+  if (answer === undefined) return undefined;
+  const [cluster = {}, dbInstances] = answer;
   const { arn, id = '', status, memberOf, instances } = toClusterObservation(region, name, cluster, dbInstances);
   const [hasDeletionProtection, encrypted] = [cluster.DeletionProtection === true, cluster.StorageEncrypted === true];
   return {

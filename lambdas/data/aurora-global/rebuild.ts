@@ -17,11 +17,11 @@ import type { AuroraConfig } from '../../../core/data/aurora-global/config.ts';
 import type { AppRegions } from '../../../core/data/database-rules.ts';
 import {
   findMember,
-  formatInstances,
+  formatInstanceSummary,
   isInstanceServing,
   NO_GLOBAL_CLUSTER_STATUS,
 } from '../../../core/data/database-state.ts';
-import { isFailedStatus, parseClusterName } from '../../../core/data/rebuild.ts';
+import { isFailedStatus, parseRdsResourceName } from '../../../core/data/rebuild.ts';
 import { findRecreateBlocker } from '../../../core/data/region-capabilities.ts';
 import { type DatabaseShape, omitDefaultGroups } from '../../../core/data/shape.ts';
 import { getRdsClient } from '../../aws/rds.ts';
@@ -42,31 +42,26 @@ import { createClusterSnapshotClient } from './snapshots.ts';
 export function createAuroraRebuildClient(
   database: AuroraConfig,
   app: AppRegions,
-  clientOptions: ClientOptions,
+  options: ClientOptions,
 ): RebuildClient {
-  const { home: homeDatabaseName } = database;
-  const [homeRds, snapshotClient] = [
-    getRdsClient(app.home, clientOptions),
-    createClusterSnapshotClient(app.home, clientOptions),
-  ];
+  const { home: homeName } = database;
+  const [homeRds, snapshotClient] = [getRdsClient(app.home, options), createClusterSnapshotClient(app.home, options)];
   return {
-    homeDatabaseName,
-    observeHome: () => describeClusterDetails(app.home, clientOptions, homeDatabaseName),
-    observeWriter: () => createAuroraRegionClient(app.standby, clientOptions).readCluster(database.standby),
-    observeConnections: (since_ms, now_ms) =>
-      readConnectionCounts(app.home, clientOptions, homeDatabaseName, since_ms, now_ms),
+    homeDatabaseName: homeName,
+    observeHome: () => describeClusterDetails(app.home, options, homeName),
+    observeWriter: () => createAuroraRegionClient(app.standby, options).readCluster(database.standby),
+    observeConnections: (since_ms, now_ms) => readConnectionCounts(app.home, options, homeName, since_ms, now_ms),
     observeSnapshot: snapshotClient.find,
-    observeKeyState: (snapshot) => readSnapshotKeyState(app.home, clientOptions, snapshot),
-    takeSnapshot: (id, operation) => snapshotClient.create(homeDatabaseName, id, operation),
+    observeKeyState: (snapshot) => readSnapshotKeyState(app.home, options, snapshot),
+    takeSnapshot: (id, operation) => snapshotClient.create(homeName, id, operation),
     findRebuildBlocker: async ({ instances, shape }, version, deployedConfig) => {
       if (deployedConfig?.kind === 'aurora-global') {
-        const undeletableInstanceIds = listUnpermittedInstances(
+        const undeletableIds = listUnpermittedInstances(
           deployedConfig,
           instances.map(({ id }) => id),
         );
-        const remedy = `Write "${formatHomeInstancesSetting(deployedConfig, undeletableInstanceIds)}" under database in muster.yaml, and deploy Muster with this operation's id in -c deployDuringOperation`;
-        if (undeletableInstanceIds.length > 0)
-          return `Muster's roles may not delete ${undeletableInstanceIds.join(', ')}. ${remedy}`;
+        const remedy = `Write "${formatHomeInstancesSetting(deployedConfig, undeletableIds)}" under database in muster.yaml, and deploy Muster with this operation's id in -c deployDuringOperation`;
+        if (undeletableIds.length > 0) return `Muster's roles may not delete ${undeletableIds.join(', ')}. ${remedy}`;
       }
       // If people or their code create the cluster, they check this themselves.
       if (database.recreate === 'by-hand' || typeof database.recreate === 'object') return undefined;
@@ -74,26 +69,26 @@ export function createAuroraRebuildClient(
         shape,
         version,
         app.home,
-        await readRegionCapabilities(app.home, clientOptions, shape, version),
+        await readRegionCapabilities(app.home, options, shape, version),
       );
     },
     listNextDeletionCalls: (home) => listNextDeletionCalls(homeRds, home),
     planCleanUp: (activeDatabase) => planGlobalClusterDeletion(homeRds, activeDatabase),
     planReplicationSource: (activeDatabase) =>
-      planGlobalClusterCreation(getRdsClient(app.standby, clientOptions), activeDatabase),
+      planGlobalClusterCreation(getRdsClient(app.standby, options), activeDatabase),
     planFollowerCreation: (activeDatabase, home, shape, application) => {
-      if (home === undefined) return shape && planClusterCreation(homeRds, homeDatabaseName, activeDatabase, shape);
+      if (home === undefined) return shape && planClusterCreation(homeRds, homeName, activeDatabase, shape);
       if (home.memberOf === activeDatabase.globalCluster || findMember(activeDatabase, home.arn) !== undefined) {
-        return planInstanceCreation(homeRds, homeDatabaseName, home, shape);
+        return planInstanceCreation(homeRds, homeName, home, shape);
       }
-      const why = `there is a cluster ${homeDatabaseName} that does not follow ${parseClusterName(activeDatabase.writer.arn)}: it was created meanwhile. Abort, and type /dr failback ${application} for a plan that fits`;
+      const why = `there is a cluster ${homeName} that does not follow ${parseRdsResourceName(activeDatabase.writer.arn)}: it was created meanwhile. Abort, and type /dr failback ${application} for a plan that fits`;
       return { do: 'pause', why };
     },
     getRescueClient: (side) => {
-      const { list, copy: copySnapshot } = createClusterSnapshotClient(app[side], clientOptions);
+      const { list, copy: copySnapshot } = createClusterSnapshotClient(app[side], options);
       return {
         cluster: database[side],
-        within_days: database.rescueWithin_days,
+        searchWindow_days: database.rescueWithin_days,
         list: () => list(database[side]),
         copySnapshot,
       };
@@ -109,7 +104,7 @@ const toChangeDecision = (act: Act, apply: RebuildCall['apply']): RebuildDecisio
 /** Lifting the deletion protection is a separate act, so that the thread and CloudTrail show it. */
 function listNextDeletionCalls(client: RDSClient, home: ClusterDetails): readonly RebuildCall[] {
   const { arn, memberOf: globalCluster } = home;
-  const cluster = parseClusterName(arn);
+  const cluster = parseRdsResourceName(arn);
   if (globalCluster !== undefined) {
     const leaveCommand = new RemoveFromGlobalClusterCommand({
       GlobalClusterIdentifier: globalCluster,
@@ -134,9 +129,9 @@ function listNextDeletionCalls(client: RDSClient, home: ClusterDetails): readonl
 }
 
 /** Deletes the rest of the old global cluster, because the new one needs its name. */
-function planGlobalClusterDeletion(client: RDSClient, activeDatabase: ActiveDatabase): RebuildDecision | undefined {
-  const { globalCluster, status, members, writer } = activeDatabase;
-  if (status === NO_GLOBAL_CLUSTER_STATUS || findMember(activeDatabase, writer.arn) !== undefined) return undefined;
+function planGlobalClusterDeletion(client: RDSClient, database: ActiveDatabase): RebuildDecision | undefined {
+  const { globalCluster, status, members, writer } = database;
+  if (status === NO_GLOBAL_CLUSTER_STATUS || findMember(database, writer.arn) !== undefined) return undefined;
   if (members.length > 0) {
     const memberArns = members.map(({ clusterArn }) => clusterArn).join(', ');
     const why = `the old global cluster ${globalCluster} still has members (${memberArns}): take them out of it (docs/steps.md, section "delete-stale"). Retry looks again`;
@@ -148,22 +143,22 @@ function planGlobalClusterDeletion(client: RDSClient, activeDatabase: ActiveData
 }
 
 /** Creates the global cluster from the writer, in the writer's region. */
-function planGlobalClusterCreation(client: RDSClient, activeDatabase: ActiveDatabase): RebuildDecision | undefined {
-  const { globalCluster, status, writer } = activeDatabase;
-  const source = parseClusterName(writer.arn);
+function planGlobalClusterCreation(client: RDSClient, database: ActiveDatabase): RebuildDecision | undefined {
+  const { globalCluster, status, writer } = database;
+  const source = parseRdsResourceName(writer.arn);
   if (status === NO_GLOBAL_CLUSTER_STATUS) {
     const input = { GlobalClusterIdentifier: globalCluster, SourceDBClusterIdentifier: writer.arn };
     const createCommand = new CreateGlobalClusterCommand(input);
     return toChangeDecision({ kind: 'create-global-cluster', globalCluster, source }, () => client.send(createCommand));
   }
-  if (findMember(activeDatabase, writer.arn)?.isWriter === true) return undefined;
+  if (findMember(database, writer.arn)?.isWriter === true) return undefined;
   return { do: 'wait', why: `${source} is not the writer of the global cluster ${globalCluster} yet (${status})` };
 }
 
 function planClusterCreation(
   client: RDSClient,
   clusterName: string,
-  activeDatabase: ActiveDatabase,
+  database: ActiveDatabase,
   { cluster }: DatabaseShape,
 ): RebuildDecision {
   const input = {
@@ -171,12 +166,12 @@ function planClusterCreation(
     // A secondary needs both, or AWS refuses it (CloudFormation reference, AWS::RDS::DBCluster, `KmsKeyId`).
     ...(cluster['KmsKeyId'] === undefined ? {} : { StorageEncrypted: true }),
     DBClusterIdentifier: clusterName,
-    GlobalClusterIdentifier: activeDatabase.globalCluster,
-    EngineVersion: activeDatabase.writer.engineVersion,
+    GlobalClusterIdentifier: database.globalCluster,
+    EngineVersion: database.writer.engineVersion,
   };
   const createCommand = new CreateDBClusterCommand(input as CreateDBClusterMessage);
   return toChangeDecision(
-    { kind: 'create-cluster', cluster: clusterName, source: parseClusterName(activeDatabase.writer.arn) },
+    { kind: 'create-cluster', cluster: clusterName, source: parseRdsResourceName(database.writer.arn) },
     () => client.send(createCommand),
   );
 }
@@ -225,5 +220,5 @@ function planInstanceCreation(
     home.status === 'available' && home.instances.length > 0 && home.instances.every(isInstanceServing);
   return isClusterServing
     ? undefined
-    : { do: 'wait', why: `${clusterName} is ${home.status}, with ${formatInstances(home.instances)}` };
+    : { do: 'wait', why: `${clusterName} is ${home.status}, with ${formatInstanceSummary(home.instances)}` };
 }

@@ -32,8 +32,8 @@ import {
 import { getMetricsClient } from '../../aws/metric-data.ts';
 import { getRdsClient, ignoreRdsNotFound } from '../../aws/rds.ts';
 import type { ClientOptions } from '../../base/clients.ts';
-import { tryCallWithin } from '../../base/deadline.ts';
 import { type AwsCallFailure, toFailureCause, toObserved, tryCall } from '../../base/errors.ts';
+import { tryCallWithin } from '../../base/wait-budget.ts';
 import type { CallCache } from '../database-client.ts';
 
 /** Aurora Global Database, seen and changed through one region's endpoint. */
@@ -52,33 +52,30 @@ const NO_CACHE: CallCache = { callOrUseLast: (_, call) => call() };
 export function createAuroraRegionClient(
   region: string,
   clientOptions: ClientOptions,
-  responseCache = NO_CACHE,
+  cache = NO_CACHE,
 ): AuroraRegionClient {
   const rds = getRdsClient(region, clientOptions);
   const cloudWatch = getMetricsClient(region, clientOptions);
   return {
     readGlobalCluster: async (id) => {
       const command = new DescribeGlobalClustersCommand({ GlobalClusterIdentifier: id });
-      const answer = await responseCache.callOrUseLast(`global cluster ${id}`, () =>
+      const answer = await cache.callOrUseLast(`global cluster ${id}`, () =>
         ignoreRdsNotFound('GlobalCluster', rds.send(command)),
       );
       return answer?.GlobalClusters?.map(toGlobalClusterMembership)[0];
     },
-    readCluster: async (id) =>
-      toClusterObservation(region, id, ...(await describeClusterAndInstances(rds, id, responseCache))),
+    readCluster: async (id) => toClusterObservation(region, id, ...(await describeClusterAndInstances(rds, id, cache))),
     readLag: async (clusterId, now_ms) =>
       (await readClusterLags(cloudWatch, [clusterId], now_ms))[0] ?? unknown('CloudWatch said nothing'),
     promote: (plan) => promoteCluster(rds, plan),
   };
 }
 
-export async function describeClusterAndInstances(rds: RDSClient, id: string, responseCache = NO_CACHE) {
+export async function describeClusterAndInstances(rds: RDSClient, id: string, cache = NO_CACHE) {
   const Filters = [{ Name: 'db-cluster-id', Values: [id] }];
   const [clusters, instances] = await Promise.all([
-    responseCache.callOrUseLast(`cluster ${id}`, () =>
-      rds.send(new DescribeDBClustersCommand({ DBClusterIdentifier: id })),
-    ),
-    responseCache.callOrUseLast(`instances of ${id}`, () => rds.send(new DescribeDBInstancesCommand({ Filters }))),
+    cache.callOrUseLast(`cluster ${id}`, () => rds.send(new DescribeDBClustersCommand({ DBClusterIdentifier: id }))),
+    cache.callOrUseLast(`instances of ${id}`, () => rds.send(new DescribeDBInstancesCommand({ Filters }))),
   ]);
   return [clusters.DBClusters?.[0], instances.DBInstances ?? []] as const;
 }
@@ -135,12 +132,12 @@ export function toGlobalClusterMembership(globalCluster: GlobalCluster): GlobalC
 
 /** No real account has `maxPages` pages of databases. */
 export async function readAllPages<Page extends { readonly Marker?: string | undefined }>(
-  read: (cursor: { readonly Marker?: string }) => Promise<Page>,
+  readPage: (cursor: { readonly Marker?: string }) => Promise<Page>,
   maxPages = 20,
 ): Promise<readonly Page[]> {
-  const pages = [await read({})];
+  const pages = [await readPage({})];
   for (let Marker = pages[0]?.Marker; Marker && pages.length < maxPages; Marker = pages.at(-1)?.Marker) {
-    pages.push(await read({ Marker }));
+    pages.push(await readPage({ Marker }));
   }
   return pages;
 }
@@ -189,13 +186,13 @@ const createLagSelector = (name: string, clusterId: string): MetricSelector => (
 
 /** The call that the plan names. `AllowDataLoss` and `Switchover` never go together (AWS facts). */
 async function promoteCluster(rds: RDSClient, { method, globalCluster, targetArn }: DatabasePlan): Promise<void> {
-  const globalClusterInput = { GlobalClusterIdentifier: globalCluster };
-  const targetInput = { ...globalClusterInput, TargetDbClusterIdentifier: targetArn };
+  const globalInput = { GlobalClusterIdentifier: globalCluster };
+  const targetInput = { ...globalInput, TargetDbClusterIdentifier: targetArn };
   if (method === 'switchover') await rds.send(new SwitchoverGlobalClusterCommand(targetInput));
   else if (method === 'failover')
     await rds.send(new FailoverGlobalClusterCommand({ ...targetInput, AllowDataLoss: true }));
   else if (method === 'detach')
-    await rds.send(new RemoveFromGlobalClusterCommand({ ...globalClusterInput, DbClusterIdentifier: targetArn }));
+    await rds.send(new RemoveFromGlobalClusterCommand({ ...globalInput, DbClusterIdentifier: targetArn }));
   else throw new Error(`a plan with the method ${method} calls nothing`);
 }
 

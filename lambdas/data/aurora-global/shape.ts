@@ -9,14 +9,12 @@ import { listSecurityGroupIds, type WithUndefinedValues, withoutAwsTags, without
  */
 export function toDatabaseShape(cluster: DBCluster, instances: readonly DBInstance[]): DatabaseShape {
   // Aurora's own scaling adds its replicas again, once it is registered for the new cluster.
-  const nonAutoscaledInstances = instances.filter(({ DBInstanceIdentifier: id = '' }) => !isAutoscaledReplica(id));
+  const fixedInstances = instances.filter(({ DBInstanceIdentifier: id = '' }) => !isAutoscaledReplica(id));
   const unrestoredScaling =
-    nonAutoscaledInstances.length === instances.length
-      ? []
-      : ['the scaling of its replicas (Application Auto Scaling)'];
+    fixedInstances.length === instances.length ? [] : ['the scaling of its replicas (Application Auto Scaling)'];
   return {
     cluster: toClusterShape(cluster),
-    instances: nonAutoscaledInstances.map(toInstanceShape),
+    instances: fixedInstances.map(toInstanceShape),
     left: [...listUnrestoredSettings(cluster), ...unrestoredScaling],
   };
 }

@@ -44,10 +44,8 @@ export function createClusterSnapshotClient(region: string, clientOptions: Clien
         .filter(({ id }) => SNAPSHOT_PREFIXES.some((prefix) => id.startsWith(prefix)));
     },
     find: async (id) => {
-      const pendingAnswer = rds.send(new DescribeDBClusterSnapshotsCommand({ DBClusterSnapshotIdentifier: id }));
-      return (await ignoreRdsNotFound('DBClusterSnapshot', pendingAnswer))?.DBClusterSnapshots?.map(
-        toClusterSnapshot,
-      )[0];
+      const call = rds.send(new DescribeDBClusterSnapshotsCommand({ DBClusterSnapshotIdentifier: id }));
+      return (await ignoreRdsNotFound('DBClusterSnapshot', call))?.DBClusterSnapshots?.map(toClusterSnapshot)[0];
     },
     create: async (cluster, targetName, operationId) => {
       await rds.send(

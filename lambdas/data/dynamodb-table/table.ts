@@ -6,12 +6,8 @@ import type { MetricSeriesList, SeriesSelector } from '../../aws/series.ts';
 import { type ClientOptions, createClientConfig } from '../../base/clients.ts';
 import { toObserved, tryCall } from '../../base/errors.ts';
 
-export async function describeTable(
-  region: string,
-  clientOptions: ClientOptions,
-  name: string,
-): Promise<TableDescription> {
-  const { Table } = await new DynamoDBClient(createClientConfig(region, clientOptions)).send(
+export async function describeTable(region: string, options: ClientOptions, name: string): Promise<TableDescription> {
+  const { Table } = await new DynamoDBClient(createClientConfig(region, options)).send(
     new DescribeTableCommand({ TableName: name }),
   );
   return {
@@ -38,7 +34,7 @@ export const listTableSeriesSelectors = (
   { namespace: 'AWS/DynamoDB', name: 'ConsumedWriteCapacityUnits', dimensions: { TableName: name }, statistic: 'Sum' },
 ];
 
-/** Observes one table. `series` are the answers to `listTableSeriesSelectors`. */
+/** Observes one table. `pendingSeries` are the answers to `listTableSeriesSelectors`. */
 export async function observeTable(
   name: string,
   { to }: ReplicationDirection,

@@ -22,8 +22,8 @@ import { getMetricsClient } from '../../aws/metric-data.ts';
 import { ignoreRdsNotFound } from '../../aws/rds.ts';
 import { readMetricSeries } from '../../aws/series.ts';
 import type { ClientOptions } from '../../base/clients.ts';
-import { tryCallWithin } from '../../base/deadline.ts';
 import { toFailureCause, toObserved, tryCall } from '../../base/errors.ts';
+import { tryCallWithin } from '../../base/wait-budget.ts';
 import type { DatabaseClient, DatabaseObserveOptions } from '../database-client.ts';
 import { describeStandbyInstance } from './instance.ts';
 import { promoteReplica } from './promote.ts';
@@ -98,7 +98,12 @@ async function observeReplica(
   const instance = standbyResult.value;
   const { status, members } = toMembership(app, instance);
   const mayBePromoting = findReplicationSourceArn(instance) !== undefined && PROMOTION_STATUSES.includes(status);
-  const completeAt_ms = findReplicatedUntil_ms(instance, lagPoints, slotLags?.ok ? slotLags.value : [], now_ms ?? 0);
+  const replicatedUntil_ms = findReplicatedUntil_ms(
+    instance,
+    lagPoints,
+    slotLags?.ok ? slotLags.value : [],
+    now_ms ?? 0,
+  );
   return known({
     ...commonFields,
     status,
@@ -107,15 +112,15 @@ async function observeReplica(
     ),
     failover: mayBePromoting ? { status } : undefined,
     standbyCluster: known(toClusterObserved(app, instance)),
-    replica: { instance, homeInstance, lagPoints, completeAt_ms },
+    replica: { instance, homeInstance, lagPoints, replicatedUntil_ms },
   });
 }
 
 export function createReplicaClient(database: ReplicaConfig, { home, standby }: AppRegions): DatabaseClient {
   const app = { database, home, standby };
-  const withStandbyIn = (region: string): ReplicaApp => (region === standby ? app : reverseReplicaApp(app));
+  const orientApp = (region: string): ReplicaApp => (region === standby ? app : reverseReplicaApp(app));
   const observeMembers: DatabaseClient['observeMembers'] = async (region, options) => {
-    const orientedApp = withStandbyIn(region);
+    const orientedApp = orientApp(region);
     const instance = await ignoreRdsNotFound('DBInstance', describeStandbyInstance(orientedApp, options));
     const membership = instance && toMembership(orientedApp, instance);
     const [writer, follower] = membership?.members ?? [];
@@ -147,13 +152,13 @@ export function createReplicaClient(database: ReplicaConfig, { home, standby }: 
     },
     observeMembers,
     observePart: async ({ region }, options) =>
-      toClusterObserved(withStandbyIn(region), await describeStandbyInstance(withStandbyIn(region), options)),
+      toClusterObserved(orientApp(region), await describeStandbyInstance(orientApp(region), options)),
     observeLag: async (options, now_ms) => toLossBoundingLag(await readLags(app, options, now_ms)),
-    promote: (plan, options, readShape) => promoteReplica(withStandbyIn(plan.callRegion), plan, options, readShape),
+    promote: (plan, options, readShape) => promoteReplica(orientApp(plan.callRegion), plan, options, readShape),
     readBack: ({ resource, region }, options) =>
       resource.kind === 'database'
-        ? describeStandbyInstance(withStandbyIn(region), options).then((instance) => ({
-            writer: toMembership(withStandbyIn(region), instance).members[0]?.clusterArn ?? instance.DBInstanceArn,
+        ? describeStandbyInstance(orientApp(region), options).then((instance) => ({
+            writer: toMembership(orientApp(region), instance).members[0]?.clusterArn ?? instance.DBInstanceArn,
           }))
         : undefined,
     findReplicationFault: async (options) => {

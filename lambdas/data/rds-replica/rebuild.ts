@@ -26,11 +26,11 @@ export function createReplicaRebuildClient(
   options: ClientOptions,
 ): RebuildClient {
   const app = { database, home: regions.home, standby: regions.standby };
-  const [homeDatabaseName, reversedApp] = [database.home, reverseReplicaApp(app)];
+  const [homeName, reversedApp] = [database.home, reverseReplicaApp(app)];
   const rds = getRdsClient(app.home, options);
-  const DBInstanceIdentifier = homeDatabaseName;
+  const DBInstanceIdentifier = homeName;
   return {
-    homeDatabaseName,
+    homeDatabaseName: homeName,
     observeHome: async () => {
       const instance = await ignoreRdsNotFound('DBInstance', describeStandbyInstance(reversedApp, options));
       if (instance === undefined) return undefined;
@@ -74,10 +74,10 @@ export function createReplicaRebuildClient(
       await rds.send(new CreateDBSnapshotCommand({ DBInstanceIdentifier, DBSnapshotIdentifier, Tags }));
     },
     findRebuildBlocker: async ({ otherReplicas = [], memberOf, shape }, version) => {
-      if (memberOf !== undefined) return `${homeDatabaseName} is a read replica now. Check who created it`;
+      if (memberOf !== undefined) return `${homeName} is a read replica now. Check who created it`;
       // RDS would promote each of them to a writer.
       if (otherReplicas.length > 0)
-        return `${homeDatabaseName} has the read replicas ${otherReplicas.join(', ')}. Delete or promote them`;
+        return `${homeName} has the read replicas ${otherReplicas.join(', ')}. Delete or promote them`;
       if ((await describeStandbyInstance(app, options)).BackupRetentionPeriod === 0) {
         return `${database.standby} has no automated backups, so it can have no replica. Set its backup retention`;
       }
@@ -98,35 +98,31 @@ export function createReplicaRebuildClient(
         DeleteAutomatedBackups: false,
       });
       return hasDeletionProtection
-        ? [{ act: { kind: 'unprotect-cluster', cluster: homeDatabaseName }, apply: () => rds.send(unprotectCommand) }]
-        : [{ act: { kind: 'delete-instance', instance: homeDatabaseName }, apply: () => rds.send(deleteCommand) }];
+        ? [{ act: { kind: 'unprotect-cluster', cluster: homeName }, apply: () => rds.send(unprotectCommand) }]
+        : [{ act: { kind: 'delete-instance', instance: homeName }, apply: () => rds.send(deleteCommand) }];
     },
     planCleanUp: () => undefined,
     planReplicationSource: () => undefined,
     planFollowerCreation: ({ writer }, home, shape, application) => {
       if (home === undefined) {
         if (shape === undefined) return undefined;
-        const createCommand = new CreateDBInstanceReadReplicaCommand(
-          toReplicaInput(homeDatabaseName, writer.arn, shape),
-        );
-        const act = { kind: 'create-replica', instance: homeDatabaseName, source: database.standby } as const;
+        const createCommand = new CreateDBInstanceReadReplicaCommand(toReplicaInput(homeName, writer.arn, shape));
+        const act = { kind: 'create-replica', instance: homeName, source: database.standby } as const;
         return { do: 'change', changes: [{ act, action: { act, apply: () => rds.send(createCommand) } }] };
       }
       if (isFailedStatus(home.status)) {
-        const command = `aws rds delete-db-instance --region ${app.home} --db-instance-identifier ${homeDatabaseName} --skip-final-snapshot`;
+        const command = `aws rds delete-db-instance --region ${app.home} --db-instance-identifier ${homeName} --skip-final-snapshot`;
         return {
           do: 'pause',
-          why: `AWS did not bring up ${homeDatabaseName}: it is ${home.status}. Remove the cause, ${home.hasDeletionProtection ? 'lift its deletion protection, ' : ''}and delete it: ${command}. Retry creates it again`,
+          why: `AWS did not bring up ${homeName}: it is ${home.status}. Remove the cause, ${home.hasDeletionProtection ? 'lift its deletion protection, ' : ''}and delete it: ${command}. Retry creates it again`,
         };
       }
       if (home.status !== 'deleting' && home.memberOf !== writer.arn) {
-        const why = `there is an instance ${homeDatabaseName} that does not follow ${database.standby}. Abort, and type /dr failback ${application} for a plan that fits`;
+        const why = `there is an instance ${homeName} that does not follow ${database.standby}. Abort, and type /dr failback ${application} for a plan that fits`;
         return { do: 'pause', why };
       }
       const isCreatingOrDeleting = home.status === 'creating' || home.status === 'deleting';
-      return isCreatingOrDeleting
-        ? { do: 'wait', why: `${homeDatabaseName} is ${home.status}`, every_s: 60 }
-        : undefined;
+      return isCreatingOrDeleting ? { do: 'wait', why: `${homeName} is ${home.status}`, every_s: 60 } : undefined;
     },
     getRescueClient: null,
   };

@@ -14,16 +14,16 @@ export async function hadReplicationMetrics(
   cloudWatch: CloudWatchClient,
   { source, destination }: BucketReplicationPair,
   ruleIds: readonly string[],
-  { before_ms, now_ms }: { readonly before_ms: number; readonly now_ms: number },
+  { instant_ms, now_ms }: { readonly instant_ms: number; readonly now_ms: number },
 ): Promise<boolean> {
-  const start_ms = before_ms - DAY_MS;
+  const start_ms = instant_ms - DAY_MS;
   const Period = choosePeriod_s(now_ms - start_ms);
   // A period that contains the instant may have a value from after it.
-  const end_ms = Math.floor(before_ms / (Period * 1_000)) * Period * 1_000;
+  const end_ms = Math.floor(instant_ms / (Period * 1_000)) * Period * 1_000;
   const results = await readMetricData(cloudWatch, {
     StartTime: new Date(start_ms),
     EndTime: new Date(end_ms),
-    MetricDataQueries: ruleIds.map((rule, index) => ({
+    MetricDataQueries: ruleIds.map((ruleId, index) => ({
       Id: `r${index}`,
       MetricStat: {
         Metric: {
@@ -32,7 +32,7 @@ export async function hadReplicationMetrics(
           Dimensions: [
             { Name: 'SourceBucket', Value: source },
             { Name: 'DestinationBucket', Value: destination },
-            { Name: 'RuleId', Value: rule },
+            { Name: 'RuleId', Value: ruleId },
           ],
         },
         Period,

@@ -21,7 +21,7 @@ export interface Attempt<Observation, Action, Data> {
 
 /** `configuredApp` is the application as the operation's terms have it. */
 export function createStepContext<Observation, Action, Data>(
-  { step, input, deps, operation, now_ms }: Attempt<Observation, Action, Data>,
+  { step, deps, operation, now_ms }: Attempt<Observation, Action, Data>,
   configuredApp: ApplicationConfig,
 ): StepContext {
   const state = operation.steps.get(step.definition.id);
@@ -32,7 +32,7 @@ export function createStepContext<Observation, Action, Data>(
     .at(-1);
   const elapsed_s = getStepElapsed_s(operation, secondsSince(runningSince, now_ms), now_ms);
   const app = applyPlanToApp(operation.plan, configuredApp);
-  return { ...deps, app, configuredApp, operation, now_ms, elapsed_s, state, token: input.token };
+  return { ...deps, app, configuredApp, operation, now_ms, elapsed_s, state };
 }
 
 /** Returns false if people are asked at the step's limit. */

@@ -47,15 +47,15 @@ export async function runAttempt<Observation, Action, Data>(
   // The start is written in parallel with the first observation. The step does not act on that before the start is in
   // the ledger. Parallel steps append in turn while users wait, so an idle one writes it only to name the old region.
   const needsStartEvent = !operation.steps.has(id) && (description.applies || step.definition.side === 'from');
-  const pendingStartRecord = needsStartEvent ? recordStepStart(attempt) : undefined;
+  const pendingStart = needsStartEvent ? recordStepStart(attempt) : undefined;
   if (!description.applies) {
-    await pendingStartRecord;
+    await pendingStart;
     return finishStep(deps, operation, id, 'not-needed', description.why);
   }
   const context = createStepContext(attempt, configuredApp);
   const interruption = findStepInterruption(attempt);
   if (interruption !== undefined || operation.lostRegion !== undefined || isWriterBackInOldRegion(operation))
-    await pendingStartRecord;
+    await pendingStart;
   if (interruption !== undefined) return holdInterruptedStep(attempt, interruption);
   const lostRegionResult = await reactToLostRegion(attempt, context);
   if (lostRegionResult !== undefined) return lostRegionResult;
@@ -63,9 +63,9 @@ export async function runAttempt<Observation, Action, Data>(
   if (writerBackResult !== undefined) return writerBackResult;
   let evaluation: StepEvaluation<Observation, Action, Data>;
   try {
-    evaluation = await observeAndDecide(attempt, context, pendingStartRecord);
+    evaluation = await observeAndDecide(attempt, context, pendingStart);
   } catch (error) {
-    await pendingStartRecord;
+    await pendingStart;
     // Reading the error also counts that AWS throttled the call.
     const { text } = toCallFailure(error);
     if (isInUnlimitedWait(context)) {
@@ -83,7 +83,7 @@ export async function runAttempt<Observation, Action, Data>(
   const { decision } = evaluation;
   const hasTimeLimit = decision.do === 'change' || (decision.do === 'wait' && decision.waitsFor === undefined);
   if (!hasTimeLimit || !isInUnlimitedWait(context)) return applyDecision(attempt, context, evaluation);
-  return applyDecision(attempt, await endUnlimitedWait(attempt, context), { ...evaluation, wroteEvents: true });
+  return applyDecision(attempt, await endUnlimitedWait(attempt, context), { ...evaluation, hasWrittenEvents: true });
 }
 
 const isInUnlimitedWait = ({ state }: StepContext): boolean => state?.progress?.waitsFor !== undefined;
@@ -117,10 +117,10 @@ async function applyDecision<Observation, Action, Data>(
     case 'wait':
       return applyWait(attempt, context, evaluation, decision);
     case 'pause':
-      await recordCallAbandonedByAws(attempt, decision);
+      await recordIfAbandonedByAws(attempt, decision);
       return pauseOrEndUnconfirmed(attempt, decision.why, decision.options);
     case 'cancelled':
-      await recordCallAbandonedByAws(attempt, decision);
+      await recordIfAbandonedByAws(attempt, decision);
       return repeatIn(1);
     case 'ask':
       return requestNewApproval(deps, operation, id, decision);
@@ -160,7 +160,7 @@ async function applyDecision<Observation, Action, Data>(
 async function applyWait<Observation, Action, Data>(
   attempt: Attempt<Observation, Action, Data>,
   context: StepContext,
-  { wroteEvents, observation }: StepEvaluation<Observation, Action, Data>,
+  { hasWrittenEvents, observation }: StepEvaluation<Observation, Action, Data>,
   {
     why: waitReason,
     every_s,
@@ -175,12 +175,15 @@ async function applyWait<Observation, Action, Data>(
       ? findAccessBlocker(attempt, context.app)
       : findReasonToGiveUp(attempt, context, () => `not finished after ${formatElapsed(context)}: ${waitReason}`);
   if (giveUpReason !== undefined) return pauseOrEndUnconfirmed(attempt, giveUpReason);
-  const wroteProgress = await recordProgress(attempt, context, { says: waitReason, ...(waitsFor && { waitsFor }) });
-  const repeatResult = repeatIn(every_s ?? (isUnobserved === true ? RETRY_OBSERVATION_S : getNextPollDelay_s(context)));
+  const hasWrittenProgress = await recordProgressIfDue(attempt, context, {
+    says: waitReason,
+    ...(waitsFor && { waitsFor }),
+  });
+  const repeat = repeatIn(every_s ?? (isUnobserved === true ? RETRY_OBSERVATION_S : getNextPollDelay_s(context)));
   // The first attempt has written the start of the step, too.
-  const mustReload = wroteEvents || wroteProgress || context.state === undefined || waitsForStep === true;
-  const resultWithMinInterval = every_s === undefined ? repeatResult : { ...repeatResult, minInterval_s: every_s };
-  return mustReload ? resultWithMinInterval : { ...resultWithMinInterval, reusable: { observation } };
+  const needsReload = hasWrittenEvents || hasWrittenProgress || context.state === undefined || waitsForStep === true;
+  const result = every_s === undefined ? repeat : { ...repeat, minInterval_s: every_s };
+  return needsReload ? result : { ...result, reusable: { observation } };
 }
 
 export const isPastStepLimit = <Observation, Action, Data>(
@@ -196,15 +199,14 @@ const isPastStepOrOutageLimit = <Observation, Action, Data>(
   (attempt.step.delaysUsers?.(context.operation) === true &&
     isOutageLimitExceeded(context.operation, context.state, context.now_ms));
 
-/** Returns why the step no longer waits, or undefined if it does. `describeTimeout` says it after the time limit. */
+/** Returns why the step no longer waits, or undefined if it does. `formatTimeout` says it after the time limit. */
 function findReasonToGiveUp<Observation, Action, Data>(
   attempt: Attempt<Observation, Action, Data>,
   context: StepContext,
-  describeTimeout: () => string,
+  formatTimeout: () => string,
 ): string | undefined {
   return (
-    findAccessBlocker(attempt, context.app) ??
-    (isPastStepOrOutageLimit(attempt, context) ? describeTimeout() : undefined)
+    findAccessBlocker(attempt, context.app) ?? (isPastStepOrOutageLimit(attempt, context) ? formatTimeout() : undefined)
   );
 }
 
@@ -224,7 +226,7 @@ const recordStepStart = <Observation, Action, Data>({
   });
 
 /** Records now and then what the step waits for. Returns whether it did. */
-async function recordProgress<Observation, Action, Data>(
+async function recordProgressIfDue<Observation, Action, Data>(
   { step, deps, operation }: Attempt<Observation, Action, Data>,
   { state }: StepContext,
   progress: Omit<EventData['step-looked'], 'step'>,
@@ -247,7 +249,7 @@ async function recordProgress<Observation, Action, Data>(
 }
 
 /** Records that AWS accepted an act and gave it up. It then no longer prevents an abort. */
-export async function recordCallAbandonedByAws<Observation, Action, Data>(
+export async function recordIfAbandonedByAws<Observation, Action, Data>(
   { step, deps, operation }: Attempt<Observation, Action, Data>,
   {
     cancelled: act,

@@ -97,12 +97,10 @@ export async function withdrawRefusedCall(
   const { ledger } = deps;
   let isSoleTry = true;
   await ledger.append(ledger.abort(operation.id), async (abortRecords) => {
-    const reloadedOperation = await requireOperation(deps, operation.id);
+    const reloaded = await requireOperation(deps, operation.id);
     const noReturnCount = countNoReturnEntries(toEvents(abortRecords), act);
-    const recordedTryCount = (reloadedOperation.steps.get(step)?.acts ?? []).filter((entry) =>
-      isSameAct(entry.act, act),
-    ).length;
-    isSoleTry = recordedTryCount <= 1 && (!isFirstTry || noReturnCount <= 1);
+    const tryCount = (reloaded.steps.get(step)?.acts ?? []).filter((entry) => isSameAct(entry.act, act)).length;
+    isSoleTry = tryCount <= 1 && (!isFirstTry || noReturnCount <= 1);
     return isSoleTry && noReturnCount > 0
       ? { type: 'no-return-withdrawn', by: `step:${step}`, data: { step, act, why } }
       : undefined;
@@ -120,13 +118,13 @@ export async function tryRecordObservedWriterMove(
   step: StepId,
 ): Promise<boolean> {
   if (operation.abort !== undefined) return false;
-  const currentWriterMove = findObservedNoReturn(operation);
-  const recordedWriterMove = operation.openNoReturns.find(({ how }) => how === 'seen');
-  if (currentWriterMove !== undefined && operation.openNoReturns.length === 0) {
-    return tryPassNoReturn(deps, operation, step, currentWriterMove.act, 'seen');
+  const currentMove = findObservedNoReturn(operation);
+  const recordedMove = operation.openNoReturns.find(({ how }) => how === 'seen');
+  if (currentMove !== undefined && operation.openNoReturns.length === 0) {
+    return tryPassNoReturn(deps, operation, step, currentMove.act, 'seen');
   }
-  if (currentWriterMove === undefined && recordedWriterMove !== undefined) {
-    await withdrawNoReturn(deps, operation, step, recordedWriterMove.act, 'the writer is not there any more');
+  if (currentMove === undefined && recordedMove !== undefined) {
+    await withdrawNoReturn(deps, operation, step, recordedMove.act, 'the writer is not there any more');
   }
   return true;
 }

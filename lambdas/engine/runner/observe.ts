@@ -1,4 +1,4 @@
-import { startWaitBudget, withWaitBudget } from '../../base/deadline.ts';
+import { startWaitBudget, withWaitBudget } from '../../base/wait-budget.ts';
 import type { Attempt } from './attempt.ts';
 import type { StepDependencies } from './dependencies.ts';
 import { tryRecordObservedWriterMove } from './no-return.ts';
@@ -8,31 +8,31 @@ import { appendUnlessEnded, requireOperation } from './step-events.ts';
 export interface StepEvaluation<Observation, Action, Data> {
   readonly decision: Decision<Action, Data>;
   /** The ledger got events that the operation of this attempt does not have. */
-  readonly wroteEvents: boolean;
+  readonly hasWrittenEvents: boolean;
   readonly observation: Observation;
 }
 
 /**
  * Observes and decides. News is in the ledger before the step acts on it, and has its place before or after an abort.
- * `pendingStartRecord` settles when the start of the step is in the ledger.
+ * `pendingStart` settles when the start of the step is in the ledger.
  */
 export async function observeAndDecide<Observation, Action, Data>(
   { step, deps, operation, previousObservation }: Attempt<Observation, Action, Data>,
   context: StepContext,
-  pendingStartRecord?: Promise<void>,
+  pendingStart?: Promise<void>,
 ): Promise<StepEvaluation<Observation, Action, Data>> {
   const [observation] = await Promise.all([
     awaitWithinObserveLimit(step.observe(context, previousObservation), deps),
-    pendingStartRecord,
+    pendingStart,
   ]);
   const events = step.listEventsToRecord?.(observation, context) ?? [];
   for (const event of events) await appendUnlessEnded(deps, operation, event);
   if (events.length > 0) {
-    const reloadedOperation = await requireOperation(deps, operation.id);
-    if (!(await tryRecordObservedWriterMove(deps, reloadedOperation, step.definition.id)))
-      return { decision: { do: 'stop' }, wroteEvents: true, observation };
+    const reloaded = await requireOperation(deps, operation.id);
+    if (!(await tryRecordObservedWriterMove(deps, reloaded, step.definition.id)))
+      return { decision: { do: 'stop' }, hasWrittenEvents: true, observation };
   }
-  return { decision: step.decide(observation, context), wroteEvents: events.length > 0, observation };
+  return { decision: step.decide(observation, context), hasWrittenEvents: events.length > 0, observation };
 }
 
 /** Rejects before Lambda ends the function, so that the step can say what it waits for and keep its own limit. */

@@ -60,7 +60,7 @@ export async function performChanges<Observation, Action, Data>(
     if (objection !== undefined) return finishStep(deps, operation, id, 'failed', formatArmedHold(objection.why));
   }
   await recordChanges(id, deps, context, changes, wereUsersServed);
-  if (!(await claimRightToPerform(id, deps, context, changes))) return STOP_RESULT;
+  if (!(await tryClaimChanges(id, deps, context, changes))) return STOP_RESULT;
   const results = await Promise.allSettled(changes.map((stepChange) => step.perform(stepChange.action, context)));
   for (const [index, result] of results.entries()) {
     const stepChange = changes[index];
@@ -83,7 +83,7 @@ export async function performChanges<Observation, Action, Data>(
  * state to restore may differ by then.
  */
 async function recordChanges<Action>(
-  step: StepId,
+  stepId: StepId,
   deps: StepDependencies,
   { operation, state }: StepContext,
   changes: readonly StepChange<Action>[],
@@ -95,9 +95,9 @@ async function recordChanges<Action>(
     const { act, change, noReturn } = stepChange;
     await appendUnlessEnded(deps, operation, {
       type: 'step-acting',
-      by: `step:${step}`,
+      by: `step:${stepId}`,
       data: {
-        step,
+        step: stepId,
         act,
         ...(change === undefined ? {} : { change }),
         ...(noReturn === true ? { noReturn } : {}),
@@ -153,21 +153,21 @@ async function handleFailedChange<Observation, Action, Data>(
  * reads afterwards, so at least one sees the other. An irreversible change takes its place before or after the abort,
  * and gives way to an earlier one.
  */
-async function claimRightToPerform<Action>(
+async function tryClaimChanges<Action>(
   stepId: StepId,
   deps: StepDependencies,
   { operation, state }: StepContext,
   changes: readonly StepChange<Action>[],
 ): Promise<boolean> {
-  const reloadedOperation = await requireOperation(deps, operation.id);
-  let isAllowed = reloadedOperation.abort === undefined && reloadedOperation.ended === undefined;
+  const reloaded = await requireOperation(deps, operation.id);
+  let isAllowed = reloaded.abort === undefined && reloaded.ended === undefined;
   for (const stepChange of changes) {
     if (!isAllowed || !isOrderedWithAbort(stepChange)) continue;
     const isFirstTry = !wasChangeTried(stepChange, state);
     isAllowed = await tryPassNoReturn(deps, operation, stepId, stepChange.act, 'called', { isFirstTry });
   }
   if (isAllowed) return true;
-  const acts = reloadedOperation.steps.get(stepId)?.acts ?? [];
+  const acts = reloaded.steps.get(stepId)?.acts ?? [];
   for (const stepChange of changes) {
     // If the step ran twice, the other run's change must still be rolled back.
     const isSoleTry =
@@ -183,13 +183,13 @@ async function claimRightToPerform<Action>(
 const recordCallAccepted = <Action>(
   deps: StepDependencies,
   operation: Operation,
-  step: StepId,
+  stepId: StepId,
   { act, change }: StepChange<Action>,
 ): Promise<void> =>
   appendUnlessEnded(deps, operation, {
     type: 'step-accepted',
-    by: `step:${step}`,
-    data: { step, act, ...(change === undefined ? {} : { before: change.before }) },
+    by: `step:${stepId}`,
+    data: { step: stepId, act, ...(change === undefined ? {} : { before: change.before }) },
   });
 
 export const getNextPollDelay_s = ({ elapsed_s }: StepContext): number => getPollInterval_s(elapsed_s);

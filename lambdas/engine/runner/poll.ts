@@ -12,7 +12,7 @@ const MAX_POLLING_MS = 50_000;
 /** Slow calls in a row can take longer than the function's 110 s. The rest is for the ledger. */
 const OBSERVE_DEADLINE_MS = 100_000;
 /** A call with all its tries takes up to 50 s. An invocation's first check may always call, or a slow one never would. */
-const LAST_CHANGE_START_MS = 55_000;
+const CHANGE_DEADLINE_MS = 55_000;
 /** Parts that cannot end the wait are read again after so long. */
 const OBSERVATION_TTL_MS = 10_000;
 /** The longest pause between two checks, unless the step or the pace says otherwise. */
@@ -42,21 +42,21 @@ export async function pollStep<Observation, Action, Data>(
   let ledgerReadAt_ms = 0;
   let cachedOperation: Operation | undefined;
   let lastFullObservation: PreviousObservation<Observation> | undefined;
-  let consecutiveThrottles = 0;
+  let throttleCount = 0;
   for (let isFirstPoll = true; ; isFirstPoll = false) {
     const pollStart_ms = deps.getNow_ms();
-    const isCachedOperationFresh =
+    const isCacheFresh =
       cachedOperation !== undefined && pollStart_ms - ledgerReadAt_ms < 1000 * getLedgerCacheTtl_s(cachedOperation);
     const previousObservation =
       lastFullObservation !== undefined && pollStart_ms - lastFullObservation.at_ms < OBSERVATION_TTL_MS
         ? lastFullObservation
         : undefined;
-    const attemptDeps = isFirstPoll ? deps : { ...deps, changeUntil_ms: invokedAt_ms + LAST_CHANGE_START_MS };
+    const attemptDeps = isFirstPoll ? deps : { ...deps, changeUntil_ms: invokedAt_ms + CHANGE_DEADLINE_MS };
     const result = await runStep(step, input, attemptDeps, {
-      cachedOperation: isCachedOperationFresh ? cachedOperation : undefined,
+      cachedOperation: isCacheFresh ? cachedOperation : undefined,
       previousObservation,
     });
-    if (!isCachedOperationFresh) ledgerReadAt_ms = pollStart_ms;
+    if (!isCacheFresh) ledgerReadAt_ms = pollStart_ms;
     const { status, wait_s, operation, reusable } = result;
     if (status !== 'again' || operation === undefined) return { status, wait_s };
     cachedOperation = reusable === undefined ? undefined : operation;
@@ -69,14 +69,12 @@ export async function pollStep<Observation, Action, Data>(
       return { status, wait_s: Math.max(desired_s, Math.ceil(remaining_s)) };
     };
     if (result.isPaused === true || wait_s > MAX_SLEEP_S) return reinvokeIn(wait_s);
-    consecutiveThrottles = result.isThrottled === true ? consecutiveThrottles + 1 : 0;
+    throttleCount = result.isThrottled === true ? throttleCount + 1 : 0;
     const minInterval_s = getJitteredMinInterval_s(step, operation, deps);
     const defaultInterval_s = step.pollInterval_s ?? Math.min(MAX_DEFAULT_INTERVAL_S, wait_s);
-    const throttleDelay_s =
-      consecutiveThrottles === 0
-        ? 0
-        : getThrottleBackoff_s(consecutiveThrottles, deps.getRandom(), step.pollInterval_s === 1);
-    const sleep_s = Math.max(defaultInterval_s, minInterval_s, throttleDelay_s);
+    const backoff_s =
+      throttleCount === 0 ? 0 : getThrottleBackoff_s(throttleCount, deps.getRandom(), step.pollInterval_s === 1);
+    const sleep_s = Math.max(defaultInterval_s, minInterval_s, backoff_s);
     // A slow check leaves no time for the pause.
     if (isOutOfTime()) return reinvokeIn(Math.ceil(sleep_s));
     await sleepUntilLedgerChanges(sleep_s, operation, deps);

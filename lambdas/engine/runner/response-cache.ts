@@ -9,27 +9,27 @@ const MAX_AGE_MS = 60_000;
  */
 export class ResponseCache {
   readonly #lastResponses = new Map<string, { readonly value: unknown; readonly at_ms: number }>();
-  readonly #now_ms: () => number;
+  readonly #getNow_ms: () => number;
 
-  constructor(now_ms: () => number) {
-    this.#now_ms = now_ms;
+  constructor(getNow_ms: () => number) {
+    this.#getNow_ms = getNow_ms;
   }
 
   /** Returns the answer to a question. If AWS gives none now, returns its last one, unless that is too old. */
   async callOrUseLast<T>(key: string, call: () => Promise<T>): Promise<T> {
     try {
       const value = await call();
-      this.#lastResponses.set(key, { value, at_ms: this.#now_ms() });
+      this.#lastResponses.set(key, { value, at_ms: this.#getNow_ms() });
       return value;
     } catch (error) {
-      const lastResponse = this.#lastResponses.get(key);
+      const cached = this.#lastResponses.get(key);
       if (
-        lastResponse === undefined ||
-        this.#now_ms() - lastResponse.at_ms > MAX_AGE_MS ||
+        cached === undefined ||
+        this.#getNow_ms() - cached.at_ms > MAX_AGE_MS ||
         toCallFailure(error).kind === 'refused'
       )
         throw error;
-      return lastResponse.value as T;
+      return cached.value as T;
     }
   }
 }

@@ -1,7 +1,7 @@
 import { type Act, isSameAct } from '../../../core/aws/acts.ts';
-import { createBallot, evaluateQuorum, getApprovalRule } from '../../../core/engine/approvals.ts';
+import { createVotingContext, evaluateQuorum, getApprovalRule } from '../../../core/engine/approvals.ts';
 import { getStreamHead } from '../../../core/engine/chain.ts';
-import { findApprovalExpiry, findStaleApprovalReason } from '../../../core/engine/freshness.ts';
+import { findApprovalTooOldReason, findStaleApprovalReason } from '../../../core/engine/freshness.ts';
 import type { EventData, NewEvent } from '../../../core/engine/ledger.ts';
 import { findApprovedRound, getCurrentRound, type Operation } from '../../../core/engine/operation.ts';
 import type { StepResult } from '../../../core/engine/protocol.ts';
@@ -38,7 +38,7 @@ export async function requestNewApproval(
     readonly lostRegion?: string;
   },
 ): Promise<StepResult> {
-  const nextRoundNumber = (getCurrentRound(operation)?.round ?? 0) + 1;
+  const nextRound = (getCurrentRound(operation)?.round ?? 0) + 1;
   if (question.isRenewal !== true && countNonRenewalRounds(operation) >= MAX_ROUNDS) {
     return finishStep(
       deps,
@@ -54,7 +54,7 @@ export async function requestNewApproval(
     type: 'approval-asked',
     by: `step:${stepId}`,
     data: {
-      round: nextRoundNumber,
+      round: nextRound,
       planHash: hash,
       deadline,
       why: question.why,
@@ -67,7 +67,7 @@ export async function requestNewApproval(
   };
   // The step may run twice at the same time, but people are asked once.
   await deps.ledger.append(deps.ledger.op(operation.id), (records) =>
-    records.some(({ event }) => event.type === 'approval-asked' && event.data.round >= nextRoundNumber)
+    records.some(({ event }) => event.type === 'approval-asked' && event.data.round >= nextRound)
       ? undefined
       : askedEvent,
   );
@@ -133,7 +133,7 @@ function findRecordedLapse(
 function hadApprovalEndedBy(operation: Operation, stepId: StepId, at_ms: number): boolean {
   const lapse = findRecordedLapse(operation, stepId);
   if (lapse !== undefined && Date.parse(lapse.at) <= at_ms) return true;
-  return findApprovalExpiry(operation, getApprovalRule(operation).valid_minutes, at_ms) !== undefined;
+  return findApprovalTooOldReason(operation, getApprovalRule(operation).valid_minutes, at_ms) !== undefined;
 }
 
 /**
@@ -149,15 +149,12 @@ export async function replanAndAsk<Observation, Action, Data>(
 ): Promise<StepResult | undefined> {
   const { operation, state, now_ms } = context;
   const { id } = step.definition;
-  const lostRegionField = lostRegion === undefined ? {} : { lostRegion };
+  const regionField = lostRegion === undefined ? {} : { lostRegion };
   const lastRound = getCurrentRound(operation);
-  const { outcome: lastRenewalOutcome, at: decidedAt = '' } =
+  const { outcome: lastOutcome, at: decidedAt = '' } =
     (lastRound?.isRenewal === true && lastRound.lostRegion === lostRegion ? lastRound.decision : undefined) ?? {};
-  if (
-    (lastRenewalOutcome === 'declined' || lastRenewalOutcome === 'expired') &&
-    !((state?.resumedAt ?? '') > decidedAt)
-  ) {
-    const outcomeText = lastRenewalOutcome === 'declined' ? 'declined' : 'not answered in time';
+  if ((lastOutcome === 'declined' || lastOutcome === 'expired') && !((state?.resumedAt ?? '') > decidedAt)) {
+    const outcomeText = lastOutcome === 'declined' ? 'declined' : 'not answered in time';
     const requestText = lostRegion === undefined ? 'to approve it again' : 'to force it';
     return pauseStep(
       deps,
@@ -165,22 +162,15 @@ export async function replanAndAsk<Observation, Action, Data>(
       id,
       `${why}; the request ${requestText} was ${outcomeText}. Retry asks again`,
       now_ms,
-      lostRegionField,
+      regionField,
     );
   }
   if (step.replan === undefined) throw new Error(`${id} calls what cannot be undone, and cannot renew its approval`);
   const renewal = await step.replan(context);
   if (!renewal.ok)
-    return pauseStep(
-      deps,
-      operation,
-      id,
-      `${renewal.failure} Muster had to plan again: ${why}`,
-      now_ms,
-      lostRegionField,
-    );
+    return pauseStep(deps, operation, id, `${renewal.failure} Muster had to plan again: ${why}`, now_ms, regionField);
   const { plan, facts } = renewal.value;
-  const question = { why, plan, facts, isRenewal: true, ...lostRegionField } as const;
+  const question = { why, plan, facts, isRenewal: true, ...regionField } as const;
   if (lostRegion === undefined) return requestNewApproval(deps, operation, id, question);
   if (!plan.forced) return undefined;
   if (facts.verdict === 'lost') return requestNewApproval(deps, operation, id, question);
@@ -191,10 +181,10 @@ export async function replanAndAsk<Observation, Action, Data>(
 }
 
 /** Writes down what the votes say of the round that people are asked in, once. */
-export async function recordRoundDecision(deps: StepDependencies, operation: Operation): Promise<Operation> {
+export async function recordRoundIfDecided(deps: StepDependencies, operation: Operation): Promise<Operation> {
   const openRound = getCurrentRound(operation);
   if (openRound === undefined || openRound.decision !== undefined || operation.ended !== undefined) return operation;
-  const quorum = evaluateQuorum(createBallot(deps.config, operation), openRound, toIsoTime(deps.getNow_ms()));
+  const quorum = evaluateQuorum(createVotingContext(deps.config, operation), openRound, toIsoTime(deps.getNow_ms()));
   if (quorum.state === 'pending' || quorum.state === 'aborted') return operation;
   const by = quorum.state === 'expired' ? [] : quorum.by;
   const intentField =

@@ -17,14 +17,14 @@ import { hashText } from '../../base/digest.ts';
 import { getThrottleCount } from '../../base/errors.ts';
 import { type Attempt, createStepContext } from './attempt.ts';
 import type { StepDependencies } from './dependencies.ts';
-import { type AttemptResult, isPastStepLimit, recordCallAbandonedByAws, runAttempt } from './evaluate.ts';
+import { type AttemptResult, isPastStepLimit, recordIfAbandonedByAws, runAttempt } from './evaluate.ts';
 import { findStepInterruption, holdInterruptedStep, shouldAskAboutInterruption } from './interruption.ts';
 import { reactToLostRegion } from './lost-region.ts';
 import { tryRecordObservedWriterMove } from './no-return.ts';
 import { observeAndDecide } from './observe.ts';
 import { applyPauseVerdict } from './paused.ts';
 import { CHANGES_ACCEPTED_RESULT } from './perform.ts';
-import { recordRoundDecision } from './round.ts';
+import { recordRoundIfDecided } from './round.ts';
 import type { PreviousObservation, Step } from './step.ts';
 import {
   ASK_RESULT,
@@ -65,7 +65,8 @@ export async function runStep<Observation, Action, Data>(
     readonly previousObservation?: PreviousObservation<Observation> | undefined;
   } = {},
 ): Promise<RunResult<Observation>> {
-  const operation = cachedOperation ?? (await recordRoundDecision(deps, await requireOperation(deps, input.operation)));
+  const operation =
+    cachedOperation ?? (await recordRoundIfDecided(deps, await requireOperation(deps, input.operation)));
   const attempt = { step, input, deps, operation, now_ms: deps.getNow_ms(), previousObservation };
   const initialThrottleCount = getThrottleCount();
   const result = await (cachedOperation === undefined ? runIfAllowed(attempt) : attemptAndRecheck(attempt));
@@ -88,8 +89,8 @@ async function runIfAllowed<Observation, Action, Data>(
   const { step, deps, operation, now_ms } = attempt;
   const { id, runsWithoutApproval } = step.definition;
   const verdict = evaluateGate(deps.config, operation, id, toIsoTime(now_ms));
-  const waveWaitResult = verdict.do === 'run' || verdict.do === 'wait' ? await holdForEarlierWaves(attempt) : undefined;
-  if (waveWaitResult !== undefined) return waveWaitResult;
+  const waveResult = verdict.do === 'run' || verdict.do === 'wait' ? await holdForEarlierWaves(attempt) : undefined;
+  if (waveResult !== undefined) return waveResult;
   // Also if the ledger says that the step is done or skipped, which may be forged too.
   const mustVerify = ['run', 'done', 'resume'].includes(verdict.do) && step.needsVerifiedVotes?.(operation) === true;
   const verificationFailure = mustVerify ? await verifyApprovals(deps, operation, id, now_ms) : undefined;
@@ -191,7 +192,7 @@ async function recheckPausedStep<Observation, Action, Data>(
   try {
     const { decision } = await observeAndDecide({ ...attempt, previousObservation: undefined }, context);
     if (decision.do === 'cancelled' || (decision.do === 'pause' && decision.cancelled !== undefined)) {
-      await recordCallAbandonedByAws(attempt, decision);
+      await recordIfAbandonedByAws(attempt, decision);
       // The question is obsolete, so people get a new one with the present state.
       const why =
         decision.do === 'pause' ? decision.why : `${decision.why}. Retry goes on with what was approved since`;

@@ -1,6 +1,6 @@
 import type { Act } from '../../../core/aws/acts.ts';
 import { isSameIgnoringWording } from '../../../core/base/same.ts';
-import type { EventType, LedgerRecord, NewEvent, StepOutcome } from '../../../core/engine/ledger.ts';
+import type { EventData, EventType, LedgerRecord, NewEvent, StepOutcome } from '../../../core/engine/ledger.ts';
 import type { Note } from '../../../core/engine/notes.ts';
 import type { Operation } from '../../../core/engine/operation.ts';
 import type { StepResult } from '../../../core/engine/protocol.ts';
@@ -37,31 +37,45 @@ export const appendUnlessEnded = async (
 const hasOperationEnded = (records: readonly LedgerRecord[]): boolean =>
   records.some(({ event }) => event.type === 'operation-ended');
 
+/** Only the first end is recorded, so a step that runs twice ends its operation once. */
+export async function endOperation(
+  { ledger }: Pick<StepDependencies, 'ledger'>,
+  id: string,
+  step: StepId,
+  data: EventData['operation-ended'],
+): Promise<void> {
+  await ledger.append(ledger.op(id), (records) =>
+    records.some(({ event }) => event.type === 'operation-ended')
+      ? undefined
+      : { type: 'operation-ended', by: `step:${step}`, data },
+  );
+}
+
 export async function requireOperation(deps: StepDependencies, id: string): Promise<Operation> {
   const operation = await loadOperation(deps.ledger, id);
   if (operation === undefined) throw new Error(`the ledger knows no operation ${id}`);
   return operation;
 }
 
-const isStepDone = (records: readonly LedgerRecord[], step: StepId): boolean =>
-  records.some(({ event }) => event.type === 'step-done' && event.data.step === step);
+const isStepDone = (records: readonly LedgerRecord[], stepId: StepId): boolean =>
+  records.some(({ event }) => event.type === 'step-done' && event.data.step === stepId);
 
 /** Records the end of a step, once. */
 export async function finishStep(
   deps: StepDependencies,
   operation: Operation,
-  step: StepId,
+  stepId: StepId,
   outcome: StepOutcome,
   detail: string,
   data?: unknown,
 ): Promise<StepResult> {
   await deps.ledger.append(deps.ledger.op(operation.id), (records) =>
-    isStepDone(records, step) || hasOperationEnded(records)
+    isStepDone(records, stepId) || hasOperationEnded(records)
       ? undefined
       : {
           type: 'step-done',
-          by: `step:${step}`,
-          data: { step, outcome, detail, ...(data === undefined ? {} : { data }) },
+          by: `step:${stepId}`,
+          data: { step: stepId, outcome, detail, ...(data === undefined ? {} : { data }) },
         },
   );
   return outcome === 'failed' ? STOP_RESULT : DONE_RESULT;
@@ -70,20 +84,20 @@ export async function finishStep(
 export async function pauseStep(
   deps: StepDependencies,
   operation: Operation,
-  step: StepId,
+  stepId: StepId,
   why: string,
   now_ms: number,
   options?: PauseOptions,
 ): Promise<StepResult> {
-  const { pauseTimeout_minutes } = getStepRules(step);
+  const { pauseTimeout_minutes } = getStepRules(stepId);
   const pauseTimeout_s = pauseTimeout_minutes === undefined ? PAUSE_TIMEOUT_S : pauseTimeout_minutes * 60;
   const expiry = { deadline: toIsoTime(now_ms + pauseTimeout_s * 1000), nonce: deps.createNonce() };
-  const data = { step, why, ...expiry, ...options };
+  const data = { step: stepId, why, ...expiry, ...options };
   // If the step runs twice at the same time, the other run may have ended it.
   await deps.ledger.append(deps.ledger.op(operation.id), (records) =>
-    isStepDone(records, step) || hasOperationEnded(records)
+    isStepDone(records, stepId) || hasOperationEnded(records)
       ? undefined
-      : { type: 'step-paused', by: `step:${step}`, data },
+      : { type: 'step-paused', by: `step:${stepId}`, data },
   );
   return repeatIn(2);
 }
@@ -95,16 +109,16 @@ export async function pauseStep(
 export async function recordStepNote(
   deps: StepDependencies,
   operation: Operation,
-  step: StepId,
+  stepId: StepId,
   note: Note,
   refusedAct?: Act,
 ): Promise<void> {
-  const isRecorded = operation.notes.some((entry) => entry.step === step && isSameIgnoringWording(entry.note, note));
+  const isRecorded = operation.notes.some((entry) => entry.step === stepId && isSameIgnoringWording(entry.note, note));
   if (isRecorded && refusedAct === undefined) return;
   await appendUnlessEnded(deps, operation, {
     type: 'step-noted',
-    by: `step:${step}`,
-    data: { step, note, ...(refusedAct === undefined ? {} : { refused: refusedAct }) },
+    by: `step:${stepId}`,
+    data: { step: stepId, note, ...(refusedAct === undefined ? {} : { refused: refusedAct }) },
   });
 }
 

@@ -37,15 +37,12 @@ export interface StepContext {
   readonly elapsed_s: number;
   /** This step so far. */
   readonly state: StepState | undefined;
-  /** Only in a `waitForTaskToken` state. */
-  readonly token: string | undefined;
   /** AWS's answers in the earlier checks of this call. Left out if none are kept. */
   readonly responseCache?: ResponseCache;
 }
 
 export interface PreviousObservation<Observation> {
   readonly observation: Observation;
-  /** Unix milliseconds. */
   readonly at_ms: number;
 }
 

@@ -19,12 +19,12 @@ const KMS_RETRY_WINDOW_S = 60;
 export async function verifyApprovals(
   deps: StepDependencies,
   operation: Operation,
-  step: StepId,
+  stepId: StepId,
   now_ms: number,
 ): Promise<StepResult | undefined> {
   // A step that is done cannot pause.
   const pauseOrStop = async (why: string): Promise<StepResult> =>
-    operation.steps.get(step)?.status === 'done' ? STOP_RESULT : pauseStep(deps, operation, step, why, now_ms);
+    operation.steps.get(stepId)?.status === 'done' ? STOP_RESULT : pauseStep(deps, operation, stepId, why, now_ms);
   try {
     const forgery = await findForgery(deps, operation);
     return forgery === undefined ? undefined : await pauseOrStop(formatForgery(operation, forgery));
@@ -37,12 +37,12 @@ export async function verifyApprovals(
       );
     }
     const firstFailedAt = operation.notes.find(
-      ({ note, ...entry }) => entry.step === step && note.kind === NOT_VERIFIED_NOTE_KIND,
+      ({ note, ...entry }) => entry.step === stepId && note.kind === NOT_VERIFIED_NOTE_KIND,
     )?.at;
     if (firstFailedAt !== undefined && now_ms - Date.parse(firstFailedAt) >= KMS_RETRY_WINDOW_S * 1000) {
       return pauseOrStop(`${summary}: ${text}. Nothing was called. Retry verifies again`);
     }
-    await recordStepNote(deps, operation, step, { kind: NOT_VERIFIED_NOTE_KIND });
+    await recordStepNote(deps, operation, stepId, { kind: NOT_VERIFIED_NOTE_KIND });
     return repeatIn(2);
   }
 }
@@ -54,8 +54,8 @@ async function findForgery({ ledger, config }: StepDependencies, operation: Oper
   if (fault !== undefined) return fault;
   const round = findApprovedRound(operation)?.round ?? 0;
   const records = listApprovalRecords({ opRecords, voteRecords }, round);
-  const genuineFlags = await Promise.all(records.map((record) => ledger.hasValidMac(record)));
-  const forgedEvent = records.find((_, index) => genuineFlags[index] !== true)?.event;
+  const areMacsValid = await Promise.all(records.map((record) => ledger.hasValidMac(record)));
+  const forgedEvent = records.find((_, index) => areMacsValid[index] !== true)?.event;
   if (forgedEvent !== undefined)
     return `${forgedEvent.stream}: event ${forgedEvent.seq} was not signed with Muster's key`;
   const selectApprovalsIn = (list: readonly LedgerRecord[]) => records.filter((record) => list.includes(record));

@@ -5,7 +5,7 @@ import type { Ledger } from '../../engine/ledger.ts';
 
 /** Returns the archive's folder of a stream: `vote#us-west-2#x` -> `vote/us-west-2/x/`. */
 export const getArchiveFolder = (stream: string): string => `${stream.replaceAll('#', '/')}/`;
-export const padSequence = (seq: number | string): string => String(seq).padStart(6, '0');
+export const padSeq = (seq: number | string): string => String(seq).padStart(6, '0');
 
 /** The archive, and the ledger to compare it with. */
 interface ArchiveDependencies {
@@ -26,7 +26,7 @@ export async function listOperationTruncations(
   // Read the events before the votes that they refer to, because streams only grow.
   const events = await ledger.read(ledger.op(operationId));
   const votes = await ledger.read(ledger.vote(operationId));
-  const missingVoteProblems = events.flatMap(({ event }) =>
+  const missingVotes = events.flatMap(({ event }) =>
     event.type !== 'approval-decided' || event.data.votes === undefined || containsStreamHead(votes, event.data.votes)
       ? []
       : [
@@ -42,29 +42,29 @@ export async function listOperationTruncations(
   const problems = await Promise.all(
     streamEnds.map(([stream, lastRecord]) => listStreamTruncations(deps, stream, lastRecord?.event.seq ?? 0)),
   );
-  return [...missingVoteProblems, ...problems.flat()];
+  return [...missingVotes, ...problems.flat()];
 }
 
 async function listStreamTruncations(
   { s3, bucket }: ArchiveDependencies,
   stream: Stream,
-  newestTableSeq: number,
+  tableSeq: number,
 ): Promise<readonly string[]> {
   const Prefix = getArchiveFolder(stream);
   // Changes are stored at the same place as their event. `~` sorts after all of them.
-  const StartAfter = `${Prefix}${padSequence(newestTableSeq)}~`;
+  const StartAfter = `${Prefix}${padSeq(tableSeq)}~`;
   const { Contents = [] } = await s3.send(new ListObjectsV2Command({ Bucket: bucket, Prefix, StartAfter, MaxKeys: 1 }));
-  return Contents.length === 0 ? [] : [formatTruncation(stream, newestTableSeq)];
+  return Contents.length === 0 ? [] : [formatTruncation(stream, tableSeq)];
 }
 
-const formatTruncation = (stream: string, newestTableSeq: number): string =>
-  `${stream}: events after ${newestTableSeq} are in the archive and not in the table`;
+const formatTruncation = (stream: string, tableSeq: number): string =>
+  `${stream}: events after ${tableSeq} are in the archive and not in the table`;
 
 const MAX_PARALLEL_STREAMS = 16;
 
 /** Returns the same for every stream of this region in the archive, with one read for each. */
 export async function listAllTruncations(deps: ArchiveDependencies, region: string): Promise<readonly string[]> {
-  const newestArchivedSeqs = new Map<Stream, number>();
+  const archiveSeqs = new Map<Stream, number>();
   // Placements are too many to list each day, and an operation records those that it relies on.
   for (const kind of STREAM_KINDS.filter((streamKind) => streamKind !== 'placement')) {
     for await (const key of listKeys(deps, `${kind}/${region}/`)) {
@@ -72,20 +72,17 @@ export async function listAllTruncations(deps: ArchiveDependencies, region: stri
       const streamName = folder?.replaceAll('/', '#') ?? '';
       // Only valid names became folders, and `parseStream` checks that.
       if (parseStream(streamName) === undefined) continue;
-      newestArchivedSeqs.set(
-        streamName as Stream,
-        Math.max(newestArchivedSeqs.get(streamName as Stream) ?? 0, Number(seq)),
-      );
+      archiveSeqs.set(streamName as Stream, Math.max(archiveSeqs.get(streamName as Stream) ?? 0, Number(seq)));
     }
   }
   const problems: string[] = [];
-  const seqEntries = [...newestArchivedSeqs];
+  const seqEntries = [...archiveSeqs];
   for (let offset = 0; offset < seqEntries.length; offset += MAX_PARALLEL_STREAMS) {
     const batch = seqEntries.slice(offset, offset + MAX_PARALLEL_STREAMS);
     const newestTableRecords = await Promise.all(batch.map(([stream]) => deps.ledger.readNewest(stream, 1)));
-    for (const [index, [stream, seq]] of batch.entries()) {
+    for (const [index, [stream, archiveSeq]] of batch.entries()) {
       const tableSeq = newestTableRecords[index]?.at(-1)?.event.seq ?? 0;
-      if (tableSeq < seq) problems.push(formatTruncation(stream, tableSeq));
+      if (tableSeq < archiveSeq) problems.push(formatTruncation(stream, tableSeq));
     }
   }
   return problems;

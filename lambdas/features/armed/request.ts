@@ -13,8 +13,7 @@ import { planOperation, recordDraft } from '../../operations/draft.ts';
 import { requestOperation } from '../../operations/request.ts';
 import { readArmedFacts } from './facts.ts';
 
-const toHoldFromRefusal = ({ sentence }: Refusal): ArmedDecision =>
-  createArmedHold('needs-people', sentence.replace(/\.$/, ''));
+const toHold = ({ sentence }: Refusal): ArmedDecision => createArmedHold('needs-people', sentence.replace(/\.$/, ''));
 
 /** Requests an ordinary promote in Muster's own name, if every condition holds. It writes no vote. */
 export async function requestArmedPromote(deps: Dependencies, application: string): Promise<ArmedDecision> {
@@ -31,7 +30,7 @@ export async function requestArmedPromote(deps: Dependencies, application: strin
     requester: MUSTER_IDENTITY,
     isLiveDrill: false,
   });
-  if (!planResult.ok) return toHoldFromRefusal(planResult.failure);
+  if (!planResult.ok) return toHold(planResult.failure);
   await recordDraft(deps, id, {
     ...planResult.value.draft,
     requester: MUSTER_IDENTITY,
@@ -39,7 +38,7 @@ export async function requestArmedPromote(deps: Dependencies, application: strin
     viewId: null,
   });
   const refusal = await planResult.value.recheck(() => Promise.resolve());
-  if (refusal !== undefined) return toHoldFromRefusal(refusal);
+  if (refusal !== undefined) return toHold(refusal);
   const [operation, facts] = await Promise.all([loadOperation(ledger, id), readArmedFacts(ledger, application, app)]);
   if (operation === undefined) return createArmedHold('needs-people', 'it could make no plan');
   const decision = decideArmedPromote(facts, operation);
@@ -50,6 +49,6 @@ export async function requestArmedPromote(deps: Dependencies, application: strin
   if (result.kind === 'started') return decision;
   if (result.kind === 'unread') return createArmedHold('locked', 'a person has locked it');
   return result.lockHolderId === undefined
-    ? toHoldFromRefusal(result.refusal)
+    ? toHold(result.refusal)
     : createArmedHold('busy', 'another operation is under way');
 }

@@ -1,5 +1,5 @@
 import { foldAbort } from '../../../core/engine/abort.ts';
-import { createBallot, evaluateQuorum } from '../../../core/engine/approvals.ts';
+import { createVotingContext, evaluateQuorum } from '../../../core/engine/approvals.ts';
 import { findOpenVetoWindow, MUSTER_IDENTITY, type VetoPoll } from '../../../core/engine/armed.ts';
 import { toEvents } from '../../../core/engine/ledger.ts';
 import { decideVetoWindow } from '../../../core/features/armed/veto-window.ts';
@@ -54,6 +54,7 @@ async function decideOpenVetoWindow({ config, ledger }: Dependencies, { armed: i
   const app = operation && config.applications[operation.application];
   if (operation === undefined || window === undefined || app === undefined) return undefined;
   const facts = await readArmedFacts(ledger, operation.application, app, id);
-  if (evaluateQuorum(createBallot(config, operation), window.round, facts.now).state !== 'pending') return undefined;
+  if (evaluateQuorum(createVotingContext(config, operation), window.round, facts.now).state !== 'pending')
+    return undefined;
   return { round: window.round, decision: decideVetoWindow(operation, window, facts, poll) };
 }

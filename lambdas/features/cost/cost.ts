@@ -1,9 +1,9 @@
 import { hasDecidedPlacement } from '../../../core/engine/intent.ts';
 import { toEvents } from '../../../core/engine/ledger.ts';
 import type { Operation } from '../../../core/engine/operation.ts';
-import { getStepData } from '../../../core/engine/step-result.ts';
+import { getStepData } from '../../../core/engine/step-data.ts';
 import { computeApplicationCost, formatCostReport } from '../../../core/features/cost/cost-message.ts';
-import { leavesHome } from '../../../core/plan/plan.ts';
+import { isMoveFromHome } from '../../../core/plan/plan.ts';
 import { findDetectedOutage, WATCH_HISTORY_EVENT_COUNT } from '../../../core/steps/report/detected-outage.ts';
 import { findOutageStart } from '../../../core/steps/report/outage.ts';
 import { verify } from '../../../core/steps/verify/definition.ts';
@@ -20,9 +20,11 @@ export const queryCost: Query<'cost'> = async function* ({ config, ledger }, { a
   const costs = await Promise.all(
     names.map(async (name) => {
       const figures = config.applications[name]?.cost;
-      const costHistory =
-        figures === undefined ? { since: undefined, moves_s: [] } : await loadCostHistory(ledger, name, now);
-      return computeApplicationCost(name, figures, costHistory, now);
+      const history =
+        figures === undefined
+          ? { outageSince: undefined, moveDurations_s: [] }
+          : await loadCostHistory(ledger, name, now);
+      return computeApplicationCost(name, figures, history, now);
     }),
   );
   yield { data: { at: now, applications: costs }, text: formatCostReport(costs, now) };
@@ -35,8 +37,8 @@ async function loadCostHistory(ledger: QueryContext['ledger'], application: stri
   ]);
   const detectedOutage = findDetectedOutage(toEvents(records), now);
   return {
-    since: findCurrentOutageStart(operations, detectedOutage?.since),
-    moves_s: operations.flatMap(listMoveDurations_s),
+    outageSince: findCurrentOutageStart(operations, detectedOutage?.since),
+    moveDurations_s: operations.flatMap(listMoveDurations_s),
   };
 }
 
@@ -45,24 +47,22 @@ async function loadCostHistory(ledger: QueryContext['ledger'], application: stri
  * served.
  */
 function findCurrentOutageStart(
-  [newestOperation, ...olderOperations]: readonly Operation[],
-  detectedSince: string | undefined,
+  [newest, ...older]: readonly Operation[],
+  watchOutageStart: string | undefined,
 ): string | undefined {
-  if (newestOperation === undefined) return detectedSince;
-  const isServedAgain = newestOperation.ended === undefined && getStepData(newestOperation, verify)?.writtenAt != null;
+  if (newest === undefined) return watchOutageStart;
+  const isServedAgain = newest.ended === undefined && getStepData(newest, verify)?.writtenAt != null;
   if (isServedAgain) return undefined;
   // An outage that the watch saw before the application was moved ended with the move.
-  const lastMoveAt = [newestOperation, ...olderOperations].find(hasDecidedPlacement)?.ended?.at ?? '';
-  const startByWatch = detectedSince !== undefined && detectedSince > lastMoveAt ? detectedSince : undefined;
+  const lastMoveAt = [newest, ...older].find(hasDecidedPlacement)?.ended?.at ?? '';
+  const startByWatch = watchOutageStart !== undefined && watchOutageStart > lastMoveAt ? watchOutageStart : undefined;
   const startByOperation =
-    newestOperation.ended === undefined && newestOperation.plan.forced
-      ? findOutageStart(newestOperation)?.since
-      : undefined;
+    newest.ended === undefined && newest.plan.forced ? findOutageStart(newest)?.since : undefined;
   return [startByWatch, startByOperation].filter((at) => at !== undefined).toSorted()[0];
 }
 
 /** Returns the time from the request until users were served. */
 function listMoveDurations_s({ ended, plan }: Operation): readonly number[] {
   const { outage } = ended?.report ?? {};
-  return leavesHome(plan) && outage != null ? [outage.approval_s + outage.muster_s] : [];
+  return isMoveFromHome(plan) && outage != null ? [outage.approval_s + outage.muster_s] : [];
 }

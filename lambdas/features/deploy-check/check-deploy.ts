@@ -43,8 +43,8 @@ async function evaluateDeploy(
   const { ledger } = deps;
   try {
     const override: unknown = ResourceProperties['DeployDuringOperation'];
-    const runningOperations = await loadRunningOperations(deps, await listRunningOperations(deps.environment));
-    const decision = decideDeploy(runningOperations, typeof override === 'string' ? override : '');
+    const operations = await loadRunningOperations(deps, await listRunningOperations(deps.environment));
+    const decision = decideDeploy(operations, typeof override === 'string' ? override : '');
     if (decision.isAllowed)
       await Promise.all(
         decision.overriddenOperations.map((operation) => recordDeployOverride(ledger, operation, StackId)),
@@ -61,15 +61,15 @@ async function evaluateDeploy(
  */
 async function loadRunningOperations(
   { config, ledger }: Dependencies,
-  idsWithExecution: readonly string[],
+  executingIds: readonly string[],
 ): Promise<readonly Operation[]> {
   try {
     const newestOperations = await Promise.all(
       Object.keys(config.applications).map(async (name) => (await loadRecentOperations(ledger, name, 1)).operations[0]),
     );
-    const operationsWithExecution = await Promise.all(idsWithExecution.map((id) => loadOperation(ledger, id)));
+    const executingOperations = await Promise.all(executingIds.map((id) => loadOperation(ledger, id)));
     const operationsById = new Map(
-      [...newestOperations, ...operationsWithExecution].flatMap((operation) =>
+      [...newestOperations, ...executingOperations].flatMap((operation) =>
         operation === undefined ? [] : [[operation.id, operation]],
       ),
     );

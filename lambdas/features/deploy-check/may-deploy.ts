@@ -6,12 +6,12 @@ import {
   type DeployState,
   listDeployBlockers,
 } from '../../../core/features/deploy-check/may-deploy.ts';
-import type { YesOrNo } from '../../../core/slack/query-result.ts';
+import type { YesOrNoData } from '../../../core/slack/query-result.ts';
 import { loadOperationsBackTo } from '../../engine/recent-operations.ts';
 import { loadActiveLocks } from '../../operations/person-locks.ts';
 import type { Query, QueryContext } from '../../slack/commands/query.ts';
 
-interface MayDeployData extends YesOrNo {
+interface MayDeployData extends YesOrNoData {
   readonly hindrances: readonly DeployBlocker[];
 }
 

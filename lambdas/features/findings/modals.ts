@@ -42,7 +42,7 @@ async function authorizeFindingRequest(
 }
 
 /** Returns the finding as the ledger has it now, whatever the message showed. Returns undefined for a new finding. */
-function requireOpenFinding(
+function checkFindingOpen(
   records: readonly LedgerRecord[],
   action: FindingAction,
   ids: PayloadIds | undefined,
@@ -64,14 +64,14 @@ export async function openFindingModal(
   const { ledger, config } = context;
   const authorization = await authorizeFindingRequest(context, request);
   if (!authorization.ok) return renderRefusalModal(authorization.failure);
-  const finding = requireOpenFinding(
+  const findingResult = checkFindingOpen(
     await ledger.read(ledger.drill(authorization.value.operation.application)),
     action,
     request.ids,
   );
-  return !finding.ok
-    ? renderRefusalModal(finding.failure)
-    : renderFindingModal(action, authorization.value.operation, finding.value, config, getToday(config, now_ms));
+  return !findingResult.ok
+    ? renderRefusalModal(findingResult.failure)
+    : renderFindingModal(action, authorization.value.operation, findingResult.value, config, getToday(config, now_ms));
 }
 
 /**
@@ -91,13 +91,13 @@ export async function submitFinding(
   const { person, operation } = authorization.value;
   const findingId = action === 'add' ? `${operation.id}-${viewId.toLowerCase()}` : (ids?.finding ?? '');
   const findingRef = { finding: findingId, operation: operation.id, click: viewId };
-  const event = toFindingEvent(action, values, findingRef, person.id, config, getToday(config, now_ms));
-  if (!event.ok) return toFieldError(event.failure.block, event.failure.refusal);
+  const eventResult = toFindingEvent(action, values, findingRef, person.id, config, getToday(config, now_ms));
+  if (!eventResult.ok) return toFieldError(eventResult.failure.block, eventResult.failure.refusal);
   let refusal: Refusal | undefined;
   await ledger.append(ledger.drill(operation.application), (records) => {
-    const openFinding = isSubmissionRecorded(records, viewId) ? undefined : requireOpenFinding(records, action, ids);
-    refusal = openFinding?.ok === false ? openFinding.failure : undefined;
-    return refusal !== undefined || isSubmissionRecorded(records, viewId) ? undefined : event.value;
+    const findingResult = isSubmissionRecorded(records, viewId) ? undefined : checkFindingOpen(records, action, ids);
+    refusal = findingResult?.ok === false ? findingResult.failure : undefined;
+    return refusal !== undefined || isSubmissionRecorded(records, viewId) ? undefined : eventResult.value;
   });
   return refusal === undefined ? null : replaceWithRefusal(refusal);
 }

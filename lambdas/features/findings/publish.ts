@@ -6,9 +6,9 @@ import { getApprovedApp } from '../../../core/engine/terms.ts';
 import { deriveDrillFindings } from '../../../core/features/findings/drill-findings.ts';
 import { renderFindingsMessage } from '../../../core/features/findings/findings-message.ts';
 import { findFindingsMessage, foldFindings } from '../../../core/features/findings/fold.ts';
-import { logError, setLogContext } from '../../base/log.ts';
+import { logError, setLogOperation } from '../../base/log.ts';
 import { type Ledger, loadOperation } from '../../engine/ledger.ts';
-import { isMessageUneditable, SlackCallError } from '../../slack/notify/refusal.ts';
+import { isMessageUneditable, SlackCallError } from '../../slack/notify/call-errors.ts';
 import { findRootMessage, isReportAttached } from '../../slack/notify/view.ts';
 import type { MessageRef, Slack } from '../../slack/slack.ts';
 
@@ -31,13 +31,9 @@ export async function recordDrillFindings({ ledger }: FindingsDependencies, oper
   }
 }
 
-/** The findings of an operation with their buttons, as one message in its thread; none, none. */
-export const postFindings = (deps: FindingsDependencies, operation: Operation, root: MessageRef): Promise<void> =>
-  publishFindings(deps, operation, root);
-
 /** Redraws the findings after people have changed them, once the thread has the end of the operation. */
 export async function redrawFindings(deps: FindingsDependencies, operationId: string): Promise<void> {
-  setLogContext(operationId);
+  setLogOperation(operationId);
   const operation = await loadOperation(deps.ledger, operationId);
   if (operation === undefined) return;
   const records = await deps.ledger.read(deps.ledger.view(operationId));
@@ -47,10 +43,10 @@ export async function redrawFindings(deps: FindingsDependencies, operationId: st
 const MAX_REDRAWS = 4;
 
 /**
- * Draws the findings, then reads them again. If another invocation drew an older state over a newer one, the next round
- * corrects that. Throws while Slack is down, so that the stream mapping retries.
+ * Draws the findings as one message in the thread, then reads them again. If another invocation drew an older state
+ * over a newer one, the next pass corrects that. Throws while Slack is down, so that the stream mapping retries.
  */
-async function publishFindings(
+export async function publishFindings(
   deps: FindingsDependencies,
   operation: Operation,
   root: MessageRef | undefined,
@@ -61,18 +57,13 @@ async function publishFindings(
   for (let attempt = 1; attempt <= MAX_REDRAWS; attempt += 1) {
     const events = toEvents(await ledger.read(stream));
     const lastSeq = events.findLast(({ data }) => 'finding' in data && data.operation === operation.id)?.seq ?? 0;
-    const postedMessage = findFindingsMessage(events, operation.id);
-    if (lastSeq <= (publishedSeq ?? postedMessage?.upTo ?? 0)) return;
+    const posted = findFindingsMessage(events, operation.id);
+    if (lastSeq <= (publishedSeq ?? posted?.upTo ?? 0)) return;
     const findings = foldFindings(events).filter((finding) => finding.operation === operation.id);
-    const messageRef = await postOrUpdate(
-      deps,
-      renderFindingsMessage(operation, findings, config),
-      postedMessage,
-      root,
-    );
-    if (messageRef === undefined) return;
+    const ref = await postOrUpdate(deps, renderFindingsMessage(operation, findings, config), posted, root);
+    if (ref === undefined) return;
     publishedSeq = lastSeq;
-    const data = { operation: operation.id, ...messageRef, upTo: lastSeq };
+    const data = { operation: operation.id, ...ref, upTo: lastSeq };
     await ledger.append(stream, () => ({ type: 'findings-drawn', by: 'muster', data }));
   }
 }
@@ -81,23 +72,23 @@ async function publishFindings(
 async function postOrUpdate(
   { slack }: FindingsDependencies,
   message: Message,
-  postedMessage: PostedFindingsMessage | undefined,
+  posted: PostedFindingsMessage | undefined,
   root: MessageRef | undefined,
 ): Promise<Pick<PostedFindingsMessage, 'channel' | 'ts' | 'thread'> | undefined> {
-  const destination = postedMessage ?? (root === undefined ? undefined : { channel: root.channel, thread: root.ts });
+  const destination = posted ?? (root === undefined ? undefined : { channel: root.channel, thread: root.ts });
   if (destination === undefined) return undefined;
   const { channel, thread } = destination;
-  const updateResult = postedMessage === undefined ? undefined : await slack.updateMessage(postedMessage, message);
+  const updateResult = posted === undefined ? undefined : await slack.updateMessage(posted, message);
   const result =
     updateResult === undefined || (!updateResult.ok && isMessageUneditable(updateResult.failure))
       ? await slack.postMessage(channel, message, {
           threadTs: thread,
-          dedupeKey: `${thread}/findings/${postedMessage?.ts ?? 'first'}`,
+          dedupeKey: `${thread}/findings/${posted?.ts ?? 'first'}`,
         })
       : updateResult;
   if (result.ok) return { channel, thread, ts: result.value.ts };
   if (result.failure.kind !== 'rejected') throw new SlackCallError('show the findings', result.failure);
   // Slack will not accept it later either. The report has the findings, and people are reminded of them.
   logError(`the findings are not in the thread: ${result.failure.why}`);
-  return postedMessage;
+  return posted;
 }

@@ -6,11 +6,11 @@ import { formatFollowUp } from '../../../core/slack/messages/follow-ups.ts';
 import { formatPersonName } from '../../../core/slack/messages/state.ts';
 import { loadOperationsBackTo } from '../../engine/recent-operations.ts';
 import { type CommandHandler, requirePerson } from '../../slack/commands/handler.ts';
-import { postToChannel, respondWithData, showRefusal } from '../../slack/commands/respond.ts';
+import { postToChannelOrWarn, respondWithData, showRefusal } from '../../slack/commands/respond.ts';
 import { STATUS_OPERATION_COUNT } from '../status/status.ts';
 
 /** `/dr dismiss`: takes an entry off the list of what is left to do. It changes nothing in AWS, and the channel reads it. */
-export const handleDismiss: CommandHandler<'dismiss'> = async (context, { application, entry }, request) => {
+export const handleDismiss: CommandHandler<'dismiss'> = async (context, { application, followUpKind }, request) => {
   const { config, ledger } = context;
   const { id: by } = requirePerson(request);
   const triggerId = request.payload.triggerId;
@@ -18,25 +18,23 @@ export const handleDismiss: CommandHandler<'dismiss'> = async (context, { applic
     initialCount: STATUS_OPERATION_COUNT,
   });
   let openFollowUps: readonly FollowUp[] = [];
-  let dismissedFollowUp: FollowUp | undefined;
-  let isDuplicateDelivery = false;
+  let dismissed: FollowUp | undefined;
+  let isDuplicate = false;
   await ledger.append(ledger.lock(application), (records) => {
     const events = toEvents(records);
-    isDuplicateDelivery = events.some(
-      (event) => event.type === 'follow-up-dismissed' && event.data.command === triggerId,
-    );
+    isDuplicate = events.some((event) => event.type === 'follow-up-dismissed' && event.data.command === triggerId);
     openFollowUps = listFollowUps(operations, events);
-    dismissedFollowUp = openFollowUps.findLast(({ kind }) => kind === normalizeTypedName(entry));
-    if (isDuplicateDelivery || dismissedFollowUp === undefined) return undefined;
+    dismissed = openFollowUps.findLast(({ kind }) => kind === normalizeTypedName(followUpKind));
+    if (isDuplicate || dismissed === undefined) return undefined;
     return {
       type: 'follow-up-dismissed',
       by,
-      data: { kind: dismissedFollowUp.kind, operation: dismissedFollowUp.operation, command: triggerId },
+      data: { kind: dismissed.kind, operation: dismissed.operation, command: triggerId },
     };
   });
   // The command was delivered twice, and the first delivery was answered.
-  if (isDuplicateDelivery) return;
-  if (dismissedFollowUp === undefined) {
+  if (isDuplicate) return;
+  if (dismissed === undefined) {
     const [firstFollowUp] = openFollowUps;
     const kindsText = openFollowUps.map(({ kind }) => `\`${kind}\``).join(', ');
     const refusal =
@@ -45,14 +43,14 @@ export const handleDismiss: CommandHandler<'dismiss'> = async (context, { applic
         : refuse('entry-unknown', { application, kinds: kindsText, first: firstFollowUp.kind });
     return showRefusal(context, request, refusal);
   }
-  const text = `${formatPersonName(config, by)} took this off the list of ${application}: ${formatFollowUp(dismissedFollowUp, config.deployment.runbookUrl)}`;
-  const warning = await postToChannel(context, { text, blocks: [] });
+  const text = `${formatPersonName(config, by)} took this off the list of ${application}: ${formatFollowUp(dismissed, config.deployment.runbookUrl)}`;
+  const warning = await postToChannelOrWarn(context, { text, blocks: [] });
   await respondWithData(context, request, {
     data: {
       application,
-      dismissed: dismissedFollowUp,
-      followUps: openFollowUps.filter((followUp) => followUp !== dismissedFollowUp),
+      dismissed,
+      followUps: openFollowUps.filter((followUp) => followUp !== dismissed),
     },
-    text: `${warning}\`${dismissedFollowUp.kind}\` is off the list of ${application}. Muster changed nothing in AWS.`,
+    text: `${warning}\`${dismissed.kind}\` is off the list of ${application}. Muster changed nothing in AWS.`,
   });
 };

@@ -1,5 +1,5 @@
-import { startWaitBudget, withWaitBudget } from '../../base/deadline.ts';
 import { logError } from '../../base/log.ts';
+import { sleep, startWaitBudget, withWaitBudget } from '../../base/wait-budget.ts';
 
 /** Four plans a second stay within AWS's rates (core/engine/pace.ts). A throttled check would misjudge home. */
 const START_INTERVAL_MS = 250;
@@ -14,11 +14,9 @@ export function observeStaggered<Entry, T>(
   const waitBudget = startWaitBudget(TOTAL_TIMEOUT_MS);
   return Promise.all(
     entries.map(async (entry, index) => {
-      await new Promise((resolve) => setTimeout(resolve, index * START_INTERVAL_MS));
-      const pendingObservation = observe(entry).catch(
-        (error: unknown) => void logError(`not planned: ${String(error)}`),
-      );
-      return withWaitBudget(waitBudget, pendingObservation, undefined);
+      await sleep(index * START_INTERVAL_MS);
+      const pending = observe(entry).catch((error: unknown) => void logError(`not planned: ${String(error)}`));
+      return withWaitBudget(waitBudget, pending, undefined);
     }),
   );
 }

@@ -5,18 +5,18 @@ import { type LedgerEvent, toEvents } from '../../../core/engine/ledger.ts';
 import { foldOperation } from '../../../core/engine/operation.ts';
 import { secondsSince } from '../../../core/engine/waiting.ts';
 import { getGroupStatus, renderGroupMessage } from '../../../core/features/groups/group-message.ts';
-import { formatMemberEndLines, formatMemberLines, toMemberPlan } from '../../../core/features/groups/lines.ts';
+import { formatMemberLines, formatMemberSummaryLines, toMemberPlan } from '../../../core/features/groups/lines.ts';
 import { listGroupNotices } from '../../../core/features/groups/notices.ts';
 import { buildRefusedVotesNotice } from '../../../core/features/groups/refused-votes.ts';
 import { findHomeBackEvent } from '../../../core/slack/messages/notices.ts';
 import { needsOwnMessage } from '../../../core/slack/messages/own-message.ts';
 import { formatMentionPrefix } from '../../../core/slack/messages/state.ts';
 import { findChannelProblem } from '../../slack/channel-access.ts';
+import { isMessageUneditable, SlackCallError } from '../../slack/notify/call-errors.ts';
 import { postToRequester, withChannelWarning } from '../../slack/notify/direct.ts';
 import { isFailbackOpenOrDone } from '../../slack/notify/failback.ts';
 import { requireSlackOk, waitForUpdateSlot } from '../../slack/notify/publish.ts';
 import type { PublishDependencies } from '../../slack/notify/publish-context.ts';
-import { isMessageUneditable, SlackCallError } from '../../slack/notify/refusal.ts';
 import { sendWithSimplerFallback } from '../../slack/notify/send-simplified.ts';
 import { POST_INTERVAL_MS } from '../../slack/notify/update-thread.ts';
 import { findRootMessage } from '../../slack/notify/view.ts';
@@ -37,26 +37,26 @@ export async function publishGroup(deps: PublishDependencies, group: GroupReques
   if (firstSnapshot === undefined) return;
   const members = snapshots.map(({ operation }) => operation);
   const view = { group, members, config, now: new Date(deps.getNow_ms()).toISOString() };
-  const previousRoot = findGroupMessage(firstSnapshot.view);
-  const oldestRequestAge_s = Math.max(
+  const previousRoot = findGroupMessage(firstSnapshot.viewEvents);
+  const maxRequestAge_s = Math.max(
     ...members.map(({ request }) => secondsSince(request.requestedAt, deps.getNow_ms())),
   );
   if (
     !previousRoot &&
-    oldestRequestAge_s < QUESTION_BATCH_WINDOW_S &&
+    maxRequestAge_s < QUESTION_BATCH_WINDOW_S &&
     members.some(({ rounds, ended }) => !ended && !rounds.length)
   )
     return;
   const status = getGroupStatus(view);
   const message = renderGroupMessage(view, status);
   let root = await postOrUpdateRootMessage(deps, group, message, previousRoot);
-  const notifications = firstSnapshot.view.filter((event) => event.type === 'group-notified');
+  const notifications = firstSnapshot.viewEvents.filter((event) => event.type === 'group-notified');
   /** Sends nothing while people know of one of the keys. A key that comes right after the others is the same news. */
   const notifyOnce = async (keys: readonly string[], send: (dedupeKey: string) => Promise<unknown>): Promise<void> => {
     if (keys.every((key) => notifications.some(({ data }) => data.keys.includes(key)))) return;
-    const earlierNotification = notifications.find(({ data }) => data.keys.some((key) => keys.includes(key)));
-    if (earlierNotification === undefined) await send(`${group.id}/${keys[0]}`);
-    else if (secondsSince(earlierNotification.at, deps.getNow_ms()) > QUESTION_BATCH_WINDOW_S) return;
+    const earlier = notifications.find(({ data }) => data.keys.some((key) => keys.includes(key)));
+    if (earlier === undefined) await send(`${group.id}/${keys[0]}`);
+    else if (secondsSince(earlier.at, deps.getNow_ms()) > QUESTION_BATCH_WINDOW_S) return;
     const data = { keys };
     await ledger.append(ledger.view(firstSnapshot.operation.id), () => ({
       type: 'group-notified',
@@ -84,36 +84,34 @@ export async function publishGroup(deps: PublishDependencies, group: GroupReques
   const plans = members.map((member) => toMemberPlan(member, config));
   await notifyOnce(['list'], (dedupeKey) => replyInThread(formatMemberLines(group, plans), dedupeKey));
   await notifyOnce(status.notificationKeys.includes('end') ? ['ends'] : [], (dedupeKey) =>
-    replyInThread(formatMemberEndLines(members, config, view.now), dedupeKey),
+    replyInThread(formatMemberSummaryLines(members, config, view.now), dedupeKey),
   );
   // The post of the message has notified people of what it showed. An edit does not.
   const isNewlyPostedInChannel = root.channel === config.slack.channel && root.ts !== previousRoot?.ts;
   const mentions = formatMentionPrefix(status.peopleToNotify, 8);
   await notifyOnce(status.notificationKeys, async (dedupeKey) => {
-    const notificationText = `${mentions}*${status.headline}: group ${group.name}.* ${status.lines[0]} <${formatMessageUrl(root)}|Open its message>.`;
-    if (!isNewlyPostedInChannel) await replyInThread([notificationText], dedupeKey, true);
+    const text = `${mentions}*${status.headline}: group ${group.name}.* ${status.lines[0]} <${formatMessageUrl(root)}|Open its message>.`;
+    if (!isNewlyPostedInChannel) await replyInThread([text], dedupeKey, true);
     if (root.channel === config.slack.channel || status.buttons.length === 0) return;
-    const directRecipients = status.peopleToNotify.filter(
+    const recipients = status.peopleToNotify.filter(
       ({ id, slack: accounts }) => id !== firstSnapshot.operation.request.requester && accounts[0],
     );
-    for (const { slack: accounts } of directRecipients)
+    for (const { slack: accounts } of recipients)
       throwIfRetryable(await slack.postMessage(accounts[0] ?? '', message, { dedupeKey }));
   });
-  const memberWithHomeBack = snapshots.find(
-    ({ operation, op: operationEvents }) => findHomeBackEvent(operation, operationEvents) !== undefined,
+  const homeBackMember = snapshots.find(
+    ({ operation, op: opEvents }) => findHomeBackEvent(operation, opEvents) !== undefined,
   )?.operation;
-  await notifyOnce(memberWithHomeBack && status.notificationKeys.includes('end') ? ['home'] : [], async (dedupeKey) => {
-    const hasFailbackFlags = await Promise.all(
-      members.map(({ application }) => isFailbackOpenOrDone(ledger, application)),
-    );
-    if (hasFailbackFlags.includes(true)) return;
-    const text = `${mentions}*${memberWithHomeBack?.plan.from} is back.* The applications of ${group.name} stay in ${memberWithHomeBack?.plan.to} until you move each home: \`/dr failback ${memberWithHomeBack?.application}\`.`;
+  await notifyOnce(homeBackMember && status.notificationKeys.includes('end') ? ['home'] : [], async (dedupeKey) => {
+    const haveFailback = await Promise.all(members.map(({ application }) => isFailbackOpenOrDone(ledger, application)));
+    if (haveFailback.includes(true)) return;
+    const text = `${mentions}*${homeBackMember?.plan.from} is back.* The applications of ${group.name} stay in ${homeBackMember?.plan.to} until you move each home: \`/dr failback ${homeBackMember?.application}\`.`;
     await replyInThread([text], dedupeKey, true);
   });
   const notifiedKeys = notifications.flatMap(({ data }) => data.keys);
   const snapshotsWithoutMessage = snapshots.filter(
-    ({ operation, view: memberViewEvents }) =>
-      findRootMessage(memberViewEvents.map((event) => ({ event }))) === undefined && !needsOwnMessage(operation),
+    ({ operation, viewEvents }) =>
+      findRootMessage(viewEvents.map((event) => ({ event }))) === undefined && !needsOwnMessage(operation),
   );
   // A repetition may have more lines, and must then not count as the same post.
   for (const { keys, lines, isBroadcast } of listGroupNotices(group, snapshotsWithoutMessage, notifiedKeys, config))
@@ -123,15 +121,12 @@ export async function publishGroup(deps: PublishDependencies, group: GroupReques
     const { lines, keys } = buildRefusedVotesNotice(await loadMemberSnapshots(deps, group), notifiedKeys, config);
     await notifyOnce(keys, (dedupeKey) => replyInThread(lines, dedupeKey));
   }
-  await runAllToEnd(
-    snapshotsWithoutMessage,
-    async ({ operation, op: operationEvents, votes, view: memberViewEvents }) => {
-      const data = { opSeq: operationEvents.length, voteSeq: votes.length, isOfGroup: true } as const;
-      const lastThreadProgress = memberViewEvents.findLast((event) => event.type === 'thread-told')?.data;
-      if (lastThreadProgress?.opSeq === data.opSeq && lastThreadProgress.voteSeq === data.voteSeq) return;
-      await ledger.append(ledger.view(operation.id), () => ({ type: 'thread-told', by: 'muster', data }));
-    },
-  );
+  await runAllToEnd(snapshotsWithoutMessage, async ({ operation, op: opEvents, votes, viewEvents }) => {
+    const data = { opSeq: opEvents.length, voteSeq: votes.length, isOfGroup: true } as const;
+    const lastCursor = viewEvents.findLast((event) => event.type === 'thread-told')?.data;
+    if (lastCursor?.opSeq === data.opSeq && lastCursor.voteSeq === data.voteSeq) return;
+    await ledger.append(ledger.view(operation.id), () => ({ type: 'thread-told', by: 'muster', data }));
+  });
 }
 
 async function loadMemberSnapshots({ ledger }: PublishDependencies, { members }: GroupRequest) {
@@ -143,12 +138,9 @@ async function loadMemberSnapshots({ ledger }: PublishDependencies, { members }:
   ]);
   const eventsByStream = (await ledger.readAll(streams)).map(toEvents);
   return members.flatMap(({ operation: id }, index) => {
-    const [operationEvents = [], votes = [], aborts = [], viewEvents = []] = eventsByStream.slice(
-      4 * index,
-      4 * index + 4,
-    );
-    const operation = foldOperation(id, operationEvents, votes, aborts);
-    return operation === undefined ? [] : [{ operation, op: operationEvents, votes, view: viewEvents }];
+    const [opEvents = [], votes = [], aborts = [], viewEvents = []] = eventsByStream.slice(4 * index, 4 * index + 4);
+    const operation = foldOperation(id, opEvents, votes, aborts);
+    return operation === undefined ? [] : [{ operation, op: opEvents, votes, viewEvents }];
   });
 }
 
@@ -187,18 +179,18 @@ async function postOrUpdateRootMessage(
   return root;
 }
 
-/** Posts in the channel, or to the requester if that is `refusedPost`. Each member's view records where, the first one last. */
+/** Posts in the channel, or to the requester if that is `refusedResult`. Each member's view records where, the first one last. */
 async function postRootMessage(
   deps: PublishDependencies,
   { id, members }: GroupRequest,
   message: Message,
   previousRoot: MessageRef | undefined,
-  refusedPost?: SlackResult<MessageRef>,
+  refusedResult?: SlackResult<MessageRef>,
 ): Promise<MessageRef> {
   const { config, ledger, slack } = deps;
   const dedupeKey = `${id}/${previousRoot?.ts ?? 'first'}`;
   const result =
-    refusedPost ??
+    refusedResult ??
     (await sendWithSimplerFallback(message, (simplified) =>
       slack.postMessage(config.slack.channel, simplified, { dedupeKey }),
     ));

@@ -23,8 +23,8 @@ export async function loadGroupView(
 ): Promise<GroupView | undefined> {
   const name = findGroupName(config, nameOrId);
   const entries = listGroupMembers(config, nameOrId);
-  const applicationsOrIds = entries.map((entry) => (name === nameOrId ? entry.application : entry.operation));
-  const operations = await (name === nameOrId ? loadNewestOperations : loadOperations)(ledger, applicationsOrIds);
+  const namesOrIds = entries.map((entry) => (name === nameOrId ? entry.application : entry.operation));
+  const operations = await (name === nameOrId ? loadNewestOperations : loadOperations)(ledger, namesOrIds);
   const groupOperations = operations
     .flatMap((operation) => (operation !== undefined && operation.request.group?.name === name ? [operation] : []))
     .toSorted((a, b) => Date.parse(b.request.draftedAt) - Date.parse(a.request.draftedAt));
@@ -39,32 +39,30 @@ export const queryGroupPlan: Query<'plan'> = async function* (context, { applica
   const results = entries.map((entry, index) => {
     const timeoutDetails = { why: 'it could not be planned in time', application: entry.application };
     const choices = previews[index] ?? err(refuse('not-started', timeoutDetails));
-    const leftOutReason = choices.ok ? lines.findLeftOutReason(choices.value[0]) : choices.failure.sentence;
+    const why = choices.ok ? lines.findLeftOutReason(choices.value[0]) : choices.failure.sentence;
     return {
       ...entry,
       choices,
-      why: leftOutReason,
+      why,
       isAwaited: !choices.ok && choices.failure.code.endsWith('-running'),
     };
   });
-  const leftOutMembers = results.flatMap(({ application, wave, why: leftOutReason, isAwaited }): LeftOutMember[] =>
-    leftOutReason === undefined ? [] : [{ application, wave, why: leftOutReason, ...(isAwaited && { isAwaited }) }],
+  const leftOutMembers = results.flatMap(({ application, wave, why, isAwaited }): LeftOutMember[] =>
+    why === undefined ? [] : [{ application, wave, why, ...(isAwaited && { isAwaited }) }],
   );
   const group = {
     id: '',
     name,
-    members: results.filter(({ why: leftOutReason }) => leftOutReason === undefined),
+    members: results.filter(({ why }) => why === undefined),
     leftOut: leftOutMembers,
   };
   const plans = group.members.flatMap(({ choices }) =>
     choices.ok ? [{ ...choices.value[0], warnings: (choices.value[0].facts.warnings ?? []).map(escapeEntities) }] : [],
   );
   const at = new Date().toISOString();
-  const applications = results.flatMap(({ application, wave, choices, why: leftOutReason = null }) => {
+  const applications = results.flatMap(({ application, wave, choices, why = null }) => {
     const app = context.config.applications[application];
-    return app
-      ? [{ ...buildPlanData(application, app, { at, kind: 'promote', choices }), wave, leftOut: leftOutReason }]
-      : [];
+    return app ? [{ ...buildPlanData(application, app, { at, kind: 'promote', choices }), wave, leftOut: why }] : [];
   });
   const text = [
     `*Plan of the group ${name}.* Nothing has started.`,
@@ -76,10 +74,10 @@ export const queryGroupPlan: Query<'plan'> = async function* (context, { applica
 };
 
 /** Returns the group's message as text, so that a terminal can follow it like one operation. */
-export const queryGroupWatch: Query<'watch'> = async function* (context, { operation, newestOf = '' }) {
-  const view = await loadGroupView(context, operation ?? newestOf);
+export const queryGroupWatch: Query<'watch'> = async function* (context, { operation, newestOfApp = '' }) {
+  const view = await loadGroupView(context, operation ?? newestOfApp);
   if (view === undefined) {
-    const refusal = refuse('nothing-running', { application: operation ?? newestOf });
+    const refusal = refuse('nothing-running', { application: operation ?? newestOfApp });
     yield { data: { refused: refusal.code }, text: escapeEntities(formatRefusal(refusal)) };
     return;
   }
@@ -90,7 +88,7 @@ export const queryGroupWatch: Query<'watch'> = async function* (context, { opera
   const groupText = formatGroupText(view);
   const data: WatchCommandData = {
     operation: { id: group.id, application: group.name, kind: 'promote', phase, says: groupText, needsPeople, outcome },
-    lines: outcome === null ? [] : lines.formatMemberEndLines(members, config, now),
+    lines: outcome === null ? [] : lines.formatMemberSummaryLines(members, config, now),
     upTo: '0/0',
   };
   yield { data, text: [escapeEntities(groupText), ...data.lines].join('\n') };

@@ -39,13 +39,13 @@ export const draftAndShowGroupPlan: CommandHandler<'promote'> = async (
   const entries = listGroupMembers(config, id);
   // A second delivery of the command.
   if ((await ledger.read(ledger.op(entries[0]?.operation ?? id))).length > 0) return;
-  const notOpenedRefusal = refuse('dialog-not-opened', { command: 'promote', application: groupName });
+  const dialogRefusal = refuse('dialog-not-opened', { command: 'promote', application: groupName });
   const standby = Object.values(config.applications)[0]?.standby ?? '';
   if (
     viewId === undefined ||
     !(await slack.updateView(viewId, renderGroupCheckingModal(id, groupName, standby, reason))).ok
   )
-    return showRefusal(context, request, notOpenedRefusal);
+    return showRefusal(context, request, dialogRefusal);
   await observeStaggered(entries, async ({ application, operation }) => {
     const input = { id: operation, kind: 'promote', application, requester, isLiveDrill: false } as const;
     const planResult = await planOperation(context, input);
@@ -61,7 +61,7 @@ export const draftAndShowGroupPlan: CommandHandler<'promote'> = async (
   const draft = await loadGroupDraft(context, id, groupName);
   if (!draft.ok) return showRefusal(context, request, draft.failure);
   const updateResult = await slack.updateView(viewId, renderGroupModal(draft.value, config, reason));
-  if (!updateResult.ok) await showRefusal(context, request, notOpenedRefusal);
+  if (!updateResult.ok) await showRefusal(context, request, dialogRefusal);
 };
 
 /** Reads the drafts of a group. If one of them is requested already, its members stand, so a repetition does the rest. */
@@ -79,15 +79,13 @@ async function loadGroupDraft(
       const [firstEvent] = draft === undefined ? toEvents(await ledger.read(ledger.op(operation))) : [];
       const refusal = firstEvent?.type === 'operation-refused' ? firstEvent.data : undefined;
       const why = draft ? findLeftOutReason(draft) : (refusal?.why ?? 'Muster could not plan it in time.');
-      const isOtherOperationRunning = refusal?.code === 'already-running' || refusal?.code === 'drill-running';
+      const isAwaited = refusal?.code === 'already-running' || refusal?.code === 'drill-running';
       if (why !== undefined && refusal?.code === 'already-promoted')
         return { application, wave, why, isInStandby: true };
-      return why === undefined
-        ? undefined
-        : { application, wave, why, ...(isOtherOperationRunning && { isAwaited: isOtherOperationRunning }) };
+      return why === undefined ? undefined : { application, wave, why, ...(isAwaited && { isAwaited }) };
     }),
   );
-  const leftOut = leftOutByEntry.filter((leftOutMember) => leftOutMember !== undefined);
+  const leftOut = leftOutByEntry.filter((member) => member !== undefined);
   const freshGroup: GroupRequest = {
     id,
     name: groupName,
@@ -118,26 +116,26 @@ async function loadGroupDraft(
 const submitGroup: FeatureModal['submit'] = async (context, { user, ids, values }, now_ms) => {
   const { config } = context;
   const { region = '', reason = '', [OVERRIDE_FIELD]: overrideReason = '' } = values;
-  const toErrorResponse = (refusal: Refusal, block = 'region') => toFieldError(block, refusal);
+  const toError = (refusal: Refusal, block = 'region') => toFieldError(block, refusal);
   const groupName = findGroupName(config, ids?.operation);
   const roleCheck = checkRole(config, 'listed', findIdentity(config, user));
-  if (!roleCheck.ok) return toErrorResponse(roleCheck.failure);
-  if (ids === undefined || groupName === undefined) return toErrorResponse(refuse('button-unknown'));
-  if (ids.isChecking) return toErrorResponse(refuse('seen-once'));
-  const [draft, person, approverGroupRefusal] = await Promise.all([
+  if (!roleCheck.ok) return toError(roleCheck.failure);
+  if (ids === undefined || groupName === undefined) return toError(refuse('button-unknown'));
+  if (ids.isChecking) return toError(refuse('seen-once'));
+  const [draft, person, approverRefusal] = await Promise.all([
     loadGroupDraft(context, ids.operation, groupName),
     identifyPerson(context, user, 'listed'),
     checkApproverGroup(context, user),
   ]);
-  if (!person.ok) return toErrorResponse(person.failure);
-  if (!draft.ok) return toErrorResponse(draft.failure);
+  if (!person.ok) return toError(person.failure);
+  if (!draft.ok) return toError(draft.failure);
   if (draft.value.fingerprint !== ids.nonce)
     return { response_action: 'update', view: renderGroupModal(draft.value, config, reason) };
   const sharedInput = {
     requester: person.value.id,
     region,
     reason,
-    notCounted: approverGroupRefusal?.sentence,
+    notCountedReason: approverRefusal?.sentence,
     group: draft.value.group,
   };
   const requests = draft.value.members.flatMap((member, index) => {
@@ -146,17 +144,16 @@ const submitGroup: FeatureModal['submit'] = async (context, { user, ids, values 
       ? []
       : [{ member, input: { ...sharedInput, shownRevision: member.request.revision, override } }];
   });
-  const requestProblem = requests.map(({ member, input }) => checkRequest(config, member, input, now_ms)).find(Boolean);
+  const problem = requests.map(({ member, input }) => checkRequest(config, member, input, now_ms)).find(Boolean);
   const draftGoneRefusal = refuse('draft-gone', {
     why: 'its plans are too old, or over',
     command: 'promote',
     application: groupName,
   });
-  if (requests.length === 0 || requestProblem?.refusal.code === 'draft-gone') return toErrorResponse(draftGoneRefusal);
-  if (requestProblem !== undefined)
-    return toErrorResponse(requestProblem.refusal, requestProblem.field === 'reason' ? 'reason' : 'region');
+  if (requests.length === 0 || problem?.refusal.code === 'draft-gone') return toError(draftGoneRefusal);
+  if (problem !== undefined) return toError(problem.refusal, problem.field === 'reason' ? 'reason' : 'region');
   if (draft.value.locksByMember.flat().length > 0 && overrideReason.trim() === '')
-    return toErrorResponse(refuse('reason-missing'), OVERRIDE_FIELD);
+    return toError(refuse('reason-missing'), OVERRIDE_FIELD);
   const refusals = await runAllToEnd(requests, async ({ member, input }) => {
     const result = await requestOperation(context, member, input, now_ms);
     if (result.kind === 'started') return undefined;
@@ -166,7 +163,7 @@ const submitGroup: FeatureModal['submit'] = async (context, { user, ids, values 
     await recordNotStarted(context, member, refusal);
     return refusal;
   });
-  return refusals.includes(undefined) ? null : toErrorResponse(refusals[0] ?? draftGoneRefusal);
+  return refusals.includes(undefined) ? null : toError(refusals[0] ?? draftGoneRefusal);
 };
 
 /** Another person was faster with this application. The group's message says so, and the others go on. */

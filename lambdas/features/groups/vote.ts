@@ -3,13 +3,13 @@ import { formatRefusal, type Refusal, refuse } from '../../../core/base/refusals
 import { err, ok, type Result } from '../../../core/base/result.ts';
 import { formatCount } from '../../../core/base/units.ts';
 import { findGroupName, listGroupMembers } from '../../../core/config/groups.ts';
-import { createBallot, evaluateVote } from '../../../core/engine/approvals.ts';
+import { createVotingContext, evaluateVote } from '../../../core/engine/approvals.ts';
 import { formatList, type ModalView } from '../../../core/engine/format/block-kit.ts';
 import { isGroupRound, needsGroupApproval } from '../../../core/engine/groups.ts';
 import { getCurrentRound, type Operation } from '../../../core/engine/operation.ts';
 import { renderGroupConfirmation } from '../../../core/features/groups/group-modals.ts';
 import { listMembersPausedForWave } from '../../../core/features/groups/state.ts';
-import { leavesHome } from '../../../core/plan/plan.ts';
+import { isMoveFromHome } from '../../../core/plan/plan.ts';
 import { isStepChoice, needsConfirmationModal } from '../../../core/slack/inbound.ts';
 import { renderRefusalModal } from '../../../core/slack/messages/view.ts';
 import { formatVoteReceipt, VOTE_LABELS } from '../../../core/slack/messages/vote-receipt.ts';
@@ -33,7 +33,7 @@ interface Question {
  * Returns what binds a vote to the members' rounds: the group's hash over each name and plan hash, and a nonce made of
  * theirs. Rounds never change, so both hold while some members go on. Round 0 is no part of the vote.
  */
-function bindVoteToRounds(members: readonly Operation[], roundNumbers: readonly number[], choice: string) {
+function computeVoteBinding(members: readonly Operation[], roundNumbers: readonly number[], choice: string) {
   const shownQuestions = members.flatMap((member, index) => {
     const round = member.rounds.find((candidate) => candidate.round === roundNumbers[index]);
     const nonce = isStepChoice(choice) ? member.steps.get('preflight')?.pause?.nonce : round?.nonce;
@@ -50,36 +50,35 @@ function bindVoteToRounds(members: readonly Operation[], roundNumbers: readonly 
 const getVotedStep = (choice: string) => (isStepChoice(choice) ? ('preflight' as const) : undefined);
 
 /** Returns the confirmation of Approve, Retry or Skip for all members on which this person's vote would count. */
-export async function renderGroupVoteModal(context: RequestContext, press: ButtonPress): Promise<ModalView> {
+export async function loadGroupVoteModal(context: RequestContext, press: ButtonPress): Promise<ModalView> {
   const choice = press.actionId;
   if (!needsConfirmationModal(choice)) return renderRefusalModal(refuse('button-unknown'));
   const groupNameOrId = press.ids?.operation ?? '';
   const view = await loadGroupView(context, groupNameOrId);
-  const reject = (refusal: Refusal): ModalView => renderRefusalModal(refusal);
-  if (view === undefined) return reject(refuse('nothing-running', { application: groupNameOrId }));
+  if (view === undefined) return renderRefusalModal(refuse('nothing-running', { application: groupNameOrId }));
   const { members, config, now } = view;
   const waitingMembers = isStepChoice(choice)
     ? listMembersPausedForWave(members, config)
     : members.filter(needsGroupApproval);
-  const listRoundNumbers = (includedMembers: readonly Operation[]): readonly number[] =>
-    members.map((member) => (includedMembers.includes(member) ? member.rounds.length : 0));
+  const listRoundNumbers = (included: readonly Operation[]): readonly number[] =>
+    members.map((member) => (included.includes(member) ? member.rounds.length : 0));
   const candidates = isStepChoice(choice) ? waitingMembers : members;
-  const verdicts = bindVoteToRounds(members, listRoundNumbers(candidates), choice).shownQuestions.map((question) => {
+  const verdicts = computeVoteBinding(members, listRoundNumbers(candidates), choice).shownQuestions.map((question) => {
     const vote = { ...question, slackUser: press.user, choice, step: getVotedStep(choice), reason: undefined };
-    return { member: question.member, ...evaluateVote(createBallot(config, question.member), vote, now) };
+    return { member: question.member, ...evaluateVote(createVotingContext(config, question.member), vote, now) };
   });
   const acceptedVerdicts = verdicts.filter(({ member, accepted }) => accepted && waitingMembers.includes(member));
   if (acceptedVerdicts.length === 0) {
     const verdict = verdicts.find(({ member }) => waitingMembers.includes(member)) ?? verdicts[0];
-    return reject(verdict?.accepted === false ? verdict.refusal : refuseNoQuestion(view.group.name));
+    return renderRefusalModal(verdict?.accepted === false ? verdict.refusal : refuseNoQuestion(view.group.name));
   }
   const voterRefusal =
     (await checkAccountWithSlack(context, press.user)) ?? (await checkApproverGroup(context, press.user));
-  if (voterRefusal !== undefined) return reject(voterRefusal);
+  if (voterRefusal !== undefined) return renderRefusalModal(voterRefusal);
   // The vote covers exactly the members that the dialog shows.
   const shownMembers = acceptedVerdicts.map(({ member }) => member);
   const roundNumbers = listRoundNumbers(shownMembers);
-  const { hash, nonce } = bindVoteToRounds(members, roundNumbers, choice);
+  const { hash, nonce } = computeVoteBinding(members, roundNumbers, choice);
   return renderGroupConfirmation({ ...view, members: shownMembers }, choice, { hash, nonce, rounds: roundNumbers });
 }
 
@@ -92,20 +91,16 @@ interface MemberResult {
 }
 
 /** Returns why a vote does not count for a member that has stopped asking, unless this person's vote is already there. */
-function evaluateClosedQuestion(
-  { config }: RequestContext,
-  incomingVote: IncomingVote,
-  question: Question,
-): MemberResult {
+function evaluateClosedQuestion({ config }: RequestContext, vote: IncomingVote, question: Question): MemberResult {
   const { member, round, nonce } = question;
   const { application } = member;
   const hasVoted = member.rounds[round - 1]?.votes.some(
-    ({ slackUser, choice }) => slackUser === incomingVote.slackUser && choice === incomingVote.choice,
+    ({ slackUser, choice }) => slackUser === vote.slackUser && choice === vote.choice,
   );
   if (hasVoted) return { application, refusal: undefined };
   const verdict = evaluateVote(
-    createBallot(config, member),
-    { ...incomingVote, round, nonce },
+    createVotingContext(config, member),
+    { ...vote, round, nonce },
     new Date().toISOString(),
   );
   return { application, refusal: verdict.accepted ? refuse('request-outdated') : verdict.refusal };
@@ -146,12 +141,9 @@ export async function recordGroupVote(
     ...recordedResults,
     ...closedQuestions.map((question) => evaluateClosedQuestion(context, incomingVote, question)),
   ];
-  const listNamesByRefusalCode = (code: string | undefined): readonly string[] =>
+  const listNamesWithCode = (code: string | undefined): readonly string[] =>
     results.filter(({ refusal }) => refusal?.code === code).map(({ application }) => application);
-  const [countedNames, pastNoReturnNames] = [
-    listNamesByRefusalCode(undefined),
-    listNamesByRefusalCode('past-no-return'),
-  ];
+  const [countedNames, pastNoReturnNames] = [listNamesWithCode(undefined), listNamesWithCode('past-no-return')];
   const refusals = results.flatMap(({ refusal }) => (refusal && refusal.code !== 'past-no-return' ? [refusal] : []));
   if (countedNames.length === 0) {
     return err(
@@ -195,10 +187,10 @@ interface QuestionSelection {
 
 async function selectQuestions(
   context: RequestContext,
-  incomingVote: IncomingVote,
+  vote: IncomingVote,
   groupName: string,
 ): Promise<Result<QuestionSelection, Refusal>> {
-  const { choice, operation: groupNameOrId, rounds = [] } = incomingVote;
+  const { choice, operation: groupNameOrId, rounds = [] } = vote;
   const toQuestion = (member: Operation): Question => ({ member, round: member.rounds.length, nonce: undefined });
   const members =
     choice === 'abort' && groupNameOrId === groupName
@@ -216,8 +208,8 @@ async function selectQuestions(
       ? err(refuseNoQuestion(groupName))
       : ok({ members, questions: askingMembers.map(toQuestion) });
   }
-  const { shownQuestions, hash, nonce } = bindVoteToRounds(members, rounds, choice);
-  if (shownQuestions.length === 0 || nonce !== incomingVote.nonce) return err(refuse('request-outdated'));
+  const { shownQuestions, hash, nonce } = computeVoteBinding(members, rounds, choice);
+  if (shownQuestions.length === 0 || nonce !== vote.nonce) return err(refuse('request-outdated'));
   if (isStepChoice(choice)) return ok({ members, questions: shownQuestions, groupHash: hash });
   const groupQuestions = shownQuestions.filter(({ member, round }) => isGroupRound(member, member.rounds[round - 1]));
   const openQuestions = groupQuestions.filter(
@@ -225,7 +217,7 @@ async function selectQuestions(
   );
   // A wrong region must not approve the plans that ask for none.
   const plans = openQuestions.flatMap(({ member }) => getCurrentRound(member)?.plan ?? []);
-  const inputRefusal = plans.map((plan) => checkRequiredInputs(plan, incomingVote)).find(Boolean);
+  const inputRefusal = plans.map((plan) => checkRequiredInputs(plan, vote)).find(Boolean);
   if (inputRefusal !== undefined) return err(inputRefusal);
   if (groupQuestions.length === 0) return err(refuseNoQuestion(groupName));
   // If nothing is open any more, one member says why.
@@ -244,5 +236,5 @@ async function loadNewestPromotes(
   groupName: string,
 ): Promise<readonly Operation[]> {
   const names = listGroupMembers(config, groupName).map(({ application }) => application);
-  return (await loadNewestOperations(ledger, names)).filter(({ plan }) => leavesHome(plan));
+  return (await loadNewestOperations(ledger, names)).filter(({ plan }) => isMoveFromHome(plan));
 }

@@ -5,7 +5,7 @@ import { listActiveLocks } from '../../../core/engine/person-locks.ts';
 import { formatLockedReply, renderLockedMessage, toLocksData } from '../../../core/features/locks/locks-message.ts';
 import { loadOperations } from '../../engine/ledger.ts';
 import { type CommandHandler, requirePerson } from '../../slack/commands/handler.ts';
-import { postToChannel, respondWithData, showRefusal } from '../../slack/commands/respond.ts';
+import { postToChannelOrWarn, respondWithData, showRefusal } from '../../slack/commands/respond.ts';
 import type { RequestContext } from '../../slack/context.ts';
 
 /** `/dr lock`: records the lock, and announces it in the channel. Earlier requests go on. */
@@ -20,10 +20,10 @@ export const handleLock: CommandHandler<'lock'> = async (context, { application,
   );
   // The command was delivered twice, and the first delivery was answered.
   if (appended === undefined) return;
-  const operationsUnderWay = await loadOperationsUnderWay(context, records);
-  for (const { id } of operationsUnderWay) {
-    await context.ledger.append(context.ledger.op(id), (operationRecords) =>
-      operationRecords.some(({ event }) => event.type === 'operation-ended')
+  const runningOperations = await loadOperationsUnderWay(context, records);
+  for (const { id } of runningOperations) {
+    await context.ledger.append(context.ledger.op(id), (opRecords) =>
+      opRecords.some(({ event }) => event.type === 'operation-ended')
         ? undefined
         : { type: 'application-locked', by, data: { reason } },
     );
@@ -32,34 +32,34 @@ export const handleLock: CommandHandler<'lock'> = async (context, { application,
   await respondWithData(context, request, {
     data: {
       ...toLocksData(application, listActiveLocks(toEvents(records))),
-      underWay: operationsUnderWay.map(({ id }) => id),
+      underWay: runningOperations.map(({ id }) => id),
     },
-    text: `${await postToChannel(context, message)}${formatLockedReply(application, operationsUnderWay)}`,
+    text: `${await postToChannelOrWarn(context, message)}${formatLockedReply(application, runningOperations)}`,
   });
 };
 
 /** The newest requests are enough. Only one operation runs at a time, and the others may have ended without a move. */
-const MAX_RECENT_LOCK_CHECKS = 5;
+const MAX_RECENT_LOCK_PASSES = 5;
 /** A function needs milliseconds from passing the locks to the request. */
 const REQUEST_GRACE_MS = 60_000;
 
 /** Returns the operations that passed the locks before this one was set, and that still run. */
 async function loadOperationsUnderWay(
   { ledger }: RequestContext,
-  records: readonly LedgerRecord[],
+  lockRecords: readonly LedgerRecord[],
 ): Promise<readonly Operation[]> {
-  const lockChecks = records.flatMap(({ event }) =>
+  const passes = lockRecords.flatMap(({ event }) =>
     event.type === 'lock-passed' ? [{ id: event.data.operation, at_ms: Date.parse(event.at) }] : [],
   );
-  const recentLockChecks = lockChecks.slice(-MAX_RECENT_LOCK_CHECKS);
+  const recentPasses = passes.slice(-MAX_RECENT_LOCK_PASSES);
   const operations = await loadOperations(
     ledger,
-    recentLockChecks.map(({ id }) => id),
+    recentPasses.map(({ id }) => id),
   );
-  const lockedAt_ms = Date.parse(records.at(-1)?.event.at ?? '');
+  const lockedAt_ms = Date.parse(lockRecords.at(-1)?.event.at ?? '');
   return operations.filter((operation, index) => {
     if (operation === undefined || operation.ended !== undefined) return false;
-    const age_ms = lockedAt_ms - (recentLockChecks[index]?.at_ms ?? 0);
+    const age_ms = lockedAt_ms - (recentPasses[index]?.at_ms ?? 0);
     return operation.request.requestedAt !== undefined || age_ms < REQUEST_GRACE_MS;
   }) as readonly Operation[];
 }

@@ -8,7 +8,7 @@ import {
   toNoLockRefusalDetails,
 } from '../../../core/features/locks/locks-message.ts';
 import { type CommandHandler, requirePerson } from '../../slack/commands/handler.ts';
-import { postToChannel, respondWithData, showRefusal } from '../../slack/commands/respond.ts';
+import { postToChannelOrWarn, respondWithData, showRefusal } from '../../slack/commands/respond.ts';
 
 /**
  * `/dr unlock`: removes the caller's own lock, or the named person's. The channel reads it, and so does the lock's
@@ -19,18 +19,18 @@ export const handleUnlock: CommandHandler<'unlock'> = async (context, { applicat
   const triggerId = request.payload.triggerId;
   let activeLocks: readonly PersonLock[] = [];
   let removedLock: PersonLock | undefined;
-  let isDuplicateDelivery = false;
+  let isDuplicate = false;
   await context.ledger.append(context.ledger.lock(application), (records) => {
     const events = toEvents(records);
-    isDuplicateDelivery = events.some((event) => event.type === 'lock-lifted' && event.data.command === triggerId);
+    isDuplicate = events.some((event) => event.type === 'lock-lifted' && event.data.command === triggerId);
     activeLocks = listActiveLocks(events);
     removedLock = findLockToRemove(activeLocks, by, personName);
-    return isDuplicateDelivery || removedLock === undefined
+    return isDuplicate || removedLock === undefined
       ? undefined
       : { type: 'lock-lifted', by, data: { of: removedLock.by, command: triggerId } };
   });
   // The command was delivered twice, and the first delivery was answered.
-  if (isDuplicateDelivery) return;
+  if (isDuplicate) return;
   if (removedLock === undefined) {
     const refusal =
       activeLocks.length === 0
@@ -42,6 +42,6 @@ export const handleUnlock: CommandHandler<'unlock'> = async (context, { applicat
   const message = renderUnlockedMessage(context.config, application, removedLock, by, remainingLocks);
   await respondWithData(context, request, {
     data: { ...toLocksData(application, remainingLocks), removedLockOf: removedLock.by },
-    text: `${await postToChannel(context, message)}${formatUnlockedReply(context.config, application, remainingLocks)}`,
+    text: `${await postToChannelOrWarn(context, message)}${formatUnlockedReply(context.config, application, remainingLocks)}`,
   });
 };

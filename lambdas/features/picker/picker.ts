@@ -4,7 +4,7 @@ import { renderPickerModal } from '../../../core/features/picker/picker-modal.ts
 import { areUsersAffected } from '../../../core/features/watch/notifications.ts';
 import { findCommand, findKindIfApplicationOmitted } from '../../../core/slack/commands.ts';
 import { listAvailabilityChanges, WATCH_HISTORY_EVENT_COUNT } from '../../../core/steps/report/detected-outage.ts';
-import { tryCallWithin } from '../../base/deadline.ts';
+import { sleep, tryCallWithin } from '../../base/wait-budget.ts';
 import type { CommandRequest } from '../../slack/commands/handler.ts';
 import type { RequestContext } from '../../slack/context.ts';
 import type { SubmissionPayload } from '../../slack/slack-payloads.ts';
@@ -21,8 +21,8 @@ export async function tryShowApplicationPicker(
 ): Promise<boolean> {
   const { config, ledger, slack, terminal } = context;
   const kind = findKindIfApplicationOmitted(payload.text);
-  const applicationNames = Object.keys(config.applications);
-  if (kind === undefined || applicationNames.length < 2 || viewId === undefined || terminal !== undefined) return false;
+  const names = Object.keys(config.applications);
+  if (kind === undefined || names.length < 2 || viewId === undefined || terminal !== undefined) return false;
   if (findIdentity(config, payload.user) === undefined) return false;
   const isReportedDown = async (name: string): Promise<boolean> => {
     const result = await tryCallWithin(
@@ -33,19 +33,15 @@ export async function tryShowApplicationPicker(
     const lastChange = result.ok ? listAvailabilityChanges(toEvents(result.value)).at(-1) : undefined;
     return lastChange !== undefined && areUsersAffected(lastChange.data);
   };
-  const downFlags = await Promise.all(
-    applicationNames.map((name) => config.applications[name]?.watch && isReportedDown(name)),
-  );
-  const downApplications = applicationNames.filter((_, index) => downFlags[index]);
+  const areDown = await Promise.all(names.map((name) => config.applications[name]?.watch && isReportedDown(name)));
+  const downNames = names.filter((_, index) => areDown[index]);
   const groups = findCommand(kind)?.takesGroup ? Object.keys(config.groups ?? {}) : [];
-  return (
-    await slack.updateView(viewId, renderPickerModal(kind, payload.text, applicationNames, downApplications, groups))
-  ).ok;
+  return (await slack.updateView(viewId, renderPickerModal(kind, payload.text, names, downNames, groups))).ok;
 }
 
 /** Returns the command that a submitted picker stands for, once its dialog can be replaced. */
 export async function awaitPickedCommand({ originalCommand = '', values }: SubmissionPayload): Promise<string> {
-  await new Promise<void>((resolve) => setTimeout(resolve, ACK_DELAY_MS));
+  await sleep(ACK_DELAY_MS);
   const [, ...args] = originalCommand.trim().split(/\s+/);
   return ['/dr', findKindIfApplicationOmitted(originalCommand) ?? 'help', values['application'], ...args].join(' ');
 }

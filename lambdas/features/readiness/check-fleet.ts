@@ -9,11 +9,11 @@ import {
   markChangesNotified,
   type ReadinessChanges,
 } from '../../../core/features/readiness/changes.ts';
-import { sampleHomeInstances } from '../../../core/features/readiness/home-instances.ts';
+import { sampleHomeInstanceSizes } from '../../../core/features/readiness/home-instances.ts';
 import { sampleFleetLoad } from '../../../core/features/readiness/load.ts';
 import { renderReadinessChanges } from '../../../core/features/readiness/readiness-message.ts';
 import { applyCheckResults, isSameReadiness, runReadinessChecks } from '../../../core/features/readiness/ready.ts';
-import { listSuspendedServices } from '../../../core/features/readiness/suspended-services.ts';
+import { listServicesSuspendedByMuster } from '../../../core/features/readiness/suspended-services.ts';
 import { readBotToken } from '../../base/secrets.ts';
 import type { Dependencies } from '../../engine/dependencies.ts';
 import type { Ledger } from '../../engine/ledger.ts';
@@ -52,7 +52,7 @@ export async function checkFleetReadiness(deps: Dependencies, cache: StreamCache
   const getReadAws = async (app: ApplicationConfig) => (await accountReaders.getReader(app)).read;
   const [loadSamples, homeInstances] = await Promise.all([
     sampleFleetLoad(config.applications, lastRun?.load ?? [], getReadAws, now),
-    sampleHomeInstances(config.applications, lastRun?.homeInstances ?? {}, getReadAws),
+    sampleHomeInstanceSizes(config.applications, lastRun?.homeInstances ?? {}, getReadAws),
   ]);
   const updates = await Promise.all(
     Object.entries(config.applications).map(async ([appName, app]): Promise<ReadinessUpdate> => {
@@ -73,21 +73,25 @@ export async function checkFleetReadiness(deps: Dependencies, cache: StreamCache
         fleet,
         deployment,
         isIntendedInStandby,
-        servicesSuspendedByMuster: listSuspendedServices(operations, app),
+        servicesSuspendedByMuster: listServicesSuspendedByMuster(operations, app),
         loadSamples,
         read,
         now,
       });
       const previousState = getLatestReadiness(history);
       const state = applyCheckResults(previousState, result, now, lastRunRecord?.event.at ?? now);
-      return { name: appName, previousState, state, changes: findReadinessChanges(state, history, now) };
+      return { application: appName, previousState, state, changes: findReadinessChanges(state, history, now) };
     }),
   );
   const wereChangesNotified = await tryNotifyChanges(deps, updates);
-  for (const { name, previousState, state, changes } of updates) {
+  for (const { application, previousState, state, changes } of updates) {
     const nextState = wereChangesNotified ? markChangesNotified(state, changes) : state;
     if (!isSameReadiness(previousState, nextState))
-      await recordReadinessEvent(ledger, name, { type: 'readiness-changed', by: ACTOR, data: { state: nextState } });
+      await recordReadinessEvent(ledger, application, {
+        type: 'readiness-changed',
+        by: ACTOR,
+        data: { state: nextState },
+      });
   }
   const tableLags = await observeTableLags(config.applications, Date.now(), READINESS_RETRY);
   const data = {
@@ -105,14 +109,14 @@ export async function checkFleetReadiness(deps: Dependencies, cache: StreamCache
 const ACTOR = 'muster:readiness';
 
 interface ReadinessUpdate {
-  readonly name: string;
+  readonly application: string;
   readonly previousState: Readiness;
   readonly state: Readiness;
   readonly changes: ReadinessChanges;
 }
 
-const recordReadinessEvent = (ledger: Ledger, name: string, event: NewEvent) =>
-  ledger.append(ledger.ready(name), () => event);
+const recordReadinessEvent = (ledger: Ledger, streamKey: string, event: NewEvent) =>
+  ledger.append(ledger.ready(streamKey), () => event);
 
 /** Posts one message for the whole fleet. Returns false if Slack did not take it. The next check then tries again. */
 async function tryNotifyChanges(
@@ -120,8 +124,8 @@ async function tryNotifyChanges(
   updates: readonly ReadinessUpdate[],
 ): Promise<boolean> {
   const changes = updates
-    .filter((result) => hasReadinessChanges(result.changes))
-    .map((result) => [result.name, result.changes] as const);
+    .filter((update) => hasReadinessChanges(update.changes))
+    .map((update) => [update.application, update.changes] as const);
   if (changes.length === 0) return true;
   const { channel, selfTestChannel = channel } = config.slack;
   const slack = createSlack(await readBotToken(environment), config.slack.command);

@@ -19,7 +19,7 @@ import type { Query } from '../../slack/commands/query.ts';
 export const queryReadiness: Query<'readiness'> = async function* ({ config, ledger }, { application }) {
   const names = application === undefined ? Object.keys(config.applications) : [application];
   const now = new Date().toISOString();
-  const [checkedAt, ...readinessByApplication] = await Promise.all([
+  const [checkedAt, ...readinessLists] = await Promise.all([
     readLastReadinessRunTime(ledger),
     ...names.map(async (name): Promise<readonly ApplicationReadiness[]> => {
       const app = config.applications[name];
@@ -28,7 +28,7 @@ export const queryReadiness: Query<'readiness'> = async function* ({ config, led
       return [{ name, app, state: getLatestReadiness(history), history }];
     }),
   ]);
-  const applications = readinessByApplication.flat();
+  const applications = readinessLists.flat();
   yield {
     data: {
       looked_at: checkedAt ?? null,

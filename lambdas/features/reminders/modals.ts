@@ -72,23 +72,23 @@ async function openReminderModal(
   { user, reminder: reminderIds }: { readonly user: string; readonly reminder: ReminderIds },
   now_ms: number,
 ): Promise<ModalView | undefined> {
-  const [person, modalState] = await Promise.all([
+  const [person, state] = await Promise.all([
     identifyPerson(context, user, 'listed'),
     loadModalState(context, reminderIds, now_ms),
   ]);
   if (!person.ok) return renderRefusalModal(person.failure);
-  if (!modalState.ok) return renderRefusalModal(modalState.failure);
+  if (!state.ok) return renderRefusalModal(state.failure);
   switch (action) {
     case 'start':
       return undefined;
     case 'schedule':
-      return renderScheduleModal(context.config, modalState.value);
+      return renderScheduleModal(context.config, state.value);
     case 'snooze':
-      return renderSnoozeModal(context.config, modalState.value);
+      return renderSnoozeModal(context.config, state.value);
     case 'pass':
-      return modalState.value.nextPerson === undefined
+      return state.value.nextPerson === undefined
         ? renderRefusalModal(refuse('nobody-else'))
-        : renderPassTurnModal(context.config, { ...modalState.value, nextPerson: modalState.value.nextPerson });
+        : renderPassTurnModal(context.config, { ...state.value, nextPerson: state.value.nextPerson });
     default:
       return assertNever(action);
   }
@@ -106,14 +106,14 @@ async function submitReminder(
 ): Promise<SubmissionResponse> {
   const { reminder: reminderIds, user, values, viewId } = payload;
   if (reminderIds === undefined) return replaceWithRefusal(refuse('button-unknown'));
-  const [person, modalState] = await Promise.all([
+  const [person, state] = await Promise.all([
     identifyPerson(context, user, 'listed'),
     loadModalState(context, reminderIds, now_ms),
   ]);
   if (!person.ok) return replaceWithRefusal(person.failure);
-  if (!modalState.ok) return replaceWithRefusal(modalState.failure);
-  const origin = { after: reminderIds.after, slackUser: user, click: viewId };
-  const choiceResult = toChoiceEvent(action, modalState.value, values, origin);
+  if (!state.ok) return replaceWithRefusal(state.failure);
+  const commonFields = { after: reminderIds.after, slackUser: user, click: viewId };
+  const choiceResult = toChoiceEvent(action, state.value, values, commonFields);
   if (!choiceResult.ok) {
     const { block, refusal } = choiceResult.failure;
     return block === undefined ? replaceWithRefusal(refusal) : toFieldError(block, refusal);
@@ -123,7 +123,7 @@ async function submitReminder(
     isSubmissionRecorded(records, viewId) ? undefined : event,
   );
   if (appended !== undefined)
-    await postToThread(context, modalState.value, formatChoice(context, modalState.value, person.value, event));
+    await postToThread(context, state.value, formatChoice(context, state.value, person.value, event));
   return null;
 }
 
@@ -131,14 +131,14 @@ function toChoiceEvent(
   action: ReminderAction,
   { rehearsal, today, currentPerson, nextPerson }: ModalStateWithHistory,
   values: SubmissionPayload['values'],
-  origin: { readonly after: string | null; readonly slackUser: string; readonly click: string },
+  commonFields: { readonly after: string | null; readonly slackUser: string; readonly click: string },
 ): Result<Omit<NewEvent, 'by'>, { readonly refusal: Refusal; readonly block?: string }> {
   switch (action) {
     case 'schedule': {
       const day = values['day'] ?? '';
       const refusal = checkDayInRange(day, getPlannableRange(rehearsal, today), today);
       return refusal === undefined
-        ? ok({ type: 'rehearsal-planned', data: { ...origin, on: day } })
+        ? ok({ type: 'rehearsal-planned', data: { ...commonFields, on: day } })
         : err({ refusal, block: 'day' });
     }
     case 'snooze': {
@@ -147,12 +147,12 @@ function toChoiceEvent(
       const days = values['days'] ?? '';
       if (!isSnoozeOption(days)) return err({ refusal: refuse('button-unknown') });
       const until = addDays(today, Number(days));
-      return ok({ type: 'reminder-snoozed', data: { ...origin, until, reason } });
+      return ok({ type: 'reminder-snoozed', data: { ...commonFields, until, reason } });
     }
     case 'pass':
       return nextPerson === undefined
         ? err({ refusal: refuse('nobody-else') })
-        : ok({ type: 'turn-passed', data: { ...origin, from: currentPerson, to: nextPerson } });
+        : ok({ type: 'turn-passed', data: { ...commonFields, from: currentPerson, to: nextPerson } });
     case 'start':
       return err({ refusal: refuse('button-unknown') });
     default:

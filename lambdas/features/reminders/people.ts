@@ -17,8 +17,8 @@ export async function assignRemindersToActivePeople(
 ): Promise<readonly AssignedReminder[]> {
   const hasLeftByPerson = new Map<string, boolean>();
   for (;;) {
-    const peopleWhoLeftSlack = new Set([...hasLeftByPerson].flatMap(([person, hasLeft]) => (hasLeft ? [person] : [])));
-    const assignments = assignReminders(dueReminders, allApplications, getRota(config), peopleWhoLeftSlack, now);
+    const departedPeople = new Set([...hasLeftByPerson].flatMap(([person, hasLeft]) => (hasLeft ? [person] : [])));
+    const assignments = assignReminders(dueReminders, allApplications, getRota(config), departedPeople, now);
     const uncheckedPeople = new Set(
       assignments.flatMap(({ person }) => (person === null || hasLeftByPerson.has(person) ? [] : [person])),
     );

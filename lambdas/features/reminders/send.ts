@@ -1,12 +1,12 @@
 import type { Day } from '../../../core/base/calendar.ts';
 import type { Config } from '../../../core/base/config/schema.ts';
-import { toPlainMessage } from '../../../core/engine/format/block-kit.ts';
+import { toFallbackMessage } from '../../../core/engine/format/block-kit.ts';
 import { type NewEvent, toEvents } from '../../../core/engine/ledger.ts';
 import { foldReminders } from '../../../core/features/reminders/fold.ts';
 import { type ReminderContent, renderReminderMessage } from '../../../core/features/reminders/reminder-message.ts';
 import { findDueReminder, listDueTopicIds } from '../../../core/features/reminders/round.ts';
 import type { Ledger } from '../../engine/ledger.ts';
-import { SlackCallError } from '../../slack/notify/refusal.ts';
+import { SlackCallError } from '../../slack/notify/call-errors.ts';
 import type { MessageRef, Slack, SlackFailure, SlackResult } from '../../slack/slack.ts';
 import type { RehearsalHistory } from './rehearsal-history.ts';
 
@@ -50,32 +50,31 @@ export async function reserveReminder(
  */
 export async function sendReminders(
   deps: ReminderDependencies,
-  reservedReminders: readonly ReservedReminder[],
-  remainingCount: number,
+  reminders: readonly ReservedReminder[],
+  deferredCount: number,
 ): Promise<void> {
   const { config, slack, today } = deps;
   const message = renderReminderMessage(
     config,
-    reservedReminders.map(({ content }) => content),
-    remainingCount,
+    reminders.map(({ content }) => content),
+    deferredCount,
     today,
   );
   const firstResult = await slack.postMessage(config.slack.channel, message);
   const postResult = isContentError(firstResult)
-    ? await slack.postMessage(config.slack.channel, toPlainMessage(message))
+    ? await slack.postMessage(config.slack.channel, toFallbackMessage(message))
     : firstResult;
-  if (isContentError(postResult) && reservedReminders.length > 1) {
-    const half = Math.ceil(reservedReminders.length / 2);
+  if (isContentError(postResult) && reminders.length > 1) {
+    const half = Math.ceil(reminders.length / 2);
     const pendingSends = [
-      sendReminders(deps, reservedReminders.slice(0, half), 0),
-      sendReminders(deps, reservedReminders.slice(half), remainingCount),
+      sendReminders(deps, reminders.slice(0, half), 0),
+      sendReminders(deps, reminders.slice(half), deferredCount),
     ];
     const firstRejection = (await Promise.allSettled(pendingSends)).find((result) => result.status === 'rejected');
     if (firstRejection !== undefined) throw firstRejection.reason;
     return;
   }
-  if (postResult.ok || hadNoEffect(postResult.failure))
-    await recordDelivery(deps.ledger, reservedReminders, postResult);
+  if (postResult.ok || hadNoEffect(postResult.failure)) await recordDelivery(deps.ledger, reminders, postResult);
   if (!postResult.ok) throw new SlackCallError('take the reminders', postResult.failure);
 }
 
@@ -89,10 +88,10 @@ const hadNoEffect = (failure: SlackFailure): boolean => failure.kind !== 'slack-
 
 async function recordDelivery(
   ledger: Ledger,
-  reservedReminders: readonly ReservedReminder[],
+  reminders: readonly ReservedReminder[],
   postResult: SlackResult<MessageRef>,
 ): Promise<void> {
-  const appends = reservedReminders.map(({ content, id: reminderId }) =>
+  const appends = reminders.map(({ content, id: reminderId }) =>
     ledger.append(ledger.drill(content.application), () =>
       postResult.ok
         ? { type: 'reminder-posted', by: 'muster', data: { reminder: reminderId, ...postResult.value } }

@@ -4,7 +4,7 @@ import { renderReportHtml } from '../../../core/features/report/html.ts';
 import { renderReportMarkdown } from '../../../core/features/report/markdown.ts';
 import { logError } from '../../base/log.ts';
 import type { Ledger } from '../../engine/ledger.ts';
-import { SlackCallError } from '../../slack/notify/refusal.ts';
+import { SlackCallError } from '../../slack/notify/call-errors.ts';
 import { isReportAttached } from '../../slack/notify/view.ts';
 import type { MessageRef, Slack } from '../../slack/slack.ts';
 import { loadReport } from './load-report.ts';

@@ -13,9 +13,9 @@ const MAX_PAST_RUNS = 12;
 
 /** Returns the report of an operation from the present ledger, or undefined for an unknown id. */
 export async function loadReport(ledger: Ledger, config: Config, id: string): Promise<OperationReport | undefined> {
-  const loadedHistory = await loadOperationWithHistory(ledger, id);
-  if (loadedHistory === undefined) return undefined;
-  const { operation, history } = loadedHistory;
+  const loaded = await loadOperationWithHistory(ledger, id);
+  if (loaded === undefined) return undefined;
+  const { operation, history } = loaded;
   const { application } = operation;
   const { draftedAt } = operation.request;
   const [recentOperations, drillRecords] = await Promise.all([
@@ -24,8 +24,8 @@ export async function loadReport(ledger: Ledger, config: Config, id: string): Pr
   ]);
   // Later operations are left out, so that the report is the same at any time.
   const pastRuns = recentOperations
-    .filter((recentOperation) => recentOperation.request.draftedAt <= draftedAt)
-    .flatMap((recentOperation) => toPastRunMetrics(recentOperation, getApprovedApp(recentOperation)) ?? []);
+    .filter((past) => past.request.draftedAt <= draftedAt)
+    .flatMap((past) => toPastRunMetrics(past, getApprovedApp(past)) ?? []);
   const findings = foldFindings(toEvents(drillRecords)).filter((finding) => finding.operation === id);
   return buildReport(operation, history, config, { findings, pastRuns }, hashText);
 }
@@ -34,7 +34,7 @@ export async function loadReport(ledger: Ledger, config: Config, id: string): Pr
 async function loadReadableOperations(ledger: Ledger, application: string): Promise<readonly Operation[]> {
   const startEvents = toEvents(await ledger.readNewest(ledger.app(application), MAX_PAST_RUNS, undefined, 'newer-too'));
   const ids = startEvents.flatMap((event) => (event.type === 'operation-started' ? [event.data.operation] : []));
-  return (await tryLoadOperations(ledger, ids)).flatMap((operationOrError) =>
-    operationOrError === undefined || operationOrError instanceof Error ? [] : [operationOrError],
+  return (await tryLoadOperations(ledger, ids)).flatMap((result) =>
+    result === undefined || result instanceof Error ? [] : [result],
   );
 }

@@ -8,20 +8,23 @@ import { findRootMessage } from '../../slack/notify/view.ts';
 import { loadReport } from './load-report.ts';
 
 /** The report of one operation, made from the ledger as it is now. People get its summary, and programs all of it. */
-export const queryReport: Query<'report'> = async function* ({ config, ledger }, { operation: requestedId, newestOf }) {
-  const id = requestedId ?? (await readNewestOperationId(ledger, newestOf ?? ''));
+export const queryReport: Query<'report'> = async function* (
+  { config, ledger },
+  { operation: requestedId, newestOfApp },
+) {
+  const id = requestedId ?? (await readNewestOperationId(ledger, newestOfApp ?? ''));
   const report = id === undefined ? undefined : await loadReport(ledger, config, id);
-  const loadedOperation = report && (await loadOperation(ledger, report.id));
-  if (report !== undefined && loadedOperation !== undefined) {
+  const operation = report && (await loadOperation(ledger, report.id));
+  if (report !== undefined && operation !== undefined) {
     yield {
       data: report,
-      text: formatReportSummary(report, loadedOperation, await findReportThreadUrl(ledger, report.id)),
+      text: formatReportSummary(report, operation, await findReportThreadUrl(ledger, report.id)),
     };
     return;
   }
   const refusal =
     id === undefined
-      ? refuse('nothing-to-report', { application: newestOf ?? '' })
+      ? refuse('nothing-to-report', { application: newestOfApp ?? '' })
       : refuse('unknown-operation', { word: id });
   yield { data: { refused: refusal.code }, text: formatRefusal(refusal) };
 };

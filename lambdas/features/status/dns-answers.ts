@@ -1,8 +1,8 @@
 import type { Resolver } from 'node:dns/promises';
 import type { DnsAnswer } from '../../../core/features/status/data.ts';
 import { queryDns } from '../../aws/web.ts';
-import { startWaitBudget } from '../../base/deadline.ts';
 import { formatNoAnswer } from '../../base/errors.ts';
+import { startWaitBudget } from '../../base/wait-budget.ts';
 
 /** Returns a server's present answer for a name, and how long it is cached. Never rejects. */
 async function queryServer(server: DnsServer, name: string, timeout_ms: number): Promise<DnsAnswer> {

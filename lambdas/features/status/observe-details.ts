@@ -5,8 +5,8 @@ import type { DetailedObservation } from '../../../core/features/status/applicat
 import type { HealthCheckStatus } from '../../../core/features/status/data.ts';
 import { getClientOptions } from '../../base/client-options.ts';
 import { createBestEffortRetry } from '../../base/clients.ts';
-import { startWaitBudget, withWaitBudget } from '../../base/deadline.ts';
 import { formatNoAnswer, tryCall } from '../../base/errors.ts';
+import { startWaitBudget, withWaitBudget } from '../../base/wait-budget.ts';
 import { createCapacityClient } from '../../compute/capacity.ts';
 import type { ObservationLimits } from '../../plan/limits.ts';
 import type { TrafficReader } from '../../traffic/client.ts';
@@ -25,11 +25,11 @@ export async function observeStatusDetails(
   const timeoutText = formatNoAnswer(total_ms);
   const homeClient = createCapacityClient(app.home, 'home', getClientOptions(app, createBestEffortRetry(home_ms)));
   const timeoutFailure = { ok: false, failure: { kind: 'silent', text: timeoutText } } as const;
-  const healthCheckReader = getTrafficReader(app).healthCheck;
+  const reader = getTrafficReader(app).healthCheck;
   const timedOutStatus = { isPinned: null, seesFlag: null, checkers: null, why: timeoutText };
   const [dnsAnswers, healthCheck, schedules] = await Promise.all([
     withWaitBudget(waitBudget, observeDnsAnswers(getHostToResolve(app), app.verify.resolvers, home_ms), []),
-    healthCheckReader && withWaitBudget(waitBudget, readHealthCheck(healthCheckReader, home_ms), timedOutStatus),
+    reader && withWaitBudget(waitBudget, readHealthCheck(reader, home_ms), timedOutStatus),
     withWaitBudget(
       waitBudget,
       tryCall(Promise.all(app.services.map((service) => homeClient.listScheduledActions(service)))),
@@ -41,12 +41,12 @@ export async function observeStatusDetails(
 }
 
 async function readHealthCheck(
-  healthCheckReader: NonNullable<TrafficReader['healthCheck']>,
+  reader: NonNullable<TrafficReader['healthCheck']>,
   timeout_ms: number,
 ): Promise<HealthCheckStatus> {
   const [mode, checkerCounts] = await Promise.all([
-    tryCall(healthCheckReader.readMode(timeout_ms)),
-    tryCall(healthCheckReader.countCheckers(timeout_ms)),
+    tryCall(reader.readMode(timeout_ms)),
+    tryCall(reader.countCheckers(timeout_ms)),
   ]);
   const { seesFlag, checkers } = checkerCounts.ok ? checkerCounts.value : { seesFlag: null, checkers: null };
   if (!mode.ok) return { isPinned: null, seesFlag, checkers, why: mode.failure.text };

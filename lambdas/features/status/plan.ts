@@ -27,7 +27,7 @@ import type { Query, QueryContext } from '../../slack/commands/query.ts';
 export const queryPlan: Query<'plan'> = async function* (context, { application }) {
   const app = context.config.applications[application];
   if (app === undefined) throw new Error(`there is no application ${application}`);
-  const [lockHolder, observedTopology, history] = await Promise.all([
+  const [lockHolder, firstTopology, history] = await Promise.all([
     findLockHolder(context, application),
     observeFailback(application, app, { ...STATUS_LIMITS, dnsRecordScope: 'every' }),
     readPlanningHistory(context.ledger, application, app, 'failback'),
@@ -35,21 +35,21 @@ export const queryPlan: Query<'plan'> = async function* (context, { application 
   if (lockHolder !== undefined && !shouldYieldLock(lockHolder, 'promote')) {
     const refusal = refuseAlreadyRunning(context, lockHolder);
     yield {
-      data: buildPlanData(application, app, { at: observedTopology.at, kind: null, choices: err(refusal) }),
+      data: buildPlanData(application, app, { at: firstTopology.at, kind: null, choices: err(refusal) }),
       text: formatPlanRefusal(application, refusal),
     };
     return;
   }
   const createPreviewFrom = (topology: Topology): PlanPreview =>
     createPreview(context, application, app, { ...topology, ...history });
-  const firstPreview = createPreviewFrom(observedTopology);
-  const isAwaitingHomeRecheck =
-    isHomeVerdictUnconfirmed(observedTopology.home) && KIND_TRAITS[firstPreview.kind].sides.from === 'home';
+  const firstPreview = createPreviewFrom(firstTopology);
+  const needsHomeRecheck =
+    isHomeVerdictUnconfirmed(firstTopology.home) && KIND_TRAITS[firstPreview.kind].sides.from === 'home';
   const waitingText = `*${formatNoAnswerYet(app.home)}.* The plan follows in a few seconds.`;
-  yield { ...toQueryResult(application, app, firstPreview), ...(isAwaitingHomeRecheck ? { text: waitingText } : {}) };
-  if (observedTopology.home.verdict === 'healthy' && firstPreview.choices.ok) return;
+  yield { ...toQueryResult(application, app, firstPreview), ...(needsHomeRecheck ? { text: waitingText } : {}) };
+  if (firstTopology.home.verdict === 'healthy' && firstPreview.choices.ok) return;
   const secondPreview = createPreviewFrom(await observeWithCommandLimits(application, app, firstPreview));
-  if (isAwaitingHomeRecheck || fingerprintPreview(secondPreview) !== fingerprintPreview(firstPreview))
+  if (needsHomeRecheck || fingerprintPreview(secondPreview) !== fingerprintPreview(firstPreview))
     yield toQueryResult(application, app, secondPreview);
 };
 
@@ -68,7 +68,7 @@ export async function previewPromote(
     observe(application, app),
     readPlanningHistory(context.ledger, application, app, 'promote'),
   ]);
-  for await (const resampledTopology of resampleHome(application, app, topology, observe)) topology = resampledTopology;
+  for await (const sample of resampleHome(application, app, topology, observe)) topology = sample;
   return planChoices(
     'promote',
     application,
@@ -108,10 +108,9 @@ async function observeWithCommandLimits(
 ): Promise<Topology> {
   const { observe } = getPlanner(kind);
   if (topology.home.verdict === 'healthy') return observe(application, app);
-  let observedTopology = topology;
-  for await (const resampledTopology of resampleHome(application, app, topology, observe))
-    observedTopology = resampledTopology;
-  return observedTopology;
+  let latest = topology;
+  for await (const sample of resampleHome(application, app, topology, observe)) latest = sample;
+  return latest;
 }
 
 /** Returns what people read of the plan, for comparison. */

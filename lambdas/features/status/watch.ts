@@ -16,9 +16,9 @@ const MAX_THREAD_MESSAGES = 8;
 /** Returns what an operation does now and what has happened, as its message and thread show it, but without Slack. */
 export const queryWatch: Query<'watch'> = async function* (
   { config, ledger },
-  { operation: requestedId, newestOf = '', upTo },
+  { operation: requestedId, newestOfApp = '', upTo },
 ) {
-  const id = requestedId ?? (await loadRecentOperations(ledger, newestOf, 1)).operations[0]?.id;
+  const id = requestedId ?? (await loadRecentOperations(ledger, newestOfApp, 1)).operations[0]?.id;
   const progress = id === undefined ? undefined : await loadProgress(ledger, id, config, parseCursor(upTo));
   if (progress !== undefined) {
     yield progress;
@@ -26,7 +26,7 @@ export const queryWatch: Query<'watch'> = async function* (
   }
   const refusal =
     id === undefined
-      ? refuse('nothing-running', { application: newestOf })
+      ? refuse('nothing-running', { application: newestOfApp })
       : refuse('unknown-operation', { word: id.slice(0, 60) });
   yield { data: { refused: refusal.code }, text: escapeEntities(formatRefusal(refusal)) };
 };
@@ -42,9 +42,9 @@ async function loadProgress(
   config: Config,
   cursor: ThreadCursor,
 ): Promise<{ readonly data: WatchCommandData; readonly text: string } | undefined> {
-  const operationWithHistory = await loadOperationWithHistory(ledger, id);
-  if (operationWithHistory?.operation.request.requestedAt === undefined) return undefined;
-  const { operation, history } = operationWithHistory;
+  const loaded = await loadOperationWithHistory(ledger, id);
+  if (loaded?.operation.request.requestedAt === undefined) return undefined;
+  const { operation, history } = loaded;
   const now = new Date().toISOString();
   const update = buildThreadUpdate(operation, history, cursor, config);
   const phase = getPhase(operation, config, now);

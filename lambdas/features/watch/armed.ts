@@ -9,7 +9,7 @@ import {
   createArmedHold,
   findHomeNotLostHold,
   isTransientHold,
-  preferLastingHold,
+  withLastingHoldText,
 } from '../../../core/features/armed/decide.ts';
 import { MAX_WATCH_SAMPLES } from '../../../core/features/watch/availability.ts';
 import { findWorstAvailabilityChange } from '../../../core/features/watch/notifications.ts';
@@ -41,7 +41,7 @@ export async function watchArmedHome(
   const { ledger, name, app } = target;
   const deadline_ms = Date.now() + MAX_DECISION_WAIT_MS;
   let pendingDecision: Promise<ArmedDecision | undefined> | undefined;
-  let homeNotLostHold: ArmedDecision | undefined;
+  let hold: ArmedDecision | undefined;
   for (let index = 0; index < MAX_WATCH_SAMPLES; index += 1) {
     const { placement, lostSince } = await getSample(index);
     const silentSince = lostSince[app.home];
@@ -52,12 +52,11 @@ export async function watchArmedHome(
     if (index === 0 && (await loadWatchContext(target)).intendedRegion !== app.home) return undefined;
     if (pendingDecision !== undefined) continue;
     const placements = await readPlacements(ledger, name, MAX_WATCH_SAMPLES);
-    homeNotLostHold = findHomeNotLostHold({ app, placements, now: new Date().toISOString() });
-    if (homeNotLostHold === undefined)
-      pendingDecision = requestArmedDecision(target, Math.max(1_000, deadline_ms - Date.now()));
+    hold = findHomeNotLostHold({ app, placements, now: new Date().toISOString() });
+    if (hold === undefined) pendingDecision = requestArmedDecision(target, Math.max(1_000, deadline_ms - Date.now()));
     if (getElapsed_s(silentSince, placement.at) > MAX_RESAMPLED_SILENCE_S) break;
   }
-  return pendingDecision ?? homeNotLostHold;
+  return pendingDecision ?? hold;
 }
 
 async function requestArmedDecision(
@@ -76,15 +75,15 @@ async function resolveDecisionToShow(
   { ledger, name, app }: WatchTarget,
   decision: ArmedDecision,
 ): Promise<ArmedDecision> {
-  return isTransientHold(decision) ? preferLastingHold(decision, await readArmedFacts(ledger, name, app)) : decision;
+  return isTransientHold(decision) ? withLastingHoldText(decision, await readArmedFacts(ledger, name, app)) : decision;
 }
 
 /** Adds a line to the open alert that says what Muster does, and records that. */
-export async function showArmedDecision(target: WatchTarget, checkedDecision: ArmedDecision): Promise<void> {
+export async function showArmedDecision(target: WatchTarget, proposedDecision: ArmedDecision): Promise<void> {
   const { config, environment, ledger, name, app } = target;
   const history = toEvents(await ledger.readNewest(ledger.watch(name), WATCH_HISTORY_EVENT_COUNT));
-  const lastChangeEvent = listAvailabilityChanges(history).at(-1);
-  if (lastChangeEvent === undefined || lastChangeEvent.data.service === 'served') return;
+  const lastChange = listAvailabilityChanges(history).at(-1);
+  if (lastChange === undefined || lastChange.data.service === 'served') return;
   const stream = ledger.watch(`${name}/armed`);
   const [lockHolder, { intendedRegion }, [lastDecisionRecord]] = await Promise.all([
     findLockHolder(target, name),
@@ -95,31 +94,21 @@ export async function showArmedDecision(target: WatchTarget, checkedDecision: Ar
   const decision: ArmedDecision =
     lockHolder !== undefined && isArmedRequest(lockHolder)
       ? { does: 'move' }
-      : await resolveDecisionToShow(target, checkedDecision);
-  const lastPostEvent = history.findLast((event) => event.type === 'watch-told');
-  const openAlertPost =
-    lastPostEvent !== undefined && lastPostEvent.at >= lastChangeEvent.at ? lastPostEvent : undefined;
+      : await resolveDecisionToShow(target, proposedDecision);
+  const lastPost = history.findLast((event) => event.type === 'watch-told');
+  const openAlert = lastPost !== undefined && lastPost.at >= lastChange.at ? lastPost : undefined;
   const isDecisionRecorded = (alertSeq: number | null): boolean =>
     lastDecisionRecord !== undefined &&
     toCanonicalJson(lastDecisionRecord.event.data) === toCanonicalJson({ decision, alertSeq });
-  if (isDecisionRecorded(openAlertPost?.seq ?? null)) return;
+  if (isDecisionRecorded(openAlert?.seq ?? null)) return;
   const line =
     decision.does === 'move'
       ? 'Muster has requested the promote. The message of that request says what happens next.'
       : `${formatArmedHold(quoteText(decision.says, 200))}.`;
-  const message = renderWatchMessage(
-    config,
-    name,
-    app,
-    lastChangeEvent.data,
-    findWorstAvailabilityChange(history),
-    line,
-  );
+  const message = renderWatchMessage(config, name, app, lastChange.data, findWorstAvailabilityChange(history), line);
   const slack = createSlack(await readBotToken(environment), config.slack.command, { retries: 0 });
   const alertSeq =
-    openAlertPost !== undefined && (await slack.updateMessage(openAlertPost.data, message)).ok
-      ? openAlertPost.seq
-      : null;
+    openAlert !== undefined && (await slack.updateMessage(openAlert.data, message)).ok ? openAlert.seq : null;
   if (isDecisionRecorded(alertSeq)) return;
   const event = { type: 'armed-decided', by: 'muster', data: { decision, alertSeq } } as const;
   await ledger.append(stream, () => event, 'newest-only');

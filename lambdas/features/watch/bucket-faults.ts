@@ -41,43 +41,43 @@ export async function recordCopyFaults(
     const event = { type: 'copy-faults-observed', by: 'muster', data: { stores } } as const;
     await ledger.append(ledger.watch(getCopyFaultsStreamName(application)), () => event, 'newest-only');
   }
-  const batchJobOptions = { region: app.home, account: getAccountId(app, environment), owner: 'muster' };
+  const jobOptions = { region: app.home, account: getAccountId(app, environment), owner: 'muster' };
   return stores.flatMap((store) =>
     (store.faults ?? [])
       .filter(({ kind }) => kind === 'failed')
-      .map(({ says }) => toFailedCopiesReplica(store.name, says, batchJobOptions)),
+      .map(({ says }) => toLaggingBucket(store.name, says, jobOptions)),
   );
 }
 
 const formatFailedCopiesName = (bucket: string): string =>
   `failed copies of ${formatStoreName({ kind: 's3-bucket', name: bucket })}`;
 
-const toFailedCopiesReplica = (
+const toLaggingBucket = (
   bucket: string,
   problemText: string,
-  batchJobOptions: Parameters<typeof formatBatchJobCommand>[1],
+  jobOptions: Parameters<typeof formatBatchJobCommand>[1],
 ): LaggingReplica => ({
   what: formatFailedCopiesName(bucket),
   says: `${problemText}, and does not try again`,
   fix: 'check the replication role, the bucket policy and the KMS keys. Then run the job below',
-  command: formatBatchJobCommand(bucket, batchJobOptions),
+  command: formatBatchJobCommand(bucket, jobOptions),
 });
 
-/** Returns the failed copies out of the standby's buckets. The `reportedCopies` stay until a job has copied them. */
+/** Returns the failed copies out of the standby's buckets. The `reportedFailures` stay until a job has copied them. */
 export async function findFailedCopiesToHome(
   { environment }: Pick<Dependencies, 'environment'>,
   app: ApplicationConfig,
-  reportedCopies: readonly LaggingReplica[],
+  reportedFailures: readonly LaggingReplica[],
 ): Promise<readonly LaggingReplica[]> {
   const [region, now_ms] = [app.standby, Date.now()];
   const clientOptions = getClientOptions(app, createBestEffortRetry(5_000));
   const pairs = listStoresOfKind(app, 's3-bucket').map((store) => getReplicationPair(store, app, region));
   const selectors = pairs.map((pair) => [createFailedCopiesSelector(pair, now_ms)]);
   const series = await tryCall(readMetricSeriesGroups(getMetricsClient(region, clientOptions), selectors, now_ms));
-  if (!series.ok) return reportedCopies;
-  const batchJobOptions = { region, account: getAccountId(app, environment), owner: 'muster' };
+  if (!series.ok) return reportedFailures;
+  const jobOptions = { region, account: getAccountId(app, environment), owner: 'muster' };
   const pendingFailures = pairs.map(async (pair, index): Promise<readonly LaggingReplica[]> => {
-    const reportedForBucket = reportedCopies.filter(({ what }) => what === formatFailedCopiesName(pair.source));
+    const reportedForBucket = reportedFailures.filter(({ what }) => what === formatFailedCopiesName(pair.source));
     const metricsSource = { app, region, clientOptions, now_ms, hadFailedCopies: reportedForBucket.length > 0 };
     const selector = createFailedCopiesSelector(pair, now_ms);
     const failures = await countFailedCopies(pair.source, selector, known(series.value[index] ?? []), metricsSource);
@@ -85,7 +85,7 @@ export async function findFailedCopiesToHome(
     const { count, hasRecopyJob } = failures.value;
     if (count === 0) return hasRecopyJob ? [] : reportedForBucket;
     const says = `S3 could not copy ${formatObjectCount(count)} to ${pair.destination}`;
-    return [toFailedCopiesReplica(pair.source, says, batchJobOptions)];
+    return [toLaggingBucket(pair.source, says, jobOptions)];
   });
   return (await Promise.all(pendingFailures)).flat();
 }
@@ -115,8 +115,8 @@ async function observeFaults(
         hadFailedCopies: earlierFaults.some(({ kind }) => kind === 'failed'),
       };
       const pendingFailedCount = pendingSeries.then((result) => {
-        const observedSeries = result.ok ? known(result.value[index] ?? []) : toObserved<never>(result);
-        return countFailedCopies(pair.source, createFailedCopiesSelector(pair, now_ms), observedSeries, metricsSource);
+        const series = result.ok ? known(result.value[index] ?? []) : toObserved<never>(result);
+        return countFailedCopies(pair.source, createFailedCopiesSelector(pair, now_ms), series, metricsSource);
       });
       return {
         ...store,

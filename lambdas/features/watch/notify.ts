@@ -69,13 +69,9 @@ async function postToChannelOrApprovers(
   const postResult = await slack.postMessage(config.slack.channel, message);
   const channelProblem = postResult.ok ? undefined : findChannelProblem(postResult.failure);
   if (channelProblem === undefined) return postResult;
-  const approverSlackIds = Object.values(config.people).flatMap((person) =>
-    person.approver ? person.slack.slice(0, 1) : [],
+  const slackIds = Object.values(config.people).flatMap((person) => (person.approver ? person.slack.slice(0, 1) : []));
+  const results = await Promise.all(
+    slackIds.map((id) => slack.postMessage(id, withChannelWarning(message, config, channelProblem))),
   );
-  const directPostResults = await Promise.all(
-    approverSlackIds.map((slackUserId) =>
-      slack.postMessage(slackUserId, withChannelWarning(message, config, channelProblem)),
-    ),
-  );
-  return directPostResults.find(({ ok }) => ok) ?? postResult;
+  return results.find(({ ok }) => ok) ?? postResult;
 }

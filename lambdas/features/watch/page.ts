@@ -27,15 +27,14 @@ export function markForPaging(
 export async function pageOutage(target: WatchTarget, history: readonly LedgerEvent[]): Promise<void> {
   const { config, ledger, name } = target;
   const changes = listAvailabilityChanges(history);
-  const [newestChange, changeToPageFor] = [changes.at(-1), changes.findLast(({ data }) => data.needsPage)];
-  if (config.paging === undefined || !newestChange || !changeToPageFor || !areUsersAffected(newestChange.data)) return;
+  const [newestChange, changeToPage] = [changes.at(-1), changes.findLast(({ data }) => data.needsPage)];
+  if (config.paging === undefined || !newestChange || !changeToPage || !areUsersAffected(newestChange.data)) return;
   const stream = ledger.watch(`${name}/outage-pages`);
   // A second page is better than none.
-  const [lastPageRecord] = await ledger.readNewest(stream, 1).catch(() => []);
-  if (lastPageRecord?.event.type === 'outage-paged' && lastPageRecord.event.data.changeSeq >= changeToPageFor.seq)
-    return;
-  await sendOutagePage(target, config.paging.topicArn, changeToPageFor.data);
-  const event = { type: 'outage-paged', by: 'muster', data: { changeSeq: changeToPageFor.seq } } as const;
+  const [lastPage] = await ledger.readNewest(stream, 1).catch(() => []);
+  if (lastPage?.event.type === 'outage-paged' && lastPage.event.data.changeSeq >= changeToPage.seq) return;
+  await sendOutagePage(target, config.paging.topicArn, changeToPage.data);
+  const event = { type: 'outage-paged', by: 'muster', data: { changeSeq: changeToPage.seq } } as const;
   await ledger.append(stream, () => event, 'newest-only');
 }
 
@@ -58,8 +57,8 @@ async function sendOutagePage(
   const pageGroup = async (): Promise<void> => {
     const stream = ledger.watch(`${group}/pages`);
     // A second page is better than none.
-    const [lastPageRecord] = await ledger.readNewest(stream, 1).catch(() => []);
-    if (lastPageRecord !== undefined && Date.now() - Date.parse(lastPageRecord.event.at) < GROUP_PAGE_WINDOW_MS) return;
+    const [lastPage] = await ledger.readNewest(stream, 1).catch(() => []);
+    if (lastPage !== undefined && Date.now() - Date.parse(lastPage.event.at) < GROUP_PAGE_WINDOW_MS) return;
     await send(`${subject} (group ${group})`, formatGroupPagerLine(group, change, app));
     const event = { type: 'group-paged', by: 'muster', data: { application: name } } as const;
     await ledger.append(stream, () => event, 'newest-only');

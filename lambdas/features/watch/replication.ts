@@ -28,7 +28,7 @@ type LagVerdict = LaggingReplica | 'unread' | undefined;
 interface LagCheck {
   readonly replicaName: string;
   readonly region: string;
-  readonly seriesSelectors: readonly SeriesSelector[];
+  readonly selectors: readonly SeriesSelector[];
   readonly evaluate: (observedSeries: readonly MetricSeriesList[]) => LagVerdict | Promise<LagVerdict>;
 }
 
@@ -56,10 +56,8 @@ export async function findLaggingReplicas(
       ),
     ),
   ]);
-  const laggingReplicas = laggingBySource.flat();
-  return laggingReplicas.filter(
-    ({ what }, index) => laggingReplicas.findIndex((replica) => replica.what === what) === index,
-  );
+  const replicas = laggingBySource.flat();
+  return replicas.filter(({ what }, index) => replicas.findIndex((replica) => replica.what === what) === index);
 }
 
 async function runLagChecks(
@@ -69,9 +67,9 @@ async function runLagChecks(
   now_ms: number,
   reportedReplicas: readonly LaggingReplica[],
 ): Promise<readonly LaggingReplica[]> {
-  const metrics = getMetricsClient(region, getClientOptions(app, WATCH_RETRY));
-  const selectors = checks.map((check) => check.seriesSelectors);
-  const seriesResult = await tryCall(readMetricSeriesGroups(metrics, selectors, now_ms));
+  const client = getMetricsClient(region, getClientOptions(app, WATCH_RETRY));
+  const selectors = checks.map((check) => check.selectors);
+  const seriesResult = await tryCall(readMetricSeriesGroups(client, selectors, now_ms));
   const laggingByCheck = await Promise.all(
     checks.map(async ({ replicaName, evaluate }, checkIndex) => {
       const verdict = seriesResult.ok ? await evaluate(seriesResult.value[checkIndex] ?? []) : 'unread';
@@ -87,18 +85,16 @@ async function findDisconnectedDatabase(
   app: ApplicationConfig,
   reportedReplicas: readonly LaggingReplica[],
 ): Promise<readonly LaggingReplica[]> {
-  const disconnectionResult = await tryCall(
-    getDatabaseClient(app).findReplicationFault(getClientOptions(app, WATCH_RETRY)),
-  );
-  if (!disconnectionResult.ok) return reportedReplicas.filter(({ what }) => what === 'database');
-  return disconnectionResult.value === undefined ? [] : [{ what: 'database', ...disconnectionResult.value }];
+  const faultResult = await tryCall(getDatabaseClient(app).findReplicationFault(getClientOptions(app, WATCH_RETRY)));
+  if (!faultResult.ok) return reportedReplicas.filter(({ what }) => what === 'database');
+  return faultResult.value === undefined ? [] : [{ what: 'database', ...faultResult.value }];
 }
 
 const listDatabaseLagChecks = (app: ApplicationConfig): readonly LagCheck[] =>
   getDatabaseClient(app).lagMetrics.map(({ selectors, evaluate }) => ({
     replicaName: 'database',
     region: app.standby,
-    seriesSelectors: selectors,
+    selectors,
     evaluate: async (observedSeries) => {
       const finding = await evaluate(observedSeries, getClientOptions(app, WATCH_RETRY));
       return finding && { what: 'database', ...finding };
@@ -113,7 +109,7 @@ function createStoreLagCheck(store: StoreConfig, app: ApplicationConfig): LagChe
   const toLagVerdict = (verdict: ReplicationVerdict): LagVerdict =>
     verdict.follows === 'no' ? { what: replicaName, says: verdict.says, fix: verdict.fix } : undefined;
   if (store.kind === 'dynamodb-table') {
-    const assumedTableDescription = known({
+    const assumedDescription = known({
       status: 'ACTIVE',
       isStronglyConsistent: false,
       replicas: [{ region: home, status: 'ACTIVE' }],
@@ -121,12 +117,12 @@ function createStoreLagCheck(store: StoreConfig, app: ApplicationConfig): LagChe
     return {
       replicaName,
       region: home,
-      seriesSelectors: listTableSeriesSelectors(store.name, direction),
+      selectors: listTableSeriesSelectors(store.name, direction),
       evaluate: async ([latency = [], writes = []]) => {
         const metrics = known({ latency: withSmallLagsAsZero(latency[0] ?? []), writes: writes[0] ?? [] });
         const laggingReplica = toLagVerdict(
           evaluateStoreReplication(
-            { kind: 'dynamodb-table', name: store.name, description: assumedTableDescription, metrics },
+            { kind: 'dynamodb-table', name: store.name, description: assumedDescription, metrics },
             direction,
           ),
         );
@@ -142,7 +138,7 @@ function createStoreLagCheck(store: StoreConfig, app: ApplicationConfig): LagChe
   return {
     replicaName,
     region: standby,
-    seriesSelectors: listBucketSeriesSelectors(pair).slice(0, 1),
+    selectors: listBucketSeriesSelectors(pair).slice(0, 1),
     evaluate: (series) => toLagVerdict(evaluateBucketLag(pair, groupMetricsByRule(series))),
   };
 }

@@ -18,7 +18,7 @@ import {
 import { WATCH_HISTORY_EVENT_COUNT } from '../../../core/steps/report/detected-outage.ts';
 import { logError } from '../../base/log.ts';
 import { readBotToken } from '../../base/secrets.ts';
-import { isMessageUneditable } from '../../slack/notify/refusal.ts';
+import { isMessageUneditable } from '../../slack/notify/call-errors.ts';
 import { createSlack } from '../../slack/slack.ts';
 import { findFailedCopiesToHome, hasUnreadCopyFaults, recordCopyFaults } from './bucket-faults.ts';
 import { findLaggingReplicas } from './replication.ts';
@@ -48,7 +48,7 @@ export async function watchReplication(target: WatchTarget): Promise<void> {
   // A lost region copies nothing. Beside the alert of the outage, that would only confuse people.
   const watchRecords = await ledger.readNewest(ledger.watch(name), WATCH_HISTORY_EVENT_COUNT);
   if (getReportedAvailability(toEvents(watchRecords)) === 'not-served') return;
-  await publishUpdate(target, stream, laggingReplicas, update, renderReplicationMessage);
+  await recordAndPostUpdate(target, stream, laggingReplicas, update, renderReplicationMessage);
 }
 
 /** Reports once that S3 could not copy objects home while the application is away, and edits that after a job. */
@@ -57,17 +57,17 @@ export async function watchCopiesToHome(target: WatchTarget): Promise<void> {
   if (!isReplicationCheckDue() || listStoresOfKind(app, 's3-bucket').length === 0) return;
   const stream = ledger.watch(`${name}/copies-to-home`);
   const history = toEvents(await ledger.readNewest(stream, REPLICATION_HISTORY_LENGTH));
-  const reportedCopies = listReportedLaggingReplicas(history);
-  if (reportedCopies.length === 0) {
+  const reportedFailures = listReportedLaggingReplicas(history);
+  if (reportedFailures.length === 0) {
     const { intendedRegion, isMoveAffectingUsers } = await loadWatchContext(target);
     if (intendedRegion === app.home || isMoveAffectingUsers) return;
   }
-  const failedCopies = await findFailedCopiesToHome(target, app, reportedCopies);
+  const failedCopies = await findFailedCopiesToHome(target, app, reportedFailures);
   const update = findReplicationUpdate(history, failedCopies, Date.now());
-  await publishUpdate(target, stream, failedCopies, update, renderCopiesToHomeMessage);
+  await recordAndPostUpdate(target, stream, failedCopies, update, renderCopiesToHomeMessage);
 }
 
-async function publishUpdate(
+async function recordAndPostUpdate(
   { config, environment, ledger, name, app }: WatchTarget,
   stream: Stream,
   laggingReplicas: readonly LaggingReplica[],

@@ -1,7 +1,7 @@
 import type { ApplicationConfig } from '../../../core/base/config/schema.ts';
 import { getWatchContext, type WatchContext } from '../../../core/features/watch/watch-context.ts';
 import { hasUnverifiedEndpoint, type Placement, withEndpointVerified } from '../../../core/plan/placement.ts';
-import { isDatabaseEndpointVerified } from '../../../core/steps/verify/endpoint.ts';
+import { isDatabaseEndpointVerified } from '../../../core/steps/verify/detached-database.ts';
 import type { Dependencies } from '../../engine/dependencies.ts';
 import { loadOperationsBackTo } from '../../engine/recent-operations.ts';
 import type { ObservationClients } from '../../plan/fleet.ts';

@@ -18,11 +18,11 @@ import {
   getReportedAvailability,
   shouldAnnounceAlert,
 } from '../../../core/features/watch/notifications.ts';
-import { findSpreadOutage } from '../../../core/features/watch/spread-outage.ts';
+import { findOutageSpreadToAllUsers } from '../../../core/features/watch/spread-outage.ts';
 import { hasUnverifiedEndpoint } from '../../../core/plan/placement.ts';
 import { summarizeUsers } from '../../../core/plan/users.ts';
 import { listAvailabilityChanges, WATCH_HISTORY_EVENT_COUNT } from '../../../core/steps/report/detected-outage.ts';
-import { sleep } from '../../aws/web.ts';
+import { sleep } from '../../base/wait-budget.ts';
 import type { Dependencies } from '../../engine/dependencies.ts';
 import { recordPlacement } from '../../engine/placement-history.ts';
 import { createFleetClients, type ObservationClients } from '../../plan/fleet.ts';
@@ -114,8 +114,8 @@ async function reportAvailability(target: WatchTarget, getSample: GetSample): Pr
     );
   }
   const availability = evaluateAvailability(firstSample.placement, app, intendedRegion);
-  const believedAvailability = getBelievedAvailability(history, isAfterMove ? lastMove : undefined, availability);
-  const confirmedChange = await confirmChange(target, intendedRegion, believedAvailability, firstSample, getSample);
+  const believed = getBelievedAvailability(history, isAfterMove ? lastMove : undefined, availability);
+  const confirmedChange = await confirmChange(target, intendedRegion, believed, firstSample, getSample);
   const change = confirmedChange
     ? markIfLasting(confirmedChange, history, firstSample.placement.at)
     : (findLastingOutage(history, firstSample.placement, app, intendedRegion) ??
@@ -126,12 +126,10 @@ async function reportAvailability(target: WatchTarget, getSample: GetSample): Pr
     if (context.isMoveAffectingUsers || context.intendedRegion !== intendedRegion) return;
     return recordAndNotify(target, { ...change, ...(isAfterMove && { isAfterMove }) }, history);
   }
-  const isAvailabilityUnchanged = (availability ?? believedAvailability) === believedAvailability;
+  const isUnchanged = (availability ?? believed) === believed;
   await awaitAllNotifications([
     availability === 'served' ? undefined : pageOutage(target, history),
-    unpostedEvent && isAvailabilityUnchanged
-      ? postWatchMessage(target, unpostedEvent, history.slice(0, -1))
-      : undefined,
+    unpostedEvent && isUnchanged ? postWatchMessage(target, unpostedEvent, history.slice(0, -1)) : undefined,
   ]);
 }
 
@@ -157,33 +155,33 @@ async function recordAndNotify(
 /** Observes again until the result is certain. Returns undefined if people already know this state. */
 async function confirmChange(
   { app }: WatchTarget,
-  region: string,
-  believedAvailability: Availability,
+  intendedRegion: string,
+  believed: Availability,
   firstSample: RecordedPlacement,
   getSample: GetSample,
 ): Promise<AvailabilityChange | undefined> {
   const samples = [firstSample];
   for (;;) {
-    const availabilities = evaluateSamples(samples, app, region, believedAvailability);
-    if (availabilities[0] === believedAvailability) return undefined;
-    const availability = debounceAvailability(believedAvailability, availabilities);
-    if (availability === believedAvailability) return undefined;
+    const availabilities = evaluateSamples(samples, app, intendedRegion, believed);
+    if (availabilities[0] === believed) return undefined;
+    const availability = debounceAvailability(believed, availabilities);
+    if (availability === believed) return undefined;
     if (availability !== 'again')
-      return buildAvailabilityChange(app, region, { was: believedAvailability, service: availability }, samples);
+      return buildAvailabilityChange(app, intendedRegion, { was: believed, service: availability }, samples);
     samples.push(await getSample(samples.length));
   }
 }
 
 async function confirmSpreadOutage(
   { app }: WatchTarget,
-  region: string,
+  intendedRegion: string,
   history: readonly LedgerEvent[],
   getSample: GetSample,
 ): Promise<AvailabilityChange | undefined> {
   const samples: RecordedPlacement[] = [];
   for (;;) {
     samples.push(await getSample(samples.length));
-    const change = findSpreadOutage(history, samples, app, region);
+    const change = findOutageSpreadToAllUsers(history, samples, app, intendedRegion);
     if (change !== 'again') return change;
   }
 }

@@ -96,13 +96,11 @@ export function hasValidSignature(
     Buffer.from(text, sender.signatureEncoding),
   );
   return keys.some((key) => {
-    const expectedSignature = createHmac('sha256', decodeKey(key))
+    const expected = createHmac('sha256', decodeKey(key))
       .update(sender.getSignedPrefix?.(getHeader) ?? '')
       .update(body)
       .digest();
-    return signatures.some(
-      (signature) => signature.length === expectedSignature.length && timingSafeEqual(signature, expectedSignature),
-    );
+    return signatures.some((signature) => signature.length === expected.length && timingSafeEqual(signature, expected));
   });
 }
 

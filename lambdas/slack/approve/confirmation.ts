@@ -1,6 +1,6 @@
 import { findKindTraits } from '../../../core/base/kinds.ts';
-import { formatRefusal, type Refusal, refuse } from '../../../core/base/refusals.ts';
-import { createBallot, evaluateVote } from '../../../core/engine/approvals.ts';
+import { formatRefusal, refuse } from '../../../core/base/refusals.ts';
+import { createVotingContext, evaluateVote } from '../../../core/engine/approvals.ts';
 import { isApproval } from '../../../core/engine/folds/rounds.ts';
 import { escapeEntities, type ModalView } from '../../../core/engine/format/block-kit.ts';
 import { getCurrentRound } from '../../../core/engine/operation.ts';
@@ -21,26 +21,29 @@ export type ButtonPress = Pick<ActionPayload, 'actionId' | 'ids' | 'user' | 'cha
  */
 export async function showConfirmation(
   context: RequestContext,
-  payload: ButtonPress,
+  press: ButtonPress,
   viewId: string | undefined,
-  render = renderConfirmation,
+  loadView = loadConfirmationModal,
 ): Promise<void> {
-  const view = await render(context, payload);
+  const view = await loadView(context, press);
   const updateResult = viewId === undefined ? { ok: false } : await context.slack.updateView(viewId, view);
   if (updateResult.ok) return;
-  const commandTarget = payload.ids?.operation ?? '<application>';
+  const commandTarget = press.ids?.operation ?? '<application>';
   const text = escapeEntities(formatRefusal(refuse('confirmation-not-opened', { application: commandTarget })));
   const respondResult =
-    payload.responseUrl === undefined ? undefined : await context.slack.respond(payload.responseUrl, text);
-  if (respondResult?.ok !== true) await context.slack.postEphemeral(payload.channel, payload.user, text);
+    press.responseUrl === undefined ? undefined : await context.slack.respond(press.responseUrl, text);
+  if (respondResult?.ok !== true) await context.slack.postEphemeral(press.channel, press.user, text);
 }
 
-async function renderConfirmation(context: RequestContext, { actionId, ids, user }: ButtonPress): Promise<ModalView> {
+async function loadConfirmationModal(
+  context: RequestContext,
+  { actionId, ids, user }: ButtonPress,
+): Promise<ModalView> {
   const { config, ledger } = context;
-  const reject = (refusal: Refusal): ModalView => renderRefusalModal(refusal);
-  if (ids === undefined || !needsConfirmationModal(actionId)) return reject(refuse('button-unknown'));
+  if (ids === undefined || !needsConfirmationModal(actionId)) return renderRefusalModal(refuse('button-unknown'));
   const operation = findKindTraits(ids.operation)?.isInternal ? undefined : await loadOperation(ledger, ids.operation);
-  if (operation === undefined) return reject(refuse('unknown-operation', { word: ids.operation.slice(0, 60) }));
+  if (operation === undefined)
+    return renderRefusalModal(refuse('unknown-operation', { word: ids.operation.slice(0, 60) }));
   const now = new Date().toISOString();
   const stepState = ids.step === undefined ? undefined : operation.steps.get(ids.step);
   const voteRequest = {
@@ -52,10 +55,10 @@ async function renderConfirmation(context: RequestContext, { actionId, ids, user
     step: ids.step,
     reason: undefined,
   } as const;
-  const evaluation = evaluateVote(createBallot(config, operation), voteRequest, now);
-  if (!evaluation.accepted) return reject(evaluation.refusal);
+  const verdict = evaluateVote(createVotingContext(config, operation), voteRequest, now);
+  if (!verdict.accepted) return renderRefusalModal(verdict.refusal);
   const identityRefusal = (await checkAccountWithSlack(context, user)) ?? (await checkApproverGroup(context, user));
-  if (identityRefusal !== undefined) return reject(identityRefusal);
+  if (identityRefusal !== undefined) return renderRefusalModal(identityRefusal);
   const isApprovingAlone = actionId === 'approve-alone';
   return actionId === 'approve' || isApprovingAlone || stepState === undefined
     ? renderApprovalModal(operation, config, now, isApprovingAlone)

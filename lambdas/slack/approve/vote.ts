@@ -2,7 +2,7 @@ import { type Refusal, refuse } from '../../../core/base/refusals.ts';
 import { foldAbort, usesAbortStream } from '../../../core/engine/abort.ts';
 import {
   checkTypedConfirmation,
-  createBallot,
+  createVotingContext,
   evaluateQuorum,
   evaluateVote,
   formatRemainingApprovers,
@@ -32,10 +32,8 @@ export function checkRequiredInputs(
   { choice, typedConfirmation, reason }: IncomingVote,
 ): Refusal | undefined {
   if (needsApproverReason(plan) && !reason) return refuse('reason-missing');
-  const requiredConfirmation = getRequiredConfirmation(choice, plan);
-  return requiredConfirmation === undefined
-    ? undefined
-    : checkTypedConfirmation(typedConfirmation ?? '', requiredConfirmation);
+  const required = getRequiredConfirmation(choice, plan);
+  return required === undefined ? undefined : checkTypedConfirmation(typedConfirmation ?? '', required);
 }
 
 /**
@@ -44,61 +42,57 @@ export function checkRequiredInputs(
  */
 export async function recordVote(
   context: RequestContext,
-  incomingVote: IncomingVote,
+  vote: IncomingVote,
   verifyVoter: VerifyVoter,
 ): Promise<Refusal | undefined> {
-  if (incomingVote.reason === '') return refuse('reason-missing');
-  const initialOperation = await loadOperation(context.ledger, incomingVote.operation);
-  if (initialOperation === undefined) return refuse('unknown-operation', { word: incomingVote.operation.slice(0, 60) });
-  const votedRound = initialOperation.rounds.find((round) => round.round === incomingVote.round);
+  if (vote.reason === '') return refuse('reason-missing');
+  const initialOperation = await loadOperation(context.ledger, vote.operation);
+  if (initialOperation === undefined) return refuse('unknown-operation', { word: vote.operation.slice(0, 60) });
+  const votedRound = initialOperation.rounds.find((round) => round.round === vote.round);
   const inputRefusal =
-    isApproval(incomingVote.choice) && votedRound !== undefined
-      ? checkRequiredInputs(votedRound.plan, incomingVote)
-      : undefined;
+    isApproval(vote.choice) && votedRound !== undefined ? checkRequiredInputs(votedRound.plan, vote) : undefined;
   if (inputRefusal !== undefined) return inputRefusal;
   let verification: Promise<Refusal | undefined> | undefined;
-  const verifyOnce = (): Promise<Refusal | undefined> => (verification ??= verifyVoter(context, incomingVote));
+  const verifyOnce = (): Promise<Refusal | undefined> => (verification ??= verifyVoter(context, vote));
   // The lookup may take seconds, in which the request may be decided or expire. So the vote is judged again before it
   // is written.
-  await evaluateIncomingVote(context, initialOperation, incomingVote, verifyOnce);
-  const abortVerdict = usesAbortStream(incomingVote.choice)
-    ? await recordAbort(context, incomingVote, verifyOnce)
-    : undefined;
+  await evaluateIncomingVote(context, initialOperation, vote, verifyOnce);
+  const abortVerdict = usesAbortStream(vote.choice) ? await recordAbort(context, vote, verifyOnce) : undefined;
   let refusal: Refusal | undefined;
-  const { records } = await context.ledger.append(context.ledger.vote(incomingVote.operation), async (votes) => {
+  const { records } = await context.ledger.append(context.ledger.vote(vote.operation), async (votes) => {
     refusal = undefined;
-    const earlierVote = findVoteOfSameClick(votes, incomingVote);
+    const earlierVote = findVoteOfSameClick(votes, vote);
     // Only an accepted vote is final. Muster judges a refused one again, because Slack or the person may have fixed the
     // cause.
     if (earlierVote?.accepted === true) return undefined;
     const [events, aborts] = await Promise.all([
-      context.ledger.read(context.ledger.op(incomingVote.operation)),
-      context.ledger.read(context.ledger.abort(incomingVote.operation)),
+      context.ledger.read(context.ledger.op(vote.operation)),
+      context.ledger.read(context.ledger.abort(vote.operation)),
     ]);
-    const operation = foldOperation(incomingVote.operation, toEvents(events), toEvents(votes), toEvents(aborts));
+    const operation = foldOperation(vote.operation, toEvents(events), toEvents(votes), toEvents(aborts));
     if (operation === undefined) return undefined;
-    const verdict = abortVerdict ?? (await evaluateIncomingVote(context, operation, incomingVote, verifyOnce));
+    const verdict = abortVerdict ?? (await evaluateIncomingVote(context, operation, vote, verifyOnce));
     refusal = verdict.refusal;
-    if (refusal !== undefined && isRefusalRecorded(votes, incomingVote, refusal)) return undefined;
+    if (refusal !== undefined && isRefusalRecorded(votes, vote, refusal)) return undefined;
     return {
       type: 'vote',
-      by: verdict.identity ?? incomingVote.slackUser,
+      by: verdict.identity ?? vote.slackUser,
       data: {
-        round: incomingVote.round,
-        planHash: operation.rounds.find((r) => r.round === incomingVote.round)?.planHash ?? operation.planHash,
+        round: vote.round,
+        planHash: operation.rounds.find((r) => r.round === vote.round)?.planHash ?? operation.planHash,
         identity: verdict.identity,
-        slackUser: incomingVote.slackUser,
-        choice: incomingVote.choice,
-        ...getPauseReference(operation, incomingVote),
-        ...(incomingVote.reason === undefined ? {} : { reason: incomingVote.reason }),
-        ...(incomingVote.groupHash === undefined ? {} : { groupHash: incomingVote.groupHash }),
+        slackUser: vote.slackUser,
+        choice: vote.choice,
+        ...getPauseReference(operation, vote),
+        ...(vote.reason === undefined ? {} : { reason: vote.reason }),
+        ...(vote.groupHash === undefined ? {} : { groupHash: vote.groupHash }),
         accepted: verdict.refusal === undefined,
         ...(verdict.refusal === undefined ? {} : { refusal: verdict.refusal.code }),
-        click: incomingVote.click,
+        click: vote.click,
       },
     };
   });
-  return refusal ?? wakeAndCheckLateVote(context, incomingVote, records);
+  return refusal ?? wakeAndCheckLateVote(context, vote, records);
 }
 
 /**
@@ -115,12 +109,9 @@ function getPauseReference({ steps }: Operation, { step }: IncomingVote): Pick<E
  * Returns the result of an earlier delivery of the same click. Slack and Lambda may deliver it twice, and a person may
  * submit a dialog again.
  */
-function findVoteOfSameClick(
-  votes: readonly LedgerRecord[],
-  incomingVote: IncomingVote,
-): EventData['vote'] | undefined {
+function findVoteOfSameClick(votes: readonly LedgerRecord[], incoming: IncomingVote): EventData['vote'] | undefined {
   const voteData = votes.flatMap(({ event }) => (event.type === 'vote' ? [event.data] : []));
-  return voteData.findLast((vote) => isSameClick(vote, incomingVote));
+  return voteData.findLast((vote) => isSameClick(vote, incoming));
 }
 
 const isSameClick = (vote: EventData['vote'], { click, slackUser }: IncomingVote): boolean =>
@@ -131,15 +122,15 @@ const isSameClick = (vote: EventData['vote'], { click, slackUser }: IncomingVote
  */
 async function recordAbort(
   context: RequestContext,
-  incomingVote: IncomingVote,
+  vote: IncomingVote,
   verifyVoter: () => Promise<Refusal | undefined>,
 ): Promise<VoteVerdict | undefined> {
   let verdict: VoteVerdict | undefined;
-  await context.ledger.append(context.ledger.abort(incomingVote.operation), async (records) => {
-    const operation = await loadOperation(context.ledger, incomingVote.operation);
+  await context.ledger.append(context.ledger.abort(vote.operation), async (records) => {
+    const operation = await loadOperation(context.ledger, vote.operation);
     if (operation === undefined) return undefined;
     const { abort, isOperationEnding } = foldAbort(toEvents(records));
-    verdict = await evaluateIncomingVote(context, operation, incomingVote, verifyVoter);
+    verdict = await evaluateIncomingVote(context, operation, vote, verifyVoter);
     const { identity, refusal } = verdict;
     if (refusal === undefined && isOperationEnding) {
       const { id, application } = operation;
@@ -148,7 +139,7 @@ async function recordAbort(
     }
     // If an abort is repeated, by the same person or another, the first one stands and the second is accepted too.
     if (refusal !== undefined || identity === null || abort !== undefined) return undefined;
-    const { slackUser, reason, click } = incomingVote;
+    const { slackUser, reason, click } = vote;
     const data = { identity, slackUser, click, ...(reason === undefined ? {} : { reason }) };
     return { type: 'abort-accepted', by: identity, data };
   });
@@ -164,14 +155,14 @@ interface VoteVerdict {
  * Returns whether the ledger already has the same refusal of the same vote by the same account. Muster repeats the
  * answer, but records it only once.
  */
-const isRefusalRecorded = (votes: readonly LedgerRecord[], incomingVote: IncomingVote, refusal: Refusal): boolean =>
+const isRefusalRecorded = (votes: readonly LedgerRecord[], vote: IncomingVote, refusal: Refusal): boolean =>
   votes.some(
     ({ event }) =>
       event.type === 'vote' &&
-      event.data.slackUser === incomingVote.slackUser &&
-      event.data.choice === incomingVote.choice &&
-      event.data.round === incomingVote.round &&
-      event.data.step === incomingVote.step &&
+      event.data.slackUser === vote.slackUser &&
+      event.data.choice === vote.choice &&
+      event.data.round === vote.round &&
+      event.data.step === vote.step &&
       event.data.refusal === refusal.code,
   );
 
@@ -182,15 +173,15 @@ const isRefusalRecorded = (votes: readonly LedgerRecord[], incomingVote: Incomin
 async function evaluateIncomingVote(
   context: RequestContext,
   operation: Operation,
-  incomingVote: IncomingVote,
+  vote: IncomingVote,
   verifyVoter: () => Promise<Refusal | undefined>,
 ): Promise<VoteVerdict> {
-  const operationConfig = getOperationConfig(context.config, operation.id);
-  const verdict = evaluateVote(createBallot(operationConfig, operation), incomingVote, new Date().toISOString());
+  const config = getOperationConfig(context.config, operation.id);
+  const verdict = evaluateVote(createVotingContext(config, operation), vote, new Date().toISOString());
   const identity = verdict.identity?.id ?? null;
   if (!verdict.accepted) return { identity, refusal: verdict.refusal };
-  if (isStopChoice(incomingVote.choice)) return { identity, refusal: undefined };
-  const pagingRefusal = incomingVote.choice === 'approve-alone' ? await checkGroupPaged(context, operation) : undefined;
+  if (isStopChoice(vote.choice)) return { identity, refusal: undefined };
+  const pagingRefusal = vote.choice === 'approve-alone' ? await checkGroupPaged(context, operation) : undefined;
   return { identity, refusal: pagingRefusal ?? (await verifyVoter()) };
 }
 
@@ -199,7 +190,7 @@ async function checkGroupPaged({ config, ledger }: RequestContext, operation: Op
   const [{ group }, round] = [operation.request, getCurrentRound(operation)];
   if (group === undefined || round === undefined || !isGroupRound(operation, round)) return undefined;
   if (!haveAllPagesFailed(await loadGroupOperations(ledger, group))) return undefined;
-  const approverNames = formatRemainingApprovers(createBallot(config, operation), round);
+  const approverNames = formatRemainingApprovers(createVotingContext(config, operation), round);
   return refuse('alone-not-paged', { others: approverNames, application: group.name });
 }
 
@@ -212,31 +203,30 @@ const ROUND_CHOICES: readonly VoteChoice[] = ['approve', 'approve-alone', 'decli
  */
 async function wakeAndCheckLateVote(
   context: RequestContext,
-  incomingVote: IncomingVote,
+  vote: IncomingVote,
   votes: readonly LedgerRecord[],
 ): Promise<Refusal | undefined> {
-  const operation = await loadOperation(context.ledger, incomingVote.operation);
+  const operation = await loadOperation(context.ledger, vote.operation);
   if (operation === undefined) return undefined;
-  const operationConfig = getOperationConfig(context.config, operation.id);
+  const config = getOperationConfig(context.config, operation.id);
   const now = new Date().toISOString();
   const round = getCurrentRound(operation);
   if (
     round?.taskToken !== undefined &&
-    evaluateQuorum(createBallot(operationConfig, operation), round, now).state !== 'pending'
+    evaluateQuorum(createVotingContext(config, operation), round, now).state !== 'pending'
   ) {
     await wakeExecution(context.environment, round.taskToken);
   }
-  const votedRound = operation.rounds.find((approvalRound) => approvalRound.round === incomingVote.round);
+  const votedRound = operation.rounds.find((candidate) => candidate.round === vote.round);
   const voteRecord = votes.findLast(
-    ({ event }) => event.type === 'vote' && event.data.accepted && isSameClick(event.data, incomingVote),
+    ({ event }) => event.type === 'vote' && event.data.accepted && isSameClick(event.data, vote),
   );
-  if (voteRecord === undefined || votedRound === undefined || !ROUND_CHOICES.includes(incomingVote.choice))
-    return undefined;
+  if (voteRecord === undefined || votedRound === undefined || !ROUND_CHOICES.includes(vote.choice)) return undefined;
   // The round may have been closed while the vote was being written.
   if (votedRound.decision?.outcome === 'not-needed')
     return refuse('request-not-needed', { application: operation.application });
   const isVoteLate =
-    isVoteTooLate(incomingVote.choice, voteRecord.event.at, votedRound) || votedRound.decision?.outcome === 'expired';
+    isVoteTooLate(vote.choice, voteRecord.event.at, votedRound) || votedRound.decision?.outcome === 'expired';
   if (!isVoteLate) return undefined;
   return refuse('request-expired', { at: votedRound.deadline, ...getRepeatCommandParts(operation.plan) });
 }

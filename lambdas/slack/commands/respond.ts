@@ -21,7 +21,7 @@ export async function respondWithData(
 }
 
 /** Posts to the channel. Returns '' if Slack took the message, and otherwise a warning for the person who asked. */
-export async function postToChannel({ config, slack }: RequestContext, message: Message): Promise<string> {
+export async function postToChannelOrWarn({ config, slack }: RequestContext, message: Message): Promise<string> {
   const postResult = await slack.postMessage(config.slack.channel, message);
   return postResult.ok ? '' : '*Slack did not take the message for the channel: tell the others yourself.* ';
 }

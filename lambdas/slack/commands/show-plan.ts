@@ -37,15 +37,15 @@ export async function showPlan(
   const notOpenedRefusal = refuse('dialog-not-opened', { command: kind, application });
   if (viewId === undefined) return refuseCommand(notOpenedRefusal);
   await recordDraft(context, id, { ...planResult.value.draft, requester, requesterSlack: payload.user, viewId });
-  const showDraftModal = async (): Promise<boolean> => {
+  const tryShowDraft = async (): Promise<boolean> => {
     const [operation, locks] = await Promise.all([loadOperation(ledger, id), loadActiveLocks(ledger, application)]);
     const view = operation && renderDraftModal(operation, config, new Date().toISOString(), reason, locks);
     return view !== undefined && (await slack.updateView(viewId, view)).ok;
   };
-  if (!(await showDraftModal()))
+  if (!(await tryShowDraft()))
     return respondPrivately(context, request, escapeEntities(formatRefusal(notOpenedRefusal)));
   // Redraw the dialog only for news, because the requester may be reading it or typing.
-  const refusal = await planResult.value.recheck(showDraftModal);
+  const refusal = await planResult.value.recheck(tryShowDraft);
   if (refusal !== undefined) await refuseCommand(refusal);
 }
 

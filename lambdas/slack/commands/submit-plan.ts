@@ -23,7 +23,7 @@ export async function submitPlan(
     toFieldError(blockId, refusal);
   const roleResult = checkRole(context.config, 'listed', findIdentity(context.config, user));
   if (!roleResult.ok) return reject(roleResult.failure);
-  const [operation, personResult, approverGroupRefusal] = await Promise.all([
+  const [operation, personResult, groupRefusal] = await Promise.all([
     ids && loadOperation(context.ledger, ids.operation),
     // The requester needs the command's role. Commands for `anyone` have no plan.
     identifyPerson(context, user, spec.role === 'approver' ? 'approver' : 'listed'),
@@ -49,7 +49,7 @@ export async function submitPlan(
   const result = await requestOperation(
     context,
     operation,
-    { ...input, notCounted: approverGroupRefusal?.sentence },
+    { ...input, notCountedReason: groupRefusal?.sentence },
     now_ms,
   );
   if (result.kind === 'started') return null;

@@ -1,6 +1,6 @@
 import { refuse } from '../../../core/base/refusals.ts';
 import { findFenceHolder } from '../../../core/engine/intent.ts';
-import { leavesHome } from '../../../core/plan/plan.ts';
+import { isMoveFromHome } from '../../../core/plan/plan.ts';
 import { loadOperationsBackTo } from '../../engine/recent-operations.ts';
 import { findLockHolder } from '../../operations/operation-lock.ts';
 import type { CommandHandler } from './handler.ts';
@@ -13,7 +13,7 @@ export const handleUnfence: CommandHandler<'unfence'> = async (context, command,
   const isOperationRunning = (await findLockHolder(context, application)) !== undefined;
   const { operations } = await loadOperationsBackTo(context.ledger, application);
   const fenceHolder = findFenceHolder(operations);
-  if (!isOperationRunning && (fenceHolder === undefined || !leavesHome(fenceHolder.plan))) {
+  if (!isOperationRunning && (fenceHolder === undefined || !isMoveFromHome(fenceHolder.plan))) {
     return showRefusal(
       context,
       request,

@@ -9,7 +9,7 @@ import { logError } from '../../base/log.ts';
 import { type Ledger, loadOperation } from '../../engine/ledger.ts';
 import { findChannelProblem } from '../channel-access.ts';
 import type { MessageRef, Slack, SlackResult } from '../slack.ts';
-import { SlackCallError } from './refusal.ts';
+import { SlackCallError } from './call-errors.ts';
 
 interface DirectMessageDependencies {
   readonly ledger: Ledger;
@@ -61,23 +61,20 @@ export async function askApproversByDirectMessage(
 ): Promise<void> {
   const { ledger, slack, config } = deps;
   const stream = ledger.view(operation.id);
-  const lastDirectRequest = findLastDirectRequest(await ledger.read(stream));
+  const lastRequest = findLastDirectRequest(await ledger.read(stream));
   const round = getCurrentRound(operation);
   // The message has the buttons of one decision: of an open round, or else of the first pause.
   const pausedAt = round?.decision === undefined ? undefined : listPausedSteps(operation)[0]?.pause?.at;
   const isDecisionOpen =
     round !== undefined && operation.ended === undefined && (!round.decision || pausedAt !== undefined);
-  const wereApproversAsked =
-    isDecisionOpen && lastDirectRequest?.round === round.round && lastDirectRequest.pausedAt === pausedAt;
-  if (!wereApproversAsked && lastDirectRequest !== undefined && lastDirectRequest.copies.length > 0) {
-    const pendingUpdates = lastDirectRequest.copies.map((copy) =>
-      slack.updateMessage(copy, { text: message.text, blocks: [] }),
-    );
-    throwIfRetryable('take the buttons from the approvers’ messages', await Promise.all(pendingUpdates));
+  const wereApproversAsked = isDecisionOpen && lastRequest?.round === round.round && lastRequest.pausedAt === pausedAt;
+  if (!wereApproversAsked && lastRequest !== undefined && lastRequest.copies.length > 0) {
+    const updates = lastRequest.copies.map((copy) => slack.updateMessage(copy, { text: message.text, blocks: [] }));
+    throwIfRetryable('take the buttons from the approvers’ messages', await Promise.all(updates));
     await ledger.append(stream, () => ({
       type: 'asked-directly',
       by: 'muster',
-      data: { ...lastDirectRequest, copies: [] },
+      data: { ...lastRequest, copies: [] },
     }));
   }
   if (isDecisionOpen && !wereApproversAsked) {
@@ -91,10 +88,10 @@ export async function askApproversByDirectMessage(
       approvers.map(({ slack: [slackUserId = ''] }) => slack.postMessage(slackUserId, message, { dedupeKey })),
     );
     throwIfRetryable('ask every approver directly', postResults);
-    const directMessageRefs = postResults.flatMap((result) => (result.ok ? [result.value] : []));
-    if (directMessageRefs.length < postResults.length)
+    const messageRefs = postResults.flatMap((result) => (result.ok ? [result.value] : []));
+    if (messageRefs.length < postResults.length)
       logError('not every approver was asked directly', { operation: operation.id });
-    const data = { round: round.round, ...(pausedAt === undefined ? {} : { pausedAt }), copies: directMessageRefs };
+    const data = { round: round.round, ...(pausedAt === undefined ? {} : { pausedAt }), copies: messageRefs };
     await ledger.append(stream, () => ({ type: 'asked-directly', by: 'muster', data }));
   }
 }

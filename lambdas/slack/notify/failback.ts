@@ -1,4 +1,4 @@
-import { isMove, leavesHome } from '../../../core/plan/plan.ts';
+import { isMove, isMoveFromHome } from '../../../core/plan/plan.ts';
 import { type Ledger, tryLoadOperations } from '../../engine/ledger.ts';
 import { readNewestOperationId } from '../../engine/recent-operations.ts';
 
@@ -8,5 +8,5 @@ export async function isFailbackOpenOrDone(ledger: Ledger, application: string):
   const [newestOperation] = id === undefined ? [] : await tryLoadOperations(ledger, [id]);
   if (newestOperation === undefined || newestOperation instanceof Error) return false;
   const { ended, plan } = newestOperation;
-  return isMove(plan) && !leavesHome(plan) && (ended === undefined || ended.outcome === 'succeeded');
+  return isMove(plan) && !isMoveFromHome(plan) && (ended === undefined || ended.outcome === 'succeeded');
 }

@@ -42,7 +42,7 @@ export interface PublishDependencies {
 export interface OperationSnapshot {
   readonly operation: Operation;
   readonly operationRecords: readonly LedgerRecord[];
-  readonly votes: readonly LedgerRecord[];
+  readonly voteRecords: readonly LedgerRecord[];
   /** The newest root message. Undefined if there is none yet. */
   readonly rootMessage: MessageRef | undefined;
   readonly cursor: ThreadCursor;

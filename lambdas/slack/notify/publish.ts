@@ -10,12 +10,12 @@ import { renderNotificationReply, renderRootMessage } from '../../../core/slack/
 import { withFootnote } from '../../../core/slack/messages/root-footer.ts';
 import { findOpenApproval, getPhase } from '../../../core/slack/messages/state.ts';
 import type { ThreadCursor } from '../../../core/slack/messages/thread.ts';
-import { setLogContext } from '../../base/log.ts';
+import { setLogOperation } from '../../base/log.ts';
 import { findChannelProblem } from '../channel-access.ts';
 import type { MessageRef, SlackFailure, SlackResult } from '../slack.ts';
+import { isMessageUneditable, SlackCallError } from './call-errors.ts';
 import { askApproversByDirectMessage, postToRequester, withChannelWarning } from './direct.ts';
 import type { OperationSnapshot, PublishDependencies, PublishedState } from './publish-context.ts';
-import { isMessageUneditable, SlackCallError } from './refusal.ts';
 import { sendWithSimplerFallback } from './send-simplified.ts';
 import type { OperationUpdate } from './stream-updates.ts';
 import { listOpenQuestions, updateQuestions } from './update-question.ts';
@@ -36,7 +36,7 @@ const MAX_RATE_LIMIT_WAIT_S = 10;
  */
 export async function publishOperation(deps: PublishDependencies, update: OperationUpdate): Promise<void> {
   const { id } = update;
-  setLogContext(id);
+  setLogOperation(id);
   if (isUpdatePublished(deps.publishedCache, update)) return;
   for (let pass = 1; pass <= MAX_PUBLISH_PASSES; pass += 1) {
     // In the first round, the stream record has already said that there is something to draw.
@@ -72,19 +72,19 @@ export function isUpdatePublished(
   publishedCache: ReadonlyMap<string, PublishedState>,
   { id, newestCursor }: OperationUpdate,
 ): boolean {
-  const publishedState = publishedCache.get(id);
+  const state = publishedCache.get(id);
   return (
     newestCursor !== undefined &&
-    publishedState !== undefined &&
-    publishedState.opSeq >= newestCursor.opSeq &&
-    publishedState.voteSeq >= newestCursor.voteSeq
+    state !== undefined &&
+    state.opSeq >= newestCursor.opSeq &&
+    state.voteSeq >= newestCursor.voteSeq
   );
 }
 
 function isSnapshotPublished(deps: PublishDependencies, id: string, snapshot: OperationSnapshot | undefined): boolean {
   if (snapshot === undefined) return true;
-  const publishedState = deps.publishedCache.get(id);
-  return publishedState !== undefined && isSnapshotCoveredBy(snapshot, publishedState);
+  const state = deps.publishedCache.get(id);
+  return state !== undefined && isSnapshotCoveredBy(snapshot, state);
 }
 
 /**
@@ -92,9 +92,8 @@ function isSnapshotPublished(deps: PublishDependencies, id: string, snapshot: Op
  * date.
  */
 export async function waitForUpdateSlot(deps: PublishDependencies, id: string): Promise<void> {
-  const publishedState = deps.publishedCache.get(id);
-  const remaining_ms =
-    publishedState === undefined ? 0 : publishedState.publishedAt_ms + UPDATE_INTERVAL_MS - deps.getNow_ms();
+  const state = deps.publishedCache.get(id);
+  const remaining_ms = state === undefined ? 0 : state.publishedAt_ms + UPDATE_INTERVAL_MS - deps.getNow_ms();
   if (remaining_ms > 0) await deps.sleep(remaining_ms);
 }
 
@@ -107,8 +106,8 @@ async function loadSnapshot(
   id: string,
 ): Promise<OperationSnapshot | undefined> {
   const streams = [ledger.op(id), ledger.vote(id), ledger.abort(id), ledger.view(id)];
-  const [operationRecords = [], votes = [], aborts = [], viewRecords = []] = await ledger.readAll(streams);
-  const operation = foldOperation(id, toEvents(operationRecords), toEvents(votes), toEvents(aborts));
+  const [operationRecords = [], voteRecords = [], aborts = [], viewRecords = []] = await ledger.readAll(streams);
+  const operation = foldOperation(id, toEvents(operationRecords), toEvents(voteRecords), toEvents(aborts));
   if (operation?.request.requestedAt === undefined) return undefined;
   const { group } = operation.request;
   if (group !== undefined) groupsToRedraw?.set(group.id, group);
@@ -117,9 +116,9 @@ async function loadSnapshot(
   return {
     operation,
     operationRecords,
-    votes,
+    voteRecords,
     rootMessage: findRootMessage(viewRecords),
-    cursor: maxCursor(findThreadCursor(viewRecords), publishedCache.get(id)?.thread?.cursor),
+    cursor: mergeCursors(findThreadCursor(viewRecords), publishedCache.get(id)?.thread?.cursor),
     isThreadUpdatedSincePost: isThreadUpdatedSincePost(viewRecords),
     isReportAttached: isReportAttached(viewRecords),
     openQuestions: listOpenQuestions(viewRecords),
@@ -128,9 +127,9 @@ async function loadSnapshot(
 
 const getLastSeq = (records: readonly LedgerRecord[]): number => records.at(-1)?.event.seq ?? 0;
 const isSnapshotCoveredBy = (snapshot: OperationSnapshot, cursor: ThreadCursor): boolean =>
-  cursor.opSeq >= getLastSeq(snapshot.operationRecords) && cursor.voteSeq >= getLastSeq(snapshot.votes);
+  cursor.opSeq >= getLastSeq(snapshot.operationRecords) && cursor.voteSeq >= getLastSeq(snapshot.voteRecords);
 
-const maxCursor = (cursor: ThreadCursor, other: ThreadCursor = cursor): ThreadCursor => ({
+const mergeCursors = (cursor: ThreadCursor, other: ThreadCursor = cursor): ThreadCursor => ({
   opSeq: Math.max(cursor.opSeq, other.opSeq),
   voteSeq: Math.max(cursor.voteSeq, other.voteSeq),
 });
@@ -153,13 +152,8 @@ async function publishSnapshot(deps: PublishDependencies, snapshot: OperationSna
   const phase = getPhase(snapshot.operation, deps.config, now);
   const isNewQuestion = findOpenApproval(phase) !== undefined && !isQuestionInThread(snapshot);
   let root = await postOrUpdateRoot(isNewQuestion ? withoutButtons(rootContent) : rootContent, snapshot.rootMessage);
-  const notificationMessage = renderNotificationReply(
-    snapshot.operation,
-    deps.config,
-    now,
-    deps.featureHooks.renderEndBlocks,
-  );
-  const notification = { message: isNewQuestion ? withoutButtons(notificationMessage) : notificationMessage, phase };
+  const reply = renderNotificationReply(snapshot.operation, deps.config, now, deps.featureHooks.renderEndBlocks);
+  const notification = { message: isNewQuestion ? withoutButtons(reply) : reply, phase };
   let latestSnapshot = snapshot;
   try {
     await updateThread(deps, snapshot, root, notification);
@@ -187,7 +181,7 @@ async function publishSnapshot(deps: PublishDependencies, snapshot: OperationSna
   if (hasReport(snapshot.operation)) await deps.featureHooks.postReport(deps, snapshot, root);
   const publishedState = {
     opSeq: getLastSeq(snapshot.operationRecords),
-    voteSeq: getLastSeq(snapshot.votes),
+    voteSeq: getLastSeq(snapshot.voteRecords),
     publishedAt_ms: deps.getNow_ms(),
   };
   deps.publishedCache.set(id, { ...deps.publishedCache.get(id), ...publishedState });
@@ -219,11 +213,11 @@ async function postRoot(
     deps.slack.postMessage(channel, version, { dedupeKey: `${id}/${previousRoot?.ts ?? 'first'}` }),
   );
   const isChannelUsable = postResult.ok || findChannelProblem(postResult.failure) === undefined;
-  const postedMessage = requireSlackOk(
+  const posted = requireSlackOk(
     isChannelUsable ? postResult : await postToRequester(deps, id, message, postResult),
     'post the message',
   );
-  return recordRoot(deps, id, postedMessage, previousRoot);
+  return recordRoot(deps, id, posted, previousRoot);
 }
 
 /** Moves an operation to direct messages because its thread takes no replies. Edits alone would notify no one. */
@@ -234,11 +228,11 @@ async function moveToDirectMessages(
   previousRoot: MessageRef,
   failure: SlackFailure,
 ): Promise<MessageRef> {
-  const postedMessage = requireSlackOk(
+  const posted = requireSlackOk(
     await postToRequester(deps, id, message, { ok: false, failure }),
     'write in the thread',
   );
-  const root = await recordRoot(deps, id, postedMessage, previousRoot);
+  const root = await recordRoot(deps, id, posted, previousRoot);
   const text = `Muster cannot write in this thread, so ${id} goes on in direct messages. To follow it: \`/dr status\`.`;
   await deps.slack.updateMessage(previousRoot, { text, blocks: [] });
   return root;
@@ -270,9 +264,9 @@ async function updateRoot(
   message: Message,
   root: MessageRef,
 ): Promise<MessageRef> {
-  const updateResult = await sendWithSimplerFallback(message, (version) => deps.slack.updateMessage(root, version));
-  if (updateResult.ok) return root;
-  if (!isMessageUneditable(updateResult.failure)) throw new SlackCallError('update the message', updateResult.failure);
+  const result = await sendWithSimplerFallback(message, (version) => deps.slack.updateMessage(root, version));
+  if (result.ok) return root;
+  if (!isMessageUneditable(result.failure)) throw new SlackCallError('update the message', result.failure);
   return await postRoot(deps, id, withFootnote(message, `Replaces ${formatEarlierMessageLink(root)}.`), root);
 }
 

@@ -1,4 +1,4 @@
-import { type Message, toPlainMessage } from '../../../core/engine/format/block-kit.ts';
+import { type Message, toFallbackMessage } from '../../../core/engine/format/block-kit.ts';
 import { logError } from '../../base/log.ts';
 import type { SlackResult } from '../slack.ts';
 
@@ -15,13 +15,13 @@ export async function sendWithSimplerFallback<T>(
   message: Message,
   send: (message: Message) => Promise<SlackResult<T>>,
 ): Promise<SlackResult<T>> {
-  const versions = [message, toPlainMessage(message), { text: message.text.slice(0, 3_000), blocks: [] }];
-  let lastResult: SlackResult<T> | undefined;
+  const versions = [message, toFallbackMessage(message), { text: message.text.slice(0, 3_000), blocks: [] }];
+  let result: SlackResult<T> | undefined;
   for (const version of versions) {
-    lastResult = await send(version);
-    if (lastResult.ok || lastResult.failure.kind !== 'rejected' || !BLOCK_ERROR_CODES.includes(lastResult.failure.code))
-      return lastResult;
-    logError(`Slack refused the blocks: ${lastResult.failure.code} ${lastResult.failure.why}`);
+    result = await send(version);
+    if (result.ok || result.failure.kind !== 'rejected' || !BLOCK_ERROR_CODES.includes(result.failure.code))
+      return result;
+    logError(`Slack refused the blocks: ${result.failure.code} ${result.failure.why}`);
   }
-  return lastResult ?? (await send(message));
+  return result ?? (await send(message));
 }

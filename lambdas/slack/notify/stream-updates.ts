@@ -41,7 +41,7 @@ export function listOperationUpdates(
     if (stream.kind === 'vote') cursorsById.set(stream.name, { opSeq, voteSeq: Math.max(voteSeq, seq) });
   }
   return [
-    ...[...cursorsById].map(([id, upTo]) => ({ id, upTo })),
+    ...[...cursorsById].map(([id, newestCursor]) => ({ id, newestCursor })),
     ...[...findingOperationIds].map((id) => ({ id, haveOnlyFindingsChanged: true }) as const),
   ];
 }

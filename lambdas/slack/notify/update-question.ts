@@ -1,16 +1,14 @@
 import type { LedgerRecord } from '../../../core/engine/ledger.ts';
 import { renderRoundReply } from '../../../core/slack/messages/question.ts';
 import { logError } from '../../base/log.ts';
+import { SlackCallError } from './call-errors.ts';
 import type { OpenQuestion, OperationSnapshot, PublishDependencies } from './publish-context.ts';
-import { SlackCallError } from './refusal.ts';
 import { sendWithSimplerFallback } from './send-simplified.ts';
 
 export function listOpenQuestions(viewRecords: readonly LedgerRecord[]): readonly OpenQuestion[] {
-  const closedTimestamps = viewRecords.flatMap(({ event }) =>
-    event.type === 'question-closed' ? [event.data.ts] : [],
-  );
+  const closedTs = viewRecords.flatMap(({ event }) => (event.type === 'question-closed' ? [event.data.ts] : []));
   return viewRecords.flatMap(({ event }) =>
-    event.type === 'question-posted' && !closedTimestamps.includes(event.data.ts) ? [event.data] : [],
+    event.type === 'question-posted' && !closedTs.includes(event.data.ts) ? [event.data] : [],
   );
 }
 
@@ -34,13 +32,13 @@ export async function updateQuestions(
   const { ledger, slack, config } = deps;
   for (const { round, ...messageRef } of openQuestions) {
     const { message, isOpen } = renderRoundReply(operation, round, config, new Date(deps.getNow_ms()).toISOString());
-    const updateResult = await sendWithSimplerFallback(message, (version) => slack.updateMessage(messageRef, version));
-    if (!updateResult.ok) {
-      if (updateResult.failure.kind !== 'rejected') throw new SlackCallError('update a question', updateResult.failure);
+    const result = await sendWithSimplerFallback(message, (version) => slack.updateMessage(messageRef, version));
+    if (!result.ok) {
+      if (result.failure.kind !== 'rejected') throw new SlackCallError('update a question', result.failure);
       // Slack will not accept it later either, and the root message has the same buttons.
-      logError(`a question of ${operation.id} is out of date: ${updateResult.failure.why}`);
+      logError(`a question of ${operation.id} is out of date: ${result.failure.why}`);
     }
-    if (isOpen && updateResult.ok) continue;
+    if (isOpen && result.ok) continue;
     await ledger.append(ledger.view(operation.id), (records) =>
       listOpenQuestions(records).some(({ ts }) => ts === messageRef.ts)
         ? { type: 'question-closed', by: 'muster', data: { ts: messageRef.ts } }

@@ -12,9 +12,9 @@ import {
 import { logError } from '../../base/log.ts';
 import { findChannelProblem } from '../channel-access.ts';
 import type { MessageRef, PostOptions, SlackResult } from '../slack.ts';
+import { SlackCallError } from './call-errors.ts';
 import { isFailbackOpenOrDone } from './failback.ts';
 import type { OperationSnapshot, PublishDependencies, ThreadBatch, ThreadProgress } from './publish-context.ts';
-import { SlackCallError } from './refusal.ts';
 import { sendWithSimplerFallback } from './send-simplified.ts';
 import { recordQuestion } from './update-question.ts';
 
@@ -47,17 +47,17 @@ export async function updateThread(
   const { operation } = snapshot;
   const history = {
     events: toEvents(snapshot.operationRecords),
-    votes: toEvents(snapshot.votes),
+    votes: toEvents(snapshot.voteRecords),
     headMac: snapshot.operationRecords.at(-1)?.mac ?? '',
   };
   const getProgress = (): ThreadProgress => deps.publishedCache.get(operation.id)?.thread ?? {};
   const saveProgress = (progress: ThreadProgress): void => {
-    const publishedState = deps.publishedCache.get(operation.id) ?? {
+    const state = deps.publishedCache.get(operation.id) ?? {
       opSeq: 0,
       voteSeq: 0,
       publishedAt_ms: deps.getNow_ms(),
     };
-    deps.publishedCache.set(operation.id, { ...publishedState, thread: { ...publishedState.thread, ...progress } });
+    deps.publishedCache.set(operation.id, { ...state, thread: { ...state.thread, ...progress } });
   };
   let isFirstReply = true;
   const postReply = async (message: Message, options: PostOptions): Promise<MessageRef | undefined> => {
@@ -92,11 +92,11 @@ export async function updateThread(
     shouldNotify: isBroadcast,
   }: NonNullable<ThreadUpdate['notification']>): Promise<void> => {
     if (seq === getProgress().notificationSeq) return;
-    const postedReply = await postReply(notificationMessage, { isBroadcast, dedupeKey: `${root.ts}/call/${seq}` });
-    if (postedReply !== undefined && phase.phase === 'asking')
+    const reply = await postReply(notificationMessage, { isBroadcast, dedupeKey: `${root.ts}/call/${seq}` });
+    if (reply !== undefined && phase.phase === 'asking')
       await recordQuestion(deps, operation.id, {
-        channel: postedReply.channel,
-        ts: postedReply.ts,
+        channel: reply.channel,
+        ts: reply.ts,
         round: phase.round.round,
       });
     saveProgress({ notificationSeq: seq });

@@ -56,11 +56,11 @@ export interface TimeBudget {
 }
 
 export function startTimeBudget(getNow_ms: () => number, limit_ms: number): TimeBudget {
-  const end_ms = getNow_ms() + limit_ms;
-  return { getRemaining_ms: () => end_ms - getNow_ms() };
+  const deadline_ms = getNow_ms() + limit_ms;
+  return { getRemaining_ms: () => deadline_ms - getNow_ms() };
 }
 
-export function capTimeout(budget: TimeBudget, limit_ms: number): number {
+export function capTimeout_ms(budget: TimeBudget, limit_ms: number): number {
   return Math.min(budget.getRemaining_ms(), limit_ms);
 }
 

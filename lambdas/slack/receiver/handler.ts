@@ -3,7 +3,7 @@ import { startTimeBudget, type TimeBudget } from './calls.ts';
 import { type ReceiverEnvironment, readReceiverEnvironment } from './environment.ts';
 import type { ReceiverRequest } from './forward.ts';
 import { createBoltHandler } from './listeners.ts';
-import { parseAndClassifyPayload, type ReceivedPayload } from './payload.ts';
+import { type PayloadSummary, parseAndClassifyPayload } from './payload.ts';
 import { createSecretReader } from './secret.ts';
 import { CANNOT_VERIFY_TEXT, FOREIGN_APP_TEXT } from './texts.ts';
 import {
@@ -21,7 +21,7 @@ import {
 /** Slack allows 3 s from the click to the arrival of the answer. A cold start and the network need the rest. */
 const ANSWER_LIMIT_MS = 2_400;
 
-export type UrlHandler = (event: FunctionUrlEvent, context: unknown) => Promise<FunctionUrlResponse>;
+export type FunctionUrlHandler = (event: FunctionUrlEvent, context: unknown) => Promise<FunctionUrlResponse>;
 
 export interface ReceiverDependencies {
   readonly variables: Readonly<Record<string, string | undefined>>;
@@ -29,7 +29,7 @@ export interface ReceiverDependencies {
 }
 
 /** Verifies, then lets Bolt answer. Keeps nothing between requests but the secret and what is made of it. */
-export function createReceiverHandler(deps: ReceiverDependencies): UrlHandler {
+export function createReceiverHandler(deps: ReceiverDependencies): FunctionUrlHandler {
   let state: ReceiverState | undefined;
   return async (event) => {
     const budget = startTimeBudget(deps.getNow_ms, ANSWER_LIMIT_MS);
@@ -67,7 +67,7 @@ function createReceiverState(deps: ReceiverDependencies): ReceiverState {
   const env = readReceiverEnvironment(deps.variables);
   const { signing, botToken, selfTest } = env.secretIds;
   const createReader = (id: string) => createSecretReader(env, id, deps.getNow_ms);
-  const [readSigningSecret, readToken, readSelfTestKey] = [
+  const [readSigningSecret, readBotToken, readSelfTestKey] = [
     createReader(signing),
     createReader(botToken),
     createReader(selfTest),
@@ -77,7 +77,10 @@ function createReceiverState(deps: ReceiverDependencies): ReceiverState {
     env,
     // Only dialogs need the token, and they are best effort. Muster verifies Slack's signature without it.
     loadSlackSigner: async (budget) => {
-      const [key, token] = await Promise.all([readSigningSecret(budget), readToken(budget).catch(logAndUseEmptyToken)]);
+      const [key, token] = await Promise.all([
+        readSigningSecret(budget),
+        readBotToken(budget).catch(logAndUseEmptyToken),
+      ]);
       return getSlackSigner(key, token);
     },
     // The self-test opens no dialog, so it needs no token.
@@ -111,12 +114,12 @@ async function verifyAndDispatch(
   if (!isSignedWithKey(request, signer.key, now_ms)) return rejectSignature(request, now_ms);
   if (isCertificateCheck(request)) return createTextResponse(200, '');
   const signedRequest = toSignedRequest(request);
-  const payloadResult = parseAndClassifyPayload(request, state.env);
-  if (signedRequest === undefined || payloadResult.kind === 'malformed')
+  const parsed = parseAndClassifyPayload(request, state.env);
+  if (signedRequest === undefined || parsed.kind === 'malformed')
     return createTextResponse(400, 'The request cannot be read.');
-  if (payloadResult.kind === 'foreign') return rejectForeignApp(payloadResult.payload);
+  if (parsed.kind === 'foreign') return rejectForeignApp(parsed.payload);
   // `command` and `approve` check in detail. Here it is enough that the self-test's key cannot sign people's requests.
-  if (request.claimsToBeSelfTest && !payloadResult.isSelfTest)
+  if (request.claimsToBeSelfTest && !parsed.isSelfTest)
     return createTextResponse(403, 'The self-test may ask for itself alone.');
   return (await signer.boltHandler(
     toBoltEvent(request, { signed: signedRequest, timeBudget: budget }),
@@ -162,7 +165,7 @@ function explainBadSignature(request: ReceivedRequest, now_ms: number): string {
     : 'its signature does not match. If Slack shows "dispatch_failed", the stored signing secret is probably wrong. Run `npx muster setup --secrets`, and try again in 5 minutes.';
 }
 
-function rejectForeignApp(payload: ReceivedPayload): FunctionUrlResponse {
+function rejectForeignApp(payload: PayloadSummary): FunctionUrlResponse {
   logError('a signed request names another Slack app or workspace');
   if (payload.kind === 'command') return createEphemeralResponse(FOREIGN_APP_TEXT);
   if (payload.kind === 'submission' && payload.firstInputBlockId !== undefined) {

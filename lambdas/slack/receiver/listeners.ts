@@ -59,12 +59,12 @@ function listenToCommands(app: App, env: ReceiverEnvironment, botToken: string):
   app.command(/^\//, async ({ ack, command, context }) => {
     const request = getRequest(context);
     const viewId =
-      opensCommandModal(command.text) && canUserBeListed(env, command.user_id)
+      opensCommandModal(command.text) && mayBeListed(env, command.user_id)
         ? await openLoadingView(botToken, command.trigger_id, request.timeBudget.getRemaining_ms())
         : undefined;
-    const forwardResult = await forwardRequest(env, 'command', 'command', request, viewId);
-    if (forwardResult.ok) return await ack();
-    const text = formatForwardFailure(forwardResult.failure);
+    const result = await forwardRequest(env, 'command', 'command', request, viewId);
+    if (result.ok) return await ack();
+    const text = formatForwardFailure(result.failure);
     if (viewId !== undefined) await setLoadingViewText(botToken, viewId, text, request.timeBudget.getRemaining_ms());
     await ack({ response_type: 'ephemeral', text });
   });
@@ -77,21 +77,21 @@ function listenToButtons(app: App, env: ReceiverEnvironment, botToken: string): 
     // If the action is not acknowledged, Slack itself marks the button as failed, which is better than silence.
     const tryRespond = async (text: string): Promise<boolean> =>
       body.response_url !== undefined && (await respondEphemerally(body.response_url, text, getRemaining_ms()));
-    if (!canUserBeListed(env, body.user.id)) return (await tryRespond(NOT_LISTED_TEXT)) ? await ack() : undefined;
+    if (!mayBeListed(env, body.user.id)) return (await tryRespond(NOT_LISTED_TEXT)) ? await ack() : undefined;
     const needsModal = opensInputModal(action.action_id) || needsConfirmationModal(action.action_id);
     const viewId = needsModal ? await openLoadingView(botToken, body.trigger_id, getRemaining_ms()) : undefined;
     if (needsModal && viewId === undefined) {
       return (await tryRespond(formatModalFailure('value' in action ? action.value : ''))) ? await ack() : undefined;
     }
-    const forwardResult = await forwardRequest(
+    const result = await forwardRequest(
       env,
       opensInputModal(action.action_id) ? 'command' : 'approve',
       'action',
       request,
       viewId,
     );
-    if (forwardResult.ok) return await ack();
-    const text = formatForwardFailure(forwardResult.failure);
+    if (result.ok) return await ack();
+    const text = formatForwardFailure(result.failure);
     if (viewId !== undefined) await setLoadingViewText(botToken, viewId, text, getRemaining_ms());
     const hasResponded = await tryRespond(text);
     if (hasResponded || viewId !== undefined) await ack();
@@ -101,18 +101,17 @@ function listenToButtons(app: App, env: ReceiverEnvironment, botToken: string): 
 function listenToModals(app: App, env: ReceiverEnvironment): void {
   app.view({ type: 'view_submission', callback_id: /.*/ }, async ({ ack, body, context }) => {
     const { callback_id: callbackId, id: viewId } = body.view;
-    const submitResult =
+    const result =
       callbackId === PICKER_MODAL
         ? await forwardSubmissionAsCommand(env, getRequest(context), viewId)
         : await forwardSubmission(env, isVoteModal(callbackId) ? 'approve' : 'command', getRequest(context));
-    if (submitResult.ok)
-      return submitResult.value === null ? await ack() : await ack(toBoltResponse(submitResult.value));
-    const firstInputBlockId = findFirstInputBlockId(body.view);
+    if (result.ok) return result.value === null ? await ack() : await ack(toBoltResponse(result.value));
+    const blockId = findFirstInputBlockId(body.view);
     // Without a field to write at, leaving it unacknowledged makes Slack say that it did not work.
-    if (firstInputBlockId !== undefined)
+    if (blockId !== undefined)
       await ack({
         response_action: 'errors',
-        errors: { [firstInputBlockId]: formatSubmitFailure(submitResult.failure) },
+        errors: { [blockId]: formatSubmitFailure(result.failure) },
       });
   });
   app.view({ type: 'view_closed', callback_id: /.*/ }, async ({ ack }) => await ack());
@@ -123,7 +122,7 @@ const toBoltResponse = (response: NonNullable<SubmissionResponse>): ViewResponse
   response as unknown as ViewResponseAction;
 
 /** A button or a dialog costs calls of Slack's Web API. Its rate limits belong to the listed people. */
-const canUserBeListed = (env: ReceiverEnvironment, user: string): boolean => env.listedSlackUserIds?.has(user) ?? true;
+const mayBeListed = (env: ReceiverEnvironment, user: string): boolean => env.listedSlackUserIds?.has(user) ?? true;
 
 function getRequest(context: AllMiddlewareArgs['context']): ReceiverRequest {
   return context['muster'] as ReceiverRequest;

@@ -1,3 +1,4 @@
+import { asObject, type JsonObject } from '../../../core/base/json.ts';
 import { SELF_TEST_USER } from '../../../core/engine/self-test.ts';
 import { CONFIRM_MODAL } from '../../../core/slack/inbound.ts';
 import { matchesConfiguredApp, parseRequestOrigin } from '../../../core/slack/slack-origin.ts';
@@ -5,22 +6,20 @@ import type { ReceiverEnvironment } from './environment.ts';
 import type { ReceivedRequest } from './verify.ts';
 
 /** The parts of a signed request that decide how to answer it. */
-export type ReceivedPayload =
+export type PayloadSummary =
   | { readonly kind: 'command' }
   | { readonly kind: 'submission'; readonly firstInputBlockId: string | undefined }
   | { readonly kind: 'other' };
 
-export type PayloadResult =
-  | { readonly kind: 'ours'; readonly payload: ReceivedPayload; readonly isSelfTest: boolean }
-  | { readonly kind: 'foreign'; readonly payload: ReceivedPayload }
+export type ClassifiedPayload =
+  | { readonly kind: 'ours'; readonly payload: PayloadSummary; readonly isSelfTest: boolean }
+  | { readonly kind: 'foreign'; readonly payload: PayloadSummary }
   | { readonly kind: 'malformed' };
 
-type JsonObject = Readonly<Record<string, unknown>>;
-
 /** Parses once, after verification, so that Bolt meets only what it can parse and what is meant for this deployment. */
-export function parseAndClassifyPayload(request: ReceivedRequest, env: ReceiverEnvironment): PayloadResult {
+export function parseAndClassifyPayload(request: ReceivedRequest, env: ReceiverEnvironment): ClassifiedPayload {
   const text = request.body.toString('utf8');
-  const data = request.contentType === 'application/json' ? parseJson(text) : parseForm(text);
+  const data = request.contentType === 'application/json' ? parseJsonPayload(text) : parseForm(text);
   if (data === undefined) return { kind: 'malformed' };
   const payload = classifyPayload(data);
   // The Events API asks once whether the URL is ours, before there is an app to name.
@@ -38,7 +37,7 @@ const isSelfTest = (data: JsonObject): boolean =>
   (data['user_id'] ?? asObject(data['user'])?.['id']) === SELF_TEST_USER &&
   (data['type'] !== 'view_submission' || asObject(data['view'])?.['callback_id'] === CONFIRM_MODAL);
 
-function classifyPayload(data: JsonObject): ReceivedPayload {
+function classifyPayload(data: JsonObject): PayloadSummary {
   if (data['type'] === undefined && typeof data['command'] === 'string') return { kind: 'command' };
   if (data['type'] !== 'view_submission') return { kind: 'other' };
   return { kind: 'submission', firstInputBlockId: findFirstInputBlockId(data['view']) };
@@ -61,18 +60,14 @@ function parseForm(text: string): JsonObject | undefined {
   const fields = [...new URLSearchParams(text)];
   const data = Object.fromEntries(fields);
   if (Object.keys(data).length !== fields.length || 'ssl_check' in data) return undefined;
-  return data['payload'] === undefined ? data : parseJson(data['payload']);
+  return data['payload'] === undefined ? data : parseJsonPayload(data['payload']);
 }
 
-function parseJson(text: string): JsonObject | undefined {
+function parseJsonPayload(text: string): JsonObject | undefined {
   try {
     const data = asObject(JSON.parse(text));
     return data !== undefined && 'ssl_check' in data ? undefined : data;
   } catch {
     return undefined;
   }
-}
-
-function asObject(value: unknown): JsonObject | undefined {
-  return typeof value === 'object' && value !== null && !Array.isArray(value) ? (value as JsonObject) : undefined;
 }

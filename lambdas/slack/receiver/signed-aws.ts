@@ -1,6 +1,6 @@
 import { SignatureV4 } from '@smithy/signature-v4';
 import { Sha256 } from '../../base/sha256.ts';
-import { CallFailure, callHttp, callWithRetry, capTimeout, type TimeBudget } from './calls.ts';
+import { CallFailure, callHttp, callWithRetry, capTimeout_ms, type TimeBudget } from './calls.ts';
 import type { ReceiverEnvironment } from './environment.ts';
 import type { HttpResponse } from './http.ts';
 
@@ -68,7 +68,7 @@ export async function readSecret(env: ReceiverEnvironment, id: string, budget: T
       env.endpoints.secretsManager,
       headers,
       body,
-      capTimeout(budget, SECRET_READ_LIMIT_MS),
+      capTimeout_ms(budget, SECRET_READ_LIMIT_MS),
     );
   const response = await read().catch(read);
   const value = parseJson(response.text, 'Secrets Manager');

@@ -34,13 +34,13 @@ export async function observeCopyJobs(
     await tryCall(listBatchJobs(operation.plan.from, getAccountId(configuredApp, environment), clientOptions)),
   );
   const operationIds = [...earlierOperations, operation].map(({ id }) => id);
-  return (source) =>
+  return (sourceBucket) =>
     jobs.known
       ? known(
           findNewestCopyJob(
             jobs.value,
             // Earlier versions named the job of an only bucket after the operation alone.
-            operationIds.flatMap((id) => [formatJobDescription(id, source), ...(bucketCount === 1 ? [id] : [])]),
+            operationIds.flatMap((id) => [formatJobDescription(id, sourceBucket), ...(bucketCount === 1 ? [id] : [])]),
           ),
         )
       : jobs;
@@ -72,11 +72,11 @@ export function observeBackfillEvidence(
       }
       if (usersLeftAt_ms === undefined || ruleIds.length === 0)
         return { doRulesPredateMove: known(false), job, replicaKeyArn };
-      const hadMetricsCall = hadReplicationMetrics(getMetricsClient(to, clientOptions), bucket, ruleIds, {
-        before_ms: usersLeftAt_ms,
+      const metricsCall = hadReplicationMetrics(getMetricsClient(to, clientOptions), bucket, ruleIds, {
+        instant_ms: usersLeftAt_ms,
         now_ms,
       });
-      return { doRulesPredateMove: toObserved(await tryCall(hadMetricsCall)), job, replicaKeyArn };
+      return { doRulesPredateMove: toObserved(await tryCall(metricsCall)), job, replicaKeyArn };
     }),
   );
 }

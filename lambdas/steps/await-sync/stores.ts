@@ -34,7 +34,7 @@ export async function observeStoreSync(context: StepContext): Promise<StoreSyncO
   if (stores.length === 0) return { stores: [], backfillEvidence: [], earliestWriteAt: undefined };
   const operationsSinceMove = await loadOperationsSinceMove(ledger, operation);
   const moveAwayDraftedAt = operationsSinceMove[0]?.request.draftedAt;
-  const moveAwayDraftedAt_ms = moveAwayDraftedAt === undefined ? undefined : Date.parse(moveAwayDraftedAt);
+  const usersLeftAt_ms = moveAwayDraftedAt === undefined ? undefined : Date.parse(moveAwayDraftedAt);
   const bucketCount = listStoresOfKind(configuredApp, 's3-bucket').length;
   const findJob: FindCopyJob =
     bucketCount === 0 ? () => known(undefined) : await observeCopyJobs(context, operationsSinceMove, bucketCount);
@@ -42,16 +42,14 @@ export async function observeStoreSync(context: StepContext): Promise<StoreSyncO
     sourceTimeout_ms: SOURCE_TIMEOUT_MS,
     targetRetry: STANDARD_RETRY,
     deadline_ms: now_ms + OBSERVE_TIMEOUT_MS,
-    failedCopiesSince_ms: moveAwayDraftedAt_ms,
+    failedCopiesSince_ms: usersLeftAt_ms,
   };
-  const storeObservations = await observeStores(stores, configuredApp, operation.plan, now_ms, limits);
+  const observations = await observeStores(stores, configuredApp, operation.plan, now_ms, limits);
   return {
-    stores: storeObservations,
-    backfillEvidence: await observeBackfillEvidence(storeObservations, moveAwayDraftedAt_ms, context, findJob),
+    stores: observations,
+    backfillEvidence: await observeBackfillEvidence(observations, usersLeftAt_ms, context, findJob),
     earliestWriteAt:
-      moveAwayDraftedAt_ms === undefined
-        ? undefined
-        : new Date(moveAwayDraftedAt_ms - EARLY_FAILOVER_MARGIN_MS).toISOString(),
+      usersLeftAt_ms === undefined ? undefined : new Date(usersLeftAt_ms - EARLY_FAILOVER_MARGIN_MS).toISOString(),
   };
 }
 
@@ -73,12 +71,12 @@ export function decideStoreSync(
   if (firstUnsynced === undefined) {
     return { do: 'done', outcome: 'done', detail: `${to} has all data of ${configuredStores.length} stores` };
   }
-  const storesNeedingCommands = unsyncedStores.filter(({ commands }) => commands !== undefined);
-  if (storesNeedingCommands.length > 0) {
-    const commands = storesNeedingCommands.flatMap((store) => store.commands ?? []);
+  const manualStores = unsyncedStores.filter(({ commands }) => commands !== undefined);
+  if (manualStores.length > 0) {
+    const commands = manualStores.flatMap((store) => store.commands ?? []);
     return {
       do: 'pause',
-      why: storesNeedingCommands.map(({ says }) => says).join('. '),
+      why: manualStores.map(({ says }) => says).join('. '),
       options: { canSkip: true, commands },
     };
   }
@@ -124,7 +122,7 @@ function listIfUnsynced(
     const copyGap = findCopyGap(observation.value, backfillEvidence[index], {
       from,
       to,
-      writesSince: earliestWriteAt,
+      earliestWriteAt,
       operationId: id,
       accountId,
     });

@@ -7,7 +7,7 @@ import { findEarlyTrafficHint } from '../../../core/steps/report/early-traffic-h
 import { readNewestOperationId } from '../../engine/recent-operations.ts';
 import type { StepDependencies } from '../../engine/runner/dependencies.ts';
 import { tryPassNoReturn } from '../../engine/runner/no-return.ts';
-import { DONE_RESULT, requireOperation } from '../../engine/runner/step-events.ts';
+import { DONE_RESULT, endOperation, requireOperation } from '../../engine/runner/step-events.ts';
 import { rollBackDrill } from '../clean-drill.ts';
 import { createGuard } from '../guard.ts';
 
@@ -50,10 +50,6 @@ export async function cleanUp(
           outcome: 'aborted' as const,
           why: `aborted by ${formatNamesById(deps.config, [abort.identity])}: ${abort.reason ?? 'no reason given'}`,
         };
-  await ledger.append(ledger.op(drill.id), (records) =>
-    records.some(({ event }) => event.type === 'operation-ended')
-      ? undefined
-      : { type: 'operation-ended', by: 'step:clean-up', data: endData },
-  );
+  await endOperation({ ledger }, drill.id, 'clean-up', endData);
   return DONE_RESULT;
 }

@@ -12,7 +12,7 @@ import { type DesiredSetting, planRollback } from '../../../core/engine/undo.ts'
 import { loadOperationsBackTo } from '../../engine/recent-operations.ts';
 import type { StepDependencies } from '../../engine/runner/dependencies.ts';
 import { tryPassNoReturn } from '../../engine/runner/no-return.ts';
-import { requireOperation } from '../../engine/runner/step-events.ts';
+import { endOperation, requireOperation } from '../../engine/runner/step-events.ts';
 import { createGuard } from '../guard.ts';
 import { applySettings } from '../rollback.ts';
 
@@ -37,11 +37,7 @@ export async function close(input: StepInput, deps: StepDependencies): Promise<S
         : rollbackEvent,
     );
   }
-  await deps.ledger.append(deps.ledger.op(operation.id), (records) =>
-    records.some((record) => record.event.type === 'operation-ended')
-      ? undefined
-      : { type: 'operation-ended', by: 'step:close', data: endData },
-  );
+  await endOperation(deps, operation.id, 'close', endData);
   return { status: 'done', wait_s: 1 };
 }
 
@@ -69,8 +65,8 @@ async function rollBack(
   const guard = createGuard(deps, { name, app, ...(await loadOperationsBackTo(deps.ledger, name)) }, operation.id);
   const nonListenerSettings = settings.filter(({ kind }) => kind !== 'page');
   const { done, left } = await applySettings(nonListenerSettings, app, guard, deps.getNow_ms());
-  const deferredAdjustments = settings.filter(({ kind }) => kind === 'page').map(toDeferredAdjustment);
-  return { type: 'operation-undone', by, data: { done, left: [...left, ...deferredAdjustments] } };
+  const deferred = settings.filter(({ kind }) => kind === 'page').map(toDeferredAdjustment);
+  return { type: 'operation-undone', by, data: { done, left: [...left, ...deferred] } };
 }
 
 /** The reconciler closes the standby's listener, as at the end of a bake. So this function needs no right to it. */

@@ -2,15 +2,14 @@ import { hasQuorum } from '../../../core/engine/gate.ts';
 import type { EventData } from '../../../core/engine/ledger.ts';
 import type { StepInput, StepResult } from '../../../core/engine/protocol.ts';
 import { SELF_TEST_TIMEOUT_S } from '../../../core/engine/self-test.ts';
-import { loadOperation } from '../../engine/ledger.ts';
 import type { StepDependencies } from '../../engine/runner/dependencies.ts';
+import { endOperation, requireOperation } from '../../engine/runner/step-events.ts';
 
 const POLL_INTERVAL_S = 5;
 
 /** The self-test's last step. It succeeds only when people can see the self-test in Slack. */
 export async function confirm(input: StepInput, deps: StepDependencies): Promise<StepResult> {
-  const operation = await loadOperation(deps.ledger, input.operation);
-  if (operation === undefined) throw new Error(`the ledger knows no operation ${input.operation}`);
+  const operation = await requireOperation(deps, input.operation);
   if (operation.ended !== undefined) return { status: 'done', wait_s: 1 };
   if (!hasQuorum(deps.config, operation)) return { status: 'stop', wait_s: 1 };
   const viewRecords = await deps.ledger.read(deps.ledger.view(operation.id));
@@ -24,10 +23,6 @@ export async function confirm(input: StepInput, deps: StepDependencies): Promise
         outcome: 'failed',
         why: `no message in Slack after ${Math.round(waited_s)} s: notify does not run, or Slack does not take it`,
       };
-  await deps.ledger.append(deps.ledger.op(operation.id), (records) =>
-    records.some((r) => r.event.type === 'operation-ended')
-      ? undefined
-      : { type: 'operation-ended', by: 'step:confirm', data: endData },
-  );
+  await endOperation(deps, operation.id, 'confirm', endData);
   return { status: 'done', wait_s: 1 };
 }

@@ -5,12 +5,12 @@ import {
   type DatabaseDeletion,
   getDatabaseDeletion,
   getRebuild,
-  parseClusterName,
+  parseRdsResourceName,
 } from '../../../core/data/rebuild.ts';
 import type { ConnectionSamples } from '../../../core/data/shape.ts';
 import { formatUtc } from '../../../core/engine/format/text.ts';
 import { getCurrentRound, type Operation } from '../../../core/engine/operation.ts';
-import { getStepData } from '../../../core/engine/step-result.ts';
+import { getStepData } from '../../../core/engine/step-data.ts';
 import { deleteStale as definition } from '../../../core/steps/delete-stale/definition.ts';
 import {
   CONNECTION_SAMPLE_SPAN_MS,
@@ -65,8 +65,8 @@ export const deleteStale: Step<DeleteStaleObservation, RebuildCall> = {
   observe: async (context) => {
     const client = requireRebuildClient(context);
     const { operation, now_ms } = context;
-    const firstSnapshotData = getStepData(operation, snapshotStale);
-    const { snapshot: snapshotId, at: snapshotAt } = listRetakenSnapshots(operation).at(-1) ?? firstSnapshotData ?? {};
+    const firstSnapshot = getStepData(operation, snapshotStale);
+    const { snapshot: snapshotId, at: snapshotAt } = listRetakenSnapshots(operation).at(-1) ?? firstSnapshot ?? {};
     const snapshotAt_ms = Date.parse(snapshotAt ?? operation.request.draftedAt);
     const samplesFrom_ms = Math.min(now_ms - MIN_CONNECTIONS_WINDOW_MS, snapshotAt_ms - CONNECTION_SAMPLE_SPAN_MS);
     const [homeCluster, activeDatabase, snapshot, connectionSamples] = await Promise.all([
@@ -82,7 +82,7 @@ export const deleteStale: Step<DeleteStaleObservation, RebuildCall> = {
         ? undefined
         : findRebuildBlocker(
             context,
-            { ...homeCluster, shape: firstSnapshotData?.shape ?? homeCluster.shape },
+            { ...homeCluster, shape: firstSnapshot?.shape ?? homeCluster.shape },
             writer.value.engineVersion,
           ),
     ]);
@@ -97,25 +97,23 @@ export const deleteStale: Step<DeleteStaleObservation, RebuildCall> = {
 
 function decideDeletion(observation: DeleteStaleObservation, context: Context): Decision<RebuildCall> {
   const { operation } = context;
-  const staleDatabase = getRebuild(operation.plan)?.stale;
+  const stale = getRebuild(operation.plan)?.stale;
   const { homeCluster } = observation;
-  if (staleDatabase == null || homeCluster === undefined) return decideCleanUpAfterDeletion(observation, context);
-  if (homeCluster.id === staleDatabase.id && homeCluster.status === 'deleting')
-    return { do: 'wait', why: `${staleDatabase.arn} is being deleted` };
+  if (stale == null || homeCluster === undefined) return decideCleanUpAfterDeletion(observation, context);
+  if (homeCluster.id === stale.id && homeCluster.status === 'deleting')
+    return { do: 'wait', why: `${stale.arn} is being deleted` };
   const retakeDecision =
-    homeCluster.id === staleDatabase.id
-      ? decideUnfinishedRetake(homeCluster, observation.snapshot, context)
-      : undefined;
+    homeCluster.id === stale.id ? decideUnfinishedRetake(homeCluster, observation.snapshot, context) : undefined;
   if (retakeDecision !== undefined) return retakeDecision;
   const blocker = findDeletionBlocker({ ...observation, homeCluster }, operation);
   if (blocker !== undefined) {
-    return { do: 'pause', why: `${parseClusterName(staleDatabase.arn)} is not deleted: ${blocker}. Retry looks again` };
+    return { do: 'pause', why: `${parseRdsResourceName(stale.arn)} is not deleted: ${blocker}. Retry looks again` };
   }
   if (observation.rebuildBlocker !== undefined) {
     const nextSteps = `Then abort, and type /dr failback ${operation.application}`;
     return {
       do: 'pause',
-      why: `${parseClusterName(staleDatabase.arn)} is not deleted: ${observation.rebuildBlocker}. ${nextSteps}`,
+      why: `${parseRdsResourceName(stale.arn)} is not deleted: ${observation.rebuildBlocker}. ${nextSteps}`,
     };
   }
   // A cluster without instances has no clients, and CloudWatch has no data points for it.
@@ -130,7 +128,7 @@ function decideDeletion(observation: DeleteStaleObservation, context: Context): 
   if (!isCoveredByApproval || approvedDeletion.snapshot !== observation.snapshot?.id)
     return decideUnapprovedDeletion(
       homeCluster,
-      { snapshot: observation.snapshot?.id ?? '', snapshotAt, isSnapshotOutdated },
+      { snapshotId: observation.snapshot?.id ?? '', snapshotAt, isSnapshotOutdated },
       notIdleReason,
       context,
     );
@@ -145,15 +143,15 @@ function decideDeletion(observation: DeleteStaleObservation, context: Context): 
 function decideUnapprovedDeletion(
   homeCluster: ClusterDetails,
   {
-    snapshot,
+    snapshotId,
     snapshotAt,
     isSnapshotOutdated,
-  }: { readonly snapshot: string; readonly snapshotAt: string; readonly isSnapshotOutdated: boolean },
+  }: { readonly snapshotId: string; readonly snapshotAt: string; readonly isSnapshotOutdated: boolean },
   notIdleReason: string | undefined,
   context: Context,
 ): Decision<RebuildCall> {
   const { operation, state, elapsed_s, now_ms } = context;
-  const name = parseClusterName(homeCluster.arn);
+  const name = parseRdsResourceName(homeCluster.arn);
   const round = getCurrentRound(operation);
   if (round !== undefined && getDatabaseDeletion(round.plan) !== undefined) {
     const { decision } = round;
@@ -171,11 +169,14 @@ function decideUnapprovedDeletion(
     };
   }
   if (notIdleReason === undefined && isSnapshotOutdated) return decideSnapshotRetake(homeCluster, context);
-  const deletion: DatabaseDeletion = { snapshot, ...(notIdleReason === undefined ? {} : { despiteClients: true }) };
+  const deletion: DatabaseDeletion = {
+    snapshot: snapshotId,
+    ...(notIdleReason === undefined ? {} : { despiteClients: true }),
+  };
   const snapshotNote =
     notIdleReason === undefined
-      ? `What only it has stays in the snapshot ${snapshot}; CloudWatch shows no client in the last ${IDLE_BEFORE_DELETE_MINUTES} minutes`
-      : `Writes after ${formatUtc(snapshotAt)} are LOST: the snapshot ${snapshot} ends there, and ${notIdleReason}`;
+      ? `What only it has stays in the snapshot ${snapshotId}; CloudWatch shows no client in the last ${IDLE_BEFORE_DELETE_MINUTES} minutes`
+      : `Writes after ${formatUtc(snapshotAt)} are LOST: the snapshot ${snapshotId} ends there, and ${notIdleReason}`;
   return {
     do: 'ask',
     why: `the next step deletes ${name} in ${operation.plan.to} for good; then it is made again from the writer. ${snapshotNote}`,
@@ -216,11 +217,11 @@ function handleDeletionRefusal(
   const hasLeftGlobalCluster = act.kind === 'leave-global-cluster' && code === 'InvalidParameterValue';
   if (!hasLeftGlobalCluster && !/NotFound|Invalid(DBCluster|DBInstance|GlobalCluster)State/.test(code))
     return undefined;
-  const lastActOrResumeAt = [state?.resumedAt, state?.acts.at(-1)?.at]
+  const windowStartAt = [state?.resumedAt, state?.acts.at(-1)?.at]
     .filter((at) => at !== undefined)
     .toSorted()
     .at(-1);
   const isInRetryWindow =
-    lastActOrResumeAt === undefined || now_ms - Date.parse(lastActOrResumeAt) < REFUSAL_RETRY_WINDOW_S * 1000;
+    windowStartAt === undefined || now_ms - Date.parse(windowStartAt) < REFUSAL_RETRY_WINDOW_S * 1000;
   return isInRetryWindow ? { do: 'retry', note: { kind: 'deletion-waits' } } : undefined;
 }

@@ -1,6 +1,6 @@
 import type { GlobalClusterMembership } from '../../../core/aws/topology.ts';
 import { getMoveRules } from '../../../core/data/kinds.ts';
-import { getStepData } from '../../../core/engine/step-result.ts';
+import { getStepData } from '../../../core/engine/step-data.ts';
 import {
   earlyTraffic as definition,
   type EarlyTrafficData,
@@ -108,8 +108,8 @@ export function decideEarlyTraffic(
   const { from, to } = operation.plan;
   const { awsServiceName: databaseService } = getMoveRules(operation.plan);
   const areUsersRouted = hasRoutedUsers(context);
-  const promoteDatabaseState = operation.steps.get('promote-database');
-  if (promoteDatabaseState?.status === 'done') {
+  const promoteStep = operation.steps.get('promote-database');
+  if (promoteStep?.status === 'done') {
     const detail = areUsersRouted
       ? `users moved to ${to} while ${databaseService} moved the writer`
       : 'the writer was there first';

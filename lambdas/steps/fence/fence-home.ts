@@ -22,11 +22,11 @@ export async function observeFence(
   config: Config,
   callTimeout_ms: number,
 ): Promise<FenceObservation> {
-  const { capacity, rules, workers } = createFenceClients(plan, app, config, callTimeout_ms);
+  const { capacity, blockRules, workers } = createFenceClients(plan, app, config, callTimeout_ms);
   const includesPart = (part: FenceScope['parts'][number]): boolean => parts.includes(part);
   const [listeners, services, workerObservations] = await Promise.all([
     Promise.all(
-      (includesPart('users') ? listListenersToClose(plan, app) : []).map((arn) => tryCall(rules.observe(arn))),
+      (includesPart('users') ? listListenersToClose(plan, app) : []).map((arn) => tryCall(blockRules.observe(arn))),
     ),
     Promise.all(
       (includesPart('services') ? listServicesToFence(plan, app) : []).map((service) =>
@@ -51,10 +51,10 @@ export async function applyFenceAction(
   callTimeout_ms: number,
   now_ms: number,
 ): Promise<void> {
-  const { capacity, rules, workers } = createFenceClients(plan, app, config, callTimeout_ms);
+  const { capacity, blockRules, workers } = createFenceClients(plan, app, config, callTimeout_ms);
   switch (action.part) {
     case 'users':
-      return rules.createBlockRules(action.listener);
+      return blockRules.createBlockRules(action.listener);
     case 'services': {
       const service = app.services.find(({ name }) => name === action.service);
       return service === undefined ? undefined : capacity.set(service, action.capacity);
@@ -71,7 +71,12 @@ function createFenceClients(plan: Plan, app: ApplicationConfig, config: Config, 
   const side = getSide(app, plan.from);
   return {
     capacity: createCapacityClient(plan.from, side, clientOptions),
-    rules: createBlockRuleClient(plan.from, clientOptions, app, getOtherTargetGroupOwners(config, plan.application)),
+    blockRules: createBlockRuleClient(
+      plan.from,
+      clientOptions,
+      app,
+      getOtherTargetGroupOwners(config, plan.application),
+    ),
     workers: createWorkerClient(plan.from, side, clientOptions),
   };
 }

@@ -4,7 +4,7 @@ import { ALL_FENCE_PARTS, decideFence, FENCE_STEP_PARTS, type FenceAction } from
 import { type FenceObservation, isFenceConfirmed } from '../../../core/engine/fence/observation.ts';
 import type { Operation } from '../../../core/engine/operation.ts';
 import { getApprovedApp } from '../../../core/engine/terms.ts';
-import { listUsersObserved } from '../../../core/engine/users.ts';
+import { listUserObservations } from '../../../core/engine/users.ts';
 import { isWorkerService } from '../../../core/plan/capacity-calls.ts';
 import type { Plan } from '../../../core/plan/plan.ts';
 import { isOutage } from '../../../core/plan/users.ts';
@@ -69,14 +69,14 @@ const STOP_TIMEOUT_S = 130;
 const DEFAULT_DRAIN_S = 300;
 const DRAIN_TIMEOUT_S = 3 * DEFAULT_DRAIN_S;
 
-const needsDecisionIfNotStopped = ({ kind }: Plan): boolean => KIND_TRAITS[kind].fence === 'awaited';
+const needsDecisionIfNotStopped = ({ kind }: Plan): boolean => KIND_TRAITS[kind].fenceMode === 'awaited';
 
 /** A planned promote starts the standby's workers next. While home serves users, a question costs them nothing. */
 export function needsWorkerStopConfirmed(operation: Operation): boolean {
   const { lostRegion, plan } = operation;
   if (plan.forced || needsWritesStopped(plan) || lostRegion !== undefined) return false;
-  const lastUsersObservation = listUsersObserved(operation).at(-1);
-  if (lastUsersObservation !== undefined && isOutage(lastUsersObservation)) return false;
+  const lastUsers = listUserObservations(operation).at(-1);
+  if (lastUsers !== undefined && isOutage(lastUsers)) return false;
   return getApprovedApp(operation)?.services.some(isWorkerService) === true;
 }
 
@@ -120,12 +120,12 @@ export function decideFenceStep(
   // A healthy home serves users meanwhile, so more tries cost them nothing. AWS may throttle for a minute or two.
   const isWaitHarmless = !operation.plan.forced && operation.facts.verdict === 'healthy' && fence !== 'unreachable';
   // Only a confirmed stop keeps a move planned that needs the writes stopped.
-  const stopAttemptsLimit_s =
+  const retryLimit_s =
     isWaitHarmless || needsWritesStopped(operation.plan)
       ? getFenceTimeLimit_s(operation)
       : getBestEffortFenceLimit_s(operation);
   const canEndUnconfirmed = !needsDecisionIfNotStopped(operation.plan) && !needsWorkerStopConfirmed(operation);
-  if (changes.length > 0 && (elapsed_s < stopAttemptsLimit_s || !canEndUnconfirmed)) return { do: 'change', changes };
+  if (changes.length > 0 && (elapsed_s < retryLimit_s || !canEndUnconfirmed)) return { do: 'change', changes };
   if (isFenceConfirmed(fence)) return { do: 'done', outcome: 'done', detail, data: { fence } };
   if (!canEndUnconfirmed) return { do: 'wait', why: detail };
   // A planned move may wait beyond the bound, because the standby's workers start only after this step.
@@ -133,7 +133,7 @@ export function decideFenceStep(
     return { do: 'wait', why: detail };
   }
   // The plan measured home's silence with the whole bound already. Another try would only cost time.
-  if ((fence === 'unreachable' && operation.facts.verdict === 'lost') || elapsed_s + 2 >= stopAttemptsLimit_s) {
+  if ((fence === 'unreachable' && operation.facts.verdict === 'lost') || elapsed_s + 2 >= retryLimit_s) {
     return { do: 'done', outcome: 'unconfirmed', detail, data: { fence: changes.length > 0 ? 'unknown' : fence } };
   }
   return { do: 'wait', why: detail };

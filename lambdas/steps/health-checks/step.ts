@@ -10,8 +10,8 @@ import type { ApplicationConfig } from '../../../core/base/config/schema.ts';
 import { formatMilliseconds } from '../../../core/base/units.ts';
 import { listBalancedServicesIdleAtZero } from '../../../core/plan/idle-services.ts';
 import { healthChecks as definition } from '../../../core/steps/health-checks/definition.ts';
-import { sleep } from '../../aws/web.ts';
 import { tryCall } from '../../base/errors.ts';
+import { sleep } from '../../base/wait-budget.ts';
 import type { Step } from '../../engine/runner/step.ts';
 import { resolveStandbyAddress, sendToStandby } from '../probe-standby.ts';
 
@@ -20,9 +20,7 @@ const REQUEST_INTERVAL_MS = 1_000;
 const REQUEST_TIMEOUT_MS = 3_000;
 
 export interface HealthObservation {
-  /** Why the standby's address is unknown. */
   readonly addressProblem: string | undefined;
-  /** Duration of each answer, and what was wrong with it. */
   readonly responses: readonly { readonly took_ms: number; readonly fault: string | undefined }[];
   /** The scale test is still starting the standby's first tasks. */
   readonly isStandbyStarting?: true;
@@ -82,7 +80,7 @@ export function evaluateHealthResponses(
   const name = 'health checks through the standby’s load balancer';
   if (addressProblem !== undefined) return createUnmeasuredCheck(name, addressProblem);
   const slowest_ms = Math.max(...responses.map(({ took_ms }) => took_ms));
-  const faults = responses.flatMap((answer) => answer.fault ?? []);
+  const faults = responses.flatMap((response) => response.fault ?? []);
   if (faults.length === 0) {
     const says = `${responses.length} of ${responses.length}, the slowest in ${formatMilliseconds(slowest_ms)}`;
     return createPassedCheck(name, says, { value: slowest_ms, unit: 'ms' });

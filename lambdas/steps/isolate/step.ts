@@ -7,11 +7,10 @@ import { isolate as definition, type IsolateData } from '../../../core/steps/iso
 import { findExperimentId, findIsolationFailure } from '../../../core/steps/isolate/result.ts';
 import { readAlarms } from '../../aws/alarms.ts';
 import { readExperiment, startExperiment, stopExperiment } from '../../aws/experiments.ts';
-import { sleep } from '../../aws/web.ts';
 import { getClientOptions } from '../../base/client-options.ts';
 import { STANDARD_RETRY } from '../../base/clients.ts';
-import { tryCallWithin } from '../../base/deadline.ts';
 import { type AwsCallFailure, tryCall } from '../../base/errors.ts';
+import { sleep, tryCallWithin } from '../../base/wait-budget.ts';
 import type { Decision, Step, StepContext } from '../../engine/runner/step.ts';
 import { checkHealthOnce, sendTestWrite } from '../verify/step.ts';
 
@@ -29,7 +28,7 @@ export interface IsolationObservation {
   /** After the start. */
   readonly experimentResult?: Result<Experiment | undefined, AwsCallFailure>;
 }
-type ExperimentAction = { readonly startTemplate: string } | { readonly stopExperiment: string };
+type ExperimentAction = { readonly templateToStart: string } | { readonly experimentToStop: string };
 type IsolationDecision = Decision<ExperimentAction, IsolateData>;
 
 /** Runs the application's FIS experiment, and checks the users as `verify` does until FIS reports its end. */
@@ -60,8 +59,8 @@ export const isolate: Step<IsolationObservation, ExperimentAction, IsolateData> 
   },
   perform: async (action, { ledger, operation }) => {
     const region = operation.plan.to;
-    if ('stopExperiment' in action) return stopExperiment(region, action.stopExperiment);
-    const experimentId = await startExperiment(region, action.startTemplate, operation.id);
+    if ('experimentToStop' in action) return stopExperiment(region, action.experimentToStop);
+    const experimentId = await startExperiment(region, action.templateToStart, operation.id);
     const commands = [`aws fis stop-experiment --region ${region} --id ${experimentId}`];
     await ledger.append(ledger.op(operation.id), () =>
       toNoteEvent({ kind: 'experiment-started', experiment: experimentId, commands }),
@@ -111,19 +110,19 @@ function decideStart({ usersProblem, alarmsProblem }: IsolationObservation, cont
   const consequenceText = wasStartCalled ? 'If FIS started an experiment, it ends by itself' : 'Nothing was cut off';
   const giveUp = (why: string) =>
     ({ do: 'done', outcome: 'unconfirmed', detail: `${why}. ${consequenceText}` }) as const;
-  const startTemplate = environment.experimentTemplates?.[application];
-  if (startTemplate === undefined) return giveUp(`the stack has no experiment template for ${application}`);
+  const templateId = environment.experimentTemplateIds?.[application];
+  if (templateId === undefined) return giveUp(`the stack has no experiment template for ${application}`);
   if (steps.get('verify')?.outcome !== 'done') return giveUp('the move was not verified');
-  const outage = usersProblem ?? (lostRegion && `${lostRegion.region} does not answer`);
-  const blocker = alarmsProblem ?? (wasStartCalled ? undefined : outage);
+  const outageReason = usersProblem ?? (lostRegion && `${lostRegion.region} does not answer`);
+  const blocker = alarmsProblem ?? (wasStartCalled ? undefined : outageReason);
   if (
     elapsed_s >= EXPERIMENT_START_TIMEOUT_S + (wasStartCalled ? GRACE_S : 0) &&
     (wasStartCalled || blocker !== undefined)
   )
     return giveUp(blocker ?? 'FIS did not answer the start');
   if (blocker !== undefined) return { do: 'wait', why: `the experiment does not start while ${blocker}` };
-  const act = { kind: 'start-experiment', template: startTemplate, region: plan.to, cutFrom: plan.from } as const;
-  return { do: 'change', changes: [{ action: { startTemplate }, act }] };
+  const act = { kind: 'start-experiment', template: templateId, region: plan.to, cutFrom: plan.from } as const;
+  return { do: 'change', changes: [{ action: { templateToStart: templateId }, act }] };
 }
 
 function decideExperiment(
@@ -138,12 +137,12 @@ function decideExperiment(
     reason = experimentResult?.ok === false ? experimentResult.failure.text : '',
   } = state ?? {};
   const summary = `the experiment ${experimentId} is ${status} (FIS: ${reason.replace(/\.$/, '') || 'no reason'})`;
-  const failure = findIsolationFailure(context.operation) ?? usersProblem;
+  const failureText = findIsolationFailure(context.operation) ?? usersProblem;
   if (!['completed', 'stopped', 'failed', 'cancelled'].includes(status)) {
-    if (failure === undefined || status === 'stopping') return { do: 'wait', why: summary };
+    if (failureText === undefined || status === 'stopping') return { do: 'wait', why: summary };
     return {
       do: 'change',
-      changes: [{ action: { stopExperiment: experimentId }, act: { kind: 'stop-experiment', id: experimentId } }],
+      changes: [{ action: { experimentToStop: experimentId }, act: { kind: 'stop-experiment', id: experimentId } }],
     };
   }
   const isWithinGrace = context.now_ms - (endTime?.getTime() ?? 0) < GRACE_S * 1000;
@@ -155,7 +154,8 @@ function decideExperiment(
   }
   const finish = (result: IsolateData['result'], detail: string) =>
     ({ do: 'done', outcome: result === 'passed' ? 'done' : 'unconfirmed', detail, data: { result } }) as const;
-  if (failure !== undefined) return finish('stopped', `users failed, and ${summary}. They met this: ${failure}`);
+  if (failureText !== undefined)
+    return finish('stopped', `users failed, and ${summary}. They met this: ${failureText}`);
   if (status !== 'completed') return finish(status === 'stopped' ? 'stopped' : 'not-measured', summary);
   return hasNote(context, 'checks-pass') && isWithinGrace
     ? finish('passed', `users were served, and ${summary}`)

@@ -3,11 +3,11 @@ import type { OwnStepEvent } from '../../../core/aws/changes.ts';
 import type { ApplicationConfig } from '../../../core/base/config/schema.ts';
 import { truncateText } from '../../../core/base/shorten.ts';
 import { invokeTeamFunction } from '../../aws/team-function.ts';
-import { sleep } from '../../aws/web.ts';
 import { getClientOptions } from '../../base/client-options.ts';
 import { tryCall } from '../../base/errors.ts';
 import { isRetryableRefusal } from '../../base/retryable.ts';
 import { startStopwatch } from '../../base/stopwatch.ts';
+import { sleep } from '../../base/wait-budget.ts';
 
 /** A function may take 30 s. The rest is for its cold start and the network. */
 const CALL_TIMEOUT_MS = 33_000;

@@ -40,8 +40,8 @@ function decideStart(point: OwnStepPoint, { operation }: StepContext): Decision<
   if (point === 'served' && operation.steps.get('verify')?.outcome !== 'done') {
     return { do: 'done', outcome: 'unconfirmed', detail: 'not run, because the move was not verified: do it by hand' };
   }
-  const { function: name, ask = '', undo } = getOwnStep(point, operation);
-  if (name === undefined) return { do: 'pause', why: ask, options: { isQuestion: true } };
+  const { function: name, ask: question = '', undo } = getOwnStep(point, operation);
+  if (name === undefined) return { do: 'pause', why: question, options: { isQuestion: true } };
   const region = operation.plan.to;
   const call = buildOwnStepEvent(operation.id, point, operation.plan);
   const change = { resource: { kind: 'function', name }, region, before: 'undone', after: 'called', call } as const;

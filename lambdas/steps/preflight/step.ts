@@ -13,7 +13,7 @@ import { findHomeSilentSince, type HomeResponse } from '../../../core/plan/loss.
 import { isMove } from '../../../core/plan/plan.ts';
 import type { Topology } from '../../../core/plan/topology.ts';
 import { preflight as definition, type PreflightData } from '../../../core/steps/preflight/definition.ts';
-import { listHomeDoubts } from '../../../core/steps/preflight/doubts.ts';
+import { listHomeReadinessDoubts } from '../../../core/steps/preflight/doubts.ts';
 import { findArmedObjection } from '../../engine/runner/armed-approval.ts';
 import type { Step } from '../../engine/runner/step.ts';
 import { INTERACTIVE_LIMITS, PLAN_LIMITS } from '../../plan/limits.ts';
@@ -22,7 +22,7 @@ import { getPlanner } from '../../plan/planners.ts';
 import { probeHomeFrontDoor } from '../../plan/probes.ts';
 import { decideOnMoveBlocker, findPlannedMoveBlocker, type MoveBlocker } from '../blockers.ts';
 import { formatReplanRefusal, planAgain } from '../plan-again.ts';
-import { observeAndReplan } from '../promote-database/renew.ts';
+import { observeAndReplan } from '../promote-database/replan.ts';
 import { awaitEarlierWaves } from './waves.ts';
 
 type PreflightObservation =
@@ -87,7 +87,7 @@ export function findSecondApprovalReason(operation: Operation, app: ApplicationC
   const readyAt = steps.get('lift-fence')?.endedAt ?? steps.get('scale-out')?.endedAt ?? '';
   const isReapproved = rounds.some(({ askedAt, decision }) => askedAt > readyAt && decision?.outcome === 'approved');
   if (isReapproved) return undefined;
-  const homeStateText = listHomeDoubts(operation, app).join('; ') || 'home is ready';
+  const homeStateText = listHomeReadinessDoubts(operation, app).join('; ') || 'home is ready';
   return `${homeStateText}: from here on the writer and the users move, and users notice it`;
 }
 
@@ -95,8 +95,8 @@ export function findSecondApprovalReason(operation: Operation, app: ApplicationC
 function formatNotReadyNote(notice: ReadinessNotice | undefined): string {
   const [worstFailure] = notice?.fails ?? [];
   if (notice === undefined || worstFailure === undefined) return '';
-  const otherFailureCount = notice.counts.fail - 1;
-  return `. The standby was not ready: ${worstFailure}${otherFailureCount === 0 ? '' : `, and ${otherFailureCount} more problem${otherFailureCount === 1 ? '' : 's'}`}`;
+  const otherCount = notice.counts.fail - 1;
+  return `. The standby was not ready: ${worstFailure}${otherCount === 0 ? '' : `, and ${otherCount} more problem${otherCount === 1 ? '' : 's'}`}`;
 }
 
 /** Runs after the approval and before the first change. It checks that the approved plan still fits. */
@@ -123,14 +123,14 @@ export const preflight: Step<PreflightObservation, never, PreflightData> = {
       if (why !== undefined) return { why, topology: await reobserve(), isRenewal: true };
     }
     // After the wait for a wave, people are asked before home is fenced. The facts are checked below.
-    const freshOperation = {
+    const operationAsOfNow = {
       ...operation,
       facts: { ...operation.facts, observedAt: new Date(now_ms).toISOString() },
     };
     const { valid_minutes } = getApprovalRule(operation);
-    const stalenessReason =
-      operation.request.isWaveReleased && findStaleApprovalReason(freshOperation, valid_minutes, now_ms);
-    if (stalenessReason) return { why: stalenessReason, topology: await reobserve(), isRenewal: true };
+    const staleReason =
+      operation.request.isWaveReleased && findStaleApprovalReason(operationAsOfNow, valid_minutes, now_ms);
+    if (staleReason) return { why: staleReason, topology: await reobserve(), isRenewal: true };
     // The standby's answer and home's silence are enough to check the approval.
     const [database, homeResponse, objection] = await Promise.all([
       observeAppDatabase(app, now_ms),
@@ -144,7 +144,7 @@ export const preflight: Step<PreflightObservation, never, PreflightData> = {
     const why = findApprovalInvalidation(getPlanWithArmedLossLimit(operation), operation.facts, {
       database,
       at,
-      home: homeResponse,
+      homeResponse,
     });
     if (why !== undefined && database?.known === false) {
       return {
@@ -179,7 +179,7 @@ export const preflight: Step<PreflightObservation, never, PreflightData> = {
         ? { do: 'wait', why: observation.why }
         : { do: 'pause', why: observation.why };
     }
-    const replanResult = planAgain(operation, configuredApp, { ...observation.topology, isBegun: true });
+    const replanResult = planAgain(operation, configuredApp, { ...observation.topology, isReplanning: true });
     return replanResult.ok
       ? {
           do: 'ask',

@@ -39,14 +39,12 @@ async function loadEarlierWaveOperations(
   const members =
     operation.request.group?.members.filter(({ application }) => awaitedApplications.includes(application)) ?? [];
   const ids = members.map((member) => member.operation);
-  const memberOperations = (await loadOperations(ledger, ids)).filter(
-    (memberOperation) => memberOperation !== undefined,
-  );
-  const activeOperations = memberOperations.filter(
+  const memberOperations = (await loadOperations(ledger, ids)).filter((member) => member !== undefined);
+  const runningOrServing = memberOperations.filter(
     (candidate) => candidate.request.requestedAt && (!candidate.ended || hasTargetServedUsers(candidate)),
   );
   const remainingApplications = awaitedApplications.filter(
-    (name) => !activeOperations.some(({ application }) => application === name),
+    (name) => !runningOrServing.some(({ application }) => application === name),
   );
-  return [...activeOperations, ...(await loadNewestOperations(ledger, remainingApplications))];
+  return [...runningOrServing, ...(await loadNewestOperations(ledger, remainingApplications))];
 }

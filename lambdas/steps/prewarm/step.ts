@@ -29,18 +29,15 @@ export const prewarm: Step<PrewarmObservation, CapacityAction | CreateInstanceAc
   definition,
   getTimeLimit_s: () => 5,
   atLimit: 'go-on',
-  observe: async (context, previousObservation) => {
+  observe: async (context, previous) => {
     const client = findPlannedInstance(context.operation.plan, 'before-move') && getInstanceClient(context);
     const [services, cluster] = await Promise.all([
-      observeStandbyServices(
-        context,
-        previousObservation && { ...previousObservation, observation: previousObservation.observation.services },
-      ),
+      observeStandbyServices(context, previous && { ...previous, observation: previous.observation.services }),
       client ? tryCall(client.observeCluster()).then(toObserved) : undefined,
     ]);
     return { services, cluster };
   },
-  decide: ({ services: observation, cluster }, context) => {
+  decide: ({ services, cluster }, context) => {
     // Every listed person may request a move, but capacity costs money. So only an approver's request, or Muster's
     // own, starts it before the approval.
     if (!isRequesterEligible(context.config, context.operation) && !isArmedRequest(context.operation)) {
@@ -54,14 +51,14 @@ export const prewarm: Step<PrewarmObservation, CapacityAction | CreateInstanceAc
       return { do: 'done', outcome: 'done', detail: 'the standby is starting its active capacity' };
     }
     const changes = context.app.services.flatMap((service, index) => {
-      const serviceObservation = observation[index];
+      const observation = services[index];
       // A second worker while home's still works is not harmless.
       const raisedCapacity =
-        serviceObservation?.known && !isWorkerService(service)
-          ? planCapacityRaise(serviceObservation.value, withMinimumAtDesired(service.active))
+        observation?.known && !isWorkerService(service)
+          ? planCapacityRaise(observation.value, withMinimumAtDesired(service.active))
           : undefined;
-      return serviceObservation?.known && raisedCapacity !== undefined
-        ? [createCapacityChange(service, serviceObservation.value, raisedCapacity)]
+      return observation?.known && raisedCapacity !== undefined
+        ? [createCapacityChange(service, observation.value, raisedCapacity)]
         : [];
     });
     const { plan } = context.operation;
@@ -70,13 +67,13 @@ export const prewarm: Step<PrewarmObservation, CapacityAction | CreateInstanceAc
     if (instance !== undefined && cluster?.known === true && cluster.value.instances.length === 0)
       return { do: 'change', changes: [...changes, createInstanceChange(instance, cluster.value, plan.to)] };
     if (changes.length > 0) return { do: 'change', changes };
-    const unobservedServices = context.app.services.flatMap(({ name }, index) =>
-      observation[index]?.known === false ? [name] : [],
+    const unobservedNames = context.app.services.flatMap(({ name }, index) =>
+      services[index]?.known === false ? [name] : [],
     );
-    return unobservedServices.length > 0
+    return unobservedNames.length > 0
       ? {
           do: 'wait',
-          why: `${unobservedServices.join(', ')} in ${context.operation.plan.to} cannot be seen`,
+          why: `${unobservedNames.join(', ')} in ${context.operation.plan.to} cannot be seen`,
           isUnobserved: true,
         }
       : { do: 'done', outcome: 'not-needed', detail: 'the standby already has its active capacity' };
@@ -88,7 +85,7 @@ export const prewarm: Step<PrewarmObservation, CapacityAction | CreateInstanceAc
 /** Returns the standby's services in the configured order. A service that cannot be read has the reason instead. */
 export async function observeStandbyServices(
   context: StepContext,
-  previousObservation?: PreviousObservation<readonly Observed<ServiceObserved>[]>,
+  previous?: PreviousObservation<readonly Observed<ServiceObserved>[]>,
 ): Promise<readonly Observed<ServiceObserved>[]> {
   const client = createCapacityClient(
     context.operation.plan.to,
@@ -97,7 +94,7 @@ export async function observeStandbyServices(
   );
   return Promise.all(
     context.app.services.map(async (service, index): Promise<Observed<ServiceObserved>> => {
-      const previousService = previousObservation?.observation[index];
+      const previousService = previous?.observation[index];
       const result = await tryCall(
         client.observeCount(service, previousService?.known === true ? previousService.value : undefined),
       );

@@ -2,7 +2,7 @@ import type { DatabasePlan } from '../../../core/data/database-plan.ts';
 import { findOwnCapacityBlocker } from '../../../core/steps/own/progress.ts';
 import type { Decision, StepContext } from '../../engine/runner/step.ts';
 import { decideOnMoveBlocker, findPlannedMoveBlocker, type MoveBlocker } from '../blockers.ts';
-import { secondsSince } from './stuck.ts';
+import { getAge_s } from './stuck.ts';
 
 /**
  * Returns what the call has to wait for, or undefined if it can go out. Muster fences a home that answers first. It
@@ -32,7 +32,7 @@ const getTimeSinceCallDue_s = (context: StepContext): number =>
     context.elapsed_s,
     ...(['fence', 'scale-out', 'own-capacity'] as const).flatMap((step) => {
       const endedAt = context.operation.steps.get(step)?.endedAt;
-      return endedAt === undefined ? [] : [secondsSince(endedAt, context)];
+      return endedAt === undefined ? [] : [getAge_s(endedAt, context)];
     }),
   );
 
@@ -41,7 +41,7 @@ export function findBlockerBeforeCall(context: StepContext): Promise<MoveBlocker
   const { plan, steps } = context.operation;
   const isSwitchoverDue =
     plan.database.method === 'switchover' && findPendingPrerequisite(context, plan.database) === undefined;
-  return isSwitchoverDue && secondsSince(steps.get('preflight')?.endedAt ?? '', context) > PREFLIGHT_VALID_S
+  return isSwitchoverDue && getAge_s(steps.get('preflight')?.endedAt ?? '', context) > PREFLIGHT_VALID_S
     ? findPlannedMoveBlocker(context)
     : undefined;
 }

@@ -7,13 +7,13 @@ import type { RecordedAct } from '../../../core/engine/recorded-acts.ts';
 import { CALL_EFFECT_VISIBLE_WITHIN_S } from '../../../core/engine/waiting.ts';
 import { findFailoverObservedAt } from '../../../core/steps/promote-database/forced.ts';
 import type { StepContext } from '../../engine/runner/step.ts';
-import { secondsSince } from './stuck.ts';
+import { getAge_s } from './stuck.ts';
 
 type StepStateContext = Pick<StepContext, 'state'>;
 type Context = Pick<StepContext, 'operation' | 'state'>;
 
-export const getCallMethod = (recordedCall: RecordedAct | undefined): MoveMethod | undefined =>
-  recordedCall?.act.kind === 'move-writer' ? recordedCall.act.method : undefined;
+export const getCallMethod = (call: RecordedAct | undefined): MoveMethod | undefined =>
+  call?.act.kind === 'move-writer' ? call.act.method : undefined;
 
 /** The newest call of a method that was not refused for good. */
 export const findNewestCall = ({ state }: StepStateContext, method: DatabaseMethod): RecordedAct | undefined =>
@@ -26,9 +26,9 @@ export const hasCalledSwitchover = (context: StepStateContext): boolean =>
  * Returns whether the effect of a call may still appear. An accepted call has long to show it (cancelled.ts decides
  * when to stop waiting). A refused call has no effect.
  */
-export function canCallStillTakeEffect(recordedCall: RecordedAct, context: Pick<StepContext, 'now_ms'>): boolean {
-  if (recordedCall.acceptedAt !== undefined) return true;
-  return recordedCall.refusedAt === undefined && secondsSince(recordedCall.at, context) < CALL_EFFECT_VISIBLE_WITHIN_S;
+export function canCallStillTakeEffect(call: RecordedAct, context: Pick<StepContext, 'now_ms'>): boolean {
+  if (call.acceptedAt !== undefined) return true;
+  return call.refusedAt === undefined && getAge_s(call.at, context) < CALL_EFFECT_VISIBLE_WITHIN_S;
 }
 
 const isFailoverShown = ({ failover, status }: DatabaseObserved): boolean =>

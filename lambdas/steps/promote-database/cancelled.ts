@@ -7,7 +7,7 @@ import type { Operation } from '../../../core/engine/operation.ts';
 import type { RecordedAct } from '../../../core/engine/recorded-acts.ts';
 import type { Decision, StepContext } from '../../engine/runner/step.ts';
 import { canCallStillTakeEffect, findNewestCall, getCallMethod } from './calls.ts';
-import { isAwaitingApproval, secondsSince } from './stuck.ts';
+import { getAge_s, isAwaitingApproval } from './stuck.ts';
 
 type Context = Pick<StepContext, 'app' | 'operation' | 'state' | 'now_ms'>;
 type CancellationDecision = Extract<Decision<never>, { do: 'pause' | 'cancelled' }>;
@@ -25,24 +25,22 @@ const ASSUME_CANCELLED_AFTER_S = 120;
 export function decideIfMoveCancelled(
   plan: DatabasePlan,
   observation: DatabaseObserved,
-  recordedCall: RecordedAct | undefined,
+  call: RecordedAct | undefined,
   context: Context,
 ): CancellationDecision | undefined {
   const { state } = context;
-  const recordedCancellation = state?.lastCancellation;
+  const cancellation = state?.lastCancellation;
   const nextSteps = `Retry calls the ${plan.method} again. Abort ends the operation and gives back what was changed`;
   const why = `AWS gave up the ${plan.method}: ${getMoveRules({ database: plan }).formatState(observation)}. The writer is as it was before. ${nextSteps}`;
-  if (recordedCall === undefined) {
+  if (call === undefined) {
     // The function may have died before it wrote the pause.
     const isAwaitingRetry =
-      recordedCancellation !== undefined &&
-      isSameAct(getMoveRules({ database: plan }).call?.act, recordedCancellation.act) &&
-      !((state?.resumedAt ?? '') > recordedCancellation.at);
+      cancellation !== undefined &&
+      isSameAct(getMoveRules({ database: plan }).call?.act, cancellation.act) &&
+      !((state?.resumedAt ?? '') > cancellation.at);
     return isAwaitingRetry ? { do: 'pause', why } : undefined;
   }
-  return wasCancelledByAws(recordedCall, observation, context)
-    ? { do: 'pause', why, cancelled: recordedCall.act }
-    : undefined;
+  return wasCancelledByAws(call, observation, context) ? { do: 'pause', why, cancelled: call.act } : undefined;
 }
 
 /**
@@ -54,16 +52,16 @@ export function decideIfOtherMoveCancelled(
   observation: DatabaseObserved,
   context: Context,
 ): CancellationDecision | undefined {
-  const otherAcceptedCall = context.state?.acts.findLast((call) => {
+  const otherCall = context.state?.acts.findLast((call) => {
     const method = getCallMethod(call);
     return (
       call.acceptedAt !== undefined && method !== undefined && (isAwaitingApproval(context) || method !== plan.method)
     );
   });
-  if (otherAcceptedCall === undefined) return decideIfSwitchoverUnanswered(observation, context);
-  if (!wasCancelledByAws(otherAcceptedCall, observation, context)) return undefined;
-  const why = `AWS gave up the ${getCallMethod(otherAcceptedCall)}: ${getMoveRules({ database: plan }).formatState(observation)}. The writer is as it was before`;
-  return { do: 'cancelled', cancelled: otherAcceptedCall.act, why };
+  if (otherCall === undefined) return decideIfSwitchoverUnanswered(observation, context);
+  if (!wasCancelledByAws(otherCall, observation, context)) return undefined;
+  const why = `AWS gave up the ${getCallMethod(otherCall)}: ${getMoveRules({ database: plan }).formatState(observation)}. The writer is as it was before`;
+  return { do: 'cancelled', cancelled: otherCall.act, why };
 }
 
 /** Finds a switchover that a lost region never answered. Muster has not repeated it since it asked people. */
@@ -71,15 +69,14 @@ function decideIfSwitchoverUnanswered(
   observation: DatabaseObserved,
   context: Context,
 ): CancellationDecision | undefined {
-  const recordedCall = findNewestCall(context, 'switchover');
+  const call = findNewestCall(context, 'switchover');
   const round = context.operation.rounds.at(-1);
-  if (recordedCall === undefined || recordedCall.acceptedAt !== undefined || !isAvailableWithoutMove(observation))
-    return undefined;
+  if (call === undefined || call.acceptedAt !== undefined || !isAvailableWithoutMove(observation)) return undefined;
   if (round?.lostRegion === undefined || round.decision?.outcome === 'not-needed') return undefined;
-  if (canCallStillTakeEffect({ ...recordedCall, at: round.askedAt }, context)) return undefined;
+  if (canCallStillTakeEffect({ ...call, at: round.askedAt }, context)) return undefined;
   return {
     do: 'cancelled',
-    cancelled: recordedCall.act,
+    cancelled: call.act,
     why: `${round.lostRegion} never answered it`,
     isUnanswered: true,
   };
@@ -90,15 +87,13 @@ function decideIfSwitchoverUnanswered(
  * old state.
  */
 function wasCancelledByAws(
-  recordedCall: RecordedAct,
+  call: RecordedAct,
   observation: DatabaseObserved,
   context: { readonly operation: Pick<Operation, 'database'>; readonly now_ms: number },
 ): boolean {
   if (!isAvailableWithoutMove(observation)) return false;
   const { database } = context.operation;
-  const acceptedAt = recordedCall.acceptedAt ?? recordedCall.at;
+  const acceptedAt = call.acceptedAt ?? call.at;
   if (database !== undefined && database.at > acceptedAt) return isMoveAbandoned(database, context.now_ms);
-  return (
-    recordedCall.acceptedAt !== undefined && secondsSince(recordedCall.acceptedAt, context) >= ASSUME_CANCELLED_AFTER_S
-  );
+  return call.acceptedAt !== undefined && getAge_s(call.acceptedAt, context) >= ASSUME_CANCELLED_AFTER_S;
 }

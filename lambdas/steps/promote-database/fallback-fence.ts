@@ -36,7 +36,7 @@ export function decideFallbackFence(
   const { operation, state, now_ms } = context;
   const { changes, fence, detail } = decideFence(homeObservation, getFenceScope(context));
   const { plan } = operation;
-  const { fenceLifted, restored: homeRestored } = operation.home;
+  const { fenceLifted, restoration: homeRestored } = operation.home;
   if (fenceLifted !== undefined && homeRestored === undefined) {
     const why = `${plan.from} is still being set back`;
     if (getElapsedOrZero_s(fenceLifted.at, now_ms) < HOME_RESTORE_WAIT_S)

@@ -7,7 +7,7 @@ import {
   INSTANCE_OVERDUE_AFTER_S,
   isInstanceStarting,
 } from '../../../core/data/added-instance.ts';
-import { formatInstances, isInstanceServing } from '../../../core/data/database-state.ts';
+import { formatInstanceSummary, isInstanceServing } from '../../../core/data/database-state.ts';
 import type { NewEvent } from '../../../core/engine/ledger.ts';
 import { getLastDecisionTime } from '../../../core/engine/waiting.ts';
 import type { AwsCallFailure } from '../../base/errors.ts';
@@ -15,7 +15,7 @@ import { isRetryableRefusal } from '../../base/retryable.ts';
 import type { Decision, RefusalHandling, StepContext } from '../../engine/runner/step.ts';
 import { type CreateInstanceAction, createInstanceChange } from '../add-instance.ts';
 import { isAwaitingInstance } from '../fence/await-instance.ts';
-import { secondsSince } from './stuck.ts';
+import { getAge_s } from './stuck.ts';
 
 type Context = Pick<StepContext, 'operation' | 'state' | 'now_ms'>;
 
@@ -38,18 +38,18 @@ export function decideHeadlessInstance(
   const { to } = operation.plan;
   const { status } = findInstance(cluster, instance.id) ?? {};
   const isAnyInstanceCreating = cluster.instances.some((candidate) => candidate.status === 'creating');
-  const why = `${instance.cluster} needs an instance that serves, and has ${formatInstances(cluster.instances)}`;
+  const why = `${instance.cluster} needs an instance that serves, and has ${formatInstanceSummary(cluster.instances)}`;
   if (status === undefined && !isAnyInstanceCreating) {
     if (getTimeSinceCreateCall_s(context) < INSTANCE_LISTED_WITHIN_S)
       return { do: 'change', changes: [createInstanceChange(instance, cluster, to)] };
-    return createInstancePause(`${why}. Another cluster may have the name ${instance.id}`, { instance, cluster }, to);
+    return toInstancePause(`${why}. Another cluster may have the name ${instance.id}`, { instance, cluster }, to);
   }
   const waitingSince = state?.resumedAt ?? state?.startedAt;
   const isInstanceExpected = isAnyInstanceCreating || status === 'deleting' || isInstanceStarting(status ?? '');
   return isInstanceExpected &&
-    (waitingSince === undefined || secondsSince(waitingSince, context) < INSTANCE_OVERDUE_AFTER_S)
+    (waitingSince === undefined || getAge_s(waitingSince, context) < INSTANCE_OVERDUE_AFTER_S)
     ? { do: 'wait', why }
-    : createInstancePause(why, { instance, cluster }, to);
+    : toInstancePause(why, { instance, cluster }, to);
 }
 
 /** Lets the fence begin. A paused step would not follow it with its call. Pure. */
@@ -71,21 +71,21 @@ export function handleInstanceRefusal(
 ): RefusalHandling | undefined {
   if (isRetryableRefusal(failure) && getTimeSinceCreateCall_s(context) < REFUSAL_RETRY_WINDOW_S) return undefined;
   const why = `AWS refused to create the instance ${action.instance.id}: ${failure.text}`;
-  return { ...createInstancePause(why, action, context.operation.plan.to), surelyHadNoEffect: false };
+  return { ...toInstancePause(why, action, context.operation.plan.to), surelyHadNoEffect: false };
 }
 
 /** Counts only tries since people last decided something. */
 function getTimeSinceCreateCall_s(context: Context): number {
   const decidedAt = getLastDecisionTime(context.operation, context.state);
   const firstCreateAct = context.state?.acts.find(({ act, at }) => act.kind === 'create-instance' && at >= decidedAt);
-  return firstCreateAct === undefined ? 0 : secondsSince(firstCreateAct.at, context);
+  return firstCreateAct === undefined ? 0 : getAge_s(firstCreateAct.at, context);
 }
 
-function createInstancePause(why: string, { instance, cluster }: CreateInstanceAction, region: string) {
-  const alternativeInstance = { ...instance, id: `${instance.cluster}-1`, class: 'OTHER_CLASS' };
+function toInstancePause(why: string, { instance, cluster }: CreateInstanceAction, region: string) {
+  const otherInstance = { ...instance, id: `${instance.cluster}-1`, class: 'OTHER_CLASS' };
   return {
     do: 'pause',
     why: `${why.replace(/\.$/, '')}. Press Retry, or first create an instance of another class`,
-    options: { commands: [formatCreateInstanceCommand(region, alternativeInstance, cluster.engine)] },
+    options: { commands: [formatCreateInstanceCommand(region, otherInstance, cluster.engine)] },
   } as const;
 }

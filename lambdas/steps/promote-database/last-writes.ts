@@ -52,7 +52,7 @@ export function listFenceBrokenEvents(
 export function decideIfCallObstructed(
   observation: DatabaseObserved,
   oldRegionTasks: OldRegionTaskState | undefined,
-  recordedCall: RecordedAct | undefined,
+  call: RecordedAct | undefined,
   context: Context,
 ): Decision<never, never> | undefined {
   const { plan } = context.operation;
@@ -67,10 +67,10 @@ export function decideIfCallObstructed(
     getMoveRules(plan).findCallObstacle?.(observation, fencedAt) ??
     (oldRegionTasks === 'unseen' ? tasksObstacle : undefined);
   if (obstacle === undefined)
-    return recordedCall?.refusedAt ? escalateIfOutageTooLong(context, 'AWS refuses the call') : undefined;
+    return call?.refusedAt ? escalateIfOutageTooLong(context, 'AWS refuses the call') : undefined;
   const { why, isPermanent } = obstacle;
   if (!isPermanent) {
-    const escalation = escalateIfStuck(context, recordedCall, why) ?? escalateIfOutageTooLong(context, why);
+    const escalation = escalateIfStuck(context, call, why) ?? escalateIfOutageTooLong(context, why);
     return escalation ?? { do: 'wait', why, every_s: POLL_INTERVAL_S };
   }
   const nextSteps = `Abort keeps the application in ${plan.from}. To finish by hand, see docs/steps.md, section "promote-database"`;

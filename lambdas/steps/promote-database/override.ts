@@ -4,7 +4,7 @@ import type { RecordedAct } from '../../../core/engine/recorded-acts.ts';
 import type { StepContext } from '../../engine/runner/step.ts';
 import { canCallStillTakeEffect, findNewestCall, hasCalledSwitchover } from './calls.ts';
 import { findLateFailoverAcceptedAt } from './refused.ts';
-import { getStuckAfter_s, secondsSince } from './stuck.ts';
+import { getAge_s, getStuckAfter_s } from './stuck.ts';
 
 type Context = Pick<StepContext, 'app' | 'operation' | 'state' | 'now_ms'>;
 
@@ -15,19 +15,15 @@ type Context = Pick<StepContext, 'app' | 'operation' | 'state' | 'now_ms'>;
 export function shouldOverrideStuckMove(
   plan: DatabasePlan,
   observation: DatabaseObserved,
-  recordedCall: RecordedAct | undefined,
+  call: RecordedAct | undefined,
   context: Context,
 ): boolean {
-  if (
-    recordedCall !== undefined &&
-    (recordedCall.acceptedAt !== undefined || canCallStillTakeEffect(recordedCall, context))
-  )
-    return false;
+  if (call !== undefined && (call.acceptedAt !== undefined || canCallStillTakeEffect(call, context))) return false;
   const isBlockedBySwitchover =
     hasCalledSwitchover(context) || (observation.failover?.toArn ?? plan.targetArn) !== plan.targetArn;
   if (plan.method === 'failover') return isBlockedBySwitchover && observation.status === 'switching-over';
   if (plan.method !== 'detach' || findNewestCall(context, 'failover') === undefined) return false;
   // A failover that AWS accepted during the approval gets its own time first.
   const acceptedAt = findLateFailoverAcceptedAt(context);
-  return acceptedAt === undefined || secondsSince(acceptedAt, context) >= getStuckAfter_s(context.app);
+  return acceptedAt === undefined || getAge_s(acceptedAt, context) >= getStuckAfter_s(context.app);
 }

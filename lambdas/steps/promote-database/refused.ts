@@ -8,7 +8,7 @@ import { type AwsCallFailure, toFailureCause } from '../../base/errors.ts';
 import { isRetryableRefusal } from '../../base/retryable.ts';
 import type { RefusalHandling, StepContext } from '../../engine/runner/step.ts';
 import { findNewestCall, hasCalledSwitchover } from './calls.ts';
-import { isAwaitingApproval, proposeFallback, secondsSince } from './stuck.ts';
+import { getAge_s, isAwaitingApproval, proposeFallback } from './stuck.ts';
 
 type Context = Pick<StepContext, 'app' | 'operation' | 'state' | 'now_ms'>;
 
@@ -43,15 +43,11 @@ export function handlePromotionRefusal(
     return { do: 'retry', note: { kind: 'failover-waits-for-switchover' } };
   }
   const callAt = findNewestCall(context, plan.method)?.at;
-  const retryWindowStart = [callAt, state?.resumedAt, getCurrentRound(operation)?.decision?.at]
+  const windowStartAt = [callAt, state?.resumedAt, getCurrentRound(operation)?.decision?.at]
     .filter((at) => at !== undefined)
     .toSorted()
     .at(-1);
-  if (
-    callAt === undefined ||
-    retryWindowStart === undefined ||
-    secondsSince(retryWindowStart, context) < refusalRetryWindow_s
-  ) {
+  if (callAt === undefined || windowStartAt === undefined || getAge_s(windowStartAt, context) < refusalRetryWindow_s) {
     const minutes = refusalRetryWindow_s / 60;
     return { do: 'retry', note: { kind: 'move-refused', method: methodNoun, minutes, ...toFailureCause(failure) } };
   }
@@ -76,11 +72,11 @@ function escalateRefusal(
     refusalKind === undefined
       ? ''
       : `. Muster goes on trying the ${plan.method} until the detach is approved, or ${operation.plan.from} serves again`;
-  const fallbackProposal = canDetach ? proposeFallback(context, `${why}${retryText}`) : undefined;
-  if (fallbackProposal?.do === 'ask')
+  const proposal = canDetach ? proposeFallback(context, `${why}${retryText}`) : undefined;
+  if (proposal?.do === 'ask')
     return refusalKind === undefined
-      ? { ...fallbackProposal, surelyHadNoEffect: false }
-      : { ...fallbackProposal, surelyHadNoEffect: false, allowsAbortUntilRetry: true };
+      ? { ...proposal, surelyHadNoEffect: false }
+      : { ...proposal, surelyHadNoEffect: false, allowsAbortUntilRetry: true };
   const versionHint =
     getMoveRules({ database: plan }).oldDatabaseAfterMove === 'stale'
       ? ''
@@ -95,18 +91,14 @@ function escalateRefusal(
 /** Returns whether to retry a refused failover now, while people decide about the detach. */
 export function isFailoverRetryDue({ operation, state, now_ms }: Context): boolean {
   const round = getCurrentRound(operation);
-  const recordedCall = findNewestCall({ state }, 'failover');
+  const call = findNewestCall({ state }, 'failover');
   if (round === undefined || operation.plan.database.method !== 'failover') return false;
   // Home serves users while people decide, so Muster does not stop it every minute for a call that AWS refuses.
   if (operation.home.fenceLifted !== undefined) return false;
-  if (
-    round.plan.database.method !== 'detach' ||
-    recordedCall?.refusedAt === undefined ||
-    recordedCall.acceptedAt !== undefined
-  ) {
+  if (round.plan.database.method !== 'detach' || call?.refusedAt === undefined || call.acceptedAt !== undefined) {
     return false;
   }
-  return secondsSince(round.askedAt, { now_ms }) % RETRY_INTERVAL_S < RETRY_SLOT_S;
+  return getAge_s(round.askedAt, { now_ms }) % RETRY_INTERVAL_S < RETRY_SLOT_S;
 }
 
 /**

@@ -56,8 +56,8 @@ import {
 import { observeAbandonedSwitchover } from './lost-target.ts';
 import { shouldOverrideStuckMove } from './override.ts';
 import { handlePromotionRefusal, isFailoverRetryDue, listLateFailoverEvents } from './refused.ts';
-import { observeAndReplan } from './renew.ts';
-import { escalateIfStuck, escalateIfUnobserved, getStuckAfter_s, isAwaitingApproval, secondsSince } from './stuck.ts';
+import { observeAndReplan } from './replan.ts';
+import { escalateIfStuck, escalateIfUnobserved, getAge_s, getStuckAfter_s, isAwaitingApproval } from './stuck.ts';
 
 export interface PromoteAction {
   readonly plan: DatabasePlan;
@@ -115,13 +115,12 @@ export const promoteDatabase: Step<
   ],
   decide: ({ database, homeFence, blocker, oldRegionTasks }, context) => {
     const { decisionBeforeCall, fence } = homeFence === undefined ? {} : decideFallbackFence(homeFence, context);
-    const promotionDecision = decidePromotion(database, context, fence, oldRegionTasks);
+    const decision = decidePromotion(database, context, fence, oldRegionTasks);
     // Only the call waits for the fence or a blocker. A move that has finished meanwhile does not.
-    if (promotionDecision.do !== 'change' || promotionDecision.changes.every(({ noReturn }) => noReturn !== true))
-      return promotionDecision;
-    if (decisionBeforeCall !== undefined || blocker === undefined) return decisionBeforeCall ?? promotionDecision;
+    if (decision.do !== 'change' || decision.changes.every(({ noReturn }) => noReturn !== true)) return decision;
+    if (decisionBeforeCall !== undefined || blocker === undefined) return decisionBeforeCall ?? decision;
     // People are asked already, and a pause would hold up the fallback that they approve.
-    if (promotionDecision.closesRound !== undefined) return { do: 'wait', why: blocker.why };
+    if (decision.closesRound !== undefined) return { do: 'wait', why: blocker.why };
     return decideBlockedBeforeCall(blocker, context);
   },
   replan: observeAndReplan,
@@ -174,9 +173,9 @@ export function listDatabaseEvents(
   const writerRegion = findWriterRegion(observation.value, operation.plan.to);
   const movement = getWriterMovement(observation.value);
   const { from, database } = operation.plan;
-  const lastRecordedState =
+  const lastState =
     operation.database ?? (database.method === 'adopt' ? undefined : { writer: from, movement: 'settled' });
-  if (lastRecordedState?.writer === writerRegion && lastRecordedState.movement === movement) return [];
+  if (lastState?.writer === writerRegion && lastState.movement === movement) return [];
   const data = {
     step,
     writer: writerRegion,
@@ -197,41 +196,41 @@ export function decidePromotion(
   const { database: databasePlan } = plan;
   if (databasePlan.targetArn === undefined || observation === undefined)
     throw new Error('there is no database to promote');
-  const recordedCall = findNewestCall(context, databasePlan.method);
+  const call = findNewestCall(context, databasePlan.method);
   if (!observation.known)
     return (
-      escalateIfUnobserved(context, recordedCall, observation) ?? {
+      escalateIfUnobserved(context, call, observation) ?? {
         do: 'wait',
         why: observation.why,
         isUnobserved: true,
       }
     );
-  const completionDecision = decideIfPromoted(observation.value, databasePlan, context);
-  if (completionDecision !== undefined) return completionDecision;
+  const completion = decideIfPromoted(observation.value, databasePlan, context);
+  if (completion !== undefined) return completion;
   const rules = getMoveRules(plan);
   const stateText = rules.formatState(observation.value);
   const movement = getWriterMovement(observation.value);
   const waitOrEscalate = (): PromotionDecision =>
-    escalateIfStuck(context, recordedCall, stateText) ?? { do: 'wait', why: stateText };
-  if (movement !== 'settled' && !shouldOverrideStuckMove(databasePlan, observation.value, recordedCall, context))
+    escalateIfStuck(context, call, stateText) ?? { do: 'wait', why: stateText };
+  if (movement !== 'settled' && !shouldOverrideStuckMove(databasePlan, observation.value, call, context))
     return waitOrEscalate();
   const otherMoveDecision =
     movement === 'settled' ? decideIfOtherMoveCancelled(databasePlan, observation.value, context) : undefined;
   if (otherMoveDecision !== undefined) return otherMoveDecision;
-  const needlessRoundNumber = findNeedlessFallbackRound(databasePlan, observation.value, oldRegionTasks, context);
-  if (needlessRoundNumber !== undefined)
+  const needlessRound = findNeedlessFallbackRound(databasePlan, observation.value, oldRegionTasks, context);
+  if (needlessRound !== undefined)
     return {
-      ...createPromotionDecision(databasePlan, observation.value, context, undefined),
-      closesRound: needlessRoundNumber,
+      ...createCallDecision(databasePlan, observation.value, context, undefined),
+      closesRound: needlessRound,
     };
   if (isAwaitingApproval(context) && !isFailoverRetryDue(context)) return { do: 'wait', why: stateText };
   if (movement === 'settled') {
-    const cancellation = decideIfMoveCancelled(databasePlan, observation.value, recordedCall, context);
+    const cancellation = decideIfMoveCancelled(databasePlan, observation.value, call, context);
     if (cancellation !== undefined) return cancellation;
   }
   // The call was made, but nothing moves yet. The control plane may lag behind its own answer, and would refuse a
   // second call.
-  if (recordedCall !== undefined && canCallStillTakeEffect(recordedCall, context)) return waitOrEscalate();
+  if (call !== undefined && canCallStillTakeEffect(call, context)) return waitOrEscalate();
   if (databasePlan.method === 'adopt')
     return {
       do: 'pause',
@@ -242,20 +241,20 @@ export function decidePromotion(
   const prerequisite = findPendingPrerequisite(context, databasePlan);
   if (prerequisite !== undefined) return { do: 'wait', why: prerequisite, waitsForStep: true };
   return (
-    decideIfCallObstructed(observation.value, oldRegionTasks, recordedCall, context) ??
-    createPromotionDecision(databasePlan, observation.value, context, homeFenceState)
+    decideIfCallObstructed(observation.value, oldRegionTasks, call, context) ??
+    createCallDecision(databasePlan, observation.value, context, homeFenceState)
   );
 }
 
 /** Before the call, the lag shows the loss. Afterwards it shows nothing, and reading it costs time if AWS throttles. */
 function canStillCall(context: StepContext): boolean {
-  const recordedCall = findNewestCall(context, context.operation.plan.database.method);
-  if (recordedCall?.acceptedAt !== undefined) return false;
+  const call = findNewestCall(context, context.operation.plan.database.method);
+  if (call?.acceptedAt !== undefined) return false;
   const { movement = 'settled' } = context.operation.database ?? {};
-  return recordedCall === undefined || recordedCall.refusedAt !== undefined || movement === 'settled';
+  return call === undefined || call.refusedAt !== undefined || movement === 'settled';
 }
 
-function createPromotionDecision(
+function createCallDecision(
   plan: DatabasePlan,
   observation: DatabaseObserved,
   context: Context,
@@ -304,7 +303,7 @@ function decideIfPromoted(
     return toCompletionDecision(writerKind, plan, observation, context);
   const writerArrivedAt = operation.database?.writer === operation.plan.to ? operation.database.at : undefined;
   const stateText = getMoveRules(operation.plan).formatState(observation);
-  if (writerArrivedAt === undefined || secondsSince(writerArrivedAt, context) < getStuckAfter_s(app)) {
+  if (writerArrivedAt === undefined || getAge_s(writerArrivedAt, context) < getStuckAfter_s(app)) {
     return { do: 'wait', why: `the writer is in ${operation.plan.to} and settles: ${stateText}` };
   }
   // A write of `verify` would prove nothing then: it may go to the old writer.

@@ -7,7 +7,7 @@ import { getCurrentRound, type Operation } from '../../../core/engine/operation.
 import { isOutageLimitExceeded, MAX_OUTAGE_S } from '../../../core/engine/outage-limit.ts';
 import type { RecordedAct } from '../../../core/engine/recorded-acts.ts';
 import { countNonRenewalRounds, MAX_ROUNDS } from '../../../core/engine/rounds.ts';
-import { listUsersObserved } from '../../../core/engine/users.ts';
+import { listUserObservations } from '../../../core/engine/users.ts';
 import { withoutDrill } from '../../../core/plan/live-drill.ts';
 import { addSeconds, computeLossBound_s, getReplicatedUntil } from '../../../core/plan/loss.ts';
 import { listUnboundedLossNotices } from '../../../core/plan/notices.ts';
@@ -19,7 +19,7 @@ import type { Decision, StepContext } from '../../engine/runner/step.ts';
 type Context = Pick<StepContext, 'app' | 'operation' | 'state' | 'now_ms'>;
 type Escalation = Extract<Decision<never>, { do: 'ask' | 'pause' }>;
 
-export const secondsSince = (at: string, { now_ms }: Pick<StepContext, 'now_ms'>): number =>
+export const getAge_s = (at: string, { now_ms }: Pick<StepContext, 'now_ms'>): number =>
   (now_ms - Date.parse(at)) / 1000;
 
 export const isAwaitingApproval = ({ operation }: Pick<StepContext, 'operation'>): boolean => {
@@ -35,12 +35,12 @@ export const getStuckAfter_s = (app: ApplicationConfig): number => getDatabaseRu
  */
 export function escalateIfStuck(
   context: Context,
-  recordedCall: RecordedAct | undefined,
+  call: RecordedAct | undefined,
   stateText: string,
 ): Escalation | undefined {
   const { app, operation } = context;
   const limit_s = getStuckAfter_s(app);
-  if (!hasWaitedFor(limit_s, context, recordedCall)) return undefined;
+  if (!hasWaitedFor(limit_s, context, call)) return undefined;
   const minutes = Math.round(limit_s / 60);
   const { database } = operation.plan;
   const moveNoun = database.method === 'adopt' ? 'move that was begun before' : getMoveRules(operation.plan).methodNoun;
@@ -69,15 +69,13 @@ const UNOBSERVED_GRACE_S = 45;
 /** Asks people if users wait for a move that Muster cannot observe. It knows too little to offer a fallback. */
 export function escalateIfUnobserved(
   context: Context,
-  recordedCall: RecordedAct | undefined,
+  call: RecordedAct | undefined,
   { why, code }: { readonly why: string; readonly code?: string | undefined },
 ): Escalation | undefined {
   const { app, operation } = context;
-  const lastUsersObservation = listUsersObserved(operation).findLast(({ canWrite }) => canWrite !== 'unknown');
+  const lastUsers = listUserObservations(operation).findLast(({ canWrite }) => canWrite !== 'unknown');
   const limit_s = getStuckAfter_s(app) + (code === 'silent' ? 0 : UNOBSERVED_GRACE_S);
-  return lastUsersObservation !== undefined &&
-    isOutage(lastUsersObservation) &&
-    hasWaitedFor(limit_s, context, recordedCall)
+  return lastUsers !== undefined && isOutage(lastUsers) && hasWaitedFor(limit_s, context, call)
     ? {
         do: 'pause',
         why: `RDS does not answer (${why}). Muster continues when it sees the writer in ${operation.plan.to}`,
@@ -86,14 +84,10 @@ export function escalateIfUnobserved(
 }
 
 /** Counts from the call, or from the last decision by people. The scale-out before it is not the database's delay. */
-function hasWaitedFor(limit_s: number, context: Context, recordedCall: RecordedAct | undefined): boolean {
+function hasWaitedFor(limit_s: number, context: Context, call: RecordedAct | undefined): boolean {
   const { operation, state } = context;
-  const startTimes = [
-    findWriterMoveStart(context, recordedCall),
-    getCurrentRound(operation)?.decision?.at,
-    state?.resumedAt,
-  ];
-  if (recordedCall === undefined)
+  const startTimes = [findMoveStartTime(context, call), getCurrentRound(operation)?.decision?.at, state?.resumedAt];
+  if (call === undefined)
     startTimes.push(
       state?.startedAt,
       needsWritesStopped(operation.plan) ? operation.steps.get('fence')?.endedAt : undefined,
@@ -102,15 +96,15 @@ function hasWaitedFor(limit_s: number, context: Context, recordedCall: RecordedA
     .filter((at) => at !== undefined)
     .toSorted()
     .at(-1);
-  return waitingSince !== undefined && secondsSince(waitingSince, context) >= limit_s && !isAwaitingApproval(context);
+  return waitingSince !== undefined && getAge_s(waitingSince, context) >= limit_s && !isAwaitingApproval(context);
 }
 
 /** A call that AWS refused did not start the present move. That move counts from when AWS first showed it. */
-function findWriterMoveStart({ operation }: Context, recordedCall: RecordedAct | undefined): string | undefined {
-  if (recordedCall === undefined || recordedCall.acceptedAt !== undefined || recordedCall.refusedAt === undefined) {
-    return recordedCall?.acceptedAt ?? recordedCall?.at;
+function findMoveStartTime({ operation }: Context, call: RecordedAct | undefined): string | undefined {
+  if (call === undefined || call.acceptedAt !== undefined || call.refusedAt === undefined) {
+    return call?.acceptedAt ?? call?.at;
   }
-  return operation.database?.at ?? recordedCall.at;
+  return operation.database?.at ?? call.at;
 }
 
 /** Asks for the plan's fallback. Returns undefined if there is none, or if people were asked often enough. */

@@ -4,10 +4,10 @@ import { getCurrentRound, type Operation } from '../../../core/engine/operation.
 import type { StepInput, StepResult } from '../../../core/engine/protocol.ts';
 import { getApprovedApp } from '../../../core/engine/terms.ts';
 import { toCallFailure } from '../../base/errors.ts';
-import { loadOperation } from '../../engine/ledger.ts';
 import { type PagingDependencies, pageIfDue, pageSoloApproval, resolvePagerIncident } from '../../engine/page.ts';
 import type { StepDependencies } from '../../engine/runner/dependencies.ts';
-import { recordRoundDecision } from '../../engine/runner/round.ts';
+import { recordRoundIfDecided } from '../../engine/runner/round.ts';
+import { requireOperation } from '../../engine/runner/step-events.ts';
 import { observeForNewRound } from '../../plan/observe.ts';
 import { getPlanner } from '../../plan/planners.ts';
 import { planRepeatedRound } from '../plan-again.ts';
@@ -17,9 +17,8 @@ import { planRepeatedRound } from '../plan-again.ts';
  * request expired, Muster asks once more and pages at once.
  */
 export async function readApproval(input: StepInput, deps: PagingDependencies): Promise<StepResult> {
-  const initialOperation = await loadOperation(deps.ledger, input.operation);
-  if (initialOperation === undefined) throw new Error(`the ledger knows no operation ${input.operation}`);
-  const operation = await recordRoundDecision(deps, initialOperation);
+  const initialOperation = await requireOperation(deps, input.operation);
+  const operation = await recordRoundIfDecided(deps, initialOperation);
   const status = await decideOrAskAgain(operation, deps);
   if (status === 'again') await pageIfDue(operation, deps);
   if (status === 'done') await pageSoloApproval(operation, deps);

@@ -46,20 +46,19 @@ export function decideRecreationByCode(
   const { builds, logTail } = applyBuild;
   if (!builds.known) return { do: 'wait', why: builds.why, every_s: POLL_INTERVAL_S };
   const [newestBuild] = builds.value;
-  const isBuildOlderThanRetry =
-    newestBuild?.startedAt !== undefined && newestBuild.startedAt < (state?.resumedAt ?? '');
-  const isBuildDue = newestBuild === undefined || (newestBuild.isComplete && isBuildOlderThanRetry && !hasDatabase);
+  const isOlderThanRetry = newestBuild?.startedAt !== undefined && newestBuild.startedAt < (state?.resumedAt ?? '');
+  const isBuildDue = newestBuild === undefined || (newestBuild.isComplete && isOlderThanRetry && !hasDatabase);
   if (isBuildDue) return hasDatabase ? undefined : { do: 'build', attempt: builds.value.length + 1 };
   if (!newestBuild.isComplete)
     return { do: 'wait', why: `${newestBuild.id} is at ${newestBuild.phase}`, every_s: POLL_INTERVAL_S };
   if (newestBuild.status === 'SUCCEEDED' && hasDatabase) return undefined;
   const logTailText = logTail?.known === true ? logTail.value.filter((line) => line.trim() !== '').join(' | ') : '';
-  const buildResultText =
+  const resultText =
     newestBuild.status === 'SUCCEEDED'
       ? `succeeded, and there is no ${databaseName}`
       : `ended as ${newestBuild.status}`;
   return {
     do: 'pause',
-    why: `${newestBuild.id} ${buildResultText}: ${newestBuild.failureText ?? ''} ${logTailText}. Retry applies again`,
+    why: `${newestBuild.id} ${resultText}: ${newestBuild.failureText ?? ''} ${logTailText}. Retry applies again`,
   };
 }

@@ -87,12 +87,12 @@ function decideRecreation(
   const client = requireRebuildClient(context);
   const { homeDatabaseName } = client;
   const { recreate } = getDatabaseRules(context.configuredApp);
-  const isByCode = recreate === 'by-hand' || typeof recreate === 'object';
+  const isCreatedByCode = recreate === 'by-hand' || typeof recreate === 'object';
   const prerequisiteDecision =
     client.planReplicationSource(activeDatabase.value) ??
-    (isByCode ? decideBuildOrWait(observation, homeDatabaseName, context) : undefined);
+    (isCreatedByCode ? decideBuildOrWait(observation, homeDatabaseName, context) : undefined);
   if (prerequisiteDecision !== undefined) return prerequisiteDecision;
-  const shape = isByCode ? undefined : observation.shape;
+  const shape = isCreatedByCode ? undefined : observation.shape;
   if (homeCluster === undefined && shape === undefined)
     return { do: 'pause', why: formatUnknownShape(homeDatabaseName) };
   const followerDecision = client.planFollowerCreation(

@@ -11,14 +11,14 @@ import type { Operation } from '../../../core/engine/operation.ts';
 import type { Report } from '../../../core/engine/report.ts';
 import { correctLossesForSkippedSync, getTotalLoss_s } from '../../../core/engine/skipped-sync.ts';
 import { computeReportedLoss, type HomeResponse, type ReportedLoss } from '../../../core/plan/loss.ts';
-import { findStopTimeBeforeSilence, getLatestFenceVerdict } from '../../../core/steps/fence/verdict.ts';
+import { findFencedTimeBeforeUnreachable, getLatestFenceVerdict } from '../../../core/steps/fence/verdict.ts';
 import { findConfirmedHomeSilentSince } from '../../../core/steps/preflight/silence.ts';
 import type { PromoteDatabaseData } from '../../../core/steps/promote-database/definition.ts';
 import { observeStores } from '../../data/stores.ts';
 import { INTERACTIVE_LIMITS } from '../../plan/limits.ts';
 import { sampleHome } from '../../plan/observe.ts';
 
-/** `parts` is the report's `rpoParts`. */
+/** `breakdownText` is the report's `rpoParts`. */
 type Loss = ReportedLoss & Pick<Report, 'data' | 'databaseRpo_s'> & { readonly breakdownText?: string };
 
 /** Returns the largest measured loss of the database and the stores. Pure. */
@@ -68,11 +68,10 @@ function computeDatabaseLoss(
   const fenceVerdict = getLatestFenceVerdict(operation);
   const silentSince = findConfirmedHomeSilentSince(operation);
   const { answeredAt: homeAnsweredAt } = operation.home;
-  const hasHomeAnsweredSinceSilence =
-    silentSince !== undefined && homeAnsweredAt !== undefined && homeAnsweredAt > silentSince;
+  const hasHomeAnswered = silentSince !== undefined && homeAnsweredAt !== undefined && homeAnsweredAt > silentSince;
   const isHomeStillSilent =
     latestHomeResponse === 'silent' &&
-    !hasHomeAnsweredSinceSilence &&
+    !hasHomeAnswered &&
     (fenceVerdict === undefined || fenceVerdict.fence === 'unreachable');
   // A data point newer than the silence shows that home was back in between.
   const wasHomeBack = silentSince !== undefined && copiedUntil !== null && copiedUntil > silentSince;
@@ -85,7 +84,7 @@ function computeDatabaseLoss(
     whyCrossRegionWrites: facts.writesAcross ?? undefined,
   });
   if (silentSince === undefined || copiedUntil === null || isHomeStillSilent || wasHomeBack) {
-    const stoppedAt = loss.isUnbounded === true ? findStopTimeBeforeSilence(operation) : undefined;
+    const stoppedAt = loss.isUnbounded === true ? findFencedTimeBeforeUnreachable(operation) : undefined;
     if (stoppedAt === undefined) return loss;
     const stopText = `${plan.from} was stopped at ${stoppedAt.slice(11, 16)} UTC, and then fell silent`;
     return { ...loss, how: `not bounded: ${stopText}, so its tasks may have started again` };
@@ -107,9 +106,9 @@ function formatLossAroundSilence({ home, plan }: Operation, copiedUntil: string,
     .map(({ at }) => at)
     .filter((at) => at > silentSince)
     .toSorted();
-  const afterText =
+  const lossAfterText =
     homeSeenAt === undefined ? 'may have taken since' : `took after it woke (seen at ${homeSeenAt.slice(11, 16)} UTC)`;
-  return `up to ${formatDuration(lossBefore_s)} before ${plan.from} was lost, and what it ${afterText}`;
+  return `up to ${formatDuration(lossBefore_s)} before ${plan.from} was lost, and what it ${lossAfterText}`;
 }
 
 /**
@@ -127,9 +126,9 @@ export async function observeStoreLoss(
   const { plan, facts, rounds } = operation;
   const { answeredAt: homeAnsweredAt } = operation.home;
   // The figures of a planned start say nothing about a forced move.
-  const { observedAt, data: storeLossesInPlan } = rounds.find((round) => round.plan.forced)?.facts ?? facts;
+  const { observedAt, data: plannedLosses } = rounds.find((round) => round.plan.forced)?.facts ?? facts;
   const wasHomeSilent = facts.verdict === 'lost' && (homeAnsweredAt === undefined || homeAnsweredAt < observedAt);
-  if (plan.forced && wasHomeSilent && storeLossesInPlan !== undefined) return storeLossesInPlan;
+  if (plan.forced && wasHomeSilent && plannedLosses !== undefined) return plannedLosses;
   const { home_ms, standbyRetry } = INTERACTIVE_LIMITS;
   const limits = { sourceTimeout_ms: home_ms, targetRetry: standbyRetry, deadline_ms: now_ms + STORES_TIMEOUT_MS };
   const [observations, homeSample] = await Promise.all([
@@ -149,8 +148,8 @@ export function assessStoreLoss(
   bucketCopyFaults: readonly StoreCopyFaults[] = [],
 ): readonly StoreLoss[] {
   const answerTimes = [home.answeredAt, facts.verdict === 'healthy' ? facts.observedAt : undefined];
-  const mayBeLongLost = !answerTimes.some((at) => at !== undefined && isWithinMetricWindow(at, now_ms));
-  const move = { from: plan.from, to: plan.to, isForced: plan.forced || isSourceLost, mayBeLongLost };
+  const mayOutagePredateMetrics = !answerTimes.some((at) => at !== undefined && isWithinMetricWindow(at, now_ms));
+  const move = { from: plan.from, to: plan.to, isForced: plan.forced || isSourceLost, mayOutagePredateMetrics };
   const losses = estimateStoreLosses(stores, observations, move, [...bucketCopyFaults, ...(facts.data ?? [])]);
   return correctLossesForSkippedSync({ steps }, losses);
 }

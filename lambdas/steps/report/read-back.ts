@@ -77,20 +77,19 @@ export async function observeAddedInstanceToDos(
   operationsSinceMove: readonly Operation[],
   app: ApplicationConfig,
 ): Promise<readonly string[]> {
-  const addedInstanceId = operationsSinceMove
+  const instanceId = operationsSinceMove
     .map(({ plan }) => plan.database.addInstance?.id)
     .find((candidate) => candidate !== undefined);
-  if (addedInstanceId === undefined) return [];
-  const instanceResult = await tryCall(observeAddedInstance(app, addedInstanceId));
-  if (instanceResult.ok && (instanceResult.value === undefined || instanceResult.value.status === 'deleting'))
-    return [];
+  if (instanceId === undefined) return [];
+  const result = await tryCall(observeAddedInstance(app, instanceId));
+  if (result.ok && (result.value === undefined || result.value.status === 'deleting')) return [];
   return [
-    `When home has proved itself, delete the standby’s added instance with ${formatDeleteInstanceCommand(app.standby, addedInstanceId)}`,
+    `When home has proved itself, delete the standby’s added instance with ${formatDeleteInstanceCommand(app.standby, instanceId)}`,
   ];
 }
 
 /** Whether the region that was left can take over again. */
-export interface OldSideState {
+export interface OldDatabaseState {
   readonly followsWriter: boolean;
   readonly description: string;
 }
@@ -99,7 +98,7 @@ export interface OldSideState {
  * Returns how the new writer's control plane describes the old side, or undefined if AWS did not answer. After a
  * detach, the old cluster stays in the global cluster as its writer. It is connected, but follows no other cluster.
  */
-export async function observeOldSide(plan: Plan, app: ApplicationConfig): Promise<OldSideState | undefined> {
+export async function observeOldDatabase(plan: Plan, app: ApplicationConfig): Promise<OldDatabaseState | undefined> {
   if (getMoveRules(plan).oldDatabaseAfterMove === 'unchanged') return undefined;
   const membership = await tryCall(
     getDatabaseClient(app).observeMembers(plan.to, getClientOptions(app, createBestEffortRetry(CALL_TIMEOUT_MS))),
@@ -107,8 +106,8 @@ export async function observeOldSide(plan: Plan, app: ApplicationConfig): Promis
   if (!membership.ok) return undefined;
   const members = membership.value?.members ?? [];
   const oldMember = members.find(({ region }) => region === plan.from);
-  const hasWriter = members.some(({ region, isWriter }) => isWriter && region === plan.to);
-  if (oldMember === undefined || !hasWriter)
+  const isWriterAtTarget = members.some(({ region, isWriter }) => isWriter && region === plan.to);
+  if (oldMember === undefined || !isWriterAtTarget)
     return { followsWriter: false, description: `${plan.from} does not follow ${plan.to}` };
   const { synchronization } = oldMember;
   return {

@@ -11,7 +11,7 @@ import { type OperationOutcome, toEvents } from '../../../core/engine/ledger.ts'
 import type { Operation } from '../../../core/engine/operation.ts';
 import type { StepInput, StepResult } from '../../../core/engine/protocol.ts';
 import type { Report } from '../../../core/engine/report.ts';
-import { getStepData } from '../../../core/engine/step-result.ts';
+import { getStepData } from '../../../core/engine/step-data.ts';
 import { getApprovedApp } from '../../../core/engine/terms.ts';
 import { wasOldDatabaseWritten } from '../../../core/engine/users.ts';
 import { isWriterBackInOldRegion } from '../../../core/engine/writer-back.ts';
@@ -31,25 +31,28 @@ import { findRescueSnapshot } from '../../../core/steps/report/rescue.ts';
 import { areUsersLeftBehind, formatUsersLeftBehind } from '../../../core/steps/report/users-left-behind.ts';
 import { rescueSnapshot } from '../../../core/steps/rescue-snapshot/definition.ts';
 import { switchWorkers } from '../../../core/steps/switch-workers/definition.ts';
-import { wasWorkerSeenStarted, wereLateWorkersStarted } from '../../../core/steps/switch-workers/started-later.ts';
+import { wasLateWorkerStarted, wereLateWorkersStarted } from '../../../core/steps/switch-workers/started-later.ts';
 import { verify } from '../../../core/steps/verify/definition.ts';
-import { isStandbyDetachedBy } from '../../../core/steps/verify/endpoint.ts';
+import { isStandbyDetachedBy } from '../../../core/steps/verify/detached-database.ts';
 import { readBucketCopyFaults } from '../../engine/bucket-copy-faults.ts';
-import { loadOperation } from '../../engine/ledger.ts';
 import { readPlacements } from '../../engine/placement-history.ts';
 import type { StepDependencies } from '../../engine/runner/dependencies.ts';
 import { tryPassNoReturn } from '../../engine/runner/no-return.ts';
-import { STOP_RESULT } from '../../engine/runner/step-events.ts';
+import { endOperation, requireOperation, STOP_RESULT } from '../../engine/runner/step-events.ts';
 import { hasHomeWrittenSince } from '../../plan/home-writes.ts';
 import { sampleHome } from '../../plan/observe.ts';
 import { loadOperationsSinceMove } from '../since-move.ts';
 import { computeLargestLoss, observeStoreLoss } from './loss.ts';
-import { type OldSideState, observeAddedInstanceToDos, observeOldSide, readCurrentValues } from './read-back.ts';
+import {
+  type OldDatabaseState,
+  observeAddedInstanceToDos,
+  observeOldDatabase,
+  readCurrentValues,
+} from './read-back.ts';
 
 /** Writes the report and ends the operation. Runs only if `verify` is done and there was no abort. */
 export async function report(input: StepInput, deps: StepDependencies): Promise<StepResult> {
-  const operation = await loadOperation(deps.ledger, input.operation);
-  if (operation === undefined) throw new Error(`the ledger knows no operation ${input.operation}`);
+  const operation = await requireOperation(deps, input.operation);
   if (operation.steps.get('verify')?.status !== 'done' || operation.abort !== undefined) {
     return operation.ended === undefined ? STOP_RESULT : { status: 'done', wait_s: 1 };
   }
@@ -71,11 +74,7 @@ export async function report(input: StepInput, deps: StepDependencies): Promise<
     ...(speedHint === undefined ? {} : { hint: speedHint }),
     report: buildReport(operation, await observeFinalState(operation, deps)),
   };
-  await deps.ledger.append(deps.ledger.op(operation.id), (records) =>
-    records.some((record) => record.event.type === 'operation-ended')
-      ? undefined
-      : { type: 'operation-ended', by: 'step:report', data: endData },
-  );
+  await endOperation(deps, operation.id, 'report', endData);
   return { status: 'done', wait_s: 1 };
 }
 
@@ -99,7 +98,7 @@ function getOutcome(operation: Operation): { readonly outcome: OperationOutcome;
 interface FinalObservation {
   readonly homeResponse: HomeResponse;
   /** The database of the region that was left. Undefined if there is none, or if Muster could not read it. */
-  readonly oldSide: OldSideState | undefined;
+  readonly oldDatabase: OldDatabaseState | undefined;
   /** The operations since the application left the region to which this one returns it. */
   readonly operationsSinceMove: readonly Operation[];
   /** The present value of everything that these operations changed (read-back.ts). */
@@ -116,7 +115,7 @@ async function observeFinalState(operation: Operation, deps: StepDependencies): 
   if (app === undefined)
     return {
       homeResponse: await pendingHomeResponse,
-      oldSide: undefined,
+      oldDatabase: undefined,
       operationsSinceMove: [],
       currentValues: new Map(),
     };
@@ -127,8 +126,8 @@ async function observeFinalState(operation: Operation, deps: StepDependencies): 
     (earlier) => isSuccessfulMove(earlier) && earlier.plan.to === plan.to,
   );
   const operationsSinceMove = hasReturnedBefore ? [] : earlierOperations;
-  const [oldSideState, currentValues, watchRecords, storeLosses, instanceToDos] = await Promise.all([
-    observeOldSide(plan, app),
+  const [oldDatabase, currentValues, watchRecords, storeLosses, instanceToDos] = await Promise.all([
+    observeOldDatabase(plan, app),
     readCurrentValues(listRecordedChanges([...operationsSinceMove, operation]), app),
     readWatchRecords(operation, deps),
     observeStoreLossWithCopyFaults(operation, app, deps),
@@ -136,7 +135,7 @@ async function observeFinalState(operation: Operation, deps: StepDependencies): 
   ]);
   return {
     homeResponse: await pendingHomeResponse,
-    oldSide: oldSideState,
+    oldDatabase,
     operationsSinceMove,
     currentValues,
     watchRecords,
@@ -208,7 +207,7 @@ function buildReport(operation: Operation, observation: FinalObservation): Repor
     ...listWorkerStartToDos(operation),
     ...instanceToDos,
     // After a forced move, the reconciler disables them as soon as it can.
-    ...(forced ? [] : describeUnstoppedOldWorkers(operation).map((item) => `disable ${item}`)),
+    ...(forced ? [] : listUnstoppedOldWorkers(operation).map((item) => `disable ${item}`)),
     ...(changesEndpoint && isStandbyDetachedBy(operation)
       ? [
           `give the application its new database address ${promotionData?.endpoint ?? '(the standby cluster’s own endpoint)'}; the global writer endpoint still leads to ${from}`,
@@ -240,7 +239,7 @@ function buildReport(operation: Operation, observation: FinalObservation): Repor
       ...operation.notes.map(({ note }) => formatNote(note)),
       ...toDo,
       ...standbyCommands.map((command, index) => `for a standby in ${from}, command ${index + 1}: ${command}`),
-      ...(forced ? describeUnstoppedOldWorkers(operation).map((item) => `may still work: ${item}`) : []),
+      ...(forced ? listUnstoppedOldWorkers(operation).map((item) => `may still work: ${item}`) : []),
       ...(forced && formatStoreLosses(loss.data) !== '' ? [formatLateDeliveryNotice(from, loss.data)] : []),
       ...(forced ? [`${from} may wake up with its tasks and its old writer: check it before anyone uses it`] : []),
     ],
@@ -260,16 +259,16 @@ const createNonBakeFilter =
  */
 function getStandbyStatus(
   { plan }: Operation,
-  { oldSide }: FinalObservation,
+  { oldDatabase }: FinalObservation,
   promotedAt: string | null,
 ): Pick<Report, 'noStandbySince' | 'standby'> {
   if (getMoveRules(plan).oldDatabaseAfterMove === 'unchanged') return { noStandbySince: null };
-  if (oldSide === undefined)
+  if (oldDatabase === undefined)
     return { noStandbySince: plan.forced || getMoveRules(plan).oldDatabaseAfterMove === 'stale' ? promotedAt : null };
-  return { noStandbySince: oldSide.followsWriter ? null : promotedAt, standby: oldSide.description };
+  return { noStandbySince: oldDatabase.followsWriter ? null : promotedAt, standby: oldDatabase.description };
 }
 
-const MAX_LIKELY_LAG_AGE_S = 420;
+const MAX_LAG_METRIC_AGE_S = 420;
 
 /** Returns the replication lag as it was seen for the plan in force, or null if it is unknown. */
 function getLagAtPlanTime({ facts: { lag, lostSince, observedAt } }: Operation): NonNullable<Report['lag']> | null {
@@ -278,7 +277,7 @@ function getLagAtPlanTime({ facts: { lag, lostSince, observedAt } }: Operation):
   const measuredAt = addSeconds(observedAt, -age_s);
   // Such a metric goes on while a replica follows. So its replication ended at that point, and its value says nothing.
   const hadReplicationEnded =
-    newest_ms !== undefined && addSeconds(measuredAt, MAX_LIKELY_LAG_AGE_S) < (lostSince ?? observedAt);
+    newest_ms !== undefined && addSeconds(measuredAt, MAX_LAG_METRIC_AGE_S) < (lostSince ?? observedAt);
   return hadReplicationEnded ? null : { lag_s: (newest_ms ?? lag_ms) / 1000, at: measuredAt };
 }
 
@@ -314,11 +313,11 @@ function listWorkerStartToDos(operation: Operation): string[] {
     return [`check that the workers run in ${operation.plan.to}. Muster could not confirm it (${step.detail})`];
   const { idle: idleWorkers = [] } = getStepData(operation, switchWorkers) ?? {};
   return idleWorkers
-    .filter(({ worker }) => !wasWorkerSeenStarted(operation, 'workers', worker))
+    .filter(({ worker }) => !wasLateWorkerStarted(operation, 'workers', worker))
     .map(({ worker, why }) => `start the worker ${worker} in ${operation.plan.to} (${why})`);
 }
 
-const describeUnstoppedOldWorkers = (operation: Operation): readonly string[] =>
+const listUnstoppedOldWorkers = (operation: Operation): readonly string[] =>
   (getStepData(operation, switchWorkers)?.stranded ?? []).map(
     ({ worker, why }) => `the worker ${worker} in ${operation.plan.from} (${why})`,
   );

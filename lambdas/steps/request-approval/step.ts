@@ -1,4 +1,4 @@
-import { createBallot, evaluateQuorum, getApprovalRule } from '../../../core/engine/approvals.ts';
+import { createVotingContext, evaluateQuorum, getApprovalRule } from '../../../core/engine/approvals.ts';
 import { MUSTER_IDENTITY } from '../../../core/engine/armed.ts';
 import { readDraft } from '../../../core/engine/drafts.ts';
 import { toEvents } from '../../../core/engine/ledger.ts';
@@ -21,12 +21,12 @@ export async function requestApproval(input: StepInput, deps: PagingDependencies
     const wasApprovalAsked = records.some((record) => record.event.type === 'approval-asked');
     const draft = readDraft(toEvents(records));
     if (wasApprovalAsked || draft === undefined) return undefined;
-    const request = records.find((record) => record.event.type === 'operation-requested')?.event;
-    const choice = request?.type === 'operation-requested' ? request.data.choice : 'proposed';
+    const requestEvent = records.find((record) => record.event.type === 'operation-requested')?.event;
+    const choice = requestEvent?.type === 'operation-requested' ? requestEvent.data.choice : 'proposed';
     const planChoice = draft.choices.find((candidate) => candidate.choice === choice) ?? draft.choices[0];
     const rule = getApprovalRule({ plan: planChoice.plan, request: draft });
     // If Muster holds after its veto window, people still have their whole time.
-    const veto_s = request?.by === MUSTER_IDENTITY ? (draft.terms.app?.armed?.veto_s ?? 0) : 0;
+    const veto_s = requestEvent?.by === MUSTER_IDENTITY ? (draft.terms.app?.armed?.veto_s ?? 0) : 0;
     const deadline = new Date(deps.getNow_ms() + (veto_s + rule.expires_minutes * 60) * 1000).toISOString();
     return {
       type: 'approval-asked',
@@ -55,7 +55,8 @@ export async function requestApproval(input: StepInput, deps: PagingDependencies
       throw new Error(`the ledger knows no operation ${input.operation}`);
     const now = new Date(deps.getNow_ms()).toISOString();
     const isDecided =
-      round.decision !== undefined || evaluateQuorum(createBallot(config, operation), round, now).state !== 'pending';
+      round.decision !== undefined ||
+      evaluateQuorum(createVotingContext(config, operation), round, now).state !== 'pending';
     if (isDecided || operation.ended !== undefined) await wakeExecution(environment, token);
     else {
       await pageIfDue(operation, deps);

@@ -1,9 +1,9 @@
 import { findOpenVetoWindow, type VetoPoll } from '../../../core/engine/armed.ts';
 import { getApprovedApp } from '../../../core/engine/terms.ts';
 import { invokeMusterFunction } from '../../aws/functions.ts';
-import { sleep } from '../../aws/web.ts';
 import { toCallFailure } from '../../base/errors.ts';
 import { logError } from '../../base/log.ts';
+import { sleep } from '../../base/wait-budget.ts';
 import { recordArmedAnnouncement } from '../../engine/page.ts';
 import type { StepDependencies } from '../../engine/runner/dependencies.ts';
 import { requireOperation } from '../../engine/runner/step-events.ts';

@@ -69,7 +69,7 @@ function decideRescue(
     state,
   }: Pick<StepContext, 'configuredApp' | 'operation' | 'elapsed_s' | 'state'>,
 ): Decision<string, RescueData> {
-  const { cluster, within_days } = requireRescueClient({ configuredApp });
+  const { cluster, searchWindow_days } = requireRescueClient({ configuredApp });
   const { to } = operation.plan;
   const rescue = getRescueSnapshotState(cluster, snapshots, hashText, homeLastWriterAt);
   switch (rescue.state) {
@@ -92,7 +92,7 @@ function decideRescue(
       return {
         do: 'done',
         outcome: 'not-needed',
-        detail: `Aurora shows no rescue snapshot of ${cluster} so far: Muster goes on looking until ${formatCount(within_days, 'day')} after home’s return`,
+        detail: `Aurora shows no rescue snapshot of ${cluster} so far: Muster goes on looking until ${formatCount(searchWindow_days, 'day')} after home’s return`,
         data: { copy: null },
       };
   }

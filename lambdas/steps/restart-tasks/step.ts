@@ -18,7 +18,7 @@ export type TaskAction =
   | { readonly kind: 'stop'; readonly service: string; readonly task: string };
 
 /** An accepted deployment may take a moment to show. Muster does not start a second one meanwhile. */
-const DEPLOYMENT_VISIBLE_MS = 10_000;
+const DEPLOYMENT_VISIBLE_WITHIN_MS = 10_000;
 
 /**
  * A safety net, off by default. Tasks that started before the writer moved may hold pooled connections to the old one,
@@ -63,7 +63,7 @@ const listRestartableServices = ({
   operation,
 }: Pick<StepContext, 'app' | 'operation'>): readonly ServiceConfig[] =>
   app.services
-    .filter((service) => getComputeRules(service).calls.restart.length > 0)
+    .filter((service) => getComputeRules(service).callsByPurpose.restart.length > 0)
     .filter((service) => findServiceStartStep(service, operation.plan) !== undefined);
 
 /** Returns since when connections are good, in Unix milliseconds. Undefined if the database was not moved. */
@@ -119,7 +119,7 @@ function planTaskReplacement(
       ? createRedeployChange(service, promotedAt_ms, context)
       : createStopChange(service, oldestStaleTask, context);
   const lastAttempt = context.state?.acts.findLast((entry) => isSameAct(entry.act, change.act));
-  if (lastAttempt !== undefined && context.now_ms - Date.parse(lastAttempt.at) < DEPLOYMENT_VISIBLE_MS)
+  if (lastAttempt !== undefined && context.now_ms - Date.parse(lastAttempt.at) < DEPLOYMENT_VISIBLE_WITHIN_MS)
     return progressText;
   // Any deployment since the promotion replaces all tasks, even if Muster did not start it.
   if (observation.controller === 'ECS')

@@ -63,9 +63,9 @@ export const restoreInfrastructureCode: Step<readonly CodePlanObservation[], Sta
       ? { do: 'wait', why: 'the services get the minimum of muster.yaml back first', every_s: POLL_INTERVAL_S }
       : decideCodeRestore(observation, context);
   },
-  perform: ({ attempt, ...target }, { configuredApp, operation }) =>
-    createBuildClient(target.region, getClientOptions(configuredApp, STANDARD_RETRY)).start(
-      getPlanBuildKey(target, operation),
+  perform: ({ attempt, ...project }, { configuredApp, operation }) =>
+    createBuildClient(project.region, getClientOptions(configuredApp, STANDARD_RETRY)).start(
+      getPlanBuildKey(project, operation),
       attempt,
     ),
 };
@@ -93,14 +93,14 @@ export function decideCodeRestore(
       why: `the infrastructure code still says what was.${variablesHint} Retry says that it is applied`,
     };
   }
-  const unobservedReasons = stacks.flatMap(({ builds, ...target }) =>
-    builds.known ? [] : [`${formatProject(target)}: ${builds.why}`],
+  const unobservedReasons = stacks.flatMap(({ builds, ...project }) =>
+    builds.known ? [] : [`${formatProject(project)}: ${builds.why}`],
   );
   if (unobservedReasons.length > 0) return { do: 'wait', why: unobservedReasons.join('; '), every_s: POLL_INTERVAL_S };
   const buildStarts = stacks.flatMap((stack) => planBuildStart(stack, state?.resumedAt));
   if (buildStarts.length > 0) return { do: 'change', changes: buildStarts };
-  const verdicts = stacks.map((stack) => ({ projectText: formatProject(stack), ...evaluateNewestPlan(stack) }));
-  const runningPlans = verdicts.filter(({ verdict }) => verdict === 'running');
+  const plans = stacks.map((stack) => ({ projectText: formatProject(stack), ...evaluateNewestPlan(stack) }));
+  const runningPlans = plans.filter(({ verdict }) => verdict === 'running');
   if (runningPlans.length > 0) {
     return {
       do: 'wait',
@@ -108,12 +108,12 @@ export function decideCodeRestore(
       every_s: POLL_INTERVAL_S,
     };
   }
-  const blockingPlans = verdicts.filter(({ verdict }) => verdict !== 'no-changes');
+  const blockingPlans = plans.filter(({ verdict }) => verdict !== 'no-changes');
   if (blockingPlans.length === 0) {
     return {
       do: 'done',
       outcome: 'done',
-      detail: `no changes: ${verdicts.map(({ projectText }) => projectText).join(', ')}`,
+      detail: `no changes: ${plans.map(({ projectText }) => projectText).join(', ')}`,
     };
   }
   const differences = blockingPlans.map(({ projectText, summary }) => `${projectText}: ${summary}`).join('; ');
@@ -138,11 +138,10 @@ function planBuildStart(
   const { project, region, builds } = stack;
   const existingBuilds = builds.known ? builds.value : [];
   const [newestBuild] = existingBuilds;
-  const isBuildOlderThanRetry =
+  const isOlderThanRetry =
     resumedAt !== undefined && newestBuild?.startedAt !== undefined && newestBuild.startedAt < resumedAt;
   const { verdict } = evaluateNewestPlan(stack);
-  if (newestBuild !== undefined && (!isBuildOlderThanRetry || verdict === 'running' || verdict === 'no-changes'))
-    return [];
+  if (newestBuild !== undefined && (!isOlderThanRetry || verdict === 'running' || verdict === 'no-changes')) return [];
   const attempt = existingBuilds.length + 1;
   return [{ action: { project, region, attempt }, act: { kind: 'plan-code', project, region, attempt } }];
 }

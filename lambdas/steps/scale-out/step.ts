@@ -38,7 +38,7 @@ export const scaleOut = {
     const boundsProblems: string[] = [];
     for (const [index, service] of app.services.entries()) {
       if (findServiceStartStep(service, operation.plan) !== 'scale-out') continue;
-      const requiredCapacity = service.active;
+      const target = service.active;
       // Two regions must not do the same work. So these workers start only after home's had their time to stop.
       if (isWorkerService(service) && operation.steps.get('fence')?.status !== 'done') {
         waitReasons.push(`${service.name}: workers wait until ${operation.plan.from} is fenced`);
@@ -51,23 +51,20 @@ export const scaleOut = {
         waitReasons.push(`${service.name} cannot be seen (${observation?.why ?? 'not asked'})`);
         continue;
       }
-      const capacityGap = findCapacityGap(service, observation.value, requiredCapacity, context.state);
-      const isCappedByBounds = capacityGap.canBeCappedByBounds === true && context.elapsed_s >= CAPPED_RETRY_WINDOW_S;
-      if (capacityGap.change !== undefined && !isCappedByBounds) changes.push(capacityGap.change);
-      if (capacityGap.boundsProblem !== undefined) boundsProblems.push(capacityGap.boundsProblem);
-      const progressText = formatScalingProgress(observation.value, requiredCapacity.desired);
+      const gap = findCapacityGap(service, observation.value, target, context.state);
+      const isCappedByBounds = gap.canBeCappedByBounds === true && context.elapsed_s >= CAPPED_RETRY_WINDOW_S;
+      if (gap.change !== undefined && !isCappedByBounds) changes.push(gap.change);
+      if (gap.boundsProblem !== undefined) boundsProblems.push(gap.boundsProblem);
+      const progressText = formatScalingProgress(observation.value, target.desired);
       const { health: healthReadProblem } = observation.value.unreadParts ?? {};
       const awaitedCount =
-        context.elapsed_s < LOAD_BASED_COUNT_WAIT_S
-          ? requiredCapacity.desired
-          : getTaskCountToWaitFor(service, operation);
-      if (isCappedByBounds && !isServiceUp(observation.value, requiredCapacity.desired))
-        startingNotes.push(progressText);
+        context.elapsed_s < LOAD_BASED_COUNT_WAIT_S ? target.desired : getTaskCountToWaitFor(service, operation);
+      if (isCappedByBounds && !isServiceUp(observation.value, target.desired)) startingNotes.push(progressText);
       else if (!isServiceUp(observation.value, getMinHealthyCount(awaitedCount, app.enough_percent)))
         waitReasons.push(progressText);
       else if (healthReadProblem !== undefined && context.elapsed_s < HEALTH_TIMEOUT_S)
         waitReasons.push(`${progressText}, health unknown (${healthReadProblem})`);
-      else if (!isServiceUp(observation.value, requiredCapacity.desired)) startingNotes.push(progressText);
+      else if (!isServiceUp(observation.value, target.desired)) startingNotes.push(progressText);
       runningNotes.push(`${service.name} ${observation.value.running} running`);
     }
     if (changes.length > 0) return { do: 'change', changes };

@@ -1,6 +1,6 @@
 import { findStaleSnapshotProblem, getStaleSnapshotName, type SnapshotObserved } from '../../../core/aws/snapshots.ts';
 import { getRebuild } from '../../../core/data/rebuild.ts';
-import { withDeletedParts } from '../../../core/data/shape.ts';
+import { withDeletedPartsRestored } from '../../../core/data/shape.ts';
 import { snapshotStale as definition, type StaleSnapshotData } from '../../../core/steps/snapshot-stale/definition.ts';
 import { hashText } from '../../base/digest.ts';
 import { toFailureCause } from '../../base/errors.ts';
@@ -78,13 +78,12 @@ function decideSnapshot(
 ): Decision<string, StaleSnapshotData> {
   const { operation } = context;
   const { to } = operation.plan;
-  const staleDatabase = getRebuild(operation.plan)?.stale;
-  if (staleDatabase == null) return adoptEarlierSnapshot(earlierSnapshot);
+  const stale = getRebuild(operation.plan)?.stale;
+  if (stale == null) return adoptEarlierSnapshot(earlierSnapshot);
   const nextSteps = `Abort, and type /dr failback ${operation.application} for a plan that fits`;
-  if (homeCluster === undefined)
-    return { do: 'pause', why: `${staleDatabase.arn} is not there any more. ${nextSteps}` };
-  if (homeCluster.id !== staleDatabase.id)
-    return { do: 'pause', why: `${staleDatabase.arn} was created again, so it is another database. ${nextSteps}` };
+  if (homeCluster === undefined) return { do: 'pause', why: `${stale.arn} is not there any more. ${nextSteps}` };
+  if (homeCluster.id !== stale.id)
+    return { do: 'pause', why: `${stale.arn} was created again, so it is another database. ${nextSteps}` };
   const snapshotName = getSnapshotName(context);
   if (rebuildBlocker !== undefined) {
     return {
@@ -94,8 +93,8 @@ function decideSnapshot(
   }
   if (snapshot === undefined) {
     if (homeCluster.status !== 'available')
-      return { do: 'wait', why: `${staleDatabase.arn} is ${homeCluster.status}: no snapshot is taken` };
-    const act = { kind: 'take-snapshot', snapshot: snapshotName, cluster: staleDatabase.arn } as const;
+      return { do: 'wait', why: `${stale.arn} is ${homeCluster.status}: no snapshot is taken` };
+    const act = { kind: 'take-snapshot', snapshot: snapshotName, cluster: stale.arn } as const;
     return { do: 'change', changes: [{ action: snapshotName, act }] };
   }
   const problem = findStaleSnapshotProblem(snapshot, homeCluster, operation);
@@ -112,7 +111,9 @@ function decideSnapshot(
     };
   }
   const shape =
-    shapeBeforeDeletion === undefined ? homeCluster.shape : withDeletedParts(homeCluster.shape, shapeBeforeDeletion);
+    shapeBeforeDeletion === undefined
+      ? homeCluster.shape
+      : withDeletedPartsRestored(homeCluster.shape, shapeBeforeDeletion);
   return {
     do: 'done',
     outcome: 'done',

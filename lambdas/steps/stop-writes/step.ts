@@ -9,7 +9,7 @@ import { stopWrites as definition } from '../../../core/steps/stop-writes/defini
 import type { Decision, Step, StepContext } from '../../engine/runner/step.ts';
 import { applyFenceAction, observeFence } from '../fence/fence-home.ts';
 import { handleFenceRefusal } from '../fence/step.ts';
-import { observeAndReplan } from '../promote-database/renew.ts';
+import { observeAndReplan } from '../promote-database/replan.ts';
 import { checkUsersServed } from '../users-served.ts';
 import { listTableBlockers, observeOneRegionTables, type TableObservations } from './tables.ts';
 
@@ -84,7 +84,7 @@ export function decideStopWrites(
   const { operation, state, now_ms } = context;
   const { plan } = operation;
   const waitOrPause = (why: string): Decision<FenceAction> =>
-    getWaited_s(context) > MAX_WAIT_S
+    getWaitTime_s(context) > MAX_WAIT_S
       ? { do: 'pause', why: `not finished after ${formatDuration(MAX_WAIT_S)}: ${why}` }
       : { do: 'wait', why };
   if (!isWriterMoveDone(operation)) {
@@ -111,7 +111,7 @@ export function decideStopWrites(
 }
 
 /** Seconds since the step could begin, began to stop the region, or was last told to go on. */
-function getWaited_s({
+function getWaitTime_s({
   operation: { steps },
   state,
   now_ms,

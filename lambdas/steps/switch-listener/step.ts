@@ -38,7 +38,7 @@ export const switchListener: Step<ListenerSwitchObservation | undefined, Listene
     createListenerClient(operation.plan.to, getClientOptions(app, STANDARD_RETRY)).forward(
       listenerArn,
       targetGroup.arn,
-      targetGroup.alternates,
+      targetGroup.alternateArns,
     ),
 };
 

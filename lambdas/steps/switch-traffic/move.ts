@@ -7,7 +7,6 @@ import { summarizeRecordSet } from '../../../core/aws/record-sets.ts';
 import { getElapsed_s } from '../../../core/engine/format/text.ts';
 import { isSuccessfulMove } from '../../../core/engine/intent.ts';
 import type { Operation } from '../../../core/engine/operation.ts';
-import { listRecordSetChanges } from '../../../core/engine/record-moves.ts';
 import { getApprovedAppOr } from '../../../core/engine/terms.ts';
 import { getLastDecisionTime } from '../../../core/engine/waiting.ts';
 import { DNS_PROPAGATION_S } from '../../aws/records.ts';
@@ -95,8 +94,12 @@ async function loadEarlierRecordChanges({
     (candidate) => candidate.plan.from === to,
   );
   const listRebasedChanges = (candidate: Operation): readonly RecordSetChange[] =>
-    listRecordSetChanges(candidate).map((move) =>
-      rebaseMoveOnCurrentHome(move, getApprovedAppOr(configuredApp, candidate).traffic.home, configuredApp.traffic),
+    listRecordSetChanges(candidate).map((change) =>
+      rebaseMoveOnCurrentHome(change, getApprovedAppOr(configuredApp, candidate).traffic.home, configuredApp.traffic),
     );
   return listNewestRecordMoves(movesAway.map(listRebasedChanges));
 }
+
+/** What an operation wrote over record sets in Route 53, oldest first: its steps, and then the reconciler. Pure. */
+const listRecordSetChanges = ({ steps, home }: Operation): readonly RecordSetChange[] =>
+  [...[...steps.values()].flatMap(({ acts }) => acts), ...home.fenceActs].flatMap(({ change }) => change?.sets ?? []);

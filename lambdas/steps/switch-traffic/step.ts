@@ -38,13 +38,13 @@ export const switchTraffic: Step<SwitchObservation, SwitchChange, TrafficData> =
   getTimeLimit_s: (_, operation) => 15 * 60 + getRoute53Wait_s(operation),
   delaysUsers: () => true,
   atLimit: 'pause',
-  observe: async (context, previousObservation) => {
+  observe: async (context, previous) => {
     const { app, operation, state, now_ms } = context;
     const pendingRouting = observeUserRouting(context);
     const acceptedAt = findRecordChangeAcceptedAt(operation);
     const progress: SwitchProgress = {
       attemptedActs: (state?.acts ?? []).map(({ act }) => act),
-      wasSetAtLastPoll: previousObservation?.observation.isSet === true,
+      wasSetAtLastPoll: previous?.observation.isSet === true,
       wereUsersRoutedEarly: (operation.steps.get('early-traffic')?.acts.length ?? 0) > 0,
       recordChangeAcceptedAgo_s: acceptedAt === undefined ? undefined : (now_ms - Date.parse(acceptedAt)) / 1000,
       getTimeSinceChangeFrom_s: (previousValue) => {

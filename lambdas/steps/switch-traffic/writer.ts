@@ -1,10 +1,10 @@
 import { hasReachedGoal } from '../../../core/engine/goal-state.ts';
 import { secondsSince } from '../../../core/engine/waiting.ts';
 import { WRITER_BACK_CERTAIN_AFTER_S } from '../../../core/engine/writer-back.ts';
-import { canOldDatabaseFollow } from '../../../core/steps/verify/endpoint.ts';
+import { canOldDatabaseFollow } from '../../../core/steps/verify/detached-database.ts';
 import { getClientOptions } from '../../base/client-options.ts';
 import { createBestEffortRetry } from '../../base/clients.ts';
-import { tryCallWithin } from '../../base/deadline.ts';
+import { tryCallWithin } from '../../base/wait-budget.ts';
 import { getDatabaseClient } from '../../data/kinds.ts';
 import type { StepContext } from '../../engine/runner/step.ts';
 

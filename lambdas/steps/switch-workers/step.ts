@@ -122,11 +122,11 @@ function mergeDecisions(
   const changes = decisions.flatMap((entry) => (entry.do === 'change' ? entry.changes : []));
   if (changes.length > 0) return { do: 'change', changes };
   const [firstDecision, secondDecision] = decisions;
-  const leadingDecision = decisions.find((entry) => entry.do !== 'done') ?? firstDecision;
-  if (leadingDecision === undefined) throw new Error('there are no workers to start');
-  if (leadingDecision.do !== 'done' || secondDecision?.do !== 'done') return leadingDecision;
-  const outcome = leadingDecision.outcome === 'adopted' ? secondDecision.outcome : leadingDecision.outcome;
-  return { ...leadingDecision, outcome, detail: `${leadingDecision.detail}; ${secondDecision.detail}` };
+  const mainDecision = decisions.find((entry) => entry.do !== 'done') ?? firstDecision;
+  if (mainDecision === undefined) throw new Error('there are no workers to start');
+  if (mainDecision.do !== 'done' || secondDecision?.do !== 'done') return mainDecision;
+  const outcome = mainDecision.outcome === 'adopted' ? secondDecision.outcome : mainDecision.outcome;
+  return { ...mainDecision, outcome, detail: `${mainDecision.detail}; ${secondDecision.detail}` };
 }
 
 function toHomeWorkerResult(result: Awaited<ReturnType<typeof tryCall<WorkerObserved>>> | undefined): HomeWorkerResult {
@@ -210,8 +210,8 @@ function buildDoneDecision(
   );
   const enabledWorkers = pairs.filter(({ worker }) => !unstartedWorkers.some((entry) => entry.worker === worker.name));
   const enabledText = `${enabledWorkers.map(({ worker }) => worker.name).join(', ') || 'none'} enabled in ${to}`;
-  const formatWorkers = (list: typeof unstartedWorkers): string =>
-    list.map(({ worker, why }) => `${worker} (${why})`).join(', ');
+  const formatWorkers = (workers: typeof unstartedWorkers): string =>
+    workers.map(({ worker, why }) => `${worker} (${why})`).join(', ');
   if (unstoppedWorkers.length > 0 || unstartedWorkers.length > 0) {
     const unstartedText =
       unstartedWorkers.length === 0 ? '' : `; NOT WORKING in ${to}: ${formatWorkers(unstartedWorkers)}`;
@@ -252,7 +252,7 @@ function createWorkerChange(
   worker: WorkerConfig,
   side: WorkerAction['side'],
   region: string,
-  before: WorkerObserved,
+  observation: WorkerObserved,
 ): StepChange<WorkerAction> {
   const shouldEnable = side === 'standby';
   const resource = { kind: worker.kind, name: worker.name };
@@ -264,7 +264,7 @@ function createWorkerChange(
       region,
       place: getWorkerId(worker, side),
     },
-    change: { resource, region, before: before.awsState, after: shouldEnable ? 'enabled' : 'disabled' },
+    change: { resource, region, before: observation.awsState, after: shouldEnable ? 'enabled' : 'disabled' },
   };
 }
 

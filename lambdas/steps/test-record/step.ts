@@ -48,7 +48,7 @@ export const testRecord: Step<TestRecordObservation, string, StepCheckData> = {
       const addresses = await resolveAddresses(resolver, name, RESOLVE_TIMEOUT_MS).catch(() => undefined);
       const isPointingHome =
         addresses !== undefined && (await findSideByAddresses(addresses, app, [resolver])) === 'home';
-      return { resolver, addresses, isPointingHome: isPointingHome };
+      return { resolver, addresses, isPointingHome };
     });
     return { sets, answers: await Promise.all(pendingAnswers) };
   },
@@ -97,13 +97,13 @@ export function decideTestRecord(
     );
   }
   const silentResolvers = answers.filter(({ addresses }) => addresses === undefined).map(({ resolver }) => resolver);
-  const answersWithAddresses = answers.filter(({ addresses }) => (addresses ?? []).length > 0);
-  if (answersWithAddresses.length === 0 || answersWithAddresses.length + silentResolvers.length < answers.length) {
+  const resolvedAnswers = answers.filter(({ addresses }) => (addresses ?? []).length > 0);
+  if (resolvedAnswers.length === 0 || resolvedAnswers.length + silentResolvers.length < answers.length) {
     return { do: 'wait', why: `resolvers do not answer ${name} yet` };
   }
   const recordCreatedAt = state?.acts.at(-1)?.at;
   const silentNote = silentResolvers.length === 0 ? '' : `; no answer from ${silentResolvers.join(', ')}`;
-  const resultText = `${answersWithAddresses.map(({ resolver }) => resolver).join(', ')} lead to ${app.traffic.standby.target}${silentNote}`;
+  const resultText = `${resolvedAnswers.map(({ resolver }) => resolver).join(', ')} lead to ${app.traffic.standby.target}${silentNote}`;
   return toDoneDecision(
     createPassedCheck(
       checkName,

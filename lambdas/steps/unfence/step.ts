@@ -8,8 +8,8 @@ import type { PollDependencies } from '../../engine/runner/dependencies.ts';
 import { tryPassNoReturn } from '../../engine/runner/no-return.ts';
 import { pollStep } from '../../engine/runner/poll.ts';
 import type { Step } from '../../engine/runner/step.ts';
-import { requireOperation, STOP_RESULT } from '../../engine/runner/step-events.ts';
-import { observeAndReplan } from '../promote-database/renew.ts';
+import { endOperation, requireOperation, STOP_RESULT } from '../../engine/runner/step-events.ts';
+import { observeAndReplan } from '../promote-database/replan.ts';
 
 /**
  * Reads the operation that holds the fence from the ledger, as the reconciler does. Without one, there is nothing to
@@ -49,10 +49,6 @@ export async function unfence(input: StepInput, deps: PollDependencies): Promise
   const operation = await requireOperation(deps, input.operation);
   if (!(await tryPassNoReturn(deps, operation, 'unfence', { kind: 'end-operation' }, 'ended'))) return STOP_RESULT;
   const why = operation.steps.get('unfence')?.detail ?? '';
-  await deps.ledger.append(deps.ledger.op(operation.id), (records) =>
-    records.some((record) => record.event.type === 'operation-ended')
-      ? undefined
-      : { type: 'operation-ended', by: 'step:unfence', data: { outcome: 'succeeded', why } },
-  );
+  await endOperation(deps, operation.id, 'unfence', { outcome: 'succeeded', why });
   return result;
 }

@@ -2,18 +2,18 @@ import { getHostToResolve } from '../../../core/aws/alias.ts';
 import { formatScalingProgress, getMinHealthyCount, isServiceUp } from '../../../core/aws/capacity.ts';
 import type { Result } from '../../../core/base/result.ts';
 import { formatCount } from '../../../core/base/units.ts';
-import { getStepData } from '../../../core/engine/step-result.ts';
+import { getStepData } from '../../../core/engine/step-data.ts';
 import { getTaskCountToWaitFor } from '../../../core/plan/load.ts';
 import { scaleOut } from '../../../core/steps/scale-out/definition.ts';
 import { switchTraffic } from '../../../core/steps/switch-traffic/definition.ts';
 import { verify as definition, type VerifyData } from '../../../core/steps/verify/definition.ts';
 import { type AlarmsObservation, observeAlarms } from '../../aws/alarms.ts';
 import { classifyAddresses, findSideByAddresses, findSideByHeader } from '../../aws/traffic.ts';
-import { type ProbeResponse, resolveAddresses, resolveFirstAddress, sendHttpsRequest, sleep } from '../../aws/web.ts';
+import { type ProbeResponse, resolveAddresses, resolveFirstAddress, sendHttpsRequest } from '../../aws/web.ts';
 import { getClientOptions } from '../../base/client-options.ts';
 import { STANDARD_RETRY } from '../../base/clients.ts';
-import { tryCallWithin } from '../../base/deadline.ts';
 import { type AwsCallFailure, tryCall } from '../../base/errors.ts';
+import { sleep, tryCallWithin } from '../../base/wait-budget.ts';
 import {
   countConsecutivePasses,
   getCheckStreakDuration_s,
@@ -23,16 +23,16 @@ import {
 import type { Decision, Step, StepChange, StepContext } from '../../engine/runner/step.ts';
 import { type CapacityAction, findCapacityGap, formatUnsetBounds } from '../capacity-change.ts';
 import { EMPTY_GOAL_OBSERVATION, type GoalObservation, observeGoal } from '../goal-state.ts';
-import { decideIfWriterMovedBack, listWriterMovedEvents } from '../moved-back.ts';
 import { setStandbyCapacity } from '../prewarm/step.ts';
 import { isHomeSilent, needsResponseToLocateUsers } from '../users.ts';
+import { decideIfWriterMovedBack, listWriterMovedEvents } from '../writer-moved-back.ts';
 
 const REQUEST_TIMEOUT_MS = 3_000;
 /**
  * Users are served by then. So a throttled CloudWatch gets time for some more tries, and a silent one delays nothing.
  */
 const ALARMS_TIMEOUT_MS = 5_000;
-const ALARMS_NOT_READ = { ok: true, value: { firing: [], missing: [] } } as const;
+const ALARMS_NOT_READ = { ok: true, value: { firingNames: [], missingNames: [] } } as const;
 
 export interface VerifyObservation {
   /** The first fault, or undefined if there was none. */
@@ -69,8 +69,8 @@ export const verify: Step<VerifyObservation, CapacityAction, VerifyData> = {
     const checksPerInvocation = isStreakSpreadOverInvocations(app) ? 1 : app.verify.inARow;
     for (let checkIndex = 0; checkIndex < checksPerInvocation; checkIndex += 1) {
       if (checkIndex > 0) await sleep(app.verify.every_s * 1000);
-      const { fault, ...observation } = await checkHealthOnce(context);
-      for (const resolver of observation.silentResolvers) silentResolvers.add(resolver);
+      const { fault, ...health } = await checkHealthOnce(context);
+      for (const resolver of health.silentResolvers) silentResolvers.add(resolver);
       if (fault !== undefined) {
         const goal = await observeGoal(context);
         return {
@@ -145,22 +145,22 @@ export function decideVerification(
   // If every resolver was silent once, each of them has also answered.
   const resolvers = answeringResolvers.length === 0 ? app.verify.resolvers : answeringResolvers;
   const checksText = `${observation.passedCheckCount} health checks in a row through ${resolvers.join(', ')}`;
-  const unverifiedParts = [
+  const uncheckedParts = [
     ...observation.goal.uncheckedParts,
     ...capacity.unseen,
     ...listAlarmReadFailures(observation),
   ];
   const startingText = capacity.starting.length === 0 ? '' : `; still starting: ${capacity.starting.join('; ')}`;
-  const unverifiedText = unverifiedParts.length === 0 ? '' : `; NOT CHECKED again: ${unverifiedParts.join(', ')}`;
+  const uncheckedText = uncheckedParts.length === 0 ? '' : `; NOT CHECKED again: ${uncheckedParts.join(', ')}`;
   return {
     do: 'done',
     outcome: 'done',
-    detail: `${checksText}; ${writeText}${formatSilentResolvers(observation)}${startingText}${unverifiedText}${formatMissingAlarms(observation)}${formatUnsetBounds(capacity.bounds)}`,
+    detail: `${checksText}; ${writeText}${formatSilentResolvers(observation)}${startingText}${uncheckedText}${formatMissingAlarms(observation)}${formatUnsetBounds(capacity.bounds)}`,
     data: {
       writtenAt: observation.writtenAt ?? null,
       checks: observation.passedCheckCount,
       starting: capacity.starting,
-      unseen: unverifiedParts,
+      unseen: uncheckedParts,
       silent: observation.silentResolvers,
       bounds: capacity.bounds,
     },
@@ -194,26 +194,26 @@ function evaluateCapacity(
       else evaluation.unseen.push(`the tasks of ${service.name} (${observation.why})`);
       continue;
     }
-    const requiredCapacity = service.active;
+    const target = service.active;
     const scaleInCause =
       scaleInCauses[service.name] ?? (wereBoundsUnset ? undefined : 'not by its scaling: a person or another tool');
     const { change, boundsProblem, canBeCappedByBounds } = findCapacityGap(
       service,
       observation.value,
-      requiredCapacity,
+      target,
       operation.steps.get('verify'),
       scaleInCause,
     );
     if (change !== undefined && canBeCappedByBounds !== true) evaluation.changes.push(change);
     if (boundsProblem !== undefined) evaluation.bounds.push(boundsProblem);
-    const progressText = formatScalingProgress(observation.value, requiredCapacity.desired);
+    const progressText = formatScalingProgress(observation.value, target.desired);
     const awaitedCount = getTaskCountToWaitFor(service, operation);
     if (
       canBeCappedByBounds !== true &&
       !isServiceUp(observation.value, getMinHealthyCount(awaitedCount, app.enough_percent))
     )
       evaluation.short.push(progressText);
-    else if (!isServiceUp(observation.value, requiredCapacity.desired)) evaluation.starting.push(progressText);
+    else if (!isServiceUp(observation.value, target.desired)) evaluation.starting.push(progressText);
   }
   return evaluation;
 }
@@ -233,7 +233,7 @@ export async function checkHealthOnce(context: StepContext): Promise<HealthCheck
   const silentResolvers: string[] = [];
   const tryResolve = (resolver: string, name: string): Promise<readonly string[] | undefined> =>
     resolveAddresses(resolver, name, REQUEST_TIMEOUT_MS).catch(() => undefined);
-  const faultsByResolver = await Promise.all(
+  const faults = await Promise.all(
     verifyConfig.resolvers.map(async (resolver) => {
       const [addresses, homeAddresses = [], standbyAddresses = []] = await Promise.all([
         tryResolve(resolver, getHostToResolve(app)),
@@ -259,10 +259,7 @@ export async function checkHealthOnce(context: StepContext): Promise<HealthCheck
   );
   const noAnswerText = `none of the resolvers ${verifyConfig.resolvers.join(', ')} answered`;
   return {
-    fault:
-      silentResolvers.length === faultsByResolver.length
-        ? noAnswerText
-        : faultsByResolver.find((fault) => fault !== undefined),
+    fault: silentResolvers.length === faults.length ? noAnswerText : faults.find((fault) => fault !== undefined),
     silentResolvers,
   };
 }
@@ -292,15 +289,15 @@ export async function sendTestWrite(
 }
 
 const formatMissingAlarms = ({ alarms }: Pick<VerifyObservation, 'alarms'>): string =>
-  !alarms.ok || alarms.value.missing.length === 0
+  !alarms.ok || alarms.value.missingNames.length === 0
     ? ''
-    : `; NOT CHECKED, no such alarm: ${alarms.value.missing.join(', ')}`;
+    : `; NOT CHECKED, no such alarm: ${alarms.value.missingNames.join(', ')}`;
 
 const listAlarmReadFailures = ({ alarms }: Pick<VerifyObservation, 'alarms'>): readonly string[] =>
   alarms.ok ? [] : [`the CloudWatch alarms (${alarms.failure.text})`];
 
-const formatFiringAlarms = ({ firing }: AlarmsObservation): string | undefined =>
-  firing.length === 0 ? undefined : `in alarm: ${firing.join(', ')}`;
+const formatFiringAlarms = ({ firingNames }: AlarmsObservation): string | undefined =>
+  firingNames.length === 0 ? undefined : `in alarm: ${firingNames.join(', ')}`;
 
 async function tryRequestAtAddress(
   method: 'GET' | 'POST',

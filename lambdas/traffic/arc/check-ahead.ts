@@ -30,11 +30,11 @@ export const createArcCheck =
       Promise.all(
         controls.map(async (control) => ({ control, state: await tryCall(readControlState(app, traffic, control)) })),
       );
-    const [appControlStates, rulesResult] = await Promise.all([
+    const [appStates, rulesResult] = await Promise.all([
       readStates(appControls),
       tryCall(readSafetyRules(app, appControls)),
     ]);
-    for (const { control, state } of appControlStates) {
+    for (const { control, state } of appStates) {
       if (state.ok) continue;
       const { failure } = state;
       if (failure.kind !== 'refused') return { why: 'No endpoint of the routing controls answers', isTransient: true };
@@ -45,8 +45,8 @@ export const createArcCheck =
     const otherControls = new Set(
       rules.flatMap(({ evaluatedControls }) => evaluatedControls.filter((control) => !appControls.includes(control))),
     );
-    const knownStates = [...appControlStates, ...(await readStates([...otherControls]))].flatMap(
-      ({ control, state }) => (state.ok ? [[control, state.value === 'On'] as const] : []),
+    const knownStates = [...appStates, ...(await readStates([...otherControls]))].flatMap(({ control, state }) =>
+      state.ok ? [[control, state.value === 'On'] as const] : [],
     );
     const refusingRule = findRefusingSafetyRule(rules, traffic.controls, new Map(knownStates));
     return (
@@ -75,6 +75,12 @@ function toSafetyRule({ ASSERTION, GATING }: Rule): readonly SafetyRule[] {
   const evaluatedControls = ASSERTION?.AssertedControls ?? GATING?.GatingControls ?? [];
   const minControlsOn = { ATLEAST: Threshold, AND: evaluatedControls.length, OR: 1 }[Type];
   return [
-    { name, evaluatedControls, minControlsOn, isInverted, ...(GATING && { targets: GATING.TargetControls ?? [] }) },
+    {
+      name,
+      evaluatedControls,
+      minControlsOn,
+      isInverted,
+      ...(GATING && { targetControls: GATING.TargetControls ?? [] }),
+    },
   ];
 }

@@ -5,7 +5,7 @@ import { isRetryableRefusal } from '../../base/retryable.ts';
 import {
   createBlockedSwitchState,
   createPendingSwitchState,
-  SETTLED_SWITCH_STATE,
+  DONE_SWITCH_STATE,
   type SwitchState,
   type TrafficClient,
 } from '../client.ts';
@@ -34,7 +34,7 @@ async function observeControls(traffic: ArcTraffic, app: ApplicationConfig): Pro
       `no endpoint of the routing control cluster answers well (${text}): check it in the console`,
     );
   }
-  if (routedResult.value) return SETTLED_SWITCH_STATE;
+  if (routedResult.value) return DONE_SWITCH_STATE;
   const { home, standby } = traffic.controls;
   return createPendingSwitchState({
     act: { kind: 'set-routing-controls', on: standby, off: home },

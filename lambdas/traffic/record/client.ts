@@ -24,7 +24,7 @@ import { tryCall } from '../../base/errors.ts';
 import {
   createBlockedSwitchState,
   createPendingSwitchState,
-  SETTLED_SWITCH_STATE,
+  DONE_SWITCH_STATE,
   type SwitchChange,
   type SwitchProgress,
   type SwitchState,
@@ -33,18 +33,18 @@ import {
 } from '../client.ts';
 import { previewWithUnchangedSets } from '../preview.ts';
 
-type WriteRecordSets = (moves: readonly RecordSetChange[]) => Promise<unknown>;
+type WriteRecordSets = (changes: readonly RecordSetChange[]) => Promise<unknown>;
 
 export function createRecordClient(traffic: RecordTraffic, app: ApplicationConfig): TrafficClient {
   const retry = getRoute53Retry(app.home);
   const toSwitchState = (
-    moves: readonly RecordSetChange[],
+    changes: readonly RecordSetChange[],
     write: WriteRecordSets,
     options: Pick<SwitchChange, 'isDeferrable'> = {},
   ): SwitchState =>
-    moves.length === 0
-      ? SETTLED_SWITCH_STATE
-      : createPendingSwitchState({ ...toSwitchChange(moves, traffic, write), ...options });
+    changes.length === 0
+      ? DONE_SWITCH_STATE
+      : createPendingSwitchState({ ...toSwitchChange(changes, traffic, write), ...options });
 
   function planMoveAway(sets: readonly RecordSet[], write: WriteRecordSets): SwitchState {
     const fault = findUnwritableSetsProblem(traffic, sets.map(summarizeRecordSet));
@@ -61,28 +61,27 @@ export function createRecordClient(traffic: RecordTraffic, app: ApplicationConfi
   }
 
   async function observe(move: UserMove, progress: SwitchProgress): Promise<SwitchState> {
-    const { recordChangeAcceptedAgo_s } = progress;
+    const { recordChangeAcceptedAgo_s: acceptedAgo_s } = progress;
     // Without an accepted change, a health check may have moved the users. They would return when home recovers.
-    if (recordChangeAcceptedAgo_s !== undefined && (await progress.haveUsersArrived())) return SETTLED_SWITCH_STATE;
+    if (acceptedAgo_s !== undefined && (await progress.haveUsersArrived())) return DONE_SWITCH_STATE;
     // Once Route 53 has accepted the change, the resolvers decide. The API may be down afterwards, or have no news.
-    if (recordChangeAcceptedAgo_s !== undefined && recordChangeAcceptedAgo_s <= traffic.ttl_s + DNS_PROPAGATION_S)
-      return SETTLED_SWITCH_STATE;
+    if (acceptedAgo_s !== undefined && acceptedAgo_s <= traffic.ttl_s + DNS_PROPAGATION_S) return DONE_SWITCH_STATE;
     const setsResult = await tryCall(readRecordSets(app, retry));
     if (setsResult.ok) {
-      const write: WriteRecordSets = async (moves) =>
-        progress.recordRoute53Acceptance(await writeRecordSets(app, moves, retry));
+      const write: WriteRecordSets = async (changes) =>
+        progress.recordRoute53Acceptance(await writeRecordSets(app, changes, retry));
       if (!move.isReturningHome) return planMoveAway(setsResult.value, write);
-      const { moves, fault } = await planFailbackRestore(setsResult.value, move);
-      if (fault === undefined) return toSwitchState(moves, write);
+      const { moves: changes, fault } = await planFailbackRestore(setsResult.value, move);
+      if (fault === undefined) return toSwitchState(changes, write);
       return createBlockedSwitchState(`${fault}. Lead it to ${traffic.standby.target} in Route 53`);
     }
     const { kind, text } = setsResult.failure;
-    if (recordChangeAcceptedAgo_s !== undefined)
-      return { ...SETTLED_SWITCH_STATE, detailSuffix: `; not looked at in Route 53 (${text})` };
+    if (acceptedAgo_s !== undefined)
+      return { ...DONE_SWITCH_STATE, detailSuffix: `; not looked at in Route 53 (${text})` };
     if (kind === 'refused')
       throw new Error(`Route 53 does not say where ${listRecordNames(traffic).join(', ')} leads: ${text}`);
     return {
-      ...SETTLED_SWITCH_STATE,
+      ...DONE_SWITCH_STATE,
       detailSuffix: '; its record sets are moved once the Route 53 API answers',
       apiProblem: text,
     };
@@ -93,19 +92,19 @@ export function createRecordClient(traffic: RecordTraffic, app: ApplicationConfi
     observeEarlySwitch: async () => {
       const setsResult = await tryCall(readRecordSets(app, retry));
       if (!setsResult.ok) return createBlockedSwitchState(`Route 53 does not answer (${setsResult.failure.text})`);
-      return planMoveAway(setsResult.value, (moves) => writeRecordSets(app, moves, retry));
+      return planMoveAway(setsResult.value, (changes) => writeRecordSets(app, changes, retry));
     },
     routeHome: async ({ sets = [] }) => {
-      const { moves, fault } = planRecordRestore(await readRecordSets(app), sets, swapSides(traffic));
+      const { moves: changes, fault } = planRecordRestore(await readRecordSets(app), sets, swapSides(traffic));
       if (fault !== undefined) throw new Error(`${fault}. Lead it to ${traffic.home.target} by hand`);
-      if (moves.length > 0) await writeRecordSets(app, moves);
+      if (changes.length > 0) await writeRecordSets(app, changes);
     },
     preview: async (sets, move) => {
       const preview = previewWithUnchangedSets(sets, traffic, move);
-      const { moves, fault } = move.isReturningHome
+      const { moves: changes, fault } = move.isReturningHome
         ? await planFailbackRestore(sets, move)
         : { moves: planRecordMoves(sets, traffic), fault: preview.fault };
-      return { ...preview, fault, setsToDestination: moves.map(({ after }) => after) };
+      return { ...preview, fault, setsToDestination: changes.map(({ after }) => after) };
     },
     readBack: () => undefined,
     reversalDetector: null,
@@ -114,7 +113,7 @@ export function createRecordClient(traffic: RecordTraffic, app: ApplicationConfi
       const shortRetry = createBestEffortRetry(ROUTE_53_TIMEOUT_MS);
       const setsResult = await tryCall(readRecordSets(app, shortRetry));
       const state = setsResult.ok
-        ? planMoveAway(setsResult.value, (moves) => writeRecordSets(app, moves, shortRetry))
+        ? planMoveAway(setsResult.value, (changes) => writeRecordSets(app, changes, shortRetry))
         : undefined;
       return state?.fault === undefined ? state?.changes : undefined;
     },
@@ -123,11 +122,11 @@ export function createRecordClient(traffic: RecordTraffic, app: ApplicationConfi
 
 /** Writing these record sets, as the ledger has it: one change for all names. */
 function toSwitchChange(
-  moves: readonly RecordSetChange[],
+  changes: readonly RecordSetChange[],
   { standby }: RecordTraffic,
   write: WriteRecordSets,
 ): SwitchChange {
-  const summaries = moves.map(({ after }) => summarizeRecordSet(after));
+  const summaries = changes.map(({ after }) => summarizeRecordSet(after));
   const names = [...new Set(summaries.map(({ name }) => name))].map((name) => ({
     name,
     types: [...new Set(summaries.filter((set) => set.name === name).map(({ type }) => type))],
@@ -137,12 +136,12 @@ function toSwitchChange(
     change: {
       resource: { kind: 'record', name: names.map(({ name }) => name).join() },
       region: 'global',
-      before: getPreviousRecordTargets(moves),
+      before: getPreviousRecordTargets(changes),
       after: standby.target,
-      sets: moves,
+      sets: changes,
     },
     apply: async () => {
-      await write(moves);
+      await write(changes);
     },
   };
 }

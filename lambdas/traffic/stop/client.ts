@@ -6,7 +6,7 @@ import { tryCall } from '../../base/errors.ts';
 import {
   createBlockedSwitchState,
   createPendingSwitchState,
-  SETTLED_SWITCH_STATE,
+  DONE_SWITCH_STATE,
   type SwitchChange,
   type SwitchProgress,
   type SwitchState,
@@ -30,16 +30,16 @@ const SHORT_PIN_TIMEOUT_MS = 1_000;
 const USERS_OVERDUE_S = 150;
 
 export function createStopClient(traffic: StopTraffic, app: ApplicationConfig): TrafficClient {
-  const { flag, healthCheckId: healthCheck } = traffic;
-  const flagAddress = formatFlagUri(flag);
-  const flagResource = { kind: 'flag', name: flagAddress } as const;
-  const healthCheckResource = { kind: 'health-check', name: healthCheck } as const;
+  const { flag, healthCheckId } = traffic;
+  const flagUri = formatFlagUri(flag);
+  const flagResource = { kind: 'flag', name: flagUri } as const;
+  const healthCheckResource = { kind: 'health-check', name: healthCheckId } as const;
   // The flag is in the standby's bucket, for both directions.
   const hasFlag = ({ configuredApp }: UserMove): Promise<boolean> => isFlagSet(app, configuredApp.standby, flag);
 
   const planPutFlag = ({ configuredApp: { standby: region }, operationId }: UserMove): SwitchState =>
     createPendingSwitchState({
-      act: { kind: 'put-flag', flag: flagAddress },
+      act: { kind: 'put-flag', flag: flagUri },
       change: { resource: flagResource, region, before: 'absent', after: 'present' },
       apply: () => setFlag(app, region, flag, operationId),
     });
@@ -48,14 +48,14 @@ export function createStopClient(traffic: StopTraffic, app: ApplicationConfig): 
     // The step waits for the resolvers' answers. It need not read a flag every second that stood a moment ago.
     if (!progress.wasSetAtLastPoll && !(await hasFlag(move))) return planPutFlag(move);
     const pinChange: SwitchChange = {
-      act: { kind: 'pin-health-check', healthCheck },
+      act: { kind: 'pin-health-check', healthCheck: healthCheckId },
       change: { resource: healthCheckResource, region: 'global', before: 'watching', after: 'pinned' },
       isBestEffort: true,
       // A control plane that does not answer must not delay the step. If users were moved early, no other step waits for
       // it, and the reconciler sets the pin later.
       apply: async () => {
         await tryCall(
-          pinHealthCheck(app, healthCheck, progress.wereUsersRoutedEarly ? SHORT_PIN_TIMEOUT_MS : undefined),
+          pinHealthCheck(app, healthCheckId, progress.wereUsersRoutedEarly ? SHORT_PIN_TIMEOUT_MS : undefined),
         );
       },
     };
@@ -66,16 +66,16 @@ export function createStopClient(traffic: StopTraffic, app: ApplicationConfig): 
     const areUsersOverdue = !haveUsersArrived && (progress.getTimeSinceChangeFrom_s('watching') ?? 0) > USERS_OVERDUE_S;
     const modeResult =
       haveUsersArrived || areUsersOverdue
-        ? await tryCall(readHealthCheckMode(app, healthCheck, SHORT_PIN_TIMEOUT_MS))
+        ? await tryCall(readHealthCheckMode(app, healthCheckId, SHORT_PIN_TIMEOUT_MS))
         : undefined;
     if (modeResult?.ok && modeResult.value === 'pinned')
-      return { ...SETTLED_SWITCH_STATE, detailSuffix: '; the health check is pinned' };
+      return { ...DONE_SWITCH_STATE, detailSuffix: '; the health check is pinned' };
     if (areUsersOverdue && modeResult?.ok && modeResult.value === 'held-home') {
       return createBlockedSwitchState(
-        `the health check is disabled and not inverted, as force-home.sh leaves it, so it holds users at home. To let them go, run aws route53 update-health-check --health-check-id ${healthCheck} --disabled --inverted`,
+        `the health check is disabled and not inverted, as force-home.sh leaves it, so it holds users at home. To let them go, run aws route53 update-health-check --health-check-id ${healthCheckId} --disabled --inverted`,
       );
     }
-    return { ...SETTLED_SWITCH_STATE, changes: [pinChange], detailSuffix: '; the health check is not pinned yet' };
+    return { ...DONE_SWITCH_STATE, changes: [pinChange], detailSuffix: '; the health check is not pinned yet' };
   }
 
   /**
@@ -84,16 +84,16 @@ export function createStopClient(traffic: StopTraffic, app: ApplicationConfig): 
    */
   async function observeMoveHome(move: UserMove, progress: SwitchProgress): Promise<SwitchState> {
     const region = move.configuredApp.standby;
-    const [isFlagPresent, mode] = await Promise.all([hasFlag(move), readHealthCheckMode(app, healthCheck)]);
+    const [isFlagPresent, mode] = await Promise.all([hasFlag(move), readHealthCheckMode(app, healthCheckId)]);
     const removeFlagChange: SwitchChange = {
-      act: { kind: 'remove-flag', flag: flagAddress },
+      act: { kind: 'remove-flag', flag: flagUri },
       change: { resource: flagResource, region, before: 'present', after: 'absent' },
       apply: () => deleteFlag(app, region, flag),
     };
     const unpinChange: SwitchChange = {
-      act: { kind: 'unpin-health-check', healthCheck },
+      act: { kind: 'unpin-health-check', healthCheck: healthCheckId },
       change: { resource: healthCheckResource, region: 'global', before: mode, after: 'watching' },
-      apply: () => unpinHealthCheck(app, healthCheck),
+      apply: () => unpinHealthCheck(app, healthCheckId),
     };
     const changes = [...(isFlagPresent ? [removeFlagChange] : []), ...(mode === 'watching' ? [] : [unpinChange])];
     // A disabled check may keep its last result, and then leads users to the standby once more.
@@ -111,14 +111,14 @@ export function createStopClient(traffic: StopTraffic, app: ApplicationConfig): 
   return {
     observe: (move, progress) =>
       move.isReturningHome ? observeMoveHome(move, progress) : observeMoveAway(move, progress),
-    observeEarlySwitch: async (move) => ((await hasFlag(move)) ? SETTLED_SWITCH_STATE : planPutFlag(move)),
+    observeEarlySwitch: async (move) => ((await hasFlag(move)) ? DONE_SWITCH_STATE : planPutFlag(move)),
     routeHome: () => deleteFlag(app, app.standby, flag),
     preview: async (sets, move) => {
       const preview = previewWithUnchangedSets(sets, traffic, move);
       return { ...preview, isFailoverAutomatic: preview.isFailoverAutomatic && !move.isReturningHome };
     },
     readBack: ({ resource, region }, timeout_ms) => {
-      if (isSameResource(resource, healthCheckResource)) return readHealthCheckMode(app, healthCheck, timeout_ms);
+      if (isSameResource(resource, healthCheckResource)) return readHealthCheckMode(app, healthCheckId, timeout_ms);
       if (!isSameResource(resource, flagResource)) return undefined;
       return isFlagSet(app, region, flag).then((isFlagPresent) => (isFlagPresent ? 'present' : 'absent'));
     },
@@ -126,10 +126,10 @@ export function createStopClient(traffic: StopTraffic, app: ApplicationConfig): 
       subject: 'the flag',
       findReversal: async (move) => {
         if ((await hasFlag(move)) !== move.isReturningHome) return undefined;
-        return `the flag ${flagAddress} ${move.isReturningHome ? 'is there again: users will leave' : 'is gone: users will return'}`;
+        return `the flag ${flagUri} ${move.isReturningHome ? 'is there again: users will leave' : 'is gone: users will return'}`;
       },
     },
-    pin: { isSet: () => isHealthCheckPinned(app, healthCheck), set: () => pinHealthCheck(app, healthCheck) },
+    pin: { isSet: () => isHealthCheckPinned(app, healthCheckId), set: () => pinHealthCheck(app, healthCheckId) },
     observeDeferredChanges: null,
   };
 }

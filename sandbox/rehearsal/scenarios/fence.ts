@@ -179,4 +179,4 @@ export const unfencedByTwo: Scenario = {
   },
 };
 
-export const isRestored = (operation: Operation | undefined): boolean => operation?.home.restored?.left.length === 0;
+export const isRestored = (operation: Operation | undefined): boolean => operation?.home.restoration?.left.length === 0;

@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import { parse, stringify } from 'yaml';
+import { getValueAt } from '../../../core/base/config/key-paths.ts';
 import { ConfigSchema } from '../../../core/base/config/schema.ts';
-import { getValueAt } from '../../../core/base/config/values-at.ts';
 import { parseConfig } from '../../../core/config/parse.ts';
 import { HOME, STANDBY, YAML } from '../fixture.ts';
 

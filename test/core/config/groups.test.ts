@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
 import { formatConfigProblem } from '../../../core/base/config/problem.ts';
-import { findGroupWithEarlierWave, findWaves } from '../../../core/config/groups.ts';
+import { findGroupWhereAppWaits, findWaves } from '../../../core/config/groups.ts';
 import { parseConfig } from '../../../core/config/parse.ts';
 import { requireValidConfig } from '../../../infra/config-file.ts';
 
@@ -14,8 +14,8 @@ describe('groups in muster.yaml', () => {
     const config = requireValidConfig(parse('all: [[shop], [blog]]\n  front: [[shop, blog]]'), 'muster.yaml');
     expect(findWaves(config, 'all')).toEqual([['shop'], ['blog']]);
     expect(findWaves(config, 'constructor')).toBeUndefined();
-    expect(findGroupWithEarlierWave(config, 'blog')).toBe('all');
-    expect(findGroupWithEarlierWave(config, 'shop')).toBeUndefined();
+    expect(findGroupWhereAppWaits(config, 'blog')).toBe('all');
+    expect(findGroupWhereAppWaits(config, 'shop')).toBeUndefined();
   });
 
   it.each([

@@ -57,19 +57,19 @@ describe('a promote', () => {
     ['as large as home', [own('db.r6g.large')], 'db.x2g.medium', undefined],
     ['as large as the class', [own('db.x2g.xlarge')], 'db.r6g.8xlarge', undefined],
   ])('to a standby that is %s', (_, instances, home, when) =>
-    expect(plan(withKey, instances, home).plan.addInstance?.when).toBe(when),
+    expect(plan(withKey, instances, home).planFields.addInstance?.when).toBe(when),
   );
 
   test('promises no wait for an instance that is there', () => {
     expect(plan(withKey, [musters('available')])).toMatchObject({
-      plan: { addInstance: { isPresent: true } },
+      planFields: { addInstance: { isPresent: true } },
       notices: [],
     });
   });
 
   test('warns of less memory than at home, and adds nothing without the key', () => {
     expect(plan(withoutKey, [own('db.r6g.large')], 'db.x2g.large')).toEqual({
-      plan: {},
+      planFields: {},
       notices: [expect.stringMatching(/has 16 GiB \(db.r6g.large\) of memory, and home’s has 32 GiB/)],
     });
     expect(plan(withKey, [], 'db.r6g.4xlarge').notices.at(-1)).toMatch(/has 64 GiB .* has 128 GiB/);

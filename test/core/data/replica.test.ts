@@ -51,7 +51,7 @@ function observed(instance: RdsInstance, lagPoints = points(1, 1), homeInstance?
       instance,
       homeInstance,
       lagPoints,
-      completeAt_ms: findReplicatedUntil_ms(instance, lagPoints, [], Date.parse(START)),
+      replicatedUntil_ms: findReplicatedUntil_ms(instance, lagPoints, [], Date.parse(START)),
     },
   };
 }
@@ -97,9 +97,9 @@ describe('a planned move', () => {
   });
 
   test('takes an empty replication slot as the proof for PostgreSQL alone', () => {
-    const completeAt_ms = (instance: RdsInstance) =>
+    const replicatedUntil_ms = (instance: RdsInstance) =>
       findReplicatedUntil_ms(instance, points(280), points(0), 1_000_000);
-    expect([completeAt_ms(POSTGRES), completeAt_ms(REPLICA)]).toEqual([940_000, 0]);
+    expect([replicatedUntil_ms(POSTGRES), replicatedUntil_ms(REPLICA)]).toEqual([940_000, 0]);
   });
 
   test('asks about a forced one if the fence is not confirmed', () => {

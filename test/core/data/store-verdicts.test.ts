@@ -5,7 +5,7 @@ import { known, unknown } from '../../../core/base/observed.ts';
 import { evaluateTableReplication } from '../../../core/data/dynamodb-table/table.ts';
 import { estimateBucketLoss, evaluateBucketReplication } from '../../../core/data/s3-bucket/bucket.ts';
 import { listCopyFaults } from '../../../core/data/s3-bucket/coverage.ts';
-import { listOneRegionTables, listStores } from '../../../core/data/stores.ts';
+import { listSingleWriterTables, listStores } from '../../../core/data/stores.ts';
 import { at, failed, metrics, wellCopied, wholeRule } from './buckets.ts';
 import { ACTIVE, table } from './tables.ts';
 
@@ -67,7 +67,9 @@ describe('a bucket', () => {
     ['a bounded time if it once showed a lag', lags([at(0), at(5, 120)]), 65],
     ['a bounded time if another rule shows one', lags([at(0)], [at(5)]), 65],
   ])('whose region may be long lost loses %s', (_, change, rpo_s) => {
-    expect(estimateBucketLoss(bucket(change), { ...way, isForced: true, mayBeLongLost: true }).rpo_s).toBe(rpo_s);
+    expect(estimateBucketLoss(bucket(change), { ...way, isForced: true, mayOutagePredateMetrics: true }).rpo_s).toBe(
+      rpo_s,
+    );
   });
 
   test('has no measured loss if its only rule has published no lag', () => {
@@ -155,9 +157,9 @@ describe('a table', () => {
   const carts = { kind: 'dynamodb-table', name: 'carts' } as const;
   const files = { kind: 's3-bucket', home: 'carts', standby: 'carts-usw2' } as const;
   test('stops the old region only if it says that one region writes', () => {
-    expect(listOneRegionTables({ data: [carts, files, { ...carts, name: 'bills', writes: 'one-region' }] })).toEqual([
-      'bills',
-    ]);
+    expect(listSingleWriterTables({ data: [carts, files, { ...carts, name: 'bills', writes: 'one-region' }] })).toEqual(
+      ['bills'],
+    );
   });
   test('is another store than a bucket of its name', () => {
     expect(listStores({ data: [carts, files] })).toEqual([carts, files]);

@@ -3,7 +3,7 @@ import type { ApprovalConfig } from '../../../core/base/config/schema.ts';
 import {
   checkCanStop,
   checkTypedConfirmation,
-  createBallot,
+  createVotingContext,
   evaluateQuorum,
   evaluateVote,
   formatSingleApproverWarning,
@@ -17,7 +17,7 @@ import type { Operation } from '../../../core/engine/operation.ts';
 import {
   findSoloVote,
   getRequiredConfirmation,
-  getSoloApprovalTime,
+  getSoloApprovalAllowedAt,
   haveAllPagesFailed,
 } from '../../../core/engine/solo-approval.ts';
 import type { StepId } from '../../../core/engine/steps.ts';
@@ -46,11 +46,11 @@ function getLastRound({ rounds }: Operation) {
   return round;
 }
 const count = (operation: Operation) =>
-  evaluateQuorum(createBallot(CONFIG, operation), getLastRound(operation), later(200));
+  evaluateQuorum(createVotingContext(CONFIG, operation), getLastRound(operation), later(200));
 function judge(operation: Operation, slackUser: string, change: Partial<VoteRequest> = {}, seconds = 200): string {
   const { round } = getLastRound(operation);
   const cast = { slackUser, choice: 'approve', round, nonce: NONCE, step: undefined, reason: undefined } as const;
-  const result = evaluateVote(createBallot(CONFIG, operation), { ...cast, ...change }, later(seconds));
+  const result = evaluateVote(createVotingContext(CONFIG, operation), { ...cast, ...change }, later(seconds));
   return result.accepted ? 'accepted' : result.refusal.code;
 }
 
@@ -72,7 +72,7 @@ describe('the rule', () => {
     const deletion = { ...TERMS.rule, people: 3 };
     const operation = request([APPROVED, ask(2, 70, { plan: DELETION })], [BO], { ...TERMS, deletion });
     expect(getApprovalRule(operation)).toEqual(deletion);
-    expect(createBallot(CONFIG, operation, operation.rounds[0]).rule).toEqual(TERMS.rule);
+    expect(createVotingContext(CONFIG, operation, operation.rounds[0]).rule).toEqual(TERMS.rule);
     expect(hasQuorum(CONFIG, operation)).toBe(true);
   });
   test.each([
@@ -91,7 +91,7 @@ describe('the request as a vote', () => {
     ['for another plan', [decide(1, 'expired', 60), ask(2, 70, { planHash: 'other' })], false],
   ])('%s', (_, events, isCounted) => {
     const operation = request(events);
-    const remaining = listRemainingApprovers(createBallot(CONFIG, operation), getLastRound(operation));
+    const remaining = listRemainingApprovers(createVotingContext(CONFIG, operation), getLastRound(operation));
     expect(count(operation)).toMatchObject({ state: 'pending', approverIds: isCounted ? ['ana'] : [] });
     expect(judge(operation, 'U0ANA')).toBe(isCounted ? 'requester-does-not-count' : 'accepted');
     expect(remaining.map(({ id }) => id)).toEqual(isCounted ? ['bo', 'chen'] : ['ana', 'bo', 'chen']);
@@ -110,7 +110,7 @@ describe('the request as a vote', () => {
 describe('a vote', () => {
   test.each(['extend', 'retry', 'skip'] as const)('to %s is no approval, and does not use one up', (choice) => {
     const operation = request([], [vote('bo', choice, 50, PLAN)]);
-    const remaining = listRemainingApprovers(createBallot(CONFIG, operation), getLastRound(operation));
+    const remaining = listRemainingApprovers(createVotingContext(CONFIG, operation), getLastRound(operation));
     expect([count(operation).state, judge(operation, 'U0BO')]).toEqual(['pending', 'accepted']);
     expect(remaining.map(({ id }) => id)).toEqual(['bo', 'chen']);
   });
@@ -163,7 +163,7 @@ describe('one person alone', () => {
   });
   test('has waited as long when the votes are counted again later', () => {
     const operation = request([APPROVED, ask(2, 70)], [], SOLO);
-    expect(operation.rounds.map((round) => getSoloApprovalTime(SOLO.rule, operation, round))).toEqual([
+    expect(operation.rounds.map((round) => getSoloApprovalAllowedAt(SOLO.rule, operation, round))).toEqual([
       later(306),
       later(370),
     ]);
@@ -250,7 +250,7 @@ describe('a decision about a pause', () => {
     ['U0ANA', [], /Bo Larsen, Chen Wei/, /Ana/],
     ['U0BO', [vote('chen', 'retry', 90, PLAN, { step: 'verify' })], /retried.*Chen Wei|Chen Wei.*retried/, /skipped/],
   ])('that is refused names who can decide, or who did: %s', (slackUser, votes, said, unsaid) => {
-    const ballot = createBallot(CONFIG, request([APPROVED, pause('verify')], [BO, ...votes]));
+    const ballot = createVotingContext(CONFIG, request([APPROVED, pause('verify')], [BO, ...votes]));
     const result = evaluateVote(ballot, { ...SKIP, slackUser, round: 1, nonce: NONCE, reason: 'seen' }, later(200));
     const text = result.accepted ? '' : `${result.refusal.sentence} ${result.refusal.next}`;
     expect(text).toMatch(said);

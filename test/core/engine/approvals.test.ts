@@ -3,7 +3,7 @@ import type { ApprovalConfig } from '../../../core/base/config/schema.ts';
 import { known } from '../../../core/base/observed.ts';
 import { checkRole, checkSlackAccount, findIdentity } from '../../../core/base/people.ts';
 import {
-  createBallot,
+  createVotingContext,
   evaluateQuorum,
   evaluateVote,
   formatRemainingApprovers,
@@ -214,7 +214,7 @@ describe('a request', () => {
       const there = planned('lost', { topology: { database: known(database({ members: members('standby') })) } });
       const operation = fold(opening(there.plan, there.facts));
       expect(judged(operation, abort)).toBe('past-no-return');
-      const refusal = evaluateVote(createBallot(config(), operation), abort, later(30));
+      const refusal = evaluateVote(createVotingContext(config(), operation), abort, later(30));
       expect(refusal.accepted ? '' : refusal.refusal.sentence).toContain(STANDBY);
     });
     test('is refused once the writer was seen in the target region, and not before', () => {

@@ -239,7 +239,7 @@ describe('an unfence', () => {
       findApprovalInvalidation(plan, facts, {
         database: known(database({ members: members(writer) })),
         at: later(10),
-        home: 'not-asked',
+        homeResponse: 'not-asked',
       });
     expect(look('home')).toBeUndefined();
     expect(look('standby')).toContain(STANDBY);
@@ -248,7 +248,7 @@ describe('an unfence', () => {
       findApprovalInvalidation(parts(planned('standby')).plan, facts, {
         database: undefined,
         at: later(10),
-        home: 'silent',
+        homeResponse: 'silent',
       }),
     ).toBe(undefined);
   });

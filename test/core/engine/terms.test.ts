@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import type { Config } from '../../../core/base/config/schema.ts';
 import {
-  createBallot,
+  createVotingContext,
   evaluateQuorum,
   evaluateVote,
   formatRemainingApprovers,
@@ -12,7 +12,7 @@ import {
 import { evaluateGate, hasQuorum } from '../../../core/engine/gate.ts';
 import type { NewEvent } from '../../../core/engine/ledger.ts';
 import { getCurrentRound, type Operation } from '../../../core/engine/operation.ts';
-import { createTerms, getApprovedApp, hashTerms, isSameTerms, type Terms } from '../../../core/engine/terms.ts';
+import { areSameTerms, createTerms, getApprovedApp, hashTerms, type Terms } from '../../../core/engine/terms.ts';
 import { hashPlan } from '../../../core/plan/plan.ts';
 import { FAILOVER } from '../acts.ts';
 import { config, digest, fold, later, NONCE, opening, planned, shop, timed, vote } from '../fixture.ts';
@@ -51,7 +51,7 @@ const moved = timed(
 function state(operation: Operation, of: Config) {
   const round = getCurrentRound(operation);
   if (round === undefined) throw new Error('no one was asked');
-  return evaluateQuorum(createBallot(of, operation), round, later(100));
+  return evaluateQuorum(createVotingContext(of, operation), round, later(100));
 }
 
 describe('a decision stays valid', () => {
@@ -115,7 +115,7 @@ describe('while people are asked', () => {
   });
   test('the names of those who can still approve follow these rules', () => {
     const round = getCurrentRound(asked());
-    const names = (of: Config) => round && formatRemainingApprovers(createBallot(of, asked()), round);
+    const names = (of: Config) => round && formatRemainingApprovers(createVotingContext(of, asked()), round);
     expect(names(THEN)).toBe('Bo Larsen, Chen Wei');
     expect(names(without('bo'))).toBe('Chen Wei');
     expect(names(deployed(({ people }) => Object.assign(people['dee'] ?? {}, { approver: true })))).toBe(
@@ -134,7 +134,7 @@ describe('a button pressed after a deployment', () => {
     reason: 'because',
   });
   const judged = (of: Config, operation: Operation, request: VoteRequest) => {
-    const judgement = evaluateVote(createBallot(of, operation), request, later(100));
+    const judgement = evaluateVote(createVotingContext(of, operation), request, later(100));
     return judgement.accepted ? 'accepted' : judgement.refusal.code;
   };
   const dee = deployed(({ people }) => Object.assign(people['dee'] ?? {}, { approver: true }));
@@ -226,7 +226,7 @@ describe('the stored configuration of an operation', () => {
   });
   test('keeps its hash when the ledger returns its keys in another order', () => {
     const stored = JSON.parse(JSON.stringify(TERMS)) as Terms;
-    expect(isSameTerms(stored, TERMS)).toBe(true);
+    expect(areSameTerms(stored, TERMS)).toBe(true);
     expect(hashTerms(stored, digest)).toBe(plan.terms);
   });
   test('of the largest application fits into an event: DynamoDB allows 400 KB', () => {

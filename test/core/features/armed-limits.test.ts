@@ -8,7 +8,7 @@ import {
   decideArmedPromote,
   HOLD_REASONS,
   isTransientHold,
-  preferLastingHold,
+  withLastingHoldText,
 } from '../../../core/features/armed/decide.ts';
 import type { Plan, PlanFacts } from '../../../core/plan/plan.ts';
 import { ANNOUNCED, APP, PLANNED, silentCheck } from '../../lambdas/features/armed/fixture.ts';
@@ -89,7 +89,7 @@ test('only the witnesses and a running operation may change within minutes', () 
 test('no lasting reason is named while home answers the newest check', () => {
   const hold = createArmedHold('home-answers', 'it answers');
   const placements = ROW.with(-1, { ...silentCheck(0), lostSince: {} });
-  expect(preferLastingHold(hold, { ...FACTS, placements, readinessCheckedAt: undefined })).toEqual(hold);
+  expect(withLastingHoldText(hold, { ...FACTS, placements, readinessCheckedAt: undefined })).toEqual(hold);
 });
 
 test.each<[string, object, boolean]>([

@@ -2,7 +2,7 @@ import { describe, expect, test } from 'vitest';
 import type { RecordSetSummary } from '../../../core/aws/record-sets.ts';
 import { known, unknown } from '../../../core/base/observed.ts';
 import { findConfigWarnings } from '../../../core/config/warnings.ts';
-import { createBallot, evaluateQuorum } from '../../../core/engine/approvals.ts';
+import { createVotingContext, evaluateQuorum } from '../../../core/engine/approvals.ts';
 import { findOpenVetoWindow, MUSTER_IDENTITY } from '../../../core/engine/armed.ts';
 import { hasQuorum } from '../../../core/engine/gate.ts';
 import type { NewEvent } from '../../../core/engine/ledger.ts';
@@ -13,7 +13,7 @@ import {
   type ArmedFacts,
   decideArmedPromote,
   isTransientHold,
-  preferLastingHold,
+  withLastingHoldText,
 } from '../../../core/features/armed/decide.ts';
 import { decideVetoWindow } from '../../../core/features/armed/veto-window.ts';
 import { armedLimitCheck } from '../../../core/features/readiness/checks/armed.ts';
@@ -123,7 +123,7 @@ describe('the decision', () => {
   ])('while resolvers lead home, people read the reason that lasts: %s', (says, change) => {
     const facts = factsAt(0, { placements: row(0, check(-3, 'silent', leadingTo(HOME))), ...change });
     const decision = decideArmedPromote(facts, PLANNED);
-    expect(isTransientHold(decision) && preferLastingHold(decision, facts)).toEqual({
+    expect(isTransientHold(decision) && withLastingHoldText(decision, facts)).toEqual({
       does: 'hold',
       why: 'checkers-disagree',
       says: expect.stringContaining(says),
@@ -310,7 +310,9 @@ describe('the gate', () => {
         announced,
         people.map((id) => vote(id, 'approve', 20, PLANNED.plan)),
       );
-      return operation.rounds.map((round) => evaluateQuorum(createBallot(CONFIG, operation), round, later(21)).state);
+      return operation.rounds.map(
+        (round) => evaluateQuorum(createVotingContext(CONFIG, operation), round, later(21)).state,
+      );
     });
     expect(states).toEqual([['pending'], ['approved']]);
   });

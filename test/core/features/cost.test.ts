@@ -5,7 +5,7 @@ import {
   COST_FIGURES,
   type CostFigures,
   findCostFigureProblems,
-} from '../../../core/base/config/figures.ts';
+} from '../../../core/base/config/cost-figures.ts';
 import { computeCostPerHour, computeOutageCost, computeStandbyBusinessCase } from '../../../core/features/cost/cost.ts';
 
 const OUTAGE: CostFigures = {

@@ -1,13 +1,13 @@
 import { expect, test } from 'vitest';
 import type { LedgerEvent } from '../../../core/engine/ledger.ts';
-import { findSpreadOutage } from '../../../core/features/watch/spread-outage.ts';
+import { findOutageSpreadToAllUsers } from '../../../core/features/watch/spread-outage.ts';
 import { later, shop } from '../fixture.ts';
 import { HOME, placementOf, type Scene, STANDBY } from '../placements.ts';
 
 const DOWN: Scene = { home: 'lost' };
 const PARTIAL: Scene = { dns: [HOME, STANDBY] };
 const find = (scenes: readonly Scene[], reported: object = {}, isPosted = true) =>
-  findSpreadOutage(
+  findOutageSpreadToAllUsers(
     [
       {
         type: 'service-changed',

@@ -24,7 +24,7 @@ test.each<[string, ApplicationConfig, Partial<Topology>, boolean]>([
   ['only muster.yaml tells the routing', DECLARED, { recordSets: unknown('silent') }, false],
   ['the last move went home', DECLARED, { intendedRegion: blog.home }, false],
   ['the last move went to the standby', DECLARED, { intendedRegion: blog.standby }, true],
-  ['an approved operation plans again', DECLARED, { isBegun: true }, true],
+  ['an approved operation plans again', DECLARED, { isReplanning: true }, true],
   ['people have moved the latency set', DECLARED, sets(standby.target, LATENCY), true],
   ['a failover set leads home', blog, sets(home.target, { Failover: 'PRIMARY' }), true],
 ])('resolvers give the standby, and %s', (_, app, facts, isProof) => {

@@ -24,7 +24,7 @@ describe('the approval', () => {
   const voided = (
     seen: ReturnType<typeof topology>['database'],
     { of = plan, from = facts, home = 'silent' }: { of?: Plan; from?: PlanFacts; home?: 'silent' | 'answered' } = {},
-  ) => findApprovalInvalidation(of, from, { database: seen, at: later(30), home });
+  ) => findApprovalInvalidation(of, from, { database: seen, at: later(30), homeResponse: home });
   const now = (change: Parameters<typeof database>[0] = {}) => known(database(change));
   test('holds while nothing that people approved has changed', () => {
     expect(voided(now())).toBeUndefined();

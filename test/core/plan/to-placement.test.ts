@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import type { TrafficObserved } from '../../../core/aws/topology.ts';
 import { known } from '../../../core/base/observed.ts';
 import { getUserAccess } from '../../../core/plan/placement.ts';
-import { toRouting } from '../../../core/plan/to-placement.ts';
+import { toRoutingPlacement } from '../../../core/plan/to-placement.ts';
 import { shop } from '../fixture.ts';
 import { AWAY, placed } from '../placed.ts';
 
@@ -13,5 +13,5 @@ test.each<[Omit<TrafficObserved, 'addresses'>, boolean]>([
 ])('one answer of the application speaks for all users only if the resolvers agree: %j', (seen, isKnown) => {
   const placement = placed(AWAY);
   const traffic = { ...known({ ...seen, addresses: [] }), at: placement.at };
-  expect(getUserAccess({ ...placement, ...toRouting(traffic, placement.users, shop()) }).known).toBe(isKnown);
+  expect(getUserAccess({ ...placement, ...toRoutingPlacement(traffic, placement.users, shop()) }).known).toBe(isKnown);
 });

@@ -3,10 +3,10 @@ import { formatConfigProblem } from '../../../core/base/config/problem.ts';
 import type { Config } from '../../../core/base/config/schema.ts';
 import { OPERATION_KINDS } from '../../../core/base/kinds.ts';
 import { parseConfig } from '../../../core/config/parse.ts';
-import { createBallot, evaluateQuorum, evaluateVote } from '../../../core/engine/approvals.ts';
+import { createVotingContext, evaluateQuorum, evaluateVote } from '../../../core/engine/approvals.ts';
 import { evaluateGate } from '../../../core/engine/gate.ts';
 import { getCurrentRound, type Operation } from '../../../core/engine/operation.ts';
-import { getSoloApprovalTime } from '../../../core/engine/solo-approval.ts';
+import { getSoloApprovalAllowedAt } from '../../../core/engine/solo-approval.ts';
 import { createTerms, getConfiguredApprovalRule } from '../../../core/engine/terms.ts';
 import type { Plan } from '../../../core/plan/plan.ts';
 import { renderApprovalModal } from '../../../core/slack/messages/confirm.ts';
@@ -46,7 +46,7 @@ function askedTwice(
 
 const judged = (operation: Operation, seconds: number, slackUser = 'U0ANA', of = alone) => {
   const wanted = { slackUser, choice: 'approve-alone', round: 2, nonce: NONCE, step: undefined, reason: 'no' } as const;
-  const judgement = evaluateVote(createBallot(of, operation), wanted, later(seconds));
+  const judgement = evaluateVote(createVotingContext(of, operation), wanted, later(seconds));
   return judgement.accepted ? 'accepted' : judgement.refusal.code;
 };
 
@@ -95,7 +95,7 @@ describe('one person may approve alone', () => {
     if (round === undefined) throw new Error('people are asked');
     const { plan } = round;
     const from = (change: Partial<Plan>) =>
-      getSoloApprovalTime(PROMOTE as never, operation, { ...round, plan: { ...plan, ...change } });
+      getSoloApprovalAllowedAt(PROMOTE as never, operation, { ...round, plan: { ...plan, ...change } });
     expect(OPERATION_KINDS.filter((kind) => from({ kind }) !== undefined)).toEqual(['promote']);
     expect(from({ drill: { isLive: true }, forced: false })).toBeUndefined();
     const rules = OPERATION_KINDS.filter(
@@ -114,7 +114,7 @@ describe('the vote of one person alone', () => {
   };
   const state = (operation: Operation) => {
     const round = getCurrentRound(operation);
-    return round && evaluateQuorum(createBallot(alone, operation), round, later(1_700));
+    return round && evaluateQuorum(createVotingContext(alone, operation), round, later(1_700));
   };
 
   test('completes the quorum only if it was given late enough', () => {
@@ -136,7 +136,7 @@ describe('the vote of one person alone', () => {
     );
     const press = { slackUser: 'U0ANA', round: 2, nonce: NONCE, step: 'verify', reason: undefined } as const;
     const of = (choice: 'retry' | 'skip') =>
-      evaluateVote(createBallot(alone, approved), { ...press, choice }, later(1_302)).accepted;
+      evaluateVote(createVotingContext(alone, approved), { ...press, choice }, later(1_302)).accepted;
     expect([of('retry'), of('skip')]).toEqual([true, false]);
   });
 

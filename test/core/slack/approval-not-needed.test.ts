@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { createBallot, evaluateVote } from '../../../core/engine/approvals.ts';
+import { createVotingContext, evaluateVote } from '../../../core/engine/approvals.ts';
 import { evaluateGate } from '../../../core/engine/gate.ts';
 import { getCurrentRound } from '../../../core/engine/operation.ts';
 import { renderRootMessage } from '../../../core/slack/messages/root.ts';
@@ -48,7 +48,7 @@ test('a question about a step is over with the step', () => {
 
 test.each(['approve', 'extend'] as const)('%s does not count any more, and says so', (choice) => {
   const streams = endedByItself();
-  const judged = evaluateVote(createBallot(config, streams.operation()), voteOf(choice), streams.now);
+  const judged = evaluateVote(createVotingContext(config, streams.operation()), voteOf(choice), streams.now);
   expect(judged).toMatchObject({ accepted: false, refusal: { code: 'request-not-needed' } });
 });
 

@@ -22,7 +22,7 @@ const moved = (...more: Parameters<typeof approvedOperation>[0] & object): Opera
 
 describe('the bake of a planned move', () => {
   test('lasts for the configured minutes after a verified move', () => {
-    expect(findBake([moved()], app)?.until).toBe(later(600 + 30 * 60));
+    expect(findBake([moved()], app)?.endsAt).toBe(later(600 + 30 * 60));
   });
   test.each<[string, Operation]>([
     [

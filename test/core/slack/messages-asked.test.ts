@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import { toPlainMessage } from '../../../core/engine/format/block-kit.ts';
+import { toFallbackMessage } from '../../../core/engine/format/block-kit.ts';
 import { formatLossShort } from '../../../core/engine/format/loss.ts';
 import { getGenericMethodTitle } from '../../../core/engine/format/text.ts';
 import { getCurrentRound } from '../../../core/engine/operation.ts';
@@ -89,7 +89,7 @@ describe.each(STATES)('%s', (_, state) => {
 
   test('every message with an Approve button shows the hash and the plan that are voted on', () => {
     const message = renderRootMessage(operation, config, streams.now);
-    for (const one of [message, toPlainMessage(message)]) {
+    for (const one of [message, toFallbackMessage(message)]) {
       expect(buttonsOf(one).map((button) => button.action_id)).toContain('approve');
       const approve = buttonsOf(one).find((button) => button.action_id === 'approve');
       expect(JSON.parse(approve?.value ?? '')).toEqual({ operation: operation.id, round: round.round });

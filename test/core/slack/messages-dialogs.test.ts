@@ -4,7 +4,7 @@ import { refuse } from '../../../core/base/refusals.ts';
 import { formatDuration, formatSlackDateTime, formatUtc, getStepTitle } from '../../../core/engine/format/text.ts';
 import { createTerms } from '../../../core/engine/terms.ts';
 import { describeSteps } from '../../../core/operations/describe.ts';
-import { formatSourceDependencies, type Plan } from '../../../core/plan/plan.ts';
+import { formatSourceRegionDependencies, type Plan } from '../../../core/plan/plan.ts';
 import { renderApprovalModal, renderPauseDecisionModal } from '../../../core/slack/messages/confirm.ts';
 import { renderPlanModal, renderReasonModal } from '../../../core/slack/messages/modals.ts';
 import { renderRootMessage } from '../../../core/slack/messages/root.ts';
@@ -205,14 +205,14 @@ describe('the steps of a plan', () => {
     const step = does(choice.plan, 'promote-database');
     expect(step).toMatchObject({ region: 'us-east-1', calls: ['rds:SwitchoverGlobalCluster'], isIrreversible: true });
     expect(does(choice.plan, 'fence')?.applies).toBe(false);
-    expect(formatSourceDependencies(choice.plan)).toContain('RDS');
+    expect(formatSourceRegionDependencies(choice.plan)).toContain('RDS');
   });
 
   test('needs nothing of home for a forced move with the strategy stop', () => {
     const [choice] = choicesOf();
     if (choice === undefined) throw new Error('no plan');
     const plan = { ...choice.plan, traffic: { ...choice.plan.traffic, strategy: 'stop' } } as const;
-    expect(formatSourceDependencies(plan)).toBeUndefined();
+    expect(formatSourceRegionDependencies(plan)).toBeUndefined();
     expect(does(plan, 'switch-traffic')).toMatchObject({
       region: 'us-west-2',
       calls: ['s3:PutObject'],

@@ -7,7 +7,7 @@ import {
   packSections,
   quoteText,
   SLACK_LIMITS,
-  toPlainMessage,
+  toFallbackMessage,
   truncateMrkdwn,
 } from '../../../core/engine/format/block-kit.ts';
 import { formatStatusDetails } from '../../../core/features/status/status-message.ts';
@@ -118,7 +118,7 @@ describe.each(SCENES.map((scene, n) => ({ scene, n })))('with words that are too
     for (const streams of stages(cfg, scene)) {
       const message = renderRootMessage(streams.operation(), cfg, streams.now);
       fits(message);
-      fits(toPlainMessage(message));
+      fits(toFallbackMessage(message));
       expect(JSON.stringify(message)).not.toContain('<!channel>');
     }
   });

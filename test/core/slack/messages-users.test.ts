@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import type { Act } from '../../../core/aws/acts.ts';
 import { readMessageClaims } from '../../../core/engine/claims.ts';
-import { formatNoAbortNotice, formatPointOfNoReturn } from '../../../core/engine/format/text.ts';
+import { formatNoAbortNotice, formatPlannedNoReturn } from '../../../core/engine/format/text.ts';
 import { wasOldDatabaseWritten } from '../../../core/engine/users.ts';
 import { summarizeUsers } from '../../../core/plan/users.ts';
 import { renderRootMessage } from '../../../core/slack/messages/root.ts';
@@ -85,7 +85,7 @@ test('users who keep their region and their writer are not said to be interrupte
 test('without a database the move of users is the point of no return, as the step enforces it', () => {
   const { plan } = approved('proposed').operation();
   const stateless = { ...plan, database: { method: 'none' } } as typeof plan;
-  expect(formatPointOfNoReturn(stateless)).toMatch(/^once users begin to move to us-west-2, it cannot be aborted/);
+  expect(formatPlannedNoReturn(stateless)).toMatch(/^once users begin to move to us-west-2, it cannot be aborted/);
   expect(formatNoAbortNotice(stateless)).toBe('*No abort* once users begin to move to us-west-2. You can move back.');
 });
 

@@ -2,8 +2,8 @@ import { describe, expect, test } from 'vitest';
 import type { FenceState } from '../../../core/engine/fence/observation.ts';
 import type { Note } from '../../../core/engine/notes.ts';
 import {
+  findFencedTimeBeforeUnreachable,
   findFenceGap,
-  findStopTimeBeforeSilence,
   getLatestFenceVerdict,
   lacksConfirmedFence,
   wasFenceBroken,
@@ -78,7 +78,7 @@ test.each<[string, readonly Timed[], number | undefined]>([
   ['no time if it never answered', [fenceStep('unreachable', 70)], undefined],
   ['no time if it still answers', [fenced, observed('draining', 200)], undefined],
 ])('a home that may have fallen silent since its stop has %s', (_, events, seconds) => {
-  expect(findStopTimeBeforeSilence(approvedOperation(events, lost))).toBe(seconds && later(seconds));
+  expect(findFencedTimeBeforeUnreachable(approvedOperation(events, lost))).toBe(seconds && later(seconds));
 });
 
 describe('the step `fence`', () => {

@@ -4,8 +4,8 @@ import { ECSClient, ListClustersCommand } from '@aws-sdk/client-ecs';
 import { afterEach, expect, test } from 'vitest';
 import { createBestEffortRetry, createClientConfig } from '../../../lambdas/base/clients.ts';
 import { fetchAndClose, withFreshConnections } from '../../../lambdas/base/connections.ts';
-import { startWaitBudget, withWaitBudget } from '../../../lambdas/base/deadline.ts';
 import { tryCall } from '../../../lambdas/base/errors.ts';
+import { startWaitBudget, withWaitBudget } from '../../../lambdas/base/wait-budget.ts';
 
 /** Node's own agents and fetch, over loopback: the simulator has stand-ins for both. */
 let server: Server | undefined;

@@ -155,7 +155,7 @@ describe('the environment of a function', () => {
       macKeyId: 'k',
       secretIds: { signing: 's', botToken: 'b', selfTest: 'e' },
       stateMachineArnPrefix: 'arn:aws:states:us-west-2:1:stateMachine:muster',
-      experimentTemplates: {},
+      experimentTemplateIds: {},
     });
   });
   test.each(['MUSTER_TABLE', 'MUSTER_MAC_KEY_ID', 'MUSTER_SIGNING_SECRET_ID', 'MUSTER_MACHINES'])(

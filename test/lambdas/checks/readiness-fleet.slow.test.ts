@@ -54,7 +54,7 @@ const SERVICES: Readonly<Record<string, string>> = {
 
 test('a fleet of 100 applications is checked completely, in time, and within half of the usual rate limits', async () => {
   const rates = new Rates({ now_ms: () => Date.now() } as Clock);
-  const send = async ({ action, region, input }: Omit<ReadRequest<unknown>, 'answer'>): Promise<unknown> => {
+  const send = async ({ action, region, input }: Omit<ReadRequest<unknown>, 'schema'>): Promise<unknown> => {
     const [iam = '', name = ''] = action.split(':');
     const place = { account: '111122223333', region, service: SERVICES[iam] ?? iam };
     // Twice, because an operation of another team may need the other half.

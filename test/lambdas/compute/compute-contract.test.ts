@@ -154,7 +154,7 @@ describe.each(Object.entries(FIXTURES))('a service of the kind %s', (_, { config
   test('has a client, a command and the bash functions for all that its rules promise', () => {
     const service = configure('web');
     const rules = getComputeRules(service);
-    const canRestart = rules.calls.restart.length > 0;
+    const canRestart = rules.callsByPurpose.restart.length > 0;
     expect(getTaskClient(service, STANDBY, 'standby', OWN) !== null).toBe(canRestart);
     expect(rules.listRestartCommands('standby', STANDBY).length > 0).toBe(canRestart);
     for (const name of ['read_count', 'read_bounds', 'set_capacity', 'restart', 'list_target_groups'])

@@ -133,7 +133,7 @@ describe.each(Object.entries(FIXTURES))('a database of the kind %s', (_, fixture
   const app: ApplicationConfig = { ...SHOP, database: fixture.database };
   const observe = (one = app) => getDatabaseClient(one).observe(OWN, { now_ms: world.clock.now_ms() });
   const planAway = async (verdict: HomeVerdict, choice: MethodChoice = 'proposed') =>
-    planPromote('shop', app, topology(verdict, { database: await observe(), isBegun: true }), choice);
+    planPromote('shop', app, topology(verdict, { database: await observe(), isReplanning: true }), choice);
 
   async function planHome(): Promise<Plan> {
     const [database, homeDatabase] = await Promise.all([observe(), observe(orientAppForMove(app, { from: STANDBY }))]);

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import type { Ledger } from '../../../lambdas/engine/ledger.ts';
-import { readOutageStarts } from '../../../lambdas/engine/placement-history.ts';
+import { readOutageStartTimes } from '../../../lambdas/engine/placement-history.ts';
 import { HOME } from '../../core/fixture.ts';
 
 const ago = (minutes: number): string => new Date(Date.now() - minutes * 60_000).toISOString();
@@ -18,8 +18,10 @@ test.each<[string, object | undefined, true | undefined]>([
   ],
   ['a home that was lost long before the outage', { ...lostFor(60), outage: { since: ago(1) } }, undefined],
   ['a lost home without an outage', { lostSince: { [HOME]: ago(60) } }, undefined],
-])('a store’s metrics reach back to a home that served: %s', async (_, recorded, isRecent) => {
+])('a store’s metrics reach back to a home that served: %s', async (_, recorded, wasHomeServingRecently) => {
   const event = { type: 'placement-observed', data: { placement: { at: ago(0) }, ...recorded } };
   const ledger = { placement: () => 'placement', readNewest: async () => (recorded ? [{ event }] : []) };
-  expect((await readOutageStarts(ledger as unknown as Ledger, 'shop', HOME))?.isRecent).toBe(isRecent);
+  expect((await readOutageStartTimes(ledger as unknown as Ledger, 'shop', HOME))?.wasHomeServingRecently).toBe(
+    wasHomeServingRecently,
+  );
 });

@@ -2,7 +2,7 @@ import { afterAll, beforeEach, describe, expect, test, vi } from 'vitest';
 import type { NewEvent } from '../../../core/engine/ledger.ts';
 import { formatGroupText, renderGroupMessage } from '../../../core/features/groups/group-message.ts';
 import { loadGroupView } from '../../../lambdas/features/groups/queries.ts';
-import { recordGroupVote, renderGroupVoteModal } from '../../../lambdas/features/groups/vote.ts';
+import { loadGroupVoteModal, recordGroupVote } from '../../../lambdas/features/groups/vote.ts';
 import { recordVote } from '../../../lambdas/slack/approve/vote.ts';
 import { asked, NONCE, config as single } from '../../core/messages-world.ts';
 import { ENVIRONMENT, memoryLedger } from '../memory-ledger.ts';
@@ -37,7 +37,7 @@ function requestGroup(eventCounts: Record<string, number> = {}, ruleChange = {})
   const context = { config, environment: ENVIRONMENT, ledger, slack: slack as never };
   const openDialog = async (user = 'U0BO') => {
     const press = { actionId: 'approve', user, ids: { operation: group.id } };
-    const view = await renderGroupVoteModal(context, press as never);
+    const view = await loadGroupVoteModal(context, press as never);
     return { text: JSON.stringify(view.blocks), proof: JSON.parse(view.private_metadata ?? '') };
   };
   const submit = (choice: 'approve' | 'decline', proof = {}, slackUser = 'U0BO') => {

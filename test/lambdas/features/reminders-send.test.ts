@@ -4,7 +4,7 @@ import type { ReminderContent } from '../../../core/features/reminders/reminder-
 import { findDueReminder } from '../../../core/features/reminders/round.ts';
 import type { RehearsalHistory } from '../../../lambdas/features/reminders/rehearsal-history.ts';
 import { reserveReminder, sendReminders } from '../../../lambdas/features/reminders/send.ts';
-import { SlackCallError } from '../../../lambdas/slack/notify/refusal.ts';
+import { SlackCallError } from '../../../lambdas/slack/notify/call-errors.ts';
 import type { Slack } from '../../../lambdas/slack/slack.ts';
 import { config } from '../../core/fixture.ts';
 import { memoryLedger } from '../memory-ledger.ts';

@@ -1,5 +1,5 @@
 import { afterAll, afterEach, beforeEach, describe, expect, test, vi } from 'vitest';
-import { createBallot, evaluateQuorum } from '../../../core/engine/approvals.ts';
+import { createVotingContext, evaluateQuorum } from '../../../core/engine/approvals.ts';
 import type { EventData } from '../../../core/engine/ledger.ts';
 import { getCurrentRound } from '../../../core/engine/operation.ts';
 import { createTerms } from '../../../core/engine/terms.ts';
@@ -67,7 +67,7 @@ async function state() {
   const operation = await requireOperation(world, ID);
   const round = getCurrentRound(operation);
   if (round === undefined) throw new Error('people are asked');
-  return evaluateQuorum(createBallot(CONFIG, operation), round, later(100));
+  return evaluateQuorum(createVotingContext(CONFIG, operation), round, later(100));
 }
 
 const votes = (): EventData['vote'][] =>

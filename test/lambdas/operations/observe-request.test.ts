@@ -7,7 +7,7 @@ import { createStreamNames } from '../../../core/base/streams.ts';
 import type { SignedRequest } from '../../../core/slack/inbound.ts';
 import { loadOperation } from '../../../lambdas/engine/ledger.ts';
 import {
-  acquireOperationLock,
+  acquireLockOrFindHolder,
   ensureLockHolderExecution,
   findLockHolder,
 } from '../../../lambdas/operations/operation-lock.ts';
@@ -240,8 +240,8 @@ describe('the lock of an application', () => {
   test('is taken once, however often', async () => {
     const { context, started } = world();
     expect([
-      await acquireOperationLock(context, 'shop', ID, 'ana'),
-      await acquireOperationLock(context, 'shop', ID, 'ana'),
+      await acquireLockOrFindHolder(context, 'shop', ID, 'ana'),
+      await acquireLockOrFindHolder(context, 'shop', ID, 'ana'),
     ]).toEqual([undefined, undefined]);
     expect(started()).toEqual([ID]);
     expect((await findLockHolder(context, 'shop'))?.id).toBe(ID);
@@ -250,15 +250,15 @@ describe('the lock of an application', () => {
   test('is not taken while another operation runs, and is once that ended', async () => {
     const { context, started, held, ledger } = world();
     held(ID);
-    expect((await acquireOperationLock(context, 'shop', OTHER, 'bo'))?.id).toBe(ID);
+    expect((await acquireLockOrFindHolder(context, 'shop', OTHER, 'bo'))?.id).toBe(ID);
     ledger.put(ledger.op(ID), end('declined', 100).event);
     expect(await findLockHolder(context, 'shop')).toBeUndefined();
-    expect([await acquireOperationLock(context, 'shop', OTHER, 'bo'), started()]).toEqual([undefined, [ID, OTHER]]);
+    expect([await acquireLockOrFindHolder(context, 'shop', OTHER, 'bo'), started()]).toEqual([undefined, [ID, OTHER]]);
   });
   test('of an operation that the ledger does not know is free', async () => {
     const { context, held } = world();
     held('promote-shop-20261120-2313-ffff');
-    expect([await findLockHolder(context, 'shop'), await acquireOperationLock(context, 'shop', ID, 'ana')]).toEqual([
+    expect([await findLockHolder(context, 'shop'), await acquireLockOrFindHolder(context, 'shop', ID, 'ana')]).toEqual([
       undefined,
       undefined,
     ]);
@@ -270,7 +270,7 @@ describe('the lock of an application', () => {
       isDone = true;
       of.held(ID);
     });
-    expect((await acquireOperationLock(of.context, 'shop', OTHER, 'bo'))?.id).toBe(ID);
+    expect((await acquireLockOrFindHolder(of.context, 'shop', OTHER, 'bo'))?.id).toBe(ID);
     expect([isDone, of.started()]).toEqual([true, [ID]]);
   });
   test('comes before the request, and the request before the execution', async () => {

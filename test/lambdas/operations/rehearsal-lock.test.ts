@@ -1,7 +1,7 @@
 import { beforeEach, describe, expect, test } from 'vitest';
 import { planDrill } from '../../../core/plan/drill.ts';
 import { hashPlan } from '../../../core/plan/plan.ts';
-import { acquireOperationLock } from '../../../lambdas/operations/operation-lock.ts';
+import { acquireLockOrFindHolder } from '../../../lambdas/operations/operation-lock.ts';
 import type { RequestContext } from '../../../lambdas/slack/context.ts';
 import { FAILOVER } from '../../core/acts.ts';
 import { config, digest, ID, later, opening, shop, TERMS, topology } from '../../core/fixture.ts';
@@ -32,7 +32,7 @@ beforeEach(() => {
   for (const { event } of opening(lost.plan, lost.facts)) ledger.put(ledger.op(ID), event);
 });
 const take = (operation: string) =>
-  acquireOperationLock(
+  acquireLockOrFindHolder(
     { config: config(), environment: ENVIRONMENT, ledger } as unknown as RequestContext,
     'shop',
     operation,

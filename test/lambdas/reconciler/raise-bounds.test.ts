@@ -1,5 +1,5 @@
 import { afterEach, beforeEach, describe, expect, test, vi } from 'vitest';
-import { hasLaterRollbackIn } from '../../../core/reconciler/due.ts';
+import { hasLaterPendingRollback } from '../../../core/reconciler/due.ts';
 import { releaseHeldMinimums, retryScalingBounds } from '../../../lambdas/reconciler/raise-bounds.ts';
 import { resource, setCapacity } from '../../core/acts.ts';
 import { HOME, STANDBY, shop } from '../../core/fixture.ts';
@@ -125,7 +125,7 @@ describe('the minimum that a move held at the count', () => {
     const move = operationWith(moved([]));
     const declined = [prewarmed(10), end('declined', 50)];
     const waitsIn = (region: string, events: typeof declined) =>
-      hasLaterRollbackIn(region, move, [operationWith(events), move], shop());
+      hasLaterPendingRollback(region, move, [operationWith(events), move], shop());
     expect([waitsIn(STANDBY, declined), waitsIn(HOME, declined)]).toEqual([true, false]);
     expect(waitsIn(STANDBY, [...declined, undone([], 60)])).toBe(false);
   });

@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import { formatNoReturn } from '../../../core/engine/format/acts.ts';
+import { formatNoReturnCause } from '../../../core/engine/format/acts.ts';
 import { decideLockAction, formatDeadExecution } from '../../../lambdas/reconciler/locks.ts';
 import { fold, opening } from '../../core/fixture.ts';
 import { approvals, approvedBy, end, lost, noReturn, operationWith } from './operations.ts';
@@ -42,5 +42,5 @@ test('the words about a dead execution name the next command, and say when nothi
   expect(early).toMatch(/TIMED_OUT.*\/dr promote shop/);
   const late = operationWith([...approvedBy(60), noReturn(80)], approvals);
   if (late.noReturn === undefined) throw new Error('it is not past the point of no return');
-  expect(formatDeadExecution(late, 'ABORTED', undefined)).toContain(formatNoReturn(late.noReturn));
+  expect(formatDeadExecution(late, 'ABORTED', undefined)).toContain(formatNoReturnCause(late.noReturn));
 });

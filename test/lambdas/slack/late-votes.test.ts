@@ -2,7 +2,7 @@ import { afterAll, beforeEach, expect, test, vi } from 'vitest';
 import type { VoteChoice } from '../../../core/engine/ledger.ts';
 import { createTerms } from '../../../core/engine/terms.ts';
 import type { StepDependencies } from '../../../lambdas/engine/runner/dependencies.ts';
-import { recordRoundDecision } from '../../../lambdas/engine/runner/round.ts';
+import { recordRoundIfDecided } from '../../../lambdas/engine/runner/round.ts';
 import { requireOperation } from '../../../lambdas/engine/runner/step-events.ts';
 import { recordVote } from '../../../lambdas/slack/approve/vote.ts';
 import { config, ID, later, NONCE, opening, planned } from '../../core/fixture.ts';
@@ -33,10 +33,9 @@ async function pressed(choice: VoteChoice, slow: 'look-up' | 'writing', until: n
     getNow_ms: Date.now,
     createNonce: () => 'n',
   };
-  const settle = async () => recordRoundDecision(world, await requireOperation(world, ID));
+  const settle = async () => recordRoundIfDecided(world, await requireOperation(world, ID));
   const incoming = {
     operation: ID,
-    running: undefined,
     slackUser: 'U0BO',
     choice,
     round: 1,

@@ -1,6 +1,6 @@
 import { afterEach, describe, expect, test, vi } from 'vitest';
-import { toPlainMessage } from '../../../core/engine/format/block-kit.ts';
-import { SlackCallError } from '../../../lambdas/slack/notify/refusal.ts';
+import { toFallbackMessage } from '../../../core/engine/format/block-kit.ts';
+import { SlackCallError } from '../../../lambdas/slack/notify/call-errors.ts';
 import { shownBy } from '../../../sandbox/rehearsal/seen.ts';
 import { asked, over, underWay } from '../../core/messages-world.ts';
 import { NotifyWorld, shownIn } from '../notify-world.ts';
@@ -155,7 +155,7 @@ describe('when Slack fails', () => {
     expect(sent[0]).toBeGreaterThan(sent[1] ?? 99);
     const [root] = world.roots();
     expect(root?.blocks.map((block) => block['type'])).toEqual(['section', 'actions']);
-    expect(toPlainMessage({ text: 'x', blocks: [] }).blocks).toHaveLength(1);
+    expect(toFallbackMessage({ text: 'x', blocks: [] }).blocks).toHaveLength(1);
   });
 
   test('a channel without Muster is named in the error', async () => {

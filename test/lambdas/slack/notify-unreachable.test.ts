@@ -1,5 +1,5 @@
 import { afterEach, expect, test, vi } from 'vitest';
-import { SlackCallError } from '../../../lambdas/slack/notify/refusal.ts';
+import { SlackCallError } from '../../../lambdas/slack/notify/call-errors.ts';
 import type { SlackChannel } from '../../../simulator/slack/model.ts';
 import { asked, Streams, underWay } from '../../core/messages-world.ts';
 import { NotifyWorld } from '../notify-world.ts';

@@ -1,7 +1,7 @@
 import type { DynamoDBStreamEvent } from 'aws-lambda';
 import { afterEach, describe, expect, test, vi } from 'vitest';
+import { SlackCallError } from '../../../lambdas/slack/notify/call-errors.ts';
 import { isUpdatePublished } from '../../../lambdas/slack/notify/publish.ts';
-import { SlackCallError } from '../../../lambdas/slack/notify/refusal.ts';
 import { listOperationUpdates } from '../../../lambdas/slack/notify/stream-updates.ts';
 import { asked, ID, over, Streams, underWay } from '../../core/messages-world.ts';
 import { NotifyWorld, shownIn } from '../notify-world.ts';
@@ -37,8 +37,8 @@ describe('which operations a batch is about', () => {
       {},
     ];
     expect(listOperationUpdates({ Records }, 'us-west-2')).toEqual([
-      { id: 'a', upTo: { opSeq: 3, voteSeq: 2 } },
-      { id: 'b', upTo: { opSeq: 0, voteSeq: 1 } },
+      { id: 'a', newestCursor: { opSeq: 3, voteSeq: 2 } },
+      { id: 'b', newestCursor: { opSeq: 0, voteSeq: 1 } },
     ]);
   });
 

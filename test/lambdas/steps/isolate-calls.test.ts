@@ -48,7 +48,7 @@ function at(seconds: number, events = STARTED): StepContext {
     now_ms: Date.parse(later(seconds)),
     elapsed_s: seconds - 100,
     ledger: memoryLedger({ now: () => later(seconds) }),
-    environment: { ...BASE.environment, experimentTemplates: { shop: 'EXT' } },
+    environment: { ...BASE.environment, experimentTemplateIds: { shop: 'EXT' } },
   };
 }
 const fis = (status: string, usersProblem?: string) =>

@@ -26,7 +26,7 @@ const FAILED = [...CHECKED, noted({ kind: 'isolation-failed', says: 'HTTP 503' }
 const at = (seconds: number, events = VERIFIED, templates: object = { shop: 'EXTshop' }) =>
   ({
     ...contextOf('isolate', seconds, { app, from: drill, events }),
-    environment: { experimentTemplates: templates },
+    environment: { experimentTemplateIds: templates },
   }) as unknown as StepContext;
 const SERVED = { usersProblem: undefined };
 const DOWN = { usersProblem: 'HTTP 503' };

@@ -26,7 +26,6 @@ export function createContext(from: Planned, events: History, seconds: number, a
     elapsed_s: seconds - 100,
     environment: ENVIRONMENT,
     ledger: memoryLedger({ now: () => later(seconds) }),
-    token: undefined,
   };
 }
 

@@ -4,7 +4,7 @@ import { getMoveRules } from '../../../core/data/kinds.ts';
 import { APPROVAL_ALLOWANCE_S } from '../../../core/plan/loss.ts';
 import type { Topology } from '../../../core/plan/topology.ts';
 import { preflight } from '../../../lambdas/steps/preflight/step.ts';
-import { replanPromotion } from '../../../lambdas/steps/promote-database/renew.ts';
+import { replanPromotion } from '../../../lambdas/steps/promote-database/replan.ts';
 import { decidePromotion, promoteDatabase } from '../../../lambdas/steps/promote-database/step.ts';
 import {
   database,

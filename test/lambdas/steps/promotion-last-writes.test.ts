@@ -50,7 +50,7 @@ const copiedUntil = (seconds: number, instance = REPLICA) =>
       instance,
       homeInstance: undefined,
       lagPoints: [{ value: 0, age_s: 10 }],
-      completeAt_ms: Date.parse(later(seconds)),
+      replicatedUntil_ms: Date.parse(later(seconds)),
     },
   });
 const PLANNED = planned('healthy', { app: APP, topology: { database: copiedUntil(-10) } });

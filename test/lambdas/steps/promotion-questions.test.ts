@@ -4,7 +4,7 @@ import type { DatabasePlan } from '../../../core/data/database-plan.ts';
 import { APPROVAL_ALLOWANCE_S } from '../../../core/plan/loss.ts';
 import type { Topology } from '../../../core/plan/topology.ts';
 import { isFailoverRetryDue } from '../../../lambdas/steps/promote-database/refused.ts';
-import { replanPromotion } from '../../../lambdas/steps/promote-database/renew.ts';
+import { replanPromotion } from '../../../lambdas/steps/promote-database/replan.ts';
 import { decidePromotion, promoteDatabase } from '../../../lambdas/steps/promote-database/step.ts';
 import { DETACH, FAILOVER, SWITCHOVER } from '../../core/acts.ts';
 import { database, later, planned, topology } from '../../core/fixture.ts';

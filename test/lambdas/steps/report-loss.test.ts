@@ -80,7 +80,7 @@ describe('the loss of a bucket', () => {
   test.each<[string, HomeVerdict, number, Topology['since'], string]>([
     ['no lag, and no watch', 'lost', 0, undefined, 'not-measured'],
     ['no lag, and an outage that may be old', 'lost', 0, { homeLost: later(-60) }, 'not-measured'],
-    ['no lag, and a recent outage', 'lost', 0, { homeLost: later(-60), isRecent: true }, 'up-to'],
+    ['no lag, and a recent outage', 'lost', 0, { homeLost: later(-60), wasHomeServingRecently: true }, 'up-to'],
     ['a lag from before the loss, and no watch', 'lost', 10, undefined, 'up-to'],
   ])('in a plan with %s', (_, verdict, behind_s, since, loss) => {
     const { facts } = planned(verdict, { app, topology: { stores: [bucket(behind_s)], since } });

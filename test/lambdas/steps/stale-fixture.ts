@@ -101,7 +101,6 @@ export function createFailbackContext(step: StepId, events: readonly Timed[] = [
     elapsed_s: 60,
     environment: ENVIRONMENT,
     ledger: memoryLedger({ now: () => later(3_600) }),
-    token: undefined,
   };
 }
 

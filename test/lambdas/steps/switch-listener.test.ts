@@ -103,7 +103,7 @@ describe('the step', () => {
       why: expect.any(String),
     });
   });
-  const group = { arn: active, alternates: [] };
+  const group = { arn: active, alternateArns: [] };
   const seen = (leads: string, targetGroupArn?: string) => ({
     listener: { destinationText: leads, targetGroupArn },
     activeGroup: group,
@@ -150,7 +150,7 @@ describe('the step', () => {
     expect(decideListenerSwitch({ listener: unused, activeGroup: group }, listener, at()).do).toBe('change');
   });
   test('leads users to the group that a deployment has moved the tasks to, whatever muster.yaml names', () => {
-    const moved = { ...seen(`forward to ${active}`, active), activeGroup: { arn: green, alternates: [active] } };
+    const moved = { ...seen(`forward to ${active}`, active), activeGroup: { arn: green, alternateArns: [active] } };
     const [change] = changesOf(decideListenerSwitch(moved, listener, at()));
     expect(change?.act).toEqual({ kind: 'forward-listener', listener: listener.arn, targetGroup: green });
   });

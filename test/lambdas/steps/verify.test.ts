@@ -26,7 +26,7 @@ const WELL: VerifyObservation = {
   passedCheckCount: 3,
   silentResolvers: [],
   writtenAt: '2026-11-20T03:08:31.000Z',
-  alarms: { ok: true, value: { firing: [], missing: [] } },
+  alarms: { ok: true, value: { firingNames: [], missingNames: [] } },
   goal: goal(),
 };
 const decide = (change: Partial<VerifyObservation> = {}, more: object = {}) =>
@@ -52,7 +52,7 @@ describe('a verification', () => {
   });
 
   test('names an alarm that does not exist, and does not wait for it', () => {
-    expect(decide({ alarms: { ok: true, value: { firing: [], missing: ['shop-5xx'] } } })).toMatchObject({
+    expect(decide({ alarms: { ok: true, value: { firingNames: [], missingNames: ['shop-5xx'] } } })).toMatchObject({
       do: 'done',
       detail: naming('shop-5xx'),
     });

@@ -3,14 +3,14 @@ import type { ApplicationConfig } from '../../../base/config/schema.ts';
 import type { Side } from '../../../base/side.ts';
 import { type ReadAws, ReadError } from '../../../checks/check.ts';
 import { firstItemSchema } from '../../../checks/response-schemas.ts';
-import { formatServiceFix } from '../../checks.ts';
+import { formatMissingServiceFix } from '../../checks.ts';
 import { listServicesOfKind, type ServiceOfKind } from '../../rules.ts';
 
 const optionalString = v.optional(v.string());
-const TemplateSpecification = v.object({ LaunchTemplateId: v.string(), Version: v.optional(v.string(), '$Default') });
-const MixedInstances = v.object({
+const TemplateRefSchema = v.object({ LaunchTemplateId: v.string(), Version: v.optional(v.string(), '$Default') });
+const MixedInstancesSchema = v.object({
   LaunchTemplate: v.object({
-    LaunchTemplateSpecification: TemplateSpecification,
+    LaunchTemplateSpecification: TemplateRefSchema,
     Overrides: v.optional(v.array(v.object({ InstanceType: optionalString, WeightedCapacity: optionalString })), []),
   }),
   InstancesDistribution: v.optional(
@@ -24,12 +24,12 @@ const AutoScalingGroupSchema = v.object({
   DesiredCapacity: v.optional(v.number(), 0),
   Instances: v.optional(v.array(v.unknown()), []),
   SuspendedProcesses: v.optional(v.array(v.object({ ProcessName: optionalString })), []),
-  LaunchTemplate: v.optional(TemplateSpecification),
-  MixedInstancesPolicy: v.optional(MixedInstances),
+  LaunchTemplate: v.optional(TemplateRefSchema),
+  MixedInstancesPolicy: v.optional(MixedInstancesSchema),
   VPCZoneIdentifier: optionalString,
 });
 /** It leaves out the user data, which may hold secrets. */
-const TemplateVersion = v.object({
+const TemplateVersionSchema = v.object({
   LaunchTemplateData: v.object({
     ImageId: optionalString,
     InstanceType: optionalString,
@@ -37,7 +37,7 @@ const TemplateVersion = v.object({
   }),
 });
 
-export interface RegionalAutoScalingGroup {
+export interface RegionalAsg {
   readonly service: ServiceOfKind<'ec2'>;
   readonly side: Side;
   readonly region: string;
@@ -46,11 +46,7 @@ export interface RegionalAutoScalingGroup {
   readonly label: string;
 }
 
-export const toRegionalGroup = (
-  app: ApplicationConfig,
-  service: ServiceOfKind<'ec2'>,
-  side: Side,
-): RegionalAutoScalingGroup => ({
+export const toRegionalAsg = (app: ApplicationConfig, service: ServiceOfKind<'ec2'>, side: Side): RegionalAsg => ({
   service,
   side,
   region: app[side],
@@ -58,13 +54,10 @@ export const toRegionalGroup = (
   label: `Auto Scaling group ${service[side].group} in ${app[side]}`,
 });
 
-export const listAutoScalingGroups = (app: ApplicationConfig, side: Side): readonly RegionalAutoScalingGroup[] =>
-  listServicesOfKind(app, 'ec2').map((service) => toRegionalGroup(app, service, side));
+export const listAutoScalingGroups = (app: ApplicationConfig, side: Side): readonly RegionalAsg[] =>
+  listServicesOfKind(app, 'ec2').map((service) => toRegionalAsg(app, service, side));
 
-export async function readAutoScalingGroup(
-  read: ReadAws,
-  { service, side, region, id, label }: RegionalAutoScalingGroup,
-) {
+export async function readAutoScalingGroup(read: ReadAws, { service, side, region, id, label }: RegionalAsg) {
   const group = await read({
     action: 'autoscaling:DescribeAutoScalingGroups',
     region,
@@ -72,7 +65,8 @@ export async function readAutoScalingGroup(
     // For a missing group, AWS answers with an empty list and no error.
     schema: firstItemSchema('AutoScalingGroups', v.optional(AutoScalingGroupSchema)),
   });
-  if (group === undefined) throw new ReadError('absent', id, `there is no ${label}`, formatServiceFix(service, side));
+  if (group === undefined)
+    throw new ReadError('absent', id, `there is no ${label}`, formatMissingServiceFix(service, side));
   return group;
 }
 
@@ -81,23 +75,20 @@ export interface LaunchSettings {
   /** In the group's order of preference. Empty if the group chooses types by their attributes. */
   readonly instanceTypes: readonly { readonly name: string; readonly weight: number }[];
   /** Returns how many of so many units are no Spot Instances. */
-  countOnDemandUnits(units: number): number;
+  countOnDemandUnits(unitCount: number): number;
 }
 
 /** Returns undefined if the group has a launch configuration instead of a launch template. */
-export async function readLaunchSettings(
-  read: ReadAws,
-  regionalGroup: RegionalAutoScalingGroup,
-): Promise<LaunchSettings | undefined> {
-  const { LaunchTemplate, MixedInstancesPolicy: mixedPolicy } = await readAutoScalingGroup(read, regionalGroup);
+export async function readLaunchSettings(read: ReadAws, group: RegionalAsg): Promise<LaunchSettings | undefined> {
+  const { LaunchTemplate, MixedInstancesPolicy: mixedPolicy } = await readAutoScalingGroup(read, group);
   const template = LaunchTemplate ?? mixedPolicy?.LaunchTemplate.LaunchTemplateSpecification;
   if (template === undefined) return undefined;
-  const { service, side, region, label } = regionalGroup;
+  const { service, side, region, label } = group;
   const { LaunchTemplateData: templateData } = await read({
     action: 'ec2:DescribeLaunchTemplateVersions',
     region,
     input: { LaunchTemplateId: template.LaunchTemplateId, Versions: [template.Version] },
-    schema: firstItemSchema('LaunchTemplateVersions', TemplateVersion),
+    schema: firstItemSchema('LaunchTemplateVersions', TemplateVersionSchema),
     ifMissing: {
       what: `version ${template.Version} of the launch template ${template.LaunchTemplateId} of ${label} does not exist`,
       fix: `aws autoscaling update-auto-scaling-group --region ${region} --auto-scaling-group-name ${service[side].group} --launch-template ...`,

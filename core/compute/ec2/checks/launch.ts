@@ -5,12 +5,12 @@ import { checkVcpuQuota, IMAGES_CHECK, listAppsSharingQuotas, QUOTAS_CHECK } fro
 import {
   type LaunchSettings,
   listAutoScalingGroups,
-  type RegionalAutoScalingGroup,
+  type RegionalAsg,
   readLaunchSettings,
-  toRegionalGroup,
+  toRegionalAsg,
 } from './groups.ts';
 
-const InstanceTypeInfo = v.object({ InstanceType: v.string(), VCpuInfo: v.object({ DefaultVCpus: v.number() }) });
+const InstanceTypeSchema = v.object({ InstanceType: v.string(), VCpuInfo: v.object({ DefaultVCpus: v.number() }) });
 
 /** Returns the types that the region has, in the group's order. A filter leaves the others out; a list would be refused. */
 async function readAvailableTypes(read: ReadAws, region: string, { instanceTypes }: LaunchSettings) {
@@ -20,7 +20,7 @@ async function readAvailableTypes(read: ReadAws, region: string, { instanceTypes
     action: 'ec2:DescribeInstanceTypes',
     region,
     input,
-    schema: listSchema('InstanceTypes', InstanceTypeInfo),
+    schema: listSchema('InstanceTypes', InstanceTypeSchema),
   });
   return instanceTypes.flatMap((type) =>
     availableTypes
@@ -34,35 +34,35 @@ export const launchTemplatesCheck: ReadinessCheck = {
   title: 'Launch templates of the standby’s groups',
   why: 'A group starts no instance without its launch template, or of a type that the region lacks. An idle group never shows that.',
   run: ({ app, read }) =>
-    checkEach(listAutoScalingGroups(app, 'standby'), async (regionalGroup) => {
-      const { id, label, region } = regionalGroup;
-      const launch = await readLaunchSettings(read, regionalGroup);
+    checkEach(listAutoScalingGroups(app, 'standby'), async (group) => {
+      const { id, label, region } = group;
+      const launch = await readLaunchSettings(read, group);
       if (launch === undefined) {
         const what = `${label} has a launch configuration, so Muster checks neither its image nor its quota`;
         return warn(`configuration ${id}`, what, 'give the group a launch template');
       }
       if (launch.instanceTypes.length === 0 || (await readAvailableTypes(read, region, launch)).length > 0) return PASS;
-      const types = launch.instanceTypes.map(({ name }) => name).join(', ');
+      const typesText = launch.instanceTypes.map(({ name }) => name).join(', ');
       const fix = `choose one of: aws ec2 describe-instance-type-offerings --region ${region}`;
       return fail(
-        `types ${id} ${types}`,
-        `${region} has no instances of the type ${types}, which ${label} launches`,
+        `types ${id} ${typesText}`,
+        `${region} has no instances of the type ${typesText}, which ${label} launches`,
         fix,
       );
     }),
 };
 
-const Image = v.object({ State: v.string(), CreationDate: v.optional(v.string(), '') });
+const ImageSchema = v.object({ State: v.string(), CreationDate: v.optional(v.string(), '') });
 /** A pipeline that builds in both regions takes some minutes. */
 const MAX_IMAGE_LAG_MS = 3600_000;
 
 /** Returns undefined if the group names no image by its id. Muster reads no parameter, so it follows no `resolve:ssm:`. */
-async function readImage(read: ReadAws, regionalGroup: RegionalAutoScalingGroup) {
-  const id = (await readLaunchSettings(read, regionalGroup))?.imageId;
+async function readImage(read: ReadAws, group: RegionalAsg) {
+  const id = (await readLaunchSettings(read, group))?.imageId;
   if (id?.startsWith('ami-') !== true) return undefined;
   const input = { ImageIds: [id], IncludeDisabled: true };
   const images = await ignoreAbsent(
-    read({ action: 'ec2:DescribeImages', region: regionalGroup.region, input, schema: listSchema('Images', Image) }),
+    read({ action: 'ec2:DescribeImages', region: group.region, input, schema: listSchema('Images', ImageSchema) }),
   );
   return { id, state: images?.[0]?.State ?? 'missing', createdAt_ms: Date.parse(images?.[0]?.CreationDate ?? '') };
 }
@@ -70,15 +70,15 @@ async function readImage(read: ReadAws, regionalGroup: RegionalAutoScalingGroup)
 export const ec2ImagesCheck: ReadinessCheck = {
   ...IMAGES_CHECK,
   run: ({ app, read }) =>
-    checkEach(listAutoScalingGroups(app, 'standby'), async (regionalGroup) => {
-      const image = await readImage(read, regionalGroup);
+    checkEach(listAutoScalingGroups(app, 'standby'), async (group) => {
+      const image = await readImage(read, group);
       if (image === undefined) return [];
-      const imageLabel = `the image ${image.id} of ${regionalGroup.label}`;
+      const imageLabel = `the image ${image.id} of ${group.label}`;
       const fix = `aws ec2 copy-image --region ${app.standby} --source-region ${app.home} --source-image-id ... --name ..., then name the copy in the launch template`;
       if (image.state !== 'available')
         return fail(`${image.state} ${image.id}`, `${imageLabel} is ${image.state}`, fix);
       // A copy is newer than its source.
-      const homeImage = await readImage(read, toRegionalGroup(app, regionalGroup.service, 'home'));
+      const homeImage = await readImage(read, toRegionalAsg(app, group.service, 'home'));
       const isOlderThanHome = homeImage !== undefined && homeImage.createdAt_ms - image.createdAt_ms > MAX_IMAGE_LAG_MS;
       return isOlderThanHome
         ? warn(`older ${image.id}`, `${imageLabel} is older than home’s ${homeImage.id}`, fix)
@@ -105,16 +105,16 @@ export const ec2QuotasCheck: ReadinessCheck = {
   ...QUOTAS_CHECK,
   run: async (context) => {
     const groups = listAppsSharingQuotas(context).flatMap((app) => listAutoScalingGroups(app, 'standby'));
-    const pendingVcpuNeeds = groups.map(async (regionalGroup) => {
-      const launch = await readLaunchSettings(context.read, regionalGroup);
-      const [type] = launch === undefined ? [] : await readAvailableTypes(context.read, regionalGroup.region, launch);
+    const pendingNeeds = groups.map(async (group) => {
+      const launch = await readLaunchSettings(context.read, group);
+      const [type] = launch === undefined ? [] : await readAvailableTypes(context.read, group.region, launch);
       if (launch === undefined || type === undefined) return [];
       const countVcpus = (units: number): number =>
         Math.ceil(launch.countOnDemandUnits(units) / type.weight) * type.vcpus;
-      const { desired, max } = regionalGroup.service.active;
+      const { desired, max } = group.service.active;
       return [{ type: type.name, desired: countVcpus(desired), max: countVcpus(max) }];
     });
-    const vcpuNeeds = (await Promise.all(pendingVcpuNeeds)).flat();
+    const vcpuNeeds = (await Promise.all(pendingNeeds)).flat();
     return checkEach(ON_DEMAND_QUOTAS, ([name, typePattern, QuotaCode]) =>
       checkVcpuQuota(
         context,

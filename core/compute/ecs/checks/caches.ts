@@ -20,26 +20,26 @@ function listCandidateGroupIds(endpoint: string): readonly string[] {
   return [...new Set([first, first.replace(/-\d{3}$/, ''), first.replace(/-\d{4}-\d{3}$/, '')])];
 }
 
-const ReplicationGroup = v.object({
+const ReplicationGroupSchema = v.object({
   GlobalReplicationGroupInfo: v.optional(v.object({ GlobalReplicationGroupId: v.optional(v.string()) })),
 });
-const GlobalDatastore = v.object({
+const GlobalDatastoreSchema = v.object({
   Members: v.array(v.object({ ReplicationGroupRegion: v.string(), Status: v.string() })),
 });
 
 /** Returns the first of these groups that exists. */
-async function findReplicationGroup(
+async function readFirstExistingGroup(
   read: ReadAws,
   region: string,
   ids: readonly string[],
-): Promise<(v.InferOutput<typeof ReplicationGroup> & { readonly id: string }) | undefined> {
+): Promise<(v.InferOutput<typeof ReplicationGroupSchema> & { readonly id: string }) | undefined> {
   for (const id of ids) {
     const group = await ignoreAbsent(
       read({
         action: 'elasticache:DescribeReplicationGroups',
         region,
         input: { ReplicationGroupId: id },
-        schema: firstItemSchema('ReplicationGroups', ReplicationGroup),
+        schema: firstItemSchema('ReplicationGroups', ReplicationGroupSchema),
       }),
     );
     if (group !== undefined) return { ...group, id };
@@ -56,7 +56,7 @@ export const cachesCheck: ReadinessCheck = {
       const { app, read } = context;
       const { home, standby } = app;
       const ids = listCandidateGroupIds(endpoint);
-      const group = await findReplicationGroup(read, home, ids);
+      const group = await readFirstExistingGroup(read, home, ids);
       const name = group?.id ?? ids[0];
       // Serverless caches and Memcached have no Global Datastore (ElastiCache User Guide, "Global datastores:
       // prerequisites and limitations").
@@ -75,7 +75,7 @@ export const cachesCheck: ReadinessCheck = {
         action: 'elasticache:DescribeGlobalReplicationGroups',
         region: standby,
         input: { GlobalReplicationGroupId, ShowMemberInfo: true },
-        schema: firstItemSchema('GlobalReplicationGroups', GlobalDatastore),
+        schema: firstItemSchema('GlobalReplicationGroups', GlobalDatastoreSchema),
       });
       const member = Members.find(({ ReplicationGroupRegion }) => ReplicationGroupRegion === standby);
       const addCommand = `aws elasticache create-replication-group --region ${standby} --replication-group-id ${name} --replication-group-description ${name} --global-replication-group-id ${GlobalReplicationGroupId}`;

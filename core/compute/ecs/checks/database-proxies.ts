@@ -66,12 +66,12 @@ async function checkProxyEndpoint(name: string, region: string, read: ReadAws): 
   const schema = firstItemSchema('DBProxyEndpoints', v.object({ Status: v.string(), DBProxyName: v.string() }));
   const input = { DBProxyEndpointName: name };
   const endpoint = await ignoreAbsent(read({ action: 'rds:DescribeDBProxyEndpoints', region, input, schema }));
-  const endpointArguments = `--region ${region} --db-proxy-endpoint-name ${name}`;
+  const endpointArgs = `--region ${region} --db-proxy-endpoint-name ${name}`;
   if (endpoint === undefined) {
-    const createCommand = `aws rds create-db-proxy-endpoint ${endpointArguments} --db-proxy-name ... --vpc-subnet-ids ...`;
+    const createCommand = `aws rds create-db-proxy-endpoint ${endpointArgs} --db-proxy-name ... --vpc-subnet-ids ...`;
     return fail(`absent endpoint ${name}`, `no proxy in ${region} has the endpoint ${name}`, createCommand);
   }
   if (SERVING_STATUSES.includes(endpoint.Status)) return checkProxy(endpoint.DBProxyName, region, read);
   const what = `the endpoint ${name} of the proxy ${endpoint.DBProxyName} in ${region} is ${endpoint.Status}`;
-  return fail(`${endpoint.Status} endpoint ${name}`, what, `aws rds describe-db-proxy-endpoints ${endpointArguments}`);
+  return fail(`${endpoint.Status} endpoint ${name}`, what, `aws rds describe-db-proxy-endpoints ${endpointArgs}`);
 }

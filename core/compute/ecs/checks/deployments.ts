@@ -6,12 +6,9 @@ export const deploymentsCheck: ReadinessCheck = {
   title: 'Deployments and rollouts under way',
   why: 'A promote in the middle of a deployment scales out a version that may never have run; one that fails keeps new tasks from starting.',
   run: ({ app, read }) =>
-    checkEach(listEcsServices(app), async (regionalService) =>
-      evaluateRollout(regionalService, await readEcsService(read, regionalService)),
-    ),
+    checkEach(listEcsServices(app), async (service) => evaluateRollout(service, await readEcsService(read, service))),
 };
 
-/** Pure. */
 function evaluateRollout(
   { id, config, side, region, label }: RegionalEcsService,
   { deployments, taskSets }: EcsService,

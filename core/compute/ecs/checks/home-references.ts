@@ -7,15 +7,15 @@ export const homeReferencesCheck: ReadinessCheck = {
   title: 'What the standby’s tasks name in home',
   why: 'When home is lost its images and secrets are too, and no task starts without them; an address there leads nowhere.',
   run: ({ app, read }) =>
-    checkEach(listEcsServices(app, ['standby']), async (regionalService) => {
-      const references = (await readContainers(read, regionalService)).flatMap((container) =>
+    checkEach(listEcsServices(app, ['standby']), async (service) => {
+      const references = (await readContainers(read, service)).flatMap((container) =>
         findRegionReferences(container, app.home),
       );
-      const fix = `register a task definition without ${app.home} for the ${regionalService.label}`;
+      const fix = `register a task definition without ${app.home} for the ${service.label}`;
       return references.length === 0
         ? PASS
-        : references.map(({ id, description, blocksStart }) =>
-            (blocksStart ? fail : warn)(`${id} ${regionalService.id}`, `${regionalService.label}: ${description}`, fix),
+        : references.map(({ id, description, isNeededToStart }) =>
+            (isNeededToStart ? fail : warn)(`${id} ${service.id}`, `${service.label}: ${description}`, fix),
           );
     }),
 };
@@ -24,7 +24,7 @@ interface HomeReference {
   readonly id: string;
   readonly description: string;
   /** No task starts without it. */
-  readonly blocksStart: boolean;
+  readonly isNeededToStart: boolean;
 }
 
 /**
@@ -39,14 +39,14 @@ function findRegionReferences(
     new RegExp(`(^|[^a-z0-9-])${region}(?!_[0-9A-Za-z]{9}$)([^0-9-]|$)`).test(text);
   return [
     ...(mentionsRegion(image)
-      ? [{ id: `image ${name}`, description: `the image of ${name} is in ${region}`, blocksStart: true }]
+      ? [{ id: `image ${name}`, description: `the image of ${name} is in ${region}`, isNeededToStart: true }]
       : []),
     ...secrets
       .filter(({ valueFrom }) => mentionsRegion(valueFrom))
       .map((secret) => ({
         id: `secret ${name} ${secret.name}`,
         description: `the secret ${secret.name} of ${name} is in ${region}`,
-        blocksStart: true,
+        isNeededToStart: true,
       })),
     // The value may be a secret, so only the variable's name is reported.
     ...environment
@@ -54,7 +54,7 @@ function findRegionReferences(
       .map((item) => ({
         id: `variable ${name} ${item.name}`,
         description: `the variable ${item.name} of ${name} names ${region}`,
-        blocksStart: false,
+        isNeededToStart: false,
       })),
   ] satisfies readonly HomeReference[];
 }

@@ -22,11 +22,9 @@ async function readImageDigest(read: ReadAws, image: string): Promise<string | n
 export const ecsImagesCheck: ReadinessCheck = {
   ...IMAGES_CHECK,
   run: ({ app, read }) =>
-    checkEach(listEcsServices(app, ['standby']), async (regionalService) => {
-      const homeService = listEcsServices(app, ['home']).find(
-        ({ config }) => config.name === regionalService.config.name,
-      );
-      const standbyContainers = await readContainers(read, regionalService);
+    checkEach(listEcsServices(app, ['standby']), async (service) => {
+      const homeService = listEcsServices(app, ['home']).find(({ config }) => config.name === service.config.name);
+      const standbyContainers = await readContainers(read, service);
       return checkEach(standbyContainers, async ({ name, image }) => {
         const digest = await readImageDigest(read, image);
         if (digest === null) return PASS;
@@ -39,9 +37,9 @@ export const ecsImagesCheck: ReadinessCheck = {
         return homeDigest === null || homeDigest === digest
           ? PASS
           : warn(
-              `differs ${name} ${regionalService.id}`,
-              `${name} of ${regionalService.label} has another image than at home`,
-              `deploy the same version to ${regionalService.region}`,
+              `differs ${name} ${service.id}`,
+              `${name} of ${service.label} has another image than at home`,
+              `deploy the same version to ${service.region}`,
             );
       });
     }),

@@ -12,10 +12,10 @@ const Subnet = v.object({
 export type Subnet = v.InferOutput<typeof Subnet>;
 
 /** Returns the subnets from which a service's tasks get their addresses. Empty if they use those of their instances. */
-export async function readSubnets(read: ReadAws, regionalService: RegionalEcsService): Promise<readonly Subnet[]> {
-  const { networkConfiguration } = await readEcsService(read, regionalService);
+export async function readSubnets(read: ReadAws, service: RegionalEcsService): Promise<readonly Subnet[]> {
+  const { networkConfiguration } = await readEcsService(read, service);
   const { subnets = [] } = networkConfiguration?.awsvpcConfiguration ?? {};
-  return subnets.length === 0 ? [] : readSubnetsById(read, regionalService.region, subnets);
+  return subnets.length === 0 ? [] : readSubnetsById(read, service.region, subnets);
 }
 
 export function readSubnetsById(read: ReadAws, region: string, ids: readonly string[]): Promise<readonly Subnet[]> {

@@ -4,16 +4,16 @@ import { listSchema } from '../../../checks/response-schemas.ts';
 import { listEcsServices } from './services.ts';
 import { readContainers } from './tasks.ts';
 
-const Parameter = v.object({ Name: v.string(), LastModifiedDate: v.optional(v.date()) });
+const ParameterSchema = v.object({ Name: v.string(), LastModifiedDate: v.optional(v.date()) });
 
 /** Reads the parameter's metadata, and never its value. */
 const readParameterMetadata = async (
   read: ReadAws,
   region: string,
   name: string,
-): Promise<v.InferOutput<typeof Parameter> | undefined> => {
+): Promise<v.InferOutput<typeof ParameterSchema> | undefined> => {
   const ParameterFilters = [{ Key: 'Name', Option: 'Equals', Values: [name] }];
-  const schema = listSchema('Parameters', Parameter);
+  const schema = listSchema('Parameters', ParameterSchema);
   return (await read({ action: 'ssm:DescribeParameters', region, input: { ParameterFilters }, schema }))[0];
 };
 
@@ -33,27 +33,22 @@ export const parametersCheck: ReadinessCheck = {
   title: 'Parameters of the standby’s tasks',
   why: 'Parameter Store replicates nothing: a task whose parameter is missing does not start, and one with an old value works wrongly.',
   run: ({ app, read }) =>
-    checkEach(listEcsServices(app, ['standby']), async (regionalService) => {
-      const names = (await readContainers(read, regionalService)).flatMap(({ secrets }) =>
-        secrets.flatMap(({ valueFrom }) => parseParameterName(valueFrom, regionalService.region)),
+    checkEach(listEcsServices(app, ['standby']), async (service) => {
+      const names = (await readContainers(read, service)).flatMap(({ secrets }) =>
+        secrets.flatMap(({ valueFrom }) => parseParameterName(valueFrom, service.region)),
       );
       return checkEach([...new Set(names)], async (name) => {
-        const [standbyParameter, homeParameter] = await Promise.all([
-          readParameterMetadata(read, regionalService.region, name),
+        const [standby, home] = await Promise.all([
+          readParameterMetadata(read, service.region, name),
           readParameterMetadata(read, app.home, name),
         ]);
-        const fix = `aws ssm put-parameter --region ${regionalService.region} --name ${name} --overwrite --value ...`;
-        if (standbyParameter === undefined)
-          return fail(`absent ${name}`, `the parameter ${name} does not exist in ${regionalService.region}`, fix);
-        const standbyLag_ms =
-          (homeParameter?.LastModifiedDate?.getTime() ?? 0) - (standbyParameter.LastModifiedDate?.getTime() ?? 0);
-        const isOlderThanHome = homeParameter !== undefined && standbyLag_ms > MAX_SYNC_DELAY_MS;
+        const fix = `aws ssm put-parameter --region ${service.region} --name ${name} --overwrite --value ...`;
+        if (standby === undefined)
+          return fail(`absent ${name}`, `the parameter ${name} does not exist in ${service.region}`, fix);
+        const standbyLag_ms = (home?.LastModifiedDate?.getTime() ?? 0) - (standby.LastModifiedDate?.getTime() ?? 0);
+        const isOlderThanHome = home !== undefined && standbyLag_ms > MAX_SYNC_DELAY_MS;
         return isOlderThanHome
-          ? warn(
-              `older ${name}`,
-              `the parameter ${name} is older in ${regionalService.region} than in ${app.home}`,
-              fix,
-            )
+          ? warn(`older ${name}`, `the parameter ${name} is older in ${service.region} than in ${app.home}`, fix)
           : PASS;
       });
     }),

@@ -24,37 +24,33 @@ const mayUseFargateOnDemand = ({ launchType = 'FARGATE', capacityProviderStrateg
     : strategy.some(({ capacityProvider }) => capacityProvider === 'FARGATE');
 
 /** Returns what one task takes of the quota. */
-async function readVcpusPerTask(read: ReadAws, regionalService: RegionalEcsService): Promise<number> {
-  if (!mayUseFargateOnDemand(await readEcsService(read, regionalService))) return 0;
-  return Number((await readTaskDefinition(read, regionalService))?.cpu ?? 0) / CPU_UNITS_PER_VCPU;
+async function readVcpusPerTask(read: ReadAws, service: RegionalEcsService): Promise<number> {
+  if (!mayUseFargateOnDemand(await readEcsService(read, service))) return 0;
+  return Number((await readTaskDefinition(read, service))?.cpu ?? 0) / CPU_UNITS_PER_VCPU;
 }
 
 export const ecsQuotasCheck: ReadinessCheck = {
   ...QUOTAS_CHECK,
   run: async (context) => {
     const services = listAppsSharingQuotas(context).flatMap((app) => listEcsServices(app, ['standby']));
-    const pendingVcpuNeeds = services.map(async (regionalService) => {
-      const vcpusPerTask = await readVcpusPerTask(context.read, regionalService);
+    const pendingNeeds = services.map(async (service) => {
+      const vcpusPerTask = await readVcpusPerTask(context.read, service);
       return {
-        desired: vcpusPerTask * regionalService.config.active.desired,
-        max: vcpusPerTask * regionalService.config.active.max,
+        desired: vcpusPerTask * service.config.active.desired,
+        max: vcpusPerTask * service.config.active.max,
       };
     });
-    return checkVcpuQuota(context, FARGATE_VCPU_QUOTA, await Promise.all(pendingVcpuNeeds));
+    return checkVcpuQuota(context, FARGATE_VCPU_QUOTA, await Promise.all(pendingNeeds));
   },
 };
 
 export const ECS_LOAD_READER: LoadReader = {
   readDesiredCount: async (read, app, name) => {
-    const regionalServices = listEcsServices(app).filter(({ config }) => config.name === name);
-    const describedServices = await Promise.all(
-      regionalServices.map((regionalService) => ignoreAbsent(readEcsService(read, regionalService))),
-    );
+    const services = listEcsServices(app).filter(({ config }) => config.name === name);
+    const described = await Promise.all(services.map((service) => ignoreAbsent(readEcsService(read, service))));
     // A daemon takes no count.
     return Math.max(
-      ...describedServices.map((service) =>
-        service?.schedulingStrategy === 'DAEMON' ? 0 : (service?.desiredCount ?? 0),
-      ),
+      ...described.map((service) => (service?.schedulingStrategy === 'DAEMON' ? 0 : (service?.desiredCount ?? 0))),
     );
   },
   readGrowthShareInQuota: async ({ app, fleet, read }, serviceName, getCount) => {

@@ -3,34 +3,34 @@ import { checkEach, fail, ignoreAbsent, PASS, type ReadinessCheck, warn } from '
 import { listEcsServices } from './services.ts';
 import { readTaskDefinition } from './tasks.ts';
 
-const RoleResponse = v.object({ Role: v.object({ RoleName: v.string() }) });
+const RoleResponseSchema = v.object({ Role: v.object({ RoleName: v.string() }) });
 
 export const taskRolesCheck: ReadinessCheck = {
   id: 'roles',
   title: 'Roles of the standby’s tasks',
   why: 'No task starts without its roles. One that is made for home goes with home’s stack, and often may use only what is there.',
   run: ({ app, read }) =>
-    checkEach(listEcsServices(app, ['standby']), async (regionalService) => {
-      const taskDefinition = await readTaskDefinition(read, regionalService);
+    checkEach(listEcsServices(app, ['standby']), async (service) => {
+      const taskDefinition = await readTaskDefinition(read, service);
       const arns = [taskDefinition?.executionRoleArn, taskDefinition?.taskRoleArn].flatMap((arn) => arn ?? []);
       return checkEach([...new Set(arns)], async (arn) => {
         const RoleName = arn.split('/').at(-1) ?? arn;
         // IAM is one for all regions, and answers in us-east-1.
         const role = await ignoreAbsent(
-          read({ action: 'iam:GetRole', region: 'us-east-1', input: { RoleName }, schema: RoleResponse }),
+          read({ action: 'iam:GetRole', region: 'us-east-1', input: { RoleName }, schema: RoleResponseSchema }),
         );
         const createCommand = `aws iam create-role --role-name ${RoleName} --assume-role-policy-document file://..., with its policies`;
         if (role === undefined)
           return fail(
-            `absent ${RoleName} ${regionalService.id}`,
-            `the role ${RoleName} of ${regionalService.label} does not exist`,
+            `absent ${RoleName} ${service.id}`,
+            `the role ${RoleName} of ${service.label} does not exist`,
             createCommand,
           );
-        const fix = `register a task definition with a role of its own for the ${regionalService.label}`;
+        const fix = `register a task definition with a role of its own for the ${service.label}`;
         return RoleName.includes(app.home)
           ? warn(
-              `of-home ${RoleName} ${regionalService.id}`,
-              `the role ${RoleName} of ${regionalService.label} is named after ${app.home}`,
+              `of-home ${RoleName} ${service.id}`,
+              `the role ${RoleName} of ${service.label} is named after ${app.home}`,
               fix,
             )
           : PASS;

@@ -10,41 +10,41 @@ const formatResourceId = ({ config, side }: RegionalEcsService): string =>
   `service/${config[side].cluster}/${config[side].service}`;
 
 const optionalNumber = v.optional(v.number());
-const ScalableTarget = v.object({ SuspendedState: v.optional(v.record(v.string(), v.unknown()), {}) });
-const ScheduledAction = v.object({
+const ScalableTargetSchema = v.object({ SuspendedState: v.optional(v.record(v.string(), v.unknown()), {}) });
+const ScheduledActionSchema = v.object({
   ScheduledActionName: v.string(),
   Schedule: v.string(),
   ScalableTargetAction: v.optional(v.object({ MinCapacity: optionalNumber, MaxCapacity: optionalNumber }), {}),
 });
 
-const readScalableTargets = (read: ReadAws, regionalService: RegionalEcsService) =>
+const readScalableTargets = (read: ReadAws, service: RegionalEcsService) =>
   read({
     action: 'application-autoscaling:DescribeScalableTargets',
-    region: regionalService.region,
-    input: { ...DESIRED_COUNT_DIMENSION, ResourceIds: [formatResourceId(regionalService)] },
-    schema: listSchema('ScalableTargets', ScalableTarget),
+    region: service.region,
+    input: { ...DESIRED_COUNT_DIMENSION, ResourceIds: [formatResourceId(service)] },
+    schema: listSchema('ScalableTargets', ScalableTargetSchema),
   });
 
 export const ecsScalingCheck: ReadinessCheck = {
   ...SCALING_CHECK,
   run: (context) =>
-    checkEach(listEcsServices(context.app, ['standby']), async (regionalService) => {
+    checkEach(listEcsServices(context.app, ['standby']), async (service) => {
       const { read } = context;
-      const { config, region } = regionalService;
-      const ResourceId = formatResourceId(regionalService);
+      const { config, region } = service;
+      const ResourceId = formatResourceId(service);
       const [[target], actions] = await Promise.all([
-        readScalableTargets(read, regionalService),
+        readScalableTargets(read, service),
         read({
           action: 'application-autoscaling:DescribeScheduledActions',
           region,
           input: { ...DESIRED_COUNT_DIMENSION, ResourceId },
-          schema: listSchema('ScheduledActions', ScheduledAction),
+          schema: listSchema('ScheduledActions', ScheduledActionSchema),
         }),
       ]);
       return checkScaling(config, context, {
         suspendedParts: listSuspendedFlags(target?.SuspendedState),
         schedules: actions.map((action) => parseEcsScheduledAction(config.name, action)),
-        deleteCommand: `aws application-autoscaling delete-scheduled-action --region ${region} --service-namespace ecs --scalable-dimension ecs:service:DesiredCount --resource-id ${ResourceId}`,
+        deleteScheduleCommand: `aws application-autoscaling delete-scheduled-action --region ${region} --service-namespace ecs --scalable-dimension ecs:service:DesiredCount --resource-id ${ResourceId}`,
       });
     }),
 };
@@ -54,13 +54,9 @@ export const scalingTargetsCheck: ReadinessCheck = {
   title: 'Scaling targets of the services',
   why: 'Only its desired count is set; min and max of muster.yaml are not used.',
   run: ({ app, read }) =>
-    checkEach(listEcsServices(app), async (regionalService) =>
-      (await readScalableTargets(read, regionalService)).length > 0
+    checkEach(listEcsServices(app), async (service) =>
+      (await readScalableTargets(read, service)).length > 0
         ? []
-        : warn(
-            `unscaled ${regionalService.id}`,
-            `${regionalService.label} has no scaling target`,
-            'nothing, if it does not scale',
-          ),
+        : warn(`unscaled ${service.id}`, `${service.label} has no scaling target`, 'nothing, if it does not scale'),
     ),
 };

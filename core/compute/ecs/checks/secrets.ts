@@ -3,10 +3,10 @@ import { checkEach, fail, ignoreAbsent, PASS, type ReadAws, type ReadinessCheck,
 import { listEcsServices } from './services.ts';
 import { readContainers } from './tasks.ts';
 
-const SecretMetadata = v.object({ Name: v.string(), LastChangedDate: v.optional(v.date()) });
+const SecretSchema = v.object({ Name: v.string(), LastChangedDate: v.optional(v.date()) });
 
 const readSecretMetadata = (read: ReadAws, region: string, SecretId: string) =>
-  ignoreAbsent(read({ action: 'secretsmanager:DescribeSecret', region, input: { SecretId }, schema: SecretMetadata }));
+  ignoreAbsent(read({ action: 'secretsmanager:DescribeSecret', region, input: { SecretId }, schema: SecretSchema }));
 
 /** Replication takes seconds. A person who changes a secret by hand in both regions takes some minutes. */
 const MAX_SYNC_DELAY_MS = 3600_000;
@@ -17,8 +17,8 @@ export const secretsCheck: ReadinessCheck = {
   why: 'A task whose secret is missing does not start; one with an old password starts and cannot log in.',
   run: async ({ app, read }) => {
     const region = app.standby;
-    return checkEach(listEcsServices(app, ['standby']), async (regionalService) => {
-      const references = (await readContainers(read, regionalService)).flatMap((container) => container.secrets);
+    return checkEach(listEcsServices(app, ['standby']), async (service) => {
+      const references = (await readContainers(read, service)).flatMap((container) => container.secrets);
       // Another check covers secrets at home (home-references.ts). A version or a key may follow the ARN.
       const standbyArns = references.flatMap(({ valueFrom }) =>
         valueFrom.includes(`:secretsmanager:${region}:`) ? [valueFrom.split(':').slice(0, 7).join(':')] : [],

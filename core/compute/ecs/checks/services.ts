@@ -3,11 +3,11 @@ import type { ApplicationConfig, ServiceConfig } from '../../../base/config/sche
 import { SIDES, type Side } from '../../../base/side.ts';
 import { type ReadAws, ReadError } from '../../../checks/check.ts';
 import { firstItemSchema } from '../../../checks/response-schemas.ts';
-import { formatServiceFix } from '../../checks.ts';
+import { formatMissingServiceFix } from '../../checks.ts';
 
 type EcsConfig = Extract<ServiceConfig, { kind: 'ecs' }>;
 
-const LoadBalancers = v.optional(
+const LoadBalancersSchema = v.optional(
   v.array(
     v.object({
       targetGroupArn: v.optional(v.string()),
@@ -32,13 +32,13 @@ const EcsServiceSchema = v.object({
   schedulingStrategy: v.optional(v.string()),
   desiredCount: v.optional(v.number(), 0),
   runningCount: v.optional(v.number(), 0),
-  loadBalancers: LoadBalancers,
+  loadBalancers: LoadBalancersSchema,
   taskSets: v.optional(
     v.array(
       v.object({
         status: v.optional(v.string()),
         stabilityStatus: v.optional(v.string()),
-        loadBalancers: LoadBalancers,
+        loadBalancers: LoadBalancersSchema,
       }),
     ),
     [],
@@ -84,8 +84,8 @@ export async function readEcsService(
   { id, config, side, region, label }: RegionalEcsService,
 ): Promise<EcsService> {
   const { cluster, service } = config[side];
-  const ifMissing = { what: `there is no active ${label}`, fix: formatServiceFix(config, side) };
-  const describedService = await read({
+  const ifMissing = { what: `there is no active ${label}`, fix: formatMissingServiceFix(config, side) };
+  const described = await read({
     action: 'ecs:DescribeServices',
     region,
     input: { cluster, services: [service] },
@@ -93,6 +93,6 @@ export async function readEcsService(
     schema: firstItemSchema('services', v.optional(EcsServiceSchema)),
     ifMissing,
   });
-  if (describedService?.status === 'ACTIVE') return describedService;
+  if (described?.status === 'ACTIVE') return described;
   throw new ReadError('absent', id, ifMissing.what, ifMissing.fix);
 }

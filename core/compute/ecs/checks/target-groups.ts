@@ -5,13 +5,13 @@ import { readTargetGroupListeners } from '../../../checks/listeners.ts';
 import { listSchema } from '../../../checks/response-schemas.ts';
 import { listEcsServices, readEcsService } from './services.ts';
 
-const Target = v.object({ TargetHealth: v.object({ State: v.string() }) });
-const WeightedGroup = v.object({ TargetGroupArn: v.string(), Weight: v.optional(v.number(), 1) });
-const Action = v.object({
+const TargetSchema = v.object({ TargetHealth: v.object({ State: v.string() }) });
+const WeightedGroupSchema = v.object({ TargetGroupArn: v.string(), Weight: v.optional(v.number(), 1) });
+const ActionSchema = v.object({
   TargetGroupArn: v.optional(v.string()),
-  ForwardConfig: v.optional(v.object({ TargetGroups: v.optional(v.array(WeightedGroup), []) })),
+  ForwardConfig: v.optional(v.object({ TargetGroups: v.optional(v.array(WeightedGroupSchema), []) })),
 });
-const Rule = v.object({ RuleArn: v.string(), Actions: v.array(Action) });
+const RuleSchema = v.object({ RuleArn: v.string(), Actions: v.array(ActionSchema) });
 
 const parseTargetGroupName = (targetGroupArn: string): string => targetGroupArn.split('/')[1] ?? targetGroupArn;
 
@@ -22,9 +22,9 @@ export const targetGroupsCheck: ReadinessCheck = {
   run: ({ app, read }) =>
     checkEach(
       listEcsServices(app, ['standby']).filter(({ config }) => config.standby.targetGroupArn !== undefined),
-      async (regionalService) => {
-        const service = await readEcsService(read, regionalService);
-        const { id, region, label, config } = regionalService;
+      async (regional) => {
+        const service = await readEcsService(read, regional);
+        const { id, region, label, config } = regional;
         if (service.runningCount === 0) return PASS;
         const groups = listBlueGreenGroups(service, config.standby.targetGroupArn ?? '');
         const targetCounts = await Promise.all(groups.map((group) => countRegisteredTargets(read, region, group)));
@@ -38,11 +38,9 @@ export const targetGroupsCheck: ReadinessCheck = {
             describeCommand,
           );
         }
-        const forwardingRules = (
-          await Promise.all(groups.map((group) => readRulesForwardingTo(read, region, group)))
-        ).flat();
-        const rulesToEmptyGroups = forwardingRules.filter(({ group }) => !nonEmptyGroups.includes(group));
-        if (forwardingRules.length === 0 || rulesToEmptyGroups.length < forwardingRules.length) return PASS;
+        const rules = (await Promise.all(groups.map((group) => readRulesForwardingTo(read, region, group)))).flat();
+        const rulesToEmptyGroups = rules.filter(({ group }) => !nonEmptyGroups.includes(group));
+        if (rules.length === 0 || rulesToEmptyGroups.length < rules.length) return PASS;
         const [rule] = rulesToEmptyGroups;
         const what = `users are led to ${parseTargetGroupName(rule?.group ?? '')}, which is empty: the tasks of ${label} are in ${nonEmptyGroups.map(parseTargetGroupName).join(', ')}`;
         return fail(
@@ -59,7 +57,7 @@ async function countRegisteredTargets(read: ReadAws, region: string, TargetGroup
     action: 'elasticloadbalancing:DescribeTargetHealth',
     region,
     input: { TargetGroupArn },
-    schema: listSchema('TargetHealthDescriptions', Target),
+    schema: listSchema('TargetHealthDescriptions', TargetSchema),
   });
   return targets.filter(({ TargetHealth }) => TargetHealth.State !== 'draining').length;
 }
@@ -73,7 +71,7 @@ async function readRulesForwardingTo(read: ReadAws, region: string, group: strin
         action: 'elasticloadbalancing:DescribeRules',
         region,
         input: { ListenerArn },
-        schema: listSchema('Rules', Rule),
+        schema: listSchema('Rules', RuleSchema),
       }),
     ),
   );
@@ -84,7 +82,10 @@ async function readRulesForwardingTo(read: ReadAws, region: string, group: strin
     );
 }
 
-function forwardsTo({ TargetGroupArn, ForwardConfig }: v.InferOutput<typeof Action>, targetGroupArn: string): boolean {
+function forwardsTo(
+  { TargetGroupArn, ForwardConfig }: v.InferOutput<typeof ActionSchema>,
+  targetGroupArn: string,
+): boolean {
   const weightedGroups = ForwardConfig?.TargetGroups ?? [];
   return weightedGroups.length === 0
     ? TargetGroupArn === targetGroupArn

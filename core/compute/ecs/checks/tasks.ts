@@ -2,15 +2,15 @@ import * as v from 'valibot';
 import type { ReadAws } from '../../../checks/check.ts';
 import { type RegionalEcsService, readEcsService } from './services.ts';
 
-const EnvironmentVariable = v.object({ name: v.optional(v.string(), ''), value: v.optional(v.string(), '') });
-const Secret = v.object({ name: v.optional(v.string(), ''), valueFrom: v.string() });
+const VariableSchema = v.object({ name: v.optional(v.string(), ''), value: v.optional(v.string(), '') });
+const SecretSchema = v.object({ name: v.optional(v.string(), ''), valueFrom: v.string() });
 const Container = v.object({
   name: v.string(),
   image: v.string(),
-  environment: v.optional(v.array(EnvironmentVariable), []),
-  secrets: v.optional(v.array(Secret), []),
+  environment: v.optional(v.array(VariableSchema), []),
+  secrets: v.optional(v.array(SecretSchema), []),
 });
-const TaskDefinitionResponse = v.pipe(
+const TaskDefinitionSchema = v.pipe(
   v.object({
     taskDefinition: v.object({
       /** CPU units, 1,024 for each vCPU. A task on EC2 may leave them out. */
@@ -30,20 +30,18 @@ export type Container = v.InferOutput<typeof Container>;
  */
 export async function readTaskDefinition(
   read: ReadAws,
-  regionalService: RegionalEcsService,
-): Promise<v.InferOutput<typeof TaskDefinitionResponse> | undefined> {
-  const { taskDefinition } = await readEcsService(read, regionalService);
+  service: RegionalEcsService,
+): Promise<v.InferOutput<typeof TaskDefinitionSchema> | undefined> {
+  const { taskDefinition } = await readEcsService(read, service);
   if (taskDefinition === undefined) return undefined;
   return read({
     action: 'ecs:DescribeTaskDefinition',
-    region: regionalService.region,
+    region: service.region,
     input: { taskDefinition },
-    schema: TaskDefinitionResponse,
+    schema: TaskDefinitionSchema,
   });
 }
 
 /** An application's containers name most of what it needs. */
-export const readContainers = async (
-  read: ReadAws,
-  regionalService: RegionalEcsService,
-): Promise<readonly Container[]> => (await readTaskDefinition(read, regionalService))?.containerDefinitions ?? [];
+export const readContainers = async (read: ReadAws, service: RegionalEcsService): Promise<readonly Container[]> =>
+  (await readTaskDefinition(read, service))?.containerDefinitions ?? [];

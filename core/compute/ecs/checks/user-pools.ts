@@ -3,8 +3,8 @@ import { fail, ignoreAbsent, PASS, type ReadinessCheck } from '../../../checks/c
 import { listSchema } from '../../../checks/response-schemas.ts';
 import { checkEachEnvReference } from './env-references.ts';
 
-const Replica = v.object({ RegionName: v.string(), Status: v.string() });
-const Pool = v.object({ UserPool: v.object({ EstimatedNumberOfUsers: v.number() }) });
+const ReplicaSchema = v.object({ RegionName: v.string(), Status: v.string() });
+const PoolSchema = v.object({ UserPool: v.object({ EstimatedNumberOfUsers: v.number() }) });
 
 /** A pool and its replicas share one id (Cognito Developer Guide, "Multi-Region replication for user pools"). */
 const buildPoolIdPattern = (region: string): RegExp =>
@@ -18,29 +18,25 @@ export const userPoolsCheck: ReadinessCheck = {
     const { app, read } = context;
     return checkEachEnvReference(context, buildPoolIdPattern(app.home), async ({ match: [UserPoolId] }) => {
       const request = { region: app.home, input: { UserPoolId } } as const;
-      const { UserPool } = await read({ ...request, action: 'cognito-idp:DescribeUserPool', schema: Pool });
-      const schema = listSchema('UserPoolReplicas', Replica);
+      const { UserPool } = await read({ ...request, action: 'cognito-idp:DescribeUserPool', schema: PoolSchema });
+      const schema = listSchema('UserPoolReplicas', ReplicaSchema);
       // A pool that cannot be replicated refuses the question.
       const replicas =
         (await ignoreAbsent(read({ ...request, action: 'cognito-idp:ListUserPoolReplicas', schema }))) ?? [];
       const replica = replicas.find(({ RegionName }) => RegionName === app.standby);
       if (replica?.Status === 'ACTIVE') return PASS;
-      const replicaArguments = `--region ${app.home} --user-pool-id ${UserPoolId} --region-name ${app.standby}`;
+      const replicaArgs = `--region ${app.home} --user-pool-id ${UserPoolId} --region-name ${app.standby}`;
       if (replica !== undefined) {
-        const activateCommand = `aws cognito-idp update-user-pool-replica ${replicaArguments} --status ACTIVE`;
+        const activateCommand = `aws cognito-idp update-user-pool-replica ${replicaArgs} --status ACTIVE`;
         return fail(
           `${replica.Status} ${UserPoolId}`,
           `the replica of the user pool ${UserPoolId} in ${app.standby} is ${replica.Status}`,
           activateCommand,
         );
       }
-      const roundedUserCount = floorToFirstDigit(UserPool.EstimatedNumberOfUsers);
-      const what = `the user pool ${UserPoolId} has no replica in ${app.standby}: ${formatUserCount(roundedUserCount)} would have to set a new password`;
-      return fail(
-        `absent ${UserPoolId} ${roundedUserCount}`,
-        what,
-        `aws cognito-idp create-user-pool-replica ${replicaArguments}`,
-      );
+      const userCount = floorToFirstDigit(UserPool.EstimatedNumberOfUsers);
+      const what = `the user pool ${UserPoolId} has no replica in ${app.standby}: ${formatUserCount(userCount)} would have to set a new password`;
+      return fail(`absent ${UserPoolId} ${userCount}`, what, `aws cognito-idp create-user-pool-replica ${replicaArgs}`);
     });
   },
 };

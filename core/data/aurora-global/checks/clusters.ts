@@ -19,10 +19,10 @@ const Cluster = v.object({
 });
 export type Cluster = v.InferOutput<typeof Cluster>;
 
-const Member = v.object({ DBClusterArn: v.string(), IsWriter: v.optional(v.boolean()) });
-const GlobalCluster = v.object({
+const MemberSchema = v.object({ DBClusterArn: v.string(), IsWriter: v.optional(v.boolean()) });
+const GlobalClusterSchema = v.object({
   Status: v.optional(v.string(), '?'),
-  GlobalClusterMembers: v.optional(v.array(Member), []),
+  GlobalClusterMembers: v.optional(v.array(MemberSchema), []),
 });
 
 /** Only doctor has the right to this. */
@@ -31,7 +31,7 @@ export const readGlobalCluster = (read: ReadAws, id: string, region: string) =>
     action: 'rds:DescribeGlobalClusters',
     region,
     input: { GlobalClusterIdentifier: id },
-    schema: firstItemSchema('GlobalClusters', GlobalCluster),
+    schema: firstItemSchema('GlobalClusters', GlobalClusterSchema),
     ifMissing: {
       what: `there is no global cluster ${id} in ${region}`,
       fix: 'fix database.globalCluster in muster.yaml',
@@ -59,7 +59,7 @@ export async function readAuroraCluster(
 }
 
 /** Readiness knows the intent. Doctor has no ledger and asks RDS. Without an answer, the cluster may be the writer. */
-export async function isSecondaryIn(
+export async function isSecondaryRegion(
   region: string,
   { app, read, isIntendedInStandby }: CheckContext,
 ): Promise<boolean> {

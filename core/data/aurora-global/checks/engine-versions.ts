@@ -1,6 +1,6 @@
 import { fail, PASS, type ReadinessCheck, warn } from '../../../checks/check.ts';
 import { compareEngineVersions } from '../versions.ts';
-import { isSecondaryIn, readAuroraCluster } from './clusters.ts';
+import { isSecondaryRegion, readAuroraCluster } from './clusters.ts';
 
 export const engineVersionsCheck: ReadinessCheck = {
   id: 'engine-versions',
@@ -18,11 +18,11 @@ export const engineVersionsCheck: ReadinessCheck = {
     // Aurora never downgrades. An upgrade begins with the secondary, so halfway through it the writer is the older one
     // (Aurora User Guide, "Upgrading an Amazon Aurora global database", minor versions).
     const isHomeOlder = home.EngineVersion.localeCompare(standby.EngineVersion, 'en', { numeric: true }) < 0;
-    const [older, newer, region] = isHomeOlder ? [home, standby, app.home] : [standby, home, app.standby];
-    const applyFlagOrNote = (await isSecondaryIn(region, context))
+    const [older, newer, olderRegion] = isHomeOlder ? [home, standby, app.home] : [standby, home, app.standby];
+    const applyFlagOrNote = (await isSecondaryRegion(olderRegion, context))
       ? '--apply-immediately'
       : '# the writer restarts in its next maintenance window';
-    const fix = `aws rds modify-db-cluster --region ${region} --db-cluster-identifier ${older.DBClusterIdentifier} --engine-version ${newer.EngineVersion} ${applyFlagOrNote}`;
+    const fix = `aws rds modify-db-cluster --region ${olderRegion} --db-cluster-identifier ${older.DBClusterIdentifier} --engine-version ${newer.EngineVersion} ${applyFlagOrNote}`;
     const isSwitchoverRefused = compareEngineVersions(home.EngineVersion, standby.EngineVersion) === 'refused';
     return [(isSwitchoverRefused ? fail : warn)(`differ ${home.EngineVersion} ${standby.EngineVersion}`, what, fix)];
   },

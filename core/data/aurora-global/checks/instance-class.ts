@@ -1,5 +1,5 @@
 import * as v from 'valibot';
-import { findServerlessProblem, formatRaiseAcuRangeCommand } from '../../../aws/aurora-limits.ts';
+import { findServerlessProblem, formatRaiseAcuCommand } from '../../../aws/aurora-limits.ts';
 import {
   chooseProvisionedClass,
   findLargestInstanceSize,
@@ -26,9 +26,9 @@ import {
 import { listSchema } from '../../../checks/response-schemas.ts';
 import type { AddedInstance } from '../../added-instance.ts';
 import { formatFirstInstanceCommand, getInstanceToAdd } from '../instances.ts';
-import { type Cluster, isSecondaryIn, readAuroraCluster } from './clusters.ts';
+import { type Cluster, isSecondaryRegion, readAuroraCluster } from './clusters.ts';
 
-const Instance = v.object({ DBInstanceIdentifier: v.string(), DBInstanceClass: v.string() });
+const InstanceSchema = v.object({ DBInstanceIdentifier: v.string(), DBInstanceClass: v.string() });
 type InstanceWithSize = InstanceSize & { readonly id: string };
 
 /** Returns undefined if the side has no instance, or the application no Aurora database. */
@@ -42,7 +42,7 @@ export async function readLargestInstance(
     action: 'rds:DescribeDBInstances',
     region: app[side],
     input: { Filters: [{ Name: 'db-cluster-id', Values: [app.database[side]] }] },
-    schema: listSchema('DBInstances', Instance),
+    schema: listSchema('DBInstances', InstanceSchema),
   });
   const hasServerlessInstance = instances.some(({ DBInstanceClass }) => DBInstanceClass === SERVERLESS_CLASS);
   const serverlessRange = hasServerlessInstance
@@ -70,10 +70,9 @@ export const instanceClassCheck: ReadinessCheck = {
       readAuroraCluster(read, app, 'standby'),
     ]);
     if (cluster === undefined) return [];
-    const addedInstance = getInstanceToAdd(database);
+    const toAdd = getInstanceToAdd(database);
     const maxAcu = cluster.ServerlessV2ScalingConfiguration?.MaxCapacity;
-    const addedSize =
-      addedInstance === null ? undefined : { id: addedInstance.id, ...toInstanceSize(addedInstance.class, maxAcu) };
+    const addedSize = toAdd === null ? undefined : { id: toAdd.id, ...toInstanceSize(toAdd.class, maxAcu) };
     const largestAfterMove = findLargestInstanceSize([largestInStandby, addedSize]);
     if (largestAfterMove === undefined) {
       const command = formatFirstInstanceCommand(app.standby, database.standby, cluster.Engine, largestAtHome);
@@ -87,16 +86,14 @@ export const instanceClassCheck: ReadinessCheck = {
         (largestAtHome === undefined
           ? PASS
           : await checkStandbyMemory(context, largestAfterMove, largestAtHome, largestAfterMove === addedSize)),
-      ...(addedInstance === null
-        ? []
-        : await runCheckSafely(() => checkAddedInstance(context, cluster, addedInstance))),
+      ...(toAdd === null ? [] : await runCheckSafely(() => checkAddedInstance(context, cluster, toAdd))),
     ];
   },
 };
 
 /** A new class is an outage of the instance, and a higher maximum raises `max_connections` only after a reboot. */
-async function formatWhenToApply(context: CheckContext): Promise<string> {
-  if (await isSecondaryIn(context.app.standby, context)) return 'apply it now, while the standby serves no one';
+async function readTimingHint(context: CheckContext): Promise<string> {
+  if (await isSecondaryRegion(context.app.standby, context)) return 'apply it now, while the standby serves no one';
   return `${context.isIntendedInStandby ? '' : 'if the standby is the writer, only '}after the failback: it interrupts users`;
 }
 
@@ -124,7 +121,7 @@ async function checkStandbyMemory(
   const requiredClass = chooseProvisionedClass(standby, home);
   const fix = isAddedInstance
     ? `write "class: ${requiredClass}" under database.addInstance in muster.yaml, and deploy Muster`
-    : `aws rds modify-db-instance --region ${context.app.standby} --db-instance-identifier ${standby.id} --db-instance-class ${requiredClass} --apply-immediately # ${await formatWhenToApply(context)}`;
+    : `aws rds modify-db-instance --region ${context.app.standby} --db-instance-identifier ${standby.id} --db-instance-class ${requiredClass} --apply-immediately # ${await readTimingHint(context)}`;
   return warn(`smaller ${idSuffix}`, what, fix);
 }
 
@@ -140,11 +137,8 @@ async function checkServerlessLimits(
     ? (await readAuroraCluster(read, app, 'home'))?.ServerlessV2ScalingConfiguration
     : undefined;
   const requiredRange = homeRange ?? { MaxCapacity: ((homeSize && findMemory_GiB(homeSize)) ?? 0) / GIB_PER_ACU };
-  const command = formatRaiseAcuRangeCommand({ region: app.standby, cluster: clusterId }, [
-    standbyRange,
-    requiredRange,
-  ]);
-  const fix = `${command} # then reboot its instances, to raise max_connections; ${await formatWhenToApply(context)}`;
+  const command = formatRaiseAcuCommand({ region: app.standby, cluster: clusterId }, [standbyRange, requiredRange]);
+  const fix = `${command} # then reboot its instances, to raise max_connections; ${await readTimingHint(context)}`;
   if (standbyRange === undefined)
     return fail(`no-limits ${clusterId}`, `${clusterId} has no range for serverless instances`, fix);
   const problem = findServerlessProblem(

@@ -4,9 +4,9 @@ import { type CheckOutcome, fail, ignoreAbsent, PASS, type ReadinessCheck, warn 
 import { listSchema } from '../../../checks/response-schemas.ts';
 import { readAuroraCluster } from './clusters.ts';
 
-const Key = v.object({ KeyState: v.string(), KeyManager: v.optional(v.string()) });
-const KeyResponse = v.pipe(
-  v.object({ KeyMetadata: Key }),
+const KeySchema = v.object({ KeyState: v.string(), KeyManager: v.optional(v.string()) });
+const KeyResponseSchema = v.pipe(
+  v.object({ KeyMetadata: KeySchema }),
   v.transform(({ KeyMetadata }) => KeyMetadata),
 );
 
@@ -20,7 +20,9 @@ export const kmsKeysCheck: ReadinessCheck = {
     if (!cluster.StorageEncrypted || cluster.KmsKeyId === undefined) return [PASS];
     const { KmsKeyId: KeyId } = cluster;
     const region = app.standby;
-    const key = await ignoreAbsent(read({ action: 'kms:DescribeKey', region, input: { KeyId }, schema: KeyResponse }));
+    const key = await ignoreAbsent(
+      read({ action: 'kms:DescribeKey', region, input: { KeyId }, schema: KeyResponseSchema }),
+    );
     if (key === undefined) {
       const command = `aws rds describe-db-clusters --region ${region} --db-cluster-identifier ${cluster.DBClusterIdentifier}`;
       return [
@@ -53,9 +55,9 @@ export const kmsKeysCheck: ReadinessCheck = {
 
 /** KMS Developer Guide, "Key states of AWS KMS keys". */
 function createUnusableKeyFailure(keyId: string, keyState: string, region: string): CheckOutcome {
-  const keyArguments = `--region ${region} --key-id ${keyId}`;
-  const enableCommand = `aws kms enable-key ${keyArguments}`;
+  const keyArgs = `--region ${region} --key-id ${keyId}`;
+  const enableCommand = `aws kms enable-key ${keyArgs}`;
   const fix =
-    keyState === 'PendingDeletion' ? `aws kms cancel-key-deletion ${keyArguments} && ${enableCommand}` : enableCommand;
+    keyState === 'PendingDeletion' ? `aws kms cancel-key-deletion ${keyArgs} && ${enableCommand}` : enableCommand;
   return fail(`${keyState} ${keyId}`, `the standby database’s key ${keyId} is ${keyState}`, fix);
 }

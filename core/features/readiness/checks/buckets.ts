@@ -41,10 +41,10 @@ const ReplicationRulesResponse = v.pipe(
 const EncryptionRule = v.object({
   ApplyServerSideEncryptionByDefault: v.optional(v.object({ SSEAlgorithm: v.string() })),
 });
-const KmsUsageResponse = v.pipe(
+const UsesKmsResponse = v.pipe(
   v.object({ ServerSideEncryptionConfiguration: v.object({ Rules: v.array(EncryptionRule) }) }),
-  v.transform(({ ServerSideEncryptionConfiguration: { Rules: allRules } }) =>
-    allRules.some((rule) => isKmsAlgorithm(rule.ApplyServerSideEncryptionByDefault?.SSEAlgorithm)),
+  v.transform(({ ServerSideEncryptionConfiguration: { Rules: rules } }) =>
+    rules.some((rule) => isKmsAlgorithm(rule.ApplyServerSideEncryptionByDefault?.SSEAlgorithm)),
   ),
 );
 
@@ -64,7 +64,6 @@ export const bucketsCheck: ReadinessCheck = {
     ]),
 };
 
-/** Checks one direction. `toMissingCopyOutcome` makes the finding if objects are not copied. */
 async function checkReplication(
   pair: BucketReplicationPair,
   region: string,
@@ -77,13 +76,13 @@ async function checkReplication(
     (await ignoreAbsent(
       read({ action: 's3:GetReplicationConfiguration', region, input, schema: ReplicationRulesResponse }),
     )) ?? [];
-  const rules = listDecidingRules(allRules, pair);
+  const decidingRules = listDecidingRules(allRules, pair);
   const fix = `aws s3api put-bucket-replication --region ${region} --bucket ${source} --replication-configuration file://...`;
-  if (rules.length === 0) {
+  if (decidingRules.length === 0) {
     return [failOrWarn(`not-replicated ${source}`, `${source} is not replicated to ${destination}`, fix)];
   }
   const usesKms = await ignoreAbsent(
-    read({ action: 's3:GetEncryptionConfiguration', region, input, schema: KmsUsageResponse }),
+    read({ action: 's3:GetEncryptionConfiguration', region, input, schema: UsesKmsResponse }),
   );
   const problems = [
     ...findReplicationGaps(allRules, pair, usesKms === true).map((gap) =>
@@ -91,7 +90,7 @@ async function checkReplication(
         ? failOrWarn(`${gap.kind} ${source}`, `replication of ${source}: ${gap.says}`, FIX_BY_COPY_FAULT[gap.kind])
         : warn(`delete-markers ${source}`, `delete markers of ${source} are not replicated to ${destination}`, fix),
     ),
-    ...(rules.every(hasReplicationMetrics)
+    ...(decidingRules.every(hasReplicationMetrics)
       ? []
       : [warn(`metrics ${source}`, `the rule that copies ${source} to ${destination} publishes no metrics`, fix)]),
   ];

@@ -22,10 +22,10 @@ export const certificatesCheck: ReadinessCheck = {
   why: 'With a certificate that is not valid every browser turns the users away who were just moved.',
   run: async ({ app, read, now }) => {
     const region = app.standby;
-    const targetGroupArns = app.services.flatMap(({ standby }) => standby.targetGroupArn ?? []);
-    return checkEach([...new Set(targetGroupArns)], async (arn) => {
-      const listeners = await readTargetGroupListeners(read, region, arn, Listener);
-      if (listeners === undefined) return checkHasLoadBalancer(read, region, arn);
+    const groupArns = app.services.flatMap(({ standby }) => standby.targetGroupArn ?? []);
+    return checkEach([...new Set(groupArns)], async (groupArn) => {
+      const listeners = await readTargetGroupListeners(read, region, groupArn, Listener);
+      if (listeners === undefined) return checkHasLoadBalancer(read, region, groupArn);
       const certificateArns = listeners.flatMap((listener) =>
         listener.Certificates.flatMap(({ CertificateArn }) => CertificateArn ?? []),
       );

@@ -53,16 +53,15 @@ async function checkTaskSubnets(
 ): Promise<CheckOutcome> {
   const subnetsByService = await readServiceSubnets(read, app);
   const taskSubnets = [...new Set(subnetsByService.flat())];
-  const subnetsWithoutTasks = subnets.filter((id) => !taskSubnets.includes(id)).join(', ');
-  const unisolatedSubnets = taskSubnets.filter((id) => !subnets.includes(id)).join(', ');
+  const foreignIds = subnets.filter((id) => !taskSubnets.includes(id)).join(', ');
+  const unisolatedIds = taskSubnets.filter((id) => !subnets.includes(id)).join(', ');
   const fix = `name the subnets of the tasks in ${app.standby} in drill.isolate.subnets`;
   const areAllSubnetsKnown = subnetsByService.length > 0 && subnetsByService.every((ids) => ids.length > 0);
-  const what = `AWS shows no service of ${appName} in ${subnetsWithoutTasks}, which a live drill cuts off`;
-  if (subnetsWithoutTasks !== '')
-    return (areAllSubnetsKnown ? fail : warn)(`foreign ${subnetsWithoutTasks}`, what, fix);
-  return unisolatedSubnets === ''
+  const what = `AWS shows no service of ${appName} in ${foreignIds}, which a live drill cuts off`;
+  if (foreignIds !== '') return (areAllSubnetsKnown ? fail : warn)(`foreign ${foreignIds}`, what, fix);
+  return unisolatedIds === ''
     ? PASS
-    : warn(`uncut ${unisolatedSubnets}`, `tasks in ${unisolatedSubnets} still reach ${app.home} in a live drill`, fix);
+    : warn(`uncut ${unisolatedIds}`, `tasks in ${unisolatedIds} still reach ${app.home} in a live drill`, fix);
 }
 
 /** FIS copies a subnet's route table, and adds routes for home's address ranges. */
@@ -70,24 +69,22 @@ async function checkRoutesQuota(
   { app: { home, standby: region }, read }: CheckContext,
   subnets: readonly string[],
 ): Promise<CheckOutcome> {
-  const routeCounts = (await readSubnetsById(read, region, subnets)).map(async ({ SubnetId, VpcId }) => {
+  const countPromises = (await readSubnetsById(read, region, subnets)).map(async ({ SubnetId, VpcId }) => {
     const input = { Filters: [{ Name: 'vpc-id', Values: [VpcId] }] };
     const tables = await read({ action: 'ec2:DescribeRouteTables', region, input, schema: RouteTablesResponse });
-    const associatedTable = tables.find(({ Associations }) =>
-      Associations.some((entry) => entry.SubnetId === SubnetId),
-    );
+    const subnetTable = tables.find(({ Associations }) => Associations.some((entry) => entry.SubnetId === SubnetId));
     return (
-      (associatedTable ?? tables.find(({ Associations }) => Associations.some(({ Main }) => Main)))?.Routes.length ?? 0
+      (subnetTable ?? tables.find(({ Associations }) => Associations.some(({ Main }) => Main)))?.Routes.length ?? 0
     );
   });
-  const neededRouteCount = Math.max(...(await Promise.all(routeCounts))) + (home === 'us-east-1' ? 350 : 250);
+  const neededCount = Math.max(...(await Promise.all(countPromises))) + (home === 'us-east-1' ? 350 : 250);
   const limit = await readQuota(read, region, ROUTES_PER_TABLE_QUOTA);
-  const fix = `aws service-quotas request-service-quota-increase --region ${region} --service-code vpc --quota-code ${ROUTES_PER_TABLE_QUOTA.QuotaCode} --desired-value ${neededRouteCount}`;
-  return limit >= neededRouteCount
+  const fix = `aws service-quotas request-service-quota-increase --region ${region} --service-code vpc --quota-code ${ROUTES_PER_TABLE_QUOTA.QuotaCode} --desired-value ${neededCount}`;
+  return limit >= neededCount
     ? PASS
     : warn(
         `routes ${limit}`,
-        `${region} allows ${limit} ${ROUTES_PER_TABLE_QUOTA.title}, and a live drill needs ${neededRouteCount}`,
+        `${region} allows ${limit} ${ROUTES_PER_TABLE_QUOTA.title}, and a live drill needs ${neededCount}`,
         fix,
       );
 }
@@ -101,9 +98,9 @@ function checkSharedSubnets(
   );
   return checkEach(neighbours, async ([otherName, otherApp]) => {
     const neighbourSubnets = (await ignoreAbsent(readServiceSubnets(read, otherApp)))?.flat() ?? [];
-    const sharedSubnets = subnets.filter((id) => neighbourSubnets.includes(id)).join(', ');
-    const what = `a live drill of ${appName} also cuts ${otherName} off from ${app.home}, in ${sharedSubnets}`;
+    const sharedIds = subnets.filter((id) => neighbourSubnets.includes(id)).join(', ');
+    const what = `a live drill of ${appName} also cuts ${otherName} off from ${app.home}, in ${sharedIds}`;
     const fix = `give ${appName} subnets of its own, or add the alarms of ${otherName} to verify.alarms`;
-    return sharedSubnets === '' ? PASS : warn(`shared ${otherName}`, what, fix);
+    return sharedIds === '' ? PASS : warn(`shared ${otherName}`, what, fix);
   });
 }

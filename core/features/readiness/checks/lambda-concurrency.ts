@@ -8,7 +8,7 @@ const AccountLimitResponse = v.pipe(
   }),
   v.transform(({ AccountLimit }) => AccountLimit),
 );
-const readAccountLimits = (read: ReadAws, region: string) =>
+const readLambdaLimits = (read: ReadAws, region: string) =>
   read({ action: 'lambda:GetAccountSettings', region, input: {}, schema: AccountLimitResponse });
 
 /**
@@ -27,7 +27,7 @@ export const lambdaConcurrencyCheck: ReadinessCheck = {
     const isMusterAccount = app.account === undefined;
     const hasLambdaWorkers = app.workers.some(({ kind }) => kind === 'event-source-mapping');
     if (!isMusterAccount && !hasLambdaWorkers) return [];
-    const standbyLimits = await readAccountLimits(read, app.standby);
+    const standbyLimits = await readLambdaLimits(read, app.standby);
     const formatIncreaseCommand = (desired: number): string =>
       `aws service-quotas request-service-quota-increase --region ${app.standby} --service-code lambda --quota-code L-B99A9384 --desired-value ${desired}`;
     if (isMusterAccount && standbyLimits.UnreservedConcurrentExecutions < UNRESERVED_FUNCTION_COUNT) {
@@ -39,7 +39,7 @@ export const lambdaConcurrencyCheck: ReadinessCheck = {
       ];
     }
     if (!hasLambdaWorkers) return [PASS];
-    const homeLimits = await readAccountLimits(read, app.home);
+    const homeLimits = await readLambdaLimits(read, app.home);
     const what = `Lambda in ${app.standby} may run ${standbyLimits.ConcurrentExecutions} at once, and ${homeLimits.ConcurrentExecutions} in ${app.home}`;
     return [
       standbyLimits.ConcurrentExecutions < homeLimits.ConcurrentExecutions

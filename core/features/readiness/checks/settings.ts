@@ -20,11 +20,11 @@ export const ipv6Check: ReadinessCheck = {
   title: 'AAAA records that muster.yaml does not know of',
   why: 'A promote does not wait until they lead to the standby, and the stack Stop makes no pair for them.',
   run: async ({ app, read }) => {
-    const unexpectedAaaaSets = app.traffic.ipv6
+    const aaaaRecords = app.traffic.ipv6
       ? []
       : (await readTrafficRecords(read, app)).filter(({ type }) => type === 'AAAA');
     const fix = 'set traffic.ipv6: true in muster.yaml';
-    return unexpectedAaaaSets.map(({ name }) =>
+    return aaaaRecords.map(({ name }) =>
       warn(name, `${name} has AAAA records, and muster.yaml says nothing of IPv6`, fix),
     );
   },

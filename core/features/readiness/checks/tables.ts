@@ -27,17 +27,13 @@ export const tablesCheck: ReadinessCheck = {
       const response = await ignoreAbsent(
         read({ action: 'dynamodb:DescribeTable', region: standby, input: { TableName }, schema: TableResponse }),
       );
-      const createCommand = formatCreateReplicaCommand(TableName, { from: home, to: standby });
+      const fix = formatCreateReplicaCommand(TableName, { from: home, to: standby });
       if (response === undefined)
-        return fail(`absent ${TableName}`, `the table ${TableName} has no replica in ${standby}`, createCommand);
+        return fail(`absent ${TableName}`, `the table ${TableName} has no replica in ${standby}`, fix);
       const { TableStatus, Replicas } = response.Table;
       const homeReplica = Replicas.find(({ RegionName }) => RegionName === home);
       if (homeReplica === undefined)
-        return fail(
-          `other ${TableName}`,
-          `the table ${TableName} in ${standby} is no replica of ${home}’s`,
-          createCommand,
-        );
+        return fail(`other ${TableName}`, `the table ${TableName} in ${standby} is no replica of ${home}’s`, fix);
       const isHealthy = isTableServing(TableStatus) && isTableServing(homeReplica.ReplicaStatus);
       return isHealthy
         ? pass(`the table ${TableName} has a replica in ${standby}`)

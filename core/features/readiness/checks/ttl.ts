@@ -12,10 +12,10 @@ export const ttlCheck: ReadinessCheck = {
   title: 'How long resolvers keep the old address',
   why: 'The TTL is part of the downtime: for so long after the traffic has moved users still reach the region that was left.',
   run: async ({ app, read }) => {
-    const longTtlSets = (await readTrafficRecords(read, app)).filter(
+    const longTtlRecords = (await readTrafficRecords(read, app)).filter(
       ({ ttl_s }) => ttl_s !== undefined && ttl_s > MAX_TTL_S,
     );
-    const warnings = longTtlSets.map(({ name, type, ttl_s }) =>
+    const warnings = longTtlRecords.map(({ name, type, ttl_s }) =>
       warn(
         `record ${name} ${type} ${ttl_s}`,
         `${name} (${type}) has a TTL of ${ttl_s} s`,

@@ -3,7 +3,7 @@ import { expect, test } from 'vitest';
 import type { ApplicationConfig } from '../../../../core/base/config/schema.ts';
 import { type ReadAws, ReadError } from '../../../../core/checks/check.ts';
 import { instanceClassCheck } from '../../../../core/data/aurora-global/checks/instance-class.ts';
-import { sampleHomeInstances } from '../../../../core/features/readiness/home-instances.ts';
+import { sampleHomeInstanceSizes } from '../../../../core/features/readiness/home-instances.ts';
 import { shop } from '../../fixture.ts';
 
 /** A class, a maximum in ACU, or no instance. */
@@ -90,10 +90,10 @@ test.each<[Size, Size, object | undefined, RegExp]>([
 });
 
 test('a silent home keeps the size that was last seen', async () => {
-  const seen = await sampleHomeInstances({ shop: shop() }, {}, async () => createReader(128, undefined));
+  const seen = await sampleHomeInstanceSizes({ shop: shop() }, {}, async () => createReader(128, undefined));
   expect(seen).toEqual({ shop: { class: 'db.serverless', maxAcu: 128 } });
   const silent: ReadAws = () => Promise.reject(new ReadError('silent', '', '', ''));
-  expect(await sampleHomeInstances({ shop: shop() }, seen, async () => silent)).toEqual(seen);
+  expect(await sampleHomeInstanceSizes({ shop: shop() }, seen, async () => silent)).toEqual(seen);
 });
 
 test.each([

@@ -7,7 +7,7 @@ import { findReadinessChanges, markChangesNotified } from '../../../../core/feat
 import { getReadinessCheck } from '../../../../core/features/readiness/checks.ts';
 import { renderReadinessChanges } from '../../../../core/features/readiness/readiness-message.ts';
 import { applyCheckResults } from '../../../../core/features/readiness/ready.ts';
-import { listSuspendedServices } from '../../../../core/features/readiness/suspended-services.ts';
+import { listServicesSuspendedByMuster } from '../../../../core/features/readiness/suspended-services.ts';
 import { approvedOperation, config, HOME, planned, STANDBY, shop, timed } from '../../fixture.ts';
 import { HEALTHY } from './healthy.ts';
 import { type Answers, answering, inStandby, NOW } from './world.ts';
@@ -128,10 +128,10 @@ describe('scaling that Muster has suspended', () => {
 
   test('is held until the bake ends, and that of a worker until the next promote', () => {
     const services = app.services.map((service) => ({ ...service, worker: service.name === 'orders' }));
-    expect(listSuspendedServices(withStops(['web', 'orders']), app)).toEqual(['web', 'orders']);
-    expect(listSuspendedServices(withStops(['orders']), app)).toEqual(['orders']);
-    expect(listSuspendedServices(withStops(['web', 'orders'], {}), { ...app, services })).toEqual(['orders']);
-    expect(listSuspendedServices(withStops(['web', 'orders']), shop())).toEqual([]);
+    expect(listServicesSuspendedByMuster(withStops(['web', 'orders']), app)).toEqual(['web', 'orders']);
+    expect(listServicesSuspendedByMuster(withStops(['orders']), app)).toEqual(['orders']);
+    expect(listServicesSuspendedByMuster(withStops(['web', 'orders'], {}), { ...app, services })).toEqual(['orders']);
+    expect(listServicesSuspendedByMuster(withStops(['web', 'orders']), shop())).toEqual([]);
   });
 
   test('is no warning, and that of another service is', async () => {

@@ -6,7 +6,7 @@ import { promoteDatabase } from '../../../../core/steps/promote-database/definit
 import type { StepDependencies } from '../../../../lambdas/engine/runner/dependencies.ts';
 import { tryPassNoReturn, withdrawRefusedCall } from '../../../../lambdas/engine/runner/no-return.ts';
 import { applyPauseVerdict } from '../../../../lambdas/engine/runner/paused.ts';
-import { recordRoundDecision } from '../../../../lambdas/engine/runner/round.ts';
+import { recordRoundIfDecided } from '../../../../lambdas/engine/runner/round.ts';
 import { runStep } from '../../../../lambdas/engine/runner/run.ts';
 import type { Decision, Step } from '../../../../lambdas/engine/runner/step.ts';
 import { finishStep, pauseStep, requireOperation } from '../../../../lambdas/engine/runner/step-events.ts';
@@ -326,7 +326,7 @@ describe('a decision, an end and a pause are written once', () => {
       ledger.put(ledger.vote(ID), vote('bo', 'approve', 59, from.plan).event);
       const operation = await requireOperation({ ...of, ledger }, ID);
       if (other !== undefined) ledger.put(ledger.op(ID), other);
-      await recordRoundDecision({ ...of, ledger }, operation);
+      await recordRoundIfDecided({ ...of, ledger }, operation);
       return (ledger.streams.get(ledger.op(ID)) ?? []).slice(3).map(({ event }) => event.type);
     };
     expect(await fresh(undefined)).toEqual(['approval-decided']);

@@ -4,7 +4,7 @@ import { getStreamHead, serializeEvent } from '../../../../core/engine/chain.ts'
 import type { LedgerRecord, NewEvent } from '../../../../core/engine/ledger.ts';
 import { promoteDatabase as definition } from '../../../../core/steps/promote-database/definition.ts';
 import type { StepDependencies } from '../../../../lambdas/engine/runner/dependencies.ts';
-import { recordRoundDecision } from '../../../../lambdas/engine/runner/round.ts';
+import { recordRoundIfDecided } from '../../../../lambdas/engine/runner/round.ts';
 import { runStep } from '../../../../lambdas/engine/runner/run.ts';
 import type { Step, StepChange } from '../../../../lambdas/engine/runner/step.ts';
 import { FAILOVER, PUT_FLAG } from '../../../core/acts.ts';
@@ -151,7 +151,7 @@ test.each<[string, (ledger: MemoryLedger) => void, RegExp]>([
   const { loadOperation } = await import('../../../../lambdas/engine/ledger.ts');
   const operation = await loadOperation(ledger, ID);
   if (operation === undefined) throw new Error('nothing was drafted');
-  await recordRoundDecision(world, operation);
+  await recordRoundIfDecided(world, operation);
   change(ledger);
   const { called, paused } = await run(70);
   expect(called).toEqual([]);

@@ -226,7 +226,6 @@ export class RulesWorld {
     const nonce = { right, stale, none: undefined }[press.nonce];
     const incoming = {
       operation: ID,
-      running: undefined,
       slackUser: press.account,
       choice: press.choice,
       round: round?.round ?? 0,

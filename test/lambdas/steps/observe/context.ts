@@ -14,7 +14,6 @@ export function looking(step: StepId, seconds: number, options: Parameters<typeo
     configuredApp: known.app,
     environment: ENVIRONMENT,
     ledger,
-    token: undefined,
   };
   const written = (): NewEvent[] => (ledger.streams.get(ledger.op(ID)) ?? []).map(({ event }) => event as NewEvent);
   return { context, ledger, written };

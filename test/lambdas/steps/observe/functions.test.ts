@@ -1,7 +1,7 @@
 import { afterEach, describe, expect, test, vi } from 'vitest';
 import {
-  describeExecution,
   listRunningOperations,
+  observeExecution,
   startExecution,
   wakeExecution,
 } from '../../../../lambdas/aws/executions.ts';
@@ -21,7 +21,7 @@ const EXECUTION = `arn:aws:states:us-west-2:1:execution:muster-promote:${ID}`;
 describe('an execution', () => {
   const seen = (answer: Answer) => {
     const calls = fakeAws({ DescribeExecution: answer });
-    return describeExecution(environment, ID).then((found) => ({ found, calls }));
+    return observeExecution(environment, ID).then((found) => ({ found, calls }));
   };
   test.each([
     ['RUNNING', 'RUNNING'],
@@ -74,7 +74,7 @@ describe('an execution', () => {
   test('of an unknown kind of operation is never started, and never read', async () => {
     const calls = fakeAws();
     await expect(startExecution(environment, 'drop-table')).rejects.toThrow('drop-table');
-    await expect(describeExecution(environment, 'drop-table')).rejects.toThrow('drop-table');
+    await expect(observeExecution(environment, 'drop-table')).rejects.toThrow('drop-table');
     expect(calls).toEqual([]);
   });
   test('of any kind that changes an application is among those that run; the self-test is not', async () => {

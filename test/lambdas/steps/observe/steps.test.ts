@@ -196,7 +196,10 @@ test('switch-listener checks the standby’s listener and forwards it', async ()
   const { context } = looking('switch-listener', 100, { app });
   const seen = await switchListener.observe(context);
   expect(seen?.listener.targetGroupArn).toBe('arn:maintenance');
-  await switchListener.perform({ listenerArn: 'arn:l', targetGroup: { arn: 'arn:active', alternates: [] } }, context);
+  await switchListener.perform(
+    { listenerArn: 'arn:l', targetGroup: { arn: 'arn:active', alternateArns: [] } },
+    context,
+  );
   expect(inputsOf(calls, 'ModifyListener')).toEqual([
     { ListenerArn: 'arn:l', DefaultActions: [{ Type: 'forward', TargetGroupArn: 'arn:active' }] },
   ]);

@@ -25,7 +25,7 @@ describe('alarms', () => {
       MetricAlarms: [alarm('a', 'ALARM'), alarm('b', 'INSUFFICIENT_DATA')],
       CompositeAlarms: [alarm('c', 'ALARM')],
     });
-    expect(alarms).toEqual({ firing: ['a', 'c'], missing: [] });
+    expect(alarms).toEqual({ firingNames: ['a', 'c'], missingNames: [] });
     expect(calls).toEqual([
       {
         name: 'DescribeAlarms',
@@ -35,8 +35,11 @@ describe('alarms', () => {
     ]);
   });
   test('that are not there are named, and none is taken for quiet', async () => {
-    expect((await seen({ MetricAlarms: [alarm('a', 'OK')] })).alarms).toEqual({ firing: [], missing: ['b', 'c'] });
-    expect((await seen({})).alarms.missing).toEqual(['a', 'b', 'c']);
+    expect((await seen({ MetricAlarms: [alarm('a', 'OK')] })).alarms).toEqual({
+      firingNames: [],
+      missingNames: ['b', 'c'],
+    });
+    expect((await seen({})).alarms.missingNames).toEqual(['a', 'b', 'c']);
   });
   test.each([fails(), silence(), no('AccessDenied')])(
     'are not quiet because CloudWatch does not say (%s)',
@@ -46,7 +49,7 @@ describe('alarms', () => {
   );
   test('are not read if muster.yaml names none', async () => {
     const { calls, alarms } = await seen({}, []);
-    expect([calls, alarms]).toEqual([[], { firing: [], missing: [] }]);
+    expect([calls, alarms]).toEqual([[], { firingNames: [], missingNames: [] }]);
   });
 });
 

@@ -62,7 +62,7 @@ export function findCostFigureProblems(figures: CostFigures): readonly FigurePro
     return [{ name, problem: `is ${value}: write a number from 0 to ${maxText} (${description})` }];
   });
   const groups: readonly (readonly CostFigureName[])[] = [...OUTAGE_FIGURE_GROUPS, STANDBY_FIGURES];
-  const missingFigureProblems = groups.flatMap((group) => {
+  const missingProblems = groups.flatMap((group) => {
     const presentNames = group.filter((name) => figures[name] !== undefined);
     // An outage without its revenue and hours is none.
     if (presentNames.length === 0 && group !== OUTAGE_FIGURE_GROUPS[0]) return [];
@@ -70,5 +70,5 @@ export function findCostFigureProblems(figures: CostFigures): readonly FigurePro
       .filter((name) => figures[name] === undefined)
       .map((name) => ({ name, problem: `is missing (${COST_FIGURES[name].description})` }));
   });
-  return [...rangeProblems, ...missingFigureProblems];
+  return [...rangeProblems, ...missingProblems];
 }

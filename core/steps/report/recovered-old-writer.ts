@@ -6,7 +6,7 @@ import { summarizeUsers, type UsersObserved } from '../../plan/users.ts';
  * Returns the observations in which users could write to an old writer that woke up during its failover. Aurora cannot
  * fence a writer in a lost region, so it may take writes until the move is over, although RDS shows only the move.
  */
-export function listWokenWriterObservations(
+export function listRecoveredOldWriterObservations(
   { plan, steps }: Operation,
   placements: readonly RecordedPlacement[],
 ): readonly UsersObserved[] {
@@ -14,11 +14,9 @@ export function listWokenWriterObservations(
   const calledAt = acts.find(({ act }) => act.kind === 'move-writer')?.at;
   if (!plan.forced || calledAt === undefined) return [];
   const callIndex = placements.findLastIndex(({ placement }) => placement.at <= calledAt);
-  const placementsDuringMove = placements.filter(
-    ({ placement }, index) => index >= callIndex && placement.at < endedAt,
-  );
-  if (placementsDuringMove[0]?.lostSince[plan.from] === undefined) return [];
-  return placementsDuringMove
+  const duringMove = placements.filter(({ placement }, index) => index >= callIndex && placement.at < endedAt);
+  if (duringMove[0]?.lostSince[plan.from] === undefined) return [];
+  return duringMove
     .flatMap(({ placement }) => {
       const { writer } = placement;
       if (writer?.known !== true || writer.value.region !== null) return [];

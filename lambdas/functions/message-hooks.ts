@@ -1,6 +1,6 @@
 import { renderAddFindingButton } from '../../core/features/findings/findings-message.ts';
 import { renderSelfTestMessage } from '../../core/features/self-test/self-test-message.ts';
-import { postFindings, recordDrillFindings } from '../features/findings/publish.ts';
+import { publishFindings, recordDrillFindings } from '../features/findings/publish.ts';
 import { attachReport } from '../features/report/attach.ts';
 import type { FeatureHooks } from '../slack/notify/publish-context.ts';
 
@@ -13,6 +13,6 @@ export const FEATURE_MESSAGE_HOOKS: FeatureHooks = {
       await recordDrillFindings(deps, operation);
       await attachReport(deps, operation, root);
     }
-    await postFindings(deps, operation, root);
+    await publishFindings(deps, operation, root);
   },
 };

@@ -1,18 +1,18 @@
 import * as v from 'valibot';
 import { isTimeZone } from '../calendar.ts';
-import { integerSchema, patternSchema, ShortName, textSchema } from './values.ts';
+import { integerSchema, patternSchema, ShortNameSchema, textSchema } from './value-schemas.ts';
 
 /** 0 turns the reminders off. */
 export const DrillIntervalDaysSchema = integerSchema(0, 1_000);
 
-const TimeOfDay = patternSchema(/^([01]\d|2[0-3]):[0-5]\d$/, "a time of day in quotation marks, such as '09:00'");
+const TimeOfDaySchema = patternSchema(/^([01]\d|2[0-3]):[0-5]\d$/, "a time of day in quotation marks, such as '09:00'");
 
 export const DrillRemindersSchema = v.strictObject({
   every_days: v.optional(DrillIntervalDaysSchema, 90),
   /** Lead times of reminders. People are also reminded on the day itself, and weekly after it. */
   remind_days: v.optional(v.pipe(v.array(integerSchema(1, 365)), v.maxLength(5, 'name at most 5 lead times')), [14, 3]),
   /** People take turns in the order of this list. Left out, it is the approvers. */
-  rota: v.optional(v.pipe(v.array(ShortName), v.maxLength(100, 'name at most 100 people'))),
+  rota: v.optional(v.pipe(v.array(ShortNameSchema), v.maxLength(100, 'name at most 100 people'))),
   timeZone: v.optional(
     v.pipe(
       textSchema("a time zone, such as 'Europe/Lisbon'"),
@@ -22,7 +22,7 @@ export const DrillRemindersSchema = v.strictObject({
   ),
   /** No reminders in these hours of `timeZone`. */
   quietHours: v.optional(
-    v.strictObject({ from: v.optional(TimeOfDay, '18:00'), to: v.optional(TimeOfDay, '09:00') }),
+    v.strictObject({ from: v.optional(TimeOfDaySchema, '18:00'), to: v.optional(TimeOfDaySchema, '09:00') }),
     {},
   ),
 });

@@ -14,22 +14,22 @@ export const integerSchema = (min: number, max: number) =>
     v.maxValue(max, `write a whole number from ${min} to ${max}`),
   );
 export const booleanSchema = v.boolean('write true or false');
-export const perSide = <T extends v.GenericSchema>(schema: T) => ({ home: schema, standby: schema });
+export const entriesPerSide = <T extends v.GenericSchema>(schema: T) => ({ home: schema, standby: schema });
 
-export const Region = v.pipe(
+export const RegionSchema = v.pipe(
   patternSchema(REGION_PATTERN, "an AWS region, such as 'us-west-2'"),
   v.metadata({ kind: 'region' }),
 );
-export const ShortName = patternSchema(
+export const ShortNameSchema = patternSchema(
   /^[a-z][a-z0-9-]{0,30}$/,
   "a short name: lower-case letters, digits and '-', such as 'shop'",
 );
-export const SlackUser = patternSchema(
+export const SlackUserIdSchema = patternSchema(
   /^[UW][A-Z0-9]{2,}$/,
   "a Slack user id, such as 'U024BE7LH' (profile, 'Copy member ID')",
 );
 const HTTPS_URL_PATTERN = /^https:\/\/[^\s/]+\/?\S*$/;
-export const HttpsUrl = v.pipe(
+export const HttpsUrlSchema = v.pipe(
   patternSchema(HTTPS_URL_PATTERN, "an address that starts with 'https://'"),
   v.check(
     (text) => !HTTPS_URL_PATTERN.test(text) || URL.canParse(text),
@@ -37,17 +37,17 @@ export const HttpsUrl = v.pipe(
   ),
 );
 /** Route 53 ends names with a dot. */
-export const Hostname = v.pipe(
+export const HostnameSchema = v.pipe(
   patternSchema(/^(?=.{4,254}$)([A-Za-z0-9_-]+\.)+[A-Za-z]{2,}\.?$/, "a host name, such as 'shop.example.com'"),
   v.transform((name) => name.replace(/\.$/, '')),
 );
 export const TargetGroupArnSchema = patternSchema(/^arn:aws[\w-]*:elasticloadbalancing:/, "a target group's ARN");
-export const ResolverAddress = v.union(
+export const ResolverIpSchema = v.union(
   [v.pipe(v.string(), v.trim(), v.ipv4()), v.pipe(v.string(), v.trim(), v.ipv6())],
   "write a resolver's address, such as '1.1.1.1'",
 );
 /** An IAM user, or a session of a role (IAM user guide, "IAM identifiers"). */
-export const Principal = patternSchema(
+export const PrincipalArnSchema = patternSchema(
   /^arn:aws[\w-]*:(iam::\d{12}:user\/([\x21-\x7e]*\/)?[\w+=,.@-]{1,64}|sts::\d{12}:assumed-role\/[\w+=,.@-]{1,64}\/[\w+=,.@-]{2,64})$/,
   "what 'aws sts get-caller-identity' prints as Arn: an IAM user, or a session of a role",
 );

@@ -35,9 +35,9 @@ export function findSharedResources({ applications }: Config): readonly SharedRe
     for (const reference of listReferences(app)) {
       const id = [app.account?.id, reference.kind, reference.region, reference.name].join(' ');
       const resource = resourcesById.get(id) ?? { ...reference, usedBy: [] };
-      const isApplicationListed = resource.usedBy.some((usage) => usage.application === application);
+      const isListed = resource.usedBy.some((usage) => usage.application === application);
       const usage = { application, path: ['applications', application, ...reference.path] };
-      resourcesById.set(id, isApplicationListed ? resource : { ...resource, usedBy: [...resource.usedBy, usage] });
+      resourcesById.set(id, isListed ? resource : { ...resource, usedBy: [...resource.usedBy, usage] });
     }
   }
   return [...resourcesById.values()].filter(({ usedBy }) => usedBy.length > 1);

@@ -1,7 +1,7 @@
 import type { ApplicationConfig } from '../../../core/base/config/schema.ts';
 import { known, unknown } from '../../../core/base/observed.ts';
 import type { Operation } from '../../../core/engine/operation.ts';
-import { getStepData } from '../../../core/engine/step-result.ts';
+import { getStepData } from '../../../core/engine/step-data.ts';
 import { getDatabaseSeenFromTarget } from '../../../core/plan/direction.ts';
 import { toHomeFacts } from '../../../core/plan/home.ts';
 import {
@@ -43,7 +43,7 @@ export function replanPromotion(
   if (hasAcceptedCall(context) && !isHomeLostInPlannedMove) {
     return { ok: true, value: { plan: operation.plan, facts: refreshFacts(operation, configuredApp, topology) } };
   }
-  const replanResult = planAgain(operation, configuredApp, { ...topology, isBegun: true });
+  const replanResult = planAgain(operation, configuredApp, { ...topology, isReplanning: true });
   if (!replanResult.ok) return { ok: false, failure: formatReplanRefusal(replanResult.failure) };
   // Unlike a writer that others moved, this one is known to have everything.
   const wasMoveLossless = getStepData(operation, promoteDatabase)?.by === 'switchover';
@@ -64,7 +64,7 @@ function refreshFacts(operation: Operation, app: ApplicationConfig, topology: To
   const lag = database?.known === true ? database.value.lag : unknown('the database was not seen');
   const { lostSince: _, lossIfStillDown_s: __, ...otherFacts } = facts;
   // No later check limits the loss of a fallback, so its figure must cover the latest approval.
-  const allowance_s = plan.maxLoss_s === null ? getLongestRound_s(operation) : APPROVAL_ALLOWANCE_S;
+  const approvalTime_s = plan.maxLoss_s === null ? getLongestRound_s(operation) : APPROVAL_ALLOWANCE_S;
   return {
     ...otherFacts,
     observedAt: at,
@@ -74,7 +74,7 @@ function refreshFacts(operation: Operation, app: ApplicationConfig, topology: To
     lag,
     expectedLoss_s: computeLossBound_s(
       lag.known ? getLatestReplicatedUntil(facts, lag, at) : lag,
-      addSeconds(at, allowance_s),
+      addSeconds(at, approvalTime_s),
     ),
   };
 }

@@ -36,14 +36,14 @@ export function startWaitBudget(limit_ms: number): WaitBudget {
 
 /** Returns the result of `promise`, or `fallback` if the deadline passes first. It continues in the background. */
 export async function withWaitBudget<T>(budget: WaitBudget, promise: Promise<T>, fallback: T): Promise<T> {
-  let cancel = (): void => undefined;
+  let cancelTimeout = (): void => undefined;
   const timeout = new Promise<T>((resolve) => {
-    cancel = budget.onExpiry(() => resolve(fallback));
+    cancelTimeout = budget.onExpiry(() => resolve(fallback));
   });
   try {
     return await Promise.race([promise, timeout]);
   } finally {
-    cancel();
+    cancelTimeout();
   }
 }
 
@@ -57,3 +57,5 @@ export const tryCallWithin = <T>(
     ok: false,
     failure: { kind: 'silent', text: `${service} gave ${formatNoAnswer(timeout_ms)}` },
   });
+
+export const sleep = (delay_ms: number): Promise<void> => new Promise((resolve) => setTimeout(resolve, delay_ms));

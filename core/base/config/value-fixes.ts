@@ -11,11 +11,9 @@ export function suggestValueFix(issue: BaseIssue<unknown>): string {
 }
 
 const isStringOrNumber = (value: unknown): boolean => typeof value === 'string' || typeof value === 'number';
-const TYPOGRAPHIC_QUOTES = /[\u2018-\u201f\u00ab\u00bb]/;
+const SMART_QUOTE_PATTERN = /[\u2018-\u201f\u00ab\u00bb]/;
 /** A text between typographic quotation marks, which YAML takes as a part of it. */
-export const TYPOGRAPHICALLY_QUOTED_PATTERN = new RegExp(
-  `^${TYPOGRAPHIC_QUOTES.source}.*${TYPOGRAPHIC_QUOTES.source}$`,
-);
+export const SMART_QUOTED_PATTERN = new RegExp(`^${SMART_QUOTE_PATTERN.source}.*${SMART_QUOTE_PATTERN.source}$`);
 
 /** The value that people meant, written in another form. */
 function suggestNotationFix(type: string, input: unknown): string | undefined {
@@ -23,7 +21,7 @@ function suggestNotationFix(type: string, input: unknown): string | undefined {
   if (type === 'string')
     return isStringOrNumber(input) || typeof input === 'boolean' ? 'in quotation marks' : undefined;
   if (typeof input !== 'string') return undefined;
-  if (TYPOGRAPHIC_QUOTES.test(input)) return "with straight quotation marks (') or none";
+  if (SMART_QUOTE_PATTERN.test(input)) return "with straight quotation marks (') or none";
   const isQuotedNumber = ['number', 'literal'].includes(type) && /^\s*\d+(\.\d+)?\s*$/.test(input);
   const isQuotedBoolean = type === 'boolean' && /^(true|false)$/.test(input);
   return isQuotedNumber || isQuotedBoolean ? 'without quotation marks' : undefined;

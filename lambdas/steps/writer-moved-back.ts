@@ -4,7 +4,7 @@ import { formatWriterBackPauseReason, WRITER_BACK_CERTAIN_AFTER_S } from '../../
 import type { Decision, StepContext } from '../engine/runner/step.ts';
 import type { GoalObservation } from './goal-state.ts';
 import { listDatabaseEvents } from './promote-database/step.ts';
-import { secondsSince } from './promote-database/stuck.ts';
+import { getAge_s } from './promote-database/stuck.ts';
 
 type Context = Pick<StepContext, 'operation' | 'now_ms'>;
 type GoalDatabaseObservation = Pick<GoalObservation, 'database'>;
@@ -42,8 +42,7 @@ export function decideIfWriterMovedBack(
     getWriterMovement(observation.database.value) !== 'settled'
   )
     return;
-  if (database?.writer !== plan.from || secondsSince(database.at, context) < WRITER_BACK_CERTAIN_AFTER_S)
-    return undefined;
+  if (database?.writer !== plan.from || getAge_s(database.at, context) < WRITER_BACK_CERTAIN_AFTER_S) return undefined;
   const noReturnAct = openNoReturns.find(({ how }) => how === 'called')?.act;
   return {
     do: 'pause',

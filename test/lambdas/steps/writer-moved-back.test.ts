@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { known, unknown } from '../../../core/base/observed.ts';
 import type { StepContext } from '../../../lambdas/engine/runner/step.ts';
-import { decideIfWriterMovedBack, listWriterMovedEvents } from '../../../lambdas/steps/moved-back.ts';
+import { decideIfWriterMovedBack, listWriterMovedEvents } from '../../../lambdas/steps/writer-moved-back.ts';
 import { database, timed } from '../../core/fixture.ts';
 import { naming } from '../../core/naming.ts';
 import { contextOf, ended } from './fixture.ts';

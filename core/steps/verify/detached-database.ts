@@ -1,7 +1,7 @@
 import { getMoveRules } from '../../data/kinds.ts';
 import { findIntentHolder } from '../../engine/intent.ts';
 import type { Operation } from '../../engine/operation.ts';
-import { getStepData } from '../../engine/step-result.ts';
+import { getStepData } from '../../engine/step-data.ts';
 import { promoteDatabase } from '../promote-database/definition.ts';
 import { verify } from './definition.ts';
 
