@@ -16,11 +16,11 @@ import { formatRecheckedStatus, formatShortStatus } from '../../../core/features
 import { listFollowUps } from '../../../core/operations/follow-ups.ts';
 import type { Topology } from '../../../core/plan/topology.ts';
 import { formatLockLines } from '../../../core/slack/messages/locks.ts';
-import { startWaitBudget, withWaitBudget } from '../../base/deadline.ts';
 import { formatNoAnswer, tryCall } from '../../base/errors.ts';
+import { startWaitBudget, withWaitBudget } from '../../base/wait-budget.ts';
 import { readBucketCopyFaults } from '../../engine/bucket-copy-faults.ts';
 import type { Ledger } from '../../engine/ledger.ts';
-import { readOutageStarts } from '../../engine/placement-history.ts';
+import { readOutageStartTimes } from '../../engine/placement-history.ts';
 import { loadOperationsBackTo, loadRecentOperations } from '../../engine/recent-operations.ts';
 import { createFleetLimits, type ObservationLimits, RECHECK_LIMITS, STATUS_LIMITS } from '../../plan/limits.ts';
 import { observeTopology, resampleHome } from '../../plan/observe.ts';
@@ -36,63 +36,59 @@ import { loadStatusRecords } from './status-records.ts';
  * caller need not ask twice to rule out a short failure.
  */
 export const queryStatus: Query<'status'> = async function* (context, { application, details: wantsDetails, page }) {
-  const groupMembers = findWaves(context.config, application ?? '')?.flat();
-  const group = groupMembers && application;
-  const names = groupMembers ?? (application === undefined ? Object.keys(context.config.applications) : [application]);
-  const isSingleApplication = names.length === 1;
-  const limits = isSingleApplication ? STATUS_LIMITS : createFleetLimits();
-  const [selfTestsResult, lastCommandTimeResult, ...statuses] = await Promise.all([
-    tryReadLedgerWithinLimit(limits, loadRecentOperations(context.ledger, SELF_TEST)),
-    tryReadLedgerWithinLimit(limits, readLastCommandTime(context.ledger)),
+  const memberNames = findWaves(context.config, application ?? '')?.flat();
+  const groupName = memberNames && application;
+  const names = memberNames ?? (application === undefined ? Object.keys(context.config.applications) : [application]);
+  const isSingleApp = names.length === 1;
+  const limits = isSingleApp ? STATUS_LIMITS : createFleetLimits();
+  const [selfTestsResult, lastCommandResult, ...statuses] = await Promise.all([
+    tryReadInTime(limits, loadRecentOperations(context.ledger, SELF_TEST)),
+    tryReadInTime(limits, readLastCommandTime(context.ledger)),
     ...names.map((name) => observeStatus(context, name, limits)),
   ]);
-  const observedStatuses = statuses.filter((status) => status !== undefined).toSorted(compareWorstFirst);
+  const observed = statuses.filter((status) => status !== undefined).toSorted(compareWorstFirst);
   const now = new Date().toISOString();
   const selfTest = selfTestsResult.ok
-    ? buildSelfTestStatus(
-        selfTestsResult.value.operations,
-        now,
-        lastCommandTimeResult.ok ? lastCommandTimeResult.value : null,
-      )
+    ? buildSelfTestStatus(selfTestsResult.value.operations, now, lastCommandResult.ok ? lastCommandResult.value : null)
     : buildUnknownSelfTestStatus(selfTestsResult.failure.text);
-  const data: StatusData = { at: now, applications: observedStatuses.map((status) => status.status), selfTest };
-  const singleStatus = isSingleApplication ? observedStatuses[0] : undefined;
+  const data: StatusData = { at: now, applications: observed.map((status) => status.status), selfTest };
+  const singleStatus = isSingleApp ? observed[0] : undefined;
   const isShortFormat = singleStatus !== undefined && wantsDetails !== true;
   yield {
     data,
     text: isShortFormat
       ? formatShortStatus(singleStatus.status, context.config, selfTest)
-      : formatFullStatus(context, data, singleStatus, page, group),
+      : formatFullStatus(context, data, singleStatus, page, groupName),
   };
-  const recheckLimits = isSingleApplication
+  const recheckLimits = isSingleApp
     ? RECHECK_LIMITS
-    : { ...createFleetLimits(), ...RECHECK_LIMITS, records: 'none' as const };
-  const recheckedStatuses = await Promise.all(
-    observedStatuses.map((status) =>
-      needsRecheck(status, isSingleApplication) ? recheckStatus(context, status, recheckLimits) : status,
+    : { ...createFleetLimits(), ...RECHECK_LIMITS, dnsRecordScope: 'none' as const };
+  const rechecked = await Promise.all(
+    observed.map((status) =>
+      needsRecheck(status, isSingleApp) ? recheckStatus(context, status, recheckLimits) : status,
     ),
   );
-  if (recheckedStatuses.every((status, index) => status === observedStatuses[index])) return;
+  if (rechecked.every((status, index) => status === observed[index])) return;
   const recheckedData = {
     ...data,
-    applications: recheckedStatuses.toSorted(compareWorstFirst).map((status) => status.status),
+    applications: rechecked.toSorted(compareWorstFirst).map((status) => status.status),
   };
   const [firstStatus] = recheckedData.applications;
   const format = isShortFormat ? formatRecheckedStatus : formatRecheckedDetails;
   yield {
     data: recheckedData,
     text:
-      isSingleApplication && firstStatus !== undefined
+      isSingleApp && firstStatus !== undefined
         ? format(firstStatus)
-        : `Checked again. ${formatStatusList(recheckedData.applications, page, group)}`,
+        : `Checked again. ${formatStatusList(recheckedData.applications, page, groupName)}`,
   };
 };
 
 /** A list is sent again only for a time-out. A home that the application has left need not answer. */
-function needsRecheck({ observation, status }: ObservedStatus, isSingleApplication: boolean): boolean {
+function needsRecheck({ observation, status }: ObservedStatus, isSingleApp: boolean): boolean {
   if (observation.topology.accessError !== undefined) return false;
   if (status.users.isUnconfirmed) return true;
-  return isSingleApplication
+  return isSingleApp
     ? status.home.verdict !== 'healthy'
     : status.home.isUnconfirmed === true && !isAwayFromHome(status);
 }
@@ -102,11 +98,11 @@ const formatFullStatus = (
   { applications, selfTest }: StatusData,
   singleStatus: ObservedStatus | undefined,
   page: number | undefined,
-  group: string | undefined,
+  groupName: string | undefined,
 ): string =>
   [
     singleStatus === undefined
-      ? formatStatusList(applications, page, group)
+      ? formatStatusList(applications, page, groupName)
       : formatStatusDetails(singleStatus.status, config.deployment.runbookUrl),
     ...(singleStatus === undefined ? [] : formatLockLines(config, singleStatus.status.locks)),
     formatSelfTestLine(selfTest),
@@ -116,10 +112,7 @@ const formatFullStatus = (
  * Limits the time for the ledger, because people do not wait as long as its client. Without it, the rest is still
  * shown.
  */
-const tryReadLedgerWithinLimit = <T>(
-  { total_ms }: ObservationLimits,
-  pendingRead: Promise<T>,
-): ReturnType<typeof tryCall<T>> =>
+const tryReadInTime = <T>({ total_ms }: ObservationLimits, pendingRead: Promise<T>): ReturnType<typeof tryCall<T>> =>
   withWaitBudget(startWaitBudget(total_ms), tryCall(pendingRead), {
     ok: false,
     failure: { kind: 'silent', text: formatNoAnswer(total_ms) },
@@ -147,30 +140,31 @@ async function observeStatus(
 ): Promise<ObservedStatus | undefined> {
   const app = config.applications[name];
   if (app === undefined) return undefined;
-  const isSingleApplication = limits.clients === undefined;
-  const pendingOperations = loadStatusOperations(ledger, name, isSingleApplication ? STATUS_OPERATION_COUNT : 1);
-  const [topology, flag, ledgerResult, recordsResult, detailedObservation, outageStartResult, copyFaultsResult] =
-    await Promise.all([
+  const isSingleApp = limits.clients === undefined;
+  const pendingOperations = loadStatusOperations(ledger, name, isSingleApp ? STATUS_OPERATION_COUNT : 1);
+  const [topology, flag, ledgerResult, recordsResult, details, outageStartResult, copyFaultsResult] = await Promise.all(
+    [
       observeTopology(name, app, limits),
       observeFlag(app),
-      tryReadLedgerWithinLimit(limits, Promise.all([pendingOperations, ledger.read(ledger.lock(name)).then(toEvents)])),
-      isSingleApplication
-        ? tryReadLedgerWithinLimit(
+      tryReadInTime(limits, Promise.all([pendingOperations, ledger.read(ledger.lock(name)).then(toEvents)])),
+      isSingleApp
+        ? tryReadInTime(
             limits,
             loadStatusRecords(
               { config, ledger },
               name,
-              pendingOperations.then(({ recent }) => recent),
+              pendingOperations.then(({ recentOperations }) => recentOperations),
             ),
           )
         : undefined,
-      isSingleApplication ? observeStatusDetails(app, limits) : undefined,
-      isSingleApplication ? tryReadLedgerWithinLimit(limits, readOutageStarts(ledger, name, app.home)) : undefined,
-      tryReadLedgerWithinLimit(limits, readBucketCopyFaults(ledger, name, app)),
-    ]);
-  const [{ recent, messageUrl }, lockEvents] = ledgerResult.ok
+      isSingleApp ? observeStatusDetails(app, limits) : undefined,
+      isSingleApp ? tryReadInTime(limits, readOutageStartTimes(ledger, name, app.home)) : undefined,
+      tryReadInTime(limits, readBucketCopyFaults(ledger, name, app)),
+    ],
+  );
+  const [{ recentOperations, messageUrl }, lockEvents] = ledgerResult.ok
     ? ledgerResult.value
-    : ([{ recent: [], messageUrl: undefined }, []] as const);
+    : ([{ recentOperations: [], messageUrl: undefined }, []] as const);
   const factsKeptOnRecheck: Partial<Topology> = {
     flag,
     since: outageStartResult?.ok === true ? outageStartResult.value : undefined,
@@ -178,13 +172,13 @@ async function observeStatus(
   };
   const observation: ApplicationStatusInput = {
     topology: { ...topology, ...factsKeptOnRecheck },
-    recentOperations: recent,
+    recentOperations,
     messageUrl,
     locks: listActiveLocks(lockEvents),
-    followUps: listFollowUps(recent, lockEvents),
+    followUps: listFollowUps(recentOperations, lockEvents),
     ledgerError: ledgerResult.ok ? undefined : ledgerResult.failure.text,
     records: recordsResult?.ok === true ? recordsResult.value : undefined,
-    details: detailedObservation,
+    details,
     now: new Date().toISOString(),
   };
   return { app, observation, factsKeptOnRecheck, status: buildApplicationStatus(app, config, observation) };
@@ -195,14 +189,15 @@ async function loadStatusOperations(
   ledger: Ledger,
   name: string,
   initialCount: number,
-): Promise<{ readonly recent: readonly Operation[]; readonly messageUrl: string | undefined }> {
+): Promise<{ readonly recentOperations: readonly Operation[]; readonly messageUrl: string | undefined }> {
   const { operations } = await loadOperationsBackTo(ledger, name, undefined, { initialCount });
   const [newest] = operations;
-  if (newest === undefined || newest.ended !== undefined) return { recent: operations, messageUrl: undefined };
+  if (newest === undefined || newest.ended !== undefined)
+    return { recentOperations: operations, messageUrl: undefined };
   const viewEvents = toEvents(await ledger.read(ledger.view(newest.id)));
   const lastPostEvent = viewEvents.findLast((event) => event.type === 'message-posted');
   return {
-    recent: operations,
+    recentOperations: operations,
     messageUrl: lastPostEvent === undefined ? undefined : formatMessageUrl(lastPostEvent.data),
   };
 }
@@ -213,15 +208,15 @@ async function recheckStatus(
   limits: ObservationLimits,
 ): Promise<ObservedStatus> {
   const { topology } = observation;
-  let recheckedTopology = topology;
-  for await (const resampledTopology of resampleHome(topology.application, app, topology, observeTopology, limits))
-    recheckedTopology = resampledTopology;
-  recheckedTopology = { ...recheckedTopology, ...factsKeptOnRecheck };
-  const updatedObservation = { ...observation, topology: recheckedTopology, now: new Date().toISOString() };
+  let latest = topology;
+  for await (const sample of resampleHome(topology.application, app, topology, observeTopology, limits))
+    latest = sample;
+  latest = { ...latest, ...factsKeptOnRecheck };
+  const updated = { ...observation, topology: latest, now: new Date().toISOString() };
   return {
     app,
-    observation: updatedObservation,
+    observation: updated,
     factsKeptOnRecheck,
-    status: buildApplicationStatus(app, config, updatedObservation),
+    status: buildApplicationStatus(app, config, updated),
   };
 }

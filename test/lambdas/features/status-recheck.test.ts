@@ -1,13 +1,17 @@
 import { expect, test, vi } from 'vitest';
 import { getCopyFaultsStreamName } from '../../../core/engine/known-faults.ts';
 import { queryStatus } from '../../../lambdas/features/status/status.ts';
+import type { resampleHome } from '../../../lambdas/plan/observe.ts';
 import { config, later, shop, topology } from '../../core/fixture.ts';
 import { ENVIRONMENT, memoryLedger } from '../memory-ledger.ts';
 
+const scene = vi.hoisted(() => ({ topology: {}, recheckScopes: [] as (string | undefined)[] }));
+
 // From its third check on, `resampleHome` yields a new observation in place of the first.
 vi.mock('../../../lambdas/plan/observe.ts', () => ({
-  observeTopology: async () => topology('lost'),
-  resampleHome: async function* () {
+  observeTopology: async () => ({ ...topology('lost'), ...scene.topology }),
+  resampleHome: async function* (...args: Parameters<typeof resampleHome>) {
+    scene.recheckScopes.push(args[4]?.dnsRecordScope);
     yield topology('lost');
   },
 }));
@@ -28,4 +32,16 @@ test('the status after another check of home still knows the copies that have fa
   for await (const { data } of queryStatus(context, { name: 'status', application: 'shop' }))
     answers.push(JSON.stringify(data));
   expect(answers.map((answer) => answer.includes(faults[0].says))).toEqual([true, true]);
+});
+
+test('another check of several applications reads no record sets, since Route 53 would throttle it', async () => {
+  const ledger = memoryLedger({ now: () => later(0) });
+  const applications = { shop: shop(), till: shop() };
+  // One silent sample is no verdict yet.
+  const { home } = topology('lost');
+  scene.topology = { home: { ...home, samples: home.samples.slice(0, 1) } };
+  scene.recheckScopes = [];
+  const context = { config: { ...config(), applications }, environment: ENVIRONMENT, ledger };
+  for await (const _ of queryStatus(context, { name: 'status', application: undefined }));
+  expect(scene.recheckScopes).toEqual(['none', 'none']);
 });
