@@ -37,3 +37,10 @@ function withConfigErrors<T>(file: string, read: () => T): T {
     throw new UsageError(`there is no ${file}`, "'npx muster init' writes one, and --config names another.");
   }
 }
+
+/** Muster runs in the standby region, which all applications share (core/config/rules.ts). */
+export async function readStandbyRegion(file: string): Promise<string> {
+  const [app] = Object.values((await readConfig(file)).applications);
+  if (app === undefined) throw new UsageError(`${file} has no application, so it does not say where Muster runs`);
+  return app.standby;
+}

@@ -7,6 +7,7 @@ import {
   findCostFigureProblems,
 } from '../core/base/config/cost-figures.ts';
 import { computeCostPerHour, computeOutageCost, computeStandbyBusinessCase } from '../core/features/cost/cost.ts';
+import { formatMoney } from '../core/features/cost/cost-message.ts';
 import { remoteCommand } from './remote.ts';
 import { runWithUsageErrors, UsageError } from './usage.ts';
 
@@ -80,8 +81,6 @@ function parseFigure(name: CostFigureName, input: string): number {
     `--${toOptionName(name)} '${input}' is no number: write digits and a point, such as '10000000' or '0.05'`,
   );
 }
-
-const formatMoney = (value: number): string => value.toLocaleString('en-US', { maximumFractionDigits: 0 });
 
 function formatCalculation(figures: CostFigures): string {
   const cost = computeOutageCost(figures);

@@ -9,7 +9,7 @@ import { DEFAULT_PREFIX, getDeployedFunctionName } from '../core/base/names.ts';
 import { findCommand } from '../core/slack/commands.ts';
 import { isHelpRequest, isHelpWord } from '../core/slack/stray-arguments.ts';
 import { createCliClientConfig, describeAwsError } from './aws-account.ts';
-import { readConfig } from './config-file.ts';
+import { readConfig, readStandbyRegion } from './config-file.ts';
 import { exists, writeWholeFile } from './files.ts';
 import { chooseReportDocument, getReportOptionsHelp, type ReportDocument } from './report-document.ts';
 import { requireWebUrl, runWithUsageErrors, UsageError } from './usage.ts';
@@ -160,7 +160,7 @@ export async function connectToMuster({
 }: ConnectOptions): Promise<MusterConnection> {
   const givenUrl =
     url === undefined ? undefined : requireWebUrl('--url', url, 'https://abc.lambda-url.us-west-2.on.aws/');
-  const region = regionFlag ?? parseUrlRegion(url) ?? (await readStandbyRegion(config));
+  const region = regionFlag ?? parseUrlRegion(url) ?? (await readDefaultRegion(config));
   const lambda = new LambdaClient(createCliClientConfig(region));
   let clockSkew_ms = 0;
   return {
@@ -195,13 +195,10 @@ export async function connectToMuster({
 const parseUrlRegion = (url: string | undefined): string | undefined =>
   /\.lambda-url\.([a-z0-9-]+)\.on\.aws/.exec(url ?? '')?.[1];
 
-/** Muster runs in the standby region, which all applications share (core/config/rules.ts). */
-async function readStandbyRegion(file = 'muster.yaml'): Promise<string> {
+async function readDefaultRegion(file = 'muster.yaml'): Promise<string> {
   if (!(await exists(file)))
     throw new UsageError(`there is no ${file} here: say where Muster runs, such as --region us-west-2`);
-  const [app] = Object.values((await readConfig(file)).applications);
-  if (app === undefined) throw new UsageError(`${file} has no application, so it does not say where Muster runs`);
-  return app.standby;
+  return readStandbyRegion(file);
 }
 
 async function readFunctionUrl(lambda: LambdaClient, region: string, name: string): Promise<string> {

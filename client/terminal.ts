@@ -18,7 +18,6 @@ export interface RemoteCommandOptions {
   readonly commandText: string;
   /** Data instead of words. */
   readonly shouldPrintJson: boolean;
-  /** The data as a document instead. */
   readonly renderDocument?: (data: object | undefined) => string;
   /** Go on until the operation that was asked for, or decided, has ended. */
   readonly shouldWatch: boolean;

@@ -1,7 +1,8 @@
+import { asString } from '../../core/base/json.ts';
+
 /** Reads attributes of Terraform state, whose types nothing guarantees. */
 export type TerraformAttributes = Readonly<Record<string, unknown>>;
 
-export const asString = (value: unknown): string => (typeof value === 'string' ? value : '');
 export const getResourceArn = (attributes: TerraformAttributes): string =>
   asString(attributes['arn']) || (asString(attributes['id']).startsWith('arn:') ? asString(attributes['id']) : '');
 

@@ -1,8 +1,8 @@
 import { DescribeGlobalReplicationGroupsCommand, ElastiCacheClient } from '@aws-sdk/client-elasticache';
 import type { CacheConfig } from '../../core/base/config/cache.ts';
+import { asString } from '../../core/base/json.ts';
 import { createCliClientConfig } from '../aws-account.ts';
 import type { RegionPair } from '../usage.ts';
-import { asString } from './attributes.ts';
 import { indexBy } from './lookup.ts';
 import { type AccountReader, readAllPages, withMarker } from './reader.ts';
 import type { Listing } from './search-result.ts';

@@ -1,8 +1,9 @@
 import * as v from 'valibot';
 import { detectEncoding } from '../../core/base/config/decode.ts';
 import { FILE_LIMITS, formatTooLarge, isJsonTooDeep, TOO_DEEP_TEXT } from '../../core/base/file-limits.ts';
+import { asString } from '../../core/base/json.ts';
 import { readFileWithinLimit } from '../../infra/read-limited.ts';
-import { asString, getResourceArn, type TerraformAttributes } from './attributes.ts';
+import { getResourceArn, type TerraformAttributes } from './attributes.ts';
 import {
   diagnoseBinaryStateFile,
   diagnoseNonJsonText,

@@ -1,7 +1,7 @@
+import { asString } from '../../core/base/json.ts';
 import {
   asBlocks,
   asNumber,
-  asString,
   asStrings,
   dedupeNonEmpty,
   getBalancerArn,

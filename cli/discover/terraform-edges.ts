@@ -1,6 +1,6 @@
+import { asString } from '../../core/base/json.ts';
 import {
   asBlocks,
-  asString,
   asStrings,
   dedupeNonEmpty,
   getBalancerArn,

@@ -1,9 +1,9 @@
 import { groupBy } from '../../core/base/group-by.ts';
+import { asString } from '../../core/base/json.ts';
 import { parseRoleName } from '../../lambdas/aws/workers.ts';
 import {
   asBlocks,
   asNumber,
-  asString,
   asStrings,
   dedupeNonEmpty,
   getLastArnSegment,

@@ -1,6 +1,7 @@
 import type { StoreConfig } from '../../core/base/config/data.ts';
+import { asString } from '../../core/base/json.ts';
 import type { RegionPair } from '../usage.ts';
-import { asBlocks, asString, dedupeNonEmpty, getLastArnSegment } from './attributes.ts';
+import { asBlocks, dedupeNonEmpty, getLastArnSegment } from './attributes.ts';
 import { indexBy } from './lookup.ts';
 import type { TerraformResource } from './state-file.ts';
 

@@ -1,9 +1,9 @@
+import { asString } from '../../core/base/json.ts';
 import { getControlPanelArn } from '../../core/traffic/arc/safety-rules.ts';
 import { type RegionPair, UsageError } from '../usage.ts';
 import {
   asBlocks,
   asNumber,
-  asString,
   asStrings,
   dedupeNonEmpty,
   getResourceArn,

@@ -3,7 +3,7 @@ import { DEFAULT_PREFIX } from '../../core/base/names.ts';
 import { formatCount } from '../../core/base/units.ts';
 import { parseToUtcIso } from '../../core/features/report/export.ts';
 import { describeAwsError, NoCredentials } from '../aws-account.ts';
-import { readConfig } from '../config-file.ts';
+import { readStandbyRegion } from '../config-file.ts';
 import { type DeploymentTarget, getDeployedNames } from '../doctor/deployment-target.ts';
 import { runWithUsageErrors, UsageError } from '../usage.ts';
 import { exportEventsSince } from './export.ts';
@@ -60,13 +60,6 @@ export function ledgerCommand(args: readonly string[]): Promise<number> {
 }
 
 type LedgerLocation = Pick<DeploymentTarget, 'prefix' | 'region'>;
-
-/** Muster runs in the standby region, which all applications share (core/config/rules.ts). */
-async function readStandbyRegion(file: string): Promise<string> {
-  const [app] = Object.values((await readConfig(file)).applications);
-  if (app === undefined) throw new UsageError(`${file} has no application, so it does not say where Muster runs`);
-  return app.standby;
-}
 
 /** Before every event. */
 const EPOCH = new Date(0).toISOString();

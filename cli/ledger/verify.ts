@@ -41,7 +41,6 @@ export async function verifyOperation(
   return verifyMacs(reader, [lockAudit, audit], 0);
 }
 
-/** All streams that this region writes. */
 export async function verifyAllStreams(reader: LedgerReader, region: string): Promise<VerificationResult> {
   const names = await reader.listStreams();
   const parsedStreams = names.map((name) => ({ name, stream: parseStream(name) }));

@@ -127,6 +127,10 @@ export function planRecordRestore(
       ? [planRestoreWithoutLedger(name, setsOfName, traffic)]
       : planRestoreFromLedger(setsOfName, movesOfName, traffic);
   });
+  return mergePlans(plans);
+}
+
+function mergePlans(plans: readonly RecordRestorePlan[]): RecordRestorePlan {
   const faults = plans.flatMap(({ fault }) => fault ?? []);
   return { moves: plans.flatMap(({ moves }) => moves), ...(faults.length === 0 ? {} : { fault: faults.join('; ') }) };
 }
@@ -229,12 +233,7 @@ function planRestoreWithoutLedger(
     const setsText = setsOfType.map((set) => formatRecordSet(summarizeRecordSet(set))).join(', ');
     return { moves: [], fault: `the ledger does not know which set of ${name} led home (${setsText})` };
   });
-  return {
-    moves: plans.flatMap(({ moves }) => moves),
-    ...(plans.some(({ fault }) => fault !== undefined)
-      ? { fault: plans.flatMap(({ fault }) => fault ?? []).join('; ') }
-      : {}),
-  };
+  return mergePlans(plans);
 }
 
 const withSingleName = (record: string, traffic: RecordConfig): RecordConfig => ({ ...traffic, record, names: [] });

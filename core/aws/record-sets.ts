@@ -2,7 +2,7 @@ import { parseLoadBalancerRegion } from '../base/config/regions.ts';
 import type { TrafficConfig } from '../base/config/schema.ts';
 import { listRecordNames, normalizeHostName } from './alias.ts';
 
-type TrafficNamesAndTargets = Pick<TrafficConfig, 'record' | 'names' | 'home' | 'standby'>;
+export type TrafficNamesAndTargets = Pick<TrafficConfig, 'record' | 'names' | 'home' | 'standby'>;
 
 /** Route 53's API is in this region alone. Its DNS answers and health checks are everywhere. */
 export const ROUTE_53_REGION = 'us-east-1';

@@ -8,7 +8,6 @@ import { getStepData } from '../engine/step-data.ts';
 import type { StepId } from '../engine/steps.ts';
 import { listVisibleSteps } from './describe.ts';
 
-/** A check, and the step that made it. */
 export type DrillCheck = StepCheck & { readonly step: StepId };
 
 /** The result of a rehearsal. `incomplete` means that no check failed, but some could not be made. */

@@ -189,7 +189,6 @@ function mayWriteDuringDetach(placement: Placement, region: string): boolean {
   return writeAccess.known && writeAccess.value;
 }
 
-/** Returns whether the users who are in a region write there. */
 function canCurrentUsersWriteIn(placement: Placement, region: string): Observed<boolean> {
   if (mayWriteDuringDetach(placement, region)) return unknown('the old writer may take writes during a detach');
   const { writer } = placement;

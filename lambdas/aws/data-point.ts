@@ -1,4 +1,5 @@
 import type { CloudWatchClient, MetricDataQuery, MetricDataResult } from '@aws-sdk/client-cloudwatch';
+import type { MetricPoint } from '../../core/aws/stores.ts';
 import { readMetricData } from './metric-data.ts';
 
 /** A metric of CloudWatch, by the very dimensions that it is published with. */
@@ -8,12 +9,6 @@ export interface MetricSelector {
   readonly dimensions: Readonly<Record<string, string>>;
   /** An expression that finds it where it has other dimensions than these. */
   readonly searchExpression?: string;
-}
-
-export interface DataPoint {
-  readonly value: number;
-  /** The age of the data point when it was read. */
-  readonly age_s: number;
 }
 
 /** One call takes 500 queries, and each metric is two at most (CloudWatch API reference, GetMetricData). */
@@ -26,7 +21,7 @@ export async function readNewestMetricPoints(
   cloudWatch: CloudWatchClient,
   selectors: readonly MetricSelector[],
   now_ms: number,
-): Promise<readonly (DataPoint | undefined)[]> {
+): Promise<readonly (MetricPoint | undefined)[]> {
   const results = await readMetricData(cloudWatch, {
     StartTime: new Date(now_ms - 30 * 60_000),
     EndTime: new Date(now_ms),
@@ -53,7 +48,7 @@ function buildQueries(
   ];
 }
 
-function findNewestPoint(series: readonly MetricDataResult[], now_ms: number): DataPoint | undefined {
+function findNewestPoint(series: readonly MetricDataResult[], now_ms: number): MetricPoint | undefined {
   const points = series.flatMap(({ Values, Timestamps }) => {
     const [value, timestamp] = [Values?.[0], Timestamps?.[0]];
     return value === undefined || timestamp === undefined ? [] : [{ value, at_ms: timestamp.getTime() }];

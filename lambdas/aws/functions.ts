@@ -37,12 +37,6 @@ function parseFunctionError(payload: string): string {
 export const invokeRedraw = (environment: Environment, operation: string): Promise<void> =>
   invokeAsync(environment, 'notify', { redraw: [operation] });
 
-export async function invokeAsync({ prefix, region }: Environment, name: string, payload: object): Promise<void> {
-  await new LambdaClient(createClientConfig(region, STANDARD_RETRY)).send(
-    new InvokeCommand({
-      FunctionName: `${prefix}-${name}`,
-      InvocationType: 'Event',
-      Payload: Buffer.from(JSON.stringify(payload)),
-    }),
-  );
+export async function invokeAsync(environment: Environment, name: string, payload: object): Promise<void> {
+  await invokeMusterFunction(environment, name, payload, 'Event', STANDARD_RETRY);
 }

@@ -20,7 +20,6 @@ export async function readHealthCheck(route53: Route53Api, HealthCheckId: string
   return config;
 }
 
-/** Returns the reports of the checkers that have a result. */
 export async function readCheckerReports(
   route53: Route53Api,
   HealthCheckId: string,

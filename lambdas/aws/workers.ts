@@ -14,15 +14,8 @@ import {
 } from '@aws-sdk/client-scheduler';
 import type { WorkerConfig } from '../../core/base/config/schema.ts';
 import type { Side } from '../../core/base/side.ts';
+import type { WorkerObserved } from '../../core/engine/fence/observation.ts';
 import { type ClientOptions, createClientConfig } from '../base/clients.ts';
-
-/** The state of a worker. `changing` means that a change is under way, and that AWS refuses another one meanwhile. */
-export interface WorkerObserved {
-  readonly state: 'enabled' | 'disabled' | 'changing';
-  readonly awsState: string;
-  /** Why its state cannot be set, with what to fix. Undefined if it can. */
-  readonly blocker?: string;
-}
 
 /** Workers of one side of an application, in that side's region. */
 export interface WorkerClient {

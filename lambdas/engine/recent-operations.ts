@@ -12,7 +12,6 @@ export interface ReconcilerDependencies extends Dependencies {
 }
 
 export interface MinutelyRunDependencies extends ReconcilerDependencies {
-  /** Number of operations in flight, for all applications. */
   readonly inFlightCount: number;
 }
 

@@ -1,7 +1,6 @@
 import { ARMED_DESCRIPTIONS } from './armed.ts';
 import { COST_FIGURES } from './cost-figures.ts';
 import { COMPUTE_DESCRIPTIONS, IN_EACH_REGION } from './descriptions-compute.ts';
-import { REMINDER_DESCRIPTIONS } from './descriptions-reminders.ts';
 
 /** A mapping of `muster.yaml`. `{home,standby}` in a key stands for both. */
 interface SectionDescriptions {
@@ -121,7 +120,21 @@ export const CONFIG_DESCRIPTIONS: Readonly<Record<string, SectionDescriptions>> 
         'As for a promote. If you write `approvals.delete`, write `false` here: a deletion is never urgent.',
     },
   },
-  drills: REMINDER_DESCRIPTIONS,
+  drills: {
+    description: 'When Muster reminds people to rehearse: before the day, on it, and weekly afterwards.',
+    keys: {
+      every_days: 'Days from a rehearsal that passed to the next one. At most 1000. 0: no reminders.',
+      remind_days: 'Days before the date on which reminders are sent. At most 5 values.',
+      rota: 'Keys of `people` who take turns. Default: the approvers. Muster skips people who have left Slack, and says so.',
+      timeZone: 'An IANA time zone for days and quiet hours, such as `Europe/Lisbon`.',
+      'quietHours.from': 'Start of the hours without reminders.',
+      'quietHours.to':
+        'End of the hours without reminders. The same time as `from` means no quiet hours. At least two hours of the day must remain.',
+    },
+    containerKeys: {
+      quietHours: 'The hours without reminders.',
+    },
+  },
   'applications.<name>': {
     description:
       'An application that Muster moves. All applications share one standby region, because Muster runs there.',

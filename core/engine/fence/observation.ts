@@ -32,10 +32,11 @@ export type CallResult<T> = Result<
   { readonly kind: 'silent' | 'throttled' | 'failing' | 'refused'; readonly text: string }
 >;
 
-/** A cron or consumer. */
-export interface FenceWorkerObservation {
+/** A cron or consumer. `changing` means that a change is under way, and that AWS refuses another one meanwhile. */
+export interface WorkerObserved {
   readonly state: 'enabled' | 'disabled' | 'changing';
   readonly awsState: string;
+  /** Why its state cannot be set, with what to fix. Undefined if it can. */
   readonly blocker?: string;
 }
 
@@ -44,7 +45,7 @@ export interface FenceObservation {
   readonly listeners: readonly CallResult<ListenerBlockState>[];
   /** In the order of `listServicesToFence`. */
   readonly services: readonly CallResult<ServiceObserved>[];
-  readonly workers: readonly { readonly worker: WorkerConfig; readonly result: CallResult<FenceWorkerObservation> }[];
+  readonly workers: readonly { readonly worker: WorkerConfig; readonly result: CallResult<WorkerObserved> }[];
 }
 
 /** A listener at home with and without Muster's rule, as changes of it are written down. */

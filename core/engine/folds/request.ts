@@ -8,7 +8,6 @@ import type { Terms } from '../terms.ts';
 export interface OperationRequest {
   /** The configuration that it was drafted with. */
   readonly terms: Terms;
-  /** The version of Muster that planned it. */
   readonly musterVersion: string;
   /** The standby's readiness when the plan was made. Undefined if the plan does not move there. */
   readonly readiness: ReadinessNotice | undefined;

@@ -64,7 +64,7 @@ export function computeApplicationCost(
 export const formatCostReport = (costs: readonly ApplicationCost[], now: string): string =>
   truncateMrkdwn(costs.map((cost) => formatApplicationCost(cost, now)).join('\n'), SLACK_LIMITS.text);
 
-const formatMoney = (value: number): string => value.toLocaleString('en-US', { maximumFractionDigits: 0 });
+export const formatMoney = (value: number): string => value.toLocaleString('en-US', { maximumFractionDigits: 0 });
 
 function formatApplicationCost(
   { application, outage, perHour, now: ongoingOutage, standby }: ApplicationCost,

@@ -2,6 +2,7 @@ import { getHostToResolve } from '../../aws/alias.ts';
 import { getMinHealthyCount } from '../../aws/capacity.ts';
 import type { ApplicationConfig, ServiceConfig, WorkerConfig } from '../../base/config/schema.ts';
 import { shellQuote } from '../../base/shell.ts';
+import type { Side } from '../../base/side.ts';
 import { getComputeRules } from '../../compute/kinds.ts';
 import { getDatabaseRules, getDatabaseRunbook } from '../../data/kinds.ts';
 import { listSingleWriterTables } from '../../data/stores.ts';
@@ -21,7 +22,6 @@ export interface ManualStep {
 }
 
 export type MoveMode = 'forced' | 'planned';
-type Side = 'home' | 'standby';
 type BuildManualStep = (app: ApplicationConfig, mode: MoveMode) => ManualStep;
 
 /** How to do each step of a promote by hand. A step that is not listed needs no action. */

@@ -3,13 +3,12 @@ import { getMinHealthyCount } from '../../aws/capacity.ts';
 import type { ApplicationConfig, Config, ServiceConfig, WorkerConfig } from '../../base/config/schema.ts';
 import { DEFAULT_PREFIX } from '../../base/names.ts';
 import { formatShellAssignments, shellQuote } from '../../base/shell.ts';
+import type { Side } from '../../base/side.ts';
 import { getComputeRules } from '../../compute/kinds.ts';
 import { getDatabaseRunbook } from '../../data/kinds.ts';
 import { listSingleWriterTables } from '../../data/stores.ts';
 import { isWorkerService } from '../../plan/capacity-calls.ts';
 import { getTrafficRunbook } from '../../traffic/kinds.ts';
-
-type Side = 'home' | 'standby';
 
 /** One direction of one application. */
 export interface RunbookScriptContext {

@@ -29,7 +29,6 @@ function formatResult({ ended, request: { draftedAt } }: Operation): string {
   return `*FAILED* after ${durationText}: ${quoteText(ended.why, 300)}. Muster may not work when it is needed: ${SELF_TEST_DOCS_SECTION}.`;
 }
 
-/** One line of `/dr status`. */
 export function formatSelfTestLine(status: SelfTestStatus): string {
   const { commandAt } = status;
   return `${formatSelfTestState(status)}${commandAt === null ? '' : ` Slack delivered the last command ${formatSlackDateTime(commandAt)}.`}`;

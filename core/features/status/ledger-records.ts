@@ -14,7 +14,6 @@ import type { DrillsStatus, ReadinessStatus, WatchStatus } from './data.ts';
 
 /** The ledger's other records of an application. They are read only if the caller asked about one application. */
 export interface StatusLedgerRecords {
-  /** The events of the stream drill#. */
   readonly drillEvents: readonly LedgerEvent[];
   /** The operations that may contain the last drill that passed, newest first. */
   readonly operations: readonly Operation[];

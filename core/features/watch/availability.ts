@@ -12,7 +12,7 @@ import type { Alert } from './alerts.ts';
  */
 export const AVAILABILITIES = ['served', 'at-risk', 'not-served'] as const;
 export type Availability = (typeof AVAILABILITIES)[number];
-const getSeverity = (availability: Availability): number => AVAILABILITIES.indexOf(availability);
+export const getSeverity = (availability: Availability): number => AVAILABILITIES.indexOf(availability);
 
 /** The most checks in one run, and how many of them must report a worse state. */
 export const MAX_WATCH_SAMPLES = 5;

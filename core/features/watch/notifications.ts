@@ -1,6 +1,6 @@
 import type { LedgerEvent } from '../../engine/ledger.ts';
 import { listAvailabilityChanges } from '../../steps/report/detected-outage.ts';
-import { AVAILABILITIES, type Availability, type WatchEvents } from './availability.ts';
+import { type Availability, getSeverity, type WatchEvents } from './availability.ts';
 
 export type AvailabilityChange = WatchEvents['service-changed'];
 export type ReceivedAlert = WatchEvents['alert-heard'];
@@ -85,8 +85,6 @@ export function chooseWatchMessageDestination(
   // A move has ended that outage, so this is another one.
   if (lastMessage?.type !== 'watch-told' || listAvailabilityChanges(outageEvents).at(-1)?.data.movedTo !== undefined)
     return 'channel';
-  const worstSeverity = Math.max(
-    ...listAvailabilityChanges(outageEvents).map(({ data }) => AVAILABILITIES.indexOf(data.service)),
-  );
-  return AVAILABILITIES.indexOf(service) > worstSeverity ? 'channel' : lastMessage.data;
+  const worstSeverity = Math.max(...listAvailabilityChanges(outageEvents).map(({ data }) => getSeverity(data.service)));
+  return getSeverity(service) > worstSeverity ? 'channel' : lastMessage.data;
 }

@@ -20,7 +20,7 @@ import { formatSlackTime, formatUtcTime } from '../../engine/format/text.ts';
 import { isOutage } from '../../plan/users.ts';
 import { formatOnCallMention } from '../../slack/messages/state.ts';
 import { formatMention } from '../reminders/reminder-message.ts';
-import { AVAILABILITIES, type WatchEvidence } from './availability.ts';
+import { getSeverity, type WatchEvidence } from './availability.ts';
 import {
   type AvailabilityChange,
   areUsersAffected,
@@ -63,9 +63,7 @@ export function renderWatchMessage(
     none: `${formatSilentTargetAdvice(appName, targetRegion)} ${statusAdvice}`,
   }[move];
   const isBetterThanWorst =
-    isChange &&
-    worstChange !== undefined &&
-    AVAILABILITIES.indexOf(event.service) < AVAILABILITIES.indexOf(worstChange.service);
+    isChange && worstChange !== undefined && getSeverity(event.service) < getSeverity(worstChange.service);
   const shouldShowRegions = hasProbeOfOtherRegion(event, app);
   const lines = [
     `${mentions}${headline}`,

@@ -24,6 +24,7 @@ import { isWorkerService } from '../../plan/capacity-calls.ts';
 import { isMove } from '../../plan/plan.ts';
 import { getEarlyTrafficState } from '../../steps/early-traffic/early.ts';
 import { findIsolationResult } from '../../steps/isolate/result.ts';
+import { isCapacity } from '../../steps/report/drift.ts';
 import { needsRepairByHand } from './adjustments.ts';
 import { formatFollowUp } from './follow-ups.ts';
 import { formatMeasuredDowntime, formatMeasuredLoss } from './measured.ts';
@@ -149,8 +150,6 @@ function formatFenceRollbackNote(operation: Operation): string {
     ? ` ${plan.from} is still fenced. Muster opens it by itself, as soon as that is safe.`
     : '';
 }
-
-const isCapacity = (value: unknown): boolean => typeof value === 'object' && value !== null && 'desired' in value;
 
 /** Writes to tables and buckets that a lost region has not copied yet are late, and not lost. */
 const formatLateStoresNote = ({ ended, plan }: Operation): string =>

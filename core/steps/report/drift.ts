@@ -41,7 +41,7 @@ export function isSameResourceValue(previousValue: unknown, currentValue: unknow
     : normalizeState(previousValue) === normalizeState(currentValue);
 }
 
-const isCapacity = (value: unknown): value is Capacity =>
+export const isCapacity = (value: unknown): value is Capacity =>
   typeof value === 'object' && value !== null && 'desired' in value;
 
 /** Between its bounds the count is scaling's business, which no infrastructure code knows. */

@@ -4,11 +4,9 @@ import {
   formatRecordSet,
   isTargetInSourceRegion,
   type RecordSetSummary,
+  type TrafficNamesAndTargets,
 } from '../../aws/record-sets.ts';
-import type { TrafficConfig } from '../../base/config/schema.ts';
 import { removeLocationLabels } from '../../base/host-names.ts';
-
-type TrafficNamesAndTargets = Pick<TrafficConfig, 'record' | 'names' | 'home' | 'standby'>;
 
 /** Returns why Muster cannot write the record sets of these names, or undefined if it can. */
 export function findUnwritableSetsProblem(

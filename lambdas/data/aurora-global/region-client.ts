@@ -13,6 +13,7 @@ import {
 } from '@aws-sdk/client-rds';
 import { findLargestInstanceSize, toInstanceSize } from '../../../core/aws/instance-sizes.ts';
 import { OPERATION_TAG } from '../../../core/aws/snapshots.ts';
+import type { MetricPoint } from '../../../core/aws/stores.ts';
 import type {
   ClusterObserved,
   DatabaseObserved,
@@ -23,12 +24,7 @@ import { known, type Observed, unknown } from '../../../core/base/observed.ts';
 import type { Result } from '../../../core/base/result.ts';
 import type { DatabasePlan } from '../../../core/data/database-plan.ts';
 import { NO_GLOBAL_CLUSTER_STATUS } from '../../../core/data/database-state.ts';
-import {
-  type DataPoint,
-  MAX_METRICS_PER_CALL,
-  type MetricSelector,
-  readNewestMetricPoints,
-} from '../../aws/data-point.ts';
+import { MAX_METRICS_PER_CALL, type MetricSelector, readNewestMetricPoints } from '../../aws/data-point.ts';
 import { getMetricsClient } from '../../aws/metric-data.ts';
 import { getRdsClient, ignoreRdsNotFound } from '../../aws/rds.ts';
 import type { ClientOptions } from '../../base/clients.ts';
@@ -170,7 +166,7 @@ export async function readClusterLags(
 }
 
 /** A data point proves only what was copied by its time (core/plan/loss.ts). */
-const getLossBound_s = ({ value, age_s }: DataPoint): number => value / 1000 + age_s;
+const getLossBound_s = ({ value, age_s }: MetricPoint): number => value / 1000 + age_s;
 
 /**
  * The documentation does not say whether the metrics also have the dimension `SourceRegion`. A query finds a metric

@@ -2,7 +2,7 @@ import { describe, expect, test } from 'vitest';
 import { DAEMON_STOP_HINT } from '../../../core/aws/capacity.ts';
 import type { ServiceObserved } from '../../../core/aws/topology.ts';
 import { ALL_FENCE_PARTS, decideFence } from '../../../core/engine/fence/decide.ts';
-import type { FenceObservation, FenceWorkerObservation } from '../../../core/engine/fence/observation.ts';
+import type { FenceObservation, WorkerObserved } from '../../../core/engine/fence/observation.ts';
 import { findDecidingOperation, findFenceHolder, isFencing } from '../../../core/engine/intent.ts';
 import { getLatestFenceVerdict, lacksConfirmedFence } from '../../../core/steps/fence/verdict.ts';
 import { FAILOVER, setCapacity } from '../../core/acts.ts';
@@ -21,7 +21,7 @@ const rule = {
   home: { name: 'nightly', bus: 'default' },
   standby: { name: 'nightly', bus: 'default' },
 };
-const cron = (value: FenceWorkerObservation | undefined): FenceObservation['workers'] => [
+const cron = (value: WorkerObserved | undefined): FenceObservation['workers'] => [
   { worker: rule, result: value === undefined ? { ok: false, failure: silent } : { ok: true, value } },
 ];
 
@@ -75,7 +75,7 @@ describe('home after the point of no return', () => {
     expect(decide(rest, cron({ state: 'disabled', awsState: 'DISABLED' })).fence).toBe('fenced');
   });
 
-  test.each<[string, FenceWorkerObservation | undefined, string]>([
+  test.each<[string, WorkerObserved | undefined, string]>([
     ['is disabled', { state: 'disabled', awsState: 'DISABLED' }, 'closed'],
     ['is being disabled', { state: 'changing', awsState: 'Disabling' }, 'draining'],
     ['may not be switched', { state: 'enabled', awsState: 'ENABLED', blocker: 'it has another role' }, 'draining'],

@@ -27,7 +27,6 @@ const GlobalDatastoreSchema = v.object({
   Members: v.array(v.object({ ReplicationGroupRegion: v.string(), Status: v.string() })),
 });
 
-/** Returns the first of these groups that exists. */
 async function readFirstExistingGroup(
   read: ReadAws,
   region: string,

@@ -13,8 +13,8 @@ import {
   type FenceObservation,
   type FenceState,
   FenceStateSchema,
-  type FenceWorkerObservation,
   isFenceConfirmed,
+  type WorkerObserved,
 } from '../../../../core/engine/fence/observation.ts';
 import { HOME, planned, STANDBY, service, shop } from '../../fixture.ts';
 import { naming } from '../../naming.ts';
@@ -40,7 +40,7 @@ const cron = (result: FenceObservation['workers'][number]['result'], name = 'nig
   } as const,
   result,
 });
-const inState = (state: FenceWorkerObservation['state'], blocker?: string) =>
+const inState = (state: WorkerObserved['state'], blocker?: string) =>
   answer({ state, awsState: state.toUpperCase(), ...(blocker === undefined ? {} : { blocker }) });
 
 const OPEN = listener({ isBlocking: false });
