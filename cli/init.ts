@@ -138,11 +138,11 @@ async function promptForAnswers(
   );
   const pair = requireRegionPair(home, standby, allowsAnyRegion);
   let pastedChannelId: string | undefined;
-  const getPresetAnswer = (flagValue: string | undefined, shouldPrompt = true) =>
+  const getAnswerUnlessAsking = (flagValue: string | undefined, shouldPrompt = true) =>
     flagValue ?? (terminal && shouldPrompt ? undefined : '');
   const slackTeamId = await prompt(
     '--team',
-    getPresetAnswer(values.team),
+    getAnswerUnlessAsking(values.team),
     "Slack workspace id (T...) or the channel's address in a browser (empty: muster setup finds the ids)",
     (text) => {
       // https://app.slack.com/client/T.../C... names both.
@@ -156,7 +156,7 @@ async function promptForAnswers(
   const hasTeamId = !isPlaceholderSlackId(slackTeamId);
   const channelId = await prompt(
     '--channel',
-    getPresetAnswer(values.channel ?? pastedChannelId, hasTeamId),
+    getAnswerUnlessAsking(values.channel ?? pastedChannelId, hasTeamId),
     'Slack channel id (C...) or link (empty: later)',
     async (text) =>
       createValidator(
@@ -166,7 +166,7 @@ async function promptForAnswers(
   );
   const slackAppId = await prompt(
     '--app',
-    getPresetAnswer(values.app, hasTeamId),
+    getAnswerUnlessAsking(values.app, hasTeamId),
     'Slack app id (A...; empty: it does not exist yet)',
     (text) => createValidator('--app', AppIdSchema)(parsePastedId('app', text) ?? (text || SLACK_ID_PLACEHOLDERS.app)),
   );
@@ -174,7 +174,7 @@ async function promptForAnswers(
   const callerQuestion = 'Which approver are you, to approve from this AWS sign-in while Slack is down (empty: none)';
   const callerPersonId = await prompt(
     '--me',
-    getPresetAnswer(values.me, values.offline !== true),
+    getAnswerUnlessAsking(values.me, values.offline !== true),
     callerQuestion,
     (text) => requireApproverId(text, people),
   );

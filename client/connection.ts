@@ -49,7 +49,7 @@ export class RemoteCommandError extends Error {
   }
 }
 
-/** Sends a form (lambdas/slack/slack-forms.ts) and returns what Slack would show. Throws RemoteCommandError, in one sentence. */
+/** Sends a form (lambdas/slack/encode-requests.ts) and returns what Slack would show. Throws RemoteCommandError, in one sentence. */
 export async function sendForm(connection: MusterConnection, form: string): Promise<CliResponse> {
   const first = await postSigned(connection, form);
   const { status, text } =

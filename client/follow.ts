@@ -1,5 +1,5 @@
 import type { WatchCommandData } from '../core/features/watch/command-data.ts';
-import { encodeCommandForm } from '../lambdas/slack/slack-forms.ts';
+import { encodeCommandForm } from '../lambdas/slack/encode-requests.ts';
 import { type MusterConnection, RemoteCommandError, sendForm } from './connection.ts';
 import { toTerminalText } from './markup.ts';
 import type { RemoteCommandOptions, Terminal } from './terminal.ts';

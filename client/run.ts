@@ -2,7 +2,7 @@ import type { ModalView } from '../core/engine/format/block-kit.ts';
 import type { CliResponse } from '../core/slack/inbound.ts';
 import { REFUSAL_MODAL } from '../core/slack/messages/view.ts';
 import { isNegativeAnswer } from '../core/slack/query-result.ts';
-import { encodeCommandForm, encodeSubmissionForm } from '../lambdas/slack/slack-forms.ts';
+import { encodeCommandForm, encodeSubmissionForm } from '../lambdas/slack/encode-requests.ts';
 import { type MusterConnection, RemoteCommandError, sendForm } from './connection.ts';
 import { followOperation, isWatchData } from './follow.ts';
 import { toTerminalText } from './markup.ts';

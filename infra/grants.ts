@@ -85,7 +85,7 @@ const allowObserveApplications: ApplicationGrantBuilder = (deployment) => [
 /** An operation is computed from these. */
 const OPERATION_STREAMS: readonly StreamKind[] = ['op', 'vote', 'abort'];
 
-const listArmedVoteStreams = ({ scopedConfig }: DeploymentTarget): readonly StreamKind[] =>
+const listStreamsReadForArmedVote = ({ scopedConfig }: DeploymentTarget): readonly StreamKind[] =>
   hasArmedApplication(scopedConfig) ? ['lock', 'ready', 'placement'] : [];
 
 /**
@@ -185,7 +185,7 @@ const FUNCTION_GRANTS: Readonly<Record<string, GrantBuilder>> = {
     ...allowLedger(
       deployment,
       arns,
-      ['app', ...listArmedVoteStreams(deployment), ...OPERATION_STREAMS],
+      ['app', ...listStreamsReadForArmedVote(deployment), ...OPERATION_STREAMS],
       ['vote', 'abort'],
     ),
     ...allowSendTaskSuccess(),
@@ -229,7 +229,7 @@ const FUNCTION_GRANTS: Readonly<Record<string, GrantBuilder>> = {
           'watch',
           'placement',
           ...OPERATION_STREAMS,
-          ...listArmedVoteStreams(deployment),
+          ...listStreamsReadForArmedVote(deployment),
         ]),
       ],
       ['watch', 'placement'],

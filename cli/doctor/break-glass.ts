@@ -4,7 +4,7 @@ import { type MusterConnection, RemoteCommandError, sendForm } from '../../clien
 import type { Config } from '../../core/base/config/schema.ts';
 import { findIdentity } from '../../core/base/people.ts';
 import { refuseUnknownPrincipal } from '../../core/engine/principals.ts';
-import { encodeCommandForm } from '../../lambdas/slack/slack-forms.ts';
+import { encodeCommandForm } from '../../lambdas/slack/encode-requests.ts';
 import { createCliClientConfig, describeAwsError, NoCredentials, readCallerIdentity } from '../aws-account.ts';
 import { bad, type DoctorFinding, ok, runAwsCheck, warn } from './finding.ts';
 import { createDoctorReport, type DoctorReport } from './report.ts';

@@ -11,8 +11,8 @@ import { getDatabaseRules } from '../data/kinds.ts';
 import { getTrafficRules } from '../traffic/kinds.ts';
 import { checkAccounts } from './accounts.ts';
 import { checkArmedPrerequisites } from './armed.ts';
+import { checkDrillIsolation } from './drill-isolation.ts';
 import { checkGroups } from './groups.ts';
-import { checkIsolation } from './isolation.ts';
 import { checkResourceOverlaps } from './overlaps.ts';
 import { checkOwnSteps } from './own-steps.ts';
 
@@ -39,7 +39,7 @@ export function findConfigContradictions(config: Config): readonly KeyProblem[] 
         ...checkListenerRegion(app),
         ...checkFenceListeners(app),
         ...checkDrillSettings(app),
-        ...checkIsolation(app),
+        ...checkDrillIsolation(app),
         ...checkOwnSteps(app.steps),
         ...checkCostFigures(app.cost),
       ].map((problem) => ({

@@ -99,7 +99,7 @@ export const listEligibleApprovers = (
  * Returns whether this person's request counts as an approval, according to the list alone. If it does not, nothing
  * starts early.
  */
-export const isRequesterEligible = (config: Config, operation: Operation): boolean =>
+export const canRequestCount = (config: Config, operation: Operation): boolean =>
   operation.request.notCountedReason === undefined &&
   isEligibleVoter(config, operation, getRequesterAsVoter(operation));
 

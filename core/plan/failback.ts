@@ -11,8 +11,8 @@ import { estimateDowntime } from './downtime.ts';
 import { toHomeFacts } from './home.ts';
 import { getPlannedCapacity, listLoadNotices, type PlannedLoad, planLoad, toLoadFacts } from './load.ts';
 import { getReplicationLag } from './loss.ts';
-import { listWriteStopNotices, planOneRegionTables } from './one-region.ts';
 import type { Plan, PlanFacts, PlanResult } from './plan.ts';
+import { listWriteStopNotices, planSingleWriterTables } from './single-writer-tables.ts';
 import { toPlacement } from './to-placement.ts';
 import type { Topology } from './topology.ts';
 import { summarizeUsers } from './users.ts';
@@ -49,7 +49,7 @@ export function planFailback(
     capacity: app.services.map((service) => ({ service: service.name, ...getPlannedCapacity(service, load) })),
     traffic: planTrafficHome(app),
     maxLoss_s: 0,
-    ...planOneRegionTables(app),
+    ...planSingleWriterTables(app),
     ...(termsHash === undefined ? {} : { terms: termsHash }),
   };
   return ok({ plan, facts: buildFailbackFacts(app, topology, decisionResult.value, plan, load) });

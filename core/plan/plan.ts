@@ -20,9 +20,9 @@ import { type HomeFacts, type HomeVerdict, toHomeFacts } from './home.ts';
 import { getPlannedCapacity, listLoadNotices, type PlannedLoad, planLoad, toLoadFacts } from './load.ts';
 import { estimateForcedLoss_s, getReplicationLag, hasReplicatedWriteAfter } from './loss.ts';
 import { listPlanWarnings, listStandardNotices } from './notices.ts';
-import { listWriteStopNotices, planOneRegionTables } from './one-region.ts';
 import { areUsersInStandby, isPromoteComplete } from './promoted.ts';
 import { findReasonToStay, proposeMethodForTopology } from './proposal.ts';
+import { listWriteStopNotices, planSingleWriterTables } from './single-writer-tables.ts';
 import { toPlacement } from './to-placement.ts';
 import type { Topology } from './topology.ts';
 import { listUnobservedServices } from './unobserved-services.ts';
@@ -190,7 +190,7 @@ export function planPromote(
     traffic: planTraffic(app),
     maxLoss_s: rules.getAcceptedLoss_s(databaseDecision, expectedLoss_s),
     ...(lossyStores.length === 0 ? {} : { losing: lossyStores }),
-    ...(databaseDecision.forced ? {} : planOneRegionTables(app)),
+    ...(databaseDecision.forced ? {} : planSingleWriterTables(app)),
     ...(termsHash === undefined ? {} : { terms: termsHash }),
   };
   const trafficRules = getTrafficRules(app.traffic);

@@ -3,7 +3,7 @@ import type { CommandName, CommandOf } from '../../core/slack/commands.ts';
 import { queryCost } from '../features/cost/cost.ts';
 import { queryMayDeploy } from '../features/deploy-check/may-deploy.ts';
 import { handleDismiss } from '../features/follow-ups/dismiss.ts';
-import { queryGroupPlan, queryGroupWatch } from '../features/groups/queries.ts';
+import { queryGroupPlan, queryGroupProgress } from '../features/groups/queries.ts';
 import { draftAndShowGroupPlan } from '../features/groups/request.ts';
 import { handleLock } from '../features/locks/lock.ts';
 import { handleUnlock } from '../features/locks/unlock.ts';
@@ -52,7 +52,7 @@ export const COMMAND_HANDLERS: { readonly [Name in CommandName]: CommandHandler<
 const GROUP_HANDLERS: { readonly [Name in CommandName]?: CommandHandler<Name> } = {
   plan: createQueryHandler(queryGroupPlan),
   promote: draftAndShowGroupPlan,
-  watch: createQueryHandler(queryGroupWatch),
+  watch: createQueryHandler(queryGroupProgress),
 };
 
 export function runCommandHandler<Name extends CommandName>(

@@ -16,17 +16,17 @@ export async function rollBackDrill(
   guard: Guard,
   now_ms: number,
 ): Promise<Adjustments | undefined> {
-  const settings = planRollback(drill, app);
-  if (settings.length === 0) return undefined;
+  const statesToRestore = planRollback(drill, app);
+  if (statesToRestore.length === 0) return undefined;
   const canRollBack = (kind: string): boolean => kind === 'record' || blockingOperationId === undefined;
   const adjustments = await applySettings(
-    settings.filter(({ kind }) => canRollBack(kind)),
+    statesToRestore.filter(({ kind }) => canRollBack(kind)),
     app,
     guard,
     now_ms,
   );
   if (blockingOperationId === undefined) return adjustments;
-  const deferred = settings
+  const deferred = statesToRestore
     .filter(({ kind }) => !canRollBack(kind))
     .map(({ change: { resource, region, before } }) => ({
       resource,

@@ -68,7 +68,7 @@ async function readLagPoints(
 }
 
 /** Warns if the instance on `app`'s standby side has the tag of a move that did not happen. */
-const checkSuccessorTag = (app: ReplicaApp, writer: RdsInstance | undefined, replica: RdsInstance | undefined) =>
+const warnOfStaleTag = (app: ReplicaApp, writer: RdsInstance | undefined, replica: RdsInstance | undefined) =>
   writer && replica && findSuccessorArn(app, writer) !== undefined && isStillFollowing(replica)
     ? [
         warn(
@@ -80,7 +80,7 @@ const checkSuccessorTag = (app: ReplicaApp, writer: RdsInstance | undefined, rep
     : [];
 
 /** While the standby serves, its instance is the writer on purpose. Doctor has no ledger, and sees that only in home's. */
-function checkWritableStandby(
+function checkNonReplicaStandby(
   app: ReplicaApp,
   { isIntendedInStandby }: CheckContext,
   homeInstance: RdsInstance | undefined,
@@ -117,11 +117,11 @@ const READ_REPLICA_CHECK: ReadinessCheck = {
     const unsupported = findUnsupportedReplicaSetup(app, standby, home);
     if (unsupported !== undefined) return [fail('unsupported', unsupported.why, unsupported.next)];
     const tagWarnings = [
-      ...checkSuccessorTag(app, standby, home),
-      ...checkSuccessorTag(reverseReplicaApp(app), home, standby),
+      ...warnOfStaleTag(app, standby, home),
+      ...warnOfStaleTag(reverseReplicaApp(app), home, standby),
     ];
     if (findReplicationSourceArn(standby) === undefined)
-      return [checkWritableStandby(app, context, home), skip('smaller '), ...tagWarnings];
+      return [checkNonReplicaStandby(app, context, home), skip('smaller '), ...tagWarnings];
     const problem = findReplicationProblem(standby, await readLagPoints(context, app, 'standby'), database.maxLoss_s);
     const instanceArgs = `--region ${app.standby} --db-instance-identifier ${database.standby}`;
     const fix = `see why with aws rds describe-db-instances ${instanceArgs}. To replace it: docs/operate.md, section "A stale standby"`;

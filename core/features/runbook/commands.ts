@@ -8,7 +8,7 @@ import { getDatabaseRules, getDatabaseRunbook } from '../../data/kinds.ts';
 import { listSingleWriterTables } from '../../data/stores.ts';
 import type { StepId } from '../../engine/steps.ts';
 import { isWorkerService, listServicesToFence } from '../../plan/capacity-calls.ts';
-import { hasServicesOrWorkers } from '../../plan/one-region.ts';
+import { hasServicesOrWorkers } from '../../plan/single-writer-tables.ts';
 import { listListenersToClose } from '../../steps/fence/definition.ts';
 import { getTrafficRunbook } from '../../traffic/kinds.ts';
 

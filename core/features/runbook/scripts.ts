@@ -4,7 +4,7 @@ import { getOtherSide, type Side } from '../../base/side.ts';
 import { getComputeRules } from '../../compute/kinds.ts';
 import { getDatabaseRunbook } from '../../data/kinds.ts';
 import { listSingleWriterTables } from '../../data/stores.ts';
-import { hasServicesOrWorkers } from '../../plan/one-region.ts';
+import { hasServicesOrWorkers } from '../../plan/single-writer-tables.ts';
 import { getTrafficRunbook } from '../../traffic/kinds.ts';
 import { CAPACITY_BASH } from './bash/capacity.ts';
 import { FAILBACK_MAIN_BASH } from './bash/failback.ts';

@@ -52,13 +52,13 @@ export function buildDrillsStatus(
 
 export function buildReadinessStatus(
   { readiness, readinessCheckedAt: checkedAt }: StatusLedgerRecords,
-  lastEndedAt?: string,
+  lastApprovedEndedAt?: string,
 ): ReadinessStatus {
   const findings = listStandbyFindings(readiness);
   const worst = findings.find(({ verdict }) => verdict !== 'warn') ?? findings[0];
   const armingFailure = readiness.findings.find((finding) => finding.verdict === 'fail' && isArmingFinding(finding));
   return {
-    isOutdated: checkedAt !== undefined && lastEndedAt !== undefined && checkedAt < lastEndedAt,
+    isOutdated: checkedAt !== undefined && lastApprovedEndedAt !== undefined && checkedAt < lastApprovedEndedAt,
     lookedAt: checkedAt ?? null,
     passed: readiness.passed.length,
     findings: readiness.findings.length,

@@ -2,7 +2,7 @@ import type { Config } from '../../base/config/schema.ts';
 import { KIND_TRAITS } from '../../base/kinds.ts';
 import { assertNever } from '../../base/refusals.ts';
 import { formatCount } from '../../base/units.ts';
-import { getApprovalRule, isRequesterEligible } from '../../engine/approvals.ts';
+import { canRequestCount, getApprovalRule } from '../../engine/approvals.ts';
 import { STAY_CHOICE } from '../../engine/drafts.ts';
 import {
   type Block,
@@ -125,8 +125,7 @@ function formatNoteUntilApproved(operation: Operation, config: Config): string {
   if (KIND_TRAITS[plan.kind].needsSecondRound)
     return `Muster asks again when ${plan.to} is ready, before users notice anything. `;
   const app = getApprovedApp(operation);
-  const willPrewarm =
-    app !== undefined && prewarm.describe(plan, app).applies && isRequesterEligible(config, operation);
+  const willPrewarm = app !== undefined && prewarm.describe(plan, app).applies && canRequestCount(config, operation);
   return willPrewarm
     ? `Muster starts tasks in ${plan.to} meanwhile, and stops them if the request is not approved. `
     : '';

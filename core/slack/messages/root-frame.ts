@@ -4,7 +4,7 @@ import { getRunModeRules } from '../../plan/live-drill.ts';
 import { isMoveFromHome } from '../../plan/plan.ts';
 import { renderDecisionButtons, renderPauseButtons } from './root-buttons.ts';
 import { formatPlanIds } from './root-footer.ts';
-import { formatHeadline, formatShortTitle } from './root-headline.ts';
+import { formatShortTitle, formatStateLabel } from './root-headline.ts';
 import { countButtonRows, countScreenRows, fitsFirstScreen } from './rows.ts';
 import { findOpenApproval, formatMentionPrefix, formatOnCallMention, listPeopleToNotify, type Phase } from './state.ts';
 
@@ -21,7 +21,7 @@ export function createFirstScreenPredicate(
   config: Config,
   phase: Phase,
 ): (lines: readonly string[]) => boolean {
-  const title = `${formatHeadline(operation, phase)} · ${formatShortTitle(operation.plan)}`;
+  const title = `${formatStateLabel(operation, phase)} · ${formatShortTitle(operation.plan)}`;
   const mentions = formatRootMentionPrefix(operation, config, phase);
   const rowCountBelow =
     countButtonRows([...renderPauseButtons(operation, phase), ...renderDecisionButtons(operation, phase)]) +

@@ -16,7 +16,7 @@ export function formatShortTitle(plan: Plan, isEnded = false): string {
 }
 
 /** The first words of everything: the answer. */
-export function formatHeadline(operation: Operation, phase: Phase): string {
+export function formatStateLabel(operation: Operation, phase: Phase): string {
   switch (phase.phase) {
     case 'starting':
       return 'STARTING';

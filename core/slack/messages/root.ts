@@ -26,7 +26,7 @@ import { getRootMessageClaims } from './root-claims.ts';
 import { TO_DO_HEADING } from './root-ended.ts';
 import { formatFooter, formatPlanIds, formatRequestSummary } from './root-footer.ts';
 import { formatRootMentionPrefix } from './root-frame.ts';
-import { formatHeadline, formatShortTitle } from './root-headline.ts';
+import { formatShortTitle, formatStateLabel } from './root-headline.ts';
 import { formatTopLines } from './root-top.ts';
 import { countButtonRows, countScreenRows, fitsFirstScreen, MAX_SCREEN_ROWS } from './rows.ts';
 import { getPhase, type Phase } from './state.ts';
@@ -39,7 +39,7 @@ export function renderRootMessage(storedOperation: Operation, config: Config, no
   const operation = withPendingPlan(storedOperation);
   const phase = getPhase(operation, config, now);
   const mentions = formatRootMentionPrefix(operation, config, phase);
-  const title = `${formatHeadline(operation, phase)} · ${formatShortTitle(operation.plan, phase.phase === 'ended')}`;
+  const title = `${formatStateLabel(operation, phase)} · ${formatShortTitle(operation.plan, phase.phase === 'ended')}`;
   const topLines = prependMentions(mentions, formatTopLines(operation, config, phase));
   const buttons = [...renderPauseButtons(operation, phase), ...renderDecisionButtons(operation, phase)];
   const spareRows = MAX_SCREEN_ROWS - countScreenRows([title, ...topLines], 'desktop') - countButtonRows(buttons);
@@ -109,7 +109,7 @@ export function renderNotificationReply(
     SLACK_LIMITS.text,
   );
   if (phase.phase !== 'ended') return { text, blocks: [] };
-  const title = `*${formatHeadline(operation, phase)} · ${formatShortTitle(operation.plan, true)}*`;
+  const title = `*${formatStateLabel(operation, phase)} · ${formatShortTitle(operation.plan, true)}*`;
   const lines = prependMentions(mentions, formatTopLines(operation, config, phase));
   return {
     text,
@@ -125,7 +125,7 @@ export function renderApprovalReply(storedOperation: Operation, config: Config, 
   const operation = withPendingPlan(storedOperation);
   const phase = getPhase(operation, config, now);
   const mentions = formatRootMentionPrefix(operation, config, phase);
-  const title = `*${formatHeadline(operation, phase)} · ${formatShortTitle(operation.plan)}*`;
+  const title = `*${formatStateLabel(operation, phase)} · ${formatShortTitle(operation.plan)}*`;
   const lines = [title, ...prependMentions(mentions, formatTopLines(operation, config, phase))];
   const buttons = renderDecisionButtons(operation, phase);
   const footer = formatFooter(operation, config, phase, now, true);
@@ -156,7 +156,7 @@ function formatNotificationText(
     /[.:!?]\*?$/.test(line) ? line : `${line}.`,
   );
   const parts = [
-    `${formatHeadline(operation, phase)}: ${formatShortTitle(operation.plan, phase.phase === 'ended')}.`,
+    `${formatStateLabel(operation, phase)}: ${formatShortTitle(operation.plan, phase.phase === 'ended')}.`,
     ...lines,
     ...formatRequestSummary(operation, config, phase),
   ];

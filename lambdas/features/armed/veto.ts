@@ -8,6 +8,6 @@ import type { Dependencies } from '../../engine/dependencies.ts';
 /** The press of Decline or Abort prevents Muster's own move at once. The dialog that follows ends the request. */
 export async function vetoIfArmed(deps: Dependencies, operation: Operation, user: string): Promise<void> {
   if (findOpenVetoWindow(operation) === undefined || findIdentity(deps.config, user) === undefined) return;
-  const poll: VetoPoll = { armed: operation.id, isVetoed: true };
-  await invokeMusterFunction(deps.environment, 'approve', poll, 'RequestResponse', STANDARD_RETRY);
+  const veto: VetoPoll = { armed: operation.id, isVetoed: true };
+  await invokeMusterFunction(deps.environment, 'approve', veto, 'RequestResponse', STANDARD_RETRY);
 }

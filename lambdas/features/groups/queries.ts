@@ -74,7 +74,7 @@ export const queryGroupPlan: Query<'plan'> = async function* (context, { applica
 };
 
 /** Returns the group's message as text, so that a terminal can follow it like one operation. */
-export const queryGroupWatch: Query<'watch'> = async function* (context, { operation, newestOfApp = '' }) {
+export const queryGroupProgress: Query<'watch'> = async function* (context, { operation, newestOfApp = '' }) {
   const view = await loadGroupView(context, operation ?? newestOfApp);
   if (view === undefined) {
     const refusal = refuse('nothing-running', { application: operation ?? newestOfApp });

@@ -5,7 +5,7 @@ import { formatMilliseconds } from '../../../core/base/units.ts';
 import { SELF_TEST_USER } from '../../../core/engine/self-test.ts';
 import { CONFIRM_MODAL } from '../../../core/slack/inbound.ts';
 import { fetchAndClose } from '../../base/connections.ts';
-import { encodeCommandForm, encodeSubmissionForm } from '../../slack/slack-forms.ts';
+import { encodeCommandForm, encodeSubmissionForm } from '../../slack/encode-requests.ts';
 
 /** The receiver answers within 3 s or not at all, as Slack demands. */
 const TIMEOUT_MS = 5_000;

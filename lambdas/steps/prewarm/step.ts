@@ -2,7 +2,7 @@ import { planCapacityRaise, withMinimumAtDesired } from '../../../core/aws/capac
 import type { ClusterObserved, ServiceObserved } from '../../../core/aws/topology.ts';
 import type { Observed } from '../../../core/base/observed.ts';
 import { findPlannedInstance } from '../../../core/data/added-instance.ts';
-import { isRequesterEligible } from '../../../core/engine/approvals.ts';
+import { canRequestCount } from '../../../core/engine/approvals.ts';
 import { isArmedRequest } from '../../../core/engine/armed.ts';
 import { isWorkerService } from '../../../core/plan/capacity-calls.ts';
 import { prewarm as definition } from '../../../core/steps/prewarm/definition.ts';
@@ -40,7 +40,7 @@ export const prewarm: Step<PrewarmObservation, CapacityAction | CreateInstanceAc
   decide: ({ services, cluster }, context) => {
     // Every listed person may request a move, but capacity costs money. So only an approver's request, or Muster's
     // own, starts it before the approval.
-    if (!isRequesterEligible(context.config, context.operation) && !isArmedRequest(context.operation)) {
+    if (!canRequestCount(context.config, context.operation) && !isArmedRequest(context.operation)) {
       return {
         do: 'done',
         outcome: 'not-needed',

@@ -7,7 +7,7 @@ import { STANDARD_RETRY } from '../../base/clients.ts';
 import type { Decision, Step, StepContext } from '../../engine/runner/step.ts';
 import { type ActiveTargetGroup, observeActiveTargetGroup } from '../../plan/active-target-group.ts';
 
-export interface ListenerAction {
+export interface ForwardAction {
   readonly listenerArn: string;
   readonly targetGroup: ActiveTargetGroup;
 }
@@ -18,7 +18,7 @@ export interface ListenerSwitchObservation {
 }
 
 /** Points the standby's listener to the application, and no longer to its target while it stood by. */
-export const switchListener: Step<ListenerSwitchObservation | undefined, ListenerAction> = {
+export const switchListener: Step<ListenerSwitchObservation | undefined, ForwardAction> = {
   definition,
   getTimeLimit_s: () => 5 * 60,
   delaysUsers: () => true,
@@ -46,7 +46,7 @@ export function decideListenerSwitch(
   observation: ListenerSwitchObservation | undefined,
   listenerConfig: ListenerConfig | undefined,
   context: Pick<StepContext, 'config' | 'operation' | 'state'>,
-): Decision<ListenerAction> {
+): Decision<ForwardAction> {
   if (listenerConfig === undefined || observation === undefined) throw new Error('there is no listener to switch');
   const { arn } = listenerConfig;
   const { activeGroup, listener } = observation;

@@ -1,6 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import type { ApprovalConfig } from '../../../core/base/config/schema.ts';
 import {
+  canRequestCount,
   checkCanStop,
   checkTypedConfirmation,
   createVotingContext,
@@ -8,7 +9,6 @@ import {
   evaluateVote,
   formatSingleApproverWarning,
   getApprovalRule,
-  isRequesterEligible,
   listRemainingApprovers,
   type VoteRequest,
 } from '../../../core/engine/approvals.ts';
@@ -102,8 +102,8 @@ describe('the request as a vote', () => {
     expect([count(strict).state, judge(strict, 'U0ANA')]).toEqual(['pending', 'requester-does-not-count']);
   });
   test('starts nothing early if the requester is no approver', () => {
-    expect(isRequesterEligible(CONFIG, request())).toBe(true);
-    expect(isRequesterEligible(CONFIG, fold(opening(PLAN, FACTS, 'dee')))).toBe(false);
+    expect(canRequestCount(CONFIG, request())).toBe(true);
+    expect(canRequestCount(CONFIG, fold(opening(PLAN, FACTS, 'dee')))).toBe(false);
   });
 });
 

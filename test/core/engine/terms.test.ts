@@ -1,12 +1,12 @@
 import { describe, expect, test } from 'vitest';
 import type { Config } from '../../../core/base/config/schema.ts';
 import {
+  canRequestCount,
   createVotingContext,
   evaluateQuorum,
   evaluateVote,
   formatRemainingApprovers,
   getApprovalRule,
-  isRequesterEligible,
   type VoteRequest,
 } from '../../../core/engine/approvals.ts';
 import { evaluateGate, hasQuorum } from '../../../core/engine/gate.ts';
@@ -97,7 +97,7 @@ describe('while people are asked', () => {
       state: 'pending',
       approverIds: ['bo'],
     });
-    expect(isRequesterEligible(without('ana'), asked())).toBe(false);
+    expect(canRequestCount(without('ana'), asked())).toBe(false);
   });
   test('a vote of a new approver does not count, nor one from an account that was added', () => {
     const dee = deployed(({ people }) => Object.assign(people['dee'] ?? {}, { approver: true }));

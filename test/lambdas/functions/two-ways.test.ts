@@ -6,7 +6,7 @@ import { createTerms } from '../../../core/engine/terms.ts';
 import type { InboundRequest } from '../../../core/slack/inbound.ts';
 import type { StepDependencies } from '../../../lambdas/engine/runner/dependencies.ts';
 import { requireOperation } from '../../../lambdas/engine/runner/step-events.ts';
-import { encodeSubmissionForm } from '../../../lambdas/slack/slack-forms.ts';
+import { encodeSubmissionForm } from '../../../lambdas/slack/encode-requests.ts';
 import { refusalOf } from '../../../sandbox/rehearsal/refused.ts';
 import { config, ID, later, NONCE, opening, planned } from '../../core/fixture.ts';
 import '../handler-world.ts';

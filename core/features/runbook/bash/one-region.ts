@@ -37,7 +37,7 @@ stop_writes() {
 }
 `;
 
-/** The same if muster.yaml names nothing that the script could stop. The notice in core/plan/one-region.ts asks it, too. */
+/** The same if muster.yaml names nothing that the script could stop. The notice in core/plan/single-writer-tables.ts asks it, too. */
 export const MANUAL_STOP_WRITES_BASH = bash`
 stop_writes() {
   print_heading "Stop $FROM by hand: only one region may write to $ONE_REGION_TABLES"

@@ -3,7 +3,7 @@ import type { ApplicationConfig, KeyProblem } from '../base/config/schema.ts';
 /** FIS's default quota of stop conditions in a template. */
 const MAX_STOP_CONDITIONS = 5;
 
-export function checkIsolation({ account, drill, verify: { alarms } }: ApplicationConfig): KeyProblem[] {
+export function checkDrillIsolation({ account, drill, verify: { alarms } }: ApplicationConfig): KeyProblem[] {
   if (drill?.isolate === undefined) return [];
   const toProblems = (fix: string) => [{ path: ['drill', 'isolate'], value: drill.isolate, fix }];
   if (account !== undefined) return toProblems('remove it: Muster cuts off only applications in its own account');

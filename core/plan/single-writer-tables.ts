@@ -2,7 +2,7 @@ import type { ApplicationConfig } from '../base/config/schema.ts';
 import { listSingleWriterTables } from '../data/stores.ts';
 
 /** Tables that only one region may write to at a time, in the plan of a planned move. Left out if there are none. */
-interface OneRegionTablesPlan {
+interface SingleWriterTablesPlan {
   readonly oneRegion?: readonly string[];
 }
 
@@ -10,7 +10,7 @@ interface OneRegionTablesPlan {
  * Returns the part of a planned move's plan that names its tables with one writing region. It has none if muster.yaml
  * names nothing that Muster could stop.
  */
-export function planOneRegionTables(app: ApplicationConfig): OneRegionTablesPlan {
+export function planSingleWriterTables(app: ApplicationConfig): SingleWriterTablesPlan {
   const oneRegionTables = listSingleWriterTables(app);
   return oneRegionTables.length === 0 || !hasServicesOrWorkers(app) ? {} : { oneRegion: oneRegionTables };
 }
