@@ -131,3 +131,11 @@ export interface TrafficObserved {
 export function findWriter(database: DatabaseObserved): GlobalMember | undefined {
   return database.members.find((member) => member.isWriter);
 }
+
+/** A cron or consumer. `changing` means that a change is under way, and that AWS refuses another one meanwhile. */
+export interface WorkerObserved {
+  readonly state: 'enabled' | 'disabled' | 'changing';
+  readonly awsState: string;
+  /** Why its state cannot be set, with what to fix. Undefined if it can. */
+  readonly blocker?: string;
+}

@@ -12,9 +12,9 @@ import {
   UpdateScheduleCommand,
   type UpdateScheduleInput,
 } from '@aws-sdk/client-scheduler';
+import type { WorkerObserved } from '../../core/aws/topology.ts';
 import type { WorkerConfig } from '../../core/base/config/schema.ts';
 import type { Side } from '../../core/base/side.ts';
-import type { WorkerObserved } from '../../core/engine/fence/observation.ts';
 import { type ClientOptions, createClientConfig } from '../base/clients.ts';
 
 /** Workers of one side of an application, in that side's region. */

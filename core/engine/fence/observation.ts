@@ -1,6 +1,6 @@
 import * as v from 'valibot';
 import type { ListenerBlockState } from '../../aws/block-rules.ts';
-import type { ServiceObserved } from '../../aws/topology.ts';
+import type { ServiceObserved, WorkerObserved } from '../../aws/topology.ts';
 import type { WorkerConfig } from '../../base/config/schema.ts';
 import type { Result } from '../../base/result.ts';
 
@@ -31,14 +31,6 @@ export type CallResult<T> = Result<
   T,
   { readonly kind: 'silent' | 'throttled' | 'failing' | 'refused'; readonly text: string }
 >;
-
-/** A cron or consumer. `changing` means that a change is under way, and that AWS refuses another one meanwhile. */
-export interface WorkerObserved {
-  readonly state: 'enabled' | 'disabled' | 'changing';
-  readonly awsState: string;
-  /** Why its state cannot be set, with what to fix. Undefined if it can. */
-  readonly blocker?: string;
-}
 
 /** The observed state of the region that is left, part by part. */
 export interface FenceObservation {

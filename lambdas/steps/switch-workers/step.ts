@@ -1,8 +1,8 @@
 import { isSameAct } from '../../../core/aws/acts.ts';
+import type { WorkerObserved } from '../../../core/aws/topology.ts';
 import type { WorkerConfig } from '../../../core/base/config/schema.ts';
 import type { Observed } from '../../../core/base/observed.ts';
 import type { Side } from '../../../core/base/side.ts';
-import type { WorkerObserved } from '../../../core/engine/fence/observation.ts';
 import { getLatestFenceVerdict } from '../../../core/steps/fence/verdict.ts';
 import { switchWorkers as definition, type WorkersData } from '../../../core/steps/switch-workers/definition.ts';
 import { createWorkerClient } from '../../aws/workers.ts';

@@ -1,8 +1,8 @@
 import { describe, expect, test } from 'vitest';
 import { DAEMON_STOP_HINT } from '../../../core/aws/capacity.ts';
-import type { ServiceObserved } from '../../../core/aws/topology.ts';
+import type { ServiceObserved, WorkerObserved } from '../../../core/aws/topology.ts';
 import { ALL_FENCE_PARTS, decideFence } from '../../../core/engine/fence/decide.ts';
-import type { FenceObservation, WorkerObserved } from '../../../core/engine/fence/observation.ts';
+import type { FenceObservation } from '../../../core/engine/fence/observation.ts';
 import { findDecidingOperation, findFenceHolder, isFencing } from '../../../core/engine/intent.ts';
 import { getLatestFenceVerdict, lacksConfirmedFence } from '../../../core/steps/fence/verdict.ts';
 import { FAILOVER, setCapacity } from '../../core/acts.ts';

@@ -2,7 +2,7 @@ import * as v from 'valibot';
 import { describe, expect, test } from 'vitest';
 import type { ListenerBlockState } from '../../../../core/aws/block-rules.ts';
 import { DAEMON_STOP_HINT } from '../../../../core/aws/capacity.ts';
-import type { ServiceObserved } from '../../../../core/aws/topology.ts';
+import type { ServiceObserved, WorkerObserved } from '../../../../core/aws/topology.ts';
 import {
   ALL_FENCE_PARTS,
   decideFence,
@@ -14,7 +14,6 @@ import {
   type FenceState,
   FenceStateSchema,
   isFenceConfirmed,
-  type WorkerObserved,
 } from '../../../../core/engine/fence/observation.ts';
 import { HOME, planned, STANDBY, service, shop } from '../../fixture.ts';
 import { naming } from '../../naming.ts';
