@@ -162,7 +162,10 @@ describe.each(Object.entries(FIXTURES))('a database of the kind %s', (_, fixture
     if (client === null || old === undefined) throw new Error('the plan rebuilds what the kind cannot');
     await client.takeSnapshot('muster-stale-shop', 'test');
     await world.pass(60 * MINUTE);
-    expect(await client.observeSnapshot('muster-stale-shop')).toMatchObject({ status: 'available', clusterId: old.id });
+    expect(await client.observeSnapshot('muster-stale-shop')).toMatchObject({
+      status: 'available',
+      clusterResourceId: old.id,
+    });
     for (let poll = 0; poll < 30; poll += 1) {
       const [home, seen] = await Promise.all([client.observeHome(), observe()]);
       const active = seen && toActiveDatabase(seen);
