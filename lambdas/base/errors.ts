@@ -44,6 +44,8 @@ interface SdkError {
 const THROTTLE_PATTERN =
   /^(Throttl\w*|TooManyRequests\w*|RequestLimitExceeded|PriorRequestNotComplete|SlowDown|ProvisionedThroughputExceeded\w*|RequestThrottled\w*)$/;
 
+export const isThrottleCode = (code: string): boolean => THROTTLE_PATTERN.test(code);
+
 /** How often AWS has throttled this execution environment. A caller compares the number before and after its calls. */
 let throttleCount = 0;
 export const getThrottleCount = (): number => throttleCount;
@@ -58,7 +60,7 @@ export function toCallFailure(error: unknown, waited_ms = 0): AwsCallFailure {
   const name = sdkError.name ?? 'Error';
   const status = sdkError.$metadata?.httpStatusCode;
   const text = sdkError.says ?? `${name}: ${sdkError.message ?? ''}`.trim();
-  if (THROTTLE_PATTERN.test(name)) {
+  if (isThrottleCode(name)) {
     throttleCount += 1;
     return { kind: 'throttled', code: name, text };
   }

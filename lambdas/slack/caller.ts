@@ -2,6 +2,7 @@ import { createHash } from 'node:crypto';
 import { SignatureV4 } from '@smithy/signature-v4';
 import type { SignedRequest } from '../../core/slack/inbound.ts';
 import { fetchAndClose } from '../base/connections.ts';
+import { isThrottleCode } from '../base/errors.ts';
 import { Sha256 } from '../base/sha256.ts';
 
 /**
@@ -81,7 +82,11 @@ export async function verifyCaller(signedRequest: SignedRequest, region: string,
     ...(sessionToken === undefined ? {} : { 'x-amz-security-token': sessionToken }),
   };
   // Reading has no effect, so a failed call is repeated once.
-  const responseXml = await callSts(region, headers).catch(() => callSts(region, headers));
+  const responseXml = await callSts(region, headers)
+    .catch(() => callSts(region, headers))
+    .catch((error: Error) => {
+      throw new Error(`STS in ${region} could not check your credentials, ${error.message}: nothing was done`);
+    });
   const arn = /<Arn>([^<]+)<\/Arn>/.exec(responseXml)?.[1];
   if (arn === undefined) throw new Error('AWS does not say whose credentials these are: nothing was done');
   return arn;
@@ -99,9 +104,12 @@ async function callSts(region: string, headers: Record<string, string>): Promise
       signal,
     });
     const text = await response.text();
-    // STS would refuse the same request again, so only its own failures are worth a second try.
-    if (response.status >= 500) throw new Error(`STS answered ${response.status}`);
+    // STS would refuse the same request again, so only its own failures are worth a second try. It throttles with status 400.
+    if (isThrottleCode(/<Code>([^<]+)<\/Code>/.exec(text)?.[1] ?? '')) throw new Error('too many requests');
+    if (response.status >= 500) throw new Error(`status ${response.status}`);
     return text;
+  } catch (error) {
+    throw controller.signal.aborted ? new Error(`no answer in ${STS_TIMEOUT_MS / 1000} s`) : error;
   } finally {
     clearTimeout(timer);
   }

@@ -58,3 +58,36 @@ test('AWS is asked once more where it fails, and not where it refuses', async ()
   await expect(verifyCaller(await signed('AKIANOBODY'), REGION, AT_S)).rejects.toThrow();
   expect(network).toHaveBeenCalledTimes(1);
 });
+
+const throttled = async () =>
+  new Response('<ErrorResponse><Error><Code>Throttling</Code></Error></ErrorResponse>', { status: 400 });
+
+test('a throttled call is repeated', async () => {
+  network.mockImplementationOnce(throttled);
+  expect(await verifyCaller(await signed('AKIAANA'), REGION, AT_S)).toContain('user/ana');
+});
+
+test.each([
+  ['too many requests', throttled],
+  ['status 503', async () => new Response('', { status: 503 })],
+])('a failure of STS is not blamed on the credentials: %s', async (cause, answer) => {
+  network.mockImplementation(answer);
+  await expect(verifyCaller(await signed('AKIAANA'), REGION, AT_S)).rejects.toThrow(
+    `STS in us-west-2 could not check your credentials, ${cause}: nothing was done`,
+  );
+});
+
+test('nor is its silence', async () => {
+  const request = await signed('AKIAANA');
+  network.mockImplementation(
+    (_, init) => new Promise((_resolve, reject) => init?.signal?.addEventListener('abort', reject)),
+  );
+  vi.useFakeTimers();
+  try {
+    const refused = expect(verifyCaller(request, REGION, AT_S)).rejects.toThrow('no answer in 3 s: nothing was done');
+    await vi.advanceTimersByTimeAsync(6_000);
+    await refused;
+  } finally {
+    vi.useRealTimers();
+  }
+});
