@@ -132,13 +132,15 @@ interface NamingOptions<T> {
   readonly regions: readonly string[];
 }
 
+const MAX_KEY_LENGTH = 31;
+
 /** A short name that `muster.yaml` takes as a key: lower case, digits and '-', at most 31, begins with a letter. */
 export function toConfigKey(text: string): string {
   const name = text
     .toLowerCase()
     .replaceAll(/[^a-z0-9]+/g, '-')
     .replace(/^[^a-z]+/, '')
-    .slice(0, 31)
+    .slice(0, MAX_KEY_LENGTH)
     .replace(/-+$/, '');
   return name === '' ? 'app' : name;
 }
@@ -146,7 +148,10 @@ export function toConfigKey(text: string): string {
 /** `name`, or `name-2`, `name-3`, ... if it is taken. Takes it. */
 export function claimUniqueName(name: string, usedNames: Set<string>): string {
   let uniqueName = name;
-  for (let n = 2; usedNames.has(uniqueName); n += 1) uniqueName = `${name.slice(0, 28)}-${n}`;
+  for (let n = 2; usedNames.has(uniqueName); n += 1) {
+    const suffix = `-${n}`;
+    uniqueName = name.slice(0, MAX_KEY_LENGTH - suffix.length) + suffix;
+  }
   usedNames.add(uniqueName);
   return uniqueName;
 }

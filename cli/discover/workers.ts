@@ -1,3 +1,5 @@
+import { DEFAULT_PREFIX, getDeployedFunctionName } from '../../core/base/names.ts';
+import { ALL_FUNCTIONS } from '../../core/operations/functions.ts';
 import type { Inventory, RegionInventory, Schedule, Trigger } from './inventory.ts';
 import { memoize } from './lookup.ts';
 import { findCounterpart } from './names.ts';
@@ -11,11 +13,18 @@ export interface WorkerPair {
   readonly standby: Worker;
 }
 
-const listTeamWorkers = ({ schedules, triggers }: RegionInventory): readonly Worker[] => [
-  ...schedules.items.map((item) => ({ ...item, kind: 'schedule' as const })),
-  // Those of Muster's own stacks work in both regions.
-  ...triggers.items.filter(({ name }) => !/^muster/i.test(name)),
-];
+/** Muster's schedules and mappings have the names of its functions. */
+const MUSTER_FUNCTION_NAMES = new Set(ALL_FUNCTIONS.map(({ name }) => getDeployedFunctionName(DEFAULT_PREFIX, name)));
+/** CloudFormation names Muster's rules: stack, logical id, and a random part. */
+const MUSTER_RULE_PATTERN = new RegExp(`^${DEFAULT_PREFIX}-[A-Z]\\w*Rule-\\w+$`);
+
+const isMustersOwn = ({ kind, name }: Worker): boolean =>
+  kind === 'eventbridge-rule' ? MUSTER_RULE_PATTERN.test(name) : MUSTER_FUNCTION_NAMES.has(name);
+
+const listTeamWorkers = ({ schedules, triggers }: RegionInventory): readonly Worker[] =>
+  [...schedules.items.map((item) => ({ ...item, kind: 'schedule' as const })), ...triggers.items].filter(
+    (worker) => !isMustersOwn(worker),
+  );
 
 export const formatWorker = (worker: Worker): string => {
   if (worker.kind === 'schedule') return getQualifiedScheduleName(worker);

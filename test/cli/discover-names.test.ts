@@ -39,5 +39,6 @@ describe('names', () => {
       'web-2',
       'web-3',
     ]);
+    for (let n = 0; n < 120; n += 1) expect(claimUniqueName('x'.repeat(31), taken)).toHaveLength(31);
   });
 });

@@ -257,6 +257,35 @@ describe('what does not move', () => {
     ]);
     expect(notes).toContain('default/sweep: on in both regions');
   });
+
+  test('only Muster’s own rules, schedules and mappings are left out, not all that begin with its name', async () => {
+    const rule = (region: string, name: string, state = 'ENABLED'): Part => [
+      'aws_cloudwatch_event_rule',
+      { region, name, state },
+    ];
+    const schedule = (name: string): Part => ['aws_scheduler_schedule', { region: HOME, name, state: 'ENABLED' }];
+    const { apps, notes } = await draft(
+      ...APP,
+      ...aurora(),
+      rule(HOME, 'muster-roll'),
+      rule(STANDBY, 'muster-roll', 'DISABLED'),
+      rule(HOME, 'muster-ReleasedRule-1A2B3C4D5E6F'),
+      schedule('muster-reconciler'),
+      schedule('mustering'),
+      [
+        'aws_lambda_event_source_mapping',
+        {
+          uuid: '00000001-0000-4000-8000-000000000000',
+          function_arn: arn('lambda', HOME, 'function:muster-notify'),
+          event_source_arn: arn('dynamodb', HOME, 'table/muster-ledger/stream/1'),
+          enabled: true,
+        },
+      ],
+    );
+    expect(apps[0]?.['workers']).toMatchObject([{ kind: 'eventbridge-rule', home: { name: 'muster-roll' } }]);
+    expect(notes).toContain('mustering');
+    expect(notes).not.toMatch(/ReleasedRule|muster-reconciler|muster-notify/);
+  });
 });
 
 describe('input', () => {
