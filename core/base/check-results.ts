@@ -1,13 +1,13 @@
 import * as v from 'valibot';
 import { type ReadinessVerdict, VERDICTS } from './verdicts.ts';
 
-const STEP_CHECK_RESULTS = Object.values(VERDICTS).map(({ drill }) => drill);
-export type StepCheckResult = (typeof STEP_CHECK_RESULTS)[number];
+const DRILL_STEP_CHECK_RESULTS = Object.values(VERDICTS).map(({ drill }) => drill);
+export type DrillStepCheckResult = (typeof DRILL_STEP_CHECK_RESULTS)[number];
 
-export interface StepCheck {
+export interface DrillStepCheck {
   /** The subject of the check, such as `replication lag of shop-usw2`. */
   readonly name: string;
-  readonly result: StepCheckResult;
+  readonly result: DrillStepCheckResult;
   /** What the check saw, with the figure and its limit. Or why it saw nothing. */
   readonly says: string;
   /** The figure itself, for programs. Left out if there is none. */
@@ -17,32 +17,32 @@ export interface StepCheck {
 }
 
 /** The data that each step of a rehearsal records. */
-export const StepCheckData = v.object({
+export const DrillStepCheckData = v.object({
   checks: v.array(
     v.object({
       name: v.string(),
-      result: v.picklist(STEP_CHECK_RESULTS),
+      result: v.picklist(DRILL_STEP_CHECK_RESULTS),
       says: v.string(),
       figure: v.optional(v.object({ value: v.number(), unit: v.picklist(['ms', 's', 'count', 'bytes']) })),
       cause: v.optional(v.literal('closed-listener')),
     }),
   ),
 });
-export type StepCheckData = v.InferOutput<typeof StepCheckData>;
+export type DrillStepCheckData = v.InferOutput<typeof DrillStepCheckData>;
 
-export const createPassedCheck = (name: string, says: string, figure?: StepCheck['figure']): StepCheck =>
+export const createPassedCheck = (name: string, says: string, figure?: DrillStepCheck['figure']): DrillStepCheck =>
   createCheck(name, 'pass', says, figure);
-export const createWarningCheck = (name: string, says: string): StepCheck => createCheck(name, 'warn', says);
-export const createFailedCheck = (name: string, says: string, figure?: StepCheck['figure']): StepCheck =>
+export const createWarningCheck = (name: string, says: string): DrillStepCheck => createCheck(name, 'warn', says);
+export const createFailedCheck = (name: string, says: string, figure?: DrillStepCheck['figure']): DrillStepCheck =>
   createCheck(name, 'fail', says, figure);
-export const createUnmeasuredCheck = (name: string, why: string): StepCheck => createCheck(name, 'unknown', why);
+export const createUnmeasuredCheck = (name: string, why: string): DrillStepCheck => createCheck(name, 'unknown', why);
 
 const createCheck = (
   name: string,
   verdict: ReadinessVerdict,
   says: string,
-  figure?: StepCheck['figure'],
-): StepCheck => ({
+  figure?: DrillStepCheck['figure'],
+): DrillStepCheck => ({
   name,
   result: VERDICTS[verdict].drill,
   says,
@@ -53,8 +53,8 @@ const createCheck = (
  * Returns the checks in words, with faults first: `1 FAILED: replication lag of shop-usw2 (12 s). 1 passed: cluster
  * shop-usw2 (available)`. With `brief`, passed checks are only counted.
  */
-export function formatStepChecks(checks: readonly StepCheck[], style?: 'brief'): string {
-  const formatGroup = (label: string, result: StepCheckResult): readonly string[] => {
+export function formatDrillStepChecks(checks: readonly DrillStepCheck[], style?: 'brief'): string {
+  const formatGroup = (label: string, result: DrillStepCheckResult): readonly string[] => {
     const group = checks.filter((entry) => entry.result === result);
     if (group.length === 0) return [];
     if (result === 'pass' && style === 'brief') return [`${group.length} of ${checks.length} passed`];

@@ -1,6 +1,6 @@
 import type { Act } from '../aws/acts.ts';
 import type { DatabaseObserved, LagPoint } from '../aws/topology.ts';
-import type { StepCheck } from '../base/check-results.ts';
+import type { DrillStepCheck } from '../base/check-results.ts';
 import type { ApplicationConfig, DatabaseConfig, KeyProblem } from '../base/config/schema.ts';
 import type { Observed } from '../base/observed.ts';
 import type { Refusal } from '../base/refusals.ts';
@@ -60,7 +60,7 @@ export interface DatabaseRules {
   /** Returns what would let users move before the writer. `staticPageAdvice` advises a page, and `mustSwitchListener` hinders them. */
   findEarlyTrafficRemedy(staticPageAdvice: string, mustSwitchListener: boolean): string | undefined;
   /** The checks of a rehearsal. */
-  checkStandby(observed: DatabaseObserved): readonly StepCheck[];
+  checkStandby(observed: DatabaseObserved): readonly DrillStepCheck[];
 }
 
 export interface SyncRules {

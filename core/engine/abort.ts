@@ -24,7 +24,7 @@ export const usesAbortStream = (choice: VoteChoice): boolean => choice === 'abor
 /** The content of an operation's stream `abort#`. */
 export interface AbortState {
   /** Points of no return that were not withdrawn. While there are any, Muster accepts no abort. */
-  readonly openNoReturns: readonly NoReturn[];
+  readonly standingNoReturns: readonly NoReturn[];
   /** When the newest irreversible call took its place, also if it was withdrawn. */
   readonly lastCalledAt: string | undefined;
   /** The operation is about to end, or has ended, so an abort comes too late. */
@@ -47,7 +47,7 @@ export function countNoReturnEntries(events: readonly LedgerEvent[], act: Act): 
  * `abort-accepted`. The one that finds the other there gives way (docs/architecture.md, "Ledger").
  */
 export function foldAbort(events: readonly LedgerEvent[]): AbortState {
-  let openNoReturns: readonly NoReturn[] = [];
+  let standingNoReturns: readonly NoReturn[] = [];
   let lastCalledAt: string | undefined;
   let isOperationEnding = false;
   let abort: AcceptedAbort | undefined;
@@ -58,19 +58,19 @@ export function foldAbort(events: readonly LedgerEvent[]): AbortState {
         // An entry after an abort has already given way to it.
         if (abort !== undefined) break;
         if (how === 'ended') isOperationEnding = true;
-        else if (!openNoReturns.some((entry) => isSameAct(entry.act, act))) {
-          openNoReturns = [...openNoReturns, { how, act, at: event.at }];
+        else if (!standingNoReturns.some((entry) => isSameAct(entry.act, act))) {
+          standingNoReturns = [...standingNoReturns, { how, act, at: event.at }];
           if (how === 'called') lastCalledAt = event.at;
         }
         break;
       }
       case 'no-return-withdrawn': {
         const { act } = event.data;
-        openNoReturns = openNoReturns.filter((entry) => !isSameAct(entry.act, act));
+        standingNoReturns = standingNoReturns.filter((entry) => !isSameAct(entry.act, act));
         break;
       }
       case 'abort-accepted': {
-        if (openNoReturns.length > 0 || isOperationEnding) break;
+        if (standingNoReturns.length > 0 || isOperationEnding) break;
         const { identity, slackUser, reason, click } = event.data;
         abort ??= { identity, slackUser, reason, at: event.at, clickId: click };
         break;
@@ -79,5 +79,5 @@ export function foldAbort(events: readonly LedgerEvent[]): AbortState {
         break;
     }
   }
-  return { openNoReturns, lastCalledAt, isOperationEnding, abort };
+  return { standingNoReturns, lastCalledAt, isOperationEnding, abort };
 }

@@ -38,7 +38,7 @@ export interface Operation extends CurrentPlan {
   readonly database: WriterObservation | undefined;
   readonly noReturn: NoReturn | undefined;
   /** The entries in the stream `abort#`. While there are any, Muster accepts no abort. */
-  readonly openNoReturns: readonly NoReturn[];
+  readonly standingNoReturns: readonly NoReturn[];
   /** An abort that came before the point of no return. */
   readonly abort: AcceptedAbort | undefined;
   readonly home: HomeHistory;
@@ -89,7 +89,7 @@ export function foldOperation(
   const request = readDraftedRequest(events);
   if (firstEvent?.type !== 'operation-drafted' || request === undefined) return undefined;
   const { plan, planHash, facts } = request.choices[0];
-  const { openNoReturns, lastCalledAt, abort } = foldAbort(aborts);
+  const { standingNoReturns, lastCalledAt, abort } = foldAbort(aborts);
   const state: FoldState = {
     id,
     application: firstEvent.data.application,
@@ -102,7 +102,7 @@ export function foldOperation(
     notes: [],
     database: undefined,
     noReturn: undefined,
-    openNoReturns,
+    standingNoReturns,
     abort,
     home: EMPTY_HOME_HISTORY,
     users: [],
@@ -116,7 +116,7 @@ export function foldOperation(
     onEvent?.(event, state);
   }
   for (const event of votes) state.rounds = foldVote(event, state.rounds);
-  state.noReturn = openNoReturns[0] ?? findObservedNoReturn(state);
+  state.noReturn = standingNoReturns[0] ?? findObservedNoReturn(state);
   // `promote-database` stops home again before it repeats its call.
   const lastActAt = state.steps.get('promote-database')?.acts.at(-1)?.at;
   // The reports of older ledgers keep their hash.

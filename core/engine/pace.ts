@@ -33,8 +33,11 @@ export const getThrottleBackoff_s = (throttleCount: number, jitter: number, areU
  * news within 3 s. Past the point of no return, no abort is accepted, and a step waits for AWS and not for people.
  * Before a change, it always reads the ledger.
  */
-export const getLedgerCacheTtl_s = ({ openNoReturns }: { readonly openNoReturns: readonly unknown[] }): number =>
-  openNoReturns.length === 0 ? 2 : 5;
+export const getLedgerCacheTtl_s = ({
+  standingNoReturns,
+}: {
+  readonly standingNoReturns: readonly unknown[];
+}): number => (standingNoReturns.length === 0 ? 2 : 5);
 
 /**
  * Returns how often, in seconds, a waiting step records what it sees. This shows people that it works, and redraws the

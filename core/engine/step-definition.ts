@@ -1,5 +1,5 @@
 import type { GenericSchema } from 'valibot';
-import { StepCheckData } from '../base/check-results.ts';
+import { DrillStepCheckData } from '../base/check-results.ts';
 import type { OwnStepPoint } from '../base/config/own-steps.ts';
 import type { ApplicationConfig } from '../base/config/schema.ts';
 import type { SharedResourceKind } from '../config/shared-resources.ts';
@@ -121,7 +121,7 @@ export const DRILL_CHECK_DEFAULTS = {
   ...STEP_DEFAULTS,
   side: 'to',
   overdueAfter_minutes: 15,
-  dataSchema: StepCheckData,
+  dataSchema: DrillStepCheckData,
 } as const;
 
 /** The properties of steps that ask people or end the operation. */

@@ -1,4 +1,4 @@
-import { formatStepChecks, type StepCheck } from '../base/check-results.ts';
+import { type DrillStepCheck, formatDrillStepChecks } from '../base/check-results.ts';
 import { KIND_TRAITS } from '../base/kinds.ts';
 import type { StepState } from '../engine/folds/steps.ts';
 import { formatAct } from '../engine/format/acts.ts';
@@ -8,7 +8,7 @@ import { getStepData } from '../engine/step-data.ts';
 import type { StepId } from '../engine/steps.ts';
 import { listVisibleSteps } from './describe.ts';
 
-export type DrillCheck = StepCheck & { readonly step: StepId };
+export type DrillCheck = DrillStepCheck & { readonly step: StepId };
 
 /** The result of a rehearsal. `incomplete` means that no check failed, but some could not be made. */
 export type DrillVerdict = 'passed' | 'failed' | 'incomplete';
@@ -21,7 +21,7 @@ export function listDrillChecks(operation: Operation): readonly DrillCheck[] {
   return listVisibleSteps(operation.plan.kind).flatMap((step): readonly DrillCheck[] => {
     const state = operation.steps.get(step.id);
     if (state?.outcome === 'not-needed') return [];
-    const stepData = getStepData(operation, step) as { readonly checks: readonly StepCheck[] } | undefined;
+    const stepData = getStepData(operation, step) as { readonly checks: readonly DrillStepCheck[] } | undefined;
     if (stepData !== undefined) return stepData.checks.map((check) => ({ ...check, step: step.id }));
     return [{ step: step.id, name: step.title, result: 'not-measured', says: formatWhyUnmeasured(state) }];
   });
@@ -30,7 +30,7 @@ export function listDrillChecks(operation: Operation): readonly DrillCheck[] {
 const formatWhyUnmeasured = (state: StepState | undefined): string =>
   state === undefined ? 'it was not reached' : state.detail || 'it did not end';
 
-export function evaluateDrill(checks: readonly StepCheck[]): DrillVerdict {
+export function evaluateDrill(checks: readonly DrillStepCheck[]): DrillVerdict {
   if (checks.some(({ result }) => result === 'fail')) return 'failed';
   return checks.length === 0 || checks.some(({ result }) => result === 'not-measured') ? 'incomplete' : 'passed';
 }
@@ -44,7 +44,7 @@ export function getDrillOutcome(operation: Operation): {
   const verdict = evaluateDrill(checks);
   return {
     outcome: verdict === 'passed' ? 'succeeded' : 'failed',
-    why: `The rehearsal ${VERDICT_TEXTS[verdict]}. ${formatStepChecks(checks, 'brief')}`,
+    why: `The rehearsal ${VERDICT_TEXTS[verdict]}. ${formatDrillStepChecks(checks, 'brief')}`,
   };
 }
 

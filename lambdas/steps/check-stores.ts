@@ -3,9 +3,9 @@ import {
   createFailedCheck,
   createPassedCheck,
   createUnmeasuredCheck,
-  formatStepChecks,
-  type StepCheck,
-  type StepCheckData,
+  type DrillStepCheck,
+  type DrillStepCheckData,
+  formatDrillStepChecks,
 } from '../../core/base/check-results.ts';
 import type { StoreConfig } from '../../core/base/config/data.ts';
 import { getStoreName } from '../../core/base/config/data-rules.ts';
@@ -30,9 +30,9 @@ type StoreObservations = readonly Observed<StoreObserved>[];
  * prove more, but a rehearsal writes nothing where production reads.
  */
 export function createStoreCheckStep<Id extends 'check-tables' | 'check-buckets'>(
-  definition: StepDefinition<Id, StepCheckData>,
+  definition: StepDefinition<Id, DrillStepCheckData>,
   kind: StoreConfig['kind'],
-): Step<StoreObservations, never, StepCheckData> {
+): Step<StoreObservations, never, DrillStepCheckData> {
   return {
     definition,
     getTimeLimit_s: () => 60,
@@ -47,7 +47,7 @@ export function createStoreCheckStep<Id extends 'check-tables' | 'check-buckets'
       const checks = listStoresOfKind(app, kind).map((store, index) =>
         checkStore(store, observations[index], { from: app.home, to: app.standby }),
       );
-      return { do: 'done', outcome: 'done', detail: formatStepChecks(checks), data: { checks } };
+      return { do: 'done', outcome: 'done', detail: formatDrillStepChecks(checks), data: { checks } };
     },
     perform: async () => undefined,
   };
@@ -57,7 +57,7 @@ export function checkStore(
   store: StoreConfig,
   observation: Observed<StoreObserved> | undefined,
   direction: ReplicationDirection,
-): StepCheck {
+): DrillStepCheck {
   const name = `copy of ${formatStoreName({ kind: store.kind, name: getStoreName(store) })}`;
   if (observation?.known !== true) return createUnmeasuredCheck(name, observation?.why ?? 'Muster did not read it');
   const { follows, says } = evaluateStoreReplication(observation.value, direction);

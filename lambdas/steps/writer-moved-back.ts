@@ -35,7 +35,7 @@ export function decideIfWriterMovedBack(
   observation: GoalDatabaseObservation,
   context: Context,
 ): Extract<Decision<never>, { do: 'pause' }> | undefined {
-  const { openNoReturns, database, plan } = context.operation;
+  const { standingNoReturns, database, plan } = context.operation;
   if (
     !isWriterObservedInOldRegion(observation, context) ||
     observation.database?.known !== true ||
@@ -43,7 +43,7 @@ export function decideIfWriterMovedBack(
   )
     return;
   if (database?.writer !== plan.from || getAge_s(database.at, context) < WRITER_BACK_CERTAIN_AFTER_S) return undefined;
-  const noReturnAct = openNoReturns.find(({ how }) => how === 'called')?.act;
+  const noReturnAct = standingNoReturns.find(({ how }) => how === 'called')?.act;
   return {
     do: 'pause',
     why: formatWriterBackPauseReason(context.operation),

@@ -5,7 +5,7 @@ import type { Operation } from '../../core/engine/operation.ts';
  * the fields of the request and of home beside the others, and no task token.
  */
 export function toReleasedState(operation: Operation): object {
-  const { request, home, steps, rounds, database, abort, openNoReturns, rollback, eventCount, ...rest } = operation;
+  const { request, home, steps, rounds, database, abort, standingNoReturns, rollback, eventCount, ...rest } = operation;
   return {
     ...rest,
     ...toReleasedRequest(request),
@@ -24,7 +24,7 @@ export function toReleasedState(operation: Operation): object {
     })),
     database: database && renameKey(database, 'previousMovement', 'before'),
     abort: abort && renameKey(abort, 'clickId', 'click'),
-    closedBy: openNoReturns,
+    closedBy: standingNoReturns,
     undone: rollback,
     size: eventCount,
   };

@@ -4,18 +4,18 @@ import {
   createPassedCheck,
   createUnmeasuredCheck,
   createWarningCheck,
-  type StepCheck,
+  type DrillStepCheck,
 } from '../../base/check-results.ts';
 import { formatDuration, formatMilliseconds } from '../../base/units.ts';
 import { findMember, formatInstanceSummary, isHeadless, isInstanceServing, isUnpromotable } from '../database-state.ts';
 import type { AuroraConfig } from './config.ts';
 import { getInstanceToAdd } from './instances.ts';
 
-export function checkAuroraStandby(database: AuroraConfig, observed: DatabaseObserved): StepCheck[] {
+export function checkAuroraStandby(database: AuroraConfig, observed: DatabaseObserved): DrillStepCheck[] {
   return [checkCluster(database, observed), checkMembership(database, observed), checkLag(database, observed)];
 }
 
-function checkCluster(database: AuroraConfig, { standbyCluster }: DatabaseObserved): StepCheck {
+function checkCluster(database: AuroraConfig, { standbyCluster }: DatabaseObserved): DrillStepCheck {
   const name = `cluster ${database.standby}`;
   if (!standbyCluster.known) return createUnmeasuredCheck(name, standbyCluster.why);
   const { value: cluster } = standbyCluster;
@@ -35,7 +35,7 @@ function checkCluster(database: AuroraConfig, { standbyCluster }: DatabaseObserv
 
 const hasServingInstance = ({ instances }: ClusterObserved): boolean => instances.some(isInstanceServing);
 
-function checkMembership({ globalCluster }: AuroraConfig, observed: DatabaseObserved): StepCheck {
+function checkMembership({ globalCluster }: AuroraConfig, observed: DatabaseObserved): DrillStepCheck {
   const name = `membership in ${globalCluster}`;
   if (!observed.standbyCluster.known) return createUnmeasuredCheck(name, observed.standbyCluster.why);
   const member = findMember(observed, observed.standbyCluster.value.arn);
@@ -52,7 +52,7 @@ function checkMembership({ globalCluster }: AuroraConfig, observed: DatabaseObse
 /** CloudWatch gets a data point a minute, and shows it some minutes late. */
 const MAX_LAG_AGE_S = 10 * 60;
 
-function checkLag({ standby, maxLoss_s }: AuroraConfig, { lag }: DatabaseObserved): StepCheck {
+function checkLag({ standby, maxLoss_s }: AuroraConfig, { lag }: DatabaseObserved): DrillStepCheck {
   const name = `replication lag of ${standby}`;
   if (!lag.known) return createUnmeasuredCheck(name, lag.why);
   const { lag_ms, age_s } = lag.value;

@@ -1,5 +1,10 @@
 import type { DatabaseObserved } from '../../aws/topology.ts';
-import { createFailedCheck, createPassedCheck, createWarningCheck, type StepCheck } from '../../base/check-results.ts';
+import {
+  createFailedCheck,
+  createPassedCheck,
+  createWarningCheck,
+  type DrillStepCheck,
+} from '../../base/check-results.ts';
 import { SIDES, swapSides } from '../../base/side.ts';
 import { formatCount, formatDuration } from '../../base/units.ts';
 import type { AppRegions, DatabaseRules, DatabaseTask, SyncRules, TaskDescription } from '../database-rules.ts';
@@ -59,7 +64,7 @@ const createSyncRules = ({ syncedFor_minutes }: ReplicaConfig): SyncRules => ({
   },
 });
 
-function checkStandby(app: ReplicaApp, { lag, replica, status }: DatabaseObserved): readonly StepCheck[] {
+function checkStandby(app: ReplicaApp, { lag, replica, status }: DatabaseObserved): readonly DrillStepCheck[] {
   const { standby, maxLoss_s } = app.database;
   const [instanceLabel, replicationLabel] = [`instance ${standby}`, `replication of ${standby}`];
   const unsupported = replica && findUnsupportedReplicaSetup(app, replica.instance, undefined);

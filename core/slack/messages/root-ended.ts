@@ -1,4 +1,4 @@
-import type { StepCheckResult } from '../../base/check-results.ts';
+import type { DrillStepCheckResult } from '../../base/check-results.ts';
 import type { Config } from '../../base/config/schema.ts';
 import { KIND_TRAITS } from '../../base/kinds.ts';
 import { getMoveRules } from '../../data/kinds.ts';
@@ -222,7 +222,7 @@ const needsNoNextCommand = ({ ended, plan }: Operation): boolean =>
 /** A failed check comes first, with a cross. */
 function formatDrillLines(operation: Operation): readonly string[] {
   const checks = listDrillChecks(operation);
-  const listChecks = (result: StepCheckResult) => checks.filter((check) => check.result === result);
+  const listChecks = (result: DrillStepCheckResult) => checks.filter((check) => check.result === result);
   const [failedChecks, unmeasuredChecks, warnedChecks, passedChecks] = [
     listChecks('fail'),
     listChecks('not-measured'),

@@ -335,7 +335,7 @@ function formatHomeChange(
   // Without a database, only the stream `abort#` has the point of no return.
   const isPastNoReturn =
     noReturn !== undefined ||
-    operation.openNoReturns.some((openNoReturn) => openNoReturn.at <= at) ||
+    operation.standingNoReturns.some((entry) => entry.at <= at) ||
     // A call that AWS refused or gave up no longer stands.
     (operation.noReturn !== undefined &&
       [...steps.values()].some(({ acts }) => acts.some((act) => act.noReturn === true)));

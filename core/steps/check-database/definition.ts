@@ -1,8 +1,8 @@
-import type { StepCheckData } from '../../base/check-results.ts';
+import type { DrillStepCheckData } from '../../base/check-results.ts';
 import { DRILL_CHECK_DEFAULTS, describeDatabaseTask, type StepDefinition } from '../../engine/step-definition.ts';
 import { STEP_RULES } from '../../engine/steps.ts';
 
-export const checkDatabase: StepDefinition<'check-database', StepCheckData> = {
+export const checkDatabase: StepDefinition<'check-database', DrillStepCheckData> = {
   ...DRILL_CHECK_DEFAULTS,
   ...STEP_RULES['check-database'],
   id: 'check-database',

@@ -1,4 +1,4 @@
-import type { StepCheckData } from '../../base/check-results.ts';
+import type { DrillStepCheckData } from '../../base/check-results.ts';
 import { listStoresOfKind } from '../../data/stores.ts';
 import {
   DRILL_CHECK_DEFAULTS,
@@ -8,7 +8,7 @@ import {
 } from '../../engine/step-definition.ts';
 import { STEP_RULES } from '../../engine/steps.ts';
 
-export const checkTables: StepDefinition<'check-tables', StepCheckData> = {
+export const checkTables: StepDefinition<'check-tables', DrillStepCheckData> = {
   ...DRILL_CHECK_DEFAULTS,
   ...STEP_RULES['check-tables'],
   id: 'check-tables',

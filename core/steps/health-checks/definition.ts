@@ -1,8 +1,8 @@
-import type { StepCheckData } from '../../base/check-results.ts';
+import type { DrillStepCheckData } from '../../base/check-results.ts';
 import { DRILL_CHECK_DEFAULTS, describeReadOnlyStep, type StepDefinition } from '../../engine/step-definition.ts';
 import { STEP_RULES } from '../../engine/steps.ts';
 
-export const healthChecks: StepDefinition<'health-checks', StepCheckData> = {
+export const healthChecks: StepDefinition<'health-checks', DrillStepCheckData> = {
   ...DRILL_CHECK_DEFAULTS,
   ...STEP_RULES['health-checks'],
   id: 'health-checks',

@@ -1,4 +1,4 @@
-import type { StepCheckData } from '../../base/check-results.ts';
+import type { DrillStepCheckData } from '../../base/check-results.ts';
 import {
   DRILL_CHECK_DEFAULTS,
   describeReversibleStep,
@@ -8,7 +8,7 @@ import {
 import { STEP_RULES } from '../../engine/steps.ts';
 import { isWorkerService, listCapacityCalls } from '../../plan/capacity-calls.ts';
 
-export const scaleTest: StepDefinition<'scale-test', StepCheckData> = {
+export const scaleTest: StepDefinition<'scale-test', DrillStepCheckData> = {
   ...DRILL_CHECK_DEFAULTS,
   ...STEP_RULES['scale-test'],
   id: 'scale-test',

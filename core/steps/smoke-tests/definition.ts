@@ -1,8 +1,8 @@
-import type { StepCheckData } from '../../base/check-results.ts';
+import type { DrillStepCheckData } from '../../base/check-results.ts';
 import { DRILL_CHECK_DEFAULTS, describeReadOnlyStep, type StepDefinition } from '../../engine/step-definition.ts';
 import { STEP_RULES } from '../../engine/steps.ts';
 
-export const smokeTests: StepDefinition<'smoke-tests', StepCheckData> = {
+export const smokeTests: StepDefinition<'smoke-tests', DrillStepCheckData> = {
   ...DRILL_CHECK_DEFAULTS,
   ...STEP_RULES['smoke-tests'],
   id: 'smoke-tests',

@@ -1,4 +1,4 @@
-import type { StepCheckData } from '../../base/check-results.ts';
+import type { DrillStepCheckData } from '../../base/check-results.ts';
 import {
   DRILL_CHECK_DEFAULTS,
   describeReadOnlyStep,
@@ -7,7 +7,7 @@ import {
 } from '../../engine/step-definition.ts';
 import { STEP_RULES } from '../../engine/steps.ts';
 
-export const testRecord: StepDefinition<'test-record', StepCheckData> = {
+export const testRecord: StepDefinition<'test-record', DrillStepCheckData> = {
   ...DRILL_CHECK_DEFAULTS,
   ...STEP_RULES['test-record'],
   id: 'test-record',

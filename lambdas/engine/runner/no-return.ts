@@ -56,7 +56,7 @@ export async function withdrawNoReturn(
 ): Promise<void> {
   const { ledger } = deps;
   await ledger.append(ledger.abort(operation.id), (abortRecords) =>
-    foldAbort(toEvents(abortRecords)).openNoReturns.some((entry) => isSameAct(entry.act, act))
+    foldAbort(toEvents(abortRecords)).standingNoReturns.some((entry) => isSameAct(entry.act, act))
       ? { type: 'no-return-withdrawn', by: `step:${step}`, data: { step, act, why } }
       : undefined,
   );
@@ -119,8 +119,8 @@ export async function tryRecordObservedWriterMove(
 ): Promise<boolean> {
   if (operation.abort !== undefined) return false;
   const currentMove = findObservedNoReturn(operation);
-  const recordedMove = operation.openNoReturns.find(({ how }) => how === 'seen');
-  if (currentMove !== undefined && operation.openNoReturns.length === 0) {
+  const recordedMove = operation.standingNoReturns.find(({ how }) => how === 'seen');
+  if (currentMove !== undefined && operation.standingNoReturns.length === 0) {
     return tryPassNoReturn(deps, operation, step, currentMove.act, 'seen');
   }
   if (currentMove === undefined && recordedMove !== undefined) {

@@ -34,7 +34,7 @@ export async function holdIfWriterIsBack<Observation, Action, Data>({
   if (state?.status === 'paused' && state.pause?.why === why) return undefined;
   const isJustRetried = state?.resumedAt !== undefined && secondsSince(state.resumedAt, now_ms) < RECONCILER_WAIT_S;
   if (isJustRetried && state.status !== 'paused') return repeatIn(5);
-  for (const { act } of operation.openNoReturns)
+  for (const { act } of operation.standingNoReturns)
     await withdrawNoReturn(deps, operation, id, act, 'the writer is not there any more');
   return pauseStep(deps, operation, id, why, now_ms, { isWriterBack: true });
 }

@@ -37,9 +37,9 @@ export async function settleVetoWindow(deps: Dependencies, poll: VetoPoll): Prom
   const { decision, round } = windowResult;
   if (decision.does === 'stop') {
     await ledger.append(ledger.abort(id), (records) => {
-      const { openNoReturns, isOperationEnding, abort } = foldAbort(toEvents(records));
+      const { standingNoReturns, isOperationEnding, abort } = foldAbort(toEvents(records));
       const data = { ...MUSTER_VOTER, reason: decision.reason };
-      return openNoReturns.length > 0 || isOperationEnding || abort
+      return standingNoReturns.length > 0 || isOperationEnding || abort
         ? undefined
         : { type: 'abort-accepted', by: MUSTER_IDENTITY, data };
     });

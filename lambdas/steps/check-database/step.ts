@@ -1,5 +1,5 @@
 import type { DatabaseObserved } from '../../../core/aws/topology.ts';
-import { formatStepChecks, type StepCheckData } from '../../../core/base/check-results.ts';
+import { type DrillStepCheckData, formatDrillStepChecks } from '../../../core/base/check-results.ts';
 import type { Observed } from '../../../core/base/observed.ts';
 import { getDatabaseRules } from '../../../core/data/kinds.ts';
 import { checkDatabase as definition } from '../../../core/steps/check-database/definition.ts';
@@ -12,7 +12,7 @@ import type { Step } from '../../engine/runner/step.ts';
 const LAG_TIMEOUT_MS = 10_000;
 
 /** Asks only the standby's region. Home's may be silent, and is not part of the rehearsal. */
-export const checkDatabase: Step<Observed<DatabaseObserved> | undefined, never, StepCheckData> = {
+export const checkDatabase: Step<Observed<DatabaseObserved> | undefined, never, DrillStepCheckData> = {
   definition,
   getTimeLimit_s: () => 60,
   atLimit: 'go-on',
@@ -22,7 +22,7 @@ export const checkDatabase: Step<Observed<DatabaseObserved> | undefined, never, 
     if (observation?.known === false)
       return { do: 'wait', why: `the database cannot be seen (${observation.why})`, isUnobserved: true };
     const checks = observation === undefined ? [] : [...getDatabaseRules(app).checkStandby(observation.value)];
-    return { do: 'done', outcome: 'done', detail: formatStepChecks(checks), data: { checks } };
+    return { do: 'done', outcome: 'done', detail: formatDrillStepChecks(checks), data: { checks } };
   },
   perform: async () => undefined,
 };

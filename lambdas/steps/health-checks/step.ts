@@ -2,9 +2,9 @@ import {
   createFailedCheck,
   createPassedCheck,
   createUnmeasuredCheck,
-  formatStepChecks,
-  type StepCheck,
-  type StepCheckData,
+  type DrillStepCheck,
+  type DrillStepCheckData,
+  formatDrillStepChecks,
 } from '../../../core/base/check-results.ts';
 import type { ApplicationConfig } from '../../../core/base/config/schema.ts';
 import { formatMilliseconds } from '../../../core/base/units.ts';
@@ -32,7 +32,7 @@ const needsScaleTestFirst = (app: ApplicationConfig): boolean =>
   listBalancedServicesIdleAtZero(app).length > 0 && app.drill?.scaleOut_percent !== undefined;
 
 /** Requests the application's health URL ten times from the standby, as users would after a move. */
-export const healthChecks: Step<HealthObservation, never, StepCheckData> = {
+export const healthChecks: Step<HealthObservation, never, DrillStepCheckData> = {
   definition,
   getTimeLimit_s: (app) => (needsScaleTestFirst(app) ? STANDBY_START_TIMEOUT_S : 2 * 60),
   atLimit: 'go-on',
@@ -62,7 +62,7 @@ export const healthChecks: Step<HealthObservation, never, StepCheckData> = {
     if (observation.isStandbyStarting === true)
       return { do: 'wait', why: 'the standby has no task yet', waitsForStep: true };
     const check = evaluateHealthResponses(observation, app);
-    return { do: 'done', outcome: 'done', detail: formatStepChecks([check]), data: { checks: [check] } };
+    return { do: 'done', outcome: 'done', detail: formatDrillStepChecks([check]), data: { checks: [check] } };
   },
   perform: async () => undefined,
 };
@@ -76,7 +76,7 @@ const CLOSED_LISTENER_ADVICE =
 export function evaluateHealthResponses(
   { addressProblem, responses }: HealthObservation,
   { drill, listener }: Pick<ApplicationConfig, 'drill' | 'listener'>,
-): StepCheck {
+): DrillStepCheck {
   const name = 'health checks through the standby’s load balancer';
   if (addressProblem !== undefined) return createUnmeasuredCheck(name, addressProblem);
   const slowest_ms = Math.max(...responses.map(({ took_ms }) => took_ms));

@@ -3,9 +3,9 @@ import type { ServiceObserved } from '../../../core/aws/topology.ts';
 import {
   createFailedCheck,
   createPassedCheck,
-  formatStepChecks,
-  type StepCheck,
-  type StepCheckData,
+  type DrillStepCheck,
+  type DrillStepCheckData,
+  formatDrillStepChecks,
 } from '../../../core/base/check-results.ts';
 import type { CapacityConfig, ServiceConfig } from '../../../core/base/config/schema.ts';
 import type { Observed } from '../../../core/base/observed.ts';
@@ -19,7 +19,7 @@ import { observeStandbyServices, setStandbyCapacity } from '../prewarm/step.ts';
 const START_TIMEOUT_S = 10 * 60;
 
 /** Starts a share of what a promote would start, and measures how long that takes. `clean-up` removes it. */
-export const scaleTest: Step<readonly Observed<ServiceObserved>[], CapacityAction, StepCheckData> = {
+export const scaleTest: Step<readonly Observed<ServiceObserved>[], CapacityAction, DrillStepCheckData> = {
   definition,
   getTimeLimit_s: () => START_TIMEOUT_S + 60,
   atLimit: 'go-on',
@@ -37,7 +37,7 @@ export function computeCapacityShare({ active }: Pick<ServiceConfig, 'active'>, 
 export function decideScaleTest(
   observations: readonly Observed<ServiceObserved>[],
   { app, elapsed_s, state }: Pick<StepContext, 'app' | 'elapsed_s' | 'state'>,
-): Decision<CapacityAction, StepCheckData> {
+): Decision<CapacityAction, DrillStepCheckData> {
   const testedServices = app.services.flatMap((service, index) => {
     const observation = observations[index];
     return isWorkerService(service) || observation === undefined
@@ -59,7 +59,7 @@ export function decideScaleTest(
   );
   if (startingServices.length > 0 && elapsed_s < START_TIMEOUT_S) return { do: 'wait', why: 'the share is starting' };
   const duration = { value: Math.round(elapsed_s), unit: 's' } as const;
-  const checks = testedServices.flatMap(({ service, observed, share }): StepCheck[] => {
+  const checks = testedServices.flatMap(({ service, observed, share }): DrillStepCheck[] => {
     if (!observed.known) return [];
     const name = `start of ${service.name}`;
     const says = `${formatScalingProgress(observed.value, share.desired)} after ${duration.value} s`;
@@ -69,5 +69,5 @@ export function decideScaleTest(
         : createFailedCheck(name, says, duration),
     ];
   });
-  return { do: 'done', outcome: 'done', detail: formatStepChecks(checks), data: { checks } };
+  return { do: 'done', outcome: 'done', detail: formatDrillStepChecks(checks), data: { checks } };
 }

@@ -2,9 +2,9 @@ import {
   createFailedCheck,
   createPassedCheck,
   createUnmeasuredCheck,
-  formatStepChecks,
-  type StepCheck,
-  type StepCheckData,
+  type DrillStepCheck,
+  type DrillStepCheckData,
+  formatDrillStepChecks,
 } from '../../../core/base/check-results.ts';
 import type { SmokeTestConfig } from '../../../core/base/config/drill.ts';
 import type { Observed } from '../../../core/base/observed.ts';
@@ -26,7 +26,7 @@ export interface SmokeTestResponse {
 }
 
 /** Runs each smoke test once. A test that passes only the second time has found a fault. */
-export const smokeTests: Step<readonly StepCheck[], never, StepCheckData> = {
+export const smokeTests: Step<readonly DrillStepCheck[], never, DrillStepCheckData> = {
   definition,
   getTimeLimit_s: () => 3 * 60,
   atLimit: 'go-on',
@@ -46,7 +46,7 @@ export const smokeTests: Step<readonly StepCheck[], never, StepCheckData> = {
   decide: (checks) => ({
     do: 'done',
     outcome: 'done',
-    detail: formatStepChecks(checks),
+    detail: formatDrillStepChecks(checks),
     data: { checks: [...checks] },
   }),
   perform: async () => undefined,
@@ -56,7 +56,7 @@ async function runSmokeTest(
   test: SmokeTestConfig,
   address: Observed<string>,
   { app, operation }: StepContext,
-): Promise<StepCheck> {
+): Promise<DrillStepCheck> {
   const name = `smoke test ${test.name}`;
   if (test.kind === 'lambda') {
     const clientOptions = getClientOptions(app, {
@@ -77,7 +77,7 @@ async function runSmokeTest(
 export function evaluateSmokeTest(
   test: SmokeTestConfig,
   { status, body, took_ms, error }: SmokeTestResponse,
-): StepCheck {
+): DrillStepCheck {
   const name = `smoke test ${test.name}`;
   const duration = { value: took_ms, unit: 'ms' } as const;
   const problems = [

@@ -14,7 +14,7 @@ export interface ForwardAction {
 
 export interface ListenerSwitchObservation {
   readonly listener: ListenerObserved;
-  readonly activeGroup: ActiveTargetGroup;
+  readonly desiredTargetGroup: ActiveTargetGroup;
 }
 
 /** Points the standby's listener to the application, and no longer to its target while it stood by. */
@@ -27,11 +27,11 @@ export const switchListener: Step<ListenerSwitchObservation | undefined, Forward
     if (app.listener === undefined) return undefined;
     const { to } = operation.plan;
     const clientOptions = getClientOptions(app, STANDARD_RETRY);
-    const [listener, activeGroup] = await Promise.all([
+    const [listener, desiredTargetGroup] = await Promise.all([
       createListenerClient(to, clientOptions).observe(app.listener.arn),
       observeActiveTargetGroup(app, app.listener, to, clientOptions),
     ]);
-    return { listener, activeGroup };
+    return { listener, desiredTargetGroup };
   },
   decide: (observation, context) => decideListenerSwitch(observation, context.app.listener, context),
   perform: async ({ listenerArn, targetGroup }, { app, operation }) =>
@@ -49,13 +49,13 @@ export function decideListenerSwitch(
 ): Decision<ForwardAction> {
   if (listenerConfig === undefined || observation === undefined) throw new Error('there is no listener to switch');
   const { arn } = listenerConfig;
-  const { activeGroup, listener } = observation;
-  if (listener.targetGroupArn === activeGroup.arn) {
+  const { desiredTargetGroup, listener } = observation;
+  if (listener.targetGroupArn === desiredTargetGroup.arn) {
     const hasActed = (context.state?.acts.length ?? 0) > 0;
     return {
       do: 'done',
       outcome: hasActed ? 'done' : 'adopted',
-      detail: `the listener forwards to ${activeGroup.arn}`,
+      detail: `the listener forwards to ${desiredTargetGroup.arn}`,
     };
   }
   const ownersByTargetGroup = getOtherTargetGroupOwners(context.config, context.operation.application);
@@ -68,13 +68,13 @@ export function decideListenerSwitch(
     do: 'change',
     changes: [
       {
-        action: { listenerArn: arn, targetGroup: activeGroup },
-        act: { kind: 'forward-listener', listener: arn, targetGroup: activeGroup.arn },
+        action: { listenerArn: arn, targetGroup: desiredTargetGroup },
+        act: { kind: 'forward-listener', listener: arn, targetGroup: desiredTargetGroup.arn },
         change: {
           resource: { kind: 'listener', name: arn },
           region: context.operation.plan.to,
           before: listener.destinationText,
-          after: `forward to ${activeGroup.arn}`,
+          after: `forward to ${desiredTargetGroup.arn}`,
           ...(listener.action && { listenerAction: listener.action }),
         },
       },

@@ -3,8 +3,8 @@ import {
   createFailedCheck,
   createPassedCheck,
   createUnmeasuredCheck,
-  formatStepChecks,
-  type StepCheckData,
+  type DrillStepCheckData,
+  formatDrillStepChecks,
 } from '../../../core/base/check-results.ts';
 import type { ApplicationConfig } from '../../../core/base/config/schema.ts';
 import { testRecord as definition } from '../../../core/steps/test-record/definition.ts';
@@ -34,7 +34,7 @@ export interface TestRecordObservation {
  * Creates a separate record for the length of a rehearsal. An existing record that points to the standby is left from
  * an earlier rehearsal.
  */
-export const testRecord: Step<TestRecordObservation, string, StepCheckData> = {
+export const testRecord: Step<TestRecordObservation, string, DrillStepCheckData> = {
   definition,
   getTimeLimit_s: () => 3 * 60,
   atLimit: 'go-on',
@@ -69,7 +69,7 @@ export function isTestRecordPropagated(
 export function decideTestRecord(
   { sets, answers }: TestRecordObservation,
   { app, operation, state }: Pick<StepContext, 'app' | 'operation' | 'state'>,
-): Decision<string, StepCheckData> {
+): Decision<string, DrillStepCheckData> {
   const name = app.drill?.record;
   if (name === undefined) {
     return toDoneDecision(
@@ -112,10 +112,10 @@ export function decideTestRecord(
   );
 }
 
-const toDoneDecision = (check: StepCheckData['checks'][number]): Decision<string, StepCheckData> => ({
+const toDoneDecision = (check: DrillStepCheckData['checks'][number]): Decision<string, DrillStepCheckData> => ({
   do: 'done',
   outcome: 'done',
-  detail: formatStepChecks([check]),
+  detail: formatDrillStepChecks([check]),
   data: { checks: [check] },
 });
 

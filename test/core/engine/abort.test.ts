@@ -29,7 +29,7 @@ test('an abort takes a place in the order, and no other vote does', () => {
 test('the first abort stands, and all that follows gives way to it', () => {
   expect(foldAll(abortBy('bo'), pass(FAILOVER), abortBy('chen'), pass(END, 'ended'))).toEqual({
     abort: { identity: 'bo', slackUser: 'U0bo', reason: 'wrong one', clickId: 'click of bo', at: later(0) },
-    openNoReturns: [],
+    standingNoReturns: [],
     lastCalledAt: undefined,
     isOperationEnding: false,
   });
@@ -54,7 +54,7 @@ test('an abort that came too late does not count once the call is withdrawn', ()
 
 test('each point of no return stands once, with the time of its first try', () => {
   expect(foldAll(pass(FAILOVER), pass(FAILOVER), pass(SEEN, 'seen'), pass(END, 'ended'))).toEqual({
-    openNoReturns: [
+    standingNoReturns: [
       { how: 'called', act: FAILOVER, at: later(0) },
       { how: 'seen', act: SEEN, at: later(2) },
     ],

@@ -48,8 +48,8 @@ test('each throttled call waits longer, with random spread, and never more than 
 });
 
 test('the ledger is gone by for 2 s while an abort may come, and for longer behind the point of no return', () => {
-  expect(getLedgerCacheTtl_s({ openNoReturns: [] })).toBe(2);
-  expect(getLedgerCacheTtl_s({ openNoReturns: [{}] })).toBe(5);
+  expect(getLedgerCacheTtl_s({ standingNoReturns: [] })).toBe(2);
+  expect(getLedgerCacheTtl_s({ standingNoReturns: [{}] })).toBe(5);
 });
 
 test('a similar number is not reported; a higher one is at once, a lower one if it is less than half', () => {

@@ -4,7 +4,7 @@ import {
   createPassedCheck,
   createUnmeasuredCheck,
   createWarningCheck,
-  formatStepChecks,
+  formatDrillStepChecks,
 } from '../../../core/base/check-results.ts';
 import { known } from '../../../core/base/observed.ts';
 import { formatRefusal } from '../../../core/base/refusals.ts';
@@ -33,7 +33,11 @@ describe('the verdict of a rehearsal', () => {
 
   test('names the worst result first', () => {
     expect(
-      formatStepChecks([good, createFailedCheck('smoke', 'HTTP 500'), createUnmeasuredCheck('tables', 'no answer')]),
+      formatDrillStepChecks([
+        good,
+        createFailedCheck('smoke', 'HTTP 500'),
+        createUnmeasuredCheck('tables', 'no answer'),
+      ]),
     ).toBe('1 FAILED: smoke (HTTP 500). 1 NOT MEASURED: tables (no answer). 1 passed: lag (20 ms)');
   });
 });

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import type { FailedAdjustment } from '../../../core/aws/changes.ts';
-import { createFailedCheck, type StepCheck } from '../../../core/base/check-results.ts';
+import { createFailedCheck, type DrillStepCheck } from '../../../core/base/check-results.ts';
 import { unknown } from '../../../core/base/observed.ts';
 import type { Operation } from '../../../core/engine/operation.ts';
 import type { StepId } from '../../../core/engine/steps.ts';
@@ -157,7 +157,7 @@ test('people are not asked to restore what another operation uses', () => {
 });
 
 test('a rehearsal does not say that users would meet a listener that a promote opens', () => {
-  const formatWith = (check: StepCheck) => {
+  const formatWith = (check: DrillStepCheck) => {
     const streams = asked().op('step-done', {
       step: 'health-checks',
       outcome: 'done',

@@ -1,10 +1,10 @@
 import { describe, expect, test } from 'vitest';
-import type { StepCheck } from '../../../core/base/check-results.ts';
+import type { DrillStepCheck } from '../../../core/base/check-results.ts';
 import { known, unknown } from '../../../core/base/observed.ts';
 import { getDatabaseRules } from '../../../core/data/kinds.ts';
 import { database, members, STANDBY_CLUSTER, shop } from '../../core/fixture.ts';
 
-const results = (change: Parameters<typeof database>[0]): readonly StepCheck['result'][] =>
+const results = (change: Parameters<typeof database>[0]): readonly DrillStepCheck['result'][] =>
   getDatabaseRules(shop())
     .checkStandby(database(change))
     .map(({ result }) => result);

@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import type { RecordSetSummary } from '../../../core/aws/record-sets.ts';
-import type { StepCheck } from '../../../core/base/check-results.ts';
+import type { DrillStepCheck } from '../../../core/base/check-results.ts';
 import type { DrillConfig } from '../../../core/base/config/drill.ts';
 import { known, unknown } from '../../../core/base/observed.ts';
 import { planDrill } from '../../../core/plan/drill.ts';
@@ -20,8 +20,9 @@ const app = { ...shop(), drill };
 const planned = planDrill('shop', app, topology('healthy'));
 if (!planned.ok) throw new Error(planned.failure.sentence);
 const context = (seconds: number) => contextOf('test-record', seconds, { from: planned.value, app });
-const results = (checks: readonly StepCheck[]): readonly StepCheck['result'][] => checks.map(({ result }) => result);
-const checksIn = (decision: Decision<unknown, { readonly checks: readonly StepCheck[] }>) =>
+const results = (checks: readonly DrillStepCheck[]): readonly DrillStepCheck['result'][] =>
+  checks.map(({ result }) => result);
+const checksIn = (decision: Decision<unknown, { readonly checks: readonly DrillStepCheck[] }>) =>
   decision.do === 'done' ? results(decision.data?.checks ?? []) : decision.do;
 
 describe('the test record', () => {

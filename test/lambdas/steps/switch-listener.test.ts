@@ -106,7 +106,7 @@ describe('the step', () => {
   const group = { arn: active, alternateArns: [] };
   const seen = (leads: string, targetGroupArn?: string) => ({
     listener: { destinationText: leads, targetGroupArn },
-    activeGroup: group,
+    desiredTargetGroup: group,
   });
   const first = decideListenerSwitch(seen('fixed-response 503'), listener, at());
   test('sets it, with what was there before', () => {
@@ -140,17 +140,20 @@ describe('the step', () => {
     ];
     for (const action of led)
       expect(
-        decideListenerSwitch({ listener: toListenerObservation([action]), activeGroup: group }, listener, at()),
+        decideListenerSwitch({ listener: toListenerObservation([action]), desiredTargetGroup: group }, listener, at()),
       ).toEqual({
         do: 'pause',
         why: expect.stringContaining('blog'),
       });
     const idle = { TargetGroups: [{ TargetGroupArn: maintenance }, { TargetGroupArn: blogs, Weight: 0 }] };
     const unused = toListenerObservation([{ Type: 'forward', ForwardConfig: idle }]);
-    expect(decideListenerSwitch({ listener: unused, activeGroup: group }, listener, at()).do).toBe('change');
+    expect(decideListenerSwitch({ listener: unused, desiredTargetGroup: group }, listener, at()).do).toBe('change');
   });
   test('leads users to the group that a deployment has moved the tasks to, whatever muster.yaml names', () => {
-    const moved = { ...seen(`forward to ${active}`, active), activeGroup: { arn: green, alternateArns: [active] } };
+    const moved = {
+      ...seen(`forward to ${active}`, active),
+      desiredTargetGroup: { arn: green, alternateArns: [active] },
+    };
     const [change] = changesOf(decideListenerSwitch(moved, listener, at()));
     expect(change?.act).toEqual({ kind: 'forward-listener', listener: listener.arn, targetGroup: green });
   });

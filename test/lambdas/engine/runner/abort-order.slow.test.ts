@@ -181,7 +181,7 @@ function judge({ streams, effects, answers, path }: Played, people: readonly str
   expect(operation.abort !== undefined, where).toBe(accepted);
   if (accepted) {
     // It stands for ever: nothing irreversible is open, nothing was moved, and nothing goes on.
-    expect([operation.openNoReturns, isMoved, isLed], where).toEqual([[], false, false]);
+    expect([operation.standingNoReturns, isMoved, isLed], where).toEqual([[], false, false]);
     return operation.ended?.outcome ?? String(answers['machine']);
   }
   if (isMoved) expect(answers['machine'], where).toMatch(/^(ended|goes on)$/);

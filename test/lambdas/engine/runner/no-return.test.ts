@@ -66,7 +66,7 @@ test.each([
   const { of, operation, added, told } = await prepare(order, [TRIED]);
   await withdrawIneffectiveCall(of, operation, STEP, CALL, 'no effect');
   expect([added(), told()]).toEqual([expected, ['step-refused']]);
-  expect((await requireOperation(of, ID)).openNoReturns).toMatchObject([{ act: DETACH }]);
+  expect((await requireOperation(of, ID)).standingNoReturns).toMatchObject([{ act: DETACH }]);
 });
 
 describe('a writer that others have moved', () => {

@@ -149,7 +149,7 @@ describe('between the record of a call and the call', () => {
 describe('a refused call', () => {
   const refused = () => mover({ ends: no('InvalidParameterValue') });
   const open = ({ ledger }: Pick<ReturnType<typeof world>, 'ledger'>) =>
-    foldAbort((ledger.streams.get(ledger.abort(ID)) ?? []).map(({ event }) => event)).openNoReturns.map(
+    foldAbort((ledger.streams.get(ledger.abort(ID)) ?? []).map(({ event }) => event)).standingNoReturns.map(
       ({ act }) => act,
     );
 

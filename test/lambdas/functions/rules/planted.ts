@@ -144,7 +144,7 @@ export const DEFECTS: Readonly<Record<string, Defect>> = {
   },
   'an approval does not age': { tooOld: () => () => undefined },
   'an abort does not see the point of no return': {
-    foldAbort: (real) => (events) => ({ ...real(events), openNoReturns: [] }),
+    foldAbort: (real) => (events) => ({ ...real(events), standingNoReturns: [] }),
   },
   'a step does not see the abort': { foldAbort: (real) => (events) => ({ ...real(events), abort: undefined }) },
   'a deploy undoes what was decided': {
