@@ -40,7 +40,7 @@ class LongestFirst extends BaseSequencer {
  * Half of their time went into loading the same modules for every file. Node runs TypeScript itself: Vite is needed only
  * where modules are replaced.
  */
-const TOGETHER = { isolate: false, experimental: { viteModuleRunner: false, nodeLoader: false } };
+const WITHOUT_VITE = { experimental: { viteModuleRunner: false, nodeLoader: false } };
 
 const reportFile = process.env[REPORT_FILE];
 
@@ -48,7 +48,7 @@ export default defineConfig({
   test: {
     reporters: reportFile === undefined ? ['default'] : ['dot', new TestReporter(reportFile)],
     pool: 'forks',
-    setupFiles: ['test/loopback-only.ts'],
+    setupFiles: ['test/loopback-only.ts', 'scripts/flush-compile-cache.ts'],
     // Two more than there are cores: the tests of ports and of the command line mostly wait. Ten take the longest files at once.
     maxWorkers: Math.min(availableParallelism() + 2, 10),
     // Room for what a simulated run leaves behind: less copying by the garbage collector, which gets one thread since every core
@@ -65,7 +65,12 @@ export default defineConfig({
     tags: [{ name: 'theme', description: 'Stands for its theme in `npm test`.' }],
     projects: [...PROJECTS].map(([name, include]) => ({
       extends: true,
-      test: { name, include: [...include], ...(name.endsWith('-alone') ? { isolate: true } : TOGETHER) },
+      test: {
+        name,
+        include: [...include],
+        isolate: name.endsWith('-alone'),
+        ...(name.includes('-mocked') ? {} : WITHOUT_VITE),
+      },
     })),
   },
 });

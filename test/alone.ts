@@ -1,14 +1,15 @@
-import { globSync, readFileSync } from 'node:fs';
+import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 
-const ROOT = join(import.meta.dirname, '..');
+const MAY_BE_ALONE = /^test\/(lambdas|cli|bench)\//;
+const REPLACES_MODULES = /\bvi\.(mock\(|resetModules|hoisted)/;
+/** Globals, the bundle's configuration, or this process's environment. What `vi.spyOn` and fake timers replace, a test restores. */
+const CHANGES_PROCESS = /\bvi\.stub|(notify-world|handler-world)\.ts'|\bMUSTER_CONFIG\b|\bprocess\.env\b/;
 
-/**
- * Their tests replace modules, globals or the bundle's configuration, or change this process's environment: each file has a
- * process of its own. What `vi.spyOn` and fake timers replace, a test restores.
- */
-const REPLACES =
-  /\bvi\.(mock\(|resetModules|stub)|(notify-world|handler-world)\.ts'|\bMUSTER_CONFIG\b|\bprocess\.env\b/;
-export const ALONE = globSync(['test/lambdas/**/*.test.ts', 'test/cli/**/*.test.ts', 'test/bench/**/*.test.ts'], {
-  cwd: ROOT,
-}).filter((file) => REPLACES.test(readFileSync(join(ROOT, file), 'utf8')));
+/** Returns the end of its project's name. With `-alone` a file has a process of its own, and with `-mocked-alone` also Vite. */
+export function getIsolationSuffix(file: string): '' | '-alone' | '-mocked-alone' {
+  if (!MAY_BE_ALONE.test(file)) return '';
+  const text = readFileSync(join(import.meta.dirname, '..', file), 'utf8');
+  if (REPLACES_MODULES.test(text)) return '-mocked-alone';
+  return CHANGES_PROCESS.test(text) ? '-alone' : '';
+}

@@ -1,6 +1,6 @@
 import { globSync } from 'node:fs';
 import { join } from 'node:path';
-import { ALONE } from './alone.ts';
+import { getIsolationSuffix } from './alone.ts';
 
 const files = (...patterns: readonly string[]): readonly string[] =>
   globSync(patterns, { cwd: join(import.meta.dirname, '..') }).sort();
@@ -18,11 +18,8 @@ const SETS = { scenarios: SCENARIOS, slow: SLOW, simulator: SIMULATOR };
 const setOf = (file: string): string => Object.entries(SETS).find(([, set]) => set.has(file))?.[0] ?? 'quick';
 
 /** Project of vitest -> its test files. Each file is in one. */
-export const PROJECTS: ReadonlyMap<string, readonly string[]> = new Map(
-  ['quick', 'quick-alone', 'scenarios', 'simulator', 'slow', 'slow-alone'].map((name) => [
-    name,
-    files('{simulator,test}/**/*.test.ts').filter(
-      (file) => name === `${setOf(file)}${ALONE.includes(file) ? '-alone' : ''}`,
-    ),
-  ]),
-);
+export const PROJECTS = new Map<string, readonly string[]>();
+for (const file of files('{simulator,test}/**/*.test.ts')) {
+  const name = setOf(file) + getIsolationSuffix(file);
+  PROJECTS.set(name, [...(PROJECTS.get(name) ?? []), file]);
+}

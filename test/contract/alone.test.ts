@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { ALONE } from '../alone.ts';
+import { getIsolationSuffix } from '../alone.ts';
 import { sources } from './sources.ts';
 
 /**
@@ -15,7 +15,7 @@ test('a test that replaces a module or a global stands alone', () => {
     )
     .map(({ path }) => path);
   expect(replacing.length).toBeGreaterThan(5);
-  expect(replacing.filter((path) => !ALONE.includes(path))).toEqual([]);
+  expect(replacing.filter((path) => getIsolationSuffix(path) === '')).toEqual([]);
 });
 
 /** A shared module runs once in a process. A hook at its top would belong to the first test file that imports it. */

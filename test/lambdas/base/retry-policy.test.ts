@@ -6,7 +6,7 @@ import {
   type RetryPolicy,
   STANDARD_RETRY,
   setUserAgentTag,
-} from '../../../../lambdas/base/clients.ts';
+} from '../../../lambdas/base/clients.ts';
 
 afterEach(() => vi.restoreAllMocks());
 
@@ -56,7 +56,7 @@ test('a client that is throttled for long goes on trying as often as at first', 
   expect(new Set(tries)).toEqual(new Set([8]));
 });
 
-test('a client is kept for its region, patience and account, and a best-effort one never', () => {
+test('a client is kept for its region, retry policy and account, and a best-effort one never', () => {
   const make = cachePerRegion((region, how: RetryPolicy) => ({ region, how }));
   const of = (id: string) => ({
     ...STANDARD_RETRY,
