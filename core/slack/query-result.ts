@@ -6,6 +6,8 @@
 export interface QueryResult<Data extends object = object> {
   readonly data: Data;
   readonly text: string;
+  /** A shorter text, for a person who has just read the result before this one. */
+  readonly updateText?: string;
 }
 
 /** The data of a question. The command line also returns the answer as its exit status, for pipelines. */

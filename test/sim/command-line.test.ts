@@ -103,3 +103,23 @@ describe('an AWS identity that is not in muster.yaml', () => {
     expect(said.err).toMatch(refusalOf('principal-unknown', { principal }));
   });
 });
+
+test('with home lost, a terminal gets the last answer of a command, and all of it', async () => {
+  const { world, config, play, pass } = await setStage('command-line-lost');
+  const person = new TerminalUser(world, config.people['ana']?.aws?.[0] ?? '');
+  world.lose('us-east-1');
+  await pass(60);
+  for (const [command, answer] of [
+    ['plan shop', /FailoverGlobalCluster/],
+    ['status shop', /us-east-1 does not answer/],
+    ['status shop details', /is LOST.*self-test/is],
+    ['status', /is LOST.*self-test/is],
+  ] as const) {
+    const { status, out } = await play(() => person.type(command));
+    expect([status, out]).toEqual([0, expect.stringMatching(answer)]);
+    expect(out).not.toMatch(/check(ing|ed) again|follows in a few seconds/i);
+  }
+  const { out } = await play(() => person.type('status shop', { json: true }));
+  expect(JSON.parse(out).applications[0].home.verdict).toBe('lost');
+  expect(out).not.toContain('isUnconfirmed');
+});

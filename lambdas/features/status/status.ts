@@ -16,6 +16,7 @@ import { formatRecheckedStatus, formatShortStatus } from '../../../core/features
 import { listFollowUps } from '../../../core/operations/follow-ups.ts';
 import type { Topology } from '../../../core/plan/topology.ts';
 import { formatLockLines } from '../../../core/slack/messages/locks.ts';
+import type { QueryResult } from '../../../core/slack/query-result.ts';
 import { formatNoAnswer, tryCall } from '../../base/errors.ts';
 import { startWaitBudget, withWaitBudget } from '../../base/wait-budget.ts';
 import { readBucketCopyFaults } from '../../engine/bucket-copy-faults.ts';
@@ -51,15 +52,19 @@ export const queryStatus: Query<'status'> = async function* (context, { applicat
   const selfTest = selfTestsResult.ok
     ? buildSelfTestStatus(selfTestsResult.value.operations, now, lastCommandResult.ok ? lastCommandResult.value : null)
     : buildUnknownSelfTestStatus(selfTestsResult.failure.text);
-  const data: StatusData = { at: now, applications: observed.map((status) => status.status), selfTest };
-  const singleStatus = isSingleApp ? observed[0] : undefined;
-  const isShortFormat = singleStatus !== undefined && wantsDetails !== true;
-  yield {
-    data,
-    text: isShortFormat
-      ? formatShortStatus(singleStatus.status, context.config, selfTest)
-      : formatFullStatus(context, data, singleStatus, page, groupName),
+  const isShortFormat = isSingleApp && wantsDetails !== true;
+  const toQueryResult = (worstFirst: readonly ObservedStatus[]): QueryResult<StatusData> => {
+    const data = { at: new Date().toISOString(), applications: worstFirst.map(({ status }) => status), selfTest };
+    const singleStatus = isSingleApp ? worstFirst[0] : undefined;
+    return {
+      data,
+      text:
+        isShortFormat && singleStatus !== undefined
+          ? formatShortStatus(singleStatus.status, context.config, selfTest)
+          : formatFullStatus(context, data, singleStatus, page, groupName),
+    };
   };
+  yield toQueryResult(observed);
   const recheckLimits = isSingleApp
     ? RECHECK_LIMITS
     : { ...createFleetLimits(), ...RECHECK_LIMITS, dnsRecordScope: 'none' as const };
@@ -69,18 +74,15 @@ export const queryStatus: Query<'status'> = async function* (context, { applicat
     ),
   );
   if (rechecked.every((status, index) => status === observed[index])) return;
-  const recheckedData = {
-    ...data,
-    applications: rechecked.toSorted(compareWorstFirst).map((status) => status.status),
-  };
-  const [firstStatus] = recheckedData.applications;
+  const result = toQueryResult(rechecked.toSorted(compareWorstFirst));
+  const [firstStatus] = result.data.applications;
   const format = isShortFormat ? formatRecheckedStatus : formatRecheckedDetails;
   yield {
-    data: recheckedData,
-    text:
+    ...result,
+    updateText:
       isSingleApp && firstStatus !== undefined
         ? format(firstStatus)
-        : `Checked again. ${formatStatusList(recheckedData.applications, page, groupName)}`,
+        : `Checked again. ${formatStatusList(result.data.applications, page, groupName)}`,
   };
 };
 

@@ -13,12 +13,14 @@ export type Query<Name extends CommandName> = (
   command: CommandOf<Name>,
 ) => AsyncIterable<QueryResult>;
 
-/** Returns the handler that shows each result to the person who asked. A terminal shows only the first. */
+/** Returns the handler that shows each result to the person who asked. A terminal waits for the last, and shows only that. */
 export const createQueryHandler =
   <Name extends CommandName>(query: Query<Name>): CommandHandler<Name> =>
   async (context, command, request) => {
+    let lastResult: QueryResult | undefined;
     for await (const result of query(context, command)) {
-      if (context.terminal !== undefined) return context.terminal.setResult(result);
-      await respondPrivately(context, request, result.text);
+      lastResult = result;
+      if (context.terminal === undefined) await respondPrivately(context, request, result.updateText ?? result.text);
     }
+    if (lastResult !== undefined) context.terminal?.setResult(lastResult);
   };
