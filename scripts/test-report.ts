@@ -1,37 +1,79 @@
 import { writeFileSync } from 'node:fs';
 import { relative } from 'node:path';
-import type { Reporter, TestModule } from 'vitest/node';
+import { DotReporter, type TestCase, type TestModule } from 'vitest/node';
+
+/** With the file's hooks and imports. */
+interface FileCost {
+  readonly path: string;
+  readonly wall_s: number;
+  readonly cpu_s: number;
+}
 
 /** One run of vitest. */
 export interface TestReport {
   readonly passed: number;
   readonly failed: number;
-  /** Test file -> seconds, with its hooks and imports. */
-  readonly seconds: Readonly<Record<string, number>>;
+  readonly files: readonly FileCost[];
 }
 
 /** The environment variable that names the file for the report. */
 export const REPORT_FILE = 'MUSTER_TEST_REPORT';
 
-/** Writes what scripts/test.ts adds up over its runs of vitest. */
-export class TestReporter implements Reporter {
+/**
+ * Writes what scripts/test.ts adds up over its runs of vitest. Vitest calls a test of another command "skipped". Here that
+ * word is kept for one that could not run.
+ */
+export class TestReporter extends DotReporter {
   readonly #file: string;
   constructor(file: string) {
+    super();
     this.#file = file;
   }
 
-  onTestRunEnd(modules: readonly TestModule[]): void {
-    const states = modules.flatMap(({ children }) => [...children.allTests()].map((test) => test.result().state));
+  override onTestCaseReady(test: TestCase): void {
+    if (this.#isSelected(test)) super.onTestCaseReady(test);
+  }
+
+  override onTestCaseResult(test: TestCase): void {
+    if (this.#isSelected(test)) super.onTestCaseResult(test);
+    const result = test.result();
+    // The details follow at the end, which may be half an hour away.
+    if (result.state === 'failed') this.log(`\nFAILED ${formatTest(test)}: ${result.errors[0]?.message.slice(0, 500)}`);
+  }
+
+  override reportTestSummary(): void {
+    const modules = this.ctx.state.getTestModules();
+    const listTests = (state: 'passed' | 'failed' | 'skipped'): readonly TestCase[] =>
+      modules.flatMap(({ children }) => [...children.allTests(state)]);
+    for (const test of listTests('skipped')) {
+      const result = test.result();
+      const note = result.state === 'skipped' && result.note ? ` (${result.note})` : '';
+      if (this.#isSelected(test)) this.log(`skipped: ${formatTest(test)}${note}`);
+    }
     const report: TestReport = {
-      passed: states.filter((state) => state === 'passed').length,
-      failed: states.filter((state) => state === 'failed').length,
-      seconds: Object.fromEntries(modules.map((each) => [relative('.', each.moduleId), secondsOf(each)])),
+      passed: listTests('passed').length,
+      failed: listTests('failed').length,
+      files: modules.map(measureFile),
     };
     writeFileSync(this.#file, JSON.stringify(report));
   }
+
+  #isSelected({ tags, fullName }: TestCase): boolean {
+    const { tagsFilter = [], testNamePattern } = this.ctx.config;
+    return (
+      tagsFilter.every((tag) => (tag.startsWith('!') ? !tags.includes(tag.slice(1)) : tags.includes(tag))) &&
+      (testNamePattern?.test(fullName.replaceAll(' > ', ' ')) ?? true)
+    );
+  }
 }
 
-function secondsOf(module: TestModule): number {
+const formatTest = ({ module, fullName }: TestCase): string => `${relative('.', module.moduleId)} > ${fullName}`;
+
+function measureFile(module: TestModule): FileCost {
   const { prepareDuration, setupDuration, collectDuration, duration } = module.diagnostic();
-  return (prepareDuration + setupDuration + collectDuration + duration) / 1000;
+  return {
+    path: relative('.', module.moduleId),
+    wall_s: (prepareDuration + setupDuration + collectDuration + duration) / 1000,
+    cpu_s: module.meta().cpu_s ?? 0,
+  };
 }

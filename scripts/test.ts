@@ -71,15 +71,18 @@ function read(file: string, isPassed: boolean): TestReport {
     const report = JSON.parse(readFileSync(file, 'utf8')) as TestReport;
     return { ...report, failed: isPassed ? report.failed : Math.max(1, report.failed) };
   } catch {
-    return { passed: 0, failed: 1, seconds: {} };
+    return { passed: 0, failed: 1, files: [] };
   }
 }
 
-/** The ten files that took the longest in several runs, one a line. */
-function slowest(reports: readonly TestReport[]): string {
-  const files = reports.flatMap(({ seconds }) => Object.entries(seconds));
-  const longest = files.toSorted(([, a], [, b]) => b - a).slice(0, 10);
-  return longest.map(([file, seconds]) => `${seconds.toFixed(1).padStart(7)} s  ${file}`).join('\n');
+const SLOWEST_FILE_COUNT = 20;
+
+function formatSlowestFiles(reports: readonly TestReport[]): string {
+  const slowest = reports.flatMap(({ files }) => files).toSorted((a, b) => b.wall_s - a.wall_s);
+  const formatCell = (seconds: number): string => seconds.toFixed(1).padStart(8);
+  const rows = slowest.map(({ path, wall_s, cpu_s }) => `${formatCell(wall_s)}${formatCell(cpu_s)}  ${path}`);
+  const heading = '  wall s   CPU s  the slowest files (CPU without the programs that they start)';
+  return ['', heading, ...rows.slice(0, SLOWEST_FILE_COUNT)].join('\n');
 }
 
 /** The tests of the simulator are about AWS and Slack. They say nothing new unless the simulator changed since the last commit. */
@@ -93,15 +96,15 @@ async function main([set, ...more]: readonly string[]): Promise<void> {
   const runs =
     set === undefined ? quickRuns() : set === '--all' ? RUNS.all : set === '--rest' ? RUNS.rest : [[set, ...more]];
   const broken = set === '--rest' ? [] : await failedChecks();
-  const reports: TestReport[] = broken.map(() => ({ passed: 0, failed: 1, seconds: {} }));
+  const reports: TestReport[] = broken.map(() => ({ passed: 0, failed: 1, files: [] }));
   if (broken.length === 0) for (const one of runs) reports.push(await vitest(one));
   const took_s = process.uptime();
 
   if (broken.length > 0) console.log(`\n${broken.join(' and ')} failed, so no test ran.`);
-  if (set === undefined && took_s > BUDGET_S) {
-    console.log(`\nnpm test took ${Math.round(took_s)} s, more than its ${BUDGET_S} s. The slowest files:`);
-    console.log(slowest(reports));
-  }
+  const isOverBudget = set === undefined && took_s > BUDGET_S;
+  if (broken.length === 0 && (isOverBudget || process.env['CI'])) console.log(formatSlowestFiles(reports));
+  if (isOverBudget) console.log(`\nnpm test took ${Math.round(took_s)} s, more than its ${BUDGET_S} s.`);
+  if (set === undefined) console.log('\nThese were the quick tests. `npm run test:all` also plays the others.');
   const sum = (of: 'passed' | 'failed'): number => reports.reduce((total, report) => total + report[of], 0);
   console.log(`\n${sum('passed')} passed, ${sum('failed')} failed`);
   process.exitCode = sum('failed') === 0 && sum('passed') > 0 ? 0 : 1;

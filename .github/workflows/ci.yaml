@@ -10,6 +10,11 @@ concurrency:
   cancel-in-progress: true
 jobs:
   test:
+    name: ${{ matrix.stage }}
+    strategy:
+      fail-fast: false
+      matrix:
+        stage: [test, e2e, explore, rest]
     runs-on: ubuntu-24.04
     timeout-minutes: 90
     # As root, so that .ci/tools installs from Debian. `npm run e2e` makes a network namespace.
@@ -23,4 +28,4 @@ jobs:
       - uses: mamba-org/setup-micromamba@v2
         with:
           init-shell: none
-      - run: .ci/run
+      - run: .ci/run ${{ matrix.stage }}

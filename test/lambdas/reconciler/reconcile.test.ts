@@ -18,16 +18,25 @@ describe('a lock that is held', () => {
 
   test('without an execution behind it is started again, but not long after it was asked for', () => {
     expect(decideLockAction(operationWith(), seen('MISSING'), 121).do).toBe('revive');
-    expect(decideLockAction(operationWith(), seen('MISSING'), 16 * 60)).toMatchObject({ do: 'end', why: /never ran/ });
+    expect(decideLockAction(operationWith(), seen('MISSING'), 16 * 60)).toMatchObject({
+      do: 'end',
+      why: expect.stringMatching(/never ran/),
+    });
   });
 
   test.each(['FAILED', 'TIMED_OUT', 'ABORTED', 'SUCCEEDED'] as const)('is released when its execution is %s', (how) => {
-    expect(decideLockAction(operationWith(), seen(how), 121)).toMatchObject({ do: 'end', why: new RegExp(how) });
+    expect(decideLockAction(operationWith(), seen(how), 121)).toMatchObject({
+      do: 'end',
+      why: expect.stringContaining(how),
+    });
   });
 
   test('of a request that was never written is released', () => {
     const drafted = fold(opening(lost.plan, lost.facts).slice(0, 1));
-    expect(decideLockAction(drafted, undefined, 121)).toMatchObject({ do: 'end', why: /never requested/ });
+    expect(decideLockAction(drafted, undefined, 121)).toMatchObject({
+      do: 'end',
+      why: expect.stringMatching(/never requested/),
+    });
   });
 });
 

@@ -8,7 +8,7 @@ const AXE = fileURLToPath(import.meta.resolve('axe-core/axe.min.js'));
 const REQUEST = ['us-west-2', 'us-east-1 does not answer'];
 
 /** One world for all of it, in this order: each test goes on where the one before ended. */
-describe.runIf(executable !== undefined)('in a browser', () => {
+describe.runIf(executable !== undefined)('in a browser (runs only where `chromium` or another is installed)', () => {
   let browser: Awaited<ReturnType<typeof openBrowser>>;
   let sandbox: Awaited<ReturnType<typeof openSandbox>>;
   let [ana, bo] = [] as unknown as [Page, Page];
