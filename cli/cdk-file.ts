@@ -18,5 +18,5 @@ export async function writeCdkFileIfMissing(configPath: string): Promise<string 
     return `${file} is written too: with it, \`npx cdk deploy Muster\` deploys ${configPath}.`;
   }
   if (/\bmuster\b/.test(await readFile(file, 'utf8'))) return undefined;
-  return `${file} is of another CDK app, and stays as it is: add Muster's stacks to that app with addMuster (docs/deploy.md).`;
+  return `${file} is of another CDK app, and stays as it is: add Muster's stacks to that app with addMuster (docs/reference/deployment.md).`;
 }

@@ -9,7 +9,7 @@ import { runWithUsageErrors, UsageError } from './usage.ts';
 const USAGE = `usage: muster package [--out DIR] [--config muster.yaml] [--deploy-during-operation OPERATION]
 
   Writes the deployment of muster.yaml as files: templates, the functions' code, the state machines and a Terraform
-  module. With them you can deploy Muster without installing it and without CDK (docs/deploy.md). It does not call AWS.
+  module. With them you can deploy Muster without installing it and without CDK (docs/reference/deployment.md). It does not call AWS.
   --out DIR         the folder to write to (default package); an earlier package there is replaced
   --config FILE     another muster.yaml
   --deploy-during-operation OPERATION
@@ -47,7 +47,7 @@ export function packageCommand(args: readonly string[]): Promise<number> {
     for (const { name, region, account, template } of stacks) {
       console.log(`${name} in ${region}${account === null ? '' : ` of ${account}`}: ${values.out}/${template}`);
     }
-    const deployDocPath = relative('.', resolvePackagePath('docs/deploy.md'));
+    const deployDocPath = relative('.', resolvePackagePath('docs/reference/deployment.md'));
     console.log(`How to deploy it with Terraform: ${deployDocPath} (module "${relative('.', values.out)}")`);
     return 0;
   });

@@ -1,4 +1,4 @@
-# Deploys the folder "muster" that `npx muster package --out muster` writes beside this file (docs/deploy.md).
+# Deploys the folder "muster" that `npx muster package --out muster` writes beside this file (docs/reference/deployment.md).
 
 provider "aws" {
   region = "us-west-2" # the standby region: Muster lives there

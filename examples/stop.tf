@@ -1,6 +1,6 @@
 # The traffic strategy "stop" for one application, in your own Terraform: flag, endpoint, health check and failover records.
 # Names and values are those of the example muster.yaml. flag-endpoint.zip holds dist/lambdas/flag-endpoint.cjs of the
-# installed package as index.cjs. Not applied in AWS yet: docs/aws-checks.md.
+# installed package as index.cjs. Not applied in AWS yet: docs/internals/aws-checks.md.
 
 provider "aws" {
   region = "us-west-2" # the standby
@@ -107,7 +107,7 @@ resource "terraform_data" "check_has_data" {
 }
 
 # These records are for a name that has none yet. If users resolve the name today, leave them out and run
-# `npx muster adopt-record shop`: docs/deploy.md, "From your live record to the pair".
+# `npx muster adopt-record shop`: docs/start/traffic.md, "From your live record to the pair".
 resource "aws_route53_record" "primary" {
   depends_on = [terraform_data.check_has_data]
 

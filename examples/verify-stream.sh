@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # Verifies one stream of Muster's ledger without Muster's code: bash verify-stream.sh 'op#us-west-2#<operation>' [muster]
-# The stream is whole if each event prints True and nothing else is printed. Its newest events may still be missing: docs/operate.md,
+# The stream is whole if each event prints True and nothing else is printed. Its newest events may still be missing: docs/reference/ledger.md,
 # section "Ledger verification". Needs Node, the AWS command line, and the rights that the section names.
 set -euo pipefail
 shopt -s nullglob

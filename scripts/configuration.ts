@@ -131,7 +131,7 @@ function defaultOf(path: string, places: ReadonlyMap<string, readonly Place[]>):
   return all.length >= kindsAround(path, places) ? value : `${value} for ${kinds.join(', ')}`.trim();
 }
 
-const linked = (text: string): string => text.replaceAll(/docs\/([\w-]+\.md)(#[\w-]+)?/g, '[$1]($1$2)');
+const linked = (text: string): string => text.replaceAll(/docs\/([\w/-]+\.md)(#[\w-]+)?/g, '[$1](../$1$2)');
 
 const KEYS = '\n## Keys\n';
 

@@ -5,7 +5,7 @@ import { resolvePackagePath } from '../infra/package-path.ts';
 import { configurationPage, described, type Node } from './configuration.ts';
 
 export const SCHEMA_FILE = resolvePackagePath('muster.schema.json');
-const CONFIGURATION_PAGE = resolvePackagePath('docs/configuration.md');
+const CONFIGURATION_PAGE = resolvePackagePath('docs/reference/configuration.md');
 
 /** Rules that JSON Schema cannot express; `parseConfig` checks them. */
 const UNSAID = ['check', 'trim', 'transform', 'metadata'];
@@ -34,5 +34,5 @@ if (import.meta.main) {
   const schema = configSchema();
   writeFileSync(SCHEMA_FILE, schema);
   writeFileSync(CONFIGURATION_PAGE, configurationPage(readFileSync(CONFIGURATION_PAGE, 'utf8'), JSON.parse(schema)));
-  console.log('muster.schema.json and docs/configuration.md');
+  console.log('muster.schema.json and docs/reference/configuration.md');
 }

@@ -4,7 +4,7 @@ import type { StepDefinition } from '../core/engine/step-definition.ts';
 import { listSteps } from '../core/operations/registry.ts';
 import { resolvePackagePath } from '../infra/package-path.ts';
 
-const STEPS_PAGE = resolvePackagePath('docs/steps.md');
+const STEPS_PAGE = resolvePackagePath('docs/reference/steps.md');
 
 const DOCUMENTED = [...new Map(APPLICATION_CHANGING_KINDS.flatMap(listSteps).map((step) => [step.id, step])).values()];
 
@@ -56,5 +56,5 @@ function skipOf(step: StepDefinition): string {
 
 if (import.meta.main) {
   writeFileSync(STEPS_PAGE, stepsPage(readFileSync(STEPS_PAGE, 'utf8')));
-  console.log('docs/steps.md');
+  console.log('docs/reference/steps.md');
 }

@@ -47,7 +47,7 @@ export function adoptRecordCommand(args: readonly string[]): Promise<number> {
     if (traffic.strategy !== 'stop') {
       throw new UsageError(
         `${name} has the strategy ${traffic.strategy}, which uses the records that you have`,
-        'Only the strategy stop needs this command: docs/deploy.md#the-traffic-strategy-stop.',
+        'Only the strategy stop needs this command: docs/start/traffic.md#the-traffic-strategy-stop.',
       );
     }
     const terminal = openTerminal('adopt-record');

@@ -46,7 +46,7 @@ export function listEdgeNotes(inventory: Inventory, movedNames: ReadonlySet<stri
         ? `${service} ${edge.host} receives users`
         : `${formatNameList(names)} ${names.length === 1 ? 'leads' : 'lead'} to ${service} (${edge.host})`;
     if (edge.kind === 'accelerator')
-      return `${subject}, which Muster does not support: it fails over by itself and ignores a traffic dial of 0, so Muster cannot hold users back. As traffic.record, a promote would replace the accelerator's alias by a load balancer. Lead the name to the load balancers first (docs/configuration.md#what-is-not-supported)`;
+      return `${subject}, which Muster does not support: it fails over by itself and ignores a traffic dial of 0, so Muster cannot hold users back. As traffic.record, a promote would replace the accelerator's alias by a load balancer. Lead the name to the load balancers first (docs/reference/limits.md#what-is-not-supported)`;
     return `${subject}${formatOriginAdvice(edge, (host) => movedNames.has(findAnsweringRecordSets(inventory, host)[0]?.name ?? host))}`;
   });
 }

@@ -111,7 +111,7 @@ const listSeveralAccountsNotes = (accounts: readonly string[]): readonly string[
   accounts.length < 2
     ? []
     : [
-        `the Terraform state is of the accounts ${accounts.join(', ')}: an application in another account than Muster's needs a key \`account\` of its own (docs/configuration.md)`,
+        `the Terraform state is of the accounts ${accounts.join(', ')}: an application in another account than Muster's needs a key \`account\` of its own (docs/reference/configuration.md)`,
       ];
 
 /** Returns a note if the state has resources in other regions only. The wrong regions look like an empty account. */

@@ -132,7 +132,7 @@ export function renderWorker({ name, ...location }: WorkerDraft, index: number):
 
 /** `none` is written only where nothing can have been missed, and offered only if no database was seen. */
 export function renderDatabase({ database }: ApplicationDraft, pair: RegionPair, unmovedText = ''): string[] {
-  const unsupportedNote = `Muster cannot move ${unmovedText}: read the NOTE above, and docs/configuration.md#what-is-not-supported`;
+  const unsupportedNote = `Muster cannot move ${unmovedText}: read the NOTE above, and docs/reference/limits.md#what-is-not-supported`;
   if (database.kind === 'absent') {
     if (unmovedText !== '')
       return [renderFillIn('database', `no Aurora global cluster has members in both regions. ${unsupportedNote}`, 4)];

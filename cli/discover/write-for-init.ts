@@ -11,7 +11,8 @@ export function findIdentityProblem(arn: string | undefined): string | undefined
   if (arn === undefined) return 'with --offline, AWS is not asked who you are';
   if (!v.is(PrincipalArnSchema, arn)) return `${arn} is neither an IAM user nor the session of a role`;
   const role = findUnprovenSessionRole({}, arn);
-  const fix = 'Sign in through IAM Identity Center or as an IAM user, or read docs/configuration.md#breakglass';
+  const fix =
+    'Sign in through IAM Identity Center or as an IAM user, or read docs/reference/configuration.md#breakglass';
   return (
     role && `anyone who may assume ${role} can choose the session name in ${arn}, so it proves no identity. ${fix}`
   );

@@ -80,7 +80,7 @@ const STRATEGY_LINE_RENDERERS: HandlersByKind<
   record: (_, { routing = 'simple' }, pair) => ({
     first: [
       ...(pair.home === 'us-east-1' ? [ROUTE_53_AT_HOME_NOTE] : []),
-      '      strategy: record # `stop` needs no control plane during a promote: docs/configuration.md',
+      '      strategy: record # `stop` needs no control plane during a promote: docs/start/traffic.md',
     ],
     afterNames:
       routing === 'simple'

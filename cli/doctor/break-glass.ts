@@ -30,7 +30,7 @@ export async function checkBreakGlass(
   ];
   return createDoctorReport(
     findings,
-    'without Slack, type npx muster status; docs/operate.md, section "Slack is down", has the rest',
+    'without Slack, type npx muster status; docs/on-call/no-slack.md, section "Slack is down", has the rest',
   );
 }
 

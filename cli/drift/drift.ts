@@ -80,7 +80,7 @@ async function resolveExpectedVariables(
   if (selectedApps.length === 0)
     throw new UsageError(
       `${configFile} names no variables of the infrastructure code`,
-      'Add applications.<name>.infrastructureCode.variables (docs/configuration.md), then run it again.',
+      'Add applications.<name>.infrastructureCode.variables (docs/reference/configuration.md), then run it again.',
     );
   const variablesByName = new Map<string, CodeVariable>();
   for (const [name, app] of selectedApps) {

@@ -156,7 +156,7 @@ function formatVerification(
   const verdictText = isPreRelease
     ? `NOT CHECKED. This table has events from before the first release of Muster, which signed them otherwise, so nothing is known of changes. Muster reads them, and what it adds can be verified: name an operation of today.`
     : faults.length > 0
-      ? `NOT WHOLE. ${faults.length} ${faults.length === 1 ? 'fault' : 'faults'} in ${countsText}. Touch nothing, and call your security team: docs/operate.md, section "Ledger verification".`
+      ? `NOT WHOLE. ${faults.length} ${faults.length === 1 ? 'fault' : 'faults'} in ${countsText}. Touch nothing, and call your security team: docs/reference/ledger.md, section "Ledger verification".`
       : unverifiedReason !== undefined
         ? `NOT CHECKED. ${countsText} follow each other, but KMS verified no MAC: ${unverifiedReason}.`
         : `WHOLE. ${countsText}: each follows the one before it and is signed with Muster's key.`;

@@ -144,6 +144,6 @@ function formatFixableFailure(error: unknown): string | undefined {
   if (!(error instanceof Error && '$metadata' in error)) return undefined;
   const { isDenied, text } = describeAwsError(error);
   if (isDenied)
-    return `AWS denies a call (${error.message}): sign in with the rights of docs/deploy.md#rights-that-a-deployment-needs`;
+    return `AWS denies a call (${error.message}): sign in with the rights of docs/reference/deployment.md#rights-that-a-deployment-needs`;
   return `a call to AWS failed (${text}): npx muster doctor says more, ${RUN_AGAIN_HINT}`;
 }

@@ -1,6 +1,6 @@
 const MB = 1024 * 1024;
 
-/** Limits on the files that Muster reads, far above real ones. docs/configuration.md lists them. */
+/** Limits on the files that Muster reads, far above real ones. docs/reference/limits.md lists them. */
 export const FILE_LIMITS = {
   config_bytes: 2 * MB,
   /** Keys and values of `muster.yaml`. An application has about 200. */

@@ -94,7 +94,7 @@ const REFUSALS = {
   ],
   'database-unobservable': [
     'Muster cannot see the database from {region} ({why}), so it cannot plan a safe move.',
-    'Try again. If that fails too, move it by hand: docs/steps.md, section "promote-database".',
+    'Try again. If that fails too, move it by hand: docs/reference/steps.md, section "promote-database".',
   ],
   'account-closed': [
     'Muster cannot access account {account}, where the application lives ({why}), so it cannot plan a safe move.',
@@ -111,7 +111,7 @@ const REFUSALS = {
   ],
   'two-writers': [
     'TWO WRITERS of {application}: {why}. Nothing was changed.',
-    'Stop the writes in {region} now: docs/operate.md, section "Two writers". Then type `/dr failback {application}` again.',
+    'Stop the writes in {region} now: docs/on-call/troubleshooting.md, section "Two writers". Then type `/dr failback {application}` again.',
   ],
   'writer-elsewhere': [
     'Muster does not know this state of the database of {application}: {why}. Nothing was changed.',
@@ -119,15 +119,15 @@ const REFUSALS = {
   ],
   'cluster-misnamed': [
     'muster.yaml names the wrong database for {application} in {region}: {named} instead of {found}. Nothing was changed.',
-    'Correct {key} in muster.yaml (are home and standby exchanged?), and deploy. If you must leave home now, work by hand: docs/steps.md, section "promote-database".',
+    'Correct {key} in muster.yaml (are home and standby exchanged?), and deploy. If you must leave home now, work by hand: docs/reference/steps.md, section "promote-database".',
   ],
   'standby-not-a-member': [
     'The standby {cluster} in {region} is not in the global cluster {global}: {why}. It cannot take over, so nothing was changed.',
-    'Add it again, or correct database in muster.yaml. If it was detached to leave home, go on by hand: docs/steps.md, section "promote-database". If it is stale, see docs/operate.md, section "A stale standby".',
+    'Add it again, or correct database in muster.yaml. If it was detached to leave home, go on by hand: docs/reference/steps.md, section "promote-database". If it is stale, see docs/on-call/troubleshooting.md, section "A stale standby".',
   ],
   'patch-first': [
     'AWS cannot move the database while the engine versions differ ({versions}). Home’s database works, so nothing was forced.',
-    'Patch both clusters to the same version, then type `/dr promote {application}` again. If you must leave home now, work by hand: docs/steps.md, section "promote-database".',
+    'Patch both clusters to the same version, then type `/dr promote {application}` again. If you must leave home now, work by hand: docs/reference/steps.md, section "promote-database".',
   ],
   'no-standby-instance': [
     'The standby cluster {cluster} has no instance, so Aurora cannot promote it. Nothing was changed.',
@@ -140,7 +140,7 @@ const REFUSALS = {
   ],
   'record-not-movable': [
     '{why}. Muster could not move users, so nothing was started.',
-    'Correct the record, or traffic in muster.yaml; `muster doctor` checks both. If you must leave home now, work by hand: docs/steps.md, section "switch-traffic".',
+    'Correct the record, or traffic in muster.yaml; `muster doctor` checks both. If you must leave home now, work by hand: docs/reference/steps.md, section "switch-traffic".',
   ],
   'typed-mismatch': ['You typed `{word}`: {difference}.', 'Type {what} exactly: {name}.'],
   'reason-missing': ['A reason is missing. Approvers read it, and it is recorded.', 'Write in a few words why.'],
@@ -212,7 +212,7 @@ const REFUSALS = {
   'request-expired': ['This request expired at {at}.', 'Type `/dr {command} {application}` to ask again.'],
   'not-delivered': [
     'This was not carried out: {why}.',
-    'Check `/dr status`, then send it again. If that fails, use a terminal: `npx muster status`. If that fails too, work by hand: docs/operate.md, section "Muster itself is dead".',
+    'Check `/dr status`, then send it again. If that fails, use a terminal: `npx muster status`. If that fails too, work by hand: docs/on-call/no-muster.md, section "Muster itself is dead".',
   ],
   'extended-enough': [
     'This request was already extended by {minutes} minutes, and cannot be extended again.',
@@ -253,7 +253,7 @@ const REFUSALS = {
   'operation-over': ['`{operation}` is already over: {outcome}.', '`/dr status {application}` shows the state now.'],
   'past-no-return': [
     '`{operation}` can no longer be aborted: {what}, which is the point of no return.',
-    'Let it continue. If a step is paused, press Retry or Skip; docs/steps.md explains each step.',
+    'Let it continue. If a step is paused, press Retry or Skip; docs/reference/steps.md explains each step.',
   ],
   'skip-not-allowed': ['"{step}" cannot be skipped: {why}.', 'Press Retry or Abort.'],
   'standby-fenced': [

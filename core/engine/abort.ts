@@ -44,7 +44,7 @@ export function countNoReturnEntries(events: readonly LedgerEvent[], act: Act): 
 /**
  * Folds the stream that orders abort and point of no return. Both are conditional appends to this one stream, so all
  * readers see the same one first. A step appends `no-return` before an irreversible call, and `approve` appends
- * `abort-accepted`. The one that finds the other there gives way (docs/architecture.md, "Ledger").
+ * `abort-accepted`. The one that finds the other there gives way (docs/internals/decisions/approvals.md, "Ledger").
  */
 export function foldAbort(events: readonly LedgerEvent[]): AbortState {
   let standingNoReturns: readonly NoReturn[] = [];

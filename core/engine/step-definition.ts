@@ -74,7 +74,7 @@ export type StepDescription =
 
 /**
  * Everything about a step except its calls (lambdas/steps/<id>/step.ts). Its id is the name of its folder, of its Task
- * state, of its function (`step-<id>`) and of its section in docs/steps.md.
+ * state, of its function (`step-<id>`) and of its section in docs/reference/steps.md.
  */
 export interface StepDefinition<Id extends string = string, Data = unknown> extends StepRules {
   readonly id: Id;

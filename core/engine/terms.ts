@@ -8,7 +8,7 @@ import { listResourceNeighbours, type ResourceNeighbour } from '../plan/neighbou
 /**
  * The part of the configuration that an operation was drafted with, and that people approve with the plan: where its
  * steps work, how many people must approve, and who may. A deploy during the operation changes none of it
- * (docs/architecture.md, "Approvals").
+ * (docs/internals/decisions/approvals.md, "Approvals").
  */
 export interface Terms {
   /** The application as muster.yaml described it. Left out for the self-test, which has none. */

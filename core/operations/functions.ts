@@ -11,7 +11,7 @@ export interface FunctionSpec {
   /** The bundle in `dist/lambdas/`. `slack` is `dist/lambdas/slack.cjs` with the export `handler`. */
   readonly bundle: string;
   readonly timeout_s: number;
-  /** docs/architecture.md, "Steps and state machines", has the reason. */
+  /** docs/internals/decisions/steps.md, "Steps and state machines", has the reason. */
   readonly memory_mb: number;
   /** For asynchronous invocations: how often Lambda retries, and the maximum age of an event. */
   readonly maxRetries: 0 | 1 | 2;

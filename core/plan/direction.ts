@@ -9,7 +9,7 @@ import type { Topology } from './topology.ts';
  * `standby`. muster.yaml says where an application belongs, and a plan's `from` and `to` say where it goes. For a
  * failback, the two sides are exchanged. So every step, fence and traffic rule is written once, for a move away from
  * `home`. The standby's listener and alarms and home's fence belong to their own side, and are not exchanged
- * (docs/architecture.md, "Failback"). Pure.
+ * (docs/internals/decisions/moves.md, "Failback"). Pure.
  */
 export function orientAppForMove(
   app: ApplicationConfig,

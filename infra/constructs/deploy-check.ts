@@ -8,10 +8,11 @@ import { SKIP_DEPLOY_CHECK } from '../../core/features/deploy-check/deploys.ts';
 const DEPLOY_CHECK_TIMEOUT_S = 120;
 
 /**
- * A deployment is refused while an operation runs. The check is a resource that everything else depends on, named by the
- * rest of the template: a template that differs makes a new one, before it changes anything, and `checkFunction` says whether it may.
- * A roll-back takes the new one away again without asking people (docs/architecture.md, "Steps and state machines").
- * `checkDependencies`: what the guard itself needs, and so cannot wait for it.
+ * A deployment is refused while an operation runs. The check is a resource that everything else depends on, named by
+ * the rest of the template: a template that differs makes a new one, before it changes anything, and `checkFunction`
+ * says whether it may. A roll-back takes the new one away again without asking people
+ * (docs/internals/decisions/steps.md, "Steps and state machines"). `checkDependencies`: what the guard itself needs,
+ * and so cannot wait for it.
  */
 export function addDeployCheck(
   stack: Stack,

@@ -45,7 +45,7 @@ export function createFlagBucket(scope: Construct, id: string, bucketName: strin
 /**
  * "Standby takes over primary" for one application: an inverted health check watches a flag in the standby region, and a
  * failover pair of records follows it. Moving users takes one object and no control plane
- * (docs/deploy.md#the-traffic-strategy-stop; https://aws.amazon.com/blogs/networking-and-content-delivery/creating-disaster-recovery-mechanisms-using-amazon-route-53/).
+ * (docs/start/traffic.md#the-traffic-strategy-stop; https://aws.amazon.com/blogs/networking-and-content-delivery/creating-disaster-recovery-mechanisms-using-amazon-route-53/).
  */
 export class StopSwitch extends Construct {
   readonly healthCheckId: string;

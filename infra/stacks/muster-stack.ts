@@ -56,7 +56,7 @@ export interface MusterStackProps extends StackProps {
   readonly alarmEmail?: string;
   /** The URL of docs/operate.md. */
   readonly runbookUrl: string;
-  /** Keeps one receiver warm, at about the price of a small machine (docs/costs.md). */
+  /** Keeps one receiver warm, at about the price of a small machine (docs/reference/costs.md). */
   readonly isReceiverWarm: boolean;
   /** Operations that are deployed over all the same, or `unchecked`; usually left out (core/features/deploy-check/deploys.ts). */
   readonly deployDuringOperation?: string;
@@ -207,8 +207,9 @@ const MACHINE_CONSTRUCT_IDS: Readonly<Record<OperationKind, string>> = {
 };
 
 /**
- * The secrets without Slack's values: people put those in, once, and never a deployment (docs/security.md). Until then
- * they are random, so that nothing is accepted; the self-test's key stays random, and no person ever needs it.
+ * The secrets without Slack's values: people put those in, once, and never a deployment (docs/reference/security.md).
+ * Until then they are random, so that nothing is accepted; the self-test's key stays random, and no person ever needs
+ * it.
  */
 function createSecrets(scope: Construct, deployment: DeploymentTarget): Readonly<Record<SecretKind, string>> {
   const createSecret = (kind: SecretKind, description: string, noRotationReason: string): string => {

@@ -23,7 +23,7 @@ export interface StopStackProps extends StackProps {
 /**
  * The switches of the traffic strategy `stop`. They have a stack of their own, so that a deployment of Muster cannot
  * change the routing of users. A team may create the same resources in its own code instead
- * (docs/deploy.md#the-traffic-strategy-stop).
+ * (docs/start/traffic.md#the-traffic-strategy-stop).
  */
 export class StopStack extends MusterBaseStack {
   constructor(scope: Construct, id: string, props: StopStackProps) {

@@ -20,7 +20,7 @@ const truncateForSms = (text: string): string => text.slice(0, /^[\x20-\x7e]*$/.
 /**
  * Pages people who do not look at Slack. Throws if SNS does not accept it. People get the text. Paging services get the
  * format of a CloudWatch alarm, because PagerDuty is reported to discard everything else. Its subject begins with the
- * state, and its JSON body says the same (docs/slack.md).
+ * state, and its JSON body says the same (docs/guides/slack-and-paging.md).
  */
 export async function publishPagerMessage(
   topicArn: string,

@@ -13,7 +13,8 @@ import type { SdkReader } from './sdk-reader.ts';
 
 /**
  * Calls a second that the checks may make, for each service and region. This is at most half of AWS's default rate
- * (docs/simulator.md, "Rates"), because an operation may need the rest. Route 53 accepts 5 to 10 for the whole account.
+ * (docs/internals/simulator.md, "Rates"), because an operation may need the rest. Route 53 accepts 5 to 10 for the
+ * whole account.
  */
 const CALLS_PER_S: Readonly<Record<string, number>> = { route53: 2, ecs: 8, rds: 8 };
 const DEFAULT_CALLS_PER_S = 5;

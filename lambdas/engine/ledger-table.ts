@@ -125,7 +125,7 @@ export function parseLedgerRecord(stream: Stream, item: TableItem): LedgerRecord
   const mac = item['mac']?.S;
   if (body === undefined || mac === undefined) {
     throw new Error(
-      `the ledger stream ${stream} holds an item that is no event: see docs/operate.md, section "Ledger verification"`,
+      `the ledger stream ${stream} holds an item that is no event: see docs/reference/ledger.md, section "Ledger verification"`,
     );
   }
   const event = parseStoredEvent(body);

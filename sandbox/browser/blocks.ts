@@ -6,7 +6,7 @@ import { asSimulated } from '../simulated-words.ts';
 import { type Html, html } from './html.ts';
 import { mrkdwn, type Reader, say } from './mrkdwn.ts';
 
-/** Slack may fold a section that is longer than this (docs/simulator.md). */
+/** Slack may fold a section that is longer than this (docs/internals/simulator.md). */
 const FOLDED_FROM = 700;
 
 type Draw = (json: Json, reader: Reader, view: View | undefined) => Html;

@@ -125,7 +125,7 @@ const OF_APPLICATION: readonly Cause[] = [
     isOpen(operation, 'switch-traffic')
       ? {
           key: 'traffic.strategy',
-          says: `Route 53 changes records in ${app.home} only, so users stay in a region that is lost. Write 'stop' (docs/deploy.md#the-traffic-strategy-stop).${app.traffic.routing === undefined ? ' If your records are a failover pair, write traffic.routing: failover.' : ''}`,
+          says: `Route 53 changes records in ${app.home} only, so users stay in a region that is lost. Write 'stop' (docs/start/traffic.md#the-traffic-strategy-stop).${app.traffic.routing === undefined ? ' If your records are a failover pair, write traffic.routing: failover.' : ''}`,
         }
       : undefined,
   ({ running, app, operation }) => {

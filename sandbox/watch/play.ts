@@ -76,7 +76,7 @@ export async function playLosses(
 
 /**
  * Days of blips. A quiet minute is like another: the schedule is on only while a blip lasts and in the minute after it
- * (docs/simulator.md).
+ * (docs/internals/simulator.md).
  */
 export async function playBlips(options: WatchOptions, days: number): Promise<BlipsPlayed> {
   const { world, running, clock, heard } = await still(options, 'blips');

@@ -15,7 +15,7 @@ import { type CliWorld, openCliWorld } from './world.ts';
  * The pages with commands for a team. This test runs these commands in a repository of its own, with the sandbox for
  * AWS and Slack.
  */
-const PAGES = ['README.md', 'docs/deploy.md'];
+const PAGES = ['README.md', 'docs/start/install.md', 'docs/reference/deployment.md'];
 const pageOf = (path: string): string => readFileSync(join(ROOT, path), 'utf8');
 
 function blocksOf(page: string, language: string): readonly string[] {

@@ -30,7 +30,10 @@ const PACKED = new Set(
   globSync(['README.md', 'LICENSE', ...PACKED_GLOBS.flatMap((glob) => [glob, `${glob}/**`])], { cwd: ROOT }),
 );
 /** The pages whose commands people type during an incident. */
-const runbook = `${read('docs/operate.md')}\n${read('docs/steps.md')}`;
+const runbook = pages
+  .filter((page) => /^docs\/(operate|on-call\/.+|reference\/(steps|by-hand|ledger|watch))\.md$/.test(page))
+  .map(read)
+  .join('\n');
 
 test('the version that operations record is that of package.json', () => {
   expect(VERSION).toBe((JSON.parse(read('package.json')) as { version: string }).version);
@@ -42,8 +45,8 @@ test('the pages install the archive of this version, and the changelog describes
   expect(headingsOf(read('CHANGELOG.md'), '2')).toContain(VERSION);
 });
 
-describe('docs/steps.md', () => {
-  const page = read('docs/steps.md');
+describe('docs/reference/steps.md', () => {
+  const page = read('docs/reference/steps.md');
 
   test('is what the definitions say (npm run steps)', () => {
     expect(page).toBe(stepsPage(page));
@@ -165,8 +168,8 @@ describe.each(pages)('%s', (page) => {
   });
 });
 
-test('docs/configuration.md is what the schema says (npm run schema)', () => {
-  const page = read('docs/configuration.md');
+test('docs/reference/configuration.md is what the schema says (npm run schema)', () => {
+  const page = read('docs/reference/configuration.md');
   expect(page).toBe(configurationPage(page, JSON.parse(read('muster.schema.json'))));
 });
 
@@ -237,9 +240,9 @@ describe('the next action in a message', () => {
   const said = globSync('{core,lambdas}/**/*.ts', { cwd: ROOT }).map((path) => withoutComments(read(path)));
 
   test('each section that they name has its page beside it, so that links.test.ts follows it', () => {
-    const named = said.flatMap((text) => [...text.matchAll(/.{0,25}section \\?"[^"$]+"/gi)].map(([found]) => found));
+    const named = said.flatMap((text) => [...text.matchAll(/.{0,50}section \\?"[^"$]+"/gi)].map(([found]) => found));
     expect(named.length).toBeGreaterThan(10);
-    expect(named.filter((words) => !/docs\/[\w-]+\.md, section/.test(words))).toEqual([]);
+    expect(named.filter((words) => !/docs\/[\w/-]+\.md, section/.test(words))).toEqual([]);
   });
 
   test('none promises a way in that is not built: votes are counted through Slack alone', () => {

@@ -52,10 +52,18 @@ describe('a link to docs/ in code, messages and errors', () => {
 
   test.each([
     ['a page that is gone', 'see docs/gone.md', 'there is no docs/gone.md'],
-    ['an anchor that is gone', 'docs/security.md#gone', 'docs/security.md has no #gone'],
-    ['a section that is gone', 'docs/security.md, section "Gone"', 'docs/security.md has no section "Gone"'],
-    ['a section in the next line', ' * (docs/security.md,\n * "Gone")', 'docs/security.md has no section "Gone"'],
-    ['nothing in a link that is right', 'docs/security.md#the-ledger', undefined],
+    ['an anchor that is gone', 'docs/reference/security.md#gone', 'docs/reference/security.md has no #gone'],
+    [
+      'a section that is gone',
+      'docs/reference/security.md, section "Gone"',
+      'docs/reference/security.md has no section "Gone"',
+    ],
+    [
+      'a section in the next line',
+      ' * (docs/reference/security.md,\n * "Gone")',
+      'docs/reference/security.md has no section "Gone"',
+    ],
+    ['nothing in a link that is right', 'docs/reference/ledger.md#the-ledger', undefined],
   ])('the check finds %s', (_, text, wrong) => {
     expect(linksIn(text).map(fault)).toEqual([wrong]);
   });

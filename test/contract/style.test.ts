@@ -58,8 +58,8 @@ describe('dependencies', () => {
       expect(version, name).toMatch(/^(npm:[\w@/.-]+@)?\d+\.\d+\.\d+$/);
   });
 
-  test('have each its reason in docs/dependencies.md, and the page names no other', () => {
-    const page = readFileSync(`${ROOT}docs/dependencies.md`, 'utf8');
+  test('have each its reason in docs/internals/dependencies.md, and the page names no other', () => {
+    const page = readFileSync(`${ROOT}docs/internals/dependencies.md`, 'utf8');
     const named = [...page.matchAll(/^\| `([^`]+)` \|/gm)].map((match) => match[1]);
     expect(named.sort()).toEqual(Object.keys(versions).sort());
   });

@@ -50,6 +50,6 @@ export async function installTools(purpose: 'e2e' | 'example'): Promise<void> {
   const [status] = await once(child, 'close');
   if (status === 0 && missing.length === 0) return;
   throw new MissingError(
-    `${status === 0 ? `Programs are missing: ${missing.join(', ')}` : `.ci/tools has ended with status ${status}`}. Install them as docs/contributing.md, section "Run it on real parts" says.`,
+    `${status === 0 ? `Programs are missing: ${missing.join(', ')}` : `.ci/tools has ended with status ${status}`}. Install them as docs/internals/end-to-end.md, section "Run it on real parts" says.`,
   );
 }

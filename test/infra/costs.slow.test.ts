@@ -13,7 +13,7 @@ beforeAll(async () => {
   const config = await loadConfigOrExample();
   await loadArtifacts(config);
   bill = billOf(await synthesize(config), config);
-  page = await readFile(`${ROOT}docs/costs.md`, 'utf8');
+  page = await readFile(`${ROOT}docs/reference/costs.md`, 'utf8');
   idle = (/^## Idle, a month\n([\s\S]*?)^## /m.exec(page)?.[1] ?? '').split('\n').filter((line) => /^\| /.test(line));
 });
 
@@ -27,14 +27,15 @@ function rowsUpTo(sum: string): { readonly above: readonly string[]; readonly su
 const MUSTER = 'Muster itself';
 const STOP = 'One application with `stop`';
 
-describe('docs/costs.md', () => {
+describe('docs/reference/costs.md', () => {
   test('has the rows that the templates make, word for word', () => {
     expect(bill.muster.length).toBeGreaterThan(5);
     expect(bill.stop.length).toBeGreaterThan(2);
     const missing = [...bill.muster, ...bill.stop].filter((row) => !idle.includes(row));
-    expect(missing, `write into docs/costs.md instead of the rows of the same name:\n${missing.join('\n')}`).toEqual(
-      [],
-    );
+    expect(
+      missing,
+      `write into docs/reference/costs.md instead of the rows of the same name:\n${missing.join('\n')}`,
+    ).toEqual([]);
   });
 
   test('has no row twice: what was written again replaces what was there', () => {
@@ -52,7 +53,7 @@ describe('docs/costs.md', () => {
     const { above, sum } = rowsUpTo(what);
     const right = `| **${what}** | | | **${sumOf(above)}** |`;
     expect(above.length).toBeGreaterThan(2);
-    expect(sum, `write into docs/costs.md:\n${right}`).toBe(right);
+    expect(sum, `write into docs/reference/costs.md:\n${right}`).toBe(right);
   });
 });
 

@@ -6,7 +6,7 @@ import { type Resource, synthesize, type Template } from './template.ts';
 
 /**
  * The public endpoints, deny policies, alarms and limits, as CloudFormation gets them. A review reads the diff of
- * deployed.txt. The rights of the functions' own roles are in docs/rights.md.
+ * deployed.txt. The rights of the functions' own roles are in docs/reference/rights.md.
  */
 const GUARDS =
   /^AWS::(IAM::|KMS::Key|S3::|DynamoDB::|SNS::|SQS::|Lambda::(Permission|Url|Function|EventSourceMapping|EventInvokeConfig)|CloudWatch::Alarm|Scheduler::|Events::|SecretsManager::|Route53::HealthCheck)/;

@@ -32,8 +32,11 @@ export const conditionsOf = (conditions: Conditions = {}): string =>
     .sort()
     .join(', ');
 
-/** The rights of the example, as a review reads them: docs/rights.md, which test/contract/rights.test.ts compares. */
-const REVIEWED = readFileSync(new URL('../../docs/rights.md', import.meta.url), 'utf8')
+/**
+ * The rights of the example, as a review reads them: docs/reference/rights.md, which test/contract/rights.test.ts
+ * compares.
+ */
+const REVIEWED = readFileSync(new URL('../../docs/reference/rights.md', import.meta.url), 'utf8')
   .split(/^## (?:muster-)?/m)
   .slice(1)
   .flatMap((section) => {

@@ -29,7 +29,10 @@ export const DeploymentSchema = v.strictObject({
   runbookUrl: v.optional(HttpsUrlSchema),
   /** Creates a CloudWatch dashboard that shows whether Muster works. */
   dashboard: v.optional(booleanSchema, true),
-  /** Keeps one receiver warm, at about the price of a small machine (docs/costs.md). Changing it changes the request URL. */
+  /**
+   * Keeps one receiver warm, at about the price of a small machine (docs/reference/costs.md). Changing it changes the
+   * request URL.
+   */
   warmReceiver: v.optional(booleanSchema, false),
   /**
    * A public URL where incident tools report that an application fails. A report drafts a request, and approves none.

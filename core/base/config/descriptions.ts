@@ -24,8 +24,8 @@ const APPROVAL_KEY_DESCRIPTIONS = {
 };
 
 /**
- * The descriptions of each key of `muster.yaml` in editors and in docs/configuration.md. `npm run schema` copies them
- * into muster.schema.json. A path in docs/ becomes a link on the page.
+ * The descriptions of each key of `muster.yaml` in editors and in docs/reference/configuration.md. `npm run schema`
+ * copies them into muster.schema.json. A path in docs/ becomes a link on the page.
  */
 export const CONFIG_DESCRIPTIONS: Readonly<Record<string, SectionDescriptions>> = {
   '': {
@@ -55,10 +55,11 @@ export const CONFIG_DESCRIPTIONS: Readonly<Record<string, SectionDescriptions>> 
       dashboard:
         'Creates a CloudWatch dashboard that shows whether Muster is well. It costs 3 USD a month beyond the third of the account.',
       warmReceiver:
-        'Keeps one receiver warm for a faster first answer (docs/costs.md). A change of this key changes the request URL: put the new one into the Slack app. For one deployment: `-c warm=yes`.',
+        'Keeps one receiver warm for a faster first answer (docs/reference/costs.md). A change of this key changes the request URL: put the new one into the Slack app. For one deployment: `-c warm=yes`.',
       reserveConcurrency:
-        'Reserves Lambda concurrency, so that other functions cannot crowd Muster out. Set `false` until AWS has raised the limit of a new account (docs/deploy.md#a-new-aws-account).',
-      webhooks: 'Creates a public URL for incident tools, which can report a failing application (docs/slack.md).',
+        'Reserves Lambda concurrency, so that other functions cannot crowd Muster out. Set `false` until AWS has raised the limit of a new account (docs/reference/deployment.md#a-new-aws-account).',
+      webhooks:
+        'Creates a public URL for incident tools, which can report a failing application (docs/reference/watch.md).',
       tags: "Tags for everything that can have them, such as `{ cost-center: '4711' }`. At most 48.",
     },
   },
@@ -90,14 +91,14 @@ export const CONFIG_DESCRIPTIONS: Readonly<Record<string, SectionDescriptions>> 
     },
   },
   breakGlass: {
-    description: 'The command line, for when Slack does not answer (docs/operate.md#slack-is-down).',
+    description: 'The command line, for when Slack does not answer (docs/on-call/no-slack.md#slack-is-down).',
     keys: {
       rolesWithNamedSessions:
         'Roles, without their path, whose trust policy enforces `sts:RoleSessionName`. In `people.<name>.aws`, only their sessions and those of IAM Identity Center count: everywhere else the caller chooses the name. `muster doctor` reads the trust policies.',
     },
   },
   paging: {
-    description: 'How to reach people who do not look at Slack (docs/slack.md#paging).',
+    description: 'How to reach people who do not look at Slack (docs/guides/slack-and-paging.md#paging).',
     keys: { topicArn: 'An SNS topic in the standby region. Another region may be the one that is lost.' },
   },
   'approvals.promote': {
@@ -144,11 +145,11 @@ export const CONFIG_DESCRIPTIONS: Readonly<Record<string, SectionDescriptions>> 
       enough_percent:
         'Share of the active capacity of each service that must be healthy before users arrive. The rest starts meanwhile, and the report names what is missing.',
       followLoad:
-        'A move starts as many tasks or instances as have run in the last 24 hours: at least `active.desired`, at most `active.max` (docs/steps.md#scale-out). With `false` it starts `active.desired`.',
+        'A move starts as many tasks or instances as have run in the last 24 hours: at least `active.desired`, at most `active.max` (docs/reference/steps.md#scale-out). With `false` it starts `active.desired`.',
       watch:
-        'Checks every minute from the standby whether users are served, and reports outages (docs/operate.md#users-are-not-served).',
+        'Checks every minute from the standby whether users are served, and reports outages (docs/reference/watch.md#users-are-not-served).',
       alarms:
-        'CloudWatch alarms in the standby region that report a failing application, by name (docs/slack.md). At most 20.',
+        'CloudWatch alarms in the standby region that report a failing application, by name (docs/reference/watch.md). At most 20.',
       prewarm:
         "Raises the standby's capacity while people are still asked, if the requester is an approver. This saves minutes, and is undone if the operation does not happen.",
       prewarmKept_minutes:
@@ -162,7 +163,7 @@ export const CONFIG_DESCRIPTIONS: Readonly<Record<string, SectionDescriptions>> 
   },
   'applications.<name>.account': {
     description:
-      'For an application in another account than Muster (docs/deploy.md#an-application-in-another-account). All its parts must be in that account. It cannot share a hosted zone or the bucket of `traffic.flag` with an application of another account.',
+      'For an application in another account than Muster (docs/reference/deployment.md#an-application-in-another-account). All its parts must be in that account. It cannot share a hosted zone or the bucket of `traffic.flag` with an application of another account.',
     keys: {
       id: "The account, 12 digits in quotation marks. Not Muster's own.",
       externalId:
@@ -246,7 +247,7 @@ export const CONFIG_DESCRIPTIONS: Readonly<Record<string, SectionDescriptions>> 
     description: 'How users are moved.',
     keys: {
       strategy:
-        '`stop` (recommended: it needs no control plane, docs/deploy.md#the-traffic-strategy-stop), `record` (with the records that you have, docs/deploy.md#the-traffic-strategy-record) or `arc` (routing controls, docs/deploy.md#the-traffic-strategy-arc).',
+        '`stop` (recommended: it needs no control plane, docs/start/traffic.md#the-traffic-strategy-stop), `record` (with the records that you have, docs/start/traffic.md#the-traffic-strategy-record) or `arc` (routing controls, docs/start/traffic.md#the-traffic-strategy-arc).',
       record:
         'The name that users resolve, or the one behind it where the regions part. A wildcard, such as `"*.example.com"`, is verified through the host of `verify.healthUrl`.',
       names: 'Further names in the same hosted zone, such as `www`. All move together. At most 20.',
@@ -268,9 +269,9 @@ export const CONFIG_DESCRIPTIONS: Readonly<Record<string, SectionDescriptions>> 
       'flag.key': 'The object that the inverted health check watches.',
       healthCheckId: 'The inverted health check of the PRIMARY record, which watches the flag.',
       homeCheckId:
-        'Your own health check of home. If you set it, PRIMARY needs a CALCULATED check of both, and Route 53 also moves users by itself when home fails (docs/deploy.md#failover-without-a-promote).',
+        'Your own health check of home. If you set it, PRIMARY needs a CALCULATED check of both, and Route 53 also moves users by itself when home fails (docs/start/traffic.md#failover-without-a-promote).',
       recordsInStack:
-        'With `false`, the stack Stop creates no records, and `muster adopt-record` replaces your live record by the pair (docs/deploy.md#from-your-live-record-to-the-pair). Left out, the stack creates them.',
+        'With `false`, the stack Stop creates no records, and `muster adopt-record` replaces your live record by the pair (docs/start/traffic.md#from-your-live-record-to-the-pair). Left out, the stack creates them.',
       interval_s: 'The request interval of `healthCheckId`, 10 or 30.',
       threshold: 'The failure threshold of `healthCheckId`.',
     },
@@ -300,7 +301,7 @@ export const CONFIG_DESCRIPTIONS: Readonly<Record<string, SectionDescriptions>> 
   },
   'applications.<name>.steps': {
     description:
-      'Your own steps in a promote and a failback: one function or one question at each point (docs/steps.md#your-own-steps). `capacity` runs beside the scale-out, `ready` after the writer has moved and before users come, and `served` after the verification.',
+      'Your own steps in a promote and a failback: one function or one question at each point (docs/guides/own-steps.md#your-own-steps). `capacity` runs beside the scale-out, `ready` after the writer has moved and before users come, and `served` after the verification.',
     keys: {
       '{capacity,ready,served}.title':
         'Needed in each step. Its name in plans, messages and reports. At most 40 characters.',

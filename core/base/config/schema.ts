@@ -123,7 +123,9 @@ const ApplicationSchema = v.strictObject({
   enough_percent: v.optional(integerSchema(1, 100), 80),
   /** A move starts as much as has run in the last 24 hours, between `active.desired` and `active.max`. */
   followLoad: v.optional(booleanSchema, true),
-  /** Checks every minute whether users are served, and tells people if they are not (docs/configuration.md). */
+  /**
+   * Checks every minute whether users are served, and tells people if they are not (docs/reference/configuration.md).
+   */
   watch: v.optional(booleanSchema, true),
   armed: v.optional(ArmedSchema),
   /** CloudWatch alarms in the standby region that tell people, and offer them a promote, as the watch does. */
@@ -197,7 +199,7 @@ const WavesSchema = v.pipe(
   v.minLength(1, `write at least one wave, such as ${WAVES_EXAMPLE}`),
 );
 
-/** Settings of the command line (docs/configuration.md). */
+/** Settings of the command line (docs/reference/configuration.md). */
 const BreakGlassSchema = v.strictObject({
   /**
    * Roles whose trust policy has a condition on `sts:RoleSessionName`, so that callers cannot choose the name of their

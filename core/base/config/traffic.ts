@@ -45,8 +45,8 @@ const sharedTrafficEntries = {
   standby: v.strictObject({ target: TargetHostnameSchema, zoneId: awsNameSchema('balancerZone') }),
   /**
    * Moves users to the standby while Aurora still works, and back if it gives up. This applies to a forced move of a
-   * silent home, and to a planned move. It hides the time that DNS needs (docs/architecture.md, "Planning and
-   * database").
+   * silent home, and to a planned move. It hides the time that DNS needs (docs/internals/decisions/moves.md, "Planning
+   * and database").
    */
   early: v.optional(booleanSchema, true),
   /** The name also has IPv6 addresses: AAAA records beside the A records, and dual-stack load balancers. */

@@ -138,7 +138,7 @@ function chooseSwitchover(input: MethodInput, why: string): Result<MethodDecisio
     return err(
       refuse('database-not-ready', {
         why: `a switchover is not possible: ${blocker}`,
-        next: `Wait until that has changed (/dr status ${input.application} shows it). Must home be left now? See docs/steps.md, section "promote-database".`,
+        next: `Wait until that has changed (/dr status ${input.application} shows it). Must home be left now? See docs/reference/steps.md, section "promote-database".`,
       }),
     );
   }

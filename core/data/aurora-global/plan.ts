@@ -209,7 +209,7 @@ function checkStandbyPromotable(context: PlanningContext): Refusal | undefined {
     return refuseNonMember(context, why);
   }
   if (isUnpromotable(target.status)) {
-    const next = `Bring ${database.standby} back first: docs/steps.md, section "promote-database".`;
+    const next = `Bring ${database.standby} back first: docs/reference/steps.md, section "promote-database".`;
     return refuse('database-not-ready', { why: `the standby cluster is ${target.status}`, next });
   }
   return database.addInstance === undefined ? checkHasInstance(context) : undefined;

@@ -96,7 +96,7 @@ function checkNonReplicaStandby(
   )
     return warn('away', `the writer is ${standby} in ${app.standby}`, 'nothing, if it was moved on purpose');
   const cause = 'it is no read replica';
-  const fix = `see /dr status first: after a promote it is the writer, and must stay. Only if users write in ${app.home}, replace it: docs/operate.md, section "A stale standby"`;
+  const fix = `see /dr status first: after a promote it is the writer, and must stay. Only if users write in ${app.home}, replace it: docs/on-call/troubleshooting.md, section "A stale standby"`;
   return fail(cause, `${standby} does not follow ${home}: ${cause}`, fix);
 }
 
@@ -124,7 +124,7 @@ const READ_REPLICA_CHECK: ReadinessCheck = {
       return [checkNonReplicaStandby(app, context, home), skip('smaller '), ...tagWarnings];
     const problem = findReplicationProblem(standby, await readLagPoints(context, app, 'standby'), database.maxLoss_s);
     const instanceArgs = `--region ${app.standby} --db-instance-identifier ${database.standby}`;
-    const fix = `see why with aws rds describe-db-instances ${instanceArgs}. To replace it: docs/operate.md, section "A stale standby"`;
+    const fix = `see why with aws rds describe-db-instances ${instanceArgs}. To replace it: docs/on-call/troubleshooting.md, section "A stale standby"`;
     const [homeClass = '', standbyClass = ''] = [home?.DBInstanceClass, standby.DBInstanceClass];
     const resizeCommand = `aws rds modify-db-instance ${instanceArgs} --db-instance-class ${homeClass}`;
     return [

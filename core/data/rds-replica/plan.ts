@@ -16,7 +16,7 @@ import {
 import { findReplicationProblem } from './lag.ts';
 import { formatHomeStaysWritableNotice, listReplaceStandbyCommands } from './moves.ts';
 
-const STALE_STANDBY_DOC = 'docs/operate.md, section "A stale standby"';
+const STALE_STANDBY_DOC = 'docs/on-call/troubleshooting.md, section "A stale standby"';
 
 /** Returns a refusal if the standby's instance is missing, or is not what Muster can move. */
 export function checkReplicaInstances(app: ReplicaApp, { replica }: DatabaseObserved): Refusal | undefined {
@@ -106,7 +106,7 @@ function decideIfMoveIsPlanned(
   return err(
     refuse('database-not-ready', {
       why: `a planned move needs home and a replica that follows, but ${problemText ?? 'home does not answer'}`,
-      next: `Wait until ${database.standby} follows (/dr status ${application} shows it). Must home be left now? See docs/steps.md, section "promote-database".`,
+      next: `Wait until ${database.standby} follows (/dr status ${application} shows it). Must home be left now? See docs/reference/steps.md, section "promote-database".`,
     }),
   );
 }

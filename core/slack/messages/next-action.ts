@@ -36,7 +36,9 @@ export function listNextActions(operation: Operation): readonly NextAction[] {
 
 /** It gets no message of its own: people have just chosen Skip, and `verify` calls them if users do not arrive. */
 export const formatManualMoveLines = (operation: Operation): readonly string[] =>
-  listManualMoveInstructions(operation).map((request) => `${request} See docs/steps.md, section "switch-traffic".`);
+  listManualMoveInstructions(operation).map(
+    (request) => `${request} See docs/reference/steps.md, section "switch-traffic".`,
+  );
 
 /** A failback prepares home for minutes or hours. It needs no message of its own: the watch alerts until users move. */
 function formatOutageWhilePreparing(operation: Operation): readonly string[] {
@@ -91,7 +93,7 @@ export const formatMissingCredentialsNotice = (applicationsText: string, home: s
   [
     `*Muster cannot observe ${applicationsText}: STS gives it no credentials.*`,
     `It has no answer from the application in ${home} either, so that region may be lost.`,
-    'Muster tries every minute. Check whether users are served. If they are not, docs/steps.md has each step by hand.',
+    'Muster tries every minute. Check whether users are served. If they are not, docs/reference/steps.md has each step by hand.',
   ].join(' ');
 
 function findRoute53WaitAction(operation: Operation): NextAction | undefined {

@@ -38,7 +38,7 @@ export function formatApprovalPage(
     text: [
       summary,
       `To answer in Slack: ${channelUrl}`,
-      `Without Slack, in a terminal: npx muster approve ${operation.id} (docs/operate.md, section "Slack is down")`,
+      `Without Slack, in a terminal: npx muster approve ${operation.id} (docs/on-call/no-slack.md, section "Slack is down")`,
       `You are paged because ${whyPaged}. Can approve: ${approverNames.join(', ') || 'no one else is configured'}.`,
       ...(round === undefined ? [] : formatApproveAloneHint(operation, round).map((line) => line.replaceAll('`', ''))),
       'Without an answer, nothing moves.',

@@ -13,7 +13,7 @@ import { rescueSnapshot } from '../../steps/rescue-snapshot/definition.ts';
 function formatSkippedStep({ steps }: Operation, step: StepId): string {
   const pauseReason = steps.get(step)?.skippedPauseReason;
   const reasonSuffix = pauseReason === undefined ? '' : `: ${quoteFirstSentence(pauseReason, 160)}`;
-  return `${withFullStop(`The step was skipped${reasonSuffix}`)} See docs/steps.md, section "${step}".`;
+  return `${withFullStop(`The step was skipped${reasonSuffix}`)} See docs/reference/steps.md, section "${step}".`;
 }
 
 /** Returns the request to move the users that a skipped step has left behind. Empty if there are none. */

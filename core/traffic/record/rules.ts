@@ -13,7 +13,7 @@ import { findRegionalNameProblem, findUnwritableSetsProblem, isFallbackSet, list
 
 export type RecordTraffic = TrafficOf<'record'>;
 
-/** Muster writes over the team's own record sets (docs/deploy.md#the-traffic-strategy-record). */
+/** Muster writes over the team's own record sets (docs/start/traffic.md#the-traffic-strategy-record). */
 export const RECORD_STRATEGY: TrafficKind<RecordTraffic> = {
   apiRegion: ROUTE_53_REGION,
   describeMove: (_, namesText) => ({

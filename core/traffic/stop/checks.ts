@@ -40,7 +40,7 @@ function evaluateHealthCheck(
     return [fail(`not-inverted ${id}`, `the health check ${id} is not inverted`, fix)];
   }
   // A disabled check counts as healthy, and an inverted one then as unhealthy. A promote pins it in this way
-  // (docs/deploy.md#the-traffic-strategy-stop).
+  // (docs/start/traffic.md#the-traffic-strategy-stop).
   if (checkConfig.Disabled) {
     return [
       warn(

@@ -85,7 +85,7 @@ function findPairBlocker(sets: readonly RecordSet[], traffic: StopTraffic): stri
 
 /**
  * Returns how the sets of one name and type differ from the failover pair that the strategy `stop` needs
- * (docs/deploy.md#the-traffic-strategy-stop).
+ * (docs/start/traffic.md#the-traffic-strategy-stop).
  */
 export function listFailoverPairProblems(
   traffic: StopTraffic,

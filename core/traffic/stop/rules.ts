@@ -4,7 +4,7 @@ import { canFailOverByHealth, findRecordSetBlocker } from '../record-set-problem
 import { NO_NOTICES, type TrafficKind } from '../rules.ts';
 import { listFailoverPairProblems, type StopTraffic } from './pair.ts';
 
-/** A flag in the standby, which an inverted health check watches (docs/deploy.md#the-traffic-strategy-stop). */
+/** A flag in the standby, which an inverted health check watches (docs/start/traffic.md#the-traffic-strategy-stop). */
 export const STOP_STRATEGY: TrafficKind<StopTraffic> = {
   apiRegion: null,
   describeMove: ({ from, to, traffic }, namesText) =>

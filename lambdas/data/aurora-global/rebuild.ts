@@ -134,7 +134,7 @@ function planGlobalClusterDeletion(client: RDSClient, database: ActiveDatabase):
   if (status === NO_GLOBAL_CLUSTER_STATUS || findMember(database, writer.arn) !== undefined) return undefined;
   if (members.length > 0) {
     const memberArns = members.map(({ clusterArn }) => clusterArn).join(', ');
-    const why = `the old global cluster ${globalCluster} still has members (${memberArns}): take them out of it (docs/steps.md, section "delete-stale"). Retry looks again`;
+    const why = `the old global cluster ${globalCluster} still has members (${memberArns}): take them out of it (docs/reference/steps.md, section "delete-stale"). Retry looks again`;
     return { do: 'pause', why };
   }
   if (status === 'deleting') return { do: 'wait', why: `the old global cluster ${globalCluster} is being deleted` };
@@ -187,7 +187,7 @@ function planInstanceCreation(
   );
   if (failedParts.length > 0) {
     const statusText = failedParts.map(({ id, status }) => `${id} is ${status}`).join(', ');
-    const why = `AWS did not bring it up: ${statusText}. Delete it by hand (docs/steps.md, section "recreate-home"); Retry makes it again`;
+    const why = `AWS did not bring it up: ${statusText}. Delete it by hand (docs/reference/steps.md, section "recreate-home"); Retry makes it again`;
     return { do: 'pause', why };
   }
   const instanceShapes = shape?.instances ?? [];
@@ -213,7 +213,7 @@ function planInstanceCreation(
     return { do: 'change', changes };
   }
   if (shape?.instances.length === 0 && home.status === 'available' && home.instances.length === 0) {
-    const why = `Muster has no record of the instances of ${clusterName}. Create one by hand (docs/steps.md, section "recreate-home"): Muster sees that and goes on`;
+    const why = `Muster has no record of the instances of ${clusterName}. Create one by hand (docs/reference/steps.md, section "recreate-home"): Muster sees that and goes on`;
     return { do: 'pause', why };
   }
   const isClusterServing =

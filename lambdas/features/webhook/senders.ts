@@ -66,7 +66,7 @@ export const WEBHOOK_SENDERS: readonly WebhookSender[] = [
     },
   },
   {
-    // Standard Webhooks 1.0, used by incident.io and for people's own tools (docs/slack.md).
+    // Standard Webhooks 1.0, used by incident.io and for people's own tools (docs/reference/watch.md).
     displayName: 'An incident tool',
     signatureHeader: 'webhook-signature',
     signaturePattern: /v1,([A-Za-z0-9+/]{43}=)/g,

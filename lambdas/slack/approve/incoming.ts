@@ -62,6 +62,6 @@ function parseSubmittedVote(payload: SubmissionPayload): IncomingVote | undefine
   };
 }
 
-/** Only this button counts without a confirmation, because more time decides nothing (docs/security.md). */
+/** Only this button counts without a confirmation, because more time decides nothing (docs/reference/security.md). */
 const parseOneClickChoice = (actionId: string): VoteChoice | undefined =>
   actionId === 'extend' ? actionId : undefined;

@@ -2,7 +2,7 @@ import type { CallEffect } from './calls.ts';
 
 /** What people read if the receiver cannot pass their request on: what happened, what it means, and what to do. */
 const MANUAL_FALLBACK_TEXT =
-  'If that fails too, use a terminal (`npx muster status`), or work by hand (docs/operate.md, section "Muster itself is dead").';
+  'If that fails too, use a terminal (`npx muster status`), or work by hand (docs/on-call/no-muster.md, section "Muster itself is dead").';
 
 export function formatForwardFailure(effect: CallEffect): string {
   return effect === 'none'

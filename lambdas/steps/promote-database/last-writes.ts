@@ -73,7 +73,7 @@ export function decideIfCallObstructed(
     const escalation = escalateIfStuck(context, call, why) ?? escalateIfOutageTooLong(context, why);
     return escalation ?? { do: 'wait', why, every_s: POLL_INTERVAL_S };
   }
-  const nextSteps = `Abort keeps the application in ${plan.from}. To finish by hand, see docs/steps.md, section "promote-database"`;
+  const nextSteps = `Abort keeps the application in ${plan.from}. To finish by hand, see docs/reference/steps.md, section "promote-database"`;
   return proposeFallback(context, why) ?? { do: 'pause', why: `${why}, so the move could lose writes. ${nextSteps}` };
 }
 

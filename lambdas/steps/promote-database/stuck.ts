@@ -47,7 +47,7 @@ export function escalateIfStuck(
   return (
     proposeFallback(context, `the ${moveNoun} has been stuck for ${formatCount(minutes, 'minute')} (${stateText})`) ?? {
       do: 'pause',
-      why: `the ${moveNoun} has not ended after ${formatCount(minutes, 'minute')}: ${stateText}. Retry waits ${formatCount(minutes, 'minute')} more. If you end it by hand (docs/steps.md, section "promote-database"), Muster sees that and continues`,
+      why: `the ${moveNoun} has not ended after ${formatCount(minutes, 'minute')}: ${stateText}. Retry waits ${formatCount(minutes, 'minute')} more. If you end it by hand (docs/reference/steps.md, section "promote-database"), Muster sees that and continues`,
     }
   );
 }

@@ -134,4 +134,4 @@ function decideBuildOrWait(
 }
 
 const formatUnknownShape = (name: string): string =>
-  `Muster has no record of how ${name} was set up, so Muster does not make it. Create it by hand (docs/steps.md, section "recreate-home"): Muster sees that and goes on`;
+  `Muster has no record of how ${name} was set up, so Muster does not make it. Create it by hand (docs/reference/steps.md, section "recreate-home"): Muster sees that and goes on`;

@@ -80,7 +80,7 @@ export function createStopClient(traffic: StopTraffic, app: ApplicationConfig): 
 
   /**
    * Flag and pin go only when the writer is home, because AWS does not document what a health check shows first when it
-   * is enabled again (docs/architecture.md, "Failback").
+   * is enabled again (docs/internals/decisions/moves.md, "Failback").
    */
   async function observeMoveHome(move: UserMove, progress: SwitchProgress): Promise<SwitchState> {
     const region = move.configuredApp.standby;

@@ -1,6 +1,9 @@
 import type { Scene } from './rule.ts';
 
-/** One press of Extend moves a deadline by so much, at most so often (docs/operate.md, "What the buttons mean"). */
+/**
+ * One press of Extend moves a deadline by so much, at most so often (docs/on-call/incident.md, "What the buttons
+ * mean").
+ */
 const EXTENSION_MS = 15 * 60_000;
 const MOST_EXTENSIONS = 2;
 

@@ -9,7 +9,7 @@ const BEFORE_LOCK = ['operation-drafted', 'draft-seen-again', 'operation-refused
 /**
  * Events that Muster may write after an operation's end, even if another operation holds the lock. The fence stands
  * until it is lifted. The reconciler scales the pre-warm in, and pins the health check when Route 53 answers again
- * (docs/architecture.md, "Fence and reconciler").
+ * (docs/internals/decisions/reconciler.md, "Fence and reconciler").
  */
 const AFTER_END = [
   'fence-acting',

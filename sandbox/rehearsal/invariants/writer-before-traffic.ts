@@ -110,8 +110,8 @@ const bare = (name: string): string =>
     .replace(/^dualstack\./, '');
 
 /**
- * Returns the unmet condition of early traffic, checked against the true state (docs/architecture.md, "Planning and
- * database"). Returns undefined if all conditions hold.
+ * Returns the unmet condition of early traffic, checked against the true state (docs/internals/decisions/moves.md,
+ * "Planning and database"). Returns undefined if all conditions hold.
  */
 function notEarly(
   at: FaultPoint,

@@ -8,7 +8,7 @@ import {
   roundUpToPowerOfTwo,
 } from '../../../core/engine/pace.ts';
 
-/** AWS's rates a second, of what looks ask: docs/simulator.md, "Rates". */
+/** AWS's rates a second, of what looks ask: docs/internals/simulator.md, "Rates". */
 const ELB_S = 10;
 const ROUTE_53_S = 10;
 

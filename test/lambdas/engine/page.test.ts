@@ -73,7 +73,7 @@ test('a page names who can still approve, the way into Slack and the runbook, in
   expect(text).toMatch(/Bo Larsen, Chen Wei/);
   expect(text).not.toMatch(/Ana Souza,|<@|<!/);
   expect(text).toMatch(/https:\/\/slack\.com\/app_redirect\?team=T0MUSTER1&channel=C0INCIDENT/);
-  expect(text).toMatch(/muster approve promote-.*docs\/operate.md/);
+  expect(text).toMatch(/muster approve promote-.*docs\/on-call\/no-slack.md/);
 });
 
 describe('people are paged', () => {
