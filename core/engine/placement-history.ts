@@ -1,6 +1,13 @@
 import { toCanonicalJson } from '../base/canonical.ts';
 import type { Observed } from '../base/observed.ts';
-import { getUserAccess, isRegionLost, type Placement } from '../plan/placement.ts';
+import { doChecksPass, getChecks } from '../plan/checks.ts';
+import {
+  getApplicationAnswer,
+  getUserAccess,
+  isRegionLost,
+  listPossibleUserRegions,
+  type Placement,
+} from '../plan/placement.ts';
 import type { LedgerEvent } from './ledger.ts';
 
 /** A placement with what the earlier ones add to it, so that a reader needs only the newest event. */
@@ -16,6 +23,8 @@ export interface RecordedPlacement {
   readonly lostSince: Readonly<Record<string, string>>;
   /** The regions to which a resolver led when they last served. Left out unless the application is armed. */
   readonly routedWhileUp?: readonly string[];
+  /** The regions whose health page has ever passed while they stood by. Left out if there are none. */
+  readonly passedWhilePassive?: readonly string[];
 }
 
 declare module './ledger.ts' {
@@ -81,6 +90,23 @@ export const listRegionsRoutedWhileUp = (
     return !isHealthyButUnrouted && lastRecord?.routedWhileUp?.includes(region) === true ? [region] : [];
   });
 
+/** A health page that has passed without the writer in its region does not need it, so its failures count. */
+export function listRegionsPassedWhilePassive(
+  lastRecord: RecordedPlacement | undefined,
+  placement: Placement,
+): readonly string[] {
+  const { writer, regions } = placement;
+  const isPassive = (region: string): boolean =>
+    writer === undefined
+      ? !listPossibleUserRegions(placement).includes(region)
+      : writer.known && ![region, null].includes(writer.value.region) && writer.value.hasNoFollower !== true;
+  return Object.keys(regions).filter((region) => {
+    const answer = getApplicationAnswer(placement, region);
+    const passesNow = isPassive(region) && answer.known && answer.value.result === 'ok';
+    return passesNow || lastRecord?.passedWhilePassive?.includes(region) === true;
+  });
+}
+
 export function shouldRecordPlacement(lastRecord: RecordedPlacement | undefined, placement: Placement): boolean {
   if (lastRecord === undefined) return true;
   const elapsed_ms = Date.parse(placement.at) - Date.parse(lastRecord.placement.at);
@@ -102,14 +128,15 @@ function fingerprintPlacement({ writer, dns, users, regions }: Placement): strin
     Object.keys(regions)
       .toSorted()
       .map((region) => {
-        const { frontDoor, showsPage, cluster, services = {}, workers = {} } = regions[region] ?? {};
+        const { frontDoor, behindPage, showsPage, cluster, services = {}, workers = {} } = regions[region] ?? {};
         const pickByName = <T>(
           entries: Readonly<Record<string, Observed<T>>>,
           select?: (value: T) => unknown,
         ): unknown =>
           Object.fromEntries(Object.entries(entries).map(([name, observed]) => [name, pickIfKnown(observed, select)]));
         return [
-          pickIfKnown(frontDoor, ({ result }) => result),
+          pickIfKnown(frontDoor, (answer) => [answer.result, doChecksPass(getChecks(answer))]),
+          pickIfKnown(behindPage, ({ result }) => result),
           pickIfKnown(showsPage),
           pickIfKnown(cluster, ({ isDown }) => isDown),
           pickByName(services, ({ desired, running }) => [desired > 0, running > 0]),

@@ -1,3 +1,5 @@
+import type { Checks } from './checks.ts';
+
 /**
  * The state of home as seen from the standby region, in four parts, each from checks some seconds apart. The failed
  * part shows what a move would gain. An application that answers 503 with a healthy database needs another place for
@@ -27,6 +29,8 @@ export interface Probe {
    */
   readonly result: 'ok' | 'throttled' | 'failing' | 'refused' | 'fenced' | 'stopped' | 'silent' | 'untold';
   readonly detail: string;
+  /** Left out unless the health page was asked several times. */
+  readonly checks?: Checks;
 }
 
 /** All probes of one check, made in parallel. */

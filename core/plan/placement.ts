@@ -1,4 +1,5 @@
 import { known, lacksCredentials, type Observed, unknown } from '../base/observed.ts';
+import type { Checks } from './checks.ts';
 
 /** An observation with the time at which it began. UTC, ISO 8601. */
 export type TimedObservation<T> = Observed<T> & { readonly at: string };
@@ -13,6 +14,8 @@ export interface HealthAnswer {
   readonly detail: string;
   /** The answer's `Content-Type` and `Server`. They distinguish the application from a static page. */
   readonly signature?: string;
+  /** Left out for a single request. Of several, `result` is `ok` if at least half pass. */
+  readonly checks?: Checks;
 }
 
 /** What runs in one region. A field whose API gave no answer is unknown, with the code `silent`. */
@@ -21,6 +24,8 @@ export interface RegionPlacement {
   readonly frontDoor: TimedObservation<HealthAnswer>;
   /** Whether the listener leads to something else than the application. Left out if muster.yaml names none there. */
   readonly showsPage?: TimedObservation<boolean>;
+  /** What answers under `drill.host`, which a listener lets past its page. Left out unless muster.yaml names both. */
+  readonly behindPage?: TimedObservation<HealthAnswer>;
   /** The region's own cluster. Left out if there is no database. */
   readonly cluster?: TimedObservation<{ readonly status: string; readonly isDown: boolean }>;
   /** By their names in muster.yaml, worker services too. */
@@ -99,6 +104,14 @@ export function isRegionLost(placement: Placement, region: string): boolean {
   // Behind a CDN, or without a resolver, only the APIs tell.
   const isLoadBalancerSilent = frontDoor.known ? frontDoor.value.result === 'silent' : apiObservations.length > 0;
   return isLoadBalancerSilent && apiObservations.every((observed) => !observed.known && observed.code === 'silent');
+}
+
+/** Returns what the region's application answers, also if its listener keeps users out. Unknown if Muster cannot get past. */
+export function getApplicationAnswer(placement: Placement, region: string): Observed<HealthAnswer> {
+  const { frontDoor, showsPage, behindPage } = getRegionPlacement(placement, region);
+  if (frontDoor.known && frontDoor.value.result === 'fenced') return unknown('its listener is closed');
+  if (showsPage === undefined || (showsPage.known && !showsPage.value)) return frontDoor;
+  return behindPage ?? unknown('its listener may show a page, and muster.yaml names no drill.host');
 }
 
 /** Returns whether the application itself answers a request that reaches the region. */

@@ -15,6 +15,7 @@ import type { StoreLoss } from '../data/store.ts';
 import { findDeclaredStores, getLargestLoss_s } from '../data/stores.ts';
 import { getTrafficRules, needsTrafficApiIn } from '../traffic/kinds.ts';
 import type { TrafficPlan } from '../traffic/rules.ts';
+import type { Assessment, EarlierEvidence } from './assessment.ts';
 import { estimateDowntime } from './downtime.ts';
 import { type HomeFacts, type HomeVerdict, toHomeFacts } from './home.ts';
 import { getPlannedCapacity, listLoadNotices, type PlannedLoad, planLoad, toLoadFacts } from './load.ts';
@@ -84,6 +85,10 @@ export interface PlanFacts {
   readonly lostSince?: string;
   /** Why Muster proposes not to move, in words. Left out if it proposes to move. */
   readonly stay?: string;
+  /** Whether the move would help. Left out unless the plan leaves home, and before version 5 of the ledger. */
+  readonly assessment?: Assessment;
+  /** What the gate and later rounds need for their own assessment. */
+  readonly earlier?: Omit<EarlierEvidence, 'placements'>;
   /** Why this method, in words. */
   readonly why: string;
   readonly lag: Observed<LagPoint>;

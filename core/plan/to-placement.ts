@@ -16,6 +16,7 @@ import {
   isUnpromotable,
 } from '../data/database-state.ts';
 import { getDatabaseRules } from '../data/kinds.ts';
+import { doHalfOfChecksPass } from './checks.ts';
 import type { HomeObservation, Probe } from './home.ts';
 import {
   type HealthAnswer,
@@ -143,9 +144,10 @@ export function toPlacement(topology: Topology, app: ApplicationConfig): Placeme
 }
 
 function toHomeHealthAnswer({ probes }: HomeObservation): Observed<HealthAnswer> {
-  const { result = 'untold', detail = 'not asked' } = probes.find(({ part }) => part === 'frontDoor') ?? {};
+  const { result = 'untold', detail = 'not asked', checks } = probes.find(({ part }) => part === 'frontDoor') ?? {};
+  if (checks !== undefined && doHalfOfChecksPass(checks)) return known({ result: 'ok', detail, checks });
   const isAnswer = result === 'ok' || result === 'failing' || result === 'fenced' || result === 'silent';
-  return isAnswer ? known({ result, detail }) : unknown(detail);
+  return isAnswer ? known({ result, detail, ...(checks && { checks }) }) : unknown(detail);
 }
 
 function toHomeClusterPlacement(
@@ -153,6 +155,7 @@ function toHomeClusterPlacement(
 ): Observed<{ readonly status: string; readonly isDown: boolean }> {
   const { result = 'untold', detail = 'not asked' } = probes.find(({ part }) => part === 'database') ?? {};
   if (result === 'ok' || result === 'stopped') return known({ status: detail, isDown: result === 'stopped' });
+  if (result === 'throttled') return unknown(detail, result);
   const isControlPlaneSilent = probes.every((probe) => probe.part !== 'controlPlane' || probe.result === 'silent');
   return unknown(detail, isControlPlaneSilent ? 'silent' : undefined);
 }

@@ -5,6 +5,7 @@ import type { StoreObserved } from '../aws/stores.ts';
 import type { DatabaseObserved, ScheduledActionObserved, ServiceObserved, TrafficObserved } from '../aws/topology.ts';
 import type { Observed } from '../base/observed.ts';
 import type { StoreCopyFaults } from '../data/store.ts';
+import type { EarlierEvidence } from './assessment.ts';
 import type { HomeObservation } from './home.ts';
 import type { PlannedLoad } from './load.ts';
 import type { Placement, RegionPlacement } from './placement.ts';
@@ -46,7 +47,7 @@ export interface Topology {
   /** What answers under the users' name, and in the standby. Absent if Muster did not ask. */
   readonly frontDoors?: {
     readonly users: Placement['users'];
-    readonly standby: Pick<RegionPlacement, 'frontDoor' | 'showsPage'>;
+    readonly standby: Pick<RegionPlacement, 'frontDoor' | 'showsPage' | 'behindPage'>;
   };
   /** Since when users cannot write, and since when home is silent, according to the watch. Absent if it knows nothing. */
   readonly since?:
@@ -57,6 +58,8 @@ export interface Topology {
         readonly wasHomeServingRecently?: true;
       }
     | undefined;
+  /** From the ledger or an earlier plan. Absent if Muster did not read it. */
+  readonly earlier?: EarlierEvidence | undefined;
   /** The record sets of the application's name. Absent if its traffic is not moved by them. */
   readonly recordSets?: Observed<readonly RecordSetSummary[]>;
   /**

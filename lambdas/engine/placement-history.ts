@@ -4,6 +4,7 @@ import {
   createNextPlacementRecord,
   isPlacementCurrent,
   listRecordedPlacements,
+  listRegionsPassedWhilePassive,
   listRegionsRoutedWhileUp,
   type RecordedPlacement,
   shouldRecordPlacement,
@@ -72,6 +73,8 @@ export async function recordPlacement(
     (records) => {
       const previous = listRecordedPlacements(toEvents(records)).at(-1);
       recorded = createNextPlacementRecord(previous, placement, lastObservedAtByApp.get(application));
+      const passedWhilePassive = listRegionsPassedWhilePassive(previous, placement);
+      if (passedWhilePassive.length > 0) recorded = { ...recorded, passedWhilePassive };
       if (isArmed) recorded = { ...recorded, routedWhileUp: listRegionsRoutedWhileUp(previous, placement) };
       const isArmedAndLost =
         isArmed && Object.keys(recorded.lostSince).length > 0 && placement.at > (previous?.placement.at ?? '');

@@ -1,3 +1,4 @@
+import { COUNTED_CHECKS } from '../../core/plan/checks.ts';
 import { type RetryPolicy, STANDARD_RETRY } from '../base/clients.ts';
 import { createCapacityClient } from '../compute/capacity.ts';
 import { getDatabaseClient } from '../data/kinds.ts';
@@ -18,6 +19,8 @@ export interface ObservationLimits {
    * include all their users.
    */
   readonly dnsRecordScope: 'every' | 'moved' | 'none';
+  /** How many requests for the health page each load balancer gets at once. */
+  readonly checkCount: number;
   /** If left out, each question is a call of its own. */
   readonly clients?: ObservationClients;
 }
@@ -31,6 +34,7 @@ export const PLAN_LIMITS: ObservationLimits = {
   standbyRetry: { ...STANDARD_RETRY, throttledAttempts: 24 },
   total_ms: 15_000,
   dnsRecordScope: 'every',
+  checkCount: COUNTED_CHECKS,
 };
 /**
  * For checks that people wait for. A lost home gets no more time here. Before Muster gives up any data, it checks home
@@ -45,11 +49,13 @@ export const STATUS_LIMITS: ObservationLimits = {
   standbyRetry: { timeout_ms: 1_700, attempts: 2, isBestEffort: false },
   total_ms: 1_900,
   dnsRecordScope: 'moved',
+  checkCount: COUNTED_CHECKS,
 };
 
 /** For a line about each of many applications. Route 53 accepts 10 calls a second from an account. */
 export const createFleetLimits = (): ObservationLimits => ({
   ...STATUS_LIMITS,
   dnsRecordScope: 'none',
+  checkCount: 1,
   clients: createFleetClients(),
 });

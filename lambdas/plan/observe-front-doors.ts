@@ -1,6 +1,7 @@
 import type { ApplicationConfig, ListenerConfig } from '../../core/base/config/schema.ts';
 import { known, type Observed, unknown } from '../../core/base/observed.ts';
 import type { Side } from '../../core/base/side.ts';
+import { doHalfOfChecksPass, mergeAnswers } from '../../core/plan/checks.ts';
 import type { HealthAnswer } from '../../core/plan/placement.ts';
 import type { Topology } from '../../core/plan/topology.ts';
 import { createListenerClient } from '../aws/listener.ts';
@@ -11,16 +12,19 @@ import { type ClientOptions, createBestEffortRetry } from '../base/clients.ts';
 import { toObserved, tryCall } from '../base/errors.ts';
 import { FENCE_MARKER } from '../compute/block-rule.ts';
 import { observeActiveTargetGroup } from './active-target-group.ts';
+import { repeatCheck } from './repeat-check.ts';
 
 /** Observes what answers under the users' name, and at the standby's load balancer. Never rejects. */
 export async function observeFrontDoors(
   app: ApplicationConfig,
   timeout_ms: number,
+  checkCount = 1,
 ): Promise<NonNullable<Topology['frontDoors']>> {
   const at = new Date().toISOString();
-  const [publicNameAnswer, standbyAnswer, showsPageResult] = await Promise.all([
+  const [publicNameAnswer, standbyAnswer, behindPage, showsPageResult] = await Promise.all([
     probeHealth(app, undefined, timeout_ms),
-    probeHealth(app, 'standby', timeout_ms),
+    probeHealth(app, 'standby', timeout_ms, checkCount),
+    probeBehindPage(app, timeout_ms, checkCount),
     app.listener &&
       tryCall(isShowingStaticPage(app, app.listener, getClientOptions(app, createBestEffortRetry(timeout_ms)))),
   ]);
@@ -28,9 +32,21 @@ export async function observeFrontDoors(
     users: { ...publicNameAnswer, at },
     standby: {
       frontDoor: { ...standbyAnswer, at },
+      ...(behindPage && { behindPage: { ...behindPage, at } }),
       ...(showsPageResult && { showsPage: { ...toObserved(showsPageResult), at } }),
     },
   };
+}
+
+function probeBehindPage(
+  app: ApplicationConfig,
+  timeout_ms: number,
+  checkCount: number,
+): Promise<Observed<HealthAnswer>> | undefined {
+  if (app.listener === undefined || app.drill?.host === undefined) return undefined;
+  const url = new URL(app.verify.healthUrl);
+  url.hostname = app.drill.host;
+  return probeHealth({ ...app, verify: { ...app.verify, healthUrl: url.href } }, 'standby', timeout_ms, checkCount);
 }
 
 async function isShowingStaticPage(
@@ -49,13 +65,27 @@ export async function probeHealth(
   app: ApplicationConfig,
   side: Side | undefined,
   timeout_ms: number,
+  checkCount = 1,
 ): Promise<Observed<HealthAnswer>> {
-  const { healthUrl, resolvers, regionHeader } = app.verify;
+  const { healthUrl, resolvers } = app.verify;
   const hostname = side === undefined ? new URL(healthUrl).hostname : app.traffic[side].target;
   const addressResult = await tryCall(resolveFirstAddress(resolvers, hostname, timeout_ms));
   if (!addressResult.ok) return unknown(`none of the resolvers ${resolvers.join(', ')} answered`);
-  if (addressResult.value === undefined) return known({ result: 'failing', detail: 'the name does not resolve' });
-  const probeResult = await tryCall(sendHttpsRequest('GET', healthUrl, addressResult.value, timeout_ms));
+  const address = addressResult.value;
+  if (address === undefined) return known({ result: 'failing', detail: 'the name does not resolve' });
+  const observations = await repeatCheck(checkCount, () => requestHealth(app, side, address, timeout_ms));
+  const [first, ...others] = observations.flatMap((observed) => (observed.known ? [observed.value] : []));
+  return first === undefined ? observations[0] : known(mergeAnswers([first, ...others], doHalfOfChecksPass));
+}
+
+async function requestHealth(
+  app: ApplicationConfig,
+  side: Side | undefined,
+  address: string,
+  timeout_ms: number,
+): Promise<Observed<HealthAnswer>> {
+  const { healthUrl, regionHeader } = app.verify;
+  const probeResult = await tryCall(sendHttpsRequest('GET', healthUrl, address, timeout_ms));
   if (!probeResult.ok)
     return known({ result: 'silent', detail: probeResult.failure.text.replace(/ from \S+ within .*/, '') });
   const { status, body, headers } = probeResult.value;

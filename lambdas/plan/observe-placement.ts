@@ -36,6 +36,7 @@ interface PlacementReader {
 export async function observePlacement(
   app: ApplicationConfig,
   clients: ObservationClients = { ...createFleetClients(), getDatabaseClient },
+  checkCount = 1,
 ): Promise<Placement> {
   // Late or missing credentials say nothing about a region.
   const credentialsResult = await tryCall(preloadAccountCredentials(app));
@@ -54,8 +55,8 @@ export async function observePlacement(
   const [writer, traffic, frontDoorProbes, homeLoadBalancer, home, standby] = await Promise.all([
     observeWriter(reader, pendingClusters),
     observeTraffic(app),
-    observeFrontDoors(app, CALL_TIMEOUT_MS),
-    probeHealth(app, 'home', CALL_TIMEOUT_MS),
+    observeFrontDoors(app, CALL_TIMEOUT_MS, checkCount),
+    probeHealth(app, 'home', CALL_TIMEOUT_MS, checkCount),
     observeRegionResources(reader, 'home', pendingClusters[0]),
     observeRegionResources(reader, 'standby', pendingClusters[1]),
   ]);

@@ -179,7 +179,7 @@ export async function observeTopology(
       observeServicesWith(standbyClient.observeCount),
       observeServicesWith(homeClient.observe),
       observeRouting(),
-      withinBudget(observeFrontDoors(app, limits.home_ms), undefined),
+      withinBudget(observeFrontDoors(app, limits.home_ms, limits.checkCount), undefined),
       withinBudget(
         tryCall(Promise.all(app.services.map((service) => standbyClient.listScheduledActions(service)))),
         timeoutResult,

@@ -7,6 +7,7 @@ import { getComputeRules } from '../../core/compute/kinds.ts';
 import type { DatabasePart } from '../../core/data/database-rules.ts';
 import { isUnpromotable } from '../../core/data/database-state.ts';
 import { getDatabaseRules } from '../../core/data/kinds.ts';
+import { doChecksPass, mergeAnswers } from '../../core/plan/checks.ts';
 import type { Probe } from '../../core/plan/home.ts';
 import type { Topology } from '../../core/plan/topology.ts';
 import { findSideByHeader } from '../aws/traffic.ts';
@@ -18,6 +19,7 @@ import { startStopwatch } from '../base/stopwatch.ts';
 import { startWaitBudget, withWaitBudget } from '../base/wait-budget.ts';
 import { FENCE_MARKER } from '../compute/block-rule.ts';
 import { type ObservationLimits, UNBATCHED_CLIENTS } from './limits.ts';
+import { repeatCheck } from './repeat-check.ts';
 
 /** An observed service. If it is unknown, `failure` says how AWS failed to answer. */
 export type ServiceReadResult = Observed<ServiceObserved> & { readonly failure?: AwsCallFailure };
@@ -27,7 +29,9 @@ export function toServiceReadResult(result: Result<ServiceObserved, AwsCallFailu
 }
 
 export const withoutFailure = (result: ServiceReadResult): Observed<ServiceObserved> =>
-  result.known ? known(result.value) : unknown(result.why, result.code);
+  result.known
+    ? known(result.value)
+    : unknown(result.why, result.failure?.kind === 'throttled' ? 'throttled' : result.code);
 
 /** Where users have left home and no task is wanted there, its load balancer answers 503 by intention: that is no failure. */
 export function markIdleHomeFenced(
@@ -84,7 +88,7 @@ function toCapacityProbe(app: ApplicationConfig, { name, running, desired, healt
 export async function probeHomeAppAndDatabase(app: ApplicationConfig, limits: ObservationLimits): Promise<Probe[]> {
   const parts = getDatabaseRules(app).parts.filter(({ side }) => side === 'home');
   const probes = await Promise.all([
-    probeHomeFrontDoor(app, limits.home_ms),
+    probeHomeFrontDoor(app, limits.home_ms, limits.checkCount),
     ...parts.map((part) => probeDatabase(app, part, limits)),
   ]);
   return probes.flat();
@@ -138,34 +142,36 @@ async function probeDatabase(app: ApplicationConfig, part: DatabasePart, limits:
     : [apiProbe, { ...databaseSubject, result: 'untold', detail: 'only RDS there knows its status, and did not say' }];
 }
 
-export async function probeHomeFrontDoor(app: ApplicationConfig, timeout_ms: number): Promise<Probe> {
-  const part = 'frontDoor';
-  const what = `application at ${app.traffic.home.target}`;
+export async function probeHomeFrontDoor(app: ApplicationConfig, timeout_ms: number, checkCount = 1): Promise<Probe> {
+  const { verify, traffic } = app;
+  const subject = { part: 'frontDoor', what: `application at ${traffic.home.target}` } as const;
   const stopwatch = startStopwatch();
-  try {
-    const address = await resolveFirstAddress(app.verify.resolvers, app.traffic.home.target, timeout_ms);
-    if (address === undefined) return { part, what, result: 'silent', detail: 'its name does not resolve' };
-    // One deadline for both questions.
-    const response = await sendHttpsRequest(
-      'GET',
-      app.verify.healthUrl,
-      address,
-      Math.max(100, timeout_ms - stopwatch.getWaitTime_ms()),
-    );
-    if (response.body.includes(FENCE_MARKER))
-      return { part, what, result: 'fenced', detail: 'the fence of an earlier move' };
-    // A CDN, or a record that has moved, may send the request elsewhere. The answer then says nothing about home.
-    if (findSideByHeader(response, app) === 'standby') {
-      return { part, what, result: 'silent', detail: `${app.standby} answered in its place` };
-    }
-    if (isEdgeError(response, app)) {
-      return { part, what, result: 'silent', detail: `HTTP ${response.status} from what stands in front of it` };
-    }
-    const isHealthy = response.status >= 200 && response.status < 400;
-    return { part, what, result: isHealthy ? 'ok' : 'failing', detail: `HTTP ${response.status}` };
-  } catch {
-    return { part, what, result: 'silent', detail: formatNoAnswer(stopwatch.getWaitTime_ms()) };
-  }
+  const toSilence = (): ProbeAnswer => ({ result: 'silent', detail: formatNoAnswer(stopwatch.getWaitTime_ms()) });
+  const lookup = await tryCall(resolveFirstAddress(verify.resolvers, traffic.home.target, timeout_ms));
+  if (!lookup.ok) return { ...subject, ...toSilence() };
+  const address = lookup.value;
+  if (address === undefined) return { ...subject, result: 'silent', detail: 'its name does not resolve' };
+  // One deadline for both questions.
+  const remaining_ms = Math.max(100, timeout_ms - stopwatch.getWaitTime_ms());
+  const answers = await repeatCheck(checkCount, () =>
+    sendHttpsRequest('GET', verify.healthUrl, address, remaining_ms).then(
+      (response) => toHomeAnswer(response, app),
+      toSilence,
+    ),
+  );
+  return { ...subject, ...mergeAnswers(answers, doChecksPass) };
+}
+
+type ProbeAnswer = Pick<Probe, 'result' | 'detail'>;
+
+function toHomeAnswer(response: ProbeResponse, app: ApplicationConfig): ProbeAnswer {
+  const { body, status } = response;
+  if (body.includes(FENCE_MARKER)) return { result: 'fenced', detail: 'the fence of an earlier move' };
+  // A CDN, or a record that has moved, may send the request elsewhere. The answer then says nothing about home.
+  if (findSideByHeader(response, app) === 'standby')
+    return { result: 'silent', detail: `${app.standby} answered in its place` };
+  if (isEdgeError(response, app)) return { result: 'silent', detail: `HTTP ${status} from what stands in front of it` };
+  return { result: status >= 200 && status < 400 ? 'ok' : 'failing', detail: `HTTP ${status}` };
 }
 
 /**

@@ -145,6 +145,7 @@ const verify = ({ name, isElsewhere }: Surroundings): fc.Arbitrary<Json> => {
       resolvers,
       more: some({
         writeUrl: fc.constantFrom(`https://${host}/muster/check-write`, `https://write.${host}/test`),
+        needsWriter: fc.boolean(),
         regionHeader: fc.constant('X-Region'),
         inARow: whole(1, 20),
         every_s: whole(1, 60),

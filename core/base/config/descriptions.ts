@@ -285,6 +285,8 @@ export const CONFIG_DESCRIPTIONS: Readonly<Record<string, SectionDescriptions>> 
     description: 'When a promote counts as verified. Muster asks what users get, not what AWS reports.',
     keys: {
       healthUrl: 'Answers 2xx when the application is healthy.',
+      needsWriter:
+        '`true` if `healthUrl` fails in a region without the writer. Its failures in the standby then stop no move. With `false` they do. Without the key they count once the watch has seen the page pass in the standby.',
       writeUrl:
         'A POST that makes a real, harmless write to the database. Without it the recovery time is "not measured".',
       resolvers:

@@ -1,6 +1,12 @@
 import type { ApplicationConfig } from '../../../core/base/config/schema.ts';
 import { getWatchContext, type WatchContext } from '../../../core/features/watch/watch-context.ts';
-import { hasUnverifiedEndpoint, type Placement, withEndpointVerified } from '../../../core/plan/placement.ts';
+import { COUNTED_CHECKS, getChecks } from '../../../core/plan/checks.ts';
+import {
+  getRegionPlacement,
+  hasUnverifiedEndpoint,
+  type Placement,
+  withEndpointVerified,
+} from '../../../core/plan/placement.ts';
 import { isDatabaseEndpointVerified } from '../../../core/steps/verify/detached-database.ts';
 import type { Dependencies } from '../../engine/dependencies.ts';
 import { loadOperationsBackTo } from '../../engine/recent-operations.ts';
@@ -18,12 +24,29 @@ export interface WatchTarget extends Dependencies {
 export const loadWatchContext = async ({ ledger, name, app }: WatchTarget): Promise<WatchContext> =>
   getWatchContext((await loadOperationsBackTo(ledger, name)).operations, app);
 
+/** For so long after a failed check, the watch counts its checks. */
+const COUNTING_WINDOW_MS = 300_000;
+
+/** By application. If the execution environment is replaced, the next failed check starts the count again. */
+const countUntilByApp_ms = new Map<string, number>();
+
+/** A region without users may fail by design, such as a standby without tasks. */
+function hasFailedCheck(placement: Placement): boolean {
+  const { dns, users } = placement;
+  const frontDoors = (dns.known ? dns.value : []).map((region) => getRegionPlacement(placement, region).frontDoor);
+  return [users, ...frontDoors]
+    .flatMap((answer) => (answer.known ? [getChecks(answer.value)] : []))
+    .some(({ ok, of }) => ok < of);
+}
+
 /** Reads the operations only after a detach. */
 export async function observeWatchTarget(
   { ledger, name, app }: WatchTarget,
   clients: ObservationClients,
 ): Promise<Placement> {
-  const placement = await observePlacement(app, clients);
+  const isCounting = Date.now() < (countUntilByApp_ms.get(name) ?? 0);
+  const placement = await observePlacement(app, clients, isCounting ? COUNTED_CHECKS : 1);
+  if (hasFailedCheck(placement)) countUntilByApp_ms.set(name, Date.now() + COUNTING_WINDOW_MS);
   if (!hasUnverifiedEndpoint(placement)) return placement;
   return withEndpointVerified(
     placement,

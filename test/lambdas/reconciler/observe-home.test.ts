@@ -72,9 +72,9 @@ describe('a check of home', () => {
     expect(net.looked).toEqual(
       ['1.1.1.1', '8.8.8.8'].map((resolver) => `${resolver} shop-use1.elb.us-east-1.amazonaws.com A`),
     );
-    expect(net.sent).toMatchObject([
-      { method: 'GET', host: HOME_IP, path: '/healthz', servername: 'shop.example.com' },
-    ]);
+    expect(net.sent).toMatchObject(
+      Array(10).fill({ method: 'GET', host: HOME_IP, path: '/healthz', servername: 'shop.example.com' }),
+    );
   });
   test('at which nothing answers finds it lost', async () => {
     net.ask = () => 'silence';

@@ -1,0 +1,39 @@
+/** Requests for the health page, sent at once. They are a sample, and never a share of users. */
+export interface Checks {
+  readonly ok: number;
+  readonly of: number;
+}
+
+/** So many requests tell a share of failures from none and from all. */
+export const COUNTED_CHECKS = 10;
+
+/** One failure in ten is noise. */
+export const doChecksPass = ({ ok, of }: Checks): boolean => ok * 10 >= of * 9;
+
+export const doHalfOfChecksPass = ({ ok, of }: Checks): boolean => ok * 2 >= of;
+
+export const formatChecks = ({ ok, of }: Checks): string => `${ok} of ${of} checks pass`;
+
+/** An answer without a count is one check. */
+export const getChecks = ({ result, checks }: { readonly result: string; readonly checks?: Checks }): Checks =>
+  checks ?? { ok: Number(result === 'ok'), of: 1 };
+
+/**
+ * Returns the answer that stands for all, with their count. It is `ok` if `isEnough` says so. Otherwise it is a failure,
+ * and `silent` only if no request got an answer.
+ */
+export function mergeAnswers<Answer extends { readonly result: string; readonly detail: string }>(
+  [first, ...others]: readonly [Answer, ...Answer[]],
+  isEnough: (checks: Checks) => boolean,
+): Answer & { readonly checks?: Checks } {
+  if (others.length === 0) return first;
+  const answers = [first, ...others];
+  const passed = answers.filter(({ result }) => result === 'ok');
+  const failed = answers.filter(({ result }) => result !== 'ok');
+  const checks = { ok: passed.length, of: answers.length };
+  const [success] = passed;
+  const failure = failed.find(({ result }) => result !== 'silent') ?? failed[0];
+  if (success === undefined || failure === undefined) return { ...(failure ?? first), checks };
+  const detail = `${formatChecks(checks)}, others get ${failure.detail}`;
+  return { ...(isEnough(checks) ? success : { ...failure, result: 'failing' }), detail, checks };
+}
