@@ -33,7 +33,7 @@ const DATABASE_CHECKS: ChecksByKind<DatabaseConfig['kind']> = {
   'rds-replica': REPLICA_CHECKS,
   none: [],
 };
-const GENERAL_CHECKS = [
+export const GENERAL_CHECKS = [
   targetGroupsCheck,
   ipv6Check,
   regionHeaderCheck,
@@ -55,8 +55,10 @@ export const listReadinessChecks = ({ database, services, traffic }: Application
   ...GENERAL_CHECKS,
 ];
 
-const ALL_CHECKS = [
-  ...[DATABASE_CHECKS, COMPUTE_CHECKS, TRAFFIC_CHECKS].flatMap((table) => Object.values(table).flat()),
+export const CHECKS_BY_KIND: ChecksByKind<string> = { ...DATABASE_CHECKS, ...COMPUTE_CHECKS, ...TRAFFIC_CHECKS };
+
+export const ALL_CHECKS: readonly ReadinessCheck[] = [
+  ...Object.values(CHECKS_BY_KIND).flat(),
   ...GENERAL_CHECKS,
   ...LOAD_CHECKS,
 ];

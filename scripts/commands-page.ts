@@ -1,0 +1,57 @@
+import { LOCAL_COMMANDS } from '../cli/local-commands.ts';
+import { remoteCommand } from '../cli/remote.ts';
+import type { RequiredRole } from '../core/base/people.ts';
+import { COMMANDS, type CommandSpec } from '../core/slack/commands.ts';
+import { renderTable, replaceSection } from './markdown.ts';
+
+const ROLE_NAMES: Readonly<Record<RequiredRole, string>> = {
+  anyone: 'anyone',
+  listed: 'listed people',
+  approver: 'approvers',
+};
+
+const toSentence = (text: string): string => `${text.charAt(0).toUpperCase()}${text.slice(1)}.`;
+
+/** Returns what a command prints for `--help`, as a block. A process for each command would take ten times as long. */
+async function renderHelp(printHelp: () => Promise<number>): Promise<string> {
+  const { log } = console;
+  const lines: string[] = [];
+  console.log = (line: string): void => void lines.push(line);
+  try {
+    if ((await printHelp()) !== 0 || lines.length === 0) throw new Error('a command printed no help');
+  } finally {
+    console.log = log;
+  }
+  return `\`\`\`text\n${lines.join('\n')}\n\`\`\``;
+}
+
+async function renderLocalCommands(): Promise<string> {
+  const parts: string[] = [];
+  for (const [name, { description, run }] of Object.entries(LOCAL_COMMANDS)) {
+    const help = await renderHelp(() => run(['--help']));
+    parts.push(`### muster ${name}\n${toSentence(description)}`, help);
+    // A help text names the subcommands that have a help text of their own.
+    for (const [, subcommand = ''] of help.matchAll(new RegExp(`muster ${name} (\\S+) --help`, 'g')))
+      parts.push(`#### muster ${name} ${subcommand}`, await renderHelp(() => run([subcommand, '--help'])));
+  }
+  return parts.join('\n\n');
+}
+
+/** Returns the page with today's commands and options. People write its other sections. */
+export async function renderCommandsPage(page: string): Promise<string> {
+  const rows = COMMANDS.map(({ usage, description, role, takesGroup, vote }: CommandSpec) => [
+    `\`${usage}\``,
+    toSentence(description),
+    ROLE_NAMES[role],
+    takesGroup === true || vote !== undefined ? 'yes' : 'no',
+  ]);
+  const sections = {
+    'In Slack and in a terminal': renderTable(['command', 'what it does', 'who', 'takes a group'], rows),
+    'Their options in a terminal': [
+      'Only `report` takes `--html`, `--markdown` and `--force`. Every command above takes the other options.',
+      await renderHelp(() => remoteCommand('report', ['--help'])),
+    ].join('\n\n'),
+    'Only in a terminal': await renderLocalCommands(),
+  };
+  return Object.entries(sections).reduce((text, [heading, body]) => replaceSection(text, heading, body), page);
+}

@@ -1,0 +1,26 @@
+import { readFileSync, writeFileSync } from 'node:fs';
+import { resolvePackagePath } from '../infra/package-path.ts';
+import { renderChecksPage } from './checks-page.ts';
+import { renderCommandsPage } from './commands-page.ts';
+import { configurationPage } from './configuration.ts';
+import { rightsPage } from './rights.ts';
+import { configSchema, SCHEMA_FILE } from './schema.ts';
+import { stepsPage } from './steps.ts';
+
+/** The pages that come from the code. Each function takes the present page, and keeps the parts that people write. */
+export const GENERATED_PAGES: Readonly<Record<string, (page: string) => string | Promise<string>>> = {
+  'docs/reference/commands.md': renderCommandsPage,
+  'docs/reference/configuration.md': (page) => configurationPage(page, JSON.parse(configSchema())),
+  'docs/reference/readiness-checks.md': renderChecksPage,
+  'docs/reference/rights.md': rightsPage,
+  'docs/reference/steps.md': stepsPage,
+};
+
+if (import.meta.main) {
+  writeFileSync(SCHEMA_FILE, configSchema());
+  for (const [page, render] of Object.entries(GENERATED_PAGES)) {
+    const path = resolvePackagePath(page);
+    writeFileSync(path, await render(readFileSync(path, 'utf8')));
+    console.log(page);
+  }
+}
