@@ -21,6 +21,9 @@ function listRegionCodes(region: string): readonly string[] {
   return [region, ...[direction, initials].map((middle) => `${area}${middle}${digit}`)];
 }
 
+/** Returns the form in ElastiCache's endpoints, such as `usw2`. */
+export const getShortRegionCode = (region: string): string => listRegionCodes(region).at(-1) ?? region;
+
 /** The labels before the registered domain, as words between dashes. */
 const toDashedSubdomain = (name: string): string => `-${name.toLowerCase().split('.').slice(0, -2).join('-')}-`;
 

@@ -2,10 +2,11 @@ import { getHostToResolve, listRecordNames } from '../../core/aws/alias.ts';
 import type { ApplicationConfig, ListenerConfig, ServiceConfig } from '../../core/base/config/schema.ts';
 import type { Side } from '../../core/base/side.ts';
 import { isWorkerService } from '../../core/plan/capacity-calls.ts';
+import { buildWebAcl, getBalancerVpcId, getSecurityGroupId } from './seed-protection.ts';
 import type { RegionalServices } from './services.ts';
 
 type Elb = RegionalServices['elb'];
-type ListenerSeed = Parameters<Elb['seedLoadBalancer']>[0]['listeners'][number];
+type ListenerSeed = Omit<Parameters<Elb['seedLoadBalancer']>[0]['listeners'][number], 'protocol'>;
 
 /** The port for users' requests. Further listeners use the next ports. */
 const USERS_PORT = 443;
@@ -15,6 +16,7 @@ const FURTHER_PORT = 8443;
 interface Balanced {
   readonly app: ApplicationConfig;
   readonly side: Side;
+  readonly accountId: string;
   /** Applications behind the same load balancer, in the order of muster.yaml; this one is among them. */
   readonly sharing: readonly ApplicationConfig[];
   /** The ARN of the listener that users reach, where `muster.yaml` names none. */
@@ -25,8 +27,8 @@ interface Balanced {
  * A target group that no load balancer forwards to has no healthy target, however well its tasks are. One load balancer serves all
  * applications that name it.
  */
-export function seedLoadBalancer(balanced: Balanced, { elb, acm }: RegionalServices): void {
-  const { app, side, sharing } = balanced;
+export function seedLoadBalancer(balanced: Balanced, { elb, acm, waf }: RegionalServices): void {
+  const { app, side, accountId, sharing } = balanced;
   if (!isBalanced(app, side)) return;
   const listener = listenerOf(app, side);
   const own = targetGroupsOf(app, side);
@@ -34,27 +36,27 @@ export function seedLoadBalancer(balanced: Balanced, { elb, acm }: RegionalServi
     const name = listener.activeTargetGroupArn.split('/')[1] ?? 'active';
     elb.seedTargetGroup({ region: app[side], name, arn: listener.activeTargetGroupArn });
   }
-  const arn = certificateOf(app, side);
-  acm.seedCertificate({ arn, domain: app.traffic.record, status: 'ISSUED', notAfter: new Date('2027-10-01') });
   const [first, ...others] = sharing.filter((one) => isBalanced(one, side));
   if (first !== app) return;
-  elb.seedLoadBalancer({
+  const certificateArns = [...new Set(sharing.flatMap(hostsOf))].map((domain) => {
+    const arn = `arn:aws:acm:${app[side]}:${accountId}:certificate/${domain.replace('*', 'any')}`;
+    acm.seedCertificate({ arn, domain, status: 'ISSUED', notAfter: new Date('2027-10-01') });
+    return arn;
+  });
+  const listeners = [...listenersOf(balanced, others), ...furtherListeners(side, others)];
+  const { arn } = elb.seedLoadBalancer({
     region: app[side],
     name: app.traffic[side].target.split('.')[0] ?? 'app',
     // Without a target group the application answers by itself.
     ...(own.length === 0 && listener === undefined ? {} : { dnsName: app.traffic[side].target }),
     hostedZoneId: app.traffic[side].zoneId,
     ipv6: app.traffic.ipv6,
-    listeners: [...listenersOf(balanced, others), ...furtherListeners(app, side, others)],
+    vpcId: getBalancerVpcId(app[side]),
+    securityGroupIds: [getSecurityGroupId(app, side, 'balancer')],
+    listeners: listeners.map((one) => ({ ...one, protocol: 'HTTPS', certificateArns })),
   });
+  waf.setWebAcl(arn, buildWebAcl(arn));
 }
-
-const certificateOf = (app: ApplicationConfig, side: Side): string =>
-  `arn:aws:acm:${app[side]}:${targetGroupsOf(app, side)[0]?.split(':')[4] ?? ''}:certificate/${app.traffic.record}`;
-const secured = (app: ApplicationConfig, side: Side) => ({
-  protocol: 'HTTPS' as const,
-  certificateArns: [certificateOf(app, side)],
-});
 
 /** The listener that `muster.yaml` names is the one that users reach, else that of the first target group. */
 function listenersOf({ app, side, frontArn }: Balanced, others: readonly ApplicationConfig[]): readonly ListenerSeed[] {
@@ -65,19 +67,21 @@ function listenersOf({ app, side, frontArn }: Balanced, others: readonly Applica
   const byPath =
     others.length === 0 ? [] : [app, ...others].flatMap((one, index) => pathRules(one, side, 10 + 5 * index));
   const listeners: ListenerSeed[] = groups.map((TargetGroupArn, index) => ({
-    ...secured(app, side),
     ...(frontArn !== undefined && listener === undefined && index === 0 ? { arn: frontArn } : {}),
     ...(fenced[index] === undefined ? {} : { arn: fenced[index] }),
     port: USERS_PORT + index + (listener === undefined ? 0 : 1),
     defaultActions: [{ Type: 'forward', TargetGroupArn }],
     ...(index === 0 && rules.length > 0 ? { rules: [...byPath, ...rules] } : {}),
   }));
-  const more = fenced.slice(groups.length).map((arn, index) => ({
-    ...secured(app, side),
-    arn,
-    port: USERS_PORT + groups.length + index,
-    defaultActions: [plain('200', 'ok')],
-  }));
+  // The standby listens on the ports of home's fenced listeners, too.
+  const usedCount = groups.length + (listener === undefined ? 0 : 1);
+  const more = fencedOf(app, 'home')
+    .slice(usedCount)
+    .map((arn, index) => ({
+      ...(side === 'home' && { arn }),
+      port: USERS_PORT + usedCount + index,
+      defaultActions: [plain('200', 'ok')],
+    }));
   return [
     ...(listener === undefined ? [] : [atMaintenance(listener, app.drill?.host ?? `ready.${getHostToResolve(app)}`)]),
     ...listeners,
@@ -86,15 +90,10 @@ function listenersOf({ app, side, frontArn }: Balanced, others: readonly Applica
 }
 
 /** Rules route users to the first target groups of other applications. Their further groups need healthy targets, too. */
-const furtherListeners = (
-  app: ApplicationConfig,
-  side: Side,
-  others: readonly ApplicationConfig[],
-): readonly ListenerSeed[] =>
+const furtherListeners = (side: Side, others: readonly ApplicationConfig[]): readonly ListenerSeed[] =>
   others
     .flatMap((other) => targetGroupsOf(other, side).slice(1))
     .map((TargetGroupArn, index) => ({
-      ...secured(app, side),
       port: FURTHER_PORT + index,
       defaultActions: [{ Type: 'forward', TargetGroupArn }],
     }));
@@ -170,7 +169,6 @@ export function hostsOf({ traffic, verify, drill }: ApplicationConfig): readonly
 const atMaintenance = ({ arn, activeTargetGroupArn }: ListenerConfig, host: string) => ({
   arn,
   port: USERS_PORT,
-  protocol: 'HTTPS' as const,
   defaultActions: [plain('503', '<h1>Back soon</h1>')],
   rules: [
     {

@@ -1,5 +1,7 @@
 import type { ApplicationConfig, ServiceConfig } from '../../core/base/config/schema.ts';
+import { getShortRegionCode } from '../../core/base/host-names.ts';
 import type { Side } from '../../core/base/side.ts';
+import { getVpcCidr, seedFlowLog } from './seed-protection.ts';
 import type { RegionalServices } from './services.ts';
 
 type Ecs = Extract<ServiceConfig, { kind: 'ecs' }>;
@@ -30,7 +32,7 @@ export function needsOf(app: ApplicationConfig, service: Ecs, side: Side, accoun
       { name: 'DATABASE', value: `${cluster}.proxy-0123456789ab.${region}.rds.amazonaws.com` },
       {
         name: 'CACHE',
-        value: `rediss://master.${cluster}.abc123.${side === 'home' ? 'use1' : 'usw2'}.cache.amazonaws.com`,
+        value: `rediss://master.${cluster}.abc123.${getShortRegionCode(region)}.cache.amazonaws.com`,
       },
     ],
   };
@@ -46,8 +48,9 @@ export function seedNeeds(app: ApplicationConfig, side: Side, services: Regional
   const ecs = app.services.filter((service) => service.kind === 'ecs');
   const clusters = new Map(ecs.map((service) => [service[side].cluster, service]));
   const seedNetwork = (VpcId: string, subnets: readonly string[]): void => {
-    const CidrBlock = side === 'home' ? '10.0.0.0/16' : '10.1.0.0/16';
+    const CidrBlock = getVpcCidr(side);
     const Routes = [{ DestinationCidrBlock: CidrBlock }, { DestinationCidrBlock: '0.0.0.0/0' }];
+    seedFlowLog(services, region, VpcId);
     services.ec2.seedNetwork(region, {
       vpcs: [{ VpcId, CidrBlock, CidrBlockAssociationSet: [{ CidrBlock }] }],
       routeTables: [{ RouteTableId: `rtb-of-${VpcId}`, VpcId, Routes, Associations: [{ Main: true }] }],

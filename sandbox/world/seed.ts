@@ -12,6 +12,7 @@ import type { PartialRule } from './partial-rules.ts';
 import type { RecordShape } from './records.ts';
 import { seedLoadBalancer } from './seed-balancers.ts';
 import { listIsolatedSubnets, needsOf, seedNeeds } from './seed-needs.ts';
+import { getSecurityGroupId, seedProtection } from './seed-protection.ts';
 import type { RegionalServices } from './services.ts';
 
 /** How the start of a world may differ from normal operation. */
@@ -110,10 +111,11 @@ export function seedApplications(
     seedDatabase(app, id, services, changes);
     for (const side of SIDES) {
       seedNeeds(app, side, services);
+      seedProtection(app, side, services);
       for (const service of app.services)
         seedService(app, service, side, services, changes, (region) => call(id, region));
       const sharing = Object.values(config.applications).filter((one) => isBehindSame(one, app, side));
-      seedLoadBalancer({ app, side, sharing, frontArn: changes.listenerArns?.[name]?.[side] }, services);
+      seedLoadBalancer({ app, side, accountId: id, sharing, frontArn: changes.listenerArns?.[name]?.[side] }, services);
       for (const { name: service, [side]: place } of app.services) {
         const blue = place.targetGroupArn;
         if (blue !== undefined && changes.blueGreen?.includes(service) === true)
@@ -171,6 +173,7 @@ function seedDatabase(app: ApplicationConfig, account: string, { rds }: Regional
         region: app.home,
         id: database.home,
         kmsKeyId: KEY(account, app.home),
+        securityGroupIds: [getSecurityGroupId(app, 'home', 'database')],
         parameterGroup: OWN_GROUP,
         tags: OWN_TAGS,
         instances: instances(database.home).map((one) => ({ ...one, parameterGroup: OWN_GROUP, tags: OWN_TAGS })),
@@ -180,6 +183,8 @@ function seedDatabase(app: ApplicationConfig, account: string, { rds }: Regional
         region: app.standby,
         id: database.standby,
         kmsKeyId: KEY(account, app.standby),
+        securityGroupIds: [getSecurityGroupId(app, 'standby', 'database')],
+        parameterGroup: OWN_GROUP,
         instances: instances(database.standby, changes.standbyClasses),
         ...forwarding,
         ...(changes.standbyVersion === undefined ? {} : { engineVersion: changes.standbyVersion }),
@@ -192,7 +197,7 @@ function seedDatabase(app: ApplicationConfig, account: string, { rds }: Regional
 }
 
 function describeReplica(
-  app: ReplicaApp,
+  app: ApplicationConfig & ReplicaApp,
   account: string,
   { engine, lag_ms, replicaBrokenFor_ms }: SeedChanges,
 ): SeedReplica {
@@ -202,7 +207,8 @@ function describeReplica(
     kmsKeyId: KEY(account, app[side]),
     instanceClass: 'db.r6g.large',
     subnetGroup: `${app.database[side]}-private`,
-    securityGroupIds: ['sg-0123456789abcdef0'],
+    securityGroupIds: [getSecurityGroupId(app, side, 'database')],
+    parameterGroup: 'team',
     backupRetention_days: 0,
   });
   return {
@@ -214,7 +220,6 @@ function describeReplica(
       ...describe('home'),
       backupRetention_days: 7,
       deletionProtection: true,
-      parameterGroup: 'team',
       tags: OWN_TAGS,
     },
     replica: describe('standby'),
@@ -270,6 +275,7 @@ function seedService(
       region,
       name: service[side].group,
       ...capacity,
+      securityGroupIds: [getSecurityGroupId(app, side, 'tasks')],
       subnetIds: listIsolatedSubnets(app, side) ?? [],
       ...(changes.instanceWeight === undefined ? {} : { weight: changes.instanceWeight }),
       ...(targetGroupArn === undefined ? {} : { targetGroupArns: [targetGroupArn] }),
@@ -299,6 +305,7 @@ function seedService(
     taskDefinition,
     desiredCount: capacity.desired,
     subnets,
+    securityGroupIds: [getSecurityGroupId(app, side, 'tasks')],
     ...(isByCodeDeploy ? { controller: 'CODE_DEPLOY' as const } : {}),
     ...(instances === undefined ? {} : { schedulingStrategy: 'DAEMON' as const }),
     ...(changes.drains === undefined ? {} : { drains: changes.drains }),

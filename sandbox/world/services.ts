@@ -2,6 +2,7 @@ import type { Identities } from '../../simulator/aws/identities.ts';
 import { createAcm } from '../../simulator/aws/services/acm.ts';
 import { createApplicationAutoScaling } from '../../simulator/aws/services/application-auto-scaling/application-auto-scaling.ts';
 import { createAutoScaling } from '../../simulator/aws/services/auto-scaling/auto-scaling.ts';
+import { createCloudTrail } from '../../simulator/aws/services/cloudtrail.ts';
 import { createCloudWatch } from '../../simulator/aws/services/cloudwatch/cloudwatch.ts';
 import { createCloudWatchLogs } from '../../simulator/aws/services/cloudwatch-logs.ts';
 import { createCodeBuild } from '../../simulator/aws/services/codebuild/codebuild.ts';
@@ -25,6 +26,7 @@ import { createSns } from '../../simulator/aws/services/sns/sns.ts';
 import { createSqs } from '../../simulator/aws/services/sqs.ts';
 import { createSsm } from '../../simulator/aws/services/ssm.ts';
 import { createSts } from '../../simulator/aws/services/sts.ts';
+import { createWaf } from '../../simulator/aws/services/wafv2.ts';
 import type { Clock } from '../../simulator/clock.ts';
 import type { WorldEnvironment } from '../../simulator/environment.ts';
 import type { Random } from '../../simulator/random.ts';
@@ -77,6 +79,8 @@ export function createRegionalServices(
     eventbridge: createEventBridge({ ...base, deliver }),
     scheduler: createScheduler({ ...base, deliver }),
     acm: createAcm(),
+    waf: createWaf(),
+    cloudtrail: createCloudTrail(),
     ecr: createEcr(),
     ssm: createSsm(),
     quotas: createServiceQuotas(),

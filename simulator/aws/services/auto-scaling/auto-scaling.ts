@@ -29,6 +29,7 @@ interface SeedGroup {
   readonly desired: number;
   readonly zones?: readonly string[];
   readonly subnetIds?: readonly string[];
+  readonly securityGroupIds?: readonly string[];
   readonly targetGroupArns?: readonly string[];
   readonly instanceType?: _InstanceType;
   /** `WeightedCapacity` of its instances: its sizes count units. */
@@ -107,7 +108,11 @@ function seedGroup(state: AutoScalingState, seed: SeedGroup): void {
   const ImageId = id.replace('lt-', 'ami-');
   const CreationDate = new Date(group.created_ms).toISOString();
   state.options.ec2?.putImage(seed.region, ImageId, { State: 'available', CreationDate });
-  state.options.ec2?.putLaunchTemplate(seed.region, id, { ImageId, InstanceType: group.instanceType });
+  state.options.ec2?.putLaunchTemplate(seed.region, id, {
+    ImageId,
+    InstanceType: group.instanceType,
+    SecurityGroupIds: [...(seed.securityGroupIds ?? [])],
+  });
   for (let index = 0; index < seed.desired / (seed.weight ?? 1); index += 1) state.seedInstance(group);
   state.reconcile(group);
 }

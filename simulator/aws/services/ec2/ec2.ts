@@ -1,6 +1,7 @@
 import type {
   AvailabilityZone,
   DescribeAvailabilityZonesRequest,
+  DescribeFlowLogsRequest,
   DescribeInstancesRequest,
   DescribeRouteTablesRequest,
   DescribeSecurityGroupsRequest,
@@ -8,6 +9,7 @@ import type {
   DescribeTransitGatewayVpcAttachmentsRequest,
   DescribeVpcsRequest,
   Filter,
+  FlowLog,
   Instance,
   RouteTable,
   SecurityGroup,
@@ -30,6 +32,7 @@ type SeedRouteTable = Seeded<RouteTable, 'RouteTableId'>;
 type SeedZone = Seeded<AvailabilityZone, 'ZoneName'>;
 type SeedSecurityGroup = Seeded<SecurityGroup, 'GroupId'>;
 type SeedAttachment = Seeded<TransitGatewayVpcAttachment, 'VpcId'>;
+type SeedFlowLog = Seeded<FlowLog, 'FlowLogId'>;
 type SeedInstance = Seeded<Instance, 'InstanceId'>;
 
 interface SeedNetwork {
@@ -39,6 +42,7 @@ interface SeedNetwork {
   readonly zones?: readonly SeedZone[];
   readonly securityGroups?: readonly SeedSecurityGroup[];
   readonly attachments?: readonly SeedAttachment[];
+  readonly flowLogs?: readonly SeedFlowLog[];
 }
 
 /** The operations of EC2 Auto Scaling on instances. */
@@ -60,6 +64,7 @@ interface Region {
   zones: SeedZone[];
   securityGroups: SeedSecurityGroup[];
   attachments: SeedAttachment[];
+  flowLogs: SeedFlowLog[];
   readonly instances: Map<string, SeedInstance>;
 }
 
@@ -76,6 +81,7 @@ export function createEc2(_options: ServiceOptions): Ec2 {
       zones: [],
       securityGroups: [],
       attachments: [],
+      flowLogs: [],
       instances: new Map<string, SeedInstance>(),
     };
     regions.set(region, known);
@@ -97,6 +103,7 @@ export function createEc2(_options: ServiceOptions): Ec2 {
         DescribeSecurityGroups: (input: DescribeSecurityGroupsRequest, call) => describeGroups(at(call.region), input),
         DescribeTransitGatewayVpcAttachments: (input: DescribeTransitGatewayVpcAttachmentsRequest, call) =>
           describeAttachments(at(call.region), input),
+        DescribeFlowLogs: (input: DescribeFlowLogsRequest, call) => describeFlowLogs(at(call.region), input),
         DescribeInstances: (input: DescribeInstancesRequest, call) => describeInstances(at(call.region), input, call),
       },
     },
@@ -107,6 +114,7 @@ export function createEc2(_options: ServiceOptions): Ec2 {
       known.routeTables = put(known.routeTables, network.routeTables, (one) => one.RouteTableId);
       known.zones = put(known.zones, network.zones, (one) => one.ZoneName);
       known.securityGroups = put(known.securityGroups, network.securityGroups, (one) => one.GroupId);
+      known.flowLogs = put(known.flowLogs, network.flowLogs, (one) => one.FlowLogId);
       known.attachments = put(known.attachments, network.attachments, (one) => one.VpcId);
     },
     putInstance: (region, instance) => {
@@ -192,6 +200,10 @@ function describeAttachments(region: Region, input: DescribeTransitGatewayVpcAtt
     state: (one) => [one.State],
   });
   return listed('TransitGatewayVpcAttachments', kept, input);
+}
+
+function describeFlowLogs({ flowLogs }: Region, input: DescribeFlowLogsRequest): object {
+  return listed('FlowLogs', filtered(flowLogs, input.Filter, { 'resource-id': (one) => [one.ResourceId] }), input);
 }
 
 function describeInstances(region: Region, input: DescribeInstancesRequest, call: Call): object {

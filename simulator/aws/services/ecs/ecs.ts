@@ -26,6 +26,7 @@ interface SeedEcsService {
   readonly drains?: boolean;
   readonly healthCheckGracePeriod_s?: number;
   readonly subnets?: readonly string[];
+  readonly securityGroupIds?: readonly string[];
   readonly status?: 'ACTIVE' | 'INACTIVE';
 }
 
@@ -188,6 +189,7 @@ function seedService(state: EcsState, seed: SeedEcsService): void {
     schedulingStrategy: seed.schedulingStrategy ?? 'REPLICA',
     drains: seed.drains ?? false,
     subnets: seed.subnets ?? [],
+    securityGroupIds: seed.securityGroupIds ?? [],
     capacityProviders: [],
     created_ms: state.now_ms(),
     status: seed.status ?? 'ACTIVE',

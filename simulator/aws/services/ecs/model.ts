@@ -50,6 +50,7 @@ export interface EcsServiceState {
   readonly drains: boolean;
   /** The subnets that give its tasks their addresses. If empty, tasks use the addresses of their instances. */
   readonly subnets: readonly string[];
+  readonly securityGroupIds: readonly string[];
   /** None: it has a launch type. */
   capacityProviders: readonly string[];
   readonly created_ms: number;

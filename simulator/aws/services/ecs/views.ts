@@ -54,7 +54,11 @@ export function showService(service: EcsServiceState): Service {
     schedulingStrategy: service.schedulingStrategy,
     ...(service.subnets.length === 0
       ? {}
-      : { networkConfiguration: { awsvpcConfiguration: { subnets: [...service.subnets] } } }),
+      : {
+          networkConfiguration: {
+            awsvpcConfiguration: { subnets: [...service.subnets], securityGroups: [...service.securityGroupIds] },
+          },
+        }),
     healthCheckGracePeriodSeconds: service.healthCheckGracePeriod_s,
     createdAt: new Date(service.created_ms),
   };

@@ -1,4 +1,5 @@
 import type {
+  DescribeListenerCertificatesInput,
   DescribeListenersInput,
   DescribeLoadBalancersInput,
   DescribeRulesInput,
@@ -28,6 +29,12 @@ export function describeOperations(state: ElbState): Record<string, Operation> {
     DescribeListeners: (input: DescribeListenersInput, call) => {
       const { items, marker } = records(listeners(state, input, call), input.PageSize, input.Marker);
       return { ...marker, Listeners: items.map(showListener) };
+    },
+    DescribeListenerCertificates: (input: DescribeListenerCertificatesInput, call) => {
+      const { certificateArns } = state.listener(call.region, required(input.ListenerArn, 'ListenerArn'));
+      const all = certificateArns.map((CertificateArn, index) => ({ CertificateArn, IsDefault: index === 0 }));
+      const { items, marker } = records(all, input.PageSize, input.Marker);
+      return { ...marker, Certificates: items };
     },
     DescribeRules: (input: DescribeRulesInput, call) => {
       const { items, marker } = records(rules(state, input, call), input.PageSize, input.Marker);
@@ -170,7 +177,7 @@ export function showListener(listener: ListenerState): Listener {
     Protocol: listener.protocol,
     ...(listener.certificateArns.length === 0
       ? {}
-      : { Certificates: listener.certificateArns.map((CertificateArn) => ({ CertificateArn })) }),
+      : { Certificates: [{ CertificateArn: listener.certificateArns[0] }] }),
     DefaultActions: [...(listener.rules.find((rule) => rule.priority === 'default')?.actions ?? [])],
   };
 }

@@ -5,7 +5,7 @@ import type { ServiceOptions } from '../regional/options.ts';
 import { attributeOperations } from './attributes.ts';
 import type { RoutedRequest } from './conditions.ts';
 import { describeOperations } from './describe.ts';
-import type { Probe, TargetGroupState } from './model.ts';
+import type { LoadBalancerState, Probe, TargetGroupState } from './model.ts';
 import { deregister, modifyOperations, register, shifted } from './modify.ts';
 import { byPriority, type Decision, decide, type Route, route } from './routing.ts';
 import { ruleOperations } from './rules.ts';
@@ -88,6 +88,8 @@ interface Elb extends TargetRegistry {
   setProbe(targetGroupArn: string, probe: Probe): void;
   /** Returns the decision of the load balancer's rules about a request, or undefined if no load balancer has this name. */
   decide(dnsName: string, request: RoutedRequest): Decision | undefined;
+  /** Returns the load balancer of this name, for a scenario that changes what no simulated call can. */
+  findLoadBalancer(dnsName: string): LoadBalancerState | undefined;
   /** The listener on a port of the load balancer of this name. */
   listenerArn(dnsName: string, port: number): string | undefined;
   /** Returns the route that the load balancer of this name gives a request now. */
@@ -106,6 +108,8 @@ export function createElb(options: ServiceOptions): Elb {
     if (found === undefined) throw new Error(`There is no target group ${arn}`);
     return found;
   };
+  const findLoadBalancer = (dnsName: string): LoadBalancerState | undefined =>
+    [...state.loadBalancers.values()].find((one) => one.dnsName === dnsName);
   const healthy = (arn: string): string[] => {
     const targets = state.targets(group(arn));
     return targets.filter((one) => state.health(group(arn), one).State === 'healthy').map((one) => one.id);
@@ -143,14 +147,15 @@ export function createElb(options: ServiceOptions): Elb {
       for (const target of group(arn).targets) if (target.id === id) target.state = 'healthy';
     },
     healthyTargets: healthy,
+    findLoadBalancer,
     decide: (dnsName, request) => decide(state, dnsName, request),
     listenerArn: (dnsName, port) => {
-      const balancer = [...state.loadBalancers.values()].find((one) => one.dnsName === dnsName);
+      const balancer = findLoadBalancer(dnsName);
       return balancer && state.listenersOf(balancer.arn).find((one) => one.port === port)?.arn;
     },
     route: (dnsName, request) => route(state, dnsName, request),
     awsName: (dnsName) => {
-      const found = [...state.loadBalancers.values()].find((one) => one.dnsName === dnsName);
+      const found = findLoadBalancer(dnsName);
       if (found === undefined) return undefined;
       const groups = state.targetGroupsOf(found.arn);
       // Route 53 Developer Guide, EvaluateTargetHealth: every target group that contains targets must have a healthy one.

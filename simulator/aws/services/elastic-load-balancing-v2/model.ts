@@ -29,6 +29,7 @@ export interface ListenerState {
   readonly loadBalancerArn: string;
   port: number;
   protocol: ProtocolEnum;
+  /** The first is the default one. DescribeListeners shows no other (API reference, Listener). */
   readonly certificateArns: readonly string[];
   /** By priority; the last one is the default rule. */
   rules: RuleState[];

@@ -14,6 +14,7 @@ import { instanceOperations } from './instances.ts';
 import { publishLag } from './lag.ts';
 import type { ClusterState, Commits, RdsEvent, WriterChange } from './model.ts';
 import { offerOperations } from './offers.ts';
+import { createParameterValues, type ParameterValues } from './parameters.ts';
 import { createProxies, type Proxies } from './proxies.ts';
 import { recordOperations } from './records.ts';
 import { publishReplicaLag } from './replica-lag.ts';
@@ -43,7 +44,7 @@ interface WriterChangeReport {
   readonly lost_ms: number;
 }
 
-export interface Rds extends RdsControls, Pick<Proxies, 'seedProxy'> {
+export interface Rds extends RdsControls, Pick<Proxies, 'seedProxy'>, Pick<ParameterValues, 'setParameters'> {
   readonly service: Service;
   /** A global database as it stands after months of service: everything available and connected. */
   seedGlobal(seed: SeedGlobal): void;
@@ -125,8 +126,10 @@ export function createRds(options: RdsOptions): Rds {
       .filter((one) => id === undefined || one.globalClusterId === id.toLowerCase())
       .map((one) => report(state, one));
   const { seedProxy, operations: proxyOperations } = createProxies();
+  const { setParameters, operations: parameterOperations } = createParameterValues(state);
   return {
     seedProxy,
+    setParameters,
     service: {
       id: 'rds',
       schemas,
@@ -138,6 +141,7 @@ export function createRds(options: RdsOptions): Rds {
         ...recordOperations(state),
         ...offerOperations(state),
         ...proxyOperations,
+        ...parameterOperations,
       },
     },
     seedGlobal: (seed) => seedGlobal(state, seed),

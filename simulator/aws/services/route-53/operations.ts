@@ -58,7 +58,7 @@ export function zoneOperations(zones: Zones, rules: ChangeRules, view: DnsView, 
     GetHostedZone: (input: Route53.GetHostedZoneRequest): Output<Route53.GetHostedZoneCommandOutput> => {
       const zone = zones.get(input.Id);
       const HostedZone = describeZone(zone);
-      if (zone.isPrivate) return { HostedZone };
+      if (zone.isPrivate) return { HostedZone, VPCs: zone.vpcs as Route53.VPC[] };
       return { HostedZone, DelegationSet: { NameServers: zone.nameServers.map((server) => server.name) } };
     },
     UpdateHostedZoneFeatures: (

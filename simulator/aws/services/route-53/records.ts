@@ -23,6 +23,7 @@ export interface Zone {
   /** Fully qualified. */
   readonly name: string;
   readonly isPrivate: boolean;
+  readonly vpcs: readonly { readonly VPCId: string; readonly VPCRegion: string }[];
   readonly comment: string | undefined;
   readonly hasAcceleratedRecovery: boolean;
   readonly callerReference: string;

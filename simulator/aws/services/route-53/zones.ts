@@ -8,6 +8,8 @@ export interface ZoneSeed {
   readonly id?: string;
   readonly name: string;
   readonly isPrivate?: boolean;
+  /** The VPCs that resolve a private zone. */
+  readonly vpcs?: Zone['vpcs'];
   readonly comment?: string;
   readonly acceleratedRecovery?: boolean;
   readonly records?: readonly ResourceRecordSet[];
@@ -60,6 +62,7 @@ export class Zones {
       id,
       name,
       isPrivate: seed.isPrivate ?? false,
+      vpcs: seed.vpcs ?? [],
       comment: seed.comment,
       hasAcceleratedRecovery: seed.acceleratedRecovery ?? false,
       callerReference: draws.uuid(),
