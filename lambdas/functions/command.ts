@@ -208,15 +208,12 @@ async function handleAction(context: RequestContext, payload: ActionPayload, inb
   const view =
     operation === undefined || !isReasonModalKind(modalKind)
       ? renderRefusalModal(refuse('button-unknown'))
-      : renderStopModal(modalKind, operation, ids?.round ?? 0);
+      : renderStopModal(modalKind, await vetoIfArmed(context, operation, payload.user), ids?.round ?? 0);
   // To stop no dialog is needed.
   const refusal = refuse('confirmation-not-opened', {
     application: operation?.application ?? '<application>',
   });
-  await Promise.all([
-    showModal(context, payload, viewId, view, refusal),
-    operation && isReasonModalKind(modalKind) && vetoIfArmed(context, operation, payload.user),
-  ]);
+  await showModal(context, payload, viewId, view, refusal);
 }
 
 /** Shows a dialog in place of the loading view. If Slack does not show it, `refusal` appears below the message. */

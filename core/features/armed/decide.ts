@@ -1,7 +1,7 @@
 import type { ApplicationConfig } from '../../base/config/schema.ts';
 import { formatDuration } from '../../base/units.ts';
 import { getDatabaseRules, getMoveRules } from '../../data/kinds.ts';
-import { canRunUnattended, isArmedRequest } from '../../engine/armed.ts';
+import { canRunUnattended, isArmedRequest, MUSTER_IDENTITY } from '../../engine/armed.ts';
 import { formatStoreName } from '../../engine/format/stores.ts';
 import { getElapsed_s } from '../../engine/format/text.ts';
 import type { PersonLock } from '../../engine/ledger.ts';
@@ -125,7 +125,7 @@ const MAX_READINESS_AGE_S = 2 * 3_600;
 export const ARMED_COOLDOWN_S = 24 * 3_600;
 
 function findLedgerHold(facts: ArmedFacts): ArmedHold | undefined {
-  const { app, now, operations, readiness, readinessCheckedAt: checkedAt } = facts;
+  const { app, now, readiness, readinessCheckedAt: checkedAt } = facts;
   if (facts.locks.length > 0) return createArmedHold('locked', 'a person has locked it');
   const wasReadinessChecked = checkedAt !== undefined && readiness.passed.length > 0;
   if (!wasReadinessChecked || getElapsed_s(checkedAt, now) >= MAX_READINESS_AGE_S)
@@ -136,6 +136,7 @@ function findLedgerHold(facts: ArmedFacts): ArmedHold | undefined {
   // The outage itself leaves home's part of every check without an answer.
   if (readiness.findings.some(({ verdict, since }) => verdict === 'unknown' && since < lostSince))
     return createArmedHold('not-ready', 'a readiness check of the standby had no answer before this outage');
+  const operations = facts.operations.filter((other) => !wasWithdrawn(other, lostSince));
   if (
     operations.some(
       (other) => isArmedRequest(other) && getElapsed_s(other.request.requestedAt ?? now, now) < ARMED_COOLDOWN_S,
@@ -149,6 +150,16 @@ function findLedgerHold(facts: ArmedFacts): ArmedHold | undefined {
   return wasPromoteStopped
     ? createArmedHold('needs-people', 'people have stopped a promote during this outage')
     : undefined;
+}
+
+/**
+ * Returns whether Muster gave up its own request before anything moved, because home answered: by an abort in the veto
+ * window, or by a failed check after it. A request that failed in the present silence would only fail again.
+ */
+function wasWithdrawn({ request, abort, ended, noReturn, home }: Operation, lostSince: string): boolean {
+  if (!isArmedRequest({ request }) || noReturn !== undefined) return false;
+  if (abort !== undefined) return abort.identity === MUSTER_IDENTITY;
+  return ended?.outcome === 'failed' && (home.answeredAt !== undefined || lostSince > request.draftedAt);
 }
 
 function findPlanHold(

@@ -123,5 +123,7 @@ function formatRouting(status: StatusFacts): string | undefined {
 /** Returns what an armed application lets Muster do now. */
 export function formatArmedStatus(status: ApplicationStatus): string {
   if (status.locks.length > 0) return '*Armed,* but the lock keeps Muster from promoting it.';
-  return isAwayFromHome(status) ? '*Armed* once it is home again.' : '*Armed:* Muster may promote it by itself.';
+  return isAwayFromHome(status)
+    ? '*Armed* once it is home again.'
+    : '*Armed:* Muster promotes it by itself only if all of home is silent.';
 }

@@ -3,6 +3,7 @@ import { KIND_TRAITS } from '../../base/kinds.ts';
 import { assertNever } from '../../base/refusals.ts';
 import { formatCount } from '../../base/units.ts';
 import { canRequestCount, getApprovalRule } from '../../engine/approvals.ts';
+import { findOpenVetoWindow } from '../../engine/armed.ts';
 import { STAY_CHOICE } from '../../engine/drafts.ts';
 import {
   type Block,
@@ -202,9 +203,22 @@ export function renderReasonModal(kind: ReasonModalKind, operation: Operation, r
     REASON_MODAL,
     metadata,
     prefixIfDrill(withPendingPlan(operation).plan, title),
-    [section(effectText), renderReasonInput()],
+    [...formatVetoEffect(operation).map((text) => section(text)), section(effectText), renderReasonInput()],
     title,
   );
+}
+
+/** Returns whether the press that opened the dialog has kept Muster from its own move. */
+function formatVetoEffect(operation: Operation): readonly string[] {
+  const { application, rounds } = operation;
+  if (findOpenVetoWindow(operation) !== undefined)
+    return [`*Muster will still move ${application} by itself,* unless an approver sends this in time.`];
+  const { armedHold, decision } = rounds.at(-1) ?? {};
+  return armedHold === undefined || decision !== undefined
+    ? []
+    : [
+        `*Muster will no longer move ${application} by itself,* even if you close this. People can still approve the request.`,
+      ];
 }
 
 const REASON_MODAL_TITLES = { decline: 'Decline', abort: 'Abort' } as const satisfies Record<ReasonModalKind, string>;

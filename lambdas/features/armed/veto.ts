@@ -3,11 +3,22 @@ import { findOpenVetoWindow, type VetoPoll } from '../../../core/engine/armed.ts
 import type { Operation } from '../../../core/engine/operation.ts';
 import { invokeMusterFunction } from '../../aws/functions.ts';
 import { STANDARD_RETRY } from '../../base/clients.ts';
+import { tryCall } from '../../base/errors.ts';
+import { logError } from '../../base/log.ts';
 import type { Dependencies } from '../../engine/dependencies.ts';
+import { loadOperation } from '../../engine/ledger.ts';
 
-/** The press of Decline or Abort prevents Muster's own move at once. The dialog that follows ends the request. */
-export async function vetoIfArmed(deps: Dependencies, operation: Operation, user: string): Promise<void> {
-  if (findOpenVetoWindow(operation) === undefined || findIdentity(deps.config, user) === undefined) return;
+/**
+ * An approver's press of Decline or Abort prevents Muster's own move at once. The dialog that follows ends the request.
+ * Returns the operation as the press has left it, so that the dialog says only what was recorded.
+ */
+export async function vetoIfArmed(deps: Dependencies, operation: Operation, user: string): Promise<Operation> {
+  if (findOpenVetoWindow(operation) === undefined || findIdentity(deps.config, user)?.approver !== true)
+    return operation;
   const veto: VetoPoll = { armed: operation.id, isVetoed: true };
-  await invokeMusterFunction(deps.environment, 'approve', veto, 'RequestResponse', STANDARD_RETRY);
+  const result = await tryCall(
+    invokeMusterFunction(deps.environment, 'approve', veto, 'RequestResponse', STANDARD_RETRY),
+  );
+  if (!result.ok) logError('approve did not take a veto', { failure: result.failure });
+  return (await loadOperation(deps.ledger, operation.id)) ?? operation;
 }

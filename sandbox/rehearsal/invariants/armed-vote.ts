@@ -61,7 +61,7 @@ export function listArmedFaults(call: ArmedCall, scene: Scene): readonly string[
     'no person has locked it': !wasLocked(name, voted_ms, scene),
     'the standby is ready': wasReady(name, voted_ms, scene),
     'the loss is within the limit': losses_s.every((loss_s) => loss_s !== null && loss_s <= maxLoss_s),
-    'it is Muster’s only request in 24 hours': countRequests(name, voted_ms, scene) === 1,
+    'it is Muster’s only request in 24 hours, apart from withdrawn ones': countRequests(name, voted_ms, scene) === 1,
   };
   return Object.entries(conditions).flatMap(([what, isTrue]) =>
     isTrue ? [] : [`${operation} has Muster’s own vote, and it is not true that ${what}`],
@@ -112,4 +112,11 @@ function wasReady(name: string, at_ms: number, { world, book }: Scene): boolean 
 const countRequests = (name: string, at_ms: number, { world, book }: Scene): number =>
   book
     .events(world.streams.app(name), 'operation-started')
-    .filter(({ event }) => event.by === 'Muster' && at_ms - Date.parse(event.at) < 24 * HOUR_MS).length;
+    .filter(({ event }) => event.by === 'Muster' && at_ms - Date.parse(event.at) < 24 * HOUR_MS)
+    .filter(({ event }) => !wasWithdrawn(world, event.data.operation, at_ms)).length;
+
+function wasWithdrawn(world: World, id: string, before_ms: number): boolean {
+  const { ended, abort, noReturn } = world.operation(id) ?? {};
+  if (ended === undefined || Date.parse(ended.at) > before_ms || noReturn !== undefined) return false;
+  return abort === undefined ? ended.outcome === 'failed' : abort.identity === 'Muster';
+}

@@ -22,6 +22,7 @@ import type { PlanFacts } from '../../../core/plan/plan.ts';
 import { renderRootMessage } from '../../../core/slack/messages/root.ts';
 import { checkRecordSetsOfArmedApp } from '../../../core/traffic/record/checks.ts';
 import { findDuePage } from '../../../lambdas/engine/page.ts';
+import { FAILOVER } from '../acts.ts';
 import { config, fold, HOME, later, opening, planned, STANDBY, shop, timed, vote } from '../fixture.ts';
 
 type Change = NonNullable<Parameters<typeof config>[0]>;
@@ -68,8 +69,15 @@ const summarize = (decision: { does: string; why?: string }): string => decision
 const ANNOUNCED = timed({ type: 'armed-announced', by: 'muster', data: { via: 'page', at: later(7) } }, 7);
 const requestBy = (requester: string, from = PLANNED, terms = TERMS) =>
   opening(from.plan, from.facts, requester, terms);
-const ended = (requester: string, outcome: 'declined' | 'aborted' | 'expired', at_s: number): Operation =>
+const ended = (requester: string, outcome: 'declined' | 'aborted' | 'expired' | 'failed', at_s: number): Operation =>
   fold([...requestBy(requester), timed({ type: 'operation-ended', by: 'muster', data: { outcome, why: '' } }, at_s)]);
+const abortedBy = (identity: string): Operation => ({
+  ...ended(MUSTER_IDENTITY, 'aborted', -10),
+  abort: { identity, slackUser: identity, reason: '', at: later(-11), clickId: '' },
+});
+const FAILED = ended(MUSTER_IDENTITY, 'failed', -10);
+const FAILED_EARLIER = { ...FAILED, request: { ...FAILED.request, draftedAt: later(-900) } };
+const MOVED_EARLIER: Operation = { ...FAILED_EARLIER, noReturn: { how: 'called', act: FAILOVER, at: later(-800) } };
 const LOCK = { seq: 1, by: 'ana', at: later(-500), reason: 'a migration' };
 const finding = (verdict: 'fail' | 'warn' | 'unknown', since_s = 0) => ({
   readiness: {
@@ -104,6 +112,11 @@ describe('the decision', () => {
     ['move', 'a check has had no answer since the outage began', finding('unknown', -50)],
     ['not-ready', 'readiness failed', finding('fail')],
     ['used', 'Muster has asked today', { operations: [ended(MUSTER_IDENTITY, 'expired', -10)] }],
+    ['move', 'Muster withdrew its request in the veto window', { operations: [abortedBy(MUSTER_IDENTITY)] }],
+    ['move', 'its request failed without a move, and home answered since', { operations: [FAILED_EARLIER] }],
+    ['used', 'its request failed in this outage', { operations: [FAILED] }],
+    ['used', 'its request failed after the point of no return', { operations: [MOVED_EARLIER] }],
+    ['used', 'a person aborted its request', { operations: [abortedBy('ana')] }],
     ['needs-people', 'people declined in this outage', { operations: [ended('ana', 'declined', -10)] }],
     ['needs-people', 'people aborted in this outage', { operations: [ended('ana', 'aborted', -10)] }],
     ['needs-people', 'it is not armed', { app: shop() }],

@@ -143,11 +143,12 @@ describe('approve, during a veto window that ends at second 70', () => {
 });
 
 test.each<[string, readonly Timed[], string, number]>([
-  ['a listed person in the window', ANNOUNCED, 'U0BO', 1],
+  ['an approver in the window', ANNOUNCED, 'U0BO', 1],
+  ['a listed person who is no approver', ANNOUNCED, 'U0DEE', 0],
   ['a guest', ANNOUNCED, 'U0GUEST', 0],
   ['a listed person after the approval', APPROVED, 'U0BO', 0],
   ['a listed person on a person’s request', requestBy('ana'), 'U0BO', 0],
-])('the press of Decline is a veto only from a listed person in the window: %s', async (_, events, user, count) => {
+])('the press of Decline is a veto only from an approver in the window: %s', async (_, events, user, count) => {
   const calls = fakeAws({ Invoke: {} });
   await vetoIfArmed(createWorld(30), fold(events), user);
   expect(listInvocations(calls)).toEqual(
