@@ -229,6 +229,8 @@ const FUNCTION_GRANTS: Readonly<Record<string, GrantBuilder>> = {
           'watch',
           'placement',
           ...OPERATION_STREAMS,
+          // A lock ends the repeated pages of an outage.
+          'lock',
           ...listStreamsReadForArmedVote(deployment),
         ]),
       ],

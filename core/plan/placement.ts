@@ -14,6 +14,8 @@ export interface HealthAnswer {
   readonly detail: string;
   /** The answer's `Content-Type` and `Server`. They distinguish the application from a static page. */
   readonly signature?: string;
+  /** The handshake failed, so the answer depends on no task and no database. */
+  readonly isTlsError?: true;
   /** Left out for a single request. Of several, `result` is `ok` if at least half pass. */
   readonly checks?: Checks;
 }

@@ -66,7 +66,11 @@ export const toFrontDoorProbe = (what: string, answer: Placement['users']): Prob
   part: 'frontDoor',
   what,
   ...(answer.known
-    ? { result: answer.value.result, detail: answer.value.detail }
+    ? {
+        result: answer.value.result,
+        detail: answer.value.detail,
+        ...(answer.value.checks && { checks: answer.value.checks }),
+      }
     : { result: 'untold', detail: answer.why }),
 });
 

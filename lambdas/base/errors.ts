@@ -1,5 +1,6 @@
 import { type FailureCause, known, type Observed, unknown } from '../../core/base/observed.ts';
 import type { Result } from '../../core/base/result.ts';
+import { formatConnectionError } from './connection-errors.ts';
 import { startStopwatch } from './stopwatch.ts';
 
 /**
@@ -73,14 +74,11 @@ export function toCallFailure(error: unknown, waited_ms = 0): AwsCallFailure {
     };
   }
   if (status === undefined || name === 'TimeoutError')
-    return { kind: 'silent', text: sdkError.says ?? formatNoAnswer(waited_ms) };
+    return { kind: 'silent', text: sdkError.says ?? formatConnectionError(error) ?? formatNoAnswer(waited_ms) };
   return status >= 500 ? { kind: 'failing', code: name, text } : { kind: 'refused', code: name, text };
 }
 
-/**
- * Returns, for example, `no answer in 1.2 s`. Leaves the time out if there was none, because the connection was
- * refused.
- */
+/** Returns, for example, `no answer in 1.2 s`. Leaves the time out if the connection broke at once. */
 export const formatNoAnswer = (waited_ms: number): string =>
   waited_ms < 100 ? 'no answer' : `no answer in ${Math.round(waited_ms / 100) / 10} s`;
 

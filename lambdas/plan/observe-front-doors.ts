@@ -9,6 +9,7 @@ import { findSideByHeader } from '../aws/traffic.ts';
 import { resolveFirstAddress, sendHttpsRequest } from '../aws/web.ts';
 import { getClientOptions } from '../base/client-options.ts';
 import { type ClientOptions, createBestEffortRetry } from '../base/clients.ts';
+import { formatConnectionError, isTlsError } from '../base/connection-errors.ts';
 import { toObserved, tryCall } from '../base/errors.ts';
 import { FENCE_MARKER } from '../compute/block-rule.ts';
 import { observeActiveTargetGroup } from './active-target-group.ts';
@@ -22,7 +23,8 @@ export async function observeFrontDoors(
 ): Promise<NonNullable<Topology['frontDoors']>> {
   const at = new Date().toISOString();
   const [publicNameAnswer, standbyAnswer, behindPage, showsPageResult] = await Promise.all([
-    probeHealth(app, undefined, timeout_ms),
+    // Behind a CDN, the load balancers may be closed to Muster.
+    probeHealth(app, undefined, timeout_ms, app.verify.regionHeader === undefined ? 1 : checkCount),
     probeHealth(app, 'standby', timeout_ms, checkCount),
     probeBehindPage(app, timeout_ms, checkCount),
     app.listener &&
@@ -72,7 +74,7 @@ export async function probeHealth(
   const addressResult = await tryCall(resolveFirstAddress(resolvers, hostname, timeout_ms));
   if (!addressResult.ok) return unknown(`none of the resolvers ${resolvers.join(', ')} answered`);
   const address = addressResult.value;
-  if (address === undefined) return known({ result: 'failing', detail: 'the name does not resolve' });
+  if (address === undefined) return known({ result: 'failing', detail: 'the name does not resolve in DNS' });
   const observations = await repeatCheck(checkCount, () => requestHealth(app, side, address, timeout_ms));
   const [first, ...others] = observations.flatMap((observed) => (observed.known ? [observed.value] : []));
   return first === undefined ? observations[0] : known(mergeAnswers([first, ...others], doHalfOfChecksPass));
@@ -85,9 +87,12 @@ async function requestHealth(
   timeout_ms: number,
 ): Promise<Observed<HealthAnswer>> {
   const { healthUrl, regionHeader } = app.verify;
-  const probeResult = await tryCall(sendHttpsRequest('GET', healthUrl, address, timeout_ms));
-  if (!probeResult.ok)
-    return known({ result: 'silent', detail: probeResult.failure.text.replace(/ from \S+ within .*/, '') });
+  const request = sendHttpsRequest('GET', healthUrl, address, timeout_ms);
+  const probeResult = await tryCall(request);
+  if (!probeResult.ok) {
+    const silence = { result: 'silent', detail: probeResult.failure.text.replace(/ from \S+ within .*/, '') } as const;
+    return known((await request.then(() => undefined, toConnectionFailure)) ?? silence);
+  }
   const { status, body, headers } = probeResult.value;
   const answeringSide = findSideByHeader(probeResult.value, app);
   // A CDN sends the request to the origin that it has chosen, and answers 502 or 504 itself if that one is silent.
@@ -102,4 +107,11 @@ async function requestHealth(
     detail: `HTTP ${status}`,
     signature,
   });
+}
+
+/** Returns undefined if the error does not tell why the request failed. */
+export function toConnectionFailure(error: unknown): HealthAnswer | undefined {
+  const detail = formatConnectionError(error);
+  if (detail === undefined) return undefined;
+  return isTlsError(error) ? { result: 'failing', detail, isTlsError: true } : { result: 'silent', detail };
 }

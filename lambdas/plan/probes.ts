@@ -19,6 +19,7 @@ import { startStopwatch } from '../base/stopwatch.ts';
 import { startWaitBudget, withWaitBudget } from '../base/wait-budget.ts';
 import { FENCE_MARKER } from '../compute/block-rule.ts';
 import { type ObservationLimits, UNBATCHED_CLIENTS } from './limits.ts';
+import { toConnectionFailure } from './observe-front-doors.ts';
 import { repeatCheck } from './repeat-check.ts';
 
 /** An observed service. If it is unknown, `failure` says how AWS failed to answer. */
@@ -156,7 +157,7 @@ export async function probeHomeFrontDoor(app: ApplicationConfig, timeout_ms: num
   const answers = await repeatCheck(checkCount, () =>
     sendHttpsRequest('GET', verify.healthUrl, address, remaining_ms).then(
       (response) => toHomeAnswer(response, app),
-      toSilence,
+      (error: unknown): ProbeAnswer => toConnectionFailure(error) ?? toSilence(),
     ),
   );
   return { ...subject, ...mergeAnswers(answers, doChecksPass) };

@@ -5,6 +5,7 @@ import { evaluateHomePart, type HomePart, type Probe } from '../../plan/home.ts'
 import { canReachWriter, getUserAccess, type Placement } from '../../plan/placement.ts';
 import { listRegionProbes, summarizeUsers, toFrontDoorProbe, type UsersObserved } from '../../plan/users.ts';
 import type { Alert } from './alerts.ts';
+import { findFailedChecks, isShareFailing } from './failed-checks.ts';
 
 /**
  * The state of the service for an application's users. `served`: all works. `at-risk`: users can write, but part of
@@ -85,9 +86,13 @@ function listAvailabilityProbes(
     return reachesWriter.known && !reachesWriter.value && region !== writerRegion;
   });
   const regions = [...new Set([intendedRegion, ...routedTo])];
+  const usersProbe = toFrontDoorProbe(`users at ${new URL(app.verify.healthUrl).hostname}`, placement.users);
+  // While a share of requests fails, a single one that passes proves nothing.
+  const isLuck =
+    usersProbe.result === 'ok' && !usersProbe.checks && findFailedChecks(placement, intendedRegion) !== undefined;
   return [
     ...cutOffRegions.map((region) => buildFailedWriteProbe(placement, region, writerRegion)),
-    toFrontDoorProbe(`users at ${new URL(app.verify.healthUrl).hostname}`, placement.users),
+    ...(isLuck ? [] : [usersProbe]),
     ...regions.flatMap((region) =>
       listRegionProbes(placement, app, region).map((probe) => (regions.length > 1 ? withRegion(probe, region) : probe)),
     ),
@@ -154,8 +159,12 @@ export function buildAvailabilityChange(
   const failedProbeCount = samples.filter(
     ({ placement: { users } }) => users.known && users.value.result !== 'ok',
   ).length;
+  const failingShareCount = samples.filter(
+    ({ placement }) => findFailedChecks(placement, intendedRegion)?.isShare,
+  ).length;
   const isPartial =
     users.canWrite === 'some' ||
+    (availability !== 'served' && failingShareCount > samples.length / 2) ||
     (availability === 'at-risk' && failedProbeCount > 1 && failedProbeCount < samples.length);
   const span_s = getElapsed_s(firstChanged.placement.at, samples.at(-1)?.placement.at ?? firstChanged.placement.at);
   return {
@@ -177,7 +186,7 @@ export function collectWatchEvidence(
 ): Omit<WatchEvidence, 'looked'> {
   const probes = listAvailabilityProbes(placement, app, intendedRegion);
   const formatProbe = ({ what, detail }: Probe): string => `${what}: ${detail}`;
-  const isOk = ({ result }: Probe): boolean => result === 'ok';
+  const isOk = ({ result, checks }: Probe): boolean => result === 'ok' && !(checks && isShareFailing(checks));
   const isAway = intendedRegion === app.standby;
   const silentTargets = [...(isAway ? [app.home] : []), app.standby].filter((region) =>
     isTargetSilent(placement, app, region),

@@ -5,6 +5,7 @@ import type { Placement } from '../../plan/placement.ts';
 import { summarizeUsers } from '../../plan/users.ts';
 import { listAvailabilityChanges } from '../../steps/report/detected-outage.ts';
 import { collectWatchEvidence, evaluateAvailability } from './availability.ts';
+import { findFailedChecks } from './failed-checks.ts';
 import { type AvailabilityChange, areUsersAffected } from './notifications.ts';
 
 /** An outage that lasts so long is no flap. People who read of the recovery before it have stopped looking. */
@@ -37,7 +38,7 @@ export function findLastingOutage(
   intendedRegion: string,
 ): AvailabilityChange | undefined {
   const lastChange = listLastingDampedChanges(history, placement.at).at(-1);
-  const hasUserProbeFailed = placement.users.known && placement.users.value.result !== 'ok';
+  const hasUserProbeFailed = findFailedChecks(placement, intendedRegion) !== undefined;
   const isNotServed = evaluateAvailability(placement, app, intendedRegion) === 'not-served';
   if (lastChange === undefined || !(isNotServed || hasUserProbeFailed)) return undefined;
   const { service, was, since } = lastChange;

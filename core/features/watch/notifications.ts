@@ -19,6 +19,10 @@ const ALERT_COOLDOWN_MS = 3_600_000;
 export const areUsersAffected = ({ service, isPartial }: AvailabilityChange): boolean =>
   service === 'not-served' || isPartial === true;
 
+/** Failures for some users rank between a failing part and an outage. */
+const rankChange = ({ service, isPartial }: AvailabilityChange): number =>
+  getSeverity(service) + (service === 'at-risk' && isPartial ? 0.5 : 0);
+
 /** Returns the state that people know, from the newest events of watch#. Pure. */
 export function getReportedAvailability(history: readonly LedgerEvent[]): Availability {
   return listAvailabilityChanges(history).at(-1)?.data.service ?? 'served';
@@ -54,7 +58,9 @@ export function findWorstAvailabilityChange(history: readonly LedgerEvent[]): Av
   const changes = listAvailabilityChanges(history).map(({ data }) => data);
   const outageChanges = changes.slice(changes.findLastIndex(({ service }) => service === 'served') + 1);
   const notServedChanges = outageChanges.filter(({ service }) => service === 'not-served');
-  return notServedChanges.find(({ isPartial }) => !isPartial) ?? notServedChanges[0] ?? outageChanges[0];
+  return (
+    notServedChanges.find(({ isPartial }) => !isPartial) ?? outageChanges.find(areUsersAffected) ?? outageChanges[0]
+  );
 }
 
 /**
@@ -71,7 +77,7 @@ export function shouldAnnounceAlert(sentAt: string, history: readonly LedgerEven
  * Returns where people hear of a change. A state worse than all others in this outage is a new message in the channel,
  * and a page if users are not served. So is a damped outage that lasts, and a partial one that reaches all users.
  * Every other change redraws that message and adds a line to its thread.
- * So a home that flaps quickly causes two messages at most, however long it does. Pure.
+ * So a home that flaps quickly causes three messages at most, however long it does. Pure.
  */
 export function chooseWatchMessageDestination(
   update: AvailabilityChange | ReceivedAlert,
@@ -79,12 +85,11 @@ export function chooseWatchMessageDestination(
   now_ms: number,
 ): 'channel' | PostedMessage {
   if (!('service' in update) || update.isAfterMove === true || update.isLasting === true) return 'channel';
-  const { service } = update;
   const outageEvents = earlierEvents.filter(({ at }) => now_ms - Date.parse(at) < SAME_OUTAGE_WINDOW_MS);
   const lastMessage = outageEvents.findLast((event) => event.type === 'watch-told');
   // A move has ended that outage, so this is another one.
   if (lastMessage?.type !== 'watch-told' || listAvailabilityChanges(outageEvents).at(-1)?.data.movedTo !== undefined)
     return 'channel';
-  const worstSeverity = Math.max(...listAvailabilityChanges(outageEvents).map(({ data }) => getSeverity(data.service)));
-  return getSeverity(service) > worstSeverity ? 'channel' : lastMessage.data;
+  const worstSeverity = Math.max(...listAvailabilityChanges(outageEvents).map(({ data }) => rankChange(data)));
+  return rankChange(update) > worstSeverity ? 'channel' : lastMessage.data;
 }

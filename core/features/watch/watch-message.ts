@@ -129,7 +129,7 @@ const formatSilentTargetAdvice = (name: string, region: string): string =>
 const formatWhoDecides = ({ armed }: Pick<ApplicationConfig, 'armed'>, { isAway }: WatchEvidence): string =>
   armed === undefined || isAway
     ? 'Nothing moves before people approve it.'
-    : 'It is armed: Muster checks every minute whether it may promote by itself.';
+    : 'It is armed: Muster promotes by itself only if all of home is silent.';
 
 /** Returns the region that the name of a check ends with. The users' own path has none. */
 const findProbeRegion = (probeText: string): string | undefined =>

@@ -7,9 +7,16 @@ import {
   chooseWatchMessageDestination,
   GROUP_PAGE_WINDOW_MS,
 } from '../../../core/features/watch/notifications.ts';
+import {
+  formatRepeatedPageLine,
+  hasPersonReacted,
+  PAGE_REPEAT_MINUTES,
+} from '../../../core/features/watch/reaction.ts';
 import { formatGroupPagerLine, formatOutagePagerText } from '../../../core/features/watch/watch-message.ts';
 import { listAvailabilityChanges } from '../../../core/steps/report/detected-outage.ts';
 import { publishPagerMessage } from '../../aws/pager.ts';
+import { loadRecentOperations } from '../../engine/recent-operations.ts';
+import { loadActiveLocks } from '../../operations/person-locks.ts';
 import type { WatchTarget } from './watch-target.ts';
 
 /** Marks an outage for a page, or as damped if it follows closely on one that people were told of. */
@@ -23,7 +30,10 @@ export function markForPaging(
   return config.paging === undefined ? change : { ...change, needsPage: true };
 }
 
-/** Pages for the newest change that needs a page, while users are affected and until SNS has accepted one. */
+/**
+ * Pages for the newest change that needs a page, while users are affected: until SNS has accepted one, and again until a
+ * person reacts. A repeated page belongs to the same incident, so a paging service in which it was acknowledged stays quiet.
+ */
 export async function pageOutage(target: WatchTarget, history: readonly LedgerEvent[]): Promise<void> {
   const { config, ledger, name } = target;
   const changes = listAvailabilityChanges(history);
@@ -32,10 +42,23 @@ export async function pageOutage(target: WatchTarget, history: readonly LedgerEv
   const stream = ledger.watch(`${name}/outage-pages`);
   // A second page is better than none.
   const [lastPage] = await ledger.readNewest(stream, 1).catch(() => []);
-  if (lastPage?.event.type === 'outage-paged' && lastPage.event.data.changeSeq >= changeToPage.seq) return;
-  await sendOutagePage(target, config.paging.topicArn, changeToPage.data);
+  const { since } = changeToPage.data;
+  const isRepeat = lastPage?.event.type === 'outage-paged' && lastPage.event.data.changeSeq >= changeToPage.seq;
+  if (isRepeat && !(await isRepeatDue(target, since, lastPage.event.at))) return;
+  const lastLines = isRepeat ? [formatRepeatedPageLine(name)] : [];
+  await sendOutagePage(target, config.paging.topicArn, { ...newestChange.data, since }, lastLines);
   const event = { type: 'outage-paged', by: 'muster', data: { changeSeq: changeToPage.seq } } as const;
   await ledger.append(stream, () => event, 'newest-only');
+}
+
+async function isRepeatDue({ ledger, name }: WatchTarget, outageSince: string, pagedAt: string): Promise<boolean> {
+  // Runs begin at any second of their minute, and the page should rather be early than late.
+  if (Date.now() - Date.parse(pagedAt) < (PAGE_REPEAT_MINUTES - 1) * 60_000) return false;
+  const [{ operations }, locks] = await Promise.all([
+    loadRecentOperations(ledger, name),
+    loadActiveLocks(ledger, name),
+  ]);
+  return !hasPersonReacted(outageSince, operations, locks);
 }
 
 /** The applications of a group take turns, so the next one pages only if the page before was not sent. */
@@ -43,10 +66,11 @@ async function sendOutagePage(
   { config, ledger, name, app, lastPageAttemptByGroup }: WatchTarget,
   topicArn: string,
   change: AvailabilityChange,
+  lastLines: readonly string[],
 ): Promise<void> {
   const send = (subject: string, ...extraLines: readonly string[]): Promise<void> => {
     const text = withSlashCommand(
-      [formatOutagePagerText(name, change, app), ...extraLines].join('\n'),
+      [formatOutagePagerText(name, change, app), ...extraLines, ...lastLines].join('\n'),
       config.slack.command,
     );
     return publishPagerMessage(topicArn, { incidentName: `watch-${name}-${change.since}`, subject, text });

@@ -10,6 +10,8 @@ import {
   evaluateSamples,
   WATCH_SAMPLE_INTERVAL_S,
 } from '../../../core/features/watch/availability.ts';
+import { findFailedChecks } from '../../../core/features/watch/failed-checks.ts';
+import { correctForFailingShare } from '../../../core/features/watch/failing-share.ts';
 import { findLastingOutage, markIfLasting } from '../../../core/features/watch/lasting-outage.ts';
 import {
   type AvailabilityChange,
@@ -27,6 +29,7 @@ import type { Dependencies } from '../../engine/dependencies.ts';
 import { recordPlacement } from '../../engine/placement-history.ts';
 import { createFleetClients, type ObservationClients } from '../../plan/fleet.ts';
 import { showArmedDecision, watchArmedHome } from './armed.ts';
+import { recordFailedChecks } from './failed-checks.ts';
 import { postWatchMessage } from './notify.ts';
 import { markForPaging, pageOutage } from './page.ts';
 import { watchCopiesToHome, watchReplication } from './watch-replication.ts';
@@ -96,11 +99,14 @@ async function reportAvailability(target: WatchTarget, getSample: GetSample): Pr
   if (
     unpostedEvent === undefined &&
     getReportedAvailability(history) === 'served' &&
+    findFailedChecks(firstSample.placement, app.home) === undefined &&
     evaluateAvailability(firstSample.placement, app, app.home) === 'served'
   )
     return;
   const { intendedRegion, isMoveAffectingUsers, lastMove } = await loadWatchContext(target);
-  if (isMoveAffectingUsers) return;
+  const availability = evaluateAvailability(firstSample.placement, app, intendedRegion);
+  // No person may know of a request of Muster's own.
+  if (isMoveAffectingUsers) return app.armed && availability === 'not-served' ? pageOutage(target, history) : undefined;
   const isAfterMove = (lastMove?.endedAt ?? '') > (listAvailabilityChanges(history).at(-1)?.at ?? '');
   const isMoveResultInDoubt =
     hasUnverifiedEndpoint(firstSample.placement) && summarizeUsers(firstSample.placement).canWrite !== 'all';
@@ -113,9 +119,22 @@ async function reportAvailability(target: WatchTarget, getSample: GetSample): Pr
       history,
     );
   }
-  const availability = evaluateAvailability(firstSample.placement, app, intendedRegion);
   const believed = getBelievedAvailability(history, isAfterMove ? lastMove : undefined, availability);
-  const confirmedChange = await confirmChange(target, intendedRegion, believed, firstSample, getSample);
+  const { placement } = firstSample;
+  const failedChecks = findFailedChecks(placement, intendedRegion);
+  const [changeInRun, failures] = await Promise.all([
+    confirmChange(target, intendedRegion, believed, firstSample, getSample),
+    recordFailedChecks(target, believed !== 'not-served' || failedChecks?.isShare ? failedChecks : undefined),
+  ]);
+  const changes = listAvailabilityChanges(history);
+  const recoveredAt = changes.findLast(({ data }) => data.service === 'served')?.at ?? '';
+  const confirmedChange = correctForFailingShare(changeInRun, {
+    app,
+    intendedRegion,
+    placement,
+    lastChange: changes.at(-1)?.data,
+    failures: failures.filter(({ at }) => at > recoveredAt && at > (lastMove?.endedAt ?? '')),
+  });
   const change = confirmedChange
     ? markIfLasting(confirmedChange, history, firstSample.placement.at)
     : (findLastingOutage(history, firstSample.placement, app, intendedRegion) ??
@@ -126,9 +145,9 @@ async function reportAvailability(target: WatchTarget, getSample: GetSample): Pr
     if (context.isMoveAffectingUsers || context.intendedRegion !== intendedRegion) return;
     return recordAndNotify(target, { ...change, ...(isAfterMove && { isAfterMove }) }, history);
   }
-  const isUnchanged = (availability ?? believed) === believed;
+  const isUnchanged = (availability ?? believed) === believed || failedChecks?.isShare === true;
   await awaitAllNotifications([
-    availability === 'served' ? undefined : pageOutage(target, history),
+    availability === 'served' && failedChecks === undefined ? undefined : pageOutage(target, history),
     unpostedEvent && isUnchanged ? postWatchMessage(target, unpostedEvent, history.slice(0, -1)) : undefined,
   ]);
 }

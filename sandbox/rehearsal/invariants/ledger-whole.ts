@@ -81,6 +81,7 @@ const KIND_OF: Readonly<Record<EventType, StreamKind>> = {
   'service-changed': 'watch',
   'alert-heard': 'watch',
   'watch-told': 'watch',
+  'checks-failed': 'watch',
   'outage-paged': 'watch',
   'group-paged': 'watch',
   'armed-decided': 'watch',

@@ -1,97 +1,26 @@
-import { afterEach, beforeEach, describe, expect, test, vi } from 'vitest';
-import { runWatch } from '../../../lambdas/features/watch/watch.ts';
-import { config, ID, later, planned, timed } from '../../core/fixture.ts';
-import { type Answer, fakeAws, inputsOf, silence } from '../aws.ts';
-import { ENVIRONMENT, memoryLedger } from '../memory-ledger.ts';
+import { beforeEach, describe, expect, test, vi } from 'vitest';
+import { ID, later, planned, timed } from '../../core/fixture.ts';
+import { silence } from '../aws.ts';
+import { memoryLedger } from '../memory-ledger.ts';
 import { found } from '../reconciler/found.ts';
 import { approvedBy, end, fenceStep, noReturn } from '../reconciler/operations.ts';
-import { connect, net } from '../web.ts';
+import { net } from '../web.ts';
+import {
+  CONFIG,
+  clusters,
+  HOME,
+  ledger,
+  STANDBY,
+  slack,
+  types,
+  USERS,
+  useLedger,
+  useWatchedShop,
+  watched,
+  writerIn,
+} from './watched-shop.ts';
 
-const CONFIG = config(({ applications }) => void Reflect.deleteProperty(applications, 'blog'));
-const HOME = '192.0.2.1';
-const USERS = '192.0.2.2';
-const STANDBY = '192.0.2.3';
-const clusters = (Status: string) => ({
-  DBClusters: ['shop-use1', 'shop-usw2'].map((id) => ({
-    DBClusterIdentifier: id,
-    DBClusterArn: id,
-    GlobalClusterIdentifier: 'shop',
-    Status,
-  })),
-});
-const writerIn = (writer: string, members = ['us-east-1', 'us-west-2']) => ({
-  GlobalClusters: [
-    {
-      GlobalClusterIdentifier: 'shop',
-      Status: 'available',
-      GlobalClusterMembers: members.map((region) => ({
-        DBClusterArn: `arn:aws:rds:${region}:1:cluster:c`,
-        IsWriter: region === writer,
-      })),
-    },
-  ],
-});
-const WELL: Readonly<Record<string, Answer>> = {
-  GetSecretValue: { SecretString: 'xoxb-1' },
-  DescribeDBClusters: clusters('available'),
-  DescribeGlobalClusters: writerIn('us-east-1'),
-  DescribeDBInstances: {},
-  DescribeServices: {
-    services: ['web', 'orders'].map((serviceName) => ({
-      serviceName,
-      status: 'ACTIVE',
-      desiredCount: 6,
-      runningCount: 6,
-    })),
-  },
-  DescribeScalableTargets: {},
-  DescribeTargetHealth: { TargetHealthDescriptions: [] },
-  Publish: {},
-};
-
-/** What Slack answers to each message, and the texts that it took. */
-let slack: { answer: object; readonly posted: string[] };
-let ledger: ReturnType<typeof memoryLedger>;
-beforeEach(() => {
-  vi.spyOn(console, 'error').mockImplementation(() => undefined);
-  vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout'] });
-  slack = { answer: { ok: true, channel: 'C0INCIDENT', ts: '1.2' }, posted: [] };
-  vi.spyOn(globalThis, 'fetch').mockImplementation(async (_, init) => {
-    slack.posted.push(String(init?.body));
-    return new Response(JSON.stringify(slack.answer));
-  });
-  ledger = memoryLedger({ now: () => later(0) });
-  net.resolve = (_, name) => (name.includes('usw2') ? [STANDBY] : name.includes('elb') ? [HOME, USERS] : [USERS]);
-  net.ask = () => ({ status: 200 });
-  connect();
-});
-afterEach(() => {
-  vi.useRealTimers();
-  vi.restoreAllMocks();
-});
-
-/** One run, in which all waiting is passed over. `until`: it is left as it is then. */
-async function watched(
-  answers: Readonly<Record<string, Answer>> = {},
-  until: () => boolean = () => false,
-  deployed = CONFIG,
-) {
-  const calls = fakeAws({ ...WELL, ...answers });
-  const run = { isOver: false, failure: undefined as unknown };
-  const isDone = runWatch({ config: deployed, environment: ENVIRONMENT, ledger })
-    .catch((error: unknown) => {
-      run.failure = error;
-    })
-    .finally(() => {
-      run.isOver = true;
-    });
-  for (let turn = 0; !run.isOver && !until(); turn += 1) {
-    await new Promise((resolve) => setImmediate(resolve));
-    if (turn % 10 === 9) await vi.advanceTimersByTimeAsync(500);
-  }
-  return { run, isDone, pages: inputsOf(calls, 'Publish') };
-}
-const types = (): readonly string[] => (ledger.streams.get(ledger.watch('shop')) ?? []).map(({ event }) => event.type);
+useWatchedShop();
 
 test('a service that works is reported to no one', async () => {
   const { run, pages } = await watched();
@@ -124,7 +53,7 @@ test('a page that SNS refused is not sent after the outage', async () => {
 describe('applications of a group that fail together', () => {
   const NAMES = ['shop', 'blog', 'wiki'];
   beforeEach(() => {
-    ledger = memoryLedger({ now: () => new Date().toISOString() });
+    useLedger(memoryLedger({ now: () => new Date().toISOString() }));
   });
   const failTogether = (names: readonly string[], answers = {}) => {
     net.ask = () => ({ status: 503 });
@@ -146,7 +75,7 @@ describe('applications of a group that fail together', () => {
     [120, 0],
     [301, 1],
   ])('and one that follows %i s later: %i pages more', async (after_s, count) => {
-    ledger = memoryLedger({ now: () => new Date(Date.now() - after_s * 1000).toISOString() });
+    useLedger(memoryLedger({ now: () => new Date(Date.now() - after_s * 1000).toISOString() }));
     await failTogether(['shop', 'blog']);
     expect((await failTogether(NAMES)).pages).toHaveLength(count);
   });
@@ -229,10 +158,10 @@ test('users whom Route 53 has moved to a standby that cannot write stay reported
 test('an application that is being moved is recorded and not reported, and one that was moved is', async () => {
   net.ask = () => ({ status: 503 });
   const begun = [...approvedBy(60), fenceStep('fenced', 70), noReturn(80)];
-  ({ ledger } = await found(begun, 600));
+  useLedger((await found(begun, 600)).ledger);
   expect([(await watched()).pages, slack.posted, types()]).toEqual([[], [], []]);
   expect(ledger.streams.get(ledger.placement('shop'))).toHaveLength(1);
-  ({ ledger } = await found([...begun, end('succeeded', 400)], 600));
+  useLedger((await found([...begun, end('succeeded', 400)], 600)).ledger);
   net.resolve = (_, name) => [name.includes('use1') ? HOME : STANDBY];
   expect((await watched()).pages).toHaveLength(1);
   expect(decodeURIComponent(slack.posted.join())).toContain('failback');
@@ -253,9 +182,9 @@ test('each approver gets the alert if the channel is archived', async () => {
 
 test('an outage is reported while people think about a planned move, but not about one that it caused', async () => {
   net.ask = () => ({ status: 503 });
-  ({ ledger } = await found([], 60, [], planned('lost')));
+  useLedger((await found([], 60, [], planned('lost'))).ledger);
   expect((await watched()).pages).toEqual([]);
-  ({ ledger } = await found([], 60, [], planned('healthy')));
+  useLedger((await found([], 60, [], planned('healthy'))).ledger);
   expect((await watched()).pages).toHaveLength(1);
   expect(types()).toEqual(['service-changed', 'watch-told']);
   const { plan, facts } = planned('healthy');
@@ -265,12 +194,14 @@ test('an outage is reported while people think about a planned move, but not abo
     timed({ type: 'approval-decided', by: 'muster', data: expired }, 900),
     timed({ type: 'approval-asked', by: 'step:read-approval', data: asked }, 901),
   ];
-  ({ ledger } = await found(again, 960, [], { plan, facts }));
+  useLedger((await found(again, 960, [], { plan, facts })).ledger);
   expect((await watched()).pages).toHaveLength(1);
 });
 
 test('the alert of an outage that a move has ended says where the application runs', async () => {
-  ({ ledger } = await found([...approvedBy(60), fenceStep('fenced', 70), noReturn(80), end('succeeded', 400)], 30));
+  useLedger(
+    (await found([...approvedBy(60), fenceStep('fenced', 70), noReturn(80), end('succeeded', 400)], 30)).ledger,
+  );
   const evidence = { fails: ['users: 503'], works: [], looked: '5 of 5 checks in 42 s' };
   const down = { service: 'not-served', was: 'served', since: later(0), ...evidence } as const;
   const told = { channel: 'C0INCIDENT', ts: '1.2', service: 'not-served' } as const;
@@ -291,7 +222,7 @@ const DETACHED = {
 };
 
 test('a copy that does not follow is told, but not beside the outage that is its cause', async () => {
-  ledger = memoryLedger({ now: () => new Date(Date.now()).toISOString() });
+  useLedger(memoryLedger({ now: () => new Date(Date.now()).toISOString() }));
   const first_ms = Math.ceil(Date.parse(later(0)) / FIVE_MINUTES_MS) * FIVE_MINUTES_MS;
   const read = async (nth: number) => {
     const at_ms = first_ms + nth * FIVE_MINUTES_MS;
@@ -322,41 +253,8 @@ test('the end of a long outage is a new message, and the alert offers no promote
   expect(texts.join()).not.toContain('open-promote');
 });
 
-describe('an outage soon after a recovery', () => {
-  const runAt = async (minute: number, status: number) => {
-    vi.setSystemTime(later(minute * 60));
-    net.ask = () => ({ status });
-    slack.posted.length = 0;
-    const { run, pages } = await watched();
-    expect(run.failure).toBeUndefined();
-    const posts = slack.posted.map((body) => new URLSearchParams(body));
-    const alerts = posts.filter((post) => !post.has('ts') && !post.has('thread_ts') && post.has('text'));
-    return [pages.length, alerts.length];
-  };
-  beforeEach(async () => {
-    vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout', 'Date'] });
-    ledger = memoryLedger({ now: () => new Date().toISOString() });
-    expect([...(await runAt(0, 503)), ...(await runAt(2, 200))]).toEqual([1, 1, 0, 0]);
-  });
-
-  test('is a page and a new alert after 3 minutes, once', async () => {
-    expect([...(await runAt(4, 503)), ...(await runAt(6, 503))]).toEqual([0, 0, 0, 0]);
-    expect(await runAt(7.1, 503)).toEqual([1, 1]);
-    expect(slack.posted.map((body) => new URLSearchParams(body).get('text'))).toEqual([
-      expect.stringContaining('shop is down'),
-      expect.stringContaining('Open the newer alert'),
-    ]);
-    expect([...(await runAt(8, 503)), ...(await runAt(30, 503))]).toEqual([0, 0, 0, 0]);
-  });
-
-  test('stays in the thread while it comes and goes', async () => {
-    for (const minute of [4, 8, 12])
-      expect([...(await runAt(minute, 503)), ...(await runAt(minute + 3, 200))]).toEqual([0, 0, 0, 0]);
-  });
-});
-
 test('nothing is reported if a move begins during the checks', async () => {
-  ({ ledger } = await found(approvedBy(60), 61, undefined, planned('healthy')));
+  useLedger((await found(approvedBy(60), 61, undefined, planned('healthy'))).ledger);
   let probeCount = 0;
   net.ask = ({ host }) => {
     const data = { step: 'preflight', outcome: 'done', detail: '' } as const;

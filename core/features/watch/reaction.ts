@@ -1,0 +1,22 @@
+import { MUSTER_IDENTITY } from '../../engine/armed.ts';
+import type { PersonLock } from '../../engine/ledger.ts';
+import type { Operation } from '../../engine/operation.ts';
+
+export const PAGE_REPEAT_MINUTES = 15;
+
+/** Returns whether a person has requested, answered, aborted or locked anything of the application since then. Pure. */
+export function hasPersonReacted(
+  since: string,
+  operations: readonly Operation[],
+  locks: readonly PersonLock[],
+): boolean {
+  const reactions = operations.flatMap(({ request, rounds, abort }) => [
+    { identity: request.requester, at: request.requestedAt ?? request.draftedAt },
+    ...rounds.flatMap(({ votes }) => votes),
+    ...(abort === undefined ? [] : [abort]),
+  ]);
+  return [...reactions.filter(({ identity }) => identity !== MUSTER_IDENTITY), ...locks].some(({ at }) => at >= since);
+}
+
+export const formatRepeatedPageLine = (name: string): string =>
+  `No one has reacted, so this page repeats every ${PAGE_REPEAT_MINUTES} minutes. To stay and stop it: /dr lock ${name} REASON in Slack, or npx muster lock ${name} REASON in a terminal.`;

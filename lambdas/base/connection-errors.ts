@@ -1,0 +1,24 @@
+/** Node's documentation, "OpenSSL error codes" and "X509 certificate error codes". */
+const TLS_CODE_PATTERN =
+  /CERT|CRL|^ERR_(TLS|SSL)_|^(EPROTO|HOSTNAME_MISMATCH|INVALID_CA|INVALID_PURPOSE|UNABLE_TO_VERIFY_LEAF_SIGNATURE)$/;
+
+const TEXT_BY_CODE: Readonly<Record<string, string>> = {
+  CERT_HAS_EXPIRED: 'TLS fails, the certificate has expired',
+  CERT_NOT_YET_VALID: 'TLS fails, the certificate is not valid yet',
+  ERR_TLS_CERT_ALTNAME_INVALID: 'TLS fails, the certificate is for another name',
+  ECONNREFUSED: 'connection refused',
+  ENOTFOUND: 'DNS does not know its name',
+  EAI_AGAIN: 'DNS does not answer for its name',
+};
+
+const getCode = (error: unknown): string => String((error as { readonly code?: unknown } | null)?.code);
+
+/** A server that fails the handshake has answered, so its region is not silent. */
+export const isTlsError = (error: unknown): boolean => TLS_CODE_PATTERN.test(getCode(error));
+
+/** Returns why no connection came about, or undefined if the error does not tell. */
+export function formatConnectionError(error: unknown): string | undefined {
+  const code = getCode(error);
+  const tlsText = /CERT|LEAF/.test(code) ? `TLS fails, the certificate is not trusted, ${code}` : `TLS fails, ${code}`;
+  return TEXT_BY_CODE[code] ?? (isTlsError(error) ? tlsText : undefined);
+}

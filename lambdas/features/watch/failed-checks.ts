@@ -1,0 +1,22 @@
+import type { FailedChecks } from '../../../core/features/watch/failed-checks.ts';
+import { SHARE_WINDOW_MINUTES } from '../../../core/features/watch/failing-share.ts';
+import { logError } from '../../base/log.ts';
+import type { WatchTarget } from './watch-target.ts';
+
+/** Records the failed checks of this run, if it has any. Returns those of the newest runs that had some, oldest first. */
+export async function recordFailedChecks(
+  { ledger, name }: WatchTarget,
+  data: FailedChecks | undefined,
+): Promise<readonly FailedChecks[]> {
+  const stream = ledger.watch(`${name}/failed-checks`);
+  try {
+    if (data !== undefined)
+      await ledger.append(stream, () => ({ type: 'checks-failed', by: 'muster', data }), 'newest-only');
+    const records = await ledger.readNewest(stream, SHARE_WINDOW_MINUTES);
+    return records.flatMap(({ event }) => (event.type === 'checks-failed' ? [event.data] : []));
+  } catch (error) {
+    // What this run has found by itself is still told.
+    logError('failed checks were not counted', { application: name, why: String(error) });
+    return data === undefined ? [] : [data];
+  }
+}

@@ -1,0 +1,111 @@
+import { beforeEach, describe, expect, test, vi } from 'vitest';
+import { toEvents } from '../../../core/engine/ledger.ts';
+import { areUsersAffected } from '../../../core/features/watch/notifications.ts';
+import { listAvailabilityChanges } from '../../../core/steps/report/detected-outage.ts';
+import { seeded } from '../../../simulator/random.ts';
+import { later } from '../../core/fixture.ts';
+import { memoryLedger } from '../memory-ledger.ts';
+import { net } from '../web.ts';
+import { ledger, STANDBY, slack, useLedger, useWatchedShop, watched } from './watched-shop.ts';
+
+useWatchedShop();
+
+const random = seeded('failures');
+/** Returns the number of pages, and of new messages in the channel. */
+const runAt = async (minute: number, status: number, failing_percent = 100) => {
+  vi.setSystemTime(later(minute * 60));
+  net.ask = ({ host }) => ({
+    status: (host !== STANDBY || failing_percent === 100) && random.next() * 100 < failing_percent ? status : 200,
+  });
+  slack.posted.length = 0;
+  const { run, pages } = await watched();
+  expect(run.failure).toBeUndefined();
+  const posts = slack.posted.map((body) => new URLSearchParams(body));
+  const alerts = posts.filter((post) => !post.has('ts') && !post.has('thread_ts') && post.has('text'));
+  return [pages.length, alerts.length];
+};
+
+describe('over many runs', () => {
+  beforeEach(() => {
+    vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout', 'Date'] });
+    useLedger(memoryLedger({ now: () => new Date().toISOString() }));
+  });
+  const listChanges = () =>
+    listAvailabilityChanges(toEvents(ledger.streams.get(ledger.watch('shop')) ?? [])).map(({ data }) => data);
+  async function listPagedMinutes(from: number, to: number, failing_percent: number) {
+    const minutes: number[] = [];
+    for (let minute = from; minute < to; minute += 1)
+      if ((await runAt(minute, 503, failing_percent))[0]) minutes.push(minute);
+    return minutes;
+  }
+
+  test.each([20, 50, 80])(
+    'failures of %i in 100 requests page, and get their all-clear only afterwards',
+    async (percent) => {
+      expect((await listPagedMinutes(0, 20, percent))[0]).toBeLessThan(15);
+      expect(listChanges().filter((change) => !areUsersAffected(change))).toEqual([]);
+      expect(listChanges()[0]?.fails.join()).toContain('HTTP 503');
+      await listPagedMinutes(20, 27, 0);
+      expect(listChanges().at(-1)?.service).toBe('served');
+    },
+  );
+
+  test('failures of one in 100 requests are no news', async () => {
+    expect([await listPagedMinutes(0, 40, 1), listChanges()]).toEqual([[], []]);
+  });
+
+  test('an outage that goes on for a share of requests gets no all-clear', async () => {
+    await runAt(0, 503);
+    await listPagedMinutes(1, 6, 30);
+    expect(listChanges().map(({ isPartial }) => isPartial)).toEqual([undefined, true]);
+  });
+
+  test('the page is repeated every 15 minutes, until a person reacts', async () => {
+    const countPages = async (minute: number) => (await runAt(minute, 503))[0];
+    expect([
+      await countPages(0),
+      await countPages(10),
+      await countPages(15),
+      await countPages(16),
+      await countPages(30),
+    ]).toEqual([1, 0, 1, 0, 1]);
+    ledger.put(ledger.lock('shop'), {
+      type: 'lock-set',
+      by: 'ana',
+      data: { reason: 'we wait', command: 'c' },
+    });
+    expect(await countPages(45)).toBe(0);
+  });
+});
+
+test.each([
+  ['CERT_HAS_EXPIRED', 'TLS fails, the certificate has expired'],
+  ['SELF_SIGNED_CERT_IN_CHAIN', 'the certificate is not trusted'],
+  ['ECONNREFUSED', 'connection refused'],
+])('a page names the error %s', async (code, text) => {
+  net.ask = () => Object.assign(new Error('failed'), { code });
+  expect(JSON.stringify((await watched()).pages)).toContain(text);
+});
+
+describe('an outage soon after a recovery', () => {
+  beforeEach(async () => {
+    vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout', 'Date'] });
+    useLedger(memoryLedger({ now: () => new Date().toISOString() }));
+    expect([...(await runAt(0, 503)), ...(await runAt(2, 200))]).toEqual([1, 1, 0, 0]);
+  });
+
+  test('is a page and a new alert after 3 minutes, once', async () => {
+    expect([...(await runAt(4, 503)), ...(await runAt(6, 503))]).toEqual([0, 0, 0, 0]);
+    expect(await runAt(7.1, 503)).toEqual([1, 1]);
+    expect(slack.posted.map((body) => new URLSearchParams(body).get('text'))).toEqual([
+      expect.stringContaining('shop is down'),
+      expect.stringContaining('Open the newer alert'),
+    ]);
+    expect([...(await runAt(8, 503)), ...(await runAt(20, 503))]).toEqual([0, 0, 0, 0]);
+  });
+
+  test('stays in the thread while it comes and goes', async () => {
+    for (const minute of [4, 8, 12])
+      expect([...(await runAt(minute, 503)), ...(await runAt(minute + 3, 200))]).toEqual([0, 0, 0, 0]);
+  });
+});
