@@ -177,6 +177,8 @@ export interface EventData {
     readonly canSkip?: true;
     /** An earlier wave of its group does not serve users. Skip ends only that wait. */
     readonly isOfWave?: true;
+    /** The move would not help users. Skip overrules that, and the step still does its work. */
+    readonly isGate?: true;
     /** Muster did not run for a while, and the application may be home. Retry says that no one has moved it there. */
     readonly isAfterInterruption?: true;
     /** Others have moved the writer back to the region that was left. */
@@ -188,8 +190,8 @@ export interface EventData {
     /** The region whose loss caused the pause. The pause ends when it answers again. */
     readonly lostRegion?: string;
   };
-  /** People said Retry. Skip is the step's end, `step-done`. */
-  'step-resumed': { readonly step: StepId; readonly choice: 'retry'; readonly by: string };
+  /** People said Retry, or Skip at the gate. Any other Skip is the step's end, `step-done`. */
+  'step-resumed': { readonly step: StepId; readonly choice: 'retry' | 'skip'; readonly by: string };
   /** The earlier waves of its group serve users, or a person has skipped the wait. The step's time begins here. */
   'wave-released': { readonly step: StepId };
   /** The operation had no execution, so Muster started it again under the same name. */
@@ -208,7 +210,13 @@ export interface EventData {
    * Home as the reconciler sees it from the point of no return on. Written when `fence` or `atWork` (fence/decide.ts)
    * changes.
    */
-  'fence-observed': { readonly fence: FenceState; readonly detail: string; readonly atWork?: readonly string[] };
+  'fence-observed': {
+    readonly fence: FenceState;
+    readonly detail: string;
+    readonly atWork?: readonly string[];
+    /** Muster lets home serve the users whom it cannot move. Workers stay off. */
+    readonly isOpenForUsers?: true;
+  };
   /** Home as the reconciler sees it every minute of a forced move. Written when its verdict changes. */
   'home-observed': { readonly verdict: HomeVerdict; readonly says: string };
   /** The users as the reconciler observes them every minute of a move. Written when that changes. */

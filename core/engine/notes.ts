@@ -30,6 +30,9 @@ export type Note =
   | { readonly kind: 'writes-stopped'; readonly since: string }
   | { readonly kind: 'writes-again' }
   | { readonly kind: 'fence-broken' }
+  /** The step holds back the first change that users notice, or no longer does. */
+  | { readonly kind: 'gate-closed'; readonly says: string }
+  | { readonly kind: 'gate-opened' }
   /** In a verification that takes longer than one call of its function: since when every check has passed. */
   | { readonly kind: 'checks-pass'; readonly since: string }
   | { readonly kind: 'check-failed'; readonly says: string }

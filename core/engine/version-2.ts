@@ -167,6 +167,8 @@ type NoteKindAfterVersion2 =
   | 'experiment-started'
   | 'isolation-failed'
   | 'records-moved'
+  | 'gate-closed'
+  | 'gate-opened'
   | 'failover-observed'
   | 'minimum-released'
   | 'workers-started'

@@ -26,6 +26,8 @@ export interface StepState {
   readonly waitEndedAt?: string;
   /** When people last chose Retry. Failures before it no longer count. */
   readonly resumedAt: string | undefined;
+  /** People have overruled the gate's objections. */
+  readonly isGateSkipped?: true;
   /** How often people chose Retry. */
   readonly retryCount: number;
 }
@@ -79,6 +81,7 @@ function getStepUpdate(
     case 'step-started':
       return { region: event.data.region };
     case 'step-noted':
+      if (event.data.note.kind === 'gate-opened') return { waitEndedAt: at };
       return event.data.refused === undefined ? undefined : { acts: markActRefused(acts, event) };
     case 'step-acting':
       return { acts: [...acts, { ...event.data, at }] };
@@ -113,7 +116,13 @@ function getStepUpdate(
     case 'wave-released':
       return { status: 'running', pause: undefined, progress: undefined, resumedAt: at };
     case 'step-resumed':
-      return { status: 'running', pause: undefined, resumedAt: at, retryCount: retryCount + 1 };
+      return {
+        status: 'running',
+        pause: undefined,
+        resumedAt: at,
+        retryCount: retryCount + 1,
+        ...(event.data.choice === 'skip' && { isGateSkipped: true }),
+      };
     default:
       return undefined;
   }

@@ -22,6 +22,10 @@ export function formatNote(note: Note): string {
       return 'AWS shows a failover in place of the switchover: writes that were not replicated may be lost';
     case 'fence-refused':
       return `AWS refused to stop a part of the old region: ${note.says}`;
+    case 'gate-closed':
+      return `Muster holds the move back. ${note.says}`;
+    case 'gate-opened':
+      return 'Muster no longer holds the move back';
     case 'cache-busy':
       return `${note.globalDatastore} cannot be changed now`;
     case 'deletion-waits':

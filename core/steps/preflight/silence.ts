@@ -16,3 +16,7 @@ export function findConfirmedHomeSilentSince(operation: Operation): string | und
 /** Returns what people were last told of home. The facts of a later round replace an earlier check. */
 export const getLastHomeVerdict = ({ home: { lastObservation }, facts }: Operation): HomeVerdict =>
   lastObservation !== undefined && lastObservation.at > facts.observedAt ? lastObservation.verdict : facts.verdict;
+
+/** Returns whether the move leaves a home that was silent when Muster last checked it. */
+export const isHomeLost = (operation: Operation): boolean =>
+  operation.lostRegion?.region === operation.plan.from || getLastHomeVerdict(operation) === 'lost';

@@ -46,7 +46,7 @@ export function pauseOrEndUnconfirmed<Observation, Action, Data>(
   options?: PauseOptions,
 ): Promise<StepResult> {
   const { step, deps, operation, now_ms } = attempt;
-  return isBestEffort(attempt)
+  return isBestEffort(attempt) && options?.isGate !== true
     ? finishStep(deps, operation, step.definition.id, 'unconfirmed', why)
     : pauseStep(deps, operation, step.definition.id, why, now_ms, options);
 }

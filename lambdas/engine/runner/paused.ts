@@ -33,11 +33,13 @@ export async function applyPauseVerdict(
       : pause?.isQuestion && ({ outcome: 'done', detail: `confirmed by ${deciderName}: ${pause.why}` } as const);
   // An end is a single event. Between two events, another invocation could run the step.
   const isWaveRelease = choice === 'skip' && pause?.isOfWave === true;
+  // The gate is the last thing that `preflight` does.
+  const isGateRelease = pause?.isGate === true && step !== 'preflight';
   const decisionEvent: NewEvent = isWaveRelease
     ? { type: 'wave-released', by: vote.identity, data: { step } }
-    : completion !== undefined
+    : completion !== undefined && !isGateRelease
       ? { type: 'step-done', by: `step:${step}`, data: { step, ...completion } }
-      : { type: 'step-resumed', by: vote.identity, data: { step, choice: 'retry', by: vote.identity } };
+      : { type: 'step-resumed', by: vote.identity, data: { step, choice, by: vote.identity } };
   const { appended } = await deps.ledger.append(deps.ledger.op(operation.id), (records) =>
     isPauseOpen(records, step, pause) ? decisionEvent : undefined,
   );

@@ -13,6 +13,7 @@ import {
   secondsSince,
 } from '../../../core/engine/waiting.ts';
 import { hashPlan } from '../../../core/plan/plan.ts';
+import { isHomeLost } from '../../../core/steps/preflight/silence.ts';
 import { hashText } from '../../base/digest.ts';
 import { getThrottleCount } from '../../base/errors.ts';
 import { type Attempt, createStepContext } from './attempt.ts';
@@ -28,6 +29,7 @@ import { recordRoundIfDecided } from './round.ts';
 import type { PreviousObservation, Step } from './step.ts';
 import {
   ASK_RESULT,
+  appendUnlessEnded,
   DONE_RESULT,
   finishStep,
   pauseStep,
@@ -187,6 +189,13 @@ async function recheckPausedStep<Observation, Action, Data>(
     return shouldAskAboutInterruption(interruption, now_ms) ? holdInterruptedStep(attempt, interruption) : undefined;
   const writerBackResult = await holdIfWriterIsBack(attempt);
   if (writerBackResult !== undefined) return writerBackResult;
+  if (context.state?.pause?.isGate === true) {
+    // Users of a lost home have nothing to stay for. Otherwise people decide when the move begins.
+    if (!isHomeLost(operation)) return undefined;
+    const data = { step: id, choice: 'retry', by: 'muster' } as const;
+    await appendUnlessEnded(deps, operation, { type: 'step-resumed', by: 'muster', data });
+    return repeatIn(1);
+  }
   const isPausedBeforeLimit = step.delaysUsers?.(operation) === true && !isPastStepLimit(attempt, context);
   if (step.pollsWhilePaused !== true && !isPausedBeforeLimit) return undefined;
   try {

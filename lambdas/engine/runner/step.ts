@@ -70,7 +70,7 @@ export const isOrderedWithAbort = <Action>({ noReturn, closesAbort }: StepChange
 /** What people may also do about a pause, or need for it. */
 export type PauseOptions = Pick<
   EventData['step-paused'],
-  'canSkip' | 'isAfterInterruption' | 'isOfWave' | 'isQuestion' | 'isWriterBack' | 'commands' | 'lostRegion'
+  'canSkip' | 'isAfterInterruption' | 'isGate' | 'isOfWave' | 'isQuestion' | 'isWriterBack' | 'commands' | 'lostRegion'
 >;
 
 /** What a step decides after an observation. */
