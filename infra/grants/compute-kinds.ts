@@ -27,9 +27,10 @@ const withTargetHealth =
 
 /** How many tasks or instances should run, and how many do. */
 export const allowReadComputeCounts = allowComputeAccess('readCounts');
+export const allowReadStopping = allowComputeAccess('readStopping');
 /** For the region that an operation leaves. Muster does not ask that region's load balancers. */
-export const allowReadCountsAndBounds = allowComputeAccess('readCounts', 'readBounds');
-export const allowReadCapacity = withTargetHealth(allowReadCountsAndBounds);
+export const allowReadRemaining = allowComputeAccess('readCounts', 'readBounds', 'readStopping');
+export const allowReadCapacity = withTargetHealth(allowComputeAccess('readCounts', 'readBounds'));
 export const allowReadTargetHealth = withTargetHealth(allowComputeAccess('readTargetGroups'));
 export const allowReadScalingActivities = allowComputeAccess('readActivities');
 export const allowReadScheduledScaling = allowComputeAccess('readScheduledActions');

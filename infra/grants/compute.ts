@@ -9,6 +9,8 @@ export interface ComputeGrants {
   /** The target groups between which deployments move a service. */
   readonly readTargetGroups: ComputeGrantBuilder | null;
   readonly readCounts: ComputeGrantBuilder;
+  /** What was told to stop, and has left the counts before its end. */
+  readonly readStopping: ComputeGrantBuilder | null;
   readonly readBounds: ComputeGrantBuilder | null;
   readonly readActivities: ComputeGrantBuilder | null;
   readonly readScheduledActions: ComputeGrantBuilder | null;

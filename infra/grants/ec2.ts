@@ -24,6 +24,7 @@ const allowOnGroups =
 export const EC2_GRANTS: ComputeGrants = {
   readTargetGroups: null,
   readCounts: allowOnAllIfAnyService('SeeGroups', 'autoscaling:DescribeAutoScalingGroups', listGroupArns),
+  readStopping: null,
   readBounds: null,
   readActivities: allowOnAllIfAnyService('SeeGroupActivities', 'autoscaling:DescribeScalingActivities', listGroupArns),
   readScheduledActions: allowOnAllIfAnyService(

@@ -1,10 +1,11 @@
+import { splitIntoChunks } from '../../core/base/chunks.ts';
 import type { ApplicationConfig } from '../../core/base/config/schema.ts';
 import type { Side } from '../../core/base/side.ts';
 import { listServicesOfKind, type ServiceOfKind } from '../../core/compute/rules.ts';
 import { buildArn, type DeploymentTarget } from '../deployment-target.ts';
 import { allowOnAllIfAnyService, type ComputeGrantBuilder, type ComputeGrants } from './compute.ts';
 import { listDependentActions } from './dependent-actions.ts';
-import { collectFromSides, type Grant, grantIfAnyResource, grantOnAllResources } from './grant.ts';
+import { collectFromSides, type Grant, grantIfAnyResource } from './grant.ts';
 
 const listServiceArns = (deployment: DeploymentTarget, sides: readonly Side[]): readonly string[] =>
   collectFromSides(deployment, sides, (app, side) =>
@@ -23,6 +24,7 @@ const allowDescribeServices: ComputeGrantBuilder = (deployment, sides) =>
 export const ECS_GRANTS: ComputeGrants = {
   readTargetGroups: allowDescribeServices,
   readCounts: allowDescribeServices,
+  readStopping: allowReadTasks,
   readBounds: allowOnAllIfAnyService('SeeScaling', 'application-autoscaling:DescribeScalableTargets', listServiceArns),
   readActivities: allowOnAllIfAnyService(
     'SeeActivities',
@@ -70,6 +72,34 @@ export const ECS_GRANTS: ComputeGrants = {
   check: null,
 };
 
+/** A longer condition may not fit into a policy. */
+const MAX_CLUSTERS_PER_STATEMENT = 16;
+
+const allowListTasks = (clusterArns: readonly string[]): readonly Grant[] =>
+  splitIntoChunks(clusterArns, MAX_CLUSTERS_PER_STATEMENT).map((arns, index) => ({
+    sid: `ListTasks${index === 0 ? '' : index + 1}`,
+    actions: ['ecs:ListTasks'],
+    resources: ['*'],
+    wildcardReason: 'ListTasks knows container instances only; the cluster is its condition',
+    conditions: { ArnEquals: { 'ecs:cluster': arns } },
+  }));
+
+function allowReadTasks(deployment: DeploymentTarget, sides: readonly Side[]): readonly Grant[] {
+  const collectArns = (toResource: (cluster: string) => string): readonly string[] =>
+    collectFromSides(deployment, sides, (app, side) =>
+      listServicesOfKind(app, 'ecs').map((service) => buildArn('ecs', app[side], toResource(service[side].cluster))),
+    );
+  return [
+    ...allowListTasks(collectArns((cluster) => `cluster/${cluster}`)),
+    ...grantIfAnyResource({
+      sid: 'SeeTasks',
+      actions: ['ecs:DescribeTasks'],
+      resources: collectArns((cluster) => `task/${cluster}/*`),
+      wildcardReason: 'tasks get their ids when they start',
+    }),
+  ];
+}
+
 /** Replaces tasks that may hold connections to a writer that is gone, where `restartTasks` says so. */
 function allowRestartTasks(deployment: DeploymentTarget, sides: readonly Side[]): readonly Grant[] {
   const collectArns = (
@@ -90,12 +120,7 @@ function allowRestartTasks(deployment: DeploymentTarget, sides: readonly Side[])
       actions: ['ecs:DescribeServices', 'ecs:UpdateService'],
       resources: serviceArns,
     }),
-    ...grantOnAllResources(
-      'ListTasks',
-      ['ecs:ListTasks'],
-      clusterArns.length > 0,
-      'ListTasks knows container instances only; the cluster is its condition',
-    ).map((grant) => ({ ...grant, conditions: { ArnEquals: { 'ecs:cluster': clusterArns } } })),
+    ...allowListTasks(clusterArns),
     ...grantIfAnyResource({
       sid: 'ReplaceTasks',
       actions: ['ecs:DescribeTasks', 'ecs:StopTask'],

@@ -9,7 +9,7 @@ import { allowRunInfrastructurePlans } from './builds.ts';
 import { allowReadStepBlockers } from './check-ahead.ts';
 import {
   allowReadCapacity,
-  allowReadCountsAndBounds,
+  allowReadRemaining,
   allowReadScalingActivities,
   allowReadScheduledScaling,
   allowReplaceTasks,
@@ -89,7 +89,7 @@ const GRANTS_BY_PERMISSION: Readonly<
 > = {
   'observe-placement': allowReadPlacement,
   'read-capacity': allowReadCapacity,
-  'read-running': allowReadCountsAndBounds,
+  'read-running': allowReadRemaining,
   'set-capacity': allowSetCapacity,
   'suspend-scaling': allowSuspendScaling,
   'undo-capacity': allowRestoreCapacity,

@@ -1,6 +1,6 @@
 import { SIDES } from '../../core/base/side.ts';
 import type { DeploymentTarget } from '../deployment-target.ts';
-import { allowReadComputeCounts } from './compute-kinds.ts';
+import { allowReadComputeCounts, allowReadStopping } from './compute-kinds.ts';
 import { allowDatabaseAccess } from './database-kinds.ts';
 import type { Grant } from './grant.ts';
 import { allowReadListeners } from './traffic.ts';
@@ -16,5 +16,6 @@ export const allowReadNonDatabasePlacement = (deployment: DeploymentTarget): rea
 /** What `observePlacement` reads of one application. */
 export const allowReadPlacement = (deployment: DeploymentTarget): readonly Grant[] => [
   ...allowReadNonDatabasePlacement(deployment),
+  ...allowReadStopping(deployment, SIDES),
   ...allowDatabaseAccess('readParts', 'readMembers')(deployment),
 ];

@@ -8,7 +8,7 @@ import { tryCall } from '../base/errors.ts';
 export interface ComputeClient {
   observe(scope: ObservationScope, previous?: ServiceObserved): Promise<ServiceObserved>;
   /** Observes at least the counts, with one call for all services that share `batches`, if the API allows it. */
-  observeInBatch(batches: ComputeBatches): Promise<ServiceObserved>;
+  observeInBatch(batches: ComputeBatches, scope?: Exclude<ObservationScope, 'all'>): Promise<ServiceObserved>;
   set(capacity: Capacity): Promise<void>;
   setBounds(bounds: Pick<Capacity, 'min' | 'max'>): Promise<void>;
   listScheduledActions(): Promise<readonly ScheduledActionObserved[]>;
@@ -24,8 +24,8 @@ export interface ComputeClient {
   } | null;
 }
 
-/** The open batches of one region and account, by a key of the kind's choice. Each takes the name of a service. */
-export type ComputeBatches = Map<string, (name: string) => Promise<ServiceObserved>>;
+/** The open batches of one region and account, by a key of the kind's choice. */
+export type ComputeBatches = Map<string, unknown>;
 
 /** A task that ECS keeps. Draining or stopping tasks are not listed. */
 export interface TaskObserved {
@@ -57,7 +57,10 @@ interface ScalingActivity {
   readonly Description?: string | undefined;
 }
 
-/** How much must be told of a service: everything, its count, or of a region that is left what is still there. */
+/**
+ * How much must be told of a service: everything, its count, or what is left of it. With `left`, a service that wants
+ * nothing has `running: 0` only when every task or instance has ended.
+ */
 export type ObservationScope = 'all' | 'count' | 'left';
 
 /** Answers of other services about an ECS service or a group. Only where everything is needed does a missing one throw. */

@@ -1,5 +1,6 @@
 import type { ApplicationConfig, ServiceConfig } from '../../core/base/config/schema.ts';
 import type { Side } from '../../core/base/side.ts';
+import { isWorkerService } from '../../core/plan/capacity-calls.ts';
 import type { ClientOptions } from '../base/clients.ts';
 import type { CapacityClient } from '../compute/capacity.ts';
 import type { ComputeBatches } from '../compute/client.ts';
@@ -19,9 +20,10 @@ export interface ObservationClients {
 
 /**
  * Returns clients for checking many applications at once, with one call for many of them. They leave out what a single
- * line does not show: bounds of scaling and load balancers.
+ * line does not show: bounds of scaling and load balancers. With the scope `left`, a worker that is stopping counts
+ * as running, which costs a call for each worker that is switched off.
  */
-export function createFleetClients(): ObservationClients {
+export function createFleetClients(workerScope: 'count' | 'left' = 'count'): ObservationClients {
   const databaseBatches = new Map<string, unknown>();
   const computeBatches = new Map<string, ComputeBatches>();
   const getOrCreate = <T>(cache: Map<string, T>, key: string, create: () => T): T => {
@@ -36,7 +38,10 @@ export function createFleetClients(): ObservationClients {
     getCapacityClient: (region, side, clientOptions) => {
       const batches = getOrCreate(computeBatches, toBatchKey(region, clientOptions), (): ComputeBatches => new Map());
       const observe = (service: ServiceConfig) =>
-        getComputeClient(service, region, side, clientOptions).observeInBatch(batches);
+        getComputeClient(service, region, side, clientOptions).observeInBatch(
+          batches,
+          isWorkerService(service) ? workerScope : 'count',
+        );
       return { listScheduledActions: () => Promise.resolve([]), observe, observeCount: observe };
     },
   };

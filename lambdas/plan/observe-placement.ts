@@ -35,7 +35,7 @@ interface PlacementReader {
  */
 export async function observePlacement(
   app: ApplicationConfig,
-  clients: ObservationClients = { ...createFleetClients(), getDatabaseClient },
+  clients: ObservationClients = { ...createFleetClients('left'), getDatabaseClient },
   checkCount = 1,
 ): Promise<Placement> {
   // Late or missing credentials say nothing about a region.

@@ -88,7 +88,7 @@ export function createEc2Client(
 
   return {
     observe,
-    observeInBatch: () => observe('count'),
+    observeInBatch: (_, scope = 'count') => observe(scope),
     deployments: null,
     set,
     setBounds: async ({ min, max }) => {

@@ -1,6 +1,5 @@
 import { DescribeServicesCommand, ECSClient, type Service, UpdateServiceCommand } from '@aws-sdk/client-ecs';
 import { listBlueGreenGroups, listServiceTargetGroups } from '../../../core/aws/target-groups.ts';
-import type { ServiceObserved } from '../../../core/aws/topology.ts';
 import type { Side } from '../../../core/base/side.ts';
 import { listSuspendedFlags, parseEcsScheduledAction } from '../../../core/compute/ecs/scaling.ts';
 import type { ServiceOfKind } from '../../../core/compute/rules.ts';
@@ -8,7 +7,13 @@ import { countHealthyTargets } from '../../aws/targets.ts';
 import { batchCalls } from '../../base/batch-calls.ts';
 import { type ClientOptions, cachePerRegion, createClientConfig } from '../../base/clients.ts';
 import { createNotFoundError } from '../../base/errors.ts';
-import { type ComputeClient, createServicePartReader, observeServiceTargets } from '../client.ts';
+import {
+  type ComputeClient,
+  createServicePartReader,
+  type ObservationScope,
+  observeServiceTargets,
+} from '../client.ts';
+import { countStoppingTasks } from './list-tasks.ts';
 import { createEcsScalingClient, type EcsServiceRef } from './scaling.ts';
 
 export const getEcsClient = cachePerRegion(
@@ -30,6 +35,13 @@ export function createEcsClient(
   const describeServices = async (services: readonly string[]): Promise<readonly Service[]> =>
     (await ecs.send(new DescribeServicesCommand({ cluster: ref.cluster, services: [...services] }))).services ?? [];
 
+  /** Lists tasks only when the counts say that none is left, so that the call that stops a service never waits for it. */
+  const countTasks = async (ecsService: Service, scope: ObservationScope): Promise<number> => {
+    const { desiredCount = 0, runningCount = 0, pendingCount = 0 } = ecsService;
+    if (scope !== 'left' || desiredCount + runningCount > 0) return runningCount;
+    return pendingCount > 0 ? pendingCount : countStoppingTasks(ecs, ref);
+  };
+
   const observe: ComputeClient['observe'] = async (scope, previous) => {
     const { readPart, getUnreadPartsField } = createServicePartReader(scope);
     const [services, scalableTarget] = await Promise.all([
@@ -49,7 +61,7 @@ export function createEcsClient(
           );
     const counts = {
       desired: ecsService.desiredCount ?? 0,
-      running: ecsService.runningCount ?? 0,
+      running: await countTasks(ecsService, scope),
       healthy: targets && countHealthyTargets(targets),
     };
     if (previous !== undefined && previous.unreadParts?.bounds === undefined) {
@@ -83,24 +95,20 @@ export function createEcsClient(
       throw Object.assign(boundsResult.reason as Error, { lacksOnlyBounds: true });
   };
 
-  const observeCounts = async (names: readonly string[]): Promise<readonly (ServiceObserved | Error)[]> => {
+  const describeInOrder = async (names: readonly string[]): Promise<readonly Service[]> => {
     const ecsServices = await describeServices(names);
-    return names.map((name) => {
-      const ecsService = ecsServices.find(({ serviceName }) => serviceName === name);
-      if (ecsService?.status !== 'ACTIVE')
-        return createInactiveServiceError(ecsService, { ...ref, service: name }, region);
-      const { desiredCount: desired = 0, runningCount: running = 0 } = ecsService;
-      return { name, region, min: undefined, max: undefined, desired, running, healthy: undefined };
-    });
+    return names.map((name) => ecsServices.find(({ serviceName }) => serviceName === name) ?? {});
   };
 
   return {
     observe,
-    observeInBatch: async (batches) => {
+    observeInBatch: async (batches, scope = 'count') => {
       const key = `ecs ${ref.cluster}`;
-      const observeBatched = batches.get(key) ?? batchCalls(MAX_SERVICES_PER_CALL, observeCounts);
-      batches.set(key, observeBatched);
-      return { ...(await observeBatched(ref.service)), name: service.name };
+      if (!batches.has(key)) batches.set(key, batchCalls(MAX_SERVICES_PER_CALL, describeInOrder));
+      const describeBatched = batches.get(key) as (name: string) => Promise<Service>;
+      const ecsService = requireActiveService(await describeBatched(ref.service), ref, region);
+      const counts = { desired: ecsService.desiredCount ?? 0, running: await countTasks(ecsService, scope) };
+      return { name: service.name, region, min: undefined, max: undefined, ...counts, healthy: undefined };
     },
     deployments: {
       listTargetGroups: async () => (await describeServices([ref.service])).flatMap(listServiceTargetGroups),
@@ -124,8 +132,7 @@ export function createEcsClient(
 /** Throws if the service no longer exists. A service that is being deleted (`DRAINING`) starts no tasks. */
 function requireActiveService(ecsService: Service | undefined, ref: EcsServiceRef, region: string): Service {
   if (ecsService?.status === 'ACTIVE') return ecsService;
-  throw createInactiveServiceError(ecsService, ref, region);
+  throw createNotFoundError(
+    `ECS service ${ref.cluster}/${ref.service} in ${region} is ${ecsService?.status ?? 'missing'}`,
+  );
 }
-
-const createInactiveServiceError = (ecsService: Service | undefined, ref: EcsServiceRef, region: string): Error =>
-  createNotFoundError(`ECS service ${ref.cluster}/${ref.service} in ${region} is ${ecsService?.status ?? 'missing'}`);

@@ -1,19 +1,10 @@
-import {
-  DescribeServicesCommand,
-  DescribeTasksCommand,
-  paginateListTasks,
-  StopTaskCommand,
-  type Task,
-  UpdateServiceCommand,
-} from '@aws-sdk/client-ecs';
+import { DescribeServicesCommand, StopTaskCommand, UpdateServiceCommand } from '@aws-sdk/client-ecs';
 import type { Side } from '../../../core/base/side.ts';
 import type { ServiceOfKind } from '../../../core/compute/rules.ts';
 import type { ClientOptions } from '../../base/clients.ts';
 import type { TaskClient } from '../client.ts';
 import { getEcsClient } from './client.ts';
-
-/** The most that one call describes (ECS API reference, DescribeTasks). */
-const MAX_TASKS_PER_CALL = 100;
+import { listTasks } from './list-tasks.ts';
 
 export function createEcsTaskClient(
   config: ServiceOfKind<'ecs'>,
@@ -24,26 +15,11 @@ export function createEcsTaskClient(
   const ecs = getEcsClient(region, clientOptions);
   const { cluster, service } = config[side];
 
-  const listTasks = async (): Promise<Task[]> => {
-    const arns: string[] = [];
-    const pages = paginateListTasks({ client: ecs }, { cluster, serviceName: service, desiredStatus: 'RUNNING' });
-    for await (const page of pages) arns.push(...(page.taskArns ?? []));
-    const tasks: Task[] = [];
-    for (let offset = 0; offset < arns.length; offset += MAX_TASKS_PER_CALL) {
-      const answer = await ecs.send(
-        new DescribeTasksCommand({ cluster, tasks: arns.slice(offset, offset + MAX_TASKS_PER_CALL) }),
-      );
-      tasks.push(...(answer.tasks ?? []));
-    }
-    // ECS may have started to stop a task between the two calls.
-    return tasks.filter((task) => task.desiredStatus === 'RUNNING');
-  };
-
   return {
     observe: async () => {
       const [answer, tasks] = await Promise.all([
         ecs.send(new DescribeServicesCommand({ cluster, services: [service] })),
-        listTasks(),
+        listTasks(ecs, config[side], 'RUNNING'),
       ]);
       const ecsService = answer.services?.[0];
       if (ecsService?.status !== 'ACTIVE') {
@@ -56,7 +32,8 @@ export function createEcsTaskClient(
         controller: ecsService.deploymentController?.type ?? 'ECS',
         deployedAt_ms: deploymentTimes_ms.length === 0 ? undefined : Math.max(...deploymentTimes_ms),
         tasks: tasks.flatMap((task) =>
-          task.taskArn === undefined
+          // ECS may have started to stop a task since it listed it.
+          task.taskArn === undefined || task.desiredStatus !== 'RUNNING'
             ? []
             : [
                 {

@@ -36,11 +36,13 @@ export interface WorkerAction {
 const HOME_BUDGET_S = 3;
 /** Once home has answered, one call more costs at most this. */
 const HOME_TIMEOUT_MS = 1_000;
+/** A planned move waits so long for an event source mapping, which takes messages until it is `Disabled`. */
+const DISABLING_WAIT_S = 60;
 
 /**
  * Moves the workers that may run in one region only to the standby. It first disables home's, as far as home answers
  * within its bound, and then enables the standby's. It names workers that stay enabled at home or idle in the standby,
- * and never assumes their state. Users wait for no worker.
+ * and never assumes their state. Users wait for no worker beyond the step's limit.
  */
 export const switchWorkers: Step<
   readonly (WorkerPairObservation | WorkerServiceObservation)[],
@@ -160,7 +162,7 @@ export function decideWorkers(
   pairs: readonly WorkerPairObservation[],
   context: Pick<StepContext, 'operation' | 'state' | 'elapsed_s'>,
 ): Decision<WorkerAction, WorkersData> {
-  const { from, to } = context.operation.plan;
+  const { from, to, forced } = context.operation.plan;
   const homeChanges = pairs.flatMap(({ worker, home }) =>
     home.kind === 'seen' && canChangeFrom('enabled', home.value)
       ? [createWorkerChange(worker, 'home', from, home.value)]
@@ -172,14 +174,17 @@ export function decideWorkers(
   const isWithinHomeBudget = context.elapsed_s < HOME_BUDGET_S;
   // Disable home's first, once. So a worker runs in only one region if home answers.
   if (isWithinHomeBudget && untriedHomeChanges.length > 0) return { do: 'change', changes: untriedHomeChanges };
-  const standbyChanges = pairs.flatMap(({ worker, standby }) =>
-    standby.known && canChangeFrom('disabled', standby.value)
+  const isAwaited = (home: HomeWorkerResult): boolean =>
+    !forced && context.elapsed_s < DISABLING_WAIT_S && isDisabling(home);
+  const standbyChanges = pairs.flatMap(({ worker, standby, home }) =>
+    !isAwaited(home) && standby.known && canChangeFrom('disabled', standby.value)
       ? [createWorkerChange(worker, 'standby', to, standby.value)]
       : [],
   );
   if (standbyChanges.length > 0)
     return { do: 'change', changes: isWithinHomeBudget ? [...standbyChanges, ...homeChanges] : standbyChanges };
-  const waitReasons = pairs.flatMap(({ worker, standby }) => {
+  const waitReasons = pairs.flatMap(({ worker, standby, home }) => {
+    if (isAwaited(home)) return [`${worker.name} in ${from} is Disabling`];
     if (!standby.known) return [`${worker.name} in ${to} cannot be seen (${standby.why})`];
     const isSettled = standby.value.state === 'enabled' || standby.value.blocker !== undefined;
     return isSettled ? [] : [`${worker.name} in ${to} is ${standby.value.awsState}`];
@@ -187,6 +192,8 @@ export function decideWorkers(
   if (waitReasons.length > 0) return { do: 'wait', why: waitReasons.join('; ') };
   return buildDoneDecision(pairs, context);
 }
+
+const isDisabling = (home: HomeWorkerResult): boolean => home.kind === 'seen' && home.value.awsState === 'Disabling';
 
 const canChangeFrom = (state: WorkerObserved['state'], observation: WorkerObserved): boolean =>
   observation.state === state && observation.blocker === undefined;
@@ -199,9 +206,10 @@ function buildDoneDecision(
   pairs: readonly WorkerPairObservation[],
   context: Pick<StepContext, 'operation' | 'state'>,
 ): Decision<WorkerAction, WorkersData> {
-  const { from, to } = context.operation.plan;
+  const { from, to, forced } = context.operation.plan;
   const unstoppedWorkers = pairs.flatMap(({ worker, home }) => {
-    const why = findReasonWorkerMayRun(home, from);
+    // A forced move has not waited, and Lambda finishes what it has accepted.
+    const why = forced && isDisabling(home) ? undefined : findReasonWorkerMayRun(home, from);
     return why === undefined ? [] : [{ worker: worker.name, why }];
   });
   const unstartedWorkers = pairs.flatMap(({ worker, standby }) =>
@@ -243,8 +251,7 @@ function findReasonWorkerMayRun(home: HomeWorkerResult, region: string): string 
     case 'failed':
       return home.failure.kind === 'silent' ? `${region} was not reached` : home.failure.text;
     case 'seen':
-      // On its way out is out: Lambda has accepted it.
-      if (home.value.state === 'disabled' || home.value.awsState === 'Disabling') return undefined;
+      if (home.value.state === 'disabled') return undefined;
       return [home.value.awsState, home.value.blocker].filter((word) => word !== undefined).join(': ');
   }
 }

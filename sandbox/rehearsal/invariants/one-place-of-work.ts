@@ -24,7 +24,7 @@ function startsSecond(at: FaultPoint, running: RunningApplication, { world, book
     if (one.kind !== 'ecs' || !one.worker) return [];
     const [here, there] = at.region === config.home ? (['home', 'standby'] as const) : (['standby', 'home'] as const);
     if (config[here] !== at.region || one[here].cluster !== cluster || one[here].service !== service) return [];
-    const left = services.ecs.runningTasks(config[there], one[there].cluster, one[there].service).length;
+    const left = services.ecs.executingTasks(config[there], one[there].cluster, one[there].service);
     return left === 0
       ? []
       : [`${at.caller.name} starts ${one.name} in ${at.region}, and ${left} of its tasks run in ${config[there]}`];

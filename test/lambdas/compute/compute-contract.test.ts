@@ -134,6 +134,19 @@ describe.each(Object.entries(FIXTURES))('a service of the kind %s', (_, { config
     expect(await observe()).toEqual(before);
   });
 
+  test('is left until all that it ran has ended, although AWS counts none as running', async () => {
+    const { client } = await create('stopping');
+    const countLeft = async () => [
+      (await client.observe('left')).running,
+      (await client.observeInBatch(new Map(), 'left')).running,
+    ];
+    await client.set({ min: 0, desired: 0, max: 2 });
+    while ((await client.observe('count')).running > 0) await world.pass(1_000);
+    expect(await countLeft()).toEqual([1, 1]);
+    await world.pass(10 * MINUTE);
+    expect(await countLeft()).toEqual([0, 0]);
+  });
+
   test('is refused if AWS does not have it', async () => {
     const client = getComputeClient(configure('absent'), STANDBY, 'standby', OWN);
     expect(await client.observe('all').catch(toCallFailure)).toMatchObject({ code: 'NotFound' });

@@ -21,6 +21,7 @@ const over = [...past, end('failed', 400)];
 /** Each service at home, and the calls that change it. */
 const tasks = (desiredCount: number, runningCount: number) => ({
   DescribeServices: { services: [{ status: 'ACTIVE', desiredCount, runningCount }] },
+  ListTasks: {},
   DescribeScalableTargets: {},
   DescribeTargetHealth: {},
   DescribeScalingActivities: {},

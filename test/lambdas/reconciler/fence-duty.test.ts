@@ -22,6 +22,7 @@ const running = {
 const quiet = {
   ...running,
   DescribeServices: { services: [{ status: 'ACTIVE', desiredCount: 0, runningCount: 0 }] },
+  ListTasks: {},
   DescribeScalableTargets: {},
 };
 const sets = { RegisterScalableTarget: {}, UpdateService: {}, DescribeScalingActivities: {} };

@@ -78,6 +78,7 @@ describe('the old region’s tasks', () => {
   type Counts = readonly [desired: number, running: number] | 'silent';
   const answer = (web: Counts, orders: Counts) =>
     fakeAws({
+      ListTasks: {},
       DescribeServices: ({ services: [name] }: { services: string[] }) => {
         const counts = name === 'web' ? web : orders;
         if (counts === 'silent') return silence();

@@ -90,7 +90,19 @@ describe('home answers', () => {
   test('an earlier change is adopted', () => {
     expect(decideWorkers([one('ENABLED', home('DISABLED'))], at(100))).toMatchObject({ outcome: 'adopted' });
   });
-  test('a worker of home that is being disabled counts as off, and one in another transition does not', () => {
+  test('a planned move starts no consumer while home’s is being disabled, and names one that takes too long', () => {
+    const decide = (standby: string, atHome: string, elapsed_s: number, forced = false) => {
+      const { operation, state } = at(100);
+      const context = { operation: { ...operation, plan: { ...operation.plan, forced } }, state, elapsed_s };
+      return decideWorkers([one(standby, home(atHome), queue)], context);
+    };
+    expect(decide('Disabled', 'Disabling', 59)).toEqual({ do: 'wait', why: 'orders in us-east-1 is Disabling' });
+    expect(decide('Disabled', 'Disabled', 5).do).toBe('change');
+    expect(decide('Disabled', 'Disabling', 5, true).do).toBe('change');
+    expect(decide('Disabled', 'Disabling', 60).do).toBe('change');
+    expect(decide('Enabled', 'Disabling', 65)).toMatchObject({ data: { stranded: [{ worker: 'orders' }] } });
+  });
+  test('in a forced move, a worker of home that is being disabled counts as off, and one in another transition does not', () => {
     const decided = (raw: string) => decideWorkers([one('Enabled', home(raw), queue)], at(100));
     expect(decided('Disabling')).toMatchObject({ outcome: 'adopted' });
     expect(decided('Updating')).toMatchObject({ outcome: 'unconfirmed' });

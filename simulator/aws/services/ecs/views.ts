@@ -13,11 +13,9 @@ interface Counts {
   readonly pending: number;
 }
 
-/** A task that is being stopped still runs until it has stopped. */
+/** A task that drains or stops has left the count, although its container still works (API reference, `runningCount`). */
 function counts(tasks: readonly TaskState[]): Counts {
-  const running = tasks.filter((task) =>
-    ['RUNNING', 'DEACTIVATING', 'DEPROVISIONING'].includes(task.lastStatus),
-  ).length;
+  const running = tasks.filter((task) => task.lastStatus === 'RUNNING').length;
   const pending = tasks.filter(
     (task) => ['PROVISIONING', 'PENDING'].includes(task.lastStatus) && task.desiredStatus === 'RUNNING',
   ).length;

@@ -44,7 +44,7 @@ function draining(options: { drains?: boolean; delay_s?: number } = {}) {
 }
 
 describe('a task behind a load balancer', () => {
-  it('drains for the deregistration delay before it stops, and counts as running until it has stopped', async () => {
+  it('drains for the deregistration delay before it stops, and leaves the running count at once', async () => {
     const { world, ecs, elb, targetGroupArn, service, scale, executing } = draining();
     await scale(0);
     const { taskArns } = await ecs.listTasks({ cluster: 'shop', desiredStatus: 'STOPPED' });
@@ -58,7 +58,7 @@ describe('a task behind a load balancer', () => {
     await world.pass(299 * SECOND);
     expect(await statuses()).toEqual(['DEACTIVATING', 'DEACTIVATING']);
     expect(await states()).toEqual(['draining', 'draining']);
-    expect(await service()).toMatchObject({ desiredCount: 0, runningCount: 2 });
+    expect(await service()).toMatchObject({ desiredCount: 0, runningCount: 0 });
     // It still runs, but gets no requests any more.
     expect(executing()).toBe(2);
     expect(world.ecs.runningTasks(STANDBY, 'shop', 'web')).toEqual([]);
@@ -72,14 +72,14 @@ describe('a task behind a load balancer', () => {
   });
 
   it('stops at once where draining is off, as in every world that does not ask for it', async () => {
-    const { world, service, scale } = draining({ drains: false });
+    const { world, executing, scale } = draining({ drains: false });
     await scale(0);
     await world.pass(11 * SECOND);
-    expect(await service()).toMatchObject({ runningCount: 0 });
+    expect(executing()).toBe(0);
   });
 
   it('keeps the delay that held when it began to drain', async () => {
-    const { world, elb, targetGroupArn, service, scale } = draining({ delay_s: 60 });
+    const { world, elb, targetGroupArn, executing, scale } = draining({ delay_s: 60 });
     const read = async () => {
       const { Attributes } = await elb.describeTargetGroupAttributes({ TargetGroupArn: targetGroupArn });
       return Attributes?.find((one) => one.Key === 'deregistration_delay.timeout_seconds')?.Value;
@@ -94,27 +94,27 @@ describe('a task behind a load balancer', () => {
     await write('5');
     expect(await read()).toBe('5');
     await world.pass(40 * SECOND);
-    expect(await service()).toMatchObject({ runningCount: 2 });
+    expect(executing()).toBe(2);
     await scale(0);
     await world.pass(16 * SECOND);
-    expect(await service()).toMatchObject({ runningCount: 1 });
+    expect(executing()).toBe(1);
     await world.pass(15 * SECOND);
-    expect(await service()).toMatchObject({ runningCount: 0 });
+    expect(executing()).toBe(0);
     expect(await thrown(() => write('3601'))).toBe('InvalidConfigurationRequestException');
     expect(await thrown(() => write('soon'))).toBe('InvalidConfigurationRequestException');
   });
 
   it('does not drain while its region is lost', async () => {
-    const { world, service, scale } = draining();
+    const { world, executing, scale } = draining();
     await scale(0);
     await world.pass(100 * SECOND);
     world.environment.setServes(STANDBY, false);
     await world.pass(10 * MINUTE);
     world.environment.setServes(STANDBY, true);
     await world.pass(100 * SECOND);
-    expect(await service()).toMatchObject({ runningCount: 2 });
+    expect(executing()).toBe(2);
     await world.pass(120 * SECOND);
-    expect(await service()).toMatchObject({ runningCount: 0 });
+    expect(executing()).toBe(0);
   });
 
   it('keeps a deployment under way until the tasks that it replaces have drained', async () => {
@@ -124,7 +124,7 @@ describe('a task behind a load balancer', () => {
     const under = await service();
     expect(under.deployments?.map((one) => [one.status, one.rolloutState, one.runningCount])).toEqual([
       ['PRIMARY', 'IN_PROGRESS', 2],
-      ['ACTIVE', 'COMPLETED', 2],
+      ['ACTIVE', 'COMPLETED', 0],
     ]);
     expect(under.events?.map((one) => one.message)).toContain(
       '(service web) has begun draining connections on 1 tasks.',
