@@ -21,6 +21,8 @@ export interface UsersObserved {
   readonly routedTo: readonly string[];
   /** Null if it is not known, while it moves, and without a database. */
   readonly writer: string | null;
+  /** `routedTo` speaks only for the resolvers that answered. */
+  readonly hasSilentResolver?: true;
   /** In a planned move, the reconciler had no credentials and no sign of home. So it would miss that home is lost. */
   readonly isHomeUnchecked?: true;
 }
@@ -33,6 +35,7 @@ export function summarizeUsers(placement: Placement): UsersObserved {
     ...(access.known ? access.value : { canWrite: 'unknown', regions: [] }),
     routedTo: dns.known ? dns.value : [],
     writer: writer?.known === true ? writer.value.region : null,
+    ...(placement.hasSilentResolver && { hasSilentResolver: true }),
   };
 }
 

@@ -1,0 +1,89 @@
+import { getMoveRules, needsWritesStopped } from '../../data/kinds.ts';
+import { hasReachedGoal } from '../../engine/goal-state.ts';
+import type { Operation } from '../../engine/operation.ts';
+import { getApprovedApp } from '../../engine/terms.ts';
+import { listUserObservations } from '../../engine/users.ts';
+import type { UsersObserved } from '../../plan/users.ts';
+import { getLatestFenceVerdict } from '../fence/verdict.ts';
+import { isStandbyDetachedBy } from '../verify/detached-database.ts';
+import { getMilestones, hasPassed, type Milestones } from './milestones.ts';
+
+type TimedUsers = UsersObserved & { readonly at_ms: number; readonly until_ms: number };
+type DoubtRule = (users: TimedUsers, move: Operation, milestones: Milestones) => boolean;
+
+/** Guesses: AWS documents neither. */
+const OLD_WRITER_STOPS_WITHIN_MS = 45_000;
+const MOVE_SETTLES_WITHIN_MS = 120_000;
+
+const isWithin = (at_ms: number, from_ms: number, length_ms: number): boolean =>
+  at_ms >= from_ms && at_ms < from_ms + length_ms;
+
+const lacksWriter = ({ canWrite, writer }: UsersObserved): boolean => canWrite === 'none' && writer === null;
+
+/** Muster infers writes from health pages, DNS and the writer that AWS names. In these cases that misleads. */
+const DOUBTS = {
+  /** AWS shows a switchover before it stops the old writer. */
+  'switchover-starting': (users, { plan }, { writerCalled_ms }) =>
+    lacksWriter(users) &&
+    plan.database.method === 'switchover' &&
+    !needsWritesStopped(plan) &&
+    // An observation takes some seconds, so it may have begun before the call.
+    Math.abs(users.at_ms - writerCalled_ms) < OLD_WRITER_STOPS_WITHIN_MS,
+  /** AWS still shows the move when the new writer takes writes. */
+  'move-settling': (users, { plan }, { writerMoved_ms }) =>
+    lacksWriter(users) &&
+    users.routedTo.includes(plan.to) &&
+    isWithin(users.at_ms, writerMoved_ms, MOVE_SETTLES_WITHIN_MS),
+  /** After a detach, tasks keep the old endpoint until people replace it. */
+  'endpoint-unverified': ({ at_ms, regions, writer }, move, { verified_ms }) =>
+    writer === move.plan.to &&
+    regions.includes(writer) &&
+    getMoveRules(move.plan).changesEndpoint &&
+    isStandbyDetachedBy(move) &&
+    at_ms < verified_ms,
+  /** Tasks that were given their cluster's own address after a detach do not follow the writer home. */
+  'tasks-pinned': ({ regions, writer }, move) =>
+    writer === move.plan.to && regions.includes(move.plan.from) && hasReachedGoal(move, 'recreate-home'),
+  /** A home whose APIs are silent cannot be fenced, and writes to the database that was left behind. */
+  'stale-writer-unfenced': ({ canWrite, routedTo }, move) =>
+    canWrite === 'none' &&
+    routedTo.includes(move.plan.from) &&
+    getMoveRules(move.plan).oldDatabaseAfterMove === 'stale' &&
+    move.home.lastObservation?.verdict === 'impaired' &&
+    getLatestFenceVerdict(move)?.fence === 'unreachable',
+  /** A home that was lost has missed the order to stop writing. Once awake, it may write until the writer has moved. */
+  'old-writer-awake': (users, { facts, home }, { noReturn_ms, writerMoved_ms }) =>
+    lacksWriter(users) &&
+    users.at_ms <= writerMoved_ms &&
+    (home.states.findLast(({ at }) => Date.parse(at) <= noReturn_ms)?.state ?? facts.verdict) === 'lost' &&
+    hasPassed(noReturn_ms) &&
+    home.lastObservation !== undefined &&
+    home.lastObservation.verdict !== 'lost' &&
+    Date.parse(home.lastObservation.at) <= users.until_ms,
+  /** A silent resolver may keep the old answer for a TTL after the others have the new one. */
+  'resolver-silent': ({ at_ms, canWrite, hasSilentResolver, routedTo }, move, { usersRouted_ms }) =>
+    hasSilentResolver === true &&
+    canWrite === 'all' &&
+    routedTo.join() === move.plan.to &&
+    at_ms < usersRouted_ms + (getApprovedApp(move)?.traffic.ttl_s ?? 0) * 1000 &&
+    at_ms >= usersRouted_ms,
+} satisfies Record<string, DoubtRule>;
+
+type Doubt = keyof typeof DOUBTS;
+
+/** What Muster may say of users. With a doubt, `canWrite` is unknown. */
+export type UsersDiagnosis = UsersObserved & { readonly doubt?: Doubt };
+
+/** Returns what an observation means during or after a move. It stands for the time up to `until_ms`. */
+export function diagnoseUsers(users: UsersObserved, move: Operation | undefined, until_ms = Infinity): UsersDiagnosis {
+  if (move === undefined) return users;
+  const [timedUsers, milestones] = [{ ...users, at_ms: Date.parse(users.at), until_ms }, getMilestones(move)];
+  const doubt = (Object.keys(DOUBTS) as Doubt[]).find((id) => DOUBTS[id](timedUsers, move, milestones));
+  return doubt === undefined ? users : { ...users, canWrite: 'unknown', regions: [], doubt };
+}
+
+/** Returns the diagnosis of the move's newest observation, or undefined if it has none. */
+export function diagnoseLatestUsers(move: Operation): UsersDiagnosis | undefined {
+  const latest = listUserObservations(move).at(-1);
+  return latest && diagnoseUsers(latest, move);
+}
