@@ -350,7 +350,7 @@ export type EventType = keyof EventData;
  * ones. A reader refuses an event that is newer than itself, because a state without it would be wrong
  * (docs/reference/deployment.md, "Choices you cannot change after the first deployment").
  */
-export const EVENT_VERSION = 4;
+export const EVENT_VERSION = 5;
 
 export type LedgerEvent = {
   [T in EventType]: {

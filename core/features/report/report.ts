@@ -36,6 +36,7 @@ import {
   type ReportedVote,
   type RoundDecision,
 } from './people.ts';
+import { buildReleasedReport } from './released/report.ts';
 import { stripMrkdwn } from './strip-mrkdwn.ts';
 import { buildTimeline, type TimelineSpan } from './timeline.ts';
 
@@ -103,7 +104,7 @@ export interface OperationReport {
   readonly findings: readonly Finding[];
   readonly past: readonly PastRunMetrics[];
   readonly ledger: { readonly events: number; readonly votes: number; readonly head: string };
-  /** The hash of the canonical text of everything above. */
+  /** The hash of the data behind the report, and not of its wording. For older operations, see released/report.ts. */
   readonly contentHash: string;
 }
 
@@ -114,6 +115,9 @@ export function buildReport(
   context: ReportContext,
   computeDigest: Digest,
 ): OperationReport {
+  const lastEvent = history.events.find(({ type }) => type === 'operation-ended') ?? history.events.at(-1);
+  if (lastEvent !== undefined && lastEvent.v < 5)
+    return buildReleasedReport(operation, history, config, context, computeDigest);
   const { plan, ended } = operation;
   const content: Omit<OperationReport, 'contentHash'> = {
     version: 1,
@@ -149,8 +153,22 @@ export function buildReport(
     past: context.pastRuns,
     ledger: { events: history.events.length, votes: history.votes.length, head: history.headMac },
   };
-  return { ...content, contentHash: computeDigest(toCanonicalJson(content)) };
+  return { ...content, contentHash: computeDigest(toCanonicalJson(listHashedData(operation, history, context))) };
 }
+
+/** The head's MAC stands for every event of the operation. Auditors hold the hash, so this list must not change. */
+const listHashedData = (
+  { id, planHash, ended }: Operation,
+  { headMac, votes }: OperationHistory,
+  { findings, pastRuns }: ReportContext,
+): readonly unknown[] => [
+  [id, planHash, headMac, ended?.outcome ?? null, ended?.report?.rto_s ?? null, ended?.report?.rpo_s ?? null],
+  votes.flatMap(({ type, at, data }) =>
+    type === 'vote' ? [[at, data.identity, data.choice, data.accepted, data.reason ?? null]] : [],
+  ),
+  findings.map((finding) => [finding.id, finding.what, finding.owner, finding.due, finding.closed !== null]),
+  pastRuns.map((run) => [run.id, run.recovery_s, run.loss_s]),
+];
 
 /** A rehearsal only checks, and moves nothing. */
 const NOT_MOVED = 'not moved';

@@ -5,10 +5,7 @@ import type { Operation } from '../../engine/operation.ts';
 import { isWriterBackInOldRegion } from '../../engine/writer-back.ts';
 import { getEarlyTrafficState } from '../../steps/early-traffic/early.ts';
 
-/*
- * Where the steps of an operation last found the writer and the users. Frozen: the reports of ledger versions 2 and 3
- * contain these words, and auditors hold their hashes.
- */
+// Where the steps of an operation last found the writer and the users.
 
 export function formatWriterLocation(operation: Operation): string {
   const { plan, noReturn } = operation;
