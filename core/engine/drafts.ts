@@ -39,7 +39,7 @@ export const fingerprintChoices = (choices: readonly PlanChoice[]): string =>
       choice,
       plan.database.method,
       plan.maxLoss_s,
-      facts.stay,
+      facts.assessment?.objections.map(({ code }) => code),
       facts.data?.map(({ loss }) => loss),
       facts.warnings?.length,
       facts.home?.parts.map(({ verdict }) => verdict),

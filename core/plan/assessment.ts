@@ -8,7 +8,7 @@ export interface Objection {
   readonly says: string;
 }
 
-/** Whether a move would help (core/steps/diagnosis/assess-move.ts). */
+/** Whether a move would help (assess-move.ts). */
 export interface Assessment {
   /** The checks where DNS leads. None passes in a region that cannot reach the writer. */
   readonly users: Observed<Checks>;
@@ -25,4 +25,6 @@ export interface EarlierEvidence {
   readonly passedWhilePassive?: readonly string[];
   /** Why readiness last found that the record sets would not move users. */
   readonly recordsProblem?: string;
+  /** The application came home outside Muster, as by `force-home.sh`, and no failback has followed. */
+  readonly wasForcedHome?: boolean;
 }

@@ -3,7 +3,7 @@ import type { ApplicationConfig } from '../base/config/schema.ts';
 type AppServices = Pick<ApplicationConfig, 'services'>;
 
 /** Returns the services behind the load balancer. If muster.yaml names no target group, any of them may be. */
-function listLoadBalancedServices({ services }: AppServices): AppServices['services'] {
+export function listLoadBalancedServices({ services }: AppServices): AppServices['services'] {
   const servicesWithTargetGroup = services.filter(({ standby }) => standby.targetGroupArn !== undefined);
   return servicesWithTargetGroup.length > 0 ? servicesWithTargetGroup : services;
 }

@@ -33,10 +33,10 @@ export const getRunModeRules = (plan: Plan): (typeof RUN_MODE_RULES)[RunMode] =>
 export function markAsLiveDrill(result: PlanResult): PlanResult {
   if (!result.ok) return result;
   const { plan, facts } = result.value;
-  if (facts.verdict === 'healthy' && !plan.forced && getMoveRules(plan).isLossless) {
+  if (facts.verdict === 'healthy' && facts.stay === undefined && !plan.forced && getMoveRules(plan).isLossless) {
     return ok({ plan: { ...plan, drill: { isLive: true } }, facts });
   }
-  const why = facts.verdict === 'healthy' ? facts.why : `home is ${facts.verdict}`;
+  const why = facts.verdict === 'healthy' ? (facts.stay ?? facts.why) : `home is ${facts.verdict}`;
   return err(refuse('no-live-drill', { command: plan.kind, application: plan.application, why }));
 }
 

@@ -8,13 +8,15 @@ import { KIND_TRAITS } from '../base/kinds.ts';
 import { known, type Observed, unknown } from '../base/observed.ts';
 import { type Refusal, refuse } from '../base/refusals.ts';
 import { err, ok, type Result } from '../base/result.ts';
+import { formatDuration } from '../base/units.ts';
 import type { DatabaseDecision, DatabasePlanOrNone, MethodChoice } from '../data/database-plan.ts';
 import { estimateStoreLosses } from '../data/evaluate.ts';
-import { getDatabaseRules, getMoveRules, needsWritesStopped } from '../data/kinds.ts';
+import { getDatabaseRules, getMoveRules } from '../data/kinds.ts';
 import type { StoreLoss } from '../data/store.ts';
 import { findDeclaredStores, getLargestLoss_s } from '../data/stores.ts';
 import { getTrafficRules, needsTrafficApiIn } from '../traffic/kinds.ts';
 import type { TrafficPlan } from '../traffic/rules.ts';
+import { withAssessment } from './assess-plan.ts';
 import type { Assessment, EarlierEvidence } from './assessment.ts';
 import { estimateDowntime } from './downtime.ts';
 import { type HomeFacts, type HomeVerdict, toHomeFacts } from './home.ts';
@@ -22,7 +24,7 @@ import { getPlannedCapacity, listLoadNotices, type PlannedLoad, planLoad, toLoad
 import { estimateForcedLoss_s, getReplicationLag, hasReplicatedWriteAfter } from './loss.ts';
 import { listPlanWarnings, listStandardNotices } from './notices.ts';
 import { areUsersInStandby, isPromoteComplete } from './promoted.ts';
-import { findReasonToStay, proposeMethodForTopology } from './proposal.ts';
+import { proposeMethodForTopology } from './proposal.ts';
 import { listWriteStopNotices, planSingleWriterTables } from './single-writer-tables.ts';
 import { toPlacement } from './to-placement.ts';
 import type { Topology } from './topology.ts';
@@ -138,6 +140,30 @@ export function planPromote(
   choice: MethodChoice = 'proposed',
   termsHash?: string,
 ): PlanResult {
+  const planAndAssess = (method: MethodChoice): PlanResult => {
+    const result = planMethod(application, app, topology, method, termsHash);
+    return result.ok ? ok(withAssessment(result.value, app, topology)) : result;
+  };
+  const result = planAndAssess(choice);
+  if (!result.ok || result.value.facts.stay === undefined || getMoveRules(result.value.plan).call === null)
+    return result;
+  // Muster names a way that gives up data, and leaves the choice to people.
+  const failover = planAndAssess('failover');
+  if (!failover.ok || failover.value.facts.stay !== undefined) return result;
+  const loss_s = getLargestLoss_s(failover.value.facts.expectedLoss_s, failover.value.facts.data);
+  const lossText = loss_s.known ? `up to ${formatDuration(Math.ceil(loss_s.value))}` : 'an unknown amount';
+  const { plan, facts } = result.value;
+  const stay = `${facts.stay}. A failover does not need that, but may lose ${lossText} of writes`;
+  return ok({ plan, facts: { ...facts, stay } });
+}
+
+function planMethod(
+  application: string,
+  app: ApplicationConfig,
+  topology: Topology,
+  choice: MethodChoice,
+  termsHash: string | undefined,
+): PlanResult {
   const missingServices = listUnobservedServices(app, topology).flatMap(({ name, isMissing }) =>
     isMissing ? [name] : [],
   );
@@ -175,7 +201,6 @@ export function planPromote(
     ? (storeLosses ?? []).flatMap(({ loss, name }) => (loss === 'none' ? [] : [name]))
     : [];
   const whyCrossRegionWrites = rules.findCrossRegionWriteRisk(topology.database);
-  const reasonToStay = findReasonToStay(topology, app.home);
   const plannedLoad =
     topology.draftLoad ?? planLoad(app, topology.loadSamples, { region: app.home, services: topology.homeServices });
   const load = { ...plannedLoad, grown: plannedLoad.grown.filter(({ service }) => !missingServices.includes(service)) };
@@ -215,7 +240,6 @@ export function planPromote(
       users,
       ...(outageSince === undefined ? {} : { outageSince }),
       ...(lostSince === undefined ? {} : { lostSince }),
-      ...(reasonToStay === undefined ? {} : { stay: reasonToStay }),
       why: databaseDecision.why,
       lag,
       expectedLoss_s,
@@ -286,16 +310,6 @@ function planTraffic({ traffic }: ApplicationConfig): Plan['traffic'] {
 }
 
 export const formatTrafficNames = ({ record, names = [] }: Plan['traffic']): string => [record, ...names].join(', ');
-
-/** Returns the control planes in the left region that this plan needs, or undefined if there are none. */
-export function formatSourceRegionDependencies(plan: Plan): string | undefined {
-  const dependencies: string[] = [];
-  if (plan.database.method === 'switchover' && plan.database.callRegion === plan.from) {
-    dependencies.push("RDS (a switchover is called in the primary's region)");
-  }
-  if (needsWritesStopped(plan)) dependencies.push('its APIs (Muster stops the tasks there first)');
-  return dependencies.length === 0 ? undefined : dependencies.join(' and ');
-}
 
 /** Returns whether the left region has Route 53's API, which moves these users. The plan's notices say what that means. */
 export const isRoute53InSourceRegion = ({ traffic, from }: Plan): boolean => needsTrafficApiIn(from, traffic);

@@ -21,6 +21,7 @@ export function proposeMethod(
 ): Proposal {
   if (verdict === 'healthy') return 'switchover';
   if (verdict === 'lost') return 'failover';
+  // The front door is healthy if 9 of 10 checks pass (checks.ts).
   const areUsersServed = parts.frontDoor === 'healthy' && parts.capacity !== 'lost';
   if (replication === 'none') return areUsersServed && parts.controlPlane === 'lost' ? 'stay' : 'switchover';
   // Only RDS in home reports the database's status. So RDS answers, and can take the call of a switchover. One of two
@@ -38,12 +39,3 @@ const isReplicationStalled = (database: NonNullable<Topology['database']>): bool
   database.known && hasStaleLag(database.value);
 
 const hasStaleLag = ({ lag }: DatabaseObserved): boolean => lag.known && lag.value.age_s > MAX_METRIC_AGE_S;
-
-/** Returns why Muster does not propose a move, or undefined if it does. Pure. */
-export function findReasonToStay(
-  topology: Pick<Topology, 'home' | 'database'>,
-  homeRegion: string,
-): string | undefined {
-  if (proposeMethodForTopology(topology) !== 'stay') return undefined;
-  return `Users are served from ${homeRegion}; what fails there are AWS APIs. That stops changes, not users, and a move would cut users off`;
-}

@@ -25,6 +25,10 @@ export const toFailureCause = (failure: AwsCallFailure): FailureCause => ({
 export const toObserved = <T>(result: Result<T, AwsCallFailure>): Observed<T> =>
   result.ok ? known(result.value) : unknown(result.failure.text, toFailureCause(result.failure).code);
 
+/** Like `toObserved`, with one code for all of AWS's names of throttling. */
+export const toObservedOrThrottled = <T>(result: Result<T, AwsCallFailure>): Observed<T> =>
+  !result.ok && result.failure.kind === 'throttled' ? unknown(result.failure.text, 'throttled') : toObserved(result);
+
 /** Returns the error for a missing resource when AWS answered without one. */
 export const createNotFoundError = (message: string): Error =>
   Object.assign(new Error(message), { reason: 'NotFound' });

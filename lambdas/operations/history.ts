@@ -5,9 +5,9 @@ import { findIntendedRegion } from '../../core/engine/intent.ts';
 import type { Topology } from '../../core/plan/topology.ts';
 import { findLastMove } from '../../core/steps/switch-traffic/moved.ts';
 import { isDatabaseEndpointVerified } from '../../core/steps/verify/detached-database.ts';
-import { getTrafficRules } from '../../core/traffic/kinds.ts';
 import { toObserved, tryCall } from '../base/errors.ts';
 import { readBucketCopyFaults } from '../engine/bucket-copy-faults.ts';
+import { readEarlierEvidence } from '../engine/earlier-evidence.ts';
 import type { Ledger } from '../engine/ledger.ts';
 import { readOutageStartTimes } from '../engine/placement-history.ts';
 import { readLastReadinessRun } from '../engine/readiness-history.ts';
@@ -21,12 +21,13 @@ export async function readPlanningHistory(
   app: ApplicationConfig,
   kind: OperationKind,
 ) {
-  const [priorMoveFacts, outageStarts, bucketCopyFaults, lastRun] = await Promise.all([
+  const [priorMoveFacts, outageStarts, bucketCopyFaults, lastRun, earlier] = await Promise.all([
     readPriorMoveFacts(ledger, application, app, kind),
     readOutageStartTimes(ledger, application, app.home),
     readBucketCopyFaults(ledger, application, app),
     // A plan does not fail for its samples: it takes what it has, and says so.
     tryCall(readLastReadinessRun(ledger, application)).then(toObserved),
+    readEarlierEvidence(ledger, application),
   ]);
   const loadSamples = lastRun.known ? known(lastRun.value.loadSamples) : lastRun;
   return {
@@ -34,13 +35,14 @@ export async function readPlanningHistory(
     since: outageStarts,
     knownFaults: bucketCopyFaults,
     loadSamples,
+    earlier,
     homeInstance: lastRun.known ? lastRun.value.homeInstance : undefined,
   };
 }
 
 /**
  * Returns where Muster's newest finished move holds users, and whether the flag still does. A promote with a database
- * needs only the intent, and only if record sets may route by location (core/plan/promoted.ts).
+ * needs only the intent.
  */
 async function readPriorMoveFacts(
   ledger: Ledger,
@@ -49,7 +51,6 @@ async function readPriorMoveFacts(
   kind: OperationKind,
 ): Promise<Pick<Topology, 'lastMove' | 'intendedRegion' | 'flag' | 'isEndpointVerified'>> {
   if (app.database.kind !== 'none' && KIND_TRAITS[kind].sides.to !== 'home') {
-    if (!getTrafficRules(app.traffic).canRouteByLocation) return {};
     // An unreadable ledger entry must not prevent a promote.
     const result = await tryCall(loadOperationsBackTo(ledger, application));
     return result.ok ? { intendedRegion: findIntendedRegion(result.value.operations) } : {};

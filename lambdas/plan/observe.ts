@@ -20,7 +20,7 @@ import { observeRecordSets } from '../aws/records.ts';
 import { observeTraffic } from '../aws/traffic.ts';
 import { getClientOptions, preloadAccountCredentials } from '../base/client-options.ts';
 import { createBestEffortRetry, STANDARD_RETRY } from '../base/clients.ts';
-import { formatNoAnswer, toObserved, tryCall } from '../base/errors.ts';
+import { formatNoAnswer, toObservedOrThrottled, tryCall } from '../base/errors.ts';
 import { startStopwatch } from '../base/stopwatch.ts';
 import { sleep, startWaitBudget, withWaitBudget } from '../base/wait-budget.ts';
 import type { CapacityClient } from '../compute/capacity.ts';
@@ -203,7 +203,7 @@ export async function observeTopology(
     traffic: routing,
     ...(frontDoors && { frontDoors }),
     standbySchedules: schedules.ok ? known(schedules.value.flat()) : unknown(schedules.failure.text),
-    ...(recordSets === undefined ? {} : { recordSets: toObserved(recordSets) }),
+    ...(recordSets === undefined ? {} : { recordSets: toObservedOrThrottled(recordSets) }),
   };
 }
 

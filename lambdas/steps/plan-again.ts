@@ -28,6 +28,7 @@ export function planAgain(
   const topology = {
     ...observedTopology,
     ...(isHomeStillLost ? { since: outageStarts } : {}),
+    earlier: facts.earlier,
     knownFaults: facts.data,
     homeInstance: facts.homeInstance,
     draftLoad: facts.load ?? NO_GROWTH,

@@ -33,7 +33,7 @@ import { WorkerSchema } from './workers.ts';
 const VerifySchema = v.strictObject({
   healthUrl: HttpsUrlSchema,
   /** Whether the health page fails in a region that lacks the writer. Left out: the watch finds out. */
-  needsWriter: v.optional(v.boolean()),
+  needsWriter: v.optional(booleanSchema),
   writeUrl: v.optional(HttpsUrlSchema),
   /**
    * The header in which the application names the region that serves. It shows where users are, whatever addresses a

@@ -6,7 +6,7 @@ import { getLargestLoss_s } from '../../data/stores.ts';
 import { isAwaitingRecheck } from '../../engine/drafts.ts';
 import { quoteText } from '../../engine/format/block-kit.ts';
 import { formatLossShort } from '../../engine/format/loss.ts';
-import { formatExpectedDowntime } from '../../engine/format/text.ts';
+import { formatExpectedDowntime, quoteFirstSentence } from '../../engine/format/text.ts';
 import type { GroupRequest } from '../../engine/group-request.ts';
 import type { PlanChoice } from '../../engine/ledger.ts';
 import type { Operation } from '../../engine/operation.ts';
@@ -30,7 +30,8 @@ export function toMemberPlan(operation: Operation, config: Config): MemberPlan {
 export function findLeftOutReason({ plan, facts }: Pick<PlanChoice, 'plan' | 'facts'>): string | undefined {
   const advice = `Decide on it by itself: \`/dr promote ${plan.application}\`.`;
   if (isAwaitingRecheck({ plan, facts })) return `Its checks of ${plan.from} did not finish. ${advice}`;
-  if (facts.stay !== undefined) return `Muster proposes not to move it: ${plan.from} serves its users. ${advice}`;
+  if (facts.stay !== undefined)
+    return `Muster proposes not to move it. ${quoteFirstSentence(facts.stay, 70)}. ${advice}`;
   return plan.database.method === 'detach'
     ? `Its database in ${plan.from} stays writable after this move. ${advice}`
     : undefined;

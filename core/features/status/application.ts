@@ -151,7 +151,7 @@ function getState({
   if (isAway) return standby.follows === false ? 'no-standby' : 'away';
   if (home.verdict === 'lost') return 'home-lost';
   if (home.verdict === 'impaired') return 'home-impaired';
-  return promote.ready && ledgerError === null ? 'ready' : 'not-ready';
+  return promote.ready && promote.stay === null && ledgerError === null ? 'ready' : 'not-ready';
 }
 
 /** Without access to the account nothing is known of home. */

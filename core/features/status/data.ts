@@ -5,6 +5,7 @@ import type { StoreLoss } from '../../data/store.ts';
 import type { PersonLock } from '../../engine/ledger.ts';
 import type { ReadinessFinding } from '../../engine/readiness.ts';
 import type { FollowUp } from '../../operations/follow-ups.ts';
+import type { Objection } from '../../plan/assessment.ts';
 import type { HomePartObservation, HomeVerdict } from '../../plan/home.ts';
 import type { UsersObserved } from '../../plan/users.ts';
 import type { Availability } from '../watch/availability.ts';
@@ -158,6 +159,8 @@ export interface MoveEstimate {
   readonly methodWhy: string;
   /** Why Muster proposes to stay. Null if it does not. */
   readonly stay: string | null;
+  /** What speaks against the move, also after a total loss. Left out if nothing does. */
+  readonly objections?: readonly Objection[];
   /** The largest measured loss. 0 only if neither the database nor a store loses anything. Null if it is unknown. */
   readonly loss_s: number | null;
   readonly lossWhy: string | null;

@@ -7,11 +7,13 @@ import type { MoveEstimate, RefusalData } from './data.ts';
 export const toMoveEstimate = (plan: Plan, facts: PlanFacts): MoveEstimate => {
   const { data, expectedDowntime_s, isDowntimeOpen, notices, stay: whyNotToMove = null, why } = facts;
   const loss_s = getLargestLoss_s(facts.expectedLoss_s, data);
+  const { objections = [] } = facts.assessment ?? {};
   return {
     method: plan.database.method,
     methodTitle: formatMethodTitle(plan),
     methodWhy: why,
     stay: whyNotToMove,
+    ...(objections.length > 0 && { objections }),
     loss_s: loss_s.known ? loss_s.value : null,
     lossWhy: loss_s.known ? null : loss_s.why,
     data: data ?? null,

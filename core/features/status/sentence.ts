@@ -31,7 +31,10 @@ export function formatStatusSentence(status: StatusFacts, formatters: TextFormat
   const mainClause =
     operation === null ? formatReadyOrAway(status, formatters) : formatOperationClause(status, operation, formatters);
   const stayAdvice =
-    promote.ready && promote.stay !== null && operation === null && !home.isUnconfirmed
+    promote.ready &&
+    promote.objections?.some(({ code }) => code === 'users-served') &&
+    operation === null &&
+    !home.isUnconfirmed
       ? 'users are served, so do not move'
       : undefined;
   const ledgerWarning =
@@ -76,10 +79,19 @@ const formatOperationClause = (
 ): string =>
   `${kind} asked by ${escapeText(requester)} ${formatDuration(getElapsed_s(requestedAt, at))} ago, ${phaseText}`;
 
+/** Returns why a promote that could start would not serve users, or undefined. That it is needless is no obstacle. */
+const findPromoteObstacle = ({ home, promote }: Pick<StatusFacts, 'home' | 'promote'>): string | undefined =>
+  promote.ready && promote.stay !== null && !home.isUnconfirmed
+    ? promote.objections?.find(({ code }) => code !== 'users-served')?.says
+    : undefined;
+
 function formatReadyOrAway(
   { awaySince, home, promote, standby, application }: StatusFacts,
   { formatTime, escapeText }: TextFormatters,
 ): string {
+  const obstacle = findPromoteObstacle({ home, promote });
+  if (obstacle !== undefined)
+    return `NOT ready to promote: ${escapeText(obstacle.replace(LONG_PARENTHESIS_PATTERN, ''))}`;
   if (promote.ready)
     return `ready to promote to ${standby.region}${home.isUnconfirmed ? '' : ` (${formatMethodAndLoss(promote)})`}`;
   if (promote.code !== 'already-promoted')

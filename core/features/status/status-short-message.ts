@@ -103,7 +103,9 @@ function formatPromoteLines({ home, operation, promote }: ApplicationStatus): re
       : loss_s === null
         ? `data loss *unknown* (${quoteText(lossWhy ?? '', 120)})`
         : `at most ${formatDuration(Math.ceil(loss_s))} of writes lost${unmeasuredNote}`;
-  const advice = whyNotToMove === null ? '' : ' *Muster proposes not to move.*';
+  const [objection] = promote.objections ?? [];
+  const warning = objection === undefined ? '' : ` :warning: ${quoteText(objection.says, 160)}.`;
+  const advice = whyNotToMove === null ? warning : ' *Muster proposes not to move.*';
   return [
     `*If you promote now:* ${lossText}, ${formatExpectedDowntime({ ...promote, expectedDowntime_s: downtime_s })} of downtime.${advice}`,
   ];

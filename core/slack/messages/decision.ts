@@ -13,6 +13,7 @@ import {
   formatSlackTime,
   getHomeRegion,
   quoteFirstSentence,
+  shortenToSentences,
   withFullStop,
 } from '../../engine/format/text.ts';
 import type { PersonLock } from '../../engine/ledger.ts';
@@ -20,7 +21,8 @@ import { getCurrentRound, type Operation } from '../../engine/operation.ts';
 import { getDeclineEffect } from '../../engine/rounds.ts';
 import { getApprovedApp } from '../../engine/terms.ts';
 import { hasDrillBecomeReal } from '../../plan/live-drill.ts';
-import { formatSourceRegionDependencies, isMove, type Plan, type PlanFacts } from '../../plan/plan.ts';
+import { formatSourceRegionDependencies } from '../../plan/needs.ts';
+import { isMove, type Plan, type PlanFacts } from '../../plan/plan.ts';
 import { isSafeUnfence } from '../../plan/two-writers.ts';
 import { formatIsolationPlan } from '../../steps/isolate/definition.ts';
 import { getHomeVerdictSincePlan } from './progress.ts';
@@ -116,7 +118,7 @@ export function formatDecisionWarnings(
     ...formatLockWarning(config, lockOverride?.locks ?? [], showsLockReasons, lockOverride?.reason),
     ...formatLockWarning(config, locksSinceRequest, showsLockReasons),
   ];
-  const adviceLines = [...formatRefusalWarning(operation), ...formatStayOrRecoveryLine(operation)];
+  const adviceLines = [...formatRefusalWarning(operation), ...formatStayOrRecoveryLine(operation, shortenLevel, cuts)];
   const hiddenLines = [...(cuts.includes('locks') ? lockLines : []), ...(cuts.includes('advice') ? adviceLines : [])];
   const hidesIsolation =
     cuts.includes('isolation') && formatIsolationPlan(plan, getApprovedApp(operation)) !== undefined;
@@ -154,12 +156,20 @@ function formatRefusalWarning(operation: Operation): readonly string[] {
 }
 
 /** Returns what speaks for not moving, in one line. */
-function formatStayOrRecoveryLine(operation: Operation): readonly string[] {
+function formatStayOrRecoveryLine(
+  operation: Operation,
+  shortenLevel: number,
+  cuts: readonly RequestCut[],
+): readonly string[] {
   const { plan, facts } = operation;
   const hasRecovered = plan.forced && facts.verdict !== 'healthy' && getHomeVerdictSincePlan(operation) === 'healthy';
   const recoveryText = `*${plan.from} is healthy again.*`;
-  if (facts.stay !== undefined)
-    return [`:octagonal_sign: *Muster proposes not to move.*${hasRecovered ? ` ${recoveryText}` : ''}`];
+  if (facts.stay !== undefined) {
+    const reason =
+      shortenLevel === 0 ? quoteText(shortenToSentences(facts.stay, 260), 260) : quoteFirstSentence(facts.stay, 70);
+    const reasonText = cuts.length > 0 ? '' : ` ${withFullStop(reason)}`;
+    return [`:octagonal_sign: *Muster proposes not to move.*${hasRecovered ? ` ${recoveryText}` : reasonText}`];
+  }
   return hasRecovered ? [`:warning: ${recoveryText} Abort if it stays healthy.`] : [];
 }
 

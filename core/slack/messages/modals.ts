@@ -29,7 +29,8 @@ import { getDeclineEffect, withPendingPlan } from '../../engine/rounds.ts';
 import { getStepRules } from '../../engine/steps.ts';
 import { getApprovedApp } from '../../engine/terms.ts';
 import { buildTargetRegionConfirmation } from '../../plan/approval.ts';
-import { formatSourceRegionDependencies, isMove, isRoute53InSourceRegion, type Plan } from '../../plan/plan.ts';
+import { formatSourceRegionDependencies } from '../../plan/needs.ts';
+import { isMove, isRoute53InSourceRegion, type Plan } from '../../plan/plan.ts';
 import { prewarm } from '../../steps/prewarm/definition.ts';
 import { REASON_MODAL } from '../inbound.ts';
 import { formatDecisionLines, isSingleApproverRule } from './decision.ts';
@@ -175,7 +176,7 @@ function renderMethodInput({ request: { choices, revision }, facts, plan: { from
   );
   const stayOption: Option = {
     text: plainText('Do not move (proposed)', SLACK_LIMITS.option),
-    description: plainText(`${from} serves users. Nothing starts.`, SLACK_LIMITS.option),
+    description: plainText(`Nothing starts, and nothing changes in ${from}.`, SLACK_LIMITS.option),
     value: STAY_CHOICE,
   };
   const options = facts.stay === undefined ? moveOptions : [stayOption, ...moveOptions];

@@ -20,6 +20,7 @@ import type { QueryResult } from '../../../core/slack/query-result.ts';
 import { formatNoAnswer, tryCall } from '../../base/errors.ts';
 import { startWaitBudget, withWaitBudget } from '../../base/wait-budget.ts';
 import { readBucketCopyFaults } from '../../engine/bucket-copy-faults.ts';
+import { readEarlierEvidence } from '../../engine/earlier-evidence.ts';
 import type { Ledger } from '../../engine/ledger.ts';
 import { readOutageStartTimes } from '../../engine/placement-history.ts';
 import { loadOperationsBackTo, loadRecentOperations } from '../../engine/recent-operations.ts';
@@ -144,8 +145,8 @@ async function observeStatus(
   if (app === undefined) return undefined;
   const isSingleApp = limits.clients === undefined;
   const pendingOperations = loadStatusOperations(ledger, name, isSingleApp ? STATUS_OPERATION_COUNT : 1);
-  const [topology, flag, ledgerResult, recordsResult, details, outageStartResult, copyFaultsResult] = await Promise.all(
-    [
+  const [topology, flag, ledgerResult, recordsResult, details, outageStartResult, copyFaultsResult, earlierResult] =
+    await Promise.all([
       observeTopology(name, app, limits),
       observeFlag(app),
       tryReadInTime(limits, Promise.all([pendingOperations, ledger.read(ledger.lock(name)).then(toEvents)])),
@@ -162,14 +163,15 @@ async function observeStatus(
       isSingleApp ? observeStatusDetails(app, limits) : undefined,
       isSingleApp ? tryReadInTime(limits, readOutageStartTimes(ledger, name, app.home)) : undefined,
       tryReadInTime(limits, readBucketCopyFaults(ledger, name, app)),
-    ],
-  );
+      isSingleApp ? tryReadInTime(limits, readEarlierEvidence(ledger, name)) : undefined,
+    ]);
   const [{ recentOperations, messageUrl }, lockEvents] = ledgerResult.ok
     ? ledgerResult.value
     : ([{ recentOperations: [], messageUrl: undefined }, []] as const);
   const factsKeptOnRecheck: Partial<Topology> = {
     flag,
     since: outageStartResult?.ok === true ? outageStartResult.value : undefined,
+    earlier: earlierResult?.ok === true ? earlierResult.value : undefined,
     knownFaults: copyFaultsResult.ok ? copyFaultsResult.value : undefined,
   };
   const observation: ApplicationStatusInput = {

@@ -1,0 +1,108 @@
+import { isRoutedByLocation } from '../aws/record-sets.ts';
+import type { ApplicationConfig } from '../base/config/schema.ts';
+import { isNotFound, lacksCredentials, type Observed, type Unobserved } from '../base/observed.ts';
+import { getComputeRules } from '../compute/kinds.ts';
+import type { Assessment, EarlierEvidence, Objection } from './assessment.ts';
+import { doChecksPass, formatChecks } from './checks.ts';
+import { countTargetChecks, countUserChecks, isTargetSilent } from './count-checks.ts';
+import type { Need } from './needs.ts';
+import { getApplicationAnswer, isRegionLost, listPossibleUserRegions, type Placement } from './placement.ts';
+
+interface Move {
+  readonly from: string;
+  readonly to: string;
+  /** Empty for an alert, which has no plan. */
+  readonly needs: readonly Need[];
+}
+
+/** What was not asked is left out, and is no objection. */
+export interface Evidence {
+  readonly placement: Placement;
+  readonly earlier?: EarlierEvidence | undefined;
+  /** The answer of Route 53's API. */
+  readonly recordSets?: Observed<unknown> | undefined;
+  /** In every check of home, only APIs of AWS failed (proposal.ts). */
+  readonly doOnlyApisFail?: boolean;
+}
+
+type Case = Move & Evidence & Pick<Assessment, 'users' | 'target'> & { readonly app: ApplicationConfig };
+
+/** Each returns what it says, or undefined. The first in this order stands above the buttons. */
+const OBJECTIONS: Readonly<Record<Objection['code'], (facts: Case) => string | undefined>> = {
+  'target-fails': findTargetFailure,
+  'users-served': ({ doOnlyApisFail, from }) =>
+    doOnlyApisFail
+      ? `Users are served from ${from}; what fails there are AWS APIs. That stops changes, not users, and a move would cut users off`
+      : undefined,
+  'users-cannot-follow': (facts) => {
+    const { earlier, needs, recordSets } = facts;
+    if (!needs.some(({ api }) => api === 'route-53') || !isFailure(recordSets) || haveAllUsersMoved(facts))
+      return undefined;
+    const scriptNote = earlier?.wasForcedHome ? '. After force-home.sh, only that API lets users leave home' : '';
+    return `Users could not follow the move: the Route 53 API does not answer (${recordSets.why})${scriptNote}`;
+  },
+  'records-not-movable': (facts) =>
+    facts.recordSets?.known === false && facts.earlier?.recordsProblem !== undefined && !haveAllUsersMoved(facts)
+      ? `Users may not follow the move. Route 53 cannot be read now, and readiness last found: ${facts.earlier.recordsProblem}`
+      : undefined,
+  'needs-failing-api': (facts) =>
+    facts.needs.flatMap((need) => findRepeatedFailure(need, facts) ?? []).join('. ') || undefined,
+};
+
+/** Returns whether a move would leave users better off than waiting. Alerts, plans and the gate all ask this. Pure. */
+export function assessMove(app: ApplicationConfig, move: Move, evidence: Evidence): Assessment {
+  const { placement, earlier } = evidence;
+  const users = countUserChecks(placement, move.from);
+  const target = countTargetChecks(app, placement, move.to, earlier?.passedWhilePassive?.includes(move.to) === true);
+  const objections = (Object.keys(OBJECTIONS) as Objection['code'][]).flatMap((code) => {
+    const says = OBJECTIONS[code]({ app, ...move, ...evidence, users, target });
+    return says === undefined ? [] : [{ code, says }];
+  });
+  return { users, target, objections };
+}
+
+function findTargetFailure({ app, placement, target, to, users }: Case): string | undefined {
+  if (isTargetSilent(placement, app, to)) return `${to} does not answer`;
+  if (!target.known || doChecksPass(target.value)) return undefined;
+  const { ok, of } = target.value;
+  // A target that fails less than the users' region still helps them.
+  if (of - ok < 2 || (users.known && ok * users.value.of > users.value.ok * of)) return undefined;
+  const answer = getApplicationAnswer(placement, to);
+  const detail = answer.known ? answer.value.detail : answer.why;
+  const usersNote = users.known ? `. Where users are now, ${formatChecks(users.value)}` : '';
+  return `The application fails in ${to}: ${ok === 0 ? `${formatChecks(target.value)} (${detail})` : detail}${usersNote}`;
+}
+
+/** Muster's resolvers do not speak for users whom Route 53 routes by their location. */
+const haveAllUsersMoved = ({ app, placement, to }: Case): boolean =>
+  listPossibleUserRegions(placement).join() === to && !isRoutedByLocation(app.traffic);
+
+/** An API that throttles, or says that a resource is missing, works. */
+const isFailure = (observed: Observed<unknown> | undefined): observed is Unobserved =>
+  observed?.known === false && observed.code !== 'throttled' && !isNotFound(observed) && !lacksCredentials(observed);
+
+function findRepeatedFailure(need: Need, { app, earlier, from, placement }: Case): string | undefined {
+  if (isRegionLost(placement, from)) return undefined;
+  // The silence of a region that has since come back says nothing about one of its APIs.
+  const [newest, second] = [placement, ...(earlier?.placements ?? []).toReversed()]
+    .filter((seen) => need.region in seen.regions && !isRegionLost(seen, need.region))
+    .flatMap((seen) => findApiFailure(need, seen, app) ?? []);
+  return second && newest && `The move needs ${newest.title} in ${need.region}, which fails (${newest.why})`;
+}
+
+function findApiFailure(
+  { api, region }: Need,
+  { regions }: Placement,
+  app: ApplicationConfig,
+): { readonly title: string; readonly why: string } | undefined {
+  const { cluster, services } = regions[region] ?? {};
+  const reads = {
+    rds: [{ title: 'RDS', observed: cluster }],
+    compute: app.services.map((service) => ({
+      title: getComputeRules(service).title,
+      observed: services?.[service.name],
+    })),
+    'route-53': [],
+  }[api];
+  return reads.flatMap(({ title, observed }) => (isFailure(observed) ? [{ title, why: observed.why }] : []))[0];
+}

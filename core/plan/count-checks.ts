@@ -1,0 +1,75 @@
+import type { ApplicationConfig } from '../base/config/schema.ts';
+import { known, type Observed, unknown } from '../base/observed.ts';
+import { isServedOnlyByWorkers, isWorkerService } from './capacity-calls.ts';
+import { type Checks, doChecksPass, getChecks } from './checks.ts';
+import { listLoadBalancedServices } from './idle-services.ts';
+import { canReachWriter, getApplicationAnswer, getRegionPlacement, type Placement } from './placement.ts';
+import { listRegionProbes } from './users.ts';
+
+/** Returns the checks of the regions that DNS leads to. If the addresses do not tell, users are taken to be in `from`. */
+export function countUserChecks(placement: Placement, from: string): Observed<Checks> {
+  const { dns, users } = placement;
+  const total = { ok: 0, of: 0 };
+  for (const region of dns.known && dns.value.length > 0 ? dns.value : [from]) {
+    const { frontDoor, showsPage } = getRegionPlacement(placement, region);
+    // A CDN may serve users although Muster cannot reach the load balancer.
+    const isOnlyNameAnswering =
+      users.known && users.value.result === 'ok' && frontDoor.known && frontDoor.value.result === 'silent';
+    const answer = !frontDoor.known || isOnlyNameAnswering ? users : frontDoor;
+    if (!answer.known) return unknown(answer.why);
+    const reachesWriter = canReachWriter(placement, region);
+    const isCutOff = (reachesWriter.known && !reachesWriter.value) || (showsPage?.known === true && showsPage.value);
+    const { ok, of } = getChecks(answer.value);
+    total.ok += isCutOff ? 0 : ok;
+    total.of += of;
+  }
+  return known(total);
+}
+
+/** The code of a target that is not checked because its tasks have yet to start. */
+export const NO_TASK_CODE = 'no-task';
+
+/** Returns the checks of the region that takes over. Unknown if they fail for a reason that the move itself may end. */
+export function countTargetChecks(
+  app: ApplicationConfig,
+  placement: Placement,
+  to: string,
+  hasPassedWhilePassive: boolean,
+): Observed<Checks> {
+  const answer = getApplicationAnswer(placement, to);
+  if (answer.known && doChecksPass(getChecks(answer.value))) return known(getChecks(answer.value));
+  if (isServedOnlyByWorkers(app)) return unknown('only workers serve it, and they start later');
+  const idleService = listLoadBalancedServices(app).find((service) => {
+    const count = getRegionPlacement(placement, to).services[service.name];
+    return !isWorkerService(service) && count?.known === true && count.value.running === 0;
+  });
+  if (idleService !== undefined) return unknown(`${idleService.name} has no task there`, NO_TASK_CODE);
+  if (!answer.known) return unknown(answer.why);
+  const { needsWriter } = app.verify;
+  if (needsWriter === true) return unknown('its health page needs the writer, as verify.needsWriter says');
+  if (needsWriter === undefined && !hasPassedWhilePassive)
+    return unknown('its health page may need the writer. If it does not, set verify.needsWriter to false');
+  if (needsWriter === undefined && !isWriterSeenWorking(placement))
+    return unknown('its health page may fail only because the writer does');
+  return known(getChecks(answer.value));
+}
+
+function isWriterSeenWorking({ writer, regions }: Placement): boolean {
+  if (writer === undefined) return true;
+  const { cluster, frontDoor } = (writer.known ? regions[writer.value.region ?? ''] : undefined) ?? {};
+  if (cluster?.known === true) return !cluster.value.isDown;
+  return frontDoor?.known === true && getChecks(frontDoor.value).ok > 0;
+}
+
+/**
+ * Returns whether a region is too silent to take over. A failback needs both home's application and its APIs. The standby
+ * counts only if neither answers, because people who must leave home need the plan even then.
+ */
+export function isTargetSilent(placement: Placement, app: ApplicationConfig, region: string): boolean {
+  const probes = listRegionProbes(placement, app, region).filter(({ result }) => result !== 'untold');
+  const silences = (['frontDoor', 'controlPlane'] as const).map((part) => {
+    const partProbes = probes.filter((probe) => probe.part === part);
+    return partProbes.length > 0 && partProbes.every(({ result }) => result === 'silent');
+  });
+  return region === app.home ? silences.includes(true) : !silences.includes(false);
+}
