@@ -61,7 +61,7 @@ export function assessMove(app: ApplicationConfig, move: Move, evidence: Evidenc
   return { users, target, objections };
 }
 
-function findTargetFailure({ app, placement, target, to, users }: Case): string | undefined {
+function findTargetFailure({ app, from, placement, target, to, users }: Case): string | undefined {
   if (isTargetSilent(placement, app, to)) return `${to} does not answer`;
   if (!target.known || doChecksPass(target.value)) return undefined;
   const { ok, of } = target.value;
@@ -69,6 +69,9 @@ function findTargetFailure({ app, placement, target, to, users }: Case): string 
   if (of - ok < 2 || (users.known && ok * users.value.of > users.value.ok * of)) return undefined;
   const answer = getApplicationAnswer(placement, to);
   const detail = answer.known ? answer.value.detail : answer.why;
+  const sourceAnswer = getApplicationAnswer(placement, from);
+  if (ok === 0 && sourceAnswer.known && sourceAnswer.value.detail === detail)
+    return `Both regions fail alike (${detail}), so a move will not help`;
   const usersNote = users.known ? `. Where users are now, ${formatChecks(users.value)}` : '';
   return `The application fails in ${to}: ${ok === 0 ? `${formatChecks(target.value)} (${detail})` : detail}${usersNote}`;
 }

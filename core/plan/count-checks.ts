@@ -36,6 +36,9 @@ export function countTargetChecks(
   to: string,
   hasPassedWhilePassive: boolean,
 ): Observed<Checks> {
+  const { frontDoor } = getRegionPlacement(placement, to);
+  if (frontDoor.known && frontDoor.value.isTlsError && !areUsersServedPastBothDoors(placement))
+    return known(getChecks(frontDoor.value));
   const answer = getApplicationAnswer(placement, to);
   if (answer.known && doChecksPass(getChecks(answer.value))) return known(getChecks(answer.value));
   if (isServedOnlyByWorkers(app)) return unknown('only workers serve it, and they start later');
@@ -53,6 +56,12 @@ export function countTargetChecks(
     return unknown('its health page may fail only because the writer does');
   return known(getChecks(answer.value));
 }
+
+/** A CDN may trust the certificates of its origins although Muster does not. */
+const areUsersServedPastBothDoors = ({ regions, users }: Placement): boolean =>
+  users.known &&
+  users.value.result === 'ok' &&
+  Object.values(regions).every(({ frontDoor }) => !frontDoor.known || frontDoor.value.result !== 'ok');
 
 function isWriterSeenWorking({ writer, regions }: Placement): boolean {
   if (writer === undefined) return true;

@@ -112,6 +112,7 @@ export function isRegionLost(placement: Placement, region: string): boolean {
 export function getApplicationAnswer(placement: Placement, region: string): Observed<HealthAnswer> {
   const { frontDoor, showsPage, behindPage } = getRegionPlacement(placement, region);
   if (frontDoor.known && frontDoor.value.result === 'fenced') return unknown('its listener is closed');
+  if (frontDoor.known && frontDoor.value.isTlsError) return frontDoor;
   if (showsPage === undefined || (showsPage.known && !showsPage.value)) return frontDoor;
   return behindPage ?? unknown('its listener may show a page, and muster.yaml names no drill.host');
 }

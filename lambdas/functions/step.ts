@@ -27,6 +27,7 @@ import { deleteStale } from '../steps/delete-stale/step.ts';
 import { earlyTraffic } from '../steps/early-traffic/step.ts';
 import { withInstanceWait } from '../steps/fence/await-instance.ts';
 import { fence } from '../steps/fence/step.ts';
+import { withGate } from '../steps/gate/with-gate.ts';
 import { healthChecks } from '../steps/health-checks/step.ts';
 import { isolate } from '../steps/isolate/step.ts';
 import { liftFence } from '../steps/lift-fence/step.ts';
@@ -66,25 +67,25 @@ const STEP_RUNNERS: Readonly<Record<StepId, StepRunner>> = {
   'request-approval': requestApproval,
   'read-approval': readApproval,
   preflight: toStepRunner(preflight),
-  fence: toStepRunner(withInstanceWait(fence)),
+  fence: toStepRunner(withGate(withInstanceWait(fence), 'tasks')),
   'snapshot-stale': toStepRunner(snapshotStale),
   'delete-stale': toStepRunner(deleteStale),
   'recreate-home': toStepRunner(recreateHome),
   'rescue-snapshot': toStepRunner(rescueSnapshot),
   'await-sync': toStepRunner(awaitSync),
   'lift-fence': toStepRunner(liftFence),
-  'promote-database': toStepRunner(promoteDatabase),
+  'promote-database': toStepRunner(withGate(promoteDatabase, 'everything')),
   'scale-out': toStepRunner(scaleOutWithLateFence),
   'own-capacity': toStepRunner(createOwnStep(ownCapacity)),
   'own-ready': toStepRunner(createOwnStep(ownReady)),
   'own-served': toStepRunner(createOwnStep(ownServed)),
   'early-traffic': toStepRunner(earlyTraffic),
-  'stop-writes': toStepRunner(stopWrites),
+  'stop-writes': toStepRunner(withGate(stopWrites, 'everything')),
   'switch-workers': toStepRunner(switchWorkers),
   'restart-tasks': toStepRunner(restartTasks),
   'switch-listener': toStepRunner(switchListener),
   'promote-caches': toStepRunner(promoteCaches),
-  'switch-traffic': toStepRunner(switchTraffic),
+  'switch-traffic': toStepRunner(withGate(switchTraffic, 'health-pages')),
   verify: toStepRunner(verify),
   isolate: toStepRunner(isolate),
   'restore-infrastructure-code': toStepRunner(restoreInfrastructureCode),

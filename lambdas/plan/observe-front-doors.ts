@@ -40,7 +40,8 @@ export async function observeFrontDoors(
   };
 }
 
-function probeBehindPage(
+/** Asks the standby under `drill.host`. Undefined unless muster.yaml names that and a listener. */
+export function probeBehindPage(
   app: ApplicationConfig,
   timeout_ms: number,
   checkCount: number,

@@ -1,17 +1,18 @@
 import { isTargetInSourceRegion, type RecordSet, summarizeRecordSet } from '../../core/aws/record-sets.ts';
+import type { Result } from '../../core/base/result.ts';
 import { getMoveRules, needsWritesStopped } from '../../core/data/kinds.ts';
 import { withFullStop } from '../../core/engine/format/text.ts';
-import { isMove } from '../../core/plan/plan.ts';
-import { getTrafficMove } from '../../core/traffic/kinds.ts';
+import { listNeeds } from '../../core/plan/needs.ts';
+import { canHoldMove } from '../../core/steps/diagnosis/gate.ts';
 import { listHealthCheckIds } from '../../core/traffic/record-health.ts';
 import { readHealthCheck } from '../aws/health-check.ts';
 import { getRoute53Retry, readRecordSets } from '../aws/records.ts';
 import { resolveFirstAddress } from '../aws/web.ts';
 import { getClientOptions } from '../base/client-options.ts';
 import { createBestEffortRetry } from '../base/clients.ts';
-import { tryCall } from '../base/errors.ts';
+import { type AwsCallFailure, tryCall } from '../base/errors.ts';
 import { getDatabaseClient } from '../data/kinds.ts';
-import type { Decision, PauseOptions, StepContext } from '../engine/runner/step.ts';
+import type { Decision, StepContext } from '../engine/runner/step.ts';
 import { getSwitchCheck, getTrafficClient } from '../traffic/kinds.ts';
 import { createRoute53Client } from '../traffic/stop/pin.ts';
 import { findLongDrainProblem } from './stop-writes/drains.ts';
@@ -27,15 +28,17 @@ export interface MoveBlocker {
 const CALL_TIMEOUT_MS = 3_000;
 /** Below the limit of `preflight`. */
 const MAX_TRANSIENT_WAIT_S = 180;
+/** What `preflight` found is good for so long. The fence and the scale-out may take minutes after it. */
+export const PREFLIGHT_VALID_S = 20;
+/** Each check of the gate sends some dozen requests to an application that may be struggling. */
+const GATE_POLL_INTERVAL_S = 10;
 
 /**
- * Returns what would stop a planned move after its point of no return, as far as AWS tells it beforehand. Users are still
- * served then. A forced move is never held up: its users wait already.
+ * Returns what would stop a move after its point of no return, as far as AWS tells it beforehand. A move from a lost home
+ * is never held up: its users wait already.
  */
 export async function findPlannedMoveBlocker(context: StepContext): Promise<MoveBlocker | undefined> {
-  const { noReturn, plan, steps } = context.operation;
-  const isPreflightSkipped = steps.get('preflight')?.outcome === 'skipped';
-  if (plan.forced || !isMove(plan) || noReturn !== undefined || isPreflightSkipped) return undefined;
+  if (!canHoldMove(context.operation)) return undefined;
   const blockers = await Promise.all([
     findRecordSetBlocker(context),
     findTableBlocker(context),
@@ -47,14 +50,14 @@ export async function findPlannedMoveBlocker(context: StepContext): Promise<Move
         ]
       : []),
   ]);
-  return mergeBlockers(blockers.filter((blocker) => blocker !== undefined));
+  return mergeBlockers(blockers);
 }
 
 /** One Skip accepts all of them, so people must read all. Those that only people can end come first. */
-function mergeBlockers(blockers: readonly MoveBlocker[]): MoveBlocker | undefined {
-  const [first, ...others] = blockers.toSorted(
-    (a, b) => Number(a.isTransient ?? false) - Number(b.isTransient ?? false),
-  );
+export function mergeBlockers(blockers: readonly (MoveBlocker | undefined)[]): MoveBlocker | undefined {
+  const [first, ...others] = blockers
+    .filter((blocker) => blocker !== undefined)
+    .toSorted((a, b) => Number(a.isTransient ?? false) - Number(b.isTransient ?? false));
   if (first === undefined) return undefined;
   const why = others.reduce((text, other) => `${withFullStop(text)} Also: ${other.why}`, first.why);
   return { ...first, why };
@@ -110,23 +113,43 @@ async function findHealthCheckProblem(
 }
 
 /** Waits a while for a blocker that may pass, and then asks people. */
-export const decideOnMoveBlocker = (
-  { why, isTransient }: MoveBlocker,
-  elapsed_s: number,
-  options: PauseOptions = {},
-): Decision<never, never> =>
-  isTransient === true && elapsed_s < MAX_TRANSIENT_WAIT_S ? { do: 'wait', why } : { do: 'pause', why, options };
+export const decideOnMoveBlocker = ({ why, isTransient }: MoveBlocker, elapsed_s: number): Decision<never, never> =>
+  isTransient === true && elapsed_s < MAX_TRANSIENT_WAIT_S ? { do: 'wait', why } : { do: 'pause', why };
+
+/** The same at the gate, which has its own time limit, and which people may overrule. */
+export function decideAtGate(blocker: MoveBlocker, waited_s: number): Decision<never, never> {
+  const { why } = blocker;
+  return decideOnMoveBlocker(blocker, waited_s).do === 'wait'
+    ? { do: 'wait', why, every_s: GATE_POLL_INTERVAL_S, ignoresTimeLimit: true }
+    : { do: 'pause', why, options: { canSkip: true, isGate: true } };
+}
+
+type RecordSetsRead = Promise<Result<readonly RecordSet[], AwsCallFailure>>;
+const recordSetsByAttempt = new WeakMap<StepContext, RecordSetsRead>();
+
+/** The blockers and the gate judge the same answer. Route 53 takes only a few calls a second from an account. */
+export function readRecordSetsOnce(context: StepContext): RecordSetsRead {
+  const read =
+    recordSetsByAttempt.get(context) ??
+    tryCall(readRecordSets(context.app, getRoute53Retry(context.operation.plan.from)));
+  recordSetsByAttempt.set(context, read);
+  return read;
+}
 
 async function findRecordSetBlocker(context: StepContext): Promise<MoveBlocker | undefined> {
   const { app, operation } = context;
-  const { from, oneRegion } = operation.plan;
+  const { forced, from, oneRegion } = operation.plan;
   // A health check defeats `writes: one-region`. A closed listener keeps its users out until that is safe.
-  const mustKeepUsersOut = oneRegion !== undefined && app.listener === undefined;
-  const recordSets = await tryCall(readRecordSets(app, getRoute53Retry(from)));
+  const mustKeepUsersOut = !forced && oneRegion !== undefined && app.listener === undefined;
+  const recordSets = await readRecordSetsOnce(context);
   if (!recordSets.ok) {
-    const needsRoute53Api = getTrafficMove(operation.plan)?.calls.some((call) => call.startsWith('route53:'));
-    const why = `Users could not follow the move: the Route 53 API does not answer. ${recordSets.failure.text}`;
-    if (needsRoute53Api) return { why, isTransient: true };
+    // An API that fails is the gate's objection. One that throttles will tell soon.
+    if (
+      recordSets.failure.kind === 'throttled' &&
+      !forced &&
+      listNeeds(operation.plan).some(({ api }) => api === 'route-53')
+    )
+      return { why: `Route 53 is too busy to show the records. ${recordSets.failure.text}`, isTransient: true };
     if (!mustKeepUsersOut || !isPreflightPending(context)) return undefined;
     const risk = `Both regions may write to ${oneRegion.join(', ')} if a health check moves users early`;
     return { why: `${risk}. The Route 53 API would tell, and does not answer`, isTransient: true };

@@ -124,7 +124,7 @@ import {
 import { botRemoved, channelArchived, enterpriseGrid, otherAppHasTheCommand } from './scenarios/slack.ts';
 import { headlessHome, INSTANCE_SCENARIOS } from './scenarios/standby-instance.ts';
 import { STORE_SCENARIOS, STORE_WAYS_HOME } from './scenarios/stores.ts';
-import { apisFailInPart, burstOfThreeSeconds, frontDoor503, onlyApisDead } from './scenarios/verdict.ts';
+import { apisFailInPart, burstOfThreeSeconds, frontDoor503, onlyApisDead, standbyFails } from './scenarios/verdict.ts';
 import { noticedByTheWatch } from './scenarios/watched.ts';
 import { withoutSlack, withoutSlackHome } from './scenarios/without-slack.ts';
 import { workers, workersHome, workersPlanned } from './scenarios/workers.ts';
@@ -265,6 +265,7 @@ export const PROMOTE_SCENARIOS: readonly Scenario[] = [
   frontDoor503,
   apisFailInPart,
   onlyApisDead,
+  standbyFails,
   ...MACHINE_SCENARIOS,
   deployMidOperation,
   deployBeforeDecision,

@@ -124,7 +124,7 @@ export function topologyOf(scene: Scene = {}, cfg: Config = config): Topology {
     homeServices: services('us-east-1', 6),
     traffic: known({ answer: scene.traffic ?? 'home', addresses: ['192.0.2.10'] }),
     // Home is us-east-1, where Route 53's API is.
-    ...(scene.verdict === 'healthy' ? {} : { recordSets: unknown('no answer') }),
+    ...(homeIn(scene).parts.controlPlane === 'healthy' ? {} : { recordSets: unknown('no answer') }),
   };
 }
 

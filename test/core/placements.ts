@@ -1,5 +1,10 @@
 import { known, unknown } from '../../core/base/observed.ts';
-import type { HealthAnswer, Placement, RegionPlacement } from '../../core/plan/placement.ts';
+import {
+  getRegionPlacement,
+  type HealthAnswer,
+  type Placement,
+  type RegionPlacement,
+} from '../../core/plan/placement.ts';
 import { later } from './fixture.ts';
 
 export const HOME = 'us-east-1';
@@ -64,4 +69,21 @@ export function placementOf(scene: Scene = {}): Placement {
     users: answer(scene.users ?? doorOf(dns[0] === STANDBY ? standby : home)),
     regions: { [HOME]: region(home), [STANDBY]: region(standby) },
   };
+}
+
+export const withRegion = (placement: Placement, region: string, change: Partial<RegionPlacement>): Placement => ({
+  ...placement,
+  regions: { ...placement.regions, [region]: { ...getRegionPlacement(placement, region), ...change } },
+});
+
+/** So many of ten checks pass in each region. */
+export function countedPlacement(homeCount: number, standbyCount: number, scene: Scene = {}): Placement {
+  const placement = placementOf(scene);
+  const toDoor = (ok: number): Partial<RegionPlacement> => ({
+    frontDoor: {
+      ...known({ result: ok >= 5 ? 'ok' : 'failing', detail: `${ok} pass`, checks: { ok, of: 10 } }),
+      at: placement.at,
+    },
+  });
+  return withRegion(withRegion(placement, HOME, toDoor(homeCount)), STANDBY, toDoor(standbyCount));
 }

@@ -245,6 +245,7 @@ export const ELSEWHERE: readonly string[] = [
   'standby-wakes-after-force-home',
   'moved-back-in-the-bake',
   'only-apis-dead',
+  'standby-fails',
   'locked-by-people',
   'one-region-table',
   'one-region-aborted',

@@ -73,6 +73,15 @@ test('only-apis-dead: not to move is proposed, chosen, and nothing is started', 
   expect(run.result.channel).toEqual([]);
 });
 
+test('standby-fails: the gate pauses with the reason, and writer and users stay at home', async () => {
+  const run = await play('standby-fails');
+  expect(run.result.outcome).toBe('aborted');
+  expect(eventsIn(run).filter(({ type }) => type === 'step-paused')).toMatchObject([
+    { data: { isGate: true, why: expect.stringContaining('fails in us-west-2: 0 of 10 checks pass (HTTP 503)') } },
+  ]);
+  expect(run.result.world).toMatchObject({ writerRegion: 'us-east-1', trafficRegion: 'us-east-1' });
+});
+
 test('after a planned move, the status has the lag of home, which follows now', async () => {
   const stage = await setStage('verdict/lag');
   const { world, script } = stage;

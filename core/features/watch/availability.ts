@@ -1,8 +1,10 @@
 import type { ApplicationConfig } from '../../base/config/schema.ts';
 import { formatDuration, getElapsed_s } from '../../engine/format/text.ts';
 import type { RecordedPlacement } from '../../engine/placement-history.ts';
-import { evaluateHomePart, type HomePart, type Probe } from '../../plan/home.ts';
-import { canReachWriter, getUserAccess, type Placement } from '../../plan/placement.ts';
+import { assessMove } from '../../plan/assess-move.ts';
+import { isTargetSilent } from '../../plan/count-checks.ts';
+import { evaluateHomePart, type Probe } from '../../plan/home.ts';
+import { canReachWriter, getUserAccess, isRegionLost, type Placement } from '../../plan/placement.ts';
 import { listRegionProbes, summarizeUsers, toFrontDoorProbe, type UsersObserved } from '../../plan/users.ts';
 import type { Alert } from './alerts.ts';
 import { findFailedChecks, isShareFailing } from './failed-checks.ts';
@@ -173,7 +175,7 @@ export function buildAvailabilityChange(
     since: (availability === 'not-served' ? firstChanged.outage?.since : undefined) ?? firstChanged.placement.at,
     ...(isPartial && { isPartial }),
     users,
-    ...collectWatchEvidence(evidenceSample.placement, app, intendedRegion),
+    ...collectWatchEvidence(evidenceSample.placement, app, intendedRegion, evidenceSample.passedWhilePassive),
     looked: `${changedSamples.length} of ${samples.length} checks in ${formatDuration(span_s)}`,
   };
 }
@@ -183,6 +185,7 @@ export function collectWatchEvidence(
   placement: Placement,
   app: ApplicationConfig,
   intendedRegion: string,
+  passedWhilePassive: readonly string[] = [],
 ): Omit<WatchEvidence, 'looked'> {
   const probes = listAvailabilityProbes(placement, app, intendedRegion);
   const formatProbe = ({ what, detail }: Probe): string => `${what}: ${detail}`;
@@ -191,26 +194,17 @@ export function collectWatchEvidence(
   const silentTargets = [...(isAway ? [app.home] : []), app.standby].filter((region) =>
     isTargetSilent(placement, app, region),
   );
+  const move = { from: intendedRegion, to: isAway ? app.home : app.standby, needs: [] };
+  const [objection] = assessMove(app, move, { placement, earlier: { passedWhilePassive } }).objections;
   return {
+    ...(objection && {
+      objection: { to: move.to, says: objection.says, shouldStay: !isRegionLost(placement, move.from) },
+    }),
     fails: probes.filter((probe) => !isOk(probe)).map(formatProbe),
     works: probes.filter(isOk).map(formatProbe),
     ...(isAway && { isAway: true }),
     ...(silentTargets.length > 0 && { silentTargets }),
   };
-}
-
-/**
- * A failback needs both home's application and its APIs. The standby counts only if neither answers, because people who
- * must leave home need the plan even then.
- */
-function isTargetSilent(placement: Placement, app: ApplicationConfig, region: string): boolean {
-  const probes = listRegionProbes(placement, app, region).filter(({ result }) => result !== 'untold');
-  const isPartSilent = (homePart: HomePart): boolean => {
-    const partProbes = probes.filter(({ part }) => part === homePart);
-    return partProbes.length > 0 && partProbes.every(({ result }) => result === 'silent');
-  };
-  const parts = ['frontDoor', 'controlPlane'] as const;
-  return region === app.home ? parts.some(isPartSilent) : parts.every(isPartSilent);
 }
 
 export interface WatchEvidence {
@@ -222,6 +216,8 @@ export interface WatchEvidence {
   readonly isAway?: true;
   /** The regions that a move could lead to, and that did not answer. Left out before version 4 of the ledger. */
   readonly silentTargets?: readonly string[];
+  /** What speaks against a move to that region. After a total loss it is only a warning. Not before version 5. */
+  readonly objection?: { readonly to: string; readonly says: string; readonly shouldStay: boolean };
 }
 
 /** watch#: of one application. */

@@ -60,7 +60,7 @@ export function renderWatchMessage(
     promote: `To move ${appName} to ${targetRegion}, open the plan. ${formatWhoDecides(app, event)}`,
     failback: `${statusAdvice} \`/dr failback ${appName}\` moves it to ${targetRegion}.`,
     dns: `${formatRoutingAdvice(targetRegion)} ${statusAdvice}`,
-    none: `${formatSilentTargetAdvice(appName, targetRegion)} ${statusAdvice}`,
+    none: `${quoteText(formatStayAdvice(appName, targetRegion, event), 400)} ${statusAdvice}`,
   }[move];
   const isBetterThanWorst =
     isChange && worstChange !== undefined && getSeverity(event.service) < getSeverity(worstChange.service);
@@ -74,7 +74,12 @@ export function renderWatchMessage(
     ...(isBetterThanWorst
       ? [formatEarlierOutage(appName, worstChange, shouldShowRegions || hasProbeOfOtherRegion(worstChange, app))]
       : []),
-    ...(isRecovered ? [] : [nextActionText]),
+    ...(isRecovered
+      ? []
+      : [
+          ...listMoveWarnings(event, targetRegion).map((warning) => `:warning: ${quoteText(warning, 300)}`),
+          nextActionText,
+        ]),
     ...(armedLine === undefined ? [] : [armedLine]),
   ];
   const blocks: readonly Block[] = [
@@ -92,7 +97,7 @@ export function renderWatchMessage(
 }
 
 /**
- * Returns the move that may serve users again, `none` if its target does not answer, or `dns` if users only miss a
+ * Returns the move that may serve users again, `none` if its target fails too, or `dns` if users only miss a
  * working standby. Others may have taken the users home since the last promote.
  */
 function chooseHelpfulMove(
@@ -109,7 +114,8 @@ function chooseHelpfulMove(
     users !== undefined && isOutage(users) && users.routedTo.length === 0 && users.writer !== home;
   const isStandbyWorking = event.fails.every(isUsersProbe) && event.works.some(isFrontDoorProbe);
   if (to === home && isRoutedToNoRegion && isStandbyWorking) return { move: 'dns', to: standby };
-  if (event.silentTargets?.includes(to)) return { move: 'none', to };
+  if (event.silentTargets?.includes(to) || (event.objection?.to === to && event.objection.shouldStay))
+    return { move: 'none', to };
   return { move: to === home ? 'failback' : 'promote', to };
 }
 
@@ -123,8 +129,13 @@ const isFrontDoorProbe = (probeText: string): boolean => probeText.startsWith('a
 const formatRoutingAdvice = (region: string): string =>
   `${region} works, and users do not reach it. Check the records, and what stands before the load balancer.`;
 
-const formatSilentTargetAdvice = (name: string, region: string): string =>
-  `Do not move ${name} to ${region} now: it does not answer.`;
+const formatStayAdvice = (name: string, region: string, { objection, silentTargets }: WatchEvidence): string =>
+  objection === undefined || silentTargets?.includes(region)
+    ? `Do not move ${name} to ${region} now: it does not answer.`
+    : `Do not move ${name} to ${region} now. ${objection.says}.`;
+
+const listMoveWarnings = ({ objection, silentTargets }: WatchEvidence, region: string): readonly string[] =>
+  objection?.to === region && !objection.shouldStay && !silentTargets?.includes(region) ? [`${objection.says}.`] : [];
 
 const formatWhoDecides = ({ armed }: Pick<ApplicationConfig, 'armed'>, { isAway }: WatchEvidence): string =>
   armed === undefined || isAway
@@ -220,8 +231,9 @@ export function formatOutagePagerText(name: string, change: AvailabilityChange, 
     `${name} ${isPartial ? 'fails for some users' : 'is down'} since ${formatUtcTime(since)}.`,
     `Failed: ${fails.join('; ')}`,
     `Works: ${works.join('; ') || 'nothing that Muster checked'}`,
+    ...listMoveWarnings(change, to),
     move === 'none' || move === 'dns'
-      ? `${move === 'dns' ? formatRoutingAdvice(to) : formatSilentTargetAdvice(name, to)} To see both regions: /dr status ${name} in Slack, or npx muster status ${name} in a terminal.`
+      ? `${move === 'dns' ? formatRoutingAdvice(to) : formatStayAdvice(name, to, change)} To see both regions: /dr status ${name} in Slack, or npx muster status ${name} in a terminal.`
       : `To move ${name}: /dr ${move} ${name} in Slack, or npx muster ${move} ${name} in a terminal. ${formatWhoDecides(app, change)}`,
   ].join('\n');
 }

@@ -15,12 +15,13 @@ import type { Topology } from '../../../core/plan/topology.ts';
 import { preflight as definition, type PreflightData } from '../../../core/steps/preflight/definition.ts';
 import { listHomeReadinessDoubts } from '../../../core/steps/preflight/doubts.ts';
 import { findArmedObjection } from '../../engine/runner/armed-approval.ts';
-import type { Step } from '../../engine/runner/step.ts';
+import type { Step, StepContext } from '../../engine/runner/step.ts';
 import { INTERACTIVE_LIMITS, PLAN_LIMITS } from '../../plan/limits.ts';
 import { observeAppDatabase, observeForNewRound, sampleHome } from '../../plan/observe.ts';
 import { getPlanner } from '../../plan/planners.ts';
 import { probeHomeFrontDoor } from '../../plan/probes.ts';
-import { decideOnMoveBlocker, findPlannedMoveBlocker, type MoveBlocker } from '../blockers.ts';
+import { decideAtGate, findPlannedMoveBlocker, type MoveBlocker, mergeBlockers } from '../blockers.ts';
+import { findObjection } from '../gate/objection.ts';
 import { formatReplanRefusal, planAgain } from '../plan-again.ts';
 import { observeAndReplan } from '../promote-database/replan.ts';
 import { awaitEarlierWaves } from './waves.ts';
@@ -99,6 +100,9 @@ function formatNotReadyNote(notice: ReadinessNotice | undefined): string {
   return `. The standby was not ready: ${worstFailure}${otherCount === 0 ? '' : `, and ${otherCount} more problem${otherCount === 1 ? '' : 's'}`}`;
 }
 
+/** A first check begins within seconds of the approval. */
+const hasWaited = ({ elapsed_s, state }: StepContext): boolean => elapsed_s > 5 || (state?.retryCount ?? 0) > 0;
+
 /** Runs after the approval and before the first change. It checks that the approved plan still fits. */
 export const preflight: Step<PreflightObservation, never, PreflightData> = {
   definition,
@@ -154,7 +158,9 @@ export const preflight: Step<PreflightObservation, never, PreflightData> = {
     }
     if (why !== undefined) return { why, topology: await reobserve() };
     // This comes last, because people may skip it.
-    const blocker = await findPlannedMoveBlocker(context);
+    const blocker = mergeBlockers(
+      await Promise.all([findPlannedMoveBlocker(context), findObjection(context, 'everything', hasWaited(context))]),
+    );
     if (blocker !== undefined) return { why, blocker };
     const lag = database?.known === true ? database.value.lag : unknown('not seen');
     return {
@@ -166,7 +172,7 @@ export const preflight: Step<PreflightObservation, never, PreflightData> = {
     };
   },
   decide: (observation, { configuredApp, operation, elapsed_s }) => {
-    if ('blocker' in observation) return decideOnMoveBlocker(observation.blocker, elapsed_s, { canSkip: true });
+    if ('blocker' in observation) return decideAtGate(observation.blocker, elapsed_s);
     if ('holdReason' in observation)
       return { do: 'done', outcome: 'failed', detail: formatArmedHold(observation.holdReason) };
     if ('unobservedReason' in observation) return { do: 'wait', why: observation.unobservedReason, isUnobserved: true };

@@ -1,7 +1,7 @@
 import type { DatabasePlan } from '../../../core/data/database-plan.ts';
 import { findOwnCapacityBlocker } from '../../../core/steps/own/progress.ts';
 import type { Decision, StepContext } from '../../engine/runner/step.ts';
-import { decideOnMoveBlocker, findPlannedMoveBlocker, type MoveBlocker } from '../blockers.ts';
+import { decideOnMoveBlocker, findPlannedMoveBlocker, type MoveBlocker, PREFLIGHT_VALID_S } from '../blockers.ts';
 import { getAge_s } from './stuck.ts';
 
 /**
@@ -22,9 +22,6 @@ export function findPendingPrerequisite(
     ? findOwnCapacityBlocker(operation)
     : 'the standby is still scaling out';
 }
-
-/** What `preflight` found is good for so long. The fence and the scale-out may take minutes after it. */
-const PREFLIGHT_VALID_S = 20;
 
 /** Returns for how long the call has waited for no other step. Only in that time were blockers searched. */
 const getTimeSinceCallDue_s = (context: StepContext): number =>

@@ -1,6 +1,16 @@
 import { failCalls } from '../../world/api-faults.ts';
 import type { World } from '../../world/world.ts';
-import { ANA, askForPromote, HOME, promoteByTwo } from '../actions.ts';
+import {
+  ANA,
+  approve,
+  askForPromote,
+  BO,
+  HOME,
+  promoteByTwo,
+  runningOperation,
+  STANDBY,
+  watchFor,
+} from '../actions.ts';
 import { refusalOf } from '../refused.ts';
 import type { Scenario } from '../scenario.ts';
 
@@ -44,10 +54,10 @@ export const frontDoor503: Scenario = {
   people: (world, script) => promoteByTwo(world, script, { reason: 'shop answers 503 for everybody' }),
 };
 
-function failApplication(world: World): void {
+function failApplication(world: World, region = HOME): void {
   const shop = world.applications.find(({ name }) => name === 'shop');
   if (shop === undefined) throw new Error('there is no application shop');
-  shop.application.fail(HOME, { status: 503 });
+  shop.application.fail(region, { status: 503 });
 }
 
 /** As in October 2025: what runs goes on, containers and load balancers cannot be managed, and RDS answers. */
@@ -85,5 +95,26 @@ export const onlyApisDead: Scenario = {
     await ana.waitForModal(refusalOf('stays'), { timeout_s: 60 });
     await ana.dismiss();
     await script.pause(60, 120);
+  },
+};
+
+/** The standby's targets stay healthy, so only a request for the health page shows the fault. */
+export const standbyFails: Scenario = {
+  name: 'standby-fails',
+  says: 'the standby begins to answer 503 while people approve a planned promote: Muster stops before users notice, and people abort',
+  application: 'shop',
+  isWatched: true,
+  people: async (world, script) => {
+    // The watch sees the standby pass, and so knows that its health page does not need the writer.
+    await script.pause(70, 90);
+    const ana = world.person(ANA);
+    await askForPromote(script, ana, { reason: 'maintenance in us-east-1' });
+    failApplication(world, STANDBY);
+    await approve(script, world.person(BO));
+    const isPaused = (): boolean =>
+      [...(runningOperation(world)?.steps.values() ?? [])].some(({ status }) => status === 'paused');
+    await watchFor(world, 'a pause', isPaused);
+    await script.pause(20, 60);
+    await ana.type('/dr abort shop the standby fails');
   },
 };

@@ -28,7 +28,9 @@ describe('the first line', () => {
 
   test('says not to move where users are served and AWS’s APIs fail', () => {
     const parts = { controlPlane: 'lost', database: 'unknown', capacity: 'unknown' } as const;
-    expect(first({ scene: { parts } })).toMatch(/home us-east-1 is IMPAIRED; users are served, so do not move; ready/);
+    expect(first({ scene: { parts } })).toMatch(
+      /home us-east-1 is IMPAIRED; users are served, so do not move; NOT ready to promote: Users could not follow/,
+    );
   });
 
   test('says NOT ready, and why; the next action stands below it', () => {

@@ -13,7 +13,10 @@ import { asked, choicesOf, config, NONCE, type Scene, type Streams, underWay } f
 
 const HEALTHY: Scene = {
   verdict: 'healthy',
-  probes: [{ part: 'controlPlane', what: 'RDS', result: 'ok', detail: '' }],
+  probes: [
+    { part: 'database', what: 'database shop-east', result: 'ok', detail: 'available' },
+    { part: 'controlPlane', what: 'RDS', result: 'ok', detail: '' },
+  ],
   lag: { lag_ms: 12, age_s: 20 },
 };
 

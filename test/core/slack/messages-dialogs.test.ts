@@ -18,7 +18,10 @@ const shop = config.applications['shop'];
 if (shop === undefined) throw new Error('no shop');
 const HEALTHY: Scene = {
   verdict: 'healthy',
-  probes: [{ part: 'controlPlane', what: 'RDS', result: 'ok', detail: '' }],
+  probes: [
+    { part: 'database', what: 'database shop-east', result: 'ok', detail: 'available' },
+    { part: 'controlPlane', what: 'RDS', result: 'ok', detail: '' },
+  ],
   lag: { lag_ms: 12, age_s: 20 },
 };
 

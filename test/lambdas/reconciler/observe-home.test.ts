@@ -326,11 +326,10 @@ describe('preflight, after the approval', () => {
     expect(seen).toMatchObject({ data: { home: 'answered', silentSince: null } });
     expect(new Set(calls.map(({ region }) => region))).toEqual(new Set(['us-west-2']));
   });
-  test('of a planned move asks only Route 53 in home’s region', async () => {
+  test('of a planned move reads the records once, and counts the checks of both regions', async () => {
     const { calls } = await go(database('home'), { from: planned('healthy') });
-    expect(net.sent).toEqual([]);
-    const atHome = calls.filter(({ region }) => region === 'us-east-1');
-    expect(atHome.map(({ name }) => name)).toEqual(['ListResourceRecordSets']);
+    expect(net.sent.length).toBeGreaterThanOrEqual(20);
+    expect(calls.filter(({ name }) => name === 'ListResourceRecordSets')).toHaveLength(1);
   });
   test('where the writer has moved meanwhile asks about the plan that fits', async () => {
     const { seen, decision } = await go(database('standby'));

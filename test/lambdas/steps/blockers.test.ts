@@ -51,8 +51,8 @@ describe('before a planned promote', () => {
     net.resolve = () => new Error('ETIMEOUT');
     expect(await findPlannedMoveBlocker(promote())).toBeUndefined();
   });
-  test('a silent Route 53 may pass, and matters only where it moves the users', async () => {
-    fakeAws({ ListResourceRecordSets: silence() });
+  test('a busy Route 53 may pass, and matters only where it moves the users', async () => {
+    fakeAws({ ListResourceRecordSets: no('Throttling') });
     expect(await findPlannedMoveBlocker(promote())).toMatchObject({ isTransient: true });
     expect(await findPlannedMoveBlocker(promote(shop()))).toBeUndefined();
   });

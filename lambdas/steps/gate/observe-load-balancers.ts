@@ -1,0 +1,57 @@
+import type { ApplicationConfig } from '../../../core/base/config/schema.ts';
+import { known, unknown } from '../../../core/base/observed.ts';
+import type { Side } from '../../../core/base/side.ts';
+import { getDatabaseRules } from '../../../core/data/kinds.ts';
+import { COUNTED_CHECKS } from '../../../core/plan/checks.ts';
+import type { Placement, RegionPlacement } from '../../../core/plan/placement.ts';
+import { getClientOptions } from '../../base/client-options.ts';
+import { createBestEffortRetry } from '../../base/clients.ts';
+import { toObservedOrThrottled, tryCall } from '../../base/errors.ts';
+import { createFleetClients } from '../../plan/fleet.ts';
+import { probeBehindPage, probeHealth } from '../../plan/observe-front-doors.ts';
+
+const CALL_TIMEOUT_MS = 3_000;
+
+/** Observes the health pages of both regions, and maybe their tasks. The writer is taken to be in `from`, as `preflight` found. */
+export async function observeLoadBalancers(
+  app: ApplicationConfig,
+  from: string,
+  canReadTasks: boolean,
+): Promise<Placement> {
+  const at = new Date().toISOString();
+  const notAsked = { ...unknown('not asked'), at };
+  const observeRegion = async (side: Side): Promise<RegionPlacement> => {
+    const client = createFleetClients().getCapacityClient(
+      app[side],
+      side,
+      getClientOptions(app, createBestEffortRetry(CALL_TIMEOUT_MS)),
+    );
+    const mayShowPage = side === 'standby' && app.listener !== undefined && app.standby !== from;
+    const [frontDoor, behindPage, services] = await Promise.all([
+      probeHealth(app, side, CALL_TIMEOUT_MS, COUNTED_CHECKS),
+      mayShowPage ? probeBehindPage(app, CALL_TIMEOUT_MS, COUNTED_CHECKS) : undefined,
+      Promise.all(
+        (canReadTasks ? app.services : []).map(
+          async (service) =>
+            [service.name, { ...toObservedOrThrottled(await tryCall(client.observeCount(service))), at }] as const,
+        ),
+      ),
+    ]);
+    return {
+      frontDoor: { ...frontDoor, at },
+      ...(mayShowPage && { showsPage: notAsked }),
+      ...(behindPage && { behindPage: { ...behindPage, at } }),
+      services: Object.fromEntries(services),
+      workers: {},
+    };
+  };
+  const [home, standby] = await Promise.all([observeRegion('home'), observeRegion('standby')]);
+  const hasDatabase = getDatabaseRules(app).parts.length > 0;
+  return {
+    at,
+    ...(hasDatabase && { writer: { ...known({ region: from, takesRemoteWrites: false }), at } }),
+    dns: notAsked,
+    users: notAsked,
+    regions: { [app.home]: home, [app.standby]: standby },
+  };
+}

@@ -1,0 +1,73 @@
+import type { Note } from '../../../core/engine/notes.ts';
+import { secondsSince } from '../../../core/engine/waiting.ts';
+import { isBeforeGate, isTargetCold, listNoticedSteps } from '../../../core/steps/diagnosis/gate.ts';
+import type { Decision, Step, StepContext } from '../../engine/runner/step.ts';
+import { decideAtGate, type MoveBlocker, PREFLIGHT_VALID_S } from '../blockers.ts';
+import { findObjection, type GateScope } from './objection.ts';
+
+type GatedObservation<Observation> =
+  | { readonly gate: 'closed'; readonly objection: MoveBlocker }
+  /** The step goes on with its next check, in which its time limits begin again. */
+  | { readonly gate: 'opening' }
+  | { readonly gate: 'open'; readonly observation: Observation };
+
+/** Returns a step that assesses the move again, if its change is the first that users notice. */
+export function withGate<Observation, Action, Data>(
+  step: Step<Observation, Action, Data>,
+  scope: GateScope,
+): Step<GatedObservation<Observation>, Action, Data> {
+  const { id } = step.definition;
+  const findClosedAt = ({ operation }: StepContext): string | undefined => {
+    const last = operation.notes.findLast(
+      ({ note, step: notedBy }) => notedBy === id && (note.kind === 'gate-closed' || note.kind === 'gate-opened'),
+    );
+    return last?.note.kind === 'gate-closed' ? last.at : undefined;
+  };
+  const isDue = ({ configuredApp, now_ms, operation, state }: StepContext): boolean => {
+    if (!isBeforeGate(operation) || !listNoticedSteps(operation.plan).includes(id) || state?.status === 'paused')
+      return false;
+    const preflightAt = isTargetCold(operation, configuredApp) ? undefined : operation.steps.get('preflight')?.endedAt;
+    return [preflightAt, state?.waitEndedAt].every(
+      (at) => at === undefined || secondsSince(at, now_ms) > PREFLIGHT_VALID_S,
+    );
+  };
+  // The instance of a headless standby is a change that users do not notice.
+  const isNoticed = (decision: Decision<Action, Data>): boolean =>
+    decision.do === 'change' &&
+    decision.closesRound === undefined &&
+    (id !== 'promote-database' || decision.changes.some(({ noReturn }) => noReturn));
+  const toEvents = (note: Note) => [{ type: 'step-noted', by: `step:${id}`, data: { step: id, note } } as const];
+  return {
+    ...step,
+    observe: async (context, previous) => {
+      if (findClosedAt(context) !== undefined) {
+        const objection = await findObjection(context, scope, true);
+        return objection === undefined ? { gate: 'opening' } : { gate: 'closed', objection };
+      }
+      const observation = await step.observe(
+        context,
+        previous?.observation.gate === 'open'
+          ? { ...previous, observation: previous.observation.observation }
+          : undefined,
+      );
+      const objection =
+        isDue(context) && isNoticed(step.decide(observation, context))
+          ? await findObjection(context, scope, false)
+          : undefined;
+      return objection === undefined ? { gate: 'open', observation } : { gate: 'closed', objection };
+    },
+    listEventsToRecord: (gated, context) => {
+      if (gated.gate === 'open') return step.listEventsToRecord?.(gated.observation, context) ?? [];
+      if (gated.gate === 'opening') return toEvents({ kind: 'gate-opened' });
+      return findClosedAt(context) === undefined ? toEvents({ kind: 'gate-closed', says: gated.objection.why }) : [];
+    },
+    decide: (gated, context) => {
+      if (gated.gate === 'open') return step.decide(gated.observation, context);
+      if (gated.gate === 'opening') return { do: 'wait', why: 'the move goes on', every_s: 1, ignoresTimeLimit: true };
+      return decideAtGate(
+        gated.objection,
+        Math.min(context.elapsed_s, secondsSince(findClosedAt(context), context.now_ms)),
+      );
+    },
+  };
+}

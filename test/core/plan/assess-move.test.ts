@@ -1,0 +1,125 @@
+import { describe, expect, test } from 'vitest';
+import { known, unknown } from '../../../core/base/observed.ts';
+import { assessMove, type Evidence } from '../../../core/plan/assess-move.ts';
+import { doChecksPass, mergeAnswers } from '../../../core/plan/checks.ts';
+import { listNeeds, type Need } from '../../../core/plan/needs.ts';
+import type { Placement } from '../../../core/plan/placement.ts';
+import { planned, shop } from '../fixture.ts';
+import { countedPlacement, HOME, placementOf, STANDBY, withRegion } from '../placements.ts';
+
+interface Options extends Partial<Evidence> {
+  readonly needs?: readonly Need[];
+  readonly needsWriter?: boolean;
+}
+
+const assess = (placement: Placement, { needs = [], needsWriter, ...evidence }: Options = {}) =>
+  assessMove(
+    { ...shop(), verify: { ...shop().verify, needsWriter } },
+    { from: HOME, to: STANDBY, needs },
+    { placement, earlier: { passedWhilePassive: [STANDBY] }, ...evidence },
+  );
+const listCodes = (placement: Placement, options?: Options) =>
+  assess(placement, options).objections.map(({ code }) => code);
+const { at } = placementOf();
+
+test.each([
+  [10, 10, false],
+  [10, 9, false],
+  [10, 8, true],
+  [4, 5, false],
+  [4, 4, true],
+  [0, 0, true],
+])('with %i checks that pass at home and %i in the standby, the target fails: %s', (home, standby, fails) => {
+  expect(listCodes(countedPlacement(home, standby))).toEqual(fails ? ['target-fails'] : []);
+});
+
+test('users who cannot reach the writer pass no check', () => {
+  expect(assess(countedPlacement(10, 10, { dns: [HOME, STANDBY] })).users).toEqual(known({ ok: 10, of: 20 }));
+});
+
+describe('a failing standby', () => {
+  const failing = countedPlacement(10, 0);
+  const behindPage = withRegion(countedPlacement(10, 10), STANDBY, { showsPage: { ...known(true), at } });
+  const withoutTasks = withRegion(failing, STANDBY, {
+    services: { web: { ...known({ desired: 0, running: 0 }), at } },
+  });
+
+  test.each<[string, Placement, Options]>([
+    ['as verify.needsWriter says', failing, { needsWriter: true }],
+    ['may need the writer', failing, { earlier: {} }],
+    ['only because the writer does', countedPlacement(0, 0, { home: 'database-down' }), {}],
+    ['web has no task', withoutTasks, { needsWriter: false }],
+    ['no drill.host', behindPage, { needsWriter: false }],
+  ])('is not checked: %s', (why, placement, options) => {
+    expect(assess(placement, options)).toMatchObject({ target: { why: expect.stringContaining(why) }, objections: [] });
+  });
+
+  test('counts without the watch if muster.yaml says that it needs no writer', () => {
+    expect(listCodes(failing, { earlier: {}, needsWriter: false })).toEqual(['target-fails']);
+  });
+
+  test('is found behind a page that answers 200', () => {
+    const answer = { ...known({ result: 'failing', detail: 'HTTP 503', checks: { ok: 0, of: 10 } } as const), at };
+    expect(listCodes(withRegion(behindPage, STANDBY, { behindPage: answer }))).toEqual(['target-fails']);
+  });
+
+  test('needs no task to show that its certificate has expired, like home’s', () => {
+    const frontDoor = {
+      ...known({ result: 'failing', detail: 'TLS fails', isTlsError: true, checks: { ok: 0, of: 10 } } as const),
+      at,
+    };
+    const expired = withRegion(withRegion(withoutTasks, STANDBY, { frontDoor }), HOME, { frontDoor });
+    expect(assess({ ...expired, users: frontDoor }).objections[0]?.says).toBe(
+      'Both regions fail alike (TLS fails), so a move will not help',
+    );
+    // Users are served, so a CDN trusts these certificates.
+    expect(listCodes(expired)).toEqual([]);
+  });
+});
+
+test('Route 53’s silence matters only while it has users to move', () => {
+  const options = { needs: [{ region: HOME, api: 'route-53' }], recordSets: unknown('no answer', 'silent') } as const;
+  expect(listCodes(placementOf(), options)).toEqual(['users-cannot-follow']);
+  expect(listCodes(placementOf({ dns: [STANDBY] }), options)).toEqual([]);
+  expect(listCodes(placementOf(), { ...options, needs: [] })).toEqual([]);
+  expect(listCodes(placementOf(), { ...options, recordSets: unknown('busy', 'throttled') })).toEqual([]);
+});
+
+test('readiness speaks for records only while they cannot be read', () => {
+  const earlier = { recordsProblem: 'no such record' };
+  expect(listCodes(placementOf(), { earlier, recordSets: unknown('no answer') })).toEqual(['records-not-movable']);
+  expect(listCodes(placementOf(), { earlier, recordSets: known([]) })).toEqual([]);
+});
+
+test.each([
+  ['api-silent', 'api-silent', true],
+  ['ok', 'api-silent', false],
+  ['lost', 'api-silent', false],
+  ['api-throttled', 'api-throttled', false],
+] as const)('a needed API of a home that was %s and is %s objects: %s', (before, now, objects) => {
+  const options = {
+    needs: [{ region: HOME, api: 'compute' }],
+    earlier: { placements: [placementOf({ home: before })] },
+  } as const;
+  expect(listCodes(placementOf({ home: now }), options)).toEqual(objects ? ['needs-failing-api'] : []);
+});
+
+test('a one-region table needs home’s compute, and a flag needs Route 53 after force-home.sh', () => {
+  const { plan } = planned('healthy');
+  const listHomeApis = (needs: readonly Need[]) => needs.flatMap(({ api, region }) => (region === HOME ? api : []));
+  expect(listHomeApis(listNeeds(plan))).toEqual(['rds']);
+  expect(listHomeApis(listNeeds({ ...plan, oneRegion: ['carts'] }))).toEqual(['rds', 'compute']);
+  expect(listHomeApis(listNeeds(plan, { wasForcedHome: true }))).toEqual(['rds', 'route-53']);
+});
+
+test('a region that answers one request is not silent', () => {
+  const [silent, ok] = [
+    { result: 'silent', detail: 'no answer' },
+    { result: 'ok', detail: 'HTTP 200' },
+  ];
+  expect(mergeAnswers([silent, ok, silent], doChecksPass)).toMatchObject({
+    result: 'failing',
+    detail: '1 of 3 checks pass, others get no answer',
+  });
+  expect(mergeAnswers([silent, silent], doChecksPass)).toMatchObject(silent);
+});
