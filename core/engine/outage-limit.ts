@@ -15,8 +15,9 @@ const MIN_STEP_TIME_S = 120;
  */
 export function isOutageLimitExceeded(operation: Operation, step: StepState | undefined, now_ms: number): boolean {
   const observations = listUserObservations(operation);
+  // A doubt neither ends an outage nor hides one.
   const outage = observations
-    .slice(observations.findLastIndex(({ canWrite }) => canWrite === 'all') + 1)
+    .slice(observations.findLastIndex(({ canWrite, isDoubted }) => canWrite === 'all' && !isDoubted) + 1)
     .find(isOutage);
   const decidedAt = operation.rounds.at(-1)?.decision?.at;
   if (outage === undefined || decidedAt === undefined || step === undefined) return false;

@@ -21,6 +21,8 @@ export interface RecordedPlacement {
   };
   /** For each lost region, since when it was silent in every observation. */
   readonly lostSince: Readonly<Record<string, string>>;
+  /** The watch's observation before this one, if it left no record because nothing had changed. */
+  readonly unchangedUntil?: string;
   /** The regions to which a resolver led when they last served. Left out unless the application is armed. */
   readonly routedWhileUp?: readonly string[];
   /** The regions whose health page has ever passed while they stood by. Left out if there are none. */

@@ -23,6 +23,8 @@ export interface UsersObserved {
   readonly writer: string | null;
   /** `routedTo` speaks only for the resolvers that answered. */
   readonly hasSilentResolver?: true;
+  /** The diagnosis had a doubt when the reconciler recorded this (core/steps/diagnosis/doubts.ts). */
+  readonly isDoubted?: true;
   /** In a planned move, the reconciler had no credentials and no sign of home. So it would miss that home is lost. */
   readonly isHomeUnchecked?: true;
 }

@@ -72,7 +72,10 @@ export async function recordPlacement(
     ledger.placement(application),
     (records) => {
       const previous = listRecordedPlacements(toEvents(records)).at(-1);
-      recorded = createNextPlacementRecord(previous, placement, lastObservedAtByApp.get(application));
+      const lastObservedAt = lastObservedAtByApp.get(application) ?? '';
+      recorded = createNextPlacementRecord(previous, placement, lastObservedAt);
+      if (previous && lastObservedAt > previous.placement.at)
+        recorded = { ...recorded, unchangedUntil: lastObservedAt };
       const passedWhilePassive = listRegionsPassedWhilePassive(previous, placement);
       if (passedWhilePassive.length > 0) recorded = { ...recorded, passedWhilePassive };
       if (isArmed) recorded = { ...recorded, routedWhileUp: listRegionsRoutedWhileUp(previous, placement) };

@@ -11,6 +11,7 @@ import { evaluateHomeProbes, HOME_SAMPLE_INTERVAL_S } from '../../core/plan/home
 import { isRegionLost, type Placement, wereApisAsked, withEndpointVerified } from '../../core/plan/placement.ts';
 import { isMove } from '../../core/plan/plan.ts';
 import { isOutage, listRegionProbes, summarizeUsers, type UsersObserved } from '../../core/plan/users.ts';
+import { diagnoseUsers } from '../../core/steps/diagnosis/doubts.ts';
 import { getLastHomeVerdict } from '../../core/steps/preflight/silence.ts';
 import { canOldDatabaseFollow, isDatabaseEndpointVerified } from '../../core/steps/verify/detached-database.ts';
 import { getVerifiedAt } from '../../core/steps/verify/verified-at.ts';
@@ -59,6 +60,9 @@ const needsSecondObservation = (event: NewEvent, operation: Operation): boolean 
       event.type === 'database-observed' ||
       (event.type === 'home-observed' && event.data.verdict === 'lost');
 
+const fingerprintUsers = (users: UsersObserved | undefined): string =>
+  toCanonicalJson({ ...users, at: '', hasSilentResolver: false, isDoubted: false });
+
 /** Returns the events for what differs from the operation's last observation. Pure. */
 export function listPlacementEvents(
   operation: Operation,
@@ -72,17 +76,18 @@ export function listPlacementEvents(
   const isHomeFullyObserved = wereApisAsked(placement, app.home);
   const hasHomeAnswered = probes.some(({ result }) => result !== 'silent');
   const isHomeUnchecked = !(operation.plan.forced || isHomeFullyObserved || hasHomeAnswered || operation.lostRegion);
+  const users = summarizeUsers(placement);
+  const diagnosis = diagnoseUsers(users, operation);
   const usersSummary: UsersObserved = {
-    ...summarizeUsersDuringMove(operation, app, placement),
+    ...users,
+    ...(diagnosis.doubt && { isDoubted: true }),
     ...(isHomeUnchecked && { isHomeUnchecked }),
   };
-  // AWS shows a move as under way for a while after the new writer has begun to take writes.
-  const isWriterShownMoving = placement.writer?.known === true && placement.writer.value.region === null;
-  const isNewOutage = isOutage(usersSummary) && areUsersBelievedServed(operation) && !isWriterShownMoving;
+  const isNewOutage = isOutage(diagnosis) && areUsersBelievedServed(operation);
+  const lastUsers = getCurrentUserObservation(operation);
+  const hasDoubtEnded = lastUsers?.isDoubted === true && diagnosis.doubt === undefined;
   const areUsersUnchanged =
-    !isNewOutage &&
-    toCanonicalJson({ ...getCurrentUserObservation(operation), at: '' }) ===
-      toCanonicalJson({ ...usersSummary, at: '' });
+    !isNewOutage && !hasDoubtEnded && fingerprintUsers(lastUsers) === fingerprintUsers(usersSummary);
   const partialVerdict = hasHomeAnswered && lastVerdict === 'lost' ? 'impaired' : lastVerdict;
   const observedVerdict = isHomeFullyObserved ? evaluateHomeProbes(probes) : partialVerdict;
   const verdict = operation.plan.forced && probes.length > 0 ? observedVerdict : lastVerdict;
@@ -98,17 +103,6 @@ export function listPlacementEvents(
     ...(areUsersUnchanged ? [] : [{ type: 'users-observed', by, data: usersSummary } as const]),
     ...listWriterMoveEvents(operation, usersSummary),
   ];
-}
-
-/** A silent resolver may keep the old answer for a TTL after the others have the new one. Until then its users are unknown. */
-function summarizeUsersDuringMove(operation: Operation, app: ApplicationConfig, placement: Placement): UsersObserved {
-  const users = summarizeUsers(placement);
-  const switchedAt = operation.steps.get('switch-traffic')?.endedAt;
-  if (switchedAt === undefined || !placement.hasSilentResolver || users.canWrite !== 'all') return users;
-  const mayHaveOldAnswer =
-    users.routedTo.join() === operation.plan.to &&
-    secondsSince(switchedAt, Date.parse(placement.at)) < app.traffic.ttl_s;
-  return mayHaveOldAnswer ? { ...users, canWrite: 'unknown', regions: [] } : users;
 }
 
 /**

@@ -13,6 +13,8 @@ export interface WatchContext {
   readonly isMoveAffectingUsers: boolean;
   /** The newest move, if it has ended. `isDown` is what its message says, and `movedAt` is set if it succeeded. */
   readonly lastMove?: { readonly endedAt: string; readonly isDown: boolean; readonly movedAt?: string };
+  /** The newest move, for the diagnosis of users after its end. */
+  readonly endedMove?: Operation;
 }
 
 export function getWatchContext(newestFirst: readonly Operation[], app: ApplicationConfig): WatchContext {
@@ -25,5 +27,10 @@ export function getWatchContext(newestFirst: readonly Operation[], app: Applicat
     return { intendedRegion, isMoveAffectingUsers: plan.forced || steps.get('preflight')?.status === 'done' };
   const isDown = (describeUsers(move)?.claims.users?.canWrite ?? 'all') !== 'all';
   const movedAtField = ended.outcome === 'succeeded' ? { movedAt: getAwayFromHomeSince(move) } : {};
-  return { intendedRegion, isMoveAffectingUsers: false, lastMove: { endedAt: ended.at, isDown, ...movedAtField } };
+  return {
+    intendedRegion,
+    isMoveAffectingUsers: false,
+    lastMove: { endedAt: ended.at, isDown, ...movedAtField },
+    endedMove: move,
+  };
 }

@@ -6,8 +6,8 @@ import { getElapsed_s, getHomeRegion } from '../../engine/format/text.ts';
 import type { LedgerEvent } from '../../engine/ledger.ts';
 import type { Operation } from '../../engine/operation.ts';
 import { getStepData } from '../../engine/step-data.ts';
-import { listUserObservations } from '../../engine/users.ts';
 import { isOutage } from '../../plan/users.ts';
+import { diagnoseLatestUsers } from '../../steps/diagnosis/doubts.ts';
 import { promoteDatabase } from '../../steps/promote-database/definition.ts';
 import { listManualMoveInstructions } from './step-to-dos.ts';
 
@@ -43,7 +43,7 @@ export const formatManualMoveLines = (operation: Operation): readonly string[] =
 /** A failback prepares home for minutes or hours. It needs no message of its own: the watch alerts until users move. */
 function formatOutageWhilePreparing(operation: Operation): readonly string[] {
   const { application, plan, steps } = operation;
-  const users = listUserObservations(operation).at(-1);
+  const users = diagnoseLatestUsers(operation);
   const isPreparing = KIND_TRAITS[plan.kind].needsSecondRound && !plan.forced && !steps.has('preflight');
   return isPreparing && users !== undefined && isOutage(users)
     ? [`*Do not wait for this move:* it still prepares ${plan.to}. \`/dr status ${application}\` shows what fails.`]
@@ -80,7 +80,7 @@ function findNewAddressAction(operation: Operation): NextAction | undefined {
 /** Without credentials no step learns that home is lost, so none asks people. */
 function findNoCredentialsAction(operation: Operation): NextAction | undefined {
   const { application, plan } = operation;
-  if (plan.forced || listUserObservations(operation).at(-1)?.isHomeUnchecked !== true) return undefined;
+  if (plan.forced || diagnoseLatestUsers(operation)?.isHomeUnchecked !== true) return undefined;
   return {
     kind: 'no-credentials',
     statusSentence: `*Muster cannot observe ${application}:* STS gives no credentials. Check ${getHomeRegion(plan)} yourself.`,
@@ -132,7 +132,7 @@ export const formatRoute53WaitNotice = (
 export const hasRoute53AcceptedChange = ({ notes }: Pick<Operation, 'notes'>): boolean =>
   notes.some(({ note }) => note.kind === 'record-change-accepted');
 
-const wereUsersServed = (operation: Operation): boolean => listUserObservations(operation).at(-1)?.canWrite === 'all';
+const wereUsersServed = (operation: Operation): boolean => diagnoseLatestUsers(operation)?.canWrite === 'all';
 
 const extractUsersObserved = (events: readonly LedgerEvent[]): Operation['users'] =>
   events.flatMap(({ type, data }) => (type === 'users-observed' ? [data] : []));

@@ -30,10 +30,10 @@ const DOUBTS = {
     // An observation takes some seconds, so it may have begun before the call.
     Math.abs(users.at_ms - writerCalled_ms) < OLD_WRITER_STOPS_WITHIN_MS,
   /** AWS still shows the move when the new writer takes writes. */
-  'move-settling': (users, { plan }, { writerMoved_ms }) =>
+  'move-settling': (users, { plan }, { writerMoved_ms, writeVerified_ms }) =>
     lacksWriter(users) &&
     users.routedTo.includes(plan.to) &&
-    isWithin(users.at_ms, writerMoved_ms, MOVE_SETTLES_WITHIN_MS),
+    [writerMoved_ms, writeVerified_ms].some((from_ms) => isWithin(users.at_ms, from_ms, MOVE_SETTLES_WITHIN_MS)),
   /** After a detach, tasks keep the old endpoint until people replace it. */
   'endpoint-unverified': ({ at_ms, regions, writer }, move, { verified_ms }) =>
     writer === move.plan.to &&

@@ -23,6 +23,7 @@ import {
 import { findOutageSpreadToAllUsers } from '../../../core/features/watch/spread-outage.ts';
 import { hasUnverifiedEndpoint } from '../../../core/plan/placement.ts';
 import { summarizeUsers } from '../../../core/plan/users.ts';
+import { diagnoseUsers } from '../../../core/steps/diagnosis/doubts.ts';
 import { listAvailabilityChanges, WATCH_HISTORY_EVENT_COUNT } from '../../../core/steps/report/detected-outage.ts';
 import { sleep } from '../../base/wait-budget.ts';
 import type { Dependencies } from '../../engine/dependencies.ts';
@@ -103,13 +104,13 @@ async function reportAvailability(target: WatchTarget, getSample: GetSample): Pr
     evaluateAvailability(firstSample.placement, app, app.home) === 'served'
   )
     return;
-  const { intendedRegion, isMoveAffectingUsers, lastMove } = await loadWatchContext(target);
+  const { intendedRegion, isMoveAffectingUsers, lastMove, endedMove } = await loadWatchContext(target);
   const availability = evaluateAvailability(firstSample.placement, app, intendedRegion);
   // No person may know of a request of Muster's own.
   if (isMoveAffectingUsers) return app.armed && availability === 'not-served' ? pageOutage(target, history) : undefined;
   const isAfterMove = (lastMove?.endedAt ?? '') > (listAvailabilityChanges(history).at(-1)?.at ?? '');
-  const isMoveResultInDoubt =
-    hasUnverifiedEndpoint(firstSample.placement) && summarizeUsers(firstSample.placement).canWrite !== 'all';
+  const users = diagnoseUsers(summarizeUsers(firstSample.placement), endedMove);
+  const isMoveResultInDoubt = hasUnverifiedEndpoint(firstSample.placement) && users.canWrite !== 'all';
   const movedAt = isAfterMove && !isMoveResultInDoubt ? lastMove?.movedAt : undefined;
   if (movedAt !== undefined && getReportedAvailability(history) !== 'served') {
     const moveFields = { since: movedAt, movedTo: intendedRegion, fails: [], works: [], looked: '' };
@@ -119,6 +120,8 @@ async function reportAvailability(target: WatchTarget, getSample: GetSample): Pr
       history,
     );
   }
+  // This doubt ends within two minutes. One that may last must not keep an alert back.
+  if (users.doubt === 'move-settling') return;
   const believed = getBelievedAvailability(history, isAfterMove ? lastMove : undefined, availability);
   const { placement } = firstSample;
   const failedChecks = findFailedChecks(placement, intendedRegion);

@@ -4,6 +4,7 @@ import type { Operation } from '../../../core/engine/operation.ts';
 import { getRegionPlacement, type Placement } from '../../../core/plan/placement.ts';
 import { listRegionProbes, summarizeUsers } from '../../../core/plan/users.ts';
 import { describeUsers } from '../../../core/slack/messages/users.ts';
+import { diagnoseUsers } from '../../../core/steps/diagnosis/doubts.ts';
 import { listPlacementEvents } from '../../../lambdas/reconciler/record-placement.ts';
 import { approvedOperation, later, planned, shop, timed } from '../../core/fixture.ts';
 import { HOME, placementOf, type Scene, STANDBY } from '../../core/placements.ts';
@@ -41,7 +42,10 @@ test.each([
   const placement = placementOf({ seconds: 200, home: 'lost', dns: [STANDBY], writer: STANDBY });
   const operation = operationWith([ended('switch-traffic', switchedAt_s, 'done', { pinned: true })]);
   const events = listPlacementEvents(operation, shop(), { ...placement, ...(isSilent && { hasSilentResolver: true }) });
-  expect(events).toMatchObject([{ type: 'users-observed', data: { canWrite } }]);
+  const recorded = events.flatMap(({ type, data }) => (type === 'users-observed' ? [data] : []));
+  expect(recorded.map((users) => [diagnoseUsers(users, operation).canWrite, users.isDoubted === true])).toEqual([
+    [canWrite, canWrite === 'unknown'],
+  ]);
 });
 
 test('a silent resolver does not hide that some users write in the old region', () => {
