@@ -10,7 +10,7 @@ import type { MusterResourceArns } from '../infra/grants/muster-resources.ts';
 import { getFunctionGrants } from '../infra/grants.ts';
 
 const file = (path: string): string => fileURLToPath(new URL(`../${path}`, import.meta.url));
-export const RIGHTS_PAGE = file('docs/reference/rights.md');
+const RIGHTS_PAGE = file('docs/reference/rights.md');
 
 /** Names in place of the ARNs that only CloudFormation knows. */
 const OWN: MusterResourceArns = {

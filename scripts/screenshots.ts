@@ -1,38 +1,54 @@
 import { execFileSync } from 'node:child_process';
-import { installedBrowser, openBrowser, openSandbox, say, submit } from './drive-browser.ts';
+import type { Locator, Page } from 'playwright-core';
+import { installedBrowser, openBrowser, openSandbox, submit } from './drive-browser.ts';
 
-/** `npm run screenshots`: two people promote shop, and the README gets its pictures of it. */
-const executable = installedBrowser();
-if (executable === undefined) process.exit(1);
-const sandbox = await openSandbox();
-const browser = await openBrowser(executable);
-const page = await browser.newPage({ viewport: { width: 1280, height: 800 } });
-// A busy machine is slow, and a picture can wait.
-page.setDefaultTimeout(180_000);
-const shoot = async (name: string): Promise<void> => {
+async function takePicture(name: string, subject: Page | Locator): Promise<void> {
   const path = `docs/pictures/${name}.png`;
   // A cursor would make each picture another one.
-  await page.screenshot({ path, caret: 'hide' });
+  await subject.screenshot({ path, caret: 'hide' });
   // The package carries the pictures. With a palette they have a third of the size.
   execFileSync('pngquant', ['--force', '--strip', '--nofs', '--ext', '.png', '64', path]);
   console.log(path);
-};
-await page.goto(`${sandbox.url}?as=ana`);
-await page.getByRole('button', { name: 'Lose us-east-1' }).click();
-// People need time, and the debriefing shows it: here a second is ten.
-await page.waitForTimeout(6_000);
-await say(page, '/dr promote shop');
-await submit(page, 'us-west-2', 'us-east-1 does not answer');
-await page.getByRole('button', { name: 'Approve ...' }).waitFor();
-await page.getByRole('combobox', { name: 'You are' }).selectOption('Bo Larsen');
-await shoot('approval');
-await page.waitForTimeout(4_000);
-await page.getByRole('button', { name: 'Approve ...' }).click();
-await submit(page, 'us-west-2');
-await page.waitForTimeout(12_000);
-await shoot('running');
-await page.getByRole('region', { name: 'Debriefing' }).waitFor({ timeout: 120_000 });
-await page.getByText('20 of 20 users are served').waitFor();
-await shoot('debriefing');
-await browser.close();
-await sandbox.stop();
+}
+
+/** Two people promote shop, as docs/on-call/incident.md tells it. One real second is ten simulated ones. */
+async function playIncident(page: Page): Promise<void> {
+  const findButton = (name: string): Locator => page.getByRole('button', { name });
+  const findMessage = (hasText: RegExp): Locator => page.getByRole('article').filter({ hasText }).first();
+  await findButton('Lose us-east-1').click();
+  await takePicture('alert', findMessage(/shop is down/));
+  await findButton('Open promote ...').click();
+  const dialog = page.getByRole('dialog');
+  await dialog.getByText('Data loss').first().waitFor();
+  // The dialog changes once more, after Muster's second check of home.
+  await page.waitForTimeout(2_000);
+  await takePicture('plan', dialog);
+  await submit(page, 'us-west-2', 'us-east-1 does not answer');
+  await findButton('Approve ...').waitFor();
+  await page.getByRole('combobox', { name: 'You are' }).selectOption('Bo Larsen');
+  await takePicture('approval', page);
+  await takePicture('request', findMessage(/APPROVAL NEEDED/));
+  await findButton('Approve ...').click();
+  await submit(page, 'us-west-2');
+  await page.waitForTimeout(10_000);
+  await takePicture('running', findMessage(/promote of shop to/));
+  await page.getByRole('region', { name: 'Debriefing' }).waitFor();
+  await page.getByText('20 of 20 users are served').waitFor();
+  await takePicture('debriefing', page);
+  await takePicture('done', findMessage(/DONE/));
+}
+
+const executable = installedBrowser();
+if (executable === undefined) process.exit(1);
+const browser = await openBrowser(executable);
+const sandbox = await openSandbox();
+try {
+  const page = await browser.newPage({ viewport: { width: 1280, height: 800 } });
+  // A busy machine is slow, and a picture can wait.
+  page.setDefaultTimeout(180_000);
+  await page.goto(`${sandbox.url}?as=ana`);
+  await playIncident(page);
+} finally {
+  await browser.close();
+  await sandbox.stop();
+}

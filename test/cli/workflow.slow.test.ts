@@ -5,7 +5,7 @@ import { afterAll, beforeAll, expect, test } from 'vitest';
 import { parse } from 'yaml';
 import { loadArtifacts } from '../../cli/artifacts.ts';
 import { getSecretName } from '../../core/base/secrets.ts';
-import { prose } from '../contract/markdown.ts';
+import { anchorsOf, blocksOf, prose } from '../contract/markdown.ts';
 import { ROOT } from '../contract/sources.ts';
 import { unzip } from '../infra/unzip.ts';
 import { openTeam, type Team } from './team.ts';
@@ -17,11 +17,6 @@ import { type CliWorld, openCliWorld } from './world.ts';
  */
 const PAGES = ['README.md', 'docs/start/install.md', 'docs/reference/deployment.md'];
 const pageOf = (path: string): string => readFileSync(join(ROOT, path), 'utf8');
-
-function blocksOf(page: string, language: string): readonly string[] {
-  const blocks = page.matchAll(new RegExp(`^ *\`\`\`${language}\\n([\\s\\S]*?)^ *\`\`\``, 'gm'));
-  return [...blocks].map(([, block = '']) => block);
-}
 
 interface Workflow {
   readonly on: object;
@@ -71,17 +66,20 @@ test('the archive is small, and a team gets no package with it but CDK', () => {
   expect(Object.keys(peerDependencies)).toEqual(['aws-cdk-lib', 'constructs']);
 });
 
-test('no link is dead in the installed package', () => {
+test('no link or anchor is dead in the installed package', () => {
   const root = join(team.folder, 'node_modules/muster');
   const links = team.archive.files
     .filter((file) => file.endsWith('.md'))
     .flatMap((page) =>
-      [...prose(readFileSync(join(root, page), 'utf8')).matchAll(/\]\((?![a-z]+:|#)([^)#\s]+)/g)].map(
-        ([, target = '']) => join(dirname(page), target),
+      [...prose(readFileSync(join(root, page), 'utf8')).matchAll(/\]\((?![a-z]+:)([^)#\s]*)(?:#([^)\s]+))?\)/g)].map(
+        ([, target, anchor]) => ({ path: join(root, target ? join(dirname(page), target) : page), anchor }),
       ),
     );
   expect(links.length).toBeGreaterThan(100);
-  expect(links.filter((path) => !existsSync(join(root, path)))).toEqual([]);
+  expect(links.filter(({ path }) => !existsSync(path))).toEqual([]);
+  expect(links.filter(({ path, anchor }) => anchor && !anchorsOf(readFileSync(path, 'utf8')).includes(anchor))).toEqual(
+    [],
+  );
 });
 
 test('muster init writes muster.yaml, and cdk.json beside it', async () => {

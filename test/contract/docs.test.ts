@@ -12,7 +12,6 @@ import type { LedgerEvent } from '../../core/engine/ledger.ts';
 import { MAIN_FUNCTIONS } from '../../core/operations/functions.ts';
 import { listSteps } from '../../core/operations/registry.ts';
 import { COMMANDS } from '../../core/slack/commands.ts';
-import { configurationPage } from '../../scripts/configuration.ts';
 import { stepsPage } from '../../scripts/steps.ts';
 import { commandsOf, commandsOfScript, complaint } from './aws-commands.ts';
 import { anchorsOf, headingsOf, prose } from './markdown.ts';
@@ -31,7 +30,9 @@ const PACKED = new Set(
 );
 /** The pages whose commands people type during an incident. */
 const runbook = pages
-  .filter((page) => /^docs\/(operate|on-call\/.+|reference\/(steps|by-hand|ledger|watch))\.md$/.test(page))
+  .filter((page) =>
+    /^docs\/(operate|on-call\/.+|reference\/(steps|by-hand|databases|ledger|replication|scripts))\.md$/.test(page),
+  )
   .map(read)
   .join('\n');
 
@@ -45,12 +46,12 @@ test('the pages install the archive of this version, and the changelog describes
   expect(headingsOf(read('CHANGELOG.md'), '2')).toContain(VERSION);
 });
 
+test('the package has every page and picture, because messages name them', () => {
+  expect(globSync('docs/**/*.*', { cwd: ROOT }).filter((file) => !PACKED.has(file))).toEqual([]);
+});
+
 describe('docs/reference/steps.md', () => {
   const page = read('docs/reference/steps.md');
-
-  test('is what the definitions say (npm run steps)', () => {
-    expect(page).toBe(stepsPage(page));
-  });
 
   const steps = [...new Set(APPLICATION_CHANGING_KINDS.flatMap((kind) => listSteps(kind)).map(({ id }) => id))];
   test.each(steps)('%s: says what it does, how long it tries, and what to do by hand', (id) => {
@@ -71,7 +72,7 @@ describe('docs/reference/steps.md', () => {
 
 describe('the runbook', () => {
   test('has the sections that an outage without Muster or Slack needs', () => {
-    expect(headingsOf(runbook, '2')).toEqual(
+    expect(headingsOf(runbook, '1,2')).toEqual(
       expect.arrayContaining([
         'Slack is down',
         'Muster itself is dead',
@@ -117,7 +118,7 @@ test('every /dr command that a page names exists, or the sentence says that it d
     read(page)
       .split('\n')
       .filter((line) => !/\b(no|not)\b.*\byet\b|later/i.test(line))
-      .flatMap((line) => [...line.matchAll(/`\/dr ([a-z]+)/g)].map((match) => match[1] ?? ''))
+      .flatMap((line) => [...line.matchAll(/`\/dr ([a-z-]+)/g)].map((match) => match[1] ?? ''))
       .filter((name) => !known.includes(name))
       .map((name) => `${page}: /dr ${name}`),
   );
@@ -166,11 +167,6 @@ describe.each(pages)('%s', (page) => {
       );
     expect(named.filter((name) => !existsSync(join(ROOT, name)))).toEqual([]);
   });
-});
-
-test('docs/reference/configuration.md is what the schema says (npm run schema)', () => {
-  const page = read('docs/reference/configuration.md');
-  expect(page).toBe(configurationPage(page, JSON.parse(read('muster.schema.json'))));
 });
 
 describe('the script that verifies the ledger', () => {

@@ -35,7 +35,9 @@ function fault({ page, anchor, heading }: Link): string | undefined {
 
 const files = globSync(
   [
-    '{core,lambdas,infra,examples,statemachines,client,cli,sandbox,simulator,scripts,test,bench}/**/*.{ts,json,tf,sh,yaml}',
+    '{core,lambdas,infra,examples,statemachines,client,cli,sandbox,simulator,scripts,test,bench}/**/*.{ts,json,tf,sh,yaml,mjs,py}',
+    '.github/**/*.yaml',
+    'examples/shop/run',
     '*.{yaml,json}',
   ],
   { cwd: ROOT, exclude: ['package-lock.json', 'test/contract/links.test.ts'] },

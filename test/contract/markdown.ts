@@ -13,3 +13,9 @@ export const anchorsOf = (text: string): string[] =>
       .replace(/[^\p{L}\p{N} _-]/gu, '')
       .replaceAll(' ', '-'),
   );
+
+/** Returns the contents of the fenced blocks of one language. */
+export function blocksOf(page: string, language: string): readonly string[] {
+  const blocks = page.matchAll(new RegExp(`^ *\`\`\`${language}\\n([\\s\\S]*?)^ *\`\`\``, 'gm'));
+  return [...blocks].map(([, block = '']) => block);
+}

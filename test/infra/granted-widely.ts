@@ -33,7 +33,7 @@ export const conditionsOf = (conditions: Conditions = {}): string =>
     .join(', ');
 
 /**
- * The rights of the example, as a review reads them: docs/reference/rights.md, which test/contract/rights.test.ts
+ * The rights of the example, as a review reads them: docs/reference/rights.md, which test/contract/manual.test.ts
  * compares.
  */
 const REVIEWED = readFileSync(new URL('../../docs/reference/rights.md', import.meta.url), 'utf8')

@@ -180,7 +180,7 @@ export const CONFIG_DESCRIPTIONS: Readonly<Record<string, SectionDescriptions>> 
       homeInstances:
         "Home's instances whose names do not begin with the cluster's, such as those that the CDK names. A name may end in `*`: `application-autoscaling-*` for replicas that Aurora adds. Muster's roles reach no others, and a failback that must delete home's stale database stops before it deletes anything. `muster doctor` prints the line.",
       'addInstance.class':
-        'Lets Muster create and delete one instance, `<standby>-muster`, of this class, such as `db.r6g.2xlarge`. For a standby cluster that has no instance, or smaller ones than home: see [a headless or small standby](steps.md#a-headless-or-small-standby).',
+        'Lets Muster create and delete one instance, `<standby>-muster`, of this class, such as `db.r6g.2xlarge`. For a standby cluster that has no instance, or smaller ones than home: see docs/reference/databases.md#a-headless-or-small-standby.',
       'addInstance.parameterGroup':
         "That instance's DB parameter group, in the standby. Without it, the engine's default.",
       maxLoss_s:

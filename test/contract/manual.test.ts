@@ -1,0 +1,75 @@
+import { globSync, readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { describe, expect, test } from 'vitest';
+import { parse, stringify } from 'yaml';
+import { parseConfig } from '../../core/config/parse.ts';
+import { GENERATED_PAGES } from '../../scripts/docs.ts';
+import { renderTable, replaceSection } from '../../scripts/markdown.ts';
+import { anchorsOf, blocksOf } from './markdown.ts';
+import { ROOT } from './sources.ts';
+
+const read = (path: string): string => readFileSync(join(ROOT, path), 'utf8');
+const pages = globSync('docs/**/*.md', { cwd: ROOT }).map((path) => path.replaceAll('\\', '/'));
+
+test('the index links to every page', () => {
+  const index = read('docs/README.md');
+  expect(pages.filter((page) => !index.includes(`](${page.replace('docs/', '')})`))).toEqual(['docs/README.md']);
+});
+
+test('operate.md keeps the anchors that deployed alarms and sent messages link to', () => {
+  expect(anchorsOf(read('docs/operate.md'))).toEqual(
+    expect.arrayContaining([
+      'recover-lost-rows',
+      'alarm-a-function-fails',
+      'alarm-a-function-is-throttled',
+      'alarm-an-event-was-dropped',
+      'alarm-the-ledgers-stream-is-behind',
+      'alarm-the-ledger-was-changed',
+      'alarm-an-execution-did-not-end-well',
+      'alarm-an-operation-is-stuck',
+      'alarm-the-reconciler-is-silent',
+      'alarm-no-self-test-has-passed',
+      'alarm-the-flags-endpoint-fails',
+    ]),
+  );
+});
+
+describe('generated pages', () => {
+  test.each(Object.entries(GENERATED_PAGES))('%s is what the code says (npm run docs)', async (page, render) => {
+    expect(read(page)).toBe(await render(read(page)));
+  });
+
+  test('a generated section replaces its old text, and keeps what people wrote around it', () => {
+    const page = replaceSection('# A\n\n## B\nold\n### Old\n\n## C\nkept\n', 'B', renderTable(['x'], [['a|b']]));
+    expect(page).toMatch(/^# A\n\n## B\n<!--.*-->\n\n\| x \|\n\|---\|\n\| a\\\|b \|\n\n## C\nkept\n$/);
+    expect(() => replaceSection('# A\n', 'B', '')).toThrow('no section "B"');
+  });
+});
+
+describe('YAML examples', () => {
+  const topLevelKeys = Object.keys(JSON.parse(read('muster.schema.json')).properties);
+
+  /** A complete file stands alone. A fragment is put into the example file, or into its application `shop`. */
+  function findProblems(yaml: string): readonly unknown[] {
+    const fragment: Record<string, object> = parse(yaml) ?? {};
+    const file = parse(read('muster.yaml'));
+    for (const [key, value] of Object.entries(fragment)) {
+      if (topLevelKeys.includes(key)) file[key] = { ...file[key], ...value };
+      else file.applications.shop[key] = value;
+    }
+    const result = parseConfig('version' in fragment ? yaml : stringify(file));
+    return result.ok ? [] : result.failure;
+  }
+
+  const examples = ['README.md', ...pages].flatMap((page) =>
+    blocksOf(read(page), 'yaml').map((yaml) => [page, yaml] as const),
+  );
+
+  test.each(examples)('one in %s loads', (_, yaml) => {
+    expect(findProblems(yaml)).toEqual([]);
+  });
+
+  test.each(['version: 1', 'armd: {}', 'drills: { every_days: soon }'])('the check refuses %s', (yaml) => {
+    expect(findProblems(yaml)).not.toEqual([]);
+  });
+});
