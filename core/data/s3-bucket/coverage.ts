@@ -92,7 +92,8 @@ export const FIX_BY_COPY_FAULT: Readonly<Record<CopyFault['kind'], string>> = {
   kms: `give the rule SourceSelectionCriteria.SseKmsEncryptedObjects and a ReplicaKmsKeyID. ${BATCH_JOB_HINT}`,
   archive: 'give the rule a StorageClass that can be read at once, such as GLACIER_IR, and restore the older copies',
   deletions: 'set DeleteMarkerReplication: { Status: Enabled } in the rule. A rule with tags cannot have it',
-  failed: 'remove the cause, then run the batch job in docs/reference/replication.md, section "S3 could not copy objects"',
+  failed:
+    'remove the cause, then run the batch job in docs/reference/replication.md, section "S3 could not copy objects"',
 };
 
 export const formatObjectCount = (count: number): string => formatCount(count, 'object');
