@@ -72,6 +72,7 @@ export type Act =
   | { readonly kind: 'create-global-cluster'; readonly globalCluster: string; readonly source: string }
   | { readonly kind: 'create-cluster'; readonly cluster: string; readonly source: string }
   | { readonly kind: 'create-instance'; readonly instance: string; readonly cluster: string }
+  | { readonly kind: 'configure-replica' | 'reboot-replica'; readonly instance: string }
   | { readonly kind: 'create-replica'; readonly instance: string; readonly source: string }
   | { readonly kind: 'apply-code'; readonly cluster: string; readonly attempt: number }
   | { readonly kind: 'plan-code'; readonly project: string; readonly region: string; readonly attempt: number }

@@ -2,6 +2,8 @@ import * as v from 'valibot';
 import type { MetricPoint } from './stores.ts';
 
 const optionalString = v.optional(v.string());
+const optionalNumber = v.optional(v.number());
+const optionalBoolean = v.optional(v.boolean());
 
 /** What Muster reads of a DB instance outside Aurora (RDS API reference, DBInstance). */
 export const RdsInstanceSchema = v.object({
@@ -11,7 +13,7 @@ export const RdsInstanceSchema = v.object({
   DBInstanceClass: optionalString,
   Engine: optionalString,
   EngineVersion: optionalString,
-  Endpoint: v.optional(v.object({ Address: optionalString })),
+  Endpoint: v.optional(v.object({ Address: optionalString, Port: optionalNumber })),
   KmsKeyId: optionalString,
   DBSubnetGroup: v.optional(v.object({ DBSubnetGroupName: optionalString })),
   VpcSecurityGroups: v.optional(v.array(v.object({ VpcSecurityGroupId: optionalString }))),
@@ -21,6 +23,37 @@ export const RdsInstanceSchema = v.object({
   ReadReplicaDBInstanceIdentifiers: v.optional(v.array(v.string())),
   StatusInfos: v.optional(v.array(v.object({ StatusType: optionalString, Status: optionalString }))),
   TagList: v.optional(v.array(v.object({ Key: optionalString, Value: optionalString }))),
+  DBParameterGroups: v.optional(
+    v.array(v.object({ DBParameterGroupName: optionalString, ParameterApplyStatus: optionalString })),
+  ),
+  OptionGroupMemberships: v.optional(v.array(v.object({ OptionGroupName: optionalString }))),
+  AssociatedRoles: v.optional(v.array(v.object({ RoleArn: optionalString }))),
+  DomainMemberships: v.optional(v.array(v.object({ Domain: optionalString }))),
+  DBInstanceAutomatedBackupsReplications: v.optional(v.array(v.unknown())),
+  MasterUserSecret: v.optional(v.object({ SecretArn: optionalString })),
+  EnabledCloudwatchLogsExports: v.optional(v.array(v.string())),
+  MultiAZ: optionalBoolean,
+  PubliclyAccessible: optionalBoolean,
+  AutoMinorVersionUpgrade: optionalBoolean,
+  CopyTagsToSnapshot: optionalBoolean,
+  DeletionProtection: optionalBoolean,
+  IAMDatabaseAuthenticationEnabled: optionalBoolean,
+  PerformanceInsightsEnabled: optionalBoolean,
+  DedicatedLogVolume: optionalBoolean,
+  BackupRetentionPeriod: optionalNumber,
+  PerformanceInsightsRetentionPeriod: optionalNumber,
+  AllocatedStorage: optionalNumber,
+  MaxAllocatedStorage: optionalNumber,
+  Iops: optionalNumber,
+  StorageThroughput: optionalNumber,
+  StorageType: optionalString,
+  PerformanceInsightsKMSKeyId: optionalString,
+  DatabaseInsightsMode: optionalString,
+  MonitoringRoleArn: optionalString,
+  NetworkType: optionalString,
+  CACertificateIdentifier: optionalString,
+  PreferredBackupWindow: optionalString,
+  PreferredMaintenanceWindow: optionalString,
 });
 export type RdsInstance = v.InferOutput<typeof RdsInstanceSchema>;
 

@@ -1,21 +1,25 @@
+import { findUnofferedSetting, type InstanceOffer, type VersionOffer } from './offers.ts';
 import { type DatabaseShape, omitDefaultGroups } from './shape.ts';
 
 /** What a region offers for a new database. Muster reads this before it deletes the old one. */
 export interface RegionCapabilities {
   /** The family of parameter groups for this engine version. Undefined if the region does not have the version. */
   readonly parameterGroupFamily: string | undefined;
-  /** The required instance classes that the region has for this version. */
-  readonly offeredClasses: readonly string[];
+  readonly versionOffer: VersionOffer;
+  /** What the region offers of the required instance classes for this version. */
+  readonly instanceOffers: readonly InstanceOffer[];
   readonly existingGroups: readonly SubnetOrParameterGroup[];
-  /** The state of the encryption key. Undefined if the database is not encrypted. */
-  readonly kmsKeyState: string | undefined;
+  /** The state of each required key. */
+  readonly keyStates: Readonly<Record<string, string>>;
 }
 
 export interface SubnetOrParameterGroup {
-  readonly kind: 'subnet' | 'cluster' | 'instance';
+  readonly kind: 'subnet' | 'cluster' | 'instance' | 'option';
   readonly name: string;
   /** The family, for a parameter group. */
   readonly family?: string | undefined;
+  /** The engine's major version, for an option group. */
+  readonly majorVersion?: string | undefined;
 }
 
 const listIfString = (value: unknown): readonly string[] => (typeof value === 'string' ? [value] : []);
@@ -31,6 +35,9 @@ export function listRequiredGroups({ cluster, instances }: DatabaseShape): reado
         (name) => ({ kind: 'instance', name }) as const,
       ),
     ),
+    ...instances.flatMap((instance) =>
+      listIfString(instance['OptionGroupName']).map((name) => ({ kind: 'option', name }) as const),
+    ),
   ];
   return groups.filter(
     ({ kind, name }, index) => groups.findIndex((group) => group.kind === kind && group.name === name) === index,
@@ -39,6 +46,14 @@ export function listRequiredGroups({ cluster, instances }: DatabaseShape): reado
 
 export const listInstanceClasses = ({ instances }: DatabaseShape): readonly string[] => [
   ...new Set(instances.flatMap((instance) => listIfString(instance['DBInstanceClass']))),
+];
+
+export const listRequiredKeys = ({ cluster, instances }: DatabaseShape): readonly string[] => [
+  ...new Set(
+    [cluster, ...instances].flatMap((part) =>
+      [part['KmsKeyId'], part['PerformanceInsightsKMSKeyId']].flatMap(listIfString),
+    ),
+  ),
 ];
 
 /** Returns why AWS would refuse to make the database again, with the next action, or undefined. */
@@ -52,21 +67,24 @@ export function findRecreateBlocker(
   if (capabilities.parameterGroupFamily === undefined)
     return `${region} does not have ${engineText}. Upgrade the active database`;
   const missingClasses = listInstanceClasses(shape).filter(
-    (instanceClass) => !capabilities.offeredClasses.includes(instanceClass),
+    (instanceClass) => !capabilities.instanceOffers.some((offer) => offer.DBInstanceClass === instanceClass),
   );
   if (missingClasses.length > 0) {
     return `${region} does not have the instance class ${missingClasses.join(', ')} for ${engineText}. Change the class of its instances`;
   }
+  const unofferedSetting = findUnofferedSetting(shape, capabilities.versionOffer, capabilities.instanceOffers);
+  if (unofferedSetting !== undefined)
+    return `${region} does not offer ${unofferedSetting} for ${engineText}. Change that on home’s old database, or upgrade the active one`;
   for (const { kind, name } of listRequiredGroups(shape)) {
     const existingGroup = capabilities.existingGroups.find((group) => group.kind === kind && group.name === name);
-    const label = `${kind === 'subnet' ? 'subnet' : 'parameter'} group ${name}`;
+    const label = `${kind === 'subnet' || kind === 'option' ? kind : 'parameter'} group ${name}`;
     if (existingGroup === undefined) return `the ${label} does not exist in ${region}. Create it`;
+    if (existingGroup.majorVersion !== undefined && !version.startsWith(`${existingGroup.majorVersion}.`))
+      return `the ${label} is for version ${existingGroup.majorVersion}, and not for ${engineText}. Give the database the default group`;
     if (existingGroup.family !== undefined && existingGroup.family !== capabilities.parameterGroupFamily) {
       return `the ${label} is for ${existingGroup.family}, and ${engineText} needs ${capabilities.parameterGroupFamily}. Give the database another group`;
     }
   }
-  const kmsKeyId = shape.cluster['KmsKeyId'];
-  return kmsKeyId === undefined || capabilities.kmsKeyState === 'Enabled'
-    ? undefined
-    : `its key ${String(kmsKeyId)} is ${capabilities.kmsKeyState ?? 'unknown'}. Enable the key`;
+  const unusableKey = listRequiredKeys(shape).find((key) => capabilities.keyStates[key] !== 'Enabled');
+  return unusableKey && `its key ${unusableKey} is ${capabilities.keyStates[unusableKey] ?? 'unknown'}. Enable the key`;
 }

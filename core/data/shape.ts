@@ -1,3 +1,5 @@
+import type { RdsInstance } from '../aws/rds-instance.ts';
+
 /**
  * How a cluster and its instances are set up, as the input that RDS needs to create them again (API reference,
  * CreateDBCluster and CreateDBInstance). The engine's version and the global cluster are left out, because they come
@@ -9,6 +11,19 @@ export interface DatabaseShape {
   /** Settings that creating it does not restore, in words. */
   readonly left: readonly string[];
 }
+
+export const listSecurityGroupIds = (groups: RdsInstance['VpcSecurityGroups']): string[] =>
+  (groups ?? []).flatMap(({ VpcSecurityGroupId }) => VpcSecurityGroupId ?? []);
+
+/** Leaves out tags that begin with `aws:`, which only AWS can set. */
+export const withoutAwsTags = (tags: RdsInstance['TagList']): NonNullable<RdsInstance['TagList']> =>
+  (tags ?? []).filter(({ Key }) => Key !== undefined && !Key.startsWith('aws:'));
+
+/** Leaves out what AWS did not describe. Also leaves out empty lists, because RDS would apply them. */
+export const withoutEmptyValues = (input: object): Readonly<Record<string, unknown>> =>
+  Object.fromEntries(
+    Object.entries(input).filter(([, value]) => value !== undefined && !(Array.isArray(value) && value.length === 0)),
+  );
 
 /**
  * Leaves out the default groups, which AWS chooses for each engine version. RDS refuses a default group of another
@@ -41,6 +56,15 @@ export function withDeletedPartsRestored(current: DatabaseShape, earlier: Databa
     left: [...new Set([...current.left, ...earlier.left])],
   };
 }
+
+const RAISABLE_SETTINGS = { MaxAllocatedStorage: 'storage limit in GiB', Iops: 'IOPS' };
+
+/** Returns a sentence for each setting that the new database has more of, because the writer has grown. */
+export const listRaisedSettings = (old: DatabaseShape, current: DatabaseShape): readonly string[] =>
+  Object.entries(RAISABLE_SETTINGS).flatMap(([name, label]) => {
+    const [before, after] = [Number(old.instances[0]?.[name]), Number(current.instances[0]?.[name])];
+    return after > before ? [`Its ${label} rose from ${before} to ${after} to fit the writer’s size`] : [];
+  });
 
 /** The number of connected clients, with a data point a minute, newest first. */
 export type ConnectionSamples = readonly { readonly count: number; readonly age_s: number }[];

@@ -118,7 +118,12 @@ const ACT_PATTERNS = {
   Record<
     Exclude<
       Act['kind'],
-      'unknown' | 'set-routing-controls' | 'call-function' | 'create-replica' | 'unmark-stale' | `${string}-experiment`
+      | 'unknown'
+      | 'set-routing-controls'
+      | 'call-function'
+      | `${string}-replica`
+      | 'unmark-stale'
+      | `${string}-experiment`
     >,
     RegExp
   >

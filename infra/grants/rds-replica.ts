@@ -63,9 +63,15 @@ const allowCheckBeforeDeletion = (apps: Apps): readonly Grant[] => [
     wildcardReason: 'these have no resource-level permissions',
   },
   {
+    sid: 'SeeStorageQuota',
+    actions: ['rds:DescribeAccountAttributes'],
+    resources: ['*'],
+    wildcardReason: 'it has no resource-level permission',
+  },
+  {
     sid: 'SeeInstanceGroups',
-    actions: ['rds:DescribeDBSubnetGroups', 'rds:DescribeDBParameterGroups'],
-    resources: listHomeRegionArns(apps, ['subgrp:*', 'pg:*']),
+    actions: ['rds:DescribeDBSubnetGroups', 'rds:DescribeDBParameterGroups', 'rds:DescribeOptionGroups'],
+    resources: listHomeRegionArns(apps, ['subgrp:*', 'pg:*', 'og:*']),
     wildcardReason: GROUPS_WILDCARD_REASON,
   },
 ];
@@ -104,6 +110,12 @@ export const allowRecreateHomeInstance = (apps: Apps): readonly Grant[] => [
     sid: 'CreateReplica',
     actions: ['rds:CreateDBInstanceReadReplica'],
     resources: [...listInstanceArns(apps, SIDES), ...listHomeRegionArns(apps, ['subgrp:*', 'pg:*', 'og:*'])],
+    wildcardReason: GROUPS_WILDCARD_REASON,
+  },
+  {
+    sid: 'ConfigureReplica',
+    actions: ['rds:ModifyDBInstance', 'rds:RebootDBInstance'],
+    resources: [...listInstanceArns(apps, ['home']), ...listHomeRegionArns(apps, ['pg:*'])],
     wildcardReason: GROUPS_WILDCARD_REASON,
   },
   { sid: 'TagReplica', actions: ['rds:AddTagsToResource'], resources: listInstanceArns(apps, ['home']) },

@@ -3,12 +3,14 @@ import {
   DescribeDBEngineVersionsCommand,
   DescribeDBParameterGroupsCommand,
   DescribeDBSubnetGroupsCommand,
+  DescribeOptionGroupsCommand,
   DescribeOrderableDBInstanceOptionsCommand,
   type RDSClient,
 } from '@aws-sdk/client-rds';
 import {
   listInstanceClasses,
   listRequiredGroups,
+  listRequiredKeys,
   type RegionCapabilities,
   type SubnetOrParameterGroup,
 } from '../../core/data/region-capabilities.ts';
@@ -27,31 +29,31 @@ export async function readRegionCapabilities(
 ): Promise<RegionCapabilities> {
   const rds = getRdsClient(region, clientOptions);
   const Engine = String(shape.cluster['Engine']);
-  const kmsKeyId = shape.cluster['KmsKeyId'];
-  const [versions, classes, groups, kmsKeyState] = await Promise.all([
+  const [versions, offers, groups, keyStates] = await Promise.all([
     rds.send(new DescribeDBEngineVersionsCommand({ Engine, EngineVersion: engineVersion })),
     Promise.all(
-      listInstanceClasses(shape).map((instanceClass) =>
-        listClassIfOrderable(rds, Engine, engineVersion, instanceClass),
-      ),
+      listInstanceClasses(shape).map((instanceClass) => listInstanceOffers(rds, Engine, engineVersion, instanceClass)),
     ),
     Promise.all(listRequiredGroups(shape).map((group) => defaultToEmptyIfNotFound(describeGroup(rds, group)))),
-    typeof kmsKeyId === 'string' ? readKmsKeyState(region, clientOptions, kmsKeyId) : undefined,
+    Promise.all(
+      listRequiredKeys(shape).map(async (key) => [key, await readKmsKeyState(region, clientOptions, key)] as const),
+    ),
   ]);
   return {
     parameterGroupFamily: versions.DBEngineVersions?.[0]?.DBParameterGroupFamily,
-    offeredClasses: classes.flat(),
+    versionOffer: versions.DBEngineVersions?.[0] ?? {},
+    instanceOffers: offers.flat(),
     existingGroups: groups.flat(),
-    kmsKeyState,
+    keyStates: Object.fromEntries(keyStates),
   };
 }
 
-async function listClassIfOrderable(rds: RDSClient, Engine: string, EngineVersion: string, DBInstanceClass: string) {
-  const input = { Engine, EngineVersion, DBInstanceClass, MaxRecords: 20 };
+async function listInstanceOffers(rds: RDSClient, Engine: string, EngineVersion: string, DBInstanceClass: string) {
+  const input = { Engine, EngineVersion, DBInstanceClass, MaxRecords: 100 };
   const { OrderableDBInstanceOptions: orderable = [] } = await rds.send(
     new DescribeOrderableDBInstanceOptionsCommand(input),
   );
-  return orderable.length > 0 ? [DBInstanceClass] : [];
+  return orderable;
 }
 
 async function describeGroup(
@@ -65,6 +67,10 @@ async function describeGroup(
     case 'cluster': {
       const answer = await rds.send(new DescribeDBClusterParameterGroupsCommand({ DBClusterParameterGroupName: name }));
       return [{ kind, name, family: answer.DBClusterParameterGroups?.[0]?.DBParameterGroupFamily }];
+    }
+    case 'option': {
+      const answer = await rds.send(new DescribeOptionGroupsCommand({ OptionGroupName: name }));
+      return [{ kind, name, majorVersion: answer.OptionGroupsList?.[0]?.MajorEngineVersion }];
     }
     case 'instance': {
       const answer = await rds.send(new DescribeDBParameterGroupsCommand({ DBParameterGroupName: name }));

@@ -99,6 +99,9 @@ export interface ClusterDetails {
   /** Its read replicas beside the standby. */
   readonly otherReplicas?: readonly string[] | undefined;
   readonly hasDeletionProtection: boolean;
+  readonly hasManagedPassword?: boolean;
+  /** Whether the parameter group of an instance outside Aurora is in effect, as `ParameterApplyStatus` says it. */
+  readonly parameterStatus?: string | undefined;
   readonly encrypted: boolean;
   readonly instances: readonly InstanceObserved[];
   readonly shape: DatabaseShape;
@@ -114,6 +117,11 @@ export type RebuildDecision =
   | { readonly do: 'change'; readonly changes: readonly { readonly act: Act; readonly action: RebuildCall }[] }
   | { readonly do: 'wait'; readonly why: string; readonly every_s?: number }
   | { readonly do: 'pause'; readonly why: string };
+
+export const toChangeDecision = (act: Act, apply: RebuildCall['apply']): RebuildDecision => ({
+  do: 'change',
+  changes: [{ act, action: { act, apply } }],
+});
 
 /** The database as the writer's region sees it. */
 export type ActiveDatabase = DatabaseObserved & { readonly writer: ClusterObserved };

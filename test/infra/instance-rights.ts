@@ -34,7 +34,17 @@ export const INSTANCE_RIGHTS: Readonly<Record<string, Rights>> = {
   'rds:RemoveTagsFromResource': (input) => [
     ask('rds:RemoveTagsFromResource', text(input['ResourceName']), { 'aws:TagKeys': input['TagKeys'] as string[] }),
   ],
-  'rds:ModifyDBInstance': (input, { region }) => [ask('rds:ModifyDBInstance', dbInstance(input, region))],
+  'rds:ModifyDBInstance': (input, { region }) => [
+    ask('rds:ModifyDBInstance', dbInstance(input, region)),
+    ...('DBParameterGroupName' in input
+      ? [ask('rds:ModifyDBInstance', arn('rds', region, `pg:${text(input['DBParameterGroupName'])}`))]
+      : []),
+  ],
+  'rds:RebootDBInstance': (input, { region }) => [ask('rds:RebootDBInstance', dbInstance(input, region))],
+  'rds:DescribeAccountAttributes': () => [ask('rds:DescribeAccountAttributes', '*')],
+  'rds:DescribeOptionGroups': (input, { region }) => [
+    ask('rds:DescribeOptionGroups', arn('rds', region, `og:${text(input['OptionGroupName'])}`)),
+  ],
   'rds:DescribeDBSnapshots': (input, { region }) => [ask('rds:DescribeDBSnapshots', dbSnapshot(input, region))],
   'rds:CreateDBSnapshot': (input, { region }) => [
     ask('rds:CreateDBSnapshot', dbInstance(input, region)),

@@ -65,6 +65,9 @@ test('the messages and the status of a move out and home use no word of Aurora',
       await script.pause(20, 30);
     };
     await readStatus();
+    world.services.rds.changeSettings('us-east-1', 'shop-use1', {
+      MonitoringRoleArn: 'arn:aws:iam::111122223333:role/watch',
+    });
     await comesHome.people(world, script);
     await readStatus();
     await world.person(CHEN).type('/dr unfence shop');
@@ -76,5 +79,7 @@ test('the messages and the status of a move out and home use no word of Aurora',
   expect(words).toContain('ready to promote to us-west-2 (Promote the replica by force');
   expect(words).toContain('Standby us-west-2 is fenced');
   expect(JSON.stringify(unfence)).toContain('Muster fences the standby of shop');
-  expect(words).toMatch(/Set up the parameter group \S+ again by hand/);
+  expect(words).toContain('Its storage limit in GiB rose from 200 to 209');
+  expect(words).toMatch(/new database was created without enhanced monitoring with the role watch/);
+  expect(words).toMatch(/NO STANDBY.*reboot-db-instance.*gives up after 30 minutes/);
 });

@@ -14,6 +14,7 @@ import {
   warn,
 } from '../../checks/check.ts';
 import { firstItemSchema } from '../../checks/response-schemas.ts';
+import { describeManagedPassword } from '../managed-password.ts';
 import { isInstanceArnOfSide, type ReplicaApp, reverseReplicaApp } from './config.ts';
 import {
   findReplicationSourceArn,
@@ -79,6 +80,16 @@ const warnOfStaleTag = (app: ReplicaApp, writer: RdsInstance | undefined, replic
       ]
     : [];
 
+function warnOfManagedPassword(
+  app: ReplicaApp,
+  side: Side,
+  instance: RdsInstance | undefined,
+): readonly CheckOutcome[] {
+  if (instance?.MasterUserSecret === undefined) return [];
+  const { why, next } = describeManagedPassword({ type: 'instance', region: app[side], name: app.database[side] });
+  return [warn(`managed-password ${side}`, `a failback would stop: ${why}`, next)];
+}
+
 /** While the standby serves, its instance is the writer on purpose. Doctor has no ledger, and sees that only in home's. */
 function checkNonReplicaStandby(
   app: ReplicaApp,
@@ -116,12 +127,14 @@ const READ_REPLICA_CHECK: ReadinessCheck = {
     ]);
     const unsupported = findUnsupportedReplicaSetup(app, standby, home);
     if (unsupported !== undefined) return [fail('unsupported', unsupported.why, unsupported.next)];
-    const tagWarnings = [
+    const warnings = [
+      ...warnOfManagedPassword(app, 'home', home),
+      ...warnOfManagedPassword(app, 'standby', standby),
       ...warnOfStaleTag(app, standby, home),
       ...warnOfStaleTag(reverseReplicaApp(app), home, standby),
     ];
     if (findReplicationSourceArn(standby) === undefined)
-      return [checkNonReplicaStandby(app, context, home), skip('smaller '), ...tagWarnings];
+      return [checkNonReplicaStandby(app, context, home), skip('smaller '), ...warnings];
     const problem = findReplicationProblem(standby, await readLagPoints(context, app, 'standby'), database.maxLoss_s);
     const instanceArgs = `--region ${app.standby} --db-instance-identifier ${database.standby}`;
     const fix = `see why with aws rds describe-db-instances ${instanceArgs}. To replace it: docs/on-call/troubleshooting.md, section "A stale standby"`;
@@ -140,7 +153,7 @@ const READ_REPLICA_CHECK: ReadinessCheck = {
               resizeCommand,
             ),
           ]),
-      ...tagWarnings,
+      ...warnings,
     ];
   },
 };

@@ -7,7 +7,8 @@ import type { DatabasePlan, FailbackDecision, FailbackFacts } from '../database-
 import { describeHomeWriteRisk, isFailedStatus, type Rebuild } from '../rebuild.ts';
 import { type ReplicaApp, toInstanceArn } from './config.ts';
 import { findReplicationSourceArn } from './instance.ts';
-import { listReplaceStandbyCommands } from './moves.ts';
+import { listReplaceStandbyCommands } from './replace-standby.ts';
+import { listMissingSettings } from './shape.ts';
 
 const FINAL_STEPS_TEXT = 'waits until it follows, asks once more, stops the tasks, and promotes it.';
 
@@ -47,10 +48,11 @@ export function planReplicaFailback(app: ReplicaApp, facts: FailbackFacts): Resu
     targetArn,
     writerArn: isWriterHome ? targetArn : writerArn,
     callRegion: region,
-    standbyCommands: listReplaceStandbyCommands(standbyInstance, targetArn),
+    standbyCommands: listReplaceStandbyCommands(standbyInstance, targetArn, homeInstance?.AllocatedStorage),
     ...(rebuild && { rebuild }),
   };
   const warnings = [
+    ...(homeInstance && !rebuild && !isWriterHome ? warnOfSettings(app, standbyInstance, homeInstance) : []),
     ...(rebuild?.stale
       ? ['Only the snapshot keeps the writes that home’s old database alone has. Muster does not merge them.']
       : []),
@@ -62,6 +64,16 @@ export function planReplicaFailback(app: ReplicaApp, facts: FailbackFacts): Resu
   // A promotion by hand may lose writes, and leaves no trace of how many.
   const loss_s = isWriterHome ? unknown('the writer was moved home before this failback') : known(0);
   return ok({ plan, why, notices: [], warnings, isWriterHome, loss_s });
+}
+
+/** People, their code or an aborted failback may have created home's replica with less than users have now. */
+function warnOfSettings({ database }: ReplicaApp, writer: RdsInstance, replica: RdsInstance): readonly string[] {
+  const labels = listMissingSettings(writer, replica);
+  const needsReboot = replica.DBParameterGroups?.[0]?.ParameterApplyStatus === 'pending-reboot';
+  return [
+    ...(labels.length === 0 ? [] : [`${database.home} lacks what ${database.standby} has: ${labels.join(', ')}.`]),
+    ...(needsReboot ? [`The parameters of ${database.home} are not in effect: reboot it first.`] : []),
+  ];
 }
 
 /** Returns undefined if home has a replica that works. */

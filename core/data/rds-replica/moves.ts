@@ -1,4 +1,3 @@
-import type { RdsInstance } from '../../aws/rds-instance.ts';
 import type { DatabaseObserved } from '../../aws/topology.ts';
 import type { DatabaseFallback, DatabasePlan } from '../database-plan.ts';
 import type { CallObstacle, MoveRules } from '../database-rules.ts';
@@ -103,26 +102,4 @@ function formatReplicaState({ replica, status }: DatabaseObserved): string {
       ? 'no replica any more'
       : `a replica of ${parseRdsResourceName(sourceArn)} (${getReplicationStatus(replica.instance)})`;
   return `${parseRdsResourceName(replica.instance.DBInstanceArn ?? '')} is ${status}, ${role}`;
-}
-
-/** Returns the commands that keep a stale instance in a snapshot, delete it, and create it as a replica of the writer. */
-export function listReplaceStandbyCommands(instance: RdsInstance, writerArn: string): readonly string[] {
-  const { DBInstanceArn: arn = '', DbiResourceId: id = '' } = instance;
-  const name = parseRdsResourceName(arn);
-  const instanceArgs = `--region ${arn.split(':')[3]} --db-instance-identifier ${name}`;
-  const snapshotArg = `--db-snapshot-identifier stale-${id.toLowerCase()}`;
-  const settingArgs = Object.entries({
-    'db-instance-class': instance.DBInstanceClass,
-    'db-subnet-group-name': instance.DBSubnetGroup?.DBSubnetGroupName,
-    'vpc-security-group-ids': instance.VpcSecurityGroups?.map((group) => group.VpcSecurityGroupId).join(' '),
-    'kms-key-id': instance.KmsKeyId,
-  }).flatMap(([option, value]) => (value ? [`--${option} ${value}`] : []));
-  return [
-    `aws rds create-db-snapshot ${instanceArgs} ${snapshotArg}`,
-    `aws rds wait db-snapshot-available --region ${arn.split(':')[3]} ${snapshotArg} && aws rds delete-db-instance ${instanceArgs} --skip-final-snapshot --no-delete-automated-backups`,
-    [
-      `aws rds wait db-instance-deleted ${instanceArgs} && aws rds create-db-instance-read-replica ${instanceArgs} --source-db-instance-identifier ${writerArn}`,
-      ...settingArgs,
-    ].join(' '),
-  ];
 }

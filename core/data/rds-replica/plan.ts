@@ -14,7 +14,8 @@ import {
   PROMOTION_STATUSES,
 } from './instance.ts';
 import { findReplicationProblem } from './lag.ts';
-import { formatHomeStaysWritableNotice, listReplaceStandbyCommands } from './moves.ts';
+import { formatHomeStaysWritableNotice } from './moves.ts';
+import { listReplaceStandbyCommands } from './replace-standby.ts';
 
 const STALE_STANDBY_DOC = 'docs/on-call/troubleshooting.md, section "A stale standby"';
 
@@ -141,7 +142,7 @@ const toAdoptDecision = ({ database, home }: ReplicaApp, plan: DatabasePlan): Da
 function refuseStaleStandby(
   app: ReplicaApp,
   { application, home: { verdict }, traffic }: PromoteFacts,
-  { instance }: ReplicaObserved,
+  { instance, homeInstance }: ReplicaObserved,
 ): Refusal {
   const { database, home } = app;
   const isTaggedAsStale = findSuccessorArn(app, instance) !== undefined;
@@ -164,6 +165,7 @@ function refuseStaleStandby(
   const commands = listReplaceStandbyCommands(
     instance,
     toInstanceArn(instance.DBInstanceArn ?? '', home, database.home),
+    homeInstance?.AllocatedStorage,
   );
   const advice = isTaggedAsStale ? 'Replace it' : `${adoptAdvice}If it is stale, replace it`;
   return refuse('database-not-ready', {

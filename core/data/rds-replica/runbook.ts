@@ -1,5 +1,5 @@
 import { bash, formatShellAssignments, shellQuote } from '../../base/shell.ts';
-import type { Side } from '../../base/side.ts';
+import { SIDES, type Side } from '../../base/side.ts';
 import type { AppRegions, DatabaseRunbook } from '../database-rules.ts';
 import type { ReplicaApp, ReplicaConfig } from './config.ts';
 import { SUCCESSOR_TAG } from './instance.ts';
@@ -74,11 +74,18 @@ function formatFailbackSection(application: string, app: ReplicaApp): readonly s
     '# 1. Keep what only home has, and write down how it was set up',
     `SNAPSHOT=${shellQuote(`${application}-home-diverged`)}-$(date -u +%Y%m%d%H%M%S)`,
     `aws rds create-db-snapshot ${homeArgs} ${snapshotArg}`,
-    formatDescribeCommand(app, 'home', '[DBInstanceClass,DBSubnetGroup.DBSubnetGroupName,KmsKeyId,VpcSecurityGroups]'),
+    `aws rds describe-db-instances ${homeArgs} --output json >"$SNAPSHOT.json"`,
+    '# Both must print None. A password that RDS manages allows no replica, and is deleted with its instance',
+    ...SIDES.map((side) => formatDescribeCommand(app, side, 'MasterUserSecret.SecretArn')),
     '# 2. Delete it when its snapshot is available, and create it as a replica. The copy can take hours',
+    '# A wait gives up after 30 minutes: repeat that command. Take the settings from the file, with --no- for what was off',
+    '# Add --iops for io1 and io2, --iops and --storage-throughput for gp3 from 400 GiB, and --max-allocated-storage if it had one',
     `aws rds modify-db-instance ${homeArgs} --no-deletion-protection --query DBInstance.DBInstanceIdentifier`,
     `aws rds wait db-snapshot-available --region ${app.home} ${snapshotArg} &&\n  aws rds delete-db-instance ${homeArgs} --skip-final-snapshot --no-delete-automated-backups`,
-    `aws rds wait db-instance-deleted ${homeArgs} &&\n  aws rds create-db-instance-read-replica ${homeArgs} --source-db-instance-identifier "${formatArnLookupBash('standby')}" --db-subnet-group-name SUBNETS --vpc-security-group-ids GROUPS --kms-key-id KEY`,
+    `aws rds wait db-instance-deleted ${homeArgs} &&\n  aws rds create-db-instance-read-replica ${homeArgs} --source-db-instance-identifier "${formatArnLookupBash('standby')}" --db-subnet-group-name SUBNETS --vpc-security-group-ids GROUPS --kms-key-id KEY \\\n    --db-instance-class CLASS --storage-type TYPE --multi-az --enable-iam-database-authentication --deletion-protection`,
+    '# The replica has the default parameter group. Give it the old one',
+    `aws rds wait db-instance-available ${homeArgs} &&\n  aws rds modify-db-instance ${homeArgs} --db-parameter-group-name PARAMETERS --apply-immediately`,
+    `sleep 60 && aws rds wait db-instance-available ${homeArgs} &&\n  aws rds reboot-db-instance ${homeArgs}`,
     `# 3. Follow "By hand, planned" with the regions exchanged, and these commands for the database`,
     ...listLagCheckCommands(app, 'home'),
     '# The tag tells Muster which of the two databases is stale. If you give up before the promotion, remove it (aws rds remove-tags-from-resource)',

@@ -70,6 +70,10 @@ export function formatAct(act: Act): string {
       return `create the instance ${act.instance} of ${act.cluster}`;
     case 'create-replica':
       return `create ${act.instance} as a read replica of ${act.source}`;
+    case 'configure-replica':
+      return `give the replica ${act.instance} its old settings`;
+    case 'reboot-replica':
+      return `reboot the replica ${act.instance} to apply its parameter group`;
     case 'apply-code':
       return `apply the infrastructure code that makes ${act.cluster}, try ${act.attempt}`;
     case 'plan-code':

@@ -34,4 +34,4 @@ export function formatFollowUp(followUp: FollowUp, runbookUrl: string | undefine
 
 /** Returns what people do about a standby that only they can replace. */
 export const formatStaleStandby = (region: string, commands: readonly string[]): string =>
-  `*NO STANDBY:* the database in ${region} is stale. Only while home is healthy, lift its deletion protection if it has one, and replace it: ${commands.map((command) => `\`${command}\``).join(', then ')}.`;
+  `*NO STANDBY:* the database in ${region} is stale. Only while home is healthy, lift its deletion protection if it has one, and replace it: ${commands.map((command) => `\`${command}\``).join(', then ')}. A wait gives up after 30 minutes: repeat that command.`;

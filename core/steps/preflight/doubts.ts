@@ -1,7 +1,9 @@
 import type { ApplicationConfig } from '../../base/config/schema.ts';
 import { getStepTitle } from '../../engine/format/text.ts';
 import type { Operation } from '../../engine/operation.ts';
+import { getStepData } from '../../engine/step-data.ts';
 import { isServedOnlyByWorkers } from '../../plan/capacity-calls.ts';
+import { recreateHome } from '../recreate-home/definition.ts';
 
 const STEPS_THAT_MAKE_HOME_READY = ['await-sync', 'scale-out', 'own-capacity'] as const;
 
@@ -10,10 +12,15 @@ export function listHomeReadinessDoubts(operation: Operation, app: ApplicationCo
   const skippedTitles = STEPS_THAT_MAKE_HOME_READY.filter(
     (step) => operation.steps.get(step)?.outcome === 'skipped',
   ).map((step) => `"${getStepTitle(step, operation)}"`);
+  // The thread has the whole ARNs and the commands.
+  const lostSettings = (getStepData(operation, recreateHome)?.left ?? []).map((setting) =>
+    setting.replaceAll(/arn:\S+\/| \(aws .*\)/g, ''),
+  );
   return [
     ...(app !== undefined && isServedOnlyByWorkers(app)
       ? ['home was not checked, because only workers serve users there']
       : []),
     ...(skippedTitles.length === 0 ? [] : [`people skipped ${skippedTitles.join(' and ')}, so home may not be ready`]),
+    ...(lostSettings.length === 0 ? [] : [`home’s new database was created without ${lostSettings.join(', ')}`]),
   ];
 }

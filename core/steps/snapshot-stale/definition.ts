@@ -26,7 +26,7 @@ export const snapshotStale: StepDefinition<'snapshot-stale', StaleSnapshotData> 
   id: 'snapshot-stale',
   comment: 'Takes a snapshot of what only the stale cluster has.',
   side: 'to',
-  permissions: ['read-clusters:to', 'read-clusters:from', 'snapshot-home', 'read-lock'],
+  permissions: ['read-clusters:to', 'read-clusters:from', 'read-global-cluster', 'snapshot-home', 'read-lock'],
   dataSchema: v.object({
     snapshot: v.nullable(v.string()),
     at: v.nullable(v.string()),

@@ -24,6 +24,7 @@ export async function describeClusterDetails(
     status,
     memberOf,
     hasDeletionProtection,
+    hasManagedPassword: cluster.MasterUserSecret !== undefined,
     encrypted,
     instances,
     shape: toDatabaseShape(cluster, dbInstances),

@@ -7,11 +7,11 @@ import {
   DeleteDBClusterCommand,
   DeleteDBInstanceCommand,
   DeleteGlobalClusterCommand,
+  DescribeGlobalClustersCommand,
   ModifyDBClusterCommand,
   type RDSClient,
   RemoveFromGlobalClusterCommand,
 } from '@aws-sdk/client-rds';
-import type { Act } from '../../../core/aws/acts.ts';
 import { formatHomeInstancesSetting, listUnpermittedInstances } from '../../../core/aws/aurora-instances.ts';
 import type { AuroraConfig } from '../../../core/data/aurora-global/config.ts';
 import type { AppRegions } from '../../../core/data/database-rules.ts';
@@ -21,18 +21,20 @@ import {
   isInstanceServing,
   NO_GLOBAL_CLUSTER_STATUS,
 } from '../../../core/data/database-state.ts';
+import { formatManagedPasswordBlocker } from '../../../core/data/managed-password.ts';
 import { isFailedStatus, parseRdsResourceName } from '../../../core/data/rebuild.ts';
 import { findRecreateBlocker } from '../../../core/data/region-capabilities.ts';
 import { type DatabaseShape, omitDefaultGroups } from '../../../core/data/shape.ts';
-import { getRdsClient } from '../../aws/rds.ts';
+import { getRdsClient, ignoreRdsNotFound } from '../../aws/rds.ts';
 import type { ClientOptions } from '../../base/clients.ts';
 import { readRegionCapabilities } from '../capabilities.ts';
-import type {
-  ActiveDatabase,
-  ClusterDetails,
-  RebuildCall,
-  RebuildClient,
-  RebuildDecision,
+import {
+  type ActiveDatabase,
+  type ClusterDetails,
+  type RebuildCall,
+  type RebuildClient,
+  type RebuildDecision,
+  toChangeDecision,
 } from '../database-client.ts';
 import { readSnapshotKeyState } from '../snapshots.ts';
 import { describeClusterDetails, readConnectionCounts } from './home-database.ts';
@@ -54,7 +56,7 @@ export function createAuroraRebuildClient(
     observeSnapshot: snapshotClient.find,
     observeKeyState: (snapshot) => readSnapshotKeyState(app.home, options, snapshot),
     takeSnapshot: (id, operation) => snapshotClient.create(homeName, id, operation),
-    findRebuildBlocker: async ({ instances, shape }, version, deployedConfig) => {
+    findRebuildBlocker: async ({ instances, shape, hasManagedPassword }, version, deployedConfig) => {
       if (deployedConfig?.kind === 'aurora-global') {
         const undeletableIds = listUnpermittedInstances(
           deployedConfig,
@@ -63,6 +65,14 @@ export function createAuroraRebuildClient(
         const remedy = `Write "${formatHomeInstancesSetting(deployedConfig, undeletableIds)}" under database in muster.yaml, and deploy Muster with this operation's id in -c deployDuringOperation`;
         if (undeletableIds.length > 0) return `Muster's roles may not delete ${undeletableIds.join(', ')}. ${remedy}`;
       }
+      if (hasManagedPassword)
+        return formatManagedPasswordBlocker({ type: 'cluster', region: app.home, name: homeName });
+      const writer = await describeClusterDetails(app.standby, options, database.standby);
+      if (writer?.hasManagedPassword)
+        return formatManagedPasswordBlocker({ type: 'cluster', region: app.standby, name: database.standby });
+      // A writer outside the global cluster needs a new one under the old name.
+      if (writer?.memberOf === undefined && (await isGlobalClusterProtected(homeRds, database.globalCluster)))
+        return `the old global cluster ${database.globalCluster} is protected from deletion, and the new one needs its name. Protect the new one later, and run: aws rds modify-global-cluster --region ${app.home} --global-cluster-identifier ${database.globalCluster} --no-deletion-protection`;
       // If people or their code create the cluster, they check this themselves.
       if (database.recreate === 'by-hand' || typeof database.recreate === 'object') return undefined;
       return findRecreateBlocker(
@@ -96,10 +106,11 @@ export function createAuroraRebuildClient(
   };
 }
 
-const toChangeDecision = (act: Act, apply: RebuildCall['apply']): RebuildDecision => ({
-  do: 'change',
-  changes: [{ act, action: { act, apply } }],
-});
+async function isGlobalClusterProtected(client: RDSClient, GlobalClusterIdentifier: string): Promise<boolean> {
+  const command = new DescribeGlobalClustersCommand({ GlobalClusterIdentifier });
+  const answer = await ignoreRdsNotFound('GlobalCluster', client.send(command));
+  return answer?.GlobalClusters?.[0]?.DeletionProtection === true;
+}
 
 /** Lifting the deletion protection is a separate act, so that the thread and CloudTrail show it. */
 function listNextDeletionCalls(client: RDSClient, home: ClusterDetails): readonly RebuildCall[] {

@@ -1,7 +1,13 @@
 import type { CreateDBClusterMessage, CreateDBInstanceMessage, DBCluster, DBInstance } from '@aws-sdk/client-rds';
 import { isAutoscaledReplica } from '../../../core/aws/aurora-instances.ts';
-import type { DatabaseShape } from '../../../core/data/shape.ts';
-import { listSecurityGroupIds, type WithUndefinedValues, withoutAwsTags, withoutEmptyValues } from '../shape.ts';
+import {
+  type DatabaseShape,
+  listSecurityGroupIds,
+  withoutAwsTags,
+  withoutEmptyValues,
+} from '../../../core/data/shape.ts';
+
+type WithUndefinedValues<T> = { readonly [K in keyof T]: T[K] | undefined };
 
 /**
  * Converts what RDS describes into the input that creates the same again. Some names differ between the two (API
@@ -15,7 +21,7 @@ export function toDatabaseShape(cluster: DBCluster, instances: readonly DBInstan
   return {
     cluster: toClusterShape(cluster),
     instances: fixedInstances.map(toInstanceShape),
-    left: [...listUnrestoredSettings(cluster), ...unrestoredScaling],
+    left: [...listUnrestoredSettings(cluster, instances), ...unrestoredScaling],
   };
 }
 
@@ -71,13 +77,17 @@ function toInstanceShape(instance: DBInstance): DatabaseShape['instances'][numbe
  * Returns the settings that a new cluster does not get. Either creating it does not restore them, or Muster would need
  * the permission to pass a role that the configuration does not name.
  */
-function listUnrestoredSettings(cluster: DBCluster): readonly string[] {
+function listUnrestoredSettings(cluster: DBCluster, instances: readonly DBInstance[]): readonly string[] {
   const roles = (cluster.AssociatedRoles ?? []).flatMap(({ RoleArn }) => RoleArn ?? []);
+  const monitoringRoles = new Set([cluster, ...instances].flatMap(({ MonitoringRoleArn }) => MonitoringRoleArn ?? []));
   return [
     ...roles.map((role) => `the role ${role} of the cluster (aws rds add-role-to-db-cluster)`),
-    ...(cluster.MonitoringRoleArn === undefined
-      ? []
-      : [`enhanced monitoring with the role ${cluster.MonitoringRoleArn}`]),
+    ...[...monitoringRoles].map((role) => `enhanced monitoring with the role ${role}`),
+    ...(cluster.CustomEndpoints ?? []).map(
+      (host) => `the endpoint ${host.split('.')[0]} (aws rds create-db-cluster-endpoint)`,
+    ),
+    ...(cluster.DomainMemberships ?? []).map(({ Domain }) => `Kerberos sign-in with the directory ${Domain}`),
+    ...(cluster.ActivityStreamStatus === 'started' ? ['the activity stream (aws rds start-activity-stream)'] : []),
     ...(cluster.HttpEndpointEnabled === true ? ['the Data API (aws rds enable-http-endpoint)'] : []),
   ];
 }

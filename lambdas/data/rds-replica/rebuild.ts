@@ -4,21 +4,23 @@ import {
   DeleteDBInstanceCommand,
   DescribeDBSnapshotsCommand,
   ModifyDBInstanceCommand,
+  type RDSClient,
+  RebootDBInstanceCommand,
 } from '@aws-sdk/client-rds';
 import { OPERATION_TAG } from '../../../core/aws/snapshots.ts';
 import type { AppRegions } from '../../../core/data/database-rules.ts';
 import { isInstanceArnOfSide, type ReplicaConfig, reverseReplicaApp } from '../../../core/data/rds-replica/config.ts';
 import { findReplicationSourceArn, toClusterObserved } from '../../../core/data/rds-replica/instance.ts';
+import { getCreationSettings, getLaterSettings, toReplicaShape } from '../../../core/data/rds-replica/shape.ts';
 import { isFailedStatus } from '../../../core/data/rebuild.ts';
-import { findRecreateBlocker } from '../../../core/data/region-capabilities.ts';
+import type { DatabaseShape } from '../../../core/data/shape.ts';
 import { getRdsClient, ignoreRdsNotFound } from '../../aws/rds.ts';
 import type { ClientOptions } from '../../base/clients.ts';
-import { readRegionCapabilities } from '../capabilities.ts';
-import type { RebuildClient } from '../database-client.ts';
+import { type ClusterDetails, type RebuildClient, type RebuildDecision, toChangeDecision } from '../database-client.ts';
 import { readSnapshotKeyState, toSnapshotObservation } from '../snapshots.ts';
 import { readStandbyMetric } from './client.ts';
 import { describeStandbyInstance } from './instance.ts';
-import { toReplicaInput, toReplicaShape } from './shape.ts';
+import { findReplicaRebuildBlocker } from './rebuild-blocker.ts';
 
 export function createReplicaRebuildClient(
   database: ReplicaConfig,
@@ -49,6 +51,8 @@ export function createReplicaRebuildClient(
         status,
         memberOf,
         hasDeletionProtection,
+        hasManagedPassword: instance.MasterUserSecret !== undefined,
+        parameterStatus: instance.DBParameterGroups?.[0]?.ParameterApplyStatus,
         encrypted,
         instances,
         otherReplicas,
@@ -73,22 +77,7 @@ export function createReplicaRebuildClient(
       const Tags = [{ Key: OPERATION_TAG, Value: operation }];
       await rds.send(new CreateDBSnapshotCommand({ DBInstanceIdentifier, DBSnapshotIdentifier, Tags }));
     },
-    findRebuildBlocker: async ({ otherReplicas = [], memberOf, shape }, version) => {
-      if (memberOf !== undefined) return `${homeName} is a read replica now. Check who created it`;
-      // RDS would promote each of them to a writer.
-      if (otherReplicas.length > 0)
-        return `${homeName} has the read replicas ${otherReplicas.join(', ')}. Delete or promote them`;
-      if ((await describeStandbyInstance(app, options)).BackupRetentionPeriod === 0) {
-        return `${database.standby} has no automated backups, so it can have no replica. Set its backup retention`;
-      }
-      if (database.recreate !== 'api') return undefined;
-      return findRecreateBlocker(
-        shape,
-        version,
-        app.home,
-        await readRegionCapabilities(app.home, options, shape, version),
-      );
-    },
+    findRebuildBlocker: (home, version) => findReplicaRebuildBlocker(app, options, home, version),
     listNextDeletionCalls: ({ hasDeletionProtection }) => {
       const unprotectCommand = new ModifyDBInstanceCommand({ DBInstanceIdentifier, DeletionProtection: false });
       // The step has seen a snapshot, so no final one is needed. Automated backups stay until they expire.
@@ -103,12 +92,16 @@ export function createReplicaRebuildClient(
     },
     planCleanUp: () => undefined,
     planReplicationSource: () => undefined,
-    planFollowerCreation: ({ writer }, home, shape, application) => {
+    planFollowerCreation: ({ writer, replica }, home, shape, application) => {
       if (home === undefined) {
         if (shape === undefined) return undefined;
-        const createCommand = new CreateDBInstanceReadReplicaCommand(toReplicaInput(homeName, writer.arn, shape));
+        const createCommand = new CreateDBInstanceReadReplicaCommand({
+          ...getCreationSettings(shape, replica?.instance.AllocatedStorage),
+          DBInstanceIdentifier,
+          SourceDBInstanceIdentifier: writer.arn,
+        });
         const act = { kind: 'create-replica', instance: homeName, source: database.standby } as const;
-        return { do: 'change', changes: [{ act, action: { act, apply: () => rds.send(createCommand) } }] };
+        return toChangeDecision(act, () => rds.send(createCommand));
       }
       if (isFailedStatus(home.status)) {
         const command = `aws rds delete-db-instance --region ${app.home} --db-instance-identifier ${homeName} --skip-final-snapshot`;
@@ -121,9 +114,41 @@ export function createReplicaRebuildClient(
         const why = `there is an instance ${homeName} that does not follow ${database.standby}. Abort, and type /dr failback ${application} for a plan that fits`;
         return { do: 'pause', why };
       }
-      const isCreatingOrDeleting = home.status === 'creating' || home.status === 'deleting';
-      return isCreatingOrDeleting ? { do: 'wait', why: `${homeName} is ${home.status}`, every_s: 60 } : undefined;
+      if (['creating', 'deleting', 'rebooting'].includes(home.status))
+        return { do: 'wait', why: `${homeName} is ${home.status}`, every_s: 60 };
+      return shape && planLaterSettings(rds, homeName, home, shape);
     },
     getRescueClient: null,
   };
+}
+
+/** Gives the new replica the settings that its creation does not take. No user is there yet, so the reboot harms none. */
+function planLaterSettings(
+  rds: RDSClient,
+  instance: string,
+  home: ClusterDetails,
+  shape: DatabaseShape,
+): RebuildDecision | undefined {
+  const current = getLaterSettings(home.shape);
+  // A parameter group that people have chosen meanwhile stays.
+  const missing = Object.entries(getLaterSettings(shape)).filter(([name, value]) =>
+    name === 'DBParameterGroupName' ? current[name] === undefined : current[name] !== value,
+  );
+  const { status, parameterStatus = 'in-sync' } = home;
+  if (missing.length === 0 && parameterStatus === 'in-sync') return undefined;
+  if (status !== 'available' || parameterStatus === 'applying')
+    return { do: 'wait', why: `${instance} is ${status}, and has yet to get its old settings`, every_s: 30 };
+  if (missing.length > 0) {
+    const input = { ...Object.fromEntries(missing), DBInstanceIdentifier: instance, ApplyImmediately: true };
+    return toChangeDecision({ kind: 'configure-replica', instance }, () =>
+      rds.send(new ModifyDBInstanceCommand(input)),
+    );
+  }
+  if (parameterStatus !== 'pending-reboot')
+    return {
+      do: 'pause',
+      why: `the parameter group of ${instance} is ${parameterStatus}. Correct the group, and reboot the instance. Retry looks again`,
+    };
+  const rebootCommand = new RebootDBInstanceCommand({ DBInstanceIdentifier: instance });
+  return toChangeDecision({ kind: 'reboot-replica', instance }, () => rds.send(rebootCommand));
 }

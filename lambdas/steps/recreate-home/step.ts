@@ -1,7 +1,7 @@
 import type { DatabaseObserved } from '../../../core/aws/topology.ts';
 import type { Observed } from '../../../core/base/observed.ts';
 import { getDatabaseRules } from '../../../core/data/kinds.ts';
-import type { DatabaseShape } from '../../../core/data/shape.ts';
+import { type DatabaseShape, listRaisedSettings } from '../../../core/data/shape.ts';
 import { recreateHome as definition, type RecreateHomeData } from '../../../core/steps/recreate-home/definition.ts';
 import { createBuildClient } from '../../aws/code-builds.ts';
 import { getClientOptions } from '../../base/client-options.ts';
@@ -103,11 +103,15 @@ function decideRecreation(
   );
   if (followerDecision !== undefined) return followerDecision;
   const manualSettings = shape?.left ?? [];
-  const manualNote = manualSettings.length === 0 ? '' : `. Set up by hand: ${manualSettings.join('; ')}`;
+  const sentences = [
+    `${homeDatabaseName} follows the writer`,
+    ...(shape && homeCluster ? listRaisedSettings(shape, homeCluster.shape) : []),
+    ...(manualSettings.length === 0 ? [] : [`Set up by hand: ${manualSettings.join('; ')}`]),
+  ];
   return {
     do: 'done',
     outcome: 'done',
-    detail: `${homeDatabaseName} follows the writer${manualNote}`,
+    detail: sentences.join('. '),
     data: { left: manualSettings },
   };
 }

@@ -64,8 +64,19 @@ const comesHome: Scenario = {
   kind: 'failback',
   name: 'replica-comes-home',
   says: 'home’s stale instance is kept in a snapshot, deleted, created as a replica, and promoted',
+  changes: { engine: { engine: 'mariadb', version: '10.11.10' } },
   people: async (world, script) => {
     await promoteAndWake(world, script);
+    // Home has settings that a replica does not get by itself, and the writer has outgrown home's storage limit.
+    const { rds } = world.services;
+    const OptionGroupMemberships = [{ OptionGroupName: 'audit' }];
+    rds.changeSettings(HOME, 'shop-use1', {
+      StorageType: 'io2',
+      Iops: 40_000,
+      MaxAllocatedStorage: 200,
+      OptionGroupMemberships,
+    });
+    rds.changeSettings(STANDBY, 'shop-usw2', { AllocatedStorage: 190 });
     await failbackByThree(world, script);
   },
 };
@@ -74,6 +85,7 @@ const creationFails: Scenario = {
   ...comesHome,
   name: 'replica-creation-fails',
   says: 'AWS does not bring up home’s new replica: a person deletes it, and Retry creates it again',
+  changes: {},
   people: async (world, script) => {
     await promoteAndWake(world, script);
     world.services.rds.faults.turnOn('creation-fails', { of: ['instance'], times: 1 });

@@ -1,4 +1,5 @@
 import { describe, expect, test } from 'vitest';
+import type { InstanceOffer, VersionOffer } from '../../../core/data/offers.ts';
 import {
   findRecreateBlocker,
   listInstanceClasses,
@@ -31,12 +32,13 @@ const shape = {
 const family = 'aurora-postgresql16';
 const WHOLE: RegionCapabilities = {
   parameterGroupFamily: family,
-  offeredClasses: ['db.r6g.large'],
+  versionOffer: {},
+  instanceOffers: [{ DBInstanceClass: 'db.r6g.large' }],
   existingGroups: [
     { kind: 'subnet', name: 'private' },
     { kind: 'cluster', name: 'shop-16', family },
   ],
-  kmsKeyState: 'Enabled',
+  keyStates: { 'key-1': 'Enabled' },
 };
 const fault = (change: Partial<RegionCapabilities> = {}) =>
   findRecreateBlocker(shape, '16.6', 'us-east-1', { ...WHOLE, ...change });
@@ -45,7 +47,7 @@ describe('a cluster can be recreated', () => {
   test('where the region has everything that it is made of', () => expect(fault()).toBeUndefined());
   test.each<[string, Partial<RegionCapabilities>, RegExp]>([
     ['not in a region without the engine version', { parameterGroupFamily: undefined }, /aurora-postgresql 16\.6/],
-    ['not in a region without the instance class', { offeredClasses: [] }, /db\.r6g\.large/],
+    ['not in a region without the instance class', { instanceOffers: [] }, /db\.r6g\.large/],
     ['not without its subnet group', { existingGroups: WHOLE.existingGroups.slice(1) }, /private/],
     ['not without its parameter group', { existingGroups: WHOLE.existingGroups.slice(0, 1) }, /shop-16/],
     [
@@ -53,7 +55,7 @@ describe('a cluster can be recreated', () => {
       { parameterGroupFamily: 'aurora-postgresql17' },
       /shop-16.*aurora-postgresql16/,
     ],
-    ['not with a key that is disabled', { kmsKeyState: 'Disabled' }, /key-1 is Disabled/],
+    ['not with a key that is disabled', { keyStates: { 'key-1': 'Disabled' } }, /key-1 is Disabled/],
   ])('%s', (_, change, says) => expect(fault(change)).toMatch(says));
   test('with each class and group checked once, and no default group', () => {
     expect(listInstanceClasses(shape)).toEqual(['db.r6g.large']);
@@ -65,4 +67,34 @@ describe('a cluster can be recreated', () => {
       Port: 5432,
     });
   });
+});
+
+test.each<[string, object, InstanceOffer & VersionOffer]>([
+  ['global databases', {}, { SupportsGlobalDatabases: false }],
+  ['authority rds-ca-2019', { CACertificateIdentifier: 'rds-ca-2019' }, { SupportedCACertificateIdentifiers: ['g1'] }],
+  ['the log audit', { EnableCloudwatchLogsExports: ['error', 'audit'] }, { ExportableLogTypes: ['error'] }],
+  ['io2 storage', { StorageType: 'io2' }, { StorageType: 'gp3' }],
+  ['7000 GiB', { AllocatedStorage: 7_000 }, { MaxStorageSize: 6_144 }],
+  ['90000 IOPS', { Iops: 90_000 }, { MaxIopsPerDbInstance: 80_000 }],
+  ['Multi-AZ', { MultiAZ: true }, { MultiAZCapable: false }],
+  ['IAM sign-in', { EnableIAMDatabaseAuthentication: true }, { SupportsIAMDatabaseAuthentication: false }],
+  ['Performance Insights', { EnablePerformanceInsights: true }, { SupportsPerformanceInsights: false }],
+  ['network type DUAL', { NetworkType: 'DUAL' }, { SupportedNetworkTypes: ['IPV4'] }],
+  ['zone us-east-1e', { AvailabilityZone: 'us-east-1e' }, { AvailabilityZones: [{ Name: 'us-east-1a' }] }],
+])('a deletion is held up only if RDS says that it does not offer %s', (words, settings, offer) => {
+  const DBInstanceClass = 'db.r6g.large';
+  const wanted = { ...shape, instances: [{ DBInstanceClass, ...settings }] };
+  const offers = { versionOffer: offer, instanceOffers: [{ DBInstanceClass, ...offer }] };
+  expect(findRecreateBlocker(wanted, '16.6', 'us-east-1', { ...WHOLE, ...offers })).toContain(words);
+  expect(findRecreateBlocker(wanted, '16.6', 'us-east-1', WHOLE)).toBeUndefined();
+});
+
+test.each([
+  [{ PerformanceInsightsKMSKeyId: 'key-2' }, 'its key key-2 is Disabled'],
+  [{ OptionGroupName: 'audit' }, 'the option group audit is for version 15'],
+])('a deletion is held up by %j', (settings, words) => {
+  const wanted = { ...shape, instances: [{ ...shape.instances[0], ...settings }] };
+  const existingGroups = [...WHOLE.existingGroups, { kind: 'option', name: 'audit', majorVersion: '15' } as const];
+  const keyStates = { ...WHOLE.keyStates, 'key-2': 'Disabled' };
+  expect(findRecreateBlocker(wanted, '16.6', 'us-east-1', { ...WHOLE, existingGroups, keyStates })).toContain(words);
 });

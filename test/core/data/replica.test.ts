@@ -281,3 +281,38 @@ test('a failback that finds the writer at home does not know what was lost', () 
     value: { plan: { method: 'adopt' }, loss_s: { known: false } },
   });
 });
+
+test.each([HOME, STANDBY])('readiness names a master password that RDS manages in %s', async (managedIn) => {
+  const answers = {
+    'rds:DescribeDBInstances': ({ region }: ReadRequest<unknown>) => ({
+      DBInstances: [{ ...PROMOTED, ...(region === managedIn && { MasterUserSecret: { SecretArn: 'arn:secret' } }) }],
+    }),
+  };
+  const outcomes = await judgedBy(getReadinessCheck('read-replica'), answers, APP);
+  expect(outcomes.filter(({ verdict }) => verdict === 'warn')).toMatchObject([
+    { fix: expect.stringMatching(`--region ${managedIn} .* --no-manage-master-user-password`) },
+  ]);
+});
+
+test('a failback warns of what a replica at home lacks', () => {
+  const DBParameterGroups = [{ DBParameterGroupName: 'team', ParameterApplyStatus: 'pending-reboot' }];
+  const home = {
+    ...REPLICA,
+    DBInstanceArn: HOME_ARN,
+    ReadReplicaSourceDBInstanceIdentifier: STANDBY_ARN,
+    DBParameterGroups,
+  };
+  const database = known(observed({ ...PROMOTED, MultiAZ: true, DBParameterGroups }));
+  const facts = {
+    application: 'shop',
+    database,
+    homeDatabase: known(observed(home)),
+    traffic: unknown(''),
+    homeServices: [],
+  };
+  const result = planReplicaFailback(APP as ReplicaApp, facts as unknown as FailbackFacts);
+  expect(result.ok && result.value.warnings.slice(0, 2)).toEqual([
+    'shop-use1 lacks what shop-usw2 has: Multi-AZ.',
+    'The parameters of shop-use1 are not in effect: reboot it first.',
+  ]);
+});

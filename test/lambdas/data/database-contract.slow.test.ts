@@ -59,6 +59,7 @@ const instanceIn = (region: string) => ({
   instanceClass: 'db.r6g.large',
   kmsKeyId: `arn:aws:kms:${region}:${ACCOUNT}:key/shop`,
   deletionProtection: true,
+  parameterGroup: 'team',
 });
 type Globals = { GlobalClusters: { GlobalClusterMembers: { DBClusterArn: string; IsWriter: boolean }[] }[] };
 
@@ -106,7 +107,13 @@ const FIXTURES: Record<DatabaseConfig['kind'], Fixture> = {
       ['failover', 'lost'],
     ],
     refusal: 'database-not-ready',
-    seed: () => world.rds.seedReplica({ id: 'shop', source: instanceIn(HOME), replica: instanceIn(STANDBY) }),
+    seed: () =>
+      world.rds.seedReplica({
+        id: 'shop',
+        engine: { engine: 'postgres', engineVersion: '16.6' },
+        source: instanceIn(HOME),
+        replica: instanceIn(STANDBY),
+      }),
     moveByHand: () =>
       world.ask(world.rds.service, 'PromoteReadReplica', STANDBY, { DBInstanceIdentifier: 'shop-standby' }),
     canWrite: async (region) => world.rds.writerOf('shop') === arnIn(region),
@@ -129,7 +136,7 @@ function planOf(result: PlanResult): Plan {
   return result.value.plan;
 }
 
-describe.each(Object.entries(FIXTURES))('a database of the kind %s', (_, fixture) => {
+describe.each(Object.entries(FIXTURES))('a database of the kind %s', (kind, fixture) => {
   const app: ApplicationConfig = { ...SHOP, database: fixture.database };
   const observe = (one = app) => getDatabaseClient(one).observe(OWN, { now_ms: world.clock.now_ms() });
   const planAway = async (verdict: HomeVerdict, choice: MethodChoice = 'proposed') =>
@@ -215,6 +222,61 @@ describe.each(Object.entries(FIXTURES))('a database of the kind %s', (_, fixture
       expect(getMoveRules(await planHome()).call).toBeNull();
     },
   );
+
+  /** Leaves home with a stale database. */
+  async function leaveHome() {
+    await start();
+    await move(planOf(await planAway('lost', fixture.ways.at(-1)?.[0])));
+    return getRebuildClient(app, OWN);
+  }
+
+  if (kind !== 'none') {
+    test.each(Object.entries(CLUSTERS))('is not deleted while RDS manages the password in %s', async (region, id) => {
+      const client = await leaveHome();
+      world.rds.changeSettings(region, id, { MasterUserSecret: { SecretArn: 'arn:secret' } });
+      const home = await client?.observeHome();
+      expect(home && (await client?.findRebuildBlocker(home, '16.6', undefined))).toMatch(
+        new RegExp(`--region ${region} \\S+ ${id} --no-manage-master-user-password`),
+      );
+    });
+  }
+
+  if (kind === 'aurora-global') {
+    test('is not deleted while the old global cluster could not give up its name', async () => {
+      const client = await leaveHome();
+      const input = { GlobalClusterIdentifier: 'shop', DeletionProtection: true };
+      await world.ask(world.rds.service, 'ModifyGlobalCluster', HOME, input);
+      const home = await client?.observeHome();
+      expect(home && (await client?.findRebuildBlocker(home, '16.6', undefined))).toContain('modify-global-cluster');
+    });
+  }
+
+  if (kind === 'rds-replica') {
+    const io2 = { StorageType: 'io2', Iops: 40_000, StorageThroughput: 0 };
+    test.each([
+      ['small gp3', {}, 100, {}],
+      ['fast gp3', { AllocatedStorage: 500, Iops: 20_000, StorageThroughput: 900 }, 500, {}],
+      ['io2 that is larger than the writer’s', { ...io2, AllocatedStorage: 300 }, 100, {}],
+      ['gp2', { StorageType: 'gp2', Iops: undefined, StorageThroughput: 0 }, 100, {}],
+      ['an outgrown limit', { MaxAllocatedStorage: 200 }, 190, { AllocatedStorage: 190, MaxAllocatedStorage: 209 }],
+      ['outgrown gp3', {}, 400, { AllocatedStorage: 400, Iops: 12_000, StorageThroughput: 500 }],
+      ['outgrown IOPS', { ...io2, Iops: 1_000 }, 3_000, { AllocatedStorage: 3_000, Iops: 1_500 }],
+    ])('is rebuilt with its settings in effect, from %s', async (_, storage, AllocatedStorage, raised) => {
+      const client = await leaveHome();
+      const settings = { MultiAZ: true, IAMDatabaseAuthenticationEnabled: true, PreferredBackupWindow: '01:00-01:30' };
+      world.rds.changeSettings(HOME, 'shop-home', { ...settings, ...storage });
+      world.rds.changeSettings(STANDBY, 'shop-standby', { AllocatedStorage });
+      await rebuild();
+      const { DBInstances } = await world.ask<{ DBInstances: object[] }>(
+        world.rds.service,
+        'DescribeDBInstances',
+        HOME,
+      );
+      const DBParameterGroups = [{ DBParameterGroupName: 'team', ParameterApplyStatus: 'in-sync' }];
+      expect(DBInstances).toMatchObject([{ ...settings, ...storage, ...raised, DBParameterGroups }]);
+      expect((await client?.observeHome())?.shape.left).toEqual([]);
+    });
+  }
 
   test('is adopted without a call if people have moved it', async () => {
     await start();

@@ -138,7 +138,7 @@ const RIGHTS: Readonly<Record<StepId, readonly Permission[]>> = {
   ],
   preflight: [...SEE_BOTH, 'read-listener', 'read-ahead:from', 'read-lock', 'verify-votes'],
   fence: [...FENCE, 'stop-writers:from'],
-  'snapshot-stale': ['read-clusters:to', 'read-clusters:from', 'snapshot-home', 'read-lock'],
+  'snapshot-stale': ['read-clusters:to', 'read-clusters:from', 'read-global-cluster', 'snapshot-home', 'read-lock'],
   'delete-stale': ['read-database:to', 'read-database:from', 'snapshot-home', 'delete-home', 'verify-votes'],
   'recreate-home': ['read-clusters:to', 'read-clusters:from', 'read-global-cluster', 'recreate-home', 'read-shape'],
   'await-sync': ['read-database:to', 'read-tables:to', 'read-replication:to', 'read-bucket-keys:to', 'read-lock'],

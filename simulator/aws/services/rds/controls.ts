@@ -1,4 +1,5 @@
 import type { ClusterState, GlobalState, InstanceState, ShownStatus } from './model.ts';
+import type { ClusterSettings, InstanceSettings } from './shape.ts';
 import type { RdsState } from './state.ts';
 
 interface StatusOptions {
@@ -32,6 +33,8 @@ export interface RdsControls {
   showSync(shown: { readonly lag?: boolean; readonly percent?: boolean }): void;
   /** A subnet group, parameter group, instance class or engine version is not in the region, or is there again. */
   setAbsent(region: string, name: string, absent: boolean): void;
+  /** Changes what a cluster, or an instance outside Aurora, says of itself. */
+  changeSettings(region: string, id: string, settings: ClusterSettings & InstanceSettings): void;
   /** From now on statuses that serve come and go on every cluster and instance, as the seed draws them. */
   letStatusesPass(): void;
   /** AWS takes the move back that is under way, if the writer has not changed yet. */
@@ -77,6 +80,12 @@ export function controls(state: RdsState, cancel: (global: GlobalState) => void)
     setAbsent: (region, name, absent) => {
       if (absent) state.absent.add(`${region}/${name}`);
       else state.absent.delete(`${region}/${name}`);
+    },
+    changeSettings: (region, id, settings) => {
+      const cluster = state.findCluster(region, id);
+      const resource = cluster?.plain === undefined ? cluster : cluster.instances[0];
+      if (resource === undefined) throw new Error(`there is no DB cluster or instance ${id} in ${region}`);
+      Object.assign(resource.settings, settings);
     },
     letStatusesPass: () => letStatusesPass(state),
     cancelTransfer: (id) => cancel(state.global(id)),

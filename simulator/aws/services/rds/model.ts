@@ -25,8 +25,10 @@ export interface InstanceState {
   readonly engine: string;
   readonly availabilityZone: string;
   readonly promotionTier: number;
-  readonly parameterGroup: string;
-  readonly settings: InstanceSettings;
+  parameterGroup: string;
+  /** Its parameter group was exchanged, and is not in effect yet. */
+  needsReboot?: boolean;
+  settings: InstanceSettings;
   readonly created_ms: number;
   status: string;
   shown: ShownStatus | undefined;

@@ -3,6 +3,7 @@ import type {
   DescribeDBEngineVersionsMessage,
   DescribeDBParameterGroupsMessage,
   DescribeDBSubnetGroupsMessage,
+  DescribeOptionGroupsMessage,
   DescribeOrderableDBInstanceOptionsMessage,
 } from '@aws-sdk/client-rds';
 import { AwsError, type Operation } from '../../service.ts';
@@ -30,6 +31,18 @@ export function offerOperations(state: RdsState): Record<string, Operation> {
       const { Engine, EngineVersion = '', DBInstanceClass = '' } = input;
       const lacks = [EngineVersion, DBInstanceClass].some((one) => state.absent.has(`${call.region}/${one}`));
       return { OrderableDBInstanceOptions: lacks ? [] : [{ Engine, EngineVersion, DBInstanceClass }] };
+    },
+    DescribeAccountAttributes: (_, call) => {
+      const instances = [...state.clusters.values()].flatMap((one) =>
+        one.region === call.region ? one.instances : [],
+      );
+      const Used = instances.reduce((sum, { settings }) => sum + (settings.AllocatedStorage ?? 0), 0);
+      return { AccountQuotas: [{ AccountQuotaName: 'AllocatedStorage', Used, Max: 100_000 }] };
+    },
+    DescribeOptionGroups: (input: DescribeOptionGroupsMessage, call) => {
+      const OptionGroupName = required(input.OptionGroupName, 'OptionGroupName');
+      requireGroup(state, call.region, OptionGroupName, 'OptionGroupNotFoundFault');
+      return { OptionGroupsList: [{ OptionGroupName }] };
     },
     DescribeDBSubnetGroups: (input: DescribeDBSubnetGroupsMessage, call) => {
       const DBSubnetGroupName = required(input.DBSubnetGroupName, 'DBSubnetGroupName');

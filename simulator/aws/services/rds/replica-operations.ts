@@ -5,11 +5,21 @@ import type {
   DescribeDBSnapshotsMessage,
   ModifyDBInstanceMessage,
   PromoteReadReplicaMessage,
+  RebootDBInstanceMessage,
 } from '@aws-sdk/client-rds';
 import { AwsError, type Operation } from '../../service.ts';
 import { refuseUnsimulated, required } from '../regional/input.ts';
+import { requireGroup } from './groups.ts';
 import type { ClusterState, SnapshotState } from './model.ts';
-import { createReplica, findPlainInstance, promoteReplica, requireAvailable, showPlainInstance } from './replicas.ts';
+import {
+  createReplica,
+  findPlainInstance,
+  instanceOf,
+  promoteReplica,
+  requireAvailable,
+  setStatus,
+  showPlainInstance,
+} from './replicas.ts';
 import { addSnapshot, requireFreshId } from './snapshots.ts';
 import type { RdsState } from './state.ts';
 import { toTags } from './views.ts';
@@ -23,16 +33,8 @@ export function replicaOperations(state: RdsState): Record<string, Operation> {
     PromoteReadReplica: (input: PromoteReadReplicaMessage, call) => answer(promoteReplica(state, input, call)),
     CreateDBInstanceReadReplica: (input: CreateDBInstanceReadReplicaMessage, call) =>
       answer(createReplica(state, input, call)),
-    ModifyDBInstance: (input: ModifyDBInstanceMessage, call) => {
-      refuseUnsimulated(input, ['DBInstanceIdentifier', 'DeletionProtection', 'ApplyImmediately'], 'ModifyDBInstance');
-      const cluster = findPlainInstance(
-        state,
-        call.region,
-        required(input.DBInstanceIdentifier, 'DBInstanceIdentifier'),
-      );
-      cluster.deletionProtection = input.DeletionProtection ?? cluster.deletionProtection;
-      return answer(cluster);
-    },
+    ModifyDBInstance: (input: ModifyDBInstanceMessage, call) => answer(modify(state, input, call.region)),
+    RebootDBInstance: (input: RebootDBInstanceMessage, call) => answer(reboot(state, input, call.region)),
     CreateDBSnapshot: (input: CreateDBSnapshotMessage, call) => {
       const id = required(input.DBSnapshotIdentifier, 'DBSnapshotIdentifier').toLowerCase();
       const cluster = findPlainInstance(
@@ -60,6 +62,43 @@ export function replicaOperations(state: RdsState): Record<string, Operation> {
       return { DBSnapshots: found.map((snapshot) => showSnapshot(state, snapshot)) };
     },
   };
+}
+
+const WINDOWS = ['PreferredBackupWindow', 'PreferredMaintenanceWindow'] as const;
+
+/** Another parameter group takes effect only with a reboot (API reference, ModifyDBInstance, `DBParameterGroupName`). */
+function modify(state: RdsState, input: ModifyDBInstanceMessage, region: string): ClusterState {
+  const members = ['DBInstanceIdentifier', 'DeletionProtection', 'ApplyImmediately', 'DBParameterGroupName'];
+  refuseUnsimulated(input, [...members, ...WINDOWS], 'ModifyDBInstance');
+  const cluster = findPlainInstance(state, region, required(input.DBInstanceIdentifier, 'DBInstanceIdentifier'));
+  const instance = instanceOf(cluster);
+  if (input.DBParameterGroupName !== undefined) {
+    requireAvailable(cluster);
+    requireGroup(state, region, input.DBParameterGroupName, 'DBParameterGroupNotFoundFault');
+    instance.parameterGroup = input.DBParameterGroupName;
+    instance.needsReboot = true;
+    passThrough(state, cluster, 'modifying');
+  }
+  for (const window of WINDOWS) instance.settings[window] = input[window] ?? instance.settings[window];
+  cluster.deletionProtection = input.DeletionProtection ?? cluster.deletionProtection;
+  return cluster;
+}
+
+function reboot(state: RdsState, input: RebootDBInstanceMessage, region: string): ClusterState {
+  refuseUnsimulated(input, ['DBInstanceIdentifier'], 'RebootDBInstance');
+  const cluster = findPlainInstance(state, region, required(input.DBInstanceIdentifier, 'DBInstanceIdentifier'));
+  requireAvailable(cluster);
+  instanceOf(cluster).needsReboot = false;
+  passThrough(state, cluster, 'rebooting');
+  return cluster;
+}
+
+/** The minute is a guess. */
+function passThrough(state: RdsState, cluster: ClusterState, status: string): void {
+  setStatus(state, cluster, status);
+  state.work.after([cluster.region], 60_000, () => {
+    if (cluster.status === status) setStatus(state, cluster, 'available');
+  });
 }
 
 const showSnapshot = (state: RdsState, snapshot: SnapshotState): DBSnapshot => ({

@@ -6,7 +6,7 @@ import { requireUsableKey } from './keys.ts';
 import { type NewCluster, type NewInstance, newCluster, newGlobal, newInstance } from './make.ts';
 import type { ClusterState, GlobalState, InstanceState } from './model.ts';
 import { requireClass } from './offers.ts';
-import { INSTANCE_SETTINGS, instanceSettings } from './shape.ts';
+import { REPLICA_SETTINGS, toReplicaSettings } from './replica-settings.ts';
 import type { RdsState } from './state.ts';
 import { statusOf } from './statuses.ts';
 import { showInstance, toTags } from './views.ts';
@@ -52,7 +52,12 @@ export function seedReplica(state: RdsState, seed: SeedReplica): void {
   pair.isHidden = true;
   pair.lag_ms = seed.lag_ms ?? Math.round(random.between(100, 3_000));
   const [source, replica] = [seed.source, seed.replica].map((wanted) => {
-    const cluster = newPlainInstance(state, { ...wanted, ...engine, encrypted: true }, {}, Number.NEGATIVE_INFINITY);
+    const cluster = newPlainInstance(
+      state,
+      { ...wanted, ...engine, encrypted: true },
+      toReplicaSettings({}),
+      Number.NEGATIVE_INFINITY,
+    );
     setStatus(state, cluster, 'available');
     return cluster;
   }) as [ClusterState, ClusterState];
@@ -92,12 +97,12 @@ function plainOf(cluster: ClusterState): NonNullable<ClusterState['plain']> {
   return cluster.plain;
 }
 
-function instanceOf({ id, instances: [instance] }: ClusterState): InstanceState {
+export function instanceOf({ id, instances: [instance] }: ClusterState): InstanceState {
   if (instance === undefined) throw new Error(`${id} has no instance`);
   return instance;
 }
 
-function setStatus(state: RdsState, cluster: ClusterState, status: string): void {
+export function setStatus(state: RdsState, cluster: ClusterState, status: string): void {
   cluster.status = status;
   instanceOf(cluster).status = status;
   state.observe();
@@ -205,7 +210,7 @@ const CREATE_MEMBERS = [
     'DBSubnetGroupName',
     'VpcSecurityGroupIds',
   ],
-  ...['DBParameterGroupName', 'KmsKeyId', 'Port', 'DeletionProtection', 'Tags', 'PreSignedUrl', ...INSTANCE_SETTINGS],
+  ...['DBParameterGroupName', 'KmsKeyId', 'Port', 'DeletionProtection', 'Tags', 'PreSignedUrl', ...REPLICA_SETTINGS],
 ];
 
 /** RDS User Guide, "Creating a read replica in a different AWS Region". It is `creating` until it has a copy of the data. */
@@ -225,6 +230,10 @@ export function createReplica(state: RdsState, input: CreateDBInstanceReadReplic
   if (source.backupRetention_days === 0) {
     throw new AwsError('InvalidDBInstanceStateFault', 'Automated backups are not enabled for this database instance.');
   }
+  const { AllocatedStorage, MasterUserSecret } = instanceOf(source).settings;
+  // RDS User Guide, "Password management with Amazon RDS and AWS Secrets Manager".
+  if (MasterUserSecret !== undefined)
+    throw new AwsError('InvalidParameterValue', 'A source with ManageMasterUserPassword can have no read replica.');
   if (input.DBParameterGroupName !== undefined && engine !== 'mysql') {
     throw new AwsError(
       'InvalidParameterCombination',
@@ -253,7 +262,7 @@ export function createReplica(state: RdsState, input: CreateDBInstanceReadReplic
       tags: toTags(input.Tags),
     },
   };
-  const cluster = newPlainInstance(state, wanted, instanceSettings({ ...input }), state.clock.now_ms());
+  const cluster = newPlainInstance(state, wanted, toReplicaSettings(input, AllocatedStorage), state.clock.now_ms());
   join(pair, source, cluster, 'pending-resync');
   followVolume(cluster, source, false);
   state.work.after([region, source.region], state.duration('resync', 600, 2400), () => {

@@ -27,6 +27,7 @@ export type ClusterSettings = Partial<
     | 'PerformanceInsightsKMSKeyId'
     | 'PerformanceInsightsRetentionPeriod'
     | 'EngineLifecycleSupport'
+    | 'MasterUserSecret'
   >
 >;
 
@@ -44,6 +45,17 @@ export type InstanceSettings = Partial<
     | 'PerformanceInsightsRetentionPeriod'
     | 'CACertificateIdentifier'
     | 'CopyTagsToSnapshot'
+    | 'MultiAZ'
+    | 'IAMDatabaseAuthenticationEnabled'
+    | 'EnabledCloudwatchLogsExports'
+    | 'PreferredBackupWindow'
+    | 'OptionGroupMemberships'
+    | 'MasterUserSecret'
+    | 'StorageType'
+    | 'AllocatedStorage'
+    | 'MaxAllocatedStorage'
+    | 'Iops'
+    | 'StorageThroughput'
   >
 >;
 

@@ -112,7 +112,12 @@ export function showInstance(cluster: ClusterState, instance: InstanceState): DB
     AvailabilityZone: instance.availabilityZone,
     PromotionTier: instance.promotionTier,
     InstanceCreateTime: new Date(instance.created_ms),
-    DBParameterGroups: [{ DBParameterGroupName: instance.parameterGroup, ParameterApplyStatus: 'in-sync' }],
+    DBParameterGroups: [
+      {
+        DBParameterGroupName: instance.parameterGroup,
+        ParameterApplyStatus: instance.needsReboot ? 'pending-reboot' : 'in-sync',
+      },
+    ],
     DBSubnetGroup: { DBSubnetGroupName: cluster.subnetGroup },
     VpcSecurityGroups: cluster.securityGroupIds.map((id) => ({ VpcSecurityGroupId: id, Status: 'active' })),
     ...instance.settings,

@@ -1,0 +1,64 @@
+import type { RdsInstance } from '../../aws/rds-instance.ts';
+import { parseRdsResourceName } from '../rebuild.ts';
+import { SUCCESSOR_TAG } from './instance.ts';
+import { getCreationSettings, getLaterSettings, toReplicaShape } from './shape.ts';
+
+/** Always written, so that the reader sees what the new standby will lack. */
+const ALWAYS_WRITTEN = { MultiAZ: false, EnableIAMDatabaseAuthentication: false, DeletionProtection: false };
+
+/** The space keeps a shell from taking `!` for its history. */
+const OWN_TAGS_QUERY = `TagList[?! starts_with(Key,'aws:')]|[?Key!='${SUCCESSOR_TAG}']`;
+
+/**
+ * Returns the commands that keep a stale instance in a snapshot, delete it, and create it with its settings as a replica of
+ * the writer. Tags go through a file, because fifty of them fit into no message.
+ */
+export function listReplaceStandbyCommands(
+  instance: RdsInstance,
+  writerArn: string,
+  writerSize_gib = 0,
+): readonly string[] {
+  const { DBInstanceArn: arn = '', DbiResourceId: id = '', AllocatedStorage: size_gib = 0 } = instance;
+  const name = parseRdsResourceName(arn);
+  const regionArg = `--region ${arn.split(':')[3]}`;
+  const instanceArgs = `${regionArg} --db-instance-identifier ${name}`;
+  const snapshotArg = `--db-snapshot-identifier stale-${id.toLowerCase()}`;
+  const shape = toReplicaShape(instance);
+  const { Tags, ...settings } = getCreationSettings(shape, Math.max(size_gib, writerSize_gib));
+  const tagsFile = `${name}-tags.json`;
+  const creationOptions = formatOptions({
+    ...ALWAYS_WRITTEN,
+    ...settings,
+    ...(Tags ? { Tags: `file://${tagsFile}` } : {}),
+  });
+  const laterSettings = getLaterSettings(shape);
+  const whenAvailable = `aws rds wait db-instance-available ${instanceArgs} && aws rds`;
+  return [
+    ...(Tags
+      ? [
+          `aws rds list-tags-for-resource ${regionArg} --resource-name ${arn} --query "${OWN_TAGS_QUERY}" --output json | tee ${tagsFile}`,
+        ]
+      : []),
+    `aws rds create-db-snapshot ${instanceArgs} ${snapshotArg}`,
+    `aws rds wait db-snapshot-available ${regionArg} ${snapshotArg} && aws rds delete-db-instance ${instanceArgs} --skip-final-snapshot --no-delete-automated-backups`,
+    `aws rds wait db-instance-deleted ${instanceArgs} && aws rds create-db-instance-read-replica ${instanceArgs} --source-db-instance-identifier ${writerArn} ${creationOptions}`,
+    ...(Object.keys(laterSettings).length === 0
+      ? []
+      : [`${whenAvailable} modify-db-instance ${instanceArgs} ${formatOptions(laterSettings)} --apply-immediately`]),
+    // RDS may still call the instance available right after the change.
+    ...('DBParameterGroupName' in laterSettings
+      ? [`sleep 60 && ${whenAvailable} reboot-db-instance ${instanceArgs}`]
+      : []),
+  ];
+}
+
+/** `{ MultiAZ: false, KmsKeyId: 'a' }` -> `--no-multi-az --kms-key-id a`. */
+const formatOptions = (settings: Readonly<Record<string, unknown>>): string =>
+  Object.entries(settings)
+    .map(([name, value]) => {
+      const option = name.replaceAll(/(?<=[a-z])(?=[A-Z])|(?<=[A-Z])(?=[A-Z][a-z])/g, '-').toLowerCase();
+      return typeof value === 'boolean'
+        ? `--${value ? '' : 'no-'}${option}`
+        : `--${option} ${[value].flat().join(' ')}`;
+    })
+    .join(' ');
