@@ -1,4 +1,4 @@
-import { readAllPages } from './discover/reader.ts';
+import { paginate, readAllPages } from './discover/reader.ts';
 import { createSlackCaller, type SlackCall, SlackUnavailableError } from './doctor/slack-api.ts';
 import { isPlaceholderSlackId } from './placeholders.ts';
 import { UsageError } from './usage.ts';
@@ -121,7 +121,7 @@ const toTeamArgument = (teamId: string): Readonly<Record<string, string>> =>
   isPlaceholderSlackId(teamId) ? {} : { team_id: teamId };
 
 function listAllItems(callSlack: SlackCall, method: string, itemsKey: string, args: Readonly<Record<string, string>>) {
-  return readAllPages<SlackObject>(async (cursor) => {
+  const readPage = async (cursor: string | undefined) => {
     const input = { ...args, limit: '200', ...(cursor === undefined ? {} : { cursor }) };
     const { ok, error, body } = await callSlack(method, input).catch((cause: unknown) => {
       throw cause instanceof SlackUnavailableError ? new UsageError(cause.message) : cause;
@@ -132,5 +132,9 @@ function listAllItems(callSlack: SlackCall, method: string, itemsKey: string, ar
       items: body[itemsKey] as readonly SlackObject[],
       next: typeof nextCursor === 'string' ? nextCursor : undefined,
     };
-  });
+  };
+  return readAllPages(
+    paginate(readPage, (page) => page.next),
+    (page) => page.items,
+  );
 }

@@ -1,10 +1,10 @@
-import { DescribeGlobalReplicationGroupsCommand, ElastiCacheClient } from '@aws-sdk/client-elasticache';
+import { ElastiCacheClient, paginateDescribeGlobalReplicationGroups } from '@aws-sdk/client-elasticache';
 import type { CacheConfig } from '../../core/base/config/cache.ts';
 import { asString } from '../../core/base/json.ts';
 import { createCliClientConfig } from '../aws-account.ts';
 import type { RegionPair } from '../usage.ts';
 import { indexBy } from './lookup.ts';
-import { type AccountReader, readAllPages, withMarker } from './reader.ts';
+import { type AccountReader, readAllPages } from './reader.ts';
 import type { Listing } from './search-result.ts';
 import type { TerraformResource } from './state-file.ts';
 
@@ -18,11 +18,10 @@ interface DatastoreMember {
 export function readGlobalDatastores(pair: RegionPair, reader: AccountReader): Promise<Listing<CacheConfig>> {
   const elasticache = new ElastiCacheClient(createCliClientConfig(pair.standby));
   return reader.list(pair.standby, 'elasticache:DescribeGlobalReplicationGroups', async () => {
-    const datastores = await readAllPages(async (marker) => {
-      const input = { ShowMemberInfo: true, ...withMarker('Marker', marker) };
-      const page = await elasticache.send(new DescribeGlobalReplicationGroupsCommand(input));
-      return { items: page.GlobalReplicationGroups, next: page.Marker };
-    });
+    const datastores = await readAllPages(
+      paginateDescribeGlobalReplicationGroups({ client: elasticache }, { ShowMemberInfo: true }),
+      (page) => page.GlobalReplicationGroups,
+    );
     const members = datastores.flatMap(({ GlobalReplicationGroupId: globalDatastore = '', Members = [] }) =>
       Members.map((member) => ({
         globalDatastore,

@@ -1,15 +1,15 @@
 import {
-  DescribeListenersCommand,
-  DescribeRulesCommand,
   ElasticLoadBalancingV2Client,
   type Listener,
+  paginateDescribeListeners,
+  paginateDescribeRules,
   type Rule,
 } from '@aws-sdk/client-elastic-load-balancing-v2';
 import { createCliClientConfig } from '../aws-account.ts';
 import { findBalancersForGroups } from './balancers.ts';
 import type { AliasOrCname, RegionInventory } from './inventory.ts';
 import { indexBy } from './lookup.ts';
-import { type AccountReader, readAllPages, withMarker } from './reader.ts';
+import { type AccountReader, readAllPages } from './reader.ts';
 
 export async function readListeners(
   balancerArn: string,
@@ -18,11 +18,10 @@ export async function readListeners(
 ): Promise<readonly Listener[]> {
   const elb = new ElasticLoadBalancingV2Client(createCliClientConfig(region));
   const { items } = await reader.list(region, 'elasticloadbalancing:DescribeListeners', () =>
-    readAllPages(async (marker) => {
-      const input = { LoadBalancerArn: balancerArn, ...withMarker('Marker', marker) };
-      const page = await elb.send(new DescribeListenersCommand(input));
-      return { items: page.Listeners, next: page.NextMarker };
-    }),
+    readAllPages(
+      paginateDescribeListeners({ client: elb }, { LoadBalancerArn: balancerArn }),
+      (page) => page.Listeners,
+    ),
   );
   return items;
 }
@@ -68,10 +67,7 @@ export async function addListenerHostsAndPorts(
 async function readRules(ListenerArn: string, region: string, reader: AccountReader): Promise<readonly Rule[]> {
   const elb = new ElasticLoadBalancingV2Client(createCliClientConfig(region));
   const { items } = await reader.list(region, 'elasticloadbalancing:DescribeRules', () =>
-    readAllPages(async (marker) => {
-      const page = await elb.send(new DescribeRulesCommand({ ListenerArn, ...withMarker('Marker', marker) }));
-      return { items: page.Rules, next: page.NextMarker };
-    }),
+    readAllPages(paginateDescribeRules({ client: elb }, { ListenerArn }), (page) => page.Rules),
   );
   return items;
 }

@@ -1,14 +1,14 @@
-import { DescribeGlobalClustersCommand, RDSClient } from '@aws-sdk/client-rds';
+import { paginateDescribeGlobalClusters, RDSClient } from '@aws-sdk/client-rds';
 import {
-  ListHealthChecksCommand,
-  ListHostedZonesCommand,
   ListResourceRecordSetsCommand,
   type ListResourceRecordSetsCommandInput,
   type ListResourceRecordSetsCommandOutput,
+  paginateListHealthChecks,
+  paginateListHostedZones,
   type ResourceRecordSet,
   Route53Client,
 } from '@aws-sdk/client-route-53';
-import { ListBucketsCommand, S3Client } from '@aws-sdk/client-s3';
+import { paginateListBuckets, S3Client } from '@aws-sdk/client-s3';
 import { formatRoutingPolicy } from '../../core/aws/record-sets.ts';
 import { createCliClientConfig } from '../aws-account.ts';
 import type { RegionPair } from '../usage.ts';
@@ -28,7 +28,7 @@ import {
 import { addListenerHostsAndPorts } from './listeners.ts';
 import { readRegion } from './read-region.ts';
 import { readStores } from './read-stores.ts';
-import { type AccountReader, readAllPages, withMarker } from './reader.ts';
+import { type AccountReader, readAllPages } from './reader.ts';
 import { addPairedScheduleRoles } from './schedules.ts';
 import { toCompleteListing, toPartialListing } from './search-result.ts';
 
@@ -89,10 +89,10 @@ export async function readAccount(
 
 /** Those with a member in one of the regions: every region answers for all of the account (RDS API reference). */
 async function readGlobalClusters(rds: RDSClient, regions: readonly string[]): Promise<readonly GlobalCluster[]> {
-  const globalClusters = await readAllPages(async (marker) => {
-    const page = await rds.send(new DescribeGlobalClustersCommand(withMarker('Marker', marker)));
-    return { items: page.GlobalClusters, next: page.Marker };
-  });
+  const globalClusters = await readAllPages(
+    paginateDescribeGlobalClusters({ client: rds }, {}),
+    (page) => page.GlobalClusters,
+  );
   const isInRegionPair = (arn: string | undefined): boolean => regions.includes(arn?.split(':')[3] ?? '');
   const clustersInPair = globalClusters.filter(({ GlobalClusterMembers = [] }) =>
     GlobalClusterMembers.some(({ DBClusterArn }) => isInRegionPair(DBClusterArn)),
@@ -107,10 +107,7 @@ async function readGlobalClusters(rds: RDSClient, regions: readonly string[]): P
 }
 
 async function readHostedZones(route53: Route53Client): Promise<readonly Zone[]> {
-  const zones = await readAllPages(async (marker) => {
-    const page = await route53.send(new ListHostedZonesCommand(withMarker('Marker', marker)));
-    return { items: page.HostedZones, next: page.NextMarker };
-  });
+  const zones = await readAllPages(paginateListHostedZones({ client: route53 }, {}), (page) => page.HostedZones);
   return zones.map((zone) => ({
     id: (zone.Id ?? '').replace('/hostedzone/', ''),
     name: normalizeHostName(zone.Name ?? ''),
@@ -159,10 +156,10 @@ function toAliasesAndCnames(recordSets: readonly ResourceRecordSet[], zone: Zone
 }
 
 async function readHealthChecks(route53: Route53Client): Promise<readonly HealthCheck[]> {
-  const healthChecks = await readAllPages(async (marker) => {
-    const page = await route53.send(new ListHealthChecksCommand(withMarker('Marker', marker)));
-    return { items: page.HealthChecks, next: page.NextMarker };
-  });
+  const healthChecks = await readAllPages(
+    paginateListHealthChecks({ client: route53 }, {}),
+    (page) => page.HealthChecks,
+  );
   return healthChecks.map(({ Id = '', HealthCheckConfig: config }) => ({
     id: Id,
     host: config?.FullyQualifiedDomainName,
@@ -179,12 +176,7 @@ async function readHealthChecks(route53: Route53Client): Promise<readonly Health
 }
 
 async function readBuckets(s3: S3Client): Promise<readonly Bucket[]> {
-  const buckets = await readAllPages(async (marker) => {
-    // With a parameter the answer says each bucket's region too (API reference, ListBuckets).
-    const page = await s3.send(
-      new ListBucketsCommand({ MaxBuckets: 1000, ...withMarker('ContinuationToken', marker) }),
-    );
-    return { items: page.Buckets, next: page.ContinuationToken };
-  });
+  // With a parameter the answer says each bucket's region too (API reference, ListBuckets).
+  const buckets = await readAllPages(paginateListBuckets({ client: s3 }, { MaxBuckets: 1000 }), (page) => page.Buckets);
   return buckets.map((bucket) => ({ name: bucket.Name ?? '', region: bucket.BucketRegion }));
 }

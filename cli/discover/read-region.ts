@@ -1,29 +1,29 @@
 import {
   ApplicationAutoScalingClient,
-  DescribeScalableTargetsCommand,
-  DescribeScheduledActionsCommand,
+  paginateDescribeScalableTargets,
+  paginateDescribeScheduledActions,
 } from '@aws-sdk/client-application-auto-scaling';
 import {
   AutoScalingClient,
-  DescribeAutoScalingGroupsCommand,
-  DescribeScheduledActionsCommand as DescribeGroupActionsCommand,
+  paginateDescribeAutoScalingGroups,
+  paginateDescribeScheduledActions as paginateDescribeGroupActions,
 } from '@aws-sdk/client-auto-scaling';
-import { DynamoDBClient, ListTablesCommand } from '@aws-sdk/client-dynamodb';
+import { DynamoDBClient, paginateListTables } from '@aws-sdk/client-dynamodb';
 import {
   DescribeServicesCommand,
   ECSClient,
-  ListClustersCommand,
-  ListServicesCommand,
+  paginateListClusters,
+  paginateListServices,
   type Service,
 } from '@aws-sdk/client-ecs';
 import {
-  DescribeLoadBalancersCommand,
-  DescribeTargetGroupsCommand,
   ElasticLoadBalancingV2Client,
+  paginateDescribeLoadBalancers,
+  paginateDescribeTargetGroups,
 } from '@aws-sdk/client-elastic-load-balancing-v2';
-import { DescribeDBClustersCommand, DescribeDBInstancesCommand, RDSClient } from '@aws-sdk/client-rds';
+import { paginateDescribeDBClusters, paginateDescribeDBInstances, RDSClient } from '@aws-sdk/client-rds';
 import { SchedulerClient } from '@aws-sdk/client-scheduler';
-import { ListSecretsCommand, SecretsManagerClient } from '@aws-sdk/client-secrets-manager';
+import { paginateListSecrets, SecretsManagerClient } from '@aws-sdk/client-secrets-manager';
 import { listServiceTargetGroups } from '../../core/aws/target-groups.ts';
 import { createCliClientConfig } from '../aws-account.ts';
 import { getLastArnSegment } from './attributes.ts';
@@ -41,7 +41,7 @@ import {
   type UnmovedResource,
 } from './inventory.ts';
 import { readTriggers } from './read-triggers.ts';
-import { type AccountReader, readAllPages, withMarker } from './reader.ts';
+import { type AccountReader, readAllPages } from './reader.ts';
 import { readSchedules } from './schedules.ts';
 import { type Listing, toPartialListing } from './search-result.ts';
 
@@ -95,10 +95,7 @@ export async function readRegion(region: string, reader: AccountReader): Promise
 
 /** Returns the database instances that are in no cluster, such as read replicas. */
 async function readStandaloneDbInstances(rds: RDSClient): Promise<readonly UnmovedResource[]> {
-  const instances = await readAllPages(async (marker) => {
-    const page = await rds.send(new DescribeDBInstancesCommand(withMarker('Marker', marker)));
-    return { items: page.DBInstances, next: page.Marker };
-  });
+  const instances = await readAllPages(paginateDescribeDBInstances({ client: rds }, {}), (page) => page.DBInstances);
   return instances
     .filter((each) => each.DBClusterIdentifier === undefined)
     .map((each) => ({
@@ -110,10 +107,7 @@ async function readStandaloneDbInstances(rds: RDSClient): Promise<readonly Unmov
 }
 
 async function readDatabaseClusters(rds: RDSClient): Promise<readonly DatabaseCluster[]> {
-  const clusters = await readAllPages(async (marker) => {
-    const page = await rds.send(new DescribeDBClustersCommand(withMarker('Marker', marker)));
-    return { items: page.DBClusters, next: page.Marker };
-  });
+  const clusters = await readAllPages(paginateDescribeDBClusters({ client: rds }, {}), (page) => page.DBClusters);
   return clusters.map((each) => ({
     id: normalizeRdsId(each.DBClusterIdentifier),
     arn: each.DBClusterArn ?? '',
@@ -129,19 +123,13 @@ const MAX_SERVICES_PER_CALL = 10;
 
 async function readEcsServices(ecs: ECSClient, region: string, reader: AccountReader): Promise<Listing<EcsService>> {
   const clusters = await reader.list(region, 'ecs:ListClusters', () =>
-    readAllPages(async (marker) => {
-      const page = await ecs.send(new ListClustersCommand(withMarker('nextToken', marker)));
-      return { items: page.clusterArns, next: page.nextToken };
-    }),
+    readAllPages(paginateListClusters({ client: ecs }, {}), (page) => page.clusterArns),
   );
   const ecsServices: EcsService[] = [];
   let isComplete = clusters.isComplete;
   for (const cluster of clusters.items) {
     const arns = await reader.list(region, 'ecs:ListServices', () =>
-      readAllPages(async (marker) => {
-        const page = await ecs.send(new ListServicesCommand({ cluster, ...withMarker('nextToken', marker) }));
-        return { items: page.serviceArns, next: page.nextToken };
-      }),
+      readAllPages(paginateListServices({ client: ecs }, { cluster }), (page) => page.serviceArns),
     );
     isComplete &&= arns.isComplete;
     for (let start = 0; start < arns.items.length; start += MAX_SERVICES_PER_CALL) {
@@ -174,12 +162,10 @@ function getTargetGroupFields(service: Service) {
 }
 
 async function readScalingTargets(scaling: ApplicationAutoScalingClient): Promise<readonly ScalingTarget[]> {
-  const scalableTargets = await readAllPages(async (marker) => {
-    const page = await scaling.send(
-      new DescribeScalableTargetsCommand({ ServiceNamespace: 'ecs', ...withMarker('NextToken', marker) }),
-    );
-    return { items: page.ScalableTargets, next: page.NextToken };
-  });
+  const scalableTargets = await readAllPages(
+    paginateDescribeScalableTargets({ client: scaling }, { ServiceNamespace: 'ecs' }),
+    (page) => page.ScalableTargets,
+  );
   return scalableTargets
     .filter((target) => target.ScalableDimension === 'ecs:service:DesiredCount')
     .map((target) => {
@@ -203,17 +189,16 @@ async function readScheduledScaling(region: string, reader: AccountReader): Prom
   const autoScaling = new AutoScalingClient(createCliClientConfig(region));
   const [serviceActions, groupActions] = await Promise.all([
     reader.list(region, 'application-autoscaling:DescribeScheduledActions', () =>
-      readAllPages(async (marker) => {
-        const input = { ServiceNamespace: 'ecs' as const, ...withMarker('NextToken', marker) };
-        const page = await appAutoScaling.send(new DescribeScheduledActionsCommand(input));
-        return { items: page.ScheduledActions, next: page.NextToken };
-      }),
+      readAllPages(
+        paginateDescribeScheduledActions({ client: appAutoScaling }, { ServiceNamespace: 'ecs' }),
+        (page) => page.ScheduledActions,
+      ),
     ),
     reader.list(region, 'autoscaling:DescribeScheduledActions', () =>
-      readAllPages(async (marker) => {
-        const page = await autoScaling.send(new DescribeGroupActionsCommand(withMarker('NextToken', marker)));
-        return { items: page.ScheduledUpdateGroupActions, next: page.NextToken };
-      }),
+      readAllPages(
+        paginateDescribeGroupActions({ client: autoScaling }, {}),
+        (page) => page.ScheduledUpdateGroupActions,
+      ),
     ),
   ]);
   const items = [
@@ -230,10 +215,10 @@ async function readScheduledScaling(region: string, reader: AccountReader): Prom
 }
 
 async function readScalingGroups(autoScaling: AutoScalingClient): Promise<readonly ScalingGroup[]> {
-  const scalingGroups = await readAllPages(async (marker) => {
-    const page = await autoScaling.send(new DescribeAutoScalingGroupsCommand(withMarker('NextToken', marker)));
-    return { items: page.AutoScalingGroups, next: page.NextToken };
-  });
+  const scalingGroups = await readAllPages(
+    paginateDescribeAutoScalingGroups({ client: autoScaling }, {}),
+    (page) => page.AutoScalingGroups,
+  );
   return scalingGroups.map((group) => ({
     name: group.AutoScalingGroupName ?? '',
     min: group.MinSize ?? 0,
@@ -245,10 +230,10 @@ async function readScalingGroups(autoScaling: AutoScalingClient): Promise<readon
 }
 
 async function readTargetGroups(elb: ElasticLoadBalancingV2Client): Promise<readonly TargetGroup[]> {
-  const targetGroups = await readAllPages(async (marker) => {
-    const page = await elb.send(new DescribeTargetGroupsCommand(withMarker('Marker', marker)));
-    return { items: page.TargetGroups, next: page.NextMarker };
-  });
+  const targetGroups = await readAllPages(
+    paginateDescribeTargetGroups({ client: elb }, {}),
+    (page) => page.TargetGroups,
+  );
   return targetGroups.map((group) => ({
     arn: group.TargetGroupArn ?? '',
     name: group.TargetGroupName ?? '',
@@ -258,10 +243,10 @@ async function readTargetGroups(elb: ElasticLoadBalancingV2Client): Promise<read
 }
 
 async function readLoadBalancers(elb: ElasticLoadBalancingV2Client): Promise<readonly LoadBalancer[]> {
-  const balancers = await readAllPages(async (marker) => {
-    const page = await elb.send(new DescribeLoadBalancersCommand(withMarker('Marker', marker)));
-    return { items: page.LoadBalancers, next: page.NextMarker };
-  });
+  const balancers = await readAllPages(
+    paginateDescribeLoadBalancers({ client: elb }, {}),
+    (page) => page.LoadBalancers,
+  );
   return balancers.map((balancer) => ({
     arn: balancer.LoadBalancerArn ?? '',
     name: balancer.LoadBalancerName ?? '',
@@ -273,13 +258,9 @@ async function readLoadBalancers(elb: ElasticLoadBalancingV2Client): Promise<rea
 }
 
 const readTableNames = (dynamodb: DynamoDBClient): Promise<readonly string[]> =>
-  readAllPages(async (marker) => {
-    const page = await dynamodb.send(new ListTablesCommand(withMarker('ExclusiveStartTableName', marker)));
-    return { items: page.TableNames, next: page.LastEvaluatedTableName };
-  });
+  readAllPages(paginateListTables({ client: dynamodb }, {}), (page) => page.TableNames);
 
 const readSecretNames = (secretsManager: SecretsManagerClient): Promise<readonly string[]> =>
-  readAllPages(async (marker) => {
-    const page = await secretsManager.send(new ListSecretsCommand(withMarker('NextToken', marker)));
-    return { items: page.SecretList?.flatMap((entry) => entry.Name ?? []), next: page.NextToken };
-  });
+  readAllPages(paginateListSecrets({ client: secretsManager }, {}), (page) =>
+    page.SecretList?.flatMap((entry) => entry.Name ?? []),
+  );

@@ -1,8 +1,8 @@
 import { EventBridgeClient, ListRulesCommand } from '@aws-sdk/client-eventbridge';
-import { LambdaClient, ListEventSourceMappingsCommand } from '@aws-sdk/client-lambda';
+import { LambdaClient, paginateListEventSourceMappings } from '@aws-sdk/client-lambda';
 import { createCliClientConfig } from '../aws-account.ts';
 import type { Trigger } from './inventory.ts';
-import { type AccountReader, readAllPages, withMarker } from './reader.ts';
+import { type AccountReader, paginate, readAllPages } from './reader.ts';
 import type { Listing } from './search-result.ts';
 import { getEventSourceName, getFunctionName } from './workers.ts';
 
@@ -12,16 +12,16 @@ export async function readTriggers(region: string, reader: AccountReader): Promi
   const lambda = new LambdaClient(createCliClientConfig(region));
   const [rules, mappings] = await Promise.all([
     reader.list(region, 'events:ListRules', () =>
-      readAllPages(async (marker) => {
-        const page = await events.send(new ListRulesCommand(withMarker('NextToken', marker)));
-        return { items: page.Rules, next: page.NextToken };
-      }),
+      readAllPages(
+        paginate(
+          (NextToken) => events.send(new ListRulesCommand({ NextToken })),
+          (page) => page.NextToken,
+        ),
+        (page) => page.Rules,
+      ),
     ),
     reader.list(region, 'lambda:ListEventSourceMappings', () =>
-      readAllPages(async (marker) => {
-        const page = await lambda.send(new ListEventSourceMappingsCommand(withMarker('Marker', marker)));
-        return { items: page.EventSourceMappings, next: page.NextMarker };
-      }),
+      readAllPages(paginateListEventSourceMappings({ client: lambda }, {}), (page) => page.EventSourceMappings),
     ),
   ]);
   const items: readonly Trigger[] = [

@@ -13,7 +13,7 @@ export interface FailedRead {
 export class AccountReader {
   readonly failedReads: FailedRead[] = [];
 
-  /** `readPage`'s answer, a whole list; on failure an empty one that is not, and a line in `failedReads`. */
+  /** Returns the whole list. If `read` fails, it returns an empty, partial one, and adds to `failedReads`. */
   async list<T>(region: string, action: string, read: () => Promise<readonly T[]>): Promise<Listing<T>> {
     try {
       return toCompleteListing(await read());
@@ -28,21 +28,30 @@ export class AccountReader {
 /** A list longer than this is a defect of the service: no account has that many. */
 const MAX_PAGES = 200;
 
-/** All pages of a list: `readPage` gets the marker of the page before and gives items and the next marker. */
-export async function readAllPages<T>(
-  readPage: (marker: string | undefined) => Promise<{ items: readonly T[] | undefined; next: string | undefined }>,
-): Promise<readonly T[]> {
-  const allItems: T[] = [];
-  let marker: string | undefined;
-  for (let page = 0; page < MAX_PAGES; page += 1) {
-    const { items, next } = await readPage(marker);
-    allItems.push(...(items ?? []));
-    if (next === undefined || next === '') return allItems;
-    marker = next;
+/** Returns the items of all pages. */
+export async function readAllPages<Page, Item>(
+  pages: AsyncIterable<Page>,
+  getItems: (page: Page) => readonly Item[] | undefined,
+): Promise<readonly Item[]> {
+  const items: Item[] = [];
+  let pageCount = 0;
+  for await (const page of pages) {
+    pageCount += 1;
+    if (pageCount > MAX_PAGES) throw new Error(`more than ${MAX_PAGES} pages`);
+    items.push(...(getItems(page) ?? []));
   }
-  throw new Error(`more than ${MAX_PAGES} pages`);
+  return items;
 }
 
-/** `{ Marker }` only where there is one: `exactOptionalPropertyTypes` and services alike refuse an undefined one. */
-export const withMarker = <K extends string>(key: K, marker: string | undefined): { [name in K]?: string } =>
-  (marker === undefined ? {} : { [key]: marker }) as { [name in K]?: string };
+/** Yields the pages of an API that has no paginator in the SDK. */
+export async function* paginate<Page>(
+  readPage: (marker: string | undefined) => Promise<Page>,
+  getNextMarker: (page: Page) => string | undefined,
+): AsyncIterable<Page> {
+  let marker: string | undefined;
+  do {
+    const page = await readPage(marker);
+    yield page;
+    marker = getNextMarker(page);
+  } while (marker);
+}

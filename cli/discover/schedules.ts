@@ -1,16 +1,13 @@
-import { GetScheduleCommand, ListSchedulesCommand, SchedulerClient } from '@aws-sdk/client-scheduler';
+import { GetScheduleCommand, paginateListSchedules, SchedulerClient } from '@aws-sdk/client-scheduler';
 import { parseRoleName } from '../../lambdas/aws/workers.ts';
 import { createCliClientConfig } from '../aws-account.ts';
 import type { RegionInventory, Schedule } from './inventory.ts';
 import { findCounterpart } from './names.ts';
-import { type AccountReader, readAllPages, withMarker } from './reader.ts';
+import { type AccountReader, readAllPages } from './reader.ts';
 
 /** All schedules of a region, of every group. Their roles are not in the list: `addPairedScheduleRoles` reads those that matter. */
 export async function readSchedules(scheduler: SchedulerClient): Promise<readonly Schedule[]> {
-  const summaries = await readAllPages(async (marker) => {
-    const page = await scheduler.send(new ListSchedulesCommand(withMarker('NextToken', marker)));
-    return { items: page.Schedules, next: page.NextToken };
-  });
+  const summaries = await readAllPages(paginateListSchedules({ client: scheduler }, {}), (page) => page.Schedules);
   return summaries.map((summary) => ({
     name: summary.Name ?? '',
     group: summary.GroupName ?? 'default',

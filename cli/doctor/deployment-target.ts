@@ -1,10 +1,10 @@
 import { DescribeTableCommand, DynamoDBClient } from '@aws-sdk/client-dynamodb';
-import { type FunctionConfiguration, LambdaClient, ListFunctionsCommand } from '@aws-sdk/client-lambda';
+import { type FunctionConfiguration, LambdaClient, paginateListFunctions } from '@aws-sdk/client-lambda';
 import type { OperationKind } from '../../core/base/kinds.ts';
 import * as names from '../../core/base/names.ts';
 import { isNotFoundError } from '../../lambdas/base/errors.ts';
 import { createCliClientConfig } from '../aws-account.ts';
-import { readAllPages, withMarker } from '../discover/reader.ts';
+import { readAllPages } from '../discover/reader.ts';
 
 export const getDeployedNames = (prefix: string) => ({
   table: names.getLedgerTableName(prefix),
@@ -26,10 +26,7 @@ export const NOT_DEPLOYED_ADVICE = { means: 'Muster is not (wholly) deployed', t
 
 export async function listDeployedFunctions(region: string, prefix: string): Promise<readonly FunctionConfiguration[]> {
   const lambda = new LambdaClient(createCliClientConfig(region));
-  const allFunctions = await readAllPages(async (marker) => {
-    const page = await lambda.send(new ListFunctionsCommand(withMarker('Marker', marker)));
-    return { items: page.Functions, next: page.NextMarker };
-  });
+  const allFunctions = await readAllPages(paginateListFunctions({ client: lambda }, {}), (page) => page.Functions);
   return allFunctions.filter((configuration) => configuration.FunctionName?.startsWith(`${prefix}-`));
 }
 

@@ -1,11 +1,11 @@
 import { type FunctionConfiguration, GetFunctionUrlConfigCommand, LambdaClient } from '@aws-sdk/client-lambda';
-import { DescribeStateMachineCommand, ListStateMachinesCommand, SFNClient } from '@aws-sdk/client-sfn';
+import { DescribeStateMachineCommand, paginateListStateMachines, SFNClient } from '@aws-sdk/client-sfn';
 import type { Config } from '../../core/base/config/schema.ts';
 import { listChangedSections } from '../../core/base/config/stamp.ts';
 import { OPERATION_KINDS, type OperationKind } from '../../core/base/kinds.ts';
 import { MAIN_FUNCTIONS } from '../../core/operations/functions.ts';
 import { createCliClientConfig } from '../aws-account.ts';
-import { readAllPages, withMarker } from '../discover/reader.ts';
+import { readAllPages } from '../discover/reader.ts';
 import {
   DEPLOY_COMMAND,
   type DeploymentTarget,
@@ -217,10 +217,7 @@ function checkStateMachine(
     region,
     action: 'states:DescribeStateMachine',
     read: async () => {
-      const machines = await readAllPages(async (marker) => {
-        const page = await sfn.send(new ListStateMachinesCommand(withMarker('nextToken', marker)));
-        return { items: page.stateMachines, next: page.nextToken };
-      });
+      const machines = await readAllPages(paginateListStateMachines({ client: sfn }, {}), (page) => page.stateMachines);
       const stateMachineArn = machines.find((item) => item.name === machineName)?.stateMachineArn;
       return stateMachineArn === undefined ? undefined : sfn.send(new DescribeStateMachineCommand({ stateMachineArn }));
     },

@@ -1,9 +1,9 @@
-import { ListObjectsV2Command, S3Client } from '@aws-sdk/client-s3';
+import { paginateListObjectsV2, S3Client } from '@aws-sdk/client-s3';
 import type { Config } from '../../core/base/config/schema.ts';
 import { getRunbookBucketName } from '../../core/base/names.ts';
 import { renderRunbook } from '../../core/features/runbook/runbook.ts';
 import { createCliClientConfig } from '../aws-account.ts';
-import { readAllPages, withMarker } from '../discover/reader.ts';
+import { readAllPages } from '../discover/reader.ts';
 import { type DeploymentTarget, getDeployedNames } from './deployment-target.ts';
 import { type DoctorFinding, ok, runAwsCheck, warn } from './finding.ts';
 
@@ -48,10 +48,9 @@ async function readObjectKeys(
   region: string,
 ): Promise<readonly (string | undefined)[]> {
   const s3 = new S3Client(createCliClientConfig(region));
-  const objects = await readAllPages(async (marker) => {
-    const input = { Bucket: bucket, ExpectedBucketOwner: account, ...withMarker('ContinuationToken', marker) };
-    const page = await s3.send(new ListObjectsV2Command(input));
-    return { items: page.Contents, next: page.NextContinuationToken };
-  });
+  const objects = await readAllPages(
+    paginateListObjectsV2({ client: s3 }, { Bucket: bucket, ExpectedBucketOwner: account }),
+    (page) => page.Contents,
+  );
   return objects.map(({ Key }) => Key);
 }

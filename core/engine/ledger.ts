@@ -221,7 +221,7 @@ export interface EventData {
   'home-observed': { readonly verdict: HomeVerdict; readonly says: string };
   /** The users as the reconciler observes them every minute of a move. Written when that changes. */
   'users-observed': UsersObserved;
-  /** During a planned move, a region was lost or answers again (`isLost` in core/plan/placement.ts). */
+  /** During a planned move, a region was lost or answers again (`isRegionLost` in core/plan/placement.ts). */
   'region-observed': { readonly region: string; readonly isLost: boolean };
   /**
    * How many operations are in flight, rounded up to a power of two. Written when that changes enough (pace.ts). 1 if

@@ -1,6 +1,12 @@
 import type { AccountConfig } from '../../core/base/access.ts';
 import { type CallingFunction, type Credentials, getOrRenewCredentials } from './account-credentials.ts';
-import { type ClientOptions, createClientConfig, type RetryPolicy, STANDARD_RETRY } from './clients.ts';
+import {
+  type ClientOptions,
+  createBestEffortRetry,
+  createClientConfig,
+  type RetryPolicy,
+  STANDARD_RETRY,
+} from './clients.ts';
 import { readEnvironment } from './environment.ts';
 
 interface HasAccount {
@@ -15,6 +21,10 @@ export const getClientOptions = ({ account }: HasAccount, retryPolicy: RetryPoli
       ? undefined
       : { id: account.id, getCredentials: () => getAccountCredentials(account, retryPolicy) },
 });
+
+/** Returns the settings of a call that gets one try. */
+export const getBestEffortOptions = (app: HasAccount, timeout_ms: number): ClientOptions =>
+  getClientOptions(app, createBestEffortRetry(timeout_ms));
 
 /**
  * Assumes the role in an application's account now, so that later calls do not wait for it. Throws if STS refuses or

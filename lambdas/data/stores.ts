@@ -5,8 +5,8 @@ import { known, type Observed, unknown } from '../../core/base/observed.ts';
 import type { ReplicationDirection } from '../../core/data/store.ts';
 import { getMetricsClient } from '../aws/metric-data.ts';
 import { readMetricSeriesGroups, type SeriesSelector } from '../aws/series.ts';
-import { getClientOptions } from '../base/client-options.ts';
-import { createBestEffortRetry, type RetryPolicy } from '../base/clients.ts';
+import { getBestEffortOptions, getClientOptions } from '../base/client-options.ts';
+import type { RetryPolicy } from '../base/clients.ts';
 import { formatNoAnswer, toObserved, tryCall } from '../base/errors.ts';
 import { startWaitBudget, withWaitBudget } from '../base/wait-budget.ts';
 import { listTableSeriesSelectors, observeTable } from './dynamodb-table/table.ts';
@@ -39,7 +39,7 @@ export async function observeStores(
   { sourceTimeout_ms, targetRetry, deadline_ms, failedCopiesSince_ms }: ObserveStoresOptions,
 ): Promise<readonly Observed<StoreObserved>[]> {
   const clientOptions = {
-    from: getClientOptions(app, createBestEffortRetry(sourceTimeout_ms)),
+    from: getBestEffortOptions(app, sourceTimeout_ms),
     to: getClientOptions(app, targetRetry),
   };
   const { from } = direction;

@@ -58,7 +58,7 @@ import { verify } from '../steps/verify/step.ts';
 type StepRunner = (input: StepInput, deps: PollDependencies & PagingDependencies) => Promise<StepResult>;
 
 const toStepRunner =
-  <Observation, Action, Data>(step: Step<Observation, Action, Data>): StepRunner =>
+  (step: Step): StepRunner =>
   (input, deps) =>
     pollStep(step, input, deps);
 

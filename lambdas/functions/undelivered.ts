@@ -8,7 +8,8 @@ import { config } from '../base/config.ts';
 import { readEnvironment } from '../base/environment.ts';
 import { logInfo } from '../base/log.ts';
 import { readBotToken, readSigningSecret } from '../base/secrets.ts';
-import { createSlack, isSlackSignatureValid } from '../slack/slack.ts';
+import { isSignedWithKey } from '../slack/receiver/verify.ts';
+import { createSlack } from '../slack/slack.ts';
 import { parsePayload, type SlackPayload } from '../slack/slack-payloads.ts';
 
 /** https://docs.aws.amazon.com/lambda/latest/dg/invocation-async-retain-records.html */
@@ -54,7 +55,7 @@ function parseUndelivered(record: FailureRecord, signingSecret: string): Undeliv
   const { signed } = record.requestPayload;
   const sentAt_s = Number(signed.timestamp);
   // Verified at the time of sending, because a wait in a queue makes a signature old, but not wrong.
-  if (!isSlackSignatureValid(signed, signingSecret, sentAt_s)) return undefined;
+  if (!isSignedWithKey(signed, signingSecret, 1000 * sentAt_s)) return undefined;
   if (Date.parse(record.timestamp) / 1000 - sentAt_s > MAX_REQUEST_AGE_S) return undefined;
   const payload = parsePayload(signed.body);
   if (payload === undefined || !matchesConfiguredApp(payload, config.slack)) return undefined;

@@ -7,8 +7,8 @@ import type { Topology } from '../../core/plan/topology.ts';
 import { createListenerClient } from '../aws/listener.ts';
 import { findSideByHeader } from '../aws/traffic.ts';
 import { resolveFirstAddress, sendHttpsRequest } from '../aws/web.ts';
-import { getClientOptions } from '../base/client-options.ts';
-import { type ClientOptions, createBestEffortRetry } from '../base/clients.ts';
+import { getBestEffortOptions } from '../base/client-options.ts';
+import type { ClientOptions } from '../base/clients.ts';
 import { formatConnectionError, isTlsError } from '../base/connection-errors.ts';
 import { toObserved, tryCall } from '../base/errors.ts';
 import { FENCE_MARKER } from '../compute/block-rule.ts';
@@ -27,8 +27,7 @@ export async function observeFrontDoors(
     probeHealth(app, undefined, timeout_ms, app.verify.regionHeader === undefined ? 1 : checkCount),
     probeHealth(app, 'standby', timeout_ms, checkCount),
     probeBehindPage(app, timeout_ms, checkCount),
-    app.listener &&
-      tryCall(isShowingStaticPage(app, app.listener, getClientOptions(app, createBestEffortRetry(timeout_ms)))),
+    app.listener && tryCall(isShowingStaticPage(app, app.listener, getBestEffortOptions(app, timeout_ms))),
   ]);
   return {
     users: { ...publicNameAnswer, at },

@@ -13,8 +13,7 @@ import {
 } from '../../core/plan/to-placement.ts';
 import { observeTraffic } from '../aws/traffic.ts';
 import { createWorkerClient } from '../aws/workers.ts';
-import { getClientOptions, preloadAccountCredentials } from '../base/client-options.ts';
-import { createBestEffortRetry } from '../base/clients.ts';
+import { getBestEffortOptions, preloadAccountCredentials } from '../base/client-options.ts';
 import { toObserved, tryCall } from '../base/errors.ts';
 import { getDatabaseClient } from '../data/kinds.ts';
 import { createFleetClients, type ObservationClients } from './fleet.ts';
@@ -76,10 +75,7 @@ type PendingClusterRead = Promise<TimedObservation<ClusterObserved>> | undefined
 function observeCluster({ app, clients, read }: PlacementReader, side: Side): PendingClusterRead {
   const part = getDatabaseRules(app).parts.find((resource) => resource.side === side);
   return (
-    part &&
-    read(() =>
-      clients.getDatabaseClient(app).observePart(part, getClientOptions(app, createBestEffortRetry(CALL_TIMEOUT_MS))),
-    )
+    part && read(() => clients.getDatabaseClient(app).observePart(part, getBestEffortOptions(app, CALL_TIMEOUT_MS)))
   );
 }
 
@@ -90,11 +86,7 @@ async function observeWriter(
 ): Promise<TimedObservation<WriterPlacement> | undefined> {
   const { standby } = app;
   const [globalCluster, homeCluster, standbyCluster] = await Promise.all([
-    read(() =>
-      clients
-        .getDatabaseClient(app)
-        .observeMembers(standby, getClientOptions(app, createBestEffortRetry(CALL_TIMEOUT_MS))),
-    ),
+    read(() => clients.getDatabaseClient(app).observeMembers(standby, getBestEffortOptions(app, CALL_TIMEOUT_MS))),
     ...pendingClusters,
   ]);
   if (standbyCluster === undefined) return undefined;
@@ -125,7 +117,7 @@ async function observeRegionResources(
   side: Side,
   pendingCluster: PendingClusterRead,
 ): Promise<Pick<RegionPlacement, 'cluster' | 'services' | 'workers'>> {
-  const clientOptions = getClientOptions(app, createBestEffortRetry(CALL_TIMEOUT_MS));
+  const clientOptions = getBestEffortOptions(app, CALL_TIMEOUT_MS);
   const observeByName = async <Resource extends { readonly name: string }, T>(
     resources: readonly Resource[],
     call: (resource: Resource) => Promise<T>,

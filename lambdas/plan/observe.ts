@@ -18,7 +18,7 @@ import type { Topology } from '../../core/plan/topology.ts';
 import { getTrafficRules } from '../../core/traffic/kinds.ts';
 import { observeRecordSets } from '../aws/records.ts';
 import { observeTraffic } from '../aws/traffic.ts';
-import { getClientOptions, preloadAccountCredentials } from '../base/client-options.ts';
+import { getBestEffortOptions, getClientOptions, preloadAccountCredentials } from '../base/client-options.ts';
 import { createBestEffortRetry, STANDARD_RETRY } from '../base/clients.ts';
 import { formatNoAnswer, toObservedOrThrottled, tryCall } from '../base/errors.ts';
 import { startStopwatch } from '../base/stopwatch.ts';
@@ -54,7 +54,7 @@ export async function sampleHome(
   const homeClient = (limits.clients ?? UNBATCHED_CLIENTS).getCapacityClient(
     app.home,
     'home',
-    getClientOptions(app, createBestEffortRetry(limits.home_ms)),
+    getBestEffortOptions(app, limits.home_ms),
   );
   const [probes, services] = await Promise.all([
     probeHomeAppAndDatabase(app, limits),
@@ -158,7 +158,7 @@ export async function observeTopology(
       traffic: await observeRouting(),
     };
   const { getCapacityClient } = limits.clients ?? UNBATCHED_CLIENTS;
-  const homeClient = getCapacityClient(app.home, 'home', getClientOptions(app, createBestEffortRetry(limits.home_ms)));
+  const homeClient = getCapacityClient(app.home, 'home', getBestEffortOptions(app, limits.home_ms));
   const standbyClient = getCapacityClient(app.standby, 'standby', getClientOptions(app, limits.standbyRetry));
   const timeoutResult = { ok: false, failure: { kind: 'silent', text: timeoutText } } as const;
   const observeServicesWith = (observe: CapacityClient['observe']): Promise<readonly ServiceReadResult[]> =>
@@ -243,7 +243,7 @@ export function observeAppDatabase(
   now_ms: number | undefined,
   limits?: Pick<ObservationLimits, 'home_ms' | 'standbyRetry' | 'clients'>,
 ): Promise<Topology['database']> {
-  const homeClientOptions = limits && getClientOptions(app, createBestEffortRetry(limits.home_ms));
+  const homeClientOptions = limits && getBestEffortOptions(app, limits.home_ms);
   const client = (limits?.clients ?? UNBATCHED_CLIENTS).getDatabaseClient(app);
   return client.observe(getClientOptions(app, limits?.standbyRetry ?? STANDARD_RETRY), {
     now_ms,

@@ -12,8 +12,7 @@ import type { Probe } from '../../core/plan/home.ts';
 import type { Topology } from '../../core/plan/topology.ts';
 import { findSideByHeader } from '../aws/traffic.ts';
 import { type ProbeResponse, resolveFirstAddress, sendHttpsRequest } from '../aws/web.ts';
-import { getClientOptions } from '../base/client-options.ts';
-import { createBestEffortRetry } from '../base/clients.ts';
+import { getBestEffortOptions } from '../base/client-options.ts';
 import { type AwsCallFailure, formatNoAnswer, toObserved, tryCall } from '../base/errors.ts';
 import { startStopwatch } from '../base/stopwatch.ts';
 import { startWaitBudget, withWaitBudget } from '../base/wait-budget.ts';
@@ -121,7 +120,7 @@ async function retryServerErrors<T>(
 /** Checks RDS and the database. Only RDS can report the database's own state. */
 async function probeDatabase(app: ApplicationConfig, part: DatabasePart, limits: ObservationLimits): Promise<Probe[]> {
   const { clients = UNBATCHED_CLIENTS, home_ms } = limits;
-  const clientOptions = getClientOptions(app, createBestEffortRetry(home_ms));
+  const clientOptions = getBestEffortOptions(app, home_ms);
   const result = await retryServerErrors(home_ms, () =>
     tryCall(clients.getDatabaseClient(app).observePart(part, clientOptions)),
   );

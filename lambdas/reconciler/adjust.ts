@@ -8,8 +8,7 @@ import { getRegionPlacement } from '../../core/plan/placement.ts';
 import { findDueHomeRestore, findDueRollback, findDueScaleIn } from '../../core/reconciler/due.ts';
 import { planIdleCapacity } from '../../core/slack/bake.ts';
 import { checkBakeEnd, isRefusedByGuard } from '../../core/steps/guard.ts';
-import { getClientOptions } from '../base/client-options.ts';
-import { createBestEffortRetry } from '../base/clients.ts';
+import { getBestEffortOptions } from '../base/client-options.ts';
 import { toFailureCause, toObserved, tryCall } from '../base/errors.ts';
 import { createCapacityClient } from '../compute/capacity.ts';
 import {
@@ -93,11 +92,7 @@ export async function endBake(history: ApplicationHistory, deps: ReconcilerDepen
   const { ledger } = deps;
   const { scaledIn: recordedScaleIn } = operation.home;
   const region = operation.plan.from;
-  const client = createCapacityClient(
-    region,
-    getSide(app, region),
-    getClientOptions(app, createBestEffortRetry(CALL_TIMEOUT_MS)),
-  );
+  const client = createCapacityClient(region, getSide(app, region), getBestEffortOptions(app, CALL_TIMEOUT_MS));
   const serviceResults = await Promise.all(app.services.map((service) => tryCall(client.observe(service))));
   const staticPageSettings = region === app.standby ? await listStaticPageSettings(history, deps, guard) : [];
   const settings = listPendingSettings(

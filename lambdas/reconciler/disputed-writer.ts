@@ -1,8 +1,7 @@
 import type { ApplicationConfig } from '../../core/base/config/schema.ts';
 import { listPossibleUserRegions, type Placement } from '../../core/plan/placement.ts';
 import { getWriterRegion } from '../../core/steps/guard.ts';
-import { getClientOptions } from '../base/client-options.ts';
-import { createBestEffortRetry } from '../base/clients.ts';
+import { getBestEffortOptions } from '../base/client-options.ts';
 import { tryCall } from '../base/errors.ts';
 import { getDatabaseClient } from '../data/kinds.ts';
 
@@ -21,7 +20,7 @@ export async function doBothRegionsClaimWriter(app: ApplicationConfig, placement
   if (getWriterRegion(placement) !== standby) return false;
   const observeHomeFrom = async (region: string) => {
     const membersResult = await tryCall(
-      getDatabaseClient(app).observeMembers(region, getClientOptions(app, createBestEffortRetry(CALL_TIMEOUT_MS))),
+      getDatabaseClient(app).observeMembers(region, getBestEffortOptions(app, CALL_TIMEOUT_MS)),
     );
     return membersResult.ok ? membersResult.value?.members.find((member) => member.region === home) : undefined;
   };

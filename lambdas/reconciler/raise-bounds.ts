@@ -13,8 +13,7 @@ import { applyPlanToApp } from '../../core/plan/targets.ts';
 import { findDueRollback, hasLaterPendingRollback } from '../../core/reconciler/due.ts';
 import { scaleOut } from '../../core/steps/scale-out/definition.ts';
 import { verify } from '../../core/steps/verify/definition.ts';
-import { getClientOptions } from '../base/client-options.ts';
-import { createBestEffortRetry } from '../base/clients.ts';
+import { getBestEffortOptions } from '../base/client-options.ts';
 import { toFailureCause, tryCall } from '../base/errors.ts';
 import { isRetryableRefusal } from '../base/retryable.ts';
 import { createCapacityClient } from '../compute/capacity.ts';
@@ -39,11 +38,7 @@ export async function retryScalingBounds(
   const { plan } = operation;
   const approvedApp = getApprovedAppOr(history.app, operation);
   const app = applyPlanToApp(plan, approvedApp);
-  const client = createCapacityClient(
-    plan.to,
-    'standby',
-    getClientOptions(app, createBestEffortRetry(CALL_TIMEOUT_MS)),
-  );
+  const client = createCapacityClient(plan.to, 'standby', getBestEffortOptions(app, CALL_TIMEOUT_MS));
   const services = app.services.filter(
     (service) => getComputeRules(service).hasSeparateBoundsApi && plan.without?.includes(service.name) !== true,
   );
@@ -92,11 +87,7 @@ export async function releaseHeldMinimums(
   const isRollbackDue = findDueRollback(history.operations, app, deps.now_ms) !== undefined;
   if (isRollbackDue && hasLaterPendingRollback(region, operation, history.operations, app)) return;
   if ((await guard.check({ kind: 'keep-capacity', region })) !== undefined) return;
-  const client = createCapacityClient(
-    region,
-    getSide(app, region),
-    getClientOptions(app, createBestEffortRetry(CALL_TIMEOUT_MS)),
-  );
+  const client = createCapacityClient(region, getSide(app, region), getBestEffortOptions(app, CALL_TIMEOUT_MS));
   const releaseMinimum = async ({ service: name, heldMin, minToRestore }: HeldMinimum): Promise<void> => {
     const service = app.services.find((candidate) => candidate.name === name);
     const observation = service && (await client.observe(service));

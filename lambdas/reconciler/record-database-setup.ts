@@ -1,6 +1,5 @@
 import { toCanonicalJson } from '../../core/base/canonical.ts';
-import { getClientOptions } from '../base/client-options.ts';
-import { createBestEffortRetry } from '../base/clients.ts';
+import { getBestEffortOptions } from '../base/client-options.ts';
 import { getRebuildClient } from '../data/kinds.ts';
 import type { ApplicationHistory, ReconcilerDependencies } from '../engine/recent-operations.ts';
 import { isInFlight } from './in-flight.ts';
@@ -19,7 +18,7 @@ export async function recordDatabaseSetup(
 ): Promise<void> {
   const isDue = new Date(now_ms).getUTCMinutes() === DUE_MINUTE_OF_HOUR;
   if (!isDue || isInFlight(operations[0])) return;
-  const client = getRebuildClient(app, getClientOptions(app, createBestEffortRetry(HOME_TIMEOUT_MS)));
+  const client = getRebuildClient(app, getBestEffortOptions(app, HOME_TIMEOUT_MS));
   const cluster = await client?.observeHome().catch(() => undefined);
   // A cluster that is being created or deleted does not have home's normal setup.
   if (cluster?.status !== 'available' || cluster.instances.length === 0) return;

@@ -6,8 +6,7 @@ import { getStepData } from '../../core/engine/step-data.ts';
 import { promoteDatabase } from '../../core/steps/promote-database/definition.ts';
 import { isForcedMove } from '../../core/steps/promote-database/forced.ts';
 import { findLastTimeKnownAsWriter } from '../../core/steps/rescue-snapshot/last-writer.ts';
-import { getClientOptions } from '../base/client-options.ts';
-import { createBestEffortRetry } from '../base/clients.ts';
+import { getBestEffortOptions } from '../base/client-options.ts';
 import { hashText } from '../base/digest.ts';
 import { type AwsCallFailure, tryCall } from '../base/errors.ts';
 import { isRetryableRefusal } from '../base/retryable.ts';
@@ -32,10 +31,9 @@ export async function preserveRescueSnapshot(
   const operation = findOperationToCheckForRescue(operations);
   if (operation === undefined || !isPollDue(deps.now_ms)) return;
   const { from } = operation.plan;
-  const client = getRebuildClient(
-    app,
-    getClientOptions(app, createBestEffortRetry(CALL_TIMEOUT_MS)),
-  )?.getRescueClient?.(from === app.home ? 'home' : 'standby');
+  const client = getRebuildClient(app, getBestEffortOptions(app, CALL_TIMEOUT_MS))?.getRescueClient?.(
+    from === app.home ? 'home' : 'standby',
+  );
   if (client === undefined) return;
   const { cluster, searchWindow_days } = client;
   const listResult = await tryCall(client.list());

@@ -11,8 +11,7 @@ import { getWriterRegion } from '../../core/steps/guard.ts';
 import { switchWorkers } from '../../core/steps/switch-workers/definition.ts';
 import { wasLateWorkerStarted } from '../../core/steps/switch-workers/started-later.ts';
 import { createWorkerClient } from '../aws/workers.ts';
-import { getClientOptions } from '../base/client-options.ts';
-import { createBestEffortRetry } from '../base/clients.ts';
+import { getBestEffortOptions } from '../base/client-options.ts';
 import { tryCall } from '../base/errors.ts';
 import { createCapacityClient } from '../compute/capacity.ts';
 import type { ApplicationHistory, ReconcilerDependencies } from '../engine/recent-operations.ts';
@@ -41,11 +40,7 @@ export async function retryWorkerStart(
   // The guard notices a writer that people have moved back only after a successful move.
   if (isRunning && writer !== null && getWriterRegion(placement) !== writer) return;
   const regionPlacement = getRegionPlacement(placement, region);
-  const clientArgs = [
-    region,
-    getSide(app, region),
-    getClientOptions(app, createBestEffortRetry(CALL_TIMEOUT_MS)),
-  ] as const;
+  const clientArgs = [region, getSide(app, region), getBestEffortOptions(app, CALL_TIMEOUT_MS)] as const;
   const pending = listPendingWorkers(operation, app);
   const unstartedWorkers = pending.workers.filter(({ name }) => {
     const observation = regionPlacement.workers[name];

@@ -18,7 +18,8 @@ import type { Dependencies } from '../engine/dependencies.ts';
 import { createLedger } from '../engine/ledger.ts';
 import { isSignedByAws, verifyCaller } from './caller.ts';
 import { CliResponder } from './cli-responder.ts';
-import { createSlack, isSlackSignatureValid, type Responder, type SlackFailure } from './slack.ts';
+import { isSignedWithKey } from './receiver/verify.ts';
+import { createSlack, type Responder, type SlackFailure } from './slack.ts';
 import { parsePayload, type SlackPayload } from './slack-payloads.ts';
 
 /** What the functions behind the receiver need to handle one request. */
@@ -53,8 +54,8 @@ export async function verifyRequest(
     readSigningSecret(environment),
     readBotToken(environment).catch(logAndUseEmptyToken),
   ]);
-  const isFromSlack = isSlackSignatureValid(signedRequest, signingSecret, now_s);
-  if (!isFromSlack && !isSlackSignatureValid(signedRequest, await readSelfTestKey(environment), now_s)) {
+  const isFromSlack = isSignedWithKey(signedRequest, signingSecret, 1000 * now_s);
+  if (!isFromSlack && !isSignedWithKey(signedRequest, await readSelfTestKey(environment), 1000 * now_s)) {
     throw new Error('the signature is not Slack’s, or too old: nothing was done');
   }
   const payload = parsePayload(signedRequest.body);

@@ -1,4 +1,4 @@
-import { createHash, createHmac, randomUUID, timingSafeEqual } from 'node:crypto';
+import { createHash, randomUUID } from 'node:crypto';
 import { LogLevel, WebClient } from '@slack/web-api';
 import { asObjectOrEmpty, asString, type JsonObject } from '../../core/base/json.ts';
 import type { Result } from '../../core/base/result.ts';
@@ -7,7 +7,6 @@ import { addChannelHint, withSlashCommand } from '../../core/base/slash-command.
 import { formatMilliseconds } from '../../core/base/units.ts';
 import type { Message, ModalView } from '../../core/engine/format/block-kit.ts';
 import { findChannelRefusal } from '../../core/slack/channel-state.ts';
-import type { SignedRequest } from '../../core/slack/inbound.ts';
 import { isTransientSlackError } from '../../core/slack/platform-errors.ts';
 import { fetchAndClose } from '../base/connections.ts';
 
@@ -304,24 +303,4 @@ async function fetchWithTimeout(url: string, init: RequestInit): Promise<Buffere
   } finally {
     clearTimeout(timer);
   }
-}
-
-const MAX_SIGNATURE_AGE_S = 5 * 60;
-const MAX_CLOCK_SKEW_S = 60;
-
-/**
- * Returns whether Slack signed this request, within the last 5 minutes.
- * https://docs.slack.dev/authentication/verifying-requests-from-slack
- * The receiver has verified it already. The next function verifies it again, so that a principal that may invoke it
- * cannot pose as Slack.
- */
-export function isSlackSignatureValid(signed: SignedRequest, signingSecret: string, now_s: number): boolean {
-  // Anyone can make an HMAC with an empty key.
-  if (signingSecret === '' || !/^\d{1,12}$/.test(signed.timestamp)) return false;
-  const age_s = now_s - Number(signed.timestamp);
-  if (!(age_s <= MAX_SIGNATURE_AGE_S && age_s >= -MAX_CLOCK_SKEW_S)) return false;
-  const hmac = createHmac('sha256', signingSecret).update(`v0:${signed.timestamp}:${signed.body}`, 'utf8');
-  const expected = Buffer.from(`v0=${hmac.digest('hex')}`);
-  const actual = Buffer.from(signed.signature);
-  return actual.length === expected.length && timingSafeEqual(actual, expected);
 }

@@ -8,8 +8,7 @@ import { listHealthCheckIds } from '../../core/traffic/record-health.ts';
 import { readHealthCheck } from '../aws/health-check.ts';
 import { getRoute53Retry, readRecordSets } from '../aws/records.ts';
 import { resolveFirstAddress } from '../aws/web.ts';
-import { getClientOptions } from '../base/client-options.ts';
-import { createBestEffortRetry } from '../base/clients.ts';
+import { getBestEffortOptions } from '../base/client-options.ts';
 import { type AwsCallFailure, tryCall } from '../base/errors.ts';
 import { getDatabaseClient } from '../data/kinds.ts';
 import type { Decision, StepContext } from '../engine/runner/step.ts';
@@ -80,7 +79,7 @@ async function findDatabaseCopyBlocker({
   now_ms,
 }: StepContext): Promise<MoveBlocker | undefined> {
   if (!needsWritesStopped(plan)) return undefined;
-  const database = await getDatabaseClient(app).observe(getClientOptions(app, createBestEffortRetry(CALL_TIMEOUT_MS)));
+  const database = await getDatabaseClient(app).observe(getBestEffortOptions(app, CALL_TIMEOUT_MS));
   if (database?.known !== true) return undefined;
   const obstacle = getMoveRules(plan).findCallObstacle?.(database.value, new Date(now_ms).toISOString());
   return (

@@ -9,19 +9,19 @@ import type { PauseOptions, PreviousObservation, Step, StepContext } from './ste
 import { finishStep, pauseStep } from './step-events.ts';
 
 /** One try of a step to come nearer to its end: it observes, decides and acts, with the operation as the ledger has it. */
-export interface Attempt<Observation, Action, Data> {
-  readonly step: Step<Observation, Action, Data>;
+export interface Attempt {
+  readonly step: Step;
   readonly input: StepInput;
   readonly deps: StepDependencies;
   readonly operation: Operation;
   /** When it began, Unix milliseconds. */
   readonly now_ms: number;
-  readonly previousObservation?: PreviousObservation<Observation> | undefined;
+  readonly previousObservation?: PreviousObservation | undefined;
 }
 
 /** `configuredApp` is the application as the operation's terms have it. */
-export function createStepContext<Observation, Action, Data>(
-  { step, deps, operation, now_ms }: Attempt<Observation, Action, Data>,
+export function createStepContext(
+  { step, deps, operation, now_ms }: Attempt,
   configuredApp: ApplicationConfig,
 ): StepContext {
   const state = operation.steps.get(step.definition.id);
@@ -36,15 +36,11 @@ export function createStepContext<Observation, Action, Data>(
 }
 
 /** Returns false if people are asked at the step's limit. */
-const isBestEffort = <Observation, Action, Data>({ step, operation }: Attempt<Observation, Action, Data>): boolean =>
+const isBestEffort = ({ step, operation }: Attempt): boolean =>
   step.atLimit === 'go-on' && step.needsDecisionAtLimit?.(operation) !== true;
 
 /** Ends a step that cannot reach its goal by itself: it asks people how to go on, or ends as unconfirmed. */
-export function pauseOrEndUnconfirmed<Observation, Action, Data>(
-  attempt: Attempt<Observation, Action, Data>,
-  why: string,
-  options?: PauseOptions,
-): Promise<StepResult> {
+export function pauseOrEndUnconfirmed(attempt: Attempt, why: string, options?: PauseOptions): Promise<StepResult> {
   const { step, deps, operation, now_ms } = attempt;
   return isBestEffort(attempt) && options?.isGate !== true
     ? finishStep(deps, operation, step.definition.id, 'unconfirmed', why)
@@ -55,7 +51,5 @@ export function pauseOrEndUnconfirmed<Observation, Action, Data>(
  * Returns why AWS refuses access to the application's account, which waiting does not change. Undefined for a
  * best-effort step, which ends with what it saw.
  */
-export const findAccessBlocker = <Observation, Action, Data>(
-  attempt: Attempt<Observation, Action, Data>,
-  { account }: StepContext['app'],
-): string | undefined => (isBestEffort(attempt) ? undefined : findAssumeRoleRefusal(account));
+export const findAccessBlocker = (attempt: Attempt, { account }: StepContext['app']): string | undefined =>
+  isBestEffort(attempt) ? undefined : findAssumeRoleRefusal(account);

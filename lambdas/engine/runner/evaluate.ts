@@ -24,9 +24,9 @@ import { holdIfWriterIsBack } from './writer-back.ts';
 /** Seconds until a failed check is repeated. The SDK's own retries have already waited before that. */
 const RETRY_OBSERVATION_S = 2;
 
-export type AttemptResult<Observation> = StepResult & {
+export type AttemptResult = StepResult & {
   /** What it saw. Set only if it made no change and wrote no event. */
-  readonly reusable?: { readonly observation: Observation };
+  readonly reusable?: { readonly observation: unknown };
   /** The step is paused, and a decision by people takes minutes. */
   readonly isPaused?: true;
   /** The least time from the beginning of this call to the next, in seconds. Only with `again`. */
@@ -34,9 +34,7 @@ export type AttemptResult<Observation> = StepResult & {
 };
 
 /** Observes, and carries out what the step decides. */
-export async function runAttempt<Observation, Action, Data>(
-  attempt: Attempt<Observation, Action, Data>,
-): Promise<AttemptResult<Observation>> {
+export async function runAttempt(attempt: Attempt): Promise<AttemptResult> {
   const { step, deps, operation } = attempt;
   const { id } = step.definition;
   const configuredApp = getApprovedApp(operation);
@@ -61,7 +59,7 @@ export async function runAttempt<Observation, Action, Data>(
   if (lostRegionResult !== undefined) return lostRegionResult;
   const writerBackResult = await holdIfWriterIsBack(attempt);
   if (writerBackResult !== undefined) return writerBackResult;
-  let evaluation: StepEvaluation<Observation, Action, Data>;
+  let evaluation: StepEvaluation;
   try {
     evaluation = await observeAndDecide(attempt, context, pendingStart);
   } catch (error) {
@@ -89,10 +87,7 @@ export async function runAttempt<Observation, Action, Data>(
 const isInUnlimitedWait = ({ state }: StepContext): boolean => state?.progress?.waitsFor !== undefined;
 
 /** Records the end of the wait, which may have taken hours. Returns the context in which the step has its full time. */
-async function endUnlimitedWait<Observation, Action, Data>(
-  attempt: Attempt<Observation, Action, Data>,
-  { configuredApp }: StepContext,
-): Promise<StepContext> {
+async function endUnlimitedWait(attempt: Attempt, { configuredApp }: StepContext): Promise<StepContext> {
   const { step, deps, operation } = attempt;
   const { id } = step.definition;
   await appendUnlessEnded(deps, operation, {
@@ -103,11 +98,11 @@ async function endUnlimitedWait<Observation, Action, Data>(
   return createStepContext({ ...attempt, operation: await requireOperation(deps, operation.id) }, configuredApp);
 }
 
-async function applyDecision<Observation, Action, Data>(
-  attempt: Attempt<Observation, Action, Data>,
+async function applyDecision(
+  attempt: Attempt,
   context: StepContext,
-  evaluation: StepEvaluation<Observation, Action, Data>,
-): Promise<AttemptResult<Observation>> {
+  evaluation: StepEvaluation,
+): Promise<AttemptResult> {
   const { step, deps, operation } = attempt;
   const { id } = step.definition;
   const { decision } = evaluation;
@@ -157,10 +152,10 @@ async function applyDecision<Observation, Action, Data>(
   }
 }
 
-async function applyWait<Observation, Action, Data>(
-  attempt: Attempt<Observation, Action, Data>,
+async function applyWait(
+  attempt: Attempt,
   context: StepContext,
-  { hasWrittenEvents, observation }: StepEvaluation<Observation, Action, Data>,
+  { hasWrittenEvents, observation }: StepEvaluation,
   {
     why: waitReason,
     every_s,
@@ -168,8 +163,8 @@ async function applyWait<Observation, Action, Data>(
     waitsForStep,
     ignoresTimeLimit,
     waitsFor,
-  }: Extract<Decision<Action, Data>, { do: 'wait' }>,
-): Promise<AttemptResult<Observation>> {
+  }: Extract<Decision, { do: 'wait' }>,
+): Promise<AttemptResult> {
   const giveUpReason =
     ignoresTimeLimit === true || (waitsForStep === true && !isPastStepLimit(attempt, context))
       ? findAccessBlocker(attempt, context.app)
@@ -186,25 +181,16 @@ async function applyWait<Observation, Action, Data>(
   return needsReload ? result : { ...result, reusable: { observation } };
 }
 
-export const isPastStepLimit = <Observation, Action, Data>(
-  { step, operation }: Attempt<Observation, Action, Data>,
-  { app, elapsed_s }: StepContext,
-): boolean => elapsed_s >= step.getTimeLimit_s(app, operation);
+export const isPastStepLimit = ({ step, operation }: Attempt, { app, elapsed_s }: StepContext): boolean =>
+  elapsed_s >= step.getTimeLimit_s(app, operation);
 
-const isPastStepOrOutageLimit = <Observation, Action, Data>(
-  attempt: Attempt<Observation, Action, Data>,
-  context: StepContext,
-): boolean =>
+const isPastStepOrOutageLimit = (attempt: Attempt, context: StepContext): boolean =>
   isPastStepLimit(attempt, context) ||
   (attempt.step.delaysUsers?.(context.operation) === true &&
     isOutageLimitExceeded(context.operation, context.state, context.now_ms));
 
 /** Returns why the step no longer waits, or undefined if it does. `formatTimeout` says it after the time limit. */
-function findReasonToGiveUp<Observation, Action, Data>(
-  attempt: Attempt<Observation, Action, Data>,
-  context: StepContext,
-  formatTimeout: () => string,
-): string | undefined {
+function findReasonToGiveUp(attempt: Attempt, context: StepContext, formatTimeout: () => string): string | undefined {
   return (
     findAccessBlocker(attempt, context.app) ?? (isPastStepOrOutageLimit(attempt, context) ? formatTimeout() : undefined)
   );
@@ -214,11 +200,7 @@ function findReasonToGiveUp<Observation, Action, Data>(
 const formatElapsed = ({ elapsed_s }: StepContext): string =>
   formatDuration(elapsed_s < 120 ? elapsed_s : 60 * Math.round(elapsed_s / 60));
 
-const recordStepStart = <Observation, Action, Data>({
-  step: { definition },
-  deps,
-  operation,
-}: Attempt<Observation, Action, Data>): Promise<void> =>
+const recordStepStart = ({ step: { definition }, deps, operation }: Attempt): Promise<void> =>
   appendUnlessEnded(deps, operation, {
     type: 'step-started',
     by: `step:${definition.id}`,
@@ -226,8 +208,8 @@ const recordStepStart = <Observation, Action, Data>({
   });
 
 /** Records now and then what the step waits for. Returns whether it did. */
-async function recordProgressIfDue<Observation, Action, Data>(
-  { step, deps, operation }: Attempt<Observation, Action, Data>,
+async function recordProgressIfDue(
+  { step, deps, operation }: Attempt,
   { state }: StepContext,
   progress: Omit<EventData['step-looked'], 'step'>,
 ): Promise<boolean> {
@@ -249,8 +231,8 @@ async function recordProgressIfDue<Observation, Action, Data>(
 }
 
 /** Records that AWS accepted an act and gave it up. It then no longer prevents an abort. */
-export async function recordIfAbandonedByAws<Observation, Action, Data>(
-  { step, deps, operation }: Attempt<Observation, Action, Data>,
+export async function recordIfAbandonedByAws(
+  { step, deps, operation }: Attempt,
   {
     cancelled: act,
     why,

@@ -9,11 +9,7 @@ import { appendUnlessEnded, pauseStep, repeatIn, toIsoTime } from './step-events
 /** The reconciler has had two runs by then. */
 const MAX_RECONCILER_WAIT_S = 150;
 
-export const findStepInterruption = <Observation, Action, Data>({
-  step,
-  operation,
-  now_ms,
-}: Attempt<Observation, Action, Data>): Interruption | undefined =>
+export const findStepInterruption = ({ step, operation, now_ms }: Attempt): Interruption | undefined =>
   step.definition.runsWithoutApproval ? undefined : findUnsettledInterruption(operation, toIsoTime(now_ms));
 
 /** Returns whether the application may be home, or the reconciler has not told in time. */
@@ -24,8 +20,8 @@ export const shouldAskAboutInterruption = ({ endedAt, backHomeEvidence }: Interr
  * Holds a step of a promote that Muster has lost sight of, until the reconciler has observed where the application is.
  * People are asked if it may be home, or if the reconciler does not tell.
  */
-export async function holdInterruptedStep<Observation, Action, Data>(
-  { step, deps, operation, now_ms }: Attempt<Observation, Action, Data>,
+export async function holdInterruptedStep(
+  { step, deps, operation, now_ms }: Attempt,
   interruption: Interruption,
 ): Promise<StepResult> {
   const { length_s, endedAt, backHomeEvidence } = interruption;

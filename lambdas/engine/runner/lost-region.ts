@@ -14,8 +14,8 @@ const GRACE_AFTER_RETRY_S = 120;
  * Asks people if a planned move needs a region that is lost. Every step needs the region that takes over, so it pauses.
  * A step that needs the region that is left asks about a forced plan. Returns undefined if the step may run.
  */
-export async function reactToLostRegion<Observation, Action, Data>(
-  { step, deps, operation, now_ms }: Attempt<Observation, Action, Data>,
+export async function reactToLostRegion(
+  { step, deps, operation, now_ms }: Attempt,
   context: StepContext,
 ): Promise<StepResult | undefined> {
   const { lostRegion, plan, rounds } = operation;

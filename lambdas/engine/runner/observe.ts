@@ -5,22 +5,22 @@ import { tryRecordObservedWriterMove } from './no-return.ts';
 import type { Decision, StepContext } from './step.ts';
 import { appendUnlessEnded, requireOperation } from './step-events.ts';
 
-export interface StepEvaluation<Observation, Action, Data> {
-  readonly decision: Decision<Action, Data>;
+export interface StepEvaluation {
+  readonly decision: Decision;
   /** The ledger got events that the operation of this attempt does not have. */
   readonly hasWrittenEvents: boolean;
-  readonly observation: Observation;
+  readonly observation: unknown;
 }
 
 /**
  * Observes and decides. News is in the ledger before the step acts on it, and has its place before or after an abort.
  * `pendingStart` settles when the start of the step is in the ledger.
  */
-export async function observeAndDecide<Observation, Action, Data>(
-  { step, deps, operation, previousObservation }: Attempt<Observation, Action, Data>,
+export async function observeAndDecide(
+  { step, deps, operation, previousObservation }: Attempt,
   context: StepContext,
   pendingStart?: Promise<void>,
-): Promise<StepEvaluation<Observation, Action, Data>> {
+): Promise<StepEvaluation> {
   const [observation] = await Promise.all([
     awaitWithinObserveLimit(step.observe(context, previousObservation), deps),
     pendingStart,
@@ -36,10 +36,10 @@ export async function observeAndDecide<Observation, Action, Data>(
 }
 
 /** Rejects before Lambda ends the function, so that the step can say what it waits for and keep its own limit. */
-async function awaitWithinObserveLimit<Observation>(
-  observation: Promise<Observation>,
+async function awaitWithinObserveLimit(
+  observation: Promise<unknown>,
   { getNow_ms, observeUntil_ms }: StepDependencies,
-): Promise<Observation> {
+): Promise<unknown> {
   if (observeUntil_ms === undefined) return observation;
   const wrappedObservation = observation.then((value) => ({ value }));
   const result = await withWaitBudget(

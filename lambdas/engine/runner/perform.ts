@@ -26,18 +26,15 @@ import { verifyApprovals } from './verify-votes.ts';
 
 export const CHANGES_ACCEPTED_RESULT: StepResult = { status: 'again', wait_s: 1 };
 
-export const wasChangeTried = <Action>(
-  stepChange: StepChange<Action>,
-  state: StepState | undefined,
-  triedSince = '',
-): boolean => state?.acts.some((entry) => isSameAct(entry.act, stepChange.act) && entry.at >= triedSince) === true;
+export const wasChangeTried = (stepChange: StepChange, state: StepState | undefined, triedSince = ''): boolean =>
+  state?.acts.some((entry) => isSameAct(entry.act, stepChange.act) && entry.at >= triedSince) === true;
 
 /** Records the changes of one attempt, makes them in parallel, and records AWS's answers. */
-export async function performChanges<Observation, Action, Data>(
-  step: Step<Observation, Action, Data>,
+export async function performChanges(
+  step: Step,
   deps: StepDependencies,
   context: StepContext,
-  changes: readonly StepChange<Action>[],
+  changes: readonly StepChange[],
   pauseOrEnd: (why: string, options?: PauseOptions) => Promise<StepResult>,
 ): Promise<StepResult> {
   const { operation } = context;
@@ -82,11 +79,11 @@ export async function performChanges<Observation, Action, Data>(
  * Writes each change before its call. A second try needs no second entry, unless people have decided something since: the
  * state to restore may differ by then.
  */
-async function recordChanges<Action>(
+async function recordChanges(
   stepId: StepId,
   deps: StepDependencies,
   { operation, state }: StepContext,
-  changes: readonly StepChange<Action>[],
+  changes: readonly StepChange[],
   wereUsersServed: boolean | undefined,
 ): Promise<void> {
   for (const stepChange of changes) {
@@ -108,11 +105,11 @@ async function recordChanges<Action>(
 }
 
 /** Records AWS's refusal of a change. Returns undefined if the next attempt may make the change again. */
-async function handleFailedChange<Observation, Action, Data>(
-  step: Step<Observation, Action, Data>,
+async function handleFailedChange(
+  step: Step,
   deps: StepDependencies,
   context: StepContext,
-  stepChange: StepChange<Action>,
+  stepChange: StepChange,
   error: unknown,
   pauseOrEnd: (why: string, options?: PauseOptions) => Promise<StepResult>,
 ): Promise<StepResult | undefined> {
@@ -153,11 +150,11 @@ async function handleFailedChange<Observation, Action, Data>(
  * reads afterwards, so at least one sees the other. An irreversible change takes its place before or after the abort,
  * and gives way to an earlier one.
  */
-async function tryClaimChanges<Action>(
+async function tryClaimChanges(
   stepId: StepId,
   deps: StepDependencies,
   { operation, state }: StepContext,
-  changes: readonly StepChange<Action>[],
+  changes: readonly StepChange[],
 ): Promise<boolean> {
   const reloaded = await requireOperation(deps, operation.id);
   let isAllowed = reloaded.abort === undefined && reloaded.ended === undefined;
@@ -180,11 +177,11 @@ async function tryClaimChanges<Action>(
 }
 
 /** Records once that AWS accepted an irreversible call. If AWS gives the move up later, that is no refusal. */
-const recordCallAccepted = <Action>(
+const recordCallAccepted = (
   deps: StepDependencies,
   operation: Operation,
   stepId: StepId,
-  { act, change }: StepChange<Action>,
+  { act, change }: StepChange,
 ): Promise<void> =>
   appendUnlessEnded(deps, operation, {
     type: 'step-accepted',

@@ -27,11 +27,7 @@ const MAX_SLEEP_S = 20;
  * second. A turn of the state machine for each check would fill most of its history. All state is in the ledger, so a
  * crash here loses nothing.
  */
-export async function pollStep<Observation, Action, Data>(
-  step: Step<Observation, Action, Data>,
-  input: StepInput,
-  baseDeps: PollDependencies,
-): Promise<StepResult> {
+export async function pollStep(step: Step, input: StepInput, baseDeps: PollDependencies): Promise<StepResult> {
   const invokedAt_ms = baseDeps.getNow_ms();
   const deps = {
     ...baseDeps,
@@ -41,7 +37,7 @@ export async function pollStep<Observation, Action, Data>(
   const isOutOfTime = (): boolean => deps.getNow_ms() - invokedAt_ms >= MAX_POLLING_MS;
   let ledgerReadAt_ms = 0;
   let cachedOperation: Operation | undefined;
-  let lastFullObservation: PreviousObservation<Observation> | undefined;
+  let lastFullObservation: PreviousObservation | undefined;
   let throttleCount = 0;
   for (let isFirstPoll = true; ; isFirstPoll = false) {
     const pollStart_ms = deps.getNow_ms();
@@ -86,11 +82,7 @@ export async function pollStep<Observation, Action, Data>(
  * Returns the seconds between two checks. They vary by 10 %, so that operations which share AWS's rate limits do not
  * check at the same moment.
  */
-function getJitteredMinInterval_s<Observation, Action, Data>(
-  step: Step<Observation, Action, Data>,
-  operation: Operation,
-  { config, getRandom }: PollDependencies,
-): number {
+function getJitteredMinInterval_s(step: Step, operation: Operation, { config, getRandom }: PollDependencies): number {
   const app = config.applications[operation.application];
   const minInterval_s = getMinPollInterval_s(operation.inFlight, app === undefined ? 1 : step.countCallsPerPoll?.(app));
   return minInterval_s <= 1 ? minInterval_s : minInterval_s * (0.9 + getRandom() / 5);

@@ -81,8 +81,8 @@ const MAX_PREFLIGHT_AGE_S = 10;
  * Asks for a new approval before an irreversible call if the approval or its facts are too old, or if Muster's own no
  * longer holds. Returns undefined if it is still valid.
  */
-export async function askAgainIfApprovalStale<Observation, Action, Data>(
-  step: Step<Observation, Action, Data>,
+export async function askAgainIfApprovalStale(
+  step: Step,
   deps: StepDependencies,
   context: StepContext,
   irreversibleActs: readonly Act[],
@@ -140,8 +140,8 @@ function hadApprovalEndedBy(operation: Operation, stepId: StepId, at_ms: number)
  * Plans again and asks people, unless they have declined that or let it expire. With `lostRegion`, it asks only about a
  * forced plan, and returns undefined if the region's APIs answer after all.
  */
-export async function replanAndAsk<Observation, Action, Data>(
-  step: Step<Observation, Action, Data>,
+export async function replanAndAsk(
+  step: Step,
   deps: StepDependencies,
   context: StepContext,
   why: string,

@@ -43,7 +43,7 @@ import { verifyApprovals } from './verify-votes.ts';
 import { holdIfWriterIsBack } from './writer-back.ts';
 
 /** The result of an attempt, and what the next one may reuse (poll.ts). */
-type RunResult<Observation> = AttemptResult<Observation> & {
+type RunResult = AttemptResult & {
   /** The operation as the ledger had it when this attempt began. Only with `again`. */
   readonly operation?: Operation;
   /** AWS throttled something that it asked. */
@@ -55,8 +55,8 @@ type RunResult<Observation> = AttemptResult<Observation> & {
  * records it first. `cachedOperation` is an operation that was read a moment ago and is still good for one check. `previousObservation` is what
  * the last check saw.
  */
-export async function runStep<Observation, Action, Data>(
-  step: Step<Observation, Action, Data>,
+export async function runStep(
+  step: Step,
   input: StepInput,
   deps: StepDependencies,
   {
@@ -64,9 +64,9 @@ export async function runStep<Observation, Action, Data>(
     previousObservation,
   }: {
     readonly cachedOperation?: Operation | undefined;
-    readonly previousObservation?: PreviousObservation<Observation> | undefined;
+    readonly previousObservation?: PreviousObservation | undefined;
   } = {},
-): Promise<RunResult<Observation>> {
+): Promise<RunResult> {
   const operation =
     cachedOperation ?? (await recordRoundIfDecided(deps, await requireOperation(deps, input.operation)));
   const attempt = { step, input, deps, operation, now_ms: deps.getNow_ms(), previousObservation };
@@ -85,9 +85,7 @@ export async function runStep<Observation, Action, Data>(
 }
 
 /** Checks only if the ledger allows it: what people decided, and what came before, has its turn first. */
-async function runIfAllowed<Observation, Action, Data>(
-  attempt: Attempt<Observation, Action, Data>,
-): Promise<AttemptResult<Observation>> {
+async function runIfAllowed(attempt: Attempt): Promise<AttemptResult> {
   const { step, deps, operation, now_ms } = attempt;
   const { id, runsWithoutApproval } = step.definition;
   const verdict = evaluateGate(deps.config, operation, id, toIsoTime(now_ms));
@@ -124,9 +122,7 @@ async function runIfAllowed<Observation, Action, Data>(
 }
 
 /** An operation that waits for its wave asks about a lost region at once. So one question covers all waves. */
-async function holdForEarlierWaves<Observation, Action, Data>(
-  attempt: Attempt<Observation, Action, Data>,
-): Promise<StepResult | undefined> {
+async function holdForEarlierWaves(attempt: Attempt): Promise<StepResult | undefined> {
   const { step, deps, operation } = attempt;
   const app = getApprovedApp(operation);
   if (step.awaitEarlierWaves === undefined || app === undefined || !isAwaitingWave(operation)) return undefined;
@@ -139,9 +135,7 @@ async function holdForEarlierWaves<Observation, Action, Data>(
  * Checks, and does so again right after an accepted act, because the change often shows at once. Then it reads the
  * ledger again, because the operation from before does not have the act.
  */
-async function attemptAndRecheck<Observation, Action, Data>(
-  attempt: Attempt<Observation, Action, Data>,
-): Promise<AttemptResult<Observation>> {
+async function attemptAndRecheck(attempt: Attempt): Promise<AttemptResult> {
   const result = await runAttempt(attempt);
   if (result !== CHANGES_ACCEPTED_RESULT) return result;
   const { step, deps, input } = attempt;
@@ -170,9 +164,7 @@ const matchesApprovedPlan = (
  * Re-checks a paused step. Returns a result if the problem is resolved or the question is obsolete, otherwise
  * undefined.
  */
-async function recheckPausedStep<Observation, Action, Data>(
-  attempt: Attempt<Observation, Action, Data>,
-): Promise<StepResult | undefined> {
+async function recheckPausedStep(attempt: Attempt): Promise<StepResult | undefined> {
   const { step, deps, operation, now_ms } = attempt;
   const { id } = step.definition;
   const configuredApp = getApprovedApp(operation);

@@ -41,13 +41,13 @@ export interface StepContext {
   readonly responseCache?: ResponseCache;
 }
 
-export interface PreviousObservation<Observation> {
+export interface PreviousObservation<Observation = unknown> {
   readonly observation: Observation;
   readonly at_ms: number;
 }
 
 /** One absolute change, as data. The ledger records it before it is made. */
-export interface StepChange<Action> {
+export interface StepChange<Action = unknown> {
   readonly action: Action;
   /** The same change is always the same act in the ledger. */
   readonly act: Act;
@@ -64,7 +64,7 @@ export interface StepChange<Action> {
   readonly closesAbort?: boolean;
 }
 
-export const isOrderedWithAbort = <Action>({ noReturn, closesAbort }: StepChange<Action>): boolean =>
+export const isOrderedWithAbort = ({ noReturn, closesAbort }: StepChange): boolean =>
   noReturn === true || closesAbort === true;
 
 /** What people may also do about a pause, or need for it. */
@@ -74,7 +74,7 @@ export type PauseOptions = Pick<
 >;
 
 /** What a step decides after an observation. */
-export type Decision<Action, Data = unknown> =
+export type Decision<Action = unknown, Data = unknown> =
   /**
    * Changes run in parallel. Then the step checks again. `closesRound` is an open round that they make needless. They
    * are made only if it is closed before people decide it.
@@ -136,7 +136,7 @@ export type RefusalHandling = { readonly allowsAbortUntilRetry?: true } & (
  * effect as one. The definition in core/steps/<id>/definition.ts describes the step, and the runner (run.ts) asks it
  * first whether the step applies.
  */
-export interface Step<Observation, Action, Data = unknown> {
+export interface Step<Observation = unknown, Action = unknown, Data = unknown> {
   readonly definition: StepDefinition<StepId, Data>;
   /** Seconds from its start (or the last Retry) after which it no longer tries on its own. */
   getTimeLimit_s(app: ApplicationConfig, operation: Operation): number;

@@ -14,12 +14,7 @@ const RECONCILER_WAIT_S = 90;
  * After `verify` the move is made, so the steps end, and the reconciler tells of a move outside Muster.
  * Returns undefined if the step may run, or if people have been asked already.
  */
-export async function holdIfWriterIsBack<Observation, Action, Data>({
-  step,
-  deps,
-  operation,
-  now_ms,
-}: Attempt<Observation, Action, Data>): Promise<StepResult | undefined> {
+export async function holdIfWriterIsBack({ step, deps, operation, now_ms }: Attempt): Promise<StepResult | undefined> {
   const { id, runsWithoutApproval } = step.definition;
   // `verify` observes the writer itself.
   if (runsWithoutApproval || id === 'verify' || isVerifying(operation) || !isWriterBackInOldRegion(operation))

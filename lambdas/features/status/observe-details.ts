@@ -3,8 +3,7 @@ import type { ApplicationConfig } from '../../../core/base/config/schema.ts';
 import { known, unknown } from '../../../core/base/observed.ts';
 import type { DetailedObservation } from '../../../core/features/status/application.ts';
 import type { HealthCheckStatus } from '../../../core/features/status/data.ts';
-import { getClientOptions } from '../../base/client-options.ts';
-import { createBestEffortRetry } from '../../base/clients.ts';
+import { getBestEffortOptions } from '../../base/client-options.ts';
 import { formatNoAnswer, tryCall } from '../../base/errors.ts';
 import { startWaitBudget, withWaitBudget } from '../../base/wait-budget.ts';
 import { createCapacityClient } from '../../compute/capacity.ts';
@@ -23,7 +22,7 @@ export async function observeStatusDetails(
 ): Promise<DetailedObservation> {
   const waitBudget = startWaitBudget(total_ms);
   const timeoutText = formatNoAnswer(total_ms);
-  const homeClient = createCapacityClient(app.home, 'home', getClientOptions(app, createBestEffortRetry(home_ms)));
+  const homeClient = createCapacityClient(app.home, 'home', getBestEffortOptions(app, home_ms));
   const timeoutFailure = { ok: false, failure: { kind: 'silent', text: timeoutText } } as const;
   const reader = getTrafficReader(app).healthCheck;
   const timedOutStatus = { isPinned: null, seesFlag: null, checkers: null, why: timeoutText };

@@ -9,8 +9,7 @@ import { getCopyFaultsStreamName } from '../../../core/engine/known-faults.ts';
 import type { LaggingReplica } from '../../../core/features/watch/replication.ts';
 import { getMetricsClient } from '../../aws/metric-data.ts';
 import { readMetricSeriesGroups } from '../../aws/series.ts';
-import { getClientOptions } from '../../base/client-options.ts';
-import { createBestEffortRetry } from '../../base/clients.ts';
+import { getBestEffortOptions } from '../../base/client-options.ts';
 import { toObserved, tryCall } from '../../base/errors.ts';
 import { getReplicationPair, observeSourceBucket } from '../../data/s3-bucket/bucket.ts';
 import { countFailedCopies, createFailedCopiesSelector } from '../../data/s3-bucket/failed-copies.ts';
@@ -70,7 +69,7 @@ export async function findFailedCopiesToHome(
   reportedFailures: readonly LaggingReplica[],
 ): Promise<readonly LaggingReplica[]> {
   const [region, now_ms] = [app.standby, Date.now()];
-  const clientOptions = getClientOptions(app, createBestEffortRetry(5_000));
+  const clientOptions = getBestEffortOptions(app, 5_000);
   const pairs = listStoresOfKind(app, 's3-bucket').map((store) => getReplicationPair(store, app, region));
   const selectors = pairs.map((pair) => [createFailedCopiesSelector(pair, now_ms)]);
   const series = await tryCall(readMetricSeriesGroups(getMetricsClient(region, clientOptions), selectors, now_ms));
@@ -99,7 +98,7 @@ async function observeFaults(
   knownFaults: readonly StoreCopyFaults[],
   now_ms: number,
 ): Promise<{ readonly stores: readonly StoreCopyFaults[]; readonly wereMetricsRead: boolean }> {
-  const clientOptions = getClientOptions(app, createBestEffortRetry(5_000));
+  const clientOptions = getBestEffortOptions(app, 5_000);
   const pairs = listStoresOfKind(app, 's3-bucket').map((store) => getReplicationPair(store, app, app.home));
   const selectors = pairs.map((pair) => [createFailedCopiesSelector(pair, now_ms)]);
   const pendingSeries = tryCall(readMetricSeriesGroups(getMetricsClient(app.home, clientOptions), selectors, now_ms));

@@ -56,16 +56,18 @@ export function parseUrlEvent(event: FunctionUrlEvent): Result<ReceivedRequest, 
  * Returns whether the key signed the request within the last five minutes. It is an HMAC-SHA256 over the raw body
  * (https://docs.slack.dev/authentication/verifying-requests-from-slack). Bolt also accepts timestamps from the future,
  * which would make a replay valid for any length of time. The self-test signs in the same way, with a key of its own.
+ * The function behind the receiver checks it again, so that a principal that may invoke it cannot pose as Slack.
  */
-export function isSignedWithKey(request: ReceivedRequest, key: string, now_ms: number): boolean {
-  if (!hasCurrentTimestamp(request, now_ms)) return false;
+export function isSignedWithKey(request: ReceivedRequest | SignedRequest, key: string, now_ms: number): boolean {
+  // Anyone can make an HMAC with an empty key.
+  if (key === '' || !hasCurrentTimestamp(request, now_ms)) return false;
   const hmac = createHmac('sha256', key).update(`v0:${request.timestamp}:`).update(request.body);
   const expected = Buffer.from(`v0=${hmac.digest('hex')}`);
   const actual = Buffer.from(request.signature);
   return actual.length === expected.length && timingSafeEqual(actual, expected);
 }
 
-export function hasCurrentTimestamp({ timestamp }: ReceivedRequest, now_ms: number): boolean {
+export function hasCurrentTimestamp({ timestamp }: Pick<SignedRequest, 'timestamp'>, now_ms: number): boolean {
   const age_s = now_ms / 1000 - Number(timestamp);
   return /^\d{1,12}$/.test(timestamp) && age_s <= MAX_SIGNATURE_AGE_S && age_s >= -MAX_CLOCK_SKEW_S;
 }

@@ -7,8 +7,7 @@ import { getOtherTargetGroupOwners } from '../../../core/plan/neighbours.ts';
 import type { Plan } from '../../../core/plan/plan.ts';
 import { listListenersToClose } from '../../../core/steps/fence/definition.ts';
 import { createWorkerClient } from '../../aws/workers.ts';
-import { getClientOptions } from '../../base/client-options.ts';
-import { createBestEffortRetry } from '../../base/clients.ts';
+import { getBestEffortOptions } from '../../base/client-options.ts';
 import { tryCall } from '../../base/errors.ts';
 import { createBlockRuleClient } from '../../compute/block-rule.ts';
 import { createCapacityClient } from '../../compute/capacity.ts';
@@ -67,7 +66,7 @@ export async function applyFenceAction(
 }
 
 function createFenceClients(plan: Plan, app: ApplicationConfig, config: Config, callTimeout_ms: number) {
-  const clientOptions = getClientOptions(app, createBestEffortRetry(callTimeout_ms));
+  const clientOptions = getBestEffortOptions(app, callTimeout_ms);
   const side = getSide(app, plan.from);
   return {
     capacity: createCapacityClient(plan.from, side, clientOptions),

@@ -4,8 +4,7 @@ import type { Side } from '../../../core/base/side.ts';
 import { getDatabaseRules } from '../../../core/data/kinds.ts';
 import { COUNTED_CHECKS } from '../../../core/plan/checks.ts';
 import type { Placement, RegionPlacement } from '../../../core/plan/placement.ts';
-import { getClientOptions } from '../../base/client-options.ts';
-import { createBestEffortRetry } from '../../base/clients.ts';
+import { getBestEffortOptions } from '../../base/client-options.ts';
 import { toObservedOrThrottled, tryCall } from '../../base/errors.ts';
 import { createFleetClients } from '../../plan/fleet.ts';
 import { probeBehindPage, probeHealth } from '../../plan/observe-front-doors.ts';
@@ -21,11 +20,7 @@ export async function observeLoadBalancers(
   const at = new Date().toISOString();
   const notAsked = { ...unknown('not asked'), at };
   const observeRegion = async (side: Side): Promise<RegionPlacement> => {
-    const client = createFleetClients().getCapacityClient(
-      app[side],
-      side,
-      getClientOptions(app, createBestEffortRetry(CALL_TIMEOUT_MS)),
-    );
+    const client = createFleetClients().getCapacityClient(app[side], side, getBestEffortOptions(app, CALL_TIMEOUT_MS));
     const mayShowPage = side === 'standby' && app.listener !== undefined && app.standby !== from;
     const [frontDoor, behindPage, services] = await Promise.all([
       probeHealth(app, side, CALL_TIMEOUT_MS, COUNTED_CHECKS),

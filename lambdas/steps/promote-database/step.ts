@@ -22,8 +22,8 @@ import {
   promoteDatabase as definition,
   type PromoteDatabaseData,
 } from '../../../core/steps/promote-database/definition.ts';
-import { getClientOptions } from '../../base/client-options.ts';
-import { createBestEffortRetry, STANDARD_RETRY } from '../../base/clients.ts';
+import { getBestEffortOptions, getClientOptions } from '../../base/client-options.ts';
+import { STANDARD_RETRY } from '../../base/clients.ts';
 import { getDatabaseClient } from '../../data/kinds.ts';
 import type { Decision, Step, StepContext } from '../../engine/runner/step.ts';
 import { type CreateInstanceAction, createInstance } from '../add-instance.ts';
@@ -148,9 +148,7 @@ async function observeDatabase(context: StepContext): Promise<DatabaseObservatio
   // After the call nothing more is called, so an answer of the last polls is good enough.
   if (isMoveCallAccepted(context))
     return (await observeAbandonedSwitchover(context)) ?? client.pollMove(clientOptions, responseCache);
-  const oldWriterOptions = isAwaitingLastWrites(context)
-    ? getClientOptions(app, createBestEffortRetry(OLD_REGION_TIMEOUT_MS))
-    : undefined;
+  const oldWriterOptions = isAwaitingLastWrites(context) ? getBestEffortOptions(app, OLD_REGION_TIMEOUT_MS) : undefined;
   return client.observe(clientOptions, {
     now_ms: canStillCall(context) ? now_ms : undefined,
     oldWriter: oldWriterOptions,

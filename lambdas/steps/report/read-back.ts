@@ -11,8 +11,7 @@ import { findRestoreTarget } from '../../../core/engine/undo.ts';
 import type { Plan } from '../../../core/plan/plan.ts';
 import { mergeChangesByResource } from '../../../core/steps/report/drift.ts';
 import { createWorkerClient } from '../../aws/workers.ts';
-import { getClientOptions } from '../../base/client-options.ts';
-import { createBestEffortRetry } from '../../base/clients.ts';
+import { getBestEffortOptions } from '../../base/client-options.ts';
 import { tryCall } from '../../base/errors.ts';
 import { createBlockRuleClient } from '../../compute/block-rule.ts';
 import { createCapacityClient } from '../../compute/capacity.ts';
@@ -42,7 +41,7 @@ export async function readCurrentValues(
 
 /** Reads the present value in the form in which the change was written. Returns undefined if Muster cannot read it. */
 function readCurrentValue(change: Change, app: ApplicationConfig): Promise<unknown> | undefined {
-  const clientOptions = getClientOptions(app, createBestEffortRetry(CALL_TIMEOUT_MS));
+  const clientOptions = getBestEffortOptions(app, CALL_TIMEOUT_MS);
   const target = findRestoreTarget(change, app);
   switch (target?.kind) {
     case 'service':
@@ -68,7 +67,7 @@ function readCurrentValue(change: Change, app: ApplicationConfig): Promise<unkno
 }
 
 async function observeAddedInstance(app: ApplicationConfig, id: string): Promise<InstanceObserved | undefined> {
-  const client = getAddedInstanceClient(app, getClientOptions(app, createBestEffortRetry(CALL_TIMEOUT_MS)));
+  const client = getAddedInstanceClient(app, getBestEffortOptions(app, CALL_TIMEOUT_MS));
   return client === null ? undefined : findInstance(await client.observeCluster(), id);
 }
 
@@ -101,7 +100,7 @@ export interface OldDatabaseState {
 export async function observeOldDatabase(plan: Plan, app: ApplicationConfig): Promise<OldDatabaseState | undefined> {
   if (getMoveRules(plan).oldDatabaseAfterMove === 'unchanged') return undefined;
   const membership = await tryCall(
-    getDatabaseClient(app).observeMembers(plan.to, getClientOptions(app, createBestEffortRetry(CALL_TIMEOUT_MS))),
+    getDatabaseClient(app).observeMembers(plan.to, getBestEffortOptions(app, CALL_TIMEOUT_MS)),
   );
   if (!membership.ok) return undefined;
   const members = membership.value?.members ?? [];

@@ -1,8 +1,7 @@
 import { formatDuration } from '../../../core/engine/format/text.ts';
 import { MAX_OUTAGE_S } from '../../../core/engine/outage-limit.ts';
 import { readDeregistrationDelay_s } from '../../aws/targets.ts';
-import { getClientOptions } from '../../base/client-options.ts';
-import { createBestEffortRetry } from '../../base/clients.ts';
+import { getBestEffortOptions } from '../../base/client-options.ts';
 import { tryCall } from '../../base/errors.ts';
 import type { StepContext } from '../../engine/runner/step.ts';
 
@@ -13,7 +12,7 @@ const MAX_DRAIN_S = MAX_OUTAGE_S - 180;
 /** Returns why users would wait for too long until the tasks of the region that is left have stopped. */
 export async function findLongDrainProblem({ app, operation: { plan } }: StepContext): Promise<string | undefined> {
   if (plan.oneRegion === undefined) return undefined;
-  const clientOptions = getClientOptions(app, createBestEffortRetry(CALL_TIMEOUT_MS));
+  const clientOptions = getBestEffortOptions(app, CALL_TIMEOUT_MS);
   const problems = await Promise.all(
     app.services.map(async ({ name, home: { targetGroupArn } }) => {
       if (targetGroupArn === undefined) return undefined;

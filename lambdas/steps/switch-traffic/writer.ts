@@ -2,8 +2,7 @@ import { hasReachedGoal } from '../../../core/engine/goal-state.ts';
 import { secondsSince } from '../../../core/engine/waiting.ts';
 import { WRITER_BACK_CERTAIN_AFTER_S } from '../../../core/engine/writer-back.ts';
 import { canOldDatabaseFollow } from '../../../core/steps/verify/detached-database.ts';
-import { getClientOptions } from '../../base/client-options.ts';
-import { createBestEffortRetry } from '../../base/clients.ts';
+import { getBestEffortOptions } from '../../base/client-options.ts';
 import { tryCallWithin } from '../../base/wait-budget.ts';
 import { getDatabaseClient } from '../../data/kinds.ts';
 import type { StepContext } from '../../engine/runner/step.ts';
@@ -18,7 +17,7 @@ export async function isWriterBackNow({ app, operation, now_ms }: StepContext): 
   const { plan, steps } = operation;
   if (!hasReachedGoal(operation, 'promote-database') || !canOldDatabaseFollow(operation)) return false;
   if (secondsSince(steps.get('promote-database')?.endedAt, now_ms) < WRITER_BACK_CERTAIN_AFTER_S) return false;
-  const clientOptions = getClientOptions(app, createBestEffortRetry(RDS_TIMEOUT_MS));
+  const clientOptions = getBestEffortOptions(app, RDS_TIMEOUT_MS);
   const membership = await tryCallWithin(
     RDS_TIMEOUT_MS,
     'RDS',

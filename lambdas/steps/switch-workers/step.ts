@@ -6,8 +6,8 @@ import type { Side } from '../../../core/base/side.ts';
 import { getLatestFenceVerdict } from '../../../core/steps/fence/verdict.ts';
 import { switchWorkers as definition, type WorkersData } from '../../../core/steps/switch-workers/definition.ts';
 import { createWorkerClient } from '../../aws/workers.ts';
-import { getClientOptions } from '../../base/client-options.ts';
-import { createBestEffortRetry, STANDARD_RETRY } from '../../base/clients.ts';
+import { getBestEffortOptions, getClientOptions } from '../../base/client-options.ts';
+import { STANDARD_RETRY } from '../../base/clients.ts';
 import { type AwsCallFailure, toObserved, tryCall } from '../../base/errors.ts';
 import type { Decision, Step, StepChange, StepContext } from '../../engine/runner/step.ts';
 import type { CapacityAction } from '../capacity-change.ts';
@@ -78,11 +78,7 @@ export const switchWorkers: Step<
       return;
     }
     // Best effort, because home must not delay the standby. The next check shows the result.
-    const homeClient = createWorkerClient(
-      from,
-      'home',
-      getClientOptions(context.app, createBestEffortRetry(HOME_TIMEOUT_MS)),
-    );
+    const homeClient = createWorkerClient(from, 'home', getBestEffortOptions(context.app, HOME_TIMEOUT_MS));
     await tryCall(homeClient.setEnabled(worker, action.shouldEnable, context.now_ms));
   },
 };
@@ -97,7 +93,7 @@ async function observeWorkers(context: StepContext): Promise<readonly WorkerPair
   const homeClient = createWorkerClient(
     context.operation.plan.from,
     'home',
-    getClientOptions(context.app, createBestEffortRetry(homeTimeout_ms)),
+    getBestEffortOptions(context.app, homeTimeout_ms),
   );
   return Promise.all(
     context.app.workers.map(async (worker) => {

@@ -11,8 +11,8 @@ import {
   listSafetyRulesOfMove,
   type SafetyRule,
 } from '../../../core/traffic/arc/safety-rules.ts';
-import { getClientOptions } from '../../base/client-options.ts';
-import { createBestEffortRetry, createClientConfig } from '../../base/clients.ts';
+import { getBestEffortOptions } from '../../base/client-options.ts';
+import { createClientConfig } from '../../base/clients.ts';
 import { tryCall } from '../../base/errors.ts';
 import type { SwitchCheck } from '../client.ts';
 import { readControlState } from './controls.ts';
@@ -58,7 +58,7 @@ export const createArcCheck =
 
 async function readSafetyRules(app: ApplicationConfig, controls: readonly string[]): Promise<readonly SafetyRule[]> {
   const client = new Route53RecoveryControlConfigClient(
-    createClientConfig(CONFIG_REGION, getClientOptions(app, createBestEffortRetry(CALL_TIMEOUT_MS))),
+    createClientConfig(CONFIG_REGION, getBestEffortOptions(app, CALL_TIMEOUT_MS)),
   );
   const rules: Rule[] = [];
   for (const ControlPanelArn of new Set(controls.map(getControlPanelArn))) {

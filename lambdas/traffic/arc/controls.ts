@@ -7,8 +7,8 @@ import { parseArcEndpointRegion } from '../../../core/base/config/regions.ts';
 import type { ApplicationConfig } from '../../../core/base/config/schema.ts';
 import { SIDES } from '../../../core/base/side.ts';
 import type { ArcTraffic } from '../../../core/traffic/arc/rules.ts';
-import { getClientOptions } from '../../base/client-options.ts';
-import { createBestEffortRetry, createClientConfig } from '../../base/clients.ts';
+import { getBestEffortOptions } from '../../base/client-options.ts';
+import { createClientConfig } from '../../base/clients.ts';
 import { toCallFailure } from '../../base/errors.ts';
 
 type AppLocation = Pick<ApplicationConfig, 'account' | 'home'>;
@@ -32,7 +32,7 @@ async function callAnyEndpoint<T>(
   ];
   let lastError: unknown;
   for (const endpoint of orderedEndpoints) {
-    const clientOptions = getClientOptions(app, createBestEffortRetry(ENDPOINT_TIMEOUT_MS));
+    const clientOptions = getBestEffortOptions(app, ENDPOINT_TIMEOUT_MS);
     const client = new Route53RecoveryClusterClient({
       ...createClientConfig(parseArcEndpointRegion(endpoint), clientOptions),
       endpoint,

@@ -1,8 +1,8 @@
 import { HeadBucketCommand, S3Client } from '@aws-sdk/client-s3';
 import type { ApplicationConfig } from '../../../core/base/config/schema.ts';
 import type { StopTraffic } from '../../../core/traffic/stop/pair.ts';
-import { getClientOptions } from '../../base/client-options.ts';
-import { createBestEffortRetry, createClientConfig } from '../../base/clients.ts';
+import { getBestEffortOptions } from '../../base/client-options.ts';
+import { createClientConfig } from '../../base/clients.ts';
 import { findOtherBucketRegion, isNotFoundError } from '../../base/errors.ts';
 import type { SwitchCheck } from '../client.ts';
 
@@ -13,7 +13,7 @@ export const createStopCheck =
   ({ flag: { bucket } }: StopTraffic, app: ApplicationConfig): SwitchCheck =>
   async ({ configuredApp: { standby }, isReturningHome }) => {
     if (isReturningHome) return undefined;
-    const s3 = new S3Client(createClientConfig(standby, getClientOptions(app, createBestEffortRetry(CALL_TIMEOUT_MS))));
+    const s3 = new S3Client(createClientConfig(standby, getBestEffortOptions(app, CALL_TIMEOUT_MS)));
     try {
       await s3.send(new HeadBucketCommand({ Bucket: bucket }));
       return undefined;

@@ -5,8 +5,8 @@ import {
   UpdateHealthCheckCommand,
 } from '@aws-sdk/client-route-53';
 import type { ApplicationConfig } from '../../../core/base/config/schema.ts';
-import { getClientOptions } from '../../base/client-options.ts';
-import { createBestEffortRetry, createClientConfig } from '../../base/clients.ts';
+import { getBestEffortOptions } from '../../base/client-options.ts';
+import { createClientConfig } from '../../base/clients.ts';
 
 /** The application that owns the health check. */
 type AppAccount = Pick<ApplicationConfig, 'account'>;
@@ -14,7 +14,7 @@ type AppAccount = Pick<ApplicationConfig, 'account'>;
 /** Always best effort, because Route 53's control plane is in us-east-1. */
 const ROUTE53_TIMEOUT_MS = 3_000;
 export const createRoute53Client = (app: AppAccount, timeout_ms: number): Route53Client =>
-  new Route53Client(createClientConfig('us-east-1', getClientOptions(app, createBestEffortRetry(timeout_ms))));
+  new Route53Client(createClientConfig('us-east-1', getBestEffortOptions(app, timeout_ms)));
 
 /**
  * `Disabled` counts as healthy, and `Inverted` turns that into always unhealthy (Route 53 API reference, UpdateHealthCheck).

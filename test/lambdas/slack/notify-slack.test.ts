@@ -2,7 +2,8 @@ import { createHmac } from 'node:crypto';
 import { afterEach, describe, expect, test, vi } from 'vitest';
 import { checkSlackAccount } from '../../../core/base/people.ts';
 import { parseSlackAccount } from '../../../core/base/slack-account.ts';
-import { isSlackSignatureValid, toSlackFailure } from '../../../lambdas/slack/slack.ts';
+import { isSignedWithKey } from '../../../lambdas/slack/receiver/verify.ts';
+import { toSlackFailure } from '../../../lambdas/slack/slack.ts';
 import { parsePayload, parsePayloadIds } from '../../../lambdas/slack/slack-payloads.ts';
 import { asked, config } from '../../core/messages-world.ts';
 import { NotifyWorld } from '../notify-world.ts';
@@ -23,18 +24,18 @@ describe('a signed request', () => {
   test('is Slack’s within five minutes, and a minute of a clock that goes fast', () => {
     const request = signed('command=%2Fdr', '1000000');
     for (const now_s of [1_000_000, 1_000_300, 999_940])
-      expect(isSlackSignatureValid(request, secret, now_s)).toBe(true);
+      expect(isSignedWithKey(request, secret, 1000 * now_s)).toBe(true);
     for (const now_s of [1_000_301, 999_939, Number.NaN])
-      expect(isSlackSignatureValid(request, secret, now_s)).toBe(false);
+      expect(isSignedWithKey(request, secret, 1000 * now_s)).toBe(false);
   });
 
   test('is refused with another key, an empty key, another body or a timestamp that is no number', () => {
     const request = signed('a=1', '1000000');
-    expect(isSlackSignatureValid(request, 'other', 1_000_000)).toBe(false);
-    expect(isSlackSignatureValid(signed('a=1', '1000000', ''), '', 1_000_000)).toBe(false);
-    expect(isSlackSignatureValid({ ...request, body: 'a=2' }, secret, 1_000_000)).toBe(false);
-    expect(isSlackSignatureValid({ ...request, signature: 'v0=' }, secret, 1_000_000)).toBe(false);
-    expect(isSlackSignatureValid(signed('a=1', '1e6'), secret, 1_000_000)).toBe(false);
+    expect(isSignedWithKey(request, 'other', 1e9)).toBe(false);
+    expect(isSignedWithKey(signed('a=1', '1000000', ''), '', 1e9)).toBe(false);
+    expect(isSignedWithKey({ ...request, body: 'a=2' }, secret, 1e9)).toBe(false);
+    expect(isSignedWithKey({ ...request, signature: 'v0=' }, secret, 1e9)).toBe(false);
+    expect(isSignedWithKey(signed('a=1', '1e6'), secret, 1e9)).toBe(false);
   });
 });
 

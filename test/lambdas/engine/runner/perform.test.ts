@@ -41,7 +41,7 @@ async function perform(changes: readonly Change[], { before, meanwhile, errors, 
   const pauses: unknown[] = [];
   meanwhile?.(ledger);
   const known = told().length;
-  const result = await performChanges<null, string, unknown>(
+  const result = await performChanges(
     {
       definition: promoteDatabase,
       getTimeLimit_s: () => 600,
@@ -49,7 +49,7 @@ async function perform(changes: readonly Change[], { before, meanwhile, errors, 
       observe: async () => null,
       decide: () => ({ do: 'change', changes }),
       replan: async () => ok(from),
-      perform: async (action) => {
+      perform: async (action: string) => {
         calls.push(action);
         if (errors?.[action] !== undefined) throw errors[action];
       },
