@@ -15,6 +15,7 @@ import {
   type Placement,
 } from '../plan/placement.ts';
 import { getTrafficRules } from '../traffic/kinds.ts';
+import { canOldRegionServeSafely } from './fence/stranded-users.ts';
 import { getLatestFenceVerdict } from './fence/verdict.ts';
 import { findInterruption } from './interruption.ts';
 import { hasRecordSetsLeadingHome } from './switch-traffic/moved.ts';
@@ -26,6 +27,8 @@ export type GuardedChange = { readonly region: string } & (
   | { readonly kind: 'keep-capacity' }
   /** Closes listeners and stops everything. */
   | { readonly kind: 'fence'; readonly intentHolder: Operation }
+  /** Starts the serving tasks of a fenced region, and opens its listeners, for users whom Muster cannot move. */
+  | { readonly kind: 'reopen' }
   | { readonly kind: 'route-users' }
   | { readonly kind: 'start-worker'; readonly section: 'services' | 'workers'; readonly name: string }
   | { readonly kind: 'stop-worker' }
@@ -65,6 +68,7 @@ export function checkGuardedChange(change: GuardedChange, facts: GuardFacts): Gu
     return { code: 'in-use', operation: otherRunningOperation.id };
   if (kind === 'stop-worker') return undefined;
   if (kind === 'fence') return checkFence(change.intentHolder, region, facts);
+  if (kind === 'reopen') return checkReopening(facts);
   // Where people have taken the application, Muster may still give back what it took away.
   const externalMove = findExternalMove(facts);
   if (externalMove !== undefined && (kind === 'lower-capacity' || region !== externalMove.to)) {
@@ -93,7 +97,7 @@ function conflictsWithOperation({ kind, region }: GuardedChange, operation: Oper
     return (
       isTargetRegion && isMoveUnderWay(operation) && findInterruption(operation, at)?.backHomeEvidence === undefined
     );
-  if (kind === 'fence') return isTargetRegion && operation.steps.has('scale-out');
+  if (kind === 'fence' || kind === 'reopen') return isTargetRegion && operation.steps.has('scale-out');
   return isMoveUnderWay(operation) || (isTargetRegion && kind === 'lower-capacity');
 }
 
@@ -179,6 +183,11 @@ function checkFence(intentHolder: Operation, region: string, facts: GuardFacts):
     ? undefined
     : WRITER_UNKNOWN_REFUSAL;
 }
+
+const checkReopening = ({ app, intentHolder, placement }: GuardFacts): GuardRefusal | undefined =>
+  intentHolder !== undefined && canOldRegionServeSafely(intentHolder, app, placement) === true
+    ? undefined
+    : refuse('cannot-write', 'its tasks are not seen to reach the writer');
 
 /** The standby's database and application may fail while Muster runs. Users who are back then may have the writer with them. */
 function mayWriterHaveBeenForcedBack(intentHolder: Operation, region: string, placement: Placement): boolean {

@@ -33,6 +33,7 @@ import { applyFenceAction, observeFence } from '../steps/fence/fence-home.ts';
 import type { Guard } from '../steps/guard.ts';
 import { restoreHome, restoreHomeAfter } from './adjust.ts';
 import { isWriterDisputedWithUsersHome } from './disputed-writer.ts';
+import { isWorkerStop, reopenForUsers, shouldServeStrandedUsers } from './stranded-users.ts';
 
 /** Time limit for each check and each change at home. */
 const HOME_TIMEOUT_MS = 3_000;
@@ -42,6 +43,7 @@ const HOME_TIMEOUT_MS = 3_000;
  * may start them again. So the reconciler checks home every minute from the point of no return on, during the operation
  * and after it, and stops what works there. This ends when the fence is lifted: home follows again, a newer operation
  * owns the application, or a person ends it. If a move failed and people decide how to go on, home serves meanwhile.
+ * It also serves users whom Muster cannot move, where that is safe (stranded-users.ts).
  */
 export async function enforceFence(
   history: ApplicationHistory,
@@ -60,6 +62,18 @@ export async function enforceFence(
   const observation = await observeFence(scope, deps.config, HOME_TIMEOUT_MS);
   const decision = decideFence(observation, scope);
   const isStopped = decision.changes.length === 0 && isEverythingStopped(observation);
+  const checkGuard = () => guard.check({ kind: 'fence', region: operation.plan.from, intentHolder: operation });
+  const isFenceReachable = operation === fenceHolder && decision.fence !== 'unreachable';
+  if (isFenceReachable && (await shouldServeStrandedUsers(operation, app, observation, guard))) {
+    await applyFenceChanges(
+      decision.changes.filter((change) => isWorkerStop(change, app)),
+      operation,
+      scope,
+      checkGuard,
+      deps,
+    );
+    return reopenForUsers(operation, { ...history, app }, observation, deps, guard);
+  }
   // Muster's own forced move may still run against the old writer.
   const canLiftFence = operation.ended !== undefined || doesNewestNeedHome;
   const fenceLift = canLiftFence ? await findFenceLift(operation, app, { ...decision, isStopped }, guard) : undefined;
@@ -73,7 +87,6 @@ export async function enforceFence(
     (await isWriterDisputedWithUsersHome(app, await guard.observePlacement()))
   )
     return;
-  const checkGuard = () => guard.check({ kind: 'fence', region: operation.plan.from, intentHolder: fenceHolder });
   const refusal = await applyFenceChanges(decision.changes, operation, scope, checkGuard, deps);
   if (refusal === undefined) await recordFenceState(operation, decision, deps);
   else if ('says' in refusal)

@@ -30,6 +30,8 @@ export interface HomeHistory {
   readonly answeredAt: string | undefined;
   /** When home was last allowed to work again. Earlier observations of home prove nothing any more. */
   readonly openedAt: string | undefined;
+  /** When home first served users whom Muster could not move. It was stopped then, and its database followed the writer. */
+  readonly reopenedAt?: string;
   /** Undefined if nothing at home was restored yet. */
   readonly restoration: TimestampedEventData<'home-restored'> | undefined;
   /** What people were told to do. Undefined if nothing blocks the intent. */
@@ -73,6 +75,7 @@ export function foldHome(event: LedgerEvent, home: HomeHistory): HomeHistory {
         previousFence: home.fence,
         ...(event.data.fence === 'unreachable' ? appendState('lost') : { answeredAt: at }),
         ...(isFenceConfirmed(event.data.fence) ? appendState('fenced') : {}),
+        ...(event.data.isOpenForUsers && { ...appendState('open'), reopenedAt: home.reopenedAt ?? at }),
       };
     case 'home-observed':
       return {

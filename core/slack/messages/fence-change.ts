@@ -22,7 +22,7 @@ export const formatFenceChange = (
 ): string | undefined =>
   isRepeatedFlap(event, events)
     ? undefined
-    : `*${region} is ${FENCE_TEXTS[event.data.fence]}*: ${quoteText(event.data.detail, 400)}`;
+    : `*${region} is ${event.data.isOpenForUsers ? 'OPEN to users' : FENCE_TEXTS[event.data.fence]}*: ${quoteText(event.data.detail, 400)}`;
 
 /**
  * Returns whether the thread has already told that the fence became unknown and was confirmed again, and nothing else was

@@ -4,6 +4,7 @@ import type { Operation } from '../../engine/operation.ts';
 import { getStepData } from '../../engine/step-data.ts';
 import { switchWorkers } from '../switch-workers/definition.ts';
 import { fence } from './definition.ts';
+import { shouldFenceSpareUsers } from './stranded-users.ts';
 
 export interface FenceVerdict {
   readonly fence: FenceState;
@@ -80,10 +81,12 @@ function getFenceStepVerdict(operation: Operation): FenceVerdict | undefined {
  * only workers, because users are served at home until the writer moves. Home may also have been restored while people
  * decided.
  */
-export function findFenceGap({ home: { openedAt: homeOpenedAt }, plan, rounds, steps }: Operation): string | undefined {
+export function findFenceGap(operation: Operation): string | undefined {
+  const { home, plan, rounds, steps } = operation;
   const step = steps.get('fence');
   if (!plan.forced || step === undefined) return undefined;
-  if (homeOpenedAt !== undefined) return `${plan.from} was set back while people were asked`;
+  if (shouldFenceSpareUsers(operation)) return `${plan.from} serves users until they can move`;
+  if (home.openedAt !== undefined) return `${plan.from} was set back while people were asked`;
   const priorRound = rounds.findLast(
     ({ decision }) => decision?.outcome === 'approved' && decision.at <= step.startedAt,
   );

@@ -9,6 +9,7 @@ import { isWorkerService } from '../../../core/plan/capacity-calls.ts';
 import type { Plan } from '../../../core/plan/plan.ts';
 import { isOutage } from '../../../core/plan/users.ts';
 import { fence as definition, type FenceData } from '../../../core/steps/fence/definition.ts';
+import { shouldFenceSpareUsers } from '../../../core/steps/fence/stranded-users.ts';
 import { findOwnCapacityBlocker } from '../../../core/steps/own/progress.ts';
 import { type AwsCallFailure, toFailureCause } from '../../base/errors.ts';
 import type { Decision, RefusalHandling, Step, StepContext } from '../../engine/runner/step.ts';
@@ -50,7 +51,7 @@ export const handleFenceRefusal = (failure: AwsCallFailure): RefusalHandling => 
 });
 
 export const getFenceScope = ({ app, operation }: Pick<StepContext, 'app' | 'operation'>) => ({
-  plan: operation.plan,
+  plan: shouldFenceSpareUsers(operation) ? { ...operation.plan, forced: false } : operation.plan,
   app,
   parts: needsWritesStopped(operation.plan) ? ALL_FENCE_PARTS : FENCE_STEP_PARTS,
 });
@@ -107,6 +108,8 @@ export function decideFenceStep(
   context: Pick<StepContext, 'app' | 'operation' | 'elapsed_s'>,
 ): Decision<FenceAction, FenceData> {
   const { operation } = context;
+  if (shouldFenceSpareUsers(operation) && observation.services.length === 0)
+    return { do: 'done', outcome: 'not-needed', detail: `${operation.plan.from} serves users until they can move` };
   const capacityWait_s = getCapacityWait_s(operation);
   if (capacityWait_s === MAX_CAPACITY_WAIT_S) {
     return {

@@ -75,7 +75,7 @@ function computeDatabaseLoss(
     (fenceVerdict === undefined || fenceVerdict.fence === 'unreachable');
   // A data point newer than the silence shows that home was back in between.
   const wasHomeBack = silentSince !== undefined && copiedUntil !== null && copiedUntil > silentSince;
-  const fencedAt = fenceVerdict?.fence === 'fenced' ? fenceVerdict.at : undefined;
+  const fencedAt = operation.home.reopenedAt ?? (fenceVerdict?.fence === 'fenced' ? fenceVerdict.at : undefined);
   const loss = computeReportedLoss({
     from: plan.from,
     replicatedUntil: copiedUntil === null ? unknown(promotionData.why) : known(copiedUntil),

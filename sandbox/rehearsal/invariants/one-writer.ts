@@ -7,7 +7,7 @@ type WriterCall = FaultPoint & { readonly at_ms: number };
 
 export const oneWriter: Rule = {
   name: 'one-writer',
-  says: 'Muster never makes a second writer: a planned move leaves one, and home is not scaled up while the writer is elsewhere, but for a failback or an approved unfence',
+  says: 'Muster never makes a second writer: a planned move leaves one, and home is not scaled up while the writer is elsewhere, but for a failback, an approved unfence, or users who cannot leave and whose writes reach the writer',
   begin: (scene) => {
     const last = new Map<string, WriterCall>();
     const told = new Set<string>();
@@ -86,6 +86,7 @@ function scaledUp(at: FaultPoint, { world, book }: Scene): readonly string[] {
     if (isWayHome(at, running, book) || isUnfenced(world, running)) return [];
     if (!hasService(running, String(cluster), String(service))) return [];
     if (isIdleBesideSecondary(running, String(cluster), String(service), wanted)) return [];
+    if (isServingStrandedUsers(world, running, String(service))) return [];
     const has = running.services.ecs.desired(at.region, `service/${cluster}/${service}`) ?? 0;
     return wanted > has
       ? [
@@ -101,6 +102,26 @@ function isWayHome(at: FaultPoint, { name, config, services }: RunningApplicatio
   const isStep = at.caller.name === 'muster-step-scale-out';
   // A failed failback rolls its own changes back, which lowers the capacity again.
   return isSecondary && isStep && book.holderOf(name)?.startsWith('failback-') === true;
+}
+
+/** Muster has not moved the users, the service is no worker, and home's database only follows the writer that its tasks reach. */
+function isServingStrandedUsers(world: Scene['world'], running: RunningApplication, serviceName: string): boolean {
+  const { data = [], database, home, services } = running.config;
+  const move = world
+    .operationIds()
+    .flatMap((id) => world.operation(id) ?? [])
+    .findLast(({ application, noReturn }) => application === running.name && noReturn !== undefined);
+  const switchStep = move?.steps.get('switch-traffic');
+  return (
+    switchStep !== undefined &&
+    switchStep.outcome !== 'done' &&
+    switchStep.outcome !== 'adopted' &&
+    services.some((one) => one.kind === 'ecs' && one.home.service === serviceName && !one.worker) &&
+    !data.some((store) => 'writes' in store && store.writes === 'one-region') &&
+    running.writesThrough() !== 'own-cluster' &&
+    database.kind !== 'none' &&
+    !running.services.rds.acceptsWrites(home, database.home)
+  );
 }
 
 /** People have approved that two regions may write, and nothing was moved since. */

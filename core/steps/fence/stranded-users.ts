@@ -1,0 +1,54 @@
+import type { ApplicationConfig } from '../../base/config/schema.ts';
+import { getDatabaseRules } from '../../data/kinds.ts';
+import { listSingleWriterTables } from '../../data/stores.ts';
+import { hasTrafficPropagated } from '../../engine/fence/lift.ts';
+import { hasReachedGoal } from '../../engine/goal-state.ts';
+import type { Operation } from '../../engine/operation.ts';
+import { getApprovedApp } from '../../engine/terms.ts';
+import { listPossibleUserRegions, type Placement } from '../../plan/placement.ts';
+
+/** Returns whether the reconciler lets the fenced region serve the users whom Muster cannot move. */
+export const isOpenForUsers = ({ home }: Operation): boolean => home.fence?.isOpenForUsers === true;
+
+/** Returns whether the move of the users waits for an API or for people, or has ended without them. */
+export function isTrafficStuck(operation: Operation): boolean {
+  const step = operation.steps.get('switch-traffic');
+  if (step === undefined || hasReachedGoal(operation, 'switch-traffic')) return false;
+  return step.status !== 'running' || step.progress?.waitsFor !== undefined || operation.ended !== undefined;
+}
+
+/** Returns whether users are left in the fenced region. Once it is open, it stays so until DNS caches have expired. Pure. */
+export function areUsersStranded(operation: Operation, app: ApplicationConfig, placement: Placement): boolean {
+  const mayUsersBeThere = listPossibleUserRegions(placement).includes(operation.plan.from);
+  if (!isOpenForUsers(operation)) return mayUsersBeThere && isTrafficStuck(operation);
+  const hasMovedUsers = hasReachedGoal(operation, 'switch-traffic');
+  return (mayUsersBeThere && !hasMovedUsers) || !hasTrafficPropagated(operation, app, Date.parse(placement.at));
+}
+
+/** Returns whether every write of the old region's tasks would reach the new writer. Undefined if RDS does not tell. Pure. */
+export function canOldRegionServeSafely(
+  { plan }: Operation,
+  app: ApplicationConfig,
+  { writer }: Placement,
+): boolean | undefined {
+  if (listSingleWriterTables(app).length > 0) return false;
+  if (writer === undefined) return true;
+  // A detached cluster and a promoted replica take no remote writes.
+  return writer.known ? writer.value.region === plan.to && writer.value.takesRemoteWrites : undefined;
+}
+
+/**
+ * Returns whether the step `fence` leaves home's serving tasks alone: people have approved a move that users cannot follow
+ * yet, and no store needs a single writer. The reconciler stops them once Muster moves the users. Pure.
+ */
+export function shouldFenceSpareUsers(operation: Operation): boolean {
+  const { facts, plan, steps } = operation;
+  const app = getApprovedApp(operation);
+  if (app === undefined || !plan.forced || facts.verdict === 'lost') return false;
+  const mayUsersStay =
+    steps.get('preflight')?.outcome === 'skipped' ||
+    facts.assessment?.objections.some(
+      ({ code }) => code === 'users-cannot-follow' || code === 'records-not-movable',
+    ) === true;
+  return mayUsersStay && getDatabaseRules(app).parts.length + listSingleWriterTables(app).length === 0;
+}

@@ -1,0 +1,82 @@
+import type { ApplicationConfig } from '../../core/base/config/schema.ts';
+import { type FenceChange, isEverythingStopped } from '../../core/engine/fence/decide.ts';
+import { findFenceLiftByWriter } from '../../core/engine/fence/lift.ts';
+import type { FenceObservation } from '../../core/engine/fence/observation.ts';
+import { hasReachedGoal } from '../../core/engine/goal-state.ts';
+import type { Operation } from '../../core/engine/operation.ts';
+import { type DesiredSetting, planHomeRestore } from '../../core/engine/undo.ts';
+import { isWorkerService } from '../../core/plan/capacity-calls.ts';
+import {
+  areUsersStranded,
+  canOldRegionServeSafely,
+  isOpenForUsers,
+  isTrafficStuck,
+} from '../../core/steps/fence/stranded-users.ts';
+import { getClientOptions } from '../base/client-options.ts';
+import { createBestEffortRetry } from '../base/clients.ts';
+import { tryCall } from '../base/errors.ts';
+import { getDatabaseClient } from '../data/kinds.ts';
+import type { ApplicationHistory, ReconcilerDependencies } from '../engine/recent-operations.ts';
+import type { Guard } from '../steps/guard.ts';
+import { applySettings } from '../steps/rollback.ts';
+
+const CALL_TIMEOUT_MS = 3_000;
+
+/**
+ * Returns whether the fenced region is to serve the users whom Muster cannot move. An old writer that wakes up takes writes
+ * that are lost, and its health page passes. So the region must first have stopped, and its database must follow the writer.
+ */
+export async function shouldServeStrandedUsers(
+  operation: Operation,
+  app: ApplicationConfig,
+  observation: FenceObservation,
+  guard: Guard,
+): Promise<boolean> {
+  if (!isOpenForUsers(operation) && !isTrafficStuck(operation)) return false;
+  const placement = await guard.observePlacement();
+  if (!areUsersStranded(operation, app, placement)) return false;
+  const isSafe = canOldRegionServeSafely(operation, app, placement);
+  // A follower does not become a writer because RDS fails to answer.
+  if (isOpenForUsers(operation)) return isSafe !== false;
+  if (isSafe !== true || placement.writer === undefined) return isSafe === true;
+  const { plan } = operation;
+  const members = await tryCall(
+    getDatabaseClient(app).observeMembers(plan.to, getClientOptions(app, createBestEffortRetry(CALL_TIMEOUT_MS))),
+  );
+  return (
+    members.ok &&
+    findFenceLiftByWriter(plan, plan.to, members.value, isEverythingStopped(observation))?.cause === 'rejoined'
+  );
+}
+
+export const isWorkerStop = ({ action }: FenceChange, { services }: ApplicationConfig): boolean =>
+  action.part === 'workers' ||
+  (action.part === 'services' &&
+    services.some((service) => service.name === action.service && isWorkerService(service)));
+
+/** Gives the region its serving tasks and listeners back. What fails is tried again a minute later. */
+export async function reopenForUsers(
+  operation: Operation,
+  { app, operations }: ApplicationHistory,
+  { listeners, services }: FenceObservation,
+  { ledger, now_ms }: ReconcilerDependencies,
+  guard: Guard,
+): Promise<void> {
+  const region = operation.plan.from;
+  if (!isOpenForUsers(operation)) {
+    const detail = `Muster cannot move them, so it lets ${region} serve them until they have left. That makes no second writer, and workers stay off`;
+    const data = { fence: 'unknown', detail, atWork: ['users'], isOpenForUsers: true } as const;
+    await ledger.append(ledger.op(operation.id), () => ({ type: 'fence-observed', by: 'muster:reconciler', data }));
+  }
+  if (hasReachedGoal(operation, 'switch-traffic')) return;
+  const isClosedToUsers = (setting: DesiredSetting): boolean =>
+    setting.kind === 'users'
+      ? listeners.some((result) => result.ok && result.value.arn === setting.listener && result.value.isBlocking)
+      : setting.kind === 'service' &&
+        !isWorkerService(setting.service) &&
+        services.some(
+          (result) => result.ok && result.value.name === setting.service.name && result.value.desired === 0,
+        );
+  const settings = planHomeRestore(operations.slice(operations.indexOf(operation)), app).filter(isClosedToUsers);
+  await applySettings(settings, app, { ...guard, check: () => guard.check({ kind: 'reopen', region }) }, now_ms);
+}

@@ -1,0 +1,67 @@
+import { afterEach, expect, test, vi } from 'vitest';
+import type { ApplicationConfig } from '../../../core/base/config/schema.ts';
+import { shouldServeStrandedUsers } from '../../../lambdas/reconciler/stranded-users.ts';
+import type { Guard } from '../../../lambdas/steps/guard.ts';
+import { service, shop, timed } from '../../core/fixture.ts';
+import { HOME, placementOf, type Scene, STANDBY } from '../../core/placements.ts';
+import { fakeAws } from '../aws.ts';
+import { acted, ended } from '../steps/fixture.ts';
+import { approvals, approvedBy, noReturn, operationWith } from './operations.ts';
+
+afterEach(() => vi.restoreAllMocks());
+
+const waiting = timed(
+  { type: 'step-looked', by: 'muster', data: { step: 'switch-traffic', says: '', waitsFor: 'route53-api' } },
+  300,
+);
+const opened = timed(
+  { type: 'fence-observed', by: 'muster', data: { fence: 'unknown', detail: '', isOpenForUsers: true } },
+  400,
+);
+const moved = [acted('switch-traffic', { kind: 'put-flag', flag: 'f' }, 500), ended('switch-traffic', 560)];
+const withTable = { ...shop(), data: [{ kind: 'dynamodb-table', name: 'carts', writes: 'one-region' } as const] };
+
+interface Case extends Scene {
+  readonly events?: readonly (typeof waiting)[];
+  readonly app?: ApplicationConfig;
+  readonly running?: number;
+  readonly synchronization?: string;
+}
+
+test.each<[string, Case, boolean]>([
+  ['it has stopped, and follows the writer', {}, true],
+  ['its old tasks still run', { running: 6 }, false],
+  ['its database has not rejoined', { synchronization: 'pending-resync' }, false],
+  ['its tasks do not reach the writer, as after a detach', { takesRemoteWrites: false }, false],
+  ['the writer is unknown', { writer: 'unknown' }, false],
+  ['a table allows one writing region', { app: withTable }, false],
+  ['nothing keeps users from following', { events: [] }, false],
+  ['a health check has moved the users', { dns: [STANDBY] }, false],
+  ['there is no database', { writer: 'none', running: 6 }, true],
+  ['it is open, and RDS fails', { events: [waiting, opened], running: 6, writer: 'unknown' }, true],
+  ['it is open, and people detach it', { events: [waiting, opened], takesRemoteWrites: false }, false],
+  ['caches may still lead there', { events: [waiting, opened, ...moved], dns: [STANDBY], seconds: 600 }, true],
+  ['users have left', { events: [waiting, opened, ...moved], dns: [STANDBY], seconds: 900 }, false],
+])('whether a fenced home serves users if %s', async (_, options, expected) => {
+  const { events = [waiting], app = shop(), running = 0, synchronization = 'connected', ...scene } = options;
+  const GlobalClusterMembers = [
+    { DBClusterArn: `arn:aws:rds:${STANDBY}:111122223333:cluster:shop-usw2`, IsWriter: true },
+    {
+      DBClusterArn: `arn:aws:rds:${HOME}:111122223333:cluster:shop-use1`,
+      IsWriter: false,
+      SynchronizationStatus: synchronization,
+    },
+  ];
+  fakeAws({
+    DescribeGlobalClusters: {
+      GlobalClusters: [{ GlobalClusterIdentifier: 'shop', Status: 'available', GlobalClusterMembers }],
+    },
+  });
+  const placement = placementOf({ writer: STANDBY, takesRemoteWrites: true, seconds: 450, ...scene });
+  const guard = { observePlacement: async () => placement } as Guard;
+  const services = [{ ok: true, value: service({ desired: running, running }) } as const];
+  const operation = operationWith([...approvedBy(60), noReturn(80), ...events], approvals);
+  expect(await shouldServeStrandedUsers(operation, app, { listeners: [], services, workers: [] }, guard)).toBe(
+    expected,
+  );
+});
