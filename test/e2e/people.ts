@@ -131,13 +131,46 @@ function findOpenQuestion({ ledger, approvers }: World, operation: string, root:
   return isEnough || approver === undefined || button === undefined ? undefined : { approver, button };
 }
 
-/** One person requests, and the others approve as often as Muster asks. Resolves when the operation has succeeded. */
-export async function operate(world: World, request: Request): Promise<Played> {
-  const { ledger, slack } = world;
+/** One person requests, `meanwhile` happens, and another approves. Resolves when a step has paused. */
+export async function operateUntilPause(world: World, request: Request, meanwhile: () => Promise<void>) {
   const operation = await submitRequest(world, request);
-  const root = await waitFor('the message of the operation', () =>
+  const root = await waitForRoot(world, operation);
+  await meanwhile();
+  const findNext = () => {
+    assert.deepEqual(world.ledger.list(operation, 'operation-ended'), [], `${operation} has ended without a pause.`);
+    return world.ledger.list(operation, 'step-paused')[0] ?? findOpenQuestion(world, operation, root);
+  };
+  for (let tries = 1; tries <= MOST_TRIES; tries += 1) {
+    const next = await waitFor(`a question or a pause of ${operation}`, findNext, 600);
+    if ('step' in next) return { operation, pause: next, root };
+    await approve(world, root, next);
+  }
+  throw new Error(`${operation} still asks after ${MOST_TRIES} approvals.`);
+}
+
+const waitForRoot = ({ ledger, slack }: World, operation: string): Promise<Message> =>
+  waitFor('the message of the operation', () =>
     slack.messages.find(({ ts }) => ts === ledger.list(operation, 'message-posted').at(-1)?.ts),
   );
+
+/** Returns the text of the confirmation. */
+async function approve(
+  world: World,
+  root: Message,
+  { approver, button }: { readonly approver: SlackUser; readonly button: Part },
+): Promise<string> {
+  const modal = await openModal(world, approver, () => approver.click(root, button));
+  const text = readText(modal);
+  await approver.submit(modal);
+  await waitForAnswer(world);
+  return text;
+}
+
+/** One person requests, and the others approve as often as Muster asks. Resolves when the operation has succeeded. */
+export async function operate(world: World, request: Request): Promise<Played> {
+  const { ledger } = world;
+  const operation = await submitRequest(world, request);
+  const root = await waitForRoot(world, operation);
   const confirmations: string[] = [];
   const findNext = () => {
     const [paused] = ledger.list(operation, 'step-paused');
@@ -150,11 +183,7 @@ export async function operate(world: World, request: Request): Promise<Played> {
       assert.equal(next.outcome, 'succeeded', `${operation} has ended as ${next.outcome}: ${next.why}`);
       return { operation, ended: next, confirmations, root };
     }
-    const { approver, button } = next;
-    const modal = await openModal(world, approver, () => approver.click(root, button));
-    confirmations.push(readText(modal));
-    await approver.submit(modal);
-    await waitForAnswer(world);
+    confirmations.push(await approve(world, root, next));
   }
   throw new Error(`${operation} still asks after ${confirmations.length} approvals.`);
 }

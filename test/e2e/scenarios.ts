@@ -4,7 +4,7 @@ import { IDLE_LIMIT_MS } from './aws/front.ts';
 import { countOrders, movePlanned, promoteByForce, recoverHome, waitForOrder } from './moves.ts';
 import { readText } from './parts/blocks.ts';
 import { listAliases } from './parts/route53.ts';
-import { operate, printExcerpt, readStatus } from './people.ts';
+import { operate, operateUntilPause, printExcerpt, readStatus } from './people.ts';
 import { type DatabaseKind, getBalancerName, HOME, STANDBY, type Strategy } from './shop.ts';
 import { waitFor } from './support.ts';
 import type { World } from './world.ts';
@@ -36,6 +36,31 @@ export const SCENARIOS: Readonly<Record<string, Scenario>> = {
     summary: 'after a forced promote home returns and is fenced; the failback loses no order',
     async play(world) {
       await recoverHome(world, await promoteByForce(world));
+    },
+  },
+  'standby-fails': {
+    summary: "the standby's server answers 503; a planned promote stops, and no order fails",
+    async play(world) {
+      const { ledger, regions, requester } = world;
+      const first = await waitForOrder(world, HOME);
+      await waitFor('the watch to see the standby pass', () =>
+        ledger
+          .list('shop', 'placement-observed')
+          .some(({ passedWhilePassive }) => passedWhilePassive?.includes(STANDBY)),
+      );
+      const request = { command: 'promote shop', isForced: false };
+      const { operation, pause, root } = await operateUntilPause(world, request, () =>
+        regions[STANDBY].deploy('wrong'),
+      );
+      assert.match(pause.why, /fails in us-west-2: 0 of 10 checks pass \(HTTP 503\)/);
+      await waitFor('the pause in Slack', () => /DECISION NEEDED/.test(readText(root)));
+      printExcerpt(root);
+      await requester.type('abort shop the standby fails');
+      const { outcome } = await waitFor('the abort', () => ledger.list(operation, 'operation-ended')[0]);
+      assert.equal(outcome, 'aborted');
+      const { orders, missing } = await countOrders(world, first, HOME);
+      assert.deepEqual([...missing, ...orders.filter(({ region }) => region !== HOME)], [], 'Orders have failed.');
+      assert.equal(await world.databases.query(STANDBY, 'select pg_is_in_recovery()'), 't', 'The standby is a writer.');
     },
   },
   record: {

@@ -24,6 +24,7 @@ const APPLICATION = join(import.meta.dirname, '../../../examples/shop/app/server
 interface Task {
   readonly address: string;
   readonly child: ChildProcess;
+  readonly password: string;
 }
 
 /** What a region really runs. */
@@ -31,6 +32,8 @@ export interface RegionState {
   readonly tasks: Task[];
   /** The answer of a listener's rule, which users get in place of the application's. */
   fixedResponse: FixedResponseActionConfig | undefined;
+  /** Replaces the tasks by ones with this password of the database. Their targets stay healthy. */
+  deploy(password: string): Promise<void>;
 }
 
 /** Runs the tasks and the load balancer that moto only describes, and follows each change of them. */
@@ -42,7 +45,12 @@ export async function startRegion(
 ): Promise<RegionState> {
   const ecs = new ECS(getDirectOptions(region));
   const elb = new ElasticLoadBalancingV2(getDirectOptions(region));
-  const state: RegionState = { tasks: [], fixedResponse: undefined };
+  let password = DATABASE_PASSWORD;
+  const deploy = (newPassword: string): Promise<void> => {
+    password = newPassword;
+    return followCount();
+  };
+  const state: RegionState = { tasks: [], fixedResponse: undefined, deploy };
   const nameTarget = (Id: string) => ({ TargetGroupArn: balancer.targetGroupArn, Targets: [{ Id }] });
   let started = 0;
 
@@ -54,11 +62,11 @@ export async function startRegion(
   const followCount = serialize(async () => {
     const { services } = await ecs.describeServices({ cluster: 'shop', services: ['web'] });
     const desired = services?.[0]?.desiredCount ?? 0;
-    const surplus = state.tasks.splice(desired);
+    const surplus = state.tasks.splice(state.tasks.every((task) => task.password === password) ? desired : 0);
     for (const { child } of surplus) child.kill();
     for (const { address } of surplus) await elb.deregisterTargets(nameTarget(address));
     while (state.tasks.length < desired) {
-      const task = await startTask(region, getAddress(region, 10 + started++));
+      const task = await startTask(region, getAddress(region, 10 + started++), password);
       state.tasks.push(task);
       await elb.registerTargets(nameTarget(task.address));
     }
@@ -72,13 +80,13 @@ export async function startRegion(
   return state;
 }
 
-async function startTask(region: Region, address: string): Promise<Task> {
+async function startTask(region: Region, address: string, password: string): Promise<Task> {
   const child = spawn(process.execPath, [APPLICATION], {
     env: {
       HOST: address,
       AWS_REGION: region,
       DATABASE_HOST: getDatabaseAddress(region),
-      DATABASE_PASSWORD,
+      DATABASE_PASSWORD: password,
       DATABASE_CA: readCertificate().cert,
     },
     stdio: ['ignore', 'pipe', 'inherit'],
@@ -87,7 +95,7 @@ async function startTask(region: Region, address: string): Promise<Task> {
     if (!child.killed) throw new Error(`The application has ended by itself in ${region}, with status ${code}.`);
   });
   await once(child.stdout, 'data');
-  return { address, child };
+  return { address, child, password };
 }
 
 function startBalancer(region: Region, state: RegionState, faults: Faults): Promise<unknown> {
