@@ -132,6 +132,8 @@ async function synthesizeNow(config: Config): Promise<Synthesized> {
   try {
     const { app, muster, stop, homes, otherAccounts } = createMusterApp(config, {
       outdir,
+      stackTraces: false,
+      treeMetadata: false,
       context: { '@aws-cdk/core:validateAgainstDefaultRules': true, 'aws:cdk:disable-asset-staging': true },
     });
     Validations.of(app).addPlugins(new AwsSolutionsChecks(app));
