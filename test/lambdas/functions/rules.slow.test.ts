@@ -4,7 +4,7 @@ import type { Config } from '../../../core/base/config/schema.ts';
 import { known } from '../../../core/base/observed.ts';
 import { movedAtHome, seenForHome } from '../../core/way-home.ts';
 import { fakeAws } from '../aws.ts';
-import { AWAKE, alone, anyMoves, type Moves, STARTS } from './rules/draws.ts';
+import { AWAKE, afterSecondApproval, alone, anyMoves, type Moves, STARTS } from './rules/draws.ts';
 import { Model } from './rules/model.ts';
 import { DEFECTS, type Planted } from './rules/planted.ts';
 import { BEGINNINGS, WAYS, type Way } from './rules/ways.ts';
@@ -32,7 +32,7 @@ vi.mock('../../../core/engine/freshness.ts', async (load) => {
   const real = await load<typeof import('../../../core/engine/freshness.ts')>();
   const tooOld = (...all: Parameters<typeof real.findStaleApprovalReason>) =>
     (planted.by.tooOld?.(real.findStaleApprovalReason) ?? real.findStaleApprovalReason)(...all);
-  return { ...real, findApprovalStaleness: tooOld };
+  return { ...real, findStaleApprovalReason: tooOld };
 });
 vi.mock('../../../core/engine/abort.ts', async (load) => {
   const real = await load<typeof import('../../../core/engine/abort.ts')>();
@@ -64,13 +64,17 @@ vi.mock('../../../lambdas/plan/observe.ts', () => ({
   observeForNewRound: async () => seenForHome(),
   observeAppDatabase: async () => known(movedAtHome()),
 }));
-vi.mock('../../../lambdas/plan/probes.ts', () => ({ probeApplication: async () => ({ result: 'ok' }) }));
+vi.mock('../../../lambdas/plan/probes.ts', () => ({ probeHomeFrontDoor: async () => ({ result: 'ok' }) }));
+vi.mock('../../../lambdas/steps/gate/objection.ts', async (load) => ({
+  ...(await load<typeof import('../../../lambdas/steps/gate/objection.ts')>()),
+  findObjection: async () => undefined,
+}));
 /** Asked once more, people are asked about what is needed by then. */
 const needed = vi.hoisted(() => ({ now: (): unknown => undefined }));
 vi.mock('../../../lambdas/steps/plan-again.ts', async (load) => ({
   ...(await load<typeof import('../../../lambdas/steps/plan-again.ts')>()),
   planRepeatedRound: () => needed.now(),
-  planAgain: () => needed.now(),
+  planAgain: () => ({ ok: true, value: needed.now() }),
 }));
 
 /** Deploys change it in place: the functions hold this very object. */
@@ -89,6 +93,8 @@ beforeEach(() => {
 
 const property = (ways: readonly Way[], moves: fc.Arbitrary<Moves>) =>
   fc.asyncProperty(fc.constantFrom('ana', 'ana', 'dee'), fc.constantFrom(...ways), moves, fc.scheduler(), judged);
+
+const movedWays = new Set<Way>();
 
 async function judged(requester: string, way: Way, all: Moves, order: fc.Scheduler): Promise<void> {
   reset(CONFIG, BEGINNINGS[way].config);
@@ -127,6 +133,7 @@ async function judged(requester: string, way: Way, all: Moves, order: fc.Schedul
   }
   const wrong = model.isOver ? model.atRest(world.aws.hasMoved) : 'it never came to an end';
   if (wrong !== undefined) throw new Error(wrong);
+  if (world.aws.hasMoved) movedWays.add(way);
 }
 
 function reset(config: Config, fresh: Config): void {
@@ -140,6 +147,9 @@ const SEED = Number(process.env['RULES_SEED'] ?? 20261128);
 
 test(`over ${RUNS} drawn interleavings each person has one vote, no call lacks its quorum, and an abort holds`, async () => {
   await fc.assert(property(WAYS, anyMoves), { numRuns: RUNS, seed: SEED });
+  await fc.assert(property(['failback'], afterSecondApproval), { numRuns: Math.ceil(RUNS / 6), seed: SEED });
+  // A stand-in that no longer fits would stop a way early, and every rule would hold.
+  expect(movedWays).toEqual(new Set(WAYS));
 });
 
 describe('the property finds what is planted', () => {

@@ -59,7 +59,7 @@ export class Aws {
   needed() {
     const plan = this.#planned();
     const facts = { ...this.#from.facts, observedAt: this.#now() };
-    return { ok: true, plan, planHash: hashPlan(plan, digest), facts, seen: 'it was looked at again' } as const;
+    return { plan, planHash: hashPlan(plan, digest), facts, observationText: 'it was looked at again' } as const;
   }
 
   #planned(): Plan {

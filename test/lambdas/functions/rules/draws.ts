@@ -117,3 +117,9 @@ export const AWAKE: readonly Command[] = [
   says('U0BO', 'retry'),
   says('U0CHEN', 'retry'),
 ];
+
+/** Other draws hardly ever bring a failback this far. */
+export const afterSecondApproval = after(
+  [APPROVED, MACHINE, says('U0BO', 'approve'), says('U0CHEN', 'approve')],
+  'abort',
+);

@@ -219,7 +219,10 @@ export class RulesWorld {
     const rounds = operation?.rounds ?? [];
     const round = press.round === 'first' ? rounds[0] : rounds.at(-1);
     const isDecision = press.choice === 'retry' || press.choice === 'skip';
-    const pause = operation?.steps.get(this.aws.mover)?.pause?.nonce;
+    // A failback's preflight pauses too, if its time runs out.
+    const isPreflightRetried = press.choice === 'retry' && operation?.steps.get('preflight')?.status === 'paused';
+    const step = isPreflightRetried ? ('preflight' as const) : this.aws.mover;
+    const pause = operation?.steps.get(step)?.pause?.nonce;
     const right = isDecision ? pause : round?.nonce;
     // What a dialog carries that was opened earlier: for another round, or for another pause.
     const stale = isDecision ? round?.nonce : (rounds.at(-2)?.nonce ?? 'n-0');
@@ -230,7 +233,7 @@ export class RulesWorld {
       choice: press.choice,
       round: round?.round ?? 0,
       nonce,
-      step: isDecision ? this.aws.mover : undefined,
+      step: isDecision ? step : undefined,
       reason: 'because',
       typedConfirmation: this.#from.plan.to,
       click: `click-${this.#clicks.length + 1}`,
