@@ -59,7 +59,7 @@ export async function readAccount(
   const testNamesByZoneId = new Map<string, Pick<Zone, 'testRecordNames'>>();
   let areRecordsComplete = zones.isComplete;
   // One zone after the other: Route 53 takes five requests a second from an account (Developer Guide, "Quotas").
-  for (const zone of zones.items.filter((item) => !item.isPrivate)) {
+  for (const zone of zones.items) {
     const recordSets = await reader.list('global', 'route53:ListResourceRecordSets', () =>
       readRecordSets(route53, zone),
     );
@@ -68,11 +68,17 @@ export async function readAccount(
       .map(({ Name = '' }) => normalizeHostName(Name))
       .filter((name) => name.startsWith(TEST_RECORD_PREFIX));
     if (recordSets.isComplete) testNamesByZoneId.set(zone.id, { testRecordNames });
-    areRecordsComplete &&= recordSets.isComplete;
+    areRecordsComplete &&= recordSets.isComplete || zone.isPrivate;
   }
+  const privateZoneIds = new Set(zones.items.filter(({ isPrivate }) => isPrivate).map(({ id }) => id));
+  const publicRecords = records.filter(({ zoneId }) => !privateZoneIds.has(zoneId));
   return {
     account,
-    home: await addListenerHostsAndPorts(await addCertificateNames(homeWithRoles, records, reader), records, reader),
+    home: await addListenerHostsAndPorts(
+      await addCertificateNames(homeWithRoles, publicRecords, reader),
+      publicRecords,
+      reader,
+    ),
     standby: await addListenerHostsAndPorts(standbyWithRoles, [], reader),
     globalClusters,
     zones: { ...zones, items: zones.items.map((zone) => ({ ...zone, ...testNamesByZoneId.get(zone.id) })) },

@@ -1,6 +1,7 @@
 import { getStoreName } from '../../core/base/config/data-rules.ts';
 import { findBalancersForGroups } from './balancers.ts';
 import { findSingleRegionChainEnd, listRegionalNames } from './chains.ts';
+import { listDataNameNotes } from './data-names.ts';
 import { formatDatabaseName, listUsableDatabases } from './database.ts';
 import type { ApplicationDraft } from './draft.ts';
 import { listEdgeNotes } from './edges.ts';
@@ -29,6 +30,7 @@ export function listUnmovedAndUnclaimedNotes(
       ? []
       : [`a region's own name is not moved, and these count as such: ${formatNameList(regionalNames)}`]),
     ...listEdgeNotes(inventory, new Set(movedNames)),
+    ...listDataNameNotes(inventory),
     ...listUnmovedNotes(inventory),
     ...listWorkerNotes(inventory, new Set(drafts.flatMap((draft) => draft.workers.map((worker) => worker.home)))),
   ];

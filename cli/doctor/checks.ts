@@ -2,16 +2,21 @@ import { VERDICTS } from '../../core/base/verdicts.ts';
 import {
   type CheckContext,
   type CheckOutcome,
+  hasPassed,
+  isArmingFinding,
   isPermissionDenied,
+  listNotChecked,
   type ReadAws,
   type ReadinessCheck,
   runCheckSafely,
 } from '../../core/checks/check.ts';
+import { formatCommonCause } from '../../core/checks/unanswered.ts';
+import { explainStandingHold } from '../../core/features/armed/decide.ts';
 import { listReadinessChecks } from '../../core/features/readiness/checks.ts';
 import { createCachedReader } from '../../lambdas/checks/cached-reader.ts';
 import { createSdkReader } from '../../lambdas/checks/sdk-reader.ts';
 import { createCliClientConfig } from '../aws-account.ts';
-import { type DoctorFinding, ok, skipped } from './finding.ts';
+import { type DoctorFinding, ok, skipped, warn } from './finding.ts';
 
 /** Reads AWS with the caller's credentials, each resource once. */
 export function createDoctorReader(): ReadAws {
@@ -41,22 +46,45 @@ export async function runReadinessChecks(
       .filter(({ id }) => leaveOut.every(({ check }) => check !== id))
       .map(async (check) => ({ check, outcomes: await runCheckSafely(() => check.run(context)) })),
   );
-  const findings = results.flatMap(({ check, outcomes }) =>
-    outcomes.flatMap((outcome) => toFinding(area, check, outcome)),
+  const problems = results.flatMap(({ check: { id }, outcomes }) =>
+    outcomes.flatMap((outcome) => (outcome.verdict === 'pass' ? [] : { ...outcome, checks: id === null ? [] : [id] })),
   );
+  const findings = results.flatMap(({ check, outcomes }) =>
+    outcomes.flatMap((outcome) =>
+      toFinding(
+        area,
+        check,
+        outcome.verdict === 'pass' ? outcome : { ...outcome, what: formatCommonCause(outcome, problems) },
+      ),
+    ),
+  );
+  const notChecked = listNotChecked(results.flatMap(({ outcomes }) => outcomes));
   const unskipped = findings.filter(({ status }) => status !== 'skipped');
   const sorted = [...unskipped, ...findings.filter((finding) => !unskipped.includes(finding))];
-  const notPassedIds = results
-    .filter(({ outcomes }) => outcomes.some(({ verdict }) => verdict !== 'pass'))
-    .map(({ check }) => check.id);
+  const notPassedIds = problems.flatMap((problem) => problem.checks);
   const passedIds = new Set(
     results.flatMap(({ check: { id }, outcomes }) =>
-      id === null || outcomes.length === 0 || notPassedIds.includes(id) ? [] : id,
+      id === null || !hasPassed(outcomes) || notPassedIds.includes(id) ? [] : id,
     ),
   );
   return [
     ...sorted.filter((finding, index) => sorted.findIndex(({ what }) => what === finding.what) === index),
     ...(passedIds.size === 0 ? [] : [ok(area, `readiness checks that pass: ${[...passedIds].join(', ')}`)]),
+    // Only a failure of an hourly check is sure to hold Muster, which has rights of its own.
+    ...describeArming(
+      area,
+      context,
+      problems.filter((problem) => problem.verdict === 'fail' && problem.checks.length > 0),
+    ),
+    ...(notChecked.length === 0
+      ? []
+      : [
+          skipped(area, {
+            what: `not checked: ${notChecked.join('; ')}`,
+            means: 'the standby may differ from home there',
+            todo: 'compare it yourself',
+          }),
+        ]),
     ...leaveOut.map(({ check, why }) =>
       skipped(area, {
         what: `skipped: the check ${check} (readiness.leaveOut)`,
@@ -67,9 +95,34 @@ export async function runReadinessChecks(
   ];
 }
 
+function describeArming(
+  area: string,
+  { appName, app }: CheckContext,
+  failures: Parameters<typeof explainStandingHold>[1],
+): readonly DoctorFinding[] {
+  // A failure about arming says so itself.
+  if (app.armed === undefined || failures.some(isArmingFinding)) return [];
+  const hold = explainStandingHold(app, failures);
+  if (hold === undefined)
+    return [
+      ok(
+        area,
+        `${appName} is armed: if home is lost, Muster promotes it by itself after a veto window of ${app.armed.veto_s} s`,
+      ),
+    ];
+  return [
+    warn(area, {
+      what: `${appName} is armed, but Muster would not promote by itself: ${hold}`,
+      means: 'users wait for people',
+      todo: 'correct that first',
+    }),
+  ];
+}
+
 function toFinding(area: string, { id, why }: ReadinessCheck, outcome: CheckOutcome): readonly DoctorFinding[] {
   if (outcome.verdict === 'pass') return outcome.what === undefined ? [] : [ok(area, outcome.what)];
-  const { verdict, what, fix: todo } = outcome;
+  const { verdict, key, fix: todo } = outcome;
+  const what = key === undefined ? outcome.what : `${outcome.what} (key: ${key})`;
   // Readiness runs such a check with Muster's own role. No one else runs a check without an id, so that one counts.
   if (isPermissionDenied(outcome) && id !== null)
     return [

@@ -7,6 +7,7 @@ export const READINESS_CHECK_IDS = [
   'engine-versions',
   'kms-keys',
   'home-references',
+  'database-names',
   'launch-templates',
   'images',
   'secrets',
@@ -23,7 +24,9 @@ export const READINESS_CHECK_IDS = [
   'database-proxies',
   'caches',
   'target-groups',
+  'load-balancers',
   'certificates',
+  'database-settings',
   'instance-class',
   'capacity-providers',
   'deployments',
@@ -32,5 +35,12 @@ export const READINESS_CHECK_IDS = [
   'ttl',
   'accelerated-recovery',
   'isolation',
+  'web-acls',
+  'security-groups',
+  'audit-logs',
+  'armed',
 ] as const;
 export type ReadinessCheckId = (typeof READINESS_CHECK_IDS)[number];
+
+/** They compare how the regions are protected. They only warn, and never hold a move. */
+export const PROTECTION_CHECK_IDS: readonly ReadinessCheckId[] = ['web-acls', 'security-groups', 'audit-logs'];

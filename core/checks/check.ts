@@ -67,12 +67,19 @@ export interface CheckContext {
  * were not looked for this time.
  */
 export type CheckOutcome =
-  | { readonly verdict: 'pass'; readonly what?: string; readonly skippedIdPrefix?: string }
+  | {
+      readonly verdict: 'pass';
+      readonly what?: string;
+      readonly skippedIdPrefix?: string;
+      readonly notChecked?: string;
+    }
   | {
       readonly verdict: Exclude<ReadinessVerdict, 'pass'>;
       readonly id: string;
       readonly what: string;
       readonly fix: string;
+      /** The key of the application in muster.yaml that keeps an armed Muster from moving. */
+      readonly key?: string;
     };
 
 /** Doctor and readiness run the same checks. core/features/readiness/checks.ts lists them. */
@@ -90,12 +97,30 @@ export const PASS: CheckOutcome = { verdict: 'pass' };
 export const pass = (what: string): CheckOutcome => ({ verdict: 'pass', what });
 /** A part of a check that did not run. The earlier findings whose ids begin so are not solved. */
 export const skip = (skippedIdPrefix: string): CheckOutcome => ({ verdict: 'pass', skippedIdPrefix });
+/** Names a part of this application that Muster has no means to check. */
+export const markNotChecked = (notChecked: string): CheckOutcome => ({ verdict: 'pass', notChecked });
 export const warn = (id: string, what: string, fix: string): CheckOutcome => ({ verdict: 'warn', id, what, fix });
 export const fail = (id: string, what: string, fix: string): CheckOutcome => ({ verdict: 'fail', id, what, fix });
 
 /** Begins the id of a failure that holds only an armed promote. A promote that people approve works in spite of it. */
 export const ARMING_ID_PREFIX = 'armed ';
 export const isArmingFinding = ({ id }: { readonly id: string }): boolean => id.startsWith(ARMING_ID_PREFIX);
+
+export const failArming = (id: string, key: string, what: string, fix: string): CheckOutcome => ({
+  verdict: 'fail',
+  id: `${ARMING_ID_PREFIX}${id}`,
+  key,
+  what,
+  fix,
+});
+
+export const listNotChecked = (outcomes: readonly CheckOutcome[]): readonly string[] => [
+  ...new Set(outcomes.flatMap((outcome) => (outcome.verdict === 'pass' && outcome.notChecked) || [])),
+];
+
+/** Returns whether a check has judged something, and found no fault. */
+export const hasPassed = (outcomes: readonly CheckOutcome[]): boolean =>
+  outcomes.every(({ verdict }) => verdict === 'pass') && outcomes.some((outcome) => !('notChecked' in outcome));
 
 /** Judges several resources separately. If one cannot be read, the others are still judged. */
 export async function checkEach<T>(
@@ -136,4 +161,5 @@ export async function ignoreAbsent<T>(pendingRead: Promise<T>): Promise<T | unde
   }
 }
 
-const isReadError = (error: unknown): error is ReadError => (error as { name?: unknown } | null)?.name === 'ReadError';
+export const isReadError = (error: unknown): error is ReadError =>
+  (error as { name?: unknown } | null)?.name === 'ReadError';

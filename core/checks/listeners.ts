@@ -6,7 +6,11 @@ const TargetGroupSchema = v.object({ LoadBalancerArns: v.optional(v.array(v.stri
 
 const formatTargetGroup = (arn: string): string => `target group ${arn.split('/')[1] ?? arn}`;
 
-async function readLoadBalancerArns(read: ReadAws, region: string, targetGroupArn: string): Promise<readonly string[]> {
+export async function readLoadBalancerArns(
+  read: ReadAws,
+  region: string,
+  targetGroupArn: string,
+): Promise<readonly string[]> {
   const { LoadBalancerArns } = await read({
     action: 'elasticloadbalancing:DescribeTargetGroups',
     region,

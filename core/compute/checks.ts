@@ -14,6 +14,7 @@ import {
   skip,
   warn,
 } from '../checks/check.ts';
+import type { Resource } from '../checks/comparison.ts';
 
 // The checks that every kind has under the same id. Each kind adds its own `run`.
 export const SERVICES_CHECK = {
@@ -92,6 +93,12 @@ export interface LoadReader {
         getWantedCount: (application: string, service: ServiceConfig) => number,
       ) => Promise<number>)
     | null;
+}
+
+/** A service in one region. A list is empty if AWS does not name its items, as for tasks in their instances' network. */
+export interface ServiceNetwork extends Resource {
+  readonly subnetIds: readonly string[];
+  readonly securityGroupIds: readonly string[];
 }
 
 interface Quota {

@@ -1,6 +1,6 @@
 import type { InstanceSize } from '../aws/instance-sizes.ts';
 import type { ApplicationLoad } from '../aws/load.ts';
-import type { ReadinessCheckId } from '../base/readiness-ids.ts';
+import { PROTECTION_CHECK_IDS, type ReadinessCheckId } from '../base/readiness-ids.ts';
 import type { ReadinessVerdict } from '../base/verdicts.ts';
 import { isArmingFinding } from '../checks/check.ts';
 
@@ -13,6 +13,8 @@ export interface ReadinessFinding {
   readonly id: string;
   readonly what: string;
   readonly fix: string;
+  /** The key of the application in muster.yaml that keeps an armed Muster from moving. */
+  readonly key?: string;
   /** Since when it is so, UTC, ISO 8601. */
   readonly since: string;
   /** When a check last saw it. Left out if the last check did. Later checks could not tell. */
@@ -26,6 +28,8 @@ export interface Readiness {
   readonly findings: readonly ReadinessFinding[];
   /** The findings that people were told of. */
   readonly told: readonly NotifiedFinding[];
+  /** The parts of this application that no check can see. Older records lack it. */
+  readonly notChecked?: readonly string[];
 }
 
 export type NotifiedFinding = Pick<ReadinessFinding, 'verdict' | 'id' | 'what'>;
@@ -66,12 +70,15 @@ export interface ReadinessNotice {
   readonly lookedAt: string | null;
   /** What prevents a promote or makes it fail, in words. At most `MAX_LISTED_FAILURES`. */
   readonly fails: readonly string[];
+  /** The first ways in which the standby is not protected as home is. Left out if there are none. */
+  readonly protection?: readonly Pick<ReadinessFinding, 'what' | 'fix'>[];
   readonly counts: { readonly fail: number; readonly unknown: number; readonly warn: number };
   /** Left out if no table was written lately. */
   readonly tables?: readonly TableLag[];
 }
 
 const MAX_LISTED_FAILURES = 5;
+const MAX_LISTED_PROTECTION_WARNINGS = 2;
 
 export const countFindingsByVerdict = ({ findings }: Readiness): ReadinessNotice['counts'] => {
   const count = (verdict: string): number => findings.filter((finding) => finding.verdict === verdict).length;
@@ -84,8 +91,13 @@ export const listStandbyFindings = ({ findings }: Readiness): readonly Readiness
 
 export function toReadinessNotice(state: Readiness, lookedAt: string | null): ReadinessNotice {
   const findings = listStandbyFindings(state);
+  const protection = findings
+    .filter(({ verdict, checks }) => verdict === 'warn' && checks.some((id) => PROTECTION_CHECK_IDS.includes(id)))
+    .slice(0, MAX_LISTED_PROTECTION_WARNINGS)
+    .map(({ what, fix }) => ({ what, fix }));
   return {
     lookedAt,
+    ...(protection.length > 0 && { protection }),
     fails: findings.flatMap(({ verdict, what }) => (verdict === 'fail' ? [what] : [])).slice(0, MAX_LISTED_FAILURES),
     counts: countFindingsByVerdict({ ...state, findings }),
   };

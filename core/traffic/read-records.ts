@@ -25,7 +25,7 @@ const RecordSet = v.object({
 /** A record set that decides where users go, with its TTL. An alias has none of its own. */
 export type TrafficRecordSet = RecordSetSummary & { readonly ttl_s: number | undefined };
 
-const RecordSetsPage = v.object({
+export const RecordSetsPage = v.object({
   ResourceRecordSets: v.array(RecordSet),
   NextRecordName: v.optional(v.string()),
   NextRecordType: v.optional(v.string()),

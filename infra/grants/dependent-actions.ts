@@ -24,6 +24,12 @@ export const DEPENDENT_ACTIONS = [
     resource: 'the user pool of an authenticate-cognito action',
     source: 'https://docs.aws.amazon.com/elasticloadbalancing/latest/application/listener-authenticate-users.html',
   },
+  {
+    action: 'wafv2:GetWebACLForResource',
+    dependencies: ['wafv2:GetWebACL', 'elasticloadbalancing:GetLoadBalancerWebACL'],
+    resource: 'the web ACL, and its load balancer',
+    source: 'https://docs.aws.amazon.com/waf/latest/APIReference/API_GetWebACLForResource.html',
+  },
   ...['rds:CopyDBClusterSnapshot', 'rds:CreateDBCluster', 'rds:CreateDBInstanceReadReplica'].map((action) => ({
     action,
     dependencies: ['kms:CreateGrant', 'kms:DescribeKey'],

@@ -1,54 +1,75 @@
-import { READINESS_READ_ACTIONS, type ReadAction } from '../../core/checks/actions.ts';
+import { Aws } from 'aws-cdk-lib';
+import type { READINESS_READ_ACTIONS } from '../../core/checks/actions.ts';
 import { buildArn, buildGlobalArn, type DeploymentTarget, listHomeRegions } from '../deployment-target.ts';
 import { type Grant, listApplications } from './grant.ts';
 
 /** The only action for resources that muster.yaml names (`check` in arc.ts). */
-const ROUTING_CONTROL_ACTION = 'route53-recovery-cluster:GetRoutingControlState';
-type WildcardReadAction = Exclude<(typeof READINESS_READ_ACTIONS)[number], typeof ROUTING_CONTROL_ACTION>;
+type RoutingControlAction = 'route53-recovery-cluster:GetRoutingControlState';
+/** WAF demands these of the caller of GetWebACLForResource (dependent-actions.ts). */
+type WebAclDependency = 'wafv2:GetWebACL' | 'elasticloadbalancing:GetLoadBalancerWebACL';
+type WildcardReadAction = Exclude<(typeof READINESS_READ_ACTIONS)[number], RoutingControlAction> | WebAclDependency;
+
+const buildWebAclsArn = (region: string): string => buildArn('wafv2', region, 'regional/webacl/*/*');
+const buildBalancersArn = (region: string): string => buildArn('elasticloadbalancing', region, 'loadbalancer/app/*/*');
 
 /** The resource of each action in the Service Authorization Reference, or undefined if the action has none. */
-const ARN_BUILDER_BY_ACTION: Readonly<Record<WildcardReadAction, ((region: string) => string) | undefined>> = {
-  'acm:DescribeCertificate': (region) => buildArn('acm', region, 'certificate/*'),
-  'application-autoscaling:DescribeScalableTargets': undefined,
-  'application-autoscaling:DescribeScheduledActions': undefined,
-  'autoscaling:DescribeAutoScalingGroups': undefined,
-  'autoscaling:DescribeScheduledActions': undefined,
-  'cognito-idp:DescribeUserPool': (region) => buildArn('cognito-idp', region, 'userpool/*'),
-  'cognito-idp:ListUserPoolReplicas': (region) => buildArn('cognito-idp', region, 'userpool/*'),
-  'dynamodb:DescribeTable': (region) => buildArn('dynamodb', region, 'table/*'),
-  'ec2:DescribeSubnets': undefined,
-  'ec2:DescribeTransitGatewayVpcAttachments': undefined,
-  'ec2:DescribeVpcs': undefined,
-  'ecr:DescribeImages': (region) => buildArn('ecr', region, 'repository/*'),
-  'ecs:DescribeServices': (region) => buildArn('ecs', region, 'service/*'),
-  'ecs:DescribeTaskDefinition': undefined,
-  'elasticache:DescribeGlobalReplicationGroups': () => buildArn('elasticache', '', 'globalreplicationgroup:*'),
-  'elasticache:DescribeReplicationGroups': (region) => buildArn('elasticache', region, 'replicationgroup:*'),
-  'elasticloadbalancing:DescribeListeners': undefined,
-  'elasticloadbalancing:DescribeRules': undefined,
-  'elasticloadbalancing:DescribeTargetGroups': undefined,
-  'elasticloadbalancing:DescribeTargetHealth': undefined,
-  'iam:GetRole': () => buildArn('iam', '', 'role/*'),
-  'kms:DescribeKey': (region) => buildArn('kms', region, 'key/*'),
-  'kms:ListGrants': (region) => buildArn('kms', region, 'key/*'),
-  'lambda:GetAccountSettings': undefined,
-  'rds:DescribeDBClusters': (region) => buildArn('rds', region, 'cluster:*'),
-  'rds:DescribeDBInstances': (region) => buildArn('rds', region, 'db:*'),
-  'rds:DescribeDBProxies': (region) => buildArn('rds', region, 'db-proxy:*'),
-  // IAM checks the proxy as well as its endpoint.
-  'rds:DescribeDBProxyEndpoints': (region) => buildArn('rds', region, 'db-proxy*:*'),
-  'route53:GetHealthCheck': () => buildGlobalArn('route53', 'healthcheck/*'),
-  'route53:GetHostedZone': () => buildGlobalArn('route53', 'hostedzone/*'),
-  'route53:ListResourceRecordSets': () => buildGlobalArn('route53', 'hostedzone/*'),
-  's3:GetEncryptionConfiguration': () => buildGlobalArn('s3', '*'),
-  's3:GetReplicationConfiguration': () => buildGlobalArn('s3', '*'),
-  'secretsmanager:DescribeSecret': (region) => buildArn('secretsmanager', region, 'secret:*'),
-  'servicequotas:GetAWSDefaultServiceQuota': undefined,
-  'servicequotas:GetServiceQuota': (region) => buildArn('servicequotas', region, 'fargate/*'),
-  'sqs:GetQueueAttributes': (region) => buildArn('sqs', region, '*'),
-  'sqs:GetQueueUrl': (region) => buildArn('sqs', region, '*'),
-  'ssm:DescribeParameters': undefined,
-};
+const ARN_BUILDER_BY_ACTION: Readonly<Record<WildcardReadAction, ((region: string) => string | string[]) | undefined>> =
+  {
+    'acm:DescribeCertificate': (region) => buildArn('acm', region, 'certificate/*'),
+    'application-autoscaling:DescribeScalableTargets': undefined,
+    'application-autoscaling:DescribeScheduledActions': undefined,
+    'autoscaling:DescribeAutoScalingGroups': undefined,
+    'autoscaling:DescribeScheduledActions': undefined,
+    'cloudtrail:DescribeTrails': undefined,
+    // The trail of an organisation belongs to another account, and a multi-Region trail to any region.
+    'cloudtrail:GetTrailStatus': () => `arn:${Aws.PARTITION}:cloudtrail:*:*:trail/*`,
+    'cognito-idp:DescribeUserPool': (region) => buildArn('cognito-idp', region, 'userpool/*'),
+    'cognito-idp:ListUserPoolReplicas': (region) => buildArn('cognito-idp', region, 'userpool/*'),
+    'dynamodb:DescribeTable': (region) => buildArn('dynamodb', region, 'table/*'),
+    'ec2:DescribeFlowLogs': undefined,
+    'ec2:DescribeSecurityGroups': undefined,
+    'ec2:DescribeSubnets': undefined,
+    'ec2:DescribeTransitGatewayVpcAttachments': undefined,
+    'ec2:DescribeVpcs': undefined,
+    'ecr:DescribeImages': (region) => buildArn('ecr', region, 'repository/*'),
+    'ecs:DescribeServices': (region) => buildArn('ecs', region, 'service/*'),
+    'ecs:DescribeTaskDefinition': undefined,
+    'elasticache:DescribeGlobalReplicationGroups': () => buildArn('elasticache', '', 'globalreplicationgroup:*'),
+    'elasticache:DescribeReplicationGroups': (region) => buildArn('elasticache', region, 'replicationgroup:*'),
+    'elasticloadbalancing:DescribeListenerCertificates': undefined,
+    'elasticloadbalancing:DescribeListeners': undefined,
+    'elasticloadbalancing:DescribeLoadBalancers': undefined,
+    'elasticloadbalancing:DescribeRules': undefined,
+    'elasticloadbalancing:DescribeTargetGroups': undefined,
+    'elasticloadbalancing:DescribeTargetHealth': undefined,
+    'elasticloadbalancing:GetLoadBalancerWebACL': buildBalancersArn,
+    'iam:GetRole': () => buildArn('iam', '', 'role/*'),
+    'kms:DescribeKey': (region) => buildArn('kms', region, 'key/*'),
+    'kms:ListGrants': (region) => buildArn('kms', region, 'key/*'),
+    'lambda:GetAccountSettings': undefined,
+    'rds:DescribeDBClusterParameters': (region) => buildArn('rds', region, 'cluster-pg:*'),
+    'rds:DescribeDBClusters': (region) => buildArn('rds', region, 'cluster:*'),
+    'rds:DescribeDBInstances': (region) => buildArn('rds', region, 'db:*'),
+    'rds:DescribeDBParameters': (region) => buildArn('rds', region, 'pg:*'),
+    'rds:DescribeDBProxies': (region) => buildArn('rds', region, 'db-proxy:*'),
+    // IAM checks the proxy as well as its endpoint.
+    'rds:DescribeDBProxyEndpoints': (region) => buildArn('rds', region, 'db-proxy*:*'),
+    'route53:GetHealthCheck': () => buildGlobalArn('route53', 'healthcheck/*'),
+    'route53:GetHealthCheckStatus': () => buildGlobalArn('route53', 'healthcheck/*'),
+    'route53:GetHostedZone': () => buildGlobalArn('route53', 'hostedzone/*'),
+    'route53:ListHostedZones': undefined,
+    'route53:ListResourceRecordSets': () => buildGlobalArn('route53', 'hostedzone/*'),
+    's3:GetEncryptionConfiguration': () => buildGlobalArn('s3', '*'),
+    's3:GetReplicationConfiguration': () => buildGlobalArn('s3', '*'),
+    'secretsmanager:DescribeSecret': (region) => buildArn('secretsmanager', region, 'secret:*'),
+    'servicequotas:GetAWSDefaultServiceQuota': undefined,
+    'servicequotas:GetServiceQuota': (region) => buildArn('servicequotas', region, 'fargate/*'),
+    'sqs:GetQueueAttributes': (region) => buildArn('sqs', region, '*'),
+    'sqs:GetQueueUrl': (region) => buildArn('sqs', region, '*'),
+    'ssm:DescribeParameters': undefined,
+    'wafv2:GetWebACL': buildWebAclsArn,
+    'wafv2:GetWebACLForResource': (region) => [buildWebAclsArn(region), buildBalancersArn(region)],
+  };
 
 /**
  * What the checks of readiness read, in the regions of the applications: one statement for all actions on the same resources,
@@ -58,11 +79,9 @@ const ARN_BUILDER_BY_ACTION: Readonly<Record<WildcardReadAction, ((region: strin
 export function allowCheckReadiness(deployment: DeploymentTarget): readonly Grant[] {
   if (listApplications(deployment).length === 0) return [];
   const regions = [deployment.region, ...listHomeRegions(deployment)];
-  const actionsByResources = new Map<string, ReadAction[]>();
-  for (const action of READINESS_READ_ACTIONS) {
-    if (action === ROUTING_CONTROL_ACTION) continue;
-    const toArn = ARN_BUILDER_BY_ACTION[action];
-    const resources = toArn === undefined ? ['*'] : [...new Set(regions.map(toArn))];
+  const actionsByResources = new Map<string, string[]>();
+  for (const [action, toArn] of Object.entries(ARN_BUILDER_BY_ACTION)) {
+    const resources = toArn === undefined ? ['*'] : [...new Set(regions.flatMap(toArn))];
     const key = resources.join(' ');
     actionsByResources.set(key, [...(actionsByResources.get(key) ?? []), action]);
   }

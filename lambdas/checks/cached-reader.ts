@@ -16,7 +16,9 @@ import type { SdkReader } from './sdk-reader.ts';
  * (docs/internals/simulator.md, "Rates"), because an operation may need the rest. Route 53 accepts 5 to 10 for the
  * whole account.
  */
-const CALLS_PER_S: Readonly<Record<string, number>> = { route53: 2, ecs: 8, rds: 8 };
+const CALLS_PER_S: Readonly<Record<string, number>> = { route53: 2, ecs: 8, rds: 8, wafv2: 0.5 };
+/** These have a lower rate of their own, beside their service's. */
+const CALLS_PER_S_BY_ACTION: Readonly<Partial<Record<ReadAction, number>>> = { 'route53:GetHealthCheckStatus': 0.5 };
 const DEFAULT_CALLS_PER_S = 5;
 /** After so many calls in a row without an answer, this run no longer calls the service. */
 const MAX_CONSECUTIVE_FAILURES = 2;
@@ -31,11 +33,17 @@ export class RateLimiter {
   readonly #nextCallAt_ms = new Map<string, number>();
 
   /** Waits for its turn at a service of a region. */
-  async waitForTurn(service: string, region: string): Promise<void> {
-    const key = `${service} ${region}`;
+  async waitForTurn(action: ReadAction, region: string): Promise<void> {
+    const [service = ''] = action.split(':');
+    await this.#wait(`${service} ${region}`, CALLS_PER_S[service] ?? DEFAULT_CALLS_PER_S);
+    const actionCalls_perS = CALLS_PER_S_BY_ACTION[action];
+    if (actionCalls_perS !== undefined) await this.#wait(`${action} ${region}`, actionCalls_perS);
+  }
+
+  async #wait(key: string, calls_perS: number): Promise<void> {
     const now_ms = Date.now();
     const callAt_ms = Math.max(now_ms, this.#nextCallAt_ms.get(key) ?? 0);
-    this.#nextCallAt_ms.set(key, callAt_ms + 1_000 / (CALLS_PER_S[service] ?? DEFAULT_CALLS_PER_S));
+    this.#nextCallAt_ms.set(key, callAt_ms + 1_000 / calls_perS);
     if (callAt_ms > now_ms) await sleep(callAt_ms - now_ms);
   }
 }
@@ -71,7 +79,7 @@ export function createCachedReader({
     const { action, region, endpoint, input } = request;
     const [service = ''] = action.split(':');
     const key = `${service} ${endpoint ?? region}`;
-    await rateLimiter?.waitForTurn(service, region);
+    await rateLimiter?.waitForTurn(action, region);
     if (Date.now() > deadline_ms) throw createOutOfTimeError();
     if ((failureStreaks.get(key) ?? 0) >= MAX_CONSECUTIVE_FAILURES)
       throw createNoAnswerError(service, region, suggestRetry(region));
@@ -105,7 +113,9 @@ export function createCachedReader({
     });
     const parsed = v.safeParse(schema, response);
     if (parsed.success) return parsed.output;
-    const problem = `the answer of ${action} in ${region} lacks what it should have (${parsed.issues[0].message})`;
+    // The issue's own message quotes the value, which may be a secret.
+    const [issue] = parsed.issues;
+    const problem = `the answer of ${action} in ${region} lacks what it should have (${v.getDotPath(issue) ?? issue.expected})`;
     throw new ReadError(
       'nonsense',
       `${action}@${region}`,

@@ -9,6 +9,7 @@ import {
   DescribeAutoScalingGroupsCommand,
   DescribeScheduledActionsCommand as DescribeGroupScheduleCommand,
 } from '@aws-sdk/client-auto-scaling';
+import { CloudTrailClient, DescribeTrailsCommand, GetTrailStatusCommand } from '@aws-sdk/client-cloudtrail';
 import { CloudWatchClient, GetMetricDataCommand } from '@aws-sdk/client-cloudwatch';
 import {
   CognitoIdentityProviderClient,
@@ -17,10 +18,12 @@ import {
 } from '@aws-sdk/client-cognito-identity-provider';
 import { DescribeTableCommand, DynamoDBClient } from '@aws-sdk/client-dynamodb';
 import {
+  DescribeFlowLogsCommand,
   DescribeInstanceTypesCommand,
   DescribeLaunchTemplateVersionsCommand,
   DescribeImagesCommand as DescribeMachineImagesCommand,
   DescribeRouteTablesCommand,
+  DescribeSecurityGroupsCommand,
   DescribeSubnetsCommand,
   DescribeTransitGatewayVpcAttachmentsCommand,
   DescribeVpcsCommand,
@@ -29,7 +32,9 @@ import {
 import { DescribeImagesCommand, ECRClient } from '@aws-sdk/client-ecr';
 import { DescribeServicesCommand, DescribeTaskDefinitionCommand, ECSClient } from '@aws-sdk/client-ecs';
 import {
+  DescribeListenerCertificatesCommand,
   DescribeListenersCommand,
+  DescribeLoadBalancersCommand,
   DescribeRulesCommand,
   DescribeTargetGroupsCommand,
   DescribeTargetHealthCommand,
@@ -44,9 +49,11 @@ import { GetRoleCommand, IAMClient } from '@aws-sdk/client-iam';
 import { DescribeKeyCommand, KMSClient, ListGrantsCommand } from '@aws-sdk/client-kms';
 import { GetAccountSettingsCommand, GetFunctionConcurrencyCommand, LambdaClient } from '@aws-sdk/client-lambda';
 import {
+  DescribeDBClusterParametersCommand,
   DescribeDBClustersCommand,
   DescribeDBInstancesCommand,
   DescribeDBParameterGroupsCommand,
+  DescribeDBParametersCommand,
   DescribeDBProxiesCommand,
   DescribeDBProxyEndpointsCommand,
   DescribeGlobalClustersCommand,
@@ -55,7 +62,9 @@ import {
 } from '@aws-sdk/client-rds';
 import {
   GetHealthCheckCommand,
+  GetHealthCheckStatusCommand,
   GetHostedZoneCommand,
+  ListHostedZonesCommand,
   ListResourceRecordSetsCommand,
   Route53Client,
 } from '@aws-sdk/client-route-53';
@@ -75,6 +84,7 @@ import {
 } from '@aws-sdk/client-service-quotas';
 import { GetQueueAttributesCommand, GetQueueUrlCommand, SQSClient } from '@aws-sdk/client-sqs';
 import { DescribeParametersCommand, SSMClient } from '@aws-sdk/client-ssm';
+import { GetWebACLForResourceCommand, WAFV2Client } from '@aws-sdk/client-wafv2';
 import type { ReadAction } from '../../core/checks/actions.ts';
 import type { ReadRequest } from '../../core/checks/check.ts';
 
@@ -106,14 +116,18 @@ const SDK_CALLS: Readonly<Record<ReadAction, SdkCall>> = {
   ),
   'autoscaling:DescribeAutoScalingGroups': toSdkCall(AutoScalingClient, DescribeAutoScalingGroupsCommand),
   'autoscaling:DescribeScheduledActions': toSdkCall(AutoScalingClient, DescribeGroupScheduleCommand),
+  'cloudtrail:DescribeTrails': toSdkCall(CloudTrailClient, DescribeTrailsCommand),
+  'cloudtrail:GetTrailStatus': toSdkCall(CloudTrailClient, GetTrailStatusCommand),
   'cloudwatch:GetMetricData': toSdkCall(CloudWatchClient, GetMetricDataCommand),
   'cognito-idp:DescribeUserPool': toSdkCall(CognitoIdentityProviderClient, DescribeUserPoolCommand),
   'cognito-idp:ListUserPoolReplicas': toSdkCall(CognitoIdentityProviderClient, ListUserPoolReplicasCommand),
   'dynamodb:DescribeTable': toSdkCall(DynamoDBClient, DescribeTableCommand),
+  'ec2:DescribeFlowLogs': toSdkCall(EC2Client, DescribeFlowLogsCommand),
   'ec2:DescribeImages': toSdkCall(EC2Client, DescribeMachineImagesCommand),
   'ec2:DescribeInstanceTypes': toSdkCall(EC2Client, DescribeInstanceTypesCommand),
   'ec2:DescribeLaunchTemplateVersions': toSdkCall(EC2Client, DescribeLaunchTemplateVersionsCommand),
   'ec2:DescribeRouteTables': toSdkCall(EC2Client, DescribeRouteTablesCommand),
+  'ec2:DescribeSecurityGroups': toSdkCall(EC2Client, DescribeSecurityGroupsCommand),
   'ec2:DescribeSubnets': toSdkCall(EC2Client, DescribeSubnetsCommand),
   'ec2:DescribeTransitGatewayVpcAttachments': toSdkCall(EC2Client, DescribeTransitGatewayVpcAttachmentsCommand),
   'ec2:DescribeVpcs': toSdkCall(EC2Client, DescribeVpcsCommand),
@@ -122,7 +136,12 @@ const SDK_CALLS: Readonly<Record<ReadAction, SdkCall>> = {
   'ecs:DescribeTaskDefinition': toSdkCall(ECSClient, DescribeTaskDefinitionCommand),
   'elasticache:DescribeGlobalReplicationGroups': toSdkCall(ElastiCacheClient, DescribeGlobalReplicationGroupsCommand),
   'elasticache:DescribeReplicationGroups': toSdkCall(ElastiCacheClient, DescribeReplicationGroupsCommand),
+  'elasticloadbalancing:DescribeListenerCertificates': toSdkCall(
+    ElasticLoadBalancingV2Client,
+    DescribeListenerCertificatesCommand,
+  ),
   'elasticloadbalancing:DescribeListeners': toSdkCall(ElasticLoadBalancingV2Client, DescribeListenersCommand),
+  'elasticloadbalancing:DescribeLoadBalancers': toSdkCall(ElasticLoadBalancingV2Client, DescribeLoadBalancersCommand),
   'elasticloadbalancing:DescribeRules': toSdkCall(ElasticLoadBalancingV2Client, DescribeRulesCommand),
   'elasticloadbalancing:DescribeTargetGroups': toSdkCall(ElasticLoadBalancingV2Client, DescribeTargetGroupsCommand),
   'elasticloadbalancing:DescribeTargetHealth': toSdkCall(ElasticLoadBalancingV2Client, DescribeTargetHealthCommand),
@@ -131,9 +150,11 @@ const SDK_CALLS: Readonly<Record<ReadAction, SdkCall>> = {
   'kms:ListGrants': toSdkCall(KMSClient, ListGrantsCommand),
   'lambda:GetAccountSettings': toSdkCall(LambdaClient, GetAccountSettingsCommand),
   'lambda:GetFunctionConcurrency': toSdkCall(LambdaClient, GetFunctionConcurrencyCommand),
+  'rds:DescribeDBClusterParameters': toSdkCall(RDSClient, DescribeDBClusterParametersCommand),
   'rds:DescribeDBClusters': toSdkCall(RDSClient, DescribeDBClustersCommand),
   'rds:DescribeDBInstances': toSdkCall(RDSClient, DescribeDBInstancesCommand),
   'rds:DescribeDBParameterGroups': toSdkCall(RDSClient, DescribeDBParameterGroupsCommand),
+  'rds:DescribeDBParameters': toSdkCall(RDSClient, DescribeDBParametersCommand),
   'rds:DescribeDBProxies': toSdkCall(RDSClient, DescribeDBProxiesCommand),
   'rds:DescribeDBProxyEndpoints': toSdkCall(RDSClient, DescribeDBProxyEndpointsCommand),
   'rds:DescribeGlobalClusters': toSdkCall(RDSClient, DescribeGlobalClustersCommand),
@@ -143,7 +164,9 @@ const SDK_CALLS: Readonly<Record<ReadAction, SdkCall>> = {
     GetRoutingControlStateCommand,
   ),
   'route53:GetHealthCheck': toSdkCall(Route53Client, GetHealthCheckCommand),
+  'route53:GetHealthCheckStatus': toSdkCall(Route53Client, GetHealthCheckStatusCommand),
   'route53:GetHostedZone': toSdkCall(Route53Client, GetHostedZoneCommand),
+  'route53:ListHostedZones': toSdkCall(Route53Client, ListHostedZonesCommand),
   'route53:ListResourceRecordSets': toSdkCall(Route53Client, ListResourceRecordSetsCommand),
   's3:GetBucketVersioning': toSdkCall(S3Client, GetBucketVersioningCommand),
   's3:GetEncryptionConfiguration': toSdkCall(S3Client, GetBucketEncryptionCommand),
@@ -155,6 +178,7 @@ const SDK_CALLS: Readonly<Record<ReadAction, SdkCall>> = {
   'sqs:GetQueueAttributes': toSdkCall(SQSClient, GetQueueAttributesCommand),
   'sqs:GetQueueUrl': toSdkCall(SQSClient, GetQueueUrlCommand),
   'ssm:DescribeParameters': toSdkCall(SSMClient, DescribeParametersCommand),
+  'wafv2:GetWebACLForResource': toSdkCall(WAFV2Client, GetWebACLForResourceCommand),
 };
 
 /** Makes calls with one client a service and endpoint, as long as it is kept. */

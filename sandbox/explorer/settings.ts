@@ -11,6 +11,7 @@ import { withIsolation } from '../rehearsal/scenarios/isolation.ts';
 import { neighbourOf } from '../rehearsal/scenarios/neighbours.ts';
 import { withOnCallGroup } from '../rehearsal/scenarios/on-call.ts';
 import { OWN_QUESTION, OWN_STEPS, withSteps } from '../rehearsal/scenarios/own-steps.ts';
+import { PROTECTION_GAPS, plantInShop } from '../rehearsal/scenarios/protection.ts';
 import { pageWhileMoving, pairWithFlag, recordTraffic } from '../rehearsal/scenarios/routing.ts';
 import { HEADLESS, SMALL, withAddInstance } from '../rehearsal/scenarios/standby-instance.ts';
 import { WORKERS } from '../rehearsal/scenarios/workers.ts';
@@ -327,6 +328,12 @@ export const SETTINGS: Readonly<Record<string, Setting>> = {
     fits: (_, { traffic, group }) =>
       group !== 'shop-last' && ['stop-and-check', 'failover', 'latency', 'failover-page'].includes(`${traffic}`),
     configure: inShop((_, value) => ({ armed: { veto_s: value === 'people-late' ? 180 : 60, maxLoss_s: 300 } })),
+  }),
+  /** Readiness warns of it, and an armed Muster moves all the same. */
+  unprotected: define<'none' | keyof typeof PROTECTION_GAPS>({
+    values: [...NO_PARTS, ...(Object.keys(PROTECTION_GAPS) as (keyof typeof PROTECTION_GAPS)[])],
+    fits: (_, { armed, load, standby }) => (armed ?? load ?? standby) !== undefined,
+    prepare: (world, gap) => gap !== 'none' && plantInShop(world, PROTECTION_GAPS[gap]),
   }),
   /** Before the first act, the standby cannot reach home for some minutes. */
   pathBreaks: define({ values: oneIn(3), fits: (_, { armed }) => armed !== undefined }),

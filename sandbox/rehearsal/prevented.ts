@@ -1,5 +1,6 @@
 import { ROUTE_53_REGION } from '../../core/aws/record-sets.ts';
 import type { ApplicationConfig } from '../../core/base/config/schema.ts';
+import { toEvents } from '../../core/engine/ledger.ts';
 import type { Operation } from '../../core/engine/operation.ts';
 import type { StepId } from '../../core/engine/steps.ts';
 import { type DrillCheck, listDrillChecks } from '../../core/operations/drill-checks.ts';
@@ -36,7 +37,8 @@ export function preventedBy(world: World, running: RunningApplication): readonly
     .operationIds()
     .flatMap((id) => world.operation(id) ?? [])
     .findLast((one) => one.application === running.name && one.request.requestedAt !== undefined);
-  if (operation === undefined) return namesWithoutRecord(world, running).map(within);
+  if (operation === undefined)
+    return [...namesWithoutRecord(world, running), ...listArmingKeys(world, running)].map(within);
   if (operation.ended?.outcome === 'succeeded') return [];
   const checks = operation.plan.kind === 'drill' ? listDrillChecks(operation) : [];
   const failed = { world, running, app: running.config, operation, checks };
@@ -44,6 +46,13 @@ export function preventedBy(world: World, running: RunningApplication): readonly
     ...OF_APPROVALS.flatMap((cause) => cause(failed) ?? []),
     ...OF_APPLICATION.flatMap((cause) => cause(failed) ?? []).map(within),
   ];
+}
+
+/** Readiness knows why an armed Muster has requested nothing. */
+function listArmingKeys(world: World, { name }: RunningApplication): readonly Prevention[] {
+  const newest = toEvents(world.ledger().get(world.streams.ready(name))).at(-1);
+  const findings = newest?.type === 'readiness-changed' ? newest.data.state.findings : [];
+  return findings.flatMap(({ key, what, fix }) => (key === undefined ? [] : { key, says: `${what}. Fix: ${fix}.` }));
 }
 
 /** Muster refuses to begin where a name of the application cannot be moved. */

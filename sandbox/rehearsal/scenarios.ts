@@ -96,6 +96,7 @@ import {
   requesterApprovesSelf,
   twoAccountsOnePerson,
 } from './scenarios/people.ts';
+import { PROTECTION_SCENARIOS } from './scenarios/protection.ts';
 import { executionDies, homeWakesUpLater, rescueCopyRefused } from './scenarios/reconciler.ts';
 import { REPLICA_SCENARIOS, REPLICA_WAYS_HOME } from './scenarios/replica.ts';
 import {
@@ -278,5 +279,6 @@ export const PROMOTE_SCENARIOS: readonly Scenario[] = [
   ...OWN_STEP_SCENARIOS,
   ...LOAD_SCENARIOS,
   ...INSTANCE_SCENARIOS,
+  ...PROTECTION_SCENARIOS,
   ...listArmedScenarios('shop'),
 ];

@@ -25,6 +25,8 @@ export interface SeedChanges {
   readonly standbyVersion?: string;
   /** The class of each instance of the standby cluster. Without any, it is headless. */
   readonly standbyClasses?: readonly string[];
+  /** The parameter group of the standby's database, where it differs. */
+  readonly standbyParameterGroup?: string;
   readonly lag_ms?: number;
   /** The replication of every read replica failed so long before the start. */
   readonly replicaBrokenFor_ms?: number;
@@ -184,7 +186,7 @@ function seedDatabase(app: ApplicationConfig, account: string, { rds }: Regional
         id: database.standby,
         kmsKeyId: KEY(account, app.standby),
         securityGroupIds: [getSecurityGroupId(app, 'standby', 'database')],
-        parameterGroup: OWN_GROUP,
+        parameterGroup: changes.standbyParameterGroup ?? OWN_GROUP,
         instances: instances(database.standby, changes.standbyClasses),
         ...forwarding,
         ...(changes.standbyVersion === undefined ? {} : { engineVersion: changes.standbyVersion }),
@@ -199,7 +201,7 @@ function seedDatabase(app: ApplicationConfig, account: string, { rds }: Regional
 function describeReplica(
   app: ApplicationConfig & ReplicaApp,
   account: string,
-  { engine, lag_ms, replicaBrokenFor_ms }: SeedChanges,
+  { engine, lag_ms, replicaBrokenFor_ms, standbyParameterGroup = 'team' }: SeedChanges,
 ): SeedReplica {
   const describe = (side: Side) => ({
     region: app[side],
@@ -208,7 +210,7 @@ function describeReplica(
     instanceClass: 'db.r6g.large',
     subnetGroup: `${app.database[side]}-private`,
     securityGroupIds: [getSecurityGroupId(app, side, 'database')],
-    parameterGroup: 'team',
+    parameterGroup: side === 'home' ? 'team' : standbyParameterGroup,
     backupRetention_days: 0,
   });
   return {

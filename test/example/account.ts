@@ -17,13 +17,13 @@ export class Account {
     this.#endpoint = endpoint;
   }
 
-  #getOptions(region: string) {
+  getOptions(region: string) {
     return { region, endpoint: this.#endpoint, credentials: CREDENTIALS };
   }
 
   /** muster.yaml demands an id that begins with Z, as AWS's do. One in 36 of moto's does. */
   async createZone(): Promise<string> {
-    const route53 = new Route53(this.#getOptions(STANDBY));
+    const route53 = new Route53(this.getOptions(STANDBY));
     for (let attempt = 0; ; attempt += 1) {
       const { HostedZone } = await route53.createHostedZone({ Name: 'example.com', CallerReference: `${attempt}` });
       const Id = HostedZone?.Id?.replace('/hostedzone/', '') ?? '';
@@ -33,19 +33,19 @@ export class Account {
   }
 
   async readPassword(region: string): Promise<string | undefined> {
-    const secrets = new SecretsManager(this.#getOptions(region));
+    const secrets = new SecretsManager(this.getOptions(region));
     return (await secrets.getSecretValue({ SecretId: 'shop/database-password' })).SecretString;
   }
 
   /** Changes what a promote or a failback changes: the writer, the capacity of both regions, and the record. */
   async moveTo(active: string, HostedZoneId: string): Promise<void> {
-    const rds = new RDS(this.#getOptions(active));
+    const rds = new RDS(this.getOptions(active));
     const TargetDbClusterIdentifier = (await rds.describeDBClusters({})).DBClusters?.[0]?.DBClusterArn;
     await rds.switchoverGlobalCluster({ GlobalClusterIdentifier: 'shop', TargetDbClusterIdentifier });
     for (const region of [HOME, STANDBY]) {
       const count = region === active ? 3 : 0;
-      await new ECS(this.#getOptions(region)).updateService({ cluster: 'shop', service: 'web', desiredCount: count });
-      await new ApplicationAutoScaling(this.#getOptions(region)).registerScalableTarget({
+      await new ECS(this.getOptions(region)).updateService({ cluster: 'shop', service: 'web', desiredCount: count });
+      await new ApplicationAutoScaling(this.getOptions(region)).registerScalableTarget({
         ServiceNamespace: 'ecs',
         ScalableDimension: 'ecs:service:DesiredCount',
         ResourceId: 'service/shop/web',
@@ -53,36 +53,36 @@ export class Account {
         MaxCapacity: count,
       });
     }
-    const [balancer] = await this.#listBalancers(active);
+    const [balancer] = await this.listBalancers(active);
     const AliasTarget = {
       DNSName: balancer?.DNSName,
       HostedZoneId: balancer?.CanonicalHostedZoneId,
       EvaluateTargetHealth: false,
     };
-    await new Route53(this.#getOptions(STANDBY)).changeResourceRecordSets({
+    await new Route53(this.getOptions(STANDBY)).changeResourceRecordSets({
       HostedZoneId,
       ChangeBatch: { Changes: [{ Action: 'UPSERT', ResourceRecordSet: { Name: DOMAIN, Type: 'A', AliasTarget } }] },
     });
   }
 
-  async #listBalancers(region: string) {
-    return (await new ElasticLoadBalancingV2(this.#getOptions(region)).describeLoadBalancers({})).LoadBalancers ?? [];
+  async listBalancers(region: string) {
+    return (await new ElasticLoadBalancingV2(this.getOptions(region)).describeLoadBalancers({})).LoadBalancers ?? [];
   }
 
   /** Returns the names of load balancers, databases, secrets and records. */
   async listResources(HostedZoneId: string): Promise<readonly (string | undefined)[]> {
     const names: (string | undefined)[] = [];
     for (const region of [HOME, STANDBY]) {
-      const { DBClusters = [] } = await new RDS(this.#getOptions(region)).describeDBClusters({});
-      const { SecretList = [] } = await new SecretsManager(this.#getOptions(region)).listSecrets({});
+      const { DBClusters = [] } = await new RDS(this.getOptions(region)).describeDBClusters({});
+      const { SecretList = [] } = await new SecretsManager(this.getOptions(region)).listSecrets({});
       names.push(
-        ...(await this.#listBalancers(region)).map((one) => one.LoadBalancerArn),
+        ...(await this.listBalancers(region)).map((one) => one.LoadBalancerArn),
         ...DBClusters.map((one) => one.DBClusterArn),
         ...SecretList.map((one) => one.ARN),
       );
     }
-    const { GlobalClusters = [] } = await new RDS(this.#getOptions(HOME)).describeGlobalClusters({});
-    const { ResourceRecordSets = [] } = await new Route53(this.#getOptions(STANDBY)).listResourceRecordSets({
+    const { GlobalClusters = [] } = await new RDS(this.getOptions(HOME)).describeGlobalClusters({});
+    const { ResourceRecordSets = [] } = await new Route53(this.getOptions(STANDBY)).listResourceRecordSets({
       HostedZoneId,
     });
     return [

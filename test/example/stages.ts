@@ -2,8 +2,10 @@ import assert from 'node:assert/strict';
 import { globSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { parseDocument } from 'yaml';
+import { parseConfig } from '../../core/config/parse.ts';
 import { ROOT } from '../contract/sources.ts';
 import { type Account, DOMAIN, HOME, STANDBY } from './account.ts';
+import { checkProtection } from './protection.ts';
 
 export interface Trial {
   /** It holds a copy of the example as `shop`, and its states in `state`. */
@@ -19,6 +21,23 @@ type Stages = Readonly<Record<string, Stage>>;
 
 const MUSTER = [process.execPath, join(ROOT, 'cli/muster.ts')] as const;
 const countLines = (text: string, start: RegExp): number => text.split('\n').filter((line) => start.test(line)).length;
+
+/** Fills in what `muster discover` has left open. Returns the file. */
+function completeDraft(folder: string): string {
+  const file = join(folder, 'muster.yaml');
+  const config = parseDocument(readFileSync(file, 'utf8'));
+  config.set('slack', { team_id: 'T0EXAMPLE', app_id: 'A0EXAMPLE', channel: 'C0INCIDENT' });
+  const people = ['ana', 'bo', 'chen'].map((name) => [
+    name,
+    { name, slack: [`U0${name.toUpperCase()}`], approver: true },
+  ]);
+  config.set('people', Object.fromEntries(people));
+  // The lines that the guide adds.
+  config.setIn(['applications', 'shop', 'verify', 'writeUrl'], `https://${DOMAIN}/muster/check-write`);
+  config.setIn(['applications', 'shop', 'verify', 'alarms'], ['shop-errors']);
+  writeFileSync(file, String(config));
+  return file;
+}
 
 /** In this order, on one account. */
 export const STAGES: Stages = {
@@ -45,6 +64,12 @@ export const STAGES: Stages = {
     assert.deepEqual([...new Set(keys)].sort(), ['people', 'slack'], output);
   },
 
+  'readiness sees where the standby is not protected as home is': async ({ folder, account }) => {
+    const parsed = parseConfig(readFileSync(completeDraft(folder), 'utf8'));
+    assert.ok(parsed.ok, JSON.stringify(parsed));
+    await checkProtection(account, parsed.value.config);
+  },
+
   'after a promote, run down refuses and run up changes nothing': async ({ account, zoneId, execute }) => {
     await account.moveTo(STANDBY, zoneId);
     assert.match(await execute(1, 'shop/run', 'down'), /run a failback first/);
@@ -62,18 +87,7 @@ export const STAGES: Stages = {
 /** They play at the same time, because Terraform mostly waits while it destroys. */
 export const LAST_STAGES: Stages = {
   'a promote and a failback pass their rehearsal': async ({ folder, execute }) => {
-    const file = join(folder, 'muster.yaml');
-    const config = parseDocument(readFileSync(file, 'utf8'));
-    config.set('slack', { team_id: 'T0EXAMPLE', app_id: 'A0EXAMPLE', channel: 'C0INCIDENT' });
-    const people = ['ana', 'bo', 'chen'].map((name) => [
-      name,
-      { name, slack: [`U0${name.toUpperCase()}`], approver: true },
-    ]);
-    config.set('people', Object.fromEntries(people));
-    // The lines that the guide adds.
-    config.setIn(['applications', 'shop', 'verify', 'writeUrl'], `https://${DOMAIN}/muster/check-write`);
-    config.setIn(['applications', 'shop', 'verify', 'alarms'], ['shop-errors']);
-    writeFileSync(file, String(config));
+    const file = completeDraft(folder);
     await execute(0, ...MUSTER, 'rehearse', '--config', file);
     await execute(0, ...MUSTER, 'rehearse', 'failback', '--config', file);
   },

@@ -7,6 +7,32 @@ const userPool =
 /** The rights of the calls that only the checks of readiness make. */
 export const READINESS_RIGHTS: Readonly<Record<string, Rights>> = {
   'acm:DescribeCertificate': (input) => [ask('acm:DescribeCertificate', text(input['CertificateArn']))],
+  'cloudtrail:DescribeTrails': anywhere('cloudtrail:DescribeTrails'),
+  'cloudtrail:GetTrailStatus': (input) => [ask('cloudtrail:GetTrailStatus', text(input['Name']))],
+  'ec2:DescribeFlowLogs': anywhere('ec2:DescribeFlowLogs'),
+  'ec2:DescribeSecurityGroups': anywhere('ec2:DescribeSecurityGroups'),
+  'elastic-load-balancing-v2:DescribeListenerCertificates': anywhere(
+    'elasticloadbalancing:DescribeListenerCertificates',
+  ),
+  'elastic-load-balancing-v2:DescribeLoadBalancers': anywhere('elasticloadbalancing:DescribeLoadBalancers'),
+  'rds:DescribeDBClusterParameters': (input, { region }) => [
+    ask(
+      'rds:DescribeDBClusterParameters',
+      arn('rds', region, `cluster-pg:${text(input['DBClusterParameterGroupName'])}`),
+    ),
+  ],
+  'rds:DescribeDBParameters': (input, { region }) => [
+    ask('rds:DescribeDBParameters', arn('rds', region, `pg:${text(input['DBParameterGroupName'])}`)),
+  ],
+  'route-53:ListHostedZones': anywhere('route53:ListHostedZones'),
+  'wafv2:GetWebACLForResource': (input, { region }) => [
+    ...['wafv2:GetWebACLForResource', 'wafv2:GetWebACL'].map((action) =>
+      ask(action, arn('wafv2', region, 'regional/webacl/shop/1')),
+    ),
+    ...['wafv2:GetWebACLForResource', 'elasticloadbalancing:GetLoadBalancerWebACL'].map((action) =>
+      ask(action, text(input['ResourceArn'])),
+    ),
+  ],
   'ecr:DescribeImages': (input, { region }) => [
     ask('ecr:DescribeImages', arn('ecr', region, `repository/${text(input['repositoryName'])}`)),
   ],

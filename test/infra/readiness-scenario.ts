@@ -58,6 +58,8 @@ function withGroup(config: Config): Config {
   const { name, active, idle } = orders;
   const group: ServiceConfig = { kind: 'ec2', name, active, idle, home: { group: name }, standby: { group: name } };
   const drill = { smokeTests: [], tables: ['posts'], buckets: [{ home: 'posts-use2', standby: 'posts-usw2' }] };
-  const applications = { shop: { ...shop, services: [web, group] }, blog: { ...blog, drill } };
+  // Of an armed application, the standby's health check is asked too.
+  const armed = { armed: { veto_s: 60, maxLoss_s: 300 }, traffic: { ...blog.traffic, routing: 'failover' as const } };
+  const applications = { shop: { ...shop, services: [web, group] }, blog: { ...blog, ...armed, drill } };
   return { ...config, applications: { ...config.applications, ...applications } };
 }

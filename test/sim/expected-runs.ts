@@ -1,3 +1,4 @@
+import { PROTECTION_GAPS } from '../../sandbox/rehearsal/scenarios/protection.ts';
 import type { ExpectedRun } from './runs.ts';
 
 const moved = { outcome: 'succeeded', database: 'failover', writer: 'standby', traffic: 'standby' } as const;
@@ -228,6 +229,7 @@ export const EVERY_RUN: readonly ExpectedRun[] = [
 
 /** Approvals that do not come, and what the reconciler does later: `reconciler.test.ts`; fifty clicks: `first-slice.test.ts`; no request: `verdict.test.ts`; a home that stops before users move: `stores.test.ts`. */
 export const ELSEWHERE: readonly string[] = [
+  ...Object.keys(PROTECTION_GAPS),
   'fifty-clicks',
   'group',
   'group-in-waves',

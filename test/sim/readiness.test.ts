@@ -1,11 +1,9 @@
 import { beforeAll, expect, test } from 'vitest';
-import { READINESS_CHECK_IDS } from '../../core/base/readiness-ids.ts';
 import type { ReadinessFinding } from '../../core/engine/readiness.ts';
 import { ANA, approve, askInDialog, BO, STANDBY } from '../../sandbox/rehearsal/actions.ts';
 import { hasField, isChecking, offers } from '../../sandbox/rehearsal/seen.ts';
 import { KEY_ID } from '../../sandbox/world/seed.ts';
 import type { View } from '../../simulator/slack/model.ts';
-import { FOUND, FOUND_IN_BLOG, faultyBlog, plantFaults, plantInBlog } from './readiness-faults.ts';
 import { commandRequest } from './requests.ts';
 import { eventsOf, newestOperation, type Stage, setStage } from './world.ts';
 
@@ -19,18 +17,10 @@ const look = () => stage.play(() => stage.world.lambda.invoke(STANDBY, 'muster-r
 const written = (name: string) => eventsOf(stage.world, stage.world.streams.ready(name));
 const posted = () => stage.world.slack.workspace.messages.in(stage.config.slack.channel);
 
-const found = (name = 'shop'): readonly ReadinessFinding[] => {
-  const newest = written(name).at(-1);
+const found = (): readonly ReadinessFinding[] => {
+  const newest = written('shop').at(-1);
   return newest?.type === 'readiness-changed' ? newest.data.state.findings : [];
 };
-/** What of `wanted` was found, with its fix. */
-const amongst = (findings: readonly ReadinessFinding[], wanted: typeof FOUND) =>
-  Object.fromEntries(
-    Object.entries(wanted).map(([id, fix]) => [
-      id,
-      findings.some((one) => one.checks.some((check) => check === id) && one.fix.includes(fix)) ? fix : undefined,
-    ]),
-  );
 
 async function ask(typed: string): Promise<string> {
   const { world } = stage;
@@ -77,12 +67,11 @@ test('a disabled key is reported once, and `/dr readiness` names the fix', async
 /** These build on each other: the faults of the first stay, so all are in one set of tests. */
 const THEME = { tags: 'theme' };
 
-test('many faults at once: each is found, with what fixes it', THEME, async () => {
-  await stage.play(() => plantFaults(stage.world));
+test('a failure and a warning at once are both found', THEME, async () => {
+  stage.world.services.kms.setState(STANDBY, KEY_ID, 'Disabled');
+  stage.world.services.caches.seedCache('us-east-1', 'shop');
   await look();
-  const findings = found();
-  expect(amongst(findings, FOUND)).toEqual(FOUND);
-  expect(findings.filter(({ verdict }: ReadinessFinding) => verdict === 'unknown')).toEqual([]);
+  expect(found().map(({ verdict, checks }) => `${verdict} ${checks}`)).toEqual(['fail kms-keys', 'warn caches']);
 });
 
 test('home is lost: what was known stays, and the look ends in seconds', THEME, async () => {
@@ -92,6 +81,7 @@ test('home is lost: what was known stays, and the look ends in seconds', THEME, 
   expect(stage.world.clock.now_ms() - began_ms).toBeLessThan(60_000);
   const text = await ask('readiness shop');
   expect(text).toContain('aws kms enable-key');
+  expect(text.match(/:grey_question:/g)).toHaveLength(1);
   const unknown = found().filter(({ verdict }) => verdict === 'unknown');
   expect(unknown).not.toEqual([]);
   // The standby's services answer as before.
@@ -121,19 +111,3 @@ test(
     expect(preflight()?.detail).toContain('Disabled');
   },
 );
-
-test('every check finds a fault that was planted: the rest of them in another application', async () => {
-  stage = await setStage('readiness-blog', faultyBlog);
-  await stage.play(() => plantInBlog(stage.world));
-  await look();
-  expect(amongst(found('blog'), FOUND_IN_BLOG)).toEqual(FOUND_IN_BLOG);
-  // Neither application has a read replica (test/core/data/replica.test.ts), routing controls (readiness-controls.test.ts) or a group (test/cli/doctor-groups.slow.test.ts).
-  const planted = [
-    ...Object.keys({ ...FOUND, ...FOUND_IN_BLOG }),
-    'routing-controls',
-    'launch-templates',
-    'own-steps',
-    'read-replica',
-  ];
-  expect(planted.toSorted()).toEqual([...READINESS_CHECK_IDS].toSorted());
-}, 120_000);

@@ -1,5 +1,7 @@
 import type { ApplicationConfig } from '../../base/config/schema.ts';
+import { PROTECTION_CHECK_IDS } from '../../base/readiness-ids.ts';
 import { formatDuration } from '../../base/units.ts';
+import { isArmingFinding } from '../../checks/check.ts';
 import { getDatabaseRules, getMoveRules } from '../../data/kinds.ts';
 import { canRunUnattended, isArmedRequest, MUSTER_IDENTITY } from '../../engine/armed.ts';
 import { formatStoreName } from '../../engine/format/stores.ts';
@@ -7,7 +9,7 @@ import { getElapsed_s } from '../../engine/format/text.ts';
 import type { PersonLock } from '../../engine/ledger.ts';
 import type { Operation } from '../../engine/operation.ts';
 import type { RecordedPlacement } from '../../engine/placement-history.ts';
-import type { Readiness } from '../../engine/readiness.ts';
+import type { Readiness, ReadinessFinding } from '../../engine/readiness.ts';
 import { getRegionPlacement, isRegionLost, type Placement } from '../../plan/placement.ts';
 import { isMoveFromHome } from '../../plan/plan.ts';
 import { MAX_WATCH_SAMPLES, WATCH_SAMPLE_INTERVAL_S } from '../watch/availability.ts';
@@ -74,10 +76,13 @@ export function withLastingHoldText(hold: ArmedHold, facts: ArmedFacts): ArmedHo
   const { app, placements } = facts;
   // Some reasons depend on when home fell silent.
   if (placements.at(-1)?.lostSince[app.home] === undefined) return hold;
-  if (getDatabaseRules(app).plannedFenceScope === 'everything')
-    return { ...hold, says: 'the promote of its database always needs people' };
-  return { ...hold, says: findLedgerHold(facts)?.says ?? hold.says };
+  return { ...hold, says: (findDatabaseHold(app) ?? findLedgerHold(facts) ?? hold).says };
 }
+
+export const findDatabaseHold = (app: ApplicationConfig): ArmedHold | undefined =>
+  getDatabaseRules(app).plannedFenceScope === 'everything'
+    ? createArmedHold('needs-people', 'the promote of its database always needs people')
+    : undefined;
 
 /** The checks of a run are 10 s apart. The schedule starts the next run at any second of its minute. */
 const MAX_CHECK_GAP_S = 120;
@@ -124,17 +129,53 @@ function findBusyHold({ operations }: ArmedFacts): ArmedHold | undefined {
 const MAX_READINESS_AGE_S = 2 * 3_600;
 export const ARMED_COOLDOWN_S = 24 * 3_600;
 
+type Finding = Pick<ReadinessFinding, 'id' | 'verdict' | 'checks' | 'what' | 'key'>;
+
+/** The check `armed` only foretells this decision, which finds the same reasons by itself. */
+const isAdvisory = ({ checks }: Finding): boolean =>
+  checks.length > 0 && checks.every((id) => id === 'armed' || PROTECTION_CHECK_IDS.includes(id));
+
+function findHoldingFinding<T extends Finding>(
+  findings: readonly T[],
+  isBeforeOutage: (finding: T) => boolean,
+): T | undefined {
+  const binding = findings.filter((finding) => !isAdvisory(finding));
+  // The outage itself leaves home's part of every check without an answer.
+  return (
+    binding.find(({ verdict }) => verdict === 'fail') ??
+    binding.find((finding) => finding.verdict === 'unknown' && isBeforeOutage(finding))
+  );
+}
+
+/** Returns why Muster holds in any outage while these findings stand, with the key or the check. Pure. */
+export function explainStandingHold(
+  app: ApplicationConfig,
+  findings: readonly Finding[],
+  isHomeUp = true,
+): string | undefined {
+  if (app.armed === undefined) return undefined;
+  const databaseHold = findDatabaseHold(app);
+  if (databaseHold !== undefined) return `${databaseHold.says} (database.kind)`;
+  const finding =
+    findings.find((one) => one.verdict === 'fail' && isArmingFinding(one)) ??
+    findHoldingFinding(findings, () => isHomeUp);
+  if (finding === undefined) return undefined;
+  return finding.key === undefined
+    ? `the check ${finding.checks[0]} ${finding.verdict === 'fail' ? 'fails' : 'has no answer'}`
+    : `${finding.what} (${finding.key})`;
+}
+
 function findLedgerHold(facts: ArmedFacts): ArmedHold | undefined {
   const { app, now, readiness, readinessCheckedAt: checkedAt } = facts;
   if (facts.locks.length > 0) return createArmedHold('locked', 'a person has locked it');
   const wasReadinessChecked = checkedAt !== undefined && readiness.passed.length > 0;
   if (!wasReadinessChecked || getElapsed_s(checkedAt, now) >= MAX_READINESS_AGE_S)
     return createArmedHold('not-ready', 'the standby was not checked in the last 2 hours');
-  if (readiness.findings.some(({ verdict }) => verdict === 'fail'))
-    return createArmedHold('not-ready', 'the last readiness check of the standby failed');
   const lostSince = facts.placements.at(-1)?.lostSince[app.home] ?? now;
-  // The outage itself leaves home's part of every check without an answer.
-  if (readiness.findings.some(({ verdict, since }) => verdict === 'unknown' && since < lostSince))
+  const finding = findHoldingFinding(readiness.findings, ({ since }) => since < lostSince);
+  if (finding?.verdict === 'fail')
+    return createArmedHold('not-ready', 'the last readiness check of the standby failed');
+  if (finding !== undefined)
     return createArmedHold('not-ready', 'a readiness check of the standby had no answer before this outage');
   const operations = facts.operations.filter((other) => !wasWithdrawn(other, lostSince));
   if (
@@ -178,6 +219,13 @@ function findPlanHold(
     ...(isLossless ? [] : [{ name: 'the database', loss_s: expectedLoss_s.known ? expectedLoss_s.value : null }]),
     ...data.map((store) => ({ name: formatStoreName(store), loss_s: store.rpo_s })),
   ];
+  return findLossHold(armed, losses);
+}
+
+export function findLossHold(
+  armed: { readonly maxLoss_s: number },
+  losses: readonly { readonly name: string; readonly loss_s: number | null }[],
+): ArmedHold | undefined {
   const unmeasured = losses.find(({ loss_s }) => loss_s === null);
   if (unmeasured !== undefined)
     return createArmedHold('loss-unknown', `the loss of ${unmeasured.name} is not measured`);

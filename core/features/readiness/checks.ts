@@ -8,15 +8,21 @@ import { REPLICA_CHECKS } from '../../data/rds-replica/checks.ts';
 import { ARC_CHECKS } from '../../traffic/arc/checks.ts';
 import { RECORD_CHECKS } from '../../traffic/record/checks.ts';
 import { STOP_CHECKS } from '../../traffic/stop/checks.ts';
-import { armedLimitCheck } from './checks/armed.ts';
+import { armedCheck } from './checks/armed.ts';
+import { auditLogsCheck } from './checks/audit-logs.ts';
 import { bucketsCheck } from './checks/buckets.ts';
 import { certificatesCheck } from './checks/certificates.ts';
+import { databaseNamesCheck } from './checks/database-names.ts';
+import { databaseSettingsCheck } from './checks/database-settings.ts';
 import { isolationCheck } from './checks/isolation.ts';
 import { lambdaConcurrencyCheck } from './checks/lambda-concurrency.ts';
+import { loadBalancersCheck } from './checks/load-balancers.ts';
 import { ownStepsCheck } from './checks/own-steps.ts';
+import { securityGroupsCheck } from './checks/security-groups.ts';
 import { ipv6Check, regionHeaderCheck, targetGroupsCheck } from './checks/settings.ts';
 import { tablesCheck } from './checks/tables.ts';
 import { ttlCheck } from './checks/ttl.ts';
+import { webAclsCheck } from './checks/web-acls.ts';
 import { LOAD_CHECKS } from './load.ts';
 
 /** A kind without a row does not compile. These tables are apart from the kinds' rules, which every bundle has. */
@@ -37,14 +43,20 @@ export const GENERAL_CHECKS = [
   targetGroupsCheck,
   ipv6Check,
   regionHeaderCheck,
-  armedLimitCheck,
   lambdaConcurrencyCheck,
   ownStepsCheck,
   tablesCheck,
   bucketsCheck,
+  loadBalancersCheck,
   certificatesCheck,
+  databaseNamesCheck,
+  databaseSettingsCheck,
   ttlCheck,
   isolationCheck,
+  webAclsCheck,
+  securityGroupsCheck,
+  auditLogsCheck,
+  armedCheck,
 ];
 
 /** Returns the checks of the application's kinds, and those of every application. */

@@ -1,6 +1,8 @@
 import type { ApplicationConfig } from '../../base/config/schema.ts';
+import { groupBy } from '../../base/group-by.ts';
 import { formatCount } from '../../base/units.ts';
 import { isArmingFinding } from '../../checks/check.ts';
+import { formatCommonCause } from '../../checks/unanswered.ts';
 import { escapeInline, type Message, packSections, quoteText, SLACK_LIMITS } from '../../engine/format/block-kit.ts';
 import { formatDuration, formatSlackDateTime, getElapsed_s, withFullStop } from '../../engine/format/text.ts';
 import {
@@ -9,6 +11,7 @@ import {
   type ReadinessFinding,
   type ReadinessSnapshot,
 } from '../../engine/readiness.ts';
+import { explainStandingHold } from '../armed/decide.ts';
 import { isFindingFlapping, type ReadinessChanges } from './changes.ts';
 import { getReadinessCheck } from './checks.ts';
 import { compareWorstFirst, getFindingKey } from './ready.ts';
@@ -32,11 +35,47 @@ export function formatReadiness(
   checkedAt: string | undefined,
   now: string,
 ): string {
-  const sorted = applications.toSorted((a, b) => getSeverity(b.state) - getSeverity(a.state));
+  const sorted = applications
+    .map((one) => ({ ...one, state: { ...one.state, findings: mergeByCause(one.state.findings) } }))
+    .toSorted((a, b) => getSeverity(b.state) - getSeverity(a.state));
   const [first] = sorted;
   const lines =
     sorted.length === 1 && first !== undefined ? formatDetailedLines(first, now) : sorted.flatMap(formatShortLines);
-  return joinLinesThatFit(lines, formatLastChecked(checkedAt, now));
+  return joinLinesThatFit(lines, [formatLastChecked(checkedAt, now), ...formatNotChecked(sorted)].join('\n'));
+}
+
+/** A silent region or a missing right is one line, however many calls have met it. */
+const mergeByCause = (findings: readonly ReadinessFinding[]): readonly ReadinessFinding[] =>
+  [...groupBy(findings, (finding) => formatCommonCause(finding, findings))].flatMap(([what, group]) =>
+    group.slice(0, 1).map((first) => ({ ...first, what, checks: [...new Set(group.flatMap(({ checks }) => checks))] })),
+  );
+
+/** Returns what "ready" does not cover. */
+export const listBlindSpots = ({ app, state }: Pick<ApplicationReadiness, 'app' | 'state'>): readonly string[] => [
+  ...(state.notChecked ?? []),
+  ...(app.services.length === 0 ? ['its compute, because muster.yaml names no service'] : []),
+  'the contents of secrets, user data, IP sets and rule groups',
+  'IAM and key policies',
+  'network ACLs',
+  'DNS outside this account',
+];
+
+function formatNotChecked(applications: readonly ApplicationReadiness[]): readonly string[] {
+  if (applications.every(({ state }) => state.notChecked === undefined)) return [];
+  const lists = applications.map(listBlindSpots);
+  const common = (lists[0] ?? []).filter((item) => lists.every((list) => list.includes(item)));
+  const names = applications.filter((one) => listBlindSpots(one).length > common.length).map(({ name }) => name);
+  return [
+    `Not checked: ${quoteText([...common, ...(names.length === 0 ? [] : [`further parts of ${names.join(', ')}`])].join('; '), 700)}.`,
+  ];
+}
+
+/** A finding about arming says so itself. */
+function formatStandingHold(app: ApplicationConfig, { findings }: Readiness): readonly string[] {
+  // A silent home may be the very outage in which Muster moves.
+  const isHomeUp = !findings.some(({ id }) => id.startsWith('silent ') && id.endsWith(`@${app.home}`));
+  const hold = findings.some(isArmingFinding) ? undefined : explainStandingHold(app, findings, isHomeUp);
+  return hold === undefined ? [] : [`• *Armed,* but Muster would not promote by itself: ${quoteText(hold, 300)}.`];
 }
 
 /** Returns the lines that fit, worst first. It counts the lines that do not, and never drops them silently. */
@@ -72,6 +111,7 @@ function formatDetailedLines({ name, app, state, history }: ApplicationReadiness
   return [
     `*${name}: ${formatReadinessVerdict(state)}*`,
     ...state.findings.map((finding) => formatFinding(finding, history, now)),
+    ...formatStandingHold(app, state),
     ...(state.passed.length === 0 ? [] : [`:white_check_mark: ${formatCount(state.passed.length, 'check')} passed.`]),
     ...(leftOutTexts.length === 0 ? [] : [`• *Left out in muster.yaml:* ${leftOutTexts.join(', ')}.`]),
     ...formatTrendLines(history, now),
@@ -86,7 +126,7 @@ function formatFinding(finding: ReadinessFinding, history: readonly ReadinessSna
   const why =
     verdict === 'unknown' || checkId === undefined
       ? `Muster could not check this: ${checks.join(', ')}.`
-      : `${isArmingFinding(finding) ? ARMING_FAILURE_TEXT : getReadinessCheck(checkId).why} (Check: ${checkId}.)`;
+      : `${isArmingFinding(finding) ? ARMING_FAILURE_TEXT : getReadinessCheck(checkId).why} (Check: ${checkId}.${finding.key === undefined ? '' : ` Key: ${finding.key}.`})`;
   const lastSeenNote =
     lastSeenAt === undefined
       ? ''
@@ -135,10 +175,12 @@ function formatLastChecked(checkedAt: string | undefined, now: string): string {
 /** Returns one message for everything that has changed since the last one. */
 export function renderReadinessChanges(changes: ReadonlyMap<string, ReadinessChanges>): Message {
   const addedFindings = [...changes]
-    .flatMap(([name, { added }]) => added.map((finding) => ({ name, ...finding })))
+    .flatMap(([name, { added }]) => mergeByCause(added).map((finding) => ({ name, ...finding })))
     .toSorted(compareWorstFirst);
   const resolvedLines = [...changes].flatMap(([name, { resolved }]) =>
-    resolved.map(({ what }) => `:white_check_mark: *${name}:* solved: ${quoteText(what, 300)}`),
+    [...new Set(resolved.map((finding) => formatCommonCause(finding, resolved)))].map(
+      (what) => `:white_check_mark: *${name}:* solved: ${quoteText(what, 300)}`,
+    ),
   );
   const addedLines = addedFindings.map(
     ({ name, verdict, what, fix }) =>

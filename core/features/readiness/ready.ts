@@ -1,6 +1,13 @@
 import { READINESS_CHECK_IDS, type ReadinessCheckId } from '../../base/readiness-ids.ts';
 import type { ReadinessVerdict } from '../../base/verdicts.ts';
-import { type CheckContext, type CheckOutcome, isArmingFinding, runCheckSafely } from '../../checks/check.ts';
+import {
+  type CheckContext,
+  type CheckOutcome,
+  hasPassed,
+  isArmingFinding,
+  listNotChecked,
+  runCheckSafely,
+} from '../../checks/check.ts';
 import type { Readiness, ReadinessFinding } from '../../engine/readiness.ts';
 import { getReadinessCheck } from './checks.ts';
 
@@ -41,7 +48,7 @@ export function applyCheckResults(
   const inconclusiveChecks = new Set<ReadinessCheckId>();
   for (const [id, outcomes] of results) {
     const problems = outcomes.flatMap((outcome) => (outcome.verdict === 'pass' ? [] : [outcome]));
-    if (outcomes.length > 0 && problems.length === 0) passedIds.push(id);
+    if (hasPassed(outcomes)) passedIds.push(id);
     if (problems.some(({ verdict }) => verdict === 'unknown')) inconclusiveChecks.add(id);
     for (const problem of problems) {
       const key = getFindingKey(problem);
@@ -77,6 +84,7 @@ export function applyCheckResults(
   return {
     passed: passedIds.filter((id) => carriedOver.every(({ checks }) => !checks.includes(id))),
     findings,
+    ...(results.size > 0 && { notChecked: listNotChecked([...results.values()].flat()) }),
     told: previousState.told.filter((finding) => !leftOutKeys.includes(getFindingKey(finding))),
   };
 }
@@ -88,9 +96,10 @@ export function applyCheckResults(
 export const isSameReadiness = (a: Readiness, b: Readiness): boolean =>
   getReadinessFingerprint(a) === getReadinessFingerprint(b);
 
-const getReadinessFingerprint = ({ passed, findings, told }: Readiness): string =>
+const getReadinessFingerprint = ({ passed, findings, told, notChecked }: Readiness): string =>
   JSON.stringify([
     passed,
+    notChecked,
     findings.map((finding) => [getFindingKey(finding), finding.seen === undefined]),
     told.map(getFindingKey).toSorted(),
   ]);

@@ -19,6 +19,7 @@ import { getLatestFenceVerdict, lacksConfirmedFence } from '../../steps/fence/ve
 import { getAwayFromHomeSince } from '../../steps/report/failback-summary.ts';
 import { findLastMove } from '../../steps/switch-traffic/moved.ts';
 import { isDatabaseEndpointVerified } from '../../steps/verify/detached-database.ts';
+import { explainStandingHold } from '../armed/decide.ts';
 import type {
   ApplicationState,
   ApplicationStatus,
@@ -128,7 +129,14 @@ export function buildApplicationStatus(
     measured: summarizeMoveDurations(recentOperations, app.standby),
   };
   const state = getState(partialStatus);
-  return { ...partialStatus, state, says: formatStatusSentence({ ...partialStatus, state }) };
+  const findings = partialStatus.readiness?.isOutdated ? [] : (records?.readiness.findings ?? []);
+  const armedHold = explainStandingHold(app, findings, partialStatus.home.verdict === 'healthy');
+  return {
+    ...partialStatus,
+    state,
+    ...(armedHold && { armedHold }),
+    says: formatStatusSentence({ ...partialStatus, state }),
+  };
 }
 
 /** Returns whether only this check, and not the watch, has found users without an answer. */

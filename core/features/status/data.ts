@@ -99,6 +99,8 @@ export interface ApplicationStatus {
   readonly readiness: ReadinessStatus | null;
   /** Left out unless Muster may promote it by itself. */
   readonly armed?: { readonly veto_s: number; readonly maxLoss_s: number };
+  /** Why Muster would not promote the armed application in any outage. Left out if no such reason is known. */
+  readonly armedHold?: string;
   /** What people were last told about the service for users. Also null if they were told nothing yet. */
   readonly watch: WatchStatus | null;
   /**

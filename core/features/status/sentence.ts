@@ -1,4 +1,5 @@
 import { known, unknown } from '../../base/observed.ts';
+import { quoteText } from '../../engine/format/block-kit.ts';
 import { formatLossShort } from '../../engine/format/loss.ts';
 import { formatDuration, formatUtc, getElapsed_s } from '../../engine/format/text.ts';
 import { formatNoAnswerYet } from '../../plan/home.ts';
@@ -135,6 +136,8 @@ function formatRouting(status: StatusFacts): string | undefined {
 /** Returns what an armed application lets Muster do now. */
 export function formatArmedStatus(status: ApplicationStatus): string {
   if (status.locks.length > 0) return '*Armed,* but the lock keeps Muster from promoting it.';
+  if (status.armedHold !== undefined && !isAwayFromHome(status))
+    return `*Armed,* but on hold: ${quoteText(status.armedHold, 300)}.`;
   return isAwayFromHome(status)
     ? '*Armed* once it is home again.'
     : '*Armed:* Muster promotes it by itself only if all of home is silent.';

@@ -47,10 +47,18 @@ function formatSummary(statuses: readonly ApplicationStatus[]): string {
   return `${formatCount(statuses.length, 'application')}: ${[attentionText, ...noActionParts].join(', ')}`;
 }
 
-function formatLine({ application, armed, operation, says: statusSentence, state, users }: ApplicationStatus): string {
+function formatLine({
+  application,
+  armed,
+  armedHold,
+  operation,
+  says: statusSentence,
+  state,
+  users,
+}: ApplicationStatus): string {
   const link = operation?.url == null ? '' : ` <${operation.url}|message>`;
   if (state === 'ready')
-    return `• ${application}: ready${armed ? ', armed' : ''}${users.regions.length === 0 ? '' : `; ${users.regions.join(' and ')} serves users`}`;
+    return `• ${application}: ready${armed ? ', armed' : ''}${armedHold === undefined ? '' : ' but on hold'}${users.regions.length === 0 ? '' : `; ${users.regions.join(' and ')} serves users`}`;
   return `• *${application}*: ${NO_ACTION_STATES.includes(state) ? '' : ':warning: '}${quoteText(statusSentence, MAX_LINE_LENGTH)}${link}`;
 }
 

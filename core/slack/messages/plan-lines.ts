@@ -64,6 +64,9 @@ function formatFactLines(operation: Operation): readonly string[] {
         ? []
         : [`• *Does not need ${plan.from}:* no call to a control plane there has to succeed.`]),
     ...facts.notices.map((notice) => `• ${quoteText(notice)}`),
+    ...(operation.request.readiness?.protection ?? []).map(
+      ({ what, fix }) => `• :warning: *Protection:* ${quoteText(what, 200)}. Fix: ${quoteText(fix, 250)}`,
+    ),
     ...formatReadinessNotice(operation.request.readiness, operation.application),
   ];
 }

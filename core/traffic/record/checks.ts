@@ -3,7 +3,7 @@ import { inferRoutingSetting } from '../../aws/routing.ts';
 import {
   ARMING_ID_PREFIX,
   type CheckOutcome,
-  fail,
+  failArming,
   PASS,
   pass,
   type ReadinessCheck,
@@ -71,22 +71,29 @@ export function checkRecordSetsOfArmedApp(
   sets: readonly RecordSetSummary[],
 ): readonly CheckOutcome[] {
   return sets.flatMap(({ name, type, target, routing, healthCheckId }) => {
-    const id = `${ARMING_ID_PREFIX}${name} ${type} ${target}`;
+    const id = `${name} ${type} ${target}`;
     if (!isTargetInSourceRegion(target, traffic)) {
       const what = `${name} (${type}) sends users to ${target} by chance, so an armed Muster learns nothing from the resolvers`;
       return /^weight [1-9]/.test(routing ?? '')
-        ? [fail(id, what, "give that set the weight 0, or remove 'armed'")]
+        ? [failArming(id, 'traffic.routing', what, "give that set the weight 0, or remove 'armed'")]
         : [];
     }
     const what = `${name} (${type}) has no health check that takes users from home, so Muster never moves it by itself`;
     const fix = "make it a failover pair with a health check on home's set, or remove 'armed'";
-    if (healthCheckId === undefined || routing === undefined) return [fail(id, what, fix)];
+    if (healthCheckId === undefined || routing === undefined) return [failArming(id, 'traffic.routing', what, fix)];
     const fallbacks = sets.filter(
       (set) => set.name === name && set.type === type && !isTargetInSourceRegion(set.target, traffic),
     );
     if (listForeignSets(traffic, fallbacks).length < fallbacks.length) return [];
     const noFallbackText = `${name} (${type}) does not fall back to the standby, so Muster never moves it by itself`;
-    return [fail(id, noFallbackText, "point its second set at the standby's load balancer, or remove 'armed'")];
+    return [
+      failArming(
+        id,
+        'traffic.routing',
+        noFallbackText,
+        "point its second set at the standby's load balancer, or remove 'armed'",
+      ),
+    ];
   });
 }
 

@@ -3,6 +3,7 @@ import {
   type ApplicationReadiness,
   formatReadiness,
   formatReadinessVerdict,
+  listBlindSpots,
 } from '../../../core/features/readiness/readiness-message.ts';
 import {
   getLatestReadiness,
@@ -39,6 +40,7 @@ export const queryReadiness: Query<'readiness'> = async function* ({ config, led
         counts: countFindingsByVerdict(state),
         findings: state.findings,
         passed: state.passed,
+        not_checked: listBlindSpots({ app, state }),
         left_out: app.readiness?.leaveOut ?? [],
       })),
     },

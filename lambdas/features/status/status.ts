@@ -150,7 +150,7 @@ async function observeStatus(
       observeTopology(name, app, limits),
       observeFlag(app),
       tryReadInTime(limits, Promise.all([pendingOperations, ledger.read(ledger.lock(name)).then(toEvents)])),
-      isSingleApp
+      isSingleApp || app.armed !== undefined
         ? tryReadInTime(
             limits,
             loadStatusRecords(

@@ -106,7 +106,10 @@ function wasReady(name: string, at_ms: number, { world, book }: Scene): boolean 
   const run = book.events(world.streams.ready('_runs'), 'readiness-looked').findLast(isBefore);
   const state = book.events(world.streams.ready(name), 'readiness-changed').findLast(isBefore)?.event.data.state;
   const isRecent = run !== undefined && at_ms - Date.parse(run.event.at) < 2 * HOUR_MS;
-  return isRecent && state?.findings.every(({ verdict }) => verdict !== 'fail') === true;
+  // The check `armed` says nothing of the standby.
+  return (
+    isRecent && state?.findings.every(({ verdict, checks }) => verdict !== 'fail' || checks.join() === 'armed') === true
+  );
 }
 
 const countRequests = (name: string, at_ms: number, { world, book }: Scene): number =>

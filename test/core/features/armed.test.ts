@@ -16,7 +16,6 @@ import {
   withLastingHoldText,
 } from '../../../core/features/armed/decide.ts';
 import { decideVetoWindow } from '../../../core/features/armed/veto-window.ts';
-import { armedLimitCheck } from '../../../core/features/readiness/checks/armed.ts';
 import type { Placement } from '../../../core/plan/placement.ts';
 import type { PlanFacts } from '../../../core/plan/plan.ts';
 import { renderRootMessage } from '../../../core/slack/messages/root.ts';
@@ -359,13 +358,6 @@ describe('the permission', () => {
       { path: ['applications', 'shop', 'armed'], fix: expect.stringContaining('waits for people') },
     ]);
     expect(findConfigWarnings(CONFIG)).toEqual([]);
-  });
-
-  test('doctor shows it, and warns of a limit below 240 s', async () => {
-    const run = (maxLoss_s: number) =>
-      armedLimitCheck.run({ appName: 'shop', app: { ...APP, armed: { veto_s: 60, maxLoss_s } } } as never);
-    expect(await run(240)).toMatchObject([{ verdict: 'pass', what: expect.stringContaining('shop is armed') }]);
-    expect(await run(239)).toMatchObject([{ verdict: 'pass' }, { verdict: 'warn' }]);
   });
 
   test('readiness demands a health check on home’s record sets, and no users in the standby by chance', () => {

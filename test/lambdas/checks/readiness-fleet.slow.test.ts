@@ -41,8 +41,16 @@ function answerOf(question: ReadRequest<unknown>): object {
       .replaceAll('AbCdEfGh1', `AbCdEf${String(n).padStart(3, '0')}`)
       .replaceAll('sessions', `shop${n}-sessions`)
       .replaceAll('role/shop/execution', `role/shop${n}`)
+      .replaceAll('"balancer"', `"shop${n}"`)
+      .replace(/"(listener|team|sg-tasks)"/g, `"shop${n}-$1"`)
+      .replaceAll('certificate/1', `certificate/shop${n}`)
       .replaceAll('"subnet-', `"subnet-shop${n}-`);
-  return question.action.startsWith('ecs:') ? JSON.parse(own(JSON.stringify(answer))) : answer;
+  if (question.action === 'elasticloadbalancing:DescribeLoadBalancers') {
+    const [balancer] = (answer as { LoadBalancers: object[] }).LoadBalancers;
+    const named = { ...balancer, LoadBalancerArn: 'shop', SecurityGroups: ['sg-shop'], VpcId: 'vpc-shop' };
+    return { LoadBalancers: Array.from({ length: APPLICATIONS }, (_, nth) => numbered(named, nth)) };
+  }
+  return /^(ecs|rds|elasticloadbalancing):/.test(question.action) ? JSON.parse(own(JSON.stringify(answer))) : answer;
 }
 
 /** As the simulator, and its table of rates, calls the services. */
@@ -54,8 +62,10 @@ const SERVICES: Readonly<Record<string, string>> = {
 
 test('a fleet of 100 applications is checked completely, in time, and within half of the usual rate limits', async () => {
   const rates = new Rates({ now_ms: () => Date.now() } as Clock);
+  const wafCalls_ms: number[] = [];
   const send = async ({ action, region, input }: Omit<ReadRequest<unknown>, 'schema'>): Promise<unknown> => {
     const [iam = '', name = ''] = action.split(':');
+    if (iam === 'wafv2' && region === 'us-west-2') wafCalls_ms.push(Date.now());
     const place = { account: '111122223333', region, service: SERVICES[iam] ?? iam };
     // Twice, because an operation of another team may need the other half.
     for (let half = 0; half < 2; half += 1) rates.take(place, name, { ...input });
@@ -88,6 +98,9 @@ test('a fleet of 100 applications is checked completely, in time, and within hal
     [...look].flatMap(([id, all]) => all.map((one) => ({ id, ...one }))),
   );
   expect(judged.filter(({ verdict }) => verdict === 'unknown').slice(0, 5)).toEqual([]);
+  // WAF allows one such call a second.
+  expect(wafCalls_ms).toHaveLength(APPLICATIONS);
+  expect(wafCalls_ms.filter((at_ms, nth) => at_ms - (wafCalls_ms[nth - 1] ?? 0) < 2_000)).toEqual([]);
   expect(countCalls()).toBeGreaterThan(APPLICATIONS * 25);
   expect(took_s).toBeLessThan(WITHIN_S / 2);
 });

@@ -1,9 +1,9 @@
 import * as v from 'valibot';
 import type { ApplicationConfig } from '../../../base/config/schema.ts';
 import type { Side } from '../../../base/side.ts';
-import { type ReadAws, ReadError } from '../../../checks/check.ts';
+import { type CheckContext, ignoreAbsent, type ReadAws, ReadError } from '../../../checks/check.ts';
 import { firstItemSchema } from '../../../checks/response-schemas.ts';
-import { formatMissingServiceFix } from '../../checks.ts';
+import { formatMissingServiceFix, type ServiceNetwork } from '../../checks.ts';
 import { listServicesOfKind, type ServiceOfKind } from '../../rules.ts';
 
 const optionalString = v.optional(v.string());
@@ -32,6 +32,8 @@ const AutoScalingGroupSchema = v.object({
 const TemplateVersionSchema = v.object({
   LaunchTemplateData: v.object({
     ImageId: optionalString,
+    SecurityGroupIds: v.optional(v.array(v.string()), []),
+    NetworkInterfaces: v.optional(v.array(v.object({ Groups: v.optional(v.array(v.string()), []) })), []),
     InstanceType: optionalString,
     InstanceMarketOptions: v.optional(v.object({ MarketType: optionalString })),
   }),
@@ -72,6 +74,7 @@ export async function readAutoScalingGroup(read: ReadAws, { service, side, regio
 
 export interface LaunchSettings {
   readonly imageId: string | undefined;
+  readonly securityGroupIds: readonly string[];
   /** In the group's order of preference. Empty if the group chooses types by their attributes. */
   readonly instanceTypes: readonly { readonly name: string; readonly weight: number }[];
   /** Returns how many of so many units are no Spot Instances. */
@@ -100,6 +103,10 @@ export async function readLaunchSettings(read: ReadAws, group: RegionalAsg): Pro
     mixedPolicy?.InstancesDistribution ?? {};
   return {
     imageId: templateData.ImageId,
+    securityGroupIds: [
+      ...templateData.SecurityGroupIds,
+      ...templateData.NetworkInterfaces.flatMap(({ Groups }) => Groups),
+    ],
     instanceTypes: candidates.flatMap(({ InstanceType: name, WeightedCapacity = 1 }) =>
       name === undefined ? [] : [{ name, weight: Number(WeightedCapacity) }],
     ),
@@ -107,5 +114,20 @@ export async function readLaunchSettings(read: ReadAws, group: RegionalAsg): Pro
       templateData.InstanceMarketOptions?.MarketType === 'spot'
         ? 0
         : Math.min(units, Math.ceil(onDemandBase + ((units - onDemandBase) * onDemand_percent) / 100)),
+  };
+}
+
+export async function readGroupNetwork(
+  service: ServiceOfKind<'ec2'>,
+  { app, read }: CheckContext,
+  side: Side,
+): Promise<ServiceNetwork> {
+  const group = toRegionalAsg(app, service, side);
+  return {
+    label: `the service ${service.name}`,
+    region: app[side],
+    subnetIds: (await readAutoScalingGroup(read, group)).VPCZoneIdentifier?.match(/[\w-]+/g) ?? [],
+    // The check launch-templates reports a template that is gone.
+    securityGroupIds: (await ignoreAbsent(readLaunchSettings(read, group)))?.securityGroupIds ?? [],
   };
 }

@@ -1,4 +1,5 @@
 import * as v from 'valibot';
+import { containsCidr } from '../../../base/cidr.ts';
 import type { Side } from '../../../base/side.ts';
 import { type CheckOutcome, PASS, type ReadAws, type ReadinessCheck, warn } from '../../../checks/check.ts';
 import { listSchema } from '../../../checks/response-schemas.ts';
@@ -58,28 +59,9 @@ const isOnTransitGateway = async (read: ReadAws, region: string, { VpcId }: Vpc)
 
 /** Returns the smaller of two ranges that overlap. One of them always contains the other. Pure. */
 function findOverlappingCidr(vpc: Vpc, otherVpc: Vpc): string | undefined {
-  const listRanges = ({ CidrBlockAssociationSet }: Vpc) =>
-    CidrBlockAssociationSet.map(({ CidrBlock }) => parseCidr(CidrBlock));
-  const pairs = listRanges(vpc).flatMap((a) =>
-    listRanges(otherVpc).map((b) => (a.prefixLength > b.prefixLength ? ([a, b] as const) : ([b, a] as const))),
-  );
-  return pairs.find(
-    ([small, large]) =>
-      small.firstAddress >= large.firstAddress &&
-      small.firstAddress < large.firstAddress + 2 ** (32 - large.prefixLength),
-  )?.[0].cidr;
-}
-
-/** `10.1.0.0/16` -> where it begins, as a number. */
-function parseCidr(cidr: string): {
-  readonly cidr: string;
-  readonly firstAddress: number;
-  readonly prefixLength: number;
-} {
-  const [address = '', bits] = cidr.split('/');
-  return {
-    cidr,
-    firstAddress: address.split('.').reduce((sum, part) => sum * 256 + Number(part), 0),
-    prefixLength: Number(bits),
-  };
+  const findInner = (outer: Vpc, inner: Vpc): string | undefined =>
+    inner.CidrBlockAssociationSet.find(({ CidrBlock }) =>
+      outer.CidrBlockAssociationSet.some((range) => containsCidr(range.CidrBlock, CidrBlock)),
+    )?.CidrBlock;
+  return findInner(vpc, otherVpc) ?? findInner(otherVpc, vpc);
 }

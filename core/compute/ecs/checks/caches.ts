@@ -10,7 +10,7 @@ const CACHE_ENDPOINT_PATTERN = /([a-z][a-z0-9-]*(?:\.[a-z0-9-]+)+)\.cache\.amazo
  * With encryption, the role or node comes before the name: `master.shop.abc123.use1`, `shop-001.shop.abc123.use1`.
  * Without, it is a suffix, which may also be part of the name: `shop-ro.abc123.ng.0001.use1`, `shop-001.abc123.0001.use1`.
  */
-function listCandidateGroupIds(endpoint: string): readonly string[] {
+export function listCandidateGroupIds(endpoint: string): readonly string[] {
   const labels = endpoint.split('.');
   const [first = '', second = '', third = ''] = labels;
   if (labels.length === 4 && !/^(?:clustercfg|cfg|\d{4})$/.test(third)) return [second];

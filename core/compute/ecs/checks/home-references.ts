@@ -1,3 +1,4 @@
+import { findDataEndpointKind, listHostNames } from '../../../aws/data-endpoints.ts';
 import { checkEach, fail, PASS, type ReadinessCheck, warn } from '../../../checks/check.ts';
 import { listEcsServices } from './services.ts';
 import { type Container, readContainers } from './tasks.ts';
@@ -50,7 +51,9 @@ function findRegionReferences(
       })),
     // The value may be a secret, so only the variable's name is reported.
     ...environment
-      .filter(({ value }) => mentionsRegion(value))
+      .filter(
+        ({ value }) => mentionsRegion(value) || listHostNames(value).some((host) => findDataEndpointKind(host, region)),
+      )
       .map((item) => ({
         id: `variable ${name} ${item.name}`,
         description: `the variable ${item.name} of ${name} names ${region}`,

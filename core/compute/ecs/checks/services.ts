@@ -27,7 +27,11 @@ const EcsServiceSchema = v.object({
   launchType: v.optional(v.string()),
   capacityProviderStrategy: v.optional(v.array(v.object({ capacityProvider: v.string() })), []),
   networkConfiguration: v.optional(
-    v.object({ awsvpcConfiguration: v.optional(v.object({ subnets: v.array(v.string()) })) }),
+    v.object({
+      awsvpcConfiguration: v.optional(
+        v.object({ subnets: v.array(v.string()), securityGroups: v.optional(v.array(v.string())) }),
+      ),
+    }),
   ),
   schedulingStrategy: v.optional(v.string()),
   desiredCount: v.optional(v.number(), 0),
@@ -56,7 +60,7 @@ export interface RegionalEcsService {
   readonly label: string;
 }
 
-const toRegionalService = (app: ApplicationConfig, config: EcsConfig, side: Side): RegionalEcsService => ({
+export const toRegionalService = (app: ApplicationConfig, config: EcsConfig, side: Side): RegionalEcsService => ({
   id: `${config.name}@${app[side]}`,
   config,
   side,

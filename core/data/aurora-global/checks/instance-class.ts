@@ -160,11 +160,15 @@ async function checkAddedInstance(
     action: 'rds:DescribeOrderableDBInstanceOptions',
     region,
     input: { Engine, EngineVersion, DBInstanceClass },
-    schema: listSchema('OrderableDBInstanceOptions', v.unknown()),
+    schema: listSchema('OrderableDBInstanceOptions', v.object({ SupportsGlobalDatabases: v.optional(v.boolean()) })),
   });
   if (orderableOptions.length === 0) {
     const what = `${region} does not offer ${DBInstanceClass} for ${Engine} ${EngineVersion}`;
     return fail(`not-offered ${DBInstanceClass}`, what, 'choose another database.addInstance.class in muster.yaml');
+  }
+  if (orderableOptions.every(({ SupportsGlobalDatabases }) => SupportsGlobalDatabases === false)) {
+    const what = `${DBInstanceClass} does not support global databases in ${region}`;
+    return fail(`not-global ${DBInstanceClass}`, what, 'choose another database.addInstance.class in muster.yaml');
   }
   if (parameterGroup === undefined) return PASS;
   await read({

@@ -64,7 +64,7 @@ export const bucketsCheck: ReadinessCheck = {
     ]),
 };
 
-async function checkReplication(
+export async function checkReplication(
   pair: BucketReplicationPair,
   region: string,
   read: CheckContext['read'],

@@ -1,14 +1,88 @@
 import * as v from 'valibot';
-import { checkEach, fail, PASS, type ReadinessCheck, warn } from '../../../checks/check.ts';
-import { checkHasLoadBalancer, readTargetGroupListeners } from '../../../checks/listeners.ts';
+import { listRecordNames, normalizeHostName } from '../../../aws/alias.ts';
+import type { ApplicationConfig } from '../../../base/config/schema.ts';
+import {
+  type CheckContext,
+  type CheckOutcome,
+  checkEach,
+  fail,
+  markNotChecked,
+  PASS,
+  type ReadinessCheck,
+  warn,
+} from '../../../checks/check.ts';
+import { comparePairs, type Property } from '../../../checks/comparison.ts';
+import { checkHasLoadBalancer } from '../../../checks/listeners.ts';
+import {
+  type Listener,
+  listVerifyUrls,
+  readAppBalancers,
+  readListenerPairs,
+  readListeners,
+} from '../../../checks/load-balancers.ts';
+import { readPagedList } from '../../../checks/read-list.ts';
 
-const Listener = v.object({
-  Certificates: v.optional(v.array(v.object({ CertificateArn: v.optional(v.string()) })), []),
+const CertificateSchema = v.object({
+  Status: v.string(),
+  NotAfter: v.optional(v.date()),
+  DomainName: v.optional(v.string(), ''),
+  SubjectAlternativeNames: v.optional(v.array(v.string()), []),
 });
-const CertificateResponse = v.pipe(
-  v.object({ Certificate: v.object({ Status: v.string(), NotAfter: v.optional(v.date()) }) }),
-  v.transform(({ Certificate }) => Certificate),
-);
+type Certificate = v.InferOutput<typeof CertificateSchema> & { readonly arn: string };
+
+/** Returns a listener's certificates, the default one first. One that was uploaded to IAM is undefined. */
+async function readCertificates(
+  { read }: CheckContext,
+  { ListenerArn, Certificates, region }: Listener,
+): Promise<readonly (Certificate | undefined)[]> {
+  if (Certificates.length === 0) return [];
+  const request = {
+    action: 'elasticloadbalancing:DescribeListenerCertificates',
+    region,
+    input: { ListenerArn },
+    schema: v.object({ CertificateArn: v.string() }),
+  } as const;
+  const all = [...Certificates, ...(await readPagedList(read, request, 'Certificates', 'NextMarker'))];
+  const schema = v.object({ Certificate: CertificateSchema });
+  const pending = [...new Set(all.map(({ CertificateArn }) => CertificateArn))].map(async (arn) => {
+    if (!arn.includes(':acm:')) return undefined;
+    const { Certificate } = await read({
+      action: 'acm:DescribeCertificate',
+      region,
+      input: { CertificateArn: arn },
+      schema,
+    });
+    return { ...Certificate, arn };
+  });
+  return Promise.all(pending);
+}
+
+const listAppNames = (app: ApplicationConfig): readonly string[] => [
+  ...new Set(
+    [...listRecordNames(app.traffic), ...listVerifyUrls(app).map(({ hostname }) => hostname)].map(normalizeHostName),
+  ),
+];
+
+/** Unlike that of a record, the wildcard of a certificate stands for exactly one label (RFC 6125, 6.4.3). */
+const coversName = ({ DomainName, SubjectAlternativeNames }: Certificate, name: string): boolean =>
+  [DomainName, ...SubjectAlternativeNames]
+    .map(normalizeHostName)
+    .some((own) => own === name || own === name.replace(/^[^.]+/, '*'));
+
+/** Behind a CDN, a load balancer need not have a certificate for every name. So the standby needs those that home has. */
+const COVERED_NAMES: Property<Listener> = {
+  id: 'names',
+  read: async (listener, context) => {
+    const certificates = await readCertificates(context, listener);
+    // A certificate that cannot be read may cover any name.
+    return listAppNames(context.app)
+      .filter((name) => certificates.some((certificate) => certificate === undefined || coversName(certificate, name)))
+      .map((name) => `a certificate for ${name}`);
+  },
+  missing: 'fail',
+  fix: ({ standby }) =>
+    `aws elbv2 add-listener-certificates --region ${standby.region} --listener-arn ${standby.ListenerArn} --certificates CertificateArn=...`,
+};
 
 /**
  * ACM renews 60 days before the end. A certificate with less time left is not renewed by itself (ACM User Guide,
@@ -16,45 +90,73 @@ const CertificateResponse = v.pipe(
  */
 const EXPIRY_WARNING_MS = 30 * 24 * 3600_000;
 
+function checkValidity({ app, now }: CheckContext, { arn, Status, NotAfter }: Certificate): CheckOutcome {
+  const fix = `aws acm describe-certificate --region ${app.standby} --certificate-arn ${arn}`;
+  const remaining_ms = (NotAfter?.getTime() ?? Number.POSITIVE_INFINITY) - Date.parse(now);
+  const expiryDay = NotAfter?.toISOString().slice(0, 10);
+  if (Status !== 'ISSUED' || remaining_ms < 0) {
+    const what = `the certificate ${arn} is ${Status}${expiryDay === undefined ? '' : `, valid until ${expiryDay}`}`;
+    return fail(`${Status} ${arn} ${expiryDay ?? 'never-valid'}`, what, fix);
+  }
+  return remaining_ms < EXPIRY_WARNING_MS
+    ? warn(`ends ${arn} ${expiryDay}`, `the certificate ${arn} ends on ${expiryDay}`, fix)
+    : PASS;
+}
+
+const getUsableUntil_ms = ({ Status, NotAfter }: Certificate): number =>
+  (Status === 'ISSUED' && NotAfter?.getTime()) || 0;
+
+/** Judges the certificate that users get for each name: the one that lasts longest, or else the default one. */
+async function checkServedCertificates(context: CheckContext): Promise<readonly CheckOutcome[]> {
+  const balancers = await readAppBalancers(context, 'standby');
+  const listeners = (
+    await Promise.all(balancers.map((balancer) => (balancer ? readListeners(context, balancer) : [])))
+  ).flat();
+  return checkEach(
+    listeners.filter(({ Certificates }) => Certificates.length > 0),
+    async (listener) => {
+      const all = await readCertificates(context, listener);
+      const longestFirst = all
+        .flatMap((certificate) => certificate ?? [])
+        .toSorted((a, b) => getUsableUntil_ms(b) - getUsableUntil_ms(a));
+      const served = listAppNames(context.app).flatMap(
+        (name) => longestFirst.find((certificate) => coversName(certificate, name)) ?? all[0] ?? [],
+      );
+      return [
+        ...served.map((certificate) => checkValidity(context, certificate)),
+        ...(all.includes(undefined) ? [markNotChecked('certificates that are stored in IAM')] : []),
+      ];
+    },
+  );
+}
+
+async function checkAddressesUseTls({ app }: CheckContext): Promise<readonly CheckOutcome[]> {
+  return (['healthUrl', 'writeUrl'] as const)
+    .filter((key) => /^http:/i.test(app.verify[key] ?? ''))
+    .map((key) =>
+      warn(
+        `plain-http ${key}`,
+        `verify.${key} uses http://, so others can read Muster’s checks and forge their answers`,
+        `give both load balancers an HTTPS listener, and write https:// in verify.${key}`,
+      ),
+    );
+}
+
+const checkTargetGroupsInUse = ({ app, read }: CheckContext): Promise<readonly CheckOutcome[]> =>
+  checkEach(
+    app.services.flatMap(({ standby }) => standby.targetGroupArn ?? []),
+    (arn) => checkHasLoadBalancer(read, app.standby, arn),
+  );
+
+const checkCoveredNames = (context: CheckContext): Promise<readonly CheckOutcome[]> =>
+  comparePairs(context, readListenerPairs(context), [COVERED_NAMES]);
+
 export const certificatesCheck: ReadinessCheck = {
   id: 'certificates',
-  title: 'Certificates of the standby’s load balancers',
+  title: 'Certificates of the standby’s load balancers, for every name',
   why: 'With a certificate that is not valid every browser turns the users away who were just moved.',
-  run: async ({ app, read, now }) => {
-    const region = app.standby;
-    const groupArns = app.services.flatMap(({ standby }) => standby.targetGroupArn ?? []);
-    return checkEach([...new Set(groupArns)], async (groupArn) => {
-      const listeners = await readTargetGroupListeners(read, region, groupArn, Listener);
-      if (listeners === undefined) return checkHasLoadBalancer(read, region, groupArn);
-      const certificateArns = listeners.flatMap((listener) =>
-        listener.Certificates.flatMap(({ CertificateArn }) => CertificateArn ?? []),
-      );
-      const acmArns = [...new Set(certificateArns)].filter((certificateArn) => certificateArn.includes(':acm:'));
-      const outcomes = await checkEach(acmArns, async (CertificateArn) => {
-        const certificate = await read({
-          action: 'acm:DescribeCertificate',
-          region,
-          input: { CertificateArn },
-          schema: CertificateResponse,
-        });
-        const describeCommand = `aws acm describe-certificate --region ${region} --certificate-arn ${CertificateArn}`;
-        const remaining_ms = (certificate.NotAfter?.getTime() ?? Number.POSITIVE_INFINITY) - Date.parse(now);
-        const expiryDay = certificate.NotAfter?.toISOString().slice(0, 10);
-        if (certificate.Status !== 'ISSUED' || remaining_ms < 0)
-          return fail(
-            `${certificate.Status} ${CertificateArn} ${expiryDay ?? 'never-valid'}`,
-            `the certificate ${CertificateArn} is ${certificate.Status}${expiryDay === undefined ? '' : `, valid until ${expiryDay}`}`,
-            describeCommand,
-          );
-        return remaining_ms < EXPIRY_WARNING_MS
-          ? warn(
-              `ends ${CertificateArn} ${expiryDay}`,
-              `the certificate ${CertificateArn} ends on ${expiryDay}`,
-              describeCommand,
-            )
-          : PASS;
-      });
-      return outcomes.length === 0 ? PASS : outcomes;
-    });
-  },
+  run: (context) =>
+    checkEach([checkTargetGroupsInUse, checkServedCertificates, checkCoveredNames, checkAddressesUseTls], (check) =>
+      check(context),
+    ),
 };

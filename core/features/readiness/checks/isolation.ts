@@ -1,5 +1,4 @@
 import * as v from 'valibot';
-import type { ApplicationConfig } from '../../../base/config/schema.ts';
 import {
   type CheckContext,
   type CheckOutcome,
@@ -7,19 +6,26 @@ import {
   fail,
   ignoreAbsent,
   PASS,
-  type ReadAws,
   type ReadinessCheck,
+  runCheckSafely,
   warn,
 } from '../../../checks/check.ts';
 import { listSchema } from '../../../checks/response-schemas.ts';
 import { readQuota } from '../../../compute/checks.ts';
-import { listAutoScalingGroups, readAutoScalingGroup } from '../../../compute/ec2/checks/groups.ts';
 import { readSubnetsById } from '../../../compute/ecs/checks/networks.ts';
-import { listEcsServices, readEcsService } from '../../../compute/ecs/checks/services.ts';
+import { readStandbyNetworks } from '../resources.ts';
 
 export const ROUTES_PER_TABLE_QUOTA = { title: 'routes per route table', ServiceCode: 'vpc', QuotaCode: 'L-93826ACB' };
+const optionalString = v.optional(v.string());
 const RouteTable = v.object({
-  Routes: v.array(v.unknown()),
+  Routes: v.array(
+    v.object({
+      State: optionalString,
+      TransitGatewayId: optionalString,
+      CoreNetworkArn: optionalString,
+      GatewayId: optionalString,
+    }),
+  ),
   Associations: v.optional(v.array(v.object({ Main: v.optional(v.boolean()), SubnetId: v.optional(v.string()) })), []),
 });
 const RouteTablesResponse = listSchema('RouteTables', RouteTable);
@@ -32,26 +38,17 @@ export const isolationCheck: ReadinessCheck = {
     const subnets = context.app.drill?.isolate?.subnets;
     return subnets === undefined
       ? []
-      : checkEach([checkTaskSubnets, checkRoutesQuota, checkSharedSubnets], (check) => check(context, subnets));
+      : checkEach([checkTaskSubnets, checkRoutes, checkSharedSubnets], (check) => check(context, subnets));
   },
 };
 
 /** Returns the subnets of each service in the standby. AWS names none for tasks that use their instances' network. */
-const readServiceSubnets = (read: ReadAws, app: ApplicationConfig): Promise<string[][]> =>
-  Promise.all([
-    ...listEcsServices(app, ['standby']).map(
-      async (service) => (await readEcsService(read, service)).networkConfiguration?.awsvpcConfiguration?.subnets ?? [],
-    ),
-    ...listAutoScalingGroups(app, 'standby').map(
-      async (group) => (await readAutoScalingGroup(read, group)).VPCZoneIdentifier?.match(/[\w-]+/g) ?? [],
-    ),
-  ]);
+const readServiceSubnets = async (context: CheckContext): Promise<readonly (readonly string[])[]> =>
+  (await readStandbyNetworks(context)).map(({ subnetIds }) => subnetIds);
 
-async function checkTaskSubnets(
-  { app, appName, read }: CheckContext,
-  subnets: readonly string[],
-): Promise<CheckOutcome> {
-  const subnetsByService = await readServiceSubnets(read, app);
+async function checkTaskSubnets(context: CheckContext, subnets: readonly string[]): Promise<CheckOutcome> {
+  const { app, appName } = context;
+  const subnetsByService = await readServiceSubnets(context);
   const taskSubnets = [...new Set(subnetsByService.flat())];
   const foreignIds = subnets.filter((id) => !taskSubnets.includes(id)).join(', ');
   const unisolatedIds = taskSubnets.filter((id) => !subnets.includes(id)).join(', ');
@@ -64,21 +61,48 @@ async function checkTaskSubnets(
     : warn(`uncut ${unisolatedIds}`, `tasks in ${unisolatedIds} still reach ${app.home} in a live drill`, fix);
 }
 
-/** FIS copies a subnet's route table, and adds routes for home's address ranges. */
-async function checkRoutesQuota(
-  { app: { home, standby: region }, read }: CheckContext,
+/** Returns the routes of each subnet. */
+async function readRoutes(
+  { app: { standby: region }, read }: CheckContext,
   subnets: readonly string[],
-): Promise<CheckOutcome> {
-  const countPromises = (await readSubnetsById(read, region, subnets)).map(async ({ SubnetId, VpcId }) => {
+): Promise<readonly v.InferOutput<typeof RouteTable>['Routes'][]> {
+  const pending = (await readSubnetsById(read, region, subnets)).map(async ({ SubnetId, VpcId }) => {
     const input = { Filters: [{ Name: 'vpc-id', Values: [VpcId] }] };
     const tables = await read({ action: 'ec2:DescribeRouteTables', region, input, schema: RouteTablesResponse });
     const subnetTable = tables.find(({ Associations }) => Associations.some((entry) => entry.SubnetId === SubnetId));
-    return (
-      (subnetTable ?? tables.find(({ Associations }) => Associations.some(({ Main }) => Main)))?.Routes.length ?? 0
-    );
+    return (subnetTable ?? tables.find(({ Associations }) => Associations.some(({ Main }) => Main)))?.Routes ?? [];
   });
-  const neededCount = Math.max(...(await Promise.all(countPromises))) + (home === 'us-east-1' ? 350 : 250);
-  const limit = await readQuota(read, region, ROUTES_PER_TABLE_QUOTA);
+  return Promise.all(pending);
+}
+
+const checkRoutes = async (context: CheckContext, subnets: readonly string[]): Promise<readonly CheckOutcome[]> => [
+  await checkGateways(context, subnets),
+  ...(await runCheckSafely(() => checkRoutesQuota(context, subnets))),
+];
+
+/** The experiment blocks home's public addresses and VPC peering. A transit gateway, Cloud WAN or a VPN may still lead there. */
+async function checkGateways(context: CheckContext, subnets: readonly string[]): Promise<CheckOutcome> {
+  const gateways = (await readRoutes(context, subnets))
+    .flat()
+    .filter(({ State }) => State !== 'blackhole')
+    .flatMap(({ TransitGatewayId, CoreNetworkArn, GatewayId }) => {
+      if (TransitGatewayId) return `the transit gateway ${TransitGatewayId}`;
+      if (CoreNetworkArn) return `the core network ${CoreNetworkArn}`;
+      return GatewayId?.startsWith('vgw-') ? `the virtual private gateway ${GatewayId}` : [];
+    });
+  const list = [...new Set(gateways)].toSorted().join(', ');
+  const what = `the isolated subnets have a route to ${list}, which a live drill does not block: it may pass although tasks need ${context.app.home}`;
+  return list === ''
+    ? PASS
+    : warn(`gateways ${list}`, what, `if that route leads to ${context.app.home}, block it yourself during the drill`);
+}
+
+/** FIS copies a subnet's route table, and adds routes for home's address ranges. */
+async function checkRoutesQuota(context: CheckContext, subnets: readonly string[]): Promise<CheckOutcome> {
+  const { home, standby: region } = context.app;
+  const neededCount =
+    Math.max(...(await readRoutes(context, subnets)).map(({ length }) => length)) + (home === 'us-east-1' ? 350 : 250);
+  const limit = await readQuota(context.read, region, ROUTES_PER_TABLE_QUOTA);
   const fix = `aws service-quotas request-service-quota-increase --region ${region} --service-code vpc --quota-code ${ROUTES_PER_TABLE_QUOTA.QuotaCode} --desired-value ${neededCount}`;
   return limit >= neededCount
     ? PASS
@@ -89,15 +113,13 @@ async function checkRoutesQuota(
       );
 }
 
-function checkSharedSubnets(
-  { app, appName, fleet, read }: CheckContext,
-  subnets: readonly string[],
-): Promise<readonly CheckOutcome[]> {
+function checkSharedSubnets(context: CheckContext, subnets: readonly string[]): Promise<readonly CheckOutcome[]> {
+  const { app, appName, fleet } = context;
   const neighbours = Object.entries(fleet).filter(
     ([otherName, { account }]) => otherName !== appName && account === undefined,
   );
   return checkEach(neighbours, async ([otherName, otherApp]) => {
-    const neighbourSubnets = (await ignoreAbsent(readServiceSubnets(read, otherApp)))?.flat() ?? [];
+    const neighbourSubnets = (await ignoreAbsent(readServiceSubnets({ ...context, app: otherApp })))?.flat() ?? [];
     const sharedIds = subnets.filter((id) => neighbourSubnets.includes(id)).join(', ');
     const what = `a live drill of ${appName} also cuts ${otherName} off from ${app.home}, in ${sharedIds}`;
     const fix = `give ${appName} subnets of its own, or add the alarms of ${otherName} to verify.alarms`;

@@ -1,5 +1,5 @@
 import * as v from 'valibot';
-import { checkEach, fail, ignoreAbsent, pass, type ReadinessCheck } from '../../../checks/check.ts';
+import { checkEach, fail, ignoreAbsent, pass, type ReadAws, type ReadinessCheck } from '../../../checks/check.ts';
 import {
   formatCreateReplicaCommand,
   formatDescribeReplicasCommand,
@@ -10,12 +10,21 @@ import { listStoresOfKind } from '../../../data/stores.ts';
 const TableResponse = v.object({
   Table: v.object({
     TableStatus: v.string(),
+    MultiRegionConsistency: v.optional(v.string()),
     Replicas: v.optional(
       v.array(v.object({ RegionName: v.optional(v.string()), ReplicaStatus: v.optional(v.string()) })),
       [],
     ),
   }),
 });
+
+/** Returns undefined if the region has no such table. */
+export const readTable = (
+  read: ReadAws,
+  region: string,
+  TableName: string,
+): Promise<v.InferOutput<typeof TableResponse> | undefined> =>
+  ignoreAbsent(read({ action: 'dynamodb:DescribeTable', region, input: { TableName }, schema: TableResponse }));
 
 export const tablesCheck: ReadinessCheck = {
   id: 'tables',
@@ -24,9 +33,7 @@ export const tablesCheck: ReadinessCheck = {
   run: ({ app, read }) => {
     const { home, standby } = app;
     return checkEach(listStoresOfKind(app, 'dynamodb-table'), async ({ name: TableName }) => {
-      const response = await ignoreAbsent(
-        read({ action: 'dynamodb:DescribeTable', region: standby, input: { TableName }, schema: TableResponse }),
-      );
+      const response = await readTable(read, standby, TableName);
       const fix = formatCreateReplicaCommand(TableName, { from: home, to: standby });
       if (response === undefined)
         return fail(`absent ${TableName}`, `the table ${TableName} has no replica in ${standby}`, fix);

@@ -30,7 +30,18 @@ export function offerOperations(state: RdsState): Record<string, Operation> {
       refuseUnsimulated(input, members, 'DescribeOrderableDBInstanceOptions');
       const { Engine, EngineVersion = '', DBInstanceClass = '' } = input;
       const lacks = [EngineVersion, DBInstanceClass].some((one) => state.absent.has(`${call.region}/${one}`));
-      return { OrderableDBInstanceOptions: lacks ? [] : [{ Engine, EngineVersion, DBInstanceClass }] };
+      return {
+        OrderableDBInstanceOptions: lacks
+          ? []
+          : [
+              {
+                Engine,
+                EngineVersion,
+                DBInstanceClass,
+                ...(DBInstanceClass.startsWith('db.t3.') && { SupportsGlobalDatabases: false }),
+              },
+            ],
+      };
     },
     DescribeAccountAttributes: (_, call) => {
       const instances = [...state.clusters.values()].flatMap((one) =>

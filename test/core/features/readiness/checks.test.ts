@@ -1,10 +1,10 @@
 import { describe, expect, test } from 'vitest';
-import { READINESS_CHECK_IDS } from '../../../../core/base/readiness-ids.ts';
+import { PROTECTION_CHECK_IDS, READINESS_CHECK_IDS } from '../../../../core/base/readiness-ids.ts';
 import { READINESS_READ_ACTIONS, type ReadAction } from '../../../../core/checks/actions.ts';
-import { type ReadAws, ReadError, runCheckSafely } from '../../../../core/checks/check.ts';
+import { listNotChecked, type ReadAws, ReadError, runCheckSafely } from '../../../../core/checks/check.ts';
 import { getReadinessCheck } from '../../../../core/features/readiness/checks.ts';
 import { HEALTHY } from './healthy.ts';
-import { answering, NOW, ready, verdicts } from './world.ts';
+import { answering, judgedBy, NOW, ready, verdicts } from './world.ts';
 
 /** Which of the answers that it needs a check asks for. */
 async function asked(id: (typeof READINESS_CHECK_IDS)[number]): Promise<ReadonlySet<ReadAction>> {
@@ -19,10 +19,11 @@ async function asked(id: (typeof READINESS_CHECK_IDS)[number]): Promise<Readonly
   return actions;
 }
 
-// The example has no Auto Scaling group (ec2.test.ts), and no steps of its own (own-steps.test.ts).
+// The example has no Auto Scaling group (ec2.test.ts), no steps of its own (own-steps.test.ts), and is not armed.
 describe.each(
   READINESS_CHECK_IDS.filter(
-    (id) => id !== 'launch-templates' && id !== 'own-steps' && id !== 'read-replica' && id !== 'isolation',
+    (id) =>
+      id !== 'launch-templates' && id !== 'own-steps' && id !== 'read-replica' && id !== 'isolation' && id !== 'armed',
   ),
 )('%s', (id) => {
   const check = getReadinessCheck(id);
@@ -48,11 +49,14 @@ describe.each(
           `${action} ${why}`,
         ).toContain('unknown');
       }
-      const nonsense = await verdicts(check, { ...HEALTHY, [action]: {} });
-      expect(
-        nonsense.some((one) => one !== 'pass'),
-        `${action} answers {}: ${nonsense.join()}`,
-      ).toBe(true);
+      // WAF's empty answer means that there is no web ACL. ECS's means that the service is missing.
+      const answer = action === 'wafv2:GetWebACLForResource' ? { WebACL: {} } : {};
+      const outcomes = await judgedBy(check, { ...HEALTHY, [action]: answer });
+      const isSaidMissing =
+        action === 'ecs:DescribeServices' && PROTECTION_CHECK_IDS.includes(id) && listNotChecked(outcomes).length > 0;
+      expect(isSaidMissing || outcomes.some(({ verdict }) => verdict !== 'pass'), `${action} answers nonsense`).toBe(
+        true,
+      );
     }
   });
 });
@@ -61,7 +65,7 @@ test('every action that a check may ask is asked by one', async () => {
   const all = await Promise.all(READINESS_CHECK_IDS.map(asked));
   // The example has no Auto Scaling group (ec2.test.ts). Its quota was raised once, and it moves by a flag (verdicts.test.ts).
   const others = READINESS_READ_ACTIONS.filter(
-    (action) => !/^autoscaling:|DefaultServiceQuota$|RoutingControlState$/.test(action),
+    (action) => !/^autoscaling:|DefaultServiceQuota$|RoutingControlState$|HealthCheckStatus$/.test(action),
   );
   expect([...new Set(all.flatMap((one) => [...one]))].toSorted()).toEqual(others.toSorted());
 });

@@ -80,10 +80,30 @@ export const HEALTHY: Answers = {
     Listeners: [
       {
         ListenerArn: 'listener',
+        Port: 443,
+        Protocol: 'HTTPS',
         Certificates: [{ CertificateArn: 'arn:aws:acm:us-west-2:111122223333:certificate/1' }],
       },
     ],
   },
+  'elasticloadbalancing:DescribeListenerCertificates': { Certificates: [] },
+  'elasticloadbalancing:DescribeLoadBalancers': ({ region }) => {
+    const LoadBalancerName = region === 'us-east-1' ? 'shop-use1' : 'shop-usw2';
+    const DNSName = `${LoadBalancerName}.elb.${region}.amazonaws.com`;
+    return {
+      LoadBalancers: [
+        { LoadBalancerArn: 'balancer', LoadBalancerName, DNSName, Type: 'application', SecurityGroups: ['sg-front'] },
+      ],
+    };
+  },
+  'wafv2:GetWebACLForResource': { WebACL: { Name: 'shop', DefaultAction: { Allow: {} } } },
+  'cloudtrail:DescribeTrails': { trailList: [{ TrailARN: 'audit' }] },
+  'cloudtrail:GetTrailStatus': { IsLogging: true },
+  'ec2:DescribeFlowLogs': { FlowLogs: [{ FlowLogStatus: 'ACTIVE' }] },
+  'ec2:DescribeSecurityGroups': { SecurityGroups: [{}] },
+  'rds:DescribeDBClusterParameters': { Parameters: [] },
+  'rds:DescribeDBParameters': { Parameters: [] },
+  'route53:ListHostedZones': { HostedZones: [{ Id: '/hostedzone/Z0SHOPEXAMPLE', Name: 'example.com.' }] },
   'elasticloadbalancing:DescribeRules': { Rules: [{ RuleArn: 'rule', Actions: [{ TargetGroupArn: GROUP }] }] },
   'elasticloadbalancing:DescribeTargetHealth': { TargetHealthDescriptions: [{ TargetHealth: { State: 'healthy' } }] },
   's3:GetEncryptionConfiguration': {
@@ -109,7 +129,9 @@ export const HEALTHY: Answers = {
         taskDefinition: 'web:1',
         runningCount: 1,
         deployments: [{ id: '1', status: 'PRIMARY', rolloutState: 'COMPLETED' }],
-        networkConfiguration: { awsvpcConfiguration: { subnets: ['subnet-a', 'subnet-b', 'subnet-c'] } },
+        networkConfiguration: {
+          awsvpcConfiguration: { subnets: ['subnet-a', 'subnet-b', 'subnet-c'], securityGroups: ['sg-tasks'] },
+        },
       },
     ],
   },
@@ -138,12 +160,19 @@ export const HEALTHY: Answers = {
         DBClusterIdentifier: named(question, 'DBClusterIdentifier'),
         EngineVersion: '16.6',
         StorageEncrypted: true,
+        DBClusterParameterGroup: 'team',
         KmsKeyId: KEY,
       },
     ],
   }),
   'rds:DescribeDBInstances': {
-    DBInstances: [{ DBInstanceIdentifier: 'shop-1', DBInstanceClass: 'db.r6g.large' }],
+    DBInstances: [
+      {
+        DBInstanceIdentifier: 'shop-1',
+        DBInstanceClass: 'db.r6g.large',
+        DBParameterGroups: [{ DBParameterGroupName: 'team' }],
+      },
+    ],
   },
   'secretsmanager:DescribeSecret': { Name: 'shop', LastChangedDate: new Date('2026-11-01') },
   'route53:GetHealthCheck': {

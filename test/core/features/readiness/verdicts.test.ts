@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { READINESS_CHECK_IDS, type ReadinessCheckId } from '../../../../core/base/readiness-ids.ts';
+import type { ReadinessCheckId } from '../../../../core/base/readiness-ids.ts';
 import { ReadError, type ReadRequest } from '../../../../core/checks/check.ts';
 import { getReadinessCheck } from '../../../../core/features/readiness/checks.ts';
 import { byControls } from '../../../../sandbox/rehearsal/scenarios/arc.ts';
@@ -80,13 +80,8 @@ const healthCheck = (change: object) => ({
   },
 });
 
-/** ec2.test.ts has the checks of Auto Scaling groups. */
-const ROWS: {
-  readonly [Id in Exclude<
-    ReadinessCheckId,
-    'launch-templates' | 'own-steps' | 'isolation' | 'read-replica'
-  >]: readonly Row[];
-} = {
+/** test/sim/broken-standby has a row for every check. */
+const ROWS: { readonly [Id in ReadinessCheckId]?: readonly Row[] } = {
   'record-sets': [
     [
       'in a private zone',
@@ -387,9 +382,9 @@ const ROWS: {
   ],
 };
 
-const EVERY = READINESS_CHECK_IDS.filter(
-  (id) => id !== 'launch-templates' && id !== 'own-steps' && id !== 'isolation' && id !== 'read-replica',
-).flatMap((id) => ROWS[id].map((row) => ({ id, what: row[0], row })));
+const EVERY = Object.entries(ROWS).flatMap(([id, rows]) =>
+  rows.map((row) => ({ id: id as ReadinessCheckId, what: row[0], row })),
+);
 
 test.each(EVERY)('$id does not pass: $what', async ({ id, row: [, answers, finds, app] }) => {
   const all = await judgedBy(getReadinessCheck(id), { ...HEALTHY, ...answers }, app);

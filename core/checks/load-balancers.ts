@@ -1,0 +1,167 @@
+import * as v from 'valibot';
+import type { ApplicationConfig } from '../base/config/schema.ts';
+import { normalizeHostName } from '../base/host-names.ts';
+import type { Side } from '../base/side.ts';
+import { type CheckContext, ignoreAbsent, type ReadAws } from './check.ts';
+import { type Pair, type Pairs, type Resource, readPair } from './comparison.ts';
+import { readLoadBalancerArns } from './listeners.ts';
+import { readPagedList } from './read-list.ts';
+import { listSchema } from './response-schemas.ts';
+
+const optionalString = v.optional(v.string());
+const LoadBalancerSchema = v.object({
+  LoadBalancerArn: v.string(),
+  LoadBalancerName: v.string(),
+  DNSName: optionalString,
+  CanonicalHostedZoneId: optionalString,
+  Type: optionalString,
+  Scheme: optionalString,
+  IpAddressType: optionalString,
+  VpcId: optionalString,
+  SecurityGroups: v.optional(v.array(v.string()), []),
+});
+export type LoadBalancer = v.InferOutput<typeof LoadBalancerSchema> & Resource & { readonly side: Side };
+
+type Listed = v.InferOutput<typeof LoadBalancerSchema>;
+/** By reader and region. No call finds a load balancer by its host name, so every check searches this long list. */
+const lists = new WeakMap<ReadAws, Record<string, Promise<readonly Listed[]>>>();
+
+async function findLoadBalancer(
+  { app, read }: CheckContext,
+  side: Side,
+  isMatch: (balancer: Listed) => boolean,
+): Promise<LoadBalancer | undefined> {
+  const region = app[side];
+  const request = {
+    action: 'elasticloadbalancing:DescribeLoadBalancers',
+    region,
+    input: {},
+    schema: LoadBalancerSchema,
+  } as const;
+  const list = lists.get(read)?.[region] ?? readPagedList(read, request, 'LoadBalancers', 'NextMarker');
+  lists.set(read, { ...lists.get(read), [region]: list });
+  const balancer = (await list).find(isMatch);
+  return balancer && { ...balancer, side, region, label: `the load balancer ${balancer.LoadBalancerName}` };
+}
+
+/** Returns the load balancer that `traffic` names, or undefined if the target is none of this account. */
+export function findTargetBalancer(context: CheckContext, side: Side): Promise<LoadBalancer | undefined> {
+  const target = normalizeHostName(context.app.traffic[side].target);
+  return findLoadBalancer(context, side, ({ DNSName }) => DNSName?.toLowerCase() === target);
+}
+
+/** Returns the load balancer of the target, and then that of each service. A target group has at most one. */
+export function readAppBalancers(context: CheckContext, side: Side): Promise<readonly (LoadBalancer | undefined)[]> {
+  const { app, read } = context;
+  const ofServices = app.services.map(async ({ [side]: { targetGroupArn } }) => {
+    if (targetGroupArn === undefined) return undefined;
+    const arns = await ignoreAbsent(readLoadBalancerArns(read, app[side], targetGroupArn));
+    return arns && findLoadBalancer(context, side, ({ LoadBalancerArn }) => arns.includes(LoadBalancerArn));
+  });
+  return Promise.all([findTargetBalancer(context, side), ...ofServices]);
+}
+
+/** Returns what `readParts` finds at each pair of the application's load balancers. */
+export async function readBalancerParts<T>(
+  context: CheckContext,
+  readParts: (pair: Pair<LoadBalancer>) => Pairs<T> | Promise<Pairs<T>>,
+): Promise<Pairs<T>> {
+  const balancers = await readPair((side) => readAppBalancers(context, side));
+  const pairs = new Map<string, Pair<LoadBalancer>>();
+  for (const [index, home] of balancers.home.entries()) {
+    const standby = balancers.standby[index];
+    if (home && standby) pairs.set(`${home.LoadBalancerArn} ${standby.LoadBalancerArn}`, { home, standby });
+  }
+  const unknownTarget = `the listeners, certificates and protection of ${context.app.traffic.standby.target}`;
+  return [
+    ...(balancers.home[0] && balancers.standby[0] ? [] : [unknownTarget]),
+    ...(await Promise.all([...pairs.values()].map(readParts))).flat(),
+  ];
+}
+
+const ActionsSchema = v.array(
+  v.object({
+    Type: optionalString,
+    TargetGroupArn: optionalString,
+    ForwardConfig: v.optional(
+      v.object({ TargetGroups: v.optional(v.array(v.object({ TargetGroupArn: v.string() })), []) }),
+    ),
+  }),
+);
+const ListenerSchema = v.object({
+  ListenerArn: v.string(),
+  Port: v.number(),
+  Protocol: v.string(),
+  SslPolicy: optionalString,
+  MutualAuthentication: v.optional(v.object({ Mode: optionalString })),
+  Certificates: v.optional(v.array(v.object({ CertificateArn: v.string() })), []),
+});
+
+export interface Listener extends v.InferOutput<typeof ListenerSchema>, Resource {
+  readonly side: Side;
+  /** `others`: it forwards only to target groups that the application does not name. `none`: it answers by itself. */
+  readonly serves: 'application' | 'others' | 'none';
+  readonly isForwarding: boolean;
+  /** The types of the actions before the application's target groups, such as `authenticate-oidc`. */
+  readonly guardTypes: readonly string[];
+}
+
+export const listVerifyUrls = ({ verify }: ApplicationConfig): readonly URL[] =>
+  [verify.healthUrl, verify.writeUrl].flatMap((url) => (url === undefined ? [] : [new URL(url)]));
+
+const listTargetGroups = (actions: v.InferOutput<typeof ActionsSchema>): readonly string[] =>
+  actions
+    .flatMap((action) => [action, ...(action.ForwardConfig?.TargetGroups ?? [])])
+    .flatMap(({ TargetGroupArn }) => TargetGroupArn ?? []);
+
+export async function readListeners(
+  { app, read }: CheckContext,
+  { LoadBalancerArn, label, region, side }: LoadBalancer,
+): Promise<readonly Listener[]> {
+  const listeners = await read({
+    action: 'elasticloadbalancing:DescribeListeners',
+    region,
+    input: { LoadBalancerArn },
+    schema: listSchema('Listeners', ListenerSchema),
+  });
+  const ownGroups = app.services.flatMap((service) => service[side].targetGroupArn ?? []);
+  const usersPorts = listVerifyUrls(app).map(({ port, protocol }) => Number(port || (protocol === 'http:' ? 80 : 443)));
+  const pending = listeners.map(async (listener): Promise<Listener> => {
+    const { ListenerArn, Port } = listener;
+    const request = {
+      action: 'elasticloadbalancing:DescribeRules',
+      region,
+      input: { ListenerArn },
+      schema: v.object({ Actions: ActionsSchema }),
+    } as const;
+    const rules = (await ignoreAbsent(readPagedList(read, request, 'Rules', 'NextMarker'))) ?? [];
+    const isForwarding = rules.some(({ Actions }) => listTargetGroups(Actions).length > 0);
+    const ownRules = rules.filter(({ Actions }) =>
+      listTargetGroups(Actions).some((arn) => ownGroups.length === 0 || ownGroups.includes(arn)),
+    );
+    const types = new Set(ownRules.flatMap(({ Actions }) => Actions.flatMap(({ Type }) => Type ?? [])));
+    return {
+      ...listener,
+      side,
+      region,
+      isForwarding,
+      label: `port ${Port} of ${label}`,
+      serves: usersPorts.includes(Port) || ownRules.length > 0 ? 'application' : isForwarding ? 'others' : 'none',
+      guardTypes: [...types].filter((type) => type !== 'forward'),
+    };
+  });
+  return Promise.all(pending);
+}
+
+/** Returns home's listeners that serve the application, each with the standby's of the same port and protocol. */
+export const readListenerPairs = (context: CheckContext): Promise<Pairs<Listener>> =>
+  readBalancerParts(context, async (pair) => {
+    const listeners = await readPair((side) => readListeners(context, pair[side]));
+    return listeners.home
+      .filter(({ serves }) => serves === 'application')
+      .flatMap((home) =>
+        listeners.standby
+          .filter(({ Port, Protocol }) => Port === home.Port && Protocol === home.Protocol)
+          .map((standby) => ({ home, standby })),
+      );
+  });

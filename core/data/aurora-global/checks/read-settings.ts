@@ -1,0 +1,71 @@
+import * as v from 'valibot';
+import type { Side } from '../../../base/side.ts';
+import type { CheckContext } from '../../../checks/check.ts';
+import { firstItemSchema, listSchema } from '../../../checks/response-schemas.ts';
+import {
+  type DatabaseSettings,
+  InstanceSettingsSchema,
+  type ParameterGroup,
+  SharedSettingsSchema,
+  toSharedSettings,
+} from '../../database-settings.ts';
+import type { AuroraApp } from '../config.ts';
+
+const ClusterSchema = v.object({
+  ...SharedSettingsSchema.entries,
+  Port: v.optional(v.number()),
+  DBClusterParameterGroup: v.optional(v.string(), 'default'),
+  DBClusterMembers: v.optional(
+    v.array(v.object({ DBInstanceIdentifier: v.string(), IsClusterWriter: v.optional(v.boolean()) })),
+    [],
+  ),
+});
+
+export async function readAuroraSettings(
+  database: AuroraApp['database'],
+  { app, read }: CheckContext,
+  side: Side,
+): Promise<DatabaseSettings> {
+  const [id, region] = [database[side], app[side]];
+  const [cluster, instances] = await Promise.all([
+    read({
+      action: 'rds:DescribeDBClusters',
+      region,
+      input: { DBClusterIdentifier: id },
+      schema: firstItemSchema('DBClusters', ClusterSchema),
+    }),
+    read({
+      action: 'rds:DescribeDBInstances',
+      region,
+      input: { Filters: [{ Name: 'db-cluster-id', Values: [id] }] },
+      schema: listSchema('DBInstances', InstanceSettingsSchema),
+    }),
+  ]);
+  const writerId = cluster.DBClusterMembers.find(({ IsClusterWriter }) => IsClusterWriter)?.DBInstanceIdentifier;
+  const writerFirst = instances.toSorted(
+    (a, b) => Number(b.DBInstanceIdentifier === writerId) - Number(a.DBInstanceIdentifier === writerId),
+  );
+  const shared = toSharedSettings(id, region, cluster, writerFirst);
+  const modifyCommand = `aws rds modify-db-cluster --region ${region} --db-cluster-identifier ${id}`;
+  const { addInstance } = database;
+  const addedGroup: ParameterGroup = {
+    type: 'instance',
+    name: addInstance?.parameterGroup ?? 'default',
+    replaceFix: 'set database.addInstance.parameterGroup in muster.yaml, and deploy Muster',
+  };
+  return {
+    ...shared,
+    port: cluster.Port,
+    modifyCommand,
+    parameterGroups: [
+      {
+        type: 'cluster',
+        name: cluster.DBClusterParameterGroup,
+        replaceFix: `${modifyCommand} --db-cluster-parameter-group-name ... # then reboot its instances`,
+      },
+      ...shared.parameterGroups,
+      ...(side === 'standby' && addInstance && instances.length === 0 ? [addedGroup] : []),
+    ],
+    multiAzFix: addInstance ? null : `add an instance to ${id} in another Availability Zone`,
+  };
+}

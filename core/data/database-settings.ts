@@ -1,0 +1,72 @@
+import * as v from 'valibot';
+import type { Resource } from '../checks/comparison.ts';
+
+/** What a DB cluster and a DB instance describe under the same names (RDS API reference, DBCluster and DBInstance). */
+export const SharedSettingsSchema = v.object({
+  MultiAZ: v.optional(v.boolean()),
+  IAMDatabaseAuthenticationEnabled: v.optional(v.boolean()),
+  EnabledCloudwatchLogsExports: v.optional(v.array(v.string()), []),
+  VpcSecurityGroups: v.optional(v.array(v.object({ VpcSecurityGroupId: v.string() })), []),
+});
+
+export const InstanceSettingsSchema = v.object({
+  ...SharedSettingsSchema.entries,
+  DBInstanceIdentifier: v.string(),
+  PubliclyAccessible: v.optional(v.boolean()),
+  Endpoint: v.optional(v.object({ Port: v.optional(v.number()) })),
+  DBSubnetGroup: v.optional(v.object({ VpcId: v.optional(v.string()) })),
+  DBParameterGroups: v.optional(
+    v.array(v.object({ DBParameterGroupName: v.string(), ParameterApplyStatus: v.optional(v.string()) })),
+    [],
+  ),
+});
+type InstanceSettings = v.InferOutput<typeof InstanceSettingsSchema>;
+
+export interface ParameterGroup {
+  readonly type: 'cluster' | 'instance';
+  readonly name: string;
+  /** How people attach another. */
+  readonly replaceFix: string;
+}
+
+/** A database in one region, as readiness compares it. Every kind of database answers this. */
+export interface DatabaseSettings extends Resource, v.InferOutput<typeof SharedSettingsSchema> {
+  readonly id: string;
+  readonly port: number | undefined;
+  readonly vpcId: string | undefined;
+  readonly securityGroupIds: readonly string[];
+  /** The writer comes first. */
+  readonly instances: readonly InstanceSettings[];
+  /** Of each type, the writer's comes first. */
+  readonly parameterGroups: readonly ParameterGroup[];
+  /** Lacks only the option to change. */
+  readonly modifyCommand: string;
+  /** Null if muster.yaml says that the team saves on the standby's instances. */
+  readonly multiAzFix: string | null;
+}
+
+export const formatModifyInstanceCommand = (region: string, id: string): string =>
+  `aws rds modify-db-instance --region ${region} --db-instance-identifier ${id}`;
+
+/** Returns the part that all kinds take from their description and their instances. */
+export const toSharedSettings = (
+  id: string,
+  region: string,
+  shared: v.InferOutput<typeof SharedSettingsSchema>,
+  instances: readonly InstanceSettings[],
+): Omit<DatabaseSettings, 'port' | 'modifyCommand' | 'multiAzFix'> => ({
+  ...shared,
+  id,
+  region,
+  instances,
+  label: `the database ${id}`,
+  vpcId: instances[0]?.DBSubnetGroup?.VpcId,
+  securityGroupIds: shared.VpcSecurityGroups.map(({ VpcSecurityGroupId }) => VpcSecurityGroupId),
+  parameterGroups: instances.flatMap(({ DBInstanceIdentifier, DBParameterGroups }) =>
+    DBParameterGroups.map(({ DBParameterGroupName: name }) => ({
+      type: 'instance',
+      name,
+      replaceFix: `${formatModifyInstanceCommand(region, DBInstanceIdentifier)} --db-parameter-group-name ... # then reboot it`,
+    })),
+  ),
+});

@@ -1,0 +1,115 @@
+import { findDataEndpointKind, listHostNames, ZONE_PER_REGION_ADVICE } from '../../../aws/data-endpoints.ts';
+import { hasRegionCode } from '../../../base/host-names.ts';
+import type { Side } from '../../../base/side.ts';
+import {
+  type CheckContext,
+  type CheckOutcome,
+  checkEach,
+  fail,
+  ignoreAbsent,
+  markNotChecked,
+  PASS,
+  type ReadinessCheck,
+  warn,
+} from '../../../checks/check.ts';
+import { listCandidateGroupIds } from '../../../compute/ecs/checks/caches.ts';
+import { listEcsServices } from '../../../compute/ecs/checks/services.ts';
+import { readContainers } from '../../../compute/ecs/checks/tasks.ts';
+import { listTargets, readHostedZones } from '../hosted-zones.ts';
+import { readDatabase, readStandbyNetworks, readVpcId } from '../resources.ts';
+
+/** What the standby's tasks and instances see. */
+interface StandbyView {
+  /** The host names in their variables. */
+  readonly usedHosts: readonly string[];
+  /** The names of the team's own, each with all that it leads to. */
+  readonly targetsByName: ReadonlyMap<string, readonly string[]>;
+}
+
+async function readUsedHosts({ app, read }: CheckContext, side: Side): Promise<readonly string[]> {
+  const containers = await Promise.all(listEcsServices(app, [side]).map((service) => readContainers(read, service)));
+  return containers.flat().flatMap(({ environment }) => environment.flatMap(({ value }) => listHostNames(value)));
+}
+
+/** Returns whether an endpoint is known to be this application's. Others of the account may serve anything. */
+async function isOwnEndpoint(context: CheckContext, side: Side, host: string): Promise<boolean> {
+  const { app } = context;
+  const kind = findDataEndpointKind(host, app[side]);
+  if (kind === undefined) return false;
+  if ((await readUsedHosts(context, side)).includes(host)) return true;
+  if (kind === 'cache') {
+    const ids = listCandidateGroupIds(host.replace(/\.cache\.amazonaws\..*/, ''));
+    return (app.caches ?? []).some((cache) => ids.includes(cache[side].toLowerCase()));
+  }
+  const database = await ignoreAbsent(readDatabase(context, side));
+  const ids = database ? [database.id, ...database.instances.map((instance) => instance.DBInstanceIdentifier)] : [];
+  return ids.some((id) => host.startsWith(`${id.toLowerCase()}.`));
+}
+
+/** Judges a name that leads the standby to `endpoint` at home. */
+async function checkName(
+  context: CheckContext,
+  { usedHosts, targetsByName }: StandbyView,
+  name: string,
+  endpoint: string,
+): Promise<CheckOutcome> {
+  const { home, standby } = context.app;
+  const kind = findDataEndpointKind(endpoint, home);
+  const isCounterpart = (host: string): boolean => {
+    const otherKind = findDataEndpointKind(host, standby);
+    return otherKind !== undefined && (otherKind === 'cache') === (kind === 'cache');
+  };
+  const report = (verdict: typeof fail, effect: string): CheckOutcome =>
+    verdict(`own-name ${name}`, `${name} leads to home’s ${kind} ${endpoint}${effect}`, ZONE_PER_REGION_ADVICE);
+  if (usedHosts.includes(name))
+    return targetsByName.get(name)?.some(isCounterpart)
+      ? report(warn, ', or to the standby’s. Route 53 chooses, wherever the writer is')
+      : report(fail, ', and the standby’s tasks use that name');
+  // Secrets and user data are not read, so a name may be in use although no variable has it.
+  const usedTargets = usedHosts.flatMap((host) => [host, ...(targetsByName.get(host) ?? [])]);
+  if (hasRegionCode(name, home) || usedTargets.includes(name) || usedTargets.some(isCounterpart)) return PASS;
+  if (!(await isOwnEndpoint(context, 'home', endpoint))) return PASS;
+  const counterparts = [...targetsByName.values()].flat().filter(isCounterpart);
+  const hasStandbyName = (
+    await Promise.all(counterparts.map((host) => isOwnEndpoint(context, 'standby', host)))
+  ).includes(true);
+  return report(
+    hasStandbyName ? warn : fail,
+    '. If the standby uses that name, it still connects to home after a promote',
+  );
+}
+
+export const databaseNamesCheck: ReadinessCheck = {
+  id: 'database-names',
+  title: 'Your own DNS names for home’s database, proxy or cache',
+  why: 'Muster does not move these names. After a promote, the standby would still connect to home.',
+  run: async (context) => {
+    const { home, standby } = context.app;
+    const usedHosts = await readUsedHosts(context, 'standby');
+    const { zones, isComplete } = await readHostedZones(context, usedHosts);
+    const networks = zones.some(({ vpcs }) => vpcs) ? await readStandbyNetworks(context) : [];
+    const vpcIds = (await Promise.all(networks.map((network) => readVpcId(context, network)))).flatMap(
+      (id) => id ?? [],
+    );
+    const names = new Set([...usedHosts, ...zones.flatMap(({ setsByName }) => [...setsByName.keys()])]);
+    const targetsByName = new Map(
+      [...names].map((name) => [name, listTargets(zones, name, { region: standby, vpcIds })]),
+    );
+    const isAtHome = (host: string): boolean => findDataEndpointKind(host, home) !== undefined;
+    const outcomes = await checkEach([...targetsByName], async ([name, targets]) => {
+      const endpoint = targets.find(isAtHome);
+      if (endpoint !== undefined) return checkName(context, { usedHosts, targetsByName }, name, endpoint);
+      const isUnresolved = isComplete && targets.length === 0 && usedHosts.includes(name);
+      if (!isUnresolved || !listTargets(zones, name, { region: home, vpcIds: [] }).some(isAtHome)) return [];
+      return fail(
+        `unresolved ${name}`,
+        `the standby’s tasks use ${name}, which only home’s VPC resolves`,
+        ZONE_PER_REGION_ADVICE,
+      );
+    });
+    return [
+      ...outcomes,
+      isComplete ? PASS : markNotChecked('the names in some hosted zones, because the account has too many records'),
+    ];
+  },
+};

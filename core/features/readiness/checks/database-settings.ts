@@ -1,0 +1,143 @@
+import * as v from 'valibot';
+import { type CheckContext, checkEach, type ReadinessCheck } from '../../../checks/check.ts';
+import {
+  comparePairs,
+  listIf,
+  type Pairs,
+  type Property,
+  type Resource,
+  type Trait,
+} from '../../../checks/comparison.ts';
+import { readPagedList } from '../../../checks/read-list.ts';
+import type { DatabaseSettings, ParameterGroup } from '../../../data/database-settings.ts';
+import { readDatabasePairs } from '../resources.ts';
+
+const DATABASE_PROPERTIES: readonly Property<DatabaseSettings>[] = [
+  {
+    id: 'iam-sign-in',
+    read: (database) => listIf(database.IAMDatabaseAuthenticationEnabled, 'IAM database authentication'),
+    missing: 'fail',
+    fix: ({ standby }) => `${standby.modifyCommand} --enable-iam-database-authentication --apply-immediately`,
+  },
+  {
+    id: 'multi-az',
+    read: ({ MultiAZ, multiAzFix }) => (multiAzFix === null ? undefined : listIf(MultiAZ, 'Multi-AZ')),
+    missing: 'warn',
+    fix: ({ standby }) => `${standby.multiAzFix}`,
+  },
+  {
+    id: 'port',
+    read: ({ port }) => (port === undefined ? undefined : [{ name: 'its port', text: `${port}` }]),
+    changed: 'warn',
+    fix: ({ standby }) => `give it home’s port, or make sure that the standby’s tasks connect to ${standby.port}`,
+  },
+  {
+    id: 'log-exports',
+    read: (database) => database.EnabledCloudwatchLogsExports.map((log) => `the export of the ${log} log`),
+    missing: 'warn',
+    fix: ({ home, standby }) =>
+      `${standby.modifyCommand} --cloudwatch-logs-export-configuration EnableLogTypes=${home.EnabledCloudwatchLogsExports.join()}`,
+  },
+  {
+    id: 'public-address',
+    read: ({ instances }) =>
+      instances.length === 0
+        ? undefined
+        : listIf(
+            instances.some(({ PubliclyAccessible }) => PubliclyAccessible),
+            'a public address',
+          ),
+    missing: 'warn',
+    extra: 'warn',
+    fix: () => 'give the instances of both regions the same PubliclyAccessible',
+  },
+  {
+    id: 'pending-reboot',
+    read: ({ instances }) =>
+      listIf(
+        instances
+          .flatMap(({ DBParameterGroups }) => DBParameterGroups)
+          .some((group) => group.ParameterApplyStatus === 'pending-reboot'),
+        'parameters that wait for a reboot',
+      ),
+    extra: 'warn',
+    fix: () => 'reboot its instances while they serve no users',
+  },
+];
+
+type AttachedGroup = ParameterGroup & Resource;
+
+const GROUP_TYPES = {
+  cluster: {
+    title: 'DB cluster parameter group',
+    action: 'rds:DescribeDBClusterParameters',
+    nameKey: 'DBClusterParameterGroupName',
+  },
+  instance: { title: 'DB parameter group', action: 'rds:DescribeDBParameters', nameKey: 'DBParameterGroupName' },
+} as const;
+
+/** The name of a team's own group has no dot. */
+const isDefaultGroup = ({ name }: ParameterGroup): boolean => /^default(\.|$)/.test(name);
+
+/** Returns the parameters that the team has set. Their values may be secret, and an ARN in them names its region. */
+async function listOwnParameters(group: AttachedGroup, { read }: CheckContext): Promise<readonly Trait[] | undefined> {
+  if (isDefaultGroup(group)) return undefined;
+  const { action, nameKey } = GROUP_TYPES[group.type];
+  const schema = v.object({ ParameterName: v.string(), ParameterValue: v.optional(v.string(), '') });
+  const request = { action, region: group.region, input: { [nameKey]: group.name, Source: 'user' }, schema };
+  return (await readPagedList(read, request, 'Parameters', 'Marker')).map(({ ParameterName, ParameterValue }) => ({
+    name: `the parameter ${ParameterName}`,
+    value: ParameterValue.replace(/arn:[^\s,]+/g, 'arn'),
+  }));
+}
+
+const GROUP_PROPERTIES: readonly Property<AttachedGroup>[] = [
+  {
+    id: 'parameter-group',
+    read: (group) => listIf(!isDefaultGroup(group), group.type),
+    missing: 'warn',
+    extra: 'warn',
+    describe: ({ home, standby }) =>
+      `${standby.label} in ${standby.region} has the ${GROUP_TYPES[standby.type].title} ${standby.name}, and home has ${home.name}`,
+    fix: ({ standby }) => standby.replaceFix,
+  },
+  {
+    id: 'parameter-values',
+    read: listOwnParameters,
+    missing: 'warn',
+    extra: 'warn',
+    changed: 'warn',
+    fix: ({ home, standby }) =>
+      `give the ${GROUP_TYPES[standby.type].title} ${standby.name} in ${standby.region} the values of ${home.name} in ${home.region}`,
+  },
+];
+
+/** Any instance of the standby may become the writer. If home's own instances differ, only the first ones are compared. */
+async function readGroupPairs(context: CheckContext): Promise<Pairs<AttachedGroup>> {
+  return (await readDatabasePairs(context)).flatMap((pair) =>
+    Object.keys(GROUP_TYPES).flatMap((type) => {
+      const listGroups = ({ parameterGroups, label, region }: DatabaseSettings): readonly AttachedGroup[] =>
+        parameterGroups.filter((group) => group.type === type).map((group) => ({ ...group, label, region }));
+      const [home, ...others] = listGroups(pair.home);
+      if (home === undefined) return [];
+      const count = others.every(({ name }) => name === home.name) ? undefined : 1;
+      return listGroups(pair.standby)
+        .slice(0, count)
+        .map((standby) => ({ home, standby }));
+    }),
+  );
+}
+
+export const databaseSettingsCheck: ReadinessCheck = {
+  id: 'database-settings',
+  title: 'Parameter groups, Multi-AZ, IAM sign-in and other settings of the two databases',
+  why: 'AWS replicates the data, and not these settings. The promoted database may refuse sign-ins, behave differently, or fail with one zone.',
+  run: (context) =>
+    checkEach(
+      [
+        () => comparePairs(context, readDatabasePairs(context), DATABASE_PROPERTIES),
+        () => comparePairs(context, readGroupPairs(context), GROUP_PROPERTIES),
+      ],
+      (check) => check(),
+    ),
+};

@@ -1,0 +1,141 @@
+import { parseLoadBalancerRegion } from '../../../base/config/regions.ts';
+import { SIDES, type Side } from '../../../base/side.ts';
+import {
+  type CheckContext,
+  type CheckOutcome,
+  checkEach,
+  fail,
+  PASS,
+  type ReadinessCheck,
+} from '../../../checks/check.ts';
+import { comparePairs, listIf, type Pair, type Property } from '../../../checks/comparison.ts';
+import {
+  findTargetBalancer,
+  type Listener,
+  type LoadBalancer,
+  readAppBalancers,
+  readBalancerParts,
+  readListenerPairs,
+  readListeners,
+} from '../../../checks/load-balancers.ts';
+
+/** Of home, only the listeners with this purpose count. Any listener of the standby may take their place. */
+const listPorts =
+  (purpose: Listener['serves']): Property<LoadBalancer>['read'] =>
+  async (balancer, context) =>
+    (await readListeners(context, balancer))
+      .filter(({ side, serves }) => side === 'standby' || serves === purpose)
+      .map(({ Protocol, Port }) => `a listener for ${Protocol} on port ${Port}`);
+
+const formatCreateListener = ({ standby }: Pair<LoadBalancer>): string =>
+  `aws elbv2 create-listener --region ${standby.region} --load-balancer-arn ${standby.LoadBalancerArn} --protocol ... --port ... --default-actions ...`;
+
+const BALANCER_PROPERTIES: readonly Property<LoadBalancer>[] = [
+  { id: 'listeners', read: listPorts('application'), missing: 'fail', fix: formatCreateListener },
+  { id: 'redirects', read: listPorts('none'), missing: 'warn', fix: formatCreateListener },
+  {
+    id: 'scheme',
+    read: ({ Scheme }) => listIf(Scheme === 'internet-facing', 'the scheme internet-facing'),
+    missing: 'fail',
+    extra: 'warn',
+    fix: ({ home }) => `replace it with a load balancer that is ${home.Scheme}: AWS cannot change a scheme`,
+  },
+  {
+    id: 'ipv6',
+    read: ({ IpAddressType }, { app }) =>
+      listIf(app.traffic.ipv6 && IpAddressType?.startsWith('dualstack'), 'IPv6 addresses'),
+    missing: 'fail',
+    fix: ({ standby }) =>
+      `aws elbv2 set-ip-address-type --region ${standby.region} --load-balancer-arn ${standby.LoadBalancerArn} --ip-address-type dualstack`,
+  },
+];
+
+const formatModifyListener = ({ standby }: Pair<Listener>): string =>
+  `aws elbv2 modify-listener --region ${standby.region} --listener-arn ${standby.ListenerArn}`;
+
+const LISTENER_PROPERTIES: readonly Property<Listener>[] = [
+  {
+    id: 'forwarding',
+    read: ({ isForwarding, ListenerArn }, { app }) =>
+      listIf(isForwarding || ListenerArn === app.listener?.arn, 'a rule that forwards to a target group'),
+    missing: 'fail',
+    fix: () =>
+      'let it forward to the application, or name it as listener in muster.yaml, so that a promote switches it',
+  },
+  {
+    id: 'sign-in',
+    // Until a promote switches that listener, its default rule does not lead to the application.
+    read: ({ guardTypes, ListenerArn }, { app }) =>
+      ListenerArn === app.listener?.arn ? undefined : guardTypes.map((type) => `the action ${type}`),
+    missing: 'warn',
+    extra: 'warn',
+    fix: ({ home }) =>
+      `give its rules the actions of home’s: aws elbv2 describe-rules --region ${home.region} --listener-arn ${home.ListenerArn}`,
+  },
+  {
+    id: 'mutual-tls',
+    read: ({ MutualAuthentication }) => [{ name: 'mutual TLS', text: MutualAuthentication?.Mode ?? 'off' }],
+    changed: 'warn',
+    fix: (pair) => `${formatModifyListener(pair)} --mutual-authentication ...`,
+  },
+  {
+    id: 'tls-policy',
+    read: ({ SslPolicy = 'none' }) => [{ name: 'the security policy', text: SslPolicy }],
+    changed: 'warn',
+    fix: (pair) => `${formatModifyListener(pair)} --ssl-policy ${pair.home.SslPolicy}`,
+  },
+];
+
+/** Route 53 refuses an alias with a wrong zone. In a move, that call may come after the database has moved. */
+async function checkTarget(context: CheckContext, side: Side): Promise<CheckOutcome | readonly CheckOutcome[]> {
+  const { target, zoneId } = context.app.traffic[side];
+  const balancer = await findTargetBalancer(context, side);
+  if (balancer === undefined)
+    return (await isTargetGone(context, side))
+      ? fail(
+          `no-target ${target}`,
+          `no load balancer in ${context.app[side]} has the name ${target}`,
+          `correct traffic.${side}.target in muster.yaml: a load balancer that is created again gets a new name`,
+        )
+      : [];
+  const { CanonicalHostedZoneId: actualId = zoneId, label, region } = balancer;
+  const what = `traffic.${side}.zoneId is ${zoneId}, but ${label} in ${region} has the zone ${actualId}`;
+  return actualId === zoneId
+    ? PASS
+    : fail(
+        `zone-id ${side} ${zoneId}`,
+        what,
+        `write "zoneId: ${actualId}" under traffic.${side} in muster.yaml, and deploy Muster`,
+      );
+}
+
+/** A target that is not found may be in another account. That is unlikely if the other side's is here, and the services have one. */
+async function isTargetGone(context: CheckContext, side: Side): Promise<boolean> {
+  const { traffic, services } = context.app;
+  if (parseLoadBalancerRegion(traffic[side].target) === undefined) return false;
+  const otherSide = side === 'home' ? 'standby' : 'home';
+  const hasGroups =
+    services.some((service) => service[otherSide].targetGroupArn !== undefined) || context.app.listener !== undefined;
+  if (hasGroups && !(await readAppBalancers(context, side)).some(Boolean)) return false;
+  return (await findTargetBalancer(context, otherSide)) !== undefined;
+}
+
+export const loadBalancersCheck: ReadinessCheck = {
+  id: 'load-balancers',
+  title: 'Load balancers, their listeners and their zone ids',
+  why: 'Users reach the standby only on the ports and addresses that they used at home. Route 53 refuses to move them with a wrong zoneId.',
+  run: (context) =>
+    checkEach(
+      [
+        ...SIDES.map((side) => () => checkTarget(context, side)),
+        () =>
+          comparePairs(
+            context,
+            readBalancerParts(context, (pair) => [pair]),
+            BALANCER_PROPERTIES,
+          ),
+        () => comparePairs(context, readListenerPairs(context), LISTENER_PROPERTIES),
+      ],
+      (check) => check(),
+    ),
+};

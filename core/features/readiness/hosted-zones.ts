@@ -1,0 +1,126 @@
+import * as v from 'valibot';
+import { type RecordSetSummary, ROUTE_53_REGION as region, summarizeRecordSet } from '../../aws/record-sets.ts';
+import { groupBy } from '../../base/group-by.ts';
+import { normalizeHostName } from '../../base/host-names.ts';
+import { type CheckContext, ignoreAbsent, type ReadAws } from '../../checks/check.ts';
+import { readPagedList } from '../../checks/read-list.ts';
+import { RecordSetsPage } from '../../traffic/read-records.ts';
+
+const ZoneSchema = v.object({
+  Id: v.pipe(
+    v.string(),
+    v.transform((id) => id.replace('/hostedzone/', '')),
+  ),
+  Name: v.pipe(v.string(), v.transform(normalizeHostName)),
+  Config: v.optional(v.object({ PrivateZone: v.optional(v.boolean()) }), {}),
+  ResourceRecordSetCount: v.optional(v.number(), 1),
+});
+type ListedZone = v.InferOutput<typeof ZoneSchema>;
+const VpcsSchema = v.object({ VPCs: v.optional(v.array(v.object({ VPCId: v.string(), VPCRegion: v.string() })), []) });
+
+export interface HostedZone {
+  readonly name: string;
+  /** Undefined for a public zone. */
+  readonly vpcs: v.InferOutput<typeof VpcsSchema>['VPCs'] | undefined;
+  readonly setsByName: ReadonlyMap<string, readonly RecordSetSummary[]>;
+}
+
+const SETS_PER_PAGE = 300;
+/** At the rate that readiness allows itself, so many calls take half a minute. */
+const MAX_CALLS = 60;
+
+const isInZone = (host: string, zoneName: string): boolean => `.${host}`.endsWith(`.${zoneName}`);
+const countPages = (zone: ListedZone): number => Math.max(1, Math.ceil(zone.ResourceRecordSetCount / SETS_PER_PAGE));
+
+/** Reads as many zones of the account as `MAX_CALLS` allows: first those of `hosts`, then private ones, then the application's. */
+export async function readHostedZones(
+  { app, read }: CheckContext,
+  hosts: readonly string[],
+): Promise<{ readonly zones: readonly HostedZone[]; readonly isComplete: boolean }> {
+  const listed = await readPagedList(
+    read,
+    { action: 'route53:ListHostedZones', region, input: {}, schema: ZoneSchema },
+    'HostedZones',
+    'NextMarker',
+  );
+  const rank = ({ Id, Name, Config }: ListedZone): number =>
+    (hosts.some((host) => isInZone(host, Name)) ? 4 : 0) +
+    (Config.PrivateZone ? 2 : 0) +
+    (Id === app.traffic.hostedZoneId ? 1 : 0);
+  const zones: HostedZone[] = [];
+  let callsLeft = MAX_CALLS;
+  // One after the other: Route 53 accepts few calls a second for the whole account.
+  for (const listedZone of listed.toSorted((a, b) => rank(b) - rank(a))) {
+    const calls = countPages(listedZone) + (listedZone.Config.PrivateZone ? 1 : 0);
+    if (calls > callsLeft) continue;
+    callsLeft -= calls;
+    const zone = await ignoreAbsent(readZone(read, listedZone));
+    if (zone !== undefined) zones.push(zone);
+  }
+  return { zones, isComplete: zones.length === listed.length };
+}
+
+/** Returns undefined if its pages do not end. */
+async function readZone(read: ReadAws, { Id, Name, Config }: ListedZone): Promise<HostedZone | undefined> {
+  const vpcs = Config.PrivateZone
+    ? (await read({ action: 'route53:GetHostedZone', region, input: { Id }, schema: VpcsSchema })).VPCs
+    : undefined;
+  const sets: RecordSetSummary[] = [];
+  let start = {};
+  for (let count = 0; count < MAX_CALLS; count += 1) {
+    const page = await read({
+      action: 'route53:ListResourceRecordSets',
+      region,
+      input: { HostedZoneId: Id, ...start },
+      schema: RecordSetsPage,
+    });
+    sets.push(
+      ...page.ResourceRecordSets.filter(({ Type }) => ['A', 'AAAA', 'CNAME'].includes(Type)).map(summarizeRecordSet),
+    );
+    if (page.NextRecordName === undefined) return { name: Name, vpcs, setsByName: groupBy(sets, ({ name }) => name) };
+    start = {
+      StartRecordName: page.NextRecordName,
+      StartRecordType: page.NextRecordType,
+      StartRecordIdentifier: page.NextRecordIdentifier,
+    };
+  }
+  return undefined;
+}
+
+/** Who asks for a name. Without `vpcIds`, any VPC of the region may. */
+interface Client {
+  readonly region: string;
+  readonly vpcIds: readonly string[];
+}
+
+/**
+ * Returns the sets that answer a client. A private zone of its VPC hides the public one, also for names that it lacks,
+ * and the zone with the longest name wins (Route 53 Developer Guide, "Considerations when working with a private hosted zone").
+ */
+function findAnsweringSets(zones: readonly HostedZone[], host: string, client: Client): readonly RecordSetSummary[] {
+  const candidates = zones.filter(({ name }) => isInZone(host, name)).toSorted((a, b) => b.name.length - a.name.length);
+  const isOfRegion = ({ vpcs }: HostedZone): boolean =>
+    vpcs !== undefined && (vpcs.length === 0 || vpcs.some(({ VPCRegion }) => VPCRegion === client.region));
+  const zone =
+    candidates.find(({ vpcs }) =>
+      vpcs?.some(({ VPCId, VPCRegion }) => VPCRegion === client.region && client.vpcIds.includes(VPCId)),
+    ) ??
+    // A resolver rule may forward to another VPC.
+    candidates.find(isOfRegion) ??
+    candidates.find(({ vpcs }) => vpcs === undefined);
+  const wildcards = host.split('.').map((_, index, labels) => ['*', ...labels.slice(index + 1)].join('.'));
+  const sets = [host, ...wildcards].map((name) => zone?.setsByName.get(name)).find(Boolean) ?? [];
+  const preferred = [
+    sets.filter(({ routing }) => routing === `latency ${client.region}`),
+    sets.filter(({ routing }) => routing !== 'weight 0'),
+  ];
+  return preferred.find(({ length }) => length > 0) ?? sets;
+}
+
+/** Returns all that a name leads to, directly or through other names. Pure. */
+export function listTargets(zones: readonly HostedZone[], name: string, client: Client): readonly string[] {
+  const hosts = new Set([name]);
+  // A set also visits what is added meanwhile, and nothing twice: records may form a loop.
+  for (const host of hosts) for (const { target } of findAnsweringSets(zones, host, client)) hosts.add(target);
+  return [...hosts].slice(1);
+}

@@ -1,0 +1,134 @@
+import type { ContainerDefinition } from '@aws-sdk/client-ecs';
+import type { ApplicationConfig, Config } from '../../../core/base/config/schema.ts';
+import type { ReadinessCheckId } from '../../../core/base/readiness-ids.ts';
+import type { CheckContext } from '../../../core/checks/check.ts';
+import { createCachedReader } from '../../../lambdas/checks/cached-reader.ts';
+import { createSdkReader } from '../../../lambdas/checks/sdk-reader.ts';
+import { asGroup, changeShop } from '../../../sandbox/rehearsal/scenarios/aws.ts';
+import { recordTraffic } from '../../../sandbox/rehearsal/scenarios/routing.ts';
+import { withReplica } from '../../../sandbox/world/databases.ts';
+import type { SeedChanges } from '../../../sandbox/world/seed.ts';
+import { ANA, clientOptions } from '../../../simulator/aws/test/wire/sdk-client.ts';
+import { bareWorld, HOME, STANDBY } from '../../sandbox/world/bare-world.ts';
+
+type Change = (config: Config) => Config;
+
+export interface Setup {
+  readonly config?: Change;
+  readonly changes?: SeedChanges;
+  readonly plant?: (account: Account) => unknown;
+}
+
+/** A way in which a standby is broken, with the verdict and the words that readiness must have for it. */
+export type Break = readonly [
+  check: ReadinessCheckId,
+  finds: `${'fail' | 'warn'}: ${string}`,
+  setup: Setup | Setup['plant'],
+];
+
+export const inShop =
+  (change: (shop: ApplicationConfig) => Partial<ApplicationConfig>): Change =>
+  (config) =>
+    changeShop(config, (shop) => ({ ...shop, ...change(shop) }));
+export const REPLICA = inShop(withReplica);
+export const EC2 = inShop(({ services }) => ({ services: services.map(asGroup) }));
+export const BY_RECORD = inShop(({ traffic }) => ({ traffic: recordTraffic(traffic) }));
+export const withNames = (...names: string[]): Change => inShop(({ traffic }) => ({ traffic: { ...traffic, names } }));
+
+export const toCnames = (targets: Readonly<Record<string, string>>) =>
+  Object.entries(targets).map(([Name, Value]) => ({
+    Name,
+    Type: 'CNAME' as const,
+    TTL: 60,
+    ResourceRecords: [{ Value }],
+  }));
+
+function openAccount({ config, changes }: Pick<Setup, 'config' | 'changes'>) {
+  const { world, shop, play, pass } = bareWorld(changes, config);
+  const { services } = world;
+  const { target } = shop.config.traffic.standby;
+  const call = (service: string, action: string, input: object, region = STANDBY) =>
+    play(world.endpoint.invoke(region, service, action, input, ANA));
+  const setContainer = (container: Partial<ContainerDefinition>, task: object = {}) =>
+    services.ecs.seedTaskDefinition(STANDBY, {
+      family: 'shop-web',
+      cpu: '256',
+      containerDefinitions: [{ name: 'web', image: 'web:1', ...container }],
+      ...task,
+    });
+  return {
+    ...services,
+    world,
+    shop,
+    play,
+    pass,
+    call,
+    setContainer,
+    setVariable: (value: string, name = 'DATABASE') => setContainer({ environment: [{ name, value }] }),
+    changeBalancer: (change: object) => Object.assign(services.elb.findLoadBalancer(target) ?? {}, change),
+    changeListener: (change: object) =>
+      call('elastic-load-balancing-v2', 'ModifyListener', {
+        ListenerArn: services.elb.listenerArn(target, 443),
+        ...change,
+      }),
+    changeCertificate: (name: string, change: object) =>
+      services.acm.seedCertificate({
+        arn: `arn:aws:acm:${STANDBY}:111122223333:certificate/${name}`,
+        domain: name,
+        status: 'ISSUED',
+        notAfter: new Date('2027-10-01'),
+        ...change,
+      }),
+    upsert: (...sets: readonly object[]) =>
+      call(
+        'route-53',
+        'ChangeResourceRecordSets',
+        {
+          HostedZoneId: 'Z0SHOPEXAMPLE',
+          ChangeBatch: { Changes: sets.map((ResourceRecordSet) => ({ Action: 'UPSERT', ResourceRecordSet })) },
+        },
+        HOME,
+      ),
+    addPrivateZone: (regions: readonly string[], targets: Readonly<Record<string, string>>) =>
+      world.accounts.own.route53.seedZone({
+        id: `Z${regions.join('').replaceAll('-', '').toUpperCase()}`,
+        name: 'shop.internal',
+        isPrivate: true,
+        vpcs: regions.map((VPCRegion) => ({ VPCRegion, VPCId: 'vpc-shop' })),
+        records: toCnames(targets),
+      }),
+  };
+}
+export type Account = ReturnType<typeof openAccount>;
+
+/** Runs checks of the shop against a simulated account of their own, through the real SDK. */
+export async function checkAccount<T>(setupOrPlant: Break[2], run: (context: CheckContext) => Promise<T>): Promise<T> {
+  const setup = typeof setupOrPlant === 'function' ? { plant: setupOrPlant } : (setupOrPlant ?? {});
+  const account = openAccount(setup as Setup);
+  await setup.plant?.(account);
+  const { world, shop, play } = account;
+  const send = createSdkReader((region) =>
+    clientOptions((request, caller) => play(world.network.send(request, caller)), region),
+  );
+  // One call at a time drives the virtual clock.
+  let queue: Promise<unknown> = Promise.resolve();
+  const { read } = createCachedReader({
+    send: (call) => {
+      queue = queue.catch(() => undefined).then(() => send(call));
+      return queue;
+    },
+    rateLimiter: null,
+    deadline_ms: Number.POSITIVE_INFINITY,
+    suggestPermissionFix: () => 'allow it',
+    suggestRetry: () => 'wait',
+  });
+  const now = new Date(world.clock.now_ms()).toISOString();
+  return run({
+    appName: 'shop',
+    app: shop.config,
+    fleet: world.config.applications,
+    isIntendedInStandby: false,
+    read,
+    now,
+  });
+}

@@ -1,0 +1,166 @@
+import { expect, test } from 'vitest';
+import { runReadinessChecks as runDoctorChecks } from '../../../cli/doctor/checks.ts';
+import { PROTECTION_CHECK_IDS, READINESS_CHECK_IDS, type ReadinessCheckId } from '../../../core/base/readiness-ids.ts';
+import { type CheckContext, ReadError } from '../../../core/checks/check.ts';
+import { EMPTY_READINESS } from '../../../core/engine/readiness.ts';
+import { explainStandingHold } from '../../../core/features/armed/decide.ts';
+import { getReadinessCheck } from '../../../core/features/readiness/checks.ts';
+import { formatReadiness } from '../../../core/features/readiness/readiness-message.ts';
+import { applyCheckResults, runReadinessChecks } from '../../../core/features/readiness/ready.ts';
+import { withListener } from '../../../sandbox/rehearsal/scenarios/fence.ts';
+import { sharedLoadBalancer } from '../../../sandbox/rehearsal/scenarios/neighbours.ts';
+import { pageWhileMoving } from '../../../sandbox/rehearsal/scenarios/routing.ts';
+import { KEY_ID } from '../../../sandbox/world/seed.ts';
+import { getSecurityGroupId } from '../../../sandbox/world/seed-protection.ts';
+import { HOME, STANDBY } from '../../sandbox/world/bare-world.ts';
+import { type Break, checkAccount, EC2, inShop, REPLICA, type Setup, toCnames, withNames } from './account.ts';
+import { ARMED_IN_VAIN, arm, changeHomeCheck, WITH_TABLE } from './armed.ts';
+import { changeRules, DIFFERENCES, HOME_DATABASE } from './differences.ts';
+import { MISSING_PARTS } from './missing-parts.ts';
+
+/** The ways in which a standby can be broken without anyone noticing. */
+const BREAKS = [...MISSING_PARTS, ...DIFFERENCES, ...ARMED_IN_VAIN];
+
+const listProblems = async (id: ReadinessCheckId, setup: Break[2]) =>
+  (await checkAccount(setup, getReadinessCheck(id).run)).filter((outcome) => outcome.verdict !== 'pass');
+
+test.each(BREAKS)('%s names the cause, %s', async (id, finds, setup) => {
+  const problems = await listProblems(id, setup);
+  const texts = problems.map(({ verdict, what, key, fix }) => ({ verdict, text: `${what} [${key}] ${fix}` }));
+  expect(texts).toContainEqual({ verdict: finds.slice(0, 4), text: expect.stringContaining(finds.slice(6)) });
+  expect(problems.filter(({ verdict }) => verdict === 'unknown')).toEqual([]);
+  expect(JSON.stringify(problems)).not.toMatch(/secret-(of|password|us)|SearchString/);
+});
+
+test('every check has a row', () => {
+  expect(new Set(BREAKS.map(([id]) => id))).toEqual(new Set(READINESS_CHECK_IDS));
+});
+
+async function report(context: CheckContext) {
+  const { app, now } = context;
+  const state = applyCheckResults(EMPTY_READINESS, await runReadinessChecks(context), now, now);
+  const lines = formatReadiness([{ name: 'shop', app, state, history: [] }], now, now).split('\n');
+  return { ...state, lines, hold: explainStandingHold(app, state.findings) };
+}
+
+test.each<[string, Setup['config']]>([
+  ['ECS and Aurora', withNames('www.example.com', '*.shop.example.com')],
+  ['EC2 and a read replica', (config) => EC2(REPLICA(config))],
+  ['a page in the standby and a fence at home', (config) => withListener(pageWhileMoving.config?.(config) ?? config)],
+  ['a shared load balancer', sharedLoadBalancer.config],
+])('two equal regions with other ids and ranges give no finding: %s', async (_, config) => {
+  const { findings, notChecked, passed } = await checkAccount(config && { config }, report);
+  expect({ findings, notChecked }).toEqual({ findings: [], notChecked: [] });
+  expect(passed).toEqual(expect.arrayContaining([...PROTECTION_CHECK_IDS, 'load-balancers', 'database-settings']));
+});
+
+test.each<[ReadinessCheckId, string, Break[2]]>([
+  [
+    'certificates',
+    'a wildcard',
+    ({ changeCertificate }) => changeCertificate('shop.example.com', { domain: '*.Example.com' }),
+  ],
+  [
+    'web-acls',
+    'other names and priorities',
+    changeRules((rules) =>
+      rules.map((rule, index) => ({ ...rule, Name: `west-${index}`, Priority: 10 * index })).toReversed(),
+    ),
+  ],
+  [
+    'database-names',
+    'one private zone for each region',
+    ({ addPrivateZone, setVariable }) => {
+      addPrivateZone([HOME], { 'db.shop.internal': HOME_DATABASE });
+      addPrivateZone([STANDBY], { 'db.shop.internal': HOME_DATABASE.replace(HOME, STANDBY) });
+      setVariable('db.shop.internal');
+    },
+  ],
+  [
+    'database-names',
+    'a name that the standby does without',
+    ({ upsert }) => upsert(...toCnames({ 'sql.example.com': HOME_DATABASE })),
+  ],
+  [
+    'database-names',
+    'home’s own name, another database, and a loop',
+    {
+      config: EC2,
+      plant: ({ addPrivateZone }) =>
+        addPrivateZone([STANDBY], {
+          'db-use1.shop.internal': HOME_DATABASE,
+          'wiki.shop.internal': `wiki-${HOME_DATABASE}`,
+          'a.shop.internal': 'b.shop.internal',
+          'b.shop.internal': 'a.shop.internal',
+        }),
+    },
+  ],
+  [
+    'security-groups',
+    'the IPv6 range of each VPC',
+    ({ ec2, shop: { config } }) => {
+      for (const [side, prefix] of [
+        ['home', '2001:db8:1'],
+        ['standby', '2001:db8:2'],
+      ] as const)
+        ec2.seedNetwork(config[side], {
+          vpcs: [{ VpcId: 'vpc-6', Ipv6CidrBlockAssociationSet: [{ Ipv6CidrBlock: `${prefix}::/56` }] }],
+          securityGroups: [
+            {
+              GroupId: getSecurityGroupId(config, side, 'database'),
+              VpcId: 'vpc-6',
+              IpPermissions: [{ IpProtocol: '-1', Ipv6Ranges: [{ CidrIpv6: `${prefix}:a::/64` }] }],
+            },
+          ],
+        });
+    },
+  ],
+  [
+    'armed',
+    'a quick health check and a strongly consistent table',
+    { ...WITH_TABLE, changes: { stores: { areStrong: true } }, plant: changeHomeCheck({ FailureThreshold: 1 }) },
+  ],
+])('%s accepts %s', async (id, _, setup) => {
+  expect(await listProblems(id, setup)).toEqual([]);
+});
+
+test('what cannot be checked does not pass, and is named in the last line', async () => {
+  const { passed, lines } = await checkAccount({ config: inShop(() => ({ services: [] })) }, report);
+  expect(passed).not.toContain('web-acls');
+  expect(lines.at(-1)).toMatch(/^Not checked: the listeners, certificates and protection of .*its compute/);
+});
+
+test.each([
+  ['denied', /^wafv2:/, 'no permission for wafv2:GetWebACLForResource in us-', undefined],
+  ['denied', /^kms:/, 'no permission for kms:DescribeKey', 'the check kms-keys has no answer'],
+  ['silent', /@us-east-1/, 'us-east-1 does not answer (cloudtrail, ', 'the check record-sets has no answer'],
+] as const)(
+  '%s calls of %s are one line, and only protection holds no armed promote',
+  async (why, calls, text, expectedHold) => {
+    const { lines, hold } = await checkAccount(arm(), (context) =>
+      report({
+        ...context,
+        read: (request) => {
+          const id = `${why === 'denied' ? request.action : request.action.split(':')[0]}@${request.region}`;
+          return calls.test(id) ? Promise.reject(new ReadError(why, id, id, 'wait')) : context.read(request);
+        },
+      }),
+    );
+    expect(lines.filter((line) => line.startsWith(':grey_question:'))).toEqual([expect.stringContaining(text)]);
+    expect(hold).toBe(expectedHold);
+  },
+);
+
+test.each<[string, Setup]>([
+  ['Muster promotes it by itself', arm()],
+  [
+    'would not promote by itself: the check kms-keys fails',
+    { ...arm(), plant: ({ kms }) => kms.setState(STANDBY, KEY_ID, 'Disabled') },
+  ],
+  ['is not measured (key: data)', WITH_TABLE],
+])('doctor says one thing of an armed application: %s', async (text, setup) => {
+  const findings = await checkAccount(setup, (context) => runDoctorChecks('shop', context));
+  expect(findings.map(({ what }) => what).filter((what) => what.includes('by itself'))).toEqual([
+    expect.stringContaining(text),
+  ]);
+});
