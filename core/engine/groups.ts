@@ -15,7 +15,7 @@ export const isAwaitingWave = (operation: Operation): boolean =>
   operation.request.isWaveReleased !== true && listEarlierWaveApplications(operation).length > 0;
 
 export const isPausedForWave = (operation: Operation): boolean =>
-  isAwaitingWave(operation) && operation.steps.get('preflight')?.pause?.isOfWave === true;
+  isAwaitingWave(operation) && operation.steps.get('preflight')?.pause?.cause === 'wave';
 
 /** Returns whether Muster has observed that the promote's target serves users. */
 export const hasTargetServedUsers = ({ plan, steps }: Operation): boolean =>

@@ -3,8 +3,9 @@ import type { Plan, PlanFacts } from '../plan/plan.ts';
 import type { UsersObserved } from '../plan/users.ts';
 import { type AcceptedAbort, foldAbort, type NoReturn } from './abort.ts';
 import { EMPTY_HOME_HISTORY, foldHome, type HomeHistory, withFenceRenewed } from './folds/home.ts';
-import { foldActivity, type OperationActivity, resumeInterruptedSteps } from './folds/interruption.ts';
+import { foldActivity, type OperationActivity } from './folds/interruption.ts';
 import { foldLostRegion, type LostRegion } from './folds/lost-region.ts';
+import { endResolvedPauses } from './folds/pauses.ts';
 import { foldRequest, type OperationRequest, readDraftedRequest } from './folds/request.ts';
 import { type ApprovalRound, foldRounds, foldVote } from './folds/rounds.ts';
 import { foldStep, type StepState } from './folds/steps.ts';
@@ -132,7 +133,7 @@ function applyEvent(state: FoldState, event: LedgerEvent): void {
   state.home = foldHome(event, state.home);
   foldStep(event, state.steps, state.plan.to);
   foldLostRegion(event, state);
-  resumeInterruptedSteps(event, state);
+  endResolvedPauses(event.at, state);
   switch (event.type) {
     case 'operation-requested':
       setCurrentPlan(

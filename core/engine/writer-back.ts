@@ -1,4 +1,5 @@
 import { formatReverseCommand } from '../plan/requests.ts';
+import { hasReachedGoal } from './goal-state.ts';
 import type { Operation } from './operation.ts';
 
 /** One check may show an old state: reads of RDS lag behind its writes. */
@@ -13,6 +14,11 @@ export function isWriterBackInOldRegion({
   const movedAt = steps.get('promote-database')?.endedAt;
   return movedAt !== undefined && database !== undefined && database.writer === plan.from && database.at > movedAt;
 }
+
+/** Returns whether a fresh read that names the old region's writer can be believed. */
+export const canWriterBeBack = (move: Pick<Operation, 'steps'>, now_ms: number): boolean =>
+  hasReachedGoal(move, 'promote-database') &&
+  now_ms - Date.parse(move.steps.get('promote-database')?.endedAt ?? '') >= 1000 * WRITER_BACK_CERTAIN_AFTER_S;
 
 export const isVerifying = ({ steps }: Pick<Operation, 'steps'>): boolean =>
   steps.has('verify') && steps.get('verify')?.status !== 'done';

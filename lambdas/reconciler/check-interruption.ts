@@ -14,7 +14,7 @@ const ACTOR = 'muster:reconciler';
 
 /**
  * Keeps the stream of a promote free of gaps while Muster runs. After a gap it records whether people may have brought the
- * application home. The steps wait for that (lambdas/engine/runner/interruption.ts).
+ * application home. The steps wait for that (core/engine/holds.ts).
  */
 export async function recordInterruptionCheck(
   history: ApplicationHistory,

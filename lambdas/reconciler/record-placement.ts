@@ -1,18 +1,16 @@
 import { toCanonicalJson } from '../../core/base/canonical.ts';
 import type { ApplicationConfig } from '../../core/base/config/schema.ts';
-import { hasReachedGoal } from '../../core/engine/goal-state.ts';
+import { getLastHomeVerdict } from '../../core/engine/folds/lost-region.ts';
 import type { NewEvent } from '../../core/engine/ledger.ts';
 import type { Operation } from '../../core/engine/operation.ts';
 import { getApprovedAppOr } from '../../core/engine/terms.ts';
 import { getCurrentUserObservation } from '../../core/engine/users.ts';
-import { secondsSince } from '../../core/engine/waiting.ts';
-import { isVerifying, isWriterBackInOldRegion, WRITER_BACK_CERTAIN_AFTER_S } from '../../core/engine/writer-back.ts';
+import { canWriterBeBack, isVerifying, isWriterBackInOldRegion } from '../../core/engine/writer-back.ts';
 import { evaluateHomeProbes, HOME_SAMPLE_INTERVAL_S } from '../../core/plan/home.ts';
 import { isRegionLost, type Placement, wereApisAsked, withEndpointVerified } from '../../core/plan/placement.ts';
 import { isMove } from '../../core/plan/plan.ts';
 import { isOutage, listRegionProbes, summarizeUsers, type UsersObserved } from '../../core/plan/users.ts';
 import { diagnoseUsers } from '../../core/steps/diagnosis/doubts.ts';
-import { getLastHomeVerdict } from '../../core/steps/preflight/silence.ts';
 import { canOldDatabaseFollow, isDatabaseEndpointVerified } from '../../core/steps/verify/detached-database.ts';
 import { getVerifiedAt } from '../../core/steps/verify/verified-at.ts';
 import { sleep } from '../base/wait-budget.ts';
@@ -23,7 +21,7 @@ import { observePlacement } from '../plan/observe-placement.ts';
  * Observes the application every minute while a move is requested or runs, and records in the operation what has
  * changed. Its message takes its sentence about users from there. And the reported loss relies on no silence of home
  * that was interrupted between two checks. The steps of a planned move react when home is lost
- * (lambdas/engine/runner/lost-region.ts). Muster runs in the standby, so it never observes that region's loss.
+ * (core/engine/holds.ts). Muster runs in the standby, so it never observes that region's loss.
  */
 export async function recordPlacementChanges(
   { app, operations }: ApplicationHistory,
@@ -107,12 +105,11 @@ export function listPlacementEvents(
 
 /**
  * Returns the event that others have moved the writer back, or forth again. After `promote-database`, only
- * `verify` observes it (lambdas/engine/runner/writer-back.ts).
+ * `verify` observes it (core/engine/holds.ts).
  */
 function listWriterMoveEvents(operation: Operation, { writer, at }: UsersObserved): readonly NewEvent[] {
-  const { plan, steps } = operation;
-  const isCertain = secondsSince(steps.get('promote-database')?.endedAt, Date.parse(at)) >= WRITER_BACK_CERTAIN_AFTER_S;
-  if (!hasReachedGoal(operation, 'promote-database') || !isCertain || isVerifying(operation)) return [];
+  const { plan } = operation;
+  if (!canWriterBeBack(operation, Date.parse(at)) || isVerifying(operation)) return [];
   const hasMoved = writer === (isWriterBackInOldRegion(operation) ? plan.to : plan.from);
   if (!hasMoved || !canOldDatabaseFollow(operation)) return [];
   const data = {

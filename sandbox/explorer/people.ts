@@ -197,7 +197,7 @@ export class People {
     if (stage.now_ms() - Date.parse(since) < needed_min * MINUTE_MS) return;
     if (round !== undefined) return this.#decide(operation, manner === 'decline' ? 'modal:decline' : 'approve');
     // The writer is home, and home is lost: the pause asks for a promote.
-    if (pause?.lostRegion !== undefined && operation.noReturn !== undefined && operation.plan.kind === 'failback') {
+    if (pause?.cause === 'region-lost' && operation.noReturn !== undefined && operation.plan.kind === 'failback') {
       await this.#type(app, PLAIN_ACT).catch((error: Error) => stage.note(`not requested: ${error.message}`));
       return this.#pause(60, 60);
     }

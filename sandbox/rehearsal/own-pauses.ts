@@ -36,8 +36,8 @@ export async function attendOwnPauses(
     const isHopeless = turn > (answers[point]?.length ?? 0);
     if (isHopeless && pauseTimeout_minutes === undefined) return;
     if (isHopeless) continue;
-    const isSilent = step.pause?.isQuestion && getAnswer(answers, point, turn) === 'silent';
-    const choice = step.pause?.isQuestion && !isSilent ? 'retry' : atOwnPause;
+    const isSilent = step.pause?.cause === 'question' && getAnswer(answers, point, turn) === 'silent';
+    const choice = step.pause?.cause === 'question' && !isSilent ? 'retry' : atOwnPause;
     if (isSilent) await world.clock.sleep(SILENT_MS);
     if (isSilent && choice === 'retry') continue;
     await person.decide(world, { application: operation.application, region: operation.plan.to }, choice);

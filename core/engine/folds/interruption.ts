@@ -66,7 +66,7 @@ export function foldActivity(event: LedgerEvent, state: ActivityFoldState): Oper
   const activity = { ...state.activity, lastEventAt: at };
   if (unsettled === undefined) return activity;
   const settledActivity = { lastEventAt: at, settledAt: at };
-  if (event.type === 'step-resumed' && state.steps.get(event.data.step)?.pause?.isAfterInterruption)
+  if (event.type === 'step-resumed' && state.steps.get(event.data.step)?.pause?.cause === 'interrupted')
     return settledActivity;
   const interruption = { endedAt: at, ...unsettled };
   // A function that was frozen with its region may record what it saw before.
@@ -75,16 +75,4 @@ export function foldActivity(event: LedgerEvent, state: ActivityFoldState): Oper
   if (!isFreshCheck || unsettled.backHomeEvidence !== undefined) return { ...activity, interruption };
   const { sign } = event.data;
   return sign === null ? settledActivity : { ...activity, interruption: { ...interruption, backHomeEvidence: sign } };
-}
-
-/** Ends the pauses that an interruption caused, once it is settled. One Retry so continues parallel steps too. */
-export function resumeInterruptedSteps(
-  { at }: LedgerEvent,
-  { activity, steps }: { readonly activity?: OperationActivity; readonly steps: Map<StepId, StepState> },
-): void {
-  if (activity?.settledAt !== at || activity.interruption !== undefined) return;
-  for (const step of steps.values()) {
-    if (step.pause?.isAfterInterruption)
-      steps.set(step.step, { ...step, status: 'running', pause: undefined, resumedAt: at });
-  }
 }

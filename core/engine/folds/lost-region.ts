@@ -1,7 +1,7 @@
+import type { HomeVerdict } from '../../plan/home.ts';
 import type { LedgerEvent } from '../ledger.ts';
-import type { StepId } from '../steps.ts';
+import type { Operation } from '../operation.ts';
 import type { ApprovalRound } from './rounds.ts';
-import type { StepState } from './steps.ts';
 
 export interface LostRegion {
   readonly region: string;
@@ -12,24 +12,30 @@ export interface LostRegion {
 interface FoldState {
   lostRegion?: LostRegion | undefined;
   rounds: readonly ApprovalRound[];
-  readonly steps: Map<StepId, StepState>;
 }
 
 /**
- * Keeps `lostRegion`, and ends the questions and pauses that its loss caused once it answers again. So no one approves a
+ * Keeps `lostRegion`, and ends the questions that its loss caused once it answers again. So no one approves a
  * forced move away from a region that is back. A step may write its question just after the recovery.
  */
 export function foldLostRegion({ type, data, at }: LedgerEvent, state: FoldState): void {
   if (type === 'region-observed') state.lostRegion = data.isLost ? { region: data.region, since: at } : undefined;
-  else if (type !== 'step-paused' && type !== 'approval-asked') return;
+  else if (type !== 'approval-asked') return;
   if (state.lostRegion !== undefined) return;
   state.rounds = state.rounds.map((round) =>
     round.lostRegion !== undefined && round.decision === undefined
       ? { ...round, decision: { outcome: 'not-needed', by: [], at } }
       : round,
   );
-  for (const step of state.steps.values()) {
-    if (step.pause?.lostRegion === undefined) continue;
-    state.steps.set(step.step, { ...step, status: 'running', pause: undefined, resumedAt: at });
-  }
 }
+
+/** Returns what people were last told of home. The facts of a later round replace an earlier check. */
+export const getLastHomeVerdict = ({
+  home: { lastObservation },
+  facts,
+}: Pick<Operation, 'facts' | 'home'>): HomeVerdict =>
+  lastObservation !== undefined && lastObservation.at > facts.observedAt ? lastObservation.verdict : facts.verdict;
+
+/** Returns whether the move leaves a home that was silent when Muster last checked it. */
+export const isHomeLost = (operation: Pick<Operation, 'facts' | 'home' | 'lostRegion' | 'plan'>): boolean =>
+  operation.lostRegion?.region === operation.plan.from || getLastHomeVerdict(operation) === 'lost';

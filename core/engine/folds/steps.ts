@@ -2,6 +2,7 @@ import { isSameAct } from '../../aws/acts.ts';
 import type { EventData, LedgerEvent, StepOutcome } from '../ledger.ts';
 import { markActAccepted, markActRefused, type RecordedAct } from '../recorded-acts.ts';
 import { getStepRules, type StepId } from '../steps.ts';
+import { findPauseCause, PAUSE_RULES, type Pause } from './pauses.ts';
 
 export interface StepState {
   readonly step: StepId;
@@ -17,7 +18,7 @@ export interface StepState {
   readonly lastCancellation:
     | (EventData['step-cancelled'] & { readonly at: string; readonly firstCalledAt: string })
     | undefined;
-  readonly pause: (Omit<EventData['step-paused'], 'step'> & { readonly at: string }) | undefined;
+  readonly pause: Pause | undefined;
   /** Why it was paused when people skipped it. */
   readonly skippedPauseReason?: string | undefined;
   /** What it last reported while it waited. Undefined if it did not wait for long. */
@@ -33,12 +34,13 @@ export interface StepState {
 }
 
 /** Returns what people call the vote `retry` for this pause. */
-export const getRetryLabel = ({ pause }: Pick<StepState, 'pause'>): string => (pause?.isQuestion ? 'Confirm' : 'Retry');
+export const getRetryLabel = ({ pause }: Pick<StepState, 'pause'>): string =>
+  pause?.cause === 'question' ? 'Confirm' : 'Retry';
 
 /** Returns why people may not skip this paused step. Undefined if they may. */
 export function findNoSkipReason({ step, pause }: Pick<StepState, 'step' | 'pause'>): string | undefined {
   if (pause?.canSkip === true) return undefined;
-  const wouldPauseEveryStep = pause?.isAfterInterruption === true || pause?.isWriterBack === true;
+  const wouldPauseEveryStep = pause?.cause !== undefined && PAUSE_RULES[pause.cause].pausesEveryStep;
   return (
     getStepRules(step).noSkipReason ??
     (wouldPauseEveryStep ? 'the next step would pause for the same reason' : undefined)
@@ -111,7 +113,7 @@ function getStepUpdate(
     }
     case 'step-paused': {
       const { step: _, ...pause } = event.data;
-      return { status: 'paused', pause: { ...pause, at } };
+      return { status: 'paused', pause: { ...pause, at, cause: findPauseCause(event.data) } };
     }
     case 'wave-released':
       return { status: 'running', pause: undefined, progress: undefined, resumedAt: at };

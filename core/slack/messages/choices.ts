@@ -39,7 +39,7 @@ export const formatRetryEffect = (step: StepId, plan: Plan): string =>
 /** Returns the effect of Skip on a paused step, or undefined if people cannot skip it. */
 export function formatSkipEffect({ step, pause }: Pick<StepState, 'step' | 'pause'>, plan: Plan): string | undefined {
   if (findNoSkipReason({ step, pause }) !== undefined) return undefined;
-  const effect = SKIP_EFFECTS[pause?.isGate ? 'preflight' : step]?.(plan) ?? 'continues without this step.';
+  const effect = SKIP_EFFECTS[pause?.cause === 'gate' ? 'preflight' : step]?.(plan) ?? 'continues without this step.';
   // No step follows the check of users.
   return step === 'verify' ? effect : `${effect} Muster does not check it again.`;
 }

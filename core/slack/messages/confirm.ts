@@ -87,7 +87,7 @@ export function renderPauseDecisionModal(
       [
         `*${title} "${quoteStepTitle(step, operation)}" of ${application}?* This is a ${getOperationKindTitle(plan)}.`,
         choice === 'retry'
-          ? pause?.isQuestion
+          ? pause?.cause === 'question'
             ? `Confirm ${CONFIRM_EFFECT_TEXT} Muster records your name.`
             : `Retry ${formatRetryEffect(step, plan)} If that does not help, the step pauses again.`
           : `Skip ${formatSkipEffect({ step, pause }, plan) ?? ''} You are responsible for it.`,
@@ -95,7 +95,7 @@ export function renderPauseDecisionModal(
     ),
     ...(choice === 'skip' ? [renderReasonInput()] : []),
     section(
-      `*${pause?.isQuestion ? 'Question:' : 'Paused because'}* ${quoteText(pause?.why ?? 'it is paused', 1_500)}`,
+      `*${pause?.cause === 'question' ? 'Question:' : 'Paused because'}* ${quoteText(pause?.why ?? 'it is paused', 1_500)}`,
     ),
     context(`\`${id}\`, plan \`${operation.planHash.slice(0, 12)}\`. Shown ${formatSlackDateTime(now)}.`),
   ];

@@ -8,7 +8,7 @@ export function needsOwnMessage(operation: Operation): boolean {
   const { ended, home, notes, steps } = operation;
   const round = getCurrentRound(operation);
   const hasOwnOpenRound = round !== undefined && round.decision === undefined && !isGroupRound(operation, round);
-  const hasOwnPause = listPausedSteps(operation).some(({ pause }) => pause?.isOfWave !== true);
+  const hasOwnPause = listPausedSteps(operation).some(({ pause }) => pause?.cause !== 'wave');
   return (
     (ended === undefined
       ? hasOwnOpenRound || hasOwnPause

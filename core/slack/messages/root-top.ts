@@ -209,7 +209,7 @@ function formatPausedLines(
   const manualMoveLines = cuts.includes('docs-hint')
     ? listManualMoveInstructions(operation)
     : formatManualMoveLines(operation);
-  if (pause?.isQuestion) {
+  if (pause?.cause === 'question') {
     const isQuestionCut = cuts.includes('question') && pause.why.length > maxLength;
     return [
       `${usersPrefix}"${quoteStepTitle(step, operation)}" asks: *${quoteText(pause.why, isQuestionCut ? maxLength : undefined)}*${formatPauseDeadline(operation, state)}`,

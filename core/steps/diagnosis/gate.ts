@@ -1,5 +1,6 @@
 import type { ApplicationConfig } from '../../base/config/schema.ts';
 import { needsWritesStopped } from '../../data/kinds.ts';
+import { isHomeLost } from '../../engine/folds/lost-region.ts';
 import type { Operation } from '../../engine/operation.ts';
 import type { StepId } from '../../engine/steps.ts';
 import { assessMove, type Evidence } from '../../plan/assess-move.ts';
@@ -12,7 +13,6 @@ import { findOwnStep } from '../../plan/own-steps.ts';
 import { isRegionLost } from '../../plan/placement.ts';
 import { isMove, isMoveFromHome, type Plan } from '../../plan/plan.ts';
 import { getWriterRegion } from '../guard.ts';
-import { isHomeLost } from '../preflight/silence.ts';
 
 /** Returns the steps of which one makes the first change that users notice. Early traffic follows the writer's call. */
 export const listNoticedSteps = (plan: Plan): readonly StepId[] => [

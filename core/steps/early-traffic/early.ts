@@ -2,11 +2,11 @@ import type { GlobalClusterMembership } from '../../aws/topology.ts';
 import { isSameResource } from '../../base/resources.ts';
 import { isAvailableWithoutMove, isMoveAbandoned } from '../../data/database-state.ts';
 import { getMoveRules } from '../../data/kinds.ts';
+import { getLastHomeVerdict } from '../../engine/folds/lost-region.ts';
 import { getCurrentRound, type Operation } from '../../engine/operation.ts';
 import { getApprovedApp } from '../../engine/terms.ts';
 import { findOwnCapacityBlocker } from '../own/progress.ts';
 import type { PreflightData } from '../preflight/definition.ts';
-import { getLastHomeVerdict } from '../preflight/silence.ts';
 import { findEarlyTrafficFactsObstacle, findOwnReadyStepObstacle } from './definition.ts';
 
 /**

@@ -54,4 +54,4 @@ function listWaitCauseSentences(move: Operation): readonly string[] {
 const hasEndedOrPaused = ({ abort, ended, steps }: Operation): boolean =>
   ended !== undefined ||
   abort !== undefined ||
-  [...steps.values()].some(({ status, pause }) => status === 'paused' && pause?.isQuestion !== true);
+  [...steps.values()].some(({ status, pause }) => status === 'paused' && pause?.cause !== 'question');

@@ -8,18 +8,15 @@ import { getProgressInterval_s } from '../../../core/engine/pace.ts';
 import type { StepResult } from '../../../core/engine/protocol.ts';
 import { getApprovedApp } from '../../../core/engine/terms.ts';
 import { secondsSince } from '../../../core/engine/waiting.ts';
-import { isWriterBackInOldRegion } from '../../../core/engine/writer-back.ts';
 import { toCallFailure } from '../../base/errors.ts';
 import { type Attempt, createStepContext, findAccessBlocker, pauseOrEndUnconfirmed } from './attempt.ts';
-import { findStepInterruption, holdInterruptedStep } from './interruption.ts';
-import { reactToLostRegion } from './lost-region.ts';
+import { applyHold } from './hold.ts';
 import { withdrawIneffectiveCall, withdrawNoReturn } from './no-return.ts';
 import { observeAndDecide, type StepEvaluation } from './observe.ts';
 import { getNextPollDelay_s, performChanges, wasChangeTried } from './perform.ts';
 import { requestNewApproval, tryCloseRound } from './round.ts';
 import type { Decision, StepContext } from './step.ts';
 import { appendUnlessEnded, finishStep, repeatIn, requireOperation, STOP_RESULT } from './step-events.ts';
-import { holdIfWriterIsBack } from './writer-back.ts';
 
 /** Seconds until a failed check is repeated. The SDK's own retries have already waited before that. */
 const RETRY_OBSERVATION_S = 2;
@@ -51,14 +48,8 @@ export async function runAttempt(attempt: Attempt): Promise<AttemptResult> {
     return finishStep(deps, operation, id, 'not-needed', description.why);
   }
   const context = createStepContext(attempt, configuredApp);
-  const interruption = findStepInterruption(attempt);
-  if (interruption !== undefined || operation.lostRegion !== undefined || isWriterBackInOldRegion(operation))
-    await pendingStart;
-  if (interruption !== undefined) return holdInterruptedStep(attempt, interruption);
-  const lostRegionResult = await reactToLostRegion(attempt, context);
-  if (lostRegionResult !== undefined) return lostRegionResult;
-  const writerBackResult = await holdIfWriterIsBack(attempt);
-  if (writerBackResult !== undefined) return writerBackResult;
+  const holdResult = await applyHold(attempt, context, pendingStart);
+  if (holdResult !== undefined) return holdResult;
   let evaluation: StepEvaluation;
   try {
     evaluation = await observeAndDecide(attempt, context, pendingStart);

@@ -24,20 +24,21 @@ export async function applyPauseVerdict(
   }
   const { choice, vote } = verdict;
   const { pause } = operation.steps.get(step) ?? {};
-  if (pause?.isAfterInterruption && choice === 'retry' && isVoteStale(vote.at, operation, deps.getNow_ms()))
+  if (pause?.cause === 'interrupted' && choice === 'retry' && isVoteStale(vote.at, operation, deps.getNow_ms()))
     return pauseStep(deps, operation, step, pause.why, deps.getNow_ms(), { isAfterInterruption: true });
   const deciderName = formatNamesById(deps.config, [vote.identity]);
   const completion =
     choice === 'skip'
       ? ({ outcome: 'skipped', detail: `skipped by ${deciderName}: ${vote.reason ?? ''}` } as const)
-      : pause?.isQuestion && ({ outcome: 'done', detail: `confirmed by ${deciderName}: ${pause.why}` } as const);
+      : pause?.cause === 'question' &&
+        ({ outcome: 'done', detail: `confirmed by ${deciderName}: ${pause.why}` } as const);
   // An end is a single event. Between two events, another invocation could run the step.
-  const isWaveRelease = choice === 'skip' && pause?.isOfWave === true;
+  const isWaveRelease = choice === 'skip' && pause?.cause === 'wave';
   // The gate is the last thing that `preflight` does.
-  const isGateRelease = pause?.isGate === true && step !== 'preflight';
+  const isGateRelease = pause?.cause === 'gate' && step !== 'preflight';
   const decisionEvent: NewEvent = isWaveRelease
     ? { type: 'wave-released', by: vote.identity, data: { step } }
-    : completion !== undefined && !isGateRelease
+    : completion !== false && !isGateRelease
       ? { type: 'step-done', by: `step:${step}`, data: { step, ...completion } }
       : { type: 'step-resumed', by: vote.identity, data: { step, choice, by: vote.identity } };
   const { appended } = await deps.ledger.append(deps.ledger.op(operation.id), (records) =>

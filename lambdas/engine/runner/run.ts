@@ -13,14 +13,12 @@ import {
   secondsSince,
 } from '../../../core/engine/waiting.ts';
 import { hashPlan } from '../../../core/plan/plan.ts';
-import { isHomeLost } from '../../../core/steps/preflight/silence.ts';
 import { hashText } from '../../base/digest.ts';
 import { getThrottleCount } from '../../base/errors.ts';
 import { type Attempt, createStepContext } from './attempt.ts';
 import type { StepDependencies } from './dependencies.ts';
 import { type AttemptResult, isPastStepLimit, recordIfAbandonedByAws, runAttempt } from './evaluate.ts';
-import { findStepInterruption, holdInterruptedStep, shouldAskAboutInterruption } from './interruption.ts';
-import { reactToLostRegion } from './lost-region.ts';
+import { applyHold, HOLD_WAIT_RESULT } from './hold.ts';
 import { tryRecordObservedWriterMove } from './no-return.ts';
 import { observeAndDecide } from './observe.ts';
 import { applyPauseVerdict } from './paused.ts';
@@ -29,7 +27,6 @@ import { recordRoundIfDecided } from './round.ts';
 import type { PreviousObservation, Step } from './step.ts';
 import {
   ASK_RESULT,
-  appendUnlessEnded,
   DONE_RESULT,
   finishStep,
   pauseStep,
@@ -40,7 +37,6 @@ import {
   toIsoTime,
 } from './step-events.ts';
 import { verifyApprovals } from './verify-votes.ts';
-import { holdIfWriterIsBack } from './writer-back.ts';
 
 /** The result of an attempt, and what the next one may reuse (poll.ts). */
 type RunResult = AttemptResult & {
@@ -126,9 +122,7 @@ async function holdForEarlierWaves(attempt: Attempt): Promise<StepResult | undef
   const { step, deps, operation } = attempt;
   const app = getApprovedApp(operation);
   if (step.awaitEarlierWaves === undefined || app === undefined || !isAwaitingWave(operation)) return undefined;
-  const context = createStepContext(attempt, app);
-  const lostRegionResult = context.state?.status === 'paused' ? undefined : await reactToLostRegion(attempt, context);
-  return lostRegionResult ?? step.awaitEarlierWaves(deps, operation);
+  return (await applyHold(attempt, createStepContext(attempt, app))) ?? step.awaitEarlierWaves(deps, operation);
 }
 
 /**
@@ -174,20 +168,12 @@ async function recheckPausedStep(attempt: Attempt): Promise<StepResult | undefin
   if (!description.applies) return finishStep(deps, operation, id, 'not-needed', description.why);
   const context = createStepContext(attempt, configuredApp);
   // What a region says of itself right after it wakes up must not end that pause.
-  if (context.state?.pause?.isAfterInterruption === true) return undefined;
-  const interruption = findStepInterruption(attempt);
+  if (context.state?.pause?.cause === 'interrupted') return undefined;
   // People who have moved the application home must not be left with a question about something else.
-  if (interruption !== undefined)
-    return shouldAskAboutInterruption(interruption, now_ms) ? holdInterruptedStep(attempt, interruption) : undefined;
-  const writerBackResult = await holdIfWriterIsBack(attempt);
-  if (writerBackResult !== undefined) return writerBackResult;
-  if (context.state?.pause?.isGate === true) {
-    // Users of a lost home have nothing to stay for. Otherwise people decide when the move begins.
-    if (!isHomeLost(operation)) return undefined;
-    const data = { step: id, choice: 'retry', by: 'muster' } as const;
-    await appendUnlessEnded(deps, operation, { type: 'step-resumed', by: 'muster', data });
-    return repeatIn(1);
-  }
+  const holdResult = await applyHold(attempt, context);
+  if (holdResult !== undefined) return holdResult === HOLD_WAIT_RESULT ? undefined : holdResult;
+  // People decide when the move begins.
+  if (context.state?.pause?.cause === 'gate') return undefined;
   const isPausedBeforeLimit = step.delaysUsers?.(operation) === true && !isPastStepLimit(attempt, context);
   if (step.pollsWhilePaused !== true && !isPausedBeforeLimit) return undefined;
   try {

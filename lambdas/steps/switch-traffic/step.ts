@@ -66,7 +66,7 @@ export const switchTraffic: Step<SwitchObservation, SwitchChange, TrafficData> =
     if (observation.fault !== undefined) return { do: 'pause', why: `${observation.fault}, then choose Retry` };
     if (observation.apiProblem !== undefined && !areUsersFullyRouted(observation))
       return createRoute53WaitDecision(observation.apiProblem);
-    // The runner asks people as soon as the reconciler has seen it too (lambdas/engine/runner/writer-back.ts).
+    // The runner asks people as soon as the reconciler has seen it too (core/engine/holds.ts).
     if (observation.isWriterBack === true)
       return { do: 'wait', why: `the writer is in ${context.operation.plan.from} again, so Muster moves no users` };
     const areChangesDeferred = shouldDeferChanges(observation, context);

@@ -122,7 +122,12 @@ export const LIVENESS: Readonly<Record<string, Rule>> = {
         (one) => one.operation === operation.id && one.do === 'run' && `own-${one.point}` === paused.step,
       );
       // The earlier application answers for its own pause.
-      if (paused.pause?.isOfWave || paused.pause?.isQuestion || (call !== undefined && call.answer !== 'done')) return;
+      if (
+        paused.pause?.cause === 'wave' ||
+        paused.pause?.cause === 'question' ||
+        (call !== undefined && call.answer !== 'done')
+      )
+        return;
       // A health check that moves users defeats a table with one writing region, and only people can accept that.
       const mayFailOver = /check|failover|weighted/.test(`${setup['traffic']}`) && app.config.listener === undefined;
       const isForeseen = mayFailOver || setup['longDrain'] === true;

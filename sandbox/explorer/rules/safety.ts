@@ -17,7 +17,7 @@ const CAPACITY_APIS = ['ecs', 'auto-scaling', 'application-auto-scaling', 'elast
 const hasFailedOwnFunction = ({ steps }: Operation): boolean =>
   [...steps.values()].some(
     ({ step, pause, retryCount: retries }) =>
-      step.startsWith('own-') && (retries > 0 || (pause !== undefined && !pause.isQuestion)),
+      step.startsWith('own-') && (retries > 0 || (pause !== undefined && pause.cause !== 'question')),
   );
 
 /** Returns whether the operation ends early. Its rollback comes before its end, and waits for a team's function. */

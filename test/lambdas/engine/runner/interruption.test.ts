@@ -64,5 +64,5 @@ test.each([
   };
   await runStep(waiting, { operation: ID, step }, world);
   const { pause } = (await requireOperation(world, ID)).steps.get(step) ?? {};
-  expect([hasObserved, pause?.isAfterInterruption === true]).toEqual([expected === 'runs', expected === 'asks']);
+  expect([hasObserved, pause?.cause === 'interrupted']).toEqual([expected === 'runs', expected === 'asks']);
 });

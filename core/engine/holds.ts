@@ -1,0 +1,90 @@
+import { formatReverseCommand } from '../plan/requests.ts';
+import { findUnsettledInterruption } from './folds/interruption.ts';
+import type { StepState } from './folds/steps.ts';
+import { formatDuration } from './format/text.ts';
+import { hasReachedGoal } from './goal-state.ts';
+import type { EventData } from './ledger.ts';
+import type { Operation } from './operation.ts';
+import type { StepDefinition } from './step-definition.ts';
+import { secondsSince } from './waiting.ts';
+import { formatWriterBackPauseReason, isVerifying, isWriterBackInOldRegion } from './writer-back.ts';
+
+interface HeldStep extends Pick<StepDefinition, 'id' | 'runsWithoutApproval'> {
+  readonly state: StepState | undefined;
+  readonly needsOldRegion: boolean;
+  /** It must first end what it has started, such as an experiment. */
+  readonly mustFinish: boolean;
+}
+
+type HoldFlags = Pick<EventData['step-paused'], 'isAfterInterruption' | 'isWriterBack' | 'lostRegion'>;
+
+/** What the runner does in place of the step. */
+export type Hold =
+  | { readonly do: 'wait'; readonly says?: string }
+  | { readonly do: 'pause'; readonly why: string; readonly flags: HoldFlags }
+  /** Asks for a forced plan. The step goes on if the region answers after all. */
+  | { readonly do: 'replan'; readonly why: string }
+  | { readonly do: 'end'; readonly why: string };
+
+/** The reconciler has had two runs by then. */
+const MAX_RECONCILER_WAIT_S = 150;
+/** People who press Retry may know better than the ledger. The reconciler has seen what they know by then. */
+const RETRY_TRUSTED_S = { 'target-lost': 120, 'writer-back': 90 };
+
+/** Why no step may simply go on. The first that applies wins. folds/pauses.ts says how their pauses end. */
+const HOLDS = {
+  /** Muster has lost sight of a promote. People are asked if it may be home, or if the reconciler does not tell. */
+  interrupted: (move, { runsWithoutApproval, state }, now_ms) => {
+    const interruption = findUnsettledInterruption(move, new Date(now_ms).toISOString());
+    if (runsWithoutApproval || interruption === undefined) return undefined;
+    const { length_s, endedAt, backHomeEvidence } = interruption;
+    const { application, noReturn, plan } = move;
+    const standstillText = `Muster stood still for ${formatDuration(60 * Math.round(length_s / 60))}`;
+    if (endedAt === undefined && state?.pause === undefined)
+      return { do: 'wait', says: `${standstillText}, and checks where ${application} is` };
+    if (backHomeEvidence === undefined && secondsSince(endedAt, now_ms) < MAX_RECONCILER_WAIT_S) return { do: 'wait' };
+    const observationText = backHomeEvidence ?? `cannot see where ${application} is`;
+    const advice = noReturn === undefined ? 'press Abort' : `type ${formatReverseCommand(plan)}`;
+    const why = `${standstillText}, and ${observationText}. If people have brought ${application} back to ${plan.from}, such as with force-home.sh, ${advice}. If no one has, Retry continues the move to ${plan.to}`;
+    return { do: 'pause', why, flags: { isAfterInterruption: true } };
+  },
+  /** While people decide about the forced plan, the step goes on: it may still reach its goal. */
+  'source-lost': ({ lostRegion, plan, rounds }, { needsOldRegion, state }) =>
+    lostRegion?.region === plan.from && !plan.forced && needsOldRegion && !state?.pause && rounds.at(-1)?.decision
+      ? { do: 'replan', why: `${plan.from} does not answer, and the planned move needs it` }
+      : undefined,
+  'target-lost': (move, { state }, now_ms) => {
+    const { lostRegion, plan } = move;
+    const { pause, resumedAt = '' } = state ?? {};
+    if (lostRegion?.region !== plan.to || plan.forced || pause !== undefined) return undefined;
+    if (resumedAt > lostRegion.since && secondsSince(resumedAt, now_ms) < RETRY_TRUSTED_S['target-lost'])
+      return undefined;
+    const why = `${plan.to} does not answer. ${formatLostTargetAdvice(move)}. Otherwise Muster continues when it answers`;
+    return { do: 'pause', why, flags: { lostRegion: plan.to } };
+  },
+  /** The steps would lead users and workers to a database that takes no writes. `verify` observes the writer itself. */
+  'writer-back': (move, { id, mustFinish, runsWithoutApproval, state }, now_ms) => {
+    if (runsWithoutApproval || id === 'verify' || isVerifying(move) || !isWriterBackInOldRegion(move)) return undefined;
+    const { pause, resumedAt, status } = state ?? {};
+    // The move is made, so the reconciler tells of a move outside Muster.
+    if (move.steps.has('verify'))
+      return status === 'running' && mustFinish
+        ? undefined
+        : { do: 'end', why: `the writer is in ${move.plan.from} again` };
+    if (pause?.cause === 'writer-back') return undefined;
+    if (!pause && resumedAt && secondsSince(resumedAt, now_ms) < RETRY_TRUSTED_S['writer-back']) return { do: 'wait' };
+    return { do: 'pause', why: formatWriterBackPauseReason(move), flags: { isWriterBack: true } };
+  },
+} satisfies Record<string, (move: Operation, step: HeldStep, now_ms: number) => Hold | undefined>;
+
+export const listHolds = (move: Operation, step: HeldStep, now_ms: number): readonly Hold[] =>
+  Object.values(HOLDS).flatMap<Hold>((decide) => decide(move, step, now_ms) ?? []);
+
+function formatLostTargetAdvice(operation: Operation): string {
+  const { application, database, noReturn, plan } = operation;
+  if (noReturn === undefined) return `Abort keeps ${application} in ${plan.from}`;
+  const advice = `type /dr promote ${application}`;
+  if (hasReachedGoal(operation, 'switch-traffic')) return `Users are sent there, so ${advice}`;
+  if (database?.writer === plan.to) return `The writer is there, so ${advice}`;
+  return `If users are not served in ${plan.from}, ${advice}`;
+}

@@ -1,0 +1,39 @@
+import { listHolds } from '../../../core/engine/holds.ts';
+import type { StepResult } from '../../../core/engine/protocol.ts';
+import type { Attempt } from './attempt.ts';
+import { withdrawNoReturn } from './no-return.ts';
+import { replanAndAsk } from './round.ts';
+import type { StepContext } from './step.ts';
+import { appendUnlessEnded, finishStep, pauseStep, repeatIn } from './step-events.ts';
+
+export const HOLD_WAIT_RESULT = repeatIn(5);
+
+/** Carries out the first hold that stops the step. Returns undefined if the step may go on. */
+export async function applyHold(
+  { step, deps, operation, now_ms }: Attempt,
+  context: StepContext,
+  pendingStart?: Promise<void>,
+): Promise<StepResult | undefined> {
+  const { id, runsWithoutApproval } = step.definition;
+  const needsOldRegion = step.needsOldRegion?.(operation) === true;
+  const mustFinish = step.needsDecisionAtLimit?.(operation) === true;
+  const heldStep = { id, runsWithoutApproval, needsOldRegion, mustFinish, state: context.state };
+  for (const hold of listHolds(operation, heldStep, now_ms)) {
+    await pendingStart;
+    if (hold.do === 'end') return finishStep(deps, operation, id, 'unconfirmed', hold.why);
+    if (hold.do === 'wait') {
+      const data = hold.says && { step: id, says: hold.says };
+      if (data) await appendUnlessEnded(deps, operation, { type: 'step-looked', by: `step:${id}`, data });
+      return HOLD_WAIT_RESULT;
+    }
+    if (hold.do === 'pause') {
+      // With the writer back, an abort is possible again.
+      for (const { act } of hold.flags.isWriterBack ? operation.standingNoReturns : [])
+        await withdrawNoReturn(deps, operation, id, act, 'the writer is not there any more');
+      return pauseStep(deps, operation, id, hold.why, now_ms, hold.flags);
+    }
+    const result = await replanAndAsk(step, deps, context, hold.why, operation.plan.from);
+    if (result !== undefined) return result;
+  }
+  return undefined;
+}
