@@ -53,7 +53,7 @@ const OBJECTIONS: Readonly<Record<Objection['code'], (facts: Case) => string | u
 export function assessMove(app: ApplicationConfig, move: Move, evidence: Evidence): Assessment {
   const { placement, earlier } = evidence;
   const users = countUserChecks(placement, move.from);
-  const target = countTargetChecks(app, placement, move.to, earlier?.passedWhilePassive?.includes(move.to) === true);
+  const target = countTargetChecks(app, placement, move.to, earlier);
   const objections = (Object.keys(OBJECTIONS) as Objection['code'][]).flatMap((code) => {
     const says = OBJECTIONS[code]({ app, ...move, ...evidence, users, target });
     return says === undefined ? [] : [{ code, says }];

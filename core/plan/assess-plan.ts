@@ -1,21 +1,47 @@
 import type { ApplicationConfig } from '../base/config/schema.ts';
+import { ok } from '../base/result.ts';
+import { formatDuration } from '../base/units.ts';
+import type { MethodChoice } from '../data/database-plan.ts';
+import { getMoveRules } from '../data/kinds.ts';
+import { getLargestLoss_s } from '../data/stores.ts';
 import { assessMove } from './assess-move.ts';
 import { listNeeds } from './needs.ts';
 import { listPossibleUserRegions } from './placement.ts';
-import type { PlanWithFacts } from './plan.ts';
+import { type PlanResult, type PlanWithFacts, planPromoteMethod } from './plan.ts';
 import { proposeMethodForTopology } from './proposal.ts';
 import { toPlacement } from './to-placement.ts';
 import type { Topology } from './topology.ts';
+
+/** Plans a promote and assesses whether it would help, or returns why none is possible. Pure. */
+export function planPromote(
+  application: string,
+  app: ApplicationConfig,
+  topology: Topology,
+  choice: MethodChoice = 'proposed',
+  termsHash?: string,
+): PlanResult {
+  const planAndAssess = (method: MethodChoice): PlanResult => {
+    const result = planPromoteMethod(application, app, topology, method, termsHash);
+    return result.ok ? ok(withAssessment(result.value, app, topology)) : result;
+  };
+  const result = planAndAssess(choice);
+  if (!result.ok || result.value.facts.stay === undefined || getMoveRules(result.value.plan).call === null)
+    return result;
+  // Muster names a way that gives up data, and leaves the choice to people.
+  const failover = planAndAssess('failover');
+  if (!failover.ok || failover.value.facts.stay !== undefined) return result;
+  const loss_s = getLargestLoss_s(failover.value.facts.expectedLoss_s, failover.value.facts.data);
+  const lossText = loss_s.known ? `up to ${formatDuration(Math.ceil(loss_s.value))}` : 'an unknown amount';
+  const { plan, facts } = result.value;
+  const stay = `${facts.stay}. A failover does not need that, but may lose ${lossText} of writes`;
+  return ok({ plan, facts: { ...facts, stay } });
+}
 
 /**
  * Returns a promote with its assessment. An objection makes Muster propose to stay. If home is lost or the writer has left
  * it, users have nothing to stay for, and the objection is a warning. Pure.
  */
-export function withAssessment(
-  { plan, facts }: PlanWithFacts,
-  app: ApplicationConfig,
-  topology: Topology,
-): PlanWithFacts {
+function withAssessment({ plan, facts }: PlanWithFacts, app: ApplicationConfig, topology: Topology): PlanWithFacts {
   const { home, intendedRegion, recordSets } = topology;
   const placement = toPlacement(topology, app);
   const hasWriterLeft = plan.database.method === 'adopt';

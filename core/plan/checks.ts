@@ -18,6 +18,9 @@ export const formatChecks = ({ ok, of }: Checks): string => `${ok} of ${of} chec
 export const getChecks = ({ result, checks }: { readonly result: string; readonly checks?: Checks }): Checks =>
   checks ?? { ok: Number(result === 'ok'), of: 1 };
 
+/** A small region may answer ten requests one after the other. So a shorter wait proves no failure while others pass. */
+const CONCLUSIVE_WAIT_MS = 3_000;
+
 /**
  * Returns the answer that stands for all, with their count. It is `ok` if `isEnough` says so. Otherwise it is a failure,
  * and `silent` only if no request got an answer.
@@ -25,15 +28,17 @@ export const getChecks = ({ result, checks }: { readonly result: string; readonl
 export function mergeAnswers<Answer extends { readonly result: string; readonly detail: string }>(
   [first, ...others]: readonly [Answer, ...Answer[]],
   isEnough: (checks: Checks) => boolean,
+  timeout_ms: number,
 ): Answer & { readonly checks?: Checks } {
   if (others.length === 0) return first;
   const answers = [first, ...others];
   const passed = answers.filter(({ result }) => result === 'ok');
-  const failed = answers.filter(({ result }) => result !== 'ok');
-  const checks = { ok: passed.length, of: answers.length };
+  const isSilenceFailure = passed.length === 0 || timeout_ms >= CONCLUSIVE_WAIT_MS;
+  const failed = answers.filter(({ result }) => result !== 'ok' && (result !== 'silent' || isSilenceFailure));
+  const checks = { ok: passed.length, of: passed.length + failed.length };
   const [success] = passed;
   const failure = failed.find(({ result }) => result !== 'silent') ?? failed[0];
-  if (success === undefined || failure === undefined) return { ...(failure ?? first), checks };
+  if (success === undefined || failure === undefined) return { ...(failure ?? success ?? first), checks };
   const detail = `${formatChecks(checks)}, others get ${failure.detail}`;
   return { ...(isEnough(checks) ? success : { ...failure, result: 'failing' }), detail, checks };
 }

@@ -1,5 +1,6 @@
-import type { ApplicationConfig } from '../base/config/schema.ts';
+import type { ApplicationConfig, ServiceConfig } from '../base/config/schema.ts';
 import { known, type Observed, unknown } from '../base/observed.ts';
+import type { EarlierEvidence } from './assessment.ts';
 import { isServedOnlyByWorkers, isWorkerService } from './capacity-calls.ts';
 import { type Checks, doChecksPass, getChecks } from './checks.ts';
 import { listLoadBalancedServices } from './idle-services.ts';
@@ -34,7 +35,7 @@ export function countTargetChecks(
   app: ApplicationConfig,
   placement: Placement,
   to: string,
-  hasPassedWhilePassive: boolean,
+  { passedWhilePassive = [], placements = [] }: EarlierEvidence = {},
 ): Observed<Checks> {
   const { frontDoor } = getRegionPlacement(placement, to);
   if (frontDoor.known && frontDoor.value.isTlsError && !areUsersServedPastBothDoors(placement))
@@ -42,20 +43,32 @@ export function countTargetChecks(
   const answer = getApplicationAnswer(placement, to);
   if (answer.known && doChecksPass(getChecks(answer.value))) return known(getChecks(answer.value));
   if (isServedOnlyByWorkers(app)) return unknown('only workers serve it, and they start later');
-  const idleService = listLoadBalancedServices(app).find((service) => {
-    const count = getRegionPlacement(placement, to).services[service.name];
-    return !isWorkerService(service) && count?.known === true && count.value.running === 0;
-  });
+  const idleService = findServiceWithoutTask(app, placement, to);
   if (idleService !== undefined) return unknown(`${idleService.name} has no task there`, NO_TASK_CODE);
   if (!answer.known) return unknown(answer.why);
   const { needsWriter } = app.verify;
   if (needsWriter === true) return unknown('its health page needs the writer, as verify.needsWriter says');
-  if (needsWriter === undefined && !hasPassedWhilePassive)
+  if (needsWriter === undefined && !passedWhilePassive.includes(to))
     return unknown('its health page may need the writer. If it does not, set verify.needsWriter to false');
-  if (needsWriter === undefined && !isWriterSeenWorking(placement))
+  if (
+    needsWriter === undefined &&
+    ![placement, ...placements].some(
+      (seen) => isFailingBesideWriter(seen, to) && !findServiceWithoutTask(app, seen, to),
+    )
+  )
     return unknown('its health page may fail only because the writer does');
   return known(getChecks(answer.value));
 }
+
+const findServiceWithoutTask = (
+  app: ApplicationConfig,
+  placement: Placement,
+  region: string,
+): ServiceConfig | undefined =>
+  listLoadBalancedServices(app).find((service) => {
+    const count = getRegionPlacement(placement, region).services[service.name];
+    return !isWorkerService(service) && count?.known === true && count.value.running === 0;
+  });
 
 /** A CDN may trust the certificates of its origins although Muster does not. */
 const areUsersServedPastBothDoors = ({ regions, users }: Placement): boolean =>
@@ -63,7 +76,11 @@ const areUsersServedPastBothDoors = ({ regions, users }: Placement): boolean =>
   users.value.result === 'ok' &&
   Object.values(regions).every(({ frontDoor }) => !frontDoor.known || frontDoor.value.result !== 'ok');
 
-function isWriterSeenWorking({ writer, regions }: Placement): boolean {
+/** Returns whether the region failed while RDS, or a check of the writer's region, showed that the writer works. */
+function isFailingBesideWriter(placement: Placement, region: string): boolean {
+  const { writer, regions } = placement;
+  const answer = region in regions ? getApplicationAnswer(placement, region) : undefined;
+  if (answer?.known !== true || doChecksPass(getChecks(answer.value))) return false;
   if (writer === undefined) return true;
   const { cluster, frontDoor } = (writer.known ? regions[writer.value.region ?? ''] : undefined) ?? {};
   if (cluster?.known === true) return !cluster.value.isDown;

@@ -1,6 +1,7 @@
 import type { DatabaseObserved } from '../aws/topology.ts';
 import { isObject } from '../base/json.ts';
 import { known, type Observed } from '../base/observed.ts';
+import { COUNTED_CHECKS } from './checks.ts';
 import type { Topology } from './topology.ts';
 
 /** An unknown value, or a service of which an API left a part untold. */
@@ -14,9 +15,17 @@ const containsUnknownValue = (value: unknown): boolean =>
 export const areUsersUnanswered = ({ frontDoors }: Pick<Topology, 'frontDoors'>): boolean =>
   frontDoors?.users.known === true && frontDoors.users.value.result === 'silent';
 
+/** Returns whether some checks of the standby got no answer in time. */
+const isStandbyUnanswered = ({ frontDoors }: Topology): boolean =>
+  [frontDoors?.standby.frontDoor, frontDoors?.standby.behindPage].some(
+    (answer) =>
+      answer?.known === true &&
+      (answer.value.result === 'silent' || (answer.value.checks?.of ?? COUNTED_CHECKS) < COUNTED_CHECKS),
+  );
+
 /** Returns whether any fact of an observation is unknown. It searches all fields, so a new fact needs no line here. */
 export const hasUnknownFacts = (topology: Topology): boolean =>
-  containsUnknownValue(topology) || areUsersUnanswered(topology);
+  containsUnknownValue(topology) || areUsersUnanswered(topology) || isStandbyUnanswered(topology);
 
 /** Returns `earlier`, with each unknown fact taken from `later`. Known facts stay, because the bound on the loss relies on them. */
 export function fillUnknownFacts(earlier: Topology, later: Topology): Topology {

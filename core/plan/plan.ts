@@ -8,7 +8,6 @@ import { KIND_TRAITS } from '../base/kinds.ts';
 import { known, type Observed, unknown } from '../base/observed.ts';
 import { type Refusal, refuse } from '../base/refusals.ts';
 import { err, ok, type Result } from '../base/result.ts';
-import { formatDuration } from '../base/units.ts';
 import type { DatabaseDecision, DatabasePlanOrNone, MethodChoice } from '../data/database-plan.ts';
 import { estimateStoreLosses } from '../data/evaluate.ts';
 import { getDatabaseRules, getMoveRules } from '../data/kinds.ts';
@@ -16,7 +15,6 @@ import type { StoreLoss } from '../data/store.ts';
 import { findDeclaredStores, getLargestLoss_s } from '../data/stores.ts';
 import { getTrafficRules, needsTrafficApiIn } from '../traffic/kinds.ts';
 import type { TrafficPlan } from '../traffic/rules.ts';
-import { withAssessment } from './assess-plan.ts';
 import type { Assessment, EarlierEvidence } from './assessment.ts';
 import { estimateDowntime } from './downtime.ts';
 import { type HomeFacts, type HomeVerdict, toHomeFacts } from './home.ts';
@@ -130,34 +128,10 @@ export const isMoveFromHome = (plan: Plan): boolean => isMove(plan) && KIND_TRAI
 export const hashPlan = (plan: Plan, computeDigest: Digest): string => computeDigest(toCanonicalJson(plan));
 
 /**
- * Plans a promote from (configuration, topology, choice), or returns why none is possible. `termsHash` is the hash that
- * the plan carries. Pure.
+ * Plans one method of a promote, or returns why it is not possible. `planPromote` (assess-plan.ts) adds the assessment.
+ * `termsHash` is the hash that the plan carries. Pure.
  */
-export function planPromote(
-  application: string,
-  app: ApplicationConfig,
-  topology: Topology,
-  choice: MethodChoice = 'proposed',
-  termsHash?: string,
-): PlanResult {
-  const planAndAssess = (method: MethodChoice): PlanResult => {
-    const result = planMethod(application, app, topology, method, termsHash);
-    return result.ok ? ok(withAssessment(result.value, app, topology)) : result;
-  };
-  const result = planAndAssess(choice);
-  if (!result.ok || result.value.facts.stay === undefined || getMoveRules(result.value.plan).call === null)
-    return result;
-  // Muster names a way that gives up data, and leaves the choice to people.
-  const failover = planAndAssess('failover');
-  if (!failover.ok || failover.value.facts.stay !== undefined) return result;
-  const loss_s = getLargestLoss_s(failover.value.facts.expectedLoss_s, failover.value.facts.data);
-  const lossText = loss_s.known ? `up to ${formatDuration(Math.ceil(loss_s.value))}` : 'an unknown amount';
-  const { plan, facts } = result.value;
-  const stay = `${facts.stay}. A failover does not need that, but may lose ${lossText} of writes`;
-  return ok({ plan, facts: { ...facts, stay } });
-}
-
-function planMethod(
+export function planPromoteMethod(
   application: string,
   app: ApplicationConfig,
   topology: Topology,

@@ -77,7 +77,9 @@ export async function probeHealth(
   if (address === undefined) return known({ result: 'failing', detail: 'the name does not resolve in DNS' });
   const observations = await repeatCheck(checkCount, () => requestHealth(app, side, address, timeout_ms));
   const [first, ...others] = observations.flatMap((observed) => (observed.known ? [observed.value] : []));
-  return first === undefined ? observations[0] : known(mergeAnswers([first, ...others], doHalfOfChecksPass));
+  return first === undefined
+    ? observations[0]
+    : known(mergeAnswers([first, ...others], doHalfOfChecksPass, timeout_ms));
 }
 
 async function requestHealth(

@@ -1,9 +1,10 @@
 import type { ApplicationConfig } from '../../core/base/config/schema.ts';
 import type { OperationKind } from '../../core/base/kinds.ts';
 import type { MethodChoice } from '../../core/data/database-plan.ts';
+import { planPromote } from '../../core/plan/assess-plan.ts';
 import { planDrill } from '../../core/plan/drill.ts';
 import { planFailback } from '../../core/plan/failback.ts';
-import { type PlanResult, planPromote } from '../../core/plan/plan.ts';
+import type { PlanResult } from '../../core/plan/plan.ts';
 import type { Topology } from '../../core/plan/topology.ts';
 import { planUnfence } from '../../core/plan/unfence.ts';
 import { type ObservationLimits, RECHECK_LIMITS, STATUS_LIMITS } from './limits.ts';

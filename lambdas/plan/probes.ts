@@ -159,7 +159,7 @@ export async function probeHomeFrontDoor(app: ApplicationConfig, timeout_ms: num
       (error: unknown): ProbeAnswer => toConnectionFailure(error) ?? toSilence(),
     ),
   );
-  return { ...subject, ...mergeAnswers(answers, doChecksPass) };
+  return { ...subject, ...mergeAnswers(answers, doChecksPass, timeout_ms) };
 }
 
 type ProbeAnswer = Pick<Probe, 'result' | 'detail'>;

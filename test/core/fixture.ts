@@ -12,8 +12,9 @@ import { createNextEvent, serializeEvent } from '../../core/engine/chain.ts';
 import type { LedgerRecord, NewEvent, VoteChoice } from '../../core/engine/ledger.ts';
 import { foldOperation, type Operation } from '../../core/engine/operation.ts';
 import { createTerms, hashTerms, type Terms } from '../../core/engine/terms.ts';
+import { planPromote } from '../../core/plan/assess-plan.ts';
 import type { HomeVerdict } from '../../core/plan/home.ts';
-import { hashPlan, type Plan, planPromote } from '../../core/plan/plan.ts';
+import { hashPlan, type Plan } from '../../core/plan/plan.ts';
 import type { Topology } from '../../core/plan/topology.ts';
 import { HOMES, homeOf } from './homes.ts';
 

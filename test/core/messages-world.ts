@@ -10,8 +10,9 @@ import { foldOperation, type Operation } from '../../core/engine/operation.ts';
 import type { Report } from '../../core/engine/report.ts';
 import type { StepId } from '../../core/engine/steps.ts';
 import { createTerms } from '../../core/engine/terms.ts';
+import { planPromote } from '../../core/plan/assess-plan.ts';
 import { evaluateHomeSamples, type HomePartVerdicts, type Probe } from '../../core/plan/home.ts';
-import { hashPlan, planPromote } from '../../core/plan/plan.ts';
+import { hashPlan } from '../../core/plan/plan.ts';
 import type { Topology } from '../../core/plan/topology.ts';
 
 import { abortsOf } from './fixture.ts';

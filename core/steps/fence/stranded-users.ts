@@ -12,9 +12,16 @@ export const isOpenForUsers = ({ home }: Operation): boolean => home.fence?.isOp
 
 /** Returns whether the move of the users waits for an API or for people, or has ended without them. */
 export function isTrafficStuck(operation: Operation): boolean {
-  const step = operation.steps.get('switch-traffic');
-  if (step === undefined || hasReachedGoal(operation, 'switch-traffic')) return false;
-  return step.status !== 'running' || step.progress?.waitsFor !== undefined || operation.ended !== undefined;
+  const { ended, steps } = operation;
+  if (hasReachedGoal(operation, 'switch-traffic')) return false;
+  const { status, progress } = steps.get('switch-traffic') ?? {};
+  const isPaused = [...steps.values()].some((step) => step.status === 'paused');
+  return (
+    isPaused ||
+    status === 'done' ||
+    progress?.waitsFor !== undefined ||
+    (ended !== undefined && ended.outcome !== 'succeeded')
+  );
 }
 
 /** Returns whether users are left in the fenced region. Once it is open, it stays so until DNS caches have expired. Pure. */

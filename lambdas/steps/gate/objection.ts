@@ -8,8 +8,8 @@ import { observePlacement } from '../../plan/observe-placement.ts';
 import { type MoveBlocker, readRecordSetsOnce } from '../blockers.ts';
 import { observeLoadBalancers } from './observe-load-balancers.ts';
 
-/** A target that fails 3 of 10 requests passes one observation in seven, and so many in a row once in 2,000. */
-const CONFIRMING_OBSERVATIONS = 4;
+/** Of two regions that fail alike, the target looks better in 4 of 10 observations, and in so many in a row once in 200. */
+const CONFIRMING_OBSERVATIONS = 6;
 
 /** What a step's role may read. The gate adds no right, and what it does not ask is no objection. */
 export type GateScope = 'everything' | 'tasks' | 'health-pages';
@@ -36,11 +36,16 @@ export async function findObjection(
   while (placements.length < CONFIRMING_OBSERVATIONS) {
     const [placement, recordSets] = await Promise.all([observe(app, scope, operation.plan.from), pendingRecordSets]);
     const assess = () => assessAtGate(operation, app, { placement, recordSets, earlier: { placements } });
-    const { objections, target } = assess();
+    const { objections, target, users } = assess();
     if (objections.length > 0) return { why: objections.map(({ says }) => says).join('. '), isTransient: true };
     placements.push(placement);
+    const isTargetInDoubt =
+      target.known &&
+      target.value.ok > 0 &&
+      target.value.ok < target.value.of &&
+      !(users.known && users.value.ok === 0);
     // Counted twice, a single failure of a needed API shows.
-    const hasFailure = assess().objections.length > 0 || (target.known && target.value.ok === target.value.of - 1);
+    const hasFailure = assess().objections.length > 0 || isTargetInDoubt;
     if (placements.length === 1 && !wasClosed && !hasFailure) break;
   }
   return undefined;

@@ -11,6 +11,9 @@ type GatedObservation<Observation> =
   | { readonly gate: 'opening' }
   | { readonly gate: 'open'; readonly observation: Observation };
 
+/** After a longer assessment the step observes again, so that it does not act on an old state. */
+const MAX_OBSERVATION_AGE_MS = 4_000;
+
 /** Returns a step that assesses the move again, if its change is the first that users notice. */
 export function withGate<Observation, Action, Data>(
   step: Step<Observation, Action, Data>,
@@ -50,11 +53,11 @@ export function withGate<Observation, Action, Data>(
           ? { ...previous, observation: previous.observation.observation }
           : undefined,
       );
-      const objection =
-        isDue(context) && isNoticed(step.decide(observation, context))
-          ? await findObjection(context, scope, false)
-          : undefined;
-      return objection === undefined ? { gate: 'open', observation } : { gate: 'closed', objection };
+      if (!isDue(context) || !isNoticed(step.decide(observation, context))) return { gate: 'open', observation };
+      const observedAt_ms = Date.now();
+      const objection = await findObjection(context, scope, false);
+      if (objection !== undefined) return { gate: 'closed', objection };
+      return Date.now() - observedAt_ms > MAX_OBSERVATION_AGE_MS ? { gate: 'opening' } : { gate: 'open', observation };
     },
     listEventsToRecord: (gated, context) => {
       if (gated.gate === 'open') return step.listEventsToRecord?.(gated.observation, context) ?? [];

@@ -113,9 +113,9 @@ function isServingStrandedUsers(world: Scene['world'], running: RunningApplicati
     .findLast(({ application, noReturn }) => application === running.name && noReturn !== undefined);
   const switchStep = move?.steps.get('switch-traffic');
   return (
-    switchStep !== undefined &&
-    switchStep.outcome !== 'done' &&
-    switchStep.outcome !== 'adopted' &&
+    move !== undefined &&
+    switchStep?.outcome !== 'done' &&
+    switchStep?.outcome !== 'adopted' &&
     services.some((one) => one.kind === 'ecs' && one.home.service === serviceName && !one.worker) &&
     !data.some((store) => 'writes' in store && store.writes === 'one-region') &&
     running.writesThrough() !== 'own-cluster' &&

@@ -15,9 +15,9 @@ import {
 } from '../../../core/data/rds-replica/lag.ts';
 import { getReadinessCheck } from '../../../core/features/readiness/checks.ts';
 import { renderRunbookPage } from '../../../core/features/runbook/page.ts';
+import { planPromote } from '../../../core/plan/assess-plan.ts';
 import type { HomeVerdict } from '../../../core/plan/home.ts';
 import { hasReplicatedWriteAfter } from '../../../core/plan/loss.ts';
-import { planPromote } from '../../../core/plan/plan.ts';
 import { toWriterPlacement } from '../../../core/plan/to-placement.ts';
 import type { Topology } from '../../../core/plan/topology.ts';
 import { withReplica } from '../../../sandbox/world/databases.ts';

@@ -58,6 +58,14 @@ describe('a failing standby', () => {
     expect(listCodes(failing, { earlier: {}, needsWriter: false })).toEqual(['target-fails']);
   });
 
+  test('counts if it has lately failed beside a working writer', () => {
+    const listAfter = (seen: Placement) =>
+      listCodes(countedPlacement(0, 0, { home: 'api-silent' }), {
+        earlier: { passedWhilePassive: [STANDBY], placements: [seen] },
+      });
+    expect([failing, countedPlacement(10, 10), withoutTasks].map(listAfter)).toEqual([['target-fails'], [], []]);
+  });
+
   test('is found behind a page that answers 200', () => {
     const answer = { ...known({ result: 'failing', detail: 'HTTP 503', checks: { ok: 0, of: 10 } } as const), at };
     expect(listCodes(withRegion(behindPage, STANDBY, { behindPage: answer }))).toEqual(['target-fails']);
@@ -112,14 +120,15 @@ test('a one-region table needs home’s compute, and a flag needs Route 53 after
   expect(listHomeApis(listNeeds(plan, { wasForcedHome: true }))).toEqual(['rds', 'route-53']);
 });
 
-test('a region that answers one request is not silent', () => {
+test('a region that answers one request is not silent, and a short wait proves no failure', () => {
   const [silent, ok] = [
     { result: 'silent', detail: 'no answer' },
     { result: 'ok', detail: 'HTTP 200' },
   ];
-  expect(mergeAnswers([silent, ok, silent], doChecksPass)).toMatchObject({
+  expect(mergeAnswers([silent, ok, silent], doChecksPass, 3_000)).toMatchObject({
     result: 'failing',
     detail: '1 of 3 checks pass, others get no answer',
   });
-  expect(mergeAnswers([silent, silent], doChecksPass)).toMatchObject(silent);
+  expect(mergeAnswers([silent, ok, ok], doChecksPass, 1_200)).toMatchObject({ result: 'ok', checks: { ok: 2, of: 2 } });
+  expect(mergeAnswers([silent, silent], doChecksPass, 1_200)).toMatchObject(silent);
 });

@@ -3,7 +3,8 @@ import type { ClusterObserved } from '../../../core/aws/topology.ts';
 import { known, unknown } from '../../../core/base/observed.ts';
 import { ok } from '../../../core/base/result.ts';
 import { ENDPOINT_CHANGE_NOTICE } from '../../../core/data/aurora-global/moves.ts';
-import { hashPlan, type Plan, planPromote } from '../../../core/plan/plan.ts';
+import { planPromote } from '../../../core/plan/assess-plan.ts';
+import { hashPlan, type Plan } from '../../../core/plan/plan.ts';
 import {
   config,
   database,

@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import { known, unknown } from '../../../core/base/observed.ts';
 import { quoteFirstSentence } from '../../../core/engine/format/text.ts';
-import { planPromote } from '../../../core/plan/plan.ts';
+import { planPromote } from '../../../core/plan/assess-plan.ts';
 import { config, shop, topology } from '../fixture.ts';
 import { naming } from '../naming.ts';
 
