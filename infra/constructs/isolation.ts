@@ -1,10 +1,14 @@
 import { CfnExperimentTemplate } from 'aws-cdk-lib/aws-fis';
 import { ServicePrincipal } from 'aws-cdk-lib/aws-iam';
 import { Construct } from 'constructs';
+import { splitIntoChunks } from '../../core/base/chunks.ts';
 import { ACCOUNT_ID, buildArn, type DeploymentTarget } from '../deployment-target.ts';
 import { unique } from '../grants/grant.ts';
 import { getExperimentGrants } from '../grants/isolation.ts';
 import { createRole } from './policy.ts';
+
+/** FIS API reference, CreateExperimentTemplateTargetInput. An action takes one target, so each has its own. */
+const MAX_ARNS_PER_TARGET = 5;
 
 /** Adds an FIS template for each application with `drill.isolate`, and one role for all. Returns their ids by application. */
 export function addExperimentTemplates(stack: Construct, deployment: DeploymentTarget): readonly [string, string][] {
@@ -20,19 +24,31 @@ export function addExperimentTemplates(stack: Construct, deployment: DeploymentT
   });
   const { roleArn } = createRole(scope, 'Role', fisPrincipal, getExperimentGrants(deployment));
   return appsToIsolate.map(({ name, home, alarms, subnets, for_minutes }) => {
-    const resourceArns = subnets.map((id) => buildArn('ec2', region, `subnet/${id}`));
+    const subnetArns = subnets.map((id) => buildArn('ec2', region, `subnet/${id}`));
+    const parts = splitIntoChunks(subnetArns, MAX_ARNS_PER_TARGET).map((resourceArns, index) => ({
+      resourceArns,
+      suffix: index === 0 ? '' : String(index + 1),
+    }));
     const template = new CfnExperimentTemplate(scope, name, {
       description: `Cuts ${name} in ${region} off from ${home} during a live drill`,
       roleArn,
       tags: { Name: `${prefix}-isolate-${name}` },
-      targets: { subnets: { resourceType: 'aws:ec2:subnet', resourceArns, selectionMode: 'ALL' } },
-      actions: {
-        isolate: {
-          actionId: 'aws:network:route-table-disrupt-cross-region-connectivity',
-          parameters: { region: home, duration: `PT${for_minutes}M` },
-          targets: { Subnets: 'subnets' },
-        },
-      },
+      targets: Object.fromEntries(
+        parts.map(({ resourceArns, suffix }) => [
+          `subnets${suffix}`,
+          { resourceType: 'aws:ec2:subnet', resourceArns, selectionMode: 'ALL' },
+        ]),
+      ),
+      actions: Object.fromEntries(
+        parts.map(({ suffix }) => [
+          `isolate${suffix}`,
+          {
+            actionId: 'aws:network:route-table-disrupt-cross-region-connectivity',
+            parameters: { region: home, duration: `PT${for_minutes}M` },
+            targets: { Subnets: `subnets${suffix}` },
+          },
+        ]),
+      ),
       stopConditions: alarms.map((alarm) => ({
         source: 'aws:cloudwatch:alarm',
         value: buildArn('cloudwatch', region, `alarm:${alarm}`),

@@ -48,6 +48,8 @@ export class MusterStateMachine extends Construct {
         destinations: [{ cloudWatchLogsLogGroup: { logGroupArn: logGroup.logGroupArn } }],
       },
     });
+    // Step Functions checks the role's rights to the log when it creates the machine.
+    this.machine.node.addDependency(role);
     acknowledgeNag(
       this.machine,
       'AwsSolutions-SF2',

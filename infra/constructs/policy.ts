@@ -1,6 +1,6 @@
 import { Stack, Validations } from 'aws-cdk-lib';
 import { Effect, type IPrincipal, ManagedPolicy, PolicyDocument, PolicyStatement, Role } from 'aws-cdk-lib/aws-iam';
-import type { Construct } from 'constructs';
+import { type Construct, Dependable } from 'constructs';
 import { type Grant, hasWildcardResource, unique } from '../grants/grant.ts';
 
 /**
@@ -39,11 +39,14 @@ export function createRole(
     inlinePolicies: { grants: new PolicyDocument({ statements: inlineGrants.map(toStatement) }) },
   });
   acknowledgeWildcards(role, grants);
-  for (const [index, policyGrants] of managedGrantLists.entries()) {
+  const policies = managedGrantLists.map((policyGrants, index) => {
     const statements = policyGrants.map(toStatement);
     const policy = new ManagedPolicy(scope, `${id}More${index + 1}`, { statements, roles: [role] });
     acknowledgeWildcards(policy, policyGrants);
-  }
+    return policy;
+  });
+  // Lambda checks a role's rights when a destination or a stream is set. So what waits for the role waits for all of them.
+  Dependable.implement(role, { dependencyRoots: [role, ...policies] });
   return role;
 }
 
