@@ -7,22 +7,31 @@ import { parseConfig } from '../../core/config/parse.ts';
 import { type ConfiguredSlackId, formatSlackIdKey, isPlaceholderSlackId } from '../placeholders.ts';
 import { RUN_AGAIN_HINT, SetupError } from './context.ts';
 
-const PROTECTED_KEY_PATH = ['deployment', 'protected'];
+/** Keys of the section `deployment`, with their new values. */
+export type DeploymentFlags = Readonly<Record<string, boolean>>;
+
+export const formatDeploymentFlags = (flags: DeploymentFlags): readonly string[] =>
+  Object.entries(flags).map(([key, value]) => `deployment.${key}: ${value}`);
+
+export const fillInIdsAndProtect = (bytes: Uint8Array, ids: readonly ConfiguredSlackId[]): Uint8Array =>
+  editConfig(bytes, ids, { protected: true });
 
 /**
- * Returns muster.yaml with the ids in place of their placeholders, and with `deployment.protected: true`. Every other byte
+ * Returns muster.yaml with the ids in place of their placeholders, and with these flags. Every other byte
  * stays. Throws SetupError if the result would be invalid, or would mean anything else.
  */
-export function fillInIdsAndProtect(bytes: Uint8Array, ids: readonly ConfiguredSlackId[]): Uint8Array {
+export function editConfig(bytes: Uint8Array, ids: readonly ConfiguredSlackId[], flags: DeploymentFlags): Uint8Array {
   const encoding = detectEncoding(bytes);
   const [, byteOrderMark = '', originalText = ''] =
     /^(\ufeff?)(.*)$/s.exec(new TextDecoder(encoding, { ignoreBOM: true }).decode(bytes)) ?? [];
-  const text = byteOrderMark + enableProtection(ids.reduce(replacePlaceholderId, originalText));
+  const text =
+    byteOrderMark + Object.entries(flags).reduce(setDeploymentFlag, ids.reduce(replacePlaceholderId, originalText));
   const editedBytes = Buffer.from(text, encoding === 'utf-8' ? 'utf8' : 'utf16le');
   if (encoding === 'utf-16be') editedBytes.swap16();
   const [oldResult, newResult] = [parseConfig(bytes), parseConfig(editedBytes)];
   if (oldResult.ok && newResult.ok) {
-    for (const { keyPath, id } of [...ids, { keyPath: PROTECTED_KEY_PATH, id: true }]) {
+    const flagEdits = Object.entries(flags).map(([key, value]) => ({ keyPath: ['deployment', key], id: value }));
+    for (const { keyPath, id } of [...ids, ...flagEdits]) {
       const parent = getValueAt(oldResult.value.config, keyPath.slice(0, -1));
       if (isMapping(parent) || Array.isArray(parent)) Object.assign(parent, { [String(keyPath.at(-1))]: id });
     }
@@ -32,7 +41,7 @@ export function fillInIdsAndProtect(bytes: Uint8Array, ids: readonly ConfiguredS
   const reason = problem === undefined ? 'other keys would change too' : `${problem.key}: ${problem.fix}`;
   const editsText = [
     ...ids.map((configId) => `${formatSlackIdKey(configId)}: ${configId.id}`),
-    'deployment.protected: true',
+    ...formatDeploymentFlags(flags),
   ].join(', ');
   throw new SetupError(`the file stays as it is (${reason}): check and write ${editsText} yourself, ${RUN_AGAIN_HINT}`);
 }
@@ -52,20 +61,19 @@ function replacePlaceholderId(text: string, { keyPath, id }: ConfiguredSlackId):
   return splice(text, from, to, text.slice(from, to).replace(String(node.value), id));
 }
 
-function enableProtection(text: string): string {
+function setDeploymentFlag(text: string, [key, value]: readonly [string, boolean]): string {
   const document = parseYamlDocument(text);
-  if (getValueAt(document.toJS({ maxAliasCount: -1 }), PROTECTED_KEY_PATH) === true) return text;
-  const protectedNode = findEntryAt(document, PROTECTED_KEY_PATH)?.value;
-  if (isNode(protectedNode) && protectedNode.range)
-    return splice(text, protectedNode.range[0], protectedNode.range[1], 'true');
+  if (getValueAt(document.toJS({ maxAliasCount: -1 }), ['deployment', key]) === value) return text;
+  const node = findEntryAt(document, ['deployment', key])?.value;
+  if (isNode(node) && node.range) return splice(text, node.range[0], node.range[1], String(value));
   const deployment = findEntryAt(document, ['deployment'])?.value;
   const parentMap = deployment ?? document.contents;
   if (!isMap(parentMap) || !parentMap.range) return text;
   // A file that is JSON stays JSON.
   const formatKey = (name: string): string => (/^\s*\{\s*"/.test(text) ? `"${name}"` : name);
   const entryText = deployment
-    ? `${formatKey('protected')}: true`
-    : `${formatKey('deployment')}: { ${formatKey('protected')}: true }`;
+    ? `${formatKey(key)}: ${value}`
+    : `${formatKey('deployment')}: { ${formatKey(key)}: ${value} }`;
   const firstKey = parentMap.items[0]?.key;
   if (!isNode(firstKey) || !firstKey.range)
     return splice(text, parentMap.range[0] + 1, parentMap.range[0] + 1, entryText);

@@ -20,6 +20,7 @@ import { RUN_AGAIN_HINT, type SetupContext, type SetupDependencies, SetupError }
 import { confirmAndDeploy } from './deploy.ts';
 import { fillInIdsAndProtect } from './edit-config.ts';
 import { resolvePlaceholderIds } from './ids.ts';
+import { fitAccountLimits } from './limits.ts';
 import { ensureSlackSecrets, type InstalledSlackApp } from './secrets.ts';
 import { ensureSelfTestPassed, waitForChannelInvitation } from './self-test.ts';
 
@@ -85,10 +86,11 @@ async function runSetupStages(initialContext: SetupContext): Promise<void> {
     throw new SetupError(
       `these credentials are of account ${account}, and ${configFile} is for ${expectedAccount}: sign in there (--profile NAME), or set 'account' in the file`,
     );
+  const fittedContext = { ...initialContext, config: await fitAccountLimits(initialContext) };
   if (isFirstDeployment)
-    await confirmAndDeploy(initialContext, `Muster is not deployed in ${target.region}`, { isFirstDeployment });
-  const slack = await ensureSlackSecrets(initialContext);
-  const context = { ...initialContext, config: await completeConfigFile(initialContext, slack) };
+    await confirmAndDeploy(fittedContext, `Muster is not deployed in ${target.region}`, { isFirstDeployment });
+  const slack = await ensureSlackSecrets(fittedContext);
+  const context = { ...fittedContext, config: await completeConfigFile(fittedContext, slack) };
   const difference = await findDeploymentDifference(context);
   if (difference !== undefined) {
     await confirmAndDeploy(context, `The deployment differs from ${configFile}: ${difference}`, {

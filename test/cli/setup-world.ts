@@ -36,13 +36,20 @@ export async function openSetupWorld() {
   const timers = vi.spyOn(clock, 'after');
   const world = createWorld({ config, artifacts, clock, seed: 'setup' });
   await clock.goLive(Date.now());
-  const stack = { isThere: true, status: 0, runs: [] as { args: string; env: Record<string, string> }[] };
+  const stack = {
+    isThere: true,
+    isAccountNew: false,
+    status: 0,
+    runs: [] as { args: string; env: Record<string, string> }[],
+  };
   const reply = (text: string) => ({ status: 200, headers: {}, body: new TextEncoder().encode(text) });
   const aws = await openPort({
     port: 0,
     callerOf: () => CALLER,
     handle: async (request, caller) => {
       if (!stack.isThere && /\/functions\/?$/.test(request.url.pathname)) return reply('{"Functions":[]}');
+      if (stack.isAccountNew && request.url.pathname.includes('/account-settings'))
+        return reply('{"AccountLimit":{"ConcurrentExecutions":10,"UnreservedConcurrentExecutions":10}}');
       if (request.url.pathname !== '/cdk') return world.endpoint.handle(request, caller);
       const run = JSON.parse(new TextDecoder().decode(request.body));
       stack.runs.push(run);

@@ -24,7 +24,7 @@ beforeAll(async () => {
 });
 beforeEach(async () => {
   changeSlack({});
-  Object.assign(team.stack, { isThere: true, status: 0, runs: [] });
+  Object.assign(team.stack, { isThere: true, isAccountNew: false, status: 0, runs: [] });
   await Promise.all([team.write(open), team.store('signing', MADE_UP), team.store('botToken', MADE_UP)]);
 });
 afterAll(() => team.close());
@@ -226,5 +226,25 @@ describe('the proof fails', () => {
       status: 1,
       said: expect.stringContaining('the self-test did not begin within 3 minutes'),
     });
+  });
+});
+
+describe('in a new account, which can reserve no concurrency', () => {
+  beforeEach(() => void Object.assign(team.stack, { isThere: false, isAccountNew: true }));
+
+  test.each([
+    [['--yes'], {}],
+    [['--no-deploy'], {}],
+    [[], { answers: ['n'] }],
+  ])('%j names the key, and deploys nothing', async (args, run) => {
+    const { status, said } = await team.setup(args, run);
+    expect([status, commands(), await team.read()]).toEqual([1, [], open]);
+    expect(said).toMatch(/may run 10 functions.*set deployment\.reserveConcurrency: false.*request-service-quota/s);
+  });
+
+  test('it writes the key if a person agrees, and goes on', async () => {
+    expect(await team.setup(['--no-deploy'], { answers: ['y'] })).toMatchObject({ status: 3 });
+    expect(await team.read()).toMatch(/^ {2}reserveConcurrency: false/m);
+    expect(await team.setup(['--no-deploy'])).toMatchObject({ status: 3 });
   });
 });

@@ -1,0 +1,35 @@
+import { readFile } from 'node:fs/promises';
+import type { Config } from '../../core/base/config/schema.ts';
+import { readConfig } from '../config-file.ts';
+import type { DoctorFinding } from '../doctor/finding.ts';
+import { checkAccountLimits } from '../doctor/limits.ts';
+import { writeWholeFile } from '../files.ts';
+import { isYes } from '../prompt.ts';
+import { RUN_AGAIN_HINT, type SetupContext, SetupError } from './context.ts';
+import { editConfig, formatDeploymentFlags } from './edit-config.ts';
+
+const isBad = ({ status }: DoctorFinding): boolean => status === 'bad';
+
+/**
+ * Returns a configuration that the account has room for, or throws SetupError. Only a person gives up reserved
+ * concurrency, and `--yes` does not: without it, other functions can crowd out Muster in an outage.
+ */
+export async function fitAccountLimits({ config, configFile, target, prompt, flags }: SetupContext): Promise<Config> {
+  const findings = await checkAccountLimits(config, target);
+  for (const { status, what } of findings) if (status === 'unknown') console.log(`Not checked: ${what}`);
+  const problems = findings.filter(isBad);
+  if (problems.length === 0) return config;
+  console.log(problems.map(({ what, means }) => `\n${what}. So ${means}.`).join(''));
+  const error = new SetupError(
+    `nothing was deployed: ${problems.map(({ todo }) => todo).join('; ')}, ${RUN_AGAIN_HINT}`,
+  );
+  if (prompt === undefined || flags.yes === true) throw error;
+  const changes = { reserveConcurrency: false, ...(config.deployment.warmReceiver && { warmReceiver: false }) };
+  const unreserved = { ...config, deployment: { ...config.deployment, ...changes } };
+  if ((await checkAccountLimits(unreserved, target)).some(isBad)) throw error;
+  console.log('Muster works without a reserve, but other functions can then crowd it out in an outage.');
+  if (!isYes(await prompt(`Write ${formatDeploymentFlags(changes).join(' and ')} into ${configFile}? [y/N] `)))
+    throw error;
+  await writeWholeFile(configFile, editConfig(await readFile(configFile), [], changes), true);
+  return readConfig(configFile);
+}
