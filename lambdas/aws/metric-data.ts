@@ -4,6 +4,7 @@ import {
   type GetMetricDataInput,
   type MetricDataResult,
 } from '@aws-sdk/client-cloudwatch';
+import { splitIntoChunks } from '../../core/base/chunks.ts';
 import { type ClientOptions, cachePerRegion, createClientConfig } from '../base/clients.ts';
 
 export const getMetricsClient = cachePerRegion(
@@ -12,6 +13,8 @@ export const getMetricsClient = cachePerRegion(
 
 /** A page has 100,800 data points, and Muster asks for far fewer. */
 const MAX_PAGES = 5;
+/** CloudWatch has refused more (github.com/grafana/grafana, issue 20057), although its guide allows 100 in a graph. */
+const MAX_SEARCHES_PER_CALL = 5;
 
 /**
  * Returns the complete results of GetMetricData, and throws for any other. The call succeeds although CloudWatch could
@@ -21,6 +24,20 @@ export async function readMetricData(
   client: CloudWatchClient,
   input: GetMetricDataInput,
 ): Promise<readonly MetricDataResult[]> {
+  const queries = input.MetricDataQueries ?? [];
+  const laterSearches = queries
+    .filter(({ Expression }) => Expression?.startsWith('SEARCH('))
+    .slice(MAX_SEARCHES_PER_CALL);
+  const calls = [
+    queries.filter((query) => !laterSearches.includes(query)),
+    ...splitIntoChunks(laterSearches, MAX_SEARCHES_PER_CALL),
+  ];
+  return (
+    await Promise.all(calls.map((MetricDataQueries) => readPages(client, { ...input, MetricDataQueries })))
+  ).flat();
+}
+
+async function readPages(client: CloudWatchClient, input: GetMetricDataInput): Promise<readonly MetricDataResult[]> {
   let results: readonly MetricDataResult[] = [];
   let nextPageInput: { readonly NextToken?: string } = {};
   for (let page = 1; page <= MAX_PAGES; page += 1) {
