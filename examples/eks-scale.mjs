@@ -6,6 +6,9 @@
 // Deploy it under that name in both regions, each with its own cluster, and with a timeout of 30 s. It was tested against a
 // mock of the Kubernetes API, and has never met a real cluster: run a live drill before you rely on it.
 //
+// Lambda deactivates an idle function, in a VPC after 14 days, and waking it can take minutes. So let a schedule call it every
+// week in both regions with the event {"wake": true}, which does nothing.
+//
 // Environment:
 //   CLUSTER     the cluster's name
 //   ENDPOINT    `cluster.endpoint` of `aws eks describe-cluster`. A private endpoint needs the function in its VPC
@@ -21,6 +24,7 @@ import { request } from 'node:https';
 const CALL_MS = 5_000;
 
 export async function handler(event) {
+  if (event.wake === true) return { status: 'done' };
   if (event.version !== 1) return { status: 'failed', detail: `unknown version ${event.version} of the event` };
   const workloads = JSON.parse(process.env.WORKLOADS);
   try {

@@ -1,3 +1,4 @@
+import { splitIntoChunks } from '../core/base/chunks.ts';
 import { KIND_TRAITS } from '../core/base/kinds.ts';
 import type { StepDefinition } from '../core/engine/step-definition.ts';
 import type { OperationDefinition } from '../core/operations/definition.ts';
@@ -202,22 +203,27 @@ function compileParallel(part: Extract<FlowNode, { kind: 'together' }>, exits: N
 
 const WARM_STATE_NAME = 'warm';
 
-/** One call each, at once; a function that does not start is called again when its step is due. */
-function compileWarmUp({ steps }: Extract<FlowNode, { kind: 'warm' }>, exits: NextStates): States {
+function compileWarmUpBranch(steps: readonly StepDefinition[]): object {
+  const names = steps.map(({ id }) => `warm-${id}`);
+  const endName = `${names.at(-1)}-ended`;
+  const tasks = steps.map(({ id }, index) => [
+    names[index],
+    createWarmUpTask(`step-${id}`, id, getFunctionTimeout_s(`step-${id}`), names[index + 1] ?? endName),
+  ]);
+  const end = { Type: 'Succeed', Comment: `The function of ${steps.at(-1)?.id} has started, or will when it is due.` };
+  return { StartAt: names[0], States: { ...Object.fromEntries(tasks), [endName]: end } };
+}
+
+/** One call each; a function that does not start is called again when its step is due. */
+function compileWarmUp(
+  { steps, maxAtOnce = steps.length }: Extract<FlowNode, { kind: 'warm' }>,
+  exits: NextStates,
+): States {
   return {
     [WARM_STATE_NAME]: {
       Type: 'Parallel',
-      Comment: 'Starts the functions of the coming steps while people read.',
-      Branches: steps.map(({ id }) => ({
-        StartAt: `warm-${id}`,
-        States: {
-          [`warm-${id}`]: createWarmUpTask(`step-${id}`, id, getFunctionTimeout_s(`step-${id}`), `warm-${id}-ended`),
-          [`warm-${id}-ended`]: {
-            Type: 'Succeed',
-            Comment: `The function of ${id} has started, or will when it is due.`,
-          },
-        },
-      })),
+      Comment: 'Starts the functions of steps before they are needed.',
+      Branches: splitIntoChunks(steps, Math.ceil(steps.length / maxAtOnce)).map(compileWarmUpBranch),
       ResultPath: null,
       Catch: [{ ErrorEquals: ['States.ALL'], ResultPath: null, Next: exits.done }],
       Next: exits.done,

@@ -1,3 +1,5 @@
+import { FUNCTION_NOT_READY_ERRORS } from '../core/aws/function-states.ts';
+
 /** A state of the Amazon States Language. Every state says what it does. */
 export interface State {
   readonly Type: 'Task' | 'Choice' | 'Wait' | 'Pass' | 'Parallel' | 'Succeed';
@@ -34,6 +36,12 @@ const createTransientRetrier = (maxRetries: number) => ({
   MaxAttempts: maxRetries,
 });
 
+/** Waking can take minutes. After two of them, people are told. */
+const NOT_READY_RETRIER = {
+  ...createTransientRetrier(15),
+  ErrorEquals: FUNCTION_NOT_READY_ERRORS.map((name) => `Lambda.${name}`),
+};
+
 /**
  * Steps are idempotent, so every error may be retried. A timeout only once: each costs a minute of the outage.
  * Everything else (a thrown error, a killed process) twice, then people are asked.
@@ -41,6 +49,7 @@ const createTransientRetrier = (maxRetries: number) => ({
 const STEP_RETRY = [
   createTransientRetrier(5),
   { ErrorEquals: ['States.Timeout', 'Sandbox.Timedout'], IntervalSeconds: 1, BackoffRate: 2, MaxAttempts: 1 },
+  NOT_READY_RETRIER,
   { ErrorEquals: ['States.ALL'], IntervalSeconds: 1, BackoffRate: 2, MaxDelaySeconds: 10, MaxAttempts: 2 },
 ];
 

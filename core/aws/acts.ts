@@ -72,6 +72,8 @@ export type Act =
   | { readonly kind: 'create-global-cluster'; readonly globalCluster: string; readonly source: string }
   | { readonly kind: 'create-cluster'; readonly cluster: string; readonly source: string }
   | { readonly kind: 'create-instance'; readonly instance: string; readonly cluster: string }
+  /** Changes nothing, and shows whether AWS would take other bounds. */
+  | { readonly kind: 'repeat-bounds'; readonly name: string; readonly region: string }
   | { readonly kind: 'configure-replica' | 'reboot-replica'; readonly instance: string }
   | { readonly kind: 'create-replica'; readonly instance: string; readonly source: string }
   | { readonly kind: 'apply-code'; readonly cluster: string; readonly attempt: number }

@@ -41,6 +41,8 @@ export type Note =
   /** The bounds that Application Auto Scaling did not take during the move. */
   | { readonly kind: 'scaling-bounds-set' }
   | ({ readonly kind: 'scaling-bounds-refused'; readonly service: string } & FailureCause)
+  /** How Application Auto Scaling answered a step. `says` is its refusal, and is left out if it took the bounds. */
+  | { readonly kind: 'scaling-bounds-answered'; readonly service: string; readonly says?: string }
   /** The workers that the step could not start. */
   | { readonly kind: 'workers-started' }
   /** Those of them that were seen switched on while others were not, by their names in muster.yaml. */

@@ -122,7 +122,7 @@ export const STEP_RULES = {
     pauseTimeout_minutes: 30,
   },
   'scale-out': { ...DEFAULT_RULES, title: 'Scale out', isRolledBack: true },
-  'scale-test': { ...DRILL_CHECK_RULES, title: 'Start a share of the capacity', isRolledBack: true },
+  'scale-test': { ...DRILL_CHECK_RULES, title: 'Test the scaling', isRolledBack: true },
   'smoke-tests': { ...DRILL_CHECK_RULES, title: 'Run the smoke tests' },
   'snapshot-stale': {
     ...DEFAULT_RULES,

@@ -123,6 +123,7 @@ const ACT_PATTERNS = {
       | 'call-function'
       | `${string}-replica`
       | 'unmark-stale'
+      | 'repeat-bounds'
       | `${string}-experiment`
     >,
     RegExp
@@ -179,8 +180,7 @@ type NoteKindAfterVersion2 =
   | 'workers-started'
   | 'some-workers-started'
   | `instance-${string}`
-  | 'scaling-bounds-set'
-  | 'scaling-bounds-refused';
+  | `scaling-bounds-${string}`;
 
 const NOTE_PATTERNS = {
   'not-approved': /^refused: the ledger does not show the quorum/,

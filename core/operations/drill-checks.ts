@@ -60,7 +60,9 @@ export const listAllDrillLeftovers = (recentOperations: readonly Operation[]): r
 /** Returns what a rehearsal changed and Muster has not seen restored. Empty while the rehearsal runs. */
 export function listDrillLeftovers({ plan, ended, steps, rollback }: Operation): readonly string[] {
   if (KIND_TRAITS[plan.kind].changeOutcome !== 'rolled-back' || ended === undefined) return [];
-  const actTexts = [...steps.values()].flatMap(({ acts }) => acts.map(({ act }) => formatAct(act)));
+  const actTexts = [...steps.values()].flatMap(({ acts }) =>
+    acts.flatMap(({ act }) => (act.kind === 'repeat-bounds' ? [] : formatAct(act))),
+  );
   return rollback?.left.map(formatFailedAdjustment) ?? actTexts.map((actText) => `not taken back yet: ${actText}`);
 }
 

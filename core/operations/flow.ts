@@ -8,7 +8,7 @@ export type FlowNode<Id extends string = string> =
   | { readonly kind: 'step'; readonly step: StepDefinition<Id> }
   | { readonly kind: 'approval'; readonly request: StepDefinition<Id>; readonly read: StepDefinition<Id> }
   /** Calls the functions of coming steps once, so that none of them has to start when people wait for it. */
-  | { readonly kind: 'warm'; readonly steps: readonly StepDefinition<Id>[] }
+  | { readonly kind: 'warm'; readonly steps: readonly StepDefinition[]; readonly maxAtOnce?: number }
   | {
       readonly kind: 'together';
       readonly name: string;

@@ -3,8 +3,26 @@ import { close } from '../steps/close/definition.ts';
 import { confirm } from '../steps/confirm/definition.ts';
 import { readApproval } from '../steps/read-approval/definition.ts';
 import { requestApproval } from '../steps/request-approval/definition.ts';
-import { defineOperation } from './definition.ts';
-import { approval, step } from './flow.ts';
+import { defineOperation, type OperationDefinition } from './definition.ts';
+import { drillOperation } from './drill.ts';
+import { failbackOperation } from './failback.ts';
+import { approval, flattenSteps, step } from './flow.ts';
+import { promoteOperation } from './promote.ts';
+import { unfenceOperation } from './unfence.ts';
+
+const OTHER_OPERATIONS: readonly OperationDefinition[] = [
+  promoteOperation,
+  failbackOperation,
+  unfenceOperation,
+  drillOperation,
+];
+
+/** Most steps run once a quarter, and Lambda may deactivate an idle function. A new account runs only ten at once. */
+const wakeSteps = {
+  kind: 'warm',
+  steps: [...new Set(OTHER_OPERATIONS.flatMap((operation) => [...flattenSteps(operation.flow), operation.close]))],
+  maxAtOnce: 4,
+} as const;
 
 /**
  * The daily self-test. It has the steps that all operations share, and none that changes anything. Its rules are in
@@ -15,6 +33,6 @@ export const selfTestOperation = defineOperation({
   comment: 'Takes the way of an operation every day and changes nothing. Compiled from core/operations/self-test.ts.',
   // Longer than the time limits of its parts (core/features/self-test/self-test.ts). After that, its lock is released.
   timeout_s: 30 * 60,
-  flow: [approval(requestApproval, readApproval), step(confirm)],
+  flow: [approval(requestApproval, readApproval), step(confirm), wakeSteps],
   close,
 });

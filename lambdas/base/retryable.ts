@@ -1,3 +1,4 @@
+import { FUNCTION_NOT_READY_ERRORS } from '../../core/aws/function-states.ts';
 import type { AwsCallFailure } from './errors.ts';
 
 /**
@@ -20,8 +21,8 @@ const RETRYABLE_CODES_BY_SERVICE: Readonly<Record<string, readonly string[]>> = 
   EventBridge: ['ConcurrentModification'],
   'EventBridge Scheduler': ['ConflictException'],
   'Application Recovery Controller': ['ConflictException'],
-  // An event source mapping that is still being changed.
-  Lambda: ['ResourceInUseException', 'ResourceConflictException'],
+  // An event source mapping that is still being changed, or a function that is waking up.
+  Lambda: ['ResourceInUseException', ...FUNCTION_NOT_READY_ERRORS],
   S3: ['OperationAborted', 'ConditionalRequestConflict'],
 };
 const RETRYABLE_CODES = Object.values(RETRYABLE_CODES_BY_SERVICE).flat();

@@ -9,6 +9,7 @@ import {
 import type { ServiceObserved } from '../../core/aws/topology.ts';
 import type { CapacityConfig, ServiceConfig } from '../../core/base/config/schema.ts';
 import type { StepState } from '../../core/engine/folds/steps.ts';
+import type { Operation } from '../../core/engine/operation.ts';
 import type { StepChange } from '../engine/runner/step.ts';
 
 /** Sets one service of one side to absolute numbers. Used by prewarm, scale-out, fence and close. */
@@ -34,7 +35,10 @@ export function findCapacityGap(
   observation: ServiceObserved,
   requiredCapacity: CapacityConfig,
   stepState: StepState | undefined,
-  scaleInCause?: string,
+  {
+    scaleInCause,
+    notes = [],
+  }: { readonly scaleInCause?: string | undefined; readonly notes?: Operation['notes'] } = {},
 ): CapacityGap {
   const raisedCapacity = planCapacityRaise(observation, withMinimumAtDesired(requiredCapacity));
   const boundsProblem = observation.unreadParts?.bounds;
@@ -47,7 +51,8 @@ export function findCapacityGap(
     raisedCapacity.max !== observation.max ||
     raisedCapacity.suspended !== undefined;
   if (boundsProblem === undefined && !areBoundsPending) return { change };
-  const problemText = `${service.name} (${boundsProblem ?? 'AWS has not taken them'})`;
+  const reason = boundsProblem ?? findBoundsAnswer(notes, service.name)?.says ?? 'AWS has not taken them';
+  const problemText = `${service.name} (${reason})`;
   const isDesiredCountSet = raisedCapacity.desired === observation.desired;
   return {
     ...(isDesiredCountSet ? {} : { change }),
@@ -55,6 +60,12 @@ export function findCapacityGap(
     ...(isServiceUp(observation, 1) ? { canBeCappedByBounds: true } : {}),
   };
 }
+
+/** Returns the last answer of Application Auto Scaling that a step has recorded for the service. */
+export const findBoundsAnswer = (notes: Operation['notes'], service: string): { readonly says?: string } | undefined =>
+  notes
+    .flatMap(({ note }) => (note.kind === 'scaling-bounds-answered' && note.service === service ? [note] : []))
+    .at(-1);
 
 /** What people read of them behind a step's result. */
 export const formatUnsetBounds = (boundsProblems: readonly string[]): string =>

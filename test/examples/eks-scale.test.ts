@@ -90,6 +90,10 @@ test('lowers nothing that people have raised', async () => {
   expect(patched).toEqual([]);
 });
 
+test('the weekly call that keeps it awake changes nothing', async () => {
+  expect([await handler({ wake: true }), patched]).toEqual([{ status: 'done' }, []]);
+});
+
 test('an undo sets the idle capacity', async () => {
   await handler(RUN);
   expect(await handler({ ...RUN, do: 'undo' })).toMatchObject({ status: 'done' });

@@ -371,6 +371,7 @@ const WITHOUT_RESOURCES = [
   'logs:ListLogDeliveries',
   'logs:PutResourcePolicy',
   'logs:UpdateLogDelivery',
+  'rds:DescribeAccountAttributes',
   'rds:DescribeDBEngineVersions',
   'rds:DescribeOrderableDBInstanceOptions',
   'route53:ListHostedZones',

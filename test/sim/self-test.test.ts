@@ -1,9 +1,10 @@
 import { randomUUID } from 'node:crypto';
-import { beforeAll, describe, expect, test } from 'vitest';
+import { beforeAll, describe, expect, type MockInstance, test, vi } from 'vitest';
 import { parseOperationKind } from '../../core/base/kinds.ts';
 import type { Operation } from '../../core/engine/operation.ts';
 import { SELF_TEST_USER } from '../../core/engine/self-test.ts';
 import { SELF_TEST_DOCS_SECTION } from '../../core/features/self-test/self-test-message.ts';
+import { STEP_DEFINITIONS } from '../../core/operations/registry.ts';
 import { ANA, CHEN, HOME, STANDBY } from '../../sandbox/rehearsal/actions.ts';
 import { refusalOf } from '../../sandbox/rehearsal/refused.ts';
 import { TerminalUser } from '../../sandbox/world/terminal.ts';
@@ -67,8 +68,10 @@ test('the status says when Slack last delivered a command, which no self-test ca
 
 describe('on an ordinary day', () => {
   let stage: Stage;
+  let invoke: MockInstance<World['lambda']['invoke']>;
   beforeAll(async () => {
     stage = await setStage('self-test');
+    invoke = vi.spyOn(stage.world.lambda, 'invoke');
     await stage.until(() => tests(stage.world)[0]?.ended !== undefined, 8 * 3600);
     await stage.pass(30);
   }, 120_000);
@@ -78,6 +81,11 @@ describe('on an ordinary day', () => {
     expect(tests(stage.world)[0]?.ended?.outcome).toBe('succeeded');
     expect(tests(stage.world)[0]?.request.draftedAt).toMatch(/T09:1[78]:/);
     expect(counted(stage.world).SelfTestPassed).toBe(1);
+  });
+
+  test('it woke the function of every step', () => {
+    const called = invoke.mock.calls.map(([, name]) => name);
+    expect(STEP_DEFINITIONS.filter(({ id }) => !called.includes(`muster-step-${id}`))).toEqual([]);
   });
 
   test('it took the whole way: lock, quorum, execution, message', { tags: 'theme' }, () => {

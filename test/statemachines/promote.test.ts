@@ -182,12 +182,13 @@ test('a step gets the operation, its own name and ten seconds more than its func
   }
 });
 
-test('errors of the Lambda service are retried five times, time limits once, States.ALL stands alone and last', () => {
+test('errors of the Lambda service are retried five times, time limits once, a waking function longest, States.ALL stands alone and last', () => {
   const retry = state('verify').Retry ?? [];
-  expect(retry.map((retrier) => retrier.MaxAttempts)).toEqual([5, 1, 2]);
+  expect(retry.map((retrier) => retrier.MaxAttempts)).toEqual([5, 1, 15, 2]);
   expect(retry[0]?.ErrorEquals).toContain('Lambda.TooManyRequestsException');
   expect(retry[1]?.ErrorEquals).toContain('States.Timeout');
-  expect(retry[2]?.ErrorEquals).toEqual(['States.ALL']);
+  expect(retry[2]?.ErrorEquals).toContain('Lambda.CodeArtifactUserPendingException');
+  expect(retry[3]?.ErrorEquals).toEqual(['States.ALL']);
 });
 
 describe('another flow', () => {

@@ -70,6 +70,8 @@ export function formatAct(act: Act): string {
       return `create the instance ${act.instance} of ${act.cluster}`;
     case 'create-replica':
       return `create ${act.instance} as a read replica of ${act.source}`;
+    case 'repeat-bounds':
+      return `register the present scaling bounds of ${act.name} in ${act.region} again`;
     case 'configure-replica':
       return `give the replica ${act.instance} its old settings`;
     case 'reboot-replica':

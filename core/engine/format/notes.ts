@@ -60,6 +60,10 @@ export function formatNote(note: Note): string {
       return `two checks in a row failed, so the experiment must end: ${note.says}`;
     case 'scaling-bounds-set':
       return 'the scaling bounds of every service are set now';
+    case 'scaling-bounds-answered':
+      return note.says === undefined
+        ? `AWS took the scaling bounds of ${note.service}`
+        : `AWS did not take the scaling bounds of ${note.service} (${note.says})`;
     case 'scaling-bounds-refused':
       return `AWS refuses the scaling bounds of ${note.service} (${note.says}). Muster tries again every minute`;
     case 'workers-started':

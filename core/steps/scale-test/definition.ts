@@ -1,4 +1,6 @@
 import type { DrillStepCheckData } from '../../base/check-results.ts';
+import type { ApplicationConfig } from '../../base/config/schema.ts';
+import { getComputeRules } from '../../compute/kinds.ts';
 import {
   DRILL_CHECK_DEFAULTS,
   describeReversibleStep,
@@ -7,22 +9,38 @@ import {
 } from '../../engine/step-definition.ts';
 import { STEP_RULES } from '../../engine/steps.ts';
 import { isWorkerService, listCapacityCalls } from '../../plan/capacity-calls.ts';
+import type { Plan } from '../../plan/plan.ts';
 
 export const scaleTest: StepDefinition<'scale-test', DrillStepCheckData> = {
   ...DRILL_CHECK_DEFAULTS,
   ...STEP_RULES['scale-test'],
   id: 'scale-test',
-  comment: 'Starts a share of the active capacity in the standby, and waits until it is healthy.',
+  comment: 'Registers the standby’s scaling bounds again, starts a share of the active capacity, and waits for it.',
   permissions: ['read-capacity:to', 'set-capacity:to', 'suspend-scaling:to'],
-  describe: (plan, { drill, services }) => {
-    if (drill?.scaleOut_percent === undefined)
-      return describeUnneededStep('drill.scaleOut_percent is not set in muster.yaml');
-    // The guard lowers no capacity under users, so the share would stay.
-    if (plan.isStandbyShared)
-      return describeUnneededStep(`DNS sends users to ${plan.to}, so Muster could not remove it again`);
-    const calls = listCapacityCalls(services.filter((service) => !isWorkerService(service)));
-    return calls.length === 0
-      ? describeUnneededStep('the application has no service that may run in both regions')
-      : describeReversibleStep(plan.to, calls, `${drill.scaleOut_percent} % of the active capacity, and back again`);
+  describe: (plan, app) => {
+    const reason = findReasonForNoShare(plan, app);
+    if (reason === undefined) {
+      const calls = listCapacityCalls(app.services.filter((service) => !isWorkerService(service)));
+      return describeReversibleStep(
+        plan.to,
+        calls,
+        `${app.drill?.scaleOut_percent} % of the active capacity, and back again`,
+      );
+    }
+    return app.services.some((service) => getComputeRules(service).hasSeparateBoundsApi)
+      ? describeReversibleStep(
+          plan.to,
+          ['application-autoscaling:RegisterScalableTarget'],
+          `the present bounds again, and no capacity: ${reason}`,
+        )
+      : describeUnneededStep(reason);
   },
 };
+
+/** Returns why the rehearsal starts no capacity, or undefined if it starts a share. */
+export function findReasonForNoShare(plan: Plan, { drill, services }: ApplicationConfig): string | undefined {
+  if (drill?.scaleOut_percent === undefined) return 'drill.scaleOut_percent is not set in muster.yaml';
+  // The guard lowers no capacity under users, so the share would stay.
+  if (plan.isStandbyShared) return `DNS sends users to ${plan.to}, so Muster could not remove it again`;
+  return services.every(isWorkerService) ? 'the application has no service that may run in both regions' : undefined;
+}

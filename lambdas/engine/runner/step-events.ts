@@ -25,7 +25,7 @@ const AWS_RESPONSE_EVENTS: readonly EventType[] = ['step-accepted', 'step-refuse
  * its steps may still run.
  */
 export const appendUnlessEnded = async (
-  deps: StepDependencies,
+  deps: Pick<StepDependencies, 'ledger'>,
   operation: Operation,
   event: NewEvent,
 ): Promise<void> => {
@@ -107,7 +107,7 @@ export async function pauseStep(
  * refused, or the act would seem accepted.
  */
 export async function recordStepNote(
-  deps: StepDependencies,
+  deps: Pick<StepDependencies, 'ledger'>,
   operation: Operation,
   stepId: StepId,
   note: Note,

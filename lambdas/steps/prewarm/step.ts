@@ -4,16 +4,18 @@ import type { Observed } from '../../../core/base/observed.ts';
 import { findPlannedInstance } from '../../../core/data/added-instance.ts';
 import { canRequestCount } from '../../../core/engine/approvals.ts';
 import { isArmedRequest } from '../../../core/engine/armed.ts';
+import type { StepId } from '../../../core/engine/steps.ts';
 import { isWorkerService } from '../../../core/plan/capacity-calls.ts';
 import { prewarm as definition } from '../../../core/steps/prewarm/definition.ts';
 import { getClientOptions } from '../../base/client-options.ts';
 import { STANDARD_RETRY } from '../../base/clients.ts';
-import { toObserved, tryCall } from '../../base/errors.ts';
+import { toCallFailure, toObserved, tryCall } from '../../base/errors.ts';
 import { createCapacityClient } from '../../compute/capacity.ts';
 import { hasOnlyBoundsFailed } from '../../compute/client.ts';
 import type { PreviousObservation, Step, StepContext } from '../../engine/runner/step.ts';
+import { recordStepNote } from '../../engine/runner/step-events.ts';
 import { type CreateInstanceAction, createInstance, createInstanceChange, getInstanceClient } from '../add-instance.ts';
-import { type CapacityAction, createCapacityChange } from '../capacity-change.ts';
+import { type CapacityAction, createCapacityChange, findBoundsAnswer } from '../capacity-change.ts';
 
 interface PrewarmObservation {
   readonly services: readonly Observed<ServiceObserved>[];
@@ -79,7 +81,7 @@ export const prewarm: Step<PrewarmObservation, CapacityAction | CreateInstanceAc
       : { do: 'done', outcome: 'not-needed', detail: 'the standby already has its active capacity' };
   },
   perform: (action, context) =>
-    'instance' in action ? createInstance(action, context) : setStandbyCapacity(action, context),
+    'instance' in action ? createInstance(action, context) : setStandbyCapacity(action, context, definition.id),
 };
 
 /** Returns the standby's services in the configured order. A service that cannot be read has the reason instead. */
@@ -103,7 +105,7 @@ export async function observeStandbyServices(
   );
 }
 
-export async function setStandbyCapacity(action: CapacityAction, context: StepContext): Promise<void> {
+export async function setStandbyCapacity(action: CapacityAction, context: StepContext, stepId: StepId): Promise<void> {
   const service = context.app.services.find((candidate) => candidate.name === action.service);
   if (service === undefined) throw new Error(`muster.yaml no longer has the service ${action.service}`);
   const client = createCapacityClient(
@@ -116,5 +118,13 @@ export async function setStandbyCapacity(action: CapacityAction, context: StepCo
   } catch (error) {
     // The next check shows which bounds are missing (`boundsProblem` in lambdas/steps/capacity-change.ts).
     if (!hasOnlyBoundsFailed(error)) throw error;
+    const { kind, text: says } = toCallFailure(error);
+    const { operation } = context;
+    if (kind === 'refused' && findBoundsAnswer(operation.notes, service.name)?.says === undefined)
+      await recordStepNote(context, operation, stepId, {
+        kind: 'scaling-bounds-answered',
+        service: service.name,
+        says,
+      });
   }
 }

@@ -51,7 +51,7 @@ export const scaleOut = {
         waitReasons.push(`${service.name} cannot be seen (${observation?.why ?? 'not asked'})`);
         continue;
       }
-      const gap = findCapacityGap(service, observation.value, target, context.state);
+      const gap = findCapacityGap(service, observation.value, target, context.state, { notes: operation.notes });
       const isCappedByBounds = gap.canBeCappedByBounds === true && context.elapsed_s >= CAPPED_RETRY_WINDOW_S;
       if (gap.change !== undefined && !isCappedByBounds) changes.push(gap.change);
       if (gap.boundsProblem !== undefined) boundsProblems.push(gap.boundsProblem);
@@ -84,7 +84,7 @@ export const scaleOut = {
       ...(boundsProblems.length === 0 ? {} : { data: { bounds: boundsProblems } }),
     };
   },
-  perform: setStandbyCapacity,
+  perform: (action, context) => setStandbyCapacity(action, context, definition.id),
   countCallsPerPoll: (app) => app.services.length,
 } satisfies Step<readonly Observed<ServiceObserved>[], CapacityAction, ScaleOutData>;
 

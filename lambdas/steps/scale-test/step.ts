@@ -10,23 +10,46 @@ import {
 import type { CapacityConfig, ServiceConfig } from '../../../core/base/config/schema.ts';
 import type { Observed } from '../../../core/base/observed.ts';
 import { isWorkerService } from '../../../core/plan/capacity-calls.ts';
-import { scaleTest as definition } from '../../../core/steps/scale-test/definition.ts';
+import { scaleTest as definition, findReasonForNoShare } from '../../../core/steps/scale-test/definition.ts';
 import type { Decision, Step, StepContext } from '../../engine/runner/step.ts';
 import { type CapacityAction, createCapacityChange } from '../capacity-change.ts';
 import { observeStandbyServices, setStandbyCapacity } from '../prewarm/step.ts';
+import { type BoundsAction, listBoundsTests, repeatBounds } from './bounds.ts';
 
 /** A promote waits at most so long. If the share takes longer, the rehearsal has to report it. */
 const START_TIMEOUT_S = 10 * 60;
+const BOUNDS_TIMEOUT_S = 20;
 
-/** Starts a share of what a promote would start, and measures how long that takes. `clean-up` removes it. */
-export const scaleTest: Step<readonly Observed<ServiceObserved>[], CapacityAction, DrillStepCheckData> = {
-  definition,
-  getTimeLimit_s: () => START_TIMEOUT_S + 60,
-  atLimit: 'go-on',
-  observe: observeStandbyServices,
-  decide: decideScaleTest,
-  perform: setStandbyCapacity,
-};
+/** Tests the bounds, starts a share of what a promote would start, and measures how long that takes. `clean-up` removes it. */
+export const scaleTest: Step<readonly Observed<ServiceObserved>[], CapacityAction | BoundsAction, DrillStepCheckData> =
+  {
+    definition,
+    getTimeLimit_s: () => START_TIMEOUT_S + 60,
+    atLimit: 'go-on',
+    observe: observeStandbyServices,
+    decide: (observations, context) => {
+      const boundsTests = listBoundsTests(observations, context);
+      const checks = boundsTests.map(({ check }) => check);
+      const openCheck = checks.find(({ result }) => result === 'not-measured');
+      if (openCheck !== undefined && context.elapsed_s < BOUNDS_TIMEOUT_S) {
+        const changes = boundsTests.flatMap(({ change }) => change ?? []);
+        return changes.length > 0 ? { do: 'change', changes } : { do: 'wait', why: openCheck.says };
+      }
+      if (findReasonForNoShare(context.operation.plan, context.app) === undefined) {
+        const shareDecision = decideScaleTest(observations, context);
+        if (shareDecision.do !== 'done') return shareDecision;
+        checks.push(...(shareDecision.data?.checks ?? []));
+      }
+      return {
+        do: 'done',
+        outcome: 'done',
+        detail: formatDrillStepChecks(checks) || 'no service has scaling bounds',
+        data: { checks },
+      };
+    },
+    perform: (action, context) =>
+      'bounds' in action ? repeatBounds(action, context) : setStandbyCapacity(action, context, definition.id),
+  };
 
 /** Returns a service's share: at least one task, and never more than a promote starts. */
 export function computeCapacityShare({ active }: Pick<ServiceConfig, 'active'>, percent: number): CapacityConfig {
@@ -53,7 +76,8 @@ export function decideScaleTest(
       ? [createCapacityChange(service, observed.value, raisedCapacity)]
       : [];
   });
-  if (changes.length > 0 && (state?.acts ?? []).length === 0) return { do: 'change', changes };
+  if (changes.length > 0 && !state?.acts.some(({ act }) => act.kind === 'set-capacity'))
+    return { do: 'change', changes };
   const startingServices = testedServices.filter(
     ({ observed, share }) => observed.known && !isServiceUp(observed.value, share.desired),
   );

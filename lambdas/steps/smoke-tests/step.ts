@@ -1,3 +1,4 @@
+import { FUNCTION_NOT_READY_ERRORS } from '../../../core/aws/function-states.ts';
 import {
   createFailedCheck,
   createPassedCheck,
@@ -12,7 +13,7 @@ import { formatMilliseconds } from '../../../core/base/units.ts';
 import { smokeTests as definition } from '../../../core/steps/smoke-tests/definition.ts';
 import { invokeTeamFunction } from '../../aws/team-function.ts';
 import { getClientOptions } from '../../base/client-options.ts';
-import { tryCall } from '../../base/errors.ts';
+import { toFailureCause, tryCall } from '../../base/errors.ts';
 import type { Step, StepContext } from '../../engine/runner/step.ts';
 import { resolveStandbyAddress, sendToStandby } from '../probe-standby.ts';
 
@@ -67,6 +68,8 @@ async function runSmokeTest(
     const result = await tryCall(
       invokeTeamFunction(app.standby, clientOptions, test.function, { drill: operation.id }),
     );
+    if (!result.ok && FUNCTION_NOT_READY_ERRORS.includes(toFailureCause(result.failure).code))
+      return createUnmeasuredCheck(name, `Lambda is waking ${test.function}: rehearse again in a few minutes`);
     return result.ok ? evaluateSmokeTest(test, result.value) : createFailedCheck(name, result.failure.text);
   }
   if (!address.known) return createUnmeasuredCheck(name, address.why);

@@ -65,7 +65,7 @@ export const switchWorkers: Step<
     );
   },
   perform: async (action, context) => {
-    if ('capacity' in action) return setStandbyCapacity(action, context);
+    if ('capacity' in action) return setStandbyCapacity(action, context, definition.id);
     const worker = context.app.workers.find((candidate) => candidate.name === action.worker);
     if (worker === undefined) throw new Error(`muster.yaml no longer has the worker ${action.worker}`);
     const { from, to } = context.operation.plan;

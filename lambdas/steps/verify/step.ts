@@ -121,7 +121,7 @@ export const verify: Step<VerifyObservation, CapacityAction, VerifyData> = {
     ...listWriterMovedEvents(goal, context),
   ],
   decide: decideVerification,
-  perform: setStandbyCapacity,
+  perform: (action, context) => setStandbyCapacity(action, context, definition.id),
 };
 
 export function decideVerification(
@@ -202,7 +202,7 @@ function evaluateCapacity(
       observation.value,
       target,
       operation.steps.get('verify'),
-      scaleInCause,
+      { scaleInCause, notes: operation.notes },
     );
     if (change !== undefined && canBeCappedByBounds !== true) evaluation.changes.push(change);
     if (boundsProblem !== undefined) evaluation.bounds.push(boundsProblem);

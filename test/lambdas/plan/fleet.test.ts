@@ -53,7 +53,8 @@ test('the lag of each is found under both sets of dimensions', async () => {
   const client = getBatchedAuroraReader('us-west-2', REACH, new Map());
   const lags = await Promise.all(ids(3).map((id) => client.readLag(id, NOW_MS)));
   expect(lags.map((one) => (one.known ? one.value.lag_ms : one.why))).toEqual([120, 340, expect.any(String)]);
-  expect(calls).toHaveLength(1);
+  // Six searches need two calls.
+  expect(calls).toHaveLength(2);
 });
 
 test('services are read ten at a time for each cluster, and a missing one hides no other', async () => {

@@ -1,5 +1,8 @@
-import { expect, test } from 'vitest';
-import { parseOwnFunctionAnswer } from '../../../lambdas/steps/own/call.ts';
+import { expect, onTestFinished, test, vi } from 'vitest';
+import type { OwnStepEvent } from '../../../core/aws/changes.ts';
+import { callOwnFunction, parseOwnFunctionAnswer } from '../../../lambdas/steps/own/call.ts';
+import { shop } from '../../core/fixture.ts';
+import { fakeAws, no } from '../aws.ts';
 
 test.each([
   ['{"status":"done"}', 'done', 'pods is done'],
@@ -22,4 +25,14 @@ test('an exception fails, whatever it contains', () => {
     status: 'failed',
     description: 'pods threw: Task timed out',
   });
+});
+
+test.each([
+  ['CodeArtifactUserPendingException', 'again'],
+  ['SnapStartNotReadyException', 'again'],
+  ['CodeArtifactUserFailedException', 'failed'],
+])('Lambda’s refusal %s counts as %s', async (code, status) => {
+  onTestFinished(() => void vi.restoreAllMocks());
+  fakeAws({ Invoke: no(code) });
+  expect(await callOwnFunction(shop(), 'pods', { to: 'us-west-2' } as OwnStepEvent)).toMatchObject({ status });
 });

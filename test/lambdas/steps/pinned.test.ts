@@ -378,6 +378,7 @@ describe('the state machine', () => {
         MaxAttempts: 5,
       },
       { ErrorEquals: ['States.Timeout', 'Sandbox.Timedout'], IntervalSeconds: 1, BackoffRate: 2, MaxAttempts: 1 },
+      expect.objectContaining({ IntervalSeconds: 1, BackoffRate: 2, MaxDelaySeconds: 10, MaxAttempts: 15 }),
       { ErrorEquals: ['States.ALL'], IntervalSeconds: 1, BackoffRate: 2, MaxDelaySeconds: 10, MaxAttempts: 2 },
     ]);
   });

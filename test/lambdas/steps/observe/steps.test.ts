@@ -39,14 +39,14 @@ describe('the standby’s capacity', () => {
   });
   test('is set in the standby, by the service’s own names', async () => {
     const calls = fakeAws({ RegisterScalableTarget: {}, UpdateService: {} });
-    await setStandbyCapacity(SET, looking('scale-out', 100).context);
+    await setStandbyCapacity(SET, looking('scale-out', 100).context, 'scale-out');
     expect(namesOf(calls)).toEqual(['us-west-2 RegisterScalableTarget', 'us-west-2 UpdateService']);
   });
   test('of a service that muster.yaml no longer has is not set, and the step fails', async () => {
     const calls = fakeAws();
-    await expect(setStandbyCapacity({ ...SET, service: 'gone' }, looking('scale-out', 100).context)).rejects.toThrow(
-      'gone',
-    );
+    await expect(
+      setStandbyCapacity({ ...SET, service: 'gone' }, looking('scale-out', 100).context, 'scale-out'),
+    ).rejects.toThrow('gone');
     expect(calls).toEqual([]);
   });
 });
