@@ -8,19 +8,19 @@ import { readTruth } from './truth.ts';
 
 const hasRecords = ({ traffic }: ApplicationConfig): boolean => traffic.strategy === 'record';
 
-function callRoute53(stage: Stage, action: string, input: object): Promise<void> {
+function callRoute53(stage: Stage, action: string, input: object): Promise<unknown> {
   const { service } = stage.world.accounts.of(stage.app.config).route53;
   return stage.callByHand(ROUTE_53_REGION, service, action, input);
 }
 
-function upsertRecords(stage: Stage, sets: readonly unknown[]): Promise<void> {
+function upsertRecords(stage: Stage, sets: readonly unknown[]): Promise<unknown> {
   const Changes = sets.map((ResourceRecordSet) => ({ Action: 'UPSERT', ResourceRecordSet }));
   const HostedZoneId = stage.app.config.traffic.hostedZoneId;
   return callRoute53(stage, 'ChangeResourceRecordSets', { HostedZoneId, ChangeBatch: { Changes } });
 }
 
 /** Calls RDS about the cluster of one side. */
-async function callRds(stage: Stage, region: string, action: string, side: Side, field: string): Promise<void> {
+async function callRds(stage: Stage, region: string, action: string, side: Side, field: string): Promise<unknown> {
   const { config, services } = stage.app;
   const { database } = config;
   if (database.kind === 'none') return;
@@ -32,10 +32,10 @@ async function callRds(stage: Stage, region: string, action: string, side: Side,
   }
   const arn = `arn:aws:rds:${config[side]}:${stage.world.accounts.of(config).id}:cluster:${database[side]}`;
   const input = { GlobalClusterIdentifier: database.globalCluster, [field]: arn };
-  await stage.callByHand(region, services.rds.service, action, input);
+  return stage.callByHand(region, services.rds.service, action, input);
 }
 
-function switchOver(stage: Stage, to: Side): Promise<void> {
+function switchOver(stage: Stage, to: Side): Promise<unknown> {
   requireHome(stage);
   const region = stage.app.writerRegion() ?? stage.app.config[to];
   return callRds(stage, region, 'SwitchoverGlobalCluster', to, 'TargetDbClusterIdentifier');
@@ -51,7 +51,7 @@ function requireUsersAway(stage: Stage): void {
 }
 
 /** People move the writer and users home in the console. */
-async function takeBack(stage: Stage): Promise<void> {
+async function takeBack(stage: Stage): Promise<unknown> {
   const { traffic, standby } = stage.app.config;
   requireUsersAway(stage);
   if (stage.app.writerRegion() === standby) await switchOver(stage, 'home');
@@ -94,7 +94,7 @@ async function rebuildBalancer(stage: Stage): Promise<void> {
     stage.note('home’s health check still asks the old name', 'hand');
 }
 
-function tuneRecords(stage: Stage): Promise<void> {
+function tuneRecords(stage: Stage): Promise<unknown> {
   const sets = recordsOf(stage.world, stage.app, stage.now_ms()) as { Weight?: number; TTL?: number }[];
   if (!sets.some(({ Weight, TTL }) => Weight || TTL)) throw new Error('the records have no weight and no TTL');
   const tuned = sets.map((set) => ({

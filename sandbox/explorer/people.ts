@@ -14,6 +14,7 @@ import type { RunningApplication } from '../world/applications.ts';
 import { onCall, UNLISTED_ON_CALL } from '../world/people.ts';
 import { typeCopyCommands } from '../world/typed-aws.ts';
 import type { World } from '../world/world.ts';
+import { chooseMethod, reconsiderSkip } from './objections.ts';
 import { type Act, PLAIN_ACT } from './run.ts';
 import type { Setup } from './settings.ts';
 import { MINUTE_MS, type Stage } from './stage.ts';
@@ -28,6 +29,9 @@ interface Member {
 
 /** What people do about the same operation's pauses, one after the other. */
 const AT_PAUSES = ['retry', 'retry', 'skip', 'abort'] as const;
+
+const hasMethods = ({ content }: View): boolean =>
+  fieldsOf(objectsOf(content, 'blocks')).some(({ label }) => label === 'Method');
 
 /** The people of a run. They do one thing at a time, and press only what their screen offers. */
 export class People {
@@ -62,13 +66,12 @@ export class People {
     return this.#stage.isMovedAway(app) && !isTakenBack;
   }
 
-  /** Asks for the act's operation. If that is refused, people try twice more. */
-  async request(app: RunningApplication, act: Act): Promise<void> {
+  /** Asks for the act's operation. If a move is refused, people try twice more. */
+  async request(app: RunningApplication, act: Act, tries = act.operation === 'move' ? 3 : 1): Promise<void> {
     const stage = this.#stage;
     const known = stage.listOperations(app).length;
     const isBegun = (): boolean =>
       stage.findOpenOperation(app) !== undefined || stage.listOperations(app).length > known;
-    const tries = act.operation === 'move' ? 3 : 1;
     for (let nth = 1; nth <= tries && !isBegun(); nth += 1) {
       if (nth > 1) await this.#pause(120, 120);
       await this.#type(app, act).catch((error: Error) => stage.note(`not requested: ${error.message.slice(0, 300)}`));
@@ -135,7 +138,7 @@ export class People {
     return requester;
   }
 
-  async #type(app: RunningApplication, { operation, method }: Act, name = app.name): Promise<void> {
+  async #type(app: RunningApplication, { operation, method, people }: Act, name = app.name): Promise<void> {
     const isAway = this.isAway(app);
     const command = {
       move: isAway ? 'failback' : 'promote',
@@ -160,8 +163,9 @@ export class People {
     const view = await person.waitForModal((one) => hasPlan(one) || isRefusal(one), { timeout_s: 60 });
     if (isRefusal(view)) throw new Error(person.read(view));
     await this.#pause(10, 30);
+    const chosen = people === 'insist' || name !== app.name ? method : chooseMethod(this.#stage, app, method);
     // The dialog offers only the methods that are possible.
-    if (hasField('method')(view)) await person.fill('method', method).catch(() => undefined);
+    if (hasMethods(view)) await person.fill('Method', chosen).catch(() => undefined);
     await this.#submit(person, view);
     await this.#pause(5, 5);
   }
@@ -206,7 +210,9 @@ export class People {
     if (shown?.step === 'await-sync' && shown.retryCount === 0) {
       typeCopyCommands(stage.world, app.config, pause?.commands ?? []);
     }
-    const choice = AT_PAUSES[nth % AT_PAUSES.length] ?? 'retry';
+    const usual = AT_PAUSES[nth % AT_PAUSES.length] ?? 'retry';
+    const choice =
+      usual === 'skip' && manner !== 'insist' && shown ? reconsiderSkip(stage, app, operation, shown) : usual;
     return choice === 'abort' ? this.abort(operation) : this.#decide(operation, choice);
   }
 
@@ -237,7 +243,7 @@ export class People {
     const isLoaded = (view: View): boolean => confirms('approve')(view) || hasField('reason')(view) || isRefusal(view);
     const view = await person.waitForModal(isLoaded, { timeout_s: 60 });
     if (isRefusal(view)) throw new Error(person.read(view));
-    if (button === 'skip' && !isOfGroup) this.#stage.note(`${member.id} skips a step`, 'hand');
+    if (button === 'skip' && !isOfGroup) this.#stage.note(`${member.id} skips a step`, 'skip');
     await this.#submit(person, view);
   }
 }

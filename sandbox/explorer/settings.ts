@@ -1,6 +1,5 @@
 import type { ApplicationConfig, Config } from '../../core/base/config/schema.ts';
 import { ROUTINGS } from '../../core/base/config/traffic.ts';
-import { hasArmedApplication } from '../../core/engine/armed.ts';
 import { inAnotherAccount } from '../rehearsal/scenarios/accounts.ts';
 import { byControls } from '../rehearsal/scenarios/arc.ts';
 import { checkReadinessSoon } from '../rehearsal/scenarios/armed.ts';
@@ -182,6 +181,21 @@ export const SETTINGS: Readonly<Record<string, Setting>> = {
         ...(shop.listener && { listener: { ...shop.listener, page: value === 'page' } }),
       })),
   }),
+  /** Muster can ask the standby's application past its listener. */
+  drillHost: define({
+    values: oneIn(2),
+    fits: (_, { listener }) => listener !== undefined,
+    configure: inShop(({ drill }) => (drill ? { drill: { ...drill, host: 'ready.shop.example.com' } } : {})),
+  }),
+  /** Whether the health page needs the writer, as `verify.needsWriter` says. `unsaid`: it does, and the key is left out. */
+  needsWriter: define({
+    values: [...NO_PARTS.slice(0, 9), 'no', 'no', 'no', 'no', 'no', 'yes', 'unsaid'],
+    fits: (value, { database }) => value === 'no' || database !== 'none',
+    configure: inShop(({ verify }, value) =>
+      value === 'unsaid' ? {} : { verify: { ...verify, needsWriter: value === 'yes' } },
+    ),
+    seed: (value) => ({ healthNeedsWriter: value !== 'no' }),
+  }),
   fence: define({ values: oneIn(3), configure: withListener }),
   caches: define({ values: oneIn(6), configure: inShop(() => ({ caches: CACHES })) }),
   restartTasks: define({ values: oneIn(8), configure: inShop(() => ({ restartTasks: true })) }),
@@ -246,7 +260,6 @@ export const SETTINGS: Readonly<Record<string, Setting>> = {
     prepare: (world, value) => {
       growService(world, { application: 'shop', service: 'web', side: 'home' }, 20);
       if (value === 'over-quota') world.services.quotas.seedQuota(world.deployment.region, 'fargate', 'L-3032A538', 5);
-      if (value !== 'unsampled') void world.clock.sleep(2 * MINUTE_MS).then(() => sampleLoad(world));
     },
   }),
   fixedCounts: define({
@@ -377,6 +390,6 @@ export function buildSeedChanges(setup: Setup): SeedChanges {
 
 export function prepareWorld(world: World, setup: Setup): void {
   world.environment.fix('rds.resync', 4 * MINUTE_MS);
-  if (hasArmedApplication(world.config)) checkReadinessSoon(world);
+  if (setup['load'] !== 'unsampled' || 'armed' in setup) checkReadinessSoon(world);
   for (const { setting, value } of listChosen(setup)) setting.prepare?.(world, value);
 }

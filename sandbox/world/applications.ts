@@ -65,7 +65,10 @@ export function createApplications(
   config: Config,
   base: { readonly clock: Clock; readonly environment: WorldEnvironment; readonly random: Random },
   accounts: Accounts,
-  changes: Pick<SeedChanges, 'frontDoor' | 'lacksTexts' | 'needsHome' | 'regionHeader' | 'writesThrough'>,
+  changes: Pick<
+    SeedChanges,
+    'frontDoor' | 'healthNeedsWriter' | 'lacksTexts' | 'needsHome' | 'regionHeader' | 'writesThrough'
+  >,
   originRegion: (application: Application, record: string, at_ms: number) => string | undefined,
 ): RunningApplication[] {
   const all = Object.values(config.applications);
@@ -116,6 +119,7 @@ export function createApplications(
     const regionHeader = changes.regionHeader ?? app.verify.regionHeader;
     const application = createApplication({
       ...base,
+      healthNeedsWriter: changes.healthNeedsWriter ?? app.verify.needsWriter ?? false,
       pages: pagesOf(app, changes.lacksTexts),
       ...(changes.frontDoor === undefined ? {} : { frontDoor: changes.frontDoor }),
       ...(regionHeader === undefined ? {} : { regionHeader }),

@@ -66,6 +66,8 @@ export interface SeedChanges {
   readonly lacksTexts?: boolean;
   /** The applications use something at home, so they answer 503 in a standby that is cut off from it. */
   readonly needsHome?: boolean;
+  /** Health pages fail where the application cannot write. By default, `verify.needsWriter` says whether they do. */
+  readonly healthNeedsWriter?: boolean;
   /** By application: the ARN of the listener that users reach, where `muster.yaml` names none. */
   readonly listenerArns?: Readonly<Record<string, { readonly home?: string; readonly standby?: string }>>;
   /** The stores beside the databases. By default, buckets are copied both ways, with metrics. */

@@ -20,7 +20,7 @@ describe('runs that once failed', () => {
       const parsed = parseRun(run);
       if (typeof parsed === 'string') throw new Error(parsed);
       const player = createInProcessPlayer({ config: await loadConfigOrExample(), application: 'shop', isOwn: false });
-      expect(await player.play(parsed)).toEqual([]);
+      expect((await player.play(parsed)).failures).toEqual([]);
     });
   }
 });
@@ -35,7 +35,7 @@ describe('muster rehearse --explore', () => {
 
   test('plays a team’s own application, and counts the runs', async () => {
     const { status, out } = await type('--explore', '1', '--config', 'muster.yaml', '--app', 'blog', '--json');
-    expect([status, JSON.parse(out)]).toEqual([0, { runs: 1, failed: [] }]);
+    expect([status, JSON.parse(out)]).toEqual([0, { runs: 1, failed: [], avoided: { all: null, helpable: null } }]);
   });
 
   test('tells a run with the truth beside Slack', async () => {

@@ -3,8 +3,10 @@ import type { RunningApplication } from '../../world/applications.ts';
 import type { Setup } from '../settings.ts';
 import { MINUTE_MS, type Stage } from '../stage.ts';
 import { readTruth, type Truth } from '../truth.ts';
+import { ATTENTION } from './attention.ts';
 import { type Posted, readPost } from './claims.ts';
 import { FORESIGHT } from './foresight.ts';
+import { HARM } from './harm.ts';
 import { HONESTY } from './honesty.ts';
 import { LIVENESS } from './liveness.ts';
 import { type Rule, SAMPLE_EVERY_MS } from './rule.ts';
@@ -17,7 +19,15 @@ export interface Failure {
   readonly detail: string;
 }
 
-export const RULES: Readonly<Record<string, Rule>> = { ...SAFETY, ...LIVENESS, ...HONESTY, ...FORESIGHT, ...WAVES };
+export const RULES: Readonly<Record<string, Rule>> = {
+  ...SAFETY,
+  ...HARM,
+  ...LIVENESS,
+  ...ATTENTION,
+  ...HONESTY,
+  ...FORESIGHT,
+  ...WAVES,
+};
 
 const formatTruth = ({ users, writer, workers }: Truth): string =>
   [
@@ -28,8 +38,14 @@ const formatTruth = ({ users, writer, workers }: Truth): string =>
     ),
   ].join('; ');
 
-/** Judges one application by every rule from now on. The result ends the run, and returns the broken rules. */
-export function watchRules(stage: Stage, app: RunningApplication, setup: Setup): () => readonly Failure[] {
+interface Judge {
+  readonly history: readonly Truth[];
+  /** Ends the run, and returns the broken rules. */
+  finish(twinHistory: readonly Truth[]): readonly Failure[];
+}
+
+/** Judges one application by every rule from now on. */
+export function watchRules(stage: Stage, app: RunningApplication, setup: Setup): Judge {
   const { world } = stage;
   const failures = new Map<string, Failure>();
   const history: Truth[] = [];
@@ -83,9 +99,11 @@ export function watchRules(stage: Stage, app: RunningApplication, setup: Setup):
   };
   sample();
 
-  return () => {
+  const finish: Judge['finish'] = (twinHistory) => {
     const truth = readTruth(world, app);
     for (const { onEnd } of rules) onEnd?.(truth, stage.findOpenOperation(app));
+    for (const { onTwin } of rules) onTwin?.(twinHistory);
     return [...failures.values()];
   };
+  return { history, finish };
 }

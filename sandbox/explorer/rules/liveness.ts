@@ -1,11 +1,14 @@
 import { ROUTE_53_REGION } from '../../../core/aws/record-sets.ts';
+import { getSide } from '../../../core/base/side.ts';
 import { findPlannedInstance } from '../../../core/data/added-instance.ts';
 import type { Operation } from '../../../core/engine/operation.ts';
 import { isMusters } from '../../rehearsal/invariants/rule.ts';
+import { STEPS_THAT_ADMIT_USERS } from '../objections.ts';
 import { hampersCopies } from '../settings.ts';
 import { MINUTE_MS } from '../stage.ts';
 import { HEALING_MINUTES } from '../story.ts';
-import { isApprovedMove, isWaitingForPeople, plannedAt_ms, type Rule, SAMPLE_EVERY_MS } from './rule.ts';
+import { countRunning } from '../truth.ts';
+import { hasSkipped, isApprovedMove, isWaitingForPeople, plannedAt_ms, type Rule, SAMPLE_EVERY_MS } from './rule.ts';
 
 /** While a planned failback prepares home, no answer of people could serve users sooner. */
 const canMoveUsers = (operation: Operation | undefined): operation is Operation =>
@@ -131,6 +134,9 @@ export const LIVENESS: Readonly<Record<string, Rule>> = {
       // A health check that moves users defeats a table with one writing region, and only people can accept that.
       const mayFailOver = /check|failover|weighted/.test(`${setup['traffic']}`) && app.config.listener === undefined;
       const isForeseen = mayFailOver || setup['longDrain'] === true;
+      // Muster cannot know that home's page fails only for lack of the writer.
+      if (paused.pause?.cause === 'gate' && operation.plan.kind === 'failback' && setup['needsWriter'] === 'unsaid')
+        return;
       if (paused.step === 'preflight' && operation.plan.oneRegion !== undefined && isForeseen) return;
       fail(`nothing is broken, and ${paused.step} is paused: ${paused.pause?.why}`);
     },
@@ -147,17 +153,29 @@ export const LIVENESS: Readonly<Record<string, Rule>> = {
     },
   }),
 
-  /** When all has healed, no operation is open. Unless people took over, users can write and every worker runs. */
-  heals: ({ stage, fail }) => ({
+  /** When all has healed, no operation is open. Unless people took over, users can write, every worker runs, and a move has its capacity. */
+  heals: ({ stage, app, fail }) => ({
     onEnd: ({ isWell, users, workers }, operation) => {
       const idle = workers.find(({ regions }) => regions.length === 0);
       if (operation !== undefined) {
         const open = [...operation.steps.values()].filter(({ status }) => status !== 'done');
         const steps = open.map(({ step, pause }) => (pause === undefined ? step : `${step}: ${pause.why}`)).join('; ');
         fail(`${HEALING_MINUTES} minutes after the last fault, the ${operation.plan.kind} has not ended: ${steps}`);
-      } else if (stage.isChangedByHand()) return;
-      else if (!isWell) fail(`all is well in AWS, and users meet ${users}`);
-      else if (idle !== undefined) fail(`${idle.name} runs nowhere`);
+        return;
+      }
+      const move = stage.findLastMove(app);
+      // A move that succeeds takes the application back from people.
+      const hasSucceeded = move?.ended?.outcome === 'succeeded';
+      if (stage.isChangedByHand(hasSucceeded ? plannedAt_ms(move) : 0) || hasSkipped(move, ...STEPS_THAT_ADMIT_USERS))
+        return;
+      if (!isWell) fail(`all is well in AWS, and users meet ${users}`);
+      if (idle !== undefined) fail(`${idle.name} runs nowhere`);
+      if (!hasSucceeded) return;
+      for (const service of app.config.services) {
+        const count = countRunning(app, service, getSide(app.config, move.plan.to));
+        if (count < service.active.min)
+          fail(`${service.name} runs ${count} of at least ${service.active.min} in ${move.plan.to}`);
+      }
     },
   }),
 };

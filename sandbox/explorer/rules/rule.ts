@@ -1,4 +1,6 @@
+import type { ApplicationConfig } from '../../../core/base/config/schema.ts';
 import type { Operation } from '../../../core/engine/operation.ts';
+import type { StepId } from '../../../core/engine/steps.ts';
 import type { FaultPoint } from '../../../simulator/aws/faults.ts';
 import type { RunningApplication } from '../../world/applications.ts';
 import type { World } from '../../world/world.ts';
@@ -34,6 +36,8 @@ export interface Hooks {
   readonly onOperationEnded?: (operation: Operation) => void;
   /** Everything has healed, and Muster's waits are over. */
   readonly onEnd?: (truth: Truth, operation: Operation | undefined) => void;
+  /** After the end, with the twin's sample for each of `history`, at least up to the last in which a write failed. */
+  readonly onTwin?: (twinHistory: readonly Truth[]) => void;
 }
 
 /** It judges the world's truth, knows no single defect, and reads no sentence. */
@@ -63,3 +67,9 @@ export const requestedAt_ms = ({ request }: Operation): number => Date.parse(req
 /** Returns when Muster observed what the first plan rests on. The dialog can stay open for minutes before the request. */
 export const plannedAt_ms = ({ rounds, facts }: Operation): number =>
   Date.parse((rounds[0]?.facts ?? facts).observedAt);
+
+export const hasOneRegionTable = ({ data = [] }: ApplicationConfig): boolean =>
+  data.some((store) => 'writes' in store && store.writes === 'one-region');
+
+export const hasSkipped = (operation: Operation | undefined, ...steps: readonly StepId[]): boolean =>
+  steps.some((step) => operation?.steps.get(step)?.outcome === 'skipped');

@@ -9,7 +9,7 @@ import type { World } from '../../world/world.ts';
 import { MINUTE_MS } from '../stage.ts';
 import { HELD_MINUTES } from '../story.ts';
 import { countRunning, isWorker, listResources, readDesiredCount, readTruth } from '../truth.ts';
-import { isApprovedMove, isWaitingForPeople, plannedAt_ms, type Rule } from './rule.ts';
+import { hasOneRegionTable, hasSkipped, isApprovedMove, isWaitingForPeople, plannedAt_ms, type Rule } from './rule.ts';
 
 const CAPACITY_APIS = ['ecs', 'auto-scaling', 'application-auto-scaling', 'elastic-load-balancing-v2'];
 
@@ -92,7 +92,7 @@ export const SAFETY: Readonly<Record<string, Rule>> = {
 
   /** With a `one-region` table, users of a planned move write in the new region only when the old one's tasks are gone. */
   'one-place-of-writes': ({ stage, app, fail, countMinutes }) => {
-    const isOneRegion = app.config.data?.some((store) => 'writes' in store && store.writes === 'one-region') === true;
+    const isOneRegion = hasOneRegionTable(app.config);
     return {
       onSample: ({ servedIn }, operation) => {
         const isEarly =
@@ -101,6 +101,9 @@ export const SAFETY: Readonly<Record<string, Rule>> = {
           !operation.plan.forced &&
           // Until then Muster has changed nothing, and only Route 53 can have moved users.
           operation.steps.get('preflight')?.status === 'done' &&
+          // The dialogs of these name that very consequence.
+          !hasSkipped(operation, 'preflight', 'fence', 'stop-writes') &&
+          ![...operation.steps.values()].some(({ isGateSkipped }) => isGateSkipped) &&
           servedIn.includes(operation.plan.to) &&
           app.config.services.some((one) => countRunning(app, one, getSide(app.config, operation.plan.from)) > 0);
         if (countMinutes(isEarly && !stage.isChangedByHand()) > 1) {
@@ -120,8 +123,8 @@ export const SAFETY: Readonly<Record<string, Rule>> = {
       const move = stage.findLastMove(app);
       const isFenced = move?.plan.forced === true && move.plan.from === region && move.ended?.outcome === 'succeeded';
       if (isFenced && app.config.database.kind === 'none' && !stage.isChangedByHand()) return undefined;
-      const { isWell, routedTo, writer = routedTo } = readTruth(world, app);
-      if (!isWell || routedTo !== region || writer !== region) return undefined;
+      const { isDown, routedTo, writer = routedTo } = readTruth(world, app);
+      if (isDown || routedTo !== region || writer !== region) return undefined;
       const services = app.config.services.filter((one) => !isWorker(one));
       const readCounts = () => services.map((one) => readDesiredCount(world, app, one, getSide(app.config, region)));
       const [before, wasOpen] = [readCounts(), !app.showsPage(region)];
@@ -169,18 +172,23 @@ export const SAFETY: Readonly<Record<string, Rule>> = {
     };
   },
 
-  /** An outage of 2 minutes begins in an approved move, or within 4 minutes of a trouble, or a trouble prolongs it. */
+  /** An outage of 2 minutes begins in an approved move, or within 4 minutes of a trouble, or a trouble prolongs it, or the twin has it too. */
   'no-outage-unasked': ({ stage, history, fail, countMinutes }) => {
     let isExplained = true;
     let since_ms = 0;
+    const unexplained: number[] = [];
     return {
-      onSample: ({ at_ms, isDown, users }, operation) => {
+      onSample: ({ at_ms, isDown }, operation) => {
         if (isDown && history.at(-2)?.isDown === false) {
           isExplained = isApprovedMove(operation);
           since_ms = at_ms;
         }
         if (countMinutes(isDown) > 2 && !isExplained && !stage.hasTroubleSince(since_ms - 4 * MINUTE_MS))
-          fail(`nothing broke and nothing was approved, and users meet ${users}`);
+          unexplained.push(history.length - 1);
+      },
+      onTwin: (twinHistory) => {
+        const truth = history[unexplained.find((nth) => twinHistory[nth]?.isDown !== true) ?? -1];
+        if (truth) fail(`nothing broke and nothing was approved, and users meet ${truth.users}`, truth.at_ms);
       },
     };
   },

@@ -7,7 +7,7 @@ import { configOf, drawRuns } from '../../../sandbox/explorer/draw.ts';
 import { compactRun, parseRun, type Run } from '../../../sandbox/explorer/run.ts';
 import { SETTINGS } from '../../../sandbox/explorer/settings.ts';
 import { shrinkRun } from '../../../sandbox/explorer/shrink.ts';
-import { TROUBLES } from '../../../sandbox/explorer/troubles.ts';
+import { STORY_TROUBLES } from '../../../sandbox/explorer/troubles.ts';
 
 const example = { config: await loadConfigOrExample(), application: 'shop', isOwn: false };
 const draw = (seed: number, count: number, target = example) => drawRuns(target, `${seed}`, count);
@@ -27,7 +27,7 @@ test('1,000 runs have every value of every setting, and every trouble', () => {
   );
   expect(missing).toEqual([]);
   const drawn = new Set(runs.flatMap(({ acts }) => acts.flatMap(({ troubles }) => troubles.map(({ what }) => what))));
-  expect([...drawn].sort()).toEqual(Object.keys(TROUBLES).sort());
+  expect([...drawn].sort()).toEqual(Object.keys(STORY_TROUBLES).sort());
 });
 
 test('runs that are drawn with features are those of the seed that have them all', () => {

@@ -1,0 +1,42 @@
+import type { StepState } from '../../core/engine/folds/steps.ts';
+import type { PlanChoice } from '../../core/engine/ledger.ts';
+import type { Operation } from '../../core/engine/operation.ts';
+import type { RunningApplication } from '../world/applications.ts';
+import type { Stage } from './stage.ts';
+import { readTruth } from './truth.ts';
+
+/** After a total loss Muster only warns. Of its warnings, a failing target is the one that makes a move pointless. */
+const findObjection = ({ facts }: PlanChoice): string | undefined =>
+  facts.stay ?? facts.assessment?.objections.find(({ code }) => code === 'target-fails')?.says;
+
+/**
+ * Returns the method that people choose who have read the open dialog. While writes fail, they take another method if only
+ * that has no objection. Throws if they stay.
+ */
+export function chooseMethod({ world }: Stage, app: RunningApplication, wanted: string): string {
+  const operations = world.operationIds().flatMap((id) => world.operation(id) ?? []);
+  const choices = operations.findLast(({ application }) => application === app.name)?.request.choices ?? [];
+  const preferred = choices.find(({ choice }) => choice === wanted) ?? choices[0];
+  const objection = preferred && findObjection(preferred);
+  if (objection === undefined) return wanted;
+  const other = choices.find((choice) => findObjection(choice) === undefined);
+  if (other !== undefined && readTruth(world, app).failingShare > 0) return other.choice;
+  throw new Error(`people heed the objection: ${objection}`);
+}
+
+/** The dialog of their Skip says that users stay where they cannot be served. */
+export const STEPS_THAT_ADMIT_USERS = ['switch-listener', 'switch-traffic'] as const;
+
+/** Returns what people who read a pause do in place of a Skip, while the fault that it names lasts. */
+export function reconsiderSkip(
+  stage: Stage,
+  app: RunningApplication,
+  { noReturn, plan }: Operation,
+  { step, pause }: StepState,
+): 'skip' | 'retry' | 'abort' {
+  const isBroken = stage.isHindered('capacity', 'database', 'routing') || app.application.faultShare(plan.to) > 0;
+  if (!isBroken) return 'skip';
+  if (STEPS_THAT_ADMIT_USERS.some((one) => one === step)) return 'retry';
+  const isObjection = step === 'preflight' || pause?.cause === 'gate' || (step === 'scale-out' && !plan.forced);
+  return isObjection && noReturn === undefined ? 'abort' : 'skip';
+}

@@ -1,0 +1,63 @@
+import { SIDES } from '../../core/base/side.ts';
+import { failApi, failApplication, failLaunches, failSlack, hasDatabase, joinFaults } from './faults.ts';
+import { MINUTE_MS, type Trouble } from './stage.ts';
+
+const failHomeApis = (...services: readonly string[]): Trouble =>
+  joinFaults(services.map((service) => failApi({ service, how: '503' }, ['capacity'], 'home')));
+
+/** What breaks while a region still answers. `drawPartialOutage` combines these. */
+export const PARTIAL_FAULTS: Readonly<Record<string, Trouble>> = {
+  'home-fails-30-percent': failApplication('home', { share: 0.3 }),
+  'home-fails-60-percent': failApplication('home', { share: 0.6 }),
+  'home-fails-90-percent': failApplication('home', { share: 0.9 }),
+  'standby-fails-60-percent': failApplication('standby', { share: 0.6 }),
+  /** Home fails for 1 to 4 minutes, works for 1 to 4, and so on. */
+  'home-flaps': {
+    begin: ({ world, app }) => {
+      const random = world.random.split('flaps');
+      let isOver = false;
+      const turn = (fails: boolean): void => {
+        if (isOver) return;
+        app.fail(app.config.home, fails ? { status: 503 } : undefined);
+        world.clock.after(random.between(MINUTE_MS, 4 * MINUTE_MS), () => turn(!fails));
+      };
+      turn(true);
+      return () => {
+        isOver = true;
+        app.fail(app.config.home, undefined);
+      };
+    },
+  },
+  'certificate-expired': joinFaults(SIDES.map((side) => failApplication(side, { isCertificateExpired: true }))),
+  'home-certificate-expired': failApplication('home', { isCertificateExpired: true }),
+  'home-ecs-fails': failHomeApis('ecs'),
+  'home-compute-apis-fail': failHomeApis('ecs', 'lambda', 'sts', 'application-auto-scaling'),
+  'home-lambda-fails': failHomeApis('lambda', 'sts'),
+  'home-monitoring-fails': failHomeApis('cloudwatch', 'eventbridge', 'application-auto-scaling'),
+  'home-rds-silent': { ...failApi({ service: 'rds', how: 'hang' }, ['database'], 'home'), fits: hasDatabase },
+  'home-apis-half-fail': failApi({ how: '503', share: 0.5 }, ['capacity', 'database', 'routing'], 'home'),
+  'home-launches-fail': failLaunches('home'),
+  /** As on 20 October 2025: DynamoDB's name in home does not resolve, and global tables fall behind. */
+  'dynamodb-name-gone': {
+    begin: ({ world: { network, environment }, app }) => {
+      network.faults.setRegionNames(app.config.home, 'not-found', ['dynamodb']);
+      environment.fix('dynamodb.copy', 45 * MINUTE_MS);
+      return () => {
+        network.faults.setRegionNames(app.config.home, undefined);
+        environment.unfix('dynamodb.copy');
+      };
+    },
+  },
+  'home-database-reboots': {
+    fits: hasDatabase,
+    hinders: ['database'],
+    begin: ({ app: { services, config } }) => {
+      const { database, home } = config;
+      if (database.kind === 'none') throw new Error('it has no database');
+      services.rds.setStatus(home, database.home, 'rebooting');
+      return () => services.rds.setStatus(home, database.home, null);
+    },
+  },
+  /** Each call needs 5 to 20 s. That excuses nothing. */
+  'slack-slow': { ...failSlack('slow'), hinders: [] },
+};

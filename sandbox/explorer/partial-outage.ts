@@ -1,0 +1,84 @@
+import type { ApplicationConfig } from '../../core/base/config/schema.ts';
+import type { Random } from '../../simulator/random.ts';
+import { pick, repeat } from './lots.ts';
+import { type Act, PLAIN_ACT, PLAIN_TROUBLE, type PlannedTrouble, type Run } from './run.ts';
+
+/** The settings that shape a move. Others bring failures of their own, which would blur `avoided`. */
+export const PARTIAL_OUTAGE_SETTINGS: readonly string[] = [
+  'database',
+  'traffic',
+  'store',
+  'workers',
+  'ec2',
+  'idleAtZero',
+  'listener',
+  'drillHost',
+  'fence',
+  'noPrewarm',
+  'notEarly',
+  'oneResolver',
+  'replica',
+  'needsWriter',
+  'armed',
+];
+
+const repeatNone = (count: number): undefined[] => repeat(count, () => undefined);
+const FAILING_REQUESTS = [
+  'home-fails-30-percent',
+  'home-fails-60-percent',
+  'home-fails-90-percent',
+  'home-answers-503',
+];
+const STANDBY_FAULTS = ['standby-answers-503', 'standby-fails-60-percent', 'tasks-do-not-start'];
+
+/** An outage takes one draw from each list. The weights are guesses. */
+const LAYERS: Readonly<Record<string, readonly (string | undefined)[]>> = {
+  users: [
+    ...repeat(3, () => FAILING_REQUESTS).flat(),
+    'home-flaps',
+    'home-flaps',
+    'certificate-expired',
+    'home-certificate-expired',
+  ],
+  apis: [
+    ...repeat(2, () => [undefined, 'home-rds-silent', 'home-apis-half-fail', 'home-apis-silent']).flat(),
+    'home-ecs-fails',
+    'home-compute-apis-fail',
+    'home-lambda-fails',
+    'home-monitoring-fails',
+  ],
+  resources: [...repeatNone(9), 'home-launches-fail', 'dynamodb-name-gone', 'home-database-reboots'],
+  routing: [...repeatNone(3), 'route-53-silent'],
+  standby: [...repeatNone(7), ...STANDBY_FAULTS],
+};
+/** These begin with the first question. */
+const IN_SLACK = [...repeatNone(7), 'slack-slow', 'status', 'non-approver-declines'];
+
+/** Home half works for a drawn time, and people ask for a move. `fits` says whether a trouble can happen. */
+export function drawPartialOutage(random: Random, fits: (what: string) => boolean): Act {
+  const lasts_min = pick(random, [20, 20, 20, 45, 45, 45, 70, 120]);
+  const planTrouble = (what: string | undefined, at: PlannedTrouble['at']): PlannedTrouble[] =>
+    what !== undefined && fits(what) ? [{ what, ...PLAIN_TROUBLE, at, lasts_min }] : [];
+  return {
+    ...PLAIN_ACT,
+    notice_min: pick(random, [5, 5, 5, 10, 10, 17]),
+    people: pick(random, [...repeat(9, () => 'approve' as const), 'insist']),
+    waitsOut: true,
+    troubles: [
+      ...Object.entries(LAYERS).flatMap(([layer, names]) => planTrouble(pick(random.split(layer), names), 'before')),
+      ...planTrouble(pick(random.split('slack'), IN_SLACK), 'asked'),
+    ],
+  };
+}
+
+export const isPartialOutage = ({ acts }: Run): boolean => acts.some(({ waitsOut }) => waitsOut);
+
+/** Returns whether the standby is well and users can be moved. Only the drawn faults decide that, never what Muster did. */
+export function canMoveHelp({ acts }: Run, { traffic }: ApplicationConfig): boolean {
+  const obstacles = [
+    ...STANDBY_FAULTS,
+    'certificate-expired',
+    ...(traffic.strategy === 'record' ? ['route-53-silent', 'home-apis-silent'] : []),
+  ];
+  return !acts.some(({ troubles }) => troubles.some(({ what }) => obstacles.includes(what)));
+}

@@ -1,0 +1,70 @@
+import { isMusters } from '../../rehearsal/invariants/rule.ts';
+import { MINUTE_MS } from '../stage.ts';
+import type { Rule } from './rule.ts';
+
+/** Any other setting may rightly hold an armed Muster, such as through a finding of readiness. */
+const SETTINGS_THAT_ALLOW_ARMED_MOVES = [
+  'armed',
+  'traffic',
+  'database',
+  'workers',
+  'fence',
+  'drains',
+  'scalingPolicies',
+  'noPrewarm',
+  'notEarly',
+  'pathBreaks',
+];
+
+/** What Muster must do before any person has reacted. */
+export const ATTENTION: Readonly<Record<string, Rule>> = {
+  /** If a quarter of the writes has failed for 15 minutes, and no operation is open, a page has been sent. */
+  'failures-are-paged': ({ stage, world, app, fail, countMinutes }) => {
+    let paged_ms = 0;
+    let well_ms = 0;
+    world.onArrival.push((call) => {
+      if (call.action === 'Publish' && isMusters(call)) paged_ms = stage.now_ms();
+    });
+    return {
+      onSample: ({ at_ms, failingShare, isWell, users }, operation) => {
+        if (isWell) well_ms = at_ms;
+        const canPage =
+          app.config.watch && world.config.paging !== undefined && !stage.isHindered('paging', 'observing');
+        // An alert that is still open from the minutes before has paged already.
+        if (
+          countMinutes(canPage && failingShare >= 0.25 && operation === undefined) > 15 &&
+          paged_ms < well_ms - 15 * MINUTE_MS
+        )
+          fail(`for 15 minutes no one was paged, and users meet ${users}`);
+      },
+    };
+  },
+
+  /** An armed application whose home has been lost for 5 minutes, with no other trouble, has a request. */
+  'armed-moves': ({ stage, app, setup, fail, countMinutes }) => {
+    const isPlain =
+      app === stage.app &&
+      'armed' in setup &&
+      ['stop-and-check', 'failover'].includes(`${setup['traffic']}`) &&
+      Object.keys(setup).every((key) => SETTINGS_THAT_ALLOW_ARMED_MOVES.includes(key));
+    return {
+      onSample: () => {
+        const { home } = app.config;
+        if (countMinutes(isPlain && !stage.serves(home)) <= 5) return;
+        const lost_ms = stage.lostAt_ms.get(home) ?? 0;
+        const isTroubled =
+          stage.isChangedByHand() || stage.faultSpans.some(({ what = 'home-lost' }) => what !== 'home-lost');
+        const isDealtWith = stage
+          .listOperations(app)
+          .some(
+            (one) =>
+              !(Date.parse(one.ended?.at ?? '') < lost_ms) ||
+              one.noReturn !== undefined ||
+              one.abort !== undefined ||
+              one.rounds.some(({ votes }) => votes.some(({ identity }) => identity in stage.world.config.people)),
+          );
+        if (!isTroubled && !isDealtWith) fail(`${home} has been lost for 5 minutes, and Muster has requested nothing`);
+      },
+    };
+  },
+};

@@ -1,0 +1,126 @@
+import { getSide } from '../../../core/base/side.ts';
+import type { Operation } from '../../../core/engine/operation.ts';
+import { frontOf } from '../../world/seed-balancers.ts';
+import { movesUsers, type Stage } from '../stage.ts';
+import { isWorker } from '../truth.ts';
+import { findApproval_ms, hasOneRegionTable, type Scene } from './rule.ts';
+
+/** Muster cannot know of a fault that began so shortly before its call. */
+const LAST_LOOK_MS = 30_000;
+
+export interface Span {
+  readonly from_ms: number;
+  readonly to_ms: number;
+}
+
+export interface ApprovedMove {
+  readonly operation: Operation;
+  readonly approved_ms: number;
+  /** The high estimate of its downtime, also if people read "at least". */
+  readonly promised_ms: number;
+  /** Its point of no return. NaN if it had none. */
+  readonly committed_ms: number;
+  /** The approval of the next move that changed something, or the end of the run. */
+  readonly until_ms: number;
+}
+
+export function listApprovedMoves({ stage, app }: Scene): ApprovedMove[] {
+  const moves = stage.listOperations(app).flatMap((operation) => {
+    const { facts, noReturn, plan } = operation;
+    const approved_ms = movesUsers(plan) ? findApproval_ms(operation) : undefined;
+    if (approved_ms === undefined) return [];
+    return {
+      operation,
+      approved_ms,
+      promised_ms: facts.expectedDowntime_s[1] * 1000,
+      committed_ms: Date.parse(noReturn?.at ?? ''),
+    };
+  });
+  return moves.map((move) => ({ ...move, until_ms: findNextMove_ms(moves, move.approved_ms) ?? stage.now_ms() }));
+}
+
+const findNextMove_ms = (moves: readonly Omit<ApprovedMove, 'until_ms'>[], after_ms: number): number | undefined =>
+  moves.find(({ approved_ms, operation }) => approved_ms > after_ms && operation.noReturn !== undefined)?.approved_ms;
+
+const listRegionLosses = ({ regionChanges }: Stage): Span[] =>
+  regionChanges
+    .filter(({ serves }) => !serves)
+    .map(({ region, at_ms }) => ({
+      from_ms: at_ms,
+      to_ms:
+        regionChanges.find((one) => one.region === region && one.serves && one.at_ms >= at_ms)?.at_ms ??
+        Number.POSITIVE_INFINITY,
+    }));
+
+/** Each returns the times in which a move does not answer for what users lose. */
+const EXCUSES: Readonly<Record<string, (move: ApprovedMove, scene: Scene) => readonly Span[]>> = {
+  /** No other warning, and no Skip of a later step, overrules anything. */
+  overruled: ({ operation: { facts, steps }, approved_ms, until_ms }) => {
+    const isOverruled =
+      facts.stay !== undefined ||
+      facts.assessment?.objections.some(({ code }) => code === 'records-not-movable') ||
+      steps.get('preflight')?.outcome === 'skipped' ||
+      [...steps.values()].some(({ isGateSkipped }) => isGateSkipped);
+    return isOverruled ? [{ from_ms: approved_ms, to_ms: until_ms }] : [];
+  },
+
+  /** What heals is no fault, and excuses nothing. */
+  'later-fault': ({ committed_ms, promised_ms, until_ms }, { stage }) =>
+    [...stage.faultSpans, ...listRegionLosses(stage)]
+      .filter(({ from_ms }) => from_ms >= committed_ms - LAST_LOOK_MS && from_ms < until_ms)
+      .map(({ from_ms, to_ms }) => ({ from_ms, to_ms: to_ms + promised_ms })),
+
+  'own-steps': ({ operation: { steps, ended }, until_ms }) =>
+    [steps.get('own-capacity'), steps.get('own-ready')].flatMap((step) =>
+      step
+        ? { from_ms: Date.parse(step.startedAt), to_ms: Date.parse(step.endedAt ?? ended?.at ?? '') || until_ms }
+        : [],
+    ),
+
+  /** Home was lost. If it returns before Route 53's API, its users could write only to a second writer. */
+  'second-writer': ({ operation: { facts, plan }, committed_ms }, { stage, app }) => {
+    const { method } = plan.database;
+    const isCutOff =
+      method === 'detach' || (method === 'failover' && facts.writesAcross === null) || hasOneRegionTable(app.config);
+    if (facts.verdict !== 'lost' || facts.isDowntimeOpen !== true || !isCutOff) return [];
+    return stage.faultSpans.filter(({ hinders, from_ms }) => hinders.includes('routing') && from_ms < committed_ms);
+  },
+
+  'unchecked-target': (move, scene) => {
+    const { operation, committed_ms, promised_ms, until_ms } = move;
+    const later = scene.history.filter(({ at_ms }) => at_ms >= committed_ms);
+    const healed = later.find(({ faultShares }) => faultShares[operation.plan.to] === 0);
+    if (healed === later[0] || canCheckTarget(move, scene)) return [];
+    return [{ from_ms: committed_ms, to_ms: (healed?.at_ms ?? until_ms) + promised_ms }];
+  },
+};
+
+/** Returns whether `muster.yaml` lets Muster tell a broken target from one that only waits for the move. */
+function canCheckTarget(
+  { operation: { facts, plan }, approved_ms }: ApprovedMove,
+  { app, history, setup, stage }: Scene,
+): boolean {
+  const { drill, listener, standby, verify, watch } = app.config;
+  const front = frontOf(app.config, getSide(app.config, plan.to));
+  if (verify.needsWriter === true || (front !== undefined && isWorker(front))) return false;
+  if (plan.to !== standby) return true;
+  if (listener !== undefined && drill?.host === undefined) return false;
+  const { faultShares, isDown, writer } = history.findLast(({ at_ms }) => at_ms <= approved_ms) ?? {};
+  const isCold = front?.idle.desired === 0;
+  // No move waits for a first task while all users are down.
+  if (verify.needsWriter === false) return !(isCold && plan.forced && isDown);
+  // Without the key, the page counts only if it has passed before, and RDS or a check shows that the writer works.
+  const isWriterHidden =
+    facts.verdict === 'lost' ||
+    (stage.wasHindered('database', approved_ms, approved_ms) && (faultShares?.[plan.from] ?? 0) >= 0.9);
+  return watch && !isCold && setup['needsWriter'] !== 'unsaid' && (writer === undefined || !isWriterHidden);
+}
+
+export function listExcusedSpans(scene: Scene, moves: readonly ApprovedMove[]): Span[] {
+  const { stage } = scene;
+  // The twin cannot repeat what people did to a moved application.
+  const takeovers = stage.diary
+    .filter(({ kind }) => kind === 'hand')
+    .map(({ at_ms }) => ({ from_ms: at_ms, to_ms: findNextMove_ms(moves, at_ms) ?? stage.now_ms() }));
+  return [...takeovers, ...moves.flatMap((move) => Object.values(EXCUSES).flatMap((excuse) => excuse(move, scene)))];
+}
