@@ -8,8 +8,10 @@ import { UsageError } from './usage.ts';
 export const readConfig = async (file: string): Promise<Config> => withConfigErrors(file, () => loadConfigFile(file));
 
 /** `muster.yaml` with its problems, for a command that lists them itself; throws UsageError where there is no file. */
+export const checkConfig = (file: string): ConfigResult => withConfigErrors(file, () => parseConfigFile(file));
+
 export function checkConfigAndPrintWarnings(file: string): ConfigResult {
-  const result = withConfigErrors(file, () => parseConfigFile(file));
+  const result = checkConfig(file);
   printConfigWarnings(result, file);
   return result;
 }

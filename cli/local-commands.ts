@@ -14,6 +14,10 @@ export const LOCAL_COMMANDS = {
     description: 'ask a few questions, read the rest from the account, and write muster.yaml',
     run: async (args: readonly string[]) => (await import('./init.ts')).initCommand(args),
   },
+  validate: {
+    description: 'print the errors and warnings of muster.yaml, without a network',
+    run: async (args: readonly string[]) => (await import('./validate.ts')).validateCommand(args),
+  },
   setup: {
     description: 'deploy Muster, connect it to Slack, and run its self-test',
     run: async (args: readonly string[]) => (await import('./setup/setup.ts')).setupCommand(args),

@@ -30,8 +30,12 @@ export function printConfigWarnings(result: ConfigResult, file: string): void {
   for (const warning of result.value.warnings) console.error(`warning: ${formatConfigProblem(warning, file)}`);
 }
 
-/** Throws InvalidConfigError with every problem. */
+const MAX_PRINTED_PROBLEMS = 50;
+
+/** Throws InvalidConfigError with the problems. */
 export function requireValidConfig(result: ConfigResult, file: string): Config {
   if (result.ok) return result.value.config;
-  throw new InvalidConfigError(result.failure.map((problem) => formatConfigProblem(problem, file)).join('\n'));
+  const lines = result.failure.slice(0, MAX_PRINTED_PROBLEMS).map((problem) => formatConfigProblem(problem, file));
+  if (result.failure.length > lines.length) lines.push("There are more problems: 'npx muster validate' lists them.");
+  throw new InvalidConfigError(lines.join('\n'));
 }

@@ -9,7 +9,7 @@ export function checkAccounts(config: Config): KeyProblem[] {
   const problems: KeyProblem[] = [];
   if (config.account === undefined && entries.some(([, app]) => app.account !== undefined)) {
     const fix =
-      'add the account that Muster is deployed in, such as `account: "111122223333"`: the roles in the other account trust it, and no other';
+      'add the account that Muster is deployed in, such as `account: "123456789012"`: the roles in the other account trust it, and no other';
     problems.push({ path: ['account'], value: undefined, fix });
   }
   for (const [name, app] of entries) {
@@ -88,5 +88,5 @@ export function findFenceAccountWarnings(app: ApplicationConfig, config: Config)
   );
 }
 
-/** `arn:aws:elasticloadbalancing:us-west-2:111122223333:...` -> `111122223333`. */
+/** `arn:aws:elasticloadbalancing:us-west-2:123456789012:...` -> `123456789012`. */
 const parseArnAccount = (arn: string): string => arn.split(':')[4] ?? '';

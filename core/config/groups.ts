@@ -1,5 +1,7 @@
 import type { Config, KeyProblem } from '../base/config/schema.ts';
+import { groupBy } from '../base/group-by.ts';
 import { findNearestWord } from '../base/nearest.ts';
+import { formatCount } from '../base/units.ts';
 
 /** Returns a group's waves, or undefined if `name` is no group. */
 export const findWaves = ({ groups = {} }: Config, name: string): readonly (readonly string[])[] | undefined =>
@@ -40,9 +42,13 @@ export function checkGroups({ groups = {}, applications }: Config): KeyProblem[]
     const entries = waves.flatMap((wave, waveIndex) =>
       wave.map((value, indexInWave) => ({ path: ['groups', group, waveIndex, indexInWave], value })),
     );
-    const problems = entries.flatMap((entry, index) => {
-      const firstIndex = entries.findIndex(({ value }) => value === entry.value);
-      if (firstIndex < index) return [{ ...entry, fix: 'remove it here: a group names each application once' }];
+    const entriesByName = groupBy(entries, ({ value }) => value);
+    const problems = entries.flatMap((entry) => {
+      const sameName = entriesByName.get(entry.value) ?? [];
+      const elsewhere = sameName.length > 2 ? ` and in ${formatCount(sameName.length - 2, 'later place')}` : '';
+      if (entry === sameName[1])
+        return [{ ...entry, fix: `remove it here${elsewhere}: a group names each application once` }];
+      if (entry !== sameName[0]) return [];
       if (appNames.includes(entry.value)) return [];
       if (Object.hasOwn(groups, entry.value)) return [{ ...entry, fix: 'this is a group: name its applications' }];
       const suggestion = findNearestWord(entry.value, appNames);

@@ -14,7 +14,10 @@ import { findConfigWarnings } from './warnings.ts';
 export type ConfigResult = Result<
   { readonly config: Config; readonly warnings: readonly ConfigProblem[] },
   readonly ConfigProblem[]
->;
+> & {
+  /** Of a file with errors. Most warnings need every key to be well-formed. */
+  readonly listWarnings?: () => readonly ConfigProblem[];
+};
 
 /** Finding the line of a problem takes time. A file with more problems is no `muster.yaml`. */
 const MAX_PROBLEMS = 1_000;
@@ -36,11 +39,15 @@ export function parseConfig(file: string | Uint8Array): ConfigResult {
   const schemaProblems = parsed.success ? [] : parsed.issues.map(issueToKeyProblem);
   const valueProblems = keepFirstPerPath([...normalized.problems, ...schemaProblems]);
   const problems = [...yaml.problems.slice(0, MAX_PROBLEMS), ...valueProblems.slice(0, MAX_PROBLEMS).map(toProblem)];
-  if (!parsed.success || problems.length > 0) return toSortedFailure(problems);
+  const listWarnings = (): readonly ConfigProblem[] =>
+    [...normalized.warnings, ...(parsed.success ? findConfigWarnings(parsed.output) : [])]
+      .slice(0, MAX_PROBLEMS)
+      .map(toProblem);
+  if (!parsed.success || problems.length > 0) return { ...toSortedFailure(problems), listWarnings };
   const config = parsed.output;
-  const contradictions = findConfigContradictions(config).map(toProblem);
-  if (contradictions.length > 0) return toSortedFailure(contradictions);
-  return ok({ config, warnings: [...normalized.warnings, ...findConfigWarnings(config)].map(toProblem) });
+  const contradictions = findConfigContradictions(config).slice(0, MAX_PROBLEMS).map(toProblem);
+  if (contradictions.length > 0) return { ...toSortedFailure(contradictions), listWarnings };
+  return ok({ config, warnings: listWarnings() });
 }
 
 const toSortedFailure = (problems: readonly ConfigProblem[]): ConfigResult =>

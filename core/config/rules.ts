@@ -166,7 +166,7 @@ function checkAcrossApplications(config: Config): KeyProblem[] {
   for (const [name, app] of entries) {
     for (const { key, value, label } of getDatabaseRules(app).exclusiveKeys) {
       const id = `${app.account?.id ?? 'own'} ${label} ${value}`;
-      const fix = `it belongs to ${owners.get(id)} already: ${label} moves with one application`;
+      const fix = `it belongs to ${owners.get(id)} already: ${label} moves with one application. Write both as one: move the services and workers of ${name} to ${owners.get(id)}, add ${app.traffic.record} to its traffic.names, and remove ${name}. These names must share a hosted zone and the load balancers`;
       if (owners.has(id)) problems.push({ path: ['applications', name, 'database', key], value, fix });
       owners.set(id, name);
     }

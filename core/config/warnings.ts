@@ -1,4 +1,6 @@
 import type { ApplicationConfig, Config, KeyProblem } from '../base/config/schema.ts';
+import { findTargetZoneId, findZoneRegion } from '../base/config/target-zones.ts';
+import { SIDES } from '../base/side.ts';
 import { getDatabaseRules } from '../data/kinds.ts';
 import { findFenceAccountWarnings } from './accounts.ts';
 import { findSharingWarnings } from './shared-warnings.ts';
@@ -6,12 +8,15 @@ import { findSharingWarnings } from './shared-warnings.ts';
 /** Settings that are valid but surprise people during a move. Every command that reads `muster.yaml` shows them. */
 export const findConfigWarnings = (config: Config): readonly KeyProblem[] => [
   ...Object.entries(config.applications).flatMap(([name, app]) =>
-    [...findCapacityWarnings(app), ...findArmingWarnings(app), ...findFenceAccountWarnings(app, config)].map(
-      (warning) => ({
-        ...warning,
-        path: ['applications', name, ...warning.path],
-      }),
-    ),
+    [
+      ...findCapacityWarnings(app),
+      ...findZoneWarnings(app),
+      ...findArmingWarnings(app),
+      ...findFenceAccountWarnings(app, config),
+    ].map((warning) => ({
+      ...warning,
+      path: ['applications', name, ...warning.path],
+    })),
   ),
   ...findSharingWarnings(config),
   ...findDeleteQuorumWarnings(config),
@@ -23,7 +28,7 @@ function findDeleteQuorumWarnings({ people, approvals, applications }: Config): 
   const approverCount = Object.values(people).filter(({ approver }) => approver).length;
   const canFailbackDelete = Object.values(applications).some((app) => getDatabaseRules(app).recreate !== null);
   if (!canFailbackDelete || rule.requesterCounts || rule.people < approverCount) return [];
-  const fix = `the request of an approver does not count here, and ${approverCount} of the people listed may approve. So no approver can ask for a failback that deletes home's stale database: name one more`;
+  const fix = `the request of an approver does not count here, and ${approverCount} of the people listed may approve. So no approver can ask for a failback that deletes home's stale database: name one more, or write \`approvals: { delete: { people: ${rule.people}, requesterCounts: true } }\``;
   return [{ path: ['approvals', 'delete', 'people'], value: rule.people, fix }];
 }
 
@@ -47,3 +52,18 @@ const findCapacityWarnings = ({ services }: ApplicationConfig): KeyProblem[] =>
         ]
       : [],
   );
+
+/** An id that Muster does not know gives no warning: readiness compares it with the load balancer's. */
+const findZoneWarnings = (app: ApplicationConfig): KeyProblem[] =>
+  SIDES.flatMap((side) => {
+    const { target, zoneId } = app.traffic[side];
+    const region = findZoneRegion(zoneId);
+    if (region === undefined || region === app[side]) return [];
+    const derivedId = findTargetZoneId(target);
+    if (derivedId === zoneId) return [];
+    const advice = derivedId
+      ? `Remove this key, and Muster uses ${derivedId}`
+      : "Write the id of the target's hosted zone";
+    const fix = `this id belongs to ${region}, so Route 53 would refuse to move users to ${app[side]}. ${advice}`;
+    return [{ path: ['traffic', side, 'zoneId'], value: zoneId, fix }];
+  });

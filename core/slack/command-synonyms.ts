@@ -28,6 +28,7 @@ export function suggestCommands(
   const bySpelling = new Map<string, readonly string[]>([
     ...commands.map((command) => [normalizeSpelling(command), [command]] as const),
     ...Object.entries(COMMAND_SYNONYMS),
+    ...(commands.includes('validate') ? ['check', 'lint'].map((word) => [word, ['validate']] as const) : []),
   ]);
   const twoWordMatch = nextWord === undefined ? undefined : bySpelling.get(normalizeSpelling(`${name}${nextWord}`));
   if (twoWordMatch !== undefined) return { typedName: `${name} ${nextWord}`, suggestions: twoWordMatch };

@@ -1,5 +1,5 @@
 import { Resolver } from 'node:dns/promises';
-import type { IncomingHttpHeaders } from 'node:http';
+import http, { type IncomingHttpHeaders } from 'node:http';
 import https from 'node:https';
 import type { AddressType } from '../../core/aws/alias.ts';
 import { formatMilliseconds } from '../../core/base/units.ts';
@@ -85,7 +85,8 @@ export async function resolveFirstAddress(
 }
 
 /**
- * One HTTPS request to `url`, sent to `address` (so that it takes the answer just resolved, not the platform's cache).
+ * One request to `url`, with TLS unless it begins with `http:`. It is sent
+ * to `address` (so that it takes the answer just resolved, not the platform's cache).
  * Rejects when nothing answered within `timeout_ms`.
  */
 export function sendHttpsRequest(
@@ -95,15 +96,16 @@ export function sendHttpsRequest(
   timeout_ms: number,
 ): Promise<ProbeResponse> {
   const target = new URL(url);
+  const [client, defaultPort] = target.protocol === 'http:' ? [http, 80] : [https, 443];
   const startedAt_ms = Date.now();
   return new Promise((resolve, reject) => {
-    const httpRequest = https.request(
+    const httpRequest = client.request(
       {
         method,
         // A new user has no connection either, and a kept one may have died while the function was frozen.
         agent: false,
         host: address,
-        port: target.port === '' ? 443 : Number(target.port),
+        port: target.port === '' ? defaultPort : Number(target.port),
         path: `${target.pathname}${target.search}`,
         servername: target.hostname,
         headers: { host: target.host, 'user-agent': 'muster-verify', 'content-length': '0' },

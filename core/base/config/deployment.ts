@@ -1,5 +1,5 @@
 import * as v from 'valibot';
-import { booleanSchema, HttpsUrlSchema, patternSchema, textSchema } from './value-schemas.ts';
+import { booleanSchema, patternSchema, textSchema, WebUrlSchema } from './value-schemas.ts';
 
 /**
  * Tags in the form that the stack's services accept (CloudFormation user guide, "Resource tag"): no `aws:`, and 50 in
@@ -26,7 +26,7 @@ export const DeploymentSchema = v.strictObject({
     v.pipe(textSchema('an e-mail address'), v.email("write an e-mail address, such as 'ops@example.com'")),
   ),
   /** The address of docs/operate.md for people who get an alarm. */
-  runbookUrl: v.optional(HttpsUrlSchema),
+  runbookUrl: v.optional(WebUrlSchema),
   /** Creates a CloudWatch dashboard that shows whether Muster works. */
   dashboard: v.optional(booleanSchema, true),
   /**

@@ -3,7 +3,8 @@ export const IN_EACH_REGION = 'in each region';
 /** The sections of descriptions.ts about what runs in a region. */
 export const COMPUTE_DESCRIPTIONS = {
   'applications.<name>.services[]': {
-    description: 'What serves users, on ECS or EC2 Auto Scaling. At most 50.',
+    description:
+      'What serves users, on ECS or EC2 Auto Scaling. At most 50. Leave it out for Lambda or EKS: Muster then starts and stops nothing that serves users.',
     keys: {
       kind: '`ecs` or `ec2`.',
       name: 'Its name in messages and in the ledger. Unique in the application.',

@@ -261,7 +261,7 @@ export const CONFIG_DESCRIPTIONS: Readonly<Record<string, SectionDescriptions>> 
       '{home,standby}.target':
         "The load balancer's own host name, with or without `dualstack.`. Or what else your record sets lead to: API Gateway's `execute-api` name, or the region's own name in your zone.",
       '{home,standby}.zoneId':
-        "The load balancer's canonical hosted zone id. It is yours only if the target is a name in your zone.",
+        "The target's hosted zone id. Left out, it follows from AWS's name of a load balancer, an API or a distribution. For a name in your own zone, repeat `hostedZoneId`.",
       'controls.{home,standby}': 'The routing control that lets users into the region.',
       endpoints: 'The five endpoints of the routing control cluster, as its page in the console shows them.',
       ipv6: 'The names have AAAA records, and the load balancers are dual-stack. Muster then creates, checks and waits for both families. The strategy `record` moves AAAA records in any case.',

@@ -2,11 +2,11 @@ import * as v from 'valibot';
 import { awsNameSchema } from './aws-names.ts';
 import {
   HostnameSchema,
-  HttpsUrlSchema,
   integerSchema,
   patternSchema,
   ShortNameSchema,
   textSchema,
+  WebUrlSchema,
 } from './value-schemas.ts';
 
 const SmokeTestSchema = v.variant(
@@ -15,7 +15,7 @@ const SmokeTestSchema = v.variant(
     v.strictObject({
       kind: v.literal('http'),
       name: ShortNameSchema,
-      url: HttpsUrlSchema,
+      url: WebUrlSchema,
       status: v.optional(integerSchema(100, 599), 200),
       contains: v.optional(textSchema('words that the answer must contain')),
       within_ms: v.optional(integerSchema(1, 30_000), 5_000),

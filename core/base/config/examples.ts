@@ -1,65 +1,67 @@
+import type { Side } from '../side.ts';
 import { type InspectableSchema, isRequiredSchema, type SchemaEntries } from './inspectable-schema.ts';
+import { isMapping, type KeyPath, type Mapping } from './key-paths.ts';
+import { isRegion } from './regions.ts';
+import { parseTargetHost } from './target-zones.ts';
 
 const ELB_ARN_PREFIX = 'arn:aws:elasticloadbalancing';
-const ROUTING_CONTROL_ARN_PREFIX =
-  'arn:aws:route53-recovery-control::111122223333:controlpanel/0123abcd/routingcontrol';
+const ROUTING_CONTROL_ARN_PREFIX = 'arn:aws:route53-recovery-control::<account>:controlpanel/0123abcd/routingcontrol';
+const ARC_REGIONS = ['us-east-1', 'us-west-2', 'eu-west-1', 'ap-northeast-1', 'ap-southeast-2'];
 
 /** A value for each required key, by the end of its path. The longer end wins. Mappings are made from their keys. */
 const EXAMPLE_BY_KEY: Readonly<Record<string, string>> = {
   team_id: 'T024BE7LD',
   app_id: 'A024BE7LF',
   channel: 'C024BE7LR',
-  people: '{ ana: { name: Ana Souza, slack: [U024BE7LH], approver: true } }',
+  people:
+    '{ ana: { name: Ana Souza, slack: [U024BE7LH], approver: true }, bo: { name: Bo Lind, slack: [U024BE7LJ], approver: true } }',
   'people.name': 'Ana Souza',
   'delete.people': '2',
-  topicArn: 'arn:aws:sns:us-west-2:111122223333:on-call',
-  applications: '{ shop: { home: us-east-1, standby: us-west-2, ... } }',
-  'applications.home': 'us-east-1',
-  'applications.standby': 'us-west-2',
-  id: "'444455556666'",
-  externalId: 'muster-shop',
-  name: 'web',
+  topicArn: 'arn:aws:sns:<standby>:<account>:on-call',
+  'applications.home': '<home>',
+  'applications.standby': '<standby>',
+  id: "'<account>'",
+  externalId: '<externalId>',
+  name: '<name>',
   title: 'Scale the pods',
-  home: 'shop-east',
-  standby: 'shop-west',
-  globalCluster: 'shop',
+  'steps.capacity': '{ title: Scale the pods, function: <app>-pods }',
+  'steps.ready': '{ title: Warm the cache, function: <app>-cache }',
+  'steps.served': '{ title: Tell support, ask: Does support know? }',
+  home: '<app>-east',
+  standby: '<app>-west',
+  globalCluster: '<app>',
   maxLoss_s: '30',
   class: 'db.r6g.2xlarge',
-  project: 'shop-terraform',
-  region: 'us-west-2',
-  cluster: 'shop',
-  service: 'web',
-  group: 'shop-web',
-  min: '1',
-  desired: '2',
-  max: '6',
-  roleName: 'shop-scheduler',
+  project: '<app>-terraform',
+  region: '<standby>',
+  cluster: '<app>',
+  service: '<name>',
+  group: '<app>-web',
+  min: '0',
+  desired: '<desired>',
+  max: '<max>',
+  'services.idle': '{ min: 0, desired: 0, max: 6 }',
+  roleName: '<app>-scheduler',
   uuid: '0d2f6a3e-6f0e-4d0b-9f57-0a1b2c3d4e5f',
-  globalDatastore: 'ldgnf-shop',
-  arn: `${ELB_ARN_PREFIX}:us-west-2:111122223333:listener/app/shop/50dc6c49/f2f7dc8e`,
-  activeTargetGroupArn: `${ELB_ARN_PREFIX}:us-west-2:111122223333:targetgroup/shop-web/73e2d6bc`,
-  listeners: `[${ELB_ARN_PREFIX}:us-east-1:111122223333:listener/app/shop/50dc6c49/f2f7dc8e]`,
-  record: 'shop.example.com',
+  globalDatastore: 'ldgnf-<app>',
+  arn: `${ELB_ARN_PREFIX}:<standby>:<account>:listener/app/<app>/50dc6c49/f2f7dc8e`,
+  activeTargetGroupArn: `${ELB_ARN_PREFIX}:<standby>:<account>:targetgroup/<app>-web/73e2d6bc`,
+  listeners: `[${ELB_ARN_PREFIX}:<home>:<account>:listener/app/<app>/50dc6c49/f2f7dc8e]`,
+  record: '<record>',
   hostedZoneId: 'Z0123456789ABC',
-  ttl_s: '60',
-  'home.target': 'shop-1.us-east-1.elb.amazonaws.com',
-  'standby.target': 'shop-2.us-west-2.elb.amazonaws.com',
-  'home.zoneId': 'Z35SXDOTRQ7X7K',
-  'standby.zoneId': 'Z1H1FL5HABSF5',
-  bucket: 'shop-dr-flag',
-  key: 'shop',
+  'home.target': '<app>-1.<home>.elb.amazonaws.com',
+  'standby.target': '<app>-2.<standby>.elb.amazonaws.com',
+  bucket: '<app>-dr-flag',
+  key: '<app>',
   healthCheckId: 'abcdef11-2222-3333-4444-555555fedcba',
-  interval_s: '10',
-  threshold: '1',
   'controls.home': `${ROUTING_CONTROL_ARN_PREFIX}/1111aaaa`,
   'controls.standby': `${ROUTING_CONTROL_ARN_PREFIX}/2222bbbb`,
-  endpoints: '[https://0123abcd.route53-recovery-cluster.us-west-2.amazonaws.com/v1, ...]',
-  healthUrl: 'https://shop.example.com/healthz',
-  resolvers: '[1.1.1.1, 8.8.8.8]',
+  endpoints: `[${ARC_REGIONS.map((region) => `https://0123abcd.route53-recovery-cluster.${region}.amazonaws.com/v1`).join(', ')}]`,
+  healthUrl: 'https://<record>/healthz',
   rto_minutes: '15',
   rpo_s: '30',
-  url: 'https://shop.example.com/cart',
-  function: 'shop-smoke-test',
+  url: 'https://<record>/cart',
+  function: '<app>-smoke-test',
   check: 'ttl',
   subnets: '[subnet-0a1b2c3d]',
   why: 'our users ignore the TTL',
@@ -74,7 +76,11 @@ export function formatConfigExample(schema: InspectableSchema, path: readonly st
   if (literal !== undefined) return String(literal);
   if (schema.type === 'variant' && options?.[0] !== undefined) return formatConfigExample(options[0], path);
   if (item?.type === 'variant') return `[${formatConfigExample(item, path)}]`;
-  if (entries === undefined) return EXAMPLE_BY_KEY[path.slice(-2).join('.')] ?? EXAMPLE_BY_KEY[path.at(-1) ?? ''];
+  if (schema.value !== undefined && path.join() === 'applications')
+    return `{ shop: ${formatConfigExample(schema.value, path)} }`;
+  const written = EXAMPLE_BY_KEY[path.slice(-2).join('.')];
+  if (written !== undefined && path.length > 1) return written;
+  if (entries === undefined) return EXAMPLE_BY_KEY[path.at(-1) ?? ''];
   const required = Object.entries(entries).filter(([, entry]) => isRequiredSchema(entry));
   if (required.length === 0) return formatFirstDefault(entries);
   return `{ ${required.map(([key, entry]) => `${key}: ${formatConfigExample(entry, [...path, key]) ?? '...'}`).join(', ')} }`;
@@ -83,4 +89,51 @@ export function formatConfigExample(schema: InspectableSchema, path: readonly st
 function formatFirstDefault(entries: SchemaEntries): string | undefined {
   const first = Object.entries(entries).find(([, entry]) => ['number', 'boolean'].includes(typeof entry.default));
   return first && `{ ${first[0]}: ${first[1].default} }`;
+}
+
+const getIn = (value: unknown, path: KeyPath): unknown =>
+  path.reduce(
+    (parent, key) => (typeof parent === 'object' && parent !== null ? Reflect.get(parent, key) : undefined),
+    value,
+  );
+
+/** Fills an example with the regions, account and numbers around `path`, so that it does not contradict the file. */
+export function adaptExample(example: string, root: Mapping, path: KeyPath): string {
+  const { applications } = root;
+  const apps = isMapping(applications) ? Object.values(applications) : [];
+  const isInApp = path[0] === 'applications' && path.length > 1;
+  const appName = isInApp ? String(path[1]) : 'shop';
+  const app = isInApp ? getIn(root, path.slice(0, 2)) : apps[0];
+  const findText = (...keys: string[]): string | undefined =>
+    [getIn(app, keys)].find((value) => typeof value === 'string');
+  const findRegion = (side: Side): string | undefined =>
+    [findText(side), parseTargetHost(findText('traffic', side, 'target') ?? '')?.region].find((name) =>
+      isRegion(name, root['newRegions']),
+    );
+  const findCount = (key: string): number | undefined =>
+    [getIn(root, [...path, key])].find((value) => typeof value === 'number');
+  const home = findRegion('home') ?? (findRegion('standby') === 'us-east-1' ? 'us-west-2' : 'us-east-1');
+  const values: Mapping = {
+    home,
+    standby:
+      findRegion('standby') ??
+      /:sns:([\w-]+):/.exec(String(getIn(root, ['paging', 'topicArn'])))?.[1] ??
+      (home === 'us-west-2' ? 'us-east-2' : 'us-west-2'),
+    app: appName,
+    // The names in a list must differ.
+    name: `web${path.findLast((key) => typeof key === 'number') || ''}`,
+    account:
+      /[:"](\d{12})[:"]/.exec(
+        JSON.stringify([
+          isInApp && app,
+          isInApp && path.at(-1) === 'account' && apps,
+          path.at(-1) !== 'account' && root['account'],
+        ]),
+      )?.[1] ?? '444455556666',
+    externalId: apps.map((other) => getIn(other, ['account', 'externalId'])).find(Boolean) ?? 'muster-shop',
+    record: findText('traffic', 'record')?.replace('*', 'www') ?? `${appName}.example.com`,
+    desired: findCount('min') ?? Math.min(2, findCount('max') ?? 2),
+    max: Math.max(6, findCount('desired') ?? 0),
+  };
+  return example.replace(/<(\w+)>/g, (_, name: string) => String(values[name]));
 }

@@ -1,11 +1,12 @@
 import { findNearestWord } from '../nearest.ts';
 import { resolveAwsName } from './arns.ts';
 import type { AwsNameKind } from './aws-names.ts';
-import { formatConfigExample } from './examples.ts';
+import { adaptExample, formatConfigExample } from './examples.ts';
 import { type InspectableSchema, isRequiredSchema, type SchemaEntries } from './inspectable-schema.ts';
 import { isMapping, type KeyPath, type Mapping } from './key-paths.ts';
 import { suggestRegionFix } from './regions.ts';
 import type { KeyProblem } from './schema.ts';
+import { findShortFormMeaning } from './short-forms.ts';
 import { SMART_QUOTED_PATTERN } from './value-fixes.ts';
 import { RETYPE_SPACES_FIX, UNICODE_SPACE_PATTERN } from './yaml-errors.ts';
 
@@ -30,6 +31,7 @@ export function normalizeConfigInput(schema: object, raw: unknown): NormalizedCo
   const problems: KeyProblem[] = [];
   const warnings: KeyProblem[] = [];
   const originalKeyByPath = new Map<string, string>();
+  const addedListPaths = new Set<string>();
 
   /** `schemaPath` is the part of `path` that the schema names. */
   const normalizeValue = (
@@ -38,7 +40,13 @@ export function normalizeConfigInput(schema: object, raw: unknown): NormalizedCo
     path: KeyPath,
     schemaPath: readonly string[],
   ): unknown => {
-    if (node.wrapped?.type === 'strict_object' && value === false)
+    const meaning = addedListPaths.has(toPathKey(path)) ? undefined : findShortFormMeaning(path, value);
+    if (meaning === 'left-out') return undefined;
+    if (meaning === 'only-item') {
+      addedListPaths.add(toPathKey(path));
+      return normalizeValue(node, [value], path, schemaPath);
+    }
+    if (node.wrapped?.type === 'strict_object' && (value === false || (Array.isArray(value) && value.length === 0)))
       problems.push({ path, value, fix: 'remove this key: it takes a mapping of keys, and may be left out' });
     if (node.wrapped !== undefined) return normalizeValue(node.wrapped, value, path, schemaPath);
     // `database: none` is short for `database: { kind: none }`.
@@ -49,11 +57,8 @@ export function normalizeConfigInput(schema: object, raw: unknown): NormalizedCo
     )
       return normalizeValue(node, { [node.key]: value }, path, schemaPath);
     const { item, value: valueSchema } = node;
-    if (Array.isArray(value)) {
-      return item === undefined
-        ? value
-        : value.map((child, index) => normalizeValue(item, child, [...path, index], schemaPath));
-    }
+    if (Array.isArray(value) && item !== undefined)
+      return value.map((child, index) => normalizeValue(item, child, [...path, index], schemaPath));
     if (isMapping(value)) {
       if (node.type === 'record' && valueSchema !== undefined) {
         for (const name of RESERVED_NAMES.filter((key) => Object.hasOwn(value, key)))
@@ -73,15 +78,20 @@ export function normalizeConfigInput(schema: object, raw: unknown): NormalizedCo
           problems.push({
             path: [...path, key],
             value: undefined,
-            fix: `add this key, such as \`${key}: ${example}\``,
+            fix: `add this key, such as \`${key}: ${adaptExample(example, root, path)}\``,
           });
       }
       return mapValues(corrected, (child, key) =>
         entries[key] === undefined ? child : normalizeValue(entries[key], child, [...path, key], [...schemaPath, key]),
       );
     }
-    const example = node.type === 'strict_object' && formatConfigExample(node, schemaPath);
-    if (example) problems.push({ path, value, fix: `write a mapping of keys, such as \`${example}\`` });
+    // Valibot takes a list for a mapping whose keys are numbers.
+    if (node.type === 'strict_object' || (Array.isArray(value) && ['record', 'variant'].includes(node.type))) {
+      const example = formatConfigExample(node, schemaPath);
+      const hint = example === undefined ? '' : `, such as \`${adaptExample(example, root, path)}\``;
+      problems.push({ path, value, fix: `write a mapping of keys${hint}` });
+      return null;
+    }
     if (typeof value !== 'string') return value;
     if (SMART_QUOTED_PATTERN.test(value))
       warnings.push({ path, value, fix: "the quotation marks are part of it: type straight ones (')" });
@@ -118,13 +128,19 @@ export function normalizeConfigInput(schema: object, raw: unknown): NormalizedCo
 
   const value = normalizeValue(schema as InspectableSchema, raw, [], []);
   const toOriginalPath = (path: KeyPath): KeyPath =>
-    path.map((key, index) => originalKeyByPath.get(toPathKey(path.slice(0, index + 1))) ?? key);
+    path
+      .map((key, index) => originalKeyByPath.get(toPathKey(path.slice(0, index + 1))) ?? key)
+      .filter((_, index) => !addedListPaths.has(toPathKey(path.slice(0, index))));
   return { value, problems, warnings, toOriginalPath };
 }
 
 const toPathKey = (path: KeyPath): string => JSON.stringify(path);
 const mapValues = (mapping: Mapping, transform: (value: unknown, key: string) => unknown): Mapping =>
-  Object.fromEntries(Object.entries(mapping).map(([key, value]) => [key, transform(value, key)]));
+  Object.fromEntries(
+    Object.entries(mapping)
+      .map(([key, value]) => [key, transform(value, key)])
+      .filter(([, value]) => value !== undefined),
+  );
 
 function getNameKind({ pipe = [] }: InspectableSchema): AwsNameKind | 'region' | undefined {
   const metadata = pipe.find((action) => 'metadata' in action) as

@@ -18,7 +18,6 @@ import { TrafficSchema } from './traffic.ts';
 import {
   booleanSchema,
   entriesPerSide,
-  HttpsUrlSchema,
   integerSchema,
   PrincipalArnSchema,
   patternSchema,
@@ -27,20 +26,24 @@ import {
   ShortNameSchema,
   SlackUserIdSchema,
   textSchema,
+  WebUrlSchema,
 } from './value-schemas.ts';
 import { WorkerSchema } from './workers.ts';
 
 const VerifySchema = v.strictObject({
-  healthUrl: HttpsUrlSchema,
+  healthUrl: WebUrlSchema,
   /** Whether the health page fails in a region that lacks the writer. Left out: the watch finds out. */
   needsWriter: v.optional(booleanSchema),
-  writeUrl: v.optional(HttpsUrlSchema),
+  writeUrl: v.optional(WebUrlSchema),
   /**
    * The header in which the application names the region that serves. It shows where users are, whatever addresses a
    * load balancer or a CDN has at the moment.
    */
   regionHeader: v.optional(patternSchema(/^[A-Za-z0-9-]+$/, "an HTTP header's name, such as 'x-region'")),
-  resolvers: v.pipe(v.array(ResolverIpSchema), v.minLength(1, 'name at least one resolver')),
+  resolvers: v.optional(v.pipe(v.array(ResolverIpSchema), v.minLength(1, 'name at least one resolver')), [
+    '1.1.1.1',
+    '8.8.8.8',
+  ]),
   inARow: v.optional(integerSchema(1, 20), 3),
   every_s: v.optional(integerSchema(1, 60), 2),
   /** If the verification has not passed after this time, people are asked. */
@@ -103,7 +106,7 @@ const ApplicationSchema = v.strictObject({
   account: v.optional(v.strictObject({ id: AccountIdSchema, externalId: ExternalIdSchema })),
   database: DatabaseSchema,
   data: v.optional(DataStoresSchema),
-  services: v.pipe(v.array(ServiceSchema), v.maxLength(50, 'name at most 50 services')),
+  services: v.optional(v.pipe(v.array(ServiceSchema), v.maxLength(50, 'name at most 50 services')), []),
   workers: v.optional(v.pipe(v.array(WorkerSchema), v.maxLength(50, 'name at most 50 workers')), []),
   caches: v.optional(v.pipe(v.array(CacheSchema), v.maxLength(20, 'name at most 20 caches'))),
   listener: v.optional(StandbyListenerSchema),

@@ -46,5 +46,8 @@ export const ServiceSchema = v.variant(
       ...capacityEntries,
     }),
   ],
-  "write 'ecs' or 'ec2'",
+  ({ input }) =>
+    /^(ecs|ec2|undefined)$/i.test(String(input))
+      ? "write 'ecs' or 'ec2'"
+      : "write 'ecs' or 'ec2'. For Lambda, EKS or anything else that Muster does not scale, remove this entry: `services` may be left out",
 );

@@ -1,5 +1,6 @@
 import * as v from 'valibot';
 import { awsNameSchema } from './aws-names.ts';
+import { findTargetZoneId, parseTargetHost } from './target-zones.ts';
 import {
   booleanSchema,
   entriesPerSide,
@@ -13,6 +14,25 @@ import {
 const TargetHostnameSchema = v.pipe(
   HostnameSchema,
   v.transform((name) => name.replace(/^dualstack\.(?=.+\.elb\.)/i, '')),
+);
+
+const explainMissingZone = (target: string): string =>
+  parseTargetHost(target) === undefined
+    ? 'add this key: it does not follow from this target. For a name in your own zone, repeat the value of hostedZoneId. For a name of AWS, write the hosted zone id that AWS shows beside it'
+    : "add this key: Muster does not know it for this region. Write the load balancer's CanonicalHostedZoneId, or the custom domain's regionalHostedZoneId";
+
+const TargetSchema = v.pipe(
+  v.strictObject({ target: TargetHostnameSchema, zoneId: v.optional(awsNameSchema('balancerZone')) }),
+  v.rawTransform(({ dataset: { value: input }, addIssue, NEVER }) => {
+    const { target, zoneId = findTargetZoneId(target) } = input;
+    if (zoneId !== undefined) return { target, zoneId };
+    addIssue({
+      message: explainMissingZone(target),
+      input: undefined,
+      path: [{ type: 'object', origin: 'value', input, key: 'zoneId', value: undefined }],
+    });
+    return NEVER;
+  }),
 );
 
 /** A name of a record, which may be a wildcard. */
@@ -39,10 +59,10 @@ const sharedTrafficEntries = {
   /** Further names, such as `www`, in the same hosted zone. Muster moves all of them together. */
   names: v.optional(v.pipe(v.array(RecordNameSchema), v.maxLength(20, 'name at most 20 names')), []),
   hostedZoneId: awsNameSchema('hostedZone'),
-  ttl_s: integerSchema(1, 300),
+  ttl_s: v.optional(integerSchema(1, 300), 60),
   /** The target of the record in each region: the load balancer's own host name. */
-  home: v.strictObject({ target: TargetHostnameSchema, zoneId: awsNameSchema('balancerZone') }),
-  standby: v.strictObject({ target: TargetHostnameSchema, zoneId: awsNameSchema('balancerZone') }),
+  home: TargetSchema,
+  standby: TargetSchema,
   /**
    * Moves users to the standby while Aurora still works, and back if it gives up. This applies to a forced move of a
    * silent home, and to a planned move. It hides the time that DNS needs (docs/internals/decisions/moves.md, "Planning
@@ -74,8 +94,8 @@ export const TrafficSchema = v.variant(
       homeCheckId: v.optional(awsNameSchema('homeCheck')),
       /** With `false`, the stack Stop leaves the records to `muster adopt-record`. Left out, the stack creates them. */
       recordsInStack: v.optional(booleanSchema),
-      interval_s: v.picklist([10, 30], "write 10 or 30, as the health check's request interval is"),
-      threshold: integerSchema(1, 10),
+      interval_s: v.optional(v.picklist([10, 30], "write 10 or 30, as the health check's request interval is"), 10),
+      threshold: v.optional(integerSchema(1, 10), 1),
     }),
     v.strictObject({
       strategy: v.literal('record'),

@@ -28,11 +28,11 @@ export const SlackUserIdSchema = patternSchema(
   /^[UW][A-Z0-9]{2,}$/,
   "a Slack user id, such as 'U024BE7LH' (profile, 'Copy member ID')",
 );
-const HTTPS_URL_PATTERN = /^https:\/\/[^\s/]+\/?\S*$/;
-export const HttpsUrlSchema = v.pipe(
-  patternSchema(HTTPS_URL_PATTERN, "an address that starts with 'https://'"),
+const WEB_URL_PATTERN = /^https?:\/\/[^\s/]+\/?\S*$/;
+export const WebUrlSchema = v.pipe(
+  patternSchema(WEB_URL_PATTERN, "an address that starts with 'https://' or 'http://'"),
   v.check(
-    (text) => !HTTPS_URL_PATTERN.test(text) || URL.canParse(text),
+    (text) => !WEB_URL_PATTERN.test(text) || URL.canParse(text),
     "correct its host or port, as in 'https://shop.example.com:8443/'",
   ),
 );

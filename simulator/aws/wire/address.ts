@@ -27,7 +27,7 @@ const GLOBAL_HOST = /^([a-z0-9-]+?)(?:\.global\.api\.aws|\.amazonaws\.com)$/;
 
 /** Whether a host name is one of AWS's API endpoints (load balancers and function URLs are not). */
 export function isAwsHost(host: string): boolean {
-  return addressOfHost(host) !== undefined && !/\.(elb|rds|cache)\./.test(host);
+  return addressOfHost(host) !== undefined && !/\.(elb|rds|cache|execute-api)\./.test(host);
 }
 
 export function addressOfHost(host: string): Address | undefined {

@@ -35,12 +35,7 @@ const SLIPS: readonly (readonly [what: string, from: string, to: string, says: s
     'approver: "true"\n  chen',
     'people.bo.approver is "true": write true or false, without quotation marks',
   ],
-  [
-    'one value where a list belongs',
-    'slack: [U0CHEN]',
-    'slack: U0CHEN',
-    'people.chen.slack is "U0CHEN": write a list: [U0CHEN]',
-  ],
+  ['one value where a list belongs', 'rota: [ana, bo, chen]', 'rota: ana', 'drills.rota is "ana": write a list: [ana]'],
   [
     'a region that does not exist',
     'home: us-east-1',
@@ -82,7 +77,7 @@ const SLIPS: readonly (readonly [what: string, from: string, to: string, says: s
     'an address without https://',
     'healthUrl: https://',
     'healthUrl: ',
-    'applications.shop.verify.healthUrl is "shop.example.com/healthz": write an address that starts with \'https://\'',
+    "applications.shop.verify.healthUrl is \"shop.example.com/healthz\": write an address that starts with 'https://' or 'http://'",
   ],
   [
     'a number in quotation marks',

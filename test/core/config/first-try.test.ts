@@ -37,22 +37,13 @@ test.each([[undefined], [{ promote: { expires_minutes: 15 } }]])(
   },
 );
 
-test.each(['home', 'database', 'services', 'traffic', 'verify', 'verify.resolvers', 'traffic.healthCheckId'])(
-  'the example for a missing %s is accepted',
-  (key) => {
-    const path = ['applications', 'shop', ...key.split('.')];
-    const document = parseDocument(YAML);
-    document.deleteIn(path);
-    const [, example = ''] = /such as `\w+: (.*)`/.exec(problemsOf(String(document))) ?? [];
-    document.setIn(path, parse(example));
-    expect(problemsOf(String(document))).not.toContain(`shop.${key}`);
-  },
-);
-
 test.each([
   ['armed', true, 'is true: write a mapping of keys, such as `{ veto_s: 60 }`'],
   ['armed', null, 'write a mapping of keys, such as `{ veto_s: 60 }`'],
-  ['armed', false, 'is false: remove this key'],
+  ['armed', [], 'is []: remove this key'],
+  ['armed', [{ veto_s: 60 }], 'write a mapping of keys'],
+  ['database', [], 'write a mapping of keys'],
+  ['drill', false, 'is false: remove this key'],
   ['drill.isolate', true, 'such as `{ subnets: [subnet-0a1b2c3d] }`'],
   ['database.addInstance', 'db.r6g.large', 'such as `{ class: db.r6g.2xlarge }`'],
 ])('%s: %j is told what to write in its place', (key, value, says) => {

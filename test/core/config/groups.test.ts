@@ -24,7 +24,7 @@ describe('groups in muster.yaml', () => {
     ['all: [[shop], [blog, shop]]', /groups\.all\.1\.1 .*each application once/],
     ['all: [[shop], []]', /groups\.all\.1 .*remove the wave/],
     ['all: []', /groups\.all .*at least one wave/],
-    ['all: [shop]', /groups\.all\.0 .*each wave as a list/],
+    ['all: [shop, [blog]]', /groups\.all\.0 .*each wave as a list/],
     ['all: shop', /groups\.all .*list of waves/],
     ['shop: [[blog]]', /groups\.shop .*an application has this one/],
     ['all: [[all]]', /groups\.all\.0\.0 .*this is a group/],

@@ -84,7 +84,7 @@ $answer
 
 # answers METHOD URL: through the address that users are given.
 probe_url() {
-  PROGRESS=$(curl -sS -m 5 -o /dev/null -w '%{http_code}' -X "$1" --connect-to "::$ADDRESS:443" "$2" 2>&1)
+  PROGRESS=$(curl -sS -m 5 -o /dev/null -w '%{http_code}' -X "$1" --connect-to "::$ADDRESS:" "$2" 2>&1)
   case $PROGRESS in 2??) return 0 ;; *) PROGRESS="$2 answers $PROGRESS"; return 1 ;; esac
 }
 is_served() {
@@ -99,7 +99,7 @@ is_served() {
 # Users get answers from the load balancer of the region that is left.
 is_source_serving() {
   has_command curl || return 1
-  case $(curl -sS -m 3 -o /dev/null -w '%{http_code}' --connect-to "::$FROM_TARGET:443" "$HEALTH_URL" 2>/dev/null) in 2??) return 0 ;; esac
+  case $(curl -sS -m 3 -o /dev/null -w '%{http_code}' --connect-to "::$FROM_TARGET:" "$HEALTH_URL" 2>/dev/null) in 2??) return 0 ;; esac
   return 1
 }
 

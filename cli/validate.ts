@@ -1,0 +1,60 @@
+import { parseArgs } from 'node:util';
+import { type ConfigProblem, formatConfigProblem } from '../core/base/config/problem.ts';
+import { formatCount } from '../core/base/units.ts';
+import { checkConfig } from './config-file.ts';
+import { runWithUsageErrors, UsageError } from './usage.ts';
+
+const USAGE = `usage: muster validate [--config FILE] [--json]
+
+  Prints the errors and warnings of the configuration. It needs no network and no credentials.
+  --config FILE  the configuration (default: muster.yaml)
+  --json         print one JSON object: file, valid, errors and warnings, each with key, value, line and fix
+
+exit status: 0 valid, also with warnings, 2 errors or wrong usage`;
+
+const OPTIONS = {
+  config: { type: 'string', default: 'muster.yaml' },
+  json: { type: 'boolean' },
+  help: { type: 'boolean', short: 'h' },
+} as const;
+
+type Problems = Readonly<Record<'errors' | 'warnings', readonly ConfigProblem[]>>;
+
+export const validateCommand = (args: readonly string[]): Promise<number> =>
+  runWithUsageErrors('validate', USAGE, async () => {
+    const { values } = parseArgs({ args: [...args], options: OPTIONS });
+    if (values.help) {
+      console.log(USAGE);
+      return 0;
+    }
+    const { config: file } = values;
+    const problems = findProblems(file);
+    const valid = problems.errors.length === 0;
+    console.log(values.json ? JSON.stringify({ file, valid, ...problems }) : formatProblems(file, problems));
+    return valid ? 0 : 2;
+  });
+
+/** A file that cannot be read is an error like any other, so that a pipeline always gets its JSON. */
+function findProblems(file: string): Problems {
+  try {
+    const result = checkConfig(file);
+    return result.ok
+      ? { errors: [], warnings: result.value.warnings }
+      : { errors: result.failure, warnings: result.listWarnings?.() ?? [] };
+  } catch (error) {
+    if (!(error instanceof UsageError || (error instanceof Error && 'syscall' in error))) throw error;
+    const fix = `${error.message}. Name the file with --config, or write one with 'npx muster init'`;
+    return { errors: [{ key: '(the file)', value: '', line: undefined, fix }], warnings: [] };
+  }
+}
+
+function formatProblems(file: string, { errors, warnings }: Problems): string {
+  const warningCount = formatCount(warnings.length, 'warning');
+  return [
+    ...errors.map((problem) => `error: ${formatConfigProblem(problem, file)}`),
+    ...warnings.map((problem) => `warning: ${formatConfigProblem(problem, file)}`),
+    errors.length > 0
+      ? `${file} has ${formatCount(errors.length, 'error')} and ${warningCount}. Correct it, and validate it again.`
+      : `${file} is valid${warnings.length > 0 ? `, with ${warningCount}` : ''}. 'npx muster rehearse' plays it, and 'npx muster doctor' compares it with AWS.`,
+  ].join('\n');
+}

@@ -1,0 +1,36 @@
+# ECS behind a load balancer, with an Aurora global database.
+# Try it: npx muster rehearse --config aurora.yaml
+version: 1
+slack: { team_id: T01ABCDEF, app_id: A01ABCDEF, channel: C01ABCDEF }
+people:
+  mia: { name: Mia Berg, slack: U01MIA, approver: true }
+  raj: { name: Raj Rao, slack: U01RAJ, approver: true }
+  # A failback that deletes home's old database needs two approvers besides its requester.
+  zoe: { name: Zoe Kim, slack: U01ZOE, approver: true }
+applications:
+  store:
+    home: eu-west-1
+    standby: eu-central-1
+    database:
+      kind: aurora-global
+      globalCluster: store
+      home: store-ireland
+      standby: store-frankfurt
+      writesThrough: cluster # or global, if the tasks use the global writer endpoint
+      maxLoss_s: 60 # Muster asks again before it loses more
+    services:
+      - kind: ecs
+        name: web
+        home: { cluster: prod, service: web }
+        standby: { cluster: prod, service: web }
+        active: { min: 2, desired: 2, max: 6 }
+        idle: { min: 1, desired: 1, max: 2 }
+    traffic:
+      strategy: record
+      record: store.example.com
+      hostedZoneId: Z0123456789ABC
+      home: { target: store-123456.eu-west-1.elb.amazonaws.com }
+      standby: { target: store-654321.eu-central-1.elb.amazonaws.com }
+    verify:
+      healthUrl: https://store.example.com/health
+      writeUrl: https://store.example.com/health/write # a harmless POST, by which Muster measures the downtime

@@ -1,0 +1,34 @@
+# ECS behind a load balancer, with an RDS instance and its read replica in another region.
+# Try it: npx muster rehearse --config replica.yaml
+version: 1
+slack: { team_id: T01ABCDEF, app_id: A01ABCDEF, channel: C01ABCDEF }
+people:
+  mia: { name: Mia Berg, slack: U01MIA, approver: true }
+  raj: { name: Raj Rao, slack: U01RAJ, approver: true }
+  # A failback that deletes home's old database needs two approvers besides its requester.
+  zoe: { name: Zoe Kim, slack: U01ZOE, approver: true }
+applications:
+  app:
+    home: eu-west-1
+    standby: eu-central-1
+    database:
+      kind: rds-replica
+      home: app-db
+      standby: app-db-replica
+      maxLoss_s: 60 # Muster asks again before it loses more
+    services:
+      - kind: ecs
+        name: web
+        home: { cluster: prod, service: web }
+        standby: { cluster: prod, service: web }
+        active: { min: 2, desired: 2, max: 6 }
+        idle: { min: 1, desired: 1, max: 2 }
+    traffic:
+      strategy: record
+      record: app.example.com
+      hostedZoneId: Z0123456789ABC
+      home: { target: app-123456.eu-west-1.elb.amazonaws.com }
+      standby: { target: app-654321.eu-central-1.elb.amazonaws.com }
+    verify:
+      healthUrl: https://app.example.com/health
+      writeUrl: https://app.example.com/health/write # a harmless POST, by which Muster measures the downtime

@@ -1,0 +1,37 @@
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { afterAll, expect, test, vi } from 'vitest';
+import { validateCommand } from '../../cli/validate.ts';
+
+const FOLDER = mkdtempSync(join(tmpdir(), 'muster-validate-'));
+afterAll(() => rmSync(FOLDER, { recursive: true }));
+
+async function validate(file: string) {
+  const log = vi.spyOn(console, 'log').mockImplementation(() => undefined);
+  const status = await validateCommand(['--config', file, '--json']);
+  const output = JSON.parse(log.mock.calls.join());
+  log.mockRestore();
+  return { status, ...output };
+}
+
+test.each(['aurora', 'replica', 'serverless'])('the example %s has no error and no warning', async (name) =>
+  expect(await validate(`examples/configs/${name}.yaml`)).toMatchObject({ status: 0, errors: [], warnings: [] }),
+);
+
+test('a warning leaves the file valid, and is listed beside an error too', async () => {
+  const file = join(FOLDER, 'muster.yaml');
+  const text = readFileSync('examples/configs/replica.yaml', 'utf8').replace(/ {2}zoe.*/, '');
+  const warnings = [{ key: 'approvals.delete.people' }];
+  writeFileSync(file, text);
+  expect(await validate(file)).toMatchObject({ status: 0, valid: true, warnings });
+  writeFileSync(file, `${text}colour: red`);
+  expect(await validate(file)).toMatchObject({ status: 2, valid: false, errors: [{ key: 'colour' }], warnings });
+});
+
+test.each([
+  ['a folder', FOLDER],
+  ['a missing file', join(FOLDER, 'none')],
+])('%s is an error in the JSON', async (_, file) =>
+  expect(await validate(file)).toMatchObject({ status: 2, errors: [{ key: '(the file)' }] }),
+);
