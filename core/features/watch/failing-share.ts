@@ -33,8 +33,10 @@ export function correctForFailingShare(
   change: AvailabilityChange | undefined,
   evidence: FailingShareEvidence,
 ): AvailabilityChange | undefined {
-  if (change !== undefined && areUsersAffected(change)) return change;
   const { app, intendedRegion, placement, lastChange } = evidence;
+  // The share differs from run to run, which is no news.
+  if (change?.isPartial && lastChange?.isPartial && evidence.failures.at(-1)?.isShare) return undefined;
+  if (change !== undefined && areUsersAffected(change)) return change;
   const listFailures = (maxAge_s: number): readonly FailedChecks[] =>
     evidence.failures.filter(({ at }) => getElapsed_s(at, placement.at) <= maxAge_s);
   const failures = listFailures(SHARE_WINDOW_MINUTES * 60);
@@ -46,7 +48,8 @@ export function correctForFailingShare(
   if (lastChange.service === 'not-served') {
     // An outage of all requests ends at once, unless a share of them goes on failing.
     const shareFailures = newestFailures.filter(({ isShare }) => isShare);
-    return change !== undefined && shareFailures.length > 0 ? buildShareChange(evidence, shareFailures) : change;
+    if (change === undefined || shareFailures.length === 0) return change;
+    return lastChange.isPartial ? undefined : buildShareChange(evidence, shareFailures);
   }
   if (newestFailures.length > 0 || getElapsed_s(lastChange.since, placement.at) <= ALL_CLEAR_AFTER_S) return undefined;
   // Users are served again, while another part still fails.
