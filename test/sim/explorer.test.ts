@@ -1,4 +1,4 @@
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, describe, expect, onTestFinished, test, vi } from 'vitest';
@@ -11,11 +11,19 @@ import { parseRun } from '../../sandbox/explorer/run.ts';
 const KEPT = JSON.parse(readFileSync(new URL('once-failed.json', import.meta.url), 'utf8')) as {
   readonly name: string;
   readonly isQuick?: true;
+  /** A file of unit tests that fails without the repair. Then only `npm run test:explore` plays the run. */
+  readonly pinnedBy?: string;
   readonly run: unknown;
 }[];
 
 describe('runs that once failed', () => {
-  for (const { name, isQuick, run } of KEPT) {
+  test('name unit tests that exist', () => {
+    const files = KEPT.flatMap(({ pinnedBy }) => pinnedBy ?? []);
+    expect(files.filter((file) => !existsSync(new URL(`../../${file}`, import.meta.url)))).toEqual([]);
+  });
+
+  for (const { name, isQuick, pinnedBy, run } of KEPT) {
+    if ((pinnedBy !== undefined) !== (process.env['REPLAY'] === 'pinned')) continue;
     test(name, { tags: isQuick ? 'theme' : [] }, async () => {
       const parsed = parseRun(run);
       if (typeof parsed === 'string') throw new Error(parsed);
