@@ -39,6 +39,13 @@ export const getDatabaseRules = (app: AppWithDatabase): DatabaseRules =>
 export const getMoveRules = ({ database }: { readonly database: DatabasePlanOrNone }): MoveRules =>
   database.method === 'none' ? NO_MOVE_RULES : MOVE_RULES[database.kind ?? 'aurora-global'](database);
 
+export const hasDatabase = (app: AppWithDatabase): boolean => getDatabaseRules(app).parts.length > 0;
+
+/** Returns whether the plan moves a writer, or adopts its move. */
+export const isWriterMove = <Plan extends { readonly database: DatabasePlanOrNone }>(
+  plan: Plan,
+): plan is Plan & { readonly database: DatabasePlan } => getMoveRules(plan).decidingStep === 'promote-database';
+
 /** Returns whether AWS leaves the old writer running, so that a planned move stops all that writes there first. */
 export const needsWritesStopped = (plan: { readonly database: DatabasePlanOrNone }): boolean =>
   plan.database.method === 'switchover' && getMoveRules(plan).findCallObstacle !== null;

@@ -1,4 +1,5 @@
 import { type Observed, unknown } from '../base/observed.ts';
+import { isWriterMove } from '../data/kinds.ts';
 import { createUnmeasuredLoss, type StoreLoss } from '../data/store.ts';
 import { getLargestLoss_s } from '../data/stores.ts';
 import type { Plan, PlanFacts } from '../plan/plan.ts';
@@ -39,7 +40,6 @@ export function correctFactsForSkippedSync(
   if (!wasSyncSkipped(operation) || facts.data === undefined) return facts;
   const data = correctLossesForSkippedSync(operation, facts.data);
   // With a database, the expected loss is the database's alone.
-  const expectedLoss_s =
-    plan.database.method === 'none' ? getTotalLoss_s(operation, undefined, data) : facts.expectedLoss_s;
+  const expectedLoss_s = isWriterMove(plan) ? facts.expectedLoss_s : getTotalLoss_s(operation, undefined, data);
   return { ...facts, data, expectedLoss_s };
 }

@@ -2,6 +2,7 @@ import { type DatabaseObserved, findWriter } from '../aws/topology.ts';
 import { unknown } from '../base/observed.ts';
 import type { DatabasePlan } from '../data/database-plan.ts';
 import { findMember, getWriterKind, getWriterMovement } from '../data/database-state.ts';
+import { isWriterMove } from '../data/kinds.ts';
 import { findDatabaseToDelete, getDatabaseDeletion } from '../data/rebuild.ts';
 import { computeCurrentLossBound_s, type HomeResponse } from './loss.ts';
 import type { Plan, PlanFacts } from './plan.ts';
@@ -63,7 +64,7 @@ export function findApprovalInvalidation(
     homeResponse,
   }: { readonly database: Topology['database']; readonly at: string; readonly homeResponse: HomeResponse },
 ): string | undefined {
-  if (plan.database.method === 'none') return findReasonForMoreApprovals(plan, database);
+  if (!isWriterMove(plan)) return findReasonForMoreApprovals(plan, database);
   const targetChange = database?.known === true ? findWriterOrTargetChange(plan.database, database.value) : undefined;
   if (targetChange !== undefined) return targetChange;
   const { method } = plan.database;

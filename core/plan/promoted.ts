@@ -1,6 +1,7 @@
 import { isLocationRouting, isRoutedByLocation, isTargetInSourceRegion } from '../aws/record-sets.ts';
 import type { ApplicationConfig } from '../base/config/schema.ts';
 import { getWriterKind } from '../data/database-state.ts';
+import { hasDatabase } from '../data/kinds.ts';
 import { getTrafficRules } from '../traffic/kinds.ts';
 import type { Topology } from './topology.ts';
 
@@ -51,11 +52,8 @@ function mayUsersReturnHome(app: ApplicationConfig, { database, flag, home, last
  * Returns whether only the switch shows that people have moved the users. Without a database, no writer shows it, and
  * Route 53 may move them too.
  */
-export const isMoveShownOnlyByRouting = ({
-  database,
-  traffic,
-}: Pick<ApplicationConfig, 'database' | 'traffic'>): boolean =>
-  database.kind === 'none' && getTrafficRules(traffic).canFailOverWithoutMuster;
+export const isMoveShownOnlyByRouting = (app: ApplicationConfig): boolean =>
+  !hasDatabase(app) && getTrafficRules(app.traffic).canFailOverWithoutMuster;
 
 function hasWriterMoved({ database }: Topology): boolean {
   if (database === undefined) return true;

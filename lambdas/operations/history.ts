@@ -1,6 +1,7 @@
 import type { ApplicationConfig } from '../../core/base/config/schema.ts';
 import { KIND_TRAITS, type OperationKind } from '../../core/base/kinds.ts';
 import { known } from '../../core/base/observed.ts';
+import { hasDatabase } from '../../core/data/kinds.ts';
 import { findIntendedRegion } from '../../core/engine/intent.ts';
 import type { Topology } from '../../core/plan/topology.ts';
 import { findLastMove } from '../../core/steps/switch-traffic/moved.ts';
@@ -50,7 +51,7 @@ async function readPriorMoveFacts(
   app: ApplicationConfig,
   kind: OperationKind,
 ): Promise<Pick<Topology, 'lastMove' | 'intendedRegion' | 'flag' | 'isEndpointVerified'>> {
-  if (app.database.kind !== 'none' && KIND_TRAITS[kind].sides.to !== 'home') {
+  if (hasDatabase(app) && KIND_TRAITS[kind].sides.to !== 'home') {
     // An unreadable ledger entry must not prevent a promote.
     const result = await tryCall(loadOperationsBackTo(ledger, application));
     return result.ok ? { intendedRegion: findIntendedRegion(result.value.operations) } : {};

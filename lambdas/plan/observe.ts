@@ -1,6 +1,6 @@
 import type { ApplicationConfig } from '../../core/base/config/schema.ts';
 import { isUnanswered, known, unknown } from '../../core/base/observed.ts';
-import { getDatabaseRules } from '../../core/data/kinds.ts';
+import { getDatabaseRules, hasDatabase } from '../../core/data/kinds.ts';
 import { listStores } from '../../core/data/stores.ts';
 import { fillUnknownFacts, hasUnknownFacts, rebaseLagAge, withEarlierLag } from '../../core/plan/fill-unknown.ts';
 import {
@@ -224,7 +224,7 @@ function createNoAccessTopology(
     at,
     accessError,
     home: evaluateHomeSamples([{ at, probes: createNoAccessProbes(app, accessError) }]),
-    database: app.database.kind === 'none' ? undefined : unknown(accessError),
+    database: hasDatabase(app) ? unknown(accessError) : undefined,
     standbyServices: services,
     homeServices: services,
   };

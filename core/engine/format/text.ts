@@ -2,7 +2,7 @@ import { KIND_TRAITS } from '../../base/kinds.ts';
 import { replaceArnsWithNames, shortenToClause, simplifyAccessDenied } from '../../base/shorten.ts';
 import { formatCount, formatDuration } from '../../base/units.ts';
 import type { DatabaseMethod } from '../../data/database-plan.ts';
-import { getMoveRules } from '../../data/kinds.ts';
+import { getMoveRules, isWriterMove } from '../../data/kinds.ts';
 import { getRunMode, getRunModeRules } from '../../plan/live-drill.ts';
 import { findOwnStep } from '../../plan/own-steps.ts';
 import { isMove, type Plan, type PlanFacts } from '../../plan/plan.ts';
@@ -98,7 +98,7 @@ export const formatMethodTitle = (plan: Plan): string =>
 
 /** Returns the title of the plan's method between two texts, or nothing if the plan moves no database. */
 export const formatMethodClause = (plan: Plan, prefix: string, suffix = ''): string =>
-  plan.database.method === 'none' ? '' : `${prefix}${formatMethodTitle(plan)}${suffix}`;
+  isWriterMove(plan) ? `${prefix}${formatMethodTitle(plan)}${suffix}` : '';
 
 /** `3 to 12 minutes`, or `at least 3 minutes`: an estimate needs no seconds. */
 export function formatExpectedDowntime({

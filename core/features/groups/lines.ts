@@ -1,7 +1,7 @@
 import type { Config } from '../../base/config/schema.ts';
 import { known } from '../../base/observed.ts';
 import { formatCount } from '../../base/units.ts';
-import { getMoveRules } from '../../data/kinds.ts';
+import { getMoveRules, isWriterMove } from '../../data/kinds.ts';
 import { getLargestLoss_s } from '../../data/stores.ts';
 import { isAwaitingRecheck } from '../../engine/drafts.ts';
 import { quoteText } from '../../engine/format/block-kit.ts';
@@ -80,7 +80,7 @@ export function formatMemberLines({ members, leftOut }: GroupRequest, plans: rea
   const lastWave = Math.max(...members.map(({ wave }) => wave));
   const lines = sortByWorstLoss(plans).map(({ plan, facts, warnings }) => {
     const wave = members.find(({ application }) => application === plan.application)?.wave;
-    const method = plan.database.method === 'none' ? 'no database' : plan.database.method;
+    const method = isWriterMove(plan) ? plan.database.method : 'no database';
     const moveText = `${lastWave > 1 ? `wave ${wave}, ` : ''}from ${plan.from}, ${method}`;
     const lossAndDowntime = `${formatLossShort(plan, facts)}; downtime ${formatExpectedDowntime(facts)}${wave === 1 ? '' : ' once its wave begins'}`;
     return [`• *${plan.application}* (${moveText}): ${lossAndDowntime}.`, ...warnings].join(' ');

@@ -1,5 +1,6 @@
 import type { Config } from '../../base/config/schema.ts';
 import { groupBy } from '../../base/group-by.ts';
+import { isWriterMove } from '../../data/kinds.ts';
 import { findPauseDecision } from '../../engine/approvals.ts';
 import { formatList } from '../../engine/format/block-kit.ts';
 import { hasReachedGoal } from '../../engine/goal-state.ts';
@@ -43,8 +44,7 @@ export function findGroupOutcome(members: readonly Operation[]): OperationOutcom
 export function hasMemberMoved(member: Operation): boolean {
   if (member.ended?.outcome === 'succeeded') return true;
   const hasWriterMoved =
-    member.plan.database.method === 'none' ||
-    (hasReachedGoal(member, 'promote-database') && !isWriterBackInOldRegion(member));
+    !isWriterMove(member.plan) || (hasReachedGoal(member, 'promote-database') && !isWriterBackInOldRegion(member));
   return hasWriterMoved && hasReachedGoal(member, 'switch-traffic') && member.abort === undefined;
 }
 

@@ -1,6 +1,6 @@
 import type { Config } from '../../base/config/schema.ts';
 import { KIND_TRAITS } from '../../base/kinds.ts';
-import { needsWritesStopped } from '../../data/kinds.ts';
+import { isWriterMove, needsWritesStopped } from '../../data/kinds.ts';
 import { findDatabaseToDelete, getDatabaseDeletion } from '../../data/rebuild.ts';
 import { NO_STORE_REASON } from '../../data/stores.ts';
 import { formatSingleApproverWarning, getApprovalRule } from '../../engine/approvals.ts';
@@ -306,7 +306,7 @@ function formatFallbackEffects(operation: Operation, previousPlan: Plan | undefi
 function formatLossLine(plan: Plan, allFacts: PlanFacts, isShort: boolean, showsReason: boolean): string {
   // The second figure must not take the place of a warning. The thread has it.
   const facts = showsReason ? allFacts : { ...allFacts, lossIfStillDown_s: undefined };
-  if (plan.database.method === 'none') {
+  if (!isWriterMove(plan)) {
     if (facts.data === undefined) return `not measured. ${NO_STORE_REASON}.`;
     const storesText = formatStoreLossesShort(facts.data, isShort ? 1 : 2);
     if (storesText === '') return 'none.';
