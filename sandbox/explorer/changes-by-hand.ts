@@ -1,44 +1,32 @@
 import { ROUTE_53_REGION } from '../../core/aws/record-sets.ts';
 import type { ApplicationConfig, Config } from '../../core/base/config/schema.ts';
 import type { Side } from '../../core/base/side.ts';
+import { getDatabaseKind, type MoveByHand } from '../kinds/databases.ts';
+import { getTrafficKind } from '../kinds/traffic.ts';
 import { recordsOf } from '../rehearsal/led.ts';
-import { hasAurora, hasDatabase } from './faults.ts';
+import { hasDatabase } from './faults.ts';
 import type { Stage, Trouble } from './stage.ts';
 import { readTruth } from './truth.ts';
-
-const hasRecords = ({ traffic }: ApplicationConfig): boolean => traffic.strategy === 'record';
-
-function callRoute53(stage: Stage, action: string, input: object): Promise<unknown> {
-  const { service } = stage.world.accounts.of(stage.app.config).route53;
-  return stage.callByHand(ROUTE_53_REGION, service, action, input);
-}
 
 function upsertRecords(stage: Stage, sets: readonly unknown[]): Promise<unknown> {
   const Changes = sets.map((ResourceRecordSet) => ({ Action: 'UPSERT', ResourceRecordSet }));
   const HostedZoneId = stage.app.config.traffic.hostedZoneId;
-  return callRoute53(stage, 'ChangeResourceRecordSets', { HostedZoneId, ChangeBatch: { Changes } });
+  const { service } = stage.world.accounts.of(stage.app.config).route53;
+  return stage.callByHand(ROUTE_53_REGION, service, 'ChangeResourceRecordSets', {
+    HostedZoneId,
+    ChangeBatch: { Changes },
+  });
 }
 
-/** Calls RDS about the cluster of one side. */
-async function callRds(stage: Stage, region: string, action: string, side: Side, field: string): Promise<unknown> {
-  const { config, services } = stage.app;
-  const { database } = config;
-  if (database.kind === 'none') return;
-  if (database.kind === 'rds-replica') {
-    if (action !== 'RemoveFromGlobalCluster') throw new Error('a read replica has no switchover');
-    return stage.callByHand(region, services.rds.service, 'PromoteReadReplica', {
-      DBInstanceIdentifier: database[side],
-    });
-  }
-  const arn = `arn:aws:rds:${config[side]}:${stage.world.accounts.of(config).id}:cluster:${database[side]}`;
-  const input = { GlobalClusterIdentifier: database.globalCluster, [field]: arn };
-  return stage.callByHand(region, services.rds.service, action, input);
+function moveWriter(stage: Stage, method: MoveByHand['method'], to: Side): Promise<unknown> {
+  const { world, app } = stage;
+  const accountId = world.accounts.of(app.config).id;
+  return getDatabaseKind(app).moveByHand(app, { method, to, accountId }, stage.callByHand.bind(stage));
 }
 
 function switchOver(stage: Stage, to: Side): Promise<unknown> {
   requireHome(stage);
-  const region = stage.app.writerRegion() ?? stage.app.config[to];
-  return callRds(stage, region, 'SwitchoverGlobalCluster', to, 'TargetDbClusterIdentifier');
+  return moveWriter(stage, 'switchover', to);
 }
 
 function requireHome(stage: Stage): void {
@@ -55,20 +43,11 @@ async function takeBack(stage: Stage): Promise<unknown> {
   const { traffic, standby } = stage.app.config;
   requireUsersAway(stage);
   if (stage.app.writerRegion() === standby) await switchOver(stage, 'home');
-  if (traffic.strategy === 'record') return upsertRecords(stage, stage.firstRecords);
-  if (traffic.strategy === 'stop') {
-    return callRoute53(stage, 'UpdateHealthCheck', {
-      HealthCheckId: traffic.healthCheckId,
-      Disabled: true,
-      Inverted: false,
-    });
-  }
-  const { service } = stage.world.accounts.of(stage.app.config).recoveryCluster;
-  return stage.callByHand(standby, service, 'UpdateRoutingControlStates', {
-    UpdateRoutingControlStateEntries: [
-      { RoutingControlArn: traffic.controls.home, RoutingControlState: 'On' },
-      { RoutingControlArn: traffic.controls.standby, RoutingControlState: 'Off' },
-    ],
+  return getTrafficKind(traffic).moveHomeByHand(traffic, {
+    account: stage.world.accounts.of(stage.app.config),
+    call: stage.callByHand.bind(stage),
+    region: standby,
+    listHomeSets: () => stage.firstRecords,
   });
 }
 
@@ -117,7 +96,6 @@ async function startHome(stage: Stage): Promise<void> {
 /** What people do in the console or with their pipelines, without Muster. */
 export const CHANGES_BY_HAND: Readonly<Record<string, Trouble>> = {
   'hand:switchover': {
-    fits: hasAurora,
     takesOver: true,
     begin: (stage) => switchOver(stage, stage.app.writerRegion() === stage.app.config.home ? 'standby' : 'home'),
   },
@@ -126,17 +104,16 @@ export const CHANGES_BY_HAND: Readonly<Record<string, Trouble>> = {
     takesOver: true,
     begin: (stage) => {
       if (stage.serves(stage.app.config.home)) throw new Error('home is well');
-      return callRds(stage, stage.app.config.standby, 'RemoveFromGlobalCluster', 'standby', 'DbClusterIdentifier');
+      return moveWriter(stage, 'detach', 'standby');
     },
   },
   'hand:taken-back': { takesOver: true, begin: takeBack },
   'hand:records-reset': {
-    fits: hasRecords,
     takesOver: true,
     begin: (stage) => upsertRecords(stage, stage.firstRecords),
   },
-  'hand:records-tuned': { fits: hasRecords, takesOver: true, begin: tuneRecords },
-  'hand:balancer-rebuilt': { fits: hasRecords, begin: rebuildBalancer },
+  'hand:records-tuned': { takesOver: true, begin: tuneRecords },
+  'hand:balancer-rebuilt': { begin: rebuildBalancer },
   /** The one change that goes through Muster: it may come at any event. */
   abort: {
     begin: (stage, people) => {

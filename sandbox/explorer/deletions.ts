@@ -12,7 +12,6 @@ function requireNotMoved(stage: Stage): void {
 /** Someone deletes what a move needs, and creates it again after a while. */
 export const DELETIONS: Readonly<Record<string, Trouble>> = {
   'health-check-deleted': {
-    fits: ({ traffic }) => traffic.strategy !== 'record',
     hinders: ['routing'],
     begin: (stage) => {
       requireNotMoved(stage);
@@ -22,7 +21,6 @@ export const DELETIONS: Readonly<Record<string, Trouble>> = {
     },
   },
   'flag-bucket-deleted': {
-    fits: ({ traffic }) => traffic.strategy === 'stop',
     hinders: ['routing'],
     begin: (stage) => {
       requireNotMoved(stage);

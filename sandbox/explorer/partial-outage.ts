@@ -1,5 +1,6 @@
 import type { ApplicationConfig } from '../../core/base/config/schema.ts';
 import type { Random } from '../../simulator/random.ts';
+import { getTrafficKind } from '../kinds/traffic.ts';
 import { pick, repeat } from './lots.ts';
 import { type Act, PLAIN_ACT, PLAIN_TROUBLE, type PlannedTrouble, type Run } from './run.ts';
 
@@ -78,7 +79,7 @@ export function canMoveHelp({ acts }: Run, { traffic }: ApplicationConfig): bool
   const obstacles = [
     ...STANDBY_FAULTS,
     'certificate-expired',
-    ...(traffic.strategy === 'record' ? ['route-53-silent', 'home-apis-silent'] : []),
+    ...(getTrafficKind(traffic).needsRoute53 ? ['route-53-silent', 'home-apis-silent'] : []),
   ];
   return !acts.some(({ troubles }) => troubles.some(({ what }) => obstacles.includes(what)));
 }

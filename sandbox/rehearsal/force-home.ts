@@ -1,15 +1,14 @@
 import { getHostToResolve } from '../../core/aws/alias.ts';
 import { withRecordTarget } from '../../core/aws/record-moves.ts';
-import {
-  type RecordSet,
-  ROUTE_53_REGION,
-  shouldMoveRecordSet,
-  summarizeRecordSet,
-} from '../../core/aws/record-sets.ts';
+import { type RecordSet, shouldMoveRecordSet, summarizeRecordSet } from '../../core/aws/record-sets.ts';
 import type { ServiceConfig, WorkerConfig } from '../../core/base/config/schema.ts';
 import { swapSides } from '../../core/base/side.ts';
 import { isWorkerService } from '../../core/plan/capacity-calls.ts';
 import type { Service } from '../../simulator/aws/service.ts';
+import { getComputeKind } from '../kinds/compute.ts';
+import { getDatabaseKind } from '../kinds/databases.ts';
+import type { CallByHand } from '../kinds/site.ts';
+import { getTrafficKind } from '../kinds/traffic.ts';
 import type { RunningApplication } from '../world/applications.ts';
 import type { World } from '../world/world.ts';
 import { watchFor } from './actions.ts';
@@ -27,6 +26,7 @@ export class WayHomeByHand {
   readonly #world: World;
   readonly #app: RunningApplication;
   readonly #firstSets: readonly RecordSet[];
+  readonly #callIn: CallByHand = (region, service, action, input) => this.#call(service, action, input, region);
 
   /** `firstSets` are the record sets before the promote. From them, the person knows which ones led home. */
   constructor(world: World, app: RunningApplication, firstSets: readonly unknown[]) {
@@ -86,40 +86,12 @@ export class WayHomeByHand {
     if (database.kind !== 'aurora-global' || !services.rds.isMember(standby, database.standby))
       throw new Error('home’s database is stale');
     if (this.#app.writerRegion() === home) return;
-    const input = {
-      GlobalClusterIdentifier: database.globalCluster,
-      TargetDbClusterIdentifier: `arn:aws:rds:${home}:${this.#world.accounts.of(config).id}:cluster:${database.home}`,
-    };
-    if (method === 'switchover') await this.#call(services.rds.service, 'SwitchoverGlobalCluster', input, standby);
-    else await this.#call(services.rds.service, 'FailoverGlobalCluster', { ...input, AllowDataLoss: true });
+    const accountId = this.#world.accounts.of(config).id;
+    await getDatabaseKind(this.#app).moveByHand(this.#app, { method, to: 'home', accountId }, this.#callIn);
   }
 
-  async #scaleOut(service: ServiceConfig): Promise<void> {
-    const { ecs, groups, scaling } = this.#app.services;
-    const { min, desired, max } = service.active;
-    if (service.kind === 'ec2') {
-      const group = { AutoScalingGroupName: service.home.group };
-      const size = { MinSize: min, DesiredCapacity: desired, MaxSize: max };
-      await this.#call(groups.service, 'UpdateAutoScalingGroup', { ...group, ...size });
-      await this.#call(groups.service, 'ResumeProcesses', group);
-      return;
-    }
-    const { cluster, service: name } = service.home;
-    const ResourceId = `service/${cluster}/${name}`;
-    const desiredCount = Math.max(desired, ecs.desired(this.#app.config.home, ResourceId) ?? 0);
-    await this.#call(scaling.service, 'RegisterScalableTarget', {
-      ServiceNamespace: 'ecs',
-      ResourceId,
-      ScalableDimension: 'ecs:service:DesiredCount',
-      MinCapacity: min,
-      MaxCapacity: Math.max(max, desiredCount),
-      SuspendedState: {
-        DynamicScalingInSuspended: false,
-        DynamicScalingOutSuspended: false,
-        ScheduledScalingSuspended: false,
-      },
-    });
-    await this.#call(ecs.service, 'UpdateService', { cluster, service: name, desiredCount });
+  #scaleOut(service: ServiceConfig): Promise<void> {
+    return getComputeKind(service).scaleByHand(this.#app, service, 'home', service.active, this.#callIn);
   }
 
   async #liftFence(): Promise<void> {
@@ -155,32 +127,17 @@ export class WayHomeByHand {
     }
   }
 
-  async #routeHome(): Promise<unknown> {
-    const { traffic } = this.#app.config;
-    const { route53, recoveryCluster } = this.#world.accounts.of(this.#app.config);
-    switch (traffic.strategy) {
-      case 'stop': {
-        const input = { HealthCheckId: traffic.healthCheckId, Disabled: true, Inverted: false };
-        return this.#call(route53.service, 'UpdateHealthCheck', input, ROUTE_53_REGION);
-      }
-      case 'arc':
-        return this.#call(recoveryCluster.service, 'UpdateRoutingControlStates', {
-          UpdateRoutingControlStateEntries: [
-            { RoutingControlArn: traffic.controls.home, RoutingControlState: 'On' },
-            { RoutingControlArn: traffic.controls.standby, RoutingControlState: 'Off' },
-          ],
-        });
-      case 'record': {
-        const toKey = ({ Name, Type, SetIdentifier }: RecordSet): string => `${Name} ${Type} ${SetIdentifier}`;
-        const ledHome = this.#firstSets
-          .filter((set) => shouldMoveRecordSet(summarizeRecordSet(set), traffic))
-          .map(toKey);
-        const Changes = (recordsOf(this.#world, this.#app, this.#world.clock.now_ms()) as RecordSet[])
-          .filter((set) => ledHome.includes(toKey(set)))
-          .map((set) => ({ Action: 'UPSERT', ResourceRecordSet: withRecordTarget(set, traffic.home, traffic) }));
-        const input = { HostedZoneId: traffic.hostedZoneId, ChangeBatch: { Changes } };
-        return this.#call(route53.service, 'ChangeResourceRecordSets', input, ROUTE_53_REGION);
-      }
-    }
+  #routeHome(): Promise<unknown> {
+    const { config } = this.#app;
+    const { traffic, home } = config;
+    const listHomeSets = (): readonly RecordSet[] => {
+      const toKey = ({ Name, Type, SetIdentifier }: RecordSet): string => `${Name} ${Type} ${SetIdentifier}`;
+      const ledHome = this.#firstSets.filter((set) => shouldMoveRecordSet(summarizeRecordSet(set), traffic)).map(toKey);
+      return (recordsOf(this.#world, this.#app, this.#world.clock.now_ms()) as RecordSet[])
+        .filter((set) => ledHome.includes(toKey(set)))
+        .map((set) => withRecordTarget(set, traffic.home, traffic));
+    };
+    const account = this.#world.accounts.of(config);
+    return getTrafficKind(traffic).moveHomeByHand(traffic, { account, call: this.#callIn, region: home, listHomeSets });
   }
 }

@@ -8,7 +8,7 @@ import { firstServedWrite } from '../application/user.ts';
 import { groupsWithTasks, type RunningApplication } from '../world/applications.ts';
 import { getDatabaseId } from '../world/databases.ts';
 import { waysIn } from '../world/origin.ts';
-import { CHECKED_EVERY_S } from '../world/seed.ts';
+import { CHECKED_EVERY_S } from '../world/seed-services.ts';
 import type { World } from '../world/world.ts';
 import { type Span, total_ms, union, without } from './spans.ts';
 

@@ -14,8 +14,9 @@ import {
 } from '../application/application.ts';
 import type { ApplicationFault } from '../application/fault.ts';
 import { pagesOf } from '../application/pages.ts';
+import { getComputeKind } from '../kinds/compute.ts';
+import { getDatabaseKind } from '../kinds/databases.ts';
 import type { Accounts } from './accounts.ts';
-import { getDatabaseId } from './databases.ts';
 import { isBehindSame, type SeedChanges } from './seed.ts';
 import { frontOf, hostsOf, urlsOf } from './seed-balancers.ts';
 import type { RegionalServices } from './services.ts';
@@ -78,14 +79,8 @@ export function createApplications(
     const hasDatabase = database.kind !== 'none';
     const clusterIn = (region: string): string =>
       hasDatabase ? (region === app.home ? database.home : database.standby) : '';
-    const writerRegion = (): string | undefined => {
-      if (!hasDatabase) return undefined;
-      // A detached standby is in no global cluster: it takes writes beside the writer that is still shown there.
-      if (database.kind === 'aurora-global' && !services.rds.isMember(app.standby, database.standby)) {
-        return services.rds.acceptsWrites(app.standby, database.standby) ? app.standby : undefined;
-      }
-      return services.rds.writerOf(getDatabaseId(database))?.split(':')[3];
-    };
+    const site = { config: app, services };
+    const writerRegion = (): string | undefined => getDatabaseKind(site).findWriter(site);
     const endpoints = new Map<string, string | undefined>();
     let way: WritesThrough = changes.writesThrough ?? configuredWay(database);
     let usedAt_ms: number | undefined;
@@ -294,14 +289,11 @@ function balancerAnswers(app: ApplicationConfig, region: string, request: AppReq
 
 /** Tasks or instances of the first service behind the load balancer that run and are healthy there. */
 function servingTasks(app: ApplicationConfig, region: string, services: RegionalServices): number {
-  const { ecs, groups, elb } = services;
+  const { elb } = services;
   const side = getSide(app, region);
   const front = frontOf(app, side);
   if (front === undefined) return 1;
-  const running =
-    front.kind === 'ecs'
-      ? ecs.runningTasks(region, front[side].cluster, front[side].service).map((task) => task.ip)
-      : groups.runningInstances(region, front[side].group).map((instance) => instance.id);
+  const running = getComputeKind(front).listTargets({ config: app, services }, front, side);
   const behind = groupsWithTasks(front, side, region, services);
   if (behind.length === 0) return running.length;
   if (running.length === 0) return 0;

@@ -1,6 +1,7 @@
 import type { ServiceConfig } from '../../core/base/config/schema.ts';
 import { DEFAULT_PREFIX, getDeployedFunctionName } from '../../core/base/names.ts';
 import type { Side } from '../../core/base/side.ts';
+import { getComputeKind } from '../kinds/compute.ts';
 import type { RunningApplication } from './applications.ts';
 import type { World } from './world.ts';
 
@@ -90,15 +91,8 @@ export async function sampleLoad(world: World): Promise<void> {
 }
 
 /** Returns how many tasks or instances of a service run. */
-export function countRunning(
-  { config: app, services: { ecs, groups } }: RunningApplication,
-  service: ServiceConfig,
-  side: Side,
-): number {
-  return service.kind === 'ecs'
-    ? ecs.runningTasks(app[side], service[side].cluster, service[side].service).length
-    : groups.runningInstances(app[side], service[side].group).length;
-}
+export const countRunning = (app: RunningApplication, service: ServiceConfig, side: Side): number =>
+  getComputeKind(service).listTargets(app, service, side).length;
 
 function find(world: World, { application, service: name, side }: Where) {
   const running = world.applications.find((one) => one.name === application);

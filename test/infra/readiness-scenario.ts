@@ -4,7 +4,7 @@ import type { Scenario } from '../../sandbox/rehearsal/scenario.ts';
 import { inAnotherAccount } from '../../sandbox/rehearsal/scenarios/accounts.ts';
 import { byControls } from '../../sandbox/rehearsal/scenarios/arc.ts';
 import { withIsolation } from '../../sandbox/rehearsal/scenarios/isolation.ts';
-import { KEY_ID } from '../../sandbox/world/seed.ts';
+import { KEY_ID } from '../../sandbox/world/seed-databases.ts';
 
 /** The hourly look at every standby as a scenario, so that the rights that it needs are checked as well. */
 export const READINESS_SCENARIO: Scenario = {

@@ -2,7 +2,7 @@ import { beforeAll, expect, test } from 'vitest';
 import type { ReadinessFinding } from '../../core/engine/readiness.ts';
 import { ANA, approve, askInDialog, BO, STANDBY } from '../../sandbox/rehearsal/actions.ts';
 import { hasField, isChecking, offers } from '../../sandbox/rehearsal/seen.ts';
-import { KEY_ID } from '../../sandbox/world/seed.ts';
+import { KEY_ID } from '../../sandbox/world/seed-databases.ts';
 import type { View } from '../../simulator/slack/model.ts';
 import { commandRequest } from './requests.ts';
 import { eventsOf, newestOperation, type Stage, setStage } from './world.ts';

@@ -1,8 +1,8 @@
 import { getSide } from '../../../core/base/side.ts';
 import type { Operation } from '../../../core/engine/operation.ts';
+import { isWorker } from '../../kinds/compute.ts';
 import { frontOf } from '../../world/seed-balancers.ts';
 import { movesUsers, type Stage } from '../stage.ts';
-import { isWorker } from '../truth.ts';
 import { findApproval_ms, hasOneRegionTable, type Scene } from './rule.ts';
 
 /** Muster cannot know of a fault that began so shortly before its call. */

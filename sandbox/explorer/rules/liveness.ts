@@ -2,6 +2,7 @@ import { ROUTE_53_REGION } from '../../../core/aws/record-sets.ts';
 import { getSide } from '../../../core/base/side.ts';
 import { findPlannedInstance } from '../../../core/data/added-instance.ts';
 import type { Operation } from '../../../core/engine/operation.ts';
+import { getTrafficKind } from '../../kinds/traffic.ts';
 import { isMusters } from '../../rehearsal/invariants/rule.ts';
 import { STEPS_THAT_ADMIT_USERS } from '../objections.ts';
 import { hampersCopies } from '../settings.ts';
@@ -18,18 +19,24 @@ const canMoveUsers = (operation: Operation | undefined): operation is Operation 
 /** What must happen in time. Where users cannot write, either Muster is at work, or people know that they are needed. */
 export const LIVENESS: Readonly<Record<string, Rule>> = {
   /**
-   * While users cannot write and an API could move them, an open operation asks people within 12 minutes. A question
+   * While users cannot write, an open operation asks people within 12 minutes, or tells them that no API can move users. A question
    * would only hold up a move that has just finished a step, or whose writer AWS has been moving for less than 11 minutes.
    */
-  'acts-or-asks': ({ stage, app, fail, countMinutes }) => ({
+  'acts-or-asks': ({ stage, app, posts, fail, countMinutes }) => ({
     onSample: ({ at_ms, isDown, users }, operation) => {
       const canRoute =
-        app.config.traffic.strategy !== 'record' || (stage.serves(ROUTE_53_REGION) && !stage.isHindered('routing'));
+        !getTrafficKind(app.config.traffic).needsRoute53 ||
+        (stage.serves(ROUTE_53_REGION) && !stage.isHindered('routing'));
       // People have approved the minutes that a headless standby's instance takes.
       const instance = operation && findPlannedInstance(operation.plan, 'before-move');
       const isCreating =
         instance !== undefined && app.services.rds.statusOf(app.config.standby, instance.id) === 'creating';
-      const isSilent = isDown && canRoute && canMoveUsers(operation) && !isWaitingForPeople(operation) && !isCreating;
+      const switching_ms = Date.parse(operation?.steps.get('switch-traffic')?.startedAt ?? '');
+      const isWaitTold =
+        !canRoute &&
+        (stage.isHindered('slack') || posts.some((one) => one.isNew && one.isInChannel && one.at_ms >= switching_ms));
+      const isSilent =
+        isDown && !isWaitTold && canMoveUsers(operation) && !isWaitingForPeople(operation) && !isCreating;
       // The 12 minutes begin again when the wait for an earlier wave is over.
       const released = operation?.request.isWaveReleased && operation.steps.get('preflight')?.resumedAt;
       const isJustReleased = at_ms - Date.parse(released || '') <= SAMPLE_EVERY_MS;
@@ -39,7 +46,7 @@ export const LIVENESS: Readonly<Record<string, Rule>> = {
       const call = promotion?.acts.findLast(({ act }) => act.kind === 'move-writer');
       const isWriterMoving =
         promotion?.status === 'running' && at_ms - Date.parse(call?.acceptedAt ?? '') <= 11 * MINUTE_MS;
-      if (at_ms - Math.max(...ends_ms) > 3 * MINUTE_MS && !isWriterMoving)
+      if (at_ms - Math.max(...ends_ms) > (canRoute ? 3 : 5) * MINUTE_MS && !isWriterMoving)
         fail(`for 12 minutes Muster has asked no one, and users meet ${users}`);
     },
   }),

@@ -4,14 +4,16 @@ import { mayHaveMovedApplication } from '../../../core/engine/intent.ts';
 import { toEvents } from '../../../core/engine/ledger.ts';
 import type { Operation } from '../../../core/engine/operation.ts';
 import { findOwnStep } from '../../../core/plan/own-steps.ts';
+import { COMPUTE_APIS, isWorker } from '../../kinds/compute.ts';
+import { findWriterMove, getDatabaseKind } from '../../kinds/databases.ts';
 import { LAST_LOOK_MS } from '../../rehearsal/invariants/armed-vote.ts';
 import type { World } from '../../world/world.ts';
 import { MINUTE_MS } from '../stage.ts';
 import { HELD_MINUTES } from '../story.ts';
-import { countRunning, isWorker, listResources, readDesiredCount, readTruth } from '../truth.ts';
+import { countRunning, listResources, readDesiredCount, readTruth } from '../truth.ts';
 import { hasOneRegionTable, hasSkipped, isApprovedMove, isWaitingForPeople, plannedAt_ms, type Rule } from './rule.ts';
 
-const CAPACITY_APIS = ['ecs', 'auto-scaling', 'application-auto-scaling', 'elastic-load-balancing-v2'];
+const CAPACITY_APIS = [...COMPUTE_APIS, 'elastic-load-balancing-v2'];
 
 /** A team's function that fails or overruns its limit is a trouble too. */
 const hasFailedOwnFunction = ({ steps }: Operation): boolean =>
@@ -63,12 +65,13 @@ export const SAFETY: Readonly<Record<string, Rule>> = {
 
   /** Muster never moves a database by itself while users can write at home. Its last look is some seconds old. */
   'armed-spares-home': ({ stage, app, history, fail }) => ({
-    onChange: ({ service, caller }) => {
+    onChange: (call) => {
       const approved = stage
         .findOpenOperation(app)
         ?.rounds.findLast(({ decision }) => decision?.outcome === 'approved');
       const isOwnMove = approved?.votes.some(({ choice }) => choice === 'armed') === true;
-      if (!isOwnMove || service !== 'rds' || !caller.name.endsWith('-promote-database')) return undefined;
+      if (!isOwnMove || findWriterMove(call) === undefined || !call.caller.name.endsWith('-promote-database'))
+        return undefined;
       const recent = history.filter(({ at_ms }) => at_ms >= stage.now_ms() - LAST_LOOK_MS);
       if (recent.every(({ committedIn }) => committedIn.includes(app.config.home)))
         fail(`Muster moves the database by itself, and users meet ${recent.at(-1)?.users}`);
@@ -242,10 +245,8 @@ export const SAFETY: Readonly<Record<string, Rule>> = {
         // Latency and geolocation records keep users in the standby, and Muster lowers no capacity under users.
         const isShared = routedTo === undefined && servedIn.includes(app.config.standby);
         // A standby whose instance was left behind stays fenced until it has a replica again. Its page returns then too.
-        const { database } = app.config;
-        const isStale =
-          database.kind === 'rds-replica' &&
-          app.services.rds.lagOf_ms(app.config.standby, database.standby) === undefined;
+        const kind = getDatabaseKind(app);
+        const isStale = kind.staysWritable && !kind.hasFollower(app, world);
         const mayStay = (line: string): boolean =>
           (isStale && line.startsWith('standby: the listener ')) ||
           app.config.services.some(

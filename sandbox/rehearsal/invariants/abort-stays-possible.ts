@@ -1,11 +1,9 @@
+import { findWriterMove, getDatabaseKind } from '../../kinds/databases.ts';
 import type { RunningApplication } from '../../world/applications.ts';
 import { isMusters, NOTHING, type Rule, type Scene } from './rule.ts';
-import { isPromotingReplica, moveUnderWay } from './truth.ts';
 
 /** Muster needs two checks some time apart. Meanwhile its functions may crash, and AWS may throttle its calls. */
 const NOTICED_WITHIN_MS = 5 * 60_000;
-
-const MOVES = ['SwitchoverGlobalCluster', 'FailoverGlobalCluster', 'RemoveFromGlobalCluster', 'PromoteReadReplica'];
 
 export const abortStaysPossible: Rule = {
   name: 'abort-stays-possible',
@@ -18,8 +16,7 @@ export const abortStaysPossible: Rule = {
     const open = new Map<string, string | undefined>();
     return (happened) => {
       const now_ms = scene.world.clock.now_ms();
-      if (happened.what === 'arrival' && isMusters(happened.at) && MOVES.includes(happened.at.action))
-        quietSince.clear();
+      if (happened.what === 'arrival' && isMusters(happened.at) && findWriterMove(happened.at)) quietSince.clear();
       if (happened.what === 'message') return NOTHING;
       if (happened.what === 'ledger')
         for (const running of scene.world.applications) open.set(running.name, openIn(running, scene));
@@ -28,8 +25,7 @@ export const abortStaysPossible: Rule = {
         const isQuiet =
           operation !== undefined &&
           running.writerRegion() === leftBy(operation, scene) &&
-          moveUnderWay(scene.world, running) === undefined &&
-          !isPromotingReplica(running);
+          !getDatabaseKind(running).isWriterMoving(running, scene.world);
         if (!isQuiet) {
           quietSince.delete(running.name);
           return [];

@@ -1,5 +1,6 @@
 import { getInstanceToAdd } from '../../../core/data/aurora-global/instances.ts';
 import type { FaultPoint } from '../../../simulator/aws/faults.ts';
+import { isDatabaseDeletion } from '../../kinds/databases.ts';
 import type { RunningApplication } from '../../world/applications.ts';
 import { countApprovals } from './approvals.ts';
 import { isMusters, NOTHING, named, type Rule, type Scene } from './rule.ts';
@@ -7,15 +8,12 @@ import { isMusters, NOTHING, named, type Rule, type Scene } from './rule.ts';
 /** It may delete the instance of `database.addInstance`, which holds no data. */
 const RECONCILER = 'muster-reconciler';
 const DELETER = 'muster-step-delete-stale';
-/** Each takes something away from home's old cluster that only a new one brings back. */
-const TAKES_AWAY = ['RemoveFromGlobalCluster', 'DeleteDBInstance', 'DeleteDBCluster'];
 
 /** Is it a call of a function that may delete, of the kind that this rule judges? */
-export const isDeletion = ({ service, action, caller }: FaultPoint): boolean =>
-  service === 'rds' &&
-  (caller.name === DELETER
-    ? [...TAKES_AWAY, 'DeleteGlobalCluster'].includes(action)
-    : caller.name === RECONCILER && action === 'DeleteDBInstance');
+export const isDeletion = (at: FaultPoint): boolean =>
+  at.caller.name === DELETER
+    ? isDatabaseDeletion(at)
+    : at.caller.name === RECONCILER && at.action === 'DeleteDBInstance';
 
 export const deletionGuarded: Rule = {
   name: 'deletion-guarded',

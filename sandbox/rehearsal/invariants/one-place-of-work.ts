@@ -1,4 +1,5 @@
 import type { FaultPoint } from '../../../simulator/aws/faults.ts';
+import { COMPUTE_APIS, getComputeKind, isWorker } from '../../kinds/compute.ts';
 import type { RunningApplication } from '../../world/applications.ts';
 import { isMusters, NOTHING, type Rule, type Scene } from './rule.ts';
 
@@ -12,19 +13,18 @@ export const onePlaceOfWork: Rule = {
 };
 
 function startsSecond(at: FaultPoint, running: RunningApplication, { world, book }: Scene): readonly string[] {
-  if (!isMusters(at) || at.service !== 'ecs' || at.action !== 'UpdateService') return NOTHING;
-  const { config, name, services } = running;
-  const { cluster, service, desiredCount } = at.input;
+  if (!isMusters(at) || !COMPUTE_APIS.includes(at.service)) return NOTHING;
+  const { config, name } = running;
   // A home that is left by force may not answer: its tasks are stopped as far as it does.
   const operation = world.operation(book.holderOf(name) ?? '');
-  if (operation?.plan.forced !== false || !(Number(desiredCount) > 0)) return NOTHING;
+  if (operation?.plan.forced !== false) return NOTHING;
   // The pause has told people what a Skip means.
   if (operation.steps.get('fence')?.outcome === 'skipped') return NOTHING;
-  return config.services.flatMap((one) => {
-    if (one.kind !== 'ecs' || !one.worker) return [];
+  return config.services.filter(isWorker).flatMap((one) => {
+    const kind = getComputeKind(one);
     const [here, there] = at.region === config.home ? (['home', 'standby'] as const) : (['standby', 'home'] as const);
-    if (config[here] !== at.region || one[here].cluster !== cluster || one[here].service !== service) return [];
-    const left = services.ecs.executingTasks(config[there], one[there].cluster, one[there].service);
+    if (config[here] !== at.region || !kind.findRequestedCount(one, here, at)) return [];
+    const left = kind.countExecuting(running, one, there);
     return left === 0
       ? []
       : [`${at.caller.name} starts ${one.name} in ${at.region}, and ${left} of its tasks run in ${config[there]}`];

@@ -1,7 +1,9 @@
+import type { ServiceConfig } from '../../../core/base/config/schema.ts';
 import type { FaultPoint } from '../../../simulator/aws/faults.ts';
+import { COMPUTE_APIS, getComputeKind, isWorker } from '../../kinds/compute.ts';
+import { findMovedApplication, findWriterMove, getDatabaseKind } from '../../kinds/databases.ts';
 import type { RunningApplication } from '../../world/applications.ts';
 import { isMusters, NOTHING, named, type Rule, type Scene } from './rule.ts';
-import { findMovedApplication, isPromotingReplica } from './truth.ts';
 
 type WriterCall = FaultPoint & { readonly at_ms: number };
 
@@ -9,18 +11,17 @@ export const oneWriter: Rule = {
   name: 'one-writer',
   says: 'Muster never makes a second writer: a planned move leaves one, and home is not scaled up while the writer is elsewhere, but for a failback, an approved unfence, or users who cannot leave and whose writes reach the writer',
   begin: (scene) => {
-    const last = new Map<string, WriterCall>();
+    const last = new Map<RunningApplication, WriterCall>();
     const told = new Set<string>();
     const promoted = new Map<RunningApplication, FaultPoint>();
     return (happened) => {
-      if (happened.what === 'effect' && isMusters(happened.at) && movesWriter(happened.at)) {
-        const at_ms = scene.world.clock.now_ms();
-        last.set(String(happened.at.input['GlobalClusterIdentifier']), { ...happened.at, at_ms });
-      }
-      if (happened.what === 'effect' && isMusters(happened.at) && happened.at.action === 'PromoteReadReplica') {
-        const running = findMovedApplication(scene.world, happened.at);
-        const operation = running && scene.world.operation(scene.book.holderOf(running.name) ?? '');
-        if (running !== undefined && operation?.plan.forced === false) promoted.set(running, happened.at);
+      if (happened.what === 'effect' && isMusters(happened.at) && findWriterMove(happened.at) !== undefined) {
+        const { world, book } = scene;
+        const running = findMovedApplication(world.applications, happened.at);
+        if (running && !getDatabaseKind(running).staysWritable)
+          last.set(running, { ...happened.at, at_ms: world.clock.now_ms() });
+        else if (running && world.operation(book.holderOf(running.name) ?? '')?.plan.forced === false)
+          promoted.set(running, happened.at);
       }
       return [
         ...twoWriters(scene, last, told),
@@ -31,30 +32,29 @@ export const oneWriter: Rule = {
   },
 };
 
-/** In this order, forced ones last: those lose data, people approved that, and Aurora's own fence may fail. */
-const FORCED = ['FailoverGlobalCluster', 'RemoveFromGlobalCluster'];
-const movesWriter = ({ service, action }: FaultPoint): boolean =>
-  service === 'rds' && ['SwitchoverGlobalCluster', ...FORCED].includes(action);
-
 /** Both clusters of an application take writes, and Muster's last move of it was no forced one. */
-function twoWriters({ world }: Scene, last: Map<string, WriterCall>, told: Set<string>): readonly string[] {
+function twoWriters({ world }: Scene, last: Map<RunningApplication, WriterCall>, told: Set<string>): readonly string[] {
   if (last.size === 0) return NOTHING;
-  return world.applications.flatMap(({ name, config: { database, home, standby }, services: { rds } }) => {
-    if (database.kind !== 'aurora-global') return [];
-    const by = last.get(database.globalCluster);
-    if (by === undefined || told.has(name)) return [];
-    const change = rds.writerChanges(database.globalCluster).at(-1);
+  return [...last].flatMap(([running, by]) => {
+    const {
+      name,
+      config: { home, standby },
+    } = running;
+    if (told.has(name)) return [];
+    const kind = getDatabaseKind(running);
+    const change = kind.findLastWriterChange(running);
     // A cluster that is detached from a lost region leaves a writer behind, whatever Muster had called before.
     const isRegionLost = [home, standby].some((region) => !world.environment.regionServes(region));
     if (change?.how === 'detach' && change.at_ms > by.at_ms && isRegionLost) {
-      last.delete(database.globalCluster);
+      last.delete(running);
       return [];
     }
-    const isForced =
-      FORCED.includes(by.action) && (by.action !== 'FailoverGlobalCluster' || by.input['AllowDataLoss'] === true);
-    if (isForced || !rds.acceptsWrites(home, database.home) || !rds.acceptsWrites(standby, database.standby)) return [];
+    const method = findWriterMove(by);
+    // These lose data, people approved that, and Aurora's own fence may fail.
+    const isForced = method === 'detach' || (method === 'failover' && by.input['AllowDataLoss'] === true);
+    if (isForced || kind.listWriters(running).length < 2) return [];
     // People have forced a move since then, and Aurora's fence of the old writer is best effort.
-    if (change?.how === 'failover' && by.action === 'SwitchoverGlobalCluster') return [];
+    if (change?.how === 'failover' && method === 'switchover') return [];
     told.add(name);
     return [`${name}: both ${home} and ${standby} take writes after ${named(by)}, which was to lose nothing`];
   });
@@ -66,7 +66,7 @@ function writesBesideReplica({ world, book }: Scene, promoted: Map<RunningApplic
     const { home, standby } = running.config;
     const left = by.region === home ? standby : home;
     const isWriting = running.application.write(left).served;
-    if (isWriting || !isPromotingReplica(running)) promoted.delete(running);
+    if (isWriting || !getDatabaseKind(running).isWriterMoving(running, world)) promoted.delete(running);
     const holder = isWriting ? world.operation(book.holderOf(running.name) ?? '') : undefined;
     const isForcedThere = holder?.plan.forced === true && holder.plan.to === left && holder.steps.has('preflight');
     return isWriting && !isForcedThere
@@ -77,36 +77,37 @@ function writesBesideReplica({ world, book }: Scene, promoted: Map<RunningApplic
 
 /** Tasks that are started at home while the standby is the writer write to the wrong database, or to nothing. */
 function scaledUp(at: FaultPoint, { world, book }: Scene): readonly string[] {
-  if (!isMusters(at) || at.service !== 'ecs' || at.action !== 'UpdateService') return NOTHING;
-  const wanted = Number(at.input['desiredCount']);
-  const { cluster, service } = at.input;
+  if (!isMusters(at) || !COMPUTE_APIS.includes(at.service)) return NOTHING;
   return world.applications.flatMap((running) => {
     if (at.region !== running.config.home || running.writerRegion() !== running.config.standby) return [];
     // A failback starts them first, and home's own cluster takes no writes.
     if (isWayHome(at, running, book) || isUnfenced(world, running)) return [];
-    if (!hasService(running, String(cluster), String(service))) return [];
-    if (isIdleBesideSecondary(running, String(cluster), String(service), wanted)) return [];
-    if (isServingStrandedUsers(world, running, String(service))) return [];
-    const has = running.services.ecs.desired(at.region, `service/${cluster}/${service}`) ?? 0;
-    return wanted > has
-      ? [
-          `${at.caller.name} scales ${service} at home from ${has} to ${wanted}, and the writer is in ${running.config.standby}`,
-        ]
-      : [];
+    return running.config.services.flatMap((service) => {
+      const kind = getComputeKind(service);
+      const wanted = kind.findRequestedCount(service, 'home', at);
+      if (wanted === undefined || isServingStrandedUsers(world, running, service)) return [];
+      // Home is the standby now, and gets no more than its idle count.
+      if (isHomeSecondary(running) && wanted <= service.idle.desired) return [];
+      const has = kind.readDesiredCount(running, service, 'home', world);
+      return wanted > has
+        ? `${at.caller.name} scales ${service.name} at home from ${has} to ${wanted}, and the writer is in ${running.config.standby}`
+        : [];
+    });
   });
 }
 
-function isWayHome(at: FaultPoint, { name, config, services }: RunningApplication, book: Scene['book']): boolean {
-  const { database, home } = config;
-  const isSecondary = database.kind !== 'none' && !services.rds.acceptsWrites(home, database.home);
+const isHomeSecondary = (running: RunningApplication): boolean =>
+  !getDatabaseKind(running).listWriters(running).includes(running.config.home);
+
+function isWayHome(at: FaultPoint, running: RunningApplication, book: Scene['book']): boolean {
   const isStep = at.caller.name === 'muster-step-scale-out';
   // A failed failback rolls its own changes back, which lowers the capacity again.
-  return isSecondary && isStep && book.holderOf(name)?.startsWith('failback-') === true;
+  return isHomeSecondary(running) && isStep && book.holderOf(running.name)?.startsWith('failback-') === true;
 }
 
 /** Muster has not moved the users, the service is no worker, and home's database only follows the writer that its tasks reach. */
-function isServingStrandedUsers(world: Scene['world'], running: RunningApplication, serviceName: string): boolean {
-  const { data = [], database, home, services } = running.config;
+function isServingStrandedUsers(world: Scene['world'], running: RunningApplication, service: ServiceConfig): boolean {
+  const { data = [] } = running.config;
   const move = world
     .operationIds()
     .flatMap((id) => world.operation(id) ?? [])
@@ -116,11 +117,10 @@ function isServingStrandedUsers(world: Scene['world'], running: RunningApplicati
     move !== undefined &&
     switchStep?.outcome !== 'done' &&
     switchStep?.outcome !== 'adopted' &&
-    services.some((one) => one.kind === 'ecs' && one.home.service === serviceName && !one.worker) &&
+    !isWorker(service) &&
     !data.some((store) => 'writes' in store && store.writes === 'one-region') &&
     running.writesThrough() !== 'own-cluster' &&
-    database.kind !== 'none' &&
-    !running.services.rds.acceptsWrites(home, database.home)
+    isHomeSecondary(running)
   );
 }
 
@@ -130,24 +130,3 @@ const isUnfenced = (world: Scene['world'], { name }: RunningApplication): boolea
     .operationIds()
     .flatMap((id) => world.operation(id) ?? [])
     .findLast(({ application, noReturn }) => application === name && noReturn !== undefined)?.plan.kind === 'unfence';
-
-/** Home is the standby now: its cluster takes no writes, and the service gets no more than its idle count. */
-function isIdleBesideSecondary(
-  { config, services }: RunningApplication,
-  cluster: string,
-  name: string,
-  count: number,
-): boolean {
-  const { database, home } = config;
-  const service = config.services.find(
-    (one) => one.kind === 'ecs' && one.home.cluster === cluster && one.home.service === name,
-  );
-  return (
-    database.kind !== 'none' &&
-    !services.rds.acceptsWrites(home, database.home) &&
-    count <= (service?.idle.desired ?? 0)
-  );
-}
-
-const hasService = ({ config }: RunningApplication, cluster: string, name: string): boolean =>
-  config.services.some(({ home }) => 'cluster' in home && home.cluster === cluster && home.service === name);

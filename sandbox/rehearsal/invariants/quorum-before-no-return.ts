@@ -2,23 +2,14 @@ import { createHash } from 'node:crypto';
 import type { EventData } from '../../../core/engine/ledger.ts';
 import type { Plan, PlanFacts } from '../../../core/plan/plan.ts';
 import type { FaultPoint } from '../../../simulator/aws/faults.ts';
+import { findMovedApplication, findWriterMove } from '../../kinds/databases.ts';
 import type { RunningApplication } from '../../world/applications.ts';
 import { countApprovals, wasAlone } from './approvals.ts';
 import { listArmedFaults, watchArmedHomes } from './armed-vote.ts';
 import { isDeletion } from './deletion-guarded.ts';
 import { isMusters, NOTHING, named, type Rule, type Scene } from './rule.ts';
-import { findMovedApplication } from './truth.ts';
 
-/** Irreversible calls, each with the method that the plan must name for it. */
-const IRREVERSIBLE: Readonly<Record<string, string>> = {
-  'rds:SwitchoverGlobalCluster': 'switchover',
-  'rds:FailoverGlobalCluster': 'failover',
-  'rds:RemoveFromGlobalCluster': 'detach',
-  // A planned move and a forced one make the same call. The rule `one-writer` tells them apart.
-  'rds:PromoteReadReplica': 'promotion',
-};
-
-/** Other irreversible calls, which no operation needs. */
+/** Irreversible calls that no operation needs. */
 const NEVER =
   /^(rds:(Delete|Promote.*Cluster|Stop|Restore)|ecs:Delete|dynamodb:(Delete|Update)|kms:(ScheduleKeyDeletion|DisableKey)|s3:DeleteBucket|route-53:Delete|auto-scaling:Delete|elastic-load-balancing-v2:Delete(LoadBalancer|Listener|TargetGroup)|secrets-manager:Delete)/;
 
@@ -38,7 +29,7 @@ export const quorumBeforeNoReturn: Rule = {
       if (isDeletion(at)) return NOTHING;
       const action = `${at.service}:${at.action}`;
       if (NEVER.test(action)) return [`${at.caller.name} called ${named(at)}, which Muster never does`];
-      const method = IRREVERSIBLE[action];
+      const method = findWriterMove(at);
       return method === undefined
         ? NOTHING
         : faultsOf(at, method, { ...scene, homes }).map((why) => `${named(at)}: ${why}`);
@@ -52,7 +43,7 @@ function faultsOf(at: FaultPoint, method: string, scene: CallScene): readonly st
   const { world, book } = scene;
   if (at.caller.name !== 'muster-step-promote-database') return [`${at.caller.name} called it`];
   const id = String(at.input['GlobalClusterIdentifier'] ?? at.input['DBInstanceIdentifier']);
-  const running = findMovedApplication(world, at);
+  const running = findMovedApplication(world.applications, at);
   if (running === undefined)
     return [`no application has the ${method === 'promotion' ? 'instance' : 'global cluster'} ${id}`];
   const operation = book.holderOf(running.name);

@@ -1,11 +1,12 @@
-import type { ChangeResourceRecordSetsRequest } from '@aws-sdk/client-route-53';
 import type { FaultPoint } from '../../../simulator/aws/faults.ts';
+import { COMPUTE_APIS } from '../../kinds/compute.ts';
+import { getTrafficKind, listChangedUserSets } from '../../kinds/traffic.ts';
 import type { RunningApplication } from '../../world/applications.ts';
 import { NOTHING, named, type Rule } from './rule.ts';
 
 const READS = /^(Describe|List|Get|Head|Query$|Scan$|BatchGet)/;
 /** Services that run an application or hold its data. A rehearsal must not change them at home. */
-const SERVES = ['ecs', 'application-auto-scaling', 'auto-scaling', 'eventbridge', 'scheduler', 'lambda'];
+const SERVES = [...COMPUTE_APIS, 'eventbridge', 'scheduler', 'lambda'];
 /** A rehearsal changes nothing in these services, in any region. */
 const NEVER = ['rds', 'elastic-load-balancing-v2'];
 
@@ -29,19 +30,12 @@ export const rehearsalMovesNoUser: Rule = {
 };
 
 /** Returns the part of the application's production that a call changes, in words, or undefined if it changes none. */
-function touches({ service, region, input }: FaultPoint, { name, config }: RunningApplication): string | undefined {
+function touches(at: FaultPoint, { name, config }: RunningApplication): string | undefined {
+  const { service, region } = at;
   const { traffic, home } = config;
   if (NEVER.includes(service)) return `${service} is never a rehearsal's`;
   if (SERVES.includes(service) && region === home) return `${name} is served in ${home}`;
-  if (traffic.strategy === 'stop') {
-    if (service === 's3' && input['Bucket'] === traffic.flag.bucket) return `the flag leads the users of ${name}`;
-    if (input['HealthCheckId'] === traffic.healthCheckId) return `the health check leads the users of ${name}`;
-  }
-  if (service !== 'route-53') return undefined;
-  const { ChangeBatch } = input as unknown as ChangeResourceRecordSetsRequest;
-  const users = [traffic.record, ...traffic.names].map(bare);
-  const changed = (ChangeBatch?.Changes ?? []).map(({ ResourceRecordSet: set }) => bare(set?.Name ?? ''));
-  return changed.some((one) => users.includes(one)) ? `the users of ${name} resolve it` : undefined;
+  const touched = getTrafficKind(traffic).findTouchedSwitch(traffic, at);
+  if (touched !== undefined) return `${touched} leads the users of ${name}`;
+  return listChangedUserSets(traffic, at).length > 0 ? `the users of ${name} resolve it` : undefined;
 }
-
-const bare = (name: string): string => name.toLowerCase().replace(/\.$/, '');

@@ -1,7 +1,6 @@
-import { SIDES } from '../../../core/base/side.ts';
 import type { Stream } from '../../../core/base/streams.ts';
+import { getDatabaseKind } from '../../kinds/databases.ts';
 import { NOTHING, type Rule, type Scene } from './rule.ts';
-import { globalClusterOf } from './truth.ts';
 
 export const standbyIsReal: Rule = {
   name: 'standby-is-real',
@@ -19,11 +18,5 @@ export const standbyIsReal: Rule = {
 function hasStandby(stream: Stream, { world, book }: Scene): boolean {
   const application = book.events(stream, 'operation-drafted')[0]?.event.data.application;
   const running = world.applications.find(({ name }) => name === application);
-  const database = running?.config.database;
-  if (running !== undefined && database?.kind === 'rds-replica') {
-    return SIDES.some((side) => running.services.rds.lagOf_ms(running.config[side], database[side]) !== undefined);
-  }
-  const members = running === undefined ? undefined : globalClusterOf(world, running)?.GlobalClusterMembers;
-  const writer = members?.find(({ IsWriter }) => IsWriter)?.DBClusterArn;
-  return writer?.split(':')[3] === running?.writerRegion() && (members?.length ?? 0) > 1;
+  return running !== undefined && getDatabaseKind(running).hasFollower(running, world);
 }

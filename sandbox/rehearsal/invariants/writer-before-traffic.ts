@@ -1,11 +1,8 @@
-import type { ChangeResourceRecordSetsRequest } from '@aws-sdk/client-route-53';
 import type { FaultPoint } from '../../../simulator/aws/faults.ts';
+import { getDatabaseKind, readGlobalCluster } from '../../kinds/databases.ts';
+import { getTrafficKind } from '../../kinds/traffic.ts';
 import type { RunningApplication } from '../../world/applications.ts';
 import { isMusters, NOTHING, named, type Rule, type Scene } from './rule.ts';
-import { moveUnderWay } from './truth.ts';
-
-/** The effect of a call on an application's users. */
-type Leads = 'to-standby' | 'home' | 'pins';
 
 /**
  * The longest time until Muster notices that home serves again. The reconciler checks once a minute, and needs two
@@ -47,7 +44,7 @@ function led(
   early: Early,
   servesSince: ReadonlyMap<string, number>,
 ): readonly string[] {
-  const does = leads(at, running);
+  const does = getTrafficKind(running.config.traffic).findUserMove(running.config.traffic, at);
   if (does === undefined) return NOTHING;
   if (does === 'home') {
     early.delete(running.name);
@@ -74,41 +71,6 @@ function withoutWriter(at: FaultPoint, { name, config, writerRegion }: RunningAp
   ];
 }
 
-function leads({ service, action, input }: FaultPoint, { config }: RunningApplication): Leads | undefined {
-  const { traffic } = config;
-  if (traffic.strategy === 'stop') {
-    const isFlag = service === 's3' && input['Bucket'] === traffic.flag.bucket && input['Key'] === traffic.flag.key;
-    if (isFlag && action === 'PutObject') return 'to-standby';
-    if (isFlag && action === 'DeleteObject') return 'home';
-    const isCheck = service === 'route-53' && input['HealthCheckId'] === traffic.healthCheckId;
-    if (!isCheck || action !== 'UpdateHealthCheck') return undefined;
-    return input['Disabled'] === true ? 'pins' : 'home';
-  }
-  if (traffic.strategy === 'arc') {
-    if (service !== 'route53-recovery-cluster' || !action.startsWith('UpdateRoutingControlState')) return undefined;
-    const entries = (input['UpdateRoutingControlStateEntries'] ?? []) as readonly Readonly<Record<string, string>>[];
-    const on = entries.find((entry) => entry['RoutingControlState'] === 'On')?.['RoutingControlArn'];
-    return on === traffic.controls.standby ? 'to-standby' : on === traffic.controls.home ? 'home' : undefined;
-  }
-  if (service !== 'route-53' || action !== 'ChangeResourceRecordSets') return undefined;
-  const { ChangeBatch } = input as unknown as ChangeResourceRecordSetsRequest;
-  // A rehearsal routes a host name of its own there.
-  const users = [traffic.record, ...traffic.names].map(bare);
-  const targets = (ChangeBatch?.Changes ?? []).flatMap(({ ResourceRecordSet: set }) =>
-    users.includes(bare(set?.Name ?? ''))
-      ? [set?.AliasTarget?.DNSName ?? '', ...(set?.ResourceRecords ?? []).map(({ Value }) => Value ?? '')]
-      : [],
-  );
-  if (targets.some((target) => bare(target) === bare(traffic.standby.target))) return 'to-standby';
-  return targets.some((target) => bare(target) === bare(traffic.home.target)) ? 'home' : undefined;
-}
-
-const bare = (name: string): string =>
-  name
-    .toLowerCase()
-    .replace(/\.$/, '')
-    .replace(/^dualstack\./, '');
-
 /**
  * Returns the unmet condition of early traffic, checked against the true state (docs/internals/decisions/moves.md,
  * "Planning and database"). Returns undefined if all conditions hold.
@@ -128,9 +90,9 @@ function notEarly(
   const isHomeBack = world.environment.regionServes(home) && served_ms > NOTICED_WITHIN_MS;
   // Nothing that users do on a page of the load balancer reaches a database.
   if (running.showsPage(standby) && !isHomeBack) return undefined;
-  if (database.kind === 'rds-replica') return 'a read replica takes no writes, and its source is not fenced';
+  if (getDatabaseKind(running).staysWritable) return 'a read replica takes no writes, and its source is not fenced';
   if (running.writesThrough() === 'global-endpoint') return 'tasks there write to the old writer';
-  const { Status, IsDataLossAllowed } = moveUnderWay(world, running) ?? {};
+  const { Status, IsDataLossAllowed } = readGlobalCluster(running, world)?.FailoverState ?? {};
   // The SDK's list of values is behind the documentation.
   const isPlanned = (Status as string | undefined) === 'switching-over' && IsDataLossAllowed !== true;
   if (!isPlanned && isHomeBack) return `${home} serves`;
@@ -161,8 +123,8 @@ function notLedBack(stream: string, { world, book }: Scene, early: Early): reado
     if (ended === undefined) return [];
     const isEnd = stream === world.streams.op(holder) && book.entries(stream).at(-1)?.event.type === 'operation-ended';
     const now_ms = world.clock.now_ms();
-    const isMoving = moveUnderWay(world, running)?.Status !== undefined;
-    const isHeldUp = isMoving || (config.traffic.strategy === 'record' && isRoute53Failing(world));
+    const isMoving = getDatabaseKind(running).isWriterMoving(running, world);
+    const isHeldUp = isMoving || (getTrafficKind(config.traffic).needsRoute53 && isRoute53Failing(world));
     const since_ms = isHeldUp ? undefined : (early.get(name) ?? now_ms);
     early.set(name, since_ms);
     // Only if Muster is held up may the end leave them there.

@@ -10,7 +10,7 @@ import { applyCheckResults, runReadinessChecks } from '../../../core/features/re
 import { withListener } from '../../../sandbox/rehearsal/scenarios/fence.ts';
 import { sharedLoadBalancer } from '../../../sandbox/rehearsal/scenarios/neighbours.ts';
 import { pageWhileMoving } from '../../../sandbox/rehearsal/scenarios/routing.ts';
-import { KEY_ID } from '../../../sandbox/world/seed.ts';
+import { KEY_ID } from '../../../sandbox/world/seed-databases.ts';
 import { getSecurityGroupId } from '../../../sandbox/world/seed-protection.ts';
 import { HOME, STANDBY } from '../../sandbox/world/bare-world.ts';
 import { type Break, checkAccount, EC2, inShop, REPLICA, type Setup, toCnames, withNames } from './account.ts';

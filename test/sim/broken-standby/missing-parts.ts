@@ -3,7 +3,7 @@ import { withIsolation } from '../../../sandbox/rehearsal/scenarios/isolation.ts
 import { OWN_STEPS, withSteps } from '../../../sandbox/rehearsal/scenarios/own-steps.ts';
 import { HEADLESS, SMALL, withAddInstance } from '../../../sandbox/rehearsal/scenarios/standby-instance.ts';
 import { suspendScaling } from '../../../sandbox/world/capacity.ts';
-import { KEY_ID } from '../../../sandbox/world/seed.ts';
+import { KEY_ID } from '../../../sandbox/world/seed-databases.ts';
 import { ACCOUNT } from '../../../sandbox/world/world.ts';
 import { HOME, STANDBY } from '../../sandbox/world/bare-world.ts';
 import { type Account, type Break, BY_RECORD, EC2, inShop, REPLICA } from './account.ts';

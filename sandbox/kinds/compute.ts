@@ -1,0 +1,122 @@
+import type { ScalableTarget } from '@aws-sdk/client-application-auto-scaling';
+import type { AutoScalingGroup, AutoScalingGroupsType } from '@aws-sdk/client-auto-scaling';
+import type { CapacityConfig, ServiceConfig } from '../../core/base/config/schema.ts';
+import type { Side } from '../../core/base/side.ts';
+import type { FaultPoint } from '../../simulator/aws/faults.ts';
+import type { Call } from '../../simulator/aws/service.ts';
+import type { SeedChanges } from '../world/seed.ts';
+import { seedEcsService, seedGroup } from '../world/seed-services.ts';
+import type { World } from '../world/world.ts';
+import { type CallByHand, createDirectReader, type Site } from './site.ts';
+
+type Kind = ServiceConfig['kind'];
+export type ServiceOf<K extends Kind> = Extract<ServiceConfig, { kind: K }>;
+
+/** What the sandbox knows of a kind of compute. It reads the simulator, and never the product's own table. */
+interface ComputeKind<S = ServiceConfig> {
+  seed(site: Site, service: S, side: Side, changes: SeedChanges, call: Call): void;
+  /** The services of AWS through which its capacity changes. */
+  readonly apis: readonly string[];
+  /** The explorer's troubles that need this kind. */
+  readonly faults: readonly string[];
+  /** Returns the tasks or instances that run, by their ids in a target group. */
+  listTargets(site: Site, service: S, side: Side): readonly string[];
+  /** Counts the tasks or instances whose code runs, also those that are stopping. */
+  countExecuting(site: Site, service: S, side: Side): number;
+  readDesiredCount(site: Site, service: S, side: Side, world: World): number;
+  /** Returns the lowest and the highest count that autoscaling may set. */
+  readBounds(site: Site, service: S, side: Side, world: World): readonly (number | undefined)[];
+  /** Returns the count that a call in that side's region gives the service, or undefined if it gives it none. */
+  findRequestedCount(service: S, side: Side, call: FaultPoint): number | undefined;
+  /** Sets the capacity, and lets autoscaling work again. */
+  scaleByHand(site: Site, service: S, side: Side, capacity: CapacityConfig, call: CallByHand): Promise<void>;
+}
+
+const toResourceId = ({ cluster, service }: ServiceOf<'ecs'>[Side]): string => `service/${cluster}/${service}`;
+const toCount = (value: unknown): number | undefined => (value === undefined ? undefined : Number(value));
+
+const readTaskCount = ({ config, services }: Site, service: ServiceOf<'ecs'>, side: Side): number =>
+  services.ecs.desired(config[side], toResourceId(service[side])) ?? 0;
+
+const ECS: ComputeKind<ServiceOf<'ecs'>> = {
+  seed: seedEcsService,
+  apis: ['ecs', 'application-auto-scaling'],
+  faults: ['home-ecs-fails', 'home-launches-fail', 'tasks-do-not-start'],
+  listTargets: ({ config, services }, service, side) =>
+    services.ecs.runningTasks(config[side], service[side].cluster, service[side].service).map(({ ip }) => ip),
+  countExecuting: ({ config, services }, service, side) =>
+    services.ecs.executingTasks(config[side], service[side].cluster, service[side].service),
+  readDesiredCount: readTaskCount,
+  readBounds: (site, service, side, world) => {
+    const read = createDirectReader(world, site)<{ ScalableTargets: ScalableTarget[] }>;
+    const input = { ServiceNamespace: 'ecs', ResourceIds: [toResourceId(service[side])] };
+    const [target] = read(
+      site.config[side],
+      site.services.scaling.service,
+      'DescribeScalableTargets',
+      input,
+    ).ScalableTargets;
+    return [target?.MinCapacity, target?.MaxCapacity];
+  },
+  findRequestedCount: (service, side, { action, input }) =>
+    action === 'UpdateService' &&
+    input['cluster'] === service[side].cluster &&
+    input['service'] === service[side].service
+      ? toCount(input['desiredCount'])
+      : undefined,
+  scaleByHand: async (site, service, side, { min, desired, max }, call) => {
+    const { config, services } = site;
+    const desiredCount = Math.max(desired, readTaskCount(site, service, side));
+    await call(config[side], services.scaling.service, 'RegisterScalableTarget', {
+      ServiceNamespace: 'ecs',
+      ResourceId: toResourceId(service[side]),
+      ScalableDimension: 'ecs:service:DesiredCount',
+      MinCapacity: min,
+      MaxCapacity: Math.max(max, desiredCount),
+      SuspendedState: {
+        DynamicScalingInSuspended: false,
+        DynamicScalingOutSuspended: false,
+        ScheduledScalingSuspended: false,
+      },
+    });
+    const { cluster, service: name } = service[side];
+    await call(config[side], services.ecs.service, 'UpdateService', { cluster, service: name, desiredCount });
+  },
+};
+
+function readGroup(site: Site, service: ServiceOf<'ec2'>, side: Side, world: World): AutoScalingGroup | undefined {
+  const read = createDirectReader(world, site)<AutoScalingGroupsType>;
+  const input = { AutoScalingGroupNames: [service[side].group] };
+  return read(site.config[side], site.services.groups.service, 'DescribeAutoScalingGroups', input)
+    .AutoScalingGroups?.[0];
+}
+
+const EC2: ComputeKind<ServiceOf<'ec2'>> = {
+  seed: seedGroup,
+  apis: ['auto-scaling'],
+  faults: [],
+  listTargets: ({ config, services }, service, side) =>
+    services.groups.runningInstances(config[side], service[side].group).map(({ id }) => id),
+  countExecuting: (site, service, side) => EC2.listTargets(site, service, side).length,
+  readDesiredCount: (site, service, side, world) => readGroup(site, service, side, world)?.DesiredCapacity ?? 0,
+  readBounds: (site, service, side, world) => {
+    const group = readGroup(site, service, side, world);
+    return [group?.MinSize, group?.MaxSize];
+  },
+  findRequestedCount: (service, side, { input }) =>
+    input['AutoScalingGroupName'] === service[side].group ? toCount(input['DesiredCapacity']) : undefined,
+  scaleByHand: async ({ config, services: { groups } }, service, side, { min, desired, max }, call) => {
+    const group = { AutoScalingGroupName: service[side].group };
+    const size = { MinSize: min, DesiredCapacity: desired, MaxSize: max };
+    await call(config[side], groups.service, 'UpdateAutoScalingGroup', { ...group, ...size });
+    await call(config[side], groups.service, 'ResumeProcesses', group);
+  },
+};
+
+export const COMPUTE_KINDS: { readonly [K in Kind]: ComputeKind<ServiceOf<K>> } = { ecs: ECS, ec2: EC2 };
+
+export const getComputeKind = ({ kind }: ServiceConfig): ComputeKind => COMPUTE_KINDS[kind];
+
+export const COMPUTE_APIS: readonly string[] = Object.values(COMPUTE_KINDS).flatMap(({ apis }) => apis);
+
+export const isWorker = (service: ServiceConfig): boolean => 'worker' in service && service.worker;

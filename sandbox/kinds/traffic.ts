@@ -1,0 +1,121 @@
+import type { ChangeResourceRecordSetsRequest, ResourceRecordSet } from '@aws-sdk/client-route-53';
+import { ROUTE_53_REGION } from '../../core/aws/record-sets.ts';
+import type { TrafficConfig } from '../../core/base/config/schema.ts';
+import type { FaultPoint } from '../../simulator/aws/faults.ts';
+import type { Account } from '../world/accounts.ts';
+import type { CallByHand } from './site.ts';
+
+type Strategy = TrafficConfig['strategy'];
+type TrafficOf<K extends Strategy> = Extract<TrafficConfig, { strategy: K }>;
+
+/** What a person has at hand to send users home. */
+interface WayHome {
+  readonly account: Account;
+  readonly call: CallByHand;
+  /** A region that answers. */
+  readonly region: string;
+  /** Returns the record sets as they must be. */
+  readonly listHomeSets: () => readonly unknown[];
+}
+
+/** What the sandbox knows of a way to route users. Where users are, the simulated resolvers say for all of them. */
+interface TrafficKind<T = TrafficConfig> {
+  /** Users leave home only through Route 53's API. */
+  readonly needsRoute53: boolean;
+  /** The explorer's troubles that need this strategy. */
+  readonly faults: readonly string[];
+  /** Returns where a call sends users. `pins` keeps them where they are, whatever the flag says. */
+  findUserMove(traffic: T, call: FaultPoint): 'to-standby' | 'home' | 'pins' | undefined;
+  /** Returns the name of the strategy's own switch that a call is about, if any. */
+  findTouchedSwitch(traffic: T, call: FaultPoint): string | undefined;
+  moveHomeByHand(traffic: T, way: WayHome): Promise<unknown>;
+}
+
+const toBareName = (name = ''): string =>
+  name
+    .toLowerCase()
+    .replace(/\.$/, '')
+    .replace(/^dualstack\./, '');
+
+/** Returns the record sets of users' names that a call changes. A rehearsal has a name of its own. */
+export function listChangedUserSets(
+  { record, names }: TrafficConfig,
+  { action, input }: FaultPoint,
+): ResourceRecordSet[] {
+  if (action !== 'ChangeResourceRecordSets') return [];
+  const { ChangeBatch } = input as unknown as ChangeResourceRecordSetsRequest;
+  const userNames = [record, ...names].map(toBareName);
+  return (ChangeBatch?.Changes ?? []).flatMap(({ ResourceRecordSet: set }) =>
+    set && userNames.includes(toBareName(set.Name)) ? set : [],
+  );
+}
+
+const RECORD: TrafficKind<TrafficOf<'record'>> = {
+  needsRoute53: true,
+  faults: ['hand:records-reset', 'hand:records-tuned', 'hand:balancer-rebuilt'],
+  findUserMove: (traffic, call) => {
+    const targets = listChangedUserSets(traffic, call)
+      .flatMap(({ AliasTarget, ResourceRecords = [] }) => [
+        AliasTarget?.DNSName,
+        ...ResourceRecords.map(({ Value }) => Value),
+      ])
+      .map(toBareName);
+    if (targets.includes(toBareName(traffic.standby.target))) return 'to-standby';
+    return targets.includes(toBareName(traffic.home.target)) ? 'home' : undefined;
+  },
+  findTouchedSwitch: () => undefined,
+  moveHomeByHand: ({ hostedZoneId }, { account, call, listHomeSets }) =>
+    call(ROUTE_53_REGION, account.route53.service, 'ChangeResourceRecordSets', {
+      HostedZoneId: hostedZoneId,
+      ChangeBatch: { Changes: listHomeSets().map((set) => ({ Action: 'UPSERT', ResourceRecordSet: set })) },
+    }),
+};
+
+const STOP: TrafficKind<TrafficOf<'stop'>> = {
+  needsRoute53: false,
+  faults: ['health-check-deleted', 'flag-bucket-deleted'],
+  findUserMove: ({ flag, healthCheckId }, { service, action, input }) => {
+    const isFlag = service === 's3' && input['Bucket'] === flag.bucket && input['Key'] === flag.key;
+    if (isFlag && action === 'PutObject') return 'to-standby';
+    if (isFlag && action === 'DeleteObject') return 'home';
+    if (action !== 'UpdateHealthCheck' || input['HealthCheckId'] !== healthCheckId) return undefined;
+    return input['Disabled'] === true ? 'pins' : 'home';
+  },
+  findTouchedSwitch: ({ flag, healthCheckId }, { service, input }) => {
+    if (service === 's3' && input['Bucket'] === flag.bucket) return 'the flag';
+    return input['HealthCheckId'] === healthCheckId ? 'the health check' : undefined;
+  },
+  moveHomeByHand: ({ healthCheckId }, { account, call }) =>
+    call(ROUTE_53_REGION, account.route53.service, 'UpdateHealthCheck', {
+      HealthCheckId: healthCheckId,
+      Disabled: true,
+      Inverted: false,
+    }),
+};
+
+const ARC: TrafficKind<TrafficOf<'arc'>> = {
+  needsRoute53: false,
+  faults: ['health-check-deleted', 'controls-conflict', 'safety-rule'],
+  findUserMove: ({ controls }, { action, input }) => {
+    if (!action.startsWith('UpdateRoutingControlState')) return undefined;
+    const entries = (input['UpdateRoutingControlStateEntries'] ?? []) as readonly Readonly<Record<string, string>>[];
+    const on = entries.find((entry) => entry['RoutingControlState'] === 'On')?.['RoutingControlArn'];
+    return on === controls.standby ? 'to-standby' : on === controls.home ? 'home' : undefined;
+  },
+  findTouchedSwitch: (traffic, call) => ARC.findUserMove(traffic, call) && 'the routing control',
+  moveHomeByHand: ({ controls }, { account, call, region }) =>
+    call(region, account.recoveryCluster.service, 'UpdateRoutingControlStates', {
+      UpdateRoutingControlStateEntries: [
+        { RoutingControlArn: controls.home, RoutingControlState: 'On' },
+        { RoutingControlArn: controls.standby, RoutingControlState: 'Off' },
+      ],
+    }),
+};
+
+export const TRAFFIC_KINDS: { readonly [K in Strategy]: TrafficKind<TrafficOf<K>> } = {
+  record: RECORD,
+  stop: STOP,
+  arc: ARC,
+};
+
+export const getTrafficKind = ({ strategy }: TrafficConfig): TrafficKind => TRAFFIC_KINDS[strategy];

@@ -1,0 +1,95 @@
+import { SIDES, type Side } from '../../core/base/side.ts';
+import type { DatabaseSite } from '../kinds/databases.ts';
+import { getDatabaseId } from './databases.ts';
+import type { SeedChanges, SideStatuses } from './seed.ts';
+import { getSecurityGroupId } from './seed-protection.ts';
+import type { RegionalServices } from './services.ts';
+
+const ENGINE = { engine: 'aurora-postgresql', version: '16.6' };
+export const KEY_ID = 'mrk-0shop0database0key';
+const KEY = (account: string, region: string): string => `arn:aws:kms:${region}:${account}:key/${KEY_ID}`;
+
+/** Teams set parameters and tags of their own, and a database that is made again needs them. */
+const OWN_GROUP = 'team-postgresql16';
+const OWN_TAGS = [{ Key: 'owner', Value: 'team' }];
+const instances = (cluster: string, classes: readonly string[] = ['db.r6g.large', 'db.r6g.large']) =>
+  classes.map((instanceClass, index) => ({ id: `${cluster}-${index + 1}`, instanceClass }));
+
+export function seedGlobalCluster(
+  { config: app, services: { rds } }: DatabaseSite<'aurora-global'>,
+  account: string,
+  changes: SeedChanges,
+): void {
+  const { database } = app;
+  const { engine = ENGINE } = changes;
+  const forwarding = { writeForwarding: changes.writesThrough === 'write-forwarding' };
+  rds.seedGlobal({
+    id: database.globalCluster,
+    engine: engine.engine,
+    engineVersion: engine.version,
+    databaseName: 'app',
+    ...(changes.lag_ms === undefined ? {} : { lag_ms: changes.lag_ms }),
+    members: [
+      {
+        region: app.home,
+        id: database.home,
+        kmsKeyId: KEY(account, app.home),
+        securityGroupIds: [getSecurityGroupId(app, 'home', 'database')],
+        parameterGroup: OWN_GROUP,
+        tags: OWN_TAGS,
+        instances: instances(database.home).map((one) => ({ ...one, parameterGroup: OWN_GROUP, tags: OWN_TAGS })),
+        ...forwarding,
+      },
+      {
+        region: app.standby,
+        id: database.standby,
+        kmsKeyId: KEY(account, app.standby),
+        securityGroupIds: [getSecurityGroupId(app, 'standby', 'database')],
+        parameterGroup: changes.standbyParameterGroup ?? OWN_GROUP,
+        instances: instances(database.standby, changes.standbyClasses),
+        ...forwarding,
+        ...(changes.standbyVersion === undefined ? {} : { engineVersion: changes.standbyVersion }),
+      },
+    ],
+  });
+  for (const side of SIDES) showStatuses(rds, app[side], database[side], changes.statuses?.[side]);
+  const status = changes.statuses?.globalCluster;
+  if (status !== undefined) rds.setGlobalStatus(database.globalCluster, status);
+}
+
+export function seedReadReplica(
+  { config: app, services: { rds } }: DatabaseSite<'rds-replica'>,
+  account: string,
+  { engine, lag_ms, replicaBrokenFor_ms, standbyParameterGroup = 'team' }: SeedChanges,
+): void {
+  const describe = (side: Side) => ({
+    region: app[side],
+    id: app.database[side],
+    kmsKeyId: KEY(account, app[side]),
+    instanceClass: 'db.r6g.large',
+    subnetGroup: `${app.database[side]}-private`,
+    securityGroupIds: [getSecurityGroupId(app, side, 'database')],
+    parameterGroup: side === 'home' ? 'team' : standbyParameterGroup,
+    backupRetention_days: 0,
+  });
+  rds.seedReplica({
+    id: getDatabaseId(app.database),
+    ...(engine && { engine: { engine: engine.engine, engineVersion: engine.version } }),
+    ...(lag_ms === undefined ? {} : { lag_ms }),
+    ...(replicaBrokenFor_ms === undefined ? {} : { brokenFor_ms: replicaBrokenFor_ms }),
+    source: {
+      ...describe('home'),
+      backupRetention_days: 7,
+      deletionProtection: true,
+      tags: OWN_TAGS,
+    },
+    replica: describe('standby'),
+  });
+}
+
+function showStatuses(rds: RegionalServices['rds'], region: string, cluster: string, shown: SideStatuses = {}): void {
+  if (shown.cluster !== undefined) rds.setStatus(region, cluster, shown.cluster);
+  for (const [index, status] of (shown.instances ?? []).entries()) {
+    rds.setStatus(region, `${cluster}-${index + 1}`, status);
+  }
+}

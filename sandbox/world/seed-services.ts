@@ -1,0 +1,138 @@
+import type { ServiceConfig } from '../../core/base/config/schema.ts';
+import type { Side } from '../../core/base/side.ts';
+import type { Call } from '../../simulator/aws/service.ts';
+import type { ServiceOf } from '../kinds/compute.ts';
+import type { Site } from '../kinds/site.ts';
+import type { SeedChanges } from './seed.ts';
+import { listIsolatedSubnets, needsOf } from './seed-needs.ts';
+import { getSecurityGroupId } from './seed-protection.ts';
+import type { RegionalServices } from './services.ts';
+
+/** Seconds between two checks of a target; a new one is healthy after its first. */
+export const CHECKED_EVERY_S = 10;
+
+/** `.../shop-web/0123456789abcdef` -> `.../shop-web-green/0123456789abcdef` */
+export const greenOf = (blue: string): string => blue.replace(/\/([0-9a-f]+)$/, '-green/$1');
+
+/** Returns the green target group, if a deployment has moved the service there. */
+function seedTargetGroups(
+  { config: app, services }: Site,
+  service: ServiceConfig,
+  side: Side,
+  changes: SeedChanges,
+  targetType: 'ip' | 'instance',
+): string | undefined {
+  const region = app[side];
+  const { targetGroupArn } = service[side];
+  const green =
+    targetGroupArn !== undefined && changes.blueGreen?.includes(service.name) === true
+      ? greenOf(targetGroupArn)
+      : undefined;
+  for (const arn of [targetGroupArn, green].filter((one) => one !== undefined)) {
+    services.elb.seedTargetGroup({
+      region,
+      name: arn.split('/')[1] ?? service.name,
+      arn,
+      targetType,
+      healthCheckPath: '/healthz',
+      interval_s: CHECKED_EVERY_S,
+      healthyThreshold: 2,
+      ...(changes.deregistrationDelay_s === undefined ? {} : { deregistrationDelay_s: changes.deregistrationDelay_s }),
+    });
+  }
+  return green;
+}
+
+export function seedGroup(site: Site, service: ServiceOf<'ec2'>, side: Side, changes: SeedChanges): void {
+  const { config: app, services } = site;
+  const region = app[side];
+  const capacity = side === 'home' ? service.active : service.idle;
+  const { targetGroupArn } = service[side];
+  seedTargetGroups(site, service, side, changes, 'instance');
+  services.quotas.seedQuota(region, 'ec2', 'L-1216C47A', 4_000);
+  services.groups.seedGroup({
+    region,
+    name: service[side].group,
+    ...capacity,
+    securityGroupIds: [getSecurityGroupId(app, side, 'tasks')],
+    subnetIds: listIsolatedSubnets(app, side) ?? [],
+    ...(changes.instanceWeight === undefined ? {} : { weight: changes.instanceWeight }),
+    ...(targetGroupArn === undefined ? {} : { targetGroupArns: [targetGroupArn] }),
+  });
+}
+
+export function seedEcsService(
+  site: Site,
+  service: ServiceOf<'ecs'>,
+  side: Side,
+  changes: SeedChanges,
+  call: Call,
+): void {
+  const { config: app, services } = site;
+  const { accountId, region } = call;
+  const capacity = side === 'home' ? service.active : service.idle;
+  const green = seedTargetGroups(site, service, side, changes, 'ip');
+  const { cluster, service: name, targetGroupArn } = service[side];
+  const instances = changes.daemons?.[service.name];
+  services.ecs.seedCluster(region, cluster, instances);
+  services.ecr.seedImage(region, name, '1', `sha256:${name}`);
+  services.quotas.seedQuota(region, 'fargate', 'L-3032A538', 4_000);
+  const { subnets, role, environment } = needsOf(app, service, side, accountId);
+  const taskDefinition = services.ecs.seedTaskDefinition(region, {
+    family: `${cluster}-${name}`,
+    cpu: '256',
+    executionRoleArn: `arn:aws:iam::${accountId}:role/${role}`,
+    containerDefinitions: [
+      { name, image: `${accountId}.dkr.ecr.${region}.amazonaws.com/${name}:1`, essential: true, environment },
+    ],
+  });
+  const isByCodeDeploy = changes.codeDeploy?.includes(service.name) === true;
+  services.ecs.seedService({
+    region,
+    cluster,
+    name,
+    taskDefinition,
+    desiredCount: capacity.desired,
+    subnets,
+    securityGroupIds: [getSecurityGroupId(app, side, 'tasks')],
+    ...(isByCodeDeploy ? { controller: 'CODE_DEPLOY' as const } : {}),
+    ...(instances === undefined ? {} : { schedulingStrategy: 'DAEMON' as const }),
+    ...(changes.drains === undefined ? {} : { drains: changes.drains }),
+    ...(targetGroupArn === undefined ? {} : balancersOf(targetGroupArn, green, name, isByCodeDeploy)),
+  });
+  // A daemon's count cannot be scaled.
+  if (instances !== undefined) return;
+  seedScaling(services, `service/${cluster}/${name}`, capacity, changes, call);
+}
+
+/** ECS's own blue/green service names both target groups; of CodeDeploy's only the task set names the present one. */
+function balancersOf(blue: string, green: string | undefined, containerName: string, isByCodeDeploy: boolean) {
+  const container = { containerName, containerPort: 8080 };
+  const behind = (targetGroupArn: string, alternateTargetGroupArn?: string) => [
+    {
+      targetGroupArn,
+      ...container,
+      ...(alternateTargetGroupArn && { advancedConfiguration: { alternateTargetGroupArn } }),
+    },
+  ];
+  if (green === undefined) return { loadBalancers: behind(blue) };
+  return isByCodeDeploy
+    ? { loadBalancers: behind(blue), deployedTo: behind(green) }
+    : { loadBalancers: behind(blue, green), deployedTo: behind(green, blue) };
+}
+
+function seedScaling(
+  { scaling }: RegionalServices,
+  ResourceId: string,
+  capacity: ServiceConfig['active'],
+  { scalingPolicies = false }: SeedChanges,
+  call: Call,
+): void {
+  const { operations } = scaling.service;
+  const target = { ServiceNamespace: 'ecs', ResourceId, ScalableDimension: 'ecs:service:DesiredCount' };
+  operations['RegisterScalableTarget']?.({ ...target, MinCapacity: capacity.min, MaxCapacity: capacity.max }, call);
+  if (!scalingPolicies) return;
+  const policy = { PolicyName: 'load', PolicyType: 'TargetTrackingScaling' };
+  operations['PutScalingPolicy']?.({ ...target, ...policy }, call);
+  scaling.setDemand(call.region, ResourceId, capacity.desired);
+}
