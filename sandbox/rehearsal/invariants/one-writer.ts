@@ -85,7 +85,8 @@ function scaledUp(at: FaultPoint, { world, book }: Scene): readonly string[] {
     return running.config.services.flatMap((service) => {
       const kind = getComputeKind(service);
       const wanted = kind.findRequestedCount(service, 'home', at);
-      if (wanted === undefined || isServingStrandedUsers(world, running, service)) return [];
+      if (wanted === undefined) return [];
+      if (at.caller.name === 'muster-reconciler' && isServingStrandedUsers(world, running, service)) return [];
       // Home is the standby now, and gets no more than its idle count.
       if (isHomeSecondary(running) && wanted <= service.idle.desired) return [];
       const has = kind.readDesiredCount(running, service, 'home', world);
