@@ -3,7 +3,7 @@ import type { ApplicationConfig } from '../base/config/schema.ts';
 import { isNotFound, lacksCredentials, type Observed, type Unobserved } from '../base/observed.ts';
 import { getComputeRules } from '../compute/kinds.ts';
 import type { Assessment, EarlierEvidence, Objection } from './assessment.ts';
-import { doChecksPass, formatChecks } from './checks.ts';
+import { doChecksPass, doChecksPassMore, formatChecks, sumChecks } from './checks.ts';
 import { countTargetChecks, countUserChecks, isTargetSilent } from './count-checks.ts';
 import type { Need } from './needs.ts';
 import { getApplicationAnswer, isRegionLost, listPossibleUserRegions, type Placement } from './placement.ts';
@@ -61,12 +61,25 @@ export function assessMove(app: ApplicationConfig, move: Move, evidence: Evidenc
   return { users, target, objections };
 }
 
-function findTargetFailure({ app, from, placement, target, to, users }: Case): string | undefined {
+/** A target that fails less than the users' region still helps them. Ten checks seldom tell, so recent ones are added. */
+function isTargetBetter({ app, earlier, from, placement, to }: Case): boolean {
+  const samples = [...new Set([placement, ...(earlier?.placements ?? [])])].flatMap((seen) => {
+    if (!(from in seen.regions && to in seen.regions)) return [];
+    const [users, target] = [countUserChecks(seen, from), countTargetChecks(app, seen, to, earlier)];
+    // Checks from before the target's fault say nothing about it.
+    return users.known && target.known && target.value.ok < target.value.of
+      ? [{ users: users.value, target: target.value }]
+      : [];
+  });
+  return doChecksPassMore(sumChecks(samples.map(({ target }) => target)), sumChecks(samples.map(({ users }) => users)));
+}
+
+function findTargetFailure(facts: Case): string | undefined {
+  const { app, from, placement, target, to, users } = facts;
   if (isTargetSilent(placement, app, to)) return `${to} does not answer`;
   if (!target.known || doChecksPass(target.value)) return undefined;
   const { ok, of } = target.value;
-  // A target that fails less than the users' region still helps them.
-  if (of - ok < 2 || (users.known && ok * users.value.of > users.value.ok * of)) return undefined;
+  if (of - ok < 2 || (ok > 0 && isTargetBetter(facts))) return undefined;
   const answer = getApplicationAnswer(placement, to);
   const detail = answer.known ? answer.value.detail : answer.why;
   const sourceAnswer = getApplicationAnswer(placement, from);

@@ -12,6 +12,22 @@ export const doChecksPass = ({ ok, of }: Checks): boolean => ok * 10 >= of * 9;
 
 export const doHalfOfChecksPass = ({ ok, of }: Checks): boolean => ok * 2 >= of;
 
+/** Some pass, and some fail. */
+export const areChecksMixed = ({ ok, of }: Checks): boolean => ok > 0 && ok < of;
+
+export const sumChecks = (samples: readonly Checks[]): Checks =>
+  samples.reduce((sum, { ok, of }) => ({ ok: sum.ok + ok, of: sum.of + of }), { ok: 0, of: 0 });
+
+/** Of two regions that fail alike, one leads by so many standard errors once in a hundred samples. */
+const MIN_STANDARD_ERRORS = 2.33;
+
+/** Returns whether `a` passes more often than `b`, and not by chance: the z-test for two proportions. */
+export function doChecksPassMore(a: Checks, b: Checks): boolean {
+  if (b.ok === 0) return a.ok > 0;
+  const share = (a.ok + b.ok) / (a.of + b.of);
+  return a.ok / a.of - b.ok / b.of > MIN_STANDARD_ERRORS * Math.sqrt(share * (1 - share) * (1 / a.of + 1 / b.of));
+}
+
 export const formatChecks = ({ ok, of }: Checks): string => `${ok} of ${of} checks pass`;
 
 /** An answer without a count is one check. */

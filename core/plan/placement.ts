@@ -1,5 +1,5 @@
 import { known, lacksCredentials, type Observed, unknown } from '../base/observed.ts';
-import type { Checks } from './checks.ts';
+import { areChecksMixed, type Checks, doChecksPass, getChecks } from './checks.ts';
 
 /** An observation with the time at which it began. UTC, ISO 8601. */
 export type TimedObservation<T> = Observed<T> & { readonly at: string };
@@ -125,7 +125,7 @@ function isServing(placement: Placement, region: string): Observed<boolean> {
   // One of the two ways is enough. A CDN may serve users although Muster cannot reach the load balancer.
   const isOnlyDnsTarget = dns.known && dns.value.length === 1 && dns.value[0] === region;
   const answers = [frontDoor, ...(isOnlyDnsTarget ? [publicHealth] : [])];
-  if (answers.some((observed) => observed.known && observed.value.result === 'ok')) {
+  if (answers.some((observed) => observed.known && getChecks(observed.value).ok > 0)) {
     // A page may answer 200 too.
     return isListenerDiverted === undefined || isListenerDiverted.known ? known(true) : isListenerDiverted;
   }
@@ -218,6 +218,20 @@ function canCurrentUsersWriteIn(placement: Placement, region: string): Observed<
 
 /** Returns whether users can write, wherever DNS leads them. */
 export function getUserAccess(placement: Placement): Observed<UserAccess> {
+  const access = getAccessByRegion(placement);
+  if (!access.known || access.value.canWrite !== 'all') return access;
+  const mixedChecks = access.value.regions.flatMap((region) => {
+    const { frontDoor } = getRegionPlacement(placement, region);
+    return frontDoor.known ? [getChecks(frontDoor.value)].filter(areChecksMixed) : [];
+  });
+  if (mixedChecks.length === 0) return access;
+  return mixedChecks.every(doChecksPass)
+    ? unknown('a single check failed, which may be noise or a share of the requests')
+    : known({ ...access.value, canWrite: 'some' });
+}
+
+/** A region counts as serving here if any of its checks passes. */
+function getAccessByRegion(placement: Placement): Observed<UserAccess> {
   const { dns, users: publicHealth } = placement;
   if (!dns.known) return unknown(dns.why);
   const regionAccesses = listPossibleUserRegions(placement).map((region) => ({

@@ -16,7 +16,7 @@ import {
   isUnpromotable,
 } from '../data/database-state.ts';
 import { getDatabaseRules } from '../data/kinds.ts';
-import { doHalfOfChecksPass } from './checks.ts';
+import { areChecksMixed, doHalfOfChecksPass } from './checks.ts';
 import type { HomeObservation, Probe } from './home.ts';
 import {
   type HealthAnswer,
@@ -143,8 +143,11 @@ export function toPlacement(topology: Topology, app: ApplicationConfig): Placeme
   return withEndpointVerified(placement, topology.isEndpointVerified === true);
 }
 
-function toHomeHealthAnswer({ probes }: HomeObservation): Observed<HealthAnswer> {
-  const { result = 'untold', detail = 'not asked', checks } = probes.find(({ part }) => part === 'frontDoor') ?? {};
+function toHomeHealthAnswer({ samples }: HomeObservation): Observed<HealthAnswer> {
+  const probes = samples.slice(-2).flatMap((sample) => sample.probes.find(({ part }) => part === 'frontDoor') ?? []);
+  // While a share of the requests fails, all checks of one sample may pass or fail by chance.
+  const probe = probes.findLast(({ checks }) => checks && areChecksMixed(checks)) ?? probes.at(-1);
+  const { result = 'untold', detail = 'not asked', checks } = probe ?? {};
   if (checks !== undefined && doHalfOfChecksPass(checks)) return known({ result: 'ok', detail, checks });
   const isAnswer = result === 'ok' || result === 'failing' || result === 'fenced' || result === 'silent';
   return isAnswer ? known({ result, detail, ...(checks && { checks }) }) : unknown(detail);

@@ -6,6 +6,7 @@ import type { Operation } from '../../core/engine/operation.ts';
 import { getApprovedAppOr } from '../../core/engine/terms.ts';
 import { getCurrentUserObservation } from '../../core/engine/users.ts';
 import { canWriterBeBack, isVerifying, isWriterBackInOldRegion } from '../../core/engine/writer-back.ts';
+import { areChecksMixed, COUNTED_CHECKS } from '../../core/plan/checks.ts';
 import { evaluateHomeProbes, HOME_SAMPLE_INTERVAL_S } from '../../core/plan/home.ts';
 import { isRegionLost, type Placement, wereApisAsked, withEndpointVerified } from '../../core/plan/placement.ts';
 import { isMove } from '../../core/plan/plan.ts';
@@ -30,19 +31,32 @@ export async function recordPlacementChanges(
   const [operation] = operations;
   if (operation === undefined || operation.ended !== undefined || !isMove(operation.plan)) return;
   const approvedApp = getApprovedAppOr(app, operation);
-  const observe = async () =>
-    withEndpointVerified(await observePlacement(approvedApp), isDatabaseEndpointVerified(operations));
-  let events = listPlacementEvents(operation, approvedApp, await observe());
+  const observe = async (checkCount: number) =>
+    withEndpointVerified(
+      await observePlacement(approvedApp, undefined, checkCount),
+      isDatabaseEndpointVerified(operations),
+    );
+  let events = listPlacementEvents(operation, approvedApp, await observe(mayShareFail(operation) ? COUNTED_CHECKS : 1));
   // A failure of some seconds is no news.
   if (events.some((event) => needsSecondObservation(event, operation))) {
     await sleep(HOME_SAMPLE_INTERVAL_S * 1000);
-    events = listPlacementEvents(operation, approvedApp, await observe());
+    events = listPlacementEvents(operation, approvedApp, await observe(COUNTED_CHECKS));
   }
   for (const event of events) {
     await ledger.append(ledger.op(operation.id), (records) =>
       records.some((record) => record.event.type === 'operation-ended') ? undefined : event,
     );
   }
+}
+
+/** One request would then say "served" or "down" by chance. */
+function mayShareFail(operation: Operation): boolean {
+  const { assessment, verdict } = operation.facts;
+  return (
+    getCurrentUserObservation(operation)?.canWrite === 'some' ||
+    (assessment !== undefined && verdict === 'impaired') ||
+    [assessment?.users, assessment?.target].some((checks) => checks?.known === true && areChecksMixed(checks.value))
+  );
 }
 
 /** An outage that was recorded before the move's own checks passed is over, and one that looks the same is another. */
@@ -53,10 +67,12 @@ function areUsersBelievedServed(operation: Operation): boolean {
 
 const needsSecondObservation = (event: NewEvent, operation: Operation): boolean =>
   event.type === 'users-observed'
-    ? (isOutage(event.data) && areUsersBelievedServed(operation)) || event.data.isHomeUnchecked === true
+    ? (isOutage(event.data) && areUsersBelievedServed(operation)) ||
+      event.data.isHomeUnchecked === true ||
+      (event.data.canWrite !== 'some' && mayShareFail(operation))
     : event.type === 'region-observed' ||
       event.type === 'database-observed' ||
-      (event.type === 'home-observed' && event.data.verdict === 'lost');
+      (event.type === 'home-observed' && (event.data.verdict === 'lost' || mayShareFail(operation)));
 
 const fingerprintUsers = (users: UsersObserved | undefined): string =>
   toCanonicalJson({ ...users, at: '', hasSilentResolver: false, isDoubted: false });

@@ -1,5 +1,6 @@
 import type { ApplicationConfig } from '../../../core/base/config/schema.ts';
-import { COUNTED_CHECKS } from '../../../core/plan/checks.ts';
+import type { Objection } from '../../../core/plan/assessment.ts';
+import { areChecksMixed, COUNTED_CHECKS, doChecksPass } from '../../../core/plan/checks.ts';
 import type { Placement } from '../../../core/plan/placement.ts';
 import { assessAtGate, isBeforeGate, listOpenNeeds } from '../../../core/steps/diagnosis/gate.ts';
 import { toObservedOrThrottled } from '../../base/errors.ts';
@@ -8,7 +9,7 @@ import { observePlacement } from '../../plan/observe-placement.ts';
 import { type MoveBlocker, readRecordSetsOnce } from '../blockers.ts';
 import { observeLoadBalancers } from './observe-load-balancers.ts';
 
-/** Of two regions that fail alike, the target looks better in 4 of 10 observations, and in so many in a row once in 200. */
+/** Sixty checks of each region usually tell a share of 30 % from one of 60 %. */
 const CONFIRMING_OBSERVATIONS = 6;
 
 /** What a step's role may read. The gate adds no right, and what it does not ask is no objection. */
@@ -33,20 +34,18 @@ export async function findObjection(
   const needsRoute53 = scope === 'everything' && listOpenNeeds(operation).some(({ api }) => api === 'route-53');
   const pendingRecordSets = needsRoute53 ? readRecordSetsOnce(context).then(toObservedOrThrottled) : undefined;
   const placements: Placement[] = [];
+  let standing: readonly Objection[] = [];
   while (placements.length < CONFIRMING_OBSERVATIONS) {
     const [placement, recordSets] = await Promise.all([observe(app, scope, operation.plan.from), pendingRecordSets]);
     const assess = () => assessAtGate(operation, app, { placement, recordSets, earlier: { placements } });
-    const { objections, target, users } = assess();
-    if (objections.length > 0) return { why: objections.map(({ says }) => says).join('. '), isTransient: true };
+    const { objections, target } = assess();
+    // Whether a target that fails in part is the better region shows only in the sum of all observations.
+    const isTargetMixed = target.known && areChecksMixed(target.value);
+    if (objections.length > 0 || !(target.known && doChecksPass(target.value))) standing = objections;
+    if (objections.some(({ code }) => code !== 'target-fails' || !isTargetMixed)) break;
     placements.push(placement);
-    const isTargetInDoubt =
-      target.known &&
-      target.value.ok > 0 &&
-      target.value.ok < target.value.of &&
-      !(users.known && users.value.ok === 0);
     // Counted twice, a single failure of a needed API shows.
-    const hasFailure = assess().objections.length > 0 || isTargetInDoubt;
-    if (placements.length === 1 && !wasClosed && !hasFailure) break;
+    if (placements.length === 1 && !wasClosed && !isTargetMixed && assess().objections.length === 0) break;
   }
-  return undefined;
+  return standing.length === 0 ? undefined : { why: standing.map(({ says }) => says).join('. '), isTransient: true };
 }

@@ -3,7 +3,7 @@ import { known, unknown } from '../../../core/base/observed.ts';
 import { assessMove, type Evidence } from '../../../core/plan/assess-move.ts';
 import { doChecksPass, mergeAnswers } from '../../../core/plan/checks.ts';
 import { listNeeds, type Need } from '../../../core/plan/needs.ts';
-import type { Placement } from '../../../core/plan/placement.ts';
+import { getUserAccess, type Placement } from '../../../core/plan/placement.ts';
 import { planned, shop } from '../fixture.ts';
 import { countedPlacement, HOME, placementOf, STANDBY, withRegion } from '../placements.ts';
 
@@ -26,11 +26,35 @@ test.each([
   [10, 10, false],
   [10, 9, false],
   [10, 8, true],
-  [4, 5, false],
+  [0, 1, false],
+  [1, 8, false],
+  [4, 5, true],
   [4, 4, true],
   [0, 0, true],
 ])('with %i checks that pass at home and %i in the standby, the target fails: %s', (home, standby, fails) => {
   expect(listCodes(countedPlacement(home, standby))).toEqual(fails ? ['target-fails'] : []);
+});
+
+test('recent checks tell a better target from a lucky sample', () => {
+  const listAfter = (home: number, standby: number) =>
+    listCodes(countedPlacement(4, 7), {
+      earlier: {
+        passedWhilePassive: [STANDBY],
+        placements: Array.from({ length: 5 }, () => countedPlacement(home, standby)),
+      },
+    });
+  expect([listAfter(4, 7), listAfter(5, 5), listAfter(4, 10)]).toEqual([[], ['target-fails'], ['target-fails']]);
+});
+
+test.each([
+  [10, 'all'],
+  [9, undefined],
+  [8, 'some'],
+  [1, 'some'],
+  [0, 'none'],
+])('if %i checks pass, %s of the users can write', (count, canWrite) => {
+  const access = getUserAccess(countedPlacement(count, 10, { users: 'failing' }));
+  expect(access.known ? access.value.canWrite : undefined).toBe(canWrite);
 });
 
 test('users who cannot reach the writer pass no check', () => {
