@@ -1,3 +1,4 @@
+import { matchesHostPattern } from '../../core/base/host-names.ts';
 import { findServicesBehind, findTargetGroupsByArn, listTargetGroupArnsBehind } from './balancers.ts';
 import { findDatabasesNamedAfter } from './database.ts';
 import type { Inventory, TargetGroup } from './inventory.ts';
@@ -42,15 +43,11 @@ export function splitByApplication<T extends { readonly record: string }>(
 
 /** Returns the target groups that a host name leads to: those of its rules, or else those without a host name. */
 function listGroupArnsForHost(host: string, targetGroups: readonly TargetGroup[]): readonly string[] {
-  const matchingGroups = targetGroups.filter((group) => group.hosts?.some((pattern) => matchesHost(pattern, host)));
+  const matchingGroups = targetGroups.filter((group) =>
+    group.hosts?.some((pattern) => matchesHostPattern(pattern, host)),
+  );
   const groupsWithoutHost = targetGroups.filter((group) => (group.hosts ?? []).length === 0);
   return (matchingGroups.length > 0 ? matchingGroups : groupsWithoutHost).map((group) => group.arn);
-}
-
-/** "* matches 0 or more characters, ? matches exactly 1", in any case (Application Load Balancers, "Host conditions"). */
-function matchesHost(pattern: string, host: string): boolean {
-  const escapedPattern = pattern.replaceAll(/[.+^${}()|[\]\\]/g, String.raw`\$&`);
-  return new RegExp(`^${escapedPattern.replaceAll('*', '.*').replaceAll('?', '.')}$`, 'i').test(host);
 }
 
 function areSeparateApplications<T extends { readonly record: string }>(

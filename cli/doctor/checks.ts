@@ -58,7 +58,9 @@ export async function runReadinessChecks(
       ),
     ),
   );
-  const notChecked = listNotChecked(results.flatMap(({ outcomes }) => outcomes));
+  // It qualifies a green light. Beside a failure, it would often only repeat that a part is missing.
+  const hasFailure = problems.some(({ verdict }) => verdict === 'fail');
+  const notChecked = hasFailure ? [] : listNotChecked(results.flatMap(({ outcomes }) => outcomes));
   const unskipped = findings.filter(({ status }) => status !== 'skipped');
   const sorted = [...unskipped, ...findings.filter((finding) => !unskipped.includes(finding))];
   const notPassedIds = problems.flatMap((problem) => problem.checks);

@@ -37,3 +37,9 @@ const LOCATION_LABEL_PATTERN =
 /** Returns a host name without the words that say where it leads. The names of two regions are then equal. */
 export const removeLocationLabels = (name: string): string =>
   `${toDashedSubdomain(name).replace(LOCATION_LABEL_PATTERN, '')}${name.toLowerCase().split('.').slice(-2).join('.')}`;
+
+/** "* matches 0 or more characters, ? matches exactly 1", in any case (Application Load Balancers, "Host conditions"). */
+export function matchesHostPattern(pattern: string, host: string): boolean {
+  const escapedPattern = pattern.replaceAll(/[.+^${}()|[\]\\]/g, String.raw`\$&`);
+  return new RegExp(`^${escapedPattern.replaceAll('*', '.*').replaceAll('?', '.')}$`, 'i').test(host);
+}

@@ -1,6 +1,7 @@
 import * as v from 'valibot';
+import { listRecordNames } from '../aws/alias.ts';
 import type { ApplicationConfig } from '../base/config/schema.ts';
-import { normalizeHostName } from '../base/host-names.ts';
+import { matchesHostPattern, normalizeHostName } from '../base/host-names.ts';
 import type { Side } from '../base/side.ts';
 import { type CheckContext, ignoreAbsent, type ReadAws } from './check.ts';
 import { type Pair, type Pairs, type Resource, readPair } from './comparison.ts';
@@ -88,6 +89,11 @@ const ActionsSchema = v.array(
     ),
   }),
 );
+const HostsSchema = v.optional(v.object({ Values: v.optional(v.array(v.string()), []) }), {});
+const RuleSchema = v.object({
+  Actions: ActionsSchema,
+  Conditions: v.optional(v.array(v.object({ HostHeaderConfig: HostsSchema })), []),
+});
 const ListenerSchema = v.object({
   ListenerArn: v.string(),
   Port: v.number(),
@@ -101,13 +107,27 @@ export interface Listener extends v.InferOutput<typeof ListenerSchema>, Resource
   readonly side: Side;
   /** `others`: it forwards only to target groups that the application does not name. `none`: it answers by itself. */
   readonly serves: 'application' | 'others' | 'none';
-  readonly isForwarding: boolean;
+  /** The application's names that a rule forwards. A blue/green deployment changes the target group, so any counts. */
+  readonly forwardedNames: readonly string[];
   /** The types of the actions before the application's target groups, such as `authenticate-oidc`. */
   readonly guardTypes: readonly string[];
 }
 
-export const listVerifyUrls = ({ verify }: ApplicationConfig): readonly URL[] =>
+const listVerifyUrls = ({ verify }: ApplicationConfig): readonly URL[] =>
   [verify.healthUrl, verify.writeUrl].flatMap((url) => (url === undefined ? [] : [new URL(url)]));
+
+export const listAppNames = (app: ApplicationConfig): readonly string[] => [
+  ...new Set(
+    [...listRecordNames(app.traffic), ...listVerifyUrls(app).map(({ hostname }) => hostname)].map(normalizeHostName),
+  ),
+];
+
+/** A host that a regular expression selects counts as any host. */
+const admitsHost = ({ Conditions }: v.InferOutput<typeof RuleSchema>, host: string): boolean =>
+  Conditions.every(
+    ({ HostHeaderConfig: { Values } }) =>
+      Values.length === 0 || Values.some((pattern) => matchesHostPattern(pattern, host)),
+  );
 
 const listTargetGroups = (actions: v.InferOutput<typeof ActionsSchema>): readonly string[] =>
   actions
@@ -132,10 +152,10 @@ export async function readListeners(
       action: 'elasticloadbalancing:DescribeRules',
       region,
       input: { ListenerArn },
-      schema: v.object({ Actions: ActionsSchema }),
+      schema: RuleSchema,
     } as const;
     const rules = (await ignoreAbsent(readPagedList(read, request, 'Rules', 'NextMarker'))) ?? [];
-    const isForwarding = rules.some(({ Actions }) => listTargetGroups(Actions).length > 0);
+    const forwardingRules = rules.filter(({ Actions }) => listTargetGroups(Actions).length > 0);
     const ownRules = rules.filter(({ Actions }) =>
       listTargetGroups(Actions).some((arn) => ownGroups.length === 0 || ownGroups.includes(arn)),
     );
@@ -144,9 +164,14 @@ export async function readListeners(
       ...listener,
       side,
       region,
-      isForwarding,
+      forwardedNames: listAppNames(app).filter((name) => forwardingRules.some((rule) => admitsHost(rule, name))),
       label: `port ${Port} of ${label}`,
-      serves: usersPorts.includes(Port) || ownRules.length > 0 ? 'application' : isForwarding ? 'others' : 'none',
+      serves:
+        usersPorts.includes(Port) || ownRules.length > 0
+          ? 'application'
+          : forwardingRules.length > 0
+            ? 'others'
+            : 'none',
       guardTypes: [...types].filter((type) => type !== 'forward'),
     };
   });

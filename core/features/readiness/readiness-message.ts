@@ -200,8 +200,11 @@ export function renderReadinessChanges(changes: ReadonlyMap<string, ReadinessCha
   const overflowText =
     allLines.length <= MAX_CHANGE_LINES ? '' : `${allLines.length - MAX_CHANGE_LINES} more, and all details`;
   const footer = `${overflowText || 'Details'}: \`/dr readiness\`. To ignore a finding, add it to \`readiness.leaveOut\` in muster.yaml.`;
+  // A notification shows only this text.
+  const [worst] = addedFindings;
+  const worstText = worst === undefined ? '' : ` ${worst.name}: ${withFullStop(quoteText(worst.what, 200))}`;
   return {
-    text: `${title} See /dr readiness.`,
+    text: `${title}${worstText} See /dr readiness.`,
     blocks: packSections(`*${title}*`, [...allLines.slice(0, MAX_CHANGE_LINES), footer], 10),
   };
 }

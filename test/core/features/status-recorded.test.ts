@@ -4,8 +4,10 @@ import type { EventData, EventType, LedgerEvent } from '../../../core/engine/led
 import { EMPTY_READINESS } from '../../../core/engine/readiness.ts';
 import type { DetailedObservation } from '../../../core/features/status/application.ts';
 import type { StatusLedgerRecords } from '../../../core/features/status/ledger-records.ts';
+import { formatStatusList } from '../../../core/features/status/status-list-message.ts';
 import { formatStatusDetails } from '../../../core/features/status/status-message.ts';
 import { formatShortStatus } from '../../../core/features/status/status-short-message.ts';
+import { armApplication } from '../../../sandbox/rehearsal/scenarios/armed.ts';
 import { config } from '../messages-world.ts';
 import { type StatusScene, statusOf } from '../status-world.ts';
 
@@ -147,4 +149,16 @@ test('a failure that concerns only arming is a warning, and hides no other failu
   expect(readBoth(arming)).toMatch(/Muster would not promote by itself.*ready, with a warning: no health check/s);
   expect(readBoth(arming)).not.toMatch(/NOT (ready|READY)/);
   expect(readBoth(arming, { ...arming, id: 'key', what: 'the key is off' })).toContain('NOT ready: the key is off');
+});
+
+test.each([
+  [{ id: 'armed x', verdict: 'fail', checks: ['armed'], key: 'listener' }, 'on hold: it is closed (listener)'],
+  [{ id: 'x', verdict: 'unknown', checks: ['kms-keys'] }, 'on hold: the check kms-keys has no answer'],
+  [{ id: 'x', verdict: 'unknown', checks: ['web-acls'] }, 'Muster promotes it by itself'],
+] as const)('an armed application with the finding %j reads "%s"', (finding, text) => {
+  const armed = armApplication(config, 'shop');
+  const findings = [{ ...finding, what: 'it is closed', fix: '', since: AT }];
+  const given = { records: { ...NOTHING, readiness: { ...EMPTY_READINESS, findings }, readinessCheckedAt: AT } };
+  expect(read(given, armed)).toContain(text);
+  expect(formatStatusList([statusOf(given, armed)]).includes('on hold')).toBe(text.includes('on hold'));
 });

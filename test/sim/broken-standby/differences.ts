@@ -33,9 +33,21 @@ export const DIFFERENCES: readonly Break[] = [
   ],
   [
     'load-balancers',
-    'fail: lacks a rule that forwards',
-    ({ changeListener }) =>
-      changeListener({ DefaultActions: [{ Type: 'fixed-response', FixedResponseConfig: { StatusCode: '503' } }] }),
+    'fail: lacks a rule that forwards www.example.com, which',
+    {
+      config: withNames('www.example.com'),
+      plant: async ({ call, changeListener, elb, shop: { config } }) => {
+        await changeListener({
+          DefaultActions: [{ Type: 'fixed-response', FixedResponseConfig: { StatusCode: '404' } }],
+        });
+        await call('elastic-load-balancing-v2', 'CreateRule', {
+          ListenerArn: elb.listenerArn(config.traffic.standby.target, 443),
+          Priority: 1,
+          Conditions: [{ Field: 'host-header', HostHeaderConfig: { Values: ['sh?p.*.com'] } }],
+          Actions: [{ Type: 'forward', TargetGroupArn: config.services[0]?.standby.targetGroupArn }],
+        });
+      },
+    },
   ],
   [
     'load-balancers',

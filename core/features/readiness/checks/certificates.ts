@@ -1,6 +1,5 @@
 import * as v from 'valibot';
-import { listRecordNames, normalizeHostName } from '../../../aws/alias.ts';
-import type { ApplicationConfig } from '../../../base/config/schema.ts';
+import { normalizeHostName } from '../../../aws/alias.ts';
 import {
   type CheckContext,
   type CheckOutcome,
@@ -15,7 +14,7 @@ import { comparePairs, type Property } from '../../../checks/comparison.ts';
 import { checkHasLoadBalancer } from '../../../checks/listeners.ts';
 import {
   type Listener,
-  listVerifyUrls,
+  listAppNames,
   readAppBalancers,
   readListenerPairs,
   readListeners,
@@ -56,12 +55,6 @@ async function readCertificates(
   });
   return Promise.all(pending);
 }
-
-const listAppNames = (app: ApplicationConfig): readonly string[] => [
-  ...new Set(
-    [...listRecordNames(app.traffic), ...listVerifyUrls(app).map(({ hostname }) => hostname)].map(normalizeHostName),
-  ),
-];
 
 /** Unlike that of a record, the wildcard of a certificate stands for exactly one label (RFC 6125, 6.4.3). */
 const coversName = ({ DomainName, SubjectAlternativeNames }: Certificate, name: string): boolean =>

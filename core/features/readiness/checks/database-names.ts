@@ -37,6 +37,7 @@ async function isOwnEndpoint(context: CheckContext, side: Side, host: string): P
   const kind = findDataEndpointKind(host, app[side]);
   if (kind === undefined) return false;
   if ((await readUsedHosts(context, side)).includes(host)) return true;
+  if (host.split('.').slice(0, 2).includes(context.appName)) return true;
   if (kind === 'cache') {
     const ids = listCandidateGroupIds(host.replace(/\.cache\.amazonaws\..*/, ''));
     return (app.caches ?? []).some((cache) => ids.includes(cache[side].toLowerCase()));
@@ -68,7 +69,8 @@ async function checkName(
   // Secrets and user data are not read, so a name may be in use although no variable has it.
   const usedTargets = usedHosts.flatMap((host) => [host, ...(targetsByName.get(host) ?? [])]);
   if (hasRegionCode(name, home) || usedTargets.includes(name) || usedTargets.some(isCounterpart)) return PASS;
-  if (!(await isOwnEndpoint(context, 'home', endpoint))) return PASS;
+  if (!(await isOwnEndpoint(context, 'home', endpoint)))
+    return kind === 'database' ? PASS : markNotChecked(`whether it uses your own name for a ${kind} at home`);
   const counterparts = [...targetsByName.values()].flat().filter(isCounterpart);
   const hasStandbyName = (
     await Promise.all(counterparts.map((host) => isOwnEndpoint(context, 'standby', host)))

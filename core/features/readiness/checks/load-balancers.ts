@@ -56,8 +56,8 @@ const formatModifyListener = ({ standby }: Pair<Listener>): string =>
 const LISTENER_PROPERTIES: readonly Property<Listener>[] = [
   {
     id: 'forwarding',
-    read: ({ isForwarding, ListenerArn }, { app }) =>
-      listIf(isForwarding || ListenerArn === app.listener?.arn, 'a rule that forwards to a target group'),
+    read: ({ forwardedNames, ListenerArn }, { app }) =>
+      ListenerArn === app.listener?.arn ? undefined : forwardedNames.map((name) => `a rule that forwards ${name}`),
     missing: 'fail',
     fix: () =>
       'let it forward to the application, or name it as listener in muster.yaml, so that a promote switches it',

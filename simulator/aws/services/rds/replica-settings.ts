@@ -16,8 +16,8 @@ export function toReplicaSettings(
   const { OptionGroupName } = input;
   return {
     ...instanceSettings({ ...input }),
-    MultiAZ: input.MultiAZ ?? false,
-    IAMDatabaseAuthenticationEnabled: input.EnableIAMDatabaseAuthentication ?? false,
+    MultiAZ: input.MultiAZ,
+    IAMDatabaseAuthenticationEnabled: input.EnableIAMDatabaseAuthentication,
     EnabledCloudwatchLogsExports: input.EnableCloudwatchLogsExports,
     OptionGroupMemberships: OptionGroupName === undefined ? undefined : [{ OptionGroupName }],
     ...toStorage(input, sourceSize_gib),
