@@ -4,7 +4,7 @@ import { readFileSync } from 'node:fs';
 const MAX_RESOURCES = 500;
 const MAX_TEMPLATE_BYTES = 1_000_000;
 /** IAM user guide, "IAM and AWS STS quotas": the default for one role. */
-const MAX_MANAGED_POLICIES = 10;
+export const MAX_MANAGED_POLICIES = 10;
 
 interface TemplateResource {
   readonly Type?: string;

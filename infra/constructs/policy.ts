@@ -2,6 +2,7 @@ import { Stack, Validations } from 'aws-cdk-lib';
 import { Effect, type IPrincipal, ManagedPolicy, PolicyDocument, PolicyStatement, Role } from 'aws-cdk-lib/aws-iam';
 import { type Construct, Dependable } from 'constructs';
 import { type Grant, hasWildcardResource, unique } from '../grants/grant.ts';
+import { MAX_MANAGED_POLICIES } from '../limits.ts';
 
 /**
  * Characters, of which white space is none, with some to spare (IAM user guide, "IAM and AWS STS quotas"): all inline
@@ -72,23 +73,28 @@ function splitGrant(grant: Grant, measureLength: (grant: Grant) => number): read
   }));
 }
 
-/** In order: first what fits inline, then policy by policy. */
+/**
+ * In order: first what fits inline, then policy by policy. So few statements change their policy in an update. Only if
+ * that takes too many policies, later statements fill the room that earlier ones have left.
+ */
 function packIntoPolicies(
   grants: readonly Grant[],
   measureLength: (grant: Grant) => number,
 ): readonly (readonly Grant[])[] {
-  const policies: Grant[][] = [[]];
-  let remainingLength = MAX_INLINE_POLICY_LENGTH;
-  for (const grant of grants) {
-    const length = measureLength(grant) + 1;
-    if (length > remainingLength) {
-      policies.push([]);
-      remainingLength = MAX_MANAGED_POLICY_LENGTH;
+  const pack = (fillsGaps: boolean): Grant[][] => {
+    const policies = [{ grants: [] as Grant[], remainingLength: MAX_INLINE_POLICY_LENGTH }];
+    for (const grant of grants) {
+      const length = measureLength(grant) + 1;
+      const open = policies.slice(fillsGaps ? 0 : -1).find(({ remainingLength }) => length <= remainingLength);
+      const policy = open ?? { grants: [] as Grant[], remainingLength: MAX_MANAGED_POLICY_LENGTH };
+      if (open === undefined) policies.push(policy);
+      policy.grants.push(grant);
+      policy.remainingLength -= length;
     }
-    policies.at(-1)?.push(grant);
-    remainingLength -= length;
-  }
-  return policies;
+    return policies.map((policy) => policy.grants);
+  };
+  const inOrder = pack(false);
+  return inOrder.length - 1 <= MAX_MANAGED_POLICIES ? inOrder : pack(true);
 }
 
 /** A policy for people's own roles and users. Their administrators attach it, and this stack never does. */
