@@ -1,5 +1,6 @@
 import { getHostToResolve, listRecordNames } from '../../core/aws/alias.ts';
 import type { ApplicationConfig, ListenerConfig, ServiceConfig } from '../../core/base/config/schema.ts';
+import { findTargetZoneId, findZoneRegion } from '../../core/base/config/target-zones.ts';
 import type { Side } from '../../core/base/side.ts';
 import { isWorkerService } from '../../core/plan/capacity-calls.ts';
 import { buildWebAcl, getBalancerVpcId, getSecurityGroupId } from './seed-protection.ts';
@@ -49,13 +50,19 @@ export function seedLoadBalancer(balanced: Balanced, { elb, acm, waf }: Regional
     name: app.traffic[side].target.split('.')[0] ?? 'app',
     // Without a target group the application answers by itself.
     ...(own.length === 0 && listener === undefined ? {} : { dnsName: app.traffic[side].target }),
-    hostedZoneId: app.traffic[side].zoneId,
+    hostedZoneId: getBalancerZoneId(app, side),
     ipv6: app.traffic.ipv6,
     vpcId: getBalancerVpcId(app[side]),
     securityGroupIds: [getSecurityGroupId(app, side, 'balancer')],
     listeners: listeners.map((one) => ({ ...one, protocol: 'HTTPS', certificateArns })),
   });
   waf.setWebAcl(arn, buildWebAcl(arn));
+}
+
+/** No load balancer has the zone of another region, whatever muster.yaml says. */
+function getBalancerZoneId(app: ApplicationConfig, side: Side): string {
+  const { target, zoneId } = app.traffic[side];
+  return (findZoneRegion(zoneId) ?? app[side]) === app[side] ? zoneId : (findTargetZoneId(target) ?? zoneId);
 }
 
 /** The listener that `muster.yaml` names is the one that users reach, else that of the first target group. */

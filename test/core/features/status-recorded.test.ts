@@ -158,7 +158,8 @@ test.each([
 ] as const)('an armed application with the finding %j reads "%s"', (finding, text) => {
   const armed = armApplication(config, 'shop');
   const findings = [{ ...finding, what: 'it is closed', fix: '', since: AT }];
-  const given = { records: { ...NOTHING, readiness: { ...EMPTY_READINESS, findings }, readinessCheckedAt: AT } };
+  const records = { ...NOTHING, readiness: { ...EMPTY_READINESS, findings }, readinessCheckedAt: AT };
+  const given: StatusScene = { scene: { verdict: 'healthy', lag: { lag_ms: 12, age_s: 20 } }, records };
   expect(read(given, armed)).toContain(text);
   expect(formatStatusList([statusOf(given, armed)]).includes('on hold')).toBe(text.includes('on hold'));
 });
