@@ -2,6 +2,7 @@ import type { ApplicationConfig } from '../base/config/schema.ts';
 import { lacksCredentials } from '../base/observed.ts';
 import { getComputeRules } from '../compute/kinds.ts';
 import { getDatabaseRules } from '../data/kinds.ts';
+import { doChecksPass, getChecks } from './checks.ts';
 import type { Probe } from './home.ts';
 import {
   getRegionPlacement,
@@ -72,7 +73,8 @@ export const toFrontDoorProbe = (what: string, answer: Placement['users']): Prob
   what,
   ...(answer.known
     ? {
-        result: answer.value.result,
+        result:
+          answer.value.result === 'ok' && !doChecksPass(getChecks(answer.value)) ? 'failing' : answer.value.result,
         detail: answer.value.detail,
         ...(answer.value.checks && { checks: answer.value.checks }),
       }

@@ -14,6 +14,7 @@ export const isOpenForUsers = ({ home }: Operation): boolean => home.fence?.isOp
 export function isTrafficStuck(operation: Operation): boolean {
   const { ended, steps } = operation;
   if (hasReachedGoal(operation, 'switch-traffic')) return false;
+  if (shouldFenceSpareUsers(operation)) return true;
   const { status, progress } = steps.get('switch-traffic') ?? {};
   const isPaused = [...steps.values()].some((step) => step.status === 'paused');
   return (
@@ -46,7 +47,7 @@ export function canOldRegionServeSafely(
 
 /**
  * Returns whether the step `fence` leaves home's serving tasks alone: people have approved a move that users cannot follow
- * yet, and no store needs a single writer. The reconciler stops them once Muster moves the users. Pure.
+ * yet, and no store needs a single writer. The reconciler stops them once users have left. Pure.
  */
 export function shouldFenceSpareUsers(operation: Operation): boolean {
   const { facts, plan, steps } = operation;

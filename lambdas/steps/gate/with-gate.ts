@@ -34,11 +34,13 @@ export function withGate<Observation, Action, Data>(
       (at) => at === undefined || secondsSince(at, now_ms) > PREFLIGHT_VALID_S,
     );
   };
-  // The instance of a headless standby is a change that users do not notice.
-  const isNoticed = (decision: Decision<Action, Data>): boolean =>
-    decision.do === 'change' &&
-    decision.closesRound === undefined &&
-    (id !== 'promote-database' || decision.changes.some(({ noReturn }) => noReturn));
+  const isNoticed = (decision: Decision<Action, Data>, { operation, state }: StepContext): boolean => {
+    // A forced fence that could stop nothing still lets the standby's workers start.
+    if (decision.do === 'done') return id === 'fence' && operation.plan.forced && state?.waitEndedAt === undefined;
+    if (decision.do !== 'change' || decision.closesRound !== undefined) return false;
+    // The instance of a headless standby is a change that users do not notice.
+    return id !== 'promote-database' || decision.changes.some(({ noReturn }) => noReturn);
+  };
   const toEvents = (note: Note) => [{ type: 'step-noted', by: `step:${id}`, data: { step: id, note } } as const];
   return {
     ...step,
@@ -53,7 +55,8 @@ export function withGate<Observation, Action, Data>(
           ? { ...previous, observation: previous.observation.observation }
           : undefined,
       );
-      if (!isDue(context) || !isNoticed(step.decide(observation, context))) return { gate: 'open', observation };
+      if (!isDue(context) || !isNoticed(step.decide(observation, context), context))
+        return { gate: 'open', observation };
       const observedAt_ms = Date.now();
       const objection = await findObjection(context, scope, false);
       if (objection !== undefined) return { gate: 'closed', objection };
