@@ -9,11 +9,11 @@ export interface Outage {
   /** UTC, ISO 8601. */
   readonly since: string;
   readonly until: string;
-  /**
-   * `at-least`: the outage had begun before Muster's first check. `at-most`: it is counted from the call that stopped
-   * users, or from when they were last seen served.
-   */
+  /** What the phases add up to: the middle of the range, its lower end or its upper end. */
   readonly bound: 'seen' | 'at-least' | 'at-most';
+  /** The truth lies between these. `most_s` is null if users were not seen served before. Not in ledgers before version 5. */
+  readonly least_s?: number;
+  readonly most_s?: number | null;
   /** Seconds until the watch had told people. Left out if the watch did not see the outage (core/features/watch/notifications.ts). */
   readonly noticing_s?: number;
   /** Seconds until the request, from there until enough people had approved, and from there to the end. */

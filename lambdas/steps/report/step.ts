@@ -191,7 +191,7 @@ function buildReport(operation: Operation, observation: FinalObservation): Repor
   const promotionData = getStepData(operation, promoteDatabase);
   const loss = computeLargestLoss(operation, promotionData, observation.homeResponse, observation.storeLosses);
   const homeAnsweredAt = observation.homeResponse === 'answered' ? operation.steps.get('verify')?.endedAt : undefined;
-  const outage = measureOutage(operation, observation.watchRecords, homeAnsweredAt);
+  const outage = measureOutage(operation, { placements: [], ...observation.watchRecords, homeAnsweredAt });
   const fenceStep = operation.steps.get('fence');
   const { forced, from } = operation.plan;
   const { changesEndpoint, standbyCommands } = getMoveRules(operation.plan);

@@ -1,18 +1,15 @@
 import { getHostToResolve } from '../../../core/aws/alias.ts';
 import { isMove } from '../../../core/plan/plan.ts';
-import { firstServedWrite, outage } from '../../application/user.ts';
+import { firstServedWrite, listOutages } from '../../application/user.ts';
 import type { World } from '../../world/world.ts';
 import { NOTHING, type Rule } from './rule.ts';
 
 /** Users are asked every second, resolvers every few seconds, and the figures are whole seconds. */
 const ROUNDED_S = 5;
 
-/** "About" is an estimate from one observation a minute, and may err on either side. */
-const ABOUT_S = 75;
-
 export const outageIsTrue: Rule = {
   name: 'outage-is-true',
-  says: 'a report claims no longer an outage than users had where it says "at least", and no shorter one where it says "at most"',
+  says: 'the time in which users could not write lies within the range that a report names',
   begin: ({ world, book }) => {
     const began_ms = world.clock.now_ms();
     return (happened) => {
@@ -23,20 +20,22 @@ export const outageIsTrue: Rule = {
       const name = book.events(stream, 'operation-drafted')[0]?.event.data.application;
       const application = world.applications.find((one) => one.name === name);
       if (said == null || application === undefined) return NOTHING;
-      const { noticing_s = 0, deciding_s, approval_s, muster_s, until, bound } = said;
-      const said_s = noticing_s + deciding_s + approval_s + muster_s;
+      const { least_s = 0, most_s = null, since, until } = said;
       const last_ms = lastEnd_ms(world, application.name, stream) ?? began_ms;
-      const before = last_ms < Date.parse(said.since) ? last_ms : began_ms;
-      // An upper bound covers the outage that it names and all since the approval, not one that was over before.
-      const approvedAt = book.events(stream, 'approval-decided').at(-1)?.event.at ?? said.since;
-      const endedAfter_ms = bound === 'at-most' ? Math.min(Date.parse(approvedAt), Date.parse(said.since)) : before;
-      const spans = trueOutages_s(world, application, { after_ms: before, until_ms: Date.parse(until) }, endedAfter_ms);
-      const [least, most] = [Math.min(...spans), Math.max(...spans)];
-      const truth = `users could not write for ${least} to ${most} s`;
-      if (bound === 'at-most') return most > said_s + ROUNDED_S ? [`"at most ${said_s} s", and ${truth}`] : NOTHING;
-      return said_s > most + (bound === 'seen' ? ABOUT_S : ROUNDED_S)
-        ? [`"${bound} ${said_s} s", and ${truth}`]
-        : NOTHING;
+      const outages = listTrueOutages(
+        world,
+        application,
+        last_ms < Date.parse(since) ? last_ms : began_ms,
+        Date.parse(until),
+      );
+      // A move's downtime is the outage that it names, and every one since its approval.
+      const approvedAt = book.events(stream, 'approval-decided').at(-1)?.event.at ?? since;
+      const truth_s = sumOverlapping_s(
+        outages.filter(({ to_ms }) => to_ms >= Math.min(Date.parse(approvedAt), Date.parse(since))),
+      );
+      return truth_s >= least_s - ROUNDED_S && truth_s <= (most_s ?? Infinity) + ROUNDED_S
+        ? NOTHING
+        : [`the report says ${least_s} to ${most_s ?? 'any number of'} s, and users could not write for ${truth_s} s`];
     };
   },
 };
@@ -54,18 +53,28 @@ const lastEnd_ms = (world: World, application: string, stream: string): number |
     )
     .toSorted((a, b) => b - a)[0];
 
-/** In all, for the users behind each resolver, once the application has served its first write. */
-function trueOutages_s(
+type Outages = ReturnType<typeof listOutages>;
+
+/** Of the users behind each resolver, once the application has served its first write. */
+function listTrueOutages(
   world: World,
   { application, config: { traffic, verify } }: World['applications'][number],
-  { after_ms, until_ms }: { readonly after_ms: number; readonly until_ms: number },
-  endedAfter_ms: number,
-): readonly number[] {
+  after_ms: number,
+  until_ms: number,
+): Outages {
   const user = { application, host: getHostToResolve({ traffic, verify }), resolve: world.route53.resolverAnswer };
-  return verify.resolvers.map((resolver) => {
+  return verify.resolvers.flatMap((resolver) => {
     const served = firstServedWrite(user, { resolver, after_ms, until_ms });
-    return served === undefined
-      ? 0
-      : outage(user, { resolver, after_ms: served.at_ms, until_ms }, endedAfter_ms).total_s;
+    return served === undefined ? [] : listOutages(user, { resolver, after_ms: served.at_ms, until_ms });
   });
+}
+
+/** A second counts once, however many users failed in it. */
+function sumOverlapping_s(outages: Outages): number {
+  let [total_ms, countedUntil_ms] = [0, 0];
+  for (const { from_ms, to_ms } of outages.toSorted((a, b) => a.from_ms - b.from_ms)) {
+    total_ms += Math.max(0, to_ms - Math.max(from_ms, countedUntil_ms));
+    countedUntil_ms = Math.max(countedUntil_ms, to_ms);
+  }
+  return Math.round(total_ms / 1000);
 }

@@ -1,0 +1,66 @@
+import { compareByTime } from '../../base/order.ts';
+import type { Operation } from '../../engine/operation.ts';
+import type { RecordedPlacement } from '../../engine/placement-history.ts';
+import { getMilestones, hasPassed } from './milestones.ts';
+import { OBSERVATION_GAP_MS } from './readings.ts';
+
+export interface Interval {
+  readonly from_ms: number;
+  readonly to_ms: number;
+}
+
+/** What others than the move itself have seen. */
+export interface OutsideEvidence {
+  /** The watch's records, oldest first. */
+  readonly placements: readonly RecordedPlacement[];
+  /** When the report found that a lost home had answered. */
+  readonly homeAnsweredAt?: string | undefined;
+}
+
+/** Returns when the old region may have served users although no observation shows it, because the move hides it. */
+export function listHiddenRecoveries(move: Operation, evidence: OutsideEvidence): readonly Interval[] {
+  const {
+    changes_ms: [firstChange_ms = Infinity],
+    writerMoved_ms,
+  } = getMilestones(move);
+  const states = listOldRegionStates(move, evidence).map(({ at, state }) => ({ at_ms: Date.parse(at), state }));
+  // A lost home wakes with its old writer. Tasks of either region may write to that, whatever RDS shows.
+  const wakings = states.flatMap(({ at_ms, state }, index) => {
+    const previous = states[index - 1];
+    if (previous?.state !== 'lost' || state === 'lost' || at_ms <= firstChange_ms) return [];
+    const end = states.slice(index).find((later) => later.state === 'lost' || later.state === 'fenced');
+    const writerStopped_ms = end?.state === 'fenced' && hasPassed(writerMoved_ms) ? writerMoved_ms : 0;
+    return {
+      from_ms: Math.max(previous.at_ms, at_ms - OBSERVATION_GAP_MS),
+      to_ms: Math.max(end?.at_ms ?? Infinity, writerStopped_ms),
+    };
+  });
+  const before = states.findLast(({ at_ms }) => at_ms <= firstChange_ms);
+  if (before === undefined || before.state === 'lost') return wakings;
+  // A region that failed its users may have recovered just before Muster stopped it.
+  const after_ms = states.find(({ at_ms }) => at_ms > firstChange_ms)?.at_ms ?? Infinity;
+  return [
+    ...wakings,
+    {
+      from_ms: Math.max(before.at_ms, firstChange_ms - OBSERVATION_GAP_MS),
+      to_ms: Math.min(after_ms, firstChange_ms + OBSERVATION_GAP_MS / 2),
+    },
+  ];
+}
+
+function listOldRegionStates(
+  { facts, home, plan }: Operation,
+  { placements, homeAnsweredAt }: OutsideEvidence,
+): readonly { readonly at: string; readonly state: string }[] {
+  return [
+    { at: facts.observedAt, state: facts.verdict },
+    ...placements.map(({ placement: { at, regions }, lostSince }) => {
+      const frontDoor = regions[plan.from]?.frontDoor;
+      const isFenced = frontDoor?.known === true && frontDoor.value.result === 'fenced';
+      return { at, state: plan.from in lostSince ? 'lost' : isFenced ? 'fenced' : 'awake' };
+    }),
+    // The reconciler calls home lost also if only the fence's calls get no answer.
+    ...home.states.filter(({ state }) => state !== 'lost' || facts.verdict === 'lost'),
+    ...(homeAnsweredAt === undefined ? [] : [{ at: homeAnsweredAt, state: 'awake' }]),
+  ].toSorted(compareByTime);
+}
