@@ -24,6 +24,9 @@ export interface Outage {
   readonly aws_s?: number;
 }
 
+export const getTotalOutage_s = ({ noticing_s = 0, deciding_s, approval_s, muster_s }: Outage): number =>
+  noticing_s + deciding_s + approval_s + muster_s;
+
 /** The writes that a forced failover left behind in `region`. `snapshot` is the copy that stays, or null while there is none. */
 export interface RescueSnapshot {
   readonly operation: string;

@@ -14,7 +14,10 @@ const parseDuration_s = (text: string): number =>
 /** Returns the figures behind the label in a message, such as `at most 1 min 7 s`. */
 function parseFigures(text: string, label: RegExp): readonly { readonly bound: string; readonly span_s: number }[] {
   const line = text.split('\n').find((one) => label.test(one)) ?? '';
-  const figures = line.matchAll(new RegExp(`(at least|at most|about) (${DURATION})`, 'g'));
+  const bounds = line
+    .replace(/(\d+) to (\d+) (min|s)\b/, '$1 $3 to $2 $3')
+    .replace(new RegExp(`(${DURATION})to (?=\\d)`), 'at least $1, at most ');
+  const figures = bounds.matchAll(new RegExp(`(at least|at most|about) (${DURATION})`, 'g'));
   return [...figures].map(([, bound = '', span = '']) => ({ bound, span_s: parseDuration_s(span) }));
 }
 

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
+import { getTotalOutage_s } from '../../core/engine/report.ts';
 import { formatMeasuredDowntime } from '../../core/slack/messages/measured.ts';
-import { getTotalOutage_s } from '../../core/steps/report/outage.ts';
 import { outage as outageOfUsers } from '../../sandbox/application/user.ts';
 import { play } from './runs.ts';
 
@@ -28,11 +28,15 @@ test.each([
     const all = { resolver, after_ms: Date.parse(outage.since) - 120_000, until_ms: world.clock.now_ms() };
     expect(outageOfUsers(user, all).longest_s).toBeLessThanOrEqual(said_s + 1);
   } else {
-    const isNoticed = scenario === 'noticed-by-the-watch';
-    expect([outage.bound, outage.noticing_s !== undefined]).toEqual([isNoticed ? 'seen' : 'at-least', isNoticed]);
-    // Scheduler calls it some time within each minute.
-    if (isNoticed) expect(truth_s - said_s).toBeLessThan(120);
-    expect(said_s).toBeLessThanOrEqual(truth_s);
+    const isWatched = scenario !== 'replication-lag-high';
+    const { bound, least_s = 0, most_s } = outage;
+    expect([bound, most_s !== null]).toEqual([isWatched ? 'seen' : 'at-least', isWatched]);
+    expect(least_s).toBeLessThanOrEqual(truth_s);
+    if (isWatched) {
+      expect(most_s).toBeGreaterThanOrEqual(truth_s);
+      expect(most_s).toBeLessThanOrEqual(least_s + 180);
+    }
+    if (scenario === 'noticed-by-the-watch') expect(outage.noticing_s).toBeGreaterThan(0);
     expect(trueLoss_s).toBeLessThanOrEqual(rpo_s ?? 0);
   }
   // The same figure in the notification.

@@ -4,7 +4,6 @@ import { groupBy } from '../../base/group-by.ts';
 import { getMoveRules } from '../../data/kinds.ts';
 import { quoteText } from '../../engine/format/block-kit.ts';
 import { formatMessageUrl } from '../../engine/format/link.ts';
-import { formatDuration } from '../../engine/format/text.ts';
 import { findDecidingOperation, isBackHomeWithoutFailback } from '../../engine/intent.ts';
 import type { LedgerEvent, PersonLock } from '../../engine/ledger.ts';
 import type { Operation } from '../../engine/operation.ts';
@@ -56,9 +55,9 @@ export function formatLastRecovery(
 ): string | undefined {
   const [lastRun] = recentOperations
     .map((operation) => toPastRunMetrics(operation, app))
-    .filter((pastRun) => pastRun?.recovery_s != null);
-  if (lastRun?.recovery_s == null) return undefined;
-  return `The last recovery took ${formatDuration(lastRun.recovery_s)}, on ${formatDay(toLocalDay(lastRun.at, timeZone), today)}.`;
+    .filter((pastRun) => pastRun?.recovery !== undefined);
+  if (lastRun?.recovery === undefined) return undefined;
+  return `The last recovery took ${lastRun.recovery.says}, on ${formatDay(toLocalDay(lastRun.at, timeZone), today)}.`;
 }
 
 /**

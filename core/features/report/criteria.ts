@@ -1,8 +1,9 @@
 import type { ApplicationConfig } from '../../base/config/schema.ts';
+import { findProbableLoss, formatDowntime, formatUpperBound, getDowntimeRange } from '../../engine/format/figures.ts';
 import { formatStoreLosses } from '../../engine/format/stores.ts';
 import { formatDuration } from '../../engine/format/text.ts';
 import type { Operation } from '../../engine/operation.ts';
-import type { Report } from '../../engine/report.ts';
+import type { Outage, Report } from '../../engine/report.ts';
 import { getRunMode, type RunMode } from '../../plan/live-drill.ts';
 import { isMove } from '../../plan/plan.ts';
 import { formatOutageSentence } from '../../slack/messages/measured.ts';
@@ -18,7 +19,41 @@ export interface ReportCriterion {
   readonly measured: string | null;
   readonly how: string;
   readonly verdict: 'met' | 'missed' | 'not measured' | 'no target';
+  /** What people are shown. `verdict` has no word for a target inside the range. Left out unless it judges a figure. */
+  readonly conclusion?: Conclusion;
 }
+
+type Conclusion = ReportCriterion['verdict'] | 'not proven';
+
+/** A downtime or a loss against its target. */
+export interface JudgedFigure {
+  /** Such as `at most 54 s`. */
+  readonly says: string;
+  readonly bound: Outage['bound'];
+  readonly conclusion: Conclusion;
+}
+
+function compareWithTarget(target_s: number | null, least_s: number, most_s: number | null): Conclusion {
+  if (target_s === null) return 'no target';
+  if (most_s !== null && most_s <= target_s) return 'met';
+  return least_s > target_s ? 'missed' : 'not proven';
+}
+
+function judgeDowntime(outage: Outage, target_s: number | null): JudgedFigure {
+  const { least_s, most_s } = getDowntimeRange(outage);
+  return {
+    says: formatDowntime(outage),
+    bound: outage.bound,
+    conclusion: compareWithTarget(target_s, least_s, most_s),
+  };
+}
+
+/** A bound above the target misses it only if the replication lag was above it too. */
+export const judgeLoss = (most_s: number, target_s: number | null, lag_s = 0): JudgedFigure => ({
+  says: most_s === 0 ? 'none' : formatUpperBound(most_s),
+  bound: 'at-most',
+  conclusion: compareWithTarget(target_s, lag_s, most_s),
+});
 
 /** The cost of an earlier operation of the application. Null if it was not measured. */
 export interface PastRunMetrics {
@@ -30,6 +65,9 @@ export interface PastRunMetrics {
   /** Null if no target was configured then. */
   readonly recoveryTarget_s: number | null;
   readonly lossTarget_s: number | null;
+  /** Left out if it was not measured, and in the reports of released versions. */
+  readonly recovery?: JudgedFigure;
+  readonly loss?: JudgedFigure;
 }
 
 const getRecoveryTargets = (
@@ -44,8 +82,18 @@ export function toPastRunMetrics(operation: Operation, app: ApplicationConfig | 
   const { ended, plan, id } = operation;
   const { draftedAt } = operation.request;
   if (ended?.report === undefined || !isMove(plan)) return undefined;
-  const { rto_s, rpo_s } = ended.report;
-  return { id, at: draftedAt, nature: getRunMode(plan), recovery_s: rto_s, loss_s: rpo_s, ...getRecoveryTargets(app) };
+  const { rto_s, rpo_s, outage } = ended.report;
+  const targets = getRecoveryTargets(app);
+  return {
+    id,
+    at: draftedAt,
+    nature: getRunMode(plan),
+    recovery_s: rto_s,
+    loss_s: rpo_s,
+    ...targets,
+    ...(outage && { recovery: judgeDowntime(outage, targets.recoveryTarget_s) }),
+    ...(rpo_s !== null && { loss: judgeLoss(rpo_s, targets.lossTarget_s, findProbableLoss(operation)?.lag_s) }),
+  };
 }
 
 const NOT_MEASURED = { measured: null, verdict: 'not measured' } as const;
@@ -65,9 +113,10 @@ export function evaluateCriteria(operation: Operation, app: ApplicationConfig | 
         : { measured: `no: ${verifyStep.outcome}`, verdict: 'missed' }),
   };
   if (!isMove(plan)) return [];
+  const { recovery, loss } = toPastRunMetrics(operation, app) ?? {};
   return [
-    compareWithTarget('Recovery time (RTO)', recoveryTarget_s, ended?.report?.rto_s, formatOutageSentence(operation)),
-    evaluateLossCriterion(lossTarget_s, ended?.report),
+    toCriterion('Recovery time (RTO)', recoveryTarget_s, recovery, formatOutageSentence(operation)),
+    evaluateLossCriterion(lossTarget_s, loss, ended?.report),
     verifyCriterion,
     ...listIsolationCriteria(operation),
   ];
@@ -84,25 +133,43 @@ function listIsolationCriteria(operation: Operation): readonly ReportCriterion[]
 }
 
 /** A store that was not measured may have lost more than the target allows. */
-function evaluateLossCriterion(target_s: number | null, report: Report | undefined): ReportCriterion {
-  const criterion = compareWithTarget('Data loss (RPO)', target_s, report?.rpo_s, report?.rpoHow ?? '');
+function evaluateLossCriterion(
+  target_s: number | null,
+  loss: JudgedFigure | undefined,
+  report: Report | undefined,
+): ReportCriterion {
+  const criterion = toCriterion('Data loss (RPO)', target_s, loss, report?.rpoHow ?? '');
   const storesText = stripMrkdwn(formatStoreLosses(report?.data, true));
   const hasUnmeasuredStore = report?.data?.some(({ loss }) => loss === 'not-measured') === true;
   return {
     ...criterion,
-    ...(hasUnmeasuredStore && criterion.verdict === 'met' ? { verdict: 'not measured' as const } : {}),
+    ...(hasUnmeasuredStore && criterion.verdict === 'met'
+      ? ({ verdict: 'not measured', conclusion: 'not proven' } as const)
+      : {}),
     ...(storesText === '' ? {} : { how: [criterion.how, storesText].filter((part) => part !== '').join('. ') }),
   };
 }
 
-function compareWithTarget(
+function toCriterion(
   name: string,
   target_s: number | null,
-  measured_s: number | null | undefined,
-  howMeasured: string,
+  figure: JudgedFigure | undefined,
+  how: string,
 ): ReportCriterion {
   const target = target_s === null ? null : `at most ${formatDuration(target_s)}`;
-  if (measured_s == null) return { name, target, how: howMeasured, ...NOT_MEASURED };
-  const verdict = target_s === null ? 'no target' : measured_s <= target_s ? 'met' : 'missed';
-  return { name, target, measured: formatDuration(measured_s), how: howMeasured, verdict };
+  if (figure === undefined) return { name, target, how, ...NOT_MEASURED, conclusion: 'not measured' };
+  const { says, bound, conclusion } = figure;
+  const unprovenVerdict = bound === 'at-most' ? 'missed' : 'not measured';
+  return {
+    name,
+    target,
+    measured: says,
+    how,
+    verdict: conclusion === 'not proven' ? unprovenVerdict : conclusion,
+    conclusion,
+  };
 }
+
+/** The report of a released version does not say on which side of the truth a run's figure is. */
+export const formatRunFigure = (figure: JudgedFigure | undefined, value_s: number | null): string =>
+  figure?.says ?? (value_s === null ? 'not measured' : `${formatDuration(value_s)} (a bound or an estimate)`);

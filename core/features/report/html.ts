@@ -1,18 +1,18 @@
 import { renderGantt } from './gantt.ts';
 import { EMPTY_MARKUP, html, type Markup } from './markup.ts';
+import { qualifyReleasedFigures } from './released/qualify.ts';
 import type { OperationReport } from './report.ts';
-import { buildReportSections, type ReportSection } from './sections.ts';
+import { buildReportSections, MODE_LABELS, type ReportSection, wasNeeded } from './sections.ts';
 import { REPORT_CSS } from './style.ts';
 import { renderTrendCharts } from './trend.ts';
 
 /** The page is complete by itself. It runs no script and loads no address, whatever text it contains. */
 const CONTENT_SECURITY_POLICY = "default-src 'none'; style-src 'unsafe-inline'";
 
-const MODE_LABELS = { real: 'REAL', 'live drill': 'LIVE DRILL', rehearsal: 'REHEARSAL' } as const;
-
-export function renderReportHtml(report: OperationReport): string {
+export function renderReportHtml(content: OperationReport): string {
+  const report = qualifyReleasedFigures(content);
   const { id, nature, title } = report;
-  const sections = buildReportSections(report);
+  const sections = buildReportSections(content);
   return html`<!doctype html>
 <html lang="en">
 <head>
@@ -39,12 +39,12 @@ const renderCriteriaCards = ({ criteria }: OperationReport): Markup =>
   criteria.length === 0
     ? EMPTY_MARKUP
     : html`<ul class="cards">${criteria.map(
-        ({ name, measured, target, verdict }) =>
-          html`<li class="${verdict.replace(' ', '-')}"><span>${name}</span><strong>${measured ?? 'not measured'}</strong><span>${verdict}${target === null || target === 'yes' ? '' : ` (${target})`}</span></li>`,
+        ({ name, measured, target, verdict, conclusion = verdict }) =>
+          html`<li class="${conclusion.replace(' ', '-')}"><span>${name}</span><strong>${measured ?? 'not measured'}</strong><span>${conclusion}${target === null || target === 'yes' ? '' : ` (target: ${target})`}</span></li>`,
       )}</ul>`;
 
 function renderChart({ id }: ReportSection, { timeline, past }: OperationReport): Markup {
-  if (id === 'timeline') return renderGantt(timeline);
+  if (id === 'timeline') return renderGantt(timeline.filter(wasNeeded));
   return id === 'past' ? renderTrendCharts(past) : EMPTY_MARKUP;
 }
 
@@ -97,4 +97,5 @@ const CSS_CLASS_BY_CELL_TEXT: Readonly<Record<string, string>> = {
   unconfirmed: 'warn',
   skipped: 'warn',
   'not measured': 'warn',
+  'not proven': 'warn',
 };

@@ -1,7 +1,8 @@
 import { formatCount } from '../../base/units.ts';
 import { formatStoreLoss, formatStoreName } from '../../engine/format/stores.ts';
 import { formatDuration, formatUtc, getElapsed_s } from '../../engine/format/text.ts';
-import type { PastRunMetrics } from './criteria.ts';
+import { formatRunFigure, type PastRunMetrics } from './criteria.ts';
+import { qualifyReleasedFigures } from './released/qualify.ts';
 import type { OperationReport } from './report.ts';
 import { formatSpanOutcome, type TimelineSpan } from './timeline.ts';
 
@@ -44,7 +45,7 @@ const buildListSection = (id: string, title: string, items: readonly string[], e
 
 export function buildReportSections(report: OperationReport): readonly ReportSection[] {
   return [
-    ...buildOverviewSections(report),
+    ...buildOverviewSections(qualifyReleasedFigures(report)),
     ...buildApprovalSections(report),
     ...buildOutcomeSections(report),
     ...buildFollowUpSections(report),
@@ -55,6 +56,10 @@ export function buildReportSections(report: OperationReport): readonly ReportSec
     ]),
   ];
 }
+
+export const MODE_LABELS = { real: 'REAL', 'live drill': 'LIVE DRILL', rehearsal: 'REHEARSAL' } as const;
+
+export const wasNeeded = ({ outcome }: TimelineSpan): boolean => outcome !== 'not-needed';
 
 const MODE_DESCRIPTIONS = {
   real: 'REAL: users were at stake',
@@ -74,12 +79,12 @@ function buildOverviewSections(report: OperationReport): readonly ReportSection[
     buildTableSection(
       'criteria',
       'Objectives and pass criteria',
-      ['Objective', 'Target', 'Measured', 'Verdict', 'How it was measured'],
-      report.criteria.map(({ name, target, measured, verdict, how }) => [
+      ['Objective', 'Target', 'Result', 'Verdict', 'How it was measured'],
+      report.criteria.map(({ name, target, measured, verdict, conclusion, how }) => [
         name,
         target ?? 'none configured',
         measured ?? NOT_MEASURED,
-        verdict,
+        conclusion ?? verdict,
         how || 'not recorded',
       ]),
       'Every data check below passes.',
@@ -148,13 +153,15 @@ function buildOutcomeSections({ timeline, result, checks, data }: OperationRepor
       'timeline',
       'Timeline (UTC)',
       ['Began', 'What', 'Took', 'Outcome', 'Detail'],
-      timeline.map((span) => [
-        formatUtc(span.at).slice(0, 19),
-        span.region === null ? span.what : `${span.what} (${span.region})`,
-        formatSpanDuration(span),
-        formatSpanOutcome(span),
-        span.detail,
-      ]),
+      timeline
+        .filter(wasNeeded)
+        .map((span) => [
+          formatUtc(span.at).slice(0, 19),
+          span.region === null ? span.what : `${span.what} (${span.region})`,
+          formatSpanDuration(span),
+          formatSpanOutcome(span),
+          span.detail,
+        ]),
       'nothing',
     ),
     ...(result === null
@@ -222,14 +229,11 @@ const buildPastRunsSection = (pastRuns: readonly PastRunMetrics[]): ReportSectio
     ['Run', 'Type', 'Recovery time', 'Target', 'Data loss', 'Target'],
     pastRuns.map((run) => [
       `${formatUtc(run.at).slice(0, 10)} ${run.id}`,
-      run.nature,
-      formatMeasuredDuration(run.recovery_s),
+      MODE_LABELS[run.nature],
+      formatRunFigure(run.recovery, run.recovery_s),
       run.recoveryTarget_s === null ? 'none' : formatDuration(run.recoveryTarget_s),
-      formatMeasuredDuration(run.loss_s),
+      formatRunFigure(run.loss, run.loss_s),
       run.lossTarget_s === null ? 'none' : formatDuration(run.lossTarget_s),
     ]),
     '',
   );
-
-const formatMeasuredDuration = (duration_s: number | null): string =>
-  duration_s === null ? NOT_MEASURED : formatDuration(duration_s);

@@ -19,7 +19,7 @@ h2 { margin: 0 0 .5rem; font-size: 1.15rem; }
 .cards li { display: grid; padding: .75rem 1rem; background: var(--card); border-left: .3rem solid var(--wait); border-radius: .25rem; }
 .cards strong { font-size: 1.35rem; }
 .cards span { color: var(--faint); font-size: .875rem; }
-.cards .met { border-color: var(--good); } .cards .missed { border-color: var(--bad); }
+.cards .met { border-color: var(--good); } .cards .not-proven { border-color: var(--warn); } .cards .missed { border-color: var(--bad); }
 dl { margin: 0; }
 dl div { display: grid; grid-template-columns: minmax(8rem, 14rem) 1fr; gap: 0 1rem; padding: .3rem 0; border-top: 1px solid var(--line); }
 dt { color: var(--faint); } dd { margin: 0; }
@@ -33,7 +33,7 @@ svg { display: block; margin: .5rem 0 1rem; overflow: visible; font: .78rem syst
 svg text { fill: var(--text); } .trend text { paint-order: stroke; stroke: var(--back); stroke-width: 4px; } svg .took, svg .mark { fill: var(--faint); } svg .mark { font-size: .7rem; }
 .grid { stroke: var(--line); } .track { fill: var(--card); }
 .bar { fill: var(--done); } .instant { fill: var(--text); }
-.bar.approved, .bar.expired, .bar.not-needed { fill: var(--wait); } .bar.unconfirmed, .bar.skipped, .bar.not-finished { fill: var(--warn); }
+.bar.approved, .bar.expired { fill: var(--wait); } .bar.not-proven, .bar.unconfirmed, .bar.skipped, .bar.not-finished { fill: var(--warn); }
 .bar.failed, .bar.declined { fill: var(--bad); } .bar.live-drill { fill: var(--good); }
 .target { stroke: var(--text); stroke-width: 2; stroke-dasharray: 5 3; }
 .trends { display: grid; grid-template-columns: repeat(auto-fit, minmax(min(18rem, 100%), 1fr)); gap: 1rem 2.5rem; }

@@ -1,4 +1,5 @@
 import { formatCount } from '../../base/units.ts';
+import { isArmedRequest } from '../../engine/armed.ts';
 import { formatList, quoteText } from '../../engine/format/block-kit.ts';
 import {
   capitalize,
@@ -10,6 +11,7 @@ import {
 import type { Operation } from '../../engine/operation.ts';
 import { formatMeasuredDowntime, formatMeasuredLoss } from '../../slack/messages/measured.ts';
 import { getAwsWait_s } from '../../steps/report/aws-share.ts';
+import { qualifyReleasedFigures } from './released/qualify.ts';
 import type { OperationReport } from './report.ts';
 
 /**
@@ -31,7 +33,9 @@ export function formatReportSummary(
     `*Report: ${quoteText(title)}:* ${outcomeText}.`,
     ...(result === null || result.outcome === 'succeeded' ? [] : [`*Why:* ${quoteShortened(result.why)}.`]),
     formatRequestAndApprovers(report),
-    ...(report.nature === 'rehearsal' ? formatCheckLines(report) : formatDowntimeAndLoss(report, operation)),
+    ...(report.nature === 'rehearsal'
+      ? formatCheckLines(report)
+      : formatDowntimeAndLoss(qualifyReleasedFigures(report), operation)),
     ...(firstDeviation === undefined ? [] : [`*Not as planned:* ${quoteShortened(firstDeviation)}${overflowNote}.`]),
     ...(findings.length === 0 ? [] : [`*Findings:* ${openFindingCount} of ${findings.length} open.`]),
     `*Full report:* ${threadUrl === undefined ? command : `<${threadUrl}|the files in the thread>, or ${command}`}`,
@@ -68,17 +72,18 @@ function formatCheckLines({ checks }: OperationReport): readonly string[] {
 function formatDowntimeAndLoss({ criteria }: OperationReport, operation: Operation): readonly string[] {
   const endReport = operation.ended?.report;
   if (endReport === undefined || criteria.length === 0) return [];
-  const verdictTexts = criteria.flatMap(({ name, target, verdict }) =>
-    target === null ? [] : [`${name}: ${verdict}`],
+  const verdictTexts = criteria.flatMap(({ name, target, verdict, conclusion = verdict }) =>
+    target === null ? [] : [`${name}: ${conclusion}`],
   );
   const { outage } = endReport;
   const lines = [`*Downtime:* ${formatMeasuredDowntime(operation)}.`];
   if (outage != null) {
     const { noticing_s = 0, deciding_s, approval_s, muster_s } = outage;
     const aws_s = outage.aws_s ?? getAwsWait_s(operation, outage);
-    const people_s = noticing_s + deciding_s + approval_s;
+    const watch_s = noticing_s + (isArmedRequest(operation) ? deciding_s : 0);
+    const people_s = noticing_s + deciding_s + approval_s - watch_s;
     lines.push(
-      `*Of that:* People ${formatDuration(people_s)}, AWS ${formatDuration(aws_s)}, Muster ${formatDuration(muster_s - aws_s)}.`,
+      `*Of that:* ${watch_s === 0 ? '' : `Noticing ${formatDuration(watch_s)}, `}People ${formatDuration(people_s)}, AWS ${formatDuration(aws_s)}, Muster ${formatDuration(muster_s - aws_s)}.`,
     );
   }
   return [...lines, `*Writes lost:* ${formatMeasuredLoss(operation)}.`, `*Targets:* ${verdictTexts.join('. ')}.`];

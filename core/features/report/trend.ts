@@ -1,15 +1,19 @@
 import { formatDuration, formatUtc } from '../../engine/format/text.ts';
-import type { PastRunMetrics } from './criteria.ts';
+import { formatMinutesSeconds } from '../../slack/messages/measured.ts';
+import { formatRunFigure, type JudgedFigure, type PastRunMetrics } from './criteria.ts';
 import { EMPTY_MARKUP, html, type Markup } from './markup.ts';
+import { MODE_LABELS } from './sections.ts';
 
 /** One run, with its measured value and its target. Null if it was not measured, or had no target. */
 interface TrendPoint {
   readonly run: PastRunMetrics;
+  readonly figure: JudgedFigure | undefined;
   readonly value_s: number | null;
   readonly target_s: number | null;
 }
 
 const MAX_CHARTED_RUNS = 10;
+const BOUND_SIGNS = { 'at-least': '≥', seen: '~', 'at-most': '≤' } as const;
 const PLOT_TOP = 22;
 const PLOT_HEIGHT = 120;
 
@@ -20,11 +24,11 @@ export function renderTrendCharts(pastRuns: readonly PastRunMetrics[]): Markup {
   return html`<div class="trends">
 ${renderTrend(
   'Recovery time',
-  runs.map((run) => ({ run, value_s: run.recovery_s, target_s: run.recoveryTarget_s })),
+  runs.map((run) => ({ run, figure: run.recovery, value_s: run.recovery_s, target_s: run.recoveryTarget_s })),
 )}
 ${renderTrend(
   'Data loss',
-  runs.map((run) => ({ run, value_s: run.loss_s, target_s: run.lossTarget_s })),
+  runs.map((run) => ({ run, figure: run.loss, value_s: run.loss_s, target_s: run.lossTarget_s })),
 )}
 </div>`;
 }
@@ -38,29 +42,35 @@ function renderTrend(title: string, points: readonly TrendPoint[]): Markup {
 <line class="grid" x1="0" x2="100%" y1="${PLOT_TOP + PLOT_HEIGHT}" y2="${PLOT_TOP + PLOT_HEIGHT}"/>
 ${points.map((point, index) => renderColumn(point, index * slotWidth, slotWidth, max_s))}
 </svg>
-<p class="legend">${hasTarget ? 'The line is the target; ▲ is over it.' : 'No target is configured.'}</p></figure>`;
+<p class="legend">${hasTarget ? 'The line is the target; ▲ missed it.' : 'No target is configured.'} ≤ at most, ≥ at least, ~ about.</p></figure>`;
 }
 
-const formatPoint = ({ run, value_s, target_s }: TrendPoint): string =>
-  `${formatUtc(run.at).slice(0, 10)} ${run.nature} ${value_s === null ? 'not measured' : formatDuration(value_s)}${target_s === null ? '' : ` of ${formatDuration(target_s)}`}`;
+const formatPoint = ({ run, figure, value_s, target_s }: TrendPoint): string =>
+  `${formatUtc(run.at).slice(0, 10)} ${MODE_LABELS[run.nature]} ${formatRunFigure(figure, value_s)}${target_s === null ? '' : ` of ${formatDuration(target_s)}`}`;
 
-function renderColumn({ run, value_s, target_s }: TrendPoint, x: number, slotWidth: number, max_s: number): Markup {
+function renderColumn(
+  { run, figure, value_s, target_s }: TrendPoint,
+  x: number,
+  slotWidth: number,
+  max_s: number,
+): Markup {
   const toY = (span_s: number): number => Math.round(PLOT_TOP + PLOT_HEIGHT * (1 - span_s / max_s));
   const centerX = x + slotWidth / 2;
-  const isOverTarget = value_s !== null && target_s !== null && value_s > target_s;
+  const isOverTarget = figure?.conclusion === 'missed';
+  const barClass = figure?.conclusion === 'not proven' ? figure.conclusion : run.nature;
   const barTop = value_s === null ? PLOT_TOP + PLOT_HEIGHT : Math.min(toY(value_s), PLOT_TOP + PLOT_HEIGHT - 2);
-  const label = value_s === null ? 'n/m' : `${isOverTarget ? '▲ ' : ''}${formatShortDuration(value_s)}`;
-  return html`<g><rect class="bar ${isOverTarget ? 'failed' : run.nature.replace(' ', '-')}" x="${x + slotWidth * 0.2}%" width="${slotWidth * 0.6}%" y="${barTop}" height="${PLOT_TOP + PLOT_HEIGHT - barTop}"/>
+  const label =
+    value_s === null
+      ? 'n/m'
+      : `${isOverTarget ? '▲ ' : ''}${value_s === 0 ? '' : BOUND_SIGNS[figure?.bound ?? 'seen']}${formatShortDuration(Math.ceil(value_s))}`;
+  return html`<g><rect class="bar ${isOverTarget ? 'failed' : barClass.replace(' ', '-')}" x="${x + slotWidth * 0.2}%" width="${slotWidth * 0.6}%" y="${barTop}" height="${PLOT_TOP + PLOT_HEIGHT - barTop}"/>
 ${target_s === null ? EMPTY_MARKUP : html`<line class="target" x1="${x + slotWidth * 0.05}%" x2="${x + slotWidth * 0.95}%" y1="${toY(target_s)}" y2="${toY(target_s)}"/>`}
 <text x="${centerX}%" y="${barTop - 6}" text-anchor="middle">${label}</text>
 <text class="mark" x="${centerX}%" y="${PLOT_TOP + PLOT_HEIGHT + 15}" text-anchor="middle">${formatUtc(run.at).slice(5, 10)}</text>
-<text class="mark" x="${centerX}%" y="${PLOT_TOP + PLOT_HEIGHT + 30}" text-anchor="middle">${run.nature === 'real' ? 'real' : 'drill'}</text></g>
+<text class="mark" x="${centerX}%" y="${PLOT_TOP + PLOT_HEIGHT + 30}" text-anchor="middle">${run.nature === 'real' ? MODE_LABELS.real : 'DRILL'}</text></g>
 `;
 }
 
-/** Returns a short duration: `8:26` in minutes and seconds, `40 s` below a minute, `2 h` from two hours on. */
-function formatShortDuration(span_s: number): string {
-  if (span_s < 60 || span_s >= 7_200) return formatDuration(span_s).split(' ').slice(0, 2).join(' ');
-  const rounded_s = Math.round(span_s);
-  return `${Math.floor(rounded_s / 60)}:${String(rounded_s % 60).padStart(2, '0')}`;
-}
+/** Returns a short duration: `8:26` in minutes and seconds, or `40 s` below a minute. */
+const formatShortDuration = (span_s: number): string =>
+  span_s < 60 ? formatDuration(span_s) : formatMinutesSeconds(span_s);

@@ -1,9 +1,9 @@
 import { getMoveRules } from '../../data/kinds.ts';
 import { quoteText } from '../../engine/format/block-kit.ts';
+import { findProbableLoss, formatDowntime, formatUpperBound } from '../../engine/format/figures.ts';
 import { formatStoreLosses } from '../../engine/format/stores.ts';
-import { capitalize, formatDuration, formatUtc, getElapsed_s } from '../../engine/format/text.ts';
+import { capitalize, formatDuration, formatDurationRange, formatUtc, getElapsed_s } from '../../engine/format/text.ts';
 import type { Operation } from '../../engine/operation.ts';
-import { getTotalOutage_s } from '../../steps/report/outage.ts';
 
 /**
  * Returns what an operation cost, in the same words for the channel, notifications, the report and the terminal. The
@@ -16,16 +16,7 @@ export const formatMeasuredSummary = (operation: Operation): string =>
 export function formatMeasuredDowntime({ ended }: Pick<Operation, 'ended'>): string {
   const { outage } = ended?.report ?? {};
   if (outage == null) return 'not measured, because Muster did not see when users could write again';
-  const total_s = getTotalOutage_s(outage);
-  switch (outage.bound) {
-    case 'seen':
-      // The outage began up to a minute or two before the watch saw it.
-      return `about ${formatDuration(total_s)}`;
-    case 'at-least':
-      return `at least ${formatDuration(Math.floor(total_s))}`;
-    case 'at-most':
-      return `at most ${formatDuration(Math.ceil(total_s))}`;
-  }
+  return formatDowntime(outage);
 }
 
 /**
@@ -38,7 +29,7 @@ export function formatMeasuredLoss(operation: MeasuredOperation): string {
   return isLossOnlyInStores(operation) ? storesText : `${formatDatabaseLoss(operation)}. ${capitalize(storesText)}`;
 }
 
-type MeasuredOperation = Pick<Operation, 'ended' | 'plan'>;
+type MeasuredOperation = Parameters<typeof findProbableLoss>[0];
 
 /** Whether the database lost nothing, or there is none. Then the stores alone are the loss. */
 const isLossOnlyInStores = ({ ended, plan }: MeasuredOperation): boolean =>
@@ -56,23 +47,24 @@ const getDatabaseRpo_s = ({ ended, plan }: MeasuredOperation): number | null =>
 const formatLossScopeSuffix = ({ ended }: Pick<Operation, 'ended'>): string =>
   ended?.report?.databaseRpo_s === undefined ? '' : ' in the database';
 
-function formatDatabaseLoss({ ended, plan }: MeasuredOperation): string {
-  const { rpoHow = '', rpoParts, lag } = ended?.report ?? {};
-  const rpo_s = getDatabaseRpo_s({ ended, plan });
-  if (rpo_s === 0) return `none${formatLossScopeSuffix({ ended })}`;
+function formatDatabaseLoss(operation: MeasuredOperation): string {
+  const { rpoHow = '', rpoParts } = operation.ended?.report ?? {};
+  const rpo_s = getDatabaseRpo_s(operation);
+  if (rpo_s === 0) return `none${formatLossScopeSuffix(operation)}`;
   if (rpo_s === null) {
     // Reads `not bounded: REASON` or `not measured: REASON`.
     const why = /^[^:]+: (.+)$/s.exec(rpoHow)?.[1];
     return `*unknown*${why === undefined ? ', not measured' : `: ${quoteText(why, 180)}`}`;
   }
-  const upperBound = `at most ${formatDuration(Math.ceil(rpo_s))}${formatLossScopeSuffix({ ended })}`;
+  const upperBound = `${formatUpperBound(rpo_s)}${formatLossScopeSuffix(operation)}`;
   if (rpoParts !== undefined) return `${upperBound}: ${quoteText(rpoParts, 120)}`;
-  if (lag == null || !plan.forced) return upperBound;
+  const lag = findProbableLoss(operation);
+  if (lag === undefined) return upperBound;
   return `probably ${lag.lag_s < 1 ? 'under 1 s' : `about ${formatDuration(lag.lag_s)}`}, ${upperBound}`;
 }
 
 /**
- * Returns, for example, `Users could not write for 8 min 26 s (since 03:00:10 UTC): deciding 2:32, approval 0:54,
+ * Returns, for example, `Users could not write for about 8 min 26 s (since 03:00:10 UTC): deciding 2:32, approval 0:54,
  * AWS 4:52, Muster 0:08`.
  */
 export function formatOutageSentence({ ended }: Pick<Operation, 'ended'>): string {
@@ -81,20 +73,22 @@ export function formatOutageSentence({ ended }: Pick<Operation, 'ended'>): strin
   if (outage == null) {
     return 'How long users could not write was not measured: Muster did not see when they could again';
   }
-  const { noticing_s, deciding_s, approval_s, muster_s, aws_s, bound, since } = outage;
-  const totalText = formatDuration(getTotalOutage_s(outage));
+  const { noticing_s, deciding_s, approval_s, muster_s, aws_s, bound, since, least_s = 0, most_s } = outage;
+  const totalText = formatDowntime(outage);
   const sinceText = `since ${formatClockTime(since)}`;
   const noticingPart = noticing_s === undefined ? '' : `noticing ${formatMinutesSeconds(noticing_s)}, `;
   const awsPart = aws_s === undefined ? '' : `AWS ${formatMinutesSeconds(aws_s)}, `;
   const breakdownText = `${noticingPart}deciding ${formatMinutesSeconds(deciding_s)}, approval ${formatMinutesSeconds(approval_s)}, ${awsPart}Muster ${formatMinutesSeconds(muster_s - (aws_s ?? 0))}`;
-  switch (bound) {
-    case 'seen':
-      return `Users could not write for ${totalText} (${sinceText}): ${breakdownText}`;
-    case 'at-least':
-      return `Users could not write for at least ${totalText} (${sinceText}, the first look): noticing not measured, ${breakdownText}`;
-    case 'at-most':
-      return `Users could not write for at most ${totalText} (${sinceText})`;
+  const start = `Users could not write for ${totalText}`;
+  if (bound === 'at-most') return `${start} (${sinceText})`;
+  if (bound === 'seen') {
+    const rangeText =
+      most_s != null && totalText.startsWith('about') ? `${formatDurationRange([least_s, most_s])}, ` : '';
+    return `${start} (${rangeText}${sinceText}): ${breakdownText}`;
   }
+  return most_s == null
+    ? `${start} (${sinceText}, the first look): noticing not measured, ${breakdownText}`
+    : `${start} (${sinceText}). Observed: ${breakdownText}`;
 }
 
 /** Returns, for example, `Writes lost: probably under 1 s (lag 200 ms at 02:59:02 UTC); at most 3 min 36 s`. */
@@ -106,14 +100,15 @@ export function formatLossSentence(operation: MeasuredOperation): string {
     : `${formatDatabaseLossSentence(operation)}. ${capitalize(storesText)}`;
 }
 
-function formatDatabaseLossSentence({ ended, plan }: MeasuredOperation): string {
-  const { isUnbounded, rpoParts, lag } = ended?.report ?? {};
-  const rpo_s = getDatabaseRpo_s({ ended, plan });
-  if (rpo_s === 0) return `No write was lost${formatLossScopeSuffix({ ended })}`;
+function formatDatabaseLossSentence(operation: MeasuredOperation): string {
+  const { isUnbounded, rpoParts } = operation.ended?.report ?? {};
+  const rpo_s = getDatabaseRpo_s(operation);
+  if (rpo_s === 0) return `No write was lost${formatLossScopeSuffix(operation)}`;
   if (rpo_s === null) return `Writes lost: ${isUnbounded === true ? 'not bounded' : 'not measured'}`;
-  const upperBound = `at most ${formatDuration(Math.ceil(rpo_s))}${formatLossScopeSuffix({ ended })}`;
+  const upperBound = `${formatUpperBound(rpo_s)}${formatLossScopeSuffix(operation)}`;
   if (rpoParts !== undefined) return `Writes lost: ${upperBound}: ${rpoParts}`;
-  if (lag == null || !plan.forced) return `Writes lost: ${upperBound}`;
+  const lag = findProbableLoss(operation);
+  if (lag === undefined) return `Writes lost: ${upperBound}`;
   const likelyLossText = lag.lag_s < 1 ? 'under 1 s' : `about ${formatDuration(lag.lag_s)}`;
   return `Writes lost: probably ${likelyLossText} (lag ${formatDuration(lag.lag_s)} at ${formatClockTime(lag.at)}); ${upperBound}`;
 }
@@ -121,7 +116,7 @@ function formatDatabaseLossSentence({ ended, plan }: MeasuredOperation): string 
 const formatClockTime = (at: string): string => `${formatUtc(at).slice(11, 19)} UTC`;
 
 /** `1:40`, `75:00`. */
-const formatMinutesSeconds = (span_s: number): string =>
+export const formatMinutesSeconds = (span_s: number): string =>
   `${Math.floor(span_s / 60)}:${String(span_s % 60).padStart(2, '0')}`;
 
 /** Hours of copying and of waiting for people before it are no part of the move. */

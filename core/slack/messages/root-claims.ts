@@ -1,7 +1,7 @@
 import type { MessageClaims } from '../../engine/claims.ts';
 import type { Operation } from '../../engine/operation.ts';
+import { getTotalOutage_s } from '../../engine/report.ts';
 import { isMove } from '../../plan/plan.ts';
-import { getTotalOutage_s } from '../../steps/report/outage.ts';
 import { findOpenApproval, type Phase } from './state.ts';
 import { describeRemainingOutage, describeUsers } from './users.ts';
 

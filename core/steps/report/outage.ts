@@ -36,9 +36,6 @@ export function measureOutage(operation: Operation, records: WatchRecords = { pl
   return { ...outage, aws_s: getAwsWait_s(operation, outage) };
 }
 
-export const getTotalOutage_s = ({ noticing_s = 0, deciding_s, approval_s, muster_s }: Outage): number =>
-  noticing_s + deciding_s + approval_s + muster_s;
-
 /** Returns when the outage began that this move ends, and which figure of its range the phases add up to. */
 export function findOutageStart(
   operation: Operation,

@@ -11,6 +11,7 @@ import { type OperationOutcome, toEvents } from '../../../core/engine/ledger.ts'
 import type { Operation } from '../../../core/engine/operation.ts';
 import type { StepInput, StepResult } from '../../../core/engine/protocol.ts';
 import type { Report } from '../../../core/engine/report.ts';
+import { getTotalOutage_s } from '../../../core/engine/report.ts';
 import { getStepData } from '../../../core/engine/step-data.ts';
 import { getApprovedApp } from '../../../core/engine/terms.ts';
 import { wasOldDatabaseWritten } from '../../../core/engine/users.ts';
@@ -26,7 +27,7 @@ import { findDetectedOutage, WATCH_HISTORY_EVENT_COUNT } from '../../../core/ste
 import { computeDrift } from '../../../core/steps/report/drift.ts';
 import { findEarlyTrafficHint } from '../../../core/steps/report/early-traffic-hint.ts';
 import { summarizeFailback } from '../../../core/steps/report/failback-summary.ts';
-import { getTotalOutage_s, measureOutage, type WatchRecords } from '../../../core/steps/report/outage.ts';
+import { measureOutage, type WatchRecords } from '../../../core/steps/report/outage.ts';
 import { findRescueSnapshot } from '../../../core/steps/report/rescue.ts';
 import { areUsersLeftBehind, formatUsersLeftBehind } from '../../../core/steps/report/users-left-behind.ts';
 import { rescueSnapshot } from '../../../core/steps/rescue-snapshot/definition.ts';
@@ -273,12 +274,10 @@ const MAX_LAG_METRIC_AGE_S = 420;
 /** Returns the replication lag as it was seen for the plan in force, or null if it is unknown. */
 function getLagAtPlanTime({ facts: { lag, lostSince, observedAt } }: Operation): NonNullable<Report['lag']> | null {
   if (!lag.known) return null;
-  const { age_s, lag_ms, newest_ms } = lag.value;
-  const measuredAt = addSeconds(observedAt, -age_s);
-  // Such a metric goes on while a replica follows. So its replication ended at that point, and its value says nothing.
-  const hadReplicationEnded =
-    newest_ms !== undefined && addSeconds(measuredAt, MAX_LAG_METRIC_AGE_S) < (lostSince ?? observedAt);
-  return hadReplicationEnded ? null : { lag_s: (newest_ms ?? lag_ms) / 1000, at: measuredAt };
+  const measuredAt = addSeconds(observedAt, -lag.value.age_s);
+  // The replication may have ended at an older point, while home went on writing.
+  const isOutdated = addSeconds(measuredAt, MAX_LAG_METRIC_AGE_S) < (lostSince ?? observedAt);
+  return isOutdated ? null : { lag_s: lag.value.lag_ms / 1000, at: measuredAt };
 }
 
 /**

@@ -71,7 +71,7 @@ describe('findings of a live drill', () => {
   const shop = config.applications['shop'];
   if (shop === undefined) throw new Error('no shop');
   const app = { ...shop, targets: { rto_minutes: 5, rpo_s: 30 } };
-  const ended = over({}, { rto_s: 372, rpo_s: 8, rpoHow: 'the last lag', outage: null });
+  const ended = over({}, { rto_s: 372, rpo_s: 8, rpoHow: 'the last lag' });
 
   test('a target that was missed, with what was measured; the same ids whenever it is asked', () => {
     const shown = deriveDrillFindings(drill(ended.operation()), app);

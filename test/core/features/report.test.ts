@@ -1,6 +1,9 @@
 import { createHash } from 'node:crypto';
 import { describe, expect, test } from 'vitest';
+import { toCanonicalJson } from '../../../core/base/canonical.ts';
 import type { ApplicationConfig } from '../../../core/base/config/schema.ts';
+import { formatDuration } from '../../../core/base/units.ts';
+import { EVENT_VERSION } from '../../../core/engine/ledger.ts';
 import type { PastRunMetrics } from '../../../core/features/report/criteria.ts';
 import { renderReportHtml } from '../../../core/features/report/html.ts';
 import { renderReportMarkdown } from '../../../core/features/report/markdown.ts';
@@ -13,14 +16,18 @@ const digest = (text: string): string => createHash('sha256').update(text).diges
 
 function reported(
   streams: Streams,
-  more: { app?: ApplicationConfig; past?: readonly PastRunMetrics[]; what?: string } = {},
+  more: { app?: ApplicationConfig; past?: readonly PastRunMetrics[]; what?: string; v?: number } = {},
 ): OperationReport {
-  const { past = [], what } = more;
+  const { past = [], what, v = EVENT_VERSION } = more;
   const findings =
     what === undefined
       ? []
       : [{ id: 'f1', operation: ID, what, openedAt: streams.now, owner: 'bo', due: '2026-12-24', closed: null }];
-  const history = { events: streams.events(), votes: streams.votes(), headMac: 'MAC-OF-THE-HEAD' };
+  const history = {
+    events: streams.events().map((event) => ({ ...event, v })),
+    votes: streams.votes(),
+    headMac: 'MAC-OF-THE-HEAD',
+  };
   const operation = streams.operation();
   const { terms } = operation.request;
   const app = more.app ?? terms.app;
@@ -45,6 +52,13 @@ const run = (day: string, recovery_s: number | null): PastRunMetrics => ({
   nature: 'live drill',
   recovery_s,
   loss_s: 0,
+  ...(recovery_s !== null && {
+    recovery: {
+      says: `about ${formatDuration(recovery_s)}`,
+      bound: 'seen',
+      conclusion: recovery_s > 300 ? 'missed' : 'met',
+    },
+  }),
   recoveryTarget_s: 300,
   lossTarget_s: 30,
 });
@@ -61,8 +75,8 @@ describe('the report of an operation', () => {
       ['summary', ID],
       ['summary', 'REAL'],
       ['summary', 'home is dark'],
-      ['criteria', '"at most 5 min","6 min 12 s","missed"'],
-      ['criteria', '"at most 30 s","8 s","met","the last lag and its age"'],
+      ['criteria', '"at most 5 min","at least 6 min 12 s","missed"'],
+      ['criteria', '"at most 30 s","at most 8 s","met","the last lag and its age"'],
       ['scope', 'us-east-1 to us-west-2'],
       ['plan', streams.operation().planHash],
       ['plan', 'Version of Muster'],
@@ -111,6 +125,68 @@ describe('the report of an operation', () => {
     expect(times.length).toBeGreaterThan(7);
     expect(times).toEqual(times.toSorted());
   });
+});
+
+describe('a bound is not shown as a measurement', () => {
+  const phases = {
+    since: '2026-11-20T23:14:00.000Z',
+    until: '2026-11-20T23:20:12.000Z',
+    deciding_s: 30,
+    approval_s: 30,
+    muster_s: 300,
+  };
+  const ended = (lag_s: number) =>
+    over(
+      {},
+      {
+        rpo_s: 53.2,
+        lag: { lag_s, at: phases.since },
+        outage: { ...phases, noticing_s: 45, bound: 'seen', least_s: 350, most_s: 460 },
+      },
+    );
+
+  test.each([
+    [8, 60, 0.1, 'met'],
+    [7, 5, 0.1, 'not proven'],
+    [5, 5, 20, 'missed'],
+  ])('targets of %i min and %i s, with a lag of %f s, are %s', (rto_minutes, rpo_s, lag_s, conclusion) => {
+    const report = reported(ended(lag_s), { app: withTargets(rto_minutes, rpo_s) });
+    for (const figure of ['about 6 min 45 s', 'at most 54 s']) {
+      expect(renderReportHtml(report)).toContain(`<strong>${figure}</strong><span>${conclusion} `);
+      expect(renderReportMarkdown(report)).toContain(`| ${figure} | ${conclusion} |`);
+    }
+    expect(formatReportSummary(report, ended(lag_s).operation(), undefined)).toContain(
+      `(RTO): ${conclusion}. Data loss (RPO): ${conclusion}.`,
+    );
+    expect(report.criteria.map(({ verdict }) => verdict)).not.toContain('not proven');
+  });
+
+  test('the report of version 4 keeps its content and the hash of it, and is rendered with its bounds', () => {
+    const report = reported(over({}, { rpo_s: 53.2 }), {
+      v: 4,
+      app: withTargets(10, 5),
+      past: [{ ...run('2026-11-20', 372), id: ID, loss_s: 53.2 }],
+    });
+    const { contentHash, ...content } = report;
+    expect(contentHash).toBe(digest(toCanonicalJson(content)));
+    expect(JSON.stringify(content)).not.toContain('conclusion');
+    expect(content.criteria[1]).toMatchObject({ measured: '53 s', verdict: 'missed' });
+    expect(renderReportMarkdown(report)).toContain('| at least 6 min 12 s | not proven |');
+    expect(renderReportHtml(report)).toContain('<strong>at most 54 s</strong><span>not proven');
+  });
+
+  test('the watch’s time is not counted as people’s', () => {
+    expect(formatReportSummary(reported(ended(0)), ended(0).operation(), undefined)).toContain(
+      'Noticing 45 s, People 1 min,',
+    );
+  });
+});
+
+test('Markdown keeps times and ARNs searchable, and has no row for a step that was not needed', () => {
+  const streams = underWay().done('promote-caches', 'there is no cache', 'not-needed');
+  const markdown = renderReportMarkdown(reported(streams, { what: '03:04:50 arn:aws:iam::1:role/x :fire:' }));
+  expect(markdown).toContain('03:04:50 arn:aws:iam::1:role/x \\:fire:');
+  expect(markdown).not.toContain('not needed');
 });
 
 describe('text that people wrote', () => {
@@ -170,8 +246,10 @@ describe('the page', () => {
   });
 
   test('says in words what its charts show', () => {
-    expect(page).toContain('2026-05-01 live drill 7 min 40 s of 5 min; 2026-08-01 live drill not measured of 5 min');
-    expect(page).toContain('▲ 7:40');
+    expect(page).toContain(
+      '2026-05-01 LIVE DRILL about 7 min 40 s of 5 min; 2026-08-01 LIVE DRILL not measured of 5 min',
+    );
+    expect(page).toContain('▲ ~7:40');
     expect(page).toContain('n/m');
     expect(page).toMatch(/<text x="0"[^>]*>Promote the database<\/text><text class="took"[^>]*>3 min 20 s<\/text>/);
   });

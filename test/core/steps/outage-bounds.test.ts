@@ -1,8 +1,9 @@
 import { describe, expect, test } from 'vitest';
 import { createNextPlacementRecord, type RecordedPlacement } from '../../../core/engine/placement-history.ts';
+import type { Outage } from '../../../core/engine/report.ts';
 import { shouldCheckUsersBefore } from '../../../core/engine/users.ts';
 import { summarizeUsers } from '../../../core/plan/users.ts';
-import { getTotalOutage_s, measureOutage } from '../../../core/steps/report/outage.ts';
+import { measureOutage } from '../../../core/steps/report/outage.ts';
 import { asked, Streams } from '../messages-world.ts';
 import { placementOf, type Scene, STANDBY } from '../placements.ts';
 
@@ -14,14 +15,14 @@ const observe = (streams: Streams, scene: Scene): Streams =>
 const callWriter = (streams: Streams, check: { wereUsersServed?: boolean } = {}): Streams =>
   streams.start('promote-database').op('step-acting', { step: 'promote-database', act: MOVE_WRITER, ...check });
 
-function measure(streams: Streams, scenes: readonly Scene[] = [], hasHomeAnswered = false): [string, number] {
+function measure(streams: Streams, scenes: readonly Scene[] = [], hasHomeAnswered = false): Outage {
   const placements: RecordedPlacement[] = [];
   for (const scene of scenes) placements.push(createNextPlacementRecord(placements.at(-1), placementOf(scene)));
   const data = { writtenAt: streams.now, checks: 3, starting: [], unseen: [], silent: [] };
   const operation = streams.op('step-done', { step: 'verify', outcome: 'done', detail: '', data }).operation();
-  const outage = measureOutage(operation, { placements }, hasHomeAnswered ? data.writtenAt : undefined);
+  const outage = measureOutage(operation, { placements, homeAnsweredAt: hasHomeAnswered ? data.writtenAt : undefined });
   if (outage === null) throw new Error('it was measured');
-  return [outage.bound, getTotalOutage_s(outage)];
+  return outage;
 }
 
 const approvePlannedMove = (): Streams => new Streams().draft({ verdict: 'healthy' }).request().ask().approve();
@@ -33,13 +34,16 @@ describe('an upper bound', () => {
     ['no earlier than the observations that left no record', false, 900, 150 + 90],
   ])('begins %s', (_, wereUsersServed, observedBefore_s, expected_s) => {
     const streams = observe(approvePlannedMove().pass(100), {}).pass(observedBefore_s);
-    expect(measure(callWriter(streams, { wereUsersServed }).pass(90))).toEqual(['at-most', expected_s]);
+    expect(measure(callWriter(streams, { wereUsersServed }).pass(90))).toMatchObject({
+      bound: 'at-most',
+      most_s: expected_s,
+    });
   });
 
   test('includes a failure just before the call also after an earlier outage', () => {
     const getBound_s = (wereUsersServed: boolean): number => {
       const streams = observe(approvePlannedMove().pass(100), { home: 'lost' }).pass(240);
-      return measure(callWriter(observe(streams, {}).pass(500), { wereUsersServed }).pass(90))[1];
+      return measure(callWriter(observe(streams, {}).pass(500), { wereUsersServed }).pass(90)).most_s ?? 0;
     };
     expect(getBound_s(false) - getBound_s(true)).toBe(150);
   });
@@ -52,9 +56,7 @@ describe('an upper bound', () => {
     const data = { writtenAt: streams.now, checks: 3, starting: [], unseen: [], silent: [] };
     const { steps } = streams.op('step-done', { step: 'verify', outcome: 'done', detail: '', data }).operation();
     const request = { ...operation.request, choices: operation.request.choices.map(withUsers) };
-    expect(measureOutage({ ...operation, steps, request, rounds: operation.rounds.map(withUsers) })?.bound).toBe(
-      'seen',
-    );
+    expect(measureOutage({ ...operation, steps, request, rounds: operation.rounds.map(withUsers) })).toBeNull();
   });
 });
 
@@ -69,58 +71,119 @@ test('users are checked before the first call that stops them, unless they are k
   expect(shouldCheckUsersBefore(asked().approve().operation(), 'promote-database')).toBe(false);
 });
 
-describe('an estimate of an outage that ends during the move', () => {
-  /** The outage begins at 0 s, the call is at 88 s, and the watch last sees the outage at 300 s. */
-  const measureUntil = (recovery: Scene): [string, number] => {
+describe('the range holds the true downtime, at whichever second the watch looks', () => {
+  type Story = readonly (readonly [from_s: number, scene: Scene])[];
+  const lost: Scene = { home: 'lost' };
+  const moving: Scene = { home: 'lost', writer: null };
+  const early: Scene = { ...moving, dns: [STANDBY], takesRemoteWrites: true };
+  const arrived: Scene = { home: 'lost', writer: STANDBY, dns: [STANDBY] };
+  const awake = (scene: Scene): Scene => ({ ...scene, home: 'ok' });
+
+  /** Home is lost at -100 s. The call is at 88 s, users arrive at 686 s, and the write is at 692 s. */
+  function measureStory(story: Story, second: number, isWatched = (_: number) => true, hasHomeAnswered = false) {
+    const whole: Story = [[-100, lost], ...story];
+    const scenes = Array.from({ length: 16 }, (_, minute) => -240 + minute * 60 + second)
+      .filter((seconds) => seconds < 686 && isWatched(seconds))
+      .map((seconds) => ({ ...whole.findLast(([from_s]) => from_s <= seconds)?.[1], seconds }));
     const streams = callWriter(asked().pass(60).approve()).pass(600).done('switch-traffic', 'moved').pass(4);
-    const down = [0, 60, 120, 180, 240, 300].map((seconds): Scene => ({ seconds, home: 'lost' }));
-    return measure(streams, [{ seconds: -60 }, ...down, recovery]);
-  };
+    return measure(streams, scenes, hasHomeAnswered);
+  }
 
-  test('ends when the watch finds that a woken home serves users', () => {
-    expect(measureUntil({ seconds: 360 })).toEqual(['seen', 360]);
+  function expectRange({ least_s = 0, most_s }: Outage, truth_s: number, maxWidth_s: number): void {
+    expect(least_s).toBeLessThanOrEqual(truth_s);
+    expect(most_s).toBeGreaterThanOrEqual(truth_s);
+    expect(most_s).toBeLessThanOrEqual(least_s + maxWidth_s);
+  }
+
+  test.each<[string, Story, truth_s: number, maxWidth_s: number]>([
+    ['home stays lost', [[88, moving]], 786, 126],
+    ['users arrive long before the write', [[400, arrived]], 500, 120],
+    ['a woken home is seen to serve', [[330, {}]], 430, 186],
+    [
+      'a woken home serves unseen until it is fenced',
+      [
+        [330, awake(moving)],
+        [450, { ...moving, home: 'fenced' }],
+      ],
+      666,
+      306,
+    ],
+    [
+      'a woken home is fenced when it is next seen',
+      [
+        [330, awake(moving)],
+        [350, { ...moving, home: 'fenced' }],
+      ],
+      766,
+      246,
+    ],
+    [
+      'a woken home serves unseen until it is lost again',
+      [
+        [330, awake(moving)],
+        [450, moving],
+      ],
+      666,
+      306,
+    ],
+    ['a woken home serves unseen until the end', [[330, awake(moving)]], 430, 482],
+    [
+      'the standby’s tasks write to a woken writer',
+      [
+        [88, early],
+        [330, awake(early)],
+      ],
+      430,
+      482,
+    ],
+    [
+      'they do not reach it',
+      [
+        [88, early],
+        [330, { ...awake(early), takesRemoteWrites: false }],
+      ],
+      786,
+      482,
+    ],
+    [
+      'users and the writer have left a home that wakes',
+      [
+        [200, { ...arrived, standby: 'failing' }],
+        [330, { ...awake(arrived), standby: 'failing' }],
+      ],
+      786,
+      126,
+    ],
+    [
+      'home recovers just before it is stopped',
+      [
+        [1, { home: 'failing' }],
+        [65, {}],
+        [88, { ...moving, home: 'fenced' }],
+      ],
+      763,
+      246,
+    ],
+  ])('%s', (_, story, truth_s, maxWidth_s) => {
+    for (let second = 1; second < 60; second += 7) expectRange(measureStory(story, second), truth_s, maxWidth_s);
   });
 
-  test('becomes a lower bound if the watch missed that time', () => {
-    expect(measureUntil({ seconds: 380 })).toEqual(['at-least', 300]);
+  test('the watch misses a recovery', () => {
+    const outage = measureStory(
+      [
+        [200, { home: 'failing' }],
+        [300, {}],
+        [500, { home: 'failing' }],
+      ],
+      1,
+      (at_s) => at_s < 290 || at_s > 510,
+    );
+    expectRange(outage, 586, 600);
+    expect(outage.bound).toBe('at-least');
   });
 
-  test('stays an estimate if Muster has moved users meanwhile', () => {
-    expect(measureUntil({ seconds: 460, home: 'lost', writer: STANDBY, dns: [STANDBY] })).toEqual(['seen', 460]);
-  });
-});
-
-describe('a lower bound', () => {
-  /** The call is at 88 s. The outage counts until 682 s. */
-  const getBound_s = (scenes: readonly Scene[], hasHomeAnswered = false): number => {
-    const streams = callWriter(asked().pass(60).approve()).pass(600).done('switch-traffic', 'moved').pass(4);
-    const [bound, total_s] = measure(streams, scenes, hasHomeAnswered);
-    expect(bound).toBe('at-least');
-    return total_s;
-  };
-  const at = (seconds: number, home: NonNullable<Scene['home']>): Scene => ({ seconds, home, writer: STANDBY });
-  const silent = [at(300, 'lost')];
-
-  test.each<[string, readonly Scene[], number]>([
-    ['until it was fenced', [at(360, 'failing'), at(420, 'ok'), at(480, 'fenced')], 180],
-    ['although it was fenced when it was next seen', [at(360, 'fenced')], 60],
-    ['until it was lost again', [at(360, 'ok'), at(420, 'lost')], 120],
-    ['until the end if it was not fenced', [at(360, 'ok')], 382],
-  ])('leaves out the time since a woken home was last silent, %s', (_, scenes, leftOut_s) => {
-    expect(getBound_s(silent) - getBound_s([...silent, ...scenes])).toBe(leftOut_s);
-  });
-
-  test('leaves out the end if only the report finds home awake', () => {
-    expect(getBound_s([at(640, 'lost')]) - getBound_s([at(640, 'lost')], true)).toBe(42);
-  });
-
-  test('keeps the time if users and the writer had left before home woke', () => {
-    const away = (scene: Scene): Scene => ({ ...scene, standby: 'failing', dns: [STANDBY] });
-    expect(getBound_s([at(300, 'lost'), at(360, 'ok')].map(away))).toBe(getBound_s(silent.map(away)));
-  });
-
-  test('leaves out the time around the first change if home answered, because it may have recovered', () => {
-    const around = (home: 'lost' | 'failing'): Scene[] => [{ seconds: 50, home }, at(110, home)];
-    expect(getBound_s(around('lost')) - getBound_s(around('failing'))).toBe(60);
+  test('only the report finds that home has woken', () => {
+    const [silent, woken] = [false, true].map((hasAnswered) => measureStory([], 1, () => false, hasAnswered));
+    expect([silent?.least_s, woken?.least_s, woken?.most_s]).toEqual([682, 692 - 150, null]);
   });
 });

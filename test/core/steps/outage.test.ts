@@ -1,10 +1,12 @@
 import { describe, expect, test } from 'vitest';
+import { known } from '../../../core/base/observed.ts';
 import type { Operation } from '../../../core/engine/operation.ts';
 import { createNextPlacementRecord } from '../../../core/engine/placement-history.ts';
 import type { Outage, Report } from '../../../core/engine/report.ts';
+import { getTotalOutage_s } from '../../../core/engine/report.ts';
 import { summarizeUsers } from '../../../core/plan/users.ts';
 import { formatLossSentence, formatOutageSentence } from '../../../core/slack/messages/measured.ts';
-import { findOutageStart, getTotalOutage_s, measureOutage } from '../../../core/steps/report/outage.ts';
+import { findOutageStart, measureOutage } from '../../../core/steps/report/outage.ts';
 import { asked, Streams } from '../messages-world.ts';
 import { placementOf, type Scene, STANDBY } from '../placements.ts';
 
@@ -57,8 +59,8 @@ test('the outage begins when the watch saw it, and includes the time until peopl
   const noticed = { placements, notifiedAt: '2026-11-20T23:12:45.000Z' };
   const [alone, seen] = [measureOutage(moved(200)), measureOutage(moved(200), noticed)];
   if (alone === null || seen === null) throw new Error('it was measured');
-  expect(seen).toMatchObject({ bound: 'seen', since: '2026-11-20T23:12:00.000Z', noticing_s: 45 });
-  expect(getTotalOutage_s(seen)).toBe(getTotalOutage_s(alone) + 120);
+  expect(seen).toMatchObject({ bound: 'seen', since: '2026-11-20T23:12:00.000Z', noticing_s: 30 + 45 });
+  expect([alone.most_s, seen.most_s]).toEqual([null, 180 + 292]);
   // A requester who asked before the alert had already noticed.
   const late = measureOutage(moved(200), { ...noticed, notifiedAt: '2026-11-20T23:30:00.000Z' });
   expect(late).toMatchObject({ deciding_s: 0, approval_s: seen.approval_s, muster_s: seen.muster_s });
@@ -76,24 +78,22 @@ describe('a lower bound does not include time in which home may have served user
     streams.op('users-observed', { ...summarizeUsers(placementOf({ home })), at: streams.now }).pass(100);
 
   test.each(['lost', 'fenced'] as const)('home was seen to serve, and was then %s', (state) => {
-    // From the observation before on, which was a minute earlier.
-    expect(all_s - answered((streams) => seen(seen(streams, 'ok'), state).pass(100))).toBe(175);
+    // From the observation before on, which was up to 150 s earlier.
+    expect(all_s - answered((streams) => seen(seen(streams, 'ok'), state).pass(100))).toBe(150 + 100);
   });
   test('home served until the end', () => {
-    expect(all_s - answered((streams) => seen(streams, 'ok').pass(200))).toBe(369);
+    expect(all_s - answered((streams) => seen(streams, 'ok').pass(200))).toBe(150 + 294);
   });
 });
 
-test('an estimate does not shrink when users are seen to write just before the verification', () => {
-  const placements = watched({ seconds: -60 }, { home: 'lost', seconds: -1 });
-  const estimate_s = (more: (streams: Streams) => void): number => {
-    const outage = measureOutage(moved(20, more), { placements });
-    if (outage?.bound !== 'seen') throw new Error('it was estimated');
-    return getTotalOutage_s(outage);
-  };
-  const inStandby = summarizeUsers(placementOf({ home: 'lost', writer: STANDBY, dns: [STANDBY] }));
-  const served = (streams: Streams) => streams.op('users-observed', { ...inStandby, at: streams.now });
-  expect(estimate_s(served)).toBe(estimate_s(() => undefined));
+test('the watch’s last unchanged observation bounds the start', () => {
+  const [served, lost] = watched({ seconds: -800 }, { home: 'lost', seconds: -1 });
+  if (served === undefined || lost === undefined) throw new Error('there are two records');
+  const getMost_s = (record: typeof lost) => measureOutage(moved(200), { placements: [served, record] })?.most_s;
+  expect([getMost_s(lost), getMost_s({ ...lost, unchangedUntil: '2026-11-20T23:13:00.000Z' })]).toEqual([
+    800 + 292,
+    60 + 292,
+  ]);
 });
 
 test('an outage goes on while users whom Route 53 has moved cannot write', () => {
@@ -102,47 +102,15 @@ test('an outage goes on while users whom Route 53 has moved cannot write', () =>
   const placements = watched({ seconds: -1_320 }, { home: 'lost', seconds: -1_260 }, ...minutes);
   // The oldest record that is read knows the start.
   const outage = measureOutage(moved(200), { placements: placements.slice(-5) });
-  expect(outage).toMatchObject({ bound: 'seen', since: '2026-11-20T22:53:00.000Z' });
+  expect(outage).toMatchObject({ most_s: 150 + 1_260 + 292, since: '2026-11-20T22:53:00.000Z' });
 });
 
 test('the start of an outage is known although every record that is read is younger than the plan', () => {
   const minutes = [-120, -60, 5, 65, 125].map((seconds): Scene => ({ home: 'lost', seconds }));
   const placements = watched({ seconds: -180 }, ...minutes).slice(-2);
-  expect(measureOutage(moved(200), { placements })).toMatchObject({ bound: 'seen', since: '2026-11-20T23:12:00.000Z' });
-});
-
-describe('home answers while its writer is failed over', () => {
-  /** The call is at 88 s, and the outage counts until 322 s. The watch finds `scene` from 210 s on. */
-  const estimate_s = (atCall: Scene, scene: Scene): number => {
-    const moving = { writer: null, dns: [STANDBY], takesRemoteWrites: true };
-    const operation = moved(0, (streams) => {
-      const act = { kind: 'move-writer', method: 'failover', globalCluster: 'shop', target: 'west' } as const;
-      streams.start('promote-database').op('step-acting', { step: 'promote-database', act }).pass(150);
-      streams.op('users-observed', { ...summarizeUsers(placementOf(moving)), at: streams.now }).pass(90);
-      streams.done('promote-database', 'the writer is in us-west-2');
-    });
-    const placements = watched(
-      { seconds: -90 },
-      { home: 'lost', seconds: -30 },
-      { ...atCall, seconds: 60 },
-      { ...moving, home: 'lost', seconds: 150 },
-      ...[210, 270].map((seconds) => ({ ...moving, ...scene, seconds })),
-    );
-    const outage = measureOutage(operation, { placements });
-    if (outage?.bound !== 'seen') throw new Error('it was estimated');
-    return getTotalOutage_s(outage);
-  };
-  const lost: Scene = { home: 'lost' };
-
-  test('the time in which users reach a writer that Aurora could not fence is no downtime', () => {
-    expect(estimate_s(lost, lost) - estimate_s(lost, {})).toBe(322 - 210);
-  });
-  test.each<[string, Scene, Scene]>([
-    ['Aurora could fence the writer', { home: 'failing' }, {}],
-    ['the standby’s tasks do not reach it', lost, { takesRemoteWrites: false }],
-    ['the standby shows a page', lost, { standby: 'page' }],
-  ])('it is downtime if %s', (_, atCall, scene) => {
-    expect(estimate_s(atCall, scene)).toBe(estimate_s(lost, lost));
+  expect(measureOutage(moved(200), { placements })).toMatchObject({
+    most_s: 150 + 120 + 292,
+    since: '2026-11-20T23:12:00.000Z',
   });
 });
 
@@ -165,13 +133,15 @@ test('an upper bound includes an outage between the plan and the first change, a
     observe(isInterrupted ? { home: 'lost' } : {}).pass(240);
     observe({}).pass(500);
     const act = { kind: 'move-writer', method: 'switchover', globalCluster: 'shop', target: 'west' } as const;
-    streams.start('promote-database').op('step-acting', { step: 'promote-database', act }).pass(90);
+    streams
+      .start('promote-database')
+      .op('step-acting', { step: 'promote-database', act, wereUsersServed: true })
+      .pass(90);
     const data = { writtenAt: streams.now, checks: 3, starting: [], unseen: [], silent: [] };
     const outage = measureOutage(
       streams.op('step-done', { step: 'verify', outcome: 'done', detail: '', data }).operation(),
     );
-    expect(outage?.bound).toBe('at-most');
-    return outage === null ? 0 : getTotalOutage_s(outage);
+    return outage?.most_s ?? 0;
   };
   // It began after the plan saw users served, 105 s before the watch found it.
   expect([bound_s(false), bound_s(true)]).toEqual([90, 105 + 240 + 90]);
@@ -192,7 +162,7 @@ test('an outage that Route 53 had ended before the request is measured only by t
   const lost = (seconds: number): Scene => ({ home: 'lost', writer: 'none', seconds });
   const placements = watched({ seconds: -600 }, lost(-540), lost(-480), lost(-420), { ...served, seconds: -360 });
   const outage = measureOutage(ended, { placements });
-  expect([outage?.bound, outage && getTotalOutage_s(outage)]).toEqual(['seen', 150]);
+  expect([outage?.bound, outage && getTotalOutage_s(outage)]).toEqual(['seen', 180]);
 });
 
 describe('what is said', () => {
@@ -206,17 +176,27 @@ describe('what is said', () => {
     [
       'seen to begin',
       { outage: { ...outage, bound: 'seen' } },
-      'Users could not write for 8 min 26 s (since 03:00:10 UTC): deciding 2:32, approval 0:54, Muster 5:00',
+      'Users could not write for about 8 min 26 s (since 03:00:10 UTC): deciding 2:32, approval 0:54, Muster 5:00',
     ],
     [
       'noticed by the watch',
       { outage: { ...outage, deciding_s: 52, noticing_s: 100, bound: 'seen' } },
-      'Users could not write for 8 min 26 s (since 03:00:10 UTC): noticing 1:40, deciding 0:52, approval 0:54, Muster 5:00',
+      'Users could not write for about 8 min 26 s (since 03:00:10 UTC): noticing 1:40, deciding 0:52, approval 0:54, Muster 5:00',
     ],
     [
       'there at the first look',
       { outage: { ...outage, bound: 'at-least' } },
       'Users could not write for at least 8 min 26 s (since 03:00:10 UTC, the first look): noticing not measured, deciding 2:32, approval 0:54, Muster 5:00',
+    ],
+    [
+      'known within a narrow range',
+      { outage: { ...outage, bound: 'seen', least_s: 452, most_s: 560 } },
+      'Users could not write for about 8 min 26 s (7 min 32 s to 9 min 20 s, since 03:00:10 UTC): deciding 2:32, approval 0:54, Muster 5:00',
+    ],
+    [
+      'observed only in part',
+      { outage: { ...outage, bound: 'at-least', least_s: 506, most_s: 6_901 } },
+      'Users could not write for 8 to 116 min (since 03:00:10 UTC). Observed: deciding 2:32, approval 0:54, Muster 5:00',
     ],
     [
       'not measured',
@@ -225,6 +205,11 @@ describe('what is said', () => {
     ],
   ])('of an outage that was %s', (_, report, words) => {
     expect(formatOutageSentence(ended(report))).toBe(words);
+  });
+
+  test('a read replica’s lag shows no probable loss', () => {
+    const facts = { ...asked().operation().facts, lag: known({ lag_ms: 49_000, age_s: 4, newest_ms: 49_000 }) };
+    expect(formatLossSentence({ ...ended({ rpo_s: 216, lag }), facts })).toBe('Writes lost: at most 3 min 36 s');
   });
 
   test.each<[Partial<Report>, string]>([

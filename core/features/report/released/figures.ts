@@ -4,9 +4,9 @@ import { formatList, quoteForReport } from '../../../engine/format/block-kit.ts'
 import { formatDuration, formatSlackDateTime, formatUtc } from '../../../engine/format/text.ts';
 import type { Operation } from '../../../engine/operation.ts';
 import type { Report } from '../../../engine/report.ts';
+import { getTotalOutage_s } from '../../../engine/report.ts';
 import { isMove, type Plan, type PlanFacts } from '../../../plan/plan.ts';
 import { findIsolationResult } from '../../../steps/isolate/result.ts';
-import { getTotalOutage_s } from '../../../steps/report/outage.ts';
 import type { PastRunMetrics, ReportCriterion } from '../criteria.ts';
 import { stripMrkdwn } from '../strip-mrkdwn.ts';
 import { hasOwnMethodTitle } from './titles.ts';

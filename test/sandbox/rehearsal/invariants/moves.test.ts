@@ -148,7 +148,16 @@ const reported = (bound: 'at-least' | 'at-most' | 'seen', isLost: boolean) => as
   await s.approved(FAILOVER).bare.pass(600);
   const now_ms = s.world.clock.now_ms();
   const [since, until] = [now_ms - 300_000, now_ms].map((at_ms) => new Date(at_ms).toISOString());
-  const outage = { since: since ?? '', until: until ?? '', bound, deciding_s: 60, approval_s: 40, muster_s: 200 };
+  const outage = {
+    since: since ?? '',
+    until: until ?? '',
+    bound,
+    least_s: bound === 'at-most' ? 0 : 300,
+    most_s: bound === 'at-least' ? null : 300,
+    deciding_s: 60,
+    approval_s: 40,
+    muster_s: 200,
+  };
   const told = { rto_s: 300, rpo_s: 8, rpoHow: 'bounded', drift: [], fence: '', notes: [], toDo: [], outage };
   s.op('operation-ended', { outcome: 'succeeded', why: 'it runs', report: { ...told, noStandbySince: null } });
 };
@@ -156,10 +165,10 @@ caught('outage-is-true', [
   [
     'a lower bound above the truth',
     reported('at-least', false),
-    /"at-least 300 s", and users could not write for 0 to 0/,
+    /300 to any number of s, and users could not write for 0 s/,
   ],
-  ['an outage that was not', reported('seen', false), /"seen 300 s", and users could not write for 0 to 0/],
-  ['an upper bound below the truth', reported('at-most', true), /"at most 300 s", and users could not write for 6\d\d/],
+  ['an outage that was not', reported('seen', false), /300 to 300 s, and users could not write for 0 s/],
+  ['an upper bound below the truth', reported('at-most', true), / 0 to 300 s, and users could not write for 6\d\d/],
 ]);
 
 caught('abort-stays-possible', [

@@ -1,0 +1,38 @@
+import type { Operation } from '../operation.ts';
+import { getTotalOutage_s, type Outage, type Report } from '../report.ts';
+import { formatDuration, formatDurationRange } from './text.ts';
+
+// Every text takes a move's downtime and loss from here. A bound is rounded away from the truth, and named as a bound.
+
+export const formatUpperBound = (most_s: number): string => `at most ${formatDuration(Math.ceil(most_s))}`;
+
+/** Ledgers before version 5 have one end of the range, or only an estimate. */
+export function getDowntimeRange(outage: Outage): Required<Pick<Outage, 'least_s' | 'most_s'>> {
+  const total_s = getTotalOutage_s(outage);
+  const { least_s = outage.bound === 'at-most' ? 0 : total_s, most_s = outage.bound === 'at-least' ? null : total_s } =
+    outage;
+  return { least_s, most_s };
+}
+
+/** Returns `about 8 min 26 s`, `at most 1 min 22 s`, `at least 5 min 58 s` or `23 to 116 min`. */
+export function formatDowntime(outage: Outage): string {
+  const { least_s, most_s } = getDowntimeRange(outage);
+  if (most_s === null) return `at least ${formatDuration(Math.floor(least_s))}`;
+  if (outage.bound === 'at-most' || least_s === 0) return formatUpperBound(most_s);
+  if (outage.bound === 'seen' && most_s <= 2 * least_s) return `about ${formatDuration(getTotalOutage_s(outage))}`;
+  return outage.bound === 'seen' || least_s < 60
+    ? formatDurationRange([least_s, most_s])
+    : `${Math.floor(least_s / 60)} to ${Math.ceil(most_s / 60)} min`;
+}
+
+/** Returns the lag that shows what a forced move probably lost, or undefined if none does. */
+export function findProbableLoss({
+  ended,
+  plan,
+  facts,
+}: Pick<Operation, 'ended' | 'plan'> & Partial<Pick<Operation, 'facts'>>): NonNullable<Report['lag']> | undefined {
+  // A read replica's lag grows while its source is idle, and is 0 while nothing arrives.
+  const isReplicaLag = facts?.lag.known === true && facts.lag.value.newest_ms !== undefined;
+  const { lag, rpoParts } = ended?.report ?? {};
+  return plan.forced && !isReplicaLag && rpoParts === undefined ? (lag ?? undefined) : undefined;
+}
