@@ -11,6 +11,7 @@ import { findIntentHolder } from '../engine/intent.ts';
 import type { Operation } from '../engine/operation.ts';
 import { type DesiredSetting, fillMissingValues, getPreviousCapacity } from '../engine/undo.ts';
 import { isWorkerService } from '../plan/capacity-calls.ts';
+import { getMilestones, hasPassed } from '../steps/diagnosis/milestones.ts';
 
 /** The old side still has its capacity, so that a move back needs no scale-out. */
 export interface Bake {
@@ -27,7 +28,7 @@ export function findBake(newestFirst: readonly Operation[], app: ApplicationConf
   const operation = findIntentHolder(newestFirst);
   if (operation?.ended === undefined || operation.plan.forced) return undefined;
   // A skipped verification proves nothing, and the old side may be the one that still serves.
-  if (operation.ended.outcome !== 'succeeded' || operation.steps.get('verify')?.outcome !== 'done') return undefined;
+  if (operation.ended.outcome !== 'succeeded' || !hasPassed(getMilestones(operation).verified_ms)) return undefined;
   // A stale side stays fenced. It gets its idle capacity when it has a database that follows.
   if (getMoveRules(operation.plan).oldDatabaseAfterMove === 'stale') {
     const fenceLift = operation.home.fenceLifted;

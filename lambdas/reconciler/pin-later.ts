@@ -1,10 +1,7 @@
 import { findIntentHolder, getIntent } from '../../core/engine/intent.ts';
 import { listPossibleUserRegions } from '../../core/plan/placement.ts';
-import {
-  HEALTH_CHECK_PINNED_NOTE,
-  lacksConfirmedPin,
-  wasTrafficSwitched,
-} from '../../core/steps/switch-traffic/moved.ts';
+import { getMilestones, hasPassed } from '../../core/steps/diagnosis/milestones.ts';
+import { HEALTH_CHECK_PINNED_NOTE, lacksConfirmedPin } from '../../core/steps/switch-traffic/moved.ts';
 import { tryCall } from '../base/errors.ts';
 import type { ApplicationHistory, ReconcilerDependencies } from '../engine/recent-operations.ts';
 import type { Guard } from '../steps/guard.ts';
@@ -22,7 +19,10 @@ export async function retryPin(history: ApplicationHistory, deps: ReconcilerDepe
   if (operation === undefined || pin === null || !lacksConfirmedPin(operation)) return;
   const region = getIntent(operation).users;
   // The step did not see users arrive. In that case the pin itself would move them.
-  if (!wasTrafficSwitched(operation) && listPossibleUserRegions(await guard.observePlacement()).join() !== region)
+  if (
+    !hasPassed(getMilestones(operation).usersRouted_ms) &&
+    listPossibleUserRegions(await guard.observePlacement()).join() !== region
+  )
     return;
   const isSetResult = await tryCall(pin.isSet());
   if (!isSetResult.ok) return;

@@ -3,6 +3,7 @@ import { formatCount } from '../../core/base/units.ts';
 import type { EventData } from '../../core/engine/ledger.ts';
 import type { Operation } from '../../core/engine/operation.ts';
 import { getStepData } from '../../core/engine/step-data.ts';
+import { getMilestones, hasPassed } from '../../core/steps/diagnosis/milestones.ts';
 import { promoteDatabase } from '../../core/steps/promote-database/definition.ts';
 import { isForcedMove } from '../../core/steps/promote-database/forced.ts';
 import { findLastTimeKnownAsWriter } from '../../core/steps/rescue-snapshot/last-writer.ts';
@@ -79,14 +80,9 @@ const isPollDue = (now_ms: number): boolean => Math.floor(now_ms / 60_000) % POL
 
 /** Returns the newest operation whose old writer may have unreplicated writes, until their copy is deleted or cannot come. Pure. */
 function findOperationToCheckForRescue(operations: readonly Operation[]): Operation | undefined {
-  const operation = operations.find((candidate) => {
-    const promoteOutcome = candidate.steps.get('promote-database')?.outcome;
-    return (
-      candidate.ended !== undefined &&
-      isForcedMove(candidate) &&
-      (promoteOutcome === 'done' || promoteOutcome === 'adopted')
-    );
-  });
+  const operation = operations.find(
+    (move) => move.ended !== undefined && isForcedMove(move) && hasPassed(getMilestones(move).writerMoved_ms),
+  );
   // Aurora takes this snapshot only in a managed failover. A detached cluster keeps its volume.
   const method = operation === undefined ? undefined : getStepData(operation, promoteDatabase)?.by;
   if (method === 'detach' || method === 'switchover') return undefined;

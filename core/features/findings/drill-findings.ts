@@ -31,8 +31,8 @@ const describeFailedChecks = (operation: Operation): readonly string[] =>
   listDrillChecks(operation).flatMap(({ result, name, says }) => (result === 'fail' ? [`${name}: ${says}`] : []));
 
 const describeMissedTargets = (operation: Operation, app: ApplicationConfig | undefined): readonly string[] =>
-  evaluateCriteria(operation, app).flatMap(({ verdict, name, measured, target }) =>
-    verdict === 'missed' ? [`${name} missed: ${measured}, wanted ${target}`] : [],
+  evaluateCriteria(operation, app).flatMap(({ verdict, conclusion = verdict, name, measured, target }) =>
+    verdict === 'missed' ? [`${name} ${conclusion}: ${measured}, wanted ${target}`] : [],
   );
 
 const describeSkippedOrFailedSteps = (operation: Operation): readonly string[] =>

@@ -3,6 +3,7 @@ import { quoteText } from '../../engine/format/block-kit.ts';
 import { formatUtcTime } from '../../engine/format/text.ts';
 import type { Operation } from '../../engine/operation.ts';
 import { isWriterBackInOldRegion } from '../../engine/writer-back.ts';
+import { getMilestones, hasPassed } from '../../steps/diagnosis/milestones.ts';
 import { getEarlyTrafficState } from '../../steps/early-traffic/early.ts';
 
 // Where the steps of an operation last found the writer and the users.
@@ -31,7 +32,7 @@ export function formatWriterLocation(operation: Operation): string {
 export function formatTrafficLocation(operation: Operation): string {
   const { plan } = operation;
   const step = operation.steps.get('switch-traffic');
-  if (step?.outcome === 'done' || step?.outcome === 'adopted') return plan.to;
+  if (hasPassed(getMilestones(operation).usersRouted_ms)) return plan.to;
   if (step?.outcome === 'unconfirmed') return `${plan.to}, but not confirmed: ${quoteText(step.detail, 120)}`;
   if ((step?.acts.length ?? 0) > 0) return '*unknown*: the change was requested, its effect was not seen';
   switch (getEarlyTrafficState(operation)) {

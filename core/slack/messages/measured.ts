@@ -2,8 +2,9 @@ import { getMoveRules } from '../../data/kinds.ts';
 import { quoteText } from '../../engine/format/block-kit.ts';
 import { findProbableLoss, formatDowntime, formatUpperBound } from '../../engine/format/figures.ts';
 import { formatStoreLosses } from '../../engine/format/stores.ts';
-import { capitalize, formatDuration, formatDurationRange, formatUtc, getElapsed_s } from '../../engine/format/text.ts';
-import type { Operation } from '../../engine/operation.ts';
+import { capitalize, formatDuration, formatDurationRange, formatUtc } from '../../engine/format/text.ts';
+import { findApprovedRound, type Operation } from '../../engine/operation.ts';
+import { getMilestones, hasPassed } from '../../steps/diagnosis/milestones.ts';
 
 /**
  * Returns what an operation cost, in the same words for the channel, notifications, the report and the terminal. The
@@ -120,9 +121,10 @@ export const formatMinutesSeconds = (span_s: number): string =>
   `${Math.floor(span_s / 60)}:${String(span_s % 60).padStart(2, '0')}`;
 
 /** Hours of copying and of waiting for people before it are no part of the move. */
-export function getMoveDuration_s({ rounds, steps }: Pick<Operation, 'rounds' | 'steps'>): number | null {
-  const approvedAt = rounds.findLast(({ decision }) => decision?.outcome === 'approved')?.decision?.at;
-  const verifyStep = steps.get('verify');
-  if (approvedAt === undefined || verifyStep?.outcome !== 'done' || verifyStep.endedAt === undefined) return null;
-  return getElapsed_s(approvedAt, verifyStep.endedAt);
+export function getMoveDuration_s(move: Operation): number | null {
+  const approvedAt = findApprovedRound(move)?.decision?.at;
+  const { verified_ms } = getMilestones(move);
+  return approvedAt !== undefined && hasPassed(verified_ms)
+    ? Math.max(0, verified_ms - Date.parse(approvedAt)) / 1000
+    : null;
 }

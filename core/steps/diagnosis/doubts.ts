@@ -1,10 +1,12 @@
 import { getMoveRules, needsWritesStopped } from '../../data/kinds.ts';
 import { hasReachedGoal } from '../../engine/goal-state.ts';
 import type { Operation } from '../../engine/operation.ts';
+import { getStepData } from '../../engine/step-data.ts';
 import { getApprovedApp } from '../../engine/terms.ts';
 import { listUserObservations } from '../../engine/users.ts';
 import type { UsersObserved } from '../../plan/users.ts';
 import { getLatestFenceVerdict } from '../fence/verdict.ts';
+import { switchTraffic } from '../switch-traffic/definition.ts';
 import { isStandbyDetachedBy } from '../verify/detached-database.ts';
 import { getMilestones, hasPassed, type Milestones } from './milestones.ts';
 
@@ -43,7 +45,11 @@ const DOUBTS = {
     at_ms < verified_ms,
   /** Tasks that were given their cluster's own address after a detach do not follow the writer home. */
   'tasks-pinned': ({ regions, writer }, move) =>
-    writer === move.plan.to && regions.includes(move.plan.from) && hasReachedGoal(move, 'recreate-home'),
+    writer === move.plan.to &&
+    regions.includes(move.plan.from) &&
+    hasReachedGoal(move, 'recreate-home') &&
+    // Users stay in both regions then, so the doubt would never end.
+    getStepData(move, switchTraffic)?.isShared !== true,
   /** A home whose APIs are silent cannot be fenced, and writes to the database that was left behind. */
   'stale-writer-unfenced': ({ canWrite, routedTo }, move) =>
     canWrite === 'none' &&

@@ -98,7 +98,7 @@ function formatMoveAwayLoss(moveAway: Operation): string {
   const isMeasured = getMoveRules(plan).losslessReason !== null || report?.data !== undefined;
   if (wasPlannedAndLossless && isMeasured) return 'nothing, it was planned';
   if (report === undefined || report.rpo_s === null) return report?.rpoHow ?? 'not measured';
-  return `at most the last ${formatDuration(report.rpo_s)} of writes`;
+  return `at most the last ${formatDuration(Math.ceil(report.rpo_s))} of writes`;
 }
 
 /** An earlier failback may have taken the snapshot and deleted the old database. Undefined if there is no such snapshot. */

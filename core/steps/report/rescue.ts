@@ -3,16 +3,17 @@ import { mayHaveMovedApplication } from '../../engine/intent.ts';
 import type { Operation } from '../../engine/operation.ts';
 import type { RescueSnapshot } from '../../engine/report.ts';
 import { getStepData } from '../../engine/step-data.ts';
+import { getMilestones, hasPassed } from '../diagnosis/milestones.ts';
 import { promoteDatabase } from '../promote-database/definition.ts';
 import { isForcedMove } from '../promote-database/forced.ts';
 
 /** Returns the writes that a forced failover left behind. `failbackCopyId` is one that a failback has made. */
 export function findRescueSnapshot(operation: Operation, failbackCopyId: string | null): RescueSnapshot | undefined {
-  const { id, home, plan, steps } = operation;
+  const { id, home, plan } = operation;
   const method = getStepData(operation, promoteDatabase)?.by;
-  const outcome = steps.get('promote-database')?.outcome;
   // Aurora takes this snapshot only in a managed failover.
-  const hasFailedOver = (outcome === 'done' || outcome === 'adopted') && method !== 'detach' && method !== 'switchover';
+  const hasFailedOver =
+    hasPassed(getMilestones(operation).writerMoved_ms) && method !== 'detach' && method !== 'switchover';
   const state = home.rescue?.state;
   if (!getMoveRules(plan).maySnapshotLostWrites) return undefined;
   if (!isForcedMove(operation) || !mayHaveMovedApplication(operation) || !hasFailedOver || state === 'deleted')

@@ -2,12 +2,14 @@ import { getMoveRules } from '../../data/kinds.ts';
 import type { Operation } from '../../engine/operation.ts';
 import { getCurrentUserObservation } from '../../engine/users.ts';
 import { isWriterBackInOldRegion } from '../../engine/writer-back.ts';
+import { getMilestones, hasPassed } from '../diagnosis/milestones.ts';
 import { getEarlyTrafficState } from '../early-traffic/early.ts';
 
 /** Returns whether people skipped the move of the users, and nothing shows that all of them have moved anyway. */
 export function areUsersLeftBehind(operation: Operation): boolean {
   const { abort, plan, steps } = operation;
-  if (steps.get('switch-traffic')?.outcome !== 'skipped' || steps.get('verify')?.outcome === 'done') return false;
+  if (steps.get('switch-traffic')?.outcome !== 'skipped' || hasPassed(getMilestones(operation).verified_ms))
+    return false;
   if (abort !== undefined || isWriterBackInOldRegion(operation)) return false;
   const { routedTo = [] } = getCurrentUserObservation(operation) ?? {};
   return routedTo.length === 0 ? getEarlyTrafficState(operation) !== 'away' : routedTo.join() !== plan.to;

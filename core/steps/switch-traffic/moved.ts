@@ -5,6 +5,7 @@ import type { Operation } from '../../engine/operation.ts';
 import { getStepData } from '../../engine/step-data.ts';
 import { isMove } from '../../plan/plan.ts';
 import type { Topology } from '../../plan/topology.ts';
+import { getMilestones, hasPassed } from '../diagnosis/milestones.ts';
 import { switchTraffic } from './definition.ts';
 
 /** The reconciler has seen that no record set leads home any more. */
@@ -49,14 +50,9 @@ export function lacksConfirmedPin(operation: Operation): boolean {
   if (plan.traffic.flag === 'lifted') return false;
   const step = steps.get('switch-traffic');
   if (ended === undefined || step === undefined || canHomeServeAgain(operation)) return false;
-  if (!wasTrafficSwitched(operation) && step.acts.length === 0) return false;
+  if (!hasPassed(getMilestones(operation).usersRouted_ms) && step.acts.length === 0) return false;
   return (
     getStepData(operation, switchTraffic)?.pinned !== true &&
     !notes.some(({ note }) => isSameIgnoringWording(note, HEALTH_CHECK_PINNED_NOTE))
   );
-}
-
-export function wasTrafficSwitched({ steps }: Operation): boolean {
-  const outcome = steps.get('switch-traffic')?.outcome;
-  return outcome === 'done' || outcome === 'adopted';
 }

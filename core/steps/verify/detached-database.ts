@@ -2,8 +2,8 @@ import { getMoveRules } from '../../data/kinds.ts';
 import { findIntentHolder } from '../../engine/intent.ts';
 import type { Operation } from '../../engine/operation.ts';
 import { getStepData } from '../../engine/step-data.ts';
+import { getMilestones, hasPassed } from '../diagnosis/milestones.ts';
 import { promoteDatabase } from '../promote-database/definition.ts';
-import { verify } from './definition.ts';
 
 /**
  * Returns whether this operation has detached the standby's cluster, or has found it detached. The plan counts only
@@ -26,6 +26,6 @@ export function isDatabaseEndpointVerified(newestFirst: readonly Operation[]): b
   return (
     intentHolder !== undefined &&
     isStandbyDetachedBy(intentHolder) &&
-    getStepData(intentHolder, verify)?.writtenAt != null
+    hasPassed(getMilestones(intentHolder).writeVerified_ms)
   );
 }

@@ -1,12 +1,11 @@
 import { hasDecidedPlacement } from '../../../core/engine/intent.ts';
 import { toEvents } from '../../../core/engine/ledger.ts';
 import type { Operation } from '../../../core/engine/operation.ts';
-import { getStepData } from '../../../core/engine/step-data.ts';
 import { computeApplicationCost, formatCostReport } from '../../../core/features/cost/cost-message.ts';
 import { isMoveFromHome } from '../../../core/plan/plan.ts';
+import { getMilestones, hasPassed } from '../../../core/steps/diagnosis/milestones.ts';
 import { findDetectedOutage, WATCH_HISTORY_EVENT_COUNT } from '../../../core/steps/report/detected-outage.ts';
 import { findOutageStart } from '../../../core/steps/report/outage.ts';
-import { verify } from '../../../core/steps/verify/definition.ts';
 import { loadRecentOperations } from '../../engine/recent-operations.ts';
 import type { Query, QueryContext } from '../../slack/commands/query.ts';
 
@@ -51,7 +50,7 @@ function findCurrentOutageStart(
   watchOutageStart: string | undefined,
 ): string | undefined {
   if (newest === undefined) return watchOutageStart;
-  const isServedAgain = newest.ended === undefined && getStepData(newest, verify)?.writtenAt != null;
+  const isServedAgain = newest.ended === undefined && hasPassed(getMilestones(newest).writeVerified_ms);
   if (isServedAgain) return undefined;
   // An outage that the watch saw before the application was moved ended with the move.
   const lastMoveAt = [newest, ...older].find(hasDecidedPlacement)?.ended?.at ?? '';

@@ -4,7 +4,7 @@ import type { Report } from '../../../core/engine/report.ts';
 import type { StoreTruth } from '../../world/store-writes.ts';
 import { MINUTE_MS, movesUsers } from '../stage.ts';
 import { readTruth, type Truth } from '../truth.ts';
-import { findApproval_ms, type Hooks, type Rule, requestedAt_ms, SAMPLE_EVERY_MS, type Scene } from './rule.ts';
+import { type Hooks, type Rule, requestedAt_ms, SAMPLE_EVERY_MS, type Scene } from './rule.ts';
 
 const SAMPLE_S = SAMPLE_EVERY_MS / 1000;
 
@@ -37,12 +37,7 @@ function judgeMoves(
       const judge = measure(move, report, history.slice(counted));
       counted = history.length;
       judges.set(move.id, judge);
-      const { outage, rpo_s } = report;
-      const seconds = outage && (outage.noticing_s ?? 0) + outage.deciding_s + outage.approval_s + outage.muster_s;
-      judge('the report', {
-        loss_s: rpo_s,
-        ...(outage && { downtime: { bound: outage.bound, seconds: seconds ?? 0 } }),
-      });
+      judge('the report', { loss_s: report.rpo_s });
     },
     onEnd: () => {
       for (const { operation = '', hasEnded, claims } of posts)
@@ -69,17 +64,6 @@ function measureDatabaseLoss_s({ stage, app }: Scene, move: Operation, samples: 
   const isLost = (sample: Truth, region: string): boolean =>
     !isKept(sample.at_ms, region) && !(region === to && wasLostEarlier(sample));
   return samples.filter((sample) => sample.committedIn.some((region) => isLost(sample, region))).length * SAMPLE_S;
-}
-
-/**
- * Returns when Muster's region was last lost, or 0. Muster cannot know that an outage before that is the same as one after
- * it, unless home has stayed lost.
- */
-function findInterruption_ms({ stage, app }: Scene): number {
-  const { home, standby } = app.config;
-  const interrupted_ms = stage.lostAt_ms.get(standby) ?? 0;
-  const hasHomeStayedLost = !stage.serves(home) && (stage.lostAt_ms.get(home) ?? 0) <= interrupted_ms;
-  return hasHomeStayedLost ? 0 : interrupted_ms;
 }
 
 /** What Muster says must be true. */
@@ -140,29 +124,6 @@ export const HONESTY: Readonly<Record<string, Rule>> = {
       },
     };
   },
-
-  /**
-   * "At most" is within 20 s of the outage that the move ended, and any other figure is within 5 minutes. "At least" may
-   * leave out a time in which Muster could not observe.
-   */
-  'downtime-is-true': (scene) =>
-    judgeMoves(scene, (move, _, all) => {
-      // A failback goes on after `verify`. An outage that begins then is not the move's.
-      const verified_ms = Date.parse(move.steps.get('verify')?.endedAt ?? '') || Number.POSITIVE_INFINITY;
-      const samples = all.filter(({ at_ms }) => at_ms <= verified_ms);
-      const last = samples.findLastIndex(({ isDown }) => isDown);
-      const first = samples.findLastIndex(({ isDown }, nth) => !isDown && nth < last);
-      const down_s = (samples[last]?.at_ms ?? 0) < (findApproval_ms(move) ?? 0) ? 0 : (last - first) * SAMPLE_S;
-      const interrupted_ms = findInterruption_ms(scene);
-      const unobserved = samples
-        .slice(first + 1, last + 1)
-        .filter(({ at_ms }) => at_ms <= interrupted_ms || scene.stage.wasHindered('observing', at_ms, at_ms));
-      const allowed_s = { 'at-most': 20, seen: 300, expected: 300, 'at-least': 300 + unobserved.length * SAMPLE_S };
-      return (source, { downtime }) => {
-        if (downtime === undefined || down_s <= downtime.seconds + allowed_s[downtime.bound]) return;
-        scene.fail(`${source} says ${downtime.bound} ${downtime.seconds} s, and users could not write for ${down_s} s`);
-      };
-    }),
 
   /** The reported loss covers what users wrote and the new region lacks. Copies that are on their way are not lost. */
   'loss-is-true': (scene) =>

@@ -37,6 +37,8 @@ export function ownScenarios(config: Config, application: string): readonly Scen
     {
       ...lost,
       name: 'home-region-lost',
+      // The watch of an armed application would ask before these people do.
+      ...(app.armed === undefined && { isWatched: true }),
       says: `all of ${home} stops answering, and ${application} moves to ${standby}`,
     },
     {
