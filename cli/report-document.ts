@@ -1,7 +1,7 @@
 import { RemoteCommandError } from '../client/connection.ts';
+import type { OperationReport } from '../core/features/report/content.ts';
 import { renderReportHtml } from '../core/features/report/html.ts';
 import { renderReportMarkdown } from '../core/features/report/markdown.ts';
-import type { OperationReport } from '../core/features/report/report.ts';
 import { requireWritableOutput } from './files.ts';
 import { UsageError } from './usage.ts';
 

@@ -152,7 +152,8 @@ export const DRILL_SCENARIOS: readonly Scenario[] = DRILLS;
 /** Every promote scenario, in the order of the list that `muster rehearse --list` prints. */
 export const PROMOTE_SCENARIOS: readonly Scenario[] = [
   planned,
-  homeRegionLost,
+  // The default runs with the watch, as a deployment does.
+  { ...homeRegionLost, isWatched: true },
   noticedByTheWatch,
   declined,
   fiftyClicks,

@@ -8,15 +8,14 @@ import { formatDuration, formatSlackDateTime } from './text.ts';
 
 /**
  * Returns what may be lost, in words. An unknown loss is never shown as zero. `plannedAt` is when the facts were
- * observed. `shouldRoundUp` rounds up, as messages do. Stored reports keep their exact words, because their hash covers
- * them.
+ * observed.
  */
-export function formatLoss(plan: Plan, facts: PlanFacts, plannedAt: string, shouldRoundUp = false): string {
+export function formatLoss(plan: Plan, facts: PlanFacts, plannedAt: string): string {
   const storesText = formatStoreLosses(facts.data, true);
   const deliveryNote =
     plan.forced && storesText !== '' ? `. ${formatLateDeliveryNotice(plan.from, facts.data)}`.replace(/\.$/, '') : '';
   if (plan.database.method !== 'none') {
-    const databaseText = formatDatabaseLoss(plan, facts, plannedAt, shouldRoundUp);
+    const databaseText = formatDatabaseLoss(plan, facts, plannedAt);
     return storesText === '' ? databaseText : `${databaseText}. Beside the database: ${storesText}${deliveryNote}`;
   }
   if (facts.data === undefined) return `*not measured*: ${NO_STORE_REASON}`;
@@ -24,7 +23,7 @@ export function formatLoss(plan: Plan, facts: PlanFacts, plannedAt: string, shou
   return facts.data.length === 0 ? 'none: the application stores no data' : `none: ${plan.to} has all data`;
 }
 
-function formatDatabaseLoss(plan: Plan, facts: PlanFacts, plannedAt: string, shouldRoundUp: boolean): string {
+function formatDatabaseLoss(plan: Plan, facts: PlanFacts, plannedAt: string): string {
   const { method } = plan.database;
   if (method === 'switchover') return `none: ${getMoveRules(plan).losslessReason} until ${plan.to} has everything`;
   const { expectedLoss_s, lag } = facts;
@@ -39,7 +38,7 @@ function formatDatabaseLoss(plan: Plan, facts: PlanFacts, plannedAt: string, sho
     facts.lossIfStillDown_s === undefined
       ? ''
       : `, and ${formatDuration(Math.ceil(facts.lossIfStillDown_s))} if ${plan.from} stays down`;
-  return `${shouldRoundUp ? `at most *${formatDuration(Math.ceil(expectedLoss_s.value))}*` : `up to *${formatDuration(expectedLoss_s.value)}*`} of writes (${basisText})${stillDownText}`;
+  return `at most *${formatDuration(Math.ceil(expectedLoss_s.value))}* of writes (${basisText})${stillDownText}`;
 }
 
 /** Returns the same for a notification or a dialog's plain text. */

@@ -1,7 +1,7 @@
+import type { OperationReport } from './content.ts';
 import { renderGantt } from './gantt.ts';
 import { EMPTY_MARKUP, html, type Markup } from './markup.ts';
 import { qualifyReleasedFigures } from './released/qualify.ts';
-import type { OperationReport } from './report.ts';
 import { buildReportSections, MODE_LABELS, type ReportSection, wasNeeded } from './sections.ts';
 import { REPORT_CSS } from './style.ts';
 import { renderTrendCharts } from './trend.ts';

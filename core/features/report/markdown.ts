@@ -1,4 +1,4 @@
-import type { OperationReport } from './report.ts';
+import type { OperationReport } from './content.ts';
 import { buildReportSections, type ReportSection } from './sections.ts';
 
 /** For a wiki or a ticket: GitHub's Markdown. */

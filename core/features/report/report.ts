@@ -2,7 +2,6 @@ import { type Digest, toCanonicalJson } from '../../base/canonical.ts';
 import type { Config } from '../../base/config/schema.ts';
 import { KIND_TRAITS } from '../../base/kinds.ts';
 import { formatNamesById } from '../../base/people.ts';
-import type { StoreLoss } from '../../data/store.ts';
 import { formatLoss } from '../../engine/format/loss.ts';
 import { formatResourceInRegion, formatResourceValue } from '../../engine/format/resources.ts';
 import {
@@ -12,101 +11,25 @@ import {
   getOperationKindTitle,
   getStepTitle,
 } from '../../engine/format/text.ts';
-import type { OperationOutcome } from '../../engine/ledger.ts';
 import type { Operation } from '../../engine/operation.ts';
 import type { DriftState } from '../../engine/report.ts';
 import type { OperationHistory } from '../../engine/stored.ts';
 import { getApprovedApp } from '../../engine/terms.ts';
 import { listDrillChecks, listDrillLeftovers } from '../../operations/drill-checks.ts';
-import { getRunMode, hasDrillBecomeReal, type RunMode } from '../../plan/live-drill.ts';
+import { getRunMode, hasDrillBecomeReal } from '../../plan/live-drill.ts';
 import { formatServiceGrowth } from '../../plan/load.ts';
 import { formatTrafficNames, isMoveFromHome } from '../../plan/plan.ts';
 import { formatFenceVerdict, formatStandbyState } from '../../slack/messages/root-ended.ts';
 import { formatLocations, getPlannedAt } from '../../slack/messages/state.ts';
 import { getAwayFromHomeSince } from '../../steps/report/failback-summary.ts';
 import { getTrafficMove } from '../../traffic/kinds.ts';
-import type { Finding } from '../findings/fold.ts';
 import { formatLockOverrideLines } from '../locks/locks-message.ts';
-import { evaluateCriteria, type PastRunMetrics, type ReportCriterion } from './criteria.ts';
-import {
-  listParticipants,
-  listReportedVotes,
-  listRoundDecisions,
-  type Participant,
-  type ReportedVote,
-  type RoundDecision,
-} from './people.ts';
+import type { OperationReport, ReportContext } from './content.ts';
+import { evaluateCriteria } from './criteria.ts';
+import { listParticipants, listReportedVotes, listRoundDecisions } from './people.ts';
 import { buildReleasedReport } from './released/report.ts';
 import { stripMrkdwn } from './strip-mrkdwn.ts';
-import { buildTimeline, type TimelineSpan } from './timeline.ts';
-
-/** The data that a report needs in addition to its own operation. */
-export interface ReportContext {
-  readonly findings: readonly Finding[];
-  /** Earlier runs of the application, oldest first. */
-  readonly pastRuns: readonly PastRunMetrics[];
-}
-
-/**
- * Everything that an auditor needs to know of an operation, from the ledger alone, in plain words and with times in
- * UTC. A null value was not measured, not recorded or not done, and the report says so. The same ledger gives the same
- * report, and the same hash.
- */
-export interface OperationReport {
-  readonly version: 1;
-  readonly id: string;
-  readonly nature: RunMode;
-  /** The kind of operation, the application and the regions. */
-  readonly title: string;
-  readonly application: string;
-  readonly scenario: { readonly reason: string; readonly home: string };
-  readonly criteria: readonly ReportCriterion[];
-  readonly scope: {
-    readonly from: string;
-    readonly to: string;
-    readonly database: string;
-    readonly services: readonly string[];
-    /** The counts that followed the load, in words. Left out if there are none. */
-    readonly counts?: readonly string[];
-    readonly traffic: string;
-  };
-  readonly plan: { readonly hash: string; readonly toolVersion: string; readonly expectedLoss: string };
-  readonly participants: readonly Participant[];
-  readonly decisions: readonly RoundDecision[];
-  readonly votes: readonly ReportedVote[];
-  readonly timeline: readonly TimelineSpan[];
-  /** Null if it has not ended. */
-  readonly result: {
-    readonly outcome: OperationOutcome;
-    readonly why: string;
-    readonly at: string;
-    readonly writer: string;
-    readonly traffic: string;
-    readonly fence: string;
-    readonly standby: string;
-  } | null;
-  /** The loss of each store beside the database. Left out if muster.yaml named none. */
-  readonly data?: readonly StoreLoss[];
-  readonly checks: readonly { readonly what: string; readonly outcome: string; readonly detail: string }[];
-  /** Null if it was not measured. */
-  readonly drift:
-    | readonly {
-        readonly resource: string;
-        readonly before: string;
-        readonly after: string;
-        readonly now: string;
-      }[]
-    | null;
-  /** How a promote could be faster. Left out if Muster knows no way. */
-  readonly hint?: string;
-  readonly deviations: readonly string[];
-  readonly failback: readonly string[];
-  readonly findings: readonly Finding[];
-  readonly past: readonly PastRunMetrics[];
-  readonly ledger: { readonly events: number; readonly votes: number; readonly head: string };
-  /** The hash of the data behind the report, and not of its wording. For older operations, see released/report.ts. */
-  readonly contentHash: string;
-}
+import { buildTimeline } from './timeline.ts';
 
 export function buildReport(
   operation: Operation,

@@ -1,9 +1,9 @@
 import { formatCount } from '../../base/units.ts';
 import { formatStoreLoss, formatStoreName } from '../../engine/format/stores.ts';
 import { formatDuration, formatUtc, getElapsed_s } from '../../engine/format/text.ts';
+import type { OperationReport } from './content.ts';
 import { formatRunFigure, type PastRunMetrics } from './criteria.ts';
 import { qualifyReleasedFigures } from './released/qualify.ts';
-import type { OperationReport } from './report.ts';
 import { formatSpanOutcome, type TimelineSpan } from './timeline.ts';
 
 /** The content of the report, in order and in plain words. Markdown, HTML and Slack differ only in its form. */

@@ -11,8 +11,8 @@ import {
 import type { Operation } from '../../engine/operation.ts';
 import { formatMeasuredDowntime, formatMeasuredLoss } from '../../slack/messages/measured.ts';
 import { getAwsWait_s } from '../../steps/report/aws-share.ts';
+import type { OperationReport } from './content.ts';
 import { qualifyReleasedFigures } from './released/qualify.ts';
-import type { OperationReport } from './report.ts';
 
 /**
  * Returns the answer to `/dr report`, in at most twelve lines. `threadUrl` is the address of the thread that has the

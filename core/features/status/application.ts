@@ -10,11 +10,13 @@ import { type FollowUp, listFollowUps, withoutStandbyCommands } from '../../oper
 import { planPromote } from '../../plan/assess-plan.ts';
 import { areUsersUnanswered } from '../../plan/fill-unknown.ts';
 import { toHomeFacts } from '../../plan/home.ts';
+import { isMove } from '../../plan/plan.ts';
 import { toPlacement } from '../../plan/to-placement.ts';
 import type { Topology } from '../../plan/topology.ts';
 import { isOutage, summarizeUsers } from '../../plan/users.ts';
 import { getMoveDuration_s } from '../../slack/messages/measured.ts';
 import { getPhase } from '../../slack/messages/state.ts';
+import { diagnoseUsers } from '../../steps/diagnosis/doubts.ts';
 import { getLatestFenceVerdict, lacksConfirmedFence } from '../../steps/fence/verdict.ts';
 import { getAwayFromHomeSince } from '../../steps/report/failback-summary.ts';
 import { findLastMove } from '../../steps/switch-traffic/moved.ts';
@@ -81,7 +83,10 @@ export function buildApplicationStatus(
     intendedRegion: findIntendedRegion(recentOperations),
     isEndpointVerified: isDatabaseEndpointVerified(recentOperations),
   };
-  const { canWrite, regions } = summarizeUsers(toPlacement(topology, app));
+  const { canWrite, regions } = diagnoseUsers(
+    summarizeUsers(toPlacement(topology, app)),
+    recentOperations.find(({ plan }) => isMove(plan)),
+  );
   const isHealthyAtHome = topology.home.verdict === 'healthy' && !regions.includes(app.standby);
   const runningOperation = recentOperations[0]?.ended === undefined ? recentOperations[0] : undefined;
   const partialStatus: Omit<ApplicationStatus, 'says' | 'state'> = {

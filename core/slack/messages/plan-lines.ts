@@ -54,7 +54,7 @@ function formatFactLines(operation: Operation): readonly string[] {
     `• *Database:* ${formatMethodClause(plan, '', '. ')}${quoteText(facts.why)}`,
     willWaitForStores(operation)
       ? `• *Data loss:* none. Muster waits until ${plan.to} has all data. Behind now: ${formatStoreLosses(facts.data, true)}.`
-      : `• *Data loss:* ${formatLoss(plan, facts, getPlannedAt(operation), true)}.${lossLimitNote}`,
+      : `• *Data loss:* ${formatLoss(plan, facts, getPlannedAt(operation))}.${lossLimitNote}`,
     ...formatTableLags(operation),
     `• *Downtime:* ${formatExpectedDowntime(facts)}, from the approval to the first served write.`,
     `• *Point of no return:* ${formatPlannedNoReturn(plan)}.`,

@@ -37,12 +37,12 @@ const DOUBTS = {
     users.routedTo.includes(plan.to) &&
     [writerMoved_ms, writeVerified_ms].some((from_ms) => isWithin(users.at_ms, from_ms, MOVE_SETTLES_WITHIN_MS)),
   /** After a detach, tasks keep the old endpoint until people replace it. */
-  'endpoint-unverified': ({ at_ms, regions, writer }, move, { verified_ms }) =>
+  'endpoint-unverified': ({ until_ms, regions, writer }, move, { verified_ms }) =>
     writer === move.plan.to &&
     regions.includes(writer) &&
     getMoveRules(move.plan).changesEndpoint &&
     isStandbyDetachedBy(move) &&
-    at_ms < verified_ms,
+    (!hasPassed(verified_ms) || until_ms < verified_ms),
   /** Tasks that were given their cluster's own address after a detach do not follow the writer home. */
   'tasks-pinned': ({ regions, writer }, move) =>
     writer === move.plan.to &&

@@ -87,7 +87,9 @@ function listStepEndReadings(move: Operation): readonly Reading[] {
   const { writerMoved_ms, usersRouted_ms } = getMilestones(move);
   return [writerMoved_ms, usersRouted_ms].flatMap((end_ms) => {
     const users = listUserObservations(move).findLast(({ at }) => Date.parse(at) <= end_ms);
-    const isWaiting = users?.routedTo.join() === move.plan.from && toReading(users, move).access === 'down';
-    return isWaiting ? [{ at_ms: end_ms - STEP_DELAY_MS, access: 'down' }] : [];
+    if (users === undefined || !users.routedTo.includes(move.plan.from)) return [];
+    const { canWrite, doubt } = diagnoseUsers(users, move, end_ms);
+    const isFailing = ACCESS[canWrite] === 'down' || (doubt === 'switchover-starting' && end_ms === writerMoved_ms);
+    return isFailing ? [{ at_ms: end_ms - STEP_DELAY_MS, access: 'down' }] : [];
   });
 }

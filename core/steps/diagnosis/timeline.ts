@@ -13,23 +13,36 @@ export function buildTimeline(move: Operation, evidence: OutsideEvidence): reado
   const requested_ms = Date.parse(move.request.requestedAt ?? move.request.draftedAt);
   const hiddenRecoveries = listHiddenRecoveries(move, evidence);
   const readings = dropEarlierReadings(listReadings(move, evidence.placements), move);
-  // Muster's own changes may stop users between two observations.
-  const hiddenOutages = changes_ms.map((from_ms) => ({ from_ms, to_ms: from_ms + OBSERVATION_GAP_MS }));
   return readings.flatMap((before, index): readonly Span[] => {
     const after = readings[index + 1] ?? before;
     const { at_ms, access, hasArrived = false } = before;
     const isUnchanged = access === after.access && (access === 'down' || hasArrived === (after.hasArrived ?? false));
     // From the request on, the reconciler would have recorded an earlier change.
     const lastSeen_ms = after.at_ms - OBSERVATION_GAP_MS > requested_ms ? after.at_ms - OBSERVATION_GAP_MS : at_ms;
-    const hiddenStarts_ms = (hasArrived ? [] : access === 'down' ? hiddenRecoveries : hiddenOutages)
-      .filter(({ to_ms }) => to_ms > at_ms)
-      .map(({ from_ms }) => from_ms);
-    const knownUntil_ms = Math.max(at_ms, Math.min(isUnchanged ? after.at_ms : lastSeen_ms, ...hiddenStarts_ms));
-    return [
-      { from_ms: at_ms, to_ms: knownUntil_ms, access },
-      { from_ms: knownUntil_ms, to_ms: after.at_ms, access: 'unknown' },
+    // Muster's own changes may stop users between two observations, and take a while to do so.
+    const hiddenOutages = changes_ms
+      .filter((change_ms) => change_ms > at_ms - OBSERVATION_GAP_MS)
+      .map((from_ms) => ({ from_ms, to_ms: Infinity }));
+    const unknownIntervals = [
+      ...(isUnchanged ? [] : [{ from_ms: lastSeen_ms, to_ms: after.at_ms }]),
+      ...(hasArrived ? [] : access === 'down' ? hiddenRecoveries : hiddenOutages),
     ];
+    // The reading itself stays in the timeline, even if all time after it is unknown.
+    const instant = { from_ms: at_ms, to_ms: at_ms, access };
+    return [instant, ...markUnknown({ ...instant, to_ms: after.at_ms }, unknownIntervals)];
   });
+}
+
+function markUnknown(span: Span, intervals: readonly Interval[]): readonly Span[] {
+  const cuts_ms = intervals
+    .flatMap(({ from_ms, to_ms }) => [from_ms, to_ms])
+    .filter((at_ms) => at_ms > span.from_ms && at_ms < span.to_ms)
+    .sort((a, b) => a - b);
+  return [span.from_ms, ...cuts_ms].map((start_ms, index) => ({
+    from_ms: start_ms,
+    to_ms: cuts_ms[index] ?? span.to_ms,
+    access: intervals.some(({ from_ms, to_ms }) => from_ms <= start_ms && start_ms < to_ms) ? 'unknown' : span.access,
+  }));
 }
 
 /** An outage that was over before the plan is not the move's, unless Route 53 ended it by moving the users. */

@@ -3,8 +3,9 @@ import { toEvents } from '../../../core/engine/ledger.ts';
 import type { Operation } from '../../../core/engine/operation.ts';
 import { getApprovedApp } from '../../../core/engine/terms.ts';
 import { foldFindings } from '../../../core/features/findings/fold.ts';
+import type { OperationReport } from '../../../core/features/report/content.ts';
 import { toPastRunMetrics } from '../../../core/features/report/criteria.ts';
-import { buildReport, type OperationReport } from '../../../core/features/report/report.ts';
+import { buildReport } from '../../../core/features/report/report.ts';
 import { hashText } from '../../base/digest.ts';
 import { type Ledger, loadOperationWithHistory, tryLoadOperations } from '../../engine/ledger.ts';
 

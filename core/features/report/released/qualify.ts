@@ -1,5 +1,5 @@
+import type { OperationReport } from '../content.ts';
 import { judgeLoss, type ReportCriterion } from '../criteria.ts';
-import type { OperationReport } from '../report.ts';
 
 /** The frozen content has bare figures. Returns it for rendering, with every bound named as one. Others stay as they are. */
 export function qualifyReleasedFigures(report: OperationReport): OperationReport {

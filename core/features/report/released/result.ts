@@ -5,7 +5,7 @@ import type { Operation } from '../../../engine/operation.ts';
 import { getCurrentUserObservation } from '../../../engine/users.ts';
 import { isWriterBackInOldRegion } from '../../../engine/writer-back.ts';
 import { getEarlyTrafficState } from '../../../steps/early-traffic/early.ts';
-import type { OperationReport } from '../report.ts';
+import type { OperationReport } from '../content.ts';
 import { stripMrkdwn } from '../strip-mrkdwn.ts';
 import { formatAct, formatFailedAdjustment } from './acts.ts';
 

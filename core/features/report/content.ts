@@ -1,0 +1,75 @@
+import type { StoreLoss } from '../../data/store.ts';
+import type { OperationOutcome } from '../../engine/ledger.ts';
+import type { RunMode } from '../../plan/live-drill.ts';
+import type { Finding } from '../findings/fold.ts';
+import type { PastRunMetrics, ReportCriterion } from './criteria.ts';
+import type { Participant, ReportedVote, RoundDecision } from './people.ts';
+import type { TimelineSpan } from './timeline.ts';
+
+/** The data that a report needs in addition to its own operation. */
+export interface ReportContext {
+  readonly findings: readonly Finding[];
+  /** Earlier runs of the application, oldest first. */
+  readonly pastRuns: readonly PastRunMetrics[];
+}
+
+/**
+ * Everything that an auditor needs to know of an operation, from the ledger alone, in plain words and with times in
+ * UTC. A null value was not measured, not recorded or not done, and the report says so. The same ledger gives the same
+ * report, and the same hash.
+ */
+export interface OperationReport {
+  readonly version: 1;
+  readonly id: string;
+  readonly nature: RunMode;
+  /** The kind of operation, the application and the regions. */
+  readonly title: string;
+  readonly application: string;
+  readonly scenario: { readonly reason: string; readonly home: string };
+  readonly criteria: readonly ReportCriterion[];
+  readonly scope: {
+    readonly from: string;
+    readonly to: string;
+    readonly database: string;
+    readonly services: readonly string[];
+    /** The counts that followed the load, in words. Left out if there are none. */
+    readonly counts?: readonly string[];
+    readonly traffic: string;
+  };
+  readonly plan: { readonly hash: string; readonly toolVersion: string; readonly expectedLoss: string };
+  readonly participants: readonly Participant[];
+  readonly decisions: readonly RoundDecision[];
+  readonly votes: readonly ReportedVote[];
+  readonly timeline: readonly TimelineSpan[];
+  /** Null if it has not ended. */
+  readonly result: {
+    readonly outcome: OperationOutcome;
+    readonly why: string;
+    readonly at: string;
+    readonly writer: string;
+    readonly traffic: string;
+    readonly fence: string;
+    readonly standby: string;
+  } | null;
+  /** The loss of each store beside the database. Left out if muster.yaml named none. */
+  readonly data?: readonly StoreLoss[];
+  readonly checks: readonly { readonly what: string; readonly outcome: string; readonly detail: string }[];
+  /** Null if it was not measured. */
+  readonly drift:
+    | readonly {
+        readonly resource: string;
+        readonly before: string;
+        readonly after: string;
+        readonly now: string;
+      }[]
+    | null;
+  /** How a promote could be faster. Left out if Muster knows no way. */
+  readonly hint?: string;
+  readonly deviations: readonly string[];
+  readonly failback: readonly string[];
+  readonly findings: readonly Finding[];
+  readonly past: readonly PastRunMetrics[];
+  readonly ledger: { readonly events: number; readonly votes: number; readonly head: string };
+  /** The hash of the data behind the report, and not of its wording. For older operations, see released/report.ts. */
+  readonly contentHash: string;
+}
