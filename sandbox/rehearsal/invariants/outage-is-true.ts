@@ -22,20 +22,19 @@ export const outageIsTrue: Rule = {
       if (said == null || application === undefined) return NOTHING;
       const { least_s = 0, most_s = null, since, until } = said;
       const last_ms = lastEnd_ms(world, application.name, stream) ?? began_ms;
-      const outages = listTrueOutages(
-        world,
-        application,
-        last_ms < Date.parse(since) ? last_ms : began_ms,
-        Date.parse(until),
-      );
+      const window = { after_ms: last_ms < Date.parse(since) ? last_ms : began_ms, until_ms: Date.parse(until) };
       // A move's downtime is the outage that it names, and every one since its approval.
       const approvedAt = book.events(stream, 'approval-decided').at(-1)?.event.at ?? since;
-      const truth_s = sumOverlapping_s(
-        outages.filter(({ to_ms }) => to_ms >= Math.min(Date.parse(approvedAt), Date.parse(since))),
-      );
-      return truth_s >= least_s - ROUNDED_S && truth_s <= (most_s ?? Infinity) + ROUNDED_S
-        ? NOTHING
-        : [`the report says ${least_s} to ${most_s ?? 'any number of'} s, and users could not write for ${truth_s} s`];
+      const countsFrom_ms = Math.min(Date.parse(approvedAt), Date.parse(since));
+      const measureTruth_s = (isHit: boolean): number =>
+        sumOverlapping_s(
+          listTrueOutages(world, application, window, isHit).filter(({ to_ms }) => to_ms >= countsFrom_ms),
+        );
+      // The two differ only if a share of the writes failed: one user is hit every time, and another never.
+      const [unlucky_s, lucky_s] = [measureTruth_s(true), measureTruth_s(false)];
+      const claim = `the report says ${least_s} to ${most_s ?? 'any number of'} s, and users could not write for`;
+      if (unlucky_s < least_s - ROUNDED_S) return [`${claim} ${unlucky_s} s`];
+      return lucky_s > (most_s ?? Infinity) + ROUNDED_S ? [`${claim} ${lucky_s} s`] : NOTHING;
     };
   },
 };
@@ -59,12 +58,17 @@ type Outages = ReturnType<typeof listOutages>;
 function listTrueOutages(
   world: World,
   { application, config: { traffic, verify } }: World['applications'][number],
-  after_ms: number,
-  until_ms: number,
+  { after_ms, until_ms }: { readonly after_ms: number; readonly until_ms: number },
+  isHit: boolean,
 ): Outages {
-  const user = { application, host: getHostToResolve({ traffic, verify }), resolve: world.route53.resolverAnswer };
+  const writeAt = (region: string, at_ms: number) => application.writeAt(region, at_ms, isHit);
+  const user = {
+    application: { ...application, writeAt },
+    host: getHostToResolve({ traffic, verify }),
+    resolve: world.route53.resolverAnswer,
+  };
   return verify.resolvers.flatMap((resolver) => {
-    const served = firstServedWrite(user, { resolver, after_ms, until_ms });
+    const served = firstServedWrite({ ...user, application }, { resolver, after_ms, until_ms });
     return served === undefined ? [] : listOutages(user, { resolver, after_ms: served.at_ms, until_ms });
   });
 }
