@@ -56,7 +56,7 @@ const HOLDS = {
   'target-lost': (move, { state }, now_ms) => {
     const { lostRegion, plan } = move;
     const { pause, resumedAt = '' } = state ?? {};
-    if (lostRegion?.region !== plan.to || plan.forced || pause !== undefined) return undefined;
+    if (lostRegion?.region !== plan.to || plan.forced || (pause && pause.cause !== 'stalled')) return undefined;
     if (resumedAt > lostRegion.since && secondsSince(resumedAt, now_ms) < RETRY_TRUSTED_S['target-lost'])
       return undefined;
     const why = `${plan.to} does not answer. ${formatLostTargetAdvice(move)}. Otherwise Muster continues when it answers`;

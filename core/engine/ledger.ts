@@ -151,6 +151,8 @@ export interface EventData {
     readonly says: string;
     /** Set in a wait without a limit, which people are told of. Left out before version 4. */
     readonly waitsFor?: 'route53-api';
+    /** People might end this wait (core/engine/stall.ts). */
+    readonly isStalled?: true;
   };
   /** `refused` is the act that this note is about. It had no effect and is tried again. */
   'step-noted': { readonly step: StepId; readonly note: Note; readonly refused?: Act };
@@ -185,6 +187,8 @@ export interface EventData {
     readonly isWriterBack?: true;
     /** `why` is a team's own question. Retry confirms it, and ends the step. */
     readonly isQuestion?: true;
+    /** The step goes on while people are asked, and its success ends the pause. */
+    readonly isStalled?: true;
     /** What to run before Retry, to copy from the thread. */
     readonly commands?: readonly string[];
     /** The region whose loss caused the pause. The pause ends when it answers again. */

@@ -39,6 +39,10 @@ export type Note =
   | { readonly kind: 'experiment-started'; readonly experiment: string; readonly commands: readonly string[] }
   | { readonly kind: 'isolation-failed'; readonly says: string }
   /** The bounds that Application Auto Scaling did not take during the move. */
+  | { readonly kind: 'stall-paged' }
+  /** After a skipped `scale-out`: AWS has taken the service's count, and then its tasks run. */
+  | { readonly kind: 'capacity-set'; readonly service: string }
+  | { readonly kind: 'capacity-reached'; readonly service: string; readonly running: number }
   | { readonly kind: 'scaling-bounds-set' }
   | ({ readonly kind: 'scaling-bounds-refused'; readonly service: string } & FailureCause)
   /** How Application Auto Scaling answered a step. `says` is its refusal, and is left out if it took the bounds. */

@@ -14,7 +14,7 @@ type PlanSide = 'from' | 'to';
 /** What a step may do in AWS, by name. infra/grants maps each one to its IAM statements. */
 export type Permission =
   | `${'read-capacity' | 'read-running' | 'set-capacity' | 'undo-capacity'}:${PlanSide}`
-  | `${'read-scaling' | 'read-schedules' | 'read-workers' | 'suspend-scaling'}:${PlanSide}`
+  | `${'read-scaling' | 'read-start-failures' | 'read-schedules' | 'read-workers' | 'suspend-scaling'}:${PlanSide}`
   | `${'read-block' | 'set-block' | 'lift-block'}:${PlanSide}`
   | `${'read-tables' | 'read-replication' | 'read-bucket-keys'}:${PlanSide}`
   | `${'read-database' | 'read-clusters' | 'stop-workers' | 'stop-writers' | 'start-workers' | 'replace-tasks' | 'keep-snapshots'}:${PlanSide}`

@@ -9,9 +9,10 @@ import { hasNoStandby } from '../steps/report/failback-summary.ts';
 import { findRescueSnapshot } from '../steps/report/rescue.ts';
 import { lacksConfirmedPin } from '../steps/switch-traffic/moved.ts';
 import { getTrafficMove } from '../traffic/kinds.ts';
+import { formatSkippedWork } from './skipped-work.ts';
 
 /** What a move may leave to do, most dangerous first. People type these words to dismiss one. */
-const FOLLOW_UP_KINDS = ['fence', 'code', 'snapshot', 'pin', 'standby'] as const;
+const FOLLOW_UP_KINDS = ['fence', 'skipped', 'code', 'snapshot', 'pin', 'standby'] as const;
 
 /** `operation` is the move that left it, and `region` the one that this move left. */
 export type FollowUp =
@@ -21,6 +22,8 @@ export type FollowUp =
       readonly commands?: readonly string[];
       /** With `fence`: when the region was seen stopped, if it has fallen silent since. UTC, ISO 8601. */
       readonly stoppedAt?: string;
+      /** With `skipped`: what is still open. */
+      readonly says?: string;
     })
   | (RescueSnapshot & { readonly kind: 'snapshot' });
 
@@ -51,11 +54,13 @@ export function listFollowUps(
       : [];
   const standbyCommands = intentHolder === undefined ? [] : getMoveRules(intentHolder.plan).standbyCommands;
   const stoppedAt = fenceHolder && findFencedTimeBeforeUnreachable(fenceHolder);
+  const says = (intentHolder && formatSkippedWork(intentHolder)) ?? '';
   const followUps: readonly FollowUp[] = [
     ...listFollowUpIfOpen('fence', fenceHolder, lacksConfirmedFence).map((entry) => ({
       ...entry,
       ...(stoppedAt !== undefined && { stoppedAt }),
     })),
+    ...listFollowUpIfOpen('skipped', intentHolder, () => says !== '').map((entry) => ({ ...entry, says })),
     ...listFollowUpIfOpen('code', intentHolder, isInfrastructureCodeOutdated),
     ...listSnapshotFollowUps(endedOperations),
     ...listFollowUpIfOpen(

@@ -120,7 +120,7 @@ export const MAIN_FUNCTIONS: readonly FunctionSpec[] = [
   {
     name: 'notify',
     bundle: 'notify',
-    timeout_s: 60,
+    timeout_s: 120,
     memory_mb: 512,
     maxRetries: 0,
     maxEventAge_s: 60,

@@ -1,7 +1,13 @@
 import type { ApplicationConfig } from '../base/config/schema.ts';
 import { KIND_TRAITS } from '../base/kinds.ts';
 import { isAdjustmentDue } from '../engine/adjustment-due.ts';
-import { findIntentHolder, isHomeNeededToServe, isSuccessfulMove, mayHaveMovedApplication } from '../engine/intent.ts';
+import {
+  findIntentHolder,
+  isBackHomeWithoutFailback,
+  isHomeNeededToServe,
+  isSuccessfulMove,
+  mayHaveMovedApplication,
+} from '../engine/intent.ts';
 import type { Operation } from '../engine/operation.ts';
 import { getStepData } from '../engine/step-data.ts';
 import { getApprovedAppOr } from '../engine/terms.ts';
@@ -87,10 +93,23 @@ const WORKER_RETRY_DELAY_MS = 3 * 60_000;
 export function isLateWorkerStartDue(intentHolder: Operation, now_ms: number): boolean {
   const { ended, home, steps } = intentHolder;
   const { outcome, endedAt = '' } = steps.get('switch-workers') ?? {};
-  if (outcome !== 'unconfirmed' || (ended === undefined && mayMoveBeAborted(intentHolder, now_ms))) return false;
+  if (
+    (outcome !== 'unconfirmed' && outcome !== 'skipped') ||
+    (ended === undefined && mayMoveBeAborted(intentHolder, now_ms))
+  )
+    return false;
   const dueAt_ms = ended === undefined ? Date.parse(endedAt) + WORKER_RETRY_DELAY_MS : Date.parse(ended.at);
   if (getStepData(intentHolder, switchWorkers)?.idle.length === 0 || home.fenceLifted?.restores === true) return false;
   return !wereLateWorkersStarted(intentHolder) && isAdjustmentDue(dueAt_ms, undefined, now_ms);
+}
+
+/** Returns whether Muster may now start the capacity that people have skipped. Pure. */
+export function canRaiseCapacityLater(intentHolder: Operation, now_ms: number): boolean {
+  const { ended } = intentHolder;
+  if (isBackHomeWithoutFailback(intentHolder)) return false;
+  return ended === undefined
+    ? !mayMoveBeAborted(intentHolder, now_ms)
+    : isAdjustmentDue(Date.parse(ended.at), undefined, now_ms);
 }
 
 /** Until users move, people can still take the writer back and abort. That rollback would not know of a late start. */

@@ -33,6 +33,7 @@ export const allowReadRemaining = allowComputeAccess('readCounts', 'readBounds',
 export const allowReadCapacity = withTargetHealth(allowComputeAccess('readCounts', 'readBounds'));
 export const allowReadTargetHealth = withTargetHealth(allowComputeAccess('readTargetGroups'));
 export const allowReadScalingActivities = allowComputeAccess('readActivities');
+export const allowReadStartFailures = allowComputeAccess('readStartFailures');
 export const allowReadScheduledScaling = allowComputeAccess('readScheduledActions');
 export const allowSetCapacity = allowComputeAccess('setCapacity');
 /** Sets capacity back without reading it first. */

@@ -13,6 +13,8 @@ export interface ComputeGrants {
   readonly readStopping: ComputeGrantBuilder | null;
   readonly readBounds: ComputeGrantBuilder | null;
   readonly readActivities: ComputeGrantBuilder | null;
+  /** Null if `readCounts` tells them. */
+  readonly readStartFailures: ComputeGrantBuilder | null;
   readonly readScheduledActions: ComputeGrantBuilder | null;
   /** Min, max and desired. */
   readonly setCapacity: ComputeGrantBuilder;

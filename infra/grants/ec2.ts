@@ -21,12 +21,19 @@ const allowOnGroups =
       wildcardReason: 'a group’s ARN holds an id that AWS makes up beside its name',
     });
 
+const allowReadActivities = allowOnAllIfAnyService(
+  'SeeGroupActivities',
+  'autoscaling:DescribeScalingActivities',
+  listGroupArns,
+);
+
 export const EC2_GRANTS: ComputeGrants = {
   readTargetGroups: null,
   readCounts: allowOnAllIfAnyService('SeeGroups', 'autoscaling:DescribeAutoScalingGroups', listGroupArns),
   readStopping: null,
   readBounds: null,
-  readActivities: allowOnAllIfAnyService('SeeGroupActivities', 'autoscaling:DescribeScalingActivities', listGroupArns),
+  readActivities: allowReadActivities,
+  readStartFailures: allowReadActivities,
   readScheduledActions: allowOnAllIfAnyService(
     'SeeGroupSchedules',
     'autoscaling:DescribeScheduledActions',

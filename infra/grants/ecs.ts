@@ -31,6 +31,7 @@ export const ECS_GRANTS: ComputeGrants = {
     'application-autoscaling:DescribeScalingActivities',
     listServiceArns,
   ),
+  readStartFailures: null,
   readScheduledActions: allowOnAllIfAnyService(
     'SeeSchedules',
     'application-autoscaling:DescribeScheduledActions',

@@ -14,6 +14,8 @@ export interface ComputeClient {
   listScheduledActions(): Promise<readonly ScheduledActionObserved[]>;
   /** The newest activities of its scaling, the newest first. */
   listActivities(maxCount: number): Promise<readonly ScalingActivity[]>;
+  /** Returns why the newest start of a task or instance since that time failed, in AWS's words. */
+  findStartFailure(since_ms: number): Promise<string | undefined>;
   /** Null if no deployment moves the service out of the target group that muster.yaml names. */
   readonly deployments: {
     listTargetGroups(): Promise<readonly string[]>;

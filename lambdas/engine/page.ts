@@ -200,7 +200,7 @@ async function loadMembersIfGroupRound(operation: Operation, { ledger }: StepDep
 }
 
 /** An approved operation must not wait for SNS. */
-const SINGLE_QUICK_TRY: RetryPolicy = { timeout_ms: 2_000, attempts: 1, isBestEffort: false };
+export const SINGLE_QUICK_TRY: RetryPolicy = { timeout_ms: 2_000, attempts: 1, isBestEffort: false };
 
 /** Returns whether people were paged for the last decision, or for the unanswered requests before it. Pure. */
 export const wereApproversPaged = ({ rounds }: Pick<Operation, 'rounds'>): boolean =>

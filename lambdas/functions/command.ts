@@ -144,8 +144,10 @@ const getViewId = (inbound: InboundRequest): string | undefined =>
   inbound.kind === 'submission' ? undefined : inbound.viewId;
 
 /** A live drill's second half is the same command once more. */
-const formatMoveBackCommand = ({ plan }: Operation): string =>
-  getRunMode(plan) === 'live drill' ? formatRepeatCommand(plan) : formatReverseCommand(plan);
+const formatMoveBackCommand = ({ ended, plan }: Operation): string =>
+  ended?.outcome === 'succeeded' && getRunMode(plan) === 'live drill'
+    ? formatRepeatCommand(plan)
+    : formatReverseCommand(plan);
 
 type CommandOrigin = Omit<CommandPayload, 'kind' | 'command' | 'text' | 'responseUrl'> & {
   responseUrl?: string | undefined;
@@ -163,7 +165,7 @@ function runAsCommand(
   return handleCommand(context, { ...origin, kind: 'command', responseUrl, command, text: args.join(' ') }, inbound);
 }
 
-/** Handles the button below a finished planned move, which runs the command for the way back. */
+/** Handles the button below a stalled or finished move, which runs the command for the way back. */
 async function handleMoveBack(
   context: RequestContext,
   payload: ActionPayload,

@@ -22,6 +22,8 @@ const publishedCache = new Map<string, PublishedState>();
 /** What was read of the ledger. Losing it costs some reads. */
 const streamCache: StreamCache = new Map();
 const MAX_CACHED_STREAMS = 1_000;
+/** A question takes up to five calls. The function's limit is 120 s. */
+const PATIENCE_MS = 110_000;
 
 /**
  * Draws the operations in a batch of the ledger's stream. A stream record only says that there is news. The content
@@ -38,7 +40,10 @@ async function publishUpdates(event: DynamoDBStreamEvent | RedrawRequest): Promi
     ledger: createLedger(env, streamCache),
     // No retries, because an older message could then follow a newer one. A message that Slack did not take is drawn
     // again from the ledger.
-    slack: createSlack(await readBotToken(env), config.slack.command, { retries: 0 }),
+    slack: createSlack(await readBotToken(env), config.slack.command, {
+      retries: 0,
+      patientUntil_ms: Date.now() + PATIENCE_MS,
+    }),
     config,
     getNow_ms: () => Date.now(),
     sleep,

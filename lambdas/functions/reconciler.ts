@@ -27,6 +27,7 @@ import { recordDatabaseSetup } from '../reconciler/record-database-setup.ts';
 import { recordPlacementChanges } from '../reconciler/record-placement.ts';
 import { redrawStaleMessages } from '../reconciler/redraw.ts';
 import { preserveRescueSnapshot } from '../reconciler/rescue-snapshot.ts';
+import { retryScaleOut } from '../reconciler/scale-out-later.ts';
 import { retryWorkerStart } from '../reconciler/start-workers-later.ts';
 import { emitStuckOperationMetric } from '../reconciler/stuck.ts';
 import { createGuard, type Guard } from '../steps/guard.ts';
@@ -41,6 +42,7 @@ const DUTIES: readonly Duty[] = [
   restoreHome,
   retryPin,
   retryRecordSetMove,
+  retryScaleOut,
   retryScalingBounds,
   releaseHeldMinimums,
   retryWorkerStart,

@@ -16,6 +16,7 @@ import type { PollDependencies } from '../engine/runner/dependencies.ts';
 import { pollStep } from '../engine/runner/poll.ts';
 import type { Step } from '../engine/runner/step.ts';
 import { DONE_RESULT } from '../engine/runner/step-events.ts';
+import { updateStallPage } from '../slack/stall-page.ts';
 import { awaitSync } from '../steps/await-sync/step.ts';
 import { checkBuckets } from '../steps/check-buckets/step.ts';
 import { checkDatabase } from '../steps/check-database/step.ts';
@@ -60,7 +61,10 @@ type StepRunner = (input: StepInput, deps: PollDependencies & PagingDependencies
 const toStepRunner =
   (step: Step): StepRunner =>
   (input, deps) =>
-    pollStep(step, input, deps);
+    pollStep(step, input, {
+      ...deps,
+      updateStallPage: (operation, result) => updateStallPage(deps, operation, input.step, result),
+    });
 
 const STEP_RUNNERS: Readonly<Record<StepId, StepRunner>> = {
   prewarm: toStepRunner(prewarm),

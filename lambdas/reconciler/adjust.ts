@@ -1,13 +1,20 @@
 import type { Adjustments, FailedAdjustment } from '../../core/aws/changes.ts';
-import { getResourceKey } from '../../core/base/resources.ts';
+import { getResourceKey, isSameResource } from '../../core/base/resources.ts';
 import { getSide } from '../../core/base/side.ts';
 import type { Operation } from '../../core/engine/operation.ts';
 import { getApprovedAppOr } from '../../core/engine/terms.ts';
 import { type DesiredSetting, isHomeBackToNormal, planHomeRestore, planRollback } from '../../core/engine/undo.ts';
+import { isWorkerService } from '../../core/plan/capacity-calls.ts';
 import { getRegionPlacement } from '../../core/plan/placement.ts';
-import { findDueHomeRestore, findDueRollback, findDueScaleIn } from '../../core/reconciler/due.ts';
+import {
+  canRaiseCapacityLater,
+  findDueHomeRestore,
+  findDueRollback,
+  findDueScaleIn,
+} from '../../core/reconciler/due.ts';
 import { planIdleCapacity } from '../../core/slack/bake.ts';
 import { checkBakeEnd, isRefusedByGuard } from '../../core/steps/guard.ts';
+import { listSkippedServices } from '../../core/steps/scale-out/skipped.ts';
 import { getBestEffortOptions } from '../base/client-options.ts';
 import { toFailureCause, toObserved, tryCall } from '../base/errors.ts';
 import { createCapacityClient } from '../compute/capacity.ts';
@@ -68,12 +75,14 @@ export async function restoreHomeAfter(
   const { operations } = await loadOperationsBackTo(ledger, history.name, isEarlierWithHomeNormal);
   const operationAndEarlier = operations.slice(operations.findIndex(({ id }) => id === operation.id));
   const { restoration: recordedRestore } = operation.home;
-  const { done, left } = await applySettings(
-    listPendingSettings(planHomeRestore(operationAndEarlier, app), recordedRestore),
-    app,
-    guard,
-    deps.now_ms,
+  // Another duty starts these in the standby, perhaps at this moment.
+  const owedWorkers = canRaiseCapacityLater(operation, deps.now_ms)
+    ? listSkippedServices(operation).filter(isWorkerService)
+    : [];
+  const settings = planHomeRestore(operationAndEarlier, app).filter(
+    ({ change }) => !owedWorkers.some((worker) => isSameResource(change.resource, worker)),
   );
+  const { done, left } = await applySettings(listPendingSettings(settings, recordedRestore), app, guard, deps.now_ms);
   // A worker that the standby has taken over stays there.
   const adjustments = { done, left: left.filter(({ why }) => why.code !== 'runs-elsewhere') };
   // If people have pressed Retry meanwhile, the step waits for this record before it fences home again.

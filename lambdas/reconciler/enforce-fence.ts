@@ -19,8 +19,7 @@ import { listFenceActsInForce } from '../../core/engine/undo.ts';
 import { listPossibleUserRegions, type Placement } from '../../core/plan/placement.ts';
 import { type FenceVerdict, getLatestFenceVerdict } from '../../core/steps/fence/verdict.ts';
 import { type GuardRefusal, getWriterRegion, mayUsersHaveDrifted } from '../../core/steps/guard.ts';
-import { getClientOptions } from '../base/client-options.ts';
-import { createBestEffortRetry } from '../base/clients.ts';
+import { getBestEffortOptions } from '../base/client-options.ts';
 import { tryCall } from '../base/errors.ts';
 import { getDatabaseClient } from '../data/kinds.ts';
 import { loadOperation } from '../engine/ledger.ts';
@@ -114,7 +113,7 @@ async function findFenceLift(
   const writerRegion = getWriterRegion(placement);
   if (writerRegion !== plan.from && !(writerRegion === plan.to && isStopped)) return undefined;
   const membersResult = await tryCall(
-    getDatabaseClient(app).observeMembers(writerRegion, getClientOptions(app, createBestEffortRetry(HOME_TIMEOUT_MS))),
+    getDatabaseClient(app).observeMembers(writerRegion, getBestEffortOptions(app, HOME_TIMEOUT_MS)),
   );
   return findFenceLiftByWriter(plan, writerRegion, membersResult.ok ? membersResult.value : undefined, isStopped);
 }

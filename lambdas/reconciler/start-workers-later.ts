@@ -17,6 +17,7 @@ import { createCapacityClient } from '../compute/capacity.ts';
 import type { ApplicationHistory, ReconcilerDependencies } from '../engine/recent-operations.ts';
 import { createGuard, type Guard } from '../steps/guard.ts';
 import { recordNoteOnce } from './rollback-log.ts';
+import { getLateCapacity } from './scale-out-later.ts';
 
 const CALL_TIMEOUT_MS = 3_000;
 
@@ -73,14 +74,9 @@ export async function retryWorkerStart(
   }
   for (const service of unstartedServices) {
     const countResult = await tryCall(createCapacityClient(...clientArgs).observeCount(service));
-    // The count may have followed the load. No one would give back a minimum that is raised now.
-    const intendedCount =
-      getIntent(operation).capacity.services.find((entry) => entry.service === service.name)?.desired ?? 0;
-    const targetCapacity = {
-      ...service.active,
-      desired: Math.min(service.active.max, Math.max(service.active.desired, intendedCount)),
-    };
-    const capacity = countResult.ok ? planCapacityRaise(countResult.value, targetCapacity) : undefined;
+    const capacity = countResult.ok
+      ? planCapacityRaise(countResult.value, getLateCapacity(operation, service))
+      : undefined;
     if (capacity !== undefined && (await canStartWorker('services', service.name)))
       await tryCall(createCapacityClient(...clientArgs).set(service, capacity));
   }

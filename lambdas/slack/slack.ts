@@ -66,20 +66,27 @@ export type Responder = Pick<
 >;
 
 const TIMEOUT_MS = 4_000;
+/** An outage of AWS slows Slack down too. A caller that gives up on each call never gets to its second one. */
+const PATIENT_TIMEOUT_MS = 25_000;
 
 /**
  * `slashCommand` is the slash command in the client's texts. The library's own defaults (ten retries in half an hour, no
- * time limit, sleeping on 429) would outlive a Lambda function.
+ * time limit, sleeping on 429) would outlive a Lambda function. Calls wait for a slow Slack if they end by `patientUntil_ms`.
  */
 export function createSlack(
   token: string,
   slashCommand: string | undefined,
-  { retries = 1 }: { readonly retries?: 0 | 1 } = {},
+  { retries = 1, patientUntil_ms = 0 }: { readonly retries?: 0 | 1; readonly patientUntil_ms?: number } = {},
 ): Slack {
   const client = new WebClient(token, {
     retryConfig: { retries, minTimeout: 300, maxTimeout: 300 },
     rejectRateLimitedCalls: true,
-    fetch: (url, init) => fetchWithTimeout(String(url), init ?? {}),
+    fetch: (url, init) =>
+      fetchWithTimeout(
+        String(url),
+        init ?? {},
+        Date.now() + PATIENT_TIMEOUT_MS < patientUntil_ms ? PATIENT_TIMEOUT_MS : TIMEOUT_MS,
+      ),
     // The client's warnings repeat what is returned here, and its debug level would print whole requests.
     logLevel: LogLevel.ERROR,
   });
@@ -280,9 +287,9 @@ interface BufferedResponse {
 }
 
 /** Makes one request with a time limit that includes the body. The client's own limit ends with the headers. */
-async function fetchWithTimeout(url: string, init: RequestInit): Promise<BufferedResponse> {
+async function fetchWithTimeout(url: string, init: RequestInit, timeout_ms = TIMEOUT_MS): Promise<BufferedResponse> {
   const controller = new AbortController();
-  const timer = setTimeout(() => controller.abort(), TIMEOUT_MS);
+  const timer = setTimeout(() => controller.abort(), timeout_ms);
   try {
     const response = await fetchAndClose(url, { ...init, signal: controller.signal });
     const body = await response.arrayBuffer();
@@ -298,7 +305,7 @@ async function fetchWithTimeout(url: string, init: RequestInit): Promise<Buffere
       text: async () => text,
     };
   } catch (cause) {
-    const why = controller.signal.aborted ? `no answer within ${formatMilliseconds(TIMEOUT_MS)}` : String(cause);
+    const why = controller.signal.aborted ? `no answer within ${formatMilliseconds(timeout_ms)}` : String(cause);
     throw new Error(`${new URL(url).host}: ${why}`, { cause });
   } finally {
     clearTimeout(timer);

@@ -1,6 +1,7 @@
 import type { StepState } from '../../core/engine/folds/steps.ts';
 import type { PlanChoice } from '../../core/engine/ledger.ts';
 import type { Operation } from '../../core/engine/operation.ts';
+import { findWayBack } from '../../core/steps/diagnosis/way-back.ts';
 import type { RunningApplication } from '../world/applications.ts';
 import type { Stage } from './stage.ts';
 import { readTruth } from './truth.ts';
@@ -39,4 +40,16 @@ export function reconsiderSkip(
   if (STEPS_THAT_ADMIT_USERS.some((one) => one === step)) return 'retry';
   const isObjection = step === 'preflight' || pause?.cause === 'gate' || (step === 'scale-out' && !plan.forced);
   return isObjection && noReturn === undefined ? 'abort' : 'skip';
+}
+
+/** Returns what serves users soonest when a step is stuck. Undefined if neither choice does. */
+export function chooseAtStall(
+  { application }: RunningApplication,
+  operation: Operation,
+  { step }: StepState,
+): 'skip' | 'move-back' | undefined {
+  const { from, to, forced } = operation.plan;
+  if (step === 'scale-out') return forced ? 'skip' : undefined;
+  const isOldRegionBetter = application.faultShare(from) < application.faultShare(to);
+  return isOldRegionBetter && findWayBack(operation) === 'opposite-move' ? 'move-back' : undefined;
 }

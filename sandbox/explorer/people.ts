@@ -14,7 +14,7 @@ import type { RunningApplication } from '../world/applications.ts';
 import { onCall, UNLISTED_ON_CALL } from '../world/people.ts';
 import { typeCopyCommands } from '../world/typed-aws.ts';
 import type { World } from '../world/world.ts';
-import { chooseMethod, reconsiderSkip } from './objections.ts';
+import { chooseAtStall, chooseMethod, reconsiderSkip } from './objections.ts';
 import { type Act, PLAIN_ACT } from './run.ts';
 import type { Setup } from './settings.ts';
 import { MINUTE_MS, type Stage } from './stage.ts';
@@ -138,8 +138,12 @@ export class People {
     return requester;
   }
 
-  async #type(app: RunningApplication, { operation, method, people }: Act, name = app.name): Promise<void> {
-    const isAway = this.isAway(app);
+  async #type(
+    app: RunningApplication,
+    { operation, method, people }: Act,
+    name = app.name,
+    isAway = this.isAway(app),
+  ): Promise<void> {
     const command = {
       move: isAway ? 'failback' : 'promote',
       'live-drill': 'drill',
@@ -207,6 +211,11 @@ export class People {
     }
     const nth = this.#pauses.get(id) ?? 0;
     this.#pauses.set(id, nth + 1);
+    const stallChoice = shown && pause?.cause === 'stalled' ? chooseAtStall(app, operation, shown) : undefined;
+    if (stallChoice === 'skip') return this.#decide(operation, stallChoice);
+    // If the way back is refused or not approved, they try something else in between.
+    if (stallChoice === 'move-back' && nth % 3 === 0)
+      return this.#type(app, PLAIN_ACT, app.name, operation.plan.kind === 'promote');
     if (shown?.step === 'await-sync' && shown.retryCount === 0) {
       typeCopyCommands(stage.world, app.config, pause?.commands ?? []);
     }

@@ -123,6 +123,7 @@ import {
   twoWaysAtOnce,
 } from './scenarios/second-way.ts';
 import { botRemoved, channelArchived, enterpriseGrid, otherAppHasTheCommand } from './scenarios/slack.ts';
+import { createShortOfCapacityScenario } from './scenarios/stalls.ts';
 import { headlessHome, INSTANCE_SCENARIOS } from './scenarios/standby-instance.ts';
 import { STORE_SCENARIOS, STORE_WAYS_HOME } from './scenarios/stores.ts';
 import { apisFailInPart, burstOfThreeSeconds, frontDoor503, onlyApisDead, standbyFails } from './scenarios/verdict.ts';
@@ -268,6 +269,7 @@ export const PROMOTE_SCENARIOS: readonly Scenario[] = [
   apisFailInPart,
   onlyApisDead,
   standbyFails,
+  createShortOfCapacityScenario('shop', { home: 'us-east-1', standby: 'us-west-2' }),
   ...MACHINE_SCENARIOS,
   deployMidOperation,
   deployBeforeDecision,

@@ -248,6 +248,7 @@ export const ELSEWHERE: readonly string[] = [
   'moved-back-in-the-bake',
   'only-apis-dead',
   'standby-fails',
+  'standby-short-of-capacity',
   'locked-by-people',
   'one-region-table',
   'one-region-aborted',

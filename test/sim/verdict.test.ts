@@ -82,6 +82,31 @@ test('standby-fails: the gate pauses with the reason, and writer and users stay 
   expect(run.result.world).toMatchObject({ writerRegion: 'us-east-1', trafficRegion: 'us-east-1' });
 });
 
+test('standby-short-of-capacity: people are asked and paged with the reason, and the skipped capacity follows', async () => {
+  const run = await play('standby-short-of-capacity');
+  const events = eventsIn(run);
+  const { steps, notes = [] } = run.world.operation(run.result.operation ?? '') ?? {};
+  const pauses = events.filter(({ type }) => type === 'step-paused');
+  expect(pauses).toMatchObject([
+    { data: { isStalled: true, why: expect.stringContaining('Capacity is unavailable') } },
+  ]);
+  expect(Date.parse(pauses[0]?.at ?? '') - Date.parse(steps?.get('promote-database')?.endedAt ?? '')).toBeLessThan(
+    130_000,
+  );
+  expect(notes.map(({ note }) => note)).toEqual(
+    expect.arrayContaining([{ kind: 'stall-paged' }, { kind: 'capacity-reached', service: 'web', running: 6 }]),
+  );
+  const [root] = run.world.slack.workspace.messages.in(run.world.config.slack.channel);
+  const namesOpenTask = root?.revisions.map(({ blocks }) =>
+    JSON.stringify(blocks).includes('Not yet at the approved capacity'),
+  );
+  expect([run.result.outcome, namesOpenTask?.includes(true), namesOpenTask?.at(-1)]).toEqual([
+    'succeeded',
+    true,
+    false,
+  ]);
+});
+
 test('after a planned move, the status has the lag of home, which follows now', async () => {
   const stage = await setStage('verdict/lag');
   const { world, script } = stage;

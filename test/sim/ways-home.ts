@@ -11,6 +11,8 @@ interface Way {
   readonly serves: string;
   /** Muster's own functions die, or it takes a second snapshot: the run's bound allows for neither. */
   readonly hasNoBound?: true;
+  /** The standby fails, so users also wait for DNS. */
+  readonly areUsersDown?: true;
   /** A tighter bound than the one of every run. */
   readonly maxOverhead_s?: number;
 }
@@ -31,6 +33,7 @@ export const WAYS: readonly Way[] = [
   { scenario: 'crash-at-every-step', ...home, hasNoBound: true },
   { scenario: 'drift-left', ...home },
   { scenario: 'move-back-in-the-bake', ...home },
+  { scenario: 'move-back-from-errors', ...home, areUsersDown: true },
   { scenario: 'forced-promote-in-the-bake', outcome: 'succeeded', writer: STANDBY, serves: STANDBY },
   { scenario: 'round-trip', outcome: 'succeeded', writer: STANDBY, serves: STANDBY },
   { scenario: 'workers-home', ...home, maxOverhead_s: 25 },
@@ -123,7 +126,9 @@ export function expectWay(way: Way, run: Run): void {
   if (way.writer === null) return;
   if (way.outcome === 'refused' || result.kind === 'promote' || truth === undefined) return;
   // Through the global endpoint users wait for the switchover itself.
-  expect(truth.downtime_s ?? Number.NaN).toBeLessThanOrEqual((truth.cutOff_s ?? Number.NaN) + 5);
+  expect(truth.downtime_s ?? Number.NaN).toBeLessThanOrEqual(
+    (truth.cutOff_s ?? Number.NaN) + (way.areUsersDown ? 120 : 5),
+  );
   if (way.hasNoBound === true) return;
   const total_s = (truth.imposed_s ?? Number.NaN) + (truth.overhead_s ?? Number.NaN);
   expect(truth.overhead_s ?? Number.NaN).toBeLessThanOrEqual(way.maxOverhead_s ?? total_s * 0.05 + 15);

@@ -16,7 +16,7 @@ interface PauseRules {
   readonly isOver?: (state: FoldState, at: string) => boolean;
 }
 
-type PauseCause = 'interrupted' | 'region-lost' | 'writer-back' | 'gate' | 'wave' | 'question';
+type PauseCause = 'interrupted' | 'region-lost' | 'writer-back' | 'gate' | 'wave' | 'question' | 'stalled';
 
 export const PAUSE_RULES: Readonly<Record<PauseCause, PauseRules>> = {
   // One Retry settles the interruption, and so continues parallel steps too.
@@ -31,6 +31,7 @@ export const PAUSE_RULES: Readonly<Record<PauseCause, PauseRules>> = {
   gate: { flag: 'isGate', isOver: isHomeLost },
   wave: { flag: 'isOfWave' },
   question: { flag: 'isQuestion' },
+  stalled: { flag: 'isStalled' },
 };
 
 export interface Pause extends Pick<StoredPause, 'why' | 'deadline' | 'nonce' | 'canSkip' | 'commands'> {

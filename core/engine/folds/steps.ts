@@ -23,6 +23,8 @@ export interface StepState {
   readonly skippedPauseReason?: string | undefined;
   /** What it last reported while it waited. Undefined if it did not wait for long. */
   readonly progress: (Omit<EventData['step-looked'], 'step'> & { readonly at: string }) | undefined;
+  /** When it last reported a wait that was no stall. */
+  readonly advancedAt?: string;
   /** When its last wait without a limit ended. Its limits count from then. */
   readonly waitEndedAt?: string;
   /** When people last chose Retry. Failures before it no longer count. */
@@ -104,7 +106,11 @@ function getStepUpdate(
     case 'step-looked': {
       const { step: _, ...progress } = event.data;
       const endsWait = lastProgress?.waitsFor !== undefined && progress.waitsFor === undefined;
-      return { progress: { ...progress, at }, ...(endsWait && { waitEndedAt: at }) };
+      return {
+        progress: { ...progress, at },
+        ...(endsWait && { waitEndedAt: at }),
+        ...(!progress.isStalled && { advancedAt: at }),
+      };
     }
     case 'step-done': {
       const { outcome, detail, data } = event.data;

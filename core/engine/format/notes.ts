@@ -58,6 +58,12 @@ export function formatNote(note: Note): string {
       return `FIS accepted the experiment ${note.experiment}. You can stop it at any time`;
     case 'isolation-failed':
       return `two checks in a row failed, so the experiment must end: ${note.says}`;
+    case 'stall-paged':
+      return 'Muster paged the approvers';
+    case 'capacity-set':
+      return `the approved capacity of ${note.service} is set, and does not run yet`;
+    case 'capacity-reached':
+      return `${note.service} has its capacity now: ${note.running} running`;
     case 'scaling-bounds-set':
       return 'the scaling bounds of every service are set now';
     case 'scaling-bounds-answered':

@@ -157,7 +157,7 @@ function listToDos(status: ApplicationStatus, config: Config, selfTest: SelfTest
       .filter(({ kind }) => kinds.includes(kind))
       .map((followUp) => formatFollowUp(followUp, config.deployment.runbookUrl).replace(/\.$/, ''));
   return [
-    ...formatFollowUps('fence'),
+    ...formatFollowUps('fence', 'skipped'),
     ...(isAwayFromHome(status)
       ? [
           `${standby.follows === false ? 'there is no standby now. Run' : 'run'} \`/dr failback ${application}\` when ${status.home.region} is healthy`,

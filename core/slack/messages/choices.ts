@@ -1,6 +1,10 @@
+import { getMoveRules } from '../../data/kinds.ts';
 import { findNoSkipReason, type StepState } from '../../engine/folds/steps.ts';
+import type { Operation } from '../../engine/operation.ts';
 import type { StepId } from '../../engine/steps.ts';
 import type { Plan } from '../../plan/plan.ts';
+import { formatReverseCommand } from '../../plan/requests.ts';
+import { findWayBack } from '../../steps/diagnosis/way-back.ts';
 import { getTrafficMove } from '../../traffic/kinds.ts';
 
 type EffectFormatter = (plan: Plan) => string;
@@ -40,6 +44,18 @@ export const formatRetryEffect = (step: StepId, plan: Plan): string =>
 export function formatSkipEffect({ step, pause }: Pick<StepState, 'step' | 'pause'>, plan: Plan): string | undefined {
   if (findNoSkipReason({ step, pause }) !== undefined) return undefined;
   const effect = SKIP_EFFECTS[pause?.cause === 'gate' ? 'preflight' : step]?.(plan) ?? 'continues without this step.';
+  if (step === 'scale-out' || step === 'switch-workers') return `${effect} Muster adds the rest later.`;
   // No step follows the check of users.
   return step === 'verify' ? effect : `${effect} Muster does not check it again.`;
+}
+
+/** Returns the way back from a stalled move. Empty if there is none. */
+export function formatWayBackLines(operation: Operation): readonly string[] {
+  const { plan } = operation;
+  const wayBack = findWayBack(operation);
+  if (wayBack === undefined) return [];
+  const command = `\`${formatReverseCommand(plan)}\``;
+  if (wayBack === 'opposite-move') return [`• *Move back* to ${plan.from} needs approvals: ${command}.`];
+  const rebuilder = getMoveRules(plan).standbyCommands.length > 0 ? 'you' : command;
+  return [`No quick way back: ${rebuilder} must first rebuild the database in ${plan.from}.`];
 }

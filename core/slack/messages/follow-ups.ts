@@ -11,6 +11,8 @@ export function formatFollowUp(followUp: FollowUp, runbookUrl: string | undefine
       return followUp.stoppedAt === undefined
         ? `*Do not use ${region} yet.* Muster could not stop its tasks. It tries again every minute.`
         : `*Do not use ${region} yet.* It was stopped at ${followUp.stoppedAt.slice(11, 16)} UTC, and does not answer now.`;
+    case 'skipped':
+      return followUp.says ?? '';
     case 'code':
       return '*Do not apply your infrastructure code* as it is. It may move users and capacity back.';
     case 'snapshot': {

@@ -10,6 +10,7 @@ import { isOutage } from '../../plan/users.ts';
 import { diagnoseLatestUsers } from '../../steps/diagnosis/doubts.ts';
 import { promoteDatabase } from '../../steps/promote-database/definition.ts';
 import { listManualMoveInstructions } from './step-to-dos.ts';
+import { describeUsers } from './users.ts';
 
 /** What people must do or know while an operation runs and asks for no decision. */
 export interface NextAction {
@@ -50,6 +51,14 @@ function formatOutageWhilePreparing(operation: Operation): readonly string[] {
     : [];
 }
 
+/** A step may be failing before the ledger shows it. So the reader is dismissed only while users are known to be served. */
+function formatNothingToDecide(operation: Operation): string {
+  const users = describeUsers(operation);
+  return users === undefined || users.claims.users?.canWrite === 'all'
+    ? 'No action is needed.'
+    : 'Stay close: Muster may need you.';
+}
+
 /** Returns the last lines of a running operation's message: what the reader has to do. */
 export function formatActionLines(operation: Operation): readonly string[] {
   const sentences = [
@@ -58,7 +67,7 @@ export function formatActionLines(operation: Operation): readonly string[] {
     ...listNextActions(operation).map(({ statusSentence }) => statusSentence),
   ];
   const noAbortNote = operation.noReturn === undefined ? '' : ' Abort is no longer possible.';
-  return [...sentences.slice(0, -1), `${sentences.at(-1) ?? 'No action is needed.'}${noAbortNote}`];
+  return [...sentences.slice(0, -1), `${sentences.at(-1) ?? formatNothingToDecide(operation)}${noAbortNote}`];
 }
 
 /** After a detach, only `verify` shows that the tasks write to the new address. */

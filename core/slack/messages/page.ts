@@ -4,9 +4,12 @@ import type { Vote } from '../../engine/folds/rounds.ts';
 import { formatUtcTime, prefixIfDrill, replaceSlackDatesWithUtc } from '../../engine/format/text.ts';
 import { getCurrentRound, type Operation } from '../../engine/operation.ts';
 import { withPendingPlan } from '../../engine/rounds.ts';
+import { getStepRules, type StepId } from '../../engine/steps.ts';
 import { formatArmedMoveAnnouncement } from './armed.ts';
+import { formatWayBackLines } from './choices.ts';
 import { formatPlainSummary } from './root.ts';
 import { formatApproveAloneHint, listPendingApprovers } from './state.ts';
+import { describeUsers } from './users.ts';
 
 export const formatChannelUrl = ({ slack }: Config): string =>
   `https://slack.com/app_redirect?team=${slack.team_id}&channel=${slack.channel}`;
@@ -81,6 +84,32 @@ function formatResolvedPage(operation: Operation, config: Config): { readonly su
     text: `${id} ${resolution}. To follow it: npx muster watch ${id}`,
   };
 }
+
+export function formatStallPage(
+  operation: Operation,
+  step: StepId,
+  config: Config,
+): { readonly subject: string; readonly text: string } {
+  const { application, id, plan, steps } = operation;
+  return {
+    subject: `${prefixIfDrill(plan, 'Muster')}: the move of ${application} is stuck and needs your decision`,
+    text: [
+      `"${getStepRules(step).title}" is stuck in ${plan.to}: ${steps.get(step)?.pause?.why}`,
+      replaceSlackDatesWithUtc(`Muster keeps trying. ${describeUsers(operation)?.sentence ?? ''}`),
+      ...formatWayBackLines(operation).map((line) => line.replaceAll(/[*`]/g, '')),
+      `To answer in Slack: ${formatChannelUrl(config)}`,
+      `Without Slack, in a terminal: npx muster watch ${id}`,
+    ].join('\n'),
+  };
+}
+
+export const formatStallOverPage = (
+  { application, id, plan }: Operation,
+  step: StepId,
+): { readonly subject: string; readonly text: string } => ({
+  subject: `${prefixIfDrill(plan, 'Muster')}: the move of ${application} no longer needs your decision`,
+  text: `"${getStepRules(step).title}" has ended. To see how: npx muster watch ${id}`,
+});
 
 export const PAGE_FORMATTERS = {
   formatDuePage: (operation: Operation, config: Config, now: string, whyPaged: string) =>

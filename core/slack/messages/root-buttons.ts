@@ -6,6 +6,7 @@ import { prefixIfDrill, quoteStepTitle } from '../../engine/format/text.ts';
 import { getCurrentRound, type Operation } from '../../engine/operation.ts';
 import type { StepId } from '../../engine/steps.ts';
 import { getApprovedApp } from '../../engine/terms.ts';
+import { findWayBack } from '../../steps/diagnosis/way-back.ts';
 import { findBake } from '../bake.ts';
 import { findOpenApproval, listPausedSteps, type Phase } from './state.ts';
 
@@ -84,5 +85,8 @@ function renderPauseRow(operation: Operation, { step, pause }: StepState): reado
   return actions([
     { ...renderButton(operation, 'retry', `${getRetryLabel({ pause })} ...`, step), style: 'primary' },
     ...(findNoSkipReason({ step, pause }) === undefined ? [renderButton(operation, 'skip', 'Skip ...', step)] : []),
+    ...(findWayBack(operation) === 'opposite-move'
+      ? [renderButton(operation, 'modal:move-back', 'Move back ...')]
+      : []),
   ]);
 }

@@ -179,7 +179,7 @@ function listToDos(operation: Operation, { at, report }: OperationEnd, { deploym
       .map((followUp) => formatFollowUp(followUp, deployment.runbookUrl));
   const toDos = [
     ...listSkippedTrafficToDos(operation),
-    ...formatFollowUps('fence'),
+    ...formatFollowUps('fence', 'skipped'),
     ...(wasLastObservedFenced(operation) && !isFenceRolledBack(operation)
       ? [`*${plan.from} is still fenced* and serves no users. To end that: \`/dr unfence ${operation.application}\`.`]
       : []),

@@ -7,10 +7,11 @@ import { formatSlackTime, quoteStepTitle, shortenToSentences, withFullStop } fro
 import { getPauseDeadline } from '../../engine/gate.ts';
 import type { Operation } from '../../engine/operation.ts';
 import { findSoloVote } from '../../engine/solo-approval.ts';
+import { ASK_AFTER_STALL_S } from '../../engine/stall.ts';
 import { getStepRules } from '../../engine/steps.ts';
 import { isMove } from '../../plan/plan.ts';
 import { formatArmedMoveAnnouncement } from './armed.ts';
-import { CONFIRM_EFFECT_TEXT, formatRetryEffect, formatSkipEffect } from './choices.ts';
+import { CONFIRM_EFFECT_TEXT, formatRetryEffect, formatSkipEffect, formatWayBackLines } from './choices.ts';
 import {
   fitDecisionLines,
   formatHomeOutage,
@@ -150,6 +151,7 @@ function formatPauseDeadline(operation: Operation, state: StepState): string {
 const PHONE_PAUSE_ROWS = 10;
 /** In characters, longest first. The thread has the whole reason. */
 const PAUSE_REASON_MAX_LENGTHS = [110, 70, 40] as const;
+const STALL_REASON_MAX_LENGTH = 140;
 
 /**
  * What gives way in a pause that is too long with the shortest reason, the least important first. Each button's dialog
@@ -217,6 +219,20 @@ function formatPausedLines(
       ...(cuts.includes('retry-effect') ? [] : [`• *Confirm* ${CONFIRM_EFFECT_TEXT}`]),
       ...(isQuestionCut ? ['Confirm shows the whole question first.'] : []),
       ...skipLines,
+    ];
+  }
+  if (pause?.cause === 'stalled') {
+    // The reason is what people decide by, so it gives way last.
+    const reason = quoteText(
+      fullReason.replaceAll('.)', ')'),
+      cuts.includes('question') ? maxLength : STALL_REASON_MAX_LENGTH,
+    );
+    return [
+      `${usersPrefix}"${quoteStepTitle(step, operation)}" in ${region} is stuck: ${withFullStop(reason)} Muster keeps trying.${formatPauseDeadline(operation, state)}`,
+      ...manualMoveLines,
+      ...formatWayBackLines(operation),
+      ...skipLines,
+      ...(cuts.includes('retry-effect') ? [] : [`• *Retry* asks you again in ${ASK_AFTER_STALL_S / 60} minutes.`]),
     ];
   }
   // What people have to do first often stands at the end.

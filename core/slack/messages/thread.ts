@@ -200,7 +200,7 @@ function formatEvent(
       const deadlineText = deadline === undefined ? '' : ` by ${formatSlackDateTime(deadline)}`;
       if (event.data.isQuestion)
         return `*${quoteStepTitle(event.data.step, operation)} needs a confirmation*${deadlineText}: ${quoteText(event.data.why, 500)}`;
-      return `*${quoteStepTitle(event.data.step, operation)} is paused and needs a decision*${deadlineText}: ${quoteText(event.data.why, 500)}.${formatCodeBlock(event.data.commands)}`;
+      return `*${quoteStepTitle(event.data.step, operation)} is ${event.data.isStalled ? 'stuck' : 'paused'} and needs a decision*${deadlineText}: ${quoteText(event.data.why, 500)}.${formatCodeBlock(event.data.commands)}`;
     }
     case 'step-resumed':
       return `*${quoteStepTitle(event.data.step, operation)}:* ${event.data.choice} by ${formatPersonName(config, event.data.by)}`;

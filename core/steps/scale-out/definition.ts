@@ -24,6 +24,8 @@ export const scaleOut: StepDefinition<'scale-out', ScaleOutData> = {
     'read-capacity:to',
     'set-capacity:to',
     'suspend-scaling:to',
+    'read-start-failures:to',
+    'page-people',
     'read-running:from',
     'set-capacity:from',
     'suspend-scaling:from',

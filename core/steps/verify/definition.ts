@@ -34,6 +34,7 @@ export const verify: StepDefinition<'verify', VerifyData> = {
   permissions: [
     'read-capacity:to',
     'read-scaling:to',
+    'page-people',
     'set-capacity:to',
     'suspend-scaling:to',
     'read-clusters:to',

@@ -98,6 +98,15 @@ export function createEc2Client(
       const answer = await autoScaling.send(new DescribeScheduledActionsCommand({ AutoScalingGroupName }));
       return (answer.ScheduledUpdateGroupActions ?? []).map((action) => parseAsgScheduledAction(service.name, action));
     },
+    findStartFailure: async (since_ms) => {
+      const { Activities = [] } = await autoScaling.send(
+        new DescribeScalingActivitiesCommand({ AutoScalingGroupName }),
+      );
+      return Activities.find(
+        ({ StartTime, StatusCode }) =>
+          Number(StartTime) >= since_ms && (StatusCode === 'Failed' || StatusCode === 'Cancelled'),
+      )?.StatusMessage;
+    },
     listActivities: async (MaxRecords) => {
       const answer = await autoScaling.send(new DescribeScalingActivitiesCommand({ AutoScalingGroupName, MaxRecords }));
       return answer.Activities ?? [];

@@ -23,6 +23,9 @@ export const getEcsClient = cachePerRegion(
 /** https://docs.aws.amazon.com/AmazonECS/latest/APIReference/API_DescribeServices.html */
 const MAX_SERVICES_PER_CALL = 10;
 
+/** Events have no code. https://docs.aws.amazon.com/AmazonECS/latest/developerguide/service-event-messages-list.html */
+const START_FAILURE = /unable to|failed|is unhealthy/;
+
 export function createEcsClient(
   service: ServiceOfKind<'ecs'>,
   region: string,
@@ -125,6 +128,13 @@ export function createEcsClient(
     setBounds: (bounds) => scaling.setBounds(ref, bounds),
     listScheduledActions: async () =>
       (await scaling.listScheduledActions(ref)).map((action) => parseEcsScheduledAction(service.name, action)),
+    findStartFailure: async (since_ms) => {
+      const [{ events = [] } = {}] = await describeServices([ref.service]);
+      const failure = events.find(
+        ({ createdAt, message = '' }) => Number(createdAt) >= since_ms && START_FAILURE.test(message),
+      );
+      return failure?.message?.replace(/^.*Reason: |^\(service [^)]*\) /, '');
+    },
     listActivities: (maxCount) => scaling.listActivities(ref, maxCount),
   };
 }

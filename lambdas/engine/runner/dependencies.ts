@@ -1,3 +1,5 @@
+import type { Operation } from '../../../core/engine/operation.ts';
+import type { StepResult } from '../../../core/engine/protocol.ts';
 import type { Dependencies } from '../dependencies.ts';
 import type { ResponseCache } from './response-cache.ts';
 
@@ -11,6 +13,8 @@ export interface StepDependencies extends Dependencies {
   readonly observeUntil_ms?: number;
   /** A change that is decided later is left to the next invocation. */
   readonly changeUntil_ms?: number;
+  /** Called after each attempt, with the operation from before it. */
+  readonly updateStallPage?: (operation: Operation, result: StepResult) => Promise<void>;
 }
 
 /** For functions that check more than once. */

@@ -6,6 +6,7 @@ import type { EventData } from '../../../core/engine/ledger.ts';
 import { isOutageLimitExceeded } from '../../../core/engine/outage-limit.ts';
 import { getProgressInterval_s } from '../../../core/engine/pace.ts';
 import type { StepResult } from '../../../core/engine/protocol.ts';
+import { ASK_AFTER_STALL_S, getStall_s, isAskingAboutStall } from '../../../core/engine/stall.ts';
 import { getApprovedApp } from '../../../core/engine/terms.ts';
 import { secondsSince } from '../../../core/engine/waiting.ts';
 import { toCallFailure } from '../../base/errors.ts';
@@ -134,8 +135,13 @@ async function applyDecision(
         const actsText = decision.changes.map(({ act }) => formatAct(act)).join('; ');
         return pauseOrEndUnconfirmed(attempt, `not finished after ${formatElapsed(context)} of trying: ${actsText}`);
       }
-      return performChanges(step, deps, context, decision.changes, (why, options) =>
-        pauseOrEndUnconfirmed(attempt, why, options),
+      return performChanges(
+        step,
+        deps,
+        context,
+        decision.changes,
+        (why, options) => pauseOrEndUnconfirmed(attempt, why, options),
+        decision.canStall && ((why) => askIfStalled(attempt, context, why)),
       );
     }
     default:
@@ -150,12 +156,15 @@ async function applyWait(
   {
     why: waitReason,
     every_s,
+    isStalled,
     isUnobserved,
     waitsForStep,
     ignoresTimeLimit,
     waitsFor,
   }: Extract<Decision, { do: 'wait' }>,
 ): Promise<AttemptResult> {
+  const question = isStalled ? askIfStalled(attempt, context, waitReason) : undefined;
+  if (question !== undefined) return question;
   const giveUpReason =
     ignoresTimeLimit === true || (waitsForStep === true && !isPastStepLimit(attempt, context))
       ? findAccessBlocker(attempt, context.app)
@@ -164,6 +173,7 @@ async function applyWait(
   const hasWrittenProgress = await recordProgressIfDue(attempt, context, {
     says: waitReason,
     ...(waitsFor && { waitsFor }),
+    ...(isStalled && { isStalled }),
   });
   const repeat = repeatIn(every_s ?? (isUnobserved === true ? RETRY_OBSERVATION_S : getNextPollDelay_s(context)));
   // The first attempt has written the start of the step, too.
@@ -172,13 +182,25 @@ async function applyWait(
   return needsReload ? result : { ...result, reusable: { observation } };
 }
 
+/** Asks people about a stall that has lasted, or that meets a limit. Returns undefined if no question is due. */
+function askIfStalled(attempt: Attempt, context: StepContext, why: string): Promise<StepResult> | undefined {
+  const { app, elapsed_s, now_ms, operation, state } = context;
+  const stall_s = getStall_s(operation, state, now_ms);
+  if (stall_s === undefined || isAskingAboutStall(state) || findAccessBlocker(attempt, app)) return undefined;
+  return Math.min(stall_s, elapsed_s) >= ASK_AFTER_STALL_S || isPastStepOrOutageLimit(attempt, context)
+    ? pauseOrEndUnconfirmed(attempt, why, { isStalled: true })
+    : undefined;
+}
+
 export const isPastStepLimit = ({ step, operation }: Attempt, { app, elapsed_s }: StepContext): boolean =>
   elapsed_s >= step.getTimeLimit_s(app, operation);
 
+/** A limit only serves to ask people, so a step that asks them already has none. */
 const isPastStepOrOutageLimit = (attempt: Attempt, context: StepContext): boolean =>
-  isPastStepLimit(attempt, context) ||
-  (attempt.step.delaysUsers?.(context.operation) === true &&
-    isOutageLimitExceeded(context.operation, context.state, context.now_ms));
+  !isAskingAboutStall(context.state) &&
+  (isPastStepLimit(attempt, context) ||
+    (attempt.step.delaysUsers?.(context.operation) === true &&
+      isOutageLimitExceeded(context.operation, context.state, context.now_ms)));
 
 /** Returns why the step no longer waits, or undefined if it does. `formatTimeout` says it after the time limit. */
 function findReasonToGiveUp(attempt: Attempt, context: StepContext, formatTimeout: () => string): string | undefined {
@@ -204,7 +226,7 @@ async function recordProgressIfDue(
   { state }: StepContext,
   progress: Omit<EventData['step-looked'], 'step'>,
 ): Promise<boolean> {
-  if (state === undefined) return false;
+  if (state === undefined || isAskingAboutStall(state)) return false;
   const { id } = step.definition;
   const now_ms = deps.getNow_ms();
   const lastReportedAt = [state.startedAt, state.resumedAt, state.progress?.at]

@@ -36,6 +36,7 @@ export async function performChanges(
   context: StepContext,
   changes: readonly StepChange[],
   pauseOrEnd: (why: string, options?: PauseOptions) => Promise<StepResult>,
+  askIfStalled?: (why: string) => Promise<StepResult> | undefined,
 ): Promise<StepResult> {
   const { operation } = context;
   const { id } = step.definition;
@@ -69,10 +70,14 @@ export async function performChanges(
     const failureResult = await handleFailedChange(step, deps, context, stepChange, result.reason, pauseOrEnd);
     if (failureResult !== undefined) return failureResult;
   }
-  if (results.every((result) => result.status === 'fulfilled')) return CHANGES_ACCEPTED_RESULT;
+  const rejection = results.find((result) => result.status === 'rejected');
+  if (rejection === undefined) return CHANGES_ACCEPTED_RESULT;
   // AWS throttled the call, failed or did not answer. The next attempt checks again, and repeats the change if it is
   // still needed.
-  return repeatIn(context.elapsed_s < 2 ? 1 : getNextPollDelay_s(context));
+  return (
+    askIfStalled?.(toCallFailure(rejection.reason).text) ??
+    repeatIn(context.elapsed_s < 2 ? 1 : getNextPollDelay_s(context))
+  );
 }
 
 /**

@@ -3,6 +3,7 @@ import { evaluateGate } from '../../../core/engine/gate.ts';
 import { isAwaitingWave } from '../../../core/engine/groups.ts';
 import type { Operation } from '../../../core/engine/operation.ts';
 import type { StepInput, StepResult } from '../../../core/engine/protocol.ts';
+import { isAskingAboutStall } from '../../../core/engine/stall.ts';
 import type { StepDefinition } from '../../../core/engine/step-definition.ts';
 import { getApprovedApp, hashTerms } from '../../../core/engine/terms.ts';
 import {
@@ -68,6 +69,7 @@ export async function runStep(
   const attempt = { step, input, deps, operation, now_ms: deps.getNow_ms(), previousObservation };
   const initialThrottleCount = getThrottleCount();
   const result = await (cachedOperation === undefined ? runIfAllowed(attempt) : attemptAndRecheck(attempt));
+  await deps.updateStallPage?.(operation, result);
   if (result.status !== 'again') return result;
   return {
     ...result,
@@ -167,6 +169,10 @@ async function recheckPausedStep(attempt: Attempt): Promise<StepResult | undefin
   const description = step.definition.describe(operation.plan, configuredApp);
   if (!description.applies) return finishStep(deps, operation, id, 'not-needed', description.why);
   const context = createStepContext(attempt, configuredApp);
+  if (isAskingAboutStall(context.state)) {
+    const result = await runAttempt({ ...attempt, previousObservation: undefined });
+    return result.status === 'again' && result.minInterval_s === undefined ? undefined : result;
+  }
   // What a region says of itself right after it wakes up must not end that pause.
   if (context.state?.pause?.cause === 'interrupted') return undefined;
   // People who have moved the application home must not be left with a question about something else.

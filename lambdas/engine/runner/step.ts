@@ -70,7 +70,15 @@ export const isOrderedWithAbort = ({ noReturn, closesAbort }: StepChange): boole
 /** What people may also do about a pause, or need for it. */
 export type PauseOptions = Pick<
   EventData['step-paused'],
-  'canSkip' | 'isAfterInterruption' | 'isGate' | 'isOfWave' | 'isQuestion' | 'isWriterBack' | 'commands' | 'lostRegion'
+  | 'canSkip'
+  | 'isAfterInterruption'
+  | 'isGate'
+  | 'isOfWave'
+  | 'isQuestion'
+  | 'isStalled'
+  | 'isWriterBack'
+  | 'commands'
+  | 'lostRegion'
 >;
 
 /** What a step decides after an observation. */
@@ -79,7 +87,13 @@ export type Decision<Action = unknown, Data = unknown> =
    * Changes run in parallel. Then the step checks again. `closesRound` is an open round that they make needless. They
    * are made only if it is closed before people decide it.
    */
-  | { readonly do: 'change'; readonly changes: readonly StepChange<Action>[]; readonly closesRound?: number }
+  | {
+      readonly do: 'change';
+      readonly changes: readonly StepChange<Action>[];
+      readonly closesRound?: number;
+      /** If AWS fails these calls, the step is stalled. */
+      readonly canStall?: true;
+    }
   /**
    * `isUnobserved` means that the step could not see its subject. That is no sign of a long wait, so it checks again soon.
    * `waitsForStep` means that it waits for another step, so it reads the ledger again before the next check.
@@ -88,6 +102,8 @@ export type Decision<Action = unknown, Data = unknown> =
       readonly do: 'wait';
       readonly why: string;
       readonly isUnobserved?: true;
+      /** People might end this wait, so they are asked long before the limit (core/engine/stall.ts). */
+      readonly isStalled?: boolean;
       readonly waitsForStep?: true;
       /** Seconds until the next check, if the work normally takes hours. */
       readonly every_s?: number;

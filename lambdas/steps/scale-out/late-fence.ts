@@ -1,5 +1,3 @@
-import type { ServiceObserved } from '../../../core/aws/topology.ts';
-import type { Observed } from '../../../core/base/observed.ts';
 import { decideFence, type FenceAction, type FenceDecision } from '../../../core/engine/fence/decide.ts';
 import { type FenceObservation, isFenceConfirmed } from '../../../core/engine/fence/observation.ts';
 import { secondsSince } from '../../../core/engine/waiting.ts';
@@ -15,12 +13,13 @@ import {
   handleFenceRefusal,
   needsWorkerStopConfirmed,
 } from '../fence/step.ts';
+import type { StartingServices } from './observe.ts';
 import { scaleOut } from './step.ts';
 
 const HOME_TIMEOUT_MS = 3_000;
 
 interface ScaleOutObservation {
-  readonly services: readonly Observed<ServiceObserved>[];
+  readonly services: StartingServices;
   /** Read only right before workers start behind a fence that is not confirmed. */
   readonly homeFence: FenceObservation | undefined;
 }

@@ -1,12 +1,12 @@
 import { formatScalingProgress, getMinHealthyCount, isServiceUp } from '../../../core/aws/capacity.ts';
-import type { ServiceObserved } from '../../../core/aws/topology.ts';
-import { isNotFound, type Observed } from '../../../core/base/observed.ts';
+import { isNotFound } from '../../../core/base/observed.ts';
 import { findServiceStartStep, isWorkerService } from '../../../core/plan/capacity-calls.ts';
 import { getTaskCountToWaitFor } from '../../../core/plan/load.ts';
 import { scaleOut as definition, type ScaleOutData } from '../../../core/steps/scale-out/definition.ts';
-import type { Decision, Step } from '../../engine/runner/step.ts';
+import type { Decision, Step, StepContext } from '../../engine/runner/step.ts';
 import { type CapacityAction, findCapacityGap, formatUnsetBounds } from '../capacity-change.ts';
-import { observeStandbyServices, setStandbyCapacity } from '../prewarm/step.ts';
+import { setStandbyCapacity } from '../prewarm/step.ts';
+import { observeStartingServices, type StartingServices } from './observe.ts';
 
 /** A load balancer that is asked in vain usually has its new targets healthy by then; `verify` asks the application itself. */
 const HEALTH_TIMEOUT_S = 90;
@@ -26,7 +26,7 @@ export const scaleOut = {
   getTimeLimit_s: () => 15 * 60,
   delaysUsers: () => true,
   atLimit: 'pause',
-  observe: observeStandbyServices,
+  observe: observeStartingServices,
   decide: (observations, context): Decision<CapacityAction, ScaleOutData> => {
     const { app, operation } = context;
     const changes = [];
@@ -61,20 +61,24 @@ export const scaleOut = {
         context.elapsed_s < LOAD_BASED_COUNT_WAIT_S ? target.desired : getTaskCountToWaitFor(service, operation);
       if (isCappedByBounds && !isServiceUp(observation.value, target.desired)) startingNotes.push(progressText);
       else if (!isServiceUp(observation.value, getMinHealthyCount(awaitedCount, app.enough_percent)))
-        waitReasons.push(progressText);
+        waitReasons.push(observation.startFailure ? `${progressText} (${observation.startFailure})` : progressText);
       else if (healthReadProblem !== undefined && context.elapsed_s < HEALTH_TIMEOUT_S)
         waitReasons.push(`${progressText}, health unknown (${healthReadProblem})`);
       else if (!isServiceUp(observation.value, target.desired)) startingNotes.push(progressText);
       runningNotes.push(`${service.name} ${observation.value.running} running`);
     }
-    if (changes.length > 0) return { do: 'change', changes };
+    if (changes.length > 0) return { do: 'change', changes, canStall: true };
     // The service existed when the plan was made, and waiting does not bring it back.
     if (missingServices.length > 0) {
       const missingText = `AWS has no service ${missingServices.join(', ')} in ${operation.plan.to} any more`;
       return { do: 'pause', why: `${missingText}. Create it, then press Retry. Skip moves users without it` };
     }
     if (waitReasons.length > 0)
-      return { do: 'wait', why: waitReasons.join('; '), ...(isAwaitingFence ? { waitsForStep: true } : {}) };
+      return {
+        do: 'wait',
+        why: waitReasons.join('; '),
+        ...(isAwaitingFence ? { waitsForStep: true } : isStalled(observations, context) && { isStalled: true }),
+      };
     const hasActed = (context.state?.acts.length ?? 0) > 0 || wasPrewarmed(context);
     const startingText = startingNotes.length === 0 ? '' : `; the rest is starting: ${startingNotes.join('; ')}`;
     return {
@@ -86,7 +90,19 @@ export const scaleOut = {
   },
   perform: (action, context) => setStandbyCapacity(action, context, definition.id),
   countCallsPerPoll: (app) => app.services.length,
-} satisfies Step<readonly Observed<ServiceObserved>[], CapacityAction, ScaleOutData>;
+} satisfies Step<StartingServices, CapacityAction, ScaleOutData>;
+
+/** Returns whether a start fails, or Skip could serve users. A first task that is only slow leaves nothing to decide. */
+const isStalled = (observations: StartingServices, { app, operation }: StepContext): boolean =>
+  app.services.some((service, index) => {
+    const observed = observations[index];
+    if (findServiceStartStep(service, operation.plan) !== 'scale-out') return false;
+    return (
+      !observed?.known ||
+      observed.startFailure !== undefined ||
+      (!isWorkerService(service) && isServiceUp(observed.value, 1))
+    );
+  });
 
 const wasPrewarmed = (context: { operation: { steps: ReadonlyMap<string, { acts: readonly unknown[] }> } }): boolean =>
   (context.operation.steps.get('prewarm')?.acts.length ?? 0) > 0;

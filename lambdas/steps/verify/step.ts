@@ -37,6 +37,8 @@ const ALARMS_NOT_READ = { ok: true, value: { firingNames: [], missingNames: [] }
 export interface VerifyObservation {
   /** The first fault, or undefined if there was none. */
   readonly fault: string | undefined;
+  /** The new region fails its health page, or the write fails. */
+  readonly isTargetFailing?: boolean;
   readonly passedCheckCount: number;
   /** Resolvers that did not answer in every check. */
   readonly silentResolvers: readonly string[];
@@ -75,6 +77,7 @@ export const verify: Step<VerifyObservation, CapacityAction, VerifyData> = {
         const goal = await observeGoal(context);
         return {
           fault,
+          isTargetFailing: health.isTargetFailing === true,
           passedCheckCount,
           silentResolvers: [...silentResolvers],
           writtenAt: undefined,
@@ -110,6 +113,7 @@ export const verify: Step<VerifyObservation, CapacityAction, VerifyData> = {
       fault,
       passedCheckCount,
       silentResolvers: [...silentResolvers],
+      isTargetFailing: write.fault !== undefined,
       writtenAt: write.at,
       alarms,
       goal,
@@ -136,7 +140,8 @@ export function decideVerification(
   const problems = [observation.fault, ...observation.goal.regressions, ...capacity.short].filter(
     (fault) => fault !== undefined,
   );
-  if (problems.length > 0) return { do: 'wait', why: problems.join('; ') };
+  const isStalled = observation.isTargetFailing === true || capacity.short.length > 0;
+  if (problems.length > 0) return { do: 'wait', why: problems.join('; '), ...(isStalled && { isStalled }) };
   const { inARow, every_s } = app.verify;
   if (observation.passedCheckCount < inARow)
     return { do: 'wait', why: `${observation.passedCheckCount} of ${formatCount(inARow, 'check')} in a row`, every_s };
@@ -221,7 +226,7 @@ function evaluateCapacity(
 const formatSilentResolvers = ({ silentResolvers }: Pick<VerifyObservation, 'silentResolvers'>): string =>
   silentResolvers.length === 0 ? '' : `; did not always answer: ${silentResolvers.join(', ')}`;
 
-type HealthCheckResult = Pick<VerifyObservation, 'fault' | 'silentResolvers'>;
+type HealthCheckResult = Pick<VerifyObservation, 'fault' | 'isTargetFailing' | 'silentResolvers'>;
 
 /**
  * Checks once, by the rule of `switch-traffic`: at least one resolver must answer, and all that do must agree that all
@@ -231,6 +236,7 @@ export async function checkHealthOnce(context: StepContext): Promise<HealthCheck
   const { app } = context;
   const { verify: verifyConfig, traffic } = app;
   const silentResolvers: string[] = [];
+  let targetFault: string | undefined;
   const tryResolve = (resolver: string, name: string): Promise<readonly string[] | undefined> =>
     resolveAddresses(resolver, name, REQUEST_TIMEOUT_MS).catch(() => undefined);
   const faults = await Promise.all(
@@ -248,15 +254,20 @@ export async function checkHealthOnce(context: StepContext): Promise<HealthCheck
       const [address] = addresses;
       if (address === undefined) return `${resolver} has no answer for ${traffic.record}`;
       const response = await tryRequestAtAddress('GET', verifyConfig.healthUrl, address);
-      if (typeof response === 'string') return response;
+      if (typeof response === 'string') {
+        if (standbyAddresses.includes(address)) targetFault ??= response;
+        return response;
+      }
       const side =
         findSideByHeader(response, app) ??
         classifyAddresses(addresses, { home: homeAddresses, standby: standbyAddresses });
       const isSideAccepted = side === 'standby' || (await isAnySideAccepted(context));
       if (!isSideAccepted) return `${resolver} answers ${addresses.join(', ')}: ${side}, not the standby`;
-      return findStatusProblem(verifyConfig.healthUrl, response);
+      targetFault ??= findStatusProblem(verifyConfig.healthUrl, response);
+      return targetFault;
     }),
   );
+  if (targetFault !== undefined) return { fault: targetFault, isTargetFailing: true, silentResolvers };
   const noAnswerText = `none of the resolvers ${verifyConfig.resolvers.join(', ')} answered`;
   return {
     fault: silentResolvers.length === faults.length ? noAnswerText : faults.find((fault) => fault !== undefined),

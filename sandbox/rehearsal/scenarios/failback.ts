@@ -247,6 +247,24 @@ export const moveBackInTheBake: Scenario = {
   },
 };
 
+const moveBackFromErrors: Scenario = {
+  name: 'move-back-from-errors',
+  says: 'the standby answers 503 once the writer has moved: Muster asks after 2 minutes, and people press Move back',
+  application: 'shop',
+  kind: 'failback',
+  people: async (world, script) => {
+    await askForPromote(script, world.person(ANA), { reason: 'power maintenance in us-east-1' });
+    await approve(script, world.person(BO));
+    await watchFor(world, 'the point of no return', () => lastOf(world, 'promote')?.noReturn !== undefined);
+    world.applications[0]?.fail(STANDBY, { status: 503 });
+    await world.person(ANA).click('modal:move-back', { timeout_s: 900 });
+    await askInDialog(script, world.person(ANA), HOME, { reason: 'the standby fails' });
+    await approve(script, world.person(BO));
+    await approveTheMove(world, script);
+    await ended(world, 'failback', 4);
+  },
+};
+
 const forcedPromoteInTheBake: Scenario = {
   name: 'forced-promote-in-the-bake',
   says: 'home is lost again minutes after the failback: the standby still has its capacity, and the bake ends',
@@ -291,6 +309,7 @@ export const WAY_HOME_SCENARIOS: readonly Scenario[] = [
   crashAtEveryStep,
   driftLeft,
   moveBackInTheBake,
+  moveBackFromErrors,
   forcedPromoteInTheBake,
   roundTrip,
 ];

@@ -8,6 +8,8 @@ import { lastOf } from './failback.ts';
 import { answersFor, atTerminal, done } from './without-slack.ts';
 
 export interface Asked {
+  /** People let users in when Muster asks about missing capacity. */
+  readonly skipsCapacity?: true;
   readonly command: 'promote' | 'failback' | 'drill';
   /** People ask for the move as a live drill. */
   readonly isLiveDrill?: true;

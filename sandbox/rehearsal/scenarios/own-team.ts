@@ -1,5 +1,6 @@
 import type { Config } from '../../../core/base/config/schema.ts';
 import type { Operation } from '../../../core/engine/operation.ts';
+import { isAskingAboutStall } from '../../../core/engine/stall.ts';
 import type { World } from '../../world/world.ts';
 import { watchFor } from '../actions.ts';
 import type { Script } from '../scenario.ts';
@@ -67,10 +68,18 @@ async function finish(world: World, script: Script, asked: Asked, roles: Roles):
   const isStuck = running === undefined ? () => false : stuckIn(world, running);
   let answered = 1;
   let isRetried = false;
+  let hasSkipped = false;
   for (;;) {
     const isAsked = (): boolean =>
       (now()?.rounds.length ?? 0) > answered && now()?.rounds.at(-1)?.decision === undefined;
-    await watchFor(world, `the end of the ${asked.command}`, () => isOver() || isAsked() || isStuck(), 26 * 3_600);
+    const lacksCapacity = (): boolean =>
+      asked.skipsCapacity === true && !hasSkipped && isAskingAboutStall(now()?.steps.get('scale-out'));
+    await watchFor(
+      world,
+      `the end of the ${asked.command}`,
+      () => isOver() || isAsked() || lacksCapacity() || isStuck(),
+      26 * 3_600,
+    );
     if (isOver()) return now()?.ended?.outcome === 'succeeded';
     if (isAsked()) {
       answered = now()?.rounds.length ?? answered;
@@ -79,6 +88,12 @@ async function finish(world: World, script: Script, asked: Asked, roles: Roles):
         if (now()?.rounds.at(-1)?.decision !== undefined || isOver()) break;
         await person.approve(world, script, asked, false);
       }
+      continue;
+    }
+    if (lacksCapacity()) {
+      await script.pause(20, 60);
+      await (roles.others[0] ?? roles.requester).decide(world, asked, 'skip');
+      hasSkipped = true;
       continue;
     }
     const paused = [...(now()?.steps.values() ?? [])].filter(({ status }) => status === 'paused');

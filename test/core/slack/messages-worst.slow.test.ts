@@ -225,7 +225,12 @@ const PAUSES: readonly (readonly [StepId, () => Streams])[] = [
 test.each(TEAMS.flatMap(([size, team]) => PAUSES.map(([step, begin]) => ({ size, team, step, begin }))))(
   'a pause of $step fits however it was approved, for $size',
   ({ team, step, begin }) => {
-    const details = [{}, { commands: ['aws x'] }, ...(step.startsWith('own-') ? [{ isQuestion: true as const }] : [])];
+    const details = [
+      {},
+      ...(step === 'verify' || step === 'scale-out' ? [{ isStalled: true as const }] : []),
+      { commands: ['aws x'] },
+      ...(step.startsWith('own-') ? [{ isQuestion: true as const }] : []),
+    ];
     for (const more of details) {
       const pause = { step, why: fill(200), deadline: LATER, nonce: NONCE, ...more };
       const paused = begin().start(step).op('step-paused', pause).operation();

@@ -197,7 +197,7 @@ describe('under way', () => {
     const { text } = root(underWay());
     expect(text).toContain('RUNNING: REAL promote of shop');
     expect(text).toContain('Users are not served. Step 4 of 9: Promote the database, usually 2 to 10 min, since 23:15');
-    expect(text).toContain('No action is needed. Abort is no longer possible.');
+    expect(text).toContain('Stay close: Muster may need you. Abort is no longer possible.');
   });
 
   test('writes the application as it is called', () => {

@@ -11,6 +11,7 @@ import { PUT_FLAG } from '../acts.ts';
 import { asked, config, ID, NONCE, type Streams, underWay } from '../messages-world.ts';
 
 const NO_ACTION = 'No action is needed';
+const STAY_CLOSE = 'Stay close: Muster may need you';
 const readRoot = (streams: Streams): string => renderRootMessage(streams.operation(), config, streams.now).text;
 const listNotices = (streams: Streams, afterSeq = 0): readonly string[] =>
   listChannelNotices(streams.operation(), streams.events(), afterSeq, config).map(({ message }) => message.text);
@@ -35,7 +36,7 @@ describe('while Route 53’s API does not answer', () => {
   test('the message says what Muster waits for', () => {
     const text = readRoot(wait(start(), 60));
     expect(text).toContain('waits for Route 53’s API in us-east-1. It asks every minute, and continues by itself.');
-    expect(text).not.toContain(NO_ACTION);
+    expect(text).not.toContain(STAY_CLOSE);
   });
 
   test('the approvers are mentioned once, after three minutes', () => {
@@ -60,7 +61,7 @@ describe('while Route 53’s API does not answer', () => {
     ['the step is done', (streams) => streams.done(step, 'moved')],
   ])('the wait is over when %s', (_, change) => {
     const streams = change(wait(start(), 200));
-    expect([listNotices(streams), readRoot(streams)]).toEqual([[], expect.stringContaining(NO_ACTION)]);
+    expect([listNotices(streams), readRoot(streams)]).toEqual([[], expect.stringContaining(STAY_CLOSE)]);
   });
 
   test('the thread says that the move needs home, until Route 53 has taken the change', () => {
@@ -85,12 +86,12 @@ describe('after a detach', () => {
     streams.start('verify');
     expect(listNotices(streams, toldSeq)).toEqual([]);
     expect(readRoot(streams)).toMatch(/Give shop its new database address now.*west\.example\.com/);
-    expect(readRoot(streams)).not.toContain(NO_ACTION);
+    expect(readRoot(streams)).not.toContain(STAY_CLOSE);
     expect(readRoot(streams.done('verify', 'served'))).toContain(NO_ACTION);
   });
 
   test('a writer that stays in its global cluster needs none', () => {
-    expect([listNotices(promote(false)), readRoot(promote(false))]).toEqual([[], expect.stringContaining(NO_ACTION)]);
+    expect([listNotices(promote(false)), readRoot(promote(false))]).toEqual([[], expect.stringContaining(STAY_CLOSE)]);
   });
 });
 
@@ -118,10 +119,10 @@ describe('after people skipped the move of the users', () => {
   test('the running and the paused message ask them to move users, until verify has passed', () => {
     const streams = skip();
     expect(readRoot(streams)).toContain('Move users to us-west-2 by hand');
-    expect(readRoot(streams)).not.toContain(NO_ACTION);
+    expect(readRoot(streams)).not.toContain(STAY_CLOSE);
     streams.op('step-paused', { step: 'verify', why: 'home answers', nonce: NONCE, deadline: streams.now });
     expect(readRoot(streams)).toMatch(/is paused.*Move users to us-west-2 by hand.*Retry/s);
-    expect(readRoot(streams.done('verify', 'served'))).toContain(NO_ACTION);
+    expect(readRoot(streams.done('verify', 'served'))).toContain(STAY_CLOSE);
   });
 
   test('a long reason gives way, so that the buttons stay on a phone’s first screen', () => {
@@ -168,5 +169,5 @@ test('a failback that still prepares home tells people not to wait for it while 
   const streams = asked().approve().start('await-sync');
   expect(readAction(observeUsers(streams.pass(60), 'all'))).toContain(NO_ACTION);
   expect(readAction(observeUsers(streams.pass(60), 'none'))).toMatch(/^\*Do not wait for this move.*status shop/);
-  expect(readAction(streams.start('preflight'))).toContain(NO_ACTION);
+  expect(readAction(streams.start('preflight'))).toContain(STAY_CLOSE);
 });

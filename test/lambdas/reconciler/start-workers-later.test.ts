@@ -44,7 +44,6 @@ test('workers that a move went on without are started, until they were seen swit
 test.each<[string, Timed, Where]>([
   ['it still runs at home', GAVE_UP, { ...AWAY, home: WORKING }],
   ['people have moved the application back', GAVE_UP, AT_HOME],
-  ['people skipped the step', ended('switch-workers', 300, 'skipped'), AWAY],
   ['the step saw it start', ended('switch-workers', 300, 'unconfirmed', { stranded: [], idle: [] }), AWAY],
 ])('none is started if %s', async (_, step, where) => {
   expect(await started(step, where)).toEqual([]);
@@ -132,4 +131,8 @@ test.each<[string, number, number | 'silent', readonly number[]]>([
   place(AWAY);
   await run(retryWorkerStart, { app: withWorkers() });
   expect(inputsOf(calls, 'UpdateService').map((input) => input['desiredCount'])).toEqual(expected);
+});
+
+test('the workers of a step that people skipped are started too', async () => {
+  expect(await started(ended('switch-workers', 300, 'skipped'), AWAY)).toEqual(['us-west-2 nightly', 'us-west-2 3']);
 });

@@ -234,6 +234,7 @@ describe('a verification notices', () => {
     const of = app((raw) => void Object.assign(raw, { writeUrl: 'https://api.shop.example.com/muster/check-write' }));
     expect((await look(quiet, of)).decision).toEqual({
       do: 'wait',
+      isStalled: true,
       why: naming('1.1.1.1', '8.8.8.8', 'https://api.shop.example.com/muster/check-write'),
     });
     expect(writes()).toEqual([]);

@@ -166,12 +166,9 @@ const RIGHTS: Readonly<Record<StepId, readonly Permission[]>> = {
     'set-block:from',
   ],
   'scale-out': [
-    'read-capacity:to',
-    'set-capacity:to',
-    'suspend-scaling:to',
-    'read-running:from',
-    'set-capacity:from',
-    'suspend-scaling:from',
+    ...(['read-capacity:to', 'read-start-failures:to', 'set-capacity:to', 'suspend-scaling:to'] as const),
+    ...(['read-running:from', 'set-capacity:from', 'suspend-scaling:from'] as const),
+    'page-people',
   ],
   'stop-writes': [
     'read-running:from',
@@ -200,6 +197,7 @@ const RIGHTS: Readonly<Record<StepId, readonly Permission[]>> = {
   'promote-caches': ['promote-caches', 'read-lock'],
   'switch-traffic': ['switch-traffic', 'read-global-cluster', 'read-lock'],
   verify: [
+    'page-people',
     'read-capacity:to',
     'read-scaling:to',
     'set-capacity:to',

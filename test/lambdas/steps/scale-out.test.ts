@@ -59,7 +59,11 @@ describe('scale-out', () => {
   });
   test('raises the services that it sees while another cannot be seen', () => {
     expect(actsIn(decide(scaleOut, [unknown('silent'), orders()]))).toHaveLength(1);
-    expect(decide(scaleOut, [unknown('silent'), ordersUp])).toEqual({ do: 'wait', why: naming('web', 'silent') });
+    expect(decide(scaleOut, [unknown('silent'), ordersUp])).toEqual({
+      do: 'wait',
+      isStalled: true,
+      why: naming('web', 'silent'),
+    });
   });
   test.each([
     ['more than one in five tasks are missing', web({ ...WEB, running: 4, healthy: 4 })],

@@ -79,7 +79,7 @@ describe('the goal, checked once more', () => {
   });
   test('it waits while too few targets are healthy, even if one is', () => {
     const decision = decide({ goal: goal({ services: [web({ running: 6, healthy: 1 }), orders()] }) });
-    expect(decision).toEqual({ do: 'wait', why: naming('web', '6 of 6') });
+    expect(decision).toEqual({ do: 'wait', isStalled: true, why: naming('web', '6 of 6') });
   });
   test('enough healthy targets let users in, and the report names what is still starting', () => {
     const decision = decide({ goal: goal({ services: [web({ running: 5, healthy: 5 }), orders()] }) });

@@ -42,6 +42,8 @@ interface AutoScaling {
   readonly service: Service;
   /** A group in steady state: its desired instances are in service. */
   seedGroup(seed: SeedGroup): void;
+  /** Fails every launch with this reason. Without one, the group launches what it lacks. */
+  setStartFailure(region: string, group: string, reason: string | undefined): void;
   /** Instances that can serve now: none while the region does not. */
   runningInstances(
     region: string,
@@ -68,6 +70,11 @@ export function createAutoScaling(options: AutoScalingOptions): AutoScaling {
       },
     },
     seedGroup: (seed) => seedGroup(state, seed),
+    setStartFailure: (region, name, reason) => {
+      const group = state.group({ region }, name);
+      group.startFailure = reason;
+      state.reconcile(group);
+    },
     runningInstances: (region, name) => {
       if (!options.environment.regionServes(region)) return [];
       const { instances = [], weight: units = 1 } = state.groups.get(state.key(region, name)) ?? {};

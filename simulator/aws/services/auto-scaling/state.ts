@@ -40,6 +40,8 @@ export interface GroupState {
   max: number;
   desired: number;
   cooldownUntil_ms: number;
+  /** While it is set, every launch fails with this message. */
+  startFailure?: string | undefined;
   instances: GroupInstance[];
   /** The names of processes that are suspended, and since when. */
   readonly suspended: Map<ProcessName, number>;
@@ -172,6 +174,16 @@ export class AutoScalingState {
   #launch(group: GroupState, cause: string): void {
     const instance = this.#newInstance(group);
     this.#begin(group, instance, { description: `Launching a new EC2 instance: ${instance.id}`, cause });
+    if (group.startFailure !== undefined) {
+      Object.assign(instance.activity ?? {}, {
+        StatusCode: 'Failed',
+        StatusMessage: group.startFailure,
+        Progress: 100,
+      });
+      group.instances = group.instances.filter((other) => other !== instance);
+      this.#show(group, instance, 'terminated', 48);
+      return;
+    }
     const typical_ms = this.options.environment.duration_ms('ec2.instance-start', 40_000, 120_000);
     const start_ms = typical_ms * this.options.random.between(0.8, 1.2);
     instance.work = this.#work.after([group.region], start_ms, () => this.#inService(group, instance));

@@ -1,0 +1,69 @@
+import { isServiceUp, planCapacityRaise } from '../../core/aws/capacity.ts';
+import type { CapacityConfig, ServiceConfig } from '../../core/base/config/schema.ts';
+import { getSide } from '../../core/base/side.ts';
+import { findIntentHolder, getIntent } from '../../core/engine/intent.ts';
+import type { Note } from '../../core/engine/notes.ts';
+import type { Operation } from '../../core/engine/operation.ts';
+import { isWorkerService } from '../../core/plan/capacity-calls.ts';
+import { canRaiseCapacityLater } from '../../core/reconciler/due.ts';
+import { getWriterRegion } from '../../core/steps/guard.ts';
+import { hasCapacityNote, listSkippedServices } from '../../core/steps/scale-out/skipped.ts';
+import { getBestEffortOptions } from '../base/client-options.ts';
+import { tryCall } from '../base/errors.ts';
+import { createCapacityClient } from '../compute/capacity.ts';
+import type { ApplicationHistory, ReconcilerDependencies } from '../engine/recent-operations.ts';
+import { createGuard, type Guard } from '../steps/guard.ts';
+import { recordNoteOnce } from './rollback-log.ts';
+
+const CALL_TIMEOUT_MS = 3_000;
+
+/** The approved count may have followed the load. No one would give back a minimum that is raised this late. */
+export function getLateCapacity(move: Operation, { name, active }: ServiceConfig): CapacityConfig {
+  const intendedCount = getIntent(move).capacity.services.find(({ service }) => service === name)?.desired ?? 0;
+  return { ...active, desired: Math.min(active.max, Math.max(active.desired, intendedCount)) };
+}
+
+/** Finishes a `scale-out` that people have skipped. A count that was seen set is left alone, so people may lower it. */
+export async function retryScaleOut(
+  history: ApplicationHistory,
+  deps: ReconcilerDependencies,
+  sharedGuard: Guard,
+): Promise<void> {
+  const { app, operations } = history;
+  const move = findIntentHolder(operations);
+  const services = move === undefined ? [] : listSkippedServices(move);
+  if (move === undefined || services.length === 0 || !canRaiseCapacityLater(move, deps.now_ms)) return;
+  const { to: region } = move.plan;
+  // The start is part of that move, so its lock is no obstacle.
+  const guard = move.ended === undefined ? createGuard(deps, history, move.id) : sharedGuard;
+  const client = createCapacityClient(region, getSide(app, region), getBestEffortOptions(app, CALL_TIMEOUT_MS));
+  const record = (note: Note): Promise<void> => recordNoteOnce(deps.ledger, move.id, 'scale-out', note);
+  const observations = await Promise.all(
+    services.map(async (service) => ({ service, result: await tryCall(client.observeCount(service)) })),
+  );
+  for (const { service, result } of observations) {
+    if (!result.ok) continue;
+    const [{ name }, { desired, running, unreadParts }] = [service, result.value];
+    const capacity = hasCapacityNote(move, 'capacity-set', name)
+      ? undefined
+      : planCapacityRaise(result.value, getLateCapacity(move, service));
+    if (capacity !== undefined) {
+      if (await canStart(service, move, guard)) await tryCall(client.set(service, capacity));
+    } else if (unreadParts === undefined) {
+      await record(
+        isServiceUp(result.value, desired)
+          ? { kind: 'capacity-reached', service: name, running }
+          : { kind: 'capacity-set', service: name },
+      );
+    }
+  }
+}
+
+async function canStart(service: ServiceConfig, { plan }: Operation, guard: Guard): Promise<boolean> {
+  // The guard notices a writer that people have moved back only after a successful move.
+  if (getWriterRegion(await guard.observePlacement()) === plan.from) return false;
+  const change = isWorkerService(service)
+    ? ({ kind: 'start-worker', section: 'services', name: service.name } as const)
+    : ({ kind: 'keep-capacity' } as const);
+  return (await guard.check({ ...change, region: plan.to })) === undefined;
+}

@@ -1,0 +1,41 @@
+import { withSlashCommand } from '../../core/base/slash-command.ts';
+import { isApprovedByMuster } from '../../core/engine/armed.ts';
+import type { Operation } from '../../core/engine/operation.ts';
+import type { StepResult } from '../../core/engine/protocol.ts';
+import { isAskingAboutStall } from '../../core/engine/stall.ts';
+import type { StepId } from '../../core/engine/steps.ts';
+import { formatStallOverPage, formatStallPage } from '../../core/slack/messages/page.ts';
+import { publishPagerMessage } from '../aws/pager.ts';
+import { tryCall } from '../base/errors.ts';
+import { logError } from '../base/log.ts';
+import { SINGLE_QUICK_TRY } from '../engine/page.ts';
+import type { StepDependencies } from '../engine/runner/dependencies.ts';
+import { recordStepNote } from '../engine/runner/step-events.ts';
+
+/**
+ * Pages once for a stalled step, and closes the incident at its end. The step sends it, so it does not wait for Slack.
+ * The next check repeats a page that failed.
+ */
+export async function updateStallPage(
+  deps: StepDependencies,
+  operation: Operation,
+  step: StepId,
+  { status }: StepResult,
+): Promise<void> {
+  const { config } = deps;
+  const isOver = status === 'done' || status === 'stop';
+  const wasPaged = operation.notes.some((entry) => entry.step === step && entry.note.kind === 'stall-paged');
+  const isDue = isOver ? wasPaged : !wasPaged && isAskingAboutStall(operation.steps.get(step));
+  // Muster's own promote pages for every pause (lambdas/features/armed/page.ts).
+  if (!isDue || config.paging === undefined || isApprovedByMuster(operation)) return;
+  const page = {
+    incidentName: `${operation.id}-${step}`,
+    ...(isOver ? formatStallOverPage(operation, step) : formatStallPage(operation, step, config)),
+    ...(isOver && { isResolved: isOver }),
+  };
+  const result = await tryCall(
+    publishPagerMessage(config.paging.topicArn, withSlashCommand(page, config.slack.command), SINGLE_QUICK_TRY),
+  );
+  if (!result.ok) logError('the page about a stalled step was not sent', { why: result.failure.text });
+  else if (!isOver) await recordStepNote(deps, operation, step, { kind: 'stall-paged' });
+}

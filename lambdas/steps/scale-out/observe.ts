@@ -1,0 +1,44 @@
+import { isServiceUp } from '../../../core/aws/capacity.ts';
+import type { ServiceObserved } from '../../../core/aws/topology.ts';
+import type { Observed } from '../../../core/base/observed.ts';
+import { shortenKeepingCause } from '../../../core/base/shorten.ts';
+import { secondsSince } from '../../../core/engine/waiting.ts';
+import { getClientOptions } from '../../base/client-options.ts';
+import { STANDARD_RETRY } from '../../base/clients.ts';
+import { tryCallWithin } from '../../base/wait-budget.ts';
+import { getComputeClient } from '../../compute/kinds.ts';
+import type { PreviousObservation, StepContext } from '../../engine/runner/step.ts';
+import { observeStandbyServices } from '../prewarm/step.ts';
+
+export type StartingServices = readonly (Observed<ServiceObserved> & { readonly startFailure?: string | undefined })[];
+
+/** Most starts are over by then, and cost no further call. */
+const EXPLAIN_AFTER_S = 75;
+const CALL_TIMEOUT_MS = 5_000;
+
+/** Observes the services that take over, with AWS's reason for each that is late. */
+export async function observeStartingServices(
+  context: StepContext,
+  previous?: PreviousObservation<StartingServices>,
+): Promise<StartingServices> {
+  const { app, now_ms, operation, state } = context;
+  const observations = await observeStandbyServices(context, previous);
+  if (secondsSince(state?.startedAt, now_ms) < EXPLAIN_AFTER_S || state?.status === 'paused') return observations;
+  return Promise.all(
+    observations.map(async (observation, index) => {
+      const service = app.services[index];
+      if (!service || !observation.known || isServiceUp(observation.value, observation.value.desired))
+        return observation;
+      if (previous !== undefined) return { ...observation, startFailure: previous.observation[index]?.startFailure };
+      const client = getComputeClient(service, operation.plan.to, 'standby', getClientOptions(app, STANDARD_RETRY));
+      const result = await tryCallWithin(
+        CALL_TIMEOUT_MS,
+        'AWS',
+        client.findStartFailure(Date.parse(operation.request.draftedAt)),
+      );
+      return result.ok && result.value
+        ? { ...observation, startFailure: shortenKeepingCause(result.value, 250) }
+        : observation;
+    }),
+  );
+}

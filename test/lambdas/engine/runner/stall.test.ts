@@ -1,0 +1,68 @@
+import { expect, test, vi } from 'vitest';
+import { scaleOut as definition } from '../../../../core/steps/scale-out/definition.ts';
+import { runStep } from '../../../../lambdas/engine/runner/run.ts';
+import type { Decision, Step } from '../../../../lambdas/engine/runner/step.ts';
+import { requireOperation } from '../../../../lambdas/engine/runner/step-events.ts';
+import { FAILOVER } from '../../../core/acts.ts';
+import { ID, later, STANDBY, timed } from '../../../core/fixture.ts';
+import { ended } from '../../steps/fixture.ts';
+import { ledgerWith } from './ledger-with.ts';
+
+const [step, by] = ['scale-out', 'step:scale-out'] as const;
+const WRITER_MOVED = ended('promote-database', 100, 'done');
+const ASKED = timed(
+  { type: 'step-paused', by, data: { step, why: 'asked', deadline: later(9_000), nonce: 'n', isStalled: true } },
+  220,
+);
+const STALLED: Decision = { do: 'wait', why: 'no capacity', isStalled: true };
+const CHANGE: Decision = { do: 'change', changes: [{ action: null, act: FAILOVER }], canStall: true };
+
+/** Makes one attempt at second 230, and returns the step's state. */
+async function attempt(events: readonly ReturnType<typeof timed>[], decision: Decision, more: Partial<Step> = {}) {
+  const { world } = ledgerWith(
+    [timed({ type: 'step-started', by, data: { step, region: STANDBY } }, 70), ...events],
+    230,
+  );
+  const base: Step = {
+    definition,
+    getTimeLimit_s: () => 900,
+    atLimit: 'pause',
+    observe: async () => null,
+    decide: () => decision,
+    perform: async () => undefined,
+  };
+  await runStep({ ...base, ...more }, { operation: ID, step }, world);
+  return (await requireOperation(world, ID)).steps.get(step);
+}
+
+test('asks two minutes after the writer has moved, with the reason of the wait or of the failed call', async () => {
+  expect((await attempt([WRITER_MOVED], STALLED))?.pause).toMatchObject({ cause: 'stalled', why: 'no capacity' });
+  const state = await attempt([WRITER_MOVED], CHANGE, { perform: () => Promise.reject(new Error('ECS is down')) });
+  expect(state?.pause).toMatchObject({ cause: 'stalled', why: expect.stringContaining('ECS is down') });
+});
+
+test.each([
+  ['the writer has not moved', []],
+  ['the writer has just moved', [ended('promote-database', 120, 'done')]],
+  ['the stall is new', [WRITER_MOVED, timed({ type: 'step-looked', by, data: { step, says: 'no task yet' } }, 150)]],
+  [
+    'people have just chosen Retry',
+    [WRITER_MOVED, ASKED, timed({ type: 'step-resumed', by, data: { step, choice: 'retry', by } }, 225)],
+  ],
+])('asks no one if %s', async (_, events) => {
+  expect(await attempt(events, STALLED)).toMatchObject({
+    status: 'running',
+    progress: events.length > 2 ? undefined : { isStalled: true },
+  });
+});
+
+test('goes on past its limit under the same question, and its success closes that', async () => {
+  const more = { perform: vi.fn(async () => undefined), getTimeLimit_s: () => 60 };
+  for (const decision of [STALLED, CHANGE])
+    expect((await attempt([WRITER_MOVED, ASKED], decision, more))?.pause?.why).toBe('asked');
+  expect(more.perform).toHaveBeenCalledOnce();
+  expect(await attempt([WRITER_MOVED, ASKED], { do: 'done', outcome: 'done', detail: '' }, more)).toMatchObject({
+    status: 'done',
+    pause: undefined,
+  });
+});
