@@ -1,7 +1,8 @@
 import { getHostToResolve, listRecordNames } from '../../core/aws/alias.ts';
+import { parseLoadBalancerRegion } from '../../core/base/config/regions.ts';
 import type { ApplicationConfig, ListenerConfig, ServiceConfig } from '../../core/base/config/schema.ts';
-import { findTargetZoneId, findZoneRegion } from '../../core/base/config/target-zones.ts';
-import type { Side } from '../../core/base/side.ts';
+import { correctZoneId } from '../../core/base/config/target-zones.ts';
+import { SIDES, type Side } from '../../core/base/side.ts';
 import { isWorkerService } from '../../core/plan/capacity-calls.ts';
 import { buildWebAcl, getBalancerVpcId, getSecurityGroupId } from './seed-protection.ts';
 import type { RegionalServices } from './services.ts';
@@ -30,39 +31,39 @@ interface Balanced {
  */
 export function seedLoadBalancer(balanced: Balanced, { elb, acm, waf }: RegionalServices): void {
   const { app, side, accountId, sharing } = balanced;
-  if (!isBalanced(app, side)) return;
+  // muster.yaml names only its host. It exists for readiness, and the application answers by itself.
+  const isOnlyNamed =
+    parseLoadBalancerRegion(app.traffic[side].target) !== undefined &&
+    sharing.every((one) => SIDES.every((each) => !isBalanced(one, each)));
+  if (!isOnlyNamed && !isBalanced(app, side)) return;
   const listener = listenerOf(app, side);
   const own = targetGroupsOf(app, side);
   if (listener !== undefined && !own.includes(listener.activeTargetGroupArn)) {
     const name = listener.activeTargetGroupArn.split('/')[1] ?? 'active';
     elb.seedTargetGroup({ region: app[side], name, arn: listener.activeTargetGroupArn });
   }
-  const [first, ...others] = sharing.filter((one) => isBalanced(one, side));
+  const [first, ...others] = sharing.filter((one) => isOnlyNamed || isBalanced(one, side));
   if (first !== app) return;
   const certificateArns = [...new Set(sharing.flatMap(hostsOf))].map((domain) => {
     const arn = `arn:aws:acm:${app[side]}:${accountId}:certificate/${domain.replace('*', 'any')}`;
     acm.seedCertificate({ arn, domain, status: 'ISSUED', notAfter: new Date('2027-10-01') });
     return arn;
   });
-  const listeners = [...listenersOf(balanced, others), ...furtherListeners(side, others)];
+  const listeners = isOnlyNamed
+    ? [{ port: USERS_PORT, defaultActions: [plain('200', 'ok')] }]
+    : [...listenersOf(balanced, others), ...furtherListeners(side, others)];
   const { arn } = elb.seedLoadBalancer({
     region: app[side],
     name: app.traffic[side].target.split('.')[0] ?? 'app',
     // Without a target group the application answers by itself.
-    ...(own.length === 0 && listener === undefined ? {} : { dnsName: app.traffic[side].target }),
-    hostedZoneId: getBalancerZoneId(app, side),
+    ...(own.length === 0 && listener === undefined && !isOnlyNamed ? {} : { dnsName: app.traffic[side].target }),
+    hostedZoneId: correctZoneId(app.traffic[side]),
     ipv6: app.traffic.ipv6,
     vpcId: getBalancerVpcId(app[side]),
     securityGroupIds: [getSecurityGroupId(app, side, 'balancer')],
     listeners: listeners.map((one) => ({ ...one, protocol: 'HTTPS', certificateArns })),
   });
   waf.setWebAcl(arn, buildWebAcl(arn));
-}
-
-/** No load balancer has the zone of another region, whatever muster.yaml says. */
-function getBalancerZoneId(app: ApplicationConfig, side: Side): string {
-  const { target, zoneId } = app.traffic[side];
-  return (findZoneRegion(zoneId) ?? app[side]) === app[side] ? zoneId : (findTargetZoneId(target) ?? zoneId);
 }
 
 /** The listener that `muster.yaml` names is the one that users reach, else that of the first target group. */

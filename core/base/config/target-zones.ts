@@ -67,3 +67,11 @@ export function findTargetZoneId(host: string): string | undefined {
 
 export const findZoneRegion = (zoneId: string): string | undefined =>
   Object.entries(ZONE_IDS).find(([, ids]) => Object.values(ids).includes(zoneId))?.[0];
+
+/** Returns the target's own zone in place of one that belongs to another region than the target. */
+export function correctZoneId({ target, zoneId }: { readonly target: string; readonly zoneId: string }): string {
+  const zoneRegion = findZoneRegion(zoneId);
+  return zoneRegion === undefined || zoneRegion === parseTargetHost(target)?.region
+    ? zoneId
+    : (findTargetZoneId(target) ?? zoneId);
+}

@@ -32,6 +32,15 @@ export const inShop =
     changeShop(config, (shop) => ({ ...shop, ...change(shop) }));
 export const REPLICA = inShop(withReplica);
 export const EC2 = inShop(({ services }) => ({ services: services.map(asGroup) }));
+export const behindApiGateway = (zoneId: string): Change =>
+  inShop(({ traffic }) => ({
+    services: [],
+    traffic: {
+      ...traffic,
+      home: { target: `d-shop.execute-api.${HOME}.amazonaws.com`, zoneId: 'Z1UJRXOUMOOFQ8' },
+      standby: { target: `d-shop.execute-api.${STANDBY}.amazonaws.com`, zoneId },
+    },
+  }));
 export const BY_RECORD = inShop(({ traffic }) => ({ traffic: recordTraffic(traffic) }));
 export const withNames = (...names: string[]): Change => inShop(({ traffic }) => ({ traffic: { ...traffic, names } }));
 

@@ -13,7 +13,17 @@ import { pageWhileMoving } from '../../../sandbox/rehearsal/scenarios/routing.ts
 import { KEY_ID } from '../../../sandbox/world/seed-databases.ts';
 import { getSecurityGroupId } from '../../../sandbox/world/seed-protection.ts';
 import { HOME, STANDBY } from '../../sandbox/world/bare-world.ts';
-import { type Break, checkAccount, EC2, inShop, REPLICA, type Setup, toCnames, withNames } from './account.ts';
+import {
+  type Break,
+  behindApiGateway,
+  checkAccount,
+  EC2,
+  inShop,
+  REPLICA,
+  type Setup,
+  toCnames,
+  withNames,
+} from './account.ts';
 import { ARMED_IN_VAIN, arm, changeHomeCheck, WITH_TABLE } from './armed.ts';
 import { changeRules, DIFFERENCES, HOME_DATABASE } from './differences.ts';
 import { MISSING_PARTS } from './missing-parts.ts';
@@ -47,6 +57,7 @@ test.each<[string, Setup['config']]>([
   ['ECS and Aurora', withNames('www.example.com', '*.shop.example.com')],
   ['EC2 and a read replica', (config) => EC2(REPLICA(config))],
   ['a page in the standby and a fence at home', (config) => withListener(pageWhileMoving.config?.(config) ?? config)],
+  ['no service', inShop(() => ({ services: [] }))],
   ['a shared load balancer', sharedLoadBalancer.config],
 ])('two equal regions with other ids and ranges give no finding: %s', async (_, config) => {
   const { findings, notChecked, passed } = await checkAccount(config && { config }, report);
@@ -125,7 +136,7 @@ test.each<[ReadinessCheckId, string, Break[2]]>([
 });
 
 test('what cannot be checked does not pass, and is named in the last line', async () => {
-  const { passed, lines } = await checkAccount({ config: inShop(() => ({ services: [] })) }, report);
+  const { passed, lines } = await checkAccount({ config: behindApiGateway('Z2OJLYMUO9EFXC') }, report);
   expect(passed).not.toContain('web-acls');
   expect(lines.at(-1)).toMatch(/^Not checked: the listeners, certificates and protection of .*its compute/);
 });

@@ -2,7 +2,7 @@ import type { Rule } from '@aws-sdk/client-wafv2';
 import { changeStandbyWebAcl, PROTECTION_GAPS } from '../../../sandbox/rehearsal/scenarios/protection.ts';
 import { admitRange, seedFlowLog, setIngress } from '../../../sandbox/world/seed-protection.ts';
 import { HOME, STANDBY } from '../../sandbox/world/bare-world.ts';
-import { type Account, type Break, EC2, inShop, REPLICA, toCnames, withNames } from './account.ts';
+import { type Account, type Break, behindApiGateway, EC2, inShop, REPLICA, toCnames, withNames } from './account.ts';
 
 export const HOME_DATABASE = `shop-use1.cluster-c0example.${HOME}.rds.amazonaws.com`;
 const SHOP = 'shop.example.com';
@@ -26,6 +26,15 @@ const usePrivateName =
 
 /** A part exists, and cannot take the place of home's. */
 export const DIFFERENCES: readonly Break[] = [
+  ['load-balancers', 'fail: write "zoneId: Z2OJLYMUO9EFXC"', { config: behindApiGateway('Z1UJRXOUMOOFQ8') }],
+  [
+    'load-balancers',
+    'fail: has the zone ZOTHER',
+    {
+      config: inShop(() => ({ services: [] })),
+      plant: ({ changeBalancer }) => changeBalancer({ hostedZoneId: 'ZOTHER' }),
+    },
+  ],
   [
     'load-balancers',
     'fail: lacks a listener for HTTPS on port 443',

@@ -1,4 +1,5 @@
 import { parseLoadBalancerRegion } from '../../../base/config/regions.ts';
+import { correctZoneId } from '../../../base/config/target-zones.ts';
 import { SIDES, type Side } from '../../../base/side.ts';
 import {
   type CheckContext,
@@ -90,23 +91,19 @@ const LISTENER_PROPERTIES: readonly Property<Listener>[] = [
 async function checkTarget(context: CheckContext, side: Side): Promise<CheckOutcome | readonly CheckOutcome[]> {
   const { target, zoneId } = context.app.traffic[side];
   const balancer = await findTargetBalancer(context, side);
-  if (balancer === undefined)
-    return (await isTargetGone(context, side))
-      ? fail(
-          `no-target ${target}`,
-          `no load balancer in ${context.app[side]} has the name ${target}`,
-          `correct traffic.${side}.target in muster.yaml: a load balancer that is created again gets a new name`,
-        )
-      : [];
-  const { CanonicalHostedZoneId: actualId = zoneId, label, region } = balancer;
-  const what = `traffic.${side}.zoneId is ${zoneId}, but ${label} in ${region} has the zone ${actualId}`;
-  return actualId === zoneId
-    ? PASS
-    : fail(
-        `zone-id ${side} ${zoneId}`,
-        what,
-        `write "zoneId: ${actualId}" under traffic.${side} in muster.yaml, and deploy Muster`,
-      );
+  if (balancer === undefined && (await isTargetGone(context, side))) {
+    const fix = `correct traffic.${side}.target in muster.yaml: a load balancer that is created again gets a new name`;
+    return fail(`no-target ${target}`, `no load balancer in ${context.app[side]} has the name ${target}`, fix);
+  }
+  // Of an API, or a load balancer in another account, only the name tells the zone.
+  const actualId = balancer?.CanonicalHostedZoneId ?? correctZoneId({ target, zoneId });
+  if (actualId === zoneId) return balancer ? PASS : [];
+  const fix = `write "zoneId: ${actualId}" under traffic.${side} in muster.yaml, and deploy Muster`;
+  return fail(
+    `zone-id ${side} ${zoneId}`,
+    `traffic.${side}.zoneId is ${zoneId}, but ${target} has the zone ${actualId}`,
+    fix,
+  );
 }
 
 /** A target that is not found may be in another account. That is unlikely if the other side's is here, and the services have one. */
