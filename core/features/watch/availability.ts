@@ -2,12 +2,13 @@ import type { ApplicationConfig } from '../../base/config/schema.ts';
 import { formatDuration, getElapsed_s } from '../../engine/format/text.ts';
 import type { RecordedPlacement } from '../../engine/placement-history.ts';
 import { assessMove } from '../../plan/assess-move.ts';
+import { areChecksMixed } from '../../plan/checks.ts';
 import { isTargetSilent } from '../../plan/count-checks.ts';
 import { evaluateHomePart, type Probe } from '../../plan/home.ts';
 import { canReachWriter, getUserAccess, isRegionLost, type Placement } from '../../plan/placement.ts';
 import { listRegionProbes, summarizeUsers, toFrontDoorProbe, type UsersObserved } from '../../plan/users.ts';
 import type { Alert } from './alerts.ts';
-import { findFailedChecks, isShareFailing } from './failed-checks.ts';
+import { findFailedChecks } from './failed-checks.ts';
 
 /**
  * The state of the service for an application's users. `served`: all works. `at-risk`: users can write, but part of
@@ -189,7 +190,7 @@ export function collectWatchEvidence(
 ): Omit<WatchEvidence, 'looked'> {
   const probes = listAvailabilityProbes(placement, app, intendedRegion);
   const formatProbe = ({ what, detail }: Probe): string => `${what}: ${detail}`;
-  const isOk = ({ result, checks }: Probe): boolean => result === 'ok' && !(checks && isShareFailing(checks));
+  const isOk = ({ result, checks }: Probe): boolean => result === 'ok' && !(checks && areChecksMixed(checks));
   const isAway = intendedRegion === app.standby;
   const silentTargets = [...(isAway ? [app.home] : []), app.standby].filter((region) =>
     isTargetSilent(placement, app, region),

@@ -1,4 +1,4 @@
-import { type Checks, getChecks } from '../../plan/checks.ts';
+import { areChecksMixed, getChecks } from '../../plan/checks.ts';
 import { getRegionPlacement, type Placement } from '../../plan/placement.ts';
 
 /** The requests for the health page that failed on the users' path, in one observation. */
@@ -16,8 +16,6 @@ declare module '../../engine/ledger.ts' {
   }
 }
 
-export const isShareFailing = ({ ok, of }: Checks): boolean => ok > 0 && ok < of;
-
 /** Returns undefined if every check passed. Pure. */
 export function findFailedChecks(placement: Placement, intendedRegion: string): FailedChecks | undefined {
   const { at, dns, users } = placement;
@@ -27,7 +25,7 @@ export function findFailedChecks(placement: Placement, intendedRegion: string): 
     return frontDoor.known ? [getChecks(frontDoor.value)] : [];
   });
   // A load balancer that fails every check may only be closed to Muster. The users' own address tells of it.
-  const checks = [...(users.known ? [getChecks(users.value)] : []), ...loadBalancerChecks.filter(isShareFailing)];
+  const checks = [...(users.known ? [getChecks(users.value)] : []), ...loadBalancerChecks.filter(areChecksMixed)];
   const count = checks.reduce((sum, { ok, of }) => sum + of - ok, 0);
-  return count === 0 ? undefined : { at, count, isShare: checks.some(isShareFailing) };
+  return count === 0 ? undefined : { at, count, isShare: checks.some(areChecksMixed) };
 }

@@ -11,6 +11,8 @@ export const SHARE_WINDOW_MINUTES = 10;
 const MIN_FAILING_RUNS = 5;
 /** An application that always fails one request in a hundred stays below this. */
 const MIN_FAILED_CHECKS = 8;
+/** After so many runs in which some checks passed, an application is no longer called down. */
+const MIN_EASED_RUNS = 3;
 /** If a tenth of the requests failed, the checks of this time would all pass once in 300 tries. */
 const ALL_CLEAR_AFTER_S = 300;
 
@@ -48,8 +50,11 @@ export function correctForFailingShare(
   if (lastChange.service === 'not-served') {
     // An outage of all requests ends at once, unless a share of them goes on failing.
     const shareFailures = newestFailures.filter(({ isShare }) => isShare);
-    if (change === undefined || shareFailures.length === 0) return change;
-    return lastChange.isPartial ? undefined : buildShareChange(evidence, shareFailures);
+    if (shareFailures.length === 0) return change;
+    const hasEased = !lastChange.isPartial && shareFailures.length >= MIN_EASED_RUNS;
+    return hasEased && shareFailures.at(-1)?.at === placement.at
+      ? buildShareChange(evidence, shareFailures)
+      : undefined;
   }
   if (newestFailures.length > 0 || getElapsed_s(lastChange.since, placement.at) <= ALL_CLEAR_AFTER_S) return undefined;
   // Users are served again, while another part still fails.
