@@ -1,5 +1,5 @@
 import { known } from '../../base/observed.ts';
-import { getMoveRules } from '../../data/kinds.ts';
+import { getMoveRules, isWriterMove } from '../../data/kinds.ts';
 import { getLargestLoss_s, NO_STORE_REASON } from '../../data/stores.ts';
 import type { Plan, PlanFacts } from '../../plan/plan.ts';
 import { quoteForReport } from './block-kit.ts';
@@ -14,7 +14,7 @@ export function formatLoss(plan: Plan, facts: PlanFacts, plannedAt: string): str
   const storesText = formatStoreLosses(facts.data, true);
   const deliveryNote =
     plan.forced && storesText !== '' ? `. ${formatLateDeliveryNotice(plan.from, facts.data)}`.replace(/\.$/, '') : '';
-  if (plan.database.method !== 'none') {
+  if (isWriterMove(plan)) {
     const databaseText = formatDatabaseLoss(plan, facts, plannedAt);
     return storesText === '' ? databaseText : `${databaseText}. Beside the database: ${storesText}${deliveryNote}`;
   }
@@ -51,9 +51,9 @@ export function formatLossShort(
   const maxLoss_s = getLargestLoss_s(method === 'switchover' ? known(0) : databaseLoss_s, data);
   if (method === 'adopt') return 'data loss unknown: the database was moved before';
   if (!maxLoss_s.known)
-    return method === 'none' || method === 'switchover'
-      ? 'data loss not measured'
-      : 'data loss UNKNOWN: not measurable';
+    return method === 'failover' || method === 'detach'
+      ? 'data loss UNKNOWN: not measurable'
+      : 'data loss not measured';
   if (maxLoss_s.value === 0) return 'no data lost';
   const unmeasuredNote =
     unmeasuredCount === 0 ? '' : `, ${unmeasuredCount} store${unmeasuredCount === 1 ? '' : 's'} not measured`;

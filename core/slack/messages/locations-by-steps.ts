@@ -1,3 +1,4 @@
+import { isWriterMove } from '../../data/kinds.ts';
 import { formatAct } from '../../engine/format/acts.ts';
 import { quoteText } from '../../engine/format/block-kit.ts';
 import { formatUtcTime } from '../../engine/format/text.ts';
@@ -10,7 +11,7 @@ import { getEarlyTrafficState } from '../../steps/early-traffic/early.ts';
 
 export function formatWriterLocation(operation: Operation): string {
   const { plan, noReturn } = operation;
-  if (plan.database.method === 'none') return 'there is no database';
+  if (!isWriterMove(plan)) return 'there is no database';
   const step = operation.steps.get('promote-database');
   if (step?.status === 'done' && step.outcome !== 'failed' && !isWriterBackInOldRegion(operation)) return plan.to;
   // A move that AWS gave up, as the reconciler has seen.

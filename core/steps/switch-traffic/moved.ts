@@ -1,4 +1,5 @@
 import { isSameIgnoringWording } from '../../base/same.ts';
+import { isWriterMove } from '../../data/kinds.ts';
 import { findDecidingOperation, isBackHomeWithoutFailback } from '../../engine/intent.ts';
 import type { Note } from '../../engine/notes.ts';
 import type { Operation } from '../../engine/operation.ts';
@@ -17,7 +18,7 @@ export const RECORDS_MOVED_NOTE: Note = { kind: 'records-moved' };
  */
 const canHomeServeAgain = (operation: Operation): boolean =>
   isBackHomeWithoutFailback(operation) ||
-  (operation.plan.database.method === 'none' && operation.home.fenceLifted?.restores === true);
+  (!isWriterMove(operation.plan) && operation.home.fenceLifted?.restores === true);
 
 /** Returns whether record sets still lead home after a promote, as far as the ledger knows. Pure. */
 export const hasRecordSetsLeadingHome = (operation: Operation): boolean =>
