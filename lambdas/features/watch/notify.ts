@@ -21,9 +21,9 @@ export async function postWatchMessage(
   changeOrAlert: AvailabilityChange | ReceivedAlert,
   history: readonly LedgerEvent[],
 ): Promise<void> {
-  const { config, environment, ledger, name, app } = target;
+  const { config, environment, ledger, name, app, patientUntil_ms } = target;
   const message = renderWatchMessage(config, name, app, changeOrAlert, findWorstAvailabilityChange(history));
-  const slack = createSlack(await readBotToken(environment), config.slack.command, { retries: 0 });
+  const slack = createSlack(await readBotToken(environment), config.slack.command, { retries: 0, patientUntil_ms });
   const lastAlertMessage = history.findLast((event) => event.type === 'watch-told')?.data;
   const isEndedByMove = 'movedTo' in changeOrAlert;
   const destination = isEndedByMove

@@ -17,6 +17,8 @@ import { observePlacement } from '../../plan/observe-placement.ts';
 export interface WatchTarget extends Dependencies {
   readonly name: string;
   readonly app: ApplicationConfig;
+  /** Until then this run can wait for a slow Slack. An alert that comes later is posted early in the next run. */
+  readonly patientUntil_ms: number;
   /** By group: the newest attempt of this run to page for it. */
   readonly lastPageAttemptByGroup: Map<string, Promise<void>>;
 }

@@ -36,13 +36,20 @@ import { markForPaging, pageOutage } from './page.ts';
 import { watchCopiesToHome, watchReplication } from './watch-replication.ts';
 import { loadWatchContext, observeWatchTarget, type WatchTarget } from './watch-target.ts';
 
+/** Of the function's minute, the rest is for two quick calls and the ledger. */
+const SLACK_PATIENCE_MS = 48_000;
+
 /**
  * Observes every minute, from the standby, where each application is, and records that. It reports once when users
  * can no longer write, or can again, with what fails and what works. If one application's check fails, the others still
  * run. With an alert, it checks only that application, and reports it in the same way.
  */
 export async function runWatch(deps: Dependencies, event?: unknown): Promise<void> {
-  const runDeps = { ...deps, lastPageAttemptByGroup: new Map<string, Promise<void>>() };
+  const runDeps = {
+    ...deps,
+    patientUntil_ms: Date.now() + SLACK_PATIENCE_MS,
+    lastPageAttemptByGroup: new Map<string, Promise<void>>(),
+  };
   const targets = Object.entries(deps.config.applications).map(([name, app]) => ({ ...runDeps, name, app }));
   const alerts = parseAlerts(event, deps.config);
   const clients = createFleetClients();
