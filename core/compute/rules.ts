@@ -24,6 +24,8 @@ export interface ComputeRules {
   readonly hasSeparateBoundsApi: boolean;
   /** The commands of the runbook's page. A count of 0 also suspends scaling, and any other count resumes it. */
   listScaleCommands(side: Side, region: string, capacity: CapacityConfig): readonly string[];
+  /** Prints the state of each task or instance that is stopping, and nothing once all have ended. */
+  formatStoppingCommand(side: Side, region: string): string;
   listRestartCommands(side: Side, region: string): readonly string[];
   /** The variables by which `script` finds the service. */
   getScriptVariables(side: Side): Readonly<Record<string, string>>;

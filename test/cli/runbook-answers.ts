@@ -19,7 +19,8 @@ export const SILENT = '!Connect timeout on endpoint URL: "https://rds.us-east-1.
 /**
  * The output of `aws` for an operation, or for one in a region. With `!` before it, the command fails with this text.
  * `OPERATION.changes` is what the global cluster shows after that call, and `INTERRUPT` presses Ctrl-C during a call.
- * `OPERATION.then` is its output from the second call on. `dig.NAME` is the address of one name.
+ * `OPERATION.then` is its output from the second call on. `dig.NAME` is the address of one name, and `dig.sh`
+ * replaces the program.
  */
 export type Answers = Readonly<Record<string, string>>;
 const WELL: Answers = {
@@ -57,7 +58,7 @@ export function play(script: string, args: readonly string[], typed: string, ans
   for (const [name, text] of Object.entries({ ...WELL, ...answers })) writeFileSync(join(folder, name), text);
   put('aws', AWS);
   put('curl', 'cat curl');
-  put('dig', 'if [ -f "dig.$5" ]; then cat "dig.$5"; else cat dig; fi');
+  put('dig', answers['dig.sh'] ?? 'if [ -f "dig.$5" ]; then cat "dig.$5"; else cat dig; fi');
   put('sleep', ':');
   put(
     'date',

@@ -1,6 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import type { ApplicationConfig, ServiceConfig } from '../../core/base/config/schema.ts';
 import { type Answers, HOME, play, SILENT, STANDBY, shop } from './runbook-answers.ts';
+import { hasDig, startResolver } from './runbook-dig.ts';
 
 const THROTTLED = '!An error occurred (ThrottlingException) when calling the operation: Rate exceeded';
 
@@ -55,6 +56,18 @@ describe('the fence before a detach', () => {
     expect(changes.slice(-2)).toEqual(['update-auto-scaling-group us-east-1', 'create-rule us-east-1']);
   });
 
+  test.each<[string, Answers, boolean]>([
+    ['everything has ended', {}, false],
+    ['a task is still stopping', { 'describe-tasks': '1' }, true],
+    ['its tasks cannot be listed', { 'list-tasks': THROTTLED }, true],
+  ])('with running counts of 0, if %s', (_, answers, isAsked) => {
+    const tasks = Array.from({ length: 101 }, (_, nth) => `task${nth}`).join('\t');
+    const counts = { 'describe-services.us-east-1': '0\t0\tACTIVE', 'list-tasks': tasks, 'describe-tasks': '0' };
+    const { said, calls } = play('promote-dr.sh', ['detach'], 'us-west-2', { ...counts, ...answers });
+    expect(said.includes('TWO REGIONS MAY WRITE')).toBe(isAsked);
+    expect(calls).not.toContain('task99 task100');
+  });
+
   test('waits for one service only if home is silent', () => {
     const { calls, changes } = detach({ 'describe-services.us-east-1': SILENT });
     expect(calls.match(/^\S+ \S+ us-east-1/gm)).toEqual(['ecs describe-services us-east-1']);
@@ -78,5 +91,29 @@ describe('the fence before a detach', () => {
     const { said, changes } = detach({ 'describe-rules': '', 'describe-rules.then': groups });
     expect(said).toContain('no user is turned away there');
     expect(changes).not.toContain('create-rule us-east-1');
+  });
+});
+
+describe.runIf(hasDig)('with the real dig, a script sees where a CNAME leads', () => {
+  const { record, home, standby } = shop.traffic;
+  const CDN = 'edge.cdn.example';
+  const hosts = [home.target, standby.target, CDN].map((name, nth) => `--host-record=${name},192.0.2.${nth + 1}`);
+
+  test.each([
+    [standby.target, undefined, true],
+    [home.target, undefined, false],
+    [CDN, 'x-region: us-west-2', true],
+    [CDN, 'x-region: us-east-1', false],
+    [CDN, 'other-x-region: us-west-2', false],
+    [standby.target, 'x-region: us-east-1', false],
+  ])('to %s, with the header %s', async (target, header, hasMoved) => {
+    const answers = {
+      'dig.sh': await startResolver([...hosts, `--cname=${record},${target}`]),
+      'describe-global-clusters': `available\tNone\t${STANDBY}\t${STANDBY}\tNone`,
+      curl: `HTTP/2 503\r\n${header}\r\n\r\n503`,
+    };
+    const app = { ...shop, verify: { ...shop.verify, ...(header && { regionHeader: 'X-Region' }) } };
+    const { said, changes } = play('promote-dr.sh', ['idle'], '', answers, app);
+    expect([/NOT SEEN.* answers 192\.0\.2\./.test(said), changes.length > 0]).toEqual([!hasMoved, hasMoved]);
   });
 });

@@ -54,6 +54,20 @@ describe.each([
   });
 
   test.each([
+    ['Disabled', 0],
+    ['Disabling', 1],
+  ])('with a consumer that stays %s in the old region, exits with %i', (state, status) => {
+    const workers = [
+      { kind: 'event-source-mapping', name: 'mail', home: { uuid: 'a' }, standby: { uuid: 'b' } } as const,
+    ];
+    const { code, calls } = move({ 'get-event-source-mapping': state }, { ...shop, workers });
+    expect([code, calls]).toEqual([
+      status,
+      expect.stringMatching(/--no-enabled.*get-event-source-mapping.* --enabled/s),
+    ]);
+  });
+
+  test.each([
     ['enable-rule', 'did not start there'],
     ['disable-rule', 'two regions may do the same work'],
   ])('moves users and then fails if %s fails', (call, words) => {

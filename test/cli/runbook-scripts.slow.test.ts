@@ -1,84 +1,21 @@
-import { spawnSync } from 'node:child_process';
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vitest';
-import { parseConfig } from '../../core/config/parse.ts';
+import { expect, test } from 'vitest';
 import { SUCCESSOR_TAG } from '../../core/data/rds-replica/instance.ts';
-import { renderRunbook } from '../../core/features/runbook/runbook.ts';
+import { listReplaceStandbyCommands } from '../../core/data/rds-replica/replace-standby.ts';
+import { toReplicaShape } from '../../core/data/rds-replica/shape.ts';
+import { BO, promoteByTwo } from '../../sandbox/rehearsal/actions.ts';
+import { ended, lastOf } from '../../sandbox/rehearsal/scenarios/failback.ts';
 import { ROOT } from '../contract/sources.ts';
-import { type RunningSandbox, startSandbox } from '../sandbox/ports/sandbox-process.ts';
-import { openTerminal, type Terminal } from './runbook-terminal.ts';
+import { hasCli } from '../sim/aws-terminal.ts';
+import { keepAwsLoaded } from '../warm-aws.ts';
+import { hasDig } from './runbook-dig.ts';
+import { openTerminal } from './runbook-terminal.ts';
 
-const SPEED = 20;
+keepAwsLoaded();
 
-/** Optional on a developer's machine: without it test/core/runbook plays the scripts with answers that are written down. */
-const hasCli = ['aws', 'curl'].every((command) => spawnSync(command, ['--version']).status === 0);
-
-/** The end state of Muster's own promote and failback, too (test/sim). */
-const readState = async (sandbox: RunningSandbox) => {
-  const { body } = await sandbox.control('/state');
-  const { shop } = (
-    body as { applications: Record<string, { writer: string; traffic: { region: string }; running: Running }> }
-  ).applications;
-  return { writer: shop?.writer, users: shop?.traffic.region, running: shop?.running };
-};
-
-describe.runIf(hasCli)(
-  'the exported scripts with the real AWS command line (run only where `aws` is installed)',
-  () => {
-    const folder = mkdtempSync(join(tmpdir(), 'muster-scripts-'));
-    let sandbox: RunningSandbox;
-    let terminal: Terminal;
-    beforeAll(async () => {
-      const parsed = parseConfig(readFileSync(join(ROOT, 'muster.yaml'), 'utf8'));
-      if (!parsed.ok) throw new Error('the example is not valid');
-      for (const { name, text } of renderRunbook(parsed.value.config, 'shop')) writeFileSync(join(folder, name), text);
-      sandbox = await startSandbox(SPEED);
-      terminal = await openTerminal(folder, sandbox, SPEED, 'shop');
-    });
-    afterAll(async () => {
-      await sandbox.stop();
-      rmSync(folder, { recursive: true, force: true });
-    });
-
-    const state = () => readState(sandbox);
-
-    test('leave a home that is lost: writer, capacity and users are in the standby', async () => {
-      await sandbox.control('/faults', { lose: 'us-east-1' });
-      const { code, said } = await terminal.run('promote-dr.sh', [], ['us-west-2']);
-      expect([code, said]).toEqual([0, expect.stringContaining('== DONE')]);
-      expect(said).toContain('NO STANDBY');
-      expect(await state()).toMatchObject({
-        writer: 'us-west-2',
-        users: 'us-west-2',
-        running: { web: { standby: 6 }, orders: { standby: 3 } },
-      });
-    });
-
-    test('bring it home once home is back, and find nothing to do the second time', async () => {
-      await sandbox.control('/faults', { wake: 'us-east-1' });
-      const home = { writer: 'us-east-1', users: 'us-east-1', running: { web: { home: 6 }, orders: { home: 3 } } };
-      for (const call of [/AWS took it/, /the writer is in us-east-1 already/]) {
-        const { code, said } = await terminal.run('failback.sh', [], ['shop']);
-        expect([code, said]).toEqual([0, expect.stringContaining('== DONE')]);
-        expect(said).toMatch(call);
-        expect(await state()).toMatchObject(home);
-      }
-    });
-
-    test('leave a home that works: nothing is lost, and the region that was left gets its idle capacity', async () => {
-      const { code, said } = await terminal.run('promote-dr.sh', [], ['shop']);
-      expect([code, said]).toEqual([0, expect.stringContaining('A SWITCHOVER of shop')]);
-      expect((await terminal.run('promote-dr.sh', ['idle'], [])).code).toBe(0);
-      await expect.poll(state, { timeout: 60_000, interval: 1_000 }).toMatchObject({
-        writer: 'us-west-2',
-        users: 'us-west-2',
-        running: { web: { home: 1, standby: 6 }, orders: { home: 0, standby: 3 } },
-      });
-    });
-  },
-);
+/** Optional on a developer's machine: without them, runbook-answers.ts plays the scripts with answers that are written down. */
+const hasTools = hasCli && hasDig;
 
 const EXAMPLE = readFileSync(join(ROOT, 'muster.yaml'), 'utf8');
 const WITH_PAIR = EXAMPLE.replace('strategy: stop', 'strategy: record\n      routing: failover').replace(
@@ -91,108 +28,138 @@ const WITH_REPLICA = EXAMPLE.replace('kind: aurora-global\n      globalCluster: 
   '',
 );
 
-/** Starts a sandbox of this muster.yaml until the test ends, with a terminal in the folder of its scripts. */
-async function openShop(yaml: string): Promise<{ sandbox: RunningSandbox; terminal: Terminal }> {
-  const folder = mkdtempSync(join(tmpdir(), 'muster-scripts-'));
-  const parsed = parseConfig(yaml);
-  if (!parsed.ok) throw new Error('the configuration is not valid');
-  for (const { name, text } of [{ name: 'muster.yaml', text: yaml }, ...renderRunbook(parsed.value.config, 'shop')])
-    writeFileSync(join(folder, name), text);
-  const sandbox = await startSandbox(SPEED, '--config', join(folder, 'muster.yaml'));
-  onTestFinished(async () => {
-    await sandbox.stop();
-    rmSync(folder, { recursive: true, force: true });
-  });
-  return { sandbox, terminal: await openTerminal(folder, sandbox, SPEED, 'shop') };
-}
+const toArn = (region: string, name: string): string => `arn:aws:rds:${region}:111122223333:db:${name}`;
 
-/** Two people promote the shop in Slack. On a busy machine they miss Slack's 3 s, and try again. */
-async function promoteInSlack(sandbox: RunningSandbox): Promise<void> {
-  // The sandbox starts at the wall's time, so the daily self-test may run too.
-  const readPromotes = async () =>
-    ((await sandbox.control('/operations')).body as { id: string; outcome: string }[]).filter(({ id }) =>
-      id.startsWith('promote-'),
-    );
-  const submitDialog = (user: string, open: object, fields: Readonly<Record<string, string>>) => async () => {
-    const fills = Object.entries(fields).map(([name, value]) => ({ fill: { [name]: value } }));
-    for (const action of [{ dismiss: true }, open, { waitForDialog: 'approval' }, ...fills])
-      await sandbox.control(`/people/${user}`, action);
-    await sandbox.control(`/people/${user}`, { submit: true });
-    // A submission that Slack has given up on may count all the same.
-    return JSON.stringify(await readPromotes());
-  };
-  const request = submitDialog('U0ANA', { type: '/dr promote shop' }, { region: 'us-west-2', reason: 'maintenance' });
-  await expect.poll(request, { timeout: 90_000 }).toContain('operation-requested');
-  await expect
-    .poll(submitDialog('U0BO', { click: 'approve' }, { region: 'us-west-2' }), { timeout: 90_000 })
-    .toContain('approval-decided');
-  const readOutcomes = async () => (await readPromotes()).map(({ outcome }) => outcome);
-  await expect.poll(readOutcomes, { timeout: 240_000, interval: 2_000 }).toContain('succeeded');
-}
+/** The end states of Muster's own promote and failback, too (test/sim). */
+const away = { writer: 'us-west-2', users: 'us-west-2', running: { web: { standby: 6 }, orders: { standby: 3 } } };
+const home = { writer: 'us-east-1', users: 'us-east-1', running: { web: { home: 6 }, orders: { home: 3 } } };
 
-test.runIf(hasCli).each([
+test.runIf(hasTools)(
+  'the scripts leave a lost home, come back once, and leave a home that works',
+  async () => {
+    const { world, run, state, pass } = await openTerminal(EXAMPLE.replace('name: orders', '$&\n        worker: true'));
+    world.lose('us-east-1');
+    expect(await run('promote-dr.sh', [], ['us-west-2'])).toEqual({
+      code: 0,
+      said: expect.stringMatching(/== DONE.*NO STANDBY/s),
+    });
+    expect(state()).toMatchObject(away);
+
+    world.wake('us-east-1');
+    for (const call of [/AWS took it/, /the writer is in us-east-1 already/]) {
+      const { code, said } = await run('failback.sh', [], ['shop']);
+      expect([code, said]).toEqual([0, expect.stringContaining('== DONE')]);
+      expect(said).toMatch(call);
+      expect(state()).toMatchObject(home);
+    }
+
+    const { code, said } = await run('promote-dr.sh', [], ['shop']);
+    expect([code, said]).toEqual([0, expect.stringContaining('A SWITCHOVER of shop')]);
+    // ECS counts no task as running at the first of these two polls.
+    expect(said).toMatch(/us-east-1: +orders 3\n.*us-east-1: +orders 0\n+== Move the writer/);
+    expect((await run('promote-dr.sh', ['idle'], [])).code).toBe(0);
+    await pass(60);
+    expect(state()).toMatchObject({
+      ...away,
+      running: { web: { home: 1, standby: 6 }, orders: { home: 0, standby: 3 } },
+    });
+  },
+  900_000,
+);
+
+test.runIf(hasTools).each([
   ['the strategy stop', EXAMPLE],
   ['a failover pair', WITH_PAIR],
 ])(
   'force-home.sh brings the shop home with %s, and it stays there when the standby wakes up',
   async (_, yaml) => {
-    const { sandbox, terminal } = await openShop(yaml);
-    await promoteInSlack(sandbox);
-    await sandbox.control('/faults', { lose: 'us-west-2' });
-    const home = { writer: 'us-east-1', users: 'us-east-1', running: { web: { home: 6 }, orders: { home: 3 } } };
+    const { world, run, state, play } = await openTerminal(yaml);
+    const script = { pause: (low_s: number) => world.clock.sleep(low_s * 1000), commandGiven() {}, leave() {} };
+    await play(promoteByTwo(world, script, { reason: 'maintenance' }).then(() => ended(world, 'promote', 1)));
+    expect(lastOf(world, 'promote')?.ended?.outcome).toBe('succeeded');
+    world.lose('us-west-2');
     for (const words of ['AWS took it', 'Nothing to do']) {
-      const { code, said } = await terminal.run('force-home.sh', [], ['us-east-1']);
+      const { code, said } = await run('force-home.sh', [], ['us-east-1']);
       expect([code, said]).toEqual([0, expect.stringContaining(words)]);
-      expect(await readState(sandbox)).toMatchObject(home);
+      expect(state()).toMatchObject(home);
     }
-    await sandbox.control('/faults', { wake: 'us-west-2' });
-    const message = await sandbox.control('/people/U0BO', { waitForMessage: 'outside Muster', timeout_s: 600 });
-    expect(message.body).toMatchObject({ text: expect.stringContaining('shop was moved to us-east-1') });
-    expect(await readState(sandbox)).toMatchObject(home);
+    world.wake('us-west-2');
+    const message = await play(world.person(BO).waitForMessage('outside Muster', { timeout_s: 600 }));
+    expect(message).toMatchObject({ text: expect.stringContaining('shop was moved to us-east-1') });
+    expect(state()).toMatchObject(home);
   },
   900_000,
 );
 
-test.runIf(hasCli)(
+test.runIf(hasTools)(
   'the scripts promote a read replica by force, and stop before every other move',
   async () => {
-    const { sandbox, terminal } = await openShop(WITH_REPLICA);
+    const { world, run, state, pass } = await openTerminal(WITH_REPLICA);
     const expectStop = async (script: string, args: readonly string[], words: string): Promise<void> => {
-      const { code, said } = await terminal.run(script, args, ['shop', 'us-west-2']);
+      const { code, said } = await run(script, args, ['shop', 'us-west-2']);
       expect([code, said.split('STOPPED:')[1]]).toEqual([1, expect.stringContaining(words)]);
     };
     for (const args of [[], ['switchover']]) await expectStop('promote-dr.sh', args, '"By hand, planned"');
-    expect(await readState(sandbox)).toMatchObject({ writer: 'us-east-1', users: 'us-east-1' });
+    expect(state()).toMatchObject({ writer: 'us-east-1', users: 'us-east-1' });
 
-    await sandbox.control('/faults', { lose: 'us-east-1' });
-    const { code, said } = await terminal.run('promote-dr.sh', [], ['us-west-2']);
+    world.lose('us-east-1');
+    const { code, said } = await run('promote-dr.sh', [], ['us-west-2']);
     expect([code, said]).toEqual([0, expect.stringContaining('== DONE')]);
     expect(said).toMatch(/replication lag in ms: \d+\n.*home stays writable.*A promotion of shop.*NO STANDBY/s);
-    const away = { writer: 'us-west-2', users: 'us-west-2', running: { web: { standby: 6 }, orders: { standby: 3 } } };
-    expect(await readState(sandbox)).toMatchObject(away);
+    expect(state()).toMatchObject(away);
 
-    await sandbox.control('/faults', { wake: 'us-east-1' });
+    world.wake('us-east-1');
     // The first run could not pin the health check, and asked for a second one.
-    const again = await terminal.run('promote-dr.sh', [], ['us-west-2', 'us-east-1']);
+    const again = await run('promote-dr.sh', [], ['us-west-2', 'us-east-1']);
     expect([again.code, again.said]).toEqual([0, expect.not.stringContaining('NOT PINNED')]);
-    expect((await terminal.run('promote-dr.sh', ['fence'], [])).code).toBe(0);
+    expect((await run('promote-dr.sh', ['fence'], [])).code).toBe(0);
     const fenced = { ...away, running: { web: { home: 0, standby: 6 }, orders: { home: 0, standby: 3 } } };
-    await expect.poll(() => readState(sandbox), { timeout: 60_000, interval: 1_000 }).toMatchObject(fenced);
+    await pass(60);
+    expect(state()).toMatchObject(fenced);
     await expectStop('failback.sh', [], "section 'The way home'");
 
-    const toArn = (region: string, name: string): string => `arn:aws:rds:${region}:111122223333:db:${name}`;
     const tag = `--resource-name ${toArn('us-west-2', 'shop-usw2')} --tags Key=${SUCCESSOR_TAG},Value=${toArn('us-east-1', 'shop-use1')}`;
-    await terminal.run(
-      '-c',
-      [`aws rds add-tags-to-resource --endpoint-url "$AWS_ENDPOINT_URL" --region us-west-2 ${tag}`],
-      [],
-    );
+    await run('-c', [`aws rds add-tags-to-resource --endpoint-url "$AWS_ENDPOINT_URL" --region us-west-2 ${tag}`], []);
     await expectStop('promote-dr.sh', ['detach'], 'shop-usw2 is STALE');
 
-    await sandbox.control('/faults', { lose: 'us-west-2' });
+    world.lose('us-west-2');
     await expectStop('force-home.sh', [], 'DELETE NOTHING: the database in us-east-1');
   },
   900_000,
 );
 
-type Running = Readonly<Record<string, { readonly home: number; readonly standby: number }>>;
+test.runIf(hasTools)(
+  'the printed commands replace a standby by one with the same settings',
+  async () => {
+    const { world, run, pass } = await openTerminal(WITH_REPLICA);
+    const type = async (command: string): Promise<string> => {
+      const { code, said } = await run('-c', [`set -o pipefail; ${command}`], []);
+      expect({ code, said }).toMatchObject({ code: 0 });
+      return said;
+    };
+    const describeStandby = async () =>
+      JSON.parse(await type('aws rds describe-db-instances --region us-west-2 --db-instance-identifier shop-usw2'))
+        .DBInstances[0];
+    world.services.rds.changeSettings('us-west-2', 'shop-usw2', {
+      ...{ MultiAZ: true, IAMDatabaseAuthenticationEnabled: true, EnabledCloudwatchLogsExports: ['error', 'audit'] },
+      ...{ StorageType: 'io2', Iops: 40_000, StorageThroughput: 0, MaxAllocatedStorage: 500 },
+      ...{ PerformanceInsightsEnabled: true, PerformanceInsightsKMSKeyId: 'key', PreferredBackupWindow: '01:00-01:30' },
+    });
+    const tags = `'Key=team,Value=the shop' Key=${SUCCESSOR_TAG},Value=home`;
+    await type(
+      `aws rds add-tags-to-resource --region us-west-2 --resource-name ${toArn('us-west-2', 'shop-usw2')} --tags ${tags}`,
+    );
+    const before = await describeStandby();
+    const commands = listReplaceStandbyCommands(before, toArn('us-east-1', 'shop-use1'));
+    expect(commands.join('\n')).toMatch(/--no-deletion-protection.*reboot-db-instance/s);
+    for (const command of commands) {
+      await type(command);
+      await pass(command.includes('read-replica') ? 2_400 : 300);
+    }
+    const after = await describeStandby();
+    expect(after.DbiResourceId).not.toBe(before.DbiResourceId);
+    expect(toReplicaShape(after)).toEqual(toReplicaShape(before));
+    expect(after).toMatchObject({ DBParameterGroups: before.DBParameterGroups, TagList: [{ Key: 'team' }] });
+  },
+  900_000,
+);

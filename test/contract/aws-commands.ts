@@ -104,6 +104,7 @@ export function complaint({ line, service, operation, options }: AwsCommand): st
 /** A waiter takes the options of the operation that it polls. */
 const WAITERS: Readonly<Record<string, string>> = {
   'wait db-snapshot-available': 'describe-db-snapshots',
+  'wait db-instance-available': 'describe-db-instances',
   'wait db-instance-deleted': 'describe-db-instances',
 };
 

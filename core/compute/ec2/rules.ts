@@ -23,6 +23,8 @@ export const createEc2Rules = (service: ServiceOfKind<'ec2'>): ComputeRules => (
         ]
       : [updateCommand, `aws autoscaling resume-processes ${groupOptions}`];
   },
+  formatStoppingCommand: (side, region) =>
+    `aws autoscaling describe-auto-scaling-groups --region ${region} --auto-scaling-group-names ${shellQuote(service[side].group)} --query 'AutoScalingGroups[].Instances[].LifecycleState' --output text`,
   listRestartCommands: () => [],
   getScriptVariables: (side) => ({ SERVICE: service[side].group }),
   script: EC2_SCRIPT,

@@ -16,6 +16,12 @@ ec2_read_count() {
   HEALTHY=$\{HEALTHY%.*}
 }
 
+# An instance that is not in service works on while it drains, or while a lifecycle hook holds it.
+ec2_count_remaining() {
+  aws autoscaling describe-auto-scaling-groups --region "$REGION" --auto-scaling-group-names "$SERVICE" \
+    --query "length(AutoScalingGroups[0].Instances[?LifecycleState!='Terminated'])"
+}
+
 ec2_read_bounds() {
   aws autoscaling describe-auto-scaling-groups --region "$REGION" --auto-scaling-group-names "$SERVICE" \
     --query "AutoScalingGroups[0].[MinSize,MaxSize,contains(SuspendedProcesses[].ProcessName,'AlarmNotification')]"

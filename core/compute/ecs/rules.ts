@@ -23,6 +23,10 @@ export const createEcsRules = (service: ServiceOfKind<'ecs'>): ComputeRules => (
       `${formatUpdateServiceCommand(target, region)} --desired-count ${desired} --query 'service.[desiredCount,runningCount]'`,
     ];
   },
+  formatStoppingCommand: (side, region) => {
+    const options = `--region ${region} --cluster ${shellQuote(service[side].cluster)} --output text`;
+    return `aws ecs list-tasks ${options} --service-name ${shellQuote(service[side].service)} --desired-status STOPPED --query taskArns | xargs -r -n 100 aws ecs describe-tasks ${options} --query "tasks[?lastStatus!='STOPPED'].lastStatus" --tasks`;
+  },
   listRestartCommands: (side, region) => [
     `${formatUpdateServiceCommand(service[side], region)} --force-new-deployment --query service.serviceName`,
   ],

@@ -18,6 +18,22 @@ ecs_read_count() {
   [ "$state" = ACTIVE ] || COUNT=None
 }
 
+# A task leaves the running count when it is told to stop, and works on while it drains and ends. A call takes 100 tasks.
+ecs_count_remaining() {
+  local status output index count remaining=0 tasks
+  for status in RUNNING STOPPED; do
+    output=$(aws ecs list-tasks --region "$REGION" --cluster "$CLUSTER" --service-name "$SERVICE" \
+      --desired-status "$status" --query taskArns) || return 1
+    read -ra tasks <<<"$(echo "$output" | tr '\n' ' ')"
+    for ((index = 0; index < $\{#tasks[@]}; index += 100)); do
+      count=$(aws ecs describe-tasks --region "$REGION" --cluster "$CLUSTER" --tasks "$\{tasks[@]:index:100}" \
+        --query "length(tasks[?lastStatus!='STOPPED'&&lastStatus!='DELETED'])") || return 1
+      remaining=$((remaining + count))
+    done
+  done
+  echo "$remaining"
+}
+
 ecs_read_bounds() {
   aws application-autoscaling describe-scalable-targets --region "$REGION" --service-namespace ecs \
     --resource-ids "service/$CLUSTER/$SERVICE" --scalable-dimension ecs:service:DesiredCount \

@@ -37,7 +37,7 @@ const MANUAL_STEPS: Partial<Record<StepId, BuildManualStep>> = {
       ...(mode === 'planned' && getDatabaseRules(app).plannedFenceScope === 'everything'
         ? app.workers.map((worker) => formatWorkerCommand(worker, 'home', app.home, false))
         : []),
-      ...(mode === 'planned' ? ['# Go on only when no task of these runs any more.'] : []),
+      ...(mode === 'planned' ? listEndCheckCommands(listServicesToFence({ forced: false }, app), app) : []),
     ],
     expectedResult: 'a desired count of 0.',
     troubleshooting:
@@ -63,6 +63,7 @@ const MANUAL_STEPS: Partial<Record<StepId, BuildManualStep>> = {
     commands: [
       ...app.services.flatMap((service) => listStopCommands(service, app)),
       ...app.workers.map((worker) => formatWorkerCommand(worker, 'home', app.home, false)),
+      ...listEndCheckCommands(app.services, app),
       ...(hasServicesOrWorkers(app)
         ? []
         : [
@@ -70,7 +71,7 @@ const MANUAL_STEPS: Partial<Record<StepId, BuildManualStep>> = {
           ]),
     ],
     expectedResult: hasServicesOrWorkers(app)
-      ? 'a running count of 0 when you type it again after a minute. Then wait 5 minutes, until DynamoDB has copied the last writes.'
+      ? 'a running count of 0 and nothing that still stops, when you type it again after a minute. Then wait 5 minutes, until DynamoDB has copied the last writes.'
       : 'no writes there. Then wait 5 minutes, until DynamoDB has copied the last ones.',
     troubleshooting: 'stop here: two regions would write to the same items.',
   }),
@@ -110,7 +111,7 @@ const MANUAL_STEPS: Partial<Record<StepId, BuildManualStep>> = {
   }),
   'switch-traffic': (app) => {
     const { commands, troubleshooting } = getTrafficRunbook(app, 'standby');
-    const expectedResult = `within ${app.traffic.ttl_s + 60} seconds \`dig +short ${getHostToResolve(app)}\` answers what \`dig +short ${app.traffic.standby.target}\` does.`;
+    const expectedResult = `within ${app.traffic.ttl_s + 60} seconds \`dig +short ${getHostToResolve(app)}\` ends with the addresses that \`dig +short ${app.traffic.standby.target}\` gives.`;
     return { plannedOrder: 9, commands, expectedResult, troubleshooting };
   },
   verify: ({ verify }) => ({
@@ -144,6 +145,14 @@ const listStartCommands = (id: StepId, app: ApplicationConfig, mode: MoveMode): 
 
 const listStopCommands = (service: ServiceConfig, { home }: ApplicationConfig): readonly string[] =>
   getComputeRules(service).listScaleCommands('home', home, { min: 0, desired: 0, max: service.active.max });
+
+const listEndCheckCommands = (services: readonly ServiceConfig[], { home }: ApplicationConfig): readonly string[] =>
+  services.length === 0
+    ? []
+    : [
+        '# Go on only when the running count is 0, and this prints nothing. What is still stopping works, and is not counted.',
+        ...services.map((service) => getComputeRules(service).formatStoppingCommand('home', home)),
+      ];
 
 function formatWorkerCommand(worker: WorkerConfig, side: Side, region: string, shouldEnable: boolean): string {
   switch (worker.kind) {

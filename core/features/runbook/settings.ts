@@ -41,6 +41,7 @@ export function renderScriptSettings({ config, appName, app, from, to }: Runbook
     formatShellAssignments({
       HOST: getHostToResolve(app),
       HEALTH_URL: verify.healthUrl,
+      REGION_HEADER: verify.regionHeader ?? '',
       WRITE_URL: verify.writeUrl ?? '',
     }),
     formatShellAssignments({

@@ -170,7 +170,14 @@ describe.each(Object.entries(FIXTURES))('a service of the kind %s', (_, { config
     const canRestart = rules.callsByPurpose.restart.length > 0;
     expect(getTaskClient(service, STANDBY, 'standby', OWN) !== null).toBe(canRestart);
     expect(rules.listRestartCommands('standby', STANDBY).length > 0).toBe(canRestart);
-    for (const name of ['read_count', 'read_bounds', 'set_capacity', 'restart', 'list_target_groups'])
+    for (const name of [
+      'read_count',
+      'count_remaining',
+      'read_bounds',
+      'set_capacity',
+      'restart',
+      'list_target_groups',
+    ])
       expect(rules.script).toContain(`\n${service.kind}_${name}() {`);
   });
 });

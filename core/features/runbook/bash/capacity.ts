@@ -2,9 +2,10 @@ import { bash } from '../../../base/shell.ts';
 
 /**
  * The services, by the rules of core/aws/capacity.ts: bounds before counts. It never lowers the side that takes over, and
- * never raises the side that is left. The script of each kind defines five functions:
+ * never raises the side that is left. The script of each kind defines six functions:
  * - `KIND_read_count` sets COUNT (None: no such service) and HEALTHY. It may set STRATEGY, and INSTANCES if HEALTHY counts weights.
  *   If the call fails, it sets READ_ERROR.
+ * - `KIND_count_remaining` prints how many tasks or instances have not ended, with those that start or stop.
  * - `KIND_read_bounds` prints min, max and whether scaling is suspended.
  * - `KIND_set_capacity MIN COUNT MAX SUSPENDED` and `KIND_restart` change the service. An empty MAX leaves the maximum as it is.
  * - `KIND_list_target_groups` prints the groups between which deployments move it.
@@ -122,9 +123,12 @@ stop_service() {
 }
 stop_if_worker() { [ "$WORKER" = no ] || stop_service; }
 is_service_stopped() {
-  with_short_timeout read_service || return 1
-  PROGRESS="$PROGRESS $NAME $RUNNING"
-  [ "$RUNNING" = 0 ]
+  local remaining
+  with_short_timeout "$KIND"_read_count && [ "$COUNT" != None ] || return 1
+  remaining=$HEALTHY
+  [ "$remaining" != 0 ] || remaining=$(with_short_timeout "$KIND"_count_remaining) || remaining='not seen'
+  PROGRESS="$PROGRESS $NAME $remaining"
+  [ "$remaining" = 0 ]
 }
 is_worker_stopped() { [ "$WORKER" = no ] || is_service_stopped; }
 

@@ -16,7 +16,14 @@ switch_worker() {
     event-source-mapping) aws lambda update-event-source-mapping --region "$REGION" --uuid "$ID" "$flag" --query State ;;
     schedule) set_schedule_state "$state" ;;
   esac || { log "$NAME in $REGION could not be switched $1: do it by hand"; return 1; }
+  # A mapping takes messages until it is disabled. A forced move does not wait for that.
+  if [ "$KIND $1 $\{METHOD:-}" = 'event-source-mapping off switchover' ]; then
+    wait_for 60 "$NAME in $REGION" is_mapping_disabled || return 1
+  fi
   log "$NAME in $REGION is $1"
+}
+is_mapping_disabled() {
+  PROGRESS=$(aws lambda get-event-source-mapping --region "$REGION" --uuid "$ID" --query State) && [ "$PROGRESS" = Disabled ]
 }
 try_switch_worker_off() { with_short_timeout switch_worker off; }
 
@@ -57,35 +64,44 @@ export const VERIFY_TRAFFIC_BASH = bash`
 # ---- Users ----
 
 has_command() { command -v "$1" >/dev/null 2>&1; }
-resolve_name() { dig +short +time=3 +tries=1 "@$1" "$2" A 2>/dev/null; }
+# Prints addresses only: dig prints the names of a CNAME chain before them.
+resolve_name() { dig +short +time=3 +tries=1 "@$1" "$2" A 2>/dev/null | grep -E '^[0-9]+(\.[0-9]+){3}$'; }
+
+# send_request METHOD URL ADDRESS sets HTTP_STATUS (or curl's error), and ANSWERED_BY: the region in REGION_HEADER, if any.
+send_request() {
+  local output
+  output=$(curl -sS -m 5 -D - -o /dev/null -w '%{http_code}' -X "$1" --connect-to "::$3:" "$2" 2>&1)
+  HTTP_STATUS=$(echo "$output" | grep '^curl:' || echo "$output" | tail -n 1)
+  ANSWERED_BY=$(echo "$output" | grep -i "^$REGION_HEADER:" | tail -n 1 | cut -d: -f2 | tr -d '[:space:]')
+}
 
 # One resolver must answer, and all that do must lead to the region that takes over. ADDRESS: where users are led.
+# The addresses of a CDN or of API Gateway tell no region, so the application's own word comes first.
 is_dns_switched() {
-  local resolver answer there
+  local resolver answer
   PROGRESS=''
   ADDRESS=''
   for resolver in $RESOLVERS; do
-    answer=$(resolve_name "$resolver" "$RECORD") || continue
+    answer=$(resolve_name "$resolver" "$HOST") || continue
     read -r answer <<<"$answer"
-    case $answer in '' | ';'*) continue ;; esac
-    there=$(resolve_name "$resolver" "$TO_TARGET")
-    PROGRESS="$PROGRESS $resolver answers $answer"
-    case "
-$there
-" in
-      *"
-$answer
-"*) ADDRESS=$answer ;;
-      *) return 1 ;;
+    ANSWERED_BY=''
+    [ -z "$REGION_HEADER" ] || send_request GET "$HEALTH_URL" "$answer"
+    PROGRESS="$PROGRESS $resolver answers $answer$\{ANSWERED_BY:+ ($ANSWERED_BY)}"
+    case $ANSWERED_BY in
+      "$TO") ;;
+      "$FROM") return 1 ;;
+      *) resolve_name "$resolver" "$TO_TARGET" | grep -Fx "$answer" >/dev/null || return 1 ;;
     esac
+    ADDRESS=$answer
   done
   [ -n "$ADDRESS" ] || { PROGRESS='no resolver answers'; return 1; }
 }
 
-# answers METHOD URL: through the address that users are given.
+# probe_url METHOD URL: through the address that users are given.
 probe_url() {
-  PROGRESS=$(curl -sS -m 5 -o /dev/null -w '%{http_code}' -X "$1" --connect-to "::$ADDRESS:" "$2" 2>&1)
-  case $PROGRESS in 2??) return 0 ;; *) PROGRESS="$2 answers $PROGRESS"; return 1 ;; esac
+  send_request "$1" "$2" "$ADDRESS"
+  PROGRESS="$2 answers $HTTP_STATUS$\{ANSWERED_BY:+ from $ANSWERED_BY}"
+  [[ $HTTP_STATUS == 2?? && $ANSWERED_BY != "$FROM" ]]
 }
 is_served() {
   local attempt
