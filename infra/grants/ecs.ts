@@ -1,11 +1,10 @@
-import { splitIntoChunks } from '../../core/base/chunks.ts';
 import type { ApplicationConfig } from '../../core/base/config/schema.ts';
 import type { Side } from '../../core/base/side.ts';
 import { listServicesOfKind, type ServiceOfKind } from '../../core/compute/rules.ts';
 import { buildArn, type DeploymentTarget } from '../deployment-target.ts';
 import { allowOnAllIfAnyService, type ComputeGrantBuilder, type ComputeGrants } from './compute.ts';
 import { listDependentActions } from './dependent-actions.ts';
-import { collectFromSides, type Grant, grantIfAnyResource } from './grant.ts';
+import { collectFromSides, type Grant, grantIfAnyResource, grantOnAllResources, unique } from './grant.ts';
 
 const listServiceArns = (deployment: DeploymentTarget, sides: readonly Side[]): readonly string[] =>
   collectFromSides(deployment, sides, (app, side) =>
@@ -73,17 +72,19 @@ export const ECS_GRANTS: ComputeGrants = {
   check: null,
 };
 
-/** A longer condition may not fit into a policy. */
-const MAX_CLUSTERS_PER_STATEMENT = 16;
+const MAX_NAMED_CLUSTERS = 16;
+
+/** Many roles read tasks. With more clusters, they may do so in the whole region, or the template would get too long. */
+const widenIfMany = (arns: readonly string[]): readonly string[] =>
+  arns.length <= MAX_NAMED_CLUSTERS ? arns : unique(arns.map((arn) => arn.replace(/\/.*/, '/*')));
 
 const allowListTasks = (clusterArns: readonly string[]): readonly Grant[] =>
-  splitIntoChunks(clusterArns, MAX_CLUSTERS_PER_STATEMENT).map((arns, index) => ({
-    sid: `ListTasks${index === 0 ? '' : index + 1}`,
-    actions: ['ecs:ListTasks'],
-    resources: ['*'],
-    wildcardReason: 'ListTasks knows container instances only; the cluster is its condition',
-    conditions: { ArnEquals: { 'ecs:cluster': arns } },
-  }));
+  grantOnAllResources(
+    'ListTasks',
+    ['ecs:ListTasks'],
+    clusterArns.length > 0,
+    'ListTasks knows container instances only; the cluster is its condition',
+  ).map((grant) => ({ ...grant, conditions: { ArnEquals: { 'ecs:cluster': widenIfMany(clusterArns) } } }));
 
 function allowReadTasks(deployment: DeploymentTarget, sides: readonly Side[]): readonly Grant[] {
   const collectArns = (toResource: (cluster: string) => string): readonly string[] =>
@@ -95,7 +96,7 @@ function allowReadTasks(deployment: DeploymentTarget, sides: readonly Side[]): r
     ...grantIfAnyResource({
       sid: 'SeeTasks',
       actions: ['ecs:DescribeTasks'],
-      resources: collectArns((cluster) => `task/${cluster}/*`),
+      resources: widenIfMany(collectArns((cluster) => `task/${cluster}/*`)),
       wildcardReason: 'tasks get their ids when they start',
     }),
   ];
