@@ -4,6 +4,7 @@ import { findFenceHolder, findIntentHolder, isBackHomeWithoutFailback } from '..
 import type { LedgerEvent } from '../engine/ledger.ts';
 import type { Operation } from '../engine/operation.ts';
 import type { RescueSnapshot } from '../engine/report.ts';
+import { isOpenForUsers } from '../steps/fence/stranded-users.ts';
 import { findFencedTimeBeforeUnreachable, lacksConfirmedFence } from '../steps/fence/verdict.ts';
 import { hasNoStandby } from '../steps/report/failback-summary.ts';
 import { findRescueSnapshot } from '../steps/report/rescue.ts';
@@ -22,6 +23,8 @@ export type FollowUp =
       readonly commands?: readonly string[];
       /** With `fence`: when the region was seen stopped, if it has fallen silent since. UTC, ISO 8601. */
       readonly stoppedAt?: string;
+      /** With `fence`: Muster lets the region serve its last users. */
+      readonly isOpenForUsers?: true;
       /** With `skipped`: what is still open. */
       readonly says?: string;
     })
@@ -59,6 +62,7 @@ export function listFollowUps(
     ...listFollowUpIfOpen('fence', fenceHolder, lacksConfirmedFence).map((entry) => ({
       ...entry,
       ...(stoppedAt !== undefined && { stoppedAt }),
+      ...(fenceHolder && isOpenForUsers(fenceHolder) && { isOpenForUsers: true as const }),
     })),
     ...listFollowUpIfOpen('skipped', intentHolder, () => says !== '').map((entry) => ({ ...entry, says })),
     ...listFollowUpIfOpen('code', intentHolder, isInfrastructureCodeOutdated),

@@ -8,6 +8,8 @@ export function formatFollowUp(followUp: FollowUp, runbookUrl: string | undefine
   const { region } = followUp;
   switch (followUp.kind) {
     case 'fence':
+      if (followUp.isOpenForUsers)
+        return `*Leave ${region} running.* Muster stops its tasks when its last users have left.`;
       return followUp.stoppedAt === undefined
         ? `*Do not use ${region} yet.* Muster could not stop its tasks. It tries again every minute.`
         : `*Do not use ${region} yet.* It was stopped at ${followUp.stoppedAt.slice(11, 16)} UTC, and does not answer now.`;

@@ -1,0 +1,50 @@
+import { expect, test } from 'vitest';
+import { unknown } from '../../../core/base/observed.ts';
+import { planPromote } from '../../../core/plan/assess-plan.ts';
+import { markAsLiveDrill } from '../../../core/plan/live-drill.ts';
+import { getRegionPlacement } from '../../../core/plan/placement.ts';
+import type { Topology } from '../../../core/plan/topology.ts';
+import { shop, topology } from '../fixture.ts';
+import { countedPlacement, placementOf, STANDBY } from '../placements.ts';
+
+const app = { ...shop(), verify: { ...shop().verify, needsWriter: false } };
+const plan = (verdict: 'healthy' | 'lost', change: Partial<Topology>, planned = app) =>
+  planPromote('shop', planned, { ...topology(verdict), ...change });
+const failing = countedPlacement(10, 0);
+const frontDoors = { users: failing.users, standby: { frontDoor: getRegionPlacement(failing, STANDBY).frontDoor } };
+
+test('a failing standby makes Muster stay, and refuses a live drill', () => {
+  const result = plan('healthy', { frontDoors });
+  expect(result).toHaveProperty('value.facts.stay', expect.stringContaining('fails in us-west-2'));
+  expect(markAsLiveDrill(result)).toHaveProperty('failure.sentence', expect.stringContaining('fails in us-west-2'));
+});
+
+test('after a total loss it is only a warning', () => {
+  const result = plan('lost', { frontDoors });
+  expect(result).not.toHaveProperty('value.facts.stay');
+  expect(result).toHaveProperty('value.facts.warnings.0', expect.stringContaining('fails in us-west-2'));
+});
+
+test('if only a failover needs nothing that fails, Muster names it, and still proposes to lose no data', () => {
+  const result = plan(
+    'healthy',
+    {
+      homeServices: app.services.map(() => unknown('503')),
+      earlier: { placements: [placementOf({ home: 'api-silent' })] },
+    },
+    { ...app, data: [{ kind: 'dynamodb-table', name: 'carts', writes: 'one-region' }] },
+  );
+  expect(result).toHaveProperty('value.plan.database.method', 'switchover');
+  expect(result).toHaveProperty(
+    'value.facts.stay',
+    expect.stringMatching(/needs ECS in us-east-1.*A failover .* may lose/),
+  );
+});
+
+test('a flag needs Route 53 only after the application was forced home', () => {
+  const recordSets = unknown('no answer', 'silent');
+  expect(plan('healthy', { recordSets })).not.toHaveProperty('value.facts.stay');
+  const afterScript = { recordSets, intendedRegion: STANDBY };
+  expect(plan('healthy', afterScript)).toHaveProperty('value.facts.stay', expect.stringContaining('force-home.sh'));
+  expect(plan('lost', afterScript)).toHaveProperty('value.facts.warnings.0', expect.stringContaining('force-home.sh'));
+});
