@@ -1,4 +1,3 @@
-import type { ApplicationConfig } from '../../../core/base/config/schema.ts';
 import type { Objection } from '../../../core/plan/assessment.ts';
 import { areChecksMixed, COUNTED_CHECKS, doChecksPass } from '../../../core/plan/checks.ts';
 import type { Placement } from '../../../core/plan/placement.ts';
@@ -15,10 +14,10 @@ const CONFIRMING_OBSERVATIONS = 6;
 /** What a step's role may read. The gate adds no right, and what it does not ask is no objection. */
 export type GateScope = 'everything' | 'tasks' | 'health-pages';
 
-const observe = (app: ApplicationConfig, scope: GateScope, from: string): Promise<Placement> =>
+const observe = ({ configuredApp: app, now_ms, operation }: StepContext, scope: GateScope): Promise<Placement> =>
   scope === 'everything'
     ? observePlacement({ ...app, workers: [] }, undefined, COUNTED_CHECKS)
-    : observeLoadBalancers(app, from, scope === 'tasks');
+    : observeLoadBalancers(app, operation.plan.from, scope === 'tasks', now_ms);
 
 /**
  * Assesses the move again, and returns why it must not begin, or undefined. One observation without any failure is enough,
@@ -36,7 +35,7 @@ export async function findObjection(
   const placements: Placement[] = [];
   let standing: readonly Objection[] = [];
   while (placements.length < CONFIRMING_OBSERVATIONS) {
-    const [placement, recordSets] = await Promise.all([observe(app, scope, operation.plan.from), pendingRecordSets]);
+    const [placement, recordSets] = await Promise.all([observe(context, scope), pendingRecordSets]);
     const assess = () => assessAtGate(operation, app, { placement, recordSets, earlier: { placements } });
     const { objections, target } = assess();
     // Whether a target that fails in part is the better region shows only in the sum of all observations.

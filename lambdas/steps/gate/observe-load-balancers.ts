@@ -16,8 +16,9 @@ export async function observeLoadBalancers(
   app: ApplicationConfig,
   from: string,
   canReadTasks: boolean,
+  now_ms: number,
 ): Promise<Placement> {
-  const at = new Date().toISOString();
+  const at = new Date(now_ms).toISOString();
   const notAsked = { ...unknown('not asked'), at };
   const observeRegion = async (side: Side): Promise<RegionPlacement> => {
     const client = createFleetClients().getCapacityClient(app[side], side, getBestEffortOptions(app, CALL_TIMEOUT_MS));

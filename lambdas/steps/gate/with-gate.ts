@@ -1,6 +1,7 @@
 import type { Note } from '../../../core/engine/notes.ts';
 import { secondsSince } from '../../../core/engine/waiting.ts';
 import { isBeforeGate, isTargetCold, listNoticedSteps } from '../../../core/steps/diagnosis/gate.ts';
+import { startStopwatch } from '../../base/stopwatch.ts';
 import type { Decision, Step, StepContext } from '../../engine/runner/step.ts';
 import { decideAtGate, type MoveBlocker, PREFLIGHT_VALID_S } from '../blockers.ts';
 import { findObjection, type GateScope } from './objection.ts';
@@ -57,10 +58,10 @@ export function withGate<Observation, Action, Data>(
       );
       if (!isDue(context) || !isNoticed(step.decide(observation, context), context))
         return { gate: 'open', observation };
-      const observedAt_ms = Date.now();
+      const stopwatch = startStopwatch();
       const objection = await findObjection(context, scope, false);
       if (objection !== undefined) return { gate: 'closed', objection };
-      return Date.now() - observedAt_ms > MAX_OBSERVATION_AGE_MS ? { gate: 'opening' } : { gate: 'open', observation };
+      return stopwatch.getWaitTime_ms() > MAX_OBSERVATION_AGE_MS ? { gate: 'opening' } : { gate: 'open', observation };
     },
     listEventsToRecord: (gated, context) => {
       if (gated.gate === 'open') return step.listEventsToRecord?.(gated.observation, context) ?? [];
