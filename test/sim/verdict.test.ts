@@ -107,6 +107,26 @@ test('standby-short-of-capacity: people are asked and paged with the reason, and
   ]);
 });
 
+test('the watch says once that the standby fails, and edits that when it passes again', async () => {
+  const { world, pass } = await setStage('verdict/standby', undefined, [], {
+    start_ms: Date.UTC(2026, 10, 20, 3),
+    isWatched: true,
+  });
+  const listTold = () => (world.ledger().get(world.streams.watch('shop/standby')) ?? []).map(({ event }) => event.data);
+  await pass(90);
+  world.applications[0]?.fail(STANDBY, { status: 503 });
+  await pass(120);
+  expect(listTold()).toEqual([]);
+  await pass(300);
+  world.applications[0]?.fail(STANDBY, undefined);
+  await pass(720);
+  const [first] = listTold();
+  expect(listTold()).toEqual([
+    { ...first, isOver: false },
+    { ...first, isOver: true },
+  ]);
+});
+
 test('after a planned move, the status has the lag of home, which follows now', async () => {
   const stage = await setStage('verdict/lag');
   const { world, script } = stage;

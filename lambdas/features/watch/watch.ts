@@ -34,6 +34,7 @@ import { recordFailedChecks } from './failed-checks.ts';
 import { postWatchMessage } from './notify.ts';
 import { markForPaging, pageOutage } from './page.ts';
 import { watchCopiesToHome, watchReplication } from './watch-replication.ts';
+import { watchStandby } from './watch-standby.ts';
 import { loadWatchContext, observeWatchTarget, type WatchTarget } from './watch-target.ts';
 
 /** Of the function's minute, the rest is for two quick calls and the ledger. */
@@ -90,13 +91,15 @@ function createSampler(target: WatchTarget, clients: ObservationClients): GetSam
 
 async function watchApplication(target: WatchTarget, clients: ObservationClients): Promise<void> {
   const getSample = createSampler(target, clients);
-  const [reportResult, armedResult] = await Promise.allSettled([
+  const [reportResult, armedResult, standbyResult] = await Promise.allSettled([
     reportAvailability(target, getSample),
     target.app.armed && watchArmedHome(target, getSample),
+    getSample(0).then((sample) => watchStandby(target, sample, clients)),
   ]);
   if (armedResult.status === 'fulfilled' && armedResult.value !== undefined)
     await showArmedDecision(target, armedResult.value);
-  for (const result of [reportResult, armedResult]) if (result.status === 'rejected') throw result.reason;
+  for (const result of [reportResult, armedResult, standbyResult])
+    if (result.status === 'rejected') throw result.reason;
 }
 
 async function reportAvailability(target: WatchTarget, getSample: GetSample): Promise<void> {

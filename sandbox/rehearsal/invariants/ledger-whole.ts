@@ -83,6 +83,7 @@ const KIND_OF: Readonly<Record<EventType, StreamKind>> = {
   'watch-told': 'watch',
   'checks-failed': 'watch',
   'outage-paged': 'watch',
+  'standby-told': 'watch',
   'group-paged': 'watch',
   'armed-decided': 'watch',
   'copies-read': 'watch',

@@ -1,0 +1,68 @@
+import type { RecordedPlacement } from '../../../core/engine/placement-history.ts';
+import { renderStandbyMessage } from '../../../core/features/watch/standby-message.ts';
+import { assessMove } from '../../../core/plan/assess-move.ts';
+import { COUNTED_CHECKS, doChecksPass } from '../../../core/plan/checks.ts';
+import type { Placement } from '../../../core/plan/placement.ts';
+import { summarizeUsers } from '../../../core/plan/users.ts';
+import { logError } from '../../base/log.ts';
+import { readBotToken } from '../../base/secrets.ts';
+import type { ObservationClients } from '../../plan/fleet.ts';
+import { observePlacement } from '../../plan/observe-placement.ts';
+import { isMessageUneditable } from '../../slack/notify/call-errors.ts';
+import { createSlack } from '../../slack/slack.ts';
+import { loadWatchContext, type WatchTarget } from './watch-target.ts';
+
+/** A deployment may take the standby's only task away for a minute or two. A share of failures may pass some checks. */
+const RUNS_UNTIL_NEWS = { failing: 4, passing: 10 } as const;
+
+/** By application: how many runs in a row found the same. A new execution environment begins to count again. */
+const streaks = new Map<string, { readonly isFailing: boolean; count: number; isSettled: boolean }>();
+
+/** Reports once that the standby's application fails while home serves all users, and edits that when it passes again. */
+export async function watchStandby(
+  target: WatchTarget,
+  { placement, passedWhilePassive = [] }: RecordedPlacement,
+  clients: ObservationClients,
+): Promise<void> {
+  const { app, config, environment, ledger, name } = target;
+  const assess = (observed: Placement) =>
+    assessMove(
+      app,
+      { from: app.home, to: app.standby, needs: [] },
+      { placement: observed, earlier: { passedWhilePassive } },
+    );
+  const checks = assess(placement).target;
+  if (!checks.known) return void streaks.delete(name);
+  const isFailing = !doChecksPass(checks.value);
+  const last = streaks.get(name);
+  const streak = last?.isFailing === isFailing ? last : { isFailing, count: 0, isSettled: false };
+  streaks.set(name, streak);
+  streak.count += 1;
+  if (streak.isSettled || streak.count < RUNS_UNTIL_NEWS[isFailing ? 'failing' : 'passing']) return;
+
+  const stream = ledger.watch(`${name}/standby`);
+  const event = (await ledger.readNewest(stream, 1))[0]?.event;
+  const openMessage = event?.type === 'standby-told' && !event.data.isOver ? event.data : undefined;
+  streak.isSettled = isFailing === (openMessage !== undefined);
+  if (streak.isSettled || (isFailing && !(await isServedAtHome(target, placement)))) return;
+  const objection = assess(await observePlacement(app, clients, COUNTED_CHECKS)).objections[0]?.says;
+  if (isFailing !== (objection !== undefined)) return;
+
+  const slack = createSlack(await readBotToken(environment), config.slack.command, { retries: 0 });
+  const message = renderStandbyMessage(name, objection);
+  const edit =
+    openMessage && (await slack.updateMessage({ channel: openMessage.channel, ts: openMessage.ts }, message));
+  const needsPost = edit === undefined || (!edit.ok && isMessageUneditable(edit.failure));
+  const result = needsPost ? await slack.postMessage(config.slack.channel, message) : edit;
+  if (!result.ok)
+    return logError('Slack did not take the message about the standby', { application: name, failure: result.failure });
+  const data = { channel: result.value.channel, ts: result.value.ts, isOver: !isFailing };
+  await ledger.append(stream, () => ({ type: 'standby-told', by: 'muster', data }));
+}
+
+/** Otherwise the alert of the outage, or the message of the move, speaks of the standby. */
+async function isServedAtHome(target: WatchTarget, placement: Placement): Promise<boolean> {
+  if (summarizeUsers(placement).canWrite !== 'all') return false;
+  const { intendedRegion, isMoveAffectingUsers } = await loadWatchContext(target);
+  return intendedRegion === target.app.home && !isMoveAffectingUsers;
+}
