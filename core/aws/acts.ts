@@ -78,6 +78,7 @@ export type Act =
   | { readonly kind: 'create-replica'; readonly instance: string; readonly source: string }
   | { readonly kind: 'apply-code'; readonly cluster: string; readonly attempt: number }
   | { readonly kind: 'plan-code'; readonly project: string; readonly region: string; readonly attempt: number }
+  | { readonly kind: 'ask-to-stop-writes'; readonly region: string }
   | { readonly kind: 'call-function'; readonly name: string; readonly region: string }
   | { readonly kind: 'start-experiment'; readonly template: string; readonly region: string; readonly cutFrom: string }
   | { readonly kind: 'stop-experiment'; readonly id: string }

@@ -109,6 +109,10 @@ const REFUSALS = {
     '{application} already runs in {region}, its home, so there is nothing to move.',
     '`/dr status {application}` shows it.',
   ],
+  'deletion-lacks-approvers': [
+    'This failback deletes the old database of {application}, and too few people could approve that: {able} besides you, of {needed}. Nothing was changed.',
+    'Let a listed person who is no approver ask. Or add an approver to muster.yaml, or set `approvals.delete.requesterCounts: true` beside `people: {needed}`, and deploy.',
+  ],
   'two-writers': [
     'TWO WRITERS of {application}: {why}. Nothing was changed.',
     'Stop the writes in {region} now: docs/on-call/troubleshooting.md, section "Two writers". Then type `/dr failback {application}` again.',

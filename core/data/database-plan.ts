@@ -34,6 +34,8 @@ export interface DatabasePlan {
   readonly addInstance?: PlannedInstance;
   /** What people run afterwards to have a standby again. Left out if Muster or AWS does that. */
   readonly standbyCommands?: readonly string[];
+  /** The planned move needs all writes stopped, and muster.yaml names no service. So a person confirms the stop. */
+  readonly isStopByPeople?: true;
 }
 
 export type DatabasePlanOrNone =
@@ -44,6 +46,7 @@ export type DatabasePlanOrNone =
 interface DatabasePlanningFacts {
   readonly application: string;
   readonly isReplanning?: true;
+  readonly lacksServices?: boolean;
   readonly home: { readonly verdict: 'healthy' | 'impaired' | 'lost' };
   readonly database: Observed<DatabaseObserved> | undefined;
   readonly traffic: Observed<TrafficObserved>;

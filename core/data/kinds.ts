@@ -50,5 +50,14 @@ export const isWriterMove = <Plan extends { readonly database: DatabasePlanOrNon
 export const needsWritesStopped = (plan: { readonly database: DatabasePlanOrNone }): boolean =>
   plan.database.method === 'switchover' && getMoveRules(plan).findCallObstacle !== null;
 
+export const needsStopConfirmed = (plan: { readonly database: DatabasePlanOrNone }): boolean =>
+  needsWritesStopped(plan) && plan.database.isStopByPeople === true;
+
+/** Returns whether the old database remains a writer of its own, with writes that the new one may lack. */
+export function leavesOldWriter(plan: { readonly database: DatabasePlanOrNone }): boolean {
+  const { isLossless, oldDatabaseAfterMove } = getMoveRules(plan);
+  return oldDatabaseAfterMove === 'stale' && !isLossless;
+}
+
 export const getDatabaseRunbook = (app: AppWithDatabase): DatabaseRunbook =>
   dispatchByKind(DATABASE_RUNBOOKS, 'kind', app.database, app);

@@ -1,4 +1,5 @@
-import { isMoveFromHome } from '../plan/plan.ts';
+import { getMoveRules } from '../data/kinds.ts';
+import { isMoveFromHome, type Plan } from '../plan/plan.ts';
 import type { ApprovalRound } from './folds/rounds.ts';
 import { getCurrentRound, type Operation } from './operation.ts';
 
@@ -21,13 +22,17 @@ export const isPausedForWave = (operation: Operation): boolean =>
 export const hasTargetServedUsers = ({ plan, steps }: Operation): boolean =>
   isMoveFromHome(plan) && steps.get('verify')?.outcome === 'done';
 
+/** After such a detach, people must give the application another address. A promoted read replica keeps its own. */
+export const needsOwnDecision = (plan: Plan): boolean =>
+  plan.database.method === 'detach' && getMoveRules(plan).changesEndpoint;
+
 /**
  * Returns whether people answer this round for the whole group: the request, a renewal, and the repetition of either.
- * About a changed plan, and about any detach, an application asks by itself.
+ * About a changed plan, and about one that needs its own decision, an application asks by itself.
  */
 export function isGroupRound(operation: Operation, round: ApprovalRound | undefined): boolean {
   if (operation.request.group === undefined || round === undefined) return false;
-  if (round.plan.database.method === 'detach') return false;
+  if (needsOwnDecision(round.plan)) return false;
   const previousRound = operation.rounds.find((other) => other.round === round.round - 1);
   return round.askedBy === 'step:read-approval'
     ? isGroupRound(operation, previousRound)

@@ -120,6 +120,7 @@ const ACT_PATTERNS = {
       Act['kind'],
       | 'unknown'
       | 'set-routing-controls'
+      | 'ask-to-stop-writes'
       | 'call-function'
       | `${string}-replica`
       | 'unmark-stale'

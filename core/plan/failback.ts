@@ -16,6 +16,7 @@ import { listWriteStopNotices, planSingleWriterTables } from './single-writer-ta
 import { toPlacement } from './to-placement.ts';
 import type { Topology } from './topology.ts';
 import { summarizeUsers } from './users.ts';
+import { lacksServices, listStopByPeopleWarnings } from './without-services.ts';
 
 /**
  * Plans a failback from (configuration, topology), or returns why none is possible. It gives up none of the writer's
@@ -30,7 +31,11 @@ export function planFailback(
 ): PlanResult {
   const refusal = findFailbackRefusal(appName, app, topology);
   if (refusal !== undefined) return err(refusal);
-  const decisionResult = getDatabaseRules(app).planFailback({ ...topology, application: appName });
+  const decisionResult = getDatabaseRules(app).planFailback({
+    ...topology,
+    application: appName,
+    lacksServices: lacksServices(app),
+  });
   if (!decisionResult.ok) return decisionResult;
   if (!topology.isReplanning && isEverythingHome(app, topology, decisionResult.value)) {
     return err(refuse('already-home', { application: appName, region: app.home }));
@@ -109,7 +114,12 @@ function buildFailbackFacts(
   const storeLosses =
     stores && estimateStoreLosses(stores, topology.homeStores, { from: plan.from, to: plan.to, isForced: false });
   const loadNotices = listLoadNotices(load);
-  const warnings = [...listWriteStopNotices(plan, app), ...decision.warnings, ...loadNotices.warnings];
+  const warnings = [
+    ...listWriteStopNotices(plan, app),
+    ...listStopByPeopleWarnings(plan, app),
+    ...decision.warnings,
+    ...loadNotices.warnings,
+  ];
   return {
     observedAt: topology.at,
     verdict: topology.home.verdict,

@@ -6,6 +6,7 @@ import { getTrafficRules } from '../traffic/kinds.ts';
 import type { HomeVerdict } from './home.ts';
 import type { Topology } from './topology.ts';
 import { formatUnobservedService, listUnobservedServices } from './unobserved-services.ts';
+import { lacksServices } from './without-services.ts';
 
 /** The parts of a plan that its notices depend on. */
 interface NoticeInput {
@@ -36,8 +37,10 @@ export const listPlanWarnings = (
 ];
 
 /** Returns the notices that every plan of its kind has. */
-export const listStandardNotices = ({ forced, from }: NoticeInput): readonly string[] =>
-  forced ? [`Muster stops ${from} if it answers. If it comes back later, tasks may run there for up to a minute.`] : [];
+export const listStandardNotices = ({ forced, from }: NoticeInput, app: ApplicationConfig): readonly string[] =>
+  forced && !lacksServices(app)
+    ? [`Muster stops ${from} if it answers. If it comes back later, tasks may run there for up to a minute.`]
+    : [];
 
 /** Returns a warning if the move may lose writes that its figure does not count. */
 export function listUnboundedLossNotices(

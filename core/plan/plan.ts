@@ -28,6 +28,7 @@ import { toPlacement } from './to-placement.ts';
 import type { Topology } from './topology.ts';
 import { listUnobservedServices } from './unobserved-services.ts';
 import { summarizeUsers, type UsersObserved } from './users.ts';
+import { lacksServices, listStopByPeopleWarnings } from './without-services.ts';
 
 /**
  * The plan that people approve. It contains intent and no measurements. It never changes, and an approval is bound to
@@ -150,6 +151,7 @@ export function planPromoteMethod(
     {
       ...topology,
       homeInstance,
+      lacksServices: lacksServices(app),
       proposal: proposeMethodForTopology(topology),
       areUsersInStandby: areUsersInStandby(app, topology),
     },
@@ -203,6 +205,7 @@ export function planPromoteMethod(
   const warnings = [
     ...listWriteStopNotices(plan, app, trafficRules.canFailOverWhenHomeStops(recordSets)),
     ...listPlanWarnings(app, topology, plan, databaseDecision.notices, whyCrossRegionWrites),
+    ...listStopByPeopleWarnings(plan, app),
     ...loadNotices.warnings,
   ];
   return ok({
@@ -223,7 +226,7 @@ export function planPromoteMethod(
       writesAcross: whyCrossRegionWrites,
       ...estimateDowntime(app, plan, getMoveRules(plan).durationRange_s),
       ...(trafficNotices.isDowntimeOpen ? { isDowntimeOpen: true } : {}),
-      notices: [...warnings, ...trafficNotices.notices, ...loadNotices.notices, ...listStandardNotices(plan)],
+      notices: [...warnings, ...trafficNotices.notices, ...loadNotices.notices, ...listStandardNotices(plan, app)],
       warnings,
     },
   });

@@ -3,6 +3,7 @@ import { KIND_TRAITS, type OperationKind } from '../../core/base/kinds.ts';
 import { type Refusal, refuse } from '../../core/base/refusals.ts';
 import { err, ok, type Result } from '../../core/base/result.ts';
 import { VERSION } from '../../core/base/version.ts';
+import { checkDeletionQuorum } from '../../core/engine/deletion-quorum.ts';
 import { fingerprintChoices, isAwaitingRecheck, readDraft } from '../../core/engine/drafts.ts';
 import { type EventData, type EventType, type PlanChoice, toEvents } from '../../core/engine/ledger.ts';
 import type { Operation } from '../../core/engine/operation.ts';
@@ -97,6 +98,8 @@ async function planDraft(
     for await (const sample of resampleHome(application, app, topology, observe)) topology = sample;
   const choices = shouldResampleHome ? planFrom(topology) : firstChoices;
   if (!choices.ok) return choices;
+  const quorumRefusal = checkDeletionQuorum(choices.value[0].plan, terms, input.requester);
+  if (quorumRefusal !== undefined) return err(quorumRefusal);
   const recheck: RecheckableDraft['recheck'] = async (onChange) => {
     let [lastValidChoice] = choices.value;
     let newestChoices: Result<PlanChoices, Refusal> = choices;

@@ -1,6 +1,7 @@
 import { isSameAct } from '../../core/aws/acts.ts';
 import type { ApplicationConfig } from '../../core/base/config/schema.ts';
 import { isSameIgnoringWording } from '../../core/base/same.ts';
+import { getMoveRules } from '../../core/data/kinds.ts';
 import {
   ALL_FENCE_PARTS,
   decideFence,
@@ -75,10 +76,13 @@ export async function enforceFence(
   }
   // Muster's own forced move may still run against the old writer.
   const canLiftFence = operation.ended !== undefined || doesNewestNeedHome;
-  const fenceLift = canLiftFence ? await findFenceLift(operation, app, { ...decision, isStopped }, guard) : undefined;
+  const hasNoParts = Object.values(observation).flat().length === 0;
+  const fenceLift = canLiftFence
+    ? await findFenceLift(operation, app, { ...decision, hasNoParts, isStopped }, guard)
+    : undefined;
   if (fenceLift !== undefined) return recordLiftAndRestore(fenceLift, operation, history, deps, guard);
   // An operation holds a fence only while its call that moves the application stands.
-  if (operation !== fenceHolder) return;
+  if (operation !== fenceHolder || hasNoParts) return;
   const mayBeMovedBack = canLiftFence || !isReplacingOldWriter(operation, new Date(deps.now_ms).toISOString());
   if (
     mayBeMovedBack &&
@@ -96,13 +100,20 @@ export async function enforceFence(
 async function findFenceLift(
   operation: Operation,
   app: ApplicationConfig,
-  { fence, isStopped }: { readonly fence: FenceState; readonly isStopped: boolean },
+  {
+    fence,
+    hasNoParts,
+    isStopped,
+  }: { readonly fence: FenceState; readonly hasNoParts: boolean; readonly isStopped: boolean },
   guard: Guard,
 ): Promise<FenceLift | undefined> {
   // Muster cannot restore a home that does not answer, whatever resolvers say.
-  if (fence === 'unreachable') return undefined;
+  if (fence === 'unreachable' && !(hasNoParts && getMoveRules(operation.plan).oldDatabaseAfterMove !== 'unchanged'))
+    return undefined;
   const { plan } = operation;
   const placement = await guard.observePlacement();
+  // Nothing shows then whether home answers, except that its database follows again.
+  if (hasNoParts && getWriterRegion(placement) !== plan.to) return undefined;
   if (placement.writer === undefined) {
     const areUsersAtHome = (candidate: Placement): boolean =>
       listPossibleUserRegions(candidate).join() === plan.from && !mayUsersHaveDrifted(operation, app, candidate);

@@ -79,7 +79,7 @@ const hasDatabase = (_: unknown, { database }: Setup): boolean => database !== '
 const usesBothRegions = (traffic: SettingValue | undefined): boolean =>
   traffic === 'latency' || traffic === 'geolocation';
 
-const NEED_SERVICES = ['ec2', 'idleAtZero', 'listener', 'neighbour', 'isolate', 'load', 'replica'];
+const NEED_SERVICES = ['ec2', 'idleAtZero', 'listener', 'neighbour', 'isolate', 'load'];
 
 const OWN_STEP_SETS = {
   none: {},
@@ -107,7 +107,11 @@ const defineOwnAnswers = (key: keyof OwnAnswers, ...more: readonly (keyof typeof
     seed: (value) => ({ ownAnswers: { [key]: OWN_ANSWERS[value] } }),
   });
 
-const REPLICA_VERSIONS: Readonly<Record<string, string>> = { postgres: '16.6', mysql: '8.0.40', mariadb: '10.11.10' };
+export const REPLICA_VERSIONS: Readonly<Record<string, string>> = {
+  postgres: '16.6',
+  mysql: '8.0.40',
+  mariadb: '10.11.10',
+};
 
 /** They are applied in this order. The plainest value of each changes nothing. */
 export const SETTINGS: Readonly<Record<string, Setting>> = {
@@ -318,7 +322,7 @@ export const SETTINGS: Readonly<Record<string, Setting>> = {
     fits: hasBucket,
     seed: (side) => (side === 'none' ? {} : { stores: { failingFrom: side } }),
   }),
-  /** It runs on something that Muster does not scale, such as EKS. A read replica and `one-region` need tasks to stop. */
+  /** It runs on something that Muster does not scale, such as EKS. `one-region` needs tasks to stop. */
   noServices: define({
     values: oneIn(8),
     fits: (_, setup) =>

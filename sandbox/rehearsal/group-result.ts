@@ -20,6 +20,8 @@ export interface GroupResult {
     readonly wave: number;
     /** `refused` if it was left out, and `failed` if it had not ended when people left. */
     readonly outcome: OperationOutcome;
+    /** Why it was left out. */
+    readonly why?: string;
     /** Its first change after the approval, apart from pre-warming. */
     readonly movedAt_s: number | null;
     /** Its first write that the standby served, as the simulator knows it. */
@@ -39,10 +41,14 @@ export function measureGroup(world: World, name: string, zero_ms: number, comman
     const [movedAt] = [...(operation?.steps.values() ?? [])]
       .flatMap(({ step, acts }) => (step === 'prewarm' ? [] : acts.map(({ at }) => at)))
       .toSorted();
+    const leftOut = operations
+      .flatMap(({ request }) => request.group?.leftOut ?? [])
+      .find((one) => one.application === application);
     return {
       name: application,
       wave,
       outcome: operation === undefined ? 'refused' : (operation.ended?.outcome ?? 'failed'),
+      ...(operation === undefined && leftOut && { why: leftOut.why }),
       movedAt_s: movedAt === undefined ? null : toSeconds(movedAt),
       servedAt_s: (running && measure(world, running, operation, zero_ms, undefined).rto_s) ?? null,
     } as const;

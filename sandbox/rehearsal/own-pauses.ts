@@ -12,7 +12,8 @@ const SILENT_MS = 10 * 60_000;
 const READING_MS = 20_000;
 
 /**
- * Plays the approver who decides about the team's own steps, beside the scenario's people. Returns only when nothing that
+ * Plays the approver who decides about the team's own steps and confirms its own stop,
+ * beside the scenario's people. Returns only when nothing that
  * they could do would end a pause.
  */
 export async function attendOwnPauses(
@@ -28,8 +29,13 @@ export async function attendOwnPauses(
     const operation = runningOperation(world);
     const [step] = operation === undefined || operation.abort !== undefined ? [] : listPausedSteps(operation);
     const { ownStepPoint: point, pauseTimeout_minutes } = step === undefined ? {} : getStepRules(step.step);
-    if (operation === undefined || step === undefined || point === undefined) continue;
+    if (operation === undefined || step === undefined) continue;
     if (findPauseDecision(world.config, operation, step) !== undefined) continue;
+    const asked = { application: operation.application, region: operation.plan.to };
+    if (point === undefined) {
+      if (step.pause?.cause === 'question') await person.decide(world, asked, 'retry');
+      continue;
+    }
     const key = `${operation.id} ${point}`;
     const turn = turns.get(key) ?? 0;
     turns.set(key, turn + 1);
@@ -40,6 +46,6 @@ export async function attendOwnPauses(
     const choice = step.pause?.cause === 'question' && !isSilent ? 'retry' : atOwnPause;
     if (isSilent) await world.clock.sleep(SILENT_MS);
     if (isSilent && choice === 'retry') continue;
-    await person.decide(world, { application: operation.application, region: operation.plan.to }, choice);
+    await person.decide(world, asked, choice);
   }
 }

@@ -39,7 +39,7 @@ export function preventedBy(world: World, running: RunningApplication): readonly
     .findLast((one) => one.application === running.name && one.request.requestedAt !== undefined);
   if (operation === undefined)
     return [...namesWithoutRecord(world, running), ...listArmingKeys(world, running)].map(within);
-  if (operation.ended?.outcome === 'succeeded') return [];
+  if (operation.ended?.outcome === 'succeeded') return listDeletionKeys(world);
   const checks = operation.plan.kind === 'drill' ? listDrillChecks(operation) : [];
   const failed = { world, running, app: running.config, operation, checks };
   return [
@@ -53,6 +53,16 @@ function listArmingKeys(world: World, { name }: RunningApplication): readonly Pr
   const newest = toEvents(world.ledger().get(world.streams.ready(name))).at(-1);
   const findings = newest?.type === 'readiness-changed' ? newest.data.state.findings : [];
   return findings.flatMap(({ key, what, fix }) => (key === undefined ? [] : { key, says: `${what}. Fix: ${fix}.` }));
+}
+
+/** The failback after a promote may have been refused. */
+function listDeletionKeys(world: World): readonly Prevention[] {
+  const isRefused = world
+    .operationIds()
+    .flatMap((id) => toEvents(world.ledger().get(world.streams.op(id))))
+    .some(({ type, data }) => type === 'operation-refused' && data.code === 'deletion-lacks-approvers');
+  const says = `the failback deletes home’s old database, and too few people besides its requester could approve that. Add an approver, or write \`approvals: { delete: { people: ${world.config.approvals.delete.people}, requesterCounts: true } }\`.`;
+  return isRefused ? [{ key: 'approvals.delete.requesterCounts', says }] : [];
 }
 
 /** Muster refuses to begin where a name of the application cannot be moved. */
@@ -120,13 +130,6 @@ const missing =
   };
 
 const OF_APPLICATION: readonly Cause[] = [
-  ({ app, operation }) =>
-    app.database.kind === 'rds-replica' && app.services.length === 0 && isOpen(operation, 'promote-database')
-      ? {
-          key: 'services',
-          says: 'Muster must stop all that writes before it promotes a replica without loss. Name the services.',
-        }
-      : undefined,
   ({ world, app, operation }) =>
     app.traffic.strategy === 'record' &&
     app.home === ROUTE_53_REGION &&

@@ -86,7 +86,13 @@ export async function rehearse(options: RehearseOptions): Promise<{ result: Rehe
         failure = error;
       },
     );
-  if (running.config.steps !== undefined) {
+  if (
+    world.applications.some(
+      ({ name, config: app }) =>
+        (name === running.name || scenario.group !== undefined) &&
+        (app.steps !== undefined || app.services.length === 0),
+    )
+  ) {
     attendOwnPauses(world, scenario).then(
       () => {
         peopleDone = true;
@@ -110,7 +116,9 @@ export async function rehearse(options: RehearseOptions): Promise<{ result: Rehe
   const found = findOperation(world, scenario);
   const isMoved = (scenario.kind ?? 'promote') === 'promote';
   const truth = !isMoved ? NOT_MEASURED : measure(world, running, found.operation, zero, capacity.upAt_ms());
-  const prevented = preventedBy(world, running);
+  const prevented = (scenario.group === undefined ? [running] : world.applications).flatMap((app) =>
+    preventedBy(world, app),
+  );
   if (left?.refusal !== undefined && prevented.length === 0) throw new Error(`it was refused: ${left.refusal}`);
   const result = makeResult({
     scenario,
@@ -167,7 +175,7 @@ function findOperation(
   const ids = world.operationIds().filter((id) => parseOperationKind(id) === kind);
   const known = ids
     .map((id) => ({ id, operation: world.operation(id) }))
-    .filter(({ operation }) => group === undefined || operation?.application === application);
+    .filter(({ operation }) => (operation === undefined ? group === undefined : operation.application === application));
   const isAsked = ({ operation }: (typeof known)[number]): boolean => operation?.request.requestedAt !== undefined;
   const asked = which === 'last' ? known.findLast(isAsked) : known.find(isAsked);
   if (asked !== undefined) return { ...asked, outcome: asked.operation?.ended?.outcome ?? 'failed' };

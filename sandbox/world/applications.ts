@@ -50,6 +50,8 @@ export interface RunningApplication {
    * normally again.
    */
   fail(region: string, fault: Fault | undefined): void;
+  /** The team stops in `region` what Muster cannot, and runs it everywhere else. */
+  stopOwnCompute(region: string | undefined): void;
   /** Cuts the standby's tasks off from home. Only an application that needs home notices. */
   setCutOff(isCutOff: boolean): void;
   /** When a person last did so, Unix milliseconds. */
@@ -94,7 +96,9 @@ export function createApplications(
     };
     // Nothing changes during one observation, which needs the count four times for each region.
     let counted: Map<string, number> | undefined;
+    let stoppedRegion: string | undefined;
     const serving = (region: string): number => {
+      if (region === stoppedRegion) return 0;
       const count = counted?.get(region) ?? servingTasks(app, region, services);
       counted?.set(region, count);
       return count;
@@ -165,6 +169,9 @@ export function createApplications(
         }
         ownFaults.set(region, fault);
         applyFaults(region);
+      },
+      stopOwnCompute: (region) => {
+        stoppedRegion = region;
       },
       setCutOff: (isCutOff) => {
         lacksHome = isCutOff && changes.needsHome === true;

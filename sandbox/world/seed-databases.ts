@@ -46,7 +46,10 @@ export function seedGlobalCluster(
         kmsKeyId: KEY(account, app.standby),
         securityGroupIds: [getSecurityGroupId(app, 'standby', 'database')],
         parameterGroup: changes.standbyParameterGroup ?? OWN_GROUP,
-        instances: instances(database.standby, changes.standbyClasses),
+        instances: instances(
+          database.standby,
+          changes.standbyClasses ?? (changes.isHeadlessIfAdded && database.addInstance ? [] : undefined),
+        ),
         ...forwarding,
         ...(changes.standbyVersion === undefined ? {} : { engineVersion: changes.standbyVersion }),
       },
@@ -60,7 +63,13 @@ export function seedGlobalCluster(
 export function seedReadReplica(
   { config: app, services: { rds } }: DatabaseSite<'rds-replica'>,
   account: string,
-  { engine, lag_ms, replicaBrokenFor_ms, standbyParameterGroup = 'team' }: SeedChanges,
+  {
+    engine: anyEngine,
+    replicaEngine: engine = anyEngine,
+    lag_ms,
+    replicaBrokenFor_ms,
+    standbyParameterGroup = 'team',
+  }: SeedChanges,
 ): void {
   const describe = (side: Side) => ({
     region: app[side],

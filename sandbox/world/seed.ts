@@ -25,6 +25,10 @@ export interface SeedChanges {
   readonly standbyVersion?: string;
   /** The class of each instance of the standby cluster. Without any, it is headless. */
   readonly standbyClasses?: readonly string[];
+  /** Each standby with `database.addInstance` is headless. */
+  readonly isHeadlessIfAdded?: true;
+  /** The engine of read replicas. Left out, it is `engine`, or drawn. */
+  readonly replicaEngine?: SeedChanges['engine'];
   /** The parameter group of the standby's database, where it differs. */
   readonly standbyParameterGroup?: string;
   readonly lag_ms?: number;
@@ -150,3 +154,6 @@ export function seedDatabaseKeys(config: Config, accounts: Accounts): void {
     });
   }
 }
+
+/** muster.yaml does not say whether such a standby is small or headless. A team rehearses the slower of the two. */
+export const AS_CONFIGURED: SeedChanges = { isHeadlessIfAdded: true };

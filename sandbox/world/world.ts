@@ -34,6 +34,7 @@ import { seedExperimentTemplates } from './experiments.ts';
 import { createFlagEndpoint, type FlagEndpoint } from './flag-endpoint.ts';
 import { LedgerView } from './ledger-view.ts';
 import { originRegion } from './origin.ts';
+import { attendOwnCompute } from './own-compute.ts';
 import { answerOwnCalls, type ReceivedCall, seedOwnFunctions } from './own-functions.ts';
 import { iamIdentity, seedPrincipals, workspaceOf } from './people.ts';
 import { seedZones } from './records.ts';
@@ -289,7 +290,7 @@ export function createWorld(options: WorldOptions): World {
     environment.setServes(where, serves);
     late.touch();
   };
-  return {
+  const world: World = {
     config,
     clock,
     random,
@@ -327,6 +328,8 @@ export function createWorld(options: WorldOptions): World {
     operationIds: () => ledger.operationIds(),
     ledger: () => ledger.records(),
   };
+  attendOwnCompute(world);
+  return world;
 }
 
 /**

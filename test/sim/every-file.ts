@@ -27,7 +27,7 @@ const PREVENTING = [
   'approvals.promote.expires_minutes',
   'traffic.strategy',
   'database.syncedBelow_ms',
-  'services',
+  'approvals.delete.requesterCounts',
   'services.*.active.desired',
   'services.*.worker',
   'drill.record',

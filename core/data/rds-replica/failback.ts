@@ -7,10 +7,9 @@ import type { DatabasePlan, FailbackDecision, FailbackFacts } from '../database-
 import { describeHomeWriteRisk, isFailedStatus, type Rebuild } from '../rebuild.ts';
 import { type ReplicaApp, toInstanceArn } from './config.ts';
 import { findReplicationSourceArn } from './instance.ts';
+import { formatStopAction } from './moves.ts';
 import { listReplaceStandbyCommands } from './replace-standby.ts';
 import { listMissingSettings } from './shape.ts';
-
-const FINAL_STEPS_TEXT = 'waits until it follows, asks once more, stops the tasks, and promotes it.';
 
 export function planReplicaFailback(app: ReplicaApp, facts: FailbackFacts): Result<FailbackDecision, Refusal> {
   const { application, database: observed, homeDatabase } = facts;
@@ -50,6 +49,7 @@ export function planReplicaFailback(app: ReplicaApp, facts: FailbackFacts): Resu
     callRegion: region,
     standbyCommands: listReplaceStandbyCommands(standbyInstance, targetArn, homeInstance?.AllocatedStorage),
     ...(rebuild && { rebuild }),
+    ...(!isWriterHome && facts.lacksServices && { isStopByPeople: true }),
   };
   const warnings = [
     ...(homeInstance && !rebuild && !isWriterHome ? warnOfSettings(app, standbyInstance, homeInstance) : []),
@@ -60,7 +60,7 @@ export function planReplicaFailback(app: ReplicaApp, facts: FailbackFacts): Resu
       ? []
       : [`Afterwards there is no standby until you replace ${database.standby}. Muster prints the commands.`]),
   ];
-  const why = isWriterHome ? 'The writer is home already: only what remains is done.' : explainFailback(rebuild);
+  const why = isWriterHome ? 'The writer is home already: only what remains is done.' : explainFailback(rebuild, facts);
   // A promotion by hand may lose writes, and leaves no trace of how many.
   const loss_s = isWriterHome ? unknown('the writer was moved home before this failback') : known(0);
   return ok({ plan, why, notices: [], warnings, isWriterHome, loss_s });
@@ -85,9 +85,10 @@ function decideRebuild(homeInstance: RdsInstance | undefined): Rebuild | undefin
   return status === 'creating' || status === 'deleting' || isFailedStatus(status) ? { stale: null } : undefined;
 }
 
-function explainFailback(rebuild: Rebuild | undefined): string {
-  if (rebuild === undefined) return `Home has a replica of the writer: Muster ${FINAL_STEPS_TEXT}`;
+function explainFailback(rebuild: Rebuild | undefined, facts: FailbackFacts): string {
+  const finalSteps = `waits until it follows, asks once more, ${formatStopAction(facts)}, and promotes it.`;
+  if (rebuild === undefined) return `Home has a replica of the writer: Muster ${finalSteps}`;
   const staleClause =
     rebuild.stale === null ? '' : 'keeps home’s stale database in a snapshot, asks before it deletes it, ';
-  return `The copy can take hours. Muster ${staleClause}creates a replica at home, ${FINAL_STEPS_TEXT}`;
+  return `The copy can take hours. Muster ${staleClause}creates a replica at home, ${finalSteps}`;
 }

@@ -20,7 +20,10 @@ const TITLE_BY_METHOD = {
 } as const;
 
 export const formatHomeStaysWritableNotice = (region: string): string =>
-  `Home stays writable: AWS does not fence the database in ${region}. It cannot follow again, so the failback copies the whole database, which can take hours.`;
+  `Home stays writable, so you risk two writers. AWS does not fence the database in ${region}. It cannot follow again, so the failback deletes it and copies the whole database, which can take hours.`;
+
+export const formatStopAction = ({ lacksServices }: { readonly lacksServices?: boolean }): string =>
+  lacksServices ? 'asks you to stop all writes' : 'stops the tasks';
 
 export const createReplicaMoveRules = (plan: DatabasePlan): MoveRules => ({
   awsServiceName: 'RDS',
@@ -31,7 +34,9 @@ export const createReplicaMoveRules = (plan: DatabasePlan): MoveRules => ({
   refusalRetryWindow_s: 600,
   durationRange_s: DURATION_RANGES_S[plan.method],
   isLossless: plan.method === 'switchover',
-  losslessReason: 'Muster stops the tasks and waits',
+  losslessReason: plan.isStopByPeople
+    ? 'you confirm that writes have stopped, and Muster waits'
+    : 'Muster stops the tasks and waits',
   decidingStep: 'promote-database',
   oldDatabaseAfterMove: 'stale',
   changesEndpoint: false,
@@ -39,7 +44,7 @@ export const createReplicaMoveRules = (plan: DatabasePlan): MoveRules => ({
   standbyCommands: plan.standbyCommands ?? [],
   fallback: plan.fallback && buildFallback(plan),
   findCallObstacle: (observed, fencedAt) =>
-    plan.method === 'switchover' ? findPromotionObstacle(observed, fencedAt) : undefined,
+    plan.method === 'switchover' ? findPromotionObstacle(plan, observed, fencedAt) : undefined,
   // A failback tags the standby before it promotes home's replica. If home is lost meanwhile, the standby is still the writer.
   findAdoptionAct: ({ replica }) =>
     plan.method === 'adopt' && replica?.instance.TagList?.some(({ Key }) => Key === SUCCESSOR_TAG)
@@ -48,7 +53,9 @@ export const createReplicaMoveRules = (plan: DatabasePlan): MoveRules => ({
   describeFence: (from) => ({
     until: `${from} has a new replica`,
     noFenceReason: 'muster.yaml names no service that Muster could stop',
-    planned: `stops all tasks and workers in ${from}: users cannot write from here on`,
+    planned: plan.isStopByPeople
+      ? `asks you to stop all that writes in ${from}, and to confirm it: users cannot write from then on`
+      : `stops all tasks and workers in ${from}: users cannot write from here on`,
   }),
   formatState: formatReplicaState,
   formatRestoreCommand: (snapshot, region) =>
@@ -74,10 +81,15 @@ const buildFallback = ({ writerArn }: DatabasePlan): DatabaseFallback => ({
 });
 
 function findPromotionObstacle(
+  { isStopByPeople }: DatabasePlan,
   { replica, status: instanceStatus }: DatabaseObserved,
   fencedAt: string | undefined,
 ): CallObstacle | undefined {
-  if (fencedAt === undefined) return { why: 'Muster did not see every task stop', isPermanent: true };
+  if (fencedAt === undefined)
+    return {
+      why: isStopByPeople ? 'no one has confirmed that writes have stopped' : 'Muster did not see every task stop',
+      isPermanent: true,
+    };
   if (replica === undefined) return { why: 'the replica is gone', isPermanent: false, isKnownBeforeStop: true };
   const status = getReplicationStatus(replica.instance);
   if (status !== 'replicating')

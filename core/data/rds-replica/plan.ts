@@ -14,7 +14,7 @@ import {
   PROMOTION_STATUSES,
 } from './instance.ts';
 import { findReplicationProblem } from './lag.ts';
-import { formatHomeStaysWritableNotice } from './moves.ts';
+import { formatHomeStaysWritableNotice, formatStopAction } from './moves.ts';
 import { listReplaceStandbyCommands } from './replace-standby.ts';
 
 const STALE_STANDBY_DOC = 'docs/on-call/troubleshooting.md, section "A stale standby"';
@@ -67,9 +67,10 @@ export function planReplicaPromote(
       writerArn,
       method: isPlanned ? 'switchover' : 'detach',
       fallback: isPlanned ? 'detach' : null,
+      ...(isPlanned && facts.lacksServices && { isStopByPeople: true }),
     },
     why: isPlanned
-      ? `Muster stops the tasks in ${home}, waits until the replica has every write, and promotes it.`
+      ? `Muster ${formatStopAction(facts)} in ${home}, waits until the replica has every write, and promotes it.`
       : `Home is ${facts.home.verdict}, and the replica is promoted by force. What was not yet copied is lost.`,
     forced: !isPlanned,
     loss: isPlanned ? 'none' : 'lag',

@@ -196,7 +196,7 @@ const areOnlyUserTasksDraining = (observation: FenceObservation, { plan, app }: 
 const isUserFacing = (service: ServiceConfig): boolean =>
   service.home.targetGroupArn !== undefined && !isWorkerService(service);
 
-function formatFenceDetail(fence: FenceState, observation: FenceObservation, { plan }: FenceScope): string {
+function formatFenceDetail(fence: FenceState, observation: FenceObservation, { app, plan }: FenceScope): string {
   const { from, forced } = plan;
   const runningServices = observation.services.flatMap((result) =>
     result.ok && result.value.running > 0
@@ -214,7 +214,7 @@ function formatFenceDetail(fence: FenceState, observation: FenceObservation, { p
   const listenerDetail = formatListenerDetail(observation);
   switch (fence) {
     case 'fenced':
-      return `${forced || needsWritesStopped(plan) ? 'nothing' : 'no worker'} runs in ${from} any more${listenerDetail}`;
+      return `${(forced || needsWritesStopped(plan)) && app.services.length > 0 ? 'nothing' : 'no worker'} runs in ${from} any more${listenerDetail}`;
     case 'closed':
       return `users of ${from} get a 503 (confirmed), and its tasks were told to stop; still draining: ${runningText}`;
     case 'draining':

@@ -80,6 +80,8 @@ export function formatAct(act: Act): string {
       return `apply the infrastructure code that makes ${act.cluster}, try ${act.attempt}`;
     case 'plan-code':
       return `plan ${act.project} in ${act.region}, try ${act.attempt}`;
+    case 'ask-to-stop-writes':
+      return `ask people to stop all writes in ${act.region}`;
     case 'call-function':
       return `call the function ${act.name} in ${act.region}`;
     case 'start-experiment':

@@ -145,7 +145,11 @@ export const capitalize = (text: string): string => text.charAt(0).toUpperCase()
 /** Returns how long an approver can still abort, in one sentence. Undefined if the writer was moved before. */
 export function formatNoAbortNotice(plan: Plan): string | undefined {
   const awsAction = getMoveRules(plan).call?.action;
-  if (awsAction !== undefined) return `*No abort* after AWS accepts \`${awsAction}\`. You can move back.`;
+  const wayBack =
+    getMoveRules(plan).oldDatabaseAfterMove === 'stale'
+      ? 'The way back deletes a database, and can take hours.'
+      : 'You can move back.';
+  if (awsAction !== undefined) return `*No abort* after AWS accepts \`${awsAction}\`. ${wayBack}`;
   return isMove(plan) && getMoveRules(plan).decidingStep === 'switch-traffic'
     ? `*No abort* once users begin to move to ${plan.to}. You can move back.`
     : undefined;

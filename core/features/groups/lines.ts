@@ -1,13 +1,14 @@
 import type { Config } from '../../base/config/schema.ts';
 import { known } from '../../base/observed.ts';
 import { formatCount } from '../../base/units.ts';
-import { getMoveRules, isWriterMove } from '../../data/kinds.ts';
+import { getMoveRules, isWriterMove, leavesOldWriter } from '../../data/kinds.ts';
 import { getLargestLoss_s } from '../../data/stores.ts';
 import { isAwaitingRecheck } from '../../engine/drafts.ts';
 import { quoteText } from '../../engine/format/block-kit.ts';
 import { formatLossShort } from '../../engine/format/loss.ts';
 import { formatExpectedDowntime, quoteFirstSentence } from '../../engine/format/text.ts';
 import type { GroupRequest } from '../../engine/group-request.ts';
+import { needsOwnDecision } from '../../engine/groups.ts';
 import type { PlanChoice } from '../../engine/ledger.ts';
 import type { Operation } from '../../engine/operation.ts';
 import { withPendingPlan } from '../../engine/rounds.ts';
@@ -32,9 +33,7 @@ export function findLeftOutReason({ plan, facts }: Pick<PlanChoice, 'plan' | 'fa
   if (isAwaitingRecheck({ plan, facts })) return `Its checks of ${plan.from} did not finish. ${advice}`;
   if (facts.stay !== undefined)
     return `Muster proposes not to move it. ${quoteFirstSentence(facts.stay, 70)}. ${advice}`;
-  return plan.database.method === 'detach'
-    ? `Its database in ${plan.from} stays writable after this move. ${advice}`
-    : undefined;
+  return needsOwnDecision(plan) ? `Its database in ${plan.from} stays writable after this move. ${advice}` : undefined;
 }
 
 /** An unknown loss of a database is the worst. Where nothing is measured, that ranks just above no loss. */
@@ -72,7 +71,18 @@ export function formatGroupSummary(
     (facts.data ?? []).filter(({ loss }) => facts === worst.facts || loss === 'not-measured'),
   );
   const worstLossText = formatLossShort(worst.plan, { ...worst.facts, data: storeLosses });
-  return [`${countTexts.join(', ')}.`, `*Worst loss:* ${worstLossText}.`];
+  return [`${countTexts.join(', ')}.`, `*Worst loss:* ${worstLossText}.`, ...listStaleDatabaseWarnings(plans)];
+}
+
+function listStaleDatabaseWarnings(plans: readonly MemberPlan[]): readonly string[] {
+  const stale = plans.filter(({ plan }) => getMoveRules(plan).oldDatabaseAfterMove === 'stale');
+  if (stale.length === 0) return [];
+  const databases = formatCount(stale.length, 'old database');
+  return [
+    stale.some(({ plan }) => leavesOldWriter(plan))
+      ? `*You risk two writers.* The way back deletes ${databases}, and can take hours.`
+      : `The way back deletes ${databases}, and can take hours.`,
+  ];
 }
 
 /** Returns a line for each application, the worst loss first, and then for each that is left out. */
@@ -80,7 +90,9 @@ export function formatMemberLines({ members, leftOut }: GroupRequest, plans: rea
   const lastWave = Math.max(...members.map(({ wave }) => wave));
   const lines = sortByWorstLoss(plans).map(({ plan, facts, warnings }) => {
     const wave = members.find(({ application }) => application === plan.application)?.wave;
-    const method = isWriterMove(plan) ? plan.database.method : 'no database';
+    const method = isWriterMove(plan)
+      ? (getMoveRules(plan).methodTitle?.toLowerCase() ?? plan.database.method)
+      : 'no database';
     const moveText = `${lastWave > 1 ? `wave ${wave}, ` : ''}from ${plan.from}, ${method}`;
     const lossAndDowntime = `${formatLossShort(plan, facts)}; downtime ${formatExpectedDowntime(facts)}${wave === 1 ? '' : ' once its wave begins'}`;
     return [`• *${plan.application}* (${moveText}): ${lossAndDowntime}.`, ...warnings].join(' ');

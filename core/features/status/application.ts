@@ -5,6 +5,7 @@ import type { Observed } from '../../base/observed.ts';
 import { findDecidingOperation, findFenceHolder, findIntendedRegion } from '../../engine/intent.ts';
 import type { PersonLock } from '../../engine/ledger.ts';
 import { findApprovedRound, type Operation } from '../../engine/operation.ts';
+import { getApprovedApp } from '../../engine/terms.ts';
 import { listAllDrillLeftovers } from '../../operations/drill-checks.ts';
 import { type FollowUp, listFollowUps, withoutStandbyCommands } from '../../operations/follow-ups.ts';
 import { planPromote } from '../../plan/assess-plan.ts';
@@ -14,10 +15,11 @@ import { isMove } from '../../plan/plan.ts';
 import { toPlacement } from '../../plan/to-placement.ts';
 import type { Topology } from '../../plan/topology.ts';
 import { isOutage, summarizeUsers } from '../../plan/users.ts';
+import { lacksServices } from '../../plan/without-services.ts';
 import { getMoveDuration_s } from '../../slack/messages/measured.ts';
 import { getPhase } from '../../slack/messages/state.ts';
 import { diagnoseUsers } from '../../steps/diagnosis/doubts.ts';
-import { getLatestFenceVerdict, lacksConfirmedFence } from '../../steps/fence/verdict.ts';
+import { getLatestFenceVerdict, isStopLeftToPeople, lacksConfirmedFence } from '../../steps/fence/verdict.ts';
 import { getAwayFromHomeSince } from '../../steps/report/failback-summary.ts';
 import { findLastMove } from '../../steps/switch-traffic/moved.ts';
 import { isDatabaseEndpointVerified } from '../../steps/verify/detached-database.ts';
@@ -89,6 +91,7 @@ export function buildApplicationStatus(
   );
   const isHealthyAtHome = topology.home.verdict === 'healthy' && !regions.includes(app.standby);
   const runningOperation = recentOperations[0]?.ended === undefined ? recentOperations[0] : undefined;
+  const followUps = input.followUps ?? listFollowUps(recentOperations);
   const partialStatus: Omit<ApplicationStatus, 'says' | 'state'> = {
     application: topology.application,
     at: topology.at,
@@ -118,10 +121,10 @@ export function buildApplicationStatus(
       ...listUnobservedSchedules(app.standby, details === undefined ? undefined : topology.standbySchedules),
     ],
     healthCheck: details?.healthCheck ?? null,
-    fence: buildFenceStatus(findFenceHolder(recentOperations)),
+    fence: buildFenceStatus(findFenceHolder(recentOperations), followUps),
     awaySince: findAwaySince(topology, app, findDecidingOperation(recentOperations)),
     // Only an operation's own end records that a stale standby is missing. That it follows again is observed here.
-    followUps: (input.followUps ?? listFollowUps(recentOperations))
+    followUps: followUps
       .filter(({ kind }) => kind !== 'standby' || isReplicating(topology, app) !== true)
       .map((followUp) => (isHealthyAtHome ? followUp : withoutStandbyCommands(followUp))),
     leftovers: listAllDrillLeftovers(recentOperations),
@@ -266,7 +269,7 @@ const listUnobservedSchedules = (
 ): ApplicationStatus['schedulesUnseen'] =>
   observed === undefined || observed.known ? [] : [{ region, why: observed.why }];
 
-function buildFenceStatus(fenceHolder: Operation | undefined): FenceStatus | null {
+function buildFenceStatus(fenceHolder: Operation | undefined, followUps: readonly FollowUp[]): FenceStatus | null {
   if (fenceHolder === undefined) return null;
   const verdict = getLatestFenceVerdict(fenceHolder);
   return {
@@ -275,7 +278,11 @@ function buildFenceStatus(fenceHolder: Operation | undefined): FenceStatus | nul
     seen: verdict?.fence ?? null,
     seenAt: verdict?.at ?? null,
     detail: verdict?.detail ?? '',
-    isConfirmed: !lacksConfirmedFence(fenceHolder),
+    // People say that they have stopped it by dismissing the entry.
+    isConfirmed: isStopLeftToPeople(fenceHolder)
+      ? fenceHolder.ended !== undefined && followUps.every(({ kind }) => kind !== 'fence')
+      : !lacksConfirmedFence(fenceHolder),
+    ...(lacksServices(getApprovedApp(fenceHolder)) && { isLeftToPeople: true }),
     // Refused while it runs: it decides what works at home.
     canEnd: fenceHolder.ended !== undefined,
   };

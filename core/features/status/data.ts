@@ -241,6 +241,8 @@ export interface FenceStatus {
   readonly seenAt: string | null;
   readonly detail: string;
   readonly isConfirmed: boolean;
+  /** muster.yaml names no service, so only people can stop the region, and confirm it. */
+  readonly isLeftToPeople?: true;
   /** `/dr unfence` can end it, because the operation is over. */
   readonly canEnd: boolean;
 }

@@ -2,6 +2,7 @@ import { groupBy } from '../../base/group-by.ts';
 import { known, unknown } from '../../base/observed.ts';
 import { escapeEntities, formatList, quoteText, SLACK_LIMITS, truncateMrkdwn } from '../../engine/format/block-kit.ts';
 import { formatDuration, formatSlackDateTime } from '../../engine/format/text.ts';
+import { STOPS_NO_SERVICE_TEXT } from '../../plan/without-services.ts';
 import { formatFollowUp } from '../../slack/messages/follow-ups.ts';
 import { formatHomeLines, formatStayAdvice } from '../../slack/messages/home.ts';
 import type { ApplicationStatus, DnsAnswer, FenceStatus, ServiceStatus } from './data.ts';
@@ -71,6 +72,11 @@ function formatFence(fence: FenceStatus, { application, home }: ApplicationStatu
   const unfenceHint = canEnd ? ` Is home yours again? \`/dr unfence ${application} <reason>\`` : '';
   const [side, fenceEndHint] =
     region === home.region ? ['Home', unfenceHint] : ['Standby', ' The fence ends when its database follows again.'];
+  if (fence.isLeftToPeople) {
+    return isConfirmed
+      ? `• *${side} ${region} is stopped,* as a person has confirmed. Muster cannot check that.`
+      : `• *${side} ${region} is not fenced:* stop what writes there. ${STOPS_NO_SERVICE_TEXT}`;
+  }
   return isConfirmed
     ? `• *${side} ${region} is fenced:* ${checkText}. Muster checks it every minute.${fenceEndHint}`
     : `• *${side} ${region} is not fenced:* ${checkText}. Its tasks, crons and consumers may start again when the region comes back. Muster tries every minute to stop them.${fenceEndHint}`;

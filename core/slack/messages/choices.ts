@@ -1,4 +1,4 @@
-import { getMoveRules } from '../../data/kinds.ts';
+import { getMoveRules, needsStopConfirmed } from '../../data/kinds.ts';
 import { findNoSkipReason, type StepState } from '../../engine/folds/steps.ts';
 import type { Operation } from '../../engine/operation.ts';
 import type { StepId } from '../../engine/steps.ts';
@@ -12,7 +12,10 @@ type EffectFormatter = (plan: Plan) => string;
 /** The effect of Skip on users. All other steps are just left out. */
 const SKIP_EFFECTS: Readonly<Partial<Record<StepId, EffectFormatter>>> = {
   'await-sync': ({ to }) => `moves users to ${to}, where data may be missing.`,
-  fence: ({ from, to }) => `moves to ${to} while tasks may still run in ${from}.`,
+  fence: (plan) =>
+    needsStopConfirmed(plan)
+      ? 'gives up the move without loss. The database then waits for your decision.'
+      : `moves to ${plan.to} while tasks may still run in ${plan.from}.`,
   preflight: ({ to }) => `moves to ${to} all the same, with that consequence.`,
   'stop-writes': ({ from, to }) =>
     `moves users to ${to} although ${from} may still write, or its last writes are missing.`,

@@ -14,8 +14,10 @@ export const formatMeasuredSummary = (operation: Operation): string =>
   `${formatOutageSentence(operation)}. ${formatLossSentence(operation)}.`;
 
 /** Returns how long users could not write: `at least 5 min 58 s`. */
-export function formatMeasuredDowntime({ ended }: Pick<Operation, 'ended'>): string {
+export function formatMeasuredDowntime({ ended, request }: Pick<Operation, 'ended' | 'request'>): string {
   const { outage } = ended?.report ?? {};
+  if (outage == null && request.terms.app?.verify.writeUrl === undefined)
+    return 'not measured, because muster.yaml has no `verify.writeUrl`';
   if (outage == null) return 'not measured, because Muster did not see when users could write again';
   return formatDowntime(outage);
 }

@@ -23,6 +23,7 @@ import { listFollowUps, withoutStandbyCommands } from '../../operations/follow-u
 import { isWorkerService } from '../../plan/capacity-calls.ts';
 import { isMove } from '../../plan/plan.ts';
 import { getEarlyTrafficState } from '../../steps/early-traffic/early.ts';
+import { wasStopRequested } from '../../steps/fence/verdict.ts';
 import { findIsolationResult } from '../../steps/isolate/result.ts';
 import { isCapacity } from '../../steps/report/drift.ts';
 import { needsRepairByHand } from './adjustments.ts';
@@ -179,6 +180,9 @@ function listToDos(operation: Operation, { at, report }: OperationEnd, { deploym
       .map((followUp) => formatFollowUp(followUp, deployment.runbookUrl));
   const toDos = [
     ...listSkippedTrafficToDos(operation),
+    ...(wasStopRequested(operation) && !mayHaveMovedApplication(operation)
+      ? [`*Start again what you have stopped in ${plan.from}.* Its database is still the writer.`]
+      : []),
     ...formatFollowUps('fence', 'skipped'),
     ...(wasLastObservedFenced(operation) && !isFenceRolledBack(operation)
       ? [`*${plan.from} is still fenced* and serves no users. To end that: \`/dr unfence ${operation.application}\`.`]

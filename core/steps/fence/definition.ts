@@ -1,6 +1,6 @@
 import * as v from 'valibot';
 import type { ApplicationConfig } from '../../base/config/schema.ts';
-import { getMoveRules } from '../../data/kinds.ts';
+import { getMoveRules, needsStopConfirmed } from '../../data/kinds.ts';
 import { type FenceState, FenceStateSchema } from '../../engine/fence/observation.ts';
 import {
   describeReversibleStep,
@@ -39,11 +39,11 @@ export const fence: StepDefinition<'fence', FenceData> = {
     const services = listServicesToFence(plan, app);
     const listeners = listListenersToClose(plan, app);
     const { until, noFenceReason, planned } = getMoveRules(plan).describeFence(plan.from);
-    if (services.length === 0 && listeners.length === 0)
+    if (services.length === 0 && listeners.length === 0 && !needsStopConfirmed(plan))
       return describeUnneededStep(plan.forced ? NO_SERVICES_REASON : noFenceReason);
     const listenerNote = listeners.length === 0 ? '' : 'answers users with 503, then ';
     const note = plan.forced
-      ? `${listenerNote}sets ${plan.from} to 0, best effort: what does not answer is not fenced; it is tried again every minute until ${until}`
+      ? `${listenerNote}${services.length === 0 ? 'stops no service' : `sets ${plan.from} to 0`}, best effort: what does not answer is not fenced; it is tried again every minute until ${until}`
       : planned;
     const closeCalls = listeners.length === 0 ? [] : ['elasticloadbalancing:CreateRule'];
     return describeReversibleStep(plan.from, [...closeCalls, ...listFenceCalls(services)], note);

@@ -1,7 +1,10 @@
+import { needsStopConfirmed } from '../../data/kinds.ts';
 import { type FenceState, isFenceConfirmed } from '../../engine/fence/observation.ts';
 import { isFencing } from '../../engine/intent.ts';
 import type { Operation } from '../../engine/operation.ts';
 import { getStepData } from '../../engine/step-data.ts';
+import { getApprovedApp } from '../../engine/terms.ts';
+import { lacksServices } from '../../plan/without-services.ts';
 import { switchWorkers } from '../switch-workers/definition.ts';
 import { fence } from './definition.ts';
 import { shouldFenceSpareUsers } from './stranded-users.ts';
@@ -69,7 +72,7 @@ function getFenceStepVerdict(operation: Operation): FenceVerdict | undefined {
   if (step.outcome === 'not-needed') return undefined;
   // A step that was skipped or gave up saw nothing.
   return {
-    fence: getStepData(operation, fence)?.fence ?? 'unknown',
+    fence: getStepData(operation, fence)?.fence ?? (isStopConfirmed(operation) ? 'fenced' : 'unknown'),
     detail: step.detail,
     at: step.endedAt,
     isFromReconciler: false,
@@ -104,3 +107,15 @@ export function lacksConfirmedFence(operation: Operation): boolean {
 
 /** Returns whether tasks were seen to start again after a planned move had stopped them. */
 export const wasFenceBroken = ({ notes }: Operation): boolean => notes.some(({ note }) => note.kind === 'fence-broken');
+
+/** Returns whether Muster has asked people to stop the writes in the region that is left. */
+export const wasStopRequested = ({ steps }: Operation): boolean =>
+  steps.get('fence')?.acts.some(({ act }) => act.kind === 'ask-to-stop-writes') === true;
+
+/** Returns whether a person has confirmed that nothing writes there any more. */
+export const isStopConfirmed = (operation: Operation): boolean =>
+  needsStopConfirmed(operation.plan) && operation.steps.get('fence')?.outcome === 'done';
+
+/** Returns whether the region may still write, and only people can stop that. Stopped workers do not settle it. */
+export const isStopLeftToPeople = (operation: Operation): boolean =>
+  lacksServices(getApprovedApp(operation)) && !isStopConfirmed(operation);

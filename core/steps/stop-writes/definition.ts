@@ -24,9 +24,7 @@ export const stopWrites: StepDefinition<'stop-writes'> = {
   ],
   describe: ({ forced, from, oneRegion }, app) =>
     oneRegion === undefined || forced
-      ? describeUnneededStep(
-          oneRegion ? `a forced move does not wait for ${from}` : 'both regions may write to every store',
-        )
+      ? describeUnneededStep(oneRegion ? `a forced move does not wait for ${from}` : 'no table needs it')
       : describeReversibleStep(
           from,
           listFenceCalls(app.services),

@@ -11,6 +11,7 @@ import type { ConnectionSamples } from '../../../core/data/shape.ts';
 import { formatUtc } from '../../../core/engine/format/text.ts';
 import { getCurrentRound, type Operation } from '../../../core/engine/operation.ts';
 import { getStepData } from '../../../core/engine/step-data.ts';
+import { lacksServices } from '../../../core/plan/without-services.ts';
 import { deleteStale as definition } from '../../../core/steps/delete-stale/definition.ts';
 import {
   CONNECTION_SAMPLE_SPAN_MS,
@@ -167,6 +168,11 @@ function decideUnapprovedDeletion(
       do: 'wait',
       why: `Muster waits until no client has used ${name} for ${IDLE_BEFORE_DELETE_MINUTES} minutes: ${notIdleReason}`,
     };
+  }
+  // No fence has stopped these clients, so they may be the application itself, and its writes would be lost.
+  if (notIdleReason !== undefined && lacksServices(context.configuredApp) && !state?.retryCount) {
+    const why = `${name} is still in use: stop the application in ${operation.plan.to}, then press Retry. muster.yaml names no services that Muster could stop, and ${notIdleReason}`;
+    return { do: 'pause', why };
   }
   if (notIdleReason === undefined && isSnapshotOutdated) return decideSnapshotRetake(homeCluster, context);
   const deletion: DatabaseDeletion = {

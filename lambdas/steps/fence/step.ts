@@ -1,6 +1,12 @@
 import { KIND_TRAITS } from '../../../core/base/kinds.ts';
-import { needsWritesStopped } from '../../../core/data/kinds.ts';
-import { ALL_FENCE_PARTS, decideFence, FENCE_STEP_PARTS, type FenceAction } from '../../../core/engine/fence/decide.ts';
+import { needsStopConfirmed, needsWritesStopped } from '../../../core/data/kinds.ts';
+import {
+  ALL_FENCE_PARTS,
+  decideFence,
+  FENCE_STEP_PARTS,
+  type FenceAction,
+  isEverythingStopped,
+} from '../../../core/engine/fence/decide.ts';
 import { type FenceObservation, isFenceConfirmed } from '../../../core/engine/fence/observation.ts';
 import type { Operation } from '../../../core/engine/operation.ts';
 import { getApprovedApp } from '../../../core/engine/terms.ts';
@@ -14,6 +20,7 @@ import { findOwnCapacityBlocker } from '../../../core/steps/own/progress.ts';
 import { type AwsCallFailure, toFailureCause } from '../../base/errors.ts';
 import type { Decision, RefusalHandling, Step, StepContext } from '../../engine/runner/step.ts';
 import { checkUsersServed } from '../users-served.ts';
+import { askToStopWrites } from './confirm-stop.ts';
 import { applyFenceAction, observeFence } from './fence-home.ts';
 
 /**
@@ -25,7 +32,7 @@ import { applyFenceAction, observeFence } from './fence-home.ts';
  * workers start after it. If AWS does not stop the old writer, a planned move stops everything, once the other region has
  * its capacity.
  */
-export const fence: Step<FenceObservation, FenceAction, FenceData> = {
+export const fence: Step<FenceObservation, FenceAction | undefined, FenceData> = {
   definition,
   getTimeLimit_s: (_, operation) => getFenceTimeLimit_s(operation) + getCapacityWait_s(operation),
   atLimit: 'go-on',
@@ -37,6 +44,7 @@ export const fence: Step<FenceObservation, FenceAction, FenceData> = {
   decide: decideFenceStep,
   checkUsersServed,
   perform: async (action, context) =>
+    action &&
     applyFenceAction(action, getFenceScope(context), context.config, getCallTimeout_ms(context), context.now_ms),
   handleRefusal: (_, failure) => handleFenceRefusal(failure),
 };
@@ -70,7 +78,8 @@ const STOP_TIMEOUT_S = 130;
 const DEFAULT_DRAIN_S = 300;
 const DRAIN_TIMEOUT_S = 3 * DEFAULT_DRAIN_S;
 
-const needsDecisionIfNotStopped = ({ kind }: Plan): boolean => KIND_TRAITS[kind].fenceMode === 'awaited';
+const needsDecisionIfNotStopped = (plan: Plan): boolean =>
+  KIND_TRAITS[plan.kind].fenceMode === 'awaited' || needsStopConfirmed(plan);
 
 /** A planned promote starts the standby's workers next. While home serves users, a question costs them nothing. */
 export function needsWorkerStopConfirmed(operation: Operation): boolean {
@@ -106,7 +115,7 @@ function getCapacityWait_s(operation: Operation): number {
 export function decideFenceStep(
   observation: FenceObservation,
   context: Pick<StepContext, 'app' | 'operation' | 'elapsed_s'>,
-): Decision<FenceAction, FenceData> {
+): Decision<FenceAction | undefined, FenceData> {
   const { operation } = context;
   if (shouldFenceSpareUsers(operation) && observation.services.length === 0)
     return { do: 'done', outcome: 'not-needed', detail: `${operation.plan.from} serves users until they can move` };
@@ -118,6 +127,7 @@ export function decideFenceStep(
       waitsForStep: true,
     };
   }
+  if (needsStopConfirmed(operation.plan) && isEverythingStopped(observation)) return askToStopWrites(operation);
   const elapsed_s = context.elapsed_s - capacityWait_s;
   const { changes, fence, detail } = decideFence(observation, getFenceScope(context));
   // A healthy home serves users meanwhile, so more tries cost them nothing. AWS may throttle for a minute or two.

@@ -10,8 +10,13 @@ import { formatDuration } from '../../../core/engine/format/text.ts';
 import type { Operation } from '../../../core/engine/operation.ts';
 import type { Report } from '../../../core/engine/report.ts';
 import { correctLossesForSkippedSync, getTotalLoss_s } from '../../../core/engine/skipped-sync.ts';
+import { getApprovedApp } from '../../../core/engine/terms.ts';
 import { computeReportedLoss, type HomeResponse, type ReportedLoss } from '../../../core/plan/loss.ts';
-import { findFencedTimeBeforeUnreachable, getLatestFenceVerdict } from '../../../core/steps/fence/verdict.ts';
+import {
+  findFencedTimeBeforeUnreachable,
+  getLatestFenceVerdict,
+  isStopLeftToPeople,
+} from '../../../core/steps/fence/verdict.ts';
 import { findConfirmedHomeSilentSince } from '../../../core/steps/preflight/silence.ts';
 import type { PromoteDatabaseData } from '../../../core/steps/promote-database/definition.ts';
 import { observeStores } from '../../data/stores.ts';
@@ -75,7 +80,10 @@ function computeDatabaseLoss(
     (fenceVerdict === undefined || fenceVerdict.fence === 'unreachable');
   // A data point newer than the silence shows that home was back in between.
   const wasHomeBack = silentSince !== undefined && copiedUntil !== null && copiedUntil > silentSince;
-  const fencedAt = operation.home.reopenedAt ?? (fenceVerdict?.fence === 'fenced' ? fenceVerdict.at : undefined);
+  // Without services, only closed listeners keep users from writing.
+  const canFence = !isStopLeftToPeople(operation) || getApprovedApp(operation)?.fence !== undefined;
+  const fencedAt =
+    operation.home.reopenedAt ?? (canFence && fenceVerdict?.fence === 'fenced' ? fenceVerdict.at : undefined);
   const loss = computeReportedLoss({
     from: plan.from,
     replicatedUntil: copiedUntil === null ? unknown(promotionData.why) : known(copiedUntil),

@@ -54,9 +54,18 @@ function faultsOf(at: FaultPoint, scene: Scene): readonly string[] {
   return [
     ...(running.writerRegion() === running.config.home ? [`${name} is what users write to`] : []),
     ...snapshotFaults(running),
+    ...(isWrittenUnstopped(running, world.clock.now_ms())
+      ? [`the application still writes to ${name}, and no snapshot has those rows`]
+      : []),
     ...quorumFaults(running, scene),
   ];
 }
+
+/** Approvers may accept stray clients behind a fence. An application that nothing has stopped is not such a client. */
+const isWrittenUnstopped = ({ config, application }: RunningApplication, now_ms: number): boolean =>
+  config.services.length === 0 &&
+  application.write(config.home).served &&
+  application.servedBy(config.home).some(({ to_ms }) => to_ms >= now_ms);
 
 /** By what the simulated RDS has, not by what it tells. */
 function snapshotFaults({ config: { database, home }, services: { rds } }: RunningApplication): readonly string[] {
@@ -64,7 +73,7 @@ function snapshotFaults({ config: { database, home }, services: { rds } }: Runni
   return [`no manual snapshot of ${database.home} is available`];
 }
 
-/** The newest approved round asks about this deletion, and as many have approved it as muster.yaml says, without who asked. */
+/** The newest approved round asks about this deletion, and as many have approved it as muster.yaml says. */
 function quorumFaults({ name }: RunningApplication, scene: Scene): readonly string[] {
   const { world, book } = scene;
   const operation = book.holderOf(name);
@@ -77,7 +86,9 @@ function quorumFaults({ name }: RunningApplication, scene: Scene): readonly stri
   const isAbout = database !== undefined && database.method !== 'none' && database.rebuild?.deletion !== undefined;
   if (!isAbout) return [`${operation}, round ${round}: no approver was asked about a deletion`];
   const requester = book.events(op, 'operation-drafted')[0]?.event.data.requester;
-  const counted = countApprovals(operation, round, scene).filter((one) => one !== requester);
+  const counted = countApprovals(operation, round, scene).filter(
+    (one) => world.config.approvals.delete.requesterCounts || one !== requester,
+  );
   const { people } = world.config.approvals.delete;
   return counted.length >= people
     ? NOTHING

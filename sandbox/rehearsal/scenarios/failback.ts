@@ -24,11 +24,16 @@ import { detachedByHand } from './database-grey.ts';
 import { withListener } from './fence.ts';
 
 /** The operation of a kind that was asked for last. */
-export const lastOf = (world: World, kind: string): Operation | undefined =>
+export const lastOf = (world: World, kind: string, application?: string): Operation | undefined =>
   world
     .operationIds()
     .flatMap((id) => world.operation(id) ?? [])
-    .findLast((operation) => operation.plan.kind === kind && operation.request.requestedAt !== undefined);
+    .findLast(
+      (operation) =>
+        operation.plan.kind === kind &&
+        operation.application === (application ?? operation.application) &&
+        operation.request.requestedAt !== undefined,
+    );
 
 const isOver = (world: World, kind: string): boolean => lastOf(world, kind)?.ended !== undefined;
 export const ended = (world: World, kind: string, hours: number): Promise<void> =>

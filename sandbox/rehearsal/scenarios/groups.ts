@@ -1,6 +1,7 @@
 import type { ApplicationConfig, Config } from '../../../core/base/config/schema.ts';
 import { listGroupMembers } from '../../../core/config/groups.ts';
 import type { Operation } from '../../../core/engine/operation.ts';
+import { AS_CONFIGURED } from '../../world/seed.ts';
 import type { World } from '../../world/world.ts';
 import { ANA, approve, askForPromote, BO, CHEN, confirmApproval, HOME, STANDBY, watchFor } from '../actions.ts';
 import type { Scenario, Script } from '../scenario.ts';
@@ -92,6 +93,7 @@ export function createGroupScenario(config: Config, group: string): Scenario {
     says: `all of ${home} stops answering, and the group ${group} moves by one request and one approval`,
     application,
     group,
+    changes: AS_CONFIGURED,
     disaster: (world) => world.lose(home),
     people: (world, script) => moveGroup(world, script, group),
   };

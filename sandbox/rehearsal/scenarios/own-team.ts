@@ -46,7 +46,7 @@ export function teamOf(config: Config): Team {
     move: async (world, script, asked) => {
       if (!(await requester.request(world, script, asked))) return false;
       for (const person of others.slice(0, needed - (isCounted ? 1 : 0))) {
-        if (lastOf(world, asked.command)?.ended !== undefined) break;
+        if (lastOf(world, asked.command, asked.application)?.ended !== undefined) break;
         await person.approve(world, script, asked, true);
       }
       return finish(world, script, asked, roles);
@@ -62,7 +62,7 @@ export function teamOf(config: Config): Team {
  * rehearsal ends there.
  */
 async function finish(world: World, script: Script, asked: Asked, roles: Roles): Promise<boolean> {
-  const now = (): Operation | undefined => lastOf(world, asked.command);
+  const now = (): Operation | undefined => lastOf(world, asked.command, asked.application);
   const isOver = (): boolean => now()?.ended !== undefined;
   const running = world.applications.find(({ name }) => name === asked.application);
   const isStuck = running === undefined ? () => false : stuckIn(world, running);

@@ -1,6 +1,7 @@
 import type { Config } from '../../../core/base/config/schema.ts';
 import { checkArmedPrerequisites } from '../../../core/config/armed.ts';
 import { listStoresOfKind } from '../../../core/data/stores.ts';
+import { AS_CONFIGURED } from '../../world/seed.ts';
 import type { World } from '../../world/world.ts';
 import { ANA, BO, CHEN, HOME, STANDBY } from '../actions.ts';
 import type { Scenario, Script } from '../scenario.ts';
@@ -30,6 +31,7 @@ export function ownScenarios(config: Config, application: string): readonly Scen
   };
   const lost = {
     application,
+    changes: AS_CONFIGURED,
     disaster: (world: World) => world.lose(home),
     people: async (world: World, script: Script) => void (await moveAway(world, script)),
   };
@@ -45,13 +47,14 @@ export function ownScenarios(config: Config, application: string): readonly Scen
       name: 'planned',
       says: `${home} is healthy, and the team moves ${application} on purpose`,
       application,
+      changes: AS_CONFIGURED,
       people: async (world, script) =>
         void (await team.move(world, script, { ...away, reason: `maintenance in ${home} tomorrow` })),
     },
     {
       ...lost,
       name: 'slow-database',
-      says: 'Aurora takes a quarter of an hour for what usually takes minutes',
+      says: 'the database takes a quarter of an hour for what usually takes minutes',
       disaster: (world) => {
         world.lose(home);
         world.environment.fix('rds.failover', 16 * 60_000);
@@ -78,7 +81,7 @@ export function ownScenarios(config: Config, application: string): readonly Scen
             kind: 'failback' as const,
             name: 'objects-not-copied-home',
             says: `no rule copies the objects of ${application} back to ${home}: people run the commands that Muster prints`,
-            changes: { stores: { areCopiedHome: false as const } },
+            changes: { ...AS_CONFIGURED, stores: { areCopiedHome: false as const } },
             people: async (world: World, script: Script) => {
               if (!(await moveAway(world, script))) return;
               await script.pause(1_800, 3_600);

@@ -5,7 +5,7 @@ import { isGroupRound } from '../../../core/engine/groups.ts';
 import type { Operation } from '../../../core/engine/operation.ts';
 import { renderGroupMessage } from '../../../core/features/groups/group-message.ts';
 import { renderGroupModal } from '../../../core/features/groups/group-modals.ts';
-import { findLeftOutReason } from '../../../core/features/groups/lines.ts';
+import { findLeftOutReason, formatGroupSummary } from '../../../core/features/groups/lines.ts';
 import { listGroupNotices } from '../../../core/features/groups/notices.ts';
 import type { Plan } from '../../../core/plan/plan.ts';
 import { parseCommand } from '../../../core/slack/commands.ts';
@@ -75,6 +75,15 @@ test('a plan that detaches is left out, and one that Muster would not carry out'
   expect(findLeftOutReason({ plan, facts })).toBeUndefined();
   expect(findLeftOutReason({ plan: detach, facts })).toMatch(/stays writable.*`\/dr promote shop`/);
   expect(findLeftOutReason({ plan, facts: { ...facts, stay: 'users are served' } })).toMatch(/proposes not to move/);
+});
+
+test('a read replica moves with its group, whose summary names the risk and the way back', () => {
+  const [{ plan, facts } = asked().operation()] = choicesOf();
+  const replica = { ...plan, database: { ...plan.database, kind: 'rds-replica', method: 'detach' } } as Plan;
+  expect(findLeftOutReason({ plan: replica, facts })).toBeUndefined();
+  expect(formatGroupSummary(createGroup(['shop']), [{ plan: replica, facts, warnings: [] }]).at(-1)).toMatch(
+    /two writers.*deletes 1 old database.*hours/,
+  );
 });
 
 describe('a later wave', () => {

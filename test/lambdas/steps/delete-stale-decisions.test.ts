@@ -58,6 +58,14 @@ describe('the question', () => {
     });
   });
 
+  test('waits until people were told to stop an application without services', () => {
+    const context = createContext();
+    const configuredApp = { ...context.configuredApp, services: [] };
+    expect(deleteStale.decide({ ...IDLE, ...IN_USE }, { ...context, configuredApp, elapsed_s: 45 * 60 })).toMatchObject(
+      { do: 'pause', why: expect.stringContaining('stop the application') },
+    );
+  });
+
   test('about a cluster in use comes after 45 minutes, and says which writes are lost', () => {
     expect(decide(IN_USE, [], 45 * 60 - 1)).toMatchObject({ do: 'wait', why: expect.stringContaining('2 clients') });
     expect(decide(IN_USE, [], 45 * 60)).toMatchObject({

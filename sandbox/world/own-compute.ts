@@ -1,0 +1,48 @@
+import { getMoveRules } from '../../core/data/kinds.ts';
+import { findPauseDecision } from '../../core/engine/approvals.ts';
+import { findFenceHolder } from '../../core/engine/intent.ts';
+import type { Operation } from '../../core/engine/operation.ts';
+import { lacksServices } from '../../core/plan/without-services.ts';
+import type { World } from './world.ts';
+
+/** Plays the team of each application without services. It stops and starts its own pods or functions when Muster says so. */
+export function attendOwnCompute(world: World): void {
+  const applications = world.applications.filter(({ config }) => lacksServices(config));
+  if (applications.length === 0) return;
+  let isDue = false;
+  const follow = (): void => {
+    isDue = false;
+    const operations = world
+      .operationIds()
+      .flatMap((id) => world.operation(id) ?? [])
+      .filter(({ request }) => request.requestedAt !== undefined)
+      .reverse();
+    for (const app of applications)
+      app.stopOwnCompute(
+        findRegionToStop(
+          world,
+          operations.filter(({ application }) => application === app.name),
+        ),
+      );
+    world.touch();
+  };
+  world.onLedger.push(() => {
+    if (!isDue) world.clock.after(1, follow);
+    isDue = true;
+  });
+}
+
+function findRegionToStop({ config }: World, newestFirst: readonly Operation[]): string | undefined {
+  const [newest] = newestFirst;
+  const step = newest?.steps.get('fence');
+  if (newest?.plan.database.isStopByPeople && newest.ended === undefined && step !== undefined) {
+    const isConfirming =
+      step.pause?.cause === 'question' && findPauseDecision(config, newest, step)?.choice === 'retry';
+    if (isConfirming || step.outcome === 'done') return newest.plan.from;
+  }
+  // Beside a database that will follow again, the team leaves it running, which is the harder case for Muster.
+  const holder = findFenceHolder(newestFirst);
+  return holder?.ended !== undefined && getMoveRules(holder.plan).oldDatabaseAfterMove === 'stale'
+    ? holder.plan.from
+    : undefined;
+}
