@@ -1,25 +1,22 @@
 import { parseArgs } from 'node:util';
 import type { Config } from '../core/base/config/schema.ts';
 import { findNearestWord } from '../core/base/nearest.ts';
-import { withSlashCommand } from '../core/base/slash-command.ts';
 import { formatList } from '../core/engine/format/block-kit.ts';
-import { rehearse } from '../sandbox/rehearsal/rehearse.ts';
+import { REPLICA_VERSIONS } from '../sandbox/explorer/settings.ts';
 import type { Scenario } from '../sandbox/rehearsal/scenario.ts';
 import { createGroupScenario } from '../sandbox/rehearsal/scenarios/groups.ts';
 import { listIsolationScenarios } from '../sandbox/rehearsal/scenarios/isolation.ts';
 import { LIVE_DRILL_SCENARIOS } from '../sandbox/rehearsal/scenarios/live-drill.ts';
 import { isExample, ownArmedScenarios, ownScenarios } from '../sandbox/rehearsal/scenarios/own.ts';
 import { DRILL_SCENARIOS, FAILBACK_SCENARIOS, PROMOTE_SCENARIOS } from '../sandbox/rehearsal/scenarios.ts';
-import { asSimulated } from '../sandbox/simulated-words.ts';
-import { loadScenarioDeployment } from './artifacts.ts';
-import type { SdkTransport } from './built.ts';
 import { exploreCommand, hasExploreFlag } from './explore.ts';
-import { LiveView } from './live-view.ts';
+import { requireWritableOutput } from './files.ts';
 import { withOwnStepAnswers } from './own-step-answers.ts';
 import { rehearseDetectCommand } from './rehearse-detect.ts';
 import { rehearseNeedsCommand } from './rehearse-needs.ts';
+import { playScenario } from './rehearse-play.ts';
 import { rehearseRemindersCommand } from './rehearse-reminders.ts';
-import { formatRehearsalReport } from './report-text.ts';
+import { formatScenarioList } from './scenario-list.ts';
 import { chooseApplication, loadSimulatedConfig, parseSeed, requireGroup } from './simulated.ts';
 import { runWithUsageErrors, UsageError } from './usage.ts';
 
@@ -42,6 +39,9 @@ const USAGE = `usage: muster rehearse [promote | failback | drill] [--scenario N
   --decide WHAT    what people do when your own step pauses: retry (default), skip or abort
   --seed N         draws the durations; the same seed gives the same run (default 1)
   --json           print one JSON object and nothing else
+  --html FILE      also write the operation's report as a page; of a group, that of its first application
+  --force          overwrite that file
+  --engine NAME    the engine of read replicas: postgres, mysql or mariadb (default: drawn by the seed)
   --pace           show it live, about 35 times faster than real time (needs a terminal)
   --no-pace        as fast as this machine can
   --wire           call AWS over HTTP, with exactly the deployed files: the same run, several times slower
@@ -56,6 +56,9 @@ const OPTIONS = {
   group: { type: 'string' },
   answer: { type: 'string', multiple: true },
   decide: { type: 'string' },
+  engine: { type: 'string' },
+  html: { type: 'string' },
+  force: { type: 'boolean' },
   seed: { type: 'string' },
   json: { type: 'boolean' },
   pace: { type: 'boolean' },
@@ -88,8 +91,7 @@ export async function rehearseCommand(args: readonly string[]): Promise<number> 
         ? listScenarios(config, positionals, values.app)
         : [createGroupScenario(config, requireGroup(config, group))];
     if (values.list === true) {
-      const width = Math.max(...available.map((s) => s.name.length));
-      console.log(available.map((s) => `${s.name.padEnd(width)}  ${s.says}`).join('\n'));
+      console.log(formatScenarioList(available));
       return 0;
     }
     const isJson = values.json === true;
@@ -99,11 +101,17 @@ export async function rehearseCommand(args: readonly string[]): Promise<number> 
     const selectedScenarios = isAll
       ? listScenarioPerApplication(config, positionals, values.scenario)
       : [requireScenario(values.scenario, available, positionals[0])];
-    const scenarios = selectedScenarios.map((scenario) => withOwnStepAnswers(scenario, config, values));
+    const scenarios = selectedScenarios.map((scenario) =>
+      withOwnStepAnswers(withReplicaEngine(scenario, values.engine), config, values),
+    );
     const seed = parseSeed(values.seed);
+    const html = values.html === undefined ? undefined : { file: values.html, canOverwrite: values.force === true };
+    if (html === undefined && values.force) throw new UsageError('--force overwrites the file of --html: name one');
+    if (html !== undefined && isAll) throw new UsageError('--html writes one report: use --app in place of --all');
+    if (html !== undefined) await requireWritableOutput('--html', html.file, html.canOverwrite);
     const failedNames: string[] = [];
     for (const scenario of scenarios)
-      if ((await playScenario(config, scenario, seed, { transport, isJson, isPaced })) !== 0)
+      if ((await playScenario(config, scenario, seed, { transport, isJson, isPaced, html })) !== 0)
         failedNames.push(scenario.application);
     const playedNames = scenarios.map(({ application }) => application);
     // A scenario of the example chooses its own application.
@@ -149,34 +157,12 @@ function formatPlayedApplications(
 /** Released names of scenarios, and what they play today. */
 const RENAMED_SCENARIOS: ReadonlyMap<string, string> = new Map([['failover-pair-record', 'pair-home-lost']]);
 
-async function playScenario(
-  baseConfig: Config,
-  scenario: Scenario,
-  seed: string,
-  {
-    transport,
-    isJson,
-    isPaced,
-  }: { readonly transport: SdkTransport; readonly isJson: boolean; readonly isPaced: boolean },
-): Promise<number> {
-  const { config, artifacts } = await loadScenarioDeployment(baseConfig, scenario, transport);
-  const liveView = isPaced ? new LiveView(scenario, seed) : undefined;
-  const rehearsal = await rehearse({
-    scenario,
-    seed,
-    config,
-    artifacts,
-    ...(liveView === undefined
-      ? {}
-      : {
-          onStart: (world, zero_ms) => liveView.start(world, zero_ms),
-          onAdvance: (from_ms, to_ms) => liveView.advance(from_ms, to_ms),
-        }),
-  });
-  liveView?.finish();
-  const result = withSlashCommand(rehearsal.result, config.slack.command);
-  console.log(isJson ? asSimulated(JSON.stringify(result)) : formatRehearsalReport(result, config.people));
-  return result.outcome === 'succeeded' && result.violations.length === 0 ? 0 : 1;
+function withReplicaEngine(scenario: Scenario, engine: string | undefined): Scenario {
+  if (engine === undefined) return scenario;
+  const version = Object.hasOwn(REPLICA_VERSIONS, engine) ? REPLICA_VERSIONS[engine] : undefined;
+  if (version === undefined)
+    throw new UsageError(`--engine takes ${Object.keys(REPLICA_VERSIONS).join(', ')}, not '${engine}'`);
+  return { ...scenario, changes: { ...scenario.changes, replicaEngine: { engine, version } } };
 }
 
 /** The kinds of rehearsal, each with its scenarios and the default one. */

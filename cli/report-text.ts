@@ -8,7 +8,6 @@ import { asSimulated } from '../sandbox/simulated-words.ts';
 const OUTCOME_LABELS: Readonly<Record<string, string>> = {
   done: '[done]',
   adopted: '[adopted]',
-  'not-needed': '[not needed]',
   unconfirmed: '[UNCONFIRMED]',
   skipped: '[SKIPPED]',
   failed: '[FAILED]',
@@ -16,14 +15,17 @@ const OUTCOME_LABELS: Readonly<Record<string, string>> = {
 
 /** The first words of a rehearsal in the terminal. */
 export const formatRehearsalHeadline = (
-  run: Pick<RehearsalResult, 'application' | 'scenario' | 'seed' | 'kind'>,
-): string => `SIMULATED: ${run.kind} of ${run.application}, scenario ${run.scenario}, seed ${run.seed}`;
+  run: Pick<RehearsalResult, 'application' | 'scenario' | 'seed' | 'kind' | 'group'>,
+): string =>
+  `SIMULATED: ${run.kind} of ${run.group === undefined ? run.application : `the group ${run.group.name}`}, scenario ${run.scenario}, seed ${run.seed}`;
 
 export function formatRehearsalReport(result: RehearsalResult, people: Config['people'] = {}): string {
   const { world } = result;
   const bestEffortCalls = result.calls.filter((call) => call.bestEffort);
   const unansweredCalls = result.calls.filter((call) => call.outcome === 'NoAnswer');
-  const operationMessage = result.channel.find(({ ts }) => ts === result.message) ?? result.channel[0];
+  const operationMessage =
+    result.channel.find(({ ts }) => ts === result.message) ??
+    (result.outcome === 'refused' ? undefined : result.channel[0]);
   return [
     `${formatRehearsalHeadline(result)}: ${(result.verdict === 'incomplete' ? result.verdict : result.outcome).toUpperCase()}`,
     '',
@@ -39,7 +41,7 @@ export function formatRehearsalReport(result: RehearsalResult, people: Config['p
       : ['  not approved']),
     ...formatArmedDecision(result),
     '',
-    ...(result.steps.length === 0 ? [] : ['Steps (time from zero)', ...result.steps.map(formatStepLine), '']),
+    ...(result.steps.length === 0 ? [] : ['Steps (time from zero)', ...formatStepLines(result.steps), '']),
     'Measured',
     ...(result.measured === null ? [] : [`  Muster     ${result.measured.says}`]),
     ...(result.kind === 'promote' ? formatPromoteFigures(result) : []),
@@ -72,8 +74,8 @@ function formatArmedDecision({ armed }: RehearsalResult): readonly string[] {
 function formatGroupFigures({ group, application }: RehearsalResult): readonly string[] {
   if (group === undefined) return [];
   const lines = group.applications.map(
-    ({ name, wave, outcome, servedAt_s }) =>
-      `  wave ${wave}  ${name.padEnd(20)} ${outcome}${servedAt_s === null ? '' : `, serves from ${formatElapsedClock(servedAt_s)}`}`,
+    ({ name, wave, outcome, servedAt_s, why }) =>
+      `  wave ${wave}  ${name.padEnd(20)} ${why === undefined ? outcome : `left out: ${why}`}${servedAt_s === null ? '' : `, serves from ${formatElapsedClock(servedAt_s)}`}`,
   );
   const timesLine = `  people: ${formatMeasurement(group.people_s)}; from the approval until all serve: ${formatMeasurement(group.servedAfter_s)}`;
   return [`Group ${group.name} (the rest of this report is about ${application})`, ...lines, timesLine, ''];
@@ -86,7 +88,7 @@ function formatBlockingKeys({ prevented = [] }: RehearsalResult): readonly strin
 
 const formatPromoteFigures = (result: RehearsalResult): readonly string[] => [
   `  truth      ${formatMeasurement(result.rto_s)} from the disaster or the command to the first write that the standby served; writes lost: ${formatMeasurement(result.trueLoss_s)}`,
-  `  overhead   ${formatMeasurement(result.overhead_s)} beyond ${formatMeasurement(result.lowerBound_s)}, the least that this scenario allows after approval`,
+  ...formatOverhead(result.overhead_s, result.lowerBound_s, ', the least that this scenario allows after approval'),
 ];
 
 /** A store: what Muster reports, and what it lacks in truth. */
@@ -102,7 +104,7 @@ function formatFailbackFigures({ home, kind }: RehearsalResult): readonly string
       ? []
       : [
           `  downtime   ${formatMeasurement(home.downtime_s)} without a served write${prefixIfMeasured('; the switchover itself took ', home.switchover_s)}`,
-          `  overhead   ${formatMeasurement(home.overhead_s)} beyond ${formatMeasurement(home.imposed_s)} that AWS and people imposed, from the request on`,
+          ...formatOverhead(home.overhead_s, home.imposed_s, ' that AWS and people imposed, from the request on'),
         ]),
     ...(rows === null
       ? []
@@ -112,6 +114,11 @@ function formatFailbackFigures({ home, kind }: RehearsalResult): readonly string
   ];
 }
 
+const formatOverhead = (overhead_s: number | null, least_s: number | null, explanation: string): readonly string[] =>
+  overhead_s === null || least_s === null
+    ? []
+    : [`  overhead   ${formatDuration(overhead_s)} beyond ${formatDuration(least_s)}${explanation}`];
+
 const formatRowCount = (rows: number): string => Math.round(rows).toLocaleString('en-US');
 
 /** Returns the broken rules. Each is a defect of Muster, even if the run succeeded. */
@@ -120,6 +127,14 @@ function formatViolations({ violations }: RehearsalResult): readonly string[] {
   return [
     `RULES BROKEN: ${violations.length}. This is a fault of Muster`,
     ...violations.map((violation) => `  ${violation}`),
+  ];
+}
+
+function formatStepLines(steps: readonly StepResultLine[]): readonly string[] {
+  const unneededTitles = steps.filter(({ outcome }) => outcome === 'not-needed').map(({ title }) => title);
+  return [
+    ...steps.filter(({ outcome }) => outcome !== 'not-needed').map(formatStepLine),
+    ...(unneededTitles.length === 0 ? [] : [`  Not needed: ${unneededTitles.join('; ')}`]),
   ];
 }
 

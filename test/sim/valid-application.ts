@@ -1,4 +1,6 @@
 import fc from 'fast-check';
+import { findTargetZoneId } from '../../core/base/config/target-zones.ts';
+import { ROUTINGS } from '../../core/base/config/traffic.ts';
 
 /** What an application shares with the others of its file. */
 export interface Surroundings {
@@ -195,7 +197,7 @@ const COST = {
 };
 
 /** One valid application: each kind of database, service and worker, both strategies, and every optional key. */
-export const validApplication = (of: Surroundings): fc.Arbitrary<Json> => {
+const fullApplication = (of: Surroundings): fc.Arbitrary<Json> => {
   const { name, home, standby } = of;
   const code = {
     variables: { active_region: both((side) => of[side]) },
@@ -242,3 +244,32 @@ function isolated({ isElsewhere }: Surroundings, { alarms }: Json, { drill }: Js
   const isolate = { subnets: ['subnet-0a1b2c3d', 'subnet-0123456789abcdef0'], for_minutes: 1 };
   return isElsewhere || alarms === undefined || drill === undefined ? {} : { drill: { ...drill, isolate } };
 }
+
+/** A first file: API Gateway with any routing, no services, and no key that has a default. */
+const shortApplication = (of: Surroundings): fc.Arbitrary<Json> => {
+  const { name, home, standby, isElsewhere } = of;
+  const record = isElsewhere ? `${name}.${name}.example.org` : `${name}.example.com`;
+  const targets = both((side) => {
+    const target = `d-${name}.execute-api.${of[side]}.amazonaws.com`;
+    return { target, ...(findTargetZoneId(target) === undefined && { zoneId: 'Z0GATEWAY' }) };
+  });
+  const hostedZoneId = isElsewhere ? `Z0${name.toUpperCase()}` : 'Z0SHARED';
+  return fc
+    .tuple(
+      database(of),
+      fc.constantFrom(...ROUTINGS),
+      fc.constantFrom('https', 'http'),
+      some({ data: data(of), workers: workers(of), armed: fc.constant(false) }),
+    )
+    .map(([drawn, routing, scheme, more]) => ({
+      home,
+      standby,
+      database: drawn,
+      traffic: { strategy: 'record', record, hostedZoneId, routing, ...targets },
+      verify: { healthUrl: `${scheme}://${record}/health` },
+      ...more,
+    }));
+};
+
+export const validApplication = (of: Surroundings): fc.Arbitrary<Json> =>
+  fc.oneof({ arbitrary: fullApplication(of), weight: 3 }, { arbitrary: shortApplication(of), weight: 1 });

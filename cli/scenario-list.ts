@@ -1,0 +1,56 @@
+import type { Scenario } from '../sandbox/rehearsal/scenario.ts';
+
+/** What a new team should try, in this order. A team's own file has other names than the example, so there are more than ten. */
+const FIRST_NAMES = [
+  ...['home-region-lost', 'planned', 'after-managed-failover', 'after-region-lost', 'rehearsal', 'slow-database'],
+  ...['without-slack', 'replica', 'group-in-waves', 'armed-home-lost', 'own-steps', 'users-moved-people-asleep'],
+  ...['armed-declined', 'armed-home-returns', 'armed-slack-gone'],
+];
+const FIRST_COUNT = 10;
+
+const isNamed =
+  (pattern: RegExp) =>
+  ({ name }: Scenario): boolean =>
+    pattern.test(name);
+
+/** A scenario stands under the first heading that fits it. */
+const HEADINGS: readonly (readonly [string, (scenario: Scenario) => boolean])[] = [
+  ['Failbacks', ({ kind }) => kind === 'failback'],
+  ['Drills', ({ kind, name }) => kind === 'drill' || /drill|isolat/.test(name)],
+  ['Promotes: armed applications', isNamed(/^armed-|asleep/)],
+  ['Promotes: groups', ({ group }) => group !== undefined],
+  ['Promotes: your own steps', isNamed(/^own-/)],
+  [
+    'Promotes: people and Slack',
+    isNamed(
+      /slack|approv|vote|click|declin|expired|channel|bot-|grid|command|person|people|alone|picked|on-call|abort|at-once/,
+    ),
+  ],
+  [
+    'Promotes: traffic',
+    isNamed(/^arc-|record|weighted|latency|cname|pair-|page|early|route53|cdn|names|addresses|gateway|flag/),
+  ],
+  [
+    'Promotes: databases and stores',
+    isNamed(/replica|database|failover|switchover|detach|headless|instance|patch|table|bucket|store|cache|rds|write/),
+  ],
+  ['Promotes: capacity and workers', isNamed(/capacity|scal|task|worker|ec2|service|load|quota/)],
+  ['Promotes: the region that is left', isNamed(/^home-|fence|moved-back/)],
+  ['Promotes: other faults', () => true],
+];
+
+export function formatScenarioList(scenarios: readonly Scenario[]): string {
+  const width = Math.max(...scenarios.map(({ name }) => name.length));
+  const first = FIRST_NAMES.flatMap((name) => scenarios.find((one) => one.name === name) ?? []).slice(0, FIRST_COUNT);
+  const rest = scenarios.filter((scenario) => !first.includes(scenario));
+  const findHeading = (scenario: Scenario) => HEADINGS.find(([, fits]) => fits(scenario))?.[0];
+  return [
+    { heading: 'Try these first', members: first },
+    ...HEADINGS.map(([heading]) => ({ heading, members: rest.filter((one) => findHeading(one) === heading) })),
+  ]
+    .filter(({ members }) => members.length > 0)
+    .map(({ heading, members }) =>
+      [`# ${heading}`, ...members.map(({ name, says }) => `${name.padEnd(width)}  ${says}`)].join('\n'),
+    )
+    .join('\n\n');
+}
