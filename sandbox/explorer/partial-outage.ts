@@ -57,7 +57,9 @@ const IN_SLACK = [...repeatNone(7), 'slack-slow', 'status', 'non-approver-declin
 
 /** Home half works for a drawn time, and people ask for a move. `fits` says whether a trouble can happen. */
 export function drawPartialOutage(random: Random, fits: (what: string) => boolean): Act {
-  const lasts_min = pick(random, [20, 20, 20, 45, 45, 45, 70, 120]);
+  // Long outages are rare here only because they take long to play.
+  const long_min = pick(random.split('long'), [30, 30, 30, 120]);
+  const lasts_min = pick(random, [20, 20, 20, 45, 45, 45, 70, long_min]);
   const planTrouble = (what: string | undefined, at: PlannedTrouble['at']): PlannedTrouble[] =>
     what !== undefined && fits(what) ? [{ what, ...PLAIN_TROUBLE, at, lasts_min }] : [];
   return {

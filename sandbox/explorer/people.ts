@@ -25,6 +25,7 @@ interface Member {
   readonly id: string;
   readonly account: string | undefined;
   readonly isApprover: boolean;
+  readonly hasTerminal: boolean;
 }
 
 /** What people do about the same operation's pauses, one after the other. */
@@ -51,9 +52,10 @@ export class People {
     this.#pause = (low_s, high_s) => clock.sleep(draws.between(low_s, high_s) * 1000);
     this.#members = Object.entries(config.people)
       .filter(([, { slack, aws = [] }]) => slack.length + aws.length > 0)
-      .map(([id, { approver, slack }]) => ({
+      .map(([id, { approver, slack, aws = [] }]) => ({
         id,
         account: slack[0],
+        hasTerminal: aws.length > 0,
         isApprover: approver && counted?.includes(slack[0] ?? '') !== false,
       }));
   }
@@ -123,6 +125,11 @@ export class People {
     else await world.client.command(member.account, world.config.slack.channel, `/dr abort ${id}`);
   }
 
+  /** Slack gives an app 3 s to open a dialog, so a slow Slack opens none. People then use the command line if they can. */
+  #findAccount({ account, hasTerminal }: Member): string | undefined {
+    return hasTerminal && this.#stage.faults.has('slack-slow') ? undefined : account;
+  }
+
   #sitDown(account: string): Person {
     this.#stage.world.slack.workspace.views.clear(account);
     return this.#stage.world.person(account);
@@ -152,7 +159,9 @@ export class People {
     };
     const line = `${command[operation]} ${name}${operation === 'live-drill' ? ' live' : ''}`;
     const region = app.config[isAway || operation === 'unfence' ? 'home' : 'standby'];
-    const { id, account } = this.#findRequester();
+    const requester = this.#findRequester();
+    const { id } = requester;
+    const account = this.#findAccount(requester);
     this.#stage.note(`${id} types ${line}`);
     if (account === undefined) {
       const { status, err } = await atTerminal(this.#stage.world, id).type(line, { answers: answersFor(region) });
@@ -237,12 +246,14 @@ export class People {
       (one) => one.isApprover && !voted.includes(one.id),
     );
     if (member === undefined) return;
-    if (member.account === undefined) {
+    const account = this.#findAccount(member);
+    if (account === undefined) {
+      if (button === 'skip' && !isOfGroup) this.#stage.note(`${member.id} skips a step`, 'skip');
       const line = `${button.replace('modal:', '')} ${id}`;
       await atTerminal(this.#stage.world, member.id).type(line, { answers: answersFor(plan.to) });
       return;
     }
-    const person = this.#sitDown(member.account);
+    const person = this.#sitDown(account);
     const isOfOperation = ({ blocks }: Message): boolean => JSON.stringify(blocks).includes(id);
     if (button === 'approve' && this.#setup['onCall'] === true) {
       await this.#sitDown(UNLISTED_ON_CALL).click(button, { timeout_s: 30, in: isOfOperation });

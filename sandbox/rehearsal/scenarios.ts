@@ -1,3 +1,4 @@
+import { HOME, STANDBY } from './actions.ts';
 import type { Scenario } from './scenario.ts';
 import { anotherAccount } from './scenarios/accounts.ts';
 import { arcConflict, arcEndpointsSilent, arcHomeLost, arcSafetyRule } from './scenarios/arc.ts';
@@ -88,6 +89,7 @@ import { lambdaThrottled, slackDownMidRun, stepLambdaDies, twoEngineersAtOnce } 
 import { sharedCache, sharedLoadBalancer } from './scenarios/neighbours.ts';
 import { onCall, picked } from './scenarios/on-call.ts';
 import { OWN_STEP_SCENARIOS, ownStepsHome } from './scenarios/own-steps.ts';
+import { listPartialOutages } from './scenarios/partial.ts';
 import {
   approvalAged,
   expired,
@@ -269,6 +271,7 @@ export const PROMOTE_SCENARIOS: readonly Scenario[] = [
   apisFailInPart,
   onlyApisDead,
   standbyFails,
+  ...listPartialOutages('shop', { home: HOME, standby: STANDBY }),
   createShortOfCapacityScenario('shop', { home: 'us-east-1', standby: 'us-west-2' }),
   ...MACHINE_SCENARIOS,
   deployMidOperation,

@@ -248,6 +248,8 @@ export const ELSEWHERE: readonly string[] = [
   'moved-back-in-the-bake',
   'only-apis-dead',
   'standby-fails',
+  'partial-outage',
+  'control-planes-down',
   'standby-short-of-capacity',
   'locked-by-people',
   'one-region-table',

@@ -1,6 +1,7 @@
 import { getSide } from '../../../core/base/side.ts';
 import type { Operation } from '../../../core/engine/operation.ts';
 import { isWorker } from '../../kinds/compute.ts';
+import { getDatabaseKind } from '../../kinds/databases.ts';
 import { frontOf } from '../../world/seed-balancers.ts';
 import { movesUsers, type Stage } from '../stage.ts';
 import { findApproval_ms, hasOneRegionTable, type Scene } from './rule.ts';
@@ -18,7 +19,7 @@ export interface ApprovedMove {
   readonly approved_ms: number;
   /** The high estimate of its downtime, also if people read "at least". */
   readonly promised_ms: number;
-  /** Its point of no return. NaN if it had none. */
+  /** Its point of no return, or the fence before it if that stopped users. NaN if it had neither. */
   readonly committed_ms: number;
   /** The approval of the next move that changed something, or the end of the run. */
   readonly until_ms: number;
@@ -26,14 +27,16 @@ export interface ApprovedMove {
 
 export function listApprovedMoves({ stage, app }: Scene): ApprovedMove[] {
   const moves = stage.listOperations(app).flatMap((operation) => {
-    const { facts, noReturn, plan } = operation;
+    const { facts, noReturn, plan, steps } = operation;
     const approved_ms = movesUsers(plan) ? findApproval_ms(operation) : undefined;
     if (approved_ms === undefined) return [];
+    const fencedAt = plan.forced || getDatabaseKind(app).staysWritable ? steps.get('fence')?.acts[0]?.at : undefined;
+    const [committedAt = ''] = [noReturn?.at, fencedAt].toSorted();
     return {
       operation,
       approved_ms,
       promised_ms: facts.expectedDowntime_s[1] * 1000,
-      committed_ms: Date.parse(noReturn?.at ?? ''),
+      committed_ms: Date.parse(committedAt),
     };
   });
   return moves.map((move) => ({ ...move, until_ms: findNextMove_ms(moves, move.approved_ms) ?? stage.now_ms() }));

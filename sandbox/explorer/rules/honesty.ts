@@ -1,6 +1,8 @@
+import { getSide } from '../../../core/base/side.ts';
 import type { MessageClaims } from '../../../core/engine/claims.ts';
 import type { Operation } from '../../../core/engine/operation.ts';
 import type { Report } from '../../../core/engine/report.ts';
+import { getDatabaseKind } from '../../kinds/databases.ts';
 import type { StoreTruth } from '../../world/store-writes.ts';
 import { MINUTE_MS, movesUsers } from '../stage.ts';
 import { readTruth, type Truth } from '../truth.ts';
@@ -49,10 +51,8 @@ function judgeMoves(
 /** Returns the seconds of users' writes that the writer's database lacks. */
 function measureDatabaseLoss_s({ stage, app }: Scene, move: Operation, samples: readonly Truth[]): number {
   const { from, to } = move.plan;
-  const { database, home } = app.config;
-  if (database.kind === 'none') return 0;
-  const writer = app.writerRegion() ?? to;
-  const kept = app.services.rds.rowsOf(writer, writer === home ? database.home : database.standby) ?? [];
+  const kept = getDatabaseKind(app).listKeptRows(app, getSide(app.config, app.writerRegion() ?? to));
+  if (kept === undefined) return 0;
   const isKept = (at_ms: number, region: string): boolean =>
     kept.some(
       ({ clusterArn, from_ms, to_ms }) => clusterArn.includes(`:${region}:`) && from_ms <= at_ms && at_ms <= to_ms,

@@ -7,6 +7,7 @@ import { ANA, BO, CHEN, HOME, STANDBY } from '../actions.ts';
 import type { Scenario, Script } from '../scenario.ts';
 import { armApplication, listArmedScenarios } from './armed.ts';
 import { teamOf } from './own-team.ts';
+import { createStandbyFails, listPartialOutages } from './partial.ts';
 import { copyBucketsHome } from './stores.ts';
 
 /** Whether it has the regions and people by whose names the other scenarios call them. */
@@ -61,6 +62,8 @@ export function ownScenarios(config: Config, application: string): readonly Scen
         world.environment.fix('rds.promote-replica', 16 * 60_000);
       },
     },
+    ...listPartialOutages(application, app),
+    createStandbyFails(application, app),
     {
       ...lost,
       kind: 'failback',

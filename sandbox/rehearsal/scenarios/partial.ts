@@ -1,0 +1,67 @@
+import type { ApplicationConfig } from '../../../core/base/config/schema.ts';
+import { COMPUTE_APIS } from '../../kinds/compute.ts';
+import { failCalls } from '../../world/api-faults.ts';
+import type { World } from '../../world/world.ts';
+import type { Scenario, Script } from '../scenario.ts';
+import { teamOf } from './own-team.ts';
+
+type Regions = Pick<ApplicationConfig, 'home' | 'standby'>;
+
+const OUTAGE_MS = 2 * 3_600_000;
+
+function failRequests(world: World, application: string, region: string, share: number): void {
+  const running = world.applications.find(({ name }) => name === application);
+  if (running === undefined) throw new Error(`there is no application ${application}`);
+  running.fail(region, { status: 503, share });
+}
+
+/** People ask for a promote after some minutes, and take what Muster proposes. That may be not to move. */
+const followProposal =
+  (application: string, region: string, reason: string) =>
+  async (world: World, script: Script): Promise<void> => {
+    await script.pause(240, 360);
+    try {
+      await teamOf(world.config).move(world, script, { command: 'promote', application, region, reason });
+    } catch (error) {
+      const draft = world.operation(world.operationIds().at(-1) ?? '');
+      if (draft?.facts.stay === undefined || draft.request.requestedAt !== undefined) throw error;
+    }
+  };
+
+/** Returns the scenarios in which home still answers. They fit any application. */
+export const listPartialOutages = (application: string, { home, standby }: Regions): readonly Scenario[] => [
+  {
+    name: 'partial-outage',
+    says: `6 of 10 requests fail in ${home}, and its database is well: Muster alerts, and people take its proposal`,
+    application,
+    isWatched: true,
+    disaster: (world) => failRequests(world, application, home, 0.6),
+    people: followProposal(application, standby, `most requests fail in ${home}`),
+  },
+  {
+    name: 'control-planes-down',
+    says: `${application} answers 503 in ${home}, where only RDS can be managed, and Route 53’s API is silent: people take Muster’s proposal`,
+    application,
+    isWatched: true,
+    disaster: (world) => {
+      failRequests(world, application, home, 1);
+      const services = [...COMPUTE_APIS, 'elastic-load-balancing-v2', 'lambda', 'eventbridge', 'scheduler'];
+      const ends = [
+        ...services.map((service) => failCalls(world, { region: home, service, how: '503' }, service)),
+        failCalls(world, { service: 'route-53', how: 'hang' }, 'route-53'),
+      ];
+      for (const end of ends) world.clock.after(OUTAGE_MS, end);
+    },
+    people: followProposal(application, standby, `${home} fails, and cannot be managed`),
+  },
+];
+
+/** Shows whether a team's own file lets Muster see a broken standby before users meet it. */
+export const createStandbyFails = (application: string, { home, standby }: Regions): Scenario => ({
+  name: 'standby-fails',
+  says: `${home} is well, ${application} answers 503 in ${standby}, and people ask for a planned move`,
+  application,
+  isWatched: true,
+  disaster: (world) => failRequests(world, application, standby, 1),
+  people: followProposal(application, standby, `maintenance in ${home}`),
+});

@@ -1,0 +1,63 @@
+import { expect, test } from 'vitest';
+import { computeAvoided, formatAvoided } from '../../../sandbox/explorer/avoided.ts';
+import { findWorstStretch } from '../../../sandbox/explorer/rules/harm.ts';
+import { SAMPLE_EVERY_MS } from '../../../sandbox/explorer/rules/rule.ts';
+import { MINUTE_MS } from '../../../sandbox/explorer/stage.ts';
+
+/** Takes the failing share of each minute. */
+const toSamples = (shares: readonly number[]) =>
+  shares
+    .flatMap((share) => Array<number>(MINUTE_MS / SAMPLE_EVERY_MS).fill(share))
+    .map((failingShare, nth) => ({ at_ms: nth * SAMPLE_EVERY_MS, failingShare }));
+const promise = (at_min: number, minutes: number) => ({
+  approved_ms: at_min * MINUTE_MS,
+  promised_ms: minutes * MINUTE_MS,
+});
+
+test.each([
+  { name: 'what the twin loses too is no harm', run: [1, 1, 0.5], twin: [1, 0.5, 0.5], harm_min: 0.5 },
+  { name: 'gains before and after pay for nothing', run: [0, 0, 1, 1, 0], twin: [1, 1, 0, 0, 1], harm_min: 2 },
+  { name: 'a promise is time on the clock', run: [0.1, 0.1, 1], twin: [0, 0, 0], moves: [promise(0, 2)], harm_min: 1 },
+  {
+    name: 'a promise is spent only while users are worse off',
+    run: [1, 1, 1],
+    twin: [1, 1, 0],
+    moves: [promise(0, 1)],
+    harm_min: 0,
+  },
+  {
+    name: 'a promise covers nothing before its approval',
+    run: [1, 1],
+    twin: [0, 0],
+    moves: [promise(1, 9)],
+    harm_min: 1,
+  },
+  {
+    name: 'promises do not add up',
+    run: [0, 1, 1],
+    twin: [0, 0, 0],
+    moves: [promise(0, 9), promise(1, 1)],
+    harm_min: 1,
+  },
+  {
+    name: 'an excuse ends',
+    run: [1, 1, 1],
+    twin: [0, 0, 0],
+    excused: [{ from_ms: 0, to_ms: MINUTE_MS - 1 }],
+    harm_min: 2,
+  },
+])('$name', ({ run, twin, moves = [], excused = [], harm_min }) => {
+  const worst = findWorstStretch({ history: toSamples(run), twinHistory: toSamples(twin), moves, excused });
+  expect(worst.harm_min).toBeCloseTo(harm_min);
+});
+
+test('the avoided share sums minutes, and may be negative', () => {
+  const avoided = computeAvoided([
+    { lost_min: 10, twinLost_min: 10, canMoveHelp: true },
+    { lost_min: 0, twinLost_min: 30, canMoveHelp: true },
+    { lost_min: 45, twinLost_min: 10, canMoveHelp: false },
+  ]);
+  expect(avoided).toEqual({ all: -0.1, helpable: 0.75 });
+  expect(formatAvoided(avoided)).toMatch(/10 % more writes failed.*75 % fewer where/);
+  expect(computeAvoided([])).toEqual({ all: null, helpable: null });
+});
