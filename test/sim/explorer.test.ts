@@ -43,7 +43,10 @@ describe('muster rehearse --explore', () => {
 
   test('plays a team’s own application, and counts the runs', async () => {
     const { status, out } = await type('--explore', '1', '--config', 'muster.yaml', '--app', 'blog', '--json');
-    expect([status, JSON.parse(out)]).toEqual([0, { runs: 1, failed: [], avoided: { all: null, helpable: null } }]);
+    expect([status, JSON.parse(out)]).toEqual([
+      0,
+      { runs: 1, failed: [], avoided: { all: expect.any(Number), helpable: expect.any(Number) } },
+    ]);
   });
 
   test('tells a run with the truth beside Slack', async () => {

@@ -4,14 +4,15 @@ import { loadConfigOrExample } from '../../../cli/artifacts.ts';
 import { parseConfig } from '../../../core/config/parse.ts';
 import { requireValidConfig } from '../../../infra/config-file.ts';
 import { configOf, drawRuns } from '../../../sandbox/explorer/draw.ts';
+import { isPartialOutage } from '../../../sandbox/explorer/partial-outage.ts';
 import { compactRun, parseRun, type Run } from '../../../sandbox/explorer/run.ts';
 import { SETTINGS } from '../../../sandbox/explorer/settings.ts';
 import { shrinkRun } from '../../../sandbox/explorer/shrink.ts';
-import { STORY_TROUBLES } from '../../../sandbox/explorer/troubles.ts';
+import { TROUBLES, WRITTEN_TROUBLES } from '../../../sandbox/explorer/troubles.ts';
 
 const example = { config: await loadConfigOrExample(), application: 'shop', isOwn: false };
 const draw = (seed: number, count: number, target = example) => drawRuns(target, `${seed}`, count);
-const runs = draw(1, 1_000);
+const runs = draw(1, 2_000);
 
 test('a seed draws the same runs each time, and another seed draws others', () => {
   expect(draw(1, 20)).toEqual(runs.slice(0, 20));
@@ -19,7 +20,11 @@ test('a seed draws the same runs each time, and another seed draws others', () =
   expect(stories(draw(2, 20)).filter((one) => stories(runs.slice(0, 20)).includes(one))).toEqual([]);
 });
 
-test('1,000 runs have every value of every setting, and every trouble', () => {
+test('about half of the runs are partial outages', () => {
+  expect(runs.filter(isPartialOutage).length / runs.length).toBeCloseTo(0.5, 1);
+});
+
+test('2,000 runs have every value of every setting, and every trouble', () => {
   const missing = Object.entries(SETTINGS).flatMap(([key, { values }]) =>
     values.flatMap((value) =>
       runs.some(({ setup }) => (setup[key] ?? values[0]) === value) ? [] : `${key}: ${value}`,
@@ -27,7 +32,7 @@ test('1,000 runs have every value of every setting, and every trouble', () => {
   );
   expect(missing).toEqual([]);
   const drawn = new Set(runs.flatMap(({ acts }) => acts.flatMap(({ troubles }) => troubles.map(({ what }) => what))));
-  expect([...drawn].sort()).toEqual(Object.keys(STORY_TROUBLES).sort());
+  expect([...drawn, ...Object.keys(WRITTEN_TROUBLES)].sort()).toEqual(Object.keys(TROUBLES).sort());
 });
 
 test('runs that are drawn with features are those of the seed that have them all', () => {
