@@ -1,11 +1,11 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import { resolvePackagePath } from '../infra/package-path.ts';
-import { renderChecksPage } from './checks-page.ts';
+import { renderChecksPage } from '../scripts/checks-page.ts';
+import { configurationPage } from '../scripts/configuration.ts';
+import { rightsPage } from '../scripts/rights.ts';
+import { configSchema, SCHEMA_FILE } from '../scripts/schema.ts';
+import { stepsPage } from '../scripts/steps.ts';
 import { renderCommandsPage } from './commands-page.ts';
-import { configurationPage } from './configuration.ts';
-import { rightsPage } from './rights.ts';
-import { configSchema, SCHEMA_FILE } from './schema.ts';
-import { stepsPage } from './steps.ts';
 
 /** The pages that come from the code. Each function takes the present page, and keeps the parts that people write. */
 export const GENERATED_PAGES: Readonly<Record<string, (page: string) => string | Promise<string>>> = {

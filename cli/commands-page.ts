@@ -1,8 +1,8 @@
-import { LOCAL_COMMANDS } from '../cli/local-commands.ts';
-import { remoteCommand } from '../cli/remote.ts';
 import type { RequiredRole } from '../core/base/people.ts';
 import { COMMANDS, type CommandSpec } from '../core/slack/commands.ts';
-import { renderTable, replaceSection } from './markdown.ts';
+import { renderTable, replaceSection } from '../scripts/markdown.ts';
+import { LOCAL_COMMANDS } from './local-commands.ts';
+import { remoteCommand } from './remote.ts';
 
 const ROLE_NAMES: Readonly<Record<RequiredRole, string>> = {
   anyone: 'anyone',
