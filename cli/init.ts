@@ -4,12 +4,22 @@ import * as v from 'valibot';
 import { DeploymentSchema } from '../core/base/config/deployment.ts';
 import { ConfigSchema } from '../core/base/config/schema.ts';
 import { writeCdkFileIfMissing } from './cdk-file.ts';
-import { type DiscoveryResult, formatDiscoverySummary, listStateFiles, runDiscovery } from './discover/discover.ts';
+import {
+  checkCredentials,
+  type DiscoveryResult,
+  formatDiscoverySummary,
+  listStateFiles,
+  readDiscovery,
+  renderDiscovery,
+} from './discover/discover.ts';
+import type { ApplicationDraft } from './discover/draft.ts';
 import { claimUniqueName, toConfigKey } from './discover/names.ts';
 import type { ApproverAnswer, InitAnswers } from './discover/write.ts';
+import { hasAuroraDatabase } from './discover/write-application.ts';
 import { writeDraftConfigFile } from './discover/write-draft.ts';
 import { findIdentityProblem } from './discover/write-for-init.ts';
 import { exists, requireWritableOutput } from './files.ts';
+import { InitQuestions } from './init-questions.ts';
 import { formatPersonPlaceholder, isPlaceholderSlackId, SLACK_ID_PLACEHOLDERS } from './placeholders.ts';
 import { CANCELLED_EXIT_STATUS, isYes, PromptCancelled, promptUntilValid, readLine } from './prompt.ts';
 import { createSlackCallerFromEnv, isSlackId, parsePastedId, resolveSlackId } from './slack-ids.ts';
@@ -17,6 +27,7 @@ import { type RegionPair, requireKnownRegion, requireRegionPair, runWithUsageErr
 
 const USAGE = `usage: muster init [--home REGION] [--standby REGION] [--approver 'Ana Souza']... [--me NAME] [--email ADDRESS]
                    [--team T...] [--channel C...] [--app A...] [--tfstate FILE...] [--offline] [--out FILE] [--force]
+                   [--writes-through cluster|global]
 
   Asks a few questions, reads the rest from AWS (as muster discover does) and writes muster.yaml,
   and cdk.json if there is none. It writes a placeholder for each Slack id that you leave out: muster setup fills them in.
@@ -24,6 +35,7 @@ const USAGE = `usage: muster init [--home REGION] [--standby REGION] [--approver
   --approver  a person who may approve: the name in Slack. You may add ':' and that person's user ids, separated by ','
   --me        the approver who is signed in to AWS here, and may then approve while Slack is down
   --email     the address that gets pages and alarms
+  --writes-through  the endpoint of Aurora that all applications write to: their own region's cluster, or the global one
   --team      the Slack workspace's id
   --channel   the id of the channel where operations are shown
   --app       the Slack app's id
@@ -49,6 +61,7 @@ function parseInitArgs(args: readonly string[]) {
       approver: { type: 'string', multiple: true },
       me: { type: 'string' },
       email: { type: 'string' },
+      'writes-through': { type: 'string' },
       tfstate: { type: 'string', multiple: true },
       offline: { type: 'boolean' },
       out: { type: 'string' },
@@ -89,21 +102,69 @@ async function promptAndWriteConfig(args: readonly string[], terminal: Interface
     console.log(USAGE);
     return 0;
   }
+  if (values['writes-through'] !== undefined) requireWriteEndpoint(values['writes-through']);
+  if (terminal !== undefined && values.offline !== true) {
+    const standby = values.standby && requireKnownRegion('standby', values.standby, values['any-region']);
+    const identity = await checkCredentials(standby || process.env['AWS_REGION'] || 'us-east-1');
+    if (typeof identity === 'number') return identity;
+  }
   const outFile = values.out ?? 'muster.yaml';
   const canOverwrite = values.force === true || (await confirmOverwrite(outFile, terminal));
   await requireWritableOutput('--out', outFile, canOverwrite);
-  const { pair, answers } = await promptForAnswers(values, terminal);
-  // While it is open Ctrl-C is a key like others, and would not end the reading.
-  terminal?.close();
-  const scope = { pair, stateFiles: values.tfstate, isOffline: values.offline === true };
-  const result: DiscoveryResult | number = await runDiscovery(scope, answers);
-  if (typeof result === 'number') return result;
-  await writeDraftConfigFile(outFile, result.text, canOverwrite);
+  const questions = new InitQuestions(terminal);
+  const written = await draftAndWrite(values, questions, (text) =>
+    writeDraftConfigFile(outFile, text, canOverwrite),
+  ).catch((error: unknown) => {
+    questions.printResumeCommand(args);
+    throw error;
+  });
+  if (typeof written === 'number') {
+    questions.printResumeCommand(args);
+    return written;
+  }
+  const { answers, result } = written;
   console.log(formatDiscoverySummary(result, outFile, 'setup'));
   const cdkFileNote = await writeCdkFileIfMissing(outFile);
   if (cdkFileNote !== undefined) console.log(cdkFileNote);
   for (const note of listRemainingSetupNotes(answers, result)) console.log(note);
   return result.problems.length === 0 && result.failedReadCount === 0 ? 0 : 1;
+}
+
+/** Returns the exit status if the account cannot be read. */
+async function draftAndWrite(
+  values: InitOptions,
+  questions: InitQuestions,
+  write: (text: string) => Promise<void>,
+): Promise<{ answers: InitAnswers; result: DiscoveryResult } | number> {
+  const { pair, answers } = await promptForAnswers(values, questions);
+  const scope = { pair, stateFiles: values.tfstate, isOffline: values.offline === true };
+  const discovery = await questions.runWithoutTerminal(() => readDiscovery(scope));
+  if (typeof discovery === 'number') return discovery;
+  const writesThrough = await promptForWriteEndpoints(discovery.drafts, values['writes-through'], questions.terminal);
+  const result = renderDiscovery(discovery, { ...answers, writesThrough });
+  await write(result.text);
+  return { answers, result };
+}
+
+/** Returns `writesThrough` of each application with Aurora. An empty one is left for a person to check. */
+async function promptForWriteEndpoints(
+  drafts: readonly ApplicationDraft[],
+  flagValue: string | undefined,
+  terminal: Interface | undefined,
+): Promise<ReadonlyMap<string, string>> {
+  const endpoints = new Map<string, string>();
+  for (const { name } of drafts.filter(hasAuroraDatabase)) {
+    const question = `Does ${name} write to its own region's Aurora cluster, or to the global writer endpoint (cluster or global; empty: check later): `;
+    const answer =
+      flagValue ??
+      (terminal &&
+        (await promptUntilValid(
+          () => readLine(terminal, question),
+          (text) => text && requireWriteEndpoint(text),
+        )));
+    endpoints.set(name, answer ?? '');
+  }
+  return endpoints;
 }
 
 /** A file that is there is overwritten when a person says so, and never otherwise. */
@@ -122,11 +183,12 @@ const PersonSchema = ConfigSchema.entries.people.value;
 
 async function promptForAnswers(
   values: InitOptions,
-  terminal: Interface | undefined,
+  questions: InitQuestions,
 ): Promise<{ pair: RegionPair; answers: InitAnswers }> {
-  const prompt = createPromptUnlessFlag(terminal);
+  const { prompt, terminal } = questions;
   const allowsAnyRegion = values['any-region'];
-  const email = values.email && createValidator('--email', DeploymentSchema.entries.alarmEmail.wrapped)(values.email);
+  const requireEmail = createValidator('--email', DeploymentSchema.entries.alarmEmail.wrapped);
+  if (values.email !== undefined) requireEmail(values.email);
   const home = await prompt('--home', values.home, 'Home region (serves in normal times)', (text) =>
     requireKnownRegion('home', text, allowsAnyRegion),
   );
@@ -170,7 +232,7 @@ async function promptForAnswers(
     'Slack app id (A...; empty: it does not exist yet)',
     (text) => createValidator('--app', AppIdSchema)(parsePastedId('app', text) ?? (text || SLACK_ID_PLACEHOLDERS.app)),
   );
-  const people = await promptForApprovers(values.approver, slackTeamId, terminal);
+  const people = await promptForApprovers(values.approver, slackTeamId, questions);
   const callerQuestion = 'Which approver are you, to approve from this AWS sign-in while Slack is down (empty: none)';
   const callerPersonId = await prompt(
     '--me',
@@ -178,9 +240,21 @@ async function promptForAnswers(
     callerQuestion,
     (text) => requireApproverId(text, people),
   );
+  const email = await prompt(
+    '--email',
+    getAnswerUnlessAsking(values.email),
+    'E-mail address that Muster pages, such as that of your pager (empty: later)',
+    (text) => text && requireEmail(text),
+  );
   return {
     pair,
-    answers: { slackTeamId, slackAppId, slackChannelId: channelId, people, init: { callerPersonId, email } },
+    answers: {
+      slackTeamId,
+      slackAppId,
+      slackChannelId: channelId,
+      people,
+      init: { callerPersonId, email: email || undefined },
+    },
   };
 }
 
@@ -227,21 +301,10 @@ const createValidator =
     throw new UsageError(`${flag} '${text}': ${parsed.issues[0].message}`);
   };
 
-type PromptUnlessFlag = (
-  flag: string,
-  flagValue: string | undefined,
-  question: string,
-  validate: (text: string) => string | Promise<string>,
-) => Promise<string>;
-
-/** Asks again until the answer is good; a flag that is wrong ends it. */
-function createPromptUnlessFlag(terminal: Interface | undefined): PromptUnlessFlag {
-  return async (flag, flagValue, question, validate) => {
-    if (flagValue !== undefined) return validate(flagValue);
-    if (terminal === undefined) throw new UsageError(`${flag} is missing, and there is no terminal to ask at`);
-    return promptUntilValid(() => readLine(terminal, `${question}: `), validate);
-  };
-}
+const requireWriteEndpoint = createValidator(
+  '--writes-through',
+  v.pipe(v.string(), v.values(['cluster', 'global'], "write 'cluster' or 'global'")),
+);
 
 /** As many as the quorum of `renderConfig` needs. */
 const MIN_APPROVERS = 2;
@@ -249,34 +312,33 @@ const MIN_APPROVERS = 2;
 async function promptForApprovers(
   flagValues: readonly string[] | undefined,
   slackTeamId: string,
-  terminal: Interface | undefined,
+  { prompt, terminal }: InitQuestions,
 ): Promise<ApproverAnswer[]> {
-  const takenIds = new Set<string>();
   const people: ApproverAnswer[] = [];
-  for (const text of flagValues ?? []) people.push(await resolveApprover(text, slackTeamId, takenIds));
-  if (flagValues === undefined && terminal !== undefined) {
-    const prompt = createPromptUnlessFlag(terminal);
+  for (const text of flagValues ?? []) people.push(await resolveApprover(text, slackTeamId, people));
+  if (people.length < MIN_APPROVERS && terminal !== undefined) {
     for (let isDone = false; !isDone; ) {
       const stopHint = people.length >= MIN_APPROVERS ? '; empty: no more' : '';
       const example = `the name in Slack, such as Ana Souza${stopHint}`;
       await prompt('--approver', undefined, `Approver ${people.length + 1} (${example})`, async (text) => {
         isDone = text === '' && people.length >= MIN_APPROVERS;
-        if (!isDone) people.push(await resolveApprover(text, slackTeamId, takenIds));
+        if (!isDone) people.push(await resolveApprover(text, slackTeamId, people));
         return text;
       });
     }
   }
   if (people.length < MIN_APPROVERS)
     throw new UsageError(`--approver is needed ${MIN_APPROVERS} times: two people must approve a promote`);
-  const slackUserIds = people.flatMap((person) => person.slackUserIds);
-  const duplicateUserId = slackUserIds.find((userId, index) => slackUserIds.indexOf(userId) !== index);
-  if (duplicateUserId !== undefined)
-    throw new UsageError(`--approver: the account ${duplicateUserId} is named twice; it belongs to one person`);
   return people;
 }
 
 /** `Ana Souza:U024BE7LH,U0ANA2`. A name alone is looked up in Slack, or gets a placeholder without a token. */
-async function resolveApprover(text: string, slackTeamId: string, takenIds: Set<string>): Promise<ApproverAnswer> {
+async function resolveApprover(
+  text: string,
+  slackTeamId: string,
+  others: readonly ApproverAnswer[],
+): Promise<ApproverAnswer> {
+  const takenIds = new Set(others.map(({ id }) => id));
   const colonIndex = text.indexOf(':');
   const name = (colonIndex < 0 ? text : text.slice(0, colonIndex)).trim();
   const formatHint = "write a name, ':' and Slack user ids, such as 'Ana Souza:U024BE7LH'";
@@ -293,6 +355,10 @@ async function resolveApprover(text: string, slackTeamId: string, takenIds: Set<
   }
   const parsed = v.safeParse(PersonSchema, { name, slack: slackIds, approver: true });
   if (!parsed.success) throw new UsageError(`--approver '${text}': ${formatHint} (${parsed.issues[0].message})`);
+  const allUserIds = [...others.flatMap((person) => person.slackUserIds), ...slackIds];
+  const duplicateUserId = allUserIds.find((userId, index) => allUserIds.indexOf(userId) !== index);
+  if (duplicateUserId !== undefined)
+    throw new UsageError(`--approver: the account ${duplicateUserId} is named twice; it belongs to one person`);
   const id = claimUniqueName(
     toConfigKey((name.split(/\s+/)[0] ?? '').normalize('NFD').replaceAll(/\p{M}/gu, '')),
     takenIds,

@@ -90,3 +90,11 @@ export const suggestAllBalancers = memoize(
       loadBalancers.items.map((item) => item.host),
     ),
 );
+
+/** Returns port 80, or else the first one, if every listener speaks plain HTTP. */
+export function findHttpOnlyPort(
+  listeners: readonly { readonly protocol: string; readonly port: number }[],
+): number | undefined {
+  if (listeners.some(({ protocol, port }) => protocol.toUpperCase() !== 'HTTP' && port !== 80)) return undefined;
+  return (listeners.find(({ port }) => port === 80) ?? listeners[0])?.port;
+}

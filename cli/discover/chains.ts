@@ -2,8 +2,9 @@ import { parseLoadBalancerRegion } from '../../core/base/config/regions.ts';
 import { hasRegionCode, removeLocationLabels } from '../../core/base/host-names.ts';
 import { SIDES, type Side } from '../../core/base/side.ts';
 import { findBalancersByHost } from './balancers.ts';
-import type { AliasOrCname, Inventory } from './inventory.ts';
+import type { AliasOrCname, Inventory, LoadBalancer } from './inventory.ts';
 import { createLookup, indexBy, memoize } from './lookup.ts';
+import type { SearchResult } from './search-result.ts';
 
 /** Where a chain of names ends in one of the two regions: at a load balancer, or at a domain of API Gateway. */
 export interface DnsChainEnd {
@@ -43,7 +44,7 @@ export const parseApiGatewayRegion = (host: string): string | undefined =>
   /\.execute-api\.([a-z0-9-]+)\.amazonaws\.com/.exec(host)?.[1];
 
 /** Returns the side of a load balancer or an API. If it was not read, its name tells the region. */
-function findSide(inventory: Inventory, host: string): Side | undefined {
+export function findSide(inventory: Inventory, host: string): Side | undefined {
   const region = parseLoadBalancerRegion(host) ?? parseApiGatewayRegion(host);
   return SIDES.find(
     (side) => inventory[side].region === region || findBalancersByHost(inventory[side], host).length > 0,
@@ -68,6 +69,16 @@ const listDnsChainEnds = memoize(
 export function findSingleRegionChainEnd(inventory: Inventory, host: string): DnsChainEnd | undefined {
   const [first, ...others] = listDnsChainEnds(inventory, host);
   return others.every(({ side }) => side === first?.side) ? first : undefined;
+}
+
+/** Returns the load balancer at which a side's DNS target ends, or undefined if it ends elsewhere. */
+export function findBalancerBehind(
+  inventory: Inventory,
+  side: Side,
+  dnsTarget: SearchResult<{ readonly target: string }>,
+): LoadBalancer | undefined {
+  const end = dnsTarget.kind === 'known' ? findSingleRegionChainEnd(inventory, dnsTarget.value.target) : undefined;
+  return end && findBalancersByHost(inventory[side], end.host)[0];
 }
 
 /**

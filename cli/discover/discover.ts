@@ -2,12 +2,12 @@ import { parseArgs } from 'node:util';
 import { type AwsIdentity, describeIdentityFailure, readCallerIdentity } from '../aws-account.ts';
 import { requireWritableOutput } from '../files.ts';
 import { type RegionPair, requireRegionPair, runWithUsageErrors, UsageError } from '../usage.ts';
-import { draftApplications } from './draft.ts';
+import { type ApplicationDraft, draftApplications } from './draft.ts';
 import { createEmptyInventory, mergeInventories } from './inventory.ts';
 import { readAccount } from './read-account.ts';
 import { AccountReader } from './reader.ts';
 import { readTerraform } from './terraform.ts';
-import { type InitAnswers, NO_ANSWERS, type RenderedConfig, renderConfig } from './write.ts';
+import { type DiscoverySources, type InitAnswers, NO_ANSWERS, type RenderedConfig, renderConfig } from './write.ts';
 import { writeDraftConfigFile } from './write-draft.ts';
 
 const USAGE = `usage: muster discover --home REGION --standby REGION [--tfstate FILE...] [--out FILE] [--force] [--offline]
@@ -83,37 +83,53 @@ export interface DiscoveryResult extends RenderedConfig {
 
 /** Reads everything there is and writes the file's text, or tells why not and gives the exit status. */
 export async function runDiscovery(scope: DiscoveryScope, answers: InitAnswers): Promise<DiscoveryResult | number> {
-  const { pair, stateFiles, isOffline } = scope;
+  const discovery = await readDiscovery(scope);
+  return typeof discovery === 'number' ? discovery : renderDiscovery(discovery, answers);
+}
+
+interface Discovery extends DiscoverySources {
+  readonly drafts: readonly ApplicationDraft[];
+  readonly failedReadCount: number;
+}
+
+export function renderDiscovery(discovery: Discovery, answers: InitAnswers): DiscoveryResult {
+  const { drafts, failedReadCount, callerArn } = discovery;
+  return { ...renderConfig(drafts, answers, discovery), failedReadCount, callerArn };
+}
+
+/** Returns the drafted applications with their sources, or prints why there are none and returns the exit status. */
+export async function readDiscovery({ pair, stateFiles, isOffline }: DiscoveryScope): Promise<Discovery | number> {
   if (isOffline && stateFiles.length === 0) throw new UsageError('--offline needs at least one --tfstate');
   const stateInventory = stateFiles.length === 0 ? undefined : await readTerraform(stateFiles, pair);
-  const identity = isOffline ? undefined : await readAndPrintCaller(pair);
+  const identity = isOffline ? undefined : await checkCredentials(pair.standby);
   if (typeof identity === 'number') return identity;
+  if (identity !== undefined)
+    console.error(`Reading account ${identity.account} as ${identity.arn}: ${pair.home} and ${pair.standby}.`);
   const reader = new AccountReader();
   const accountInventory =
     identity === undefined ? createEmptyInventory(pair) : await readAccount(pair, identity.account, reader);
   const inventory =
     stateInventory === undefined ? accountInventory : mergeInventories(accountInventory, stateInventory);
   const callerArn = identity?.arn;
-  const rendered = renderConfig(draftApplications(inventory), answers, {
+  return {
+    drafts: draftApplications(inventory),
     pair,
     account: accountInventory.account,
     callerArn,
     inventory,
     failedReads: dedupeFailedReads(reader),
     stateFiles,
-  });
-  return { ...rendered, failedReadCount: reader.failedReads.length, callerArn };
+    failedReadCount: reader.failedReads.length,
+  };
 }
 
-/** Prints who reads the account. If STS does not tell, it prints why and returns the exit status. */
-async function readAndPrintCaller({ home, standby }: RegionPair): Promise<AwsIdentity | number> {
+/** Returns who is signed in. If STS does not tell, it prints why and returns the exit status. */
+export async function checkCredentials(region: string): Promise<AwsIdentity | number> {
   try {
-    const identity = await readCallerIdentity(standby);
-    console.error(`Reading account ${identity.account} as ${identity.arn}: ${home} and ${standby}.`);
-    return identity;
+    return await readCallerIdentity(region);
   } catch (error) {
     if (error instanceof UsageError) throw error;
-    const { what, todo } = describeIdentityFailure(error, standby);
+    const { what, todo } = describeIdentityFailure(error, region);
     console.error(`muster: ${what}\n  What to do: ${todo}`);
     return 1;
   }

@@ -3,6 +3,7 @@ import type { StoreConfig } from '../../core/base/config/data.ts';
 import { getStoreName } from '../../core/base/config/data-rules.ts';
 import { groupBy } from '../../core/base/group-by.ts';
 import { findTargetGroupsByArn, sortTargetGroupsPublicFirst } from './balancers.ts';
+import { findBalancerBehind } from './chains.ts';
 import { type DatabaseDraft, findDatabase, listDatabaseNotes } from './database.ts';
 import { discoverApps } from './discover-apps.ts';
 import { type DiscoveredApp, findAppsNamedIn, type TrafficDraft } from './discovered-app.ts';
@@ -26,6 +27,8 @@ export interface ApplicationDraft {
   readonly traffic: TrafficDraft;
   /** The path that the front service's target group asks. */
   readonly healthPath: SearchResult<string>;
+  /** The port of home's load balancer, if users reach it directly and without TLS. */
+  readonly httpOnlyPort: number | undefined;
   /** Notes for a person who checks the draft, a line each. */
   readonly notes: readonly string[];
 }
@@ -95,6 +98,7 @@ function draftApplication(
     caches: context.cachesByApp.get(app) ?? [],
     traffic: app.traffic,
     healthPath: toSearchResult(healthPath, { isComplete: services.isComplete && targetGroups.isComplete }),
+    httpOnlyPort: findBalancerBehind(inventory, 'home', app.traffic.home)?.httpOnlyPort,
     notes: [...app.notes, ...notes, ...listDatabaseNotes(database, inventory)],
   };
 }

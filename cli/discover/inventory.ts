@@ -114,6 +114,8 @@ export interface LoadBalancer {
   readonly host: string;
   readonly zoneId: string;
   readonly isInternal: boolean;
+  /** The port that users reach, if all its listeners were seen to speak plain HTTP. */
+  readonly httpOnlyPort?: number | undefined;
   /** The certificates on its listeners, or undefined if discover could not read them. */
   readonly certificates: CertificateNames | undefined;
 }

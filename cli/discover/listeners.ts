@@ -6,8 +6,8 @@ import {
   type Rule,
 } from '@aws-sdk/client-elastic-load-balancing-v2';
 import { createCliClientConfig } from '../aws-account.ts';
-import { findBalancersForGroups } from './balancers.ts';
-import type { AliasOrCname, RegionInventory } from './inventory.ts';
+import { findBalancersForGroups, findHttpOnlyPort } from './balancers.ts';
+import type { AliasOrCname, LoadBalancer, RegionInventory } from './inventory.ts';
 import { indexBy } from './lookup.ts';
 import { type AccountReader, readAllPages } from './reader.ts';
 
@@ -62,6 +62,24 @@ export async function addListenerHostsAndPorts(
     ports: findRules(item.arn).map((rule) => rule.port),
   }));
   return { ...inventory, targetGroups: { ...inventory.targetGroups, items } };
+}
+
+/** Returns the region with the ports of its load balancers without TLS. It reads only those that a record leads to. */
+export async function addHttpOnlyPorts(
+  inventory: RegionInventory,
+  records: readonly AliasOrCname[],
+  reader: AccountReader,
+): Promise<RegionInventory> {
+  const targets = new Set(records.map(({ target }) => target));
+  const items: LoadBalancer[] = [];
+  for (const balancer of inventory.loadBalancers.items) {
+    const listeners = targets.has(balancer.host) ? await readListeners(balancer.arn, inventory.region, reader) : [];
+    const httpOnlyPort = findHttpOnlyPort(
+      listeners.map(({ Protocol = '', Port = 0 }) => ({ protocol: Protocol, port: Port })),
+    );
+    items.push({ ...balancer, httpOnlyPort });
+  }
+  return { ...inventory, loadBalancers: { ...inventory.loadBalancers, items } };
 }
 
 async function readRules(ListenerArn: string, region: string, reader: AccountReader): Promise<readonly Rule[]> {

@@ -25,7 +25,7 @@ import {
   TEST_RECORD_PREFIX,
   type Zone,
 } from './inventory.ts';
-import { addListenerHostsAndPorts } from './listeners.ts';
+import { addHttpOnlyPorts, addListenerHostsAndPorts } from './listeners.ts';
 import { readRegion } from './read-region.ts';
 import { readStores } from './read-stores.ts';
 import { type AccountReader, readAllPages } from './reader.ts';
@@ -75,7 +75,7 @@ export async function readAccount(
   return {
     account,
     home: await addListenerHostsAndPorts(
-      await addCertificateNames(homeWithRoles, publicRecords, reader),
+      await addCertificateNames(await addHttpOnlyPorts(homeWithRoles, publicRecords, reader), publicRecords, reader),
       publicRecords,
       reader,
     ),

@@ -1,5 +1,4 @@
 import {
-  findBalancersByHost,
   findScalingGroupsBehind,
   findServicesBehind,
   getName,
@@ -7,7 +6,7 @@ import {
   listTargetGroupArnsBehind,
   sortTargetGroupsPublicFirst,
 } from './balancers.ts';
-import { findSingleRegionChainEnd } from './chains.ts';
+import { findBalancerBehind } from './chains.ts';
 import { type DiscoveredApp, findAppsNamedIn } from './discovered-app.ts';
 import type {
   EcsService,
@@ -19,6 +18,7 @@ import type {
 } from './inventory.ts';
 import { createLookup, memoize } from './lookup.ts';
 import { claimUniqueName, searchCounterpart, toConfigKey, toNameStem } from './names.ts';
+import { type Counterpart, pairByBalancer } from './pair-by-balancer.ts';
 import { type Listing, type SearchResult, toKnownResult, toNotSeenResult, toSearchResult } from './search-result.ts';
 
 export interface Capacity {
@@ -30,7 +30,7 @@ export interface Capacity {
 }
 interface ResourcePair<T> {
   readonly home: T;
-  readonly standby: SearchResult<T>;
+  readonly standby: Counterpart<T>;
 }
 /** Capacity is taken from where the service runs now, which need not be home. */
 interface Capacities {
@@ -64,29 +64,28 @@ export function draftServices(
     if (counterpart.kind === 'absent') notes.push(`${resourceName} is in home only: it is not moved`);
     return counterpart.kind !== 'absent';
   };
-  const { standby: standbyDnsTarget } = app.traffic;
-  const standbyHost =
-    standbyDnsTarget.kind === 'known'
-      ? findSingleRegionChainEnd(inventory, standbyDnsTarget.value.target)?.host
-      : undefined;
-  const standbyGroupArns = findBalancersByHost(standby, standbyHost ?? '').flatMap(({ arn }) =>
-    listTargetGroupArnsBehind(arn, standby),
-  );
+  const standbyBalancer = findBalancerBehind(inventory, 'standby', app.traffic.standby);
+  const standbyGroupArns = standbyBalancer === undefined ? [] : listTargetGroupArnsBehind(standbyBalancer.arn, standby);
+  const groupArns = { home: app.targetGroupArns, standby: standbyGroupArns };
   const toResourcePair = <T extends EcsService | ScalingGroup>(
     resource: T,
-    counterpart: SearchResult<T>,
+    counterpart: Counterpart<T>,
   ): ResourcePair<T> => ({
     home: withPublicTargetGroupFirst(resource, home, app.targetGroupArns),
     standby:
       counterpart.kind === 'known'
-        ? toKnownResult(withPublicTargetGroupFirst(counterpart.value, standby, standbyGroupArns))
+        ? { ...counterpart, value: withPublicTargetGroupFirst(counterpart.value, standby, standbyGroupArns) }
         : counterpart,
   });
   const services = ecsServices.flatMap((service): ServiceDraft[] => {
     if (service.isDaemon) return [];
-    const counterpart = searchCounterpart(service, listScalableServices(home).items, listScalableServices(standby), {
+    const byName = searchCounterpart(service, listScalableServices(home).items, listScalableServices(standby), {
       getName: getQualifiedName,
       regions,
+    });
+    const counterpart = pairByBalancer(service, byName, {
+      getName: getQualifiedName,
+      listBehind: (side) => findServicesBehind(listScalableServices(inventory[side]).items, groupArns[side]),
     });
     if (!keepOrNoteHomeOnly(getQualifiedName(service), counterpart)) return [];
     notes.push(...listEcsScalingNotes(getQualifiedName(service), home));
@@ -103,7 +102,11 @@ export function draftServices(
     ];
   });
   const groups = listAppScalingGroups(app, home).flatMap((group): ServiceDraft[] => {
-    const counterpart = searchCounterpart(group, home.scalingGroups.items, standby.scalingGroups, { getName, regions });
+    const byName = searchCounterpart(group, home.scalingGroups.items, standby.scalingGroups, { getName, regions });
+    const counterpart = pairByBalancer(group, byName, {
+      getName,
+      listBehind: (side) => findScalingGroupsBehind(inventory[side].scalingGroups.items, groupArns[side]),
+    });
     if (!keepOrNoteHomeOnly(`the Auto Scaling group ${group.name}`, counterpart)) return [];
     notes.push(...listScalingGroupNotes(group, home));
     if (counterpart.kind === 'known') notes.push(...listScalingGroupNotes(counterpart.value, standby));

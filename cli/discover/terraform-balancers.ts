@@ -9,6 +9,7 @@ import {
   type ListAttributesOfType,
   type TerraformAttributes,
 } from './attributes.ts';
+import { findHttpOnlyPort } from './balancers.ts';
 import { type LoadBalancer, normalizeHostName, type TargetGroup } from './inventory.ts';
 import { indexBy } from './lookup.ts';
 
@@ -103,6 +104,9 @@ export function listTerraformLoadBalancers(
       host: normalizeHostName(asString(attributes['dns_name'])),
       zoneId: asString(attributes['zone_id']),
       isInternal: attributes['internal'] === true,
+      httpOnlyPort: findHttpOnlyPort(
+        listeners.map((each) => ({ protocol: asString(each['protocol']), port: asNumber(each['port']) })),
+      ),
       certificates: {
         names: dedupeNonEmpty(names),
         hostedZoneId: others.length === 0 ? validationZoneId : undefined,

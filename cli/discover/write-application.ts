@@ -61,6 +61,9 @@ function renderService(service: ServiceDraft, pair: RegionPair): string[] {
         : `group: ${toYamlScalar(location.name)}`;
     return `{ ${identifiers}${groupField} }${groupNote}`;
   };
+  const pairingNote = service.resources.standby.isPairedByBalancer
+    ? " # CHECK: the only one behind the standby's load balancer"
+    : '';
   const placeholder = service.kind === 'ecs' ? '{ cluster: ..., service: ... }' : '{ group: ... }';
   const standby: SearchResult<ServiceDraft['resources']['home']> = service.resources.standby;
   return [
@@ -70,7 +73,7 @@ function renderService(service: ServiceDraft, pair: RegionPair): string[] {
     renderSearchResult('standby', standby, {
       hint: `${placeholder}: none that was seen in ${pair.standby} has a name like home's; if it runs in home only, remove this service`,
       indent: 8,
-      formatValue: formatLocation,
+      formatValue: (location) => `${formatLocation(location)}${pairingNote}`,
     }),
     ...renderCapacities(service, pair),
   ];
@@ -130,22 +133,37 @@ export function renderWorker({ name, ...location }: WorkerDraft, index: number):
   ];
 }
 
+/** A database that was not seen is drafted as Aurora, unless every candidate is a read replica. */
+export function hasAuroraDatabase({ database }: ApplicationDraft): boolean {
+  if (database.kind === 'absent') return false;
+  if (database.kind === 'known') return !database.value.isReplica;
+  return database.candidates.length === 0 || database.candidates.some((name) => !name.endsWith(REPLICA_NAME_SUFFIX));
+}
+
 /** `none` is written only where nothing can have been missed, and offered only if no database was seen. */
-export function renderDatabase({ database }: ApplicationDraft, pair: RegionPair, unmovedText = ''): string[] {
+export function renderDatabase(
+  draft: ApplicationDraft,
+  pair: RegionPair,
+  unmovedText = '',
+  writesThrough?: string,
+): string[] {
+  const { database } = draft;
   const unsupportedNote = `Muster cannot move ${unmovedText}: read the NOTE above, and docs/reference/limits.md#what-is-not-supported`;
   if (database.kind === 'absent') {
     if (unmovedText !== '')
       return [renderFillIn('database', `no Aurora global cluster has members in both regions. ${unsupportedNote}`, 4)];
     return ['    database: { kind: none } # no Aurora global cluster has members in both regions'];
   }
-  const isReplica =
-    database.kind === 'known'
-      ? database.value.isReplica
-      : database.candidates.length > 0 && database.candidates.every((name) => name.endsWith(REPLICA_NAME_SUFFIX));
+  const isReplica = !hasAuroraDatabase(draft);
   const renderBlock = (lines: readonly string[], lossHint: string): string[] => [
     '    database:',
     `      kind: ${isReplica ? 'rds-replica' : 'aurora-global'}`,
     ...lines,
+    ...(isReplica
+      ? []
+      : [
+          `      writesThrough: ${writesThrough || 'cluster # CHECK: write global if the tasks use the global writer endpoint'}`,
+        ]),
     `      maxLoss_s: 60 # CHECK: ${lossHint}`,
   ];
   const lossHint = 'the data loss in seconds that your business accepts';

@@ -6,6 +6,7 @@ import { formatDatabaseName, listUsableDatabases } from './database.ts';
 import type { ApplicationDraft } from './draft.ts';
 import { listEdgeNotes } from './edges.ts';
 import type { Inventory } from './inventory.ts';
+import { listPrivateNameNotes } from './private-names.ts';
 import type { Listing } from './search-result.ts';
 import { listUnmovedNotes } from './unmoved.ts';
 import { listWorkerNotes } from './workers.ts';
@@ -30,6 +31,7 @@ export function listUnmovedAndUnclaimedNotes(
       ? []
       : [`a region's own name is not moved, and these count as such: ${formatNameList(regionalNames)}`]),
     ...listEdgeNotes(inventory, new Set(movedNames)),
+    ...listPrivateNameNotes(inventory),
     ...listDataNameNotes(inventory),
     ...listUnmovedNotes(inventory),
     ...listWorkerNotes(inventory, new Set(drafts.flatMap((draft) => draft.workers.map((worker) => worker.home)))),

@@ -26,6 +26,8 @@ export interface InitAnswers {
   readonly slackAppId: string | undefined;
   readonly slackChannelId: string | undefined;
   readonly people: readonly ApproverAnswer[];
+  /** By application. No API tells through which of Aurora's endpoints the tasks write. */
+  readonly writesThrough?: ReadonlyMap<string, string>;
   /** Only from `muster init`, which also writes paging and drills. `callerPersonId` is the caller's key in `people`, or empty. */
   readonly init?: { readonly callerPersonId: string; readonly email: string | undefined };
 }
@@ -73,7 +75,7 @@ export function renderConfig(
     '',
     'applications:',
     ...drafts.flatMap((draft) => [
-      ...renderApplication(draft, sources),
+      ...renderApplication(draft, sources, answers),
       ...(answers.init ? renderDrill(draft, sources.inventory, findHealthUrl(draft)) : []),
     ]),
   ];
@@ -189,14 +191,18 @@ function renderTopLevel(
   ];
 }
 
-function renderApplication(draft: ApplicationDraft, { pair, inventory }: DiscoverySources): string[] {
+function renderApplication(
+  draft: ApplicationDraft,
+  { pair, inventory }: DiscoverySources,
+  answers: InitAnswers,
+): string[] {
   return [
     ...draft.notes.map((note) => `  # NOTE: ${collapseWhitespace(note)}`),
     `  ${draft.name}:`,
     `    home: ${pair.home}`,
     `    standby: ${pair.standby}`,
     ...renderApplicationAccount(draft, inventory.account),
-    ...renderDatabase(draft, pair, formatUnmovedDatabases(inventory)),
+    ...renderDatabase(draft, pair, formatUnmovedDatabases(inventory), answers.writesThrough?.get(draft.name)),
     ...renderDataStores(draft),
     ...renderServices(draft, pair),
     ...draft.workers.flatMap(renderWorker),
@@ -206,9 +212,16 @@ function renderApplication(draft: ApplicationDraft, { pair, inventory }: Discove
   ];
 }
 
-function findHealthUrl({ traffic: { record, healthHost }, healthPath }: ApplicationDraft): string | undefined {
+function findHealthUrl({
+  traffic: { record, healthHost },
+  healthPath,
+  httpOnlyPort,
+}: ApplicationDraft): string | undefined {
   const path = healthPath.kind === 'known' ? healthPath.value : '/';
-  return record.kind === 'known' ? `https://${healthHost ?? record.value}${path}` : undefined;
+  if (record.kind !== 'known') return undefined;
+  const host = healthHost ?? record.value;
+  if (httpOnlyPort === undefined) return `https://${host}${path}`;
+  return `http://${host}${httpOnlyPort === 80 ? '' : `:${httpOnlyPort}`}${path}`;
 }
 
 function renderVerify(draft: ApplicationDraft): string[] {
@@ -223,6 +236,9 @@ function renderVerify(draft: ApplicationDraft): string[] {
   const path = healthPath.kind === 'known' ? healthPath.value : '/';
   return [
     '    verify:',
+    ...(draft.httpOnlyPort === undefined
+      ? []
+      : ["      # NOTE: no HTTPS listener was seen on home's load balancer, so Muster checks it over plain HTTP"]),
     healthUrl === undefined
       ? renderFillIn(
           'healthUrl',

@@ -309,3 +309,56 @@ describe('input', () => {
     expect((await draftFile('-')).apps).toMatchObject([{ traffic: { record: 'app.desk.example' } }]);
   });
 });
+
+describe('a draft does not mislead', () => {
+  const PAIR = [alias('app', host(HOME), failover('PRIMARY')), alias('app', host(STANDBY), failover('SECONDARY'))];
+
+  test.each([
+    [{ 80: 'HTTP' }, 'http://app.desk.example/up'],
+    [{ 80: 'TCP' }, 'http://app.desk.example/up'],
+    [{ 8080: 'HTTP' }, 'http://app.desk.example:8080/up'],
+    [{ 80: 'HTTP', 443: 'HTTPS' }, 'https://app.desk.example/up'],
+    [{ 443: 'TCP' }, 'https://app.desk.example/up'],
+  ])('the listeners %o are checked at %s', async (protocols, healthUrl) => {
+    const parts = inBoth((region) => [
+      balancer(region, 'desk'),
+      ...service(region, 'desk', ['desk']),
+      ...Object.entries(protocols).flatMap(([port, protocol]) =>
+        listener(region, 'desk', 'desk', '/up', Number(port)).map(
+          ([type, rest]): Part => [type, { ...rest, protocol }],
+        ),
+      ),
+    ]);
+    expect(await draft(...parts, ...aurora(), ...PAIR)).toMatchObject({ open: [], apps: [{ verify: { healthUrl } }] });
+  });
+
+  test('it names the records of a private zone, and the endpoint that no API tells', async () => {
+    const zone: Part = [ZONE[0], { ...ZONE[1], private_zone: true }];
+    const { notes, text } = await draftJson(toState([zone, ...DESK, ...PAIR, cname('www', 'app.desk.example')]));
+    expect(notes).toMatch(/does not move app.desk.example.*www.desk.example: the zone Z0DESK is private/);
+    expect(text).toContain('writesThrough: cluster # CHECK');
+  });
+
+  const scalingGroup = (region: string, name: string): Part[] => [
+    [
+      'aws_autoscaling_group',
+      {
+        arn: arn('autoscaling', region, name),
+        name,
+        min_size: 1,
+        desired_capacity: 1,
+        max_size: 2,
+        target_group_arns: [elb(region, 'targetgroup/desk/1')],
+      },
+    ],
+  ];
+  test.each([
+    ['groups', scalingGroup],
+    ['services', (region: string, name: string) => service(region, name, ['desk'])],
+  ])('%s with generated names are paired only if each is alone behind its load balancer', async (_, create) => {
+    const entrances = inBoth((region) => [balancer(region, 'desk'), ...listener(region, 'desk', 'desk', '/up')]);
+    const parts = [...entrances, ...aurora(), ...PAIR, ...create(HOME, 'qxkz'), ...create(STANDBY, 'bmwt')];
+    expect((await draft(...parts)).text).toMatch(/standby: .*bmwt.* # CHECK: the only one/);
+    expect((await draft(...parts, ...create(STANDBY, 'hjlp'))).text).toMatch(/standby:.*FILL IN.*there are: .*bmwt/);
+  });
+});

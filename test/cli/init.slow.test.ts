@@ -68,6 +68,7 @@ describe('with flags, for scripts', () => {
       [...REGIONS, '--team', 'muster', '--channel', 'C0INCIDENT', ...PEOPLE],
       /--team 'muster': write the workspace's id/,
     ],
+    ['an endpoint that is none', [...REGIONS, ...PEOPLE, '--writes-through', 'both'], /'cluster' or 'global'/],
     ['one approver', [...REGIONS, ...SLACK, '--approver', 'Ana:U0ANA'], /needed 2 times/],
     [
       'an account of two people',
@@ -171,7 +172,7 @@ describe('without any Slack id', () => {
 async function answered(
   args: readonly string[],
   answers: readonly string[],
-): Promise<{ status: number; asked: string }> {
+): Promise<{ status: number; asked: string; errors: string }> {
   const input = new PassThrough();
   const output = new PassThrough();
   let asked = '';
@@ -187,7 +188,7 @@ async function answered(
   const log = vi.spyOn(console, 'log').mockImplementation(() => undefined);
   const error = vi.spyOn(console, 'error').mockImplementation(() => undefined);
   try {
-    return { status: await initWithTerminal(args, terminal), asked };
+    return { status: await initWithTerminal(args, terminal), asked, errors: error.mock.calls.join('\n') };
   } finally {
     terminal.close();
     log.mockRestore();
@@ -200,7 +201,8 @@ describe('with a person', () => {
     const out = join(cli.folder, 'asked.yaml');
     const answers = [
       ...['us-esat-1', 'us-east-1', 'us-east-1', 'us-west-2', 'T0MUSTER1', '#incident', 'C0INCIDENT', ''],
-      ...['Ana Souza:U0ANA', '', 'Bo Larsen:https://muster.slack.com/team/U0BO', '', ''],
+      ...['Ana Souza:U0ANA', '', 'Bo:U0ANA', 'Bo Larsen:https://muster.slack.com/team/U0BO', '', ''],
+      ...['ops', 'ops@example.com', 'both', 'global'],
     ];
     const { status, asked } = await answered(['--out', out], answers);
     expect(status).toBe(0);
@@ -210,6 +212,8 @@ describe('with a person', () => {
     const config = await written('asked.yaml');
     expect(config.slack).toMatchObject({ team_id: 'T0MUSTER1', channel: 'C0INCIDENT', app_id: 'A0PLACEHOLDER' });
     expect(Object.keys(config.people)).toEqual(['ana', 'bo']);
+    expect(config.deployment.alarmEmail).toBe('ops@example.com');
+    expect(config.applications['shop']?.database).toMatchObject({ writesThrough: 'global' });
   });
 
   test('asks for no further id once the workspace is left out, and asks which approver is signed in', async () => {
@@ -218,7 +222,7 @@ describe('with a person', () => {
     vi.stubEnv('AWS_SECRET_ACCESS_KEY', 'any');
     const { status, asked } = await answered(
       [...REGIONS, '--out', out],
-      ['', 'Ana Souza', 'Bo Larsen', '', 'Eve', 'ana souza'],
+      ['', 'Ana Souza', 'Bo Larsen', '', 'Eve', 'ana souza', '', ''],
     ).finally(() => vi.unstubAllEnvs());
     expect(status).toBe(0);
     expect(asked).not.toMatch(/Slack (channel|app) id/);
@@ -229,9 +233,18 @@ describe('with a person', () => {
     const out = join(cli.folder, 'left.yaml');
     const left = await answered([...REGIONS, '--out', out], ['https://app.slack.com/client/T0MUSTER1/C0INCIDENT']);
     expect(left.status).toBe(130);
+    expect(left.errors).toMatch(/npx muster init --home us-east-1 .* --team '?https:\S+C0INCIDENT/);
     expect(left.asked).toContain('Slack app id');
     expect(left.asked).not.toContain('Slack channel id');
     await expect(readFile(out)).rejects.toThrow('ENOENT');
+  });
+
+  test('checks the sign-in before the first question', async () => {
+    vi.stubEnv('AWS_ACCESS_KEY_ID', 'ASIAUNKNOWN');
+    vi.stubEnv('AWS_SECRET_ACCESS_KEY', 'any');
+    vi.stubEnv('AWS_SESSION_TOKEN', 'any');
+    const result = await answered(['--out', join(cli.folder, 'never.yaml')], []).finally(() => vi.unstubAllEnvs());
+    expect(result).toMatchObject({ status: 1, asked: '', errors: expect.stringContaining('What to do') });
   });
 
   test('overwrites only after a yes', async () => {
@@ -240,7 +253,7 @@ describe('with a person', () => {
     await writeFile(out, 'kept\n');
     await expect(answered(args, [''])).rejects.toThrow('stays as it is');
     expect(await readFile(out, 'utf8')).toBe('kept\n');
-    expect(await answered(args, ['y', ''])).toMatchObject({ status: 0 });
+    expect(await answered(args, ['y', '', '', ''])).toMatchObject({ status: 0 });
     expect((await written('kept.yaml')).slack.app_id).toBe('A0MUSTER1');
   });
 });

@@ -218,14 +218,11 @@ describe('state as it is after a first apply, or in another shape', () => {
     expect(problems[0]?.fix).toContain('{ min: 3, desired: 3, max: 3 } if it has none');
   });
 
-  test('names that differ between the regions are a question, not a service less', async () => {
+  test('names that differ between the regions are paired by their load balancer, for a person to check', async () => {
     const other = changed('aws_ecs_service', (of) => ({ ...of, name: of['desired_count'] === 1 ? 'zahlen' : 'pay' }));
-    const { problems } = await writtenOf(other);
-    expect(problems.map(({ key }) => key)).toEqual([
-      'applications.till.services.0.standby',
-      'applications.till.services.0.idle',
-    ]);
-    expect(problems[0]?.fix).toContain('there are: till-euc1/zahlen');
+    const { problems, text } = await writtenOf(other);
+    expect(text).toMatch(/standby: .*service: zahlen.* # CHECK: the only one behind/);
+    expect(problems.map(({ key }) => key)).toEqual(['applications.till.services.0.idle']);
   });
 
   test('a private zone of the same name, managed here or looked up, drafts nothing', async () => {

@@ -1,0 +1,29 @@
+import type { Side } from '../../core/base/side.ts';
+import type { SearchResult } from './search-result.ts';
+
+export type Counterpart<T> = SearchResult<T> & { readonly isPairedByBalancer?: true };
+
+interface PairingOptions<T> {
+  readonly getName: (resource: T) => string;
+  /** Returns the resources of this kind behind the application's load balancer. */
+  readonly listBehind: (side: Side) => readonly T[];
+}
+
+/**
+ * Terraform and CloudFormation generate names that have nothing in common. If the names tell nothing, this pairs the only
+ * resource behind home's load balancer with the only one behind the standby's, unless that one has a namesake in home.
+ */
+export function pairByBalancer<T>(
+  resource: T,
+  byName: SearchResult<T>,
+  { getName, listBehind }: PairingOptions<T>,
+): Counterpart<T> {
+  if (byName.kind !== 'not seen') return byName;
+  const findOnly = (side: Side): T | undefined => {
+    const [first, ...others] = new Set(listBehind(side));
+    return others.length === 0 ? first : undefined;
+  };
+  const value = findOnly('standby');
+  const isPair = value !== undefined && findOnly('home') === resource && byName.candidates.includes(getName(value));
+  return isPair ? { kind: 'known', value, isPairedByBalancer: true } : byName;
+}

@@ -1,0 +1,54 @@
+import type { Interface } from 'node:readline/promises';
+import { shellQuote } from '../core/base/shell.ts';
+import { promptUntilValid, readLine } from './prompt.ts';
+import { UsageError } from './usage.ts';
+
+/** The questions of `muster init`. Each has a flag that answers it in advance. */
+export class InitQuestions {
+  /** Undefined if there is no person to ask. */
+  readonly terminal: Interface | undefined;
+  readonly #answersAsFlags: string[] = [];
+
+  constructor(terminal: Interface | undefined) {
+    this.terminal = terminal;
+  }
+
+  /** Asks again until the answer is valid. A flag that is wrong ends the command. */
+  readonly prompt = async (
+    flag: string,
+    flagValue: string | undefined,
+    question: string,
+    validate: (text: string) => string | Promise<string>,
+  ): Promise<string> => {
+    const { terminal } = this;
+    if (flagValue !== undefined) return validate(flagValue);
+    if (terminal === undefined) throw new UsageError(`${flag} is missing, and there is no terminal to ask at`);
+    return promptUntilValid(
+      () => readLine(terminal, `${question}: `),
+      async (text) => {
+        const answer = await validate(text);
+        if (text !== '') this.#answersAsFlags.push(flag, text);
+        return answer;
+      },
+    );
+  };
+
+  /** Prints the command that continues with the answers so far, if there are any. */
+  printResumeCommand(args: readonly string[]): void {
+    if (this.#answersAsFlags.length === 0) return;
+    const words = [...args, ...this.#answersAsFlags].map((word) => (/^[\w./-]+$/.test(word) ? word : shellQuote(word)));
+    console.error(`\nTo keep your answers, continue with:\n  npx muster init ${words.join(' ')}`);
+  }
+
+  /** An open terminal takes Ctrl-C for an ordinary key, which would not end a long reading. */
+  async runWithoutTerminal<T>(work: () => Promise<T>): Promise<T> {
+    const { stdin } = process;
+    if (stdin.isRaw !== true) return work();
+    stdin.setRawMode(false);
+    try {
+      return await work();
+    } finally {
+      stdin.setRawMode(true);
+    }
+  }
+}
