@@ -17,6 +17,14 @@ const BRIEFINGS: Readonly<Record<string, string>> = {
     'us-east-1 is lost, and it is not a good day for Aurora either. The move begins like every rehearsal. Stay with it until users can order again.',
   planned:
     'All is well. The power supply of us-east-1 is serviced tomorrow, and the shop should be in us-west-2 by then. Move it without losing an order.',
+  group:
+    'us-east-1 is lost, and with it several applications that depend on each other. They form the group “all”. Get their users served again.',
+  'armed-home-lost':
+    'us-east-1 is lost while your team sleeps. The shop is armed, so Muster may move it by itself. You are the first to wake up.',
+  replica:
+    'us-east-1 is lost. This time the shop’s database is an RDS instance with a read replica in us-west-2. Find out what a move means for the way home.',
+  'own-steps':
+    'us-east-1 is lost. Your team has added steps of its own to the move, and one of them needs a person. Stay with it until users can order again.',
 };
 
 /** The scenarios that the page offers: those with a briefing, or what suits a team's own configuration. */

@@ -1,6 +1,7 @@
 import type { Config } from '../../core/base/config/schema.ts';
 import { VirtualClock } from '../../simulator/clock.ts';
 import { type Breaker, createBreaker } from '../ports/breakage.ts';
+import { attendOwnPauses } from '../rehearsal/own-pauses.ts';
 import type { Scenario } from '../rehearsal/scenario.ts';
 import type { RunningApplication } from '../world/applications.ts';
 import type { Artifacts } from '../world/deployment.ts';
@@ -66,7 +67,10 @@ export class Play {
       world.clock.sleep(random.between(low_s, high_s) * 1000);
     return this.drive.act(async () => {
       scenario?.disaster?.(world);
-      if (isWatched) await scenario?.people(world, { pause, commandGiven: () => undefined, leave: () => undefined });
+      if (!isWatched || scenario === undefined) return;
+      const people = scenario.people(world, { pause, commandGiven: () => undefined, leave: () => undefined });
+      const hasOwnSteps = world.config.applications[scenario.application]?.steps !== undefined;
+      await Promise.all([people, hasOwnSteps && attendOwnPauses(world, scenario)]);
     });
   }
 
