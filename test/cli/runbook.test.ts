@@ -1,4 +1,4 @@
-import { mkdtempSync, readdirSync, readFileSync, rmSync, statSync } from 'node:fs';
+import { mkdtempSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, expect, test, vi } from 'vitest';
@@ -25,4 +25,14 @@ test('an application that there is not is refused, with the name that was meant'
   expect(await runbookCommand(['shp'])).toBe(2);
   expect(said.mock.calls.join('\n')).toContain("muster.yaml has no application 'shp'; did you mean 'shop'?");
   said.mockRestore();
+});
+
+test('the title of a team’s step is no markup on the page', async () => {
+  const config = join(folder, 'odd.yaml');
+  const steps = '    steps: { ready: { title: "<b>x</b> `y` *z*", ask: Ready? } }\n';
+  writeFileSync(config, readFileSync('muster.yaml', 'utf8') + steps);
+  const said = vi.spyOn(console, 'log').mockImplementation(() => undefined);
+  expect(await runbookCommand(['blog', '--config', config, '--out', folder])).toBe(0);
+  said.mockRestore();
+  expect(readFileSync(join(folder, 'blog/runbook.md'), 'utf8')).toContain('\\<b\\>x\\</b\\> \\`y\\` \\*z\\***');
 });

@@ -1,3 +1,4 @@
+import { escapeMarkdown } from '../../base/escape-markdown.ts';
 import type { OperationReport } from './content.ts';
 import { buildReportSections, type ReportSection } from './sections.ts';
 
@@ -23,16 +24,3 @@ function formatContent({ content }: ReportSection): string {
 }
 
 const formatRow = (cells: readonly string[]): string => `| ${cells.join(' | ')} |`;
-
-/**
- * Escapes text of others, so that it creates no markup, heading or column. An underscore or a colon within a word
- * needs no escape. Control characters would steer the terminal that prints it.
- */
-const escapeMarkdown = (text: string): string =>
-  text
-    .replace(/[\s\p{Cc}\p{Bidi_Control}]+/gu, ' ')
-    .trim()
-    .replace(/[\\`*~[\]<>|&]|(?<![\w:]):(?=[\w+-]+:)/g, '\\$&')
-    .replace(/(?<![A-Za-z0-9])_|_(?![A-Za-z0-9])/g, '\\_')
-    .replace(/^([#+=~-])/, '\\$1')
-    .replace(/^(\d+)([.)])(?= |$)/, '$1\\$2');

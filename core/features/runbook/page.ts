@@ -1,5 +1,6 @@
 import type { OwnStepPoint } from '../../base/config/own-steps.ts';
 import type { ApplicationConfig } from '../../base/config/schema.ts';
+import { escapeMarkdown } from '../../base/escape-markdown.ts';
 import { getDatabaseRunbook } from '../../data/kinds.ts';
 import { listSingleWriterTables } from '../../data/stores.ts';
 import { listSteps } from '../../operations/registry.ts';
@@ -89,7 +90,9 @@ function renderManualSteps(appName: string, app: ApplicationConfig, mode: MoveMo
   return [
     `## By hand, ${MODE_TEXTS[mode].title}`,
     MODE_TEXTS[mode].intro,
-    ...orderedSteps.map(({ title, manualStep }, index) => formatStep(`${index + 1}. ${title}`, manualStep)),
+    ...orderedSteps.map(({ title, manualStep }, index) =>
+      formatStep(`${index + 1}. ${escapeMarkdown(title)}`, manualStep),
+    ),
   ];
 }
 
