@@ -5,7 +5,7 @@ import { COMMANDS } from '../core/slack/commands.ts';
 import { isHelpWord } from '../core/slack/stray-arguments.ts';
 import { renderCompletionScript } from './completion.ts';
 import { LOCAL_COMMANDS } from './local-commands.ts';
-import { shortenSdkWarning } from './sdk-warning.ts';
+import { hideSdkWarning } from './sdk-warning.ts';
 import { UsageError } from './usage.ts';
 
 /** `muster runbook | head` closes the pipe early. The command finishes its work all the same, without the output. */
@@ -103,7 +103,7 @@ const MISSING_PROFILE_TEXT = '--profile needs the name of a profile of ~/.aws/co
 const isUnsupportedNode20 = (version: string): boolean => /^v20\.(\d|1[0-7])\./.test(version);
 
 async function runCli(): Promise<number> {
-  shortenSdkWarning();
+  hideSdkWarning();
   try {
     return await main(moveProfileFlagToEnv(process.argv.slice(2)));
   } catch (error) {

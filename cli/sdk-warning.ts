@@ -1,14 +1,10 @@
 /**
- * The AWS SDK warns of an old Node in eight lines, and every copy of it warns again. `muster` prints the first sentences,
- * once, on one line.
+ * The AWS SDK warns that its future versions will need a newer Node. Muster bundles one fixed version of it, so people can
+ * do nothing with that warning. `engines` in package.json names the Node that Muster needs.
  */
-export function shortenSdkWarning(): void {
+export function hideSdkWarning(): void {
   const emit = process.emitWarning as (...args: unknown[]) => void;
-  let wasPrinted = false;
   process.emitWarning = (...args: unknown[]): void => {
-    const [, text] = /^NodeVersionSupportWarning: ([\s\S]*?)(\n\n|$)/.exec(String(args[0])) ?? [];
-    if (text === undefined) emit.apply(process, args);
-    else if (!wasPrinted) console.error(`muster: ${text.replaceAll('\n', ' ')}`);
-    wasPrinted ||= text !== undefined;
+    if (!String(args[0]).startsWith('NodeVersionSupportWarning: ')) emit.apply(process, args);
   };
 }

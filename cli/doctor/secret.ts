@@ -85,11 +85,18 @@ const WRONG_SECRET_CONSEQUENCES = {
 const SECRET_PATTERNS = { signing: /^[0-9a-z]{32}$/, botToken: /^xoxb-.{8,}$/ } as const;
 export const isPlaceholderSecret = (value: string): boolean => /^[0-9A-Za-z]{40}$/.test(value);
 
+/** A bot's access token or a refresh token of an app with token rotation, which cannot be turned off again. */
+export const isRotatingToken = (value: string): boolean => /^xoxe(-|\.xoxb-)/.test(value);
+export const ROTATING_TOKEN_TEXT =
+  'Muster does not refresh tokens, so it needs a Slack app without token rotation. Create a new app from npx muster manifest';
+
 export function findSecretProblem(kind: SlackSecretKind, text: string, todo: string): DoctorProblem | undefined {
   const value = text.trim();
   const consequence = WRONG_SECRET_CONSEQUENCES[kind];
   if (isPlaceholderSecret(value)) return { what: 'is still the placeholder', means: consequence, todo };
   if (!isBareSecret(value)) return { what: 'is not one bare word (no JSON, no quotes)', means: consequence, todo };
+  if (kind === 'botToken' && isRotatingToken(value))
+    return { what: 'is a rotating token', means: ROTATING_TOKEN_TEXT, todo };
   return SECRET_PATTERNS[kind].test(value)
     ? undefined
     : { what: `is not ${SECRET_LABELS[kind]} of Slack`, means: consequence, todo };

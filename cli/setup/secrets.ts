@@ -7,6 +7,8 @@ import { readSlackRequestUrl } from '../doctor/deployment.ts';
 import {
   findSecretProblem,
   isPlaceholderSecret,
+  isRotatingToken,
+  ROTATING_TOKEN_TEXT,
   readSecret,
   SECRET_LABELS,
   SLACK_SECRET_KINDS,
@@ -93,6 +95,8 @@ function requireSecretFormat(secret: SlackSecretKind, text: string, source: stri
     (slackSecret) => findSecretProblem(slackSecret, text, '') === undefined,
   );
   if (detectedSecret === secret) return text;
+  if (secret === 'botToken' && isRotatingToken(text))
+    throw new UsageError(`${source} is a rotating token. ${ROTATING_TOKEN_TEXT}`);
   const fallbackLabel = /^(xoxe\.)?xoxp-/.test(text)
     ? 'a user token, which acts as that person'
     : `not ${SECRET_LABELS[secret]}`;

@@ -16,6 +16,8 @@ describe('a secret', () => {
     ['signing', 'short', /not a signing secret/],
     ['signing', 'xoxb-0123456789', /not a signing secret/],
     ['botToken', '"xoxb-0123456789"', /not one bare word/],
+    ['botToken', 'xoxe.xoxb-1-0123456789', /is a rotating token/],
+    ['botToken', 'xoxe-1-0123456789', /is a rotating token/],
     ['botToken', 'xoxp-0123456789', /not a bot token/],
     ['botToken', 'a'.repeat(32), /not a bot token/],
   ])('as %s, %s is nothing to work with', (secret, text, what) => {

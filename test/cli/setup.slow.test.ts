@@ -122,6 +122,7 @@ describe('no secret is stored', () => {
   const TOKEN = 'xoxb-0123456789';
   test.each([
     ['swapped', { SLACK_SIGNING_SECRET: TOKEN, SLACK_BOT_TOKEN: 'a'.repeat(32) }, 2, /may be swapped/],
+    ['a rotating token', { SLACK_BOT_TOKEN: 'xoxe.xoxb-1-0123456789' }, 2, /app without token rotation/],
     ['a user token', { SLACK_BOT_TOKEN: 'xoxp-0123456789' }, 2, /SLACK_BOT_TOKEN is a user token/],
     ['in quotation marks', { SLACK_BOT_TOKEN: `"${TOKEN}"` }, 2, /is not a bot token/],
     ['missing, without a terminal', { SLACK_BOT_TOKEN: '' }, 2, /no terminal to ask at: set SLACK_BOT_TOKEN/],

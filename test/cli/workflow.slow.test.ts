@@ -104,7 +104,7 @@ test('the workflow rehearses each pull request', () => {
 test.each(typed.filter((command) => HERE.test(command)))('%s', async (command) => {
   const { status, said } = await type(command);
   expect({ status, said }).toMatchObject({ status: 0 });
-  expect(said.match(/will require node/g)?.length ?? 0).toBeLessThanOrEqual(1);
+  expect(said).not.toContain('will require node');
   const [, out] = /package --out (\S+)/.exec(command) ?? [];
   if (out === undefined) return;
   for (const file of ['stacks.json', 'main.tf']) expect(existsSync(join(team.folder, out, file)), file).toBe(true);
