@@ -1,11 +1,11 @@
 import { KIND_TRAITS } from '../base/kinds.ts';
-import { getMoveRules } from '../data/kinds.ts';
+import { getMoveRules, leavesOldWriter } from '../data/kinds.ts';
 import { findFenceHolder, findIntentHolder, isBackHomeWithoutFailback } from '../engine/intent.ts';
 import type { LedgerEvent } from '../engine/ledger.ts';
 import type { Operation } from '../engine/operation.ts';
 import type { RescueSnapshot } from '../engine/report.ts';
 import { isOpenForUsers } from '../steps/fence/stranded-users.ts';
-import { findFencedTimeBeforeUnreachable, lacksConfirmedFence } from '../steps/fence/verdict.ts';
+import { findFencedTimeBeforeUnreachable, isStopLeftToPeople, lacksConfirmedFence } from '../steps/fence/verdict.ts';
 import { hasNoStandby } from '../steps/report/failback-summary.ts';
 import { findRescueSnapshot } from '../steps/report/rescue.ts';
 import { lacksConfirmedPin } from '../steps/switch-traffic/moved.ts';
@@ -23,6 +23,10 @@ export type FollowUp =
       readonly commands?: readonly string[];
       /** With `fence`: when the region was seen stopped, if it has fallen silent since. UTC, ISO 8601. */
       readonly stoppedAt?: string;
+      /** With `fence`: muster.yaml names no service that Muster could stop. */
+      readonly isLeftToPeople?: boolean;
+      /** With `standby`: the database in the region is still a writer of its own. */
+      readonly hasOldWriter?: boolean;
       /** With `fence`: Muster lets the region serve its last users. */
       readonly isOpenForUsers?: true;
       /** With `skipped`: what is still open. */
@@ -59,11 +63,14 @@ export function listFollowUps(
   const stoppedAt = fenceHolder && findFencedTimeBeforeUnreachable(fenceHolder);
   const says = (intentHolder && formatSkippedWork(intentHolder)) ?? '';
   const followUps: readonly FollowUp[] = [
-    ...listFollowUpIfOpen('fence', fenceHolder, lacksConfirmedFence).map((entry) => ({
-      ...entry,
-      ...(stoppedAt !== undefined && { stoppedAt }),
-      ...(fenceHolder && isOpenForUsers(fenceHolder) && { isOpenForUsers: true as const }),
-    })),
+    ...listFollowUpIfOpen('fence', fenceHolder, (move) => lacksConfirmedFence(move) || isStopLeftToPeople(move)).map(
+      (entry) => ({
+        ...entry,
+        ...(stoppedAt !== undefined && { stoppedAt }),
+        ...(fenceHolder && isStopLeftToPeople(fenceHolder) && { isLeftToPeople: true }),
+        ...(fenceHolder && isOpenForUsers(fenceHolder) && { isOpenForUsers: true as const }),
+      }),
+    ),
     ...listFollowUpIfOpen('skipped', intentHolder, () => says !== '').map((entry) => ({ ...entry, says })),
     ...listFollowUpIfOpen('code', intentHolder, isInfrastructureCodeOutdated),
     ...listSnapshotFollowUps(endedOperations),
@@ -75,6 +82,7 @@ export function listFollowUps(
     ...listFollowUpIfOpen('standby', intentHolder, hasNoStandby).map((entry) => ({
       ...entry,
       ...(standbyCommands.length > 0 && { commands: standbyCommands }),
+      ...(intentHolder?.plan.forced && leavesOldWriter(intentHolder.plan) && { hasOldWriter: true }),
     })),
   ];
   const dismissals = lockEvents.flatMap((event) => (event.type === 'follow-up-dismissed' ? [event.data] : []));
@@ -106,5 +114,5 @@ function listSnapshotFollowUps(newestFirst: readonly Operation[]): readonly Foll
 /** The commands delete the standby's database. That is safe only while home is seen to work. */
 export function withoutStandbyCommands(followUp: FollowUp): FollowUp {
   const { kind, operation, region } = followUp;
-  return kind === 'standby' ? { kind, operation, region } : followUp;
+  return kind === 'standby' && followUp.commands !== undefined ? { kind, operation, region } : followUp;
 }

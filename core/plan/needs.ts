@@ -1,5 +1,5 @@
 import { ROUTE_53_REGION } from '../aws/record-sets.ts';
-import { needsWritesStopped } from '../data/kinds.ts';
+import { needsStopConfirmed, needsWritesStopped } from '../data/kinds.ts';
 import { getTrafficMove } from '../traffic/kinds.ts';
 import type { EarlierEvidence } from './assessment.ts';
 import type { Plan } from './plan.ts';
@@ -15,7 +15,8 @@ export function listNeeds(plan: Plan, { wasForcedHome }: EarlierEvidence = {}): 
   const trafficMove = getTrafficMove(plan);
   const needs: Need[] = [];
   if (database.method === 'switchover') needs.push({ region: database.callRegion, api: 'rds' });
-  if (needsWritesStopped(plan) || (oneRegion !== undefined && !forced)) needs.push({ region: from, api: 'compute' });
+  if ((needsWritesStopped(plan) && !needsStopConfirmed(plan)) || (oneRegion !== undefined && !forced))
+    needs.push({ region: from, api: 'compute' });
   if (capacity.length > 0) needs.push({ region: to, api: 'compute' });
   // After `force-home.sh` the health check ignores the flag, and only the pin moves users.
   if (trafficMove?.calls.some((call) => call.startsWith('route53:')) || (trafficMove?.needsPin && wasForcedHome))

@@ -1,12 +1,24 @@
+import type { Config } from '../../core/base/config/schema.ts';
 import { getMoveRules } from '../../core/data/kinds.ts';
 import { findPauseDecision } from '../../core/engine/approvals.ts';
 import { findFenceHolder } from '../../core/engine/intent.ts';
 import type { Operation } from '../../core/engine/operation.ts';
 import { lacksServices } from '../../core/plan/without-services.ts';
-import type { World } from './world.ts';
+import type { Clock } from '../../simulator/clock.ts';
+import type { RunningApplication } from './applications.ts';
+
+interface TeamLinks {
+  readonly applications: readonly RunningApplication[];
+  readonly clock: Clock;
+  readonly config: Config;
+  readonly onLedger: { push(listener: () => void): unknown };
+  operation(id: string): Operation | undefined;
+  operationIds(): readonly string[];
+  touch(): void;
+}
 
 /** Plays the team of each application without services. It stops and starts its own pods or functions when Muster says so. */
-export function attendOwnCompute(world: World): void {
+export function attendOwnCompute(world: TeamLinks): void {
   const applications = world.applications.filter(({ config }) => lacksServices(config));
   if (applications.length === 0) return;
   let isDue = false;
@@ -32,7 +44,7 @@ export function attendOwnCompute(world: World): void {
   });
 }
 
-function findRegionToStop({ config }: World, newestFirst: readonly Operation[]): string | undefined {
+function findRegionToStop({ config }: TeamLinks, newestFirst: readonly Operation[]): string | undefined {
   const [newest] = newestFirst;
   const step = newest?.steps.get('fence');
   if (newest?.plan.database.isStopByPeople && newest.ended === undefined && step !== undefined) {

@@ -34,12 +34,15 @@ const MANUAL_STEPS: Partial<Record<StepId, BuildManualStep>> = {
         `aws elbv2 create-rule --region ${app.home} --listener-arn ${shellQuote(arn)} --priority 1 --conditions 'Field=path-pattern,Values=*' --actions 'Type=fixed-response,FixedResponseConfig={StatusCode=503,ContentType=text/plain,MessageBody=muster-fence}'`,
       ]),
       ...listServicesToFence({ forced: mode === 'forced' }, app).flatMap((service) => listStopCommands(service, app)),
+      ...(needsStopByHand(app, mode)
+        ? [`# Stop all that writes in ${app.home} yourself: muster.yaml names no services.`]
+        : []),
       ...(mode === 'planned' && getDatabaseRules(app).plannedFenceScope === 'everything'
         ? app.workers.map((worker) => formatWorkerCommand(worker, 'home', app.home, false))
         : []),
       ...(mode === 'planned' ? listEndCheckCommands(listServicesToFence({ forced: false }, app), app) : []),
     ],
-    expectedResult: 'a desired count of 0.',
+    expectedResult: app.services.length === 0 ? 'no more writes there.' : 'a desired count of 0.',
     troubleshooting:
       mode === 'forced'
         ? `after 3 seconds without an answer go on, and do this again when ${app.home} wakes up.`
@@ -164,3 +167,6 @@ function formatWorkerCommand(worker: WorkerConfig, side: Side, region: string, s
       return `# ${shouldEnable ? 'enable' : 'disable'} it in the console (EventBridge Scheduler, ${region}): ${shellQuote(worker[side].name)}`;
   }
 }
+
+export const needsStopByHand = (app: ApplicationConfig, mode: MoveMode): boolean =>
+  app.services.length === 0 && (mode === 'forced' || getDatabaseRules(app).plannedFenceScope === 'everything');

@@ -5,7 +5,13 @@ import { getDatabaseRunbook } from '../../data/kinds.ts';
 import { listSingleWriterTables } from '../../data/stores.ts';
 import { listSteps } from '../../operations/registry.ts';
 import type { Plan } from '../../plan/plan.ts';
-import { getManualStep, listServicesStartedByStep, type ManualStep, type MoveMode } from './commands.ts';
+import {
+  getManualStep,
+  listServicesStartedByStep,
+  type ManualStep,
+  type MoveMode,
+  needsStopByHand,
+} from './commands.ts';
 import { buildManualOwnStep } from './own-steps.ts';
 import { FAILBACK_SCRIPT_NAME, FORCE_HOME_SCRIPT_NAME, PROMOTE_SCRIPT_NAME } from './scripts.ts';
 
@@ -80,7 +86,11 @@ function renderManualSteps(appName: string, app: ApplicationConfig, mode: MoveMo
   const plan = buildRunbookPlan(appName, app, mode);
   const steps = listSteps('promote').flatMap((step) => {
     if (step.ownStepPoint !== undefined) return listManualOwnSteps(step.ownStepPoint, app, plan);
-    const isApplicable = step.describe(plan, app).applies || listServicesStartedByStep(step.id, app, mode).length > 0;
+    // People can stop what Muster cannot.
+    const isApplicable =
+      (step.id === 'fence' && needsStopByHand(app, mode)) ||
+      step.describe(plan, app).applies ||
+      listServicesStartedByStep(step.id, app, mode).length > 0;
     const manualStep = isApplicable ? getManualStep(step.id, app, mode) : undefined;
     return manualStep === undefined || manualStep.commands.length === 0 ? [] : [{ title: step.title, manualStep }];
   });

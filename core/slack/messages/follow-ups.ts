@@ -1,5 +1,6 @@
 import { assertNever } from '../../base/refusals.ts';
 import type { FollowUp } from '../../operations/follow-ups.ts';
+import { STOPS_NO_SERVICE_TEXT } from '../../plan/without-services.ts';
 
 const RECOVERY_DOC = 'docs/operate.md, section "Recover lost rows"';
 
@@ -8,6 +9,8 @@ export function formatFollowUp(followUp: FollowUp, runbookUrl: string | undefine
   const { region } = followUp;
   switch (followUp.kind) {
     case 'fence':
+      if (followUp.isLeftToPeople)
+        return `*Stop what writes in ${region}* as soon as you can. ${STOPS_NO_SERVICE_TEXT}`;
       if (followUp.isOpenForUsers)
         return `*Leave ${region} running.* Muster stops its tasks when its last users have left.`;
       return followUp.stoppedAt === undefined
@@ -29,7 +32,7 @@ export function formatFollowUp(followUp: FollowUp, runbookUrl: string | undefine
       return 'The health check is not pinned yet. Leave the flag in S3. Muster tries every minute.';
     case 'standby':
       return followUp.commands === undefined
-        ? '*There is no standby now.*'
+        ? `*There is no standby now.*${followUp.hasOldWriter ? ` The old database in ${region} still takes writes, and has any lost rows.` : ''}`
         : formatStaleStandby(region, followUp.commands);
     default:
       return assertNever(followUp);
