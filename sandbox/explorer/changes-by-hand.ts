@@ -1,9 +1,9 @@
 import { ROUTE_53_REGION } from '../../core/aws/record-sets.ts';
 import type { ApplicationConfig, Config } from '../../core/base/config/schema.ts';
 import type { Side } from '../../core/base/side.ts';
-import { getDatabaseKind, type MoveByHand } from '../kinds/databases.ts';
-import { getTrafficKind } from '../kinds/traffic.ts';
 import { recordsOf } from '../rehearsal/led.ts';
+import { getDatabaseKind, type MoveByHand } from '../world/kinds/databases.ts';
+import { getTrafficKind } from '../world/kinds/traffic.ts';
 import { hasDatabase } from './faults.ts';
 import type { Stage, Trouble } from './stage.ts';
 import { readTruth } from './truth.ts';

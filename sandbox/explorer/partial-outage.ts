@@ -1,6 +1,6 @@
 import type { ApplicationConfig } from '../../core/base/config/schema.ts';
 import type { Random } from '../../simulator/random.ts';
-import { getTrafficKind } from '../kinds/traffic.ts';
+import { getTrafficKind } from '../world/kinds/traffic.ts';
 import { pick, repeat } from './lots.ts';
 import { type Act, PLAIN_ACT, PLAIN_TROUBLE, type PlannedTrouble, type Run } from './run.ts';
 

@@ -18,7 +18,7 @@ import { growService, sampleLoad } from '../world/capacity.ts';
 import { withReplica } from '../world/databases.ts';
 import type { OwnAnswers } from '../world/own-functions.ts';
 import { PARTIAL_RULES, type PartialRule } from '../world/partial-rules.ts';
-import type { SeedChanges } from '../world/seed.ts';
+import type { SeedChanges } from '../world/seed-changes.ts';
 import type { World } from '../world/world.ts';
 import { EXPERIMENT_FATES } from './isolation.ts';
 

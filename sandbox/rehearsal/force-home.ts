@@ -5,11 +5,11 @@ import type { ServiceConfig, WorkerConfig } from '../../core/base/config/schema.
 import { swapSides } from '../../core/base/side.ts';
 import { isWorkerService } from '../../core/plan/capacity-calls.ts';
 import type { Service } from '../../simulator/aws/service.ts';
-import { getComputeKind } from '../kinds/compute.ts';
-import { getDatabaseKind } from '../kinds/databases.ts';
-import type { CallByHand } from '../kinds/site.ts';
-import { getTrafficKind } from '../kinds/traffic.ts';
 import type { RunningApplication } from '../world/applications.ts';
+import { getComputeKind } from '../world/kinds/compute.ts';
+import { getDatabaseKind } from '../world/kinds/databases.ts';
+import type { CallByHand } from '../world/kinds/site.ts';
+import { getTrafficKind } from '../world/kinds/traffic.ts';
 import type { World } from '../world/world.ts';
 import { watchFor } from './actions.ts';
 import { recordsOf } from './led.ts';

@@ -1,5 +1,5 @@
 import type { Config } from '../../core/base/config/schema.ts';
-import type { SeedChanges } from '../world/seed.ts';
+import type { SeedChanges } from '../world/seed-changes.ts';
 import type { World } from '../world/world.ts';
 import type { Allowance } from './invariants/rule.ts';
 

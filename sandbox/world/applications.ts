@@ -14,11 +14,12 @@ import {
 } from '../application/application.ts';
 import type { ApplicationFault } from '../application/fault.ts';
 import { pagesOf } from '../application/pages.ts';
-import { getComputeKind } from '../kinds/compute.ts';
-import { getDatabaseKind } from '../kinds/databases.ts';
 import type { Accounts } from './accounts.ts';
-import { isBehindSame, type SeedChanges } from './seed.ts';
+import { getComputeKind } from './kinds/compute.ts';
+import { getDatabaseKind } from './kinds/databases.ts';
+import { isBehindSame } from './seed.ts';
 import { frontOf, hostsOf, urlsOf } from './seed-balancers.ts';
+import type { SeedChanges } from './seed-changes.ts';
 import type { RegionalServices } from './services.ts';
 
 /** A team's application as configured, running in its two regions. */

@@ -1,8 +1,8 @@
 import type { ServiceConfig } from '../../core/base/config/schema.ts';
 import { DEFAULT_PREFIX, getDeployedFunctionName } from '../../core/base/names.ts';
 import type { Side } from '../../core/base/side.ts';
-import { getComputeKind } from '../kinds/compute.ts';
 import type { RunningApplication } from './applications.ts';
+import { getComputeKind } from './kinds/compute.ts';
 import type { World } from './world.ts';
 
 /** A service of an application, in one of its regions. */

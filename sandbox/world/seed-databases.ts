@@ -1,7 +1,7 @@
 import { SIDES, type Side } from '../../core/base/side.ts';
-import type { DatabaseSite } from '../kinds/databases.ts';
 import { getDatabaseId } from './databases.ts';
-import type { SeedChanges, SideStatuses } from './seed.ts';
+import type { DatabaseSite } from './kinds/site.ts';
+import type { SeedChanges, SideStatuses } from './seed-changes.ts';
 import { getSecurityGroupId } from './seed-protection.ts';
 import type { RegionalServices } from './services.ts';
 

@@ -1,9 +1,8 @@
 import type { ServiceConfig } from '../../core/base/config/schema.ts';
 import type { Side } from '../../core/base/side.ts';
 import type { Call } from '../../simulator/aws/service.ts';
-import type { ServiceOf } from '../kinds/compute.ts';
-import type { Site } from '../kinds/site.ts';
-import type { SeedChanges } from './seed.ts';
+import type { ServiceOf, Site } from './kinds/site.ts';
+import type { SeedChanges } from './seed-changes.ts';
 import { listIsolatedSubnets, needsOf } from './seed-needs.ts';
 import { getSecurityGroupId } from './seed-protection.ts';
 import type { RegionalServices } from './services.ts';

@@ -3,7 +3,7 @@ import type { ApplicationConfig, Config } from '../../core/base/config/schema.ts
 import { listStores } from '../../core/data/stores.ts';
 import type { Account, Accounts } from './accounts.ts';
 import { PARTS, type PartialRule } from './partial-rules.ts';
-import type { SeedChanges } from './seed.ts';
+import type { SeedChanges } from './seed-changes.ts';
 
 type StoreChanges = NonNullable<SeedChanges['stores']>;
 

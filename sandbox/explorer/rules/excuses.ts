@@ -1,7 +1,7 @@
 import { getSide } from '../../../core/base/side.ts';
 import type { Operation } from '../../../core/engine/operation.ts';
-import { isWorker } from '../../kinds/compute.ts';
-import { getDatabaseKind } from '../../kinds/databases.ts';
+import { isWorker } from '../../world/kinds/compute.ts';
+import { getDatabaseKind } from '../../world/kinds/databases.ts';
 import { frontOf } from '../../world/seed-balancers.ts';
 import { movesUsers, type Stage } from '../stage.ts';
 import { findApproval_ms, hasOneRegionTable, type Scene } from './rule.ts';

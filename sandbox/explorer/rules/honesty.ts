@@ -2,7 +2,7 @@ import { getSide } from '../../../core/base/side.ts';
 import type { MessageClaims } from '../../../core/engine/claims.ts';
 import type { Operation } from '../../../core/engine/operation.ts';
 import type { Report } from '../../../core/engine/report.ts';
-import { getDatabaseKind } from '../../kinds/databases.ts';
+import { getDatabaseKind } from '../../world/kinds/databases.ts';
 import type { StoreTruth } from '../../world/store-writes.ts';
 import { MINUTE_MS, movesUsers } from '../stage.ts';
 import { readTruth, type Truth } from '../truth.ts';

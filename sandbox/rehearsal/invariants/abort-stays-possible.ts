@@ -1,5 +1,5 @@
-import { findWriterMove, getDatabaseKind } from '../../kinds/databases.ts';
 import type { RunningApplication } from '../../world/applications.ts';
+import { findWriterMove, getDatabaseKind } from '../../world/kinds/databases.ts';
 import { isMusters, NOTHING, type Rule, type Scene } from './rule.ts';
 
 /** Muster needs two checks some time apart. Meanwhile its functions may crash, and AWS may throttle its calls. */

@@ -1,7 +1,7 @@
 import { getInstanceToAdd } from '../../../core/data/aurora-global/instances.ts';
 import type { FaultPoint } from '../../../simulator/aws/faults.ts';
-import { isDatabaseDeletion } from '../../kinds/databases.ts';
 import type { RunningApplication } from '../../world/applications.ts';
+import { isDatabaseDeletion } from '../../world/kinds/databases.ts';
 import { countApprovals } from './approvals.ts';
 import { isMusters, NOTHING, named, type Rule, type Scene } from './rule.ts';
 

@@ -1,6 +1,6 @@
 import type { FaultPoint } from '../../../simulator/aws/faults.ts';
-import { COMPUTE_APIS, getComputeKind, isWorker } from '../../kinds/compute.ts';
 import type { RunningApplication } from '../../world/applications.ts';
+import { COMPUTE_APIS, getComputeKind, isWorker } from '../../world/kinds/compute.ts';
 import { isMusters, NOTHING, type Rule, type Scene } from './rule.ts';
 
 export const onePlaceOfWork: Rule = {

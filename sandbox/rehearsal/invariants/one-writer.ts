@@ -1,8 +1,8 @@
 import type { ServiceConfig } from '../../../core/base/config/schema.ts';
 import type { FaultPoint } from '../../../simulator/aws/faults.ts';
-import { COMPUTE_APIS, getComputeKind, isWorker } from '../../kinds/compute.ts';
-import { findMovedApplication, findWriterMove, getDatabaseKind } from '../../kinds/databases.ts';
 import type { RunningApplication } from '../../world/applications.ts';
+import { COMPUTE_APIS, getComputeKind, isWorker } from '../../world/kinds/compute.ts';
+import { findMovedApplication, findWriterMove, getDatabaseKind } from '../../world/kinds/databases.ts';
 import { isMusters, NOTHING, named, type Rule, type Scene } from './rule.ts';
 
 type WriterCall = FaultPoint & { readonly at_ms: number };

@@ -1,7 +1,7 @@
 import type { FaultPoint } from '../../../simulator/aws/faults.ts';
-import { COMPUTE_APIS } from '../../kinds/compute.ts';
-import { getTrafficKind, listChangedUserSets } from '../../kinds/traffic.ts';
 import type { RunningApplication } from '../../world/applications.ts';
+import { COMPUTE_APIS } from '../../world/kinds/compute.ts';
+import { getTrafficKind, listChangedUserSets } from '../../world/kinds/traffic.ts';
 import { NOTHING, named, type Rule } from './rule.ts';
 
 const READS = /^(Describe|List|Get|Head|Query$|Scan$|BatchGet)/;

@@ -1,5 +1,5 @@
 import type { Stream } from '../../../core/base/streams.ts';
-import { getDatabaseKind } from '../../kinds/databases.ts';
+import { getDatabaseKind } from '../../world/kinds/databases.ts';
 import { NOTHING, type Rule, type Scene } from './rule.ts';
 
 export const standbyIsReal: Rule = {

@@ -1,7 +1,7 @@
 import type { FaultPoint } from '../../../simulator/aws/faults.ts';
-import { getDatabaseKind, readGlobalCluster } from '../../kinds/databases.ts';
-import { getTrafficKind } from '../../kinds/traffic.ts';
 import type { RunningApplication } from '../../world/applications.ts';
+import { getDatabaseKind, readGlobalCluster } from '../../world/kinds/databases.ts';
+import { getTrafficKind } from '../../world/kinds/traffic.ts';
 import { isMusters, NOTHING, named, type Rule, type Scene } from './rule.ts';
 
 /**

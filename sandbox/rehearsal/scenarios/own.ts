@@ -8,6 +8,7 @@ import type { Scenario, Script } from '../scenario.ts';
 import { armApplication, listArmedScenarios } from './armed.ts';
 import { teamOf } from './own-team.ts';
 import { createStandbyFails, listPartialOutages } from './partial.ts';
+import { createShortOfCapacityScenario } from './stalls.ts';
 import { copyBucketsHome } from './stores.ts';
 
 /** Whether it has the regions and people by whose names the other scenarios call them. */
@@ -63,6 +64,7 @@ export function ownScenarios(config: Config, application: string): readonly Scen
       },
     },
     ...listPartialOutages(application, app),
+    createShortOfCapacityScenario(application, app),
     createStandbyFails(application, app),
     {
       ...lost,

@@ -1,6 +1,6 @@
 import type { ApplicationConfig } from '../../../core/base/config/schema.ts';
-import { COMPUTE_APIS } from '../../kinds/compute.ts';
 import { failCalls } from '../../world/api-faults.ts';
+import { COMPUTE_APIS } from '../../world/kinds/compute.ts';
 import type { World } from '../../world/world.ts';
 import type { Scenario, Script } from '../scenario.ts';
 import { teamOf } from './own-team.ts';

@@ -1,6 +1,6 @@
 import type { Config } from '../../../core/base/config/schema.ts';
 import { sampleLoad } from '../../world/capacity.ts';
-import type { SeedChanges } from '../../world/seed.ts';
+import type { SeedChanges } from '../../world/seed-changes.ts';
 import type { World } from '../../world/world.ts';
 import { CHEN, HOME, promoteByTwo, retry, runningOperation, STANDBY, watchFor } from '../actions.ts';
 import type { Scenario } from '../scenario.ts';

@@ -4,7 +4,7 @@ import { OPERATION_KINDS } from '../../../core/base/kinds.ts';
 import { parseConfig } from '../../../core/config/parse.ts';
 import { MAIN_FUNCTIONS } from '../../../core/operations/functions.ts';
 import type { RunningApplication } from '../../../sandbox/world/applications.ts';
-import type { SeedChanges } from '../../../sandbox/world/seed.ts';
+import type { SeedChanges } from '../../../sandbox/world/seed-changes.ts';
 import { createWorld, type World } from '../../../sandbox/world/world.ts';
 import { clientOptions } from '../../../simulator/aws/test/wire/sdk-client.ts';
 import { VirtualClock } from '../../../simulator/clock.ts';

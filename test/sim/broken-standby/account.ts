@@ -7,7 +7,7 @@ import { createSdkReader } from '../../../lambdas/checks/sdk-reader.ts';
 import { asGroup, changeShop } from '../../../sandbox/rehearsal/scenarios/aws.ts';
 import { recordTraffic } from '../../../sandbox/rehearsal/scenarios/routing.ts';
 import { withReplica } from '../../../sandbox/world/databases.ts';
-import type { SeedChanges } from '../../../sandbox/world/seed.ts';
+import type { SeedChanges } from '../../../sandbox/world/seed-changes.ts';
 import { ANA, clientOptions } from '../../../simulator/aws/test/wire/sdk-client.ts';
 import { bareWorld, HOME, STANDBY } from '../../sandbox/world/bare-world.ts';
 

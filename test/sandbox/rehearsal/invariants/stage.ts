@@ -10,7 +10,7 @@ import { renderRootMessage } from '../../../../core/slack/messages/root.ts';
 import type { Allowance } from '../../../../sandbox/rehearsal/invariants/rule.ts';
 import { RULES } from '../../../../sandbox/rehearsal/invariants/rules.ts';
 import { watchInvariants } from '../../../../sandbox/rehearsal/invariants/watch.ts';
-import type { SeedChanges } from '../../../../sandbox/world/seed.ts';
+import type { SeedChanges } from '../../../../sandbox/world/seed-changes.ts';
 import { ACCOUNT } from '../../../../sandbox/world/world.ts';
 import { FAILOVER } from '../../../core/acts.ts';
 import { config, type Streams } from '../../../core/messages-world.ts';

@@ -1,16 +1,14 @@
 import type { GlobalCluster, GlobalClustersMessage } from '@aws-sdk/client-rds';
-import type { DatabaseConfig } from '../../core/base/config/schema.ts';
-import { SIDES, type Side } from '../../core/base/side.ts';
-import type { FaultPoint } from '../../simulator/aws/faults.ts';
-import type { Rds } from '../../simulator/aws/services/rds/rds.ts';
-import { getDatabaseId } from '../world/databases.ts';
-import type { SeedChanges } from '../world/seed.ts';
-import { seedGlobalCluster, seedReadReplica } from '../world/seed-databases.ts';
-import type { World } from '../world/world.ts';
-import { type CallByHand, createDirectReader, type Site } from './site.ts';
+import type { DatabaseConfig } from '../../../core/base/config/schema.ts';
+import { SIDES, type Side } from '../../../core/base/side.ts';
+import type { FaultPoint } from '../../../simulator/aws/faults.ts';
+import type { Rds } from '../../../simulator/aws/services/rds/rds.ts';
+import { getDatabaseId } from '../databases.ts';
+import type { SeedChanges } from '../seed-changes.ts';
+import { seedGlobalCluster, seedReadReplica } from '../seed-databases.ts';
+import { type CallByHand, createDirectReader, type DatabaseSite, type Site, type Surroundings } from './site.ts';
 
 type Kind = DatabaseConfig['kind'];
-export type DatabaseSite<K extends Kind> = Site<{ readonly database: Extract<DatabaseConfig, { kind: K }> }>;
 
 export interface MoveByHand {
   readonly method: 'switchover' | 'failover' | 'detach';
@@ -38,9 +36,9 @@ interface DatabaseKind<S = Site> {
   findLastWriterChange(site: S): { readonly how: string; readonly at_ms: number } | undefined;
   /** Returns the writes that one side's database has, or undefined without a database. */
   listKeptRows(site: S, side: Side): ReturnType<Rds['rowsOf']>;
-  isWriterMoving(site: S, world: World): boolean;
+  isWriterMoving(site: S, world: Surroundings): boolean;
   /** Returns whether a database in the other region follows the writer. */
-  hasFollower(site: S, world: World): boolean;
+  hasFollower(site: S, world: Surroundings): boolean;
   moveByHand(site: S, move: MoveByHand, call: CallByHand): Promise<unknown>;
 }
 
@@ -57,7 +55,7 @@ const IN_RDS = {
 };
 
 /** Returns an application's global cluster as it truly is, or undefined if there is none. */
-export function readGlobalCluster(site: Site, world: World): GlobalCluster | undefined {
+export function readGlobalCluster(site: Site, world: Surroundings): GlobalCluster | undefined {
   const { database, standby } = site.config;
   if (database.kind !== 'aurora-global') return undefined;
   const input = { GlobalClusterIdentifier: database.globalCluster };

@@ -1,16 +1,14 @@
 import type { ScalableTarget } from '@aws-sdk/client-application-auto-scaling';
 import type { AutoScalingGroup, AutoScalingGroupsType } from '@aws-sdk/client-auto-scaling';
-import type { CapacityConfig, ServiceConfig } from '../../core/base/config/schema.ts';
-import type { Side } from '../../core/base/side.ts';
-import type { FaultPoint } from '../../simulator/aws/faults.ts';
-import type { Call } from '../../simulator/aws/service.ts';
-import type { SeedChanges } from '../world/seed.ts';
-import { seedEcsService, seedGroup } from '../world/seed-services.ts';
-import type { World } from '../world/world.ts';
-import { type CallByHand, createDirectReader, type Site } from './site.ts';
+import type { CapacityConfig, ServiceConfig } from '../../../core/base/config/schema.ts';
+import type { Side } from '../../../core/base/side.ts';
+import type { FaultPoint } from '../../../simulator/aws/faults.ts';
+import type { Call } from '../../../simulator/aws/service.ts';
+import type { SeedChanges } from '../seed-changes.ts';
+import { seedEcsService, seedGroup } from '../seed-services.ts';
+import { type CallByHand, createDirectReader, type ServiceOf, type Site, type Surroundings } from './site.ts';
 
 type Kind = ServiceConfig['kind'];
-export type ServiceOf<K extends Kind> = Extract<ServiceConfig, { kind: K }>;
 
 /** What the sandbox knows of a kind of compute. It reads the simulator, and never the product's own table. */
 interface ComputeKind<S = ServiceConfig> {
@@ -23,11 +21,13 @@ interface ComputeKind<S = ServiceConfig> {
   listTargets(site: Site, service: S, side: Side): readonly string[];
   /** Counts the tasks or instances whose code runs, also those that are stopping. */
   countExecuting(site: Site, service: S, side: Side): number;
-  readDesiredCount(site: Site, service: S, side: Side, world: World): number;
+  readDesiredCount(site: Site, service: S, side: Side, world: Surroundings): number;
   /** Returns the lowest and the highest count that autoscaling may set. */
-  readBounds(site: Site, service: S, side: Side, world: World): readonly (number | undefined)[];
+  readBounds(site: Site, service: S, side: Side, world: Surroundings): readonly (number | undefined)[];
   /** Returns the count that a call in that side's region gives the service, or undefined if it gives it none. */
   findRequestedCount(service: S, side: Side, call: FaultPoint): number | undefined;
+  /** Makes every launch fail with this reason, or with undefined succeed again. */
+  setStartFailure(site: Site, service: S, side: Side, reason: string | undefined): void;
   /** Sets the capacity, and lets autoscaling work again. */
   scaleByHand(site: Site, service: S, side: Side, capacity: CapacityConfig, call: CallByHand): Promise<void>;
 }
@@ -41,7 +41,7 @@ const readTaskCount = ({ config, services }: Site, service: ServiceOf<'ecs'>, si
 const ECS: ComputeKind<ServiceOf<'ecs'>> = {
   seed: seedEcsService,
   apis: ['ecs', 'application-auto-scaling'],
-  faults: ['home-ecs-fails', 'home-launches-fail', 'tasks-do-not-start'],
+  faults: ['home-ecs-fails'],
   listTargets: ({ config, services }, service, side) =>
     services.ecs.runningTasks(config[side], service[side].cluster, service[side].service).map(({ ip }) => ip),
   countExecuting: ({ config, services }, service, side) =>
@@ -64,6 +64,8 @@ const ECS: ComputeKind<ServiceOf<'ecs'>> = {
     input['service'] === service[side].service
       ? toCount(input['desiredCount'])
       : undefined,
+  setStartFailure: ({ config, services }, service, side, reason) =>
+    services.ecs.setStartFailure(config[side], service[side].cluster, service[side].service, reason),
   scaleByHand: async (site, service, side, { min, desired, max }, call) => {
     const { config, services } = site;
     const desiredCount = Math.max(desired, readTaskCount(site, service, side));
@@ -84,7 +86,12 @@ const ECS: ComputeKind<ServiceOf<'ecs'>> = {
   },
 };
 
-function readGroup(site: Site, service: ServiceOf<'ec2'>, side: Side, world: World): AutoScalingGroup | undefined {
+function readGroup(
+  site: Site,
+  service: ServiceOf<'ec2'>,
+  side: Side,
+  world: Surroundings,
+): AutoScalingGroup | undefined {
   const read = createDirectReader(world, site)<AutoScalingGroupsType>;
   const input = { AutoScalingGroupNames: [service[side].group] };
   return read(site.config[side], site.services.groups.service, 'DescribeAutoScalingGroups', input)
@@ -105,6 +112,8 @@ const EC2: ComputeKind<ServiceOf<'ec2'>> = {
   },
   findRequestedCount: (service, side, { input }) =>
     input['AutoScalingGroupName'] === service[side].group ? toCount(input['DesiredCapacity']) : undefined,
+  setStartFailure: ({ config, services }, service, side, reason) =>
+    services.groups.setStartFailure(config[side], service[side].group, reason),
   scaleByHand: async ({ config, services: { groups } }, service, side, { min, desired, max }, call) => {
     const group = { AutoScalingGroupName: service[side].group };
     const size = { MinSize: min, DesiredCapacity: desired, MaxSize: max };
@@ -120,3 +129,12 @@ export const getComputeKind = ({ kind }: ServiceConfig): ComputeKind => COMPUTE_
 export const COMPUTE_APIS: readonly string[] = Object.values(COMPUTE_KINDS).flatMap(({ apis }) => apis);
 
 export const isWorker = (service: ServiceConfig): boolean => 'worker' in service && service.worker;
+
+/** AWS has no capacity for the application on one side. Returns what ends that. */
+export function beginShortage(site: Site, side: Side): () => void {
+  const set = (reason: string | undefined): void => {
+    for (const service of site.config.services) getComputeKind(service).setStartFailure(site, service, side, reason);
+  };
+  set('Capacity is unavailable at this time.');
+  return () => set(undefined);
+}

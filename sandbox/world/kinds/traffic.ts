@@ -1,8 +1,8 @@
 import type { ChangeResourceRecordSetsRequest, ResourceRecordSet } from '@aws-sdk/client-route-53';
-import { ROUTE_53_REGION } from '../../core/aws/record-sets.ts';
-import type { TrafficConfig } from '../../core/base/config/schema.ts';
-import type { FaultPoint } from '../../simulator/aws/faults.ts';
-import type { Account } from '../world/accounts.ts';
+import { ROUTE_53_REGION } from '../../../core/aws/record-sets.ts';
+import type { TrafficConfig } from '../../../core/base/config/schema.ts';
+import type { FaultPoint } from '../../../simulator/aws/faults.ts';
+import type { Account } from '../accounts.ts';
 import type { CallByHand } from './site.ts';
 
 type Strategy = TrafficConfig['strategy'];

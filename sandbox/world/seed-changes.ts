@@ -1,0 +1,86 @@
+import type { Side } from '../../core/base/side.ts';
+import type { WritesThrough } from '../application/application.ts';
+import type { FrontDoor } from '../application/front-door.ts';
+import type { OwnAnswers } from './own-functions.ts';
+import type { PartialRule } from './partial-rules.ts';
+import type { RecordShape } from './records.ts';
+
+/** How the start of a world may differ from normal operation. */
+export interface SeedChanges {
+  /** The Slack workspace is one of two in an Enterprise organisation, and people belong to either. */
+  readonly inOrganisation?: boolean;
+  /** Another engine than Aurora PostgreSQL, with the version of the global cluster. */
+  readonly engine?: { readonly engine: string; readonly version: string };
+  /** Engine version of the standby cluster, where it differs. */
+  readonly standbyVersion?: string;
+  /** The class of each instance of the standby cluster. Without any, it is headless. */
+  readonly standbyClasses?: readonly string[];
+  /** Each standby with `database.addInstance` is headless. */
+  readonly isHeadlessIfAdded?: true;
+  /** The engine of read replicas. Left out, it is `engine`, or drawn. */
+  readonly replicaEngine?: SeedChanges['engine'];
+  /** The parameter group of the standby's database, where it differs. */
+  readonly standbyParameterGroup?: string;
+  readonly lag_ms?: number;
+  /** The replication of every read replica failed so long before the start. */
+  readonly replicaBrokenFor_ms?: number;
+  /** What the team's own steps answer. */
+  readonly ownAnswers?: OwnAnswers;
+  /** How the applications write, where not as `muster.yaml` says; with `write-forwarding` their clusters forward. */
+  readonly writesThrough?: WritesThrough;
+  /** Statuses that RDS shows from the start, until a scenario sets another one. */
+  readonly statuses?: Readonly<Partial<Record<Side, SideStatuses>>> & { readonly globalCluster?: string };
+  /** Statuses that serve come and go on clusters and instances, as the seed draws them. */
+  readonly passingStatuses?: boolean;
+  /** Names of ECS services whose deployments CodeDeploy makes. */
+  readonly codeDeploy?: readonly string[];
+  /**
+   * Names of ECS services that are deployed blue/green, by CodeDeploy or ECS itself. Their last deployment has moved the tasks from
+   * the target group that `muster.yaml` names to another.
+   */
+  readonly blueGreen?: readonly string[];
+  /** `WeightedCapacity` of the instances of every Auto Scaling group: its sizes count units. */
+  readonly instanceWeight?: number;
+  /** Tasks behind a load balancer drain for their deregistration delay before they stop, as they do on AWS. */
+  readonly drains?: boolean;
+  /** The deregistration delay of every target group. Defaults to 300 s. */
+  readonly deregistrationDelay_s?: number;
+  /** Names of ECS services that are daemons, and how many container instances their cluster has in each region. */
+  readonly daemons?: Readonly<Record<string, number>>;
+  /**
+   * Every ECS service has a policy, `load`, that scales it between its bounds after its load: at home what it runs in normal
+   * operation, in the standby nothing. `services.scaling.setDemand` changes the load.
+   */
+  readonly scalingPolicies?: boolean;
+  /** The front door of every application. Defaults to fixed addresses. */
+  readonly frontDoor?: FrontDoor;
+  /** A response header in which applications say which region answers, such as `x-served-region`; else `verify.regionHeader`. */
+  readonly regionHeader?: string;
+  /** Removes the texts that the team's smoke tests need from the pages. */
+  readonly lacksTexts?: boolean;
+  /** The applications use something at home, so they answer 503 in a standby that is cut off from it. */
+  readonly needsHome?: boolean;
+  /** Health pages fail where the application cannot write. By default, `verify.needsWriter` says whether they do. */
+  readonly healthNeedsWriter?: boolean;
+  /** By application: the ARN of the listener that users reach, where `muster.yaml` names none. */
+  readonly listenerArns?: Readonly<Record<string, { readonly home?: string; readonly standby?: string }>>;
+  /** The stores beside the databases. By default, buckets are copied both ways, with metrics. */
+  readonly stores?: {
+    /** Every table is strongly consistent. */
+    readonly areStrong?: true;
+    readonly hasMetrics?: false;
+    readonly areCopiedHome?: false;
+    /** The rule of each bucket on that side copies only a part. */
+    readonly partial?: { readonly side: 'home' | 'standby'; readonly rule: PartialRule };
+    /** Every copy out of the buckets on that side fails. */
+    readonly failingFrom?: 'home' | 'standby';
+  };
+  /** By application: other records than its strategy needs. */
+  readonly records?: Readonly<Record<string, RecordShape>>;
+}
+
+export interface SideStatuses {
+  readonly cluster?: string;
+  /** The names of its instances, in order. */
+  readonly instances?: readonly string[];
+}
