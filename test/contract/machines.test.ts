@@ -93,7 +93,7 @@ test.each(names)('the Tasks of %s are its steps', (name) => {
 });
 
 test('each step has a folder that says what it is, and one that does it', () => {
-  // Steps share the diagnosis, and the files beside the folders.
+  // Steps share the diagnosis, the gate, and the files beside the folders.
   const foldersIn = (module: string): string[] =>
     readdirSync(new URL(module, ROOT), { withFileTypes: true }).flatMap((one) => (one.isDirectory() ? [one.name] : []));
   // A team's own steps differ only in their point, so they share a folder.
@@ -101,7 +101,7 @@ test('each step has a folder that says what it is, and one that does it', () => 
     ...new Set(STEP_DEFINITIONS.map(({ id, ownStepPoint: point }) => (point === undefined ? id : 'own'))),
   ].sort();
   expect(foldersIn('core/steps/').sort()).toEqual([...ids, 'diagnosis'].sort());
-  expect(foldersIn('lambdas/steps/').sort()).toEqual(ids);
+  expect(foldersIn('lambdas/steps/').sort()).toEqual([...ids, 'gate'].sort());
 });
 
 function reachable(machine: AslMachine): Set<string> {
