@@ -26,44 +26,36 @@ export function formatMeasuredDowntime({ ended, request }: Pick<Operation, 'ende
  * Returns the loss: `probably under 1 s, at most 3 min 36 s`, and the stores that may lack writes. An unmeasured loss
  * is never shown as none.
  */
-export function formatMeasuredLoss(operation: MeasuredOperation): string {
-  const storesText = formatStoreLosses(operation.ended?.report?.data);
-  if (storesText === '') return formatDatabaseLoss(operation);
-  return isLossOnlyInStores(operation) ? storesText : `${formatDatabaseLoss(operation)}. ${capitalize(storesText)}`;
+export function formatMeasuredLoss(operation: MeasuredOperation, style: LossStyle = 'slack'): string {
+  const { data, isUnbounded } = operation.ended?.report ?? {};
+  const [databaseText, storesText] = [formatDatabaseLoss(operation, style), formatStoreLosses(data)];
+  if (storesText === '') return databaseText;
+  const isOnlyInStores = getMoveRules(operation.plan).isLossless && isUnbounded !== true;
+  return isOnlyInStores ? storesText : `${databaseText}. ${capitalize(storesText)}`;
 }
 
+/** `plain` has no markup, and names the lag behind a probable loss. */
+type LossStyle = 'slack' | 'plain';
 type MeasuredOperation = Parameters<typeof findProbableLoss>[0];
 
-/** Whether the database lost nothing, or there is none. Then the stores alone are the loss. */
-const isLossOnlyInStores = ({ ended, plan }: MeasuredOperation): boolean =>
-  getMoveRules(plan).isLossless && ended?.report?.isUnbounded !== true;
-
-/**
- * Returns the bound that is printed before the stores' own. Reports without `data` said 0 for an application without a
- * database, although Muster had read no store.
- */
-const getDatabaseRpo_s = ({ ended, plan }: MeasuredOperation): number | null =>
-  getMoveRules(plan).losslessReason === null && ended?.report?.data === undefined
-    ? null
-    : (ended?.report?.databaseRpo_s ?? ended?.report?.rpo_s ?? null);
-
-const formatLossScopeSuffix = ({ ended }: Pick<Operation, 'ended'>): string =>
-  ended?.report?.databaseRpo_s === undefined ? '' : ' in the database';
-
-function formatDatabaseLoss(operation: MeasuredOperation): string {
-  const { rpoHow = '', rpoParts } = operation.ended?.report ?? {};
-  const rpo_s = getDatabaseRpo_s(operation);
-  if (rpo_s === 0) return `none${formatLossScopeSuffix(operation)}`;
-  if (rpo_s === null) {
+function formatDatabaseLoss(operation: MeasuredOperation, style: LossStyle): string {
+  const { data, databaseRpo_s, isUnbounded, rpo_s, rpoHow = '', rpoParts } = operation.ended?.report ?? {};
+  const most_s = databaseRpo_s ?? rpo_s;
+  // Reports without `data` said 0 for an application without a database, although Muster had read no store.
+  if (most_s == null || (getMoveRules(operation.plan).losslessReason === null && data === undefined)) {
+    if (style === 'plain') return isUnbounded === true ? 'not bounded' : 'not measured';
     // Reads `not bounded: REASON` or `not measured: REASON`.
     const why = /^[^:]+: (.+)$/s.exec(rpoHow)?.[1];
     return `*unknown*${why === undefined ? ', not measured' : `: ${quoteText(why, 180)}`}`;
   }
-  const upperBound = `${formatUpperBound(rpo_s)}${formatLossScopeSuffix(operation)}`;
-  if (rpoParts !== undefined) return `${upperBound}: ${quoteText(rpoParts, 120)}`;
+  const scope = databaseRpo_s === undefined ? '' : ' in the database';
+  if (most_s === 0) return `none${scope}`;
+  const upperBound = `${formatUpperBound(most_s)}${scope}`;
+  if (rpoParts !== undefined) return `${upperBound}: ${style === 'plain' ? rpoParts : quoteText(rpoParts, 120)}`;
   const lag = findProbableLoss(operation);
   if (lag === undefined) return upperBound;
-  return `probably ${lag.lag_s < 1 ? 'under 1 s' : `about ${formatDuration(lag.lag_s)}`}, ${upperBound}`;
+  const evidence = style === 'plain' ? ` (lag ${formatDuration(lag.lag_s)} at ${formatClockTime(lag.at)});` : ',';
+  return `probably ${lag.lag_s < 1 ? 'under 1 s' : `about ${formatDuration(lag.lag_s)}`}${evidence} ${upperBound}`;
 }
 
 /**
@@ -95,26 +87,8 @@ export function formatOutageSentence({ ended }: Pick<Operation, 'ended'>): strin
 }
 
 /** Returns, for example, `Writes lost: probably under 1 s (lag 200 ms at 02:59:02 UTC); at most 3 min 36 s`. */
-export function formatLossSentence(operation: MeasuredOperation): string {
-  const storesText = formatStoreLosses(operation.ended?.report?.data);
-  if (storesText === '') return formatDatabaseLossSentence(operation);
-  return isLossOnlyInStores(operation)
-    ? `Writes lost: ${storesText}`
-    : `${formatDatabaseLossSentence(operation)}. ${capitalize(storesText)}`;
-}
-
-function formatDatabaseLossSentence(operation: MeasuredOperation): string {
-  const { isUnbounded, rpoParts } = operation.ended?.report ?? {};
-  const rpo_s = getDatabaseRpo_s(operation);
-  if (rpo_s === 0) return `No write was lost${formatLossScopeSuffix(operation)}`;
-  if (rpo_s === null) return `Writes lost: ${isUnbounded === true ? 'not bounded' : 'not measured'}`;
-  const upperBound = `${formatUpperBound(rpo_s)}${formatLossScopeSuffix(operation)}`;
-  if (rpoParts !== undefined) return `Writes lost: ${upperBound}: ${rpoParts}`;
-  const lag = findProbableLoss(operation);
-  if (lag === undefined) return `Writes lost: ${upperBound}`;
-  const likelyLossText = lag.lag_s < 1 ? 'under 1 s' : `about ${formatDuration(lag.lag_s)}`;
-  return `Writes lost: probably ${likelyLossText} (lag ${formatDuration(lag.lag_s)} at ${formatClockTime(lag.at)}); ${upperBound}`;
-}
+export const formatLossSentence = (operation: MeasuredOperation): string =>
+  `Writes lost: ${formatMeasuredLoss(operation, 'plain')}`.replace(/^Writes lost: none/, 'No write was lost');
 
 const formatClockTime = (at: string): string => `${formatUtc(at).slice(11, 19)} UTC`;
 
