@@ -1,4 +1,4 @@
-import { FUNCTION_NOT_READY_ERRORS } from '../core/aws/function-states.ts';
+import { FUNCTION_NOT_READY_ERRORS } from '../core/base/function-states.ts';
 
 /** A state of the Amazon States Language. Every state says what it does. */
 export interface State {

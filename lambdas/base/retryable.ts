@@ -1,4 +1,4 @@
-import { FUNCTION_NOT_READY_ERRORS } from '../../core/aws/function-states.ts';
+import { FUNCTION_NOT_READY_ERRORS } from '../../core/base/function-states.ts';
 import type { AwsCallFailure } from './errors.ts';
 
 /**

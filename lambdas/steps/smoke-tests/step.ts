@@ -1,4 +1,3 @@
-import { FUNCTION_NOT_READY_ERRORS } from '../../../core/aws/function-states.ts';
 import {
   createFailedCheck,
   createPassedCheck,
@@ -8,6 +7,7 @@ import {
   formatDrillStepChecks,
 } from '../../../core/base/check-results.ts';
 import type { SmokeTestConfig } from '../../../core/base/config/drill.ts';
+import { FUNCTION_NOT_READY_ERRORS } from '../../../core/base/function-states.ts';
 import type { Observed } from '../../../core/base/observed.ts';
 import { formatMilliseconds } from '../../../core/base/units.ts';
 import { smokeTests as definition } from '../../../core/steps/smoke-tests/definition.ts';
