@@ -3,6 +3,7 @@ import { formatScalingProgress, getMinHealthyCount, isServiceUp } from '../../..
 import type { Result } from '../../../core/base/result.ts';
 import { formatCount } from '../../../core/base/units.ts';
 import { getStepData } from '../../../core/engine/step-data.ts';
+import { areChecksMixed } from '../../../core/plan/checks.ts';
 import { getTaskCountToWaitFor } from '../../../core/plan/load.ts';
 import { scaleOut } from '../../../core/steps/scale-out/definition.ts';
 import { switchTraffic } from '../../../core/steps/switch-traffic/definition.ts';
@@ -26,6 +27,7 @@ import { EMPTY_GOAL_OBSERVATION, type GoalObservation, observeGoal } from '../go
 import { setStandbyCapacity } from '../prewarm/step.ts';
 import { isHomeSilent, needsResponseToLocateUsers } from '../users.ts';
 import { decideIfWriterMovedBack, listWriterMovedEvents } from '../writer-moved-back.ts';
+import { findFailingShare } from './failing-share.ts';
 
 const REQUEST_TIMEOUT_MS = 3_000;
 /**
@@ -99,7 +101,8 @@ export const verify: Step<VerifyObservation, CapacityAction, VerifyData> = {
       };
     }
     // Checked last, so that alarms of the first minutes have time to clear, and a reverted step has time to show.
-    const [write, alarms, goal] = await Promise.all([
+    const [shareFault, write, alarms, goal] = await Promise.all([
+      countChecksIfInDoubt(context),
       sendTestWrite(context),
       tryCallWithin(
         ALARMS_TIMEOUT_MS,
@@ -108,12 +111,12 @@ export const verify: Step<VerifyObservation, CapacityAction, VerifyData> = {
       ),
       observeGoal(context),
     ]);
-    const fault = write.fault ?? (alarms.ok ? formatFiringAlarms(alarms.value) : undefined);
+    const fault = write.fault ?? shareFault ?? (alarms.ok ? formatFiringAlarms(alarms.value) : undefined);
     return {
       fault,
       passedCheckCount,
       silentResolvers: [...silentResolvers],
-      isTargetFailing: write.fault !== undefined,
+      isTargetFailing: (write.fault ?? shareFault) !== undefined,
       writtenAt: write.at,
       alarms,
       goal,
@@ -273,6 +276,18 @@ export async function checkHealthOnce(context: StepContext): Promise<HealthCheck
     fault: silentResolvers.length === faults.length ? noAnswerText : faults.find((fault) => fault !== undefined),
     silentResolvers,
   };
+}
+
+/** A row of checks that passes at the first try is enough, unless the plan saw the target fail in part. */
+async function countChecksIfInDoubt({ app, operation, state }: StepContext): Promise<string | undefined> {
+  const { target } = operation.facts.assessment ?? {};
+  if (state === undefined && !(target?.known && areChecksMixed(target.value))) return undefined;
+  const address = await resolveFirstAddress(app.verify.resolvers, getHostToResolve(app), REQUEST_TIMEOUT_MS);
+  if (address === undefined) return undefined;
+  return findFailingShare(async () => {
+    const response = await tryRequestAtAddress('GET', app.verify.healthUrl, address);
+    return typeof response === 'string' ? response : findStatusProblem(app.verify.healthUrl, response);
+  });
 }
 
 /** Returns whether the record sets lead to both regions by design, or only home's silence can tell the side. */

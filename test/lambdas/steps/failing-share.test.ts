@@ -1,0 +1,11 @@
+import { expect, test } from 'vitest';
+import { findFailingShare } from '../../../lambdas/steps/verify/failing-share.ts';
+
+test.each([
+  [[3], undefined],
+  [[3, 14], '18 of 20 checks pass: HTTP 503'],
+  [[0, 4, 9], '7 of 10 checks pass: HTTP 503'],
+])('if the requests %j fail, the fault is %s', async (failing, fault) => {
+  let count = 0;
+  expect(await findFailingShare(async () => (failing.includes(count++) ? 'HTTP 503' : undefined))).toBe(fault);
+});
