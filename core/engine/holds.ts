@@ -31,6 +31,10 @@ const MAX_RECONCILER_WAIT_S = 150;
 /** People who press Retry may know better than the ledger. The reconciler has seen what they know by then. */
 const RETRY_TRUSTED_S = { 'target-lost': 120, 'writer-back': 90 };
 
+/** A paused step needs no region, unless it keeps trying. */
+const isAtRest = (state: StepState | undefined): boolean =>
+  state?.pause !== undefined && state.pause.cause !== 'stalled';
+
 /** Why no step may simply go on. The first that applies wins. folds/pauses.ts says how their pauses end. */
 const HOLDS = {
   /** Muster has lost sight of a promote. People are asked if it may be home, or if the reconciler does not tell. */
@@ -50,13 +54,13 @@ const HOLDS = {
   },
   /** While people decide about the forced plan, the step goes on: it may still reach its goal. */
   'source-lost': ({ lostRegion, plan, rounds }, { needsOldRegion, state }) =>
-    lostRegion?.region === plan.from && !plan.forced && needsOldRegion && !state?.pause && rounds.at(-1)?.decision
+    lostRegion?.region === plan.from && !plan.forced && needsOldRegion && !isAtRest(state) && rounds.at(-1)?.decision
       ? { do: 'replan', why: `${plan.from} does not answer, and the planned move needs it` }
       : undefined,
   'target-lost': (move, { state }, now_ms) => {
     const { lostRegion, plan } = move;
-    const { pause, resumedAt = '' } = state ?? {};
-    if (lostRegion?.region !== plan.to || plan.forced || (pause && pause.cause !== 'stalled')) return undefined;
+    const { resumedAt = '' } = state ?? {};
+    if (lostRegion?.region !== plan.to || plan.forced || isAtRest(state)) return undefined;
     if (resumedAt > lostRegion.since && secondsSince(resumedAt, now_ms) < RETRY_TRUSTED_S['target-lost'])
       return undefined;
     const why = `${plan.to} does not answer. ${formatLostTargetAdvice(move)}. Otherwise Muster continues when it answers`;

@@ -16,8 +16,10 @@ import {
   isRefusedByGuard,
 } from '../steps/guard.ts';
 import { findInterruption } from '../steps/interruption.ts';
+import { areWorkersLeftBehind, listSkippedServices } from '../steps/scale-out/skipped.ts';
 import { hasRecordSetsLeadingHome } from '../steps/switch-traffic/moved.ts';
 import { getTrafficRules } from '../traffic/kinds.ts';
+import { canRaiseCapacityLater } from './due.ts';
 
 type Workers = Pick<ApplicationConfig, 'services' | 'workers'>;
 type BlockedIntent = EventData['intent-blocked'];
@@ -61,10 +63,24 @@ export function findWorkersToStop(facts: GuardFacts): ReturnType<typeof findDupl
     !isExternalMoveComplete(facts) ||
     isRegionLost(placement, getIntent(intentHolder).fenced.region)
   )
-    return findDuplicateWorkers(facts);
+    return findDuplicateWorkers(facts) ?? findUnfencedWorkers(facts);
   const { workers: region } = getIntent(intentHolder);
   const leftBehind = listActiveWorkers(placement, region, app);
   return countWorkers(leftBehind) === 0 ? undefined : { ...leftBehind, region };
+}
+
+/** Returns the worker services that a planned move could not stop, and so has not started in the new region. */
+function findUnfencedWorkers(facts: GuardFacts): ReturnType<typeof findDuplicateWorkers> {
+  const { intentHolder: move, otherRunningOperation, placement } = facts;
+  if (move === undefined || otherRunningOperation !== undefined || !areWorkersLeftBehind(move)) return undefined;
+  if (!canRaiseCapacityLater(move, Date.parse(placement.at)) || findExternalMove(facts) !== undefined) return undefined;
+  const { from: region, to } = move.plan;
+  const running = listActiveWorkers(placement, region, {
+    ...facts.app,
+    services: [...listSkippedServices(move)],
+    workers: [],
+  });
+  return countWorkers(running) > 0 && chooseWorkersRegion(facts) === to ? { ...running, region } : undefined;
 }
 
 /** Returns whether people have moved the users, and the writer if there is one. */

@@ -3,6 +3,7 @@ import type { ServiceConfig } from '../../core/base/config/schema.ts';
 import type { Observed } from '../../core/base/observed.ts';
 import { isSameResource } from '../../core/base/resources.ts';
 import { findServiceStartStep } from '../../core/plan/capacity-calls.ts';
+import { areWorkersLeftBehind } from '../../core/steps/scale-out/skipped.ts';
 import type { Decision, StepContext } from '../engine/runner/step.ts';
 import { type CapacityAction, findCapacityGap } from './capacity-change.ts';
 import { observeStandbyServices } from './prewarm/step.ts';
@@ -34,7 +35,13 @@ export function decideWorkerServices(
   { operation, state }: Pick<StepContext, 'operation' | 'state'>,
 ): Decision<CapacityAction, never> | undefined {
   if (observations.length === 0) return undefined;
-  const { to } = operation.plan;
+  const { from, to } = operation.plan;
+  if (areWorkersLeftBehind(operation))
+    return {
+      do: 'done',
+      outcome: 'unconfirmed',
+      detail: `worker services start in ${to} once they have stopped in ${from}`,
+    };
   const changes = observations.flatMap(({ service, standby }) => {
     const gap = standby.known ? findCapacityGap(service, standby.value, service.active, state) : {};
     return gap.canBeCappedByBounds === true ? [] : (gap.change ?? []);

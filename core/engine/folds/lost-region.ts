@@ -1,6 +1,7 @@
 import type { HomeVerdict } from '../../plan/home.ts';
+import type { PlanWithFacts } from '../../plan/plan.ts';
 import type { LedgerEvent } from '../ledger.ts';
-import type { Operation } from '../operation.ts';
+import type { HomeHistory } from './home.ts';
 import type { ApprovalRound } from './rounds.ts';
 
 export interface LostRegion {
@@ -29,13 +30,15 @@ export function foldLostRegion({ type, data, at }: LedgerEvent, state: FoldState
   );
 }
 
+export interface HomeEvidence extends PlanWithFacts {
+  readonly home: HomeHistory;
+  readonly lostRegion?: LostRegion | undefined;
+}
+
 /** Returns what people were last told of home. The facts of a later round replace an earlier check. */
-export const getLastHomeVerdict = ({
-  home: { lastObservation },
-  facts,
-}: Pick<Operation, 'facts' | 'home'>): HomeVerdict =>
+export const getLastHomeVerdict = ({ home: { lastObservation }, facts }: HomeEvidence): HomeVerdict =>
   lastObservation !== undefined && lastObservation.at > facts.observedAt ? lastObservation.verdict : facts.verdict;
 
 /** Returns whether the move leaves a home that was silent when Muster last checked it. */
-export const isHomeLost = (operation: Pick<Operation, 'facts' | 'home' | 'lostRegion' | 'plan'>): boolean =>
+export const isHomeLost = (operation: HomeEvidence): boolean =>
   operation.lostRegion?.region === operation.plan.from || getLastHomeVerdict(operation) === 'lost';

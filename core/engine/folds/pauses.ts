@@ -1,11 +1,10 @@
 import type { EventData } from '../ledger.ts';
-import type { Operation } from '../operation.ts';
-import type { StepId } from '../steps.ts';
-import { isHomeLost } from './lost-region.ts';
-import type { StepState } from './steps.ts';
+import { type HomeEvidence, isHomeLost } from './lost-region.ts';
 
 type StoredPause = EventData['step-paused'];
-type FoldState = Pick<Operation, 'activity' | 'facts' | 'home' | 'lostRegion' | 'plan'>;
+export interface PauseEvidence extends HomeEvidence {
+  readonly activity?: { readonly settledAt?: string | undefined; readonly interruption?: unknown };
+}
 
 interface PauseRules {
   /** The field of the event that stores this cause. */
@@ -13,7 +12,7 @@ interface PauseRules {
   /** Skip is not offered, because the next step would pause too. */
   readonly pausesEveryStep?: true;
   /** Returns whether the event of this time ends the pause. Left out if only people or the step do. */
-  readonly isOver?: (state: FoldState, at: string) => boolean;
+  readonly isOver?: (state: PauseEvidence, at: string) => boolean;
 }
 
 type PauseCause = 'interrupted' | 'region-lost' | 'writer-back' | 'gate' | 'wave' | 'question' | 'stalled';
@@ -42,10 +41,3 @@ export interface Pause extends Pick<StoredPause, 'why' | 'deadline' | 'nonce' | 
 
 export const findPauseCause = (stored: StoredPause): PauseCause | undefined =>
   (Object.keys(PAUSE_RULES) as PauseCause[]).find((cause) => stored[PAUSE_RULES[cause].flag] !== undefined);
-
-export function endResolvedPauses(at: string, state: FoldState & { readonly steps: Map<StepId, StepState> }): void {
-  for (const step of state.steps.values()) {
-    if (step.pause?.cause !== undefined && PAUSE_RULES[step.pause.cause].isOver?.(state, at))
-      state.steps.set(step.step, { ...step, status: 'running', pause: undefined, resumedAt: at });
-  }
-}

@@ -2,7 +2,7 @@ import { isSameAct } from '../../aws/acts.ts';
 import type { EventData, LedgerEvent, StepOutcome } from '../ledger.ts';
 import { markActAccepted, markActRefused, type RecordedAct } from '../recorded-acts.ts';
 import { getStepRules, type StepId } from '../steps.ts';
-import { findPauseCause, PAUSE_RULES, type Pause } from './pauses.ts';
+import { findPauseCause, PAUSE_RULES, type Pause, type PauseEvidence } from './pauses.ts';
 
 export interface StepState {
   readonly step: StepId;
@@ -133,5 +133,12 @@ function getStepUpdate(
       };
     default:
       return undefined;
+  }
+}
+
+export function endResolvedPauses(at: string, state: PauseEvidence & { readonly steps: Map<StepId, StepState> }): void {
+  for (const step of state.steps.values()) {
+    if (step.pause?.cause !== undefined && PAUSE_RULES[step.pause.cause].isOver?.(state, at))
+      state.steps.set(step.step, { ...step, status: 'running', pause: undefined, resumedAt: at });
   }
 }

@@ -6,6 +6,7 @@ import { getElapsed_s, getHomeRegion } from '../../engine/format/text.ts';
 import type { LedgerEvent } from '../../engine/ledger.ts';
 import type { Operation } from '../../engine/operation.ts';
 import { getStepData } from '../../engine/step-data.ts';
+import { listUserObservations } from '../../engine/users.ts';
 import { isOutage } from '../../plan/users.ts';
 import { diagnoseLatestUsers } from '../../steps/diagnosis/doubts.ts';
 import { promoteDatabase } from '../../steps/promote-database/definition.ts';
@@ -46,9 +47,11 @@ function formatOutageWhilePreparing(operation: Operation): readonly string[] {
   const { application, plan, steps } = operation;
   const users = diagnoseLatestUsers(operation);
   const isPreparing = KIND_TRAITS[plan.kind].needsSecondRound && !plan.forced && !steps.has('preflight');
-  return isPreparing && users !== undefined && isOutage(users)
-    ? [`*Do not wait for this move:* it still prepares ${plan.to}. \`/dr status ${application}\` shows what fails.`]
-    : [];
+  if (!isPreparing || users === undefined || !isOutage(users)) return [];
+  // People asked for it to end this very outage.
+  return listUserObservations(operation).every(({ canWrite }) => canWrite !== 'all')
+    ? [`*Stay close:* Muster prepares ${plan.to}, and then needs a second approval.`]
+    : [`*Do not wait for this move:* it still prepares ${plan.to}. \`/dr status ${application}\` shows what fails.`];
 }
 
 /** A step may be failing before the ledger shows it. So the reader is dismissed only while users are known to be served. */

@@ -9,12 +9,20 @@ export const hasCapacityNote = (
   service: string,
 ): boolean => notes.some(({ note }) => note.kind === kind && note.service === service);
 
+/** Returns whether a planned move went on although no step saw the old region's workers stop. The reconciler moves them. */
+export const areWorkersLeftBehind = ({ plan, steps }: Operation): boolean =>
+  !plan.forced && steps.get('fence')?.outcome === 'unconfirmed' && steps.get('stop-writes')?.outcome === 'skipped';
+
 /** Returns the services that people went on without, until the reconciler has seen their capacity run. */
 export function listSkippedServices(move: Operation): readonly ServiceConfig[] {
-  if (move.steps.get('scale-out')?.outcome !== 'skipped') return [];
+  const unfinishedSteps = [
+    move.steps.get('scale-out')?.outcome === 'skipped' && 'scale-out',
+    areWorkersLeftBehind(move) && 'switch-workers',
+  ];
+  if (!unfinishedSteps.some(Boolean)) return [];
   return (getApprovedApp(move)?.services ?? []).filter(
     (service) =>
-      findServiceStartStep(service, move.plan) === 'scale-out' &&
+      unfinishedSteps.includes(findServiceStartStep(service, move.plan) ?? '') &&
       !hasCapacityNote(move, 'capacity-reached', service.name),
   );
 }

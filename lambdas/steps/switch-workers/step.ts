@@ -124,7 +124,10 @@ function mergeDecisions(
   const mainDecision = decisions.find((entry) => entry.do !== 'done') ?? firstDecision;
   if (mainDecision === undefined) throw new Error('there are no workers to start');
   if (mainDecision.do !== 'done' || secondDecision?.do !== 'done') return mainDecision;
-  const outcome = mainDecision.outcome === 'adopted' ? secondDecision.outcome : mainDecision.outcome;
+  const outcome =
+    mainDecision.outcome === 'adopted' || secondDecision.outcome === 'unconfirmed'
+      ? secondDecision.outcome
+      : mainDecision.outcome;
   return { ...mainDecision, outcome, detail: `${mainDecision.detail}; ${secondDecision.detail}` };
 }
 

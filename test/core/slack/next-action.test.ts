@@ -167,6 +167,7 @@ test('a failback that still prepares home tells people not to wait for it while 
     return formatActionLines({ ...operation, plan: { ...operation.plan, kind: 'failback', forced: false } }).join();
   };
   const streams = asked().approve().start('await-sync');
+  expect(readAction(streams), 'users were down at the request').toContain('needs a second approval');
   expect(readAction(observeUsers(streams.pass(60), 'all'))).toContain(NO_ACTION);
   expect(readAction(observeUsers(streams.pass(60), 'none'))).toMatch(/^\*Do not wait for this move.*status shop/);
   expect(readAction(streams.start('preflight'))).toContain(STAY_CLOSE);
