@@ -296,7 +296,7 @@ export const CONFIG_DESCRIPTIONS: Readonly<Record<string, SectionDescriptions>> 
       inARow: 'How often in a row the health address must answer.',
       every_s: 'Seconds between two checks.',
       within_minutes:
-        'After this time without success, people are asked. If the checks in a row take more than 45 s, their time is added.',
+        'After this time without success, people are asked, and after 2 minutes if the application answers errors. If the checks in a row take more than 45 s, their time is added.',
       alarms:
         'CloudWatch alarms of the standby region, by name. Verification fails while one of them rings. Muster reports an alarm that is missing or cannot be read, and does not wait for it.',
     },
