@@ -41,8 +41,8 @@ export function createEcsClient(
   /** Lists tasks only when the counts say that none is left, so that the call that stops a service never waits for it. */
   const countTasks = async (ecsService: Service, scope: ObservationScope): Promise<number> => {
     const { desiredCount = 0, runningCount = 0, pendingCount = 0 } = ecsService;
-    if (scope !== 'left' || desiredCount + runningCount > 0) return runningCount;
-    return pendingCount > 0 ? pendingCount : countStoppingTasks(ecs, ref);
+    if (scope !== 'left') return runningCount;
+    return desiredCount + runningCount + pendingCount > 0 ? runningCount + pendingCount : countStoppingTasks(ecs, ref);
   };
 
   const observe: ComputeClient['observe'] = async (scope, previous) => {
