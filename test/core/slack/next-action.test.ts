@@ -90,6 +90,18 @@ describe('after a detach', () => {
     expect(readRoot(streams.done('verify', 'served'))).toContain(NO_ACTION);
   });
 
+  test.each([
+    [true, 'healthy', /must first rebuild the database in us-east-1/, false],
+    [false, 'healthy', /Move back to us-east-1 needs approvals/, true],
+    [false, 'lost', /Muster keeps trying. • Skip/, false],
+  ] as const)('the way back of a stuck move (detached: %s, home %s)', (isDetached, verdict, text, hasButton) => {
+    const streams = promote(isDetached).pass(60).op('home-observed', { verdict, says: '' });
+    streams.op('step-paused', { step: 'verify', why: 'HTTP 503', nonce: NONCE, deadline: '2027', isStalled: true });
+    const root = renderRootMessage(streams.operation(), config, streams.now);
+    expect(root.text).toMatch(text);
+    expect(JSON.stringify(root.blocks).includes('modal:move-back')).toBe(hasButton);
+  });
+
   test('a writer that stays in its global cluster needs none', () => {
     expect([listNotices(promote(false)), readRoot(promote(false))]).toEqual([[], expect.stringContaining(STAY_CLOSE)]);
   });
