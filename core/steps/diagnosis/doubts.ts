@@ -66,6 +66,13 @@ const DOUBTS = {
     home.lastObservation !== undefined &&
     home.lastObservation.verdict !== 'lost' &&
     Date.parse(home.lastObservation.at) <= users.until_ms,
+  /** Aurora's own fence is best effort. In a home that Muster could not stop, the old writer may have missed it too. */
+  'old-writer-unfenced': (users, move, { writerCalled_ms, writerMoved_ms }) => {
+    const { lastObservation: last } = move.home;
+    const { verdict } = last !== undefined && Date.parse(last.at) <= users.until_ms ? last : move.facts;
+    const isFailingOver = move.plan.forced && hasPassed(writerCalled_ms) && users.at_ms <= writerMoved_ms;
+    return lacksWriter(users) && isFailingOver && verdict !== 'lost' && !hasReachedGoal(move, 'fence');
+  },
   /** A silent resolver may keep the old answer for a TTL after the others have the new one. */
   'resolver-silent': ({ at_ms, canWrite, hasSilentResolver, routedTo }, move, { usersRouted_ms }) =>
     hasSilentResolver === true &&
@@ -78,7 +85,7 @@ const DOUBTS = {
 type Doubt = keyof typeof DOUBTS;
 
 /** What Muster may say of users. With a doubt, `canWrite` is unknown. */
-export type UsersDiagnosis = UsersObserved & { readonly doubt?: Doubt };
+type UsersDiagnosis = UsersObserved & { readonly doubt?: Doubt };
 
 /** Returns what an observation means during or after a move. It stands for the time up to `until_ms`. */
 export function diagnoseUsers(users: UsersObserved, move: Operation | undefined, until_ms = Infinity): UsersDiagnosis {
