@@ -49,5 +49,5 @@ export const ServiceSchema = v.variant(
   ({ input }) =>
     /^(ecs|ec2|undefined)$/i.test(String(input))
       ? "write 'ecs' or 'ec2'"
-      : "write 'ecs' or 'ec2'. For Lambda, EKS or anything else that Muster does not scale, remove this entry: `services` may be left out",
+      : "write 'ecs' or 'ec2'. For Lambda, EKS or anything else that Muster does not scale, remove this entry, and the key `services` if it has no other",
 );
