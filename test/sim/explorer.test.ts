@@ -49,6 +49,18 @@ describe('muster rehearse --explore', () => {
     ]);
   });
 
+  test('if nothing moves, users lose as much as in the twin', async () => {
+    const troubles = [
+      { what: 'home-fails-60-percent', lasts_min: 5 },
+      { what: 'home-lost', after_s: 360, lasts_min: 2 },
+    ];
+    const acts = [{ operation: 'unfence', notice_min: 9, waitsOut: true, troubles }];
+    const { out } = await type('--tell', JSON.stringify({ seed: '1', acts }));
+    const [, lost_min, twinLost_min] = /lost (\S+) minutes of writes, and by waiting (\S+)/.exec(out) ?? [];
+    expect(Number(twinLost_min)).toBeCloseTo(0.6 * 5 + 2, 0);
+    expect(lost_min).toBe(twinLost_min);
+  });
+
   test('tells a run with the truth beside Slack', async () => {
     const { status, out } = await type('--tell', '{"seed":"1","acts":[{"isDisaster":true}]}');
     expect(out).toMatch(
