@@ -78,7 +78,8 @@ export const took_s = ({ request: { requestedAt }, steps }: Operation): number =
  * a rule required a wait. Overlapping waits count once.
  *
  * After that, it is the time for approvals and pauses, the start of home's tasks, the end of the standby's workers, the
- * switchover, the promotion of caches, the routing of users, and the minimum of the verification.
+ * switchover, the promotion of caches beside the switch of event source mappings, the routing of users, and the
+ * minimum of the verification.
  */
 export function imposed_s(world: World, running: RunningApplication, operation: Operation, home: HomeWatch): number {
   const { config: app } = running;
@@ -91,7 +92,8 @@ export function imposed_s(world: World, running: RunningApplication, operation: 
   const scaled_ms = at(steps.get('scale-out')?.startedAt);
   const scale_ms = Math.max(0, (home.up(scaled_ms) ?? 0) - scaled_ms);
   const caches_s = steps.get('promote-caches')?.outcome === 'done' ? CACHE_PROMOTION_MS / 1000 : 0;
-  const moved_s = (switchover_s(world, operation) ?? 0) + caches_s + led_s(world, running, operation);
+  const ready_s = Math.max(caches_s, measureMappingSwitch_s(world, running, operation));
+  const moved_s = (switchover_s(world, operation) ?? 0) + ready_s + led_s(world, running, operation);
   const { inARow, every_s } = app.verify;
   return (
     (total_ms(until) + total_ms(after) + scale_ms + stopping_ms(operation)) / 1000 + moved_s + (inARow - 1) * every_s
@@ -103,6 +105,15 @@ const stopping_ms = ({ steps }: Operation): number => {
   const fence = steps.get('fence');
   return fence?.outcome === 'done' ? at(fence.endedAt) - at(fence.startedAt) : 0;
 };
+
+/** Returns how long Lambda took to disable the standby's mappings and to enable home's. */
+function measureMappingSwitch_s(world: World, { config: app }: RunningApplication, { steps }: Operation): number {
+  const step = steps.get('switch-workers');
+  if (step?.endedAt === undefined) return 0;
+  const mappings = [app.home, app.standby].flatMap((region) => world.accounts.of(app).lambda.mappings(region));
+  const spans = mappings.flatMap(({ transitions }) => transitions);
+  return total_ms(within(spans, { from_ms: at(step.startedAt), to_ms: at(step.endedAt) })) / 1000;
+}
 
 const within = (spans: readonly Span[], { from_ms, to_ms }: Span): readonly Span[] =>
   union(spans.map((one) => ({ from_ms: Math.max(one.from_ms, from_ms), to_ms: Math.min(one.to_ms, to_ms) })));

@@ -41,6 +41,8 @@ const CHANGEABLE = [
 export class StreamMapping {
   readonly uuid: string;
   readonly options: StreamMappingOptions;
+  /** When it was `Enabling` or `Disabling`. */
+  readonly transitions: { readonly from_ms: number; readonly to_ms: number }[] = [];
   readonly #world: MappingWorld;
   readonly #settings: MappingSettings;
   readonly #shards: readonly Shard[];
@@ -107,7 +109,9 @@ export class StreamMapping {
   #switch(enabled: boolean): void {
     if (enabled === this.#settings.enabled) return;
     this.#state = enabled ? 'Enabling' : 'Disabling';
+    const from_ms = this.#world.clock.now_ms();
     this.#world.clock.after(this.#world.random.between(...STATE_CHANGE_MS), () => {
+      this.transitions.push({ from_ms, to_ms: this.#world.clock.now_ms() });
       this.#settings.enabled = enabled;
       this.#state = enabled ? 'Enabled' : 'Disabled';
       if (enabled) for (const shard of this.#shards) shard.resume();
