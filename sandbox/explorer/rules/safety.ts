@@ -179,7 +179,8 @@ export const SAFETY: Readonly<Record<string, Rule>> = {
   'no-outage-unasked': ({ stage, history, fail, countMinutes }) => {
     let isExplained = true;
     let since_ms = 0;
-    const unexplained: number[] = [];
+    /** By the start of each such outage, its sample after those 2 minutes. */
+    const unexplained = new Map<number, number>();
     return {
       onSample: ({ at_ms, isDown }, operation) => {
         if (isDown && history.at(-2)?.isDown === false) {
@@ -187,10 +188,10 @@ export const SAFETY: Readonly<Record<string, Rule>> = {
           since_ms = at_ms;
         }
         if (countMinutes(isDown) > 2 && !isExplained && !stage.hasTroubleSince(since_ms - 4 * MINUTE_MS))
-          unexplained.push(history.length - 1);
+          unexplained.set(since_ms, unexplained.get(since_ms) ?? history.length - 1);
       },
       onTwin: (twinHistory) => {
-        const truth = history[unexplained.find((nth) => twinHistory[nth]?.isDown !== true) ?? -1];
+        const truth = history[[...unexplained.values()].find((nth) => twinHistory[nth]?.isDown !== true) ?? -1];
         if (truth) fail(`nothing broke and nothing was approved, and users meet ${truth.users}`, truth.at_ms);
       },
     };
