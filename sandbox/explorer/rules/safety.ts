@@ -179,20 +179,23 @@ export const SAFETY: Readonly<Record<string, Rule>> = {
   'no-outage-unasked': ({ stage, history, fail, countMinutes }) => {
     let isExplained = true;
     let since_ms = 0;
-    /** By the start of each such outage, its sample after those 2 minutes. */
-    const unexplained = new Map<number, number>();
+    /** By the start of each such outage, what users met after those 2 minutes. */
+    const unexplained = new Map<number, string>();
     return {
-      onSample: ({ at_ms, isDown }, operation) => {
+      onSample: ({ at_ms, isDown, users }, operation) => {
         if (isDown && history.at(-2)?.isDown === false) {
           isExplained = isApprovedMove(operation);
           since_ms = at_ms;
         }
         if (countMinutes(isDown) > 2 && !isExplained && !stage.hasTroubleSince(since_ms - 4 * MINUTE_MS))
-          unexplained.set(since_ms, unexplained.get(since_ms) ?? history.length - 1);
+          unexplained.set(since_ms, unexplained.get(since_ms) ?? users);
       },
       onTwin: (twinHistory) => {
-        const truth = history[[...unexplained.values()].find((nth) => twinHistory[nth]?.isDown !== true) ?? -1];
-        if (truth) fail(`nothing broke and nothing was approved, and users meet ${truth.users}`, truth.at_ms);
+        for (const [from_ms, users] of unexplained) {
+          const to_ms = from_ms + 2 * MINUTE_MS;
+          if (!twinHistory.some(({ at_ms, isDown }) => isDown && at_ms >= from_ms && at_ms <= to_ms))
+            fail(`nothing broke and nothing was approved, and users meet ${users}`, to_ms);
+        }
       },
     };
   },
