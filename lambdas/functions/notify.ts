@@ -43,6 +43,7 @@ async function publishUpdates(event: DynamoDBStreamEvent | RedrawRequest): Promi
     slack: createSlack(await readBotToken(env), config.slack.command, {
       retries: 0,
       patientUntil_ms: Date.now() + PATIENCE_MS,
+      keepsOrder: true,
     }),
     config,
     getNow_ms: () => Date.now(),

@@ -69,24 +69,34 @@ const TIMEOUT_MS = 4_000;
 /** An outage of AWS slows Slack down too. A caller that gives up on each call never gets to its second one. */
 const PATIENT_TIMEOUT_MS = 25_000;
 
+interface SlackOptions {
+  readonly retries?: 0 | 1;
+  /** Calls wait for a slow Slack if they end by then. */
+  readonly patientUntil_ms?: number;
+  /** No call begins that cannot wait. Slack may still carry out an abandoned edit, after a newer one. */
+  readonly keepsOrder?: boolean;
+}
+
+type SendRequest = (url: string, init: RequestInit) => Promise<BufferedResponse>;
+
 /**
  * `slashCommand` is the slash command in the client's texts. The library's own defaults (ten retries in half an hour, no
- * time limit, sleeping on 429) would outlive a Lambda function. Calls wait for a slow Slack if they end by `patientUntil_ms`.
+ * time limit, sleeping on 429) would outlive a Lambda function.
  */
 export function createSlack(
   token: string,
   slashCommand: string | undefined,
-  { retries = 1, patientUntil_ms = 0 }: { readonly retries?: 0 | 1; readonly patientUntil_ms?: number } = {},
+  { retries = 1, patientUntil_ms = 0, keepsOrder = false }: SlackOptions = {},
 ): Slack {
+  const send: SendRequest = async (url, init) => {
+    const isPatient = Date.now() + PATIENT_TIMEOUT_MS < patientUntil_ms;
+    if (keepsOrder && !isPatient) throw new Error('no time is left to wait for Slack');
+    return fetchWithTimeout(url, init, isPatient ? PATIENT_TIMEOUT_MS : TIMEOUT_MS);
+  };
   const client = new WebClient(token, {
     retryConfig: { retries, minTimeout: 300, maxTimeout: 300 },
     rejectRateLimitedCalls: true,
-    fetch: (url, init) =>
-      fetchWithTimeout(
-        String(url),
-        init ?? {},
-        Date.now() + PATIENT_TIMEOUT_MS < patientUntil_ms ? PATIENT_TIMEOUT_MS : TIMEOUT_MS,
-      ),
+    fetch: (url, init) => send(String(url), init ?? {}),
     // The client's warnings repeat what is returned here, and its debug level would print whole requests.
     logLevel: LogLevel.ERROR,
   });
@@ -153,7 +163,7 @@ export function createSlack(
       mapResult(await call('usergroups.users.list', { usergroup, team_id }), (data) =>
         Array.isArray(data['users']) ? data['users'].filter((id) => typeof id === 'string') : [],
       ),
-    attachFiles: (threadRoot, files) => uploadFiles(call, threadRoot, withSlashCommand(files, slashCommand)),
+    attachFiles: (threadRoot, files) => uploadFiles(call, send, threadRoot, withSlashCommand(files, slashCommand)),
     respond: (responseUrl, text) => respond(responseUrl, withSlashCommand(text, slashCommand)),
   };
 }
@@ -180,6 +190,7 @@ type CallSlackApi = (method: string, body: Readonly<Record<string, unknown>>) =>
  */
 async function uploadFiles(
   call: CallSlackApi,
+  send: SendRequest,
   threadRoot: MessageRef,
   files: readonly TextFile[],
 ): Promise<SlackResult<null>> {
@@ -188,7 +199,7 @@ async function uploadFiles(
     const bytes = new TextEncoder().encode(text);
     const uploadTarget = await call('files.getUploadURLExternal', { filename: name, length: bytes.length });
     if (!uploadTarget.ok) return uploadTarget;
-    const uploadResult = await uploadContent(asString(uploadTarget.value['upload_url']), bytes);
+    const uploadResult = await uploadContent(send, asString(uploadTarget.value['upload_url']), bytes);
     if (!uploadResult.ok) return uploadResult;
     uploadedFiles.push({ id: asString(uploadTarget.value['file_id']), title });
   }
@@ -196,10 +207,14 @@ async function uploadFiles(
   return discardValue(await call('files.completeUploadExternal', completion));
 }
 
-async function uploadContent(url: string, bytes: Uint8Array<ArrayBuffer>): Promise<SlackResult<null>> {
+async function uploadContent(
+  send: SendRequest,
+  url: string,
+  bytes: Uint8Array<ArrayBuffer>,
+): Promise<SlackResult<null>> {
   if (!url.startsWith('https://files.slack.com/'))
     return createRejection('invalid_upload_url', 'not an address of Slack');
-  return postToUrl(url, { body: bytes, headers: { 'content-type': 'application/octet-stream' } }, 'the upload');
+  return postToUrl(url, { body: bytes, headers: { 'content-type': 'application/octet-stream' } }, 'the upload', send);
 }
 
 const createRejection = (code: string, why: string): SlackResult<null> => ({
@@ -260,9 +275,14 @@ async function respond(responseUrl: string, text: string): Promise<SlackResult<n
 }
 
 /** To an address that Slack gave, outside of its Web API. */
-async function postToUrl(url: string, init: RequestInit, label: string): Promise<SlackResult<null>> {
+async function postToUrl(
+  url: string,
+  init: RequestInit,
+  label: string,
+  send: SendRequest = fetchWithTimeout,
+): Promise<SlackResult<null>> {
   try {
-    const response = await fetchWithTimeout(url, { method: 'POST', redirect: 'error', ...init });
+    const response = await send(url, { method: 'POST', redirect: 'error', ...init });
     if (response.ok) return { ok: true, value: null };
     if (response.status === 429)
       return { ok: false, failure: createRateLimitFailure(Number(response.headers.get('retry-after'))) };
