@@ -51,8 +51,11 @@ export async function recordPlacementChanges(
 
 /** One request would then say "served" or "down" by chance. */
 function mayShareFail(operation: Operation): boolean {
-  const { assessment, verdict } = operation.facts;
+  const { assessment, home, verdict } = operation.facts;
   return (
+    // A failback has no assessment, and a target without tasks shows its failures only to `verify`.
+    home?.parts.some((part) => part.part === 'frontDoor' && part.verdict === 'impaired') === true ||
+    (operation.steps.get('verify')?.status ?? 'done') !== 'done' ||
     getCurrentUserObservation(operation)?.canWrite === 'some' ||
     (assessment !== undefined && verdict === 'impaired') ||
     [assessment?.users, assessment?.target].some((checks) => checks?.known === true && areChecksMixed(checks.value))
