@@ -1,5 +1,5 @@
 import { isMusters } from '../../rehearsal/invariants/rule.ts';
-import { MINUTE_MS } from '../stage.ts';
+import { MINUTE_MS, movesUsers } from '../stage.ts';
 import type { Rule } from './rule.ts';
 
 /** Any other setting may rightly hold an armed Muster, such as through a finding of readiness. */
@@ -18,22 +18,23 @@ const SETTINGS_THAT_ALLOW_ARMED_MOVES = [
 
 /** What Muster must do before any person has reacted. */
 export const ATTENTION: Readonly<Record<string, Rule>> = {
-  /** If a quarter of the writes has failed for 15 minutes, and no operation is open, a page has been sent. */
+  /** If a quarter of the writes has failed for 15 minutes, a page has been sent, unless a move shows that people know. */
   'failures-are-paged': ({ stage, world, app, fail, countMinutes }) => {
-    let paged_ms = 0;
+    let known_ms = 0;
     let well_ms = 0;
     world.onArrival.push((call) => {
-      if (call.action === 'Publish' && isMusters(call)) paged_ms = stage.now_ms();
+      if (call.action === 'Publish' && isMusters(call)) known_ms = stage.now_ms();
     });
     return {
       onSample: ({ at_ms, failingShare, isWell, users }, operation) => {
         if (isWell) well_ms = at_ms;
+        else if (operation !== undefined && movesUsers(operation.plan)) known_ms = at_ms;
         const canPage =
           app.config.watch && world.config.paging !== undefined && !stage.isHindered('paging', 'observing');
         // An alert that is still open from the minutes before has paged already.
         if (
           countMinutes(canPage && failingShare >= 0.25 && operation === undefined) > 15 &&
-          paged_ms < well_ms - 15 * MINUTE_MS
+          known_ms < well_ms - 15 * MINUTE_MS
         )
           fail(`for 15 minutes no one was paged, and users meet ${users}`);
       },

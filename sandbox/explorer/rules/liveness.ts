@@ -142,8 +142,8 @@ export const LIVENESS: Readonly<Record<string, Rule>> = {
       const mayFailOver = /check|failover|weighted/.test(`${setup['traffic']}`) && app.config.listener === undefined;
       const isForeseen = mayFailOver || setup['longDrain'] === true;
       // Muster cannot know that home's page fails only for lack of the writer.
-      if (paused.pause?.cause === 'gate' && operation.plan.kind === 'failback' && setup['needsWriter'] === 'unsaid')
-        return;
+      const isBeforeMove = paused.step === 'preflight' || paused.pause?.cause === 'gate';
+      if (isBeforeMove && operation.plan.kind === 'failback' && setup['needsWriter'] === 'unsaid') return;
       if (paused.step === 'preflight' && operation.plan.oneRegion !== undefined && isForeseen) return;
       fail(`nothing is broken, and ${paused.step} is paused: ${paused.pause?.why}`);
     },
