@@ -76,6 +76,8 @@ const PROBE_TIMEOUT_MS = 3_000;
 async function findServingProblem(app: ApplicationConfig): Promise<string | undefined> {
   if (isServedOnlyByWorkers(app)) return undefined;
   const { what, result, detail } = await probeHomeFrontDoor(app, PROBE_TIMEOUT_MS);
+  // Such a page cannot pass before the writer is home. A silent or closed load balancer still counts.
+  if (result === 'failing' && app.verify.needsWriter === true) return undefined;
   return result === 'ok' ? undefined : `the ${what} does not serve in ${app.home}: ${result} (${detail})`;
 }
 
