@@ -40,6 +40,7 @@ export type Note =
   | { readonly kind: 'isolation-failed'; readonly says: string }
   /** The bounds that Application Auto Scaling did not take during the move. */
   | { readonly kind: 'stall-paged' }
+  | { readonly kind: 'workers-left-behind' }
   /** After a skipped `scale-out`: AWS has taken the service's count, and then its tasks run. */
   | { readonly kind: 'capacity-set'; readonly service: string }
   | { readonly kind: 'capacity-reached'; readonly service: string; readonly running: number }

@@ -178,6 +178,7 @@ type NoteKindAfterVersion2 =
   | 'gate-opened'
   | 'failover-observed'
   | 'stall-paged'
+  | 'workers-left-behind'
   | 'capacity-set'
   | 'capacity-reached'
   | 'minimum-released'

@@ -5,6 +5,7 @@ import type { Observed } from '../../core/base/observed.ts';
 import { findWriterMismatch, hasReachedGoal } from '../../core/engine/goal-state.ts';
 import { getStepData } from '../../core/engine/step-data.ts';
 import { findServiceStartStep } from '../../core/plan/capacity-calls.ts';
+import { isLeftBehind } from '../../core/steps/scale-out/skipped.ts';
 import { switchTraffic } from '../../core/steps/switch-traffic/definition.ts';
 import { switchWorkers } from '../../core/steps/switch-workers/definition.ts';
 import { createListenerClient } from '../aws/listener.ts';
@@ -71,8 +72,9 @@ export async function observeGoal(context: StepContext): Promise<GoalObservation
 
 async function observeStartedServices(context: StepContext): Promise<GoalObservation['services']> {
   const { app, operation } = context;
-  const wasStartedByIndex = app.services.map((service) =>
-    hasReachedGoal(operation, findServiceStartStep(service, operation.plan)),
+  const wasStartedByIndex = app.services.map(
+    (service) =>
+      hasReachedGoal(operation, findServiceStartStep(service, operation.plan)) && !isLeftBehind(service, operation),
   );
   if (!wasStartedByIndex.includes(true)) return [];
   const observations = await observeStandbyServices(context);

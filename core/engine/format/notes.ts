@@ -58,6 +58,8 @@ export function formatNote(note: Note): string {
       return `FIS accepted the experiment ${note.experiment}. You can stop it at any time`;
     case 'isolation-failed':
       return `two checks in a row failed, so the experiment must end: ${note.says}`;
+    case 'workers-left-behind':
+      return 'worker services may still run in the old region. Users move first, and Muster starts them once they have stopped there';
     case 'stall-paged':
       return 'Muster paged the approvers';
     case 'capacity-set':

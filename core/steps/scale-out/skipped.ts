@@ -1,7 +1,7 @@
 import type { ServiceConfig } from '../../base/config/schema.ts';
 import type { Operation } from '../../engine/operation.ts';
 import { getApprovedApp } from '../../engine/terms.ts';
-import { findServiceStartStep } from '../../plan/capacity-calls.ts';
+import { findServiceStartStep, isWorkerService } from '../../plan/capacity-calls.ts';
 
 export const hasCapacityNote = (
   { notes }: Operation,
@@ -10,19 +10,20 @@ export const hasCapacityNote = (
 ): boolean => notes.some(({ note }) => note.kind === kind && note.service === service);
 
 /** Returns whether a planned move went on although no step saw the old region's workers stop. The reconciler moves them. */
-export const areWorkersLeftBehind = ({ plan, steps }: Operation): boolean =>
-  !plan.forced && steps.get('fence')?.outcome === 'unconfirmed' && steps.get('stop-writes')?.outcome === 'skipped';
+export const areWorkersLeftBehind = ({ notes, plan, steps }: Operation): boolean =>
+  notes.some(({ note }) => note.kind === 'workers-left-behind') ||
+  (!plan.forced && steps.get('fence')?.outcome === 'unconfirmed' && steps.get('stop-writes')?.outcome === 'skipped');
 
-/** Returns the services that people went on without, until the reconciler has seen their capacity run. */
+export const isLeftBehind = (service: ServiceConfig, move: Operation): boolean =>
+  isWorkerService(service) && areWorkersLeftBehind(move);
+
+/** Returns the services that the move went on without, until the reconciler has seen their capacity run. */
 export function listSkippedServices(move: Operation): readonly ServiceConfig[] {
-  const unfinishedSteps = [
-    move.steps.get('scale-out')?.outcome === 'skipped' && 'scale-out',
-    areWorkersLeftBehind(move) && 'switch-workers',
-  ];
-  if (!unfinishedSteps.some(Boolean)) return [];
-  return (getApprovedApp(move)?.services ?? []).filter(
-    (service) =>
-      unfinishedSteps.includes(findServiceStartStep(service, move.plan) ?? '') &&
-      !hasCapacityNote(move, 'capacity-reached', service.name),
-  );
+  const isSkipped = move.steps.get('scale-out')?.outcome === 'skipped';
+  if (!isSkipped && !areWorkersLeftBehind(move)) return [];
+  return (getApprovedApp(move)?.services ?? []).filter((service) => {
+    const step = findServiceStartStep(service, move.plan);
+    if (step === undefined || hasCapacityNote(move, 'capacity-reached', service.name)) return false;
+    return (isSkipped && step === 'scale-out') || isLeftBehind(service, move);
+  });
 }

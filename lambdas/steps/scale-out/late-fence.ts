@@ -3,6 +3,7 @@ import { type FenceObservation, isFenceConfirmed } from '../../../core/engine/fe
 import { secondsSince } from '../../../core/engine/waiting.ts';
 import { findServiceStartStep, isWorkerService } from '../../../core/plan/capacity-calls.ts';
 import type { ScaleOutData } from '../../../core/steps/scale-out/definition.ts';
+import { areWorkersLeftBehind } from '../../../core/steps/scale-out/skipped.ts';
 import type { Step, StepContext } from '../../engine/runner/step.ts';
 import type { CapacityAction } from '../capacity-change.ts';
 import { applyFenceAction, observeFence } from '../fence/fence-home.ts';
@@ -38,11 +39,21 @@ export const scaleOutWithLateFence: Step<ScaleOutObservation, CapacityAction | F
       : undefined;
     return { services, homeFence };
   },
+  listEventsToRecord: ({ homeFence }, context) =>
+    homeFence !== undefined && shouldLeaveWorkers(decideFence(homeFence, getFenceScope(context)), context)
+      ? [
+          {
+            type: 'step-noted',
+            by: 'step:scale-out',
+            data: { step: 'scale-out', note: { kind: 'workers-left-behind' } },
+          },
+        ]
+      : [],
   decide: ({ services, homeFence }, context) => {
     const decision = scaleOut.decide(services, context);
     if (homeFence === undefined || decision.do !== 'change') return decision;
     const fenceDecision = decideFence(homeFence, getFenceScope(context));
-    if (!shouldHoldWorkers(fenceDecision, context)) return decision;
+    if (!shouldHoldWorkers(fenceDecision, context) && !shouldLeaveWorkers(fenceDecision, context)) return decision;
     const workerNames = context.app.services.filter(isWorkerService).map(({ name }) => name);
     const otherChanges = decision.changes.filter(({ action }) => !workerNames.includes(action.service));
     const changes = [...otherChanges, ...fenceDecision.changes];
@@ -61,7 +72,7 @@ export const scaleOutWithLateFence: Step<ScaleOutObservation, CapacityAction | F
 
 function needsLateFence(services: ScaleOutObservation['services'], { app, operation }: StepContext): boolean {
   const { plan, steps } = operation;
-  if (plan.forced || steps.get('fence')?.outcome !== 'unconfirmed') return false;
+  if (plan.forced || steps.get('fence')?.outcome !== 'unconfirmed' || areWorkersLeftBehind(operation)) return false;
   return app.services.some((service, index) => {
     const observation = services[index];
     const isIdle = observation?.known === true && observation.value.desired === 0;
@@ -77,4 +88,16 @@ function shouldHoldWorkers({ changes, fence }: FenceDecision, { operation, state
   if (firstStopAt === undefined) return changes.length > 0;
   const limit_s = changes.length > 0 ? getBestEffortFenceLimit_s(operation) : getFenceTimeLimit_s(operation);
   return fence === 'draining' && secondsSince(firstStopAt, now_ms) < limit_s;
+}
+
+/** Returns whether users cannot wait, while home is alive and may run its workers. Workers that serve users must start. */
+function shouldLeaveWorkers(decision: FenceDecision, context: StepContext): boolean {
+  const { facts, lostRegion } = context.operation;
+  if (isFenceConfirmed(decision.fence) || shouldHoldWorkers(decision, context)) return false;
+  // The ledger learns of a loss up to a minute later.
+  const hasFallenSilent = decision.fence === 'unreachable' && facts.verdict === 'healthy';
+  const servesUsers = context.app.services.some(
+    (service) => isWorkerService(service) && service.standby.targetGroupArn !== undefined,
+  );
+  return lostRegion === undefined && !hasFallenSilent && !servesUsers;
 }

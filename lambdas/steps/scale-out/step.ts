@@ -3,6 +3,7 @@ import { isNotFound } from '../../../core/base/observed.ts';
 import { findServiceStartStep, isWorkerService } from '../../../core/plan/capacity-calls.ts';
 import { getTaskCountToWaitFor } from '../../../core/plan/load.ts';
 import { scaleOut as definition, type ScaleOutData } from '../../../core/steps/scale-out/definition.ts';
+import { isLeftBehind } from '../../../core/steps/scale-out/skipped.ts';
 import type { Decision, Step, StepContext } from '../../engine/runner/step.ts';
 import { type CapacityAction, findCapacityGap, formatUnsetBounds } from '../capacity-change.ts';
 import { setStandbyCapacity } from '../prewarm/step.ts';
@@ -37,7 +38,7 @@ export const scaleOut = {
     const runningNotes: string[] = [];
     const boundsProblems: string[] = [];
     for (const [index, service] of app.services.entries()) {
-      if (findServiceStartStep(service, operation.plan) !== 'scale-out') continue;
+      if (findServiceStartStep(service, operation.plan) !== 'scale-out' || isLeftBehind(service, operation)) continue;
       const target = service.active;
       // Two regions must not do the same work. So these workers start only after home's had their time to stop.
       if (isWorkerService(service) && operation.steps.get('fence')?.status !== 'done') {
