@@ -14,6 +14,7 @@ const RENAMED: readonly (readonly [RegExp, string])[] = [
   [/us-east-1/g, 'eu-west-1'],
   [/us-east-2/g, 'eu-west-2'],
   [/us-west-2/g, 'eu-central-1'],
+  [/, zoneId: \w+/g, ''],
   [/shop/g, 'wiki'],
   [/blog/g, 'news'],
   [/U0ANA/g, 'U0KIM'],
