@@ -92,9 +92,12 @@ test('webhooks of incident.io and of one’s own tools are accepted; updates of 
   const updated = 'public_incident.incident_updated_v2';
   expect(await deliver(standard({ event_type: updated, [updated]: { name: 'Payments' } }))).toMatchObject([
     200,
-    /no new/,
+    expect.stringContaining('no new'),
   ]);
-  expect(await deliver(fromPagerDuty('Checkout works', '/shop', 'incident.resolved'))).toMatchObject([200, /no new/]);
+  expect(await deliver(fromPagerDuty('Checkout works', '/shop', 'incident.resolved'))).toMatchObject([
+    200,
+    expect.stringContaining('no new'),
+  ]);
   expect(posted()).toEqual([]);
   await deliver(standard({ event_type, [event_type]: { name: 'Payments fail' } }));
   expect(posted().map(({ text }) => text)).toEqual([expect.stringContaining('Payments fail')]);
