@@ -167,7 +167,7 @@ export function buildAvailabilityChange(
   ).length;
   const isPartial =
     users.canWrite === 'some' ||
-    (availability !== 'served' && failingShareCount > samples.length / 2) ||
+    (availability === 'at-risk' && failingShareCount > samples.length / 2) ||
     (availability === 'at-risk' && failedProbeCount > 1 && failedProbeCount < samples.length);
   const span_s = getElapsed_s(firstChanged.placement.at, samples.at(-1)?.placement.at ?? firstChanged.placement.at);
   return {

@@ -11,8 +11,6 @@ export const SHARE_WINDOW_MINUTES = 10;
 const MIN_FAILING_RUNS = 5;
 /** An application that always fails one request in a hundred stays below this. */
 const MIN_FAILED_CHECKS = 8;
-/** After so many runs in which some checks passed, an application is no longer called down. */
-const MIN_EASED_RUNS = 3;
 /** If a tenth of the requests failed, the checks of this time would all pass once in 300 tries. */
 const ALL_CLEAR_AFTER_S = 300;
 
@@ -37,7 +35,9 @@ export function correctForFailingShare(
 ): AvailabilityChange | undefined {
   const { app, intendedRegion, placement, lastChange } = evidence;
   // The share differs from run to run, which is no news.
-  if (change?.isPartial && lastChange?.isPartial && evidence.failures.at(-1)?.isShare) return undefined;
+  const wasShareTold =
+    lastChange !== undefined && areUsersAffected(lastChange) && evidence.failures.some(({ isShare }) => isShare);
+  if (change?.isPartial && wasShareTold) return undefined;
   if (change !== undefined && areUsersAffected(change)) return change;
   const listFailures = (maxAge_s: number): readonly FailedChecks[] =>
     evidence.failures.filter(({ at }) => getElapsed_s(at, placement.at) <= maxAge_s);
@@ -47,15 +47,9 @@ export function correctForFailingShare(
     return isLasting && failures.at(-1)?.at === placement.at ? buildShareChange(evidence, failures) : change;
   }
   const newestFailures = listFailures(ALL_CLEAR_AFTER_S);
-  if (lastChange.service === 'not-served') {
-    // An outage of all requests ends at once, unless a share of them goes on failing.
-    const shareFailures = newestFailures.filter(({ isShare }) => isShare);
-    if (shareFailures.length === 0) return change;
-    const hasEased = !lastChange.isPartial && shareFailures.length >= MIN_EASED_RUNS;
-    return hasEased && shareFailures.at(-1)?.at === placement.at
-      ? buildShareChange(evidence, shareFailures)
-      : undefined;
-  }
+  // An outage ends at once, unless a share of the requests goes on failing. Its alert does not ease meanwhile: near either
+  // end of the range, chance would change it every few minutes.
+  if (lastChange.service === 'not-served') return newestFailures.some(({ isShare }) => isShare) ? undefined : change;
   if (newestFailures.length > 0 || getElapsed_s(lastChange.since, placement.at) <= ALL_CLEAR_AFTER_S) return undefined;
   // Users are served again, while another part still fails.
   return (

@@ -4,7 +4,6 @@ import type { RecordedPlacement } from '../../engine/placement-history.ts';
 import { summarizeUsers } from '../../plan/users.ts';
 import { listAvailabilityChanges } from '../../steps/report/detected-outage.ts';
 import { buildAvailabilityChange, MAX_WATCH_SAMPLES } from './availability.ts';
-import { findFailedChecks } from './failed-checks.ts';
 import type { AvailabilityChange } from './notifications.ts';
 
 /**
@@ -17,12 +16,10 @@ export function findOutageSpreadToAllUsers(
   app: ApplicationConfig,
   intendedRegion: string,
 ): AvailabilityChange | 'again' | undefined {
-  const { service, users, isPartial, isDamped } = listAvailabilityChanges(history).at(-1)?.data ?? {};
+  const { service, users, isDamped } = listAvailabilityChanges(history).at(-1)?.data ?? {};
   const wasPosted = history.at(-1)?.type !== 'service-changed';
-  if (service !== 'not-served' || !(isPartial || users?.canWrite === 'some') || isDamped || !wasPosted)
-    return undefined;
+  if (service !== 'not-served' || users?.canWrite !== 'some' || isDamped || !wasPosted) return undefined;
   if (samples.some(({ placement }) => summarizeUsers(placement).canWrite !== 'none')) return undefined;
-  if (samples.some(({ placement }) => findFailedChecks(placement, intendedRegion)?.isShare)) return undefined;
   const [firstSample] = samples;
   if (firstSample === undefined || samples.length < MAX_WATCH_SAMPLES) return 'again';
   const change = buildAvailabilityChange(app, intendedRegion, { was: 'at-risk', service }, samples);

@@ -39,11 +39,12 @@ describe('over many runs', () => {
     return minutes;
   }
 
-  test.each([20, 50, 80])(
+  test.each([20, 50, 90])(
     'failures of %i in 100 requests page, and get their all-clear only afterwards',
     async (percent) => {
       expect((await listPagedMinutes(0, 20, percent))[0]).toBeLessThan(15);
       expect(listChanges().filter((change) => !areUsersAffected(change))).toEqual([]);
+      expect(listChanges().length).toBeLessThanOrEqual(2);
       expect(listChanges()[0]?.fails.join()).toContain('HTTP 503');
       await listPagedMinutes(20, 27, 0);
       expect(listChanges().at(-1)?.service).toBe('served');
@@ -57,7 +58,7 @@ describe('over many runs', () => {
   test('an outage that goes on for a share of requests gets no all-clear', async () => {
     await runAt(0, 503);
     await listPagedMinutes(1, 6, 30);
-    expect(listChanges().map(({ isPartial }) => isPartial)).toEqual([undefined, true]);
+    expect(listChanges().map(({ service }) => service)).toEqual(['not-served']);
   });
 
   test('the page is repeated every 15 minutes, until a person reacts', async () => {
