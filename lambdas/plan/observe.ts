@@ -30,6 +30,7 @@ import { observeFrontDoors } from './observe-front-doors.ts';
 import {
   markIdleHomeFenced,
   probeHomeAppAndDatabase,
+  retryServerErrors,
   type ServiceReadResult,
   toServiceProbes,
   toServiceReadResult,
@@ -186,7 +187,12 @@ export async function observeTopology(
       ),
       limits.dnsRecordScope === 'every' ||
       (limits.dnsRecordScope === 'moved' && getTrafficRules(app.traffic).isRoutedHome !== null)
-        ? withinBudget(tryCall(observeRecordSets(app, createBestEffortRetry(limits.home_ms))), timeoutResult)
+        ? withinBudget(
+            retryServerErrors(limits.total_ms, () =>
+              tryCall(observeRecordSets(app, createBestEffortRetry(limits.home_ms))),
+            ),
+            timeoutResult,
+          )
         : undefined,
     ]);
   const homeProbes = [...markIdleHomeFenced(probes, homeServices, routing), ...toServiceProbes(app, homeServices)];

@@ -98,9 +98,9 @@ const MAX_ATTEMPTS = 3;
 
 /**
  * Repeats a call that the API failed, because a partly failing API may answer the next one. Its answer about the
- * database decides whether to give up data.
+ * database decides whether to give up data, and that of Route 53 whether users can follow.
  */
-async function retryServerErrors<T>(
+export async function retryServerErrors<T>(
   timeout_ms: number,
   call: () => Promise<Result<T, AwsCallFailure>>,
 ): Promise<Result<T, AwsCallFailure>> {
