@@ -9,8 +9,13 @@ type RoutingControlAction = 'route53-recovery-cluster:GetRoutingControlState';
 type WebAclDependency = 'wafv2:GetWebACL' | 'elasticloadbalancing:GetLoadBalancerWebACL';
 type WildcardReadAction = Exclude<(typeof READINESS_READ_ACTIONS)[number], RoutingControlAction> | WebAclDependency;
 
-const buildWebAclsArn = (region: string): string => buildArn('wafv2', region, 'regional/webacl/*/*');
-const buildBalancersArn = (region: string): string => buildArn('elasticloadbalancing', region, 'loadbalancer/app/*/*');
+// Actions with the same list share a statement, which keeps the role's policy inline. Each applies only to its own type.
+const listWebAclArns = (region: string): string[] => [
+  buildArn('wafv2', region, 'regional/webacl/*/*'),
+  buildArn('elasticloadbalancing', region, 'loadbalancer/app/*/*'),
+];
+const listParameterGroupArns = (region: string): string[] =>
+  ['cluster-pg:*', 'pg:*'].map((groups) => buildArn('rds', region, groups));
 
 /** The resource of each action in the Service Authorization Reference, or undefined if the action has none. */
 const ARN_BUILDER_BY_ACTION: Readonly<Record<WildcardReadAction, ((region: string) => string | string[]) | undefined>> =
@@ -42,15 +47,15 @@ const ARN_BUILDER_BY_ACTION: Readonly<Record<WildcardReadAction, ((region: strin
     'elasticloadbalancing:DescribeRules': undefined,
     'elasticloadbalancing:DescribeTargetGroups': undefined,
     'elasticloadbalancing:DescribeTargetHealth': undefined,
-    'elasticloadbalancing:GetLoadBalancerWebACL': buildBalancersArn,
+    'elasticloadbalancing:GetLoadBalancerWebACL': listWebAclArns,
     'iam:GetRole': () => buildArn('iam', '', 'role/*'),
     'kms:DescribeKey': (region) => buildArn('kms', region, 'key/*'),
     'kms:ListGrants': (region) => buildArn('kms', region, 'key/*'),
     'lambda:GetAccountSettings': undefined,
-    'rds:DescribeDBClusterParameters': (region) => buildArn('rds', region, 'cluster-pg:*'),
+    'rds:DescribeDBClusterParameters': listParameterGroupArns,
     'rds:DescribeDBClusters': (region) => buildArn('rds', region, 'cluster:*'),
     'rds:DescribeDBInstances': (region) => buildArn('rds', region, 'db:*'),
-    'rds:DescribeDBParameters': (region) => buildArn('rds', region, 'pg:*'),
+    'rds:DescribeDBParameters': listParameterGroupArns,
     'rds:DescribeDBProxies': (region) => buildArn('rds', region, 'db-proxy:*'),
     // IAM checks the proxy as well as its endpoint.
     'rds:DescribeDBProxyEndpoints': (region) => buildArn('rds', region, 'db-proxy*:*'),
@@ -67,8 +72,8 @@ const ARN_BUILDER_BY_ACTION: Readonly<Record<WildcardReadAction, ((region: strin
     'sqs:GetQueueAttributes': (region) => buildArn('sqs', region, '*'),
     'sqs:GetQueueUrl': (region) => buildArn('sqs', region, '*'),
     'ssm:DescribeParameters': undefined,
-    'wafv2:GetWebACL': buildWebAclsArn,
-    'wafv2:GetWebACLForResource': (region) => [buildWebAclsArn(region), buildBalancersArn(region)],
+    'wafv2:GetWebACL': listWebAclArns,
+    'wafv2:GetWebACLForResource': listWebAclArns,
   };
 
 /**
