@@ -23,7 +23,7 @@ export const listNoticedSteps = (plan: Plan): readonly StepId[] => [
 ];
 
 /** One Skip overrules every objection and blocker of the move. */
-export const isGateSkipped = ({ steps }: Operation): boolean =>
+const isGateSkipped = ({ steps }: Operation): boolean =>
   steps.get('preflight')?.outcome === 'skipped' || [...steps.values()].some((step) => step.isGateSkipped);
 
 /** Returns whether a move may still be held back. After a total loss, users have nothing to stay for. */

@@ -113,7 +113,7 @@ export const wasStopRequested = ({ steps }: Operation): boolean =>
   steps.get('fence')?.acts.some(({ act }) => act.kind === 'ask-to-stop-writes') === true;
 
 /** Returns whether a person has confirmed that nothing writes there any more. */
-export const isStopConfirmed = (operation: Operation): boolean =>
+const isStopConfirmed = (operation: Operation): boolean =>
   needsStopConfirmed(operation.plan) && operation.steps.get('fence')?.outcome === 'done';
 
 /** Returns whether the region may still write, and only people can stop that. Stopped workers do not settle it. */
