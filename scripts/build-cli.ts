@@ -6,6 +6,7 @@ import { promisify } from 'node:util';
 import { build } from 'esbuild';
 import { buildDeployed, buildDirect } from './build.ts';
 import { buildBrowser } from './build-browser.ts';
+import { SDK_MODEL_NAMESPACE, sdkModels } from './sdk-models.ts';
 import { ROOT, unlessUnchanged, writeWhole } from './unless-unchanged.ts';
 
 const DIST = join(ROOT, 'dist');
@@ -42,6 +43,7 @@ export async function buildCli(): Promise<string> {
       define: { MUSTER_IS_PACKAGED: 'true' },
       banner: { js: REQUIRE },
       legalComments: 'none',
+      plugins: [sdkModels],
       metafile: true,
       write: false,
       logLevel: 'silent',
@@ -50,12 +52,13 @@ export async function buildCli(): Promise<string> {
     await writeTypes(ENTRIES['add-muster']);
     const made = outputFiles.map(({ path }) => path);
     await removeOthers(made);
-    return { result: null, files: [...Object.keys(metafile.inputs), ...made, ...RULES] };
+    const inputs = Object.keys(metafile.inputs).filter((path) => !path.startsWith(`${SDK_MODEL_NAMESPACE}:`));
+    return { result: null, files: [...inputs, ...made, ...RULES] };
   });
   return join(DIST, 'muster.js');
 }
 
-const RULES = ['package-lock.json', 'scripts/build-cli.ts'];
+const RULES = ['package-lock.json', 'scripts/build-cli.ts', 'scripts/sdk-models.ts'];
 
 /** `dist/<name>.d.ts`, for a team's editor and compiler. The module alone is read, so its exports must write out their types. */
 async function writeTypes(file: string): Promise<void> {
