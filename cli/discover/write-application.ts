@@ -167,15 +167,15 @@ export function renderDatabase(
     `      maxLoss_s: 60 # CHECK: ${lossHint}`,
   ];
   const lossHint = 'the data loss in seconds that your business accepts';
-  if (database.kind === 'not seen' && isReplica) {
-    const home = renderFillIn(
-      'home',
-      `the identifier of its instance in ${pair.home}${formatCandidates(database.candidates)}`,
-      6,
-    );
-    return renderBlock([home, renderFillIn('standby', `that of its read replica in ${pair.standby}`, 6)], lossHint);
-  }
   if (database.kind === 'not seen') {
+    if (isReplica) {
+      const home = renderFillIn(
+        'home',
+        `the identifier of its instance in ${pair.home}${formatCandidates(database.candidates)}`,
+        6,
+      );
+      return renderBlock([home, renderFillIn('standby', `that of its read replica in ${pair.standby}`, 6)], lossHint);
+    }
     const noneHint = database.candidates.length === 0 ? '; write database: { kind: none } if it has none' : '';
     const hint = `the Aurora global cluster's identifier: which is its own was not seen${formatCandidates(database.candidates)}${unmovedText === '' ? noneHint : `. ${unsupportedNote}`}`;
     const memberLines = (['home', 'standby'] as const).map((key) =>
