@@ -65,7 +65,10 @@ interface Shape {
 
 /** Every `aws ...` command in the shell blocks of a page. */
 export function commandsOf(page: string): readonly AwsCommand[] {
-  const blocks = [...page.matchAll(/^```sh\n([\s\S]*?)^```/gm)].map((match) => match[1] ?? '');
+  // What xargs runs is a command of its own.
+  const blocks = [...page.replaceAll(/\| xargs .*?(?=aws )/g, '\n').matchAll(/^```sh\n([\s\S]*?)^```/gm)].map(
+    (match) => match[1] ?? '',
+  );
   return blocks.flatMap((block) =>
     commandsIn(block, /^\s*aws (?<service>[a-z0-9]+(?:-[a-z]+)*) (?<operation>(?:wait )?[a-z0-9-]+)(?<rest>.*)$/gm),
   );
