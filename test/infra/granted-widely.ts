@@ -15,6 +15,7 @@ const SAME: readonly (readonly [RegExp, string])[] = [
   [/s3:::(?:posts|shop-images)-(us\w\d)$/, 's3:::shop-photos-$1'],
   [/global-cluster:blog$/, 'global-cluster:shop'],
   [/service\/blog\/blog$/, 'service/shop/web'],
+  [/:(cluster|task)\/blog\b/, ':$1/shop'],
   [/autoScalingGroupName\/orders$/, 'autoScalingGroupName/shop-orders'],
 ];
 export const shapeOf = (text: string): string => SAME.reduce((shape, [other, one]) => shape.replace(other, one), text);
