@@ -34,7 +34,14 @@ export const preflight: StepDefinition<'preflight', PreflightData> = {
   id: 'preflight',
   comment: 'Observes again: is it still what people approved?',
   side: 'to',
-  permissions: [...PLAN_PERMISSIONS, 'read-ahead:from', 'read-lock', 'verify-votes'],
+  permissions: [
+    ...PLAN_PERMISSIONS,
+    'read-running:from',
+    'read-running:to',
+    'read-ahead:from',
+    'read-lock',
+    'verify-votes',
+  ],
   dataSchema: v.object({ home: v.picklist(['silent', 'answered', 'not-asked']), silentSince: v.nullable(v.string()) }),
   describe: (plan) =>
     describeReadOnlyStep(plan.to, 'only looks; asks again when the writer, the target or the loss bound changed'),

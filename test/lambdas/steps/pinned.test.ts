@@ -110,6 +110,7 @@ const FENCE: readonly Permission[] = [
   'read-block:from',
   'set-block:from',
 ];
+const SEE_RUNNING = ['read-running:from', 'read-running:to'] as const;
 const SEE_BOTH: readonly Permission[] = [
   'read-capacity:from',
   'read-capacity:to',
@@ -136,7 +137,7 @@ const RIGHTS: Readonly<Record<StepId, readonly Permission[]>> = {
     'read-tables:to',
     'read-replication:to',
   ],
-  preflight: [...SEE_BOTH, 'read-listener', 'read-ahead:from', 'read-lock', 'verify-votes'],
+  preflight: [...SEE_BOTH, 'read-listener', ...SEE_RUNNING, 'read-ahead:from', 'read-lock', 'verify-votes'],
   fence: [...FENCE, 'stop-writers:from'],
   'snapshot-stale': ['read-clusters:to', 'read-clusters:from', 'read-global-cluster', 'snapshot-home', 'read-lock'],
   'delete-stale': ['read-database:to', 'read-database:from', 'snapshot-home', 'delete-home', 'verify-votes'],
