@@ -58,6 +58,7 @@ const EXAMPLE_BY_KEY: Readonly<Record<string, string>> = {
   'controls.standby': `${ROUTING_CONTROL_ARN_PREFIX}/2222bbbb`,
   endpoints: `[${ARC_REGIONS.map((region) => `https://0123abcd.route53-recovery-cluster.${region}.amazonaws.com/v1`).join(', ')}]`,
   healthUrl: 'https://<record>/healthz',
+  'applications.verify': '{ healthUrl: https://<record>/healthz<alarms> }',
   rto_minutes: '15',
   rpo_s: '30',
   url: 'https://<record>/cart',
@@ -120,6 +121,7 @@ export function adaptExample(example: string, root: Mapping, path: KeyPath): str
       /:sns:([\w-]+):/.exec(String(getIn(root, ['paging', 'topicArn'])))?.[1] ??
       (home === 'us-west-2' ? 'us-east-2' : 'us-west-2'),
     app: appName,
+    alarms: getIn(app, ['drill', 'isolate']) === undefined ? '' : `, alarms: [${appName}-errors]`,
     // The names in a list must differ.
     name: `web${path.findLast((key) => typeof key === 'number') || ''}`,
     account:
