@@ -4,7 +4,7 @@ import { getLastHomeVerdict } from '../../core/engine/folds/lost-region.ts';
 import type { NewEvent } from '../../core/engine/ledger.ts';
 import type { Operation } from '../../core/engine/operation.ts';
 import { getApprovedAppOr } from '../../core/engine/terms.ts';
-import { getCurrentUserObservation } from '../../core/engine/users.ts';
+import { getCurrentUserObservation, listUserObservations } from '../../core/engine/users.ts';
 import { canWriterBeBack, isVerifying, isWriterBackInOldRegion } from '../../core/engine/writer-back.ts';
 import { areChecksMixed, COUNTED_CHECKS } from '../../core/plan/checks.ts';
 import { evaluateHomeProbes, HOME_SAMPLE_INTERVAL_S } from '../../core/plan/home.ts';
@@ -36,17 +36,30 @@ export async function recordPlacementChanges(
       await observePlacement(approvedApp, undefined, checkCount),
       isDatabaseEndpointVerified(operations),
     );
-  let events = listPlacementEvents(operation, approvedApp, await observe(mayShareFail(operation) ? COUNTED_CHECKS : 1));
+  let placement = await observe(mayShareFail(operation) ? COUNTED_CHECKS : 1);
+  if (hasFailingShareEnded(operation, placement)) placement = await observe(COUNTED_CHECKS);
+  let events = listPlacementEvents(operation, approvedApp, placement);
   // A failure of some seconds is no news.
   if (events.some((event) => needsSecondObservation(event, operation))) {
     await sleep(HOME_SAMPLE_INTERVAL_S * 1000);
-    events = listPlacementEvents(operation, approvedApp, await observe(COUNTED_CHECKS));
+    placement = await observe(COUNTED_CHECKS);
+    events = listPlacementEvents(operation, approvedApp, placement);
   }
+  // While `verify` runs, its larger sample decides whether a failing share has ended.
+  if (hasFailingShareEnded(operation, placement) && (operation.steps.get('verify')?.status ?? 'done') !== 'done')
+    events = events.filter(({ type }) => type !== 'users-observed');
   for (const event of events) {
     await ledger.append(ledger.op(operation.id), (records) =>
       records.some((record) => record.event.type === 'operation-ended') ? undefined : event,
     );
   }
+}
+
+/** Where 30 % fail, ten checks pass once in 35 tries. So such good news needs a second observation. */
+function hasFailingShareEnded(operation: Operation, placement: Placement): boolean {
+  const { canWrite, regions } = summarizeUsers(placement);
+  const last = listUserObservations(operation).findLast((users) => users.canWrite !== 'unknown');
+  return canWrite === 'all' && last?.canWrite === 'some' && last.routedTo.join() === regions.join();
 }
 
 /** One request would then say "served" or "down" by chance. */

@@ -4,6 +4,7 @@ import { findFailingShare } from '../../../lambdas/steps/verify/failing-share.ts
 test.each([
   [[3], undefined],
   [[3, 14], '18 of 20 checks pass: HTTP 503'],
+  [[3, 35], '38 of 40 checks pass: HTTP 503'],
   [[0, 4, 9], '7 of 10 checks pass: HTTP 503'],
 ])('if the requests %j fail, the fault is %s', async (failing, fault) => {
   let count = 0;
