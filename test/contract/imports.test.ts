@@ -5,6 +5,7 @@ import { imports, isLocal, isTest, localImports, type Source, sources, withoutCo
 const ADAPTERS = [
   'lambdas/base',
   'lambdas/aws',
+  'lambdas/drivers',
   'lambdas/checks',
   'lambdas/compute',
   'lambdas/engine/ledger.ts',

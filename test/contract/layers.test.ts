@@ -5,6 +5,7 @@ import { localImports, sources } from './sources.ts';
 const ORDER = [
   'base',
   'aws',
+  'drivers',
   'checks',
   'traffic',
   'compute',

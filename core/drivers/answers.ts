@@ -1,0 +1,108 @@
+import * as v from 'valibot';
+import { asObject } from '../base/json.ts';
+import type { Result } from '../base/result.ts';
+import { truncateText } from '../base/shorten.ts';
+import type { CountObservation, DriverFailure, SwitchObservation } from './protocol.ts';
+
+/** A driver's failure. `detail` is one line for people, and names the function. */
+export type DriverError = DriverFailure['error'] & { readonly detail: string };
+
+/** What a function must answer to one event. Unknown fields are dropped. */
+export interface AnswerFormat<Answer> {
+  readonly schema: v.GenericSchema<unknown, Answer>;
+  /** What an error tells people to return. */
+  readonly expected: string;
+}
+
+const MAX_TEXT_LENGTH = 300;
+const MAX_FINDINGS = 10;
+const MAX_SETTLE_S = 86_400;
+
+/** Returns one line without control characters, which a terminal would act on. */
+const cleanText = (text: string, maxLength = MAX_TEXT_LENGTH): string =>
+  truncateText(text.replace(/[\s\p{Cc}]+/gu, ' ').trim(), maxLength);
+
+const CountSchema = v.pipe(v.number(), v.safeInteger(), v.minValue(0));
+const TextsSchema = v.exactOptional(
+  v.pipe(
+    v.array(v.string()),
+    v.transform((texts) => texts.map((text) => cleanText(text)).filter((text) => text !== '')),
+    v.transform((texts) => texts.slice(0, MAX_FINDINGS)),
+  ),
+);
+const findingsEntries = { problems: TextsSchema, warnings: TextsSchema };
+
+export const COUNT_OBSERVATION_FORMAT: AnswerFormat<CountObservation> = {
+  schema: v.pipe(
+    v.object({
+      desired: CountSchema,
+      ready: CountSchema,
+      present: CountSchema,
+      min: v.exactOptional(CountSchema),
+      max: v.exactOptional(CountSchema),
+      ...findingsEntries,
+    }),
+    // With `present: 0` beside something that is ready, a fence would seem to hold.
+    v.check(({ ready, present }) => ready <= present),
+    v.check(({ min, max }) => (min === undefined || max === undefined ? min === max : min <= max)),
+  ),
+  expected: 'the counts desired, ready and present (at least ready), and both or neither of min and max',
+};
+
+export const createSwitchObservationFormat = (regions: readonly string[]): AnswerFormat<SwitchObservation> => ({
+  schema: v.object({
+    leadsTo: v.pipe(
+      v.array(v.picklist(regions)),
+      v.transform((named) => regions.filter((region) => named.includes(region))),
+    ),
+    settle_s: v.exactOptional(v.pipe(v.number(), v.minValue(0), v.maxValue(MAX_SETTLE_S))),
+    ...findingsEntries,
+  }),
+  expected: `leadsTo, a list of only ${regions.join(' and ')}, and optionally settle_s from 0 to ${MAX_SETTLE_S}`,
+});
+
+export const ACCEPTED_FORMAT: AnswerFormat<object> = { schema: v.object({}), expected: '{}' };
+
+const FailureSchema = v.object({
+  kind: v.picklist(['silent', 'throttled', 'failing', 'refused']),
+  detail: v.fallback(v.string(), ''),
+  code: v.fallback(v.optional(v.picklist(['NotFound', 'AccessDenied'])), undefined),
+});
+const FAILURE_TEXTS = {
+  silent: 'got no answer',
+  throttled: 'was throttled',
+  failing: 'failed',
+  refused: 'was refused',
+} as const;
+
+/** Returns a function's answer, or its failure. A throw and a wrong shape are `failing`, and never a count of 0. */
+export function parseDriverAnswer<Answer>(
+  functionName: string,
+  { body, hasThrown }: { readonly body: string; readonly hasThrown: boolean },
+  { schema, expected }: AnswerFormat<Answer>,
+): Result<Answer, DriverError> {
+  const fail = (detail: string): Result<Answer, DriverError> => ({ ok: false, failure: { kind: 'failing', detail } });
+  const failAsInvalid = (wanted: string): Result<Answer, DriverError> =>
+    fail(`${functionName} gave no valid answer. It must return ${wanted}, and returned: ${cleanText(body, 100)}`);
+  const fields = parseFields(body);
+  if (hasThrown) return fail(`${functionName} threw: ${cleanText(String(fields?.['errorMessage'] ?? body))}`);
+  if (fields === undefined) return failAsInvalid(expected);
+  if ('error' in fields) {
+    const error = v.safeParse(FailureSchema, fields['error']);
+    if (!error.success) return failAsInvalid('an error with the kind silent, throttled, failing or refused');
+    const { kind, code } = error.output;
+    const detail = [`${functionName} ${FAILURE_TEXTS[kind]}`, cleanText(error.output.detail)]
+      .filter(Boolean)
+      .join(': ');
+    return { ok: false, failure: { kind, detail, ...(code === undefined ? {} : { code }) } };
+  }
+  const answer = v.safeParse(schema, fields);
+  return answer.success ? { ok: true, value: answer.output } : failAsInvalid(expected);
+}
+
+/** Returns the fields of a JSON object. Many languages write a missing field as null, so those are left out. */
+function parseFields(body: string): Readonly<Record<string, unknown>> | undefined {
+  const json = v.safeParse(v.pipe(v.string(), v.parseJson()), body);
+  const object = json.success ? asObject(json.output) : undefined;
+  return object && Object.fromEntries(Object.entries(object).filter(([, value]) => value !== null));
+}

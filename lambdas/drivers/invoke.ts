@@ -1,0 +1,96 @@
+import type { DriverFunctions } from '../../core/base/config/driver-functions.ts';
+import {
+  ACCEPTED_FORMAT,
+  type AnswerFormat,
+  COUNT_OBSERVATION_FORMAT,
+  createSwitchObservationFormat,
+  type DriverError,
+  parseDriverAnswer,
+} from '../../core/drivers/answers.ts';
+import type {
+  CountEvent,
+  CountObservation,
+  CountObserveEvent,
+  CountSetEvent,
+  SwitchEvent,
+  SwitchObservation,
+  SwitchObserveEvent,
+  SwitchSetEvent,
+} from '../../core/drivers/protocol.ts';
+import { invokeTeamFunction } from '../aws/team-function.ts';
+import type { ClientOptions } from '../base/clients.ts';
+import { createTimeoutError, toCallFailure } from '../base/errors.ts';
+import { sleep } from '../base/wait-budget.ts';
+
+/** A driver's functions, and where they are called. */
+export interface DriverAddress {
+  readonly functions: DriverFunctions;
+  readonly region: string;
+  readonly clientOptions: ClientOptions;
+}
+
+type EventFields<Event> = Omit<Event, 'version' | 'do' | 'notAfter'>;
+
+/** These three throw like an SDK client, so `tryCall` gives the kind of failure that the driver named. */
+export const observeCountDriver = (
+  address: DriverAddress,
+  fields: EventFields<CountObserveEvent>,
+): Promise<CountObservation> =>
+  invokeDriver(address, { version: 1, do: 'observe', ...fields }, COUNT_OBSERVATION_FORMAT);
+
+export const observeSwitchDriver = (
+  address: DriverAddress,
+  fields: EventFields<SwitchObserveEvent>,
+): Promise<SwitchObservation> =>
+  invokeDriver(address, { version: 1, do: 'observe', ...fields }, createSwitchObservationFormat(fields.regions));
+
+export async function setDriver(
+  address: DriverAddress,
+  fields: EventFields<CountSetEvent> | EventFields<SwitchSetEvent>,
+): Promise<void> {
+  await invokeDriver(address, { version: 1, do: 'set', ...fields }, ACCEPTED_FORMAT);
+}
+
+const RETRY_PAUSE_MS = 200;
+
+/** Retries here, because the SDK would not see the driver's failures, and would send an expired `notAfter` again. */
+async function invokeDriver<Answer>(
+  address: DriverAddress,
+  event: CountEvent | SwitchEvent,
+  format: AnswerFormat<Answer>,
+): Promise<Answer> {
+  for (let attempt = 1; ; attempt += 1) {
+    try {
+      return await invokeOnce(address, event, format);
+    } catch (error) {
+      if (attempt >= address.clientOptions.attempts || toCallFailure(error).kind === 'refused') throw error;
+      await sleep(RETRY_PAUSE_MS * attempt);
+    }
+  }
+}
+
+async function invokeOnce<Answer>(
+  { functions, region, clientOptions }: DriverAddress,
+  event: CountEvent | SwitchEvent,
+  format: AnswerFormat<Answer>,
+): Promise<Answer> {
+  const functionName = functions[event.do];
+  const notAfter = new Date(Date.now() + clientOptions.timeout_ms).toISOString();
+  const { body, error } = await invokeTeamFunction(
+    region,
+    { ...clientOptions, attempts: 1, throttledAttempts: 1 },
+    functionName,
+    event.do === 'set' ? { ...event, notAfter } : event,
+  );
+  const answer = parseDriverAnswer(functionName, { body, hasThrown: error !== undefined }, format);
+  if (!answer.ok) throw toSdkError(answer.failure);
+  return answer.value;
+}
+
+/** Returns an error that `toCallFailure` reads as the same kind of failure. */
+function toSdkError({ kind, detail, code }: DriverError): Error {
+  if (kind === 'silent') return createTimeoutError(detail);
+  if (kind === 'failing') return new Error(detail);
+  const name = kind === 'throttled' ? 'Throttled' : (code ?? 'DriverRefused');
+  return Object.assign(new Error(detail), { name, says: detail, $metadata: { httpStatusCode: 400 } });
+}
