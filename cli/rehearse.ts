@@ -1,9 +1,11 @@
 import { parseArgs } from 'node:util';
 import type { Config } from '../core/base/config/schema.ts';
+import { OPERATION_KINDS } from '../core/base/kinds.ts';
 import { findNearestWord } from '../core/base/nearest.ts';
 import { formatList } from '../core/engine/format/block-kit.ts';
 import { REPLICA_VERSIONS } from '../sandbox/explorer/settings.ts';
 import type { Scenario } from '../sandbox/rehearsal/scenario.ts';
+import { listScenariosByKind } from '../sandbox/rehearsal/scenarios/by-kind.ts';
 import { createGroupScenario } from '../sandbox/rehearsal/scenarios/groups.ts';
 import { listIsolationScenarios } from '../sandbox/rehearsal/scenarios/isolation.ts';
 import { LIVE_DRILL_SCENARIOS } from '../sandbox/rehearsal/scenarios/live-drill.ts';
@@ -20,7 +22,9 @@ import { formatScenarioList } from './scenario-list.ts';
 import { chooseApplication, loadSimulatedConfig, parseSeed, requireGroup } from './simulated.ts';
 import { runWithUsageErrors, UsageError } from './usage.ts';
 
-const USAGE = `usage: muster rehearse [promote | failback | drill] [--scenario NAME] [--config FILE] [--app NAME | --all | --group NAME] [--seed N] [--json]
+const REHEARSED_KINDS: readonly string[] = OPERATION_KINDS.filter((kind) => kind !== 'self-test' && kind !== 'unfence');
+
+const USAGE = `usage: muster rehearse [${REHEARSED_KINDS.join(' | ')}] [--scenario NAME] [--config FILE] [--app NAME | --all | --group NAME] [--seed N] [--json]
 
   Without options: a promote after the loss of the home region, slow enough to watch.
   reminders: months of reminders to rehearse (muster rehearse reminders --help).
@@ -165,13 +169,13 @@ function withReplicaEngine(scenario: Scenario, engine: string | undefined): Scen
   return { ...scenario, changes: { ...scenario.changes, replicaEngine: { engine, version } } };
 }
 
-/** The kinds of rehearsal, each with its scenarios and the default one. */
+/** The example's scenarios, which their names alone choose, and the default one of each kind. */
 const SCENARIOS_BY_KIND = {
   promote: { scenarios: PROMOTE_SCENARIOS, defaultName: 'home-region-lost' },
   failback: { scenarios: FAILBACK_SCENARIOS, defaultName: 'after-managed-failover' },
   drill: { scenarios: [...DRILL_SCENARIOS, ...LIVE_DRILL_SCENARIOS], defaultName: 'rehearsal' },
 } as const;
-const isRehearsableKind = (kind: string): kind is keyof typeof SCENARIOS_BY_KIND =>
+const hasExampleScenarios = (kind: string): kind is keyof typeof SCENARIOS_BY_KIND =>
   Object.hasOwn(SCENARIOS_BY_KIND, kind);
 
 /**
@@ -184,15 +188,20 @@ function listScenarios(
   app: string | undefined,
 ): readonly Scenario[] {
   if (extraArg !== undefined) throw new UsageError(`unexpected argument '${extraArg}'`);
-  if (kind !== undefined && !isRehearsableKind(kind)) {
-    throw new UsageError(`'${kind}' cannot be rehearsed, only ${Object.keys(SCENARIOS_BY_KIND).join(', ')}`);
+  if (kind !== undefined && !REHEARSED_KINDS.includes(kind)) {
+    throw new UsageError(`'${kind}' cannot be rehearsed, only ${REHEARSED_KINDS.join(', ')}`);
   }
   const application = chooseApplication(config, app);
+  // They come last: without a kind, a name means the scenario that its name alone chooses.
+  const byKind = listScenariosByKind(config, app === undefined ? Object.keys(config.applications) : [app]).filter(
+    (scenario) => kind === undefined || (scenario.kind ?? 'promote') === kind,
+  );
+  if (kind !== undefined && !hasExampleScenarios(kind)) return byKind;
   const appScenarios = [...ownScenarios(config, application), ...ownArmedScenarios(config, application)].filter(
     (scenario) => kind === undefined || (scenario.kind ?? 'promote') === kind,
   );
   const isolationScenarios = (kind ?? 'drill') === 'drill' ? listIsolationScenarios(application, config) : [];
-  if (app !== undefined || !isExample(config)) return [...appScenarios, ...isolationScenarios];
+  if (app !== undefined || !isExample(config)) return [...appScenarios, ...isolationScenarios, ...byKind];
   const kinds = kind === undefined ? Object.values(SCENARIOS_BY_KIND) : [SCENARIOS_BY_KIND[kind]];
   const exampleScenarios = kinds.flatMap(({ scenarios }) => scenarios);
   // The example names no store, so a file that does is a team's own.
@@ -201,6 +210,7 @@ function listScenarios(
     ...preferredScenarios,
     ...exampleScenarios.filter(({ name }) => !preferredScenarios.some((scenario) => scenario.name === name)),
     ...isolationScenarios,
+    ...byKind,
   ];
 }
 
@@ -209,7 +219,8 @@ function requireScenario(
   available: readonly Scenario[],
   kind = 'promote',
 ): Scenario {
-  const defaultName = isRehearsableKind(kind) ? SCENARIOS_BY_KIND[kind].defaultName : '';
+  if (available.length === 0) throw new UsageError(`no scenario of ${kind} fits this file or application`);
+  const defaultName = hasExampleScenarios(kind) ? SCENARIOS_BY_KIND[kind].defaultName : '';
   const name =
     requestedName ??
     (available.some((candidate) => candidate.name === defaultName) ? defaultName : available[0]?.name) ??

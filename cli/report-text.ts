@@ -29,6 +29,7 @@ export function formatRehearsalReport(result: RehearsalResult, people: Config['p
   return [
     `${formatRehearsalHeadline(result)}: ${(result.verdict === 'incomplete' ? result.verdict : result.outcome).toUpperCase()}`,
     '',
+    ...(result.refusal == null ? [] : ['What the requester read', result.refusal.replace(/^/gm, '  '), '']),
     ...formatBlockingKeys(result),
     ...(operationMessage === undefined
       ? []
@@ -53,6 +54,7 @@ export function formatRehearsalReport(result: RehearsalResult, people: Config['p
     '',
     'The world now',
     world.writerRegion == null ? '  no database writer' : `  database writer in ${world.writerRegion}`,
+    ...(world.followerRegion == null ? [] : [`  a database in ${world.followerRegion} follows it`]),
     `  users led to ${world.trafficRegion ?? 'nowhere'} (${world.dnsAnswer.join(', ')})`,
     ...world.services.map((s) => `  ${s.region}  ${s.service}: ${s.running} of ${s.desired} running`),
     `  home's fence: ${world.fence ?? 'not part of it'}`,

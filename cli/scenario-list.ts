@@ -41,12 +41,19 @@ const HEADINGS: readonly (readonly [string, (scenario: Scenario) => boolean])[] 
 
 export function formatScenarioList(scenarios: readonly Scenario[]): string {
   const width = Math.max(...scenarios.map(({ name }) => name.length));
-  const first = FIRST_NAMES.flatMap((name) => scenarios.find((one) => one.name === name) ?? []).slice(0, FIRST_COUNT);
-  const rest = scenarios.filter((scenario) => !first.includes(scenario));
+  const byKind = scenarios.filter(({ which }) => which === 'last-request');
+  const first = FIRST_NAMES.flatMap(
+    (name) => scenarios.find((one) => one.name === name && !byKind.includes(one)) ?? [],
+  ).slice(0, FIRST_COUNT);
+  const rest = scenarios.filter((scenario) => !first.includes(scenario) && !byKind.includes(scenario));
   const findHeading = (scenario: Scenario) => HEADINGS.find(([, fits]) => fits(scenario))?.[0];
   return [
     { heading: 'Try these first', members: first },
     ...HEADINGS.map(([heading]) => ({ heading, members: rest.filter((one) => findHeading(one) === heading) })),
+    ...[...new Set(byKind.map(({ kind }) => kind))].map((kind) => ({
+      heading: `With their kind: muster rehearse ${kind} --scenario NAME`,
+      members: byKind.filter((one) => one.kind === kind),
+    })),
   ]
     .filter(({ members }) => members.length > 0)
     .map(({ heading, members }) =>

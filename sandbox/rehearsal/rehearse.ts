@@ -18,6 +18,7 @@ import { watchPage } from './page.ts';
 import { preventedBy } from './prevented.ts';
 import { makeResult, type RehearsalResult } from './result.ts';
 import type { Scenario } from './scenario.ts';
+import { settle } from './settle.ts';
 
 interface RehearseOptions {
   readonly scenario: Scenario;
@@ -111,15 +112,18 @@ export async function rehearse(options: RehearseOptions): Promise<{ result: Rehe
   if (failure !== undefined) throw failure;
   if (reached !== 'done')
     throw new Error(`the rehearsal did not end within ${LIMIT_MS / 3600_000} h: ${stuckAt(world)}`);
+  const isLastRequest = scenario.which === 'last-request';
+  if (isLastRequest && (left === undefined || left.refusal !== undefined)) await settle(clock, world, running, options);
   world.endpoint.flush();
   const zero = zero_ms ?? clock.now_ms();
-  const found = findOperation(world, scenario);
+  const found = isLastRequest ? findLastRequest(world, scenario, left?.refusal) : findOperation(world, scenario);
   const isMoved = (scenario.kind ?? 'promote') === 'promote';
   const truth = !isMoved ? NOT_MEASURED : measure(world, running, found.operation, zero, capacity.upAt_ms());
   const prevented = (scenario.group === undefined ? [running] : world.applications).flatMap((app) =>
     preventedBy(world, app),
   );
-  if (left?.refusal !== undefined && prevented.length === 0) throw new Error(`it was refused: ${left.refusal}`);
+  if (left?.refusal !== undefined && prevented.length === 0 && !isLastRequest)
+    throw new Error(`it was refused: ${left.refusal}`);
   const result = makeResult({
     scenario,
     seed,
@@ -129,6 +133,7 @@ export async function rehearse(options: RehearseOptions): Promise<{ result: Rehe
     operationId: found.id,
     // If people gave up waiting, the operation failed. It was not refused, even if they had not requested it yet.
     outcome: left !== undefined && left.refusal === undefined ? 'failed' : found.outcome,
+    refusal: left?.refusal ?? findRefusal(world, found.id),
     zero_ms: zero,
     truth,
     page,
@@ -146,7 +151,7 @@ export async function rehearse(options: RehearseOptions): Promise<{ result: Rehe
 const sayUnused = ({ rule, says }: Allowance): string => `${rule}: the scenario allows ${says} and did not cause it`;
 
 /** Home was gone in between, so that rows are counted, whichever operation came last. */
-const isAboutHome = ({ kind, which }: Scenario): boolean => kind === 'failback' || which === 'last';
+const isAboutHome = ({ kind, which }: Scenario): boolean => kind === 'failback' || which !== undefined;
 
 /** Returns whether Muster is idle: all operations have ended, all executions are closed, and Slack shows the result. */
 function isQuiet(world: World): boolean {
@@ -182,6 +187,25 @@ function findOperation(
   // Muster drafts a plan also if it then holds.
   const only = known.find(({ operation }) => operation === undefined || !isArmedRequest(operation));
   return { id: only?.id, operation: only?.operation, outcome: only?.operation === undefined ? 'refused' : 'declined' };
+}
+
+/** Returns the last request of the scenario's kind. A command that the receiver refuses has no id. */
+function findLastRequest(
+  world: World,
+  { kind = 'promote' }: Scenario,
+  refusal: string | undefined,
+): ReturnType<typeof findOperation> {
+  const id = world.operationIds().findLast((one) => parseOperationKind(one) === kind);
+  const operation = id === undefined ? undefined : world.operation(id);
+  if (operation === undefined) return { id, operation, outcome: 'refused' };
+  if (refusal !== undefined) return { id: undefined, operation: undefined, outcome: 'refused' };
+  const isRequested = operation.request.requestedAt !== undefined;
+  return { id, operation, outcome: operation.ended?.outcome ?? (isRequested ? 'failed' : 'declined') };
+}
+
+function findRefusal(world: World, id = ''): string | undefined {
+  const event = world.ledger().get(world.streams.op(id))?.[0]?.event;
+  return event?.type === 'operation-refused' ? event.data.why : undefined;
 }
 
 /** Every MAC of the ledger, checked by the simulated KMS with the key that signed it. */

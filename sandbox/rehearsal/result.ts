@@ -12,6 +12,7 @@ import { formatMeasuredSummary } from '../../core/slack/messages/measured.ts';
 import { getLatestFenceVerdict } from '../../core/steps/fence/verdict.ts';
 import type { CallRecord } from '../../simulator/aws/faults.ts';
 import type { RunningApplication } from '../world/applications.ts';
+import { findFollower } from '../world/kinds/databases.ts';
 import type { StoreTruth } from '../world/store-writes.ts';
 import type { World } from '../world/world.ts';
 import { type ArmedResult, measureArmed } from './armed.ts';
@@ -22,16 +23,18 @@ import { round, type Truth } from './measure.ts';
 import type { HomeTruth } from './measure-home.ts';
 import { type PageShown, pageShown, type watchPage } from './page.ts';
 import type { Prevention } from './prevented.ts';
-import type { Scenario } from './scenario.ts';
+import type { RehearsedKind, Scenario } from './scenario.ts';
 
 /** The output of `--json`. Times are virtual seconds from the disaster, or from the command if nothing broke. */
 export interface RehearsalResult {
   readonly operation: string | null;
-  readonly kind: 'promote' | 'failback' | 'drill';
+  readonly kind: RehearsedKind;
   readonly application: string;
   readonly scenario: string;
   readonly seed: string;
   readonly outcome: OperationOutcome;
+  /** The text that a refused requester read. Null unless the request was refused. */
+  readonly refusal: string | null;
   readonly requestedBy: string | null;
   readonly approvals: readonly { readonly by: string; readonly at_s: number }[];
   /**
@@ -63,6 +66,8 @@ export interface RehearsalResult {
   readonly steps: readonly StepResultLine[];
   readonly world: {
     readonly writerRegion: string | null;
+    /** Where a database replicates from the writer. */
+    readonly followerRegion: string | null;
     readonly trafficRegion: string | null;
     readonly dnsAnswer: readonly string[];
     readonly services: readonly { region: string; service: string; desired: number; running: number }[];
@@ -120,6 +125,7 @@ export interface ResultInput {
   readonly operation: Operation | undefined;
   readonly operationId: string | undefined;
   readonly outcome: OperationOutcome;
+  readonly refusal?: string | undefined;
   readonly zero_ms: number;
   readonly truth: Truth;
   readonly page: ReturnType<typeof watchPage>;
@@ -143,6 +149,7 @@ export function makeResult(input: ResultInput): RehearsalResult {
     scenario: input.scenario.name,
     seed: input.seed,
     outcome: input.outcome,
+    refusal: input.refusal ?? null,
     requestedBy: operation?.request.requester ?? null,
     approvals,
     measured: measuredBy(operation),
@@ -256,6 +263,7 @@ function worldNow(
   const { ecs, groups } = running.services;
   return {
     writerRegion: running.writerRegion() ?? null,
+    followerRegion: findFollower(running, world) ?? null,
     trafficRegion: application.regionOf(dnsAnswer[0] ?? '', now_ms) ?? null,
     dnsAnswer,
     services: SIDES.flatMap((side) =>

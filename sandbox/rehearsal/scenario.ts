@@ -1,10 +1,13 @@
 import type { Config } from '../../core/base/config/schema.ts';
+import type { OperationKind } from '../../core/base/kinds.ts';
 import type { SeedChanges } from '../world/seed-changes.ts';
 import type { World } from '../world/world.ts';
 import type { Allowance } from './invariants/rule.ts';
 
 export const PAUSE_CHOICES = ['retry', 'skip', 'abort'] as const;
 export type PauseChoice = (typeof PAUSE_CHOICES)[number];
+
+export type RehearsedKind = Exclude<OperationKind, 'self-test' | 'unfence'>;
 
 /** A run that can be repeated: what breaks, and what people do about it. */
 export interface Scenario {
@@ -16,10 +19,10 @@ export interface Scenario {
   readonly group?: string;
   /**
    * The operation that the scenario is about: the first of this kind, or the last. If left out, it is the first
-   * promote.
+   * promote. With `last-request` a refused request counts too, and the run lasts until the reconciler has nothing left to do.
    */
-  readonly kind?: 'promote' | 'failback' | 'drill';
-  readonly which?: 'last';
+  readonly kind?: RehearsedKind;
+  readonly which?: 'last' | 'last-request';
   /** How the world differs at the start. */
   readonly changes?: SeedChanges;
   /** Runs the watch every minute, as AWS does. If left out, people hear of a disaster elsewhere. */

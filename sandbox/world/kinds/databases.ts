@@ -149,6 +149,17 @@ export const DATABASE_KINDS: { readonly [K in Kind]: DatabaseKind<DatabaseSite<K
 
 export const getDatabaseKind = ({ config }: Pick<Site, 'config'>): DatabaseKind => DATABASE_KINDS[config.database.kind];
 
+/** Returns the region in which a database replicates from the writer, or undefined if none does. */
+export function findFollower(site: Site, world: Surroundings): string | undefined {
+  const { config, services } = site;
+  const { database } = config;
+  const kind = getDatabaseKind(site);
+  const writer = kind.findWriter(site);
+  if (database.kind === 'none' || writer === undefined || !kind.hasFollower(site, world)) return undefined;
+  const side = writer === config.home ? 'standby' : 'home';
+  return services.rds.lagOf_ms(config[side], database[side]) === undefined ? undefined : config[side];
+}
+
 const WRITER_MOVES = new Map(Object.values(DATABASE_KINDS).flatMap(({ writerMoves }) => Object.entries(writerMoves)));
 const DELETIONS = new Set(Object.values(DATABASE_KINDS).flatMap(({ deletions }) => deletions));
 

@@ -1,0 +1,16 @@
+import type { Config } from '../../../core/base/config/schema.ts';
+import type { Scenario } from '../scenario.ts';
+
+/** Each returns the scenarios that fit one application of any file. */
+const SOURCES: readonly ((config: Config, application: string) => readonly Scenario[])[] = [];
+
+/**
+ * Returns the scenarios that are named by their kind and their name, for the first of `applications` that each fits. Two
+ * kinds may have the same name. Each reports the last request of its kind, once the reconciler has nothing left to do.
+ */
+export function listScenariosByKind(config: Config, applications: readonly string[]): readonly Scenario[] {
+  const all = applications.flatMap((application) => SOURCES.flatMap((list) => list(config, application)));
+  return all
+    .filter((scenario) => scenario === all.find(({ kind, name }) => kind === scenario.kind && name === scenario.name))
+    .map((scenario) => ({ ...scenario, kind: scenario.kind ?? 'promote', which: 'last-request' }));
+}
