@@ -10,7 +10,7 @@ import { hasNoStandby } from '../steps/report/failback-summary.ts';
 import { findRescueSnapshot } from '../steps/report/rescue.ts';
 import { lacksConfirmedPin } from '../steps/switch-traffic/moved.ts';
 import { getTrafficMove } from '../traffic/kinds.ts';
-import { formatSkippedWork } from './skipped-work.ts';
+import { findSkippedWork, formatSkippedWork, type SkippedWork } from './skipped-work.ts';
 
 /** What a move may leave to do, most dangerous first. People type these words to dismiss one. */
 const FOLLOW_UP_KINDS = ['fence', 'skipped', 'code', 'snapshot', 'pin', 'standby'] as const;
@@ -31,7 +31,7 @@ export type FollowUp =
       readonly isOpenForUsers?: true;
       /** With `skipped`: what is still open. */
       readonly says?: string;
-    })
+    } & SkippedWork)
   | (RescueSnapshot & { readonly kind: 'snapshot' });
 
 declare module '../engine/ledger.ts' {
@@ -71,7 +71,11 @@ export function listFollowUps(
         ...(fenceHolder && isOpenForUsers(fenceHolder) && { isOpenForUsers: true as const }),
       }),
     ),
-    ...listFollowUpIfOpen('skipped', intentHolder, () => says !== '').map((entry) => ({ ...entry, says })),
+    ...listFollowUpIfOpen('skipped', intentHolder, () => says !== '').map((entry) => ({
+      ...entry,
+      says,
+      ...(intentHolder && findSkippedWork(intentHolder)),
+    })),
     ...listFollowUpIfOpen('code', intentHolder, isInfrastructureCodeOutdated),
     ...listSnapshotFollowUps(endedOperations),
     ...listFollowUpIfOpen(

@@ -17,19 +17,35 @@ const STEPS_LEFT_TO_PEOPLE: readonly StepId[] = [
   'own-served',
 ];
 
-/** Returns what is still open of the steps that people skipped, in sentences. Undefined if nothing is. */
-export function formatSkippedWork(move: Operation): string | undefined {
-  if (isBackHomeWithoutFailback(move)) return undefined;
+/** What is still open of the steps that people skipped. Each is a list in mrkdwn, and left out if it is empty. */
+export interface SkippedWork {
+  /** The services and workers that Muster starts when it can. */
+  readonly unstarted?: string;
+  /** The steps that people must finish. */
+  readonly byHand?: string;
+}
+
+export function findSkippedWork(move: Operation): SkippedWork {
+  if (isBackHomeWithoutFailback(move)) return {};
   const isSkipped = (step: StepId): boolean => move.steps.get(step)?.outcome === 'skipped';
   const unstartedParts = [
     ...listSkippedServices(move).map(({ name }) => quoteText(name)),
     ...(isSkipped('switch-workers') && !wereLateWorkersStarted(move) ? ['the workers'] : []),
   ];
   const titles = STEPS_LEFT_TO_PEOPLE.filter(isSkipped).map((step) => `"${quoteStepTitle(step, move)}"`);
+  return {
+    ...(unstartedParts.length > 0 && { unstarted: formatList(unstartedParts, 4) }),
+    ...(titles.length > 0 && { byHand: formatList(titles, 3) }),
+  };
+}
+
+/** Returns the same in sentences. Undefined if nothing is open. */
+export function formatSkippedWork(move: Operation): string | undefined {
+  const { unstarted, byHand } = findSkippedWork(move);
   const sentences = [
-    unstartedParts.length > 0 &&
-      `*Not yet at the approved capacity in ${move.plan.to}:* ${formatList(unstartedParts, 4)}. Muster tries every minute, for a day after the move.`,
-    titles.length > 0 && `*Skipped, so finish by hand:* ${formatList(titles, 3)}.`,
+    unstarted &&
+      `*Not yet at the approved capacity in ${move.plan.to}:* ${unstarted}. Muster tries every minute, for a day after the move.`,
+    byHand && `*Skipped, so finish by hand:* ${byHand}.`,
   ];
   return sentences.filter(Boolean).join(' ') || undefined;
 }

@@ -1,0 +1,127 @@
+import { assertNever } from '../../base/refusals.ts';
+import { capitalize } from '../../engine/format/text.ts';
+import type { FollowUp } from '../../operations/follow-ups.ts';
+
+/** One thing that a move leaves, in the words of a short message. Details has the explanation (follow-ups.ts). */
+export interface LeftItem {
+  /**
+   * - `do`, `later`: an instruction for a person, now or when there is time. Sentences, with their full stops.
+   * - `risk`: a sentence about what people must live with.
+   * - `avoid`: what follows "do not".
+   * - `goes-on`: what follows "Muster keeps trying to".
+   */
+  readonly sort: 'do' | 'later' | 'risk' | 'avoid' | 'goes-on';
+  readonly text: string;
+}
+
+/** Returns the entries of `listFollowUps`, sorted by who must act. Each entry yields at least one item. Pure. */
+export const sortFollowUps = (followUps: readonly FollowUp[]): readonly LeftItem[] =>
+  followUps.flatMap((followUp) => sortFollowUp(followUp, followUps));
+
+function sortFollowUp(followUp: FollowUp, all: readonly FollowUp[]): readonly LeftItem[] {
+  const { region } = followUp;
+  switch (followUp.kind) {
+    case 'fence': {
+      if (followUp.isLeftToPeople) {
+        const why = all.some((other) => other.kind === 'standby' && other.hasOldWriter)
+          ? 'Its database still takes writes, and they would be lost.'
+          : 'Muster cannot stop it.';
+        return [{ sort: 'do', text: `Stop whatever writes in ${region}. ${why}` }];
+      }
+      if (followUp.isOpenForUsers)
+        return [
+          { sort: 'avoid', text: `stop ${region} while it has users` },
+          { sort: 'goes-on', text: 'move its last users' },
+        ];
+      const task =
+        followUp.stoppedAt === undefined ? `stop the tasks in ${region}` : `confirm that ${region} is stopped`;
+      return [
+        { sort: 'avoid', text: `use ${region}` },
+        { sort: 'goes-on', text: task },
+      ];
+    }
+    case 'skipped': {
+      const { byHand, unstarted } = followUp;
+      return [
+        ...(byHand === undefined ? [] : [{ sort: 'do', text: `Finish by hand what was skipped: ${byHand}.` } as const]),
+        ...(unstarted === undefined ? [] : [{ sort: 'goes-on', text: `bring ${unstarted} to full capacity` } as const]),
+      ];
+    }
+    case 'code':
+      return [{ sort: 'avoid', text: 'apply your infrastructure code' }];
+    case 'snapshot':
+      if (followUp.snapshot !== null)
+        return [
+          {
+            sort: 'later',
+            text: `Recover the rows that the promote lost, from the snapshot \`${followUp.snapshot}\` in ${region}.`,
+          },
+        ];
+      return followUp.isAtRisk
+        ? [{ sort: 'do', text: `Copy Aurora’s snapshot of the lost rows in ${region} before it expires.` }]
+        : [{ sort: 'goes-on', text: 'save lost rows' }];
+    case 'pin':
+      return [{ sort: 'goes-on', text: 'secure the DNS switch' }];
+    case 'standby': {
+      if (followUp.commands !== undefined)
+        return [
+          { sort: 'risk', text: 'There is no standby.' },
+          { sort: 'do', text: `Rebuild the standby: the database in ${region} is stale.` },
+        ];
+      const isToldAbove = all.some((other) => other.kind === 'fence' && other.isLeftToPeople);
+      const oldWriterNote =
+        followUp.hasOldWriter && !isToldAbove ? ` The old database in ${region} still takes writes.` : '';
+      return [{ sort: 'risk', text: `There is no standby.${oldWriterNote}` }];
+    }
+    default:
+      return assertNever(followUp);
+  }
+}
+
+/** Each part is mrkdwn, and undefined if it has no item. */
+export interface LeftToDoLines {
+  /** `*Do this now:* stop whatever writes in eu-west-1.`, or a numbered list. */
+  readonly doNow: string | undefined;
+  /** `*Until the failback:* there is no standby. Do not use us-east-1, and do not apply your infrastructure code.` */
+  readonly avoid: string | undefined;
+  readonly later: string | undefined;
+  /** `Muster keeps trying to stop the tasks in us-east-1, save lost rows and secure the DNS switch.` */
+  readonly goesOn: string | undefined;
+}
+
+/** `isAwayFromHome`: a failback ends what people must avoid. Items that several applications share are said once. */
+export function formatLeftToDo(items: readonly LeftItem[], isAwayFromHome: boolean): LeftToDoLines {
+  const listTexts = (sort: LeftItem['sort']): readonly string[] => [
+    ...new Set(items.flatMap((item) => (item.sort === sort ? [item.text] : []))),
+  ];
+  const prohibitions = listTexts('avoid').map((text) => `do not ${text}`);
+  const cautions = [
+    ...listTexts('risk'),
+    ...(prohibitions.length === 0 ? [] : [`${capitalize(joinClauses(prohibitions, ', and '))}.`]),
+  ];
+  const tasks = listTexts('goes-on');
+  return {
+    doNow: formatInstructions('Do this now', listTexts('do')),
+    avoid:
+      cautions.length === 0
+        ? undefined
+        : `*${isAwayFromHome ? 'Until the failback' : 'For now'}:* ${lowerFirst(cautions.join(' '))}`,
+    later: formatInstructions('When you have time', listTexts('later')),
+    goesOn: tasks.length === 0 ? undefined : `Muster keeps trying to ${joinClauses(tasks, ' and ')}.`,
+  };
+}
+
+function formatInstructions(label: string, texts: readonly string[]): string | undefined {
+  const [first, ...others] = texts;
+  if (first === undefined) return undefined;
+  return others.length === 0
+    ? `*${label}:* ${lowerFirst(first)}`
+    : [`*${label}*`, ...texts.map((text, index) => `${index + 1}. ${text}`)].join('\n');
+}
+
+const joinClauses = (clauses: readonly string[], lastSeparator: string): string =>
+  [clauses.slice(0, -1).join(', '), ...clauses.slice(-1)].filter((part) => part !== '').join(lastSeparator);
+
+/** Names and abbreviations keep their capital. */
+const lowerFirst = (text: string): string =>
+  text.replace(/^(?!Muster|Aurora|Route 53|Lambda)[A-Z](?=[a-z]+ )/, (letter) => letter.toLowerCase());

@@ -1,0 +1,56 @@
+import { expect, test } from 'vitest';
+import type { FollowUp } from '../../../core/operations/follow-ups.ts';
+import { formatLeftToDo, sortFollowUps } from '../../../core/slack/messages/left-to-do.ts';
+
+const left = { operation: 'promote-shop-1', region: 'us-east-1' };
+const format = (followUps: readonly FollowUp[], isAway = true) => formatLeftToDo(sortFollowUps(followUps), isAway);
+
+test('a forced promote leaves three warnings, one line of Muster’s own work, and nothing to do', () => {
+  expect(
+    format([
+      { ...left, kind: 'fence' },
+      { ...left, kind: 'code' },
+      { ...left, kind: 'snapshot', snapshot: null },
+      { ...left, kind: 'pin' },
+      { ...left, kind: 'standby' },
+    ]),
+  ).toEqual({
+    doNow: undefined,
+    avoid:
+      '*Until the failback:* there is no standby. Do not use us-east-1, and do not apply your infrastructure code.',
+    later: undefined,
+    goesOn: 'Muster keeps trying to stop the tasks in us-east-1, save lost rows and secure the DNS switch.',
+  });
+});
+
+test('people stop what Muster cannot, and read once that the old database takes writes', () => {
+  const standby: FollowUp = { ...left, kind: 'standby', hasOldWriter: true };
+  expect(format([{ ...left, kind: 'fence', isLeftToPeople: true }, standby])).toMatchObject({
+    doNow: '*Do this now:* stop whatever writes in us-east-1. Its database still takes writes, and they would be lost.',
+    avoid: '*Until the failback:* there is no standby.',
+  });
+  expect(format([standby]).avoid).toContain('The old database in us-east-1 still takes writes.');
+});
+
+test('several tasks are numbered, and skipped capacity is Muster’s own work', () => {
+  expect(
+    format([
+      { ...left, kind: 'skipped', byHand: '"Warm up"', unstarted: 'orders' },
+      { ...left, kind: 'snapshot', snapshot: null, isAtRisk: true },
+    ]),
+  ).toMatchObject({
+    doNow: expect.stringMatching(/^\*Do this now\*\n1\. Finish by hand .*"Warm up"\.\n2\. Copy Aurora’s snapshot/),
+    goesOn: 'Muster keeps trying to bring orders to full capacity.',
+  });
+});
+
+test('at home, nothing waits for a failback, and lost rows are the promote’s', () => {
+  const followUps: readonly FollowUp[] = [
+    { ...left, kind: 'code' },
+    { ...left, kind: 'snapshot', snapshot: 'muster-rescue-1' },
+  ];
+  expect(format(followUps, false)).toMatchObject({
+    avoid: '*For now:* do not apply your infrastructure code.',
+    later: expect.stringMatching(/the rows that the promote lost, from the snapshot `muster-rescue-1`/),
+  });
+});
