@@ -7,6 +7,7 @@ import type { Operation } from '../../core/engine/operation.ts';
 import { VirtualClock } from '../../simulator/clock.ts';
 import type { Artifacts } from '../world/deployment.ts';
 import { createWorld, type World } from '../world/world.ts';
+import { watchAlerts } from './alerts.ts';
 import { measureGroup } from './group-result.ts';
 import { watchHome } from './imposed-home.ts';
 import type { Allowance } from './invariants/rule.ts';
@@ -52,6 +53,7 @@ export async function rehearse(options: RehearseOptions): Promise<{ result: Rehe
     ...(scenario.isWatched === undefined ? {} : { isWatched: scenario.isWatched }),
   });
   const invariants = watchInvariants(world, scenario.allows);
+  const listAlerts = watchAlerts(world);
   const running = world.applications.find((app) => app.name === scenario.application);
   if (running === undefined) throw new Error(`muster.yaml has no application ${scenario.application}`);
   scenario.warmUp?.(world);
@@ -138,6 +140,7 @@ export async function rehearse(options: RehearseOptions): Promise<{ result: Rehe
     truth,
     page,
     ...(home === undefined ? {} : { home: measureHome(world, running, found.operation, home) }),
+    alerts: listAlerts(),
     prevented,
     verified: await verifyMacs(world),
     violations: [...invariants.violations(), ...invariants.unused().map(sayUnused)],

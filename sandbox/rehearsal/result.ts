@@ -12,6 +12,7 @@ import { formatMeasuredSummary } from '../../core/slack/messages/measured.ts';
 import { getLatestFenceVerdict } from '../../core/steps/fence/verdict.ts';
 import type { CallRecord } from '../../simulator/aws/faults.ts';
 import type { RunningApplication } from '../world/applications.ts';
+import { getComputeKind } from '../world/kinds/compute.ts';
 import { findFollower } from '../world/kinds/databases.ts';
 import type { StoreTruth } from '../world/store-writes.ts';
 import type { World } from '../world/world.ts';
@@ -24,6 +25,7 @@ import type { HomeTruth } from './measure-home.ts';
 import { type PageShown, pageShown, type watchPage } from './page.ts';
 import type { Prevention } from './prevented.ts';
 import type { RehearsedKind, Scenario } from './scenario.ts';
+import { isPinned, listUserRegions } from './user-regions.ts';
 
 /** The output of `--json`. Times are virtual seconds from the disaster, or from the command if nothing broke. */
 export interface RehearsalResult {
@@ -70,7 +72,18 @@ export interface RehearsalResult {
     readonly followerRegion: string | null;
     readonly trafficRegion: string | null;
     readonly dnsAnswer: readonly string[];
-    readonly services: readonly { region: string; service: string; desired: number; running: number }[];
+    /** Every region to which Route 53 sends users, home first. */
+    readonly userRegions: readonly string[];
+    /** A health check of the application is disabled. */
+    readonly pinned: boolean;
+    /** `min` is null for a service without scaling. */
+    readonly services: readonly {
+      region: string;
+      service: string;
+      min: number | null;
+      desired: number;
+      running: number;
+    }[];
     readonly fence: string | null;
   };
   /**
@@ -86,6 +99,8 @@ export interface RehearsalResult {
   readonly ledger: { readonly events: number; readonly verified: boolean };
   /** The messages in the channel. If Muster cannot write there, those in the requester's conversation with it. */
   readonly channel: readonly { readonly ts: string; readonly text: string }[];
+  /** Every text that the watch's messages ever had, oldest first. */
+  readonly alerts: readonly string[];
   /** The `ts` of the operation's own message in the channel, or null if Muster posted none. */
   readonly message: string | null;
   /** The keys of `muster.yaml` that kept it from succeeding; left out if it succeeded, or failed for another reason. */
@@ -130,6 +145,7 @@ export interface ResultInput {
   readonly truth: Truth;
   readonly page: ReturnType<typeof watchPage>;
   readonly home?: HomeTruth;
+  readonly alerts?: readonly string[];
   readonly prevented: readonly Prevention[];
   readonly verified: boolean;
   readonly violations: readonly string[];
@@ -177,6 +193,7 @@ export function makeResult(input: ResultInput): RehearsalResult {
       .in(posted?.channel ?? world.config.slack.channel)
       .filter((message) => message.ephemeralFor === undefined)
       .map((message) => ({ ts: message.ts, text: message.text })),
+    alerts: input.alerts ?? [],
     message: posted?.ts ?? null,
     ...(input.prevented.length === 0 ? {} : { prevented: input.prevented }),
     ...(operation?.plan.kind === 'drill' ? { verdict: evaluateDrill(listDrillChecks(operation)) } : {}),
@@ -266,17 +283,21 @@ function worldNow(
     followerRegion: findFollower(running, world) ?? null,
     trafficRegion: application.regionOf(dnsAnswer[0] ?? '', now_ms) ?? null,
     dnsAnswer,
+    userRegions: listUserRegions(world, running),
+    pinned: isPinned(world, running),
     services: SIDES.flatMap((side) =>
       app.services.map((service) => {
         const region = app[side];
+        const [min = null] = getComputeKind(service).readBounds(running, service, side, world);
         if (service.kind === 'ec2') {
           const running_ = groups.runningInstances(region, service[side].group).length;
-          return { region, service: service.name, desired: running_, running: running_ };
+          return { region, service: service.name, min, desired: running_, running: running_ };
         }
         const { cluster, service: name } = service[side];
         return {
           region,
           service: service.name,
+          min,
           desired: ecs.desired(region, `service/${cluster}/${name}`) ?? 0,
           running: ecs.runningTasks(region, cluster, name).length,
         };

@@ -26,6 +26,8 @@ const RESULT: RehearsalResult = {
     followerRegion: null,
     trafficRegion: 'us-west-2',
     dnsAnswer: ['192.0.2.1'],
+    userRegions: ['us-west-2'],
+    pinned: false,
     services: [],
     fence: null,
   },
@@ -37,6 +39,7 @@ const RESULT: RehearsalResult = {
   channel: [
     { ts: '1.2', text: `DONE in 5 min 24 s: ${KIND_TRAITS.promote.title} of shop from us-east-1 to us-west-2.` },
   ],
+  alerts: [],
   message: '1.2',
   violations: [],
 };

@@ -1,0 +1,17 @@
+import type { World } from '../world/world.ts';
+
+/** Collects the texts of all messages, because an edit replaces them. The result returns those of the watch, oldest first. */
+export function watchAlerts(world: World): () => readonly string[] {
+  const versions: { readonly rootId: string; readonly text: string }[] = [];
+  world.slack.workspace.onChange((change) => {
+    if (change.kind !== 'message') return;
+    const { channel, ts, thread_ts = ts, text } = change.message;
+    versions.push({ rootId: `${channel}/${thread_ts}`, text });
+  });
+  return () => {
+    const watchMessageIds = [...world.ledger()]
+      .flatMap(([stream, records]) => (stream.startsWith('watch#') ? records : []))
+      .flatMap(({ event: { data } }) => ('channel' in data && 'ts' in data ? `${data.channel}/${data.ts}` : []));
+    return [...new Set(versions.filter(({ rootId }) => watchMessageIds.includes(rootId)).map(({ text }) => text))];
+  };
+}
