@@ -1,4 +1,5 @@
 import { readFile } from 'node:fs/promises';
+import { brotliDecompressSync } from 'node:zlib';
 import { LAMBDA_BUNDLES } from '../core/operations/functions.ts';
 import { resolvePackagePath } from '../infra/package-path.ts';
 
@@ -24,13 +25,15 @@ const bundleCache = new Map<SdkTransport, Promise<Readonly<Record<string, string
 
 /** The text of each bundle, without a configuration. Read once a process: a test file plays dozens of scenarios. */
 export function loadBundles(transport: SdkTransport): Promise<Readonly<Record<string, string>>> {
-  const texts =
-    bundleCache.get(transport) ??
-    ensureBuilt(transport).then(() =>
-      readTextFiles(transport === 'direct' ? 'dist/direct' : 'dist/lambdas', LAMBDA_BUNDLES, '.cjs'),
-    );
+  const texts = bundleCache.get(transport) ?? ensureBuilt(transport).then(() => readBundles(transport));
   bundleCache.set(transport, texts);
   return texts;
+}
+
+async function readBundles(transport: SdkTransport): Promise<Readonly<Record<string, string>>> {
+  if (transport === 'wire') return readTextFiles('dist/lambdas', LAMBDA_BUNDLES, '.cjs');
+  if (typeof MUSTER_IS_PACKAGED === 'undefined') return readTextFiles('dist/direct', LAMBDA_BUNDLES, '.cjs');
+  return JSON.parse(brotliDecompressSync(await readFile(resolvePackagePath('dist/direct.json.br'))).toString());
 }
 
 /** The files of the page that `muster sandbox --browser` serves, by name. */

@@ -1,8 +1,9 @@
 import { execFile } from 'node:child_process';
 import { existsSync } from 'node:fs';
-import { mkdir, readdir, rm } from 'node:fs/promises';
+import { mkdir, readdir, readFile, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
+import { brotliCompressSync, constants } from 'node:zlib';
 import { build } from 'esbuild';
 import { buildDeployed, buildDirect } from './build.ts';
 import { buildBrowser } from './build-browser.ts';
@@ -90,11 +91,26 @@ bin=$(dirname "$0")
 exec "$bin/node" "$bin/../../cli/muster.ts" "$@"
 `;
 
+/**
+ * The rehearsal's bundles as one file, which cli/built.ts reads. They share most of their code, and the archive's gzip
+ * sees only 32 kB at a time: it would need almost three times the room.
+ */
+async function packDirectBundles(): Promise<void> {
+  const bundles = await buildDirect();
+  const packed = join(DIST, 'direct.json.br');
+  await unlessUnchanged(join(DIST, '.build-direct.json'), null, async () => {
+    const texts = await Promise.all(bundles.map(async ({ bundle, file }) => [bundle, await readFile(file, 'utf8')]));
+    const params = { [constants.BROTLI_PARAM_QUALITY]: 6, [constants.BROTLI_PARAM_LGWIN]: 24 };
+    await writeWhole(packed, brotliCompressSync(JSON.stringify(Object.fromEntries(texts)), { params }));
+    return { result: null, files: [packed, ...bundles.map(({ file }) => file), ...RULES] };
+  });
+}
+
 /** Everything in `dist` that a package has. It needs nothing but the development dependencies, and asks nothing. */
 export async function buildPackage(): Promise<void> {
   await buildCli();
   await buildDeployed();
-  await buildDirect();
+  await packDirectBundles();
   await buildBrowser();
 }
 
