@@ -1,4 +1,5 @@
 import { ApplicationAutoScaling } from '@aws-sdk/client-application-auto-scaling';
+import { EC2 } from '@aws-sdk/client-ec2';
 import { ECS } from '@aws-sdk/client-ecs';
 import { ElasticLoadBalancingV2 } from '@aws-sdk/client-elastic-load-balancing-v2';
 import { RDS } from '@aws-sdk/client-rds';
@@ -67,6 +68,14 @@ export class Account {
 
   async listBalancers(region: string) {
     return (await new ElasticLoadBalancingV2(this.getOptions(region)).describeLoadBalancers({})).LoadBalancers ?? [];
+  }
+
+  /** Returns the inbound ports of the security groups of a region, by their names. */
+  async readInboundPorts(region: string): Promise<Readonly<Record<string, readonly (number | undefined)[]>>> {
+    const { SecurityGroups = [] } = await new EC2(this.getOptions(region)).describeSecurityGroups({});
+    return Object.fromEntries(
+      SecurityGroups.map((one) => [one.GroupName, (one.IpPermissions ?? []).map(({ FromPort }) => FromPort)]),
+    );
   }
 
   /** Returns the names of load balancers, databases, secrets and records. */

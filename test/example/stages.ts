@@ -70,6 +70,17 @@ export const STAGES: Stages = {
     await checkProtection(account, parsed.value.config);
   },
 
+  'run break closes only home’s load balancer, run mend opens it, and both can be repeated': async (trial) => {
+    const { account, execute } = trial;
+    const readPorts = () => Promise.all([account.readInboundPorts(HOME), account.readInboundPorts(STANDBY)]);
+    const [home, standby] = await readPorts();
+    assert.deepEqual(home['shop-balancer'], [443]);
+    for (const command of ['break', 'break', 'mend', 'mend']) {
+      await execute(0, 'shop/run', command);
+      assert.deepEqual(await readPorts(), [command === 'break' ? { ...home, 'shop-balancer': [] } : home, standby]);
+    }
+  },
+
   'after a promote, run down refuses and run up changes nothing': async ({ account, zoneId, execute }) => {
     await account.moveTo(STANDBY, zoneId);
     assert.match(await execute(1, 'shop/run', 'down'), /run a failback first/);

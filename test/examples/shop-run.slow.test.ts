@@ -10,12 +10,13 @@ const STAND_INS = {
   // The variable that is named after the operation holds the answer. One that begins with ! is an error.
   aws: `echo "aws $*" >>"$CALLS"
     name=\${2//-/_}
+    [[ $* != *--group-ids* ]] || name=count_of_rules
     case \${!name} in !*) printf '\\n%s\\n' "\${!name#!}" >&2; exit 255 ;; *) printf '%b' "\${!name}" ;; esac`,
   terraform: `cd "\${1#-chdir=}" && part=\${PWD#"$SHOP_STATE_DIR/"}
     echo "terraform $2 $part $TF_VAR_database_password" >>"$CALLS"
     case $2 in
       init) : >.terraform.lock.hcl ;;
-      apply) echo '{ "outputs": "database_host", "mode": "managed" }' >terraform.tfstate ;;
+      apply) echo '{ "outputs": "database_host", "mode": "managed", "id": "sg-shop" }' >terraform.tfstate ;;
     esac
     [ "$2 $part" != "$FAILS" ] || exit 1
     [ "$2" != destroy ] || echo '{}' >terraform.tfstate`,
@@ -156,6 +157,35 @@ describe('run down', () => {
       terraform: ['destroy us-west-2/platform', 'destroy us-east-2/workloads', 'destroy us-east-2/platform'],
     });
     expect(run('down')).toMatchObject({ status: 0, terraform: [] });
+  });
+});
+
+describe.each([
+  ['break', 'revoke', 'InvalidPermission.NotFound', '0', '1'],
+  ['mend', 'authorize', 'InvalidPermission.Duplicate', '1', '0'],
+])('run %s', (command, verb, alreadySo, count_of_rules, wrongCount) => {
+  const groups = { describe_security_groups: 'sg-other\tsg-shop', count_of_rules };
+  const change = `${verb}_security_group_ingress`;
+  const listChanges = ({ aws }: ReturnType<typeof run>) => aws.filter((call) => call.includes('-ingress'));
+
+  test('changes only the group in the shop’s state, and can be repeated', () => {
+    run('up');
+    const result = run(command, groups);
+    expect([result.status, result.terraform]).toEqual([0, []]);
+    expect(listChanges(result)).toEqual([
+      expect.stringMatching(`^aws ec2 ${verb}-security-group-ingress --group-id sg-shop .* --region us-east-2 `),
+    ]);
+    expect(run(command, { ...groups, [change]: `!An error occurred (${alreadySo})` }).status).toBe(0);
+  });
+
+  test('changes nothing without the shop’s group, and claims no success that it has not seen', () => {
+    expectRefusal(run(command, groups), 'has no state of the shop');
+    run('up');
+    const foreign = run(command, { ...groups, describe_security_groups: 'sg-other' });
+    expectRefusal(foreign, 'has no security group shop-balancer');
+    expect(listChanges(foreign)).toEqual([]);
+    expectRefusal(run(command, { ...groups, [change]: '!UnauthorizedOperation' }), 'Check your rights');
+    expectRefusal(run(command, { ...groups, count_of_rules: wrongCount }), `Repeat "run ${command}"`);
   });
 });
 
