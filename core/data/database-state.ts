@@ -18,6 +18,10 @@ export const NO_GLOBAL_CLUSTER_STATUS = 'not there';
 /** Returns whether a cluster with this status certainly cannot become the writer. */
 export const isUnpromotable = (status: string): boolean => /^(deleting|stopped|inaccessible-.+)$/.test(status);
 
+/** Returns whether a database with this status takes no connections now. Some of these statuses pass by themselves. */
+export const isDatabaseDown = (status: string): boolean =>
+  isUnpromotable(status) || /^(failed|incompatible-.+|rebooting|restore-error|starting|stopping)$/.test(status);
+
 /**
  * Returns whether the cluster has no instance. Aurora refuses to promote such a cluster. An instance that is being
  * deleted does not count.

@@ -11,9 +11,9 @@ import {
   findWriterRegion,
   getWriterMovement,
   isAvailableWithoutMove,
+  isDatabaseDown,
   isInstanceServing,
   isStandalone,
-  isUnpromotable,
 } from '../data/database-state.ts';
 import { getDatabaseRules } from '../data/kinds.ts';
 import { areChecksMixed, doHalfOfChecksPass } from './checks.ts';
@@ -96,7 +96,7 @@ export function toClusterPlacement({ status, instances, memberOf, source }: Clus
   readonly status: string;
   readonly isDown: boolean;
 } {
-  if (isUnpromotable(status)) return { status, isDown: true };
+  if (isDatabaseDown(status)) return { status, isDown: true };
   const lacksInstance = memberOf === undefined && source === undefined && !instances.some(isInstanceServing);
   return lacksInstance ? { status: 'no instance serves', isDown: true } : { status, isDown: false };
 }

@@ -5,7 +5,7 @@ import { known, type Observed, unknown } from '../../core/base/observed.ts';
 import type { Result } from '../../core/base/result.ts';
 import { getComputeRules } from '../../core/compute/kinds.ts';
 import type { DatabasePart } from '../../core/data/database-rules.ts';
-import { isUnpromotable } from '../../core/data/database-state.ts';
+import { isDatabaseDown } from '../../core/data/database-state.ts';
 import { getDatabaseRules } from '../../core/data/kinds.ts';
 import { doChecksPass, mergeAnswers } from '../../core/plan/checks.ts';
 import type { Probe } from '../../core/plan/home.ts';
@@ -131,7 +131,7 @@ async function probeDatabase(app: ApplicationConfig, part: DatabasePart, limits:
     return [
       { ...apiSubject, result: 'ok', detail: 'answers' },
       // Many statuses can serve. Only a status that certainly cannot counts against home.
-      { ...databaseSubject, result: isUnpromotable(status) ? 'stopped' : 'ok', detail: status },
+      { ...databaseSubject, result: isDatabaseDown(status) ? 'stopped' : 'ok', detail: status },
     ];
   }
   const { kind, text } = result.failure;

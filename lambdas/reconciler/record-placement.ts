@@ -37,14 +37,14 @@ export async function recordPlacementChanges(
       isDatabaseEndpointVerified(operations),
     );
   let placement = await observe(mayShareFail(operation) ? COUNTED_CHECKS : 1);
-  if (hasFailingShareEnded(operation, placement)) placement = await observe(COUNTED_CHECKS);
-  let events = listPlacementEvents(operation, approvedApp, placement);
   // A failure of some seconds is no news.
-  if (events.some((event) => needsSecondObservation(event, operation))) {
+  if (listPlacementEvents(operation, approvedApp, placement).some((one) => needsSecondObservation(one, operation))) {
     await sleep(HOME_SAMPLE_INTERVAL_S * 1000);
     placement = await observe(COUNTED_CHECKS);
-    events = listPlacementEvents(operation, approvedApp, placement);
   }
+  for (let count = 0; count < RECOVERY_CONFIRMATIONS && hasFailingShareEnded(operation, placement); count += 1)
+    placement = await observe(COUNTED_CHECKS);
+  let events = listPlacementEvents(operation, approvedApp, placement);
   // While `verify` runs, its larger sample decides whether a failing share has ended.
   if (hasFailingShareEnded(operation, placement) && (operation.steps.get('verify')?.status ?? 'done') !== 'done')
     events = events.filter(({ type }) => type !== 'users-observed');
@@ -55,7 +55,9 @@ export async function recordPlacementChanges(
   }
 }
 
-/** Where 30 % fail, ten checks pass once in 35 tries. So such good news needs a second observation. */
+/** Where 30 % fail, ten checks pass once in 35 tries, and thirty in a row once in 44,000. */
+const RECOVERY_CONFIRMATIONS = 2;
+
 function hasFailingShareEnded(operation: Operation, placement: Placement): boolean {
   const { canWrite, regions } = summarizeUsers(placement);
   const last = listUserObservations(operation).findLast((users) => users.canWrite !== 'unknown');

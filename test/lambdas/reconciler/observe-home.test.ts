@@ -143,6 +143,7 @@ describe('a check of home', () => {
     ['is failing over', cluster('failing-over'), 'ok', 'ok'],
     ['has an unknown status', cluster('pondering'), 'ok', 'ok'],
     ['is stopped', cluster('stopped'), 'ok', 'stopped'],
+    ['reboots', cluster('rebooting'), 'ok', 'stopped'],
     ['is being deleted', cluster('deleting'), 'ok', 'stopped'],
     ['lost its key', cluster('inaccessible-encryption-credentials'), 'ok', 'stopped'],
     ['cannot be asked, since RDS throttles', no('ThrottlingException'), 'throttled', 'throttled'],
