@@ -26,6 +26,16 @@ describe.each([
     expect([code, said, changes]).toEqual([1, expect.stringContaining('is NOT SEEN to lead to'), []]);
     expect(play(script, [action], source, ledElsewhere).changes).toContain(`update-service ${source}`);
   });
+
+  test.each([
+    ['www.shop.example.com', 'www.shop.example.com'],
+    ['*.shop.example.com', 'muster-check.shop.example.com'],
+  ])('asks if only the further name %s leads elsewhere', (name, lagging) => {
+    const traffic = { ...shop.traffic, names: [name, 'last.example.com'] };
+    const answers = { ...moved, [`dig.${lagging}`]: '198.51.100.10' };
+    const { said, changes } = play(script, [action], '', answers, { ...shop, traffic });
+    expect([said, changes]).toEqual([expect.stringContaining(`${lagging} is NOT SEEN to lead to`), []]);
+  });
 });
 
 describe('the fence before a detach', () => {

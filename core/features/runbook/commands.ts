@@ -114,7 +114,8 @@ const MANUAL_STEPS: Partial<Record<StepId, BuildManualStep>> = {
   }),
   'switch-traffic': (app) => {
     const { commands, troubleshooting } = getTrafficRunbook(app, 'standby');
-    const expectedResult = `within ${app.traffic.ttl_s + 60} seconds \`dig +short ${getHostToResolve(app)}\` ends with the addresses that \`dig +short ${app.traffic.standby.target}\` gives.`;
+    const furtherNames = app.traffic.names.map((name) => `\`${getHostToResolve(app, name)}\``).join(', ');
+    const expectedResult = `within ${app.traffic.ttl_s + 60} seconds \`dig +short ${getHostToResolve(app)}\` ends with the addresses that \`dig +short ${app.traffic.standby.target}\` gives.${furtherNames && ` Check the same for ${furtherNames}.`}`;
     return { plannedOrder: 9, commands, expectedResult, troubleshooting };
   },
   verify: ({ verify }) => ({

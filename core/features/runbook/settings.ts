@@ -1,4 +1,4 @@
-import { getHostToResolve } from '../../aws/alias.ts';
+import { getHealthUrl, getHostToResolve, listRecordNames } from '../../aws/alias.ts';
 import { getMinHealthyCount } from '../../aws/capacity.ts';
 import type { ApplicationConfig, Config, ServiceConfig, WorkerConfig } from '../../base/config/schema.ts';
 import { DEFAULT_PREFIX } from '../../base/names.ts';
@@ -33,6 +33,7 @@ export function renderScriptSettings({ config, appName, app, from, to }: Runbook
     ...getDatabaseRunbook(app).listShellAssignments(from, to),
     formatShellAssignments({
       RECORD: traffic.record,
+      ALL_NAMES: listRecordNames(traffic).join(', '),
       FROM_TARGET: traffic[from].target,
       TO_TARGET: traffic[to].target,
     }),
@@ -85,6 +86,12 @@ function renderForEachFunctions({ app, from, to }: RunbookScriptContext): readon
     renderForEachFunction(
       'each_home_listener',
       (app.fence?.listeners ?? []).map((arn) => ({ extraArguments: shellQuote(arn) })),
+    ),
+    renderForEachFunction(
+      'each_host',
+      listRecordNames(app.traffic).map((name) => ({
+        variables: { NAME_HOST: getHostToResolve(app, name), NAME_HEALTH_URL: getHealthUrl(app, name) },
+      })),
     ),
     ...Object.entries(getTrafficRunbook(app, to).bashLoops).map(([functionName, items]) =>
       renderForEachFunction(

@@ -54,7 +54,7 @@ are_workers_stopped() {
 require_source_unused() {
   local risk="what runs in $FROM may be what serves users."
   has_moved || die "$APP is not seen to run in $TO: $risk"
-  is_dns_switched || confirm "$RECORD is NOT SEEN to lead to $TO ($\{PROGRESS# }): $risk
+  is_dns_switched || confirm "$LAGGING_HOST is NOT SEEN to lead to $TO ($\{PROGRESS# }): $risk
 Go on only if you know that users are in $TO." "$FROM"
 }
 

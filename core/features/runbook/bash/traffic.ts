@@ -75,26 +75,33 @@ send_request() {
   ANSWERED_BY=$(echo "$output" | grep -i "^$REGION_HEADER:" | tail -n 1 | cut -d: -f2 | tr -d '[:space:]')
 }
 
-# One resolver must answer, and all that do must lead to the region that takes over. ADDRESS: where users are led.
+# One resolver must answer for NAME_HOST, and all that do must lead to the region that takes over.
 # The addresses of a CDN or of API Gateway tell no region, so the application's own word comes first.
-is_dns_switched() {
+is_host_switched() {
   local resolver answer
   PROGRESS=''
-  ADDRESS=''
   for resolver in $RESOLVERS; do
-    answer=$(resolve_name "$resolver" "$HOST") || continue
+    answer=$(resolve_name "$resolver" "$NAME_HOST") || continue
     read -r answer <<<"$answer"
     ANSWERED_BY=''
-    [ -z "$REGION_HEADER" ] || send_request GET "$HEALTH_URL" "$answer"
+    [ -z "$REGION_HEADER" ] || send_request GET "$NAME_HEALTH_URL" "$answer"
     PROGRESS="$PROGRESS $resolver answers $answer$\{ANSWERED_BY:+ ($ANSWERED_BY)}"
     case $ANSWERED_BY in
       "$TO") ;;
       "$FROM") return 1 ;;
       *) resolve_name "$resolver" "$TO_TARGET" | grep -Fx "$answer" >/dev/null || return 1 ;;
     esac
-    ADDRESS=$answer
+    [ "$NAME_HOST" != "$HOST" ] || ADDRESS=$answer
   done
-  [ -n "$ADDRESS" ] || { PROGRESS='no resolver answers'; return 1; }
+  [ -n "$PROGRESS" ] || { PROGRESS='no resolver answers'; return 1; }
+}
+find_lagging_host() { [ -n "$LAGGING_HOST" ] || is_host_switched || LAGGING_HOST=$NAME_HOST; }
+
+# Every name must have moved. LAGGING_HOST: the first that has not. ADDRESS: where users of HOST are led.
+is_dns_switched() {
+  ADDRESS='' LAGGING_HOST=''
+  each_host find_lagging_host
+  [ -z "$LAGGING_HOST" ]
 }
 
 # probe_url METHOD URL: through the address that users are given.
@@ -121,10 +128,10 @@ is_source_serving() {
 
 verify_traffic() {
   if has_command dig && has_command curl; then
-    wait_for 900 "resolvers" is_dns_switched || die "After 15 minutes users are still led elsewhere: $PROGRESS. $RECORD must lead to $TO_TARGET."
+    wait_for 900 "resolvers" is_dns_switched || die "After 15 minutes users are still led elsewhere: $PROGRESS. $LAGGING_HOST must lead to $TO_TARGET."
     wait_for "$VERIFY_TIMEOUT_S" "the application" is_served || die "Users arrive in $TO and are not served well: $PROGRESS. Look at the application’s own log."
   else
-    log "dig or curl is not installed here. Open $HEALTH_URL in a browser; $RECORD must lead to $TO_TARGET"
+    log "dig or curl is not installed here. Open $HEALTH_URL in a browser; $ALL_NAMES must lead to $TO_TARGET"
   fi
 }
 `;
