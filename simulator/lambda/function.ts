@@ -75,6 +75,7 @@ export class LambdaFunction {
 
   /** A fault that lasts: the account has no concurrency left for it, or it was deleted. */
   refused: LambdaFault | undefined;
+  #inactivity: { readonly waking_ms: number; readyAt_ms?: number } | undefined;
 
   get spec(): FunctionOptions {
     return this.#spec;
@@ -124,6 +125,11 @@ export class LambdaFunction {
     this.#pool.drop(false);
   }
 
+  /** As after weeks without a call: the next one wakes it, and all fail until it is ready (Developer Guide, "Lambda function states"). */
+  deactivate(waking_ms: number): void {
+    this.#inactivity = { waking_ms };
+  }
+
   killNext(plan: KillPlan): void {
     this.#kills.push(plan);
   }
@@ -146,6 +152,7 @@ export class LambdaFunction {
   /** For Lambda's own queues and pollers: answers `lost` in a lost region, so that they try again when it is back. */
   async attempt(requestId: string, payload: string): Promise<InvokeAnswer | 'lost'> {
     if (!this.#serves()) return 'lost';
+    this.#requireActive();
     this.#throttle();
     const outcome = await this.#pool.run(requestId, payload, this.#kills.shift());
     if (outcome.kind === 'lost') return 'lost';
@@ -156,6 +163,17 @@ export class LambdaFunction {
     const errorMessage = `Response payload size exceeded maximum allowed payload size (${RESPONSE_BYTES} bytes).`;
     const failure = { errorMessage, errorType: 'Function.ResponseSizeTooLarge' };
     return { requestId, payload: JSON.stringify(failure), functionError: 'Unhandled' };
+  }
+
+  #requireActive(): void {
+    if (this.#inactivity === undefined) return;
+    const now_ms = this.#world.clock.now_ms();
+    this.#inactivity.readyAt_ms ??= now_ms + this.#inactivity.waking_ms;
+    if (now_ms < this.#inactivity.readyAt_ms)
+      throw new AwsError('ResourceNotReadyException', 'The function is inactive, and Lambda is waking it.', {
+        Type: 'User',
+      });
+    this.#inactivity = undefined;
   }
 
   #throttle(): void {

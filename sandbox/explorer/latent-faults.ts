@@ -1,0 +1,40 @@
+import { OWN_STEP_POINTS } from '../../core/base/config/own-steps.ts';
+import { SIDES } from '../../core/base/side.ts';
+import { MAIN_FUNCTIONS } from '../../core/operations/functions.ts';
+import { hasDatabase } from './faults.ts';
+import type { Trouble } from './stage.ts';
+
+/** Fargate's longest `stopTimeout`. */
+const LONGEST_STOP_MS = 120_000;
+const WAKING_MS = 45_000;
+
+/** What harms no user until a move meets it. */
+export const LATENT_FAULTS: Readonly<Record<string, Trouble>> = {
+  /** ECS no longer counts a task that it stops, and the task works on. */
+  'tasks-linger': {
+    fits: ({ services }) => services.some(({ kind }) => kind === 'ecs'),
+    begin: ({ world: { environment } }) => {
+      environment.fix('ecs.task-stop', LONGEST_STOP_MS);
+      return () => environment.unfix('ecs.task-stop');
+    },
+  },
+  /** Lambda has deactivated the functions of all steps, also the team's. Each wakes at its next call. */
+  'functions-inactive': {
+    begin: async ({ world, app: { config } }) => {
+      const { region, prefix } = world.deployment;
+      for (const { name } of MAIN_FUNCTIONS.filter((one) => one.name.startsWith('step-')))
+        world.lambda.find(region, `${prefix}-${name}`)?.deactivate(WAKING_MS);
+      for (const name of OWN_STEP_POINTS.flatMap((point) => config.steps?.[point]?.function ?? []))
+        for (const side of SIDES) world.accounts.of(config).lambda.find(config[side], name)?.deactivate(WAKING_MS);
+    },
+  },
+  /** Home's region stops offering the class of its database, so RDS would refuse to create that again. */
+  'class-withdrawn': {
+    fits: hasDatabase,
+    begin: ({ app: { config, services } }) => {
+      const set = (isAbsent: boolean): void => services.rds.setAbsent(config.home, 'db.r6g.large', isAbsent);
+      set(true);
+      return () => set(false);
+    },
+  },
+};
