@@ -142,14 +142,21 @@ export const awsNameSchema = (kind: AwsNameKind) => {
   const naming: NamingRule = NAMING_RULES[kind];
   const message = `write ${naming.hint}`;
   const prefix = naming.responsePrefix === undefined ? '' : `(?:${naming.responsePrefix})?`;
+  const pattern = new RegExp(`^(?:${prefix}${naming.name}|${buildArnPattern(naming)})$`);
   return v.pipe(
     v.string(message),
     v.trim(),
     v.nonEmpty(message),
-    v.regex(new RegExp(`^(?:${prefix}${naming.name}|${buildArnPattern(naming)})$`), message),
+    v.regex(pattern, ({ input }) => `${message}${describeSlip(input, pattern)}`),
     v.metadata({ kind }),
   );
 };
+
+/** Returns the cause if the name looks right, as one that was copied from a sentence or typed with wide letters. */
+function describeSlip(input: string, pattern: RegExp): string {
+  if (/[.,;]$/.test(input) && pattern.test(input.slice(0, -1))) return `, without the '${input.at(-1)}' at its end`;
+  return pattern.test(input.normalize('NFKC')) ? ', in ASCII letters and digits' : '';
+}
 
 export function normalizeAwsName(kind: AwsNameKind, name: string): string {
   const { isLowerCase, responsePrefix = '' }: NamingRule = NAMING_RULES[kind];

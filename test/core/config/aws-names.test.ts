@@ -146,6 +146,8 @@ describe('an ARN where a name belongs', () => {
       ],
       ['services.0.home.service', `arn:aws:ecs:${HOME}:${ACCOUNT}:service/other/web`, /is of the cluster 'other', not/],
       ['workers.0.home.name', `arn:aws:events:${HOME}:${ACCOUNT}:rule/other/nightly`, /bus 'other', not 'default'/],
+      ['database.home', 'shop-use1.', /without the '.' at its end/],
+      ['database.home', 'ｓｈｏｐ', /in ASCII letters/],
       ['database.home', `arn:aws:ecs:${HOME}:${ACCOUNT}:cluster/shop`, /^write the home cluster's identifier/],
       ['verify.alarms.0', `arn:aws:cloudwatch:${HOME}:${ACCOUNT}:alarm:x`, /name one in us-west-2$/],
       ['drill.tables.0', `arn:aws:dynamodb:eu-west-1:${ACCOUNT}:table/x`, /name one in us-east-1 or us-west-2$/],
