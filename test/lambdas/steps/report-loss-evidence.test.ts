@@ -67,6 +67,16 @@ describe('the report of a failover, whose home fell silent a minute after its la
     expect(computeLargestLoss(operation, failover, 'answered', undefined)).toMatchObject(expected);
   });
 
+  test.each([
+    ['does not count, because the application goes on writing', undefined, null],
+    ['counts if it has closed the listeners', { listeners: ['arn:listener'] }, 657],
+  ])('a fence without services %s', (_, listeners, rpo_s) => {
+    const terms = termsWith({ ...app, services: [], ...(listeners && { fence: listeners }) });
+    const facts = { ...forced.facts, writesAcross: null };
+    const operation = { ...withHome(forced, fence('fenced')), facts, request: { ...forced.request, terms } };
+    expect(computeLargestLoss(operation, failover, 'answered', undefined).rpo_s).toBe(rpo_s);
+  });
+
   test.each(['silent', 'answered'] as const)('has measured nothing without a data point, if home is %s', (home) => {
     const stopped = withHome(forced, {
       ...fence('unreachable'),

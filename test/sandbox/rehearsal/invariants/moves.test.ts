@@ -358,3 +358,22 @@ describe('one-place-of-work', () => {
     expect(await startOrders(planOf('failover'))).toEqual([]);
   });
 });
+
+describe('deletion-guarded, with an application without services', () => {
+  const deleteHome = async (isStopped: boolean): Promise<string> => {
+    const stage = new Stage({}, [], (config) => changeShop(config, (shop) => ({ ...shop, services: [] })));
+    if (isStopped) stage.bare.shop.stopOwnCompute(HOME);
+    stage.world.touch();
+    await stage.bare.pass(60);
+    await stage.call('step-delete-stale', HOME, 'rds', 'DeleteDBCluster', { DBClusterIdentifier: 'shop-use1' });
+    return stage.violations().join('\n');
+  };
+
+  test('reports the deletion of a database that it still writes to', async () => {
+    expect(await deleteHome(false)).toMatch(/deletion-guarded: .*the application still writes to shop-use1/);
+  });
+
+  test('does not report its writes once the team has stopped it', async () => {
+    expect(await deleteHome(true)).not.toContain('still writes');
+  });
+});
