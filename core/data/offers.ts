@@ -31,6 +31,7 @@ export function findUnofferedSetting(
   { cluster, instances }: DatabaseShape,
   version: VersionOffer,
   offers: readonly InstanceOffer[],
+  subnetZones: readonly string[] = [],
 ): string | undefined {
   if (String(cluster['Engine']).startsWith('aurora') && version.SupportsGlobalDatabases === false)
     return 'global databases';
@@ -45,13 +46,13 @@ export function findUnofferedSetting(
     const gaps = offers
       .filter((offer) => offer.DBInstanceClass === instanceClass)
       .filter(({ StorageType = storageType }) => storageType === undefined || StorageType === storageType)
-      .map((offer) => findGap(instance, offer));
+      .map((offer) => findGap(instance, offer, subnetZones));
     if (!gaps.includes(undefined)) return `${gaps[0] ?? `${storageType} storage`} with ${instanceClass}`;
   }
   return undefined;
 }
 
-function findGap(instance: Settings, offer: InstanceOffer): string | undefined {
+function findGap(instance: Settings, offer: InstanceOffer, subnetZones: readonly string[]): string | undefined {
   const { AllocatedStorage: size_gib, Iops: iops, NetworkType: network, AvailabilityZone: zone } = instance;
   if (Number(size_gib) > Number(offer.MaxStorageSize)) return `${size_gib} GiB`;
   if (Number(iops) > Number(offer.MaxIopsPerDbInstance)) return `${iops} IOPS`;
@@ -62,5 +63,10 @@ function findGap(instance: Settings, offer: InstanceOffer): string | undefined {
     return 'Performance Insights';
   if (isUnlisted(network, offer.SupportedNetworkTypes)) return `the network type ${network}`;
   const zones = offer.AvailabilityZones?.map(({ Name }) => Name);
-  return isUnlisted(zone, zones) ? `the zone ${zone}` : undefined;
+  if (isUnlisted(zone, zones)) return `the zone ${zone}`;
+  // RDS chooses among the zones of the subnet group, and Multi-AZ needs two of them.
+  const usableCount = subnetZones.filter((name) => !isUnlisted(name, zones)).length;
+  return subnetZones.length > 0 && usableCount < (instance['MultiAZ'] ? 2 : 1)
+    ? `enough zones of its subnet group (${subnetZones.join(', ')})`
+    : undefined;
 }

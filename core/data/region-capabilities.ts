@@ -1,3 +1,4 @@
+import { isKmsKeyUsable } from '../aws/key-state.ts';
 import { findUnofferedSetting, type InstanceOffer, type VersionOffer } from './offers.ts';
 import { type DatabaseShape, omitDefaultGroups } from './shape.ts';
 
@@ -11,6 +12,8 @@ export interface RegionCapabilities {
   readonly existingGroups: readonly SubnetOrParameterGroup[];
   /** The state of each required key. */
   readonly keyStates: Readonly<Record<string, string>>;
+  /** What is left of each quota of RDS, by its name. It is negative if the account uses more than it may. */
+  readonly freeQuotas: Readonly<Record<string, number>>;
 }
 
 export interface SubnetOrParameterGroup {
@@ -20,6 +23,8 @@ export interface SubnetOrParameterGroup {
   readonly family?: string | undefined;
   /** The engine's major version, for an option group. */
   readonly majorVersion?: string | undefined;
+  /** The Availability Zones, for a subnet group. */
+  readonly zones?: readonly string[] | undefined;
 }
 
 const listIfString = (value: unknown): readonly string[] => (typeof value === 'string' ? [value] : []);
@@ -72,11 +77,13 @@ export function findRecreateBlocker(
   if (missingClasses.length > 0) {
     return `${region} does not have the instance class ${missingClasses.join(', ')} for ${engineText}. Change the class of its instances`;
   }
-  const unofferedSetting = findUnofferedSetting(shape, capabilities.versionOffer, capabilities.instanceOffers);
+  const { versionOffer, instanceOffers, existingGroups } = capabilities;
+  const subnetZones = existingGroups.find(({ kind }) => kind === 'subnet')?.zones;
+  const unofferedSetting = findUnofferedSetting(shape, versionOffer, instanceOffers, subnetZones);
   if (unofferedSetting !== undefined)
     return `${region} does not offer ${unofferedSetting} for ${engineText}. Change that on home’s old database, or upgrade the active one`;
   for (const { kind, name } of listRequiredGroups(shape)) {
-    const existingGroup = capabilities.existingGroups.find((group) => group.kind === kind && group.name === name);
+    const existingGroup = existingGroups.find((group) => group.kind === kind && group.name === name);
     const label = `${kind === 'subnet' || kind === 'option' ? kind : 'parameter'} group ${name}`;
     if (existingGroup === undefined) return `the ${label} does not exist in ${region}. Create it`;
     if (existingGroup.majorVersion !== undefined && !version.startsWith(`${existingGroup.majorVersion}.`))
@@ -85,6 +92,23 @@ export function findRecreateBlocker(
       return `the ${label} is for ${existingGroup.family}, and ${engineText} needs ${capabilities.parameterGroupFamily}. Give the database another group`;
     }
   }
-  const unusableKey = listRequiredKeys(shape).find((key) => capabilities.keyStates[key] !== 'Enabled');
+  const unusableKey = listRequiredKeys(shape).find((key) => !isKmsKeyUsable(capabilities.keyStates[key]));
   return unusableKey && `its key ${unusableKey} is ${capabilities.keyStates[unusableKey] ?? 'unknown'}. Enable the key`;
+}
+
+/** RDS API reference, AccountQuota. */
+const QUOTA_UNITS = { DBInstances: 'instances', DBClusters: 'clusters', AllocatedStorage: 'GiB of storage' } as const;
+
+/** Returns the quota that leaves no room for the new database. `growth` is what it needs beyond what the deletion frees. */
+export function findQuotaBlocker(
+  growth: Readonly<Partial<Record<keyof typeof QUOTA_UNITS, number>>>,
+  region: string,
+  { freeQuotas }: Pick<RegionCapabilities, 'freeQuotas'>,
+): string | undefined {
+  for (const [name, unit] of Object.entries(QUOTA_UNITS)) {
+    const shortfall = Number(growth[name as keyof typeof QUOTA_UNITS]) - Number(freeQuotas[name]);
+    if (shortfall > 0)
+      return `the quota of RDS for ${unit} in ${region} is too small for the new database, by ${shortfall}. Raise the quota`;
+  }
+  return undefined;
 }

@@ -60,7 +60,11 @@ const allowCheckBeforeDeletion = (apps: Apps): readonly Grant[] => [
 const allowReadRegionCapabilities = (apps: Apps): readonly Grant[] => [
   ...grantIfAnyResource({
     sid: 'SeeOffer',
-    actions: ['rds:DescribeDBEngineVersions', 'rds:DescribeOrderableDBInstanceOptions'],
+    actions: [
+      'rds:DescribeAccountAttributes',
+      'rds:DescribeDBEngineVersions',
+      'rds:DescribeOrderableDBInstanceOptions',
+    ],
     resources: ['*'],
     wildcardReason: 'these have no resource-level permissions',
   }),

@@ -58,15 +58,13 @@ const allowCheckBeforeDeletion = (apps: Apps): readonly Grant[] => [
   },
   {
     sid: 'SeeOffer',
-    actions: ['rds:DescribeDBEngineVersions', 'rds:DescribeOrderableDBInstanceOptions'],
+    actions: [
+      'rds:DescribeAccountAttributes',
+      'rds:DescribeDBEngineVersions',
+      'rds:DescribeOrderableDBInstanceOptions',
+    ],
     resources: ['*'],
     wildcardReason: 'these have no resource-level permissions',
-  },
-  {
-    sid: 'SeeStorageQuota',
-    actions: ['rds:DescribeAccountAttributes'],
-    resources: ['*'],
-    wildcardReason: 'it has no resource-level permission',
   },
   {
     sid: 'SeeInstanceGroups',

@@ -1,4 +1,5 @@
 import {
+  DescribeAccountAttributesCommand,
   DescribeDBClusterParameterGroupsCommand,
   DescribeDBEngineVersionsCommand,
   DescribeDBParameterGroupsCommand,
@@ -29,7 +30,7 @@ export async function readRegionCapabilities(
 ): Promise<RegionCapabilities> {
   const rds = getRdsClient(region, clientOptions);
   const Engine = String(shape.cluster['Engine']);
-  const [versions, offers, groups, keyStates] = await Promise.all([
+  const [versions, offers, groups, keyStates, { AccountQuotas: quotas = [] }] = await Promise.all([
     rds.send(new DescribeDBEngineVersionsCommand({ Engine, EngineVersion: engineVersion })),
     Promise.all(
       listInstanceClasses(shape).map((instanceClass) => listInstanceOffers(rds, Engine, engineVersion, instanceClass)),
@@ -38,6 +39,7 @@ export async function readRegionCapabilities(
     Promise.all(
       listRequiredKeys(shape).map(async (key) => [key, await readKmsKeyState(region, clientOptions, key)] as const),
     ),
+    rds.send(new DescribeAccountAttributesCommand({})),
   ]);
   return {
     parameterGroupFamily: versions.DBEngineVersions?.[0]?.DBParameterGroupFamily,
@@ -45,6 +47,12 @@ export async function readRegionCapabilities(
     instanceOffers: offers.flat(),
     existingGroups: groups.flat(),
     keyStates: Object.fromEntries(keyStates),
+    freeQuotas: Object.fromEntries(
+      quotas.map(({ AccountQuotaName = '', Max = Number.POSITIVE_INFINITY, Used = 0 }) => [
+        AccountQuotaName,
+        Max - Used,
+      ]),
+    ),
   };
 }
 
@@ -61,9 +69,11 @@ async function describeGroup(
   { kind, name }: SubnetOrParameterGroup,
 ): Promise<readonly SubnetOrParameterGroup[]> {
   switch (kind) {
-    case 'subnet':
-      await rds.send(new DescribeDBSubnetGroupsCommand({ DBSubnetGroupName: name }));
-      return [{ kind, name }];
+    case 'subnet': {
+      const answer = await rds.send(new DescribeDBSubnetGroupsCommand({ DBSubnetGroupName: name }));
+      const zones = answer.DBSubnetGroups?.[0]?.Subnets?.flatMap((subnet) => subnet.SubnetAvailabilityZone?.Name ?? []);
+      return [{ kind, name, zones: [...new Set(zones)] }];
+    }
     case 'cluster': {
       const answer = await rds.send(new DescribeDBClusterParameterGroupsCommand({ DBClusterParameterGroupName: name }));
       return [{ kind, name, family: answer.DBClusterParameterGroups?.[0]?.DBParameterGroupFamily }];

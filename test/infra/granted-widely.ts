@@ -92,7 +92,6 @@ const OF_SCENARIOS: Readonly<Record<string, readonly string[]>> = {
   SeeCopyJobs: ['*'],
   SeeDrains: ['*'],
   SeePanelControls: ['route53-recovery-control::111122223333:controlpanel/0123456789abcdef/routingcontrol/*'],
-  SeeStorageQuota: ['*'],
   SeeStoreLags: ['*'],
   SeeGroupActivities: ['*'],
   SeeGroupSchedules: ['*'],

@@ -8,7 +8,7 @@ export const deleteStale: StepDefinition<'delete-stale'> = {
   id: 'delete-stale',
   comment: 'Asks people, and deletes the stale cluster, so that it can be made again from the writer.',
   side: 'to',
-  permissions: ['read-database:to', 'read-database:from', 'snapshot-home', 'delete-home', 'verify-votes'],
+  permissions: ['read-database:to', 'read-database:from', 'snapshot-home', 'delete-home', 'read-shape', 'verify-votes'],
   describe: (plan, app) => {
     const staleDatabase = getRebuild(plan)?.stale;
     return describeDatabaseTask(

@@ -23,7 +23,7 @@ import {
 } from '../../../core/data/database-state.ts';
 import { formatManagedPasswordBlocker } from '../../../core/data/managed-password.ts';
 import { isFailedStatus, parseRdsResourceName } from '../../../core/data/rebuild.ts';
-import { findRecreateBlocker } from '../../../core/data/region-capabilities.ts';
+import { findQuotaBlocker, findRecreateBlocker } from '../../../core/data/region-capabilities.ts';
 import { type DatabaseShape, omitDefaultGroups } from '../../../core/data/shape.ts';
 import { getRdsClient, ignoreRdsNotFound } from '../../aws/rds.ts';
 import type { ClientOptions } from '../../base/clients.ts';
@@ -75,11 +75,10 @@ export function createAuroraRebuildClient(
         return `the old global cluster ${database.globalCluster} is protected from deletion, and the new one needs its name. Protect the new one later, and run: aws rds modify-global-cluster --region ${app.home} --global-cluster-identifier ${database.globalCluster} --no-deletion-protection`;
       // If people or their code create the cluster, they check this themselves.
       if (database.recreate === 'by-hand' || typeof database.recreate === 'object') return undefined;
-      return findRecreateBlocker(
-        shape,
-        version,
-        app.home,
-        await readRegionCapabilities(app.home, options, shape, version),
+      const capabilities = await readRegionCapabilities(app.home, options, shape, version);
+      const growth = { DBClusters: 0, DBInstances: shape.instances.length - instances.length };
+      return (
+        findRecreateBlocker(shape, version, app.home, capabilities) ?? findQuotaBlocker(growth, app.home, capabilities)
       );
     },
     listNextDeletionCalls: (home) => listNextDeletionCalls(homeRds, home),

@@ -1,9 +1,7 @@
-import { DescribeAccountAttributesCommand } from '@aws-sdk/client-rds';
 import { formatManagedPasswordBlocker } from '../../../core/data/managed-password.ts';
 import type { ReplicaApp } from '../../../core/data/rds-replica/config.ts';
 import { fitStorage } from '../../../core/data/rds-replica/storage.ts';
-import { findRecreateBlocker } from '../../../core/data/region-capabilities.ts';
-import { getRdsClient } from '../../aws/rds.ts';
+import { findQuotaBlocker, findRecreateBlocker } from '../../../core/data/region-capabilities.ts';
 import type { ClientOptions } from '../../base/clients.ts';
 import { readRegionCapabilities } from '../capabilities.ts';
 import type { ClusterDetails } from '../database-client.ts';
@@ -36,18 +34,9 @@ export async function findReplicaRebuildBlocker(
   const [old = {}] = shape.instances;
   const { AllocatedStorage = writer.AllocatedStorage, ...storage } = fitStorage(old, writer.AllocatedStorage);
   const newShape = { ...shape, instances: [{ ...old, ...storage, AllocatedStorage }] };
-  const [capabilities, free_gib] = await Promise.all([
-    readRegionCapabilities(app.home, options, newShape, version),
-    readFreeStorage_gib(app.home, options),
-  ]);
-  const growth_gib = Number(AllocatedStorage) - Number(old['AllocatedStorage']);
-  if (growth_gib > free_gib)
-    return `the new ${home} needs ${growth_gib} GiB more, and the storage quota of RDS in ${app.home} leaves ${free_gib}. Raise the quota`;
-  return findRecreateBlocker(newShape, version, app.home, capabilities);
-}
-
-async function readFreeStorage_gib(region: string, options: ClientOptions): Promise<number> {
-  const { AccountQuotas } = await getRdsClient(region, options).send(new DescribeAccountAttributesCommand({}));
-  const quota = AccountQuotas?.find(({ AccountQuotaName }) => AccountQuotaName === 'AllocatedStorage');
-  return (quota?.Max ?? Number.POSITIVE_INFINITY) - (quota?.Used ?? 0);
+  const capabilities = await readRegionCapabilities(app.home, options, newShape, version);
+  const growth = { DBInstances: 0, AllocatedStorage: Number(AllocatedStorage) - Number(old['AllocatedStorage']) };
+  return (
+    findRecreateBlocker(newShape, version, app.home, capabilities) ?? findQuotaBlocker(growth, app.home, capabilities)
+  );
 }

@@ -29,7 +29,13 @@ import { snapshotStale } from '../../../core/steps/snapshot-stale/definition.ts'
 import { type AwsCallFailure, toFailureCause } from '../../base/errors.ts';
 import type { ClusterDetails, RebuildCall } from '../../data/database-client.ts';
 import type { Decision, RefusalHandling, Step, StepContext } from '../../engine/runner/step.ts';
-import { findRebuildBlocker, observeActiveDatabase, requireRebuildClient, toActiveDatabase } from '../stale-home.ts';
+import {
+  findRebuildBlocker,
+  observeActiveDatabase,
+  readShapeToCreate,
+  requireRebuildClient,
+  toActiveDatabase,
+} from '../stale-home.ts';
 import { decideSnapshotRetake, decideUnfinishedRetake } from './retake.ts';
 
 /** People may take an hour to approve the deletion, and AWS needs some minutes for each part. */
@@ -38,6 +44,9 @@ const TIME_LIMIT_S = 6 * 3600;
 const REFUSAL_RETRY_WINDOW_S = 20 * 60;
 /** The idle time, and the minutes by which CloudWatch may be late. */
 const MIN_CONNECTIONS_WINDOW_MS = (IDLE_BEFORE_DELETE_MINUTES + 5) * 60_000;
+
+/** No call of AWS tells these in advance. */
+const UNCHECKED_NOTE = 'Not checked: whether AWS has a free instance, or a key policy or SCP denies the creation';
 
 export interface DeleteStaleObservation {
   readonly homeCluster: ClusterDetails | undefined;
@@ -70,11 +79,12 @@ export const deleteStale: Step<DeleteStaleObservation, RebuildCall> = {
     const { snapshot: snapshotId, at: snapshotAt } = listRetakenSnapshots(operation).at(-1) ?? firstSnapshot ?? {};
     const snapshotAt_ms = Date.parse(snapshotAt ?? operation.request.draftedAt);
     const samplesFrom_ms = Math.min(now_ms - MIN_CONNECTIONS_WINDOW_MS, snapshotAt_ms - CONNECTION_SAMPLE_SPAN_MS);
-    const [homeCluster, activeDatabase, snapshot, connectionSamples] = await Promise.all([
+    const [homeCluster, activeDatabase, snapshot, connectionSamples, shapeToCreate] = await Promise.all([
       client.observeHome(),
       observeActiveDatabase(context),
       snapshotId == null ? undefined : client.observeSnapshot(snapshotId),
       client.observeConnections(samplesFrom_ms, now_ms),
+      readShapeToCreate(context),
     ]);
     const writer = activeDatabase.known ? activeDatabase.value.standbyCluster : undefined;
     const [kmsKeyState, rebuildBlocker] = await Promise.all([
@@ -83,7 +93,7 @@ export const deleteStale: Step<DeleteStaleObservation, RebuildCall> = {
         ? undefined
         : findRebuildBlocker(
             context,
-            { ...homeCluster, shape: firstSnapshot?.shape ?? homeCluster.shape },
+            { ...homeCluster, shape: shapeToCreate ?? homeCluster.shape },
             writer.value.engineVersion,
           ),
     ]);
@@ -185,7 +195,7 @@ function decideUnapprovedDeletion(
       : `Writes after ${formatUtc(snapshotAt)} are LOST: the snapshot ${snapshotId} ends there, and ${notIdleReason}`;
   return {
     do: 'ask',
-    why: `the next step deletes ${name} in ${operation.plan.to} for good; then it is made again from the writer. ${snapshotNote}`,
+    why: `the next step deletes ${name} in ${operation.plan.to} for good; then it is made again from the writer. ${snapshotNote}. ${UNCHECKED_NOTE}`,
     plan: withDeletion(operation.plan, deletion),
     facts: withObservedAt(operation, now_ms),
     isRenewal: true,

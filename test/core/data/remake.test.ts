@@ -1,6 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import type { InstanceOffer, VersionOffer } from '../../../core/data/offers.ts';
 import {
+  findQuotaBlocker,
   findRecreateBlocker,
   listInstanceClasses,
   listRequiredGroups,
@@ -39,6 +40,7 @@ const WHOLE: RegionCapabilities = {
     { kind: 'cluster', name: 'shop-16', family },
   ],
   keyStates: { 'key-1': 'Enabled' },
+  freeQuotas: {},
 };
 const fault = (change: Partial<RegionCapabilities> = {}) =>
   findRecreateBlocker(shape, '16.6', 'us-east-1', { ...WHOLE, ...change });
@@ -97,4 +99,34 @@ test.each([
   const existingGroups = [...WHOLE.existingGroups, { kind: 'option', name: 'audit', majorVersion: '15' } as const];
   const keyStates = { ...WHOLE.keyStates, 'key-2': 'Disabled' };
   expect(findRecreateBlocker(wanted, '16.6', 'us-east-1', { ...WHOLE, existingGroups, keyStates })).toContain(words);
+});
+
+test('a key whose primary region is changing holds up no deletion', () => {
+  expect(fault({ keyStates: { 'key-1': 'Updating' } })).toBeUndefined();
+});
+
+test.each([
+  [false, ['us-east-1c'], true],
+  [false, ['us-east-1b', 'us-east-1c'], false],
+  [true, ['us-east-1b', 'us-east-1c'], true],
+  [true, ['us-east-1a', 'us-east-1b'], false],
+])('with Multi-AZ %s and a class that is offered in %j, a deletion is held up: %s', (MultiAZ, offered, isHeld) => {
+  const DBInstanceClass = 'db.r6g.large';
+  const wanted = { ...shape, instances: [{ DBInstanceClass, MultiAZ }] };
+  const blocker = findRecreateBlocker(wanted, '16.6', 'us-east-1', {
+    ...WHOLE,
+    instanceOffers: [{ DBInstanceClass, AvailabilityZones: offered.map((Name) => ({ Name })) }],
+    existingGroups: WHOLE.existingGroups.map((group) => ({ ...group, zones: ['us-east-1a', 'us-east-1b'] })),
+  });
+  expect(blocker).toEqual(isHeld ? expect.stringContaining('subnet group (us-east-1a, us-east-1b)') : undefined);
+});
+
+test.each([
+  [{ DBInstances: 2 }, { DBInstances: 1 }, /instances in us-east-1 .* by 1\./],
+  [{ DBClusters: 0 }, { DBClusters: -2 }, /clusters .* by 2\./],
+  [{ AllocatedStorage: 90 }, { AllocatedStorage: 40 }, /GiB of storage .* by 50\./],
+  [{ DBInstances: 0 }, { DBInstances: 0, DBClusters: -1 }, /^fits$/],
+  [{ DBInstances: 2 }, {}, /^fits$/],
+])('a new database that needs %j more, where %j is free', (growth, freeQuotas, words) => {
+  expect(findQuotaBlocker(growth, 'us-east-1', { freeQuotas }) ?? 'fits').toMatch(words);
 });

@@ -66,6 +66,22 @@ describe('the question', () => {
     );
   });
 
+  test('about an application without services that still writes comes after Retry, and says which writes are lost', () => {
+    const context = createContext([retried('delete-stale', 3_000)]);
+    const configuredApp = { ...context.configuredApp, services: [] };
+    expect(deleteStale.decide({ ...IDLE, ...IN_USE }, { ...context, configuredApp, elapsed_s: 45 * 60 })).toMatchObject(
+      {
+        do: 'ask',
+        why: expect.stringContaining('are LOST'),
+        plan: planFailback({ stale: STALE, deletion: DESPITE_CLIENTS }),
+      },
+    );
+  });
+
+  test('names what Muster could not check', () => {
+    expect(decide({})).toMatchObject({ why: expect.stringMatching(/Not checked: .*free instance.*key policy or SCP/) });
+  });
+
   test('about a cluster in use comes after 45 minutes, and says which writes are lost', () => {
     expect(decide(IN_USE, [], 45 * 60 - 1)).toMatchObject({ do: 'wait', why: expect.stringContaining('2 clients') });
     expect(decide(IN_USE, [], 45 * 60)).toMatchObject({

@@ -121,6 +121,7 @@ export const fakeStaleHome = (answers: Readonly<Record<string, Answer>> = {}): C
     }),
     DescribeKey: { KeyMetadata: { KeyState: 'Disabled' } },
     DescribeDBEngineVersions: {},
+    DescribeAccountAttributes: {},
     GetMetricData: {},
     CreateDBClusterSnapshot: {},
     ...answers,
