@@ -33,6 +33,7 @@ export const READINESS_CHECK_IDS = [
   'scaling',
   'address-ranges',
   'ttl',
+  'name-servers',
   'accelerated-recovery',
   'isolation',
   'web-acls',

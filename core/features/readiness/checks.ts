@@ -6,6 +6,7 @@ import { ECS_CHECKS } from '../../compute/ecs/checks.ts';
 import { AURORA_CHECKS } from '../../data/aurora-global/checks.ts';
 import { REPLICA_CHECKS } from '../../data/rds-replica/checks.ts';
 import { ARC_CHECKS } from '../../traffic/arc/checks.ts';
+import { nameServersCheck } from '../../traffic/name-servers-check.ts';
 import { RECORD_CHECKS } from '../../traffic/record/checks.ts';
 import { STOP_CHECKS } from '../../traffic/stop/checks.ts';
 import { armedCheck } from './checks/armed.ts';
@@ -52,6 +53,7 @@ export const GENERAL_CHECKS = [
   databaseNamesCheck,
   databaseSettingsCheck,
   ttlCheck,
+  nameServersCheck,
   isolationCheck,
   webAclsCheck,
   securityGroupsCheck,

@@ -15,10 +15,24 @@ const PLAIN_RECORD = {
     upsert({ Name: 'shop.example.com', Type: 'A', TTL: 300, ResourceRecords: [{ Value: '203.0.113.9' }] }),
 };
 
+const addSecondProvider = ({ upsert }: Account) =>
+  upsert({
+    Name: 'example.com',
+    Type: 'NS',
+    TTL: 3_600,
+    ResourceRecords: [{ Value: 'ns-1.awsdns-01.com.' }, { Value: 'NS1.example.net.' }],
+  });
+
 /** A part of the standby is missing, too small or out of order. */
 export const MISSING_PARTS: readonly Break[] = [
   ['record-sets', 'fail: leads to neither target', PLAIN_RECORD],
   ['ttl', 'warn: set it to 60 s or less', PLAIN_RECORD],
+  ['name-servers', 'warn: also lists ns1.example.net, and a promote or failback does not', addSecondProvider],
+  [
+    'name-servers',
+    'warn: and a failback does not',
+    { config: withSteps({ ready: { ...OWN_STEPS.ready, on: ['promote'] } }), plant: addSecondProvider },
+  ],
   [
     'health-check',
     'warn: --failure-threshold 3',

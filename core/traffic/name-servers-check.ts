@@ -1,0 +1,32 @@
+import { normalizeHostName } from '../aws/alias.ts';
+import { PASS, type ReadinessCheck, warn } from '../checks/check.ts';
+import { RecordSetsPage, readHostedZone } from './read-records.ts';
+
+/** Such as ns-2048.awsdns-64.com. White-label servers of Route 53 have the team's own names, and look foreign. */
+const ROUTE_53_SERVER_PATTERN = /\.awsdns-[\w-]+\./;
+
+export const nameServersCheck: ReadinessCheck = {
+  id: 'name-servers',
+  title: 'Other DNS providers of the zone',
+  why: 'Muster moves users only in Route 53. Those whose resolver asks another provider stay in the region that was left.',
+  run: async ({ app: { traffic, steps }, read }) => {
+    if (!('hostedZoneId' in traffic)) return [];
+    const { Name } = await readHostedZone(read, traffic.hostedZoneId);
+    const { ResourceRecordSets } = await read({
+      action: 'route53:ListResourceRecordSets',
+      region: 'us-east-1',
+      input: { HostedZoneId: traffic.hostedZoneId, StartRecordName: Name, StartRecordType: 'NS', MaxItems: 1 },
+      schema: RecordSetsPage,
+    });
+    const foreignServers = ResourceRecordSets.filter(({ Type }) => Type === 'NS')
+      .flatMap(({ ResourceRecords }) => ResourceRecords.map(({ Value }) => normalizeHostName(Value)))
+      .filter((server) => !ROUTE_53_SERVER_PATTERN.test(server))
+      .toSorted();
+    const movesThatMissThem = (['promote', 'failback'] as const).filter((kind) => !steps?.ready?.on.includes(kind));
+    if (foreignServers.length === 0 || movesThatMissThem.length === 0) return [PASS];
+    const what = `the zone ${normalizeHostName(Name)} also lists ${foreignServers.join(', ')}, and a ${movesThatMissThem.join(' or ')} does not move the users who ask there`;
+    const fix =
+      'add steps.ready for both moves, with a function that changes the record there: see examples/second-dns.mjs. A provider that copies the zone from Route 53 by itself needs none';
+    return [warn(`zone ${traffic.hostedZoneId}`, what, fix)];
+  },
+};
