@@ -8,6 +8,7 @@ import { ConfigSchema } from '../core/base/config/schema.ts';
 import { parseYamlFile } from '../core/base/config/yaml-file.ts';
 import { FILE_LIMITS } from '../core/base/file-limits.ts';
 import { DEFAULT_SLASH_COMMAND } from '../core/base/slash-command.ts';
+import { SCOPE_BY_BOT_EVENT } from '../core/slack/events.ts';
 import { readFileWithinLimit } from '../infra/read-limited.ts';
 import { exists } from './files.ts';
 import { runWithUsageErrors, UsageError } from './usage.ts';
@@ -15,6 +16,7 @@ import { runWithUsageErrors, UsageError } from './usage.ts';
 const USAGE = `usage: muster manifest --url URL [--command /dr] [--name Muster] [--config FILE] [--json]
 
   Prints the Slack app's manifest: paste it at api.slack.com/apps, "Create New App", "From a manifest".
+  To update an app, paste it under "App Manifest", and install the app again.
   --url URL       where Slack sends requests: the function URL that the deployment printed
   --command /dr   the slash command (default: slack.command in muster.yaml, else ${DEFAULT_SLASH_COMMAND})
   --name Muster   the app's name, as people see it
@@ -33,6 +35,9 @@ export const SLACK_BOT_SCOPES = [
   'groups:read',
   'files:write',
 ] as const;
+
+/** The scopes of events. An app without them lacks only the Home tab and the answers to messages. */
+export const SLACK_EVENT_SCOPES = Object.values(SCOPE_BY_BOT_EVENT).filter((scope) => scope !== null);
 
 /** Slack's limits in characters: docs.slack.dev/reference/app-manifest. A command counts with its slash. */
 const MAX_LENGTHS = { name: 35, description: 140, command: 32, botName: 80, usageHint: 1000 } as const;
@@ -61,8 +66,8 @@ export function buildManifest({ url, command, name }: ManifestOptions): object {
   return {
     display_information: { name: botName, description, background_color: '#1d2b3a' },
     features: {
-      // Direct messages need this tab. Muster sends them when it cannot post in its channel.
-      app_home: { home_tab_enabled: false, messages_tab_enabled: true, messages_tab_read_only_enabled: true },
+      // Direct messages need their tab: those to Muster, and those that it sends when it cannot post in its channel.
+      app_home: { home_tab_enabled: true, messages_tab_enabled: true, messages_tab_read_only_enabled: false },
       bot_user: { display_name: botName, always_online: true },
       slash_commands: [
         {
@@ -75,8 +80,9 @@ export function buildManifest({ url, command, name }: ManifestOptions): object {
         },
       ],
     },
-    oauth_config: { scopes: { bot: [...SLACK_BOT_SCOPES] } },
+    oauth_config: { scopes: { bot: [...SLACK_BOT_SCOPES, ...SLACK_EVENT_SCOPES] } },
     settings: {
+      event_subscriptions: { request_url, bot_events: Object.keys(SCOPE_BY_BOT_EVENT) },
       interactivity: { is_enabled: true, request_url },
       org_deploy_enabled: false,
       socket_mode_enabled: false,

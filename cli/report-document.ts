@@ -53,6 +53,8 @@ const SUPPORTED_REPORT_VERSION: OperationReport['version'] = 1;
 function requireReport(data: object | undefined): OperationReport {
   if (data !== undefined && 'version' in data && data.version === SUPPORTED_REPORT_VERSION)
     return data as OperationReport;
+  if (data !== undefined && 'group' in data)
+    throw new RemoteCommandError('a group has no document of its own: name one of its applications', 'refused');
   throw new RemoteCommandError(
     'this version cannot read the report of the deployed Muster: install the same one',
     'refused',

@@ -1,7 +1,7 @@
 import type { Config } from '../../core/base/config/schema.ts';
 import { findIneligibilityReason, getOrganisationId, parseSlackAccount } from '../../core/base/slack-account.ts';
 import { findChannelRefusal } from '../../core/slack/channel-state.ts';
-import { SLACK_BOT_SCOPES } from '../manifest.ts';
+import { SLACK_BOT_SCOPES, SLACK_EVENT_SCOPES } from '../manifest.ts';
 import { findPlaceholderSlackIds, formatSlackIdKey, isPlaceholderSlackId } from '../placeholders.ts';
 import { bad, type DoctorFinding, type DoctorProblem, ok, unknown, warn } from './finding.ts';
 import { checkOnCall } from './on-call.ts';
@@ -44,6 +44,7 @@ async function runSlackChecks(config: Config, call: SlackCall): Promise<readonly
   return [
     checkTeam(configWithTeam, authTest),
     checkScopes(authTest),
+    ...checkEventScopes(authTest),
     ...(isPlaceholderSlackId(config.slack.app_id) ? [] : [checkAppId(config, tokenAppId, error)]),
     ...checkSlackIdPlaceholders(config, { 'slack.team_id': teamId, 'slack.app_id': tokenAppId }),
     ...(await checkChannels(config, call)),
@@ -86,9 +87,23 @@ function checkTeam(config: Config, authTest: SlackApiResponse): DoctorFinding {
 
 function checkScopes(authTest: SlackApiResponse): DoctorFinding {
   const missingScopes = SLACK_BOT_SCOPES.filter((scope) => !authTest.scopes.includes(scope));
-  if (missingScopes.length === 0) return ok(AREA, `the token has all ${SLACK_BOT_SCOPES.length} scopes`);
+  if (missingScopes.length === 0)
+    return ok(AREA, `the token has the ${SLACK_BOT_SCOPES.length} scopes that operations need`);
   const what = `the token lacks the scopes ${missingScopes.join(', ')}`;
   return bad(AREA, { what, means: 'what needs them fails in the middle of an operation', todo: REINSTALL_HINT });
+}
+
+/** A bot token cannot read its app's manifest. These scopes came with the events and the Home tab, so they stand for both. */
+function checkEventScopes(authTest: SlackApiResponse): readonly DoctorFinding[] {
+  const missingScopes = SLACK_EVENT_SCOPES.filter((scope) => !authTest.scopes.includes(scope));
+  if (missingScopes.length === 0) return [];
+  return [
+    warn(AREA, {
+      what: `the app has an older manifest: it lacks the scopes ${missingScopes.join(', ')}, and probably the Home tab and its events`,
+      means: 'commands and buttons work, but there is no Home tab, and mentions and direct messages get no answer',
+      todo: "paste the output of npx muster manifest --url URL at api.slack.com/apps, 'App Manifest', and reinstall the app. URL is the one that is there now",
+    }),
+  ];
 }
 
 /** auth.test does not say which app it is; the bot's own record does. An organisation's token needs `team_id`. */

@@ -106,7 +106,9 @@ async function runSetupStages(initialContext: SetupContext): Promise<void> {
   const closingText = `${formatDoctorReport(report)}
 
 The self-test passed. Type \`/dr status\` in the channel: only that proves the signing secret.
-If Slack reports a failure, run npx muster setup --secrets.`;
+If Slack reports a failure, run npx muster setup --secrets.
+Then open Muster's Home tab. If it stays empty, Slack has not verified the request URL yet: do that at api.slack.com/apps,
+"Event Subscriptions".`;
   console.log(withSlashCommand(closingText, context.config.slack.command));
 }
 

@@ -58,6 +58,8 @@ export interface CommandSpec<Name extends string = string, Args extends object =
   readonly vote?: VoteChoice;
   /** It takes a group where it takes an application. Every vote does. */
   readonly takesGroup?: true;
+  /** A mention or a direct message gets its answer too. Only for a command that reads. */
+  readonly answersMessages?: true;
   readonly parse: ArgumentParser<Args>;
 }
 
@@ -81,6 +83,7 @@ export const COMMANDS = [
     helpEntry: { section: 'outage', description: 'Who serves users, and can it move?' },
     role: 'listed',
     takesGroup: true,
+    answersMessages: true,
     parse: parseApplicationOrPage,
   }),
   defineCommand({
@@ -113,10 +116,12 @@ export const COMMANDS = [
   defineCommand({
     name: 'failback',
     usage: '/dr failback [application] [reason]',
-    description: 'moves an application back to its home region; asks for approval first, and again before users notice',
+    description:
+      'moves an application back to its home region; asks for approval first, and again before users notice; for a group, lists its applications in a safe order',
     helpEntry: { section: 'outage', description: 'Move home again.' },
     role: 'listed',
     operationKind: 'failback',
+    takesGroup: true,
     parse: parseApplicationAndReason,
   }),
   defineCommand({
@@ -199,8 +204,10 @@ export const COMMANDS = [
   defineCommand({
     name: 'report',
     usage: '/dr report [operation or application]',
-    description: 'sums up the report of an operation: people, downtime and lost writes; links to the full report',
+    description:
+      'sums up the report of an operation, or those of a group: people, downtime and lost writes; links to the full report',
     role: 'listed',
+    takesGroup: true,
     parse: parseOperationSelector,
   }),
   defineCommand({
@@ -256,6 +263,7 @@ export const COMMANDS = [
     usage: '/dr help [command]',
     description: 'lists the commands, or explains one',
     role: 'anyone',
+    answersMessages: true,
     parse: parseHelpTopic,
   }),
 ] as const;

@@ -15,11 +15,11 @@ export interface SignedRequest {
   readonly sessionToken?: string;
 }
 
-/**
- * Returns whether a button needs words, so that `command` fills its dialog. Every other button goes straight to
- * `approve`.
- */
+/** Returns whether a button needs words, so that `command` fills its dialog. */
 export const opensInputModal = (actionId: string): boolean => actionId.startsWith('modal:');
+
+/** Returns whether `command` handles a button, with a dialog or at once. Every other button goes straight to `approve`. */
+export const isCommandAction = (actionId: string): boolean => opensInputModal(actionId) || actionId.startsWith('run:');
 
 /** Choices that count only from a confirmation. `approve` builds it from the ledger, and only it contains the nonce. */
 const CHOICES_NEEDING_CONFIRMATION = ['approve', 'approve-alone', 'retry', 'skip'] as const;
@@ -47,14 +47,14 @@ export const PICKER_MODAL = 'picker';
  */
 export type InboundRequest =
   | {
-      /** A slash command; invoked asynchronously. */
-      readonly kind: 'command';
+      /** A slash command, or an event (events.ts), which only `command` takes; invoked asynchronously. */
+      readonly kind: 'command' | 'event';
       readonly signed: SignedRequest;
       /** The modal that the receiver opened as a loading view (`promote` only). Undefined if views.open failed. */
       readonly viewId?: string;
     }
   | {
-      /** A button, for `command` (`opensInputModal`) or `approve`; invoked asynchronously. */
+      /** A button, for `command` (`isCommandAction`) or `approve`; invoked asynchronously. */
       readonly kind: 'action';
       readonly signed: SignedRequest;
       /** A modal that the receiver opened as a loading view because the button needs words or a confirmation. */

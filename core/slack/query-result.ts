@@ -1,3 +1,12 @@
+import {
+  actions,
+  type Block,
+  type Button,
+  packLines,
+  SLACK_LIMITS,
+  unfoldedSection,
+} from '../engine/format/block-kit.ts';
+
 /**
  * The answer of a command that only reads. It is the same in Slack, in a terminal and as JSON. `data` is for programs:
  * names contain their units, times are UTC ISO 8601, and an unknown value is null or says why. `text` is Slack's mrkdwn
@@ -6,9 +15,18 @@
 export interface QueryResult<Data extends object = object> {
   readonly data: Data;
   readonly text: string;
-  /** A shorter text, for a person who has just read the result before this one. */
+  /** A shorter text, for a person who has just read the result before this one. Empty if nothing is new to them. */
   readonly updateText?: string;
+  /** Slack shows them below the text. */
+  readonly buttons?: readonly Button[];
+  /** What Slack shows in place of `text`, which names commands where Slack has buttons. */
+  readonly slackText?: string;
 }
+
+export const renderAnswerBlocks = (text: string, buttons: readonly Button[]): readonly Block[] => [
+  ...packLines(text.split('\n'), SLACK_LIMITS.section).map(unfoldedSection),
+  ...actions(buttons),
+];
 
 /** The data of a question. The command line also returns the answer as its exit status, for pipelines. */
 export interface YesOrNoData {

@@ -17,6 +17,12 @@ export interface RequestOrigin {
  * the view names the workspace that has the app (bolt-js issue 1614).
  */
 export function parseRequestOrigin(data: JsonObject): RequestOrigin {
+  // An event from a shared channel may name the other company. Its authorization names the installation.
+  const [installation] = Array.isArray(data['authorizations']) ? data['authorizations'] : [];
+  if (installation !== undefined) {
+    const { team_id, enterprise_id, is_enterprise_install } = asObjectOrEmpty(installation);
+    return parseRequestOrigin({ api_app_id: data['api_app_id'], team_id, enterprise_id, is_enterprise_install });
+  }
   const userTeam = asString(asObjectOrEmpty(data['user'])['team_id']);
   const team = asString(data['team_id']) || asString(asObjectOrEmpty(data['team'])['id']);
   const installedTeam = asString(asObjectOrEmpty(data['view'])['app_installed_team_id']);

@@ -9,6 +9,9 @@ import { escapeEntities, type ModalView } from '../../core/engine/format/block-k
 import type { Operation } from '../../core/engine/operation.ts';
 import type { ArmedDecision } from '../../core/features/armed/decide.ts';
 import { renderGroupStopModal } from '../../core/features/groups/group-modals.ts';
+import { REFRESH_HOME_ACTION } from '../../core/features/home-tab/home-view.ts';
+import { readMessage } from '../../core/features/mentions/read-message.ts';
+import { OPENABLE_KINDS, SHARE_STATUS_ACTION, STATUS_DETAILS_ACTION } from '../../core/features/status/buttons.ts';
 import { getRunMode } from '../../core/plan/live-drill.ts';
 import { formatRepeatCommand, formatRequestCommand, formatReverseCommand } from '../../core/plan/requests.ts';
 import { type CommandSpec, findCommandByModal, parseCommand } from '../../core/slack/commands.ts';
@@ -27,8 +30,11 @@ import { readEnvironment } from '../base/environment.ts';
 import { createLedger, loadOperation } from '../engine/ledger.ts';
 import { requestArmedPromote } from '../features/armed/request.ts';
 import { vetoIfArmed } from '../features/armed/veto.ts';
+import { publishHomeTab } from '../features/home-tab/publish.ts';
+import { answerOnce, withReplyTo } from '../features/mentions/reply.ts';
 import { awaitPickedCommand, tryShowApplicationPicker } from '../features/picker/picker.ts';
 import { startSelfTest } from '../features/self-test/start.ts';
+import { shareStatus } from '../features/status/share.ts';
 import type { CommandRequest } from '../slack/commands/handler.ts';
 import { toFieldError } from '../slack/commands/modals.ts';
 import { showRefusal } from '../slack/commands/respond.ts';
@@ -37,11 +43,12 @@ import { identifyPerson, type RequestContext, type VerifiedRequest, verifyReques
 import { invokeApprove } from '../slack/functions.ts';
 import { recordCommandArrival } from '../slack/last-command.ts';
 import type { ActionPayload, CommandPayload, SubmissionPayload } from '../slack/slack-payloads.ts';
+import { type VerifiedEvent, verifyEvent } from '../slack/verify-event.ts';
 import { runCommandHandler } from './handlers.ts';
 import { findFeatureModal } from './modals.ts';
 
 /**
- * Handles commands, submitted dialogs, and the buttons that need words. It passes votes on to `approve`, the only
+ * Handles commands, events, submitted dialogs, and the buttons that are no votes. It passes votes on to `approve`, the only
  * function that may write them. All other buttons are votes, and the receiver sends them to `approve` directly. The
  * watch names an `armed` application, and nothing else.
  */
@@ -53,6 +60,10 @@ export async function handler(
   if ('armed' in inbound)
     return requestArmedPromote({ config, environment, ledger: createLedger(environment) }, inbound.armed);
   const now_ms = Date.now();
+  if (inbound.kind === 'event') {
+    await handleEvent(await verifyEvent(config, environment, inbound.signed, now_ms), inbound);
+    return null;
+  }
   const verified = await verifyRequest(config, environment, inbound.signed, now_ms);
   const response = await dispatch(verified, inbound, now_ms);
   return withSlashCommand(verified.context.terminal?.toCliResponse(response) ?? response, config.slack.command);
@@ -90,6 +101,16 @@ async function dispatch(
     default:
       return assertNever(payload);
   }
+}
+
+/** Draws the Home tab, or answers a message as if the person had typed a status or a help. */
+async function handleEvent({ context, event, origin }: VerifiedEvent, inbound: InboundRequest): Promise<void> {
+  if (event === undefined) return;
+  if (event.kind === 'home-opened') return publishHomeTab(context, event.user);
+  const { commandText, notice } = readMessage(event.text, Object.keys(config.applications), config.groups);
+  const sender = { ...origin, user: event.user, channel: event.channel, triggerId: event.id };
+  const replyContext = withReplyTo(context, event, notice);
+  await answerOnce(event, () => runAsCommand(replyContext, sender, `/dr ${commandText}`, inbound));
 }
 
 const formatRequestReceipt = (operationId: string): string =>
@@ -193,7 +214,11 @@ async function handleAction(context: RequestContext, payload: ActionPayload, inb
   const { actionId, ids } = payload;
   if (actionId === 'modal:move-back' && ids !== undefined)
     return handleMoveBack(context, payload, ids.operation, inbound);
-  const kind = (['promote', 'failback'] as const).find((candidate) => actionId === `modal:open-${candidate}`);
+  if (actionId === REFRESH_HOME_ACTION) return publishHomeTab(context, payload.user);
+  if (actionId === SHARE_STATUS_ACTION) return shareStatus(context, payload);
+  if (actionId === STATUS_DETAILS_ACTION && payload.application !== undefined)
+    return runAsCommand(context, payload, `/dr status ${payload.application} details`, inbound);
+  const kind = OPENABLE_KINDS.find((candidate) => actionId === `modal:open-${candidate}`);
   if (kind !== undefined && payload.application !== undefined)
     return runAsCommand(context, payload, formatRequestCommand(kind, payload.application), inbound);
   const modalOrCommand = await findFeatureModal(actionId)?.open(context, payload, Date.now());

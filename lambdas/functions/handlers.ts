@@ -3,7 +3,9 @@ import type { CommandName, CommandOf } from '../../core/slack/commands.ts';
 import { queryCost } from '../features/cost/cost.ts';
 import { queryMayDeploy } from '../features/deploy-check/may-deploy.ts';
 import { handleDismiss } from '../features/follow-ups/dismiss.ts';
+import { listGroupFailbacks } from '../features/groups/failback.ts';
 import { queryGroupPlan, queryGroupProgress } from '../features/groups/queries.ts';
+import { queryGroupReport } from '../features/groups/report.ts';
 import { draftAndShowGroupPlan } from '../features/groups/request.ts';
 import { handleLock } from '../features/locks/lock.ts';
 import { handleUnlock } from '../features/locks/unlock.ts';
@@ -52,6 +54,8 @@ export const COMMAND_HANDLERS: { readonly [Name in CommandName]: CommandHandler<
 const GROUP_HANDLERS: { readonly [Name in CommandName]?: CommandHandler<Name> } = {
   plan: createQueryHandler(queryGroupPlan),
   promote: draftAndShowGroupPlan,
+  failback: listGroupFailbacks,
+  report: createQueryHandler(queryGroupReport),
   watch: createQueryHandler(queryGroupProgress),
 };
 

@@ -50,6 +50,11 @@ export class CliResponder implements Responder {
     return OK_RESULT;
   }
 
+  /** A terminal has no Home tab. */
+  async publishView(): Promise<SlackResult<null>> {
+    return OK_RESULT;
+  }
+
   async respond(_: string, text: string): Promise<SlackResult<null>> {
     this.#texts.push(text);
     return OK_RESULT;

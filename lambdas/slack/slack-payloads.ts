@@ -1,6 +1,7 @@
 import { asObject, asString, type JsonObject } from '../../core/base/json.ts';
 import { isStepId, type StepId } from '../../core/engine/steps.ts';
 import { canBeOperationId } from '../../core/slack/command-arguments.ts';
+import { isJsonBody } from '../../core/slack/events.ts';
 import { PICKER_MODAL, type ReminderIds } from '../../core/slack/inbound.ts';
 import { parseRequestOrigin, type RequestOrigin } from '../../core/slack/slack-origin.ts';
 
@@ -74,6 +75,7 @@ export interface PayloadIds {
 
 /** Reads a verified body. Returns undefined if Muster does not know its format. Never throws. */
 export function parsePayload(body: string): SlackPayload | undefined {
+  if (isJsonBody(body)) return undefined;
   const form = new URLSearchParams(body);
   const payload = form.get('payload');
   if (payload === null) return form.has('command') ? parseCommandPayload(form) : undefined;

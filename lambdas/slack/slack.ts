@@ -5,7 +5,7 @@ import type { Result } from '../../core/base/result.ts';
 import { getOrganisationId, parseSlackAccount, type SlackAccount } from '../../core/base/slack-account.ts';
 import { addChannelHint, withSlashCommand } from '../../core/base/slash-command.ts';
 import { formatMilliseconds } from '../../core/base/units.ts';
-import type { Message, ModalView } from '../../core/engine/format/block-kit.ts';
+import type { Block, HomeView, Message, ModalView } from '../../core/engine/format/block-kit.ts';
 import { findChannelRefusal } from '../../core/slack/channel-state.ts';
 import { isTransientSlackError } from '../../core/slack/platform-errors.ts';
 import { fetchAndClose } from '../base/connections.ts';
@@ -35,6 +35,11 @@ export interface PostOptions {
   readonly dedupeKey?: string;
 }
 
+interface EphemeralOptions {
+  readonly blocks?: readonly Block[];
+  readonly threadTs?: string | undefined;
+}
+
 interface TextFile {
   readonly name: string;
   readonly title: string;
@@ -45,9 +50,11 @@ interface TextFile {
 export interface Slack {
   postMessage(channel: string, message: Message, options?: PostOptions): Promise<SlackResult<MessageRef>>;
   updateMessage(messageRef: MessageRef, message: Message): Promise<SlackResult<MessageRef>>;
-  postEphemeral(channel: string, user: string, text: string): Promise<SlackResult<null>>;
+  postEphemeral(channel: string, user: string, text: string, options?: EphemeralOptions): Promise<SlackResult<null>>;
   openView(triggerId: string, view: ModalView): Promise<SlackResult<{ readonly viewId: string }>>;
   updateView(viewId: string, view: ModalView): Promise<SlackResult<null>>;
+  /** Replaces a person's Home tab. */
+  publishView(user: string, view: HomeView): Promise<SlackResult<null>>;
   readAccount(user: string): Promise<SlackResult<SlackAccount>>;
   /** Fails like a message would if the channel accepts none. */
   checkChannelAccess(channel: string): Promise<SlackResult<null>>;
@@ -56,13 +63,13 @@ export interface Slack {
   /** Into the thread of a message, all of them at once. */
   attachFiles(threadRoot: MessageRef, files: readonly TextFile[]): Promise<SlackResult<null>>;
   /** Five uses within 30 minutes, so never for progress. Only the person who asked sees it. */
-  respond(responseUrl: string, text: string): Promise<SlackResult<null>>;
+  respond(responseUrl: string, text: string, blocks?: readonly Block[]): Promise<SlackResult<null>>;
 }
 
 /** The calls that the answer to a person's request needs. */
 export type Responder = Pick<
   Slack,
-  'postMessage' | 'postEphemeral' | 'updateView' | 'readAccount' | 'listUserGroupMembers' | 'respond'
+  'postMessage' | 'postEphemeral' | 'updateView' | 'publishView' | 'readAccount' | 'listUserGroupMembers' | 'respond'
 >;
 
 const TIMEOUT_MS = 4_000;
@@ -133,13 +140,18 @@ export function createSlack(
         }),
         () => messageRef,
       ),
-    postEphemeral: async (channel, user, text) =>
-      discardValue(await call('chat.postEphemeral', { channel, user, text })),
+    postEphemeral: async (channel, user, text, { blocks = [], threadTs } = {}) => {
+      const thread = threadTs === undefined ? {} : { thread_ts: threadTs };
+      return discardValue(
+        await call('chat.postEphemeral', { channel, user, ...thread, ...toMessageBody({ text, blocks }) }),
+      );
+    },
     openView: async (triggerId, view) =>
       mapResult(await call('views.open', { trigger_id: triggerId, view }), (data) => ({
         viewId: asString(asObjectOrEmpty(data['view'])['id']),
       })),
     updateView: async (viewId, view) => discardValue(await call('views.update', { view_id: viewId, view })),
+    publishView: async (user_id, view) => discardValue(await call('views.publish', { user_id, view })),
     readAccount: async (user) => {
       const userResult = await call('users.info', { user });
       const userJson = userResult.ok ? asObjectOrEmpty(userResult.value['user']) : {};
@@ -164,7 +176,7 @@ export function createSlack(
         Array.isArray(data['users']) ? data['users'].filter((id) => typeof id === 'string') : [],
       ),
     attachFiles: (threadRoot, files) => uploadFiles(call, send, threadRoot, withSlashCommand(files, slashCommand)),
-    respond: (responseUrl, text) => respond(responseUrl, withSlashCommand(text, slashCommand)),
+    respond: (responseUrl, text, blocks = []) => respond(responseUrl, withSlashCommand({ text, blocks }, slashCommand)),
   };
 }
 
@@ -266,11 +278,11 @@ const createRateLimitFailure = (retryAfter_s: unknown): SlackFailure => ({
   retry_s: typeof retryAfter_s === 'number' && retryAfter_s > 0 ? retryAfter_s : 1,
 });
 
-async function respond(responseUrl: string, text: string): Promise<SlackResult<null>> {
+async function respond(responseUrl: string, message: Message): Promise<SlackResult<null>> {
   if (!responseUrl.startsWith('https://hooks.slack.com/'))
     return createRejection('invalid_response_url', 'not an address of Slack');
   const headers = { 'content-type': 'application/json; charset=utf-8' };
-  const body = JSON.stringify({ response_type: 'ephemeral', replace_original: false, text });
+  const body = JSON.stringify({ response_type: 'ephemeral', replace_original: false, ...toMessageBody(message) });
   return postToUrl(responseUrl, { body, headers }, 'the response_url');
 }
 

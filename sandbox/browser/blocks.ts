@@ -14,10 +14,11 @@ type Draw = (json: Json, reader: Reader, view: View | undefined) => Html;
 /** Every type of block that Muster sends: a new one does not compile until it is drawn here. */
 const BLOCKS: { readonly [type in Block['type']]: Draw } = {
   header: ({ text }, reader) => html`<h3>${words(text, reader)}</h3>`,
-  section: ({ text, expand }, reader, view) => {
+  section: ({ text, expand, accessory }, reader, view) => {
     const isFolded = view === undefined && expand !== true && wordsOf(text).length > FOLDED_FROM;
     const more = html`<button type="button" class="more" aria-expanded="false">See more</button>`;
-    return html`<p>${words(text, reader)}</p>${isFolded && more}`;
+    const body = html`<p>${words(text, reader)}</p>${isFolded && more}`;
+    return isObject(accessory) ? html`<div class="row">${body}${button(accessory)}</div>` : body;
   },
   context: (block, reader) =>
     html`<p class="context">${objectsOf(block, 'elements').map((element) => html`${words(element, reader)} `)}</p>`,
@@ -111,6 +112,12 @@ export function messageHtml(message: Message, reader: Reader): Html {
     (isDirect || message.ephemeralFor !== undefined) && html`<small class="only">Only visible to you</small>`;
   return html`${face}<div class="by"><b>${name}</b>${message.fromApp && html`<abbr>APP</abbr>`}<time>${time}</time></div>${only}${body}${message.files.map(file)}`;
 }
+
+/** The app's Home tab, as it was last published for the reader. */
+export const homeHtml = (view: View | undefined, reader: Reader): Html =>
+  view === undefined
+    ? html`<p class="context">Muster has not drawn this tab yet. If it stays empty, press Home again.</p>`
+    : html`${objectsOf(view.content, 'blocks').map((block) => draw(block, reader, view))}`;
 
 /** `notice`: what went wrong with it. */
 export function dialogHtml(view: View, reader: Reader, notice: string): Html {

@@ -30,8 +30,9 @@ const Seed = v.pipe(v.string(), v.regex(/^\d{1,9}$/));
 /** A request of a window. It contains ids and typed text, never blocks or the values of buttons. */
 export const Act = v.variant('do', [
   v.strictObject({ do: v.literal('say'), as: Words, line: Words }),
-  /** `nth`: of the buttons with this action id in the message. Without `ts`, in the open dialog. */
+  /** `nth`: of the buttons with this action id in the message. Without `ts`, in the open dialog or else the Home tab. */
   v.strictObject({ do: v.literal('press'), as: Words, action: Words, nth: v.number(), ts: v.optional(Words) }),
+  v.strictObject({ do: v.literal('home'), as: Words }),
   v.strictObject({ do: v.literal('submit'), as: Words, fields: v.record(Words, Words) }),
   v.strictObject({ do: v.literal('close'), as: Words }),
   v.strictObject({ do: v.literal('speed'), speed: v.picklist(SPEEDS) }),

@@ -82,6 +82,6 @@ function guide({ config }: Play['world']): Html {
   return html`<ol>
     <li>Press <b>Lose ${app?.home}</b>.</li>
     <li>Type <code>${config.slack.command ?? DEFAULT_SLASH_COMMAND} promote ${name}</code> in the channel, and fill in the dialog.</li>
-    <li>Choose another approver under <b>You are</b>, and approve.</li>
+    <li>Choose another approver under <b>You are</b>, and approve: in the channel, or under <b>Home</b>.</li>
   </ol>`;
 }

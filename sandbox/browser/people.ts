@@ -58,7 +58,15 @@ export function createHands(world: World): (account: string, act: PersonAct) => 
         await person.type(act.line);
         return;
       case 'press':
-        await person.click(act.action, { in: ({ ts }) => ts === act.ts, nth: act.nth, timeout_s: 0 });
+        await person.click(act.action, {
+          in: ({ ts }) => ts === act.ts,
+          isOnHomeTab: act.ts === undefined,
+          nth: act.nth,
+          timeout_s: 0,
+        });
+        return;
+      case 'home':
+        await person.openHome();
         return;
       case 'submit':
         for (const [field, value] of Object.entries(act.fields)) await person.fill(field, value);

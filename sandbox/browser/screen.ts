@@ -1,5 +1,5 @@
 import type { Message } from '../../simulator/slack/model.ts';
-import { dialogHtml, messageHtml } from './blocks.ts';
+import { dialogHtml, homeHtml, messageHtml } from './blocks.ts';
 import { type Html, html } from './html.ts';
 import type { MessageUpdate, Update } from './messages.ts';
 import type { Reader } from './mrkdwn.ts';
@@ -49,6 +49,7 @@ export class Screen {
     const dialog = view === undefined ? html`` : dialogHtml(view, reader, this.notice);
     const changed = Object.entries({
       ...parts(reader),
+      home: homeHtml(views.home(this.person.account), reader),
       dialog,
       notice: html`${view === undefined && this.notice}`,
     }).filter(([id, { text }]) => this.#sent.get(id) !== text);

@@ -9,6 +9,8 @@ const SCOPES = [
   'channels:read',
   'groups:read',
   'files:write',
+  'app_mentions:read',
+  'im:history',
 ];
 
 const BOT = 'U0MUSTERBOT';
@@ -27,6 +29,7 @@ export function sampleWorkspace(changes: Partial<WorkspaceSpec> = {}): Workspace
     signingSecret: '8f742231b10e8888abcd99yyyzzz85a5',
     commands: ['/dr'],
     shouldEscape: true,
+    botEvents: ['app_home_opened', 'app_mention', 'message.im'],
     progressBlocksInUpdate: false,
     users: [
       { id: 'U0ANA', name: 'ana', realName: 'Ana Reyes', email: 'ana@harbour.example', tz: 'Europe/Lisbon' },

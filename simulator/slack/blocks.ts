@@ -31,6 +31,7 @@ const section = both(
       text: words(3000),
       fields: list(words(2000), { min: 1, max: 10 }),
       expand: boolean,
+      accessory: tagged(ACTION_ELEMENTS),
     },
   ),
   unless((b) => b['text'] !== undefined || b['fields'] !== undefined, 'must define either text or fields'),
@@ -112,7 +113,7 @@ function uniqueActionIds(block: Json, at: string, report: Report): void {
 /** Elements that can carry an action id, wherever in the block they sit. */
 export function interactiveElements(block: Json): readonly Json[] {
   if (block['type'] === 'actions') return objectsOf(block, 'elements');
-  const element = block['type'] === 'input' ? objectOf(block, 'element') : undefined;
+  const element = objectOf(block, block['type'] === 'input' ? 'element' : 'accessory');
   return element === undefined ? [] : [element];
 }
 

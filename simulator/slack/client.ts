@@ -2,6 +2,7 @@ import type { Clock } from '../clock.ts';
 import { type Caller, type Network, NetworkFailure, type WireRequest, type WireResponse } from '../wire.ts';
 import { complaintsOfBlocks, complaintsOfView } from './blocks.ts';
 import { parsed, text } from './body.ts';
+import { eventBody, findHomeOpenedEvent, findMessageEvent, RETRY_DELAYS_MS } from './events.ts';
 import { isObject, type Json, objectOf, objectsOf, stringOf } from './json.ts';
 import type { Message, Notice, View } from './model.ts';
 import {
@@ -28,7 +29,7 @@ interface ClientOptions {
   readonly slack: Slack;
   readonly network: Network;
   readonly clock: Clock;
-  /** The app's request URL, the same for commands and interactions. */
+  /** The app's request URL, the same for commands, interactions and events. */
   readonly requestUrl: URL;
 }
 
@@ -47,12 +48,20 @@ export class SlackClient {
   readonly #network: Network;
   readonly #clock: Clock;
   readonly #requestUrl: URL;
+  /** The direct conversations in which a person has written. */
+  readonly #begunConversations = new Set<string>();
 
   constructor(options: ClientOptions) {
     this.#slack = options.slack;
     this.#network = options.network;
     this.#clock = options.clock;
     this.#requestUrl = options.requestUrl;
+    // An app hears its own direct messages too.
+    this.#workspace.onChange((change) => {
+      if (change.kind !== 'message' || !change.message.fromApp || change.message.revisions.length > 1) return;
+      if (this.#begunConversations.has(change.message.channel))
+        this.#report(findMessageEvent(change.message, this.#workspace));
+    });
   }
 
   /** A line typed into a conversation: `/dr promote shop`, or words for everyone in it. */
@@ -61,7 +70,7 @@ export class SlackClient {
     const [command = '', ...rest] = line.trim().split(' ');
     const typed = rest.join(' ').trim();
     if (!this.#reachable()) return this.#offline(user);
-    if (!command.startsWith('/')) return this.#post(user, channel, line.trim());
+    if (!command.startsWith('/')) return this.post(user, channel, line.trim());
     if (!spec.commands.includes(command)) return this.#says(user, 'slackbot', `${command} is not a valid command.`);
     if (inThread) return this.#says(user, 'slackbot', `${command} is not supported in threads. Sorry!`);
     const words = spec.shouldEscape ? escaped(typed, this.#workspace) : typed;
@@ -74,10 +83,44 @@ export class SlackClient {
     return this.#commandAnswered(user, channel, command, answer.response);
   }
 
-  #post(user: string, channel: string, line: string): Outcome {
-    const text = escaped(line, this.#workspace);
-    this.#workspace.messages.post({ channel, user, text, fromApp: false, blocks: [], by: user });
+  /** Words for everyone in a conversation, or in one of its threads. The app hears those that are meant for it. */
+  post(user: string, channel: string, line: string, thread_ts?: string): Outcome {
+    if (!this.#reachable()) return this.#offline(user);
+    const workspace = this.#workspace;
+    const text = escaped(line, workspace);
+    const thread = thread_ts === undefined ? {} : { thread_ts };
+    const message = workspace.messages.post({ channel, user, text, fromApp: false, blocks: [], by: user, ...thread });
+    if (workspace.channel(channel)?.kind === 'im') this.#begunConversations.add(channel);
+    this.#report(findMessageEvent(message, workspace));
     return DELIVERED;
+  }
+
+  /** The person enters a tab of the app. */
+  openTab(user: string, tab: 'home' | 'messages'): Outcome {
+    if (!this.#reachable()) return this.#offline(user);
+    this.#report(findHomeOpenedEvent(user, tab, this.#workspace));
+    return DELIVERED;
+  }
+
+  /** No person waits for an event, and none sees that it failed. */
+  #report(event: Json | undefined): void {
+    if (event !== undefined) this.#clock.after(0, () => void this.#deliver(eventBody(event, this.#workspace)));
+  }
+
+  async #deliver(body: string): Promise<void> {
+    const json = { 'content-type': 'application/json' };
+    let answer = await this.#send(body, json);
+    for (const [index, delay_ms] of RETRY_DELAYS_MS.entries()) {
+      if ('response' in answer && succeeded(answer.response)) return;
+      const reason =
+        'response' in answer ? 'http_error' : answer.failure === 'timeout' ? 'http_timeout' : 'connection_failed';
+      await this.#clock.sleep(delay_ms);
+      answer = await this.#send(body, {
+        ...json,
+        'x-slack-retry-num': String(index + 1),
+        'x-slack-retry-reason': reason,
+      });
+    }
   }
 
   /** A click or a choice in a message, as it is on the screen of `user` (who may see an older one). */
@@ -126,14 +169,14 @@ export class SlackClient {
   }
 
   /** Signs and sends. Slack gives up after 3 s without a reason, and never repeats an interaction. */
-  async #send(body: string): Promise<Answer> {
+  async #send(body: string, eventHeaders: Readonly<Record<string, string>> = {}): Promise<Answer> {
     const timestamp_s = Math.floor(this.#clock.now_ms() / 1000);
     const headers = headersOf({ body, secret: this.#workspace.spec.signingSecret, timestamp_s });
     const gaveUp = new AbortController();
     const request: WireRequest = {
       method: 'POST',
       url: this.#requestUrl,
-      headers: { host: this.#requestUrl.host, ...headers },
+      headers: { host: this.#requestUrl.host, ...headers, ...eventHeaders },
       body: new TextEncoder().encode(body),
       signal: gaveUp.signal,
     };

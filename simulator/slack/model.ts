@@ -51,6 +51,8 @@ export interface UserGroup {
   readonly users: readonly string[];
 }
 
+export type BotEvent = 'app_home_opened' | 'app_mention' | 'message.im';
+
 /** Everything about a workspace that its administrators and the app's manifest decide. */
 export interface WorkspaceSpec {
   readonly teamId: string;
@@ -68,6 +70,10 @@ export interface WorkspaceSpec {
   readonly commands: readonly string[];
   /** The manifest's `should_escape` of the slash commands. */
   readonly shouldEscape: boolean;
+  /** The manifest's `bot_events`. Left out: none. */
+  readonly botEvents?: readonly BotEvent[];
+  /** The manifest's `home_tab_enabled`. Left out: true. */
+  readonly hasHomeTab?: boolean;
   readonly users: readonly SlackUser[];
   readonly channels: readonly SlackChannel[];
   readonly userGroups: readonly UserGroup[];

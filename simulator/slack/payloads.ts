@@ -10,7 +10,7 @@ import type { Workspace } from './state.ts';
  */
 
 /** Deprecated by Slack in favour of signatures, but still sent. */
-const VERIFICATION_TOKEN = 'verification-token-not-to-be-trusted';
+export const VERIFICATION_TOKEN = 'verification-token-not-to-be-trusted';
 
 /** Slack hides the names of conversations that are not public. */
 function nameFor(channel: SlackChannel): string {

@@ -31,6 +31,8 @@ interface WaitOptions {
 interface ClickOptions extends WaitOptions {
   /** Only buttons of such messages count. */
   readonly in?: Matcher;
+  /** The button is on the app's Home tab. */
+  readonly isOnHomeTab?: boolean;
   /** Which of several buttons with this label or action id; 0, the first, when not given. */
   readonly nth?: number;
 }
@@ -68,6 +70,18 @@ export class Person {
     if (!this.#workspace.channel(channel)?.members.includes(this.user))
       throw new Error(`${this.name} is not in ${channel}`);
     return this.#watch(() => client.command(this.user, channel, line), undefined);
+  }
+
+  /** Enters the app's Home tab, and returns what the person sees once the app has drawn it. */
+  async openHome(): Promise<Seen> {
+    await this.#react();
+    return this.#watch(async () => this.#options.client.openTab(this.user, 'home'), undefined);
+  }
+
+  /** Sends the app a direct message. */
+  async write(line: string): Promise<void> {
+    await this.#react();
+    await this.#options.client.command(this.user, this.#workspace.directChannel(this.user).id, line);
   }
 
   /** The open dialog, once it matches: as a whole, or in its rendering. */
@@ -191,10 +205,12 @@ export class Person {
     return this.#options.clock.sleep(this.#random.between(low, high) * 1000);
   }
 
-  #button(label: string, { in: matcher, nth }: ClickOptions): Target | undefined {
+  #button(label: string, { in: matcher, isOnHomeTab, nth }: ClickOptions): Target | undefined {
     const modal = this.#workspace.views.top(this.user);
     // An open dialog covers what is behind it.
     if (modal !== undefined) return buttonIn(modal, objectsOf(modal.content, 'blocks'), label, nth);
+    const home = this.#workspace.views.home(this.user);
+    if (isOnHomeTab === true) return home && buttonIn(home, objectsOf(home.content, 'blocks'), label, nth);
     const wanted = this.messages().filter((message) => matcher === undefined || this.#matches(message, matcher));
     return wanted.map((one) => buttonIn(one, one.blocks, label, nth)).findLast((target) => target !== undefined);
   }
@@ -266,6 +282,8 @@ export class Person {
 
   #viewNoticed(viewId: string): Seen | undefined {
     const top = this.#workspace.views.top(this.user);
+    const home = this.#workspace.views.home(this.user);
+    if (top === undefined && home?.id === viewId) return { kind: 'home', text: this.read(home), view: home };
     if (top === undefined) return { kind: 'closed', text: '' };
     if (top.id !== viewId && this.#workspace.views.find({ viewId }) !== undefined) return undefined;
     return Object.keys(top.errors).length > 0

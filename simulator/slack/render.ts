@@ -1,3 +1,4 @@
+import { interactiveElements } from './blocks.ts';
 import { shownValue, stateOf } from './inputs.ts';
 import { isObject, type Json, objectOf, objectsOf, stringOf, wordsOf } from './json.ts';
 import type { Draft, Message, View, WorkspaceSpec } from './model.ts';
@@ -28,7 +29,11 @@ export function renderView(view: View): string {
 function renderBlock(block: Json, draft: Draft): string {
   switch (block['type']) {
     case 'section':
-      return joined([words(block['text']), ...objectsOf(block, 'fields').map(words)]);
+      return joined([
+        words(block['text']),
+        ...objectsOf(block, 'fields').map(words),
+        ...interactiveElements(block).map(element),
+      ]);
     case 'header':
       return `# ${words(block['text'])}`;
     case 'divider':

@@ -6,7 +6,7 @@ import type { Message, Notice, View } from './model.ts';
 /** The result that a person sees after an action. `nothing`: the screen did not change in time. */
 export type Seen =
   | { readonly kind: 'ephemeral' | 'message'; readonly text: string; readonly message: Message }
-  | { readonly kind: 'modal'; readonly text: string; readonly view: View }
+  | { readonly kind: 'modal' | 'home'; readonly text: string; readonly view: View }
   | { readonly kind: 'closed'; readonly text: string }
   | { readonly kind: 'errors'; readonly text: string; readonly errors: Readonly<Record<string, string>> }
   | { readonly kind: 'error'; readonly text: string; readonly notice: Notice }

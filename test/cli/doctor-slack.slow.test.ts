@@ -64,6 +64,15 @@ describe('Slack', () => {
     expect(wrong.join('\n')).toMatch(what);
   });
 
+  test('an app with the older manifest is a warning that names what it lacks', async () => {
+    const scopes = slack.scopes.filter((scope) => !/^(app_mentions|im):/.test(scope));
+    cli.world.slack.workspace.spec = { ...slack, scopes };
+    const found = await checkSlack(cli.config, createSlackCaller(slack.botToken));
+    expect(found.filter(({ status }) => status !== 'ok')).toMatchObject([
+      { status: 'warn', what: expect.stringMatching(/app_mentions:read, im:history.*Home tab/) },
+    ]);
+  });
+
   test('approvers may be of another workspace of the organisation, and not of another organisation', async () => {
     const users = slack.users.map((user) => (user.id === 'U0BO' ? { ...user, teamId: 'T0TWO' } : user));
     const trouble = async () =>

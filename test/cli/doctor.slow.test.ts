@@ -59,7 +59,7 @@ describe('when all is well', () => {
         'global cluster shop: available, writer in us-east-1, 2 members',
         'the ledger has deletion protection',
         'the ledger has point-in-time recovery',
-        'the token has all 7 scopes',
+        'the token has the 7 scopes that operations need',
         'Muster is a member of the channel #incident',
       ]),
     );

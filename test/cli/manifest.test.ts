@@ -1,8 +1,9 @@
 import { describe, expect, test } from 'vitest';
 import { parse } from 'yaml';
-import { buildManifest, SLACK_BOT_SCOPES } from '../../cli/manifest.ts';
+import { buildManifest, SLACK_BOT_SCOPES, SLACK_EVENT_SCOPES } from '../../cli/manifest.ts';
 import { UsageError } from '../../cli/usage.ts';
 import { sampleWorkspace } from '../../sandbox/world/workspace.ts';
+import { SCOPES_BY_EVENT } from '../../simulator/slack/events.ts';
 import { CHAT } from '../../simulator/slack/methods/chat.ts';
 import { CONVERSATIONS } from '../../simulator/slack/methods/conversations.ts';
 import { fileMethods } from '../../simulator/slack/methods/files.ts';
@@ -44,7 +45,16 @@ test('YAML and JSON are the same manifest, with the URL for commands and for but
 });
 
 test('asks for the scopes that the simulated workspace grants, and no other', () => {
-  expect([...SLACK_BOT_SCOPES].sort()).toEqual([...sampleWorkspace().scopes].sort());
+  expect([...SLACK_BOT_SCOPES, ...SLACK_EVENT_SCOPES].sort()).toEqual([...sampleWorkspace().scopes].sort());
+});
+
+test('has the Home tab, takes direct messages, and subscribes to its events with their scopes', () => {
+  const { botEvents = [] } = sampleWorkspace();
+  expect(buildManifest(options)).toMatchObject({
+    features: { app_home: { home_tab_enabled: true, messages_tab_read_only_enabled: false } },
+    oauth_config: { scopes: { bot: [...SLACK_BOT_SCOPES, ...botEvents.flatMap((name) => SCOPES_BY_EVENT[name])] } },
+    settings: { event_subscriptions: { request_url: url, bot_events: botEvents } },
+  });
 });
 
 test('asks for what its calls need, and for nothing else', () => {

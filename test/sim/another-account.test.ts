@@ -132,7 +132,7 @@ describe('with a wrong external id', () => {
     const said = ephemeral.join('\n');
     expect(said).toContain(ELSEWHERE.id);
     expect(said).toContain(`*Home ${HOME}*`);
-    expect(said).not.toMatch(/HEALTHY|IMPAIRED|LOST/);
+    expect(said).not.toMatch(/us-east-1 (is healthy|fail|does not answer)/);
     expect(said).toContain('us-east-1 (home)');
   });
 

@@ -112,8 +112,8 @@ test('with home lost, a terminal gets the last answer of a command, and all of i
   for (const [command, answer] of [
     ['plan shop', /FailoverGlobalCluster/],
     ['status shop', /us-east-1 does not answer/],
-    ['status shop details', /is LOST.*self-test/is],
-    ['status', /is LOST.*self-test/is],
+    ['status shop details', /us-east-1 does not answer.*self-test/is],
+    ['status', /us-east-1 does not answer.*self-test/is],
   ] as const) {
     const { status, out } = await play(() => person.type(command));
     expect([status, out]).toEqual([0, expect.stringMatching(answer)]);

@@ -118,7 +118,7 @@ test('without Slack a terminal plans, requests, approves and follows a group, an
   expect(getOutcomes(run)).toEqual(ALL_MOVED);
   expect(printed['status all']?.out).toMatch(/^3 applications/);
   expect(printed['plan all']?.out).toMatch(/3 applications to us-west-2 in 2 waves.*identity \(wave 1/s);
-  expect(printed['failback all']?.err).toContain('all is a group');
+  expect(printed['failback all']?.out).toMatch(/Wave 1: identity .*Wave 2: /s);
   expect(printed['watch all']).toMatchObject({ status: 0, out: expect.stringContaining('3 of 3 applications moved') });
   expect(run.world.services.sns.published().map(({ subject }) => subject)).toEqual([
     expect.stringMatching(/^ALARM: Muster: all needs your approval/),

@@ -20,12 +20,12 @@ test('without a database, every command knows after a promote that users stay, w
   world.lose(HOME);
   // Route 53 has moved users by itself, and would move them back.
   await stage.pass(300);
-  expect(await said('/dr status shop')).toMatch(/: .*; ready to /);
+  expect(await said('/dr status shop')).toMatch(/shop is ready to promote/);
   await stage.play(() => promoteByTwo(world, script, { reason: 'us-east-1 does not answer' }));
   await stage.play(() => ended(world, 'promote', 2));
   await stage.pass(300);
   for (const line of ['/dr status shop', '/dr status shop details', '/dr status']) {
-    expect(await said(line), line).toContain(`runs in ${STANDBY}`);
+    expect(await said(line), line).toContain(`shop serves users from ${STANDBY},* its standby, since`);
   }
   // The plan that it shows is the way home.
   expect(await said('/dr plan shop')).toContain('`/dr failback shop`');

@@ -76,7 +76,7 @@ test('the messages and the status of a move out and home use no word of Aurora',
   const { world } = await playScenario({ ...comesHome, people }, '1');
   const words = world.person(CHEN).messages().map(renderMessage).join('\n');
   expect(words.match(/.*(switchover|detach|cluster|aurora).*/gi)).toBeNull();
-  expect(words).toContain('ready to promote to us-west-2 (Promote the replica by force');
+  expect(words).toMatch(/ready to promote to us-west-2.*If you promote now:\* Promote the replica by force/s);
   expect(words).toContain('Standby us-west-2 is fenced');
   expect(JSON.stringify(unfence)).toContain('Muster fences the standby of shop');
   expect(words).toContain('Its storage limit in GiB rose from 200 to 209');

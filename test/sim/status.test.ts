@@ -45,7 +45,7 @@ test('DNS, the health check, home’s scheduled actions and the record are asked
   expect(took_s).toBeLessThan(WITHIN_S);
   expect(text).toMatch(/\*DNS:\* 1\.1\.1\.1.*: [\d., ]+, TTL \d+ s; 4 name servers: [\d., ]+, TTL 60 s/);
   expect(text).toContain('0 of 16');
-  expect(text).toContain('`/dr drill shop rehearsal`');
+  expect(text).toContain('`/dr drill shop`');
 });
 
 test.each([
@@ -55,7 +55,7 @@ test.each([
   [
     'the ledger',
     'dynamodb.us-west-2.amazonaws.com',
-    /LEDGER COULD NOT BE READ \(no answer in 1\.9 s\).*Self-test:\* unknown/,
+    /could not read its ledger\* \(no answer in 1\.9 s\).*Self-test:\* unknown/,
   ],
 ])('%s hangs: the rest is answered in time, and it is named', async (_, host, says) => {
   stage.world.network.faults.setHost(host, 'hang');
@@ -87,15 +87,15 @@ test('home is lost: it is given 1.2 s, and only the second check makes a verdict
   const { took_s, text } = await ask();
   expect(took_s).toBeLessThan(WITHIN_S);
   expect(text).toContain('us-east-1: no answer yet, checking again');
-  expect(text).not.toMatch(/LOST|by force|Failed in/);
+  expect(text).not.toMatch(/does not answer|by force|Failed in/);
   await stage.pass(30);
-  expect(readNewest()).toContain('LOST');
+  expect(readNewest()).toContain('us-east-1 does not answer');
 });
 
 test('the list of all applications has no verdict from one time-out either', async () => {
-  expect((await ask('status')).text).toMatch(/^(?!.*LOST).*\*shop\*.*no answer yet/);
+  expect((await ask('status')).text).toMatch(/^(?!.*does not answer).*\*shop .*no answer yet/);
   await stage.pass(30);
-  expect(readNewest()).toMatch(/Checked again.*\*shop\*.*is LOST/);
+  expect(readNewest()).toMatch(/Checked again.*\*shop .*us-east-1 does not answer/);
 });
 
 test('/dr plan shows a forced move only after the second check', async () => {
@@ -109,5 +109,5 @@ test('an unhealthy home is checked again after the answer, and a second message 
   expect(text).toContain('no answer yet');
   stage.world.wake('us-east-1');
   await stage.pass(60);
-  expect(readNewest()).not.toMatch(/LOST|no answer yet/);
+  expect(readNewest()).not.toMatch(/does not answer|no answer yet/);
 });

@@ -42,6 +42,8 @@ export type ModalView = Override<
   { callback_id: string; private_metadata: string; close: Slack.PlainTextElement; blocks: Block[] }
 >;
 
+export type HomeView = Override<Slack.HomeView, { blocks: Block[] }>;
+
 export const SLACK_LIMITS = {
   messageBlocks: 50,
   modalBlocks: 100,
@@ -166,6 +168,14 @@ const mrkdwn = (text: string): Mrkdwn => ({
 
 export const header = (text: string): Block => ({ type: 'header', text: plainText(text, SLACK_LIMITS.header) });
 export const section = (text: string): Block => ({ type: 'section', text: mrkdwn(text) });
+/** Slack shows the button beside the text, and on a phone below it. */
+export const sectionWithButton = (text: string, button: Button): Block => ({
+  type: 'section',
+  text: mrkdwn(text),
+  accessory: button,
+});
+/** A section that Slack never folds behind "See more". */
+export const unfoldedSection = (text: string): Block => ({ type: 'section', text: mrkdwn(text), expand: true });
 export const context = (text: string): Block => ({ type: 'context', elements: [mrkdwn(text)] });
 export const divider: Block = { type: 'divider' };
 export const actions = (elements: readonly Button[]): readonly Block[] =>

@@ -8,15 +8,8 @@ import type { ApplicationStatus, PromoteStatus } from './data.ts';
 
 type StatusFacts = Omit<ApplicationStatus, 'says'>;
 
-/** How to write times and text of others. */
-export interface TextFormatters {
-  readonly formatTime: (at: string) => string;
-  readonly escapeText: (raw: string) => string;
-}
-const PLAIN_FORMATTERS: TextFormatters = { formatTime: formatUtc, escapeText: (raw) => raw };
-
-/** Returns the status in one sentence, with faults first. Pure. */
-export function formatStatusSentence(status: StatusFacts, formatters: TextFormatters = PLAIN_FORMATTERS): string {
+/** Returns the status in one sentence of plain text, for programs. People read headline.ts. Pure. */
+export function formatStatusSentence(status: StatusFacts): string {
   const { fence, home, operation, promote } = status;
   const fencedSide = fence?.region === home.region ? 'HOME' : 'STANDBY';
   const unfencedWarning =
@@ -29,8 +22,7 @@ export function formatStatusSentence(status: StatusFacts, formatters: TextFormat
     ? formatNoAnswerYet(`home ${home.region}`)
     : `home ${home.region} is ${home.verdict?.toUpperCase()}${checkedOnceNote}`;
   const homeWarning = isHomeFailing ? homeVerdictText : undefined;
-  const mainClause =
-    operation === null ? formatReadyOrAway(status, formatters) : formatOperationClause(status, operation, formatters);
+  const mainClause = operation === null ? formatReadyOrAway(status) : formatOperationClause(status, operation);
   const stayAdvice =
     promote.ready &&
     promote.objections?.some(({ code }) => code === 'users-served') &&
@@ -41,10 +33,10 @@ export function formatStatusSentence(status: StatusFacts, formatters: TextFormat
   const ledgerWarning =
     status.unread === null
       ? undefined
-      : `MUSTER’S LEDGER COULD NOT BE READ (${formatters.escapeText(status.unread)}), so an operation may be under way`;
+      : `MUSTER’S LEDGER COULD NOT BE READ (${status.unread}), so an operation may be under way`;
   return [
     unfencedWarning,
-    formatOutageClause(status, formatters),
+    formatOutageClause(status),
     homeWarning,
     ledgerWarning,
     stayAdvice,
@@ -56,16 +48,13 @@ export function formatStatusSentence(status: StatusFacts, formatters: TextFormat
 }
 
 /** Returns undefined unless users were observed to be unable to write. */
-export function formatOutageClause(
-  status: StatusFacts,
-  { formatTime }: Pick<TextFormatters, 'formatTime'>,
-): string | undefined {
+function formatOutageClause(status: StatusFacts): string | undefined {
   const { home, users } = status;
   if (!isOutage(users)) return undefined;
   // At home, its own verdict says that already.
   if (users.isUnconfirmed)
     return home.isUnconfirmed && !isAwayFromHome(status) ? undefined : formatNoAnswerYet('the users’ address');
-  const sinceText = users.outageSince === null ? '' : ` since ${formatTime(users.outageSince)}`;
+  const sinceText = users.outageSince === null ? '' : ` since ${formatUtc(users.outageSince)}`;
   return `${users.canWrite === 'some' ? 'some ' : ''}users are not served${sinceText}`;
 }
 
@@ -76,9 +65,7 @@ export const isAwayFromHome = ({ operation, promote }: StatusFacts): boolean =>
 const formatOperationClause = (
   { at }: StatusFacts,
   { kind, requester, requestedAt, now: phaseText }: NonNullable<StatusFacts['operation']>,
-  { escapeText }: TextFormatters,
-): string =>
-  `${kind} asked by ${escapeText(requester)} ${formatDuration(getElapsed_s(requestedAt, at))} ago, ${phaseText}`;
+): string => `${kind} asked by ${requester} ${formatDuration(getElapsed_s(requestedAt, at))} ago, ${phaseText}`;
 
 /** Returns why a promote that could start would not serve users, or undefined. That it is needless is no obstacle. */
 const findPromoteObstacle = ({ home, promote }: Pick<StatusFacts, 'home' | 'promote'>): string | undefined =>
@@ -86,18 +73,19 @@ const findPromoteObstacle = ({ home, promote }: Pick<StatusFacts, 'home' | 'prom
     ? promote.objections?.find(({ code }) => code !== 'users-served')?.says
     : undefined;
 
-function formatReadyOrAway(
-  { awaySince, home, promote, standby, application }: StatusFacts,
-  { formatTime, escapeText }: TextFormatters,
-): string {
-  const obstacle = findPromoteObstacle({ home, promote });
-  if (obstacle !== undefined)
-    return `NOT ready to promote: ${escapeText(obstacle.replace(LONG_PARENTHESIS_PATTERN, ''))}`;
+/** Returns why a promote could not start or would not help, or undefined if it could, or is done. */
+export function findWhyNotReady({ home, promote }: Pick<StatusFacts, 'home' | 'promote'>): string | undefined {
+  if (!promote.ready && promote.code === 'already-promoted') return undefined;
+  const why = promote.ready ? findPromoteObstacle({ home, promote }) : promote.why;
+  return why?.replace(LONG_PARENTHESIS_PATTERN, '').replace(/\.$/, '');
+}
+
+function formatReadyOrAway({ awaySince, home, promote, standby, application }: StatusFacts): string {
+  const whyNotReady = findWhyNotReady({ home, promote });
+  if (whyNotReady !== undefined) return `NOT ready to promote: ${whyNotReady}`;
   if (promote.ready)
     return `ready to promote to ${standby.region}${home.isUnconfirmed ? '' : ` (${formatMethodAndLoss(promote)})`}`;
-  if (promote.code !== 'already-promoted')
-    return `NOT ready to promote: ${escapeText(promote.why.replace(LONG_PARENTHESIS_PATTERN, '').replace(/\.$/, ''))}`;
-  const formatSince = (at: string | null): string => (at === null ? '' : ` since ${formatTime(at)}`);
+  const formatSince = (at: string | null): string => (at === null ? '' : ` since ${formatUtc(at)}`);
   return [
     `runs in ${standby.region}, not home${formatSince(awaySince)}`,
     ...(standby.follows === false ? [`NO STANDBY${formatSince(standby.missingSince)}`] : []),
@@ -109,7 +97,7 @@ function formatReadyOrAway(
 const LONG_PARENTHESIS_PATTERN = / \((?:[^()]|\([^()]*\)){60,}\)/;
 
 /** `Switchover (planned), no data lost`. */
-function formatMethodAndLoss({
+export function formatMethodAndLoss({
   method,
   methodTitle,
   loss_s,

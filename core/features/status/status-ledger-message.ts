@@ -7,26 +7,28 @@ import type { ApplicationStatus, DrillsStatus, ReadinessStatus, WatchStatus } fr
 /** Returns the lines of `/dr status` that come from the ledger alone, worst first. Pure. */
 export const formatLedgerStatusLines = ({
   application,
+  awaySince,
   drills,
   readiness,
   standby,
   watch,
 }: ApplicationStatus): readonly string[] => [
-  ...(watch === null ? [] : [formatWatch(watch)]),
-  ...(readiness === null ? [] : [formatReadinessLine(application, readiness, standby.follows)]),
+  ...(watch === null ? [] : formatAlert(watch, awaySince)),
+  ...(readiness === null || (awaySince !== null && standby.follows === false)
+    ? []
+    : [formatReadinessLine(application, readiness, standby.follows)]),
   ...(drills === null ? [] : [formatDrills(application, drills)]),
 ];
 
-const AVAILABILITY_TEXTS = {
-  'not-served': 'USERS ARE NOT SERVED',
-  'at-risk': 'users are served, but a part fails',
-  served: 'users are served',
-} as const satisfies Record<WatchStatus['service'], string>;
-
-function formatWatch({ service: availability, since, fails: failureTexts }: WatchStatus): string {
-  const [firstFailure] = failureTexts;
-  const reasonText = availability === 'served' || firstFailure === undefined ? '' : `: ${quoteText(firstFailure, 160)}`;
-  return `• *The watch last told:* ${AVAILABILITY_TEXTS[availability]} since ${formatSlackDateTime(since)}${reasonText}.`;
+/** The first line says whether users are served now. An alert adds its reason, unless a move has answered it. */
+function formatAlert(
+  { service, since, fails: [firstFailure] }: WatchStatus,
+  awaySince: string | null,
+): readonly string[] {
+  if (service === 'served' || since < (awaySince ?? '')) return [];
+  const stateText = service === 'not-served' ? 'users were not served' : 'users were served, but a part failed';
+  const reasonText = firstFailure === undefined ? '' : `: ${quoteText(firstFailure, 160)}`;
+  return [`• *Newest alert:* ${stateText} since ${formatSlackDateTime(since)}${reasonText}.`];
 }
 
 const VERDICT_PREFIXES = { fail: ':x: NOT READY:', unknown: 'unknown:', warn: 'ready, with a warning:' } as const;
@@ -66,6 +68,6 @@ function formatDrills(
   const plannedText = plannedDay === null ? '' : `, planned for ${formatDay(plannedDay, today)}`;
   const overdueText = overdueCount === 0 ? '' : `, ${overdueCount} overdue`;
   const findingsText = openCount === 0 ? '' : `; ${openCount} finding${openCount === 1 ? '' : 's'} open${overdueText}`;
-  const nextCommand = lastDrill === null ? `/dr drill ${application} rehearsal` : `/dr report ${lastDrill.operation}`;
+  const nextCommand = lastDrill === null ? `/dr drill ${application}` : `/dr report ${lastDrill.operation}`;
   return `• *Drills:* ${lastText}; ${nextText}${plannedText}${findingsText}. \`${nextCommand}\``;
 }

@@ -1,13 +1,15 @@
 import { formatCount } from '../../base/units.ts';
-import { quoteText, SLACK_LIMITS } from '../../engine/format/block-kit.ts';
+import { SLACK_LIMITS, truncateMrkdwn } from '../../engine/format/block-kit.ts';
 import { formatSlackDateTime } from '../../engine/format/text.ts';
 import type { ApplicationState, ApplicationStatus } from './data.ts';
+import { formatSituation, formatUsersLine } from './headline.ts';
 
 /** People can read so many lines in one go. Slack folds longer messages. */
 const MAX_LINES_PER_PAGE = 30;
 /** Characters for the text above and below the lines. */
 const RESERVED_CHARACTERS = 600;
-const MAX_LINE_LENGTH = 220;
+/** With the markup of its times and its link. */
+const MAX_LINE_LENGTH = 500;
 
 const NO_ACTION_STATES: readonly ApplicationState[] = ['moving', 'away', 'ready'];
 
@@ -47,19 +49,12 @@ function formatSummary(statuses: readonly ApplicationStatus[]): string {
   return `${formatCount(statuses.length, 'application')}: ${[attentionText, ...noActionParts].join(', ')}`;
 }
 
-function formatLine({
-  application,
-  armed,
-  armedHold,
-  operation,
-  says: statusSentence,
-  state,
-  users,
-}: ApplicationStatus): string {
-  const link = operation?.url == null ? '' : ` <${operation.url}|message>`;
-  if (state === 'ready')
-    return `• ${application}: ready${armed ? ', armed' : ''}${armedHold === undefined ? '' : ' but on hold'}${users.regions.length === 0 ? '' : `; ${users.regions.join(' and ')} serves users`}`;
-  return `• *${application}*: ${NO_ACTION_STATES.includes(state) ? '' : ':warning: '}${quoteText(statusSentence, MAX_LINE_LENGTH)}${link}`;
+function formatLine(status: ApplicationStatus): string {
+  const { application, armed, armedHold, state, users } = status;
+  if (state === 'ready' && users.canWrite === 'all' && users.regions.length > 0)
+    return `• ${application} serves users from ${users.regions.join(' and ')}: ready${armed ? ', armed' : ''}${armedHold === undefined ? '' : ' but on hold'}`;
+  const text = `${formatUsersLine(status)} ${formatSituation(status, false)}`.trim();
+  return `• ${NO_ACTION_STATES.includes(state) ? '' : ':warning: '}${truncateMrkdwn(text, MAX_LINE_LENGTH)}`;
 }
 
 function paginate(lines: readonly string[]): readonly (readonly string[])[] {

@@ -6,7 +6,8 @@ import { STOPS_NO_SERVICE_TEXT } from '../../plan/without-services.ts';
 import { formatFollowUp } from '../../slack/messages/follow-ups.ts';
 import { formatHomeLines, formatStayAdvice } from '../../slack/messages/home.ts';
 import type { ApplicationStatus, DnsAnswer, FenceStatus, ServiceStatus } from './data.ts';
-import { formatArmedStatus, formatStatusSentence } from './sentence.ts';
+import { formatSituation, formatUsersLine } from './headline.ts';
+import { formatArmedStatus, formatMethodAndLoss, isAwayFromHome } from './sentence.ts';
 import { formatLedgerStatusLines } from './status-ledger-message.ts';
 
 /** Returns `/dr status` of one application: the answer first, then the facts behind it, each with its age. Pure. */
@@ -34,42 +35,46 @@ export function formatStatusDetails(status: ApplicationStatus, runbookUrl?: stri
 }
 
 /** Returns the second answer, after further checks of home. */
-export const formatRecheckedDetails = (status: ApplicationStatus): string =>
-  truncateMrkdwn(
-    [
-      `*${status.application}, looked at again: ${formatSlackSentence(status)}*`,
-      ...formatHome(status),
-      ...formatPromoteLines(status),
-    ].join('\n'),
-    SLACK_LIMITS.text,
-  );
+export function formatRecheckedDetails(status: ApplicationStatus, earlier: ApplicationStatus): string {
+  const usersLine = formatUsersLine(status);
+  const lines = [
+    ...(usersLine === formatUsersLine(earlier) ? [] : [usersLine]),
+    formatSituation(status, true),
+    ...formatHome(status),
+    ...formatPromoteLines(status),
+  ];
+  return truncateMrkdwn(`Checked again. ${lines.filter((line) => line !== '').join('\n')}`, SLACK_LIMITS.text);
+}
 
-const formatSlackSentence = (status: ApplicationStatus): string =>
-  formatStatusSentence(status, { formatTime: formatSlackDateTime, escapeText: escapeEntities });
+/** The first lines have said that it does not answer. That nothing else is known of it follows from that. */
+const hasLeftLostHome = (status: ApplicationStatus): boolean =>
+  isAwayFromHome(status) && status.home.verdict === 'lost';
 
 function formatSummaryLines(status: ApplicationStatus): readonly string[] {
-  const { application, fence, leftovers, operation, promote } = status;
-  const link = operation?.url == null ? '' : ` <${operation.url}|Open its message>`;
+  const { fence, leftovers, operation, promote } = status;
   const nextActions = promote.ready || operation !== null || promote.code === 'already-promoted' ? [] : [promote.next];
   return [
-    `*${application}: ${formatSlackSentence(status)}*${link}`,
+    formatUsersLine(status),
+    ...[formatSituation(status, true)].filter((line) => line !== ''),
     ...nextActions.map((action) => `• *Next:* ${escapeEntities(action)}`),
     ...(fence === null ? [] : [formatFence(fence, status)]),
     ...leftovers.map(
       (leftover) =>
-        `• :warning: *Left by a rehearsal:* ${quoteText(leftover, 300)}. Muster tries every minute to take it away.`,
+        `• :warning: *Left by a drill:* ${quoteText(leftover, 300)}. Muster tries every minute to take it away.`,
     ),
   ];
 }
 
 /** A region that may start again and work beside the active one; a quiet one is said too. */
-function formatFence(fence: FenceStatus, { application, home }: ApplicationStatus): string {
+function formatFence(fence: FenceStatus, { application, followUps, home }: ApplicationStatus): string {
   const { region, seen: fenceState, seenAt, canEnd, detail, isConfirmed } = fence;
   const checkedLabel = isConfirmed ? 'checked' : `${fenceState}, checked`;
   const lastCheckText =
     fenceState === null || seenAt === null ? 'not checked yet' : `${checkedLabel} ${formatSlackDateTime(seenAt)}`;
   const checkText = `${lastCheckText}${detail === '' ? '' : `: ${quoteText(detail)}`}`;
-  const unfenceHint = canEnd ? ` Is home yours again? \`/dr unfence ${application} <reason>\`` : '';
+  const unfenceHint = canEnd
+    ? ` To run it again without a failback: \`/dr unfence ${application} &lt;reason&gt;\``
+    : '';
   const [side, fenceEndHint] =
     region === home.region ? ['Home', unfenceHint] : ['Standby', ' The fence ends when its database follows again.'];
   if (fence.isLeftToPeople) {
@@ -77,9 +82,13 @@ function formatFence(fence: FenceStatus, { application, home }: ApplicationStatu
       ? `• *${side} ${region} is stopped,* as a person has confirmed. Muster cannot check that.`
       : `• *${side} ${region} is not fenced:* stop what writes there. ${STOPS_NO_SERVICE_TEXT}`;
   }
+  // The entry of the list says what that means.
+  const meaning = followUps.some(({ kind }) => kind === 'fence')
+    ? ''
+    : ' Its tasks, crons and consumers may start again when the region comes back. Muster tries every minute to stop them.';
   return isConfirmed
     ? `• *${side} ${region} is fenced:* ${checkText}. Muster checks it every minute.${fenceEndHint}`
-    : `• *${side} ${region} is not fenced:* ${checkText}. Its tasks, crons and consumers may start again when the region comes back. Muster tries every minute to stop them.${fenceEndHint}`;
+    : `• *${side} ${region} is not fenced:* ${checkText}.${meaning}${fenceEndHint}`;
 }
 
 function formatPromoteLines({
@@ -93,39 +102,44 @@ function formatPromoteLines({
   const [minDowntime_s, maxDowntime_s] = downtime_s;
   return [
     ...formatStayAdvice(whyNotToMove),
-    `• *If you promote now:* ${quoteText(methodWhy)} Users cannot write for ${formatDuration(minDowntime_s)} to ${formatDuration(maxDowntime_s)} (estimated); ${formatMeasuredMoves(measuredMoves)}.`,
+    `• *If you promote now:* ${escapeEntities(formatMethodAndLoss(promote))}. ${quoteText(methodWhy)} Users cannot write for ${formatDuration(minDowntime_s)} to ${formatDuration(maxDowntime_s)} (estimated); ${formatMeasuredMoves(measuredMoves)}.`,
     ...notices.slice(0, 6).map((notice) => `• ${quoteText(notice)}`),
   ];
 }
 
 /** Home's control plane and the rest of it, as the standby sees them. */
-function formatHome({ database, home, standby, traffic }: ApplicationStatus): readonly string[] {
+function formatHome(status: ApplicationStatus): readonly string[] {
+  const { database, home, standby, traffic } = status;
+  if (hasLeftLostHome(status)) return [];
   if (home.verdict === null) return [`• *Home ${home.region}* was not checked: ${quoteText(home.why ?? '', 400)}.`];
   const { lag_ms, lagAge_s: age_s } = database ?? { lag_ms: null, lagAge_s: null };
   const lag = lag_ms === null || age_s === null ? unknown('not seen') : known({ lag_ms, age_s });
   return formatHomeLines({ home, lag }, home.region, traffic.led.to === standby.region, home.isUnconfirmed);
 }
 
-function formatDatabase({ database, standby }: ApplicationStatus): readonly string[] {
+function formatDatabase({ database, home, standby }: ApplicationStatus): readonly string[] {
   if (database === null) return ['• *Database:* none.'];
   const { globalCluster, lag_ms, lagAge_s, lagWhy, resynchronising: resyncingRegions, status, why, writer } = database;
   const sinceText = standby.missingSince === null ? '' : ` since ${formatSlackDateTime(standby.missingSince)}`;
-  const resyncNote = resyncingRegions.length === 0 ? '' : `: ${formatList(resyncingRegions, 3)} resynchronises`;
+  // RDS says so of a lost region too, where nothing happens.
+  const isResyncing = resyncingRegions.length > 0 && home.verdict !== 'lost';
+  const resyncNote = !isResyncing ? '' : `: ${formatList(resyncingRegions, 3)} resynchronises`;
   const standbyClusterText =
     database.standby === null ? `unknown (${quoteText(why ?? '')})` : quoteText(database.standby, 260);
   return [
     status === null
       ? `• *Database:* unknown: ${quoteText(why ?? '')}.`
       : `• *Database:* writer in ${writer ?? 'an unknown region (RDS names none)'}; ${quoteText(globalCluster, 80)} is ${quoteText(status, 120)}; the standby’s: ${standbyClusterText}.`,
-    lag_ms === null || lagAge_s === null
-      ? `• *Replication:* lag unknown: ${quoteText(lagWhy ?? '')}.`
-      : `• *Replication:* ${formatDuration(lag_ms / 1000)} behind, in a data point that was ${formatDuration(lagAge_s)} old.`,
-    ...(standby.follows === false ? [`• *NO STANDBY${sinceText}*${resyncNote}.`] : []),
+    standby.follows === false
+      ? `• *Replication:* none${sinceText}${resyncNote}.`
+      : lag_ms === null || lagAge_s === null
+        ? `• *Replication:* lag unknown: ${quoteText(lagWhy ?? '')}.`
+        : `• *Replication:* ${formatDuration(lag_ms / 1000)} behind, in a data point that was ${formatDuration(lagAge_s)} old.`,
   ];
 }
 
 const formatServices = (status: ApplicationStatus): readonly string[] => [
-  ...formatRegionServices(status, status.home.region, 'home'),
+  ...(hasLeftLostHome(status) ? [] : formatRegionServices(status, status.home.region, 'home')),
   ...formatRegionServices(status, status.standby.region, 'standby'),
 ];
 

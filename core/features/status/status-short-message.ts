@@ -2,43 +2,49 @@ import { formatDay } from '../../base/calendar.ts';
 import type { Config } from '../../base/config/schema.ts';
 import { escapeEntities, formatList, quoteText, SLACK_LIMITS, truncateMrkdwn } from '../../engine/format/block-kit.ts';
 import { formatStoreName } from '../../engine/format/stores.ts';
-import {
-  capitalize,
-  formatDuration,
-  formatExpectedDowntime,
-  formatSlackTime,
-  getElapsed_s,
-  quoteFirstSentence,
-} from '../../engine/format/text.ts';
-import { formatNoAnswerYet } from '../../plan/home.ts';
-import { formatFollowUp } from '../../slack/messages/follow-ups.ts';
+import { formatDuration, formatExpectedDowntime, quoteFirstSentence } from '../../engine/format/text.ts';
+import { formatLeftToDo, sortFollowUps } from '../../slack/messages/left-to-do.ts';
 import { formatPersonName } from '../../slack/messages/state.ts';
 import { SELF_TEST_DOCS_SECTION } from '../self-test/self-test-message.ts';
-import type { ApplicationStatus, OperationStatus, SelfTestStatus } from './data.ts';
-import { formatArmedStatus, formatOutageClause, formatStatusSentence, isAwayFromHome } from './sentence.ts';
+import { isDrillDue } from './buttons.ts';
+import type { ApplicationStatus, SelfTestStatus } from './data.ts';
+import { formatSituation, formatUsersLine } from './headline.ts';
+import { formatArmedStatus, isAwayFromHome } from './sentence.ts';
 
 /**
- * Returns `/dr status` of one application in at most five lines: the answer, the cost of a move, both regions, and what
- * is left to do. Pure.
+ * Returns `/dr status` of one application: whether users are served, what people must do or avoid, the cost of a move,
+ * and both regions. Pure.
  */
 export function formatShortStatus(status: ApplicationStatus, config: Config, selfTest: SelfTestStatus): string {
-  const { home, standby } = status;
+  const { followUps, home, standby } = status;
+  const isAway = isAwayFromHome(status);
+  const { doNow, avoid, later } = formatLeftToDo(sortFollowUps(followUps), isAway);
+  // Without access to the account everything is unknown, and of a lost home that users have left, nothing matters.
+  const hasRegionLines = home.verdict !== null && !(isAway && home.verdict === 'lost');
   const lines = [
-    `${formatHeadline(status)}${formatLocks(config, status.locks)}${status.armed ? ` ${formatArmedStatus(status)}` : ''}`,
+    formatUsersLine(status),
+    `${formatSituation(status, true)}${formatLocks(config, status.locks)}${status.armed ? ` ${formatArmedStatus(status)}` : ''}`.trim(),
+    doNow,
+    avoid,
     ...formatPromoteLines(status),
-    // If Muster could not access the account, everything is unknown, and the first line already says why.
-    ...(home.verdict === null ? [] : [formatRegionLine(status, home.region), formatRegionLine(status, standby.region)]),
-    formatFooter(status, config, selfTest),
+    ...(hasRegionLines ? [formatRegionLine(status, home.region), formatRegionLine(status, standby.region)] : []),
+    later,
+    formatToDos(listToDos(status, selfTest)),
   ];
-  return truncateMrkdwn(lines.join('\n'), SLACK_LIMITS.text);
+  return truncateMrkdwn(lines.filter((line) => line !== undefined && line !== '').join('\n'), SLACK_LIMITS.text);
 }
 
-/** Returns the second answer, after further checks of home. */
-export const formatRecheckedStatus = (status: ApplicationStatus): string =>
-  truncateMrkdwn(
-    [`Checked again. ${formatHeadline(status)}`, ...formatPromoteLines(status)].join('\n'),
-    SLACK_LIMITS.text,
-  );
+/** Returns the second answer, after further checks of home. It leaves out the lines that the person has just read. */
+export function formatRecheckedStatus(status: ApplicationStatus, earlier: ApplicationStatus): string {
+  const listLines = (each: ApplicationStatus): readonly string[] => [
+    formatUsersLine(each),
+    formatSituation(each, true),
+    ...formatPromoteLines(each),
+  ];
+  const earlierLines = listLines(earlier);
+  const newLines = listLines(status).filter((line) => line !== '' && !earlierLines.includes(line));
+  return truncateMrkdwn(`Checked again. ${newLines.join('\n')}`, SLACK_LIMITS.text);
+}
 
 /** Beside the answer, since a lock changes what people decide. */
 function formatLocks(config: Config, locks: ApplicationStatus['locks']): string {
@@ -46,48 +52,6 @@ function formatLocks(config: Config, locks: ApplicationStatus['locks']): string 
   if (firstLock === undefined) return '';
   const overflowNote = otherLocks.length === 0 ? '' : ` ${otherLocks.length} more locked it.`;
   return ` :lock: *Locked by ${formatPersonName(config, firstLock.by)}:* ${quoteText(firstLock.reason, 100).replace(/\.$/, '')}.${overflowNote}`;
-}
-
-function formatHeadline(status: ApplicationStatus): string {
-  const { application, fence, home, operation, promote, standby, traffic, unread: ledgerError } = status;
-  const outageText = formatOutageClause(status, { formatTime: formatSlackTime });
-  const outageNote = outageText === undefined ? '' : ` *${capitalize(outageText)}.*`;
-  const isReadyWithoutCaveat =
-    promote.ready && promote.stay === null && operation === null && fence === null && ledgerError === null;
-  if (isReadyWithoutCaveat && traffic.led.to === home.region) {
-    if (home.verdict === 'healthy' && status.users.canWrite === 'all')
-      return `*${application} is ready to promote.* ${home.region} serves users and is healthy.`;
-    const readyText = `${outageNote} ${application} is ready to promote to ${standby.region}.`;
-    if (home.isUnconfirmed) return `*${formatNoAnswerYet(home.region)}.*${readyText}`;
-    if (home.verdict === 'lost') return `*${home.region} does not answer.*${readyText}`;
-  }
-  if (ledgerError === null && operation !== null) return formatOperationHeadline(status, operation, outageNote);
-  if (ledgerError === null && isAwayFromHome(status) && traffic.led.to === standby.region) {
-    const sinceText = status.awaySince === null ? '' : ` since ${formatSlackTime(status.awaySince)}`;
-    return `*${application} runs in ${standby.region}*${sinceText}, away from its home ${home.region}.${outageNote}`;
-  }
-  const link = operation?.url == null ? '' : ` <${operation.url}|Open its message>`;
-  return `*${application}: ${formatStatusSentence(status, { formatTime: formatSlackTime, escapeText: escapeEntities })}*${link}`;
-}
-
-/** Returns what people do now, and what it means for users. */
-function formatOperationHeadline(
-  { application, at, home, standby, traffic }: ApplicationStatus,
-  { kind, now: phaseText, requestedAt, requester, url }: OperationStatus,
-  outageNote: string,
-): string {
-  const requestedText = `${escapeEntities(requester)} requested it ${formatDuration(getElapsed_s(requestedAt, at))} ago.`;
-  const { to: routedTo } = traffic.led;
-  const routingSentence =
-    routedTo === null
-      ? 'Muster does not know where users are sent.'
-      : routedTo === 'both' || routedTo === 'neither'
-        ? `Users are sent to ${routedTo} region${routedTo === 'both' ? 's' : ''}.`
-        : routedTo === home.region && home.verdict === 'lost' && !home.isUnconfirmed
-          ? `Users are still sent to ${routedTo}, which does not answer.`
-          : `Users are sent to ${routedTo}${routedTo === standby.region ? ' now' : ''}.`;
-  const link = url === null ? '' : ` <${url}|Open its message>`;
-  return `*${application}: ${kind} under way,* ${escapeEntities(phaseText)}. ${requestedText} ${routingSentence}${outageNote}${link}`;
 }
 
 function formatPromoteLines({ home, operation, promote }: ApplicationStatus): readonly string[] {
@@ -141,31 +105,22 @@ function formatDatabaseRole({ database, home, standby }: ApplicationStatus, regi
   return [`replica ${formatDuration(lag_ms / 1000)} behind${ageNote}`];
 }
 
-/** Returns only the most urgent action, and where the others are. */
-function formatFooter(status: ApplicationStatus, config: Config, selfTest: SelfTestStatus): string {
-  const detailsCommand = `\`/dr status ${status.application} details\``;
-  const [firstToDo, ...otherToDos] = listToDos(status, config, selfTest);
-  if (firstToDo === undefined) return `All facts: ${detailsCommand}`;
-  return `*To do:* ${firstToDo}. ${otherToDos.length === 0 ? 'All facts' : `${otherToDos.length} more to do`}: ${detailsCommand}`;
+/** Returns only the most urgent of the things that can wait, and counts the others. */
+function formatToDos([firstToDo, ...otherToDos]: readonly string[]): string | undefined {
+  const overflowNote = otherToDos.length === 0 ? '' : ` The details have ${otherToDos.length} more.`;
+  return firstToDo === undefined ? undefined : `*To do:* ${firstToDo}.${overflowNote}`;
 }
 
-function listToDos(status: ApplicationStatus, config: Config, selfTest: SelfTestStatus): readonly string[] {
-  const { application, drills, followUps, leftovers, readiness, standby } = status;
-  const worstFinding = readiness?.isOutdated ? undefined : readiness?.worst;
-  const formatFollowUps = (...kinds: readonly string[]): readonly string[] =>
-    followUps
-      .filter(({ kind }) => kinds.includes(kind))
-      .map((followUp) => formatFollowUp(followUp, config.deployment.runbookUrl).replace(/\.$/, ''));
+function listToDos(status: ApplicationStatus, selfTest: SelfTestStatus): readonly string[] {
+  const { application, drills, home, leftovers, operation, readiness, standby } = status;
+  const isAway = isAwayFromHome(status);
+  const isQuiet = operation === null && !isAway && home.verdict === 'healthy';
+  const worstFinding = readiness?.isOutdated || isAway ? undefined : readiness?.worst;
   return [
-    ...formatFollowUps('fence', 'skipped'),
-    ...(isAwayFromHome(status)
-      ? [
-          `${standby.follows === false ? 'there is no standby now. Run' : 'run'} \`/dr failback ${application}\` when ${status.home.region} is healthy`,
-        ]
-      : status.operation === null && standby.follows === false
-        ? [`the database in ${standby.region} does not follow. Run \`/dr readiness ${application}\``]
-        : []),
-    ...formatFollowUps('code', 'snapshot', 'pin'),
+    ...(isAway && home.verdict === 'healthy' ? [`move it home with \`/dr failback ${application}\``] : []),
+    ...(!isAway && operation === null && standby.follows === false
+      ? [`the database in ${standby.region} does not follow. Run \`/dr readiness ${application}\``]
+      : []),
     ...(worstFinding?.verdict === 'fail'
       ? [
           `the standby is NOT ready: ${quoteFirstSentence(worstFinding.what, 120)}. Run \`/dr readiness ${application}\``,
@@ -180,13 +135,11 @@ function listToDos(status: ApplicationStatus, config: Config, selfTest: SelfTest
           `Muster may not work: its daily self-test ${selfTest.state === 'failed' ? 'failed' : 'did not run'}. See ${SELF_TEST_DOCS_SECTION}`,
         ]
       : []),
-    ...leftovers.map(
-      (leftover) => `a rehearsal left ${quoteText(leftover, 100)}. Muster tries every minute to remove it`,
-    ),
-    ...(drills?.due == null || (drills.passed !== null && drills.due > drills.today)
+    ...leftovers.map((leftover) => `a drill left ${quoteText(leftover, 100)}. Muster tries every minute to remove it`),
+    ...(!isQuiet || drills?.due == null || !isDrillDue(drills)
       ? []
       : [
-          `${drills.passed === null ? `${application} has not passed a rehearsal yet` : 'the next rehearsal is due'}. Run \`/dr drill ${application}\` by ${formatDay(drills.due, drills.today)}`,
+          `${drills.passed === null ? `${application} has not passed a drill yet` : 'the next drill is due'}. Run \`/dr drill ${application}\` by ${formatDay(drills.due, drills.today)}`,
         ]),
   ];
 }

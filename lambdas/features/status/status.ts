@@ -5,18 +5,13 @@ import { formatMessageUrl } from '../../../core/engine/format/link.ts';
 import { toEvents } from '../../../core/engine/ledger.ts';
 import type { Operation } from '../../../core/engine/operation.ts';
 import { listActiveLocks } from '../../../core/engine/person-locks.ts';
-import { formatSelfTestLine } from '../../../core/features/self-test/self-test-message.ts';
+import { buildStatusAnswer } from '../../../core/features/status/answers.ts';
 import { type ApplicationStatusInput, buildApplicationStatus } from '../../../core/features/status/application.ts';
 import { APPLICATION_STATES, type ApplicationStatus, type StatusData } from '../../../core/features/status/data.ts';
 import { buildSelfTestStatus, buildUnknownSelfTestStatus } from '../../../core/features/status/self-test.ts';
 import { isAwayFromHome } from '../../../core/features/status/sentence.ts';
-import { formatStatusList } from '../../../core/features/status/status-list-message.ts';
-import { formatRecheckedDetails, formatStatusDetails } from '../../../core/features/status/status-message.ts';
-import { formatRecheckedStatus, formatShortStatus } from '../../../core/features/status/status-short-message.ts';
 import { listFollowUps } from '../../../core/operations/follow-ups.ts';
 import type { Topology } from '../../../core/plan/topology.ts';
-import { formatLockLines } from '../../../core/slack/messages/locks.ts';
-import type { QueryResult } from '../../../core/slack/query-result.ts';
 import { formatNoAnswer, tryCall } from '../../base/errors.ts';
 import { startWaitBudget, withWaitBudget } from '../../base/wait-budget.ts';
 import { readBucketCopyFaults } from '../../engine/bucket-copy-faults.ts';
@@ -37,7 +32,10 @@ import { loadStatusRecords } from './status-records.ts';
  * time-out, and for one application with an unhealthy home, Muster checks home again and updates the answer. So the
  * caller need not ask twice to rule out a short failure.
  */
-export const queryStatus: Query<'status'> = async function* (context, { application, details: wantsDetails, page }) {
+export const queryStatus: Query<'status', StatusData> = async function* (
+  context,
+  { application, details: wantsDetails, page },
+) {
   const memberNames = findWaves(context.config, application ?? '')?.flat();
   const groupName = memberNames && application;
   const names = memberNames ?? (application === undefined ? Object.keys(context.config.applications) : [application]);
@@ -53,19 +51,13 @@ export const queryStatus: Query<'status'> = async function* (context, { applicat
   const selfTest = selfTestsResult.ok
     ? buildSelfTestStatus(selfTestsResult.value.operations, now, lastCommandResult.ok ? lastCommandResult.value : null)
     : buildUnknownSelfTestStatus(selfTestsResult.failure.text);
-  const isShortFormat = isSingleApp && wantsDetails !== true;
-  const toQueryResult = (worstFirst: readonly ObservedStatus[]): QueryResult<StatusData> => {
-    const data = { at: new Date().toISOString(), applications: worstFirst.map(({ status }) => status), selfTest };
-    const singleStatus = isSingleApp ? worstFirst[0] : undefined;
-    return {
-      data,
-      text:
-        isShortFormat && singleStatus !== undefined
-          ? formatShortStatus(singleStatus.status, context.config, selfTest)
-          : formatFullStatus(context, data, singleStatus, page, groupName),
-    };
-  };
-  yield toQueryResult(observed);
+  const form = { wantsDetails: wantsDetails === true, page, groupName };
+  const toData = (worstFirst: readonly ObservedStatus[]): StatusData => ({
+    at: new Date().toISOString(),
+    applications: worstFirst.map(({ status }) => status),
+    selfTest,
+  });
+  yield buildStatusAnswer(toData(observed), context.config, form);
   const recheckLimits = isSingleApp
     ? RECHECK_LIMITS
     : { ...createFleetLimits(), ...RECHECK_LIMITS, dnsRecordScope: 'none' as const };
@@ -75,16 +67,7 @@ export const queryStatus: Query<'status'> = async function* (context, { applicat
     ),
   );
   if (rechecked.every((status, index) => status === observed[index])) return;
-  const result = toQueryResult(rechecked.toSorted(compareWorstFirst));
-  const [firstStatus] = result.data.applications;
-  const format = isShortFormat ? formatRecheckedStatus : formatRecheckedDetails;
-  yield {
-    ...result,
-    updateText:
-      isSingleApp && firstStatus !== undefined
-        ? format(firstStatus)
-        : `Checked again. ${formatStatusList(result.data.applications, page, groupName)}`,
-  };
+  yield buildStatusAnswer(toData(rechecked.toSorted(compareWorstFirst)), context.config, form, observed[0]?.status);
 };
 
 /** A list is sent again only for a time-out. A home that the application has left need not answer. */
@@ -95,21 +78,6 @@ function needsRecheck({ observation, status }: ObservedStatus, isSingleApp: bool
     ? status.home.verdict !== 'healthy'
     : status.home.isUnconfirmed === true && !isAwayFromHome(status);
 }
-
-const formatFullStatus = (
-  { config }: QueryContext,
-  { applications, selfTest }: StatusData,
-  singleStatus: ObservedStatus | undefined,
-  page: number | undefined,
-  groupName: string | undefined,
-): string =>
-  [
-    singleStatus === undefined
-      ? formatStatusList(applications, page, groupName)
-      : formatStatusDetails(singleStatus.status, config.deployment.runbookUrl),
-    ...(singleStatus === undefined ? [] : formatLockLines(config, singleStatus.status.locks)),
-    formatSelfTestLine(selfTest),
-  ].join('\n');
 
 /**
  * Limits the time for the ledger, because people do not wait as long as its client. Without it, the rest is still
@@ -189,7 +157,7 @@ async function observeStatus(
 }
 
 /** The newest operations, and where the message is of the one that is under way. */
-async function loadStatusOperations(
+export async function loadStatusOperations(
   ledger: Ledger,
   name: string,
   initialCount: number,

@@ -1,17 +1,17 @@
 import type { CommandName, CommandOf } from '../../../core/slack/commands.ts';
-import type { QueryResult } from '../../../core/slack/query-result.ts';
+import { renderModalView } from '../../../core/slack/messages/view.ts';
+import { type QueryResult, renderAnswerBlocks } from '../../../core/slack/query-result.ts';
 import type { RequestContext } from '../context.ts';
-import type { CommandHandler } from './handler.ts';
-import { respondPrivately } from './respond.ts';
+import type { CommandHandler, CommandRequest } from './handler.ts';
 
 /** Contains no Slack client, because queries are also used where Slack may be down. */
 export type QueryContext = Pick<RequestContext, 'config' | 'environment' | 'ledger'>;
 
 /** A command that only reads. Answers within 3 s, even if a call hangs. Later results contain what was seen since. */
-export type Query<Name extends CommandName> = (
+export type Query<Name extends CommandName, Data extends object = object> = (
   context: QueryContext,
   command: CommandOf<Name>,
-) => AsyncIterable<QueryResult>;
+) => AsyncIterable<QueryResult<Data>>;
 
 /** Returns the handler that shows each result to the person who asked. A terminal waits for the last, and shows only that. */
 export const createQueryHandler =
@@ -20,7 +20,28 @@ export const createQueryHandler =
     let lastResult: QueryResult | undefined;
     for await (const result of query(context, command)) {
       lastResult = result;
-      if (context.terminal === undefined) await respondPrivately(context, request, result.updateText ?? result.text);
+      if (context.terminal === undefined) await showResult(context, request, result);
     }
     if (lastResult !== undefined) context.terminal?.setResult(lastResult);
   };
+
+/** A button has opened a dialog, where each result replaces the last. Otherwise each result with news is a message. */
+async function showResult(
+  { slack }: RequestContext,
+  { payload, viewId }: CommandRequest,
+  { buttons = [], text, slackText = text, updateText = slackText }: QueryResult,
+): Promise<void> {
+  if (viewId !== undefined) {
+    const view = renderModalView('answer', {}, 'Muster', renderAnswerBlocks(slackText, buttons));
+    const updateResult = await slack.updateView(viewId, view);
+    // Slack no longer finds a dialog that the person has closed.
+    if (updateResult.ok || (updateResult.failure.kind === 'rejected' && updateResult.failure.code === 'not_found'))
+      return;
+  }
+  if (updateText === '') return;
+  await slack.respond(
+    payload.responseUrl,
+    updateText,
+    buttons.length === 0 ? [] : renderAnswerBlocks(updateText, buttons),
+  );
+}

@@ -17,7 +17,7 @@ export interface ReceiverRequest {
 export async function forwardRequest(
   env: ReceiverEnvironment,
   functionName: 'command' | 'approve',
-  kind: 'command' | 'action',
+  kind: 'command' | 'action' | 'event',
   request: ReceiverRequest,
   viewId: string | undefined,
 ): Promise<Result<null, CallEffect>> {

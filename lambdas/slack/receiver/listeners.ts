@@ -7,7 +7,9 @@ import {
   type ViewResponseAction,
 } from '@slack/bolt';
 import { opensCommandModal } from '../../../core/slack/commands.ts';
+import { parseSlackEvent } from '../../../core/slack/events.ts';
 import {
+  isCommandAction,
   isVoteModal,
   needsConfirmationModal,
   opensInputModal,
@@ -52,6 +54,7 @@ export function createBoltHandler(
   listenToCommands(app, env, secrets.botToken);
   listenToButtons(app, env, secrets.botToken);
   listenToModals(app, env);
+  listenToEvents(app, env);
   return receiver.toHandler();
 }
 
@@ -79,13 +82,14 @@ function listenToButtons(app: App, env: ReceiverEnvironment, botToken: string): 
       body.response_url !== undefined && (await respondEphemerally(body.response_url, text, getRemaining_ms()));
     if (!mayBeListed(env, body.user.id)) return (await tryRespond(NOT_LISTED_TEXT)) ? await ack() : undefined;
     const needsModal = opensInputModal(action.action_id) || needsConfirmationModal(action.action_id);
-    const viewId = needsModal ? await openLoadingView(botToken, body.trigger_id, getRemaining_ms()) : undefined;
+    const method = body.view?.type === 'modal' ? 'views.push' : 'views.open';
+    const viewId = needsModal ? await openLoadingView(botToken, body.trigger_id, getRemaining_ms(), method) : undefined;
     if (needsModal && viewId === undefined) {
       return (await tryRespond(formatModalFailure('value' in action ? action.value : ''))) ? await ack() : undefined;
     }
     const result = await forwardRequest(
       env,
-      opensInputModal(action.action_id) ? 'command' : 'approve',
+      isCommandAction(action.action_id) ? 'command' : 'approve',
       'action',
       request,
       viewId,
@@ -115,6 +119,15 @@ function listenToModals(app: App, env: ReceiverEnvironment): void {
       });
   });
   app.view({ type: 'view_closed', callback_id: /.*/ }, async ({ ack }) => await ack());
+}
+
+/** Bolt acknowledges an event unless its listener throws. Slack then sends it again, up to three times. */
+function listenToEvents(app: App, env: ReceiverEnvironment): void {
+  app.event(/^(app_home_opened|app_mention|message)$/, async ({ body, context }) => {
+    if (parseSlackEvent({ ...body }) === undefined) return;
+    const result = await forwardRequest(env, 'command', 'event', getRequest(context), undefined);
+    if (!result.ok) throw new Error('the event was not handed over, so Slack sends it again');
+  });
 }
 
 /** Muster's own views (core/slack/messages/) have read-only fields, and Bolt's types do not. */

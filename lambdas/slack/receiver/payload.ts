@@ -1,5 +1,6 @@
 import { asObject, type JsonObject } from '../../../core/base/json.ts';
 import { SELF_TEST_USER } from '../../../core/engine/self-test.ts';
+import { isJsonBody } from '../../../core/slack/events.ts';
 import { CONFIRM_MODAL } from '../../../core/slack/inbound.ts';
 import { matchesConfiguredApp, parseRequestOrigin } from '../../../core/slack/slack-origin.ts';
 import type { ReceiverEnvironment } from './environment.ts';
@@ -57,6 +58,7 @@ export function findFirstInputBlockId(view: unknown): string | undefined {
  * in a signed request.
  */
 function parseForm(text: string): JsonObject | undefined {
+  if (isJsonBody(text)) return undefined;
   const fields = [...new URLSearchParams(text)];
   const data = Object.fromEntries(fields);
   if (Object.keys(data).length !== fields.length || 'ssl_check' in data) return undefined;

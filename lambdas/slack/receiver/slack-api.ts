@@ -8,23 +8,24 @@ const VIEW_LIMIT_MS = 1_200;
 
 /**
  * Opens the modal that `command` fills in later. Returns undefined if Slack refuses, or without a token (''), because
- * the request continues without a view.
+ * the request continues without a view. A button in a dialog pushes it on top of that dialog.
  */
 export async function openLoadingView(
   botToken: string,
   triggerId: string,
   remaining_ms: number,
+  method: 'views.open' | 'views.push' = 'views.open',
 ): Promise<string | undefined> {
   if (botToken === '') return undefined;
   const body = { trigger_id: triggerId, view: renderLoadingView(LOADING_TEXT) };
   try {
-    const response = await callSlack('views.open', botToken, body, Math.min(remaining_ms, VIEW_LIMIT_MS));
+    const response = await callSlack(method, botToken, body, Math.min(remaining_ms, VIEW_LIMIT_MS));
     const view = response['view'];
     return typeof view === 'object' && view !== null && 'id' in view && typeof view.id === 'string'
       ? view.id
       : undefined;
   } catch (error) {
-    logError(`views.open failed, going on without a dialog: ${String(error)}`);
+    logError(`${method} failed, going on without a dialog: ${String(error)}`);
     return undefined;
   }
 }
@@ -72,7 +73,7 @@ export function renderLoadingView(text: string): ModalView {
 }
 
 async function callSlack(
-  method: 'views.open' | 'views.update',
+  method: 'views.open' | 'views.push' | 'views.update',
   botToken: string,
   body: object,
   limit_ms: number,

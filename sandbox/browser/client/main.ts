@@ -30,6 +30,8 @@ function connect(): void {
 
 function show({ isWhole, messages = [], parts = {}, address: now, ended }: Update): void {
   if (now !== undefined) history.replaceState(null, '', now);
+  // Another person or another world has another Home tab.
+  if (isWhole === true && !byId('home').hidden) send({ do: 'home', as: me() });
   for (const [id, html] of Object.entries(parts)) morph(byId(id), html);
   showMessages(byId('log'), messages, isWhole === true);
   if ('dialog' in parts) showDialog();
@@ -43,11 +45,22 @@ let shown: string | undefined;
 /** While a dialog is open, the channel behind it waits. Time can still be paused. */
 function showDialog(): void {
   const dialog = document.querySelector('dialog');
-  for (const id of ['log', 'say']) byId(id).inert = dialog !== null;
+  for (const id of ['log', 'say', 'home']) byId(id).inert = dialog !== null;
   const wrong = dialog?.querySelector<HTMLElement>('[aria-invalid]');
   if (wrong) wrong.focus();
   else if (dialog?.id !== shown) (dialog ?? byId('line')).focus();
   shown = dialog?.id;
+}
+
+/** As in Slack, the app draws its Home tab each time a person enters it. */
+function showTab(tab: string): void {
+  const isHome = tab === 'home';
+  byId('home').hidden = !isHome;
+  for (const id of ['log', 'say']) byId(id).hidden = isHome;
+  for (const button of document.querySelectorAll<HTMLElement>('[data-tab]'))
+    button.setAttribute('aria-pressed', String(button.dataset['tab'] === tab));
+  if (isHome) send({ do: 'home', as: me() });
+  else byId('log').scrollTop = byId('log').scrollHeight;
 }
 
 function send(act: Act): void {
@@ -68,7 +81,8 @@ function go(name: string, value: string): void {
 document.addEventListener('click', ({ target }) => {
   const button = target instanceof Element ? target.closest('button') : null;
   if (button === null) return;
-  const { action, speed, break: what, on, play } = button.dataset;
+  const { action, speed, break: what, on, play, tab } = button.dataset;
+  if (tab !== undefined) showTab(tab);
   if (action !== undefined) press(button, action);
   if (speed !== undefined) send({ do: 'speed', speed: Number(speed) as Speed });
   if (what !== undefined) send({ do: 'break', what, isOn: on === 'yes' });
@@ -83,7 +97,9 @@ document.addEventListener('click', ({ target }) => {
 
 function press(button: Element, action: string): void {
   const message = button.closest('[data-ts]');
-  const all = [...(message ?? byId('dialog')).querySelectorAll(`[data-action="${CSS.escape(action)}"]`)];
+  const all = [
+    ...(message ?? button.closest('#home') ?? byId('dialog')).querySelectorAll(`[data-action="${CSS.escape(action)}"]`),
+  ];
   const ts = message?.getAttribute('data-ts');
   send({ do: 'press', as: me(), action, nth: all.indexOf(button), ...(ts == null ? {} : { ts }) });
 }

@@ -87,6 +87,7 @@ const publish: Method = {
   run: (args, call) => {
     const user = args.required('user_id', 'invalid_arguments');
     if (call.workspace.user(user) === undefined) throw new SlackApiError('user_not_found');
+    if (call.workspace.spec.hasHomeTab === false) throw new SlackApiError('not_enabled');
     const content = viewOf(args, 'home');
     const before = call.workspace.views.home(user);
     if (before !== undefined) needHash(args, before);

@@ -152,12 +152,14 @@ describe('commands', () => {
   test('take a group where they take an application', () => {
     expect(parse('promote All home is lost')).toMatchObject({ application: 'all', reason: 'home is lost' });
     expect(parse('abort all a false alarm')).toMatchObject({ running: 'all' });
+    expect(parse('failback all')).toMatchObject({ application: 'all' });
+    expect(parse('report all')).toMatchObject({ newestOfApp: 'all' });
     expect(parse('status all 2')).toMatchObject({ application: 'all', page: 2 });
     expect(parse('promote alll')).toMatchObject({ sentence: expect.stringContaining('Did you mean `all`?') });
     expect(parse('promote shop all tasks fail')).toMatchObject({ application: 'shop', reason: 'all tasks fail' });
   });
 
-  test.each(['failback', 'drill', 'unfence', 'lock'])('%s takes none', (command) => {
+  test.each(['drill', 'unfence', 'lock'])('%s takes none', (command) => {
     expect(parse(`${command} all for now`)).toMatchObject({ code: 'group-not-taken' });
   });
 

@@ -14,7 +14,7 @@ const bullets = (text: string): number => text.split('\n').filter((line) => line
 test('26 applications fit on one page, with the answer first', () => {
   const text = formatStatusList(fleet(26, 1));
   expect(text).toMatch(
-    /^\*26 applications: 1 needs attention, 25 ready to promote\*\n• \*app-0\*: :warning: users are not served; home us-east-1 is LOST/,
+    /^\*26 applications: 1 needs attention, 25 ready to promote\*\n• :warning: \*app-0 does not serve users\.\* us-east-1 does not answer/,
   );
   expect(bullets(text)).toBe(26);
   expect(text).not.toContain('Page');
@@ -34,7 +34,7 @@ test.each([26, 100])('no page of %i lost homes is longer than people and Slack t
   for (let page = 1; page <= count; page += 1) {
     const text = formatStatusList(fleet(count, count), page);
     expect(text.length).toBeLessThanOrEqual(4_000);
-    for (const [name] of text.matchAll(/app-\d+(?=\*:)/g)) seen.add(name);
+    for (const [name] of text.matchAll(/app-\d+(?= does not serve)/g)) seen.add(name);
   }
   expect(seen.size).toBe(count);
 });

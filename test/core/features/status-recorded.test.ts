@@ -34,8 +34,8 @@ const read = (given: StatusScene, cfg = config): string =>
 test('unchecked parts are shown as unchecked, and not as healthy', () => {
   const words = read({ records: NOTHING });
   expect(words).toContain('• *Standby:* not checked yet.');
-  expect(words).toMatch(/• \*Drills:\* none is known to have passed; the next is due .* `\/dr drill shop rehearsal`/);
-  expect(words).not.toContain('The watch');
+  expect(words).toMatch(/• \*Drills:\* none is known to have passed; the next is due .* `\/dr drill shop`/);
+  expect(words).not.toContain('Newest alert');
 });
 
 test('the planned day of the next drill, and late findings, stand beside its due date', () => {
@@ -97,7 +97,7 @@ test('the last result of the watch is shown with what failed', () => {
     looked: '',
   } as const;
   expect(read({ records: { ...NOTHING, lastAvailabilityChange } })).toContain(
-    '*The watch last told:* USERS ARE NOT SERVED since 2026-11-20 23:14:10 UTC: users: HTTP 503.',
+    '*Newest alert:* users were not served since 2026-11-20 23:14:10 UTC: users: HTTP 503.',
   );
 });
 
@@ -127,9 +127,7 @@ test('name servers that agree are one entry; silent servers and unknown schedule
 test('without the ledger, no application is called ready: an operation may be running', () => {
   const given = { scene: { verdict: 'healthy' }, ledgerError: 'no answer in 1.9 s' } as const;
   expect(statusOf(given).state).toBe('not-ready');
-  expect(read(given)).toMatch(
-    /^\*shop: MUSTER’S LEDGER COULD NOT BE READ \(no answer in 1\.9 s\), so an operation may be/,
-  );
+  expect(read(given)).toMatch(/\n\*Muster could not read its ledger\* \(no answer in 1\.9 s\), so an operation may be/);
 });
 
 test('a failure that concerns only arming is a warning, and hides no other failure', () => {

@@ -1,4 +1,5 @@
 import { expect, test } from 'vitest';
+import { buildStatusAnswer } from '../../../core/features/status/answers.ts';
 import type { ApplicationStatus, SelfTestStatus } from '../../../core/features/status/data.ts';
 import { formatRecheckedStatus, formatShortStatus } from '../../../core/features/status/status-short-message.ts';
 import { config, over, type Scene, topologyOf, underWay } from '../messages-world.ts';
@@ -19,22 +20,22 @@ const read = (given: StatusScene = {}): string => said(statusOf(given, config));
 test('on a quiet day it has the answer, what a move costs, and both regions', () => {
   const lines = read({ scene: HEALTHY }).split('\n');
   expect(lines).toEqual([
-    '*shop is ready to promote.* us-east-1 serves users and is healthy.',
+    '*shop serves users from us-east-1,* its home.',
+    'us-east-1 is healthy. shop is ready to promote to us-west-2.',
     '*If you promote now:* no data loss, 2 to 5 minutes of downtime.',
     '*us-east-1* (home): database writer, web 6 of 6 tasks, jobs 2 of 2 tasks',
     '*us-west-2* (standby): replica 12 ms behind, web 1 of 1 tasks, jobs 1 of 1 tasks',
-    'All facts: `/dr status shop details`',
   ]);
 });
 
-test('a lost home comes first, with the loss in one figure', () => {
+test('an outage comes first, with the loss in one figure', () => {
   const words = read();
-  expect(words).toMatch(/^\*us-east-1 does not answer/);
+  expect(words).toMatch(/^\*shop does not serve users\.\*\nus-east-1 does not answer/);
   expect(words.match(/1 min 38 s/g)).toHaveLength(1);
   expect(words).toContain('of downtime');
 });
 
-test('has five lines as well when much is left to do: the most urgent in words, the others counted', () => {
+test('has one more line when much is left to do: the most urgent in words, the others counted', () => {
   const quiet = statusOf({ scene: HEALTHY }, config);
   const lock = { seq: 1, by: 'bo', at: quiet.at, reason: 'the zone is being moved.' };
   const drills = {
@@ -52,38 +53,73 @@ test('has five lines as well when much is left to do: the most urgent in words, 
     leftovers: ['the record test.example.com'],
   };
   const lines = said(busy, { ...PASSED, state: 'failed' }).split('\n');
-  expect(lines).toHaveLength(5);
-  expect(lines[0]).toContain(':lock: *Locked by Bo Larsen:* the zone is being moved. 1 more locked it.');
-  expect(lines[4]).toMatch(/^\*To do:\* Muster may not work: .* 2 more to do: `\/dr status shop details`$/);
+  expect(lines).toHaveLength(6);
+  expect(lines[1]).toContain(':lock: *Locked by Bo Larsen:* the zone is being moved. 1 more locked it.');
+  expect(lines[5]).toMatch(/^\*To do:\* Muster may not work: .* The details have 2 more\.$/);
   const [last] = said({ ...quiet, drills })
     .split('\n')
-    .slice(4);
-  expect(last).toBe(
-    '*To do:* shop has not passed a rehearsal yet. Run `/dr drill shop` by Friday 4 December. All facts: `/dr status shop details`',
-  );
+    .slice(5);
+  expect(last).toBe('*To do:* shop has not passed a drill yet. Run `/dr drill shop` by Friday 4 December.');
 });
 
-test('says first what is under way, and where users are sent', () => {
+test('says what is under way, and where users are sent', () => {
   const streams = underWay().pass(30);
-  const [first, ...rest] = read({ recent: [streams.operation()], now: streams.now }).split('\n');
-  expect(first).toMatch(
-    /^\*shop: promote under way,\* "Promote the database" for 30 s\. Ana Souza requested it .* ago\. Users are still sent to us-east-1, which does not answer\. \*Users are not served\.\*$/,
+  const [, second, ...rest] = read({ recent: [streams.operation()], now: streams.now }).split('\n');
+  expect(second).toMatch(
+    /^us-east-1 does not answer\. \*A promote is under way:\* "Promote the database" for 30 s\. Ana Souza requested it .* ago\. Users are sent to us-east-1\.$/,
   );
   expect(rest.join('\n')).not.toContain('IS NOT FENCED');
 });
 
-test('says where a moved application runs, and claims no replica in a lost region', () => {
-  const scene: Scene = { writer: 'standby', traffic: 'standby' };
-  const words = read({ topology: topologyOf(scene), recent: [over().operation()] });
-  expect(words).toMatch(/^\*shop runs in us-west-2\* since .*, away from its home us-east-1\.\n/);
-  expect(words).toMatch(/\*us-east-1\* \(home\): (replica unknown|no replica now),/);
-  expect(words).not.toContain(' behind');
+const away = (scene: Scene): ApplicationStatus => ({
+  ...statusOf({ scene: { ...scene, writer: 'standby', traffic: 'standby' }, recent: [over().operation()] }, config),
+  users: { canWrite: 'all', regions: ['us-west-2'], outageSince: null },
 });
 
-test('the second check has the answer and the cost of a move', () => {
-  expect(formatRecheckedStatus(statusOf({}, config))).toMatch(
-    /^Checked again\. \*us-east-1 does not answer\.\*.* shop is ready to promote to us-west-2\.\n\*If you promote now:\* at most [^\n]*$/,
+test('after a forced move it has three lines: the users, home, and what to avoid', () => {
+  expect(said(away({})).split('\n')).toEqual([
+    '*shop serves users from us-west-2,* its standby, since 23:20 UTC.',
+    'us-east-1 does not answer.',
+    '*Until the failback:* do not use us-east-1, and do not apply your infrastructure code.',
+  ]);
+});
+
+test('does not say that a moved application serves users unless that was observed', () => {
+  const words = read({ topology: topologyOf({ writer: 'standby', traffic: 'standby' }), recent: [over().operation()] });
+  expect(words).toMatch(/^\*Muster cannot tell whether shop serves users\.\*\n.*shop was moved to us-west-2/);
+});
+
+test('the second check has only what is new: the verdict, and the cost of a move', () => {
+  const lost = statusOf({}, config);
+  expect(formatRecheckedStatus(lost, { ...lost, home: { ...lost.home, isUnconfirmed: true } })).toMatch(
+    /^Checked again\. us-east-1 does not answer\. shop is ready to promote to us-west-2\..*\n\*If you promote now:\* at most [^\n]*$/,
   );
+});
+
+const answer = (status: ApplicationStatus, earlier?: ApplicationStatus) =>
+  buildStatusAnswer(
+    { at: status.at, applications: [status], selfTest: PASSED },
+    config,
+    { wantsDetails: false, page: undefined, groupName: undefined },
+    earlier,
+  );
+
+test('a second check of a home that users have left is told only if it has news', () => {
+  const firstCheck = { ...away({}), home: { ...away({}).home, isUnconfirmed: true } } as const;
+  expect(answer(away({}), firstCheck).updateText).toBe('');
+  expect(answer(away(HEALTHY), firstCheck).updateText).toBe('Checked again. us-east-1 is healthy.');
+});
+
+test.each<[string, () => ApplicationStatus, string]>([
+  ['a lost home', () => statusOf({}, config), 'Open promote ...'],
+  ['a quiet day', () => statusOf({ scene: HEALTHY }, config), 'Details'],
+  ['a move under way', () => statusOf({ recent: [underWay().operation()] }, config), 'Details'],
+  ['a lost home that users have left', () => away({}), 'Details'],
+  ['a home that is back', () => away(HEALTHY), 'Open failback ...'],
+])('the first button for %s', (_, getStatus, label) => {
+  const { buttons = [], text } = answer(getStatus());
+  expect([buttons[0]?.text.text, buttons.at(-1)?.text.text]).toEqual([label, 'Share in the channel']);
+  expect(text).toMatch(/\nAll facts: `\/dr status shop details`$/);
 });
 
 test('says how old a lag is that CloudWatch no longer measures', () => {

@@ -11,25 +11,34 @@ const HEALTHY: Scene = { verdict: 'healthy', lag: { lag_ms: 12, age_s: 20 } };
 /** As people read it, dates as their UTC fallback. */
 const read = (given: StatusScene = {}): string =>
   formatStatusDetails(statusOf(given)).replace(/<!date\^[^|>]*\|([^>]*)>/g, '$1');
-const first = (given: StatusScene = {}): string | undefined => read(given).split('\n')[0];
+const first = (given: StatusScene = {}): readonly string[] => read(given).split('\n').slice(0, 2);
 
-describe('the first line', () => {
-  test('says that all is ready, what a move would cost, and who serves', () => {
-    expect(first({ scene: HEALTHY })).toBe(
-      '*shop: ready to promote to us-west-2 (Switchover (planned), no data lost); us-east-1 serves users and is healthy*',
+describe('the first lines', () => {
+  test('say who serves, and that all is ready', () => {
+    expect(first({ scene: HEALTHY })).toEqual([
+      '*shop serves users from us-east-1,* its home.',
+      'us-east-1 is healthy. shop is ready to promote to us-west-2.',
+    ]);
+    expect(statusOf({ scene: HEALTHY }).says).toBe(
+      'ready to promote to us-west-2 (Switchover (planned), no data lost); us-east-1 serves users and is healthy',
     );
   });
 
-  test('begins with a home that is lost', () => {
-    expect(first()).toBe(
-      '*shop: users are not served; home us-east-1 is LOST; ready to promote to us-west-2 (Failover by force, at most 1 min 38 s of writes lost); users are sent to us-east-1*',
+  test('begin with the users if home is lost', () => {
+    expect(first()).toEqual([
+      '*shop does not serve users.*',
+      'us-east-1 does not answer. shop is ready to promote to us-west-2. Users are sent to us-east-1.',
+    ]);
+    expect(read()).toContain('*If you promote now:* Failover by force, at most 1 min 38 s of writes lost.');
+    expect(statusOf().says).toBe(
+      'users are not served; home us-east-1 is LOST; ready to promote to us-west-2 (Failover by force, at most 1 min 38 s of writes lost); users are sent to us-east-1',
     );
   });
 
   test('says not to move where users are served and AWS’s APIs fail', () => {
     const parts = { controlPlane: 'lost', database: 'unknown', capacity: 'unknown' } as const;
-    expect(first({ scene: { parts } })).toMatch(
-      /home us-east-1 is IMPAIRED; users are served, so do not move; NOT ready to promote: Users could not follow/,
+    expect(first({ scene: { parts } })[1]).toMatch(
+      /^Parts of us-east-1 fail\. Users are served, so do not move\. \*shop is NOT ready to promote:\* Users could not follow/,
     );
   });
 
@@ -37,7 +46,7 @@ describe('the first line', () => {
     const blind: Topology = { ...topologyOf(HEALTHY), database: unknown('no answer in 1.7 s') };
     const words = read({ topology: blind });
     expect(words).toMatch(
-      /^\*shop: NOT ready to promote: Muster cannot see the database from us-west-2 \(no answer in 1\.7 s\).*\*\n• \*Next:\* Try again/,
+      /\*shop is NOT ready to promote:\* Muster cannot see the database from us-west-2 \(no answer in 1\.7 s\).*\n• \*Next:\* Try again/,
     );
     expect(words).toContain('*Database:* unknown: no answer in 1.7 s.');
     expect(words).toContain('*Replication:* lag unknown: no answer in 1.7 s.');
@@ -47,12 +56,12 @@ describe('the first line', () => {
     const streams = asked().pass(240);
     const at = streams.now;
     const topology = { ...topologyOf(HEALTHY), at };
-    expect(first({ topology, recent: [streams.operation()], url: 'https://slack.com/archives/C/p1', now: at })).toBe(
-      '*shop: promote asked by Ana Souza 4 min 3 s ago, waiting for 1 approval; us-east-1 serves users and is healthy* <https://slack.com/archives/C/p1|Open its message>',
+    expect(first({ topology, recent: [streams.operation()], url: 'https://slack.com/archives/C/p1', now: at })[1]).toBe(
+      '*A promote is under way:* waiting for 1 approval. Ana Souza requested it 4 min 3 s ago. <https://slack.com/archives/C/p1|Open its message>.',
     );
   });
 
-  test('says that it was promoted and when, that there is no standby, and how to return', () => {
+  test('says that it was promoted and when, that there is no standby, and not that a lost region catches up', () => {
     const moved = over({}, { noStandbySince: '2026-11-20T23:19:00.000Z' });
     moved.op('fence-observed', { fence: 'fenced', detail: 'nothing runs in us-east-1' });
     const scene: Scene = { writer: 'standby', traffic: 'standby' };
@@ -63,10 +72,11 @@ describe('the first line', () => {
     );
     const topology = { ...seen, database: known({ ...seen.database.value, members }) };
     const words = read({ topology, recent: [moved.operation()] });
-    expect(words.split('\n')[0]).toBe(
-      '*shop: runs in us-west-2, not home since 2026-11-20 23:20:33 UTC; NO STANDBY since 2026-11-20 23:19:00 UTC; next is `/dr failback shop` when home is healthy*',
+    expect(words.split('\n')[1]).toContain(
+      'us-east-1 does not answer. shop was moved to us-west-2, its standby, at 23:20 UTC.',
     );
-    expect(words).toContain('*NO STANDBY since 2026-11-20 23:19:00 UTC*: us-east-1 resynchronises.');
+    expect(words).toContain('*Replication:* none since 2026-11-20 23:19:00 UTC.');
+    expect(words.match(/no standby/gi)).toHaveLength(1);
   });
 });
 
@@ -91,7 +101,7 @@ test('a home without its fence comes first, after any operation, with the way to
   const failed = underWay().pass(600).op('operation-ended', { outcome: 'failed', why: 'no one decided in time' });
   const recent = () => [failed.operation()];
   expect(read({ recent: recent() })).toMatch(
-    /^\*shop: HOME us-east-1 IS NOT FENCED;.*\n• \*Home us-east-1 is not fenced:\* unknown, checked .*`\/dr unfence shop <reason>`/,
+    /^.*\n.*\n• \*Home us-east-1 is not fenced:\* unknown, checked .*`\/dr unfence shop &lt;reason&gt;`/,
   );
   expect(statusOf({ recent: recent() }).state).toBe('unfenced');
   failed.op('fence-observed', { fence: 'fenced', detail: 'nothing runs in us-east-1 any more' });

@@ -152,7 +152,7 @@ describe('resources that a rehearsal left behind', () => {
     ];
     const seen = { topology: topology('healthy'), recentOperations: recent, now: later(60) };
     expect(formatStatusDetails(buildApplicationStatus(shop(), config(), seen))).toContain(
-      '*Left by a rehearsal:* test record x',
+      '*Left by a drill:* test record x',
     );
   });
 });

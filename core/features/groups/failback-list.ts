@@ -1,0 +1,81 @@
+import { formatCount } from '../../base/units.ts';
+import * as kit from '../../engine/format/block-kit.ts';
+import { renderModalView } from '../../slack/messages/view.ts';
+import type { ApplicationOverview, UnreadOverview } from '../home-tab/overview.ts';
+import { renderOpenButton } from '../status/buttons.ts';
+
+/** An application of a group, as `npx muster failback GROUP --json` prints it. */
+export interface FailbackEntry {
+  readonly application: string;
+  readonly wave: number;
+  readonly state: 'away' | 'home' | 'busy' | 'unknown';
+  readonly says: string;
+}
+
+/**
+ * Returns the members in the order of their waves, as for a promote: an application comes home after those that it
+ * depends on. `overviews` are in the order of `members`. Pure.
+ */
+export function listFailbackEntries(
+  members: readonly { readonly application: string; readonly wave: number }[],
+  overviews: readonly (ApplicationOverview | UnreadOverview)[],
+): readonly FailbackEntry[] {
+  const entries = members.map(({ application, wave }, index) => ({ application, wave, ...describe(overviews[index]) }));
+  return entries.map((entry) => {
+    const awaitedNames = entries.flatMap(({ application, state, wave }) =>
+      wave < entry.wave && state !== 'home' ? [application] : [],
+    );
+    return entry.state === 'away' && awaitedNames.length > 0
+      ? {
+          ...entry,
+          says: `${entry.says} Wait until ${kit.formatList(awaitedNames, 3)} ${awaitedNames.length === 1 ? 'is' : 'are'} home.`,
+        }
+      : entry;
+  });
+}
+
+function describe(overview: ApplicationOverview | UnreadOverview | undefined): Pick<FailbackEntry, 'state' | 'says'> {
+  if (overview === undefined || 'why' in overview)
+    return { state: 'unknown', says: 'may be in either region: Muster could not read its records.' };
+  const { app, awaySince, home, runningOperation, users } = overview;
+  if (runningOperation !== undefined)
+    return { state: 'busy', says: `has an operation under way: ${runningOperation.plan.kind}.` };
+  // Route 53 and people move users too.
+  if (awaySince === null && users?.routedTo.includes(app.standby) !== true)
+    return { state: 'home', says: `is at home in ${app.home}.` };
+  return { state: 'away', says: `is in ${app.standby}.${home === 'lost' ? ` ${app.home} does not answer.` : ''}` };
+}
+
+function formatHeading(group: string, entries: readonly FailbackEntry[]): string {
+  const awayCount = entries.filter(({ state }) => state !== 'home').length;
+  return awayCount === 0
+    ? `*All applications of the group ${group} are at home.* There is nothing to move.`
+    : `*Move ${awayCount} of ${formatCount(entries.length, 'application')} of the group ${group} home, in this order.* Nothing has started. Each has its own plan and approvals.`;
+}
+
+const formatEntry = ({ application, says, wave }: FailbackEntry): string => `Wave ${wave}: *${application}* ${says}`;
+const canOpen = ({ state }: FailbackEntry): boolean => state === 'away' || state === 'unknown';
+
+/** Returns the list with a command in place of each button. */
+export const formatFailbackList = (group: string, entries: readonly FailbackEntry[]): string =>
+  [
+    formatHeading(group, entries),
+    ...entries.map((entry) => `${formatEntry(entry)}${canOpen(entry) ? ` \`/dr failback ${entry.application}\`` : ''}`),
+  ].join('\n');
+
+export function renderFailbackListModal(group: string, entries: readonly FailbackEntry[]): kit.ModalView {
+  const maxEntries = kit.SLACK_LIMITS.modalBlocks - 2;
+  // Only those at home give way.
+  const shownEntries = entries.length > maxEntries ? entries.filter(({ state }) => state !== 'home') : entries;
+  return renderModalView('group-failback', {}, 'Failback of a group', [
+    kit.section(formatHeading(group, entries)),
+    ...shownEntries
+      .slice(0, maxEntries)
+      .map((entry) =>
+        canOpen(entry)
+          ? kit.sectionWithButton(formatEntry(entry), renderOpenButton('failback', entry.application))
+          : kit.section(formatEntry(entry)),
+      ),
+    kit.context(`This list does not update by itself. Type \`/dr failback ${group}\` again to see what is left.`),
+  ]);
+}

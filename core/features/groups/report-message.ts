@@ -1,0 +1,58 @@
+import { groupBy } from '../../base/group-by.ts';
+import { formatCount } from '../../base/units.ts';
+import { getDowntimeRange } from '../../engine/format/figures.ts';
+import { formatSlackDateTime, getOperationKindTitle } from '../../engine/format/text.ts';
+import type { Operation } from '../../engine/operation.ts';
+import { isMove } from '../../plan/plan.ts';
+import { formatMeasuredDowntime, formatMeasuredLoss } from '../../slack/messages/measured.ts';
+
+export interface ReportedMember {
+  readonly application: string;
+  /** Undefined if it has none. */
+  readonly operation: Operation | undefined;
+}
+
+/** Returns the answer to `/dr report GROUP`: the outcomes, the longest downtime, and a line for each member. Pure. */
+export function formatGroupReport(group: string, members: readonly ReportedMember[]): string {
+  const operations = members.flatMap(({ operation }) => operation ?? []);
+  const countTexts = [...groupBy(members, formatOutcome)].map(([outcome, { length }]) => `${length} ${outcome}`);
+  return [
+    `*Report of the group ${group}:* of ${formatCount(members.length, 'application')}, ${countTexts.join(', ')}.`,
+    ...formatLongestDowntime(operations.filter(hasMeasurements)),
+    ...members.map(formatMemberLine),
+    `\`/dr report ${operations[0]?.id ?? '<application>'}\` has the people, the targets and the full report of one.`,
+  ].join('\n');
+}
+
+const formatOutcome = ({ operation }: ReportedMember): string =>
+  operation === undefined ? 'without an operation' : (operation.ended?.outcome ?? 'under way');
+
+const hasMeasurements = ({ ended, plan }: Operation): boolean => isMove(plan) && ended?.report !== undefined;
+
+export function findDowntimeRange(operation: Operation | undefined): ReturnType<typeof getDowntimeRange> | undefined {
+  const outage = operation?.ended?.report?.outage;
+  return outage == null ? undefined : getDowntimeRange(outage);
+}
+
+/** A downtime that was not measured may be the longest, so the line then speaks of the measured ones only. */
+function formatLongestDowntime(moves: readonly Operation[]): readonly string[] {
+  const getDowntime_s = (move: Operation): number | undefined => {
+    const range = findDowntimeRange(move);
+    return range?.most_s ?? range?.least_s;
+  };
+  const measuredMoves = moves.filter((move) => getDowntime_s(move) !== undefined);
+  const [longest] = measuredMoves.toSorted((a, b) => (getDowntime_s(b) ?? 0) - (getDowntime_s(a) ?? 0));
+  if (longest === undefined) return [];
+  const label = measuredMoves.length === moves.length ? 'Longest downtime' : 'Longest measured downtime';
+  return [`*${label}:* ${formatMeasuredDowntime(longest)} (${longest.application}).`];
+}
+
+function formatMemberLine({ application, operation }: ReportedMember): string {
+  if (operation === undefined) return `• *${application}:* no operation.`;
+  const { ended, plan } = operation;
+  const outcomeText = ended === undefined ? 'under way' : `${ended.outcome}, ${formatSlackDateTime(ended.at)}`;
+  const figures = hasMeasurements(operation)
+    ? ` Downtime: ${formatMeasuredDowntime(operation)}. Writes lost: ${formatMeasuredLoss(operation)}.`
+    : '';
+  return `• *${application}:* ${getOperationKindTitle(plan)} ${outcomeText}.${figures}`;
+}

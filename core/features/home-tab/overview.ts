@@ -1,0 +1,91 @@
+import type { ApplicationConfig, Config } from '../../base/config/schema.ts';
+import { findIntentHolder, getIntent, isBackHomeWithoutFailback } from '../../engine/intent.ts';
+import type { LedgerEvent, PersonLock } from '../../engine/ledger.ts';
+import { findApprovedRound, type Operation } from '../../engine/operation.ts';
+import { listActiveLocks } from '../../engine/person-locks.ts';
+import { isPlacementCurrent, type RecordedPlacement } from '../../engine/placement-history.ts';
+import { type FollowUp, listFollowUps } from '../../operations/follow-ups.ts';
+import { hasRegionAnswered, isRegionLost } from '../../plan/placement.ts';
+import { isMove } from '../../plan/plan.ts';
+import { summarizeUsers, type UsersObserved } from '../../plan/users.ts';
+import { diagnoseLatestUsers, diagnoseUsers } from '../../steps/diagnosis/doubts.ts';
+import { getAwayFromHomeSince } from '../../steps/report/failback-summary.ts';
+import type { DrillsStatus, ReadinessStatus } from '../status/data.ts';
+import { buildDrillsStatus, buildReadinessStatus, type StatusLedgerRecords } from '../status/ledger-records.ts';
+
+/** The ledger's newest records of one application. */
+export interface OverviewRecords {
+  /** Newest first. */
+  readonly operations: readonly Operation[];
+  /** Link to the message of the operation that is under way. */
+  readonly messageUrl: string | undefined;
+  readonly lockEvents: readonly LedgerEvent[];
+  readonly placement: RecordedPlacement | undefined;
+  readonly records: StatusLedgerRecords;
+}
+
+/** What Muster knows of an application without asking a region. */
+export interface ApplicationOverview {
+  readonly application: string;
+  readonly app: ApplicationConfig;
+  /** Undefined unless the watch or a running move has a record that still stands. */
+  readonly users: UsersObserved | undefined;
+  readonly outageSince: string | null;
+  readonly home: 'answers' | 'lost' | 'unknown';
+  /** Null unless a move has left it in the standby. */
+  readonly awaySince: string | null;
+  readonly runningOperation: Operation | undefined;
+  readonly messageUrl: string | undefined;
+  readonly followUps: readonly FollowUp[];
+  readonly locks: readonly PersonLock[];
+  readonly readiness: ReadinessStatus;
+  readonly drills: DrillsStatus;
+}
+
+/** An application whose records could not be read. */
+export interface UnreadOverview {
+  readonly application: string;
+  readonly why: string;
+}
+
+export function buildOverview(
+  application: string,
+  app: ApplicationConfig,
+  config: Config,
+  { operations, messageUrl, lockEvents, placement: recorded, records }: OverviewRecords,
+  now: string,
+): ApplicationOverview {
+  const current = recorded !== undefined && isPlacementCurrent(recorded, now) ? recorded : undefined;
+  const holder = findIntentHolder(operations.filter(({ ended }) => ended !== undefined));
+  const isAway = holder !== undefined && getIntent(holder).users === app.standby && !isBackHomeWithoutFailback(holder);
+  return {
+    application,
+    app,
+    users: findNewestUsers(current, operations),
+    outageSince: current?.outage?.since ?? null,
+    home: getHomeState(current, app.home),
+    awaySince: isAway ? getAwayFromHomeSince(holder) : null,
+    runningOperation: operations[0]?.ended === undefined ? operations[0] : undefined,
+    messageUrl,
+    followUps: listFollowUps(operations, lockEvents),
+    locks: listActiveLocks(lockEvents),
+    readiness: buildReadinessStatus(records, operations.find(findApprovedRound)?.ended?.at),
+    drills: buildDrillsStatus(application, config, records, now),
+  };
+}
+
+function findNewestUsers(
+  current: RecordedPlacement | undefined,
+  operations: readonly Operation[],
+): UsersObserved | undefined {
+  const move = operations.find(({ plan }) => isMove(plan));
+  const watched = current && diagnoseUsers(summarizeUsers(current.placement), move);
+  const ofMove = move !== undefined && move.ended === undefined ? diagnoseLatestUsers(move) : undefined;
+  return (ofMove?.at ?? '') > (watched?.at ?? '') ? ofMove : watched;
+}
+
+function getHomeState(current: RecordedPlacement | undefined, home: string): ApplicationOverview['home'] {
+  if (current === undefined) return 'unknown';
+  if (isRegionLost(current.placement, home)) return 'lost';
+  return hasRegionAnswered(current.placement, home) ? 'answers' : 'unknown';
+}

@@ -1,0 +1,59 @@
+import type { Config } from '../../base/config/schema.ts';
+import type { Identity } from '../../base/people.ts';
+import { formatCount } from '../../base/units.ts';
+import * as kit from '../../engine/format/block-kit.ts';
+import { capitalize, formatPlanTitle, formatSlackTime, prefixIfDrill } from '../../engine/format/text.ts';
+import { isGroupRound } from '../../engine/groups.ts';
+import type { Operation } from '../../engine/operation.ts';
+import { renderPauseButtons } from '../../slack/messages/root-buttons.ts';
+import { formatPersonName, getPhase, listPeopleToNotify } from '../../slack/messages/state.ts';
+import { formatPhase, isAwaitingDecision } from '../status/operation.ts';
+import type { ApplicationOverview } from './overview.ts';
+
+/**
+ * Returns the blocks of each question that waits for this person. A group asks once for its members. The buttons are
+ * those of the operation's message, so they count nothing before their confirmation. Pure.
+ */
+export function listQuestions(
+  overviews: readonly ApplicationOverview[],
+  reader: Identity,
+  config: Config,
+  now: string,
+): readonly (readonly kit.Block[])[] {
+  const blocksById = new Map<string, readonly kit.Block[]>();
+  for (const { runningOperation: operation, messageUrl } of overviews) {
+    if (operation === undefined) continue;
+    const phase = getPhase(operation, config, now);
+    if (!isAwaitingDecision(phase) || listPeopleToNotify(operation, config, phase).every(({ id }) => id !== reader.id))
+      continue;
+    const title = capitalize(formatPlanTitle(operation.plan));
+    const link = messageUrl === undefined ? '' : ` <${messageUrl}|Open its message>.`;
+    if (phase.phase !== 'asking') {
+      const text = `*${title}:* ${kit.escapeEntities(formatPhase(operation, phase, now))}.${link}`;
+      blocksById.set(operation.id, [kit.section(text), ...renderPauseButtons(operation, phase)]);
+      continue;
+    }
+    const { group, reason, requester } = operation.request;
+    const askingGroup = isGroupRound(operation, phase.round) ? group : undefined;
+    const ids = askingGroup ? { operation: askingGroup.id } : { operation: operation.id, round: phase.round.round };
+    const lines = [
+      `*${askingGroup ? `REAL promote of the group ${askingGroup.name}` : title}* needs ${formatCount(phase.missingCount, 'approval')} by ${formatSlackTime(phase.round.deadline)}.`,
+      `${formatPersonName(config, requester)}: ${kit.quoteText(reason ?? '', 120).replace(/\.$/, '') || 'no reason given'}.${askingGroup ? '' : link}`,
+    ];
+    blocksById.set(ids.operation, [kit.section(lines.join('\n')), ...renderVoteButtons(operation, ids)]);
+  }
+  return [...blocksById.values()];
+}
+
+function renderVoteButtons({ plan }: Operation, ids: object): readonly kit.Block[] {
+  const renderButton = (action_id: string, text: string): kit.Button => ({
+    type: 'button',
+    action_id,
+    text: kit.plainText(prefixIfDrill(plan, text), kit.SLACK_LIMITS.option),
+    value: JSON.stringify(ids),
+  });
+  return kit.actions([
+    { ...renderButton('approve', 'Approve ...'), style: 'primary' },
+    renderButton('modal:decline', 'Decline ...'),
+  ]);
+}

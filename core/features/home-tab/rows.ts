@@ -1,0 +1,150 @@
+import { formatDay } from '../../base/calendar.ts';
+import type { Config } from '../../base/config/schema.ts';
+import { type Button, escapeEntities, quoteText } from '../../engine/format/block-kit.ts';
+import { capitalize, getOperationKindTitle, quoteFirstSentence } from '../../engine/format/text.ts';
+import { isOutage } from '../../plan/users.ts';
+import { formatLeftToDo, sortFollowUps } from '../../slack/messages/left-to-do.ts';
+import { formatPersonName, getPhase } from '../../slack/messages/state.ts';
+import { isDrillDue, type OpenableKind, renderDetailsButton, renderOpenButton } from '../status/buttons.ts';
+import { formatPastTime, formatUsersLine } from '../status/headline.ts';
+import { formatPhase, isAwaitingDecision } from '../status/operation.ts';
+import type { ApplicationOverview, UnreadOverview } from './overview.ts';
+
+/** Why an application needs attention, the most urgent first. */
+const URGENCIES = [
+  'down',
+  'waiting',
+  'unread',
+  'home-lost',
+  'moving',
+  'not-ready',
+  'away',
+  'unobserved',
+  'drill-due',
+  'quiet',
+] as const;
+type Urgency = (typeof URGENCIES)[number];
+
+export interface HomeRow {
+  readonly application: string;
+  readonly urgency: Urgency;
+  readonly text: string;
+  readonly button: Button;
+  readonly nextKind?: OpenableKind | undefined;
+}
+
+/** Returns a row for each application, those that need attention first. Pure. */
+export const listHomeRows = (
+  overviews: readonly (ApplicationOverview | UnreadOverview)[],
+  config: Config,
+  now: string,
+): readonly HomeRow[] =>
+  overviews
+    .map((overview) => ('why' in overview ? toUnreadRow(overview) : toRow(overview, config, now)))
+    .toSorted(
+      (a, b) =>
+        URGENCIES.indexOf(a.urgency) - URGENCIES.indexOf(b.urgency) ||
+        a.application.localeCompare(b.application, 'en', { numeric: true }),
+    );
+
+const toUnreadRow = ({ application, why }: UnreadOverview): HomeRow => ({
+  application,
+  urgency: 'unread',
+  text: `:warning: *Muster could not read its records of ${application}:* ${quoteText(why, 120)}. Details checks it now.`,
+  button: renderDetailsButton(application),
+});
+
+function toRow(overview: ApplicationOverview, config: Config, now: string): HomeRow {
+  const { application, awaySince, followUps } = overview;
+  const urgency = getUrgency(overview, config, now);
+  const nextKind = findNextKind(overview, urgency);
+  const { doNow, avoid } = formatLeftToDo(sortFollowUps(followUps), awaySince !== null);
+  const lines = [
+    `${URGENCIES.indexOf(urgency) <= URGENCIES.indexOf('home-lost') ? ':warning: ' : ''}${formatUsers(overview, now)}`,
+    formatMove(overview, config, now),
+    doNow,
+    avoid,
+    formatDrills(overview),
+  ];
+  return {
+    application,
+    urgency,
+    text: lines.filter((line) => line !== undefined && line !== '').join('\n'),
+    button: nextKind === undefined ? renderDetailsButton(application) : renderOpenButton(nextKind, application),
+    nextKind,
+  };
+}
+
+const isNotReady = ({ readiness }: ApplicationOverview): boolean =>
+  !readiness.isOutdated && readiness.worst?.verdict === 'fail';
+
+function getUrgency(overview: ApplicationOverview, config: Config, now: string): Urgency {
+  const { app, awaySince, drills, home, runningOperation, users } = overview;
+  if (users !== undefined && isOutage(users)) return 'down';
+  if (runningOperation !== undefined)
+    return isAwaitingDecision(getPhase(runningOperation, config, now)) ? 'waiting' : 'moving';
+  if (awaySince !== null) return 'away';
+  if (home === 'lost') return 'home-lost';
+  if (isNotReady(overview)) return 'not-ready';
+  if (app.watch && (users?.canWrite ?? 'unknown') === 'unknown') return 'unobserved';
+  return isDrillDue(drills) ? 'drill-due' : 'quiet';
+}
+
+/** The dialog of a move checks both regions, and says if the move would not help. */
+function findNextKind(overview: ApplicationOverview, urgency: Urgency): OpenableKind | undefined {
+  const { awaySince, home, runningOperation } = overview;
+  if (runningOperation !== undefined) return undefined;
+  if (awaySince !== null) return home === 'answers' ? 'failback' : undefined;
+  if (urgency === 'down' || urgency === 'home-lost') return 'promote';
+  return urgency === 'drill-due' ? 'drill' : undefined;
+}
+
+function formatUsers({ application, app, awaySince, outageSince, users }: ApplicationOverview, now: string): string {
+  if (users === undefined) {
+    const why = app.watch ? 'has no recent record of its users' : 'does not watch it';
+    return `*${application}:* Muster ${why}. Details checks it now.`;
+  }
+  const facts = { application, at: now, awaySince, standby: { region: app.standby }, users: { ...users, outageSince } };
+  return `${formatUsersLine(facts)} Recorded at ${formatPastTime(users.at, now)}.`;
+}
+
+/** Returns what is under way, or whether the application could move. */
+function formatMove(overview: ApplicationOverview, config: Config, now: string): string {
+  const { app, awaySince, home, locks, messageUrl, runningOperation, users } = overview;
+  if (runningOperation !== undefined) {
+    const phaseText = formatPhase(runningOperation, getPhase(runningOperation, config, now), now);
+    const link = messageUrl === undefined ? '' : ` <${messageUrl}|Open its message>.`;
+    return `${capitalize(getOperationKindTitle(runningOperation.plan))}: ${escapeEntities(phaseText)}.${link}`;
+  }
+  const [lock] = locks;
+  const isServedAway = users?.canWrite === 'all' && users.regions.includes(app.standby);
+  return [
+    ...(awaySince === null || isServedAway ? [] : [`It was moved to ${app.standby}, its standby.`]),
+    ...(home === 'lost' ? [`${app.home} does not answer.`] : []),
+    ...(awaySince !== null && home === 'answers' ? [`${app.home} answers, so you can plan the failback.`] : []),
+    ...(awaySince === null ? [formatReadiness(overview, now), ...(app.armed ? ['It is armed.'] : [])] : []),
+    ...(lock === undefined
+      ? []
+      : [`:lock: Locked by ${formatPersonName(config, lock.by)}: ${quoteText(lock.reason, 100).replace(/\.$/, '')}.`]),
+  ].join(' ');
+}
+
+function formatReadiness({ app, readiness }: ApplicationOverview, now: string): string {
+  const { findings, isOutdated, lookedAt, passed, worst } = readiness;
+  if (lookedAt === null || findings + passed === 0) return 'The standby is not checked yet.';
+  if (isOutdated) return 'The standby is not checked since the last move.';
+  const time = formatPastTime(lookedAt, now);
+  if (worst === null || worst.verdict === 'warn')
+    return `Ready to promote to ${app.standby}${worst === null ? '' : ', with a warning'} (checked at ${time}).`;
+  const verdict = worst.verdict === 'fail' ? '*NOT ready to promote*' : 'Not known to be ready';
+  return `${verdict} (checked at ${time}): ${quoteFirstSentence(worst.what, 120)}.`;
+}
+
+/** A drill needs a quiet application at home. */
+function formatDrills({ awaySince, drills, runningOperation }: ApplicationOverview): string {
+  const { due, passed, today } = drills;
+  const lastText =
+    passed === null ? 'No drill has passed yet.' : `The last drill passed on ${formatDay(passed.on, today)}.`;
+  if (due === null || awaySince !== null || runningOperation !== undefined || !isDrillDue(drills)) return lastText;
+  return `${lastText} The next ${due < today ? 'was' : 'is'} due on ${formatDay(due, today)}.`;
+}

@@ -1,0 +1,48 @@
+import { type Button, plainText, SLACK_LIMITS } from '../../engine/format/block-kit.ts';
+import { isOutage } from '../../plan/users.ts';
+import type { ApplicationStatus, DrillsStatus } from './data.ts';
+import { isAwayFromHome } from './sentence.ts';
+
+export const STATUS_DETAILS_ACTION = 'modal:status-details';
+export const SHARE_STATUS_ACTION = 'run:share-status';
+
+/** The commands that a button can stand for. It opens the same dialog, and starts nothing by itself. */
+export const OPENABLE_KINDS = ['promote', 'failback', 'drill'] as const;
+export type OpenableKind = (typeof OPENABLE_KINDS)[number];
+
+/** `application` may be a group. */
+export const renderApplicationButton = (action_id: string, text: string, application?: string): Button => ({
+  type: 'button',
+  action_id,
+  text: plainText(text, SLACK_LIMITS.option),
+  value: JSON.stringify({ application }),
+});
+
+export const renderOpenButton = (kind: OpenableKind, application: string): Button => ({
+  ...renderApplicationButton(`modal:open-${kind}`, `Open ${kind} ...`, application),
+  ...(kind === 'promote' && { style: 'primary' }),
+});
+
+export const renderDetailsButton = (application: string): Button =>
+  renderApplicationButton(STATUS_DETAILS_ACTION, 'Details', application);
+
+/** Without a name, it shares the list of all applications. */
+export const renderShareButton = (applicationOrGroup: string | undefined): Button =>
+  renderApplicationButton(SHARE_STATUS_ACTION, 'Share in the channel', applicationOrGroup);
+
+export const isDrillDue = (drills: DrillsStatus | null): boolean =>
+  drills?.due != null && (drills.passed === null || drills.due <= drills.today);
+
+/** Returns the button of the command that fits the status, or none. It never offers a move that Muster advises against. */
+export function renderNextButtons(status: ApplicationStatus): readonly Button[] {
+  const kind = findNextKind(status);
+  return kind === undefined ? [] : [renderOpenButton(kind, status.application)];
+}
+
+function findNextKind(status: ApplicationStatus): OpenableKind | undefined {
+  const { drills, home, operation, promote, state, unread: ledgerError, users } = status;
+  if (operation !== null || ledgerError !== null || home.isUnconfirmed || users.isUnconfirmed) return undefined;
+  if (isAwayFromHome(status)) return home.verdict === 'lost' || home.verdict === null ? undefined : 'failback';
+  if (promote.ready && promote.stay === null && (home.verdict === 'lost' || isOutage(users))) return 'promote';
+  return state === 'ready' && isDrillDue(drills) ? 'drill' : undefined;
+}

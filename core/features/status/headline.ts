@@ -1,0 +1,132 @@
+import { escapeEntities, quoteText } from '../../engine/format/block-kit.ts';
+import { formatDuration, formatSlackDateTime, formatSlackTime, getElapsed_s } from '../../engine/format/text.ts';
+import { formatNoAnswerYet } from '../../plan/home.ts';
+import type { ApplicationStatus } from './data.ts';
+import { findWhyNotReady, isAwayFromHome } from './sentence.ts';
+
+/** The two lines with which every status begins: whether users are served, and then what that rests on. */
+
+type UsersFacts = Pick<ApplicationStatus, 'application' | 'at' | 'awaySince' | 'users'> & {
+  readonly standby: { readonly region: string };
+};
+
+const HALF_DAY_S = 12 * 3_600;
+
+/** Returns a past time in the reader's zone, with its day unless it is recent. */
+export const formatPastTime = (at: string, now: string): string =>
+  getElapsed_s(at, now) < HALF_DAY_S ? formatSlackTime(at) : formatSlackDateTime(at);
+
+/** Returns whether users are served, and where. It says "serves" only of what was observed. Pure. */
+export function formatUsersLine({ application, at, awaySince, standby, users }: UsersFacts): string {
+  const formatSince = (since: string | null): string => (since === null ? '' : ` since ${formatPastTime(since, at)}`);
+  const formatOutage = (text: string): string =>
+    users.outageSince === null
+      ? `*${application} ${text}.*`
+      : `*${application} ${text}*${formatSince(users.outageSince)}.`;
+  if (users.isUnconfirmed) return `*${application} may be down:* its address did not answer once.`;
+  const [region, ...otherRegions] = users.regions;
+  switch (users.canWrite) {
+    case 'unknown':
+      return `*Muster cannot tell whether ${application} serves users.*`;
+    case 'none':
+      return formatOutage('does not serve users');
+    case 'some':
+      return formatOutage('serves only some users');
+    case 'all':
+      if (region === undefined) return `*${application} serves users.*`;
+      if (otherRegions.length > 0) return `*${application} serves users from ${users.regions.join(' and ')}.*`;
+      return region === standby.region
+        ? `*${application} serves users from ${region},* its standby${awaySince === null ? '' : ','}${formatSince(awaySince)}.`
+        : `*${application} serves users from ${region},* its home.`;
+  }
+}
+
+/**
+ * Returns the state of home, what is under way or could begin, and where users are sent. `isListFollowing` leaves out
+ * what the list of things left to do says. Pure.
+ */
+export function formatSituation(status: ApplicationStatus, isListFollowing: boolean): string {
+  const { fence, followUps, operation, standby, unread: ledgerError } = status;
+  const isListed = (kind: string): boolean => isListFollowing && followUps.some((entry) => entry.kind === kind);
+  const isUnfenced = operation === null && fence !== null && !fence.isConfirmed && !isListed('fence');
+  return [
+    ledgerError === null
+      ? undefined
+      : `*Muster could not read its ledger* (${escapeEntities(ledgerError)}), so an operation may be under way.`,
+    formatHomeState(status),
+    formatMoveState(status),
+    isAwayFromHome(status) && standby.follows === false && !isListed('standby') ? 'There is no standby.' : undefined,
+    isUnfenced ? `${fence.region} is not confirmed to be stopped.` : undefined,
+    formatRouting(status),
+  ]
+    .filter((sentence) => sentence !== undefined)
+    .join(' ');
+}
+
+/** One time-out is enough for a home that the application has left, because no move depends on it. */
+export const isAwaitingVerdict = (status: ApplicationStatus): boolean =>
+  status.users.isUnconfirmed === true || (status.home.isUnconfirmed === true && !isAwayFromHome(status));
+
+function formatHomeState(status: ApplicationStatus): string | undefined {
+  const { home, operation, users } = status;
+  const isAway = isAwayFromHome(status);
+  if (home.isUnconfirmed) return isAway ? `${home.region} does not answer.` : `${formatNoAnswerYet(home.region)}.`;
+  switch (home.verdict) {
+    case 'lost':
+      return `${home.region} does not answer.`;
+    case 'impaired':
+      return `Parts of ${home.region} fail.`;
+    case 'healthy':
+      return operation === null && (isAway || users.canWrite === 'all') ? `${home.region} is healthy.` : undefined;
+    default:
+      return undefined;
+  }
+}
+
+function formatMoveState(status: ApplicationStatus): string | undefined {
+  const { application, at, awaySince, home, operation, promote, standby, users } = status;
+  if (operation !== null) {
+    const { kind, now: phaseText, requestedAt, requester, url } = operation;
+    const link = url === null ? '' : ` <${url}|Open its message>.`;
+    return `*${kind === 'unfence' ? 'An' : 'A'} ${kind} is under way:* ${escapeEntities(phaseText)}. ${quoteText(requester, 80)} requested it ${formatDuration(getElapsed_s(requestedAt, at))} ago.${link}`;
+  }
+  if (isAwayFromHome(status))
+    return users.canWrite === 'all' && users.regions.includes(standby.region)
+      ? undefined
+      : `${application} was moved to ${standby.region}, its standby${awaySince === null ? '' : `, at ${formatPastTime(awaySince, at)}`}.`;
+  const isNeedless =
+    promote.ready && !home.isUnconfirmed && promote.objections?.some(({ code }) => code === 'users-served') === true;
+  const whyNotReady = findWhyNotReady(status);
+  const readiness =
+    whyNotReady === undefined
+      ? `${application} is ready to promote to ${standby.region}.`
+      : `*${application} is NOT ready to promote:* ${escapeEntities(whyNotReady)}.`;
+  return `${isNeedless ? 'Users are served, so do not move. ' : ''}${readiness}`;
+}
+
+/** Returns where users are sent, unless the first line has said it. */
+function formatRouting(status: ApplicationStatus): string | undefined {
+  const { standby, traffic, users } = status;
+  const { to: routedTo } = traffic.led;
+  if (routedTo === null) return 'Muster does not know where users are sent.';
+  if (routedTo === 'both') return 'Users are sent to both regions.';
+  if (routedTo === 'neither') return 'Users are sent to neither region.';
+  const isSaid =
+    (users.canWrite === 'all' && users.regions.includes(routedTo)) ||
+    (isAwayFromHome(status) && routedTo === standby.region);
+  return isSaid ? undefined : `Users are sent to ${routedTo}.`;
+}
+
+/** Returns whether a second check has changed what a person would do. If not, it gets no second message. */
+export function hasNews(before: ApplicationStatus, after: ApplicationStatus): boolean {
+  const summarize = ({ home, promote, state, traffic, users }: ApplicationStatus): string =>
+    JSON.stringify([
+      state,
+      users.canWrite,
+      users.regions,
+      home.verdict,
+      traffic.led.to,
+      promote.ready && promote.method,
+    ]);
+  return isAwaitingVerdict(before) || summarize(before) !== summarize(after);
+}

@@ -1,0 +1,41 @@
+import { formatRefusal, refuse } from '../../../core/base/refusals.ts';
+import { findGroupName, listGroupMembers } from '../../../core/config/groups.ts';
+import { findDowntimeRange, formatGroupReport } from '../../../core/features/groups/report-message.ts';
+import { loadNewestOperations } from '../../engine/groups.ts';
+import { loadOperations } from '../../engine/ledger.ts';
+import type { Query } from '../../slack/commands/query.ts';
+
+/** Sums up the newest operation of each member, or by the id of a group's request, the operations of that request. */
+export const queryGroupReport: Query<'report'> = async function* ({ config, ledger }, { operation, newestOfApp = '' }) {
+  const nameOrId = operation ?? newestOfApp;
+  const group = findGroupName(config, nameOrId) ?? nameOrId;
+  const entries = listGroupMembers(config, nameOrId);
+  const namesOrIds = entries.map((entry) => (group === nameOrId ? entry.application : entry.operation));
+  const loaded = await (group === nameOrId ? loadNewestOperations : loadOperations)(ledger, namesOrIds);
+  // A member that was left out has only a draft.
+  const operations = loaded.flatMap((member) => (member?.request.requestedAt === undefined ? [] : [member]));
+  if (operations.length === 0) {
+    const refusal =
+      group === nameOrId
+        ? refuse('nothing-to-report', { application: group })
+        : refuse('unknown-operation', { word: nameOrId });
+    yield { data: { refused: refusal.code }, text: formatRefusal(refusal) };
+    return;
+  }
+  const members = entries.map(({ application, wave }) => ({
+    application,
+    wave,
+    operation: operations.find((member) => member.application === application),
+  }));
+  const applications = members.map(({ application, wave, operation: member }) => ({
+    application,
+    wave,
+    operation: member?.id ?? null,
+    kind: member?.plan.kind ?? null,
+    outcome: member?.ended?.outcome ?? null,
+    endedAt: member?.ended?.at ?? null,
+    minDowntime_s: findDowntimeRange(member)?.least_s ?? null,
+    maxDowntime_s: findDowntimeRange(member)?.most_s ?? null,
+  }));
+  yield { data: { group, applications }, text: formatGroupReport(group, members) };
+};

@@ -1,0 +1,55 @@
+import { toEvents } from '../../../core/engine/ledger.ts';
+import {
+  type ApplicationOverview,
+  buildOverview,
+  type OverviewRecords,
+  type UnreadOverview,
+} from '../../../core/features/home-tab/overview.ts';
+import { tryCallWithin } from '../../base/wait-budget.ts';
+import { readPlacements } from '../../engine/placement-history.ts';
+import type { QueryContext } from '../../slack/commands/query.ts';
+import { loadStatusOperations, STATUS_OPERATION_COUNT } from '../status/status.ts';
+import { loadStatusRecords } from '../status/status-records.ts';
+
+const READ_TIMEOUT_MS = 8_000;
+/** With more applications, only so many operations of each are read, as by the reconciler. */
+const FLEET = { size: 10, operationCount: 5 };
+
+/** Returns what the ledger says of these applications, in their order. It asks no region. */
+export function loadOverviews(
+  context: QueryContext,
+  names: readonly string[],
+): Promise<readonly (ApplicationOverview | UnreadOverview)[]> {
+  const { config } = context;
+  const operationCount = names.length > FLEET.size ? FLEET.operationCount : STATUS_OPERATION_COUNT;
+  return Promise.all(
+    names.map(async (application) => {
+      const app = config.applications[application];
+      if (app === undefined) return { application, why: 'muster.yaml does not have it' };
+      const result = await tryCallWithin(
+        READ_TIMEOUT_MS,
+        'DynamoDB',
+        loadRecords(context, application, operationCount),
+      );
+      return result.ok
+        ? buildOverview(application, app, config, result.value, new Date().toISOString())
+        : { application, why: result.failure.text };
+    }),
+  );
+}
+
+async function loadRecords(context: QueryContext, name: string, operationCount: number): Promise<OverviewRecords> {
+  const { ledger } = context;
+  const pendingOperations = loadStatusOperations(ledger, name, operationCount);
+  const [{ recentOperations, messageUrl }, lockRecords, [placement], records] = await Promise.all([
+    pendingOperations,
+    ledger.read(ledger.lock(name)),
+    readPlacements(ledger, name, 1),
+    loadStatusRecords(
+      context,
+      name,
+      pendingOperations.then((loaded) => loaded.recentOperations),
+    ),
+  ]);
+  return { operations: recentOperations, messageUrl, lockEvents: toEvents(lockRecords), placement, records };
+}

@@ -1,0 +1,16 @@
+import { findIdentity } from '../../../core/base/people.ts';
+import { renderHomeView, UNLISTED_HOME_VIEW } from '../../../core/features/home-tab/home-view.ts';
+import { logError } from '../../base/log.ts';
+import type { RequestContext } from '../../slack/context.ts';
+import { loadOverviews } from './load-overviews.ts';
+
+/** Draws a person's Home tab. Slack keeps the last one, so a person who is no longer listed gets a new one too. */
+export async function publishHomeTab(context: RequestContext, user: string): Promise<void> {
+  const { config, slack } = context;
+  const reader = findIdentity(config, user);
+  const overviews = reader && (await loadOverviews(context, Object.keys(config.applications)));
+  const view =
+    reader && overviews ? renderHomeView(overviews, reader, config, new Date().toISOString()) : UNLISTED_HOME_VIEW;
+  const result = await slack.publishView(user, view);
+  if (!result.ok) logError('Slack did not take the Home tab', { why: JSON.stringify(result.failure) });
+}

@@ -1,0 +1,104 @@
+import { expect, test } from 'vitest';
+import { listIdentities } from '../../../core/base/people.ts';
+import { replaceSlackDatesWithUtc } from '../../../core/engine/format/text.ts';
+import type { Operation } from '../../../core/engine/operation.ts';
+import { createNextPlacementRecord } from '../../../core/engine/placement-history.ts';
+import { EMPTY_READINESS } from '../../../core/engine/readiness.ts';
+import { listFailbackEntries } from '../../../core/features/groups/failback-list.ts';
+import { renderHomeView } from '../../../core/features/home-tab/home-view.ts';
+import { type ApplicationOverview, buildOverview } from '../../../core/features/home-tab/overview.ts';
+import { listHomeRows } from '../../../core/features/home-tab/rows.ts';
+import { complaintsOfView } from '../../../simulator/slack/blocks.ts';
+import { later } from '../fixture.ts';
+import { asked, config, over, underWay } from '../messages-world.ts';
+import { placementOf, type Scene, STANDBY } from '../placements.ts';
+
+const AWAY: Scene = { writer: STANDBY, dns: [STANDBY] };
+
+function overviewOf(name: string, scene: Scene, operations: readonly Operation[] = [], now = later(30)) {
+  const app = config.applications['shop'];
+  if (app === undefined) throw new Error('no shop');
+  const records = {
+    drillEvents: [],
+    operations,
+    readiness: EMPTY_READINESS,
+    readinessCheckedAt: undefined,
+    lastAvailabilityChange: undefined,
+  };
+  const placement = createNextPlacementRecord(undefined, placementOf(scene));
+  return buildOverview(
+    name,
+    app,
+    config,
+    { operations, messageUrl: undefined, lockEvents: [], placement, records },
+    now,
+  );
+}
+
+const listRows = (...overviews: Parameters<typeof listHomeRows>[0]) => listHomeRows(overviews, config, later(30));
+const render = (overviews: readonly ApplicationOverview[], person: string, now = later(30)) => {
+  const reader = listIdentities(config).find(({ id }) => id === person);
+  if (reader === undefined) throw new Error(`no ${person}`);
+  return renderHomeView(overviews, reader, config, now);
+};
+
+test('rows that need attention come first, each with the one button that fits', () => {
+  const rows = listRows(
+    overviewOf('quiet', {}),
+    overviewOf('back', AWAY, [over().operation()]),
+    overviewOf('away', { ...AWAY, home: 'lost' }, [over().operation()]),
+    { application: 'unread', why: 'DynamoDB gave no answer' },
+    overviewOf('lost', { home: 'lost' }),
+  );
+  expect(rows.map(({ application, button }) => [application, button.text.text])).toEqual([
+    ['lost', 'Open promote ...'],
+    ['unread', 'Details'],
+    ['away', 'Details'],
+    ['back', 'Open failback ...'],
+    ['quiet', 'Open drill ...'],
+  ]);
+  expect(replaceSlackDatesWithUtc(rows[0]?.text ?? '')).toMatch(/lost does not serve users.*Recorded at \d\d:\d\d UTC/);
+});
+
+test('a record that the watch should have replaced says nothing about users', () => {
+  const [row] = listRows(overviewOf('shop', {}, [], later(3_600)));
+  expect(row?.text).toContain('no recent record of its users');
+  expect(row?.text).not.toContain('serves users');
+});
+
+test('a question is shown only to the people who can answer it', () => {
+  const request = asked();
+  const pause = underWay().op('step-paused', {
+    step: 'scale-out',
+    why: 'no capacity',
+    nonce: 'n',
+    deadline: later(7_200),
+  });
+  const listActions = (streams: typeof request, person: string): readonly string[] =>
+    render([overviewOf('shop', {}, [streams.operation()])], person, streams.now).blocks.flatMap((block) =>
+      block.type === 'actions' ? block.elements.map(({ action_id }) => action_id) : [],
+    );
+  expect(listActions(request, 'bo')).toEqual(['approve', 'modal:decline']);
+  expect(listActions(request, 'ana')).toEqual([]);
+  expect(listActions(pause, 'ana')).toContain('retry');
+});
+
+test('Slack takes the tab of 120 applications, which counts those that it leaves out', () => {
+  const view = render(
+    Array.from({ length: 120 }, (_, nth) => overviewOf(`app-${nth}`, nth === 119 ? { home: 'lost' } : {})),
+    'bo',
+  );
+  expect(complaintsOfView(view, 'home')).toEqual([]);
+  expect(JSON.stringify(view.blocks[2])).toContain('app-119');
+  expect(JSON.stringify(view.blocks.at(-1))).toContain('23 more applications did not fit');
+});
+
+test('in a group’s failback, a later wave waits only for members that are not home', () => {
+  const members = ['identity', 'orders', 'shop'].map((application, nth) => ({ application, wave: nth + 1 }));
+  const away = overviewOf('', AWAY, [over().operation()]);
+  expect(listFailbackEntries(members, [overviewOf('', {}), away, away]).map(({ says }) => says)).toEqual([
+    'is at home in us-east-1.',
+    'is in us-west-2.',
+    'is in us-west-2. Wait until orders is home.',
+  ]);
+});
