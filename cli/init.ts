@@ -27,7 +27,7 @@ import { type RegionPair, requireKnownRegion, requireRegionPair, runWithUsageErr
 
 const USAGE = `usage: muster init [--home REGION] [--standby REGION] [--approver 'Ana Souza']... [--me NAME] [--email ADDRESS]
                    [--team T...] [--channel C...] [--app A...] [--tfstate FILE...] [--offline] [--out FILE] [--force]
-                   [--writes-through cluster|global]
+                   [--writes-through cluster|global] [--runbook-url URL]
 
   Asks a few questions, reads the rest from AWS (as muster discover does) and writes muster.yaml,
   and cdk.json if there is none. It writes a placeholder for each Slack id that you leave out: muster setup fills them in.
@@ -35,6 +35,7 @@ const USAGE = `usage: muster init [--home REGION] [--standby REGION] [--approver
   --approver  a person who may approve: the name in Slack. You may add ':' and that person's user ids, separated by ','
   --me        the approver who is signed in to AWS here, and may then approve while Slack is down
   --email     the address that gets pages and alarms
+  --runbook-url  where your people can read Muster's page operate.md. Alarms and messages link to its sections
   --writes-through  the endpoint of Aurora that all applications write to: their own region's cluster, or the global one
   --team      the Slack workspace's id
   --channel   the id of the channel where operations are shown
@@ -61,6 +62,7 @@ function parseInitArgs(args: readonly string[]) {
       approver: { type: 'string', multiple: true },
       me: { type: 'string' },
       email: { type: 'string' },
+      'runbook-url': { type: 'string' },
       'writes-through': { type: 'string' },
       tfstate: { type: 'string', multiple: true },
       offline: { type: 'boolean' },
@@ -189,6 +191,8 @@ async function promptForAnswers(
   const allowsAnyRegion = values['any-region'];
   const requireEmail = createValidator('--email', DeploymentSchema.entries.alarmEmail.wrapped);
   if (values.email !== undefined) requireEmail(values.email);
+  const requireRunbookUrl = createValidator('--runbook-url', DeploymentSchema.entries.runbookUrl.wrapped);
+  if (values['runbook-url'] !== undefined) requireRunbookUrl(values['runbook-url']);
   const home = await prompt('--home', values.home, 'Home region (serves in normal times)', (text) =>
     requireKnownRegion('home', text, allowsAnyRegion),
   );
@@ -246,6 +250,12 @@ async function promptForAnswers(
     'E-mail address that Muster pages, such as that of your pager (empty: later)',
     (text) => text && requireEmail(text),
   );
+  const runbookUrl = await prompt(
+    '--runbook-url',
+    getAnswerUnlessAsking(values['runbook-url']),
+    "Web address of your copy of Muster's docs/operate.md, for links in alarms (empty: later)",
+    (text) => text && requireRunbookUrl(text),
+  );
   return {
     pair,
     answers: {
@@ -253,7 +263,7 @@ async function promptForAnswers(
       slackAppId,
       slackChannelId: channelId,
       people,
-      init: { callerPersonId, email: email || undefined },
+      init: { callerPersonId, email: email || undefined, runbookUrl: runbookUrl || undefined },
     },
   };
 }

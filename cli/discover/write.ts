@@ -29,7 +29,11 @@ export interface InitAnswers {
   /** By application. No API tells through which of Aurora's endpoints the tasks write. */
   readonly writesThrough?: ReadonlyMap<string, string>;
   /** Only from `muster init`, which also writes paging and drills. `callerPersonId` is the caller's key in `people`, or empty. */
-  readonly init?: { readonly callerPersonId: string; readonly email: string | undefined };
+  readonly init?: {
+    readonly callerPersonId: string;
+    readonly email: string | undefined;
+    readonly runbookUrl?: string | undefined;
+  };
 }
 export interface ApproverAnswer {
   readonly id: string;
@@ -142,6 +146,7 @@ function renderTopLevel(
     'deployment:',
     '  protected: false # against deletion; muster setup sets it after the first deployment has succeeded',
     ...(init?.email ? [`  alarmEmail: ${toYamlScalar(init.email)} # gets pages and alarms`] : []),
+    ...(init?.runbookUrl ? [`  runbookUrl: ${toYamlScalar(init.runbookUrl)} # alarms link to its sections`] : []),
     '',
     ...renderNewRegions(pair),
     // Without it the CDK asks STS whose credentials it has: in us-east-1, if no region is set.

@@ -202,7 +202,7 @@ describe('with a person', () => {
     const answers = [
       ...['us-esat-1', 'us-east-1', 'us-east-1', 'us-west-2', 'T0MUSTER1', '#incident', 'C0INCIDENT', ''],
       ...['Ana Souza:U0ANA', '', 'Bo:U0ANA', 'Bo Larsen:https://muster.slack.com/team/U0BO', '', ''],
-      ...['ops', 'ops@example.com', 'both', 'global'],
+      ...['ops', 'ops@example.com', 'wiki', 'https://wiki.example.com/operate', 'both', 'global'],
     ];
     const { status, asked } = await answered(['--out', out], answers);
     expect(status).toBe(0);
@@ -213,6 +213,7 @@ describe('with a person', () => {
     expect(config.slack).toMatchObject({ team_id: 'T0MUSTER1', channel: 'C0INCIDENT', app_id: 'A0PLACEHOLDER' });
     expect(Object.keys(config.people)).toEqual(['ana', 'bo']);
     expect(config.deployment.alarmEmail).toBe('ops@example.com');
+    expect(config.deployment.runbookUrl).toBe('https://wiki.example.com/operate');
     expect(config.applications['shop']?.database).toMatchObject({ writesThrough: 'global' });
   });
 
@@ -222,7 +223,7 @@ describe('with a person', () => {
     vi.stubEnv('AWS_SECRET_ACCESS_KEY', 'any');
     const { status, asked } = await answered(
       [...REGIONS, '--out', out],
-      ['', 'Ana Souza', 'Bo Larsen', '', 'Eve', 'ana souza', '', ''],
+      ['', 'Ana Souza', 'Bo Larsen', '', 'Eve', 'ana souza', '', '', ''],
     ).finally(() => vi.unstubAllEnvs());
     expect(status).toBe(0);
     expect(asked).not.toMatch(/Slack (channel|app) id/);
@@ -253,7 +254,7 @@ describe('with a person', () => {
     await writeFile(out, 'kept\n');
     await expect(answered(args, [''])).rejects.toThrow('stays as it is');
     expect(await readFile(out, 'utf8')).toBe('kept\n');
-    expect(await answered(args, ['y', '', '', ''])).toMatchObject({ status: 0 });
+    expect(await answered(args, ['y', '', '', '', ''])).toMatchObject({ status: 0 });
     expect((await written('kept.yaml')).slack.app_id).toBe('A0MUSTER1');
   });
 });
