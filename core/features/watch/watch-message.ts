@@ -33,7 +33,8 @@ const listApproverMentions = (config: Config): readonly string[] =>
 
 /**
  * Returns the message when the service for users has changed, with what people can do. It replaces the alert of `worstChange`,
- * so it keeps when that began and what failed. `armedLine` says what Muster does by itself.
+ * so it keeps when that began and what failed. `armedLine` says what Muster does by itself. If it `hasRequested`
+ * the promote, people are not asked to open another.
  */
 export function renderWatchMessage(
   config: Config,
@@ -42,6 +43,7 @@ export function renderWatchMessage(
   event: AvailabilityChange | ReceivedAlert,
   worstChange?: AvailabilityChange,
   armedLine?: string,
+  hasRequested = false,
 ): Message {
   const isChange = 'service' in event;
   const headline = isChange
@@ -65,12 +67,13 @@ export function renderWatchMessage(
   const isBetterThanWorst =
     isChange && worstChange !== undefined && getSeverity(event.service) < getSeverity(worstChange.service);
   const shouldShowRegions = hasProbeOfOtherRegion(event, app);
+  const works = listWorkingParts(event);
   const lines = [
     `${mentions}${headline}`,
     ...(event.fails.length === 0
       ? []
       : [`*Failed:* ${formatProbes(event.fails, formatFailuresByReason, shouldShowRegions)}`]),
-    ...(event.works.length === 0 ? [] : [`*Works:* ${formatProbes(event.works, formatProbeNames, shouldShowRegions)}`]),
+    ...(works.length === 0 ? [] : [`*Works:* ${formatProbes(works, formatProbeNames, shouldShowRegions)}`]),
     ...(isBetterThanWorst
       ? [formatEarlierOutage(appName, worstChange, shouldShowRegions || hasProbeOfOtherRegion(worstChange, app))]
       : []),
@@ -78,7 +81,7 @@ export function renderWatchMessage(
       ? []
       : [
           ...listMoveWarnings(event, targetRegion).map((warning) => `:warning: ${quoteText(warning, 300)}`),
-          nextActionText,
+          ...(hasRequested ? [] : [nextActionText]),
         ]),
     ...(armedLine === undefined ? [] : [armedLine]),
   ];
@@ -89,7 +92,10 @@ export function renderWatchMessage(
     ),
     ...(isRecovered || move !== 'promote'
       ? []
-      : actions([renderPromoteButton(appName), ...(largestGroup ? [renderGroupPromoteButton(largestGroup)] : [])])),
+      : actions([
+          ...(hasRequested ? [] : [renderPromoteButton(appName)]),
+          ...(largestGroup ? [renderGroupPromoteButton(largestGroup)] : []),
+        ])),
     ...(event.looked === '' ? [] : [context(`${event.looked}, from ${app.standby}`)]),
   ];
   const text = `${mentions}${headline} ${quoteText(event.fails[0] ?? '')}`.replaceAll('*', '').trimEnd();
@@ -123,6 +129,12 @@ const hasFailingPartIn = ({ fails }: WatchEvidence, region: string): boolean =>
   fails.some((probeText) => findProbeRegion(probeText) === region);
 
 const isUsersProbe = (probeText: string): boolean => probeText.startsWith('users at ');
+
+/** A health page may answer users who cannot write. Then they do not count as working. */
+const listWorkingParts = (event: AvailabilityChange | ReceivedAlert): readonly string[] =>
+  'service' in event && event.service === 'not-served'
+    ? event.works.filter((text) => !isUsersProbe(text))
+    : event.works;
 
 const isFrontDoorProbe = (probeText: string): boolean => probeText.startsWith('application at ');
 
@@ -225,12 +237,12 @@ export function renderReplacedAlert(
 
 /** Returns the text of a page, for people who do not look at Slack. */
 export function formatOutagePagerText(name: string, change: AvailabilityChange, app: ApplicationConfig): string {
-  const { since, fails, works, isPartial } = change;
+  const { since, fails, isPartial } = change;
   const { move, to } = chooseHelpfulMove(change, app);
   return [
     `${name} ${isPartial ? 'fails for some users' : 'is down'} since ${formatUtcTime(since)}.`,
     `Failed: ${fails.join('; ')}`,
-    `Works: ${works.join('; ') || 'nothing that Muster checked'}`,
+    `Works: ${listWorkingParts(change).join('; ') || 'nothing that Muster checked'}`,
     ...listMoveWarnings(change, to),
     move === 'none' || move === 'dns'
       ? `${move === 'dns' ? formatRoutingAdvice(to) : formatStayAdvice(name, to, change)} To see both regions: /dr status ${name} in Slack, or npx muster status ${name} in a terminal.`

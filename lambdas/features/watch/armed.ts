@@ -105,7 +105,15 @@ export async function showArmedDecision(target: WatchTarget, proposedDecision: A
     decision.does === 'move'
       ? 'Muster has requested the promote. The message of that request says what happens next.'
       : `${formatArmedHold(quoteText(decision.says, 200))}.`;
-  const message = renderWatchMessage(config, name, app, lastChange.data, findWorstAvailabilityChange(history), line);
+  const message = renderWatchMessage(
+    config,
+    name,
+    app,
+    lastChange.data,
+    findWorstAvailabilityChange(history),
+    line,
+    decision.does === 'move',
+  );
   const slack = createSlack(await readBotToken(environment), config.slack.command, { retries: 0 });
   const alertSeq =
     openAlert !== undefined && (await slack.updateMessage(openAlert.data, message)).ok ? openAlert.seq : null;

@@ -31,7 +31,7 @@ test('an alert about two regions says in which one each part is', () => {
   expect(listEvidenceLines(partlyDown)).toMatchInlineSnapshot(`
     [
       "*Failed:* in us-east-1: application, ECS (web) (silent)",
-      "*Works:* users; in us-west-2: application, ECS (web)",
+      "*Works:* in us-west-2: application, ECS (web)",
     ]
   `);
 });
@@ -124,4 +124,21 @@ test('a standby whose load balancer was not seen to answer is not said to work',
   const works = evidence.works.filter((probe) => !probe.startsWith('application'));
   const change = { ...toChange('not-served', scene), ...evidence, works, users: summarizeUsers(placement) };
   expect(formatOutagePagerText('shop', change, shop())).toContain('/dr failback shop');
+});
+
+test('an alert asks for no second promote once Muster has requested one', () => {
+  const read = (hasRequested: boolean): string =>
+    readable(
+      renderWatchMessage(
+        config(),
+        'shop',
+        shop(),
+        toChange('not-served', { home: 'lost' }),
+        undefined,
+        'Armed.',
+        hasRequested,
+      ),
+    );
+  expect(read(false)).toMatch(/open the plan.*\[Open promote \.\.\.\]/s);
+  expect(read(true)).not.toMatch(/open the plan|\[Open promote \.\.\.\]/);
 });
