@@ -8,7 +8,7 @@ import { runWithUsageErrors, UsageError } from './usage.ts';
 
 const USAGE = `usage: muster rehearse reminders [--config FILE] [--days N] [--seed N] [--json]
 
-  Plays reminders of rehearsals in virtual time, with people who sometimes answer, and prints each message.
+  Plays reminders of drills in virtual time, with people who sometimes answer, and prints each message.
   --config FILE  the configuration (default: muster.yaml here, else the example)
   --days N       number of days, from 18 December 2026 (default 200, at most 1000)
   --seed N       draws people and delays; the same seed gives the same run (default 1)

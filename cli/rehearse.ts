@@ -27,7 +27,7 @@ const REHEARSED_KINDS: readonly string[] = OPERATION_KINDS.filter((kind) => kind
 const USAGE = `usage: muster rehearse [${REHEARSED_KINDS.join(' | ')}] [--scenario NAME] [--config FILE] [--app NAME | --all | --group NAME] [--seed N] [--json]
 
   Without options: a promote after the loss of the home region, slow enough to watch.
-  reminders: months of reminders to rehearse (muster rehearse reminders --help).
+  reminders: months of reminders of drills (muster rehearse reminders --help).
   needs: which endpoints of AWS a forced promote needs (muster rehearse needs --help).
   detect: the time to detect each kind of outage, and the false-alarm rate (muster rehearse detect --help).
   --scenario NAME  the scenario to play

@@ -1,4 +1,4 @@
-# GitHub Actions for the repository of muster.yaml: rehearses the real standby every week. It moves no user.
+# GitHub Actions for the repository of muster.yaml: runs a drill of the real standby every week. It moves no user.
 name: Weekly rehearsal
 on:
   schedule: [{ cron: '23 9 * * 2' }]       # Tuesdays at 09:23 UTC, when people can fix what it finds

@@ -73,6 +73,8 @@ export interface QuietHours {
 export const isInQuietHours = ({ from, to }: QuietHours, time: string): boolean =>
   from <= to ? from <= time && time < to : from <= time || time < to;
 
+export const isWeekend = (day: Day): boolean => [0, 6].includes(new Date(toUtcNoon_ms(day)).getUTCDay());
+
 const WEEKDAYS = ['Sunday', 'Monday', 'Tuesday', 'Wednesday', 'Thursday', 'Friday', 'Saturday'];
 const MONTHS = 'January February March April May June July August September October November December'.split(' ');
 

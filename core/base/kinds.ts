@@ -89,16 +89,16 @@ export const KIND_TRAITS: Readonly<Record<OperationKind, KindTraits>> = {
     dialogTitle: 'End the fence',
     formatQuestion: (application, region) => `End the fence of ${application} in ${region}? This is REAL.`,
   },
-  // The rehearsal. It works in the region that would take over.
+  // It works in the region that would take over.
   drill: {
     ...DEFAULT_TRAITS,
     sides: { from: 'standby', to: 'standby' },
     changeOutcome: 'rolled-back',
     needsApproval: false,
     hasVerdict: true,
-    title: 'REHEARSAL (no users are moved)',
-    dialogTitle: 'Rehearsal',
-    formatQuestion: (application, region) => `Rehearse ${application} in ${region}? No users are moved.`,
+    title: 'DRILL (no users are moved)',
+    dialogTitle: 'Drill',
+    formatQuestion: (application, region) => `Run a drill of ${application} in ${region}? No users are moved.`,
   },
 };
 

@@ -27,7 +27,7 @@ const REFUSALS = {
   ],
   'drill-unclear': [
     'Nothing was started: `{word}` can be a kind of drill or the start of your reason.',
-    'Type `/dr drill {application} {near}`, or `/dr drill {application} rehearsal {reason}`.',
+    'Type `/dr drill {application} {near}`, or begin your reason with another word.',
   ],
   'reason-too-long': [
     'Nothing was done: your reason has {length} characters, and Muster keeps at most {most}.',
@@ -70,7 +70,7 @@ const REFUSALS = {
   'not-an-approver': ['This does not count: you are not an approver.', 'Ask one of: {approvers}.'],
   'approver-since': [
     'This does not count: you, or this Slack account, became an approver after the plan was made.',
-    'Ask one of: {approvers}. You can still press Abort.',
+    'Ask one of: {approvers}. You can still decline or abort.',
   ],
   'wrong-team': [
     'Nothing was done: this came from another Slack workspace or app.',
@@ -167,7 +167,7 @@ const REFUSALS = {
   ],
   'seen-once': [
     'Nothing was started yet: Muster is checking home again.',
-    'That takes a few seconds. Read the plan, then press Ask again.',
+    'That takes a few seconds. Read the plan, then request approval again.',
   ],
   'draft-gone': [
     'Nothing was started: this dialog is out of date ({why}).',
@@ -246,10 +246,7 @@ const REFUSALS = {
   'owner-missing': ['muster.yaml does not list this person.', 'Choose a person from the list.'],
   'words-missing': ['A few words are missing. They are recorded.', 'Write them here.'],
   'finding-closed': ['This finding is closed: {how}.', 'If the problem is back, add another finding.'],
-  'nothing-to-report': [
-    '{application} has no operation to report.',
-    'Start with a rehearsal: `/dr drill {application}`.',
-  ],
+  'nothing-to-report': ['{application} has no operation to report.', 'Start with a drill: `/dr drill {application}`.'],
   'no-such-page': [
     'The history of {application} has {pages}, and no page {page}.',
     '`/dr history {application} {last}` shows the oldest operations.',
@@ -268,7 +265,7 @@ const REFUSALS = {
     'Muster does not fence the home of {application}, so there is no fence to end.',
     '`/dr status {application}` shows its state.',
   ],
-  'no-standby-to-rehearse': ['Nothing was started: {why}, so there is no standby to rehearse in.', '{advice}'],
+  'no-standby-to-rehearse': ['Nothing was started: {why}, so there is no standby to test.', '{advice}'],
   'no-live-drill': [
     'Nothing was started: a live drill needs two healthy regions ({why}).',
     'If this is a real outage, type `/dr {command} {application}`. Else wait until `/dr status {application}` says that all is well.',
@@ -282,8 +279,8 @@ const REFUSALS = {
     'If this is real: `/dr abort {application}`, and when it has ended `/dr promote {application}`. If it can no longer be aborted, let it finish: it moves {application} to {region} as well.',
   ],
   'reminder-over': [
-    '{application} was rehearsed since this reminder. The next rehearsal is due {due}.',
-    'To rehearse it now, type `/dr drill {application}`.',
+    '{application} has passed a drill since this reminder. The next one is due {due}.',
+    'To run one now, type `/dr drill {application}`.',
   ],
   'reminder-unknown': [
     'muster.yaml no longer has the application `{word}`.',

@@ -16,7 +16,7 @@ const FIRST_COMMAND_PATTERN = /^(.*?`\/dr(?![\w/-])[^`\n]*`)(?! in the channel)/
 export const addChannelHint = <T>(content: T): T =>
   mapStrings(content, (text) => text.replace(FIRST_COMMAND_PATTERN, '$1 in the channel'));
 
-function mapStrings<T>(content: T, transform: (text: string) => string): T {
+export function mapStrings<T>(content: T, transform: (text: string) => string): T {
   const visit = (value: unknown): unknown => {
     if (typeof value === 'string') return transform(value);
     if (Array.isArray(value)) return value.map(visit);

@@ -59,6 +59,8 @@ export interface VetoPoll {
   readonly hasHomeAnswered?: boolean;
   /** A person has opened the dialog of Decline or Abort, and may need longer than the window to fill it in. */
   readonly isVetoed?: boolean;
+  /** That person's name. */
+  readonly vetoedBy?: string;
 }
 
 /** Returns the veto window while Muster still means to move by itself. */

@@ -285,9 +285,19 @@ export interface EventData {
   'message-posted': { readonly channel: string; readonly ts: string; readonly isOfGroup?: true };
   'thread-told': { readonly opSeq: number; readonly voteSeq: number; readonly isOfGroup?: true };
   /** view# of a group's first member: what people were notified of. */
-  'group-notified': { readonly keys: readonly string[] };
-  /** A reply in the thread that asks for the approval of a round. Muster updates it until it is closed. */
-  'question-posted': { readonly channel: string; readonly ts: string; readonly round: number };
+  'group-notified': {
+    readonly keys: readonly string[];
+    /** The reply that has the buttons of that question, until `question-closed`. */
+    readonly question?: { readonly channel: string; readonly ts: string; readonly text: string };
+  };
+  /** A reply in the thread that asks for the approval of a round, or about a pause. Muster closes it afterwards. */
+  'question-posted': {
+    readonly channel: string;
+    readonly ts: string;
+    readonly round: number;
+    /** `at` is when the pause began, and `text` what the reply asked. Left out for an approval. */
+    readonly pause?: { readonly step: StepId; readonly at: string; readonly text: string };
+  };
   'question-closed': { readonly ts: string };
   /** view#: the channel was not reached, so the approvers got direct messages. Empty once these are closed. */
   'asked-directly': {

@@ -44,7 +44,7 @@ export function getDrillOutcome(operation: Operation): {
   const verdict = evaluateDrill(checks);
   return {
     outcome: verdict === 'passed' ? 'succeeded' : 'failed',
-    why: `The rehearsal ${VERDICT_TEXTS[verdict]}. ${formatDrillStepChecks(checks, 'brief')}`,
+    why: `The drill ${VERDICT_TEXTS[verdict]}. ${formatDrillStepChecks(checks, 'brief')}`,
   };
 }
 

@@ -53,8 +53,8 @@ export function planDrill(
       writesAcross: null,
       expectedDowntime_s: [0, 0],
       notices: [
-        'Muster removes everything that the rehearsal creates. Its message says when that is done.',
-        `A promote does not wait for it: \`/dr promote ${appName}\` ends the rehearsal and begins at once.`,
+        'Muster removes everything that the drill creates. Its message says when that is done.',
+        `A promote does not wait for it: \`/dr promote ${appName}\` ends the drill and begins at once.`,
       ],
     },
   });

@@ -106,7 +106,7 @@ export const parseApplicationAndReason: ArgumentParser<{ readonly application: s
     : reject(refuseUnknownApplication(firstWord, applications));
 };
 
-/** The default is a rehearsal, because people run it every week and it moves no users. */
+/** The default moves no users. Its word is released and still accepted, but no text shows it. */
 export const DRILL_MODES = ['rehearsal', 'live'] as const;
 
 /** `[application] [rehearsal|live] [reason]`. The application is read as for every command that takes a reason. */
@@ -198,7 +198,7 @@ export const parseOperationAndReason: ArgumentParser<OperationAndReason> = (inpu
 };
 
 /** An operation by its id, or the newest one of an application. With one application, the caller need not name it. */
-export const parseOperationSelector: ArgumentParser<OperationSelector> = (input) => {
+const parseOperationSelector: ArgumentParser<OperationSelector> = (input) => {
   const { applications, command, words } = input;
   const [firstWord, extraWord] = words;
   if (extraWord !== undefined) return reject(refuseExtraArgument(command, extraWord));
@@ -212,6 +212,10 @@ export const parseOperationSelector: ArgumentParser<OperationSelector> = (input)
     ? reject(refuse('application-missing', { command, known: applications.join(', ') }))
     : reject(refuseUnknownApplication(firstWord, applications));
 };
+
+/** Without a word, it means the newest operation of any application. */
+export const parseReportArguments: ArgumentParser<OperationSelector> = (input) =>
+  input.words.length === 0 && input.applications.length > 1 ? accept({}) : parseOperationSelector(input);
 
 interface OperationSelector {
   readonly operation?: string;

@@ -28,6 +28,8 @@ export function suggestCommands(
   const bySpelling = new Map<string, readonly string[]>([
     ...commands.map((command) => [normalizeSpelling(command), [command]] as const),
     ...Object.entries(COMMAND_SYNONYMS),
+    // In a terminal, `rehearse` is a command of its own.
+    ...(commands.includes('rehearse') ? [] : ['rehearse', 'rehearsal'].map((word) => [word, ['drill']] as const)),
     ...(commands.includes('validate') ? ['check', 'lint'].map((word) => [word, ['validate']] as const) : []),
   ]);
   const twoWordMatch = nextWord === undefined ? undefined : bySpelling.get(normalizeSpelling(`${name}${nextWord}`));

@@ -18,8 +18,8 @@ import {
   parseHelpTopic,
   parseOneApplication,
   parseOperationAndReason,
-  parseOperationSelector,
   parseOptionalApplication,
+  parseReportArguments,
   parseWatchArguments,
   sanitizeWord,
 } from './command-arguments.ts';
@@ -60,6 +60,8 @@ export interface CommandSpec<Name extends string = string, Args extends object =
   readonly takesGroup?: true;
   /** A mention or a direct message gets its answer too. Only for a command that reads. */
   readonly answersMessages?: true;
+  /** Words that follow the application, each with its effect. The help of this command shows them. */
+  readonly examples?: readonly (readonly [words: string, effect: string])[];
   readonly parse: ArgumentParser<Args>;
 }
 
@@ -194,11 +196,15 @@ export const COMMANDS = [
   }),
   defineCommand({
     name: 'drill',
-    usage: '/dr drill [application] [rehearsal|live] [reason]',
+    usage: '/dr drill [application] [live] [reason]',
     description: 'tests the standby without moving users; `live` moves them for practice, and then home again',
     helpEntry: { section: 'quiet', description: 'Test the standby. Users are not moved.' },
     role: 'listed',
     operationKind: 'drill',
+    examples: [
+      ['', 'tests the standby. It needs no approval'],
+      ['live quarterly practice', 'moves users after the usual approvals. The same command moves them home'],
+    ],
     parse: parseDrillArguments,
   }),
   defineCommand({
@@ -208,7 +214,7 @@ export const COMMANDS = [
       'sums up the report of an operation, or those of a group: people, downtime and lost writes; links to the full report',
     role: 'listed',
     takesGroup: true,
-    parse: parseOperationSelector,
+    parse: parseReportArguments,
   }),
   defineCommand({
     name: 'history',
@@ -353,14 +359,14 @@ function refuseUnknownCommand(name: string, words: readonly string[]): Refusal {
 
 /**
  * Returns the help on one command, or on the commands that people need most, with the names of the others.
- * `application` is used in the examples.
+ * `application` and `group` are used in the examples.
  */
-export function formatHelp(topic: string | undefined, application = 'shop'): string {
+export function formatHelp(topic: string | undefined, application = 'shop', group?: string): string {
   const matches =
     topic === undefined
       ? []
       : suggestCommands(COMMAND_NAMES, [topic]).suggestions.flatMap((name) => findCommand(name) ?? []);
-  if (matches.length > 0) return matches.map(({ usage, description }) => `\`${usage}\`: ${description}.`).join('\n');
+  if (matches.length > 0) return matches.flatMap((spec) => formatCommandHelp(spec, application)).join('\n');
   const specs: readonly CommandSpec[] = COMMANDS;
   const menuLines = Object.entries(HELP_SECTION_TITLES).flatMap(([sectionId, title]) => [
     `*${title}*`,
@@ -376,7 +382,13 @@ export function formatHelp(topic: string | undefined, application = 'shop'): str
     .map(({ name }) => name);
   return [
     ...menuLines,
+    ...(group === undefined ? [] : [`A group moves together: \`/dr status ${group}\`, \`/dr promote ${group}\`.`]),
     `Also: ${otherCommands.join(', ')}. \`/dr help promote\` explains one.`,
     'If Slack is down, use a terminal: `npx muster status`.',
   ].join('\n');
 }
+
+const formatCommandHelp = ({ name, usage, description, examples = [] }: CommandSpec, application: string): string[] => [
+  `\`${usage}\`: ${description}.`,
+  ...examples.map(([words, effect]) => `• \`${`/dr ${name} ${application} ${words}`.trimEnd()}\` ${effect}.`),
+];

@@ -1,9 +1,10 @@
+import { findDetailsModal } from '../features/details/modals.ts';
 import { findFindingModal } from '../features/findings/modals.ts';
 import { findGroupModal } from '../features/groups/request.ts';
 import { findReminderModal } from '../features/reminders/modals.ts';
 import type { FeatureModal } from '../slack/commands/modals.ts';
 
-const FEATURE_MODAL_LOOKUPS = [findReminderModal, findFindingModal, findGroupModal];
+const FEATURE_MODAL_LOOKUPS = [findReminderModal, findFindingModal, findGroupModal, findDetailsModal];
 
 /** Returns the feature's dialog for the name of a button or a dialog. Undefined if no feature has one. */
 export const findFeatureModal = (name: string): FeatureModal | undefined =>

@@ -1,6 +1,6 @@
 import { isInQuietHours, toLocalTime } from '../../core/base/calendar.ts';
 import { MAX_REMINDERS_PER_MESSAGE, type ReminderContent } from '../../core/features/reminders/reminder-message.ts';
-import { findDueReminder, takeMostUrgentReminders } from '../../core/features/reminders/round.ts';
+import { findDueReminder, mayRemindOn, takeMostUrgentReminders } from '../../core/features/reminders/round.ts';
 import { setUserAgentTag } from '../base/clients.ts';
 import { config } from '../base/config.ts';
 import { readEnvironment } from '../base/environment.ts';
@@ -26,7 +26,9 @@ export async function handler(): Promise<void> {
   const { values: histories, failures } = await settleAll(
     names.map((name) => loadRehearsalHistory({ config, ledger }, name, today)),
   );
-  const dueReminders = histories.flatMap((history) => findDueReminder(config, history, today) ?? []);
+  const dueReminders = histories
+    .flatMap((history) => findDueReminder(config, history, today) ?? [])
+    .filter((reminder) => mayRemindOn(reminder, today));
   if (dueReminders.length > 0) {
     const slack = createSlack(await readBotToken(env), config.slack.command, { retries: 0 });
     const deps: ReminderDependencies = { config, ledger, slack, today };

@@ -40,7 +40,7 @@ async function endLockHolder(deps: Dependencies, holder: Operation, newOperation
     KIND_TRAITS[holder.plan.kind].changeOutcome === 'rolled-back'
       ? ({
           outcome: 'aborted',
-          why: `The rehearsal was ended for ${newOperationId}, which does not wait for it`,
+          why: `The drill was ended for ${newOperationId}, which does not wait for it`,
         } as const)
       : ({
           outcome: 'failed',

@@ -1,9 +1,10 @@
 import { createHash, randomUUID } from 'node:crypto';
 import { LogLevel, WebClient } from '@slack/web-api';
 import { asObjectOrEmpty, asString, type JsonObject } from '../../core/base/json.ts';
+import { withInstalledManual } from '../../core/base/manual-path.ts';
 import type { Result } from '../../core/base/result.ts';
 import { getOrganisationId, parseSlackAccount, type SlackAccount } from '../../core/base/slack-account.ts';
-import { addChannelHint, withSlashCommand } from '../../core/base/slash-command.ts';
+import { addChannelHint, mapStrings, withSlashCommand } from '../../core/base/slash-command.ts';
 import { formatMilliseconds } from '../../core/base/units.ts';
 import type { Block, HomeView, Message, ModalView } from '../../core/engine/format/block-kit.ts';
 import { findChannelRefusal } from '../../core/slack/channel-state.ts';
@@ -107,8 +108,9 @@ export function createSlack(
     // The client's warnings repeat what is returned here, and its debug level would print whole requests.
     logLevel: LogLevel.ERROR,
   });
+  const localize = <T>(content: T): T => mapStrings(withSlashCommand(content, slashCommand), withInstalledManual);
   const call = (method: string, body: Readonly<Record<string, unknown>>): Promise<SlackResult<JsonObject>> =>
-    toSlackResult(client.apiCall(method, withSlashCommand({ ...body }, slashCommand)));
+    toSlackResult(client.apiCall(method, localize({ ...body })));
   return {
     postMessage: async (channel, message, { threadTs, isBroadcast = false, dedupeKey } = {}) => {
       const body = {
@@ -176,7 +178,7 @@ export function createSlack(
         Array.isArray(data['users']) ? data['users'].filter((id) => typeof id === 'string') : [],
       ),
     attachFiles: (threadRoot, files) => uploadFiles(call, send, threadRoot, withSlashCommand(files, slashCommand)),
-    respond: (responseUrl, text, blocks = []) => respond(responseUrl, withSlashCommand({ text, blocks }, slashCommand)),
+    respond: (responseUrl, text, blocks = []) => respond(responseUrl, localize({ text, blocks })),
   };
 }
 

@@ -14,7 +14,7 @@ const BRIEFINGS: Readonly<Record<string, string>> = {
   'only-apis-dead':
     'The AWS APIs of us-east-1 fail, and alarms ring. A colleague wants to move the shop at once. Decide what is best for its users.',
   'failover-hangs':
-    'us-east-1 is lost, and it is not a good day for Aurora either. The move begins like every rehearsal. Stay with it until users can order again.',
+    'us-east-1 is lost, and it is not a good day for Aurora either. The move begins like every drill. Stay with it until users can order again.',
   planned:
     'All is well. The power supply of us-east-1 is serviced tomorrow, and the shop should be in us-west-2 by then. Move it without losing an order.',
   group:

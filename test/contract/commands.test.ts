@@ -43,7 +43,7 @@ describe.each(rows)('/dr $name', (row) => {
   test.each([`help ${name}`, `HELP ${name.toUpperCase()}`])('"/dr %s" prints its form', (typed) => {
     const parsed = parseCommand(typed, ['shop']);
     if (!parsed.ok || parsed.value.command.name !== 'help') throw new Error(`${typed} is not understood`);
-    expect(formatHelp(parsed.value.command.topic)).toBe(`\`${usage}\`: ${description}.`);
+    expect(formatHelp(parsed.value.command.topic).split('\n• ')[0]).toBe(`\`${usage}\`: ${description}.`);
   });
 
   test('is in the list of all, and there once', () => {

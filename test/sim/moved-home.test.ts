@@ -49,7 +49,7 @@ test('the failback after force-home.sh calls the loss unknown, deletes the flag 
     },
   };
   const { result, world } = await playScenario(scenario, '1');
-  expect(dialog.match(/Data loss:\W*\w+/g)?.map((line) => /unknown/i.test(line))).toEqual([true, true]);
+  expect(dialog.match(/Data loss:\W*\w+/g)?.map((line) => /unknown/i.test(line))).toEqual([true]);
   expect(result).toMatchObject({
     outcome: 'succeeded',
     rpo_s: null,

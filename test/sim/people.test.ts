@@ -134,7 +134,7 @@ test('home that returns later is fenced, and the root message no longer warns ab
     { min: 2, desired: 3, max: 12, suspended: [] },
   ]);
   const [root] = world.slack.workspace.messages.in(world.config.slack.channel);
-  expect(JSON.stringify(root?.blocks)).not.toContain('Do not use us-east-1 yet');
+  expect(JSON.stringify(root?.blocks)).not.toContain('Do not use us-east-1');
 });
 
 test('the health check is pinned as soon as Route 53 answers again, and not a single time before', async () => {

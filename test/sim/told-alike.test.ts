@@ -58,7 +58,7 @@ describe('requests, plans, reports and the history agree with what happens', () 
     await stage.pass(20 * 60);
     await type(ana, 'failback shop', 'us-east-1');
     await stage.pass(20);
-    const stated = 'Approval 1 of 2: prepares us-east-1. Users notice nothing.';
+    const stated = 'Stage 1 of 2: prepares us-east-1. Users notice nothing.';
     expect(channel().findLast(offers('approve'))?.text).toContain(stated);
     const { err } = await type(bo, 'approve shop', 'us-east-1');
     expect(err).toContain(stated);
@@ -72,7 +72,7 @@ describe('requests, plans, reports and the history agree with what happens', () 
       channel().findLast(({ broadcast, revisions }) => broadcast && revisions[0]?.text.startsWith('APPROVAL'));
     const asked = question();
     expect(asked && offers('approve')(asked)).toBe(true);
-    expect(asked && renderMessage(asked)).toContain('Approval 2 of 2: moves users.');
+    expect(asked && renderMessage(asked)).toContain('Stage 2 of 2: moves users.');
     expect(JSON.stringify(asked?.blocks)).toContain('<!date^');
     for (const person of [ana, bo]) await type(person, 'approve shop', 'us-east-1');
     await untilEnded();

@@ -122,9 +122,9 @@ export const CONFIG_DESCRIPTIONS: Readonly<Record<string, SectionDescriptions>> 
     },
   },
   drills: {
-    description: 'When Muster reminds people to rehearse: before the day, on it, and weekly afterwards.',
+    description: 'When Muster reminds people to run a drill: before the day, on it, and weekly afterwards.',
     keys: {
-      every_days: 'Days from a rehearsal that passed to the next one. At most 1000. 0: no reminders.',
+      every_days: 'Days from a drill that passed to the next one. At most 1000. 0: no reminders.',
       remind_days: 'Days before the date on which reminders are sent. At most 5 values.',
       rota: 'Keys of `people` who take turns. Default: the approvers. Muster skips people who have left Slack, and says so.',
       timeZone: 'An IANA time zone for days and quiet hours, such as `Europe/Lisbon`.',
@@ -133,7 +133,8 @@ export const CONFIG_DESCRIPTIONS: Readonly<Record<string, SectionDescriptions>> 
         'End of the hours without reminders. The same time as `from` means no quiet hours. At least two hours of the day must remain.',
     },
     containerKeys: {
-      quietHours: 'The hours without reminders.',
+      quietHours:
+        'The hours without reminders. Saturday and Sunday have none either, except for a drill that is scheduled then.',
     },
   },
   'applications.<name>': {
@@ -158,7 +159,7 @@ export const CONFIG_DESCRIPTIONS: Readonly<Record<string, SectionDescriptions>> 
         'How long the old side keeps its capacity after a planned move, so that moving back is fast. Then it gets its idle capacity.',
       restartTasks:
         "Replaces the standby's ECS tasks that are older than the promotion. Set it if the application does not reconnect by itself: a pooled connection to the old writer can hang for 15 minutes. Users wait for a rolling deployment.",
-      rehearseEvery_days: 'The interval of its rehearsals, if it is not `drills.every_days`. 0: no reminders.',
+      rehearseEvery_days: 'The interval of its drills, if it is not `drills.every_days`. 0: no reminders.',
     },
   },
   'applications.<name>.account': {
@@ -323,13 +324,12 @@ export const CONFIG_DESCRIPTIONS: Readonly<Record<string, SectionDescriptions>> 
     },
   },
   'applications.<name>.drill': {
-    description:
-      'What a rehearsal (`drill`) checks beside the database. It moves no user. Only `isolate` is for a live drill.',
+    description: 'What a drill checks beside the database. It moves no user. Only `isolate` is for a live drill.',
     keys: {
       record:
-        'An unused name in the hosted zone of `traffic.record`. It leads to the standby during a rehearsal. Without it a rehearsal is never complete.',
+        'An unused name in the hosted zone of `traffic.record`. It leads to the standby during a drill. Without it a drill is never complete.',
       host: "The host name for requests to the standby's load balancer. Default: the name in each URL. Needed if the listener shows a maintenance page: give it a rule and a certificate for this name.",
-      'smokeTests[].kind': '`http` or `lambda`. At most 20 tests. Without any, a rehearsal is never complete.',
+      'smokeTests[].kind': '`http` or `lambda`. At most 20 tests. Without any, a drill is never complete.',
       'smokeTests[].name': 'Its name in messages. Unique in the application.',
       'smokeTests[].url': "Asked once, at the standby's load balancer.",
       'smokeTests[].status': 'The HTTP status that it must answer.',

@@ -22,10 +22,7 @@ function checkCluster(database: AuroraConfig, { standbyCluster }: DatabaseObserv
   const says = `${cluster.status}, ${formatInstanceSummary(cluster.instances)}, ${cluster.engineVersion}`;
   const instanceToAdd = getInstanceToAdd(database);
   if (isHeadless(cluster) && instanceToAdd !== null && !isUnpromotable(cluster.status))
-    return createWarningCheck(
-      name,
-      `${says}: a promote creates ${instanceToAdd.id} first, and a rehearsal creates none`,
-    );
+    return createWarningCheck(name, `${says}: a promote creates ${instanceToAdd.id} first, and a drill creates none`);
   if (isHeadless(cluster)) return createFailedCheck(name, `${says}: Aurora promotes no cluster without an instance`);
   if (isUnpromotable(cluster.status) || !hasServingInstance(cluster)) return createFailedCheck(name, says);
   return cluster.status === 'available' && cluster.instances.every(({ status }) => status === 'available')

@@ -25,7 +25,7 @@ export function decideVetoWindow(
   operation: Operation,
   { round, endsAt }: VetoWindow,
   facts: ArmedFacts,
-  { hasHomeAnswered, isVetoed }: Omit<VetoPoll, 'armed'> = {},
+  { hasHomeAnswered, isVetoed, vetoedBy = 'a person' }: Omit<VetoPoll, 'armed'> = {},
 ): VetoWindowDecision {
   const { app, now, placements } = facts;
   if (
@@ -39,7 +39,7 @@ export function decideVetoWindow(
     return createArmedHold('home-answers', `the watch could not check ${app.home} for a while`);
   if (facts.locks.length + operation.request.locksSinceRequest.length > 0)
     return createArmedHold('locked', 'a person has locked it');
-  if (isVetoed) return createArmedHold('needs-people', 'a person has pressed Decline or Abort');
+  if (isVetoed) return createArmedHold('needs-people', `${vetoedBy} has pressed Decline`);
   if (round.votes.some(({ choice }) => choice === 'extend'))
     return createArmedHold('needs-people', 'an approver has asked for more time');
   if (round.announcedAt === undefined) {

@@ -7,7 +7,9 @@ import { formatLossShort } from '../../engine/format/loss.ts';
 import { formatSlackTime, quoteFirstSentence, replaceSlackDatesWithUtc } from '../../engine/format/text.ts';
 import type { GroupRequest } from '../../engine/group-request.ts';
 import type { Operation } from '../../engine/operation.ts';
+import { getDeclineEffect } from '../../engine/rounds.ts';
 import { formatHomeOutage, isSingleApproverRule } from '../../slack/messages/decision.ts';
+import { renderUnfoldedSection } from '../../slack/messages/end-summary.ts';
 import { formatSoloOrArmedWarning } from '../../slack/messages/root-top.ts';
 import { countButtonRows, countScreenRows, fitsFirstScreen, shortenUntilFits } from '../../slack/messages/rows.ts';
 import {
@@ -18,6 +20,7 @@ import {
   getPhase,
   listPeopleToNotify,
 } from '../../slack/messages/state.ts';
+import { formatGroupEndLines } from './end-lines.ts';
 import { formatGroupSummary, sortByWorstLoss, toMemberPlan } from './lines.ts';
 import {
   findGroupOutcome,
@@ -96,10 +99,9 @@ export function getGroupStatus(view: GroupView): GroupStatus {
   const headline =
     movedCount === applicationCount ? allMovedHeadline : movedCount === 0 ? outcome.toUpperCase() : 'PARTLY MOVED';
   const firstLine = `${movedCount} of ${formatCount(applicationCount, 'application')} moved to ${members[0]?.plan.to}.`;
-  const lastLine = 'The thread has the loss of each, and what is left to do.';
   return {
     headline,
-    lines: [firstLine, ...lines, lastLine],
+    lines: [firstLine, ...lines, ...formatGroupEndLines(members, config, headline === 'DONE')],
     buttons: [],
     peopleToNotify: listRecipients(members),
     notificationKeys: ['end'],
@@ -165,7 +167,14 @@ export function renderGroupMessage(view: GroupView, status = getGroupStatus(view
   const isAwaitingApproval = status.buttons.some(([action]) => action === 'approve');
   const mentions = `${isAwaitingApproval ? formatOnCallMention(config) : ''}${formatMentionPrefix(status.peopleToNotify, 8)}`;
   const title = `${status.headline} · REAL promote of the group ${group.name}`;
-  const canAbort = members.some((member) => member.request.group && !(member.ended ?? member.noReturn ?? member.abort));
+  // Where Decline ends every operation, Abort would do the same.
+  const declinable = listMembersAwaitingApproval(members, config, view.now).filter(
+    (member) => getDeclineEffect(member) === 'ends',
+  );
+  const canAbort = members.some(
+    (member) =>
+      member.request.group && !(member.ended ?? member.noReturn ?? member.abort) && !declinable.includes(member),
+  );
   const buttons = [...status.buttons, ...(canAbort ? [['modal:abort', 'Abort ...'] as const] : [])].map(
     ([action_id, text]): kit.Button => ({
       type: 'button',
@@ -186,7 +195,7 @@ export function renderGroupMessage(view: GroupView, status = getGroupStatus(view
     text: replaceSlackDatesWithUtc(`${title}. ${body}`).replaceAll(/:[a-z_]+: |[*`]/g, ''),
     blocks: [
       kit.header(title),
-      kit.section(`${mentions}${shownLines.join('\n')}`),
+      renderUnfoldedSection(`${mentions}${shownLines.join('\n')}`),
       ...kit.actions(buttons),
       kit.context(footer),
     ],

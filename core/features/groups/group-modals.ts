@@ -11,7 +11,7 @@ import { APPROVE_ALONE_WARNING, formatQuorumNote } from '../../slack/messages/co
 import { isSingleApproverRule } from '../../slack/messages/decision.ts';
 import { renderConfirmationInput, renderMultilineInput, renderReasonInput } from '../../slack/messages/inputs.ts';
 import { formatLock } from '../../slack/messages/locks.ts';
-import { formatApprovalNote, type ReasonModalKind } from '../../slack/messages/modals.ts';
+import { formatApprovalNote, REQUEST_LABEL, type ReasonModalKind } from '../../slack/messages/modals.ts';
 import { formatPersonName } from '../../slack/messages/state.ts';
 import { renderModalView } from '../../slack/messages/view.ts';
 import type { GroupView } from './group-message.ts';
@@ -43,12 +43,12 @@ export function renderGroupCheckingModal(
 ): ModalView {
   const blocks = [
     section(
-      `${formatPromoteQuestion(groupName)} Nothing has started.\n⏳ Muster checks each application. Press Ask after that.`,
+      `${formatPromoteQuestion(groupName)} Nothing has started.\n⏳ Muster checks each application. Request approval after that.`,
     ),
     renderConfirmationInput(buildTargetRegionConfirmation({ to: targetRegion })),
     renderReasonInput(reason),
   ];
-  return renderModalView(GROUP_MODAL, { operation: groupId, isChecking: true }, 'Promote', blocks, 'Ask');
+  return renderModalView(GROUP_MODAL, { operation: groupId, isChecking: true }, 'Promote', blocks, REQUEST_LABEL);
 }
 
 export function renderGroupModal(draft: GroupDraft, config: Config, reason: string): ModalView {
@@ -69,11 +69,9 @@ export function renderGroupModal(draft: GroupDraft, config: Config, reason: stri
     renderReasonInput(reason),
     ...(lockLines.length === 0 ? [] : [...packSections('', lockLines, MAX_SECTIONS), overrideInput]),
     ...packSections('', formatMemberLines(group, plans), MAX_SECTIONS),
-    ...members
-      .slice(0, 1)
-      .map((member) => context(formatApprovalNote(member, config).replace(/The steps.*/, PLAN_HINT))),
+    ...members.slice(0, 1).map((member) => context(`${formatApprovalNote(member, config)} ${PLAN_HINT}`)),
   ];
-  return renderModalView(GROUP_MODAL, { operation: group.id, nonce: fingerprint }, 'Promote', blocks, 'Ask');
+  return renderModalView(GROUP_MODAL, { operation: group.id, nonce: fingerprint }, 'Promote', blocks, REQUEST_LABEL);
 }
 
 /** Returns the confirmation of a vote on the view's members. `voteBinding` binds the vote to what is shown. */

@@ -82,8 +82,8 @@ function formatHeadline(
   const subject = !isRehearsalDue
     ? `*${application}* needs attention.`
     : scheduledRehearsal?.remindOn === today
-      ? `*${application}*: the rehearsal is planned for today.`
-      : `*${application}*: a rehearsal is due ${dueText}.`;
+      ? `*${application}*: the drill is planned for today.`
+      : `*${application}*: a drill ${rehearsal.dueOn < today ? 'was' : 'is'} due ${dueText}.`;
   return `${subject} ${person === null ? EMPTY_ROTA_TEXT : `${formatMention(config, person)}, it is your turn.`}`;
 }
 
@@ -96,8 +96,8 @@ function formatLastRehearsal(
   const age_days = lastPassedDrill === undefined ? 0 : countDaysBetween(lastPassedDrill.day, today);
   const passedText =
     lastPassedDrill === undefined
-      ? 'It was never rehearsed.'
-      : `The last rehearsal passed ${age_days === 1 ? 'yesterday' : `${formatCount(age_days, 'day')} ago`}, on ${formatDay(lastPassedDrill.day, today)}.`;
+      ? 'It has never passed a drill.'
+      : `The last drill passed ${age_days === 1 ? 'yesterday' : `${formatCount(age_days, 'day')} ago`}, on ${formatDay(lastPassedDrill.day, today)}.`;
   const findingsText =
     openFindingCount === 0 ? '' : ` ${openFindingCount} finding${openFindingCount === 1 ? ' is' : 's are'} open.`;
   return `${passedText}${lastRecoveryText === undefined ? '' : ` ${lastRecoveryText}`}${findingsText}`;
@@ -122,9 +122,7 @@ function renderButtons({ application, rehearsal, isRehearsalDue }: ReminderConte
     ...(style === undefined ? {} : { style }),
   });
   return [
-    ...(isRehearsalDue
-      ? [renderButton('start', 'Start rehearsal', 'primary'), renderButton('schedule', 'Schedule')]
-      : []),
+    ...(isRehearsalDue ? [renderButton('start', 'Start drill', 'primary'), renderButton('schedule', 'Schedule')] : []),
     renderButton('snooze', 'Snooze'),
     renderButton('pass', 'Pass to next'),
   ];

@@ -20,7 +20,7 @@ export interface ReminderModalState {
 const formatName = ({ people }: Config, personId: string): string => quoteText(people[personId]?.name ?? personId, 80);
 
 function formatCurrentSchedule(config: Config, { ids, rehearsal, postponement, today }: ReminderModalState): string {
-  const dueText = `The rehearsal of *${ids.reminder}* is due ${formatDay(rehearsal.dueOn, today)}.`;
+  const dueText = `The drill of *${ids.reminder}* ${rehearsal.dueOn < today ? 'was' : 'is'} due ${formatDay(rehearsal.dueOn, today)}.`;
   if (postponement === undefined || postponement.remindOn <= today) return dueText;
   const verb = postponement.kind === 'planned' ? 'planned it for' : 'snoozed its reminders until';
   const reasonText = postponement.reason === '' ? '' : ` (${quoteText(postponement.reason)})`;
@@ -39,7 +39,7 @@ export const renderScheduleModal = (config: Config, state: ReminderModalState): 
   renderModalView(
     'reminder-schedule',
     state.ids,
-    'Schedule a rehearsal',
+    'Schedule a drill',
     [
       section(
         `${formatCurrentSchedule(config, state)}\nOn that day Muster reminds you to start it. It does not start by itself.`,

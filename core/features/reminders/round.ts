@@ -1,8 +1,9 @@
-import type { Day } from '../../base/calendar.ts';
+import { type Day, isWeekend } from '../../base/calendar.ts';
 import type { Config } from '../../base/config/schema.ts';
 import { compareStrings } from '../../base/order.ts';
 import {
   filterDueTopics,
+  findScheduledRehearsal,
   getNextRehearsal,
   getNextReminderDay,
   type NextRehearsal,
@@ -67,6 +68,10 @@ export function findDueReminder(config: Config, state: ApplicationReminders, tod
     ? { application, rehearsal, isRehearsalDue, openIssues, reminders }
     : undefined;
 }
+
+/** A reminder waits for Monday, unless a person has scheduled the drill for this very day. */
+export const mayRemindOn = ({ rehearsal, reminders }: DueReminder, today: Day): boolean =>
+  !isWeekend(today) || findScheduledRehearsal(rehearsal, reminders, today)?.remindOn === today;
 
 export const listDueTopicIds = ({ rehearsal, isRehearsalDue, openIssues }: DueReminder): readonly string[] => [
   ...(isRehearsalDue ? [rehearsal.id] : []),

@@ -11,7 +11,7 @@ export function formatHistory(history: HistoryData): string {
   const { application, operations, total } = history;
   const scope = application ?? 'all applications';
   if (total === 0) {
-    return `*${scope}: no operations yet.* Start with a rehearsal, which moves no users: \`/dr drill ${application ?? '<application>'}\`.`;
+    return `*${scope}: no operations yet.* Start with a drill, which moves no users: \`/dr drill ${application ?? '<application>'}\`.`;
   }
   const lines = [
     `*${scope}: ${formatCount(total, 'operation')}, newest first${formatPageNumber(history)}*`,

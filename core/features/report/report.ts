@@ -55,7 +55,7 @@ export function buildReport(
       hash: operation.planHash,
       toolVersion: operation.request.musterVersion,
       expectedLoss: KIND_TRAITS[plan.kind].hasVerdict
-        ? 'none: a rehearsal moves no writer'
+        ? 'none: a drill moves no writer'
         : stripMrkdwn(formatLoss(plan, operation.facts, getPlannedAt(operation))),
     },
     participants: listParticipants(operation, history.votes, config),

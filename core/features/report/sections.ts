@@ -57,14 +57,14 @@ export function buildReportSections(report: OperationReport): readonly ReportSec
   ];
 }
 
-export const MODE_LABELS = { real: 'REAL', 'live drill': 'LIVE DRILL', rehearsal: 'REHEARSAL' } as const;
+export const MODE_LABELS = { real: 'REAL', 'live drill': 'LIVE DRILL', rehearsal: 'DRILL' } as const;
 
 export const wasNeeded = ({ outcome }: TimelineSpan): boolean => outcome !== 'not-needed';
 
 const MODE_DESCRIPTIONS = {
   real: 'REAL: users were at stake',
   'live drill': 'LIVE DRILL: users were moved, for practice',
-  rehearsal: 'REHEARSAL: no users were moved',
+  rehearsal: 'DRILL: no users were moved',
 } as const;
 
 function buildOverviewSections(report: OperationReport): readonly ReportSection[] {

@@ -16,6 +16,7 @@ import { getRequiredConfirmation } from '../../engine/solo-approval.ts';
 import { needsApproverReason } from '../../plan/approval.ts';
 import { CONFIRM_MODAL } from '../inbound.ts';
 import { CONFIRM_EFFECT_TEXT, formatRetryEffect, formatSkipEffect } from './choices.ts';
+import { listStepLinkTexts } from './console-links.ts';
 import { formatDecisionLines, formatHomeOutage, isSingleApproverRule } from './decision.ts';
 import { renderConfirmationInput, renderReasonInput } from './inputs.ts';
 import { formatPlanQuestion, renderFactsAndFields } from './modals.ts';
@@ -74,10 +75,11 @@ export const APPROVE_ALONE_WARNING =
  */
 export function renderPauseDecisionModal(
   operation: Operation,
-  { step, pause }: StepState,
+  state: StepState,
   choice: 'retry' | 'skip',
   now: string,
 ): ModalView {
+  const { step, pause } = state;
   const { application, id, plan } = withPendingPlan(operation);
   const round = getCurrentRound(operation)?.round ?? 0;
   const metadata = { operation: id, kind: choice, round, step, nonce: pause?.nonce ?? '' };
@@ -97,6 +99,9 @@ export function renderPauseDecisionModal(
     section(
       `*${pause?.cause === 'question' ? 'Question:' : 'Paused because'}* ${quoteText(pause?.why ?? 'it is paused', 1_500)}`,
     ),
+    ...listStepLinkTexts(operation, state)
+      .slice(0, 1)
+      .map((links) => context(links)),
     context(`\`${id}\`, plan \`${operation.planHash.slice(0, 12)}\`. Shown ${formatSlackDateTime(now)}.`),
   ];
   return renderModalView(CONFIRM_MODAL, metadata, prefixIfDrill(plan, title), blocks, title);

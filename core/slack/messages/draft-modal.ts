@@ -6,15 +6,22 @@ import { buildTargetRegionConfirmation } from '../../plan/approval.ts';
 import { formatNoAnswerYet } from '../../plan/home.ts';
 import { renderConfirmationInput, renderReasonInput } from './inputs.ts';
 import { renderLockOverride } from './locks.ts';
-import { formatPlanQuestion, renderPlanModal } from './modals.ts';
+import { formatPlanQuestion, REQUEST_LABEL, renderPlanModal } from './modals.ts';
 import { renderModalView } from './view.ts';
 
 /**
  * Returns the dialog of a draft: its plan, or while Muster checks home again, only its fields. The requester can fill them in
  * meanwhile, and Slack keeps what was typed.
  */
-export const renderDraftModal: typeof renderPlanModal = (operation, config, now, reason = '', locks = []) => {
-  if (!isAwaitingRecheck(operation)) return renderPlanModal(operation, config, now, reason, locks);
+export const renderDraftModal: typeof renderPlanModal = (
+  operation,
+  config,
+  now,
+  reason = '',
+  locks = [],
+  showsAllSteps = false,
+) => {
+  if (!isAwaitingRecheck(operation)) return renderPlanModal(operation, config, now, reason, locks, showsAllSteps);
   const { id, plan, facts } = operation;
   const { needsApproval, dialogTitle } = KIND_TRAITS[plan.kind];
   const home = getHomeRegion(plan);
@@ -28,13 +35,13 @@ export const renderDraftModal: typeof renderPlanModal = (operation, config, now,
     section(`⏳ *${homeStateText}.* The plan appears here in a few seconds.`),
     ...(needsApproval ? [renderConfirmationInput(buildTargetRegionConfirmation(plan))] : []),
     renderReasonInput(reason),
-    context('You can fill in the fields now. Press Ask after you have read the plan.'),
+    context('You can fill in the fields now. Send them after you have read the plan.'),
   ];
   return renderModalView(
     plan.kind,
     { operation: id, isChecking: true },
     prefixIfDrill(plan, dialogTitle),
     blocks,
-    'Ask',
+    needsApproval ? REQUEST_LABEL : 'Start',
   );
 };

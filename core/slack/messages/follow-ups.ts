@@ -2,8 +2,6 @@ import { assertNever } from '../../base/refusals.ts';
 import type { FollowUp } from '../../operations/follow-ups.ts';
 import { STOPS_NO_SERVICE_TEXT } from '../../plan/without-services.ts';
 
-const RECOVERY_DOC = 'docs/operate.md, section "Recover lost rows"';
-
 /** Returns an entry as one or two sentences. `runbookUrl` is where the team reads docs/operate.md. */
 export function formatFollowUp(followUp: FollowUp, runbookUrl: string | undefined): string {
   const { region } = followUp;
@@ -21,12 +19,12 @@ export function formatFollowUp(followUp: FollowUp, runbookUrl: string | undefine
     case 'code':
       return '*Do not apply your infrastructure code* as it is. It may move users and capacity back.';
     case 'snapshot': {
-      const link = runbookUrl === undefined ? RECOVERY_DOC : `<${runbookUrl}#recover-lost-rows|how to recover them>`;
+      const link = runbookUrl === undefined ? '' : `: <${runbookUrl}#recover-lost-rows|how to recover them>`;
       if (followUp.snapshot !== null)
-        return `Lost rows are in the snapshot \`${followUp.snapshot}\` in ${region}: ${link}.`;
+        return `The rows that the promote lost are in the snapshot \`${followUp.snapshot}\` in ${region}${link}.`;
       return followUp.isAtRisk
-        ? `*Copy Aurora’s snapshot of the lost rows by hand* before it expires: ${link}.`
-        : `Muster keeps lost rows in a snapshot \`muster-rescue-*\` if Aurora saves them in ${region}: ${link}.`;
+        ? `*Copy Aurora’s snapshot of the lost rows by hand* before it expires${link}.`
+        : `Muster keeps lost rows in a snapshot \`muster-rescue-*\` if Aurora saves them in ${region}${link}.`;
     }
     case 'pin':
       return 'The health check is not pinned yet. Leave the flag in S3. Muster tries every minute.';

@@ -1,5 +1,7 @@
 import { assertNever } from '../../base/refusals.ts';
+import { BOLD_PATTERN } from '../../engine/format/block-kit.ts';
 import { capitalize } from '../../engine/format/text.ts';
+import type { StepId } from '../../engine/steps.ts';
 import type { FollowUp } from '../../operations/follow-ups.ts';
 
 /** One thing that a move leaves, in the words of a short message. Details has the explanation (follow-ups.ts). */
@@ -14,11 +16,29 @@ export interface LeftItem {
   readonly text: string;
 }
 
+/** An entry of the whole list, which Details and the terminal show. */
+export interface ToDo {
+  readonly text: string;
+  /** What a short message says of it. */
+  readonly items: readonly LeftItem[];
+  /** For Details, if `text` is only its first sentence. */
+  readonly fullText?: string;
+  readonly followUp?: FollowUp;
+  /** The step that people must do by hand. */
+  readonly step?: StepId;
+}
+
+/** Returns an entry that a person must do now. A short message has no emphasis in it. */
+export const createToDo = (text: string, shortText = text): ToDo => ({
+  text,
+  items: [{ sort: 'do', text: shortText.replace(BOLD_PATTERN, '$1') }],
+});
+
 /** Returns the entries of `listFollowUps`, sorted by who must act. Each entry yields at least one item. Pure. */
 export const sortFollowUps = (followUps: readonly FollowUp[]): readonly LeftItem[] =>
   followUps.flatMap((followUp) => sortFollowUp(followUp, followUps));
 
-function sortFollowUp(followUp: FollowUp, all: readonly FollowUp[]): readonly LeftItem[] {
+export function sortFollowUp(followUp: FollowUp, all: readonly FollowUp[]): readonly LeftItem[] {
   const { region } = followUp;
   switch (followUp.kind) {
     case 'fence': {

@@ -6,6 +6,7 @@ import { canRequestCount, getApprovalRule } from '../../engine/approvals.ts';
 import { findOpenVetoWindow } from '../../engine/armed.ts';
 import { STAY_CHOICE } from '../../engine/drafts.ts';
 import {
+  actions,
   type Block,
   context,
   divider,
@@ -18,7 +19,9 @@ import {
 import { formatLossShort } from '../../engine/format/loss.ts';
 import {
   formatExpectedDowntime,
+  formatMethodClause,
   formatMethodTitle,
+  formatNoAbortNotice,
   formatSlackDateTime,
   getOperationKindTitle,
   prefixIfDrill,
@@ -33,7 +36,7 @@ import { formatSourceRegionDependencies } from '../../plan/needs.ts';
 import { isMove, isRoute53InSourceRegion, type Plan } from '../../plan/plan.ts';
 import { prewarm } from '../../steps/prewarm/definition.ts';
 import { REASON_MODAL } from '../inbound.ts';
-import { formatDecisionLines, isSingleApproverRule } from './decision.ts';
+import { formatDecisionLines, formatHomeOutage, isSingleApproverRule } from './decision.ts';
 import { renderConfirmationInput, renderReasonInput } from './inputs.ts';
 import { renderLockOverride } from './locks.ts';
 import { formatRequestAgainCommand } from './next-command.ts';
@@ -44,7 +47,7 @@ import { renderModalView } from './view.ts';
 /**
  * Returns the dialog of a command that plans, before people are asked or anything starts. It shows what would happen,
  * what may be lost, and what cannot be rolled back. `reason` is the text after the command, and `locks` are the present
- * locks of people.
+ * locks of people. A terminal has no buttons, so it `showsAllSteps` at once.
  */
 export function renderPlanModal(
   operation: Operation,
@@ -52,6 +55,7 @@ export function renderPlanModal(
   now: string,
   reason = '',
   locks: readonly PersonLock[] = [],
+  showsAllSteps = false,
 ): ModalView {
   const { plan } = operation;
   const { needsApproval, dialogTitle } = KIND_TRAITS[plan.kind];
@@ -63,17 +67,13 @@ export function renderPlanModal(
   const blocks: readonly Block[] = [
     section(topLines.join('\n')),
     ...renderLockOverride(config, locks, topLines),
-    ...renderFactsAndFields(topLines, formatDecisionLines(operation, config), [
+    ...renderFactsAndFields(topLines, formatRequestFacts(operation, config, topLines), [
       ...renderMethodInput(operation),
       ...(needsApproval ? [renderConfirmationInput(buildTargetRegionConfirmation(plan))] : []),
       renderReasonInput(reason),
     ]),
     context(needsApproval ? formatApprovalNote(operation, config) : NO_APPROVAL_NOTE),
-    divider,
-    // The full plan is below the fields, because the requester may be one of the approvers.
-    ...renderPlanSections(operation),
-    ...renderAlternatives(operation, '*Other methods*'),
-    context(`Plan made ${formatSlackDateTime(operation.request.draftedAt)}, shown ${formatSlackDateTime(now)}.`),
+    ...(showsAllSteps ? [divider, ...renderFullPlan(operation, now)] : renderAllStepsButton(operation)),
   ];
   const metadata = {
     operation: operation.id,
@@ -84,9 +84,47 @@ export function renderPlanModal(
     metadata,
     prefixIfDrill(plan, dialogTitle),
     blocks,
-    needsApproval ? 'Ask' : 'Start',
+    needsApproval ? REQUEST_LABEL : 'Start',
   );
 }
+
+export const REQUEST_LABEL = 'Request approval';
+export const ALL_STEPS_ACTION = 'modal:all-steps';
+
+/** Returns what an approver reads. The request may count as an approval, so it lacks none of that. */
+function formatRequestFacts(operation: Operation, config: Config, topLines: readonly string[]): readonly string[] {
+  const { plan, request } = operation;
+  const outage = isMove(plan) ? formatHomeOutage(operation) : undefined;
+  const method = request.choices.length > 1 ? '' : formatMethodClause(plan, '*Method:* ', '.');
+  const background = [outage === undefined ? '' : `*Why:* ${outage}`, method].filter((line) => line !== '');
+  const decisionLines = formatDecisionLines(operation, config);
+  const usualOrder = [...background, ...decisionLines];
+  // No warning goes below the fields for the sake of the reason.
+  const bullets = usualOrder.map((line) => `• ${line}`);
+  const lines =
+    countLinesAboveField(topLines, bullets) === bullets.length ? usualOrder : [...decisionLines, ...background];
+  return [...lines, formatNoAbortNotice(plan) ?? ''].filter((line) => line !== '');
+}
+
+const renderAllStepsButton = ({ id }: Operation): readonly Block[] =>
+  actions([
+    {
+      type: 'button',
+      action_id: ALL_STEPS_ACTION,
+      text: plainText('Show all steps', SLACK_LIMITS.option),
+      value: JSON.stringify({ operation: id }),
+    },
+  ]);
+
+const renderFullPlan = (operation: Operation, now: string): readonly Block[] => [
+  ...renderPlanSections(operation),
+  ...renderAlternatives(operation, '*Other methods*'),
+  context(`Plan made ${formatSlackDateTime(operation.request.draftedAt)}, shown ${formatSlackDateTime(now)}.`),
+];
+
+/** Returns the checks, steps and AWS calls of a plan. It lies on top of the plan's dialog, which keeps what was typed. */
+export const renderAllStepsModal = (operation: Operation, now: string): ModalView =>
+  renderModalView('all-steps', {}, prefixIfDrill(operation.plan, 'All steps'), renderFullPlan(operation, now));
 
 /** Returns a dialog's facts with its fields. Facts that would push the first field out of sight come after the fields. */
 export function renderFactsAndFields(
@@ -109,7 +147,7 @@ export function formatPlanQuestion(plan: Plan): string {
 }
 
 const NO_APPROVAL_NOTE =
-  'The rehearsal starts when you press Start. It needs no approval, because it moves no users and no data.';
+  'The drill starts when you press Start. It needs no approval, because it moves no users and no data.';
 
 export function formatApprovalNote(operation: Operation, config: Config): string {
   const { people, requesterCounts, expires_minutes } = getApprovalRule(operation);
@@ -117,7 +155,7 @@ export function formatApprovalNote(operation: Operation, config: Config): string
     ? 'Your request counts as one if you are an approver.'
     : 'Your request does not count as one.';
   const quorumText = `${people} approval${people === 1 ? ' is' : 's are'} needed within ${formatCount(expires_minutes, 'minute')}.`;
-  return `${quorumText} ${people === 1 && requesterCounts ? '' : `${requesterNote} `}${formatNoteUntilApproved(operation, config)}The steps and their AWS calls are below.`;
+  return `${quorumText} ${people === 1 && requesterCounts ? '' : `${requesterNote} `}${formatNoteUntilApproved(operation, config)}`.trimEnd();
 }
 
 /** Returns what happens before the approvals are complete. */

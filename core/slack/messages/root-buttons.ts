@@ -4,6 +4,7 @@ import { findNoSkipReason, getRetryLabel, type StepState } from '../../engine/fo
 import { actions, type Block, type Button, plainText } from '../../engine/format/block-kit.ts';
 import { prefixIfDrill, quoteStepTitle } from '../../engine/format/text.ts';
 import { getCurrentRound, type Operation } from '../../engine/operation.ts';
+import { getDeclineEffect } from '../../engine/rounds.ts';
 import type { StepId } from '../../engine/steps.ts';
 import { getApprovedApp } from '../../engine/terms.ts';
 import { findWayBack } from '../../steps/diagnosis/way-back.ts';
@@ -28,12 +29,13 @@ const renderButton = (operation: Operation, action_id: string, text: string, ste
 
 /**
  * Returns Approve, Decline and Extend while people are asked, and Abort until the point of no return. It never returns
- * a button that Muster would only refuse.
+ * a button that Muster would only refuse, and no Abort beside a Decline that does the same.
  */
 export function renderDecisionButtons(operation: Operation, phase: Phase): readonly Block[] {
   if (phase.phase === 'ended' || phase.phase === 'aborting') return [];
   const openApproval = findOpenApproval(phase);
   if (phase.phase === 'decided' && phase.outcome !== 'approved') return [];
+  const doesDeclineEnd = openApproval !== undefined && getDeclineEffect(operation) === 'ends';
   return actions([
     ...(openApproval !== undefined ? [renderApproveButton(operation), renderDeclineButton(operation)] : []),
     ...(openApproval !== undefined &&
@@ -41,7 +43,7 @@ export function renderDecisionButtons(operation: Operation, phase: Phase): reado
     !findOpenVetoWindow(operation)
       ? [renderButton(operation, 'extend', `Extend ${EXTENSION_MINUTES} minutes`)]
       : []),
-    ...(operation.noReturn === undefined ? [renderAbortButton(operation)] : []),
+    ...(operation.noReturn === undefined && !doesDeclineEnd ? [renderAbortButton(operation)] : []),
   ]);
 }
 

@@ -28,21 +28,27 @@ import { findIsolationResult } from '../../steps/isolate/result.ts';
 import { isCapacity } from '../../steps/report/drift.ts';
 import { needsRepairByHand } from './adjustments.ts';
 import { formatFollowUp } from './follow-ups.ts';
+import { createToDo, sortFollowUp, type ToDo } from './left-to-do.ts';
 import { formatMeasuredDowntime, formatMeasuredLoss } from './measured.ts';
 import { formatNextActionAdvice } from './next-command.ts';
 import { formatLocations } from './state.ts';
 import { listDeletionToDos, listSkippedSyncToDos, listSkippedTrafficToDos } from './step-to-dos.ts';
 import { describeRemainingOutage, describeUsers } from './users.ts';
 
-type OperationEnd = NonNullable<Operation['ended']>;
+export type OperationEnd = NonNullable<Operation['ended']>;
 
 /**
  * Returns the result for users first, then its figures, then what is left to do.
  * core/features/report has the full measurements.
  */
 export function formatEndedLines(operation: Operation, ended: OperationEnd, config: Config): readonly string[] {
+  if (KIND_TRAITS[operation.plan.kind].hasVerdict && ended.outcome !== 'aborted') return formatDrillLines(operation);
+  return [...formatResultLines(operation, ended), ...formatToDoList(listToDos(operation, ended, config))];
+}
+
+/** Returns how it ended for users, and its figures. */
+export function formatResultLines(operation: Operation, ended: OperationEnd): readonly string[] {
   const { plan } = operation;
-  if (KIND_TRAITS[plan.kind].hasVerdict && ended.outcome !== 'aborted') return formatDrillLines(operation);
   const isSuccessfulMove = ended.outcome === 'succeeded' && isMove(plan);
   const why = quoteText(shortenToSentences(ended.why, 200));
   const mayHaveMoved = isMove(plan) && mayHaveMovedApplication(operation);
@@ -56,7 +62,6 @@ export function formatEndedLines(operation: Operation, ended: OperationEnd, conf
         ]
       : []),
     ...(mayHaveMoved ? formatIsolationLines(operation) : []),
-    ...formatToDoList(listToDos(operation, ended, config)),
   ];
 }
 
@@ -81,6 +86,7 @@ function formatMoveResult(operation: Operation): string {
   if (isWriterBackInOldRegion(operation))
     return `${application} was moved to ${plan.to}, but its writer is in ${plan.from} again. ${sentence}`.trimEnd();
   if (regions.length > 0 && !regions.includes(plan.to)) return `${application} was moved to ${plan.to}. ${sentence}`;
+  if (canWrite === 'all' && regions.length === 1) return `${application} serves users from ${plan.to}.`;
   return `${application} runs in ${plan.to}${canWrite === 'all' ? ' and serves users.' : `. ${sentence}`.trimEnd()}`;
 }
 
@@ -158,59 +164,81 @@ const formatLateStoresNote = ({ ended, plan }: Operation): string =>
     ? ` AWS delivers missing writes to tables and buckets when ${plan.from} recovers, except failed copies.`
     : '';
 
-/** Above the list of an end, where it has more than one item. */
-export const TO_DO_HEADING = '*What is left to do*';
+const formatToDoList = (toDos: readonly ToDo[]): readonly string[] =>
+  toDos.length === 1
+    ? [`*Next:* ${toDos[0]?.text}`]
+    : ['*What is left to do*', ...toDos.map(({ text }, index) => `${index + 1}. ${text}`)];
 
-const formatToDoList = (items: readonly string[]): readonly string[] =>
-  items.length === 1
-    ? [`*Next:* ${items[0]}`]
-    : [TO_DO_HEADING, ...items.map((item, index) => `${index + 1}. ${item}`)];
-
-/** Returns what Muster could not do or does not do, most dangerous first. */
-function listToDos(operation: Operation, { at, report }: OperationEnd, { deployment }: Config): readonly string[] {
+/** Returns what Muster could not do or does not do, most dangerous first. It counts the entries of one sort beyond `maxCount`. */
+export function listToDos(
+  operation: Operation,
+  { at, report }: OperationEnd,
+  { deployment }: Config,
+  maxCount = 2,
+): readonly ToDo[] {
   const { plan, rollback } = operation;
   const failedRollbacks = rollback?.left.filter(needsRepairByHand) ?? [];
   const reportToDos = report?.toDo ?? [];
   const followUps = listFollowUps([operation]).map((followUp) =>
     isServedAfterMove(operation) ? followUp : withoutStandbyCommands(followUp),
   );
-  const formatFollowUps = (...kinds: readonly string[]): readonly string[] =>
+  const listFollowUpToDos = (...kinds: readonly string[]): readonly ToDo[] =>
     followUps
       .filter(({ kind }) => kinds.includes(kind))
-      .map((followUp) => formatFollowUp(followUp, deployment.runbookUrl));
+      .map((followUp) => ({
+        text: formatFollowUp(followUp, deployment.runbookUrl),
+        items: sortFollowUp(followUp, followUps),
+        followUp,
+      }));
   const toDos = [
     ...listSkippedTrafficToDos(operation),
     ...(wasStopRequested(operation) && !mayHaveMovedApplication(operation)
-      ? [`*Start again what you have stopped in ${plan.from}.* Its database is still the writer.`]
+      ? [createToDo(`*Start again what you have stopped in ${plan.from}.* Its database is still the writer.`)]
       : []),
-    ...formatFollowUps('fence', 'skipped'),
+    ...listFollowUpToDos('fence', 'skipped'),
     ...(wasLastObservedFenced(operation) && !isFenceRolledBack(operation)
-      ? [`*${plan.from} is still fenced* and serves no users. To end that: \`/dr unfence ${operation.application}\`.`]
-      : []),
-    ...failedRollbacks
-      .slice(0, 2)
-      .map((adjustment) => `*Restore this yourself:* ${quoteText(formatFailedAdjustment(adjustment), 160)}.`),
-    ...(failedRollbacks.length > 2
-      ? [`Restore ${failedRollbacks.length - 2} more resources. The thread names them.`]
-      : []),
-    ...listSkippedSyncToDos(operation),
-    ...listDeletionToDos(operation),
-    ...reportToDos.slice(0, 2).map((note) => withFullStop(capitalize(quoteFirstSentence(note, 200)))),
-    // Only the event of the end has them. The report's document does not.
-    ...(reportToDos.length > 2
       ? [
-          `Read ${reportToDos.length - 2} more under \`toDo\` in the output of \`npx muster ledger export --since ${at.slice(0, 10)}\`.`,
+          createToDo(
+            `*${plan.from} is still fenced* and serves no users. To end that: \`/dr unfence ${operation.application}\`.`,
+          ),
         ]
       : []),
-    ...formatFollowUps('code', 'snapshot', 'pin'),
+    ...failedRollbacks
+      .slice(0, maxCount)
+      .map((adjustment) => quoteText(formatFailedAdjustment(adjustment), 160))
+      .map((text) => createToDo(`*Restore this yourself:* ${text}.`, `Restore by hand ${text}.`)),
+    ...(failedRollbacks.length > maxCount
+      ? [createToDo(`Restore ${failedRollbacks.length - maxCount} more resources. The thread names them.`)]
+      : []),
+    ...listSkippedSyncToDos(operation),
+    ...listDeletionToDos(operation).map((text) => createToDo(text)),
+    ...reportToDos.slice(0, maxCount).map(createReportToDo),
+    // Only the event of the end has them. The report's document does not.
+    ...(reportToDos.length > maxCount
+      ? [
+          createToDo(
+            `Read ${reportToDos.length - maxCount} more under \`toDo\` in the output of \`npx muster ledger export --since ${at.slice(0, 10)}\`.`,
+            `Read ${reportToDos.length - maxCount} more in Details.`,
+          ),
+        ]
+      : []),
+    ...listFollowUpToDos('code', 'snapshot', 'pin'),
   ];
-  const [noStandbyText] = formatFollowUps('standby');
-  if (noStandbyText !== undefined)
+  const advice = formatNextActionAdvice(operation);
+  const [noStandby] = listFollowUpToDos('standby');
+  if (noStandby !== undefined)
     return [
       ...toDos,
-      needsNoNextCommand(operation) ? noStandbyText : `${noStandbyText} ${formatNextActionAdvice(operation)}`,
+      needsNoNextCommand(operation) ? noStandby : { ...noStandby, text: `${noStandby.text} ${advice}` },
     ];
-  return toDos.length > 0 && needsNoNextCommand(operation) ? toDos : [...toDos, formatNextActionAdvice(operation)];
+  return toDos.length > 0 && needsNoNextCommand(operation) ? toDos : [...toDos, { text: advice, items: [] }];
+}
+
+/** A snapshot waits for people. Every other note of the report is something that does not work yet. */
+function createReportToDo(note: string): ToDo {
+  const text = withFullStop(capitalize(quoteFirstSentence(note, 200)));
+  const sort = note.startsWith('keep the snapshot') ? 'later' : 'do';
+  return { text, items: [{ sort, text }], fullText: withFullStop(capitalize(quoteText(note, 1_500))) };
 }
 
 /** Returns whether the region that took over was last seen with the writer and with all users served. */

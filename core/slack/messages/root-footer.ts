@@ -26,6 +26,7 @@ export function formatFooter(
       : [...formatParticipants(operation, config, phase), ...formatApproveAloneHint(operation, openApproval.round)];
   const timeText = ended === undefined ? `updated ${formatSlackTime(now)}` : `ended ${formatSlackTime(ended.at)}`;
   const identifiers = `${formatPlanIds(operation)} · ${timeText}`;
+  if (ended !== undefined) return identifiers;
   if (peopleSentences.length === 0) return `${identifiers} · details in the thread`;
   // When people are asked again, the last line is the longest anyway, and each line above it counts.
   return rounds.length > 1

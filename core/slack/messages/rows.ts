@@ -1,13 +1,17 @@
+import { withInstalledManual } from '../../base/manual-path.ts';
 import type { Block } from '../../engine/format/block-kit.ts';
 import { replaceSlackDatesWithUtc } from '../../engine/format/text.ts';
 
 /** The characters of a row on a phone, and in Slack's desktop client at its usual width. */
 const CHARACTERS_PER_ROW = { phone: 48, desktop: 80 } as const;
 
+/** Slack shows only the label. */
+const LINK_PATTERN = /<https:[^|>]*\|([^>]*)>/g;
+
 /** Returns how many rows these lines take. Each may hold several. */
 export const countScreenRows = (lines: readonly string[], screen: keyof typeof CHARACTERS_PER_ROW): number =>
   lines
-    .flatMap((line) => replaceSlackDatesWithUtc(line).split('\n'))
+    .flatMap((line) => withInstalledManual(replaceSlackDatesWithUtc(line)).replace(LINK_PATTERN, '$1').split('\n'))
     .reduce((sum, line) => sum + Math.ceil(line.length / CHARACTERS_PER_ROW[screen]), 0);
 
 /** What fits above the buttons on a phone, and into a whole request on a desktop. */

@@ -8,7 +8,7 @@ import { listHomeReadinessDoubts } from '../../steps/preflight/doubts.ts';
 
 /** Which of a failback's approvals is asked for. */
 export interface ApprovalStage {
-  /** `Approval 1 of 2: prepares us-east-1.`, and what users notice. */
+  /** `Stage 1 of 2: prepares us-east-1.`, and what users notice. */
   readonly line: string;
   /** The same for a phone that has warnings to show. */
   readonly shortLine: string;
@@ -27,10 +27,10 @@ export function getApprovalStage(operation: Operation): ApprovalStage | undefine
   const approvalCount = plans.some((candidate) => getRebuild(candidate)?.stale != null) ? 3 : 2;
   const preflightStartedAt = steps.get('preflight')?.startedAt;
   if (preflightStartedAt === undefined) {
-    const shortLine = `*Approval ${getDatabaseDeletion(plan) === undefined ? 1 : 2} of ${approvalCount}.* Users notice nothing yet.`;
+    const shortLine = `*Stage ${getDatabaseDeletion(plan) === undefined ? 1 : 2} of ${approvalCount}.* Users notice nothing yet.`;
     const line =
       getDatabaseDeletion(plan) === undefined
-        ? `*Approval 1 of ${approvalCount}: prepares ${plan.to}.* Users notice nothing.`
+        ? `*Stage 1 of ${approvalCount}: prepares ${plan.to}.* Users notice nothing.`
         : shortLine;
     return { line, shortLine, isLast: false };
   }
@@ -38,7 +38,7 @@ export function getApprovalStage(operation: Operation): ApprovalStage | undefine
   const [currentRound, ...earlierRounds] = rounds.filter(({ askedAt }) => askedAt >= preflightStartedAt).toReversed();
   if (currentRound === undefined || earlierRounds.some(({ decision }) => decision?.outcome !== 'expired'))
     return undefined;
-  const title = `*Approval ${approvalCount} of ${approvalCount}: moves users.*`;
+  const title = `*Stage ${approvalCount} of ${approvalCount}: moves users.*`;
   const stage = { isLast: true, isRepeated: earlierRounds.length > 0 };
   const doubts = listHomeReadinessDoubts(operation, getApprovedApp(operation));
   if (doubts.length === 0)

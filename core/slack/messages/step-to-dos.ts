@@ -8,12 +8,14 @@ import { getLatestVerifiedSnapshot } from '../../steps/delete-stale/kept-snapsho
 import { recreateHome } from '../../steps/recreate-home/definition.ts';
 import { areUsersLeftBehind } from '../../steps/report/users-left-behind.ts';
 import { rescueSnapshot } from '../../steps/rescue-snapshot/definition.ts';
+import { createToDo, type ToDo } from './left-to-do.ts';
 
-/** Returns why the step was paused when people skipped it, and where the docs say how to do it by hand. */
-function formatSkippedStep({ steps }: Operation, step: StepId): string {
+/** Returns the instruction, and why the step was paused when people skipped it. */
+function createSkippedStepToDo({ steps }: Operation, step: StepId, instruction: string): ToDo {
   const pauseReason = steps.get(step)?.skippedPauseReason;
   const reasonSuffix = pauseReason === undefined ? '' : `: ${quoteFirstSentence(pauseReason, 160)}`;
-  return `${withFullStop(`The step was skipped${reasonSuffix}`)} See docs/reference/steps.md, section "${step}".`;
+  const text = `${instruction} ${withFullStop(`The step was skipped${reasonSuffix}`)} See docs/reference/steps.md, section "${step}".`;
+  return { ...createToDo(text, `${instruction} Details says how.`), step };
 }
 
 /** Returns the request to move the users that a skipped step has left behind. Empty if there are none. */
@@ -24,15 +26,15 @@ export function listManualMoveInstructions(operation: Operation): readonly strin
   return [`*Move users to ${plan.to} by hand${condition}.*`];
 }
 
-export const listSkippedTrafficToDos = (operation: Operation): readonly string[] =>
-  listManualMoveInstructions(operation).map(
-    (instruction) => `${instruction} ${formatSkippedStep(operation, 'switch-traffic')}`,
+export const listSkippedTrafficToDos = (operation: Operation): readonly ToDo[] =>
+  listManualMoveInstructions(operation).map((instruction) =>
+    createSkippedStepToDo(operation, 'switch-traffic', instruction),
   );
 
-export function listSkippedSyncToDos(operation: Operation): readonly string[] {
+export function listSkippedSyncToDos(operation: Operation): readonly ToDo[] {
   const { plan, steps } = operation;
   return steps.get('await-sync')?.outcome === 'skipped' && mayHaveMovedApplication(operation)
-    ? [`*Copy to ${plan.to} the data that only ${plan.from} has.* ${formatSkippedStep(operation, 'await-sync')}`]
+    ? [createSkippedStepToDo(operation, 'await-sync', `*Copy to ${plan.to} the data that only ${plan.from} has.*`)]
     : [];
 }
 

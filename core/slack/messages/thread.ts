@@ -156,7 +156,7 @@ function formatEvent(
         ...(KIND_TRAITS[operation.plan.kind].needsApproval ? [] : formatPlanLines(operation)),
       ].join('\n');
     case 'application-locked':
-      return `:lock: *${formatPersonName(config, event.by)} has locked ${operation.application}* since this was asked for: ${quoteText(event.data.reason, 400)}. This operation continues. To stop it, press Decline or Abort`;
+      return `:lock: *${formatPersonName(config, event.by)} has locked ${operation.application}* since this was asked for: ${quoteText(event.data.reason, 400)}. This operation continues. To stop it, use the button in its message`;
     case 'deploy-forced': {
       const deployCount = history.events.filter(({ type, seq }) => type === event.type && seq <= event.seq).length;
       return `*Muster was deployed ${deployCount === 1 ? '' : `${deployCount} times `}during this operation* (\`deployDuringOperation\`). The plan and its approvals stay valid. If a step fails with \`AccessDenied\` now, deploy the version from before.`;

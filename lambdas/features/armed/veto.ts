@@ -13,9 +13,9 @@ import { loadOperation } from '../../engine/ledger.ts';
  * Returns the operation as the press has left it, so that the dialog says only what was recorded.
  */
 export async function vetoIfArmed(deps: Dependencies, operation: Operation, user: string): Promise<Operation> {
-  if (findOpenVetoWindow(operation) === undefined || findIdentity(deps.config, user)?.approver !== true)
-    return operation;
-  const veto: VetoPoll = { armed: operation.id, isVetoed: true };
+  const person = findIdentity(deps.config, user);
+  if (findOpenVetoWindow(operation) === undefined || person?.approver !== true) return operation;
+  const veto: VetoPoll = { armed: operation.id, isVetoed: true, vetoedBy: person.name };
   const result = await tryCall(
     invokeMusterFunction(deps.environment, 'approve', veto, 'RequestResponse', STANDARD_RETRY),
   );

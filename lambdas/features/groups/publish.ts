@@ -22,6 +22,7 @@ import { POST_INTERVAL_MS } from '../../slack/notify/update-thread.ts';
 import { findRootMessage } from '../../slack/notify/view.ts';
 import type { MessageRef, SlackResult } from '../../slack/slack.ts';
 import { runAllToEnd } from './concurrency.ts';
+import { askInThread, closeAnsweredQuestions, type GroupQuestion } from './questions.ts';
 
 /** The members of a group ask one question within so many seconds. Its first post waits for all: no edit notifies. */
 const QUESTION_BATCH_WINDOW_S = 15;
@@ -51,13 +52,16 @@ export async function publishGroup(deps: PublishDependencies, group: GroupReques
   const message = renderGroupMessage(view, status);
   let root = await postOrUpdateRootMessage(deps, group, message, previousRoot);
   const notifications = firstSnapshot.viewEvents.filter((event) => event.type === 'group-notified');
+  await closeAnsweredQuestions(deps, firstSnapshot.operation.id, firstSnapshot.viewEvents, status.notificationKeys);
+  let question: GroupQuestion | undefined;
   /** Sends nothing while people know of one of the keys. A key that comes right after the others is the same news. */
   const notifyOnce = async (keys: readonly string[], send: (dedupeKey: string) => Promise<unknown>): Promise<void> => {
     if (keys.every((key) => notifications.some(({ data }) => data.keys.includes(key)))) return;
     const earlier = notifications.find(({ data }) => data.keys.some((key) => keys.includes(key)));
     if (earlier === undefined) await send(`${group.id}/${keys[0]}`);
     else if (secondsSince(earlier.at, deps.getNow_ms()) > QUESTION_BATCH_WINDOW_S) return;
-    const data = { keys };
+    const data = { keys, ...(question && { question }) };
+    question = undefined;
     await ledger.append(ledger.view(firstSnapshot.operation.id), () => ({
       type: 'group-notified',
       by: 'muster',
@@ -91,7 +95,9 @@ export async function publishGroup(deps: PublishDependencies, group: GroupReques
   const mentions = formatMentionPrefix(status.peopleToNotify, 8);
   await notifyOnce(status.notificationKeys, async (dedupeKey) => {
     const text = `${mentions}*${status.headline}: group ${group.name}.* ${status.lines[0]} <${formatMessageUrl(root)}|Open its message>.`;
-    if (!isNewlyPostedInChannel) await replyInThread([text], dedupeKey, true);
+    if (!isNewlyPostedInChannel && status.buttons.length > 0)
+      question = await askInThread(deps, root, { text, blocks: message.blocks }, `${dedupeKey}/0`);
+    if (!isNewlyPostedInChannel && question === undefined) await replyInThread([text], dedupeKey, true);
     if (root.channel === config.slack.channel || status.buttons.length === 0) return;
     const recipients = status.peopleToNotify.filter(
       ({ id, slack: accounts }) => id !== firstSnapshot.operation.request.requester && accounts[0],

@@ -169,11 +169,11 @@ function formatChoice(
   const application = `*${ids.reminder}*`;
   switch (event.type) {
     case 'rehearsal-planned':
-      return `${quoteText(name)} planned the rehearsal of ${application} for ${formatDay(event.data.on, today)}. A reminder comes on that day.`;
+      return `${quoteText(name)} planned the drill of ${application} for ${formatDay(event.data.on, today)}. A reminder comes on that day.`;
     case 'reminder-snoozed':
       return `${quoteText(name)} snoozed the reminders of ${application} until ${formatDay(event.data.until, today)}: ${quoteText(event.data.reason)}`;
     case 'turn-passed':
-      return `${formatMention(config, event.data.to)}, the rehearsal of ${application} is yours now: ${quoteText(name)} passed it on.`;
+      return `${formatMention(config, event.data.to)}, the drill of ${application} is yours now: ${quoteText(name)} passed it on.`;
     default:
       return '';
   }

@@ -5,7 +5,8 @@ import type { CommandHandler } from './handler.ts';
 import { respondPrivately } from './respond.ts';
 
 export const handleHelp: CommandHandler<'help'> = async (context, { topic }, request) => {
-  const text = escapeEntities(formatHelp(topic, Object.keys(context.config.applications)[0]));
+  const { applications, groups = {} } = context.config;
+  const text = escapeEntities(formatHelp(topic, Object.keys(applications)[0], Object.keys(groups)[0]));
   const { viewId } = request;
   // After `/dr promote help`, the receiver has already opened a dialog.
   if (viewId !== undefined && context.terminal === undefined) {

@@ -39,7 +39,8 @@ export async function showPlan(
   await recordDraft(context, id, { ...planResult.value.draft, requester, requesterSlack: payload.user, viewId });
   const tryShowDraft = async (): Promise<boolean> => {
     const [operation, locks] = await Promise.all([loadOperation(ledger, id), loadActiveLocks(ledger, application)]);
-    const view = operation && renderDraftModal(operation, config, new Date().toISOString(), reason, locks);
+    const [now, isTerminal] = [new Date().toISOString(), context.terminal !== undefined];
+    const view = operation && renderDraftModal(operation, config, now, reason, locks, isTerminal);
     return view !== undefined && (await slack.updateView(viewId, view)).ok;
   };
   if (!(await tryShowDraft()))

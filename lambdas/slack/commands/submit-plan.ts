@@ -62,6 +62,7 @@ export async function submitPlan(
     };
     return reject(result.refusal, result.field && blockIdByField[result.field]);
   }
-  const view = renderDraftModal(operation, context.config, new Date(now_ms).toISOString(), reason, result.locks);
+  const [now, isTerminal] = [new Date(now_ms).toISOString(), context.terminal !== undefined];
+  const view = renderDraftModal(operation, context.config, now, reason, result.locks, isTerminal);
   return { response_action: 'update', view };
 }

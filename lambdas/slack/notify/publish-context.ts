@@ -1,7 +1,7 @@
 import type { Config } from '../../../core/base/config/schema.ts';
 import type { Block, Message } from '../../../core/engine/format/block-kit.ts';
 import type { GroupRequest } from '../../../core/engine/group-request.ts';
-import type { LedgerRecord } from '../../../core/engine/ledger.ts';
+import type { EventData, LedgerRecord } from '../../../core/engine/ledger.ts';
 import type { Operation } from '../../../core/engine/operation.ts';
 import type { ThreadCursor } from '../../../core/slack/messages/thread.ts';
 import type { Ledger } from '../../engine/ledger.ts';
@@ -19,7 +19,7 @@ export interface PublishedState extends ThreadCursor {
 export interface FeatureHooks {
   /** The only message of an operation whose kind has no thread. */
   readonly renderThreadlessMessage: (operation: Operation, now: string) => Message;
-  /** Blocks below the message that tells the end of an operation with a report. */
+  /** Buttons below the message of an ended operation with a report. */
   readonly renderEndBlocks: (operation: Operation) => readonly Block[];
   /** Adds the report and what belongs to it to the thread. */
   readonly postReport: (deps: PublishDependencies, snapshot: OperationSnapshot, root: MessageRef) => Promise<void>;
@@ -74,7 +74,5 @@ export interface ThreadBatch {
   readonly cursor: ThreadCursor;
 }
 
-/** A reply that asks for an approval, and whose round was open when it was last drawn. */
-export interface OpenQuestion extends MessageRef {
-  readonly round: number;
-}
+/** A reply that asks for an approval or about a pause, and that was open when it was last drawn. */
+export type OpenQuestion = EventData['question-posted'];

@@ -152,10 +152,12 @@ async function publishSnapshot(deps: PublishDependencies, snapshot: OperationSna
   const phase = getPhase(snapshot.operation, deps.config, now);
   const isNewQuestion = findOpenApproval(phase) !== undefined && !isQuestionInThread(snapshot);
   let root = await postOrUpdateRoot(isNewQuestion ? withoutButtons(rootContent) : rootContent, snapshot.rootMessage);
-  const reply = renderNotificationReply(snapshot.operation, deps.config, now, deps.featureHooks.renderEndBlocks);
+  const reply = renderNotificationReply(snapshot.operation, deps.config, now);
   const notification = { message: isNewQuestion ? withoutButtons(reply) : reply, phase };
   let latestSnapshot = snapshot;
   try {
+    // The buttons of a pause that is over go before anything new is asked.
+    await updateQuestions(deps, snapshot, 'pause');
     await updateThread(deps, snapshot, root, notification);
   } catch (error) {
     if (!(error instanceof SlackCallError) || findChannelProblem(error.failure) === undefined) throw error;
@@ -176,7 +178,7 @@ async function publishSnapshot(deps: PublishDependencies, snapshot: OperationSna
       root = await postOrUpdateRoot(rootContent, root);
     }
   }
-  await updateQuestions(deps, latestSnapshot);
+  await updateQuestions(deps, latestSnapshot, 'approval');
   if (isOutsideChannel(root)) await askApproversByDirectMessage(deps, snapshot.operation, rootContent);
   if (hasReport(snapshot.operation)) await deps.featureHooks.postReport(deps, snapshot, root);
   const publishedState = {
@@ -190,7 +192,7 @@ async function publishSnapshot(deps: PublishDependencies, snapshot: OperationSna
 const renderRoot = ({ config, featureHooks }: PublishDependencies, operation: Operation, now: string): Message =>
   KIND_TRAITS[operation.plan.kind].isInternal
     ? featureHooks.renderThreadlessMessage(operation, now)
-    : renderRootMessage(operation, config, now);
+    : renderRootMessage(operation, config, now, featureHooks.renderEndBlocks);
 
 /** Returns whether the thread already has the plan of the open question. It must be there before the buttons. */
 const isQuestionInThread = ({ operationRecords, cursor }: OperationSnapshot): boolean =>

@@ -1,4 +1,5 @@
 import type { LedgerRecord } from '../../../core/engine/ledger.ts';
+import { renderClosedPauseReply } from '../../../core/slack/messages/pause-reply.ts';
 import { renderRoundReply } from '../../../core/slack/messages/question.ts';
 import { logError } from '../../base/log.ts';
 import { SlackCallError } from './call-errors.ts';
@@ -24,14 +25,24 @@ export async function recordQuestion(
   );
 }
 
-/** Draws each open question again: with its buttons while people are asked, and then once with the decision. */
+/**
+ * Draws the open questions of one kind again. An approval has its buttons while people are asked, and then its decision.
+ * A pause is drawn only to close it.
+ */
 export async function updateQuestions(
   deps: PublishDependencies,
   { operation, openQuestions }: OperationSnapshot,
+  kind: 'approval' | 'pause',
 ): Promise<void> {
   const { ledger, slack, config } = deps;
-  for (const { round, ...messageRef } of openQuestions) {
-    const { message, isOpen } = renderRoundReply(operation, round, config, new Date(deps.getNow_ms()).toISOString());
+  for (const { round, pause, ...messageRef } of openQuestions) {
+    if ((pause !== undefined) !== (kind === 'pause')) continue;
+    const now = new Date(deps.getNow_ms()).toISOString();
+    const { message, isOpen } =
+      pause === undefined
+        ? renderRoundReply(operation, round, config, now)
+        : { message: renderClosedPauseReply(operation, pause, config, now), isOpen: false };
+    if (message === undefined) continue;
     const result = await sendWithSimplerFallback(message, (version) => slack.updateMessage(messageRef, version));
     if (!result.ok) {
       if (result.failure.kind !== 'rejected') throw new SlackCallError('update a question', result.failure);

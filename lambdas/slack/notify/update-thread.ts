@@ -99,6 +99,11 @@ export async function updateThread(
         ts: reply.ts,
         round: phase.round.round,
       });
+    const [paused] = phase.phase === 'paused' ? phase.steps : [];
+    if (reply !== undefined && paused?.pause !== undefined) {
+      const pause = { step: paused.step, at: paused.pause.at, text: notificationMessage.text };
+      await recordQuestion(deps, operation.id, { ...reply, round: operation.rounds.length, pause });
+    }
     saveProgress({ notificationSeq: seq });
   };
 

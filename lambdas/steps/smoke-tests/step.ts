@@ -69,7 +69,7 @@ async function runSmokeTest(
       invokeTeamFunction(app.standby, clientOptions, test.function, { drill: operation.id }),
     );
     if (!result.ok && FUNCTION_NOT_READY_ERRORS.includes(toFailureCause(result.failure).code))
-      return createUnmeasuredCheck(name, `Lambda is waking ${test.function}: rehearse again in a few minutes`);
+      return createUnmeasuredCheck(name, `Lambda is waking ${test.function}: run the drill again in a few minutes`);
     return result.ok ? evaluateSmokeTest(test, result.value) : createFailedCheck(name, result.failure.text);
   }
   if (!address.known) return createUnmeasuredCheck(name, address.why);

@@ -107,7 +107,7 @@ export function decideTestRecord(
   return toDoneDecision(
     createPassedCheck(
       checkName,
-      recordCreatedAt === undefined ? `${resultText}; an earlier rehearsal had left it` : resultText,
+      recordCreatedAt === undefined ? `${resultText}; an earlier drill had left it` : resultText,
     ),
   );
 }

@@ -191,6 +191,15 @@ test('an application that ran in the standby already does not count as not moved
   expect(renderEnd([inStandby, ...createGroup().leftOut])).toMatch(/^PARTLY MOVED.*1 of 2.*Left out: 1 \(desk\)/s);
 });
 
+test('the end of a group has its worst figures, and says once what to avoid', () => {
+  const group = { ...createGroup(['shop', 'blog']), leftOut: [] };
+  const members = [toMember(over({}, { rpo_s: 54 }), 'shop', group), toMember(over(), 'blog', group)];
+  const { text } = renderGroupMessage({ group, members, config, now: over().now });
+  expect(text).toMatch(/Longest downtime: at least 6 min 12 s \(shop\)/);
+  expect(text).toContain('Most writes lost: at most 54 s (shop); not known for blog.');
+  expect(text.match(/do not use us-east-1, and do not apply/gi)).toHaveLength(1);
+});
+
 describe('a hundred applications that need people', () => {
   const names = Array.from({ length: 100 }, (_, nth) => `app-${nth}`);
   const group = createGroup(names.slice(0, 99), names.slice(99));

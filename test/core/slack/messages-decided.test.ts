@@ -58,7 +58,7 @@ test('an abort says that the tasks which Muster had stopped start again, and wha
     .op('operation-ended', end);
   expect(root(stuck)).not.toContain('They are starting again');
   expect(root(stuck)).toMatch(
-    /1\. \*Restore this yourself:\* ecs web in us-east-1: min 4, desired 6, max 24 \(AccessDenied/,
+    /\*Do this now:\* restore by hand ecs web in us-east-1: min 4, desired 6, max 24 \(AccessDenied/,
   );
 });
 
@@ -106,10 +106,10 @@ test('an operation that died says in whole sentences what happened, and that use
 
 test('the end of a promote says that there is no standby until home follows again', () => {
   const moved = over({}, { noStandbySince: '2026-11-20T23:19:00.000Z' });
-  expect(root(moved)).toContain('*There is no standby now.* When us-east-1 is healthy, run `/dr failback shop`.');
+  expect(root(moved)).toContain('*Until the failback:* there is no standby.');
   moved.op('fence-lifted', { cause: 'rejoined', why: 'it follows', restores: false }, 'muster:reconciler');
   expect(root(moved)).not.toContain('no standby');
-  expect(root(moved)).toContain('run `/dr failback shop`');
+  expect(renderRootMessage(moved.operation(), config, moved.now).text).toContain('run /dr failback shop');
 });
 
 test('a failed move whose database came back says so, and that the stopped tasks start again', () => {
@@ -179,7 +179,7 @@ test('no one is told to end a fence that the rollback ends', () => {
     showEnd({ code: 'AccessDeniedException', says: 'denied' }),
   ];
   for (const words of [due, held]) expect(words).toContain('us-east-1 is still fenced. Muster opens it by itself');
-  expect(failed).toContain('Restore this yourself');
+  expect(failed).toContain('restore by hand ecs web');
   expect(failed).not.toContain('by itself');
   expect(due + held + failed).not.toContain('/dr unfence');
 });

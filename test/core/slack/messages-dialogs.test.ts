@@ -7,7 +7,7 @@ import { describeSteps } from '../../../core/operations/describe.ts';
 import { formatSourceRegionDependencies } from '../../../core/plan/needs.ts';
 import type { Plan } from '../../../core/plan/plan.ts';
 import { renderApprovalModal, renderPauseDecisionModal } from '../../../core/slack/messages/confirm.ts';
-import { renderPlanModal, renderReasonModal } from '../../../core/slack/messages/modals.ts';
+import { renderAllStepsModal, renderPlanModal, renderReasonModal } from '../../../core/slack/messages/modals.ts';
 import { renderRootMessage } from '../../../core/slack/messages/root.ts';
 import { renderRefusalModal } from '../../../core/slack/messages/view.ts';
 import { readable } from '../messages-text.ts';
@@ -25,17 +25,26 @@ const HEALTHY: Scene = {
   lag: { lag_ms: 12, age_s: 20 },
 };
 
+/** Returns the dialog, and what its button shows. */
+const readWithAllSteps = (streams: Streams, operation = streams.operation()): string =>
+  [renderPlanModal(operation, config, streams.now), renderAllStepsModal(operation, streams.now)]
+    .map(readable)
+    .join('\n');
+
 describe('the dialog', () => {
   test('shows, before anything is asked, each step with its region and its calls', () => {
     const streams = new Streams().draft();
     const view = renderPlanModal(streams.operation(), config, streams.now, 'home is dark');
-    const words = readable(view);
+    expect([view.submit?.text, readable(view).split(/\s+/).length < 130]).toEqual(['Request approval', true]);
+    expect(readable(view)).toMatch(/Why:.*Method:.*Data loss:.*Downtime:.*No abort.*To confirm.*\[Show all steps\]$/s);
+    const words = readWithAllSteps(streams);
+    expect(readable(renderPlanModal(streams.operation(), config, streams.now, '', [], true))).toContain('*Steps and');
     expect(words).toContain('*Move shop from us-east-1 to us-west-2? This is a REAL promote.* Nothing has started.');
     expect(words).toContain(
       '*Promote the database*, us-west-2: `rds:FailoverGlobalCluster` (with AllowDataLoss; if it is stuck or refused, people are asked about a detach) *Point of no return.*',
     );
     expect(words).toContain('`autoscaling:UpdateAutoScalingGroup`');
-    expect(words).toContain('Why? Your reason is recorded.: home is dark');
+    expect(readable(view)).toContain('Why? Your reason is recorded.: home is dark');
     expect(JSON.parse(view.private_metadata)).toEqual({ operation: ID });
     expect(view.callback_id).toBe('promote');
   });
@@ -89,8 +98,8 @@ describe('the dialog', () => {
     const parts = { controlPlane: 'lost', database: 'unknown', capacity: 'unknown' } as const;
     const streams = new Streams().draft({ parts });
     const view = renderPlanModal(streams.operation(), config, streams.now);
-    const words = readable(view);
-    expect(words).toContain('*Muster proposes not to move.* Users are served from us-east-1');
+    const words = readWithAllSteps(streams);
+    expect(readable(view)).toContain('*Muster proposes not to move.* Users are served from us-east-1');
     expect(words).toContain('*Failed in us-east-1:* no AWS API answers');
     expect(words).toContain('*Still works in us-east-1:* users (');
     expect(words).toContain('*Unknown in us-east-1:* database 1:');
@@ -112,7 +121,7 @@ describe('the dialog', () => {
       const words = readable(show(streams.operation(), config, streams.now));
       expect(words).toContain('Users get errors in us-east-1 (since 23:14 UTC).');
     }
-    const words = readable(renderPlanModal(streams.operation(), config, streams.now));
+    const words = readWithAllSteps(streams);
     expect(words).toContain('*Failed in us-east-1:* users get errors, since 2026-11-20 23:14:00 UTC at the latest.');
     expect(words).toMatch(/\*Still works in us-east-1:\* database \(.*\); AWS APIs \(.*\); capacity/);
   });
@@ -133,13 +142,7 @@ describe('the dialog', () => {
   });
 
   test('offers the other method with its price', () => {
-    const words = readable(
-      renderPlanModal(
-        new Streams().draft({ ...HEALTHY, lag: { lag_ms: 40, age_s: 30 } }).operation(),
-        config,
-        '2026-11-20T23:14:10.000Z',
-      ),
-    );
+    const words = readWithAllSteps(new Streams().draft({ ...HEALTHY, lag: { lag_ms: 40, age_s: 30 } }));
     expect(words).toContain('*Failover by force:* at most 1 min 31 s of writes lost');
     expect(words).toContain('*Data loss:* none: a switchover waits until us-west-2 has everything');
   });

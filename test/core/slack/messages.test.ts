@@ -108,10 +108,10 @@ describe('the request', () => {
 describe('buttons', () => {
   test('are there only while they can be pressed', () => {
     expect(labels(new Streams().draft().request())).toEqual(['modal:abort']);
-    expect(labels(asked())).toEqual(['approve', 'modal:decline', 'extend', 'modal:abort']);
+    expect(labels(asked())).toEqual(['approve', 'modal:decline', 'extend']);
     expect(labels(asked().vote('bo', 'approve'))).toEqual(['modal:abort']);
     expect(labels(underWay())).toEqual([]);
-    expect(labels(over())).toEqual([]);
+    expect(labels(over())).toEqual(['modal:operation-details', 'modal:operation-report']);
     expect(labels(asked().vote('chen', 'abort', { reason: 'no' }))).toEqual([]);
     expect(labels(asked().vote('chen', 'decline', { reason: 'no' }))).toEqual([]);
     expect(labels(asked().pass(16 * 60))).toEqual([]);
@@ -119,7 +119,7 @@ describe('buttons', () => {
 
   test('carry ids and nothing else', () => {
     const values = buttonsOf(root(asked())).map((button) => JSON.parse(button.value) as unknown);
-    expect(values).toEqual(Array.from({ length: 4 }, () => ({ operation: ID, round: 1 })));
+    expect(values).toEqual(Array.from({ length: 3 }, () => ({ operation: ID, round: 1 })));
   });
 
   test('are replaced by who approved, at once, before the state machine has taken note', () => {
@@ -201,7 +201,7 @@ describe('under way', () => {
   });
 
   test('writes the application as it is called', () => {
-    expect(root(over()).text).toMatch(/ shop runs in us-west-2 and serves users\. /);
+    expect(root(over()).text).toMatch(/ shop serves users from us-west-2\. /);
   });
 
   test('says which step of how many it is, and what it saw last and when', () => {
@@ -239,30 +239,36 @@ describe('under way', () => {
 });
 
 describe('the end', () => {
-  test('says where users are served, what it cost, and what is left to do, the most dangerous first', () => {
-    const words = readable(root(over()));
-    expect(words).toContain('# DONE · REAL promote of shop to us-west-2');
-    expect(words).toContain('*shop runs in us-west-2 and serves users.*');
-    expect(words).toContain('*Downtime:* at least 6 min 12 s.');
-    expect(words).toContain('*Writes lost:* *unknown*, not measured.');
-    expect(words).toMatch(
-      /\n1\. \*Do not use us-east-1 yet\.\*.*\n(.*\n)*\d\. \*There is no standby now\.\* .*`\/dr failback shop`/,
-    );
-    expect(words.split('\n').length).toBeLessThanOrEqual(12);
+  test('says where users are served, what it cost, and what to avoid; its text has the whole list', () => {
+    const streams = over({}, { noStandbySince: '2026-11-20T23:19:00.000Z' });
+    const message = renderRootMessage(streams.operation(), config, streams.now, renderAddFindingButton);
+    expect(readable(message).split('\n').slice(0, -1)).toEqual([
+      '# DONE · REAL promote of shop to us-west-2',
+      '<@U0ANA> <@U0BO> *shop serves users from us-west-2.*',
+      '*Downtime:* at least 6 min 12 s.',
+      '*Writes lost:* *unknown*, not measured.',
+      '*Until the failback:* there is no standby. Do not use us-east-1, and do not apply your infrastructure code.',
+      'Nothing else is needed now. Muster keeps trying to stop the tasks in us-east-1 and save lost rows.',
+      '[Details] [Report] [Add a finding ...]',
+    ]);
+    expect(message.text).toMatch(/1\. Do not use us-east-1 yet\..*\d\. There is no standby now\. .*\/dr failback shop/);
   });
 
-  test('ends the thread with one message that has all of it; its notification counts what is left to do', () => {
+  test('ends the thread with a notification that does not repeat it', () => {
     const streams = over();
-    const message = renderNotificationReply(streams.operation(), config, streams.now, renderAddFindingButton);
-    expect(message.text).toMatch(
-      /^DONE: .* serves users\. Downtime: at least 6 min 12 s\. Writes lost: .* \d things are left to do\.$/,
+    const message = renderNotificationReply(streams.operation(), config, streams.now);
+    expect(message.text).toMatch(/^DONE: .* shop serves users from us-west-2\. Nothing else is needed now\.$/);
+    expect(readable(message)).toBe(
+      '<@U0ANA> <@U0BO> *shop serves users from us-west-2.* Nothing else is needed now.\n[Open]',
     );
-    const words = readable(message);
-    expect(words).toMatch(/^\*DONE · REAL promote of shop to us-west-2\*\n<@U0ANA> <@U0BO> \*shop runs in us-west-2/);
-    expect(words).toContain('*What is left to do*');
-    expect(words.split('\n').length).toBeLessThanOrEqual(12);
-    expect(JSON.stringify(message.blocks)).toContain('modal:finding-add');
     expect(thread(streams).lines.join('\n')).not.toMatch(/succeeded|serves users/);
+  });
+
+  test('of a failure notifies of the outage first, and of the next command', () => {
+    const streams = underWay().op('operation-ended', { outcome: 'failed', why: 'it stopped' });
+    expect(readable(renderNotificationReply(streams.operation(), config, streams.now))).toMatch(
+      /^\*FAILED · REAL promote.*\n<@U0ANA> <@U0BO> \*Users are not served\.\*.*\n\*It stopped\.\*\n\*Next:\* Run/,
+    );
   });
 
   test('of a planned move says that nothing was lost and how long it took, everywhere in the same words', () => {
@@ -316,7 +322,7 @@ test('an end without a move measures nothing, and says whether home is fenced', 
   const kept = aborted().op('fence-observed', { fence: 'fenced', detail: 'nothing runs in us-east-1 any more' });
   const words = readable(root(kept.op('operation-ended', end)));
   expect(words).not.toMatch(/Downtime|Writes lost|standby now/);
-  expect(words).toContain('*us-east-1 is still fenced* and serves no users.');
+  expect(words).toContain('*Do this now:* us-east-1 is still fenced and serves no users.');
 });
 
 describe('text that people or AWS wrote', () => {

@@ -15,7 +15,7 @@ function toFailback(streams: Streams): Operation {
 test('the last approval of a failback calls home ready only if people skipped nothing that prepares it', () => {
   expect(getApprovalStage(toFailback(askToMoveUsers('done')))?.line).toContain('us-east-1 is ready.');
   expect(getApprovalStage(toFailback(askToMoveUsers('skipped')))).toMatchObject({
-    line: '*Approval 2 of 2: moves users.* :warning: People skipped "Scale out", so home may not be ready.',
+    line: '*Stage 2 of 2: moves users.* :warning: People skipped "Scale out", so home may not be ready.',
     shortLine: expect.stringContaining('us-east-1 may not be ready'),
   });
 });

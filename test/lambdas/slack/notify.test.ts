@@ -289,3 +289,18 @@ test('of two paused steps, each calls for people once, when its buttons are show
   pause('scale-out');
   expect(await listCalls()).toEqual(['Scale out', 'Promote the database']);
 });
+
+test('a pause rings with its buttons and a link to its resource, and loses the buttons when it is over', async () => {
+  const world = new NotifyWorld(underWay().start('scale-out'));
+  await world.draw();
+  world.streams.pass(60).op('step-paused', { step: 'scale-out', why: 'no task', deadline: '2027', nonce: 'n' });
+  const readQuestion = async (): Promise<string> => {
+    await world.draw();
+    return JSON.stringify(world.replies().find(({ broadcast }) => broadcast)?.blocks);
+  };
+  expect(await readQuestion()).toMatch(/"retry".*"skip".*us-west-2\.console\.aws\.amazon\.com\/ecs/);
+  expect(await readQuestion()).toContain('"retry"');
+  world.streams.pass(60).op('step-resumed', { step: 'scale-out', choice: 'retry', by: 'bo' });
+  const closed = await readQuestion();
+  expect([closed.includes('CLOSED'), closed.includes('"button"')]).toEqual([true, false]);
+});

@@ -48,5 +48,5 @@ describe('cluster, membership and lag', () => {
 test('a standby that is headless on purpose is a warning, which says that a rehearsal creates no instance', () => {
   const app = { ...shop(), database: { ...shop().database, addInstance: { class: 'db.r6g.large' } } };
   const [check] = getDatabaseRules(app).checkStandby(database({ standbyCluster: cluster({ instances: [] }) }));
-  expect(JSON.stringify(check)).toMatch(/"warn.*a rehearsal creates none/);
+  expect(JSON.stringify(check)).toMatch(/"warn.*a drill creates none/);
 });

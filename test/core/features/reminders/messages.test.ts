@@ -12,6 +12,7 @@ import {
   renderScheduleModal,
   renderSnoozeModal,
 } from '../../../../core/features/reminders/reminder-modals-message.ts';
+import { mayRemindOn } from '../../../../core/features/reminders/round.ts';
 import { complaintsOfBlocks, complaintsOfView } from '../../../../simulator/slack/blocks.ts';
 import { config } from '../../fixture.ts';
 
@@ -42,6 +43,19 @@ const wordsOf = (cfg: Config, entry: ReminderContent): string =>
   JSON.stringify(renderReminderMessage(cfg, [entry], 0, TODAY).blocks);
 
 describe('a reminder', () => {
+  test('says that an overdue drill was due', () => {
+    const { text } = renderReminderMessage(config(), [told()], 0, '2026-12-31');
+    expect(text).toContain('a drill was due Thursday 24 December, 7 days overdue');
+  });
+
+  test('waits for Monday, unless a person has scheduled the drill for that day', () => {
+    const days = ['2026-12-18', '2026-12-19', '2026-12-20', '2026-12-21'];
+    expect(days.map((day) => mayRemindOn(told(), day))).toEqual([true, false, false, true]);
+    const postponement = { kind: 'planned', remindOn: '2026-12-19', lastPassedDrillId: PASSED.id };
+    const scheduled = told({ reminders: { ...NOTHING, postponement } as typeof NOTHING });
+    expect(days.map((day) => mayRemindOn(scheduled, day))).toEqual([true, true, false, true]);
+  });
+
   test('says what is due when, whose turn it is, what was before, and offers what to do', () => {
     const message = renderReminderMessage(
       config(),
@@ -49,14 +63,14 @@ describe('a reminder', () => {
       0,
       TODAY,
     );
-    expect(message.text).toBe('*shop*: a rehearsal is due Thursday 24 December, in 6 days. <@U0ANA>, it is your turn.');
+    expect(message.text).toBe('*shop*: a drill is due Thursday 24 December, in 6 days. <@U0ANA>, it is your turn.');
     const [first, second] = message.blocks;
     expect(first).toMatchObject({
       text: {
-        text: `${message.text}\nThe last rehearsal passed 84 days ago, on Friday 25 September. The last recovery took 5 min 12 s, on Friday 2 October. 2 findings are open.`,
+        text: `${message.text}\nThe last drill passed 84 days ago, on Friday 25 September. The last recovery took 5 min 12 s, on Friday 2 October. 2 findings are open.`,
       },
     });
-    expect(JSON.stringify(second)).toMatch(/Start rehearsal.*Schedule.*Snooze.*Pass to next/);
+    expect(JSON.stringify(second)).toMatch(/Start drill.*Schedule.*Snooze.*Pass to next/);
   });
 
   test('says who was passed over, and what to do if no one is left', () => {
@@ -69,7 +83,7 @@ describe('a reminder', () => {
     const openIssues = [{ id: 'away:x', reminderDays: ['2026-12-18'] as const, text: 'It runs in us-west-2.' }];
     const words = wordsOf(config(), told({ isRehearsalDue: false, openIssues }));
     expect(words).toContain('It runs in us-west-2.');
-    expect(words).not.toContain('Start rehearsal');
+    expect(words).not.toContain('Start drill');
   });
 });
 

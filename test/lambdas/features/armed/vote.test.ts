@@ -152,7 +152,7 @@ test.each<[string, readonly Timed[], string, number]>([
   const calls = fakeAws({ Invoke: {} });
   await vetoIfArmed(createWorld(30), fold(events), user);
   expect(listInvocations(calls)).toEqual(
-    Array(count).fill(['muster-approve', 'RequestResponse', { armed: ID, isVetoed: true }]),
+    Array(count).fill(['muster-approve', 'RequestResponse', { armed: ID, isVetoed: true, vetoedBy: 'Bo Larsen' }]),
   );
 });
 

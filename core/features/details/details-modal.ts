@@ -1,0 +1,152 @@
+import type { ApplicationConfig, Config } from '../../base/config/schema.ts';
+import { KIND_TRAITS } from '../../base/kinds.ts';
+import {
+  type Block,
+  context,
+  divider,
+  escapeEntities,
+  type ModalView,
+  packLines,
+  packSections,
+  quoteText,
+  SLACK_LIMITS,
+  section,
+} from '../../engine/format/block-kit.ts';
+import { formatSlackDateTime, prefixIfDrill, quoteStepTitle } from '../../engine/format/text.ts';
+import type { Operation } from '../../engine/operation.ts';
+import type { StepId } from '../../engine/steps.ts';
+import { getApprovedApp } from '../../engine/terms.ts';
+import { listDrillChecks } from '../../operations/drill-checks.ts';
+import { isMove, isMoveFromHome } from '../../plan/plan.ts';
+import {
+  formatConsoleLinks,
+  listDatabaseLinks,
+  listServiceLinks,
+  listSnapshotLinks,
+  listTrafficLinks,
+} from '../../slack/messages/console-links.ts';
+import type { ToDo } from '../../slack/messages/left-to-do.ts';
+import { formatEndedLines, formatResultLines, listToDos, type OperationEnd } from '../../slack/messages/root-ended.ts';
+import { formatShortTitle, formatStateLabel } from '../../slack/messages/root-headline.ts';
+import { renderModalView } from '../../slack/messages/view.ts';
+import { getTrafficRunbook } from '../../traffic/kinds.ts';
+import { getManualStep } from '../runbook/commands.ts';
+import { explainFollowUp } from './explanations.ts';
+
+export interface DetailsView {
+  readonly operation: Operation;
+  readonly ended: OperationEnd;
+  readonly config: Config;
+  /** The address of the operation's message. Undefined if it has none. */
+  readonly messageUrl: string | undefined;
+  /** A later operation has moved the application, so the commands of this one would do harm. */
+  readonly isOutdated: boolean;
+}
+
+/** Returns the whole end of an operation: each entry of its list with its explanation and commands, and its resources. */
+export function renderDetailsModal(view: DetailsView): ModalView {
+  const { operation, ended, config, messageUrl } = view;
+  const { id, plan } = operation;
+  const isDrill = KIND_TRAITS[plan.kind].hasVerdict && ended.outcome !== 'aborted';
+  const title = `*${formatStateLabel(operation, { phase: 'ended', ended })} · ${formatShortTitle(plan, true)}*`;
+  const resultLines = isDrill ? formatEndedLines(operation, ended, config) : formatResultLines(operation, ended);
+  const messageLink = messageUrl === undefined ? '' : ` · <${messageUrl}|its message and thread>`;
+  const blocks = [
+    ...packSections(title, resultLines, 2),
+    divider,
+    ...(isDrill ? renderChecks(operation) : renderToDos(view)),
+    ...renderConsoleLinks(operation),
+    context(`\`${id}\` · ended ${formatSlackDateTime(ended.at)}${messageLink}`),
+  ];
+  return renderModalView('operation-details', {}, prefixIfDrill(plan, 'Details'), blocks);
+}
+
+const CHECK_SIGNS = { pass: '✓', warn: '⚠', fail: '✗', 'not-measured': '?' } as const;
+
+const renderChecks = (operation: Operation): readonly Block[] =>
+  packSections(
+    '*All checks*',
+    listDrillChecks(operation).map(
+      ({ result, name, says }) => `${CHECK_SIGNS[result]} *${quoteText(name)}:* ${quoteText(says, 400)}`,
+    ),
+    10,
+  );
+
+/** Of failed rollbacks, and of the report's notes. A dialog has room for a hundred blocks. */
+const MAX_ENTRIES_OF_A_SORT = 25;
+
+function renderToDos({ operation, ended, config, isOutdated }: DetailsView): readonly Block[] {
+  const { application } = operation;
+  if (isOutdated)
+    return [section(`*${application} has moved again since.* \`/dr status ${application}\` shows what is left now.`)];
+  const toDos = listToDos(operation, ended, config, MAX_ENTRIES_OF_A_SORT);
+  const app = getApprovedApp(operation);
+  const dismissals = toDos.flatMap(({ followUp }) => (followUp === undefined ? [] : [`\`${followUp.kind}\``]));
+  return [
+    ...toDos.flatMap((toDo, index) => {
+      const { lines = [], commands = [] } = app === undefined ? {} : explainToDo(toDo, operation, app);
+      const label = toDos.length === 1 && toDo.items.length === 0 ? '*Next:*' : `${index + 1}.`;
+      return [
+        ...packSections('', [`${label} ${toDo.fullText ?? toDo.text}`, ...lines], 2),
+        ...renderCommands(commands),
+      ];
+    }),
+    ...(dismissals.length === 0
+      ? []
+      : [
+          context(
+            `An entry ends when Muster observes that it is done. An approver can take it off the status with \`/dr dismiss ${application}\` and its name: ${dismissals.join(', ')}.`,
+          ),
+        ]),
+  ];
+}
+
+function explainToDo(
+  { followUp, step }: ToDo,
+  operation: Operation,
+  app: ApplicationConfig,
+): { readonly lines?: readonly string[]; readonly commands?: readonly string[] } {
+  if (step === 'switch-traffic')
+    return { commands: getTrafficRunbook(app, KIND_TRAITS[operation.plan.kind].sides.to).commands };
+  if (followUp === undefined) return { lines: step === undefined ? [] : ['The thread has the commands of its pause.'] };
+  const { lines, commands } = explainFollowUp(followUp, app);
+  if (followUp.kind === 'snapshot' && followUp.snapshot !== null) {
+    const links = formatConsoleLinks(listSnapshotLinks(followUp.snapshot, followUp.region));
+    return { lines: [...lines, ...(links === '' ? [] : [`AWS console: ${links}`])], commands };
+  }
+  if (followUp.kind === 'fence' && !followUp.isOpenForUsers && !followUp.isLeftToPeople)
+    return { lines, commands: listManualCommands('fence', operation, app) };
+  if (followUp.kind !== 'skipped') return { lines, commands };
+  const skippedSteps = [...operation.steps.values()].filter(
+    ({ step: id, outcome }) => outcome === 'skipped' && followUp.byHand?.includes(quoteStepTitle(id, operation)),
+  );
+  return { lines, commands: skippedSteps.flatMap(({ step: id }) => listManualCommands(id, operation, app)) };
+}
+
+/** The runbook knows the steps of a promote only. */
+const listManualCommands = (step: StepId, { plan }: Operation, app: ApplicationConfig): readonly string[] =>
+  (isMoveFromHome(plan) && getManualStep(step, app, plan.forced ? 'forced' : 'planned')?.commands) || [];
+
+/** More blocks than any one entry may take of a dialog's hundred. */
+const MAX_CODE_BLOCKS = 8;
+
+function renderCommands(commands: readonly string[]): readonly Block[] {
+  const texts = packLines(commands.map(escapeEntities), SLACK_LIMITS.section - 10);
+  return texts.length > MAX_CODE_BLOCKS
+    ? [section('The commands do not fit here. `npx muster runbook` writes them.')]
+    : texts.map((text) => section(`\`\`\`${text}\`\`\``));
+}
+
+function renderConsoleLinks(operation: Operation): readonly Block[] {
+  const { plan } = operation;
+  const app = getApprovedApp(operation);
+  if (app === undefined) return [];
+  const lines = [
+    ...(isMove(plan) ? [plan.to, plan.from] : [plan.to]).map((region) => [
+      region,
+      formatConsoleLinks([...listDatabaseLinks(app, region), ...listServiceLinks(app, region)]),
+    ]),
+    ['Route 53', formatConsoleLinks(listTrafficLinks(app, plan.to))],
+  ].flatMap(([label, links]) => (links === '' ? [] : [`• ${label}: ${links}`]));
+  return lines.length === 0 ? [] : [divider, ...packSections('*In AWS’s console*', lines, 3)];
+}

@@ -1,0 +1,68 @@
+import type { ApplicationConfig } from '../../base/config/schema.ts';
+import { assertNever } from '../../base/refusals.ts';
+import { shellQuote } from '../../base/shell.ts';
+import type { FollowUp } from '../../operations/follow-ups.ts';
+
+/** What an entry means for its reader, so that no one needs the manual at night. `lines` are mrkdwn. */
+interface Explanation {
+  readonly lines: readonly string[];
+  readonly commands: readonly string[];
+}
+
+const RECOVERY_STEPS = [
+  '• Restore it beside production, and point no application at it.',
+  '• The promote’s full report says until when the standby had everything. Select the rows that changed later.',
+  '• Compare them with production before you insert any: one id may name two different rows.',
+  '• Delete the restored database and the snapshot. They cost money until then.',
+];
+
+export function explainFollowUp(followUp: FollowUp, app: ApplicationConfig): Explanation {
+  const { region } = followUp;
+  switch (followUp.kind) {
+    case 'fence':
+      if (followUp.isLeftToPeople) return explain(`Whatever runs in ${region} may work again when the region returns.`);
+      return followUp.isOpenForUsers
+        ? explain('Some users cannot be moved yet, and would lose their service.')
+        : explain(
+            `Its tasks may start again when the region returns, so deploy nothing there. If ${region} answers and Muster still cannot stop them, run:`,
+          );
+    case 'skipped':
+      return explain();
+    case 'code':
+      return explain('Correct the code first, so that it describes where the application runs now.');
+    case 'snapshot':
+      if (followUp.snapshot !== null)
+        return {
+          lines: ['Muster merges nothing, because only you know what a row means.', ...RECOVERY_STEPS],
+          commands: listRestoreCommands(followUp.snapshot, region),
+        };
+      return followUp.isAtRisk
+        ? { lines: ['Its name begins with `rds:unplanned-global-failover`.'], commands: listCopyCommands(app, region) }
+        : explain('Aurora saves them when the region is back, but it may not. The thread says what happened.');
+    case 'pin':
+      return explain(
+        'Until Route 53’s API answers, only that file keeps users in the standby. If you delete it, they are sent back.',
+      );
+    case 'standby':
+      return explain('No database follows the writer. If its region fails too, there is nothing to move to.');
+    default:
+      return assertNever(followUp);
+  }
+}
+
+const explain = (...lines: readonly string[]): Explanation => ({ lines, commands: [] });
+
+/** Only Aurora takes a snapshot of lost rows. */
+const listRestoreCommands = (snapshot: string, region: string): readonly string[] => [
+  '# Fill in the engine, the subnet group, the security group and the class of the old cluster.',
+  `aws rds restore-db-cluster-from-snapshot --region ${region} --db-cluster-identifier rescue --snapshot-identifier ${shellQuote(snapshot)} --engine ENGINE --db-subnet-group-name SUBNETS --vpc-security-group-ids GROUP`,
+  `aws rds create-db-instance --region ${region} --db-cluster-identifier rescue --db-instance-identifier rescue-1 --engine ENGINE --db-instance-class CLASS`,
+];
+
+const listCopyCommands = ({ database }: ApplicationConfig, region: string): readonly string[] =>
+  'home' in database
+    ? [
+        `aws rds describe-db-cluster-snapshots --region ${region} --db-cluster-identifier ${shellQuote(database.home)} --query 'DBClusterSnapshots[].DBClusterSnapshotIdentifier'`,
+        `aws rds copy-db-cluster-snapshot --region ${region} --source-db-cluster-snapshot-identifier SNAPSHOT --target-db-cluster-snapshot-identifier ${shellQuote(`${database.home}-rescue`)}`,
+      ]
+    : [];

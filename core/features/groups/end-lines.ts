@@ -1,0 +1,66 @@
+import type { Config } from '../../base/config/schema.ts';
+import { formatList } from '../../engine/format/block-kit.ts';
+import { mayHaveMovedApplication } from '../../engine/intent.ts';
+import type { Operation } from '../../engine/operation.ts';
+import { getTotalOutage_s } from '../../engine/report.ts';
+import { listLeftItems, NOTHING_NEEDED_TEXT } from '../../slack/messages/end-summary.ts';
+import { formatLeftToDo, type LeftItem } from '../../slack/messages/left-to-do.ts';
+import { formatMeasuredDowntime, formatMeasuredLoss } from '../../slack/messages/measured.ts';
+
+/** More would not fit a section. The thread has each application's whole list. */
+const MAX_INSTRUCTIONS = 6;
+
+/** Returns the worst downtime and loss of a group's ended operations, and what they leave. `isComplete`: all succeeded. */
+export function formatGroupEndLines(
+  members: readonly Operation[],
+  config: Config,
+  isComplete: boolean,
+): readonly string[] {
+  const moved = members.filter(mayHaveMovedApplication);
+  const items = members.flatMap((member) => listLeftItems(member, config).map((item) => withName(item, member)));
+  const instructions = items
+    .filter(isInstruction)
+    .toSorted((a, b) => Number(a.sort !== 'do') - Number(b.sort !== 'do'));
+  const shownItems = [...instructions.slice(0, MAX_INSTRUCTIONS), ...items.filter((item) => !isInstruction(item))];
+  const { doNow, avoid, later, goesOn } = formatLeftToDo(shownItems, moved.length > 0);
+  const hiddenCount = instructions.length - MAX_INSTRUCTIONS;
+  return [
+    formatWorst('Longest downtime', moved, rankDowntime, formatMeasuredDowntime),
+    formatWorst('Most writes lost', moved, rankLoss, (member) => formatMeasuredLoss(member)),
+    doNow,
+    avoid,
+    later,
+    hiddenCount > 0 ? `*${hiddenCount} more to do* in the thread.` : undefined,
+    [isComplete && doNow === undefined ? NOTHING_NEEDED_TEXT : undefined, goesOn].filter(Boolean).join(' '),
+  ].flatMap((line) => (line ? [line] : []));
+}
+
+const isInstruction = ({ sort }: LeftItem): boolean => sort === 'do' || sort === 'later';
+
+const withName = (item: LeftItem, { application }: Operation): LeftItem =>
+  isInstruction(item) ? { ...item, text: `For ${application}: ${item.text}` } : item;
+
+/** What was not measured may be the worst. */
+function rankDowntime({ ended }: Operation): number {
+  const outage = ended?.report?.outage;
+  return outage == null ? Number.MAX_VALUE : getTotalOutage_s(outage);
+}
+
+const rankLoss = ({ ended }: Operation): number => ended?.report?.rpo_s ?? Number.MAX_VALUE;
+
+/** Names the worst measured figure, and beside it one that is not measured. */
+function formatWorst(
+  label: string,
+  members: readonly Operation[],
+  rank: (member: Operation) => number,
+  format: (member: Operation) => string,
+): string | undefined {
+  const sorted = members.toSorted((a, b) => rank(b) - rank(a));
+  const measured = sorted.find((member) => rank(member) < Number.MAX_VALUE);
+  const unmeasured = sorted.filter((member) => rank(member) === Number.MAX_VALUE).map(({ application }) => application);
+  const parts = [
+    ...(measured === undefined ? [] : [`${format(measured)} (${measured.application})`]),
+    ...(unmeasured.length === 0 ? [] : [`not known for ${formatList(unmeasured, 3)}`]),
+  ];
+  return parts.length === 0 ? undefined : `*${label}:* ${parts.join('; ')}.`;
+}

@@ -1,0 +1,130 @@
+import type { Config } from '../../base/config/schema.ts';
+import { KIND_TRAITS } from '../../base/kinds.ts';
+import { withClaims } from '../../engine/claims.ts';
+import {
+  actions,
+  type Block,
+  type Button,
+  type Message,
+  plainText,
+  SLACK_LIMITS,
+  section,
+  truncateMrkdwn,
+} from '../../engine/format/block-kit.ts';
+import { prefixIfDrill, replaceSlackDatesWithUtc } from '../../engine/format/text.ts';
+import { hasReport } from '../../engine/has-report.ts';
+import { mayHaveMovedApplication } from '../../engine/intent.ts';
+import type { Operation } from '../../engine/operation.ts';
+import { getRunMode } from '../../plan/live-drill.ts';
+import { isMove } from '../../plan/plan.ts';
+import { formatLeftToDo, type LeftItem } from './left-to-do.ts';
+import { formatNextActionAdvice } from './next-command.ts';
+import { getRootMessageClaims } from './root-claims.ts';
+import { formatEndedLines, formatResultLines, listToDos, type OperationEnd } from './root-ended.ts';
+import { formatRootMentionPrefix } from './root-frame.ts';
+import { formatShortTitle, formatStateLabel } from './root-headline.ts';
+import { describeRemainingOutage, describeUsers } from './users.ts';
+
+/** The buttons below an end. They open dialogs that only show. */
+export const DETAILS_ACTION = 'modal:operation-details';
+export const REPORT_ACTION = 'modal:operation-report';
+
+export const NOTHING_NEEDED_TEXT = 'Nothing else is needed now.';
+
+/** Of failed rollbacks, and of the report's notes. Twice as many of the longest would not fit into a section. */
+const MAX_ENTRIES_OF_A_SORT = 4;
+
+/** The end of an operation, short enough for a phone. Details and the terminal have the whole list (root-ended.ts). */
+interface EndSummary {
+  /** Whether users are served, and what it cost. */
+  readonly result: readonly string[];
+  /** What a person must do or avoid, the most harmful first, and then what Muster goes on with. */
+  readonly advice: readonly string[];
+  /** The part of both that the notification repeats. */
+  readonly headlines: readonly string[];
+}
+
+export function summarizeEnd(operation: Operation, ended: OperationEnd, config: Config): EndSummary {
+  const { plan } = operation;
+  if (KIND_TRAITS[plan.kind].hasVerdict && ended.outcome !== 'aborted') {
+    const result = formatEndedLines(operation, ended, config);
+    // Leftovers stand above the verdict.
+    return { result, advice: [], headlines: result.slice(0, result.findIndex((line) => line.startsWith('*')) + 1) };
+  }
+  const result = withOutageFirst(formatResultLines(operation, ended), operation);
+  const isAwayFromHome = KIND_TRAITS[plan.kind].sides.to === 'standby' && mayHaveMovedApplication(operation);
+  const { doNow, avoid, later, goesOn } = formatLeftToDo(listLeftItems(operation, config), isAwayFromHome);
+  const isSuccess = ended.outcome === 'succeeded';
+  const hasSecondHalf = isAwayFromHome && getRunMode(plan) === 'live drill';
+  const next = isSuccess && !hasSecondHalf ? undefined : `*Next:* ${formatNextActionAdvice(operation)}`;
+  const dismissal = (doNow ?? next) === undefined ? NOTHING_NEEDED_TEXT : undefined;
+  const lastLine = [dismissal, goesOn].filter((text) => text !== undefined).join(' ');
+  const isText = (line: string | undefined): line is string => line !== undefined && line !== '';
+  return {
+    result,
+    advice: [doNow, avoid, next, later, lastLine].filter(isText),
+    headlines: [...result.slice(0, isSuccess || !isMove(plan) ? 1 : 2), doNow, next, dismissal].filter(isText),
+  };
+}
+
+/** An outage that outlasts the operation matters more than the reason for its end. */
+function withOutageFirst(lines: readonly string[], operation: Operation): readonly string[] {
+  const [why = '', locations = '', ...figures] = lines;
+  const isLeftInOutage = operation.ended?.outcome !== 'succeeded' && describeRemainingOutage(operation) !== undefined;
+  return isLeftInOutage ? [locations, why, ...figures] : lines;
+}
+
+/** Returns all that an ended operation leaves. A move that was not seen to serve users leaves that to people. */
+export function listLeftItems(operation: Operation, config: Config): readonly LeftItem[] {
+  const { application, ended, plan } = operation;
+  if (ended === undefined) return [];
+  const isUnverified =
+    ended.outcome === 'succeeded' && isMove(plan) && describeUsers(operation)?.claims.users?.canWrite !== 'all';
+  const check: LeftItem = { sort: 'do', text: `Check whether users are served: \`/dr status ${application}\`.` };
+  return [
+    ...listToDos(operation, ended, config, MAX_ENTRIES_OF_A_SORT).flatMap(({ items }) => items),
+    ...(isUnverified ? [check] : []),
+  ];
+}
+
+/** Slack folds a long section behind "See more", unless it is told not to. */
+export const renderUnfoldedSection = (text: string): Block => ({ ...section(text), expand: true }) as Block;
+
+const renderButton = ({ id }: Operation, action_id: string, text: string): Button => ({
+  type: 'button',
+  action_id,
+  text: plainText(text, SLACK_LIMITS.option),
+  value: JSON.stringify({ operation: id }),
+});
+
+export const renderEndButtons = (operation: Operation): readonly Block[] =>
+  actions([
+    renderButton(operation, DETAILS_ACTION, 'Details'),
+    ...(hasReport(operation) ? [renderButton(operation, REPORT_ACTION, 'Report')] : []),
+  ]);
+
+/** Returns the reply that tells people of the end. The operation's message, which may be far up, has the rest. */
+export function renderEndNotification(operation: Operation, ended: OperationEnd, config: Config): Message {
+  const { plan } = operation;
+  const phase = { phase: 'ended', ended } as const;
+  const [label, title] = [formatStateLabel(operation, phase), formatShortTitle(plan, true)];
+  const mentions = formatRootMentionPrefix(operation, config, phase);
+  const { headlines } = summarizeEnd(operation, ended, config);
+  // Only the result of a successful move says by itself what has ended.
+  const needsTitle = ended.outcome !== 'succeeded' || !isMove(plan);
+  const body = `${mentions}${headlines.join(headlines.at(-1) === NOTHING_NEEDED_TEXT ? ' ' : '\n')}`;
+  const { users } = getRootMessageClaims(operation, phase);
+  const text = replaceSlackDatesWithUtc(`${label}: ${title}. ${body}`)
+    .replaceAll('\n', ' ')
+    .replaceAll(/:[a-z_]+: |[*`]/g, '');
+  return {
+    text: truncateMrkdwn(text, SLACK_LIMITS.text),
+    blocks: [
+      withClaims(
+        renderUnfoldedSection(needsTitle ? `*${label} · ${title}*\n${body}` : prefixIfDrill(plan, body)),
+        users === undefined ? {} : { users },
+      ),
+      ...actions([renderButton(operation, DETAILS_ACTION, 'Open')]),
+    ],
+  };
+}

@@ -1,0 +1,33 @@
+import type { Config } from '../../base/config/schema.ts';
+import { type Message, section } from '../../engine/format/block-kit.ts';
+import { formatSlackTime, quoteStepTitle } from '../../engine/format/text.ts';
+import type { EventData } from '../../engine/ledger.ts';
+import type { Operation } from '../../engine/operation.ts';
+import { formatShortTitle } from './root-headline.ts';
+import { formatPersonName, getPhase } from './state.ts';
+
+export type AskedPause = NonNullable<EventData['question-posted']['pause']>;
+
+/** Returns what replaces the reply that asked about a pause. Undefined while people are still asked about it. */
+export function renderClosedPauseReply(
+  operation: Operation,
+  { step, at, text }: AskedPause,
+  config: Config,
+  now: string,
+): Message | undefined {
+  const phase = getPhase(operation, config, now);
+  const [shown] = phase.phase === 'paused' ? phase.steps : [];
+  if (shown?.step === step && shown.pause?.at === at) return undefined;
+  const vote = operation.rounds
+    .flatMap(({ votes }) => votes)
+    .find((candidate) => candidate.step === step && candidate.pausedAt === at);
+  const answer =
+    vote === undefined
+      ? 'is closed'
+      : `was answered: ${formatPersonName(config, vote.identity)} chose to ${vote.choice === 'skip' ? 'skip it' : 'go on'}`;
+  const sentence = `The question of ${formatSlackTime(at)} about "${quoteStepTitle(step, operation)}" ${answer}.`;
+  return {
+    text: `${text} This question ${answer}.`,
+    blocks: [section(`*CLOSED · ${formatShortTitle(operation.plan)}*\n${sentence} No action is needed here.`)],
+  };
+}

@@ -1,0 +1,44 @@
+import type { Message } from '../../../core/engine/format/block-kit.ts';
+import type { EventData, LedgerEvent } from '../../../core/engine/ledger.ts';
+import { SlackCallError } from '../../slack/notify/call-errors.ts';
+import type { PublishDependencies } from '../../slack/notify/publish-context.ts';
+import { POST_INTERVAL_MS } from '../../slack/notify/update-thread.ts';
+import type { MessageRef } from '../../slack/slack.ts';
+
+export type GroupQuestion = NonNullable<EventData['group-notified']['question']>;
+
+/** Posts a question with its buttons, so that phones ring. Returns undefined if Slack refuses it for good. */
+export async function askInThread(
+  { slack, sleep }: PublishDependencies,
+  root: MessageRef,
+  message: Message,
+  dedupeKey: string,
+): Promise<GroupQuestion | undefined> {
+  await sleep(POST_INTERVAL_MS);
+  const result = await slack.postMessage(root.channel, message, { threadTs: root.ts, isBroadcast: true, dedupeKey });
+  if (result.ok) return { ...result.value, text: message.text };
+  if (result.failure.kind !== 'rejected') throw new SlackCallError('write in the thread', result.failure);
+  return undefined;
+}
+
+/** Takes the buttons from the questions that have none of the `openKeys`. `id` is the group's first member. */
+export async function closeAnsweredQuestions(
+  { slack, ledger }: PublishDependencies,
+  id: string,
+  viewEvents: readonly LedgerEvent[],
+  openKeys: readonly string[],
+): Promise<void> {
+  const closedTs = viewEvents.flatMap(({ type, data }) => (type === 'question-closed' ? [data.ts] : []));
+  const answered = viewEvents.flatMap(({ type, data }) =>
+    type === 'group-notified' && !data.keys.some((key) => openKeys.includes(key)) ? (data.question ?? []) : [],
+  );
+  for (const { text, ...messageRef } of answered.filter(({ ts }) => !closedTs.includes(ts))) {
+    const result = await slack.updateMessage(messageRef, { text: `*This question is closed.* ${text}`, blocks: [] });
+    if (!result.ok && result.failure.kind !== 'rejected') throw new SlackCallError('update a question', result.failure);
+    await ledger.append(ledger.view(id), () => ({
+      type: 'question-closed',
+      by: 'muster',
+      data: { ts: messageRef.ts },
+    }));
+  }
+}
