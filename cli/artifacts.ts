@@ -3,6 +3,7 @@ import { stringify } from 'yaml';
 import type { Config } from '../core/base/config/schema.ts';
 import { OPERATION_KINDS } from '../core/base/kinds.ts';
 import { parseConfig } from '../core/config/parse.ts';
+import { unbindSwitchFunctions } from '../core/config/switches.ts';
 import { embedConfigInBundle } from '../infra/bundles.ts';
 import { loadConfigFile, requireValidConfig } from '../infra/config-file.ts';
 import { resolvePackagePath } from '../infra/package-path.ts';
@@ -62,7 +63,7 @@ async function loadChangedDeployment(
   scenarioName: string,
   transport: SdkTransport,
 ): Promise<LoadedDeployment> {
-  const yamlText = stringify(config, { aliasDuplicateObjects: false });
+  const yamlText = stringify(unbindSwitchFunctions(config), { aliasDuplicateObjects: false });
   const validConfig = requireValidConfig(parseConfig(yamlText), scenarioName);
   return { config: validConfig, artifacts: await loadArtifacts(validConfig, transport) };
 }

@@ -1,4 +1,5 @@
 import { formatRoleArn, listOtherAccounts } from '../core/base/access.ts';
+import { hasZone } from '../core/base/config/traffic-zone.ts';
 import { SIDES } from '../core/base/side.ts';
 import { STREAM_KINDS, type StreamKind } from '../core/base/streams.ts';
 import { hasArmedApplication } from '../core/engine/armed.ts';
@@ -75,7 +76,7 @@ const allowObserveApplications: ApplicationGrantBuilder = (deployment) => [
   ...allowReadRecords(deployment),
   ...allowReadListeners(deployment),
   ...allowTrafficAccess(['readPin', 'readStatus'])(deployment),
-  ...allowTrafficAccess(['readSwitch'], isMoveShownOnlyByRouting)(deployment),
+  ...allowTrafficAccess(['readSwitch'], (app) => !hasZone(app.traffic) || isMoveShownOnlyByRouting(app))(deployment),
   ...allowReadDatabase(deployment, SIDES),
   ...allowReadTables(deployment, SIDES),
   ...allowReadBucketReplication(deployment, SIDES),

@@ -3,6 +3,7 @@ import { parseArgs } from 'node:util';
 import { Route53Client } from '@aws-sdk/client-route-53';
 import { ROUTE_53_REGION } from '../../core/aws/record-sets.ts';
 import type { ApplicationConfig } from '../../core/base/config/schema.ts';
+import { requireZone } from '../../core/base/config/traffic-zone.ts';
 import { createCliClientConfig, describeAwsError, NoCredentials, readCallerIdentity } from '../aws-account.ts';
 import { readConfig, requireApplication } from '../config-file.ts';
 import { openTerminal } from '../remote.ts';
@@ -73,6 +74,6 @@ function formatFailure(error: unknown, { account, traffic }: ApplicationConfig):
   const accountText = account === undefined ? "the application's account" : `the account ${account.id}`;
   const todo = isDenied
     ? `Sign in to ${accountText}, with the rights ${REQUIRED_IAM_ACTIONS.map((action) => `route53:${action}`).join(', ')}`
-    : `Check that you are signed in to ${accountText}, and that it has the hosted zone ${traffic.hostedZoneId}`;
+    : `Check that you are signed in to ${accountText}, and that it has the hosted zone ${requireZone(traffic).hostedZoneId}`;
   return `a call to AWS failed: ${text}. ${todo}`;
 }

@@ -31,6 +31,8 @@ export type Act =
   | { readonly kind: 'put-flag' | 'remove-flag'; readonly flag: string }
   /** ARNs of routing controls. */
   | { readonly kind: 'set-routing-controls'; readonly on: string; readonly off: string }
+  /** A switch of a driver, by its name. `to` is a region. */
+  | { readonly kind: 'set-switch'; readonly name: string; readonly to: string }
   | { readonly kind: 'pin-health-check' | 'unpin-health-check'; readonly healthCheck: string }
   | { readonly kind: 'point-names'; readonly names: readonly DnsNameAndTypes[]; readonly target: string }
   | {

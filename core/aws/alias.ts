@@ -4,8 +4,8 @@ import { coversHost, isWildcardName, normalizeHostName } from '../base/host-name
 export type AddressType = 'A' | 'AAAA';
 
 /** Returns the record types that users need, one for each family of addresses. */
-export const listAddressTypes = ({ ipv6 }: Pick<TrafficConfig, 'ipv6'>): readonly AddressType[] =>
-  ipv6 ? ['A', 'AAAA'] : ['A'];
+export const listAddressTypes = (traffic: TrafficConfig | { readonly ipv6: boolean }): readonly AddressType[] =>
+  'ipv6' in traffic && traffic.ipv6 ? ['A', 'AAAA'] : ['A'];
 
 /** Returns every name that users resolve. They move together. The health address uses the first one. */
 export const listRecordNames = ({ record, names }: Pick<TrafficConfig, 'record' | 'names'>): readonly string[] => [

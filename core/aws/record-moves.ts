@@ -1,4 +1,4 @@
-import type { TrafficConfig } from '../base/config/schema.ts';
+import type { ZoneTraffic } from '../base/config/traffic-zone.ts';
 import { isSameIgnoringWording } from '../base/same.ts';
 import { type AddressType, getAliasTargetName, listAddressTypes, listRecordNames, normalizeHostName } from './alias.ts';
 import {
@@ -9,8 +9,8 @@ import {
   summarizeRecordSet,
 } from './record-sets.ts';
 
-type RecordTarget = TrafficConfig['home'];
-type RecordConfig = Pick<TrafficConfig, 'record' | 'names' | 'home' | 'standby' | 'ipv6' | 'ttl_s'>;
+type RecordTarget = ZoneTraffic['home'];
+type RecordConfig = Pick<ZoneTraffic, 'record' | 'names' | 'home' | 'standby' | 'ipv6' | 'ttl_s'>;
 
 /** What Muster wrote over a record set. `before` is left out if there was none. */
 export interface RecordSetChange {
@@ -71,7 +71,7 @@ function planMissingAddressSets(
 export function withRecordTarget(
   set: RecordSet,
   destination: RecordTarget,
-  { ttl_s }: Pick<TrafficConfig, 'ttl_s'>,
+  { ttl_s }: Pick<ZoneTraffic, 'ttl_s'>,
 ): RecordSet {
   const { AliasTarget: _alias, ResourceRecords: _records, TTL, ...keptFields } = set;
   if (set.Type === 'CNAME')

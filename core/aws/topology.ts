@@ -122,8 +122,13 @@ export interface TrafficObserved {
   readonly answer: 'home' | 'standby' | 'mixed' | 'neither';
   /** `mixed`, because one resolver gives addresses of neither region. */
   readonly isPartlyElsewhere?: true;
-  /** A resolver is silent, and Route 53 answers by a resolver's place. So the others do not speak for its users. */
+  /**
+   * A resolver is silent, and Route 53 answers by a resolver's place. So the others do not speak for its users. With a
+   * switch driver: only one of the switch and the header tells.
+   */
   readonly isIncomplete?: true;
+  /** The driver's switch is set otherwise, so users may leave again at any time. */
+  readonly isAgainstSwitch?: true;
   readonly hasSilentResolver?: true;
   readonly addresses: readonly string[];
 }

@@ -3,6 +3,7 @@ export const READINESS_CHECK_IDS = [
   'record-sets',
   'health-check',
   'routing-controls',
+  'traffic-switch',
   'read-replica',
   'engine-versions',
   'kms-keys',

@@ -12,6 +12,7 @@ export type ResourceKind =
   | 'health-check'
   | 'record'
   | 'routing-control'
+  | 'switch'
   | 'test-record'
   | 'tasks'
   | 'global-datastore'

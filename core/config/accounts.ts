@@ -1,4 +1,5 @@
 import type { ApplicationConfig, Config, KeyProblem } from '../base/config/schema.ts';
+import { hasZone } from '../base/config/traffic-zone.ts';
 import { SIDES } from '../base/side.ts';
 import { getTrafficRules } from '../traffic/kinds.ts';
 
@@ -41,7 +42,7 @@ function checkCrossAccountSharing(entries: readonly (readonly [string, Applicati
   const owners = new Map<string, { readonly name: string; readonly account: string | undefined }>();
   return entries.flatMap(([name, { account, traffic }]) => {
     const references = [
-      { path: ['hostedZoneId'], value: traffic.hostedZoneId },
+      ...(hasZone(traffic) ? [{ path: ['hostedZoneId'], value: traffic.hostedZoneId }] : []),
       ...getTrafficRules(traffic).accountResources,
     ];
     return references.flatMap(({ path, value }) => {

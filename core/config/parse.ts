@@ -9,6 +9,7 @@ import { parseYamlFile, type YamlFile } from '../base/config/yaml-file.ts';
 import { groupBy } from '../base/group-by.ts';
 import { err, ok, type Result } from '../base/result.ts';
 import { findConfigContradictions } from './rules.ts';
+import { bindSwitchFunctions } from './switches.ts';
 import { findConfigWarnings } from './warnings.ts';
 
 export type ConfigResult = Result<
@@ -44,7 +45,7 @@ export function parseConfig(file: string | Uint8Array): ConfigResult {
       .slice(0, MAX_PROBLEMS)
       .map(toProblem);
   if (!parsed.success || problems.length > 0) return { ...toSortedFailure(problems), listWarnings };
-  const config = parsed.output;
+  const config = bindSwitchFunctions(parsed.output);
   const contradictions = findConfigContradictions(config).slice(0, MAX_PROBLEMS).map(toProblem);
   if (contradictions.length > 0) return { ...toSortedFailure(contradictions), listWarnings };
   return ok({ config, warnings: listWarnings() });

@@ -15,6 +15,7 @@ import { checkDrillIsolation } from './drill-isolation.ts';
 import { checkGroups } from './groups.ts';
 import { checkResourceOverlaps } from './overlaps.ts';
 import { checkOwnSteps } from './own-steps.ts';
+import { checkDriverTraffic } from './switches.ts';
 
 export function findConfigContradictions(config: Config): readonly KeyProblem[] {
   return [
@@ -33,6 +34,7 @@ export function findConfigContradictions(config: Config): readonly KeyProblem[] 
       [
         ...checkSidesDiffer(app),
         ...checkRecordNames(app),
+        ...checkDriverTraffic(app),
         ...checkDataStores(app),
         ...checkServices(app),
         ...checkWorkerNames(app),

@@ -1,5 +1,6 @@
 import type { ApplicationConfig, Config, KeyProblem } from '../base/config/schema.ts';
 import { findTargetZoneId, findZoneRegion } from '../base/config/target-zones.ts';
+import { hasZone } from '../base/config/traffic-zone.ts';
 import { SIDES } from '../base/side.ts';
 import { getDatabaseRules } from '../data/kinds.ts';
 import { findFenceAccountWarnings } from './accounts.ts';
@@ -56,6 +57,7 @@ const findCapacityWarnings = ({ services }: ApplicationConfig): KeyProblem[] =>
 /** An id that Muster does not know gives no warning: readiness compares it with the load balancer's. */
 const findZoneWarnings = (app: ApplicationConfig): KeyProblem[] =>
   SIDES.flatMap((side) => {
+    if (!hasZone(app.traffic)) return [];
     const { target, zoneId } = app.traffic[side];
     const region = findZoneRegion(zoneId);
     if (region === undefined || region === app[side]) return [];

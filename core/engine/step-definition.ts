@@ -34,6 +34,7 @@ export type Permission =
   | 'read-switch'
   | 'read-pin'
   | 'read-records'
+  | 'read-traffic-driver'
   | 'read-ahead:from'
   | 'route-away'
   | 'route-home'

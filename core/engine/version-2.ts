@@ -120,6 +120,7 @@ const ACT_PATTERNS = {
       Act['kind'],
       | 'unknown'
       | 'set-routing-controls'
+      | 'set-switch'
       | 'ask-to-stop-writes'
       | 'call-function'
       | `${string}-replica`

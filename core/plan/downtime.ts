@@ -1,4 +1,5 @@
 import type { ApplicationConfig } from '../base/config/schema.ts';
+import { getTrafficTtl_s } from '../base/config/traffic-zone.ts';
 import type { OperationKind } from '../base/kinds.ts';
 import { getTrafficRules } from '../traffic/kinds.ts';
 import { findOwnStep } from './own-steps.ts';
@@ -17,7 +18,7 @@ export function estimateDowntime(
 ): { readonly expectedDowntime_s: readonly [number, number]; readonly isDowntimeOpen?: true } {
   const { traffic } = app;
   // Users follow after the health check and the TTL.
-  const routing_s = traffic.ttl_s + getTrafficRules(traffic).propagation_s;
+  const routing_s = getTrafficTtl_s(traffic) + getTrafficRules(traffic).propagation_s;
   const writeStop_s = plan.oneRegion === undefined ? ([0, 0] as const) : WRITE_STOP_DURATION_S;
   // Users wait for the team's step `ready`: for a function up to its limit, and for people without one.
   const ownReadyStep = findOwnStep('ready', app, plan);

@@ -82,7 +82,8 @@ function isEverythingHome(app: ApplicationConfig, topology: Topology, decision: 
   if (!decision.isWriterHome) return false;
   // People have moved it home by hand. A failback moves the rest, and records that it belongs there again.
   if (topology.intendedRegion === app.standby) return false;
-  const isRoutedHome = topology.traffic.known && topology.traffic.value.answer === 'home';
+  const isRoutedHome =
+    topology.traffic.known && topology.traffic.value.answer === 'home' && !topology.traffic.value.isAgainstSwitch;
   return (
     isRoutedHome &&
     app.services.every((service, index) => isRunningAtLeast(topology.homeServices[index], service.active.desired))

@@ -1,4 +1,5 @@
 import type { InstanceSize } from '../aws/instance-sizes.ts';
+import { ROUTE_53_REGION } from '../aws/record-sets.ts';
 import type { LagPoint } from '../aws/topology.ts';
 import { getAccessStackName } from '../base/access.ts';
 import { type Digest, toCanonicalJson } from '../base/canonical.ts';
@@ -289,4 +290,5 @@ function planTraffic({ traffic }: ApplicationConfig): Plan['traffic'] {
 export const formatTrafficNames = ({ record, names = [] }: Plan['traffic']): string => [record, ...names].join(', ');
 
 /** Returns whether the left region has Route 53's API, which moves these users. The plan's notices say what that means. */
-export const isRoute53InSourceRegion = ({ traffic, from }: Plan): boolean => needsTrafficApiIn(from, traffic);
+export const isRoute53InSourceRegion = ({ traffic, from }: Plan): boolean =>
+  from === ROUTE_53_REGION && needsTrafficApiIn(from, traffic);

@@ -10,7 +10,8 @@ export function isPromoteComplete(app: ApplicationConfig, topology: Topology): b
     const observed = topology.standbyServices[index];
     return observed?.known === true && observed.value.running >= service.active.desired;
   });
-  const isRoutedToStandby = topology.traffic.known && topology.traffic.value.answer === 'standby';
+  const isRoutedToStandby =
+    topology.traffic.known && topology.traffic.value.answer === 'standby' && !topology.traffic.value.isAgainstSwitch;
   return hasCapacity && isRoutedToStandby && !mayUsersReturnHome(app, topology) && hasWriterMoved(topology);
 }
 

@@ -1,4 +1,5 @@
 import type { ApplicationConfig } from '../base/config/schema.ts';
+import { withTarget } from '../base/config/traffic-zone.ts';
 import { getTrafficMove } from '../traffic/kinds.ts';
 import { orientAppForMove } from './direction.ts';
 import type { Plan } from './plan.ts';
@@ -30,5 +31,5 @@ function withPlannedCapacity(service: Service, { capacity }: Plan): Service {
 function withPlannedNames(traffic: ApplicationConfig['traffic'], plan: Plan): ApplicationConfig['traffic'] {
   if (getTrafficMove(plan) === undefined) return traffic;
   const { record, names = [], target } = plan.traffic;
-  return { ...traffic, record, names: [...names], standby: { ...traffic.standby, target } };
+  return { ...withTarget(traffic, 'standby', target), record, names: [...names] };
 }

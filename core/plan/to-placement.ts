@@ -6,6 +6,7 @@ import {
   type TrafficObserved,
 } from '../aws/topology.ts';
 import type { ApplicationConfig } from '../base/config/schema.ts';
+import { hasZone } from '../base/config/traffic-zone.ts';
 import { known, type Observed, unknown } from '../base/observed.ts';
 import {
   findWriterRegion,
@@ -47,7 +48,11 @@ export function toRoutingPlacement(
   return {
     ...(hasSilentResolver && { hasSilentResolver }),
     dns: isIncomplete
-      ? toUnknown('a resolver is silent, and Route 53 may send its users elsewhere')
+      ? toUnknown(
+          hasZone(app.traffic)
+            ? 'a resolver is silent, and Route 53 may send its users elsewhere'
+            : 'the traffic switch or the application does not tell where users are',
+        )
       : mapKnownValue(traffic, (observed) => toRoutedRegions(observed, app)),
     users: areOnlySomeUsersServed ? toUnknown('DNS sends some users to neither region') : publicHealth,
   };

@@ -2,8 +2,12 @@ import { listRecordNames } from '../aws/alias.ts';
 import { dispatchByKind, type HandlersByKind } from '../base/by-kind.ts';
 import type { ApplicationConfig, TrafficConfig } from '../base/config/schema.ts';
 import type { Side } from '../base/side.ts';
+import { ACCELERATOR_STRATEGY } from './accelerator/rules.ts';
+import { createAcceleratorRunbook } from './accelerator/runbook.ts';
 import { ARC_STRATEGY } from './arc/rules.ts';
 import { createArcRunbook } from './arc/runbook.ts';
+import { FUNCTION_STRATEGY } from './function/rules.ts';
+import { createFunctionRunbook } from './function/runbook.ts';
 import { RECORD_STRATEGY } from './record/rules.ts';
 import { createRecordRunbook } from './record/runbook.ts';
 import type {
@@ -22,6 +26,8 @@ const TRAFFIC_KINDS: { readonly [Strategy in TrafficConfig['strategy']]: Traffic
   stop: STOP_STRATEGY,
   record: RECORD_STRATEGY,
   arc: ARC_STRATEGY,
+  accelerator: ACCELERATOR_STRATEGY,
+  function: FUNCTION_STRATEGY,
 };
 
 /** A table of its own, so that only the bundles that export runbooks carry the scripts. */
@@ -30,6 +36,8 @@ const RUNBOOK_FACTORIES: HandlersByKind<TrafficConfig, 'strategy', TrafficRunboo
     stop: createStopRunbook,
     record: createRecordRunbook,
     arc: createArcRunbook,
+    accelerator: createAcceleratorRunbook,
+    function: createFunctionRunbook,
   };
 
 export const getTrafficRunbook = (app: ApplicationConfig, to: Side): TrafficRunbook =>
@@ -50,3 +58,6 @@ export function getTrafficMove(plan: TrafficMoveInput): TrafficMove | undefined 
 /** Returns whether users can leave this region only through an API that is in it. */
 export const needsTrafficApiIn = (region: string, traffic: Pick<TrafficPlan, 'strategy'>): boolean =>
   findTrafficKind(traffic)?.apiRegion === region;
+
+/** Returns the one region whose API moves users, or null if they can leave any lost region. */
+export const getTrafficApiRegion = ({ strategy }: TrafficConfig): string | null => TRAFFIC_KINDS[strategy].apiRegion;

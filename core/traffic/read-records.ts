@@ -3,6 +3,7 @@ import { listRecordNames } from '../aws/alias.ts';
 import { readAllRecordSets } from '../aws/record-pages.ts';
 import { type RecordSetSummary, summarizeRecordSet } from '../aws/record-sets.ts';
 import type { ApplicationConfig } from '../base/config/schema.ts';
+import { hasZone } from '../base/config/traffic-zone.ts';
 import type { ReadAws } from '../checks/check.ts';
 
 const RecordSet = v.object({
@@ -60,15 +61,17 @@ export async function readHostedZone(
 }
 
 export async function readTrafficRecords(read: ReadAws, app: ApplicationConfig): Promise<readonly TrafficRecordSet[]> {
+  const { traffic } = app;
+  if (!hasZone(traffic)) return [];
   const setsByName = await Promise.all(
-    listRecordNames(app.traffic).map((name) =>
-      readAllRecordSets(app.traffic.hostedZoneId, name, (input) =>
+    listRecordNames(traffic).map((name) =>
+      readAllRecordSets(traffic.hostedZoneId, name, (input) =>
         read({
           action: 'route53:ListResourceRecordSets',
           region: 'us-east-1',
           input: { ...input },
           schema: RecordSetsPage,
-          ifMissing: describeMissingZone(app.traffic.hostedZoneId),
+          ifMissing: describeMissingZone(traffic.hostedZoneId),
         }),
       ),
     ),

@@ -1,6 +1,6 @@
 import { listAddressTypes, listRecordNames } from '../aws/alias.ts';
 import { filterRecordSetsByName, isTargetInSourceRegion, type RecordSetSummary } from '../aws/record-sets.ts';
-import type { TrafficConfig } from '../base/config/schema.ts';
+import type { ZoneTraffic } from '../base/config/traffic-zone.ts';
 
 /** `isBlocking` means that the switch would not move users to the standby. */
 export interface RecordSetProblem {
@@ -8,17 +8,14 @@ export interface RecordSetProblem {
   readonly isBlocking?: true;
 }
 
-export function findMissingRecordProblem(
-  traffic: TrafficConfig,
-  sets: readonly RecordSetSummary[],
-): string | undefined {
+export function findMissingRecordProblem(traffic: ZoneTraffic, sets: readonly RecordSetSummary[]): string | undefined {
   const missingNames = listRecordNames(traffic).filter((name) => filterRecordSetsByName(name, sets).length === 0);
   if (missingNames.length === 0) return undefined;
   return `${missingNames.join(', ')}: no such record in the hosted zone ${traffic.hostedZoneId}`;
 }
 
 /** Returns what stops a move. `listProblems` gets the sets of each name and type of address. */
-export function findRecordSetBlocker<Traffic extends TrafficConfig>(
+export function findRecordSetBlocker<Traffic extends ZoneTraffic>(
   traffic: Traffic,
   sets: readonly RecordSetSummary[],
   listProblems: (traffic: Traffic, sets: readonly RecordSetSummary[]) => readonly RecordSetProblem[],
@@ -37,7 +34,7 @@ export function findRecordSetBlocker<Traffic extends TrafficConfig>(
 
 /** Returns whether Route 53 leads users to the standby when home fails. `failsWithRegion` says which sets fail with it. */
 export const canFailOverByHealth = (
-  traffic: TrafficConfig,
+  traffic: ZoneTraffic,
   sets: readonly RecordSetSummary[],
   failsWithRegion = ({ evaluatesHealth }: RecordSetSummary): boolean => evaluatesHealth === true,
 ): boolean =>

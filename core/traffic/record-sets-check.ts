@@ -5,7 +5,7 @@ import {
   type RecordSetSummary,
   shouldMoveRecordSet,
 } from '../aws/record-sets.ts';
-import type { TrafficConfig } from '../base/config/schema.ts';
+import { requireZone, type ZoneTraffic } from '../base/config/traffic-zone.ts';
 import { type CheckContext, type CheckOutcome, fail, pass, warn } from '../checks/check.ts';
 import { getTrafficRules } from './kinds.ts';
 import { readHostedZone, readTrafficRecords } from './read-records.ts';
@@ -29,7 +29,7 @@ interface StrategyHooks {
 }
 
 export async function checkRecordSets(context: CheckContext, hooks: StrategyHooks): Promise<readonly CheckOutcome[]> {
-  const { traffic } = context.app;
+  const traffic = requireZone(context.app.traffic);
   const rules = getTrafficRules(traffic);
   const [zone, sets] = await Promise.all([
     readHostedZone(context.read, traffic.hostedZoneId),
@@ -75,7 +75,7 @@ export async function checkRecordSets(context: CheckContext, hooks: StrategyHook
 function listNameProblems(
   name: string,
   sets: readonly RecordSetSummary[],
-  traffic: TrafficConfig,
+  traffic: ZoneTraffic,
   { listSetProblems }: StrategyHooks,
 ): readonly string[] {
   // No other type can stand beside a CNAME.

@@ -1,3 +1,4 @@
+import { hasZone } from '../../core/base/config/traffic-zone.ts';
 import type { Side } from '../../core/base/side.ts';
 import { listStoresOfKind } from '../../core/data/stores.ts';
 import { buildGlobalArn, type DeploymentTarget } from '../deployment-target.ts';
@@ -9,7 +10,9 @@ export const allowReadStepBlockers = (deployment: DeploymentTarget, sides: reado
   ...grantIfAnyResource({
     sid: 'SeeRecordChecks',
     actions: ['route53:GetHealthCheck'],
-    resources: listApplications(deployment).length > 0 ? [buildGlobalArn('route53', 'healthcheck/*')] : [],
+    resources: listApplications(deployment).some(({ traffic }) => hasZone(traffic))
+      ? [buildGlobalArn('route53', 'healthcheck/*')]
+      : [],
     wildcardReason: 'muster.yaml does not name the health checks of record sets',
   }),
   ...allowTrafficAccess(['checkAhead'])(deployment),

@@ -1,3 +1,4 @@
+import { hasZone } from '../../core/base/config/traffic-zone.ts';
 import { KIND_TRAITS, OPERATION_KINDS } from '../../core/base/kinds.ts';
 import { SIDES, type Side } from '../../core/base/side.ts';
 import type { StreamKind } from '../../core/base/streams.ts';
@@ -48,7 +49,7 @@ import {
   allowRemoveTestRecords,
   allowSwitchListeners,
 } from './traffic.ts';
-import { allowTrafficAccess } from './traffic-kinds.ts';
+import { allowObserveTrafficDrivers, allowTrafficAccess } from './traffic-kinds.ts';
 import {
   allowEnableWorkerRules,
   allowReadWorkers,
@@ -105,6 +106,7 @@ const GRANTS_BY_PERMISSION: Readonly<
   'read-switch': allowTrafficAccess(['readSwitch']),
   'read-pin': allowTrafficAccess(['readPin']),
   'read-records': allowReadRecords,
+  'read-traffic-driver': allowObserveTrafficDrivers,
   'read-ahead': allowReadStepBlockers,
   'read-database': allowReadDatabase,
   'read-clusters': allowDatabaseAccess('readParts'),
@@ -124,7 +126,7 @@ const GRANTS_BY_PERMISSION: Readonly<
   'replace-tasks': allowReplaceTasks,
   'promote-caches': allowPromoteCaches,
   'switch-listener': allowSwitchListeners,
-  'route-away': allowTrafficAccess(['routeAway']),
+  'route-away': allowTrafficAccess(['routeAway'], ({ traffic }) => hasZone(traffic)),
   'route-home': allowTrafficAccess(['routeHome']),
   'switch-traffic': allowTrafficAccess(['routeAway', 'routeHome', 'readPin', 'pin']),
   'restore-workers': allowEnableWorkerRules,

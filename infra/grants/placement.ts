@@ -4,6 +4,7 @@ import { allowReadComputeCounts, allowReadStopping } from './compute-kinds.ts';
 import { allowDatabaseAccess } from './database-kinds.ts';
 import type { Grant } from './grant.ts';
 import { allowReadListeners } from './traffic.ts';
+import { allowObserveTrafficDrivers } from './traffic-kinds.ts';
 import { allowReadWorkers } from './workers.ts';
 
 /** What `observePlacement` reads in both regions, apart from the database. */
@@ -11,6 +12,7 @@ export const allowReadNonDatabasePlacement = (deployment: DeploymentTarget): rea
   ...allowReadComputeCounts(deployment, SIDES),
   ...allowReadWorkers(deployment, SIDES),
   ...allowReadListeners(deployment),
+  ...allowObserveTrafficDrivers(deployment),
 ];
 
 /** What `observePlacement` reads of one application. */

@@ -1,4 +1,5 @@
 import type { ApplicationConfig, TrafficConfig } from '../../core/base/config/schema.ts';
+import { hasZone } from '../../core/base/config/traffic-zone.ts';
 import { groupBy } from '../../core/base/group-by.ts';
 import type { TrafficOf } from '../../core/traffic/rules.ts';
 import type { DeploymentTarget } from '../deployment-target.ts';
@@ -6,12 +7,15 @@ import { ARC_GRANTS } from './arc.ts';
 import { type Grant, listApplications } from './grant.ts';
 import { RECORD_GRANTS } from './record.ts';
 import { STOP_GRANTS } from './stop.ts';
+import { ACCELERATOR_GRANTS, FUNCTION_TRAFFIC_GRANTS } from './switches.ts';
 import type { TrafficGrants } from './traffic.ts';
 
 const TRAFFIC_GRANTS: { readonly [Strategy in TrafficConfig['strategy']]: TrafficGrants<TrafficOf<Strategy>> } = {
   stop: STOP_GRANTS,
   record: RECORD_GRANTS,
   arc: ARC_GRANTS,
+  accelerator: ACCELERATOR_GRANTS,
+  function: FUNCTION_TRAFFIC_GRANTS,
 };
 
 /** Returns the statements of every strategy for these accesses, on the applications that `shouldIncludeApp`. */
@@ -26,3 +30,6 @@ export const allowTrafficAccess =
       return [...grantBuilders].flatMap((buildGrants) => buildGrants?.(byStrategy.get(strategy) ?? []) ?? []);
     });
   };
+
+/** Whatever asks where users are also asks the strategy's switch driver. */
+export const allowObserveTrafficDrivers = allowTrafficAccess(['readSwitch'], ({ traffic }) => !hasZone(traffic));

@@ -1,4 +1,4 @@
-import type { ApplicationConfig } from '../../core/base/config/schema.ts';
+import { hasZone, requireZone } from '../../core/base/config/traffic-zone.ts';
 import { SIDES, type Side } from '../../core/base/side.ts';
 import { buildArn, buildGlobalArn, type DeploymentTarget } from '../deployment-target.ts';
 import { allowReadTargetHealth } from './compute-kinds.ts';
@@ -50,9 +50,11 @@ export const allowReadAlarms = (deployment: DeploymentTarget): readonly Grant[] 
  * users.
  */
 export const allowReadRecords = (deployment: DeploymentTarget): readonly Grant[] =>
-  allowReadZones(unique(listApplications(deployment).map(({ traffic }) => getZoneArn(traffic))));
+  allowReadZones(
+    unique(listApplications(deployment).flatMap(({ traffic }) => (hasZone(traffic) ? getZoneArn(traffic) : []))),
+  );
 
-export const getZoneArn = ({ hostedZoneId }: ApplicationConfig['traffic']): string =>
+export const getZoneArn = ({ hostedZoneId }: { readonly hostedZoneId: string }): string =>
   buildGlobalArn('route53', `hostedzone/${hostedZoneId}`);
 export const allowReadZones = (zoneArns: readonly string[]): readonly Grant[] =>
   grantIfAnyResource({ sid: 'SeeRecords', actions: ['route53:ListResourceRecordSets'], resources: zoneArns });
@@ -65,7 +67,7 @@ const createTestRecordGrantBuilder =
     return grantIfAnyResource({
       sid,
       actions: ['route53:ChangeResourceRecordSets'],
-      resources: unique(apps.map(({ traffic }) => getZoneArn(traffic))),
+      resources: unique(apps.map(({ traffic }) => getZoneArn(requireZone(traffic)))),
       conditions: {
         'ForAllValues:StringEquals': {
           'route53:ChangeResourceRecordSetsNormalizedRecordNames': apps.map(({ drill }) =>

@@ -15,6 +15,7 @@ import {
   summarizeRecordSet,
 } from '../../core/aws/record-sets.ts';
 import type { ApplicationConfig } from '../../core/base/config/schema.ts';
+import { hasZone, requireZone } from '../../core/base/config/traffic-zone.ts';
 import { getClientOptions } from '../base/client-options.ts';
 import { createBestEffortRetry, createClientConfig, type RetryPolicy, STANDARD_RETRY } from '../base/clients.ts';
 
@@ -36,6 +37,7 @@ export async function readRecordSets(
   app: ApplicationConfig,
   retryPolicy: RetryPolicy = STANDARD_RETRY,
 ): Promise<readonly RecordSet[]> {
+  if (!hasZone(app.traffic)) return [];
   const { hostedZoneId } = app.traffic;
   const client = createAppRoute53Client(app, retryPolicy);
   const setsByName = await Promise.all(
@@ -58,7 +60,7 @@ export async function writeRecordSets(
 ): Promise<string> {
   const answer = await createAppRoute53Client(app, retryPolicy).send(
     new ChangeResourceRecordSetsCommand({
-      HostedZoneId: app.traffic.hostedZoneId,
+      HostedZoneId: requireZone(app.traffic).hostedZoneId,
       ChangeBatch: {
         Comment: 'muster switch-traffic',
         Changes: changes.map(({ after }) => ({ Action: 'UPSERT', ResourceRecordSet: after as ResourceRecordSet })),

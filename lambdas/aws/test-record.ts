@@ -2,6 +2,7 @@ import { ChangeResourceRecordSetsCommand, type ResourceRecordSet } from '@aws-sd
 import { normalizeHostName } from '../../core/aws/alias.ts';
 import { type RecordSetSummary, summarizeRecordSet } from '../../core/aws/record-sets.ts';
 import type { ApplicationConfig } from '../../core/base/config/schema.ts';
+import { requireZone } from '../../core/base/config/traffic-zone.ts';
 import { STANDARD_RETRY } from '../base/clients.ts';
 import { createAppRoute53Client, listRecordSetsByName } from './records.ts';
 
@@ -12,16 +13,20 @@ import { createAppRoute53Client, listRecordSetsByName } from './records.ts';
 const buildAliasRecord = ({ traffic }: ApplicationConfig, Name: string): ResourceRecordSet => ({
   Name,
   Type: 'A',
-  AliasTarget: { DNSName: traffic.standby.target, HostedZoneId: traffic.standby.zoneId, EvaluateTargetHealth: false },
+  AliasTarget: {
+    DNSName: traffic.standby.target,
+    HostedZoneId: requireZone(traffic).standby.zoneId,
+    EvaluateTargetHealth: false,
+  },
 });
 
 export const observeTestRecordSets = async (
   app: ApplicationConfig,
   name: string,
 ): Promise<readonly RecordSetSummary[]> =>
-  (await listRecordSetsByName(createAppRoute53Client(app, STANDARD_RETRY), app.traffic.hostedZoneId, name)).map(
-    summarizeRecordSet,
-  );
+  (
+    await listRecordSetsByName(createAppRoute53Client(app, STANDARD_RETRY), requireZone(app.traffic).hostedZoneId, name)
+  ).map(summarizeRecordSet);
 
 /** Muster's own, whichever rehearsal made it. */
 export const isTestRecord = ({ type, target }: RecordSetSummary, { traffic }: ApplicationConfig): boolean =>
@@ -49,7 +54,7 @@ export async function removeTestRecord(app: ApplicationConfig, name: string): Pr
 async function changeTestRecord(app: ApplicationConfig, Action: 'CREATE' | 'DELETE', name: string): Promise<void> {
   await createAppRoute53Client(app, STANDARD_RETRY).send(
     new ChangeResourceRecordSetsCommand({
-      HostedZoneId: app.traffic.hostedZoneId,
+      HostedZoneId: requireZone(app.traffic).hostedZoneId,
       ChangeBatch: { Comment: 'muster drill', Changes: [{ Action, ResourceRecordSet: buildAliasRecord(app, name) }] },
     }),
   );

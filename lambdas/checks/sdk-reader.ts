@@ -45,9 +45,15 @@ import {
   DescribeReplicationGroupsCommand,
   ElastiCacheClient,
 } from '@aws-sdk/client-elasticache';
+import { DescribeEndpointGroupCommand, GlobalAcceleratorClient } from '@aws-sdk/client-global-accelerator';
 import { GetRoleCommand, IAMClient } from '@aws-sdk/client-iam';
 import { DescribeKeyCommand, KMSClient, ListGrantsCommand } from '@aws-sdk/client-kms';
-import { GetAccountSettingsCommand, GetFunctionConcurrencyCommand, LambdaClient } from '@aws-sdk/client-lambda';
+import {
+  GetAccountSettingsCommand,
+  GetFunctionConcurrencyCommand,
+  InvokeCommand,
+  LambdaClient,
+} from '@aws-sdk/client-lambda';
 import {
   DescribeDBClusterParametersCommand,
   DescribeDBClustersCommand,
@@ -145,11 +151,13 @@ const SDK_CALLS: Readonly<Record<ReadAction, SdkCall>> = {
   'elasticloadbalancing:DescribeRules': toSdkCall(ElasticLoadBalancingV2Client, DescribeRulesCommand),
   'elasticloadbalancing:DescribeTargetGroups': toSdkCall(ElasticLoadBalancingV2Client, DescribeTargetGroupsCommand),
   'elasticloadbalancing:DescribeTargetHealth': toSdkCall(ElasticLoadBalancingV2Client, DescribeTargetHealthCommand),
+  'globalaccelerator:DescribeEndpointGroup': toSdkCall(GlobalAcceleratorClient, DescribeEndpointGroupCommand),
   'iam:GetRole': toSdkCall(IAMClient, GetRoleCommand),
   'kms:DescribeKey': toSdkCall(KMSClient, DescribeKeyCommand),
   'kms:ListGrants': toSdkCall(KMSClient, ListGrantsCommand),
   'lambda:GetAccountSettings': toSdkCall(LambdaClient, GetAccountSettingsCommand),
   'lambda:GetFunctionConcurrency': toSdkCall(LambdaClient, GetFunctionConcurrencyCommand),
+  'lambda:InvokeFunction': toSdkCall(LambdaClient, InvokeCommand),
   'rds:DescribeDBClusterParameters': toSdkCall(RDSClient, DescribeDBClusterParametersCommand),
   'rds:DescribeDBClusters': toSdkCall(RDSClient, DescribeDBClustersCommand),
   'rds:DescribeDBInstances': toSdkCall(RDSClient, DescribeDBInstancesCommand),

@@ -11,11 +11,11 @@ import {
   toRoutingPlacement,
   toWriterPlacement,
 } from '../../core/plan/to-placement.ts';
-import { observeTraffic } from '../aws/traffic.ts';
 import { createWorkerClient } from '../aws/workers.ts';
 import { getBestEffortOptions, preloadAccountCredentials } from '../base/client-options.ts';
 import { toObserved, tryCall } from '../base/errors.ts';
 import { getDatabaseClient } from '../data/kinds.ts';
+import { observeUserTraffic } from '../traffic/observe.ts';
 import { createFleetClients, type ObservationClients } from './fleet.ts';
 import { observeFrontDoors, probeHealth } from './observe-front-doors.ts';
 
@@ -53,7 +53,7 @@ export async function observePlacement(
   const pendingClusters = SIDES.map((side) => observeCluster(reader, side));
   const [writer, traffic, frontDoorProbes, homeLoadBalancer, home, standby] = await Promise.all([
     observeWriter(reader, pendingClusters),
-    observeTraffic(app),
+    observeUserTraffic(app),
     observeFrontDoors(app, CALL_TIMEOUT_MS, checkCount),
     probeHealth(app, 'home', CALL_TIMEOUT_MS, checkCount),
     observeRegionResources(reader, 'home', pendingClusters[0]),

@@ -17,7 +17,6 @@ import type { PlanFacts } from '../../core/plan/plan.ts';
 import type { Topology } from '../../core/plan/topology.ts';
 import { getTrafficRules } from '../../core/traffic/kinds.ts';
 import { observeRecordSets } from '../aws/records.ts';
-import { observeTraffic } from '../aws/traffic.ts';
 import { getBestEffortOptions, getClientOptions, preloadAccountCredentials } from '../base/client-options.ts';
 import { createBestEffortRetry, STANDARD_RETRY } from '../base/clients.ts';
 import { formatNoAnswer, toObservedOrThrottled, tryCall } from '../base/errors.ts';
@@ -25,6 +24,7 @@ import { startStopwatch } from '../base/stopwatch.ts';
 import { sleep, startWaitBudget, withWaitBudget } from '../base/wait-budget.ts';
 import type { CapacityClient } from '../compute/capacity.ts';
 import { observeStores } from '../data/stores.ts';
+import { observeUserTraffic } from '../traffic/observe.ts';
 import { type ObservationLimits, PLAN_LIMITS, RECHECK_LIMITS, UNBATCHED_CLIENTS } from './limits.ts';
 import { observeFrontDoors } from './observe-front-doors.ts';
 import {
@@ -152,7 +152,7 @@ export async function observeTopology(
   const now_ms = Date.now();
   const stopwatch = startStopwatch();
   const observeRouting = (): Promise<Topology['traffic']> =>
-    withinBudget(observeTraffic(app), unknown(`the resolvers gave ${timeoutText}`));
+    withinBudget(observeUserTraffic(app, limits.home_ms), unknown(`the resolvers gave ${timeoutText}`));
   if (credentialsResult?.ok === false)
     return {
       ...createNoAccessTopology(name, app, credentialsResult.failure.text, now_ms),

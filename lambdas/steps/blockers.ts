@@ -1,4 +1,5 @@
 import { isTargetInSourceRegion, type RecordSet, summarizeRecordSet } from '../../core/aws/record-sets.ts';
+import { hasZone } from '../../core/base/config/traffic-zone.ts';
 import type { Result } from '../../core/base/result.ts';
 import { getMoveRules, needsWritesStopped } from '../../core/data/kinds.ts';
 import { withFullStop } from '../../core/engine/format/text.ts';
@@ -159,7 +160,7 @@ async function findRecordSetBlocker(context: StepContext): Promise<MoveBlocker |
   );
   if (fault !== undefined) return { why: `Users could not follow the move. ${fault}. Correct that in Route 53` };
   if (isFailoverAutomatic && mustKeepUsersOut) {
-    const cause = `Route 53 fails over as soon as ${from} stops, before its last writes are copied`;
+    const cause = `${hasZone(app.traffic) ? 'Route 53 fails' : 'The traffic switch may fail'} over as soon as ${from} stops, before its last writes are copied`;
     return {
       why: `Both regions would write to ${oneRegion.join(', ')}. Abort, and configure a listener. ${cause}`,
     };

@@ -2,23 +2,23 @@ import { getHealthUrl, getHostToResolve, hasSharedAddresses, listRecordNames } f
 import type { TrafficObserved } from '../../core/aws/topology.ts';
 import type { ApplicationConfig } from '../../core/base/config/schema.ts';
 import { known, type Observed } from '../../core/base/observed.ts';
-import { observeTraffic } from '../aws/traffic.ts';
 import { resolveAddresses, sendHttpsRequest } from '../aws/web.ts';
 import { tryCall } from '../base/errors.ts';
 import type { StepContext } from '../engine/runner/step.ts';
 import { probeHomeFrontDoor } from '../plan/probes.ts';
+import { observeUserTraffic } from '../traffic/observe.ts';
 
 type Context = Pick<StepContext, 'app' | 'operation'>;
 
 const PROBE_TIMEOUT_MS = 2_000;
 
 /**
- * Returns where users are led, as `observeTraffic` does. The addresses of API Gateway belong to many APIs and change, so
+ * Returns where users are led, as `observeUserTraffic` does. The addresses of API Gateway belong to many APIs and change, so
  * they tell nothing. There, users of a forced move are in the standby if the application answers them while home is
  * silent.
  */
 export async function observeUserRouting(context: Context): Promise<Observed<TrafficObserved>> {
-  const observation = await observeTraffic(context.app);
+  const observation = await observeUserTraffic(context.app);
   if (!observation.known || observation.value.answer === 'standby' || !needsResponseToLocateUsers(context))
     return observation;
   const [isSilent, isServed] = await Promise.all([isHomeSilent(context.app), areUsersServed(context.app)]);

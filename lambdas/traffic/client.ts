@@ -50,6 +50,8 @@ export interface SwitchState {
   readonly fault?: string | undefined;
   /** Why Route 53's API does not tell or take anything. Left out if it does, or if nothing depends on it. */
   readonly apiProblem?: string;
+  /** Why the step must wait, whatever users get. Left out unless a driver's switch is not seen to be set. */
+  readonly waitReason?: string;
 }
 
 export const DONE_SWITCH_STATE: SwitchState = { isSet: true, changes: [], detailSuffix: '' };

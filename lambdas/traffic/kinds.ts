@@ -3,24 +3,39 @@ import type { ApplicationConfig, TrafficConfig } from '../../core/base/config/sc
 import { createArcCheck } from './arc/check-ahead.ts';
 import { createArcClient } from './arc/client.ts';
 import type { SwitchCheck, TrafficClient, TrafficReader } from './client.ts';
+import { createDriverCheck, createDriverClient } from './driver-client.ts';
 import { createRecordClient } from './record/client.ts';
 import { createStopCheck } from './stop/check-ahead.ts';
 import { createStopClient, createStopReader } from './stop/client.ts';
 
 type ByStrategy<Handler> = HandlersByKind<TrafficConfig, 'strategy', Handler, [app: ApplicationConfig]>;
 
-const CLIENTS: ByStrategy<TrafficClient> = { stop: createStopClient, record: createRecordClient, arc: createArcClient };
+const CLIENTS: ByStrategy<TrafficClient> = {
+  stop: createStopClient,
+  record: createRecordClient,
+  arc: createArcClient,
+  accelerator: createDriverClient,
+  function: createDriverClient,
+};
 
 const createEmptyReader = (): TrafficReader => ({ areUsersHeldInStandby: null, healthCheck: null });
 const READERS: ByStrategy<TrafficReader> = {
   stop: createStopReader,
   record: createEmptyReader,
   arc: createEmptyReader,
+  accelerator: createEmptyReader,
+  function: createEmptyReader,
 };
 
 /** The switch of `record` is its record sets, which `preview` judges. */
 const createEmptyCheck = (): SwitchCheck => async () => undefined;
-const CHECKS: ByStrategy<SwitchCheck> = { stop: createStopCheck, record: createEmptyCheck, arc: createArcCheck };
+const CHECKS: ByStrategy<SwitchCheck> = {
+  stop: createStopCheck,
+  record: createEmptyCheck,
+  arc: createArcCheck,
+  accelerator: createDriverCheck,
+  function: createDriverCheck,
+};
 
 export const getSwitchCheck = (app: ApplicationConfig): SwitchCheck =>
   dispatchByKind(CHECKS, 'strategy', app.traffic, app);

@@ -1,5 +1,6 @@
 import { ROUTE_53_REGION } from '../../core/aws/record-sets.ts';
 import type { ApplicationConfig, Config } from '../../core/base/config/schema.ts';
+import { requireZone, withTarget } from '../../core/base/config/traffic-zone.ts';
 import type { Side } from '../../core/base/side.ts';
 import { recordsOf } from '../rehearsal/led.ts';
 import { getDatabaseKind, type MoveByHand } from '../world/kinds/databases.ts';
@@ -10,7 +11,7 @@ import { readTruth } from './truth.ts';
 
 function upsertRecords(stage: Stage, sets: readonly unknown[]): Promise<unknown> {
   const Changes = sets.map((ResourceRecordSet) => ({ Action: 'UPSERT', ResourceRecordSet }));
-  const HostedZoneId = stage.app.config.traffic.hostedZoneId;
+  const HostedZoneId = requireZone(stage.app.config.traffic).hostedZoneId;
   const { service } = stage.world.accounts.of(stage.app.config).route53;
   return stage.callByHand(ROUTE_53_REGION, service, 'ChangeResourceRecordSets', {
     HostedZoneId,
@@ -46,6 +47,7 @@ async function takeBack(stage: Stage): Promise<unknown> {
   return getTrafficKind(traffic).moveHomeByHand(traffic, {
     account: stage.world.accounts.of(stage.app.config),
     call: stage.callByHand.bind(stage),
+    standIns: stage.world.switchStandIns,
     region: standby,
     listHomeSets: () => stage.firstRecords,
   });
@@ -55,7 +57,7 @@ async function takeBack(stage: Stage): Promise<unknown> {
 export function withRebuiltBalancer(config: Config, application: string): Config {
   const app = config.applications[application];
   if (app === undefined) return config;
-  const traffic = { ...app.traffic, home: { ...app.traffic.home, target: nameRebuilt(app) } };
+  const traffic = withTarget(app.traffic, 'home', nameRebuilt(app));
   return { ...config, applications: { ...config.applications, [application]: { ...app, traffic } } };
 }
 

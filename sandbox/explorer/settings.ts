@@ -1,5 +1,6 @@
 import type { ApplicationConfig, Config } from '../../core/base/config/schema.ts';
 import { ROUTINGS } from '../../core/base/config/traffic.ts';
+import { requireZone } from '../../core/base/config/traffic-zone.ts';
 import { inAnotherAccount } from '../rehearsal/scenarios/accounts.ts';
 import { byControls } from '../rehearsal/scenarios/arc.ts';
 import { checkReadinessSoon } from '../rehearsal/scenarios/armed.ts';
@@ -363,7 +364,7 @@ export const hampersCopies = (setup: Setup): boolean =>
 /** It shares the shop's load balancers, and has a service and a way to route users of its own. */
 function createNeighbour(shop: ApplicationConfig): ApplicationConfig {
   const { data: _, caches: __, fence: ___, ...blog } = neighbourOf(shop);
-  const { record, hostedZoneId, ttl_s, home, standby, early } = blog.traffic;
+  const { record, hostedZoneId, ttl_s, home, standby, early } = requireZone(blog.traffic);
   const traffic = { record, hostedZoneId, ttl_s, home, standby, early, names: [], ipv6: false };
   return { ...blog, workers: [], traffic: { ...traffic, strategy: 'record' } };
 }

@@ -2,6 +2,7 @@ import { getHostToResolve } from '../../core/aws/alias.ts';
 import { withRecordTarget } from '../../core/aws/record-moves.ts';
 import { type RecordSet, shouldMoveRecordSet, summarizeRecordSet } from '../../core/aws/record-sets.ts';
 import type { ServiceConfig, WorkerConfig } from '../../core/base/config/schema.ts';
+import { requireZone } from '../../core/base/config/traffic-zone.ts';
 import { swapSides } from '../../core/base/side.ts';
 import { isWorkerService } from '../../core/plan/capacity-calls.ts';
 import type { Service } from '../../simulator/aws/service.ts';
@@ -135,9 +136,15 @@ export class WayHomeByHand {
       const ledHome = this.#firstSets.filter((set) => shouldMoveRecordSet(summarizeRecordSet(set), traffic)).map(toKey);
       return (recordsOf(this.#world, this.#app, this.#world.clock.now_ms()) as RecordSet[])
         .filter((set) => ledHome.includes(toKey(set)))
-        .map((set) => withRecordTarget(set, traffic.home, traffic));
+        .map((set) => withRecordTarget(set, requireZone(traffic).home, requireZone(traffic)));
     };
     const account = this.#world.accounts.of(config);
-    return getTrafficKind(traffic).moveHomeByHand(traffic, { account, call: this.#callIn, region: home, listHomeSets });
+    return getTrafficKind(traffic).moveHomeByHand(traffic, {
+      account,
+      call: this.#callIn,
+      standIns: this.#world.switchStandIns,
+      region: home,
+      listHomeSets,
+    });
   }
 }

@@ -38,7 +38,8 @@ export function ledBy(
         found.push({ at_s: round((now_ms - zero_ms) / 1000), region });
       }
       const next_ms = answer.expires_ms ?? instants.find((instant) => instant > now_ms) ?? Infinity;
-      at_ms = Math.max(next_ms, now_ms + 1);
+      const switched_ms = application.trafficSwitch?.listInstants().find((instant) => instant > now_ms) ?? Infinity;
+      at_ms = Math.max(Math.min(next_ms, switched_ms), now_ms + 1);
     }
     return found;
   };

@@ -293,6 +293,11 @@ export function propagation_s(
   const switchedAt = switched(operation);
   if (switchedAt === undefined) return 0;
   const after_ms = Date.parse(switchedAt);
+  const { trafficSwitch } = application;
+  if (trafficSwitch !== undefined) {
+    const instants = [after_ms, ...trafficSwitch.listInstants().filter((at_ms) => at_ms > after_ms)];
+    return seconds((instants.find((at_ms) => trafficSwitch.findRegion(at_ms) === app.standby) ?? after_ms) - after_ms);
+  }
   const { view, resolvers, data } = waysIn(world.route53.view, application, app.standby, app.verify.resolvers);
   const instants = listRecordNames(app.traffic).flatMap((name) => {
     const wanted = { name: getHostToResolve(app, name), type: 'A', data, after_ms, until_ms: world.clock.now_ms() };

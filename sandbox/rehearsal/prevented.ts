@@ -1,5 +1,6 @@
 import { ROUTE_53_REGION } from '../../core/aws/record-sets.ts';
 import type { ApplicationConfig } from '../../core/base/config/schema.ts';
+import { hasZone } from '../../core/base/config/traffic-zone.ts';
 import { toEvents } from '../../core/engine/ledger.ts';
 import type { Operation } from '../../core/engine/operation.ts';
 import type { StepId } from '../../core/engine/steps.ts';
@@ -68,7 +69,7 @@ function listDeletionKeys(world: World): readonly Prevention[] {
 /** Muster refuses to begin where a name of the application cannot be moved. */
 const namesWithoutRecord = ({ route53, clock }: World, { config }: RunningApplication): readonly Prevention[] =>
   config.traffic.names.flatMap((name, index) =>
-    route53.authoritativeAnswer(name, 'A', clock.now_ms()).records.length > 0
+    !hasZone(config.traffic) || route53.authoritativeAnswer(name, 'A', clock.now_ms()).records.length > 0
       ? []
       : [
           {

@@ -1,4 +1,5 @@
 import type { ApplicationConfig, Config, DatabaseConfig } from '../../core/base/config/schema.ts';
+import { hasZone } from '../../core/base/config/traffic-zone.ts';
 import { getSide, SIDES, type Side } from '../../core/base/side.ts';
 import { planWithoutChanges } from '../../simulator/aws/services/codebuild/outcomes.ts';
 import type { Clock } from '../../simulator/clock.ts';
@@ -18,9 +19,11 @@ import type { Accounts } from './accounts.ts';
 import { getComputeKind } from './kinds/compute.ts';
 import { getDatabaseKind } from './kinds/databases.ts';
 import { isBehindSame } from './seed.ts';
-import { frontOf, hostsOf, urlsOf } from './seed-balancers.ts';
+import { frontOf, getTargetZoneId, hostsOf, urlsOf } from './seed-balancers.ts';
 import type { SeedChanges } from './seed-changes.ts';
 import type { RegionalServices } from './services.ts';
+import type { SwitchStandIns } from './switch-functions.ts';
+import { seedTrafficSwitch } from './traffic-switches.ts';
 
 /** A team's application as configured, running in its two regions. */
 export interface RunningApplication {
@@ -67,7 +70,12 @@ interface Fault extends ApplicationFault {
 /** Each load balancer has one address: 198.51.100.x at home, 203.0.113.x in the standby (RFC 5737). */
 export function createApplications(
   config: Config,
-  base: { readonly clock: Clock; readonly environment: WorldEnvironment; readonly random: Random },
+  base: {
+    readonly clock: Clock;
+    readonly environment: WorldEnvironment;
+    readonly random: Random;
+    readonly standIns: SwitchStandIns;
+  },
   accounts: Accounts,
   changes: Pick<
     SeedChanges,
@@ -120,6 +128,12 @@ export function createApplications(
     const application = createApplication({
       ...base,
       healthNeedsWriter: changes.healthNeedsWriter ?? app.verify.needsWriter ?? false,
+      trafficSwitch: seedTrafficSwitch(app, {
+        ...base,
+        config,
+        services,
+        isHealthy: (region) => base.environment.regionServes(region) && serving(region) > 0,
+      }),
       pages: pagesOf(app, changes.lacksTexts),
       ...(changes.frontDoor === undefined ? {} : { frontDoor: changes.frontDoor }),
       ...(regionHeader === undefined ? {} : { regionHeader }),
@@ -130,9 +144,11 @@ export function createApplications(
           region: app[side],
           // DNS knows no capital letters, and AWS shows the name of a load balancer with its own.
           loadBalancer: app.traffic[side].target.toLowerCase(),
-          hostedZoneId: app.traffic[side].zoneId,
+          hostedZoneId: getTargetZoneId(app, side),
           address: `${side === 'home' ? '198.51.100' : '203.0.113'}.${host}`,
-          ...(app.traffic.ipv6 ? { address6: `2001:db8:${side === 'home' ? 1 : 2}::${host}` } : {}),
+          ...(hasZone(app.traffic) && app.traffic.ipv6
+            ? { address6: `2001:db8:${side === 'home' ? 1 : 2}::${host}` }
+            : {}),
         };
       }),
       servingTasks: serving,

@@ -8,9 +8,11 @@ import {
   listRecordNames,
 } from '../../core/aws/alias.ts';
 import { formatFlagPath } from '../../core/aws/flag-path.ts';
-import type { ApplicationConfig, Config, TrafficConfig } from '../../core/base/config/schema.ts';
+import type { ApplicationConfig, Config } from '../../core/base/config/schema.ts';
+import { hasZone, type ZoneTraffic } from '../../core/base/config/traffic-zone.ts';
 import type { Side } from '../../core/base/side.ts';
 import type { Account, Accounts } from './accounts.ts';
+import { getSwitchAddress, listSwitchNames } from './traffic-switches.ts';
 
 /**
  * How else a team may have its application's name in Route 53 than Muster's two strategies need. `failover`: PRIMARY and
@@ -27,7 +29,9 @@ export type RecordShape =
   | 'cname'
   | 'failover-page'
   | 'weighted-page'
-  | ((traffic: TrafficConfig) => Shaped);
+  | ((traffic: ZoneTraffic) => Shaped);
+
+type ZoneApplication = Omit<ApplicationConfig, 'traffic'> & { readonly traffic: ZoneTraffic };
 
 interface Shaped {
   readonly records: readonly ResourceRecordSet[];
@@ -36,7 +40,7 @@ interface Shaped {
 }
 
 interface SeededApplication {
-  readonly app: ApplicationConfig;
+  readonly app: ZoneApplication;
   readonly shape: RecordShape | undefined;
   /** The address of home's load balancer, for records that are no aliases. */
   readonly homeAddress: string;
@@ -61,7 +65,9 @@ export function seedZones(
   for (const account of [accounts.own, ...accounts.others]) {
     const here = Object.entries(config.applications)
       .filter(([, app]) => accounts.of(app) === account)
-      .map(([name, app]) => {
+      .flatMap(([name, { traffic, ...settings }]) => {
+        if (!hasZone(traffic)) return [];
+        const app = { ...settings, traffic };
         const balancers = getBalancers(name);
         return {
           app,
@@ -70,11 +76,24 @@ export function seedZones(
           balancers,
         };
       });
-    seedZonesOf(here, account, flagHost);
+    seedZonesOf(here, account, flagHost, listSwitchRecords(config));
   }
 }
 
-const getShape = (traffic: TrafficConfig): RecordShape | undefined =>
+/** The names of applications with a switch driver need a record wherever the zone of another application covers them. */
+const listSwitchRecords = (config: Config): readonly ResourceRecordSet[] =>
+  Object.values(config.applications)
+    .filter(({ traffic }) => !hasZone(traffic))
+    .flatMap((app) =>
+      listSwitchNames(app).map((Name) => ({
+        Name,
+        Type: 'A' as const,
+        TTL: 60,
+        ResourceRecords: [{ Value: getSwitchAddress(config, app) }],
+      })),
+    );
+
+const getShape = (traffic: ZoneTraffic): RecordShape | undefined =>
   traffic.strategy !== 'record' || traffic.routing === 'simple' ? undefined : traffic.routing;
 
 /** A target in the team's own zone is a region's own name, and needs a record there. */
@@ -92,7 +111,12 @@ function listRegionalRecords(here: readonly SeededApplication[], zone: string): 
 
 const isIn = (zone: string, name: string): boolean => `.${name.toLowerCase().replace(/\.$/, '')}`.endsWith(`.${zone}`);
 
-function seedZonesOf(all: readonly SeededApplication[], { route53, recoveryCluster }: Account, flagHost: string): void {
+function seedZonesOf(
+  all: readonly SeededApplication[],
+  { route53, recoveryCluster }: Account,
+  flagHost: string,
+  switchRecords: readonly ResourceRecordSet[],
+): void {
   for (const { traffic } of all.map(({ app }) => app)) {
     if (traffic.strategy !== 'arc') continue;
     recoveryCluster.seedControl(traffic.controls.home, true);
@@ -116,6 +140,7 @@ function seedZonesOf(all: readonly SeededApplication[], { route53, recoveryClust
     for (const [checkId, check] of checks) route53.seedHealthCheck(check, checkId);
     // A name of another zone has no record here, whatever muster.yaml says.
     const own = [
+      ...switchRecords.filter((one) => isIn(name, one.Name ?? '')),
       ...listRegionalRecords(here, name),
       ...shaped.flatMap(({ records }) => records).filter((one) => isIn(name, one.Name ?? '')),
     ];
@@ -142,7 +167,7 @@ function zoneName([first = '', ...others]: readonly string[]): string {
 }
 
 /** Further hosts at which Muster asks the application: their names follow the one that users resolve. */
-const hostsBeside = ({ traffic, verify }: ApplicationConfig) =>
+const hostsBeside = ({ traffic, verify }: ZoneApplication) =>
   [...new Set([verify.healthUrl, verify.writeUrl ?? verify.healthUrl].map((url) => new URL(url).hostname))]
     .filter(
       (host) => !listRecordNames(traffic).some((name) => coversHost(name, host)) && !host.endsWith('.amazonaws.com'),
@@ -188,7 +213,7 @@ function shapeOf({ app, shape, homeAddress }: SeededApplication, flagHost: strin
 /** Addresses for documentation (RFC 5737, RFC 3849). No application answers there. */
 const STATIC_PAGE = { A: '192.0.2.99', AAAA: '2001:db8::99' } as const;
 
-function withStaticPage(shape: 'failover-page' | 'weighted-page', app: ApplicationConfig): Shaped {
+function withStaticPage(shape: 'failover-page' | 'weighted-page', app: ZoneApplication): Shaped {
   const { traffic } = app;
   const [site, page] =
     shape === 'failover-page'
@@ -209,13 +234,13 @@ function withStaticPage(shape: 'failover-page' | 'weighted-page', app: Applicati
 }
 
 /** Returns the id of a plain health check. Applications do not share one. */
-function getCheckId({ traffic }: ApplicationConfig, side: Side): string {
+function getCheckId({ traffic }: ZoneApplication, side: Side): string {
   const hash = createHash('sha256').update(`${traffic.record} ${side}`).digest('hex');
   return `0ca11ed0-0000-4000-a000-${hash.slice(0, 12)}`;
 }
 
 /** Returns the members that give each side's record sets their routing policy. */
-function policiesOf(shape: 'failover' | 'weighted' | 'latency' | 'geolocation', app: ApplicationConfig) {
+function policiesOf(shape: 'failover' | 'weighted' | 'latency' | 'geolocation', app: ZoneApplication) {
   const { home, standby } = app;
   switch (shape) {
     case 'failover':
@@ -238,7 +263,7 @@ function policiesOf(shape: 'failover' | 'weighted' | 'latency' | 'geolocation', 
 /** Route 53 lists the regions that it knows; the simulator refuses others. */
 const regionOf = (region: string) => region as ResourceRecordSetRegion;
 
-const plainCheck = ({ traffic, verify }: ApplicationConfig, side: Side): HealthCheckConfig => ({
+const plainCheck = ({ traffic, verify }: ZoneApplication, side: Side): HealthCheckConfig => ({
   Type: 'HTTPS',
   FullyQualifiedDomainName: traffic[side].target,
   ResourcePath: new URL(verify.healthUrl).pathname,
@@ -246,7 +271,7 @@ const plainCheck = ({ traffic, verify }: ApplicationConfig, side: Side): HealthC
   FailureThreshold: 3,
 });
 
-const several = ({ record, ttl_s }: TrafficConfig, home: string): Shaped => ({
+const several = ({ record, ttl_s }: ZoneTraffic, home: string): Shaped => ({
   records: [
     {
       Name: record,
@@ -259,14 +284,14 @@ const several = ({ record, ttl_s }: TrafficConfig, home: string): Shaped => ({
   ],
 });
 
-const cname = ({ record, ttl_s, home }: TrafficConfig): ResourceRecordSet => ({
+const cname = ({ record, ttl_s, home }: ZoneTraffic): ResourceRecordSet => ({
   Name: record,
   Type: 'CNAME',
   TTL: ttl_s,
   ResourceRecords: [{ Value: home.target }],
 });
 
-const alias = (traffic: TrafficConfig, side: Side, type: AddressType) => ({
+const alias = (traffic: ZoneTraffic, side: Side, type: AddressType) => ({
   Name: traffic.record,
   Type: type,
   AliasTarget: {
@@ -277,7 +302,7 @@ const alias = (traffic: TrafficConfig, side: Side, type: AddressType) => ({
 });
 
 /** A failover pair whose health checks follow routing controls. */
-function controlledShape(traffic: Extract<TrafficConfig, { strategy: 'arc' }>): Shaped {
+function controlledShape(traffic: Extract<ZoneTraffic, { strategy: 'arc' }>): Shaped {
   const idOf = (side: Side): string => `control-${traffic.controls[side].split('/').at(-1)}`.slice(0, 64);
   const records = listAddressTypes(traffic).flatMap((type) => [
     {
@@ -301,7 +326,7 @@ function controlledShape(traffic: Extract<TrafficConfig, { strategy: 'arc' }>): 
 }
 
 /** Returns the records for Muster's own strategies. `stop` also needs the inverted health check. */
-function strategyShape(app: ApplicationConfig, flagHost: string, homeAddress: string): Shaped {
+function strategyShape(app: ZoneApplication, flagHost: string, homeAddress: string): Shaped {
   const { traffic } = app;
   const types = listAddressTypes(traffic);
   if (traffic.strategy === 'record') return { records: types.map((type) => alias(traffic, 'home', type)) };

@@ -2,6 +2,7 @@ import { getHostToResolve, listRecordNames } from '../../core/aws/alias.ts';
 import { parseLoadBalancerRegion } from '../../core/base/config/regions.ts';
 import type { ApplicationConfig, ListenerConfig, ServiceConfig } from '../../core/base/config/schema.ts';
 import { correctZoneId } from '../../core/base/config/target-zones.ts';
+import { hasZone } from '../../core/base/config/traffic-zone.ts';
 import { SIDES, type Side } from '../../core/base/side.ts';
 import { isWorkerService } from '../../core/plan/capacity-calls.ts';
 import { buildWebAcl, getBalancerVpcId, getSecurityGroupId } from './seed-protection.ts';
@@ -57,8 +58,8 @@ export function seedLoadBalancer(balanced: Balanced, { elb, acm, waf }: Regional
     name: app.traffic[side].target.split('.')[0] ?? 'app',
     // Without a target group the application answers by itself.
     ...(own.length === 0 && listener === undefined && !isOnlyNamed ? {} : { dnsName: app.traffic[side].target }),
-    hostedZoneId: correctZoneId(app.traffic[side]),
-    ipv6: app.traffic.ipv6,
+    hostedZoneId: correctZoneId({ target: app.traffic[side].target, zoneId: getTargetZoneId(app, side) }),
+    ipv6: hasZone(app.traffic) && app.traffic.ipv6,
     vpcId: getBalancerVpcId(app[side]),
     securityGroupIds: [getSecurityGroupId(app, side, 'balancer')],
     listeners: listeners.map((one) => ({ ...one, protocol: 'HTTPS', certificateArns })),
@@ -105,6 +106,10 @@ const furtherListeners = (side: Side, others: readonly ApplicationConfig[]): rea
       port: FURTHER_PORT + index,
       defaultActions: [{ Type: 'forward', TargetGroupArn }],
     }));
+
+/** Returns the zone id that muster.yaml has for a target. No alias leads to the target of a switch driver. */
+export const getTargetZoneId = ({ traffic }: ApplicationConfig, side: Side): string =>
+  hasZone(traffic) ? traffic[side].zoneId : 'Z0NOALIAS';
 
 const listenerOf = (app: ApplicationConfig, side: Side): ListenerConfig | undefined =>
   side === 'standby' ? app.listener : undefined;

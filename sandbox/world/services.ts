@@ -15,6 +15,7 @@ import { createElb } from '../../simulator/aws/services/elastic-load-balancing-v
 import { createElastiCache } from '../../simulator/aws/services/elasticache.ts';
 import { createEventBridge } from '../../simulator/aws/services/eventbridge/eventbridge.ts';
 import { createFis } from '../../simulator/aws/services/fis.ts';
+import { createGlobalAccelerator } from '../../simulator/aws/services/global-accelerator.ts';
 import { createIam } from '../../simulator/aws/services/iam.ts';
 import { createKms } from '../../simulator/aws/services/kms.ts';
 import { createRds } from '../../simulator/aws/services/rds/rds.ts';
@@ -78,6 +79,7 @@ export function createRegionalServices(
     sns: createSns({ ...base, deliver }),
     eventbridge: createEventBridge({ ...base, deliver }),
     scheduler: createScheduler({ ...base, deliver }),
+    accelerator: createGlobalAccelerator(),
     acm: createAcm(),
     waf: createWaf(),
     cloudtrail: createCloudTrail(),

@@ -46,6 +46,7 @@ import { seedWorkers } from './seed-workers.ts';
 import type { RegionalServices } from './services.ts';
 import { createStackUpdates, type StackUpdates } from './stack-updates.ts';
 import { type StoreTruth, writeIntoStores } from './store-writes.ts';
+import { createSwitchStandIns, type SwitchStandIns } from './switch-functions.ts';
 
 /** Muster's own, where the configuration does not name it. */
 export const ACCOUNT = '111122223333';
@@ -100,6 +101,7 @@ export interface World {
   readonly onArrival: ((at: FaultPoint) => void)[];
   /** What the functions of the team's own steps were called with, oldest first. */
   readonly ownCalls: readonly ReceivedCall[];
+  readonly switchStandIns: SwitchStandIns;
   /** Listeners for the effect of every AWS call, at the instant of the effect. */
   readonly onEffect: ((at: FaultPoint) => void)[];
   /** Listeners for each change of the ledger's table, by any writer. */
@@ -190,8 +192,13 @@ export function createWorld(options: WorldOptions): World {
     caller: { name: 'seed', region: where },
   });
   seedApplications(config, accounts, flag.host, changes, callIn);
-  const applications = createApplications(config, base, accounts, changes, (application, record, at_ms) =>
-    originRegion(route53.view, application, record, at_ms),
+  const standIns = createSwitchStandIns(config, accounts, onEffect);
+  const applications = createApplications(
+    config,
+    { ...base, standIns },
+    accounts,
+    changes,
+    (application, record, at_ms) => originRegion(route53.view, application, record, at_ms),
   );
   late.applications = applications;
   seedAlarms(applications);
@@ -316,6 +323,7 @@ export function createWorld(options: WorldOptions): World {
     onCall,
     onArrival,
     ownCalls,
+    switchStandIns: standIns,
     onEffect,
     onLedger,
     person: (user) =>

@@ -1,5 +1,6 @@
 import { afterEach, describe, expect, test, vi } from 'vitest';
 import type { ApplicationConfig } from '../../core/base/config/schema.ts';
+import { withTarget } from '../../core/base/config/traffic-zone.ts';
 import { parseConfig } from '../../core/config/parse.ts';
 import { ipv6Check, regionHeaderCheck } from '../../core/features/readiness/checks/settings.ts';
 import { getReadinessCheck } from '../../core/features/readiness/checks.ts';
@@ -230,8 +231,7 @@ describe('the record of the strategy record', () => {
 test('API Gateway without a header of the region is warned of', async () => {
   const { shop } = config().applications;
   if (shop === undefined) throw new Error('muster.yaml has no application shop');
-  const standby = { ...shop.traffic.standby, target: 'd-1.execute-api.us-west-2.amazonaws.com' };
-  const app = { ...shop, traffic: { ...shop.traffic, standby } };
+  const app = { ...shop, traffic: withTarget(shop.traffic, 'standby', 'd-1.execute-api.us-west-2.amazonaws.com') };
   const shared = /^warn: .*verify\.regionHeader is not set/;
   expect((await looked({}, app)).found).toContainEqual(expect.stringMatching(shared));
   const told = { ...app, verify: { ...app.verify, regionHeader: 'x-region' } };

@@ -7,6 +7,7 @@ import { createEmptyRegion, type Inventory, mergeInventories } from '../../cli/d
 import { toCompleteListing, toPartialListing } from '../../cli/discover/search-result.ts';
 import { readTerraform } from '../../cli/discover/terraform.ts';
 import { renderConfig } from '../../cli/discover/write.ts';
+import { listAddressTypes } from '../../core/aws/alias.ts';
 import { parseConfig } from '../../core/config/parse.ts';
 import { type Attributes, elb, resource, STATE } from './terraform-till.ts';
 
@@ -91,7 +92,8 @@ test('an AAAA alias beside the A record is written down as IPv6', async () => {
     const found = await read({ ...STATE, resources });
     const about = { pair: PAIR, account: undefined, inventory: found, failedReads: [], stateFiles: ['a.tfstate'] };
     const result = parseConfig(renderConfig(draftApplications(found), ANSWERS, about).text);
-    return result.ok && result.value.config.applications['till']?.traffic.ipv6;
+    const traffic = result.ok ? result.value.config.applications['till']?.traffic : undefined;
+    return traffic && listAddressTypes(traffic).includes('AAAA');
   };
   expect(await ipv6Of(STATE.resources)).toBe(false);
   expect(await ipv6Of([...STATE.resources, aaaa])).toBe(true);
@@ -238,7 +240,7 @@ describe('state as it is after a first apply, or in another shape', () => {
       mode: 'data',
     };
     for (const zone of [managed, lookedUp])
-      expect((await appOf([zone, inside, ...RESOURCES]))?.traffic.hostedZoneId).toBe('Z0TILL');
+      expect((await appOf([zone, inside, ...RESOURCES]))?.traffic).toMatchObject({ hostedZoneId: 'Z0TILL' });
   });
 
   test('apex and www, written without the zone, are one application', async () => {

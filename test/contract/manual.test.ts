@@ -57,6 +57,8 @@ describe('YAML examples', () => {
       if (topLevelKeys.includes(key)) file[key] = { ...file[key], ...value };
       else file.applications.shop[key] = value;
     }
+    // Only a strategy with a hosted zone can have a test record.
+    if (file.applications.shop.traffic.hostedZoneId === undefined) delete file.applications.shop.drill.record;
     const result = parseConfig('version' in fragment ? yaml : stringify(file));
     return result.ok ? [] : result.failure;
   }

@@ -26,8 +26,12 @@ const CALLS: Readonly<Record<string, readonly [string, string]>> = {
   ChangeResourceRecordSets: ['route-53', 'route53:ChangeResourceRecordSets'],
   GetRoutingControlState: ['route53-recovery-cluster', 'route53-recovery-cluster:GetRoutingControlState'],
   UpdateRoutingControlStates: ['route53-recovery-cluster', 'route53-recovery-cluster:UpdateRoutingControlStates'],
+  DescribeEndpointGroup: ['global-accelerator', 'globalaccelerator:DescribeEndpointGroup'],
+  UpdateEndpointGroup: ['global-accelerator', 'globalaccelerator:UpdateEndpointGroup'],
+  Invoke: ['lambda', 'lambda:InvokeFunction'],
 };
-const isWrite = (name: string): boolean => !/^(Head|Get|List)/.test(name);
+const isWrite = (name: string, input: object): boolean =>
+  !/^(Head|Get|List|Describe)/.test(name) && !('FunctionName' in input && /observe$/.test(`${input.FunctionName}`));
 const listActions = (calls: readonly Call[]): string[] => [
   ...new Set(calls.map(({ name }) => CALLS[name]?.[1] ?? name)),
 ];
@@ -71,7 +75,11 @@ async function setUp(variant: ShopVariant) {
 /** What moves users. A pin only holds them. */
 const listMoving = ({ changes }: SwitchState) => changes.filter(({ isBestEffort }) => !isBestEffort);
 
-describe.each(TRAFFIC_VARIANTS)('the strategy %s', (_, variant) => {
+/** No switch driver moves users early. */
+const DRIVERS = ['accelerator', 'function'];
+
+describe.each(TRAFFIC_VARIANTS)('the strategy %s', (strategy, variant) => {
+  const canMoveEarly = !DRIVERS.includes(strategy);
   test('moves users with the calls of its plan and its grants, repeats without effect, and brings them back', async () => {
     const { app, away, calls, getMove, observeAway, observeBack, apply, locateUsers, listGranted, readSets, play } =
       await setUp(variant);
@@ -82,11 +90,15 @@ describe.each(TRAFFIC_VARIANTS)('the strategy %s', (_, variant) => {
 
     const first = await observeAway();
     expect(first).toMatchObject({ isSet: false, changes: [expect.anything()] });
-    expect(calls.filter(({ name }) => isWrite(name))).toEqual([]);
+    expect(calls.filter(({ name, input }) => isWrite(name, input))).toEqual([]);
     await apply(first);
-    const { strategy, record, standby } = app.traffic;
-    const plan = { from: app.home, to: app.standby, traffic: { strategy, record, target: standby.target } };
-    expect(listActions(calls.filter(({ name }) => isWrite(name)))).toEqual(getTrafficMove(plan)?.calls);
+    const { record, standby } = app.traffic;
+    const plan = {
+      from: app.home,
+      to: app.standby,
+      traffic: { strategy: app.traffic.strategy, record, target: standby.target },
+    };
+    expect(listActions(calls.filter(({ name, input }) => isWrite(name, input)))).toEqual(getTrafficMove(plan)?.calls);
     expect(await locateUsers()).toEqual([app.standby]);
 
     await apply(first);
@@ -106,19 +118,22 @@ describe.each(TRAFFIC_VARIANTS)('the strategy %s', (_, variant) => {
     const { world, app, away, getMove, observeAway, apply, locateUsers, play } = await setUp(variant);
     const users = await locateUsers();
     const denied = { kind: 'error', latency_ms: 10, code: 'AccessDenied', message: 'no', status: 403 } as const;
-    world.rules.push(({ action, caller }) => (caller.name === 'test' && isWrite(action) ? denied : undefined));
+    world.rules.push(({ action, caller, input }) =>
+      caller.name === 'test' && isWrite(action, input) ? denied : undefined,
+    );
     const before = await observeAway();
     expect(await apply(before).catch(toCallFailure)).toMatchObject({ kind: 'refused', code: 'AccessDenied' });
     expect((await observeAway()).changes.map(({ act }) => act)).toEqual(before.changes.map(({ act }) => act));
     expect(await locateUsers()).toEqual(users);
 
     world.rules.pop();
-    await apply(await play(away.observeEarlySwitch({ ...getMove(false), operationId: 'promote-shop-0' })));
+    const earlier = { ...getMove(false), operationId: 'promote-shop-0' };
+    await apply(await play(canMoveEarly ? away.observeEarlySwitch(earlier) : away.observe(earlier, FIRST_TRY)));
     const adopted = await observeAway();
     expect([adopted.isSet, listMoving(adopted), await locateUsers()]).toEqual([true, [], [app.standby]]);
   });
 
-  test('undoes an early move with the grants of a rollback, also twice', async () => {
+  test.runIf(canMoveEarly)('undoes an early move with the grants of a rollback, also twice', async () => {
     const { app, away, calls, getMove, apply, locateUsers, listGranted, readSets, play } = await setUp(variant);
     const before = [await locateUsers(), await readSets()];
     calls.length = 0;

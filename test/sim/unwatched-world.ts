@@ -4,6 +4,7 @@ import { applicationState } from '../../sandbox/ports/state.ts';
 import { byControls } from '../../sandbox/rehearsal/scenarios/arc.ts';
 import { changeShop } from '../../sandbox/rehearsal/scenarios/aws.ts';
 import { recordTraffic } from '../../sandbox/rehearsal/scenarios/routing.ts';
+import { byAccelerator, byTrafficFunction } from '../../sandbox/rehearsal/scenarios/switch-configs.ts';
 import type { RecordShape } from '../../sandbox/world/records.ts';
 import { createWorld } from '../../sandbox/world/world.ts';
 import { VirtualClock } from '../../simulator/clock.ts';
@@ -22,6 +23,8 @@ const SHAPES = ['failover', 'failover-page', 'weighted', 'latency', 'geolocation
 const VARIANTS: Record<TrafficConfig['strategy'], Record<string, ShopVariant>> = {
   stop: { stop: { config: (config) => config } },
   arc: { arc: { config: byControls } },
+  accelerator: { accelerator: { config: byAccelerator } },
+  function: { function: { config: byTrafficFunction } },
   record: {
     'record, with IPv6 and a wildcard': {
       config: (config) => byRecords(config, { ipv6: true, names: ['*.shop.example.com'] }),

@@ -248,7 +248,7 @@ export const CONFIG_DESCRIPTIONS: Readonly<Record<string, SectionDescriptions>> 
     description: 'How users are moved.',
     keys: {
       strategy:
-        '`stop` (recommended: it needs no control plane, docs/start/traffic.md#the-traffic-strategy-stop), `record` (with the records that you have, docs/start/traffic.md#the-traffic-strategy-record) or `arc` (routing controls, docs/start/traffic.md#the-traffic-strategy-arc).',
+        '`stop` (recommended: it needs no control plane, docs/start/traffic.md#the-traffic-strategy-stop), `record` (with the records that you have, docs/start/traffic.md#the-traffic-strategy-record), `arc` (routing controls, docs/start/traffic.md#the-traffic-strategy-arc), `accelerator` (Global Accelerator, docs/start/traffic.md#the-traffic-strategy-accelerator) or `function` (your own switch, docs/start/traffic.md#the-traffic-strategy-function). The last two have no hosted zone, and need `verify.regionHeader`.',
       record:
         'The name that users resolve, or the one behind it where the regions part. A wildcard, such as `"*.example.com"`, is verified through the host of `verify.healthUrl`.',
       names: 'Further names in the same hosted zone, such as `www`. All move together. At most 20.',
@@ -264,6 +264,9 @@ export const CONFIG_DESCRIPTIONS: Readonly<Record<string, SectionDescriptions>> 
       '{home,standby}.zoneId':
         "The target's hosted zone id. Left out, it follows from AWS's name of a load balancer, an API or a distribution. For a name in your own zone, repeat `hostedZoneId`.",
       'controls.{home,standby}': 'The routing control that lets users into the region.',
+      'endpointGroups.{home,standby}': "The ARN of the region's endpoint group. Both belong to one listener.",
+      'function.observe': 'The Lambda function that says to which regions users are led. It must change nothing.',
+      'function.set': 'The Lambda function that leads users to a region.',
       endpoints: 'The five endpoints of the routing control cluster, as its page in the console shows them.',
       ipv6: 'The names have AAAA records, and the load balancers are dual-stack. Muster then creates, checks and waits for both families. The strategy `record` moves AAAA records in any case.',
       'flag.bucket': 'The bucket of the flag, in the standby region.',
@@ -279,6 +282,8 @@ export const CONFIG_DESCRIPTIONS: Readonly<Record<string, SectionDescriptions>> 
     containerKeys: {
       controls: 'The routing controls of the strategy `arc`.',
       '{home,standby}': 'The load balancer in each region.',
+      endpointGroups: 'The endpoint groups of the strategy `accelerator`.',
+      function: 'Your switch driver, for the strategy `function`. Deploy both functions in both regions.',
       flag: 'The object that moves users.',
     },
   },

@@ -6,6 +6,8 @@ import { parseTargetHost } from './target-zones.ts';
 
 const ELB_ARN_PREFIX = 'arn:aws:elasticloadbalancing';
 const ROUTING_CONTROL_ARN_PREFIX = 'arn:aws:route53-recovery-control::<account>:controlpanel/0123abcd/routingcontrol';
+const ENDPOINT_GROUP_ARN_PREFIX =
+  'arn:aws:globalaccelerator::<account>:accelerator/0123abcd-4567-89ef-0123-456789abcdef/listener/0123abcd/endpoint-group';
 const ARC_REGIONS = ['us-east-1', 'us-west-2', 'eu-west-1', 'ap-northeast-1', 'ap-southeast-2'];
 
 /** A value for each required key, by the end of its path. The longer end wins. Mappings are made from their keys. */
@@ -56,6 +58,9 @@ const EXAMPLE_BY_KEY: Readonly<Record<string, string>> = {
   healthCheckId: 'abcdef11-2222-3333-4444-555555fedcba',
   'controls.home': `${ROUTING_CONTROL_ARN_PREFIX}/1111aaaa`,
   'controls.standby': `${ROUTING_CONTROL_ARN_PREFIX}/2222bbbb`,
+  'endpointGroups.home': `${ENDPOINT_GROUP_ARN_PREFIX}/1111aaaa`,
+  'endpointGroups.standby': `${ENDPOINT_GROUP_ARN_PREFIX}/2222bbbb`,
+  'traffic.function': '{ observe: <app>-traffic-observe, set: <app>-traffic-set }',
   endpoints: `[${ARC_REGIONS.map((region) => `https://0123abcd.route53-recovery-cluster.${region}.amazonaws.com/v1`).join(', ')}]`,
   healthUrl: 'https://<record>/healthz',
   'applications.verify': '{ healthUrl: https://<record>/healthz<alarms> }',

@@ -1,5 +1,6 @@
 import * as v from 'valibot';
 import { awsNameSchema } from './aws-names.ts';
+import { SwitchFunctionsSchema } from './switches.ts';
 import { findTargetZoneId, parseTargetHost } from './target-zones.ts';
 import {
   booleanSchema,
@@ -72,6 +73,16 @@ const sharedTrafficEntries = {
   /** The name also has IPv6 addresses: AAAA records beside the A records, and dual-stack load balancers. */
   ipv6: v.optional(booleanSchema, false),
 };
+const driverTrafficEntries = {
+  record: sharedTrafficEntries.record,
+  names: sharedTrafficEntries.names,
+  /** Each region's load balancer, which Muster probes. */
+  ...entriesPerSide(v.strictObject({ target: TargetHostnameSchema })),
+};
+const EndpointGroupArnSchema = patternSchema(
+  /^arn:aws:globalaccelerator::\d{12}:accelerator\/[\w-]+\/listener\/\w+\/endpoint-group\/\w+$/,
+  "an endpoint group's ARN, as 'aws globalaccelerator list-endpoint-groups' shows it",
+);
 const RoutingControlArnSchema = patternSchema(
   /^arn:aws[\w-]*:route53-recovery-control::\d{12}:controlpanel\/\w+\/routingcontrol\/\w+$/,
   "a routing control's ARN",
@@ -114,6 +125,12 @@ export const TrafficSchema = v.variant(
         v.check((list) => new Set(list).size === list.length, FIVE_ENDPOINTS_MESSAGE),
       ),
     }),
+    v.strictObject({
+      strategy: v.literal('accelerator'),
+      ...driverTrafficEntries,
+      endpointGroups: v.strictObject(entriesPerSide(EndpointGroupArnSchema)),
+    }),
+    v.strictObject({ strategy: v.literal('function'), ...driverTrafficEntries, function: SwitchFunctionsSchema }),
   ],
-  "write 'stop', 'record' or 'arc'",
+  "write 'stop', 'record', 'arc', 'accelerator' or 'function'",
 );

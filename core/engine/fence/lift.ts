@@ -1,5 +1,6 @@
 import type { GlobalClusterMembership } from '../../aws/topology.ts';
 import type { ApplicationConfig } from '../../base/config/schema.ts';
+import { getTrafficTtl_s } from '../../base/config/traffic-zone.ts';
 import type { Operation } from '../operation.ts';
 import type { FenceLiftCause } from './observation.ts';
 
@@ -42,7 +43,8 @@ export const createFenceLiftByTraffic = ({ from }: Operation['plan']): FenceLift
  * Seconds until resolvers return the new region after a change. All of Route 53's name servers have it after 60 s
  * (Developer Guide, "How Amazon Route 53 checks"). The health check and the record's TTL need more time.
  */
-export const getDnsPropagationTime_s = ({ traffic }: Pick<ApplicationConfig, 'traffic'>): number => traffic.ttl_s + 180;
+export const getDnsPropagationTime_s = ({ traffic }: Pick<ApplicationConfig, 'traffic'>): number =>
+  getTrafficTtl_s(traffic) + 180;
 
 /** Returns whether Muster's last change of the traffic has reached the users. Pure. */
 export function hasTrafficPropagated(

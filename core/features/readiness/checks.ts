@@ -1,11 +1,14 @@
 import type { ApplicationConfig, DatabaseConfig, ServiceConfig, TrafficConfig } from '../../base/config/schema.ts';
+import { groupBy } from '../../base/group-by.ts';
 import type { ReadinessCheckId } from '../../base/readiness-ids.ts';
 import { checkEach, type ReadinessCheck } from '../../checks/check.ts';
 import { EC2_CHECKS } from '../../compute/ec2/checks.ts';
 import { ECS_CHECKS } from '../../compute/ecs/checks.ts';
 import { AURORA_CHECKS } from '../../data/aurora-global/checks.ts';
 import { REPLICA_CHECKS } from '../../data/rds-replica/checks.ts';
+import { ACCELERATOR_CHECKS } from '../../traffic/accelerator/checks.ts';
 import { ARC_CHECKS } from '../../traffic/arc/checks.ts';
+import { FUNCTION_TRAFFIC_CHECKS } from '../../traffic/function/checks.ts';
 import { nameServersCheck } from '../../traffic/name-servers-check.ts';
 import { RECORD_CHECKS } from '../../traffic/record/checks.ts';
 import { STOP_CHECKS } from '../../traffic/stop/checks.ts';
@@ -33,6 +36,8 @@ const TRAFFIC_CHECKS: ChecksByKind<TrafficConfig['strategy']> = {
   stop: STOP_CHECKS,
   record: RECORD_CHECKS,
   arc: ARC_CHECKS,
+  accelerator: ACCELERATOR_CHECKS,
+  function: FUNCTION_TRAFFIC_CHECKS,
 };
 const COMPUTE_CHECKS: ChecksByKind<ServiceConfig['kind']> = { ecs: ECS_CHECKS, ec2: EC2_CHECKS };
 const DATABASE_CHECKS: ChecksByKind<DatabaseConfig['kind']> = {
@@ -69,7 +74,12 @@ export const listReadinessChecks = ({ database, services, traffic }: Application
   ...GENERAL_CHECKS,
 ];
 
-export const CHECKS_BY_KIND: ChecksByKind<string> = { ...DATABASE_CHECKS, ...COMPUTE_CHECKS, ...TRAFFIC_CHECKS };
+/** A kind of service and a strategy may have the same name. */
+export const CHECKS_BY_KIND: ChecksByKind<string> = Object.fromEntries(
+  [...groupBy([DATABASE_CHECKS, COMPUTE_CHECKS, TRAFFIC_CHECKS].flatMap(Object.entries), ([kind]) => kind)].map(
+    ([kind, rows]) => [kind, rows.flatMap(([, checks]) => checks)],
+  ),
+);
 
 export const ALL_CHECKS: readonly ReadinessCheck[] = [
   ...Object.values(CHECKS_BY_KIND).flat(),

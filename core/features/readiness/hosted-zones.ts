@@ -1,5 +1,6 @@
 import * as v from 'valibot';
 import { type RecordSetSummary, ROUTE_53_REGION as region, summarizeRecordSet } from '../../aws/record-sets.ts';
+import { hasZone } from '../../base/config/traffic-zone.ts';
 import { groupBy } from '../../base/group-by.ts';
 import { normalizeHostName } from '../../base/host-names.ts';
 import { type CheckContext, ignoreAbsent, type ReadAws } from '../../checks/check.ts';
@@ -46,7 +47,7 @@ export async function readHostedZones(
   const rank = ({ Id, Name, Config }: ListedZone): number =>
     (hosts.some((host) => isInZone(host, Name)) ? 4 : 0) +
     (Config.PrivateZone ? 2 : 0) +
-    (Id === app.traffic.hostedZoneId ? 1 : 0);
+    (hasZone(app.traffic) && Id === app.traffic.hostedZoneId ? 1 : 0);
   const zones: HostedZone[] = [];
   let callsLeft = MAX_CALLS;
   // One after the other: Route 53 accepts few calls a second for the whole account.

@@ -1,6 +1,7 @@
 import { getHostToResolve } from '../../aws/alias.ts';
 import { getMinHealthyCount } from '../../aws/capacity.ts';
 import type { ApplicationConfig, ServiceConfig, WorkerConfig } from '../../base/config/schema.ts';
+import { hasZone } from '../../base/config/traffic-zone.ts';
 import { shellQuote } from '../../base/shell.ts';
 import type { Side } from '../../base/side.ts';
 import { getComputeRules } from '../../compute/kinds.ts';
@@ -115,7 +116,9 @@ const MANUAL_STEPS: Partial<Record<StepId, BuildManualStep>> = {
   'switch-traffic': (app) => {
     const { commands, troubleshooting } = getTrafficRunbook(app, 'standby');
     const furtherNames = app.traffic.names.map((name) => `\`${getHostToResolve(app, name)}\``).join(', ');
-    const expectedResult = `within ${app.traffic.ttl_s + 60} seconds \`dig +short ${getHostToResolve(app)}\` ends with the addresses that \`dig +short ${app.traffic.standby.target}\` gives.${furtherNames && ` Check the same for ${furtherNames}.`}`;
+    const expectedResult = !hasZone(app.traffic)
+      ? `within a minute \`curl -sS -m 5 -D - -o /dev/null ${app.verify.healthUrl}\` shows \`${app.verify.regionHeader}: ${app.standby}\`.`
+      : `within ${app.traffic.ttl_s + 60} seconds \`dig +short ${getHostToResolve(app)}\` ends with the addresses that \`dig +short ${app.traffic.standby.target}\` gives.${furtherNames && ` Check the same for ${furtherNames}.`}`;
     return { plannedOrder: 9, commands, expectedResult, troubleshooting };
   },
   verify: ({ verify }) => ({

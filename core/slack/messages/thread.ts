@@ -13,7 +13,7 @@ import { withPendingPlan } from '../../engine/rounds.ts';
 import type { StepId } from '../../engine/steps.ts';
 import type { OperationHistory } from '../../engine/stored.ts';
 import { getStepDefinition } from '../../operations/registry.ts';
-import { needsTrafficApiIn } from '../../traffic/kinds.ts';
+import { isRoute53InSourceRegion } from '../../plan/plan.ts';
 import { formatBakeEnd, formatRollback, formatWorkerRestart, isLeftToOtherOperation } from './adjustments.ts';
 import { formatFenceChange } from './fence-change.ts';
 import { formatLockOverrideLines } from './locks.ts';
@@ -347,7 +347,7 @@ function formatHomeChange(
   const haveUsersMoved =
     (trafficStep?.status === 'done' && trafficStep.outcome !== 'skipped') || hasRoute53AcceptedChange({ notes });
   const dependencyText =
-    needsTrafficApiIn(plan.from, plan.traffic) && !haveUsersMoved
+    isRoute53InSourceRegion(plan) && !haveUsersMoved
       ? 'Unless a health check moves users, the move needs Route 53’s API there'
       : 'The move does not need it';
   switch (verdict) {

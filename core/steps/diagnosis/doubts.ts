@@ -1,7 +1,9 @@
+import { getTrafficTtl_s } from '../../base/config/traffic-zone.ts';
 import { getMoveRules, needsWritesStopped } from '../../data/kinds.ts';
 import { hasReachedGoal } from '../../engine/goal-state.ts';
 import type { Operation } from '../../engine/operation.ts';
 import { getStepData } from '../../engine/step-data.ts';
+import type { HasTerms } from '../../engine/terms.ts';
 import { getApprovedApp } from '../../engine/terms.ts';
 import { listUserObservations } from '../../engine/users.ts';
 import type { UsersObserved } from '../../plan/users.ts';
@@ -78,7 +80,7 @@ const DOUBTS = {
     hasSilentResolver === true &&
     canWrite === 'all' &&
     routedTo.join() === move.plan.to &&
-    at_ms < usersRouted_ms + (getApprovedApp(move)?.traffic.ttl_s ?? 0) * 1000 &&
+    at_ms < usersRouted_ms + getApprovedTtl_s(move) * 1000 &&
     at_ms >= usersRouted_ms,
 } satisfies Record<string, DoubtRule>;
 
@@ -99,4 +101,9 @@ export function diagnoseUsers(users: UsersObserved, move: Operation | undefined,
 export function diagnoseLatestUsers(move: Operation): UsersDiagnosis | undefined {
   const latest = listUserObservations(move).at(-1);
   return latest && diagnoseUsers(latest, move);
+}
+
+function getApprovedTtl_s(move: HasTerms): number {
+  const app = getApprovedApp(move);
+  return app === undefined ? 0 : getTrafficTtl_s(app.traffic);
 }

@@ -1,5 +1,6 @@
 import * as v from 'valibot';
 import type { ApplicationConfig } from '../../base/config/schema.ts';
+import { hasZone } from '../../base/config/traffic-zone.ts';
 import { SERVED_ANYWHERE_REASON } from '../../data/database-state.ts';
 import { getDatabaseRules, getMoveRules } from '../../data/kinds.ts';
 import {
@@ -59,6 +60,7 @@ export const hasMaintenancePage = (
 function findConfigObstacle(plan: Plan, app: ApplicationConfig): string | undefined {
   const { forced, database, oneRegion } = plan;
   const { method } = database;
+  if (!hasZone(app.traffic)) return `the strategy ${app.traffic.strategy} moves users only after the writer`;
   if (!app.traffic.early) return 'muster.yaml says traffic.early: false';
   if (oneRegion !== undefined) return 'users move when nothing writes in the old region any more';
   const movesWriter = forced ? method === 'failover' || method === 'detach' : method === 'switchover';

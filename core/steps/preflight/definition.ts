@@ -14,6 +14,7 @@ export const PLAN_PERMISSIONS: readonly Permission[] = [
   'read-capacity:to',
   'read-schedules:to',
   'read-records',
+  'read-traffic-driver',
   'read-listener',
   'read-database:from',
   'read-database:to',

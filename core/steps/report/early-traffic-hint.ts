@@ -1,4 +1,5 @@
 import type { ApplicationConfig } from '../../base/config/schema.ts';
+import { hasZone } from '../../base/config/traffic-zone.ts';
 import { KIND_TRAITS } from '../../base/kinds.ts';
 import { getDatabaseRules } from '../../data/kinds.ts';
 import { formatDuration, getElapsed_s } from '../../engine/format/text.ts';
@@ -32,7 +33,7 @@ export function findEarlyTrafficHint(operation: Operation): string | undefined {
 function findEarlyTrafficRemedy(app: ApplicationConfig): string | undefined {
   const { home, listener, traffic } = app;
   // Users cannot move early while the API that moves them is lost with home.
-  const canMoveEarly = traffic.early && !needsTrafficApiIn(home, traffic);
+  const canMoveEarly = hasZone(traffic) && traffic.early && !needsTrafficApiIn(home, traffic);
   if (!canMoveEarly || listener?.page === true) return undefined;
   const staticPageAdvice = 'let the standby’s listener show a fixed page (listener.page in muster.yaml)';
   return getDatabaseRules(app).findEarlyTrafficRemedy(staticPageAdvice, listener !== undefined);

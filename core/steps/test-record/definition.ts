@@ -1,8 +1,10 @@
 import type { DrillStepCheckData } from '../../base/check-results.ts';
+import { hasZone } from '../../base/config/traffic-zone.ts';
 import {
   DRILL_CHECK_DEFAULTS,
   describeReadOnlyStep,
   describeReversibleStep,
+  describeUnneededStep,
   type StepDefinition,
 } from '../../engine/step-definition.ts';
 import { STEP_RULES } from '../../engine/steps.ts';
@@ -14,11 +16,13 @@ export const testRecord: StepDefinition<'test-record', DrillStepCheckData> = {
   comment: 'Makes a record of its own that leads to the standby, and waits until resolvers answer it.',
   permissions: ['read-records', 'make-test-record'],
   describe: (plan, { drill, traffic }) =>
-    drill?.record === undefined
-      ? describeReadOnlyStep(plan.to, 'no name for it: write drill.record into muster.yaml')
-      : describeReversibleStep(
-          plan.to,
-          ['route53:ChangeResourceRecordSets'],
-          `${drill.record}, and no other name; ${traffic.record} stays as it is`,
-        ),
+    !hasZone(traffic)
+      ? describeUnneededStep(`the strategy ${traffic.strategy} changes no record`)
+      : drill?.record === undefined
+        ? describeReadOnlyStep(plan.to, 'no name for it: write drill.record into muster.yaml')
+        : describeReversibleStep(
+            plan.to,
+            ['route53:ChangeResourceRecordSets'],
+            `${drill.record}, and no other name; ${traffic.record} stays as it is`,
+          ),
 };

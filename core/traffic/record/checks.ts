@@ -20,8 +20,8 @@ const acceleratedRecoveryCheck: ReadinessCheck = {
   title: 'Accelerated recovery of the hosted zone',
   why: 'The traffic of this application moves by record changes, which Route 53 takes in us-east-1. While that region is lost they wait; with accelerated recovery about 60 minutes.',
   run: async ({ app, read }) => {
-    const { strategy, hostedZoneId: Id } = app.traffic;
-    if (strategy !== 'record') return [PASS];
+    if (app.traffic.strategy !== 'record') return [PASS];
+    const { hostedZoneId: Id } = app.traffic;
     const { Name, Features } = await readHostedZone(read, Id);
     const status = Features.AcceleratedRecoveryStatus ?? 'DISABLED';
     if (status === 'ENABLED') return [PASS];

@@ -4,6 +4,7 @@ import {
   rebaseMoveOnCurrentHome,
 } from '../../../core/aws/record-moves.ts';
 import { summarizeRecordSet } from '../../../core/aws/record-sets.ts';
+import { getTrafficTtl_s, requireZone } from '../../../core/base/config/traffic-zone.ts';
 import { getElapsed_s } from '../../../core/engine/format/text.ts';
 import { isSuccessfulMove } from '../../../core/engine/intent.ts';
 import type { Operation } from '../../../core/engine/operation.ts';
@@ -74,7 +75,9 @@ export function isTrafficSharedAgain(context: StepContext): boolean {
   const hasSharedRouting = sets.some(
     ({ after }) => !/^(undefined|failover .*)$/.test(`${summarizeRecordSet(after).routing}`),
   );
-  return hasSharedRouting && now_ms - Date.parse(acceptedAt) > (app.traffic.ttl_s + DNS_PROPAGATION_S) * 1000;
+  return (
+    hasSharedRouting && now_ms - Date.parse(acceptedAt) > (getTrafficTtl_s(app.traffic) + DNS_PROPAGATION_S) * 1000
+  );
 }
 
 /**
@@ -95,7 +98,11 @@ async function loadEarlierRecordChanges({
   );
   const listRebasedChanges = (candidate: Operation): readonly RecordSetChange[] =>
     listRecordSetChanges(candidate).map((change) =>
-      rebaseMoveOnCurrentHome(change, getApprovedAppOr(configuredApp, candidate).traffic.home, configuredApp.traffic),
+      rebaseMoveOnCurrentHome(
+        change,
+        requireZone(getApprovedAppOr(configuredApp, candidate).traffic).home,
+        requireZone(configuredApp.traffic),
+      ),
     );
   return listNewestRecordMoves(movesAway.map(listRebasedChanges));
 }

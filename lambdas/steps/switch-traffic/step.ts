@@ -1,6 +1,7 @@
 import { isSameAct } from '../../../core/aws/acts.ts';
 import { hasSharedAddresses, listRecordNames } from '../../../core/aws/alias.ts';
 import type { TrafficObserved } from '../../../core/aws/topology.ts';
+import { getRouterName, getTrafficTtl_s, hasZone } from '../../../core/base/config/traffic-zone.ts';
 import type { Observed } from '../../../core/base/observed.ts';
 import { assertNever } from '../../../core/base/refusals.ts';
 import { getMoveRules } from '../../../core/data/kinds.ts';
@@ -73,6 +74,7 @@ export const switchTraffic: Step<SwitchObservation, SwitchChange, TrafficData> =
     const pendingChanges = observation.changes.filter((change) => !(change.isBestEffort && wasTried(context, change)));
     if (pendingChanges.length > 0 && !areChangesDeferred)
       return { do: 'change', changes: pendingChanges.map((change) => withAbortOrdering(change, context)) };
+    if (observation.waitReason !== undefined) return { do: 'wait', why: observation.waitReason };
     if (observation.isSettling) return { do: 'wait', why: 'Route 53 has no new result of the health check yet' };
     if (!observation.routing.known) return { do: 'wait', why: observation.routing.why };
     const { answer, addresses } = observation.routing.value;
@@ -88,6 +90,8 @@ export const switchTraffic: Step<SwitchObservation, SwitchChange, TrafficData> =
     }
     if (observation.routing.value.isIncomplete && canResolversBeStale(context))
       return { do: 'wait', why: 'a resolver is silent, and its users may still have the old answer' };
+    if (observation.routing.value.isIncomplete && !hasZone(context.app.traffic))
+      return { do: 'wait', why: `the traffic switch is set, but no answer names ${context.operation.plan.to} yet` };
     const hasActed = (context.state?.acts.length ?? 0) > 0;
     return {
       do: 'done',
@@ -112,16 +116,17 @@ export const switchTraffic: Step<SwitchObservation, SwitchChange, TrafficData> =
 /** The sides of the answer are the plan's: in a failback, `home` is the region that is left. */
 function formatCurrentRouting(
   answer: Exclude<TrafficObserved['answer'], 'standby'>,
-  { operation }: StepContext,
+  { app, operation }: StepContext,
 ): string {
   const { from } = operation.plan;
+  const router = getRouterName(app.traffic);
   switch (answer) {
     case 'home':
-      return `DNS still sends users to ${from}`;
+      return `${router} still sends users to ${from}`;
     case 'mixed':
-      return `DNS still sends some users to ${from}`;
+      return `${router} still sends some users to ${from}`;
     case 'neither':
-      return 'DNS sends users to neither region';
+      return `${router} sends users to neither region`;
     default:
       return assertNever(answer);
   }
@@ -132,7 +137,9 @@ const areUsersFullyRouted = ({ routing }: SwitchObservation): boolean =>
 
 function canResolversBeStale({ app, operation, now_ms }: StepContext): boolean {
   const acceptedAt = findRecordChangeAcceptedAt(operation);
-  return acceptedAt !== undefined && secondsSince(acceptedAt, now_ms) <= app.traffic.ttl_s + DNS_PROPAGATION_S;
+  return (
+    acceptedAt !== undefined && secondsSince(acceptedAt, now_ms) <= getTrafficTtl_s(app.traffic) + DNS_PROPAGATION_S
+  );
 }
 
 const DEFER_CHANGES_AFTER_S = 30;

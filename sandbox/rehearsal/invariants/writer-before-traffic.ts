@@ -1,3 +1,4 @@
+import { hasZone } from '../../../core/base/config/traffic-zone.ts';
 import type { FaultPoint } from '../../../simulator/aws/faults.ts';
 import type { RunningApplication } from '../../world/applications.ts';
 import { getDatabaseKind, readGlobalCluster } from '../../world/kinds/databases.ts';
@@ -85,7 +86,7 @@ function notEarly(
   const { database, home, standby } = config;
   if (at.caller.name !== 'muster-step-early-traffic') return 'only early-traffic may be early';
   if (database.kind === 'none') return undefined;
-  if (config.traffic.early === false) return 'early traffic is turned off';
+  if (!hasZone(config.traffic) || !config.traffic.early) return 'early traffic is turned off';
   const served_ms = world.clock.now_ms() - (servesSince.get(home) ?? 0);
   const isHomeBack = world.environment.regionServes(home) && served_ms > NOTICED_WITHIN_MS;
   // Nothing that users do on a page of the load balancer reaches a database.

@@ -1,4 +1,5 @@
 import type { Config } from '../../../core/base/config/schema.ts';
+import { withTarget } from '../../../core/base/config/traffic-zone.ts';
 import type { World } from '../../world/world.ts';
 import {
   ANA,
@@ -30,7 +31,10 @@ export function reconfigured(config: Config): Config {
     ...config,
     people: { ...people, bo: { ...bo, approver: false }, dee: { ...dee, approver: true } },
     approvals: { ...config.approvals, promote: { ...config.approvals.promote, people: 3 } },
-    applications: { ...config.applications, shop: { ...shop, traffic: { ...shop.traffic, standby } } },
+    applications: {
+      ...config.applications,
+      shop: { ...shop, traffic: withTarget(shop.traffic, 'standby', standby.target) },
+    },
   };
 }
 

@@ -1,8 +1,12 @@
 import type { ChangeResourceRecordSetsRequest, ResourceRecordSet } from '@aws-sdk/client-route-53';
 import { ROUTE_53_REGION } from '../../../core/aws/record-sets.ts';
 import type { TrafficConfig } from '../../../core/base/config/schema.ts';
+import { SIDES } from '../../../core/base/side.ts';
+import { ACCELERATOR_API_REGION } from '../../../core/drivers/accelerator.ts';
 import type { FaultPoint } from '../../../simulator/aws/faults.ts';
 import type { Account } from '../accounts.ts';
+import type { SwitchStandIns } from '../switch-functions.ts';
+import { findSetRegion } from '../switch-functions.ts';
 import type { CallByHand } from './site.ts';
 
 type Strategy = TrafficConfig['strategy'];
@@ -12,6 +16,7 @@ type TrafficOf<K extends Strategy> = Extract<TrafficConfig, { strategy: K }>;
 interface WayHome {
   readonly account: Account;
   readonly call: CallByHand;
+  readonly standIns: SwitchStandIns;
   /** A region that answers. */
   readonly region: string;
   /** Returns the record sets as they must be. */
@@ -112,10 +117,42 @@ const ARC: TrafficKind<TrafficOf<'arc'>> = {
     }),
 };
 
+const ACCELERATOR: TrafficKind<TrafficOf<'accelerator'>> = {
+  needsRoute53: false,
+  faults: [],
+  findUserMove: ({ endpointGroups }, { action, input }) => {
+    if (action !== 'UpdateEndpointGroup' || input['TrafficDialPercentage'] === undefined) return undefined;
+    const side = SIDES.find((one) => endpointGroups[one] === input['EndpointGroupArn']);
+    const isOpened = input['TrafficDialPercentage'] !== 0;
+    return side && (isOpened === (side === 'standby') ? 'to-standby' : 'home');
+  },
+  findTouchedSwitch: (traffic, call) => ACCELERATOR.findUserMove(traffic, call) && 'the traffic dial',
+  moveHomeByHand: async ({ endpointGroups }, { account, call }) => {
+    for (const side of SIDES) {
+      const input = { EndpointGroupArn: endpointGroups[side], TrafficDialPercentage: side === 'home' ? 100 : 0 };
+      await call(ACCELERATOR_API_REGION, account.services.accelerator.service, 'UpdateEndpointGroup', input);
+    }
+  },
+};
+
+const FUNCTION: TrafficKind<TrafficOf<'function'>> = {
+  needsRoute53: false,
+  faults: [],
+  findUserMove: (traffic, call) => {
+    const to = findSetRegion(traffic.function, 'traffic', call);
+    return to === undefined ? undefined : to === traffic.function.regions[0] ? 'home' : 'to-standby';
+  },
+  findTouchedSwitch: (traffic, call) => FUNCTION.findUserMove(traffic, call) && 'the team’s switch',
+  moveHomeByHand: async ({ function: { application, regions } }, { standIns }) =>
+    standIns.setLeadsTo(application, 'traffic', [regions[0]]),
+};
+
 export const TRAFFIC_KINDS: { readonly [K in Strategy]: TrafficKind<TrafficOf<K>> } = {
   record: RECORD,
   stop: STOP,
   arc: ARC,
+  accelerator: ACCELERATOR,
+  function: FUNCTION,
 };
 
 export const getTrafficKind = ({ strategy }: TrafficConfig): TrafficKind => TRAFFIC_KINDS[strategy];

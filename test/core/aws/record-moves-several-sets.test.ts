@@ -9,12 +9,13 @@ import {
   rebaseMoveOnCurrentHome,
 } from '../../../core/aws/record-moves.ts';
 import type { RecordSet } from '../../../core/aws/record-sets.ts';
+import { requireZone } from '../../../core/base/config/traffic-zone.ts';
 import { swapSides } from '../../../core/base/side.ts';
 import { config } from '../fixture.ts';
 
 const { blog } = config().applications;
 if (blog === undefined) throw new Error('muster.yaml has no application blog');
-const { traffic } = blog;
+const traffic = requireZone(blog.traffic);
 const { home, standby } = traffic;
 const back = swapSides(traffic);
 const cdn = { target: 'd1.cloudfront.net', zoneId: 'ZCDN' };

@@ -9,12 +9,13 @@ import {
   withRecordTarget,
 } from '../../../core/aws/record-moves.ts';
 import type { RecordSet } from '../../../core/aws/record-sets.ts';
+import { requireZone } from '../../../core/base/config/traffic-zone.ts';
 import { createRecordClient } from '../../../lambdas/traffic/record/client.ts';
 import { config } from '../fixture.ts';
 
 const { blog } = config().applications;
 if (blog === undefined) throw new Error('muster.yaml has no application blog');
-const { traffic } = blog;
+const traffic = requireZone(blog.traffic);
 const { home, standby } = traffic;
 /** As a failback sees it: `home` is the region that is left. */
 const back = { ...traffic, home: standby, standby: home };

@@ -1,6 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import type { RdsInstance } from '../../../core/aws/rds-instance.ts';
 import type { DatabaseObserved } from '../../../core/aws/topology.ts';
+import { requireZone } from '../../../core/base/config/traffic-zone.ts';
 import { known, unknown } from '../../../core/base/observed.ts';
 import type { ReadRequest } from '../../../core/checks/check.ts';
 import type { FailbackFacts, MethodChoice } from '../../../core/data/database-plan.ts';
@@ -199,7 +200,10 @@ test.each([
 test('an old promoted replica is adopted for the resolvers’ answer, unless they answer by their location', () => {
   const traffic = known({ answer: 'standby', addresses: [] } as const);
   const facts = topology('healthy', { database: known(observed(PROMOTED, [])), traffic });
-  const byLatency = { ...APP, traffic: { ...APP.traffic, strategy: 'record', routing: 'latency' } } as const;
+  const byLatency = {
+    ...APP,
+    traffic: { ...requireZone(APP.traffic), strategy: 'record', routing: 'latency' },
+  } as const;
   expect(planPromote('shop', APP, facts).ok).toBe(true);
   expect(planPromote('shop', byLatency, facts)).toMatchObject({
     failure: { sentence: expect.stringContaining('NO STANDBY') },

@@ -1,5 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import type { ClusterObserved } from '../../../core/aws/topology.ts';
+import { requireZone } from '../../../core/base/config/traffic-zone.ts';
 import { known, unknown } from '../../../core/base/observed.ts';
 import { ok } from '../../../core/base/result.ts';
 import { ENDPOINT_CHANGE_NOTICE } from '../../../core/data/aurora-global/moves.ts';
@@ -202,7 +203,7 @@ describe('a standby that is in no global cluster', () => {
     expect(planned('healthy', { topology: led }).plan.database.method).toBe('adopt');
   });
   test('is refused beside a healthy home if resolvers give the standby by their location', () => {
-    const traffic = { ...shop().traffic, strategy: 'record', routing: 'latency' } as const;
+    const traffic = { ...requireZone(shop().traffic), strategy: 'record', routing: 'latency' } as const;
     const led = topology('healthy', { ...alone, traffic: known({ answer: 'standby', addresses: [] } as const) });
     expect(planPromote('shop', { ...shop(), traffic }, led)).toMatchObject({
       failure: { code: 'standby-not-a-member' },

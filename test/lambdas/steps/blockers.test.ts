@@ -1,4 +1,5 @@
 import { afterEach, beforeEach, describe, expect, test, vi } from 'vitest';
+import { withTarget } from '../../../core/base/config/traffic-zone.ts';
 import { known } from '../../../core/base/observed.ts';
 import type { Plan } from '../../../core/plan/plan.ts';
 import { applyPlanToApp } from '../../../core/plan/targets.ts';
@@ -131,11 +132,9 @@ describe('before a failback', () => {
     hasSets(moved.after);
     net.resolve = (_, name) => (name === home.target ? undefined : ['203.0.113.1']);
     expect((await findPlannedMoveBlocker(failback()))?.why).toContain(home.target);
-    const rebuilt = { ...home, target: 'next.elb.us-east-1.amazonaws.com' };
-    expect(
-      await findPlannedMoveBlocker(failback({ ...byRecord, traffic: { ...byRecord.traffic, home: rebuilt } })),
-    ).toBeUndefined();
-    expect(net.looked.at(-1)).toContain(rebuilt.target);
+    const traffic = withTarget(byRecord.traffic, 'home', 'next.elb.us-east-1.amazonaws.com');
+    expect(await findPlannedMoveBlocker(failback({ ...byRecord, traffic }))).toBeUndefined();
+    expect(net.looked.at(-1)).toContain(traffic.home.target);
   });
 });
 
@@ -216,7 +215,14 @@ describe('what a move needs was deleted', () => {
     [no('AccessDenied'), undefined],
   ])('the health check of the pair answers %s', async (GetHealthCheck, why) => {
     const { traffic } = shop();
-    const app = { ...shop(), traffic: { ...traffic, healthCheckId: 'hc', record, home, standby } };
+    const app = {
+      ...shop(),
+      traffic: {
+        ...withTarget(withTarget(traffic, 'home', home.target), 'standby', standby.target),
+        healthCheckId: 'hc',
+        record,
+      },
+    };
     const secondary = alias(standby.target, { Failover: 'SECONDARY', SetIdentifier: 'b' });
     fakeAws({
       ListResourceRecordSets: { ResourceRecordSets: [...sets.ResourceRecordSets, secondary] },

@@ -1,5 +1,6 @@
 import { afterEach, beforeEach, describe, expect, test, vi } from 'vitest';
 import type { ApplicationConfig } from '../../../core/base/config/schema.ts';
+import { requireZone } from '../../../core/base/config/traffic-zone.ts';
 import { observeTraffic } from '../../../lambdas/aws/traffic.ts';
 import { resolveAddresses, sendHttpsRequest } from '../../../lambdas/aws/web.ts';
 import type { StepContext } from '../../../lambdas/engine/runner/step.ts';
@@ -304,7 +305,7 @@ describe('the region that users reach', () => {
     expect(await seen(withNames('www.shop.example.com'))).toMatchObject({ known: false });
   });
   test('is asked over IPv6, too, and a record that stayed behind is seen', async () => {
-    const six: ApplicationConfig = { ...app(), traffic: { ...app().traffic, ipv6: true } };
+    const six: ApplicationConfig = { ...app(), traffic: { ...requireZone(app().traffic), ipv6: true } };
     const families = (aaaa: readonly string[] | undefined) => {
       net.resolve = (_, name, type) =>
         (type === 'A'

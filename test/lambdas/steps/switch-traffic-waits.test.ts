@@ -1,6 +1,7 @@
 import { afterEach, beforeEach, describe, expect, test, vi } from 'vitest';
 import type { Act } from '../../../core/aws/acts.ts';
 import type { TrafficObserved } from '../../../core/aws/topology.ts';
+import { withTarget } from '../../../core/base/config/traffic-zone.ts';
 import { known } from '../../../core/base/observed.ts';
 import type { Note } from '../../../core/engine/notes.ts';
 import type { StepContext } from '../../../lambdas/engine/runner/step.ts';
@@ -74,7 +75,7 @@ describe('users who have not arrived', () => {
     ['d-1.execute-api.us-west-2.amazonaws.com', 'x-region', false],
     [app.traffic.standby.target, undefined, false],
   ])('behind %s with the region header %s lead to the advice to set one: %s', (target, regionHeader, isAdvised) => {
-    const traffic = { ...app.traffic, standby: { ...app.traffic.standby, target } };
+    const traffic = withTarget(app.traffic, 'standby', target);
     const verify = { ...app.verify, ...(regionHeader && { regionHeader }) };
     const decision = switchTraffic.decide(seen('home'), { ...base, app: { ...app, traffic, verify } });
     expect(decision.do === 'wait' && decision.why.includes('set verify.regionHeader')).toBe(isAdvised);

@@ -2,6 +2,7 @@ import { afterEach, describe, expect, test, vi } from 'vitest';
 import type { Act } from '../../../core/aws/acts.ts';
 import type { RecordSetChange } from '../../../core/aws/record-moves.ts';
 import type { TrafficObserved } from '../../../core/aws/topology.ts';
+import { requireZone } from '../../../core/base/config/traffic-zone.ts';
 import { known, unknown } from '../../../core/base/observed.ts';
 import { orientAppForMove } from '../../../core/plan/direction.ts';
 import { DNS_PROPAGATION_S } from '../../../lambdas/aws/records.ts';
@@ -61,7 +62,7 @@ describe('traffic', () => {
     const events = [timed({ type: 'step-noted', by: 'step:switch-traffic', data }, 110)];
     const decideAt = (seconds: number) =>
       switchTraffic.decide(seen({ routing }), contextOf('switch-traffic', seconds, { events }) as StepContext).do;
-    const expiresAt_s = 110 + DNS_PROPAGATION_S + shop().traffic.ttl_s;
+    const expiresAt_s = 110 + DNS_PROPAGATION_S + requireZone(shop().traffic).ttl_s;
     expect([decideAt(expiresAt_s), decideAt(expiresAt_s + 1)]).toEqual(['wait', 'done']);
   });
   test('has arrived when resolvers answer with the standby', () => {
@@ -285,6 +286,6 @@ describe('a failback', () => {
     const change = { resource: { kind: 'record', name: 'x' }, region: 'global', before: '', after: '', sets } as const;
     const data = { step: 'switch-traffic', note: { kind: 'record-change-accepted', change: 'c' } } as const;
     const events = [acted('switch-traffic', PUT_FLAG, 110, change), timed({ type: 'step-noted', by: 'x', data }, 110)];
-    expect(isTrafficSharedAgain(contextAt(110 + shop().traffic.ttl_s + after_s, events))).toBe(isShared);
+    expect(isTrafficSharedAgain(contextAt(110 + requireZone(shop().traffic).ttl_s + after_s, events))).toBe(isShared);
   });
 });

@@ -1,5 +1,6 @@
 import { afterEach, describe, expect, test, vi } from 'vitest';
 import type { RecordSet } from '../../../core/aws/record-sets.ts';
+import { requireZone } from '../../../core/base/config/traffic-zone.ts';
 import { config } from '../../core/fixture.ts';
 import { type Call, fails, fakeAws, inputsOf, no, silence } from '../aws.ts';
 import { FIRST_TRY } from '../steps/switch-change.ts';
@@ -9,7 +10,7 @@ afterEach(() => vi.restoreAllMocks());
 
 const { blog: app } = config().applications;
 if (app === undefined) throw new Error('muster.yaml has no application blog');
-const { home, standby } = app.traffic;
+const { home, standby } = requireZone(app.traffic);
 const alias = ({ target, zoneId }: typeof home, EvaluateTargetHealth: boolean): RecordSet => ({
   Name: 'blog.example.com.',
   Type: 'A',

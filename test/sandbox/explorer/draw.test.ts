@@ -2,6 +2,7 @@ import { expect, test } from 'vitest';
 import { stringify } from 'yaml';
 import { loadConfigOrExample } from '../../../cli/artifacts.ts';
 import { parseConfig } from '../../../core/config/parse.ts';
+import { unbindSwitchFunctions } from '../../../core/config/switches.ts';
 import { requireValidConfig } from '../../../infra/config-file.ts';
 import { configOf, drawRuns } from '../../../sandbox/explorer/draw.ts';
 import { isPartialOutage } from '../../../sandbox/explorer/partial-outage.ts';
@@ -45,7 +46,7 @@ test('runs that are drawn with features are those of the seed that have them all
 
 test('drawn configurations are valid', () => {
   for (const { seed, setup } of runs.slice(0, 30)) {
-    const text = stringify(configOf(example, setup), { aliasDuplicateObjects: false });
+    const text = stringify(unbindSwitchFunctions(configOf(example, setup)), { aliasDuplicateObjects: false });
     expect(requireValidConfig(parseConfig(text), seed).applications).toHaveProperty('shop');
   }
 });

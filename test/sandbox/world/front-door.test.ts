@@ -1,5 +1,6 @@
 import { ElasticLoadBalancingV2 } from '@aws-sdk/client-elastic-load-balancing-v2';
 import { describe, expect, test } from 'vitest';
+import { requireZone } from '../../../core/base/config/traffic-zone.ts';
 import { bareWorld, HOME, STANDBY, startStandby } from './bare-world.ts';
 
 const SHOP = 'https://shop.example.com/healthz';
@@ -98,7 +99,7 @@ describe('addresses', () => {
 
   test('of a CDN belong to neither region, and users reach the region that the record gives its edges', async () => {
     const { world, blog, pass, get } = bareWorld({ frontDoor: { kind: 'cdn' }, regionHeader: 'x-served-region' });
-    const { record, hostedZoneId, standby } = blog.config.traffic;
+    const { record, hostedZoneId, standby } = requireZone(blog.config.traffic);
     startStandby(world, blog);
     await pass(120);
     const url = `https://${record}/healthz`;

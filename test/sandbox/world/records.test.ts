@@ -1,12 +1,13 @@
 import { Route53 } from '@aws-sdk/client-route-53';
 import { describe, expect, test } from 'vitest';
+import { requireZone } from '../../../core/base/config/traffic-zone.ts';
 import type { RecordShape } from '../../../sandbox/world/records.ts';
 import { bareWorld, startStandby } from './bare-world.ts';
 
 /** The blog, whose strategy is `record`, with its name in another shape. */
 function shaped(shape?: RecordShape) {
   const bare = bareWorld(shape === undefined ? {} : { records: { blog: shape } });
-  const { record, hostedZoneId } = bare.blog.config.traffic;
+  const { record, hostedZoneId } = requireZone(bare.blog.config.traffic);
   const route53 = new Route53(bare.options('us-east-1'));
   const sets = async () => {
     const all = await route53.listResourceRecordSets({ HostedZoneId: hostedZoneId, StartRecordName: record });

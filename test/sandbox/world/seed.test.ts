@@ -6,6 +6,7 @@ import { createAccounts, servicesOf } from '../../../sandbox/world/accounts.ts';
 import { createApplications } from '../../../sandbox/world/applications.ts';
 import { seedApplications } from '../../../sandbox/world/seed.ts';
 import type { SeedChanges } from '../../../sandbox/world/seed-changes.ts';
+import { createSwitchStandIns } from '../../../sandbox/world/switch-functions.ts';
 import { createEndpoint } from '../../../simulator/aws/endpoint.ts';
 import { Identities } from '../../../simulator/aws/identities.ts';
 import { clientOptions } from '../../../simulator/aws/test/wire/sdk-client.ts';
@@ -43,7 +44,13 @@ function seededWith(changes: SeedChanges) {
     region,
     caller: { name: 'seed', region },
   }));
-  const [shop] = createApplications(config, base, accounts, changes, () => undefined);
+  const [shop] = createApplications(
+    config,
+    { ...base, standIns: createSwitchStandIns(config, accounts, []) },
+    accounts,
+    changes,
+    () => undefined,
+  );
   if (shop === undefined) throw new Error('muster.yaml has no application');
   const endpoint = createEndpoint({ services: servicesOf(accounts.own), clock, random, accountId: OWN });
   const rds = (region: string) => new RDS(clientOptions((request, caller) => endpoint.handle(request, caller), region));

@@ -1,5 +1,6 @@
 import { parseLoadBalancerRegion } from '../../../base/config/regions.ts';
 import { correctZoneId } from '../../../base/config/target-zones.ts';
+import { hasZone } from '../../../base/config/traffic-zone.ts';
 import { SIDES, type Side } from '../../../base/side.ts';
 import {
   type CheckContext,
@@ -44,7 +45,7 @@ const BALANCER_PROPERTIES: readonly Property<LoadBalancer>[] = [
   {
     id: 'ipv6',
     read: ({ IpAddressType }, { app }) =>
-      listIf(app.traffic.ipv6 && IpAddressType?.startsWith('dualstack'), 'IPv6 addresses'),
+      listIf(hasZone(app.traffic) && app.traffic.ipv6 && IpAddressType?.startsWith('dualstack'), 'IPv6 addresses'),
     missing: 'fail',
     fix: ({ standby }) =>
       `aws elbv2 set-ip-address-type --region ${standby.region} --load-balancer-arn ${standby.LoadBalancerArn} --ip-address-type dualstack`,
@@ -89,12 +90,15 @@ const LISTENER_PROPERTIES: readonly Property<Listener>[] = [
 
 /** Route 53 refuses an alias with a wrong zone. In a move, that call may come after the database has moved. */
 async function checkTarget(context: CheckContext, side: Side): Promise<CheckOutcome | readonly CheckOutcome[]> {
-  const { target, zoneId } = context.app.traffic[side];
+  const { traffic } = context.app;
+  const { target } = traffic[side];
   const balancer = await findTargetBalancer(context, side);
   if (balancer === undefined && (await isTargetGone(context, side))) {
     const fix = `correct traffic.${side}.target in muster.yaml: a load balancer that is created again gets a new name`;
     return fail(`no-target ${target}`, `no load balancer in ${context.app[side]} has the name ${target}`, fix);
   }
+  if (!hasZone(traffic)) return balancer ? PASS : [];
+  const { zoneId } = traffic[side];
   // Of an API, or a load balancer in another account, only the name tells the zone.
   const actualId = balancer?.CanonicalHostedZoneId ?? correctZoneId({ target, zoneId });
   if (actualId === zoneId) return balancer ? PASS : [];

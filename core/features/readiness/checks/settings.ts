@@ -1,4 +1,5 @@
 import { hasSharedAddresses } from '../../../aws/alias.ts';
+import { hasZone } from '../../../base/config/traffic-zone.ts';
 import { SIDES } from '../../../base/side.ts';
 import { checkEach, type ReadinessCheck, warn } from '../../../checks/check.ts';
 import { checkHasLoadBalancer } from '../../../checks/listeners.ts';
@@ -20,9 +21,10 @@ export const ipv6Check: ReadinessCheck = {
   title: 'AAAA records that muster.yaml does not know of',
   why: 'A promote does not wait until they lead to the standby, and the stack Stop makes no pair for them.',
   run: async ({ app, read }) => {
-    const aaaaRecords = app.traffic.ipv6
-      ? []
-      : (await readTrafficRecords(read, app)).filter(({ type }) => type === 'AAAA');
+    const aaaaRecords =
+      !hasZone(app.traffic) || app.traffic.ipv6
+        ? []
+        : (await readTrafficRecords(read, app)).filter(({ type }) => type === 'AAAA');
     const fix = 'set traffic.ipv6: true in muster.yaml';
     return aaaaRecords.map(({ name }) =>
       warn(name, `${name} has AAAA records, and muster.yaml says nothing of IPv6`, fix),

@@ -1,3 +1,4 @@
+import { hasZone } from '../../../base/config/traffic-zone.ts';
 import { PASS, type ReadinessCheck, warn } from '../../../checks/check.ts';
 import { readTrafficRecords } from '../../../traffic/read-records.ts';
 
@@ -12,6 +13,8 @@ export const ttlCheck: ReadinessCheck = {
   title: 'How long resolvers keep the old address',
   why: 'The TTL is part of the downtime: for so long after the traffic has moved users still reach the region that was left.',
   run: async ({ app, read }) => {
+    const { traffic } = app;
+    if (!hasZone(traffic)) return [];
     const longTtlRecords = (await readTrafficRecords(read, app)).filter(
       ({ ttl_s }) => ttl_s !== undefined && ttl_s > MAX_TTL_S,
     );
@@ -19,12 +22,12 @@ export const ttlCheck: ReadinessCheck = {
       warn(
         `record ${name} ${type} ${ttl_s}`,
         `${name} (${type}) has a TTL of ${ttl_s} s`,
-        `set it to ${MAX_TTL_S} s or less in the hosted zone ${app.traffic.hostedZoneId}`,
+        `set it to ${MAX_TTL_S} s or less in the hosted zone ${traffic.hostedZoneId}`,
       ),
     );
-    if (app.traffic.ttl_s > MAX_TTL_S && warnings.length === 0) {
-      const what = `muster.yaml says that resolvers keep ${app.traffic.record} for ${app.traffic.ttl_s} s`;
-      return [warn(`configured ${app.traffic.ttl_s}`, what, 'lower it, then correct traffic.ttl_s')];
+    if (traffic.ttl_s > MAX_TTL_S && warnings.length === 0) {
+      const what = `muster.yaml says that resolvers keep ${traffic.record} for ${traffic.ttl_s} s`;
+      return [warn(`configured ${traffic.ttl_s}`, what, 'lower it, then correct traffic.ttl_s')];
     }
     return [...warnings, PASS];
   },

@@ -21,6 +21,8 @@ export function formatAct(act: Act): string {
       return `remove the flag ${act.flag}`;
     case 'set-routing-controls':
       return `set the routing control ${act.on} On and ${act.off} Off`;
+    case 'set-switch':
+      return `set the switch ${act.name} to ${act.to}`;
     case 'pin-health-check':
       return `pin health check ${act.healthCheck} (disabled and inverted: always unhealthy)`;
     case 'unpin-health-check':

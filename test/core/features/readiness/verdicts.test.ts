@@ -378,7 +378,7 @@ const ROWS: { readonly [Id in ReadinessCheckId]?: readonly Row[] } = {
       },
       'warn: record shop.example.com A 300',
     ],
-    ['by muster.yaml', {}, 'warn: configured 120', { ...shop(), traffic: { ...shop().traffic, ttl_s: 120 } }],
+    ['by muster.yaml', {}, 'warn: configured 120', { ...shop(), traffic: { ...shop().traffic, ...{ ttl_s: 120 } } }],
   ],
 };
 

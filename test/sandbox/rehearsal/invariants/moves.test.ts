@@ -1,4 +1,5 @@
 import { describe, expect, test } from 'vitest';
+import { requireZone } from '../../../../core/base/config/traffic-zone.ts';
 import { changeShop } from '../../../../sandbox/rehearsal/scenarios/aws.ts';
 import { HOME, STANDBY } from '../../world/bare-world.ts';
 import { caught, ID, planOf, Stage, TARGET, WEB } from './stage.ts';
@@ -213,7 +214,7 @@ caught('writer-before-traffic', [
   [
     'a record before the writer',
     (s) => {
-      const { traffic } = s.bare.blog.config;
+      const traffic = requireZone(s.bare.blog.config.traffic);
       const AliasTarget = {
         HostedZoneId: traffic.standby.zoneId,
         DNSName: traffic.standby.target,

@@ -1,0 +1,56 @@
+import type { DriverFunctions } from '../base/config/driver-functions.ts';
+import type { ApplicationConfig, Config, KeyProblem } from '../base/config/schema.ts';
+import type { SwitchFunctions } from '../base/config/switches.ts';
+import { hasZone } from '../base/config/traffic-zone.ts';
+import { getTrafficApiRegion } from '../traffic/kinds.ts';
+
+type ChangeFunctions = (functions: SwitchFunctions, application: string, app: ApplicationConfig) => DriverFunctions;
+
+function mapSwitchFunctions(config: Config, change: ChangeFunctions): Config {
+  const applications = Object.entries(config.applications).map(([application, app]) => {
+    const mapPart = <Part extends object>(part: Part): Part =>
+      'function' in part ? { ...part, function: change(part.function as SwitchFunctions, application, app) } : part;
+    return [application, { ...app, traffic: mapPart(app.traffic) }] as const;
+  });
+  return { ...config, applications: Object.fromEntries(applications) };
+}
+
+/** Tells each switch driver of a team its application, so that whatever has the application can call it. */
+export const bindSwitchFunctions = (config: Config): Config =>
+  mapSwitchFunctions(config, (functions, application, { home, standby }) => ({
+    ...functions,
+    application,
+    regions: [home, standby],
+  }));
+
+/** Returns the configuration with only the keys that muster.yaml may have, to write it as a file again. */
+export const unbindSwitchFunctions = (config: Config): object =>
+  mapSwitchFunctions(config, ({ observe, set }) => ({ observe, set }));
+
+/** Rejects what needs a hosted zone, or Route 53 as a witness, in an application that has neither. */
+export function checkDriverTraffic({ armed, drill, home, traffic, verify }: ApplicationConfig): KeyProblem[] {
+  if (hasZone(traffic)) return [];
+  const strategy = `the strategy ${traffic.strategy}`;
+  return [
+    verify.regionHeader === undefined && {
+      path: ['verify', 'regionHeader'],
+      value: undefined,
+      fix: `add this key, such as \`regionHeader: x-region\`, and let the application name its region in that response header. With ${strategy}, addresses do not show where users are`,
+    },
+    armed !== undefined && {
+      path: ['armed'],
+      value: armed,
+      fix: `remove it: Muster moves by itself only after Route 53 has moved the users, and ${strategy} does not use Route 53`,
+    },
+    drill?.record !== undefined && {
+      path: ['drill', 'record'],
+      value: drill.record,
+      fix: `remove it: ${strategy} has no hosted zone for a test record, and a rehearsal needs none`,
+    },
+    getTrafficApiRegion(traffic) === home && {
+      path: ['traffic', 'strategy'],
+      value: traffic.strategy,
+      fix: `choose another strategy: only ${home} serves the API that moves these users, so it would be lost with home`,
+    },
+  ].filter((problem) => problem !== false);
+}

@@ -1,0 +1,38 @@
+import { SIDES, type Side } from '../base/side.ts';
+import type { SwitchObserved } from './switch-state.ts';
+
+/** The only region that serves the API of Global Accelerator (its API reference, "Welcome"). */
+export const ACCELERATOR_API_REGION = 'us-west-2';
+export const OPEN_DIAL_PERCENT = 100;
+/** AWS's default of a weight (API reference, EndpointDescription). */
+const DEFAULT_WEIGHT = 128;
+
+/** What Muster reads of an answer of DescribeEndpointGroup. */
+export interface EndpointGroup {
+  readonly EndpointGroupRegion?: string | undefined;
+  readonly TrafficDialPercentage?: number | undefined;
+  readonly EndpointDescriptions?: readonly { readonly Weight?: number | undefined }[] | undefined;
+}
+
+export function evaluateEndpointGroups(
+  groups: Readonly<Record<Side, EndpointGroup>>,
+  regions: Readonly<Record<Side, string>>,
+): SwitchObserved {
+  const misplacedProblems = SIDES.flatMap((side) =>
+    groups[side].EndpointGroupRegion === regions[side]
+      ? []
+      : `the endpoint group that muster.yaml names for ${regions[side]} is in ${groups[side].EndpointGroupRegion}: correct traffic.endpointGroups`,
+  );
+  // With exchanged groups, a move would turn the dials the wrong way.
+  if (misplacedProblems.length > 0) return { leadsTo: [], problems: misplacedProblems };
+  const getDial_percent = (side: Side): number => groups[side].TrafficDialPercentage ?? OPEN_DIAL_PERCENT;
+  return {
+    leadsTo: SIDES.filter((side) => getDial_percent(side) > 0).map((side) => regions[side]),
+    setting: SIDES.map((side) => `dial ${getDial_percent(side)} in ${regions[side]}`).join(', '),
+    problems: SIDES.flatMap((side) =>
+      groups[side].EndpointDescriptions?.some(({ Weight = DEFAULT_WEIGHT }) => Weight > 0)
+        ? []
+        : `the endpoint group in ${regions[side]} has no endpoint with a weight above 0: add the region’s load balancer to it`,
+    ),
+  };
+}

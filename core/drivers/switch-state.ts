@@ -1,0 +1,23 @@
+import type { SwitchObservation } from './protocol.ts';
+
+/** What Muster knows of a switch. Only its own drivers give `setting`. */
+export interface SwitchObserved extends SwitchObservation {
+  /** The setting in the words of its system, if `leadsTo` does not say all. */
+  readonly setting?: string;
+}
+
+/** The name in the events of the traffic's own switch. */
+export const TRAFFIC_SWITCH_NAME = 'traffic';
+
+export const leadsOnlyTo = ({ leadsTo }: SwitchObservation, region: string): boolean =>
+  leadsTo.length === 1 && leadsTo[0] === region;
+
+export const formatLeadsTo = ({ leadsTo }: Pick<SwitchObservation, 'leadsTo'>): string =>
+  leadsTo.join(' and ') || 'neither region';
+
+/**
+ * Returns why Muster must not set a switch, or undefined if it may. A switch that leads to neither region and has a problem
+ * is not the one that muster.yaml describes. Any other problem must not keep users in a lost region.
+ */
+export const findSwitchFault = ({ leadsTo, problems = [] }: SwitchObservation): string | undefined =>
+  leadsTo.length === 0 && problems.length > 0 ? problems.join('; ') : undefined;

@@ -1,0 +1,51 @@
+import type { KeyProblem } from '../../base/config/schema.ts';
+import { SIDES, swapSides } from '../../base/side.ts';
+import { ACCELERATOR_API_REGION } from '../../drivers/accelerator.ts';
+import { createDriverRules } from '../driver-rules.ts';
+import { NO_NOTICES, type TrafficKind, type TrafficOf } from '../rules.ts';
+
+export type AcceleratorTraffic = TrafficOf<'accelerator'>;
+
+/** Global Accelerator Developer Guide, "How AWS Global Accelerator works": the idle timeout of TCP. */
+const OPEN_CONNECTIONS_NOTICE = 'Open connections stay in the old region, an idle one for up to 340 s.';
+
+/** The traffic dials of two endpoint groups of one listener of Global Accelerator. */
+export const ACCELERATOR_STRATEGY: TrafficKind<AcceleratorTraffic> = {
+  apiRegion: ACCELERATOR_API_REGION,
+  describeMove: ({ from, to }, namesText) => ({
+    region: ACCELERATOR_API_REGION,
+    calls: ['globalaccelerator:UpdateEndpointGroup'],
+    changeText: `${namesText}: the traffic dial of ${to} to 100, then that of ${from} to 0`,
+    needsPin: false,
+    adviceBeforeRetry: [`Check the endpoint in ${to} first: Global Accelerator avoids an unhealthy one.`],
+  }),
+  createRules: (traffic) => ({
+    ...createDriverRules(traffic),
+    exclusiveResources: SIDES.map((side) => ({
+      label: `endpoint group ${traffic.endpointGroups[side]}`,
+      path: ['endpointGroups', side],
+      value: traffic.endpointGroups[side],
+    })),
+    configProblems: checkOneListener(traffic),
+    propagation_s: 30,
+    failbackExtras: {
+      planFields: {},
+      notices: ['The traffic dials end at 100 at home and 0 in the standby.', OPEN_CONNECTIONS_NOTICE],
+    },
+    reverseSides: () => ({ ...swapSides(traffic), endpointGroups: swapSides(traffic.endpointGroups) }),
+    // Developer Guide, "How failover works for unhealthy endpoints".
+    buildNotices: (from, to) => ({
+      ...NO_NOTICES,
+      notices: [
+        `A traffic dial is no fence: if one region is unhealthy, Global Accelerator uses the other, even at 0. Users may reach ${to} before its writer, or ${from} if it wakes up before it is fenced.`,
+        OPEN_CONNECTIONS_NOTICE,
+      ],
+    }),
+  }),
+};
+
+function checkOneListener({ endpointGroups: { home, standby } }: AcceleratorTraffic): KeyProblem[] {
+  const [homeListener, standbyListener] = [home, standby].map((arn) => arn.split('/endpoint-group/')[0]);
+  const fix = `name the standby's endpoint group of home's listener, ${homeListener}: Muster moves one listener`;
+  return homeListener === standbyListener ? [] : [{ path: ['endpointGroups', 'standby'], value: standby, fix }];
+}

@@ -1,0 +1,27 @@
+import { type CheckContext, type CheckOutcome, fail, warn } from '../checks/check.ts';
+import type { SwitchObservation } from '../drivers/protocol.ts';
+import { formatLeadsTo, leadsOnlyTo } from '../drivers/switch-state.ts';
+import { toSwitchOutcomes } from './switch-checks.ts';
+
+/** Each strategy with a switch driver has this check. */
+export const TRAFFIC_SWITCH_CHECK = {
+  id: 'traffic-switch',
+  title: 'The switch that leads users',
+  why: 'A move that cannot see or set it leaves users in the region that was left.',
+} as const;
+
+/** `formatFix` returns how people lead users to a region. */
+export function evaluateTrafficSwitch(
+  { app, isIntendedInStandby }: CheckContext,
+  observation: SwitchObservation,
+  formatFix: (side: 'home' | 'standby') => string,
+): readonly CheckOutcome[] {
+  const outcomes = toSwitchOutcomes('the traffic switch', observation);
+  const side = isIntendedInStandby === true ? 'standby' : 'home';
+  const { leadsTo, problems = [] } = observation;
+  // Doctor does not know where people want the users.
+  const isUnjudged = isIntendedInStandby === undefined && leadsTo.length === 1;
+  if (leadsOnlyTo(observation, app[side]) || isUnjudged || problems.length > 0) return outcomes;
+  const what = `the traffic switch leads to ${formatLeadsTo(observation)}, and users belong in ${app[side]} alone`;
+  return [...outcomes, (leadsTo.length === 0 ? fail : warn)(`leads-to ${leadsTo.join()}`, what, formatFix(side))];
+}

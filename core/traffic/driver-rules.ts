@@ -1,0 +1,20 @@
+import type { DriverTraffic } from '../base/config/traffic-zone.ts';
+import { swapSides } from '../base/side.ts';
+import { NO_NOTICES, type TrafficRules } from './rules.ts';
+
+/** The rules that all switch drivers share. What is behind a driver may fail over by itself, so Muster assumes that it does. */
+export const createDriverRules = (traffic: DriverTraffic): TrafficRules => ({
+  exclusiveResources: [],
+  accountResources: [],
+  configProblems: [],
+  propagation_s: 60,
+  canFailOverWithoutMuster: true,
+  canRouteByLocation: false,
+  failbackExtras: { planFields: {}, notices: [] },
+  isRoutedHome: null,
+  reverseSides: () => swapSides(traffic),
+  findMoveBlocker: () => undefined,
+  canFailOverWhenHomeStops: () => true,
+  listForeignSets: () => [],
+  buildNotices: () => NO_NOTICES,
+});

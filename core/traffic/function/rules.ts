@@ -1,0 +1,17 @@
+import { createDriverRules } from '../driver-rules.ts';
+import type { TrafficKind, TrafficOf } from '../rules.ts';
+
+export type FunctionTraffic = TrafficOf<'function'>;
+
+/** A switch driver of the team. */
+export const FUNCTION_STRATEGY: TrafficKind<FunctionTraffic> = {
+  apiRegion: null,
+  describeMove: ({ to }, namesText) => ({
+    region: to,
+    calls: ['lambda:InvokeFunction'],
+    changeText: `${namesText}: your function leads users to ${to}`,
+    needsPin: false,
+    adviceBeforeRetry: ['Read the log of the functions in traffic.function first.'],
+  }),
+  createRules: createDriverRules,
+};

@@ -1,0 +1,96 @@
+import * as v from 'valibot';
+import type { SwitchFunctions } from '../base/config/switches.ts';
+import { type CheckContext, type CheckOutcome, fail, ignoreAbsent, pass, ReadError, warn } from '../checks/check.ts';
+import { createSwitchObservationFormat, parseDriverAnswer } from '../drivers/answers.ts';
+import type { SwitchObservation, SwitchObserveEvent } from '../drivers/protocol.ts';
+import { formatLeadsTo } from '../drivers/switch-state.ts';
+
+const InvokeResponse = v.object({
+  FunctionError: v.optional(v.string()),
+  Payload: v.custom<Uint8Array>((value) => ArrayBuffer.isView(value)),
+});
+
+/** Asks a team's switch driver, in Muster's region. Rejects with `ReadError`. `key` is its place in muster.yaml. */
+export async function readFunctionSwitch(
+  { read }: CheckContext,
+  { application, observe, regions }: SwitchFunctions,
+  name: string,
+  key: string,
+): Promise<SwitchObservation> {
+  const event: SwitchObserveEvent = { version: 1, do: 'observe', application, name, regions };
+  const [, region] = regions;
+  const { FunctionError, Payload } = await read({
+    action: 'lambda:InvokeFunction',
+    region,
+    input: { FunctionName: observe, Payload: new TextEncoder().encode(JSON.stringify(event)) },
+    schema: InvokeResponse,
+    ifMissing: {
+      what: `the function ${observe} does not exist in ${region}`,
+      fix: `deploy it there, or correct ${key}.observe`,
+    },
+  });
+  const response = { body: new TextDecoder().decode(Payload), hasThrown: FunctionError !== undefined };
+  const answer = parseDriverAnswer(observe, response, createSwitchObservationFormat(regions));
+  if (answer.ok) return answer.value;
+  const { kind, detail } = answer.failure;
+  // A move could not see this switch either. Only a silence may pass by itself.
+  const why = kind === 'silent' || kind === 'throttled' ? 'silent' : 'absent';
+  throw new ReadError(
+    why,
+    `switch ${name}`,
+    detail,
+    `read its log: aws logs tail --region ${region} /aws/lambda/${observe}`,
+  );
+}
+
+/** Muster calls the functions in the standby. The scripts of the runbook call them at home, too. */
+export async function checkSwitchFunctions(
+  { read }: CheckContext,
+  functions: SwitchFunctions,
+  key: string,
+): Promise<CheckOutcome[]> {
+  const [home, standby] = functions.regions;
+  const places = [
+    { name: functions.set, region: standby, report: fail, effect: 'a move would pause' },
+    ...[...new Set([functions.observe, functions.set])].map((name) => ({
+      name,
+      region: home,
+      report: warn,
+      effect: 'failback.sh and force-home.sh would stop',
+    })),
+  ];
+  const missingOutcomes = await Promise.all(
+    places.map(async ({ name, region, report, effect }) => {
+      const request = {
+        action: 'lambda:GetFunctionConcurrency',
+        region,
+        input: { FunctionName: name },
+        schema: v.object({}),
+      } as const;
+      const what = `the function ${name} of ${key} does not exist in ${region}, so ${effect}`;
+      return (await ignoreAbsent(read(request))) === undefined
+        ? [report(`absent ${name} ${region}`, what, `deploy it in ${region}`)]
+        : [];
+    }),
+  );
+  const oneNameText = `${key} has one function for observe and set, so roles that only read could set the switch`;
+  const oneNameFix = 'deploy the code under a second name that refuses `do: "set"`, and write that name as observe';
+  return [
+    ...missingOutcomes.flat(),
+    ...(functions.observe === functions.set ? [warn(`one-name ${key}`, oneNameText, oneNameFix)] : []),
+  ];
+}
+
+/** Returns the driver's own findings, or a pass that says where the switch leads. */
+export function toSwitchOutcomes(subject: string, observation: SwitchObservation): CheckOutcome[] {
+  const { problems = [], warnings = [] } = observation;
+  const toOutcome =
+    (report: typeof fail) =>
+    (text: string): CheckOutcome =>
+      report(`${subject} ${text}`, `${subject}: ${text}`, 'correct what its driver reports');
+  return [
+    ...problems.map(toOutcome(fail)),
+    ...warnings.map(toOutcome(warn)),
+    pass(`${subject} leads to ${formatLeadsTo(observation)}`),
+  ];
+}

@@ -1,0 +1,75 @@
+import type { SwitchFunctions } from '../../core/base/config/switches.ts';
+import type { AcceleratorTraffic } from '../../core/traffic/accelerator/rules.ts';
+import type { FunctionTraffic } from '../../core/traffic/function/rules.ts';
+import { buildArn } from '../deployment-target.ts';
+import { type Grant, grantIfAnyResource, unique } from './grant.ts';
+import type { TrafficGrants } from './traffic.ts';
+
+type HasFunctions = { readonly function: SwitchFunctions };
+
+/** Muster calls a team's switch in its own region. */
+const allowInvoke =
+  (sid: string, verbs: readonly ('observe' | 'set')[]) =>
+  (switches: readonly HasFunctions[]): readonly Grant[] =>
+    grantIfAnyResource({
+      sid,
+      actions: ['lambda:InvokeFunction'],
+      resources: unique(
+        switches.flatMap(({ function: names }) =>
+          verbs.map((verb) => buildArn('lambda', names.regions[1], `function:${names[verb]}`)),
+        ),
+      ),
+    });
+
+const allowFindFunctions = (sid: string, switches: readonly HasFunctions[]): readonly Grant[] =>
+  grantIfAnyResource({
+    sid,
+    actions: ['lambda:GetFunctionConcurrency'],
+    resources: unique(
+      switches.flatMap(
+        ({
+          function: {
+            observe,
+            set,
+            regions: [home, standby],
+          },
+        }) => [
+          buildArn('lambda', standby, `function:${set}`),
+          buildArn('lambda', home, `function:${set}`),
+          buildArn('lambda', home, `function:${observe}`),
+        ],
+      ),
+    ),
+  });
+
+const allowObserveTraffic = allowInvoke('SeeTrafficSwitch', ['observe']);
+const allowSetTraffic = allowInvoke('SetTrafficSwitch', ['observe', 'set']);
+
+/** No driver moves users early, so none routes them home outside `switch-traffic`. */
+const NO_OTHER_ACCESS = { readPin: null, readStatus: null, checkAhead: null, routeHome: null, pin: null } as const;
+
+export const FUNCTION_TRAFFIC_GRANTS: TrafficGrants<FunctionTraffic> = {
+  ...NO_OTHER_ACCESS,
+  readSwitch: allowObserveTraffic,
+  check: (configs) => [...allowObserveTraffic(configs), ...allowFindFunctions('FindTrafficSwitch', configs)],
+  routeAway: allowSetTraffic,
+};
+
+const allowOnEndpointGroups =
+  (sid: string, actions: readonly string[]) =>
+  (configs: readonly AcceleratorTraffic[]): readonly Grant[] =>
+    grantIfAnyResource({
+      sid,
+      actions,
+      resources: configs.flatMap(({ endpointGroups }) => Object.values(endpointGroups)),
+    });
+
+const READ_DIAL_ACTION = 'globalaccelerator:DescribeEndpointGroup';
+const allowReadDials = allowOnEndpointGroups('SeeDials', [READ_DIAL_ACTION]);
+
+export const ACCELERATOR_GRANTS: TrafficGrants<AcceleratorTraffic> = {
+  ...NO_OTHER_ACCESS,
+  readSwitch: allowReadDials,
+  check: allowReadDials,
+  routeAway: allowOnEndpointGroups('TurnDials', [READ_DIAL_ACTION, 'globalaccelerator:UpdateEndpointGroup']),
+};

@@ -1,0 +1,79 @@
+import type { ApplicationConfig } from '../../core/base/config/schema.ts';
+import type { DriverTraffic } from '../../core/base/config/traffic-zone.ts';
+import { isSameResource } from '../../core/base/resources.ts';
+import { findSwitchFault, formatLeadsTo, leadsOnlyTo, TRAFFIC_SWITCH_NAME } from '../../core/drivers/switch-state.ts';
+import { getBestEffortOptions } from '../base/client-options.ts';
+import { tryCall } from '../base/errors.ts';
+import { createSwitchChange, getSwitchStepOptions, isSetStillPending } from '../drivers/switch-change.ts';
+import {
+  createBlockedSwitchState,
+  createPendingSwitchState,
+  DONE_SWITCH_STATE,
+  type SwitchCheck,
+  type SwitchState,
+  type TrafficClient,
+} from './client.ts';
+import { getTrafficDriver } from './drivers.ts';
+import { previewWithUnchangedSets } from './preview.ts';
+
+const createWaitingState = (waitReason: string): SwitchState => ({
+  isSet: false,
+  changes: [],
+  detailSuffix: '',
+  waitReason,
+});
+
+/** The one client of all switch drivers. */
+export function createDriverClient(traffic: DriverTraffic, app: ApplicationConfig): TrafficClient {
+  const driver = getTrafficDriver(traffic, app);
+  const observeSwitch = () => driver.observe(getSwitchStepOptions(app));
+  return {
+    observe: async (_move, progress) => {
+      const result = await tryCall(observeSwitch());
+      if (!result.ok) {
+        const why = `Muster cannot read the traffic switch (${result.failure.text})`;
+        return result.failure.kind === 'refused'
+          ? createBlockedSwitchState(`${why}: correct that`)
+          : createWaitingState(why);
+      }
+      const observation = result.value;
+      if (leadsOnlyTo(observation, app.standby)) return DONE_SWITCH_STATE;
+      const fault = findSwitchFault(observation);
+      if (fault !== undefined) return createBlockedSwitchState(fault);
+      const change = createSwitchChange(driver, TRAFFIC_SWITCH_NAME, observation, app);
+      return isSetStillPending(progress.getTimeSinceChangeFrom_s(String(change.change.before)))
+        ? createWaitingState(`the traffic switch still leads to ${formatLeadsTo(observation)}`)
+        : createPendingSwitchState(change);
+    },
+    observeEarlySwitch: async () => createBlockedSwitchState('a switch driver moves no users early'),
+    routeHome: () => driver.set({ from: app.standby, to: app.home }, getSwitchStepOptions(app)),
+    preview: async (sets, move) => previewWithUnchangedSets(sets, traffic, move),
+    readBack: ({ resource }, timeout_ms) =>
+      isSameResource(resource, { kind: 'switch', name: TRAFFIC_SWITCH_NAME })
+        ? driver.observe(getBestEffortOptions(app, timeout_ms)).then(formatLeadsTo)
+        : undefined,
+    reversalDetector: {
+      subject: 'the traffic switch',
+      findReversal: async () => {
+        const observation = await observeSwitch();
+        return leadsOnlyTo(observation, app.standby)
+          ? undefined
+          : `the traffic switch leads to ${formatLeadsTo(observation)} again`;
+      },
+    },
+    pin: null,
+    observeDeferredChanges: null,
+  };
+}
+
+export const createDriverCheck =
+  (traffic: DriverTraffic, app: ApplicationConfig): SwitchCheck =>
+  async () => {
+    const result = await tryCall(getTrafficDriver(traffic, app).observe(getSwitchStepOptions(app)));
+    if (!result.ok) {
+      const why = `Muster cannot read the traffic switch (${result.failure.text})`;
+      return result.failure.kind === 'refused' ? { why } : { why, isTransient: true };
+    }
+    const { problems = [] } = result.value;
+    return problems.length === 0 ? undefined : { why: `The traffic switch has a problem: ${problems.join('; ')}` };
+  };

@@ -1,0 +1,25 @@
+import type { TrafficObserved } from '../../core/aws/topology.ts';
+import type { ApplicationConfig } from '../../core/base/config/schema.ts';
+import { hasZone } from '../../core/base/config/traffic-zone.ts';
+import type { Observed } from '../../core/base/observed.ts';
+import { combineWithSwitch } from '../../core/traffic/driver-routing.ts';
+import { observeTraffic } from '../aws/traffic.ts';
+import { getBestEffortOptions } from '../base/client-options.ts';
+import { toObserved, tryCall } from '../base/errors.ts';
+import { getTrafficDriver } from './drivers.ts';
+
+const DRIVER_TIMEOUT_MS = 3_000;
+
+/** Returns where users are led: by the resolvers, and by the switch driver if the strategy has one. */
+export async function observeUserTraffic(
+  app: ApplicationConfig,
+  driverTimeout_ms: number = DRIVER_TIMEOUT_MS,
+): Promise<Observed<TrafficObserved>> {
+  const { traffic } = app;
+  if (hasZone(traffic)) return observeTraffic(app);
+  const [header, switchResult] = await Promise.all([
+    observeTraffic(app),
+    tryCall(getTrafficDriver(traffic, app).observe(getBestEffortOptions(app, driverTimeout_ms))),
+  ]);
+  return combineWithSwitch(header, toObserved(switchResult), app);
+}

@@ -1,0 +1,72 @@
+import type { Clock } from '../../simulator/clock.ts';
+
+/** What stands between users and both regions if a switch driver moves them, such as Global Accelerator or a CDN. */
+export interface TrafficSwitch {
+  /** The one address of all names that users resolve. */
+  readonly address: string;
+  hasName(dnsName: string): boolean;
+  /** Returns where a client is sent at an instant. Users are near home, and Muster is near the standby. */
+  findRegion(at_ms: number, isNearStandby?: boolean): string | undefined;
+  /** The instants at which that changed, oldest first. */
+  listInstants(): readonly number[];
+  /** The world changed, or a second has passed. */
+  touch(): void;
+}
+
+interface TrafficSwitchLinks extends Pick<TrafficSwitch, 'address' | 'hasName'> {
+  readonly clock: Clock;
+  /** Home, then the standby. */
+  readonly regions: readonly string[];
+  readonly getLeadsTo: () => readonly string[];
+  /** Left out if it follows its setting, whatever becomes of a region. */
+  readonly isHealthy?: (region: string) => boolean;
+}
+
+/** AWS says "within seconds" of a dial. */
+const PROPAGATION_MS = 5_000;
+/** Three checks, 10 s apart. */
+const HEALTH_DETECTION_MS = 30_000;
+
+/** Returns a function that gives a value once it has lasted so long. */
+function createDelay<T>(clock: Clock, delay_ms: number): (value: T) => T {
+  let state: { shown: T; newest: string; since_ms: number } | undefined;
+  return (value) => {
+    const newest = String(value);
+    state ??= { shown: value, newest, since_ms: clock.now_ms() };
+    if (state.newest !== newest) state = { ...state, newest, since_ms: clock.now_ms() };
+    if (clock.now_ms() - state.since_ms >= delay_ms) state.shown = value;
+    return state.shown;
+  };
+}
+
+export function createTrafficSwitch({
+  address,
+  hasName,
+  clock,
+  regions,
+  getLeadsTo,
+  isHealthy,
+}: TrafficSwitchLinks): TrafficSwitch {
+  const history: { readonly at_ms: number; readonly regions: readonly string[] }[] = [];
+  const delaySetting = createDelay<readonly string[]>(clock, PROPAGATION_MS);
+  const healthDelays = regions.map(() => createDelay<boolean>(clock, HEALTH_DETECTION_MS));
+  /** Global Accelerator Developer Guide, "How failover works for unhealthy endpoints": it ignores a dial of 0, and fails open. */
+  const listUsedRegions = (): readonly string[] => {
+    const open = delaySetting(getLeadsTo());
+    if (isHealthy === undefined) return open;
+    const healthy = regions.filter((region, index) => healthDelays[index]?.(isHealthy(region)));
+    const openAndHealthy = healthy.filter((region) => open.includes(region));
+    return [openAndHealthy, healthy].find((candidates) => candidates.length > 0) ?? regions;
+  };
+  return {
+    address,
+    hasName,
+    findRegion: (at_ms, isNearStandby = false) =>
+      (history.findLast((entry) => entry.at_ms <= at_ms) ?? history[0])?.regions.at(isNearStandby ? -1 : 0),
+    listInstants: () => history.map(({ at_ms }) => at_ms),
+    touch: () => {
+      const used = listUsedRegions();
+      if (history.at(-1)?.regions.join() !== used.join()) history.push({ at_ms: clock.now_ms(), regions: used });
+    },
+  };
+}

@@ -1,0 +1,45 @@
+import type { ApplicationConfig, Config } from '../../../core/base/config/schema.ts';
+import type { SwitchFunctions } from '../../../core/base/config/switches.ts';
+import type { DriverTraffic } from '../../../core/base/config/traffic-zone.ts';
+import { changeShop } from './aws.ts';
+
+const LISTENER_ARN =
+  'arn:aws:globalaccelerator::111122223333:accelerator/0b7c1d52-3e4f-4a60-9b71-8c92da03eb14/listener/5a6b7c8d';
+
+const buildFunctions = ({ home, standby }: ApplicationConfig, name: string): SwitchFunctions => ({
+  observe: `shop-${name}-observe`,
+  set: `shop-${name}-set`,
+  application: 'shop',
+  regions: [home, standby],
+});
+
+function withoutZone(
+  shop: ApplicationConfig,
+  strategy: (shared: Pick<DriverTraffic, 'record' | 'names' | 'home' | 'standby'>) => DriverTraffic,
+): ApplicationConfig {
+  const { armed: _armed, drill, traffic, ...settings } = shop;
+  const { record, names, home, standby } = traffic;
+  return {
+    ...settings,
+    ...(drill && { drill: { ...drill, record: undefined } }),
+    traffic: strategy({ record, names, home: { target: home.target }, standby: { target: standby.target } }),
+    verify: { ...shop.verify, regionHeader: shop.verify.regionHeader ?? 'x-region' },
+  };
+}
+
+export const byAccelerator = (config: Config): Config =>
+  changeShop(config, (shop) =>
+    withoutZone(shop, (shared) => ({
+      ...shared,
+      strategy: 'accelerator',
+      endpointGroups: {
+        home: `${LISTENER_ARN}/endpoint-group/0a1b2c3d4e5f`,
+        standby: `${LISTENER_ARN}/endpoint-group/6a7b8c9d0e1f`,
+      },
+    })),
+  );
+
+export const byTrafficFunction = (config: Config): Config =>
+  changeShop(config, (shop) =>
+    withoutZone(shop, (shared) => ({ ...shared, strategy: 'function', function: buildFunctions(shop, 'traffic') })),
+  );

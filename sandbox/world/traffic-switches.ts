@@ -1,0 +1,67 @@
+import { coversHost, listRecordNames } from '../../core/aws/alias.ts';
+import type { ApplicationConfig, Config } from '../../core/base/config/schema.ts';
+import { hasZone } from '../../core/base/config/traffic-zone.ts';
+import { SIDES } from '../../core/base/side.ts';
+import type { Clock } from '../../simulator/clock.ts';
+import { createTrafficSwitch, type TrafficSwitch } from '../application/traffic-switch.ts';
+import { urlsOf } from './seed-balancers.ts';
+import type { RegionalServices } from './services.ts';
+import type { SwitchStandIns } from './switch-functions.ts';
+
+/** RFC 5737. A CDN's edges have the addresses from .64 on. */
+export const getSwitchAddress = ({ applications }: Config, app: ApplicationConfig): string =>
+  `192.0.2.${1 + Object.values(applications).indexOf(app)}`;
+
+/** Returns the names that lead to a switch driver's front: those of users, and those at which Muster asks. */
+export function listSwitchNames(app: ApplicationConfig): readonly string[] {
+  const targets = SIDES.map((side) => app.traffic[side].target.toLowerCase());
+  const names = [...listRecordNames(app.traffic), ...urlsOf(app).map(({ hostname }) => hostname)];
+  return [...new Set(names.map((name) => name.toLowerCase()))].filter((name) => !targets.includes(name));
+}
+
+/** Returns the regions to which a strategy's switch driver is set, or undefined if the strategy has none. */
+export function readTrafficLeadsTo(
+  app: ApplicationConfig,
+  { accelerator }: RegionalServices,
+  standIns: SwitchStandIns,
+): readonly string[] | undefined {
+  const { traffic } = app;
+  if (hasZone(traffic)) return undefined;
+  if (traffic.strategy === 'function') return standIns.getLeadsTo(traffic.function.application, 'traffic');
+  return SIDES.flatMap((side) =>
+    accelerator.findGroup(traffic.endpointGroups[side])?.TrafficDialPercentage ? app[side] : [],
+  );
+}
+
+interface SwitchSite {
+  readonly config: Config;
+  readonly clock: Clock;
+  readonly services: RegionalServices;
+  readonly standIns: SwitchStandIns;
+  readonly isHealthy: (region: string) => boolean;
+}
+
+/** Creates what a strategy's switch driver sets. Returns undefined if the strategy has none. */
+export function seedTrafficSwitch(
+  app: ApplicationConfig,
+  { config, clock, services, standIns, isHealthy }: SwitchSite,
+): TrafficSwitch | undefined {
+  const { traffic } = app;
+  if (hasZone(traffic)) return undefined;
+  if (traffic.strategy === 'accelerator') {
+    for (const side of SIDES) {
+      const group = { arn: traffic.endpointGroups[side], region: app[side], endpointId: traffic[side].target };
+      services.accelerator.seedGroup({ ...group, dial_percent: side === 'home' ? 100 : 0 });
+    }
+  }
+  const names = listSwitchNames(app);
+  const targets = SIDES.map((side) => traffic[side].target.toLowerCase());
+  return createTrafficSwitch({
+    clock,
+    address: getSwitchAddress(config, app),
+    hasName: (dnsName) => !targets.includes(dnsName) && names.some((name) => coversHost(name, dnsName)),
+    regions: [app.home, app.standby],
+    getLeadsTo: () => readTrafficLeadsTo(app, services, standIns) ?? [],
+    ...(traffic.strategy === 'accelerator' && { isHealthy }),
+  });
+}
