@@ -1,11 +1,15 @@
 import { App, type AppProps, type Environment, type Stack, type Stage, Tags } from 'aws-cdk-lib';
 import { getAccessStackName, listOtherAccounts } from '../core/base/access.ts';
 import type { Config } from '../core/base/config/schema.ts';
+import { groupBy } from '../core/base/group-by.ts';
 import { DEFAULT_PREFIX } from '../core/base/names.ts';
+import { listEksClusters } from '../core/compute/eks/clusters.ts';
+import { getEksStackId } from '../core/compute/eks/names.ts';
 import { listStopStrategyApplications } from '../core/traffic/stop/rules.ts';
 import { applyContextFlags, getContextFlag } from './context-flags.ts';
 import { createDeploymentTarget, type DeploymentTarget, listHomeRegions, scopeToAccount } from './deployment-target.ts';
 import { AccessStack } from './stacks/access-stack.ts';
+import { EksStack } from './stacks/eks-stack.ts';
 import { HomeStack } from './stacks/home-stack.ts';
 import { MusterStack } from './stacks/muster-stack.ts';
 import { StopStack } from './stacks/stop-stack.ts';
@@ -16,6 +20,8 @@ export interface MusterStacks {
   readonly stop: StopStack | undefined;
   /** One for each home region, all in Muster's own account. */
   readonly homes: readonly HomeStack[];
+  /** One for each region and account that has an EKS cluster of muster.yaml. */
+  readonly eks: readonly EksStack[];
   /** The stacks in other accounts, where applications live. */
   readonly otherAccounts: readonly { readonly access: AccessStack; readonly stop: StopStack | undefined }[];
 }
@@ -106,7 +112,21 @@ export function addMusterStacks(app: Stage, config: Config): MusterStacks {
       }),
     };
   });
-  const stacks: MusterStacks = { muster, stop, homes, otherAccounts };
+  const clustersByStack = groupBy(listEksClusters(config), (cluster) => getEksStackId(cluster.region, cluster.account));
+  const eks = [...clustersByStack].flatMap(([id, clusters]) =>
+    clusters.slice(0, 1).map(
+      ({ region, account: otherAccount }) =>
+        new EksStack(app, id, {
+          stackName: `${deployment.prefix}-eks`,
+          description: 'Muster: the functions that observe and scale Deployments on EKS',
+          env: { ...env, region, ...(otherAccount === undefined ? {} : { account: otherAccount }) },
+          deployment,
+          clusters,
+          terminationProtection,
+        }),
+    ),
+  );
+  const stacks: MusterStacks = { muster, stop, homes, eks, otherAccounts };
   const allTags = { application: 'muster', 'muster-prefix': deployment.prefix, ...tags };
   for (const stack of listMusterStacks(stacks))
     for (const [key, value] of Object.entries(allTags)) Tags.of(stack).add(key, value);
@@ -114,11 +134,12 @@ export function addMusterStacks(app: Stage, config: Config): MusterStacks {
 }
 
 /** Every stack, Muster's own first. */
-export const listMusterStacks = ({ muster, stop, homes, otherAccounts }: MusterStacks): readonly Stack[] =>
+export const listMusterStacks = ({ muster, stop, homes, eks, otherAccounts }: MusterStacks): readonly Stack[] =>
   [
     muster,
     stop,
     ...otherAccounts.map((account) => account.stop),
     ...homes,
+    ...eks,
     ...otherAccounts.map(({ access }) => access),
   ].filter((stack) => stack !== undefined);

@@ -1,7 +1,7 @@
 import { execFile } from 'node:child_process';
 import { existsSync } from 'node:fs';
-import { mkdir, readdir, readFile, rm } from 'node:fs/promises';
-import { join } from 'node:path';
+import { appendFile, mkdir, readdir, readFile, rm } from 'node:fs/promises';
+import { dirname, join } from 'node:path';
 import { promisify } from 'node:util';
 import { brotliCompressSync, constants } from 'node:zlib';
 import { build } from 'esbuild';
@@ -14,6 +14,9 @@ const DIST = join(ROOT, 'dist');
 
 /** The compiled entries of a package, each as `dist/<name>.js`. Its other files are under `files` in package.json. */
 const ENTRIES = { muster: 'cli/muster.ts', 'add-muster': 'infra/add-muster.ts' };
+
+/** The types of a driver's events and answers. The package has no code for them. */
+const PROTOCOL = 'core/drivers/protocol.ts';
 
 /** A CDK app must have one copy of each, so they are the team's (`peerDependencies`). */
 const OF_THE_TEAM = ['aws-cdk-lib', 'constructs'];
@@ -51,10 +54,12 @@ export async function buildCli(): Promise<string> {
     });
     await Promise.all(outputFiles.map(({ path, contents }) => writeWhole(path, contents, 0o755)));
     await writeTypes(ENTRIES['add-muster']);
+    await writeTypes(PROTOCOL);
+    await appendFile(join(DIST, 'add-muster.d.ts'), "export type * from './protocol.js';\n");
     const made = outputFiles.map(({ path }) => path);
     await removeOthers(made);
     const inputs = Object.keys(metafile.inputs).filter((path) => !path.startsWith(`${SDK_MODEL_NAMESPACE}:`));
-    return { result: null, files: [...inputs, ...made, ...RULES] };
+    return { result: null, files: [...inputs, ...made, PROTOCOL, ...RULES] };
   });
   return join(DIST, 'muster.js');
 }
@@ -66,7 +71,7 @@ async function writeTypes(file: string): Promise<void> {
   const tsc = join(ROOT, 'node_modules/typescript/bin/tsc');
   const only =
     '--ignoreConfig --noResolve --noCheck --isolatedDeclarations --allowImportingTsExtensions --module nodenext';
-  const made = ['--declaration', '--emitDeclarationOnly', '--rootDir', 'infra', '--outDir', DIST];
+  const made = ['--declaration', '--emitDeclarationOnly', '--rootDir', dirname(file), '--outDir', DIST];
   await promisify(execFile)(process.execPath, [tsc, ...only.split(' '), ...made, file], { cwd: ROOT });
 }
 

@@ -17,6 +17,7 @@ export const READINESS_CHECK_IDS = [
   'quotas',
   'lambda-concurrency',
   'own-steps',
+  'count-drivers',
   'zones',
   'tables',
   'buckets',

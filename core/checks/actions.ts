@@ -69,8 +69,8 @@ type ConfigDependentAction = 'lambda:GetFunctionConcurrency' | 'ec2:DescribeRout
 /** Only a deployment with `database.addInstance` may make these (infra/grants/aurora-global-instance.ts). */
 type AddedInstanceAction = 'rds:DescribeDBParameterGroups' | 'rds:DescribeOrderableDBInstanceOptions';
 
-/** Only with a switch driver, and on what muster.yaml names (infra/grants/switches.ts). */
-type SwitchDriverAction = 'globalaccelerator:DescribeEndpointGroup' | 'lambda:InvokeFunction';
+/** Only with a driver, and on what muster.yaml names (infra/grants/switches.ts, infra/grants/count-drivers.ts). */
+type DriverAction = 'globalaccelerator:DescribeEndpointGroup' | 'lambda:InvokeFunction';
 
 /** Only doctor makes these, with the rights of its caller. */
 type DoctorAction = 'rds:DescribeGlobalClusters' | 's3:GetBucketVersioning' | 's3:ListBucket';
@@ -79,5 +79,5 @@ export type ReadAction =
   | (typeof READINESS_READ_ACTIONS | typeof SCALING_GROUP_READ_ACTIONS)[number]
   | ConfigDependentAction
   | AddedInstanceAction
-  | SwitchDriverAction
+  | DriverAction
   | DoctorAction;

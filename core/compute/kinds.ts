@@ -2,11 +2,15 @@ import { dispatchByKind, type HandlersByKind } from '../base/by-kind.ts';
 import type { ServiceConfig } from '../base/config/schema.ts';
 import { createEc2Rules } from './ec2/rules.ts';
 import { createEcsRules } from './ecs/rules.ts';
+import { createEksRules } from './eks/rules.ts';
+import { createFunctionRules } from './function/rules.ts';
 import type { ComputeRules } from './rules.ts';
 
 export const COMPUTE_RULES: HandlersByKind<ServiceConfig, 'kind', ComputeRules> = {
   ecs: createEcsRules,
   ec2: createEc2Rules,
+  eks: createEksRules,
+  function: createFunctionRules,
 };
 
 export const getComputeRules = (service: ServiceConfig): ComputeRules => dispatchByKind(COMPUTE_RULES, 'kind', service);

@@ -22,6 +22,8 @@ export interface ComputeRules {
   readonly scalingPartsToSuspend: readonly string[];
   /** Whether another API keeps min and max. The count can then be set while the bounds cannot. */
   readonly hasSeparateBoundsApi: boolean;
+  /** Whether a move may end with the count set and the bounds not. The reconciler then sets them. */
+  readonly canLackBounds: boolean;
   /** The commands of the runbook's page. A count of 0 also suspends scaling, and any other count resumes it. */
   listScaleCommands(side: Side, region: string, capacity: CapacityConfig): readonly string[];
   /** Prints the state of each task or instance that is stopping, and nothing once all have ended. */

@@ -60,11 +60,14 @@ const formatAccountAndRegion = (app: ApplicationConfig, side: Side): string =>
 
 function listServiceResources(app: ApplicationConfig): ExclusiveResource[] {
   return app.services.flatMap((service, index) =>
-    SIDES.map((side) => {
-      // The other keys name the service, from the outermost to its own: cluster, then service.
-      const { targetGroupArn: _, ...names } = service[side];
-      const value = Object.values(names).join('/');
-      const path = ['services', index, side, ...Object.keys(names).slice(-1)];
+    SIDES.flatMap((side) => {
+      // The other texts name the service, from the outermost to its own: cluster, then service.
+      const { targetGroupArn: _, ...keys } = service[side];
+      const names = Object.entries(keys).filter(([, name]) => typeof name === 'string');
+      // A team's driver knows a service by its application and name, which are unique.
+      if (names.length === 0) return [];
+      const value = names.map(([, name]) => name).join('/');
+      const path = ['services', index, side, ...names.slice(-1).map(([key]) => key)];
       return { label: `${service.kind} ${formatAccountAndRegion(app, side)} ${value}`, path, value };
     }),
   );

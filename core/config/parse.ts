@@ -8,6 +8,7 @@ import { suggestValueFix } from '../base/config/value-fixes.ts';
 import { parseYamlFile, type YamlFile } from '../base/config/yaml-file.ts';
 import { groupBy } from '../base/group-by.ts';
 import { err, ok, type Result } from '../base/result.ts';
+import { withApplicationNames } from './application-names.ts';
 import { findConfigContradictions } from './rules.ts';
 import { bindSwitchFunctions } from './switches.ts';
 import { findConfigWarnings } from './warnings.ts';
@@ -45,7 +46,7 @@ export function parseConfig(file: string | Uint8Array): ConfigResult {
       .slice(0, MAX_PROBLEMS)
       .map(toProblem);
   if (!parsed.success || problems.length > 0) return { ...toSortedFailure(problems), listWarnings };
-  const config = bindSwitchFunctions(parsed.output);
+  const config = withApplicationNames(bindSwitchFunctions(parsed.output));
   const contradictions = findConfigContradictions(config).slice(0, MAX_PROBLEMS).map(toProblem);
   if (contradictions.length > 0) return { ...toSortedFailure(contradictions), listWarnings };
   return ok({ config, warnings: listWarnings() });

@@ -7,6 +7,7 @@ import { SELF_TEST } from '../base/kinds.ts';
 import { findUnprovenSessionRole, listPersonAccounts } from '../base/people.ts';
 import { SIDES } from '../base/side.ts';
 import { formatCount } from '../base/units.ts';
+import { checkEksServices } from '../compute/eks/config.ts';
 import { getDatabaseRules } from '../data/kinds.ts';
 import { getTrafficRules } from '../traffic/kinds.ts';
 import { checkAccounts } from './accounts.ts';
@@ -28,6 +29,7 @@ export function findConfigContradictions(config: Config): readonly KeyProblem[] 
     ...checkAcrossApplications(config),
     ...checkReservedNames(config),
     ...checkResourceOverlaps(config),
+    ...checkEksServices(config),
     ...checkAccounts(config),
     ...checkGroups(config),
     ...Object.entries(config.applications).flatMap(([name, app]) =>
@@ -237,6 +239,11 @@ function checkServices(app: ApplicationConfig): KeyProblem[] {
         value: arn,
         fix: `name a target group in ${app[side]}, where ${side} is`,
       });
+    }
+    // The ledger would take the changes of both for those of one resource.
+    if (service.kind === 'function' && Object.values(app.steps ?? {}).some((step) => step?.function === service.name)) {
+      const fix = 'give it another name: the function of one of your steps has this one';
+      problems.push({ path: [...path, 'name'], value: service.name, fix });
     }
     if ('worker' in service && service.worker && service.idle.desired > 0) {
       problems.push({

@@ -1,5 +1,5 @@
 import * as v from 'valibot';
-import { asObject } from '../base/json.ts';
+import { asObject, isObject } from '../base/json.ts';
 import type { Result } from '../base/result.ts';
 import { truncateText } from '../base/shorten.ts';
 import type { CountObservation, DriverFailure, SwitchObservation } from './protocol.ts';
@@ -40,13 +40,22 @@ export const COUNT_OBSERVATION_FORMAT: AnswerFormat<CountObservation> = {
       present: CountSchema,
       min: v.exactOptional(CountSchema),
       max: v.exactOptional(CountSchema),
+      startFailure: v.exactOptional(
+        v.pipe(
+          v.string(),
+          v.transform((text) => cleanText(text)),
+        ),
+      ),
       ...findingsEntries,
     }),
     // With `present: 0` beside something that is ready, a fence would seem to hold.
-    v.check(({ ready, present }) => ready <= present),
-    v.check(({ min, max }) => (min === undefined || max === undefined ? min === max : min <= max)),
+    v.check(({ ready, present }) => ready <= present, 'present is less than ready'),
+    v.check(
+      ({ min, max }) => (min === undefined || max === undefined ? min === max : min <= max),
+      'min and max do not fit together',
+    ),
   ),
-  expected: 'the counts desired, ready and present (at least ready), and both or neither of min and max',
+  expected: 'the counts desired, ready and present, and both or neither of min and max',
 };
 
 export const createSwitchObservationFormat = (regions: readonly string[]): AnswerFormat<SwitchObservation> => ({
@@ -61,7 +70,7 @@ export const createSwitchObservationFormat = (regions: readonly string[]): Answe
   expected: `leadsTo, a list of only ${regions.join(' and ')}, and optionally settle_s from 0 to ${MAX_SETTLE_S}`,
 });
 
-export const ACCEPTED_FORMAT: AnswerFormat<object> = { schema: v.object({}), expected: '{}' };
+export const ACCEPTED_FORMAT: AnswerFormat<object> = { schema: v.object({}), expected: 'an empty object' };
 
 const FailureSchema = v.object({
   kind: v.picklist(['silent', 'throttled', 'failing', 'refused']),
@@ -82,14 +91,18 @@ export function parseDriverAnswer<Answer>(
   { schema, expected }: AnswerFormat<Answer>,
 ): Result<Answer, DriverError> {
   const fail = (detail: string): Result<Answer, DriverError> => ({ ok: false, failure: { kind: 'failing', detail } });
-  const failAsInvalid = (wanted: string): Result<Answer, DriverError> =>
-    fail(`${functionName} gave no valid answer. It must return ${wanted}, and returned: ${cleanText(body, 100)}`);
+  const failAsInvalid = (flaw: string, wanted = expected): Result<Answer, DriverError> =>
+    fail(`${functionName} gave no valid answer: ${flaw}. It must return ${wanted}`);
   const fields = parseFields(body);
   if (hasThrown) return fail(`${functionName} threw: ${cleanText(String(fields?.['errorMessage'] ?? body))}`);
-  if (fields === undefined) return failAsInvalid(expected);
+  if (fields === undefined) return failAsInvalid('it is no object');
   if ('error' in fields) {
     const error = v.safeParse(FailureSchema, fields['error']);
-    if (!error.success) return failAsInvalid('an error with the kind silent, throttled, failing or refused');
+    if (!error.success)
+      return failAsInvalid(
+        'its error has no known kind',
+        'an error with the kind silent, throttled, failing or refused',
+      );
     const { kind, code } = error.output;
     const detail = [`${functionName} ${FAILURE_TEXTS[kind]}`, cleanText(error.output.detail)]
       .filter(Boolean)
@@ -97,7 +110,14 @@ export function parseDriverAnswer<Answer>(
     return { ok: false, failure: { kind, detail, ...(code === undefined ? {} : { code }) } };
   }
   const answer = v.safeParse(schema, fields);
-  return answer.success ? { ok: true, value: answer.output } : failAsInvalid(expected);
+  return answer.success ? { ok: true, value: answer.output } : failAsInvalid(describeFlaw(answer.issues[0]));
+}
+
+function describeFlaw(issue: v.BaseIssue<unknown>): string {
+  const field = issue.path?.[0]?.key;
+  if (field === undefined) return issue.message;
+  if (issue.input === undefined) return `${String(field)} is missing`;
+  return `${String(field)} ${isObject(issue.input) ? 'has the wrong type' : `has ${cleanText(JSON.stringify(issue.input), 40)}`}`;
 }
 
 /** Returns the fields of a JSON object. Many languages write a missing field as null, so those are left out. */

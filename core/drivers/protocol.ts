@@ -19,6 +19,8 @@ interface SetEventBase extends DriverEventBase {
 export interface CountObserveEvent extends DriverEventBase {
   readonly do: 'observe';
   readonly region: string;
+  /** Readiness or `muster doctor` asks, and no move waits. So the driver may look for more problems. */
+  readonly isCheck?: true;
 }
 
 /** The numbers are absolute. One that is missing stays as it is. */
@@ -59,6 +61,8 @@ export interface CountObservation extends DriverFindings {
   /** The bounds of its autoscaling: both, or neither if it has none. */
   readonly min?: number;
   readonly max?: number;
+  /** Why fewer are ready than desired, if starts fail. People read it while a move waits. */
+  readonly startFailure?: string;
 }
 
 export interface SwitchObservation extends DriverFindings {

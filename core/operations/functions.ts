@@ -260,12 +260,25 @@ export const WEBHOOK_FUNCTION: FunctionSpec = {
   environment: {},
 };
 
-/** With those of the stack Stop, and the optional one. */
+/** The stack `muster-eks` has it twice for each cluster, under the names of core/compute/eks/names.ts. */
+export const EKS_DRIVER_FUNCTION: FunctionSpec = {
+  name: 'eks',
+  bundle: 'eks',
+  // It must outlast its calls, so that a silent cluster is reported as silent.
+  timeout_s: 30,
+  memory_mb: 512,
+  maxRetries: 0,
+  maxEventAge_s: 60,
+  environment: {},
+};
+
+/** With those of the stacks Stop and Eks, and the optional one. */
 export const ALL_FUNCTIONS: readonly FunctionSpec[] = [
   ...MAIN_FUNCTIONS,
   FLAG_ENDPOINT_FUNCTION,
   AWAIT_HEALTH_CHECK_FUNCTION,
   WEBHOOK_FUNCTION,
+  EKS_DRIVER_FUNCTION,
 ];
 
 /** Every bundle, each once: several functions may run the same. */

@@ -4,7 +4,7 @@ import { needsStopConfirmed } from '../data/kinds.ts';
 
 type App = Pick<ApplicationConfig, 'services'>;
 
-/** Returns whether the application runs on something that only its team can stop, such as Lambda or EKS. */
+/** Returns whether the application runs on something that only its team can stop, such as Lambda. */
 export const lacksServices = (app: App | undefined): boolean => app?.services.length === 0;
 
 export const STOPS_NO_SERVICE_TEXT = 'Muster cannot stop the application, because muster.yaml names no `services`.';

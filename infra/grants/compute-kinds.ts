@@ -2,9 +2,16 @@ import type { ServiceConfig } from '../../core/base/config/schema.ts';
 import type { ComputeGrantBuilder, ComputeGrants } from './compute.ts';
 import { EC2_GRANTS } from './ec2.ts';
 import { ECS_GRANTS } from './ecs.ts';
+import { EKS_GRANTS } from './eks.ts';
+import { FUNCTION_SERVICE_GRANTS } from './function-services.ts';
 import { grantOnAllResources, listApplications } from './grant.ts';
 
-const COMPUTE_GRANTS: Readonly<Record<ServiceConfig['kind'], ComputeGrants>> = { ecs: ECS_GRANTS, ec2: EC2_GRANTS };
+const COMPUTE_GRANTS: Readonly<Record<ServiceConfig['kind'], ComputeGrants>> = {
+  ecs: ECS_GRANTS,
+  ec2: EC2_GRANTS,
+  eks: EKS_GRANTS,
+  function: FUNCTION_SERVICE_GRANTS,
+};
 
 const allowComputeAccess =
   (...accesses: readonly (keyof ComputeGrants)[]): ComputeGrantBuilder =>

@@ -54,8 +54,13 @@ export function writeDeploymentPackage(
         generateBootstrapVersionRule: false,
       }) as IReusableStackSynthesizer,
     });
-    const { muster, stop, otherAccounts } = musterApp;
-    const stacksWithCode = new Set<Stack | undefined>([muster, stop, ...otherAccounts.map((account) => account.stop)]);
+    const { muster, stop, eks, otherAccounts } = musterApp;
+    const stacksWithCode = new Set<Stack | undefined>([
+      muster,
+      stop,
+      ...eks,
+      ...otherAccounts.map((account) => account.stop),
+    ]);
     const stacks = listMusterStacks(musterApp);
     for (const stack of stacks.filter((candidate) => stacksWithCode.has(candidate)))
       new CfnParameter(stack, BUCKET_PARAMETER, { type: 'String', description: 'Has the archives of the folder code' });

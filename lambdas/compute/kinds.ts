@@ -1,8 +1,10 @@
 import { dispatchByKind, type HandlersByKind } from '../../core/base/by-kind.ts';
 import type { ServiceConfig } from '../../core/base/config/schema.ts';
 import type { Side } from '../../core/base/side.ts';
+import { getEksFunctions } from '../../core/compute/eks/names.ts';
 import type { ClientOptions } from '../base/clients.ts';
 import type { ComputeClient, TaskClient } from './client.ts';
+import { createDriverClient } from './driver-client.ts';
 import { createEc2Client } from './ec2/client.ts';
 import { createEcsClient } from './ecs/client.ts';
 import { createEcsTaskClient } from './ecs/tasks.ts';
@@ -12,12 +14,17 @@ type ClientArguments = [region: string, side: Side, reach: ClientOptions];
 const COMPUTE_CLIENTS: HandlersByKind<ServiceConfig, 'kind', ComputeClient, ClientArguments> = {
   ecs: createEcsClient,
   ec2: createEc2Client,
+  eks: (service, region, side, options) =>
+    createDriverClient(getEksFunctions(service[side].cluster), service, region, side, options),
+  function: (service, ...args) => createDriverClient(service.function, service, ...args),
 };
 
 /** Apart from the clients above, so that only the steps' bundle has these calls. Null if the rules list no restart. */
 const TASK_CLIENTS: HandlersByKind<ServiceConfig, 'kind', TaskClient | null, ClientArguments> = {
   ecs: createEcsTaskClient,
   ec2: () => null,
+  eks: () => null,
+  function: () => null,
 };
 
 export const getComputeClient = (service: ServiceConfig, ...args: ClientArguments): ComputeClient =>

@@ -40,7 +40,7 @@ export async function retryScalingBounds(
   const app = applyPlanToApp(plan, approvedApp);
   const client = createCapacityClient(plan.to, 'standby', getBestEffortOptions(app, CALL_TIMEOUT_MS));
   const services = app.services.filter(
-    (service) => getComputeRules(service).hasSeparateBoundsApi && plan.without?.includes(service.name) !== true,
+    (service) => getComputeRules(service).canLackBounds && plan.without?.includes(service.name) !== true,
   );
   const observations = await Promise.all(
     services.map(async (service) => ({ service, result: await tryCall(client.observe(service)) })),

@@ -3,6 +3,7 @@ import type { ApplicationConfig, Config } from '../../core/base/config/schema.ts
 import { requireZone, withTarget } from '../../core/base/config/traffic-zone.ts';
 import type { Side } from '../../core/base/side.ts';
 import { recordsOf } from '../rehearsal/led.ts';
+import { getWorkload } from '../world/kinds/count-drivers.ts';
 import { getDatabaseKind, type MoveByHand } from '../world/kinds/databases.ts';
 import { getTrafficKind } from '../world/kinds/traffic.ts';
 import { hasDatabase } from './faults.ts';
@@ -86,13 +87,15 @@ function tuneRecords(stage: Stage): Promise<unknown> {
   return upsertRecords(stage, tuned);
 }
 
-/** Every ECS service of home gets its active count again, as a pipeline does that deploys there. */
+/** Every ECS service and Deployment of home gets its active count again, as a pipeline does that deploys there. */
 async function startHome(stage: Stage): Promise<void> {
   const { config, services } = stage.app;
   for (const { home, active } of config.services.filter((one) => one.kind === 'ecs')) {
     const input = { cluster: home.cluster, service: home.service, desiredCount: active.desired };
     await stage.callByHand(config.home, services.ecs.service, 'UpdateService', input);
   }
+  for (const service of config.services.filter((one) => one.kind === 'eks'))
+    if (stage.serves(config.home)) getWorkload(stage.app, service, 'home').scale(service.active.desired);
 }
 
 /** What people do in the console or with their pipelines, without Muster. */

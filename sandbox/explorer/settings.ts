@@ -1,14 +1,13 @@
 import type { ApplicationConfig, Config } from '../../core/base/config/schema.ts';
 import { ROUTINGS } from '../../core/base/config/traffic.ts';
-import { requireZone } from '../../core/base/config/traffic-zone.ts';
 import { inAnotherAccount } from '../rehearsal/scenarios/accounts.ts';
 import { byControls } from '../rehearsal/scenarios/arc.ts';
 import { checkReadinessSoon } from '../rehearsal/scenarios/armed.ts';
 import { asGroup, CACHES, changeShop } from '../rehearsal/scenarios/aws.ts';
+import { withDrivers } from '../rehearsal/scenarios/count-drivers.ts';
 import { withListener } from '../rehearsal/scenarios/fence.ts';
 import { GROUP_WAVES, withGroup } from '../rehearsal/scenarios/groups.ts';
 import { withIsolation } from '../rehearsal/scenarios/isolation.ts';
-import { neighbourOf } from '../rehearsal/scenarios/neighbours.ts';
 import { withOnCallGroup } from '../rehearsal/scenarios/on-call.ts';
 import { OWN_QUESTION, OWN_STEPS, withSteps } from '../rehearsal/scenarios/own-steps.ts';
 import { PROTECTION_GAPS, plantInShop } from '../rehearsal/scenarios/protection.ts';
@@ -22,6 +21,7 @@ import { PARTIAL_RULES, type PartialRule } from '../world/partial-rules.ts';
 import type { SeedChanges } from '../world/seed-changes.ts';
 import type { World } from '../world/world.ts';
 import { EXPERIMENT_FATES } from './isolation.ts';
+import { createNeighbour } from './neighbour.ts';
 
 export type SettingValue = string | boolean;
 
@@ -80,7 +80,7 @@ const hasDatabase = (_: unknown, { database }: Setup): boolean => database !== '
 const usesBothRegions = (traffic: SettingValue | undefined): boolean =>
   traffic === 'latency' || traffic === 'geolocation';
 
-const NEED_SERVICES = ['ec2', 'idleAtZero', 'listener', 'neighbour', 'isolate', 'load'];
+const NEED_SERVICES = ['ec2', 'driver', 'idleAtZero', 'listener', 'neighbour', 'isolate', 'load'];
 
 const OWN_STEP_SETS = {
   none: {},
@@ -169,6 +169,12 @@ export const SETTINGS: Readonly<Record<string, Setting>> = {
     configure: inShop(({ services }) => ({
       services: services.map((one) => (one.name === 'web' ? asGroup(one) : one)),
     })),
+  }),
+  /** Every service runs on EKS, or has a driver of the team's own. */
+  driver: define({
+    values: [...NO_PARTS, ...NO_PARTS, 'eks', 'eks', 'function'],
+    fits: (_, { ec2 }) => ec2 === undefined,
+    configure: (config, value) => (value === 'none' ? config : withDrivers(value)(config)),
   }),
   idleAtZero: define({
     values: oneIn(3),
@@ -323,7 +329,7 @@ export const SETTINGS: Readonly<Record<string, Setting>> = {
     fits: hasBucket,
     seed: (side) => (side === 'none' ? {} : { stores: { failingFrom: side } }),
   }),
-  /** It runs on something that Muster does not scale, such as EKS. `one-region` needs tasks to stop. */
+  /** It runs on something that Muster does not scale, such as Lambda. `one-region` needs tasks to stop. */
   noServices: define({
     values: oneIn(8),
     fits: (_, setup) =>
@@ -360,14 +366,6 @@ export const SETTINGS: Readonly<Record<string, Setting>> = {
 /** Returns whether a bucket's objects arrive late or never, so that a move may rightly pause for them. */
 export const hampersCopies = (setup: Setup): boolean =>
   ['slowCopies', 'notCopiedHome', 'partialRule', 'partialRuleHome', 'copiesFailFrom'].some((key) => key in setup);
-
-/** It shares the shop's load balancers, and has a service and a way to route users of its own. */
-function createNeighbour(shop: ApplicationConfig): ApplicationConfig {
-  const { data: _, caches: __, fence: ___, ...blog } = neighbourOf(shop);
-  const { record, hostedZoneId, ttl_s, home, standby, early } = requireZone(blog.traffic);
-  const traffic = { record, hostedZoneId, ttl_s, home, standby, early, names: [], ipv6: false };
-  return { ...blog, workers: [], traffic: { ...traffic, strategy: 'record' } };
-}
 
 const listChosen = (setup: Setup) =>
   Object.entries(SETTINGS).flatMap(([key, setting]) => {

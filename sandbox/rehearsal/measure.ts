@@ -7,6 +7,7 @@ import type { Application } from '../application/application.ts';
 import { firstServedWrite } from '../application/user.ts';
 import { groupsWithTasks, type RunningApplication } from '../world/applications.ts';
 import { getDatabaseId } from '../world/databases.ts';
+import { getComputeKind } from '../world/kinds/compute.ts';
 import { waysIn } from '../world/origin.ts';
 import { CHECKED_EVERY_S } from '../world/seed-services.ts';
 import type { World } from '../world/world.ts';
@@ -43,11 +44,11 @@ export function capacityIsUp({ config: app, services }: Pick<RunningApplication,
     if (service.kind === 'ecs' && !ecs.isActive(app.standby, service.standby.cluster, service.standby.service))
       return true;
     const running =
-      service.kind === 'ecs'
-        ? ecs
-            .runningTasks(app.standby, service.standby.cluster, service.standby.service)
-            .map(({ ip }) => ({ id: ip, units: 1 }))
-        : groups.runningInstances(app.standby, service.standby.group);
+      service.kind === 'ec2'
+        ? groups.runningInstances(app.standby, service.standby.group)
+        : getComputeKind(service)
+            .listTargets({ config: app, services }, service, 'standby')
+            .map((id) => ({ id, units: 1 }));
     const behind = groupsWithTasks(service, 'standby', app.standby, services);
     const healthy = behind.flatMap((arn) => elb.healthyTargets(arn));
     const up = running.filter(({ id }) => behind.length === 0 || healthy.includes(id));

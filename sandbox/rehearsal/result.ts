@@ -277,7 +277,7 @@ function worldNow(
     .records.filter((record) => record.type === 'A')
     .map((record) => record.data);
   const fence = operation === undefined ? undefined : getLatestFenceVerdict(operation);
-  const { ecs, groups } = running.services;
+  const { groups } = running.services;
   return {
     writerRegion: running.writerRegion() ?? null,
     followerRegion: findFollower(running, world) ?? null,
@@ -293,13 +293,12 @@ function worldNow(
           const running_ = groups.runningInstances(region, service[side].group).length;
           return { region, service: service.name, min, desired: running_, running: running_ };
         }
-        const { cluster, service: name } = service[side];
         return {
           region,
           service: service.name,
           min,
-          desired: ecs.desired(region, `service/${cluster}/${name}`) ?? 0,
-          running: ecs.runningTasks(region, cluster, name).length,
+          desired: getComputeKind(service).readDesiredCount(running, service, side, world),
+          running: getComputeKind(service).listTargets(running, service, side).length,
         };
       }),
     ),

@@ -17,6 +17,7 @@ import {
 } from './scenarios/aws.ts';
 import { declined, fiftyClicks, homeRegionLost, planned } from './scenarios/basic.ts';
 import { blueGreenDeployed, serviceDeleted, weightedGroup } from './scenarios/changed-elsewhere.ts';
+import { COUNT_DRIVER_SCENARIOS } from './scenarios/count-drivers.ts';
 import {
   abortBeforeNoReturn,
   alreadyPromoted,
@@ -191,6 +192,7 @@ export const PROMOTE_SCENARIOS: readonly Scenario[] = [
   standbyMetricsSilent,
   standbyScalingSilent,
   ec2,
+  ...COUNT_DRIVER_SCENARIOS,
   anotherAccount,
   halfDoneInConsole,
   alreadyPromoted,

@@ -3,6 +3,7 @@ import { DEFAULT_PREFIX, getDeployedFunctionName } from '../../core/base/names.t
 import type { Side } from '../../core/base/side.ts';
 import type { RunningApplication } from './applications.ts';
 import { getComputeKind } from './kinds/compute.ts';
+import { getWorkload } from './kinds/count-drivers.ts';
 import type { World } from './world.ts';
 
 /** A service of an application, in one of its regions. */
@@ -80,6 +81,10 @@ export function growService(world: World, where: Where, count: number): void {
     call(world, running, region, 'groups', 'UpdateAutoScalingGroup', group);
     return;
   }
+  if (service.kind !== 'ecs') {
+    getWorkload(running, service, where.side).scale(count);
+    return;
+  }
   const { cluster, service: name } = service[where.side];
   call(world, running, region, 'ecs', 'UpdateService', { cluster, service: name, desiredCount: count });
   setLoad(world, where, count);
@@ -103,11 +108,14 @@ function find(world: World, { application, service: name, side }: Where) {
 
 const later = (world: World, in_s: number): Date => new Date(world.clock.now_ms() + in_s * 1000);
 
-const targetOf = (service: Extract<ServiceConfig, { kind: 'ecs' }>, side: Where['side']) => ({
-  ServiceNamespace: 'ecs',
-  ResourceId: `service/${service[side].cluster}/${service[side].service}`,
-  ScalableDimension: 'ecs:service:DesiredCount',
-});
+function targetOf(service: ServiceConfig, side: Where['side']) {
+  if (service.kind !== 'ecs') throw new Error(`schedules and policies of the kind ${service.kind} are not simulated`);
+  return {
+    ServiceNamespace: 'ecs',
+    ResourceId: `service/${service[side].cluster}/${service[side].service}`,
+    ScalableDimension: 'ecs:service:DesiredCount',
+  };
+}
 
 function call(
   world: World,

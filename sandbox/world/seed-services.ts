@@ -14,7 +14,7 @@ export const CHECKED_EVERY_S = 10;
 export const greenOf = (blue: string): string => blue.replace(/\/([0-9a-f]+)$/, '-green/$1');
 
 /** Returns the green target group, if a deployment has moved the service there. */
-function seedTargetGroups(
+export function seedTargetGroups(
   { config: app, services }: Site,
   service: ServiceConfig,
   side: Side,

@@ -11,6 +11,7 @@ import { createDynamoDb, type DynamoDbOptions } from '../../simulator/aws/servic
 import { createEc2 } from '../../simulator/aws/services/ec2/ec2.ts';
 import { createEcr } from '../../simulator/aws/services/ecr.ts';
 import { createEcs } from '../../simulator/aws/services/ecs/ecs.ts';
+import { createEks } from '../../simulator/aws/services/eks/eks.ts';
 import { createElb } from '../../simulator/aws/services/elastic-load-balancing-v2/elastic-load-balancing-v2.ts';
 import { createElastiCache } from '../../simulator/aws/services/elasticache.ts';
 import { createEventBridge } from '../../simulator/aws/services/eventbridge/eventbridge.ts';
@@ -71,6 +72,7 @@ export function createRegionalServices(
     rds: createRds({ ...base, metrics: cloudwatch, keyState: kms.stateOf }),
     scaling: createApplicationAutoScaling({ ...base, ecs }),
     groups: createAutoScaling({ ...base, targets: elb, ec2 }),
+    eks: createEks({ ...base, targets: elb }),
     dynamodb: createDynamoDb({ ...base, metrics: cloudwatch, onChange: hooks.tableChanged }),
     kms,
     s3: createS3({ ...base, metrics: cloudwatch, onChange: hooks.touch }),

@@ -29,6 +29,7 @@ import { createStepFunctions, type StepFunctions } from '../../simulator/stepfun
 import { firstServedWrite } from '../application/user.ts';
 import { type Accounts, createAccounts, seedRoles, servicesOf } from './accounts.ts';
 import { createApplications, hostAt, type RunningApplication, seedAlarms, seedPlans } from './applications.ts';
+import { deployCountDrivers, findCountDriverHost } from './count-drivers.ts';
 import { type Artifacts, type Deployment, deployMuster } from './deployment.ts';
 import { seedExperimentTemplates } from './experiments.ts';
 import { createFlagEndpoint, type FlagEndpoint } from './flag-endpoint.ts';
@@ -222,7 +223,7 @@ export function createWorld(options: WorldOptions): World {
     },
     slack,
     functionUrls: lambdaHost,
-    hosts: (name) => [flag, updates].find(({ host }) => host === name),
+    hosts: (name) => [flag, updates].find(({ host }) => host === name) ?? findCountDriverHost(accounts, name),
     addresses: (address) => hostAt(applications, address),
     dns: createDns({
       clock,
@@ -267,6 +268,7 @@ export function createWorld(options: WorldOptions): World {
   seedWorkers(config, accounts, callIn);
   seedDrills(config, accounts);
   seedOwnFunctions(config, accounts);
+  deployCountDrivers(config, artifacts, accounts);
   const ownCalls = answerOwnCalls({ config, accounts, clock, onArrival }, changes.ownAnswers ?? {});
   seedStores(config, accounts, changes);
   seedDatabaseKeys(config, accounts);

@@ -18,6 +18,7 @@ const { shop, blog } = example.applications;
 if (shop === undefined || blog === undefined) throw new Error('the example has other applications');
 
 const ARN = 'arn:aws:elasticloadbalancing:us-west-2:111122223333';
+const PODS = { cluster: 'main', namespace: 'shop', deployment: 'pods' };
 /** Everything that an application can have. */
 const full: ApplicationConfig = {
   ...shop,
@@ -29,6 +30,16 @@ const full: ApplicationConfig = {
       service.kind === 'ecs' ? { ...service, worker: service.name === 'orders' } : service,
     ),
     { kind: 'ec2', name: 'batch', home: { group: 'b1' }, standby: { group: 'b2' }, active: at(2), idle: at(0) },
+    {
+      kind: 'eks',
+      name: 'pods',
+      application: 'full',
+      worker: true,
+      home: PODS,
+      standby: PODS,
+      active: at(2),
+      idle: at(0),
+    },
   ],
   workers: [
     {

@@ -154,6 +154,9 @@ const RIGHTS: Readonly<Record<string, Rights>> = {
   'lambda:Invoke': (input, { region }) => [
     ask('lambda:InvokeFunction', arn('lambda', region, `function:${text(input['FunctionName'])}`)),
   ],
+  'eks:DescribeCluster': (input, { region }) => [
+    ask('eks:DescribeCluster', arn('eks', region, `cluster/${text(input['name'])}`)),
+  ],
   'lambda:GetFunctionConcurrency': (input, { region }) => [
     ask('lambda:GetFunctionConcurrency', arn('lambda', region, `function:${text(input['FunctionName'])}`)),
   ],

@@ -62,11 +62,15 @@ const knownOf = (template: Template): Known => ({
   archiveArn: template.arn('AWS::S3::Bucket', 'LedgerArchive'),
 });
 
+/** The scenarios' clusters have the same name in both regions. */
+const isEksDriver = (name: string): boolean => name.startsWith('eks-');
+
 /** Returns the statements of a function's role, its own or the one in another account. */
 type Roles = (name: string, account?: string) => readonly Statement[];
 const rolesOf =
-  ({ muster, others }: Templates): Roles =>
+  ({ muster, eks, others }: Templates): Roles =>
   (name, account) => {
+    if (isEksDriver(name)) return eks.flatMap((template) => template.grantsOf(`muster-${name}`));
     if (account === undefined) return muster.grantsOf(`muster-${name}`);
     const own = muster.roleNameOf(`muster-${name}`);
     return (own === undefined ? undefined : others.get(account)?.access.role(own)?.grants) ?? [];
@@ -95,7 +99,7 @@ function judge(needed: readonly Needed[], { roles, trusted }: Judges, { muster }
         denied.push(`${who}: ${one.action} on ${asked.resource} ${JSON.stringify(one.context)}: ${decision.why}`);
       }
     };
-    const ownRole = muster.roleNameOf(`muster-${one.by}`) ?? '';
+    const ownRole = (isEksDriver(one.by) ? undefined : muster.roleNameOf(`muster-${one.by}`)) ?? '';
     const own = one.role === undefined || one.role.name === ownRole;
     says(own ? evaluate(roles(one.by, one.role?.accountId), asked) : REFUSED, whoOf(one));
     if (one.action === 'sts:AssumeRole') says(mayAssume(asked, ownRole, trusted), `trust in ${one.by}`);
@@ -123,6 +127,12 @@ const judgeRun = (scenario: string, change: (judges: Judges) => Judges = (judges
 
 const hasGroups = ({ groups }: Recording['config']): boolean => Object.keys(groups ?? {}).length > 0;
 
+/** count-drivers.slow.test.ts shows that a driver is granted only where ECS is, whose statements are judged here. */
+const hasCountDrivers = ({ applications }: Recording['config']): boolean =>
+  Object.values(applications).some(({ services }) =>
+    services.some(({ kind }) => kind === 'eks' || kind === 'function'),
+  );
+
 /** Every role of each function, with what all scenarios needed of it: configurations that make the same role are one. */
 function heldRoles(): ReadonlyMap<string, readonly Held[]> {
   const held = new Map(
@@ -132,7 +142,9 @@ function heldRoles(): ReadonlyMap<string, readonly Held[]> {
     ]),
   );
   // A group has no grant of its own. Its members are copies of the shop, whose statements the shop's scenarios judge.
-  for (const recording of [...recordings.values()].filter(({ config }) => !hasGroups(config))) {
+  for (const recording of [...recordings.values()].filter(
+    ({ config }) => !hasGroups(config) && !hasCountDrivers(config),
+  )) {
     const found = templatesOf(recording);
     const known = knownOf(found.muster);
     const roles = rolesOf(found);

@@ -42,6 +42,7 @@ export interface Templates {
   readonly muster: Template;
   readonly stop: Template | undefined;
   readonly homes: readonly Template[];
+  readonly eks: readonly Template[];
   /** Account -> the stacks there. */
   readonly others: ReadonlyMap<string, { readonly access: Template; readonly stop: Template | undefined }>;
 }
@@ -70,6 +71,7 @@ interface Synthesized {
   readonly muster: Made;
   readonly stop?: Made | undefined;
   readonly homes: readonly Made[];
+  readonly eks: readonly Made[];
   readonly others: readonly (readonly [account: string, { readonly access: Made; readonly stop?: Made | undefined }])[];
 }
 
@@ -93,12 +95,13 @@ export async function synthesize(config: Config): Promise<Templates> {
     if (/\.\w+$/.test(path)) stamp.update(`${path}\n`).update(readFileSync(join(ROOT, path)));
   }
   const file = join(KEPT, `${stamp.digest('hex').slice(0, 16)}.json`);
-  const { muster, stop, homes, others } = read(file) ?? keep(file, await synthesizeNow(config));
+  const { muster, stop, homes, eks, others } = read(file) ?? keep(file, await synthesizeNow(config));
   const perhaps = (made: Made | undefined): Template | undefined => (made === undefined ? undefined : template(made));
   return {
     muster: template(muster),
     stop: perhaps(stop),
     homes: homes.map(template),
+    eks: eks.map(template),
     others: new Map(
       others.map(([account, there]) => [account, { access: template(there.access), stop: perhaps(there.stop) }]),
     ),
@@ -130,7 +133,7 @@ async function synthesizeNow(config: Config): Promise<Synthesized> {
   const { createMusterApp } = await import('../../infra/muster-app.ts');
   const outdir = mkdtempSync(join(tmpdir(), 'muster-synth-'));
   try {
-    const { app, muster, stop, homes, otherAccounts } = createMusterApp(config, {
+    const { app, muster, stop, homes, eks, otherAccounts } = createMusterApp(config, {
       outdir,
       stackTraces: false,
       treeMetadata: false,
@@ -147,6 +150,7 @@ async function synthesizeNow(config: Config): Promise<Synthesized> {
       muster: of(muster),
       stop: perhaps(stop),
       homes: homes.map(of),
+      eks: eks.map(of),
       others: otherAccounts.map((each) => [each.access.account, { access: of(each.access), stop: perhaps(each.stop) }]),
     };
   } finally {

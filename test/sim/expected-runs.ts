@@ -270,6 +270,12 @@ export const ELSEWHERE: readonly string[] = [
   'replica-planned',
   'replica-backing-up',
   'replica-broken',
+  // count-drivers.test.ts
+  'eks',
+  'eks-pods-linger',
+  'eks-scaled-back',
+  'eks-forbidden',
+  'driver-answers-nonsense',
   // own-steps.test.ts
   'own-steps',
   'own-step-fails',

@@ -1,4 +1,5 @@
 import fc from 'fast-check';
+import type { CapacityConfig } from '../../core/base/config/schema.ts';
 import { findTargetZoneId } from '../../core/base/config/target-zones.ts';
 import { ROUTINGS } from '../../core/base/config/traffic.ts';
 
@@ -22,7 +23,7 @@ const some = (model: Readonly<Record<string, fc.Arbitrary<unknown>>>): fc.Arbitr
 const whole = (min: number, max: number) => fc.integer({ min, max });
 
 /** `min <= desired <= max`. */
-const capacity = (least: number, most: number): fc.Arbitrary<Json> =>
+const capacity = (least: number, most: number): fc.Arbitrary<CapacityConfig> =>
   fc
     .tuple(whole(least, most), whole(0, 3), whole(0, 3))
     .map(([desired, less, more]) => ({ min: Math.max(0, desired - less), desired, max: desired + more }));
@@ -60,20 +61,32 @@ const targetGroup = (of: Surroundings, side: 'home' | 'standby', service: string
 
 /** The first one serves users. */
 const service = (of: Surroundings, name: string): fc.Arbitrary<Json> =>
-  fc.constantFrom('ecs', 'ec2', 'worker').chain((drawn) => {
+  fc.constantFrom('ecs', 'ec2', 'worker', 'eks', 'function').chain((drawn) => {
     const kind = drawn === 'worker' && name === 'web' ? 'ecs' : drawn;
+    const place = {
+      ecs: { cluster: 'main', service: `${of.name}-${name}` },
+      ec2: { group: `${of.name}-${name}` },
+      eks: { cluster: 'main', namespace: 'apps', deployment: `${of.name}-${name}` },
+      function: {},
+    }[kind === 'worker' ? 'ecs' : kind];
+    // Kubernetes takes no bound of 0 for pods that run.
+    const limit = ({ min, desired, max }: CapacityConfig) =>
+      kind === 'eks'
+        ? { min: Math.max(min, Math.sign(desired)), desired, max: Math.max(max, 1) }
+        : { min, desired, max };
     const hasUsers = name === 'web' ? fc.constant(true) : fc.boolean();
     return fc
       .record({ hasUsers, active: capacity(1, 6), idle: capacity(0, 2) })
       .map(({ hasUsers: isBehindBalancer, active, idle }) => ({
-        kind: kind === 'ec2' ? 'ec2' : 'ecs',
+        kind: kind === 'worker' ? 'ecs' : kind,
         name,
+        ...(kind === 'function' ? { function: { observe: 'pools-look', set: 'pools-set' } } : {}),
         ...both((side) => ({
-          ...(kind === 'ec2' ? { group: `${of.name}-${name}` } : { cluster: 'main', service: `${of.name}-${name}` }),
+          ...place,
           ...(isBehindBalancer ? { targetGroupArn: targetGroup(of, side, name) } : {}),
         })),
-        active,
-        idle: kind === 'worker' ? NONE : idle,
+        active: limit(active),
+        idle: kind === 'worker' ? NONE : limit(idle),
         ...(kind === 'worker' ? { worker: true } : {}),
       }));
   });

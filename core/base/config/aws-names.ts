@@ -26,6 +26,7 @@ const UUID_PATTERN = '[0-9a-fA-F]{8}(?:-[0-9a-fA-F]{4}){3}-[0-9a-fA-F]{12}';
 const NAMING_RULES = {
   ecsCluster: { hint: "the ECS cluster's name", name: NAME_PATTERN, arn: ['ecs', 'cluster/'] },
   ecsService: { hint: "the ECS service's name", name: NAME_PATTERN, arn: ['ecs', 'service/'], parentKey: 'cluster' },
+  eksCluster: { hint: "the EKS cluster's name", name: '[0-9A-Za-z][\\w-]{0,99}', arn: ['eks', 'cluster/'] },
   autoScalingGroup: {
     hint: "the Auto Scaling group's name",
     name: '[ -9;-~]{1,255}',

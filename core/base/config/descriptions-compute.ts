@@ -4,13 +4,21 @@ export const IN_EACH_REGION = 'in each region';
 export const COMPUTE_DESCRIPTIONS = {
   'applications.<name>.services[]': {
     description:
-      'What serves users, on ECS or EC2 Auto Scaling. At most 50. Leave it out for Lambda or EKS: Muster then starts and stops nothing that serves users.',
+      'What serves users, on ECS, EC2 Auto Scaling, EKS, or with a driver of your own. At most 50. Leave it out for Lambda: Muster then starts and stops nothing that serves users.',
     keys: {
-      kind: '`ecs` or `ec2`.',
+      kind: '`ecs`, `ec2`, `eks` or `function` (your own driver).',
       name: 'Its name in messages and in the ledger. Unique in the application.',
-      '{home,standby}.cluster': `The ECS cluster ${IN_EACH_REGION}.`,
+      '{home,standby}.cluster': `The ECS or EKS cluster ${IN_EACH_REGION}.`,
       '{home,standby}.service': `The ECS service ${IN_EACH_REGION}.`,
       '{home,standby}.group': `The Auto Scaling group ${IN_EACH_REGION}.`,
+      '{home,standby}.namespace': `The Deployment's namespace ${IN_EACH_REGION}.`,
+      '{home,standby}.deployment': `The Kubernetes Deployment ${IN_EACH_REGION}. Muster finds its autoscaler itself.`,
+      '{home,standby}.vpc.subnets':
+        "Subnets from which Muster reaches the cluster's endpoint, if that is private or limited to some addresses. They must reach the API of EKS too.",
+      '{home,standby}.vpc.securityGroups': "Security groups that the cluster's endpoint lets in on port 443.",
+      'function.observe': 'The Lambda function that tells how much runs. It has this name in both regions.',
+      'function.set': 'The Lambda function that changes the count. It has this name in both regions.',
+      application: "Leave it out. Muster sets it to the application's name, which the driver's events carry.",
       '{home,standby}.targetGroupArn':
         "The load balancer's target group. With it, Muster waits for tasks that are healthy behind the load balancer; without it, for running tasks.",
       'active.{min,desired,max}': 'Capacity of the region that serves users. People approve it with the plan.',
@@ -20,6 +28,8 @@ export const COMPUTE_DESCRIPTIONS = {
     },
     containerKeys: {
       '{home,standby}': 'The service in each region.',
+      '{home,standby}.vpc': "The network of Muster's functions for this cluster.",
+      function: 'The two functions of your driver.',
       active: 'Capacity of the region that serves users.',
       idle: 'Capacity of the region that stands by.',
     },

@@ -1,5 +1,7 @@
 import * as v from 'valibot';
 import { awsNameSchema } from './aws-names.ts';
+import { DriverFunctionsSchema } from './driver-functions.ts';
+import { EksTargetSchema, FunctionTargetSchema } from './driver-services.ts';
 import { booleanSchema, integerSchema, ShortNameSchema, TargetGroupArnSchema } from './value-schemas.ts';
 
 const CapacitySchema = v.pipe(
@@ -23,6 +25,13 @@ const capacityEntries = {
   /** The capacity of the region that stands by. */
   idle: CapacitySchema,
 };
+const driverEntries = {
+  ...capacityEntries,
+  worker: v.optional(booleanSchema, false),
+  /** `withApplicationNames` sets it. */
+  application: v.optional(ShortNameSchema),
+};
+const KINDS_FIX = "write 'ecs', 'ec2', 'eks' or 'function'";
 export const ServiceSchema = v.variant(
   'kind',
   [
@@ -45,9 +54,24 @@ export const ServiceSchema = v.variant(
       standby: AsgTargetSchema,
       ...capacityEntries,
     }),
+    v.strictObject({
+      kind: v.literal('eks'),
+      name: ShortNameSchema,
+      home: EksTargetSchema,
+      standby: EksTargetSchema,
+      ...driverEntries,
+    }),
+    v.strictObject({
+      kind: v.literal('function'),
+      name: ShortNameSchema,
+      function: DriverFunctionsSchema,
+      home: FunctionTargetSchema,
+      standby: FunctionTargetSchema,
+      ...driverEntries,
+    }),
   ],
   ({ input }) =>
-    /^(ecs|ec2|undefined)$/i.test(String(input))
-      ? "write 'ecs' or 'ec2'"
-      : "write 'ecs' or 'ec2'. For Lambda, EKS or anything else that Muster does not scale, remove this entry, and the key `services` if it has no other",
+    /^(ecs|ec2|eks|function|undefined)$/i.test(String(input))
+      ? KINDS_FIX
+      : `${KINDS_FIX} (your own driver). For Lambda or anything else that needs no scaling, remove this entry, and the key \`services\` if it has no other`,
 );

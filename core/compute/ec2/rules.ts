@@ -13,6 +13,7 @@ export const createEc2Rules = (service: ServiceOfKind<'ec2'>): ComputeRules => (
   },
   scalingPartsToSuspend: INSTANCE_STARTING_PROCESSES,
   hasSeparateBoundsApi: false,
+  canLackBounds: false,
   listScaleCommands: (side, region, { min, desired, max }) => {
     const groupOptions = `--region ${region} --auto-scaling-group-name ${shellQuote(service[side].group)}`;
     const updateCommand = `aws autoscaling update-auto-scaling-group ${groupOptions} --min-size ${min} --max-size ${max} --desired-capacity ${desired}`;

@@ -14,6 +14,7 @@ export const createEcsRules = (service: ServiceOfKind<'ecs'>): ComputeRules => (
   },
   scalingPartsToSuspend: ECS_SUSPEND_FLAGS,
   hasSeparateBoundsApi: true,
+  canLackBounds: true,
   listScaleCommands: (side, region, { min, desired, max }) => {
     const target = service[side];
     const suspendedState = ECS_SUSPEND_FLAGS.map((name) => `${name}=${desired === 0}`).join();

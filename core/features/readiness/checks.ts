@@ -4,6 +4,8 @@ import type { ReadinessCheckId } from '../../base/readiness-ids.ts';
 import { checkEach, type ReadinessCheck } from '../../checks/check.ts';
 import { EC2_CHECKS } from '../../compute/ec2/checks.ts';
 import { ECS_CHECKS } from '../../compute/ecs/checks.ts';
+import { EKS_CHECKS } from '../../compute/eks/checks.ts';
+import { FUNCTION_CHECKS } from '../../compute/function/checks.ts';
 import { AURORA_CHECKS } from '../../data/aurora-global/checks.ts';
 import { REPLICA_CHECKS } from '../../data/rds-replica/checks.ts';
 import { ACCELERATOR_CHECKS } from '../../traffic/accelerator/checks.ts';
@@ -39,7 +41,12 @@ const TRAFFIC_CHECKS: ChecksByKind<TrafficConfig['strategy']> = {
   accelerator: ACCELERATOR_CHECKS,
   function: FUNCTION_TRAFFIC_CHECKS,
 };
-const COMPUTE_CHECKS: ChecksByKind<ServiceConfig['kind']> = { ecs: ECS_CHECKS, ec2: EC2_CHECKS };
+const COMPUTE_CHECKS: ChecksByKind<ServiceConfig['kind']> = {
+  ecs: ECS_CHECKS,
+  ec2: EC2_CHECKS,
+  eks: EKS_CHECKS,
+  function: FUNCTION_CHECKS,
+};
 const DATABASE_CHECKS: ChecksByKind<DatabaseConfig['kind']> = {
   'aurora-global': AURORA_CHECKS,
   'rds-replica': REPLICA_CHECKS,

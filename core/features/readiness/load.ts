@@ -4,11 +4,15 @@ import { type ReadAws, type ReadinessCheck, warn } from '../../checks/check.ts';
 import { type LoadReader, QUOTAS_CHECK, SCALING_CHECK } from '../../compute/checks.ts';
 import { EC2_LOAD_READER } from '../../compute/ec2/checks.ts';
 import { ECS_LOAD_READER } from '../../compute/ecs/checks/quotas.ts';
+import { EKS_LOAD_READER } from '../../compute/eks/checks.ts';
+import { FUNCTION_LOAD_READER } from '../../compute/function/checks.ts';
 import { findServiceGrowth, formatServiceGrowth, type ServiceGrowth } from '../../plan/load.ts';
 
 const LOAD_READERS: Readonly<Record<ServiceConfig['kind'], LoadReader>> = {
   ecs: ECS_LOAD_READER,
   ec2: EC2_LOAD_READER,
+  eks: EKS_LOAD_READER,
+  function: FUNCTION_LOAD_READER,
 };
 const MAX_SAMPLES = 24;
 

@@ -4,6 +4,7 @@ import type { Side } from '../../base/side.ts';
 import type { CheckContext } from '../../checks/check.ts';
 import { type Pair, readPair } from '../../checks/comparison.ts';
 import type { ServiceNetwork } from '../../compute/checks.ts';
+import { readUnknownNetwork } from '../../compute/driver-checks.ts';
 import { readGroupNetwork } from '../../compute/ec2/checks/groups.ts';
 import { readEcsNetwork, readSubnetsById } from '../../compute/ecs/checks/networks.ts';
 import { readAuroraSettings } from '../../data/aurora-global/checks/read-settings.ts';
@@ -23,6 +24,8 @@ const DATABASE_READERS: HandlersByKind<
 const NETWORK_READERS: HandlersByKind<ServiceConfig, 'kind', Promise<ServiceNetwork>, [CheckContext, Side]> = {
   ecs: readEcsNetwork,
   ec2: readGroupNetwork,
+  eks: readUnknownNetwork,
+  function: readUnknownNetwork,
 };
 
 /** Returns undefined if the application has no database. */

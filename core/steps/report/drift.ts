@@ -3,8 +3,8 @@ import type { Change } from '../../aws/changes.ts';
 import { getResourceKey, type ResourceKind } from '../../base/resources.ts';
 import type { Report } from '../../engine/report.ts';
 
-/** Resources that no infrastructure code names: replaced tasks, kept snapshots and called functions. */
-const KINDS_OUTSIDE_IAC: readonly ResourceKind[] = ['tasks', 'snapshot', 'function'];
+/** Resources that no infrastructure code names: replaced tasks and kept snapshots. The call of an own step is none either. */
+const KINDS_OUTSIDE_IAC: readonly ResourceKind[] = ['tasks', 'snapshot'];
 
 /** Returns each resource once, from the state before its first change to the state after its last one. Pure. */
 export function mergeChangesByResource(changes: readonly Change[]): readonly Change[] {
@@ -13,7 +13,9 @@ export function mergeChangesByResource(changes: readonly Change[]): readonly Cha
     const key = getResourceKey(change);
     changeByResource.set(key, { ...change, before: changeByResource.get(key)?.before ?? change.before });
   }
-  return [...changeByResource.values()].filter(({ resource }) => !KINDS_OUTSIDE_IAC.includes(resource.kind));
+  return [...changeByResource.values()].filter(
+    ({ resource, call }) => call === undefined && !KINDS_OUTSIDE_IAC.includes(resource.kind),
+  );
 }
 
 /**

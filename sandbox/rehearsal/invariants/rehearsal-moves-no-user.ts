@@ -1,6 +1,7 @@
 import type { FaultPoint } from '../../../simulator/aws/faults.ts';
 import type { RunningApplication } from '../../world/applications.ts';
 import { COMPUTE_APIS } from '../../world/kinds/compute.ts';
+import { isDriverObservation } from '../../world/kinds/count-drivers.ts';
 import { getTrafficKind, listChangedUserSets } from '../../world/kinds/traffic.ts';
 import { NOTHING, named, type Rule } from './rule.ts';
 
@@ -20,7 +21,12 @@ export const rehearsalMovesNoUser: Rule = {
       const { at } = happened;
       const running = book.running();
       // A step's function may work for another operation at the same time; that one has rules of its own.
-      if (READS.test(at.action) || running.length === 0 || !running.every((id) => id.startsWith('drill-')))
+      if (
+        READS.test(at.action) ||
+        isDriverObservation(at) ||
+        running.length === 0 ||
+        !running.every((id) => id.startsWith('drill-'))
+      )
         return NOTHING;
       const touched = world.applications.flatMap((one) => touches(at, one) ?? [])[0];
       return touched === undefined

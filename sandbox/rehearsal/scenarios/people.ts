@@ -62,7 +62,7 @@ function idle(world: World): boolean {
   const app = world.config.applications['shop'];
   return (app?.services ?? []).every(
     (service) =>
-      service.kind === 'ec2' ||
+      service.kind !== 'ecs' ||
       world.services.ecs.runningTasks(app?.standby ?? '', service.standby.cluster, service.standby.service).length <=
         service.idle.desired,
   );

@@ -1,36 +1,13 @@
 import type { ScalableTarget } from '@aws-sdk/client-application-auto-scaling';
 import type { AutoScalingGroup, AutoScalingGroupsType } from '@aws-sdk/client-auto-scaling';
-import type { CapacityConfig, ServiceConfig } from '../../../core/base/config/schema.ts';
+import type { ServiceConfig } from '../../../core/base/config/schema.ts';
 import type { Side } from '../../../core/base/side.ts';
-import type { FaultPoint } from '../../../simulator/aws/faults.ts';
-import type { Call } from '../../../simulator/aws/service.ts';
-import type { SeedChanges } from '../seed-changes.ts';
 import { seedEcsService, seedGroup } from '../seed-services.ts';
-import { type CallByHand, createDirectReader, type ServiceOf, type Site, type Surroundings } from './site.ts';
+import type { ComputeKind } from './compute-kind.ts';
+import { COUNT_DRIVER } from './count-drivers.ts';
+import { createDirectReader, type ServiceOf, type Site, type Surroundings } from './site.ts';
 
 type Kind = ServiceConfig['kind'];
-
-/** What the sandbox knows of a kind of compute. It reads the simulator, and never the product's own table. */
-interface ComputeKind<S = ServiceConfig> {
-  seed(site: Site, service: S, side: Side, changes: SeedChanges, call: Call): void;
-  /** The services of AWS through which its capacity changes. */
-  readonly apis: readonly string[];
-  /** The explorer's troubles that need this kind. */
-  readonly faults: readonly string[];
-  /** Returns the tasks or instances that run, by their ids in a target group. */
-  listTargets(site: Site, service: S, side: Side): readonly string[];
-  /** Counts the tasks or instances whose code runs, also those that are stopping. */
-  countExecuting(site: Site, service: S, side: Side): number;
-  readDesiredCount(site: Site, service: S, side: Side, world: Surroundings): number;
-  /** Returns the lowest and the highest count that autoscaling may set. */
-  readBounds(site: Site, service: S, side: Side, world: Surroundings): readonly (number | undefined)[];
-  /** Returns the count that a call in that side's region gives the service, or undefined if it gives it none. */
-  findRequestedCount(service: S, side: Side, call: FaultPoint): number | undefined;
-  /** Makes every launch fail with this reason, or with undefined succeed again. */
-  setStartFailure(site: Site, service: S, side: Side, reason: string | undefined): void;
-  /** Sets the capacity, and lets autoscaling work again. */
-  scaleByHand(site: Site, service: S, side: Side, capacity: CapacityConfig, call: CallByHand): Promise<void>;
-}
 
 const toResourceId = ({ cluster, service }: ServiceOf<'ecs'>[Side]): string => `service/${cluster}/${service}`;
 const toCount = (value: unknown): number | undefined => (value === undefined ? undefined : Number(value));
@@ -122,7 +99,12 @@ const EC2: ComputeKind<ServiceOf<'ec2'>> = {
   },
 };
 
-export const COMPUTE_KINDS: { readonly [K in Kind]: ComputeKind<ServiceOf<K>> } = { ecs: ECS, ec2: EC2 };
+export const COMPUTE_KINDS: { readonly [K in Kind]: ComputeKind<ServiceOf<K>> } = {
+  ecs: ECS,
+  ec2: EC2,
+  eks: COUNT_DRIVER,
+  function: COUNT_DRIVER,
+};
 
 export const getComputeKind = ({ kind }: ServiceConfig): ComputeKind => COMPUTE_KINDS[kind];
 

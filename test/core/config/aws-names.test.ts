@@ -25,6 +25,9 @@ const NAMED: readonly (readonly [path: string, name: string, arn: string])[] = [
     'legacy',
     `arn:aws:autoscaling:${HOME}:${ACCOUNT}:autoScalingGroup:${UUID}:autoScalingGroupName/legacy`,
   ],
+  ['services.2.home.cluster', 'main', `arn:aws:eks:${HOME}:${ACCOUNT}:cluster/main`],
+  ['services.3.function.observe', 'look', `arn:aws:lambda:${HOME}:${ACCOUNT}:function:look`],
+  ['services.3.function.set', 'set', `arn:aws:lambda:${STANDBY}:${ACCOUNT}:function:set`],
   ['workers.0.home.name', 'nightly', `arn:aws:events:${HOME}:${ACCOUNT}:rule/nightly`],
   ['workers.0.standby.name', 'nightly', `arn:aws:events:${STANDBY}:${ACCOUNT}:rule/shop/nightly`],
   ['workers.0.standby.bus', 'shop', `arn:aws:events:${STANDBY}:${ACCOUNT}:event-bus/shop`],
@@ -71,6 +74,9 @@ function written(form: 'name' | 'arn', change: (shop: ReturnType<typeof parse>) 
   shop.database.addInstance = { class: 'db.r6g.large' };
   shop.database.recreate = { terraform: { region: STANDBY } };
   shop.services = [shop.services[0], { kind: 'ec2', name: 'legacy', ...both({ group: 'legacy' }), ...capacity }];
+  const pods = both({ cluster: 'main', namespace: 'shop', deployment: 'pods' });
+  shop.services.push({ kind: 'eks', name: 'pods', ...pods, active: capacity.idle, idle: capacity.idle });
+  shop.services.push({ kind: 'function', name: 'pool', function: {}, ...capacity });
   shop.workers = [
     { kind: 'eventbridge-rule', name: 'nightly', ...both({ name: 'nightly' }) },
     { kind: 'schedule', name: 'hourly', ...both({ name: 'hourly', roleName: 'jobs/hourly' }) },

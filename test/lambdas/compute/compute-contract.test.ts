@@ -7,6 +7,7 @@ import {
   toCapacity,
 } from '../../../core/aws/capacity.ts';
 import type { ServiceConfig } from '../../../core/base/config/schema.ts';
+import type { DriverService } from '../../../core/compute/driver.ts';
 import { getComputeRules } from '../../../core/compute/kinds.ts';
 import { getPreviousCapacity } from '../../../core/engine/undo.ts';
 import { listCapacityCalls, listFenceCalls } from '../../../core/plan/capacity-calls.ts';
@@ -51,8 +52,8 @@ interface Fixture {
 
 const both = <T>(name: string, place: T) => ({ name, home: place, standby: place, active, idle });
 
-/** A kind without a fixture does not compile. */
-const FIXTURES: Record<ServiceConfig['kind'], Fixture> = {
+/** A kind without a fixture does not compile. Those with a driver are in test/sim/count-drivers.test.ts. */
+const FIXTURES: Record<Exclude<ServiceConfig['kind'], DriverService['kind']>, Fixture> = {
   ecs: {
     configure: (name) => ({ kind: 'ecs', worker: false, ...both(name, { cluster: 'shop', service: name }) }),
     seed: (name) => {

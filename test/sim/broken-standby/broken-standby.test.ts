@@ -26,10 +26,11 @@ import {
 } from './account.ts';
 import { ARMED_IN_VAIN, arm, changeHomeCheck, WITH_TABLE } from './armed.ts';
 import { changeRules, DIFFERENCES, HOME_DATABASE } from './differences.ts';
+import { BROKEN_DRIVERS } from './drivers.ts';
 import { MISSING_PARTS } from './missing-parts.ts';
 
 /** The ways in which a standby can be broken without anyone noticing. */
-const BREAKS = [...MISSING_PARTS, ...DIFFERENCES, ...ARMED_IN_VAIN];
+const BREAKS = [...MISSING_PARTS, ...DIFFERENCES, ...ARMED_IN_VAIN, ...BROKEN_DRIVERS];
 
 const listProblems = async (id: ReadinessCheckId, setup: Break[2]) =>
   (await checkAccount(setup, getReadinessCheck(id).run)).filter((outcome) => outcome.verdict !== 'pass');

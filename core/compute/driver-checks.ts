@@ -1,0 +1,138 @@
+import * as v from 'valibot';
+import type { DriverFunctions } from '../base/config/driver-functions.ts';
+import type { ApplicationConfig } from '../base/config/schema.ts';
+import { SIDES, type Side } from '../base/side.ts';
+import {
+  type CheckContext,
+  type CheckOutcome,
+  checkEach,
+  fail,
+  pass,
+  ReadError,
+  type ReadinessCheck,
+  warn,
+} from '../checks/check.ts';
+import { readDriver } from '../checks/drivers.ts';
+import { COUNT_OBSERVATION_FORMAT, type DriverError } from '../drivers/answers.ts';
+import type { LoadReader, ServiceNetwork } from './checks.ts';
+import { type DriverService, identifyService } from './driver.ts';
+
+export const COUNT_DRIVERS_CHECK = {
+  id: 'count-drivers',
+  title: 'The drivers of services on EKS or of your own',
+  why: 'Without its driver, Muster can neither start a service in the new region nor fence it in the old one.',
+} as const;
+
+/** The driver of one service in one region, and what people do if it does not work. */
+export interface CheckedDriver {
+  readonly service: DriverService;
+  readonly functions: DriverFunctions;
+  readonly deployFix: string;
+  /** For a problem or a warning that the driver names. */
+  readonly findingFix: string;
+  formatFailureFix(error: DriverError): string;
+}
+
+/** Returns the drivers of all services of one kind. */
+type ListDrivers = (app: ApplicationConfig, side: Side) => readonly CheckedDriver[];
+
+const ConcurrencyResponse = v.object({ ReservedConcurrentExecutions: v.optional(v.number()) });
+
+const describeMissing = (functionName: string, region: string, { deployFix }: CheckedDriver) => ({
+  what: `the function ${functionName} does not exist in ${region}`,
+  fix: deployFix,
+});
+
+const observe = (read: CheckContext['read'], driver: CheckedDriver, region: string) =>
+  readDriver(read, {
+    region,
+    functionName: driver.functions.observe,
+    event: { version: 1, do: 'observe', ...identifyService(driver.service, region), isCheck: true },
+    format: COUNT_OBSERVATION_FORMAT,
+    ifMissing: describeMissing(driver.functions.observe, region, driver),
+  });
+
+async function checkObservation(
+  { app, read }: CheckContext,
+  driver: CheckedDriver,
+  side: Side,
+): Promise<readonly CheckOutcome[]> {
+  const region = app[side];
+  const subject = `${driver.service.name} in ${region}`;
+  const answer = await observe(read, driver, region);
+  if (!answer.ok) {
+    const { kind, detail } = answer.failure;
+    const [id, what, fix] = [`${kind} ${subject}`, `${subject}: ${detail}`, driver.formatFailureFix(answer.failure)];
+    if (kind === 'silent' || kind === 'throttled') throw new ReadError('silent', subject, what, fix);
+    // A home that is breaking down must not look like a reason to stay there.
+    return [(kind === 'failing' && side === 'home' ? warn : fail)(id, what, fix)];
+  }
+  const { desired, ready, problems = [], warnings = [] } = answer.value;
+  // An id has no figure that changes from hour to hour.
+  const toFinding = (create: typeof fail) => (text: string) =>
+    create(`${subject} ${text.replace(/\d+/g, '')}`, `${subject}: ${text}`, driver.findingFix);
+  return [
+    ...problems.map(toFinding(fail)),
+    ...warnings.map(toFinding(warn)),
+    pass(`${subject}: ${ready} of ${desired} ready`),
+  ];
+}
+
+/** Readiness may not invoke `set`, so it only sees that it could be invoked. */
+async function checkSetFunction(
+  { app, read }: CheckContext,
+  driver: CheckedDriver,
+  side: Side,
+): Promise<readonly CheckOutcome[]> {
+  const [region, name] = [app[side], driver.functions.set];
+  const { ReservedConcurrentExecutions: reserved } = await read({
+    action: 'lambda:GetFunctionConcurrency',
+    region,
+    input: { FunctionName: name },
+    schema: ConcurrencyResponse,
+    ifMissing: describeMissing(name, region, driver),
+  });
+  if (reserved !== 0) return [];
+  const fix = `aws lambda delete-function-concurrency --region ${region} --function-name ${name}`;
+  return [
+    fail(`throttled ${name} ${region}`, `the function ${name} has a reserved concurrency of 0 in ${region}`, fix),
+  ];
+}
+
+export const createCountDriversCheck = (listDrivers: ListDrivers): ReadinessCheck => ({
+  ...COUNT_DRIVERS_CHECK,
+  run: (context) =>
+    checkEach(SIDES, (side) =>
+      checkEach(listDrivers(context.app, side), (driver) =>
+        checkEach([checkObservation, checkSetFunction], (check) => check(context, driver, side)),
+      ),
+    ),
+});
+
+export const createDriverLoadReader = (listDrivers: ListDrivers): LoadReader => ({
+  readDesiredCount: async (read, app, name) => {
+    const pending = SIDES.flatMap((side) =>
+      listDrivers(app, side)
+        .filter(({ service }) => service.name === name)
+        .map(async (driver) => {
+          const answer = await observe(read, driver, app[side]);
+          if (!answer.ok) throw new Error(answer.failure.detail);
+          return answer.value.desired;
+        }),
+    );
+    return Math.max(...(await Promise.all(pending)));
+  },
+  readGrowthShareInQuota: null,
+});
+
+/** A driver does not tell where its service runs. */
+export const readUnknownNetwork = async (
+  { name }: DriverService,
+  { app }: CheckContext,
+  side: Side,
+): Promise<ServiceNetwork> => ({
+  label: `the service ${name}`,
+  region: app[side],
+  subnetIds: [],
+  securityGroupIds: [],
+});

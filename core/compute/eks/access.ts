@@ -1,0 +1,24 @@
+import { getEksRoleName } from './names.ts';
+
+/** The name of the group that the access entry gives Muster, and of the Role and its binding. */
+const NAME = 'muster';
+const RBAC_GROUP = 'rbac.authorization.k8s.io';
+
+/** All that the driver may do in a namespace. It cannot change an image. examples/drivers/eks-role.yaml has the same. */
+const ROLE_RULES = [
+  { apiGroups: ['apps'], resources: ['deployments'], verbs: ['get'] },
+  { apiGroups: ['apps'], resources: ['deployments/scale'], verbs: ['get', 'patch'] },
+  { apiGroups: ['autoscaling'], resources: ['horizontalpodautoscalers'], verbs: ['list', 'patch'] },
+  { apiGroups: [''], resources: ['pods'], verbs: ['list'] },
+];
+
+/** Returns the commands that let Muster into a namespace: the access entry, the Role and its binding. */
+export function formatAccessCommands(region: string, cluster: string, namespace: string): string {
+  const roleArn = `"$(aws iam get-role --role-name ${getEksRoleName(region)} --query Role.Arn --output text)"`;
+  const role = { apiVersion: `${RBAC_GROUP}/v1`, kind: 'Role', metadata: { name: NAME }, rules: ROLE_RULES };
+  return [
+    `aws eks create-access-entry --region ${region} --cluster-name ${cluster} --principal-arn ${roleArn} --kubernetes-groups ${NAME}`,
+    `echo '${JSON.stringify(role)}' | kubectl -n ${namespace} apply -f -`,
+    `kubectl -n ${namespace} create rolebinding ${NAME} --role ${NAME} --group ${NAME}`,
+  ].join('; ');
+}

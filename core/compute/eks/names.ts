@@ -1,0 +1,30 @@
+import type { DriverFunctions } from '../../base/config/driver-functions.ts';
+import { DEFAULT_PREFIX, getDeployedFunctionName } from '../../base/names.ts';
+
+export type DriverVerb = keyof DriverFunctions;
+export const DRIVER_VERBS: readonly DriverVerb[] = ['observe', 'set'];
+
+/** Lambda's names have at most 64 characters, and `muster-eks-observe-` has 19. */
+const MAX_CLUSTER_LENGTH = 45;
+
+/** FNV-1a. It only tells long names apart. */
+const hashName = (name: string): string =>
+  ([...name].reduce((hash, letter) => Math.imul(hash ^ letter.charCodeAt(0), 0x01000193), 0x811c9dc5) >>> 0)
+    .toString(16)
+    .padStart(8, '0');
+
+/** Returns the name of a cluster's function, without the deployment's prefix. */
+export const getEksFunctionSuffix = (verb: DriverVerb, cluster: string): string =>
+  `eks-${verb}-${cluster.length <= MAX_CLUSTER_LENGTH ? cluster : `${cluster.slice(0, MAX_CLUSTER_LENGTH - 9)}-${hashName(cluster)}`}`;
+
+export const getEksFunctions = (cluster: string): DriverFunctions => ({
+  observe: getDeployedFunctionName(DEFAULT_PREFIX, getEksFunctionSuffix('observe', cluster)),
+  set: getDeployedFunctionName(DEFAULT_PREFIX, getEksFunctionSuffix('set', cluster)),
+});
+
+/** The one identity that a cluster's access entry names. */
+export const getEksRoleName = (region: string): string => `${DEFAULT_PREFIX}-eks-${region}`;
+
+/** The id for `cdk deploy`. `account` is undefined for Muster's own. */
+export const getEksStackId = (region: string, account: string | undefined): string =>
+  account === undefined ? `Eks-${region}` : `Eks-${region}-${account}`;

@@ -1,0 +1,36 @@
+import type { ApplicationConfig } from '../../base/config/schema.ts';
+import type { Side } from '../../base/side.ts';
+import { type ReadinessCheck, warn } from '../../checks/check.ts';
+import {
+  type CheckedDriver,
+  COUNT_DRIVERS_CHECK,
+  createCountDriversCheck,
+  createDriverLoadReader,
+} from '../driver-checks.ts';
+import { listServicesOfKind } from '../rules.ts';
+
+const listDrivers = (app: ApplicationConfig, side: Side): readonly CheckedDriver[] =>
+  listServicesOfKind(app, 'function').map((service) => ({
+    service,
+    functions: service.function,
+    deployFix: `deploy it in ${app[side]}, or correct the service ${service.name} in muster.yaml`,
+    findingFix: `fix what ${service.function.observe} reports`,
+    formatFailureFix: () => `read the log of ${service.function.observe} in ${app[side]}, and docs/guides/drivers.md`,
+  }));
+
+const twoNamesCheck: ReadinessCheck = {
+  ...COUNT_DRIVERS_CHECK,
+  run: async ({ app }) =>
+    listServicesOfKind(app, 'function')
+      .filter((service) => service.function.observe === service.function.set)
+      .map(({ name, function: { set } }) =>
+        warn(
+          `one name ${name}`,
+          `${set} both observes and sets ${name}, so Muster's roles that only read could change it`,
+          'deploy it under a second name that refuses a set, and write that in function.observe',
+        ),
+      ),
+};
+
+export const FUNCTION_CHECKS: readonly ReadinessCheck[] = [createCountDriversCheck(listDrivers), twoNamesCheck];
+export const FUNCTION_LOAD_READER = createDriverLoadReader(listDrivers);

@@ -1,0 +1,8 @@
+import { createDriverRules } from '../driver.ts';
+import type { ComputeRules, ServiceOfKind } from '../rules.ts';
+
+export const createFunctionRules = (service: ServiceOfKind<'function'>): ComputeRules => ({
+  title: 'Your driver',
+  countNoun: 'replica',
+  ...createDriverRules(service, () => service.function),
+});

@@ -1,0 +1,47 @@
+import type { EksCluster } from '../../core/compute/eks/clusters.ts';
+import { DRIVER_VERBS, getEksFunctionSuffix, getEksFunctions } from '../../core/compute/eks/names.ts';
+import { listServicesOfKind } from '../../core/compute/rules.ts';
+import { buildArn, type DeploymentTarget, getLogGroupName } from '../deployment-target.ts';
+import { createCountDriverGrants } from './count-drivers.ts';
+import { type Grant, grantOnAllResources } from './grant.ts';
+
+export const EKS_GRANTS = createCountDriverGrants(
+  'Pods',
+  (app, verb) => (listServicesOfKind(app, 'eks').length === 0 ? [] : [getEksFunctions('*')[verb]]),
+  { wildcardReason: 'each cluster has such a function, and naming them all would make the template too long' },
+);
+
+/** Lambda developer guide, "Giving Lambda functions access to resources in an Amazon VPC". */
+const VPC_ACTIONS = [
+  'ec2:CreateNetworkInterface',
+  'ec2:DescribeNetworkInterfaces',
+  'ec2:DescribeSubnets',
+  'ec2:DeleteNetworkInterface',
+  'ec2:AssignPrivateIpAddresses',
+  'ec2:UnassignPrivateIpAddresses',
+];
+
+/** The rights of the role of the stack `muster-eks`. Those inside a cluster come from its access entry. */
+export const getEksDriverGrants = (deployment: DeploymentTarget, clusters: readonly EksCluster[]): readonly Grant[] => [
+  {
+    sid: 'Logs',
+    actions: ['logs:CreateLogStream', 'logs:PutLogEvents'],
+    resources: clusters.flatMap(({ region, cluster }) =>
+      DRIVER_VERBS.map((verb) =>
+        buildArn('logs', region, `log-group:${getLogGroupName(deployment, getEksFunctionSuffix(verb, cluster))}:*`),
+      ),
+    ),
+    wildcardReason: 'Lambda names the log streams of a log group itself',
+  },
+  {
+    sid: 'FindClusters',
+    actions: ['eks:DescribeCluster'],
+    resources: clusters.map(({ region, cluster }) => buildArn('eks', region, `cluster/${cluster}`)),
+  },
+  ...grantOnAllResources(
+    'JoinVpc',
+    VPC_ACTIONS,
+    clusters.some(({ vpc }) => vpc !== undefined),
+    'Lambda demands these on all resources for a function in a VPC',
+  ),
+];

@@ -1,0 +1,56 @@
+import type { DriverFunctions } from '../../core/base/config/driver-functions.ts';
+import type { Side } from '../../core/base/side.ts';
+import { type DriverService, identifyService } from '../../core/compute/driver.ts';
+import { countHealthyTargets } from '../aws/targets.ts';
+import type { ClientOptions } from '../base/clients.ts';
+import { observeCountDriver, setDriver } from '../drivers/invoke.ts';
+import { type ComputeClient, createServicePartReader, observeServiceTargets } from './client.ts';
+
+/** The client of every kind whose count a driver's functions observe and set. They run in the service's region. */
+export function createDriverClient(
+  functions: DriverFunctions,
+  service: DriverService,
+  region: string,
+  side: Side,
+  clientOptions: ClientOptions,
+): ComputeClient {
+  const address = { functions, region, clientOptions };
+  const identity = identifyService(service, region);
+
+  const observeWith = async (
+    scope: Parameters<ComputeClient['observe']>[0],
+    targetGroupArn: string | undefined,
+  ): ReturnType<ComputeClient['observe']> => {
+    const { readPart, getUnreadPartsField } = createServicePartReader(scope);
+    const [{ desired, ready, present, min, max }, targets] = await Promise.all([
+      observeCountDriver(address, identity),
+      scope === 'left' || targetGroupArn === undefined
+        ? undefined
+        : readPart('health', observeServiceTargets(region, clientOptions, scope, [targetGroupArn])),
+    ]);
+    return {
+      name: service.name,
+      region,
+      min,
+      max,
+      desired,
+      running: scope === 'left' ? present : ready,
+      healthy: targets && countHealthyTargets(targets),
+      ...getUnreadPartsField(),
+    };
+  };
+
+  const setBounds = ({ min, max }: Parameters<ComputeClient['setBounds']>[0], count: { desired?: number } = {}) =>
+    setDriver(address, { ...identity, ...count, ...(min !== undefined && { min }), ...(max !== undefined && { max }) });
+
+  return {
+    observe: (scope) => observeWith(scope, service[side].targetGroupArn),
+    observeInBatch: (_, scope = 'count') => observeWith(scope, undefined),
+    set: (capacity) => setBounds(capacity, { desired: capacity.desired }),
+    setBounds: (bounds) => setBounds(bounds),
+    findStartFailure: async () => (await observeCountDriver(address, identity)).startFailure,
+    listScheduledActions: async () => [],
+    listActivities: async () => [],
+    deployments: null,
+  };
+}

@@ -1,0 +1,126 @@
+import * as v from 'valibot';
+import type { EksDeployment } from '../../../core/compute/eks/clusters.ts';
+import {
+  type Autoscaler,
+  AutoscalerSchema,
+  DeploymentSchema,
+  describeWorkload,
+  isAutoscalerOf,
+  PodSchema,
+  planBounds,
+  ScaleSchema,
+} from '../../../core/compute/eks/workload.ts';
+import type { CountObservation, CountSetEvent } from '../../../core/drivers/protocol.ts';
+import type { CallKubernetes } from './cluster.ts';
+import { createDriverError, toDriverFailure } from './request.ts';
+
+type Target = Pick<EksDeployment, 'namespace' | 'deployment'>;
+
+const getDeploymentPath = ({ namespace, deployment }: Target): string =>
+  `/apis/apps/v1/namespaces/${namespace}/deployments/${deployment}`;
+const getAutoscalersPath = ({ namespace }: Target): string =>
+  `/apis/autoscaling/v2/namespaces/${namespace}/horizontalpodautoscalers`;
+
+const PAGE_SIZE = 500;
+
+async function listAll<Item>(
+  call: CallKubernetes,
+  path: string,
+  itemSchema: v.GenericSchema<unknown, Item>,
+  query: Readonly<Record<string, string>> = {},
+): Promise<readonly Item[]> {
+  const schema = v.object({ metadata: v.object({ continue: v.optional(v.string()) }), items: v.array(itemSchema) });
+  const items: Item[] = [];
+  let next = '';
+  do {
+    const search = new URLSearchParams({ ...query, limit: String(PAGE_SIZE), ...(next && { continue: next }) });
+    const page = await call('GET', `${path}?${search}`, schema);
+    items.push(...page.items);
+    next = page.metadata.continue ?? '';
+  } while (next !== '');
+  return items;
+}
+
+const listAutoscalers = async (call: CallKubernetes, target: Target): Promise<readonly Autoscaler[]> =>
+  (await listAll(call, getAutoscalersPath(target), AutoscalerSchema)).filter((autoscaler) =>
+    isAutoscalerOf(target.deployment, autoscaler),
+  );
+
+/** With `isCheck`, it also fails if a `set` would be refused. */
+export async function observeDeployment(
+  call: CallKubernetes,
+  target: Target,
+  isCheck: boolean,
+): Promise<CountObservation> {
+  const readScaleAndPods = async () => {
+    const scale = await call('GET', `${getDeploymentPath(target)}/scale`, ScaleSchema);
+    const query = { labelSelector: scale.status.selector };
+    return { scale, pods: await listAll(call, `/api/v1/namespaces/${target.namespace}/pods`, PodSchema, query) };
+  };
+  const [scaleAndPods, deployment, autoscalers] = await Promise.all([
+    readScaleAndPods(),
+    call('GET', getDeploymentPath(target), DeploymentSchema),
+    listAutoscalers(call, target).catch((error) => {
+      // A move can start and stop pods without this right.
+      if (isCheck || toDriverFailure(error).code !== 'AccessDenied') throw error;
+      return [];
+    }),
+  ]);
+  if (isCheck) await requireRightsToSet(call, target, autoscalers);
+  return describeWorkload({ ...scaleAndPods, deployment, autoscalers });
+}
+
+const AccessReviewSchema = v.object({ status: v.object({ allowed: v.boolean() }) });
+
+/** Every user of a cluster may ask what it is allowed. Such a review is not stored. */
+async function requireRightsToSet(
+  call: CallKubernetes,
+  { namespace, deployment }: Target,
+  autoscalers: readonly Autoscaler[],
+): Promise<void> {
+  const patched = [
+    { group: 'apps', resource: 'deployments', subresource: 'scale', name: deployment },
+    ...autoscalers.map(({ metadata: { name } }) => ({
+      group: 'autoscaling',
+      resource: 'horizontalpodautoscalers',
+      name,
+    })),
+  ];
+  for (const attributes of patched) {
+    const review = { spec: { resourceAttributes: { ...attributes, namespace, verb: 'patch' } } };
+    const path = '/apis/authorization.k8s.io/v1/selfsubjectaccessreviews';
+    if ((await call('POST', path, AccessReviewSchema, review)).status.allowed) continue;
+    const detail = `Muster may read ${attributes.resource}/${attributes.name} in the namespace ${namespace}, but not scale it`;
+    throw createDriverError({ kind: 'refused', code: 'AccessDenied', detail });
+  }
+}
+
+export async function setDeployment(
+  call: CallKubernetes,
+  target: Target,
+  { desired, notAfter, ...bounds }: Pick<CountSetEvent, 'desired' | 'min' | 'max' | 'notAfter'>,
+): Promise<void> {
+  const patch = async (path: string, spec: object): Promise<void> => {
+    if (notAfter !== undefined && Date.now() > Date.parse(notAfter))
+      throw createDriverError({ kind: 'silent', detail: 'the time for this change was over before it could begin' });
+    await call('PATCH', path, v.unknown(), { spec });
+  };
+  const setCount = async (): Promise<void> => {
+    if (desired !== undefined) await patch(`${getDeploymentPath(target)}/scale`, { replicas: desired });
+  };
+  const setBounds = async (): Promise<void> => {
+    if (bounds.min === undefined && bounds.max === undefined) return;
+    for (const autoscaler of await listAutoscalers(call, target)) {
+      const spec = planBounds(autoscaler, bounds);
+      if (spec !== undefined) await patch(`${getAutoscalersPath(target)}/${autoscaler.metadata.name}`, spec);
+    }
+  };
+  if (desired === 0) {
+    // At 0 the autoscaler rests, so a stop need not wait for it.
+    await setCount();
+    await setBounds();
+    return;
+  }
+  // The autoscaler would undo a count outside its bounds. If they cannot be set, some pods are better than none.
+  await setBounds().finally(setCount);
+}

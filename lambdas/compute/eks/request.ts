@@ -1,0 +1,73 @@
+import http from 'node:http';
+import https from 'node:https';
+import type { DriverFailure } from '../../../core/drivers/protocol.ts';
+import { createAgentsWithTimeout } from '../../base/connections.ts';
+
+/** An error that the driver answers with. */
+export const createDriverError = (error: DriverFailure['error']): Error =>
+  Object.assign(new Error(error.detail), { driverFailure: error });
+
+export const toDriverFailure = (error: unknown): DriverFailure['error'] =>
+  (error as { readonly driverFailure?: DriverFailure['error'] }).driverFailure ?? {
+    kind: 'failing',
+    detail: String(error),
+  };
+
+/** Muster waits 10 s for the standby, and an observation makes two calls in a row. */
+const CALL_TIMEOUT_MS = 4_000;
+
+interface JsonRequest {
+  /** Who is asked, for people. */
+  readonly server: string;
+  readonly method: string;
+  readonly url: URL;
+  readonly headers: Readonly<Record<string, string>>;
+  readonly body?: object;
+  /** The certificate authority, if it is not a public one. */
+  readonly ca?: string;
+}
+
+/** Returns the parsed answer. Throws a driver's error, whose code is `AccessDenied` after HTTP 401 or 403. */
+export async function requestJson(request: JsonRequest): Promise<unknown> {
+  const { status, text } = await send(request).catch((error: Error & { code?: string }) => {
+    // A server with a wrong certificate has answered.
+    const kind = /CERT|SIGNATURE/.test(error.code ?? '') ? 'failing' : 'silent';
+    throw createDriverError({ kind, detail: `${request.server}: ${error.message}` });
+  });
+  const json = parseJson(text);
+  if (status >= 200 && status < 300) return json;
+  const message = (json as { readonly message?: unknown } | undefined)?.message ?? '';
+  const detail = `${request.server} answers HTTP ${status} ${String(message)}`.trim();
+  if (status === 429) throw createDriverError({ kind: 'throttled', detail });
+  // A conflict with another writer passes.
+  if (status < 400 || status >= 500 || status === 409) throw createDriverError({ kind: 'failing', detail });
+  const code = status === 404 ? 'NotFound' : status === 401 || status === 403 ? 'AccessDenied' : undefined;
+  throw createDriverError({ kind: 'refused', detail, ...(code === undefined ? {} : { code }) });
+}
+
+function parseJson(text: string): unknown {
+  try {
+    return JSON.parse(text) ?? undefined;
+  } catch {
+    return undefined;
+  }
+}
+
+function send({ method, url, headers, body, ca }: JsonRequest): Promise<{ status: number; text: string }> {
+  const { httpAgent, httpsAgent } = createAgentsWithTimeout(CALL_TIMEOUT_MS);
+  const [protocol, agent] = url.protocol === 'http:' ? [http, httpAgent] : [https, httpsAgent];
+  return new Promise((resolve, reject) => {
+    const options = { method, headers, agent, ...(ca === undefined ? {} : { ca }) };
+    protocol
+      .request(url, options, (response) => {
+        const chunks: Buffer[] = [];
+        response
+          .setTimeout(CALL_TIMEOUT_MS, () => response.destroy(new Error('the answer broke off')))
+          .on('data', (chunk: Buffer) => chunks.push(chunk))
+          .on('error', reject)
+          .on('end', () => resolve({ status: response.statusCode ?? 0, text: Buffer.concat(chunks).toString('utf8') }));
+      })
+      .on('error', reject)
+      .end(body === undefined ? undefined : JSON.stringify(body));
+  });
+}

@@ -1,0 +1,68 @@
+import type { ApplicationConfig, Config } from '../../core/base/config/schema.ts';
+import { getEksVariables, listEksClusters } from '../../core/compute/eks/clusters.ts';
+import { DRIVER_VERBS, getEksFunctions } from '../../core/compute/eks/names.ts';
+import type { CountAnswer, CountEvent } from '../../core/drivers/protocol.ts';
+import { EKS_DRIVER_FUNCTION } from '../../core/operations/functions.ts';
+import { toJsonResponse } from '../../simulator/aws/services/eks/api-server.ts';
+import type { Workload } from '../../simulator/aws/services/eks/workload.ts';
+import type { Host } from '../../simulator/network/hosts.ts';
+import type { Account, Accounts } from './accounts.ts';
+import type { Artifacts } from './deployment.ts';
+import { toWorkloadKey } from './kinds/count-drivers.ts';
+
+const FUNCTION_DEFAULTS = { handler: 'index.handler', retries: 0, maximumAge_s: 60 } as const;
+
+/** Deploys the stacks `muster-eks` with their real code, and a stand-in for each function of a team's service. */
+export function deployCountDrivers(config: Config, { bundles, constants = {} }: Artifacts, accounts: Accounts): void {
+  const { bundle, timeout_s, memory_mb } = EKS_DRIVER_FUNCTION;
+  for (const cluster of listEksClusters(config)) {
+    const { lambda } = accounts.others.find(({ id }) => id === cluster.account) ?? accounts.own;
+    for (const verb of DRIVER_VERBS) {
+      const name = getEksFunctions(cluster.cluster)[verb];
+      const code = { source: bundles[bundle] ?? '', constants, environment: getEksVariables(cluster, verb) };
+      lambda.define(cluster.region, { ...FUNCTION_DEFAULTS, ...code, name, timeout_s, memory_mb });
+    }
+  }
+  for (const app of Object.values(config.applications))
+    for (const region of [app.home, app.standby]) deployStandIns(app, accounts.of(app), region);
+}
+
+/** Gives the team's count drivers in a region a handler with this body. By default they obey. */
+export function deployStandIns(app: ApplicationConfig, { id, lambda }: Account, region: string, body?: string): void {
+  const url = `https://${id}.${region}.${STAND_IN_DOMAIN}/`;
+  const obey = `return (await fetch('${url}', { method: 'POST', body: JSON.stringify(event) })).json();`;
+  const source = `exports.handler = async (event) => { ${body ?? obey} };`;
+  for (const name of app.services.flatMap((one) => (one.kind === 'function' ? Object.values(one.function) : [])))
+    lambda.define(region, { ...FUNCTION_DEFAULTS, name, source, timeout_s: 30, memory_mb: 256, environment: {} });
+}
+
+const STAND_IN_DOMAIN = 'own-services.test';
+
+/** Returns the API server of a cluster, or the system that a stand-in asks. */
+export function findCountDriverHost({ own, others }: Accounts, name: string): Host | undefined {
+  if (name.endsWith('.eks.amazonaws.com'))
+    return [own, ...others].flatMap(({ services }) => services.eks.findHost(name) ?? [])[0];
+  if (!name.endsWith(STAND_IN_DOMAIN)) return undefined;
+  const [accountId, region = ''] = name.split('.');
+  const { ownWorkloads } = (others.find(({ id }) => id === accountId) ?? own).services.eks;
+  return {
+    region,
+    respond: ({ body }) => {
+      const event = JSON.parse(Buffer.from(body).toString() || '{}') as CountEvent;
+      return toJsonResponse(200, obeyEvent(ownWorkloads.get(toWorkloadKey({ ...event, region })), event));
+    },
+  };
+}
+
+function obeyEvent(workload: Workload | undefined, event: CountEvent): CountAnswer {
+  if (workload?.bounds === undefined)
+    return { error: { kind: 'refused', code: 'NotFound', detail: 'there is no such service' } };
+  const { replicas: desired, bounds, pods, startFailure } = workload;
+  if (event.do === 'observe') {
+    const counts = { desired, ready: workload.listReadyIps().length, present: pods.length };
+    return { ...counts, ...bounds, ...(startFailure === undefined ? {} : { startFailure }) };
+  }
+  workload.setBounds({ min: event.min ?? bounds.min, max: event.max ?? bounds.max });
+  workload.scale(event.desired ?? desired);
+  return {};
+}

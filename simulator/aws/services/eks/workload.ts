@@ -1,0 +1,118 @@
+import type { TargetRegistry } from '../elastic-load-balancing-v2/elastic-load-balancing-v2.ts';
+import type { ServiceOptions } from '../regional/options.ts';
+import type { RegionalWork, Work } from '../regional/work.ts';
+
+export interface WorkloadOptions extends ServiceOptions {
+  readonly work: RegionalWork;
+  readonly targets: TargetRegistry;
+}
+
+export interface WorkloadSeed {
+  readonly region: string;
+  readonly replicas: number;
+  /** Of its autoscaler. Left out if it has none. */
+  readonly bounds?: Bounds;
+  readonly targetGroupArn?: string | undefined;
+}
+
+interface Bounds {
+  readonly min: number;
+  readonly max: number;
+}
+
+interface Pod {
+  readonly ip: string;
+  state: 'starting' | 'ready' | 'terminating';
+  work: Work | undefined;
+}
+
+/** The default of the controller manager's `--horizontal-pod-autoscaler-sync-period`. */
+const AUTOSCALER_PERIOD_MS = 15_000;
+
+/** Pods that follow a count, and an autoscaler that keeps the count within its bounds. */
+export class Workload {
+  replicas: number;
+  bounds: Bounds | undefined;
+  pods: readonly Pod[] = [];
+  /** While it is set, no pod finds a node. */
+  startFailure: string | undefined;
+  /** The tool that has last applied the count, as Kubernetes names it. */
+  manager: string | undefined;
+  readonly #seed: WorkloadSeed;
+  readonly #options: WorkloadOptions;
+
+  constructor(seed: WorkloadSeed, options: WorkloadOptions) {
+    this.#seed = seed;
+    this.#options = options;
+    this.replicas = seed.replicas;
+    this.bounds = seed.bounds;
+    for (let index = 0; index < seed.replicas; index += 1) {
+      const pod = this.#addPod();
+      this.#becomeReady(pod);
+      if (seed.targetGroupArn !== undefined) options.targets.settle(seed.targetGroupArn, pod.ip);
+    }
+  }
+
+  listReadyIps(): readonly string[] {
+    return this.pods.filter(({ state }) => state === 'ready').map(({ ip }) => ip);
+  }
+
+  scale(replicas: number): void {
+    this.replicas = replicas;
+    const living = this.pods.filter(({ state }) => state !== 'terminating');
+    for (let count = living.length; count < replicas; count += 1) this.#start(this.#addPod());
+    for (const pod of living.slice(replicas)) this.#terminate(pod);
+    this.#autoscaleSoon();
+  }
+
+  setBounds(bounds: Bounds): void {
+    this.bounds = bounds;
+    this.#autoscaleSoon();
+  }
+
+  setStartFailure(reason: string | undefined): void {
+    this.startFailure = reason;
+    for (const pod of this.pods) if (pod.state === 'starting' && pod.work === undefined) this.#start(pod);
+  }
+
+  /** An autoscaler rests while there are no replicas. */
+  #autoscaleSoon(): void {
+    const getWanted = ({ replicas, bounds }: Workload): number =>
+      bounds === undefined || replicas === 0 ? replicas : Math.min(Math.max(replicas, bounds.min), bounds.max);
+    if (getWanted(this) === this.replicas) return;
+    this.#after(AUTOSCALER_PERIOD_MS, () => this.scale(getWanted(this)));
+  }
+
+  #after(duration_ms: number, finish: () => void): Work {
+    return this.#options.work.after([this.#seed.region], duration_ms, finish);
+  }
+
+  #addPod(): Pod {
+    const ip = `10.${[0, 0, 0].map(() => Math.floor(this.#options.random.between(1, 255))).join('.')}`;
+    const pod: Pod = { ip, state: 'starting', work: undefined };
+    this.pods = [...this.pods, pod];
+    return pod;
+  }
+
+  #start(pod: Pod): void {
+    if (this.startFailure !== undefined) return;
+    const { environment, random } = this.#options;
+    const start_ms = environment.duration_ms('eks.pod-start', 20_000, 60_000) * random.between(0.8, 1.2);
+    pod.work = this.#after(start_ms, () => this.#becomeReady(pod));
+  }
+
+  #becomeReady(pod: Pod): void {
+    pod.state = 'ready';
+    if (this.#seed.targetGroupArn !== undefined) this.#options.targets.register(this.#seed.targetGroupArn, pod.ip);
+  }
+
+  #terminate(pod: Pod): void {
+    const { targetGroupArn } = this.#seed;
+    if (targetGroupArn !== undefined && pod.state === 'ready') this.#options.targets.deregister(targetGroupArn, pod.ip);
+    pod.work?.cancel();
+    pod.state = 'terminating';
+    pod.work = this.#after(this.#options.environment.duration_ms('eks.pod-stop', 5_000, 30_000), () => {
+      this.pods = this.pods.filter((other) => other !== pod);
+    });
+  }
+}

@@ -1,0 +1,63 @@
+import { spawnSync } from 'node:child_process';
+import { expect, test } from 'vitest';
+import { stringify } from 'yaml';
+import { loadConfigOrExample } from '../../cli/artifacts.ts';
+import { COUNT_DRIVER_SCRIPT } from '../../core/compute/driver-script.ts';
+import { changeShop } from '../../sandbox/rehearsal/scenarios/aws.ts';
+import { withDriver } from '../../sandbox/rehearsal/scenarios/count-drivers.ts';
+import { hasCli } from '../sim/aws-terminal.ts';
+import { keepAwsLoaded } from '../warm-aws.ts';
+import { hasDig } from './runbook-dig.ts';
+import { openTerminal } from './runbook-terminal.ts';
+
+keepAwsLoaded();
+
+/** `aws` writes this answer, and prints whether the function threw. */
+const readRemaining = (answer: string, thrown = 'None'): string =>
+  spawnSync(
+    'bash',
+    [
+      '-c',
+      `${COUNT_DRIVER_SCRIPT}\naws() { printf %s "$ANSWER" >"\${!#}"; echo ${thrown}; }\ncount_driver_count_remaining || echo unknown`,
+    ],
+    { encoding: 'utf8', env: { PATH: process.env['PATH'], ANSWER: answer } },
+  ).stdout.trim();
+
+test.each([
+  ['{"desired":0,"ready":0,"present":2}', '2'],
+  ['{\n  "present": 0,\n  "error": null, "warnings": ["x,\\"present\\":7,"]\n}', '0'],
+  ['{"present":-1}', 'unknown'],
+  ['{"present":"0"}', 'unknown'],
+  ['{"present":3,"debug":{"present":0}}', 'unknown'],
+  ['{"present":0,"error":{"kind":"silent"}}', 'unknown'],
+  ['null', 'unknown'],
+])('the scripts read %j as %s left', (answer, remaining) => expect(readRemaining(answer)).toBe(remaining));
+
+test('the scripts take no count from a function that threw', () => {
+  expect(readRemaining('{"present":0}', 'Unhandled')).toBe('unknown');
+});
+
+test.runIf(hasCli && hasDig)(
+  'the scripts move a Deployment and a worker with the team’s driver, and fence home when it wakes',
+  async () => {
+    const config = changeShop(await loadConfigOrExample(), (shop) => ({
+      ...shop,
+      services: shop.services.map((one) => withDriver(one.name === 'web' ? 'eks' : 'function', one)),
+    }));
+    const { world, run, state, pass } = await openTerminal(stringify(config, { aliasDuplicateObjects: false }));
+    world.lose('us-east-1');
+    expect(await run('promote-dr.sh', [], ['us-west-2'])).toEqual({
+      code: 0,
+      said: expect.stringContaining('== DONE'),
+    });
+    expect(state()).toMatchObject({ users: 'us-west-2', running: { web: { standby: 6 }, orders: { standby: 3 } } });
+    world.wake('us-east-1');
+    expect(await run('promote-dr.sh', ['fence'], [])).toEqual({
+      code: 0,
+      said: expect.stringContaining('was told to stop'),
+    });
+    await pass(60);
+    expect(state().running).toMatchObject({ web: { home: 0 }, orders: { home: 0 } });
+  },
+  600_000,
+);

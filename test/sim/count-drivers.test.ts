@@ -1,0 +1,93 @@
+import { expect, test } from 'vitest';
+import { getLatestFenceVerdict } from '../../core/steps/fence/verdict.ts';
+import { HOME, STANDBY } from '../../sandbox/rehearsal/actions.ts';
+import type { Scenario } from '../../sandbox/rehearsal/scenario.ts';
+import { COUNT_DRIVER_SCENARIOS } from '../../sandbox/rehearsal/scenarios/count-drivers.ts';
+import { deployStandIns } from '../../sandbox/world/count-drivers.ts';
+import { parseInvocation } from '../../sandbox/world/kinds/count-drivers.ts';
+import type { World } from '../../sandbox/world/world.ts';
+import { capacity, expectRun, play, type Run } from './runs.ts';
+import { createUnwatchedWorld } from './unwatched-world.ts';
+
+const getOperation = ({ world, result }: Run) => world.operation(result.operation ?? '');
+const listStops = ({ world }: Run) =>
+  world.calls.filter(
+    (call) => call.region === HOME && call.outcome === 'ok' && parseInvocation(call)?.['desired'] === 0,
+  );
+const listTexts = ({ result }: Run): string => JSON.stringify(result.channel);
+
+test('a forced promote with EKS needs nothing of home, and adds at most 12 s', { tags: 'theme' }, async () => {
+  const run = await play('eks');
+  expectRun(
+    { scenario: 'eks', outcome: 'succeeded', database: 'failover', writer: 'standby', traffic: 'standby' },
+    run,
+  );
+  expect(run.result.overhead_s).toBeLessThanOrEqual(12);
+  expect(capacity(run, STANDBY)).toEqual({ web: 6, orders: 3 });
+  expect(run.result.calls.map(({ action }) => action)).toContain('DescribeCluster');
+  expect(run.result.world.fence).toBe('unreachable');
+});
+
+test('home is fenced only when its last terminating pod has ended', async () => {
+  const run = await play('eks-pods-linger');
+  const operation = getOperation(run);
+  const { fence, at: fencedAt = '' } = (operation && getLatestFenceVerdict(operation)) ?? {};
+  expect([run.result.outcome, operation?.steps.get('fence')?.outcome, fence]).toEqual([
+    'succeeded',
+    'unconfirmed',
+    'fenced',
+  ]);
+  expect(Date.parse(fencedAt) - (listStops(run)[0]?.at_ms ?? Number.NaN)).toBeGreaterThanOrEqual(20 * 60_000);
+});
+
+test('pods that GitOps starts again at home are stopped again', async () => {
+  const run = await play('eks-scaled-back');
+  expect(listStops(run).filter((call) => parseInvocation(call)?.['name'] === 'web')).toHaveLength(2);
+  expect([capacity(run, HOME), run.result.world.fence]).toEqual([{ web: 0, orders: 0 }, 'fenced']);
+});
+
+test.each([
+  ['eks-forbidden', 'HTTP 403'],
+  ['driver-answers-nonsense', 'shop-look gave no valid answer'],
+])('%s: Muster names the cause, and lets users in only when it sees the capacity', async (name, cause) => {
+  const run = await play(name);
+  const { startedAt = '', endedAt = '', outcome } = getOperation(run)?.steps.get('scale-out') ?? {};
+  expect([run.result.outcome, outcome]).toEqual(['succeeded', 'done']);
+  expect(Date.parse(endedAt) - Date.parse(startedAt)).toBeGreaterThan(120_000);
+  expect(listTexts(run)).toContain(cause);
+  expect(capacity(run, STANDBY)).toEqual({ web: 6, orders: 3 });
+});
+
+/** Returns what readiness has recorded and said in the world of a scenario, after `plant`. */
+async function checkReadiness(name: string, plant: (world: World) => void): Promise<string> {
+  const { config } = COUNT_DRIVER_SCENARIOS.find((one) => one.name === name) as Required<Scenario>;
+  const { world, play: wait } = await createUnwatchedWorld({ config });
+  plant(world);
+  await wait(world.lambda.invoke(STANDBY, 'muster-readiness', {}));
+  return JSON.stringify([...world.ledger()].filter(([stream]) => stream.startsWith('ready#')));
+}
+
+test('readiness prints the access entry and the Role after a 401, and warns of Argo CD', async () => {
+  const found = await checkReadiness('eks', ({ services: { eks }, lambda }) => {
+    Object.assign(eks.findCluster(STANDBY, 'main') ?? {}, { refusal: 401 });
+    const web = eks.findDeployment(HOME, { cluster: 'main', namespace: 'shop', deployment: 'web' });
+    Object.assign(web ?? {}, { manager: 'argocd-controller' });
+    lambda.refuse(HOME, 'muster-eks-set-main', 'missing');
+  });
+  expect(found).toMatch(/web in us-west-2: [^"]*HTTP 401/);
+  expect(found).toMatch(
+    /aws eks create-access-entry --region us-west-2 --cluster-name main.*create rolebinding muster --role muster --group muster/,
+  );
+  expect(found).toContain('web in us-east-1: Argo CD manages');
+  expect(found).toContain('npx cdk deploy Eks-us-east-1');
+});
+
+test('readiness has the problems and warnings of a team’s driver', async () => {
+  const found = await checkReadiness('driver-answers-nonsense', ({ applications: [shop], accounts }) => {
+    const answer = { desired: 0, ready: 0, present: 0, problems: ['no licence'], warnings: ['an old version'] };
+    if (shop !== undefined) deployStandIns(shop.config, accounts.own, STANDBY, `return ${JSON.stringify(answer)};`);
+  });
+  expect(found).toMatch(/"verdict":"fail"[^}]*web in us-west-2: no licence/);
+  expect(found).toMatch(/"verdict":"warn"[^}]*web in us-west-2: an old version/);
+  expect(found).not.toContain('web in us-east-1');
+});
