@@ -80,7 +80,11 @@ export const UNMOVED_TYPES = {
     'id',
     'Muster does not change its routes, so switch an active-passive one yourself',
   ),
-  aws_eks_cluster: defineType('EKS cluster', 'name', NOT_SCALED_REASON),
+  aws_eks_cluster: defineType(
+    'EKS cluster',
+    'name',
+    'AWS does not list Deployments, so add each as a service of the kind eks',
+  ),
   aws_instance: defineType('EC2 instance', 'id', NOT_SCALED_REASON),
   aws_elastic_beanstalk_environment: defineType('Elastic Beanstalk environment', 'name', NOT_SCALED_REASON),
   aws_apprunner_service: defineType('App Runner service', 'service_name', NOT_SCALED_REASON),

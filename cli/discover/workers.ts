@@ -1,4 +1,5 @@
 import { DEFAULT_PREFIX, getDeployedFunctionName } from '../../core/base/names.ts';
+import { getEksFunctions } from '../../core/compute/eks/names.ts';
 import { ALL_FUNCTIONS } from '../../core/operations/functions.ts';
 import type { Inventory, RegionInventory, Schedule, Trigger } from './inventory.ts';
 import { memoize } from './lookup.ts';
@@ -19,7 +20,9 @@ const MUSTER_FUNCTION_NAMES = new Set(ALL_FUNCTIONS.map(({ name }) => getDeploye
 const MUSTER_RULE_PATTERN = new RegExp(`^${DEFAULT_PREFIX}-[A-Z]\\w*Rule-\\w+$`);
 
 const isMustersOwn = ({ kind, name }: Worker): boolean =>
-  kind === 'eventbridge-rule' ? MUSTER_RULE_PATTERN.test(name) : MUSTER_FUNCTION_NAMES.has(name);
+  kind === 'eventbridge-rule'
+    ? MUSTER_RULE_PATTERN.test(name) || name.startsWith(getEksFunctions('').set)
+    : MUSTER_FUNCTION_NAMES.has(name);
 
 const listTeamWorkers = ({ schedules, triggers }: RegionInventory): readonly Worker[] =>
   [...schedules.items.map((item) => ({ ...item, kind: 'schedule' as const })), ...triggers.items].filter(

@@ -5,6 +5,7 @@ import { listDataNameNotes } from './data-names.ts';
 import { formatDatabaseName, listUsableDatabases } from './database.ts';
 import type { ApplicationDraft } from './draft.ts';
 import { listEdgeNotes } from './edges.ts';
+import { renderEksServiceComment } from './eks.ts';
 import type { Inventory } from './inventory.ts';
 import { listPrivateNameNotes } from './private-names.ts';
 import type { Listing } from './search-result.ts';
@@ -136,9 +137,11 @@ export function renderUnclaimedFooter(drafts: readonly ApplicationDraft[], inven
         ]),
     ...(bucketNames.length === 0 ? [] : [`#   buckets in ${home.region}: ${formatNameList(bucketNames)}`]),
   ];
+  const eksComment = renderEksServiceComment(inventory);
   return lines.length === 0
-    ? []
+    ? eksComment
     : [
+        ...eksComment,
         '# NOTE: also found, and in no application or not copied. Muster does not move it: does the application need it in the standby region?',
         ...lines,
       ];
