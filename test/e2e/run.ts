@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import { parseArgs } from 'node:util';
 import { checkNamespaces, playInNamespace } from './namespace.ts';
 import { checkHistory, writePackage } from './packages.ts';
+import { isPartRun, PART_RUNS, playParts } from './part-runs.ts';
 import { SCENARIOS, type Scenario } from './scenarios.ts';
 import type { DatabaseKind, Strategy } from './shop.ts';
 import { installTools, MissingError, TOOLS } from './tools.ts';
@@ -11,7 +12,7 @@ import { installTools, MissingError, TOOLS } from './tools.ts';
 const USAGE = `usage: npm run e2e -- [--jobs N] [--commit COMMIT] [--keep] [SCENARIO...]
 
   Plays the output of \`muster package\` on moto, AWS's Lambda runtime, PostgreSQL and dnsmasq. The default is forced and planned.
-${Object.entries(SCENARIOS)
+${Object.entries({ ...SCENARIOS, ...PART_RUNS })
   .map(([name, { summary }]) => `  ${name.padEnd(17)}${summary}`)
   .join('\n')}
 
@@ -23,6 +24,7 @@ exit status: 0 all passed, 1 one failed, 2 wrong usage, or this machine lacks so
 
 interface Options {
   readonly scenarios: readonly (readonly [string, Scenario])[];
+  readonly parts: readonly string[];
   readonly jobs: number;
   readonly commit: string | undefined;
   readonly keepsLogs: boolean;
@@ -40,7 +42,7 @@ function parseOptions(): Options | 'help' {
     },
   });
   if (values.help === true) return 'help';
-  const unknown = positionals.find((name) => !Object.hasOwn(SCENARIOS, name));
+  const unknown = positionals.find((name) => !Object.hasOwn(SCENARIOS, name) && !isPartRun(name));
   if (unknown !== undefined) throw new Error(`There is no scenario "${unknown}".`);
   if (!/^[1-9]\d*$/.test(values.jobs)) throw new Error(`--jobs must be a number from 1 on, not "${values.jobs}".`);
   const names = positionals.length === 0 ? ['forced', 'planned'] : positionals;
@@ -48,7 +50,13 @@ function parseOptions(): Options | 'help' {
   const scenarios = Object.entries(SCENARIOS).flatMap((entry) =>
     names.filter((name) => name === entry[0]).map(() => entry),
   );
-  return { scenarios, jobs: Number(values.jobs), commit: values.commit, keepsLogs: values.keep };
+  return {
+    scenarios,
+    parts: [...new Set(names.filter(isPartRun))],
+    jobs: Number(values.jobs),
+    commit: values.commit,
+    keepsLogs: values.keep,
+  };
 }
 
 /** Returns a line for each scenario that has failed. */
@@ -100,16 +108,20 @@ async function playAll({ scenarios, jobs, commit }: Options, out: string): Promi
 }
 
 async function run(options: Options): Promise<number> {
-  const { scenarios, commit, keepsLogs } = options;
-  await checkNamespaces(TOOLS);
+  const { scenarios, parts, commit, keepsLogs } = options;
+  if (scenarios.length > 0) await checkNamespaces(TOOLS);
   for (const one of new Set([commit, ...scenarios.map(([, { startsAt }]) => startsAt)]))
     if (one !== undefined) await checkHistory(one);
-  await installTools('e2e');
+  if (scenarios.length > 0) await installTools('e2e');
   const out = mkdtempSync(join(tmpdir(), 'muster-e2e-'));
-  const failures = await playAll(options, out);
+  const failures = [...(await playParts(parts, out)), ...(await playAll(options, out))];
   if (keepsLogs) console.log(`The logs are in ${out}`);
   else if (failures.length === 0) rmSync(out, { recursive: true });
-  console.log(['', ...failures, `${scenarios.length - failures.length} passed, ${failures.length} failed`].join('\n'));
+  console.log(
+    ['', ...failures, `${scenarios.length + parts.length - failures.length} passed, ${failures.length} failed`].join(
+      '\n',
+    ),
+  );
   return failures.length === 0 ? 0 : 1;
 }
 
@@ -125,7 +137,7 @@ async function main(): Promise<number> {
     return run(options).catch((error) => {
       console.error(error instanceof Error ? error.message : error);
       if (error instanceof MissingError) return 2;
-      console.log(`\n0 passed, ${options.scenarios.length} failed`);
+      console.log(`\n0 passed, ${options.scenarios.length + options.parts.length} failed`);
       // Scenarios that still play end with this process.
       return process.exit(1);
     });

@@ -19,12 +19,12 @@ export interface Tools {
 }
 
 /** The folder that .ci/run uses too. */
-const FOLDER = join(process.env['XDG_CACHE_HOME'] || join(homedir(), '.cache'), 'muster-tools');
+export const TOOLS_FOLDER = join(process.env['XDG_CACHE_HOME'] || join(homedir(), '.cache'), 'muster-tools');
 
 export const TOOLS: Tools = {
   // Debian keeps PostgreSQL's servers, `ip` and dnsmasq outside a user's PATH.
   path: [
-    join(FOLDER, 'bin'),
+    join(TOOLS_FOLDER, 'bin'),
     ...globSync('/usr/lib/postgresql/*/bin/initdb')
       .sort()
       .reverse()
@@ -33,14 +33,14 @@ export const TOOLS: Tools = {
     '/usr/sbin',
     '/sbin',
   ].join(delimiter),
-  python: join(FOLDER, 'moto-5.1.22/bin/python'),
-  runtime: join(FOLDER, 'aws-lambda-ric-4.0.2/node_modules/aws-lambda-ric/index.mjs'),
-  plugins: join(FOLDER, 'plugins'),
+  python: join(TOOLS_FOLDER, 'moto-5.1.22/bin/python'),
+  runtime: join(TOOLS_FOLDER, 'aws-lambda-ric-4.0.2/node_modules/aws-lambda-ric/index.mjs'),
+  plugins: join(TOOLS_FOLDER, 'plugins'),
 };
 
 /** Installs what is missing. Throws if a program is still missing afterwards. */
-export async function installTools(purpose: 'e2e' | 'example'): Promise<void> {
-  const child = spawn(join(ROOT, '.ci/tools'), [FOLDER, purpose], { stdio: ['ignore', 'pipe', 'inherit'] });
+export async function installTools(purpose: 'e2e' | 'example' | 'eks'): Promise<void> {
+  const child = spawn(join(ROOT, '.ci/tools'), [TOOLS_FOLDER, purpose], { stdio: ['ignore', 'pipe', 'inherit'] });
   const missing: string[] = [];
   createInterface({ input: child.stdout }).on('line', (line) => {
     const program = /^NOT INSTALLED: ([\w-]+)/.exec(line)?.[1];

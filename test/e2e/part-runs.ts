@@ -1,0 +1,39 @@
+import { mkdtempSync } from 'node:fs';
+import { join } from 'node:path';
+import { installTools } from './tools.ts';
+
+/** A run of one part of Muster against a real program. It needs no deployment and no namespace. */
+interface PartRun {
+  readonly summary: string;
+  /** What `.ci/tools` installs for it. */
+  readonly purpose: Parameters<typeof installTools>[0];
+  /** Throws if it fails. */
+  play(folder: string): Promise<void>;
+}
+
+export const PART_RUNS: Readonly<Record<string, PartRun>> = {
+  eks: {
+    summary: "the packaged EKS driver against Kubernetes' API server, its controllers and etcd",
+    purpose: 'eks',
+    play: async (folder) => (await import('./eks/run.ts')).playEks(folder),
+  },
+};
+
+export const isPartRun = (name: string): boolean => Object.hasOwn(PART_RUNS, name);
+
+/** Plays one after the other. Returns a line for each that has failed. */
+export async function playParts(names: readonly string[], out: string): Promise<readonly string[]> {
+  const failures: string[] = [];
+  for (const [name, { purpose, play }] of Object.entries(PART_RUNS).filter(([one]) => names.includes(one))) {
+    await installTools(purpose);
+    const [folder, began_ms] = [mkdtempSync(join(out, `${name}-`)), Date.now()];
+    try {
+      await play(folder);
+      console.log(`${name} PASSED after ${Math.round((Date.now() - began_ms) / 1000)} s`);
+    } catch (error) {
+      console.error(error);
+      failures.push(`FAILED: ${name}. Its logs are in ${folder}`);
+    }
+  }
+  return failures;
+}
