@@ -48,7 +48,7 @@ function table({ ours, stock, minimal }: ColdStart): string {
     row('the receiver', ours),
     row('stock Bolt and SDK clients', stock),
     '',
-    'Wanted of the receiver: at most 1.6 x minimal, at most 0.5 x stock, at most 320 KB.',
+    'Wanted of the receiver: at most 1.5 x minimal, at most 0.5 x stock, at most 320 KB.',
   ].join('\n');
 }
 

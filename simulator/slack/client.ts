@@ -295,7 +295,7 @@ function escaped(typed: string, workspace: Workspace): string {
     .replaceAll('<', '&lt;')
     .replaceAll('>', '&gt;')
     .replace(/(^|\s)@([\w.-]+)/g, (whole, space: string, name: string) => {
-      const user = users.find((u) => u.name === name);
+      const user = users.find((u) => u.name.toLowerCase() === name.toLowerCase());
       return user === undefined ? whole : `${space}<@${user.id}|${name}>`;
     })
     .replace(/(^|\s)#([\w-]+)/g, (whole, space: string, name: string) => {

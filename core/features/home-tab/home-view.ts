@@ -35,7 +35,7 @@ export function renderHomeView(
   const rows = listHomeRows(overviews, config, now);
   const topBlocks = [
     kit.sectionWithButton(
-      `From Muster’s records at ${formatSlackDateTime(now)}. This tab does not update by itself.`,
+      `From Muster’s records, as of ${formatSlackDateTime(now)}. This tab does not update by itself.`,
       renderApplicationButton(REFRESH_HOME_ACTION, 'Refresh'),
     ),
     ...(questions.length === 0 ? [] : [kit.header('Waiting for you'), ...questions.slice(0, MAX_QUESTIONS).flat()]),

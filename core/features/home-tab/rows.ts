@@ -105,7 +105,7 @@ function formatUsers({ application, app, awaySince, outageSince, users }: Applic
     return `*${application}:* Muster ${why}. Details checks it now.`;
   }
   const facts = { application, at: now, awaySince, standby: { region: app.standby }, users: { ...users, outageSince } };
-  return `${formatUsersLine(facts)} Recorded at ${formatPastTime(users.at, now)}.`;
+  return `${formatUsersLine(facts)} Recorded ${formatPastTime(users.at, now)}.`;
 }
 
 /** Returns what is under way, or whether the application could move. */
@@ -135,9 +135,9 @@ function formatReadiness({ app, readiness }: ApplicationOverview, now: string): 
   if (isOutdated) return 'The standby is not checked since the last move.';
   const time = formatPastTime(lookedAt, now);
   if (worst === null || worst.verdict === 'warn')
-    return `Ready to promote to ${app.standby}${worst === null ? '' : ', with a warning'} (checked at ${time}).`;
+    return `Ready to promote to ${app.standby}${worst === null ? '' : ', with a warning'} (checked ${time}).`;
   const verdict = worst.verdict === 'fail' ? '*NOT ready to promote*' : 'Not known to be ready';
-  return `${verdict} (checked at ${time}): ${quoteFirstSentence(worst.what, 120)}.`;
+  return `${verdict} (checked ${time}): ${quoteFirstSentence(worst.what, 120)}.`;
 }
 
 /** A drill needs a quiet application at home. */

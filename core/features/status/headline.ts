@@ -93,7 +93,7 @@ function formatMoveState(status: ApplicationStatus): string | undefined {
   if (isAwayFromHome(status))
     return users.canWrite === 'all' && users.regions.includes(standby.region)
       ? undefined
-      : `${application} was moved to ${standby.region}, its standby${awaySince === null ? '' : `, at ${formatPastTime(awaySince, at)}`}.`;
+      : `${application} was moved to ${standby.region}, its standby${awaySince === null ? '' : ` (${formatPastTime(awaySince, at)})`}.`;
   const isNeedless =
     promote.ready && !home.isUnconfirmed && promote.objections?.some(({ code }) => code === 'users-served') === true;
   const whyNotReady = findWhyNotReady(status);

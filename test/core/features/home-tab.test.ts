@@ -57,7 +57,7 @@ test('rows that need attention come first, each with the one button that fits', 
     ['back', 'Open failback ...'],
     ['quiet', 'Open drill ...'],
   ]);
-  expect(replaceSlackDatesWithUtc(rows[0]?.text ?? '')).toMatch(/lost does not serve users.*Recorded at \d\d:\d\d UTC/);
+  expect(replaceSlackDatesWithUtc(rows[0]?.text ?? '')).toMatch(/lost does not serve users.*Recorded \d\d:\d\d UTC/);
 });
 
 test('a record that the watch should have replaced says nothing about users', () => {

@@ -73,7 +73,7 @@ describe('the first lines', () => {
     const topology = { ...seen, database: known({ ...seen.database.value, members }) };
     const words = read({ topology, recent: [moved.operation()] });
     expect(words.split('\n')[1]).toContain(
-      'us-east-1 does not answer. shop was moved to us-west-2, its standby, at 23:20 UTC.',
+      'us-east-1 does not answer. shop was moved to us-west-2, its standby (23:20 UTC).',
     );
     expect(words).toContain('*Replication:* none since 2026-11-20 23:19:00 UTC.');
     expect(words.match(/no standby/gi)).toHaveLength(1);
