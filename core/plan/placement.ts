@@ -1,5 +1,5 @@
 import { known, lacksCredentials, type Observed, unknown } from '../base/observed.ts';
-import { areChecksMixed, type Checks, doChecksPass, getChecks } from './checks.ts';
+import { areChecksMixed, type Checks, doChecksPass, getChecks, sumChecks } from './checks.ts';
 
 /** An observation with the time at which it began. UTC, ISO 8601. */
 export type TimedObservation<T> = Observed<T> & { readonly at: string };
@@ -220,14 +220,23 @@ function canCurrentUsersWriteIn(placement: Placement, region: string): Observed<
 export function getUserAccess(placement: Placement): Observed<UserAccess> {
   const access = getAccessByRegion(placement);
   if (!access.known || access.value.canWrite !== 'all') return access;
-  const mixedChecks = access.value.regions.flatMap((region) => {
-    const { frontDoor } = getRegionPlacement(placement, region);
-    return frontDoor.known ? [getChecks(frontDoor.value)].filter(areChecksMixed) : [];
-  });
+  const mixedChecks = access.value.regions
+    .map((region) => countServingChecks(placement, region))
+    .filter(areChecksMixed);
   if (mixedChecks.length === 0) return access;
   return mixedChecks.every(doChecksPass)
     ? unknown('a single check failed, which may be noise or a share of the requests')
     : known({ ...access.value, canWrite: 'some' });
+}
+
+/** Returns the checks by which a region counts as serving: its load balancer's, or else those of the users' name. */
+function countServingChecks(placement: Placement, region: string): Checks {
+  const { frontDoor } = getRegionPlacement(placement, region);
+  if (frontDoor.known && getChecks(frontDoor.value).ok > 0) return getChecks(frontDoor.value);
+  const byName = sumChecks(placement.users.known ? [getChecks(placement.users.value)] : []);
+  // Without a CDN the name is asked once, and leads to the same load balancer. One lucky answer outweighs no errors there.
+  const errors = frontDoor.known && frontDoor.value.result === 'failing' ? frontDoor.value.checks : undefined;
+  return byName.of === 1 && errors !== undefined ? sumChecks([byName, errors]) : byName;
 }
 
 /** A region counts as serving here if any of its checks passes. */

@@ -1,7 +1,8 @@
 import { expect, test } from 'vitest';
 import type { TrafficObserved } from '../../../core/aws/topology.ts';
 import { known } from '../../../core/base/observed.ts';
-import { getUserAccess } from '../../../core/plan/placement.ts';
+import type { Checks } from '../../../core/plan/checks.ts';
+import { getRegionPlacement, getUserAccess, type HealthAnswer } from '../../../core/plan/placement.ts';
 import { toRoutingPlacement } from '../../../core/plan/to-placement.ts';
 import { shop } from '../fixture.ts';
 import { AWAY, placed } from '../placed.ts';
@@ -14,4 +15,18 @@ test.each<[Omit<TrafficObserved, 'addresses'>, boolean]>([
   const placement = placed(AWAY);
   const traffic = { ...known({ ...seen, addresses: [] }), at: placement.at };
   expect(getUserAccess({ ...placement, ...toRoutingPlacement(traffic, placement.users, shop()) }).known).toBe(isKnown);
+});
+
+test.each<[HealthAnswer, Checks | undefined, string]>([
+  [{ result: 'failing', detail: 'HTTP 503', checks: { ok: 0, of: 10 } }, undefined, 'some'],
+  [{ result: 'failing', detail: 'HTTP 403', checks: { ok: 0, of: 10 } }, { ok: 10, of: 10 }, 'all'],
+  [{ result: 'silent', detail: 'no answer', checks: { ok: 0, of: 10 } }, { ok: 6, of: 10 }, 'some'],
+  [{ result: 'silent', detail: 'no answer', checks: { ok: 0, of: 10 } }, undefined, 'all'],
+])('if the load balancer gives %j, and the name passes %j, %s can write', (door, checks, canWrite) => {
+  const placement = placed(AWAY);
+  const { at, regions } = placement;
+  const users = { ...known<HealthAnswer>({ result: 'ok', detail: 'HTTP 200', ...(checks && { checks }) }), at };
+  const standby = { ...getRegionPlacement(placement, 'us-west-2'), frontDoor: { ...known(door), at } };
+  const access = getUserAccess({ ...placement, users, regions: { ...regions, 'us-west-2': standby } });
+  expect(access).toMatchObject({ value: { canWrite } });
 });
